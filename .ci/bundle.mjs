@@ -24,10 +24,19 @@ const places = {
   },
 };
 
+/** Of Node's own modules those that take long to load and are seldom used, with the functions that we take from them: they are loaded by the first call. */
+const SELDOM = { 'node:crypto': ['createHash', 'randomBytes', 'randomUUID'], 'node:http': ['createServer'] };
+const late = {
+  name: 'late',
+  resolveId: (id) => (id in SELDOM ? `\0${id}` : null),
+  load: (id) => SELDOM[id.slice(1)]?.map((name) => `export const ${name} = (...args) => process.getBuiltinModule('${id.slice(1)}').${name}(...args);`).join('\n') ?? null,
+};
+
 /** Small modules that most commands need; the others lie with those that are needed by the same commands. */
 const TOGETHER = [
-  { name: 'start', test: /src.(base|cli.terminal.(exit-code|failure|paths|print|usage-error|version))/ },
+  { name: 'start', test: /node:|src.(base|cli.terminal.(exit-code|failure|paths|print|usage-error|version))/ },
   { name: 'model', test: /\/model.(?!lease|mutants|refinement)/ },
+  { name: 'trace-writing', test: /src.trace.(from-|write)/ },
   { name: 'trace', test: /src.trace/ },
 ];
 
@@ -37,10 +46,10 @@ export async function bundle(folder) {
     cwd: root,
     input: Object.fromEntries(entries.map((file) => [named(file), file])),
     platform: 'node',
-    external: /^[^./]/,
-    plugins: [places],
+    external: (id) => /^[^./\0]/.test(id) && !(id in SELDOM),
+    plugins: [places, late],
   });
-  await bundled.write({ dir: folder, entryFileNames: '[name]', chunkFileNames: 'parts/[name].js', codeSplitting: { groups: TOGETHER } });
+  await bundled.write({ dir: folder, comments: false, entryFileNames: '[name]', chunkFileNames: 'parts/[name].js', codeSplitting: { groups: TOGETHER } });
   await bundled.close();
   for (const data of ['spec/schema', 'src/map/maps']) cpSync(root + data, `${folder}/${data}`, { recursive: true });
 }

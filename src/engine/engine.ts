@@ -106,8 +106,8 @@ export function explore(protocol: Synod, options: ExploreOptions = {}, count?: C
 /** Adds up the states instead of visiting them; null if that is not possible: see count/count.ts, which is larger than all of a small exploration. */
 export type Counting = (space: Space, goal: SearchGoal, maxBytes: number) => Generator<Progress, Explored | null>;
 
-/** States that are searched before a sweep begins: what is known of them is said when it is interrupted. */
-const PROBED = 1 << 11;
+/** States that are searched before a count begins, and before a sweep does: what is known of them is said when that is interrupted. */
+const PROBED = { count: 1 << 6, sweep: 1 << 11 };
 /** For the states of a sweep, in bytes, if nothing else is said. */
 const SWEPT_BYTES = 2 ** 31;
 
@@ -119,14 +119,18 @@ export function* exploring(plan: Plan, limits: Limits, { count, sweeping = () =>
   const search = new Search({ space: plan.space, goal: plan.goal, limits });
   const rounds = search.run();
   let glimpse: Glimpse | null = null;
+  let untried = maySweep(limits) ? count : undefined;
   for (let probing = maySweep(limits); ; ) {
     const { done, value } = rounds.next();
     if (done) return withGlimpse({ result: value, tallies: [search.part], among: (keys, level) => search.part.among(keys, level) }, glimpse);
     yield;
-    if (!probing || search.part.stored < PROBED) continue;
+    if (untried !== undefined && search.part.stored >= PROBED.count) {
+      const counted = yield* untilInterrupted(untried(plan.space, plan.goal, limits.maxBytes ?? SWEPT_BYTES), limits);
+      if (counted !== null) return counted;
+      untried = undefined;
+    }
+    if (!probing || search.part.stored < PROBED.sweep) continue;
     probing = false;
-    const counted = count === undefined ? null : yield* untilInterrupted(count(plan.space, plan.goal, limits.maxBytes ?? SWEPT_BYTES), limits);
-    if (counted !== null) return counted;
     const swept = yield* sweeping();
     if (swept !== null && 'result' in swept) return swept;
     glimpse = swept;

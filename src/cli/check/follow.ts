@@ -1,5 +1,4 @@
 /** `paxcheck check --follow`: a log that is still being written; what is wrong is told when it is there. */
-import process from 'node:process';
 import type { CheckOptions, CheckResult } from '../../check/check.js';
 import { check } from '../../check/check.js';
 import { believed } from '../../check/believed.js';

@@ -26,10 +26,8 @@ import { traceOfExplored } from '../../trace/from-explored.js';
 import { writeTrace } from '../../trace/write.js';
 import { exitCodeOf } from '../terminal/exit-code.js';
 import { PROTOCOLS, PROTOCOLS_TEXT, exploreAsAsked, mutantFor, recipeFor, walkAtRandom } from './exploration.js';
-import { saveGraph } from './graph-file.js';
 import { saveRun } from './save-run.js';
 import { MAX_THREADS, bytes, collect, notNegative, positive, wholeNumber } from '../terminal/options.js';
-import { openRun } from '../terminal/stage.js';
 import { paintVerdict } from '../terminal/terminal.js';
 import { UsageError } from '../terminal/usage-error.js';
 import { exploreWhole, isWholeMutant } from './whole.js';
@@ -113,12 +111,12 @@ export const exploreCommand = () =>
         await tellWalk(walkAtRandom(recipe, mutant, { ...options, random: options.random }), wanted, options);
         return;
       }
-      if (options.graph !== undefined) saveGraph(protocolOf(recipe), options.symmetry, options.graph, mutant?.id);
+      if (options.graph !== undefined) (await import('./graph-file.js')).saveGraph(protocolOf(recipe), options.symmetry, options.graph, mutant?.id);
       const report = await exploreAsAsked(recipe, mutant, options);
       if (options.trace !== undefined) saveRun(traceText(report, violationOf(report.exploration, wanted)), options.trace);
       console.log(options.json ? JSON.stringify(exploreJson(report, wanted)) : describeExploration(report, { paint: paintVerdict, ...(wanted && { wanted }) }).join('\n'));
       process.exitCode = exitCodeOf(report.exploration.verdict, options.strict);
-      if (options.open === true) await openRun('run.ndjson', traceText(report, violationOf(report.exploration, wanted)));
+      if (options.open === true) await showInPage(traceText(report, violationOf(report.exploration, wanted)));
     });
 
 async function tellWalk(report: WalkReport, wanted: readonly string[] | undefined, { trace, json, strict, open }: { trace?: string | undefined; json?: true | undefined; strict?: true | undefined; open?: true | undefined }): Promise<void> {
@@ -126,8 +124,10 @@ async function tellWalk(report: WalkReport, wanted: readonly string[] | undefine
   if (trace !== undefined) saveRun(traceText(report, violation), trace);
   console.log(json ? JSON.stringify(walkJson(report, wanted)) : describeWalk(report, { paint: paintVerdict, ...(wanted && { wanted }) }).join('\n'));
   process.exitCode = exitCodeOf(report.result.verdict, strict);
-  if (open === true) await openRun('run.ndjson', traceText(report, violation));
+  if (open === true) await showInPage(traceText(report, violation));
 }
+
+const showInPage = async (trace: string | undefined): Promise<void> => (await import('../terminal/stage.js')).openRun('run.ndjson', trace);
 
 const isReconfiguring = (mutant?: string): boolean => RECONFIGURATION_MUTANTS.some(({ id }) => id === mutant);
 

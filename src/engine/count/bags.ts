@@ -6,8 +6,8 @@
 /** The parts of a cluster that go together: how many acceptors each is. Equal ones follow each other. */
 export type Weights = readonly number[];
 
-/** A way in which a step leads from one list of classes to another: how many messages it adds, and for how many orders it stands. */
-export type Visit = (classes: Int32Array, said: number, ways: number) => void;
+/** A way in which a step leads from the list of classes in a slot to another: how many messages it adds, and for how many orders it stands. */
+export type Visit = (slot: number, classes: Int32Array, said: number, ways: number) => void;
 
 export class Bags {
   private readonly slots = new Map<number, number>();
@@ -16,7 +16,7 @@ export class Bags {
   private readonly sorted: Int32Array;
 
   /** `classes`: how many there are; `lengths`: no more can be said. */
-  constructor(private readonly weights: Weights, private readonly classes: number, private readonly lengths: number) {
+  constructor(private readonly weights: Weights, private readonly classes: number, readonly lengths: number) {
     this.sorted = new Int32Array(weights.length);
   }
 
@@ -51,27 +51,33 @@ export class Bags {
   /** Adds the states of a bag of others, after so much more was said in so many ways. */
   addFrom(others: Bags, from: number, list: Int32Array, said: number, ways: number): void {
     const to = this.slotOf(list) + said;
-    const { sums, lengths } = this;
-    const { sums: states } = others;
-    for (let length = 0; length < lengths - said; length++) sums[to + length]! += states[from + length]! * ways;
+    const { sums } = this;
+    const { sums: states, lengths } = others;
+    for (let length = 0; length < lengths; length++) sums[to + length]! += states[from + length]! * ways;
   }
 
   /** Calls back with each list of classes, and the slot of its states. */
   forEach(visit: (list: Int32Array, slot: number) => void): void {
     const list = new Int32Array(this.weights.length);
-    for (const [key, slot] of this.slots) {
+    this.slots.forEach((slot, key) => {
       let rest = key;
       for (let part = list.length - 1; part >= 0; part--) {
         list[part] = rest % this.classes;
         rest = Math.floor(rest / this.classes);
       }
       visit(list, slot);
-    }
+    });
   }
 
-  /** The states of a slot, by how much was said. */
-  at(slot: number): Float64Array {
-    return this.sums.subarray(slot, slot + this.lengths);
+  /** Adds the states of a slot to others, by how much was said, and so much more; returns how many they are. */
+  addTo(states: Float64Array, slot: number, more: number): number {
+    const { sums, lengths } = this;
+    let all = 0;
+    for (let said = 0; said < lengths; said++) {
+      states[more + said]! += sums[slot + said]!;
+      all += sums[slot + said]!;
+    }
+    return all;
   }
 
   /** Memory, more or less. */
@@ -86,25 +92,23 @@ export class Bags {
   }
 }
 
-/** All ways in which some of the acceptors in these classes take a step and the others do not. */
-export function branch(weights: Weights, list: Int32Array, stays: readonly number[], takes: readonly number[], visit: Visit): void {
-  const after = new Int32Array(list.length);
+/** Makes what visits, for a list of classes, all ways in which some of its acceptors take a step and the others do not. */
+export function branching(weights: Weights, stays: readonly number[], takes: readonly number[], visit: Visit): (list: Int32Array, slot: number) => void {
+  const after = new Int32Array(weights.length);
   /** `taken`: how many before this part, in the same class, take the step: those that do come first. */
-  const go = (part: number, said: number, ways: number, run: number, taken: number): void => {
-    if (part === list.length) {
-      visit(after, said, ways);
-      return;
+  const go = (list: Int32Array, slot: number, first: number, said: number, ways: number, run: number, taken: number): void => {
+    for (let part = first; part < weights.length; part++, run++) {
+      const one = list[part]!;
+      if (part === 0 || one !== list[part - 1] || weights[part] !== weights[part - 1]) run = taken = 0;
+      if (takes[one]! >= 0 && taken === run) {
+        after[part] = takes[one]!;
+        go(list, slot, part + 1, said + weights[part]!, ways, run + 1, taken + 1);
+      }
+      after[part] = stays[one]!;
+      // Of n alike, k can take the step in n! / (k! (n - k)!) ways: one factor for each that does not.
+      ways = (ways * (run + 1)) / (run + 1 - taken);
     }
-    const isAlike = part > 0 && list[part] === list[part - 1] && weights[part] === weights[part - 1];
-    const [before, steps] = isAlike ? [run, taken] : [0, 0];
-    const next = takes[list[part]!]!;
-    if (next >= 0 && steps === before) {
-      after[part] = next;
-      go(part + 1, said + weights[part]!, ways, before + 1, steps + 1);
-    }
-    after[part] = stays[list[part]!]!;
-    // Of n alike, k can take the step in n! / (k! (n - k)!) ways: one factor for each that does not.
-    go(part + 1, said, (ways * (before + 1)) / (before + 1 - steps), before + 1, steps);
+    visit(slot, after, said, ways);
   };
-  go(0, 0, 1, 0, 0);
+  return (list, slot) => go(list, slot, 0, 0, 1, 0, 0);
 }

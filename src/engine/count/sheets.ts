@@ -3,7 +3,7 @@ import type { Check } from '../invariants/invariants.js';
 import { bitsIn, lowestBit } from '../space/inputs.js';
 import type { Space } from '../space/space.js';
 import type { BallotOrder } from './ballot-order.js';
-import { Bags, branch } from './bags.js';
+import { Bags, branching } from './bags.js';
 import type { Weights } from './bags.js';
 import type { Offers } from './offers.js';
 import { Uncountable } from './offers.js';
@@ -39,7 +39,6 @@ interface Ahead {
 }
 
 export class SheetCounter {
-  private readonly lengths: number;
   private readonly result: Totals;
   private readonly mergesValues: boolean;
   private done = 0;
@@ -51,23 +50,23 @@ export class SheetCounter {
     const { ballots, actions, values } = space.inputs;
     // A list of classes is one number, which must be exact.
     if (Math.max(...order.cuts.map(({ rows }) => rows.length)) ** weights.length > Number.MAX_SAFE_INTEGER) throw new Uncountable();
-    this.lengths = 2 * ballots * space.tables.length + 1;
+    const lengths = 2 * ballots * space.tables.length + 1;
     this.mergesValues = space.canonical.applied.values;
     const most = actions.length * space.tables.length + ballots * (values + 1);
-    this.result = { states: new Float64Array(this.lengths + 2 * ballots), counts: new Float64Array(actions.length + 2), degrees: new Float64Array(most + 1) };
+    this.result = { states: new Float64Array(lengths + 2 * ballots), counts: new Float64Array(actions.length + 2), degrees: new Float64Array(most + 1) };
   }
 
   /** Yields now and then. Throws Uncountable, also where numbers would not be exact. */
   *totals(): Generator<Counted, Totals> {
-    const first = this.bags(0);
+    const first = this.bags(0, 1);
     first.add(new Int32Array(this.weights.length).fill(this.order.start), 0, 1);
     yield* this.goOn(0, first, { bits: 0, values: 0, choices: 0 }, { part: 1, bytes: 0 });
     if (this.met > Number.MAX_SAFE_INTEGER || this.result.counts.some((steps) => steps > Number.MAX_SAFE_INTEGER)) throw new Uncountable();
     return this.result;
   }
 
-  private bags(stage: number): Bags {
-    return new Bags(this.weights, this.order.cuts[stage]!.rows.length, this.lengths);
+  private bags(stage: number, lengths: number): Bags {
+    return new Bags(this.weights, this.order.cuts[stage]!.rows.length, lengths);
   }
 
   private *goOn(ballot: number, bags: Bags, sent: Sent, ahead: Ahead): Generator<Counted, void> {
@@ -103,11 +102,11 @@ export class SheetCounter {
   private after(stage: number, bags: Bags, input: number | null, isFollowed?: (at: number) => boolean): Bags {
     const { stays, takes } = this.order.cuts[stage]!;
     const taken = takes.map((ways) => (input === null ? -1 : ways[input]!));
-    const after = this.bags(stage + 1);
+    const after = this.bags(stage + 1, bags.lengths + (input === null ? 0 : this.space.tables.length));
+    const branch = branching(this.weights, stays, taken, (slot, classes, said, ways) => after.addFrom(bags, slot, classes, said, ways));
     let at = 0;
     bags.forEach((list, slot) => {
-      if (isFollowed?.(at++) === false) return;
-      branch(this.weights, list, stays, taken, (classes, said, ways) => after.addFrom(bags, slot, classes, said, ways));
+      if (isFollowed?.(at++) !== false) branch(list, slot);
     });
     return after;
   }
@@ -142,11 +141,7 @@ export class SheetCounter {
     const messages = bitsIn(sent);
     const unsent = inputs.ballots - bitsIn(sent & inputs.prepares);
     bags.forEach((list, slot) => {
-      let all = 0;
-      bags.at(slot).forEach((count, said) => {
-        states[messages + said]! += count;
-        all += count;
-      });
+      const all = bags.addTo(states, slot, messages);
       let degree = unsent + choices;
       for (let part = 0; part < list.length; part++) {
         for (let open = tables[0]!.changes[rows[list[part]!]!]! & sent; open !== 0; open &= open - 1) {

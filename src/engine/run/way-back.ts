@@ -3,8 +3,8 @@
  * could come before are made, and one that is in the table, a level lower, and does lead here is as good as any. The
  * smallest is taken, so that the way does not depend on the order of the search.
  */
-import { blockOf, placeOf, rowEntries } from '../space/blocks.js';
-import { arriving } from '../space/inputs.js';
+import { blockOf, placeOf, rowEntries, standingFor } from '../space/blocks.js';
+import { arriving, lowestBit } from '../space/inputs.js';
 import { successorsOf } from '../space/successors.js';
 import type { Place, Space } from '../space/space.js';
 import { keyOf, placeAt } from '../space/space.js';
@@ -43,14 +43,16 @@ function* candidates(space: Space, { sent, rows }: Place): Generator<Place> {
   const available = arriving(inputs, sent) | inputs.spontaneous;
   const block = blockOf(blocks, sent >>> inputs.ballots);
   for (const [acceptor, row] of rows.entries()) {
-    const place = placeOf(blocks, acceptor, block, row);
     const table = tables[acceptor]!;
     const { first, end } = rowEntries(blocks, acceptor, block);
     for (let entry = first; entry < end; entry++) {
       const before = blocks.row[entry]!;
       if (before === row) continue;
-      const leads = inputs.actions.some((_, input) => ((available >>> input) & 1) === 1 && placeOf(blocks, acceptor, block, table.next[before * width + input]!) === place);
-      if (leads) yield { sent, rows: rows.map((old, a) => (a === acceptor ? before : old)) };
+      for (let open = table.changes[before]! & available; open !== 0; open &= open - 1) {
+        if (standingFor(blocks, acceptor, block, table.next[before * width + lowestBit(open)]!) !== row) continue;
+        yield { sent, rows: rows.map((old, a) => (a === acceptor ? before : old)) };
+        break;
+      }
     }
   }
 }

@@ -131,12 +131,14 @@ function assemble({ tables, inputs, reduction }: BlockSources, mask: number, of:
     votes: new Uint32Array(entries),
     settled: new Uint32Array(entries),
   };
+  /** Row -> its place in the part at hand. One more, for steps that no run has. */
+  const places = new Int32Array(Math.max(...kinds.map(({ rows }) => rows.length)) + 1);
   let base = 0;
   for (const { kind, block, proposals, rows, merged } of parts) {
     const table = kinds[kind]!;
     blocks.base[kind * count + block] = base;
     blocks.size[kind * count + block] = rows.length;
-    const places = new Map(Array.from(rows, (row, place) => [row, place]));
+    rows.forEach((row, place) => (places[row] = place));
     if (merged !== null) rowsMerged[kind * count + block] = merged;
     rows.forEach((row, place) => {
       const entry = base + place;
@@ -148,11 +150,12 @@ function assemble({ tables, inputs, reduction }: BlockSources, mask: number, of:
       // Inputs that go with other proposals lead out of the block; they are never taken.
       for (let input = 0; input < width; input++) {
         const after = table.next[row * width + input]!;
-        const there = places.get(merged === null ? after : merged[after]!) ?? 0;
+        const there = places[merged === null ? after : merged[after]!] ?? 0;
         blocks.next[entry * width + input] = there;
         if (merged !== null && there === place) blocks.changes[entry] &= ~(1 << input);
       }
     });
+    rows.forEach((row) => (places[row] = 0));
     base += rows.length;
   }
   return blocks;
@@ -175,10 +178,13 @@ export function rowEntries(blocks: Blocks, acceptor: number, block: number): { r
   return { first, end: first + blocks.size[blocks.kindOf[acceptor]! * blocks.count + block]! };
 }
 
+/** The row that stands for the acceptor's row in the block. */
+export const standingFor = ({ merged, kindOf, count }: Blocks, acceptor: number, block: number, row: number): number => (merged === null ? row : merged[kindOf[acceptor]! * count + block]![row]!);
+
 /** The place of the acceptor's row in the block; -1 if it is not there. */
 export function placeOf(blocks: Blocks, acceptor: number, block: number, given: number): number {
-  const { merged, row: rows, kindOf, count } = blocks;
-  const row = merged === null ? given : merged[kindOf[acceptor]! * count + block]![given]!;
+  const { row: rows } = blocks;
+  const row = standingFor(blocks, acceptor, block, given);
   const { first, end } = rowEntries(blocks, acceptor, block);
   let [low, high] = [first, end - 1];
   while (low <= high) {

@@ -15,7 +15,8 @@ export function renameValues(data: unknown, to: readonly Value[]): unknown {
   return typeof renamed.value === 'number' && typeof renamed.ballot === 'number' ? renameVote(renamed as unknown as Vote, to) : renamed;
 }
 
-export const renameHistory = (history: History, to: readonly Value[]): History => inOrder(renameValues(history, to) as History);
+export const renameHistory = ({ promises, votes, nacks }: History, to: readonly Value[]): History =>
+  inOrder({ promises: promises.map((promise) => (promise.vote === null ? promise : { ...promise, vote: renameVote(promise.vote, to) })), votes: votes.map((vote) => renameVote(vote, to)), nacks });
 
 /** The acceptor with its values renamed, its sets in order again. */
 export const renameAcceptor = ({ state, history }: Acceptor, to: readonly Value[]): Acceptor => ({ state: renameValues(state, to), history: renameHistory(history, to) });

@@ -77,13 +77,31 @@ function including(text: string, letter: string): string {
   return text.slice(0, at) + letter + text.slice(at);
 }
 
-/** More than there are of anything here: two numbers below it make one. */
-export const MANY = 2 ** 26;
+/** A number for each pair of numbers. One key made of both would soon be too large for V8 to keep it without allocating. */
+export class Pairs {
+  private readonly maps: (Map<number, number> | undefined)[] = [];
+
+  /** `few`: the one of both of which there are fewer. */
+  get(few: number, many: number): number | undefined {
+    return this.maps[few]?.get(many);
+  }
+
+  set(few: number, many: number, value: number): number {
+    (this.maps[few] ??= new Map()).set(many, value);
+    return value;
+  }
+}
+
+/** The numbers of the next state and of the answer. */
+interface Outcome {
+  readonly state: number;
+  readonly answer: number;
+}
 
 /** A row is a pair: what the acceptor remembers, and what it has said. Many rows share one of the two, and what the machine does depends on the first only. */
 export class Rows {
   readonly list: Acceptor[] = [];
-  private readonly ids = new Map<number, number>();
+  private readonly ids = new Pairs();
   private readonly states = new Distinct<unknown>((state) => JSON.stringify(state));
   private readonly histories = new Histories();
   private readonly answers = new Distinct<readonly Reply[]>((answer) => JSON.stringify(answer));
@@ -92,10 +110,10 @@ export class Rows {
   /** For each row the numbers of its state and of its history. */
   private readonly stateOf: number[] = [];
   private readonly historyOf: number[] = [];
-  /** A state and an input -> the next state and the answer, a pair like this one. */
-  private readonly local = new Map<number, number>();
-  /** A history and an answer -> the history after it. */
-  private readonly longer = new Map<number, number>();
+  /** State s, input i: at s * inputs + i. */
+  private readonly local = new Map<number, Outcome>();
+  /** An answer and a history -> the history after it. */
+  private readonly longer = new Pairs();
   /** Row r, input i: at r * inputs + i the row after it, -1 as long as nobody has asked. */
   readonly next: number[] = [];
 
@@ -108,7 +126,7 @@ export class Rows {
   /** -1 if there is no such row. */
   find({ state, history }: Acceptor): number {
     const [remembered, said] = [this.states.find(state), this.histories.distinct.find(history)];
-    return remembered < 0 || said < 0 ? -1 : (this.ids.get(said * MANY + remembered) ?? -1);
+    return remembered < 0 || said < 0 ? -1 : (this.ids.get(remembered, said) ?? -1);
   }
 
   step(row: number, input: number): number {
@@ -119,7 +137,7 @@ export class Rows {
 
   /** What the acceptor answers to the input: a number, the same for equal answers. */
   answerTo(row: number, input: number): number {
-    return Math.floor(this.localStep(this.stateOf[row]!, input) / MANY);
+    return this.localStep(this.stateOf[row]!, input).answer;
   }
 
   /** The number of what the acceptor has said. */
@@ -132,11 +150,10 @@ export class Rows {
   }
 
   private pair(state: number, history: number): number {
-    const key = history * MANY + state;
-    const known = this.ids.get(key);
+    const known = this.ids.get(state, history);
     if (known !== undefined) return known;
     if (this.list.length >= MAX_ROWS) throw new LimitError('ACCEPTOR_TOO_LARGE', `the acceptor has more than ${MAX_ROWS} local states within these bounds`, 'use fewer ballots or values');
-    this.ids.set(key, this.list.length);
+    this.ids.set(state, history, this.list.length);
     this.stateOf.push(state);
     this.historyOf.push(history);
     for (let input = this.inputs.actions.length; input > 0; input--) this.next.push(-1);
@@ -144,29 +161,27 @@ export class Rows {
   }
 
   private take(row: number, input: number): number {
-    const local = this.localStep(this.stateOf[row]!, input);
-    return this.pair(local % MANY, this.after(this.historyOf[row]!, Math.floor(local / MANY)));
+    const { state, answer } = this.localStep(this.stateOf[row]!, input);
+    const said = this.historyOf[row]!;
+    // Most answers are refusals, which add nothing.
+    const history = this.messages[answer] === '' ? said : (this.longer.get(answer, said) ?? this.longer.set(answer, said, this.after(said, answer)));
+    return history === said && state === this.stateOf[row] ? row : this.pair(state, history);
   }
 
-  private localStep(state: number, input: number): number {
-    const key = input * MANY + state;
+  private localStep(state: number, input: number): Outcome {
+    const key = state * this.inputs.actions.length + input;
     const known = this.local.get(key);
     if (known !== undefined) return known;
     const { state: after, replies } = localStep(this.machine, this.states.list[state], this.inputs.actions[input]!);
-    const outcome = this.answers.idOf(replies) * MANY + this.states.idOf(after);
+    const outcome = { answer: this.answers.idOf(replies), state: this.states.idOf(after) };
     this.local.set(key, outcome);
     return outcome;
   }
 
   private after(said: number, answer: number): number {
-    const key = answer * MANY + said;
-    const known = this.longer.get(key);
-    if (known !== undefined) return known;
     const saying = (before: History): History => afterStep(this.protocol.leader, before, { state: null, replies: this.answers.list[answer]! }).history;
     // Histories are sets that only grow: an answer adds the same to each.
     const messages = (this.messages[answer] ??= this.histories.textOf(saying(EMPTY_HISTORY)));
-    const after = this.histories.with(said, messages, () => saying(this.histories.distinct.list[said]!));
-    this.longer.set(key, after);
-    return after;
+    return this.histories.with(said, messages, () => saying(this.histories.distinct.list[said]!));
   }
 }

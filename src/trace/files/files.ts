@@ -1,7 +1,6 @@
 /** Opens what a command line names: files, folders, standard input; compressed or not. Needs Node. */
 import { createReadStream, statSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
-import process from 'node:process';
 import { TraceError, traceError } from '../parse/errors.js';
 import { showText } from '../parse/show.js';
 import { asUtf8 } from './encoding.js';
