@@ -105,6 +105,11 @@ export class Part {
     else this.table.forEach((keys, at) => visit(keys, at, keys[at + this.words - 1]! >>> LEVEL_SHIFT));
   }
 
+  /** Before states are taken back: so many of each level are there for all parts. */
+  makeRoom(levels: readonly number[]): void {
+    if (!this.levels.keeps) this.table.reserve(levels.reduce((sum, states) => sum + states, 0) / this.share.of);
+  }
+
   /** Takes back a saved state if it is its own; `last` is the level to go on with. Where levels are kept, they come in their order. */
   takeBack(keys: Uint32Array, at: number, last: number): void {
     if (ownerOf(keys, at, this.words, this.share.of) !== this.share.id) return;

@@ -98,3 +98,12 @@ describe('layout', () => {
     );
   });
 });
+
+it('a table that has made room takes the states of another, in the order of their hashes, without growing (50,000 states)', () => {
+  const [from, to, fresh] = [new StateTable(2, false), new StateTable(2, false), new Int32Array(1)];
+  for (let state = 1; state <= 50_000; state++) from.addAll(Uint32Array.of(state, 0), 1, 1, fresh);
+  to.reserve(from.size);
+  const { bytes } = to;
+  from.forEach((data, at) => to.addAll(Uint32Array.of(data[at]!, 0), 1, 1, fresh));
+  expect([to.size, to.bytes]).toEqual([50_000, bytes]);
+});

@@ -67,6 +67,13 @@ export class StateTable {
     return { words: this.words, segments: this.segments };
   }
 
+  /** Makes room for so many states. Those of another table come in the order of their hashes: without room for all they would pile up at one end. */
+  reserve(states: number): void {
+    for (let id = 0; id < this.segments.length; id++) {
+      while (this.segments[id]!.slots * MAX_LOAD * 2 ** this.segments[id]!.depth < states) this.grow(id);
+    }
+  }
+
   /** Adds those of the `count` states in `keys` that are new, with this tag (1 to 255); writes their places in `keys` to `fresh`; returns how many. */
   addAll(keys: Uint32Array, count: number, tag: number, fresh: Int32Array): number {
     if (this.words !== 2) return this.addAnyWidth(keys, count, tag, fresh);

@@ -168,6 +168,7 @@ function forEachChunk(path: string, visit: (chunk: Uint8Array<ArrayBuffer>) => v
 export function restore(dir: string, { files, words, levels }: Checkpoint, part: Part): void {
   const last = levels.length - 1;
   const size = words * 4;
+  part.makeRoom(levels);
   if (!part.levels.keeps) for (const { file } of files) takeBack(join(dir, file), 0, Infinity, part, last);
   else {
     const starts = files.map(() => 0);
