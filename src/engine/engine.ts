@@ -12,7 +12,7 @@ import { namesOf } from '../../model/names.js';
 import type { Cluster, Synod } from '../../model/synod.js';
 import type { Verdict } from '../../model/rules/rules.js';
 import type { Names } from '../../model/words.js';
-import type { ActionCounts, Explored, Glimpse, Limit, Progress, SearchGoal, SearchLimits, SearchResult } from './search/search.js';
+import type { ActionCounts, Explored, Glimpse, Limit, Progress, SearchGoal, SearchLimits, SearchOptions, SearchResult } from './search/search.js';
 import { Search, added, isOutOfMemory, toItsEnd } from './search/search.js';
 import { sheetsOf } from './sweep/sheets.js';
 import type { Sheets } from './sweep/sheets.js';
@@ -114,9 +114,14 @@ const SWEPT_BYTES = 2 ** 31;
 /** Sweeps the space: null if it cannot, a glimpse if it was interrupted. Yields now and then. */
 export type Sweeping = () => Generator<undefined, Explored | Glimpse | null>;
 
+interface Ways extends Pick<SearchOptions, 'save' | 'wantsToSave'> {
+  readonly count?: Counting | undefined;
+  readonly sweeping?: Sweeping;
+}
+
 /** Searches a little; if that is not the end, counts or sweeps the whole space, and if that is not possible goes on searching. Yields now and then. */
-export function* exploring(plan: Plan, limits: Limits, { count, sweeping = () => sweepingAlone(plan, sheetsFor(plan, limits), limits) }: { readonly count?: Counting | undefined; readonly sweeping?: Sweeping } = {}): Generator<undefined, Explored> {
-  const search = new Search({ space: plan.space, goal: plan.goal, limits });
+export function* exploring(plan: Plan, limits: Limits, { count, sweeping = () => sweepingAlone(plan, sheetsFor(plan, limits), limits), ...saving }: Ways = {}): Generator<undefined, Explored> {
+  const search = new Search({ space: plan.space, goal: plan.goal, limits, ...saving });
   const rounds = search.run();
   let glimpse: Glimpse | null = null;
   let untried = maySweep(limits) ? count : undefined;

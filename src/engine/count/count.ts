@@ -15,24 +15,38 @@ import type { Check } from '../invariants/invariants.js';
 import { ALWAYS, checkOf, isAnsweredTogether } from '../invariants/invariants.js';
 import { MAX_DEGREE } from '../search/part.js';
 import type { Explored, Finding, Progress, SearchGoal } from '../search/search.js';
+import { added } from '../search/search.js';
 import type { Space } from '../space/space.js';
 import { keyOf } from '../space/space.js';
 import type { BallotOrder } from './ballot-order.js';
 import { ballotOrderOf } from './ballot-order.js';
 import { cycleTypes } from './cycles.js';
 import { Offers, Uncountable } from './offers.js';
-import type { Totals } from './sheets.js';
+import type { Takes, Totals } from './sheets.js';
 import { SheetCounter } from './sheets.js';
 
 /** Null if the space cannot be counted in so much memory, or if something may break in it. Yields now and then. */
-export function* counting(space: Space, { properties }: SearchGoal, maxBytes: number): Generator<Progress, Explored | null> {
+export function* counting(space: Space, goal: SearchGoal, maxBytes: number): Generator<Progress, Explored | null> {
+  const part = yield* countingPart(space, goal, maxBytes, () => true);
+  return part === null ? null : addedUp(space, [part]);
+}
+
+export interface CountedPart {
+  /** For each way in which acceptors are exchanged. */
+  readonly totals: readonly Totals[];
+  readonly bytes: number;
+  readonly findings: readonly Finding[];
+}
+
+/** The same for the pieces that are taken. */
+export function* countingPart(space: Space, { properties }: SearchGoal, maxBytes: number, takes: Takes): Generator<Progress, CountedPart | null> {
   const order = orderOf(space);
   if (order === null || disjointQuorums(space.protocol.quorums) !== null) return null;
   try {
     const offers = Array.from({ length: space.inputs.ballots }, (_, index) => new Offers(space, index + 1));
     const findings = properties.filter(({ kind }) => kind === 'possibility').map((property) => shown(space, offers, property));
     const checks = properties.filter((property) => property.kind === 'state' && !isAnsweredTogether(space, property)).map((property) => freshCheck(space, property));
-    return yield* summingUp(space, { order, offers, checks: checks.filter((check) => check !== ALWAYS), maxBytes }, findings);
+    return yield* summingUp(space, { order, offers, checks: checks.filter((check) => check !== ALWAYS), maxBytes, takes }, findings);
   } catch (error) {
     if (error instanceof Uncountable) return null;
     throw error;
@@ -91,15 +105,19 @@ interface Plan {
   readonly offers: readonly Offers[];
   readonly checks: readonly Check[];
   readonly maxBytes: number;
+  readonly takes: Takes;
 }
 
-function* summingUp(space: Space, { order, offers, checks, maxBytes }: Plan, findings: readonly Finding[]): Generator<Progress, Explored> {
-  const types = cycleTypes(space.tables.length).slice(0, space.canonical.applied.acceptors ? undefined : 1);
-  const all = types.reduce((sum, { ways }) => sum + ways, 0n);
+const typesOf = ({ tables, canonical }: Space) => cycleTypes(tables.length).slice(0, canonical.applied.acceptors ? undefined : 1);
+const waysOf = (types: readonly { readonly ways: bigint }[]): bigint => types.reduce((sum, { ways }) => sum + ways, 0n);
+
+function* summingUp(space: Space, { order, offers, checks, maxBytes, takes }: Plan, findings: readonly Finding[]): Generator<Progress, CountedPart> {
+  const types = typesOf(space);
+  const all = waysOf(types);
   const parts: Totals[] = [];
-  let most = 0;
-  for (const [index, { lengths }] of types.entries()) {
-    const sheets = new SheetCounter(space, order, offers, index === 0 ? checks : [], lengths);
+  let [most, met] = [0, 0n];
+  for (const [index, { lengths, ways }] of types.entries()) {
+    const sheets = new SheetCounter(space, order, offers, index === 0 ? checks : [], lengths, takes);
     const totals = sheets.totals();
     for (let next = totals.next(); ; next = totals.next()) {
       if (next.done) {
@@ -109,16 +127,29 @@ function* summingUp(space: Space, { order, offers, checks, maxBytes }: Plan, fin
       const { done, bytes } = next.value;
       most = Math.max(most, bytes);
       if (most > maxBytes) throw new Uncountable();
-      yield { states: Number(BigInt(sheets.met) / all), bytes, done: (index + done) / types.length };
+      yield { states: Number((met + ways * BigInt(sheets.met)) / all), bytes, done: (index + done) / types.length };
     }
+    met += ways * BigInt(sheets.met);
   }
+  return { totals: parts, bytes: most, findings };
+}
+
+/** Of parts that have taken each piece once. Null where numbers would not be exact. */
+export function addedUp(space: Space, counted: readonly CountedPart[]): Explored | null {
+  const types = typesOf(space);
+  const all = waysOf(types);
+  const parts = types.map((_, type): Totals => {
+    const sumOf = (name: keyof Totals): Float64Array => added(counted.map(({ totals }) => totals[type]![name]));
+    return { states: sumOf('states'), counts: sumOf('counts'), degrees: sumOf('degrees') };
+  });
+  if (parts.some(({ states, counts }) => Math.max(states.reduce((sum, some) => sum + some), ...counts) > Number.MAX_SAFE_INTEGER)) return null;
   const mean = (of: (totals: Totals) => Float64Array): Float64Array =>
     of(parts[0]!).map((_, at) => {
       const sum = parts.reduce((total, part, index) => total + types[index]!.ways * BigInt(of(part)[at]!), 0n);
       if (sum % all !== 0n) throw new Error('states up to the exchange of acceptors were not counted right');
       return Number(sum / all);
     });
-  return exploredOf({ states: mean(({ states }) => states), counts: mean(({ counts }) => counts), degrees: mean(({ degrees }) => degrees) }, most, findings);
+  return exploredOf({ states: mean(({ states }) => states), counts: mean(({ counts }) => counts), degrees: mean(({ degrees }) => degrees) }, counted.reduce((sum, { bytes }) => sum + bytes, 0), counted[0]!.findings);
 }
 
 function exploredOf({ states, counts, degrees }: Totals, bytes: number, findings: readonly Finding[]): Explored {

@@ -23,6 +23,9 @@ export interface Counted {
   readonly bytes: number;
 }
 
+/** Asked before each piece of the work, in the same order by all who share it: whether it is to be counted here. */
+export type Takes = () => boolean;
+
 /** What leaders have sent so far. */
 interface Sent {
   readonly bits: number;
@@ -46,7 +49,7 @@ export class SheetCounter {
   met = 0;
 
   /** `weights`: acceptors that count as one; `checks`: asked where nothing was sent in the highest ballot. */
-  constructor(private readonly space: Space, private readonly order: BallotOrder, private readonly offers: readonly Offers[], private readonly checks: readonly Check[], private readonly weights: Weights) {
+  constructor(private readonly space: Space, private readonly order: BallotOrder, private readonly offers: readonly Offers[], private readonly checks: readonly Check[], private readonly weights: Weights, private readonly takes: Takes) {
     const { ballots, actions, values } = space.inputs;
     // A list of classes is one number, which must be exact.
     if (Math.max(...order.cuts.map(({ rows }) => rows.length)) ** weights.length > Number.MAX_SAFE_INTEGER) throw new Uncountable();
@@ -56,12 +59,11 @@ export class SheetCounter {
     this.result = { states: new Float64Array(lengths + 2 * ballots), counts: new Float64Array(actions.length + 2), degrees: new Float64Array(most + 1) };
   }
 
-  /** Yields now and then. Throws Uncountable, also where numbers would not be exact. */
+  /** Yields now and then. Throws Uncountable. */
   *totals(): Generator<Counted, Totals> {
     const first = this.bags(0, 1);
     first.add(new Int32Array(this.weights.length).fill(this.order.start), 0, 1);
     yield* this.goOn(0, first, { bits: 0, values: 0, choices: 0 }, { part: 1, bytes: 0 });
-    if (this.met > Number.MAX_SAFE_INTEGER || this.result.counts.some((steps) => steps > Number.MAX_SAFE_INTEGER)) throw new Uncountable();
     return this.result;
   }
 
@@ -72,8 +74,9 @@ export class SheetCounter {
   private *goOn(ballot: number, bags: Bags, sent: Sent, ahead: Ahead): Generator<Counted, void> {
     const { ballots, values } = this.space.inputs;
     const bytes = ahead.bytes + bags.bytes;
-    if (ballot === ballots) {
-      this.sumUp(bags, sent);
+    // A piece is the last two ballots: all must go through those before, which is little beside them.
+    if (ballot === ballots || (ballot === Math.max(0, ballots - 2) && !this.takes())) {
+      if (ballot === ballots) this.sumUp(bags, sent);
       this.done += ahead.part;
       yield { done: this.done, bytes };
       return;

@@ -1,5 +1,7 @@
 /** What threads are told to do, and what they tell. */
 import type { Checkpoint, SavedPart } from './checkpoint-node.js';
+import type { CountedPart } from '../count/count.js';
+import type { HandOver } from './hand-over.js';
 import type { LevelsImage } from '../search/levels.js';
 import type { SearchLimits, Tally } from '../search/search.js';
 import type { Meeting } from './shared-search.js';
@@ -8,7 +10,14 @@ import type { SweepPart } from '../sweep/sweep.js';
 import type { TableImage } from '../search/visited.js';
 
 /** What a thread is to do, once it has made the space. */
-export type WorkerTask = SearchTask | SweepTask;
+export type WorkerTask = CountTask | SearchTask | SweepTask;
+
+export interface CountTask {
+  readonly kind: 'count';
+  /** Shared: which pieces are taken. */
+  readonly ledger: Int32Array;
+  readonly maxBytes: number;
+}
 
 export interface SweepTask {
   readonly kind: 'sweep';
@@ -26,6 +35,7 @@ export interface SearchTask {
   /** The number of the next checkpoint. */
   readonly serial: number;
   readonly resumed?: Checkpoint;
+  readonly handedOver?: HandOver;
 }
 
 /** What a thread has at its end. */
@@ -46,5 +56,15 @@ export interface SweepReport {
   readonly part: SweepPart;
 }
 
+export interface CountReport {
+  readonly kind: 'counted';
+  readonly part: CountedPart | null;
+}
+
+/** The thread has made the space. */
+export interface Ready {
+  readonly kind: 'ready';
+}
+
 export type Attempt = SavedPart | Unsaved;
-export type FromWorker = Attempt | PartReport | SweepReport;
+export type FromWorker = Attempt | CountReport | PartReport | Ready | SweepReport;

@@ -1,8 +1,11 @@
 /**
  * Exploration that stays responsive, on one thread or on several. A search shares the states by their hashes, and may be
- * saved now and then; a sweep shares the sheets.
+ * saved now and then; a sweep shares the sheets, and a count its pieces.
  */
 import { counting } from '../count/count.js';
+import { countingWith } from './count-node.js';
+import type { HandOver } from './hand-over.js';
+import { handOver, takeOver } from './hand-over.js';
 import { CheckpointError, CrewError } from './errors.js';
 import type { Checkpoint } from './checkpoint-node.js';
 import { findingsOf, makeFolder, readCheckpoint, restore, writeManifest, writePart } from './checkpoint-node.js';
@@ -29,7 +32,7 @@ import { StateTable } from '../search/visited.js';
 
 export interface ThreadOptions extends SearchLimits, Pick<ExploreOptions, 'sweep'> {
   readonly threads: number;
-  /** One thread searches so many states before others join in. Default: as many as that pays for. */
+  /** One thread searches so many states before others join in, ready or not, and counts none alone. Default: as many as that pays for. */
   readonly alone?: number;
   readonly checkpoint?: CheckpointOptions;
   /** Told what went wrong without ending the search. */
@@ -68,9 +71,10 @@ export function searchPart(plan: Plan, task: SearchTask, patience: number, tell:
     },
     ...(more.wantsToSave && { wantsToSave: more.wantsToSave }),
   });
-  const { resumed, dir } = task;
+  const { resumed, handedOver, dir } = task;
   if (resumed !== undefined && dir !== undefined) restore(dir, resumed, search.part);
-  const rounds = search.run(resumed && { levels: resumed.levels, findings: findingsOf(resumed) });
+  if (handedOver !== undefined) takeOver(handedOver, search.part);
+  const rounds = search.run(resumed ? { levels: resumed.levels, findings: findingsOf(resumed) } : handedOver);
   const report = (): PartReport => {
     const { counts, degrees, table, levels } = search.part;
     return { kind: 'end', counts, degrees, table: table.image, levels: levels.image };
@@ -112,16 +116,20 @@ export async function exploreRecipe(recipe: Recipe, options: ThreadOptions): Pro
 /** Others take as long to begin as one thread does to search so many states, and to sweep so many possible ones for each of these. */
 const ALONE = 1 << 20;
 const SWEPT_FOR_ONE = 1 << 10;
+/** The same for a count, in milliseconds. */
+const COUNTED_ALONE = 300;
 
 async function exploreWith(workers: Workers, recipe: Recipe, plan: Plan, options: ThreadOptions): Promise<Explored> {
   const { threads, checkpoint, interrupted, progress, alone: most = ALONE } = options;
-  const together = (): Promise<Explored> => new Coordinator(workers, recipe, plan, options).run();
-  if (checkpoint !== undefined) return together();
+  const coordinator = new Coordinator(workers, recipe, plan, options);
+  if (checkpoint !== undefined) return coordinator.run();
   if (threads === 1) return inSlices(exploring(plan, options, { count: counting }), workers);
+  const isEager = options.alone !== undefined;
   let [isSwept, isLarge] = [maySweep(options), false];
+  let handedOver: HandOver | undefined;
   const alone: ThreadOptions = {
     ...options,
-    interrupted: () => interrupted?.() ?? (isLarge ? 'states' : null),
+    interrupted: () => interrupted?.() ?? (handedOver === undefined ? null : 'states'),
     progress: (now) => {
       if (!isSwept && now.states > most / 2) workers.start(threads - 1);
       isLarge = !isSwept && now.states > most;
@@ -133,13 +141,24 @@ async function exploreWith(workers: Workers, recipe: Recipe, plan: Plan, options
     isSwept = swept !== null;
     return swept;
   }
+  const rounds = exploring(plan, alone, {
+    count: countingWith(workers, threads, isEager ? 0 : COUNTED_ALONE),
+    sweeping: trying,
+    wantsToSave: () => isLarge && (isEager || workers.areReady),
+    save: (search) => {
+      if (isEager || isGrowing(search.levels)) handedOver = orOutOfMemory(() => handOver(search)) ?? undefined;
+    },
+  });
   try {
-    const found = await inSlices(exploring(plan, alone, { count: counting, sweeping: trying }), workers);
-    return isLarge && found.result.limit === 'states' ? await together() : found;
+    const found = await inSlices(rounds, workers);
+    return handedOver !== undefined && found.result.limit === 'states' ? await coordinator.run(handedOver) : found;
   } catch (error) {
     throw await workers.causeOf(error);
   }
 }
+
+/** Once levels shrink, what is left is searched sooner than all is handed over. */
+const isGrowing = (levels: readonly number[]): boolean => levels.at(-1)! > (levels.at(-2) ?? 0);
 
 /** Sweeps with as many threads as are worth it. */
 function* sweeping(workers: Workers, plan: Plan, options: ThreadOptions): ReturnType<Sweeping> {
@@ -172,7 +191,7 @@ class Coordinator {
 
   constructor(private readonly workers: Workers, private readonly recipe: Recipe, private readonly plan: Plan, private readonly options: ThreadOptions) {}
 
-  async run(): Promise<Explored> {
+  async run(handedOver?: HandOver): Promise<Explored> {
     const { threads, checkpoint, maxStates, maxBytes } = this.options;
     if (checkpoint !== undefined) makeFolder(checkpoint.dir);
     const resumed = checkpoint?.resume ? this.checkpointToResume(checkpoint.dir) : null;
@@ -185,6 +204,7 @@ class Coordinator {
       serial: resumed === null ? 0 : resumed.serial + 1,
       ...(checkpoint && { dir: checkpoint.dir }),
       ...(resumed && { resumed }),
+      ...(handedOver && { handedOver }),
     } as const;
     for (let id = 1; id < threads; id++) this.workers.give(id, { ...task, id }, (message) => this.hear(id, message));
     const { search, rounds, report } = searchPart(this.plan, { ...task, id: 0 }, PATIENCE_MS, (saved) => this.onSavedHere(search, saved), this.extras(checkpoint?.every));
@@ -213,7 +233,7 @@ class Coordinator {
 
   private hear(id: number, message: FromWorker): boolean {
     if (message.kind === 'end') this.reports.set(id, message);
-    else if (message.kind !== 'swept') this.onSaved(message);
+    else if (message.kind === 'saved' || message.kind === 'unsaved') this.onSaved(message);
     return message.kind === 'end';
   }
 

@@ -1,7 +1,9 @@
 import { Worker } from 'node:worker_threads';
 import { describe, expect, it } from 'vitest';
 import { KNOWN_LENGTHS } from '../../../model/mutants/known-lengths.js';
-import { explore } from '../engine.js';
+import { addedUp, countingPart } from '../count/count.js';
+import { explorationOf, explore, planOf } from '../engine.js';
+import { toItsEnd } from '../search/search.js';
 import type { Exploration } from '../engine.js';
 import { optionsOf, protocolOf } from '../recipe.js';
 import type { Recipe } from '../recipe.js';
@@ -30,6 +32,28 @@ describe('threads that search: the same counts, findings and runs as one', () =>
       const { properties } = await exploreRecipe({ mutant: id, acceptors, ballots, values, properties: ['Agreement'] }, { threads: 2, alone: 1000, sweep: false });
       expect([id, properties.find(({ name }) => name === 'Agreement')?.run?.transitions.length ?? null]).toEqual([id, length]);
     }
+  });
+});
+
+describe('threads that join in', () => {
+  it.each([{ acceptors: 3, ballots: 3, values: 2 }, { mutant: 'D2', acceptors: 3, ballots: 2, values: 2, exhaust: true }])('go on where the first one was: $mutant (A=$acceptors B=$ballots)', async (recipe) => {
+    const lengths: number[] = [];
+    const { threads } = await exploreRecipe(recipe, { threads: 2, alone: 200, sweep: false, progress: ({ length }) => lengths.push(length!) });
+    expect(threads).toBe(2);
+    expect(lengths).toEqual([...lengths].sort((one, other) => one - other));
+  });
+
+  it('share a count: whoever takes which piece, it is what a sweep finds (A=4 B=3 V=2)', () => {
+    const protocol = protocolOf({ acceptors: 4, ballots: 3, values: 2 });
+    const plan = planOf(protocol, {});
+    const parts = [0, 1, 2].map((piece) => toItsEnd(countingPart(plan.space, plan.goal, Infinity, () => piece++ % 3 === 0))!);
+    expect(facts(explorationOf(plan, addedUp(plan.space, parts)!))).toEqual(facts(explore(protocol)));
+  });
+
+  it.each([{ acceptors: 5, ballots: 4, values: 2 }, { mutant: 'P3', acceptors: 3, ballots: 3, values: 2 }])('count as one does, and go on together where there is no count: $mutant (A=$acceptors B=$ballots)', async (recipe) => {
+    const together = await exploreRecipe(recipe, { threads: 2, alone: 0 });
+    expect(together.threads).toBe(2);
+    expect(facts(together)).toEqual(facts(await exploreRecipe(recipe, { threads: 1 })));
   });
 });
 

@@ -1,8 +1,9 @@
-/** A thread of an exploration: makes the same space from the same recipe, and does the part that it is then given. */
+/** A thread of an exploration: makes the same space from the same recipe, and does the parts that it is then given. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { planOf } from '../engine.js';
 import type { Plan } from '../engine.js';
-import type { SearchTask, SweepReport, SweepTask, WorkerTask } from './tasks-node.js';
+import type { CountReport, Ready, SearchTask, SweepReport, SweepTask, WorkerTask } from './tasks-node.js';
+import { countPart } from './count-node.js';
 import { searchPart, sweepPart } from './threads-node.js';
 import { optionsOf, protocolOf } from '../recipe.js';
 import type { Recipe } from '../recipe.js';
@@ -23,13 +24,15 @@ function sweep(plan: Plan, task: SweepTask): void {
 
 const recipe = workerData as Recipe;
 const plan = planOf(protocolOf(recipe), optionsOf(recipe));
-parentPort!.once('message', (task: WorkerTask) => {
+parentPort!.postMessage({ kind: 'ready' } satisfies Ready);
+parentPort!.on('message', (task: WorkerTask) => {
   try {
     if (task.kind === 'search') search(plan, task);
-    else sweep(plan, task);
+    else if (task.kind === 'sweep') sweep(plan, task);
+    else parentPort!.postMessage({ kind: 'counted', part: countPart(plan, task) } satisfies CountReport);
   } catch (error) {
     if (task.kind === 'sweep') abandon(task.arena);
-    else if (task.meeting !== null) giveUp(task.meeting);
+    else if (task.kind === 'search' && task.meeting !== null) giveUp(task.meeting);
     throw error;
   }
 });

@@ -25,6 +25,7 @@ export async function inSlices<T>(rounds: Generator<undefined, T>, workers: Work
 export class Workers {
   private readonly workers: Worker[] = [];
   private failure: Error | null = null;
+  private ready = 0;
 
   constructor(private readonly recipe: Recipe) {}
 
@@ -33,8 +34,14 @@ export class Workers {
     while (this.workers.length < count) {
       const worker = new Worker(new URL('./worker.js', import.meta.url), { workerData: this.recipe });
       worker.on('error', (error) => (this.failure ??= error));
+      worker.once('message', () => this.ready++);
       this.workers.push(worker);
     }
+  }
+
+  /** There are some, and a task would not have to wait for them. */
+  get areReady(): boolean {
+    return this.ready > 0 && this.ready === this.workers.length;
   }
 
   /** How many there were, this one included. */
