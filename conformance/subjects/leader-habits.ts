@@ -184,6 +184,12 @@ class Narrow extends PlainLeader {
   }
 }
 
+class Signed extends PlainLeader {
+  protected override choose(votes: readonly Vote[]): unknown {
+    return super.choose(votes.map((vote) => ({ ...vote, ballot: vote.ballot | 0 })));
+  }
+}
+
 /** Goes up step by step, so that it leads no high ballot soon. */
 class Textual extends PlainLeader {
   override deliver(message: DriveReply, from: string): Message[] {
@@ -279,6 +285,7 @@ export const CARELESS_LEADERS: readonly Remembering[] = [
   leader('listening', 'takes for chosen what a promise reported, even after its proposal', Listening),
   leader('halving', 'takes half of the acceptors for a majority', Halving),
   leader('narrow', 'keeps 16 bits of a ballot', Narrow),
+  leader('signed', 'compares ballots as integers of 32 bits', Signed),
   leader('textual', 'compares ballots as text', Textual),
   leader('filing', 'sorts the ballots on its disk as text, and goes on above the last', Filing),
   leader('doubting-first', 'believes a promise when it comes the second time, and takes the first value that is reported', class extends Doubting {

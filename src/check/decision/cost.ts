@@ -35,6 +35,16 @@ export type Consequence =
 /** The worst is told: what can cost agreement, then what may. */
 export const GRAVITY: Readonly<Record<Consequence['kind'], number>> = { none: 0, unknown: 1, disagreement: 2 };
 
+export interface CostLimits {
+  /** Asked now and then: true ends an exploration under way, and what it looked for is not known. */
+  readonly isLate?: (() => boolean) | undefined;
+  /** Of one exploration. Default: a million. */
+  readonly maxStates?: number | undefined;
+}
+
+/** Whether this is why a cost is not known: then a higher limit helps. */
+export const isForStates = (reason: string): boolean => /^more than \d+ states/.test(reason);
+
 interface Moment {
   readonly cluster: Cluster;
   readonly decided: readonly Value[];
@@ -42,7 +52,7 @@ interface Moment {
   readonly begunAgain?: readonly Ballot[];
   /** Values that nobody put forward, as far as that is known. */
   readonly madeUp?: readonly Value[];
-  readonly isLate?: (() => boolean) | undefined;
+  readonly limits?: CostLimits;
 }
 
 /** Ballots of the trace by rank, and new ones (null) below, between and above them, in their order. */
@@ -228,26 +238,26 @@ function within(compiled: Compiled, moment: Moment, everywhere: boolean): Conseq
     outcome = from(compiled, renaming, start, {
       quorums: quorumsOfStage(compiled.quorums, stage), bounds: { acceptors, ballots: stage.length, values }, decided: placesOf(moment.decided), madeUp: placesOf(madeUp),
       begunAgain: stage.flatMap((ballot, place) => (ballot !== null && begunAgain.includes(ballot) ? [place + 1] : [])),
-    }, moment.isLate);
+    }, moment.limits);
     if (outcome.kind !== 'none') return outcome;
   }
   return areAll ? outcome : { kind: 'unknown', reason: `there is room for more ballots between those of the log than the ${MAX_BALLOTS} that are explored` };
 }
 
-function from(compiled: Compiled, renaming: Renaming, start: Cluster, circumstances: Circumstances, isLate = (): boolean => false): Consequence {
+function from(compiled: Compiled, renaming: Renaming, start: Cluster, circumstances: Circumstances, { isLate = (): boolean => false, maxStates = MAX_STATES }: CostLimits = {}): Consequence {
   const { bounds, decided, madeUp = [] } = circumstances;
   const protocol = correctFrom(circumstances);
   const told = [propertyNamed('Agreement')!, ...(madeUp.length > 0 ? [choosesNone(madeUp)] : [])];
   const names = (): Names => namesOf(compiled, renaming);
   // Values are no longer alike where one of them is decided, whatever is chosen, or made up: to swap them would hide that another one is.
   const symmetry = decided.length + madeUp.length > 0 ? 'acceptors' : 'full';
-  const result = explore(protocol, { start, properties: told, maxStates: MAX_STATES, symmetry, until: told.map(({ name }) => name), interrupted: () => (isLate() ? 'time' : null) });
+  const result = explore(protocol, { start, properties: told, maxStates, symmetry, until: told.map(({ name }) => name), interrupted: () => (isLate() ? 'time' : null) });
   for (const { name } of told) {
     const run = result.properties.find((property) => property.name === name)?.run;
     if (run !== undefined) return { kind: 'disagreement', breaks: name === 'Agreement' ? 'agreement' : 'validity', bounds, run, protocol, names: names() };
   }
   if (!result.complete && isLate()) return { kind: 'unknown', reason: 'there was no time left to explore it' };
-  if (!result.complete) return { kind: 'unknown', reason: `more than ${MAX_STATES} states with ${bounds.acceptors} acceptors, ${bounds.ballots} ballots, ${bounds.values} values` };
+  if (!result.complete) return { kind: 'unknown', reason: `more than ${maxStates} states with ${bounds.acceptors} acceptors, ${bounds.ballots} ballots, ${bounds.values} values` };
   return { kind: 'none', bounds };
 }
 

@@ -35,8 +35,8 @@ class Consequences {
     this.followed = findings.length;
     if (fresh.length === 0 || this.told?.consequence.kind === 'disagreement') return;
     if (fresh.some(({ severity }) => severity === 'consensus') && this.told !== undefined) return;
-    const tooMany: Consequence = { kind: 'unknown', reason: `only the first ${MAX_CONSEQUENCES} wrong lines are explored` };
-    const consequence = this.explorations.left-- > 0 ? consequenceOf(compiled, { ...momentOf(this.bench), isLate: this.explorations.isLate }) : tooMany;
+    const tooMany: Consequence = { kind: 'unknown', reason: this.told === undefined ? 'it was not explored, as other wrong lines go first' : `only the first ${MAX_CONSEQUENCES} wrong lines are explored` };
+    const consequence = this.explorations.left-- > 0 ? consequenceOf(compiled, { ...momentOf(this.bench), limits: this.explorations }) : tooMany;
     if (this.told === undefined || GRAVITY[consequence.kind] > GRAVITY[this.told.consequence.kind]) this.told = { finding: fresh[0]!, consequence };
   }
 }

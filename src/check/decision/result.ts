@@ -5,7 +5,7 @@ import type { WholeAction, WholeRules, WholeState } from '../../../model/whole/c
 import type { Names } from '../../../model/words.js';
 import type { ProtocolRun } from '../../engine/protocol.js';
 import type { Trace } from '../../trace/trace.js';
-import type { Consequence } from './cost.js';
+import type { Consequence, CostLimits } from './cost.js';
 import type { Finding } from '../judge/finding.js';
 import type { Linearized } from './linearize.js';
 
@@ -118,10 +118,8 @@ export interface CheckOptions {
 }
 
 /** Counts down. With none left, what further lines can cost is not known. */
-export interface Explorations {
+export interface Explorations extends CostLimits {
   left: number;
-  /** Asked now and then: true ends an exploration under way, and what it looked for is not known. */
-  readonly isLate?: () => boolean;
 }
 
 export const MAX_ERRORS = 10;

@@ -10,7 +10,7 @@ import type { TraceEvent } from '../../trace/wire/wire.js';
 import { benchFor } from '../judge/context.js';
 import type { Compiled } from '../judge/compile.js';
 import { compile } from '../judge/compile.js';
-import type { Consequence } from '../decision/cost.js';
+import type { Consequence, CostLimits } from '../decision/cost.js';
 import { consequenceOf } from '../decision/cost.js';
 import { findingsIn } from '../decision/contradiction.js';
 import type { Budget, Outcome } from './explain.js';
@@ -51,7 +51,7 @@ export function explained(result: CheckResult, { maxSteps = MAX_STEPS, explorati
   if (kind === 'spent') return { ...result, verdict: 'inconclusive', explanation: { outcome: 'spent', ...explanation, line: lastExplained(compiled, maxSteps) } };
   const contradiction = firstContradiction(compiled, maxSteps);
   const finding = findingOf(compiled, contradiction, hidden, maxSteps);
-  const consequence = explorations.left-- > 0 ? consequenceAfter(contradiction) : { kind: 'unknown' as const, reason: 'enough wrong lines were explored before' };
+  const consequence = explorations.left-- > 0 ? consequenceAfter(contradiction, explorations) : { kind: 'unknown' as const, reason: 'enough wrong lines were explored before' };
   return {
     ...result,
     verdict: consequence.kind === 'disagreement' ? 'unsafe' : 'inconclusive',
@@ -168,13 +168,13 @@ const MAX_CORE_LINES = 300_000;
  * The lines before, in the run that was found for them, and then the line as a fact. Other runs explain them as well, so
  * that a disagreement says what the line can cost, and none says nothing.
  */
-function consequenceAfter({ line, witness }: Contradiction): Consequence {
+function consequenceAfter({ line, witness }: Contradiction, limits: CostLimits): Consequence {
   if (witness === undefined) return { kind: 'unknown', reason: 'no run was found that explains the lines before it' };
   const events = [...witness.trace.events, { event: witness.inItsWords(line.event), line: 0 }];
   const whole = { ...compile({ ...witness.trace, events }), names: witness.names };
   const bench = benchFor(whole);
   for (const each of events) judge(bench, each.event, each.line);
-  const consequence = consequenceOf(whole, { cluster: bench.state.cluster, decided: [...bench.state.chosen, ...bench.state.decided] });
+  const consequence = consequenceOf(whole, { cluster: bench.state.cluster, decided: [...bench.state.chosen, ...bench.state.decided], limits });
   if (consequence.kind !== 'none') return consequence;
   const { acceptors, ballots, values } = consequence.bounds;
   return { kind: 'unknown', reason: `after one of the runs that explain the lines before it nothing breaks agreement (${acceptors} acceptors, ${ballots} ballots, ${values} values); there may be others` };

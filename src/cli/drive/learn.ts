@@ -8,7 +8,7 @@ import type { Telling } from './formats.js';
 import { adapterFile, finishFormat, formatNamed, printDriven, subjectReport } from './formats.js';
 import { readText } from '../../trace/files/encoding.js';
 import { EXIT } from '../terminal/exit-code.js';
-import { wholeNumber } from '../terminal/options.js';
+import { fileName, wholeNumber } from '../terminal/options.js';
 import { divertPrints, print } from '../terminal/print.js';
 import { progress } from '../terminal/progress.js';
 import { saveText } from '../terminal/save-text.js';
@@ -41,8 +41,8 @@ export const learnCommand = () =>
     .argument('[command...]', 'the command that starts the adapter, after --')
     .option('--module <file>', 'a JavaScript or TypeScript module that exports createAcceptor, instead of a command')
     .option('--load <file>', 'a machine that -o wrote, instead of a command; ballots and values are those of the file')
-    .option('-o, --out <file>', 'write the machine as JSON')
-    .option('--dot <file>', 'write the machine for Graphviz')
+    .option('-o, --out <file>', 'write the machine as JSON', fileName)
+    .option('--dot <file>', 'write the machine for Graphviz', fileName)
     .option('-a, --acceptors <n>', 'acceptors of the cluster, 1 to 7', wholeNumber(1, 7), SUITE_DEFAULTS.acceptors)
     .option('--faulty <k>', 'so many of them are like this one, the others correct; all, unless told', wholeNumber(1, 7))
     .addOption(SUITE_OPTIONS.ballots).addOption(SUITE_OPTIONS.values)

@@ -59,3 +59,9 @@ export function quorumsFor(text: string, acceptors: number): Quorums {
 
 /** Collects a repeatable option. */
 export const collect = (item: string, soFar: string[]): string[] => [...soFar, item];
+
+/** An option whose file was forgotten would take the `--` before a command for it. */
+export function fileName(text: string): string {
+  if (text === '--') throw new InvalidArgumentError('Expected the name of a file before --.');
+  return text;
+}

@@ -76,6 +76,7 @@ export function exploreCluster({ machines, members }: Members, options: ClusterO
     try {
       const exploration = explore(protocol, { maxStates: options.maxStates, ...(strangers > 0 && { properties: [...propertiesOf(protocol), onlyAskedFor(options.values)] }) });
       last = { members, protocol, clients: options.values, exploration };
+      if (exploration.limit === 'states' && strangers === 0 && brokenConsensus(last) === null) last = reduced(last, options);
     } catch (error) {
       if (error instanceof LimitError) return null;
       throw error;
@@ -83,6 +84,14 @@ export function exploreCluster({ machines, members }: Members, options: ClusterO
     if (brokenConsensus(last) !== null) return last;
   }
   return last;
+}
+
+/** The same cluster without the steps that no violation needs, if that comes to an answer. What was found before stays: its runs are the shortest. */
+function reduced(cluster: ClusterResult, { maxStates }: ClusterOptions): ClusterResult {
+  const exploration = explore(cluster.protocol, { maxStates, reduce: true });
+  if (exploration.limit !== null) return cluster;
+  const properties = exploration.properties.map((now) => cluster.exploration.properties.find(({ name, holds }) => name === now.name && holds !== null) ?? now);
+  return { ...cluster, exploration: { ...exploration, properties } };
 }
 
 /** The correct ones where clients propose in a ballot, by the number of their values. */

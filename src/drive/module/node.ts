@@ -20,7 +20,7 @@ export interface LocalNode {
 }
 
 /** What a module exports to be driven as a cluster. `createNode` restores what it wrote to `init.dir` before, if it claims `crash`. */
-export interface NodeModule extends Partial<Pick<HelloAnswer, 'implementation' | 'ballots' | 'profiles' | 'complete' | 'noop' | 'quorums' | 'fastQuorums' | 'links'>> {
+export interface NodeModule extends Partial<Pick<HelloAnswer, 'implementation' | 'ballots' | 'values' | 'profiles' | 'complete' | 'noop' | 'quorums' | 'fastQuorums' | 'links'>> {
   readonly createNode: (init: InitCommand) => LocalNode | Promise<LocalNode>;
   readonly capabilities?: DriveCaps;
   /** `names`: `init.dir` is a name and no folder. Default: a folder, if `capabilities.crash`. */
@@ -79,7 +79,7 @@ export class NodeResponder {
 
   private hello(): object {
     const { createNode: _, capabilities, disks: __, implementation = { name: this.name }, ...rest } = this.module;
-    const told = Object.fromEntries(Object.entries(rest).filter(([field]) => ['ballots', 'profiles', 'complete', 'noop', 'quorums', 'fastQuorums', 'links'].includes(field)));
+    const told = Object.fromEntries(Object.entries(rest).filter(([field]) => ['ballots', 'values', 'profiles', 'complete', 'noop', 'quorums', 'fastQuorums', 'links'].includes(field)));
     return { version: 1, implementation, roles: ['node'], caps: { ...capabilities, cluster: true, restart: false }, ...told };
   }
 }

@@ -1,4 +1,5 @@
 /** The verdict on a leader or learner, and the report around it. */
+import { isForStates } from '../../check/decision/cost.js';
 import { registerLeader } from '../../../model/register.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import { plural } from '../../base/base.js';
@@ -78,7 +79,7 @@ function limitsOf({ record, played, maxStates }: Session): string[] {
   return [
     ...played.filter(({ complete }) => !complete).map(({ name }) => `the situation "${name}" has more than ${limit} states: --max-states raises that`),
     ...(record.unexplored > 0 ? [`it breaks a rule of safety in ${record.unexplored} more ways than were followed to what they can cost: a higher --max-states than ${limit} follows more`] : []),
-    ...[...record.unknown].map((reason) => `what a broken rule can cost could not be told (${reason}), and no option raises that limit: mend what is broken, and drive it again`),
+    ...[...record.unknown].map((reason) => `what a broken rule can cost could not be told (${reason})${isForStates(reason) ? ': --max-states raises that' : ', and no option raises that limit: mend what is broken, and drive it again'}`),
   ];
 }
 
@@ -110,13 +111,16 @@ function caseOf({ cast, story, finding }: Breach, implementation: string): RoleC
     steps: showStory(cast, story),
     conjunct: blocked?.conjunct ?? finding.rule,
     formula: blocked?.formula ?? '',
-    numbers: asOnWire(cast, blocked?.numbers ?? ''),
+    numbers: asOnWire(cast, asHeard(blocked?.numbers ?? '')),
     expected: asOnWire(cast, finding.expected),
     got: asOnWire(cast, asSaid(finding.got)),
     ...madeWrongly(cast, story, finding),
     trace: [trace.header, ...trace.events.map(({ event }) => event)],
   };
 }
+
+/** More may have promised than the leader has heard of. */
+const asHeard = (numbers: string): string => numbers.replace(/^\d+ of \d+ acceptors promised/, 'it was told that $&');
 
 /** Whoever says what is chosen names no ballot: that is what the trace adds. */
 const asSaid = (got: string): string => got.replace(/^((?:chosen|decided): .*) in ballot .*$/, '$1');
@@ -169,7 +173,7 @@ function assumptionsOf({ subject, runners, record }: Session): string[] {
 
 function notCheckedOf({ subject, played, unusual, record, isRegister, leftOut }: Session): string[] {
   const { ballots } = subject;
-  const large = ballots.max < 2 ** 31 ? `ballots above ${ballots.max}` : `ballots${subject.role === 'leader' ? ' of others' : ''} over 31 bits`;
+  const large = ballots.max < 2 ** 31 ? `ballots above ${ballots.max}` : subject.role === 'leader' ? `ballots of others over ${Math.min(33, Math.ceil(Math.log2(ballots.max)) - 1)} bits` : 'ballots over 31 bits';
   return [
     ...(subject.restarts === 'none' ? ['restarts: the adapter offers neither crash nor restart'] : []),
     ...played.filter(({ reached }) => !reached).map(({ name }) => `the situation "${name}" was not reached`),

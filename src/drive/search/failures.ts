@@ -1,5 +1,6 @@
 /** In which way a run is wrong, how grave that is, and whether two runs went the same way. */
 import type { Verdict } from '../../../model/rules/rules.js';
+import type { CostLimits } from '../../check/decision/cost.js';
 import type { CheckResult } from '../../check/decision/result.js';
 import { MAX_CONSEQUENCES } from '../../check/decision/result.js';
 import type { Finding } from '../../check/judge/finding.js';
@@ -27,6 +28,13 @@ export interface Explored {
   readonly halfWay: number | null;
   /** Random runs. */
   readonly random: number | null;
+  readonly values?: OddValues;
+}
+
+/** Values other than letters that were asked for, and the one at which a node failed. */
+export interface OddValues {
+  readonly asked: readonly unknown[];
+  readonly failed?: { readonly value: unknown; readonly why: string };
 }
 
 export function failureOf({ cluster: { journal }, stuck }: Ran): Failure | null {
@@ -92,7 +100,7 @@ export function placeOf(journal: Journal): string {
 }
 
 /** What can happen after the wrong lines, with everybody correct from there on. Where the first is harmless, one that breaks another rule may not be. */
-export const costNow = (journal: Journal, isLate: () => boolean): Verdict => journal.judged(isLate, brokenRules(journal).length === 1 ? 1 : MAX_CONSEQUENCES).verdict;
+export const costNow = (journal: Journal, limits: CostLimits): Verdict => journal.judged(limits, brokenRules(journal).length === 1 ? 1 : MAX_CONSEQUENCES).verdict;
 
 /** What broken rules can cost. */
 export class Judge {
@@ -100,7 +108,7 @@ export class Judge {
   private readonly alike = new Map<string, number>();
   private readonly known = new WeakMap<Ran, Verdict>();
 
-  constructor(private readonly isLate: () => boolean) {}
+  constructor(private readonly limits: CostLimits) {}
 
   /** With no explorations left it is not known. */
   costOf(ran: Ran): Verdict {
@@ -115,6 +123,6 @@ export class Judge {
     if (before >= MAX_ALIKE || this.left <= 0) return 'inconclusive';
     this.alike.set(kind, before + 1);
     this.left--;
-    return costNow(journal, this.isLate);
+    return costNow(journal, this.limits);
   }
 }

@@ -6,13 +6,16 @@
 import type { Cluster, InFlight } from '../cluster/cluster.js';
 import { quorumsFor } from '../cluster/journal.js';
 import type { Lab, Ran } from '../cluster/lab.js';
+import type { ClientRequest } from '../driver/request.js';
 
 /** The two that hear each other, the leader first, and who votes: of them, or one that promised nothing as well. */
-interface Attempt {
+export interface Attempt {
   readonly pair: readonly [leader: string, other: string];
   readonly voters: readonly string[];
   /** Crashes and comes back when they have voted, and only then what is late arrives. */
   readonly restarts?: string;
+  /** What its client asks for, if not the next of the usual values. */
+  readonly request?: ClientRequest;
 }
 
 /** Larger clusters have too many majorities. */
@@ -43,7 +46,7 @@ export async function* ballotsHalfWay(lab: Lab): AsyncGenerator<Ran> {
   }
 }
 
-async function play(lab: Lab, attempts: readonly Attempt[]): Promise<Ran> {
+export async function play(lab: Lab, attempts: readonly Attempt[]): Promise<Ran> {
   const cluster = await lab.fresh();
   for (const attempt of attempts) if (cluster.journal.split === undefined) await make(lab, cluster, attempt);
   return lab.finish(cluster, null);
@@ -78,7 +81,7 @@ function plans(nodes: readonly string[]): Attempt[][] {
 }
 
 /** New messages come before old ones: those of earlier attempts arrive when this one is over. */
-export async function make(lab: Lab, cluster: Cluster, { pair, voters, restarts }: Attempt): Promise<void> {
+export async function make(lab: Lab, cluster: Cluster, { pair, voters, restarts, request }: Attempt): Promise<void> {
   const { journal } = cluster;
   const alone = (group: readonly string[]): Promise<boolean> => cluster.apply({ do: 'partition', groups: [[...group], lab.nodes.filter((node) => !group.includes(node))] });
   await alone(pair);
@@ -87,7 +90,7 @@ export async function make(lab: Lab, cluster: Cluster, { pair, voters, restarts 
   let early = late;
   const isPhase2 = (): boolean => journal.events.slice(before).some(({ kind }) => kind === 'accept');
   for (let ballot = 0; ballot < BALLOTS && !isPhase2(); ballot++) {
-    await begin(lab, cluster, pair[0]);
+    await begin(lab, cluster, pair[0], request);
     for (let wave = 0; wave < PHASE_1 && !isPhase2(); wave++) {
       early = new Set(cluster.inFlight);
       await deliver(cluster, (message) => !late.has(message));
@@ -106,10 +109,10 @@ export async function make(lab: Lab, cluster: Cluster, { pair, voters, restarts 
 }
 
 /** A leader that waits for something opens another ballot when its time is up. */
-export async function begin(lab: Lab, cluster: Cluster, leader: string): Promise<void> {
+export async function begin(lab: Lab, cluster: Cluster, leader: string, request = lab.nextRequest(cluster)): Promise<void> {
   const waiting = cluster.timers.find(({ node }) => node === leader);
   if (waiting !== undefined) await cluster.apply({ do: 'fire', node: leader, timer: waiting.timer });
-  else if (cluster.proposals < lab.options.proposals) await cluster.apply({ do: 'propose', node: leader, ...lab.nextRequest(cluster) });
+  else if (cluster.proposals < lab.options.proposals) await cluster.apply({ do: 'propose', node: leader, ...request });
 }
 
 /** Of the messages that are on their way now, these arrive, if they can. */

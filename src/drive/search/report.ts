@@ -1,5 +1,6 @@
 /** What the cluster suite found, as stable JSON: format `paxcheck-drive`, version 1, role `cluster` (spec/driver-protocol.md). */
 import type { Severity, Verdict } from '../../../model/rules/rules.js';
+import { isForStates } from '../../check/decision/cost.js';
 import type { Finding } from '../../check/judge/finding.js';
 import { isSerious } from '../../check/judge/finding.js';
 import type { HelloAnswer, TraceEvent } from '../../trace/wire/wire.js';
@@ -163,7 +164,7 @@ function whereLimited({ lab: { options, lost }, shown }: Material): string[] {
   if (options.isLate()) return ['give it more time: --max-seconds'];
   if (lost > 0) return ['let nodes report every event: what they leave out may be what is wrong'];
   if (limitsOf(shown).length === 0) return [];
-  return [`make the search for what the broken rule can cost smaller: ${options.nodes > FEW_NODES ? `--nodes ${FEW_NODES}, or ` : ''}shorter runs with fewer ballots and values (--actions below ${options.actions}, --proposals below ${options.proposals}); or mend it, and drive the nodes again`];
+  return [...(limitsOf(shown).some(isForStates) ? ['look at more states: --max-states'] : []), `make the search for what the broken rule can cost smaller: ${options.nodes > FEW_NODES ? `--nodes ${FEW_NODES}, or ` : ''}shorter runs with fewer ballots and values (--actions below ${options.actions}, --proposals below ${options.proposals}); or mend it, and drive the nodes again`];
 }
 
 /** The fewest that have a majority other than all of them. */
@@ -174,7 +175,7 @@ function rulesOf(lab: Lab, shown: readonly Shown[]): ClusterReport['rules'] {
   return [...RULES, CLIENTS_AGREE].flatMap(({ id, severity }) => {
     const exercised = lab.exercised.get(id);
     if (exercised === undefined) return [];
-    return [{ id, severity, exercised, result: broken.has(id) ? ('broken' as const) : exercised > 0 ? ('kept' as const) : ('not tested' as const) }];
+    return [{ id, severity, exercised: Math.max(exercised, Number(broken.has(id))), result: broken.has(id) ? ('broken' as const) : exercised > 0 ? ('kept' as const) : ('not tested' as const) }];
   });
 }
 
@@ -197,13 +198,15 @@ function boundsOf({ lab, explored: { systematic, halfWay, random }, replayed }: 
 /** Kinds without which less is judged. */
 const TELLING = ['promise', 'accept', 'accepted', 'decided'];
 
-function notCheckedOf({ lab }: Material): string[] {
+function notCheckedOf({ lab, replayed, explored: { values: { asked, failed } = { asked: [] } } }: Material): string[] {
   const { hello, canCrash } = lab.hosts;
   const missing = TELLING.filter((kind) => hello.complete?.includes(kind) !== true);
   return [
     'schedules beyond these bounds, and other numbers of nodes',
     ...(canCrash ? ['crashes in the middle of a write: a node crashes between two commands'] : ['restarts: the adapter offers none']),
     ...(missing.length > 0 ? [`what follows from events that may be missing: the adapter does not say that it reports every ${missing.join(', ')} (complete, in the answer to hello)`] : []),
+    ...(replayed === undefined ? [`values other than ${['letters', ...asked.map((value) => JSON.stringify(value))].join(', ')}`] : []),
+    ...(failed === undefined ? [] : [`the value ${JSON.stringify(failed.value)}: ${failed.why}`]),
     'liveness beyond a node left alone in a quiet network',
     ...(lab.options.isLate() ? ['what was to be run when the time was up (--max-seconds)'] : []),
   ];

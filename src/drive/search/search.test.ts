@@ -319,6 +319,6 @@ describe('cluster suite: other nodes', () => {
   });
 
   test('every bug has a test above', () => {
-    expect([...NODE_BUGS].sort()).toEqual(['right', 'forgets-promise', 'counts-twice', 'own-value', 'overwrites', 'minority', 'half', 'never-retries', 'invents', 'shares-ballots', 'reuses-ballot', 'keeps-votes', 'keeps-promises'].sort());
+    expect([...NODE_BUGS].sort()).toEqual(['right', 'keeps-ballot', 'promise-of-vote', 'drops-empty', 'forgets-promise', 'counts-twice', 'own-value', 'overwrites', 'minority', 'half', 'never-retries', 'invents', 'shares-ballots', 'reuses-ballot', 'keeps-votes', 'keeps-promises'].sort());
   });
 });

@@ -3,7 +3,7 @@
  * that get half-way, one after the other; then random ones, shrunk; after each a quiet phase. What the nodes say that they did is judged
  * by the trace checker. Effects are those of the nodes; the result is a report.
  *
- * In this folder systematic.ts has the first kind, half-way.ts the second (overtaken.ts and around-ten.ts one more each), and random.ts the third, with phases.ts (what is likely when)
+ * In this folder systematic.ts has the first kind, half-way.ts the second (overtaken.ts, around-ten.ts, contested.ts and odd-values.ts a few more each), and random.ts the third, with phases.ts (what is likely when)
  * and situations.ts (where to begin). failures.ts says in which way a run is wrong, shorten.ts makes it short, report.ts tells of it. drive.ts starts the nodes.
  */
 import { VERDICTS } from '../../../model/rules/rules.js';
@@ -17,9 +17,11 @@ import { Lab } from '../cluster/lab.js';
 import type { ClusterOptions } from '../cluster/options.js';
 import { CLUSTER_DEFAULTS } from '../cluster/options.js';
 import { aroundTen } from './around-ten.js';
+import { contested } from './contested.js';
 import { ballotsHalfWay } from './half-way.js';
 import { halves } from './halves.js';
 import { majoritiesInTurn } from './majorities.js';
+import { oddValuesFor, takenOver } from './odd-values.js';
 import { overtaken } from './overtaken.js';
 import { runRandom } from './random.js';
 import type { ClusterReport } from './report.js';
@@ -28,7 +30,7 @@ import type { NodeAction, Schedule } from '../cluster/schedule.js';
 import { shorten } from './shorten.js';
 import type { SystematicResult } from './systematic.js';
 import { Systematic } from './systematic.js';
-import type { Shown, Failure } from './failures.js';
+import type { Failure, OddValues, Shown } from './failures.js';
 import { Judge, costNow, differenceOf, isWrongAs, placeOf, upToFinding, failureOf } from './failures.js';
 
 /** A node, or its adapter, failed, and this is what had been done to the cluster. */
@@ -73,27 +75,54 @@ class Suite {
   private readonly shortened = new Set<string>();
 
   constructor(private readonly lab: Lab, private readonly progress: (text: string) => void) {
-    this.judge = new Judge(lab.options.isLate);
+    this.judge = new Judge(lab.options);
   }
 
   async run(): Promise<ClusterReport> {
-    for (const runs of [halves, majoritiesInTurn]) for await (const ran of runs(this.lab)) if (!this.isSettled) await this.look(ran);
+    for (const runs of [halves, majoritiesInTurn]) await this.lookAtAll(runs(this.lab));
     const systematic = this.isSettled ? null : await this.runSystematic();
     const halfWay = this.isSettled ? null : await this.runHalfWay();
     const random = this.isSettled ? null : await this.runRandom();
     // Last, for what the others find is shorter.
-    for (const runs of [overtaken, aroundTen]) if (!this.isSettled) for await (const ran of runs(this.lab)) await this.look(ran);
+    for (const runs of [overtaken, aroundTen, contested]) await this.lookAtAll(runs(this.lab));
     if (!this.isSettled) {
       const broken = this.unclear ?? this.harmless;
       if (broken !== null) await this.show(broken);
       if (this.stuck !== null) await this.show(this.stuck);
       if (this.shown.length === 0 && this.deviating !== null) await this.show(this.deviating);
     }
-    return composeReport({ lab: this.lab, explored: { systematic, halfWay, random }, shown: worstFirst(this.shown) });
+    const values = await this.runOddValues();
+    return composeReport({ lab: this.lab, explored: { systematic, halfWay, random, values }, shown: worstFirst(this.shown) });
   }
 
   private get isSettled(): boolean {
     return this.shown.some(({ result }) => result.verdict === 'unsafe');
+  }
+
+  private async lookAtAll(runs: AsyncGenerator<Ran>): Promise<void> {
+    while (!this.isSettled) {
+      const next = await runs.next();
+      if (next.done === true) return;
+      await this.look(next.value);
+    }
+  }
+
+  /** After all else: nodes may fail at a value that they were not made for, and nothing can be run then. */
+  private async runOddValues(): Promise<OddValues> {
+    const asked: unknown[] = [];
+    for (const value of oddValuesFor(this.lab)) {
+      if (this.isSettled || this.lab.options.isLate()) break;
+      try {
+        await this.lookAtAll(takenOver(this.lab, value));
+        const broken = this.unclear ?? this.harmless;
+        if (this.shown.length === 0 && broken !== null) await this.show(broken);
+      } catch (error) {
+        if (!(error instanceof DriverError)) throw error;
+        return { asked, failed: { value, why: error.message.split('\n')[0]! } };
+      }
+      asked.push(value);
+    }
+    return { asked };
   }
 
   private async runSystematic(): Promise<SystematicResult> {
@@ -198,12 +227,12 @@ class Suite {
 
   /** With everybody correct after the first broken rule. */
   private isUnsafe({ cluster: { journal } }: Ran): boolean {
-    return journal.broken !== undefined && costNow(journal, this.lab.options.isLate) === 'unsafe';
+    return journal.broken !== undefined && costNow(journal, this.lab.options) === 'unsafe';
   }
 }
 
 /** Where consensus is broken, nothing more can be lost. */
-const judgedAs = ({ options }: Lab, failure: Failure, { cluster: { journal } }: Ran): CheckResult => journal.judged(options.isLate, failure === 'consensus' ? 0 : undefined);
+const judgedAs = ({ options }: Lab, failure: Failure, { cluster: { journal } }: Ran): CheckResult => journal.judged(options, failure === 'consensus' ? 0 : undefined);
 
 const goalOf = (failure: Failure): Goal => (failure === 'safety' ? 'rule' : 'consensus');
 

@@ -77,7 +77,11 @@ export class Ballots {
       const wanted = this.kind === 'pair' ? `[counter, owner] with an owner of ${LEADERS.join(', ')}` : 'an integer';
       throw new DriverError('ADAPTER_INVALID_ANSWER', `the adapter speaks of ballot ${JSON.stringify(token)}: ${wanted} was agreed on`, {}, 'say in hello what ballots look like, and let the adapter translate');
     }
-    const written = this.kind === 'pair' ? counter * LEADERS.length + place + 1 : counter + LEADERS.length;
+    return this.rankWritten(this.kind === 'pair' ? counter * LEADERS.length + place + 1 : counter + LEADERS.length);
+  }
+
+  /** The rank of the pair with this number, where pairs are counted without a gap. */
+  rankWritten(written: number): Ballot {
     return written < this.second ? written : written - this.leap;
   }
 

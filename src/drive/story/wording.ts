@@ -73,7 +73,7 @@ export const showAnswers = (outcomes: readonly RoleOutcome[]): string[] => outco
 
 /** Traces write ballots as pairs; here they are called what the subject calls them. */
 export const asOnWire = ({ ballots }: Cast, sentence: string): string =>
-  sentence.replace(/\[(\d+),"?(p\d)"?\]/g, (pair, counter: string, owner: string) => {
-    for (let place = 1; place <= 3; place++) if (ballots.ownerOf(place) === owner) return ballots.show(Number(counter) * 3 + place);
+  sentence.replace(/\["?(\d+)"?,"?(p\d)"?\]/g, (pair, counter: string, owner: string) => {
+    for (let place = 1; place <= 3; place++) if (ballots.ownerOf(place) === owner) return ballots.show(ballots.rankWritten(Number(counter) * 3 + place));
     return pair;
   });

@@ -12,6 +12,16 @@ describe('acceptor suite: what three ballots do not show', () => {
     expect(report.symptom!.inputs).toHaveLength(inputs);
   });
 
+  test.runIf(SLOW)('so it does where the cluster has more states than are explored one by one', async () => {
+    const report = await driveModule(OCCASIONAL.find((one) => one.id === 'same-value')!.module(), 'same-value', { maxStates: 100_000 });
+    expect(report).toMatchObject({ verdict: 'unsafe', consequence: { replay: { confirmed: true } } });
+  });
+
+  test('a correct one conforms there, and the report says what is not known', async () => {
+    const report = await driveModule(mutantModule('H9'), 'H9', { length: 2, extraStates: 0, maxStates: 10_000 });
+    expect(report).toMatchObject({ verdict: 'conforms', notChecked: expect.arrayContaining([expect.stringContaining('whether a new ballot can always decide')]) });
+  });
+
   test('a vote that is lost after many promises is unsafe: three acceptors choose two values, in as many ballots', async () => {
     const report = await driveModule(shortJournal(20), 'journal', { length: 3 });
     expect(report).toMatchObject({ verdict: 'unsafe', symptom: { rule: 'promise-reports-highest-vote' }, consequence: { property: 'Agreement', replay: { confirmed: true, acceptors: 3 } }, bounds: { cluster: { faulty: 3, ballots: 22 } } });

@@ -6,7 +6,7 @@ import { plural } from '../../base/base.js';
 import { describeRun } from '../text/run.js';
 import { describeWholeCost, wholeCostJson } from './whole.js';
 
-export const boundsOf = ({ acceptors, ballots, values }: { acceptors: number; ballots: number; values: number }): string => `${acceptors} acceptors, ${ballots} ballots, ${values} values`;
+export const boundsOf = ({ acceptors, ballots, values }: { acceptors: number; ballots: number; values: number }): string => `${plural(acceptors, 'acceptor')}, ${plural(ballots, 'ballot')}, ${plural(values, 'value')}`;
 
 /** The finding whose cost is told. */
 export const costlyIn = ({ consequence, whole }: CheckResult): Finding | undefined => (consequence ?? whole)?.finding;
