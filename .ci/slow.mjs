@@ -45,6 +45,7 @@ const files = [
   'src/drive/search/processes.test.ts',
   'src/drive/search/search.test.ts',
   'src/drive/search/register.test.ts',
+  'src/drive/suite/long-logs.test.ts',
   'src/drive/suite/slots.test.ts',
   'src/drive/suite/many-ballots.test.ts',
   'src/drive/roles/slots.test.ts',

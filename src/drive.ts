@@ -8,4 +8,4 @@ export type { AcceptorOptions, AnyReport, LeaderModule, LearnerModule, NodeOptio
 export { DriverError } from './drive/drive.js';
 export type { AcceptorModule, AcceptorReport, Announced, ClusterModule as NodeModule, ClusterReport, Effects, Learned, LearnReport, LocalAcceptor, LocalLeader, LocalLearner, LocalNode, Released, RoleReport, Schedule } from './drive/drive.js';
 export { TempFolderError } from './base/temp-error.js';
-export type { BallotToken, DeliverCommand, DriveAnnouncement, DriveAnswer, DriveCaps, DriveCommand, DriveKnowledge, DriveReply, DriveRequest, DriveVote, HelloAnswer, InitCommand, MachineFile, NodeAnswer, NodeEvent, NodeTimer, PromisedBallot, SentMessage, StoredInput, StoredMove, StoredReply } from './trace/wire/wire.js';
+export type { BallotToken, DeliverCommand, DriveAnnouncement, DriveAnswer, DriveCaps, DriveCommand, DriveDecision, DriveKnowledge, DriveReply, DriveRequest, DriveVote, HelloAnswer, InitCommand, MachineFile, NodeAnswer, NodeEvent, NodeTimer, PromisedBallot, SentMessage, StoredInput, StoredMove, StoredReply } from './trace/wire/wire.js';

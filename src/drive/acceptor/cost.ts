@@ -11,7 +11,7 @@ import { fastAcceptor, fastPaxos } from '../../../model/fast.js';
 import { bitLeader, bitRegister } from '../../../model/bit.js';
 import { acceptGuard, adoptsHighest, quorumOfPhase1, referenceLeader, someQuorumAdopts } from '../../../model/leader.js';
 import { chosenValues } from '../../../model/learner.js';
-import { log } from '../../../model/log.js';
+import { log, logAcceptor } from '../../../model/log.js';
 import { promisesOf, propertiesOf } from '../../../model/properties/invariants.js';
 import { saidIn, synod } from '../../../model/synod.js';
 import { PLAIN_NAMES } from '../../../model/words.js';
@@ -94,23 +94,22 @@ function reduced(cluster: ClusterResult, { maxStates }: ClusterOptions): Cluster
   return { ...cluster, exploration: { ...exploration, properties } };
 }
 
-/** The correct ones where clients propose in a ballot, by the number of their values. */
-const FAST_REFERENCES = new Map<number, AcceptorMachine>();
+/** The correct ones of one decision, and those that were made in their place for logs and fast ballots. */
+const REFERENCES = new WeakSet<AcceptorMachine>([referenceAcceptor]);
 
-function fastReference(values: number): AcceptorMachine {
-  const known = FAST_REFERENCES.get(values) ?? fastAcceptor(values);
-  FAST_REFERENCES.set(values, known);
-  return known;
+const isReference = (machine: AcceptorMachine): boolean => REFERENCES.has(machine);
+
+function withReference(reference: AcceptorMachine, machines: readonly AcceptorMachine[], subject = (machine: AcceptorMachine) => machine): AcceptorMachine[] {
+  REFERENCES.add(reference);
+  return machines.map((machine) => (isReference(machine) ? reference : subject(machine)));
 }
-
-const isReference = (machine: AcceptorMachine | undefined): boolean => machine === referenceAcceptor || [...FAST_REFERENCES.values()].some((known) => known === machine);
 
 /** Adapters are told of a fast ballot with the values of clients, and never of the leader's "any" alone. */
 const deafTo = (any: Value, machine: AcceptorMachine): AcceptorMachine => ({ ...machine, accept: (state, ballot, value) => (value === any ? { state, replies: [] } : machine.accept(state, ballot, value)) });
 
 function protocolOf(machines: readonly AcceptorMachine[], ballots: number, { values, slots, isRegister, isFast = false }: ClusterOptions, strangers: number): Synod {
-  if (isFast) return fastPaxos(machines.length, ballots, values, { machines: machines.map((machine) => (machine === referenceAcceptor ? fastReference(values) : deafTo(values, machine))) });
-  if (slots !== undefined) return log(machines.length, ballots, slots, values / slots, { machines });
+  if (isFast) return fastPaxos(machines.length, ballots, values, { machines: withReference(fastAcceptor(values), machines, (machine) => deafTo(values, machine)) });
+  if (slots !== undefined) return log(machines.length, ballots, slots, values / slots, { machines: withReference(logAcceptor({ values, slots }), machines) });
   if (strangers > 0) return { ...synod(machines.length, ballots, values + strangers, { machines, leader: proposesOnly(values, isRegister ? bitLeader : adoptingLeader) }), ...(isRegister && { profile: 'bit' }) };
   return isRegister ? bitRegister(machines.length, ballots, { machines }) : synod(machines.length, ballots, values, { machines });
 }
@@ -179,11 +178,12 @@ export function seenOnly(alphabet: Alphabet, word: Word, answers: readonly Answe
     prepare: (state, ballot) => take(state, alphabet.prepare(ballot)),
     accept: (state, ballot, value) => take(state, alphabet.accept(ballot, value)),
     restart: (state) => take(state, alphabet.own('restart')).state,
+    ...(alphabet.decided(0) >= 0 && { learn: (state: number, value = 0) => take(state, alphabet.decided(value)).state }),
     ...(alphabet.own('persist') >= 0 && { act: (state: number) => take(state, alphabet.own('persist')) }),
   };
 }
 
 /** The acceptors of a cluster that are not references. */
-export const suspects = ({ machines }: Synod): number[] => [...machines.keys()].filter((at) => !isReference(machines[at]));
+export const suspects = ({ machines }: Synod): number[] => [...machines.keys()].filter((at) => !isReference(machines[at]!));
 
-export const references = ({ machines }: Synod): number[] => [...machines.keys()].filter((at) => isReference(machines[at]));
+export const references = ({ machines }: Synod): number[] => [...machines.keys()].filter((at) => isReference(machines[at]!));

@@ -16,6 +16,8 @@ const WANTED: Readonly<Record<CommandName, readonly string[]>> = {
   crash: ['ok'],
   persist: ['out', 'ok'],
   decided: ['out', 'ok'],
+  trim: ['out', 'ok'],
+  install: ['out', 'ok'],
   state: ['state'],
   snapshot: ['snapshot'],
   restore: ['ok'],
@@ -69,7 +71,7 @@ function validator(definition: string): ValidateFunction {
 
 const describe = ({ instancePath, message, params }: ErrorObject): string => {
   const { tag, tagValue } = params as { readonly tag?: string; readonly tagValue?: unknown };
-  if (tagValue !== undefined) return `${instancePath || 'the answer'} has the ${tag} ${JSON.stringify(tagValue)}, which there is not`;
+  if (tagValue !== undefined) return `${instancePath || 'the answer'} has the ${tag} ${JSON.stringify(tagValue)}, which there is not${tagValue === 'decided' ? '; an acceptor of a log tells decisions beside "out": "decided": [{"slot": 1, "value": "x"}], a module by its method tells' : ''}`;
   const extra = (params as Record<string, unknown>).additionalProperty ?? (params as Record<string, unknown>).allowedValues ?? (params as Record<string, unknown>).allowedValue;
   return `${instancePath || 'the answer'} ${message ?? 'is wrong'}${extra === undefined ? '' : `: ${JSON.stringify(extra)}`}`;
 };

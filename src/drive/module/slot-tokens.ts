@@ -1,7 +1,7 @@
 /** What an acceptor of a log says, in the model's terms: its votes name slots, and so do the numbers of values here (model/slots.ts). */
 import { slotOf, valuesInSlot } from '../../../model/slots.js';
 import type { Names, PromiseMessage, Reply, Request, Value, Vote } from '../../../model/words.js';
-import type { DriveKnowledge, DriveReply, DriveRequest, DriveVote } from '../../trace/wire/wire.js';
+import type { DriveDecision, DriveKnowledge, DriveReply, DriveRequest, DriveVote } from '../../trace/wire/wire.js';
 import type { BallotKind, Claim, Known, Naming } from './tokens.js';
 import { Tokens } from './tokens.js';
 
@@ -58,6 +58,11 @@ export class SlotTokens extends Tokens {
   override known({ promised, votes }: DriveKnowledge): Known {
     if (this.slots === 1) return super.known({ ...(promised !== undefined && { promised }), ...(votes !== undefined && { votes: votes.filter(({ slot = 1 }) => slot === 1) }) });
     return promised === undefined ? {} : { promised: this.rankOf(promised) };
+  }
+
+  /** Slots from 0. */
+  decisions(decided: readonly DriveDecision[]): { readonly slot: number; readonly value: Value }[] {
+    return decided.flatMap((one) => this.votesOf([{ ...one, ballot: this.ballot(1) }]).map(({ value }) => ({ slot: one.slot - 1, value })));
   }
 
   private votesOf(votes: readonly SlotVote[]): Vote[] {

@@ -13,6 +13,7 @@ const ADVICE: Readonly<Record<string, string>> = {
   'promise-monotone': 'promise-monotone: harmless by itself; the textbook answers a prepare below its promise with a refusal',
   'vote-monotone': 'let an accept raise the promise to its own ballot: then no lower accept can overwrite the vote',
   'promise-has-prepare': 'promise-has-prepare: harmless by itself; a promise answers a prepare',
+  'decision-has-quorum': 'tell as decided only what is known to be chosen: a vote of its own is not enough',
   TypeOK: 'look at how the adapter translates ballots and values: it speaks of some that were never used',
   FreshBallotDecides: VOTE_IN_BALLOT_PROMISED,
   CanChoose: VOTE_IN_BALLOT_PROMISED,

@@ -1,7 +1,6 @@
 /** What `paxcheck learn` found: the report of the suite, the machine, how it differs from the reference, and its dialect. Format `paxcheck-learn`, version 1. */
 import type { MachineFile } from '../../trace/wire/wire.js';
 import type { AcceptorReport } from './acceptor-report.js';
-import { composeReport } from './compose-report.js';
 import type { Trait } from '../learn/dialect.js';
 import type { Difference } from '../learn/difference.js';
 import { differences } from '../learn/difference.js';
@@ -26,9 +25,8 @@ export interface Learned {
   readonly dot: string | null;
 }
 
-export function composeLearned(findings: Findings, dialect: readonly Trait[]): Learned {
+export function composeLearned(findings: Findings, dialect: readonly Trait[], report: AcceptorReport): Learned {
   const { subject, study, options } = findings;
-  const report = composeReport(findings);
   const { machine, alphabet, observations } = study;
   const { acceptors, ballots, values } = options;
   const agrees = report.verdict === 'conforms' || report.verdict === 'deviates';

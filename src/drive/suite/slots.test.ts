@@ -8,7 +8,7 @@ import { driveModule } from '../drive.js';
 
 const WORDS = ['x', 'y', 'z'];
 /** More slots than anybody asks about, so that nobody can know how many there are. */
-const ALL = { slots: 3, values: 3 * WORDS.length };
+const ALL = { slots: 41, values: 41 * WORDS.length };
 
 /** An acceptor of the model's log behind the wire, written apart from the kit's own translation. */
 function served(machine: AcceptorMachine, learns = true): AcceptorModule {

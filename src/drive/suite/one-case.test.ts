@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { driveModuleOnce, loadModule } from '../drive.js';
-import { inputsIn } from './one-case.js';
+import { inputsIn } from './inputs-text.js';
 import { Tokens } from '../module/tokens.js';
-import { showInput } from './wording.js';
+import { showInput } from '../acceptor/wording.js';
 
 const counter = fc.bigInt({ min: 1n, max: 1n << 64n });
 const ballots = { integer: counter.map(String), pair: fc.tuple(counter, fc.constantFrom('p1', 'p2', 'p10')).map(([number, owner]) => `[${number},${owner}]`) };

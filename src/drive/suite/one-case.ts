@@ -1,18 +1,19 @@
 /** One sequence of inputs, as reports write it, given to a subject once more: `prepare(2); accept(1, x); crash and restart`. */
 import { ruleNamed } from '../../../model/rules/rules.js';
 import type { Verdict } from '../../../model/rules/rules.js';
-import type { BallotToken } from '../../trace/wire/wire.js';
+import type { Value } from '../../../model/words.js';
 import { DriverError } from '../driver/error.js';
-import { byOrder, counterOf, oneAbove, readToken, readValue, sameJson, showToken } from '../module/token-text.js';
+import { counterOf, oneAbove } from '../module/token-text.js';
 import type { BallotKind, Naming } from '../module/tokens.js';
 import { pairAt } from '../module/tokens.js';
-import type { Input } from './alphabet.js';
-import { Alphabet } from './alphabet.js';
-import type { Broken } from './judge.js';
-import { NEW_ACCEPTOR, SENSELESS, judge } from './judge.js';
-import { isSafety } from './review.js';
-import type { Subject } from './acceptor.js';
-import { showStep } from './wording.js';
+import type { Input } from '../acceptor/alphabet.js';
+import { Alphabet } from '../acceptor/alphabet.js';
+import type { NamedInputs } from './inputs-text.js';
+import type { Broken } from '../acceptor/judge.js';
+import { NEW_ACCEPTOR, SENSELESS, judge, unfounded } from '../acceptor/judge.js';
+import { isSafety } from '../acceptor/review.js';
+import type { Subject } from '../acceptor/acceptor.js';
+import { showStep } from '../acceptor/wording.js';
 
 /** What came of one input. */
 export interface CaseStep {
@@ -35,59 +36,8 @@ export interface CaseReport {
   readonly next?: CaseStep;
 }
 
-/** Inputs with what their ballots and values are called. */
-export interface NamedInputs extends Naming {
-  readonly inputs: readonly Input[];
-}
-
-const INPUT = /\s*(?:(prepare)\(\s*(\d+|\[[^\]]*\])\s*\)|(accept)\(\s*(\d+|\[[^\]]*\])\s*,\s*(\w+|"(?:[^"\\]|\\.)*"(?:\*\d+)?|-?\d[\d.]*(?:e[-+]?\d+)?|[[{].*?[\]}])\s*\)|(crash and restart|restart)|(persist))\s*(?:[;,]|$)/sy;
-const MAX_INPUTS = 1000;
 /** So many further inputs are tried. */
 const MOST_NEXT = 50;
-
-/** The inputs that the text names; null if it is not understood from some place on. */
-export function inputsIn(text: string): NamedInputs | { readonly wrongAt: number } {
-  const steps: (Named | { readonly kind: 'restart' | 'persist' })[] = [];
-  INPUT.lastIndex = 0;
-  while (INPUT.lastIndex < text.length || steps.length === 0) {
-    const at = INPUT.lastIndex;
-    const found = INPUT.exec(text);
-    const step = found === null ? null : stepFrom(found);
-    const isOther = step !== null && 'ballot' in step && steps.some((one) => 'ballot' in one && Array.isArray(one.ballot) !== Array.isArray(step.ballot));
-    if (step === null || isOther || steps.push(step) > MAX_INPUTS) return { wrongAt: at };
-  }
-  return ranked(steps);
-}
-
-/** A delivery in the words of the wire. */
-interface Named {
-  readonly kind: 'prepare' | 'accept';
-  readonly ballot: BallotToken;
-  readonly value?: unknown;
-}
-
-function stepFrom([, prepare, first, accept, second, text, restart]: readonly (string | undefined)[]): Named | { readonly kind: 'restart' | 'persist' } | null {
-  if (prepare === undefined && accept === undefined) return { kind: restart === undefined ? 'persist' : 'restart' };
-  const ballot = readToken(first ?? second!);
-  if (ballot === null) return null;
-  if (accept === undefined) return { kind: 'prepare', ballot };
-  const value = readValue(text!);
-  return value === undefined ? null : { kind: 'accept', ballot, value };
-}
-
-function ranked(steps: readonly (Named | { readonly kind: 'restart' | 'persist' })[]): NamedInputs {
-  const named = steps.filter((step) => 'ballot' in step);
-  const unique = <T>(all: readonly T[], text: (one: T) => string): T[] => [...new Map(all.map((one) => [text(one), one])).values()];
-  const ballots = unique(named.map(({ ballot }) => ballot), showToken).sort(byOrder);
-  const values = unique(named.flatMap(({ kind, value }) => (kind === 'accept' ? [value] : [])), sameJson);
-  const place = <T>(all: readonly T[], one: T, text: (one: T) => string): number => all.findIndex((each) => text(each) === text(one));
-  const inputs = steps.map((step): Input => {
-    if (!('ballot' in step)) return { kind: step.kind };
-    const ballot = place(ballots, step.ballot, showToken) + 1;
-    return step.kind === 'prepare' ? { kind: 'prepare', ballot } : { kind: 'accept', ballot, value: place(values, step.value, sameJson) };
-  });
-  return { inputs, ballots, values };
-}
 
 /** The same for a subject with ballots of this kind: integers stand for pairs by their place in the order. Null for pairs where it has integers. */
 function namingFor(kind: BallotKind, { ballots, values }: Naming): Naming | null {
@@ -96,15 +46,18 @@ function namingFor(kind: BallotKind, { ballots, values }: Naming): Naming | null
 }
 
 /** What the subject cannot be given of these. */
-export const notOffered = ({ caps }: Subject, inputs: readonly Input[]): string[] => [
+export const notOffered = ({ caps, isLog }: Subject, { inputs, slots = 1 }: NamedInputs): string[] => [
+  ...(slots > 1 && !isLog ? ['slots'] : []),
+  ...inputs.flatMap((input) => (input.kind === 'decided' ? [input.upto ?? ('decided' as const)] : 'from' in input ? ['from' as const] : [])).filter((name) => caps[name] !== true),
   ...(inputs.some(({ kind }) => kind === 'restart') && caps.crash !== true && caps.restart !== true ? ['restart'] : []),
   ...(inputs.some(({ kind }) => kind === 'persist') && caps.persist !== true ? ['persist'] : []),
 ];
 
 /** Gives a new acceptor these inputs, and judges every answer. Throws DriverError. */
-export async function runInputs(subject: Subject, { inputs, ...named }: NamedInputs): Promise<CaseReport> {
+export async function runInputs(subject: Subject, { inputs, slots = 1, ...named }: NamedInputs): Promise<CaseReport> {
   const given = namingFor(subject.tokens.kind, named);
   if (given === null) throw new DriverError('ADAPTER_ERROR', "the adapter's ballots are integers, and no pairs", {}, 'write prepare(2), or let hello ask for pairs');
+  if (slots > 1) subject.spread(slots);
   subject.call(withOneAbove(subject, given));
   const { steps, isTold } = await give(subject, inputs);
   const rules = rulesIn(steps);
@@ -128,17 +81,21 @@ function withOneAbove({ maxBallot }: Subject, { ballots, values }: Naming): Nami
 
 /** Gives the inputs to a new acceptor. */
 async function give(subject: Subject, inputs: readonly Input[]): Promise<{ readonly steps: CaseStep[]; readonly isTold: boolean }> {
-  const { names, values } = subject.tokens;
+  const { names, values, naming } = subject.tokens;
+  const slots = values / naming.values.length || 1;
+  const chosen: Value[] = [];
   await subject.fresh(inputs);
   let context = NEW_ACCEPTOR;
   const steps: CaseStep[] = [];
   let isTold = false;
   for (const input of inputs) {
     const answer = await subject.give(input);
-    const judged = judge(context, input, answer, { values, names, slots: 1 });
+    const judged = judge(context, input, answer, { values, names, slots });
+    if (input.kind === 'decided' && input.upto === undefined) chosen.push(input.value);
+    const broken = [...judged.broken, ...(answer.told?.decisions ?? []).flatMap(({ value }) => unfounded(value, chosen, names))];
     ({ context } = judged);
     isTold ||= answer.skipped === undefined;
-    steps.push({ step: showStep(input, answer, names), broken: judged.broken.map(({ rule, formula, numbers }) => ({ rule, formula, numbers })) });
+    steps.push({ step: showStep(input, answer, names), broken: broken.map(({ rule, formula, numbers }) => ({ rule, formula, numbers })) });
   }
   return { steps, isTold };
 }
