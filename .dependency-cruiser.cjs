@@ -25,7 +25,7 @@ const mayImport = {
  * So there is no circle between rooms, and a new one needs a place here.
  */
 const rooms = {
-  model: ['whole', 'mutants', 'refinement', 'properties', 'rules', 'lease', '.'],
+  model: ['whole', 'replica', 'mutants', 'refinement', 'properties', 'rules', 'lease', '.'],
   'src/engine': ['threads', '.', 'liveness', 'count', 'sweep', 'run', 'search', 'invariants', 'space'],
   'src/trace': ['files', '.', 'wire', 'parse'],
   'src/prove': ['.', 'system', 'formula'],

@@ -62,8 +62,11 @@ interface TrimmingState extends LogState {
   readonly isDecided: readonly boolean[];
 }
 
-/** An acceptor that forgets slots once it knows that they are decided, from the first one on, and says so: a promise is silent about what is below its floor. */
-export function trimmingAcceptor(all: Slots): AcceptorMachine<TrimmingState> {
+/**
+ * An acceptor that forgets slots once it knows that they are decided, from the first one on, and says so: a promise is silent about what is below its floor.
+ * `acknowledges`: there it answers an accept as if it voted, and stores nothing.
+ */
+export function trimmingAcceptor(all: Slots, acknowledges = false): AcceptorMachine<TrimmingState> {
   const keeping = logAcceptor(all);
   const floorOf = ({ isDecided }: TrimmingState): number => (isDecided.includes(false) ? isDecided.indexOf(false) : isDecided.length);
   const trimmed = (state: TrimmingState): TrimmingState => ({ ...state, votes: state.votes.map((vote, slot) => (slot < floorOf(state) ? null : vote)) });
@@ -74,9 +77,9 @@ export function trimmingAcceptor(all: Slots): AcceptorMachine<TrimmingState> {
       return { state: { ...state, ...after }, replies: replies.map((reply) => (reply.kind === 'promise' && floorOf(state) > 0 ? { ...reply, floor: floorOf(state) } : reply)) };
     },
     accept(state, ballot, value) {
-      if (slotOf(all, value) < floorOf(state)) return { state, replies: [{ kind: 'nack', ballot, of: 'accept' }] };
+      if (!acknowledges && slotOf(all, value) < floorOf(state)) return { state, replies: [{ kind: 'nack', ballot, of: 'accept' }] };
       const { state: after, replies } = keeping.accept(state, ballot, value);
-      return { state: { ...state, ...after }, replies };
+      return { state: trimmed({ ...state, ...after }), replies };
     },
     restart: (state) => state,
     learn: (state, value = 0) => trimmed({ ...state, isDecided: state.isDecided.map((known, slot) => known || slot === slotOf(all, value)) }),

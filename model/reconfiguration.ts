@@ -1,6 +1,6 @@
 /**
  * Reconfiguration: a log decides about its own members ("Paxos Made Simple", section 3; Lamport, Malkhi, Zhou, "Reconfiguring a State
- * Machine", 2010). A value chosen in slot i may be a configuration, and its members decide from slot i + WINDOW on. So nobody can
+ * Machine", 2010). A value chosen in slot i may be a configuration, and its members decide from slot i + window on. So nobody can
  * propose in a slot before all slots that have a say in it are decided, and then everybody goes by the same quorums there.
  *
  * Acceptors are those of a log (log.ts): they need not know who is a member. Seen from one slot there is one decision, by the quorums
@@ -20,19 +20,18 @@ import type { Synod } from './synod.js';
 import type { PromiseMessage, Slots, Value } from './words.js';
 import { NO_BALLOT, PLAIN_NAMES } from './words.js';
 
-/** Lamport's alpha: how many slots can be open at once. */
-const WINDOW = 1;
-
 /** The members at first, and those that take over once a slot has decided so. */
 export interface Members {
   readonly old: AcceptorSet;
   readonly new: AcceptorSet;
 }
 
-/** The configurations that the slots up to this one have decided on, and the first; null as long as one of these slots is open. */
+/** The configurations that the slots with a say in this one have decided on, and the first; null as long as one of these slots is open. */
 export type DecidedBy = (slot: number) => readonly Configuration[] | null;
 
 export interface ReconfigurationParts {
+  /** Lamport's alpha: how many slots can be open at once. */
+  readonly window: number;
   /** The configurations by which nodes go in a slot. More than one: not all go by the same. `all`: those that there can be. */
   readonly inForce: (slot: number, decidedBy: DecidedBy, all: readonly Configuration[]) => readonly Configuration[];
   /** What is taken for the decision of a slot, of what is chosen and what is proposed in it. */
@@ -49,15 +48,15 @@ export const majoritiesOf = (members: AcceptorSet, acceptors: number): AcceptorS
 export const isConfiguration = (all: Slots, value: Value): boolean => value % valuesInSlot(all) === valuesInSlot(all) - 1;
 
 /** The quorums of each slot, by what somebody knows of the slots before it. As long as its members are not known, it has none. */
-function quorumsBySlot(all: Slots, acceptors: number, members: Members, { inForce, decision, choosing }: ReconfigurationParts): Quorums {
+function quorumsBySlot(all: Slots, acceptors: number, members: Members, { window, inForce, decision, choosing }: ReconfigurationParts): Quorums {
   const everybody = [(1 << acceptors) - 1];
-  const name = `majorities of ${showSet(members.old)}; of ${showSet(members.new)} after a slot that chooses ${PLAIN_NAMES.value(valuesInSlot(all) - 1)}`;
+  const name = `majorities of ${showSet(members.old)}; of ${showSet(members.new)} ${window > 1 ? `from ${window} slots ` : ''}after a slot that chooses ${PLAIN_NAMES.value(valuesInSlot(all) - 1)}`;
   const quorums: Quorums = { name, acceptors, phase1: everybody, phase2: everybody, symmetric: false };
   const quorumsOf = (set: AcceptorSet): Quorums => ({ ...quorums, phase1: majoritiesOf(set, acceptors), phase2: choosing(set, acceptors) });
   const first: Configuration = { epoch: 0, from: 0, members: members.old, quorums: quorumsOf(members.old) };
   const later = { members: members.new, quorums: quorumsOf(members.new) };
   /** What each slot can decide on. */
-  const next = slotsOf(all).map((slot): Configuration => ({ ...later, epoch: slot + 1, from: slot + WINDOW }));
+  const next = slotsOf(all).map((slot): Configuration => ({ ...later, epoch: slot + 1, from: slot + window }));
 
   /** Slot after slot, each by the quorums that the slots before it have put in force. */
   const decidedBy = (known: Known, last: number): readonly Configuration[] | null => {
@@ -76,7 +75,7 @@ function quorumsBySlot(all: Slots, acceptors: number, members: Members, { inForc
   return {
     ...quorums,
     inForce: (known, value) => {
-      const found = inForce(slotOf(all, value), (slot) => decidedBy(known, slot), [first, ...next]);
+      const found = inForce(slotOf(all, value), (slot) => decidedBy(known, slot - window), [first, ...next]);
       return found.length === 1 ? found[0]!.quorums : { ...quorums, phase1: found.flatMap((one) => one.quorums.phase1), phase2: found.flatMap((one) => one.quorums.phase2) };
     },
   };
@@ -114,11 +113,12 @@ export const reconfiguringLeader: Leader = { hears, mayAccept: { ...others, 'acc
 
 /** As soon as all slots that have a say in it are decided, everybody goes by the same configuration. */
 export function inForceIn(slot: number, decidedBy: DecidedBy): readonly Configuration[] {
-  const found = configurationOf(slot, decidedBy(slot - WINDOW) ?? []);
+  const found = configurationOf(slot, decidedBy(slot) ?? []);
   return found === undefined ? [] : [found];
 }
 
 export const referenceReconfiguration: ReconfigurationParts = {
+  window: 1,
   inForce: inForceIn,
   decision: (chosen) => chosen,
   choosing: majoritiesOf,

@@ -18,6 +18,8 @@ export * from '../model/register.js';
 export * from '../model/refinement/consensus.js';
 export * from '../model/refinement/refinement.js';
 export * from '../model/refinement/voting.js';
+export * from '../model/replica/mutants.js';
+export * from '../model/replica/replica.js';
 export * from '../model/rules/acceptor-rules.js';
 export * from '../model/rules/cluster-rules.js';
 export * from '../model/rules/rules.js';

@@ -1,4 +1,4 @@
-/** How logs go wrong between their slots. M10 to M12 are about what nodes execute: see `model/rules/log-rules.ts`. */
+/** How logs go wrong between their slots. M10, M11 and M14 are about what nodes execute (`model/replica`), M12 about members (reconfiguration-mutants.ts). */
 import { isFinished } from '../draft.js';
 import type { AcceptorMachine } from '../acceptor.js';
 import type { Leader, ProposalContext } from '../leader.js';
@@ -71,6 +71,7 @@ const ALL: readonly LogMutant[] = [
   M('M8', 'acceptor', 'a slot that is known to be decided is left out of promises: trimmed, or executed', 'promise-covers-slots', inAcceptors({ trim: (votes, slot) => votes.map((vote, other) => (other === slot ? null : vote)) })),
   M('M9', 'leader', 'takes over what is reported in the first slot only', 'accept-takes-highest-vote', adopting((context) => context.log!.slot > 0 || adoption.holds(context))),
   M('M13', 'learner', 'votes that do not say which slot they are for count for the next one', 'decision-has-quorum', (all) => ({ learner: countsForNext(all) })),
+  { id: 'H10', role: 'legitimate', title: 'acknowledges an accept in a slot that it has trimmed, and stores no vote', breaks: 'nothing', parts: inAll((all) => trimmingAcceptor(all, true)) },
   { id: 'H12', role: 'legitimate', title: 'trims slots that it knows to be decided, and says from which slot on its promise tells', breaks: 'nothing', parts: inAll(trimmingAcceptor) },
 ];
 

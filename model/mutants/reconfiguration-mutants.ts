@@ -36,6 +36,7 @@ const ALL: readonly ReconfigurationMutant[] = [
   R('R3', 'leader', 'a slot reserved under the old configuration is used in the lowest ballot without phase 1', 'one-value-per-ballot', skipsPhase1()),
   R('R4', 'quorum', 'a new member counts in slots from before its time, without what was accepted there', 'configuration-of-slot', { inForce: (slot, decidedBy) => [slot, slot + 1].flatMap((each) => inForceIn(each, decidedBy)) }),
   R('R5', 'learner', 'votes of nodes that are no members count', 'decision-has-quorum', { choosing: (members, acceptors) => setsOfSize(acceptors, Math.floor(sizeOf(members) / 2) + 1) }),
+  R('M12', 'leader', 'exceeds the window: goes by the members that it knows in a slot whose members are not decided yet', 'configuration-of-slot', { inForce: (slot, decidedBy) => inForceIn(slot, (each) => decidedBy(each) ?? decidedBy(each - 1)) }),
 ];
 
 export const RECONFIGURATION_MUTANTS: readonly ReconfigurationMutant[] = ALL.filter(isFinished);
@@ -44,5 +45,5 @@ export const RECONFIGURATION_MUTANTS: readonly ReconfigurationMutant[] = ALL.fil
 export const BOUNDS_OF_RECONFIGURATION = { acceptors: 2, ballots: 2 };
 
 /** Reconfiguration with the mutant's decision in place of the reference's. */
-export const reconfigurationWith = ({ parts }: ReconfigurationMutant, acceptors: number, ballots: number, slots: number, values: number): Synod =>
-  reconfiguration(acceptors, ballots, slots, values, parts);
+export const reconfigurationWith = ({ parts }: ReconfigurationMutant, acceptors: number, ballots: number, slots: number, values: number, window = 1): Synod =>
+  reconfiguration(acceptors, ballots, slots, values, { ...parts, window });

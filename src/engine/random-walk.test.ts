@@ -8,6 +8,7 @@ import { explore } from './engine.js';
 import type { Run } from './run/run.js';
 import type { WalkProperty, WalkResult } from './random-walk.js';
 import { shortened } from './run/shorten.js';
+import { protocolOf } from './recipe.js';
 import { walk } from './random-walk.js';
 
 const mutant = (id: string, acceptors: number, ballots: number, values: number): Synod => synodWith(mutantNamed(id)!, acceptors, ballots, values);
@@ -144,5 +145,19 @@ describe('a shortened run', () => {
     const actions = run!.transitions.map(({ action }) => action);
     const noise: Action[] = actions.flatMap((action) => [action, { kind: 'crash', acceptor: 0 }]);
     expect(shortened(protocol, initialCluster(protocol), noise, agreement)).toEqual(actions);
+  });
+});
+
+describe('random runs of logs that are too long for tables (A=3 B=3, 4 slots, V=2)', () => {
+  const recipe = { protocol: 'multi', acceptors: 3, ballots: 3, slots: 4, values: 2 } as const;
+
+  it('break nothing in the reference, and choose in every slot', () => {
+    const { properties } = walk(protocolOf(recipe), { runs: 10, depth: 100, seed: 1 });
+    expect(properties.filter(({ holds }) => holds !== null).map(({ name, holds }) => [name, holds])).toEqual([['CanChoose', true]]);
+  });
+
+  it('find M3, and make its run short', () => {
+    const { verdict, properties } = walk(protocolOf({ ...recipe, mutant: 'M3' }), { runs: 2000, depth: 100, seed: 1, properties: [] });
+    expect([verdict, properties.find(({ name }) => name === 'Agreement')!.run!.transitions.length]).toEqual(['unsafe', 12]);
   });
 });

@@ -24,24 +24,10 @@ import { shortened } from './run/shorten.js';
 import { actionOf, spaceOf } from './space/space.js';
 import { StateTable } from './search/visited.js';
 import { tidy } from './run/tidy.js';
+import { walkInModel } from './model-walk.js';
+import type { WalkOptions, Walked } from './walked.js';
 
-export interface WalkOptions {
-  readonly runs: number;
-  /** Actions in a run at most; only such as change the state are taken. */
-  readonly depth: number;
-  /** 0 to 2^32 - 1. Run k of a seed is always the same, however many runs are asked for. */
-  readonly seed: number;
-  /** What to look at besides Agreement and Validity. Default: everything. */
-  readonly properties?: readonly Property[];
-  /** Go on after Agreement or Validity is broken. Default: false. */
-  readonly exhaust?: boolean;
-  /** States that are counted exactly; default: two million. */
-  readonly maxDistinct?: number;
-  /** Asked now and then; says why to end, if so. */
-  readonly interrupted?: () => Limit | null;
-  /** Told now and then. */
-  readonly progress?: (progress: { readonly walks: number; readonly steps: number; readonly distinct: number }) => void;
-}
+export type { WalkOptions };
 
 export interface WalkProperty {
   readonly name: string;
@@ -57,46 +43,29 @@ export interface WalkProperty {
   readonly foundLength?: number;
 }
 
-export interface WalkResult {
+export interface WalkResult extends Omit<Walked, 'taken' | 'found'> {
   /** `unsafe`, `deviates` (something else was broken) or `inconclusive`: random runs prove nothing. */
   readonly verdict: 'unsafe' | 'inconclusive';
-  /** Runs made, the last one perhaps not to its end. */
-  readonly walks: number;
-  readonly steps: number;
-  /** Actions in the longest run. */
-  readonly longest: number;
-  /** Different states seen; if not exact, at least so many. */
-  readonly distinct: { readonly count: number; readonly exact: boolean };
   readonly actions: ActionCounts;
   /** How many different actions there are that can change a state, and those of them that no run took. */
   readonly kinds: number;
   readonly never: readonly Action[];
-  readonly limit: Limit | null;
   readonly properties: readonly WalkProperty[];
 }
 
 /** Walks at random, each step equally likely among those that change the state. Throws LimitError if the bounds do not fit into the engine. */
 export function walk(protocol: Synod, options: WalkOptions): WalkResult {
-  const walker = new Walker(protocol, options);
-  walker.walkAll();
+  const asked = lookedAt(protocol, asAsked(protocol, options.properties ?? propertiesOf(protocol)));
+  const { taken, found, ...counts } = isLongLog(protocol) ? walkInModel(protocol, asked, options) : new Walker(protocol, asked, options).walkAll();
   const actions: ActionCounts = { prepare: 0, promise: 0, accept: 0, vote: 0, crash: 0, act: 0 };
-  for (const code of walker.possible) actions[walker.actionFor(code).kind] = (actions[walker.actionFor(code).kind] ?? 0) + walker.counts[code]!;
-  const properties = walker.properties.map((property) => resultOf(walker, property));
-  const broken = properties.filter(({ holds }) => holds === false);
-  return {
-    verdict: broken.some(({ name }) => promisesOf(protocol).includes(name)) ? 'unsafe' : 'inconclusive',
-    walks: walker.walks,
-    steps: walker.steps,
-    longest: walker.longest,
-    distinct: { count: walker.seen.size, exact: walker.seen.size < walker.most },
-    actions,
-    kinds: walker.possible.length,
-    never: walker.possible.filter((code) => walker.counts[code] === 0).map((code) => walker.actionFor(code)),
-    limit: walker.limit,
-    properties,
-  };
+  for (const [{ kind }, times] of taken) actions[kind] = (actions[kind] ?? 0) + times;
+  const properties = asked.map((property) => resultOf(protocol, found, property));
+  const isUnsafe = properties.some(({ name, holds }) => holds === false && promisesOf(protocol).includes(name));
+  return { verdict: isUnsafe ? 'unsafe' : 'inconclusive', ...counts, actions, kinds: taken.size, never: [...taken.keys()].filter((action) => taken.get(action) === 0), properties };
 }
 
+/** An acceptor can have voted in so many ways that its table would take many seconds. */
+const isLongLog = ({ slots, ballots, values }: Synod): boolean => slots !== undefined && (values / slots + 1) ** (slots * ballots) * 2 ** ballots > 50_000;
 
 /** Steps between two questions whether to go on. */
 const PAUSE = 1024;
@@ -106,7 +75,6 @@ class Walker implements Visitor {
   steps = 0;
   longest = 0;
   readonly space: Space;
-  readonly properties: readonly Property[];
   readonly found = new Map<Property, { readonly walk: number; readonly actions: readonly Action[] }>();
   /** The states seen in any run, up to a number. */
   readonly seen: StateTable;
@@ -131,8 +99,7 @@ class Walker implements Visitor {
   private ended = false;
   limit: Limit | null = null;
 
-  constructor(protocol: Synod, private readonly options: WalkOptions) {
-    this.properties = lookedAt(protocol, asAsked(protocol, options.properties ?? propertiesOf(protocol)));
+  constructor(protocol: Synod, private readonly properties: readonly Property[], private readonly options: WalkOptions) {
     const steps = this.properties.filter((property): property is StepInvariant => property.kind === 'step');
     this.space = spaceOf(protocol, 'none', steps);
     const { inputs, tables, start } = this.space;
@@ -150,8 +117,10 @@ class Walker implements Visitor {
     this.openSteps = steps.map((property, k) => ({ property, bit: 1 << k }));
   }
 
-  walkAll(): void {
+  walkAll(): Walked {
     while (this.mayGoOn() && !this.ended && this.walks < this.options.runs) this.walkOnce(randomNumbers(this.options.seed, ++this.walks));
+    const { walks, steps, longest, limit, found, seen, most } = this;
+    return { walks, steps, longest, limit, found, distinct: { count: seen.size, exact: seen.size < most }, taken: new Map(this.possible.map((code) => [this.actionFor(code), this.counts[code]!])) };
   }
 
   private walkOnce(random: RandomNumbers): void {
@@ -233,7 +202,7 @@ class Walker implements Visitor {
   }
 }
 
-function resultOf({ space: { protocol }, found }: Walker, property: Property): WalkProperty {
+function resultOf(protocol: Synod, found: Walked['found'], property: Property): WalkProperty {
   const { name, kind } = property;
   const finding = found.get(property);
   if (finding === undefined) return { name, kind, holds: null };

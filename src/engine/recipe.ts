@@ -25,6 +25,8 @@ export interface Recipe {
   readonly protocol?: Relative;
   /** Of a log. */
   readonly slots?: number;
+  /** Of a reconfiguration. Default: 1. */
+  readonly window?: number;
   /** The id of a mutant; without it the reference. */
   readonly mutant?: string;
   readonly acceptors: number;
@@ -48,7 +50,7 @@ function known<M extends Mutant>(id: string, mutant: M | undefined): M {
   return mutant;
 }
 
-export function protocolOf({ protocol, mutant, acceptors, ballots, slots = 1, values, quorums }: Recipe): Synod {
+export function protocolOf({ protocol, mutant, acceptors, ballots, slots = 1, window = 1, values, quorums }: Recipe): Synod {
   const parts = quorums === undefined ? {} : { quorums };
   switch (protocol) {
     case 'register':
@@ -58,7 +60,7 @@ export function protocolOf({ protocol, mutant, acceptors, ballots, slots = 1, va
     case 'fast':
       return mutant === undefined ? fastPaxos(acceptors, ballots, values, parts) : fastWith(known(mutant, FAST_MUTANTS.find(({ id }) => id === mutant)), acceptors, ballots, values, parts);
     case 'reconfiguration':
-      return mutant === undefined ? reconfiguration(acceptors, ballots, slots, values) : reconfigurationWith(known(mutant, RECONFIGURATION_MUTANTS.find(({ id }) => id === mutant)), acceptors, ballots, slots, values);
+      return mutant === undefined ? reconfiguration(acceptors, ballots, slots, values, { window }) : reconfigurationWith(known(mutant, RECONFIGURATION_MUTANTS.find(({ id }) => id === mutant)), acceptors, ballots, slots, values, window);
     default:
       return mutant === undefined ? synod(acceptors, ballots, values, parts) : synodWith(known(mutant, mutantNamed(mutant)), acceptors, ballots, values, parts);
   }

@@ -49,6 +49,14 @@ describe('a log that decides about its own members', () => {
     expect(changes).toBeGreaterThan(5);
   }, 60_000);
 
+  it('with a window of two, two slots are open at first, and the third once the first is decided', () => {
+    const protocol = reconfiguration(2, 1, 3, 2, { window: 2 });
+    const quorumsAfter = (votes: readonly { ballot: number; value: number }[]) => [0, 2, 4].map((value) => protocol.quorums.inForce!({ accepts: votes, histories: [{ votes }, { votes: [] }] }, value).phase2);
+    expect(quorumsAfter([])).toEqual([[0b01], [0b01], []]);
+    expect(quorumsAfter([{ ballot: 1, value: 1 }])).toEqual([[0b01], [0b01], [0b10]]);
+    expect(explore(protocol).verdict).toBe('conforms');
+  });
+
   it.runIf(SLOW)('has the same states for the toy', () => {
     const protocol = reconfiguration(2, 2, 2, 2);
     expect(toy(protocol, propertiesOf(protocol).filter(({ kind }) => kind !== 'possibility'))).toMatchObject({ distinct: 6_457, shortest: new Map() });

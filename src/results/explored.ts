@@ -11,6 +11,8 @@ import { BOUNDS_OF_RECONFIGURATION, RECONFIGURATION_MUTANTS } from '../../model/
 import { ballotsFor, REGISTER_MUTANTS } from '../../model/mutants/register-mutants.js';
 import type { WholeMutantId } from '../../model/whole/mutants.js';
 import { WHOLE_MUTANTS } from '../../model/whole/mutants.js';
+import { REPLICA_MUTANTS } from '../../model/replica/mutants.js';
+import { replicas } from '../../model/replica/replica.js';
 import { synod } from '../../model/synod.js';
 import { wholeCluster } from '../../model/whole/cluster.js';
 import type { Exploration } from '../engine/engine.js';
@@ -67,6 +69,13 @@ export const FAMILIES = {
     bugs: LOG_MUTANTS,
     bounds: () => [[3, BALLOTS_OF_LOG_MUTANTS, 2, 2]],
     find: inCluster('multi'),
+  },
+  execution: {
+    title: 'Nodes that execute a log',
+    boundsAre: 'nodes, slots',
+    bugs: REPLICA_MUTANTS.map(({ id, title }) => ({ id, title, breaks: 'agreement' })),
+    bounds: () => [[2, 2]],
+    find: (id, [nodes, slots]) => exploreProtocol(replicas(nodes!, slots!, REPLICA_MUTANTS.find((mutant) => mutant.id === id)!.parts)),
   },
   reconfiguration: {
     title: 'Logs that decide about their members',

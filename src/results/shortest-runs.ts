@@ -37,7 +37,7 @@ export const shortestRuns = (searches: readonly RecordedSearch[], rows: readonly
   '',
   ...table(['bug', 'what it does', 'breaks', 'with other numbers of acceptors'], rowsOf(searches, 'synod').map((cells) => [...cells, elsewhere(cells[0]!)])),
   '',
-  ...(['multi', 'reconfiguration', 'fast', 'lease', 'whole'] as const).flatMap((protocol) => [
+  ...(['multi', 'execution', 'reconfiguration', 'fast', 'lease', 'whole'] as const).flatMap((protocol) => [
     `### ${FAMILIES[protocol].title}`,
     '',
     `Bounds are (${FAMILIES[protocol].boundsAre}).`,

@@ -52,6 +52,7 @@ function propertiesFor(names: readonly string[], protocol?: Relative): readonly 
 interface Asked {
   protocol?: Relative | undefined;
   slots?: number | undefined;
+  window?: number | undefined;
   mutant: string | undefined;
   acceptors: number;
   ballots: number;
@@ -63,9 +64,10 @@ interface Asked {
   reduce?: true | undefined;
 }
 
-export const recipeFor = ({ protocol, slots, mutant, acceptors, ballots, values, quorums, invariant, symmetry, exhaust, reduce }: Asked): Recipe => ({
+export const recipeFor = ({ protocol, slots, window, mutant, acceptors, ballots, values, quorums, invariant, symmetry, exhaust, reduce }: Asked): Recipe => ({
   ...(protocol !== undefined && { protocol }),
   ...(slots !== undefined && { slots }),
+  ...(window !== undefined && { window }),
   ...(mutant !== undefined && { mutant }),
   acceptors,
   ballots,
@@ -175,5 +177,5 @@ export function walkAtRandom(recipe: Recipe, mutant: Mutant | undefined, { rando
     progress: ({ walks, steps, distinct }) => bar.update(() => `${count(walks)} runs, ${count(steps)} steps, ${count(distinct)} states`),
   });
   bar.clear();
-  return { protocol, mutant, options, result, seconds: secondsSince(started), ...(quorums !== 'majority' && { quorums }) };
+  return { protocol, mutant, options, result, window: recipe.window, seconds: secondsSince(started), ...(quorums !== 'majority' && { quorums }) };
 }

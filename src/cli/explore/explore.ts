@@ -26,6 +26,7 @@ import { traceOfExplored } from '../../trace/from-explored.js';
 import { writeTrace } from '../../trace/write.js';
 import { exitCodeOf } from '../terminal/exit-code.js';
 import { PROTOCOLS, PROTOCOLS_TEXT, exploreAsAsked, mutantFor, recipeFor, walkAtRandom } from './exploration.js';
+import { exploreExecution, isExecutionMutant } from './execution.js';
 import { saveRun } from './save-run.js';
 import { MAX_THREADS, bytes, collect, notNegative, positive, wholeNumber } from '../terminal/options.js';
 import { paintVerdict } from '../terminal/terminal.js';
@@ -47,6 +48,7 @@ Examples:
   paxcheck explore --protocol register --mutant C3     how lightweight transactions lose an update
   paxcheck explore --slots 2 --ballots 2               a log (Multi-Paxos): two decisions, one promise for both
   paxcheck explore --mutant M8                         a log that trims what others still need
+  paxcheck explore --mutant M11                        a node that executes a command twice
   paxcheck explore --protocol reconfiguration          a log that decides about its own members
   paxcheck explore --protocol whole-log                logs that are adopted as a whole, as in Raft
   paxcheck explore --mutant chosen-has-votes           figure 8 of the Raft paper: copies of older entries counted as votes
@@ -57,12 +59,15 @@ Counts and depth are as TLC counts them. --symmetry full merges states that diff
 const DEFAULT_ACCEPTORS = 3;
 const DEFAULT_BALLOTS = 3;
 const DEFAULT_SLOTS = 2;
+/** Of a log whose runs are all explored. */
+const MOST_SLOTS = 4;
 
 export const exploreCommand = () =>
   new Command('explore')
     .description('Explore every run of a small cluster, and say which invariants hold.')
-    .addOption(new Option('-p, --protocol <name>', `${PROTOCOLS_TEXT}, as in lightweight transactions; whole-log: logs that are adopted as a whole (Raft)`).choices([...PROTOCOLS, 'whole-log'] as const).default('synod' as const))
-    .option('--slots <n>', 'of a log (default: 2)', wholeNumber(1, 4))
+    .addOption(new Option('-p, --protocol <name>', `${PROTOCOLS_TEXT}, as in lightweight transactions; whole-log: logs that are adopted as a whole (Raft); execution: nodes that execute a log, and take snapshots`).choices([...PROTOCOLS, 'whole-log', 'execution'] as const).default('synod' as const))
+    .option('--slots <n>', 'of a log (default: 2)', wholeNumber(1, 9))
+    .option('--window <n>', 'of a reconfiguration: new members count so many slots after the one that chooses them (default: 1)', wholeNumber(1, MOST_SLOTS - 1))
     .option('-a, --acceptors <n>', 'number of acceptors (default: 3; 2 for reconfiguration)', wholeNumber(1, 9))
     .option('-b, --ballots <n>', 'number of ballots (default: 3, or what the mutant needs)', wholeNumber(1, 9))
     .option('-v, --values <n>', 'number of values that clients propose, in a log in each slot (default: 2)', wholeNumber(1, 6))
@@ -93,18 +98,23 @@ export const exploreCommand = () =>
     .action(async ({ protocol: asked, entries, stamp, ...others }) => {
       if (others.trace !== undefined) mustBeWritable(others.trace);
       if (asked === 'whole-log' || isWholeMutant(others.mutant)) {
-        refuseForWholeLogs(others);
+        refuseAllBut(OF_WHOLE_LOGS, others, 'logs that are adopted as a whole');
         exploreWhole({ ...others, entries, stamp });
         return;
       }
       if (entries !== undefined || stamp !== undefined) throw new UsageError(`${entries === undefined ? '--stamp' : '--entries'} is for logs that are adopted as a whole`, 'leave it out, or explore these: --protocol whole-log');
+      if (asked === 'execution' || isExecutionMutant(others.mutant)) {
+        refuseAllBut(OF_EXECUTION, others, 'nodes that execute a log');
+        exploreExecution(others);
+        return;
+      }
       const options = { ...others, protocol: asked };
       refuseWhatDoesNotGoTogether(options);
       const protocol = protocolFor(options);
       const mutant = options.mutant === undefined ? undefined : mutantFor(options.mutant, protocol);
       const ballots = options.ballots ?? ballotsOf(protocol, mutant);
       const acceptors = options.acceptors ?? (protocol === 'reconfiguration' ? BOUNDS_OF_RECONFIGURATION.acceptors : DEFAULT_ACCEPTORS);
-      const slots = protocol === 'multi' || protocol === 'reconfiguration' ? (options.slots ?? DEFAULT_SLOTS) : undefined;
+      const slots = protocol === 'multi' || protocol === 'reconfiguration' ? (options.slots ?? Math.max(DEFAULT_SLOTS, (options.window ?? 0) + 1)) : undefined;
       const recipe = recipeFor({ ...options, protocol, acceptors, slots, mutant: mutant?.id, ballots, values: protocol === 'register' ? ballots : (options.values ?? 2) });
       const wanted = options.invariant.length > 0 ? options.invariant : undefined;
       if (options.random !== undefined) {
@@ -150,6 +160,7 @@ interface Combined {
   quorums: string;
   open?: true | undefined;
   slots?: number | undefined;
+  window?: number | undefined;
   values?: number | undefined;
   random?: number | undefined;
   depth?: number | undefined;
@@ -177,7 +188,10 @@ function refuseWhatDoesNotGoTogether(options: Combined): void {
   needs(['depth', 'seed'], 'random', 'it is for random runs: --random <n>; a search is limited by --max-states, --max-seconds or --memory');
   if (options.protocol === 'register' && options.values !== undefined) throw new UsageError('--values has no meaning for a register', 'leave it out: each ballot makes a value of its own from an earlier one');
   if (options.protocol === 'register' && options.slots !== undefined) throw new UsageError('--slots has no meaning for a register', 'leave it out, or explore a log: --protocol multi');
+  if ((options.slots ?? 0) > MOST_SLOTS) needs(['slots'], 'random', `no search of more than ${MOST_SLOTS} slots comes to an end; take random runs: --random 100`);
   const protocol = protocolFor(options);
+  if (protocol !== 'reconfiguration' && options.window !== undefined) throw new UsageError('--window is for logs that decide about their members', 'leave it out, or explore these: --protocol reconfiguration');
+  if (protocol === 'fast' && (options.slots ?? 1) > 1) throw new UsageError('--slots has no meaning for fast ballots, which are explored for one decision', 'leave it out, or explore a log: --protocol multi');
   if (protocol === 'fast' && options.open === true) throw new UsageError('--open: the page has no ballots in which clients propose', 'leave it out: the report shows the run, and --trace writes it as a log');
   if (protocol === 'fast' && options.quorums !== 'majority') throw new UsageError('--quorums has no meaning for fast ballots', 'leave it out: they need larger quorums than the others, and have the smallest that are safe');
   if (protocol === 'reconfiguration' && options.quorums !== 'majority') throw new UsageError('--quorums has no meaning where members change', 'leave it out: they are majorities of the members');
@@ -188,13 +202,14 @@ function refuseWhatDoesNotGoTogether(options: Combined): void {
   if (options.reduce && unchecked !== undefined) throw new UsageError(`${unchecked} cannot be checked with --reduce`, 'leave out --reduce, or that invariant');
 }
 
-const OF_WHOLE_LOGS: ReadonlySet<string> = new Set(['acceptors', 'ballots', 'mutant', 'maxStates', 'trace', 'json', 'strict']);
+const OF_WHOLE_LOGS: ReadonlySet<string> = new Set(['entries', 'stamp', 'acceptors', 'ballots', 'mutant', 'maxStates', 'trace', 'json', 'strict']);
+const OF_EXECUTION: ReadonlySet<string> = new Set(['acceptors', 'slots', 'mutant', 'maxStates', 'json', 'strict']);
 /** What options are if nobody names them. */
 const UNASKED: Readonly<Record<string, string>> = { quorums: 'majority', symmetry: 'full', invariant: '' };
 
-function refuseForWholeLogs(options: object): void {
-  const odd = Object.entries(options).find(([name, value]) => !OF_WHOLE_LOGS.has(name) && value !== undefined && String(value) !== UNASKED[name]);
-  if (odd !== undefined) throw new UsageError(`${flagOf(odd[0])} has no meaning for logs that are adopted as a whole`, `leave it out; there are --entries, --stamp, ${[...OF_WHOLE_LOGS].map(flagOf).join(', ')}`);
+function refuseAllBut(known: ReadonlySet<string>, options: object, what: string): void {
+  const odd = Object.entries(options).find(([name, value]) => !known.has(name) && value !== undefined && String(value) !== UNASKED[name]);
+  if (odd !== undefined) throw new UsageError(`${flagOf(odd[0])} has no meaning for ${what}`, `leave it out; there are ${[...known].map(flagOf).join(', ')}`);
 }
 
 /** Before the search: whoever waits for it should not learn at its end that it was for nothing. */

@@ -1,9 +1,11 @@
 /** `paxcheck explore --protocol whole-log`: every run of a small cluster whose logs are adopted as a whole. */
+import type { Protocol } from '../../../model/protocol.js';
 import type { WholeMutant } from '../../../model/whole/mutants.js';
 import { WHOLE_MUTANTS } from '../../../model/whole/mutants.js';
 import { wholeCluster } from '../../../model/whole/cluster.js';
 import type { Stamp } from '../../../model/whole/whole.js';
 import { count } from '../../base/base.js';
+import type { ProtocolExploration } from '../../engine/protocol.js';
 import { exploreClasses } from '../../engine/protocol.js';
 import { classBy } from '../../engine/protocol-names.js';
 import { describeWhole, wholeJson, wholeTraceOf } from '../../report/explore/whole-report.js';
@@ -37,16 +39,20 @@ function mutantFor(id: string): WholeMutant {
   return mutant;
 }
 
-export function exploreWhole({ stamp = 'entry', acceptors = 3, ballots, entries, mutant: id, maxStates = MAX_STATES, trace, json, strict }: WholeOptions): void {
-  const mutant = id === undefined ? undefined : mutantFor(id);
-  const bounds = { stamp, acceptors, ballots: ballots ?? mutant?.ballots ?? 2, length: entries ?? mutant?.length ?? 1, ...(mutant && { without: mutant.id }) };
+/** Any protocol; the terminal shows how far it is. */
+export function explorePlainly<S, A>(protocol: Protocol<S, A>, { maxStates = MAX_STATES, json }: WholeOptions): { readonly exploration: ProtocolExploration<S, A>; readonly seconds: number } {
   const started = performance.now();
   const bar = progress(json);
-  const protocol = wholeCluster(bounds);
   const exploration = exploreClasses(protocol, classBy(protocol.exchanges ?? []), maxStates, (_, known) => bar.update(() => `${count(known)} states`));
   bar.clear();
-  const report = { bounds, mutant, exploration, seconds: Math.round(performance.now() - started) / 1000 };
+  return { exploration, seconds: Math.round(performance.now() - started) / 1000 };
+}
+
+export function exploreWhole({ stamp = 'entry', acceptors = 3, ballots, entries, mutant: id, maxStates, trace, json, strict }: WholeOptions): void {
+  const mutant = id === undefined ? undefined : mutantFor(id);
+  const bounds = { stamp, acceptors, ballots: ballots ?? mutant?.ballots ?? 2, length: entries ?? mutant?.length ?? 1, ...(mutant && { without: mutant.id }) };
+  const report = { bounds, mutant, ...explorePlainly(wholeCluster(bounds), { maxStates, json }) };
   if (trace !== undefined) saveRun(wholeTraceOf(report)?.map((line) => `${JSON.stringify(line)}\n`).join(''), trace);
   console.log(json ? JSON.stringify(wholeJson(report)) : describeWhole(report, paintVerdict).join('\n'));
-  process.exitCode = exitCodeOf(exploration.verdict, strict);
+  process.exitCode = exitCodeOf(report.exploration.verdict, strict);
 }

@@ -13,6 +13,8 @@ import { actionText } from './graph-dot.js';
 import { describeRun } from '../text/run.js';
 
 export interface WalkReport {
+  /** Of a reconfiguration, as it was asked for. */
+  readonly window?: number | undefined;
   readonly protocol: Synod;
   readonly mutant: Mutant | undefined;
   /** What was asked for. */
@@ -24,10 +26,10 @@ export interface WalkReport {
 }
 
 /** The command that makes the same runs again. */
-export function againText({ protocol, mutant, options: { runs, depth, seed, exhaust }, quorums }: WalkReport): string {
+export function againText({ protocol, mutant, options: { runs, depth, seed, exhaust }, quorums, window }: WalkReport): string {
   const isRegister = protocol.profile === 'register';
-  const bounds = `--acceptors ${protocol.machines.length} --ballots ${protocol.ballots}${protocol.slots === undefined ? '' : ` --slots ${protocol.slots}`}${isRegister ? '' : ` --values ${valuesInSlot(protocol)}`}`;
-  const subject = `${isRegister ? '--protocol register ' : protocol.quorums.inForce === undefined ? '' : '--protocol reconfiguration '}${mutant === undefined ? '' : `--mutant ${mutant.id} `}${bounds}${quorums === undefined ? '' : ` --quorums ${quorums}`}`;
+  const bounds = `--acceptors ${protocol.machines.length} --ballots ${protocol.ballots}${protocol.slots === undefined ? '' : ` --slots ${protocol.slots}`}${isRegister ? '' : ` --values ${valuesInSlot(protocol) - Number(protocol.profile === 'fast')}`}`;
+  const subject = `${isRegister ? '--protocol register ' : protocol.profile === 'fast' ? '--protocol fast ' : protocol.quorums.inForce === undefined ? '' : '--protocol reconfiguration '}${window === undefined ? '' : `--window ${window} `}${mutant === undefined ? '' : `--mutant ${mutant.id} `}${bounds}${quorums === undefined ? '' : ` --quorums ${quorums}`}`;
   return `paxcheck explore ${subject} --random ${runs} --depth ${depth} --seed ${seed}${exhaust === true ? ' --exhaust' : ''}`;
 }
 

@@ -36,26 +36,25 @@ export function wholeTraceOf(report: WholeReport): readonly object[] | undefined
   return loss && traceOfWholeRun(loss, { stamp, quorums: majorities(acceptors), id: `whole-log-${mutant?.id ?? 'reference'}` });
 }
 
+/** What is the same for every protocol. */
+export const countsJson = ({ distinct, depth, transitions, complete, properties }: ProtocolExploration<unknown, unknown>, seconds: number): object => ({
+  distinct, depth, transitions, complete, limit: complete ? null : 'states', seconds,
+  invariants: properties.map(({ name, kind, holds, run }) => ({ name, kind, holds, ...(run && { length: run.transitions.length }) })),
+});
+
 export function wholeJson(report: WholeReport): object {
   const { bounds: { acceptors, ballots, length, stamp }, mutant, exploration, seconds } = report;
-  const { verdict, distinct, depth, transitions, complete, properties } = exploration;
   const loss = lossOf(report);
   return {
     format: 'paxcheck-exploration',
     version: 1,
-    verdict,
+    verdict: exploration.verdict,
     statement: statementOf(report),
     protocol: 'whole-log',
     bounds: { acceptors, ballots, entries: length, stamp, quorums: 'majorities' },
     ...(mutant && { mutant: mutant.id }),
     merged: { acceptors: true, values: false },
-    distinct,
-    depth,
-    transitions,
-    complete,
-    limit: complete ? null : 'states',
-    seconds,
-    invariants: properties.map(({ name, kind, holds, run }) => ({ name, kind, holds, ...(run && { length: run.transitions.length }) })),
+    ...countsJson(exploration, seconds),
     ...(loss && { violation: { invariant: 'Agreement', length: loss.transitions.length, trace: wholeTraceOf(report) } }),
   };
 }

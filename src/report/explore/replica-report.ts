@@ -1,0 +1,70 @@
+/** What an exploration of nodes that execute a log says, in words and as JSON (spec/json.md). */
+import type { ProtocolStep } from '../../../model/protocol.js';
+import type { ReplicaMutant } from '../../../model/replica/mutants.js';
+import type { ReplicaAction, Replicas } from '../../../model/replica/replica.js';
+import type { Verdict } from '../../../model/rules/rules.js';
+import { count, plural } from '../../base/base.js';
+import type { ProtocolExploration } from '../../engine/protocol.js';
+import { indent, numbered } from '../text/lines.js';
+import { countsJson } from './whole-report.js';
+
+export interface ReplicaReport {
+  readonly bounds: { readonly nodes: number; readonly slots: number };
+  readonly mutant: ReplicaMutant | undefined;
+  readonly exploration: ProtocolExploration<Replicas, ReplicaAction>;
+  readonly seconds: number;
+}
+
+const ORDER = 'ExecutedInOrder';
+
+function stepText({ action, next }: ProtocolStep<Replicas, ReplicaAction>): string {
+  if (action.kind === 'choose') return `a value is chosen in slot ${action.slot}`;
+  const { machine, snapshot } = next.nodes[action.node]!;
+  const node = `n${action.node + 1}`;
+  const state = `executed: ${machine.effects.join(', ') || 'nothing'}; next is slot ${machine.next}`;
+  switch (action.kind) {
+    case 'learn':
+      return `${node} learns the decision of slot ${action.slot}`;
+    case 'execute':
+      return `${node} executes slot ${action.slot} (${state})`;
+    case 'snapshot':
+      return `${node} takes a snapshot, and trims the slots below ${snapshot.next} (${state})`;
+    case 'restart':
+      return `${node} crashes and restarts (${state})`;
+    case 'install':
+      return `${node} installs the snapshot of n${action.from + 1} (${state})`;
+  }
+}
+
+const stepsOf = ({ exploration }: ReplicaReport): string[] | undefined => exploration.properties.find(({ name }) => name === ORDER)!.run?.transitions.map(stepText);
+
+function statementOf(report: ReplicaReport): string {
+  const { bounds: { nodes, slots }, exploration: { complete, distinct } } = report;
+  const [within, steps] = [`${plural(nodes, 'node')}, ${plural(slots, 'slot')}`, stepsOf(report)];
+  if (steps !== undefined) return `in a run of ${plural(steps.length, 'step')} a node executes out of order, within those bounds: ${within}`;
+  if (!complete) return `--max-states ended the search: ${count(distinct)} states within ${within} were seen, others were not`;
+  return `nodes execute each slot once, in order, within those bounds: ${within}; every reachable state was seen, nothing is claimed beyond them`;
+}
+
+export function replicaJson(report: ReplicaReport): object {
+  const { bounds, mutant, exploration, seconds } = report;
+  const steps = stepsOf(report);
+  return {
+    format: 'paxcheck-exploration', version: 1, verdict: exploration.verdict, statement: statementOf(report), protocol: 'execution', bounds, ...(mutant && { mutant: mutant.id }),
+    merged: { acceptors: false, values: false },
+    ...countsJson(exploration, seconds),
+    ...(steps && { violation: { invariant: ORDER, length: steps.length, steps } }),
+  };
+}
+
+export function describeReplicas(report: ReplicaReport, paint: (verdict: Verdict) => string): string[] {
+  const { mutant, exploration: { verdict, distinct, depth, transitions }, seconds } = report;
+  const steps = stepsOf(report);
+  return [
+    `${paint(verdict)}: ${statementOf(report)}`,
+    '',
+    `  subject  ${mutant === undefined ? 'the reference' : `${mutant.id}: ${mutant.title}`}`,
+    `  states   ${count(distinct)} distinct, depth ${depth}, ${count(transitions)} transitions, ${seconds.toFixed(2)} s`,
+    ...(steps === undefined ? [] : ['', `${ORDER} is broken. A shortest run:`, ...indent(numbered(steps))]),
+  ];
+}
