@@ -17,11 +17,16 @@ export const votesIn = (all: Slots, votes: readonly Vote[], slot: number): Vote[
 
 /** What the promises of one acceptor say about the slot. A promise is for all slots; where it reports no vote, it says that there is none, unless the slot was trimmed. */
 export function promisesIn(all: Slots, promises: readonly PromiseMessage[], slot: number): PromiseMessage[] {
-  const telling = promises.filter(({ floor = 0 }) => floor <= slot);
-  return [...new Set(telling.map(({ ballot }) => ballot))].flatMap((ballot): PromiseMessage[] => {
-    const reported = votesIn(all, telling.flatMap((promise) => (promise.ballot === ballot && promise.vote !== null ? [promise.vote] : [])), slot);
-    return (reported.length > 0 ? reported : [null]).map((vote) => ({ kind: 'promise', ballot, vote }));
-  });
+  const told: PromiseMessage[] = [];
+  for (const { ballot, floor = 0 } of promises) {
+    if (floor > slot || told.some((known) => known.ballot === ballot)) continue;
+    const before = told.length;
+    for (const { ballot: same, floor: from = 0, vote } of promises) {
+      if (same === ballot && from <= slot && vote !== null && slotOf(all, vote.value) === slot) told.push({ kind: 'promise', ballot, vote: { ballot: vote.ballot, value: vote.value % valuesInSlot(all) } });
+    }
+    if (told.length === before) told.push({ kind: 'promise', ballot, vote: null });
+  }
+  return told;
 }
 
 export const historyIn = (all: Slots, { promises, votes, nacks }: History, slot: number): History => ({ promises: promisesIn(all, promises, slot), votes: votesIn(all, votes, slot), nacks });
@@ -29,8 +34,12 @@ export const historyIn = (all: Slots, { promises, votes, nacks }: History, slot:
 /** Of several promises of one step each reports a vote; together they are one promise for all slots. */
 export function repliesIn(all: Slots, replies: readonly Reply[], slot: number): Reply[] {
   const promises = replies.filter((reply): reply is PromiseMessage => reply.kind === 'promise');
-  const others = replies.filter((reply) => reply.kind !== 'promise');
-  return [...promisesIn(all, promises, slot), ...others.flatMap((reply): Reply[] => (reply.kind === 'accepted' ? votesIn(all, [reply], slot).map((vote) => ({ ...vote, kind: 'accepted' })) : [reply]))];
+  const inIt: Reply[] = promisesIn(all, promises, slot);
+  for (const reply of replies) {
+    if (reply.kind === 'nack') inIt.push(reply);
+    if (reply.kind === 'accepted' && slotOf(all, reply.value) === slot) inIt.push({ ...reply, value: reply.value % valuesInSlot(all) });
+  }
+  return inIt;
 }
 
 /** Names for the values of this slot. */

@@ -7,16 +7,13 @@ import type { Slots } from '../words.js';
 import { PLAIN_NAMES } from '../words.js';
 import type { Property, StateInvariant, StepInvariant } from './properties.js';
 
-/** One slot of the cluster, as a cluster with one decision. Whoever asks sees what it asks for: step invariants see little of a cluster. */
-export const clusterIn = (all: Slots, cluster: Cluster, slot: number): Cluster => ({
-  get prepares() {
-    return cluster.prepares;
-  },
-  get accepts() {
-    return votesIn(all, cluster.accepts, slot);
-  },
-  acceptors: cluster.acceptors.map(({ history }) => ({ state: null, history: historyIn(all, history, slot) })),
-});
+const acceptorsIn = (all: Slots, { acceptors }: Cluster, slot: number): Cluster['acceptors'] => acceptors.map(({ history }) => ({ state: null, history: historyIn(all, history, slot) }));
+
+/** One slot of the cluster, as a cluster with one decision. */
+export const clusterIn = (all: Slots, cluster: Cluster, slot: number): Cluster => ({ prepares: cluster.prepares, accepts: votesIn(all, cluster.accepts, slot), acceptors: acceptorsIn(all, cluster, slot) });
+
+/** Step invariants see nothing of a cluster but what acceptors have said. */
+const saidBefore = (all: Slots, cluster: Cluster, slot: number): Cluster => ({ prepares: [], accepts: [], acceptors: acceptorsIn(all, cluster, slot) });
 
 export function protocolIn(protocol: Synod, cluster: Cluster, slot: number): Synod {
   const { slots: _slots, profile: _profile, ...one } = protocol;
@@ -41,14 +38,15 @@ function everyState(property: StateInvariant): StateInvariant {
 }
 
 function everyStep(property: StepInvariant, all: Slots): StepInvariant {
-  const brokenIn = (before: Cluster, transition: Transition): number | undefined => slotsOf(all).find((slot) => !property.holds(clusterIn(all, before, slot), stepIn(all, transition, slot)));
+  const slots = slotsOf(all);
+  const brokenIn = (before: Cluster, transition: Transition): number | undefined => slots.find((slot) => !property.holds(saidBefore(all, before, slot), stepIn(all, transition, slot)));
   return {
     ...property,
     symmetric: true,
     holds: (before, transition) => brokenIn(before, transition) === undefined,
     because: (before, transition, names = PLAIN_NAMES) => {
       const slot = brokenIn(before, transition)!;
-      return property.because(clusterIn(all, before, slot), stepIn(all, transition, slot), namesIn(all, names, slot));
+      return property.because(saidBefore(all, before, slot), stepIn(all, transition, slot), namesIn(all, names, slot));
     },
   };
 }
