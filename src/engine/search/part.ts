@@ -6,11 +6,12 @@
 import { blockOf, entriesOf, placeOf } from '../space/blocks.js';
 import { arriving, lowestBit } from '../space/inputs.js';
 import { whatCanBeLearned } from '../space/learning.js';
+import type { Layout } from '../space/layout.js';
 import { LEVEL_SHIFT, STATE_MASK, pack, unpack } from '../space/layout.js';
 import { Levels, statesAmong } from './levels.js';
 import { Lifts } from '../space/lifts.js';
 import { Recent } from './recent.js';
-import { hashOf } from './visited-segment.js';
+import { hashPair } from './visited-segment.js';
 import type { Space } from '../space/space.js';
 import type { Allocate } from './visited.js';
 import { StateTable } from './visited.js';
@@ -29,8 +30,11 @@ export interface Share {
   readonly post?: (owner: number, keys: Uint32Array, at: number) => void;
 }
 
-/** The part that keeps a state. */
-export const ownerOf = (keys: Uint32Array, at: number, words: number, parts: number): number => Math.imul(hashOf(keys, at, words) & 0xffff, parts) >>> 16;
+/**
+ * The bits of a state's first word that say whose it is: what was sent, and the first acceptor. Most steps change neither, so that their
+ * successors stay with their part, and in its memory of late ones. Many parts need all bits to get equal shares.
+ */
+const owningBits = ({ word, shift }: Layout, parts: number): number => (parts <= 4 && word[1] === 0 ? (1 << shift[1]!) - 1 : -1);
 
 export class Part {
   readonly table: StateTable;
@@ -59,6 +63,7 @@ export class Part {
   private readonly one: Uint32Array;
   private readonly batch: Uint32Array;
   private readonly fresh = new Int32Array(BATCH);
+  private readonly owning: number;
   private batched = 0;
   private seenAt = 0;
   /** The state of the batch that is looked at. */
@@ -67,6 +72,7 @@ export class Part {
   constructor(private readonly space: Space, private readonly watch: Watch, private readonly share: Share = { id: 0, of: 1 }) {
     const acceptors = space.tables.length;
     this.words = space.layout.words;
+    this.owning = owningBits(space.layout, share.of);
     this.table = new StateTable(this.words, space.graded, share.allocate);
     this.levels = new Levels(this.words, space.graded, share.allocate);
     this.counts = new Float64Array(space.inputs.actions.length + 2);
@@ -84,9 +90,14 @@ export class Part {
     return this.table.bytes + this.levels.bytes;
   }
 
+  /** The part that keeps a state. */
+  private ownerOf(keys: Uint32Array, at: number): number {
+    return Math.imul(hashPair(keys[at]! & this.owning, 0) & 0xffff, this.share.of) >>> 16;
+  }
+
   /** Takes in the first state, if it is this part's: it waits for the first level. */
   begin(key: Uint32Array): void {
-    if (ownerOf(key, 0, this.words, this.share.of) === this.share.id) this.receive(key, 0);
+    if (this.ownerOf(key, 0) === this.share.id) this.receive(key, 0);
     this.flush();
   }
 
@@ -112,7 +123,7 @@ export class Part {
 
   /** Takes back a saved state if it is its own; `last` is the level to go on with. Where levels are kept, they come in their order. */
   takeBack(keys: Uint32Array, at: number, last: number): void {
-    if (ownerOf(keys, at, this.words, this.share.of) !== this.share.id) return;
+    if (this.ownerOf(keys, at) !== this.share.id) return;
     const level = (keys[at + this.words - 1]! >>> LEVEL_SHIFT) - 1;
     for (let word = 0; word < this.words; word++) this.one[word] = keys[at + word]!;
     this.one[this.words - 1]! &= STATE_MASK;
@@ -263,7 +274,7 @@ export class Part {
     // Then it is in the table, in the batch, or with another part.
     if (this.recent.has(this.batch, at)) return;
     const { id, of, post } = this.share;
-    const owner = of === 1 ? id : ownerOf(this.batch, at, this.words, of);
+    const owner = of === 1 ? id : this.ownerOf(this.batch, at);
     if (owner !== id) {
       post!(owner, this.batch, at);
       this.posted++;

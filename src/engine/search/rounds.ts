@@ -20,6 +20,8 @@ export interface Standing {
 }
 
 export interface Crew {
+  /** States wait to be handed over: more of them would only pile up. */
+  readonly isBehind?: boolean;
   readonly parts: number;
   readonly id: number;
   /** Takes in what the others have sent. */

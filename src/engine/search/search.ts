@@ -165,7 +165,7 @@ export class Search {
       try {
         this.crew.collect((keys, at) => this.part.receive(keys, at));
         this.part.flush();
-        sent = this.part.expandSome(ROUND);
+        if (this.crew.isBehind !== true) sent = this.part.expandSome(ROUND);
       } catch (error) {
         if (!isOutOfMemory(error)) throw error;
         failed = true;

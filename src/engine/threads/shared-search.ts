@@ -8,7 +8,9 @@ import type { Crew, Standing } from '../search/rounds.js';
 import { CrewError } from './errors.js';
 
 /** States that fit into a box; what does not waits for the next round. */
-const BOX = 1 << 13;
+const BOX = 1 << 14;
+/** The counters of boxes lie so many words apart: two threads that write to one line of the cache take it from each other every time. */
+const APART = 32;
 const NUMBERS = 6;
 /** Tries before a thread goes to sleep. */
 const SPINS = 4000;
@@ -35,7 +37,7 @@ export function meetingFor(parts: number, words: number, properties: number): Me
     standings: new SharedArrayBuffer(2 * parts * NUMBERS * 8),
     found: new SharedArrayBuffer(2 * parts * properties * (1 + words) * 4),
     boxes: new SharedArrayBuffer(2 * parts * parts * BOX * words * 4),
-    filled: new SharedArrayBuffer(2 * parts * parts * 4),
+    filled: new SharedArrayBuffer(2 * parts * parts * APART * 4),
   };
 }
 
@@ -79,6 +81,10 @@ export class SharedCrew implements Crew {
     return this.late.reduce((sum, words) => sum + words.length, 0) / this.meeting.words + this.caughtUp;
   }
 
+  get isBehind(): boolean {
+    return this.late.some((words) => words.length > 0);
+  }
+
   private box(round: number, from: number, to: number): number {
     return ((round & 1) * this.parts + from) * this.parts + to;
   }
@@ -86,14 +92,14 @@ export class SharedCrew implements Crew {
   readonly post = (owner: number, keys: Uint32Array, at: number): void => {
     const { words } = this.meeting;
     const box = this.box(this.round, this.id, owner);
-    const count = this.filled[box]!;
+    const count = this.filled[box * APART]!;
     if (count === BOX) {
       for (let word = 0; word < words; word++) this.late[owner]!.push(keys[at + word]!);
       return;
     }
     const to = (box * BOX + count) * words;
     for (let word = 0; word < words; word++) this.boxes[to + word] = keys[at + word]!;
-    this.filled[box] = count + 1;
+    this.filled[box * APART] = count + 1;
   };
 
   collect(receive: (keys: Uint32Array, at: number) => void): void {
@@ -101,10 +107,10 @@ export class SharedCrew implements Crew {
     this.caughtUp = 0;
     for (let other = 0; other < this.parts; other++) {
       if (other === this.id) continue;
-      this.filled[this.box(this.round, this.id, other)] = 0;
+      this.filled[this.box(this.round, this.id, other) * APART] = 0;
       this.sendLate(other);
       const box = this.box(this.round + 1, other, this.id);
-      for (let i = 0; i < this.filled[box]!; i++) receive(this.boxes, (box * BOX + i) * words);
+      for (let i = 0, count = this.filled[box * APART]!; i < count; i++) receive(this.boxes, (box * BOX + i) * words);
     }
   }
 

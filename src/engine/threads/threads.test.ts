@@ -81,6 +81,7 @@ describe('the crew', () => {
       other.collect((keys, at) => seen.push(keys[at]!));
       let posted = 0;
       if (rounds === 0) for (; posted < 30_000; posted++) one.post(1, Uint32Array.of(posted + 1, 7), 0);
+      expect(one.isBehind).toBe(rounds === 0);
       expect(one.meet({ ...standing, open: posted })).toBe(false);
       expect(other.meet(standing)).toBe(true);
       expect(one.meet(standing)).toBe(true);
