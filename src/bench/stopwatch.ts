@@ -21,6 +21,9 @@ export interface Run {
 const GNU_TIME = '/usr/bin/time';
 const COMPLAINT_LENGTH = 500;
 
+/** With extra certificates Node reads all that it has before it runs anything: that is the set-up of a machine, and takes longer than its start. */
+const PLAIN = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
+
 const hasGnuTime = (): boolean => {
   const { error, stderr } = spawnSync(GNU_TIME, ['-f', '%M', process.execPath, '--version'], { encoding: 'utf8' });
   return error === undefined && /^\d+\s*$/.test(stderr);
@@ -43,7 +46,7 @@ export class Stopwatch {
     const [program, ...rest] = this.measuresMemory ? [GNU_TIME, '-o', usageFile, '-f', '%M %U %S', command, ...args] : [command, ...args];
     const started = performance.now();
     // A group of its own, so that ending it ends all that it started.
-    const child = spawn(program, rest, { cwd: this.folder, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
+    const child = spawn(program, rest, { cwd: this.folder, env: PLAIN, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
     this.#running = child;
     let [output, complaint, tooSlow] = ['', '', false];
     child.stdout.setEncoding('utf8').on('data', (text: string) => (output += text));
