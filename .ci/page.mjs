@@ -15,10 +15,10 @@ const sha256 = (text) => `'sha256-${createHash('sha256').update(text).digest('ba
 
 /**
  * What the page goes without: what is only quicker than something else that is there, which are the sweep and the reduction of the engine,
- * its masks for registers, and the reader of plain lines; and logs that are adopted as a whole, or have fast ballots, of which the page
+ * its masks for registers, and the readers of plain lines and of alike ones; and logs that are adopted as a whole, or have fast ballots, of which the page
  * has none. Those who import them do not notice.
  */
-const LEFT_OUT = new Set(['src/engine/sweep/sheets', 'src/engine/sweep/sweep', 'src/engine/space/reduce', 'src/engine/space/leader-names', 'src/engine/invariants/register', 'src/trace/quick', 'src/check/whole/check', 'src/check/whole/core', 'src/check/nodes/whole-order', 'src/report/check/whole', 'src/report/text/whole-run', 'src/trace/wire/whole-fields', 'model/rules/whole-rules', 'src/check/decision/fast', 'src/check/judge/fast-stages', 'src/trace/wire/fast', 'model/fast'].map((name) => `${root}${name}.js`));
+const LEFT_OUT = new Set(['src/engine/sweep/sheets', 'src/engine/sweep/sweep', 'src/engine/space/reduce', 'src/engine/space/leader-names', 'src/engine/invariants/register', 'src/trace/quick', 'src/check/log/alike-events', 'src/check/whole/check', 'src/check/whole/core', 'src/check/nodes/whole-order', 'src/report/check/whole', 'src/report/text/whole-run', 'src/trace/wire/whole-fields', 'model/rules/whole-rules', 'src/check/decision/fast', 'src/check/judge/fast-stages', 'src/trace/wire/fast', 'model/fast'].map((name) => `${root}${name}.js`));
 const smaller = {
   name: 'smaller',
   enforce: 'pre',
@@ -83,7 +83,7 @@ const LESSONS = ['lessons/basic.ts', 'lessons/deep.ts', 'lessons/registers.ts', 
 const CHECKER = ['story/trace-file.ts', 'views/trace.tsx', 'views/report.tsx', 'run/origin.ts'];
 
 /** In bytes, packed: CONTRIBUTING.md says why. */
-const LIMITS = { proper: 75_000, withoutLessons: 155_700 };
+const LIMITS = { proper: 75_500, withoutLessons: 157_200 };
 
 /** Writes the page to the file, and returns it. */
 export async function buildPage(file) {

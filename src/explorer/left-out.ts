@@ -42,3 +42,9 @@ export class QuickLines {
     return null;
   }
 }
+
+/** Takes no line either, and so has nothing to learn. */
+export class AlikeEvents {
+  readonly skip = (): null => null;
+  readonly learn = (): void => undefined;
+}
