@@ -116,8 +116,9 @@ export async function exploreRecipe(recipe: Recipe, options: ThreadOptions): Pro
 /** Others take as long to begin as one thread does to search so many states, and to sweep so many possible ones for each of these. */
 const ALONE = 1 << 20;
 const SWEPT_FOR_ONE = 1 << 10;
-/** The same for a count, in milliseconds. */
+/** The same for a count and a sweep, in milliseconds. */
 const COUNTED_ALONE = 300;
+const SWEPT_ALONE = 1500;
 
 async function exploreWith(workers: Workers, recipe: Recipe, plan: Plan, options: ThreadOptions): Promise<Explored> {
   const { threads, checkpoint, interrupted, progress, alone: most = ALONE } = options;
@@ -167,8 +168,21 @@ function* sweeping(workers: Workers, plan: Plan, options: ThreadOptions): Return
   const arena = sheets === null || sheets.size <= alone * SWEPT_FOR_ONE ? null : orOutOfMemory(() => arenaFor(threads, sheets));
   if (sheets === null || arena === null) return yield* sweepingAlone(plan, sheets, options);
   const parts = new Map<number, SweepPart>();
-  for (let id = 1; id < threads; id++) workers.give(id, { kind: 'sweep', arena, id }, (message) => message.kind === 'swept' && parts.set(id, message.part).has(id));
-  return yield* sweepingTogether(plan, sheets, arena, parts, options);
+  // How many of the possible states there are shows only on the way.
+  let due = options.alone === undefined ? performance.now() + SWEPT_ALONE : 0;
+  const callIfDue = (): void => {
+    if (performance.now() < due) return;
+    due = Infinity;
+    for (let id = 1; id < threads; id++) workers.give(id, { kind: 'sweep', arena, id }, (message) => message.kind === 'swept' && parts.set(id, message.part).has(id));
+  };
+  callIfDue();
+  return yield* sweepingTogether(plan, sheets, arena, parts, {
+    ...options,
+    progress: (now) => {
+      callIfDue();
+      options.progress?.(now);
+    },
+  });
 }
 
 function* sweepingTogether(plan: Plan, sheets: Sheets, arena: Arena, parts: ReadonlyMap<number, SweepPart>, limits: SearchLimits): ReturnType<Sweeping> {
