@@ -178,17 +178,9 @@ class Halving extends PlainLeader {
   protected override readonly majority = Math.ceil(this.init.nodes.length / 2);
 }
 
-class Narrow extends PlainLeader {
-  protected override choose(votes: readonly Vote[]): unknown {
-    return super.choose(votes.map((vote) => ({ ...vote, ballot: vote.ballot % 2 ** 16 })));
-  }
-}
-
-class Signed extends PlainLeader {
-  protected override choose(votes: readonly Vote[]): unknown {
-    return super.choose(votes.map((vote) => ({ ...vote, ballot: vote.ballot | 0 })));
-  }
-}
+const narrow = (cut: (ballot: number) => number): typeof PlainLeader => class extends PlainLeader {
+  protected override choose = (votes: readonly Vote[]): unknown => super.choose(votes.map((vote) => ({ ...vote, ballot: cut(vote.ballot) })));
+};
 
 /** Goes up step by step, so that it leads no high ballot soon. */
 class Textual extends PlainLeader {
@@ -284,8 +276,8 @@ export const CARELESS_LEADERS: readonly Remembering[] = [
   leader('dismissive', 'does not feel bound by votes for its own proposals', Dismissive),
   leader('listening', 'takes for chosen what a promise reported, even after its proposal', Listening),
   leader('halving', 'takes half of the acceptors for a majority', Halving),
-  leader('narrow', 'keeps 16 bits of a ballot', Narrow),
-  leader('signed', 'compares ballots as integers of 32 bits', Signed),
+  leader('narrow', 'keeps 16 bits of a ballot', narrow((ballot) => ballot % 2 ** 16)),
+  leader('signed', 'compares ballots as integers of 32 bits', narrow((ballot) => ballot | 0)),
   leader('textual', 'compares ballots as text', Textual),
   leader('filing', 'sorts the ballots on its disk as text, and goes on above the last', Filing),
   leader('doubting-first', 'believes a promise when it comes the second time, and takes the first value that is reported', class extends Doubting {

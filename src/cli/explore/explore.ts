@@ -62,7 +62,7 @@ const DEFAULT_SLOTS = 2;
 /** Of a log whose runs are all explored. */
 const MOST_SLOTS = 4;
 
-export const exploreCommand = () =>
+const withOptions = () =>
   new Command('explore')
     .description('Explore every run of a small cluster, and say which invariants hold.')
     .addOption(new Option('-p, --protocol <name>', `${PROTOCOLS_TEXT}, as in lightweight transactions; whole-log: logs that are adopted as a whole (Raft); execution: nodes that execute a log, and take snapshots`).choices([...PROTOCOLS, 'whole-log', 'execution'] as const).default('synod' as const))
@@ -94,7 +94,10 @@ export const exploreCommand = () =>
     .option('--open', 'show that run step by step, in the browser, until Ctrl-C')
     .option('--strict', 'exit 1 for "deviates", too')
     .option('--json', 'one JSON object on stdout')
-    .addHelpText('after', EXAMPLES)
+    .addHelpText('after', EXAMPLES);
+
+export const exploreCommand = () =>
+  withOptions()
     .action(async ({ protocol: asked, entries, stamp, ...others }) => {
       if (others.trace !== undefined) mustBeWritable(others.trace);
       if (asked === 'whole-log' || isWholeMutant(others.mutant)) {

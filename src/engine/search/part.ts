@@ -6,14 +6,13 @@
 import { blockOf, entriesOf, placeOf } from '../space/blocks.js';
 import { arriving, lowestBit } from '../space/inputs.js';
 import { whatCanBeLearned } from '../space/learning.js';
-import type { Layout } from '../space/layout.js';
 import { LEVEL_SHIFT, STATE_MASK, pack, unpack } from '../space/layout.js';
 import { Levels, statesAmong } from './levels.js';
 import { Lifts } from '../space/lifts.js';
 import { Recent } from './recent.js';
-import { hashPair } from './visited-segment.js';
+import type { Share } from './share.js';
+import { ownerOf, owningBits } from './share.js';
 import type { Space } from '../space/space.js';
-import type { Allocate } from './visited.js';
 import { StateTable } from './visited.js';
 import type { Seen, Watch } from '../invariants/watch.js';
 
@@ -21,20 +20,6 @@ import type { Seen, Watch } from '../invariants/watch.js';
 const BATCH = 512;
 /** More steps than this out of one state are counted as so many. */
 export const MAX_DEGREE = 255;
-
-export interface Share {
-  readonly id: number;
-  readonly of: number;
-  readonly allocate?: Allocate;
-  /** Hands a state over to another part. */
-  readonly post?: (owner: number, keys: Uint32Array, at: number) => void;
-}
-
-/**
- * The bits of a state's first word that say whose it is: what was sent, and the first acceptor. Most steps change neither, so that their
- * successors stay with their part, and in its memory of late ones. Many parts need all bits to get equal shares.
- */
-const owningBits = ({ word, shift }: Layout, parts: number): number => (parts <= 4 && word[1] === 0 ? (1 << shift[1]!) - 1 : -1);
 
 export class Part {
   readonly table: StateTable;
@@ -90,14 +75,9 @@ export class Part {
     return this.table.bytes + this.levels.bytes;
   }
 
-  /** The part that keeps a state. */
-  private ownerOf(keys: Uint32Array, at: number): number {
-    return Math.imul(hashPair(keys[at]! & this.owning, 0) & 0xffff, this.share.of) >>> 16;
-  }
-
   /** Takes in the first state, if it is this part's: it waits for the first level. */
   begin(key: Uint32Array): void {
-    if (this.ownerOf(key, 0) === this.share.id) this.receive(key, 0);
+    if (ownerOf(key[0]! & this.owning, this.share.of) === this.share.id) this.receive(key, 0);
     this.flush();
   }
 
@@ -123,7 +103,7 @@ export class Part {
 
   /** Takes back a saved state if it is its own; `last` is the level to go on with. Where levels are kept, they come in their order. */
   takeBack(keys: Uint32Array, at: number, last: number): void {
-    if (this.ownerOf(keys, at) !== this.share.id) return;
+    if (ownerOf(keys[at]! & this.owning, this.share.of) !== this.share.id) return;
     const level = (keys[at + this.words - 1]! >>> LEVEL_SHIFT) - 1;
     for (let word = 0; word < this.words; word++) this.one[word] = keys[at + word]!;
     this.one[this.words - 1]! &= STATE_MASK;
@@ -274,7 +254,7 @@ export class Part {
     // Then it is in the table, in the batch, or with another part.
     if (this.recent.has(this.batch, at)) return;
     const { id, of, post } = this.share;
-    const owner = of === 1 ? id : this.ownerOf(this.batch, at);
+    const owner = of === 1 ? id : ownerOf(this.batch[at]! & this.owning, of);
     if (owner !== id) {
       post!(owner, this.batch, at);
       this.posted++;

@@ -10,7 +10,7 @@ import type { Crew, Standing } from './rounds.js';
 import { Alone } from './rounds.js';
 import { MAX_TAG } from '../space/layout.js';
 import { Part } from './part.js';
-import type { Share } from './part.js';
+import type { Share } from './share.js';
 import type { Space } from '../space/space.js';
 import { keyOf } from '../space/space.js';
 import { Watch, isAfter } from '../invariants/watch.js';
