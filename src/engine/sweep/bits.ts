@@ -43,7 +43,7 @@ export function setBitsTogether(bits: Uint32Array, to: number, set: Uint32Array,
     const here = at < words ? set[at]! : 0;
     const wanted = (here << shift) | carry;
     // A bit that is set stays so.
-    if ((wanted & ~bits[word]!) !== 0) Atomics.or(bits, word, wanted);
+    if (wanted !== 0 && (wanted & ~bits[word]!) !== 0) Atomics.or(bits, word, wanted);
     carry = (here >>> 1) >>> (31 - shift);
   }
 }

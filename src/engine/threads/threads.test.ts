@@ -70,7 +70,7 @@ describe('limits end in inconclusive, with what was covered', () => {
 });
 
 describe('the crew', () => {
-  it('delivers every state once, also those that do not fit into a box (2 parts, 30,000 states in one round)', () => {
+  it('delivers every state once, also those that do not fit into a box (2 parts, 60,000 states in one round)', () => {
     const meeting = meetingFor(2, 2, 0);
     const [one, other] = [new SharedCrew(meeting, 0, 0), new SharedCrew(meeting, 1, 0)];
     const standing = { open: 0, waiting: 0, stored: 0, bytes: 0, stop: 0, save: false, found: new Map() };
@@ -80,8 +80,8 @@ describe('the crew', () => {
       one.collect(() => expect.unreachable());
       other.collect((keys, at) => seen.push(keys[at]!));
       let posted = 0;
-      if (rounds === 0) for (; posted < 30_000; posted++) one.post(1, Uint32Array.of(posted + 1, 7), 0);
-      expect(one.isBehind).toBe(rounds === 0);
+      if (rounds === 0) for (; posted < 60_000; posted++) one.post(1, Uint32Array.of(posted + 1, 7), 0);
+      expect(one.isBehind).toBe(rounds < 3);
       expect(one.meet({ ...standing, open: posted })).toBe(false);
       expect(other.meet(standing)).toBe(true);
       expect(one.meet(standing)).toBe(true);
@@ -89,7 +89,7 @@ describe('the crew', () => {
       expect(other.all()).toEqual(one.all());
     }
     expect(rounds).toBeGreaterThan(3);
-    expect(seen).toEqual(Array.from({ length: 30_000 }, (_, index) => index + 1));
+    expect(seen).toEqual(Array.from({ length: 60_000 }, (_, index) => index + 1));
   });
 
   it('is not let through by a call that was meant for an earlier round: a thread may be held up before it wakes the others', async () => {
