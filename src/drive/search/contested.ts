@@ -4,7 +4,7 @@
  */
 import type { Lab, Ran } from '../cluster/lab.js';
 import type { Attempt } from './half-way.js';
-import { isPairQuorum, play } from './half-way.js';
+import { begin, deliver, isPairQuorum, make, play } from './half-way.js';
 
 export async function* contested(lab: Lab): AsyncGenerator<Ran> {
   const { nodes: [first = '', second = '', third = ''], options, hosts } = lab;
@@ -23,4 +23,19 @@ function plans(older: string, rival: string, neutral: string): Attempt[][] {
     // What the rival has proposed arrives after the restart.
     ...pair.map((restarts) => [...votes, { pair, voters: [], restarts }]),
   ]);
+}
+
+/** One run: the answers to a leader's prepare arrive only when a rival's value is chosen, and it has opened its next ballot. */
+export async function* answeredLate(lab: Lab): AsyncGenerator<Ran> {
+  const { nodes: [leader = '', voter = '', rival = ''], options } = lab;
+  if (!isPairQuorum(lab) || options.schedules === 0) return;
+  const cluster = await lab.fresh();
+  await begin(lab, cluster, leader);
+  await deliver(cluster, ({ to }) => to !== rival);
+  await make(lab, cluster, { pair: [rival, voter], voters: [rival, voter] });
+  for (const { from, to, message } of cluster.inFlight.filter((one) => one.from === rival)) await cluster.apply({ do: 'drop', from, to, message });
+  await cluster.apply({ do: 'heal' });
+  await begin(lab, cluster, leader);
+  await cluster.deliver(options.actions);
+  yield lab.finish(cluster, null);
 }

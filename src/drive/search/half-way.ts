@@ -46,9 +46,16 @@ export async function* ballotsHalfWay(lab: Lab): AsyncGenerator<Ran> {
   }
 }
 
+/** A broken rule may not show in what these nodes report: only what they decide in the end does. */
+export const isReticent = ({ hosts: { hello: { complete = [] } } }: Lab): boolean => !complete.includes('accept') || !complete.includes('accepted');
+
 export async function play(lab: Lab, attempts: readonly Attempt[]): Promise<Ran> {
   const cluster = await lab.fresh();
   for (const attempt of attempts) if (cluster.journal.split === undefined) await make(lab, cluster, attempt);
+  if (isReticent(lab) && cluster.journal.split === undefined) {
+    await cluster.apply({ do: 'heal' });
+    await cluster.deliver(lab.options.actions);
+  }
   return lab.finish(cluster, null);
 }
 
@@ -95,6 +102,8 @@ export async function make(lab: Lab, cluster: Cluster, { pair, voters, restarts,
       early = new Set(cluster.inFlight);
       await deliver(cluster, (message) => !late.has(message));
     }
+    // What a leader sends upon the answers to its prepare is taken for its proposal.
+    if (isReticent(lab) && !journal.events.some(({ kind }) => kind === 'accept') && cluster.inFlight.some((message) => !early.has(message) && message.from === pair[0])) break;
   }
   if (voters.some((node) => !pair.includes(node))) await alone(voters);
   const asked = new Set(cluster.inFlight);
@@ -116,6 +125,6 @@ export async function begin(lab: Lab, cluster: Cluster, leader: string, request 
 }
 
 /** Of the messages that are on their way now, these arrive, if they can. */
-async function deliver(cluster: Cluster, arrives: (message: InFlight) => boolean): Promise<void> {
+export async function deliver(cluster: Cluster, arrives: (message: InFlight) => boolean): Promise<void> {
   for (const { from, to, message } of cluster.inFlight.filter(arrives)) await cluster.apply({ do: 'deliver', from, to, message });
 }

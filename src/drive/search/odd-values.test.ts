@@ -29,3 +29,16 @@ test('nodes that fail at such a value keep their verdict, and the report says wh
   });
   expect(await drive(picky)).toMatchObject({ verdict: 'conforms', notChecked: expect.arrayContaining([expect.stringMatching(/^the value "": .*an empty value/)]) });
 });
+
+test.each([['right', 'conforms'], ['drops-empty', 'unsafe'], ['forgets-promise', 'unsafe']] as const)('nodes that report nothing but decisions, %s: %s', async (bug, verdict) => {
+  const module = nodeModule(bug);
+  const only = async (effects: unknown) => {
+    const { events = [], ...rest } = (await effects) as { events?: { kind: string }[] };
+    return { ...rest, events: events.filter(({ kind }) => kind === 'decided') };
+  };
+  const createNode: NodeModule['createNode'] = async (init) => {
+    const node = await module.createNode(init);
+    return { propose: (value) => only(node.propose(value)), fire: (timer) => only(node.fire!(timer)), deliver: (message, from) => only(node.deliver(message, from)) };
+  };
+  expect(await driveClusterModule({ ...module, capabilities: { crash: true }, complete: ['decided'], createNode }, bug, { schedules: 12, runs: 0 })).toMatchObject({ verdict });
+});

@@ -12,6 +12,7 @@ import type { Lab, Ran } from '../cluster/lab.js';
 import type { NodeAction, Schedule } from '../cluster/schedule.js';
 import type { Explored, Shown } from './failures.js';
 import { wrongLineOf } from './failures.js';
+import { isReticent } from './half-way.js';
 import { SHARE } from './systematic.js';
 
 /** A schedule that shows something, and what the checker says of it. */
@@ -106,7 +107,7 @@ export function composeReport(material: Material): ClusterReport {
     bounds: boundsOf(material),
     assumptions: [...guaranteed(lab).map((words) => `${words}: the adapter says that its transport guarantees this, and no other runs were made`), ...[...lab.skipped].sort().map((reason) => `what a node did not expect was not given to it: ${reason}`)],
     notChecked: notCheckedOf(material),
-    next: [...nextOf(verdict, tested, findings, failed), ...(verdict === 'inconclusive' ? whereLimited(material) : [])],
+    next: [...(verdict === 'conforms' && isReticent(lab) ? ['let nodes report every promise, accept and accepted, and say so (complete): without them a bug shows only in the few runs that end in two decisions'] : []), ...nextOf(verdict, tested, findings, failed), ...(verdict === 'inconclusive' ? whereLimited(material) : [])],
   };
 }
 

@@ -17,7 +17,7 @@ import { Lab } from '../cluster/lab.js';
 import type { ClusterOptions } from '../cluster/options.js';
 import { CLUSTER_DEFAULTS } from '../cluster/options.js';
 import { aroundTen } from './around-ten.js';
-import { contested } from './contested.js';
+import { answeredLate, contested } from './contested.js';
 import { ballotsHalfWay } from './half-way.js';
 import { halves } from './halves.js';
 import { majoritiesInTurn } from './majorities.js';
@@ -84,7 +84,7 @@ class Suite {
     const halfWay = this.isSettled ? null : await this.runHalfWay();
     const random = this.isSettled ? null : await this.runRandom();
     // Last, for what the others find is shorter.
-    for (const runs of [overtaken, aroundTen, contested]) await this.lookAtAll(runs(this.lab));
+    for (const runs of [overtaken, aroundTen, contested, answeredLate]) await this.lookAtAll(runs(this.lab));
     if (!this.isSettled) {
       const broken = this.unclear ?? this.harmless;
       if (broken !== null) await this.show(broken);
