@@ -5,6 +5,7 @@
 import type { History } from './history.js';
 import type { ProposalContext } from './leader.js';
 import type { Names, PromiseMessage, Reply, Slots, Value, Vote } from './words.js';
+import { byRelease } from './words.js';
 
 export const valuesInSlot = ({ values, slots = 1 }: Slots): number => values / slots;
 /** The slot of a value, from 0. */
@@ -39,7 +40,7 @@ export function repliesIn(all: Slots, replies: readonly Reply[], slot: number): 
     if (reply.kind === 'nack') inIt.push(reply);
     if (reply.kind === 'accepted' && slotOf(all, reply.value) === slot) inIt.push({ ...reply, value: reply.value % valuesInSlot(all) });
   }
-  return inIt;
+  return inIt.sort(byRelease);
 }
 
 /** Names for the values of this slot. */

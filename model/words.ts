@@ -72,3 +72,11 @@ export const PLAIN_NAMES: Names = {
 /** A vote as people write it: `x in ballot 2`. */
 export const showVote = (vote: Vote | null, names: Names = PLAIN_NAMES): string =>
   vote === null ? 'no vote' : `${names.value(vote.value)} in ballot ${names.ballot(vote.ballot)}`;
+
+const turnOf = (reply: Reply): number => (reply.kind === 'accepted' ? 1 : reply.kind === 'promise' && reply.vote?.ballot === reply.ballot ? 2 : 0);
+
+/**
+ * What is released together has no order of its own. By ballot, and a promise before the vote of its ballot unless it reports that
+ * vote: if any order breaks no rule, this one breaks none.
+ */
+export const byRelease = (one: Reply, other: Reply): number => one.ballot - other.ballot || turnOf(one) - turnOf(other);

@@ -61,3 +61,26 @@ describe('writing is a step of its own', () => {
     expect(report.consequence?.run.join('\n')).toContain('crashes and restarts');
   });
 });
+
+test.runIf(process.env.PAXCHECK_SLOW)('a duplicate prepare answered before the write is unsafe where any number of answers can wait, too [restart-remembers]', async () => {
+  const disks = new Map<string, { promised: number; votes: { ballot: number; value: unknown }[] }>();
+  const createAcceptor: AcceptorModule['createAcceptor'] = ({ dir }) => {
+    let state = disks.get(dir) ?? { promised: 0, votes: [] };
+    const waiting: DriveReply[] = [];
+    return {
+      deliver(message) {
+        const ballot = Number(message.ballot);
+        if (ballot < state.promised) return [];
+        if (message.kind === 'prepare' && ballot === state.promised) return { kind: 'promise', ballot, votes: state.votes };
+        state = { promised: ballot, votes: message.kind === 'accept' ? [{ ballot, value: message.value }] : state.votes };
+        waiting.push(message.kind === 'accept' ? { kind: 'accepted', ballot, value: message.value } : { kind: 'promise', ballot, votes: state.votes });
+        return [];
+      },
+      persist() {
+        disks.set(dir, state);
+        return waiting.splice(0);
+      },
+    };
+  };
+  expect(await driveModule({ capabilities: { persist: true, crash: true }, disks: 'names', createAcceptor }, 'queue')).toMatchObject({ verdict: 'unsafe' });
+});

@@ -6,6 +6,7 @@ export const RIGHT_HABITS = ['trims when it is told to', 'trims at once', 'trims
 export const WRONG_HABITS = [
   'forgets a decided slot above a gap', 'reports 16 votes at most', 'reports from the slot after', 'trims one slot more', 'drops all votes for a snapshot', 'drops its promise for a snapshot',
   'lets an old snapshot lower its floor', 'keeps its floor in memory', 'keeps its first vote in later slots', 'tells its vote as decided',
+  'compares slots as text when it trims', 'acknowledges anything below its floor',
 ] as const;
 export type LogHabit = (typeof RIGHT_HABITS | typeof WRONG_HABITS)[number] | 'acknowledges what is decided in any ballot';
 
@@ -48,7 +49,7 @@ class LogAcceptor implements LocalAcceptor {
   trim(upto: number): undefined {
     const { disk, habit } = this;
     disk.floor = Math.max(disk.floor, upto + 1);
-    for (const slot of disk.votes.keys()) if (slot <= upto + Number(habit === 'trims one slot more')) disk.votes.delete(slot);
+    for (const slot of disk.votes.keys()) if (slot <= upto + Number(habit === 'trims one slot more') || (habit === 'compares slots as text when it trims' && String(slot) <= String(upto))) disk.votes.delete(slot);
   }
 
   install(upto: number): undefined {
@@ -71,6 +72,7 @@ class LogAcceptor implements LocalAcceptor {
     const { disk, habit } = this;
     const { slot, ballot, value } = vote;
     if (habit === 'acknowledges what is decided in any ballot' && disk.decided.get(slot) === value) return [{ kind: 'accepted', ...vote }];
+    if (habit === 'acknowledges anything below its floor' && slot < disk.floor) return [{ kind: 'accepted', ...vote }];
     if (ballot < disk.promised || slot < disk.floor || disk.decided.has(slot)) return [];
     disk.promised = ballot;
     if (habit !== 'keeps its first vote in later slots' || slot === 1 || !disk.votes.has(slot)) disk.votes.set(slot, vote);

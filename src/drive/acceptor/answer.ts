@@ -1,10 +1,11 @@
 /** What an acceptor has said on the wire, in the model's terms. */
 import type { Reply, Request, Value } from '../../../model/words.js';
+import { byRelease } from '../../../model/words.js';
 import type { DriveCaps, DriveDecision, DriveReply } from '../../trace/wire/wire.js';
 import { DriverError } from '../driver/error.js';
 import { SlotTokens } from '../module/slot-tokens.js';
 import type { Claim, Known, Tokens } from '../module/tokens.js';
-import { counted, inOrder } from '../module/tokens.js';
+import { counted } from '../module/tokens.js';
 import type { Input } from './alphabet.js';
 
 /** What came of one input. */
@@ -43,5 +44,5 @@ function understood(speaker: Speaker, given: readonly DriveReply[], asked: Asked
   const out = given.map((message) => (untold > 0 && message.kind === 'promise' ? { ...message, floor: Math.max(message.floor ?? 1, untold + 1) } : message));
   const said = out.flatMap((message) => speaker.tokens.replies(message));
   // Where answers may come late, a message of a higher ballot may be one, so there a refusal must be called one.
-  return { replies: speaker.caps.persist === true ? inOrder(said) : said.map((reply) => counted(reply, asked)), claims: out.flatMap((message) => speaker.tokens.claims(message)) };
+  return { replies: speaker.caps.persist === true ? said.sort(byRelease) : said.map((reply) => counted(reply, asked)), claims: out.flatMap((message) => speaker.tokens.claims(message)) };
 }

@@ -17,9 +17,23 @@ export const BALLOTS = 4;
 export const VALUES = 2;
 
 /** So many logs of so many slots: the long ones are for whoever reports, or trims, a batch at a time. */
-export const SIZES = [{ slots: 3, logs: 120 }, { slots: 6, logs: 30 }, { slots: 40, logs: 6 }] as const;
+export const SIZES = [{ slots: 3, logs: 120 }, { slots: 6, logs: 30 }, { slots: 40, logs: 10 }] as const;
 
 const PAIRS = [[SUBJECT, 1], [SUBJECT, 1], [SUBJECT, 2], [1, 2]] as const;
+
+/**
+ * What the lot seldom draws: the first two slots are decided over an older vote and dropped, in each way that the subject knows, while the others are open.
+ * Then it restarts, be that a new process, and the older proposal arrives.
+ */
+export function scriptsOf(slots: number, caps: DriveCaps): Move[][] {
+  const [older, partner, decided] = [1, 2, [0, 1]];
+  const prepare = (ballot: Ballot, ...all: AcceptorIndex[]): Move[] => all.map((to) => ({ kind: 'prepare', to, ballot, from: 0 }));
+  const accept = (to: AcceptorIndex, ballot: Ballot, slot: number): Move => ({ kind: 'accept', to, ballot, slot, wanted: ballot - 1 });
+  const before = [...prepare(1, older, partner), accept(older, 1, 0), ...prepare(2, SUBJECT, partner), ...Array.from({ length: slots }, (_, slot) => accept(SUBJECT, 2, slot)), ...decided.map((slot) => accept(partner, 2, slot))];
+  const after: Move[] = [...(caps.crash === true || caps.restart === true ? [{ kind: 'restart' } as const] : []), accept(SUBJECT, 1, 0), ...prepare(3, SUBJECT)];
+  const tell = (kind: 'decided' | 'trim' | 'install'): Move[] => (caps[kind] === true ? decided.map((slot) => ({ kind, slot })) : []);
+  return [tell('decided'), [...tell('decided'), ...tell('trim')], tell('install')].map((told) => [...before, ...told, ...after]);
+}
 
 export function movesOf(slots: number, caps: DriveCaps, random: RandomNumbers): Move[] {
   const inTen = (times: number): boolean => below(random, 10) < times;

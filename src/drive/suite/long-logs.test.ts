@@ -55,3 +55,9 @@ describe.runIf(SLOW)('the whole suite of a log', () => {
     expect((await learnModule(logAcceptorThat('trims one slot more'), 'log', { length: 3 })).report.verdict).toBe('unsafe');
   });
 });
+
+it.each([['accept(1, x); prepare(1); persist', 1, 1], ['accept(1, x in slot 2); prepare(2); persist', 2, 2]])('a vote and a promise that reports it may be released together: %s', async (text, slot, ballot) => {
+  const vote = { slot, ballot: 1, value: 'x' };
+  const module: AcceptorModule = { profiles: ['multi'], capabilities: { persist: true }, createAcceptor: () => ({ deliver: () => [], persist: () => [{ kind: 'accepted', ...vote }, { kind: 'promise', ballot, votes: [vote] }] }) };
+  expect(await driveModuleOnce(module, 'log', inputsIn(text) as NamedInputs)).toMatchObject({ verdict: 'conforms' });
+});

@@ -24,7 +24,7 @@ import type { AcceptorReport, Consequence, RuleResult } from './acceptor-report.
 import { adviceFor } from './advice.js';
 import type { SuiteOptions } from './findings.js';
 import type { Move } from './log-moves.js';
-import { BALLOTS, SIZES, VALUES, movesOf } from './log-moves.js';
+import { BALLOTS, SIZES, VALUES, movesOf, scriptsOf } from './log-moves.js';
 import type { LogBreach } from './log-play.js';
 import { ONE_SLOT, breachIn } from './log-play.js';
 
@@ -55,9 +55,10 @@ export async function runLongLogs(subject: Subject, { seed, progress }: SuiteOpt
     progress?.(`running logs of ${slots} slots`);
     subject.spread(slots);
     subject.call(plainNaming(subject.tokens.kind, BALLOTS, VALUES));
+    const scripts = scriptsOf(slots, subject.caps);
     try {
       for (let log = 0; log < logs * (wrong?.slots === slots ? MORE : 1) && looked.length < LOOKED_INTO.all && wrong?.consequence === undefined; log++) {
-        const moves = movesOf(slots, subject.caps, randomNumbers(seed, played.count));
+        const moves = scripts[log] ?? movesOf(slots, subject.caps, randomNumbers(seed, played.count));
         const breach = await breachIn(subject, moves);
         [played.count, played.slots] = [played.count + 1, slots];
         if (breach === undefined || looked.filter((kind) => kind === kindOf(breach)).length >= LOOKED_INTO.alike) continue;
@@ -121,8 +122,8 @@ function consequenceOf({ tokens }: Subject, { slot, transitions, believed, broke
   const names = namesIn(tokens, tokens.names, slot);
   const run = { start, transitions: [...transitions, ...broken.run.transitions] };
   return {
-    property: broken.name, because: broken.because(names), cluster: members, actions: run.transitions.length, run: describeRun(ONE_SLOT, run, names), trace: traceOf(run, transitions.length, believed),
-    breaks: [{ rule, acceptor: 'a1', action: transitions.length }],
+    property: broken.name, because: `${believed === undefined ? '' : `after action ${transitions.length} a1 tells ${names.value(believed)} as decided, so `}${broken.because(names)}`, cluster: members, actions: run.transitions.length, run: describeRun(ONE_SLOT, run, names), trace: traceOf(run, transitions.length, believed),
+    breaks: believed === undefined ? [{ rule, acceptor: 'a1', action: transitions.length }] : [],
   };
 }
 
@@ -142,7 +143,7 @@ function caseOf({ tokens: { names } }: Subject, { broken, slot, steps, believed 
     inputs: steps.map(({ input }) => showInput(input, names)),
     steps: steps.map(({ input, answer }) => showStep(input, answer, names)),
     expected: believed !== undefined ? `no decision in slot ${slot + 1} but what is chosen` : broken.rule === 'promise-reports-highest-vote' ? `its highest vote in slot ${slot + 1}, or a floor above that slot, or a refusal` : 'a refusal',
-    got: believed === undefined ? showReplies(last.replies, names) : showDecisions(last, names),
+    got: believed === undefined ? showReplies(last.told?.replies ?? last.replies, names) : showDecisions(last, names),
   };
 }
 

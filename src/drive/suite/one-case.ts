@@ -1,4 +1,5 @@
 /** One sequence of inputs, as reports write it, given to a subject once more: `prepare(2); accept(1, x); crash and restart`. */
+import { say } from '../../../model/history.js';
 import { ruleNamed } from '../../../model/rules/rules.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import type { Value } from '../../../model/words.js';
@@ -10,9 +11,11 @@ import type { Input } from '../acceptor/alphabet.js';
 import { Alphabet } from '../acceptor/alphabet.js';
 import type { NamedInputs } from './inputs-text.js';
 import type { Broken } from '../acceptor/judge.js';
-import { NEW_ACCEPTOR, SENSELESS, judge, unfounded } from '../acceptor/judge.js';
+import { NEW_ACCEPTOR, SENSELESS, brokenBy, judge, sent, unfounded } from '../acceptor/judge.js';
 import { isSafety } from '../acceptor/review.js';
-import type { Subject } from '../acceptor/acceptor.js';
+import type { Exchange, Judging } from '../acceptor/in-slots.js';
+import { partsOf } from '../acceptor/in-slots.js';
+import type { Answer, Subject } from '../acceptor/acceptor.js';
 import { showStep } from '../acceptor/wording.js';
 
 /** What came of one input. */
@@ -92,13 +95,18 @@ async function give(subject: Subject, inputs: readonly Input[]): Promise<{ reado
     const answer = await subject.give(input);
     const judged = judge(context, input, answer, { values, names, slots });
     if (input.kind === 'decided' && input.upto === undefined) chosen.push(input.value);
-    const broken = [...judged.broken, ...(answer.told?.decisions ?? []).flatMap(({ value }) => unfounded(value, chosen, names))];
+    const broken = [...(answer.told === undefined ? judged.broken : besideDecisions(sent(context, input), answer.told, { values, names, slots })), ...(answer.told?.decisions ?? []).flatMap(({ value }) => unfounded(value, chosen, names))];
     ({ context } = judged);
     isTold ||= answer.skipped === undefined;
     steps.push({ step: showStep(input, answer, names), broken: broken.map(({ rule, formula, numbers }) => ({ rule, formula, numbers })) });
   }
   return { steps, isTold };
 }
+
+/** A promise has to tell of every slot whose decision does not come with it. */
+const besideDecisions = (before: Exchange, { decisions, replies: all }: NonNullable<Answer['told']>, judging: Judging): Broken[] =>
+  partsOf(judging, before, all).flatMap(({ slot, context, replies, names }) =>
+    replies.flatMap((reply, at) => (reply.kind === 'promise' && decisions.some((one) => one.slot === slot) ? [] : brokenBy({ ...context, history: replies.slice(0, at).reduce(say, context.history) }, reply, names))));
 
 /** What is harmless by itself may be the first half of what is not: the same again, each time with one more input. */
 async function nextBreach(subject: Subject, inputs: readonly Input[]): Promise<CaseStep | undefined> {
