@@ -207,6 +207,7 @@ export function modelNode(id: string): NodeModule {
   return {
     implementation: { name: title === undefined ? 'a node of the model' : `${id}: ${title}`, language: 'TypeScript' },
     capabilities: { crash: true, state: true, timers: true },
+    values: { kind: 'word' },
     complete: ['prepare', 'promise', 'accept', 'accepted', 'nack', 'decided'],
     disks: 'names',
     createNode: (init) => {

@@ -34,6 +34,7 @@ export const logLeader = (mutant?: LogMutant, fillsGaps = false, habits: Habits 
     implementation: { name: mutant === undefined ? 'a leader of a log' : `${mutant.id}: ${mutant.title}`, language: 'TypeScript' },
     capabilities: { crash: true },
     profiles: ['multi'],
+    values: { kind: 'word' },
     noop: NOOP,
     disks: 'names',
     createLeader: (init) => new LogLeader(init, disks, fillsGaps, habits, mutant),
