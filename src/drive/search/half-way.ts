@@ -14,7 +14,7 @@ export interface Attempt {
   readonly voters: readonly string[];
   /** Crashes and comes back when they have voted, and only then what is late arrives. */
   readonly restarts?: string;
-  /** What its client asks for, if not the next of the usual values. */
+  /** A client asks for this first, though the leader may have set a timer. */
   readonly request?: ClientRequest;
 }
 
@@ -97,7 +97,7 @@ export async function make(lab: Lab, cluster: Cluster, { pair, voters, restarts,
   let early = late;
   const isPhase2 = (): boolean => journal.events.slice(before).some(({ kind }) => kind === 'accept');
   for (let ballot = 0; ballot < BALLOTS && !isPhase2(); ballot++) {
-    await begin(lab, cluster, pair[0], request);
+    await begin(lab, cluster, pair[0], ballot === 0 ? request : undefined);
     for (let wave = 0; wave < PHASE_1 && !isPhase2(); wave++) {
       early = new Set(cluster.inFlight);
       await deliver(cluster, (message) => !late.has(message));
@@ -118,10 +118,10 @@ export async function make(lab: Lab, cluster: Cluster, { pair, voters, restarts,
 }
 
 /** A leader that waits for something opens another ballot when its time is up. */
-export async function begin(lab: Lab, cluster: Cluster, leader: string, request = lab.nextRequest(cluster)): Promise<void> {
+export async function begin(lab: Lab, cluster: Cluster, leader: string, request?: ClientRequest): Promise<void> {
   const waiting = cluster.timers.find(({ node }) => node === leader);
-  if (waiting !== undefined) await cluster.apply({ do: 'fire', node: leader, timer: waiting.timer });
-  else if (cluster.proposals < lab.options.proposals) await cluster.apply({ do: 'propose', node: leader, ...request });
+  if (waiting !== undefined && request === undefined) await cluster.apply({ do: 'fire', node: leader, timer: waiting.timer });
+  else if (cluster.proposals < lab.options.proposals) await cluster.apply({ do: 'propose', node: leader, ...(request ?? lab.nextRequest(cluster)) });
 }
 
 /** Of the messages that are on their way now, these arrive, if they can. */

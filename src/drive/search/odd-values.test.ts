@@ -42,3 +42,9 @@ test.each([['right', 'conforms'], ['drops-empty', 'unsafe'], ['forgets-promise',
   };
   expect(await driveClusterModule({ ...module, capabilities: { crash: true }, complete: ['decided'], createNode }, bug, { schedules: 12, runs: 0 })).toMatchObject({ verdict });
 });
+
+test('nodes that set a timer when they start are asked for the value, too', async () => {
+  const module = nodeModule('drops-empty');
+  const createNode: NodeModule['createNode'] = async (init) => Object.assign(await module.createNode(init), { start: () => ({ timers: [{ id: 'tick' }] }), fire: () => ({ timers: [{ id: 'tick' }] }) });
+  expect(await driveClusterModule({ ...module, createNode }, 'a node', { schedules: 1, runs: 0, quietSteps: 0 })).toMatchObject({ verdict: 'unsafe' });
+});

@@ -1,6 +1,7 @@
 /** A value that programs take for none, or that files cut, is chosen; then another leader has to take it over. All other schedules have letters for values. */
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { Lab, Ran } from '../cluster/lab.js';
+import { valueNumbered } from '../cluster/options.js';
 import { isPairQuorum, play } from './half-way.js';
 
 const STRINGS = ['', '0', 'a b,\nü'];
@@ -17,6 +18,7 @@ export function oddValuesFor(lab: Lab): readonly unknown[] {
 export async function* takenOver(lab: Lab, value: unknown): AsyncGenerator<Ran> {
   const { nodes: [first = '', common = '', last = ''], options, hosts } = lab;
   const [before, after] = [[first, common], [last, common]] as const;
-  yield play(lab, [{ pair: before, voters: before, request: { value } }, { pair: after, voters: after }]);
-  if (hosts.canCrash && options.crashes > 0) yield play(lab, [{ pair: before, voters: before, request: { value }, restarts: common }, { pair: after, voters: after }]);
+  const rival = { pair: after, voters: after, request: { value: valueNumbered(1) } };
+  yield play(lab, [{ pair: before, voters: before, request: { value } }, rival]);
+  if (hosts.canCrash && options.crashes > 0) yield play(lab, [{ pair: before, voters: before, request: { value }, restarts: common }, rival]);
 }
