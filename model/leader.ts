@@ -59,7 +59,7 @@ export type IsQuorum = (acceptors: readonly number[], quorums: Quorums) => boole
 export const quorumOfPhase1: IsQuorum = (acceptors, quorums) => includesQuorum(quorums.phase1, setOf(acceptors));
 
 /** Those whose promises the leader has. */
-export const acceptorsHeard = ({ heard }: ProposalContext): number[] => heard.flatMap((promises, acceptor) => (promises.length > 0 ? [acceptor] : []));
+export const acceptorsHeard = ({ heard }: ProposalContext): number[] => heard.map((_, acceptor) => acceptor).filter((acceptor) => heard[acceptor]!.length > 0);
 
 /** All ways to take one promise from each of these acceptors. */
 function onePromiseEach(heard: readonly (readonly PromiseMessage[])[]): PromiseMessage[][] {
@@ -85,7 +85,7 @@ export const someQuorumAdopts = (context: ProposalContext, isQuorum: IsQuorum, a
 /** The ballots at which the value may be the highest reported, 0 for "nothing was reported", each with those who can report nothing above it. */
 export function* waysToAdopt({ heard, value }: ProposalContext): Generator<Way> {
   const ballotOf = ({ vote }: PromiseMessage): Ballot => vote?.ballot ?? NO_BALLOT;
-  const whose = (matches: (promise: PromiseMessage) => boolean): AcceptorSet => setOf(heard.flatMap((promises, acceptor) => (promises.some(matches) ? [acceptor] : [])));
+  const whose = (matches: (promise: PromiseMessage) => boolean): AcceptorSet => setOf(heard.map((_, acceptor) => acceptor).filter((acceptor) => heard[acceptor]!.some(matches)));
   const reports = heard.flat().filter(({ vote }) => vote?.value === value);
   for (const highest of new Set([NO_BALLOT, ...reports.map(ballotOf)])) {
     const quiet = whose((promise) => ballotOf(promise) <= highest);

@@ -107,7 +107,7 @@ export function explore(protocol: Synod, options: ExploreOptions = {}, count?: C
 export type Counting = (space: Space, goal: SearchGoal, maxBytes: number) => Generator<Progress, Explored | null>;
 
 /** States that are searched before a count begins, and before a sweep does: what is known of them is said when that is interrupted. */
-const PROBED = { count: 1 << 6, sweep: 1 << 11 };
+const PROBED = { count: 1 << 8, sweep: 1 << 12 };
 /** For the states of a sweep, in bytes, if nothing else is said. */
 const SWEPT_BYTES = 2 ** 31;
 

@@ -40,12 +40,12 @@ export interface CountedPart {
 
 /** The same for the pieces that are taken. */
 export function* countingPart(space: Space, { properties }: SearchGoal, maxBytes: number, takes: Takes): Generator<Progress, CountedPart | null> {
-  const order = orderOf(space);
-  if (order === null || disjointQuorums(space.protocol.quorums) !== null) return null;
   try {
+    const checks = properties.filter((property) => property.kind === 'state' && !isAnsweredTogether(space, property)).map((property) => freshCheck(space, property));
+    const order = orderOf(space);
+    if (order === null || disjointQuorums(space.protocol.quorums) !== null) return null;
     const offers = Array.from({ length: space.inputs.ballots }, (_, index) => new Offers(space, index + 1));
     const findings = properties.filter(({ kind }) => kind === 'possibility').map((property) => shown(space, offers, property));
-    const checks = properties.filter((property) => property.kind === 'state' && !isAnsweredTogether(space, property)).map((property) => freshCheck(space, property));
     return yield* summingUp(space, { order, offers, checks: checks.filter((check) => check !== ALWAYS), maxBytes, takes }, findings);
   } catch (error) {
     if (error instanceof Uncountable) return null;

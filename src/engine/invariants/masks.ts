@@ -3,6 +3,14 @@ import type { AcceptorSet } from '../../../model/quorum.js';
 import { membersOf, setsOfSize, sizeOf } from '../../../model/quorum.js';
 import type { Space } from '../space/space.js';
 
+/** For each acceptor what it has voted for and what it has settled: bits as in its table. */
+export interface Marks {
+  readonly votes: Int32Array;
+  readonly settled: Int32Array;
+}
+
+export type MarksCheck = (sent: number, marks: Marks) => boolean;
+
 /** For each acceptor a mask -> one mask. */
 export type Common = (masks: Int32Array) => number;
 
@@ -59,7 +67,11 @@ export function inSomeQuorum(quorums: readonly AcceptorSet[]): Common {
   };
 }
 
-const inAnybody: Common = (masks) => masks.reduce((found, mask) => found | mask, 0);
+export const inAnybody: Common = (masks) => {
+  let found = 0;
+  for (let a = 0; a < masks.length; a++) found |= masks[a]!;
+  return found;
+};
 
 /** What is asked of masks, asked of rows: the tables have a mask for each. */
 export function ofRows({ tables }: Space, name: 'votes' | 'settled', common: Common): (rows: Int32Array) => number {

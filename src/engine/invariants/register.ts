@@ -1,41 +1,44 @@
-/** The invariants of registers on packed states. What was proposed says which value was made from which; masks of votes say the rest. */
+/**
+ * The invariants of registers on packed states. What was proposed says which value was made from which; masks of votes say the rest.
+ * Each that holds does so with fewer votes too, and with more that is settled: a sweep asks once for many states.
+ */
 import { appliedIn, ballotsBetween, clearedAgain, lostUpdate } from '../../../model/properties/register.js';
 import { distinct } from '../../../model/learner.js';
 import type { Ballot, Vote } from '../../../model/words.js';
 import { NO_BALLOT } from '../../../model/words.js';
 import type { Space } from '../space/space.js';
-import { chosenBy, inQuorum } from './masks.js';
-
-type Check = (sent: number, rows: Int32Array) => boolean;
+import type { MarksCheck } from './masks.js';
+import { chosenIn, inQuorum } from './masks.js';
 
 const votesIn = ({ inputs }: Space, mask: number): Vote[] => inputs.proposals.filter((_, bit) => (mask >>> bit) & 1);
 const ballotsIn = (votes: readonly Vote[]): Ballot[] => distinct(votes.map(({ ballot }) => ballot));
 
 /** The function, asked only once for each pair of masks. */
 function once<T>(compute: (one: number, other: number) => T): (one: number, other: number) => T {
-  const known = new Map<number, T>();
+  const known = new Map<number, Map<number, T>>();
   return (one, other) => {
-    const key = one * 2 ** 26 + other;
-    let answer = known.get(key);
-    if (answer === undefined) known.set(key, (answer = compute(one, other)));
+    let answers = known.get(one);
+    if (answers === undefined) known.set(one, (answers = new Map<number, T>()));
+    let answer = answers.get(other);
+    if (answer === undefined) answers.set(other, (answer = compute(one, other)));
     return answer;
   };
 }
 
 /** Nothing that was chosen is lost by what came `later`, given what was proposed and what was chosen. */
-function keeps(space: Space, later: (proposed: readonly Vote[], chosen: readonly Vote[]) => readonly Vote[]): Check {
-  const chosen = chosenBy(space);
+function keeps(space: Space, later: (proposed: readonly Vote[], chosen: readonly Vote[]) => readonly Vote[]): MarksCheck {
+  const chosen = chosenIn(space);
   const isKept = once((proposals, votes) => {
     const [proposed, decided] = [votesIn(space, proposals), votesIn(space, votes)];
     return lostUpdate(proposed, ballotsIn(decided), ballotsIn(later(proposed, decided))) === null;
   });
-  return (sent, rows) => {
-    const votes = chosen(rows);
+  return (sent, marks) => {
+    const votes = chosen(marks.votes);
     return votes === 0 || isKept(sent >>> space.inputs.ballots, votes);
   };
 }
 
-export const OF_REGISTERS: Readonly<Record<string, (space: Space) => Check>> = {
+export const OF_REGISTERS: Readonly<Record<string, (space: Space) => MarksCheck>> = {
   MadeFromProposal: (space) => {
     const isMade = once((proposals) => {
       const proposed = votesIn(space, proposals);
@@ -51,11 +54,11 @@ export const OF_REGISTERS: Readonly<Record<string, (space: Space) => Check>> = {
       const between = votesIn(space, proposals).flatMap(ballotsBetween);
       return inputs.proposals.reduce((mask, { ballot }, bit) => (between.includes(ballot) ? mask | (1 << bit) : mask), 0);
     });
-    return (sent, rows) => {
+    return (sent, marks) => {
       const need = needed(sent >>> inputs.ballots, 0);
       if (need === 0) return true;
       // What an acceptor settled without a vote for it, it settled by going past the ballot.
-      for (let a = 0; a < rows.length; a++) masks[a] = tables[a]!.settled[rows[a]!]! & ~tables[a]!.votes[rows[a]!]!;
+      for (let a = 0; a < masks.length; a++) masks[a] = marks.settled[a]! & ~marks.votes[a]!;
       return (need & ~passed(masks)) === 0;
     };
   },
@@ -63,14 +66,14 @@ export const OF_REGISTERS: Readonly<Record<string, (space: Space) => Check>> = {
   ReadIsChosen: () => () => true,
   AppliedOnce: (space) => {
     if (space.protocol.leader.appliesAgain !== true) return () => true;
-    const chosen = chosenBy(space);
+    const chosen = chosenIn(space);
     const isOnce = once((proposals, votes) => ballotsIn(votesIn(space, votes)).every((ballot) => appliedIn(space.protocol, votesIn(space, proposals), ballot).length <= 1));
-    return (sent, rows) => isOnce(sent >>> space.inputs.ballots, chosen(rows));
+    return (sent, marks) => isOnce(sent >>> space.inputs.ballots, chosen(marks.votes));
   },
   NoLostUpdate: (space) => keeps(space, (_proposed, chosen) => chosen),
   SetIsKept: (space) => {
-    const chosen = chosenBy(space);
+    const chosen = chosenIn(space);
     const isKept = once((votes) => clearedAgain(votesIn(space, votes)) === null);
-    return (_sent, rows) => isKept(chosen(rows), 0);
+    return (_sent, marks) => isKept(chosen(marks.votes), 0);
   },
 };

@@ -1,7 +1,8 @@
 /** What is watched during an exploration: which properties are still open, and where each was first seen to fail (or, a possibility, to hold). */
 import type { Property } from '../../../model/properties/properties.js';
-import type { Check, Marks } from './invariants.js';
-import { ALWAYS, allHold, checkOf, isAnsweredTogether, mark, mayShow, noMarks } from './invariants.js';
+import type { Check } from './invariants.js';
+import { ALWAYS, allHold, checkOf, isAnsweredTogether, mark, noMarks, showsNothing } from './invariants.js';
+import type { Marks, MarksCheck } from './masks.js';
 import { lowestBit } from '../space/inputs.js';
 import type { Space } from '../space/space.js';
 
@@ -9,8 +10,7 @@ interface Watched {
   readonly index: number;
   readonly property: Property;
   readonly check: Check;
-  /** False if no state in which this was sent shows anything about it. */
-  readonly mayShow: (sent: number) => boolean;
+  readonly showsNothing: MarksCheck;
 }
 
 /** The state that is looked at, if anybody wants its words. */
@@ -33,14 +33,14 @@ export class Watch {
   /** The longest run that may still show something about one of them. */
   private jointUpTo = Infinity;
   private singleUpTo = Infinity;
-  private readonly together: ReturnType<typeof allHold>;
+  private readonly together: MarksCheck;
   private readonly marks: Marks;
   private readonly rows: Int32Array;
   /** Step invariant k of the space -> number of the property. */
   private readonly openSteps: Map<number, number>;
 
   constructor(private readonly space: Space, readonly properties: readonly Property[]) {
-    const watched = properties.flatMap((property, index) => (property.kind === 'step' ? [] : [{ index, property, check: checkOf(space, property), mayShow: mayShow(space, property) }]));
+    const watched = properties.flatMap((property, index) => (property.kind === 'step' ? [] : [{ index, property, check: checkOf(space, property), showsNothing: showsNothing(space, property) }]));
     this.lengths = new Float64Array(properties.length).fill(Infinity);
     this.joint = watched.filter(({ property }) => isAnsweredTogether(space, property));
     this.single = watched.filter((one) => !this.joint.includes(one) && one.check !== ALWAYS);
@@ -56,12 +56,11 @@ export class Watch {
    * cast in any of them, `settled` what it has settled in every one. The shortest run to one of them has this length.
    */
   isFine(sent: number, entries: Int32Array, acceptor: number, votes: number, settled: number, length: number): boolean {
-    for (const { index, mayShow } of this.single) if (length <= this.lengths[index]! && mayShow(sent)) return false;
-    if (length > this.jointUpTo) return true;
     mark(this.space, entries, this.marks);
     this.marks.votes[acceptor] = votes;
     this.marks.settled[acceptor] = settled;
-    return this.together(sent, this.marks);
+    for (const one of this.single) if (length <= this.lengths[one.index]! && !one.showsNothing(sent, this.marks)) return false;
+    return length > this.jointUpTo || this.together(sent, this.marks);
   }
 
   /** Looks at a new state, to which runs of this length lead: what was sent, and its entries. */

@@ -23,13 +23,12 @@ export function wayTo(space: Space, among: Among, key: Uint32Array, level: numbe
 
 function predecessor(space: Space, among: Among, key: Uint32Array, level: number): Uint32Array {
   const before = [...candidates(space, placeAt(space, key))].flatMap((place) => keyOf(space, place) ?? []);
-  let smallest: Uint32Array | undefined;
-  for (const state of among(before, level)) {
-    if (smallest !== undefined && !isAfter(smallest, 0, state)) continue;
+  const wanted = key.join();
+  const smallest = among(before, level).sort((one, other) => (isAfter(one, 0, other) ? 1 : -1)).find((state) => {
     const { sent, rows } = placeAt(space, state);
-    if (successorsOf(space, sent, rows).some((next) => keyOf(space, next)?.join() === key.join())) smallest = state;
-  }
-  if (smallest === undefined) throw new Error(`no state of level ${level} leads to ${key.join()}`);
+    return successorsOf(space, sent, rows).some((next) => keyOf(space, next)?.join() === wanted);
+  });
+  if (smallest === undefined) throw new Error(`no state of level ${level} leads to ${wanted}`);
   return smallest;
 }
 

@@ -147,6 +147,7 @@ export class Search {
       if (waiting === 0 || this.ended || this.limit !== null) return this.result(standings);
       this.part.nextLevel();
       if (standings.some(({ save }) => save)) this.options.save?.(this);
+      yield;
     }
   }
 

@@ -91,7 +91,7 @@ class Dominance {
     this.width = inputs.actions.length;
     this.votes = classes(rows.map(({ history }) => history.votes));
     this.hears = Array.from({ length: inputs.ballots }, (_, b) => classes(rows.map(({ history }) => protocol.leader.hears(history, b + 1))));
-    this.typed = table.typed;
+    this.typed = table.typed();
   }
 
   /** The inputs that lead from this row to a row that it dominates. */

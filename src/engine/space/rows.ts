@@ -4,8 +4,9 @@ import type { History } from '../../../model/history.js';
 import { EMPTY_HISTORY } from '../../../model/history.js';
 import type { Acceptor, Synod } from '../../../model/synod.js';
 import { afterStep, localStep } from '../../../model/synod.js';
-import type { Reply } from '../../../model/words.js';
+import type { Reply, Value } from '../../../model/words.js';
 import type { Inputs } from './inputs.js';
+import { renameHistory, renameValues } from './rename.js';
 import { LimitError } from '../../base/base.js';
 
 const MAX_ROWS = 1 << 20;
@@ -15,8 +16,6 @@ class Distinct<T> {
   readonly list: T[] = [];
   readonly texts: string[] = [];
   private readonly ids = new Map<string, number>();
-  /** Of things that were looked up before. */
-  private readonly known = new Map<T, number>();
 
   constructor(private readonly textOf: (thing: T) => string) {}
 
@@ -35,15 +34,19 @@ class Distinct<T> {
 
   /** -1 if there is no such thing. */
   find(thing: T): number {
-    let id = this.known.get(thing);
-    if (id === undefined) this.known.set(thing, (id = this.ids.get(this.textOf(thing)) ?? -1));
-    return id;
+    return this.findText(this.textOf(thing));
+  }
+
+  findText(text: string): number {
+    return this.ids.get(text) ?? -1;
   }
 }
 
 /** What acceptors have said. A history is a set of messages: a text with a letter for each, in order. */
 class Histories {
   private readonly letters = new Map<string, string>();
+  /** For each letter the history that has nothing else. */
+  private readonly alone: History[] = [];
   readonly distinct = new Distinct<History>((history) => this.textOf(history));
 
   /** The history that this one becomes when these messages are said as well; `make` makes it, if it is new. */
@@ -54,18 +57,28 @@ class Histories {
     return text === before ? id : this.distinct.idOfText(text, make);
   }
 
-  textOf({ promises, votes, nacks }: History): string {
-    const words = [
-      ...promises.map(({ ballot, vote, floor }) => `promise ${ballot} ${vote === null ? '' : `${vote.ballot} ${vote.value}`}${floor === undefined ? '' : ` from ${floor}`}`),
-      ...votes.map(({ ballot, value }) => `vote ${ballot} ${value}`),
-      ...nacks.map((ballot) => `nack ${ballot}`),
-    ];
-    return words.map((word) => this.letterFor(word)).sort().join('');
+  /** For each history the number of that with these other names for values; -1 if there is none. */
+  renamed(to: readonly Value[]): number[] {
+    const letters = this.alone.map((history) => this.textOf(renameHistory(history, to)));
+    return this.distinct.texts.map((text) => {
+      let image = '';
+      for (let at = 0; at < text.length; at++) image = including(image, letters[text.charCodeAt(at)]!);
+      return this.distinct.findText(image);
+    });
   }
 
-  private letterFor(word: string): string {
+  textOf({ promises, votes, nacks }: History): string {
+    const letters = [
+      ...promises.map((promise) => this.letterFor(`promise ${promise.ballot} ${promise.vote?.ballot} ${promise.vote?.value} ${promise.floor}`, { promises: [promise] })),
+      ...votes.map((vote) => this.letterFor(`vote ${vote.ballot} ${vote.value}`, { votes: [vote] })),
+      ...nacks.map((ballot) => this.letterFor(`nack ${ballot}`, { nacks: [ballot] })),
+    ];
+    return letters.sort().join('');
+  }
+
+  private letterFor(word: string, message: Partial<History>): string {
     let letter = this.letters.get(word);
-    if (letter === undefined) this.letters.set(word, (letter = String.fromCharCode(this.letters.size)));
+    if (letter === undefined) this.letters.set(word, (letter = String.fromCharCode(this.alone.push({ ...EMPTY_HISTORY, ...message }) - 1)));
     return letter;
   }
 }
@@ -125,8 +138,14 @@ export class Rows {
 
   /** -1 if there is no such row. */
   find({ state, history }: Acceptor): number {
-    const [remembered, said] = [this.states.find(state), this.histories.distinct.find(history)];
-    return remembered < 0 || said < 0 ? -1 : (this.ids.get(remembered, said) ?? -1);
+    return this.ids.get(this.states.find(state), this.histories.distinct.find(history)) ?? -1;
+  }
+
+  /** Row -> the row with these other names for values; -1 if there is none. `rows.test.ts` renames each row as a whole. */
+  renamed(to: readonly Value[]): Int32Array {
+    const states = this.states.list.map((state) => this.states.find(renameValues(state, to)));
+    const histories = this.histories.renamed(to);
+    return new Int32Array(this.stateOf.map((state, row) => this.ids.get(states[state]!, histories[this.historyOf[row]!]!) ?? -1));
   }
 
   step(row: number, input: number): number {

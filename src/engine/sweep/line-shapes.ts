@@ -3,6 +3,7 @@
  * shapes, so whatever follows from the shape alone is worked out once for all lines that have it.
  */
 import { readBits } from './bits.js';
+import { lowestBit } from '../space/inputs.js';
 import type { RowFacts } from './pass-tables.js';
 
 export interface Shape {
@@ -84,7 +85,12 @@ export class Shapes {
     const steps: number[] = [];
     let [size, least, cast, agreed, isBroken] = [0, 0, 0, -1, false];
     for (let bit = 0; bit < width - first; bit++) {
-      if (((rows[bit >>> 5]! >>> (bit & 31)) & 1) === 0) continue;
+      const rest = rows[bit >>> 5]! >> (bit & 31);
+      if (rest === 0) {
+        bit |= 31;
+        continue;
+      }
+      bit += lowestBit(rest);
       const row = first + bit;
       if (size++ === 0) least = said[row]!;
       while (states.length <= said[row]! - least) states.push(0);

@@ -2,6 +2,7 @@
  * What leaders may propose in the states of a line (see line-shapes.ts). That depends on what they hear from each acceptor;
  * many rows sound the same, so the leaders are asked once for each way in which all others can sound.
  */
+import { setBits } from './bits.js';
 import { lowestBit } from '../space/inputs.js';
 import type { Proposals, RowFacts, Leap } from './pass-tables.js';
 import type { Seats, Sheet } from './sheet.js';
@@ -46,14 +47,17 @@ export class Offers {
     });
     this.isExact = weight <= Number.MAX_SAFE_INTEGER;
     this.first = seats.acceptor[0]!;
-    const words = (facts[0]!.entry.length + 31) >>> 5;
     for (const [row, number] of this.fromFirst.entries()) {
       if (number === this.rows.length) {
-        this.rows.push(new Uint32Array(words));
+        this.rows.push(this.noRows());
         this.examples.push(row);
       }
       this.rows[number]![row >>> 5]! |= 1 << (row & 31);
     }
+  }
+
+  private noRows(): Uint32Array {
+    return new Uint32Array((this.facts[0]!.entry.length + 31) >>> 5);
   }
 
   /** For each row of the acceptor a number, from zero on: with the same one, these leaders hear the same. */
@@ -74,19 +78,18 @@ export class Offers {
   private ask(entries: Int32Array): Offer | null {
     const leaps = new Map<Leap, Uint32Array>();
     const proposals = new Uint8Array(this.examples.length);
-    for (const [heard, row] of this.examples.entries()) {
-      entries[this.first] = this.facts[0]!.entry[row]!;
+    const any = this.noRows();
+    for (let heard = 0; heard < proposals.length; heard++) {
+      entries[this.first] = this.facts[0]!.entry[this.examples[heard]!]!;
       for (const { ballot, ways } of this.proposals) {
         for (let values = this.space.leader.fresh(ballot, this.sheet.sent, entries); values !== 0; values &= values - 1) {
           const way = ways[lowestBit(values)]!;
-          const rows = leaps.get(way) ?? new Uint32Array(this.rows[heard]!.length);
-          this.rows[heard]!.forEach((word, at) => (rows[at]! |= word));
-          leaps.set(way, rows);
-          proposals[heard]!++;
+          if (!leaps.has(way)) leaps.set(way, this.noRows());
+          setBits(leaps.get(way)!, 0, this.rows[heard]!, any.length);
+          if (proposals[heard]!++ === 0) setBits(any, 0, this.rows[heard]!, any.length);
         }
       }
     }
-    const rows = this.rows[0]!.map((_, at) => [...leaps.values()].reduce((all, some) => all | some[at]!, 0));
-    return leaps.size === 0 ? null : { rows, leaps: [...leaps].map(([way, rows]) => ({ way, rows })), proposals };
+    return leaps.size === 0 ? null : { rows: any, leaps: [...leaps].map(([way, rows]) => ({ way, rows })), proposals };
   }
 }

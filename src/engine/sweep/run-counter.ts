@@ -57,9 +57,11 @@ export class Counter {
     const { said: saidIn, met: metFirst } = this.facts[0]!;
     for (const { lines, rows, first, said, states } of shapes) {
       const list = numbersIn(rows);
-      for (const [others, times] of lines.entries()) {
+      for (let others = 0; others < lines.length; others++) {
+        const times = lines[others]!;
         if (times === 0) continue;
-        for (const [more, number] of states.entries()) {
+        for (let more = 0; more < states.length; more++) {
+          const number = states[more]!;
           const length = this.sent + others + said + more;
           tally.states[length]! += times * number;
           tally.counts[(length + 1) * columns - 2]! += times * number * this.prepares;

@@ -7,6 +7,7 @@ import { KNOWN_LENGTHS } from '../../../model/mutants/known-lengths.js';
 import { referenceLeader } from '../../../model/leader.js';
 import { synodWith } from '../../../model/mutants/mutant.js';
 import { MUTANTS, mutantNamed } from '../../../model/mutants/mutants.js';
+import { REGISTER_MUTANTS, registerWith } from '../../../model/mutants/register-mutants.js';
 import type { StateInvariant } from '../../../model/properties/properties.js';
 import { flexible, grid, majorities } from '../../../model/quorum.js';
 import type { Synod } from '../../../model/synod.js';
@@ -48,6 +49,15 @@ describe('a sweep finds what a search finds', () => {
     expect(['A1', 'P10', 'D1'].map(canBeSwept)).toEqual([false, false, false]);
     expect(SWEPT.length).toBeGreaterThan(35);
     expect(BROKEN.length).toBeGreaterThan(30);
+  });
+
+  it.each([['A4', 3, 2], ['C1', 3, 2], ['C4', 2, 3]] as const)('of a register, whose invariants are asked once for a line: %s (A=%i B=%i)', (id, acceptors, ballots) => {
+    const protocol = registerWith(REGISTER_MUTANTS.find((mutant) => mutant.id === id)!, acceptors, ballots);
+    for (const way of WAYS) {
+      const swept = sweep(protocol, way)!;
+      expect(swept.properties.some(({ kind, holds }) => kind === 'state' && holds === false)).toBe(true);
+      expect(facts(swept)).toEqual(facts(explore(protocol, { ...way, sweep: false })));
+    }
   });
 
   /** `npm test` takes some of them. */

@@ -35,6 +35,8 @@ export interface Team {
   readonly total: (states: number, bytes: number) => Met;
   /** The shortest run that ends the exploration, as far as anybody knows; this one knows of one of this length, or of none: Infinity. */
   readonly bound: (length: number) => number;
+  /** False only if the sheet has no state, and is taken whole. */
+  readonly isReached: (sheet: Sheet) => boolean;
   /** Marks a state of a later layer as reached. */
   readonly reach: PassMeans['reach'];
 }
@@ -43,7 +45,7 @@ export type Met = Pick<Progress, 'states' | 'bytes'>;
 
 function alone({ layers }: Sheets): Team {
   const sheets = layers.map((layer) => layer.values());
-  return { take: (layer) => sheets[layer]!.next().value ?? null, frontOf: () => null, finish: () => undefined, isDone: () => true, total: (states, bytes) => ({ states, bytes }), bound: (length) => length, reach };
+  return { take: (layer) => sheets[layer]!.next().value ?? null, frontOf: () => null, finish: () => undefined, isDone: () => true, total: (states, bytes) => ({ states, bytes }), bound: (length) => length, isReached: ({ bits }) => bits !== null, reach };
 }
 
 /** What one of the team has counted and found. */
@@ -104,7 +106,7 @@ export class Sweep {
     for (const number of sheets.layers.keys()) {
       for (let sheet = team.take(number); sheet !== null; sheet = team.take(number)) {
         const front = team.frontOf(sheet);
-        if (sheet.bits !== null) {
+        if (team.isReached(sheet)) {
           const pass = new Pass(means, sheet, this.startLength);
           const isBefore = before.get(sheet)!;
           const told = (): Progress => ({ ...team.total(this.states, this.bytes + pass.bytes), done: (isBefore + pass.done * workOf(sheet)) / work });

@@ -28,20 +28,18 @@ export function countPart({ space, goal }: Plan, { ledger, maxBytes }: CountTask
   });
 }
 
-/** `alone`: milliseconds after which others are called, if as much is still to do. */
-export const countingWith = (workers: Workers, threads: number, alone: number): Counting =>
+/** `isEager`: others are called at once. */
+export const countingWith = (workers: Workers, threads: number, isEager: boolean): Counting =>
   function* (space, goal, maxBytes) {
     const task: CountTask = { kind: 'count', ledger: new Int32Array(new SharedArrayBuffer(4)), maxBytes: maxBytes / threads };
     const pieces = countingPart(space, goal, task.maxBytes, takingFrom(task.ledger));
     const parts: (CountedPart | null)[] = [];
-    const started = performance.now();
+    const areThere = workers.calling(threads - 1, isEager);
     let [counters, last]: [number, Progress] = [1, { states: 0, bytes: 0, done: 0 }];
     let next = pieces.next();
     for (; !next.done; next = pieces.next()) {
       last = next.value;
-      const spent = performance.now() - started;
-      if (spent >= alone && spent * (1 - last.done!) >= alone * last.done!) workers.start(threads - 1);
-      while (counters < threads && (alone === 0 || workers.areReady)) workers.give(counters++, task, (message) => message.kind === 'counted' && parts.push(message.part) > 0);
+      while (counters < threads && areThere(last.done!)) workers.give(counters++, task, (message) => message.kind === 'counted' && parts.push(message.part) > 0);
       yield last;
     }
     if (next.value === null) Atomics.store(task.ledger, 0, CLOSED);

@@ -2,7 +2,7 @@
  * A sweep on several threads, over shared memory. Within a layer nobody writes to a sheet that another one goes over, but
  * for large ones, in which those who have nothing else to do join in (stripes.ts); to the sheets of later layers all write at once, bit by bit. Nobody waits for a thread that has not begun: it joins in where the others are.
  */
-import { setBitsTogether } from '../sweep/bits.js';
+import { setBits, setBitsTogether } from '../sweep/bits.js';
 import { frontIn, frontMemory, hasStripes, isSorted, isWide, stripesOf } from '../sweep/stripes.js';
 import type { Sheet } from '../sweep/sheet.js';
 import type { Sheets } from '../sweep/sheets.js';
@@ -18,7 +18,7 @@ export interface Arena {
   readonly busy: SharedArrayBuffer;
   /** For each thread its states, and the bytes that they take. */
   readonly met: SharedArrayBuffer;
-  /** The bits of every sheet, layer by layer. */
+  /** The bits of every sheet, layer by layer; then a word that says whether any is set. */
   readonly bits: readonly SharedArrayBuffer[];
   /** For each sheet how far its stripes are; null if it is taken whole. */
   readonly fronts: readonly (SharedArrayBuffer | null)[];
@@ -30,7 +30,7 @@ export const arenaFor = (parts: number, { layers, seats }: Sheets, least?: numbe
   gate: gateFor(layers.length),
   busy: new SharedArrayBuffer(parts * 4),
   met: new SharedArrayBuffer(parts * 16),
-  bits: layers.flat().map(({ words }) => new SharedArrayBuffer(words * 4)),
+  bits: layers.flat().map(({ words }) => new SharedArrayBuffer((words + 1) * 4)),
   fronts: layers.flatMap((layer) => layer.map((sheet) => (isWide(sheet, layer, seats, parts, least) ? frontMemory(stripesOf(sheet, seats)) : null))),
 });
 
@@ -55,8 +55,8 @@ export function abandon({ gate }: Arena): void {
 /** Whether the thread with this number has done any of it; known when all sheets are done. */
 export const hasPart = ({ busy }: Arena, id: number): boolean => Atomics.load(new Int32Array(busy), id) === 1;
 
-/** The thread with this number joins in with its sheets, which use the shared memory from now on. `patience`: milliseconds to wait for the others before control is given back. */
-export function join({ gate, busy, met, bits, fronts }: Arena, { layers, seats }: Sheets, id: number, patience: number): Team {
+/** The thread with this number joins in with its sheets, which use the shared memory from now on. `patience`: milliseconds to wait for the others before control is given back; `isAlone`: nobody else has been given the arena yet. */
+export function join({ gate, busy, met, bits, fronts }: Arena, { layers, seats }: Sheets, id: number, patience: number, isAlone = (): boolean => false): Team {
   const totals = new Float64Array(met);
   const view = new Int32Array(gate);
   for (const [at, sheet] of layers.flat().entries()) sheet.bits = new Uint32Array(bits[at]!);
@@ -101,6 +101,11 @@ export function join({ gate, busy, met, bits, fronts }: Arena, { layers, seats }
       const known = Atomics.load(view, BOUND);
       return known === UNBOUNDED ? Infinity : known;
     },
-    reach: ({ bits }, to, states, words) => setBitsTogether(bits!, to, states, words),
+    isReached: (sheet) => memoryOf(sheet) !== null || sheet.bits!.at(-1) === 1,
+    reach: ({ bits }, to, states, words) => {
+      if (bits![bits!.length - 1] === 0) bits![bits!.length - 1] = 1;
+      if (isAlone()) setBits(bits!, to, states, words);
+      else setBitsTogether(bits!, to, states, words);
+    },
   };
 }

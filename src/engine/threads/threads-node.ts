@@ -28,6 +28,7 @@ import type { SweepPart } from '../sweep/sweep.js';
 import { Sweep } from '../sweep/sweep.js';
 import type { Attempt, FromWorker, PartReport, SearchTask, SweepTask } from './tasks-node.js';
 import { Workers, inSlices } from './workers-node.js';
+import { isLong } from './worth.js';
 import { StateTable } from '../search/visited.js';
 
 export interface ThreadOptions extends SearchLimits, Pick<ExploreOptions, 'sweep'> {
@@ -106,6 +107,7 @@ export function sweepPart(plan: Plan, { arena, id }: SweepTask): SweepPart {
 export async function exploreRecipe(recipe: Recipe, options: ThreadOptions): Promise<Exploration & { readonly threads: number }> {
   const workers = new Workers(recipe);
   try {
+    if (isLong(recipe) && maySweep(options)) workers.start(options.threads - 1);
     const plan = planOf(protocolOf(recipe), optionsOf(recipe));
     return { ...explorationOf(plan, await exploreWith(workers, recipe, plan, options)), threads: workers.threads };
   } finally {
@@ -115,10 +117,7 @@ export async function exploreRecipe(recipe: Recipe, options: ThreadOptions): Pro
 
 /** Others take as long to begin as one thread does to search so many states, and to sweep so many possible ones for each of these. */
 const ALONE = 1 << 20;
-const SWEPT_FOR_ONE = 1 << 10;
-/** The same for a count and a sweep, in milliseconds. */
-const COUNTED_ALONE = 300;
-const SWEPT_ALONE = 1500;
+const SWEPT_FOR_ONE = 1 << 6;
 
 async function exploreWith(workers: Workers, recipe: Recipe, plan: Plan, options: ThreadOptions): Promise<Explored> {
   const { threads, checkpoint, interrupted, progress, alone: most = ALONE } = options;
@@ -143,7 +142,7 @@ async function exploreWith(workers: Workers, recipe: Recipe, plan: Plan, options
     return swept;
   }
   const rounds = exploring(plan, alone, {
-    count: countingWith(workers, threads, isEager ? 0 : COUNTED_ALONE),
+    count: countingWith(workers, threads, isEager),
     sweeping: trying,
     wantsToSave: () => isLarge && (isEager || workers.areReady),
     save: (search) => {
@@ -168,26 +167,26 @@ function* sweeping(workers: Workers, plan: Plan, options: ThreadOptions): Return
   const arena = sheets === null || sheets.size <= alone * SWEPT_FOR_ONE ? null : orOutOfMemory(() => arenaFor(threads, sheets));
   if (sheets === null || arena === null) return yield* sweepingAlone(plan, sheets, options);
   const parts = new Map<number, SweepPart>();
-  // How many of the possible states there are shows only on the way.
-  let due = options.alone === undefined ? performance.now() + SWEPT_ALONE : 0;
-  const callIfDue = (): void => {
-    if (performance.now() < due) return;
-    due = Infinity;
+  const areThere = workers.calling(threads - 1, options.alone !== undefined);
+  let isShared = false;
+  const callIfDue = (done: number): void => {
+    if (isShared || !areThere(done)) return;
+    isShared = true;
     for (let id = 1; id < threads; id++) workers.give(id, { kind: 'sweep', arena, id }, (message) => message.kind === 'swept' && parts.set(id, message.part).has(id));
   };
-  callIfDue();
-  return yield* sweepingTogether(plan, sheets, arena, parts, {
+  callIfDue(0);
+  return yield* sweepingTogether(plan, sheets, arena, parts, () => !isShared, {
     ...options,
     progress: (now) => {
-      callIfDue();
+      callIfDue(now.done!);
       options.progress?.(now);
     },
   });
 }
 
-function* sweepingTogether(plan: Plan, sheets: Sheets, arena: Arena, parts: ReadonlyMap<number, SweepPart>, limits: SearchLimits): ReturnType<Sweeping> {
+function* sweepingTogether(plan: Plan, sheets: Sheets, arena: Arena, parts: ReadonlyMap<number, SweepPart>, isAlone: () => boolean, limits: SearchLimits): ReturnType<Sweeping> {
   const sweep = new Sweep(plan.space, plan.goal, sheets);
-  const own = yield* untilInterrupted(sweep.run(join(arena, sheets, 0, PATIENCE_MS)), limits);
+  const own = yield* untilInterrupted(sweep.run(join(arena, sheets, 0, PATIENCE_MS, isAlone)), limits);
   if (own === null) abandon(arena);
   // Who came too late to do anything is not waited for.
   const others = Array.from({ length: arena.parts - 1 }, (_, index) => index + 1).filter((id) => hasPart(arena, id));

@@ -4,6 +4,7 @@ import { Worker } from 'node:worker_threads';
 import type { Recipe } from '../recipe.js';
 import { CrewError } from './errors.js';
 import type { FromWorker, WorkerTask } from './tasks-node.js';
+import { worthSharing } from './worth.js';
 
 /** Time for signals and messages, now and then. */
 const SLICE_MS = 50;
@@ -26,6 +27,7 @@ export class Workers {
   private readonly workers: Worker[] = [];
   private failure: Error | null = null;
   private ready = 0;
+  private readonly since = performance.now();
 
   constructor(private readonly recipe: Recipe) {}
 
@@ -37,6 +39,15 @@ export class Workers {
       worker.once('message', () => this.ready++);
       this.workers.push(worker);
     }
+  }
+
+  /** For work that begins now. What it returns is told the part that is done, starts so many once that pays, and says whether they can be given their tasks. */
+  calling(count: number, isEager: boolean): (done: number) => boolean {
+    const isWorth = worthSharing(performance.now() - this.since);
+    return (done) => {
+      if (isWorth(done)) this.start(count);
+      return isEager || this.areReady;
+    };
   }
 
   /** There are some, and a task would not have to wait for them. */

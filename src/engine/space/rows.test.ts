@@ -1,0 +1,16 @@
+import { expect, it } from 'vitest';
+import type { Recipe } from '../recipe.js';
+import { protocolOf } from '../recipe.js';
+import { renameAcceptor } from './rename.js';
+import { spaceOf } from './space.js';
+
+it.each<[Partial<Recipe>, number[]]>([
+  [{ values: 3 }, [1, 2, 0]],
+  [{ mutant: 'A1', ballots: 3 }, [1, 0]],
+  [{ mutant: 'P10' }, [1, 0]],
+  [{ protocol: 'multi', slots: 2, mutant: 'M8' }, [0, 1, 3, 2]],
+  [{ protocol: 'fast' }, [2, 1, 0]],
+])('rows that are renamed message by message are those that are renamed as a whole: %j', (recipe, to) => {
+  const { rows, find, renamed } = spaceOf(protocolOf({ acceptors: 3, ballots: 2, values: 2, ...recipe }), 'none', []).tables[0]!;
+  expect([...renamed(to)]).toEqual(rows.map((row) => find(renameAcceptor(row, to))));
+});
