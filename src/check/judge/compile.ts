@@ -34,12 +34,27 @@ interface Mentions {
 
 export function ballotsIn(event: TraceEvent): BallotToken[] {
   const { ballot, promised, votes = [] } = event as Mentions;
-  return [...(ballot === undefined ? [] : [ballot]), ...(promised === undefined || isNone(promised) ? [] : [promised]), ...votes.map((vote) => vote.ballot)];
+  const ballots = ballot === undefined ? [] : [ballot];
+  if (promised !== undefined && !isNone(promised)) ballots.push(promised);
+  for (const vote of votes) ballots.push(vote.ballot);
+  return ballots;
 }
 
-function valuesIn(event: TraceEvent): unknown[] {
-  const { votes = [], decided = [], value } = event as Mentions;
-  return [...('value' in event ? [value] : []), ...votes.map((vote) => vote.value), ...decided.map((decision) => decision.value)];
+/** What events speak of. Values, as JSON, are numbered in the order in which they come. */
+function mentionedIn(events: Trace['events']): { readonly mentioned: BallotToken[]; readonly values: Map<string, number> } {
+  const mentioned: BallotToken[] = [];
+  const values = new Map<string, number>();
+  const number = ({ value }: { readonly value?: unknown }): void => {
+    const text = canonicalJson(value);
+    if (!values.has(text)) values.set(text, values.size);
+  };
+  for (const { event } of events) {
+    for (const ballot of ballotsIn(event)) mentioned.push(ballot);
+    if ('value' in event) number(event);
+    (event as Mentions).votes?.forEach(number);
+    (event as Mentions).decided?.forEach(number);
+  }
+  return { mentioned, values };
 }
 
 /** The smallest sets that weigh enough: without any one of its members such a set does not. */
@@ -102,13 +117,12 @@ export function compile(trace: Trace): Compiled {
   const { header, events } = trace;
   const acceptors = acceptorsOf(header);
   const order = ballotOrder(header);
-  const mentioned = events.flatMap(({ event }) => ballotsIn(event));
+  const { mentioned, values } = mentionedIn(events);
+  const all = events.map(({ event }) => event);
   const ranks = rankBallots(order, mentioned);
-  const voted = new Set(events.flatMap(({ event }) => (event.kind === 'accepted' ? [order.key(event.ballot)] : [])));
+  const voted = new Set(all.filter((event) => event.kind === 'accepted').map(({ ballot }) => order.key(ballot)));
   refuseMany(trace, ranks.size, voted.size);
   const tokens = new Map(mentioned.map((token) => [ranks.get(order.key(token))!, token]));
-  const values = new Map<string, number>();
-  for (const value of events.flatMap(({ event }) => valuesIn(event)).map(canonicalJson)) if (!values.has(value)) values.set(value, values.size);
   const byRank = new Map([...ranks].map(([key, rank]) => [rank, key]));
   const shown = [...values.keys()];
   const rankOf = (token: BallotToken): Ballot => ranks.get(order.key(token))!;
@@ -116,8 +130,8 @@ export function compile(trace: Trace): Compiled {
   const valueOf = (value: unknown): Value => (value === undefined ? any : values.get(canonicalJson(value)))!;
   const complete = new Set(header.complete);
   const isInOrder = header.linearized !== true;
-  const lastStops = new Map(events.flatMap(({ line, event: { at, kind } }) => (kind === 'crash' || kind === 'restart' ? [[at, line]] : [])));
-  const proposed = new Set(events.flatMap(({ event }) => (event.kind === 'propose' ? [valueOf(event.value)] : [])));
+  const lastStops = new Map(events.filter(({ event: { kind } }) => kind === 'crash' || kind === 'restart').map(({ line, event }) => [event.at, line]));
+  const proposed = new Set(all.filter((event) => event.kind === 'propose').map(({ value }) => valueOf(value)));
   return {
     trace,
     header,

@@ -84,7 +84,7 @@ export class Driver implements Connection {
   private sweep: (() => void) | undefined;
   private id = 0;
   /** Commands written and not yet called for. */
-  private sentAhead: string[] = [];
+  private sentAhead: { readonly body: CommandBody; readonly line: string }[] = [];
 
   constructor(private readonly command: readonly string[], private readonly options: DriverOptions = {}) {}
 
@@ -113,9 +113,9 @@ export class Driver implements Connection {
     const command = { id: ++this.id, ...body };
     return new Promise((resolve, reject) => {
       if (this.failure !== undefined) { reject(this.failure); return; }
-      this.lastCommand = JSON.stringify(command);
       const sent = this.sentAhead.shift();
-      if (sent !== undefined && sent !== this.lastCommand) throw new Error(`${sent} was sent ahead, and not ${this.lastCommand}`);
+      this.lastCommand = sent?.body === body ? sent.line : JSON.stringify(command);
+      if (sent !== undefined && sent.line !== this.lastCommand) throw new Error(`${sent.line} was sent ahead, and not ${this.lastCommand}`);
       this.deadline.set(this.timeFor(command));
       this.waiting = { command, resolve, reject, answeredBefore: sent === undefined && this.lines.ready };
       this.options.record?.({ command });
@@ -127,9 +127,9 @@ export class Driver implements Connection {
   ahead(bodies: readonly CommandBody[]): void {
     if (this.failure !== undefined || this.options.lockStep === true) return;
     const next = this.id + this.sentAhead.length + 1;
-    const lines = bodies.map((body, at) => JSON.stringify({ id: next + at, ...body }));
+    const lines = bodies.map((body, at) => ({ body, line: `{"id":${next + at},${JSON.stringify(body).slice(1)}` }));
     this.sentAhead.push(...lines);
-    this.write(lines.map((line) => `${line}\n`).join(''));
+    this.write(lines.map(({ line }) => `${line}\n`).join(''));
   }
 
   prepare(): void {
@@ -174,9 +174,10 @@ export class Driver implements Connection {
 
   private async end(group: ProcessGroup): Promise<void> {
     const exited = new Promise((resolve) => group.child.once('exit', resolve));
+    if (this.waiting === undefined) this.group = undefined;
     if (this.failure === undefined && group.child.exitCode === null) {
       group.child.stdin.end(`${JSON.stringify({ id: this.id + this.sentAhead.length + 1, command: 'stop' } satisfies DriveCommand)}\n`);
-      await Promise.race([exited, new Promise((resolve) => setTimeout(resolve, GRACE))]);
+      await Promise.race([exited, new Promise((resolve) => setTimeout(resolve, GRACE).unref())]);
     }
     this.group = undefined;
     await group.kill();
@@ -220,6 +221,7 @@ export class Driver implements Connection {
 
   /** What was answered before the end may still be on its way. */
   private ended(group: ProcessGroup, how: string): void {
+    if (this.group !== group) return;
     setTimeout(() => {
       if (this.group === group && this.waiting !== undefined) this.fail('ADAPTER_EXITED', `${fateOf(group.child) ?? how} before it answered`);
     }, GRACE);

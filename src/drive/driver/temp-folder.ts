@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { cpSync, lstatSync, mkdirSync, readdirSync, rmSync, rmdirSync, statfsSync, unlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { dirname, join, sep } from 'node:path';
 import { TempFolderError, writingBelow } from '../../base/temp-error.js';
 import { undoAtExit } from './cleanup.js';
 import { watchFolder } from './watchdog.js';
@@ -61,14 +61,17 @@ function newRoot(): { root: string; forget: () => void } {
 
 const erase = (path: string): void => rmSync(path, { recursive: true, force: true, maxRetries: 3 });
 
-/** The same, sooner where few files are in it, as in most disks: there are thousands of them. */
-function eraseDisk(path: string): void {
+/** The same, sooner where few files are in it, as in most disks: there are thousands of them. `mayBeEmpty`: all before it were; returns whether that is still so. */
+function eraseDisk(path: string, mayBeEmpty = false): boolean {
   try {
+    if (mayBeEmpty) rmdirSync(path);
     // An adapter may have put a link there, and what that points to is not ours.
-    if (lstatSync(path).isDirectory()) eraseFolder(path);
+    else if (lstatSync(path).isDirectory()) eraseFolder(path);
     else unlinkSync(path);
+    return mayBeEmpty;
   } catch {
     erase(path);
+    return false;
   }
 }
 
@@ -95,14 +98,15 @@ export function temporaryDisks(): Disks {
   let current: string | undefined;
   const copies = join(root, 'kept');
   let kept = 0;
+  let areEmpty = true;
   const writing = <T>(act: () => T): T => writingBelow(dirname(root), act);
   const copy = (from: string, to: string): void => writing(() => cpSync(from, to, { recursive: true, verbatimSymlinks: true }));
-  const pathOf = (number: number): string => join(root, `disk-${number}`);
+  const pathOf = (number: number): string => `${root}${sep}disk-${number}`;
   const makeUpTo = (number: number): void => writing(() => {
     for (; made < number; made++) mkdirSync(pathOf(made + 1));
   });
   const next = (within: readonly string[] = []): string => {
-    if (current !== undefined) eraseDisk(current);
+    if (current !== undefined) areEmpty = eraseDisk(current, areEmpty);
     makeUpTo(++used);
     const disk = pathOf(used);
     writing(() => {

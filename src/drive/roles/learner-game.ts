@@ -2,10 +2,11 @@
 import { isFastIn } from '../../../model/quorum.js';
 import type { Vote } from '../../../model/words.js';
 import { plural } from '../../base/base.js';
+import { once } from '../../base/once.js';
 import type { ValueKind } from '../acceptor/acceptor.js';
 import type { Ballots } from '../story/ballots.js';
 import { acceptorId } from '../story/trace.js';
-import type { Game } from './explore.js';
+import type { Game, Prepared } from './explore.js';
 import type { Cue } from './leader-game.js';
 import { wire } from './leader-state.js';
 import type { Letter, Story } from '../story/story.js';
@@ -95,29 +96,30 @@ const RIVALS = ['p0', 'p1', 'p2'] as const;
 
 export function learnerGame(setting: LearnerSetting, usual: Ballots, words: Values): Game<LearnerState, LearnerMove> {
   const { apart: ballots = usual, values = words } = setting;
+  const worlds = new Worlds(setting, ballots, values);
   return {
     cast: { role: 'learner', node: 'l1', acceptors: setting.acceptors, ballots, values },
     open: (state) => state,
     moves: (state) => movesOf(setting, state),
-    prepare: (state, move) => prepare(state, move, ballots, values, setting),
+    prepare: (state, move) => prepare(state, move, worlds),
     after: ({ state, input }, outcome) => (input === null ? state : { ...state, story: [...state.story, { kind: 'input', input, told: state.told, outcome }] }),
     storyOf: ({ story }) => story,
     worldOf: ({ world }) => world,
-    key: ({ story, world, late, repeats }) => `${inputsText(story)} ${textOf(world.cluster)} ${late.map(textOf).join()} ${repeats}`,
+    key: ({ story, world, late, repeats }) => `${inputsText(story)} ${worlds.numberOf(textOf(world.cluster))} ${late.map(textOf).join()} ${repeats}`,
   };
 }
 
 function movesOf(setting: LearnerSetting, { world, told, late, repeats, restarts }: LearnerState): LearnerMove[] {
   const acceptors = [...world.cluster.acceptors.keys()];
-  const letters = told.map((letter) => JSON.stringify(letter));
+  const letters = repeats < setting.repeats ? told.map(textOf) : [];
   const [first] = acceptors.filter((acceptor) => promisedBy(world, acceptor) === 0);
-  const votes = world.rivals.flatMap((proposal, rival) => (isSecondChoice(world, proposal) ? [] : acceptors.filter((acceptor) => promisedBy(world, acceptor) > 0 || acceptor === first).map((acceptor) => ({ kind: 'vote', acceptor, rival }) as const)));
+  const votes = world.rivals.flatMap((proposal, rival) => (isSecondChoice(world, proposal) ? [] : acceptors.filter((acceptor) => promisedBy(world, acceptor) > 0 || acceptor === first).map((acceptor) => ({ kind: 'vote', acceptor, rival, tells: true }) as const)));
   return [
-    ...votes.map((vote) => ({ ...vote, tells: true })),
+    ...votes,
     ...(late.length < setting.late ? votes.map((vote) => ({ ...vote, tells: false })) : []),
     ...(rivalBallots(world).length < setting.opened ? quorumsToTry(world).map((quorum) => ({ kind: 'open', quorum }) as const) : []),
     ...late.map((__, letter) => ({ kind: 'arrive', letter }) as const),
-    ...(repeats < setting.repeats ? [...letters.keys()].filter((at) => letters.indexOf(letters[at]!) === at).map((letter) => ({ kind: 'again', letter }) as const) : []),
+    ...[...letters.keys()].filter((at) => letters.indexOf(letters[at]!) === at).map((letter) => ({ kind: 'again', letter }) as const),
     ...(restarts < setting.restarts ? [{ kind: 'restart' } as const] : []),
   ];
 }
@@ -126,28 +128,73 @@ function movesOf(setting: LearnerSetting, { world, told, late, repeats, restarts
 const isSecondChoice = ({ protocol, cluster }: World, { ballot, value }: Vote): boolean =>
   value === Y && isFastIn(protocol.quorums, ballot) && !cluster.acceptors.some(({ history }) => history.votes.some((vote) => vote.ballot === ballot));
 
-interface Prepared {
-  readonly state: LearnerState;
-  readonly input: RoleInput | null;
+/** What a move of the cluster comes to: the parts of the story that lead to the world, and the vote for the learner, if there is one. */
+interface Happened {
+  readonly world: World;
+  readonly parts: Story;
+  readonly letter?: Letter;
 }
 
-function prepare(state: LearnerState, move: LearnerMove, ballots: Ballots, values: Values, { apart, letsClients = false }: LearnerSetting): Prepared | null {
-  const tell = (from: LearnerState, letter: Letter): Prepared => ({ state: { ...from, told: [...from.told, letter] }, input: { kind: 'deliver', from: acceptorId(letter.from), message: wire({ ballots, values }, from.world, letter) } });
+type ClusterMove = Extract<LearnerMove, { kind: 'open' | 'vote' }>;
+
+/** The cluster is the same whatever the learner says, and in whatever order it hears of votes: there are few worlds, and each is worked out once. */
+class Worlds {
+  private readonly byText = new Map<string, World>();
+  private readonly movesIn = once((_: World) => new Map<string, Happened | null>());
+  private clusters = 0;
+  /** Short for the text of a cluster. */
+  readonly numberOf = once((_: string) => this.clusters++);
+  private readonly inputs = new Map<Letter, RoleInput>();
+
+  constructor(private readonly setting: LearnerSetting, private readonly ballots: Ballots, private readonly values: Values) {}
+
+  /** Null if the move is not possible. */
+  after(world: World, move: ClusterMove): Happened | null {
+    const known = this.movesIn(world);
+    const key = move.kind === 'open' ? `open ${move.quorum.join()}` : `${move.acceptor} ${move.rival}`;
+    if (!known.has(key)) known.set(key, move.kind === 'open' ? this.open(world, move.quorum) : this.vote(world, move.acceptor, world.rivals[move.rival]));
+    return known.get(key) ?? null;
+  }
+
+  inputOf(letter: Letter): RoleInput {
+    return this.inputs.get(letter)!;
+  }
+
+  private open(world: World, quorum: readonly number[]): Happened | null {
+    const { ballots, setting: { apart, letsClients = false } } = this;
+    const count = rivalBallots(world).length;
+    const leader = apart !== undefined ? RIVALS[0] : RIVALS[count % RIVALS.length]!;
+    const moved = openRival(stay(world), ballots, { leader, value: count % 2 === 0 ? X : Y, from: ballots.first, letsClients: letsClients && count === 0 }, quorum);
+    return moved && this.happened(moved);
+  }
+
+  private vote(world: World, acceptor: number, proposal: Vote | undefined): Happened | null {
+    const moved = proposal === undefined ? null : voteFor(stay(world), acceptor, proposal);
+    const replies = moved?.steps.at(-1)?.replies ?? [];
+    if (moved === null || replies[0]?.kind !== 'accepted') return null;
+    const letter: Letter = { from: acceptor, replies, promised: 0 };
+    this.inputs.set(letter, { kind: 'deliver', from: acceptorId(acceptor), message: wire({ ballots: this.ballots, values: this.values }, moved.world, letter) });
+    return { ...this.happened(moved), letter };
+  }
+
+  private happened({ world, steps }: Moved): Happened {
+    const text = textOf(world.cluster) + textOf(world.rivals);
+    if (!this.byText.has(text)) this.byText.set(text, world);
+    return { world: this.byText.get(text)!, parts: steps.map((transition) => ({ kind: 'step', transition })) };
+  }
+}
+
+function prepare(state: LearnerState, move: LearnerMove, worlds: Worlds): Prepared<LearnerState> | null {
+  const tell = (from: LearnerState, letter: Letter): Prepared<LearnerState> => ({ state: { ...from, told: [...from.told, letter] }, input: worlds.inputOf(letter) });
   switch (move.kind) {
-    case 'open': {
-      const count = rivalBallots(state.world).length;
-      const leader = apart !== undefined ? RIVALS[0] : RIVALS[count % RIVALS.length]!;
-      const moved = openRival(stay(state.world), ballots, { leader, value: count % 2 === 0 ? X : Y, from: ballots.first, letsClients: letsClients && count === 0 }, move.quorum);
-      return moved && { state: seen(state, moved), input: null };
-    }
+    case 'open':
     case 'vote': {
-      const rival = state.world.rivals[move.rival];
-      const moved = rival === undefined ? null : voteFor(stay(state.world), move.acceptor, rival);
-      const replies = moved?.steps.at(-1)?.replies ?? [];
-      if (moved === null || replies[0]?.kind !== 'accepted') return null;
-      const letter: Letter = { from: move.acceptor, replies, promised: 0 };
-      const next = seen(state, moved);
-      return move.tells ? tell(next, letter) : { state: { ...next, late: [...next.late, letter] }, input: null };
+      const happened = worlds.after(state.world, move);
+      if (happened === null) return null;
+      const { world, parts, letter } = happened;
+      const next = { ...state, world, story: state.story.concat(parts) };
+      if (move.kind === 'open') return { state: next, input: null };
+      return move.tells ? tell(next, letter!) : { state: { ...next, late: [...next.late, letter!] }, input: null };
     }
     case 'again': {
       const letter = state.told[move.letter];
@@ -161,5 +208,3 @@ function prepare(state: LearnerState, move: LearnerMove, ballots: Ballots, value
       return { state: { ...state, restarts: state.restarts + 1 }, input: { kind: 'restart' } };
   }
 }
-
-const seen = (state: LearnerState, { world, steps }: Moved): LearnerState => ({ ...state, world, story: [...state.story, ...steps.map((transition) => ({ kind: 'step', transition }) as const)] });

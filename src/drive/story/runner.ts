@@ -9,17 +9,17 @@ export interface Disagreement {
   readonly second: RoleOutcome;
 }
 
-const sameOutcome = (known: RoleOutcome, other: RoleOutcome): boolean => textOf(known) === JSON.stringify(other);
+const sameOutcome = (known: RoleOutcome, other: RoleOutcome): boolean => known === other || textOf(known) === JSON.stringify(other);
 
 /** What is known of the sequences that begin with the same inputs. */
 class Known {
   outcome: RoleOutcome | undefined;
-  private readonly next = new Map<string, Known>();
+  private next: Map<string, Known> | undefined;
 
   after(input: RoleInput): Known {
     const text = textOf(input);
-    const known = this.next.get(text) ?? new Known();
-    this.next.set(text, known);
+    let known = this.next?.get(text);
+    if (known === undefined) (this.next ??= new Map()).set(text, (known = new Known()));
     return known;
   }
 }
@@ -32,6 +32,8 @@ export class Runner {
   /** Inputs with a known outcome. */
   size = 0;
   private readonly known = new Known();
+  /** Sent, and not answered as far as is known here; in their order. */
+  private readonly foreseen = new Map<Known, readonly RoleInput[]>();
   private now: readonly RoleInput[] | undefined;
 
   constructor(private readonly subject: RoleSubject, private readonly place: Place) {}
@@ -39,8 +41,9 @@ export class Runner {
   /** What the last of the inputs came to. The beginning is that of a node that was run before, or has been answered. */
   async outcome(inputs: readonly RoleInput[]): Promise<RoleOutcome> {
     const path = this.pathOf(inputs);
-    const known = path.at(-1)?.outcome;
-    if (known !== undefined) return known;
+    const last = path.at(-1);
+    if (last?.outcome === undefined) await this.catchUp(last);
+    if (last?.outcome !== undefined) return last.outcome;
     const { now } = this;
     const goesOn = now?.length === inputs.length - 1 && now.every((input, index) => input === inputs[index]);
     if (!goesOn) await this.begin(inputs);
@@ -50,6 +53,37 @@ export class Runner {
     for (let at = goesOn ? inputs.length - 1 : 0; at < inputs.length; at++) outcome = await this.give(inputs, at, path[at]!);
     this.now = inputs;
     return outcome;
+  }
+
+  /**
+   * Sends those that are new together, if the subject takes them so: it answers while the first are judged, and nobody waits for the other
+   * after each. Before another runner has the subject, `catchUp` must be called.
+   */
+  foresee(sequences: readonly (readonly RoleInput[])[]): boolean {
+    if (!sequences.every((inputs) => this.subject.canForesee(inputs))) return false;
+    const sent: (readonly RoleInput[])[] = [];
+    for (const inputs of sequences) {
+      const last = this.pathOf(inputs).at(-1)!;
+      if (last.outcome !== undefined || this.foreseen.has(last)) continue;
+      this.foreseen.set(last, inputs);
+      sent.push(inputs);
+    }
+    if (sent.length > 0) this.subject.foresee(this.place, sent);
+    return true;
+  }
+
+  /** Takes the answers to what was foreseen, up to this sequence. */
+  async catchUp(wanted?: Known): Promise<void> {
+    try {
+      for (const [last, inputs] of this.foreseen) {
+        this.foreseen.delete(last);
+        await this.again(inputs);
+        if (last === wanted) return;
+      }
+    } catch (error) {
+      this.foreseen.clear();
+      throw error;
+    }
   }
 
   /** Runs all of it once more. */

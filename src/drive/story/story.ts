@@ -29,21 +29,19 @@ export type Part =
 
 export type Story = readonly Part[];
 
-const inputs = new WeakMap<Story, readonly RoleInput[]>();
-
 /** What the subject was given, in order. */
 export function inputsOf(story: Story): readonly RoleInput[] {
-  const known = inputs.get(story) ?? story.filter((part) => part.kind === 'input').map(({ input }) => input);
-  inputs.set(story, known);
-  return known;
+  const inputs: RoleInput[] = [];
+  for (const part of story) if (part.kind === 'input') inputs.push(part.input);
+  return inputs;
 }
 
 const texts = new WeakMap<object, string>();
 
 /** As JSON, which is made once for each object: states of a search have most of theirs in common. */
 export function textOf(part: object): string {
-  const known = texts.get(part) ?? JSON.stringify(part);
-  texts.set(part, known);
+  let known = texts.get(part);
+  if (known === undefined) texts.set(part, (known = JSON.stringify(part)));
   return known;
 }
 

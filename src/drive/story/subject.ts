@@ -1,5 +1,6 @@
 /** A leader or learner under test: inputs in, announcements out, in the words of the wire. Where it runs does not show. */
 import type { DriveAnnouncement, DriveCaps, DriveReply, HelloAnswer } from '../../trace/wire/wire.js';
+import { once } from '../../base/once.js';
 import type { ValueKind } from '../acceptor/acceptor.js';
 import type { CommandBody, Connection } from '../driver/connection.js';
 import { DriverError } from '../driver/error.js';
@@ -52,6 +53,10 @@ export interface RoleSubject {
   readonly restarts: 'crash' | 'kill' | 'none';
   /** A new node with an empty disk. `coming`: what it will be given then, in this order. Throws DriverError, as the other does. */
   fresh(place: Place, coming?: readonly RoleInput[]): Promise<void>;
+  /** Whether these inputs can be sent before those of the sequence before them are answered. */
+  canForesee(inputs: readonly RoleInput[]): boolean;
+  /** Such sequences, each for a new node: all of them are given next, in this order. */
+  foresee(place: Place, sequences: readonly (readonly RoleInput[])[]): void;
   give(input: RoleInput): Promise<RoleOutcome>;
   /** Starts the adapter anew after it has failed. Throws DriverError. */
   again(): Promise<void>;
@@ -93,6 +98,10 @@ class DrivenRole implements RoleSubject {
   private disk = '';
   /** What will be given, as far as that is known. */
   private coming: readonly RoleInput[] = [];
+  /** Sequences that are sent, and not begun here. */
+  private foreseen = 0;
+  /** What was sent ahead is known again by being the same object. */
+  private bodyOf = once(bodyOf);
 
   constructor(private readonly connection: Connection, private readonly disks: Disks, readonly role: RoleName, private readonly seed: number, hello: HelloAnswer) {
     this.implementation = hello.implementation;
@@ -121,31 +130,54 @@ class DrivenRole implements RoleSubject {
   private async begin(place: Place): Promise<void> {
     this.place = place;
     this.disk = this.disks.next();
-    this.sendAhead();
+    if (this.foreseen > 0) this.foreseen--;
+    else this.sendAhead();
     await this.init();
   }
 
-  /** Begins, and goes on with what is coming, up to where a new process or disk is needed. */
+  canForesee(inputs: readonly RoleInput[]): boolean {
+    return this.caps.pipelining === true && !inputs.some((input) => this.needsMore(input));
+  }
+
+  foresee(place: Place, sequences: readonly (readonly RoleInput[])[]): void {
+    const bodies: CommandBody[] = [];
+    this.bodyOf = once(bodyOf);
+    for (const inputs of sequences) bodies.push(...this.bodiesOf(this.initBody(place, this.disks.ahead(this.foreseen++)), inputs));
+    this.connection.ahead?.(bodies);
+  }
+
   private sendAhead(): void {
-    if (this.caps.pipelining !== true) return;
-    const end = this.coming.findIndex(({ kind }) => kind === 'another' || (kind === 'restart' && this.restarts !== 'crash'));
-    const bodies = this.coming.slice(0, end < 0 ? undefined : end).flatMap((input) => {
-      if (input.kind === 'another') return [];
-      return input.kind === 'restart' ? [{ command: 'crash' } as const, this.initBody()] : [bodyOf(input)];
-    });
-    this.connection.ahead?.([this.initBody(), ...bodies]);
+    if (this.caps.pipelining === true) this.connection.ahead?.(this.bodiesOf(this.initBody(this.place, this.disk), this.coming));
+  }
+
+  /** A new process, or a new disk. */
+  private needsMore({ kind }: RoleInput): boolean {
+    return kind === 'another' || (kind === 'restart' && this.restarts !== 'crash');
+  }
+
+  /** Begins, and goes on with the inputs as far as commands are all that they need. */
+  private bodiesOf(init: CommandBody, inputs: readonly RoleInput[]): CommandBody[] {
+    const bodies = [init];
+    for (const input of inputs) {
+      if (this.needsMore(input)) break;
+      if (input.kind === 'restart') bodies.push({ command: 'crash' }, init);
+      else if (input.kind !== 'another') bodies.push(this.bodyOf(input));
+    }
+    return bodies;
   }
 
   async give(input: RoleInput): Promise<RoleOutcome> {
     this.coming = this.coming.slice(1);
     if (input.kind === 'restart') return this.restart();
-    if (input.kind !== 'another') return this.ask(bodyOf(input));
+    if (input.kind !== 'another') return this.ask(this.bodyOf(input));
     await this.begin({ ...this.place, node: input.node });
     return SILENCE;
   }
 
   async again(): Promise<void> {
     await this.connection.again?.();
+    this.foreseen = 0;
+    this.disks.skipAhead();
   }
 
   private async ask(body: CommandBody): Promise<RoleOutcome> {
@@ -156,7 +188,7 @@ class DrivenRole implements RoleSubject {
     const out = 'out' in answer ? (answer.out as unknown as readonly DriveAnnouncement[]) : [];
     if (!this.isLog && out.some(namesSlot)) throw new DriverError('ADAPTER_INVALID_ANSWER', 'the adapter names a slot, and did not say that it decides a log', {}, 'let the answer to hello say "profiles": ["multi"]; or leave the slot out');
     for (const message of out) if (message.kind === 'accept') this.checkProposal(message);
-    return { out };
+    return out.length === 0 ? SILENCE : { out };
   }
 
   private checkProposal({ value, any }: Extract<DriveAnnouncement, { kind: 'accept' }>): void {
@@ -177,11 +209,11 @@ class DrivenRole implements RoleSubject {
   }
 
   private init(): Promise<void> {
-    return this.must(this.initBody());
+    return this.must(this.initBody(this.place, this.disk));
   }
 
-  private initBody(): CommandBody {
-    const { ballots, place, role } = this;
+  private initBody(place: Place, dir: string): CommandBody {
+    const { ballots, role } = this;
     return {
       command: 'init',
       node: place.node,
@@ -191,7 +223,7 @@ class DrivenRole implements RoleSubject {
       quorums: { kind: 'majority' },
       ...(this.profile === 'fast' && { fastQuorums: fastRule(place.acceptors.length) }),
       ballots: ballots.kind === 'integer' ? { kind: 'integer' } : { kind: 'pair', owners: [...LEADERS] },
-      dir: this.disk,
+      dir,
       seed: this.seed,
     };
   }

@@ -52,12 +52,12 @@ export function chronicle(cast: Cast, story: Story, implementation: string): Chr
     else {
       if (part.input.kind === 'another') ({ node } = part.input);
       if (part.input.kind === 'propose') events.push({ at: node, kind: 'propose', value: part.input.value });
-      events.push(...part.outcome.out.map((message) => announced({ ...cast, node }, message, part.told, more)));
+      events.push(...part.outcome.out.map((message) => announced(node === cast.node ? cast : { ...cast, node }, message, part.told, more)));
     }
     ends.push(events.length);
   }
   const traced = events.map((event, index) => ({ event, line: index + 2 }));
-  return { trace: { file: NAME, header: headerFor(cast, implementation), headerLine: 1, events: traced, warnings: [] }, ends };
+  return { trace: { file: NAME, header: { ...headerOf(cast), source: { implementation } }, headerLine: 1, events: traced, warnings: [] }, ends };
 }
 
 /** Sends its values to acceptors, where some ballot lets it. */
@@ -73,7 +73,14 @@ function prelude({ ballots, node, values }: Cast): TraceEvent[] {
   return [...clients, ...(owner === node ? [] : [{ at: owner, kind: 'prepare' as const, ballot: ballots.pair(ballots.lowest) }])];
 }
 
-function headerFor({ role, node, acceptors, isRegister, values, noop }: Cast, implementation: string): TraceHeader {
+const headers = new WeakMap<Cast, TraceHeader>();
+
+function headerOf(cast: Cast): TraceHeader {
+  if (!headers.has(cast)) headers.set(cast, headerFor(cast));
+  return headers.get(cast)!;
+}
+
+function headerFor({ role, node, acceptors, isRegister, values, noop }: Cast): TraceHeader {
   const acceptorNodes = Array.from({ length: acceptors }, (_, index) => ({ id: acceptorId(index), roles: ['acceptor' as const] }));
   return {
     format: 'paxos-trace',
@@ -87,7 +94,7 @@ function headerFor({ role, node, acceptors, isRegister, values, noop }: Cast, im
     complete: ['prepare', 'promise', 'accept', 'accepted', 'nack', 'chosen', 'decided', ...(isRegister === true ? [] : ['propose'])],
     durable: 'before-send',
     ...(noop !== undefined && { noop }),
-    source: { implementation },
+    source: { implementation: node },
   };
 }
 
@@ -110,7 +117,7 @@ function stepEvents(cast: Cast, { action, replies }: Transition): TraceEvent[] {
 
 /** The votes that an answer tells of: those that promises report are as good. */
 export const votesTold = (replies: readonly Reply[]): Vote[] =>
-  replies.flatMap((reply) => (reply.kind === 'accepted' ? [{ ballot: reply.ballot, value: reply.value }] : reply.kind === 'promise' && reply.vote !== null ? [reply.vote] : []));
+  replies.map((reply) => (reply.kind === 'accepted' ? { ballot: reply.ballot, value: reply.value } : reply.kind === 'promise' ? reply.vote : null)).filter((vote) => vote !== null);
 
 /** As messages have it: the first slot that the promise tells of. The model counts those of which it does not. */
 export const floorOf = ({ floor }: PromiseMessage): { readonly floor?: number } => (floor === undefined ? {} : { floor: floor + 1 });

@@ -68,6 +68,8 @@ export class Values {
   }
 
   indexOf(token: unknown): Value {
+    const word = [X, Y, Z].find((value) => this.token(value) === token);
+    if (word !== undefined) return word;
     const text = sameJson(token);
     const same = (other: unknown): boolean => sameJson(other) === text;
     const known = [X, Y, Z].find((value) => same(this.token(value)));

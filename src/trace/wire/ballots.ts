@@ -3,6 +3,7 @@
  * only place that knows what a ballot looks like in a log.
  */
 import type { BallotToken, Index, TraceHeader } from './wire.js';
+import { once } from '../../base/once.js';
 import { showChoice } from '../parse/show.js';
 
 /** The order that a header declares. `key` and `compare` expect tokens that it allows: those with `refusal` null. */
@@ -71,6 +72,7 @@ const integers: BallotOrder = {
 
 function pairs(owners: readonly string[]): BallotOrder {
   const places = new Map(owners.map((owner, place) => [owner, place]));
+  const quoted = once((owner: string) => JSON.stringify(owner));
   const split = (token: BallotToken): readonly [string, string] => {
     const [counter, owner] = token as [Index, string];
     return [String(counter), owner];
@@ -81,8 +83,8 @@ function pairs(owners: readonly string[]): BallotOrder {
       return places.has(token[1]) ? null : { expected: `${showChoice(owners)} as the owner`, hint: 'add the owner to "owners" of the ballots or, if that is absent, to the nodes of the header' };
     },
     key(token) {
-      const [counter, owner] = split(token);
-      return `[${counter},${JSON.stringify(owner)}]`;
+      const [counter, owner] = token as [Index, string];
+      return `[${counter},${quoted(owner)}]`;
     },
     compare(one, other) {
       const [[counter, owner], [otherCounter, otherOwner]] = [split(one), split(other)];
