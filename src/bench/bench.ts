@@ -1,12 +1,15 @@
 /**
  * Our engine beside other model checkers: who is here, everybody in turn at every task, then the inner loops.
  *
- * task.ts has the tasks, each with its right answer, rounds.ts has everybody take turns, and stopwatch.ts measures. `peers` are those
+ * task.ts and commands.ts have the tasks, each with its right answer, rounds.ts has everybody take turns, and stopwatch.ts measures. `peers` are those
  * who are measured, `loops` the inner loops of our engine. results.ts is what comes of it as a file, results-text.ts as text, against.ts
  * beside an older one. main.ts is `npm run bench`; logs-main.ts is `npm run bench:logs`, about checking long logs.
  */
+import { join } from 'node:path';
+import { driving, starting } from './commands.js';
+import { EARLIER, OURS } from './peers/ours.js';
 import type { Peer, Text } from './peers/peers.js';
-import { builtCopy } from './peers/dist.js';
+import { MAIN, ROOT, builtCopy } from './peers/dist.js';
 import type { Workshop } from './peers/files.js';
 import { limit } from './peers/limit.js';
 import { describeMachine, loadWarning, thisMachine } from './machine.js';
@@ -22,7 +25,7 @@ import type { Stopwatch } from './stopwatch.js';
 import type { Task } from './task.js';
 import { breakingA1, exploring } from './task.js';
 import { tlc } from './peers/tlc.js';
-import { FAR, QUICK, YARDSTICK } from './peers/yardstick.js';
+import { FAR, LONG, QUICK, YARDSTICK } from './peers/yardstick.js';
 
 /** Who takes longer than so many seconds runs once only. */
 const PATIENCE = 120;
@@ -46,10 +49,13 @@ export const describeSkipped = ({ skipped }: Roll): string[] => Object.entries(s
 
 const TEXTS: Readonly<Record<Options['text'], readonly Text[]>> = { packed: ['packed'], faithful: ['faithful'], both: ['packed', 'faithful'] };
 
-function tasksFor({ quick, text }: Options, peers: readonly Peer[], means: Means): Task[] {
-  const main = builtCopy(means.newFolder(), means.say);
-  const alone = quick ? [] : FAR.map((bounds) => exploring(bounds, [], [], main));
-  return [...(quick ? QUICK : YARDSTICK).map((bounds) => exploring(bounds, peers, TEXTS[text], main)), ...alone, breakingA1(main)];
+function tasksFor({ quick, text, only, beside }: Options, peers: readonly Peer[], means: Means): Task[] {
+  const ours = { who: OURS, main: builtCopy(means.newFolder(), means.say), root: ROOT };
+  const builds = beside === undefined ? [ours] : [ours, { who: EARLIER, main: join(beside, MAIN), root: beside }];
+  const alone = quick ? [] : [...FAR, LONG].map((bounds) => exploring(bounds, [], [], [ours]));
+  const explorations = [...(quick ? QUICK : YARDSTICK).map((bounds) => exploring(bounds, peers, TEXTS[text], builds)), ...alone, breakingA1(builds)];
+  const commands = [...starting(builds), ...(quick ? [] : driving(builds))];
+  return [...(only === 'commands' ? [] : explorations), ...(only === 'peers' ? [] : commands)];
 }
 
 async function inTurn(tasks: readonly Task[], runs: number, means: Means): Promise<TaskResults[]> {
@@ -70,11 +76,11 @@ export async function bench(options: Options, workshop: Workshop, stopwatch: Sto
   say(describeMachine(machine));
   const warning = loadWarning(machine);
   if (warning !== undefined) say(warning);
-  const roll = rollCall(only === 'micro' ? [] : [stateright, rumur, spin, tlc(options.tlc), limit]);
+  const roll = rollCall(only === 'micro' || only === 'commands' ? [] : [stateright, rumur, spin, tlc(options.tlc), limit]);
   for (const line of describeSkipped(roll)) say(line);
   const means: Means = { newFolder: workshop.newFolder, run: (program) => stopwatch.run(program), say };
   const tasks = only === 'micro' ? [] : await inTurn(tasksFor(options, roll.present, means), runs, means);
-  const micro = only === 'peers' ? [] : microTimes(quick ? QUICK_SAMPLES : Math.max(runs, QUICK_SAMPLES), say);
+  const micro = only === 'peers' || only === 'commands' ? [] : microTimes(quick ? QUICK_SAMPLES : Math.max(runs, QUICK_SAMPLES), say);
   const peers = Object.fromEntries(roll.present.map((peer) => [peer.name, peer.version()]));
   return { format: 'paxcheck-bench', version: 1, startedAt, machine, runs, peers, skipped: roll.skipped, tasks, micro };
 }

@@ -1,7 +1,8 @@
 /** The options of `npm run bench`. */
 import { accessSync, constants, existsSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import { Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
+import { MAIN } from './peers/dist.js';
 import { userFile } from './peers/files.js';
 
 export interface Options {
@@ -9,7 +10,8 @@ export interface Options {
   readonly runs: number;
   readonly maxSeconds: number;
   readonly text: 'packed' | 'faithful' | 'both';
-  readonly only?: 'peers' | 'micro';
+  readonly only?: 'peers' | 'commands' | 'micro';
+  readonly beside?: string;
   readonly tlc?: string;
   readonly json?: string;
   readonly against?: string;
@@ -20,6 +22,7 @@ Examples:
   npm run bench -- --quick                        is everything there, does everybody count right? Half a minute
   npm run bench -- --json before.json             all bounds, three runs each, kept for later
   npm run bench -- --against before.json          the same, and what has changed since
+  npm run bench -- --beside ../before             in turn with another checkout: for machines whose speed varies
   npm run bench -- --only micro --runs 9          the inner loops only
   npm run bench -- --tlc ~/tla2tools.jar          with TLC, which is never part of this project
 
@@ -35,6 +38,12 @@ const existingFile = (text: string): string => {
   const file = userFile(text);
   if (!existsSync(file)) throw new InvalidArgumentError('There is no such file.');
   return file;
+};
+
+const builtCheckout = (text: string): string => {
+  const folder = userFile(text);
+  if (!existsSync(join(folder, MAIN))) throw new InvalidArgumentError(`It has no ${MAIN}: run "npm ci && npm run build" there.`);
+  return folder;
 };
 
 /** Said before hours of work, not after. */
@@ -56,12 +65,13 @@ export function optionsFrom(args: readonly string[]): Options {
     .description('Measure the explorer beside Stateright, rumur, spin, TLC and a search by hand in C, on the same model, and its inner loops.')
     .option('--quick', 'small bounds, one run each')
     .option('--runs <n>', 'runs of each program, in turn; the median counts (default: 3, with --quick 1)', wholeNumber)
-    .addOption(new Option('--only <part>', 'one part only').choices(['peers', 'micro'] as const))
+    .addOption(new Option('--only <part>', 'one part only').choices(['peers', 'commands', 'micro'] as const))
     .addOption(new Option('--text <kind>', "the peers' model: packed by hand, or with every variable of Paxos.tla").choices(['packed', 'faithful', 'both'] as const).default('packed' as const))
     .option('--max-seconds <s>', 'end a run that takes longer', wholeNumber, 900)
     .option('--tlc <file>', 'tla2tools.jar (default: TLA2TOOLS_JAR, or tla2tools.jar in the current folder)', existingFile)
     .option('--json <file>', 'keep the results, in the format "paxcheck-bench" version 1', writableFile)
     .option('--against <file>', 'compare with results that were kept', existingFile)
+    .option('--beside <folder>', 'another checkout, built, that takes turns with this one', builtCheckout)
     .addHelpText('after', EXAMPLES)
     .allowExcessArguments(false)
     .exitOverride();

@@ -1,5 +1,5 @@
 /** The results for people. */
-import { OURS } from './peers/ours.js';
+import { OURS, THREADS } from './peers/ours.js';
 import type { MicroResult } from './loops/loops.js';
 import type { TaskResults } from './results.js';
 import type { Result } from './rounds.js';
@@ -26,7 +26,7 @@ export function describeTask(task: TaskResults): string[] {
   const head = ['who', 'mode', task.unit, 'median s', 'min–max s', 'theirs/ours', ...(isStates ? ['peak bytes/state'] : [])];
   const rows = task.results.map((result) => rowOf(result, base, isStates));
   const complaints = task.results.flatMap(({ who, mode, status, detail }) => (status === 'measured' ? [] : [`  ${status.toUpperCase()}: ${who}, ${mode}: ${detail ?? ''}; not compared`]));
-  return [`${task.id}: ${task.title}`, ...tableText([head, ...rows], 2), ...complaints, ...describeGoal(task, base), ''];
+  return [`${task.id}: ${task.title}`, ...tableText([head, ...rows], 2), ...complaints, ...describeGoal(task, base), ...describeThreads(task), ''];
 }
 
 /** Whether we are as fast as we want to be; nothing where one of both was not measured. */
@@ -39,6 +39,21 @@ function describeGoal({ goal, results }: TaskResults, base: number | undefined):
   const unit = of === 'seconds' ? 's' : `of ${of.who}, ${of.mode}`;
   const outcome = reached <= most ? 'met' : 'missed';
   return [`  goal: at most ${most} ${unit}; ${outcome} with ${reached.toFixed(2)}${outcome === 'missed' && reason !== undefined ? `: ${reason}` : ''}`];
+}
+
+/** Of the time of one thread, where that needs so many seconds. */
+const TWO_THREADS = { most: 0.6, from: 2 };
+
+function describeThreads({ results }: TaskResults): string[] {
+  const [one, two] = THREADS.map((wanted) => results.find(({ who, mode, status }) => who === OURS && mode === wanted && status === 'measured'));
+  if (one === undefined || two === undefined) return [];
+  const most = median(one.times) < TWO_THREADS.from ? 1 : TWO_THREADS.most;
+  const reached = median(two.times) / median(one.times);
+  const goal = `  goal: two threads in at most ${most} of the time of one`;
+  if (reached <= most) return [`${goal}; met with ${reached.toFixed(2)}`];
+  const busy = one.cores === undefined ? '' : `, and with V8's compiler and collector one thread keeps ${median(one.cores).toFixed(2)} cores busy already`;
+  const reason = two.answer?.threads === 1 ? 'the second was not called, so both runs did the same' : `threads of Node share no compiled code and no objects, so each makes the tables and warms up by itself${busy}`;
+  return [`${goal}; missed with ${reached.toFixed(2)}: ${reason}`];
 }
 
 function rowOf({ who, mode, status, answer, times, peakBytes }: Result, base: number | undefined, isStates: boolean): string[] {

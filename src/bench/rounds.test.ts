@@ -56,6 +56,12 @@ describe('rounds', () => {
     expect(describeTask(tasks[0]!).find((line) => line.includes('peer '))).toContain('2.50');
   });
 
+  it.each([[1, 0.9, /at most 1 .* met with 0.90$/], [1, 1.1, /missed with 1.10: /], [4, 2, /at most 0.6 .* met with 0.50$/], [4, 3, /missed with 0.75: /]])('two threads have a goal by the time of one: %d s and %d s', async (one, two, line) => {
+    const task = taskWith(...['1 thread', '2 threads'].map((mode) => ({ ...fake(mode, 17), who: 'paxcheck', mode })));
+    const { tasks } = await turns(task, 1, { '1 thread': one, '2 threads': two });
+    expect(describeTask(tasks[0]!).find((text) => text.includes('two threads'))).toMatch(line);
+  });
+
   it('a goal is met or missed, and a reason stands beside the one that is missed', async () => {
     const goalOf = async (seconds: number): Promise<string | undefined> => {
       const task: Task = { ...taskWith(fake('paxcheck', 17), fake('peer', 17)), goal: { most: 0.5, of: { who: 'peer', mode: 'fake' }, reason: 'because' } };

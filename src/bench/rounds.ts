@@ -19,6 +19,8 @@ export interface Result {
   /** Seconds of each run. */
   readonly times: number[];
   peakBytes?: number;
+  /** Of each run: CPU time over time on the clock. */
+  cores?: number[];
 }
 
 export interface Rules {
@@ -79,6 +81,7 @@ function noteRun({ right, unit }: Task, { program, result }: Participant, run: R
   if (answer !== undefined) result.answer = answer;
   if (result.status !== 'measured') return;
   result.times.push(run.seconds);
+  if (run.cpuSeconds !== undefined) (result.cores ??= []).push(run.cpuSeconds / run.seconds);
   if (run.peakBytes !== undefined) result.peakBytes = Math.max(result.peakBytes ?? 0, run.peakBytes);
 }
 

@@ -1,5 +1,6 @@
 /** A task: something with one right answer, and those who are measured at it. */
 import type { Answer, Contender, Peer, Text } from './peers/peers.js';
+import type { Build } from './peers/ours.js';
 import { oursAtA1, oursExploring } from './peers/ours.js';
 import type { Bounds } from './peers/yardstick.js';
 import { FASTEST } from './peers/stateright.js';
@@ -17,7 +18,7 @@ export interface Task {
   /** Unique, and the same in every version: results of different versions are compared by it. */
   readonly id: string;
   readonly title: string;
-  readonly unit: 'states' | 'actions';
+  readonly unit: 'states' | 'actions' | 'answers';
   readonly right: Answer;
   readonly goal?: Goal;
   /** The first is the one that ratios refer to. */
@@ -33,23 +34,22 @@ const A1_SECONDS = 0.3;
 
 /** Fewer states than this take a peer less time than Node takes to load our code. */
 const MANY = 1_000_000;
-const COLD = 'most of the time is loading the code and making tables, once, before anything is compiled for speed';
+const COLD = 'the time is the start of Node, and code that runs once, before anything is compiled for speed';
 
-/** `main`: our built command line. */
-export const exploring = (bounds: Bounds, peers: readonly Peer[], texts: readonly Text[], main: string): Task => ({
+export const exploring = (bounds: Bounds, peers: readonly Peer[], texts: readonly Text[], builds: readonly Build[]): Task => ({
   id: boundsId(bounds),
   title: titleOf(bounds),
   unit: 'states',
   right: { count: bounds.states, depth: depthOf(bounds) },
   ...(bounds.goal !== undefined && { goal: { most: bounds.goal, of: FASTEST, ...(bounds.states < MANY && { reason: COLD }) } }),
-  contenders: [...oursExploring(bounds, main), ...peers.filter(({ knowsAll }) => knowsAll === true || (bounds.slots === undefined && bounds.isRegister !== true)).flatMap((peer) => texts.flatMap((text) => peer.contenders(bounds, text)))],
+  contenders: [...builds.flatMap((build) => oursExploring(bounds, build)), ...peers.filter(({ knowsAll }) => knowsAll === true || (bounds.slots === undefined && bounds.isRegister !== true)).flatMap((peer) => texts.flatMap((text) => peer.contenders(bounds, text)))],
 });
 
-export const breakingA1 = (main: string): Task => ({
+export const breakingA1 = (builds: readonly Build[]): Task => ({
   id: 'A1',
   title: 'the acceptor of the blog post (mutant A1) to its shortest violation',
   unit: 'actions',
   right: { count: A1_ACTIONS },
   goal: { most: A1_SECONDS, of: 'seconds', reason: COLD },
-  contenders: [oursAtA1(main)],
+  contenders: builds.map(oursAtA1),
 });

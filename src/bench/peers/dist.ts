@@ -8,7 +8,8 @@ import { join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ToolError } from './tools.js';
 
-const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
+export const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
+export const MAIN = 'dist/src/cli/main.js';
 const SOURCES = ['model', 'src', 'conformance', 'spec/schema'];
 const NOT_BUILT = join('src', 'bench') + sep;
 
@@ -30,7 +31,7 @@ function compileInto(folder: string): void {
 
 /** Puts a built copy into the empty folder; returns the file to run. Throws ToolError if the sources do not compile. */
 export function builtCopy(folder: string, say: (line: string) => void): string {
-  if (changedAt('dist/src/cli/main.js') >= lastChange()) cpSync(join(ROOT, 'dist'), join(folder, 'dist'), { recursive: true });
+  if (changedAt(MAIN) >= lastChange()) cpSync(join(ROOT, 'dist'), join(folder, 'dist'), { recursive: true });
   else {
     say('dist/ is missing or older than the sources: compiling them elsewhere ...');
     compileInto(folder);
@@ -38,5 +39,5 @@ export function builtCopy(folder: string, say: (line: string) => void): string {
   // They say that files are ES modules, and where the packages are.
   cpSync(join(ROOT, 'package.json'), join(folder, 'package.json'));
   symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'), 'junction');
-  return join(folder, 'dist/src/cli/main.js');
+  return join(folder, MAIN);
 }

@@ -10,6 +10,8 @@ import type { Bounds } from './yardstick.js';
 export interface Answer {
   readonly count: number;
   readonly depth?: number;
+  /** Of ours: how many it has called. */
+  readonly threads?: number;
 }
 
 /** Ready to run: nothing is compiled any more. */

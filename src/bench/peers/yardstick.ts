@@ -31,6 +31,9 @@ export const YARDSTICK: readonly Bounds[] = [
 /** Where we are alone: no peer comes to an end in the memory that people have. */
 export const FAR: readonly Bounds[] = [bounds(3, 5, 'full', 29_730_227), bounds(5, 4, 'full', 1_001_028_437)];
 
+/** Long enough to show what a second thread is worth; peers would take minutes. */
+export const LONG: Bounds = { ...bounds(5, 3, 'none', 196_430_945), isRegister: true };
+
 /** Seconds, not minutes: is everything there, and does it count right? */
 export const QUICK: readonly Bounds[] = [bounds(3, 3, 'none', 185_369), bounds(3, 3, 'full', 17_153), { ...bounds(3, 2, 'full', 30_261), slots: 2 }, { ...bounds(3, 3, 'none', 78_425), isRegister: true }];
 
