@@ -40,3 +40,9 @@ test('no node restarts where there are to be no crashes', async () => {
   const lab = await labOf(nodeModule('right'), { schedules: 12, crashes: 0 });
   for await (const { cluster } of ballotsHalfWay(lab)) expect(cluster.crashes).toBe(0);
 });
+
+test('nodes that set a timer when they start are asked for a value all the same', async () => {
+  const module = nodeModule('forgets-promise');
+  const tick = () => ({ timers: [{ id: 'tick' }] });
+  expect(await search({ ...module, createNode: async (init) => Object.assign(await module.createNode(init), { start: tick, fire: tick }) }, 12)).toMatchObject({ isBroken: true });
+});

@@ -117,11 +117,14 @@ export async function make(lab: Lab, cluster: Cluster, { pair, voters, restarts,
   await deliver(cluster, (message) => late.has(message));
 }
 
-/** A leader that waits for something opens another ballot when its time is up. */
+/** A leader that waits for something opens another ballot when its time is up. The timer of one that no client has asked since it started may be for something else. */
 export async function begin(lab: Lab, cluster: Cluster, leader: string, request?: ClientRequest): Promise<void> {
   const waiting = cluster.timers.find(({ node }) => node === leader);
-  if (waiting !== undefined && request === undefined) await cluster.apply({ do: 'fire', node: leader, timer: waiting.timer });
-  else if (cluster.proposals < lab.options.proposals) await cluster.apply({ do: 'propose', node: leader, ...(request ?? lab.nextRequest(cluster)) });
+  if (waiting !== undefined && request === undefined) {
+    await cluster.apply({ do: 'fire', node: leader, timer: waiting.timer });
+    if (cluster.journal.events.filter(({ at, kind }) => at === leader && (kind === 'propose' || kind === 'crash')).at(-1)?.kind === 'propose') return;
+  }
+  if (cluster.proposals < lab.options.proposals) await cluster.apply({ do: 'propose', node: leader, ...(request ?? lab.nextRequest(cluster)) });
 }
 
 /** Of the messages that are on their way now, these arrive, if they can. */
