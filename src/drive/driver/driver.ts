@@ -61,7 +61,7 @@ function fateOf({ exitCode, signalCode }: ProcessGroup['child']): string | null 
   return exitCode === null ? null : `ended with exit code ${exitCode}`;
 }
 
-const PIPELINING_HINT = 'it claims pipelining: one read may bring several commands, and each wants its answer, flushed and in order; if it cannot do that, leave caps.pipelining out of the answer to hello';
+const PIPELINING_HINT = 'it claims pipelining: one read may bring several commands, and each wants its answer, flushed and in order; if it cannot do that, leave caps.pipelining out of the answer to hello; if it is only slow, raise --timeout';
 
 /** As in traces: what comes after may go through an answer by recursion. */
 const MAX_DEPTH = 64;

@@ -31,6 +31,12 @@ describe('sequences that are sent together come to the same as one by one', () =
     expect(together).toEqual(alone);
   });
 
+  it('where the adapter fails at one that is not needed any more', async () => {
+    const [together, alone] = await both('learner', 2, 'voters.size * 2 > acceptors', "(from !== 'a3' || process.exit(1))");
+    expect(together).toMatchObject({ verdict: 'unsafe' });
+    expect(together).toEqual(alone);
+  });
+
   it('where the adapter fails in the middle of them, and is started again', async () => {
     const driver = new Driver(adapter('learner', 'const key', "if (value === 'y') process.exit(1); const key"), PATIENT);
     const votes = (value: string): RoleInput[] => ['a1', 'a2'].map((from) => ({ kind: 'deliver', from, message: { kind: 'accepted', ballot: 1, value } }));
