@@ -17,7 +17,7 @@ import { explore as exploreAll } from '../engine/engine.js';
 import type { ProtocolExploration } from '../engine/protocol.js';
 import { exploreProtocol as exploreAny } from '../engine/protocol.js';
 import type { Run } from '../engine/run/run.js';
-import { withLeadersView } from '../engine/space/leader-favourites.js';
+import { mindingFavourites } from '../engine/space/leader-favourites.js';
 import { exploreJson as reportJson } from '../report/explore/explore.js';
 import { describeRun as runLines } from '../report/text/run.js';
 import { aFlag, aFunction, aLimit, ArgumentError, aText, expectArguments, given, having, isObject, listOf, oneOf, optionsOf, orNothing, releasedOptionsOf, want, wholeNumber, withFields } from './arguments.js';
@@ -105,7 +105,7 @@ export function explore(protocol: Synod, options: ExploreOptions = {}): Explorat
   const { properties, ...rest } = given(options);
   const own = properties?.find(isOwn);
   if (rest.reduce === true && own !== undefined) throw new ArgumentError('explore: options.reduce', 'none with a property of your own', `true, and ${own.name}`, 'what it leaves out may be what that property asks for');
-  return exploreAll(withLeadersView(protocol, rest.start), { ...rest, ...(properties && { properties: properties.map(whole) }) }, counting);
+  return mindingFavourites(protocol, (minded) => exploreAll(minded, { ...rest, ...(properties && { properties: properties.map(whole) }) }, counting));
 }
 
 /**

@@ -1,56 +1,60 @@
-/** Whether a leader tells acceptors apart where its quorums do not, as one does that trusts the acceptor on its own machine. */
+/**
+ * A leader may tell acceptors apart where its quorums do not, as one does that trusts the acceptor on its own machine. The engine exchanges
+ * acceptors wherever quorums are symmetric; so a leader that nobody knows is asked each question of an exploration in every order of them.
+ */
 import { allows } from '../../../model/guard.js';
 import { registerLeader } from '../../../model/register.js';
 import { inSlot } from '../../../model/slots.js';
-import type { Cluster, Synod } from '../../../model/synod.js';
-import type { PromiseMessage, Value } from '../../../model/words.js';
-import { answerOf, valuesOf } from './blind-guard.js';
-import { SEEN_TO, combinations, whatIsHeard } from './leader-names.js';
-import { spaceOf } from './space.js';
+import type { Synod } from '../../../model/synod.js';
+import type { Doubted, Question } from './leader-table.js';
+import { SEEN_TO, renameHeard } from './leader-names.js';
+import { renamingsOf } from './symmetry.js';
 
-/** More questions than this take minutes. */
-const MOST = 10_000_000;
+/** Conjuncts that were asked once and for all: `leader-favourites.test.ts` does it. */
+const ALIKE = new Set([...SEEN_TO, registerLeader].flatMap(({ mayAccept }) => Object.values(mayAccept)));
 
-/** The engine exchanges acceptors wherever quorums are symmetric. For a leader that nobody knows they stay so only if it treats acceptors alike. */
-export function withLeadersView(protocol: Synod, start?: Cluster): Synod {
+class HasFavourites extends Error {}
+
+/** Explores; once more without exchanging acceptors, if the leader turns out to tell them apart. */
+export function mindingFavourites<T>(protocol: Synod, explore: (protocol: Synod) => T): T {
   const { leader, quorums } = protocol;
-  const isKnown = SEEN_TO.has(leader) || leader === registerLeader;
-  return !quorums.symmetric || isKnown || treatsAcceptorsAlike(protocol, start) ? protocol : { ...protocol, quorums: { ...quorums, symmetric: false } };
-}
-
-/** Asks with all that can be heard, from whomever; false also where that is too much. */
-export function treatsAcceptorsAlike(protocol: Synod, start?: Cluster): boolean {
-  const { tables } = spaceOf(protocol, 'none', [], start);
-  const ballots = Array.from({ length: protocol.ballots }, (_, index) => ({ things: whatIsHeard(protocol, tables, index + 1, [])!, questions: questionsIn(protocol, index + 1) }));
-  const work = ballots.reduce((sum, { things, questions }) => sum + things.length ** tables.length * questions.length, 0);
-  return work <= MOST && ballots.every(({ things, questions }) => questions.every((question) => inAnyOrder(protocol, things, question)));
-}
-
-interface Question {
-  readonly ballot: number;
-  readonly value: Value;
-  readonly opened: boolean;
-  readonly proposed: readonly Value[];
-}
-
-/** The new proposals that are not ruled out before a look at promises. */
-function questionsIn(protocol: Synod, ballot: number): Question[] {
-  const { values } = protocol;
-  const all = Array.from({ length: 2 << values }, (_, situation) => {
-    const [opened, proposed] = [(situation & 1) === 1, valuesOf(situation >>> 1, values)];
-    return valuesOf(~(situation >>> 1), values).map((value) => ({ ballot, value, opened, proposed }));
-  });
-  return all.flat().filter(({ value, opened, proposed }) => answerOf(protocol, ballot, value, proposed, opened) !== 'never');
-}
-
-function inAnyOrder(protocol: Synod, things: readonly (readonly PromiseMessage[])[], { ballot, value, opened, proposed }: Question): boolean {
-  const { leader, quorums, machines } = protocol;
-  const answers = new Map<string, boolean>();
-  for (const said of combinations([...things.keys()], machines.length, false)) {
-    const answer = allows(leader.mayAccept, inSlot(protocol, { ballot, value, opened, proposed, quorums, heard: said.map((thing) => things[thing]!) }));
-    const key = said.sort((one, other) => one - other).join();
-    if (answers.get(key) === !answer) return false;
-    answers.set(key, answer);
+  if (!quorums.symmetric || Object.values(leader.mayAccept).every((conjunct) => ALIKE.has(conjunct))) return explore(protocol);
+  try {
+    return explore(doubted(protocol));
+  } catch (error) {
+    if (!(error instanceof HasFavourites)) throw error;
+    return explore({ ...protocol, quorums: { ...quorums, symmetric: false } });
   }
-  return true;
+}
+
+/** Its exploration throws if an answer of the leader depends on who said what. */
+export function doubted(protocol: Synod): Doubted {
+  // A state may stand for those with other names of values. Those of a register are ballots.
+  const renamings = renamingsOf(protocol).slice(0, protocol.profile === 'register' ? 1 : undefined);
+  const asked = new Set<string>();
+  const beforeAsking = (question: Question): void => {
+    for (const to of renamings) {
+      const heard = to === renamings[0] ? question.heard : question.heard.map((promises) => renameHeard(promises, to));
+      const proposed = question.proposed.map((value) => to[value]!).sort((one, other) => one - other);
+      const texts = heard.map((promises) => JSON.stringify(promises));
+      const key = JSON.stringify([question.ballot, question.opened, proposed, [...texts].sort()]);
+      if (asked.has(key)) continue;
+      asked.add(key);
+      expectOneAnswer(protocol, { ...question, proposed, heard: texts.map((text) => heard[texts.indexOf(text)]!) });
+    }
+  };
+  return { ...protocol, beforeAsking };
+}
+
+function expectOneAnswer(protocol: Synod, { ballot, opened, proposed, quorums, heard: given }: Question): void {
+  const values = Array.from({ length: protocol.values }, (_, value) => value);
+  const answerTo = (heard: Question['heard']): string => values.map((value) => allows(protocol.leader.mayAccept, inSlot(protocol, { ballot, value, opened, proposed, quorums, heard }))).join();
+  const answer = answerTo(given);
+  for (const heard of orders(given)) if (answerTo(heard) !== answer) throw new HasFavourites();
+}
+
+/** Each once, though some things are there several times. */
+function* orders<T>(things: readonly T[], before: readonly T[] = []): Generator<readonly T[]> {
+  if (things.length === 0) yield before;
+  for (let at = 0; at < things.length; at++) if (things.indexOf(things[at]!) === at) yield* orders(things.filter((_, other) => other !== at), [...before, things[at]!]);
 }

@@ -45,7 +45,7 @@ export function isAlike(protocol: Synod, tables: readonly MachineTable[]): boole
 }
 
 /** The promises that the leader of this ballot can hear from one acceptor; null if what it hears depends on the names of values. */
-export function whatIsHeard({ leader }: Synod, tables: readonly MachineTable[], ballot: number, exchanges: readonly (readonly Value[])[]): (readonly PromiseMessage[])[] | null {
+function whatIsHeard({ leader }: Synod, tables: readonly MachineTable[], ballot: number, exchanges: readonly (readonly Value[])[]): (readonly PromiseMessage[])[] | null {
   const found = new Map<string, readonly PromiseMessage[]>();
   for (const history of new Set([...new Set(tables)].flatMap(({ rows }) => rows.map((row) => row.history)))) {
     const heard = leader.hears(history, ballot);
@@ -59,7 +59,7 @@ export function whatIsHeard({ leader }: Synod, tables: readonly MachineTable[], 
 /** In whatever order it hears them. */
 const textOf = (heard: readonly PromiseMessage[]): string => heard.map((promise) => JSON.stringify(promise)).sort().join();
 
-const renameHeard = (heard: readonly PromiseMessage[], to: readonly Value[]): readonly PromiseMessage[] => renameHistory({ promises: heard, votes: [], nacks: [] }, to).promises;
+export const renameHeard = (heard: readonly PromiseMessage[], to: readonly Value[]): readonly PromiseMessage[] => renameHistory({ promises: heard, votes: [], nacks: [] }, to).promises;
 
 /** In how many ways so many acceptors can have said one of these things; where it does not matter who said what, up to that. */
 function waysToHear(things: number, acceptors: number, symmetric: boolean): number {
@@ -69,7 +69,7 @@ function waysToHear(things: number, acceptors: number, symmetric: boolean): numb
   return ways;
 }
 
-export function* combinations<T>(things: readonly T[], count: number, symmetric: boolean, from = 0): Generator<T[]> {
+function* combinations<T>(things: readonly T[], count: number, symmetric: boolean, from = 0): Generator<T[]> {
   if (count === 0) yield [];
   else for (let at = from; at < things.length; at++) for (const others of combinations(things, count - 1, symmetric, symmetric ? at : 0)) yield [things[at]!, ...others];
 }
