@@ -18,7 +18,10 @@ export type Common = (masks: Int32Array) => number;
 export function inAtLeast(least: number): Common {
   const [want1, want2, want4, want8] = [1, 2, 4, 8].map((bit) => (least & bit ? -1 : 0)) as [number, number, number, number];
   return (masks) => {
-    let [ones, twos, fours, eights] = [0, 0, 0, 0];
+    let ones = 0;
+    let twos = 0;
+    let fours = 0;
+    let eights = 0;
     for (let a = 0; a < masks.length; a++) {
       const add = masks[a]!;
       const carry1 = ones & add;
@@ -54,7 +57,8 @@ const END = -1;
 export function inSomeQuorum(quorums: readonly AcceptorSet[]): Common {
   const members = Int32Array.from(quorums.flatMap((quorum) => [...membersOf(quorum), END]));
   return (masks) => {
-    let [found, all] = [0, -1];
+    let found = 0;
+    let all = -1;
     for (let i = 0; i < members.length; i++) {
       const a = members[i]!;
       if (a !== END) all &= masks[a]!;

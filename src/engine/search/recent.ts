@@ -15,7 +15,8 @@ export class Recent {
   /** True if the state at `at` is remembered; from now on it is. Word 0 of a state is never zero. */
   has(keys: Uint32Array, at: number): boolean {
     const { states, words } = this;
-    const [first, second] = [keys[at]!, keys[at + 1]!];
+    const first = keys[at]!;
+    const second = keys[at + 1]!;
     const slot = (Math.imul(first ^ Math.imul(second, 0x9e3779b1), 0x85ebca6b) >>> (32 - BITS)) * words;
     if (words === 2) {
       if (states[slot] === first && states[slot + 1] === second) return true;

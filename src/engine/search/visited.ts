@@ -145,7 +145,8 @@ export class StateTable {
     const mark = tag << LEVEL_SHIFT;
     let added = 0;
     for (let i = 0; i < count; i++) {
-      const [first, second] = [keys[i * 2]!, keys[i * 2 + 1]!];
+      const first = keys[i * 2]!;
+      const second = keys[i * 2 + 1]!;
       if (epoch !== this.epoch) this.locate(i, hashPair(first, second));
       let slots = data[segmentOf[i]!]!;
       let at = slotOf[i]!;

@@ -186,7 +186,8 @@ export function placeOf(blocks: Blocks, acceptor: number, block: number, given: 
   const { row: rows } = blocks;
   const row = standingFor(blocks, acceptor, block, given);
   const { first, end } = rowEntries(blocks, acceptor, block);
-  let [low, high] = [first, end - 1];
+  let low = first;
+  let high = end - 1;
   while (low <= high) {
     const middle = (low + high) >>> 1;
     const there = rows[middle]!;

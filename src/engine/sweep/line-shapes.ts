@@ -83,7 +83,11 @@ export class Shapes {
     const beyond: number[] = [];
     const states: number[] = [];
     const steps: number[] = [];
-    let [size, least, cast, agreed, isBroken] = [0, 0, 0, -1, false];
+    let size = 0;
+    let least = 0;
+    let cast = 0;
+    let agreed = -1;
+    let isBroken = false;
     for (let bit = 0; bit < width - first; bit++) {
       const rest = rows[bit >>> 5]! >> (bit & 31);
       if (rest === 0) {

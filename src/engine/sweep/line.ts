@@ -27,7 +27,10 @@ export class Line {
   /** Goes to the line of this state. */
   goTo(state: number): void {
     const { row, facts, seats, offers, entries, sheet: { terms, widest } } = this;
-    [this.said, this.steps, this.heard, this.isBroken] = [0, 0, 0, false];
+    this.said = 0;
+    this.steps = 0;
+    this.heard = 0;
+    this.isBroken = false;
     let rest = state;
     for (let seat = row.length - 1; seat > 0; seat--) {
       const { entry, said, from, broken } = facts[seat]!;
@@ -62,7 +65,8 @@ export class Line {
 
 /** The last of the terms from `first` on that is not above the number; they ascend. Most often it is that of row `guess`. */
 function lastUpTo(number: number, terms: Int32Array, first: number, rows: number, guess: number): number {
-  let [low, high] = [0, rows];
+  let low = 0;
+  let high = rows;
   if (terms[first + guess]! <= number) low = guess;
   else high = guess;
   for (let step = 1; low + step < high; step *= 2) {
