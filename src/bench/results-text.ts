@@ -52,7 +52,7 @@ function describeThreads({ results }: TaskResults): string[] {
   const goal = `  goal: two threads in at most ${most} of the time of one`;
   if (reached <= most) return [`${goal}; met with ${reached.toFixed(2)}`];
   const busy = one.cores === undefined ? '' : `, and with V8's compiler and collector one thread keeps ${median(one.cores).toFixed(2)} cores busy already`;
-  const reason = two.answer?.threads === 1 ? 'the second was not called, so both runs did the same' : `threads of Node share no compiled code and no objects, so each makes the tables and warms up by itself${busy}`;
+  const reason = two.answer?.threads === 1 ? 'the run is too short for a second thread, and none was started' : `each thread of Node makes its own tables and compiles its own code, writes to shared memory are atomic${busy}`;
   return [`${goal}; missed with ${reached.toFixed(2)}: ${reason}`];
 }
 

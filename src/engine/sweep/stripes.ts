@@ -9,8 +9,8 @@ import type { Seats, Sheet } from './sheet.js';
 
 /** Smaller sheets are done before others could join in. */
 const LEAST = 2 ** 20;
-/** With more sheets than so many for each thread, who is done finds another one. */
-const FEW = 4;
+/** Where a thread's share of a layer is so many times a sheet, who is done finds another one. */
+const FEW = 2;
 /** Looks at a stripe before its thread is left to sleep. */
 const LOOKS = 2000;
 
@@ -36,9 +36,14 @@ export interface Front {
 /** How many stripes the sheet has. */
 export const stripesOf = ({ places }: Sheet, { kind }: Seats): number => places[kind.at(-1)!]!.length;
 
-/** Whether others may join the thread that goes over this sheet of the layer. */
-export const isWide = ({ size }: Sheet, layer: readonly Sheet[], { rank }: Seats, threads: number, least = LEAST): boolean =>
-  rank.length > 2 && size >= least && layer.length <= FEW * threads;
+/** Whether others can join the thread that goes over this sheet. */
+export const isWide = ({ size }: Sheet, { rank }: Seats, least = LEAST): boolean => rank.length > 2 && size >= least;
+
+/** Of the sheets of a layer that have states those for which others would have to wait: the largest, and those that are taken last. */
+export function waitedFor(reached: readonly Sheet[], threads: number): Sheet[] {
+  const all = reached.reduce((sum, { size }) => sum + size, 0);
+  return reached.filter(({ size }, at) => at >= reached.length - threads || size * FEW * threads > all);
+}
 
 /** How many stripes are taken, and for each whether it is done. */
 export const frontMemory = (stripes: number): SharedArrayBuffer => new SharedArrayBuffer((1 + stripes) * 4);

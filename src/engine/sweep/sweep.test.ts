@@ -156,7 +156,7 @@ describe('when to sweep', () => {
   });
 });
 
-/** Two that sweep together, in turn: every sheet that can be is gone over in stripes. */
+/** Two that sweep together, in turn: no sheet is too small for stripes. */
 function sweepInStripes(protocol: Synod, options: ExploreOptions): { exploration: Exploration; striped: number } | null {
   const plan = planOf(protocol, options);
   const sheets = sheetsOf(plan.space, Infinity);
@@ -176,7 +176,7 @@ function sweepInStripes(protocol: Synod, options: ExploreOptions): { exploration
       if (next.done) parts.set(id, next.value);
     }
   }
-  return { exploration: explorationOf(plan, sweeps[0]!.whole.sum([...parts.values()])), striped: arena.fronts.filter((front) => front !== null).length };
+  return { exploration: explorationOf(plan, sweeps[0]!.whole.sum([...parts.values()])), striped: arena.fronts.filter((front) => front !== null && new Int32Array(front)[0]! > 0).length };
 }
 
 describe('sheets are gone over in stripes', () => {

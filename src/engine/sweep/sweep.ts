@@ -26,7 +26,7 @@ export interface Team {
   /** The next sheet of the layer that nobody has taken, or that has stripes left. */
   readonly take: (layer: number) => Sheet | null;
   /** How the sheet is shared out; null if it is taken whole. */
-  readonly frontOf: (sheet: Sheet) => Front | null;
+  readonly frontOf: (layer: number, sheet: Sheet) => Front | null;
   /** Tells that a sheet of the layer that was taken is done, or a stripe. */
   readonly finish: (layer: number) => void;
   /** Whether all of the layer is done; waits a while for that. */
@@ -35,7 +35,7 @@ export interface Team {
   readonly total: (states: number, bytes: number) => Met;
   /** The shortest run that ends the exploration, as far as anybody knows; this one knows of one of this length, or of none: Infinity. */
   readonly bound: (length: number) => number;
-  /** False only if the sheet has no state, and is taken whole. */
+  /** Whether the sheet has a state; if not, it is taken whole. */
   readonly isReached: (sheet: Sheet) => boolean;
   /** Marks a state of a later layer as reached. */
   readonly reach: PassMeans['reach'];
@@ -105,7 +105,7 @@ export class Sweep {
     const { before, work } = planned(sheets);
     for (const number of sheets.layers.keys()) {
       for (let sheet = team.take(number); sheet !== null; sheet = team.take(number)) {
-        const front = team.frontOf(sheet);
+        const front = team.frontOf(number, sheet);
         if (team.isReached(sheet)) {
           const pass = new Pass(means, sheet, this.startLength);
           const isBefore = before.get(sheet)!;
