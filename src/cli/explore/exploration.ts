@@ -10,7 +10,6 @@ import { mutantsOf, protocolOf } from '../../engine/recipe.js';
 import type { Progress } from '../../engine/search/search.js';
 import type { Symmetry } from '../../engine/space/symmetry.js';
 import { exploreRecipe } from '../../engine/threads/threads-node.js';
-import { isLong } from '../../engine/threads/worth.js';
 import { walk } from '../../engine/random-walk.js';
 import type { ExploreReport } from '../../report/explore/explore.js';
 import type { WalkReport } from '../../report/explore/walk-report.js';
@@ -130,7 +129,7 @@ const secondsSince = (started: number): number => Math.round(performance.now() -
 
 /** Explores; the terminal shows how far it is. */
 export async function exploreAsAsked(recipe: Recipe, mutant: Mutant | undefined, options: Limits): Promise<ExploreReport> {
-  const threads = options.threads ?? (isSmall(recipe) && !isLong(recipe) ? 1 : Math.min(availableParallelism(), MAX_THREADS));
+  const threads = options.threads ?? (isSmall(recipe) ? 1 : Math.min(availableParallelism(), MAX_THREADS));
   const started = performance.now();
   const bar = progress(options.json);
   const interruption = onInterrupt();

@@ -2,7 +2,7 @@
 import type { Recipe } from '../recipe.js';
 
 /** From here on a protocol takes seconds, in acceptors and ballots besides the first, times slots. */
-const LONG: Readonly<Record<string, number>> = { synod: 16, register: 9, multi: 8 };
+const LONG: Readonly<Record<string, number>> = { synod: 16, register: 9, multi: 9 };
 
 /** The bounds alone say that it takes seconds. A mutant may break at once. */
 export const isLong = ({ protocol, mutant, acceptors, ballots, slots = 1, values, reduce }: Recipe): boolean =>
