@@ -1,6 +1,7 @@
 /** Commands that no peer has: short ones, which are all start-up, and correct adapters under `drive`. */
 import { join } from 'node:path';
 import type { Build } from './peers/ours.js';
+import { UNSAFE } from './peers/ours.js';
 import type { Task } from './task.js';
 
 /** `args`: for a checkout in this folder; `word`: in the first line of a good output. */
@@ -15,8 +16,6 @@ const command = (builds: readonly Build[], id: string, title: string, args: (roo
     prepare: async () => ({ command: process.execPath, args: [main, ...args(root)], exitCode, read: (output) => (output.split('\n')[0]!.includes(`${word}: `) ? { count: 1 } : undefined) }),
   })),
 });
-
-const UNSAFE = 1;
 
 export const starting = (builds: readonly Build[]): Task[] => [
   command(builds, 'help', 'the list of commands', () => ['--help'], 'Usage'),

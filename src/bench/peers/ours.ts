@@ -56,7 +56,7 @@ export function oursExploring({ acceptors, ballots, slots, isRegister, values, s
   }));
 }
 
-const UNSAFE = 1;
+export const UNSAFE = 1;
 
 export const oursAtA1 = ({ who, main }: Build): Contender => ({
   who,

@@ -6,6 +6,7 @@ import { appliedIn, ballotsBetween, clearedAgain, lostUpdate } from '../../../mo
 import { distinct } from '../../../model/learner.js';
 import type { Ballot, Vote } from '../../../model/words.js';
 import { NO_BALLOT } from '../../../model/words.js';
+import { once } from '../../base/once.js';
 import type { Space } from '../space/space.js';
 import type { MarksCheck } from './masks.js';
 import { chosenIn, inQuorum } from './masks.js';
@@ -14,21 +15,15 @@ const votesIn = ({ inputs }: Space, mask: number): Vote[] => inputs.proposals.fi
 const ballotsIn = (votes: readonly Vote[]): Ballot[] => distinct(votes.map(({ ballot }) => ballot));
 
 /** The function, asked only once for each pair of masks. */
-function once<T>(compute: (one: number, other: number) => T): (one: number, other: number) => T {
-  const known = new Map<number, Map<number, T>>();
-  return (one, other) => {
-    let answers = known.get(one);
-    if (answers === undefined) known.set(one, (answers = new Map<number, T>()));
-    let answer = answers.get(other);
-    if (answer === undefined) answers.set(other, (answer = compute(one, other)));
-    return answer;
-  };
+function oncePerPair<T>(compute: (one: number, other: number) => T): (one: number, other: number) => T {
+  const given = once((one: number) => once((other: number) => compute(one, other)));
+  return (one, other) => given(one)(other);
 }
 
 /** Nothing that was chosen is lost by what came `later`, given what was proposed and what was chosen. */
 function keeps(space: Space, later: (proposed: readonly Vote[], chosen: readonly Vote[]) => readonly Vote[]): MarksCheck {
   const chosen = chosenIn(space);
-  const isKept = once((proposals, votes) => {
+  const isKept = oncePerPair((proposals, votes) => {
     const [proposed, decided] = [votesIn(space, proposals), votesIn(space, votes)];
     return lostUpdate(proposed, ballotsIn(decided), ballotsIn(later(proposed, decided))) === null;
   });
@@ -40,7 +35,7 @@ function keeps(space: Space, later: (proposed: readonly Vote[], chosen: readonly
 
 export const OF_REGISTERS: Readonly<Record<string, (space: Space) => MarksCheck>> = {
   MadeFromProposal: (space) => {
-    const isMade = once((proposals) => {
+    const isMade = oncePerPair((proposals) => {
       const proposed = votesIn(space, proposals);
       return proposed.every(({ value: origin }) => origin === NO_BALLOT || proposed.some(({ ballot }) => ballot === origin));
     });
@@ -50,7 +45,7 @@ export const OF_REGISTERS: Readonly<Record<string, (space: Space) => MarksCheck>
     const { protocol, tables, inputs } = space;
     const passed = inQuorum(protocol.quorums.phase1, tables.length);
     const masks = new Int32Array(tables.length);
-    const needed = once((proposals) => {
+    const needed = oncePerPair((proposals) => {
       const between = votesIn(space, proposals).flatMap(ballotsBetween);
       return inputs.proposals.reduce((mask, { ballot }, bit) => (between.includes(ballot) ? mask | (1 << bit) : mask), 0);
     });
@@ -67,13 +62,13 @@ export const OF_REGISTERS: Readonly<Record<string, (space: Space) => MarksCheck>
   AppliedOnce: (space) => {
     if (space.protocol.leader.appliesAgain !== true) return () => true;
     const chosen = chosenIn(space);
-    const isOnce = once((proposals, votes) => ballotsIn(votesIn(space, votes)).every((ballot) => appliedIn(space.protocol, votesIn(space, proposals), ballot).length <= 1));
+    const isOnce = oncePerPair((proposals, votes) => ballotsIn(votesIn(space, votes)).every((ballot) => appliedIn(space.protocol, votesIn(space, proposals), ballot).length <= 1));
     return (sent, marks) => isOnce(sent >>> space.inputs.ballots, chosen(marks.votes));
   },
   NoLostUpdate: (space) => keeps(space, (_proposed, chosen) => chosen),
   SetIsKept: (space) => {
     const chosen = chosenIn(space);
-    const isKept = once((votes) => clearedAgain(votesIn(space, votes)) === null);
+    const isKept = oncePerPair((votes) => clearedAgain(votesIn(space, votes)) === null);
     return (_sent, marks) => isKept(chosen(marks.votes), 0);
   },
 };
