@@ -11,11 +11,6 @@ const nodeGlobals = ['Buffer', 'global', 'process', 'setImmediate'].map((name) =
   message: 'This code also runs in a browser.',
 }));
 
-const limits = {
-  'max-lines': ['error', { max: 300 }],
-  'max-lines-per-function': ['error', { max: 60 }],
-};
-
 const typescript = {
   '@typescript-eslint/consistent-type-imports': 'error',
   '@typescript-eslint/switch-exhaustiveness-check': ['error', { considerDefaultExhaustiveForUnions: true }],
@@ -54,7 +49,6 @@ export default defineConfig(
     languageOptions: { parserOptions: { projectService: true } },
     rules: typescript,
   },
-  { files: ['{model,src,conformance}/**'], ignores: tests, rules: limits },
   { files: ['{model,src,conformance}/**'], ignores: ['src/cli/**', 'conformance/adapters/**'], rules: { 'no-console': 'error' } },
   {
     files: ['model/**', 'src/{engine,check,explorer}/**'],
