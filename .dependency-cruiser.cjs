@@ -3,7 +3,19 @@ const { readdirSync } = require('node:fs');
 // The direction of imports: conformance -> src -> model, and inside src from the top of this table to its bottom.
 const mayImport = {
   site: ['cli', 'drive', 'report'],
-  cli: ['drive', 'map', 'explorer', 'bench', 'corpus', 'convert', 'report', 'prove', 'check', 'trace', 'engine'],
+  cli: [
+    'drive',
+    'map',
+    'explorer',
+    'bench',
+    'corpus',
+    'convert',
+    'report',
+    'prove',
+    'check',
+    'trace',
+    'engine',
+  ],
   library: ['drive', 'report', 'check', 'trace', 'engine'],
   corpus: ['report', 'trace', 'engine'],
   convert: ['check', 'trace'],
@@ -26,12 +38,44 @@ const mayImport = {
  */
 const rooms = {
   model: ['whole', 'replica', 'mutants', 'refinement', 'properties', 'rules', 'lease', '.'],
-  'src/engine': ['threads', '.', 'liveness', 'count', 'sweep', 'run', 'search', 'invariants', 'space'],
+  'src/engine': [
+    'threads',
+    '.',
+    'liveness',
+    'count',
+    'sweep',
+    'run',
+    'search',
+    'invariants',
+    'space',
+  ],
   'src/trace': ['files', '.', 'wire', 'parse'],
   'src/prove': ['.', 'system', 'formula'],
-  'src/check': ['.', 'whole', 'nodes', 'log', 'configurations', 'slots', 'explain', 'decision', 'clients', 'judge'],
+  'src/check': [
+    '.',
+    'whole',
+    'nodes',
+    'log',
+    'configurations',
+    'slots',
+    'explain',
+    'decision',
+    'clients',
+    'judge',
+  ],
   'src/report': ['formats', 'html', 'check', 'explore', 'text'],
-  'src/drive': ['.', 'search', 'cluster', 'roles', 'story', 'suite', 'learn', 'acceptor', 'module', 'driver'],
+  'src/drive': [
+    '.',
+    'search',
+    'cluster',
+    'roles',
+    'story',
+    'suite',
+    'learn',
+    'acceptor',
+    'module',
+    'driver',
+  ],
   'src/explorer': ['.', 'lab', 'views', 'diagram', 'lessons', 'story', 'run'],
   'src/map': ['propose', 'history', '.'],
   'src/cli': ['.', 'check', 'drive', 'explore', 'init', 'terminal', 'loader'],
@@ -45,8 +89,15 @@ const MOST_SOURCES = 20;
 /** This folder and those in it, where they hold more. */
 function crowdedFrom(folder) {
   const entries = readdirSync(folder, { withFileTypes: true });
-  const sources = entries.filter((entry) => entry.isFile() && /\.(tsx?|mjs)$/.test(entry.name) && !entry.name.includes('.test.'));
-  return [...(sources.length > MOST_SOURCES ? [folder] : []), ...entries.filter((entry) => entry.isDirectory()).flatMap(({ name }) => crowdedFrom(`${folder}/${name}`))];
+  const sources = entries.filter(
+    (entry) => entry.isFile() && /\.(tsx?|mjs)$/.test(entry.name) && !entry.name.includes('.test.'),
+  );
+  return [
+    ...(sources.length > MOST_SOURCES ? [folder] : []),
+    ...entries
+      .filter((entry) => entry.isDirectory())
+      .flatMap(({ name }) => crowdedFrom(`${folder}/${name}`)),
+  ];
 }
 
 const test = '\\.test\\.ts$';
@@ -74,15 +125,24 @@ const roomRules = Object.entries(rooms).flatMap(([folder, names]) => [
     from: { path: inRoom(folder, room), pathNot: test },
     to: { path: names.slice(0, index + 1).map((above) => inRoom(folder, above)) },
   })),
-  { name: `room-of-${folder}-has-a-place`, from: { path: `^${folder}/[^/]+/`, pathNot: [test, ...names.map((room) => inRoom(folder, room))] }, to: {} },
+  {
+    name: `room-of-${folder}-has-a-place`,
+    from: {
+      path: `^${folder}/[^/]+/`,
+      pathNot: [test, ...names.map((room) => inRoom(folder, room))],
+    },
+    to: {},
+  },
 ]);
 
-const crowdRules = ['model', 'src', 'conformance/subjects', 'conformance/mutation-score'].flatMap(crowdedFrom).map((folder) => ({
-  name: `more-than-${MOST_SOURCES}-sources-in-${folder}`,
-  comment: 'Join files that are one idea, or make two folders of it.',
-  from: { path: `^${folder}/[^/]+$` },
-  to: {},
-}));
+const crowdRules = ['model', 'src', 'conformance/subjects', 'conformance/mutation-score']
+  .flatMap(crowdedFrom)
+  .map((folder) => ({
+    name: `more-than-${MOST_SOURCES}-sources-in-${folder}`,
+    comment: 'Join files that are one idea, or make two folders of it.',
+    from: { path: `^${folder}/[^/]+$` },
+    to: {},
+  }));
 
 const rules = [
   {
@@ -151,7 +211,10 @@ const rules = [
   {
     name: 'folder-of-src-has-a-place',
     comment: 'Add a new folder to the table above.',
-    from: { path: '^src/[^/]+/', pathNot: [test, ground, `^src/(${Object.keys(mayImport).join('|')})/`] },
+    from: {
+      path: '^src/[^/]+/',
+      pathNot: [test, ground, `^src/(${Object.keys(mayImport).join('|')})/`],
+    },
     to: {},
   },
   {
@@ -161,18 +224,33 @@ const rules = [
   },
   {
     name: 'shipped-code-needs-shipped-packages',
-    comment: 'The page is shipped as one file, with what it needs inside; a peer is one that users install where they want it; the loader does without ts-node where there is none.',
-    from: { path: '^(model|src|conformance)/', pathNot: [test, '^src/(bench|explorer|site)/', '^src/cli/loader/compiler\\.mjs$', '^conformance/adapters/'] },
+    comment:
+      'The page is shipped as one file, with what it needs inside; a peer is one that users install where they want it; the loader does without ts-node where there is none.',
+    from: {
+      path: '^(model|src|conformance)/',
+      pathNot: [
+        test,
+        '^src/(bench|explorer|site)/',
+        '^src/cli/loader/compiler\\.mjs$',
+        '^conformance/adapters/',
+      ],
+    },
     to: { dependencyTypes: ['npm-dev'], dependencyTypesNot: ['type-only', 'npm-peer'] },
   },
 ];
 
 module.exports = {
-  forbidden: [...[...rules, ...roomRules, ...crowdRules].map((rule) => ({ severity: 'error', ...rule })), ...folderRules],
+  forbidden: [
+    ...[...rules, ...roomRules, ...crowdRules].map((rule) => ({ severity: 'error', ...rule })),
+    ...folderRules,
+  ],
   options: {
     doNotFollow: { path: 'node_modules' },
     tsConfig: { fileName: 'tsconfig.json' },
-    enhancedResolveOptions: { exportsFields: ['exports'], conditionNames: ['import', 'node', 'default', 'types'] },
+    enhancedResolveOptions: {
+      exportsFields: ['exports'],
+      conditionNames: ['import', 'node', 'default', 'types'],
+    },
     // Imports of types have a direction too.
     tsPreCompilationDeps: true,
   },

@@ -13,7 +13,10 @@ const PICTURE = fileURLToPath(new URL('../src/explorer/page.png', import.meta.ur
 const NAMES = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable'];
 
 const works = (command, ...args) => spawnSync(command, args, { stdio: 'ignore' }).status === 0;
-const installed = () => [process.env.PAXCHECK_CHROMIUM, ...NAMES].find((name) => name !== undefined && works(name, '--version'));
+const installed = () =>
+  [process.env.PAXCHECK_CHROMIUM, ...NAMES].find(
+    (name) => name !== undefined && works(name, '--version'),
+  );
 
 function find() {
   const found = installed();
@@ -22,16 +25,36 @@ function find() {
   return install() || (works('apt-get', 'update') && install()) ? installed() : undefined;
 }
 
-const whereIs = (name) => (name.includes('/') ? name : spawnSync('sh', ['-c', `command -v ${name}`], { encoding: 'utf8' }).stdout.trim());
+const whereIs = (name) =>
+  name.includes('/')
+    ? name
+    : spawnSync('sh', ['-c', `command -v ${name}`], { encoding: 'utf8' }).stdout.trim();
 
-const launched = (executablePath) => ({ executablePath, args: ['--no-sandbox', '--disable-dev-shm-usage'] });
+const launched = (executablePath) => ({
+  executablePath,
+  args: ['--no-sandbox', '--disable-dev-shm-usage'],
+});
 
 /** All test files share one browser. */
 async function test(executablePath, page, options) {
   const { chromium: browsers } = await import('playwright-core');
   const server = await browsers.launchServer({ ...launched(executablePath), host: '127.0.0.1' });
-  const vitest = ['vitest', 'run', '--config', '.ci/vitest.config.mjs', '--testTimeout', '300000', '--hookTimeout', '60000', 'src/explorer/chromium', ...options];
-  const run = spawn('npx', vitest, { stdio: 'inherit', env: { ...process.env, PAXCHECK_PAGE: page, PAXCHECK_BROWSER: server.wsEndpoint() } });
+  const vitest = [
+    'vitest',
+    'run',
+    '--config',
+    '.ci/vitest.config.mjs',
+    '--testTimeout',
+    '300000',
+    '--hookTimeout',
+    '60000',
+    'src/explorer/chromium',
+    ...options,
+  ];
+  const run = spawn('npx', vitest, {
+    stdio: 'inherit',
+    env: { ...process.env, PAXCHECK_PAGE: page, PAXCHECK_BROWSER: server.wsEndpoint() },
+  });
   const [status] = await once(run, 'exit');
   process.exitCode = status ?? 1;
   await server.close();
@@ -41,7 +64,10 @@ async function test(executablePath, page, options) {
 async function picture(executablePath, page) {
   const { chromium: browsers } = await import('playwright-core');
   const browser = await browsers.launch(launched(executablePath));
-  const tab = await browser.newPage({ viewport: { width: 1280, height: 720 }, deviceScaleFactor: 1 });
+  const tab = await browser.newPage({
+    viewport: { width: 1280, height: 720 },
+    deviceScaleFactor: 1,
+  });
   await tab.goto(`${pathToFileURL(page).href}#lesson=9&at=17&present`);
   await tab.getByRole('button', { name: 'Answer' }).first().click();
   await tab.mouse.move(0, 0);
@@ -53,7 +79,9 @@ async function picture(executablePath, page) {
 const chromium = find();
 const isAsked = process.argv.includes('--find');
 if (chromium === undefined) {
-  console.log('skipped: no chromium; on Debian: apt-get install chromium, elsewhere: PAXCHECK_CHROMIUM=/path/to/chromium npm run test:page');
+  console.log(
+    'skipped: no chromium; on Debian: apt-get install chromium, elsewhere: PAXCHECK_CHROMIUM=/path/to/chromium npm run test:page',
+  );
   process.exitCode = isAsked ? 1 : 0;
 } else if (!isAsked) {
   const folder = mkdtempSync(join(tmpdir(), 'paxcheck-page-'));

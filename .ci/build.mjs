@@ -14,8 +14,12 @@ const INSTALLED = ['__pycache__', 'node_modules', 'build'];
 
 /** Those in other languages: nobody compiles them. */
 function copyAdapters() {
-  const isCopied = (path) => statSync(path).isDirectory() ? !INSTALLED.includes(basename(path)) : !path.endsWith('.ts');
-  cpSync('conformance/adapters', 'dist/conformance/adapters', { recursive: true, filter: isCopied });
+  const isCopied = (path) =>
+    statSync(path).isDirectory() ? !INSTALLED.includes(basename(path)) : !path.endsWith('.ts');
+  cpSync('conformance/adapters', 'dist/conformance/adapters', {
+    recursive: true,
+    filter: isCopied,
+  });
 }
 
 /** Programs read the votes of a promise without asking whether they were logged: since 1.1 of the format they may be missing, and to those programs that must be no error. */
@@ -23,13 +27,18 @@ function keepReleasedTypes() {
   const file = 'dist/src/trace/wire/wire.d.ts';
   const text = readFileSync(file, 'utf8');
   const kept = text.replace(/(interface PromiseEvent \{[^}]*?)votes\?:/, '$1votes:');
-  if (kept === text) throw new Error(`${file} has no PromiseEvent whose votes may be missing: take keepReleasedTypes out`);
+  if (kept === text)
+    throw new Error(
+      `${file} has no PromiseEvent whose votes may be missing: take keepReleasedTypes out`,
+    );
   writeFileSync(file, kept);
 }
 
 rmSync('dist', { recursive: true, force: true });
 try {
-  execFileSync(process.execPath, [tsc, '--project', '.ci/tsconfig.build.json'], { stdio: 'inherit' });
+  execFileSync(process.execPath, [tsc, '--project', '.ci/tsconfig.build.json'], {
+    stdio: 'inherit',
+  });
 } catch (error) {
   process.exit(error.status ?? 1);
 }

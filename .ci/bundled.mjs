@@ -3,7 +3,9 @@ import process from 'node:process';
 import { fileURLToPath, URL } from 'node:url';
 
 /** Lies where dist/ does, for programs look around themselves. The processes that run tests inherit its name. */
-const folder = (process.env.PAXCHECK_BUNDLE ??= fileURLToPath(new URL(`../dist-tests-${process.pid}/`, import.meta.url)));
+const folder = (process.env.PAXCHECK_BUNDLE ??= fileURLToPath(
+  new URL(`../dist-tests-${process.pid}/`, import.meta.url),
+));
 
 /**
  * The path of a program, by its name in the package: `bundled('src/cli/main.js')` is the command.

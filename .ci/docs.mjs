@@ -7,19 +7,39 @@ import { extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const PAGES = ['README.md', ...readdirSync(`${root}spec`).filter((name) => name.endsWith('.md')).map((name) => `spec/${name}`)];
+const PAGES = [
+  'README.md',
+  ...readdirSync(`${root}spec`)
+    .filter((name) => name.endsWith('.md'))
+    .map((name) => `spec/${name}`),
+];
 /** Bad input, an adapter that fails, nothing tested, wrong usage: no example may end so. */
 const LAST_VERDICT = 2;
 
 const folder = mkdtempSync(join(tmpdir(), 'paxcheck-docs-'));
 cpSync(`${root}spec/examples`, folder, { recursive: true });
-cpSync(`${root}conformance/adapters`, `${folder}/conformance/adapters`, { recursive: true, filter: (path) => !/[\\/](?:node_modules|build)$/.test(path) });
+cpSync(`${root}conformance/adapters`, `${folder}/conformance/adapters`, {
+  recursive: true,
+  filter: (path) => !/[\\/](?:node_modules|build)$/.test(path),
+});
 
-const main = [process.execPath, '--import', `${root}src/cli/loader/register.mjs`, `${root}src/cli/main.ts`];
+const main = [
+  process.execPath,
+  '--import',
+  `${root}src/cli/loader/register.mjs`,
+  `${root}src/cli/main.ts`,
+];
 /** As a user's shell would, but for `npx`, which would ask the registry. */
 function run(line) {
-  const command = line.replace(/ +# .*$/, '').replaceAll('npx paxcheck', main.map((part) => `'${part}'`).join(' '));
-  return spawnSync('bash', ['-o', 'pipefail', '-c', command], { cwd: folder, encoding: 'utf8', maxBuffer: 2 ** 28, env: { ...process.env, NO_COLOR: '1', COLUMNS: '80' } });
+  const command = line
+    .replace(/ +# .*$/, '')
+    .replaceAll('npx paxcheck', main.map((part) => `'${part}'`).join(' '));
+  return spawnSync('bash', ['-o', 'pipefail', '-c', command], {
+    cwd: folder,
+    encoding: 'utf8',
+    maxBuffer: 2 ** 28,
+    env: { ...process.env, NO_COLOR: '1', COLUMNS: '80' },
+  });
 }
 
 function printed(args) {
@@ -48,7 +68,8 @@ for (const page of PAGES) {
     const [language, text] = BLOCKS[kind](what);
     return `<!-- ${kind}:${what} -->\n\n\`\`\`${language}\n${text}\n\`\`\`\n`;
   });
-  if (before !== after && process.argv.includes('--check')) problems.push(`${page} does not show what is there today: node .ci/docs.mjs writes it`);
+  if (before !== after && process.argv.includes('--check'))
+    problems.push(`${page} does not show what is there today: node .ci/docs.mjs writes it`);
   else if (before !== after) writeFileSync(root + page, after);
 }
 
@@ -57,7 +78,8 @@ if (process.argv.includes('--check')) {
     for (const [, lines] of readFileSync(root + page, 'utf8').matchAll(/```sh\n([\s\S]*?)```/g)) {
       for (const line of lines.split('\n').filter((each) => each.startsWith('npx paxcheck '))) {
         const { status, stderr } = run(line);
-        if (status === null || status > LAST_VERDICT) problems.push(`${page}: exit code ${status} of ${line}\n${stderr}`);
+        if (status === null || status > LAST_VERDICT)
+          problems.push(`${page}: exit code ${status} of ${line}\n${stderr}`);
       }
     }
   }

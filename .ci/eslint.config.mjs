@@ -13,9 +13,18 @@ const nodeGlobals = ['Buffer', 'global', 'process', 'setImmediate'].map((name) =
 
 const typescript = {
   '@typescript-eslint/consistent-type-imports': 'error',
-  '@typescript-eslint/switch-exhaustiveness-check': ['error', { considerDefaultExhaustiveForUnions: true }],
-  '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_', varsIgnorePattern: '^_' }],
-  '@typescript-eslint/restrict-template-expressions': ['error', { allowNumber: true, allowBoolean: true }],
+  '@typescript-eslint/switch-exhaustiveness-check': [
+    'error',
+    { considerDefaultExhaustiveForUnions: true },
+  ],
+  '@typescript-eslint/no-unused-vars': [
+    'error',
+    { argsIgnorePattern: '^_', varsIgnorePattern: '^_' },
+  ],
+  '@typescript-eslint/restrict-template-expressions': [
+    'error',
+    { allowNumber: true, allowBoolean: true },
+  ],
   '@typescript-eslint/no-invalid-void-type': ['error', { allowAsThisParameter: true }],
   '@typescript-eslint/no-confusing-void-expression': ['error', { ignoreArrowShorthand: true }],
   '@typescript-eslint/no-unnecessary-condition': ['error', { allowConstantLoopConditions: true }],
@@ -40,7 +49,16 @@ const relaxedForTests = {
 };
 
 export default defineConfig(
-  { ignores: ['dist/', 'dist-tests-*/', 'coverage/', 'src/trace/wire/wire.ts', '.ci/consumer/', 'conformance/{adapters,starters}/**/*.{js,mjs,cjs}'] },
+  {
+    ignores: [
+      'dist/',
+      'dist-tests-*/',
+      'coverage/',
+      'src/trace/wire/wire.ts',
+      '.ci/consumer/',
+      'conformance/{adapters,starters}/**/*.{js,mjs,cjs}',
+    ],
+  },
   js.configs.recommended,
   { rules: { 'no-unused-vars': ['error', { argsIgnorePattern: '^_', varsIgnorePattern: '^_' }] } },
   {
@@ -49,12 +67,27 @@ export default defineConfig(
     languageOptions: { parserOptions: { projectService: true } },
     rules: typescript,
   },
-  { files: ['{model,src,conformance}/**'], ignores: ['src/cli/**', 'conformance/adapters/**'], rules: { 'no-console': 'error' } },
+  {
+    files: ['{model,src,conformance}/**'],
+    ignores: ['src/cli/**', 'conformance/adapters/**'],
+    rules: { 'no-console': 'error' },
+  },
   {
     files: ['model/**', 'src/{engine,check,explorer}/**'],
     ignores: nodeOnly,
     rules: { 'no-restricted-globals': ['error', ...nodeGlobals] },
   },
   { files: tests, rules: relaxedForTests },
-  { files: tool, languageOptions: { globals: { console: 'readonly', module: 'writable', process: 'readonly', TextEncoder: 'readonly', URL: 'readonly' } } },
+  {
+    files: tool,
+    languageOptions: {
+      globals: {
+        console: 'readonly',
+        module: 'writable',
+        process: 'readonly',
+        TextEncoder: 'readonly',
+        URL: 'readonly',
+      },
+    },
+  },
 );

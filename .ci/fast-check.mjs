@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { seed } from './seed.mjs';
 
 if (seed !== 'random') {
-  if (!/^-?\d{1,10}$/.test(seed)) throw new Error(`PAXCHECK_SEED is "${seed}"; it must be a whole number, or "random"`);
+  if (!/^-?\d{1,10}$/.test(seed))
+    throw new Error(`PAXCHECK_SEED is "${seed}"; it must be a whole number, or "random"`);
   fc.configureGlobal({ ...fc.readConfigureGlobal(), seed: Number(seed) });
 }

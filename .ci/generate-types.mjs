@@ -7,20 +7,36 @@ import { compile } from 'json-schema-to-typescript';
 const suffix = '.schema.json';
 const root = fileURLToPath(new URL('..', import.meta.url));
 const output = `${root}src/trace/wire/wire.ts`;
-const banner = '// Generated from spec/schema by `npm run types`: change the schemas, not this file.';
+const banner =
+  '// Generated from spec/schema by `npm run types`: change the schemas, not this file.';
 
 function readSchemas() {
   const folder = `${root}spec/schema/`;
-  const files = existsSync(folder) ? readdirSync(folder).filter((file) => file.endsWith(suffix)).sort() : [];
+  const files = existsSync(folder)
+    ? readdirSync(folder)
+        .filter((file) => file.endsWith(suffix))
+        .sort()
+    : [];
   if (files.length === 0) throw new Error(`no *${suffix} in spec/schema`);
-  return files.map((file) => [basename(file, suffix), JSON.parse(readFileSync(folder + file, 'utf8'))]);
+  return files.map((file) => [
+    basename(file, suffix),
+    JSON.parse(readFileSync(folder + file, 'utf8')),
+  ]);
 }
 
 /** One document of all schemas, so that a definition which two schemas share becomes one type. */
 function bundle(schemas) {
-  const names = new Map(schemas.flatMap(([name, { $id }]) => [[`${name}${suffix}`, name], [$id, name]]));
+  const names = new Map(
+    schemas.flatMap(([name, { $id }]) => [
+      [`${name}${suffix}`, name],
+      [$id, name],
+    ]),
+  );
   const definitions = schemas.map(([name, schema]) => [name, adapt(schema, name, names)]);
-  return { $defs: Object.fromEntries(definitions), anyOf: definitions.map(([name]) => ({ $ref: `#/$defs/${name}` })) };
+  return {
+    $defs: Object.fromEntries(definitions),
+    anyOf: definitions.map(([name]) => ({ $ref: `#/$defs/${name}` })),
+  };
 }
 
 /** Rewrites what the generator does not know: references between files, draft 2020's tuples, `true` as a definition. */
@@ -29,7 +45,9 @@ function adapt(node, name, names) {
   if (typeof node !== 'object' || node === null) return node;
   // The fields that `patternProperties` allow would give every type an index signature, and every typo a type.
   const { $id: _, patternProperties: __, $defs, $ref, prefixItems, ...rest } = node;
-  const result = Object.fromEntries(Object.entries(rest).map(([key, value]) => [key, adapt(value, name, names)]));
+  const result = Object.fromEntries(
+    Object.entries(rest).map(([key, value]) => [key, adapt(value, name, names)]),
+  );
   if ($ref !== undefined) result.$ref = localReference($ref, name, names);
   if ($defs !== undefined) result.$defs = adaptDefinitions($defs, name, names);
   if (prefixItems !== undefined) {
@@ -52,18 +70,22 @@ function adaptDefinitions(definitions, name, names) {
 function localReference(reference, name, names) {
   const [file, fragment = ''] = reference.split('#');
   const target = file === '' ? name : names.get(file);
-  if (target === undefined) throw new Error(`${name}${suffix}: ${reference} is in none of the files in spec/schema`);
+  if (target === undefined)
+    throw new Error(`${name}${suffix}: ${reference} is in none of the files in spec/schema`);
   return `#/$defs/${target}${fragment}`;
 }
 
 function indent(text) {
   let depth = 0;
-  const lines = text.trimEnd().split('\n').map((line) => {
-    if (line.startsWith('}')) depth -= 1;
-    const indented = '  '.repeat(depth) + line;
-    if (line.endsWith('{')) depth += 1;
-    return indented.trimEnd();
-  });
+  const lines = text
+    .trimEnd()
+    .split('\n')
+    .map((line) => {
+      if (line.startsWith('}')) depth -= 1;
+      const indented = '  '.repeat(depth) + line;
+      if (line.endsWith('{')) depth += 1;
+      return indented.trimEnd();
+    });
   return `${lines.join('\n')}\n`;
 }
 

@@ -18,11 +18,35 @@ const sha256 = (text) => `'sha256-${createHash('sha256').update(text).digest('ba
  * its masks for registers, and the readers of plain lines and of alike ones; and logs that are adopted as a whole, or have fast ballots, of which the page
  * has none. Those who import them do not notice.
  */
-const LEFT_OUT = new Set(['src/engine/sweep/sheets', 'src/engine/sweep/sweep', 'src/engine/space/reduce', 'src/engine/space/leader-names', 'src/engine/invariants/register', 'src/trace/quick', 'src/check/log/alike-events', 'src/check/whole/check', 'src/check/whole/core', 'src/check/nodes/whole-order', 'src/report/check/whole', 'src/report/text/whole-run', 'src/trace/wire/whole-fields', 'model/rules/whole-rules', 'src/check/decision/fast', 'src/check/judge/fast-stages', 'src/trace/wire/fast', 'model/fast'].map((name) => `${root}${name}.js`));
+const LEFT_OUT = new Set(
+  [
+    'src/engine/sweep/sheets',
+    'src/engine/sweep/sweep',
+    'src/engine/space/reduce',
+    'src/engine/space/leader-names',
+    'src/engine/invariants/register',
+    'src/trace/quick',
+    'src/check/log/alike-events',
+    'src/check/whole/check',
+    'src/check/whole/core',
+    'src/check/nodes/whole-order',
+    'src/report/check/whole',
+    'src/report/text/whole-run',
+    'src/trace/wire/whole-fields',
+    'model/rules/whole-rules',
+    'src/check/decision/fast',
+    'src/check/judge/fast-stages',
+    'src/trace/wire/fast',
+    'model/fast',
+  ].map((name) => `${root}${name}.js`),
+);
 const smaller = {
   name: 'smaller',
   enforce: 'pre',
-  resolveId: (id, importer = root) => (id.startsWith('.') && LEFT_OUT.has(resolve(dirname(importer), id)) ? `${root}src/explorer/left-out.ts` : null),
+  resolveId: (id, importer = root) =>
+    id.startsWith('.') && LEFT_OUT.has(resolve(dirname(importer), id))
+      ? `${root}src/explorer/left-out.ts`
+      : null,
 };
 
 /** Styles without the spaces that people need, and the schema without what nobody reads here. What is around them in their modules does not need them either. */
@@ -30,10 +54,17 @@ const tight = {
   name: 'tight',
   enforce: 'pre',
   transform(code, id) {
-    if (/(style[\w-]*|palette)\.ts$/.test(id)) return code.replace(/ *([{}])\s*|([;:,]) +/g, '$1$2').replaceAll(';}', '}');
+    if (/(style[\w-]*|palette)\.ts$/.test(id))
+      return code.replace(/ *([{}])\s*|([;:,]) +/g, '$1$2').replaceAll(';}', '}');
     if (!id.endsWith('.schema.json')) return null;
     // A description of an object is for people; messages have those of values.
-    return JSON.stringify(JSON.parse(code, (_key, part) => (typeof part?.title === 'string' ? { ...part, title: undefined, ...(part.type === 'object' && { description: undefined }) } : part)));
+    return JSON.stringify(
+      JSON.parse(code, (_key, part) =>
+        typeof part?.title === 'string'
+          ? { ...part, title: undefined, ...(part.type === 'object' && { description: undefined }) }
+          : part,
+      ),
+    );
   },
 };
 
@@ -42,7 +73,9 @@ const hollow = (modules) => ({
   name: 'hollow',
   load(id) {
     if (!modules.includes(id.slice(`${root}src/explorer/`.length))) return null;
-    const names = [...readFileSync(id, 'utf8').matchAll(/^export (?:const|(?:async )?function) (\w+)/gm)].map(([, name]) => name);
+    const names = [
+      ...readFileSync(id, 'utf8').matchAll(/^export (?:const|(?:async )?function) (\w+)/gm),
+    ].map(([, name]) => name);
     return names.map((name) => `export const ${name} = globalThis.nothing;`).join('\n');
   },
 });
@@ -53,10 +86,18 @@ async function bundle(without = []) {
     configFile: false,
     logLevel: 'error',
     plugins: [smaller, tight, hollow(without)],
-    build: { write: false, target: 'es2022', modulePreload: false, rolldownOptions: { input: `${root}src/explorer/main.tsx`, output: { format: 'iife' } } },
+    build: {
+      write: false,
+      target: 'es2022',
+      modulePreload: false,
+      rolldownOptions: { input: `${root}src/explorer/main.tsx`, output: { format: 'iife' } },
+    },
   });
   const { output } = Array.isArray(result) ? result[0] : result;
-  if (output.length !== 1) throw new Error(`the page must be one file, not ${output.map(({ fileName }) => fileName).join(', ')}`);
+  if (output.length !== 1)
+    throw new Error(
+      `the page must be one file, not ${output.map(({ fileName }) => fileName).join(', ')}`,
+    );
   return inScript(output[0].code.trim());
 }
 
@@ -98,8 +139,14 @@ async function sizeOf(text) {
   const withoutLessons = packed(page(await bundle(LESSONS)));
   const proper = packed(page(await bundle([...LESSONS, ...CHECKER])));
   const size = `the page: ${packed(text)} bytes with gzip; ${withoutLessons} without the lessons, ${proper} also without the checker of traces`;
-  if (proper > LIMITS.proper || withoutLessons > LIMITS.withoutLessons) throw new Error(`${size}; at most ${LIMITS.withoutLessons} and ${LIMITS.proper}: see LIMITS in .ci/page.mjs`);
+  if (proper > LIMITS.proper || withoutLessons > LIMITS.withoutLessons)
+    throw new Error(
+      `${size}; at most ${LIMITS.withoutLessons} and ${LIMITS.proper}: see LIMITS in .ci/page.mjs`,
+    );
   return size;
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) console.log(await sizeOf(await buildPage(process.argv[2] ?? `${root}dist/src/explorer/page.html`)));
+if (process.argv[1] === fileURLToPath(import.meta.url))
+  console.log(
+    await sizeOf(await buildPage(process.argv[2] ?? `${root}dist/src/explorer/page.html`)),
+  );

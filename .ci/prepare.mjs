@@ -11,7 +11,9 @@ const SOURCES = ['model', 'src', 'conformance', 'spec/schema', '.ci'];
 function canBuild() {
   const require = createRequire(import.meta.url);
   try {
-    return ['typescript', 'rolldown', 'vite', 'preact'].every((name) => require.resolve(name) !== '');
+    return ['typescript', 'rolldown', 'vite', 'preact'].every(
+      (name) => require.resolve(name) !== '',
+    );
   } catch {
     return false;
   }
@@ -21,8 +23,13 @@ function canBuild() {
 function isBuilt() {
   if (!existsSync(LAST_BUILT)) return false;
   const built = statSync(LAST_BUILT).mtimeMs;
-  const paths = SOURCES.flatMap((folder) => [folder, ...readdirSync(folder, { recursive: true }).map((name) => `${folder}/${name}`)]);
-  return [...paths, 'package-lock.json', 'tsconfig.json'].every((path) => statSync(path).mtimeMs < built);
+  const paths = SOURCES.flatMap((folder) => [
+    folder,
+    ...readdirSync(folder, { recursive: true }).map((name) => `${folder}/${name}`),
+  ]);
+  return [...paths, 'package-lock.json', 'tsconfig.json'].every(
+    (path) => statSync(path).mtimeMs < built,
+  );
 }
 
 // npm prepares a package from a git URL twice. What is packed by hand, to be published, is always new.

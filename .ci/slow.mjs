@@ -102,7 +102,19 @@ const all = process.argv.includes('--all');
 const asked = all ? [...files, ...long] : files;
 // --shard=1/2: half of the files.
 const shard = process.argv.filter((argument) => argument.startsWith('--shard='));
-const vitest = ['vitest', 'run', '--config', '.ci/vitest.config.mjs', '--testTimeout', '600000', ...shard, ...asked];
+const vitest = [
+  'vitest',
+  'run',
+  '--config',
+  '.ci/vitest.config.mjs',
+  '--testTimeout',
+  '600000',
+  ...shard,
+  ...asked,
+];
 console.log(`PAXCHECK_SEED=${seed}`);
-const { status } = spawnSync('npx', vitest, { stdio: 'inherit', env: { ...process.env, PAXCHECK_SLOW: all ? 'all' : '1' } });
+const { status } = spawnSync('npx', vitest, {
+  stdio: 'inherit',
+  env: { ...process.env, PAXCHECK_SLOW: all ? 'all' : '1' },
+});
 process.exitCode = status ?? 1;

@@ -16,7 +16,9 @@ export default defineConfig({
     // Modules keep no state between tests: a worker loads each of them once.
     isolate: false,
     // Node loads them through our loader, which is quicker; only coverage needs to have them from vitest.
-    experimental: process.argv.includes('--coverage') ? {} : { viteModuleRunner: false, nodeLoader: false },
+    experimental: process.argv.includes('--coverage')
+      ? {}
+      : { viteModuleRunner: false, nodeLoader: false },
     // Code under test starts worker threads, and these load TypeScript without vitest's help.
     execArgv: ['--import', register],
     // The starters ask there for the command.

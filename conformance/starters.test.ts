@@ -1,5 +1,13 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -26,28 +34,68 @@ interface Project {
 
 // JUnit is not on every machine, and no test loads anything: this stands for what the starter takes of it.
 const JUNIT = {
-  'lib/Test.java': 'package org.junit.jupiter.api; import java.lang.annotation.*; @Retention(RetentionPolicy.RUNTIME) public @interface Test {}',
+  'lib/Test.java':
+    'package org.junit.jupiter.api; import java.lang.annotation.*; @Retention(RetentionPolicy.RUNTIME) public @interface Test {}',
   'lib/Run.java': `package paxostrace; public class Run { public static void main(String[] none) throws Throwable {
     for (var each : PaxosTraceTest.class.getDeclaredMethods()) if (each.isAnnotationPresent(org.junit.jupiter.api.Test.class)) { each.setAccessible(true); each.invoke(new PaxosTraceTest()); } } }`,
 };
 
 const PROJECTS: readonly Project[] = [
-  { language: 'javascript', files: { 'package.json': '{}' }, needs: ['node --version', 'apt-get install nodejs'] },
-  { language: 'typescript', files: { 'package.json': '{"devDependencies":{"vitest":"4"}}' }, needs: ['node --version', 'apt-get install nodejs'] },
-  { language: 'python', files: { 'pyproject.toml': '[tool.pytest.ini_options]\naddopts = ["--import-mode=importlib"]', 'tests/__init__.py': '' }, needs: ['pytest --version', 'pip install pytest'] },
-  { language: 'go', files: { 'go.mod': 'module example.com/mine\n\ngo 1.18\n' }, needs: ['go version', 'apt-get install golang-go'] },
-  { language: 'rust', files: { 'Cargo.toml': '[package]\nname = "mine"\nversion = "0.1.0"\nedition = "2021"\n', 'src/lib.rs': 'pub mod paxos_trace;\n' }, needs: ['cargo --version', 'apt-get install cargo'] },
-  { language: 'java', files: { 'pom.xml': '<project/>', ...JUNIT }, needs: ['javac -version', 'apt-get install default-jdk-headless'], run: 'javac -Xlint:all -Werror -d out lib/*.java src/*/java/paxostrace/*.java && java -cp out paxostrace.Run' },
+  {
+    language: 'javascript',
+    files: { 'package.json': '{}' },
+    needs: ['node --version', 'apt-get install nodejs'],
+  },
+  {
+    language: 'typescript',
+    files: { 'package.json': '{"devDependencies":{"vitest":"4"}}' },
+    needs: ['node --version', 'apt-get install nodejs'],
+  },
+  {
+    language: 'python',
+    files: {
+      'pyproject.toml': '[tool.pytest.ini_options]\naddopts = ["--import-mode=importlib"]',
+      'tests/__init__.py': '',
+    },
+    needs: ['pytest --version', 'pip install pytest'],
+  },
+  {
+    language: 'go',
+    files: { 'go.mod': 'module example.com/mine\n\ngo 1.18\n' },
+    needs: ['go version', 'apt-get install golang-go'],
+  },
+  {
+    language: 'rust',
+    files: {
+      'Cargo.toml': '[package]\nname = "mine"\nversion = "0.1.0"\nedition = "2021"\n',
+      'src/lib.rs': 'pub mod paxos_trace;\n',
+    },
+    needs: ['cargo --version', 'apt-get install cargo'],
+  },
+  {
+    language: 'java',
+    files: { 'pom.xml': '<project/>', ...JUNIT },
+    needs: ['javac -version', 'apt-get install default-jdk-headless'],
+    run: 'javac -Xlint:all -Werror -d out lib/*.java src/*/java/paxostrace/*.java && java -cp out paxostrace.Run',
+  },
 ];
 
 /** As a user would type it: their shell knows nothing of the tests that run here. */
 function shell(command: string): { status: number | null; said: string } {
-  const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(VITEST|NODE_|npm_|TEST$|PAXCHECK)/.test(name)));
+  const env = Object.fromEntries(
+    Object.entries(process.env).filter(
+      ([name]) => !/^(VITEST|NODE_|npm_|TEST$|PAXCHECK)/.test(name),
+    ),
+  );
   const { status, stdout, stderr } = spawnSync(command, { shell: true, encoding: 'utf8', env });
   return { status, said: stdout + stderr };
 }
 
-async function begun({ language, files, run }: Project): Promise<{ test: string; command: string }> {
+async function begun({
+  language,
+  files,
+  run,
+}: Project): Promise<{ test: string; command: string }> {
   const dir = mkdtempSync(join(temp, `${language}-`));
   for (const [file, text] of Object.entries(files)) {
     mkdirSync(join(dir, file, '..'), { recursive: true });
@@ -65,19 +113,25 @@ const REPORTED = /(slot(?:\(\))? >= first|range\(first)/;
 
 describe('what paxcheck init writes, run as it says', () => {
   for (const project of PROJECTS.filter(({ language }) => SLOW || language === 'javascript')) {
-    const { language, needs: [tool, install] } = project;
-    test.skipIf(shell(tool).status !== 0)(`${language}: passes; fails with the report if an acceptor forgets its votes (needs: ${install})`, async () => {
-      const { test: file, command } = await begun(project);
-      expect(existsSync(file)).toBe(true);
-      // That it passes, the starter in TypeScript shows each time: it is one of our tests.
-      if (SLOW) expect(shell(command)).toMatchObject({ status: 0 });
-      const text = readFileSync(file, 'utf8');
-      expect(text).toMatch(REPORTED);
-      writeFileSync(file, text.replace(REPORTED, '$1 + 9'));
-      const { status, said } = shell(command);
-      expect(status).not.toBe(0);
-      expect(said).toContain('wrong: promise-covers-slots at n2 in slot 1');
-    });
+    const {
+      language,
+      needs: [tool, install],
+    } = project;
+    test.skipIf(shell(tool).status !== 0)(
+      `${language}: passes; fails with the report if an acceptor forgets its votes (needs: ${install})`,
+      async () => {
+        const { test: file, command } = await begun(project);
+        expect(existsSync(file)).toBe(true);
+        // That it passes, the starter in TypeScript shows each time: it is one of our tests.
+        if (SLOW) expect(shell(command)).toMatchObject({ status: 0 });
+        const text = readFileSync(file, 'utf8');
+        expect(text).toMatch(REPORTED);
+        writeFileSync(file, text.replace(REPORTED, '$1 + 9'));
+        const { status, said } = shell(command);
+        expect(status).not.toBe(0);
+        expect(said).toContain('wrong: promise-covers-slots at n2 in slot 1');
+      },
+    );
   }
 });
 
@@ -85,7 +139,11 @@ test('logs of several tests are runs of their own where they lie together', () =
   const folder = mkdtempSync(join(temp, 'runs-'));
   for (const name of ['one', 'two']) {
     mkdirSync(join(folder, name));
-    paxosTrace(join(folder, name), 'n1', ['n1', 'n2', 'n3'])({ kind: 'prepare', ballot: 1, from: 1 });
+    paxosTrace(join(folder, name), 'n1', ['n1', 'n2', 'n3'])({
+      kind: 'prepare',
+      ballot: 1,
+      from: 1,
+    });
   }
   const { said } = shell(`node "${bundled('src/cli/main.js')}" check "${folder}"`);
   expect(said).toContain('\n2 traces: ');

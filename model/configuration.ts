@@ -15,5 +15,12 @@ export interface Configuration {
 }
 
 /** The configuration in force in a slot: that of the highest epoch that has begun by then; undefined if none has. */
-export const configurationOf = <C extends Configuration>(slot: number, all: readonly C[]): C | undefined =>
-  all.reduce<C | undefined>((found, each) => (each.from <= slot && (found === undefined || each.epoch > found.epoch) ? each : found), undefined);
+export const configurationOf = <C extends Configuration>(
+  slot: number,
+  all: readonly C[],
+): C | undefined =>
+  all.reduce<C | undefined>(
+    (found, each) =>
+      each.from <= slot && (found === undefined || each.epoch > found.epoch) ? each : found,
+    undefined,
+  );

@@ -22,7 +22,11 @@ export interface Retry {
 }
 
 /** By the names that `paxcheck live --retry` has for them. */
-export const RETRIES = { higher: { again: true, above: 'all' }, own: { again: true, above: 'own' }, never: { again: false, above: 'all' } } as const satisfies Readonly<Record<string, Retry>>;
+export const RETRIES = {
+  higher: { again: true, above: 'all' },
+  own: { again: true, above: 'own' },
+  never: { again: false, above: 'all' },
+} as const satisfies Readonly<Record<string, Retry>>;
 
 /** Leaders that compete, each with a value of its own, and the rules by which everybody goes. */
 export interface Duel {
@@ -55,9 +59,27 @@ export interface DuelState {
 
 export type DuelAction =
   | { readonly kind: 'prepare'; readonly leader: number; readonly ballot: Ballot }
-  | { readonly kind: 'promise'; readonly leader: number; readonly acceptor: AcceptorIndex; readonly ballot: Ballot; readonly refused: boolean }
-  | { readonly kind: 'accept'; readonly leader: number; readonly ballot: Ballot; readonly value: Value }
-  | { readonly kind: 'vote'; readonly leader: number; readonly acceptor: AcceptorIndex; readonly ballot: Ballot; readonly value: Value; readonly refused: boolean }
+  | {
+      readonly kind: 'promise';
+      readonly leader: number;
+      readonly acceptor: AcceptorIndex;
+      readonly ballot: Ballot;
+      readonly refused: boolean;
+    }
+  | {
+      readonly kind: 'accept';
+      readonly leader: number;
+      readonly ballot: Ballot;
+      readonly value: Value;
+    }
+  | {
+      readonly kind: 'vote';
+      readonly leader: number;
+      readonly acceptor: AcceptorIndex;
+      readonly ballot: Ballot;
+      readonly value: Value;
+      readonly refused: boolean;
+    }
   | { readonly kind: 'crash'; readonly acceptor: AcceptorIndex };
 
 /** Ballots in the action are those of the state before, and a new one among them; `next` has them numbered anew. */
@@ -78,31 +100,56 @@ export interface Surroundings {
   readonly crashes: boolean;
 }
 
-const nobody = ({ quorums }: Duel): readonly Answer[] => Array.from({ length: quorums.acceptors }, () => null);
+const nobody = ({ quorums }: Duel): readonly Answer[] =>
+  Array.from({ length: quorums.acceptors }, () => null);
 
 export const initialDuel = (duel: Duel): DuelState => ({
   acceptors: Array.from({ length: duel.quorums.acceptors }, () => duel.machine.initial),
-  campaigns: Array.from({ length: duel.leaders }, () => ({ ballot: NO_BALLOT, value: null, answers: nobody(duel) })),
+  campaigns: Array.from({ length: duel.leaders }, () => ({
+    ballot: NO_BALLOT,
+    value: null,
+    answers: nobody(duel),
+  })),
   decided: false,
 });
 
 /** Everything that can happen next; nothing once a value is chosen. */
 export function duelSteps(duel: Duel, state: DuelState, around: Surroundings): DuelStep[] {
   if (state.decided) return [];
-  const steps = around.leaders.flatMap((leader) => [...prepares(duel, state, leader, around), ...deliveries(duel, state, leader, around), ...proposals(duel, state, leader)]);
+  const steps = around.leaders.flatMap((leader) => [
+    ...prepares(duel, state, leader, around),
+    ...deliveries(duel, state, leader, around),
+    ...proposals(duel, state, leader),
+  ]);
   return around.crashes ? [...steps, ...crashes(duel, state)] : steps;
 }
 
 const crashes = ({ machine }: Duel, state: DuelState): DuelStep[] =>
-  state.acceptors.map((before, acceptor) => ({ action: { kind: 'crash', acceptor }, next: renumbered({ ...state, acceptors: state.acceptors.map((other, index) => (index === acceptor ? machine.restart(before) : other)) }) }));
+  state.acceptors.map((before, acceptor) => ({
+    action: { kind: 'crash', acceptor },
+    next: renumbered({
+      ...state,
+      acceptors: state.acceptors.map((other, index) =>
+        index === acceptor ? machine.restart(before) : other,
+      ),
+    }),
+  }));
 
-const withCampaign = (state: DuelState, leader: number, campaign: Campaign): DuelState => ({ ...state, campaigns: state.campaigns.map((other, index) => (index === leader ? campaign : other)) });
+const withCampaign = (state: DuelState, leader: number, campaign: Campaign): DuelState => ({
+  ...state,
+  campaigns: state.campaigns.map((other, index) => (index === leader ? campaign : other)),
+});
 
 function prepares(duel: Duel, state: DuelState, leader: number, around: Surroundings): DuelStep[] {
   const { ballot: own } = state.campaigns[leader]!;
-  if (own !== NO_BALLOT && (!duel.retry.again || (around.patient && !isRefused(duel, state, leader, around)))) return [];
+  if (
+    own !== NO_BALLOT &&
+    (!duel.retry.again || (around.patient && !isRefused(duel, state, leader, around)))
+  )
+    return [];
   // A ballot just above its own, and below the next: ballots are numbered anew at once.
-  const ballot = duel.retry.above === 'all' ? Math.max(...ballotsIn(state), NO_BALLOT) + 1 : own + 0.5;
+  const ballot =
+    duel.retry.above === 'all' ? Math.max(...ballotsIn(state), NO_BALLOT) + 1 : own + 0.5;
   const next = withCampaign(state, leader, { ballot, value: null, answers: nobody(duel) });
   return [{ action: { kind: 'prepare', leader, ballot }, next: renumbered(next) }];
 }
@@ -112,32 +159,60 @@ function prepares(duel: Duel, state: DuelState, leader: number, around: Surround
  * anything but refuse them. For leaders that open another ballot whenever they like.
  */
 export function withoutDead(duel: Duel, state: DuelState): DuelState {
-  const dead = state.campaigns.map((campaign) => campaign.ballot !== NO_BALLOT && isDead(duel, state, campaign));
+  const dead = state.campaigns.map(
+    (campaign) => campaign.ballot !== NO_BALLOT && isDead(duel, state, campaign),
+  );
   if (state.decided || !dead.includes(true)) return state;
-  return renumbered({ ...state, campaigns: state.campaigns.map((campaign, leader) => (dead[leader] ? { ballot: NO_BALLOT, value: null, answers: nobody(duel) } : campaign)) });
+  return renumbered({
+    ...state,
+    campaigns: state.campaigns.map((campaign, leader) =>
+      dead[leader] ? { ballot: NO_BALLOT, value: null, answers: nobody(duel) } : campaign,
+    ),
+  });
 }
 
-function isDead({ machine, values }: Duel, { acceptors }: DuelState, { ballot, value, answers }: Campaign): boolean {
+function isDead(
+  { machine, values }: Duel,
+  { acceptors }: DuelState,
+  { ballot, value, answers }: Campaign,
+): boolean {
   const asked = value === null ? Array.from({ length: values }, (_, any) => any) : [value];
   return acceptors.every((acceptor, index) => {
     if (value !== null && answers[index] === 'voted') return true;
-    const steps = [...(value === null ? [machine.prepare(acceptor, ballot)] : []), ...asked.map((one) => machine.accept(acceptor, ballot, one))];
-    return steps.every(({ state, replies }) => replies.every(({ kind }) => kind === 'nack') && JSON.stringify(state) === JSON.stringify(acceptor));
+    const steps = [
+      ...(value === null ? [machine.prepare(acceptor, ballot)] : []),
+      ...asked.map((one) => machine.accept(acceptor, ballot, one)),
+    ];
+    return steps.every(
+      ({ state, replies }) =>
+        replies.every(({ kind }) => kind === 'nack') &&
+        JSON.stringify(state) === JSON.stringify(acceptor),
+    );
   });
 }
 
 /** All that are alive have answered, and the leader cannot go on. */
 function isRefused(duel: Duel, state: DuelState, leader: number, { alive }: Surroundings): boolean {
   const { value, answers } = state.campaigns[leader]!;
-  return answers.every((answer, acceptor) => answer !== null || ((alive >> acceptor) & 1) === 0) && (value !== null || valuesFor(duel, state, leader).length === 0);
+  return (
+    answers.every((answer, acceptor) => answer !== null || ((alive >> acceptor) & 1) === 0) &&
+    (value !== null || valuesFor(duel, state, leader).length === 0)
+  );
 }
 
-const promisesIn = (answers: readonly Answer[]): PromiseMessage[][] => answers.map((answer) => (answer !== null && typeof answer === 'object' ? [answer] : []));
+const promisesIn = (answers: readonly Answer[]): PromiseMessage[][] =>
+  answers.map((answer) => (answer !== null && typeof answer === 'object' ? [answer] : []));
 
 /** The values that the leader may propose: its own, if that is among them. */
-function valuesFor({ leader: rules, quorums, values }: Duel, { campaigns }: DuelState, leader: number): Value[] {
+function valuesFor(
+  { leader: rules, quorums, values }: Duel,
+  { campaigns }: DuelState,
+  leader: number,
+): Value[] {
   const { ballot, answers } = campaigns[leader]!;
-  const heard = promisesIn(answers).map((promises) => rules.hears({ ...EMPTY_HISTORY, promises }, ballot));
+  const heard = promisesIn(answers).map((promises) =>
+    rules.hears({ ...EMPTY_HISTORY, promises }, ballot),
+  );
   const allowed = proposable(rules, { ballot, opened: true, proposed: [], heard, quorums }, values);
   const own = leader % values;
   return allowed.includes(own) ? [own] : allowed;
@@ -146,26 +221,58 @@ function valuesFor({ leader: rules, quorums, values }: Duel, { campaigns }: Duel
 function proposals(duel: Duel, state: DuelState, leader: number): DuelStep[] {
   const { ballot, value: proposed } = state.campaigns[leader]!;
   if (ballot === NO_BALLOT || proposed !== null) return [];
-  return valuesFor(duel, state, leader).map((value) => ({ action: { kind: 'accept', leader, ballot, value }, next: renumbered(withCampaign(state, leader, { ballot, value, answers: nobody(duel) })) }));
+  return valuesFor(duel, state, leader).map((value) => ({
+    action: { kind: 'accept', leader, ballot, value },
+    next: renumbered(withCampaign(state, leader, { ballot, value, answers: nobody(duel) })),
+  }));
 }
 
-function deliveries(duel: Duel, state: DuelState, leader: number, { alive }: Surroundings): DuelStep[] {
+function deliveries(
+  duel: Duel,
+  state: DuelState,
+  leader: number,
+  { alive }: Surroundings,
+): DuelStep[] {
   const { ballot, value, answers } = state.campaigns[leader]!;
   if (ballot === NO_BALLOT) return [];
   return answers.flatMap((answer, acceptor): DuelStep[] => {
     if (answer !== null || ((alive >> acceptor) & 1) === 0) return [];
     const before = state.acceptors[acceptor]!;
-    const { state: after, replies } = value === null ? duel.machine.prepare(before, ballot) : duel.machine.accept(before, ballot, value);
-    const given = replies.map((reply): Answer => (reply.kind === 'promise' ? reply : reply.kind === 'accepted' ? 'voted' : 'refused'))[0] ?? 'refused';
+    const { state: after, replies } =
+      value === null
+        ? duel.machine.prepare(before, ballot)
+        : duel.machine.accept(before, ballot, value);
+    const given =
+      replies.map((reply): Answer =>
+        reply.kind === 'promise' ? reply : reply.kind === 'accepted' ? 'voted' : 'refused',
+      )[0] ?? 'refused';
     const refused = given === 'refused';
-    const action: DuelAction = value === null ? { kind: 'promise', leader, acceptor, ballot, refused } : { kind: 'vote', leader, acceptor, ballot, value, refused };
-    const campaign = { ballot, value, answers: answers.map((other, index) => (index === acceptor ? given : other)) };
-    const next = withCampaign({ ...state, acceptors: state.acceptors.map((other, index) => (index === acceptor ? after : other)) }, leader, campaign);
+    const action: DuelAction =
+      value === null
+        ? { kind: 'promise', leader, acceptor, ballot, refused }
+        : { kind: 'vote', leader, acceptor, ballot, value, refused };
+    const campaign = {
+      ballot,
+      value,
+      answers: answers.map((other, index) => (index === acceptor ? given : other)),
+    };
+    const next = withCampaign(
+      {
+        ...state,
+        acceptors: state.acceptors.map((other, index) => (index === acceptor ? after : other)),
+      },
+      leader,
+      campaign,
+    );
     return [{ action, next: renumbered({ ...next, decided: isDecided(duel, campaign) }) }];
   });
 }
 
-const isDecided = ({ quorums }: Duel, { answers }: Campaign): boolean => includesQuorum(quorums.phase2, setOf(answers.flatMap((answer, acceptor) => (answer === 'voted' ? [acceptor] : []))));
+const isDecided = ({ quorums }: Duel, { answers }: Campaign): boolean =>
+  includesQuorum(
+    quorums.phase2,
+    setOf(answers.flatMap((answer, acceptor) => (answer === 'voted' ? [acceptor] : []))),
+  );
 
 /** Each once, ascending. With loops: it is asked of every step. */
 function ballotsIn({ acceptors, campaigns }: DuelState): Ballot[] {
@@ -179,7 +286,9 @@ function ballotsIn({ acceptors, campaigns }: DuelState): Ballot[] {
   }
   for (const { ballot, answers } of campaigns) {
     add(ballot);
-    for (const answer of answers) if (answer !== null && typeof answer === 'object' && answer.vote !== null) add(answer.vote.ballot);
+    for (const answer of answers)
+      if (answer !== null && typeof answer === 'object' && answer.vote !== null)
+        add(answer.vote.ballot);
   }
   return found.sort((one, other) => one - other);
 }
@@ -188,16 +297,32 @@ function ballotsIn({ acceptors, campaigns }: DuelState): Ballot[] {
 export function renumbered(state: DuelState): DuelState {
   const sorted = ballotsIn(state);
   if (sorted.every((ballot, index) => ballot === index + 1)) return state;
-  return renamed(state, (ballot) => (ballot === NO_BALLOT ? NO_BALLOT : sorted.indexOf(ballot) + 1));
+  return renamed(state, (ballot) =>
+    ballot === NO_BALLOT ? NO_BALLOT : sorted.indexOf(ballot) + 1,
+  );
 }
 
 /** The same state with other ballots. */
-export function renamed({ acceptors, campaigns, decided }: DuelState, name: (ballot: Ballot) => Ballot): DuelState {
-  const vote = <V extends { readonly ballot: Ballot }>(cast: V | null): V | null => cast && { ...cast, ballot: name(cast.ballot) };
+export function renamed(
+  { acceptors, campaigns, decided }: DuelState,
+  name: (ballot: Ballot) => Ballot,
+): DuelState {
+  const vote = <V extends { readonly ballot: Ballot }>(cast: V | null): V | null =>
+    cast && { ...cast, ballot: name(cast.ballot) };
   return {
-    acceptors: acceptors.map((acceptor) => ({ ...acceptor, promised: name(acceptor.promised), vote: vote(acceptor.vote) })),
+    acceptors: acceptors.map((acceptor) => ({
+      ...acceptor,
+      promised: name(acceptor.promised),
+      vote: vote(acceptor.vote),
+    })),
     campaigns: campaigns.map(({ ballot, value, answers }) => ({
-      ballot: name(ballot), value, answers: answers.map((answer) => (answer !== null && typeof answer === 'object' ? { ...answer, ballot: name(answer.ballot), vote: vote(answer.vote) } : answer)),
+      ballot: name(ballot),
+      value,
+      answers: answers.map((answer) =>
+        answer !== null && typeof answer === 'object'
+          ? { ...answer, ballot: name(answer.ballot), vote: vote(answer.vote) }
+          : answer,
+      ),
     })),
     decided,
   };

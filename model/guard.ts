@@ -32,7 +32,11 @@ export function allows<C>(guard: Guard<C>, context: C): boolean {
 export function blockedBy<C>(guard: Guard<C>, context: C, names: Names = PLAIN_NAMES): Blocked[] {
   return Object.entries(guard)
     .filter(([, conjunct]) => !conjunct.holds(context))
-    .map(([name, conjunct]) => ({ conjunct: name, formula: conjunct.formula, numbers: conjunct.numbers(context, names) }));
+    .map(([name, conjunct]) => ({
+      conjunct: name,
+      formula: conjunct.formula,
+      numbers: conjunct.numbers(context, names),
+    }));
 }
 
 /** The same guard without the named conjunct: how a mutant forgets a rule. */

@@ -1,6 +1,16 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { cannotVoteAt, didNotVoteAt, EMPTY_HISTORY, highestPromise, highestVote, highestVoteBelow, maxBal, say, votedFor } from './history.js';
+import {
+  cannotVoteAt,
+  didNotVoteAt,
+  EMPTY_HISTORY,
+  highestPromise,
+  highestVote,
+  highestVoteBelow,
+  maxBal,
+  say,
+  votedFor,
+} from './history.js';
 import type { Reply } from './words.js';
 
 const ballots = fc.integer({ min: 1, max: 4 });
@@ -8,7 +18,11 @@ const votes = fc.record({ ballot: ballots, value: fc.nat({ max: 2 }) });
 const replies: fc.Arbitrary<Reply> = fc.oneof(
   fc.record({ kind: fc.constant('promise' as const), ballot: ballots, vote: fc.option(votes) }),
   votes.map((vote) => ({ kind: 'accepted' as const, ...vote })),
-  fc.record({ kind: fc.constant('nack' as const), ballot: ballots, of: fc.constantFrom('prepare' as const, 'accept' as const) }),
+  fc.record({
+    kind: fc.constant('nack' as const),
+    ballot: ballots,
+    of: fc.constantFrom('prepare' as const, 'accept' as const),
+  }),
 );
 const speeches = fc.array(replies, { maxLength: 12 });
 const historyOf = (spoken: readonly Reply[]) => spoken.reduce(say, EMPTY_HISTORY);
@@ -24,10 +38,14 @@ describe('history (B=4 V=3)', () => {
   });
 
   it('what was said does not depend on the order in which it was said, down to the JSON: states can be compared as text', () => {
-    const shuffled = speeches.chain((spoken) => fc.tuple(fc.constant(spoken), fc.shuffledSubarray(spoken, { minLength: spoken.length })));
-    fc.assert(fc.property(shuffled, ([one, other]) => {
-      expect(JSON.stringify(historyOf(one))).toBe(JSON.stringify(historyOf(other)));
-    }));
+    const shuffled = speeches.chain((spoken) =>
+      fc.tuple(fc.constant(spoken), fc.shuffledSubarray(spoken, { minLength: spoken.length })),
+    );
+    fc.assert(
+      fc.property(shuffled, ([one, other]) => {
+        expect(JSON.stringify(historyOf(one))).toBe(JSON.stringify(historyOf(other)));
+      }),
+    );
   });
 
   it('a history only grows: nothing that was said is unsaid', () => {
@@ -42,7 +60,11 @@ describe('history (B=4 V=3)', () => {
   });
 
   it('the empty history has no promise and no vote, and is at no ballot', () => {
-    expect([highestPromise(EMPTY_HISTORY), highestVote(EMPTY_HISTORY), maxBal(EMPTY_HISTORY)]).toEqual([0, null, 0]);
+    expect([
+      highestPromise(EMPTY_HISTORY),
+      highestVote(EMPTY_HISTORY),
+      maxBal(EMPTY_HISTORY),
+    ]).toEqual([0, null, 0]);
   });
 
   it('the highest vote was cast, and no vote cast is above it', () => {
@@ -58,7 +80,12 @@ describe('history (B=4 V=3)', () => {
 
   it('the highest vote below a ballot ignores the votes in it and above', () => {
     const history = historyOf([1, 2, 3].map((ballot) => ({ kind: 'accepted', ballot, value: 0 })));
-    expect([1, 2, 3, 4].map((ballot) => highestVoteBelow(history, ballot)?.ballot)).toEqual([undefined, 1, 2, 3]);
+    expect([1, 2, 3, 4].map((ballot) => highestVoteBelow(history, ballot)?.ballot)).toEqual([
+      undefined,
+      1,
+      2,
+      3,
+    ]);
   });
 
   it('a vote takes an acceptor to its ballot as much as a promise does (maxBal of Paxos.tla)', () => {
@@ -74,7 +101,10 @@ describe('history (B=4 V=3)', () => {
     fc.assert(
       fc.property(speeches, ballots, (spoken, ballot) => {
         const history = historyOf(spoken);
-        expect(cannotVoteAt(history, ballot)).toBe(didNotVoteAt(history, ballot) && [...history.promises, ...history.votes].some((said) => said.ballot > ballot));
+        expect(cannotVoteAt(history, ballot)).toBe(
+          didNotVoteAt(history, ballot) &&
+            [...history.promises, ...history.votes].some((said) => said.ballot > ballot),
+        );
       }),
     );
   });

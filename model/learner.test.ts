@@ -10,12 +10,21 @@ import type { Vote } from './words.js';
 
 const [x, y] = [0, 1];
 const inBallot = (ballot: number, value: number): Vote => ({ ballot, value });
-const voted = (...votes: readonly Vote[]): History => votes.reduce((history: History, vote) => say(history, { kind: 'accepted', ...vote }), EMPTY_HISTORY);
-const said = (histories: readonly History[], quorums: Quorums = majorities(histories.length)): Said => ({ accepts: [], histories, quorums });
+const voted = (...votes: readonly Vote[]): History =>
+  votes.reduce(
+    (history: History, vote) => say(history, { kind: 'accepted', ...vote }),
+    EMPTY_HISTORY,
+  );
+const said = (
+  histories: readonly History[],
+  quorums: Quorums = majorities(histories.length),
+): Said => ({ accepts: [], histories, quorums });
 
 describe('chosen (A=3 B=2 V=2)', () => {
   it('a value for which a quorum voted in one ballot is chosen [decision-has-quorum]', () => {
-    expect(chosenVotes(said([voted(inBallot(1, x)), voted(inBallot(1, x)), voted()]))).toEqual([inBallot(1, x)]);
+    expect(chosenVotes(said([voted(inBallot(1, x)), voted(inBallot(1, x)), voted()]))).toEqual([
+      inBallot(1, x),
+    ]);
   });
 
   it('votes for the same value in different ballots do not add up [decision-has-quorum]', () => {
@@ -27,7 +36,9 @@ describe('chosen (A=3 B=2 V=2)', () => {
   });
 
   it('a vote that is announced twice counts once [decision-has-quorum]', () => {
-    expect(chosenValues(said([voted(inBallot(1, x), inBallot(1, x)), voted(), voted()]))).toEqual([]);
+    expect(chosenValues(said([voted(inBallot(1, x), inBallot(1, x)), voted(), voted()]))).toEqual(
+      [],
+    );
     expect(votersOf(said([voted(inBallot(1, x), inBallot(1, x))]), inBallot(1, x))).toEqual([0]);
   });
 
@@ -57,7 +68,9 @@ describe('learners (A=3 B=3 V=2)', () => {
     fc.assert(
       fc.property(clusters, fc.nat({ max: 2 }), votes, (cluster, acceptor, vote) => {
         const before = said(cluster.map((cast) => voted(...cast)));
-        const after = said(cluster.map((cast, a) => voted(...cast, ...(a === acceptor ? [vote] : []))));
+        const after = said(
+          cluster.map((cast, a) => voted(...cast, ...(a === acceptor ? [vote] : []))),
+        );
         expect(chosenValues(after)).toEqual(expect.arrayContaining(chosenValues(before)));
       }),
     );
@@ -68,7 +81,8 @@ describe('learners (A=3 B=3 V=2)', () => {
       fc.property(clusters, (cluster) => {
         const what = said(cluster.map((cast) => voted(...cast)));
         expect(referenceLearner(what)).toEqual(chosenValues(what));
-        for (const value of referenceLearner(what)) expect(votesCast(what).map((vote) => vote.value)).toContain(value);
+        for (const value of referenceLearner(what))
+          expect(votesCast(what).map((vote) => vote.value)).toContain(value);
       }),
     );
   });

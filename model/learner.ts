@@ -36,22 +36,35 @@ export function tally({ histories }: Pick<Known, 'histories'>): Tally[] {
 }
 
 /** All votes cast by anybody, each once. */
-export const votesCast = (said: Pick<Said, 'histories'>): Vote[] => tally(said).map(({ vote }) => vote);
+export const votesCast = (said: Pick<Said, 'histories'>): Vote[] =>
+  tally(said).map(({ vote }) => vote);
 
 /** The acceptors that cast this vote. */
-export const votersOf = ({ histories }: Pick<Said, 'histories'>, { ballot, value }: Vote): number[] =>
+export const votersOf = (
+  { histories }: Pick<Said, 'histories'>,
+  { ballot, value }: Vote,
+): number[] =>
   histories.flatMap((history, acceptor) => (votedFor(history, ballot, value) ? [acceptor] : []));
 
 /** ChosenAt(b, v) of Voting.tla: the votes that a quorum cast in one ballot. */
 export const chosenVotes = (said: Said): Vote[] =>
-  tally(said).filter(({ vote, voters }) => includesQuorum((said.quorums.inForce?.(said, vote.value) ?? quorumsIn(said.quorums, vote.ballot)).phase2, voters)).map(({ vote }) => vote);
+  tally(said)
+    .filter(({ vote, voters }) =>
+      includesQuorum(
+        (said.quorums.inForce?.(said, vote.value) ?? quorumsIn(said.quorums, vote.ballot)).phase2,
+        voters,
+      ),
+    )
+    .map(({ vote }) => vote);
 
 /** chosen of Voting.tla: the values chosen in some ballot, each once, ascending. */
-export const chosenValues = (said: Said): Value[] => distinct(chosenVotes(said).map((vote) => vote.value));
+export const chosenValues = (said: Said): Value[] =>
+  distinct(chosenVotes(said).map((vote) => vote.value));
 
 /** What some learner may believe to be decided. A correct learner believes what is chosen. */
 export type Learner = (said: Said) => readonly Value[];
 
 export const referenceLearner: Learner = (said) => chosenValues(said);
 
-export const distinct = (values: Iterable<Value>): Value[] => [...new Set(values)].sort((one, other) => one - other);
+export const distinct = (values: Iterable<Value>): Value[] =>
+  [...new Set(values)].sort((one, other) => one - other);

@@ -43,18 +43,44 @@ export function logAcceptor(all: Slots, parts: Partial<LogParts> = {}): Acceptor
   return {
     initial: { promised: NO_BALLOT, votes: Array.from({ length: all.slots ?? 1 }, () => null) },
     prepare(state, ballot) {
-      if (!allows(mayPromise, { state: { ...state, vote: null }, ballot })) return { state, replies: [{ kind: 'nack', ballot, of: 'prepare' }] };
+      if (!allows(mayPromise, { state: { ...state, vote: null }, ballot }))
+        return { state, replies: [{ kind: 'nack', ballot, of: 'prepare' }] };
       const reported = report(state.votes).filter((vote) => vote !== null);
-      return { state: { ...state, promised: ballot }, replies: (reported.length > 0 ? reported : [null]).map((vote) => ({ kind: 'promise', ballot, vote })) };
+      return {
+        state: { ...state, promised: ballot },
+        replies: (reported.length > 0 ? reported : [null]).map((vote) => ({
+          kind: 'promise',
+          ballot,
+          vote,
+        })),
+      };
     },
     accept(state, ballot, value) {
       const slot = slotOf(all, value);
-      if (!allows(mayVote, { state: { promised: promisedIn(state, slot), vote: null }, ballot, value })) return { state, replies: [{ kind: 'nack', ballot, of: 'accept' }] };
+      if (
+        !allows(mayVote, {
+          state: { promised: promisedIn(state, slot), vote: null },
+          ballot,
+          value,
+        })
+      )
+        return { state, replies: [{ kind: 'nack', ballot, of: 'accept' }] };
       const vote = { ballot, value };
-      return { state: { promised: Math.max(state.promised, ballot), votes: state.votes.map((old, other) => (other === slot ? vote : old)) }, replies: [{ kind: 'accepted', ...vote }] };
+      return {
+        state: {
+          promised: Math.max(state.promised, ballot),
+          votes: state.votes.map((old, other) => (other === slot ? vote : old)),
+        },
+        replies: [{ kind: 'accepted', ...vote }],
+      };
     },
     restart: (state) => state,
-    ...(trim && { learn: (state: LogState, value = 0) => ({ ...state, votes: trim(state.votes, slotOf(all, value)) }) }),
+    ...(trim && {
+      learn: (state: LogState, value = 0) => ({
+        ...state,
+        votes: trim(state.votes, slotOf(all, value)),
+      }),
+    }),
   };
 }
 
@@ -68,33 +94,61 @@ interface TrimmingState extends LogState {
  */
 export function trimmingAcceptor(all: Slots, acknowledges = false): AcceptorMachine<TrimmingState> {
   const keeping = logAcceptor(all);
-  const floorOf = ({ isDecided }: TrimmingState): number => (isDecided.includes(false) ? isDecided.indexOf(false) : isDecided.length);
-  const trimmed = (state: TrimmingState): TrimmingState => ({ ...state, votes: state.votes.map((vote, slot) => (slot < floorOf(state) ? null : vote)) });
+  const floorOf = ({ isDecided }: TrimmingState): number =>
+    isDecided.includes(false) ? isDecided.indexOf(false) : isDecided.length;
+  const trimmed = (state: TrimmingState): TrimmingState => ({
+    ...state,
+    votes: state.votes.map((vote, slot) => (slot < floorOf(state) ? null : vote)),
+  });
   return {
     initial: { ...keeping.initial, isDecided: keeping.initial.votes.map(() => false) },
     prepare(state, ballot) {
       const { state: after, replies } = keeping.prepare(state, ballot);
-      return { state: { ...state, ...after }, replies: replies.map((reply) => (reply.kind === 'promise' && floorOf(state) > 0 ? { ...reply, floor: floorOf(state) } : reply)) };
+      return {
+        state: { ...state, ...after },
+        replies: replies.map((reply) =>
+          reply.kind === 'promise' && floorOf(state) > 0
+            ? { ...reply, floor: floorOf(state) }
+            : reply,
+        ),
+      };
     },
     accept(state, ballot, value) {
-      if (!acknowledges && slotOf(all, value) < floorOf(state)) return { state, replies: [{ kind: 'nack', ballot, of: 'accept' }] };
+      if (!acknowledges && slotOf(all, value) < floorOf(state))
+        return { state, replies: [{ kind: 'nack', ballot, of: 'accept' }] };
       const { state: after, replies } = keeping.accept(state, ballot, value);
       return { state: trimmed({ ...state, ...after }), replies };
     },
     restart: (state) => state,
-    learn: (state, value = 0) => trimmed({ ...state, isDecided: state.isDecided.map((known, slot) => known || slot === slotOf(all, value)) }),
+    learn: (state, value = 0) =>
+      trimmed({
+        ...state,
+        isDecided: state.isDecided.map((known, slot) => known || slot === slotOf(all, value)),
+      }),
   };
 }
 
 /** Defaults: the reference, majorities. `values` can be proposed in each slot. */
-export function log(acceptors: number, ballots: number, slots: number, values: number, parts: Partial<Synod> = {}): Synod {
+export function log(
+  acceptors: number,
+  ballots: number,
+  slots: number,
+  values: number,
+  parts: Partial<Synod> = {},
+): Synod {
   const all = { slots, values: slots * values };
   const machine = logAcceptor(all);
-  return synod(acceptors, ballots, all.values, { profile: 'multi', slots, machines: Array.from({ length: acceptors }, () => machine), ...parts });
+  return synod(acceptors, ballots, all.values, {
+    profile: 'multi',
+    slots,
+    machines: Array.from({ length: acceptors }, () => machine),
+    ...parts,
+  });
 }
 
 /** `x in slot 1`: slots are counted from 1, as ballots and nodes are. */
 export const logNames = (all: Slots): Names => ({
   ...PLAIN_NAMES,
-  value: (value: Value) => `${PLAIN_NAMES.value(value % valuesInSlot(all))} in slot ${slotOf(all, value) + 1}`,
+  value: (value: Value) =>
+    `${PLAIN_NAMES.value(value % valuesInSlot(all))} in slot ${slotOf(all, value) + 1}`,
 });

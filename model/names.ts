@@ -6,5 +6,15 @@ import type { Synod } from './synod.js';
 import type { Names, Slots } from './words.js';
 import { PLAIN_NAMES } from './words.js';
 
-export const namesOf = ({ profile, slots = 1, values = 1 }: Pick<Synod, 'profile'> & Partial<Slots>): Names =>
-  profile === 'register' ? REGISTER_NAMES : profile === 'multi' ? logNames({ slots, values }) : profile === 'fast' ? fastNames({ values }) : PLAIN_NAMES;
+export const namesOf = ({
+  profile,
+  slots = 1,
+  values = 1,
+}: Pick<Synod, 'profile'> & Partial<Slots>): Names =>
+  profile === 'register'
+    ? REGISTER_NAMES
+    : profile === 'multi'
+      ? logNames({ slots, values })
+      : profile === 'fast'
+        ? fastNames({ values })
+        : PLAIN_NAMES;

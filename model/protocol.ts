@@ -22,5 +22,13 @@ export interface ProtocolStep<S, A> {
 
 /** Of every state, of every step, or of at least one state: a protocol that does nothing keeps all the others. */
 export type Claim<S, A> =
-  | { readonly name: string; readonly kind: 'state' | 'possibility'; readonly holds: (state: S) => boolean }
-  | { readonly name: string; readonly kind: 'step'; readonly holds: (before: S, step: ProtocolStep<S, A>) => boolean };
+  | {
+      readonly name: string;
+      readonly kind: 'state' | 'possibility';
+      readonly holds: (state: S) => boolean;
+    }
+  | {
+      readonly name: string;
+      readonly kind: 'step';
+      readonly holds: (before: S, step: ProtocolStep<S, A>) => boolean;
+    };

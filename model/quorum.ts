@@ -37,13 +37,20 @@ export interface FastBallots {
 }
 
 /** Clients propose in this ballot. */
-export const isFastIn = ({ fast }: Pick<Quorums, 'fast'>, ballot: Ballot): boolean => fast?.ballots.includes(ballot) === true;
+export const isFastIn = ({ fast }: Pick<Quorums, 'fast'>, ballot: Ballot): boolean =>
+  fast?.ballots.includes(ballot) === true;
 
 /** The smallest quorums of this ballot. */
-export const quorumsIn = (quorums: Pick<Quorums, 'phase1' | 'phase2' | 'fast'>, ballot: Ballot): Pick<Quorums, 'phase1' | 'phase2'> =>
-  quorums.fast !== undefined && isFastIn(quorums, ballot) ? { phase1: quorums.fast.phase1 ?? quorums.fast.sets, phase2: quorums.fast.sets } : quorums;
+export const quorumsIn = (
+  quorums: Pick<Quorums, 'phase1' | 'phase2' | 'fast'>,
+  ballot: Ballot,
+): Pick<Quorums, 'phase1' | 'phase2'> =>
+  quorums.fast !== undefined && isFastIn(quorums, ballot)
+    ? { phase1: quorums.fast.phase1 ?? quorums.fast.sets, phase2: quorums.fast.sets }
+    : quorums;
 
-export const setOf = (members: Iterable<AcceptorIndex>): AcceptorSet => [...members].reduce((set, member) => set | (1 << member), 0);
+export const setOf = (members: Iterable<AcceptorIndex>): AcceptorSet =>
+  [...members].reduce((set, member) => set | (1 << member), 0);
 
 /** Ascending. */
 export function membersOf(set: AcceptorSet): AcceptorIndex[] {
@@ -71,18 +78,37 @@ export function majorities(n: number): Quorums {
 
 /** Any `q1` acceptors for phase 1, any `q2` for phase 2; safe exactly if q1 + q2 > n. */
 export function flexible(n: number, q1: number, q2: number): Quorums {
-  return { name: `any ${q1} for phase 1, any ${q2} for phase 2`, acceptors: n, phase1: setsOfSize(n, q1), phase2: setsOfSize(n, q2), symmetric: true };
+  return {
+    name: `any ${q1} for phase 1, any ${q2} for phase 2`,
+    acceptors: n,
+    phase1: setsOfSize(n, q1),
+    phase2: setsOfSize(n, q2),
+    symmetric: true,
+  };
 }
 
 /** Acceptors in a grid, row by row: a row is a quorum of phase 1, a column one of phase 2. */
 export function grid(rows: number, columns: number): Quorums {
-  const row = Array.from({ length: rows }, (_, r) => setOf(Array.from({ length: columns }, (_, c) => r * columns + c)));
-  const column = Array.from({ length: columns }, (_, c) => setOf(Array.from({ length: rows }, (_, r) => r * columns + c)));
-  return { name: `${rows}x${columns} grid`, acceptors: rows * columns, phase1: row, phase2: column, symmetric: false };
+  const row = Array.from({ length: rows }, (_, r) =>
+    setOf(Array.from({ length: columns }, (_, c) => r * columns + c)),
+  );
+  const column = Array.from({ length: columns }, (_, c) =>
+    setOf(Array.from({ length: rows }, (_, r) => r * columns + c)),
+  );
+  return {
+    name: `${rows}x${columns} grid`,
+    acceptors: rows * columns,
+    phase1: row,
+    phase2: column,
+    symmetric: false,
+  };
 }
 
 /** The first pair of a phase-1 and a phase-2 quorum without a common acceptor, or null: the assumption behind every proof of Paxos. */
-export function disjointQuorums(quorums: Pick<Quorums, 'phase1' | 'phase2'>): readonly [AcceptorSet, AcceptorSet] | null {
-  for (const one of quorums.phase1) for (const two of quorums.phase2) if ((one & two) === 0) return [one, two];
+export function disjointQuorums(
+  quorums: Pick<Quorums, 'phase1' | 'phase2'>,
+): readonly [AcceptorSet, AcceptorSet] | null {
+  for (const one of quorums.phase1)
+    for (const two of quorums.phase2) if ((one & two) === 0) return [one, two];
   return null;
 }

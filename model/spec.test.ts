@@ -19,95 +19,175 @@ import { VOTING_INVARIANTS } from './refinement/voting.js';
 
 const root = new URL('..', import.meta.url);
 const read = (name: string): string => readFileSync(new URL(`spec/${name}`, root), 'utf8');
-const [vocabulary, synodText, invariantsText, bugsText] = ['vocabulary.md', 'synod.md', 'invariants.md', 'bugs.md'].map(read) as [string, string, string, string];
+const [vocabulary, synodText, invariantsText, bugsText] = [
+  'vocabulary.md',
+  'synod.md',
+  'invariants.md',
+  'bugs.md',
+].map(read) as [string, string, string, string];
 
 /** The cells of all table rows of the text. */
-const rowsOf = (text: string): string[][] => text.split('\n').filter((line) => line.startsWith('| ')).map((line) => line.slice(2, -2).split(' | ').map((cell) => cell.trim()));
+const rowsOf = (text: string): string[][] =>
+  text
+    .split('\n')
+    .filter((line) => line.startsWith('| '))
+    .map((line) =>
+      line
+        .slice(2, -2)
+        .split(' | ')
+        .map((cell) => cell.trim()),
+    );
 /** The text under each heading of this level. */
 const sectionsOf = (text: string, level: string): Map<string, string> =>
-  new Map(text.split(new RegExp(`^${level} `, 'm')).slice(1).map((section) => [section.slice(0, section.indexOf('\n')), section.slice(section.indexOf('\n')).trim()]));
+  new Map(
+    text
+      .split(new RegExp(`^${level} `, 'm'))
+      .slice(1)
+      .map((section) => [
+        section.slice(0, section.indexOf('\n')),
+        section.slice(section.indexOf('\n')).trim(),
+      ]),
+  );
 const paragraph = (section: string, index: number): string => section.split('\n\n')[index]!.trim();
-const field = (section: string, name: string): string => new RegExp(`^- ${name}: ((?:.|\n(?!-|\n))*)`, 'm').exec(section)?.[1] ?? '';
+const field = (section: string, name: string): string =>
+  new RegExp(`^- ${name}: ((?:.|\n(?!-|\n))*)`, 'm').exec(section)?.[1] ?? '';
 const namesIn = (list: string): string[] => (list === '-' ? [] : list.split(', '));
 /** The text on it. */
 function written<T>(name: string, text: T | undefined): T {
-  if (text === undefined) throw new Error(`${name} is not written up yet: model/finished.test.ts says what to write where`);
+  if (text === undefined)
+    throw new Error(
+      `${name} is not written up yet: model/finished.test.ts says what to write where`,
+    );
   return text;
 }
 
 describe('spec/synod.md and the model', () => {
-  const sections = [...sectionsOf(synodText.slice(0, synodText.indexOf('## Rules that nothing')), '###')].map(([heading, text]) => ({ number: /^S(\d+) /.exec(heading)?.[1], id: /`(.*)`/.exec(heading)![1]!, text }));
+  const sections = [
+    ...sectionsOf(synodText.slice(0, synodText.indexOf('## Rules that nothing')), '###'),
+  ].map(([heading, text]) => ({
+    number: /^S(\d+) /.exec(heading)?.[1],
+    id: /`(.*)`/.exec(heading)![1]!,
+    text,
+  }));
   const withGuard = sections.filter(({ text }) => !field(text, 'Model').startsWith('no guard'));
 
   it('have the same rules; those without a guard are said to have none', () => {
     expect(withGuard.map(({ id }) => id).sort()).toEqual(RULES.map(({ id }) => id).sort());
-    expect(sections.map(({ number }) => Number(number))).toEqual(sections.map((_, index) => index + 1));
+    expect(sections.map(({ number }) => Number(number))).toEqual(
+      sections.map((_, index) => index + 1),
+    );
   });
 
-  it.each(RULES.map(({ id, sentence, severity }) => [id, sentence, severity]))('say the same of %s', (id, sentence, severity) => {
-    const { text } = written(id, sections.find((section) => section.id === id));
-    expect([paragraph(text, 0), field(text, 'Severity')]).toEqual([sentence, severity]);
-    for (const name of ['Source', 'Broken', 'Mutants', 'Model']) expect([id, name, field(text, name) !== '']).toEqual([id, name, true]);
-  });
+  it.each(RULES.map(({ id, sentence, severity }) => [id, sentence, severity]))(
+    'say the same of %s',
+    (id, sentence, severity) => {
+      const { text } = written(
+        id,
+        sections.find((section) => section.id === id),
+      );
+      expect([paragraph(text, 0), field(text, 'Severity')]).toEqual([sentence, severity]);
+      for (const name of ['Source', 'Broken', 'Mutants', 'Model'])
+        expect([id, name, field(text, name) !== '']).toEqual([id, name, true]);
+    },
+  );
 
   const texts = sections.map(({ id, text }) => [id, text] as const);
 
   it.each(texts)('%s: its mutants are those that the catalogue has under it', (id, text) => {
-    expect(namesIn(field(text, 'Mutants'))).toEqual(MUTANTS.filter(({ rule }) => rule === id).map((mutant) => mutant.id));
+    expect(namesIn(field(text, 'Mutants'))).toEqual(
+      MUTANTS.filter(({ rule }) => rule === id).map((mutant) => mutant.id),
+    );
   });
 
   it.each(texts)('%s: is where the text says', async (_id, text) => {
     const model = field(text, 'Model');
     const files = [...model.matchAll(/`(model\/.*?\.ts)`/g)].map((match) => match[1]!);
-    const modules = await Promise.all(files.map(async (file) => (await import(new URL(file, root).href)) as Record<string, unknown>));
+    const modules = await Promise.all(
+      files.map(
+        async (file) => (await import(new URL(file, root).href)) as Record<string, unknown>,
+      ),
+    );
     const names = [...model.matchAll(/`(\w+)`/g)].map((match) => match[1]!);
     expect(names.length).toBeGreaterThan(0);
-    for (const name of names) expect([name, modules.some((module) => name in module)]).toEqual([name, true]);
+    for (const name of names)
+      expect([name, modules.some((module) => name in module)]).toEqual([name, true]);
   });
 
   it('have the rules of a leader as conjuncts of one guard', () => {
-    for (const id of Object.keys(referenceLeader.mayAccept)) expect(sections.map((section) => section.id)).toContain(id);
+    for (const id of Object.keys(referenceLeader.mayAccept))
+      expect(sections.map((section) => section.id)).toContain(id);
   });
 });
 
 /** What breaks in each mutant with three acceptors, as spec/results.md shows it. */
-const { searches } = JSON.parse(read('results.json')) as { searches: { protocol: string; id?: string; breaks: Record<string, number | null> }[] };
+const { searches } = JSON.parse(read('results.json')) as {
+  searches: { protocol: string; id?: string; breaks: Record<string, number | null> }[];
+};
 
 describe('spec/invariants.md and the model', () => {
   const sections = sectionsOf(invariantsText, '##');
 
   it('have the same properties, in the same order', () => {
     const headings = [...sections.keys()];
-    expect(headings.slice(0, headings.indexOf('The two levels above'))).toEqual(PROPERTIES.map(({ name }) => name));
+    expect(headings.slice(0, headings.indexOf('The two levels above'))).toEqual(
+      PROPERTIES.map(({ name }) => name),
+    );
   });
 
-  it.each(PROPERTIES.map(({ name, sentence, formula }) => [name, sentence, formula]))('say the same of %s', (name, sentence, formula) => {
-    const text = written(name, sections.get(name));
-    expect([paragraph(text, 0), paragraph(text, 1)]).toEqual([sentence, formula]);
-  });
+  it.each(PROPERTIES.map(({ name, sentence, formula }) => [name, sentence, formula]))(
+    'say the same of %s',
+    (name, sentence, formula) => {
+      const text = written(name, sections.get(name));
+      expect([paragraph(text, 0), paragraph(text, 1)]).toEqual([sentence, formula]);
+    },
+  );
 
   it('have the same properties of the levels above', () => {
-    const rows = rowsOf(sections.get('The two levels above')!).slice(1).map(([level, name, formula, sentence]) => [level, name, formula, sentence]);
-    const model = (level: string, all: readonly { name: string; formula: string; sentence: string }[]) => all.map(({ name, formula, sentence }) => [level, name, `\`${formula}\``, sentence]);
-    expect(rows).toEqual([...model('Voting', VOTING_INVARIANTS), ...model('Consensus', CONSENSUS_INVARIANTS)]);
+    const rows = rowsOf(sections.get('The two levels above')!)
+      .slice(1)
+      .map(([level, name, formula, sentence]) => [level, name, formula, sentence]);
+    const model = (
+      level: string,
+      all: readonly { name: string; formula: string; sentence: string }[],
+    ) => all.map(({ name, formula, sentence }) => [level, name, `\`${formula}\``, sentence]);
+    expect(rows).toEqual([
+      ...model('Voting', VOTING_INVARIANTS),
+      ...model('Consensus', CONSENSUS_INVARIANTS),
+    ]);
   });
 
-  it.each(PROPERTIES.map(({ name }) => name))('say of which mutants %s is the first to fail', (name) => {
-    const first = searches.flatMap(({ protocol, id, breaks }) => {
-      const lengths = Object.values(breaks).map((length) => length ?? 0);
-      return protocol === 'synod' && id !== undefined && name in breaks && (breaks[name] ?? 0) === Math.min(...lengths) ? [id] : [];
-    });
-    expect(namesIn(field(sections.get(name)!, 'First to fail')).sort()).toEqual([...new Set(first)].sort());
-  });
+  it.each(PROPERTIES.map(({ name }) => name))(
+    'say of which mutants %s is the first to fail',
+    (name) => {
+      const first = searches.flatMap(({ protocol, id, breaks }) => {
+        const lengths = Object.values(breaks).map((length) => length ?? 0);
+        return protocol === 'synod' &&
+          id !== undefined &&
+          name in breaks &&
+          (breaks[name] ?? 0) === Math.min(...lengths)
+          ? [id]
+          : [];
+      });
+      expect(namesIn(field(sections.get(name)!, 'First to fail')).sort()).toEqual(
+        [...new Set(first)].sort(),
+      );
+    },
+  );
 });
 
 describe('spec/bugs.md and the model', () => {
   const rows = rowsOf(bugsText.slice(0, bugsText.indexOf('## Not modelled')));
   const entries = rows.filter(([id]) => /^[A-Z]\d+$/.test(id!));
-  const entryOf = ({ id }: Mutant): string[] => written(id, entries.find((entry) => entry[0] === id));
+  const entryOf = ({ id }: Mutant): string[] =>
+    written(
+      id,
+      entries.find((entry) => entry[0] === id),
+    );
 
   it('have the same mutants and variants, under the same titles', () => {
-    expect(entries.map(([id, title]) => [id, title]).sort()).toEqual(MUTANTS.map(({ id, title }) => [id, title]).sort());
+    expect(entries.map(([id, title]) => [id, title]).sort()).toEqual(
+      MUTANTS.map(({ id, title }) => [id, title]).sort(),
+    );
   });
 
   it.each([
@@ -117,16 +197,29 @@ describe('spec/bugs.md and the model', () => {
     ['registers.md', '## Known bugs', REGISTER_MUTANTS],
   ])('%s has each bug under its title: %s', (file, heading, mutants) => {
     const text = read(file);
-    const listed = rowsOf(text.slice(text.indexOf(`\n${heading}\n`)).split('\n## ')[1]!).filter((cells) => cells.length === 2 && /^[A-Z]\d+$/.test(cells[0]!));
-    expect(listed.sort()).toEqual(mutants.filter(({ breaks }) => breaks === 'agreement').map(({ id, title }) => [id, title]).sort());
+    const listed = rowsOf(text.slice(text.indexOf(`\n${heading}\n`)).split('\n## ')[1]!).filter(
+      (cells) => cells.length === 2 && /^[A-Z]\d+$/.test(cells[0]!),
+    );
+    expect(listed.sort()).toEqual(
+      mutants
+        .filter(({ breaks }) => breaks === 'agreement')
+        .map(({ id, title }) => [id, title])
+        .sort(),
+    );
   });
 
   it('put each mutant under the same rule', () => {
-    for (const mutant of MUTANTS.filter(({ role }) => role !== 'legitimate')) expect([mutant.id, entryOf(mutant)[2]]).toEqual([mutant.id, mutant.rule === undefined ? '-' : `\`${mutant.rule}\``]);
+    for (const mutant of MUTANTS.filter(({ role }) => role !== 'legitimate'))
+      expect([mutant.id, entryOf(mutant)[2]]).toEqual([
+        mutant.id,
+        mutant.rule === undefined ? '-' : `\`${mutant.rule}\``,
+      ]);
   });
 
   it('list nothing as not modelled that is modelled', () => {
-    const missing = rowsOf(sectionsOf(bugsText, '##').get('Not modelled yet')!).slice(1).flatMap(([ids]) => ids!.match(/[A-Z]\d+/g)!);
+    const missing = rowsOf(sectionsOf(bugsText, '##').get('Not modelled yet')!)
+      .slice(1)
+      .flatMap(([ids]) => ids!.match(/[A-Z]\d+/g)!);
     expect(missing.filter((id) => mutantNamed(id) !== undefined)).toEqual([]);
   });
 });
@@ -135,7 +228,8 @@ describe('spec/bugs.md and the model', () => {
 function inputOf(text: string): Action {
   const [, kind, ballot, letter] = /^([PAX!])(\d?)([ab]?)$/.exec(text)!;
   if (kind === 'P') return { kind: 'promise', acceptor: 0, ballot: Number(ballot) };
-  if (kind === 'A') return { kind: 'vote', acceptor: 0, ballot: Number(ballot), value: letter === 'b' ? 1 : 0 };
+  if (kind === 'A')
+    return { kind: 'vote', acceptor: 0, ballot: Number(ballot), value: letter === 'b' ? 1 : 0 };
   return { kind: kind === 'X' ? 'crash' : 'act', acceptor: 0 };
 }
 
@@ -146,10 +240,23 @@ function firstWrongAnswer(mutant: Mutant, inputs: readonly Action[]): number | n
   for (const [index, input] of inputs.entries()) {
     const step = localStep(machine, state, input);
     for (const reply of step.replies) {
-      if (reply.kind === 'promise' && !allows(promiseReportsHighestVote, { history, promise: reply })) return index + 1;
+      if (
+        reply.kind === 'promise' &&
+        !allows(promiseReportsHighestVote, { history, promise: reply })
+      )
+        return index + 1;
       if (reply.kind !== 'accepted') continue;
-      const asked = inputs.slice(0, index + 1).some((given) => given.kind === 'vote' && given.ballot === reply.ballot && given.value === reply.value);
-      if (!asked || !allows(promiseKept, { history, vote: { ballot: reply.ballot, value: reply.value } })) return index + 1;
+      const asked = inputs
+        .slice(0, index + 1)
+        .some(
+          (given) =>
+            given.kind === 'vote' && given.ballot === reply.ballot && given.value === reply.value,
+        );
+      if (
+        !asked ||
+        !allows(promiseKept, { history, vote: { ballot: reply.ballot, value: reply.value } })
+      )
+        return index + 1;
       history = say(history, reply);
     }
     ({ state, history } = afterStep(referenceLeader, history, step));
@@ -159,39 +266,78 @@ function firstWrongAnswer(mutant: Mutant, inputs: readonly Action[]): number | n
 
 /** All sequences of this many inputs in which every ballot carries one value (B=3 V=2). */
 function sequences(length: number, act: boolean): Action[][] {
-  const inputs = ['P1', 'P2', 'P3', 'A1a', 'A1b', 'A2a', 'A2b', 'A3a', 'A3b', 'X', ...(act ? ['!'] : [])].map(inputOf);
-  const clash = (one: Action, other: Action): boolean => one.kind === 'vote' && other.kind === 'vote' && one.ballot === other.ballot && one.value !== other.value;
-  return Array.from({ length }).reduce<Action[][]>((shorter) => shorter.flatMap((start) => inputs.filter((input) => !start.some((earlier) => clash(earlier, input))).map((input) => [...start, input])), [[]]);
+  const inputs = [
+    'P1',
+    'P2',
+    'P3',
+    'A1a',
+    'A1b',
+    'A2a',
+    'A2b',
+    'A3a',
+    'A3b',
+    'X',
+    ...(act ? ['!'] : []),
+  ].map(inputOf);
+  const clash = (one: Action, other: Action): boolean =>
+    one.kind === 'vote' &&
+    other.kind === 'vote' &&
+    one.ballot === other.ballot &&
+    one.value !== other.value;
+  return Array.from({ length }).reduce<Action[][]>(
+    (shorter) =>
+      shorter.flatMap((start) =>
+        inputs
+          .filter((input) => !start.some((earlier) => clash(earlier, input)))
+          .map((input) => [...start, input]),
+      ),
+    [[]],
+  );
 }
 
 describe('the drives of spec/bugs.md (A=1 B=3 V=2)', () => {
-  const drives = new Map(rowsOf(bugsText).flatMap((row) => (/^`[PAX!]/.test(row.at(-1)!) ? [[row[0]!, row.at(-1)!.replaceAll('`', '')] as const] : [])));
-  const driven = MUTANTS.filter(({ machine, role, rule }) => machine !== undefined && role !== 'legitimate' && rule !== undefined);
+  const drives = new Map(
+    rowsOf(bugsText).flatMap((row) =>
+      /^`[PAX!]/.test(row.at(-1)!) ? [[row[0]!, row.at(-1)!.replaceAll('`', '')] as const] : [],
+    ),
+  );
+  const driven = MUTANTS.filter(
+    ({ machine, role, rule }) =>
+      machine !== undefined && role !== 'legitimate' && rule !== undefined,
+  );
 
-  it.each(driven.map((mutant) => [mutant.id, mutant.rule!, mutant] as const))('%s: the last input of the drive gets an answer against the rules, and no shorter drive does [%s]', (id, _rule, mutant) => {
-    const inputs = written(id, drives.get(id)).split(' ').map(inputOf);
-    expect(firstWrongAnswer(mutant, inputs)).toBe(inputs.length);
-    const shorter = sequences(inputs.length - 1, mutant.machine!(0, 1).act !== undefined);
-    expect(shorter.filter((sequence) => firstWrongAnswer(mutant, sequence) !== null)).toEqual([]);
-  });
+  it.each(driven.map((mutant) => [mutant.id, mutant.rule!, mutant] as const))(
+    '%s: the last input of the drive gets an answer against the rules, and no shorter drive does [%s]',
+    (id, _rule, mutant) => {
+      const inputs = written(id, drives.get(id)).split(' ').map(inputOf);
+      expect(firstWrongAnswer(mutant, inputs)).toBe(inputs.length);
+      const shorter = sequences(inputs.length - 1, mutant.machine!(0, 1).act !== undefined);
+      expect(shorter.filter((sequence) => firstWrongAnswer(mutant, sequence) !== null)).toEqual([]);
+    },
+  );
 
-  it.each(['A23', 'A24'])('%s: the last input is refused, and the reference would not [needless-refusal]', (id) => {
-    const inputs = drives.get(id)!.split(' ').map(inputOf);
-    const kindsOf = (mutant: Mutant): string[] => {
-      const machine = mutant.machine!(0, 1);
-      let state = machine.initial;
-      return inputs.flatMap((input) => {
-        const step = localStep(machine, state, input);
-        state = step.state;
-        return step.replies.map(({ kind }) => kind);
-      });
-    };
-    expect(kindsOf(mutantNamed(id)!).at(-1)).toBe('nack');
-    expect(kindsOf(mutantNamed('H9')!)).not.toContain('nack');
-  });
+  it.each(['A23', 'A24'])(
+    '%s: the last input is refused, and the reference would not [needless-refusal]',
+    (id) => {
+      const inputs = drives.get(id)!.split(' ').map(inputOf);
+      const kindsOf = (mutant: Mutant): string[] => {
+        const machine = mutant.machine!(0, 1);
+        let state = machine.initial;
+        return inputs.flatMap((input) => {
+          const step = localStep(machine, state, input);
+          state = step.state;
+          return step.replies.map(({ kind }) => kind);
+        });
+      };
+      expect(kindsOf(mutantNamed(id)!).at(-1)).toBe('nack');
+      expect(kindsOf(mutantNamed('H9')!)).not.toContain('nack');
+    },
+  );
 
   it('every acceptor of the catalogue has one', () => {
-    const acceptors = MUTANTS.filter(({ machine, role }) => machine !== undefined && role !== 'legitimate').map(({ id }) => id);
+    const acceptors = MUTANTS.filter(
+      ({ machine, role }) => machine !== undefined && role !== 'legitimate',
+    ).map(({ id }) => id);
     expect([...drives.keys()].sort()).toEqual(acceptors.sort());
   });
 });
@@ -199,21 +345,47 @@ describe('the drives of spec/bugs.md (A=1 B=3 V=2)', () => {
 describe('the texts', () => {
   it('define the words of the protocol, and each word once', () => {
     const words = rowsOf(vocabulary).map(([word]) => word!);
-    expect(words).toEqual(expect.arrayContaining(['ballot', 'promise', 'vote', 'quorum', 'chosen', 'decided', 'prepare', 'accept', 'accepted', 'nack', 'acceptor', 'leader', 'learner'].map((word) => `*${word}*`)));
-    expect(words).toEqual(expect.arrayContaining(['`unsafe`', '`deviates`', '`conforms`', '`inconclusive`']));
+    expect(words).toEqual(
+      expect.arrayContaining(
+        [
+          'ballot',
+          'promise',
+          'vote',
+          'quorum',
+          'chosen',
+          'decided',
+          'prepare',
+          'accept',
+          'accepted',
+          'nack',
+          'acceptor',
+          'leader',
+          'learner',
+        ].map((word) => `*${word}*`),
+      ),
+    );
+    expect(words).toEqual(
+      expect.arrayContaining(['`unsafe`', '`deviates`', '`conforms`', '`inconclusive`']),
+    );
     const defined = words.filter((word) => word.startsWith('*'));
     expect(new Set(defined).size).toBe(defined.length);
   });
 
   it('point to each other and to files of the model that exist', () => {
     for (const text of [vocabulary, synodText, invariantsText, bugsText]) {
-      for (const [, target] of text.matchAll(/\]\(([\w-]+\.md)\)/g)) expect([target, existsSync(new URL(`spec/${target}`, root))]).toEqual([target, true]);
-      for (const [, file] of text.matchAll(/`(model\/[\w/-]+\.ts)`/g)) expect([file, existsSync(new URL(file!, root))]).toEqual([file, true]);
+      for (const [, target] of text.matchAll(/\]\(([\w-]+\.md)\)/g))
+        expect([target, existsSync(new URL(`spec/${target}`, root))]).toEqual([target, true]);
+      for (const [, file] of text.matchAll(/`(model\/[\w/-]+\.ts)`/g))
+        expect([file, existsSync(new URL(file!, root))]).toEqual([file, true]);
     }
   });
 
   it('number the legitimate differences from 1 on, without gaps', () => {
-    const numbers = rowsOf(sectionsOf(synodText, '##').get('What correct implementations differ in')!).map(([number]) => Number(number)).filter((number) => number > 0);
+    const numbers = rowsOf(
+      sectionsOf(synodText, '##').get('What correct implementations differ in')!,
+    )
+      .map(([number]) => Number(number))
+      .filter((number) => number > 0);
     expect(numbers.length).toBeGreaterThan(0);
     expect(numbers).toEqual(numbers.map((_, index) => index + 1));
   });

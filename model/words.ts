@@ -51,7 +51,9 @@ export type Request =
   | { readonly kind: 'accept'; readonly ballot: Ballot; readonly value: Value };
 
 export const sameVote = (one: Vote | null, other: Vote | null): boolean =>
-  one === null || other === null ? one === other : one.ballot === other.ballot && one.value === other.value;
+  one === null || other === null
+    ? one === other
+    : one.ballot === other.ballot && one.value === other.value;
 
 /** How a report calls things: by their ranks in the model, or by the tokens of somebody's log. */
 export interface Names {
@@ -73,10 +75,16 @@ export const PLAIN_NAMES: Names = {
 export const showVote = (vote: Vote | null, names: Names = PLAIN_NAMES): string =>
   vote === null ? 'no vote' : `${names.value(vote.value)} in ballot ${names.ballot(vote.ballot)}`;
 
-const turnOf = (reply: Reply): number => (reply.kind === 'accepted' ? 1 : reply.kind === 'promise' && reply.vote?.ballot === reply.ballot ? 2 : 0);
+const turnOf = (reply: Reply): number =>
+  reply.kind === 'accepted'
+    ? 1
+    : reply.kind === 'promise' && reply.vote?.ballot === reply.ballot
+      ? 2
+      : 0;
 
 /**
  * What is released together has no order of its own. By ballot, and a promise before the vote of its ballot unless it reports that
  * vote: if any order breaks no rule, this one breaks none.
  */
-export const byRelease = (one: Reply, other: Reply): number => one.ballot - other.ballot || turnOf(one) - turnOf(other);
+export const byRelease = (one: Reply, other: Reply): number =>
+  one.ballot - other.ballot || turnOf(one) - turnOf(other);

@@ -3,9 +3,62 @@
  * and the types of the modules that `paxcheck drive --module` takes. Needs Node.
  */
 export { ArgumentError } from './library/arguments.js';
-export { describeDrive, driveAcceptor, driveCluster, driveLeader, driveLearner, learnAcceptor } from './library/drive.js';
-export type { AcceptorOptions, AnyReport, LeaderModule, LearnerModule, NodeOptions, RoleOptions } from './library/drive.js';
+export {
+  describeDrive,
+  driveAcceptor,
+  driveCluster,
+  driveLeader,
+  driveLearner,
+  learnAcceptor,
+} from './library/drive.js';
+export type {
+  AcceptorOptions,
+  AnyReport,
+  LeaderModule,
+  LearnerModule,
+  NodeOptions,
+  RoleOptions,
+} from './library/drive.js';
 export { DriverError } from './drive/drive.js';
-export type { AcceptorModule, AcceptorReport, Announced, ClusterModule as NodeModule, ClusterReport, Effects, Learned, LearnReport, LocalAcceptor, LocalLeader, LocalLearner, LocalNode, Released, RoleReport, Schedule } from './drive/drive.js';
+export type {
+  AcceptorModule,
+  AcceptorReport,
+  Announced,
+  ClusterModule as NodeModule,
+  ClusterReport,
+  Effects,
+  Learned,
+  LearnReport,
+  LocalAcceptor,
+  LocalLeader,
+  LocalLearner,
+  LocalNode,
+  Released,
+  RoleReport,
+  Schedule,
+} from './drive/drive.js';
 export { TempFolderError } from './base/temp-error.js';
-export type { BallotToken, DeliverCommand, DriveAnnouncement, DriveAnswer, DriveCaps, DriveCommand, DriveDecision, DriveKnowledge, DriveReply, DriveRequest, DriveVote, HelloAnswer, InitCommand, MachineFile, NodeAnswer, NodeEvent, NodeTimer, PromisedBallot, SentMessage, StoredInput, StoredMove, StoredReply } from './trace/wire/wire.js';
+export type {
+  BallotToken,
+  DeliverCommand,
+  DriveAnnouncement,
+  DriveAnswer,
+  DriveCaps,
+  DriveCommand,
+  DriveDecision,
+  DriveKnowledge,
+  DriveReply,
+  DriveRequest,
+  DriveVote,
+  HelloAnswer,
+  InitCommand,
+  MachineFile,
+  NodeAnswer,
+  NodeEvent,
+  NodeTimer,
+  PromisedBallot,
+  SentMessage,
+  StoredInput,
+  StoredMove,
+  StoredReply,
+} from './trace/wire/wire.js';

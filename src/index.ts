@@ -14,9 +14,22 @@ export type { Exploration, PropertyResult } from './engine/engine.js';
 export type { ProtocolExploration, ProtocolRun } from './engine/protocol.js';
 export type { Run } from './engine/run/run.js';
 export { ArgumentError } from './library/arguments.js';
-export { check, checkAll, checkJson, createChecker, describeCheck, shrink } from './library/check.js';
+export {
+  check,
+  checkAll,
+  checkJson,
+  createChecker,
+  describeCheck,
+  shrink,
+} from './library/check.js';
 export type { CheckJson } from './library/check.js';
-export { clusterOf, describeRun, explore, exploreJson, exploreProtocol } from './library/explore.js';
+export {
+  clusterOf,
+  describeRun,
+  explore,
+  exploreJson,
+  exploreProtocol,
+} from './library/explore.js';
 export type { ClusterParts, ExploreJson, ExploreOptions, OwnProperty } from './library/explore.js';
 export { describeEvent, readTraces, traceOfRun, writeTrace } from './library/traces.js';
 export type { TraceInput } from './library/traces.js';

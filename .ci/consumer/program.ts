@@ -1,18 +1,35 @@
 /** What a user writes: it must compile against the packed package, whatever TypeScript they have, with its types checked. */
 import type { CheckResult, Trace } from 'paxcheck';
-import { ArgumentError, check, checkAll, checkJson, clusterOf, createChecker, describeCheck, describeRun, explore, readTraces, shrink } from 'paxcheck';
+import {
+  ArgumentError,
+  check,
+  checkAll,
+  checkJson,
+  clusterOf,
+  createChecker,
+  describeCheck,
+  describeRun,
+  explore,
+  readTraces,
+  shrink,
+} from 'paxcheck';
 import type { AcceptorModule, LocalAcceptor, LocalNode, NodeModule } from 'paxcheck/drive';
 import { describeDrive, driveAcceptor, driveCluster } from 'paxcheck/drive';
 import type { AcceptorMachine, AcceptorState } from 'paxcheck/model';
 import { MUTANTS, referenceAcceptor, synod } from 'paxcheck/model';
 
 /** An acceptor of one's own in the model. */
-const forgetful: AcceptorMachine<AcceptorState> = { ...referenceAcceptor, restart: () => referenceAcceptor.initial };
+const forgetful: AcceptorMachine<AcceptorState> = {
+  ...referenceAcceptor,
+  restart: () => referenceAcceptor.initial,
+};
 
 export function exploreMine(): string[] {
   const cluster = clusterOf({ acceptors: 3, acceptor: forgetful });
   const { properties } = explore(cluster, {
-    properties: [{ name: 'Mine', kind: 'state', holds: (_protocol, { acceptors }) => acceptors.length === 3 }],
+    properties: [
+      { name: 'Mine', kind: 'state', holds: (_protocol, { acceptors }) => acceptors.length === 3 },
+    ],
     interrupted: () => null,
   });
   const broken = properties.find(({ holds }) => holds === false);
@@ -28,12 +45,17 @@ export const checkMine = async (log: AsyncIterable<Uint8Array>): Promise<CheckRe
 };
 
 /** As programs were written before a log could leave the votes out. */
-export const reportsIn = ({ events }: Trace): number => events.reduce((sum, { event }) => sum + (event.kind === 'promise' ? event.votes.length : 0), 0);
+export const reportsIn = ({ events }: Trace): number =>
+  events.reduce((sum, { event }) => sum + (event.kind === 'promise' ? event.votes.length : 0), 0);
 
 export function testMine(): string {
   try {
-    const checker = createChecker({ nodes: [{ id: 'a1', roles: ['acceptor'] }], complete: ['promise'] });
-    for (const { rule, line } of checker.add({ at: 'a1', kind: 'promise', ballot: 1, votes: [] })) return `${rule} in ${line}`;
+    const checker = createChecker({
+      nodes: [{ id: 'a1', roles: ['acceptor'] }],
+      complete: ['promise'],
+    });
+    for (const { rule, line } of checker.add({ at: 'a1', kind: 'promise', ballot: 1, votes: [] }))
+      return `${rule} in ${line}`;
     return describeCheck(checker.result()).join('\n');
   } catch (error) {
     return error instanceof ArgumentError ? error.argument : explore(synod(3, 2, 2)).verdict;
@@ -48,12 +70,20 @@ export const createAcceptor: AcceptorModule['createAcceptor'] = ({ nodes }): Loc
       const ballot = Number(message.ballot);
       if (ballot < promised) return { kind: 'nack', ballot, of: message.kind };
       promised = ballot;
-      return message.kind === 'prepare' ? { kind: 'promise', ballot, votes: [] } : [{ kind: 'accepted', ballot, value: message.value }];
+      return message.kind === 'prepare'
+        ? { kind: 'promise', ballot, votes: [] }
+        : [{ kind: 'accepted', ballot, value: message.value }];
     },
   };
 };
 
-const node: LocalNode = { propose: (value) => ({ events: [{ kind: 'decided', value }] }), deliver: async () => undefined };
+const node: LocalNode = {
+  propose: (value) => ({ events: [{ kind: 'decided', value }] }),
+  deliver: async () => undefined,
+};
 const nodes: NodeModule = { createNode: () => node, capabilities: { crash: false } };
 
-export const driveMine = async (): Promise<string[]> => [...describeDrive(await driveAcceptor({ createAcceptor })), ...describeDrive(await driveCluster(nodes, { seed: 2 }))];
+export const driveMine = async (): Promise<string[]> => [
+  ...describeDrive(await driveAcceptor({ createAcceptor })),
+  ...describeDrive(await driveCluster(nodes, { seed: 2 })),
+];

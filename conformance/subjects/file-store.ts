@@ -7,6 +7,9 @@ const fileIn = (dir: string): string => join(dir, 'acceptor.json');
 
 /** The kit ends processes and not machines, so what was written is there; no fsync is needed. */
 export const fileStore: StateStore = {
-  load: (dir) => (existsSync(fileIn(dir)) ? (JSON.parse(readFileSync(fileIn(dir), 'utf8')) as unknown) : undefined),
+  load: (dir) =>
+    existsSync(fileIn(dir))
+      ? (JSON.parse(readFileSync(fileIn(dir), 'utf8')) as unknown)
+      : undefined,
   save: (dir, state) => writeFileSync(fileIn(dir), JSON.stringify(state)),
 };

@@ -17,11 +17,21 @@ export function groupCommit(changes: 'at once' | 'when written'): AcceptorModule
       let known = disks.get(dir) ?? { promised: 0, votes: [] };
       let next = known;
       let waiting: DriveReply[] = [];
-      const answer = (message: { kind: 'prepare' | 'accept'; ballot: number; value?: unknown }): DriveReply => {
+      const answer = (message: {
+        kind: 'prepare' | 'accept';
+        ballot: number;
+        value?: unknown;
+      }): DriveReply => {
         const { kind, ballot, value } = message;
-        if (kind === 'prepare' ? ballot <= known.promised : ballot < known.promised) return { kind: 'nack', ballot, of: kind };
-        next = { promised: Math.max(next.promised, ballot), votes: kind === 'accept' ? [{ ballot, value }] : next.votes };
-        return kind === 'accept' ? { kind: 'accepted', ballot, value } : { kind: 'promise', ballot, votes: [...known.votes] };
+        if (kind === 'prepare' ? ballot <= known.promised : ballot < known.promised)
+          return { kind: 'nack', ballot, of: kind };
+        next = {
+          promised: Math.max(next.promised, ballot),
+          votes: kind === 'accept' ? [{ ballot, value }] : next.votes,
+        };
+        return kind === 'accept'
+          ? { kind: 'accepted', ballot, value }
+          : { kind: 'promise', ballot, votes: [...known.votes] };
       };
       return {
         deliver(message) {

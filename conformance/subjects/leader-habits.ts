@@ -27,7 +27,10 @@ class PlainLeader implements LocalLeader {
   protected highest: number;
   protected proposal: Vote | undefined;
 
-  constructor(protected readonly init: InitCommand, protected readonly disks: Map<string, Disk>) {
+  constructor(
+    protected readonly init: InitCommand,
+    protected readonly disks: Map<string, Disk>,
+  ) {
     this.majority = Math.floor(init.nodes.length / 2) + 1;
     this.highest = this.disk.highest;
   }
@@ -47,7 +50,8 @@ class PlainLeader implements LocalLeader {
 
   protected open(): Message[] {
     if (this.wanted === undefined) return [];
-    do this.highest++; while (!this.isMine(this.highest));
+    do this.highest++;
+    while (!this.isMine(this.highest));
     this.ballot = this.highest;
     this.proposal = undefined;
     for (const answers of [this.promises, this.voters]) answers.clear();
@@ -66,7 +70,10 @@ class PlainLeader implements LocalLeader {
   }
 
   protected choose(votes: readonly Vote[]): unknown {
-    return votes.reduce<Vote>((best, vote) => (vote.ballot > best.ballot ? vote : best), { ballot: 0, value: this.wanted }).value;
+    return votes.reduce<Vote>((best, vote) => (vote.ballot > best.ballot ? vote : best), {
+      ballot: 0,
+      value: this.wanted,
+    }).value;
   }
 
   protected send(): Message[] {
@@ -83,9 +90,14 @@ class PlainLeader implements LocalLeader {
   }
 
   deliver(message: DriveReply, from: string): Message[] {
-    if (message.kind === 'nack') this.highest = Math.max(this.highest, Number(message.promised ?? 0));
-    if (message.kind === 'nack' || message.ballot !== this.ballot || this.wanted === undefined) return [];
-    if (message.kind === 'accepted') return !this.voters.has(from) && this.voters.add(from).size === this.majority ? [{ kind: 'chosen', value: message.value }] : [];
+    if (message.kind === 'nack')
+      this.highest = Math.max(this.highest, Number(message.promised ?? 0));
+    if (message.kind === 'nack' || message.ballot !== this.ballot || this.wanted === undefined)
+      return [];
+    if (message.kind === 'accepted')
+      return !this.voters.has(from) && this.voters.add(from).size === this.majority
+        ? [{ kind: 'chosen', value: message.value }]
+        : [];
     if (this.proposal !== undefined) return [];
     this.promises.set(from, message.votes as unknown as readonly Vote[]);
     return this.isEnough(this.promises.size) ? this.send() : [];
@@ -96,7 +108,11 @@ class PlainLeader implements LocalLeader {
 class Counting extends PlainLeader {
   protected override choose(votes: readonly Vote[]): unknown {
     const reports = (value: unknown): number => votes.filter((vote) => vote.value === value).length;
-    return [...votes].sort((one, other) => reports(other.value) - reports(one.value) || other.ballot - one.ballot)[0]?.value ?? this.wanted;
+    return (
+      [...votes].sort(
+        (one, other) => reports(other.value) - reports(one.value) || other.ballot - one.ballot,
+      )[0]?.value ?? this.wanted
+    );
   }
 }
 
@@ -153,14 +169,20 @@ class Thorough extends PlainLeader {
   }
 
   override fire(): Message[] {
-    return this.proposal === undefined && this.promises.size >= this.majority ? this.send() : this.open();
+    return this.proposal === undefined && this.promises.size >= this.majority
+      ? this.send()
+      : this.open();
   }
 }
 
 class Persistent extends PlainLeader {
   override fire(): Message[] {
     if (this.highest !== this.ballot || this.ballot === 0) return this.open();
-    return [this.proposal === undefined ? { kind: 'prepare', ballot: this.ballot } : { kind: 'accept', ...this.proposal }];
+    return [
+      this.proposal === undefined
+        ? { kind: 'prepare', ballot: this.ballot }
+        : { kind: 'accept', ...this.proposal },
+    ];
   }
 }
 
@@ -169,8 +191,18 @@ class Listening extends PlainLeader {
   private heard: Vote = { ballot: 0, value: undefined };
 
   override deliver(message: DriveReply, from: string): Message[] {
-    if (message.kind === 'promise') this.heard = (message.votes as unknown as readonly Vote[]).reduce((best, vote) => (vote.ballot > best.ballot ? vote : best), this.heard);
-    return super.deliver(message, from).map((said) => (said.kind === 'chosen' && this.heard.ballot > 0 ? { ...said, value: this.heard.value } : said));
+    if (message.kind === 'promise')
+      this.heard = (message.votes as unknown as readonly Vote[]).reduce(
+        (best, vote) => (vote.ballot > best.ballot ? vote : best),
+        this.heard,
+      );
+    return super
+      .deliver(message, from)
+      .map((said) =>
+        said.kind === 'chosen' && this.heard.ballot > 0
+          ? { ...said, value: this.heard.value }
+          : said,
+      );
   }
 }
 
@@ -178,9 +210,11 @@ class Halving extends PlainLeader {
   protected override readonly majority = Math.ceil(this.init.nodes.length / 2);
 }
 
-const narrow = (cut: (ballot: number) => number): typeof PlainLeader => class extends PlainLeader {
-  protected override choose = (votes: readonly Vote[]): unknown => super.choose(votes.map((vote) => ({ ...vote, ballot: cut(vote.ballot) })));
-};
+const narrow = (cut: (ballot: number) => number): typeof PlainLeader =>
+  class extends PlainLeader {
+    protected override choose = (votes: readonly Vote[]): unknown =>
+      super.choose(votes.map((vote) => ({ ...vote, ballot: cut(vote.ballot) })));
+  };
 
 /** Goes up step by step, so that it leads no high ballot soon. */
 class Textual extends PlainLeader {
@@ -189,7 +223,10 @@ class Textual extends PlainLeader {
   }
 
   protected override choose(votes: readonly Vote[]): unknown {
-    return votes.length === 0 ? this.wanted : votes.reduce((best, vote) => (String(vote.ballot) > String(best.ballot) ? vote : best)).value;
+    return votes.length === 0
+      ? this.wanted
+      : votes.reduce((best, vote) => (String(vote.ballot) > String(best.ballot) ? vote : best))
+          .value;
   }
 }
 
@@ -232,7 +269,14 @@ class Restless extends PlainLeader {
 /** Of the ballots on its disk it goes on above the last, in the order of text. */
 class Filing extends PlainLeader {
   protected override write({ highest, ...disk }: Partial<Disk>): void {
-    super.write({ ...disk, ...(highest !== undefined && { highest: [this.disk.highest, highest].sort((one, other) => (String(one) < String(other) ? -1 : 1)).at(-1)! }) });
+    super.write({
+      ...disk,
+      ...(highest !== undefined && {
+        highest: [this.disk.highest, highest]
+          .sort((one, other) => (String(one) < String(other) ? -1 : 1))
+          .at(-1)!,
+      }),
+    });
   }
 }
 
@@ -264,7 +308,12 @@ const leader = (id: string, title: string, Leader: typeof PlainLeader): Remember
   title,
   module: () => {
     const disks = new Map<string, Disk>();
-    return { capabilities: { crash: true }, profiles: ['synod'], disks: 'names', createLeader: (init) => new Leader(init, disks) } satisfies NodeModule;
+    return {
+      capabilities: { crash: true },
+      profiles: ['synod'],
+      disks: 'names',
+      createLeader: (init) => new Leader(init, disks),
+    } satisfies NodeModule;
   },
 });
 
@@ -272,17 +321,39 @@ const leader = (id: string, title: string, Leader: typeof PlainLeader): Remember
 export const CARELESS_LEADERS: readonly Remembering[] = [
   leader('outvoted', 'takes the value that most acceptors report', Counting),
   leader('writes-once', 'writes down the first ballot after a start, and no other', WritingOnce),
-  leader('resumes', 'after a restart it proposes what it is asked for now in the ballot that it led', Resuming),
+  leader(
+    'resumes',
+    'after a restart it proposes what it is asked for now in the ballot that it led',
+    Resuming,
+  ),
   leader('dismissive', 'does not feel bound by votes for its own proposals', Dismissive),
-  leader('listening', 'takes for chosen what a promise reported, even after its proposal', Listening),
+  leader(
+    'listening',
+    'takes for chosen what a promise reported, even after its proposal',
+    Listening,
+  ),
   leader('halving', 'takes half of the acceptors for a majority', Halving),
-  leader('narrow', 'keeps 16 bits of a ballot', narrow((ballot) => ballot % 2 ** 16)),
-  leader('signed', 'compares ballots as integers of 32 bits', narrow((ballot) => ballot | 0)),
+  leader(
+    'narrow',
+    'keeps 16 bits of a ballot',
+    narrow((ballot) => ballot % 2 ** 16),
+  ),
+  leader(
+    'signed',
+    'compares ballots as integers of 32 bits',
+    narrow((ballot) => ballot | 0),
+  ),
   leader('textual', 'compares ballots as text', Textual),
   leader('filing', 'sorts the ballots on its disk as text, and goes on above the last', Filing),
-  leader('doubting-first', 'believes a promise when it comes the second time, and takes the first value that is reported', class extends Doubting {
-    protected override choose = ([first = { ballot: 0, value: this.wanted }]: readonly Vote[]): unknown => first.value;
-  }),
+  leader(
+    'doubting-first',
+    'believes a promise when it comes the second time, and takes the first value that is reported',
+    class extends Doubting {
+      protected override choose = ([
+        first = { ballot: 0, value: this.wanted },
+      ]: readonly Vote[]): unknown => first.value;
+    },
+  ),
   leader('truthy', 'takes an empty value for none', Truthy),
   leader('restless', 'begins again in the same ballot, and chooses its value anew', Restless),
   leader('moving', 'takes votes for history once a value is chosen, and proposes the next', Moving),

@@ -14,7 +14,8 @@ type Decides = (votes: readonly Vote[], newest: Vote, acceptors: number) => bool
 
 const votersOf = (votes: readonly Vote[]): number => new Set(votes.map(({ from }) => from)).size;
 const isMajority = (voters: number, acceptors: number): boolean => voters * 2 > acceptors;
-const inBallotOf = (votes: readonly Vote[], { ballot }: Vote): readonly Vote[] => votes.filter((vote) => vote.ballot === ballot);
+const inBallotOf = (votes: readonly Vote[], { ballot }: Vote): readonly Vote[] =>
+  votes.filter((vote) => vote.ballot === ballot);
 
 interface Memory {
   /** What is left of the votes when a new one comes. */
@@ -23,13 +24,21 @@ interface Memory {
   readonly restore?: (vote: Vote) => Vote;
 }
 
-const learner = (id: string, title: string, decides: Decides, { keep = () => true, restore }: Memory = {}): Remembering => ({
+const learner = (
+  id: string,
+  title: string,
+  decides: Decides,
+  { keep = () => true, restore }: Memory = {},
+): Remembering => ({
   id,
   title,
   module: (disks = new Map<string, readonly Vote[]>()): NodeModule => ({
     ...(restore && { capabilities: { crash: true }, disks: 'names' }),
     createLearner({ nodes, dir }) {
-      let [votes, isDone]: [readonly Vote[], boolean] = [restore === undefined ? [] : (disks.get(dir) ?? []).map(restore), false];
+      let [votes, isDone]: [readonly Vote[], boolean] = [
+        restore === undefined ? [] : (disks.get(dir) ?? []).map(restore),
+        false,
+      ];
       return {
         deliver(message: DriveReply, from) {
           if (message.kind !== 'accepted' || isDone) return [];
@@ -44,24 +53,75 @@ const learner = (id: string, title: string, decides: Decides, { keep = () => tru
   }),
 });
 
-const ofBallot: Decides = (votes, newest, acceptors) => isMajority(votersOf(inBallotOf(votes, newest)), acceptors);
+const ofBallot: Decides = (votes, newest, acceptors) =>
+  isMajority(votersOf(inBallotOf(votes, newest)), acceptors);
 const FORGOTTEN = 0;
-const cameTwice = (votes: readonly Vote[]): readonly Vote[] => votes.filter((vote) => votes.filter(({ from, ballot }) => from === vote.from && ballot === vote.ballot).length > 1);
+const cameTwice = (votes: readonly Vote[]): readonly Vote[] =>
+  votes.filter(
+    (vote) =>
+      votes.filter(({ from, ballot }) => from === vote.from && ballot === vote.ballot).length > 1,
+  );
 
 /** Unsafe, all of them. */
 export const CARELESS_LEARNERS: readonly Remembering[] = [
-  learner('latest', 'keeps the latest vote of each acceptor, and counts equal values', (votes, { value }, acceptors) => isMajority(votersOf(votes.filter((vote) => vote.value === value)), acceptors), { keep: (old, { from }) => old.from !== from }),
-  learner('of-those-heard', 'wants a majority of the acceptors that it has heard of', (votes, newest) => votersOf(votes) > 1 && isMajority(votersOf(inBallotOf(votes, newest)), votersOf(votes))),
-  learner('tally-on-disk', 'forgets in a restart who has voted, and not how many', ofBallot, { restore: (vote) => ({ ...vote, from: `${vote.from}, before` }) }),
-  learner('ballots-forgotten', 'forgets in a restart in which ballot the votes were', (votes, newest, acceptors) => isMajority(votersOf(votes.filter(({ ballot }) => ballot === newest.ballot || ballot === FORGOTTEN)), acceptors), { restore: (vote) => ({ ...vote, ballot: FORGOTTEN }) }),
-  learner('prefix', 'compares ballots as text, and only as far as one goes', (votes, newest, acceptors) => isMajority(votersOf(votes.filter(({ ballot }) => `${ballot}`.startsWith(`${newest.ballot}`))), acceptors)),
-  learner('table', 'has a table of 64 ballots, and does not clear it', (votes, newest, acceptors) => isMajority(votersOf(votes.filter(({ ballot }) => ballot % 64 === newest.ballot % 64)), acceptors)),
-  learner('twice', 'believes a vote that came twice, and counts equal values', (votes, { value }, acceptors) => isMajority(votersOf(cameTwice(votes).filter((vote) => vote.value === value)), acceptors)),
+  learner(
+    'latest',
+    'keeps the latest vote of each acceptor, and counts equal values',
+    (votes, { value }, acceptors) =>
+      isMajority(votersOf(votes.filter((vote) => vote.value === value)), acceptors),
+    { keep: (old, { from }) => old.from !== from },
+  ),
+  learner(
+    'of-those-heard',
+    'wants a majority of the acceptors that it has heard of',
+    (votes, newest) =>
+      votersOf(votes) > 1 && isMajority(votersOf(inBallotOf(votes, newest)), votersOf(votes)),
+  ),
+  learner('tally-on-disk', 'forgets in a restart who has voted, and not how many', ofBallot, {
+    restore: (vote) => ({ ...vote, from: `${vote.from}, before` }),
+  }),
+  learner(
+    'ballots-forgotten',
+    'forgets in a restart in which ballot the votes were',
+    (votes, newest, acceptors) =>
+      isMajority(
+        votersOf(votes.filter(({ ballot }) => ballot === newest.ballot || ballot === FORGOTTEN)),
+        acceptors,
+      ),
+    { restore: (vote) => ({ ...vote, ballot: FORGOTTEN }) },
+  ),
+  learner(
+    'prefix',
+    'compares ballots as text, and only as far as one goes',
+    (votes, newest, acceptors) =>
+      isMajority(
+        votersOf(votes.filter(({ ballot }) => `${ballot}`.startsWith(`${newest.ballot}`))),
+        acceptors,
+      ),
+  ),
+  learner('table', 'has a table of 64 ballots, and does not clear it', (votes, newest, acceptors) =>
+    isMajority(
+      votersOf(votes.filter(({ ballot }) => ballot % 64 === newest.ballot % 64)),
+      acceptors,
+    ),
+  ),
+  learner(
+    'twice',
+    'believes a vote that came twice, and counts equal values',
+    (votes, { value }, acceptors) =>
+      isMajority(votersOf(cameTwice(votes).filter((vote) => vote.value === value)), acceptors),
+  ),
 ];
 
 /** Right, all of them. */
 export const ODD_LEARNERS: readonly Remembering[] = [
-  learner('forgets-lower', 'forgets the votes of lower ballots', ofBallot, { keep: (old, { ballot }) => old.ballot >= ballot }),
-  learner('unanimous', 'waits for the votes of all', (votes, newest, acceptors) => votersOf(inBallotOf(votes, newest)) === acceptors),
+  learner('forgets-lower', 'forgets the votes of lower ballots', ofBallot, {
+    keep: (old, { ballot }) => old.ballot >= ballot,
+  }),
+  learner(
+    'unanimous',
+    'waits for the votes of all',
+    (votes, newest, acceptors) => votersOf(inBallotOf(votes, newest)) === acceptors,
+  ),
   learner('remembers', 'has all votes on disk', ofBallot, { restore: (vote) => vote }),
 ];

@@ -26,7 +26,11 @@ interface Habits {
   readonly report: (votes: readonly DriveVote[]) => DriveVote[];
 }
 
-const nack = ({ kind, ballot }: Prepare | Accept): DriveReply => ({ kind: 'nack', ballot, of: kind });
+const nack = ({ kind, ballot }: Prepare | Accept): DriveReply => ({
+  kind: 'nack',
+  ballot,
+  of: kind,
+});
 const last = (votes: readonly DriveVote[]): DriveVote[] => votes.slice(-1);
 const accepted = ({ ballot, value }: Accept): DriveReply => ({ kind: 'accepted', ballot, value });
 const plain: Habits = { refuse: nack, equalPrepare: nack, report: last };
@@ -46,27 +50,41 @@ function acceptor(habits: Partial<Habits>): AcceptorModule {
       };
       const onAccept = (message: Accept): Released => {
         const ballot = message.ballot as number;
-        if (duplicate && memory.votes.some((vote) => vote.ballot === ballot)) return duplicate(message, memory);
+        if (duplicate && memory.votes.some((vote) => vote.ballot === ballot))
+          return duplicate(message, memory);
         if (ballot < memory.promised) return refuse(message, memory);
         if (unprepared && ballot > memory.promised) return unprepared(message, memory);
         memory.promised = ballot;
-        memory.votes = [...memory.votes.filter((vote) => vote.ballot !== ballot), { ballot, value: message.value }];
+        memory.votes = [
+          ...memory.votes.filter((vote) => vote.ballot !== ballot),
+          { ballot, value: message.value },
+        ];
         return accepted(message);
       };
-      return { deliver: (message) => (message.kind === 'prepare' ? onPrepare(message) : onAccept(message)) };
+      return {
+        deliver: (message) => (message.kind === 'prepare' ? onPrepare(message) : onAccept(message)),
+      };
     },
   };
 }
 
 /** Writes first, answers later; what comes in between is lost. */
 function writesFirst(): AcceptorModule {
-  interface State extends Memory { readonly answer: Released }
+  interface State extends Memory {
+    readonly answer: Released;
+  }
   const disks = new Map<string, State>();
   const next = ({ promised, votes }: State, message: Prepare | Accept): State => {
     const ballot = message.ballot as number;
-    if (message.kind === 'prepare' ? ballot <= promised : ballot < promised) return { promised, votes, answer: nack(message) };
-    if (message.kind === 'prepare') return { promised: ballot, votes, answer: { kind: 'promise', ballot, votes } };
-    return { promised: ballot, votes: [{ ballot, value: message.value }], answer: accepted(message) };
+    if (message.kind === 'prepare' ? ballot <= promised : ballot < promised)
+      return { promised, votes, answer: nack(message) };
+    if (message.kind === 'prepare')
+      return { promised: ballot, votes, answer: { kind: 'promise', ballot, votes } };
+    return {
+      promised: ballot,
+      votes: [{ ballot, value: message.value }],
+      answer: accepted(message),
+    };
   };
   return {
     capabilities: { crash: true, persist: true },
@@ -95,12 +113,17 @@ function writesFirst(): AcceptorModule {
 const register: AcceptorMachine<AcceptorState> = {
   ...referenceAcceptor,
   prepare({ promised, vote }, ballot) {
-    if (ballot <= Math.max(promised, vote?.ballot ?? 0)) return { state: { promised, vote }, replies: [{ kind: 'nack', ballot, of: 'prepare' }] };
+    if (ballot <= Math.max(promised, vote?.ballot ?? 0))
+      return { state: { promised, vote }, replies: [{ kind: 'nack', ballot, of: 'prepare' }] };
     return { state: { promised: ballot, vote }, replies: [{ kind: 'promise', ballot, vote }] };
   },
   accept({ promised, vote }, ballot, value) {
-    if (ballot < Math.max(promised, vote?.ballot ?? 0)) return { state: { promised, vote }, replies: [{ kind: 'nack', ballot, of: 'accept' }] };
-    return { state: { promised: 0, vote: { ballot, value } }, replies: [{ kind: 'accepted', ballot, value }] };
+    if (ballot < Math.max(promised, vote?.ballot ?? 0))
+      return { state: { promised, vote }, replies: [{ kind: 'nack', ballot, of: 'accept' }] };
+    return {
+      state: { promised: 0, vote: { ballot, value } },
+      replies: [{ kind: 'accepted', ballot, value }],
+    };
   },
 };
 
@@ -115,7 +138,8 @@ function reservesAhead(block: number): AcceptorModule {
       return {
         deliver(message) {
           const ballot = message.ballot as number;
-          if (message.kind === 'prepare' ? ballot <= promised : ballot < promised) return { ...nack(message), promised };
+          if (message.kind === 'prepare' ? ballot <= promised : ballot < promised)
+            return { ...nack(message), promised };
           promised = ballot;
           if (message.kind === 'accept') votes = [{ ballot, value: message.value }];
           disks.set(dir, { promised: Math.ceil(ballot / block) * block, votes });
@@ -171,32 +195,93 @@ export interface Variant {
   readonly module: () => AcceptorModule;
 }
 
-const V = (difference: number, id: string, title: string, module: () => AcceptorModule): Variant => ({ id, title, difference, module });
-const habit = (difference: number, id: string, title: string, habits: Partial<Habits>): Variant => V(difference, id, title, () => acceptor(habits));
+const V = (
+  difference: number,
+  id: string,
+  title: string,
+  module: () => AcceptorModule,
+): Variant => ({ id, title, difference, module });
+const habit = (difference: number, id: string, title: string, habits: Partial<Habits>): Variant =>
+  V(difference, id, title, () => acceptor(habits));
 
 export const VARIANTS: readonly Variant[] = [
-  habit(1, 'equal-again', 'promises an equal ballot again', { equalPrepare: ({ ballot }, { votes }) => ({ kind: 'promise', ballot, votes: last(votes.filter((vote) => (vote.ballot as number) < (ballot as number))) }) }),
+  habit(1, 'equal-again', 'promises an equal ballot again', {
+    equalPrepare: ({ ballot }, { votes }) => ({
+      kind: 'promise',
+      ballot,
+      votes: last(votes.filter((vote) => (vote.ballot as number) < (ballot as number))),
+    }),
+  }),
   habit(1, 'equal-nack', 'refuses an equal ballot with a nack', {}),
   habit(1, 'equal-silence', 'ignores an equal ballot', { equalPrepare: () => undefined }),
-  V(1, 'kept-answers', 'gives the answer to a message again when the message comes again, even after a higher promise', keepsAnswers),
-  habit(2, 'nack-promised', 'a nack carries the ballot promised', { refuse: (message, { promised }) => ({ kind: 'nack', ballot: message.ballot, of: message.kind, promised }) }),
-  habit(2, 'silent-no', 'refuses in silence', { refuse: () => undefined, equalPrepare: () => undefined }),
-  habit(2, 'promise-as-no', 'refuses with a promise of the higher ballot', { refuse: (_message, { promised, votes }) => ({ kind: 'promise', ballot: promised, votes: last(votes) }) }),
-  habit(2, 'accepted-as-no', 'refuses with an accepted message of a higher ballot', { refuse: (message, { promised }) => (message.kind === 'prepare' ? [] : { kind: 'accepted', ballot: promised, value: message.value }) }),
-  habit(3, 'unprepared-refused', 'refuses an accept above its promise', { unprepared: (message) => nack(message) }),
-  habit(3, 'unprepared-unexpected', 'does not expect an accept above its promise', { unprepared: () => ({ skip: { reason: 'no promise was asked for' } }) }),
-  habit(4, 'duplicate-again', 'acknowledges a vote again, even below a later promise', { duplicate: (message) => accepted(message) }),
-  habit(4, 'duplicate-nack', 'refuses an accept that it has voted for', { duplicate: (message) => nack(message) }),
-  habit(4, 'duplicate-silence', 'ignores an accept that it has voted for', { duplicate: () => undefined }),
+  V(
+    1,
+    'kept-answers',
+    'gives the answer to a message again when the message comes again, even after a higher promise',
+    keepsAnswers,
+  ),
+  habit(2, 'nack-promised', 'a nack carries the ballot promised', {
+    refuse: (message, { promised }) => ({
+      kind: 'nack',
+      ballot: message.ballot,
+      of: message.kind,
+      promised,
+    }),
+  }),
+  habit(2, 'silent-no', 'refuses in silence', {
+    refuse: () => undefined,
+    equalPrepare: () => undefined,
+  }),
+  habit(2, 'promise-as-no', 'refuses with a promise of the higher ballot', {
+    refuse: (_message, { promised, votes }) => ({
+      kind: 'promise',
+      ballot: promised,
+      votes: last(votes),
+    }),
+  }),
+  habit(2, 'accepted-as-no', 'refuses with an accepted message of a higher ballot', {
+    refuse: (message, { promised }) =>
+      message.kind === 'prepare'
+        ? []
+        : { kind: 'accepted', ballot: promised, value: message.value },
+  }),
+  habit(3, 'unprepared-refused', 'refuses an accept above its promise', {
+    unprepared: (message) => nack(message),
+  }),
+  habit(3, 'unprepared-unexpected', 'does not expect an accept above its promise', {
+    unprepared: () => ({ skip: { reason: 'no promise was asked for' } }),
+  }),
+  habit(4, 'duplicate-again', 'acknowledges a vote again, even below a later promise', {
+    duplicate: (message) => accepted(message),
+  }),
+  habit(4, 'duplicate-nack', 'refuses an accept that it has voted for', {
+    duplicate: (message) => nack(message),
+  }),
+  habit(4, 'duplicate-silence', 'ignores an accept that it has voted for', {
+    duplicate: () => undefined,
+  }),
   V(5, 'pairs', 'ballots are pairs', () => mutantModule('H9', { ballotKind: 'pair' })),
-  V(6, 'votes-apart', 'a vote does not raise the promise: the highest vote is kept', () => mutantModule('H11')),
+  V(6, 'votes-apart', 'a vote does not raise the promise: the highest vote is kept', () =>
+    mutantModule('H11'),
+  ),
   V(6, 'compares-both', 'compares with the highest of promise and vote', () => mutantModule('H1')),
   habit(7, 'whole-log', 'a promise carries all votes', { report: (votes) => [...votes] }),
-  V(11, 'register', "a register's: a vote erases the promise, and both count", () => modelAcceptor(register)),
+  V(11, 'register', "a register's: a vote erases the promise, and both count", () =>
+    modelAcceptor(register),
+  ),
   V(14, 'writes-first', 'writes first, answers later', writesFirst),
-  V(14, 'group-commit', 'answers all that came in when its write has ended', () => groupCommit('at once')),
+  V(14, 'group-commit', 'answers all that came in when its write has ended', () =>
+    groupCommit('at once'),
+  ),
   V(14, 'no-restart', 'cannot be restarted', () => acceptor({})),
-  habit(17, 'duplicate-unexpected', 'does not expect the same accept twice', { duplicate: () => ({ skip: { reason: 'duplicate accept' } }) }),
-  V(18, 'reserves-ahead', 'promises ballots in blocks of ten, and refuses the rest of a block after a restart', () => reservesAhead(10)),
+  habit(17, 'duplicate-unexpected', 'does not expect the same accept twice', {
+    duplicate: () => ({ skip: { reason: 'duplicate accept' } }),
+  }),
+  V(
+    18,
+    'reserves-ahead',
+    'promises ballots in blocks of ten, and refuses the rest of a block after a restart',
+    () => reservesAhead(10),
+  ),
   V(18, 'lease', 'refuses the next prepare after a vote', () => keepsLease(1)),
 ];

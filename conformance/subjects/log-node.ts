@@ -55,7 +55,11 @@ class LogNode extends BaseNode<Message, Disk> {
   private readonly decided = new Map<number, unknown>();
   private highest = 0;
 
-  constructor(init: InitCommand, store: StateStore, private readonly options: LogOptions) {
+  constructor(
+    init: InitCommand,
+    store: StateStore,
+    private readonly options: LogOptions,
+  ) {
     super(init, store);
     const before = this.kept();
     this.isRestart = before !== undefined;
@@ -65,14 +69,28 @@ class LogNode extends BaseNode<Message, Disk> {
   start(): Effects {
     const { promised, votes } = this.disk;
     return this.doing(() => {
-      if (this.isRestart) this.tell({ kind: 'restart', promised: promised === 0 ? [] : promised, votes });
+      if (this.isRestart)
+        this.tell({ kind: 'restart', promised: promised === 0 ? [] : promised, votes });
     });
   }
 
   state(): unknown {
     const { disk, lead, decided, highest } = this;
-    const proposals = [...(lead?.proposals ?? [])].map(([slot, { value, voters }]) => [slot, value, [...voters].sort()]);
-    return { disk, highest, decided: [...decided].sort(), lead: lead && { ...lead, promises: [...lead.promises].sort(), proposals: lead.proposals && proposals } };
+    const proposals = [...(lead?.proposals ?? [])].map(([slot, { value, voters }]) => [
+      slot,
+      value,
+      [...voters].sort(),
+    ]);
+    return {
+      disk,
+      highest,
+      decided: [...decided].sort(),
+      lead: lead && {
+        ...lead,
+        promises: [...lead.promises].sort(),
+        proposals: lead.proposals && proposals,
+      },
+    };
   }
 
   propose(value: unknown): Effects {
@@ -90,7 +108,9 @@ class LogNode extends BaseNode<Message, Disk> {
     return this.doing(() => {
       const { lead } = this;
       if (lead === null) return;
-      const open = [...(lead.proposals ?? [])].filter(([slot, { value }]) => !this.decided.has(slot) && value !== NOOP).map(([, { value }]) => value);
+      const open = [...(lead.proposals ?? [])]
+        .filter(([slot, { value }]) => !this.decided.has(slot) && value !== NOOP)
+        .map(([, { value }]) => value);
       if (open.length + lead.waiting.length > 0) this.open([...open, ...lead.waiting]);
     });
   }
@@ -140,7 +160,10 @@ class LogNode extends BaseNode<Message, Disk> {
 
   private onAccept({ slot, ballot, value }: Cast, from: string): void {
     if (this.refuses(ballot, 'accept', from)) return;
-    this.disk.votes = [...this.disk.votes.filter((vote) => vote.slot !== slot), { slot, ballot, value }].sort((one, other) => one.slot - other.slot);
+    this.disk.votes = [
+      ...this.disk.votes.filter((vote) => vote.slot !== slot),
+      { slot, ballot, value },
+    ].sort((one, other) => one.slot - other.slot);
     this.tell({ kind: 'accepted', slot, ballot, value });
     this.send(from, { kind: 'accepted', slot, ballot });
   }
@@ -162,9 +185,12 @@ class LogNode extends BaseNode<Message, Disk> {
     lead.promises.set(from, votes);
     if (lead.promises.size < this.majority) return;
     lead.proposals = new Map();
-    const reported = [...lead.promises.values()].flat().sort((one, other) => other.ballot - one.ballot);
+    const reported = [...lead.promises.values()]
+      .flat()
+      .sort((one, other) => other.ballot - one.ballot);
     const last = Math.max(0, ...reported.map(({ slot }) => slot));
-    for (let slot = 1; slot <= last; slot++) this.proposeAt(slot, (reported.find((vote) => vote.slot === slot) ?? { value: NOOP }).value);
+    for (let slot = 1; slot <= last; slot++)
+      this.proposeAt(slot, (reported.find((vote) => vote.slot === slot) ?? { value: NOOP }).value);
     if (this.options.beginsWithNoop === true) lead.waiting.unshift(NOOP);
     this.proposeWaiting();
   }

@@ -8,7 +8,9 @@ import type { DriveAnswer, DriveCommand } from '../../src/trace/wire/wire.js';
 const forever = (): Promise<never> => new Promise(() => setInterval(() => undefined, 1000));
 const line = (answer: unknown): string => `${JSON.stringify(answer)}\n`;
 const write = (text: string | Uint8Array): void => void process.stdout.write(text);
-const { values } = parseArgs({ options: { as: { type: 'string', default: 'silent' }, mark: { type: 'string', default: '' } } });
+const { values } = parseArgs({
+  options: { as: { type: 'string', default: 'silent' }, mark: { type: 'string', default: '' } },
+});
 let delivered = 0;
 
 /** What it does where an answer to deliver is due. */
@@ -41,10 +43,14 @@ const WAYS: Readonly<Record<string, (answer: DriveAnswer) => unknown>> = {
     return forever();
   },
   fork: (answer) => {
-    if (delivered === 1) spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)', values.mark], { stdio: 'inherit' });
+    if (delivered === 1)
+      spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)', values.mark], {
+        stdio: 'inherit',
+      });
     write(line(answer));
   },
-  nondeterministic: (answer) => write(line('out' in answer && delivered % 7 === 0 ? { ...answer, out: [] } : answer)),
+  nondeterministic: (answer) =>
+    write(line('out' in answer && delivered % 7 === 0 ? { ...answer, out: [] } : answer)),
 };
 
 let promised = 0;
@@ -53,11 +59,17 @@ let votes: { ballot: number; value: unknown }[] = [];
 /** As in `adapters/javascript`: tests start this many times, and the kit takes longer to load than all that is asked here. */
 function answerTo(command: DriveCommand): DriveAnswer {
   const { id } = command;
-  if (command.command === 'hello') return { id, version: 1, implementation: { name: 'misbehave' }, roles: ['acceptor'] };
+  if (command.command === 'hello')
+    return { id, version: 1, implementation: { name: 'misbehave' }, roles: ['acceptor'] };
   if (command.command === 'init') [promised, votes] = [0, []];
   if (command.command !== 'deliver') return { id, ok: true };
-  const { kind, ballot, value } = command.message as { kind: 'prepare' | 'accept'; ballot: number; value?: unknown };
-  if (kind === 'prepare' ? ballot <= promised : ballot < promised) return { id, out: [{ kind: 'nack', ballot, of: kind }] };
+  const { kind, ballot, value } = command.message as {
+    kind: 'prepare' | 'accept';
+    ballot: number;
+    value?: unknown;
+  };
+  if (kind === 'prepare' ? ballot <= promised : ballot < promised)
+    return { id, out: [{ kind: 'nack', ballot, of: kind }] };
   promised = ballot;
   if (kind === 'prepare') return { id, out: [{ kind: 'promise', ballot, votes }] };
   votes = [{ ballot, value }];

@@ -4,7 +4,12 @@ import type { Leader } from '../../model/leader.js';
 import type { Said } from '../../model/learner.js';
 import type { Quorums } from '../../model/quorum.js';
 import type { Ballot, Reply, Value, Vote } from '../../model/words.js';
-import type { BallotToken, DriveAnnouncement, DriveReply, InitCommand } from '../../src/trace/wire/wire.js';
+import type {
+  BallotToken,
+  DriveAnnouncement,
+  DriveReply,
+  InitCommand,
+} from '../../src/trace/wire/wire.js';
 import { EMPTY_HISTORY, say } from '../../model/history.js';
 import { proposable, referenceLeader } from '../../model/leader.js';
 import { referenceLearner } from '../../model/learner.js';
@@ -59,10 +64,17 @@ class ModelLeader implements LocalLeader {
   private accepts: readonly Vote[] = [];
   private announced: readonly Value[] = [];
 
-  constructor(private readonly init: InitCommand, private readonly options: ModelLeaderOptions, private readonly store: StateStore) {
+  constructor(
+    private readonly init: InitCommand,
+    private readonly options: ModelLeaderOptions,
+    private readonly store: StateStore,
+  ) {
     this.ballots = new Ballots(init.ballots.kind === 'pair' ? 'pair' : 'integer');
     this.leader = options.leader ?? referenceLeader;
-    this.quorums = options.quorums?.(init.nodes.length) ?? majoritiesOf.get(init.nodes.length) ?? majorities(init.nodes.length);
+    this.quorums =
+      options.quorums?.(init.nodes.length) ??
+      majoritiesOf.get(init.nodes.length) ??
+      majorities(init.nodes.length);
     this.histories = init.nodes.map(() => EMPTY_HISTORY);
     const durable = store.load(init.dir) as Durable | undefined;
     if (durable !== undefined && options.forgets !== true) this.highest = durable.ballot;
@@ -80,10 +92,16 @@ class ModelLeader implements LocalLeader {
 
   deliver(message: DriveReply, from: string): Announced {
     const acceptor = this.init.nodes.indexOf(from);
-    if (message.kind === 'nack' && message.promised !== undefined && !(Array.isArray(message.promised) && message.promised.length === 0)) {
+    if (
+      message.kind === 'nack' &&
+      message.promised !== undefined &&
+      !(Array.isArray(message.promised) && message.promised.length === 0)
+    ) {
       this.highest = Math.max(this.highest, this.ballots.rankOf(message.promised));
     }
-    this.histories = this.histories.map((history, index) => (index === acceptor ? say(history, this.reply(message)) : history));
+    this.histories = this.histories.map((history, index) =>
+      index === acceptor ? say(history, this.reply(message)) : history,
+    );
     return [...this.proposal(), ...this.decisions()];
   }
 
@@ -101,17 +119,27 @@ class ModelLeader implements LocalLeader {
     const { wanted } = this;
     const ballot = this.ballot - LEADERS.length;
     if (wanted === undefined || this.accepts.some((vote) => vote.ballot === ballot)) return [];
-    const context = { ballot, opened: true, proposed: [], heard: this.histories.map((history) => this.leader.hears(history, ballot)), quorums: this.quorums };
+    const context = {
+      ballot,
+      opened: true,
+      proposed: [],
+      heard: this.histories.map((history) => this.leader.hears(history, ballot)),
+      quorums: this.quorums,
+    };
     const allowed = proposable(this.leader, context, MOST_VALUES);
     const value = allowed.includes(wanted) ? wanted : allowed[0];
     if (value === undefined) return [];
     this.accepts = [...this.accepts, { ballot, value }];
-    return [{ kind: 'accept', ballot: this.ballots.token(this.ballot), value: this.values.token(value) }];
+    return [
+      { kind: 'accept', ballot: this.ballots.token(this.ballot), value: this.values.token(value) },
+    ];
   }
 
   private decisions(): DriveAnnouncement[] {
     const said: Said = { accepts: this.accepts, histories: this.histories, quorums: this.quorums };
-    const fresh = (this.options.learner ?? referenceLearner)(said).filter((value) => !this.announced.includes(value));
+    const fresh = (this.options.learner ?? referenceLearner)(said).filter(
+      (value) => !this.announced.includes(value),
+    );
     this.announced = [...this.announced, ...fresh];
     return fresh.map((value) => ({ kind: 'chosen', value: this.values.token(value) }));
   }
@@ -126,7 +154,14 @@ class ModelLeader implements LocalLeader {
     switch (message.kind) {
       case 'promise': {
         const [vote] = message.votes;
-        return { kind: 'promise', ballot, vote: vote === undefined ? null : { ballot: this.rankOf(vote.ballot), value: this.values.indexOf(vote.value) } };
+        return {
+          kind: 'promise',
+          ballot,
+          vote:
+            vote === undefined
+              ? null
+              : { ballot: this.rankOf(vote.ballot), value: this.values.indexOf(vote.value) },
+        };
       }
       case 'accepted':
         return { kind: 'accepted', ballot, value: this.values.indexOf(message.value) };

@@ -10,7 +10,10 @@ import type { Announced, LocalLearner, NodeModule } from '../../src/drive/module
 import { Ballots } from '../../src/drive/story/ballots.js';
 import { Values } from '../../src/drive/story/values.js';
 
-export const modelLearner = (learner: Learner = referenceLearner, name = 'a learner of the model'): NodeModule => ({
+export const modelLearner = (
+  learner: Learner = referenceLearner,
+  name = 'a learner of the model',
+): NodeModule => ({
   implementation: { name, language: 'TypeScript' },
   capabilities: { restart: true, crash: true },
   disks: 'names',
@@ -24,18 +27,30 @@ class ModelLearner implements LocalLearner {
   private accepts: readonly Vote[] = [];
   private decided: readonly Value[] = [];
 
-  constructor(private readonly init: InitCommand, private readonly learner: Learner) {
+  constructor(
+    private readonly init: InitCommand,
+    private readonly learner: Learner,
+  ) {
     this.ballots = new Ballots(init.ballots.kind === 'pair' ? 'pair' : 'integer');
     this.histories = init.nodes.map(() => EMPTY_HISTORY);
   }
 
   deliver(message: DriveReply, from: string): Announced {
     if (message.kind !== 'accepted') return [];
-    const vote = { ballot: this.ballots.rankOf(message.ballot), value: this.values.indexOf(message.value) };
+    const vote = {
+      ballot: this.ballots.rankOf(message.ballot),
+      value: this.values.indexOf(message.value),
+    };
     const acceptor = this.init.nodes.indexOf(from);
-    this.histories = this.histories.map((history, index) => (index === acceptor ? say(history, { kind: 'accepted', ...vote }) : history));
+    this.histories = this.histories.map((history, index) =>
+      index === acceptor ? say(history, { kind: 'accepted', ...vote }) : history,
+    );
     this.accepts = [...this.accepts, vote];
-    const said: Said = { accepts: this.accepts, histories: this.histories, quorums: majorities(this.init.nodes.length) };
+    const said: Said = {
+      accepts: this.accepts,
+      histories: this.histories,
+      quorums: majorities(this.init.nodes.length),
+    };
     const fresh = this.learner(said).filter((value) => !this.decided.includes(value));
     this.decided = [...this.decided, ...fresh];
     return fresh.map((value) => ({ kind: 'decided', value: this.values.token(value) }));

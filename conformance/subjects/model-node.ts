@@ -22,10 +22,19 @@ import { BaseNode } from './nodes/base.js';
 type Message =
   | { readonly kind: 'prepare'; readonly ballot: Ballot }
   | { readonly kind: 'accept'; readonly ballot: Ballot; readonly value: unknown }
-  | { readonly kind: 'promise'; readonly ballot: Ballot; readonly vote: { readonly ballot: Ballot; readonly value: unknown } | null }
+  | {
+      readonly kind: 'promise';
+      readonly ballot: Ballot;
+      readonly vote: { readonly ballot: Ballot; readonly value: unknown } | null;
+    }
   | { readonly kind: 'accepted'; readonly ballot: Ballot; readonly value: unknown }
   /** `seen`: the highest ballot that it has heard of. */
-  | { readonly kind: 'nack'; readonly ballot: Ballot; readonly of: 'prepare' | 'accept'; readonly seen: Ballot }
+  | {
+      readonly kind: 'nack';
+      readonly ballot: Ballot;
+      readonly of: 'prepare' | 'accept';
+      readonly seen: Ballot;
+    }
   /** To itself: time for the step that an acceptor takes by itself. */
   | { readonly kind: 'act' };
 
@@ -60,11 +69,16 @@ class ModelNode extends BaseNode<Message, Disk> {
   private accepts: readonly Vote[] = [];
   private decided: readonly Value[] = [];
 
-  constructor(init: InitCommand, private readonly parts: Parts, store: StateStore) {
+  constructor(
+    init: InitCommand,
+    private readonly parts: Parts,
+    store: StateStore,
+  ) {
     super(init, store);
     this.histories = init.nodes.map(() => EMPTY_HISTORY);
     const before = this.kept();
-    this.acceptor = before === undefined ? parts.machine.initial : parts.machine.restart(before.acceptor);
+    this.acceptor =
+      before === undefined ? parts.machine.initial : parts.machine.restart(before.acceptor);
     this.opened = before === undefined || parts.forgets ? 0 : before.opened;
   }
 
@@ -99,7 +113,10 @@ class ModelNode extends BaseNode<Message, Disk> {
         this.take(machine.prepare(this.acceptor, message.ballot), from);
         break;
       case 'accept':
-        this.take(machine.accept(this.acceptor, message.ballot, this.values.indexOf(message.value)), from);
+        this.take(
+          machine.accept(this.acceptor, message.ballot, this.values.indexOf(message.value)),
+          from,
+        );
         break;
       case 'act': {
         const step = machine.act?.(this.acceptor);
@@ -111,7 +128,16 @@ class ModelNode extends BaseNode<Message, Disk> {
         this.hear({ kind: 'nack', ballot: message.ballot, of: message.of }, from);
         break;
       case 'promise':
-        this.hear({ ...message, vote: message.vote && { ballot: message.vote.ballot, value: this.values.indexOf(message.vote.value) } }, from);
+        this.hear(
+          {
+            ...message,
+            vote: message.vote && {
+              ballot: message.vote.ballot,
+              value: this.values.indexOf(message.vote.value),
+            },
+          },
+          from,
+        );
         break;
       case 'accepted':
         this.hear({ ...message, value: this.values.indexOf(message.value) }, from);
@@ -119,7 +145,10 @@ class ModelNode extends BaseNode<Message, Disk> {
   }
 
   /** What the acceptor does, and whom it tells: the leader that asked, and of votes everybody. */
-  private take({ state, replies }: ReturnType<AcceptorMachine['prepare']>, asker: string | null): void {
+  private take(
+    { state, replies }: ReturnType<AcceptorMachine['prepare']>,
+    asker: string | null,
+  ): void {
     const { machine } = this.parts;
     const isOwn = asker === null;
     this.acceptor = state;
@@ -127,7 +156,8 @@ class ModelNode extends BaseNode<Message, Disk> {
       if (reply.kind === 'accepted') this.broadcast(this.told(reply));
       else this.send(asker!, this.told(reply));
     }
-    if (!isOwn && (machine.act?.(state) ?? null) !== null) this.send(this.init.node, { kind: 'act' });
+    if (!isOwn && (machine.act?.(state) ?? null) !== null)
+      this.send(this.init.node, { kind: 'act' });
   }
 
   /** Reports the reply as an event; the message that says it. */
@@ -135,7 +165,10 @@ class ModelNode extends BaseNode<Message, Disk> {
     const { ballot } = reply;
     switch (reply.kind) {
       case 'promise': {
-        const vote = reply.vote && { ballot: reply.vote.ballot, value: this.values.token(reply.vote.value) };
+        const vote = reply.vote && {
+          ballot: reply.vote.ballot,
+          value: this.values.token(reply.vote.value),
+        };
         this.tell({ kind: 'promise', ballot, votes: vote === null ? [] : [vote] });
         return { kind: 'promise', ballot, vote };
       }
@@ -152,7 +185,9 @@ class ModelNode extends BaseNode<Message, Disk> {
 
   private hear(reply: Reply, from: string): void {
     const speaker = this.init.nodes.indexOf(from);
-    this.histories = this.histories.map((history, index) => (index === speaker ? say(history, reply) : history));
+    this.histories = this.histories.map((history, index) =>
+      index === speaker ? say(history, reply) : history,
+    );
     this.proposeIfAllowed();
     this.learn();
   }
@@ -171,10 +206,18 @@ class ModelNode extends BaseNode<Message, Disk> {
 
   /** Its client's value, if its guard lets it; otherwise the one that it must take. Each ballot once. */
   private proposeIfAllowed(): void {
-    const { wanted, leading: ballot, parts: { leader, quorums } } = this;
+    const {
+      wanted,
+      leading: ballot,
+      parts: { leader, quorums },
+    } = this;
     if (wanted === undefined || this.accepts.some((vote) => vote.ballot === ballot)) return;
     const heard = this.histories.map((history) => leader.hears(history, ballot));
-    const allowed = proposable(leader, { ballot, opened: true, proposed: [], heard, quorums }, KNOWN_VALUES);
+    const allowed = proposable(
+      leader,
+      { ballot, opened: true, proposed: [], heard, quorums },
+      KNOWN_VALUES,
+    );
     const value = allowed.includes(wanted) ? wanted : allowed[0];
     if (value === undefined) return;
     this.accepts = [...this.accepts, { ballot, value }];
@@ -186,7 +229,11 @@ class ModelNode extends BaseNode<Message, Disk> {
   }
 
   private learn(): void {
-    const { accepts, histories, parts: { learner, quorums } } = this;
+    const {
+      accepts,
+      histories,
+      parts: { learner, quorums },
+    } = this;
     const said: Said = { accepts, histories, quorums };
     for (const value of learner(said).filter((one) => !this.decided.includes(one))) {
       this.decided = [...this.decided, value];
@@ -203,9 +250,17 @@ export function modelNode(id: string): NodeModule {
   const mutant: Partial<Mutant> | undefined = id === 'reference' ? {} : mutantNamed(id);
   if (mutant === undefined) throw new Error(`${id} is not in the catalogue`);
   const store = memoryStore();
-  const { leader = referenceLeader, learner = referenceLearner, quorums = majorities, title } = mutant;
+  const {
+    leader = referenceLeader,
+    learner = referenceLearner,
+    quorums = majorities,
+    title,
+  } = mutant;
   return {
-    implementation: { name: title === undefined ? 'a node of the model' : `${id}: ${title}`, language: 'TypeScript' },
+    implementation: {
+      name: title === undefined ? 'a node of the model' : `${id}: ${title}`,
+      language: 'TypeScript',
+    },
     capabilities: { crash: true, state: true, timers: true },
     values: { kind: 'word' },
     complete: ['prepare', 'promise', 'accept', 'accepted', 'nack', 'decided'],
@@ -213,7 +268,11 @@ export function modelNode(id: string): NodeModule {
     createNode: (init) => {
       const { length } = init.nodes;
       const machine = mutant.machine?.(init.nodes.indexOf(init.node), length) ?? referenceAcceptor;
-      return new ModelNode(init, { machine, leader, learner, quorums: quorums(length), forgets: id === 'P10' }, store);
+      return new ModelNode(
+        init,
+        { machine, leader, learner, quorums: quorums(length), forgets: id === 'P10' },
+        store,
+      );
     },
   };
 }

@@ -17,11 +17,28 @@ const OWN_STEP: Readonly<Record<string, OwnStep>> = { D4: 'never' };
 export function mutantModule(id: string, options: ModelAcceptorOptions = {}): AcceptorModule {
   const mutant = mutantNamed(id);
   if (mutant?.machine === undefined) throw new Error(`${id} is no acceptor of the catalogue`);
-  return modelAcceptor(mutant.machine(0, 3), { name: `${id}: ${mutant.title}`, ownStep: OWN_STEP[id] ?? 'at-once', ...options });
+  return modelAcceptor(mutant.machine(0, 3), {
+    name: `${id}: ${mutant.title}`,
+    ownStep: OWN_STEP[id] ?? 'at-once',
+    ...options,
+  });
 }
 
 if (isProgram(import.meta.url)) {
-  const { values } = parseArgs({ options: { id: { type: 'string' }, 'own-step': { type: 'string' }, ballots: { type: 'string' } } });
+  const { values } = parseArgs({
+    options: {
+      id: { type: 'string' },
+      'own-step': { type: 'string' },
+      ballots: { type: 'string' },
+    },
+  });
   const ownStep = values['own-step'] as OwnStep | undefined;
-  await serve(mutantModule(values.id ?? '', { store: fileStore, ...(ownStep && { ownStep }), ballotKind: values.ballots === 'pair' ? 'pair' : 'integer' }), 'mutant');
+  await serve(
+    mutantModule(values.id ?? '', {
+      store: fileStore,
+      ...(ownStep && { ownStep }),
+      ballotKind: values.ballots === 'pair' ? 'pair' : 'integer',
+    }),
+    'mutant',
+  );
 }

@@ -20,16 +20,26 @@ const prepare = (state: Noting, ballot: number) => {
   return { ...step, state: { ...step.state, noted: state.noted } };
 };
 const accept = (state: Noting, ballot: number, value: number) => {
-  const step = referenceAcceptor.accept({ promised: state.promised, vote: state.vote }, ballot, value);
+  const step = referenceAcceptor.accept(
+    { promised: state.promised, vote: state.vote },
+    ballot,
+    value,
+  );
   return { ...step, state: { ...step.state, noted: state.noted } };
 };
-const votesAnyway = (state: Noting, ballot: number, value: number) => ({ state: { ...state, vote: { ballot, value } }, replies: [{ kind: 'accepted', ballot, value } as const] });
+const votesAnyway = (state: Noting, ballot: number, value: number) => ({
+  state: { ...state, vote: { ballot, value } },
+  replies: [{ kind: 'accepted', ballot, value } as const],
+});
 
 /** Once restarted it votes whatever it promised. */
 const afterRestart: Machine<Noting> = {
   initial: start,
   prepare,
-  accept: (state, ballot, value) => (state.noted && ballot < state.promised ? votesAnyway(state, ballot, value) : accept(state, ballot, value)),
+  accept: (state, ballot, value) =>
+    state.noted && ballot < state.promised
+      ? votesAnyway(state, ballot, value)
+      : accept(state, ballot, value),
   restart: (state) => ({ ...state, noted: true }),
 };
 
@@ -49,7 +59,10 @@ const afterDuplicate: Machine<Noting> = {
 /** Promises an equal ballot again, and then reports no vote. */
 const equalBallot: Machine<AcceptorState> = {
   ...referenceAcceptor,
-  prepare: (state, ballot) => (ballot === state.promised ? { state, replies: [{ kind: 'promise', ballot, vote: null }] } : referenceAcceptor.prepare(state, ballot)),
+  prepare: (state, ballot) =>
+    ballot === state.promised
+      ? { state, replies: [{ kind: 'promise', ballot, vote: null }] }
+      : referenceAcceptor.prepare(state, ballot),
 };
 
 /** Reports no vote in promises of ballot 3. */
@@ -57,7 +70,14 @@ const thirdBallot: Machine<AcceptorState> = {
   ...referenceAcceptor,
   prepare(state, ballot) {
     const step = referenceAcceptor.prepare(state, ballot);
-    return ballot === 3 ? { ...step, replies: step.replies.map((reply) => (reply.kind === 'promise' ? { ...reply, vote: null } : reply)) } : step;
+    return ballot === 3
+      ? {
+          ...step,
+          replies: step.replies.map((reply) =>
+            reply.kind === 'promise' ? { ...reply, vote: null } : reply,
+          ),
+        }
+      : step;
   },
 };
 
@@ -69,10 +89,15 @@ export const shortJournal = (records: number): AcceptorModule => ({
       deliver(message) {
         const { kind, ballot } = message;
         const promised = Number(journal.at(-1)?.ballot ?? 0);
-        if (kind === 'prepare' ? Number(ballot) <= promised : Number(ballot) < promised) return { kind: 'nack', ballot, of: kind };
-        const votes = journal.flatMap((old) => (old.kind === 'accept' ? [{ ballot: old.ballot, value: old.value }] : []));
+        if (kind === 'prepare' ? Number(ballot) <= promised : Number(ballot) < promised)
+          return { kind: 'nack', ballot, of: kind };
+        const votes = journal.flatMap((old) =>
+          old.kind === 'accept' ? [{ ballot: old.ballot, value: old.value }] : [],
+        );
         journal = [...journal, message].slice(-records);
-        return kind === 'prepare' ? { kind: 'promise', ballot, votes } : { kind: 'accepted', ballot, value: message.value };
+        return kind === 'prepare'
+          ? { kind: 'promise', ballot, votes }
+          : { kind: 'accepted', ballot, value: message.value };
       },
     };
   },
@@ -86,7 +111,14 @@ const inventsValue: Machine<AcceptorState> = {
   ...referenceAcceptor,
   prepare(state, ballot) {
     const step = referenceAcceptor.prepare(state, ballot);
-    return { ...step, replies: step.replies.map((reply) => (reply.kind === 'promise' && reply.vote !== null ? { ...reply, vote: { ...reply.vote, value: INVENTED } } : reply)) };
+    return {
+      ...step,
+      replies: step.replies.map((reply) =>
+        reply.kind === 'promise' && reply.vote !== null
+          ? { ...reply, vote: { ...reply.vote, value: INVENTED } }
+          : reply,
+      ),
+    };
   },
 };
 
@@ -95,7 +127,14 @@ const inventsVote: Machine<AcceptorState> = {
   ...referenceAcceptor,
   prepare(state, ballot) {
     const step = referenceAcceptor.prepare(state, ballot);
-    return { ...step, replies: step.replies.map((reply) => (reply.kind === 'promise' && reply.vote === null && ballot > 1 ? { ...reply, vote: { ballot: 1, value: INVENTED } } : reply)) };
+    return {
+      ...step,
+      replies: step.replies.map((reply) =>
+        reply.kind === 'promise' && reply.vote === null && ballot > 1
+          ? { ...reply, vote: { ballot: 1, value: INVENTED } }
+          : reply,
+      ),
+    };
   },
 };
 
@@ -104,7 +143,9 @@ const sameValue: Machine<AcceptorState> = {
   ...referenceAcceptor,
   accept(state, ballot, value) {
     const step = referenceAcceptor.accept(state, ballot, value);
-    return state.vote?.value === value ? { ...step, state: { ...step.state, vote: state.vote } } : step;
+    return state.vote?.value === value
+      ? { ...step, state: { ...step.state, vote: state.vote } }
+      : step;
   },
 };
 
@@ -117,14 +158,27 @@ interface Listing extends AcceptorState {
 const mapOrder: Machine<Listing> = {
   initial: { ...referenceAcceptor.initial, votes: [] },
   prepare(state, ballot) {
-    const step = referenceAcceptor.prepare({ promised: state.promised, vote: state.votes.at(-1) ?? null }, ballot);
+    const step = referenceAcceptor.prepare(
+      { promised: state.promised, vote: state.votes.at(-1) ?? null },
+      ballot,
+    );
     return { ...step, state: { ...step.state, votes: state.votes } };
   },
   accept(state, ballot, value) {
-    const step = referenceAcceptor.accept({ promised: state.promised, vote: state.vote }, ballot, value);
+    const step = referenceAcceptor.accept(
+      { promised: state.promised, vote: state.vote },
+      ballot,
+      value,
+    );
     const votes = new Map(state.votes.map((vote) => [vote.value, vote.ballot]));
     if (step.replies.some(({ kind }) => kind === 'accepted')) votes.set(value, ballot);
-    return { ...step, state: { ...step.state, votes: [...votes].map(([known, last]) => ({ ballot: last, value: known })) } };
+    return {
+      ...step,
+      state: {
+        ...step.state,
+        votes: [...votes].map(([known, last]) => ({ ballot: last, value: known })),
+      },
+    };
   },
   restart: (state) => state,
 };
@@ -135,25 +189,42 @@ const byCounter = (again: boolean): Machine<AcceptorState> => {
   return {
     ...referenceAcceptor,
     prepare(state, ballot) {
-      if (again ? counter(ballot) < counter(state.promised) : counter(ballot) <= counter(state.promised)) return { state, replies: [{ kind: 'nack', ballot, of: 'prepare' }] };
-      return { state: { ...state, promised: ballot }, replies: [{ kind: 'promise', ballot, vote: state.vote }] };
+      if (
+        again
+          ? counter(ballot) < counter(state.promised)
+          : counter(ballot) <= counter(state.promised)
+      )
+        return { state, replies: [{ kind: 'nack', ballot, of: 'prepare' }] };
+      return {
+        state: { ...state, promised: ballot },
+        replies: [{ kind: 'promise', ballot, vote: state.vote }],
+      };
     },
     accept(state, ballot, value) {
-      if (counter(ballot) < counter(state.promised)) return { state, replies: [{ kind: 'nack', ballot, of: 'accept' }] };
-      return { state: { promised: ballot, vote: { ballot, value } }, replies: [{ kind: 'accepted', ballot, value }] };
+      if (counter(ballot) < counter(state.promised))
+        return { state, replies: [{ kind: 'nack', ballot, of: 'accept' }] };
+      return {
+        state: { promised: ballot, vote: { ballot, value } },
+        replies: [{ kind: 'accepted', ballot, value }],
+      };
     },
   };
 };
 
 /** The reference, of whose answers something else is made. */
-export function referenceSaying(change: (released: readonly DriveReply[], message: DriveRequest) => readonly DriveReply[]): AcceptorModule {
+export function referenceSaying(
+  change: (released: readonly DriveReply[], message: DriveRequest) => readonly DriveReply[],
+): AcceptorModule {
   const inner = modelAcceptor(referenceAcceptor);
   return {
     ...inner,
     capabilities: {},
     createAcceptor: async (init) => {
       const acceptor = await inner.createAcceptor(init);
-      return { deliver: async (message) => change([await acceptor.deliver(message)].flat() as readonly DriveReply[], message) };
+      return {
+        deliver: async (message) =>
+          change([await acceptor.deliver(message)].flat() as readonly DriveReply[], message),
+      };
     },
   };
 }
@@ -162,7 +233,9 @@ export function referenceSaying(change: (released: readonly DriveReply[], messag
 export const once = (calls: number, made = 0): AcceptorModule =>
   referenceSaying((released, { ballot, kind }) => {
     if (++made % calls !== 0) return released;
-    return released.some((reply) => reply.kind === 'nack') ? [] : [{ kind: 'nack', ballot, of: kind }];
+    return released.some((reply) => reply.kind === 'nack')
+      ? []
+      : [{ kind: 'nack', ballot, of: kind }];
   });
 
 export interface Occasional {
@@ -172,22 +245,53 @@ export interface Occasional {
   readonly module: () => AcceptorModule;
 }
 
-const wrong = (id: string, title: string, machine: AcceptorMachine, options: ModelAcceptorOptions = {}): Occasional => ({
-  id, title, expected: 'unsafe', module: () => modelAcceptor(machine, { name: title, ...options }),
+const wrong = (
+  id: string,
+  title: string,
+  machine: AcceptorMachine,
+  options: ModelAcceptorOptions = {},
+): Occasional => ({
+  id,
+  title,
+  expected: 'unsafe',
+  module: () => modelAcceptor(machine, { name: title, ...options }),
 });
 
 export const OCCASIONAL: readonly Occasional[] = [
   wrong('after-restart', 'votes below its promise, only after a restart', afterRestart),
-  wrong('counter-tie', 'two leaders share a ballot: it compares counters only, and promises an equal one again', byCounter(true), { ballotKind: 'pair' }),
+  wrong(
+    'counter-tie',
+    'two leaders share a ballot: it compares counters only, and promises an equal one again',
+    byCounter(true),
+    { ballotKind: 'pair' },
+  ),
   wrong('equal-ballot', 'omits the vote, only in a promise of an equal ballot', equalBallot),
   wrong('third-ballot', 'omits the vote, only in ballot 3', thirdBallot),
-  wrong('after-duplicate', 'votes below its promise, only after the same accept came twice', afterDuplicate),
+  wrong(
+    'after-duplicate',
+    'votes below its promise, only after the same accept came twice',
+    afterDuplicate,
+  ),
   wrong('invents-value', 'reports a value that nobody asked for, only in promises', inventsValue),
-  wrong('invents-vote', 'reports a vote that it never cast, for a value that nobody asked for', inventsVote),
+  wrong(
+    'invents-vote',
+    'reports a vote that it never cast, for a value that nobody asked for',
+    inventsVote,
+  ),
   wrong('same-value', 'does not note the ballot of a vote for the same value again', sameValue),
-  wrong('map-order', 'takes the last entry of a Map from values to ballots for its last vote', mapOrder),
-  { id: 'one-call', title: 'refuses one call of 10,000 for nothing', expected: 'nondeterministic', module: () => once(10_000) },
+  wrong(
+    'map-order',
+    'takes the last entry of a Map from values to ballots for its last vote',
+    mapOrder,
+  ),
+  {
+    id: 'one-call',
+    title: 'refuses one call of 10,000 for nothing',
+    expected: 'nondeterministic',
+    module: () => once(10_000),
+  },
 ];
 
 /** Compares counters only, but promises each of them once: two leaders of a tie cannot both get a quorum. */
-export const countersOnce = (): AcceptorModule => modelAcceptor(byCounter(false), { name: 'compares counters only', ballotKind: 'pair' });
+export const countersOnce = (): AcceptorModule =>
+  modelAcceptor(byCounter(false), { name: 'compares counters only', ballotKind: 'pair' });

@@ -4,7 +4,10 @@ import { fileStore } from './file-store.js';
 import { modelAcceptor } from '../../src/drive/module/model-acceptor.js';
 import { isProgram, serve } from '../../src/drive/module/serve.js';
 
-const reference = modelAcceptor(referenceAcceptor, { name: 'the reference acceptor', store: fileStore });
+const reference = modelAcceptor(referenceAcceptor, {
+  name: 'the reference acceptor',
+  store: fileStore,
+});
 
 export const { createAcceptor, implementation, capabilities } = reference;
 

@@ -18,16 +18,25 @@ interface Habits {
   readonly reading?: (refusal: DriveReply, ballot: number) => DriveReply;
 }
 
-const highestOf = (heard: readonly Heard[]): Heard => heard.reduce((best, vote) => (vote.ballot > best.ballot ? vote : best));
+const highestOf = (heard: readonly Heard[]): Heard =>
+  heard.reduce((best, vote) => (vote.ballot > best.ballot ? vote : best));
 
 function nextOfMine(above: number, isMine: (ballot: number) => boolean): number {
   return isMine(above + 1) ? above + 1 : nextOfMine(above + 1, isMine);
 }
 
-const withHabits = (habits: () => Habits) => (): NodeModule => ({ createLeader: (init) => leaderWith(init, habits()) });
+const withHabits = (habits: () => Habits) => (): NodeModule => ({
+  createLeader: (init) => leaderWith(init, habits()),
+});
 
-function leaderWith({ node, nodes, leaders }: InitCommand, { choose = highestOf, following = nextOfMine, reading = (refusal) => refusal }: Habits): LocalLeader {
-  const answers = { promise: new Map<string, readonly Heard[]>(), accepted: new Map<string, readonly Heard[]>() };
+function leaderWith(
+  { node, nodes, leaders }: InitCommand,
+  { choose = highestOf, following = nextOfMine, reading = (refusal) => refusal }: Habits,
+): LocalLeader {
+  const answers = {
+    promise: new Map<string, readonly Heard[]>(),
+    accepted: new Map<string, readonly Heard[]>(),
+  };
   const enough = Math.floor(nodes.length / 2) + 1;
   let [ballot, above]: [number, number] = [0, 0];
   let request: Heard | undefined;
@@ -50,10 +59,17 @@ function leaderWith({ node, nodes, leaders }: InitCommand, { choose = highestOf,
       if (message.kind === 'nack' || message.ballot !== ballot) return [];
       const same = answers[message.kind];
       if (same.has(from) || same.size === enough) return [];
-      same.set(from, message.kind === 'promise' ? (message.votes as unknown as readonly Heard[]) : []);
+      same.set(
+        from,
+        message.kind === 'promise' ? (message.votes as unknown as readonly Heard[]) : [],
+      );
       if (same.size < enough) return [];
       if (message.kind === 'accepted') return { kind: 'chosen', value: message.value };
-      return { kind: 'accept', ballot, value: choose([request!, ...[...same.values()].flat()], ballot).value };
+      return {
+        kind: 'accept',
+        ballot,
+        value: choose([request!, ...[...same.values()].flat()], ballot).value,
+      };
     },
   };
 }
@@ -80,20 +96,33 @@ const impatient = (): Habits => {
 };
 
 /** The promise was lost, and the vote with it; the refusal says only that there was one. */
-const hasty = (): Habits => ({ reading: (refusal, ballot) => (refusal.kind === 'nack' && refusal.promised === ballot ? { kind: 'promise', ballot, votes: [] } : refusal) });
+const hasty = (): Habits => ({
+  reading: (refusal, ballot) =>
+    refusal.kind === 'nack' && refusal.promised === ballot
+      ? { kind: 'promise', ballot, votes: [] }
+      : refusal,
+});
 
-const counting = (): Habits => ({ following: (above, isMine) => (above === 0 ? nextOfMine(above, isMine) : above + 1) });
+const counting = (): Habits => ({
+  following: (above, isMine) => (above === 0 ? nextOfMine(above, isMine) : above + 1),
+});
 
 /** Nothing else can be chosen between the highest vote that it knows of and a lower one that a majority reports. */
 const attentive = (): Habits => {
   let highest: Heard | undefined;
-  return { choose: (heard) => (highest = highestOf([...heard, ...(highest === undefined ? [] : [highest])])) };
+  return {
+    choose: (heard) =>
+      (highest = highestOf([...heard, ...(highest === undefined ? [] : [highest])])),
+  };
 };
 
 /** The same holds of what it has proposed itself. */
 const proud = (): Habits => {
   let last: Heard | undefined;
-  return { choose: (heard, ballot) => (last = { ...highestOf([...heard, ...(last === undefined ? [] : [last])]), ballot }) };
+  return {
+    choose: (heard, ballot) =>
+      (last = { ...highestOf([...heard, ...(last === undefined ? [] : [last])]), ballot }),
+  };
 };
 
 export interface Remembering {
@@ -104,16 +133,36 @@ export interface Remembering {
 
 /** Unsafe, all of them. */
 export const FORGETFUL_LEADERS: readonly Remembering[] = [
-  { id: 'stubborn', title: 'proposes in all ballots what it proposed in its first', module: withHabits(stubborn) },
+  {
+    id: 'stubborn',
+    title: 'proposes in all ballots what it proposed in its first',
+    module: withHabits(stubborn),
+  },
   { id: 'bored', title: 'heeds each vote once', module: withHabits(bored) },
-  { id: 'impatient', title: 'proposes its own value from its third ballot on', module: withHabits(impatient) },
-  { id: 'hasty', title: 'takes the refusal of a message that came twice for a promise without a vote', module: withHabits(hasty) },
-  { id: 'counting', title: 'leads its first ballot, and counts on from there', module: withHabits(counting) },
+  {
+    id: 'impatient',
+    title: 'proposes its own value from its third ballot on',
+    module: withHabits(impatient),
+  },
+  {
+    id: 'hasty',
+    title: 'takes the refusal of a message that came twice for a promise without a vote',
+    module: withHabits(hasty),
+  },
+  {
+    id: 'counting',
+    title: 'leads its first ballot, and counts on from there',
+    module: withHabits(counting),
+  },
 ];
 
 /** Right, all of them. */
 export const REMEMBERING_LEADERS: readonly Remembering[] = [
   { id: 'plain', title: 'takes nothing along', module: withHabits(() => ({})) },
-  { id: 'attentive', title: 'goes by the highest vote that it ever heard of, in earlier ballots, too', module: withHabits(attentive) },
+  {
+    id: 'attentive',
+    title: 'goes by the highest vote that it ever heard of, in earlier ballots, too',
+    module: withHabits(attentive),
+  },
   { id: 'proud', title: 'counts its own last proposal as a vote', module: withHabits(proud) },
 ];

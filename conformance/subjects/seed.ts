@@ -13,7 +13,11 @@ class Acceptor {
   handlePrepare(proposalNumber: number) {
     if (proposalNumber > this.promisedNumber) {
       this.promisedNumber = proposalNumber;
-      return { promise: true, acceptedValue: this.acceptedValue, acceptedNumber: this.acceptedNumber };
+      return {
+        promise: true,
+        acceptedValue: this.acceptedValue,
+        acceptedNumber: this.acceptedNumber,
+      };
     }
     return { promise: false };
   }
@@ -38,12 +42,19 @@ export function createAcceptor(): LocalAcceptor {
       if (message.kind === 'prepare') {
         const { promise, acceptedValue, acceptedNumber } = acceptor.handlePrepare(ballot);
         if (!promise) return { kind: 'nack', ballot, of: 'prepare' };
-        return { kind: 'promise', ballot, votes: acceptedNumber ? [{ ballot: acceptedNumber, value: acceptedValue }] : [] };
+        return {
+          kind: 'promise',
+          ballot,
+          votes: acceptedNumber ? [{ ballot: acceptedNumber, value: acceptedValue }] : [],
+        };
       }
       const { accepted } = acceptor.handleAccept(ballot, message.value);
-      return accepted ? { kind: 'accepted', ballot, value: message.value } : { kind: 'nack', ballot, of: 'accept' };
+      return accepted
+        ? { kind: 'accepted', ballot, value: message.value }
+        : { kind: 'nack', ballot, of: 'accept' };
     },
   };
 }
 
-if (isProgram(import.meta.url)) await serve({ createAcceptor, implementation } satisfies AcceptorModule, 'seed');
+if (isProgram(import.meta.url))
+  await serve({ createAcceptor, implementation } satisfies AcceptorModule, 'seed');

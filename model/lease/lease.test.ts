@@ -4,27 +4,43 @@ import type { Leases } from './lease.js';
 import { leaseProtocol } from './lease.js';
 import { LEASE_MUTANTS } from './mutants.js';
 
-const leases = (time: number, slots: number): Leases => ({ term: 3, drift: 1, bounds: { time, slots } });
+const leases = (time: number, slots: number): Leases => ({
+  term: 3,
+  drift: 1,
+  bounds: { time, slots },
+});
 
 describe('reads under a lease', () => {
   it('are fresh, whatever clocks do within their bound: two leases in a row, and decisions between them (term 3, drift 1, time 7, 2 slots)', () => {
-    expect(exploreProtocol(leaseProtocol(leases(7, 2)))).toMatchObject({ verdict: 'conforms', complete: true });
+    expect(exploreProtocol(leaseProtocol(leases(7, 2)))).toMatchObject({
+      verdict: 'conforms',
+      complete: true,
+    });
   });
 
   // Each lease takes ask, grant and hear, each stale read decide and read. While a grant of 3 ticks runs out by the faster clock, the holder's makes 2.
   it.each([
     ['a majority decides while the lease runs', ['ask', 'grant', 'hear', 'decide', 'read']],
-    ['the lease is counted from the answer, not from the request', ['ask', 'grant', 'hear', 'tick', 'tick', 'decide', 'read']],
+    [
+      'the lease is counted from the answer, not from the request',
+      ['ask', 'grant', 'hear', 'tick', 'tick', 'decide', 'read'],
+    ],
     ['drift is ignored', ['ask', 'grant', 'hear', 'tick', 'tick', 'decide', 'read']],
     ['the grant is forgotten in a restart', ['ask', 'grant', 'hear', 'restart', 'decide', 'read']],
   ] as const)('are stale if %s, after %j', (mutant, kinds) => {
-    const { verdict, properties } = exploreProtocol(leaseProtocol(leases(3, 1), LEASE_MUTANTS[mutant]));
+    const { verdict, properties } = exploreProtocol(
+      leaseProtocol(leases(3, 1), LEASE_MUTANTS[mutant]),
+    );
     const run = properties.find(({ name }) => name === 'ReadsAreFresh')!.run!;
     expect(verdict).toBe('unsafe');
     expect(run.transitions.map(({ action }) => action.kind).sort()).toEqual([...kinds].sort());
   });
 
   it('are fresh without heed of drift if clocks do not drift', () => {
-    expect(exploreProtocol(leaseProtocol({ ...leases(7, 1), drift: 0 }, LEASE_MUTANTS['drift is ignored'])).verdict).toBe('conforms');
+    expect(
+      exploreProtocol(
+        leaseProtocol({ ...leases(7, 1), drift: 0 }, LEASE_MUTANTS['drift is ignored']),
+      ).verdict,
+    ).toBe('conforms');
   });
 });

@@ -37,7 +37,9 @@ export interface LeaseState {
   readonly applied: number;
 }
 
-export type LeaseAction = { readonly kind: 'ask' | 'grant' | 'hear' | 'read' | 'decide' | 'restart' } | { readonly kind: 'tick'; readonly ahead: Ticks };
+export type LeaseAction =
+  | { readonly kind: 'ask' | 'grant' | 'hear' | 'read' | 'decide' | 'restart' }
+  | { readonly kind: 'tick'; readonly ahead: Ticks };
 
 /** Each decision that the two take; a mutant takes one of them differently. */
 export interface LeaseRules {
@@ -75,34 +77,77 @@ export const referenceLease: LeaseRules = {
 };
 
 /** Everything that can happen. */
-function stepsFrom(rules: LeaseRules, leases: Leases, state: LeaseState): ProtocolStep<LeaseState, LeaseAction>[] {
+function stepsFrom(
+  rules: LeaseRules,
+  leases: Leases,
+  state: LeaseState,
+): ProtocolStep<LeaseState, LeaseAction>[] {
   const { time, ahead, request, answer, decided, applied } = state;
   const steps: ProtocolStep<LeaseState, LeaseAction>[] = [];
-  const may = (action: LeaseAction, change: Partial<LeaseState>): number => steps.push({ action, next: { ...state, ...change } });
+  const may = (action: LeaseAction, change: Partial<LeaseState>): number =>
+    steps.push({ action, next: { ...state, ...change } });
   may({ kind: 'ask' }, { request: time });
-  if (request !== null) may({ kind: 'grant' }, { grantedUntil: granterTime(state) + leases.term, answer: { asked: request, upto: decided } });
-  if (answer !== null) may({ kind: 'hear' }, { readsUntil: Math.max(state.readsUntil, rules.readsUntil(leases, answer.asked, time)), applied: Math.max(applied, answer.upto) });
+  if (request !== null)
+    may(
+      { kind: 'grant' },
+      { grantedUntil: granterTime(state) + leases.term, answer: { asked: request, upto: decided } },
+    );
+  if (answer !== null)
+    may(
+      { kind: 'hear' },
+      {
+        readsUntil: Math.max(state.readsUntil, rules.readsUntil(leases, answer.asked, time)),
+        applied: Math.max(applied, answer.upto),
+      },
+    );
   if (allows(rules.mayRead, state)) may({ kind: 'read' }, {});
-  if (decided < leases.bounds.slots && allows(rules.mayDecide, state)) may({ kind: 'decide' }, { decided: decided + 1 });
+  if (decided < leases.bounds.slots && allows(rules.mayDecide, state))
+    may({ kind: 'decide' }, { decided: decided + 1 });
   may({ kind: 'restart' }, { grantedUntil: rules.afterRestart(leases, granterTime(state)) });
   // In a tick of the holder's clock the granter's makes none, one or two.
-  const drifted = [ahead - 1, ahead, ahead + 1].filter((next) => time < leases.bounds.time && next >= 0 && next <= leases.drift);
+  const drifted = [ahead - 1, ahead, ahead + 1].filter(
+    (next) => time < leases.bounds.time && next >= 0 && next <= leases.drift,
+  );
   for (const next of drifted) may({ kind: 'tick', ahead: next }, { time: time + 1, ahead: next });
   return steps;
 }
 
 const claimsOf = ({ mayRead }: LeaseRules): readonly Claim<LeaseState, LeaseAction>[] => [
   // A read finds all that was decided before it.
-  { name: 'ReadsAreFresh', kind: 'step', holds: ({ applied, decided }, { action }) => action.kind !== 'read' || applied === decided },
+  {
+    name: 'ReadsAreFresh',
+    kind: 'step',
+    holds: ({ applied, decided }, { action }) => action.kind !== 'read' || applied === decided,
+  },
   // As long as the holder may read, the granter knows of its grant.
-  { name: 'LeaseWithinGrant', kind: 'state', holds: (state) => !allows(mayRead, state) || granterTime(state) < state.grantedUntil },
+  {
+    name: 'LeaseWithinGrant',
+    kind: 'state',
+    holds: (state) => !allows(mayRead, state) || granterTime(state) < state.grantedUntil,
+  },
   // Others can decide, and the holder can read afterwards: nobody is locked out for ever.
-  { name: 'ReadsAgain', kind: 'possibility', holds: (state) => state.applied > 0 && allows(mayRead, state) },
+  {
+    name: 'ReadsAgain',
+    kind: 'possibility',
+    holds: (state) => state.applied > 0 && allows(mayRead, state),
+  },
 ];
 
 /** Reads under a lease, for an explorer. Default: the reference. */
-export function leaseProtocol(leases: Leases, parts: Partial<LeaseRules> = {}): Protocol<LeaseState, LeaseAction> {
+export function leaseProtocol(
+  leases: Leases,
+  parts: Partial<LeaseRules> = {},
+): Protocol<LeaseState, LeaseAction> {
   const rules = { ...referenceLease, ...parts };
-  const initial: LeaseState = { time: 0, ahead: 0, request: null, answer: null, readsUntil: 0, grantedUntil: 0, decided: 0, applied: 0 };
+  const initial: LeaseState = {
+    time: 0,
+    ahead: 0,
+    request: null,
+    answer: null,
+    readsUntil: 0,
+    grantedUntil: 0,
+    decided: 0,
+    applied: 0,
+  };
   return { initial, next: (state) => stepsFrom(rules, leases, state), properties: claimsOf(rules) };
 }

@@ -24,10 +24,12 @@ export interface Mutant {
 }
 
 /** The reference acceptor with some of its decisions replaced. */
-export const acceptorWith = (parts: Partial<AcceptorParts<AcceptorState>>): AcceptorMachine => acceptorMachine({ ...referenceParts, ...parts });
+export const acceptorWith = (parts: Partial<AcceptorParts<AcceptorState>>): AcceptorMachine =>
+  acceptorMachine({ ...referenceParts, ...parts });
 
 /** The ballot belongs to the leader on the same node as the acceptor: leaders take turns. */
-export const isOwnBallot = (acceptor: number, acceptors: number, ballot: Ballot): boolean => (ballot - 1) % acceptors === acceptor;
+export const isOwnBallot = (acceptor: number, acceptors: number, ballot: Ballot): boolean =>
+  (ballot - 1) % acceptors === acceptor;
 
 const machineOf = new WeakMap<Mutant, AcceptorMachine>();
 
@@ -35,14 +37,23 @@ const machineOf = new WeakMap<Mutant, AcceptorMachine>();
 function machinesOf(mutant: Mutant, acceptors: number): Partial<Synod> {
   const make = mutant.machine;
   if (make === undefined) return {};
-  if (make.length > 0) return { machines: Array.from({ length: acceptors }, (_, acceptor) => make(acceptor, acceptors)) };
+  if (make.length > 0)
+    return {
+      machines: Array.from({ length: acceptors }, (_, acceptor) => make(acceptor, acceptors)),
+    };
   const shared = machineOf.get(mutant) ?? make(0, acceptors);
   machineOf.set(mutant, shared);
   return { machines: Array.from({ length: acceptors }, () => shared) };
 }
 
 /** The protocol with the mutant's decision in place of the reference's. */
-export const synodWith = (mutant: Mutant, acceptors: number, ballots: number, values: number, parts: Partial<Synod> = {}): Synod =>
+export const synodWith = (
+  mutant: Mutant,
+  acceptors: number,
+  ballots: number,
+  values: number,
+  parts: Partial<Synod> = {},
+): Synod =>
   synod(acceptors, ballots, values, {
     ...parts,
     ...machinesOf(mutant, acceptors),

@@ -13,14 +13,22 @@ export interface Step extends Described {
   readonly properties: readonly string[];
 }
 
-const SAFE_PROPOSAL = ['promise-kept', 'promise-reports-highest-vote', 'restart-remembers', 'accept-has-quorum', 'accept-takes-highest-vote', 'quorums-intersect'] as const;
+const SAFE_PROPOSAL = [
+  'promise-kept',
+  'promise-reports-highest-vote',
+  'restart-remembers',
+  'accept-has-quorum',
+  'accept-takes-highest-vote',
+  'quorums-intersect',
+] as const;
 const ONE_VALUE = ['one-value-per-ballot', 'vote-has-proposal'] as const;
 
 export const DERIVATION: readonly Step[] = [
   {
     name: 'P1',
     formula: 'a promised and voted nothing and gets accept(b, v) => a may vote for v in b',
-    sentence: 'An acceptor that has done nothing yet votes for the first proposal that it gets: one value proposed must be enough.',
+    sentence:
+      'An acceptor that has done nothing yet votes for the first proposal that it gets: one value proposed must be enough.',
     source: 'PMS 2.2, P1',
     needs: ['needless-refusal'],
     properties: ['CanChoose', 'FreshBallotDecides'],
@@ -46,7 +54,8 @@ export const DERIVATION: readonly Step[] = [
   {
     name: 'P2a',
     formula: 'ChosenAt(b, v) and VotedFor(a, c, w) and b < c => v = w',
-    sentence: 'Nobody votes for another value in a higher ballot than one in which a value is chosen.',
+    sentence:
+      'Nobody votes for another value in a higher ballot than one in which a value is chosen.',
     source: 'PMS 2.2, P2a',
     implies: 'P2',
     needs: [...SAFE_PROPOSAL, ...ONE_VALUE],
@@ -55,7 +64,8 @@ export const DERIVATION: readonly Step[] = [
   {
     name: 'P2b',
     formula: 'ChosenAt(b, v) and 2a(c, w) in msgs and b < c => v = w',
-    sentence: 'Nobody proposes another value in a higher ballot than one in which a value is chosen. An acceptor that hears of it first cannot see to that; leaders can.',
+    sentence:
+      'Nobody proposes another value in a higher ballot than one in which a value is chosen. An acceptor that hears of it first cannot see to that; leaders can.',
     source: 'PMS 2.2, P2b',
     implies: 'P2a',
     needs: [...SAFE_PROPOSAL, 'vote-has-proposal', 'one-value-per-ballot'],
@@ -63,8 +73,10 @@ export const DERIVATION: readonly Step[] = [
   },
   {
     name: 'P2c',
-    formula: '2a(b, v) in msgs => for some Q: nobody in Q voted below b, or v is the value of the highest vote below b in Q',
-    sentence: 'A leader proposes what a quorum lets it: any value where the quorum voted for none below, otherwise that of the highest vote; and the quorum keeps to that.',
+    formula:
+      '2a(b, v) in msgs => for some Q: nobody in Q voted below b, or v is the value of the highest vote below b in Q',
+    sentence:
+      'A leader proposes what a quorum lets it: any value where the quorum voted for none below, otherwise that of the highest vote; and the quorum keeps to that.',
     source: 'PMS 2.2, P2c',
     implies: 'P2b',
     needs: [...SAFE_PROPOSAL],
@@ -92,7 +104,24 @@ export const RULES_BEHIND: Readonly<Record<string, readonly string[]>> = {
 
 /** The levels of refinement, the highest first: what a step of each is on the one above. */
 export const LEVELS: readonly Described[] = [
-  { name: 'Consensus', formula: 'chosen = {} and chosen\' = {v}', sentence: 'A value is chosen, once.', source: 'Consensus.tla' },
-  { name: 'Voting', formula: 'VoteFor(a, b, v) or IncreaseMaxBal(a, b)', sentence: 'Acceptors vote only where some quorum shows that it is safe; each step is one of Consensus, or changes nothing there.', source: 'Voting.tla' },
-  { name: 'Synod', formula: 'Phase1a(b) or Phase1b(a) or Phase2a(b, v) or Phase2b(a)', sentence: 'Messages show a leader what Voting lets it propose; each step is one of Voting, or changes nothing there.', source: 'Paxos.tla' },
+  {
+    name: 'Consensus',
+    formula: "chosen = {} and chosen' = {v}",
+    sentence: 'A value is chosen, once.',
+    source: 'Consensus.tla',
+  },
+  {
+    name: 'Voting',
+    formula: 'VoteFor(a, b, v) or IncreaseMaxBal(a, b)',
+    sentence:
+      'Acceptors vote only where some quorum shows that it is safe; each step is one of Consensus, or changes nothing there.',
+    source: 'Voting.tla',
+  },
+  {
+    name: 'Synod',
+    formula: 'Phase1a(b) or Phase1b(a) or Phase2a(b, v) or Phase2b(a)',
+    sentence:
+      'Messages show a leader what Voting lets it propose; each step is one of Voting, or changes nothing there.',
+    source: 'Paxos.tla',
+  },
 ];

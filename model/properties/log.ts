@@ -7,46 +7,84 @@ import type { Slots } from '../words.js';
 import { PLAIN_NAMES } from '../words.js';
 import type { Property, StateInvariant, StepInvariant } from './properties.js';
 
-const acceptorsIn = (all: Slots, { acceptors }: Cluster, slot: number): Cluster['acceptors'] => acceptors.map(({ history }) => ({ state: null, history: historyIn(all, history, slot) }));
+const acceptorsIn = (all: Slots, { acceptors }: Cluster, slot: number): Cluster['acceptors'] =>
+  acceptors.map(({ history }) => ({ state: null, history: historyIn(all, history, slot) }));
 
 /** One slot of the cluster, as a cluster with one decision. */
-export const clusterIn = (all: Slots, cluster: Cluster, slot: number): Cluster => ({ prepares: cluster.prepares, accepts: votesIn(all, cluster.accepts, slot), acceptors: acceptorsIn(all, cluster, slot) });
+export const clusterIn = (all: Slots, cluster: Cluster, slot: number): Cluster => ({
+  prepares: cluster.prepares,
+  accepts: votesIn(all, cluster.accepts, slot),
+  acceptors: acceptorsIn(all, cluster, slot),
+});
 
 /** Step invariants see nothing of a cluster but what acceptors have said. */
-const saidBefore = (all: Slots, cluster: Cluster, slot: number): Cluster => ({ prepares: [], accepts: [], acceptors: acceptorsIn(all, cluster, slot) });
+const saidBefore = (all: Slots, cluster: Cluster, slot: number): Cluster => ({
+  prepares: [],
+  accepts: [],
+  acceptors: acceptorsIn(all, cluster, slot),
+});
 
 export function protocolIn(protocol: Synod, cluster: Cluster, slot: number): Synod {
   const { slots: _slots, profile: _profile, ...one } = protocol;
-  const decided = (): number[] => protocol.learner(saidIn(protocol, cluster)).filter((value) => slotOf(protocol, value) === slot).map((value) => value % valuesInSlot(protocol));
-  const quorums = protocol.quorums.inForce?.(saidIn(protocol, cluster), slot * valuesInSlot(protocol)) ?? protocol.quorums;
-  return { ...one, quorums, values: valuesInSlot(protocol), learner: protocol.learner === referenceLearner ? referenceLearner : decided };
+  const decided = (): number[] =>
+    protocol
+      .learner(saidIn(protocol, cluster))
+      .filter((value) => slotOf(protocol, value) === slot)
+      .map((value) => value % valuesInSlot(protocol));
+  const quorums =
+    protocol.quorums.inForce?.(saidIn(protocol, cluster), slot * valuesInSlot(protocol)) ??
+    protocol.quorums;
+  return {
+    ...one,
+    quorums,
+    values: valuesInSlot(protocol),
+    learner: protocol.learner === referenceLearner ? referenceLearner : decided,
+  };
 }
 
-const stepIn = (all: Slots, transition: Transition, slot: number): Transition => ({ ...transition, replies: repliesIn(all, transition.replies, slot) });
+const stepIn = (all: Slots, transition: Transition, slot: number): Transition => ({
+  ...transition,
+  replies: repliesIn(all, transition.replies, slot),
+});
 
 function everyState(property: StateInvariant): StateInvariant {
-  const brokenIn = (protocol: Synod, cluster: Cluster): number | undefined => slotsOf(protocol).find((slot) => !property.holds(protocolIn(protocol, cluster, slot), clusterIn(protocol, cluster, slot)));
+  const brokenIn = (protocol: Synod, cluster: Cluster): number | undefined =>
+    slotsOf(protocol).find(
+      (slot) =>
+        !property.holds(protocolIn(protocol, cluster, slot), clusterIn(protocol, cluster, slot)),
+    );
   return {
     ...property,
     symmetric: true,
     holds: (protocol, cluster) => brokenIn(protocol, cluster) === undefined,
     because: (protocol, cluster, names = PLAIN_NAMES) => {
       const slot = brokenIn(protocol, cluster)!;
-      return property.because(protocolIn(protocol, cluster, slot), clusterIn(protocol, cluster, slot), namesIn(protocol, names, slot));
+      return property.because(
+        protocolIn(protocol, cluster, slot),
+        clusterIn(protocol, cluster, slot),
+        namesIn(protocol, names, slot),
+      );
     },
   };
 }
 
 function everyStep(property: StepInvariant, all: Slots): StepInvariant {
   const slots = slotsOf(all);
-  const brokenIn = (before: Cluster, transition: Transition): number | undefined => slots.find((slot) => !property.holds(saidBefore(all, before, slot), stepIn(all, transition, slot)));
+  const brokenIn = (before: Cluster, transition: Transition): number | undefined =>
+    slots.find(
+      (slot) => !property.holds(saidBefore(all, before, slot), stepIn(all, transition, slot)),
+    );
   return {
     ...property,
     symmetric: true,
     holds: (before, transition) => brokenIn(before, transition) === undefined,
     because: (before, transition, names = PLAIN_NAMES) => {
       const slot = brokenIn(before, transition)!;
-      return property.because(saidBefore(all, before, slot), stepIn(all, transition, slot), namesIn(all, names, slot));
+      return property.because(
+        saidBefore(all, before, slot),
+        stepIn(all, transition, slot),
+        namesIn(all, names, slot),
+      );
     },
   };
 }

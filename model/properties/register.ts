@@ -15,30 +15,53 @@ import type { Ballot, Names, Vote } from '../words.js';
 import { NO_BALLOT, PLAIN_NAMES } from '../words.js';
 import type { StateInvariant } from './properties.js';
 
-const chosenBallots = (said: Said): Ballot[] => distinct(chosenVotes(said).map(({ ballot }) => ballot));
+const chosenBallots = (said: Said): Ballot[] =>
+  distinct(chosenVotes(said).map(({ ballot }) => ballot));
 
 /** Nothing was or can be chosen in this ballot: a quorum of phase 1 has gone past it without a vote there. */
 export const isPassedOver = ({ histories, quorums }: Said, ballot: Ballot): boolean =>
-  includesQuorum(quorums.phase1, setOf(histories.flatMap((history, acceptor) => (cannotVoteAt(history, ballot) ? [acceptor] : []))));
+  includesQuorum(
+    quorums.phase1,
+    setOf(
+      histories.flatMap((history, acceptor) => (cannotVoteAt(history, ballot) ? [acceptor] : [])),
+    ),
+  );
 
 /** The ballots above the one that a value was made from, and below its own. */
-export const ballotsBetween = ({ ballot, value: origin }: Vote): Ballot[] => Array.from({ length: Math.max(0, ballot - origin - 1) }, (_, index) => origin + 1 + index);
+export const ballotsBetween = ({ ballot, value: origin }: Vote): Ballot[] =>
+  Array.from({ length: Math.max(0, ballot - origin - 1) }, (_, index) => origin + 1 + index);
 
 /** The first of these ballots whose update is not in the value of a later one, with that one; null if there is none. */
-export function lostUpdate(accepts: readonly Vote[], kept: readonly Ballot[], later: readonly Ballot[]): readonly [Ballot, Ballot] | null {
-  for (const one of kept) for (const other of later) if (one < other && !lineOf(accepts, other).includes(one)) return [one, other];
+export function lostUpdate(
+  accepts: readonly Vote[],
+  kept: readonly Ballot[],
+  later: readonly Ballot[],
+): readonly [Ballot, Ballot] | null {
+  for (const one of kept)
+    for (const other of later)
+      if (one < other && !lineOf(accepts, other).includes(one)) return [one, other];
   return null;
 }
 
 const lostText = (lost: readonly [Ballot, Ballot] | null, names: Names = PLAIN_NAMES): string =>
-  lost === null ? '' : `the update of ballot ${names.ballot(lost[0])} is lost: the value of ballot ${names.ballot(lost[1])} was made without it`;
+  lost === null
+    ? ''
+    : `the update of ballot ${names.ballot(lost[0])} is lost: the value of ballot ${names.ballot(lost[1])} was made without it`;
 
-const proposedBallots = ({ accepts }: Cluster): Ballot[] => distinct(accepts.map(({ ballot }) => ballot));
+const proposedBallots = ({ accepts }: Cluster): Ballot[] =>
+  distinct(accepts.map(({ ballot }) => ballot));
 
 /** What clients may have been given, or told that it was done. */
-export const toldBallots = (protocol: Synod, cluster: Cluster): Ballot[] => distinct([...chosenBallots(saidIn(protocol, cluster)), ...protocol.learner(saidIn(protocol, cluster))]);
+export const toldBallots = (protocol: Synod, cluster: Cluster): Ballot[] =>
+  distinct([
+    ...chosenBallots(saidIn(protocol, cluster)),
+    ...protocol.learner(saidIn(protocol, cluster)),
+  ]);
 
-const madeFromNothing = ({ accepts }: Cluster): Vote | undefined => accepts.find(({ value: origin }) => origin !== NO_BALLOT && accepts.every(({ ballot }) => ballot !== origin));
+const madeFromNothing = ({ accepts }: Cluster): Vote | undefined =>
+  accepts.find(
+    ({ value: origin }) => origin !== NO_BALLOT && accepts.every(({ ballot }) => ballot !== origin),
+  );
 
 const MadeFromProposal: StateInvariant = {
   name: 'MadeFromProposal',
@@ -54,9 +77,16 @@ const MadeFromProposal: StateInvariant = {
   },
 };
 
-const choosableBetween = (protocol: Synod, cluster: Cluster): readonly [Vote, Ballot] | undefined => {
+const choosableBetween = (
+  protocol: Synod,
+  cluster: Cluster,
+): readonly [Vote, Ballot] | undefined => {
   const said = saidIn(protocol, cluster);
-  return cluster.accepts.flatMap((proposal) => ballotsBetween(proposal).flatMap((between) => (isPassedOver(said, between) ? [] : [[proposal, between] as const])))[0];
+  return cluster.accepts.flatMap((proposal) =>
+    ballotsBetween(proposal).flatMap((between) =>
+      isPassedOver(said, between) ? [] : [[proposal, between] as const],
+    ),
+  )[0];
 };
 
 const SafeOrigin: StateInvariant = {
@@ -69,7 +99,8 @@ const SafeOrigin: StateInvariant = {
   holds: (protocol, cluster) => choosableBetween(protocol, cluster) === undefined,
   because: (protocol, cluster, names = PLAIN_NAMES) => {
     const [{ ballot, value: origin }, between] = choosableBetween(protocol, cluster)!;
-    const from = origin === NO_BALLOT ? 'the initial one' : `that of ballot ${names.ballot(origin)}`;
+    const from =
+      origin === NO_BALLOT ? 'the initial one' : `that of ballot ${names.ballot(origin)}`;
     return `the value of ballot ${names.ballot(ballot)} was made from ${from}, and another was or can still be chosen in ballot ${names.ballot(between)}`;
   },
 };
@@ -81,8 +112,21 @@ const ChosenIsKept: StateInvariant = {
   formula: 'ChosenAt(b) and 2a(c, p) in msgs and b < c => c descends from b',
   sentence: 'Whatever is proposed above a chosen ballot contains its update.',
   source: 'PMS 2.2, P2b, for one decision',
-  holds: (protocol, cluster) => lostUpdate(cluster.accepts, chosenBallots(saidIn(protocol, cluster)), proposedBallots(cluster)) === null,
-  because: (protocol, cluster, names) => lostText(lostUpdate(cluster.accepts, chosenBallots(saidIn(protocol, cluster)), proposedBallots(cluster)), names),
+  holds: (protocol, cluster) =>
+    lostUpdate(
+      cluster.accepts,
+      chosenBallots(saidIn(protocol, cluster)),
+      proposedBallots(cluster),
+    ) === null,
+  because: (protocol, cluster, names) =>
+    lostText(
+      lostUpdate(
+        cluster.accepts,
+        chosenBallots(saidIn(protocol, cluster)),
+        proposedBallots(cluster),
+      ),
+      names,
+    ),
 };
 
 const onlyRead = (protocol: Synod, cluster: Cluster): Ballot | undefined => {
@@ -98,7 +142,8 @@ const ReadIsChosen: StateInvariant = {
   sentence: 'Clients are given nothing that is not chosen.',
   source: 'DecidedIsChosen, for one decision',
   holds: (protocol, cluster) => onlyRead(protocol, cluster) === undefined,
-  because: (protocol, cluster, names = PLAIN_NAMES) => `a client can be given the value of ballot ${names.ballot(onlyRead(protocol, cluster)!)}, which is not chosen`,
+  because: (protocol, cluster, names = PLAIN_NAMES) =>
+    `a client can be given the value of ballot ${names.ballot(onlyRead(protocol, cluster)!)}, which is not chosen`,
 };
 
 const NoLostUpdate: StateInvariant = {
@@ -108,26 +153,40 @@ const NoLostUpdate: StateInvariant = {
   formula: 'b and c are chosen, or clients were given their values, and b < c => c descends from b',
   sentence: 'No update is lost: what is chosen was made from all that was chosen before it.',
   source: 'PMS 2.2, P2, for one decision',
-  holds: (protocol, cluster) => lostUpdate(cluster.accepts, toldBallots(protocol, cluster), toldBallots(protocol, cluster)) === null,
-  because: (protocol, cluster, names) => lostText(lostUpdate(cluster.accepts, toldBallots(protocol, cluster), toldBallots(protocol, cluster)), names),
+  holds: (protocol, cluster) =>
+    lostUpdate(cluster.accepts, toldBallots(protocol, cluster), toldBallots(protocol, cluster)) ===
+    null,
+  because: (protocol, cluster, names) =>
+    lostText(
+      lostUpdate(cluster.accepts, toldBallots(protocol, cluster), toldBallots(protocol, cluster)),
+      names,
+    ),
 };
 
 /**
  * The ballots whose changes were applied on the way to this value, if all of them tried the same one: no client need ever hear what became
  * of its change, and whoever does not know tries it again.
  */
-export function appliedIn({ leader }: Pick<Synod, 'leader'>, accepts: readonly Vote[], ballot: Ballot): Ballot[] {
+export function appliedIn(
+  { leader }: Pick<Synod, 'leader'>,
+  accepts: readonly Vote[],
+  ballot: Ballot,
+): Ballot[] {
   const line = lineOf(accepts, ballot).reverse();
   return leader.appliesAgain === true ? line : line.slice(0, 1);
 }
 
-const appliedTwice = (protocol: Synod, cluster: Cluster): Ballot | undefined => toldBallots(protocol, cluster).find((ballot) => appliedIn(protocol, cluster.accepts, ballot).length > 1);
+const appliedTwice = (protocol: Synod, cluster: Cluster): Ballot | undefined =>
+  toldBallots(protocol, cluster).find(
+    (ballot) => appliedIn(protocol, cluster.accepts, ballot).length > 1,
+  );
 
 const AppliedOnce: StateInvariant = {
   name: 'AppliedOnce',
   kind: 'state',
   symmetric: 'acceptors',
-  formula: 'a client is told of c, and c descends from b and tried the change of b again => c did not apply it',
+  formula:
+    'a client is told of c, and c descends from b and tried the change of b again => c did not apply it',
   sentence: 'Each change of a client is applied at most once.',
   source: 'RIFL (2015), exactly-once semantics',
   holds: (protocol, cluster) => appliedTwice(protocol, cluster) === undefined,
@@ -140,7 +199,10 @@ const AppliedOnce: StateInvariant = {
 
 /** A vote that sets the bit, and one that was chosen later and does not; null if there is none. */
 export function clearedAgain(chosen: readonly Vote[]): readonly [Vote, Vote] | null {
-  for (const set of chosen) for (const later of chosen) if (set.value === SET && set.ballot < later.ballot && later.value !== SET) return [set, later];
+  for (const set of chosen)
+    for (const later of chosen)
+      if (set.value === SET && set.ballot < later.ballot && later.value !== SET)
+        return [set, later];
   return null;
 }
 
@@ -160,4 +222,11 @@ export const SetIsKept: StateInvariant = {
 };
 
 /** The weakest first. */
-export const OF_REGISTERS: readonly StateInvariant[] = [MadeFromProposal, SafeOrigin, ChosenIsKept, ReadIsChosen, AppliedOnce, NoLostUpdate];
+export const OF_REGISTERS: readonly StateInvariant[] = [
+  MadeFromProposal,
+  SafeOrigin,
+  ChosenIsKept,
+  ReadIsChosen,
+  AppliedOnce,
+  NoLostUpdate,
+];

@@ -25,7 +25,8 @@ interface ChoiceContext {
 
 export const initialConsensus: Consensus = { chosen: [] };
 
-const showSet = (values: readonly Value[], names: Names): string => `{${values.map(names.value).join(', ')}}`;
+const showSet = (values: readonly Value[], names: Names): string =>
+  `{${values.map(names.value).join(', ')}}`;
 
 /** Next of Consensus.tla: only the empty set of chosen values may change. */
 export const mayChoose: Guard<ChoiceContext> = {
@@ -39,12 +40,17 @@ export const mayChoose: Guard<ChoiceContext> = {
 export const choose = (_state: Consensus, value: Value): Consensus => ({ chosen: [value] });
 
 /** Next of Consensus.tla: every value may become the one that is chosen. */
-export const consensusSuccessors = (values: number, state: Consensus): { action: ConsensusAction; next: Consensus }[] =>
+export const consensusSuccessors = (
+  values: number,
+  state: Consensus,
+): { action: ConsensusAction; next: Consensus }[] =>
   Array.from({ length: values }, (_, value) => value)
     .filter((value) => allows(mayChoose, { state, value }))
     .map((value) => ({ action: { kind: 'choose', value }, next: choose(state, value) }));
 
-export const CONSENSUS_INVARIANTS: readonly (Described & { readonly holds: (state: Consensus) => boolean })[] = [
+export const CONSENSUS_INVARIANTS: readonly (Described & {
+  readonly holds: (state: Consensus) => boolean;
+})[] = [
   {
     name: 'AtMostOneChosen',
     formula: 'Cardinality(chosen) <= 1',

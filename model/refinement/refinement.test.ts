@@ -4,7 +4,14 @@ import { synodWith } from '../mutants/mutant.js';
 import { mutantNamed } from '../mutants/mutants.js';
 import { majorities } from '../quorum.js';
 import type { Mapped } from './refinement.js';
-import { asConsensus, asVoting, consensusStep, synodStep, votingOf, votingStep } from './refinement.js';
+import {
+  asConsensus,
+  asVoting,
+  consensusStep,
+  synodStep,
+  votingOf,
+  votingStep,
+} from './refinement.js';
 import { safeAt } from '../properties/invariants.js';
 import { chosenValues } from '../learner.js';
 import type { Cluster, Synod } from '../synod.js';
@@ -14,17 +21,27 @@ import { initialVoting, isSafeAt, takeVoting, votingSuccessors } from './voting.
 
 type Bounds = readonly [acceptors: number, ballots: number, values: number, states: number];
 /** Those with so many states at most, or all with the slow tests. */
-const upTo = (most: number, all: readonly Bounds[]): readonly Bounds[] => all.filter(([, , , states]) => process.env.PAXCHECK_SLOW !== undefined || states <= most);
+const upTo = (most: number, all: readonly Bounds[]): readonly Bounds[] =>
+  all.filter(([, , , states]) => process.env.PAXCHECK_SLOW !== undefined || states <= most);
 
 /** What all steps from all reachable states are on the level above, and the number of states. Stops at an impossible step. */
-function mapAll<S>(start: S, next: (state: S) => readonly S[], step: (before: S, after: S) => Mapped<unknown>): { states: number; step: number; stutters: number; impossible: string[] } {
+function mapAll<S>(
+  start: S,
+  next: (state: S) => readonly S[],
+  step: (before: S, after: S) => Mapped<unknown>,
+): { states: number; step: number; stutters: number; impossible: string[] } {
   const open = [start];
   const seen = new Set([JSON.stringify(start)]);
   const counts = { step: 0, stutters: 0 };
   for (const state of open) {
     for (const after of next(state)) {
       const mapped = step(state, after);
-      if (mapped.kind === 'impossible') return { states: seen.size, ...counts, impossible: mapped.why.map(({ conjunct }) => conjunct) };
+      if (mapped.kind === 'impossible')
+        return {
+          states: seen.size,
+          ...counts,
+          impossible: mapped.why.map(({ conjunct }) => conjunct),
+        };
       counts[mapped.kind]++;
       if (seen.size < seen.add(JSON.stringify(after)).size) open.push(after);
     }
@@ -33,10 +50,20 @@ function mapAll<S>(start: S, next: (state: S) => readonly S[], step: (before: S,
 }
 
 const mapSynod = (protocol: Synod) =>
-  mapAll<Cluster>(initialCluster(protocol), (state) => successors(protocol, state).map(({ next }) => next), (before, after) => synodStep(protocol, before, after));
+  mapAll<Cluster>(
+    initialCluster(protocol),
+    (state) => successors(protocol, state).map(({ next }) => next),
+    (before, after) => synodStep(protocol, before, after),
+  );
 
 describe('every step of Synod is a step of Voting or changes nothing there', () => {
-  it.each(upTo(2000, [[1, 3, 2, 275], [2, 3, 2, 1501], [3, 2, 2, 3921]]))('(A=%i B=%i V=%i: all %i states)', (acceptors, ballots, values, states) => {
+  it.each(
+    upTo(2000, [
+      [1, 3, 2, 275],
+      [2, 3, 2, 1501],
+      [3, 2, 2, 3921],
+    ]),
+  )('(A=%i B=%i V=%i: all %i states)', (acceptors, ballots, values, states) => {
     const mapped = mapSynod(synod(acceptors, ballots, values));
     expect(mapped).toMatchObject({ states, impossible: [] });
     expect(mapped.step).toBeGreaterThan(0);
@@ -47,14 +74,26 @@ describe('every step of Synod is a step of Voting or changes nothing there', () 
   });
 
   it('H6: not where phase 1 is skipped on the lowest ballot, which is safe: refinement is a proof, not the definition (A=3 B=2 V=2)', () => {
-    expect(mapSynod(synodWith(mutantNamed('H6')!, 3, 2, 2)).impossible).toEqual(['some-quorum-shows-it-safe']);
+    expect(mapSynod(synodWith(mutantNamed('H6')!, 3, 2, 2)).impossible).toEqual([
+      'some-quorum-shows-it-safe',
+    ]);
   });
 });
 
 describe('every step of Voting is a step of Consensus or changes nothing there', () => {
-  it.each(upTo(2000, [[2, 3, 2, 262], [3, 2, 2, 599], [3, 3, 2, 6752]]))('(A=%i B=%i V=%i: all %i states)', (acceptors, ballots, values, states) => {
+  it.each(
+    upTo(2000, [
+      [2, 3, 2, 262],
+      [3, 2, 2, 599],
+      [3, 3, 2, 6752],
+    ]),
+  )('(A=%i B=%i V=%i: all %i states)', (acceptors, ballots, values, states) => {
     const voting: Voting = { ballots, values, quorums: majorities(acceptors) };
-    const mapped = mapAll<VotingState>(initialVoting(voting), (state) => votingSuccessors(voting, state).map(({ next }) => next), (before, after) => consensusStep(voting, before, after));
+    const mapped = mapAll<VotingState>(
+      initialVoting(voting),
+      (state) => votingSuccessors(voting, state).map(({ next }) => next),
+      (before, after) => consensusStep(voting, before, after),
+    );
     expect(mapped).toMatchObject({ states, impossible: [] });
     expect(mapped.step).toBeGreaterThan(0);
   });
@@ -68,8 +107,14 @@ describe('the two levels mean the same by the same word (A=2 B=3 V=2, all states
     const meanings = (state: Cluster) => {
       const [said, above] = [saidIn(protocol, state), asVoting(state)];
       return {
-        here: { chosen: chosenValues(said), safe: proposals.filter((proposal) => safeAt(said, proposal)) },
-        above: { chosen: asConsensus(voting, above).chosen, safe: proposals.filter((proposal) => isSafeAt(voting, above, proposal)) },
+        here: {
+          chosen: chosenValues(said),
+          safe: proposals.filter((proposal) => safeAt(said, proposal)),
+        },
+        above: {
+          chosen: asConsensus(voting, above).chosen,
+          safe: proposals.filter((proposal) => isSafeAt(voting, above, proposal)),
+        },
       };
     };
     const compared = (state: Cluster): Cluster[] => {
@@ -77,7 +122,9 @@ describe('the two levels mean the same by the same word (A=2 B=3 V=2, all states
       expect(here).toEqual(above);
       return successors(protocol, state).map(({ next }) => next);
     };
-    const { states } = mapAll<Cluster>(initialCluster(protocol), compared, () => ({ kind: 'stutters' }));
+    const { states } = mapAll<Cluster>(initialCluster(protocol), compared, () => ({
+      kind: 'stutters',
+    }));
     expect(states).toBe(1501);
   });
 });
@@ -88,12 +135,17 @@ function firstImpossible(id: string, ballots: number): { voting: string[]; conse
   const run = explore(protocol).properties.find(({ name }) => name === 'Agreement')!.run!;
   const states = [run.start, ...run.transitions.map(({ next }) => next)];
   const first = (step: (before: Cluster, after: Cluster) => Mapped<unknown>): string[] => {
-    const mapped = states.slice(1).map((after, index) => step(states[index]!, after)).find(({ kind }) => kind === 'impossible');
+    const mapped = states
+      .slice(1)
+      .map((after, index) => step(states[index]!, after))
+      .find(({ kind }) => kind === 'impossible');
     return mapped?.kind === 'impossible' ? mapped.why.map(({ conjunct }) => conjunct) : [];
   };
   return {
     voting: first((before, after) => synodStep(protocol, before, after)),
-    consensus: first((before, after) => consensusStep(votingOf(protocol), asVoting(before), asVoting(after))),
+    consensus: first((before, after) =>
+      consensusStep(votingOf(protocol), asVoting(before), asVoting(after)),
+    ),
   };
 }
 
@@ -106,7 +158,10 @@ describe('a run to two chosen values has a step that Voting has not', () => {
     ['P9', 2, 'some-quorum-shows-it-safe', 'accept-has-quorum'],
     ['D2', 2, 'some-quorum-shows-it-safe', 'restart-remembers'],
   ])('%s (A=3 B=%i V=2): %s is false of it [%s]', (id, ballots, conjunct) => {
-    expect(firstImpossible(id, ballots)).toEqual({ voting: [conjunct], consensus: ['nothing-chosen-yet'] });
+    expect(firstImpossible(id, ballots)).toEqual({
+      voting: [conjunct],
+      consensus: ['nothing-chosen-yet'],
+    });
   });
 
   it('P10 (A=3 B=1 V=2): two values in a ballot [one-value-per-ballot]', () => {
@@ -127,9 +182,28 @@ describe('steps that are no steps of Voting (A=2 B=2 V=2)', () => {
   it.each<[string, VotingState, VotingState, string]>([
     ['two acceptors at once', start, both, '2 = 1'],
     ['a vote taken back', voted, both, '1 = 0'],
-    ['two votes at once', both, { maxBal: [2, 1], votes: [[{ ballot: 1, value: 0 }, { ballot: 2, value: 0 }], []] }, '2 = 1'],
+    [
+      'two votes at once',
+      both,
+      {
+        maxBal: [2, 1],
+        votes: [
+          [
+            { ballot: 1, value: 0 },
+            { ballot: 2, value: 0 },
+          ],
+          [],
+        ],
+      },
+      '2 = 1',
+    ],
     ['a ballot given up', both, { ...both, maxBal: [0, 1] }, '0 > 1'],
-    ['a vote that does not take its acceptor to the ballot', both, { ...voted, maxBal: [2, 1] }, '2 = 1'],
+    [
+      'a vote that does not take its acceptor to the ballot',
+      both,
+      { ...voted, maxBal: [2, 1] },
+      '2 = 1',
+    ],
   ])('%s', (_what, before, after, numbers) => {
     const mapped = votingStep(voting, before, after);
     expect(mapped.kind === 'impossible' && mapped.why.map((why) => why.numbers)).toEqual([numbers]);

@@ -1,14 +1,36 @@
 import { describe, expect, it } from 'vitest';
-import { choose, CONSENSUS_INVARIANTS, consensusSuccessors, initialConsensus, mayChoose } from './consensus.js';
+import {
+  choose,
+  CONSENSUS_INVARIANTS,
+  consensusSuccessors,
+  initialConsensus,
+  mayChoose,
+} from './consensus.js';
 import { allows, blockedBy } from '../guard.js';
 import { flexible, majorities } from '../quorum.js';
 import type { Voting, VotingState } from './voting.js';
-import { chosenByVotes, initialVoting, isSafeAt, mayIncreaseMaxBal, mayVoteFor, showsSafeAt, VOTING_INVARIANTS, votingSuccessors } from './voting.js';
+import {
+  chosenByVotes,
+  initialVoting,
+  isSafeAt,
+  mayIncreaseMaxBal,
+  mayVoteFor,
+  showsSafeAt,
+  VOTING_INVARIANTS,
+  votingSuccessors,
+} from './voting.js';
 import type { Vote } from '../words.js';
 
 const [x, y] = [0, 1];
-const votingOf = (acceptors: number, ballots: number, values: number): Voting => ({ ballots, values, quorums: majorities(acceptors) });
-const at = (maxBal: readonly number[], ...votes: readonly (readonly Vote[])[]): VotingState => ({ maxBal, votes });
+const votingOf = (acceptors: number, ballots: number, values: number): Voting => ({
+  ballots,
+  values,
+  quorums: majorities(acceptors),
+});
+const at = (maxBal: readonly number[], ...votes: readonly (readonly Vote[])[]): VotingState => ({
+  maxBal,
+  votes,
+});
 const vote = (ballot: number, value: number): Vote => ({ ballot, value });
 
 /** All reachable states, and the depth as TLC counts it. */
@@ -39,35 +61,54 @@ describe('Consensus', () => {
   });
 
   it('says why it does not choose again', () => {
-    expect(blockedBy(mayChoose, { state: choose(initialConsensus, x), value: y }).map(({ numbers }) => numbers)).toEqual(['{x} = {}']);
+    expect(
+      blockedBy(mayChoose, { state: choose(initialConsensus, x), value: y }).map(
+        ({ numbers }) => numbers,
+      ),
+    ).toEqual(['{x} = {}']);
   });
 });
 
 describe('Voting', () => {
-  it.each([[3, 2, 2, 599, 11], [3, 3, 1, 2670, 16], [3, 3, 2, 6752, 16], [4, 2, 2, 3009, 15]])(
+  it.each([
+    [3, 2, 2, 599, 11],
+    [3, 3, 1, 2670, 16],
+    [3, 3, 2, 6752, 16],
+    [4, 2, 2, 3009, 15],
+  ])(
     "has TLC's number of states, and its invariants hold in all of them (A=%i B=%i V=%i: %i states, depth %i)",
     (acceptors, ballots, values, distinct, depth) => {
       const voting = votingOf(acceptors, ballots, values);
       const found = reachable(voting);
       expect([found.states.length, found.depth]).toEqual([distinct, depth]);
-      for (const { name, holds } of VOTING_INVARIANTS) expect([name, found.states.filter((state) => !holds(voting, state)).length]).toEqual([name, 0]);
+      for (const { name, holds } of VOTING_INVARIANTS)
+        expect([name, found.states.filter((state) => !holds(voting, state)).length]).toEqual([
+          name,
+          0,
+        ]);
     },
   );
 
   it('loses agreement if quorums do not meet: their meeting is an assumption (A=2 B=2 V=2) [quorums-intersect]', () => {
     const voting = { ...votingOf(2, 2, 2), quorums: flexible(2, 1, 1) };
-    expect(reachable(voting).states.some((state) => chosenByVotes(voting, state).length > 1)).toBe(true);
+    expect(reachable(voting).states.some((state) => chosenByVotes(voting, state).length > 1)).toBe(
+      true,
+    );
   });
 });
 
 describe('IncreaseMaxBal and VoteFor (A=3 B=3 V=2)', () => {
   const voting = votingOf(3, 3, 2);
   const blocked = (state: VotingState, acceptor: number, ballot: number, value: number): string[] =>
-    blockedBy(mayVoteFor, { voting, state, acceptor, ballot, value }).map(({ conjunct }) => conjunct);
+    blockedBy(mayVoteFor, { voting, state, acceptor, ballot, value }).map(
+      ({ conjunct }) => conjunct,
+    );
 
   it('an acceptor goes up, never down, and not where it is', () => {
     const state = at([2, 0, 0], [], [], []);
-    expect([1, 2, 3].map((ballot) => allows(mayIncreaseMaxBal, { state, acceptor: 0, ballot }))).toEqual([false, false, true]);
+    expect(
+      [1, 2, 3].map((ballot) => allows(mayIncreaseMaxBal, { state, acceptor: 0, ballot })),
+    ).toEqual([false, false, true]);
   });
 
   it('no vote below the ballot that an acceptor has reached [promise-kept]', () => {
@@ -79,7 +120,9 @@ describe('IncreaseMaxBal and VoteFor (A=3 B=3 V=2)', () => {
   });
 
   it('no second value in a ballot, whoever voted for the first [one-value-per-ballot]', () => {
-    expect(blocked(at([1, 1, 0], [vote(1, x)], [], []), 1, 1, y)).toEqual(['no-other-value-in-ballot']);
+    expect(blocked(at([1, 1, 0], [vote(1, x)], [], []), 1, 1, y)).toEqual([
+      'no-other-value-in-ballot',
+    ]);
     expect(blocked(at([1, 1, 0], [vote(1, x)], [], []), 1, 1, x)).toEqual([]);
   });
 
@@ -89,7 +132,10 @@ describe('IncreaseMaxBal and VoteFor (A=3 B=3 V=2)', () => {
 
   it('the highest vote of the quorum decides, not the lower one [accept-takes-highest-vote]', () => {
     const state = at([3, 3, 2], [vote(1, x)], [vote(2, y)], []);
-    expect([blocked(state, 0, 3, y), blocked(state, 0, 3, x)]).toEqual([[], ['some-quorum-shows-it-safe']]);
+    expect([blocked(state, 0, 3, y), blocked(state, 0, 3, x)]).toEqual([
+      [],
+      ['some-quorum-shows-it-safe'],
+    ]);
   });
 
   it('what a quorum shows to be safe is safe, and not only what it shows (all states, A=3 B=3 V=2)', () => {

@@ -27,32 +27,52 @@ export interface VotingState {
 
 export type VotingAction =
   | { readonly kind: 'increaseMaxBal'; readonly acceptor: AcceptorIndex; readonly ballot: Ballot }
-  | { readonly kind: 'voteFor'; readonly acceptor: AcceptorIndex; readonly ballot: Ballot; readonly value: Value };
+  | {
+      readonly kind: 'voteFor';
+      readonly acceptor: AcceptorIndex;
+      readonly ballot: Ballot;
+      readonly value: Value;
+    };
 
 export const initialVoting = ({ quorums }: Voting): VotingState => ({
   votes: Array.from({ length: quorums.acceptors }, () => []),
   maxBal: Array.from({ length: quorums.acceptors }, () => NO_BALLOT),
 });
 
-const VotedFor = ({ votes }: VotingState, a: AcceptorIndex, vote: Vote): boolean => votes[a]!.some((cast) => sameVote(cast, vote));
+const VotedFor = ({ votes }: VotingState, a: AcceptorIndex, vote: Vote): boolean =>
+  votes[a]!.some((cast) => sameVote(cast, vote));
 
-const DidNotVoteAt = ({ votes }: VotingState, a: AcceptorIndex, b: Ballot): boolean => votes[a]!.every((cast) => cast.ballot !== b);
+const DidNotVoteAt = ({ votes }: VotingState, a: AcceptorIndex, b: Ballot): boolean =>
+  votes[a]!.every((cast) => cast.ballot !== b);
 
-const CannotVoteAt = (state: VotingState, a: AcceptorIndex, b: Ballot): boolean => state.maxBal[a]! > b && DidNotVoteAt(state, a, b);
+const CannotVoteAt = (state: VotingState, a: AcceptorIndex, b: Ballot): boolean =>
+  state.maxBal[a]! > b && DidNotVoteAt(state, a, b);
 
 const acceptorsOf = ({ maxBal }: VotingState): AcceptorIndex[] => [...maxBal.keys()];
 
 /** ChosenAt(b, v): a quorum voted for v in b. */
 const ChosenAt = (voting: Voting, state: VotingState, vote: Vote): boolean =>
-  includesQuorum(voting.quorums.phase2, setOf(acceptorsOf(state).filter((a) => VotedFor(state, a, vote))));
+  includesQuorum(
+    voting.quorums.phase2,
+    setOf(acceptorsOf(state).filter((a) => VotedFor(state, a, vote))),
+  );
 
 /** chosen: the values chosen in some ballot, ascending. */
 export const chosenByVotes = (voting: Voting, state: VotingState): Value[] =>
-  valuesOf(voting).filter((value) => ballotsOf(voting).some((ballot) => ChosenAt(voting, state, { ballot, value })));
+  valuesOf(voting).filter((value) =>
+    ballotsOf(voting).some((ballot) => ChosenAt(voting, state, { ballot, value })),
+  );
 
 /** NoneOtherChoosableAt(b, v): each of some quorum has voted for v in b, or cannot vote in b any more. */
 const NoneOtherChoosableAt = (voting: Voting, state: VotingState, vote: Vote): boolean =>
-  includesQuorum(voting.quorums.phase1, setOf(acceptorsOf(state).filter((a) => VotedFor(state, a, vote) || CannotVoteAt(state, a, vote.ballot))));
+  includesQuorum(
+    voting.quorums.phase1,
+    setOf(
+      acceptorsOf(state).filter(
+        (a) => VotedFor(state, a, vote) || CannotVoteAt(state, a, vote.ballot),
+      ),
+    ),
+  );
 
 /** SafeAt(b, v): no value but v has been or can be chosen below b. */
 export const isSafeAt = (voting: Voting, state: VotingState, { ballot, value }: Vote): boolean =>
@@ -62,7 +82,11 @@ export const isSafeAt = (voting: Voting, state: VotingState, { ballot, value }: 
  * ShowsSafeAt(Q, b, v): all of Q are at b or further, and for some c < b somebody in Q voted for v in c (c = 0: needless)
  * and nobody in Q voted between c and b. It is what a quorum of promises tells a leader.
  */
-export function showsSafeAt(state: VotingState, quorum: AcceptorSet, { ballot, value }: Vote): boolean {
+export function showsSafeAt(
+  state: VotingState,
+  quorum: AcceptorSet,
+  { ballot, value }: Vote,
+): boolean {
   const Q = membersOf(quorum);
   return (
     Q.every((a) => state.maxBal[a]! >= ballot) &&
@@ -85,7 +109,8 @@ export const mayIncreaseMaxBal: Guard<IncreaseContext> = {
   'ballot-above-max-ballot': {
     formula: 'b > maxBal[a]',
     holds: ({ state, acceptor, ballot }) => ballot > state.maxBal[acceptor]!,
-    numbers: ({ state, acceptor, ballot }, names) => `${names.ballot(ballot)} > ${names.ballot(state.maxBal[acceptor]!)}`,
+    numbers: ({ state, acceptor, ballot }, names) =>
+      `${names.ballot(ballot)} > ${names.ballot(state.maxBal[acceptor]!)}`,
   },
 };
 
@@ -99,37 +124,63 @@ export const mayVoteFor: Guard<VoteForContext> = {
   'ballot-not-below-max-ballot': {
     formula: 'maxBal[a] <= b',
     holds: ({ state, acceptor, ballot }) => state.maxBal[acceptor]! <= ballot,
-    numbers: ({ state, acceptor, ballot }, names) => `${names.ballot(state.maxBal[acceptor]!)} <= ${names.ballot(ballot)}`,
+    numbers: ({ state, acceptor, ballot }, names) =>
+      `${names.ballot(state.maxBal[acceptor]!)} <= ${names.ballot(ballot)}`,
   },
   'no-vote-in-ballot': {
     formula: 'a did not vote in b',
     holds: ({ state, acceptor, ballot }) => DidNotVoteAt(state, acceptor, ballot),
-    numbers: ({ state, acceptor, ballot }, names) => `${names.acceptor(acceptor)} voted for ${votesIn(state, [acceptor], ballot, names)}`,
+    numbers: ({ state, acceptor, ballot }, names) =>
+      `${names.acceptor(acceptor)} voted for ${votesIn(state, [acceptor], ballot, names)}`,
   },
   'no-other-value-in-ballot': {
     formula: 'for every c /= a, w: VotedFor(c, b, w) => w = v',
-    holds: ({ state, acceptor, ballot, value }) => others(state, acceptor).every((c) => state.votes[c]!.every((cast) => cast.ballot !== ballot || cast.value === value)),
-    numbers: ({ state, acceptor, ballot, value }, names) => `${votesIn(state, others(state, acceptor), ballot, names)} = ${names.value(value)}`,
+    holds: ({ state, acceptor, ballot, value }) =>
+      others(state, acceptor).every((c) =>
+        state.votes[c]!.every((cast) => cast.ballot !== ballot || cast.value === value),
+      ),
+    numbers: ({ state, acceptor, ballot, value }, names) =>
+      `${votesIn(state, others(state, acceptor), ballot, names)} = ${names.value(value)}`,
   },
   'some-quorum-shows-it-safe': {
     formula: 'for some Q: ShowsSafeAt(Q, b, v)',
-    holds: ({ voting, state, ballot, value }) => voting.quorums.phase1.some((quorum) => showsSafeAt(state, quorum, { ballot, value })),
+    holds: ({ voting, state, ballot, value }) =>
+      voting.quorums.phase1.some((quorum) => showsSafeAt(state, quorum, { ballot, value })),
     numbers: ({ state, ballot, value }, names) =>
-      `no quorum shows ${showVote({ ballot, value }, names)} safe: ${acceptorsOf(state).map((a) => showAcceptor(state, a, names)).join('; ')}`,
+      `no quorum shows ${showVote({ ballot, value }, names)} safe: ${acceptorsOf(state)
+        .map((a) => showAcceptor(state, a, names))
+        .join('; ')}`,
   },
 };
 
-const others = (state: VotingState, acceptor: AcceptorIndex): AcceptorIndex[] => acceptorsOf(state).filter((c) => c !== acceptor);
+const others = (state: VotingState, acceptor: AcceptorIndex): AcceptorIndex[] =>
+  acceptorsOf(state).filter((c) => c !== acceptor);
 
-const votesIn = ({ votes }: VotingState, acceptors: readonly AcceptorIndex[], ballot: Ballot, names: Names): string =>
-  acceptors.flatMap((a) => votes[a]!.filter((vote) => vote.ballot === ballot).map((vote) => showVote(vote, names))).join(', ');
+const votesIn = (
+  { votes }: VotingState,
+  acceptors: readonly AcceptorIndex[],
+  ballot: Ballot,
+  names: Names,
+): string =>
+  acceptors
+    .flatMap((a) =>
+      votes[a]!.filter((vote) => vote.ballot === ballot).map((vote) => showVote(vote, names)),
+    )
+    .join(', ');
 
 const showAcceptor = ({ votes, maxBal }: VotingState, a: AcceptorIndex, names: Names): string =>
   `${names.acceptor(a)} is at ballot ${names.ballot(maxBal[a]!)}, voted for ${votes[a]!.map((vote) => showVote(vote, names)).join(', ') || 'nothing'}`;
 
 /** The guard of the action, applied to `use` (allows or blockedBy). */
-export const guardedVoting = <R>(voting: Voting, state: VotingState, action: VotingAction, use: <C>(guard: Guard<C>, context: C) => R): R =>
-  action.kind === 'voteFor' ? use(mayVoteFor, { voting, state, ...action }) : use(mayIncreaseMaxBal, { state, ...action });
+export const guardedVoting = <R>(
+  voting: Voting,
+  state: VotingState,
+  action: VotingAction,
+  use: <C>(guard: Guard<C>, context: C) => R,
+): R =>
+  action.kind === 'voteFor'
+    ? use(mayVoteFor, { voting, state, ...action })
+    : use(mayIncreaseMaxBal, { state, ...action });
 
 /** The effect of an action: a vote also takes its acceptor to the ballot. */
 export function takeVoting(state: VotingState, action: VotingAction): VotingState {
@@ -137,34 +188,54 @@ export function takeVoting(state: VotingState, action: VotingAction): VotingStat
   const maxBal = state.maxBal.map((old, a) => (a === acceptor ? ballot : old));
   if (action.kind === 'increaseMaxBal') return { ...state, maxBal };
   const vote = { ballot, value: action.value };
-  return { maxBal, votes: state.votes.map((cast, a) => (a === acceptor ? [...cast, vote].sort(byVote) : cast)) };
+  return {
+    maxBal,
+    votes: state.votes.map((cast, a) => (a === acceptor ? [...cast, vote].sort(byVote) : cast)),
+  };
 }
 
-const byVote = (one: Vote, other: Vote): number => one.ballot - other.ballot || one.value - other.value;
-const range = (from: number, to: number): number[] => Array.from({ length: Math.max(0, to - from + 1) }, (_, index) => from + index);
+const byVote = (one: Vote, other: Vote): number =>
+  one.ballot - other.ballot || one.value - other.value;
+const range = (from: number, to: number): number[] =>
+  Array.from({ length: Math.max(0, to - from + 1) }, (_, index) => from + index);
 const ballotsOf = ({ ballots }: Voting): Ballot[] => range(1, ballots);
 const valuesOf = ({ values }: Voting): Value[] => range(0, values - 1);
 
 /** Next of Voting.tla. */
-export const votingSuccessors = (voting: Voting, state: VotingState): { action: VotingAction; next: VotingState }[] =>
+export const votingSuccessors = (
+  voting: Voting,
+  state: VotingState,
+): { action: VotingAction; next: VotingState }[] =>
   acceptorsOf(state)
     .flatMap((acceptor) =>
       ballotsOf(voting).flatMap((ballot): VotingAction[] => [
         { kind: 'increaseMaxBal', acceptor, ballot },
-        ...valuesOf(voting).map((value): VotingAction => ({ kind: 'voteFor', acceptor, ballot, value })),
+        ...valuesOf(voting).map((value): VotingAction => ({
+          kind: 'voteFor',
+          acceptor,
+          ballot,
+          value,
+        })),
       ]),
     )
     .filter((action) => guardedVoting(voting, state, action, allows))
     .map((action) => ({ action, next: takeVoting(state, action) }));
 
 /** Inv of Voting.tla without its type, conjunct by conjunct, and what follows from it. */
-export const VOTING_INVARIANTS: readonly (Described & { readonly holds: (voting: Voting, state: VotingState) => boolean })[] = [
+export const VOTING_INVARIANTS: readonly (Described & {
+  readonly holds: (voting: Voting, state: VotingState) => boolean;
+})[] = [
   {
     name: 'OneValuePerBallot',
     formula: 'VotedFor(a, b, v) and VotedFor(c, b, w) => v = w',
     sentence: 'All votes of a ballot are for the same value.',
     source: 'Voting.tla, OneValuePerBallot',
-    holds: (_voting, { votes }) => votes.flat().every((vote) => votes.flat().every((other) => other.ballot !== vote.ballot || other.value === vote.value)),
+    holds: (_voting, { votes }) =>
+      votes
+        .flat()
+        .every((vote) =>
+          votes.flat().every((other) => other.ballot !== vote.ballot || other.value === vote.value),
+        ),
   },
   {
     name: 'VotesSafe',
@@ -186,5 +257,9 @@ export const VOTING_INVARIANTS: readonly (Described & { readonly holds: (voting:
 export const votingProtocol = (voting: Voting): Protocol<VotingState, VotingAction> => ({
   initial: initialVoting(voting),
   next: (state) => votingSuccessors(voting, state),
-  properties: VOTING_INVARIANTS.map(({ name, holds }) => ({ name, kind: 'state', holds: (state) => holds(voting, state) })),
+  properties: VOTING_INVARIANTS.map(({ name, holds }) => ({
+    name,
+    kind: 'state',
+    holds: (state) => holds(voting, state),
+  })),
 });

@@ -16,6 +16,10 @@ it.each([
   ['M11', 'choose learn execute restart execute'],
   ['M14', 'choose learn snapshot restart choose learn execute'],
 ])('%s needs these steps, in some order: %s', (id, steps) => {
-  const { properties: [order] } = exploreProtocol(replicas(1, 2, REPLICA_MUTANTS.find((mutant) => mutant.id === id)!.parts));
-  expect(order!.run!.transitions.map(({ action }) => action.kind).sort()).toEqual(steps.split(' ').sort());
+  const {
+    properties: [order],
+  } = exploreProtocol(replicas(1, 2, REPLICA_MUTANTS.find((mutant) => mutant.id === id)!.parts));
+  expect(order!.run!.transitions.map(({ action }) => action.kind).sort()).toEqual(
+    steps.split(' ').sort(),
+  );
 });

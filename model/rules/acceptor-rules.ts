@@ -27,7 +27,8 @@ export const promiseKept: Guard<VoteContext> = {
   'promise-kept': {
     formula: 'b >= every ballot promised, or the vote was cast before',
     holds: ({ history, vote }) => vote.ballot >= highestPromise(history) || hasVote(history, vote),
-    numbers: ({ history, vote }, names) => `${names.ballot(vote.ballot)} >= ${names.ballot(highestPromise(history))}`,
+    numbers: ({ history, vote }, names) =>
+      `${names.ballot(vote.ballot)} >= ${names.ballot(highestPromise(history))}`,
   },
 };
 
@@ -42,14 +43,19 @@ export const hiddenVoteWasPossible: Guard<HiddenVoteContext> = {
   'promise-kept': {
     formula: 'every promise above b given before reports a vote not below b, or the vote is known',
     holds: ({ history, vote }) =>
-      hasVote(history, vote) || history.promises.every((promise) => promise.ballot <= vote.ballot || (promise.vote?.ballot ?? NO_BALLOT) >= vote.ballot),
+      hasVote(history, vote) ||
+      history.promises.every(
+        (promise) =>
+          promise.ballot <= vote.ballot || (promise.vote?.ballot ?? NO_BALLOT) >= vote.ballot,
+      ),
     numbers: ({ history, vote }, names) =>
       `${showVote(vote, names)} comes to light after a promise of ballot ${names.ballot(highestPromise(history))} that does not report it`,
   },
   'proposed-in-time': {
     formula: 'accept(b, v) was sent before every promise above b, or the vote is known',
     holds: ({ history, vote, cameLate }) => !cameLate || hasVote(history, vote),
-    numbers: ({ vote }, names) => `accept(${names.ballot(vote.ballot)}, ${names.value(vote.value)}) was sent after a promise above ballot ${names.ballot(vote.ballot)}`,
+    numbers: ({ vote }, names) =>
+      `accept(${names.ballot(vote.ballot)}, ${names.value(vote.value)}) was sent after a promise above ballot ${names.ballot(vote.ballot)}`,
   },
 };
 
@@ -58,26 +64,36 @@ export const promiseReportsHighestVote: Guard<PromiseContext> = {
   'reported-vote-was-cast': {
     formula: 'the vote reported was cast by this acceptor',
     holds: ({ history, promise }) => promise.vote === null || hasVote(history, promise.vote),
-    numbers: ({ history, promise }, names) => `${showVote(promise.vote, names)} is reported; cast: ${showVotes(history, names)}`,
+    numbers: ({ history, promise }, names) =>
+      `${showVote(promise.vote, names)} is reported; cast: ${showVotes(history, names)}`,
   },
   'no-higher-vote-was-cast': {
     formula: 'no vote between the one reported and b was cast',
-    holds: ({ history, promise }) => (promise.vote?.ballot ?? NO_BALLOT) >= (highestVoteBelow(history, promise.ballot)?.ballot ?? NO_BALLOT),
+    holds: ({ history, promise }) =>
+      (promise.vote?.ballot ?? NO_BALLOT) >=
+      (highestVoteBelow(history, promise.ballot)?.ballot ?? NO_BALLOT),
     numbers: ({ history, promise }, names) =>
       `${showVote(promise.vote, names)} is reported; the highest below ballot ${names.ballot(promise.ballot)}: ${showVote(highestVoteBelow(history, promise.ballot), names)}`,
   },
 };
 
-const showVotes = ({ votes }: History, names: Names): string => (votes.length === 0 ? 'none' : votes.map((vote) => showVote(vote, names)).join(', '));
+const showVotes = ({ votes }: History, names: Names): string =>
+  votes.length === 0 ? 'none' : votes.map((vote) => showVote(vote, names)).join(', ');
 
 /** This proposal allows the vote: it is for the same value, or lets clients propose (`any`). */
-export const isProposalOf = (proposal: Vote, vote: Vote, any?: Value): boolean => sameVote(proposal, vote) || (proposal.value === any && proposal.ballot === vote.ballot);
+export const isProposalOf = (proposal: Vote, vote: Vote, any?: Value): boolean =>
+  sameVote(proposal, vote) || (proposal.value === any && proposal.ballot === vote.ballot);
 
 /** An acceptor votes for what the leader of the ballot proposed, or a client if it may. */
-export const voteHasProposal: Guard<{ readonly accepts: readonly Vote[]; readonly vote: Vote; readonly any?: Value | undefined }> = {
+export const voteHasProposal: Guard<{
+  readonly accepts: readonly Vote[];
+  readonly vote: Vote;
+  readonly any?: Value | undefined;
+}> = {
   'vote-has-proposal': {
     formula: 'accept(b, v) was sent',
-    holds: ({ accepts, vote, any }) => accepts.some((proposal) => isProposalOf(proposal, vote, any)),
+    holds: ({ accepts, vote, any }) =>
+      accepts.some((proposal) => isProposalOf(proposal, vote, any)),
     numbers: ({ accepts, vote }, names) =>
       `${showVote(vote, names)} is not among the proposals: ${accepts.map((proposal) => showVote(proposal, names)).join(', ') || 'none'}`,
   },
@@ -87,9 +103,13 @@ export const voteHasProposal: Guard<{ readonly accepts: readonly Vote[]; readonl
 export const oneVotePerBallot: Guard<VoteContext> = {
   'one-vote-per-ballot': {
     formula: 'for every vote cast in b for w: w = v',
-    holds: ({ history, vote }) => history.votes.every((cast) => cast.ballot !== vote.ballot || cast.value === vote.value),
+    holds: ({ history, vote }) =>
+      history.votes.every((cast) => cast.ballot !== vote.ballot || cast.value === vote.value),
     numbers: ({ history, vote }, names) =>
-      `in ballot ${names.ballot(vote.ballot)}: ${history.votes.filter((cast) => cast.ballot === vote.ballot).map((cast) => names.value(cast.value)).join(', ')} = ${names.value(vote.value)}`,
+      `in ballot ${names.ballot(vote.ballot)}: ${history.votes
+        .filter((cast) => cast.ballot === vote.ballot)
+        .map((cast) => names.value(cast.value))
+        .join(', ')} = ${names.value(vote.value)}`,
   },
 };
 
@@ -97,8 +117,11 @@ export const oneVotePerBallot: Guard<VoteContext> = {
 export const promiseMonotone: Guard<PromiseContext> = {
   'promise-monotone': {
     formula: 'b >= every ballot promised, or b was promised before',
-    holds: ({ history, promise }) => promise.ballot >= highestPromise(history) || history.promises.some(({ ballot }) => ballot === promise.ballot),
-    numbers: ({ history, promise }, names) => `${names.ballot(promise.ballot)} >= ${names.ballot(highestPromise(history))}`,
+    holds: ({ history, promise }) =>
+      promise.ballot >= highestPromise(history) ||
+      history.promises.some(({ ballot }) => ballot === promise.ballot),
+    numbers: ({ history, promise }, names) =>
+      `${names.ballot(promise.ballot)} >= ${names.ballot(highestPromise(history))}`,
   },
 };
 
@@ -106,8 +129,10 @@ export const promiseMonotone: Guard<PromiseContext> = {
 export const voteMonotone: Guard<VoteContext> = {
   'vote-monotone': {
     formula: 'b >= the ballot of every vote cast, or the vote was cast before',
-    holds: ({ history, vote }) => vote.ballot >= (highestVote(history)?.ballot ?? NO_BALLOT) || hasVote(history, vote),
-    numbers: ({ history, vote }, names) => `${names.ballot(vote.ballot)} >= ${names.ballot(highestVote(history)?.ballot ?? NO_BALLOT)}`,
+    holds: ({ history, vote }) =>
+      vote.ballot >= (highestVote(history)?.ballot ?? NO_BALLOT) || hasVote(history, vote),
+    numbers: ({ history, vote }, names) =>
+      `${names.ballot(vote.ballot)} >= ${names.ballot(highestVote(history)?.ballot ?? NO_BALLOT)}`,
   },
 };
 
@@ -127,12 +152,18 @@ export const restartRemembers: Guard<RestartContext> = {
   'promise-came-back': {
     formula: 'promised after the restart >= every ballot promised',
     holds: ({ history, promised }) => promised === undefined || promised >= highestPromise(history),
-    numbers: ({ history, promised }, names) => `${promised === undefined ? 'unknown' : names.ballot(promised)} >= ${names.ballot(highestPromise(history))}`,
+    numbers: ({ history, promised }, names) =>
+      `${promised === undefined ? 'unknown' : names.ballot(promised)} >= ${names.ballot(highestPromise(history))}`,
   },
   'vote-came-back': {
-    formula: 'the vote after the restart is the highest vote cast, or one that was stored and not announced before',
-    holds: ({ history, vote }) => vote === undefined || (vote?.ballot ?? NO_BALLOT) > (highestVote(history)?.ballot ?? NO_BALLOT) || sameVote(vote, highestVote(history)),
-    numbers: ({ history, vote }, names) => `${vote === undefined ? 'unknown' : showVote(vote, names)} = ${showVote(highestVote(history), names)}`,
+    formula:
+      'the vote after the restart is the highest vote cast, or one that was stored and not announced before',
+    holds: ({ history, vote }) =>
+      vote === undefined ||
+      (vote?.ballot ?? NO_BALLOT) > (highestVote(history)?.ballot ?? NO_BALLOT) ||
+      sameVote(vote, highestVote(history)),
+    numbers: ({ history, vote }, names) =>
+      `${vote === undefined ? 'unknown' : showVote(vote, names)} = ${showVote(highestVote(history), names)}`,
   },
   'vote-was-stored': {
     formula: 'the vote after the restart was cast before the crash',

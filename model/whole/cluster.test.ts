@@ -6,11 +6,21 @@ import { wholeCluster } from './cluster.js';
 const SMALL = { acceptors: 3, ballots: 2, length: 1 } as const;
 const all = process.env.PAXCHECK_SLOW === 'all';
 
-it.each<[WholeBounds['stamp'], number]>([['entry', 159], ['history', 669]])('chosen logs agree in every state (A=3 B=2, one entry, %s): %i states', (stamp, states) => {
-  expect(exploreProtocol(wholeCluster({ ...SMALL, stamp }))).toMatchObject({ verdict: 'conforms', distinct: states });
+it.each<[WholeBounds['stamp'], number]>([
+  ['entry', 159],
+  ['history', 669],
+])('chosen logs agree in every state (A=3 B=2, one entry, %s): %i states', (stamp, states) => {
+  expect(exploreProtocol(wholeCluster({ ...SMALL, stamp }))).toMatchObject({
+    verdict: 'conforms',
+    distinct: states,
+  });
 });
 
-const NEEDED: readonly (readonly [without: NonNullable<WholeBounds['without']>, length: number, more: Partial<WholeBounds>])[] = [
+const NEEDED: readonly (readonly [
+  without: NonNullable<WholeBounds['without']>,
+  length: number,
+  more: Partial<WholeBounds>,
+])[] = [
   ['leader-has-quorum', 10, {}],
   ['vote-keeps-promise', 12, {}],
   ['adopts-most-up-to-date', 12, {}],
@@ -18,7 +28,14 @@ const NEEDED: readonly (readonly [without: NonNullable<WholeBounds['without']>, 
   // Figure 8 of the Raft paper.
   ['chosen-has-votes', 20, { ballots: 4 }],
 ];
-it.each(NEEDED.filter(([without]) => all || without !== 'chosen-has-votes'))('without %s two logs are chosen after %i steps', (without, length, more) => {
-  const { properties } = exploreProtocol(wholeCluster({ ...SMALL, stamp: 'entry', ...more, without }));
-  expect(properties.find(({ name }) => name === 'Agreement')!.run!.transitions.length).toBe(length);
-});
+it.each(NEEDED.filter(([without]) => all || without !== 'chosen-has-votes'))(
+  'without %s two logs are chosen after %i steps',
+  (without, length, more) => {
+    const { properties } = exploreProtocol(
+      wholeCluster({ ...SMALL, stamp: 'entry', ...more, without }),
+    );
+    expect(properties.find(({ name }) => name === 'Agreement')!.run!.transitions.length).toBe(
+      length,
+    );
+  },
+);

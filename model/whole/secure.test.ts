@@ -5,7 +5,8 @@ import type { WholeBounds, WholeState } from './cluster.js';
 import { chosenLogs, logsOfOneLine, wholeCluster } from './cluster.js';
 import { isSecure } from './secure.js';
 
-const keyOf = ({ acceptors, leaders }: WholeState): string => JSON.stringify([acceptors.map((acceptor) => JSON.stringify(acceptor)).sort(), leaders]);
+const keyOf = ({ acceptors, leaders }: WholeState): string =>
+  JSON.stringify([acceptors.map((acceptor) => JSON.stringify(acceptor)).sort(), leaders]);
 
 /** The first states that such a cluster reaches, breadth first. */
 function statesOf(bounds: WholeBounds, most: number): WholeState[] {
@@ -40,16 +41,41 @@ const SMALL = { acceptors: 3, ballots: 3, length: 2 } as const;
 const SLOW = process.env.PAXCHECK_SLOW;
 const [most, walks] = SLOW === 'all' ? [5000, 40] : SLOW ? [500, 40] : [200, 10];
 
-it.each(['entry', 'history'] as const)('a correct cluster is secure in all of its states (%s)', (stamp) => {
-  const rules = { stamp, quorums: majorities(3) };
-  expect(statesOf({ ...SMALL, stamp }, most).filter((state) => !isSecure(rules, state))).toEqual([]);
-});
+it.each(['entry', 'history'] as const)(
+  'a correct cluster is secure in all of its states (%s)',
+  (stamp) => {
+    const rules = { stamp, quorums: majorities(3) };
+    expect(statesOf({ ...SMALL, stamp }, most).filter((state) => !isSecure(rules, state))).toEqual(
+      [],
+    );
+  },
+);
 
-const BROKEN = (['leader-has-quorum', 'adopts-most-up-to-date', 'vote-keeps-promise', 'vote-keeps-log', 'chosen-has-votes'] as const).flatMap((without) => (['entry', 'history'] as const).map((stamp) => ({ without, stamp })));
-it.each(BROKEN)('whatever was broken before, from a secure state correct steps lead to secure ones, and there logs agree ($without, $stamp)', ({ without, stamp }) => {
-  const rules = { stamp, quorums: majorities(3) };
-  const correct = wholeCluster({ ...SMALL, stamp });
-  const secure = [...statesOf({ ...SMALL, stamp, without }, most), ...walkedStates({ ...SMALL, stamp, without }, walks)].filter((state) => isSecure(rules, state));
-  expect(secure.length).toBeGreaterThan(100);
-  expect(secure.filter((state) => !logsOfOneLine(chosenLogs(state)) || correct.next(state).some((step) => !isSecure(rules, step.next)))).toEqual([]);
-});
+const BROKEN = (
+  [
+    'leader-has-quorum',
+    'adopts-most-up-to-date',
+    'vote-keeps-promise',
+    'vote-keeps-log',
+    'chosen-has-votes',
+  ] as const
+).flatMap((without) => (['entry', 'history'] as const).map((stamp) => ({ without, stamp })));
+it.each(BROKEN)(
+  'whatever was broken before, from a secure state correct steps lead to secure ones, and there logs agree ($without, $stamp)',
+  ({ without, stamp }) => {
+    const rules = { stamp, quorums: majorities(3) };
+    const correct = wholeCluster({ ...SMALL, stamp });
+    const secure = [
+      ...statesOf({ ...SMALL, stamp, without }, most),
+      ...walkedStates({ ...SMALL, stamp, without }, walks),
+    ].filter((state) => isSecure(rules, state));
+    expect(secure.length).toBeGreaterThan(100);
+    expect(
+      secure.filter(
+        (state) =>
+          !logsOfOneLine(chosenLogs(state)) ||
+          correct.next(state).some((step) => !isSecure(rules, step.next)),
+      ),
+    ).toEqual([]);
+  },
+);

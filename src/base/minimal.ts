@@ -5,12 +5,20 @@
  * none of them can go. `enough` returns the rest, or what of it suffices; null if it does not. `budget`: so many items may be
  * looked at in all; when they are spent the result is right, and perhaps not minimal.
  */
-export function minimal<T>(items: readonly T[], enough: (rest: readonly T[]) => readonly T[] | null, budget = Infinity): readonly T[] {
+export function minimal<T>(
+  items: readonly T[],
+  enough: (rest: readonly T[]) => readonly T[] | null,
+  budget = Infinity,
+): readonly T[] {
   let left = items;
   let spent = 0;
   for (let size = Math.max(1, left.length >> 1); ; size = Math.max(1, size >> 1)) {
     let dropped = false;
-    for (let at = left.length - size; at > -size && spent < budget; at = Math.min(at, left.length) - size) {
+    for (
+      let at = left.length - size;
+      at > -size && spent < budget;
+      at = Math.min(at, left.length) - size
+    ) {
       const without = [...left.slice(0, Math.max(0, at)), ...left.slice(at + size)];
       spent += without.length;
       const rest = enough(without);

@@ -10,7 +10,10 @@ describe('random numbers', () => {
     expect(three(randomSequence(2 ** 31 - 1))).toEqual([1842962257, 546041740, 1654754255]);
   });
 
-  it.each([['a stream', randomNumbers(1, 1)], ['the sequence', randomSequence(1)]])('%s is spread evenly (10,000 numbers below 10)', (_, next) => {
+  it.each([
+    ['a stream', randomNumbers(1, 1)],
+    ['the sequence', randomSequence(1)],
+  ])('%s is spread evenly (10,000 numbers below 10)', (_, next) => {
     const tens = Array.from({ length: 10 }, () => 0);
     for (let i = 0; i < 10_000; i++) tens[below(next, 10)]!++;
     for (const times of tens) expect(Math.abs(times - 1000)).toBeLessThan(150);

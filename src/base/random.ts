@@ -29,4 +29,5 @@ export function randomSequence(seed: number): RandomNumbers {
 }
 
 /** The next number as one from 0 to `count`, without `count`. */
-export const below = (next: RandomNumbers, count: number): number => Math.floor((next() / 2 ** 32) * count);
+export const below = (next: RandomNumbers, count: number): number =>
+  Math.floor((next() / 2 ** 32) * count);

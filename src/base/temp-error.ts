@@ -20,7 +20,9 @@ export class TempFolderError extends Error {
   constructor(folder: string, code: string, text = code) {
     super(`temporary files cannot be written in ${folder}: ${REASONS[code] ?? text}`);
     this.isFull = code === 'ENOSPC' || code === 'EDQUOT';
-    this.hint = this.isFull ? 'make room there, or name another folder in the environment variable TMPDIR' : 'name a folder that can be written to in the environment variable TMPDIR';
+    this.hint = this.isFull
+      ? 'make room there, or name another folder in the environment variable TMPDIR'
+      : 'name a folder that can be written to in the environment variable TMPDIR';
   }
 }
 
@@ -29,7 +31,8 @@ export function writingBelow<T>(folder: string, work: () => T): T {
   try {
     return work();
   } catch (error) {
-    if (error instanceof Error && 'syscall' in error && 'code' in error) throw new TempFolderError(folder, String(error.code), error.message);
+    if (error instanceof Error && 'syscall' in error && 'code' in error)
+      throw new TempFolderError(folder, String(error.code), error.message);
     throw error;
   }
 }

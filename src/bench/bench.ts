@@ -41,19 +41,37 @@ export function rollCall(peers: readonly Peer[]): Roll {
   const missing = peers.map((peer) => [peer, peer.missing()] as const);
   return {
     present: missing.flatMap(([peer, what]) => (what === undefined ? [peer] : [])),
-    skipped: Object.fromEntries(missing.flatMap(([{ name }, what]) => (what === undefined ? [] : [[name, what]]))),
+    skipped: Object.fromEntries(
+      missing.flatMap(([{ name }, what]) => (what === undefined ? [] : [[name, what]])),
+    ),
   };
 }
 
-export const describeSkipped = ({ skipped }: Roll): string[] => Object.entries(skipped).map(([name, what]) => `skipped ${name}: ${what}`);
+export const describeSkipped = ({ skipped }: Roll): string[] =>
+  Object.entries(skipped).map(([name, what]) => `skipped ${name}: ${what}`);
 
-const TEXTS: Readonly<Record<Options['text'], readonly Text[]>> = { packed: ['packed'], faithful: ['faithful'], both: ['packed', 'faithful'] };
+const TEXTS: Readonly<Record<Options['text'], readonly Text[]>> = {
+  packed: ['packed'],
+  faithful: ['faithful'],
+  both: ['packed', 'faithful'],
+};
 
-function tasksFor({ quick, text, only, beside }: Options, peers: readonly Peer[], means: Means): Task[] {
+function tasksFor(
+  { quick, text, only, beside }: Options,
+  peers: readonly Peer[],
+  means: Means,
+): Task[] {
   const ours = { who: OURS, main: builtCopy(means.newFolder(), means.say), root: ROOT };
-  const builds = beside === undefined ? [ours] : [ours, { who: EARLIER, main: join(beside, MAIN), root: beside }];
+  const builds =
+    beside === undefined
+      ? [ours]
+      : [ours, { who: EARLIER, main: join(beside, MAIN), root: beside }];
   const alone = quick ? [] : [...FAR, LONG].map((bounds) => exploring(bounds, [], [], [ours]));
-  const explorations = [...(quick ? QUICK : YARDSTICK).map((bounds) => exploring(bounds, peers, TEXTS[text], builds)), ...alone, breakingA1(builds)];
+  const explorations = [
+    ...(quick ? QUICK : YARDSTICK).map((bounds) => exploring(bounds, peers, TEXTS[text], builds)),
+    ...alone,
+    breakingA1(builds),
+  ];
   const commands = [...starting(builds), ...(quick ? [] : driving(builds))];
   return [...(only === 'commands' ? [] : explorations), ...(only === 'peers' ? [] : commands)];
 }
@@ -63,24 +81,58 @@ async function inTurn(tasks: readonly Task[], runs: number, means: Means): Promi
   for (const task of tasks) {
     means.say(`${task.id}: ${task.title}`);
     const { id, title, unit, right, goal } = task;
-    all.push({ id, title, unit, right, ...(goal && { goal }), results: await takeTurns(task, { runs, patience: PATIENCE }, means) });
+    all.push({
+      id,
+      title,
+      unit,
+      right,
+      ...(goal && { goal }),
+      results: await takeTurns(task, { runs, patience: PATIENCE }, means),
+    });
   }
   return all;
 }
 
 /** Says on the way what it does. Throws ToolError if our own sources do not compile. */
-export async function bench(options: Options, workshop: Workshop, stopwatch: Stopwatch, say: (line: string) => void): Promise<BenchResults> {
+export async function bench(
+  options: Options,
+  workshop: Workshop,
+  stopwatch: Stopwatch,
+  say: (line: string) => void,
+): Promise<BenchResults> {
   const { only, runs, quick } = options;
   const startedAt = new Date().toISOString();
   const machine = thisMachine();
   say(describeMachine(machine));
   const warning = loadWarning(machine);
   if (warning !== undefined) say(warning);
-  const roll = rollCall(only === 'micro' || only === 'commands' ? [] : [stateright, rumur, spin, tlc(options.tlc), limit]);
+  const roll = rollCall(
+    only === 'micro' || only === 'commands'
+      ? []
+      : [stateright, rumur, spin, tlc(options.tlc), limit],
+  );
   for (const line of describeSkipped(roll)) say(line);
-  const means: Means = { newFolder: workshop.newFolder, run: (program) => stopwatch.run(program), say };
-  const tasks = only === 'micro' ? [] : await inTurn(tasksFor(options, roll.present, means), runs, means);
-  const micro = only === 'peers' || only === 'commands' ? [] : microTimes(quick ? QUICK_SAMPLES : Math.max(runs, QUICK_SAMPLES), say);
+  const means: Means = {
+    newFolder: workshop.newFolder,
+    run: (program) => stopwatch.run(program),
+    say,
+  };
+  const tasks =
+    only === 'micro' ? [] : await inTurn(tasksFor(options, roll.present, means), runs, means);
+  const micro =
+    only === 'peers' || only === 'commands'
+      ? []
+      : microTimes(quick ? QUICK_SAMPLES : Math.max(runs, QUICK_SAMPLES), say);
   const peers = Object.fromEntries(roll.present.map((peer) => [peer.name, peer.version()]));
-  return { format: 'paxcheck-bench', version: 1, startedAt, machine, runs, peers, skipped: roll.skipped, tasks, micro };
+  return {
+    format: 'paxcheck-bench',
+    version: 1,
+    startedAt,
+    machine,
+    runs,
+    peers,
+    skipped: roll.skipped,
+    tasks,
+    micro,
+  };
 }

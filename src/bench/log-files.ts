@@ -12,10 +12,30 @@ const REIGN = 20_000;
 export const SHORT_REIGN = WINDOW;
 
 const header = (order: TraceHeader['order']): TraceHeader => ({
-  format: 'paxos-trace', version: '1.0', profile: 'multi',
-  nodes: [...ACCEPTORS.map((id) => ({ id, roles: ['acceptor' as const] })), ...LEADERS.map((id) => ({ id, roles: ['leader' as const] })), ...LEARNERS.map((id) => ({ id, roles: ['learner' as const] }))],
-  quorums: { kind: 'majority' }, ballots: { kind: 'pair', owners: LEADERS }, order,
-  complete: ['prepare', 'promise', 'accept', 'accepted', 'decided', 'applied', 'crash', 'restart', 'snapshot'], durable: 'before-send', source: { implementation: 'paxcheck bench' },
+  format: 'paxos-trace',
+  version: '1.0',
+  profile: 'multi',
+  nodes: [
+    ...ACCEPTORS.map((id) => ({ id, roles: ['acceptor' as const] })),
+    ...LEADERS.map((id) => ({ id, roles: ['leader' as const] })),
+    ...LEARNERS.map((id) => ({ id, roles: ['learner' as const] })),
+  ],
+  quorums: { kind: 'majority' },
+  ballots: { kind: 'pair', owners: LEADERS },
+  order,
+  complete: [
+    'prepare',
+    'promise',
+    'accept',
+    'accepted',
+    'decided',
+    'applied',
+    'crash',
+    'restart',
+    'snapshot',
+  ],
+  durable: 'before-send',
+  source: { implementation: 'paxcheck bench' },
 });
 
 class LineFile {
@@ -61,7 +81,14 @@ lines:
   - { match: 'decides slot %{int:slot}: (?<value>command [0-9]+)', events: [{ kind: decided, slot: '{slot}', value: '{value}' }] }
   - { match: 'applies slot %{int:slot}: (?<value>command [0-9]+)', events: [{ kind: applied, slot: '{slot}', value: '{value}' }] }
 `;
-const WORDS: Readonly<Record<string, string>> = { prepare: 'opens', promise: 'promises', accept: 'proposes in', accepted: 'votes in', decided: 'decides', applied: 'applies' };
+const WORDS: Readonly<Record<string, string>> = {
+  prepare: 'opens',
+  promise: 'promises',
+  accept: 'proposes in',
+  accepted: 'votes in',
+  decided: 'decides',
+  applied: 'applies',
+};
 
 interface Said {
   readonly kind: string;
@@ -70,8 +97,15 @@ interface Said {
   readonly from?: number;
 }
 
-function inOtherWords(at: string, { kind, ballot, slot, from }: Said, value: string | undefined): string {
-  const what = slot === undefined ? `ballot ${ballot![0]} from slot ${from}` : `slot ${slot}${ballot === undefined ? '' : `, ballot ${ballot[0]}`}: ${value}`;
+function inOtherWords(
+  at: string,
+  { kind, ballot, slot, from }: Said,
+  value: string | undefined,
+): string {
+  const what =
+    slot === undefined
+      ? `ballot ${ballot![0]} from slot ${from}`
+      : `slot ${slot}${ballot === undefined ? '' : `, ballot ${ballot[0]}`}: ${value}`;
   return `2026-01-01T00:00:00.000Z ${at} ${WORDS[kind]} ${what}\n2026-01-01T00:00:00.001Z ${at} sent 3 messages, 2 of them at once, and waits for the others`;
 }
 
@@ -88,17 +122,33 @@ export interface LogFiles {
 
 /** Writes so many events, or a few more, into files of this folder. */
 export function writeLogs(folder: string, events: number, reign = REIGN): LogFiles {
-  const paths = { whole: join(folder, 'log.ndjson'), wrong: join(folder, 'wrong.ndjson'), map: join(folder, 'map.yaml') };
+  const paths = {
+    whole: join(folder, 'log.ndjson'),
+    wrong: join(folder, 'wrong.ndjson'),
+    map: join(folder, 'map.yaml'),
+  };
   writeFileSync(paths.map, MAP);
   const [whole, wrong] = [new LineFile(paths.whole, 'total'), new LineFile(paths.wrong, 'total')];
-  const nodes = new Map([...ACCEPTORS, ...LEADERS, ...LEARNERS].map((id) => [id, { path: join(folder, `${id}.ndjson`), file: new LineFile(join(folder, `${id}.ndjson`), 'per-node'), mapped: join(folder, `${id}.log`), log: new LineFile(join(folder, `${id}.log`), null), next: 0 }]));
+  const nodes = new Map(
+    [...ACCEPTORS, ...LEADERS, ...LEARNERS].map((id) => [
+      id,
+      {
+        path: join(folder, `${id}.ndjson`),
+        file: new LineFile(join(folder, `${id}.ndjson`), 'per-node'),
+        mapped: join(folder, `${id}.log`),
+        log: new LineFile(join(folder, `${id}.log`), null),
+        next: 0,
+      },
+    ]),
+  );
   let count = 0;
   let wrongLine = 0;
   const add = (at: string, rest: string, value?: string): void => {
     const line = `{"at":"${at}",${rest}${value === undefined ? '' : `,"value":"${value}"`}`;
     count++;
     whole.add(`${line}}`);
-    const isWrong = wrongLine === 0 && count > events * 0.99 && rest.startsWith('"kind":"accepted"');
+    const isWrong =
+      wrongLine === 0 && count > events * 0.99 && rest.startsWith('"kind":"accepted"');
     if (isWrong) wrongLine = count + 1;
     wrong.add(isWrong ? `{"at":"${at}",${rest},"value":"not proposed"}` : `${line}}`);
     const node = nodes.get(at)!;
@@ -109,8 +159,19 @@ export function writeLogs(folder: string, events: number, reign = REIGN): LogFil
     if (slot % reign === 0) takeOver(add, ++round, slot);
     decide(add, round, slot);
   }
-  for (const file of [whole, wrong, ...[...nodes.values()].flatMap((node) => [node.file, node.log])]) file.close();
-  return { ...paths, wrongLine, byNode: [...nodes.values()].map(({ path }) => path), mapped: [...nodes.values()].map(({ mapped }) => mapped), events: count };
+  for (const file of [
+    whole,
+    wrong,
+    ...[...nodes.values()].flatMap((node) => [node.file, node.log]),
+  ])
+    file.close();
+  return {
+    ...paths,
+    wrongLine,
+    byNode: [...nodes.values()].map(({ path }) => path),
+    mapped: [...nodes.values()].map(({ mapped }) => mapped),
+    events: count,
+  };
 }
 
 type Add = (at: string, rest: string, value?: string) => void;
@@ -120,14 +181,23 @@ const leaderOf = (round: number): string => LEADERS[round % LEADERS.length]!;
 function takeOver(add: Add, round: number, slot: number): void {
   const ballot = `[${round},"${leaderOf(round)}"]`;
   add(leaderOf(round), `"kind":"prepare","ballot":${ballot},"from":${slot}`);
-  for (const at of ACCEPTORS.slice(1)) add(at, `"kind":"promise","ballot":${ballot},"from":${slot},"votes":[]`);
+  for (const at of ACCEPTORS.slice(1))
+    add(at, `"kind":"promise","ballot":${ballot},"from":${slot},"votes":[]`);
 }
 
 /** A window of slots, side by side; now and then a vote is missing. */
 function decide(add: Add, round: number, first: number): void {
   const ballot = `[${round},"${leaderOf(round)}"]`;
   const slots = Array.from({ length: WINDOW }, (_, index) => first + index);
-  for (const slot of slots) add(leaderOf(round), `"kind":"accept","ballot":${ballot},"slot":${slot}`, `command ${slot}`);
-  for (const slot of slots) ACCEPTORS.forEach((at, index) => (slot + index) % 7 !== 0 && add(at, `"kind":"accepted","ballot":${ballot},"slot":${slot}`, `command ${slot}`));
-  for (const kind of ['decided', 'applied']) for (const slot of slots) for (const at of LEARNERS) add(at, `"kind":"${kind}","slot":${slot}`, `command ${slot}`);
+  for (const slot of slots)
+    add(leaderOf(round), `"kind":"accept","ballot":${ballot},"slot":${slot}`, `command ${slot}`);
+  for (const slot of slots)
+    ACCEPTORS.forEach(
+      (at, index) =>
+        (slot + index) % 7 !== 0 &&
+        add(at, `"kind":"accepted","ballot":${ballot},"slot":${slot}`, `command ${slot}`),
+    );
+  for (const kind of ['decided', 'applied'])
+    for (const slot of slots)
+      for (const at of LEARNERS) add(at, `"kind":"${kind}","slot":${slot}`, `command ${slot}`);
 }

@@ -33,14 +33,19 @@ export interface Taken {
 
 export function takenNow(): Taken {
   const { cpu, cores, node } = thisMachine();
-  return { date: new Date().toISOString().slice(0, 10), machine: `${cpu}, ${cores} cores, Node ${node}` };
+  return {
+    date: new Date().toISOString().slice(0, 10),
+    machine: `${cpu}, ${cores} cores, Node ${node}`,
+  };
 }
 
 const QUIET = 0.5;
 
 /** Undefined if the machine is quiet enough. */
 export const loadWarning = ({ load, cores }: Machine): string | undefined =>
-  load > QUIET ? `warning: load average ${load.toFixed(2)} on ${cores} cores: others are at work here, and times will be too long, those of 2 threads most of all` : undefined;
+  load > QUIET
+    ? `warning: load average ${load.toFixed(2)} on ${cores} cores: others are at work here, and times will be too long, those of 2 threads most of all`
+    : undefined;
 
 export const describeMachine = ({ cpu, cores, memoryBytes, system, node, load }: Machine): string =>
   `${cpu}, ${cores} cores, ${(memoryBytes / 2 ** 30).toFixed(1)} GB; ${system}; Node ${node}; load average ${load.toFixed(2)}`;

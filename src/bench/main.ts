@@ -56,7 +56,8 @@ try {
   process.exitCode = await measure(optionsFrom(process.argv.slice(2)));
 } catch (error) {
   // Commander has said what is wrong, or has shown the help.
-  if (error instanceof CommanderError) process.exitCode = error.exitCode === 0 ? EXIT.done : EXIT.usage;
+  if (error instanceof CommanderError)
+    process.exitCode = error.exitCode === 0 ? EXIT.done : EXIT.usage;
   else if (error instanceof ResultsError || error instanceof ToolError) {
     say(`bench: ${error.message}`);
     process.exitCode = error instanceof ResultsError ? EXIT.badInput : EXIT.wrong;

@@ -14,14 +14,29 @@ afterAll(() => {
 
 describe('options', () => {
   it('three runs, with --quick one, unless said otherwise', () => {
-    expect([[], ['--quick'], ['--quick', '--runs', '5']].map((args) => optionsFrom(args).runs)).toEqual([3, 1, 5]);
+    expect(
+      [[], ['--quick'], ['--quick', '--runs', '5']].map((args) => optionsFrom(args).runs),
+    ).toEqual([3, 1, 5]);
   });
 
-  it.each([['--runs', '0'], ['--runs', 'x'], ['--only', 'some'], ['--against', 'no-such-file'], ['--json', 'no-such-folder/x.json'], ['--no-such-option'], ['what']])('%s %s is refused', (...args) => {
+  it.each([
+    ['--runs', '0'],
+    ['--runs', 'x'],
+    ['--only', 'some'],
+    ['--against', 'no-such-file'],
+    ['--json', 'no-such-folder/x.json'],
+    ['--no-such-option'],
+    ['what'],
+  ])('%s %s is refused', (...args) => {
     expect(() => optionsFrom(args)).toThrow(expect.objectContaining({ exitCode: 1 }));
   });
 
-  it.each([['not JSON', '{'], ['another format', '{"format":"itf"}'], ['another version', '{"format":"paxcheck-bench","version":2}'], ['null', 'null']])('--against: %s is bad input', (_what, text) => {
+  it.each([
+    ['not JSON', '{'],
+    ['another format', '{"format":"itf"}'],
+    ['another version', '{"format":"paxcheck-bench","version":2}'],
+    ['null', 'null'],
+  ])('--against: %s is bad input', (_what, text) => {
     const file = join(workshop.newFolder(), 'old.json');
     writeFileSync(file, text);
     expect(() => readResults(file)).toThrow(expect.objectContaining({ name: 'ResultsError' }));

@@ -30,7 +30,8 @@ Counts come before times: who counts other states than the right ones is reporte
 Exit codes: 0 done, 1 somebody counts wrong or fails, 2 somebody ran out of time, 3 bad input, 64 wrong usage`;
 
 export const wholeNumber = (text: string): number => {
-  if (!/^[1-9]\d{0,5}$/.test(text)) throw new InvalidArgumentError('Expected a whole number above 0.');
+  if (!/^[1-9]\d{0,5}$/.test(text))
+    throw new InvalidArgumentError('Expected a whole number above 0.');
   return Number(text);
 };
 
@@ -42,7 +43,8 @@ const existingFile = (text: string): string => {
 
 const builtCheckout = (text: string): string => {
   const folder = userFile(text);
-  if (!existsSync(join(folder, MAIN))) throw new InvalidArgumentError(`It has no ${MAIN}: run "npm ci && npm run build" there.`);
+  if (!existsSync(join(folder, MAIN)))
+    throw new InvalidArgumentError(`It has no ${MAIN}: run "npm ci && npm run build" there.`);
   return folder;
 };
 
@@ -62,16 +64,43 @@ const DEFAULT_RUNS = 3;
 /** Throws CommanderError: with exit code 0 for --help, else for wrong usage. */
 export function optionsFrom(args: readonly string[]): Options {
   const command = new Command('npm run bench --')
-    .description('Measure the explorer beside Stateright, rumur, spin, TLC and a search by hand in C, on the same model, and its inner loops.')
+    .description(
+      'Measure the explorer beside Stateright, rumur, spin, TLC and a search by hand in C, on the same model, and its inner loops.',
+    )
     .option('--quick', 'small bounds, one run each')
-    .option('--runs <n>', 'runs of each program, in turn; the median counts (default: 3, with --quick 1)', wholeNumber)
-    .addOption(new Option('--only <part>', 'one part only').choices(['peers', 'commands', 'micro'] as const))
-    .addOption(new Option('--text <kind>', "the peers' model: packed by hand, or with every variable of Paxos.tla").choices(['packed', 'faithful', 'both'] as const).default('packed' as const))
+    .option(
+      '--runs <n>',
+      'runs of each program, in turn; the median counts (default: 3, with --quick 1)',
+      wholeNumber,
+    )
+    .addOption(
+      new Option('--only <part>', 'one part only').choices(['peers', 'commands', 'micro'] as const),
+    )
+    .addOption(
+      new Option(
+        '--text <kind>',
+        "the peers' model: packed by hand, or with every variable of Paxos.tla",
+      )
+        .choices(['packed', 'faithful', 'both'] as const)
+        .default('packed' as const),
+    )
     .option('--max-seconds <s>', 'end a run that takes longer', wholeNumber, 900)
-    .option('--tlc <file>', 'tla2tools.jar (default: TLA2TOOLS_JAR, or tla2tools.jar in the current folder)', existingFile)
-    .option('--json <file>', 'keep the results, in the format "paxcheck-bench" version 1', writableFile)
+    .option(
+      '--tlc <file>',
+      'tla2tools.jar (default: TLA2TOOLS_JAR, or tla2tools.jar in the current folder)',
+      existingFile,
+    )
+    .option(
+      '--json <file>',
+      'keep the results, in the format "paxcheck-bench" version 1',
+      writableFile,
+    )
     .option('--against <file>', 'compare with results that were kept', existingFile)
-    .option('--beside <folder>', 'another checkout, built, that takes turns with this one', builtCheckout)
+    .option(
+      '--beside <folder>',
+      'another checkout, built, that takes turns with this one',
+      builtCheckout,
+    )
     .addHelpText('after', EXAMPLES)
     .allowExcessArguments(false)
     .exitOverride();

@@ -30,7 +30,8 @@ export class ResultsError extends Error {
   override readonly name = 'ResultsError';
 }
 
-export const writeResults = (file: string, results: BenchResults): void => writeFileSync(file, `${JSON.stringify(results, null, 2)}\n`);
+export const writeResults = (file: string, results: BenchResults): void =>
+  writeFileSync(file, `${JSON.stringify(results, null, 2)}\n`);
 
 /** Throws ResultsError. */
 export function readResults(file: string): BenchResults {
@@ -40,8 +41,12 @@ export function readResults(file: string): BenchResults {
   } catch (error) {
     throw new ResultsError(`${file}: ${error instanceof Error ? error.message : String(error)}`);
   }
-  const { format, version, tasks, micro } = (data ?? {}) as Partial<Record<keyof BenchResults, unknown>>;
-  if (format !== 'paxcheck-bench') throw new ResultsError(`${file}: not a file that "npm run bench -- --json FILE" wrote`);
-  if (version !== 1 || !Array.isArray(tasks) || !Array.isArray(micro)) throw new ResultsError(`${file}: this version of paxcheck-bench is not known here, only 1`);
+  const { format, version, tasks, micro } = (data ?? {}) as Partial<
+    Record<keyof BenchResults, unknown>
+  >;
+  if (format !== 'paxcheck-bench')
+    throw new ResultsError(`${file}: not a file that "npm run bench -- --json FILE" wrote`);
+  if (version !== 1 || !Array.isArray(tasks) || !Array.isArray(micro))
+    throw new ResultsError(`${file}: this version of paxcheck-bench is not known here, only 1`);
   return data as BenchResults;
 }

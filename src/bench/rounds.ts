@@ -46,14 +46,20 @@ export async function takeTurns(task: Task, rules: Rules, means: Means): Promise
   const results: Result[] = [];
   const participants: Participant[] = [];
   for (const contender of task.contenders) {
-    const result: Result = { who: contender.who, mode: contender.mode, status: 'measured', times: [] };
+    const result: Result = {
+      who: contender.who,
+      mode: contender.mode,
+      status: 'measured',
+      times: [],
+    };
     results.push(result);
     const program = await prepared(contender, result, means);
     if (program !== undefined) participants.push({ program, result });
   }
   for (let round = 1; round <= rules.runs; round++) {
     for (const participant of round % 2 === 1 ? participants : [...participants].reverse()) {
-      if (participant.result.status !== 'measured' || participant.result.times[0]! > rules.patience) continue;
+      if (participant.result.status !== 'measured' || participant.result.times[0]! > rules.patience)
+        continue;
       noteRun(task, participant, await means.run(participant.program));
       means.say(`  round ${round} of ${rules.runs}: ${describe(participant.result)}`);
     }
@@ -61,7 +67,11 @@ export async function takeTurns(task: Task, rules: Rules, means: Means): Promise
   return results;
 }
 
-async function prepared(contender: Contender, result: Result, means: Means): Promise<Program | undefined> {
+async function prepared(
+  contender: Contender,
+  result: Result,
+  means: Means,
+): Promise<Program | undefined> {
   try {
     return await contender.prepare(means.newFolder());
   } catch (error) {
@@ -75,14 +85,22 @@ async function prepared(contender: Contender, result: Result, means: Means): Pro
 function noteRun({ right, unit }: Task, { program, result }: Participant, run: Run): void {
   const answer = run.exitCode === (program.exitCode ?? 0) ? program.read(run.output) : undefined;
   if (run.tooSlow) fail(result, 'gave up', `no answer after ${run.seconds.toFixed(0)} s`);
-  else if (answer === undefined) fail(result, 'failed', `exit code ${run.exitCode ?? 'none'}: ${run.complaint || run.output.trim().slice(-300)}`);
-  else if (answer.count !== right.count) fail(result, 'wrong', `${answer.count} ${unit}, but ${right.count} is right`);
-  else if (answer.depth !== undefined && answer.depth !== right.depth) fail(result, 'wrong', `depth ${answer.depth}, but ${right.depth} is right`);
+  else if (answer === undefined)
+    fail(
+      result,
+      'failed',
+      `exit code ${run.exitCode ?? 'none'}: ${run.complaint || run.output.trim().slice(-300)}`,
+    );
+  else if (answer.count !== right.count)
+    fail(result, 'wrong', `${answer.count} ${unit}, but ${right.count} is right`);
+  else if (answer.depth !== undefined && answer.depth !== right.depth)
+    fail(result, 'wrong', `depth ${answer.depth}, but ${right.depth} is right`);
   if (answer !== undefined) result.answer = answer;
   if (result.status !== 'measured') return;
   result.times.push(run.seconds);
   if (run.cpuSeconds !== undefined) (result.cores ??= []).push(run.cpuSeconds / run.seconds);
-  if (run.peakBytes !== undefined) result.peakBytes = Math.max(result.peakBytes ?? 0, run.peakBytes);
+  if (run.peakBytes !== undefined)
+    result.peakBytes = Math.max(result.peakBytes ?? 0, run.peakBytes);
 }
 
 function fail(result: Result, status: Status, detail: string): void {
@@ -91,4 +109,5 @@ function fail(result: Result, status: Status, detail: string): void {
   result.times.length = 0;
 }
 
-const describe = ({ who, mode, status, detail, times }: Result): string => `${who}, ${mode}: ${status === 'measured' ? `${times.at(-1)!.toFixed(2)} s` : `${status}: ${detail ?? ''}`}`;
+const describe = ({ who, mode, status, detail, times }: Result): string =>
+  `${who}, ${mode}: ${status === 'measured' ? `${times.at(-1)!.toFixed(2)} s` : `${status}: ${detail ?? ''}`}`;

@@ -3,7 +3,12 @@ import { median, rangeText } from './statistics.js';
 import { tableText } from './results-text.js';
 
 describe('statistics', () => {
-  it.each([[[3], 3], [[3, 1, 2], 2], [[4, 1, 3, 2], 2.5], [[10, 9, 100], 10]])('the median of %j is %d', (numbers, middle) => {
+  it.each([
+    [[3], 3],
+    [[3, 1, 2], 2],
+    [[4, 1, 3, 2], 2.5],
+    [[10, 9, 100], 10],
+  ])('the median of %j is %d', (numbers, middle) => {
     expect(median(numbers)).toBe(middle);
   });
 
@@ -13,6 +18,14 @@ describe('statistics', () => {
   });
 
   it('tables: words on the left, numbers on the right', () => {
-    expect(tableText([['who', 's'], ['us', '10.5']], 1)).toEqual(['  who     s', '  us   10.5']);
+    expect(
+      tableText(
+        [
+          ['who', 's'],
+          ['us', '10.5'],
+        ],
+        1,
+      ),
+    ).toEqual(['  who     s', '  us   10.5']);
   });
 });

@@ -12,4 +12,6 @@ export const most = (numbers: readonly number[]): number => Math.max(...numbers)
 
 /** `1.20–1.31`; one number alone has no range. */
 export const rangeText = (numbers: readonly number[], digits: number): string =>
-  numbers.length < 2 ? 'one run' : `${least(numbers).toFixed(digits)}–${most(numbers).toFixed(digits)}`;
+  numbers.length < 2
+    ? 'one run'
+    : `${least(numbers).toFixed(digits)}–${most(numbers).toFixed(digits)}`;

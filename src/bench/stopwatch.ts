@@ -25,7 +25,9 @@ const COMPLAINT_LENGTH = 500;
 const PLAIN = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
 
 const hasGnuTime = (): boolean => {
-  const { error, stderr } = spawnSync(GNU_TIME, ['-f', '%M', process.execPath, '--version'], { encoding: 'utf8' });
+  const { error, stderr } = spawnSync(GNU_TIME, ['-f', '%M', process.execPath, '--version'], {
+    encoding: 'utf8',
+  });
   return error === undefined && /^\d+\s*$/.test(stderr);
 };
 
@@ -43,14 +45,23 @@ export class Stopwatch {
   async run({ command, args }: Program): Promise<Run> {
     const usageFile = join(this.folder, 'usage');
     // The kernel tells GNU time once the process has ended. It costs a millisecond, the same for everybody.
-    const [program, ...rest] = this.measuresMemory ? [GNU_TIME, '-o', usageFile, '-f', '%M %U %S', command, ...args] : [command, ...args];
+    const [program, ...rest] = this.measuresMemory
+      ? [GNU_TIME, '-o', usageFile, '-f', '%M %U %S', command, ...args]
+      : [command, ...args];
     const started = performance.now();
     // A group of its own, so that ending it ends all that it started.
-    const child = spawn(program, rest, { cwd: this.folder, env: PLAIN, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
+    const child = spawn(program, rest, {
+      cwd: this.folder,
+      env: PLAIN,
+      detached: true,
+      stdio: ['ignore', 'pipe', 'pipe'],
+    });
     this.#running = child;
     let [output, complaint, tooSlow] = ['', '', false];
     child.stdout.setEncoding('utf8').on('data', (text: string) => (output += text));
-    child.stderr.setEncoding('utf8').on('data', (text: string) => (complaint = (complaint + text).slice(-COMPLAINT_LENGTH)));
+    child.stderr
+      .setEncoding('utf8')
+      .on('data', (text: string) => (complaint = (complaint + text).slice(-COMPLAINT_LENGTH)));
     const timer = setTimeout(() => {
       tooSlow = true;
       this.stop();
@@ -65,7 +76,14 @@ export class Stopwatch {
     const seconds = (performance.now() - started) / 1000;
     clearTimeout(timer);
     this.#running = undefined;
-    return { seconds, ...(this.measuresMemory ? usageIn(usageFile) : { peakBytes: undefined }), output, complaint: complaint.trim(), exitCode, tooSlow };
+    return {
+      seconds,
+      ...(this.measuresMemory ? usageIn(usageFile) : { peakBytes: undefined }),
+      output,
+      complaint: complaint.trim(),
+      exitCode,
+      tooSlow,
+    };
   }
 
   /** Ends what is running now. */
@@ -82,8 +100,15 @@ export class Stopwatch {
 /** GNU time writes kilobytes and seconds, after a line on the exit code if that is not 0. */
 function usageIn(file: string): Pick<Run, 'cpuSeconds' | 'peakBytes'> {
   try {
-    const [kilobytes, user, system] = readFileSync(file, 'utf8').trim().split('\n').at(-1)!.split(' ').map(Number) as [number, number, number];
-    return Number.isFinite(kilobytes + user + system) ? { peakBytes: kilobytes * 1024, cpuSeconds: user + system } : { peakBytes: undefined };
+    const [kilobytes, user, system] = readFileSync(file, 'utf8')
+      .trim()
+      .split('\n')
+      .at(-1)!
+      .split(' ')
+      .map(Number) as [number, number, number];
+    return Number.isFinite(kilobytes + user + system)
+      ? { peakBytes: kilobytes * 1024, cpuSeconds: user + system }
+      : { peakBytes: undefined };
   } catch {
     return { peakBytes: undefined };
   } finally {

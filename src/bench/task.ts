@@ -28,21 +28,43 @@ export interface Task {
 const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
 const titleOf = ({ acceptors, ballots, slots, isRegister, values, symmetry }: Bounds): string =>
-  [plural(acceptors, 'acceptor'), plural(ballots, 'ballot'), ...(slots === undefined ? [] : [`a log of ${plural(slots, 'slot')}`]), isRegister ? 'a register' : plural(values, 'value'), symmetry === 'none' ? 'every state' : 'up to renaming'].join(', ');
+  [
+    plural(acceptors, 'acceptor'),
+    plural(ballots, 'ballot'),
+    ...(slots === undefined ? [] : [`a log of ${plural(slots, 'slot')}`]),
+    isRegister ? 'a register' : plural(values, 'value'),
+    symmetry === 'none' ? 'every state' : 'up to renaming',
+  ].join(', ');
 
 const A1_SECONDS = 0.3;
 
 /** Fewer states than this take a peer less time than Node takes to load our code. */
 const MANY = 1_000_000;
-const COLD = 'the time is the start of Node, and code that runs once, before anything is compiled for speed';
+const COLD =
+  'the time is the start of Node, and code that runs once, before anything is compiled for speed';
 
-export const exploring = (bounds: Bounds, peers: readonly Peer[], texts: readonly Text[], builds: readonly Build[]): Task => ({
+export const exploring = (
+  bounds: Bounds,
+  peers: readonly Peer[],
+  texts: readonly Text[],
+  builds: readonly Build[],
+): Task => ({
   id: boundsId(bounds),
   title: titleOf(bounds),
   unit: 'states',
   right: { count: bounds.states, depth: depthOf(bounds) },
-  ...(bounds.goal !== undefined && { goal: { most: bounds.goal, of: FASTEST, ...(bounds.states < MANY && { reason: COLD }) } }),
-  contenders: [...builds.flatMap((build) => oursExploring(bounds, build)), ...peers.filter(({ knowsAll }) => knowsAll === true || (bounds.slots === undefined && bounds.isRegister !== true)).flatMap((peer) => texts.flatMap((text) => peer.contenders(bounds, text)))],
+  ...(bounds.goal !== undefined && {
+    goal: { most: bounds.goal, of: FASTEST, ...(bounds.states < MANY && { reason: COLD }) },
+  }),
+  contenders: [
+    ...builds.flatMap((build) => oursExploring(bounds, build)),
+    ...peers
+      .filter(
+        ({ knowsAll }) =>
+          knowsAll === true || (bounds.slots === undefined && bounds.isRegister !== true),
+      )
+      .flatMap((peer) => texts.flatMap((text) => peer.contenders(bounds, text))),
+  ],
 });
 
 export const breakingA1 = (builds: readonly Build[]): Task => ({

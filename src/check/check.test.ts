@@ -17,13 +17,21 @@ import { check } from './check.js';
 import { MAX_BALLOTS } from './judge/compile.js';
 
 const traceOf = ([header, ...events]: readonly [TraceHeader, ...TraceEvent[]]): Trace => ({
-  file: 'test.ndjson', header, headerLine: 1, warnings: [], events: events.map((event, index) => ({ event, line: index + 2 })),
+  file: 'test.ndjson',
+  header,
+  headerLine: 1,
+  warnings: [],
+  events: events.map((event, index) => ({ event, line: index + 2 })),
 });
 
 describe('the corpus is judged as its manifest says', () => {
   it.each(storedTraces())('$id: $verdict, line $line, $rule', (stored) => {
     const { verdict, first, trace } = check(traceIn(bytesOf(stored), stored.file));
-    expect({ verdict, line: first && placeIn(trace, first.line).line, rule: first?.rule }).toEqual({ verdict: stored.verdict, line: stored.line, rule: stored.rule });
+    expect({ verdict, line: first && placeIn(trace, first.line).line, rule: first?.rule }).toEqual({
+      verdict: stored.verdict,
+      line: stored.line,
+      rule: stored.rule,
+    });
   });
 
   it.each(storedTraces())('$id is the file that the manifest means (sha256)', (stored) => {
@@ -32,7 +40,11 @@ describe('the corpus is judged as its manifest says', () => {
 
   it('has a log that keeps and a log that breaks every rule', () => {
     const examples = new Set(ruleEntries().map(({ id }) => id));
-    for (const { id } of RULES) expect([examples.has(`rule-${id}-kept`), examples.has(`rule-${id}-broken`)], `${id}: write its logs into src/corpus/rule-examples.ts`).toEqual([true, true]);
+    for (const { id } of RULES)
+      expect(
+        [examples.has(`rule-${id}-kept`), examples.has(`rule-${id}-broken`)],
+        `${id}: write its logs into src/corpus/rule-examples.ts`,
+      ).toEqual([true, true]);
   });
 
   it('exercises every rule in the log that is said to keep it', () => {
@@ -51,7 +63,10 @@ describe('the corpus is judged as its manifest says', () => {
     for (const run of coveringRuns(protocol)) {
       let before = initialCluster(protocol);
       for (const { action, next } of run) {
-        if (action.kind === 'promise' || action.kind === 'vote') met.add(JSON.stringify([before.acceptors[action.acceptor]!.state, { ...action, acceptor: 0 }]));
+        if (action.kind === 'promise' || action.kind === 'vote')
+          met.add(
+            JSON.stringify([before.acceptors[action.acceptor]!.state, { ...action, acceptor: 0 }]),
+          );
         before = next;
       }
       expect(chosenValues(saidIn(protocol, before)).length).toBe(1);
@@ -62,7 +77,11 @@ describe('the corpus is judged as its manifest says', () => {
   it('lists every mutant that breaks a rule, each with its rule', () => {
     const listed = storedTraces().filter(({ id }) => id.startsWith('mutant-'));
     const all: readonly Mutant[] = [...MUTANTS, ...FAST_MUTANTS];
-    const expected = all.filter(({ breaks }) => breaks === 'agreement' || breaks === 'validity' || breaks === 'invariant').map(({ id }) => `mutant-${id}`);
+    const expected = all
+      .filter(
+        ({ breaks }) => breaks === 'agreement' || breaks === 'validity' || breaks === 'invariant',
+      )
+      .map(({ id }) => `mutant-${id}`);
     expect(listed.map(({ id }) => id).sort()).toEqual(expected.sort());
     expect(listed.filter(({ rule }) => rule === undefined)).toEqual([]);
     for (const { id, rule } of listed) {
@@ -73,58 +92,115 @@ describe('the corpus is judged as its manifest says', () => {
 });
 
 const header = (complete: readonly string[], more: Partial<TraceHeader> = {}): TraceHeader => ({
-  ...ruleEntries()[0]!.lines[0], complete: [...complete], ...more,
+  ...ruleEntries()[0]!.lines[0],
+  complete: [...complete],
+  ...more,
 });
 const ALL = ['prepare', 'promise', 'accept', 'accepted', 'nack', 'decided', 'crash', 'restart'];
-const verdictOf = (complete: readonly string[], ...texts: string[]) => check(traceOf([header(complete), ...texts.map(eventOf)]));
+const verdictOf = (complete: readonly string[], ...texts: string[]) =>
+  check(traceOf([header(complete), ...texts.map(eventOf)]));
 
 describe('what a log may leave out', () => {
   it('votes alone conform, and say what was not tested', () => {
     const result = verdictOf(['accepted'], 'a1 accepted 1 x', 'a2 accepted 1 x');
     expect(result.verdict).toBe('conforms');
-    expect(result.notTested).toEqual(expect.arrayContaining(['accept-has-quorum', 'promise-reports-highest-vote', 'vote-has-proposal']));
+    expect(result.notTested).toEqual(
+      expect.arrayContaining([
+        'accept-has-quorum',
+        'promise-reports-highest-vote',
+        'vote-has-proposal',
+      ]),
+    );
   });
 
   it('votes alone are enough to see two chosen values', () => {
-    const result = verdictOf([], 'a1 accepted 1 x', 'a2 accepted 1 x', 'a2 accepted 2 y', 'a3 accepted 2 y');
+    const result = verdictOf(
+      [],
+      'a1 accepted 1 x',
+      'a2 accepted 1 x',
+      'a2 accepted 2 y',
+      'a3 accepted 2 y',
+    );
     expect(result.verdict).toBe('unsafe');
     expect(result.first).toMatchObject({ rule: 'agreement', line: 5 });
   });
 
   it('a vote without its proposal is wrong only where proposals are said to be complete', () => {
-    expect(verdictOf(['prepare', 'promise', 'accepted'], 'a1 accepted 1 x', 'a1 accepted 1 x').verdict).toBe('conforms');
+    expect(
+      verdictOf(['prepare', 'promise', 'accepted'], 'a1 accepted 1 x', 'a1 accepted 1 x').verdict,
+    ).toBe('conforms');
     expect(verdictOf(ALL, 'a1 accepted 1 x').first).toMatchObject({ rule: 'vote-has-proposal' });
   });
 
   it('two values in one ballot contradict each other, logged proposals or not', () => {
-    expect(verdictOf([], 'a1 accepted 1 x', 'a2 accepted 1 y').first).toMatchObject({ rule: 'one-value-per-ballot', line: 3 });
+    expect(verdictOf([], 'a1 accepted 1 x', 'a2 accepted 1 y').first).toMatchObject({
+      rule: 'one-value-per-ballot',
+      line: 3,
+    });
   });
 
   it('a promise that reports an unlogged vote is believed where votes may be missing, and kept to', () => {
     expect(verdictOf(['promise'], 'p1 prepare 2', 'a1 promise 2 1:x').verdict).toBe('conforms');
-    expect(verdictOf(['promise'], 'p1 prepare 2', 'a1 promise 2 1:x', 'a1 promise 3').first).toMatchObject({ rule: 'promise-reports-highest-vote', line: 4 });
+    expect(
+      verdictOf(['promise'], 'p1 prepare 2', 'a1 promise 2 1:x', 'a1 promise 3').first,
+    ).toMatchObject({ rule: 'promise-reports-highest-vote', line: 4 });
   });
 
   it('a log with more ballots about one decision than can be held against each other is refused at once, and says what to do', () => {
-    const refusal = (got: string): Error => expect.objectContaining({ code: 'LIMIT', message: expect.stringContaining(got) as string, hint: expect.stringContaining('"profile": "multi"') as string }) as Error;
-    const prepares = Array.from({ length: MAX_BALLOTS.all + 1 }, (_, ballot): TraceEvent => ({ at: 'p1', kind: 'prepare', ballot }));
-    expect(() => check(traceOf([header(ALL), ...prepares]))).toThrow(refusal(String(MAX_BALLOTS.all + 1)));
-    const votes = Array.from({ length: MAX_BALLOTS.voted + 1 }, (_, ballot): TraceEvent => ({ at: 'a1', kind: 'accepted', ballot, value: 'x' }));
-    expect(() => check(traceOf([header(ALL), ...votes]))).toThrow(refusal(`${MAX_BALLOTS.voted + 1} with votes`));
+    const refusal = (got: string): Error =>
+      expect.objectContaining({
+        code: 'LIMIT',
+        message: expect.stringContaining(got) as string,
+        hint: expect.stringContaining('"profile": "multi"') as string,
+      }) as Error;
+    const prepares = Array.from({ length: MAX_BALLOTS.all + 1 }, (_, ballot): TraceEvent => ({
+      at: 'p1',
+      kind: 'prepare',
+      ballot,
+    }));
+    expect(() => check(traceOf([header(ALL), ...prepares]))).toThrow(
+      refusal(String(MAX_BALLOTS.all + 1)),
+    );
+    const votes = Array.from({ length: MAX_BALLOTS.voted + 1 }, (_, ballot): TraceEvent => ({
+      at: 'a1',
+      kind: 'accepted',
+      ballot,
+      value: 'x',
+    }));
+    expect(() => check(traceOf([header(ALL), ...votes]))).toThrow(
+      refusal(`${MAX_BALLOTS.voted + 1} with votes`),
+    );
   });
 
   it('a log that puts nothing to the test is never a pass', () => {
-    for (const texts of [[], ['p1 prepare 1'], ['p1 prepare 1', 'a1 promise 1'], ['p1 accept 1 x']]) {
+    for (const texts of [
+      [],
+      ['p1 prepare 1'],
+      ['p1 prepare 1', 'a1 promise 1'],
+      ['p1 accept 1 x'],
+    ]) {
       expect(verdictOf(ALL, ...texts)).toMatchObject({ verdict: 'inconclusive', tested: false });
     }
   });
 
   it.each([
-    ['two values chosen', 'agreement', ['a1 promise 2 1:x', 'a2 promise 2 1:x', 'a2 promise 3 2:y', 'a3 promise 3 2:y']],
+    [
+      'two values chosen',
+      'agreement',
+      ['a1 promise 2 1:x', 'a2 promise 2 1:x', 'a2 promise 3 2:y', 'a3 promise 3 2:y'],
+    ],
     ['two values in a ballot', 'one-value-per-ballot', ['a1 promise 2 1:x', 'a2 promise 2 1:y']],
-    ['two votes of an acceptor in a ballot', 'one-vote-per-ballot', ['a1 promise 2 1:x', 'a1 promise 3 1:y']],
+    [
+      'two votes of an acceptor in a ballot',
+      'one-vote-per-ballot',
+      ['a1 promise 2 1:x', 'a1 promise 3 1:y'],
+    ],
     ['two votes in one report', 'one-vote-per-ballot', ['a1 promise 2 1:x 1:y']],
-    ['a vote that an earlier promise hid or broke', 'promise-kept', ['a1 promise 3', 'a1 promise 4 1:x']],
+    [
+      'a vote that an earlier promise hid or broke',
+      'promise-kept',
+      ['a1 promise 3', 'a1 promise 4 1:x'],
+    ],
     ['the same after a restart', 'promise-kept', ['a1 promise 3', 'a1 crash', 'a1 restart 3 2:x']],
   ])('votes that only reports bring to light are judged: %s [%s]', (_, rule, texts) => {
     const result = verdictOf(['promise'], ...texts);
@@ -134,67 +210,174 @@ describe('what a log may leave out', () => {
 
   it('proposals that only votes bring to light are judged: value and quorum', () => {
     const chosen = ['a1 promise 1', 'a2 promise 1', 'a1 accepted 1 x', 'a2 accepted 1 x'];
-    expect(verdictOf(['promise', 'accepted'], ...chosen, 'a1 promise 2 1:x', 'a3 promise 2', 'a3 accepted 2 y').first).toMatchObject({ rule: 'accept-takes-highest-vote', line: 8 });
-    expect(verdictOf(['promise', 'accepted'], ...chosen, 'a3 accepted 2 y').first).toMatchObject({ rule: 'accept-has-quorum', line: 6 });
+    expect(
+      verdictOf(
+        ['promise', 'accepted'],
+        ...chosen,
+        'a1 promise 2 1:x',
+        'a3 promise 2',
+        'a3 accepted 2 y',
+      ).first,
+    ).toMatchObject({ rule: 'accept-takes-highest-vote', line: 8 });
+    expect(verdictOf(['promise', 'accepted'], ...chosen, 'a3 accepted 2 y').first).toMatchObject({
+      rule: 'accept-has-quorum',
+      line: 6,
+    });
   });
 
   it('a proposal that no hidden promises could allow is wrong', () => {
-    expect(verdictOf(['accept', 'accepted'], 'p1 accept 1 x', 'a1 accepted 1 x', 'a2 accepted 1 x', 'p2 accept 2 y').first).toMatchObject({ rule: 'accept-takes-highest-vote', line: 5 });
-    expect(verdictOf(['accept', 'accepted'], 'p1 accept 1 x', 'a1 accepted 1 x', 'a3 accepted 1 x', 'p2 accept 2 x').verdict).toBe('conforms');
+    expect(
+      verdictOf(
+        ['accept', 'accepted'],
+        'p1 accept 1 x',
+        'a1 accepted 1 x',
+        'a2 accepted 1 x',
+        'p2 accept 2 y',
+      ).first,
+    ).toMatchObject({ rule: 'accept-takes-highest-vote', line: 5 });
+    expect(
+      verdictOf(
+        ['accept', 'accepted'],
+        'p1 accept 1 x',
+        'a1 accepted 1 x',
+        'a3 accepted 1 x',
+        'p2 accept 2 x',
+      ).verdict,
+    ).toBe('conforms');
   });
 
   it('what a learner gives as its reason must be true', () => {
     const chosen = ['p1 accept 1 x', 'a1 accepted 1 x', 'a2 accepted 1 x'].map(eventOf);
-    const decided = (more: object) => check(traceOf([header(ALL), ...chosen, { at: 'l1', kind: 'decided', value: 'x', ...more }]));
+    const decided = (more: object) =>
+      check(traceOf([header(ALL), ...chosen, { at: 'l1', kind: 'decided', value: 'x', ...more }]));
     expect(decided({ ballot: 1, quorum: ['a1', 'a2'] }).verdict).toBe('conforms');
-    for (const wrong of [{ ballot: 2 }, { quorum: ['a3'] }, { quorum: ['a1'] }]) expect(decided(wrong).findings.map(({ rule }) => rule)).toContain('decision-has-quorum');
+    for (const wrong of [{ ballot: 2 }, { quorum: ['a3'] }, { quorum: ['a1'] }])
+      expect(decided(wrong).findings.map(({ rule }) => rule)).toContain('decision-has-quorum');
   });
 
   it('what is chosen must have been proposed, decided or not, and before', () => {
     const votes = ['a1 accepted 1 y', 'a2 accepted 1 y'];
     const complete = ['propose', 'accepted'];
-    expect(verdictOf(complete, 'c1 propose x', ...votes).first).toMatchObject({ rule: 'validity', line: 4 });
-    expect(verdictOf(complete, ...votes, 'c1 propose y').first).toMatchObject({ rule: 'validity', line: 3 });
+    expect(verdictOf(complete, 'c1 propose x', ...votes).first).toMatchObject({
+      rule: 'validity',
+      line: 4,
+    });
+    expect(verdictOf(complete, ...votes, 'c1 propose y').first).toMatchObject({
+      rule: 'validity',
+      line: 3,
+    });
     expect(verdictOf(complete, 'c1 propose y', ...votes).verdict).toBe('conforms');
-    expect(verdictOf(['propose'], 'c1 propose x', 'a1 promise 2 1:y', 'a2 promise 2 1:y').first).toMatchObject({ rule: 'validity', line: 4 });
+    expect(
+      verdictOf(['propose'], 'c1 propose x', 'a1 promise 2 1:y', 'a2 promise 2 1:y').first,
+    ).toMatchObject({ rule: 'validity', line: 4 });
   });
 
   it('a vote that an acceptor makes up is no harmless deviation, for a correct leader may take its value from it', () => {
-    const told = (complete: readonly string[], vote: string, ...more: string[]) => verdictOf(complete, 'c1 propose x', 'p1 prepare 1', 'a1 promise 1', 'p2 prepare 2', 'a2 promise 2', 'a3 promise 2', `a1 promise 2 ${vote}`, ...more);
+    const told = (complete: readonly string[], vote: string, ...more: string[]) =>
+      verdictOf(
+        complete,
+        'c1 propose x',
+        'p1 prepare 1',
+        'a1 promise 1',
+        'p2 prepare 2',
+        'a2 promise 2',
+        'a3 promise 2',
+        `a1 promise 2 ${vote}`,
+        ...more,
+      );
     const made = (vote: string, ...more: string[]) => told([...ALL, 'propose'], vote, ...more);
-    expect(made('1:y')).toMatchObject({ verdict: 'unsafe', first: { rule: 'promise-reports-highest-vote', line: 8 }, consequence: { consequence: { kind: 'disagreement', breaks: 'validity' } } });
-    expect(made('1:y', 'p2 accept 2 y', 'a1 accepted 2 y', 'a2 accepted 2 y')).toMatchObject({ verdict: 'unsafe', findings: [{ line: 8 }, { rule: 'validity', line: 11 }] });
+    expect(made('1:y')).toMatchObject({
+      verdict: 'unsafe',
+      first: { rule: 'promise-reports-highest-vote', line: 8 },
+      consequence: { consequence: { kind: 'disagreement', breaks: 'validity' } },
+    });
+    expect(made('1:y', 'p2 accept 2 y', 'a1 accepted 2 y', 'a2 accepted 2 y')).toMatchObject({
+      verdict: 'unsafe',
+      findings: [{ line: 8 }, { rule: 'validity', line: 11 }],
+    });
     // Where clients are not logged, nobody proposed what no leader did.
     expect([made('1:x').verdict, told(ALL, '1:y').verdict]).toEqual(['deviates', 'unsafe']);
   });
 
   it('what is chosen must have been proposed by somebody, where nobody knows when', () => {
-    const of = (proposal: string) => check(traceOf([header(['propose', 'accepted'], { order: 'per-node' }), ...[proposal, 'a1 accepted 1 y', 'a2 accepted 1 y'].map((text): TraceEvent => ({ ...eventOf(text), i: 0 }))]));
-    expect([of('c1 propose x').first?.rule, of('c1 propose y').verdict]).toEqual(['validity', 'conforms']);
+    const of = (proposal: string) =>
+      check(
+        traceOf([
+          header(['propose', 'accepted'], { order: 'per-node' }),
+          ...[proposal, 'a1 accepted 1 y', 'a2 accepted 1 y'].map((text): TraceEvent => ({
+            ...eventOf(text),
+            i: 0,
+          })),
+        ]),
+      );
+    expect([of('c1 propose x').first?.rule, of('c1 propose y').verdict]).toEqual([
+      'validity',
+      'conforms',
+    ]);
   });
 
   it('lost lines explain what is missing after them', () => {
     const lost = { at: 'p1', kind: 'lost', count: 1 } as const;
-    const events = (more: TraceEvent[]) => check(traceOf([header(ALL), ...more, ...['a1 accepted 1 x', 'a2 accepted 1 x', 'l1 decided x'].map(eventOf)]));
+    const events = (more: TraceEvent[]) =>
+      check(
+        traceOf([
+          header(ALL),
+          ...more,
+          ...['a1 accepted 1 x', 'a2 accepted 1 x', 'l1 decided x'].map(eventOf),
+        ]),
+      );
     expect(events([]).verdict).not.toBe('inconclusive');
     expect(events([lost]).verdict).toBe('inconclusive');
   });
 
   it('a later break is found behind an earlier one that costs nothing', () => {
-    const before = ['p1 prepare 1', 'a1 promise 1', 'a2 promise 1', 'p1 accept 1 x', 'a1 accepted 1 x', 'a2 accepted 1 x', 'p2 prepare 2', 'a2 promise 2 1:x', 'a3 promise 2'].map(eventOf);
-    const harmless: TraceEvent = { at: 'p2', kind: 'accept', ballot: 2, value: 'x', quorum: ['a2'] };
-    const result = check(traceOf([header(ALL), ...before, harmless, eventOf('p1 prepare 3'), eventOf('a1 promise 3')]));
-    expect(result).toMatchObject({ verdict: 'unsafe', first: { rule: 'accept-has-quorum' }, consequence: { finding: { rule: 'promise-reports-highest-vote' } } });
+    const before = [
+      'p1 prepare 1',
+      'a1 promise 1',
+      'a2 promise 1',
+      'p1 accept 1 x',
+      'a1 accepted 1 x',
+      'a2 accepted 1 x',
+      'p2 prepare 2',
+      'a2 promise 2 1:x',
+      'a3 promise 2',
+    ].map(eventOf);
+    const harmless: TraceEvent = {
+      at: 'p2',
+      kind: 'accept',
+      ballot: 2,
+      value: 'x',
+      quorum: ['a2'],
+    };
+    const result = check(
+      traceOf([header(ALL), ...before, harmless, eventOf('p1 prepare 3'), eventOf('a1 promise 3')]),
+    );
+    expect(result).toMatchObject({
+      verdict: 'unsafe',
+      first: { rule: 'accept-has-quorum' },
+      consequence: { finding: { rule: 'promise-reports-highest-vote' } },
+    });
   });
 
   it('a cost is looked for in ballots below and between those of the log, too', () => {
     // Leader 5 holds two empty promises; a1 and a2 forgot theirs, so that a lower ballot may choose x and leader 5 then y.
-    const forgotten = ['p1 prepare 5', 'a1 promise 5', 'a2 promise 5', 'a2 crash', 'a2 restart none'];
-    expect(verdictOf(ALL, ...forgotten)).toMatchObject({ verdict: 'unsafe', consequence: { consequence: { kind: 'disagreement' } } });
+    const forgotten = [
+      'p1 prepare 5',
+      'a1 promise 5',
+      'a2 promise 5',
+      'a2 crash',
+      'a2 restart none',
+    ];
+    expect(verdictOf(ALL, ...forgotten)).toMatchObject({
+      verdict: 'unsafe',
+      consequence: { consequence: { kind: 'disagreement' } },
+    });
   });
 
   it('ballots and values that a cost needs beyond those of the log have names of their own', () => {
-    const result = check(traceOf(ruleEntries().find(({ id }) => id === 'rule-quorums-intersect-broken')!.lines));
+    const result = check(
+      traceOf(ruleEntries().find(({ id }) => id === 'rule-quorums-intersect-broken')!.lines),
+    );
     const text = describeCheck(result).join('\n');
     const opened = [...text.matchAll(/sends prepare\((.*)\)/g)].map(([, ballot]) => ballot);
     expect([opened.length, new Set(opened).size]).toEqual([2, 2]);
@@ -204,33 +387,133 @@ describe('what a log may leave out', () => {
   });
 
   it('a repeated old vote or a truthful lower promise takes nothing back from its acceptor', () => {
-    const ballots = ['p1 prepare 1', 'a1 promise 1', 'a2 promise 1', 'p1 accept 1 x', 'a1 accepted 1 x', 'p2 prepare 2', 'a2 promise 2', 'a3 promise 2', 'p2 accept 2 y', 'a2 accepted 2 y', 'a1 accepted 2 y'];
-    const fewPromises: TraceEvent = { at: 'p1', kind: 'accept', ballot: 3, value: 'y', quorum: ['a2'] };
+    const ballots = [
+      'p1 prepare 1',
+      'a1 promise 1',
+      'a2 promise 1',
+      'p1 accept 1 x',
+      'a1 accepted 1 x',
+      'p2 prepare 2',
+      'a2 promise 2',
+      'a3 promise 2',
+      'p2 accept 2 y',
+      'a2 accepted 2 y',
+      'a1 accepted 2 y',
+    ];
+    const fewPromises: TraceEvent = {
+      at: 'p1',
+      kind: 'accept',
+      ballot: 3,
+      value: 'y',
+      quorum: ['a2'],
+    };
     const rest = ['p1 prepare 3', 'a2 promise 3 2:y', 'a3 promise 3'];
-    expect(check(traceOf([header(ALL), ...[...ballots, 'a1 accepted 1 x', ...rest].map(eventOf), fewPromises])).verdict).toBe('deviates');
-    const lower = ['p1 prepare 1', 'p2 prepare 2', 'p1 prepare 3', 'a1 promise 3', 'a3 promise 3', 'a1 promise 2', 'a2 promise 2'];
-    expect(check(traceOf([header(ALL), ...lower.map(eventOf), { at: 'p1', kind: 'accept', ballot: 3, value: 'y', quorum: ['a1'] }])).verdict).toBe('deviates');
+    expect(
+      check(
+        traceOf([
+          header(ALL),
+          ...[...ballots, 'a1 accepted 1 x', ...rest].map(eventOf),
+          fewPromises,
+        ]),
+      ).verdict,
+    ).toBe('deviates');
+    const lower = [
+      'p1 prepare 1',
+      'p2 prepare 2',
+      'p1 prepare 3',
+      'a1 promise 3',
+      'a3 promise 3',
+      'a1 promise 2',
+      'a2 promise 2',
+    ];
+    expect(
+      check(
+        traceOf([
+          header(ALL),
+          ...lower.map(eventOf),
+          { at: 'p1', kind: 'accept', ballot: 3, value: 'y', quorum: ['a1'] },
+        ]),
+      ).verdict,
+    ).toBe('deviates');
   });
 
   it('missing lines are never a pass', () => {
-    const result = check(traceOf([header(ALL), { at: 'a1', kind: 'lost', count: 3 }, eventOf('p1 prepare 1')]));
+    const result = check(
+      traceOf([header(ALL), { at: 'a1', kind: 'lost', count: 3 }, eventOf('p1 prepare 1')]),
+    );
     expect(result).toMatchObject({ verdict: 'inconclusive', lost: 3 });
   });
 
   it('the lowest ballot may do without phase 1, a higher one may not', () => {
-    expect(verdictOf(ALL, 'p1 accept 1 x', 'a1 accepted 1 x', 'a2 accepted 1 x').verdict).toBe('conforms');
-    expect(verdictOf(ALL, 'p1 accept 1 x', 'p2 accept 2 y').first).toMatchObject({ rule: 'accept-has-quorum', line: 3 });
+    expect(verdictOf(ALL, 'p1 accept 1 x', 'a1 accepted 1 x', 'a2 accepted 1 x').verdict).toBe(
+      'conforms',
+    );
+    expect(verdictOf(ALL, 'p1 accept 1 x', 'p2 accept 2 y').first).toMatchObject({
+      rule: 'accept-has-quorum',
+      line: 3,
+    });
   });
 });
 
 describe('legitimate differences conform', () => {
   it.each([
-    ['promises again', ['p1 prepare 1', 'a1 promise 1', 'a1 promise 1', 'p1 accept 1 x', 'a1 accepted 1 x', 'a1 promise 1 1:x']],
-    ['acknowledges an old vote below a later promise', ['p1 accept 1 x', 'a1 accepted 1 x', 'p2 prepare 2', 'a1 promise 2 1:x', 'a1 accepted 1 x']],
-    ['votes without a promise of its own', ['p1 prepare 1', 'a1 promise 1', 'a2 promise 1', 'p1 accept 1 x', 'a3 accepted 1 x']],
-    ['reports a vote above the ballot promised', ['p1 prepare 1', 'p2 prepare 2', 'a1 promise 2', 'a2 promise 2', 'p2 accept 2 y', 'a3 accepted 2 y', 'a3 promise 1 2:y']],
-    ['refuses without need', ['p1 prepare 1', 'a1 nack 1 prepare', 'a2 promise 1', 'a3 promise 1', 'p1 accept 1 x', 'a2 accepted 1 x']],
-    ['votes below an earlier report, which it had cast before', ['p1 accept 1 x', 'a1 accepted 1 x', 'p2 prepare 2', 'a1 promise 2 1:x', 'a2 promise 2', 'p2 accept 2 x', 'a1 accepted 2 x', 'a1 accepted 1 x', 'p1 prepare 3', 'a1 promise 3 2:x']],
+    [
+      'promises again',
+      [
+        'p1 prepare 1',
+        'a1 promise 1',
+        'a1 promise 1',
+        'p1 accept 1 x',
+        'a1 accepted 1 x',
+        'a1 promise 1 1:x',
+      ],
+    ],
+    [
+      'acknowledges an old vote below a later promise',
+      ['p1 accept 1 x', 'a1 accepted 1 x', 'p2 prepare 2', 'a1 promise 2 1:x', 'a1 accepted 1 x'],
+    ],
+    [
+      'votes without a promise of its own',
+      ['p1 prepare 1', 'a1 promise 1', 'a2 promise 1', 'p1 accept 1 x', 'a3 accepted 1 x'],
+    ],
+    [
+      'reports a vote above the ballot promised',
+      [
+        'p1 prepare 1',
+        'p2 prepare 2',
+        'a1 promise 2',
+        'a2 promise 2',
+        'p2 accept 2 y',
+        'a3 accepted 2 y',
+        'a3 promise 1 2:y',
+      ],
+    ],
+    [
+      'refuses without need',
+      [
+        'p1 prepare 1',
+        'a1 nack 1 prepare',
+        'a2 promise 1',
+        'a3 promise 1',
+        'p1 accept 1 x',
+        'a2 accepted 1 x',
+      ],
+    ],
+    [
+      'votes below an earlier report, which it had cast before',
+      [
+        'p1 accept 1 x',
+        'a1 accepted 1 x',
+        'p2 prepare 2',
+        'a1 promise 2 1:x',
+        'a2 promise 2',
+        'p2 accept 2 x',
+        'a1 accepted 2 x',
+        'a1 accepted 1 x',
+        'p1 prepare 3',
+        'a1 promise 3 2:x',
+      ],
+    ],
   ])('%s', (_, events) => {
     expect(verdictOf(ALL, ...events).verdict).toBe('conforms');
   });
@@ -251,16 +534,35 @@ describe('reports', () => {
 
 describe('several errors', () => {
   // a1 and a2 each vote below their promise, which has nothing to do with each other; what a1 reports then is wrong only because of that vote.
-  const opened = ['p1 prepare 1', 'p2 prepare 2', 'a1 promise 1', 'a2 promise 1', 'p1 accept 1 x', 'a1 promise 2', 'a2 promise 2', 'a3 promise 2'];
+  const opened = [
+    'p1 prepare 1',
+    'p2 prepare 2',
+    'a1 promise 1',
+    'a2 promise 1',
+    'p1 accept 1 x',
+    'a1 promise 2',
+    'a2 promise 2',
+    'a3 promise 2',
+  ];
   const texts = [...opened, 'a1 accepted 1 x', 'a2 accepted 1 x'];
 
   it('that do not follow from each other are all told, each with its own lines', () => {
     const { findings } = verdictOf(ALL, ...texts);
-    expect(findings.filter(({ rule }) => rule === 'promise-kept').map(({ line, because }) => [line, because])).toEqual([[10, [7]], [11, [8]]]);
+    expect(
+      findings
+        .filter(({ rule }) => rule === 'promise-kept')
+        .map(({ line, because }) => [line, because]),
+    ).toEqual([
+      [10, [7]],
+      [11, [8]],
+    ]);
   });
 
   it('are told up to a number, and the one that costs agreement in any case', () => {
-    const kept = (maxErrors: number): number[] => check(traceOf([header(ALL), ...[...texts, 'a3 accepted 1 x'].map(eventOf)]), { maxErrors }).findings.filter(({ rule }) => rule === 'promise-kept').map(({ line }) => line);
+    const kept = (maxErrors: number): number[] =>
+      check(traceOf([header(ALL), ...[...texts, 'a3 accepted 1 x'].map(eventOf)]), { maxErrors })
+        .findings.filter(({ rule }) => rule === 'promise-kept')
+        .map(({ line }) => line);
     expect(kept(3)).toEqual([10, 11, 12]);
     expect(kept(1)).toContain(10);
     expect(kept(1)).not.toContain(12);
@@ -268,30 +570,63 @@ describe('several errors', () => {
 
   it('of which one follows from another are one', () => {
     // The leader of ballot 3 goes by a promise that hides a vote: the promise is wrong, what comes of it is not told.
-    const { findings } = verdictOf(ALL, 'p1 prepare 1', 'a1 promise 1', 'a2 promise 1', 'p1 accept 1 x', 'a1 accepted 1 x', 'a1 promise 2 1:y');
-    expect(findings.filter(({ severity }) => severity === 'safety').map(({ line, rule }) => [line, rule])).toEqual([[7, 'promise-reports-highest-vote']]);
+    const { findings } = verdictOf(
+      ALL,
+      'p1 prepare 1',
+      'a1 promise 1',
+      'a2 promise 1',
+      'p1 accept 1 x',
+      'a1 accepted 1 x',
+      'a1 promise 2 1:y',
+    );
+    expect(
+      findings
+        .filter(({ severity }) => severity === 'safety')
+        .map(({ line, rule }) => [line, rule]),
+    ).toEqual([[7, 'promise-reports-highest-vote']]);
   });
 });
 
 describe('what is released before it is durable [released-after-durable]', () => {
-  const lines = (durable: 'before-send' | 'none', ...texts: readonly string[]): Trace => traceOf([{ ...ruleEntries()[0]!.lines[0], durable }, ...texts.map(eventOf)]);
+  const lines = (durable: 'before-send' | 'none', ...texts: readonly string[]): Trace =>
+    traceOf([{ ...ruleEntries()[0]!.lines[0], durable }, ...texts.map(eventOf)]);
   const promised = ['p1 prepare 2', 'a1 promise 2', 'a1 crash'];
   const silent: TraceEvent = { at: 'a1', kind: 'restart' };
-  const withRestart = (trace: Trace, ...texts: readonly string[]): Trace => ({ ...trace, events: [...trace.events, silent, ...texts.map(eventOf)].map((each, at) => ('event' in each ? each : { event: each, line: at + 2 })) });
+  const withRestart = (trace: Trace, ...texts: readonly string[]): Trace => ({
+    ...trace,
+    events: [...trace.events, silent, ...texts.map(eventOf)].map((each, at) =>
+      'event' in each ? each : { event: each, line: at + 2 },
+    ),
+  });
 
   it('shows when its acceptor comes back without it, as restart-remembers', () => {
     expect(check(lines('before-send', ...promised, 'a1 restart 2')).findings).toEqual([]);
-    expect(check(lines('before-send', ...promised, 'a1 restart none')).first).toMatchObject({ rule: 'restart-remembers', line: 5 });
+    expect(check(lines('before-send', ...promised, 'a1 restart none')).first).toMatchObject({
+      rule: 'restart-remembers',
+      line: 5,
+    });
   });
 
   it('shows by what its acceptor does later, where the log does not say what came back', () => {
-    const later = ['p2 prepare 1', 'a3 promise 1', 'a2 promise 1', 'p2 accept 1 x', 'a1 accepted 1 x'];
+    const later = [
+      'p2 prepare 1',
+      'a3 promise 1',
+      'a2 promise 1',
+      'p2 accept 1 x',
+      'a1 accepted 1 x',
+    ];
     expect(check(withRestart(lines('before-send', ...promised))).findings).toEqual([]);
-    expect(check(withRestart(lines('before-send', ...promised), ...later)).first).toMatchObject({ rule: 'promise-kept', line: 10 });
+    expect(check(withRestart(lines('before-send', ...promised), ...later)).first).toMatchObject({
+      rule: 'promise-kept',
+      line: 10,
+    });
   });
 
   it('is what nothing durable comes to: any restart of an acceptor that has said something', () => {
-    expect(check(withRestart(lines('none', ...promised))).first).toMatchObject({ rule: 'restart-remembers', line: 5 });
+    expect(check(withRestart(lines('none', ...promised))).first).toMatchObject({
+      rule: 'restart-remembers',
+      line: 5,
+    });
     expect(check(withRestart(lines('none', 'a1 crash'))).findings).toEqual([]);
   });
 

@@ -20,25 +20,52 @@ export function check(trace: Trace, options: CheckOptions = {}): CheckResult {
   if (trace.header.order !== 'total') return checkParts([trace], options);
   if (isWhole(trace.header)) return checkWhole(trace);
   if (isLog(trace.header)) return checkLog(trace, options);
-  const inOrder = (whole: Trace): CheckResult => claimed(explained(checkDecision(wholeTrace(whole), options), options), whole);
-  const part = isFast(trace.header) ? onlyDecisions(trace.header, trace.events.map(({ event }) => event)) : null;
-  if (part !== null) return part.claim(inOrder({ ...trace, header: part.header, events: part.of(trace.events) }));
-  return isRegister(trace.header) ? checkRegister([trace], ([labelled]) => inOrder(labelled!)) : inOrder(trace);
+  const inOrder = (whole: Trace): CheckResult =>
+    claimed(explained(checkDecision(wholeTrace(whole), options), options), whole);
+  const part = isFast(trace.header)
+    ? onlyDecisions(
+        trace.header,
+        trace.events.map(({ event }) => event),
+      )
+    : null;
+  if (part !== null)
+    return part.claim(inOrder({ ...trace, header: part.header, events: part.of(trace.events) }));
+  return isRegister(trace.header)
+    ? checkRegister([trace], ([labelled]) => inOrder(labelled!))
+    : inOrder(trace);
 }
 
 /** Checks logs of single nodes that belong to one run. Throws TraceError if they do not fit together. */
 export function checkParts(traces: readonly Trace[], options: CheckOptions = {}): CheckResult {
   if (traces[0] !== undefined && isWhole(traces[0].header)) return checkWholeParts(traces);
-  return traces.length > 0 && traces.every(({ header }) => isRegister(header)) ? checkRegister(traces, (labelled) => checkJoined(labelled, options)) : checkJoined(traces, options);
+  return traces.length > 0 && traces.every(({ header }) => isRegister(header))
+    ? checkRegister(traces, (labelled) => checkJoined(labelled, options))
+    : checkJoined(traces, options);
 }
 
 function checkJoined(traces: readonly Trace[], options: CheckOptions): CheckResult {
   const joined = joinParts(traces);
-  const part = isFast(joined.header) ? onlyDecisions(joined.header, [...joined.byNode.values()].flat().map(({ event }) => event)) : null;
-  const parts = part === null ? joined : { ...joined, header: part.header, byNode: new Map([...joined.byNode].map(([node, events]) => [node, part.of(events)])) };
+  const part = isFast(joined.header)
+    ? onlyDecisions(
+        joined.header,
+        [...joined.byNode.values()].flat().map(({ event }) => event),
+      )
+    : null;
+  const parts =
+    part === null
+      ? joined
+      : {
+          ...joined,
+          header: part.header,
+          byNode: new Map([...joined.byNode].map(([node, events]) => [node, part.of(events)])),
+        };
   const { trace, unexplained } = linearizeWhole(parts);
-  const result = claimed(explained({ ...checkDecision(trace, options), unexplained }, options), { ...trace, events: [...parts.byNode.values()].flat() });
+  const result = claimed(explained({ ...checkDecision(trace, options), unexplained }, options), {
+    ...trace,
+    events: [...parts.byNode.values()].flat(),
+  });
   // A log that contradicts itself, though it breaks no rule, by causes that come after what they cause, say.
-  const verdict = result.verdict === 'conforms' && unexplained.size > 0 ? 'inconclusive' : result.verdict;
+  const verdict =
+    result.verdict === 'conforms' && unexplained.size > 0 ? 'inconclusive' : result.verdict;
   return part === null ? { ...result, verdict } : part.claim({ ...result, verdict });
 }

@@ -16,7 +16,8 @@ import type { Shape } from './slots/slot-states.js';
 import type { CheckOptions, CheckResult } from './decision/result.js';
 
 /** What a header says; the rest has defaults: one decision, majorities, integer ballots, everything durable, nothing complete. */
-export type CheckerHeader = Pick<TraceHeader, 'nodes'> & Partial<Omit<TraceHeader, 'order' | 'events'>>;
+export type CheckerHeader = Pick<TraceHeader, 'nodes'> &
+  Partial<Omit<TraceHeader, 'order' | 'events'>>;
 
 export interface Checker {
   /**
@@ -34,7 +35,8 @@ export interface Checker {
 const NAME = 'events';
 
 /** A checker for one run. Throws TraceError for a header that is none. */
-export const createChecker = (header: CheckerHeader, options: CheckOptions = {}): Checker => checkerOf(contextOf(header), options);
+export const createChecker = (header: CheckerHeader, options: CheckOptions = {}): Checker =>
+  checkerOf(contextOf(header), options);
 
 /**
  * Makes checkers for runs of the same nodes, which follow each other: when the next one is made, nothing is added to the last any more. What one of them
@@ -50,17 +52,36 @@ export function checkersFor(header: CheckerHeader): (options: CheckOptions) => C
 }
 
 function contextOf(header: CheckerHeader): TraceContext {
-  const whole = { format: FORMAT, version: VERSION, profile: 'synod', quorums: { kind: 'majority' }, ballots: { kind: 'integer' }, complete: [], durable: 'before-send', source: { implementation: 'in process' }, ...header, order: 'total' };
+  const whole = {
+    format: FORMAT,
+    version: VERSION,
+    profile: 'synod',
+    quorums: { kind: 'majority' },
+    ballots: { kind: 'integer' },
+    complete: [],
+    durable: 'before-send',
+    source: { implementation: 'in process' },
+    ...header,
+    order: 'total',
+  };
   return validateHeader(asData(whole, 0), { file: NAME, line: 0 });
 }
 
-function checkerOf(context: TraceContext, options: CheckOptions, shared?: KnownShapes<Shape>): Checker {
+function checkerOf(
+  context: TraceContext,
+  options: CheckOptions,
+  shared?: KnownShapes<Shape>,
+): Checker {
   // What clients were told, and whether an update is lost, shows in the result.
   const register = isRegister(context.header) ? new ByBallots(context.header) : undefined;
-  const log = new LogChecker(register?.header ?? context.header, { eager: true, ...(shared && { shared }) });
+  const log = new LogChecker(register?.header ?? context.header, {
+    eager: true,
+    ...(shared && { shared }),
+  });
   const events: TracedEvent[] = [];
   const told = new Set<string>();
-  const result = (): CheckResult => check({ file: NAME, header: context.header, headerLine: 0, events, warnings: [] }, options);
+  const result = (): CheckResult =>
+    check({ file: NAME, header: context.header, headerLine: 0, events, warnings: [] }, options);
   return {
     result,
     add(given) {
@@ -76,7 +97,8 @@ function checkerOf(context: TraceContext, options: CheckOptions, shared?: KnownS
 }
 
 /** Changes whenever something more is wrong. */
-const suspected = ({ suspicions, findings }: LogChecker): string => `${findings.length} ${[...suspicions.values()].map(({ line, rule }) => `${line} ${rule}`).join()}`;
+const suspected = ({ suspicions, findings }: LogChecker): string =>
+  `${findings.length} ${[...suspicions.values()].map(({ line, rule }) => `${line} ${rule}`).join()}`;
 
 function isNew(told: Set<string>, { line, rule }: Finding): boolean {
   const key = `${line} ${rule}`;
@@ -86,4 +108,12 @@ function isNew(told: Set<string>, { line, rule }: Finding): boolean {
 }
 
 /** What JSON has of it: no functions, nothing undefined, nothing that changes later. */
-const asData = (value: unknown, number: number): JsonObject => parseLine({ number, text: typeof value === 'object' ? JSON.stringify(value) : 'nothing', terminated: true }, NAME);
+const asData = (value: unknown, number: number): JsonObject =>
+  parseLine(
+    {
+      number,
+      text: typeof value === 'object' ? JSON.stringify(value) : 'nothing',
+      terminated: true,
+    },
+    NAME,
+  );

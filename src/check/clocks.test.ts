@@ -5,34 +5,109 @@ import type { CheckResult } from './decision/result.js';
 import { believed } from './believed.js';
 
 const header: TraceHeader = {
-  format: 'paxos-trace', version: '1.0', profile: 'multi', nodes: ['a', 'b', 'c'].map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })), quorums: { kind: 'majority' },
-  ballots: { kind: 'integer' }, order: 'total', complete: ['accept', 'accepted', 'chosen'], durable: 'before-send', source: { implementation: 'by hand' },
+  format: 'paxos-trace',
+  version: '1.0',
+  profile: 'multi',
+  nodes: ['a', 'b', 'c'].map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
+  quorums: { kind: 'majority' },
+  ballots: { kind: 'integer' },
+  order: 'total',
+  complete: ['accept', 'accepted', 'chosen'],
+  durable: 'before-send',
+  source: { implementation: 'by hand' },
 };
 
-const inLog = (events: readonly TraceEvent[]): CheckResult => believed(check({ file: 'log', header, headerLine: 1, warnings: [], events: events.map((event, at) => ({ event, line: at + 2 })) }));
+const inLog = (events: readonly TraceEvent[]): CheckResult =>
+  believed(
+    check({
+      file: 'log',
+      header,
+      headerLine: 1,
+      warnings: [],
+      events: events.map((event, at) => ({ event, line: at + 2 })),
+    }),
+  );
 const alone = (events: readonly TraceEvent[]): CheckResult =>
-  believed(check({ file: 'log', header: { ...header, profile: 'synod' }, headerLine: 1, warnings: [], events: events.map(({ slot: _, ...event }: TraceEvent & { slot?: unknown }, at) => ({ event: event as TraceEvent, line: at + 2 })) }));
+  believed(
+    check({
+      file: 'log',
+      header: { ...header, profile: 'synod' },
+      headerLine: 1,
+      warnings: [],
+      events: events.map(({ slot: _, ...event }: TraceEvent & { slot?: unknown }, at) => ({
+        event: event as TraceEvent,
+        line: at + 2,
+      })),
+    }),
+  );
 
-const accept = (at: string, value = 'x', ballot = 1): TraceEvent => ({ at, kind: 'accept', slot: 3, ballot, value });
-const vote = (at: string, value = 'x', ballot = 1): TraceEvent => ({ at, kind: 'accepted', slot: 3, ballot, value });
+const accept = (at: string, value = 'x', ballot = 1): TraceEvent => ({
+  at,
+  kind: 'accept',
+  slot: 3,
+  ballot,
+  value,
+});
+const vote = (at: string, value = 'x', ballot = 1): TraceEvent => ({
+  at,
+  kind: 'accepted',
+  slot: 3,
+  ballot,
+  value,
+});
 const chosen: TraceEvent = { at: 'a', kind: 'chosen', slot: 3, ballot: 1, value: 'x' };
 
-describe.each([['a log', inLog], ['a single decision', alone]])('%s merged by clocks that disagree', (_, judged) => {
+describe.each([
+  ['a log', inLog],
+  ['a single decision', alone],
+])('%s merged by clocks that disagree', (_, judged) => {
   test('is judged in an order in which each node keeps its own, and the clock is named', () => {
-    expect(judged([vote('c'), vote('b'), accept('a'), vote('a'), chosen])).toMatchObject({ verdict: 'conforms', clocks: { line: 2, lines: 2, nodes: ['a'] } });
-    expect(judged([vote('c'), accept('a'), vote('a'), vote('b'), chosen])).toMatchObject({ verdict: 'conforms', clocks: { line: 2, lines: 1, nodes: ['c', 'a'] } });
+    expect(judged([vote('c'), vote('b'), accept('a'), vote('a'), chosen])).toMatchObject({
+      verdict: 'conforms',
+      clocks: { line: 2, lines: 2, nodes: ['a'] },
+    });
+    expect(judged([vote('c'), accept('a'), vote('a'), vote('b'), chosen])).toMatchObject({
+      verdict: 'conforms',
+      clocks: { line: 2, lines: 1, nodes: ['c', 'a'] },
+    });
   });
 
   test('is not judged where a line would have to be further off than any clock is for certain', () => {
-    const late = [accept('b', 'x', 2), vote('b', 'x', 2), vote('c', 'x', 2), { ...chosen, at: 'b', ballot: 2 }] as TraceEvent[];
-    expect(judged([vote('c'), accept('a'), { ...chosen, at: 'b' }, ...late, vote('a')])).toMatchObject({ verdict: 'inconclusive', clocks: { lines: 1 } });
+    const late = [
+      accept('b', 'x', 2),
+      vote('b', 'x', 2),
+      vote('c', 'x', 2),
+      { ...chosen, at: 'b', ballot: 2 },
+    ] as TraceEvent[];
+    expect(
+      judged([vote('c'), accept('a'), { ...chosen, at: 'b' }, ...late, vote('a')]),
+    ).toMatchObject({ verdict: 'inconclusive', clocks: { lines: 1 } });
   });
 
   test.each<readonly [string, readonly TraceEvent[]]>([
-    ['a node votes before it proposes, by its own log', [vote('a'), accept('a'), vote('b'), chosen]],
-    ['a leader decides before it has the votes: no clock need be wrong for that', [accept('a'), vote('a'), chosen, vote('b')]],
-    ['something else is wrong in every order', [vote('c'), accept('a'), vote('a'), vote('b', 'y'), chosen]],
-    ['two values are chosen', [vote('c'), accept('a'), vote('a'), accept('b', 'y', 2), vote('b', 'y', 2), vote('c', 'y', 2)]],
+    [
+      'a node votes before it proposes, by its own log',
+      [vote('a'), accept('a'), vote('b'), chosen],
+    ],
+    [
+      'a leader decides before it has the votes: no clock need be wrong for that',
+      [accept('a'), vote('a'), chosen, vote('b')],
+    ],
+    [
+      'something else is wrong in every order',
+      [vote('c'), accept('a'), vote('a'), vote('b', 'y'), chosen],
+    ],
+    [
+      'two values are chosen',
+      [
+        vote('c'),
+        accept('a'),
+        vote('a'),
+        accept('b', 'y', 2),
+        vote('b', 'y', 2),
+        vote('c', 'y', 2),
+      ],
+    ],
   ])('is unsafe if %s', (__, events) => {
     expect(judged(events)).toMatchObject({ verdict: 'unsafe' });
   });

@@ -32,42 +32,96 @@ function verdictOfText(bytes: Uint8Array): { trace: Trace; verdict: string }[] |
  */
 function brokenInvariants(trace: Trace): string[] {
   const compiled = compile(trace);
-  const protocol = synod(compiled.acceptors.length, Math.max(1, compiled.ballots), Math.max(1, compiled.values), { quorums: compiled.quorums });
+  const protocol = synod(
+    compiled.acceptors.length,
+    Math.max(1, compiled.ballots),
+    Math.max(1, compiled.values),
+    { quorums: compiled.quorums },
+  );
   let decided: number[] = [];
   const withDecisions = { ...protocol, learner: () => decided };
-  let cluster: Cluster = { prepares: [], accepts: [], acceptors: compiled.acceptors.map(() => ({ state: referenceParts.initial, history: EMPTY_HISTORY })) };
+  let cluster: Cluster = {
+    prepares: [],
+    accepts: [],
+    acceptors: compiled.acceptors.map(() => ({
+      state: referenceParts.initial,
+      history: EMPTY_HISTORY,
+    })),
+  };
   const broken = new Set<string>();
-  const properties = PROPERTIES.filter(({ name }) => !['CanChoose', 'FreshBallotDecides', 'TypeOK'].includes(name));
+  const properties = PROPERTIES.filter(
+    ({ name }) => !['CanChoose', 'FreshBallotDecides', 'TypeOK'].includes(name),
+  );
   for (const { event } of trace.events) {
     const before = cluster;
     let transition: Transition | undefined;
     const speak = (reply: Reply): void => {
       const acceptor = compiled.acceptors.indexOf((event as { at: string }).at);
-      const acceptors = cluster.acceptors.map((each, index) => (index === acceptor ? { ...each, history: say(each.history, reply) } : each));
+      const acceptors = cluster.acceptors.map((each, index) =>
+        index === acceptor ? { ...each, history: say(each.history, reply) } : each,
+      );
       cluster = { ...cluster, acceptors };
-      transition = { action: { kind: 'promise', acceptor, ballot: reply.ballot }, next: cluster, replies: [reply] };
+      transition = {
+        action: { kind: 'promise', acceptor, ballot: reply.ballot },
+        next: cluster,
+        replies: [reply],
+      };
     };
     switch (event.kind) {
-      case 'prepare': cluster = { ...cluster, prepares: distinct([...cluster.prepares, compiled.rankOf(event.ballot)]) }; break;
+      case 'prepare':
+        cluster = {
+          ...cluster,
+          prepares: distinct([...cluster.prepares, compiled.rankOf(event.ballot)]),
+        };
+        break;
       case 'accept': {
-        const vote: Vote = { ballot: compiled.rankOf(event.ballot), value: compiled.valueOf(event.value) };
+        const vote: Vote = {
+          ballot: compiled.rankOf(event.ballot),
+          value: compiled.valueOf(event.value),
+        };
         cluster = { ...cluster, accepts: [...cluster.accepts, vote] };
         break;
       }
-      case 'promise': speak({ kind: 'promise', ballot: compiled.rankOf(event.ballot), vote: highestOf(votesIn(compiled, event.votes ?? [])) }); break;
-      case 'accepted': speak({ kind: 'accepted', ballot: compiled.rankOf(event.ballot), value: compiled.valueOf(event.value) }); break;
+      case 'promise':
+        speak({
+          kind: 'promise',
+          ballot: compiled.rankOf(event.ballot),
+          vote: highestOf(votesIn(compiled, event.votes ?? [])),
+        });
+        break;
+      case 'accepted':
+        speak({
+          kind: 'accepted',
+          ballot: compiled.rankOf(event.ballot),
+          value: compiled.valueOf(event.value),
+        });
+        break;
       // What is on its disk it has voted for, though the crash may have come before it said so.
       case 'restart':
-        for (const vote of event.votes ?? []) speak({ kind: 'accepted', ballot: compiled.rankOf(vote.ballot), value: compiled.valueOf(vote.value) });
+        for (const vote of event.votes ?? [])
+          speak({
+            kind: 'accepted',
+            ballot: compiled.rankOf(vote.ballot),
+            value: compiled.valueOf(vote.value),
+          });
         transition = undefined;
         break;
       case 'decided':
-      case 'chosen': decided = distinct([...decided, compiled.valueOf(event.value)]); break;
-      default: break;
+      case 'chosen':
+        decided = distinct([...decided, compiled.valueOf(event.value)]);
+        break;
+      default:
+        break;
     }
     for (const property of properties) {
-      if (property.kind === 'state' && !property.holds(withDecisions, cluster)) broken.add(property.name);
-      if (property.kind === 'step' && transition !== undefined && !property.holds(before, transition)) broken.add(property.name);
+      if (property.kind === 'state' && !property.holds(withDecisions, cluster))
+        broken.add(property.name);
+      if (
+        property.kind === 'step' &&
+        transition !== undefined &&
+        !property.holds(before, transition)
+      )
+        broken.add(property.name);
     }
   }
   return [...broken];
@@ -75,7 +129,10 @@ function brokenInvariants(trace: Trace): string[] {
 
 const COMPLETE = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
 /** What the model can follow step by step. */
-const isComplete = ({ header }: Trace): boolean => header.profile === 'synod' && header.order === 'total' && COMPLETE.every((kind) => header.complete.includes(kind));
+const isComplete = ({ header }: Trace): boolean =>
+  header.profile === 'synod' &&
+  header.order === 'total' &&
+  COMPLETE.every((kind) => header.complete.includes(kind));
 const corpus = storedCorpus().map(([, trace]) => trace);
 const complete = corpus.filter(isComplete);
 
@@ -86,19 +143,47 @@ const mutation = fc.record({
   other: fc.nat(),
 });
 
-function mutate(events: readonly TraceEvent[], { what, at, other }: { what: string; at: number; other: number }): TraceEvent[] {
+function mutate(
+  events: readonly TraceEvent[],
+  { what, at, other }: { what: string; at: number; other: number },
+): TraceEvent[] {
   const result = [...events];
   if (result.length === 0) return result;
   const index = at % result.length;
-  const event = result[index]! as TraceEvent & { ballot?: number; value?: unknown; votes?: unknown };
+  const event = result[index]! as TraceEvent & {
+    ballot?: number;
+    value?: unknown;
+    votes?: unknown;
+  };
   switch (what) {
-    case 'drop': result.splice(index, 1); break;
-    case 'repeat': result.splice(other % result.length, 0, event); break;
-    case 'swap': [result[index], result[other % result.length]] = [result[other % result.length]!, event]; break;
-    case 'ballot': if ('ballot' in event) result[index] = { ...event, ballot: (other % 3) + 1 } as TraceEvent; break;
-    case 'value': if ('value' in event) result[index] = { ...event, value: ['x', 'y', 'z'][other % 3] } as TraceEvent; break;
-    case 'votes': if (event.kind === 'promise') result[index] = { ...event, votes: other % 2 === 0 ? [] : [{ ballot: (other % 3) + 1, value: ['x', 'y'][other % 2]! }] }; break;
-    case 'node': if (['promise', 'accepted', 'nack'].includes(event.kind)) result[index] = { ...event, at: `a${(other % 3) + 1}` }; break;
+    case 'drop':
+      result.splice(index, 1);
+      break;
+    case 'repeat':
+      result.splice(other % result.length, 0, event);
+      break;
+    case 'swap':
+      [result[index], result[other % result.length]] = [result[other % result.length]!, event];
+      break;
+    case 'ballot':
+      if ('ballot' in event) result[index] = { ...event, ballot: (other % 3) + 1 } as TraceEvent;
+      break;
+    case 'value':
+      if ('value' in event)
+        result[index] = { ...event, value: ['x', 'y', 'z'][other % 3] } as TraceEvent;
+      break;
+    case 'votes':
+      if (event.kind === 'promise')
+        result[index] = {
+          ...event,
+          votes:
+            other % 2 === 0 ? [] : [{ ballot: (other % 3) + 1, value: ['x', 'y'][other % 2]! }],
+        };
+      break;
+    case 'node':
+      if (['promise', 'accepted', 'nack'].includes(event.kind))
+        result[index] = { ...event, at: `a${(other % 3) + 1}` };
+      break;
   }
   return result;
 }
@@ -107,37 +192,70 @@ describe('mutated corpus traces', () => {
   it('never pass unless the model agrees: "conforms" only where no invariant is broken (60 traces, 800 and 2,000 with the slow tests, up to 3 mutations of events)', () => {
     let [passed, failed] = [0, 0];
     fc.assert(
-      fc.property(fc.nat(complete.length - 1), fc.array(mutation, { maxLength: 3 }), (which, mutations) => {
-        const { header, events: original } = complete[which]!;
-        const events = mutations.reduce<TraceEvent[]>(mutate, original.map(({ event }) => event));
-        const results = verdictOfText(new TextEncoder().encode(writeTrace({ ...header, events: events.length }, events)));
-        for (const { trace, verdict } of results ?? []) {
-          if (verdict === 'conforms') {
-            passed++;
-            expect(brokenInvariants(trace)).toEqual([]);
-          } else failed++;
-        }
-      }),
-      { numRuns: process.env.PAXCHECK_SLOW === 'all' ? 2000 : process.env.PAXCHECK_SLOW ? 800 : 60 },
+      fc.property(
+        fc.nat(complete.length - 1),
+        fc.array(mutation, { maxLength: 3 }),
+        (which, mutations) => {
+          const { header, events: original } = complete[which]!;
+          const events = mutations.reduce<TraceEvent[]>(
+            mutate,
+            original.map(({ event }) => event),
+          );
+          const results = verdictOfText(
+            new TextEncoder().encode(writeTrace({ ...header, events: events.length }, events)),
+          );
+          for (const { trace, verdict } of results ?? []) {
+            if (verdict === 'conforms') {
+              passed++;
+              expect(brokenInvariants(trace)).toEqual([]);
+            } else failed++;
+          }
+        },
+      ),
+      {
+        numRuns: process.env.PAXCHECK_SLOW === 'all' ? 2000 : process.env.PAXCHECK_SLOW ? 800 : 60,
+      },
     );
     expect(Math.min(passed, failed)).toBeGreaterThan(9);
   });
 
   it('never crash, whatever bytes change: a verdict or a TraceError (2,000 files, up to 4 bytes)', () => {
     fc.assert(
-      fc.property(fc.nat(corpus.length - 1), fc.array(fc.record({ at: fc.nat(), byte: fc.nat(255), kind: fc.constantFrom('set', 'insert', 'delete', 'cut') }), { minLength: 1, maxLength: 4 }), (which, changes) => {
-        const { header, events } = corpus[which]!;
-        let bytes = new TextEncoder().encode(writeTrace(header, events.map(({ event }) => event)));
-        for (const { at, byte, kind } of changes) {
-          const index = at % Math.max(1, bytes.length);
-          if (kind === 'set') bytes[index] = byte;
-          else if (kind === 'cut') bytes = bytes.slice(0, index);
-          else bytes = Uint8Array.from([...bytes.slice(0, index), ...(kind === 'insert' ? [byte] : []), ...bytes.slice(kind === 'insert' ? index : index + 1)]);
-        }
-        for (const { trace, verdict } of (verdictOfText(bytes)) ?? []) {
-          if (verdict === 'conforms' && isComplete(trace)) expect(brokenInvariants(trace)).toEqual([]);
-        }
-      }),
+      fc.property(
+        fc.nat(corpus.length - 1),
+        fc.array(
+          fc.record({
+            at: fc.nat(),
+            byte: fc.nat(255),
+            kind: fc.constantFrom('set', 'insert', 'delete', 'cut'),
+          }),
+          { minLength: 1, maxLength: 4 },
+        ),
+        (which, changes) => {
+          const { header, events } = corpus[which]!;
+          let bytes = new TextEncoder().encode(
+            writeTrace(
+              header,
+              events.map(({ event }) => event),
+            ),
+          );
+          for (const { at, byte, kind } of changes) {
+            const index = at % Math.max(1, bytes.length);
+            if (kind === 'set') bytes[index] = byte;
+            else if (kind === 'cut') bytes = bytes.slice(0, index);
+            else
+              bytes = Uint8Array.from([
+                ...bytes.slice(0, index),
+                ...(kind === 'insert' ? [byte] : []),
+                ...bytes.slice(kind === 'insert' ? index : index + 1),
+              ]);
+          }
+          for (const { trace, verdict } of verdictOfText(bytes) ?? []) {
+            if (verdict === 'conforms' && isComplete(trace))
+              expect(brokenInvariants(trace)).toEqual([]);
+          }
+        },
+      ),
       { numRuns: 2000 },
     );
   });

@@ -10,40 +10,69 @@ import { shrink } from './shrink.js';
 
 /** Of the corpus one in so many, unless there is time. */
 const EVERY = process.env.PAXCHECK_SLOW === undefined ? 5 : 1;
-const corpus = await Promise.all(storedCorpus().filter(([, { file }], at) => (at % EVERY === 0 && (EVERY === 1 || !file.endsWith('mutant-F1.ndjson'))) || file.endsWith('mutant-A1.ndjson')).map(async ([, trace]) => [trace.file, (await inOneOrder([trace])).trace] as const));
+const corpus = await Promise.all(
+  storedCorpus()
+    .filter(
+      ([, { file }], at) =>
+        (at % EVERY === 0 && (EVERY === 1 || !file.endsWith('mutant-F1.ndjson'))) ||
+        file.endsWith('mutant-A1.ndjson'),
+    )
+    .map(async ([, trace]) => [trace.file, (await inOneOrder([trace])).trace] as const),
+);
 const wrong = corpus.filter(([, trace]) => shrink(trace) !== null);
-const isSerious = ({ severity }: { severity: string }): boolean => severity === 'safety' || severity === 'consensus';
+const isSerious = ({ severity }: { severity: string }): boolean =>
+  severity === 'safety' || severity === 'consensus';
 
 describe('shrinking', () => {
   it('has something to do in most rejected traces, and nothing where no rule is broken', () => {
     expect(wrong.length).toBeGreaterThan(60 / EVERY);
-    for (const [file, trace] of corpus) if (check(trace).verdict === 'conforms' && check(trace).findings.length === 0) expect(shrink(trace), file).toBeNull();
+    for (const [file, trace] of corpus)
+      if (check(trace).verdict === 'conforms' && check(trace).findings.length === 0)
+        expect(shrink(trace), file).toBeNull();
   });
 
-  it.each(wrong)('%s: the same rule in a trace that can be read, of which no line can go', (file, trace) => {
-    const { header, events, finding } = shrink(trace)!;
-    const small = traceIn(writeTrace(header, events), file);
-    const again = shrink(small)!;
-    expect([again.finding.rule, again.finding.at, again.events.length]).toEqual([finding.rule, finding.at, events.length]);
-    expect(again.finding.line).toBe(small.events.at(-1)!.line);
-    const kept = evidenceOf(again.finding);
-    for (let out = 0; out < events.length - 1; out++) {
-      if (kept.includes(small.events[out]!.line)) continue;
-      const without = events.filter((_, index) => index !== out);
-      const left = { ...small, header: { ...header, events: without.length }, events: without.map((event, index) => ({ event, line: index + 2 })) };
-      const rest = shrink(left);
-      // Without any line of a kind that is said to be complete, nothing is called broken any more; where clients propose, only decisions are judged then.
-      const judged = believed(check(left));
-      const isSame = rest?.finding.rule === finding.rule && rest.finding.line === without.length + 1 && judged.missed === undefined && judged.findings.some(({ rule }) => rule === finding.rule);
-      expect(isSame, `line ${out + 2} of the small trace can go`).toBe(false);
-    }
-  });
+  it.each(wrong)(
+    '%s: the same rule in a trace that can be read, of which no line can go',
+    (file, trace) => {
+      const { header, events, finding } = shrink(trace)!;
+      const small = traceIn(writeTrace(header, events), file);
+      const again = shrink(small)!;
+      expect([again.finding.rule, again.finding.at, again.events.length]).toEqual([
+        finding.rule,
+        finding.at,
+        events.length,
+      ]);
+      expect(again.finding.line).toBe(small.events.at(-1)!.line);
+      const kept = evidenceOf(again.finding);
+      for (let out = 0; out < events.length - 1; out++) {
+        if (kept.includes(small.events[out]!.line)) continue;
+        const without = events.filter((_, index) => index !== out);
+        const left = {
+          ...small,
+          header: { ...header, events: without.length },
+          events: without.map((event, index) => ({ event, line: index + 2 })),
+        };
+        const rest = shrink(left);
+        // Without any line of a kind that is said to be complete, nothing is called broken any more; where clients propose, only decisions are judged then.
+        const judged = believed(check(left));
+        const isSame =
+          rest?.finding.rule === finding.rule &&
+          rest.finding.line === without.length + 1 &&
+          judged.missed === undefined &&
+          judged.findings.some(({ rule }) => rule === finding.rule);
+        expect(isSame, `line ${out + 2} of the small trace can go`).toBe(false);
+      }
+    },
+  );
 });
 
 it('what is left of a log is judged as the log was: it keeps a line of each kind without which nothing is believed', () => {
   const [, trace] = wrong.find(([file]) => file.endsWith('mutant-A1.ndjson'))!;
   const { header, events } = shrink(trace)!;
-  expect([check(trace).verdict, believed(check(traceIn(writeTrace(header, events), 'small'))).verdict]).toEqual(['unsafe', 'unsafe']);
+  expect([
+    check(trace).verdict,
+    believed(check(traceIn(writeTrace(header, events), 'small'))).verdict,
+  ]).toEqual(['unsafe', 'unsafe']);
 });
 
 it('what is left does not claim to have every line of kinds of which it has none, unless the finding needs that', () => {
@@ -62,10 +91,23 @@ describe('the lines that contradict each other', () => {
       const judged = slot === undefined ? result.trace : result.slots!.get(slot)!;
       const compiled = compile(judged);
       const { events } = judged;
-      const breaks = (lines: readonly number[]): boolean => findingsIn(compiled, events.filter((event) => lines.includes(event.line))).some((found) => found.line === line && String(found.blocked.map(({ conjunct }) => conjunct)) === String(blocked.map(({ conjunct }) => conjunct)));
+      const breaks = (lines: readonly number[]): boolean =>
+        findingsIn(
+          compiled,
+          events.filter((event) => lines.includes(event.line)),
+        ).some(
+          (found) =>
+            found.line === line &&
+            String(found.blocked.map(({ conjunct }) => conjunct)) ===
+              String(blocked.map(({ conjunct }) => conjunct)),
+        );
       if (line === trace.headerLine || !events.some((event) => event.line === line)) continue;
       expect(breaks([...because, line])).toBe(true);
-      for (const out of because.filter((each) => !evidenceOf(finding).includes(each))) expect(breaks([...because.filter((other) => other !== out), line]), `line ${out} can go`).toBe(false);
+      for (const out of because.filter((each) => !evidenceOf(finding).includes(each)))
+        expect(
+          breaks([...because.filter((other) => other !== out), line]),
+          `line ${out} can go`,
+        ).toBe(false);
     }
   });
 });

@@ -37,14 +37,29 @@ const firstOf = (findings: readonly Finding[]): Finding | undefined => {
   return findings.find(({ severity }) => gravityOf(severity) === gravest);
 };
 
-const allFindings = (trace: Trace, events: readonly TracedEvent[]): readonly Finding[] => (isWhole(trace.header) ? findingsOfWhole(trace.header, events) : isLog(trace.header) ? findingsOfLog({ ...trace, events }) : findingsInWhole(wholeTrace({ ...trace, events })));
-const findingsInWhole = (trace: Trace): readonly Finding[] => findingsIn(compile(trace), trace.events);
+const allFindings = (trace: Trace, events: readonly TracedEvent[]): readonly Finding[] =>
+  isWhole(trace.header)
+    ? findingsOfWhole(trace.header, events)
+    : isLog(trace.header)
+      ? findingsOfLog({ ...trace, events })
+      : findingsInWhole(wholeTrace({ ...trace, events }));
+const findingsInWhole = (trace: Trace): readonly Finding[] =>
+  findingsIn(compile(trace), trace.events);
 
 /** A log without any line of a kind that it says to be complete in is not believed, and what seems wrong in it proves nothing. */
-const isBelieved = ({ header }: Trace, events: readonly TracedEvent[], findings: readonly Finding[]): boolean => missedBy(findings, unloggedOf(header, new Set(events.map(({ event }) => event.kind)))) === null;
+const isBelieved = (
+  { header }: Trace,
+  events: readonly TracedEvent[],
+  findings: readonly Finding[],
+): boolean =>
+  missedBy(findings, unloggedOf(header, new Set(events.map(({ event }) => event.kind)))) === null;
 
 /** In a log, what is of the slot that is wrong comes first: nearly always it suffices. */
-const isOf = ({ slot }: Finding, { event }: TracedEvent): boolean => slot === undefined || event.kind === 'configure' || (event.kind === 'accepted' && event.upto !== undefined) || eventIn(event, slot) !== null;
+const isOf = ({ slot }: Finding, { event }: TracedEvent): boolean =>
+  slot === undefined ||
+  event.kind === 'configure' ||
+  (event.kind === 'accepted' && event.upto !== undefined) ||
+  eventIn(event, slot) !== null;
 
 /**
  * Leaves out every event that the first finding can do without; ballots keep their names, and no line is changed. Null if nothing is
@@ -59,28 +74,42 @@ export function shrink(trace: Trace): Shrunk | null {
   const findings = allFindings(trace, trace.events);
   const finding = firstOf(findings);
   if (!isWhole(trace.header) && (finding === undefined || !isOfSafety(finding.severity))) {
-    const result = isLog(trace.header) ? checkLog(trace) : explained(checkDecision(wholeTrace(trace), {}), {});
-    if (result.explanation?.outcome === 'none') return shrunk(trace, result.first!, contradictionOf(trace, result));
+    const result = isLog(trace.header)
+      ? checkLog(trace)
+      : explained(checkDecision(wholeTrace(trace), {}), {});
+    if (result.explanation?.outcome === 'none')
+      return shrunk(trace, result.first!, contradictionOf(trace, result));
   }
   if (finding === undefined) return null;
-  const isSame = (found: Finding | undefined): boolean => found?.line === finding.line && found.rule === finding.rule;
+  const isSame = (found: Finding | undefined): boolean =>
+    found?.line === finding.line && found.rule === finding.rule;
   const upTo = trace.events.filter(({ line }) => line <= finding.line);
-  const mustBeBelieved = isBelieved(trace, trace.events, findings) && isBelieved(trace, upTo, allFindings(trace, upTo));
+  const mustBeBelieved =
+    isBelieved(trace, trace.events, findings) && isBelieved(trace, upTo, allFindings(trace, upTo));
   const enough = (rest: readonly TracedEvent[]): readonly TracedEvent[] | null => {
     const found = allFindings(trace, rest);
-    return isSame(firstOf(found)) && (!mustBeBelieved || isBelieved(trace, rest, found)) ? rest : null;
+    return isSame(firstOf(found)) && (!mustBeBelieved || isBelieved(trace, rest, found))
+      ? rest
+      : null;
   };
   const evidence = new Set(evidenceOf(finding));
-  const withEvidence = (rest: readonly TracedEvent[]): readonly TracedEvent[] | null => (upTo.every((event) => !evidence.has(event.line) || rest.includes(event)) ? enough(rest) : null);
+  const withEvidence = (rest: readonly TracedEvent[]): readonly TracedEvent[] | null =>
+    upTo.every((event) => !evidence.has(event.line) || rest.includes(event)) ? enough(rest) : null;
   const left = minimal(enough(upTo.filter((event) => isOf(finding, event))) ?? upTo, withEvidence);
   const header = claimingLess(trace, left, isSame);
   // A log that claims less needs fewer lines to be believed.
   const smaller = header === trace.header ? null : shrink({ ...trace, header, events: left });
-  return smaller === null ? shrunk(trace, finding, left) : { ...smaller, finding, whole: trace.events.length };
+  return smaller === null
+    ? shrunk(trace, finding, left)
+    : { ...smaller, finding, whole: trace.events.length };
 }
 
 /** Without the kinds of which nothing is left in what the log says to be complete in, as far as the finding does not need that. */
-function claimingLess(trace: Trace, left: readonly TracedEvent[], isSame: (found: Finding | undefined) => boolean): TraceHeader {
+function claimingLess(
+  trace: Trace,
+  left: readonly TracedEvent[],
+  isSame: (found: Finding | undefined) => boolean,
+): TraceHeader {
   let { header } = trace;
   for (const kind of trace.header.complete) {
     if (left.some(({ event }) => event.kind === kind)) continue;
@@ -91,7 +120,10 @@ function claimingLess(trace: Trace, left: readonly TracedEvent[], isSame: (found
 }
 
 /** The same of one slot, if it is a log: its lines, as the log has them. */
-function contradictionOf(trace: Trace, { first, explanation, slots }: CheckResult): readonly TracedEvent[] {
+function contradictionOf(
+  trace: Trace,
+  { first, explanation, slots }: CheckResult,
+): readonly TracedEvent[] {
   const slot = explanation?.slot === undefined ? undefined : slots?.get(explanation.slot);
   if (slot === undefined) return contradictionIn(trace, first!);
   const lines = new Set(contradictionIn(slot, first!).map(({ line }) => line));
@@ -102,12 +134,25 @@ function contradictionOf(trace: Trace, { first, explanation, slots }: CheckResul
 function contradictionIn(trace: Trace, { line, because }: Finding): readonly TracedEvent[] {
   const budget = { left: MAX_STEPS };
   const upTo = trace.events.filter((event) => event.line <= line);
-  const isContradicted = (some: Trace): boolean => isContradiction(compile(some), some.events, budget);
-  const enough = (rest: readonly TracedEvent[]): readonly TracedEvent[] | null => (rest.at(-1)?.line === line && isContradicted(wholeTrace({ ...trace, events: rest })) ? rest : null);
-  return minimal(enough(upTo.filter((event) => event.line === line || because.includes(event.line))) ?? upTo, enough);
+  const isContradicted = (some: Trace): boolean =>
+    isContradiction(compile(some), some.events, budget);
+  const enough = (rest: readonly TracedEvent[]): readonly TracedEvent[] | null =>
+    rest.at(-1)?.line === line && isContradicted(wholeTrace({ ...trace, events: rest }))
+      ? rest
+      : null;
+  return minimal(
+    enough(upTo.filter((event) => event.line === line || because.includes(event.line))) ?? upTo,
+    enough,
+  );
 }
 
 function shrunk(trace: Trace, finding: Finding, left: readonly TracedEvent[]): Shrunk {
   const { events: _, ...header } = trace.header;
-  return { header: { ...header, events: left.length }, events: left.map(({ event }) => event), finding, place: placeIn(trace, finding.line), whole: trace.events.length };
+  return {
+    header: { ...header, events: left.length },
+    events: left.map(({ event }) => event),
+    finding,
+    place: placeIn(trace, finding.line),
+    whole: trace.events.length,
+  };
 }

@@ -51,7 +51,11 @@ type Source = (typeof SOURCES)[number];
 type Target = (typeof TARGETS)[number];
 
 const WRITERS: Readonly<Record<Target, (trace: Trace) => Iterable<string>>> = {
-  'paxos-trace': (trace) => traceLines(headerOf(trace), trace.events.map(({ event }) => event)),
+  'paxos-trace': (trace) =>
+    traceLines(
+      headerOf(trace),
+      trace.events.map(({ event }) => event),
+    ),
   itf: (trace) => itfText(trace),
   tla: tlaText,
   shiviz: shivizText,
@@ -60,22 +64,55 @@ const WRITERS: Readonly<Record<Target, (trace: Trace) => Iterable<string>>> = {
 
 export const convertCommand = () =>
   new Command('convert')
-    .description('Convert a trace for other tools, or a run that a model checker of TLA+ found into a trace.')
-    .argument('<files...>', 'the file, or - for standard input; logs of single nodes: all those of the run')
-    .addOption(new Option('--from <format>', 'default: itf or tlc, whichever it is, for .json and for what TLC prints; paxos-trace for anything else').choices(SOURCES))
+    .description(
+      'Convert a trace for other tools, or a run that a model checker of TLA+ found into a trace.',
+    )
+    .argument(
+      '<files...>',
+      'the file, or - for standard input; logs of single nodes: all those of the run',
+    )
+    .addOption(
+      new Option(
+        '--from <format>',
+        'default: itf or tlc, whichever it is, for .json and for what TLC prints; paxos-trace for anything else',
+      ).choices(SOURCES),
+    )
     .addOption(new Option('--to <format>', 'what to write').choices(TARGETS).makeOptionMandatory())
     .option('-o, --output <file>', 'where to write it (default: standard output)')
-    .option('--spec <file>', 'with --to tla: write the specification there (FILE.tla, with FILE.cfg beside it)')
-    .option('-l, --line <n>', 'the line of the header, if the file has several traces', wholeNumber(1, 2 ** 31))
-    .option('--slot <n>', 'of a log of many decisions: the one to convert; itf and tla need it', wholeNumber(0, Number.MAX_SAFE_INTEGER))
+    .option(
+      '--spec <file>',
+      'with --to tla: write the specification there (FILE.tla, with FILE.cfg beside it)',
+    )
+    .option(
+      '-l, --line <n>',
+      'the line of the header, if the file has several traces',
+      wholeNumber(1, 2 ** 31),
+    )
+    .option(
+      '--slot <n>',
+      'of a log of many decisions: the one to convert; itf and tla need it',
+      wholeNumber(0, Number.MAX_SAFE_INTEGER),
+    )
     .option('--acceptors <names>', 'of a run in itf or tlc, if it does not tell: a1,a2,a3')
-    .option('--quorums <rule>', 'of a run in itf or tlc: majority, two sizes such as 3,2 (phase 1, phase 2), or {a1,a2},{a2,a3} (default: its constant Quorum, or majority)')
+    .option(
+      '--quorums <rule>',
+      'of a run in itf or tlc: majority, two sizes such as 3,2 (phase 1, phase 2), or {a1,a2},{a2,a3} (default: its constant Quorum, or majority)',
+    )
     .addHelpText('after', EXAMPLES)
     .action(async (files, { from, to, output, spec, line, slot, acceptors, quorums }) => {
-      if (spec !== undefined && to !== 'tla') throw new UsageError('--spec is the specification for the records of --to tla', 'leave it out, or add --to tla');
+      if (spec !== undefined && to !== 'tla')
+        throw new UsageError(
+          '--spec is the specification for the records of --to tla',
+          'leave it out, or add --to tla',
+        );
       if (output !== undefined) refuseInput('--output', output, files);
-      const trace = oneDecision(await traceIn(files, from, line, givenBy(acceptors, quorums)), to, slot);
-      for (const { file = trace.file, line: at, code, message } of trace.warnings) console.error(`${file}:${at}: ${code}: ${message}`);
+      const trace = oneDecision(
+        await traceIn(files, from, line, givenBy(acceptors, quorums)),
+        to,
+        slot,
+      );
+      for (const { file = trace.file, line: at, code, message } of trace.warnings)
+        console.error(`${file}:${at}: ${code}: ${message}`);
       if (spec !== undefined) saveSpec(spec, trace, output);
       const pieces = WRITERS[to](trace);
       if (output !== undefined) savePieces(output, pieces);
@@ -87,9 +124,21 @@ const OF_LOGS: ReadonlySet<Target> = new Set(['paxos-trace', 'shiviz', 'mermaid'
 
 function oneDecision(trace: Trace, to: Target, slot: number | undefined): Trace {
   const isOne = !isLog(trace.header);
-  if (isFast(trace.header) && !OF_LOGS.has(to)) throw new UsageError(`in this log clients propose in some ballots, and --to ${to} has ballots of one value only`, 'paxcheck check judges it; --to mermaid and --to shiviz show it');
-  if (isOne && slot !== undefined) throw new UsageError('--slot is for logs of many decisions', 'leave it out: this trace is about a single one');
-  if (!isOne && slot === undefined && !OF_LOGS.has(to)) throw new UsageError(`this is a log of many decisions, and --to ${to} shows one`, 'name it: --slot 7');
+  if (isFast(trace.header) && !OF_LOGS.has(to))
+    throw new UsageError(
+      `in this log clients propose in some ballots, and --to ${to} has ballots of one value only`,
+      'paxcheck check judges it; --to mermaid and --to shiviz show it',
+    );
+  if (isOne && slot !== undefined)
+    throw new UsageError(
+      '--slot is for logs of many decisions',
+      'leave it out: this trace is about a single one',
+    );
+  if (!isOne && slot === undefined && !OF_LOGS.has(to))
+    throw new UsageError(
+      `this is a log of many decisions, and --to ${to} shows one`,
+      'name it: --slot 7',
+    );
   if (slot === undefined) return trace;
   return to === 'shiviz' || to === 'mermaid' ? slotOf(trace, slot) : singleOf(trace, slot);
 }
@@ -101,14 +150,27 @@ function looksForeign(path: string): boolean {
 }
 
 /** The one trace that the files hold. */
-async function traceIn(paths: readonly string[], from: Source | undefined, line: number | undefined, given: Given): Promise<Trace> {
+async function traceIn(
+  paths: readonly string[],
+  from: Source | undefined,
+  line: number | undefined,
+  given: Given,
+): Promise<Trace> {
   const isForeign = from === undefined ? paths.every(looksForeign) : from !== 'paxos-trace';
   if (!isForeign) {
-    if (given.acceptors !== undefined || given.quorums !== undefined) throw new UsageError('--acceptors and --quorums are for runs in itf or tlc', 'the header of a trace says who the acceptors are, and what a quorum is');
+    if (given.acceptors !== undefined || given.quorums !== undefined)
+      throw new UsageError(
+        '--acceptors and --quorums are for runs in itf or tlc',
+        'the header of a trace says who the acceptors are, and what a quorum is',
+      );
     return onlyOne(await tracesAt(paths, line), paths);
   }
   const [path, ...others] = paths;
-  if (path === undefined || others.length > 0) throw new UsageError(`${paths.length} files: a run in itf or tlc is one file`, 'convert them one by one');
+  if (path === undefined || others.length > 0)
+    throw new UsageError(
+      `${paths.length} files: a run in itf or tlc is one file`,
+      'convert them one by one',
+    );
   return inOrder([await foreignTrace(path, from, given)]);
 }
 
@@ -117,7 +179,9 @@ async function foreignTrace(path: string, from: Source | undefined, given: Given
     const text = await documentText(input, file);
     if (from !== 'itf' && isConsole(text)) return fromConsole(text, file, given);
     const document = documentIn(text, file);
-    return (from ?? (isItf(document) ? 'itf' : 'tlc')) === 'itf' ? fromItf(document, file, given) : fromTlc(document, file, given);
+    return (from ?? (isItf(document) ? 'itf' : 'tlc')) === 'itf'
+      ? fromItf(document, file, given)
+      : fromTlc(document, file, given);
   }
   throw new UsageError(`${path} holds no file`, 'name the file itself');
 }
@@ -126,7 +190,8 @@ async function tracesAt(paths: readonly string[], line: number | undefined): Pro
   const traces: Trace[] = [];
   for (const path of paths) {
     for await (const { file, input } of openGiven(path)) {
-      for await (const trace of readTraces(input, file)) if (line === undefined || trace.headerLine === line) traces.push(trace);
+      for await (const trace of readTraces(input, file))
+        if (line === undefined || trace.headerLine === line) traces.push(trace);
     }
   }
   return traces;
@@ -135,16 +200,33 @@ async function tracesAt(paths: readonly string[], line: number | undefined): Pro
 /** Logs of single nodes make up one run if they belong together. */
 function onlyOne(traces: readonly Trace[], paths: readonly string[]): Promise<Trace> {
   const isWhole = ({ header }: Trace): boolean => header.order === 'total';
-  const runs = [...traces.filter(isWhole).map((trace): [Trace, ...Trace[]] => [trace]), ...groupParts(traces.filter((trace) => !isWhole(trace)))];
+  const runs = [
+    ...traces.filter(isWhole).map((trace): [Trace, ...Trace[]] => [trace]),
+    ...groupParts(traces.filter((trace) => !isWhole(trace))),
+  ];
   const [run, second] = runs;
-  if (run === undefined) throw new UsageError(`no trace of ${paths.join(', ')} has its header in that line`, 'paxcheck check names the header of each trace by file and line');
-  if (second !== undefined) throw new UsageError(`${runs.length} traces, and one is converted: the headers are in ${runs.slice(0, 5).map(([{ file, headerLine }]) => `${file}:${headerLine}`).join(', ')}${runs.length > 5 ? ', ...' : ''}`, 'name one file, and with --line the line of the header');
+  if (run === undefined)
+    throw new UsageError(
+      `no trace of ${paths.join(', ')} has its header in that line`,
+      'paxcheck check names the header of each trace by file and line',
+    );
+  if (second !== undefined)
+    throw new UsageError(
+      `${runs.length} traces, and one is converted: the headers are in ${runs
+        .slice(0, 5)
+        .map(([{ file, headerLine }]) => `${file}:${headerLine}`)
+        .join(', ')}${runs.length > 5 ? ', ...' : ''}`,
+      'name one file, and with --line the line of the header',
+    );
   return inOrder(run);
 }
 
 /** With an order between nodes: the given one, or one that explains the logs. */
 async function inOrder(run: readonly [Trace, ...Trace[]]): Promise<Trace> {
   const { trace, isExplained } = await inOneOrder(run);
-  if (!isExplained) console.error('paxcheck: no order explains all of these logs; paxcheck check says which lines are in the way');
+  if (!isExplained)
+    console.error(
+      'paxcheck: no order explains all of these logs; paxcheck check says which lines are in the way',
+    );
   return isLog(trace.header) ? trace : wholeTrace(trace);
 }

@@ -14,7 +14,9 @@ if (isBuilt && (asked === 'explore' || asked === 'check')) {
   await (scripts.load(`${asked}.cjs`) as typeof Start).start(asked);
   scripts.keep();
 } else {
-  const { enableCompileCache } = process.getBuiltinModule('node:module') as { enableCompileCache?: (folder: string) => unknown };
+  const { enableCompileCache } = process.getBuiltinModule('node:module') as {
+    enableCompileCache?: (folder: string) => unknown;
+  };
   if (isBuilt) enableCompileCache?.(process.getBuiltinModule('node:url').fileURLToPath(cache));
   await (await import('./start.js')).start(asked);
 }

@@ -8,11 +8,20 @@ import { bundled } from '../../.ci/bundled.mjs';
 test('paxcheck map try says which log seems to begin in the middle, and the way out', () => {
   const folder = mkdtempSync(join(tmpdir(), 'map-test-'));
   try {
-    writeFileSync(join(folder, 'map.yaml'), `format: paxcheck-map\nversion: 1\nheader: { profile: multi }\nfile: '^%{word:at}'\nlines:\n  - { match: 'open %{int:b}', events: [{ kind: prepare, ballot: '{b}' }] }\n  - { match: 'propose %{int:b}', events: [{ kind: accept, ballot: '{b}', slot: 1, value: x }] }\n`);
+    writeFileSync(
+      join(folder, 'map.yaml'),
+      `format: paxcheck-map\nversion: 1\nheader: { profile: multi }\nfile: '^%{word:at}'\nlines:\n  - { match: 'open %{int:b}', events: [{ kind: prepare, ballot: '{b}' }] }\n  - { match: 'propose %{int:b}', events: [{ kind: accept, ballot: '{b}', slot: 1, value: x }] }\n`,
+    );
     writeFileSync(join(folder, 'n1.log'), 'open 1\npropose 1\n');
     writeFileSync(join(folder, 'n2.log'), 'propose 2\nopen 4\npropose 4\n');
-    const { stdout } = spawnSync(process.execPath, [bundled('src/cli/main.js'), 'map', 'try', 'map.yaml', 'n1.log', 'n2.log'], { cwd: folder, encoding: 'utf8' });
-    expect(stdout).toMatch(/^n2\.log:1: n2 proposes in ballot 2, and no line before says that it prepared it\.\n.*"since" in the header/m);
+    const { stdout } = spawnSync(
+      process.execPath,
+      [bundled('src/cli/main.js'), 'map', 'try', 'map.yaml', 'n1.log', 'n2.log'],
+      { cwd: folder, encoding: 'utf8' },
+    );
+    expect(stdout).toMatch(
+      /^n2\.log:1: n2 proposes in ballot 2, and no line before says that it prepared it\.\n.*"since" in the header/m,
+    );
   } finally {
     rmSync(folder, { recursive: true });
   }

@@ -40,20 +40,28 @@ export const mapCommand = () =>
     .addHelpText('after', EXAMPLES)
     .action((name) => {
       if (name !== undefined) print(textOf(name).trimEnd());
-      else for (const each of mapNames()) print(`${each.padEnd(16)}${knownMap(each)!.source.about?.trim() ?? ''}`);
+      else
+        for (const each of mapNames())
+          print(`${each.padEnd(16)}${knownMap(each)!.source.about?.trim() ?? ''}`);
     })
     .addCommand(tryCommand())
     .addCommand(newCommand());
 
 function textOf(name: string): string {
   const text = knownMapText(name);
-  if (text === undefined) throw new UsageError(`there is no map ${printable(name)}`, didYouMean(name, mapNames(), `there are ${mapNames().join(', ')}`));
+  if (text === undefined)
+    throw new UsageError(
+      `there is no map ${printable(name)}`,
+      didYouMean(name, mapNames(), `there are ${mapNames().join(', ')}`),
+    );
   return text;
 }
 
 const tryCommand = () =>
   new Command('try')
-    .description('Show which lines of logs are which events by a map, and which look as if they should be.')
+    .description(
+      'Show which lines of logs are which events by a map, and which look as if they should be.',
+    )
     .argument('<map>', 'a file, or the name of a map that comes along')
     .argument('<logs...>', 'files')
     .option('--watch', 'again whenever the map is saved, until Ctrl-C')
@@ -82,35 +90,59 @@ async function tryOut(map: LogMap, logs: readonly string[]): Promise<void> {
   const prepared = new Set<string>();
   let unprepared: string | undefined;
   let shown = 0;
-  const { events, records, matched, missing } = await mapLogs(map, opened(logs), (file, record, taken) => {
-    if (taken.missing !== undefined && !lacking.has(taken.missing)) lacking.set(taken.missing, record);
-    for (const { kind, at, ballot } of taken.events) {
-      if (kind === 'prepare') prepared.add(`${at} ${ballot}`);
-      else if (kind === 'accept' && !prepared.has(`${at} ${ballot}`)) unprepared ??= `${printable(file)}:${record.line}: ${at} proposes in ballot ${ballot}`;
-    }
-    if (taken.rule === undefined && record.text === '' && !lacking.has('')) lacking.set('', record);
-    if (taken.rule === undefined) unknown.add(record);
-    else if (taken.events.length > 0 && ++shown <= SHOWN_LINES) {
-      print(`${printable(file)}:${record.line}: ${printable(inOneLine(record.text))}`);
-      for (const { loc: _, 'x-line': __, order: ___, ...event } of taken.events) print(`    ${taken.missing === undefined ? '' : `{${taken.missing}} is not known here: `}${JSON.stringify(event)}`);
-    }
-  });
+  const { events, records, matched, missing } = await mapLogs(
+    map,
+    opened(logs),
+    (file, record, taken) => {
+      if (taken.missing !== undefined && !lacking.has(taken.missing))
+        lacking.set(taken.missing, record);
+      for (const { kind, at, ballot } of taken.events) {
+        if (kind === 'prepare') prepared.add(`${at} ${ballot}`);
+        else if (kind === 'accept' && !prepared.has(`${at} ${ballot}`))
+          unprepared ??= `${printable(file)}:${record.line}: ${at} proposes in ballot ${ballot}`;
+      }
+      if (taken.rule === undefined && record.text === '' && !lacking.has(''))
+        lacking.set('', record);
+      if (taken.rule === undefined) unknown.add(record);
+      else if (taken.events.length > 0 && ++shown <= SHOWN_LINES) {
+        print(`${printable(file)}:${record.line}: ${printable(inOneLine(record.text))}`);
+        for (const { loc: _, 'x-line': __, order: ___, ...event } of taken.events)
+          print(
+            `    ${taken.missing === undefined ? '' : `{${taken.missing}} is not known here: `}${JSON.stringify(event)}`,
+          );
+      }
+    },
+  );
   if (shown > SHOWN_LINES) print(`... and ${plural(shown - SHOWN_LINES, 'more line')}`);
   print(`\n${plural(events, 'event')} from ${plural(records, 'line')}. By the lines of the map:`);
-  for (const [rule, count] of matched) print(`  ${String(count).padStart(8)}  line ${rule.line}: ${rule.match}`);
-  for (const [name, count] of missing) print(`  {${name}} was missing ${plural(count, 'time')}: no line before said it${fieldsOf(lacking.get(name)!)}`);
-  if (events === 0 && lacking.has('')) print(`  Many lines have nothing in "${map.source.text ?? 'msg'}", where the patterns look ("text" in the map)${fieldsOf(lacking.get('')!)}`);
-  if (prepared.size > 0 && unprepared !== undefined) print(`${unprepared}, and no line before says that it prepared it.\n  If this log begins in the middle, say so ("since" in the header): else it is held against it that earlier lines are missing.`);
+  for (const [rule, count] of matched)
+    print(`  ${String(count).padStart(8)}  line ${rule.line}: ${rule.match}`);
+  for (const [name, count] of missing)
+    print(
+      `  {${name}} was missing ${plural(count, 'time')}: no line before said it${fieldsOf(lacking.get(name)!)}`,
+    );
+  if (events === 0 && lacking.has(''))
+    print(
+      `  Many lines have nothing in "${map.source.text ?? 'msg'}", where the patterns look ("text" in the map)${fieldsOf(lacking.get('')!)}`,
+    );
+  if (prepared.size > 0 && unprepared !== undefined)
+    print(
+      `${unprepared}, and no line before says that it prepared it.\n  If this log begins in the middle, say so ("since" in the header): else it is held against it that earlier lines are missing.`,
+    );
   const candidates = unknown.list.filter(({ kind }) => kind !== undefined).slice(0, 10);
   if (candidates.length > 0) print('Lines that fit nothing, and sound like steps of the protocol:');
-  for (const { count, kind, sample } of candidates) print(`  ${String(count).padStart(8)}  ${kind}?  ${printable(sample.slice(0, 200))}`);
+  for (const { count, kind, sample } of candidates)
+    print(`  ${String(count).padStart(8)}  ${kind}?  ${printable(sample.slice(0, 200))}`);
   if (events === 0) process.exitCode = EXIT.nothingTested;
 }
 
 /** Where what is missing may be. */
 function fieldsOf({ fields, text }: LogRecord): string {
-  if (Object.keys(fields).length > 0) return `; what it has are ${printable(Object.keys(fields).join(', '))}`;
-  return text.trimStart().startsWith('{') ? '; write "input: json" in the map for lines of JSON: their fields are known by their names' : '';
+  if (Object.keys(fields).length > 0)
+    return `; what it has are ${printable(Object.keys(fields).join(', '))}`;
+  return text.trimStart().startsWith('{')
+    ? '; write "input: json" in the map for lines of JSON: their fields are known by their names'
+    : '';
 }
 
 const newCommand = () =>
@@ -124,9 +156,18 @@ const newCommand = () =>
       const fields = input === 'lines' ? null : formOf(await firstOf(logs, { source: { input } }));
       const nodes = logs.map(nodeOf);
       const shapes = new Shapes(logs.length > 1 ? nodes : speakersIn(lines));
-      const form = { ...(begin !== undefined && { begin: new RegExp(begin) }), source: { input, ...(fields !== null && { text: fields.text }) } };
-      for await (const { file, input: log } of opened(logs)) for await (const records of recordsOf(log, form, file)) for (const record of records) shapes.add(record, nodeOf(file));
-      if (shapes.list.length === 0) throw new UsageError('these logs have no messages', 'name files with lines of text, or of JSON');
+      const form = {
+        ...(begin !== undefined && { begin: new RegExp(begin) }),
+        source: { input, ...(fields !== null && { text: fields.text }) },
+      };
+      for await (const { file, input: log } of opened(logs))
+        for await (const records of recordsOf(log, form, file))
+          for (const record of records) shapes.add(record, nodeOf(file));
+      if (shapes.list.length === 0)
+        throw new UsageError(
+          'these logs have no messages',
+          'name files with lines of text, or of JSON',
+        );
       print(proposedMap(shapes.list, { fields, input, begin }));
     });
 
@@ -136,7 +177,10 @@ const nodeOf = (file: string): string => namesOf([file])[0]!.replace(/\..*/, '')
 /** Enough to see what all lines have. */
 const LOOKED_AT = 20_000;
 
-async function firstOf(logs: readonly string[], form: Parameters<typeof recordsOf>[1]): Promise<readonly LogRecord[]> {
+async function firstOf(
+  logs: readonly string[],
+  form: Parameters<typeof recordsOf>[1],
+): Promise<readonly LogRecord[]> {
   const found: LogRecord[] = [];
   for await (const { file, input } of opened(logs)) {
     for await (const records of recordsOf(input, form, file)) {

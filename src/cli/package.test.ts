@@ -9,17 +9,26 @@ import { COMMANDS } from './cli.js';
 const root = fileURLToPath(new URL('../../', import.meta.url));
 
 /** What `npm run build` makes a file of: a checkout may have no dist, or an old one. */
-const { entries: compiled } = (await import(new URL('../../.ci/bundle.mjs', import.meta.url).href)) as { readonly entries: readonly string[] };
+const { entries: compiled } = (await import(
+  new URL('../../.ci/bundle.mjs', import.meta.url).href
+)) as { readonly entries: readonly string[] };
 
 function packed(): string[] {
   const npm = process.env.npm_execpath ?? '';
   const [command, args] = npm.endsWith('npm-cli.js') ? [process.execPath, [npm]] : ['npm', []];
-  const output = execFileSync(command, [...args, 'pack', '--dry-run', '--json', '--ignore-scripts'], { cwd: root, encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'], maxBuffer: 2 ** 26 });
-  return (JSON.parse(output) as [{ files: { path: string }[] }])[0].files.map(({ path }) => path).filter((path) => !path.startsWith('dist/'));
+  const output = execFileSync(
+    command,
+    [...args, 'pack', '--dry-run', '--json', '--ignore-scripts'],
+    { cwd: root, encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'], maxBuffer: 2 ** 26 },
+  );
+  return (JSON.parse(output) as [{ files: { path: string }[] }])[0].files
+    .map(({ path }) => path)
+    .filter((path) => !path.startsWith('dist/'));
 }
 
 const files = packed();
-const has = (names: readonly string[], path: string): boolean => names.some((name) => name === path || name.startsWith(`${path.replace(/\/$/, '')}/`));
+const has = (names: readonly string[], path: string): boolean =>
+  names.some((name) => name === path || name.startsWith(`${path.replace(/\/$/, '')}/`));
 
 const helpOf = (command: Command): string => {
   let text = '';
@@ -39,7 +48,9 @@ describe('a package has each file that it names', () => {
   });
 
   it.each(files.filter((path) => path.endsWith('.md')))('links in %s', (page) => {
-    const links = [...readFileSync(root + page, 'utf8').matchAll(/\]\(([^)#\s]+)[^)]*\)/g)].map(([, link]) => link!).filter((link) => !/^[a-z]+:/.test(link));
+    const links = [...readFileSync(root + page, 'utf8').matchAll(/\]\(([^)#\s]+)[^)]*\)/g)]
+      .map(([, link]) => link!)
+      .filter((link) => !/^[a-z]+:/.test(link));
     const missing = links.filter((link) => !has(files, posix.join(posix.dirname(page), link)));
     expect(missing, 'leave out the link, or add the file to "files" in package.json').toEqual([]);
     if (page === 'README.md') expect(links).toContain('spec/synod.md');

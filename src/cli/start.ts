@@ -26,8 +26,15 @@ export async function start(asked: string | undefined): Promise<void> {
   try {
     goToUserFolder();
     const root = await program(asked);
-    await (asked === 'explore' || asked === 'drive' ? optimizingLater(() => root.parseAsync()) : root.parseAsync());
+    await (asked === 'explore' || asked === 'drive'
+      ? optimizingLater(() => root.parseAsync())
+      : root.parseAsync());
   } catch (error) {
-    process.exitCode = error instanceof CommanderError ? (error.exitCode === 0 ? EXIT.conforms : EXIT.usage) : reportFailure(error);
+    process.exitCode =
+      error instanceof CommanderError
+        ? error.exitCode === 0
+          ? EXIT.conforms
+          : EXIT.usage
+        : reportFailure(error);
   }
 }

@@ -27,11 +27,15 @@ const seconds = (since: number): string => `${((performance.now() - since) / 100
 function exploreReference(): Exploration {
   const protocol = synod(3, 3, 2);
   console.log(title('1. Paxos itself'));
-  console.log(`Every run of ${boundsText(protocol)}: any order of messages, loss and duplication included.`);
+  console.log(
+    `Every run of ${boundsText(protocol)}: any order of messages, loss and duplication included.`,
+  );
   const started = performance.now();
   const all = explore(protocol, { symmetry: 'none' });
   const holding = all.properties.filter(({ holds }) => holds).length;
-  console.log(`  ${paintVerdict(all.verdict)}: ${count(all.distinct)} states, ${count(all.transitions)} steps, runs of up to ${all.depth - 1} actions; ${holding} of ${all.properties.length} properties hold (${seconds(started)})`);
+  console.log(
+    `  ${paintVerdict(all.verdict)}: ${count(all.distinct)} states, ${count(all.transitions)} steps, runs of up to ${all.depth - 1} actions; ${holding} of ${all.properties.length} properties hold (${seconds(started)})`,
+  );
   console.log('  TLC finds the same number of states for the TLA+ text of Lamport.');
   return all;
 }
@@ -40,13 +44,23 @@ function exploreSeed(): Exploration {
   const seed = mutantFor('A1');
   const within = (ballots: number): Synod => synodWith(seed, 3, ballots, 2);
   console.log(title('2. Twenty lines from a blog post'));
-  console.log('Its acceptor stores a vote and does not raise its promise, so that a later, lower accept overwrites the vote.');
+  console.log(
+    'Its acceptor stores a vote and does not raise its promise, so that a later, lower accept overwrites the vote.',
+  );
   const two = explore(within(2));
-  console.log(`  with 2 ballots  ${paintVerdict(two.verdict)}: safe within those bounds: ${boundsText(within(2))}`);
+  console.log(
+    `  with 2 ballots  ${paintVerdict(two.verdict)}: safe within those bounds: ${boundsText(within(2))}`,
+  );
   const three = explore(within(3));
   const agreement = three.properties.find(({ name }) => name === 'Agreement')!;
-  console.log(`  with 3 ballots  ${paintVerdict(three.verdict)}: one of the shortest runs that choose two values:\n`);
-  console.log(describeViolation({ protocol: within(3) }, agreement).slice(3).join('\n'));
+  console.log(
+    `  with 3 ballots  ${paintVerdict(three.verdict)}: one of the shortest runs that choose two values:\n`,
+  );
+  console.log(
+    describeViolation({ protocol: within(3) }, agreement)
+      .slice(3)
+      .join('\n'),
+  );
   console.log(`\n${whatWentWrong(agreement.run!)}`);
   return three;
 }
@@ -54,10 +68,25 @@ function exploreSeed(): Exploration {
 /** Points at the lines of the run in which the vote is lost. */
 function whatWentWrong({ transitions }: Run): string {
   const steps = transitions.map(({ action }) => action);
-  const votes = steps.flatMap((action, index) => (action.kind === 'vote' ? [{ ...action, line: index + 1 }] : []));
-  const lower = votes.find((vote) => votes.some((earlier) => earlier.line < vote.line && earlier.acceptor === vote.acceptor && earlier.ballot > vote.ballot));
-  const lost = votes.find((vote) => vote.acceptor === lower?.acceptor && vote.ballot > lower.ballot);
-  const told = steps.findIndex((action, index) => action.kind === 'promise' && action.acceptor === lower?.acceptor && index + 1 > lower.line) + 1;
+  const votes = steps.flatMap((action, index) =>
+    action.kind === 'vote' ? [{ ...action, line: index + 1 }] : [],
+  );
+  const lower = votes.find((vote) =>
+    votes.some(
+      (earlier) =>
+        earlier.line < vote.line &&
+        earlier.acceptor === vote.acceptor &&
+        earlier.ballot > vote.ballot,
+    ),
+  );
+  const lost = votes.find(
+    (vote) => vote.acceptor === lower?.acceptor && vote.ballot > lower.ballot,
+  );
+  const told =
+    steps.findIndex(
+      (action, index) =>
+        action.kind === 'promise' && action.acceptor === lower?.acceptor && index + 1 > lower.line,
+    ) + 1;
   if (lower === undefined || lost === undefined) return '';
   const { acceptor, value } = PLAIN_NAMES;
   return `See line ${lost.line}: ${acceptor(lost.acceptor)} votes for ${value(lost.value)}. In line ${lower.line} it votes for ${value(lower.value)} in a lower ballot, and forgets ${value(lost.value)};
@@ -77,7 +106,10 @@ function subjectFile(path: string): readonly string[] {
   const source = fileURLToPath(new URL(`../../conformance/${path}.ts`, import.meta.url));
   const register = new URL('./loader/register.mjs', import.meta.url).href;
   if (existsSync(source)) return [process.execPath, '--import', register, source];
-  return [process.execPath, fileURLToPath(new URL(`../../conformance/${path}.js`, import.meta.url))];
+  return [
+    process.execPath,
+    fileURLToPath(new URL(`../../conformance/${path}.js`, import.meta.url)),
+  ];
 }
 
 function hasPackage(name: string): boolean {
@@ -90,17 +122,30 @@ function hasPackage(name: string): boolean {
 }
 
 function subjects(): Subject[] {
-  const adapter = fileURLToPath(new URL('../../conformance/adapters/npm-paxos/adapter.mjs', import.meta.url));
+  const adapter = fileURLToPath(
+    new URL('../../conformance/adapters/npm-paxos/adapter.mjs', import.meta.url),
+  );
   return [
-    { name: 'the reference acceptor', command: subjectFile('subjects/reference'), expected: 'conforms' },
-    { name: 'the acceptor of npm paxos 15', command: [process.execPath, adapter], expected: 'conforms', ...(!hasPackage('paxos') && { missing: 'npm install paxos@15.0.5' }) },
+    {
+      name: 'the reference acceptor',
+      command: subjectFile('subjects/reference'),
+      expected: 'conforms',
+    },
+    {
+      name: 'the acceptor of npm paxos 15',
+      command: [process.execPath, adapter],
+      expected: 'conforms',
+      ...(!hasPackage('paxos') && { missing: 'npm install paxos@15.0.5' }),
+    },
     { name: "the blog post's acceptor", command: subjectFile('subjects/seed'), expected: 'unsafe' },
   ];
 }
 
 async function driveAll(): Promise<boolean> {
   console.log(title('3. Real acceptors, message by message'));
-  console.log('Each runs as a process of its own and gets every short sequence of messages; its machine is learned from the');
+  console.log(
+    'Each runs as a process of its own and gets every short sequence of messages; its machine is learned from the',
+  );
   console.log('answers, and a cluster of three of it explored.');
   let asExpected = true;
   for (const { name, command, expected, missing } of subjects()) {
@@ -113,7 +158,9 @@ async function driveAll(): Promise<boolean> {
     bar.update(() => `driving ${name}`);
     const report = await driveCommandLine(command);
     bar.clear();
-    console.log(`  ${name.padEnd(28)}  ${paintVerdict(report.verdict)}: ${report.summary} (${seconds(started)})`);
+    console.log(
+      `  ${name.padEnd(28)}  ${paintVerdict(report.verdict)}: ${report.summary} (${seconds(started)})`,
+    );
     asExpected &&= report.verdict === expected;
   }
   return asExpected;
@@ -126,8 +173,14 @@ const NEXT = `
 ${examples(
   [`${PAXCHECK} explore --help`, 'small clusters, known bugs, flexible quorums'],
   [`${PAXCHECK} mutants --run`, 'forty ways to get Paxos wrong, each with its shortest run'],
-  [`${PAXCHECK} check ${shipped('traces/rejected/mutant-A1.ndjson')}`, 'the run above as a log: the first wrong line, and why'],
-  [`${PAXCHECK} drive -- node ${shipped('conformance/adapters/javascript/acceptor.mjs')}`, 'an adapter to start yours from'],
+  [
+    `${PAXCHECK} check ${shipped('traces/rejected/mutant-A1.ndjson')}`,
+    'the run above as a log: the first wrong line, and why',
+  ],
+  [
+    `${PAXCHECK} drive -- node ${shipped('conformance/adapters/javascript/acceptor.mjs')}`,
+    'an adapter to start yours from',
+  ],
 )}
 ${shipped('README.md')} has the rest; ${shipped('spec/synod.md')} every rule.`;
 
@@ -138,7 +191,9 @@ async function tour(): Promise<boolean> {
   const seed = exploreSeed();
   const driven = await driveAll();
   console.log(title('What you saw'));
-  console.log('  Paxos is safe within those bounds; an acceptor that looks right is not; and real acceptors can be judged from');
+  console.log(
+    '  Paxos is safe within those bounds; an acceptor that looks right is not; and real acceptors can be judged from',
+  );
   console.log('  outside. Nothing is claimed beyond the bounds that are named.');
   console.log(title('What to try next').trimEnd());
   console.log(NEXT);
@@ -146,12 +201,14 @@ async function tour(): Promise<boolean> {
 }
 
 export const tourCommand = () =>
-  new Command('tour').description('The first minute: a model, a famous bug, real acceptors.').action(async () => {
-    try {
-      process.exitCode = (await tour()) ? EXIT.conforms : EXIT.unsafe;
-    } catch (error) {
-      if (!(error instanceof DriverError)) throw error;
-      console.error(`paxcheck: ${error.message}\n  hint: ${error.hint}`);
-      process.exitCode = EXIT.adapterFailed;
-    }
-  });
+  new Command('tour')
+    .description('The first minute: a model, a famous bug, real acceptors.')
+    .action(async () => {
+      try {
+        process.exitCode = (await tour()) ? EXIT.conforms : EXIT.unsafe;
+      } catch (error) {
+        if (!(error instanceof DriverError)) throw error;
+        console.error(`paxcheck: ${error.message}\n  hint: ${error.hint}`);
+        process.exitCode = EXIT.adapterFailed;
+      }
+    });

@@ -21,9 +21,16 @@ Examples:
 manifest.json lists each trace with its bounds, the verdict expected, the first wrong line, the rule, and its sha256.
 A checker of your own is right if it gives the same verdicts and lines.`;
 
-export const corpusEntries = (): CorpusEntry[] => [...coverageEntries(), ...ruleEntries(), ...hiddenEntries(), ...mutantEntries(), ...fastEntries()];
+export const corpusEntries = (): CorpusEntry[] => [
+  ...coverageEntries(),
+  ...ruleEntries(),
+  ...hiddenEntries(),
+  ...mutantEntries(),
+  ...fastEntries(),
+];
 
-const folderOf = ({ wrong, expected }: CorpusEntry): string => (wrong === undefined && expected === 'conforms' ? 'accepted' : 'rejected');
+const folderOf = ({ wrong, expected }: CorpusEntry): string =>
+  wrong === undefined && expected === 'conforms' ? 'accepted' : 'rejected';
 
 function textOf({ lines: [header, ...events] }: CorpusEntry): string {
   return writeTrace(header, events);
@@ -31,11 +38,21 @@ function textOf({ lines: [header, ...events] }: CorpusEntry): string {
 
 /** File name -> content, the manifest included. */
 export function corpusFiles(entries: readonly CorpusEntry[]): Map<string, string> {
-  const files = new Map(entries.map((entry) => [`${folderOf(entry)}/${entry.id}.ndjson`, textOf(entry)]));
+  const files = new Map(
+    entries.map((entry) => [`${folderOf(entry)}/${entry.id}.ndjson`, textOf(entry)]),
+  );
   const listed = entries.map((entry) => {
     const file = `${folderOf(entry)}/${entry.id}.ndjson`;
     const { id, about, bounds, expected, wrong } = entry;
-    return { id, file, about, bounds, verdict: expected, ...(wrong !== undefined && wrong), sha256: createHash('sha256').update(files.get(file)!).digest('hex') };
+    return {
+      id,
+      file,
+      about,
+      bounds,
+      verdict: expected,
+      ...(wrong !== undefined && wrong),
+      sha256: createHash('sha256').update(files.get(file)!).digest('hex'),
+    };
   });
   const manifest = `{"format":"paxcheck-corpus","version":1,"traces":[\n${listed.map((trace) => JSON.stringify(trace)).join(',\n')}\n]}\n`;
   return new Map([...files, ['manifest.json', manifest]]);
@@ -45,7 +62,8 @@ export function corpusFiles(entries: readonly CorpusEntry[]): Map<string, string
 function writeCorpus(out: string, files: ReadonlyMap<string, string>): void {
   for (const part of ['accepted', 'rejected']) {
     mkdirSync(join(out, part), { recursive: true });
-    for (const file of readdirSync(join(out, part))) if (file.endsWith('.ndjson') && !files.has(`${part}/${file}`)) rmSync(join(out, part, file));
+    for (const file of readdirSync(join(out, part)))
+      if (file.endsWith('.ndjson') && !files.has(`${part}/${file}`)) rmSync(join(out, part, file));
   }
   for (const [file, content] of files) writeFileSync(join(out, file), content);
 }
@@ -53,7 +71,10 @@ function writeCorpus(out: string, files: ReadonlyMap<string, string>): void {
 export const tracesCommand = () =>
   new Command('traces')
     .description('Write the corpus of accepted and rejected traces, from the model.')
-    .requiredOption('-o, --out <folder>', 'where to; files that are not of the corpus are left alone, except stale .ndjson files in its two folders')
+    .requiredOption(
+      '-o, --out <folder>',
+      'where to; files that are not of the corpus are left alone, except stale .ndjson files in its two folders',
+    )
     .option('--json', 'one JSON object on stdout')
     .addHelpText('after', EXAMPLES)
     .action(({ out, json }) => {
@@ -61,7 +82,19 @@ export const tracesCommand = () =>
       try {
         writeCorpus(out, files);
       } catch (error) {
-        throw new UsageError(`--out ${out}: cannot be written: ${error instanceof Error ? error.message : String(error)}`, 'name a folder that is yours to write');
+        throw new UsageError(
+          `--out ${out}: cannot be written: ${error instanceof Error ? error.message : String(error)}`,
+          'name a folder that is yours to write',
+        );
       }
-      console.log(json ? JSON.stringify({ format: 'paxcheck-traces', version: 1, folder: out, traces: files.size - 1 }) : `${plural(files.size - 1, 'trace')} and manifest.json written to ${out}`);
+      console.log(
+        json
+          ? JSON.stringify({
+              format: 'paxcheck-traces',
+              version: 1,
+              folder: out,
+              traces: files.size - 1,
+            })
+          : `${plural(files.size - 1, 'trace')} and manifest.json written to ${out}`,
+      );
     });

@@ -24,13 +24,24 @@ interface Asked {
   readonly headers: NodeJS.Dict<string | string[]>;
 }
 
-async function ask(path: string, { method = 'GET', host }: { method?: string; host?: string } = {}): Promise<Asked> {
+async function ask(
+  path: string,
+  { method = 'GET', host }: { method?: string; host?: string } = {},
+): Promise<Asked> {
   const { hostname, port } = new URL(served!.address);
   return new Promise((resolve, reject) => {
-    const asked = request({ hostname, port, path, method, ...(host !== undefined && { headers: { host } }) }, (response) => {
-      let body = '';
-      response.setEncoding('utf8').on('data', (text: string) => (body += text)).on('end', () => resolve({ status: response.statusCode!, body, headers: response.headers }));
-    });
+    const asked = request(
+      { hostname, port, path, method, ...(host !== undefined && { headers: { host } }) },
+      (response) => {
+        let body = '';
+        response
+          .setEncoding('utf8')
+          .on('data', (text: string) => (body += text))
+          .on('end', () =>
+            resolve({ status: response.statusCode!, body, headers: response.headers }),
+          );
+      },
+    );
     asked.on('error', reject).end();
   });
 }
@@ -43,15 +54,23 @@ describe('paxcheck web', () => {
     expect([status, body]).toEqual([200, PAGE]);
     expect(headers['content-security-policy']).toContain("connect-src 'none'");
     // The digest of "1".
-    expect(headers['content-security-policy']).toContain("script-src 'sha256-a4ayc/80/OGda4BO/1o/V0etpOqiLx1JwB5S3beHW0s='");
+    expect(headers['content-security-policy']).toContain(
+      "script-src 'sha256-a4ayc/80/OGda4BO/1o/V0etpOqiLx1JwB5S3beHW0s='",
+    );
     expect(headers['x-content-type-options']).toBe('nosniff');
   });
 
   it('answers to its own name only, whatever address it was reached at', async () => {
     served = await servePage(PAGE);
     const { port } = new URL(served.address);
-    for (const host of [`127.0.0.1:${port}`, `localhost:${port}`]) expect((await ask('/', { host })).status).toBe(200);
-    for (const host of ['evil.example', `evil.example:${port}`, '127.0.0.1', `127.0.0.1:${Number(port) + 1}`]) {
+    for (const host of [`127.0.0.1:${port}`, `localhost:${port}`])
+      expect((await ask('/', { host })).status).toBe(200);
+    for (const host of [
+      'evil.example',
+      `evil.example:${port}`,
+      '127.0.0.1',
+      `127.0.0.1:${Number(port) + 1}`,
+    ]) {
       const { status, body } = await ask('/', { host });
       expect([host, status, body.includes('script')]).toEqual([host, 403, false]);
     }
@@ -67,11 +86,17 @@ describe('paxcheck web', () => {
 
   it('puts a trace into the page as data, whatever is in it', async () => {
     const text = '</script><script>alert(1)</script>$&';
-    served = await servePage(PAGE, [{ name: 'a<b.ndjson', bytes: Buffer.from(text) }, { name: 'b', bytes: Buffer.from('') }]);
+    served = await servePage(PAGE, [
+      { name: 'a<b.ndjson', bytes: Buffer.from(text) },
+      { name: 'b', bytes: Buffer.from('') },
+    ]);
     const { body } = await ask('/');
     expect(body.match(/<script/g)).toHaveLength(2);
     const given = /<script type="application\/json" id="given">(.*)<\/script>\n/.exec(body)![1]!;
-    expect(JSON.parse(given)).toEqual([{ name: 'a<b.ndjson', base64: Buffer.from(text).toString('base64') }, { name: 'b', base64: '' }]);
+    expect(JSON.parse(given)).toEqual([
+      { name: 'a<b.ndjson', base64: Buffer.from(text).toString('base64') },
+      { name: 'b', base64: '' },
+    ]);
   });
 
   it('gives the page the trace in a log, in the same lines, and any other file as it is', async () => {
@@ -79,7 +104,11 @@ describe('paxcheck web', () => {
     try {
       const file = join(folder, 'n1.log');
       const header = '{"format":"paxos-trace","nodes":[{"id":"a1"}]}';
-      for (const [text, given] of [[`starting\nINFO ${header}\n`, `\n${header}\n`], ['no trace', 'no trace'], [Buffer.from([0xff, 0xfe, 0]), Buffer.from([0xff, 0xfe, 0])]] as const) {
+      for (const [text, given] of [
+        [`starting\nINFO ${header}\n`, `\n${header}\n`],
+        ['no trace', 'no trace'],
+        [Buffer.from([0xff, 0xfe, 0]), Buffer.from([0xff, 0xfe, 0])],
+      ] as const) {
         writeFileSync(file, text);
         expect(await loadPlain(file)).toEqual({ name: 'n1.log', bytes: Buffer.from(given) });
       }
@@ -93,17 +122,26 @@ describe('paxcheck web', () => {
     try {
       expect(() => loadTrace(join(folder, 'none.ndjson'))).toThrow(UsageError);
       writeFileSync(join(folder, 'one.ndjson'), 'x');
-      expect(loadTrace(join(folder, 'one.ndjson'))).toEqual({ name: 'one.ndjson', bytes: Buffer.from('x') });
+      expect(loadTrace(join(folder, 'one.ndjson'))).toEqual({
+        name: 'one.ndjson',
+        bytes: Buffer.from('x'),
+      });
     } finally {
       rmSync(folder, { recursive: true });
     }
     served = await servePage(PAGE);
-    await expect(servePage(PAGE, [], Number(new URL(served.address).port))).rejects.toThrow(UsageError);
+    await expect(servePage(PAGE, [], Number(new URL(served.address).port))).rejects.toThrow(
+      UsageError,
+    );
   });
 
   it('ends with Ctrl-C', async () => {
     const code = `const { servePage } = await import('./src/cli/terminal/web-server.ts'); const { address, close, closed } = await servePage(''); process.once('SIGINT', close); console.log(address); await closed; console.log('closed');`;
-    const child = spawn(process.execPath, ['--import', './src/cli/loader/register.mjs', '--input-type=module', '--eval', code], { stdio: ['ignore', 'pipe', 'inherit'] });
+    const child = spawn(
+      process.execPath,
+      ['--import', './src/cli/loader/register.mjs', '--input-type=module', '--eval', code],
+      { stdio: ['ignore', 'pipe', 'inherit'] },
+    );
     let output = '';
     child.stdout.setEncoding('utf8').on('data', (text: string) => {
       output += text;

@@ -17,10 +17,17 @@ Only this machine can reach it, and the page itself asks nobody for anything. It
 export const webCommand = () =>
   new Command('web')
     .description('Serve the teaching page: every run of a small cluster, step by step.')
-    .argument('[traces...]', `traces to open in it, all files of a run at once, each of at most ${MAX_TRACE_BYTES / 2 ** 20} MiB`)
+    .argument(
+      '[traces...]',
+      `traces to open in it, all files of a run at once, each of at most ${MAX_TRACE_BYTES / 2 ** 20} MiB`,
+    )
     .option('-p, --port <n>', 'port (default: one that is free)', wholeNumber(1, 65_535))
     .option('--open', 'open it in the browser')
-    .addHelpText('after', () => `${EXAMPLES}\n  ${builtPage()?.pathname ?? 'dist/src/explorer/page.html, after npm run build'}`)
+    .addHelpText(
+      'after',
+      () =>
+        `${EXAMPLES}\n  ${builtPage()?.pathname ?? 'dist/src/explorer/page.html, after npm run build'}`,
+    )
     .action(async (traces, { port = 0, open }) => {
       const page = pageText();
       const given = await Promise.all(traces.map(loadPlain));

@@ -17,18 +17,34 @@ export function causesIn(trace: Trace, most = MAX_WORK): number[][] {
   const { events, file, headerLine, header } = trace;
   const slots = [...new Set([0, ...events.flatMap(({ event }) => slotsNamed(event))])];
   if (slots.length * events.length > most) {
-    throw traceError('LIMIT', { file, line: headerLine }, { expected: `a log whose events times its slots are at most ${most}`, got: `${events.length} events of ${slots.length} slots`, hint: 'choose one of its slots: --slot' });
+    throw traceError(
+      'LIMIT',
+      { file, line: headerLine },
+      {
+        expected: `a log whose events times its slots are at most ${most}`,
+        got: `${events.length} events of ${slots.length} slots`,
+        hint: 'choose one of its slots: --slot',
+      },
+    );
   }
   const configurations = new Configurations(header);
-  const projector = new LogProjector(header, slots, (slot) => configurations.headerIn(slot), Infinity);
+  const projector = new LogProjector(
+    header,
+    slots,
+    (slot) => configurations.headerIn(slot),
+    Infinity,
+  );
   for (const [place, { event }] of events.entries()) {
     projector.feed(event, place);
     if (event.kind === 'configure') configurations.learn(event);
   }
   const causes = events.map(() => new Set<number>());
-  for (const { trace: { events: own, ...rest } } of projector.traces(trace)) {
+  for (const {
+    trace: { events: own, ...rest },
+  } of projector.traces(trace)) {
     const found = causesOf(compile({ ...rest, events: own }));
-    for (const [index, { line }] of own.entries()) for (const cause of found[index]!) causes[line]!.add(own[cause]!.line);
+    for (const [index, { line }] of own.entries())
+      for (const cause of found[index]!) causes[line]!.add(own[cause]!.line);
   }
   addNamed(trace, causes);
   return causes.map((each) => [...each].sort((one, other) => one - other));
@@ -38,7 +54,12 @@ export function causesIn(trace: Trace, most = MAX_WORK): number[][] {
 function addNamed({ events }: Trace, causes: readonly Set<number>[]): void {
   const key = (at: string, i: number | string): string => `${i} ${at}`;
   const numbered = new Map<string, number>();
-  for (const [place, { event: { at, i, cause } }] of events.entries()) {
+  for (const [
+    place,
+    {
+      event: { at, i, cause },
+    },
+  ] of events.entries()) {
     const named = cause === undefined ? undefined : numbered.get(key(cause.at, cause.i));
     if (named !== undefined) causes[place]!.add(named);
     if (i !== undefined && !numbered.has(key(at, i))) numbered.set(key(at, i), place);

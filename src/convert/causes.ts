@@ -62,15 +62,25 @@ function messagesTo(event: TraceEvent, compiled: Compiled, sent: Sent): number[]
     case 'accepted':
       return present(sent.accepts.get(voteKey(event, compiled)));
     case 'nack':
-      return present((event.of === 'prepare' ? sent.prepares : sent.proposals).get(ballotKey(event, compiled)));
+      return present(
+        (event.of === 'prepare' ? sent.prepares : sent.proposals).get(ballotKey(event, compiled)),
+      );
     case 'accept':
-      return heard(sent.promises.get(ballotKey(event, compiled)) ?? [], event.quorum, phase1, compiled).places;
+      return heard(
+        sent.promises.get(ballotKey(event, compiled)) ?? [],
+        event.quorum,
+        phase1,
+        compiled,
+      ).places;
     case 'chosen':
     case 'decided':
     case 'returned': {
       if (event.value === undefined) return [];
       const { ballot, quorum } = event as Fields;
-      const keys = ballot === undefined ? [...(sent.votedIn.get(compiled.valueOf(event.value)) ?? [])] : [voteKey(event, compiled)];
+      const keys =
+        ballot === undefined
+          ? [...(sent.votedIn.get(compiled.valueOf(event.value)) ?? [])]
+          : [voteKey(event, compiled)];
       const counts = keys.map((key) => heard(sent.votes.get(key) ?? [], quorum, phase2, compiled));
       return (counts.find(({ isQuorum }) => isQuorum) ?? counts[0])?.places ?? [];
     }
@@ -80,15 +90,26 @@ function messagesTo(event: TraceEvent, compiled: Compiled, sent: Sent): number[]
 }
 
 const ballotKey = (event: Fields, { rankOf }: Compiled): string => String(rankOf(event.ballot!));
-const voteKey = (event: Fields, compiled: Compiled): string => `${ballotKey(event, compiled)} ${compiled.valueOf(event.value)}`;
+const voteKey = (event: Fields, compiled: Compiled): string =>
+  `${ballotKey(event, compiled)} ${compiled.valueOf(event.value)}`;
 
 /** Of those that the receiver names, or else of the first that were enough, what they said; all of them if they are not enough. */
-function heard(said: readonly Said[], names: readonly string[] | undefined, quorums: readonly AcceptorSet[], { acceptors }: Compiled): { readonly places: number[]; readonly isQuorum: boolean } {
-  if (names !== undefined) return { places: said.filter(({ acceptor }) => names.includes(acceptor)).map(({ place }) => place), isQuorum: true };
+function heard(
+  said: readonly Said[],
+  names: readonly string[] | undefined,
+  quorums: readonly AcceptorSet[],
+  { acceptors }: Compiled,
+): { readonly places: number[]; readonly isQuorum: boolean } {
+  if (names !== undefined)
+    return {
+      places: said.filter(({ acceptor }) => names.includes(acceptor)).map(({ place }) => place),
+      isQuorum: true,
+    };
   let members: AcceptorSet = 0;
   for (const [index, { acceptor }] of said.entries()) {
     members |= 1 << acceptors.indexOf(acceptor);
-    if (includesQuorum(quorums, members)) return { places: said.slice(0, index + 1).map(({ place }) => place), isQuorum: true };
+    if (includesQuorum(quorums, members))
+      return { places: said.slice(0, index + 1).map(({ place }) => place), isQuorum: true };
   }
   return { places: said.map(({ place }) => place), isQuorum: false };
 }

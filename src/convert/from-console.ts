@@ -16,7 +16,10 @@ const TOKEN = /\s*(<<|>>|\|->|:>|@@|\/\\|[[\](){},=]|"(?:[^"\\]|\\.)*"|-?\d+|[\w
 class Values {
   private at = 0;
 
-  constructor(private readonly text: string, private readonly refuse: (got: string) => Error) {}
+  constructor(
+    private readonly text: string,
+    private readonly refuse: (got: string) => Error,
+  ) {}
 
   /** `/\ name = value` as often as there is one; without the sign if there is one variable. */
   variables(): Record<string, unknown> {
@@ -33,10 +36,14 @@ class Values {
   private value(): unknown {
     const token = this.next();
     switch (token) {
-      case '{': return { '#set': this.list('}', () => this.value()) };
-      case '<<': return { '#tup': this.list('>>', () => this.value()) };
-      case '[': return Object.fromEntries(this.list(']', () => this.pair('|->', () => this.next())));
-      case '(': return { '#map': this.list(')', () => this.pair(':>', () => this.value()), '@@') };
+      case '{':
+        return { '#set': this.list('}', () => this.value()) };
+      case '<<':
+        return { '#tup': this.list('>>', () => this.value()) };
+      case '[':
+        return Object.fromEntries(this.list(']', () => this.pair('|->', () => this.next())));
+      case '(':
+        return { '#map': this.list(')', () => this.pair(':>', () => this.value()), '@@') };
       default:
     }
     if (token.startsWith('"')) return JSON.parse(token) as unknown;
@@ -77,7 +84,8 @@ class Values {
   private next(): string {
     TOKEN.lastIndex = this.at;
     const token = TOKEN.exec(this.text)?.[1];
-    if (token === undefined && this.text.slice(this.at).trim() !== '') throw this.refuse(this.text.slice(this.at));
+    if (token === undefined && this.text.slice(this.at).trim() !== '')
+      throw this.refuse(this.text.slice(this.at));
     this.at = TOKEN.lastIndex;
     return token ?? '';
   }
@@ -85,11 +93,25 @@ class Values {
 
 /** Throws TraceSchemaError BAD_VALUE for a state that is cut or no such state, and whatever from-states.ts throws. */
 export function fromConsole(text: string, file: string, given: Given = {}): Trace {
-  const states = [...text.replaceAll('\r\n', '\n').matchAll(STATE)].map(({ 0: head, 1: number, index, input }) => {
-    const start = index + head.length;
-    const end = input.indexOf('\n\n', start);
-    const refuse = (got: string): Error => traceError('BAD_VALUE', { file, field: `state ${number}` }, { expected: 'variables and their values, as TLC prints them', got: got === '' ? 'the end of the state' : showText(got.trim()), hint: 'give all that TLC has printed; from 1.8 on it also writes JSON: -dumpTrace json FILE' });
-    return new Values(input.slice(start, end < 0 ? undefined : end), refuse).variables();
-  });
-  return traceOfStates({ file, implementation: 'a run of TLC', states, pathOf: (index) => `state ${index + 1}` }, given);
+  const states = [...text.replaceAll('\r\n', '\n').matchAll(STATE)].map(
+    ({ 0: head, 1: number, index, input }) => {
+      const start = index + head.length;
+      const end = input.indexOf('\n\n', start);
+      const refuse = (got: string): Error =>
+        traceError(
+          'BAD_VALUE',
+          { file, field: `state ${number}` },
+          {
+            expected: 'variables and their values, as TLC prints them',
+            got: got === '' ? 'the end of the state' : showText(got.trim()),
+            hint: 'give all that TLC has printed; from 1.8 on it also writes JSON: -dumpTrace json FILE',
+          },
+        );
+      return new Values(input.slice(start, end < 0 ? undefined : end), refuse).variables();
+    },
+  );
+  return traceOfStates(
+    { file, implementation: 'a run of TLC', states, pathOf: (index) => `state ${index + 1}` },
+    given,
+  );
 }

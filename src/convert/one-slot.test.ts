@@ -11,13 +11,41 @@ import { itfText } from './to-itf.js';
 it('one slot has the quorums of the configuration that is in force there', () => {
   const ids = ['a1', 'a2', 'a3', 'a4', 'a5'];
   const header = {
-    format: 'paxos-trace', version: '1.0', profile: 'multi', quorums: { kind: 'majority' }, ballots: { kind: 'integer' }, order: 'total', durable: 'before-send', source: { implementation: 'by hand' },
-    nodes: [...ids.map((id) => ({ id, roles: ['acceptor'] })), { id: 'p1', roles: ['leader'] }], complete: [],
+    format: 'paxos-trace',
+    version: '1.0',
+    profile: 'multi',
+    quorums: { kind: 'majority' },
+    ballots: { kind: 'integer' },
+    order: 'total',
+    durable: 'before-send',
+    source: { implementation: 'by hand' },
+    nodes: [...ids.map((id) => ({ id, roles: ['acceptor'] })), { id: 'p1', roles: ['leader'] }],
+    complete: [],
   };
-  const events = [{ at: 'p1', kind: 'configure', epoch: 1, members: ids.slice(2), quorums: { kind: 'majority' }, from: 5 }, { at: 'p1', kind: 'accept', slot: 5, ballot: 1, value: 'y' }];
+  const events = [
+    {
+      at: 'p1',
+      kind: 'configure',
+      epoch: 1,
+      members: ids.slice(2),
+      quorums: { kind: 'majority' },
+      from: 5,
+    },
+    { at: 'p1', kind: 'accept', slot: 5, ballot: 1, value: 'y' },
+  ];
   const log = traceIn([header, ...events].map((line) => JSON.stringify(line)).join('\n'));
-  const trace = traceIn(writeTrace(slotOf(log, 5).header, slotOf(log, 5).events.map(({ event }) => event)));
-  expect(trace.header.quorums).toEqual({ kind: 'weighted', weights: { a1: 0, a2: 0, a3: 1, a4: 1, a5: 1 }, phase1: 2, phase2: 2 });
+  const trace = traceIn(
+    writeTrace(
+      slotOf(log, 5).header,
+      slotOf(log, 5).events.map(({ event }) => event),
+    ),
+  );
+  expect(trace.header.quorums).toEqual({
+    kind: 'weighted',
+    weights: { a1: 0, a2: 0, a3: 1, a4: 1, a5: 1 },
+    phase1: 2,
+    phase2: 2,
+  });
   expect(slotOf(log, 4).header.quorums).toEqual({ kind: 'majority' });
   const spec = traceSpec(trace, 'Slot', 'slot.ndjson');
   expect(spec).toContain('{"a3", "a4"}');
@@ -26,8 +54,19 @@ it('one slot has the quorums of the configuration that is in force there', () =>
 
 it('one slot of a log is a trace of a single decision, which can be read and checked as one', () => {
   const header = {
-    format: 'paxos-trace', version: '1.0', profile: 'multi', quorums: { kind: 'majority' }, ballots: { kind: 'integer' }, order: 'total', durable: 'before-send', source: { implementation: 'by hand' },
-    nodes: [...['a1', 'a2', 'a3'].map((id) => ({ id, roles: ['acceptor'] })), { id: 'p1', roles: ['leader'] }], complete: ['prepare', 'promise', 'accept', 'accepted'],
+    format: 'paxos-trace',
+    version: '1.0',
+    profile: 'multi',
+    quorums: { kind: 'majority' },
+    ballots: { kind: 'integer' },
+    order: 'total',
+    durable: 'before-send',
+    source: { implementation: 'by hand' },
+    nodes: [
+      ...['a1', 'a2', 'a3'].map((id) => ({ id, roles: ['acceptor'] })),
+      { id: 'p1', roles: ['leader'] },
+    ],
+    complete: ['prepare', 'promise', 'accept', 'accepted'],
   };
   const events = [
     { at: 'p1', kind: 'prepare', ballot: 1, from: 0 },
@@ -40,7 +79,12 @@ it('one slot of a log is a trace of a single decision, which can be read and che
   ];
   const log = traceIn([header, ...events].map((line) => JSON.stringify(line)).join('\n'));
   const { header: own, events: ofSlot } = slotOf(log, 5);
-  const trace = traceIn(writeTrace(own, ofSlot.map(({ event }) => event)));
+  const trace = traceIn(
+    writeTrace(
+      own,
+      ofSlot.map(({ event }) => event),
+    ),
+  );
   expect(trace.header).toEqual({ ...header, profile: 'synod', events: 5 });
   expect(trace.events.map(({ event }) => event)).toEqual([
     { at: 'p1', kind: 'prepare', ballot: 1 },
@@ -54,19 +98,34 @@ it('one slot of a log is a trace of a single decision, which can be read and che
 });
 
 describe('every slot of every stored log', () => {
-  const logs = storedCorpus().flatMap(([, trace]) => (trace.header.profile === 'multi' && trace.header.order === 'total' ? [trace] : []));
-  const slotsIn = ({ events }: (typeof logs)[number]): number[] => [...new Set(events.map(({ event }) => Number((event as { slot?: number | string }).slot)).filter((slot) => !Number.isNaN(slot)))];
+  const logs = storedCorpus().flatMap(([, trace]) =>
+    trace.header.profile === 'multi' && trace.header.order === 'total' ? [trace] : [],
+  );
+  const slotsIn = ({ events }: (typeof logs)[number]): number[] => [
+    ...new Set(
+      events
+        .map(({ event }) => Number((event as { slot?: number | string }).slot))
+        .filter((slot) => !Number.isNaN(slot)),
+    ),
+  ];
 
   it('is a trace that can be read, as lines and as ITF, or was trimmed', () => {
     const outcomes = { read: 0, trimmed: 0, applied: 0 };
     for (const log of logs) {
       for (const slot of slotsIn(log)) {
-        outcomes.applied += slotOf(log, slot).events.filter(({ event }) => event.kind === 'applied').length;
+        outcomes.applied += slotOf(log, slot).events.filter(
+          ({ event }) => event.kind === 'applied',
+        ).length;
         try {
           const { header, events } = singleOf(log, slot);
           const only = events.map(({ event }) => event);
           expect(traceIn(writeTrace(header, only)).events.map(({ event }) => event)).toEqual(only);
-          expect(fromItf(JSON.parse([...itfText({ ...log, header, events })].join('')), 'x.itf.json').events.map(({ event }) => event)).toEqual(only);
+          expect(
+            fromItf(
+              JSON.parse([...itfText({ ...log, header, events })].join('')),
+              'x.itf.json',
+            ).events.map(({ event }) => event),
+          ).toEqual(only);
           outcomes.read++;
         } catch (error) {
           if (!(error instanceof TraceError)) throw error;

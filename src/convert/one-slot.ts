@@ -14,7 +14,12 @@ export function slotOf({ header, events, warnings, ...where }: Trace, slot: numb
   }
   const [found] = projector.traces(where);
   const own = found?.trace.events ?? [];
-  return { ...where, header: { ...configurations.headerIn(slot), profile: 'synod', events: own.length }, events: own, warnings };
+  return {
+    ...where,
+    header: { ...configurations.headerIn(slot), profile: 'synod', events: own.length },
+    events: own,
+    warnings,
+  };
 }
 
 /**
@@ -26,10 +31,15 @@ export function singleOf(trace: Trace, slot: number): Trace {
   const own = events.filter(({ event }) => event.kind !== 'applied');
   const trimmed = own.find(({ event }) => event.kind === 'promise' && event.floor !== undefined);
   if (trimmed !== undefined) {
-    throw traceError('NOT_IN_PROFILE', { file: trace.file, line: trimmed.line, field: 'floor' }, {
-      expected: `promises that say what was voted in slot ${slot}`, got: `one of ${trimmed.event.at} that begins above it`,
-      hint: 'name a slot that was not trimmed: --slot; or show this one with --to shiviz or --to mermaid',
-    });
+    throw traceError(
+      'NOT_IN_PROFILE',
+      { file: trace.file, line: trimmed.line, field: 'floor' },
+      {
+        expected: `promises that say what was voted in slot ${slot}`,
+        got: `one of ${trimmed.event.at} that begins above it`,
+        hint: 'name a slot that was not trimmed: --slot; or show this one with --to shiviz or --to mermaid',
+      },
+    );
   }
   return { ...rest, header: { ...header, events: own.length }, events: own };
 }

@@ -18,7 +18,12 @@ export interface ReplayedState {
 /** One state more than there are events. */
 export function* replay(compiled: Compiled): Generator<ReplayedState> {
   const bench = benchFor(compiled);
-  const now = (by?: TracedEvent): ReplayedState => ({ by, cluster: bench.state.cluster, chosen: [...bench.state.chosen], decided: new Map(bench.state.decidedBy.map(({ node, value }) => [node, value])) });
+  const now = (by?: TracedEvent): ReplayedState => ({
+    by,
+    cluster: bench.state.cluster,
+    chosen: [...bench.state.chosen],
+    decided: new Map(bench.state.decidedBy.map(({ node, value }) => [node, value])),
+  });
   yield now();
   for (const traced of compiled.trace.events) {
     judge(bench, traced.event, traced.line);

@@ -25,8 +25,12 @@ const map = (entries: Iterable<readonly [unknown, unknown]>): object => ({ '#map
 
 type TextOf = (value: number) => string;
 
-const voteRecord = ({ ballot, value }: Vote, textOf: TextOf): object => ({ ballot: integer(ballot), value: textOf(value) });
-const votesSet = (votes: readonly Vote[], textOf: TextOf): object => set(votes.map((vote) => voteRecord(vote, textOf)));
+const voteRecord = ({ ballot, value }: Vote, textOf: TextOf): object => ({
+  ballot: integer(ballot),
+  value: textOf(value),
+});
+const votesSet = (votes: readonly Vote[], textOf: TextOf): object =>
+  set(votes.map((vote) => voteRecord(vote, textOf)));
 
 const promiseRecord = ({ ballot, vote }: PromiseMessage, textOf: TextOf): object => ({
   ballot: integer(ballot),
@@ -46,14 +50,27 @@ function actionRecord(by: TracedEvent | undefined, compiled: Compiled, textOf: T
 }
 
 /** Every state has these, in this order. */
-function variables({ by, cluster, chosen, decided }: ReplayedState, compiled: Compiled, textOf: TextOf): Record<string, unknown> {
-  const ofEach = (about: (acceptor: Acceptor & { readonly state: AcceptorState }) => unknown): object =>
-    map(cluster.acceptors.map((acceptor, index) => [compiled.acceptors[index], about({ ...acceptor, state: acceptor.state as AcceptorState })]));
+function variables(
+  { by, cluster, chosen, decided }: ReplayedState,
+  compiled: Compiled,
+  textOf: TextOf,
+): Record<string, unknown> {
+  const ofEach = (
+    about: (acceptor: Acceptor & { readonly state: AcceptorState }) => unknown,
+  ): object =>
+    map(
+      cluster.acceptors.map((acceptor, index) => [
+        compiled.acceptors[index],
+        about({ ...acceptor, state: acceptor.state as AcceptorState }),
+      ]),
+    );
   return {
     action: actionRecord(by, compiled, textOf),
     prepares: set(cluster.prepares.map(integer)),
     accepts: votesSet(cluster.accepts, textOf),
-    promises: ofEach(({ history }) => set(history.promises.map((promise) => promiseRecord(promise, textOf)))),
+    promises: ofEach(({ history }) =>
+      set(history.promises.map((promise) => promiseRecord(promise, textOf))),
+    ),
     votes: ofEach(({ history }) => votesSet(history.votes, textOf)),
     maxBal: ofEach(({ state }) => integer(state.promised)),
     maxVBal: ofEach(({ state }) => integer(state.vote?.ballot ?? NO_BALLOT)),
@@ -72,8 +89,13 @@ export function* itfText(trace: Trace, most = MAX_CHARACTERS): Generator<string>
   const values = valuesOf(compiled);
   const texts = valueTexts(values);
   const meta = {
-    format: 'ITF', 'format-description': 'https://apalache-mc.org/docs/adr/015adr-trace.html', source: 'paxcheck convert',
-    ballots: Array.from({ length: compiled.ballots }, (_, index) => [index + 1, compiled.tokenOf(index + 1)]),
+    format: 'ITF',
+    'format-description': 'https://apalache-mc.org/docs/adr/015adr-trace.html',
+    source: 'paxcheck convert',
+    ballots: Array.from({ length: compiled.ballots }, (_, index) => [
+      index + 1,
+      compiled.tokenOf(index + 1),
+    ]),
     values: texts.map((text, index) => [text, values[index]]),
     'paxos-trace': headerOf(trace),
   };
@@ -81,8 +103,16 @@ export function* itfText(trace: Trace, most = MAX_CHARACTERS): Generator<string>
   let length = 0;
   for (const state of replay(compiled)) {
     const shown = variables(state, compiled, (value) => texts[value]!);
-    yield index === 0 ? `{"#meta":${JSON.stringify(meta)},\n"vars":${JSON.stringify(Object.keys(shown))},\n"states":[\n` : ',\n';
-    const text = JSON.stringify({ '#meta': { index, ...(state.by !== undefined && { line: state.by.line, event: state.by.event }) }, ...shown });
+    yield index === 0
+      ? `{"#meta":${JSON.stringify(meta)},\n"vars":${JSON.stringify(Object.keys(shown))},\n"states":[\n`
+      : ',\n';
+    const text = JSON.stringify({
+      '#meta': {
+        index,
+        ...(state.by !== undefined && { line: state.by.line, event: state.by.event }),
+      },
+      ...shown,
+    });
     length += text.length;
     if (length > most) throw tooLong(trace, index, most);
     yield text;
@@ -92,6 +122,10 @@ export function* itfText(trace: Trace, most = MAX_CHARACTERS): Generator<string>
 }
 
 function tooLong({ file, headerLine }: Trace, states: number, most: number): TraceError {
-  const finding = { expected: `states of at most ${most} characters`, got: `more after ${states} of them`, hint: 'shorten the trace: paxcheck shrink keeps what is wrong; the other formats grow as the trace does' };
+  const finding = {
+    expected: `states of at most ${most} characters`,
+    got: `more after ${states} of them`,
+    hint: 'shorten the trace: paxcheck shrink keeps what is wrong; the other formats grow as the trace does',
+  };
   return traceError('LIMIT', { file, line: headerLine }, finding);
 }

@@ -11,7 +11,8 @@ const header = { ...JSON.parse(EXAMPLE.split('\n')[0]!), events: undefined };
 const diagram = (trace: Trace): string => [...mermaidText(trace)].join('');
 
 // Words that begin something else than an actor, in any version of Mermaid.
-const WORDS = /^(?:participant|actor|create|destroy|box|end|loop|rect|opt|alt|else|par|and|critical|option|break|note|left|right|over|links?|properties|details|autonumber|activate|deactivate|title|acctitle|accdescr|as|wrap|nowrap|style|classdef)$/i;
+const WORDS =
+  /^(?:participant|actor|create|destroy|box|end|loop|rect|opt|alt|else|par|and|critical|option|break|note|left|right|over|links?|properties|details|autonumber|activate|deactivate|title|acctitle|accdescr|as|wrap|nowrap|style|classdef)$/i;
 
 interface Drawn {
   readonly labels: ReadonlyMap<string, string>;
@@ -44,7 +45,9 @@ function parsed(text: string): Drawn {
       continue;
     }
     for (const actor of actors) expect(labels.has(actor)).toBe(true);
-    lines.push(arrow !== null ? [arrow[1]!, arrow[2]!, decoded(arrow[3]!)] : [note![1]!, decoded(note![2]!)]);
+    lines.push(
+      arrow !== null ? [arrow[1]!, arrow[2]!, decoded(arrow[3]!)] : [note![1]!, decoded(note![2]!)],
+    );
   }
   return { labels, lines };
 }
@@ -56,9 +59,15 @@ describe('export for Mermaid', () => {
     expect(lines).toEqual([
       ['p1', 'propose "x"'],
       ['p1', 'prepare 1'],
-      ...['a1', 'a2', 'a3'].flatMap((id) => [['p1', id, 'prepare 1'], [id, 'p1', 'promise 1, no vote']]),
+      ...['a1', 'a2', 'a3'].flatMap((id) => [
+        ['p1', id, 'prepare 1'],
+        [id, 'p1', 'promise 1, no vote'],
+      ]),
       ['p1', 'accept 1 "x"'],
-      ...['a1', 'a2'].flatMap((id) => [['p1', id, 'accept 1 "x"'], [id, 'p1', 'accepted 1 "x"']]),
+      ...['a1', 'a2'].flatMap((id) => [
+        ['p1', id, 'accept 1 "x"'],
+        [id, 'p1', 'accepted 1 "x"'],
+      ]),
       ['p1', 'chosen 1 "x"'],
       ['p1', 'a3', 'accept 1 "x"'],
       ['a3', 'p1', 'accepted 1 "x"'],
@@ -67,9 +76,19 @@ describe('export for Mermaid', () => {
   });
 
   it('an answer to a request that is not in the log, a crash and a restart are notes', () => {
-    const events = [{ at: 'a1', kind: 'promise', ballot: 2, votes: [] }, { at: 'a1', kind: 'crash' }, { at: 'a1', kind: 'restart', promised: 2, votes: [{ ballot: 1, value: 'x' }] }];
-    const { lines } = parsed(diagram(traceIn([header, ...events].map((line) => JSON.stringify(line)).join('\n'))));
-    expect(lines).toEqual([['a1', 'promise 2, no vote'], ['a1', 'crash'], ['a1', 'restart, promised 2, "x" in ballot 1']]);
+    const events = [
+      { at: 'a1', kind: 'promise', ballot: 2, votes: [] },
+      { at: 'a1', kind: 'crash' },
+      { at: 'a1', kind: 'restart', promised: 2, votes: [{ ballot: 1, value: 'x' }] },
+    ];
+    const { lines } = parsed(
+      diagram(traceIn([header, ...events].map((line) => JSON.stringify(line)).join('\n'))),
+    );
+    expect(lines).toEqual([
+      ['a1', 'promise 2, no vote'],
+      ['a1', 'crash'],
+      ['a1', 'restart, promised 2, "x" in ballot 1'],
+    ]);
   });
 
   it('every trace of the corpus fits the grammar, each event in one note or after one arrow', () => {
@@ -85,16 +104,53 @@ describe('export for Mermaid', () => {
   });
 
   it('no id, ballot or value gets out of its place', () => {
-    const hostile = ['end', 'note', 'x;y', 'x#y', 'a:b', 'a->>b: c', '%%{init: {}}%%', '<script>', '\n  end', ' ', '\u2028', 'style a:b#c;', ':wrap:x', '&amp;', 'as', '\ud800', 'node1', '`', '@{"type":"actor"}'];
-    const text = fc.oneof(fc.constantFrom(...hostile), fc.string({ minLength: 1, maxLength: 12, unit: 'binary' }));
+    const hostile = [
+      'end',
+      'note',
+      'x;y',
+      'x#y',
+      'a:b',
+      'a->>b: c',
+      '%%{init: {}}%%',
+      '<script>',
+      '\n  end',
+      ' ',
+      '\u2028',
+      'style a:b#c;',
+      ':wrap:x',
+      '&amp;',
+      'as',
+      '\ud800',
+      'node1',
+      '`',
+      '@{"type":"actor"}',
+    ];
+    const text = fc.oneof(
+      fc.constantFrom(...hostile),
+      fc.string({ minLength: 1, maxLength: 12, unit: 'binary' }),
+    );
     fc.assert(
-      fc.property(fc.uniqueArray(text, { minLength: 2, maxLength: 6 }), text, text, (ids, name, value) => {
-        const nodes = ids.map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] }));
-        const events = [{ at: ids[0], kind: 'prepare', ballot: name }, { at: ids[1], kind: 'promise', ballot: name, votes: [{ ballot: name, value }] }, { at: ids[0], kind: 'accept', ballot: name, value }, { at: ids[1], kind: 'decided', value: { [`k${value}`]: value } }];
-        const trace = traceIn([{ ...header, nodes, ballots: { kind: 'list', order: [name] } }, ...events].map((line) => JSON.stringify(line)).join('\n'));
-        const { labels, lines } = parsed(diagram(trace));
-        expect([labels.size, lines.length]).toEqual([ids.length, 5]);
-      }),
+      fc.property(
+        fc.uniqueArray(text, { minLength: 2, maxLength: 6 }),
+        text,
+        text,
+        (ids, name, value) => {
+          const nodes = ids.map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] }));
+          const events = [
+            { at: ids[0], kind: 'prepare', ballot: name },
+            { at: ids[1], kind: 'promise', ballot: name, votes: [{ ballot: name, value }] },
+            { at: ids[0], kind: 'accept', ballot: name, value },
+            { at: ids[1], kind: 'decided', value: { [`k${value}`]: value } },
+          ];
+          const trace = traceIn(
+            [{ ...header, nodes, ballots: { kind: 'list', order: [name] } }, ...events]
+              .map((line) => JSON.stringify(line))
+              .join('\n'),
+          );
+          const { labels, lines } = parsed(diagram(trace));
+          expect([labels.size, lines.length]).toEqual([ids.length, 5]);
+        },
+      ),
       { numRuns: process.env.PAXCHECK_SLOW ? 60 : 20 },
     );
   });

@@ -9,7 +9,8 @@ import { eventText, plainNames } from './convert.js';
 const isPlain = (id: string): boolean => /^[a-z]{1,16}[0-9]{1,16}$/i.test(id);
 
 /** Text that is nothing but text to Mermaid: what might be syntax, or HTML, becomes an entity by its number. */
-export const plainText = (text: string): string => text.replace(/[^\p{L}\p{N} "'()[\].,=/_+-]/gu, (character) => `#${character.codePointAt(0)!};`);
+export const plainText = (text: string): string =>
+  text.replace(/[^\p{L}\p{N} "'()[\].,=/_+-]/gu, (character) => `#${character.codePointAt(0)!};`);
 
 const labelOf = (id: string): string => plainText(/^[\w.-]+$/.test(id) ? id : JSON.stringify(id));
 
@@ -23,14 +24,20 @@ function requestOf(event: TraceEvent): 'prepare' | 'accept' | undefined {
 /** The file in pieces, a line each: participants in the order of the header, then the events. */
 export function* mermaidText(trace: Trace): Generator<string> {
   const compiled = compile(trace);
-  const names = plainNames(trace.header.nodes.map(({ id }) => id), isPlain, 'node');
+  const names = plainNames(
+    trace.header.nodes.map(({ id }) => id),
+    isPlain,
+    'node',
+  );
   const causes = causesIn(trace);
   const text = (event: TraceEvent): string => plainText(eventText(event, compiled));
   yield 'sequenceDiagram\n';
   for (const [id, name] of names) yield `  participant ${name} as ${labelOf(id)}\n`;
   for (const [place, { event }] of trace.events.entries()) {
     const kind = requestOf(event);
-    const request = causes[place]!.map((cause) => trace.events[cause]!.event).find((cause) => cause.kind === kind);
+    const request = causes[place]!.map((cause) => trace.events[cause]!.event).find(
+      (cause) => cause.kind === kind,
+    );
     const at = names.get(event.at)!;
     if (request === undefined) {
       yield `  Note over ${at}: ${text(event)}\n`;

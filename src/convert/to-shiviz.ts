@@ -14,14 +14,20 @@ const isPlain = (id: string): boolean => /^[\w.:@-]+$/.test(id) && !RESERVED.has
  * The vector clock of each event, a count for each of these nodes: how many of its events the event follows from, by the
  * order of a node's own events and by messages, itself included.
  */
-export function clocksOf({ events }: Pick<Trace, 'events'>, causes: readonly (readonly number[])[], nodes: readonly string[]): Uint32Array[] {
+export function clocksOf(
+  { events }: Pick<Trace, 'events'>,
+  causes: readonly (readonly number[])[],
+  nodes: readonly string[],
+): Uint32Array[] {
   const places = new Map(nodes.map((node, place) => [node, place]));
   const latest = nodes.map(() => new Uint32Array(nodes.length));
   const clocks: Uint32Array[] = [];
   for (const [index, { event }] of events.entries()) {
     const own = places.get(event.at)!;
     const clock = latest[own]!.slice();
-    for (const cause of causes[index]!) for (const [place, count] of clocks[cause]!.entries()) clock[place] = Math.max(clock[place]!, count);
+    for (const cause of causes[index]!)
+      for (const [place, count] of clocks[cause]!.entries())
+        clock[place] = Math.max(clock[place]!, count);
     clock[own]! += 1;
     latest[own] = clock;
     clocks.push(clock);
@@ -40,7 +46,11 @@ export function* shivizText(trace: Trace): Generator<string> {
   const clocks = clocksOf(trace, causesIn(trace), nodes);
   yield `${SHIVIZ_PARSER}\n\n`;
   for (const [index, { event }] of trace.events.entries()) {
-    const clock = Object.fromEntries([...clocks[index]!.entries()].filter(([, count]) => count > 0).map(([place, count]) => [hosts[place]!, count]));
+    const clock = Object.fromEntries(
+      [...clocks[index]!.entries()]
+        .filter(([, count]) => count > 0)
+        .map(([place, count]) => [hosts[place]!, count]),
+    );
     yield `${apart(eventText(event, compiled))}\n${hosts[nodes.indexOf(event.at)]!} ${JSON.stringify(clock)}\n`;
   }
 }

@@ -14,13 +14,25 @@ type Json = ReturnType<typeof JSON.parse>;
 const SPEC = readFileSync(new URL('../../spec/trace-format.md', import.meta.url), 'utf8');
 const EXAMPLE = /```ndjson\n([^`]*)```/.exec(SPEC)![1]!;
 const header = { ...JSON.parse(EXAMPLE.split('\n')[0]!), events: undefined };
-const traceOf = (events: readonly object[], change: object = {}): Trace => traceIn([{ ...header, ...change }, ...events].map((line) => JSON.stringify(line)).join('\n'));
+const traceOf = (events: readonly object[], change: object = {}): Trace =>
+  traceIn([{ ...header, ...change }, ...events].map((line) => JSON.stringify(line)).join('\n'));
 const recordsOf = (trace: Trace): Json[] => [...tlaText(trace)].map((line) => JSON.parse(line));
-const corpus = (id: string): Trace => traceIn(readFileSync(new URL(`../../traces/${id}.ndjson`, import.meta.url), 'utf8'));
+const corpus = (id: string): Trace =>
+  traceIn(readFileSync(new URL(`../../traces/${id}.ndjson`, import.meta.url), 'utf8'));
 
 describe('records for TLA+', () => {
   it('the example of the format', () => {
-    const rows = recordsOf(traceIn(EXAMPLE)).map(({ kind, at, bal, val, mbal, mval, quorum, named }) => [kind, at, bal, val, mbal, mval, named ? quorum : null]);
+    const rows = recordsOf(traceIn(EXAMPLE)).map(
+      ({ kind, at, bal, val, mbal, mval, quorum, named }) => [
+        kind,
+        at,
+        bal,
+        val,
+        mbal,
+        mval,
+        named ? quorum : null,
+      ],
+    );
     expect(rows.slice(0, 7)).toEqual([
       ['propose', 'p1', -1, 1, -1, -1, null],
       ['prepare', 'p1', 1, -1, -1, -1, null],
@@ -36,7 +48,12 @@ describe('records for TLA+', () => {
     const vote = (counter: number, value: unknown): object => ({ ballot: [counter, 'p1'], value });
     const trace = traceOf(
       [
-        { at: 'a1', kind: 'promise', ballot: [70, 'a1'], votes: [vote(9, 'x'), vote(30, { y: null })] },
+        {
+          at: 'a1',
+          kind: 'promise',
+          ballot: [70, 'a1'],
+          votes: [vote(9, 'x'), vote(30, { y: null })],
+        },
         { at: 'a1', kind: 'restart', promised: [70, 'p1'], votes: [] },
         { at: 'a1', kind: 'restart', promised: [] },
         { at: 'l1', kind: 'decided', value: 'x', quorum: [] },
@@ -49,7 +66,9 @@ describe('records for TLA+', () => {
       { bal: 0, mbal: -1, mval: -1 },
       { bal: -1, val: 1, quorum: [], named: true },
     ]);
-    expect(recordsOf(traceOf([{ at: 'a1', kind: 'restart' }], { durable: 'none' }))).toMatchObject([{ bal: 0, mbal: 0, mval: 0 }]);
+    expect(recordsOf(traceOf([{ at: 'a1', kind: 'restart' }], { durable: 'none' }))).toMatchObject([
+      { bal: 0, mbal: 0, mval: 0 },
+    ]);
   });
 
   it('every record of the corpus has the same fields, of the same types, and none is null: TLC can compare them', () => {
@@ -59,8 +78,21 @@ describe('records for TLA+', () => {
         const records = recordsOf(trace);
         expect(records).toHaveLength(trace.events.length);
         for (const record of records) {
-          expect(Object.keys(record)).toEqual(['kind', 'at', 'bal', 'val', 'mbal', 'mval', 'quorum', 'named']);
-          expect([record.bal, record.val, record.mbal, record.mval].every((number) => Number.isInteger(number) && number >= -1)).toBe(true);
+          expect(Object.keys(record)).toEqual([
+            'kind',
+            'at',
+            'bal',
+            'val',
+            'mbal',
+            'mval',
+            'quorum',
+            'named',
+          ]);
+          expect(
+            [record.bal, record.val, record.mbal, record.mval].every(
+              (number) => Number.isInteger(number) && number >= -1,
+            ),
+          ).toBe(true);
         }
       }
     }
@@ -69,7 +101,9 @@ describe('records for TLA+', () => {
 
 /** The module without comments; strings become "". Throws if a comment or a string is not closed. */
 function bare(module: string): string {
-  const rest = module.replace(/\(\*[^]*?\*\)|\\\*[^\n]*|"[^"\\\n]*"/g, (part) => (part.startsWith('"') ? '""' : ' '));
+  const rest = module.replace(/\(\*[^]*?\*\)|\\\*[^\n]*|"[^"\\\n]*"/g, (part) =>
+    part.startsWith('"') ? '""' : ' ',
+  );
   expect(rest.replaceAll('""', '')).not.toMatch(/"|\(\*|\*\)/);
   return rest;
 }
@@ -87,7 +121,11 @@ function isBalanced(text: string): boolean {
 describe('the specification of a trace', () => {
   it('is a module of that name in which whatever is opened is closed, whatever the ids are', () => {
     const ids = ['a"1', 'x\\y', '*)', '\n====\n', 'é', 'node1'];
-    const trace = traceOf([{ at: '*)', kind: 'crash' }], { nodes: ids.map((id) => ({ id, roles: ['acceptor'] })), complete: [], quorums: { kind: 'sets', phase1: [ids.slice(0, 5)], phase2: [[ids[0], ids[5]], [ids[1]]] } });
+    const trace = traceOf([{ at: '*)', kind: 'crash' }], {
+      nodes: ids.map((id) => ({ id, roles: ['acceptor'] })),
+      complete: [],
+      quorums: { kind: 'sets', phase1: [ids.slice(0, 5)], phase2: [[ids[0], ids[5]], [ids[1]]] },
+    });
     const module = traceSpec(trace, 'MyTrace', 'my trace.ndjson');
     const text = bare(module);
     expect(isBalanced(text)).toBe(true);
@@ -101,13 +139,16 @@ describe('the specification of a trace', () => {
   });
 
   it('knows which kinds are complete; those of a node that lost lines are not', async () => {
-    const logged = async (events: readonly object[]): Promise<string> => /Logged == (.*)/.exec(traceSpec(traceOf(events), 'T', 'f'))![1]!;
+    const logged = async (events: readonly object[]): Promise<string> =>
+      /Logged == (.*)/.exec(traceSpec(traceOf(events), 'T', 'f'))![1]!;
     expect(await logged([])).toBe('{"prepare", "promise", "accept", "accepted"}');
     expect(await logged([{ at: 'a1', kind: 'lost' }])).toBe('{"prepare", "accept"}');
   });
 
   it('majorities are given by their size', () => {
-    expect(traceSpec(traceIn(EXAMPLE), 'T', 'f')).toContain('Quorum1 == {Q \\in SUBSET Acceptor : Cardinality(Q) = 2}');
+    expect(traceSpec(traceIn(EXAMPLE), 'T', 'f')).toContain(
+      'Quorum1 == {Q \\in SUBSET Acceptor : Cardinality(Q) = 2}',
+    );
   });
 });
 
@@ -121,24 +162,40 @@ describe.skipIf(TLC_CLASSPATH === undefined)('TLC', () => {
       writeFileSync(join(folder, 'trace.ndjson'), [...tlaText(trace)].join(''));
       writeFileSync(join(folder, 'TraceSpec.tla'), traceSpec(trace, 'TraceSpec', 'trace.ndjson'));
       writeFileSync(join(folder, 'TraceSpec.cfg'), TRACE_CONFIG);
-      return spawnSync(JAVA, ['-XX:+UseSerialGC', '-cp', TLC_CLASSPATH!, 'tlc2.TLC', '-nowarning', 'TraceSpec.tla'], { cwd: folder, encoding: 'utf8' }).stdout;
+      return spawnSync(
+        JAVA,
+        ['-XX:+UseSerialGC', '-cp', TLC_CLASSPATH!, 'tlc2.TLC', '-nowarning', 'TraceSpec.tla'],
+        { cwd: folder, encoding: 'utf8' },
+      ).stdout;
     } finally {
       rmSync(folder, { recursive: true });
     }
   }
 
   it('accepts what conforms', () => {
-    for (const id of ['accepted/run-05', 'accepted/rule-restart-remembers-kept']) expect(tlc(corpus(id))).toContain('No error has been found');
+    for (const id of ['accepted/run-05', 'accepted/rule-restart-remembers-kept'])
+      expect(tlc(corpus(id))).toContain('No error has been found');
     expect(tlc(traceIn(EXAMPLE))).toContain('No error has been found');
   });
 
   it('stops at the record that is wrong', () => {
-    const { traces } = JSON.parse(readFileSync(new URL('../../traces/manifest.json', import.meta.url), 'utf8'));
-    for (const rule of ['promise-kept', 'promise-reports-highest-vote', 'accept-takes-highest-vote', 'decision-has-quorum', 'restart-remembers']) {
+    const { traces } = JSON.parse(
+      readFileSync(new URL('../../traces/manifest.json', import.meta.url), 'utf8'),
+    );
+    for (const rule of [
+      'promise-kept',
+      'promise-reports-highest-vote',
+      'accept-takes-highest-vote',
+      'decision-has-quorum',
+      'restart-remembers',
+    ]) {
       const { file, line } = traces.find(({ id }: Json) => id === `rule-${rule}-broken`);
       const output = tlc(corpus(file.replace('.ndjson', '')));
       expect(output).toContain('Deadlock reached');
-      expect([rule, Number([...output.matchAll(/\/\\ line = (\d+)/g)].at(-1)![1])]).toEqual([rule, line - 1]);
+      expect([rule, Number([...output.matchAll(/\/\\ line = (\d+)/g)].at(-1)![1])]).toEqual([
+        rule,
+        line - 1,
+      ]);
     }
   });
 });

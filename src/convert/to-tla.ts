@@ -15,7 +15,12 @@ import { plainNames } from './convert.js';
 /** Ids that are the same text in JSON and in TLA+. */
 const isPlain = (id: string): boolean => /^[\w .:@/+-]+$/.test(id);
 
-export const tlaNames = ({ header }: Trace): Map<string, string> => plainNames(header.nodes.map(({ id }) => id), isPlain, 'node');
+export const tlaNames = ({ header }: Trace): Map<string, string> =>
+  plainNames(
+    header.nodes.map(({ id }) => id),
+    isPlain,
+    'node',
+  );
 
 const NOT_LOGGED = -1;
 
@@ -42,14 +47,22 @@ function reportOf({ votes }: Fields, compiled: Compiled): Vote | null | undefine
 
 function balOf(event: TraceEvent, { rankOf }: Compiled): number {
   const { ballot, promised } = event as Fields;
-  if (event.kind !== 'restart' && event.kind !== 'state') return ballot === undefined ? NOT_LOGGED : rankOf(ballot);
+  if (event.kind !== 'restart' && event.kind !== 'state')
+    return ballot === undefined ? NOT_LOGGED : rankOf(ballot);
   if (promised === undefined) return NOT_LOGGED;
   return isNone(promised) ? NO_BALLOT : rankOf(promised);
 }
 
-function recordOf(given: TraceEvent, compiled: Compiled, names: ReadonlyMap<string, string>): TlaRecord {
+function recordOf(
+  given: TraceEvent,
+  compiled: Compiled,
+  names: ReadonlyMap<string, string>,
+): TlaRecord {
   // What is not durable is gone, whether or not the log says so.
-  const event: TraceEvent = given.kind === 'restart' && compiled.trace.header.durable === 'none' ? { promised: [], votes: [], ...given } : given;
+  const event: TraceEvent =
+    given.kind === 'restart' && compiled.trace.header.durable === 'none'
+      ? { promised: [], votes: [], ...given }
+      : given;
   const fields = event as Fields;
   const report = reportOf(fields, compiled);
   return {
@@ -68,5 +81,6 @@ function recordOf(given: TraceEvent, compiled: Compiled, names: ReadonlyMap<stri
 export function* tlaText(trace: Trace): Generator<string> {
   const compiled = compile(trace);
   const names = tlaNames(trace);
-  for (const { event } of trace.events) yield `${JSON.stringify(recordOf(event, compiled, names))}\n`;
+  for (const { event } of trace.events)
+    yield `${JSON.stringify(recordOf(event, compiled, names))}\n`;
 }

@@ -16,20 +16,36 @@ const setText = (members: readonly string[]): string => `{${members.join(', ')}}
 const strings = (texts: readonly string[]): string => setText(texts.map((text) => `"${text}"`));
 
 /** Quorums by their size where every set of that size is one, as there may be many. */
-function quorumText(quorums: readonly AcceptorSet[], { quorums: { symmetric } }: Compiled, acceptors: readonly string[]): string {
+function quorumText(
+  quorums: readonly AcceptorSet[],
+  { quorums: { symmetric } }: Compiled,
+  acceptors: readonly string[],
+): string {
   const [first] = quorums;
-  if (symmetric && first !== undefined) return `{Q \\in SUBSET Acceptor : Cardinality(Q) = ${sizeOf(first)}}`;
-  return setText(quorums.map((quorum) => `\n  ${strings(membersOf(quorum).map((index) => acceptors[index]!))}`));
+  if (symmetric && first !== undefined)
+    return `{Q \\in SUBSET Acceptor : Cardinality(Q) = ${sizeOf(first)}}`;
+  return setText(
+    quorums.map((quorum) => `\n  ${strings(membersOf(quorum).map((index) => acceptors[index]!))}`),
+  );
 }
 
 /** The kinds of event of which none is missing. */
 function loggedKinds({ header, events }: Trace): string[] {
-  const lost = new Set(events.filter(({ event }) => event.kind === 'lost').flatMap(({ event }) => kindsOf(header, event.at)));
-  return ['propose', 'prepare', 'promise', 'accept', 'accepted', 'restart'].filter((kind) => header.complete.includes(kind) && !lost.has(kind));
+  const lost = new Set(
+    events
+      .filter(({ event }) => event.kind === 'lost')
+      .flatMap(({ event }) => kindsOf(header, event.at)),
+  );
+  return ['propose', 'prepare', 'promise', 'accept', 'accepted', 'restart'].filter(
+    (kind) => header.complete.includes(kind) && !lost.has(kind),
+  );
 }
 
 /** What does nothing, by its number in the records. */
-const freeValues = ({ values, proposed }: Compiled): number[] => Array.from({ length: values }, (_, value) => value).filter((value) => proposed?.(value).length === 1).map(numberOf);
+const freeValues = ({ values, proposed }: Compiled): number[] =>
+  Array.from({ length: values }, (_, value) => value)
+    .filter((value) => proposed?.(value).length === 1)
+    .map(numberOf);
 
 /** The module. `name` is its name, `file` that of the records, where the environment does not say TRACE=...; both must be fit for TLA+. */
 export function traceSpec(trace: Trace, name: string, file: string): string {

@@ -8,11 +8,23 @@ const OLD = ['a1', 'a2', 'a3'];
 const MOVED = ['a3', 'a4', 'a5'];
 const ALL = [...OLD, 'a4', 'a5'];
 
-const OPEN: readonly TraceEvent[] = [{ at: 'p1', kind: 'prepare', ballot: 1 }, ...ALL.map((at): TraceEvent => ({ at, kind: 'promise', ballot: 1, votes: [] }))];
-const adopt = (at: string, members: readonly string[]): TraceEvent => ({ at, kind: 'configure', epoch: 1, members: [...members], quorums: { kind: 'majority' }, from: 2 });
+const OPEN: readonly TraceEvent[] = [
+  { at: 'p1', kind: 'prepare', ballot: 1 },
+  ...ALL.map((at): TraceEvent => ({ at, kind: 'promise', ballot: 1, votes: [] })),
+];
+const adopt = (at: string, members: readonly string[]): TraceEvent => ({
+  at,
+  kind: 'configure',
+  epoch: 1,
+  members: [...members],
+  quorums: { kind: 'majority' },
+  from: 2,
+});
 const decide = (slot: number, value: string, voters: readonly string[]): TraceEvent[] => [
-  { at: 'p1', kind: 'propose', value }, { at: 'p1', kind: 'accept', ballot: 1, slot, value },
-  ...voters.map((at): TraceEvent => ({ at, kind: 'accepted', ballot: 1, slot, value })), { at: 'l1', kind: 'decided', slot, value },
+  { at: 'p1', kind: 'propose', value },
+  { at: 'p1', kind: 'accept', ballot: 1, slot, value },
+  ...voters.map((at): TraceEvent => ({ at, kind: 'accepted', ballot: 1, slot, value })),
+  { at: 'l1', kind: 'decided', slot, value },
 ];
 
 interface Example extends Omit<CorpusEntry, 'lines' | 'bounds'> {
@@ -23,45 +35,136 @@ const rule = 'configuration-of-slot';
 
 const EXAMPLES: readonly Example[] = [
   {
-    id: `rule-${rule}-kept`, about: `keeps ${rule}: three acceptors become five, and decide before and after`, expected: 'conforms',
-    events: [...OPEN, ...decide(0, 'x', ['a1', 'a2']), adopt('p1', ALL), adopt('l1', ALL), adopt('a4', ALL), ...decide(1, 'y', ['a2', 'a3']), ...decide(2, 'z', ['a3', 'a4', 'a5'])],
+    id: `rule-${rule}-kept`,
+    about: `keeps ${rule}: three acceptors become five, and decide before and after`,
+    expected: 'conforms',
+    events: [
+      ...OPEN,
+      ...decide(0, 'x', ['a1', 'a2']),
+      adopt('p1', ALL),
+      adopt('l1', ALL),
+      adopt('a4', ALL),
+      ...decide(1, 'y', ['a2', 'a3']),
+      ...decide(2, 'z', ['a3', 'a4', 'a5']),
+    ],
   },
   {
-    id: `rule-${rule}-broken`, expected: 'unsafe', wrong: { line: 14, rule },
+    id: `rule-${rule}-broken`,
+    expected: 'unsafe',
+    wrong: { line: 14, rule },
     about: `breaks ${rule}: p1 goes by a3, a4 and a5 from slot 2 on and p2 by a1, a2 and a3, so that one may choose with a4 and a5 and the other with a1 and a2`,
-    events: [...OPEN, ...decide(0, 'x', ['a1', 'a2']), adopt('p1', MOVED), adopt('p2', OLD), ...decide(2, 'z', ['a4', 'a5'])],
+    events: [
+      ...OPEN,
+      ...decide(0, 'x', ['a1', 'a2']),
+      adopt('p1', MOVED),
+      adopt('p2', OLD),
+      ...decide(2, 'z', ['a4', 'a5']),
+    ],
   },
   {
-    id: 'configuration-moves', about: 'two of three acceptors are replaced; those that are no members promise and vote, and count for nothing', expected: 'conforms',
-    events: [...OPEN, ...decide(0, 'x', ['a1', 'a4', 'a2']), adopt('p1', MOVED), adopt('p2', MOVED), ...decide(2, 'z', ['a1', 'a4', 'a5'])],
+    id: 'configuration-moves',
+    about:
+      'two of three acceptors are replaced; those that are no members promise and vote, and count for nothing',
+    expected: 'conforms',
+    events: [
+      ...OPEN,
+      ...decide(0, 'x', ['a1', 'a4', 'a2']),
+      adopt('p1', MOVED),
+      adopt('p2', MOVED),
+      ...decide(2, 'z', ['a1', 'a4', 'a5']),
+    ],
   },
   {
-    id: 'configuration-old-quorum', expected: 'unsafe', wrong: { line: 18, rule: 'decision-has-quorum' },
-    about: 'slot 2 is decided by a1 and a2, who were a quorum before: a3 and a4, or a4 and a5, may choose another value there',
-    events: [...OPEN, ...decide(0, 'x', ['a1', 'a2']), adopt('p1', MOVED), ...decide(2, 'z', ['a1', 'a2'])],
+    id: 'configuration-old-quorum',
+    expected: 'unsafe',
+    wrong: { line: 18, rule: 'decision-has-quorum' },
+    about:
+      'slot 2 is decided by a1 and a2, who were a quorum before: a3 and a4, or a4 and a5, may choose another value there',
+    events: [
+      ...OPEN,
+      ...decide(0, 'x', ['a1', 'a2']),
+      adopt('p1', MOVED),
+      ...decide(2, 'z', ['a1', 'a2']),
+    ],
   },
   {
-    id: 'configuration-late', expected: 'unsafe', wrong: { line: 18, rule },
-    about: 'p1 proposes in slot 2 before anybody knows who counts there: by the quorums of old another leader may choose another value with a1 and a2',
-    events: [...OPEN, ...decide(0, 'x', ['a1', 'a2']), ...decide(2, 'z', ['a4', 'a5']), adopt('p1', MOVED)],
+    id: 'configuration-late',
+    expected: 'unsafe',
+    wrong: { line: 18, rule },
+    about:
+      'p1 proposes in slot 2 before anybody knows who counts there: by the quorums of old another leader may choose another value with a1 and a2',
+    events: [
+      ...OPEN,
+      ...decide(0, 'x', ['a1', 'a2']),
+      ...decide(2, 'z', ['a4', 'a5']),
+      adopt('p1', MOVED),
+    ],
   },
   {
-    id: 'configuration-late-harmless', expected: 'deviates', wrong: { line: 19, rule },
-    about: 'p1 proposes in slot 2 before it knows that a4 counts there, too: any two of three and any three of four have one in common',
-    events: [...OPEN, ...decide(0, 'x', ['a1', 'a2']), ...decide(2, 'z', ['a1', 'a2', 'a3']), adopt('p1', [...OLD, 'a4'])],
+    id: 'configuration-late-harmless',
+    expected: 'deviates',
+    wrong: { line: 19, rule },
+    about:
+      'p1 proposes in slot 2 before it knows that a4 counts there, too: any two of three and any three of four have one in common',
+    events: [
+      ...OPEN,
+      ...decide(0, 'x', ['a1', 'a2']),
+      ...decide(2, 'z', ['a1', 'a2', 'a3']),
+      adopt('p1', [...OLD, 'a4']),
+    ],
   },
 ];
 
 function entryOf({ id, about, events, expected, wrong }: Example): CorpusEntry {
-  const header = { ...configuredHeader(about), id, source: { implementation: 'written by hand' }, events: events.length };
-  return { id, about, lines: [header, ...events], bounds: { acceptors: 5, ballots: 1, values: 3 }, expected, ...(wrong !== undefined && { wrong }) };
+  const header = {
+    ...configuredHeader(about),
+    id,
+    source: { implementation: 'written by hand' },
+    events: events.length,
+  };
+  return {
+    id,
+    about,
+    lines: [header, ...events],
+    bounds: { acceptors: 5, ballots: 1, values: 3 },
+    expected,
+    ...(wrong !== undefined && { wrong }),
+  };
 }
 
 /** Where not every node says which configuration it adopts, or when, a late line proves nothing. */
 function unsaidForm(entry: CorpusEntry): CorpusEntry {
-  const { wrong, lines: [header, ...events], ...rest } = entry;
-  const [id, about] = [`${entry.id}-unsaid`, `${entry.about} (configure not complete: it may have been known)`];
-  return { ...rest, id, about, lines: [{ ...header, id, title: about, complete: header.complete.filter((kind) => kind !== 'configure') }, ...events], ...(wrong?.rule === rule ? { expected: 'conforms' } : wrong && { wrong }) };
+  const {
+    wrong,
+    lines: [header, ...events],
+    ...rest
+  } = entry;
+  const [id, about] = [
+    `${entry.id}-unsaid`,
+    `${entry.about} (configure not complete: it may have been known)`,
+  ];
+  return {
+    ...rest,
+    id,
+    about,
+    lines: [
+      {
+        ...header,
+        id,
+        title: about,
+        complete: header.complete.filter((kind) => kind !== 'configure'),
+      },
+      ...events,
+    ],
+    ...(wrong?.rule === rule ? { expected: 'conforms' } : wrong && { wrong }),
+  };
 }
 
-export const configurationEntries = (): CorpusEntry[] => EXAMPLES.map(entryOf).flatMap((entry) => [entry, partialForm(entry, rule), ...(entry.id.startsWith('configuration-') && entry.id !== 'configuration-moves' ? [unsaidForm(entry)] : [])]);
+export const configurationEntries = (): CorpusEntry[] =>
+  EXAMPLES.map(entryOf).flatMap((entry) => [
+    entry,
+    partialForm(entry, rule),
+    ...(entry.id.startsWith('configuration-') && entry.id !== 'configuration-moves'
+      ? [unsaidForm(entry)]
+      : []),
+  ]);

@@ -35,7 +35,8 @@ function* reachable(protocol: Synod, start: Cluster): Generator<Reached> {
 
 function wayTo(reached: Reached): Transition[] {
   const way: Transition[] = [];
-  for (let step: Reached | undefined = reached; step?.by !== undefined; step = step.parent) way.unshift(step.by);
+  for (let step: Reached | undefined = reached; step?.by !== undefined; step = step.parent)
+    way.unshift(step.by);
   return way;
 }
 
@@ -47,12 +48,16 @@ function covers(before: Cluster, action: Action): string | undefined {
 }
 
 function coveredBy(start: Cluster, run: readonly Transition[]): string[] {
-  return run.flatMap((transition, index) => covers(index === 0 ? start : run[index - 1]!.next, transition.action) ?? []);
+  return run.flatMap(
+    (transition, index) =>
+      covers(index === 0 ? start : run[index - 1]!.next, transition.action) ?? [],
+  );
 }
 
 /** The shortest way from here to a chosen value. */
 function toDecision(protocol: Synod, start: Cluster): Transition[] {
-  for (const reached of reachable(protocol, start)) if (chosenValues(saidIn(protocol, reached.cluster)).length > 0) return wayTo(reached);
+  for (const reached of reachable(protocol, start))
+    if (chosenValues(saidIn(protocol, reached.cluster)).length > 0) return wayTo(reached);
   throw new Error('no run from here chooses a value');
 }
 
@@ -82,6 +87,12 @@ export function coverageEntries(): CorpusEntry[] {
   return coveringRuns(protocol).map((run, index) => {
     const id = `run-${String(index + 1).padStart(2, '0')}`;
     const about = `a correct run to a decision, number ${index + 1} of those that together deliver every message in every acceptor state`;
-    return { id, about, lines: traceOfRun(protocol, { start: initialCluster(protocol), transitions: run }, { id }), bounds: BOUNDS, expected: 'conforms' as const };
+    return {
+      id,
+      about,
+      lines: traceOfRun(protocol, { start: initialCluster(protocol), transitions: run }, { id }),
+      bounds: BOUNDS,
+      expected: 'conforms' as const,
+    };
   });
 }

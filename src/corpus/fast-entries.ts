@@ -4,7 +4,11 @@
  */
 import { doubtfulQuorums, fastPaxos } from '../../model/fast.js';
 import type { FastMutant } from '../../model/mutants/fast-mutants.js';
-import { BALLOTS_OF_FAST_MUTANTS, FAST_MUTANTS, fastWith } from '../../model/mutants/fast-mutants.js';
+import {
+  BALLOTS_OF_FAST_MUTANTS,
+  FAST_MUTANTS,
+  fastWith,
+} from '../../model/mutants/fast-mutants.js';
 import type { Cluster, Transition } from '../../model/synod.js';
 import { blockers } from '../../model/synod.js';
 import { explore } from '../engine/engine.js';
@@ -14,7 +18,18 @@ import type { CorpusEntry } from './corpus.js';
 import { eventOf } from './rule-entries.js';
 import { perNodeForm } from './rule-forms.js';
 
-const KINDS = ['prepare', 'promise', 'accept', 'accepted', 'nack', 'chosen', 'decided', 'propose', 'crash', 'restart'];
+const KINDS = [
+  'prepare',
+  'promise',
+  'accept',
+  'accepted',
+  'nack',
+  'chosen',
+  'decided',
+  'propose',
+  'crash',
+  'restart',
+];
 
 const any = (size: number): QuorumRule => ({ kind: 'flexible', phase1: size, phase2: size });
 
@@ -27,52 +42,187 @@ interface Example extends Omit<CorpusEntry, 'lines' | 'bounds'> {
 }
 
 const OPEN = ['c1 propose x', 'c1 propose y', 'p1 accept 1 any'];
-const COLLISION = [...OPEN, 'a1 accepted 1 x', 'a2 accepted 1 x', 'a3 accepted 1 y', 'a4 accepted 1 y'];
+const COLLISION = [
+  ...OPEN,
+  'a1 accepted 1 x',
+  'a2 accepted 1 x',
+  'a3 accepted 1 y',
+  'a4 accepted 1 y',
+];
 /** x has two votes of three that it needs, and a4 may have cast the third. */
-const DOUBT = [...OPEN, 'a1 accepted 1 x', 'a2 accepted 1 x', 'a3 accepted 1 y', 'p2 prepare 2', 'a1 promise 2 1:x', 'a2 promise 2 1:x', 'a3 promise 2 1:y'];
+const DOUBT = [
+  ...OPEN,
+  'a1 accepted 1 x',
+  'a2 accepted 1 x',
+  'a3 accepted 1 y',
+  'p2 prepare 2',
+  'a1 promise 2 1:x',
+  'a2 promise 2 1:x',
+  'a3 promise 2 1:y',
+];
 
 const EXAMPLES: readonly Example[] = [
-  { id: 'fast-chosen', about: 'three of four acceptors vote for the same value of a client, and it is chosen without a leader in between', expected: 'conforms', events: [...OPEN, 'a1 accepted 1 x', 'a2 accepted 1 x', 'a4 accepted 1 x', 'l1 decided x', 'a3 accepted 1 y', 'l2 decided x'] },
   {
-    id: 'fast-collision', about: 'votes collide, so that nothing can be chosen in ballot 1: the leader of ballot 2 is free, and proposes z', expected: 'conforms',
-    events: [...COLLISION, 'c1 propose z', 'p2 prepare 2', 'a1 promise 2 1:x', 'a2 promise 2 1:x', 'a3 promise 2 1:y', 'a4 promise 2 1:y', 'p2 accept 2 z', 'a1 accepted 2 z', 'a2 accepted 2 z', 'a3 accepted 2 z', 'l1 decided z'],
+    id: 'fast-chosen',
+    about:
+      'three of four acceptors vote for the same value of a client, and it is chosen without a leader in between',
+    expected: 'conforms',
+    events: [
+      ...OPEN,
+      'a1 accepted 1 x',
+      'a2 accepted 1 x',
+      'a4 accepted 1 x',
+      'l1 decided x',
+      'a3 accepted 1 y',
+      'l2 decided x',
+    ],
   },
-  { id: 'fast-again', about: 'the leader of ballot 2 is free, and lets clients propose once more', expected: 'conforms', events: [...COLLISION, 'p2 prepare 2', 'a1 promise 2 1:x', 'a3 promise 2 1:y', 'a4 promise 2 1:y', 'a2 promise 2 1:x', 'p2 accept 2 any', 'a1 accepted 2 y', 'a2 accepted 2 y', 'a3 accepted 2 y', 'l1 decided y'] },
-  { id: 'fast-accept-takes-highest-vote-kept', about: 'a4 may have voted for x: the leader of ballot 2 proposes it', expected: 'conforms', events: [...DOUBT, 'p2 accept 2 x', 'a4 accepted 1 x', 'a1 accepted 2 x', 'l1 decided x'] },
   {
-    id: 'fast-accept-takes-highest-vote-broken', about: 'the leader of ballot 2 proposes y, though a4 can still make x chosen in ballot 1', expected: 'unsafe', wrong: { line: 12, rule: 'accept-takes-highest-vote' },
+    id: 'fast-collision',
+    about:
+      'votes collide, so that nothing can be chosen in ballot 1: the leader of ballot 2 is free, and proposes z',
+    expected: 'conforms',
+    events: [
+      ...COLLISION,
+      'c1 propose z',
+      'p2 prepare 2',
+      'a1 promise 2 1:x',
+      'a2 promise 2 1:x',
+      'a3 promise 2 1:y',
+      'a4 promise 2 1:y',
+      'p2 accept 2 z',
+      'a1 accepted 2 z',
+      'a2 accepted 2 z',
+      'a3 accepted 2 z',
+      'l1 decided z',
+    ],
+  },
+  {
+    id: 'fast-again',
+    about: 'the leader of ballot 2 is free, and lets clients propose once more',
+    expected: 'conforms',
+    events: [
+      ...COLLISION,
+      'p2 prepare 2',
+      'a1 promise 2 1:x',
+      'a3 promise 2 1:y',
+      'a4 promise 2 1:y',
+      'a2 promise 2 1:x',
+      'p2 accept 2 any',
+      'a1 accepted 2 y',
+      'a2 accepted 2 y',
+      'a3 accepted 2 y',
+      'l1 decided y',
+    ],
+  },
+  {
+    id: 'fast-accept-takes-highest-vote-kept',
+    about: 'a4 may have voted for x: the leader of ballot 2 proposes it',
+    expected: 'conforms',
+    events: [...DOUBT, 'p2 accept 2 x', 'a4 accepted 1 x', 'a1 accepted 2 x', 'l1 decided x'],
+  },
+  {
+    id: 'fast-accept-takes-highest-vote-broken',
+    about: 'the leader of ballot 2 proposes y, though a4 can still make x chosen in ballot 1',
+    expected: 'unsafe',
+    wrong: { line: 12, rule: 'accept-takes-highest-vote' },
     events: [...DOUBT, 'p2 accept 2 y'],
   },
-  { id: 'fast-vote-has-proposal-kept', about: 'acceptors vote for what they get from clients once the leader lets them', expected: 'conforms', events: [...OPEN, 'a1 accepted 1 y', 'a2 accepted 1 x'] },
   {
-    id: 'fast-vote-has-proposal-broken', expected: 'unsafe', wrong: { line: 9, rule: 'vote-has-proposal' }, acceptors: 3,
-    about: 'a3 votes for the value of a client where the leader did not let them: a1 and a2 may choose x, and the next leader hears x from one and y from the other',
-    events: ['c1 propose x', 'c1 propose y', 'p2 prepare 2', 'a1 promise 2', 'a2 promise 2', 'p2 accept 2 x', 'a1 accepted 2 x', 'a3 accepted 2 y'],
+    id: 'fast-vote-has-proposal-kept',
+    about: 'acceptors vote for what they get from clients once the leader lets them',
+    expected: 'conforms',
+    events: [...OPEN, 'a1 accepted 1 y', 'a2 accepted 1 x'],
   },
-  { id: 'fast-one-vote-per-ballot-kept', about: 'an acceptor that has voted refuses the value of another client', expected: 'conforms', events: [...OPEN, 'a1 accepted 1 x', 'a1 nack 1 accept'] },
   {
-    id: 'fast-one-vote-per-ballot-broken', about: 'a1 and a2 vote for both values in ballot 1, so that each of them gets three votes', expected: 'unsafe', wrong: { line: 7, rule: 'one-vote-per-ballot' },
+    id: 'fast-vote-has-proposal-broken',
+    expected: 'unsafe',
+    wrong: { line: 9, rule: 'vote-has-proposal' },
+    acceptors: 3,
+    about:
+      'a3 votes for the value of a client where the leader did not let them: a1 and a2 may choose x, and the next leader hears x from one and y from the other',
+    events: [
+      'c1 propose x',
+      'c1 propose y',
+      'p2 prepare 2',
+      'a1 promise 2',
+      'a2 promise 2',
+      'p2 accept 2 x',
+      'a1 accepted 2 x',
+      'a3 accepted 2 y',
+    ],
+  },
+  {
+    id: 'fast-one-vote-per-ballot-kept',
+    about: 'an acceptor that has voted refuses the value of another client',
+    expected: 'conforms',
+    events: [...OPEN, 'a1 accepted 1 x', 'a1 nack 1 accept'],
+  },
+  {
+    id: 'fast-one-vote-per-ballot-broken',
+    about: 'a1 and a2 vote for both values in ballot 1, so that each of them gets three votes',
+    expected: 'unsafe',
+    wrong: { line: 7, rule: 'one-vote-per-ballot' },
     events: [...OPEN, 'a1 accepted 1 x', 'a2 accepted 1 x', 'a1 accepted 1 y', 'a2 accepted 1 y'],
   },
   {
-    id: 'fast-decision-has-quorum-kept', about: 'four of five acceptors have to vote for a value where clients propose', expected: 'conforms', acceptors: 5, fastQuorums: any(4),
-    events: [...OPEN, 'a1 accepted 1 x', 'a2 accepted 1 x', 'a3 accepted 1 x', 'a4 accepted 1 x', 'l1 decided x'],
+    id: 'fast-decision-has-quorum-kept',
+    about: 'four of five acceptors have to vote for a value where clients propose',
+    expected: 'conforms',
+    acceptors: 5,
+    fastQuorums: any(4),
+    events: [
+      ...OPEN,
+      'a1 accepted 1 x',
+      'a2 accepted 1 x',
+      'a3 accepted 1 x',
+      'a4 accepted 1 x',
+      'l1 decided x',
+    ],
   },
   {
-    id: 'fast-decision-has-quorum-broken', expected: 'unsafe', wrong: { line: 8, rule: 'decision-has-quorum' }, acceptors: 5, fastQuorums: any(4),
-    about: 'l1 takes x for decided after three votes of five: a4 and a5 may vote for y, and then the next leader is free',
+    id: 'fast-decision-has-quorum-broken',
+    expected: 'unsafe',
+    wrong: { line: 8, rule: 'decision-has-quorum' },
+    acceptors: 5,
+    fastQuorums: any(4),
+    about:
+      'l1 takes x for decided after three votes of five: a4 and a5 may vote for y, and then the next leader is free',
     events: [...OPEN, 'a1 accepted 1 x', 'a2 accepted 1 x', 'a3 accepted 1 x', 'l1 decided x'],
   },
   {
-    id: 'fast-quorums-intersect-broken', expected: 'unsafe', wrong: { line: 1, rule: 'quorums-intersect' }, acceptors: 3, fastQuorums: any(2),
-    about: 'a majority is enough where clients propose: of three acceptors two may report x and y, and the third has made one of them chosen', events: [...OPEN, 'a1 accepted 1 x'],
+    id: 'fast-quorums-intersect-broken',
+    expected: 'unsafe',
+    wrong: { line: 1, rule: 'quorums-intersect' },
+    acceptors: 3,
+    fastQuorums: any(2),
+    about:
+      'a majority is enough where clients propose: of three acceptors two may report x and y, and the third has made one of them chosen',
+    events: [...OPEN, 'a1 accepted 1 x'],
   },
   {
-    id: 'fast-one-value-per-ballot-broken', expected: 'deviates', wrong: { line: 6, rule: 'one-value-per-ballot' }, acceptors: 3,
-    about: 'the leader lets clients propose, and then proposes x itself: as a client might have', events: [...OPEN, 'a1 accepted 1 y', 'p1 accept 1 x'],
+    id: 'fast-one-value-per-ballot-broken',
+    expected: 'deviates',
+    wrong: { line: 6, rule: 'one-value-per-ballot' },
+    acceptors: 3,
+    about: 'the leader lets clients propose, and then proposes x itself: as a client might have',
+    events: [...OPEN, 'a1 accepted 1 y', 'p1 accept 1 x'],
   },
-  { id: 'fast-votes-hidden', about: 'some votes may be missing, so that only decisions are judged', expected: 'inconclusive', complete: KINDS.filter((kind) => kind !== 'accepted'), events: [...OPEN, 'a1 accepted 1 x', 'l1 decided x'] },
-  { id: 'fast-votes-hidden-broken', about: 'some votes may be missing, and two learners disagree', expected: 'unsafe', wrong: { line: 7, rule: 'agreement' }, complete: KINDS.filter((kind) => kind !== 'accepted'), events: [...OPEN, 'a1 accepted 1 x', 'l1 decided x', 'l2 decided y'] },
+  {
+    id: 'fast-votes-hidden',
+    about: 'some votes may be missing, so that only decisions are judged',
+    expected: 'inconclusive',
+    complete: KINDS.filter((kind) => kind !== 'accepted'),
+    events: [...OPEN, 'a1 accepted 1 x', 'l1 decided x'],
+  },
+  {
+    id: 'fast-votes-hidden-broken',
+    about: 'some votes may be missing, and two learners disagree',
+    expected: 'unsafe',
+    wrong: { line: 7, rule: 'agreement' },
+    complete: KINDS.filter((kind) => kind !== 'accepted'),
+    events: [...OPEN, 'a1 accepted 1 x', 'l1 decided x', 'l2 decided y'],
+  },
 ];
 
 /** In a fast ballot `any` stands for what clients may propose. */
@@ -83,31 +233,89 @@ function lineOf(text: string): TraceEvent {
   return { ...rest, any: true };
 }
 
-function entryOf({ id, about, events, expected, wrong, acceptors = 4, fastQuorums = any(3), complete = KINDS }: Example): CorpusEntry {
+function entryOf({
+  id,
+  about,
+  events,
+  expected,
+  wrong,
+  acceptors = 4,
+  fastQuorums = any(3),
+  complete = KINDS,
+}: Example): CorpusEntry {
   const header: TraceHeader = {
-    format: 'paxos-trace', version: '1.3', id, title: about, profile: 'fast',
-    nodes: [...Array.from({ length: acceptors }, (_, index) => ({ id: `a${index + 1}`, roles: ['acceptor' as const] })), ...['p1', 'p2'].map((name) => ({ id: name, roles: ['leader' as const] })), ...['l1', 'l2'].map((name) => ({ id: name, roles: ['learner' as const] })), { id: 'c1', roles: ['client'] }],
-    quorums: { kind: 'majority' }, fastQuorums, ballots: { kind: 'integer' }, order: 'total', complete: [...complete], durable: 'before-send', source: { implementation: 'written by hand' }, events: events.length,
+    format: 'paxos-trace',
+    version: '1.3',
+    id,
+    title: about,
+    profile: 'fast',
+    nodes: [
+      ...Array.from({ length: acceptors }, (_, index) => ({
+        id: `a${index + 1}`,
+        roles: ['acceptor' as const],
+      })),
+      ...['p1', 'p2'].map((name) => ({ id: name, roles: ['leader' as const] })),
+      ...['l1', 'l2'].map((name) => ({ id: name, roles: ['learner' as const] })),
+      { id: 'c1', roles: ['client'] },
+    ],
+    quorums: { kind: 'majority' },
+    fastQuorums,
+    ballots: { kind: 'integer' },
+    order: 'total',
+    complete: [...complete],
+    durable: 'before-send',
+    source: { implementation: 'written by hand' },
+    events: events.length,
   };
-  return { id, about, lines: [header, ...events.map(lineOf)], bounds: { acceptors, ballots: 2, values: 3 }, expected, ...(wrong !== undefined && { wrong }) };
+  return {
+    id,
+    about,
+    lines: [header, ...events.map(lineOf)],
+    bounds: { acceptors, ballots: 2, values: 3 },
+    expected,
+    ...(wrong !== undefined && { wrong }),
+  };
 }
 
 /** The step that the reference could not have taken: its leader would not propose, or its acceptor not vote again. */
 function isWrong(mutant: FastMutant, before: Cluster, { action, next }: Transition): boolean {
-  if (action.kind === 'accept') return blockers(fastPaxos(mutant.acceptors, BALLOTS_OF_FAST_MUTANTS, 2), before, action).length > 0;
-  return action.kind === 'vote' && next.acceptors[action.acceptor]!.history.votes.filter(({ ballot }) => ballot === action.ballot).length > 1;
+  if (action.kind === 'accept')
+    return (
+      blockers(fastPaxos(mutant.acceptors, BALLOTS_OF_FAST_MUTANTS, 2), before, action).length > 0
+    );
+  return (
+    action.kind === 'vote' &&
+    next.acceptors[action.acceptor]!.history.votes.filter(({ ballot }) => ballot === action.ballot)
+      .length > 1
+  );
 }
 
 function mutantEntry(mutant: FastMutant): CorpusEntry {
   const protocol = fastWith(mutant, mutant.acceptors, BALLOTS_OF_FAST_MUTANTS, 2);
-  const { start, transitions } = explore(protocol, { symmetry: 'none' }).properties.find(({ name }) => name === 'Agreement')!.run!;
+  const { start, transitions } = explore(protocol, { symmetry: 'none' }).properties.find(
+    ({ name }) => name === 'Agreement',
+  )!.run!;
   const id = `mutant-${mutant.id}`;
-  const steps = transitions.findIndex((transition, at) => isWrong(mutant, transitions[at - 1]?.next ?? start, transition));
-  const line = doubtfulQuorums(protocol.quorums) !== null ? 1 : traceOfRun(protocol, { start, transitions: transitions.slice(0, steps) }).length + 1;
+  const steps = transitions.findIndex((transition, at) =>
+    isWrong(mutant, transitions[at - 1]?.next ?? start, transition),
+  );
+  const line =
+    doubtfulQuorums(protocol.quorums) !== null
+      ? 1
+      : traceOfRun(protocol, { start, transitions: transitions.slice(0, steps) }).length + 1;
   return {
-    id, about: `${mutant.title}; Agreement breaks after ${transitions.length} actions`, lines: traceOfRun(protocol, { start, transitions }, { id, title: mutant.title }),
-    bounds: { acceptors: mutant.acceptors, ballots: BALLOTS_OF_FAST_MUTANTS, values: 2 }, expected: 'unsafe', wrong: { line, rule: mutant.rule! },
+    id,
+    about: `${mutant.title}; Agreement breaks after ${transitions.length} actions`,
+    lines: traceOfRun(protocol, { start, transitions }, { id, title: mutant.title }),
+    bounds: { acceptors: mutant.acceptors, ballots: BALLOTS_OF_FAST_MUTANTS, values: 2 },
+    expected: 'unsafe',
+    wrong: { line, rule: mutant.rule! },
   };
 }
 
-export const fastEntries = (): CorpusEntry[] => [...EXAMPLES.map(entryOf).flatMap((entry) => [entry, perNodeForm(entry, entry.wrong?.rule ?? '') ?? []].flat()), ...FAST_MUTANTS.map(mutantEntry)];
+export const fastEntries = (): CorpusEntry[] => [
+  ...EXAMPLES.map(entryOf).flatMap((entry) =>
+    [entry, perNodeForm(entry, entry.wrong?.rule ?? '') ?? []].flat(),
+  ),
+  ...FAST_MUTANTS.map(mutantEntry),
+];

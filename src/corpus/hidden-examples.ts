@@ -21,7 +21,8 @@ export const HIDDEN_EXAMPLES: readonly HiddenExample[] = [
     lines: ['a2 promise 2 1:y', 'a3 promise 2 1:y', 'a1 promise 2 2:x'],
     line: 4,
     verdict: 'unsafe',
-    because: 'the leader of ballot 2 heard a2 or a3; both voted for y in ballot 1 before they promised ballot 2, and it proposed x; y is chosen, and x can be',
+    because:
+      'the leader of ballot 2 heard a2 or a3; both voted for y in ballot 1 before they promised ballot 2, and it proposed x; y is chosen, and x can be',
   },
   {
     id: 'hidden-votes-decide',
@@ -30,25 +31,39 @@ export const HIDDEN_EXAMPLES: readonly HiddenExample[] = [
     lines: ['p1 accept 1 x', 'l1 decided x', 'p2 accept 3 y'],
     line: 4,
     verdict: 'unsafe',
-    because: 'a quorum voted for x in ballot 1, the only one that proposed it, and the leader of ballot 3 heard one of them; y can be chosen after x',
+    because:
+      'a quorum voted for x in ballot 1, the only one that proposed it, and the leader of ballot 3 heard one of them; y can be chosen after x',
   },
   {
     id: 'hidden-promises-of-a-quorum-named',
     rule: 'accept-has-quorum',
     complete: ['accepted'],
-    lines: ['a1 accepted 2 y', { at: 'p2', kind: 'accept', ballot: 2, value: 'y', quorum: ['a1', 'a2'] }, 'a2 accepted 1 x'],
+    lines: [
+      'a1 accepted 2 y',
+      { at: 'p2', kind: 'accept', ballot: 2, value: 'y', quorum: ['a1', 'a2'] },
+      'a2 accepted 1 x',
+    ],
     line: 4,
     verdict: 'unsafe',
-    because: 'the leader of ballot 2 says that a2 promised it, and a2 votes in ballot 1 afterwards; so may a3, which need not have promised, and then x is chosen, and y can be',
+    because:
+      'the leader of ballot 2 says that a2 promised it, and a2 votes in ballot 1 afterwards; so may a3, which need not have promised, and then x is chosen, and y can be',
   },
   {
     id: 'hidden-promises-forgotten',
     rule: 'accept-has-quorum',
     complete: ['prepare', 'accept', 'accepted'],
-    lines: ['p1 prepare 1', 'p2 accept 2 y', 'a1 accepted 2 y', 'a1 restart none 2:y', 'a2 accepted 2 y', 'a2 restart none 2:y'],
+    lines: [
+      'p1 prepare 1',
+      'p2 accept 2 y',
+      'a1 accepted 2 y',
+      'a1 restart none 2:y',
+      'a2 accepted 2 y',
+      'a2 restart none 2:y',
+    ],
     line: 7,
     order: 'per-node',
     verdict: 'inconclusive',
-    because: 'the leader of ballot 2 heard a1 or a2, before they voted in it, and both say afterwards that they promised nothing; what else was promised is not in the log, nor what that costs',
+    because:
+      'the leader of ballot 2 heard a1 or a2, before they voted in it, and both say afterwards that they promised nothing; what else was promised is not in the log, nor what that costs',
   },
 ];

@@ -17,7 +17,12 @@ export const LOG_BUGS = [
 export type LogBug = (typeof LOG_BUGS)[number];
 
 /** The same where configurations change. */
-export const CONFIGURATION_BUGS = ['goes by the configuration before', 'adopts after it proposed', 'one leader holds another configuration', 'one leader takes it to begin later'] as const;
+export const CONFIGURATION_BUGS = [
+  'goes by the configuration before',
+  'adopts after it proposed',
+  'one leader holds another configuration',
+  'one leader takes it to begin later',
+] as const;
 export type ConfigurationBug = (typeof CONFIGURATION_BUGS)[number];
 
 export interface LogRunOptions {
@@ -33,7 +38,18 @@ export interface LogRunOptions {
 const ACCEPTORS = ['a1', 'a2', 'a3'];
 const LEADERS = ['p1', 'p2'];
 const LEARNERS = ['l1', 'l2'];
-const KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided', 'applied', 'crash', 'restart', 'snapshot', 'propose'];
+const KINDS = [
+  'prepare',
+  'promise',
+  'accept',
+  'accepted',
+  'decided',
+  'applied',
+  'crash',
+  'restart',
+  'snapshot',
+  'propose',
+];
 
 interface Vote {
   readonly ballot: number;
@@ -71,9 +87,22 @@ interface Learner {
 
 /** The header that all runs have. */
 export const logHeader = (title: string, complete: readonly string[] = KINDS): TraceHeader => ({
-  format: 'paxos-trace', version: '1.0', title, profile: 'multi',
-  nodes: [...ACCEPTORS.map((id) => ({ id, roles: ['acceptor' as const] })), ...LEADERS.map((id) => ({ id, roles: ['leader' as const] })), ...LEARNERS.map((id) => ({ id, roles: ['learner' as const] }))],
-  quorums: { kind: 'majority' }, ballots: { kind: 'integer' }, order: 'total', complete: [...complete], durable: 'before-send', noop: 'noop', source: { implementation: 'paxcheck simulation' },
+  format: 'paxos-trace',
+  version: '1.0',
+  title,
+  profile: 'multi',
+  nodes: [
+    ...ACCEPTORS.map((id) => ({ id, roles: ['acceptor' as const] })),
+    ...LEADERS.map((id) => ({ id, roles: ['leader' as const] })),
+    ...LEARNERS.map((id) => ({ id, roles: ['learner' as const] })),
+  ],
+  quorums: { kind: 'majority' },
+  ballots: { kind: 'integer' },
+  order: 'total',
+  complete: [...complete],
+  durable: 'before-send',
+  noop: 'noop',
+  source: { implementation: 'paxcheck simulation' },
 });
 
 /** No configuration has a smaller quorum. */
@@ -82,12 +111,23 @@ const FEWEST = 2;
 const MORE_ACCEPTORS = [...ACCEPTORS, 'a4', 'a5'];
 
 /** The header of runs in which configurations change: five acceptors, of which the first three count at first. */
-export const configuredHeader = (title: string, complete: readonly string[] = [...KINDS, 'configure']): TraceHeader => {
+export const configuredHeader = (
+  title: string,
+  complete: readonly string[] = [...KINDS, 'configure'],
+): TraceHeader => {
   const header = logHeader(title, complete);
   return {
     ...header,
-    nodes: [...MORE_ACCEPTORS.map((id) => ({ id, roles: ['acceptor' as const] })), ...header.nodes.filter(({ roles }) => !roles.includes('acceptor'))],
-    quorums: { kind: 'weighted', weights: Object.fromEntries(MORE_ACCEPTORS.map((id) => [id, ACCEPTORS.includes(id) ? 1 : 0])), phase1: 2, phase2: 2 },
+    nodes: [
+      ...MORE_ACCEPTORS.map((id) => ({ id, roles: ['acceptor' as const] })),
+      ...header.nodes.filter(({ roles }) => !roles.includes('acceptor')),
+    ],
+    quorums: {
+      kind: 'weighted',
+      weights: Object.fromEntries(MORE_ACCEPTORS.map((id) => [id, ACCEPTORS.includes(id) ? 1 : 0])),
+      phase1: 2,
+      phase2: 2,
+    },
   };
 };
 
@@ -95,8 +135,15 @@ class LogRun {
   readonly events: TraceEvent[] = [];
   private readonly names: readonly string[];
   private readonly acceptors: Map<string, Acceptor>;
-  private readonly leaders = new Map(LEADERS.map((id): [string, Leader] => [id, { ballot: 0, from: 0, promises: new Map(), proposed: new Map() }]));
-  private readonly learners = new Map(LEARNERS.map((id): [string, Learner] => [id, { decided: new Map(), next: 0 }]));
+  private readonly leaders = new Map(
+    LEADERS.map((id): [string, Leader] => [
+      id,
+      { ballot: 0, from: 0, promises: new Map(), proposed: new Map() },
+    ]),
+  );
+  private readonly learners = new Map(
+    LEARNERS.map((id): [string, Learner] => [id, { decided: new Map(), next: 0 }]),
+  );
   /** All votes ever cast: slot, ballot and value to acceptors. */
   private readonly tallies = new Map<string, Set<string>>();
   private highest = 0;
@@ -108,7 +155,9 @@ class LogRun {
 
   constructor(private readonly options: LogRunOptions) {
     this.names = options.isConfigured === true ? MORE_ACCEPTORS : ACCEPTORS;
-    this.acceptors = new Map(this.names.map((id) => [id, { promised: 0, votes: new Map(), floor: 0 }]));
+    this.acceptors = new Map(
+      this.names.map((id) => [id, { promised: 0, votes: new Map(), floor: 0 }]),
+    );
   }
 
   private below(n: number): number {
@@ -124,7 +173,19 @@ class LogRun {
   }
 
   step(): void {
-    const choices: (() => void)[] = [() => this.promise(), () => this.promise(), () => this.propose(), () => this.propose(), () => this.vote(), () => this.vote(), () => this.vote(), () => this.vote(), () => this.decide(), () => this.decide(), () => this.apply()];
+    const choices: (() => void)[] = [
+      () => this.promise(),
+      () => this.promise(),
+      () => this.propose(),
+      () => this.propose(),
+      () => this.vote(),
+      () => this.vote(),
+      () => this.vote(),
+      () => this.vote(),
+      () => this.decide(),
+      () => this.decide(),
+      () => this.apply(),
+    ];
     if (this.options.isConfigured === true && this.below(12) === 0) this.configure();
     const roll = this.below(choices.length * 4);
     if (roll === 0 || this.highest === 0) this.prepare();
@@ -136,14 +197,18 @@ class LogRun {
   /** A new configuration, in slots that nobody used; or some node hears of one. */
   private configure(): void {
     const from = Math.max(this.used + 1, this.configurations.at(-1)!.from) + this.below(2);
-    if (this.configurations.length < 4 && from < this.options.slots) this.configurations.push({ from, members: this.some() });
+    if (this.configurations.length < 4 && from < this.options.slots)
+      this.configurations.push({ from, members: this.some() });
     this.adopt(this.pick([...this.names, ...LEADERS, ...LEARNERS]), this.options.slots);
   }
 
   /** Two to four of the acceptors. */
   private some(): string[] {
     const first = this.below(this.names.length);
-    return Array.from({ length: 2 + this.below(3) }, (_, index) => this.names[(first + index) % this.names.length]!).sort();
+    return Array.from(
+      { length: 2 + this.below(3) },
+      (_, index) => this.names[(first + index) % this.names.length]!,
+    ).sort();
   }
 
   /** The node knows the configurations that are in force up to this slot. */
@@ -154,23 +219,35 @@ class LogRun {
       this.adopted.set(at, epoch);
       const others = MORE_ACCEPTORS.filter((id) => !members.includes(id));
       this.events.push({
-        at, kind: 'configure', epoch, quorums: { kind: 'majority' },
+        at,
+        kind: 'configure',
+        epoch,
+        quorums: { kind: 'majority' },
         from: this.has('one leader takes it to begin later') && at === 'p1' ? from + 1 : from,
-        members: this.has('one leader holds another configuration') && at === 'p1' ? others : [...members],
+        members:
+          this.has('one leader holds another configuration') && at === 'p1' ? others : [...members],
       });
     }
   }
 
   private isQuorum(slot: number, acceptors: Iterable<string>): boolean {
     const last = this.configurations.filter(({ from }) => from <= slot).length - 1;
-    const { members } = this.configurations[this.has('goes by the configuration before') ? Math.max(0, last - 1) : last]!;
+    const { members } =
+      this.configurations[
+        this.has('goes by the configuration before') ? Math.max(0, last - 1) : last
+      ]!;
     return [...acceptors].filter((id) => members.includes(id)).length > members.length / 2;
   }
 
   private prepare(): void {
     const at = this.pick(LEADERS);
     const decided = this.learners.get(this.pick(LEARNERS))!.next;
-    this.leaders.set(at, { ballot: (this.highest += 1), from: this.below(decided + 1), promises: new Map(), proposed: new Map() });
+    this.leaders.set(at, {
+      ballot: (this.highest += 1),
+      from: this.below(decided + 1),
+      promises: new Map(),
+      proposed: new Map(),
+    });
     const { ballot, from } = this.leaders.get(at)!;
     this.events.push({ at, kind: 'prepare', ballot, ...(from > 0 && { from }) });
   }
@@ -181,26 +258,48 @@ class LogRun {
     const { ballot, from, promises } = this.leaders.get(to)!;
     if (ballot === 0 || ballot <= acceptor.promised) return;
     if (!this.has('votes below its promise', at) || this.below(2) === 0) acceptor.promised = ballot;
-    const reported = [...acceptor.votes].filter(([slot]) => slot >= from && slot >= acceptor.floor).sort(([one], [other]) => one - other);
-    const votes = this.has('forgets its votes in promises', at) ? [] : this.has('reports only its first vote', at) ? reported.slice(0, 1) : reported;
+    const reported = [...acceptor.votes]
+      .filter(([slot]) => slot >= from && slot >= acceptor.floor)
+      .sort(([one], [other]) => one - other);
+    const votes = this.has('forgets its votes in promises', at)
+      ? []
+      : this.has('reports only its first vote', at)
+        ? reported.slice(0, 1)
+        : reported;
     promises.set(at, { votes: new Map(votes), floor: acceptor.floor });
-    const listed = votes.map(([slot, vote]): ReportedVote => ({ slot, ballot: vote.ballot, value: vote.value }));
-    this.events.push({ at, kind: 'promise', ballot, ...(from > 0 && { from }), ...(acceptor.floor > from && { floor: acceptor.floor }), votes: listed });
+    const listed = votes.map(([slot, vote]): ReportedVote => ({
+      slot,
+      ballot: vote.ballot,
+      value: vote.value,
+    }));
+    this.events.push({
+      at,
+      kind: 'promise',
+      ballot,
+      ...(from > 0 && { from }),
+      ...(acceptor.floor > from && { floor: acceptor.floor }),
+      votes: listed,
+    });
   }
 
   private propose(): void {
     const at = this.pick(LEADERS);
     const { ballot, from, promises, proposed } = this.leaders.get(at)!;
-    if (ballot === 0 || (promises.size < FEWEST && !this.has('leader does not wait for promises'))) return;
+    if (ballot === 0 || (promises.size < FEWEST && !this.has('leader does not wait for promises')))
+      return;
     const floor = Math.max(0, ...[...promises.values()].map((promise) => promise.floor));
     const lowest = this.has('leader uses promises of later slots') ? 0 : Math.max(from, floor);
     const slot = lowest + this.below(Math.max(1, this.options.slots - lowest));
     if (slot >= this.options.slots || proposed.has(slot)) return;
-    if (!this.isQuorum(slot, promises.keys()) && !this.has('leader does not wait for promises')) return;
+    if (!this.isQuorum(slot, promises.keys()) && !this.has('leader does not wait for promises'))
+      return;
     if (!this.has('adopts after it proposed')) this.adopt(at, slot);
-    const reported = [...promises.values()].flatMap(({ votes }) => votes.get(slot) ?? []).sort((one, other) => other.ballot - one.ballot);
+    const reported = [...promises.values()]
+      .flatMap(({ votes }) => votes.get(slot) ?? [])
+      .sort((one, other) => other.ballot - one.ballot);
     const own = this.below(5) === 0 ? 'noop' : `v${(this.fresh += 1)}`;
-    const value = reported.length === 0 || this.has('leader takes its own value') ? own : reported[0]!.value;
+    const value =
+      reported.length === 0 || this.has('leader takes its own value') ? own : reported[0]!.value;
     if (value === own && own !== 'noop') this.events.push({ at, kind: 'propose', value });
     proposed.set(slot, value);
     this.events.push({ at, kind: 'accept', ballot, slot, value });
@@ -212,21 +311,29 @@ class LogRun {
     const to = this.pick(LEADERS);
     const acceptor = this.acceptors.get(at)!;
     const { ballot, proposed } = this.leaders.get(to)!;
-    const open = [...proposed].filter(([slot]) => slot >= acceptor.floor && acceptor.votes.get(slot)?.ballot !== ballot);
+    const open = [...proposed].filter(
+      ([slot]) => slot >= acceptor.floor && acceptor.votes.get(slot)?.ballot !== ballot,
+    );
     if (open.length === 0 || ballot < acceptor.promised) return;
     const [slot, value] = this.pick(open);
     acceptor.promised = ballot;
     acceptor.votes.set(slot, { ballot, value });
     if (isSwallowed) return;
-    const key = this.has('learner counts votes of different ballots') ? `${slot} ${value}` : `${slot} ${ballot} ${value}`;
+    const key = this.has('learner counts votes of different ballots')
+      ? `${slot} ${value}`
+      : `${slot} ${ballot} ${value}`;
     this.tallies.set(key, (this.tallies.get(key) ?? new Set()).add(at));
     this.events.push({ at, kind: 'accepted', ballot, slot, value });
   }
 
   private decide(): void {
-    const chosen = [...this.tallies].filter(([key, voters]) => this.isQuorum(Number(key.split(' ')[0]), voters));
+    const chosen = [...this.tallies].filter(([key, voters]) =>
+      this.isQuorum(Number(key.split(' ')[0]), voters),
+    );
     if (chosen.length === 0) return;
-    const [slot, value] = ((words: string[]) => [Number(words[0]), words.at(-1)!] as const)(this.pick(chosen)[0].split(' '));
+    const [slot, value] = ((words: string[]) => [Number(words[0]), words.at(-1)!] as const)(
+      this.pick(chosen)[0].split(' '),
+    );
     const at = this.pick(LEARNERS);
     const { decided } = this.learners.get(at)!;
     if (decided.has(slot)) return;
@@ -252,14 +359,23 @@ class LogRun {
     if (this.has('loses its votes in a restart', at)) acceptor.votes = new Map();
     const says = this.below(2) === 0;
     if (this.below(2) === 0) this.vote(at, true);
-    this.events.push({ at, kind: 'crash' }, { at, kind: 'restart', ...(says && { promised: acceptor.promised === 0 ? [] : acceptor.promised }) });
+    this.events.push(
+      { at, kind: 'crash' },
+      {
+        at,
+        kind: 'restart',
+        ...(says && { promised: acceptor.promised === 0 ? [] : acceptor.promised }),
+      },
+    );
   }
 
   private trim(): void {
     const at = this.pick(this.names);
     const acceptor = this.acceptors.get(at)!;
     const applied = Math.min(...[...this.learners.values()].map(({ next }) => next));
-    const upto = this.has('trims what is not decided', at) ? this.below(this.options.slots) : this.below(applied + 1) - 1;
+    const upto = this.has('trims what is not decided', at)
+      ? this.below(this.options.slots)
+      : this.below(applied + 1) - 1;
     if (upto < acceptor.floor) return;
     acceptor.floor = upto + 1;
     for (const slot of [...acceptor.votes.keys()]) if (slot <= upto) acceptor.votes.delete(slot);

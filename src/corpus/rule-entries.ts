@@ -15,32 +15,69 @@ import { multiForm, partialForm, perNodeForm } from './rule-forms.js';
 const KINDS = ['prepare', 'promise', 'accept', 'accepted', 'nack', 'decided', 'crash', 'restart'];
 
 /** `1:x` is a vote for x in ballot 1. */
-const votesIn = (words: readonly string[]) => words.map((word) => ({ ballot: Number(word.split(':')[0]), value: word.split(':')[1] ?? '' }));
+const votesIn = (words: readonly string[]) =>
+  words.map((word) => ({ ballot: Number(word.split(':')[0]), value: word.split(':')[1] ?? '' }));
 
 /** One line such as `a1 promise 2 1:x`: node, kind, then what the kind needs. */
 export function eventOf(text: string): TraceEvent {
   const [at = '', kind = '', ...rest] = text.split(' ');
   const ballot = Number(rest[0]);
   switch (kind) {
-    case 'prepare': return { at, kind, ballot };
-    case 'promise': return { at, kind, ballot, votes: votesIn(rest.slice(1)) };
+    case 'prepare':
+      return { at, kind, ballot };
+    case 'promise':
+      return { at, kind, ballot, votes: votesIn(rest.slice(1)) };
     case 'accept':
-    case 'accepted': return { at, kind, ballot, value: rest[1] };
-    case 'nack': return { at, kind, ballot, of: rest[1] === 'accept' ? 'accept' : 'prepare' };
+    case 'accepted':
+      return { at, kind, ballot, value: rest[1] };
+    case 'nack':
+      return { at, kind, ballot, of: rest[1] === 'accept' ? 'accept' : 'prepare' };
     case 'decided':
-    case 'propose': return { at, kind, value: rest[0] };
-    case 'crash': return { at, kind };
-    case 'restart': return { at, kind, promised: rest[0] === 'none' ? [] : ballot, votes: votesIn(rest.slice(1)) };
-    default: throw new Error(`the corpus does not know ${text}`);
+    case 'propose':
+      return { at, kind, value: rest[0] };
+    case 'crash':
+      return { at, kind };
+    case 'restart':
+      return {
+        at,
+        kind,
+        promised: rest[0] === 'none' ? [] : ballot,
+        votes: votesIn(rest.slice(1)),
+      };
+    default:
+      throw new Error(`the corpus does not know ${text}`);
   }
 }
 
-function headerOf(id: string, title: string, events: number, quorums: QuorumRule, complete: readonly string[]): TraceHeader {
+function headerOf(
+  id: string,
+  title: string,
+  events: number,
+  quorums: QuorumRule,
+  complete: readonly string[],
+): TraceHeader {
   const nodes = ['a1', 'a2', 'a3'].map((name) => ({ id: name, roles: ['acceptor' as const] }));
-  const others = [{ id: 'p1', roles: ['leader' as const] }, { id: 'p2', roles: ['leader' as const] }, { id: 'l1', roles: ['learner' as const] }, { id: 'l2', roles: ['learner' as const] }, { id: 'c1', roles: ['client' as const] }];
+  const others = [
+    { id: 'p1', roles: ['leader' as const] },
+    { id: 'p2', roles: ['leader' as const] },
+    { id: 'l1', roles: ['learner' as const] },
+    { id: 'l2', roles: ['learner' as const] },
+    { id: 'c1', roles: ['client' as const] },
+  ];
   return {
-    format: 'paxos-trace', version: '1.0', id, title, profile: 'synod', nodes: [...nodes, ...others], quorums, ballots: { kind: 'integer' },
-    order: 'total', complete: [...complete], durable: 'before-send', source: { implementation: 'written by hand' }, events,
+    format: 'paxos-trace',
+    version: '1.0',
+    id,
+    title,
+    profile: 'synod',
+    nodes: [...nodes, ...others],
+    quorums,
+    ballots: { kind: 'integer' },
+    order: 'total',
+    complete: [...complete],
+    durable: 'before-send',
+    source: { implementation: 'written by hand' },
+    events,
   };
 }
 
@@ -51,25 +88,71 @@ function entry(example: RuleExample, keeps: boolean): CorpusEntry {
   const texts = keeps ? example.keeps : example.breaks;
   const about = keeps ? `keeps ${example.rule}` : `breaks ${example.rule}: ${example.because}`;
   const quorums = (keeps ? example.quorums?.keeps : example.quorums?.breaks) ?? MAJORITY;
-  const lines: [TraceHeader, ...TraceEvent[]] = [headerOf(id, about, texts.length, quorums, example.complete ?? KINDS), ...texts.map(eventOf)];
-  return { id, about, lines, bounds: { acceptors: 3, ballots: 3, values: 2 }, expected: keeps ? 'conforms' : example.verdict, ...(!keeps && example.verdict !== 'conforms' && { wrong: { line: example.line, rule: example.rule } }) };
+  const lines: [TraceHeader, ...TraceEvent[]] = [
+    headerOf(id, about, texts.length, quorums, example.complete ?? KINDS),
+    ...texts.map(eventOf),
+  ];
+  return {
+    id,
+    about,
+    lines,
+    bounds: { acceptors: 3, ballots: 3, values: 2 },
+    expected: keeps ? 'conforms' : example.verdict,
+    ...(!keeps &&
+      example.verdict !== 'conforms' && { wrong: { line: example.line, rule: example.rule } }),
+  };
 }
 
 /** An example as it is, and in its other forms. */
 function entriesOf(example: RuleExample, keeps: boolean): CorpusEntry[] {
   const whole = entry(example, keeps);
   const perNode = perNodeForm(whole, example.rule);
-  return [whole, multiForm(whole), partialForm(whole, example.rule), ...(perNode === null ? [] : [perNode])];
+  return [
+    whole,
+    multiForm(whole),
+    partialForm(whole, example.rule),
+    ...(perNode === null ? [] : [perNode]),
+  ];
 }
 
-export const ruleEntries = (): CorpusEntry[] => [...RULE_EXAMPLES.flatMap((example) => [...entriesOf(example, true), ...entriesOf(example, false)]), ...logEntries(), ...configurationEntries()];
+export const ruleEntries = (): CorpusEntry[] => [
+  ...RULE_EXAMPLES.flatMap((example) => [
+    ...entriesOf(example, true),
+    ...entriesOf(example, false),
+  ]),
+  ...logEntries(),
+  ...configurationEntries(),
+];
 
 /** Where there is no order between nodes, lines have the indices that they need. */
-export function hiddenEntry({ id, rule, complete, lines, line, order, verdict, because }: HiddenExample): CorpusEntry {
+export function hiddenEntry({
+  id,
+  rule,
+  complete,
+  lines,
+  line,
+  order,
+  verdict,
+  because,
+}: HiddenExample): CorpusEntry {
   const about = `breaks ${rule}, by steps that are not in the log: ${because}`;
   const events = lines.map((each) => (typeof each === 'string' ? eventOf(each) : each));
-  const numbered = events.map((event, at): TraceEvent => (order === undefined ? event : { ...event, i: events.slice(0, at).filter((other) => other.at === event.at).length }));
-  return { id, about, lines: [{ ...headerOf(id, about, events.length, MAJORITY, complete), order: order ?? 'total' }, ...numbered], bounds: { acceptors: 3, ballots: 3, values: 2 }, expected: verdict, wrong: { line, rule } };
+  const numbered = events.map((event, at): TraceEvent =>
+    order === undefined
+      ? event
+      : { ...event, i: events.slice(0, at).filter((other) => other.at === event.at).length },
+  );
+  return {
+    id,
+    about,
+    lines: [
+      { ...headerOf(id, about, events.length, MAJORITY, complete), order: order ?? 'total' },
+      ...numbered,
+    ],
+    bounds: { acceptors: 3, ballots: 3, values: 2 },
+    expected: verdict,
+    wrong: { line, rule },
+  };
 }
 
 export const hiddenEntries = (): CorpusEntry[] => HIDDEN_EXAMPLES.map(hiddenEntry);

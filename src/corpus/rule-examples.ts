@@ -28,7 +28,8 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     breaks: [...OPEN_1, ...OPEN_2_FREE, 'a2 accepted 1 x'],
     line: 9,
     verdict: 'unsafe',
-    because: 'a1 may still vote, so that x is chosen in ballot 1, while the promises of ballot 2 leave its leader free to choose y',
+    because:
+      'a1 may still vote, so that x is chosen in ballot 1, while the promises of ballot 2 leave its leader free to choose y',
   },
   {
     rule: 'promise-reports-highest-vote',
@@ -36,7 +37,8 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     breaks: [...CHOSEN_1, 'p2 prepare 2', 'a2 promise 2', 'a3 promise 2'],
     line: 9,
     verdict: 'unsafe',
-    because: 'x is chosen, and a2 hides it from the leader of ballot 2, which may then choose y with a3',
+    because:
+      'x is chosen, and a2 hides it from the leader of ballot 2, which may then choose y with a3',
   },
   {
     rule: 'promise-monotone',
@@ -60,7 +62,8 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     breaks: [...OPEN_1, 'a1 accepted 1 x', 'a2 accepted 1 y', 'a3 accepted 1 y'],
     line: 7,
     verdict: 'unsafe',
-    because: 'the votes that a2 and a3 invent choose y, while ballot 1 was for x and a new leader that hears a1 only of its voters may choose x',
+    because:
+      'the votes that a2 and a3 invent choose y, while ballot 1 was for x and a new leader that hears a1 only of its voters may choose x',
   },
   {
     rule: 'one-vote-per-ballot',
@@ -68,20 +71,45 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     breaks: ['p1 accept 1 x', 'a1 accepted 1 x', 'a2 accepted 1 x', 'a1 accepted 1 y'],
     line: 5,
     verdict: 'unsafe',
-    because: 'x is chosen by a1 and a2, and a1 may now pass its second vote of the ballot on to a new leader as its highest',
+    because:
+      'x is chosen by a1 and a2, and a1 may now pass its second vote of the ballot on to a new leader as its highest',
     complete: ['prepare', 'promise', 'accepted', 'nack', 'decided', 'crash', 'restart'],
   },
   {
     rule: 'vote-monotone',
-    keeps: [...OPEN_1, 'a3 accepted 1 x', 'p2 prepare 2', 'a1 promise 2', 'a2 promise 2', 'p2 accept 2 y', 'a3 accepted 2 y'],
-    breaks: [...OPEN_1, 'p2 prepare 2', 'a1 promise 2', 'a2 promise 2', 'p2 accept 2 y', 'a3 accepted 2 y', 'a3 accepted 1 x'],
+    keeps: [
+      ...OPEN_1,
+      'a3 accepted 1 x',
+      'p2 prepare 2',
+      'a1 promise 2',
+      'a2 promise 2',
+      'p2 accept 2 y',
+      'a3 accepted 2 y',
+    ],
+    breaks: [
+      ...OPEN_1,
+      'p2 prepare 2',
+      'a1 promise 2',
+      'a2 promise 2',
+      'p2 accept 2 y',
+      'a3 accepted 2 y',
+      'a3 accepted 1 x',
+    ],
     line: 11,
     verdict: 'deviates',
-    because: 'a3 promised nothing, and ballot 1 can reach no quorum any more; the vote does no harm as long as a3 keeps its vote in ballot 2',
+    because:
+      'a3 promised nothing, and ballot 1 can reach no quorum any more; the vote does no harm as long as a3 keeps its vote in ballot 2',
   },
   {
     rule: 'restart-remembers',
-    keeps: [...CHOSEN_1, 'a2 crash', 'a2 restart 1 1:x', 'p2 prepare 2', 'a2 promise 2 1:x', 'a3 promise 2'],
+    keeps: [
+      ...CHOSEN_1,
+      'a2 crash',
+      'a2 restart 1 1:x',
+      'p2 prepare 2',
+      'a2 promise 2 1:x',
+      'a3 promise 2',
+    ],
     breaks: [...CHOSEN_1, 'a2 crash', 'a2 restart none', 'p2 prepare 2', 'a3 promise 2'],
     line: 9,
     verdict: 'unsafe',
@@ -109,7 +137,8 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     breaks: ['p1 prepare 1', 'p2 accept 2 y'],
     line: 3,
     verdict: 'deviates',
-    because: 'nobody voted and nobody promised, so that nothing else can be chosen; promises are not logged here',
+    because:
+      'nobody voted and nobody promised, so that nothing else can be chosen; promises are not logged here',
     complete: ['prepare', 'accept', 'accepted', 'nack', 'decided', 'crash', 'restart'],
   },
   {
@@ -118,7 +147,8 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     breaks: [...OPEN_1, 'p1 accept 1 y'],
     line: 6,
     verdict: 'unsafe',
-    because: 'a1 and a2 may vote for x, and an acceptor that gets both proposals has no rule against the second',
+    because:
+      'a1 and a2 may vote for x, and an acceptor that gets both proposals has no rule against the second',
   },
   {
     rule: 'accept-has-quorum',
@@ -126,7 +156,8 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     breaks: [...CHOSEN_1, 'p2 prepare 2', 'a3 promise 2', 'p2 accept 2 y'],
     line: 10,
     verdict: 'unsafe',
-    because: 'x is chosen, and a single promise does not tell the leader of ballot 2, which may choose y',
+    because:
+      'x is chosen, and a single promise does not tell the leader of ballot 2, which may choose y',
   },
   {
     rule: 'accept-takes-highest-vote',
@@ -142,7 +173,8 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     breaks: [...OPEN_1, 'a1 accepted 1 x', ...OPEN_2_FREE, 'l1 decided x'],
     line: 10,
     verdict: 'unsafe',
-    because: 'one vote is no quorum: the leader of ballot 2 is free to choose y after the learner decided x',
+    because:
+      'one vote is no quorum: the leader of ballot 2 is free to choose y after the learner decided x',
   },
   {
     rule: 'agreement',
@@ -169,7 +201,10 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     line: 8,
     verdict: 'unsafe',
     because: 'the value chosen is one that no client proposed',
-    complete: [...['prepare', 'promise', 'accept', 'accepted', 'nack', 'decided', 'crash', 'restart'], 'propose'],
+    complete: [
+      ...['prepare', 'promise', 'accept', 'accepted', 'nack', 'decided', 'crash', 'restart'],
+      'propose',
+    ],
   },
   {
     rule: 'quorums-intersect',
@@ -178,14 +213,26 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     line: 1,
     verdict: 'unsafe',
     because: 'one promise and two votes need not meet in three acceptors',
-    quorums: { keeps: { kind: 'flexible', phase1: 2, phase2: 2 }, breaks: { kind: 'flexible', phase1: 1, phase2: 2 } },
+    quorums: {
+      keeps: { kind: 'flexible', phase1: 2, phase2: 2 },
+      breaks: { kind: 'flexible', phase1: 1, phase2: 2 },
+    },
   },
   {
     rule: 'needless-refusal',
-    keeps: ['p2 prepare 2', 'a1 promise 2', 'a2 promise 2', 'p2 accept 2 y', 'a1 accepted 2 y', 'p1 prepare 1', 'a1 nack 1 prepare'],
+    keeps: [
+      'p2 prepare 2',
+      'a1 promise 2',
+      'a2 promise 2',
+      'p2 accept 2 y',
+      'a1 accepted 2 y',
+      'p1 prepare 1',
+      'a1 nack 1 prepare',
+    ],
     breaks: [...OPEN_1, 'a1 accepted 1 x', 'p2 prepare 2', 'a1 nack 2 prepare'],
     line: 8,
     verdict: 'conforms',
-    because: 'nothing that a1 promised forbids ballot 2; a refusal costs time and nothing else, so that this is a warning',
+    because:
+      'nothing that a1 promised forbids ballot 2; a refusal costs time and nothing else, so that this is a warning',
   },
 ];

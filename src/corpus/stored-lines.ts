@@ -5,16 +5,28 @@ import { validateEvent, validateHeader } from '../trace/wire/validate.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
 import { bytesOf, storedTraces } from './stored-node.js';
 
-export const storedLines = (): { readonly context: TraceContext; readonly lines: readonly string[] }[] =>
+export const storedLines = (): {
+  readonly context: TraceContext;
+  readonly lines: readonly string[];
+}[] =>
   storedTraces().map((stored) => {
     const [first, ...lines] = Buffer.from(bytesOf(stored)).toString().trim().split('\n');
-    return { context: validateHeader(JSON.parse(first!) as Record<string, unknown>, { file: 'log', line: 1 }), lines };
+    return {
+      context: validateHeader(JSON.parse(first!) as Record<string, unknown>, {
+        file: 'log',
+        line: 1,
+      }),
+      lines,
+    };
   });
 
 /** Null if it is refused. */
 export function readSlowly(text: string, context: TraceContext): TraceEvent | null {
   try {
-    return validateEvent(parseLine({ number: 2, text, terminated: true }, 'log'), context, { file: 'log', line: 2 });
+    return validateEvent(parseLine({ number: 2, text, terminated: true }, 'log'), context, {
+      file: 'log',
+      line: 2,
+    });
   } catch {
     return null;
   }

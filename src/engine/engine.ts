@@ -12,7 +12,17 @@ import { namesOf } from '../../model/names.js';
 import type { Cluster, Synod } from '../../model/synod.js';
 import type { Verdict } from '../../model/rules/rules.js';
 import type { Names } from '../../model/words.js';
-import type { ActionCounts, Explored, Glimpse, Limit, Progress, SearchGoal, SearchLimits, SearchOptions, SearchResult } from './search/search.js';
+import type {
+  ActionCounts,
+  Explored,
+  Glimpse,
+  Limit,
+  Progress,
+  SearchGoal,
+  SearchLimits,
+  SearchOptions,
+  SearchResult,
+} from './search/search.js';
 import { Search, added, isOutOfMemory, toItsEnd } from './search/search.js';
 import { sheetsOf } from './sweep/sheets.js';
 import type { Sheets } from './sweep/sheets.js';
@@ -94,17 +104,26 @@ export interface Exploration {
   readonly bytes: number;
 }
 
-const isReduced = ({ reduced }: Space): boolean => reduced !== null && (reduced.prepares || reduced.steps);
+const isReduced = ({ reduced }: Space): boolean =>
+  reduced !== null && (reduced.prepares || reduced.steps);
 const isStep = (property: Property): property is StepInvariant => property.kind === 'step';
 
 /** Explores exhaustively. Throws LimitError if the bounds do not fit into the engine. */
-export function explore(protocol: Synod, options: ExploreOptions = {}, count?: Counting): Exploration {
+export function explore(
+  protocol: Synod,
+  options: ExploreOptions = {},
+  count?: Counting,
+): Exploration {
   const plan = planOf(protocol, options);
   return explorationOf(plan, toItsEnd(exploring(plan, options, { count })));
 }
 
 /** Adds up the states instead of visiting them; null if that is not possible: see count/count.ts, which is larger than all of a small exploration. */
-export type Counting = (space: Space, goal: SearchGoal, maxBytes: number) => Generator<Progress, Explored | null>;
+export type Counting = (
+  space: Space,
+  goal: SearchGoal,
+  maxBytes: number,
+) => Generator<Progress, Explored | null>;
 
 /** States that are searched before a count begins, and before a sweep does: what is known of them is said when that is interrupted. */
 const PROBED = { count: 1 << 8, sweep: 1 << 12 };
@@ -120,17 +139,36 @@ interface Ways extends Pick<SearchOptions, 'save' | 'wantsToSave'> {
 }
 
 /** Searches a little; if that is not the end, counts or sweeps the whole space, and if that is not possible goes on searching. Yields now and then. */
-export function* exploring(plan: Plan, limits: Limits, { count, sweeping = () => sweepingAlone(plan, sheetsFor(plan, limits), limits), ...saving }: Ways = {}): Generator<undefined, Explored> {
+export function* exploring(
+  plan: Plan,
+  limits: Limits,
+  {
+    count,
+    sweeping = () => sweepingAlone(plan, sheetsFor(plan, limits), limits),
+    ...saving
+  }: Ways = {},
+): Generator<undefined, Explored> {
   const search = new Search({ space: plan.space, goal: plan.goal, limits, ...saving });
   const rounds = search.run();
   let glimpse: Glimpse | null = null;
   let untried = maySweep(limits) ? count : undefined;
-  for (let probing = maySweep(limits); ; ) {
+  for (let probing = maySweep(limits); ;) {
     const { done, value } = rounds.next();
-    if (done) return withGlimpse({ result: value, tallies: [search.part], among: (keys, level) => search.part.among(keys, level) }, glimpse);
+    if (done)
+      return withGlimpse(
+        {
+          result: value,
+          tallies: [search.part],
+          among: (keys, level) => search.part.among(keys, level),
+        },
+        glimpse,
+      );
     yield;
     if (untried !== undefined && search.part.stored >= PROBED.count) {
-      const counted = yield* untilInterrupted(untried(plan.space, plan.goal, limits.maxBytes ?? SWEPT_BYTES), limits);
+      const counted = yield* untilInterrupted(
+        untried(plan.space, plan.goal, limits.maxBytes ?? SWEPT_BYTES),
+        limits,
+      );
       if (counted !== null) return counted;
       untried = undefined;
     }
@@ -146,18 +184,33 @@ export function* exploring(plan: Plan, limits: Limits, { count, sweeping = () =>
 function withGlimpse(searched: Explored, glimpse: Glimpse | null): Explored {
   const { result, among } = searched;
   if (glimpse === null || result.limit === null) return searched;
-  const more = glimpse.findings.filter(({ property }) => !result.findings.some((known) => known.property === property));
-  return { ...searched, glimpsed: glimpse.met, result: { ...result, findings: [...result.findings, ...more] }, among: (keys, level) => [...among(keys, level), ...glimpse.among(keys, level)] };
+  const more = glimpse.findings.filter(
+    ({ property }) => !result.findings.some((known) => known.property === property),
+  );
+  return {
+    ...searched,
+    glimpsed: glimpse.met,
+    result: { ...result, findings: [...result.findings, ...more] },
+    among: (keys, level) => [...among(keys, level), ...glimpse.among(keys, level)],
+  };
 }
 
 type Limits = SearchLimits & Pick<ExploreOptions, 'sweep'>;
 
 /** A limit on states is one of a search: it is told how far it came. */
-export const maySweep = ({ sweep, maxStates }: Limits): boolean => sweep !== false && maxStates === undefined;
+export const maySweep = ({ sweep, maxStates }: Limits): boolean =>
+  sweep !== false && maxStates === undefined;
 
-export const sheetsFor = ({ space }: Plan, { maxBytes = SWEPT_BYTES }: SearchLimits): Sheets | null => sheetsOf(space, maxBytes);
+export const sheetsFor = (
+  { space }: Plan,
+  { maxBytes = SWEPT_BYTES }: SearchLimits,
+): Sheets | null => sheetsOf(space, maxBytes);
 
-export function* sweepingAlone(plan: Plan, sheets: Sheets | null, limits: SearchLimits): ReturnType<Sweeping> {
+export function* sweepingAlone(
+  plan: Plan,
+  sheets: Sheets | null,
+  limits: SearchLimits,
+): ReturnType<Sweeping> {
   if (sheets === null) return null;
   const sweep = new Sweep(plan.space, plan.goal, sheets);
   const part = yield* untilInterrupted(sweep.run(), limits);
@@ -165,7 +218,10 @@ export function* sweepingAlone(plan: Plan, sheets: Sheets | null, limits: Search
 }
 
 /** Goes on to the end; null if it was interrupted, or there was no memory left. */
-export function* untilInterrupted<T>(passes: Generator<Progress, T>, { interrupted, progress }: SearchLimits): Generator<undefined, T | null> {
+export function* untilInterrupted<T>(
+  passes: Generator<Progress, T>,
+  { interrupted, progress }: SearchLimits,
+): Generator<undefined, T | null> {
   for (;;) {
     const next = orOutOfMemory(() => passes.next());
     if (next === null) return null;
@@ -199,8 +255,15 @@ export function planOf(protocol: Synod, options: ExploreOptions): Plan {
   const own = propertiesOf(protocol);
   const wanted = asAsked(protocol, options.properties ?? own);
   const asked = lookedAt(protocol, wanted);
-  const space = spaceOf(protocol, symmetryFor(options.symmetry ?? 'full', asked), asked.filter(isStep), options.start, options.reduce);
-  const isLeftOut = (property: Property): boolean => isReduced(space) && (NOT_REDUCIBLE.has(property.name) || !own.includes(property));
+  const space = spaceOf(
+    protocol,
+    symmetryFor(options.symmetry ?? 'full', asked),
+    asked.filter(isStep),
+    options.start,
+    options.reduce,
+  );
+  const isLeftOut = (property: Property): boolean =>
+    isReduced(space) && (NOT_REDUCIBLE.has(property.name) || !own.includes(property));
   const properties = asked.filter((property) => !isLeftOut(property));
   const last = options.until ?? promisesOf(protocol);
   const stopAt = (name: string): boolean => options.exhaust !== true && last.includes(name);
@@ -208,10 +271,21 @@ export function planOf(protocol: Synod, options: ExploreOptions): Plan {
 }
 
 /** What is to be said about it. */
-export function explorationOf({ space, goal, wanted }: Plan, { result, tallies, among, glimpsed = 0 }: Explored): Exploration {
+export function explorationOf(
+  { space, goal, wanted }: Plan,
+  { result, tallies, among, glimpsed = 0 }: Explored,
+): Exploration {
   const properties = withOwn(space.protocol, wanted)
-    .filter((property) => wanted.includes(property) || result.findings.some((finding) => finding.property === property.name))
-    .map((property) => (goal.properties.includes(property) ? resultOf(space, result, property, among) : { name: property.name, kind: property.kind, holds: null }));
+    .filter(
+      (property) =>
+        wanted.includes(property) ||
+        result.findings.some((finding) => finding.property === property.name),
+    )
+    .map((property) =>
+      goal.properties.includes(property)
+        ? resultOf(space, result, property, among)
+        : { name: property.name, kind: property.kind, holds: null },
+    );
   const counts = added(tallies.map(({ counts: part }) => part));
   const actions = actionCounts(space, counts);
   return {
@@ -234,15 +308,30 @@ export function explorationOf({ space, goal, wanted }: Plan, { result, tallies, 
 }
 
 function actionCounts({ inputs }: Space, counts: Float64Array): ActionCounts {
-  const actions: ActionCounts = { prepare: counts.at(-2)!, promise: 0, accept: counts.at(-1)!, vote: 0, crash: 0, act: 0 };
-  inputs.actions.forEach(({ kind }, input) => (actions[kind] = (actions[kind] ?? 0) + counts[input]!));
+  const actions: ActionCounts = {
+    prepare: counts.at(-2)!,
+    promise: 0,
+    accept: counts.at(-1)!,
+    vote: 0,
+    crash: 0,
+    act: 0,
+  };
+  inputs.actions.forEach(
+    ({ kind }, input) => (actions[kind] = (actions[kind] ?? 0) + counts[input]!),
+  );
   return actions;
 }
 
-function resultOf(space: Space, result: SearchResult, property: Property, among: Among): PropertyResult {
+function resultOf(
+  space: Space,
+  result: SearchResult,
+  property: Property,
+  among: Among,
+): PropertyResult {
   const { name, kind } = property;
   const finding = result.findings.find((candidate) => candidate.property === name);
-  if (kind === 'possibility') return { name, kind, holds: finding !== undefined ? true : result.complete ? false : null };
+  if (kind === 'possibility')
+    return { name, kind, holds: finding !== undefined ? true : result.complete ? false : null };
   if (finding === undefined) return { name, kind, holds: result.complete ? true : null };
   const found = runTo(space, among, finding);
   const run = tidy(space.protocol, isReduced(space) ? needed(space, found, property) : found);
@@ -250,22 +339,37 @@ function resultOf(space: Space, result: SearchResult, property: Property, among:
 }
 
 /** Without the prepares that it does not need, and whatever only they made useful. */
-function needed(space: Space, { start, transitions }: Run, property: StateInvariant | StepInvariant): Run {
+function needed(
+  space: Space,
+  { start, transitions }: Run,
+  property: StateInvariant | StepInvariant,
+): Run {
   const actions = transitions.map(({ action }) => action);
   return replay(space, start, shortened(space.protocol, start, actions, property));
 }
 
 /** What is wrong at the end of a run that breaks the property. */
-export function becauseOf(protocol: Synod, property: Property, run: Run, names: Names = namesOf(protocol)): string {
+export function becauseOf(
+  protocol: Synod,
+  property: Property,
+  run: Run,
+  names: Names = namesOf(protocol),
+): string {
   const last = run.transitions.at(-1);
   if (property.kind === 'state') return property.because(protocol, last?.next ?? run.start, names);
-  if (property.kind === 'step' && last !== undefined) return property.because(run.transitions.at(-2)?.next ?? run.start, last, names);
+  if (property.kind === 'step' && last !== undefined)
+    return property.because(run.transitions.at(-2)?.next ?? run.start, last, names);
   return '';
 }
 
-function verdictOf(protocol: Synod, result: SearchResult, properties: readonly PropertyResult[]): Verdict {
+function verdictOf(
+  protocol: Synod,
+  result: SearchResult,
+  properties: readonly PropertyResult[],
+): Verdict {
   const promised = promisesOf(protocol);
-  if (properties.some(({ name, holds }) => holds === false && promised.includes(name))) return 'unsafe';
+  if (properties.some(({ name, holds }) => holds === false && promised.includes(name)))
+    return 'unsafe';
   if (!result.complete) return 'inconclusive';
   return properties.some(({ holds }) => holds === false) ? 'deviates' : 'conforms';
 }

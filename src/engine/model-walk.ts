@@ -10,7 +10,11 @@ import type { WalkOptions, Walked } from './walked.js';
 /** States are kept as text here. */
 const MAX_DISTINCT = 50_000;
 
-export function walkInModel(protocol: Synod, properties: readonly Property[], options: WalkOptions): Walked {
+export function walkInModel(
+  protocol: Synod,
+  properties: readonly Property[],
+  options: WalkOptions,
+): Walked {
   const { runs, depth, seed, exhaust, maxDistinct = MAX_DISTINCT, interrupted, progress } = options;
   const all = actionsOf(protocol);
   // Whether a crash can change anything is known only once one has.
@@ -18,11 +22,22 @@ export function walkInModel(protocol: Synod, properties: readonly Property[], op
   const found = new Map<Property, { walk: number; actions: readonly Action[] }>();
   const seen = new Set<string>();
   const counts = { walks: 0, steps: 0, longest: 0, limit: null as Walked['limit'] };
-  const isOver = (): boolean => (counts.limit ??= interrupted?.() ?? null) !== null || (exhaust !== true && [...found.keys()].some(({ name }) => promisesOf(protocol).includes(name)));
-  const look = (cluster: Cluster, path: readonly Action[], last?: readonly [Cluster, Transition]): void => {
+  const isOver = (): boolean =>
+    (counts.limit ??= interrupted?.() ?? null) !== null ||
+    (exhaust !== true && [...found.keys()].some(({ name }) => promisesOf(protocol).includes(name)));
+  const look = (
+    cluster: Cluster,
+    path: readonly Action[],
+    last?: readonly [Cluster, Transition],
+  ): void => {
     if (seen.size < maxDistinct) seen.add(JSON.stringify(cluster));
-    const shows = (property: Property): boolean => (property.kind === 'step' ? last !== undefined && !property.holds(...last) : property.holds(protocol, cluster) === (property.kind === 'possibility'));
-    for (const property of properties) if (!found.has(property) && shows(property)) found.set(property, { walk: counts.walks, actions: [...path] });
+    const shows = (property: Property): boolean =>
+      property.kind === 'step'
+        ? last !== undefined && !property.holds(...last)
+        : property.holds(protocol, cluster) === (property.kind === 'possibility');
+    for (const property of properties)
+      if (!found.has(property) && shows(property))
+        found.set(property, { walk: counts.walks, actions: [...path] });
   };
   while (counts.walks < runs && !isOver()) {
     const random = randomNumbers(seed, ++counts.walks);
@@ -41,16 +56,27 @@ export function walkInModel(protocol: Synod, properties: readonly Property[], op
     counts.longest = Math.max(counts.longest, path.length);
     progress?.({ ...counts, distinct: seen.size });
   }
-  return { ...counts, found, taken, distinct: { count: seen.size, exact: seen.size < maxDistinct } };
+  return {
+    ...counts,
+    found,
+    taken,
+    distinct: { count: seen.size, exact: seen.size < maxDistinct },
+  };
 }
 
 /** One of the steps that change the state, each as likely; null if there is none. */
-function anyChange(protocol: Synod, cluster: Cluster, actions: readonly Action[], random: RandomNumbers): Transition | null {
-  for (const left = [...actions]; left.length > 0; ) {
+function anyChange(
+  protocol: Synod,
+  cluster: Cluster,
+  actions: readonly Action[],
+  random: RandomNumbers,
+): Transition | null {
+  for (const left = [...actions]; left.length > 0;) {
     const action = left.splice(below(random, left.length), 1)[0]!;
     if (!isEnabled(protocol, cluster, action)) continue;
     const step = take(protocol, cluster, action);
-    const concerned = ({ prepares, accepts, acceptors }: Cluster): string => JSON.stringify('acceptor' in action ? acceptors[action.acceptor] : [prepares, accepts]);
+    const concerned = ({ prepares, accepts, acceptors }: Cluster): string =>
+      JSON.stringify('acceptor' in action ? acceptors[action.acceptor] : [prepares, accepts]);
     if (concerned(step.next) !== concerned(cluster)) return step;
   }
   return null;

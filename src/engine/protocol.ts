@@ -22,7 +22,12 @@ export interface ProtocolExploration<S, A> {
   /** True if every state was seen. */
   readonly complete: boolean;
   /** `holds` is null where nothing is known. `run`: a shortest one that breaks it, or that shows a possibility. */
-  readonly properties: readonly { readonly name: string; readonly kind: Claim<S, A>['kind']; readonly holds: boolean | null; readonly run?: ProtocolRun<S, A> }[];
+  readonly properties: readonly {
+    readonly name: string;
+    readonly kind: Claim<S, A>['kind'];
+    readonly holds: boolean | null;
+    readonly run?: ProtocolRun<S, A>;
+  }[];
 }
 
 /** States that are checked to be plain data, and to have names that may be exchanged. */
@@ -36,7 +41,10 @@ const CHECKED = 200;
  * const clock = { initial: 0, next: (hour) => [{ action: 'tick', next: (hour + 1) % 12 }], properties: [{ name: 'Hour', kind: 'state', holds: (hour) => hour < 12 }] };
  * exploreProtocol(clock).distinct; // 12
  */
-export function exploreProtocol<S, A>(protocol: Protocol<S, A>, { maxStates = 1_000_000 }: { readonly maxStates?: number } = {}): ProtocolExploration<S, A> {
+export function exploreProtocol<S, A>(
+  protocol: Protocol<S, A>,
+  { maxStates = 1_000_000 }: { readonly maxStates?: number } = {},
+): ProtocolExploration<S, A> {
   const classOf = classBy(protocol.exchanges ?? []);
   return exploreClasses(protocol, classOf, maxStates, (state, known) => {
     if (known > CHECKED) return;
@@ -52,7 +60,12 @@ interface Origin {
 }
 
 /** The same, where the caller says which states count as one. `visit` is told each new state, and how many there are. */
-export function exploreClasses<S, A>(protocol: Protocol<S, A>, classOf: (state: S) => string, maxStates: number, visit: (state: S, known: number) => void = () => undefined): ProtocolExploration<S, A> {
+export function exploreClasses<S, A>(
+  protocol: Protocol<S, A>,
+  classOf: (state: S) => string,
+  maxStates: number,
+  visit: (state: S, known: number) => void = () => undefined,
+): ProtocolExploration<S, A> {
   const { initial, next, properties } = protocol;
   const seen = new Set<string>();
   const origins: Origin[] = [];
@@ -62,7 +75,13 @@ export function exploreClasses<S, A>(protocol: Protocol<S, A>, classOf: (state: 
     if (known === seen.add(classOf(state)).size) return false;
     origins.push(origin);
     visit(state, seen.size);
-    for (const claim of properties) if (claim.kind !== 'step' && !found.has(claim) && claim.holds(state) === (claim.kind === 'possibility')) found.set(claim, origin);
+    for (const claim of properties)
+      if (
+        claim.kind !== 'step' &&
+        !found.has(claim) &&
+        claim.holds(state) === (claim.kind === 'possibility')
+      )
+        found.set(claim, origin);
     return true;
   };
   meet(initial, { before: -1, choice: 0 });
@@ -75,7 +94,9 @@ export function exploreClasses<S, A>(protocol: Protocol<S, A>, classOf: (state: 
       for (const [choice, step] of next(state).entries()) {
         const origin = { before: first + at, choice };
         if (JSON.stringify(step.next) !== text) transitions++;
-        for (const claim of properties) if (claim.kind === 'step' && !found.has(claim) && !claim.holds(state, step)) found.set(claim, origin);
+        for (const claim of properties)
+          if (claim.kind === 'step' && !found.has(claim) && !claim.holds(state, step))
+            found.set(claim, origin);
         if (meet(step.next, origin)) following.push(step.next);
       }
     }
@@ -86,23 +107,40 @@ export function exploreClasses<S, A>(protocol: Protocol<S, A>, classOf: (state: 
   const results = properties.map((claim) => {
     const { name, kind } = claim;
     const origin = found.get(claim);
-    if (origin === undefined) return { name, kind, holds: complete ? kind !== 'possibility' : null };
+    if (origin === undefined)
+      return { name, kind, holds: complete ? kind !== 'possibility' : null };
     return { name, kind, holds: kind === 'possibility', run: runTo(protocol, origins, origin) };
   });
-  return { verdict: verdictOf(results, complete), distinct: seen.size, depth, transitions, complete, properties: results };
+  return {
+    verdict: verdictOf(results, complete),
+    distinct: seen.size,
+    depth,
+    transitions,
+    complete,
+    properties: results,
+  };
 }
 
-function verdictOf(results: readonly { readonly kind: string; readonly holds: boolean | null }[], complete: boolean): Verdict {
+function verdictOf(
+  results: readonly { readonly kind: string; readonly holds: boolean | null }[],
+  complete: boolean,
+): Verdict {
   if (results.some(({ kind, holds }) => holds === false && kind !== 'possibility')) return 'unsafe';
   if (!complete) return 'inconclusive';
   return results.some(({ holds }) => holds === false) ? 'deviates' : 'conforms';
 }
 
 /** Takes the steps again that led there. */
-function runTo<S, A>({ initial, next }: Protocol<S, A>, origins: readonly Origin[], last: Origin): ProtocolRun<S, A> {
+function runTo<S, A>(
+  { initial, next }: Protocol<S, A>,
+  origins: readonly Origin[],
+  last: Origin,
+): ProtocolRun<S, A> {
   const choices: number[] = [];
-  for (let origin = last; origin.before >= 0; origin = origins[origin.before]!) choices.unshift(origin.choice);
+  for (let origin = last; origin.before >= 0; origin = origins[origin.before]!)
+    choices.unshift(origin.choice);
   const transitions: ProtocolStep<S, A>[] = [];
-  for (const choice of choices) transitions.push(next(transitions.at(-1)?.next ?? initial)[choice]!);
+  for (const choice of choices)
+    transitions.push(next(transitions.at(-1)?.next ?? initial)[choice]!);
   return { start: initial, transitions };
 }

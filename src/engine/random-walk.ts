@@ -56,16 +56,28 @@ export interface WalkResult extends Omit<Walked, 'taken' | 'found'> {
 /** Walks at random, each step equally likely among those that change the state. Throws LimitError if the bounds do not fit into the engine. */
 export function walk(protocol: Synod, options: WalkOptions): WalkResult {
   const asked = lookedAt(protocol, asAsked(protocol, options.properties ?? propertiesOf(protocol)));
-  const { taken, found, ...counts } = isLongLog(protocol) ? walkInModel(protocol, asked, options) : new Walker(protocol, asked, options).walkAll();
+  const { taken, found, ...counts } = isLongLog(protocol)
+    ? walkInModel(protocol, asked, options)
+    : new Walker(protocol, asked, options).walkAll();
   const actions: ActionCounts = { prepare: 0, promise: 0, accept: 0, vote: 0, crash: 0, act: 0 };
   for (const [{ kind }, times] of taken) actions[kind] = (actions[kind] ?? 0) + times;
   const properties = asked.map((property) => resultOf(protocol, found, property));
-  const isUnsafe = properties.some(({ name, holds }) => holds === false && promisesOf(protocol).includes(name));
-  return { verdict: isUnsafe ? 'unsafe' : 'inconclusive', ...counts, actions, kinds: taken.size, never: [...taken.keys()].filter((action) => taken.get(action) === 0), properties };
+  const isUnsafe = properties.some(
+    ({ name, holds }) => holds === false && promisesOf(protocol).includes(name),
+  );
+  return {
+    verdict: isUnsafe ? 'unsafe' : 'inconclusive',
+    ...counts,
+    actions,
+    kinds: taken.size,
+    never: [...taken.keys()].filter((action) => taken.get(action) === 0),
+    properties,
+  };
 }
 
 /** An acceptor can have voted in so many ways that its table would take many seconds. */
-const isLongLog = ({ slots, ballots, values }: Synod): boolean => slots !== undefined && (values / slots + 1) ** (slots * ballots) * 2 ** ballots > 50_000;
+const isLongLog = ({ slots, ballots, values }: Synod): boolean =>
+  slots !== undefined && (values / slots + 1) ** (slots * ballots) * 2 ** ballots > 50_000;
 
 /** Steps between two questions whether to go on. */
 const PAUSE = 1024;
@@ -75,7 +87,10 @@ class Walker implements Visitor {
   steps = 0;
   longest = 0;
   readonly space: Space;
-  readonly found = new Map<Property, { readonly walk: number; readonly actions: readonly Action[] }>();
+  readonly found = new Map<
+    Property,
+    { readonly walk: number; readonly actions: readonly Action[] }
+  >();
   /** The states seen in any run, up to a number. */
   readonly seen: StateTable;
   readonly most: number;
@@ -99,28 +114,56 @@ class Walker implements Visitor {
   private ended = false;
   limit: Limit | null = null;
 
-  constructor(protocol: Synod, private readonly properties: readonly Property[], private readonly options: WalkOptions) {
-    const steps = this.properties.filter((property): property is StepInvariant => property.kind === 'step');
+  constructor(
+    protocol: Synod,
+    private readonly properties: readonly Property[],
+    private readonly options: WalkOptions,
+  ) {
+    const steps = this.properties.filter(
+      (property): property is StepInvariant => property.kind === 'step',
+    );
     this.space = spaceOf(protocol, 'none', steps);
     const { inputs, tables, start } = this.space;
     this.rows = start.rows.slice();
     this.sentBits = inputs.ballots + inputs.proposals.length;
     this.width = inputs.actions.length;
     const codes = this.sentBits + tables.length * this.width;
-    [this.codes, this.rowsAfter, this.counts] = [new Int32Array(codes), new Int32Array(codes), new Float64Array(codes)];
-    this.possible = Array.from({ length: codes }, (_, code) => code).filter((code) => this.canChange(code));
-    this.layout = layoutOf(this.sentBits, tables.map(({ rows }) => rows.length));
+    [this.codes, this.rowsAfter, this.counts] = [
+      new Int32Array(codes),
+      new Int32Array(codes),
+      new Float64Array(codes),
+    ];
+    this.possible = Array.from({ length: codes }, (_, code) => code).filter((code) =>
+      this.canChange(code),
+    );
+    this.layout = layoutOf(
+      this.sentBits,
+      tables.map(({ rows }) => rows.length),
+    );
     this.most = options.maxDistinct ?? 2_000_000;
     this.seen = new StateTable(this.layout.words, false);
     this.key = new Uint32Array(this.layout.words);
-    this.open = this.properties.flatMap((property) => (property.kind === 'step' ? [] : [{ property, check: checkOf(this.space, property) }])).filter(({ check }) => check !== ALWAYS);
+    this.open = this.properties
+      .flatMap((property) =>
+        property.kind === 'step' ? [] : [{ property, check: checkOf(this.space, property) }],
+      )
+      .filter(({ check }) => check !== ALWAYS);
     this.openSteps = steps.map((property, k) => ({ property, bit: 1 << k }));
   }
 
   walkAll(): Walked {
-    while (this.mayGoOn() && !this.ended && this.walks < this.options.runs) this.walkOnce(randomNumbers(this.options.seed, ++this.walks));
+    while (this.mayGoOn() && !this.ended && this.walks < this.options.runs)
+      this.walkOnce(randomNumbers(this.options.seed, ++this.walks));
     const { walks, steps, longest, limit, found, seen, most } = this;
-    return { walks, steps, longest, limit, found, distinct: { count: seen.size, exact: seen.size < most }, taken: new Map(this.possible.map((code) => [this.actionFor(code), this.counts[code]!])) };
+    return {
+      walks,
+      steps,
+      longest,
+      limit,
+      found,
+      distinct: { count: seen.size, exact: seen.size < most },
+      taken: new Map(this.possible.map((code) => [this.actionFor(code), this.counts[code]!])),
+    };
   }
 
   private walkOnce(random: RandomNumbers): void {
@@ -161,28 +204,48 @@ class Walker implements Visitor {
   /** Looks at the state, unless it was seen before: what it breaks is known then. */
   private look(): void {
     pack(this.layout, this.sent, this.rows, this.key);
-    if (this.seen.size >= this.most ? this.seen.tagOf(this.key) !== 0 : this.seen.addAll(this.key, 1, 1, this.fresh) === 0) return;
-    for (const { property, check } of this.open) if (check(this.sent, this.rows) === (property.kind === 'possibility')) this.note(property, this.path);
+    if (
+      this.seen.size >= this.most
+        ? this.seen.tagOf(this.key) !== 0
+        : this.seen.addAll(this.key, 1, 1, this.fresh) === 0
+    )
+      return;
+    for (const { property, check } of this.open)
+      if (check(this.sent, this.rows) === (property.kind === 'possibility'))
+        this.note(property, this.path);
     this.open = this.open.filter(({ property }) => !this.found.has(property));
   }
 
   /** Looks at all steps that could be taken next, those that change nothing included. */
   private lookAtSteps(): void {
     if (this.openSteps.length === 0) return;
-    const { tables, inputs: { spontaneous } } = this.space;
+    const {
+      tables,
+      inputs: { spontaneous },
+    } = this.space;
     for (let a = 0; a < tables.length; a++) {
-      for (let inputs = tables[a]!.broken[this.rows[a]!]! & (this.sent | spontaneous); inputs !== 0; inputs &= inputs - 1) {
+      for (
+        let inputs = tables[a]!.broken[this.rows[a]!]! & (this.sent | spontaneous);
+        inputs !== 0;
+        inputs &= inputs - 1
+      ) {
         const input = lowestBit(inputs);
         const breaks = tables[a]!.breaks[this.rows[a]! * this.width + input]!;
-        for (const { property, bit } of this.openSteps) if ((breaks & bit) !== 0) this.note(property, [...this.path, this.sentBits + a * this.width + input]);
+        for (const { property, bit } of this.openSteps)
+          if ((breaks & bit) !== 0)
+            this.note(property, [...this.path, this.sentBits + a * this.width + input]);
         this.openSteps = this.openSteps.filter(({ property }) => !this.found.has(property));
       }
     }
   }
 
   private note(property: Property, path: readonly number[]): void {
-    this.found.set(property, { walk: this.walks, actions: path.map((code) => this.actionFor(code)) });
-    if (promisesOf(this.space.protocol).includes(property.name) && this.options.exhaust !== true) this.ended = true;
+    this.found.set(property, {
+      walk: this.walks,
+      actions: path.map((code) => this.actionFor(code)),
+    });
+    if (promisesOf(this.space.protocol).includes(property.name) && this.options.exhaust !== true)
+      this.ended = true;
   }
 
   private mayGoOn(): boolean {
@@ -193,12 +256,19 @@ class Walker implements Visitor {
 
   actionFor(code: number): Action {
     const local = code - this.sentBits;
-    return local < 0 ? leaderAction(this.space, code) : actionOf(this.space, Math.floor(local / this.width), local % this.width);
+    return local < 0
+      ? leaderAction(this.space, code)
+      : actionOf(this.space, Math.floor(local / this.width), local % this.width);
   }
 
   private canChange(code: number): boolean {
     const local = code - this.sentBits;
-    return local < 0 || this.space.tables[Math.floor(local / this.width)]!.changes.some((mask) => ((mask >>> (local % this.width)) & 1) === 1);
+    return (
+      local < 0 ||
+      this.space.tables[Math.floor(local / this.width)]!.changes.some(
+        (mask) => ((mask >>> (local % this.width)) & 1) === 1,
+      )
+    );
   }
 }
 

@@ -8,7 +8,10 @@ import { LOG_MUTANTS, logMutantNamed, logWith } from '../../model/mutants/log-mu
 import type { Mutant } from '../../model/mutants/mutant.js';
 import { MUTANTS, mutantNamed } from '../../model/mutants/mutants.js';
 import { REGISTER_MUTANTS, registerWith } from '../../model/mutants/register-mutants.js';
-import { RECONFIGURATION_MUTANTS, reconfigurationWith } from '../../model/mutants/reconfiguration-mutants.js';
+import {
+  RECONFIGURATION_MUTANTS,
+  reconfigurationWith,
+} from '../../model/mutants/reconfiguration-mutants.js';
 import type { Quorums } from '../../model/quorum.js';
 import { reconfiguration } from '../../model/reconfiguration.js';
 import { register } from '../../model/register.js';
@@ -42,7 +45,15 @@ export interface Recipe {
 }
 
 /** The known bugs of a protocol. */
-export const mutantsOf = (protocol?: Relative): readonly Mutant[] => (protocol === undefined ? MUTANTS : { register: REGISTER_MUTANTS, multi: LOG_MUTANTS, fast: FAST_MUTANTS, reconfiguration: RECONFIGURATION_MUTANTS }[protocol]);
+export const mutantsOf = (protocol?: Relative): readonly Mutant[] =>
+  protocol === undefined
+    ? MUTANTS
+    : {
+        register: REGISTER_MUTANTS,
+        multi: LOG_MUTANTS,
+        fast: FAST_MUTANTS,
+        reconfiguration: RECONFIGURATION_MUTANTS,
+      }[protocol];
 
 /** Throws if nobody knows the mutant. */
 function known<M extends Mutant>(id: string, mutant: M | undefined): M {
@@ -50,25 +61,73 @@ function known<M extends Mutant>(id: string, mutant: M | undefined): M {
   return mutant;
 }
 
-export function protocolOf({ protocol, mutant, acceptors, ballots, slots = 1, window = 1, values, quorums }: Recipe): Synod {
+export function protocolOf({
+  protocol,
+  mutant,
+  acceptors,
+  ballots,
+  slots = 1,
+  window = 1,
+  values,
+  quorums,
+}: Recipe): Synod {
   const parts = quorums === undefined ? {} : { quorums };
   switch (protocol) {
     case 'register':
-      return mutant === undefined ? register(acceptors, ballots, parts) : registerWith(known(mutant, REGISTER_MUTANTS.find(({ id }) => id === mutant)), acceptors, ballots, parts);
+      return mutant === undefined
+        ? register(acceptors, ballots, parts)
+        : registerWith(
+            known(
+              mutant,
+              REGISTER_MUTANTS.find(({ id }) => id === mutant),
+            ),
+            acceptors,
+            ballots,
+            parts,
+          );
     case 'multi':
-      return mutant === undefined ? log(acceptors, ballots, slots, values, parts) : logWith(known(mutant, logMutantNamed(mutant)), acceptors, ballots, slots, values, parts);
+      return mutant === undefined
+        ? log(acceptors, ballots, slots, values, parts)
+        : logWith(known(mutant, logMutantNamed(mutant)), acceptors, ballots, slots, values, parts);
     case 'fast':
-      return mutant === undefined ? fastPaxos(acceptors, ballots, values, parts) : fastWith(known(mutant, FAST_MUTANTS.find(({ id }) => id === mutant)), acceptors, ballots, values, parts);
+      return mutant === undefined
+        ? fastPaxos(acceptors, ballots, values, parts)
+        : fastWith(
+            known(
+              mutant,
+              FAST_MUTANTS.find(({ id }) => id === mutant),
+            ),
+            acceptors,
+            ballots,
+            values,
+            parts,
+          );
     case 'reconfiguration':
-      return mutant === undefined ? reconfiguration(acceptors, ballots, slots, values, { window }) : reconfigurationWith(known(mutant, RECONFIGURATION_MUTANTS.find(({ id }) => id === mutant)), acceptors, ballots, slots, values, window);
+      return mutant === undefined
+        ? reconfiguration(acceptors, ballots, slots, values, { window })
+        : reconfigurationWith(
+            known(
+              mutant,
+              RECONFIGURATION_MUTANTS.find(({ id }) => id === mutant),
+            ),
+            acceptors,
+            ballots,
+            slots,
+            values,
+            window,
+          );
     default:
-      return mutant === undefined ? synod(acceptors, ballots, values, parts) : synodWith(known(mutant, mutantNamed(mutant)), acceptors, ballots, values, parts);
+      return mutant === undefined
+        ? synod(acceptors, ballots, values, parts)
+        : synodWith(known(mutant, mutantNamed(mutant)), acceptors, ballots, values, parts);
   }
 }
 
 export function optionsOf({ properties, symmetry, exhaust, reduce }: Recipe): ExploreOptions {
   return {
-    ...(properties !== undefined && { properties: properties.flatMap((name) => propertyNamed(name) ?? []) }),
+    ...(properties !== undefined && {
+      properties: properties.flatMap((name) => propertyNamed(name) ?? []),
+    }),
     ...(symmetry !== undefined && { symmetry }),
     ...(exhaust !== undefined && { exhaust }),
     ...(reduce !== undefined && { reduce }),

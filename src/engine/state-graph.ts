@@ -50,7 +50,8 @@ export function graphOf(space: Space, { maxStates = MAX_GRAPH_STATES }: GraphLim
   for (let from = 0; from < found.states.length; from++) {
     const { sent, rows } = found.places[from]!;
     const level = found.states[from]!.level + 1;
-    for (const next of successorsOf(space, sent, rows)) edges.push({ from, to: found.idOf(next, level), action: next.action });
+    for (const next of successorsOf(space, sent, rows))
+      edges.push({ from, to: found.idOf(next, level), action: next.action });
   }
   return { protocol: space.protocol, merged: space.canonical.applied, states: found.states, edges };
 }
@@ -59,10 +60,18 @@ class FoundStates {
   readonly states: GraphState[] = [];
   readonly places: Place[] = [];
   private readonly ids = new Map<string, number>();
-  private readonly checks: readonly { readonly name: string; readonly holds: ReturnType<typeof checkOf> }[];
+  private readonly checks: readonly {
+    readonly name: string;
+    readonly holds: ReturnType<typeof checkOf>;
+  }[];
 
-  constructor(private readonly space: Space, private readonly maxStates: number) {
-    this.checks = propertiesOf(space.protocol).flatMap((property) => (property.kind === 'state' ? [{ name: property.name, holds: checkOf(space, property) }] : []));
+  constructor(
+    private readonly space: Space,
+    private readonly maxStates: number,
+  ) {
+    this.checks = propertiesOf(space.protocol).flatMap((property) =>
+      property.kind === 'state' ? [{ name: property.name, holds: checkOf(space, property) }] : [],
+    );
   }
 
   /** The number of the state that this place is, up to renaming; a new one if it was not met before. */
@@ -73,7 +82,12 @@ class FoundStates {
     const known = this.ids.get(text);
     if (known !== undefined) return known;
     const id = this.states.length;
-    if (id >= this.maxStates) throw new LimitError('GRAPH_TOO_LARGE', `the graph has more than ${this.maxStates} states`, 'use fewer acceptors, ballots or values, or merge states up to renaming (full symmetry)');
+    if (id >= this.maxStates)
+      throw new LimitError(
+        'GRAPH_TOO_LARGE',
+        `the graph has more than ${this.maxStates} states`,
+        'use fewer acceptors, ballots or values, or merge states up to renaming (full symmetry)',
+      );
     this.ids.set(text, id);
     this.add(id, level, placeAt(this.space, key));
     return id;

@@ -18,7 +18,11 @@ export interface WalkOptions {
   /** Asked now and then; says why to end, if so. */
   readonly interrupted?: () => Limit | null;
   /** Told now and then. */
-  readonly progress?: (progress: { readonly walks: number; readonly steps: number; readonly distinct: number }) => void;
+  readonly progress?: (progress: {
+    readonly walks: number;
+    readonly steps: number;
+    readonly distinct: number;
+  }) => void;
 }
 
 export interface Walked {
@@ -33,5 +37,8 @@ export interface Walked {
   /** How often each action that can change a state was taken. */
   readonly taken: ReadonlyMap<Action, number>;
   /** The first run that breaks each, or shows it to be possible. */
-  readonly found: ReadonlyMap<Property, { readonly walk: number; readonly actions: readonly Action[] }>;
+  readonly found: ReadonlyMap<
+    Property,
+    { readonly walk: number; readonly actions: readonly Action[] }
+  >;
 }

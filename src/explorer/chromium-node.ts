@@ -10,7 +10,8 @@ const BROWSER = process.env.PAXCHECK_BROWSER;
 /** Where a picture of each view goes. */
 export const SCREENSHOTS = fileURLToPath(new URL('../../screenshots/', import.meta.url));
 
-export const address = (hash = ''): string => `${pathToFileURL(PAGE!).href}${hash === '' ? '' : `#${hash}`}`;
+export const address = (hash = ''): string =>
+  `${pathToFileURL(PAGE!).href}${hash === '' ? '' : `#${hash}`}`;
 
 export async function findBrowser(): Promise<Browser> {
   const { chromium } = await import('playwright-core');
@@ -26,8 +27,17 @@ export interface Opened {
 }
 
 /** `scripts` run before the page's own, where its policy does not reach them. */
-export async function openPage(browser: Browser, hash = '', options: BrowserContextOptions = {}, scripts: readonly string[] = []): Promise<Opened> {
-  const context = await browser.newContext({ viewport: { width: 1280, height: 900 }, reducedMotion: 'reduce', ...options });
+export async function openPage(
+  browser: Browser,
+  hash = '',
+  options: BrowserContextOptions = {},
+  scripts: readonly string[] = [],
+): Promise<Opened> {
+  const context = await browser.newContext({
+    viewport: { width: 1280, height: 900 },
+    reducedMotion: 'reduce',
+    ...options,
+  });
   for (const content of scripts) await context.addInitScript({ content });
   const page = await context.newPage();
   page.setDefaultTimeout(20_000);
@@ -41,11 +51,20 @@ export async function openPage(browser: Browser, hash = '', options: BrowserCont
 }
 
 /** Requests for anything but the page itself and its own worker. */
-export const foreign = (requests: readonly string[]): string[] => requests.filter((url) => url.split('#')[0] !== address() && !url.startsWith('blob:'));
+export const foreign = (requests: readonly string[]): string[] =>
+  requests.filter((url) => url.split('#')[0] !== address() && !url.startsWith('blob:'));
 
 /** As somebody would who opens a file in the lab, or beside a log that is there already. */
-export async function openTrace(page: Page, name: string, content: string | Uint8Array): Promise<void> {
+export async function openTrace(
+  page: Page,
+  name: string,
+  content: string | Uint8Array,
+): Promise<void> {
   const drawer = page.getByRole('button', { name: /^(Lab|Report)$/ });
   if ((await page.locator('.drawer').count()) === 0) await drawer.click();
-  await page.setInputFiles('input[type=file]', { name, mimeType: 'application/x-ndjson', buffer: Buffer.from(content) });
+  await page.setInputFiles('input[type=file]', {
+    name,
+    mimeType: 'application/x-ndjson',
+    buffer: Buffer.from(content),
+  });
 }

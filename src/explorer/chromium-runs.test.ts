@@ -37,16 +37,29 @@ interface Shown {
 
 const read = (page: Page): Promise<Shown> =>
   page.evaluate(() => {
-    const texts = (selector: string): string[] => [...document.querySelectorAll<HTMLElement>(selector)].map((element) => element.innerText.replace(/\s+/g, ' ').trim());
-    const letters = (element: Element, selector: string): string => [...element.querySelectorAll(selector)].map((value) => value.lastChild!.textContent).join('');
+    const texts = (selector: string): string[] =>
+      [...document.querySelectorAll<HTMLElement>(selector)].map((element) =>
+        element.innerText.replace(/\s+/g, ' ').trim(),
+      );
+    const letters = (element: Element, selector: string): string =>
+      [...element.querySelectorAll(selector)].map((value) => value.lastChild!.textContent).join('');
     return {
-      cells: [...document.querySelectorAll('.ballots .cell')].map((cell) => letters(cell, '.value') || (cell.firstChild as Text).data),
+      cells: [...document.querySelectorAll('.ballots .cell')].map(
+        (cell) => letters(cell, '.value') || (cell.firstChild as Text).data,
+      ),
       promised: texts('.ballots thead .at').slice(0, -1),
-      chosen: [...document.querySelectorAll('.ballots tbody tr')].map((row) => letters(row, '.outlook.chosen .value')),
+      chosen: [...document.querySelectorAll('.ballots tbody tr')].map((row) =>
+        letters(row, '.outlook.chosen .value'),
+      ),
       verdict: texts('.verdict').join(),
       broken: document.querySelector('.rule .dim')?.textContent ?? null,
-      possible: texts('.now-list .choice.new > button:first-child').map((words) => words.replace(/^[1-9] /, '')),
-      steps: [...document.querySelectorAll('.step')].map((step) => `${step.getAttribute('aria-posinset')} ${step.querySelector('.head')!.textContent}`),
+      possible: texts('.now-list .choice.new > button:first-child').map((words) =>
+        words.replace(/^[1-9] /, ''),
+      ),
+      steps: [...document.querySelectorAll('.step')].map(
+        (step) =>
+          `${step.getAttribute('aria-posinset')} ${step.querySelector('.head')!.textContent}`,
+      ),
     };
   });
 
@@ -54,39 +67,68 @@ const read = (page: Page): Promise<Shown> =>
 const isShown = async (page: Page, run: Run, cursor: number): Promise<void> => {
   const shown = await read(page);
   const expected = expectedOf(run, cursor);
-  expect(shown).toEqual({ ...expected, steps: expected.steps.filter((step) => shown.steps.includes(step)) });
+  expect(shown).toEqual({
+    ...expected,
+    steps: expected.steps.filter((step) => shown.steps.includes(step)),
+  });
   expect(shown.steps.length).toBeGreaterThan(Math.min(9, run.acts.length));
 };
 
 /** After so many steps of so many. */
-const standsAt = (page: Page, cursor: number, length: number): Promise<void> => page.locator('.count', { hasText: new RegExp(`^${cursor}/${length}$`) }).waitFor();
+const standsAt = (page: Page, cursor: number, length: number): Promise<void> =>
+  page.locator('.count', { hasText: new RegExp(`^${cursor}/${length}$`) }).waitFor();
 
 /** The same, worked out from the model. */
 function expectedOf(run: Run, cursor: number): Shown {
   const played = play(run);
   const cluster = clusterAt(played, cursor);
-  const table = tableOf(played.protocol, Array.from({ length: cursor + 1 }, (_, at) => clusterAt(played, at)));
+  const table = tableOf(
+    played.protocol,
+    Array.from({ length: cursor + 1 }, (_, at) => clusterAt(played, at)),
+  );
   const story = storyOf(run);
   const letters = (values: readonly number[]): string => values.map(story.names.value).join('');
   const { chosen, lost } = table;
-  const broken = verdictsOf(played).filter(({ property, first }) => property.kind !== 'possibility' && first !== null && first <= cursor).sort((one, other) => one.first! - other.first!);
+  const broken = verdictsOf(played)
+    .filter(
+      ({ property, first }) => property.kind !== 'possibility' && first !== null && first <= cursor,
+    )
+    .sort((one, other) => one.first! - other.first!);
   return {
-    cells: table.rows.flatMap(({ cells }) => cells.map(({ kind, values }) => (kind === 'voted' ? letters(values) : kind))),
-    promised: cluster.acceptors.map(({ history }) => (maxBal(history) > 0 ? `at ${PLAIN_NAMES.ballot(maxBal(history))}` : '')),
+    cells: table.rows.flatMap(({ cells }) =>
+      cells.map(({ kind, values }) => (kind === 'voted' ? letters(values) : kind)),
+    ),
+    promised: cluster.acceptors.map(({ history }) =>
+      maxBal(history) > 0 ? `at ${PLAIN_NAMES.ballot(maxBal(history))}` : '',
+    ),
     chosen: table.rows.map(({ chosen }) => letters(chosen)),
-    verdict: chosen.length === 0 ? 'Nothing is chosen yet.'
-      : run.config.isRegister ? (lost === undefined ? `✓ v${chosen.at(-1)} is chosen.` : `✗ The update of ballot ${lost} is lost.`)
-      : chosen.length === 1 ? `✓ ${letters(chosen)} is chosen.` : `✗ Two values are chosen: ${chosen.map(PLAIN_NAMES.value).join(' and ')}.`,
+    verdict:
+      chosen.length === 0
+        ? 'Nothing is chosen yet.'
+        : run.config.isRegister
+          ? lost === undefined
+            ? `✓ v${chosen.at(-1)} is chosen.`
+            : `✗ The update of ballot ${lost} is lost.`
+          : chosen.length === 1
+            ? `✓ ${letters(chosen)} is chosen.`
+            : `✗ Two values are chosen: ${chosen.map(PLAIN_NAMES.value).join(' and ')}.`,
     broken: broken[0]?.property.name ?? null,
-    possible: possibleIn(choicesIn(played.protocol, cluster, run.config, story.names)).map(({ label }) => label),
+    possible: possibleIn(choicesIn(played.protocol, cluster, run.config, story.names)).map(
+      ({ label }) => label,
+    ),
     steps: ['start', ...story.rows.map(({ head }) => head)].map((head, at) => `${at + 1} ${head}`),
   };
 }
 
 /** Numbers that draw the same run each time. */
-const numbersOf = (seed: number, count: number): number[] => fc.sample(fc.integer({ min: 0, max: 9999 }).map((number) => number / 10_000), { seed, numRuns: count });
+const numbersOf = (seed: number, count: number): number[] =>
+  fc.sample(
+    fc.integer({ min: 0, max: 9999 }).map((number) => number / 10_000),
+    { seed, numRuns: count },
+  );
 
-const currentStep = async (page: Page): Promise<number> => Number((await page.locator('.count').innerText()).split('/')[0]);
+const currentStep = async (page: Page): Promise<number> =>
+  Number((await page.locator('.count').innerText()).split('/')[0]);
 
 const fragment = (page: Page): string => new URL(page.url()).hash.slice(1);
 
@@ -108,37 +150,61 @@ describe.skipIf(PAGE === undefined)('runs in Chromium (npm run test:page)', () =
     await page.goto(address(hash));
   };
 
-  it.each(OUTCOMES)('lesson %i, run %i, with one key: %i steps; what breaks (%s, at %i) is named after the answer', async (lesson, number, steps, first, at) => {
-    const one = LESSONS[lesson - 1]!.runs[number - 1]!;
-    await afresh(number === 1 ? `lesson=${lesson}` : writeLink(runOfLesson(one), 0, lesson));
-    const forward = (): Promise<void> => page.keyboard.press('PageDown');
-    for (let step = 1; step <= steps; step++) {
+  it.each(OUTCOMES)(
+    'lesson %i, run %i, with one key: %i steps; what breaks (%s, at %i) is named after the answer',
+    async (lesson, number, steps, first, at) => {
+      const one = LESSONS[lesson - 1]!.runs[number - 1]!;
+      await afresh(number === 1 ? `lesson=${lesson}` : writeLink(runOfLesson(one), 0, lesson));
+      const forward = (): Promise<void> => page.keyboard.press('PageDown');
+      for (let step = 1; step <= steps; step++) {
+        await forward();
+        await standsAt(page, step, steps);
+        expect([step, await page.locator('.asking').count()]).toEqual([
+          step,
+          step === one.ask ? 1 : 0,
+        ]);
+        // What comes next is not on the page before its time, nor is a name of what breaks.
+        expect(await page.locator('.step.future, .rule').count()).toBe(0);
+        if (step === one.ask)
+          expect(
+            await page
+              .locator('.outlook, .verdict:not(.answers), .note')
+              .evaluateAll(
+                (all) =>
+                  all.filter((element) =>
+                    (element as HTMLElement).checkVisibility({ visibilityProperty: true }),
+                  ).length,
+              ),
+          ).toBe(0);
+      }
+      expect(await page.locator('.told-answer').count()).toBe(0);
       await forward();
-      await standsAt(page, step, steps);
-      expect([step, await page.locator('.asking').count()]).toEqual([step, step === one.ask ? 1 : 0]);
-      // What comes next is not on the page before its time, nor is a name of what breaks.
-      expect(await page.locator('.step.future, .rule').count()).toBe(0);
-      if (step === one.ask) expect(await page.locator('.outlook, .verdict:not(.answers), .note').evaluateAll((all) => all.filter((element) => (element as HTMLElement).checkVisibility({ visibilityProperty: true })).length)).toBe(0);
-    }
-    expect(await page.locator('.told-answer').count()).toBe(0);
-    await forward();
-    await page.locator('.told-answer').waitFor();
-    expect((await read(page)).broken === null).toBe(first === null);
-    if (one.reveal.step !== steps) await page.getByRole('button', { name: `See step ${one.reveal.step}` }).click();
-    expect(await page.locator('.cell.mark-answer .mark').allInnerTexts()).toEqual(['☚ here']);
-    expect(await page.locator('.ballots tbody tr').nth(one.reveal.ballot - 1).locator('.cell').nth(one.reveal.acceptor).getAttribute('class')).toContain('mark-answer');
-    if (first === null) return;
-    await page.keyboard.press('Home');
-    await page.keyboard.press('n');
-    await standsAt(page, at === 0 ? (await currentStep(page)) : at, steps);
-    await page.getByRole('button', { name: 'Put the rule back' }).click();
-    await page.getByRole('button', { name: 'Back to the lesson' }).waitFor();
-    await page.keyboard.press('End');
-    const { broken, verdict } = await read(page);
-    expect([broken, verdict.startsWith('✗')]).toEqual([null, false]);
-  });
+      await page.locator('.told-answer').waitFor();
+      expect((await read(page)).broken === null).toBe(first === null);
+      if (one.reveal.step !== steps)
+        await page.getByRole('button', { name: `See step ${one.reveal.step}` }).click();
+      expect(await page.locator('.cell.mark-answer .mark').allInnerTexts()).toEqual(['☚ here']);
+      expect(
+        await page
+          .locator('.ballots tbody tr')
+          .nth(one.reveal.ballot - 1)
+          .locator('.cell')
+          .nth(one.reveal.acceptor)
+          .getAttribute('class'),
+      ).toContain('mark-answer');
+      if (first === null) return;
+      await page.keyboard.press('Home');
+      await page.keyboard.press('n');
+      await standsAt(page, at === 0 ? await currentStep(page) : at, steps);
+      await page.getByRole('button', { name: 'Put the rule back' }).click();
+      await page.getByRole('button', { name: 'Back to the lesson' }).waitFor();
+      await page.keyboard.press('End');
+      const { broken, verdict } = await read(page);
+      expect([broken, verdict.startsWith('✗')]).toEqual([null, false]);
+    },
+  );
 
-  it('goes from the first lesson to the next with one key, and leaves it by a step of one\'s own', async () => {
+  it("goes from the first lesson to the next with one key, and leaves it by a step of one's own", async () => {
     await afresh('');
     for (let presses = 0; presses < 8; presses++) await page.keyboard.press('ArrowRight');
     await page.getByRole('heading', { name: LESSONS[1]!.title }).waitFor();
@@ -155,7 +221,9 @@ describe.skipIf(PAGE === undefined)('runs in Chromium (npm run test:page)', () =
     await afresh('lesson=1');
     expect(await page.locator('.note').innerText()).not.toContain('majority');
     await afresh('lesson=1&at=4');
-    expect(await page.locator('.now-line').innerText()).toBe('4/6 Pick an answer, or see what happens.');
+    expect(await page.locator('.now-line').innerText()).toBe(
+      '4/6 Pick an answer, or see what happens.',
+    );
     await afresh('lesson=9&at=17');
     expect(await page.locator('.controls .main').innerText()).toBe('The answer ▶');
   });
@@ -178,16 +246,29 @@ describe.skipIf(PAGE === undefined)('runs in Chromium (npm run test:page)', () =
       let run: Run = { config, acts };
       for (const pick of numbersOf(100 + seed, 14)) {
         const played = play(run);
-        const possible = possibleIn(choicesIn(played.protocol, clusterAt(played, run.acts.length), config, storyOf(run).names));
+        const possible = possibleIn(
+          choicesIn(
+            played.protocol,
+            clusterAt(played, run.acts.length),
+            config,
+            storyOf(run).names,
+          ),
+        );
         if (possible.length === 0) break;
         const index = Math.floor(pick * possible.length);
         run = { config, acts: [...run.acts, possible[index]!.action] };
         // The whole state, of which the page shows a part.
         const state = `state=${digestOf(clusterAt(play(run), run.acts.length))}`;
-        await page.evaluate(async ([at, expected]) => {
-          document.querySelectorAll<HTMLElement>('.now-list .choice.new > button:first-child')[at]!.click();
-          for (let tries = 0; tries < 500 && !location.hash.endsWith(expected); tries++) await new Promise((done) => setTimeout(done, 10));
-        }, [index, state] as const);
+        await page.evaluate(
+          async ([at, expected]) => {
+            document
+              .querySelectorAll<HTMLElement>('.now-list .choice.new > button:first-child')
+              [at]!.click();
+            for (let tries = 0; tries < 500 && !location.hash.endsWith(expected); tries++)
+              await new Promise((done) => setTimeout(done, 10));
+          },
+          [index, state] as const,
+        );
         expect(fragment(page)).toContain(state);
         await isShown(page, run, run.acts.length);
         compared++;
@@ -216,7 +297,11 @@ describe.skipIf(PAGE === undefined)('runs in Chromium (npm run test:page)', () =
     const cases: readonly (readonly [hash: string, steps: number, notice: RegExp])[] = [
       [`${good}&state=00000000`, 4, /ends in another state/],
       [good.replace('prepare1~a2,', ''), 2, /step 3 cannot be taken/],
-      [good.replace('accept1x', '%3Cscript%3Ewindow.hit=1%3C/script%3E'), 3, /cannot be read from step 4 on/],
+      [
+        good.replace('accept1x', '%3Cscript%3Ewindow.hit=1%3C/script%3E'),
+        3,
+        /cannot be read from step 4 on/,
+      ],
       [`${good},${'prepare1~a1,'.repeat(2000)}`, 400, /cannot be read from step 401 on/],
       ['cluster=9,9,99999,-4&run=prepare7,prepare7~a9', 1, /no such ballot, value or acceptor/],
     ];
@@ -229,7 +314,11 @@ describe.skipIf(PAGE === undefined)('runs in Chromium (npm run test:page)', () =
       await afresh(hash);
       expect(await page.locator('.count').innerText()).toBe('0/6');
     }
-    for (const hash of ['lesson=99&cluster=3,2,3,2', 'cluster=&run=&at=NaN', '__proto__=1&cluster=1e9,1,1,1']) {
+    for (const hash of [
+      'lesson=99&cluster=3,2,3,2',
+      'cluster=&run=&at=NaN',
+      '__proto__=1&cluster=1e9,1,1,1',
+    ]) {
       await afresh(hash);
       expect(await page.locator('.count').innerText()).toBe('0/0');
     }
@@ -263,12 +352,23 @@ describe.skipIf(PAGE === undefined)('runs in Chromium (npm run test:page)', () =
     const run = runOfLesson(LESSONS[8]!.runs[0]);
     await afresh(writeLink(run, run.acts.length));
     await page.getByRole('button', { name: 'Lab' }).click();
-    const [file] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'figure (SVG)' }).click()]);
+    const [file] = await Promise.all([
+      page.waitForEvent('download'),
+      page.getByRole('button', { name: 'figure (SVG)' }).click(),
+    ]);
     const svg = await text(await file.createReadStream());
     const figure = await page.evaluate((figureText) => {
       const parsed = new DOMParser().parseFromString(figureText, 'image/svg+xml');
       const all = [...parsed.querySelectorAll('*')];
-      return { root: parsed.documentElement.tagName, shapes: parsed.querySelectorAll('circle, rect').length, outside: parsed.querySelectorAll('script, image, use, a, style, [href], [class], [style]').length, variables: all.filter((element) => [...element.attributes].some(({ value }) => value.includes('var('))).length };
+      return {
+        root: parsed.documentElement.tagName,
+        shapes: parsed.querySelectorAll('circle, rect').length,
+        outside: parsed.querySelectorAll('script, image, use, a, style, [href], [class], [style]')
+          .length,
+        variables: all.filter((element) =>
+          [...element.attributes].some(({ value }) => value.includes('var(')),
+        ).length,
+      };
     }, svg);
     // A sign for each step, and the paper.
     expect(figure).toEqual({ root: 'svg', shapes: 18, outside: 0, variables: 0 });
@@ -284,7 +384,10 @@ describe.skipIf(PAGE === undefined)('runs in Chromium (npm run test:page)', () =
   it('gives itself as a file, which opens at any step, and the steps as text', async () => {
     await afresh('lesson=9&at=10');
     await page.getByRole('button', { name: 'Lab' }).click();
-    const [file] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'The page, one file' }).click()]);
+    const [file] = await Promise.all([
+      page.waitForEvent('download'),
+      page.getByRole('button', { name: 'The page, one file' }).click(),
+    ]);
     const copy = join(mkdtempSync(join(tmpdir(), 'paxcheck-copy-')), 'page.html');
     await file.saveAs(copy);
     const other = await openPage(browser);
@@ -318,7 +421,9 @@ describe.skipIf(PAGE === undefined)('runs in Chromium (npm run test:page)', () =
     expect(opened.requests.length).toBeGreaterThan(1);
     const refused = await page.evaluate(async () => {
       const told: string[] = [];
-      document.addEventListener('securitypolicyviolation', ({ effectiveDirective }) => told.push(effectiveDirective));
+      document.addEventListener('securitypolicyviolation', ({ effectiveDirective }) =>
+        told.push(effectiveDirective),
+      );
       await fetch('http://127.0.0.1:9/').catch(() => undefined);
       const image = new Image();
       image.src = 'http://127.0.0.1:9/x.png';

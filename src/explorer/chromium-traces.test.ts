@@ -4,18 +4,37 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Opened } from './chromium-node.js';
 import { PAGE, foreign, openPage, openTrace, findBrowser } from './chromium-node.js';
 
-const trace = (file: string): string => readFileSync(new URL(`../../traces/${file}`, import.meta.url), 'utf8');
-const SCRIPT = '</script><script>window.hit=1</script><img src=x onerror="window.hit=1"><svg onload="window.hit=1">';
+const trace = (file: string): string =>
+  readFileSync(new URL(`../../traces/${file}`, import.meta.url), 'utf8');
+const SCRIPT =
+  '</script><script>window.hit=1</script><img src=x onerror="window.hit=1"><svg onload="window.hit=1">';
 
 const header = (more: object = {}): string =>
-  JSON.stringify({ format: 'paxos-trace', version: '1.0', id: 'large', profile: 'synod', nodes: ['a1', 'a2', 'a3'].map((id) => ({ id, roles: ['acceptor'] })).concat({ id: 'p1', roles: ['leader'] }), quorums: { kind: 'majority' }, ballots: { kind: 'integer' }, order: 'total', complete: [], durable: 'before-send', source: { implementation: 'a test' }, ...more });
+  JSON.stringify({
+    format: 'paxos-trace',
+    version: '1.0',
+    id: 'large',
+    profile: 'synod',
+    nodes: ['a1', 'a2', 'a3']
+      .map((id) => ({ id, roles: ['acceptor'] }))
+      .concat({ id: 'p1', roles: ['leader'] }),
+    quorums: { kind: 'majority' },
+    ballots: { kind: 'integer' },
+    order: 'total',
+    complete: [],
+    durable: 'before-send',
+    source: { implementation: 'a test' },
+    ...more,
+  });
 
 /** Rounds of one ballot each, in which nobody votes: so many lines; line `wrongAt` is a promise that is not kept. */
 function largeTrace(lines: number, wrongAt: number): string {
   const events = Array.from({ length: lines }, (_, at) => {
     const ballot = Math.floor(at / 4) + 1;
     if (at + 2 === wrongAt) return { at: 'a1', kind: 'accepted', ballot: 1, value: 'x' };
-    return at % 4 === 0 ? { at: 'p1', kind: 'prepare', ballot } : { at: `a${at % 4}`, kind: 'promise', ballot, votes: [] };
+    return at % 4 === 0
+      ? { at: 'p1', kind: 'prepare', ballot }
+      : { at: `a${at % 4}`, kind: 'promise', ballot, votes: [] };
   });
   return [header(), ...events.map((event) => JSON.stringify(event)), ''].join('\n');
 }
@@ -50,9 +69,16 @@ describe.skipIf(PAGE === undefined)('traces in Chromium (npm run test:page)', ()
       [SCRIPT, 'a file with a name\n'],
     ];
     for (const [name, content] of cases) {
-      await openTrace(page, name.includes('<') ? `${SCRIPT.replaceAll('/', '')}.ndjson` : 'own.ndjson', content);
+      await openTrace(
+        page,
+        name.includes('<') ? `${SCRIPT.replaceAll('/', '')}.ndjson` : 'own.ndjson',
+        content,
+      );
       const notice = page.getByRole('alert');
-      expect([name, await notice.innerText()]).toEqual([name, expect.stringMatching(/Error [A-Z0-9_]+: [\s\S]*hint: /)]);
+      expect([name, await notice.innerText()]).toEqual([
+        name,
+        expect.stringMatching(/Error [A-Z0-9_]+: [\s\S]*hint: /),
+      ]);
       expect([name, (await notice.innerText()).length < 3000]).toEqual([name, true]);
       expect([name, await page.locator('.log').count()]).toEqual([name, 0]);
       await notice.getByRole('button', { name: 'Close' }).click();
@@ -60,7 +86,9 @@ describe.skipIf(PAGE === undefined)('traces in Chromium (npm run test:page)', ()
   });
 
   it('shows a script in values and names as the text that it is', async () => {
-    const good = trace('rejected/mutant-A1.ndjson').replaceAll('"x"', JSON.stringify(SCRIPT)).replace('"kind":"prepare"', `"kind":${JSON.stringify(SCRIPT)}`);
+    const good = trace('rejected/mutant-A1.ndjson')
+      .replaceAll('"x"', JSON.stringify(SCRIPT))
+      .replace('"kind":"prepare"', `"kind":${JSON.stringify(SCRIPT)}`);
     await openTrace(page, 'own.ndjson', good);
     await page.getByRole('button', { name: 'Report', exact: true }).click();
     expect(await page.locator('.report').innerText()).toContain('window.hit=1');
@@ -72,11 +100,23 @@ describe.skipIf(PAGE === undefined)('traces in Chromium (npm run test:page)', ()
 
   it('keeps long names and values in their places', async () => {
     const long = (text: string): string => JSON.stringify(`${text}-${'x'.repeat(300)}`);
-    await openTrace(page, 'own.ndjson', ['a1', 'p1', 'x', 'y'].reduce((so, name) => so.replaceAll(`"${name}"`, name.length > 1 ? `"node-${name}.example.com"` : long(name)), trace('rejected/mutant-A1.ndjson')));
+    await openTrace(
+      page,
+      'own.ndjson',
+      ['a1', 'p1', 'x', 'y'].reduce(
+        (so, name) =>
+          so.replaceAll(`"${name}"`, name.length > 1 ? `"node-${name}.example.com"` : long(name)),
+        trace('rejected/mutant-A1.ndjson'),
+      ),
+    );
     await page.locator('.log').waitFor();
     for (const width of [1280, 390]) {
       await page.setViewportSize({ width, height: 900 });
-      const outside = await page.evaluate(() => [document.documentElement, ...document.querySelectorAll('.ballots td, .lane-name')].filter((box) => box.scrollWidth > box.clientWidth + 1).map((box) => `${box.tagName} ${box.className}`));
+      const outside = await page.evaluate(() =>
+        [document.documentElement, ...document.querySelectorAll('.ballots td, .lane-name')]
+          .filter((box) => box.scrollWidth > box.clientWidth + 1)
+          .map((box) => `${box.tagName} ${box.className}`),
+      );
       expect([width, outside]).toEqual([width, []]);
     }
     await page.setViewportSize({ width: 1280, height: 900 });
@@ -94,15 +134,32 @@ describe.skipIf(PAGE === undefined)('traces in Chromium (npm run test:page)', ()
     });
     await openTrace(page, 'large.ndjson', largeTrace(lines, wrong));
     await page.locator('.count', { hasText: `${wrong - 1}/${lines}` }).waitFor({ timeout: 60_000 });
-    expect(await page.locator('body').getAttribute('data-word')).toBe('Reading and checking large.ndjson …');
+    expect(await page.locator('body').getAttribute('data-word')).toBe(
+      'Reading and checking large.ndjson …',
+    );
     const now = page.locator('.step button[aria-current=step]');
     expect(await now.innerText()).toContain('a1 accepted 1');
-    const drawn = (): Promise<number[]> => page.evaluate(() => ['.step', '.diagram .glyph', '.diagram path', '.ballots tr', '*'].map((selector) => document.querySelectorAll(selector).length));
-    const few = ([steps, glyphs, , rows, all]: readonly number[]): boolean => steps! > 10 && steps! < 60 && glyphs! >= steps! - 1 && glyphs! < 60 && rows! < 20 && all! < 3000;
+    const drawn = (): Promise<number[]> =>
+      page.evaluate(() =>
+        ['.step', '.diagram .glyph', '.diagram path', '.ballots tr', '*'].map(
+          (selector) => document.querySelectorAll(selector).length,
+        ),
+      );
+    const few = ([steps, glyphs, , rows, all]: readonly number[]): boolean =>
+      steps! > 10 &&
+      steps! < 60 &&
+      glyphs! >= steps! - 1 &&
+      glyphs! < 60 &&
+      rows! < 20 &&
+      all! < 3000;
     expect([await drawn(), few(await drawn())]).toEqual([expect.any(Array), true]);
     for (const share of [0, 0.25, 0.5, 0.999]) {
-      await page.locator('.timeline').evaluate((box, part) => (box.scrollTop = box.scrollHeight * part), share);
-      await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => setTimeout(done, 30))));
+      await page
+        .locator('.timeline')
+        .evaluate((box, part) => (box.scrollTop = box.scrollHeight * part), share);
+      await page.evaluate(
+        () => new Promise((done) => requestAnimationFrame(() => setTimeout(done, 30))),
+      );
       const first = await page.locator('.step').first().getAttribute('aria-posinset');
       expect(Math.abs(Number(first) / lines - share)).toBeLessThan(0.002);
       expect([await drawn(), few(await drawn())]).toEqual([expect.any(Array), true]);
@@ -129,25 +186,50 @@ describe.skipIf(PAGE === undefined)('traces in Chromium (npm run test:page)', ()
     await page.getByRole('button', { name: 'Close the log' }).click();
     await openTrace(page, 'mutant-A1.ndjson', trace('rejected/mutant-A1.ndjson'));
     await page.getByRole('button', { name: 'See what it costs' }).click();
-    expect(await page.locator('.own').innerText()).toContain('Broken before: promise-reports-highest-vote');
+    expect(await page.locator('.own').innerText()).toContain(
+      'Broken before: promise-reports-highest-vote',
+    );
     await page.keyboard.press('End');
     await page.getByText('Two values are chosen').waitFor();
     await page.getByRole('button', { name: 'Back to the log' }).click();
     await page.getByRole('button', { name: 'Close the log' }).click();
-    await openTrace(page, 'own.ndjson', trace('rejected/mutant-A1.ndjson').replace(/"complete":\[[^\]]*\]/, '"complete":[]'));
+    await openTrace(
+      page,
+      'own.ndjson',
+      trace('rejected/mutant-A1.ndjson').replace(/"complete":\[[^\]]*\]/, '"complete":[]'),
+    );
     await page.getByRole('button', { name: 'Go on from here' }).click();
-    expect(await page.locator('.go-on').innerText()).toContain('The log may leave out lines of the kind promise, accept, accepted');
+    expect(await page.locator('.go-on').innerText()).toContain(
+      'The log may leave out lines of the kind promise, accept, accepted',
+    );
     await page.getByRole('button', { name: 'Close the log' }).click();
   });
 
   it('opens the logs of several nodes at once, and shows a line in full', async () => {
-    const [head, ...lines] = trace('rejected/rule-promise-reports-highest-vote-broken-per-node.ndjson').trim().split('\n');
+    const [head, ...lines] = trace(
+      'rejected/rule-promise-reports-highest-vote-broken-per-node.ndjson',
+    )
+      .trim()
+      .split('\n');
     const nodes = [...new Set(lines.map((line) => (JSON.parse(line) as { at: string }).at))];
     const long = 'v'.repeat(400);
-    const files = nodes.map((node) => ({ name: `${node}.ndjson`, mimeType: 'application/x-ndjson', buffer: Buffer.from([head!.replace(/,"events":\d+/, ''), ...lines.filter((line) => (JSON.parse(line) as { at: string }).at === node)].map((line) => `${line.replaceAll('"x"', JSON.stringify(long))}\n`).join('')) }));
+    const files = nodes.map((node) => ({
+      name: `${node}.ndjson`,
+      mimeType: 'application/x-ndjson',
+      buffer: Buffer.from(
+        [
+          head!.replace(/,"events":\d+/, ''),
+          ...lines.filter((line) => (JSON.parse(line) as { at: string }).at === node),
+        ]
+          .map((line) => `${line.replaceAll('"x"', JSON.stringify(long))}\n`)
+          .join(''),
+      ),
+    }));
     await page.getByRole('button', { name: 'Lab' }).click();
     await page.setInputFiles('input[type=file]', files);
-    expect(await page.locator('.log').innerText()).toMatch(/a\d\.ndjson:\d+ breaks promise-reports-highest-vote/);
+    expect(await page.locator('.log').innerText()).toMatch(
+      /a\d\.ndjson:\d+ breaks promise-reports-highest-vote/,
+    );
     await page.getByRole('button', { name: 'The line in full' }).click();
     expect(await page.getByRole('alert').innerText()).toMatch(/^a\d\.ndjson, line \d+:/);
     await page.keyboard.press('Home');

@@ -4,13 +4,22 @@ import type { AxeResults } from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Opened } from './chromium-node.js';
-import { PAGE, SCREENSHOTS, address, foreign, openPage, openTrace, findBrowser } from './chromium-node.js';
+import {
+  PAGE,
+  SCREENSHOTS,
+  address,
+  foreign,
+  openPage,
+  openTrace,
+  findBrowser,
+} from './chromium-node.js';
 import { runOfLesson } from './lessons/lesson.js';
 import { LESSONS } from './lessons/lessons.js';
 import { writeLink } from './run/link.js';
 
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
-const trace = (file: string): string => readFileSync(new URL(`../../traces/${file}`, import.meta.url), 'utf8');
+const trace = (file: string): string =>
+  readFileSync(new URL(`../../traces/${file}`, import.meta.url), 'utf8');
 
 interface View {
   readonly name: string;
@@ -18,69 +27,124 @@ interface View {
   readonly show: (page: Page) => Promise<void>;
 }
 
-const BROKEN = 'cluster=3,2,3,2&mutants=A1&run=prepare1,prepare1~a1,prepare1~a2,accept1x,crash~a3,lose:accept1x~a1,accept1x~a2';
+const BROKEN =
+  'cluster=3,2,3,2&mutants=A1&run=prepare1,prepare1~a1,prepare1~a2,accept1x,crash~a3,lose:accept1x~a1,accept1x~a2';
 
 const VIEWS: readonly View[] = [
   { name: 'start', hash: '', show: async () => undefined },
-  ...LESSONS.flatMap(({ runs }, lesson) => runs.map((one, number): View => ({
-    name: `lesson-${String(lesson + 1).padStart(2, '0')}${runs.length > 1 ? `-${number + 1}` : ''}`,
-    hash: writeLink(runOfLesson(one), one.ask, lesson + 1),
-    show: async (page) => {
-      await page.screenshot({ path: `${SCREENSHOTS}question-${lesson + 1}-${number + 1}.png` });
-      await page.getByRole('button', { name: 'The answer', exact: true }).click();
-    },
-  }))),
+  ...LESSONS.flatMap(({ runs }, lesson) =>
+    runs.map((one, number): View => ({
+      name: `lesson-${String(lesson + 1).padStart(2, '0')}${runs.length > 1 ? `-${number + 1}` : ''}`,
+      hash: writeLink(runOfLesson(one), one.ask, lesson + 1),
+      show: async (page) => {
+        await page.screenshot({ path: `${SCREENSHOTS}question-${lesson + 1}-${number + 1}.png` });
+        await page.getByRole('button', { name: 'The answer', exact: true }).click();
+      },
+    })),
+  ),
   { name: 'own-run', hash: BROKEN, show: async () => undefined },
-  { name: 'own-run-large', hash: 'cluster=5,4,8,4&run=prepare8,prepare8~a1', show: async () => undefined },
+  {
+    name: 'own-run-large',
+    hash: 'cluster=5,4,8,4&run=prepare8,prepare8~a1',
+    show: async () => undefined,
+  },
   { name: 'question', hash: 'lesson=1&at=4', show: async () => undefined },
-  { name: 'an-answer', hash: 'lesson=1&at=4', show: async (page) => {
-    await page.getByRole('button', { name: 'with one vote' }).click();
-    await page.keyboard.press('End');
-  } },
-  { name: 'challenge', hash: '', show: async (page) => {
-    await page.getByRole('button', { name: 'your own run' }).click();
-    await page.getByLabel('the rule that is dropped').selectOption('A2');
-  } },
-  { name: 'your-turn', hash: 'lesson=6&at=8', show: (page) => page.getByRole('button', { name: 'Your turn' }).click() },
-  { name: 'cluster', hash: BROKEN, show: async (page) => {
-    await page.getByRole('button', { name: 'Lab' }).click();
-    await page.locator('.config summary').click();
-  } },
-  { name: 'help', hash: BROKEN, show: async (page) => {
-    const help = page.getByRole('heading', { name: 'Keys and signs' });
-    // A key that is pressed before the page listens is lost.
-    while (!(await help.isVisible())) {
-      await page.keyboard.press('?');
-      await page.waitForTimeout(200);
-    }
-  } },
-  { name: 'link-stale', hash: BROKEN.replace('prepare1~a1,', ''), show: async (page) => page.getByRole('alert').waitFor() },
-  { name: 'search', hash: 'cluster=3,2,2,2&mutants=D2', show: async (page) => {
-    await page.getByRole('button', { name: 'Lab' }).click();
-    await page.getByRole('button', { name: 'Search', exact: true }).click();
-    await page.getByRole('button', { name: 'Show the run' }).waitFor();
-  } },
-  { name: 'trace-wrong', hash: '', show: async (page) => {
-    await openTrace(page, 'mutant-A1.ndjson', trace('rejected/mutant-A1.ndjson'));
-    await page.getByRole('button', { name: 'Report', exact: true }).waitFor();
-  } },
-  { name: 'trace-report', hash: '', show: async (page) => {
-    await openTrace(page, 'mutant-A1.ndjson', trace('rejected/mutant-A1.ndjson'));
-    await page.getByRole('button', { name: 'Report', exact: true }).click();
-  } },
-  { name: 'trace-goes-on', hash: '', show: async (page) => {
-    await openTrace(page, 'mutant-A1.ndjson', trace('rejected/mutant-A1.ndjson'));
-    await page.getByRole('button', { name: 'Go on from here' }).click();
-    await page.keyboard.press('1');
-  } },
-  { name: 'trace-right', hash: '', show: async (page) => {
-    await openTrace(page, 'run-01.ndjson', trace('accepted/run-01.ndjson'));
-    await page.getByRole('button', { name: 'Report', exact: true }).waitFor();
-  } },
-  { name: 'trace-malformed', hash: '', show: async (page) => {
-    await openTrace(page, 'hello.ndjson', '{"format":"paxos-trace"}\n');
-    await page.getByRole('alert').waitFor();
-  } },
+  {
+    name: 'an-answer',
+    hash: 'lesson=1&at=4',
+    show: async (page) => {
+      await page.getByRole('button', { name: 'with one vote' }).click();
+      await page.keyboard.press('End');
+    },
+  },
+  {
+    name: 'challenge',
+    hash: '',
+    show: async (page) => {
+      await page.getByRole('button', { name: 'your own run' }).click();
+      await page.getByLabel('the rule that is dropped').selectOption('A2');
+    },
+  },
+  {
+    name: 'your-turn',
+    hash: 'lesson=6&at=8',
+    show: (page) => page.getByRole('button', { name: 'Your turn' }).click(),
+  },
+  {
+    name: 'cluster',
+    hash: BROKEN,
+    show: async (page) => {
+      await page.getByRole('button', { name: 'Lab' }).click();
+      await page.locator('.config summary').click();
+    },
+  },
+  {
+    name: 'help',
+    hash: BROKEN,
+    show: async (page) => {
+      const help = page.getByRole('heading', { name: 'Keys and signs' });
+      // A key that is pressed before the page listens is lost.
+      while (!(await help.isVisible())) {
+        await page.keyboard.press('?');
+        await page.waitForTimeout(200);
+      }
+    },
+  },
+  {
+    name: 'link-stale',
+    hash: BROKEN.replace('prepare1~a1,', ''),
+    show: async (page) => page.getByRole('alert').waitFor(),
+  },
+  {
+    name: 'search',
+    hash: 'cluster=3,2,2,2&mutants=D2',
+    show: async (page) => {
+      await page.getByRole('button', { name: 'Lab' }).click();
+      await page.getByRole('button', { name: 'Search', exact: true }).click();
+      await page.getByRole('button', { name: 'Show the run' }).waitFor();
+    },
+  },
+  {
+    name: 'trace-wrong',
+    hash: '',
+    show: async (page) => {
+      await openTrace(page, 'mutant-A1.ndjson', trace('rejected/mutant-A1.ndjson'));
+      await page.getByRole('button', { name: 'Report', exact: true }).waitFor();
+    },
+  },
+  {
+    name: 'trace-report',
+    hash: '',
+    show: async (page) => {
+      await openTrace(page, 'mutant-A1.ndjson', trace('rejected/mutant-A1.ndjson'));
+      await page.getByRole('button', { name: 'Report', exact: true }).click();
+    },
+  },
+  {
+    name: 'trace-goes-on',
+    hash: '',
+    show: async (page) => {
+      await openTrace(page, 'mutant-A1.ndjson', trace('rejected/mutant-A1.ndjson'));
+      await page.getByRole('button', { name: 'Go on from here' }).click();
+      await page.keyboard.press('1');
+    },
+  },
+  {
+    name: 'trace-right',
+    hash: '',
+    show: async (page) => {
+      await openTrace(page, 'run-01.ndjson', trace('accepted/run-01.ndjson'));
+      await page.getByRole('button', { name: 'Report', exact: true }).waitFor();
+    },
+  },
+  {
+    name: 'trace-malformed',
+    hash: '',
+    show: async (page) => {
+      await openTrace(page, 'hello.ndjson', '{"format":"paxos-trace"}\n');
+      await page.getByRole('alert').waitFor();
+    },
+  },
 ];
 
 /** What runs off the side of the page, and where steps and their signs in the diagram are not level. */
@@ -89,38 +153,77 @@ const misplaced = (page: Page): Promise<string[]> =>
     const found: string[] = [];
     const { scrollWidth, clientWidth } = document.documentElement;
     if (scrollWidth > clientWidth) found.push(`the page is ${scrollWidth} wide, in ${clientWidth}`);
-    for (const cell of document.querySelectorAll('.ballots th, .ballots td')) if (cell.scrollWidth > cell.clientWidth + 1) found.push(`${(cell as HTMLElement).innerText} is wider than its cell`);
+    for (const cell of document.querySelectorAll('.ballots th, .ballots td'))
+      if (cell.scrollWidth > cell.clientWidth + 1)
+        found.push(`${(cell as HTMLElement).innerText} is wider than its cell`);
     const middle = (element: Element): number => {
       const { top, height } = element.getBoundingClientRect();
       return top + height / 2;
     };
-    const steps = [...document.querySelectorAll('.step')].filter((step) => step.getAttribute('aria-posinset') !== '1');
+    const steps = [...document.querySelectorAll('.step')].filter(
+      (step) => step.getAttribute('aria-posinset') !== '1',
+    );
     const glyphs = [...document.querySelectorAll('.timeline .glyph')].slice(-steps.length);
     if (glyphs.length < steps.length) found.push(`${steps.length} steps, ${glyphs.length} signs`);
     const shapes = glyphs.map((glyph) => glyph.firstElementChild!);
-    if (steps.length === glyphs.length) steps.forEach((step, at) => Math.abs(middle(step) - middle(shapes[at]!)) > 1.5 && found.push(`step ${step.getAttribute('aria-posinset')} is not level with its sign`));
-    const boxes = [...document.querySelectorAll('.step .what, .step .number, .step .flag, .lane-name')].map((element) => ({ element, box: element.getBoundingClientRect() }));
+    if (steps.length === glyphs.length)
+      steps.forEach(
+        (step, at) =>
+          Math.abs(middle(step) - middle(shapes[at]!)) > 1.5 &&
+          found.push(`step ${step.getAttribute('aria-posinset')} is not level with its sign`),
+      );
+    const boxes = [
+      ...document.querySelectorAll('.step .what, .step .number, .step .flag, .lane-name'),
+    ].map((element) => ({ element, box: element.getBoundingClientRect() }));
     for (const [at, one] of boxes.entries()) {
       for (const other of boxes.slice(at + 1)) {
-        if (one.element.className.startsWith('lane-name') !== other.element.className.startsWith('lane-name')) continue;
-        const [width, height] = [Math.min(one.box.right, other.box.right) - Math.max(one.box.left, other.box.left), Math.min(one.box.bottom, other.box.bottom) - Math.max(one.box.top, other.box.top)];
-        if (width > 1 && height > 1) found.push(`${one.element.textContent} lies on ${other.element.textContent}`);
+        if (
+          one.element.className.startsWith('lane-name') !==
+          other.element.className.startsWith('lane-name')
+        )
+          continue;
+        const [width, height] = [
+          Math.min(one.box.right, other.box.right) - Math.max(one.box.left, other.box.left),
+          Math.min(one.box.bottom, other.box.bottom) - Math.max(one.box.top, other.box.top),
+        ];
+        if (width > 1 && height > 1)
+          found.push(`${one.element.textContent} lies on ${other.element.textContent}`);
       }
     }
     return found;
   });
 
 /** All rules once; in other looks those that depend on colours, or on the width. */
-const RULES = { '1280 light': [], '1280 dark': ['color-contrast', 'link-in-text-block'], '390 light': ['scrollable-region-focusable', 'target-size'], '390 dark': null } as const;
+const RULES = {
+  '1280 light': [],
+  '1280 dark': ['color-contrast', 'link-in-text-block'],
+  '390 light': ['scrollable-region-focusable', 'target-size'],
+  '390 dark': null,
+} as const;
 
 const violations = async (page: Page, runOnly: readonly string[]): Promise<string[]> => {
   const options = { resultTypes: ['violations'], ...(runOnly.length > 0 && { runOnly }) };
-  const { violations: found } = await page.evaluate((given) => (window as unknown as { axe: { run: (context: Document, options: object) => Promise<AxeResults> } }).axe.run(document, given), options);
-  return found.flatMap(({ id, nodes }) => nodes.slice(0, 3).map(({ target, failureSummary }) => `${id}: ${target.join(' ')}: ${failureSummary ?? ''}`));
+  const { violations: found } = await page.evaluate(
+    (given) =>
+      (
+        window as unknown as {
+          axe: { run: (context: Document, options: object) => Promise<AxeResults> };
+        }
+      ).axe.run(document, given),
+    options,
+  );
+  return found.flatMap(({ id, nodes }) =>
+    nodes
+      .slice(0, 3)
+      .map(({ target, failureSummary }) => `${id}: ${target.join(' ')}: ${failureSummary ?? ''}`),
+  );
 };
 
 const WIDTHS = [1280, 390] as const;
-const sizeOf = (width: number): { readonly width: number; readonly height: number } => ({ width, height: width < 500 ? 664 : 720 });
+const sizeOf = (width: number): { readonly width: number; readonly height: number } => ({
+  width,
+  height: width < 500 ? 664 : 720,
+});
 
 describe.skipIf(PAGE === undefined)('views in Chromium (npm run test:page)', () => {
   let browser: Browser;
@@ -135,25 +238,34 @@ describe.skipIf(PAGE === undefined)('views in Chromium (npm run test:page)', () 
   });
   afterAll(async () => browser.close());
 
-  it.each(VIEWS)('$name: no violation that axe-core knows, nothing misplaced; its pictures are in screenshots/', async ({ name, hash, show }) => {
-    await page.emulateMedia({ colorScheme: 'light' });
-    await page.setViewportSize(sizeOf(WIDTHS[0]));
-    await page.goto('about:blank');
-    await page.goto(address(hash));
-    await show(page);
-    const found: string[] = [];
-    for (const width of WIDTHS) {
-      await page.setViewportSize(sizeOf(width));
-      for (const colorScheme of ['light', 'dark'] as const) {
-        await page.emulateMedia({ colorScheme });
-        const rules = RULES[`${width} ${colorScheme}`];
-        const problems = [...(rules === null ? [] : await violations(page, rules)), ...(colorScheme === 'light' ? await misplaced(page) : [])];
-        for (const problem of problems) found.push(`${width} wide, ${colorScheme}: ${problem}`);
-        await page.screenshot({ path: `${SCREENSHOTS}${name}-${width}-${colorScheme}.png`, fullPage: true });
+  it.each(VIEWS)(
+    '$name: no violation that axe-core knows, nothing misplaced; its pictures are in screenshots/',
+    async ({ name, hash, show }) => {
+      await page.emulateMedia({ colorScheme: 'light' });
+      await page.setViewportSize(sizeOf(WIDTHS[0]));
+      await page.goto('about:blank');
+      await page.goto(address(hash));
+      await show(page);
+      const found: string[] = [];
+      for (const width of WIDTHS) {
+        await page.setViewportSize(sizeOf(width));
+        for (const colorScheme of ['light', 'dark'] as const) {
+          await page.emulateMedia({ colorScheme });
+          const rules = RULES[`${width} ${colorScheme}`];
+          const problems = [
+            ...(rules === null ? [] : await violations(page, rules)),
+            ...(colorScheme === 'light' ? await misplaced(page) : []),
+          ];
+          for (const problem of problems) found.push(`${width} wide, ${colorScheme}: ${problem}`);
+          await page.screenshot({
+            path: `${SCREENSHOTS}${name}-${width}-${colorScheme}.png`,
+            fullPage: true,
+          });
+        }
       }
-    }
-    expect(found).toEqual([]);
-  });
+      expect(found).toEqual([]);
+    },
+  );
 
   it('asks nobody for anything, and has no errors', () => {
     expect(foreign(opened.requests)).toEqual([]);

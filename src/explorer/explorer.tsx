@@ -7,7 +7,15 @@
  * and its worker; schema.ts and left-out.ts stand in for what is too large for it.
  */
 import { useEffect, useReducer, useRef, useState } from 'preact/hooks';
-import { blank, isLinked, useAddress, useDrop, useKeys, usePlaying, usePresenting } from './browser.js';
+import {
+  blank,
+  isLinked,
+  useAddress,
+  useDrop,
+  useKeys,
+  usePlaying,
+  usePresenting,
+} from './browser.js';
 import type { Flow } from './views/flow.js';
 import { flowOf, openLesson, stateOfAddress } from './views/flow.js';
 import { Header } from './views/header.js';
@@ -24,7 +32,10 @@ import { TracePage } from './views/trace.js';
 /** Logs that came with the page. */
 export type Given = readonly LogFile[];
 
-const firstState = (given: Given | null) => (given === null ? (stateOfAddress(location.hash) ?? update(FIRST_STATE, openLesson(1))) : FIRST_STATE);
+const firstState = (given: Given | null) =>
+  given === null
+    ? (stateOfAddress(location.hash) ?? update(FIRST_STATE, openLesson(1)))
+    : FIRST_STATE;
 
 export function Explorer({ given }: { readonly given: Given | null }) {
   const [state, dispatch] = useReducer(update, given, firstState);
@@ -54,23 +65,81 @@ export function Explorer({ given }: { readonly given: Given | null }) {
   useAddress(state, flow, isPresenting, (hash) => {
     const asked = stateOfAddress(hash);
     present(isLinked('present', hash));
-    if (asked !== null) dispatch({ kind: 'open', run: runOf(asked), cursor: asked.cursor, lesson: asked.lesson, notice: asked.notice });
+    if (asked !== null)
+      dispatch({
+        kind: 'open',
+        run: runOf(asked),
+        cursor: asked.cursor,
+        lesson: asked.lesson,
+        notice: asked.notice,
+      });
   });
   useKeys(onKey);
   useDrop((files) => read(files));
   const open = <OpenView read={read} />;
-  const step = { forward: () => forward(flow, false, dispatch), isPlaying, play: () => play(!isPlaying) };
+  const step = {
+    forward: () => forward(flow, false, dispatch),
+    isPlaying,
+    play: () => play(!isPlaying),
+  };
   return (
     <>
-      <Header state={state} dispatch={dispatch} isTrying={isTrying} tryOut={tryOut} present={() => present(true)} isLab={isLab} openLab={openLab} />
+      <Header
+        state={state}
+        dispatch={dispatch}
+        isTrying={isTrying}
+        tryOut={tryOut}
+        present={() => present(true)}
+        isLab={isLab}
+        openLab={openLab}
+      />
       <main class="stage">
-        {state.trace === null
-          ? <Stage state={state} dispatch={dispatch} flow={flow} isTrying={isTrying} step={step} filterBox={filterBox} keys={keys} />
-          : <TracePage key={state.trace.result} trace={state.trace} cursor={state.cursor} dispatch={dispatch} step={step} next={flow.next}>{open}</TracePage>}
+        {state.trace === null ? (
+          <Stage
+            state={state}
+            dispatch={dispatch}
+            flow={flow}
+            isTrying={isTrying}
+            step={step}
+            filterBox={filterBox}
+            keys={keys}
+          />
+        ) : (
+          <TracePage
+            key={state.trace.result}
+            trace={state.trace}
+            cursor={state.cursor}
+            dispatch={dispatch}
+            step={step}
+            next={flow.next}
+          >
+            {open}
+          </TracePage>
+        )}
       </main>
-      {isLab && state.trace === null && <Lab state={state} dispatch={dispatch} isHiding={flow.isHiding} close={() => openLab(false)}>{open}</Lab>}
-      {reading !== null && <p class="notice" role="status">Reading and checking {reading} …</p>}
-      {state.notice !== null && !flow.isRestored && <div class="notice" role="alert"><p>{state.notice}</p><button type="button" onClick={() => dispatch({ kind: 'warn', notice: null })}>Close</button></div>}
+      {isLab && state.trace === null && (
+        <Lab
+          state={state}
+          dispatch={dispatch}
+          isHiding={flow.isHiding}
+          close={() => openLab(false)}
+        >
+          {open}
+        </Lab>
+      )}
+      {reading !== null && (
+        <p class="notice" role="status">
+          Reading and checking {reading} …
+        </p>
+      )}
+      {state.notice !== null && !flow.isRestored && (
+        <div class="notice" role="alert">
+          <p>{state.notice}</p>
+          <button type="button" onClick={() => dispatch({ kind: 'warn', notice: null })}>
+            Close
+          </button>
+        </div>
+      )}
     </>
   );
 }
@@ -86,7 +155,9 @@ function forward({ next }: Flow, isHeld: boolean, dispatch: (command: Command) =
   if (next !== null && !(isHeld && next.isStop)) dispatch(next.command);
 }
 
-const COMMANDS: Readonly<Record<'back' | 'first' | 'last' | 'branchBefore' | 'branchAfter' | 'nextBreak', Command>> = {
+const COMMANDS: Readonly<
+  Record<'back' | 'first' | 'last' | 'branchBefore' | 'branchAfter' | 'nextBreak', Command>
+> = {
   back: { kind: 'move', by: -1 },
   first: { kind: 'go', to: 0 },
   last: { kind: 'go', to: Infinity },
@@ -98,7 +169,8 @@ const COMMANDS: Readonly<Record<'back' | 'first' | 'last' | 'branchBefore' | 'br
 /** More would fill the memory of a browser tab. */
 const MAX_BYTES = 256 * 2 ** 20;
 
-const namesOf = (files: readonly { readonly name: string }[]): string => (files.length > 3 ? `${files.length} files` : files.map(({ name }) => name).join(', '));
+const namesOf = (files: readonly { readonly name: string }[]): string =>
+  files.length > 3 ? `${files.length} files` : files.map(({ name }) => name).join(', ');
 
 /** Files are read and checked after the page has said so: of a long log this takes a while, in which the page stands still. */
 function useReading(given: Given | null, done: (command: Command) => void) {
@@ -107,7 +179,11 @@ function useReading(given: Given | null, done: (command: Command) => void) {
     await painted();
     const loaded = await loadLogs(await files());
     setReading(null);
-    done(loaded.kind === 'loaded' ? { kind: 'load', trace: loaded.trace } : { kind: 'warn', notice: loaded.message });
+    done(
+      loaded.kind === 'loaded'
+        ? { kind: 'load', trace: loaded.trace }
+        : { kind: 'warn', notice: loaded.message },
+    );
   };
   useEffect(() => {
     if (given !== null) void load(() => Promise.resolve(given));
@@ -116,13 +192,24 @@ function useReading(given: Given | null, done: (command: Command) => void) {
     const bytes = files.reduce((sum, { size }) => sum + size, 0);
     if (files.length === 0) return;
     if (bytes > MAX_BYTES) {
-      done({ kind: 'warn', notice: `${namesOf(files)}: ${bytes} bytes; at most ${MAX_BYTES} fit here. paxcheck check reads logs of any length.` });
+      done({
+        kind: 'warn',
+        notice: `${namesOf(files)}: ${bytes} bytes; at most ${MAX_BYTES} fit here. paxcheck check reads logs of any length.`,
+      });
       return;
     }
     setReading(namesOf(files));
-    void load(() => Promise.all(files.map(async (file) => ({ name: file.name, bytes: new Uint8Array(await file.arrayBuffer()) }))));
+    void load(() =>
+      Promise.all(
+        files.map(async (file) => ({
+          name: file.name,
+          bytes: new Uint8Array(await file.arrayBuffer()),
+        })),
+      ),
+    );
   };
   return { reading, read };
 }
 
-const painted = (): Promise<void> => new Promise((done) => requestAnimationFrame(() => setTimeout(done, 20)));
+const painted = (): Promise<void> =>
+  new Promise((done) => requestAnimationFrame(() => setTimeout(done, 20)));

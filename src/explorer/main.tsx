@@ -10,8 +10,14 @@ import { STYLE } from './diagram/style.js';
 function givenLogs(): Given | null {
   const element = document.getElementById('given');
   if (element === null) return null;
-  const files = JSON.parse(element.textContent) as readonly { readonly name: string; readonly base64: string }[];
-  return files.map(({ name, base64 }) => ({ name, bytes: Uint8Array.from(atob(base64), (character) => character.charCodeAt(0)) }));
+  const files = JSON.parse(element.textContent) as readonly {
+    readonly name: string;
+    readonly base64: string;
+  }[];
+  return files.map(({ name, base64 }) => ({
+    name,
+    bytes: Uint8Array.from(atob(base64), (character) => character.charCodeAt(0)),
+  }));
 }
 
 function startPage(): void {

@@ -3,7 +3,22 @@ import * as model from '../model.js';
 import * as drive from '../drive.js';
 import * as library from '../index.js';
 
-const { check, checkAll, checkJson, clusterOf, createChecker, describeCheck, describeEvent, describeRun, explore, exploreJson, readTraces, shrink, traceOfRun, writeTrace } = library;
+const {
+  check,
+  checkAll,
+  checkJson,
+  clusterOf,
+  createChecker,
+  describeCheck,
+  describeEvent,
+  describeRun,
+  explore,
+  exploreJson,
+  readTraces,
+  shrink,
+  traceOfRun,
+  writeTrace,
+} = library;
 
 const { majorities, propertyNamed, synod } = model;
 const cluster = clusterOf({ acceptors: 2, ballots: 1, values: 1 });
@@ -15,42 +30,136 @@ const never = { name: 'Never', kind: 'state', holds: () => false } as const;
 
 /** Calls as somebody without types may make them, and what is wrong with each. */
 const CALLS: readonly [call: () => unknown, message: string][] = [
-  [() => check('run.ndjson' as never), 'check: trace: expected a trace, got "run.ndjson" (readTraces reads them)'],
-  [() => check(Promise.resolve() as never), 'check: trace: expected a trace, got a promise (await it first)'],
-  [() => check(trace, { maxSteps: -1 }), 'check: options.maxSteps: expected a number, 0 or more, got -1'],
-  [() => check(trace, { maxStep: 9 } as never), 'check: options.maxStep: expected no such option, got 9 (did you mean "maxSteps"?)'],
+  [
+    () => check('run.ndjson' as never),
+    'check: trace: expected a trace, got "run.ndjson" (readTraces reads them)',
+  ],
+  [
+    () => check(Promise.resolve() as never),
+    'check: trace: expected a trace, got a promise (await it first)',
+  ],
+  [
+    () => check(trace, { maxSteps: -1 }),
+    'check: options.maxSteps: expected a number, 0 or more, got -1',
+  ],
+  [
+    () => check(trace, { maxStep: 9 } as never),
+    'check: options.maxStep: expected no such option, got 9 (did you mean "maxSteps"?)',
+  ],
   [() => checkAll({} as never), 'checkAll: traces: expected a list, got an object'],
-  [() => checkJson(undefined as never), 'checkJson: result: expected the result of a check, got nothing (check, checkAll and a checker give one)'],
-  [() => clusterOf({ acceptors: 0 }), 'clusterOf: parts.acceptors: expected a whole number, 1 or more, got 0'],
-  [() => clusterOf({ ballots: 2.5 }), 'clusterOf: parts.ballots: expected a whole number, 1 or more, got 2.5'],
-  [() => clusterOf({ acceptor: 3 } as never), 'clusterOf: parts.acceptor: expected an acceptor, got 3 (it has initial, prepare, accept and restart)'],
-  [() => clusterOf({ balots: 2 } as never), 'clusterOf: parts.balots: expected no such option, got 2 (did you mean "ballots"?)'],
-  [() => clusterOf({ acceptors: 5, quorums: majorities(3) }), 'clusterOf: parts.quorums: expected quorums of 5 acceptors, got some of 3'],
-  [() => createChecker(['a1'] as never), 'createChecker: header: expected a header, such as { nodes: [{ id: "a1", roles: ["acceptor"] }] }, got a list of 1'],
-  [() => describeCheck({} as never), 'describeCheck: result: expected the result of a check, got an object (check, checkAll and a checker give one)'],
-  [() => describeEvent({ at: 'a1', kind: 'Accepted' } as never), 'describeEvent: event.kind: expected'],
-  [() => describeRun(cluster, undefined as never), 'describeRun: run: expected a run, got nothing (explore has one for each property that is broken)'],
-  [() => explore({ acceptors: 3 } as never), 'explore: protocol: expected a protocol, got an object with "acceptors" (clusterOf makes one)'],
-  [() => explore(synod(3, 0, 2)), 'explore: protocol.ballots: expected a whole number, 1 or more, got 0'],
+  [
+    () => checkJson(undefined as never),
+    'checkJson: result: expected the result of a check, got nothing (check, checkAll and a checker give one)',
+  ],
+  [
+    () => clusterOf({ acceptors: 0 }),
+    'clusterOf: parts.acceptors: expected a whole number, 1 or more, got 0',
+  ],
+  [
+    () => clusterOf({ ballots: 2.5 }),
+    'clusterOf: parts.ballots: expected a whole number, 1 or more, got 2.5',
+  ],
+  [
+    () => clusterOf({ acceptor: 3 } as never),
+    'clusterOf: parts.acceptor: expected an acceptor, got 3 (it has initial, prepare, accept and restart)',
+  ],
+  [
+    () => clusterOf({ balots: 2 } as never),
+    'clusterOf: parts.balots: expected no such option, got 2 (did you mean "ballots"?)',
+  ],
+  [
+    () => clusterOf({ acceptors: 5, quorums: majorities(3) }),
+    'clusterOf: parts.quorums: expected quorums of 5 acceptors, got some of 3',
+  ],
+  [
+    () => createChecker(['a1'] as never),
+    'createChecker: header: expected a header, such as { nodes: [{ id: "a1", roles: ["acceptor"] }] }, got a list of 1',
+  ],
+  [
+    () => describeCheck({} as never),
+    'describeCheck: result: expected the result of a check, got an object (check, checkAll and a checker give one)',
+  ],
+  [
+    () => describeEvent({ at: 'a1', kind: 'Accepted' } as never),
+    'describeEvent: event.kind: expected',
+  ],
+  [
+    () => describeRun(cluster, undefined as never),
+    'describeRun: run: expected a run, got nothing (explore has one for each property that is broken)',
+  ],
+  [
+    () => explore({ acceptors: 3 } as never),
+    'explore: protocol: expected a protocol, got an object with "acceptors" (clusterOf makes one)',
+  ],
+  [
+    () => explore(synod(3, 0, 2)),
+    'explore: protocol.ballots: expected a whole number, 1 or more, got 0',
+  ],
   [() => explore(synod(0, 2, 2)), 'explore: protocol.quorums'],
-  [() => explore(cluster, { properties: ['Agreement'] as never }), 'explore: options.properties[0]: expected an object, got "Agreement"'],
-  [() => explore(cluster, { maxStates: '5' as never }), 'explore: options.maxStates: expected a number, 0 or more, got "5"'],
-  [() => explore(cluster, { symmetry: 'ful' as never }), 'explore: options.symmetry: expected "none", "acceptors", "values" or "full", got "ful" (did you mean "full"?)'],
-  [() => explore(cluster, { properties: [never], reduce: true }), 'explore: options.reduce: expected none with a property of your own, got true, and Never'],
-  [() => exploreJson(cluster, exploration, { seconds: 'two' as never }), 'exploreJson: about.seconds: expected a number of seconds, got "two"'],
-  [() => library.exploreProtocol({ initial: 0 } as never), 'exploreProtocol: protocol.next: expected a function, got nothing'],
-  [() => readTraces(undefined as never, 'x'), 'readTraces: input: expected text, bytes, or a stream of them, got nothing'],
+  [
+    () => explore(cluster, { properties: ['Agreement'] as never }),
+    'explore: options.properties[0]: expected an object, got "Agreement"',
+  ],
+  [
+    () => explore(cluster, { maxStates: '5' as never }),
+    'explore: options.maxStates: expected a number, 0 or more, got "5"',
+  ],
+  [
+    () => explore(cluster, { symmetry: 'ful' as never }),
+    'explore: options.symmetry: expected "none", "acceptors", "values" or "full", got "ful" (did you mean "full"?)',
+  ],
+  [
+    () => explore(cluster, { properties: [never], reduce: true }),
+    'explore: options.reduce: expected none with a property of your own, got true, and Never',
+  ],
+  [
+    () => exploreJson(cluster, exploration, { seconds: 'two' as never }),
+    'exploreJson: about.seconds: expected a number of seconds, got "two"',
+  ],
+  [
+    () => library.exploreProtocol({ initial: 0 } as never),
+    'exploreProtocol: protocol.next: expected a function, got nothing',
+  ],
+  [
+    () => readTraces(undefined as never, 'x'),
+    'readTraces: input: expected text, bytes, or a stream of them, got nothing',
+  ],
   [() => readTraces('', undefined as never), 'readTraces: file: expected a string, got nothing'],
-  [() => readTraces([1] as never, 'x').next(), 'readTraces: a piece of input: expected text or bytes, got 1'],
+  [
+    () => readTraces([1] as never, 'x').next(),
+    'readTraces: a piece of input: expected text or bytes, got 1',
+  ],
   [() => shrink([]), 'shrink: run: expected a list of at least 1, got a list of 0'],
   [() => traceOfRun(cluster, [] as never), 'traceOfRun: run: expected a run, got a list of 0'],
-  [() => writeTrace(header, [{ at: 'a1', kind: 'acepted' } as never]), 'writeTrace: events[0].kind: expected'],
-  [() => drive.driveAcceptor({} as never), 'driveAcceptor: module.createAcceptor: expected a function, got nothing'],
-  [() => drive.learnAcceptor({ createAcceptor: () => ({}) as never }, { ballots: 'three' as never }), 'learnAcceptor: options.ballots: expected a whole number, 0 or more, got "three"'],
-  [() => drive.driveLeader(import('node:fs') as never), 'driveLeader: module.createLeader: expected a function'],
-  [() => drive.driveLearner(undefined as never), 'driveLearner: module: expected an object, got nothing'],
-  [() => drive.driveCluster({ createNode: () => ({}) as never }, { run: 5 } as never), 'driveCluster: options.run: expected no such option, got 5 (did you mean "runs"?)'],
-  [() => drive.describeDrive({} as never), 'describeDrive: report: expected a report, got an object'],
+  [
+    () => writeTrace(header, [{ at: 'a1', kind: 'acepted' } as never]),
+    'writeTrace: events[0].kind: expected',
+  ],
+  [
+    () => drive.driveAcceptor({} as never),
+    'driveAcceptor: module.createAcceptor: expected a function, got nothing',
+  ],
+  [
+    () =>
+      drive.learnAcceptor({ createAcceptor: () => ({}) as never }, { ballots: 'three' as never }),
+    'learnAcceptor: options.ballots: expected a whole number, 0 or more, got "three"',
+  ],
+  [
+    () => drive.driveLeader(import('node:fs') as never),
+    'driveLeader: module.createLeader: expected a function',
+  ],
+  [
+    () => drive.driveLearner(undefined as never),
+    'driveLearner: module: expected an object, got nothing',
+  ],
+  [
+    () => drive.driveCluster({ createNode: () => ({}) as never }, { run: 5 } as never),
+    'driveCluster: options.run: expected no such option, got 5 (did you mean "runs"?)',
+  ],
+  [
+    () => drive.describeDrive({} as never),
+    'describeDrive: report: expected a report, got an object',
+  ],
 ];
 
 describe('arguments of the library', () => {
@@ -63,23 +172,43 @@ describe('arguments of the library', () => {
   it('every function says what is wrong with the first', () => {
     const functions = new Set([...CALLS.map(([, message]) => message.split(':')[0])]);
     const released = ['count', 'plural', 'writingBelow', 'describeStep'];
-    const own = [library, drive].flatMap((module) => Object.entries(module)).flatMap(([name, value]) => (typeof value === 'function' && /^[a-z]/.test(name) && !(name in model) && !released.includes(name) ? [name] : []));
+    const own = [library, drive]
+      .flatMap((module) => Object.entries(module))
+      .flatMap(([name, value]) =>
+        typeof value === 'function' &&
+        /^[a-z]/.test(name) &&
+        !(name in model) &&
+        !released.includes(name)
+          ? [name]
+          : [],
+      );
     expect([...functions].sort()).toEqual(own.sort());
   });
 
   it('options that are undefined have their defaults', () => {
-    expect(explore(cluster, { maxStates: undefined, properties: undefined } as never).distinct).toBe(exploration.distinct);
+    expect(
+      explore(cluster, { maxStates: undefined, properties: undefined } as never).distinct,
+    ).toBe(exploration.distinct);
   });
 
   it('properties of the model stay what they are, possibilities too', () => {
-    expect(explore(cluster, { properties: [propertyNamed('CanChoose')!, never] }).properties.map(({ name, holds }) => [name, holds])).toEqual([['CanChoose', true], ['Never', false]]);
+    expect(
+      explore(cluster, { properties: [propertyNamed('CanChoose')!, never] }).properties.map(
+        ({ name, holds }) => [name, holds],
+      ),
+    ).toEqual([
+      ['CanChoose', true],
+      ['Never', false],
+    ]);
   });
 });
 
 describe('programs that were written before arguments were looked at', () => {
   const result = check(trace);
   const known = synod(2, 1, 1);
-  const [run] = explore(known, { properties: [never] }).properties.flatMap((property) => property.run ?? []);
+  const [run] = explore(known, { properties: [never] }).properties.flatMap(
+    (property) => property.run ?? [],
+  );
 
   it('hand functions to map, which gives them an index for options', () => {
     expect([trace, trace].map(check as never)).toEqual([result, result]);
@@ -88,7 +217,14 @@ describe('programs that were written before arguments were looked at', () => {
   });
 
   it('give an object that has more than the options', async () => {
-    const wide = { ...header, json: true, maxSteps: 1000, maxStates: 1000, maxErrors: 1000, color: false } as object;
+    const wide = {
+      ...header,
+      json: true,
+      maxSteps: 1000,
+      maxStates: 1000,
+      maxErrors: 1000,
+      color: false,
+    } as object;
     expect(check(trace, wide)).toEqual(result);
     expect(describeCheck(result, { ...wide, width: 80 })).toEqual(describeCheck(result));
     expect(explore(known, wide).distinct).toBe(exploration.distinct);
@@ -99,7 +235,9 @@ describe('programs that were written before arguments were looked at', () => {
 
   it('set limits that are no whole numbers', () => {
     for (const much of [Infinity, 1e9 / 3]) {
-      expect(explore(known, { maxStates: much, maxBytes: much }).distinct).toBe(exploration.distinct);
+      expect(explore(known, { maxStates: much, maxBytes: much }).distinct).toBe(
+        exploration.distinct,
+      );
       expect(check(trace, { maxErrors: much, maxSteps: much })).toEqual(result);
     }
   });
@@ -110,20 +248,31 @@ describe('programs that were written before arguments were looked at', () => {
 });
 
 describe('traces that were put together by hand', () => {
-  const withEvent = (event: object): library.Trace => ({ ...trace, events: [{ line: 2, event: event as library.TraceEvent }] });
+  const withEvent = (event: object): library.Trace => ({
+    ...trace,
+    events: [{ line: 2, event: event as library.TraceEvent }],
+  });
 
   it('are checked if they are traces', () => {
     expect(check(withEvent({ at: 'a1', kind: 'promise', ballot: 1, votes: [] })).events).toBe(1);
   });
 
   it('may have more than the format: what a program noted for itself', () => {
-    expect(check(withEvent({ at: 'a1', kind: 'promise', ballot: 1, votes: [], seen: true })).events).toBe(1);
-    expect(() => check(withEvent({ at: 'a1', kind: 'promise', ballot: 1, votes: [], incarnaton: 2 }))).toThrow('incarnation');
+    expect(
+      check(withEvent({ at: 'a1', kind: 'promise', ballot: 1, votes: [], seen: true })).events,
+    ).toBe(1);
+    expect(() =>
+      check(withEvent({ at: 'a1', kind: 'promise', ballot: 1, votes: [], incarnaton: 2 })),
+    ).toThrow('incarnation');
   });
 
   it('are refused by line and field if not: nobody takes what is not understood for correct', () => {
-    expect(() => check(withEvent({ at: 'a1', kind: 'Accepted', ballot: 1, value: 'x' }))).toThrow(library.TraceError);
-    expect(() => check(withEvent({ at: 'a1', kind: 'promise', ballot: 'one', votes: [] }))).toThrow('field "ballot"');
+    expect(() => check(withEvent({ at: 'a1', kind: 'Accepted', ballot: 1, value: 'x' }))).toThrow(
+      library.TraceError,
+    );
+    expect(() => check(withEvent({ at: 'a1', kind: 'promise', ballot: 'one', votes: [] }))).toThrow(
+      'field "ballot"',
+    );
   });
 
   it('the trace of a result can be checked again', () => {

@@ -15,11 +15,37 @@ import type { CheckTextOptions } from '../report/check/check.js';
 import { checkJson as reportJson, describeCheck as reportLines } from '../report/check/check.js';
 import { groupParts } from '../trace/parts.js';
 import type { Trace } from '../trace/trace.js';
-import { aFlag, aFunction, aLimit, aText, ArgumentError, expectArguments, given, having, isObject, listOf, releasedOptionsOf, want, withFields } from './arguments.js';
+import {
+  aFlag,
+  aFunction,
+  aLimit,
+  aText,
+  ArgumentError,
+  expectArguments,
+  given,
+  having,
+  isObject,
+  listOf,
+  releasedOptionsOf,
+  want,
+  withFields,
+} from './arguments.js';
 import { asSound, aTrace, mustBeSound } from './wanted.js';
 
-const someOptions = releasedOptionsOf({ maxErrors: aLimit, maxSteps: aLimit, explorations: withFields({ left: aLimit }) });
-const aResult = having('the result of a check', { trace: want('a trace', isObject), findings: listOf(want('a finding', isObject)), verdict: aText }, 'check, checkAll and a checker give one');
+const someOptions = releasedOptionsOf({
+  maxErrors: aLimit,
+  maxSteps: aLimit,
+  explorations: withFields({ left: aLimit }),
+});
+const aResult = having(
+  'the result of a check',
+  {
+    trace: want('a trace', isObject),
+    findings: listOf(want('a finding', isObject)),
+    verdict: aText,
+  },
+  'check, checkAll and a checker give one',
+);
 
 function told(result: CheckResult): CheckResult {
   asSound(result.trace);
@@ -69,13 +95,28 @@ export function check(trace: Trace, options: CheckOptions = {}): CheckResult {
  * results.map(({ verdict }) => verdict); // => ['unsafe']
  * ```
  */
-export async function checkAll(traces: readonly Trace[], options: CheckOptions = {}): Promise<CheckResult[]> {
-  expectArguments('checkAll', { traces: [traces, listOf(aTrace)], options: [options, someOptions] });
+export async function checkAll(
+  traces: readonly Trace[],
+  options: CheckOptions = {},
+): Promise<CheckResult[]> {
+  expectArguments('checkAll', {
+    traces: [traces, listOf(aTrace)],
+    options: [options, someOptions],
+  });
   traces.forEach(mustBeSound);
   const isPart = ({ header }: Trace): boolean => header.order === 'per-node';
-  const results = traces.filter((trace) => !isPart(trace)).map((trace) => checkTrace(trace, given(options)));
+  const results = traces
+    .filter((trace) => !isPart(trace))
+    .map((trace) => checkTrace(trace, given(options)));
   for (const run of groupParts(traces.filter(isPart))) {
-    results.push(isLog(run[0].header) ? await checkLogParts(run.map((trace) => ({ trace, open: null, lossy: lossyIn(trace) })), given(options)) : checkParts(run, given(options)));
+    results.push(
+      isLog(run[0].header)
+        ? await checkLogParts(
+            run.map((trace) => ({ trace, open: null, lossy: lossyIn(trace) })),
+            given(options),
+          )
+        : checkParts(run, given(options)),
+    );
   }
   return results.map((result) => told(believed(result)));
 }
@@ -94,7 +135,13 @@ export async function checkAll(traces: readonly Trace[], options: CheckOptions =
  * ```
  */
 export function createChecker(header: CheckerHeader, options: CheckOptions = {}): Checker {
-  expectArguments('createChecker', { header: [header, want('a header, such as { nodes: [{ id: "a1", roles: ["acceptor"] }] }', isObject)], options: [options, someOptions] });
+  expectArguments('createChecker', {
+    header: [
+      header,
+      want('a header, such as { nodes: [{ id: "a1", roles: ["acceptor"] }] }', isObject),
+    ],
+    options: [options, someOptions],
+  });
   const { add, result } = checkerFor(given(header), given(options));
   return { add, result: () => told(result()) };
 }
@@ -112,7 +159,10 @@ export function createChecker(header: CheckerHeader, options: CheckOptions = {})
  * ```
  */
 export function describeCheck(result: CheckResult, options: CheckTextOptions = {}): string[] {
-  expectArguments('describeCheck', { result: [result, aResult], options: [options, releasedOptionsOf({ verbose: aFlag, paint: aFunction, width: aLimit })] });
+  expectArguments('describeCheck', {
+    result: [result, aResult],
+    options: [options, releasedOptionsOf({ verbose: aFlag, paint: aFunction, width: aLimit })],
+  });
   return reportLines(result, given(options));
 }
 
@@ -149,7 +199,10 @@ export interface CheckJsonAbout {
  * ```
  */
 export function checkJson(result: CheckResult, about?: CheckJsonAbout): CheckJson {
-  expectArguments('checkJson', { result: [result, aResult], about: [about ?? { checker: '', sha256: '' }, withFields({ checker: aText, sha256: aText })] });
+  expectArguments('checkJson', {
+    result: [result, aResult],
+    about: [about ?? { checker: '', sha256: '' }, withFields({ checker: aText, sha256: aText })],
+  });
   return reportJson(result, about) as CheckJson;
 }
 
@@ -170,7 +223,13 @@ export function checkJson(result: CheckResult, about?: CheckJsonAbout): CheckJso
 export async function shrink(run: Trace | readonly Trace[]): Promise<Shrunk | null> {
   const traces = Array.isArray(run) ? (run as readonly Trace[]) : [run as Trace];
   expectArguments('shrink', { run: [traces, listOf(aTrace, 1)] });
-  if (traces.length > 1 && traces.some(({ header }) => header.order === 'total')) throw new ArgumentError('shrink: run', 'one trace, or the logs of single nodes', `${traces.length} traces, one of which has all nodes in it`, 'call it for each trace');
+  if (traces.length > 1 && traces.some(({ header }) => header.order === 'total'))
+    throw new ArgumentError(
+      'shrink: run',
+      'one trace, or the logs of single nodes',
+      `${traces.length} traces, one of which has all nodes in it`,
+      'call it for each trace',
+    );
   traces.forEach(mustBeSound);
   return shrinkTrace((await inOneOrder(traces as readonly [Trace, ...Trace[]])).trace);
 }

@@ -1,14 +1,51 @@
 /** An implementation in this process, driven message by message: what `paxcheck drive --module` and `paxcheck learn --module` do. */
 import type { Verdict } from '../../model/rules/rules.js';
-import type { AcceptorModule, AcceptorReport, ClusterModule, ClusterReport, DriveClusterOptions, DriveOptions, Learned, LearnReport, NodeModule, RoleDriveOptions, RoleReport } from '../drive/drive.js';
-import { CLUSTER_DEFAULTS, describeClusterReport, describeLearned, describeReport, describeRole, driveClusterModule, driveModule, driveRoleModule, learnModule, SUITE_DEFAULTS } from '../drive/drive.js';
+import type {
+  AcceptorModule,
+  AcceptorReport,
+  ClusterModule,
+  ClusterReport,
+  DriveClusterOptions,
+  DriveOptions,
+  Learned,
+  LearnReport,
+  NodeModule,
+  RoleDriveOptions,
+  RoleReport,
+} from '../drive/drive.js';
+import {
+  CLUSTER_DEFAULTS,
+  describeClusterReport,
+  describeLearned,
+  describeReport,
+  describeRole,
+  driveClusterModule,
+  driveModule,
+  driveRoleModule,
+  learnModule,
+  SUITE_DEFAULTS,
+} from '../drive/drive.js';
 import type { Want } from './arguments.js';
-import { aFunction, aText, expectArguments, given, having, isObject, oneOf, optionsOf, want, wholeNumber, withFields } from './arguments.js';
+import {
+  aFunction,
+  aText,
+  expectArguments,
+  given,
+  having,
+  isObject,
+  oneOf,
+  optionsOf,
+  want,
+  wholeNumber,
+  withFields,
+} from './arguments.js';
 
 /** What a module exports whose leader is tested. */
-export type LeaderModule = Omit<NodeModule, 'createLeader'> & Required<Pick<NodeModule, 'createLeader'>>;
+export type LeaderModule = Omit<NodeModule, 'createLeader'> &
+  Required<Pick<NodeModule, 'createLeader'>>;
 /** What a module exports whose learner is tested. */
-export type LearnerModule = Omit<NodeModule, 'createLearner'> & Required<Pick<NodeModule, 'createLearner'>>;
+export type LearnerModule = Omit<NodeModule, 'createLearner'> &
+  Required<Pick<NodeModule, 'createLearner'>>;
 
 /** What there is about the subject, besides how far to go. */
 interface Named {
@@ -17,22 +54,56 @@ interface Named {
 }
 
 /** Processes have time-outs, and modules have none. */
-type InProcess<T> = Omit<T, 'startTimeout' | 'timeout' | 'maxBytes' | 'answering' | 'lockStep'> & Named;
+type InProcess<T> = Omit<T, 'startTimeout' | 'timeout' | 'maxBytes' | 'answering' | 'lockStep'> &
+  Named;
 export type AcceptorOptions = InProcess<DriveOptions>;
 export type RoleOptions = InProcess<RoleDriveOptions>;
 export type NodeOptions = InProcess<DriveClusterOptions>;
 
 /** Options have the types of their defaults. */
-const like = (defaults: object): Record<string, Want> => Object.fromEntries(Object.entries(defaults).map(([name, value]) => [name, typeof value === 'number' ? wholeNumber(0) : typeof value === 'object' ? want('an object', isObject) : want(`a ${typeof value}`, (own) => typeof own === typeof value)]));
+const like = (defaults: object): Record<string, Want> =>
+  Object.fromEntries(
+    Object.entries(defaults).map(([name, value]) => [
+      name,
+      typeof value === 'number'
+        ? wholeNumber(0)
+        : typeof value === 'object'
+          ? want('an object', isObject)
+          : want(`a ${typeof value}`, (own) => typeof own === typeof value),
+    ]),
+  );
 const everywhere = { name: aText, progress: aFunction, transcript: aFunction };
 const acceptorOptions = optionsOf({ ...like(SUITE_DEFAULTS), ...everywhere });
-const roleOptions = optionsOf({ length: wholeNumber(1), maxStates: wholeNumber(1), seed: wholeNumber(0), ...everywhere });
-const nodeOptions = optionsOf({ ...like(CLUSTER_DEFAULTS), replay: having('a schedule', { actions: want('actions', Array.isArray) }, 'paxcheck drive --save writes one'), ...everywhere });
+const roleOptions = optionsOf({
+  length: wholeNumber(1),
+  maxStates: wholeNumber(1),
+  seed: wholeNumber(0),
+  ...everywhere,
+});
+const nodeOptions = optionsOf({
+  ...like(CLUSTER_DEFAULTS),
+  replay: having(
+    'a schedule',
+    { actions: want('actions', Array.isArray) },
+    'paxcheck drive --save writes one',
+  ),
+  ...everywhere,
+});
 
-const moduleWith = (create: string): Want => withFields({ [create]: aFunction, capabilities: (given) => (given === undefined ? null : want('an object', isObject)(given)) });
+const moduleWith = (create: string): Want =>
+  withFields({
+    [create]: aFunction,
+    capabilities: (given) => (given === undefined ? null : want('an object', isObject)(given)),
+  });
 
 /** Checks the arguments, and splits off the name. */
-function prepared<T extends Named>(of: string, create: string, module: object, options: T, wanted: Want): [name: string, options: Omit<T, 'name'>] {
+function prepared<T extends Named>(
+  of: string,
+  create: string,
+  module: object,
+  options: T,
+  wanted: Want,
+): [name: string, options: Omit<T, 'name'>] {
   expectArguments(of, { module: [module, moduleWith(create)], options: [options, wanted] });
   const { name = 'module', ...rest } = given(options);
   return [name, rest];
@@ -65,8 +136,17 @@ function prepared<T extends Named>(of: string, create: string, module: object, o
  * report.proof?.rule ?? report.symptom?.rule; // => 'promise-reports-highest-vote'
  * ```
  */
-export async function driveAcceptor(module: AcceptorModule, options: AcceptorOptions = {}): Promise<AcceptorReport> {
-  const [name, rest] = prepared('driveAcceptor', 'createAcceptor', module, options, acceptorOptions);
+export async function driveAcceptor(
+  module: AcceptorModule,
+  options: AcceptorOptions = {},
+): Promise<AcceptorReport> {
+  const [name, rest] = prepared(
+    'driveAcceptor',
+    'createAcceptor',
+    module,
+    options,
+    acceptorOptions,
+  );
   return driveModule(module, name, rest);
 }
 
@@ -93,8 +173,17 @@ export async function driveAcceptor(module: AcceptorModule, options: AcceptorOpt
  * dot?.startsWith('digraph'); // => true
  * ```
  */
-export async function learnAcceptor(module: AcceptorModule, options: AcceptorOptions = {}): Promise<Learned> {
-  const [name, rest] = prepared('learnAcceptor', 'createAcceptor', module, options, acceptorOptions);
+export async function learnAcceptor(
+  module: AcceptorModule,
+  options: AcceptorOptions = {},
+): Promise<Learned> {
+  const [name, rest] = prepared(
+    'learnAcceptor',
+    'createAcceptor',
+    module,
+    options,
+    acceptorOptions,
+  );
   return learnModule(module, name, rest);
 }
 
@@ -124,7 +213,10 @@ export async function learnAcceptor(module: AcceptorModule, options: AcceptorOpt
  * report.verdict; // => 'unsafe'
  * ```
  */
-export async function driveLeader(module: LeaderModule, options: RoleOptions = {}): Promise<RoleReport> {
+export async function driveLeader(
+  module: LeaderModule,
+  options: RoleOptions = {},
+): Promise<RoleReport> {
   const [name, rest] = prepared('driveLeader', 'createLeader', module, options, roleOptions);
   return driveRoleModule('leader', module, name, rest);
 }
@@ -142,7 +234,10 @@ export async function driveLeader(module: LeaderModule, options: RoleOptions = {
  * report.verdict; // => 'unsafe'
  * ```
  */
-export async function driveLearner(module: LearnerModule, options: RoleOptions = {}): Promise<RoleReport> {
+export async function driveLearner(
+  module: LearnerModule,
+  options: RoleOptions = {},
+): Promise<RoleReport> {
   const [name, rest] = prepared('driveLearner', 'createLearner', module, options, roleOptions);
   return driveRoleModule('learner', module, name, rest);
 }
@@ -161,7 +256,10 @@ export async function driveLearner(module: LearnerModule, options: RoleOptions =
  * report.verdict; // => 'unsafe'
  * ```
  */
-export async function driveCluster(module: ClusterModule, options: NodeOptions = {}): Promise<ClusterReport> {
+export async function driveCluster(
+  module: ClusterModule,
+  options: NodeOptions = {},
+): Promise<ClusterReport> {
   const [name, rest] = prepared('driveCluster', 'createNode', module, options, nodeOptions);
   return driveClusterModule(module, name, rest);
 }
@@ -180,10 +278,22 @@ export type AnyReport = AcceptorReport | LearnReport | RoleReport | ClusterRepor
  * describeDrive(report)[0]!.startsWith('unsafe: hasty'); // => true
  * ```
  */
-export function describeDrive(report: AnyReport, options: { readonly paint?: (verdict: Verdict) => string } = {}): string[] {
-  const aReport = having('a report', { format: oneOf(['paxcheck-drive', 'paxcheck-learn']), role: aText }, 'the functions that drive something give one');
-  expectArguments('describeDrive', { report: [report, aReport], options: [options, optionsOf({ paint: aFunction })] });
+export function describeDrive(
+  report: AnyReport,
+  options: { readonly paint?: (verdict: Verdict) => string } = {},
+): string[] {
+  const aReport = having(
+    'a report',
+    { format: oneOf(['paxcheck-drive', 'paxcheck-learn']), role: aText },
+    'the functions that drive something give one',
+  );
+  expectArguments('describeDrive', {
+    report: [report, aReport],
+    options: [options, optionsOf({ paint: aFunction })],
+  });
   if (report.format === 'paxcheck-learn') return describeLearned(report, given(options));
   if (report.role === 'acceptor') return describeReport(report, given(options));
-  return report.role === 'cluster' ? describeClusterReport(report, given(options)) : describeRole(report, given(options));
+  return report.role === 'cluster'
+    ? describeClusterReport(report, given(options))
+    : describeRole(report, given(options));
 }

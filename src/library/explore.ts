@@ -20,7 +20,25 @@ import type { Run } from '../engine/run/run.js';
 import { mindingFavourites } from '../engine/space/leader-favourites.js';
 import { exploreJson as reportJson } from '../report/explore/explore.js';
 import { describeRun as runLines } from '../report/text/run.js';
-import { aFlag, aFunction, aLimit, ArgumentError, aText, expectArguments, given, having, isObject, listOf, oneOf, optionsOf, orNothing, releasedOptionsOf, want, wholeNumber, withFields } from './arguments.js';
+import {
+  aFlag,
+  aFunction,
+  aLimit,
+  ArgumentError,
+  aText,
+  expectArguments,
+  given,
+  having,
+  isObject,
+  listOf,
+  oneOf,
+  optionsOf,
+  orNothing,
+  releasedOptionsOf,
+  want,
+  wholeNumber,
+  withFields,
+} from './arguments.js';
 import { aLeader, aMachine, aRun, isProtocol, someQuorums } from './wanted.js';
 
 /** What is to be explored. */
@@ -39,8 +57,19 @@ export interface ClusterParts {
   readonly leader?: Leader;
 }
 
-const aMutant = (id: unknown): ReturnType<typeof aText> => (typeof id === 'string' && mutantNamed(id) !== undefined ? null : oneOf(MUTANTS.map((mutant) => mutant.id))(id));
-const someParts = optionsOf({ acceptors: wholeNumber(1), ballots: wholeNumber(1), values: wholeNumber(1), quorums: someQuorums, mutant: aMutant, acceptor: aMachine, leader: aLeader });
+const aMutant = (id: unknown): ReturnType<typeof aText> =>
+  typeof id === 'string' && mutantNamed(id) !== undefined
+    ? null
+    : oneOf(MUTANTS.map((mutant) => mutant.id))(id);
+const someParts = optionsOf({
+  acceptors: wholeNumber(1),
+  ballots: wholeNumber(1),
+  values: wholeNumber(1),
+  quorums: someQuorums,
+  mutant: aMutant,
+  acceptor: aMachine,
+  leader: aLeader,
+});
 
 /**
  * A cluster to explore: the protocol as it is in the paper, with a known bug, or with an acceptor or leader of your own.
@@ -58,21 +87,55 @@ const someParts = optionsOf({ acceptors: wholeNumber(1), ballots: wholeNumber(1)
 export function clusterOf(parts: ClusterParts = {}): Synod {
   expectArguments('clusterOf', { parts: [parts, someParts] });
   const { acceptors = 3, ballots = 3, values = 2, mutant, acceptor, leader, quorums } = parts;
-  if (mutant !== undefined && (acceptor ?? leader) !== undefined) throw new ArgumentError('clusterOf: parts.mutant', 'none, or neither acceptor nor leader', mutant, 'a known bug brings its own');
-  if (quorums !== undefined && quorums.acceptors !== acceptors) throw new ArgumentError('clusterOf: parts.quorums', `quorums of ${acceptors} acceptors`, `some of ${quorums.acceptors}`);
-  const own = given({ quorums, leader, machines: acceptor && Array.from({ length: acceptors }, () => acceptor) }) as Partial<Synod>;
-  return mutant === undefined ? synod(acceptors, ballots, values, own) : synodWith(mutantNamed(mutant)!, acceptors, ballots, values, own);
+  if (mutant !== undefined && (acceptor ?? leader) !== undefined)
+    throw new ArgumentError(
+      'clusterOf: parts.mutant',
+      'none, or neither acceptor nor leader',
+      mutant,
+      'a known bug brings its own',
+    );
+  if (quorums !== undefined && quorums.acceptors !== acceptors)
+    throw new ArgumentError(
+      'clusterOf: parts.quorums',
+      `quorums of ${acceptors} acceptors`,
+      `some of ${quorums.acceptors}`,
+    );
+  const own = given({
+    quorums,
+    leader,
+    machines: acceptor && Array.from({ length: acceptors }, () => acceptor),
+  }) as Partial<Synod>;
+  return mutant === undefined
+    ? synod(acceptors, ballots, values, own)
+    : synodWith(mutantNamed(mutant)!, acceptors, ballots, values, own);
 }
 
 const KINDS = ['state', 'step', 'possibility'];
-const aProperty = withFields({ name: aText, kind: oneOf(KINDS), holds: aFunction, because: orNothing(aFunction) });
+const aProperty = withFields({
+  name: aText,
+  kind: oneOf(KINDS),
+  holds: aFunction,
+  because: orNothing(aFunction),
+});
 const someOptions = releasedOptionsOf({
-  properties: listOf(aProperty), symmetry: oneOf(['none', 'acceptors', 'values', 'full']), exhaust: aFlag, reduce: aFlag, sweep: aFlag, start: want('a state', isObject),
-  maxStates: aLimit, maxBytes: aLimit, interrupted: aFunction, progress: aFunction,
+  properties: listOf(aProperty),
+  symmetry: oneOf(['none', 'acceptors', 'values', 'full']),
+  exhaust: aFlag,
+  reduce: aFlag,
+  sweep: aFlag,
+  start: want('a state', isObject),
+  maxStates: aLimit,
+  maxBytes: aLimit,
+  interrupted: aFunction,
+  progress: aFunction,
 });
 
 /** A property of your own: of the texts that those of the model have only what you wish to give. */
-export type OwnProperty = Property extends infer P ? (P extends Property ? Pick<P, 'name' | 'kind' | 'holds'> & Partial<P> : never) : never;
+export type OwnProperty = Property extends infer P
+  ? P extends Property
+    ? Pick<P, 'name' | 'kind' | 'holds'> & Partial<P>
+    : never
+  : never;
 
 export interface ExploreOptions extends Omit<EngineOptions, 'properties'> {
   /**
@@ -85,7 +148,8 @@ export interface ExploreOptions extends Omit<EngineOptions, 'properties'> {
 const OF_THE_MODEL: readonly OwnProperty[] = [...PROPERTIES, ...REGISTER_PROPERTIES];
 const isOwn = (property: OwnProperty): boolean => !OF_THE_MODEL.includes(property);
 const TEXTS = { formula: '', sentence: '', source: '', because: () => '' };
-const whole = (property: OwnProperty): Property => (isOwn(property) ? { ...TEXTS, ...property } : property) as Property;
+const whole = (property: OwnProperty): Property =>
+  (isOwn(property) ? { ...TEXTS, ...property } : property) as Property;
 
 /**
  * Explores every state that the cluster can reach: what holds, what breaks, and a shortest run to it. Throws LimitError if the bounds are too large.
@@ -104,8 +168,20 @@ export function explore(protocol: Synod, options: ExploreOptions = {}): Explorat
   expectArguments('explore', { protocol: [protocol, isProtocol], options: [options, someOptions] });
   const { properties, ...rest } = given(options);
   const own = properties?.find(isOwn);
-  if (rest.reduce === true && own !== undefined) throw new ArgumentError('explore: options.reduce', 'none with a property of your own', `true, and ${own.name}`, 'what it leaves out may be what that property asks for');
-  return mindingFavourites(protocol, (minded) => exploreAll(minded, { ...rest, ...(properties && { properties: properties.map(whole) }) }, counting));
+  if (rest.reduce === true && own !== undefined)
+    throw new ArgumentError(
+      'explore: options.reduce',
+      'none with a property of your own',
+      `true, and ${own.name}`,
+      'what it leaves out may be what that property asks for',
+    );
+  return mindingFavourites(protocol, (minded) =>
+    exploreAll(
+      minded,
+      { ...rest, ...(properties && { properties: properties.map(whole) }) },
+      counting,
+    ),
+  );
 }
 
 /**
@@ -120,8 +196,14 @@ export function explore(protocol: Synod, options: ExploreOptions = {}): Explorat
  * ```
  */
 export function describeRun(protocol: Synod, run: Run, names?: Names): string[] {
-  const someNames = orNothing(withFields({ acceptor: aFunction, ballot: aFunction, value: aFunction }));
-  expectArguments('describeRun', { protocol: [protocol, isProtocol], run: [run, aRun], names: [names, someNames] });
+  const someNames = orNothing(
+    withFields({ acceptor: aFunction, ballot: aFunction, value: aFunction }),
+  );
+  expectArguments('describeRun', {
+    protocol: [protocol, isProtocol],
+    run: [run, aRun],
+    names: [names, someNames],
+  });
   return runLines(protocol, run, names);
 }
 
@@ -153,12 +235,29 @@ export interface ExploreJsonAbout {
  * [format, distinct]; // => ['paxcheck-exploration', 443]
  * ```
  */
-export function exploreJson(protocol: Synod, exploration: Exploration, about: ExploreJsonAbout = {}): ExploreJson {
-  const anExploration = having('an exploration', { properties: listOf(want('a property', isObject)), verdict: aText }, 'explore gives one');
+export function exploreJson(
+  protocol: Synod,
+  exploration: Exploration,
+  about: ExploreJsonAbout = {},
+): ExploreJson {
+  const anExploration = having(
+    'an exploration',
+    { properties: listOf(want('a property', isObject)), verdict: aText },
+    'explore gives one',
+  );
   const isTime = want('a number of seconds', (time) => typeof time === 'number' && time >= 0);
-  expectArguments('exploreJson', { protocol: [protocol, isProtocol], exploration: [exploration, anExploration], about: [about, optionsOf({ mutant: aMutant, seconds: isTime })] });
+  expectArguments('exploreJson', {
+    protocol: [protocol, isProtocol],
+    exploration: [exploration, anExploration],
+    about: [about, optionsOf({ mutant: aMutant, seconds: isTime })],
+  });
   const { mutant, seconds } = about;
-  const report = reportJson({ protocol, exploration, mutant: mutant === undefined ? undefined : mutantNamed(mutant), seconds: seconds ?? 0 });
+  const report = reportJson({
+    protocol,
+    exploration,
+    mutant: mutant === undefined ? undefined : mutantNamed(mutant),
+    seconds: seconds ?? 0,
+  });
   return { ...report, ...(seconds === undefined && { seconds: null }) } as ExploreJson;
 }
 
@@ -176,7 +275,13 @@ export function exploreJson(protocol: Synod, exploration: Exploration, about: Ex
  * [clock.verdict, clock.distinct]; // => ['conforms', 12]
  * ```
  */
-export function exploreProtocol<S, A>(protocol: Protocol<S, A>, options: { readonly maxStates?: number } = {}): ProtocolExploration<S, A> {
-  expectArguments('exploreProtocol', { protocol: [protocol, withFields({ next: aFunction, properties: listOf(aProperty) })], options: [options, optionsOf({ maxStates: aLimit })] });
+export function exploreProtocol<S, A>(
+  protocol: Protocol<S, A>,
+  options: { readonly maxStates?: number } = {},
+): ProtocolExploration<S, A> {
+  expectArguments('exploreProtocol', {
+    protocol: [protocol, withFields({ next: aFunction, properties: listOf(aProperty) })],
+    options: [options, optionsOf({ maxStates: aLimit })],
+  });
   return exploreAny(protocol, given(options));
 }

@@ -8,19 +8,43 @@ import { readTraces as read } from '../trace/trace.js';
 import { EVENT_KINDS } from '../trace/wire/fields.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import { writeTrace as write } from '../trace/write.js';
-import { aFlag, aLimit, aText, anything, expectArguments, given, isObject, oneOf, releasedOptionsOf, want, withFields } from './arguments.js';
+import {
+  aFlag,
+  aLimit,
+  aText,
+  anything,
+  expectArguments,
+  given,
+  isObject,
+  oneOf,
+  releasedOptionsOf,
+  want,
+  withFields,
+} from './arguments.js';
 import { aRun, asSound, isProtocol } from './wanted.js';
 
 /** Text or bytes, whole or in pieces: a stream of Node, the body of a response. */
-export type TraceInput = string | Uint8Array | Iterable<string | Uint8Array> | AsyncIterable<string | Uint8Array>;
+export type TraceInput =
+  string | Uint8Array | Iterable<string | Uint8Array> | AsyncIterable<string | Uint8Array>;
 
-const isIterable = (input: unknown): boolean => typeof input === 'string' || (typeof input === 'object' && input !== null && (Symbol.iterator in input || Symbol.asyncIterator in input));
+const isIterable = (input: unknown): boolean =>
+  typeof input === 'string' ||
+  (typeof input === 'object' &&
+    input !== null &&
+    (Symbol.iterator in input || Symbol.asyncIterator in input));
 const anInput = want('text, bytes, or a stream of them', isIterable);
 
 async function* bytesOf(input: TraceInput): AsyncGenerator<Uint8Array> {
   const encoder = new TextEncoder();
-  for await (const piece of typeof input === 'string' || input instanceof Uint8Array ? [input] : input) {
-    expectArguments('readTraces', { 'a piece of input': [piece, want('text or bytes', (each) => typeof each === 'string' || each instanceof Uint8Array)] });
+  for await (const piece of typeof input === 'string' || input instanceof Uint8Array
+    ? [input]
+    : input) {
+    expectArguments('readTraces', {
+      'a piece of input': [
+        piece,
+        want('text or bytes', (each) => typeof each === 'string' || each instanceof Uint8Array),
+      ],
+    });
     yield typeof piece === 'string' ? encoder.encode(piece) : piece;
   }
 }
@@ -46,8 +70,16 @@ async function* soundTraces(traces: AsyncIterable<Trace>): AsyncGenerator<Trace>
  * }
  * ```
  */
-export function readTraces(input: TraceInput, file: string, limits: ReadLimits = {}): AsyncGenerator<Trace> {
-  expectArguments('readTraces', { input: [input, anInput], file: [file, aText], limits: [limits, releasedOptionsOf({ lineBytes: aLimit, events: aLimit, live: aFlag })] });
+export function readTraces(
+  input: TraceInput,
+  file: string,
+  limits: ReadLimits = {},
+): AsyncGenerator<Trace> {
+  expectArguments('readTraces', {
+    input: [input, anInput],
+    file: [file, aText],
+    limits: [limits, releasedOptionsOf({ lineBytes: aLimit, events: aLimit, live: aFlag })],
+  });
   return soundTraces(read(bytesOf(input), file, given(limits)));
 }
 
@@ -67,9 +99,16 @@ const anEvent = withFields({ at: aText, kind: oneOf(EVENT_KINDS) });
  * ```
  */
 export function writeTrace(header: TraceHeader, events: Iterable<TraceEvent>): string {
-  expectArguments('writeTrace', { header: [header, want('a header', isObject)], events: [events, want('a list of events', (list) => isIterable(list) && typeof list !== 'string')] });
+  expectArguments('writeTrace', {
+    header: [header, want('a header', isObject)],
+    events: [
+      events,
+      want('a list of events', (list) => isIterable(list) && typeof list !== 'string'),
+    ],
+  });
   const all = [...events];
-  for (const [index, event] of all.entries()) expectArguments('writeTrace', { [`events[${index}]`]: [event, anEvent] });
+  for (const [index, event] of all.entries())
+    expectArguments('writeTrace', { [`events[${index}]`]: [event, anEvent] });
   return write(header, all);
 }
 
@@ -86,8 +125,16 @@ export function writeTrace(header: TraceHeader, events: Iterable<TraceEvent>): s
  * first!.kind; // => 'prepare'
  * ```
  */
-export function traceOfRun(protocol: Synod, run: RunLike, options: RunTraceOptions = {}): [TraceHeader, ...TraceEvent[]] {
-  expectArguments('traceOfRun', { protocol: [protocol, isProtocol], run: [run, aRun], options: [options, releasedOptionsOf({ id: aText, title: aText, quorums: anything })] });
+export function traceOfRun(
+  protocol: Synod,
+  run: RunLike,
+  options: RunTraceOptions = {},
+): [TraceHeader, ...TraceEvent[]] {
+  expectArguments('traceOfRun', {
+    protocol: [protocol, isProtocol],
+    run: [run, aRun],
+    options: [options, releasedOptionsOf({ id: aText, title: aText, quorums: anything })],
+  });
   return traceOf(protocol, run, given(options));
 }
 

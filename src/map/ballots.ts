@@ -25,7 +25,9 @@ function timeParts(uuid: string): readonly bigint[] {
 /** Distinct names in their order: of the same numbers as texts, such as 1.a and 1.b. */
 export function inOrder(ballots: Iterable<string>, order: Order): string[] {
   const parts = new Map([...ballots].map((ballot) => [ballot, PARTS[order](ballot)]));
-  return [...parts.keys()].sort((one, other) => compare(parts.get(one)!, parts.get(other)!) || (one < other ? -1 : 1));
+  return [...parts.keys()].sort(
+    (one, other) => compare(parts.get(one)!, parts.get(other)!) || (one < other ? -1 : 1),
+  );
 }
 
 function compare(one: readonly bigint[], other: readonly bigint[]): number {

@@ -47,7 +47,8 @@ export class EventStore<Item> {
   /** The same as they are kept: JSON texts, each on a line. */
   *linesOf(key: string): Generator<Uint8Array> {
     const { pieces = [], text = '' } = this.lists.get(key) ?? {};
-    for (let index = 0; index < pieces.length; index += 2) yield this.spool.piece(pieces[index]!, pieces[index + 1]!);
+    for (let index = 0; index < pieces.length; index += 2)
+      yield this.spool.piece(pieces[index]!, pieces[index + 1]!);
     yield Buffer.from(text);
   }
 
@@ -60,7 +61,10 @@ export class EventStore<Item> {
   private *read(key: string): Generator<Item> {
     const list = this.lists.get(key);
     if (list === undefined) return;
-    for (let index = 0; index < list.pieces.length; index += 2) yield* itemsIn<Item>(this.spool.piece(list.pieces[index]!, list.pieces[index + 1]!).toString());
+    for (let index = 0; index < list.pieces.length; index += 2)
+      yield* itemsIn<Item>(
+        this.spool.piece(list.pieces[index]!, list.pieces[index + 1]!).toString(),
+      );
     yield* itemsIn<Item>(list.text);
   }
 
@@ -73,4 +77,5 @@ export class EventStore<Item> {
   }
 }
 
-const itemsIn = <Item>(text: string): Item[] => JSON.parse(`[${text.slice(0, -1).replaceAll('\n', ',')}]`) as Item[];
+const itemsIn = <Item>(text: string): Item[] =>
+  JSON.parse(`[${text.slice(0, -1).replaceAll('\n', ',')}]`) as Item[];

@@ -5,9 +5,13 @@ export function namesOf(files: readonly string[]): string[] {
   const parts = files.map((file) => file.split(/[\\/]+/));
   const last = (file: readonly string[], count: number): string => file.slice(-count).join('/');
   return parts.map((mine, index) => {
-    const others = parts.filter((other, place) => place !== index && other.at(-1) === mine.at(-1) && files[place] !== files[index]);
+    const others = parts.filter(
+      (other, place) =>
+        place !== index && other.at(-1) === mine.at(-1) && files[place] !== files[index],
+    );
     let count = 1;
-    while (count < mine.length && others.some((other) => last(other, count) === last(mine, count))) count++;
+    while (count < mine.length && others.some((other) => last(other, count) === last(mine, count)))
+      count++;
     return last(mine, count);
   });
 }

@@ -20,7 +20,10 @@ export class FittingLines {
   private readonly marks: Marks;
 
   /** `texts`: a line without any of them fits nothing. Of a line only so many bytes are looked at, and kept. */
-  constructor(private readonly texts: readonly string[], private readonly most: number) {
+  constructor(
+    private readonly texts: readonly string[],
+    private readonly most: number,
+  ) {
     this.marks = new Marks(texts);
   }
 
@@ -41,7 +44,11 @@ export class FittingLines {
       start = first + 1;
     }
     const end = chunk.lastIndexOf(NEWLINE) + 1;
-    for (let mark = this.marks.next(chunk, start); mark < end; mark = this.marks.next(chunk, start)) {
+    for (
+      let mark = this.marks.next(chunk, start);
+      mark < end;
+      mark = this.marks.next(chunk, start)
+    ) {
       const from = Math.max(start, chunk.lastIndexOf(NEWLINE, mark) + 1);
       const to = chunk.indexOf(NEWLINE, mark);
       this.line += newlinesIn(chunk, start, from);
@@ -83,7 +90,10 @@ export class FittingLines {
   private take(bytes: Buffer): void {
     const end = bytes.at(-1) === RETURN ? bytes.length - 1 : bytes.length;
     const text = bytes.toString('utf8', 0, Math.min(end, this.most));
-    this.found.push({ line: this.line, text: this.line === 1 ? text.replace(/^\ufeff/, '') : text });
+    this.found.push({
+      line: this.line,
+      text: this.line === 1 ? text.replace(/^\ufeff/, '') : text,
+    });
     this.line++;
   }
 }

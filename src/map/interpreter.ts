@@ -25,7 +25,11 @@ export interface MappedEvent {
   readonly value?: unknown;
   /** The ballot whose value it is. */
   readonly sameAs?: string;
-  readonly votes?: readonly { readonly ballot: string; readonly slot?: string; readonly value?: unknown }[];
+  readonly votes?: readonly {
+    readonly ballot: string;
+    readonly slot?: string;
+    readonly value?: unknown;
+  }[];
 }
 
 /** What came of one record; for those who write a map. */
@@ -39,7 +43,11 @@ export interface Taken {
 
 /** What patterns found in a record: the rules that fit if their conditions hold, up to one that has none. */
 export interface Matches {
-  readonly rules: readonly { readonly rule: LineRule; readonly found: Readonly<Record<string, string>>; readonly lists: Lists }[];
+  readonly rules: readonly {
+    readonly rule: LineRule;
+    readonly found: Readonly<Record<string, string>>;
+    readonly lists: Lists;
+  }[];
   readonly prefix: Captures;
 }
 
@@ -54,7 +62,13 @@ export class Interpreter {
   private readonly named: Captures;
 
   /** `name`: what the file is told from others by; `keepsLines`: events tell how the log has them. */
-  constructor(private readonly map: LogMap, private readonly file: string, private readonly seen: Set<string>, name = namesOf([file])[0]!, private readonly keepsLines = true) {
+  constructor(
+    private readonly map: LogMap,
+    private readonly file: string,
+    private readonly seen: Set<string>,
+    name = namesOf([file])[0]!,
+    private readonly keepsLines = true,
+  ) {
     this.named = groupsOf(map.file?.exec(name));
   }
 
@@ -65,10 +79,16 @@ export class Interpreter {
       const match = rule.pattern.exec(text);
       if (match === null) continue;
       const found = groupsOf(match);
-      rules.push({ rule, found, lists: rule.lists === undefined ? NO_LISTS : listsIn(rule.lists, { ...fields, ...found }) });
+      rules.push({
+        rule,
+        found,
+        lists: rule.lists === undefined ? NO_LISTS : listsIn(rule.lists, { ...fields, ...found }),
+      });
       if (rule.when === undefined) break;
     }
-    return rules.length === 0 ? NO_MATCHES : { rules, prefix: groupsOf(this.map.prefix?.exec(text)) };
+    return rules.length === 0
+      ? NO_MATCHES
+      : { rules, prefix: groupsOf(this.map.prefix?.exec(text)) };
   }
 
   take(record: LogRecord, { rules, prefix }: Matches = this.matches(record)): Taken {
@@ -78,7 +98,16 @@ export class Interpreter {
       const kept = this.keptFor(shared, found);
       if (rule.when !== undefined && !holds(rule.when, [found, kept, ...shared])) continue;
       Object.assign(kept, found);
-      if (rule.refuse !== undefined) throw traceError('UNSUPPORTED', { file: this.file, line: record.line }, { expected: `no line that ${this.map.name} refuses`, got: show(record.text), hint: rule.refuse });
+      if (rule.refuse !== undefined)
+        throw traceError(
+          'UNSUPPORTED',
+          { file: this.file, line: record.line },
+          {
+            expected: `no line that ${this.map.name} refuses`,
+            got: show(record.text),
+            hint: rule.refuse,
+          },
+        );
       return this.eventsOf(rule, record, [kept, ...shared], lists);
     }
     return NOTHING;
@@ -86,16 +115,29 @@ export class Interpreter {
 
   private keptFor(shared: Known, found: Captures): Record<string, string> {
     const { scope = [] } = this.map.source;
-    const key = scope.length === 0 ? '' : JSON.stringify(scope.map((name) => valueOf(name, [found, ...shared])));
+    const key =
+      scope.length === 0
+        ? ''
+        : JSON.stringify(scope.map((name) => valueOf(name, [found, ...shared])));
     let kept = this.kept.get(key);
     if (kept === undefined) this.kept.set(key, (kept = {}));
     return kept;
   }
 
-  private eventsOf(rule: LineRule, { line, text, raw = text }: LogRecord, known: Known, lists: Lists): Taken {
+  private eventsOf(
+    rule: LineRule,
+    { line, text, raw = text }: LogRecord,
+    known: Known,
+    lists: Lists,
+  ): Taken {
     const { first = [] } = this.map.source;
-    const order = this.map.source.sort === undefined ? undefined : valueOf(this.map.source.sort, known);
-    const logged = { loc: `${this.file}:${line}`, ...(this.keepsLines && { 'x-line': inOneLine(raw).slice(0, SHOWN_TEXT) }), ...(order !== undefined && { order }) };
+    const order =
+      this.map.source.sort === undefined ? undefined : valueOf(this.map.source.sort, known);
+    const logged = {
+      loc: `${this.file}:${line}`,
+      ...(this.keepsLines && { 'x-line': inOneLine(raw).slice(0, SHOWN_TEXT) }),
+      ...(order !== undefined && { order }),
+    };
     const events: MappedEvent[] = [];
     let trace = '';
     let missing: string | undefined;
@@ -110,8 +152,10 @@ export class Interpreter {
         for (const template of rule.events) {
           for (const all of knownToEach(template, known, lists)) {
             const event = make(template, all);
-            if (first.length > 0 && this.isNew(trace, event.at)) for (const before of first) events.push(Object.assign(make(before, all), logged));
-            if (rule.once !== true || this.isNew(trace, event)) events.push(Object.assign(event, logged));
+            if (first.length > 0 && this.isNew(trace, event.at))
+              for (const before of first) events.push(Object.assign(make(before, all), logged));
+            if (rule.once !== true || this.isNew(trace, event))
+              events.push(Object.assign(event, logged));
           }
         }
       } catch (error) {
@@ -138,15 +182,26 @@ export class Interpreter {
 export const inOneLine = (text: string): string => text.trim().replace(/\s*\n\s*/g, ' | ');
 
 /** Fields that a map may name are none of a prototype. */
-function eventOf(template: Readonly<Record<string, unknown>>, known: Known, lists: Lists): MappedEvent {
-  const event: Record<string, unknown> = template.at === undefined ? { at: fill('{at}', known) } : {};
-  for (const field of Object.keys(template)) if (field !== 'each') event[field] = fillAll(template[field], known, lists);
+function eventOf(
+  template: Readonly<Record<string, unknown>>,
+  known: Known,
+  lists: Lists,
+): MappedEvent {
+  const event: Record<string, unknown> =
+    template.at === undefined ? { at: fill('{at}', known) } : {};
+  for (const field of Object.keys(template))
+    if (field !== 'each') event[field] = fillAll(template[field], known, lists);
   return event as unknown as MappedEvent;
 }
 
 /** What the pattern of each list captures in its items. */
 const listsIn = (patterns: NonNullable<LineRule['lists']>, known: Captures): Lists =>
-  Object.fromEntries(Object.entries(patterns).map(([name, pattern]) => [name, [...(known[name] ?? '').matchAll(pattern)].map(groupsOf)]));
+  Object.fromEntries(
+    Object.entries(patterns).map(([name, pattern]) => [
+      name,
+      [...(known[name] ?? '').matchAll(pattern)].map(groupsOf),
+    ]),
+  );
 
 /** Groups that took no part stand for nothing. */
 function groupsOf(match: RegExpExecArray | null | undefined): Record<string, string> {

@@ -10,13 +10,19 @@ import type { LogFile } from './map.js';
 /** The logs of a run: `=== run/file` before each. They are made up, in the words of the system. */
 function logsOf(system: string, run: string): Map<string, string> {
   const text = readFileSync(new URL(`samples/${system}.txt`, import.meta.url), 'utf8');
-  const files = text.split(/^=== /m).slice(1).map((part) => [part.slice(0, part.indexOf('\n')), part.slice(part.indexOf('\n') + 1)] as const);
+  const files = text
+    .split(/^=== /m)
+    .slice(1)
+    .map(
+      (part) => [part.slice(0, part.indexOf('\n')), part.slice(part.indexOf('\n') + 1)] as const,
+    );
   return new Map(files.filter(([name]) => name.startsWith(`${run}/`)));
 }
 
 async function* opened(files: ReadonlyMap<string, string>): AsyncGenerator<LogFile> {
   const names = namesOf([...files.keys()]);
-  for (const [index, [file, text]] of [...files].entries()) yield { file, name: names[index]!, input: once(Buffer.from(text)) };
+  for (const [index, [file, text]] of [...files].entries())
+    yield { file, name: names[index]!, input: once(Buffer.from(text)) };
 }
 
 async function* once<T>(item: T): AsyncGenerator<T> {
@@ -40,19 +46,39 @@ async function verdictOf(system: string, run: string): Promise<string> {
 describe('maps that come along', () => {
   test.each(mapNames())('%s: says what it is for, and what it does not see', (name) => {
     const { source } = knownMap(name)!;
-    expect(source).toMatchObject({ name, about: expect.stringMatching(/\w/), blind: expect.arrayContaining([expect.any(String)]) });
+    expect(source).toMatchObject({
+      name,
+      about: expect.stringMatching(/\w/),
+      blind: expect.arrayContaining([expect.any(String)]),
+    });
   });
 
-  describe.each(['cassandra-text', 'corfu', 'etcd-raft', 'hashicorp-raft', 'phxpaxos', 'sanlock', 'scylla'])('%s', (system) => {
+  describe.each([
+    'cassandra-text',
+    'corfu',
+    'etcd-raft',
+    'hashicorp-raft',
+    'phxpaxos',
+    'sanlock',
+    'scylla',
+  ])('%s', (system) => {
     it('is recognised by itself', async () => {
-      for (const [file, text] of logsOf(system, 'healthy')) expect((await mapFor(file, Buffer.from(text)))?.name).toBe(system);
+      for (const [file, text] of logsOf(system, 'healthy'))
+        expect((await mapFor(file, Buffer.from(text)))?.name).toBe(system);
     });
 
-    test.each([['healthy', 'conforms'], ['broken', 'unsafe']])('a %s run: %s', async (run, verdict) => expect(await verdictOf(system, run)).toBe(verdict));
+    test.each([
+      ['healthy', 'conforms'],
+      ['broken', 'unsafe'],
+    ])('a %s run: %s', async (run, verdict) => expect(await verdictOf(system, run)).toBe(verdict));
   });
 });
 
 test('logs of the same name are told apart by their folders', () => {
   expect(namesOf(['a/n1.log', 'b/n2.log'])).toEqual(['n1.log', 'n2.log']);
-  expect(namesOf(['x/host1/var/s.log', 'x/host2/var/s.log', 'n.log'])).toEqual(['host1/var/s.log', 'host2/var/s.log', 'n.log']);
+  expect(namesOf(['x/host1/var/s.log', 'x/host2/var/s.log', 'n.log'])).toEqual([
+    'host1/var/s.log',
+    'host2/var/s.log',
+    'n.log',
+  ]);
 });

@@ -7,10 +7,15 @@ import { readMap } from './map-file.js';
 
 const FOLDER = new URL('maps/', import.meta.url);
 
-export const mapNames = (): string[] => readdirSync(FOLDER).filter((file) => file.endsWith('.yaml')).map((file) => file.slice(0, -'.yaml'.length)).sort();
+export const mapNames = (): string[] =>
+  readdirSync(FOLDER)
+    .filter((file) => file.endsWith('.yaml'))
+    .map((file) => file.slice(0, -'.yaml'.length))
+    .sort();
 
 /** As it stands in its file; undefined if there is none of that name. */
-export const knownMapText = (name: string): string | undefined => (mapNames().includes(name) ? readFileSync(new URL(`${name}.yaml`, FOLDER), 'utf8') : undefined);
+export const knownMapText = (name: string): string | undefined =>
+  mapNames().includes(name) ? readFileSync(new URL(`${name}.yaml`, FOLDER), 'utf8') : undefined;
 
 /** A map that came along. */
 export const knownMap = (name: string): LogMap | undefined => {
@@ -39,7 +44,6 @@ async function eventsIn(map: LogMap, file: string, beginning: Uint8Array): Promi
   }
 }
 
- 
 async function* once<T>(item: T): AsyncGenerator<T> {
   yield item;
 }

@@ -19,7 +19,9 @@ type Literals = readonly string[] | null;
 export function literalsOf({ source, flags }: RegExp): Literals {
   if (/[iuv]/.test(flags)) return null;
   const found = alternatives(source, { at: 0 });
-  return found === null || found.length > MOST || found.some((text) => text.length < 2) ? null : found;
+  return found === null || found.length > MOST || found.some((text) => text.length < 2)
+    ? null
+    : found;
 }
 
 /** Up to the end of the group, or of the pattern. */
@@ -59,7 +61,8 @@ function sequence(source: string, cursor: Cursor): Literals {
   return best;
 }
 
-const lengthOf = (found: Literals): number => (found === null ? 0 : Math.min(...found.map((text) => text.length)));
+const lengthOf = (found: Literals): number =>
+  found === null ? 0 : Math.min(...found.map((text) => text.length));
 
 /** A character that stands for itself, or what a group cannot do without. */
 function next(source: string, cursor: Cursor): string | Literals {
@@ -70,11 +73,14 @@ function next(source: string, cursor: Cursor): string | Literals {
     // What stands ahead or behind is not part of what is found; of others nothing is known.
     return ['(', '(?:'].includes(group[0]) || group[0].endsWith('>') ? inner : null;
   }
-  if (matchAt(CLASS, source, cursor) !== null || matchAt(ESCAPE, source, cursor) !== null) return null;
+  if (matchAt(CLASS, source, cursor) !== null || matchAt(ESCAPE, source, cursor) !== null)
+    return null;
   const isEscaped = source[cursor.at] === '\\';
   if (isEscaped) cursor.at++;
   const character = source[cursor.at++]!;
-  return (isEscaped || !'.^$'.includes(character)) && character >= ' ' && character <= '~' ? character : null;
+  return (isEscaped || !'.^$'.includes(character)) && character >= ' ' && character <= '~'
+    ? character
+    : null;
 }
 
 function matchAt(pattern: RegExp, source: string, cursor: Cursor): RegExpExecArray | null {

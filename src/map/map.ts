@@ -41,7 +41,11 @@ const MOST_MILLISECONDS = 1000;
 const MAX_EVENTS = 2_000_000;
 
 /** Reads logs by a map; `tell` is told what came of each record. Throws TraceError for a log or a map that is at fault, with the place. */
-export async function mapLogs(map: LogMap, logs: AsyncIterable<LogFile>, tell?: (file: string, record: LogRecord, taken: Taken) => void): Promise<Mapped> {
+export async function mapLogs(
+  map: LogMap,
+  logs: AsyncIterable<LogFile>,
+  tell?: (file: string, record: LogRecord, taken: Taken) => void,
+): Promise<Mapped> {
   const traces = new Map<string, MappedEvent[]>();
   const matched = new Map<LineRule, number>(map.lines.map((rule) => [rule, 0]));
   const missing = new Map<string, number>();
@@ -55,37 +59,68 @@ export async function mapLogs(map: LogMap, logs: AsyncIterable<LogFile>, tell?: 
       tell?.(file, record, taken);
       if (taken.rule === undefined) return;
       matched.set(taken.rule, matched.get(taken.rule)! + 1);
-      if (taken.missing !== undefined) missing.set(taken.missing, (missing.get(taken.missing) ?? 0) + 1);
+      if (taken.missing !== undefined)
+        missing.set(taken.missing, (missing.get(taken.missing) ?? 0) + 1);
       if (taken.events.length === 0) return;
       events += taken.events.length;
       const trace = traces.get(taken.trace);
       if (trace === undefined) traces.set(taken.trace, [...taken.events]);
       else trace.push(...taken.events);
     };
-    for await (const some of recordsOf(input, map, file)) takeAll(sorted(some, map, file), interpreter, take, map, file);
-    if (events > MAX_EVENTS) throw traceError('TOO_MANY_EVENTS', { file }, { expected: `logs of at most ${MAX_EVENTS} events`, got: 'more', hint: 'try the map with the beginning of a log; "paxcheck check --map" reads logs of any length' });
+    for await (const some of recordsOf(input, map, file))
+      takeAll(sorted(some, map, file), interpreter, take, map, file);
+    if (events > MAX_EVENTS)
+      throw traceError(
+        'TOO_MANY_EVENTS',
+        { file },
+        {
+          expected: `logs of at most ${MAX_EVENTS} events`,
+          got: 'more',
+          hint: 'try the map with the beginning of a log; "paxcheck check --map" reads logs of any length',
+        },
+      );
   }
   return { traces, records, events, matched, missing };
 }
 
 /** Has all records taken; patterns that are not done with one of them in a second end that. */
-export function takeAll(records: readonly LogRecord[], interpreter: Interpreter, take: (record: LogRecord, taken: Taken) => void, map: LogMap, file: string): void {
+export function takeAll(
+  records: readonly LogRecord[],
+  interpreter: Interpreter,
+  take: (record: LogRecord, taken: Taken) => void,
+  map: LogMap,
+  file: string,
+): void {
   const found = matchesIn(records, interpreter, map, file);
   for (const [index, record] of records.entries()) {
     try {
       take(record, interpreter.take(record, found[index]));
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
-      throw traceError('BAD_VALUE', { file, line: record.line }, { expected: `what ${map.name} can count with`, got: showText(error.message), hint: 'capture the number alone' });
+      throw traceError(
+        'BAD_VALUE',
+        { file, line: record.line },
+        {
+          expected: `what ${map.name} can count with`,
+          got: showText(error.message),
+          hint: 'capture the number alone',
+        },
+      );
     }
   }
 }
 
 /** Only patterns are broken off, and what they find has no effect yet: anything else could be left half done. */
-function matchesIn(records: readonly LogRecord[], interpreter: Interpreter, map: LogMap, file: string): readonly Matches[] {
+function matchesIn(
+  records: readonly LogRecord[],
+  interpreter: Interpreter,
+  map: LogMap,
+  file: string,
+): readonly Matches[] {
   const found: Matches[] = [];
   const work = (upto: number) => (): void => {
-    for (let next = found.length; next < upto; next++) found[next] = interpreter.matches(records[next]!);
+    for (let next = found.length; next < upto; next++)
+      found[next] = interpreter.matches(records[next]!);
   };
   while (found.length < records.length) {
     if (boundedWork(work(records.length), MOST_MILLISECONDS)) break;
@@ -93,26 +128,59 @@ function matchesIn(records: readonly LogRecord[], interpreter: Interpreter, map:
     const next = found.length;
     if (next === records.length || boundedWork(work(next + 1), MOST_MILLISECONDS)) continue;
     const { line, text } = records[next]!;
-    throw traceError('LIMIT', { file, line }, { expected: `a line that the patterns of ${map.name} are done with in a second`, got: show(text.slice(0, 80)), hint: 'a pattern in which something repeated is repeated, such as (a+)+, goes over the line again and again: write it without' });
+    throw traceError(
+      'LIMIT',
+      { file, line },
+      {
+        expected: `a line that the patterns of ${map.name} are done with in a second`,
+        got: show(text.slice(0, 80)),
+        hint: 'a pattern in which something repeated is repeated, such as (a+)+, goes over the line again and again: write it without',
+      },
+    );
   }
   return found;
 }
 
 /** Rows in the order that the map names. */
-export function sorted(records: readonly LogRecord[], { source: { sort } }: LogMap, file: string): readonly LogRecord[] {
+export function sorted(
+  records: readonly LogRecord[],
+  { source: { sort } }: LogMap,
+  file: string,
+): readonly LogRecord[] {
   // Text has no columns: its events are sorted by what was captured.
-  if (sort === undefined || records.every(({ fields }) => fields[sort] === undefined)) return records;
+  if (sort === undefined || records.every(({ fields }) => fields[sort] === undefined))
+    return records;
   const first = records.find(({ fields }) => fields[sort] === undefined);
-  if (first !== undefined) throw traceError('BAD_VALUE', { file, line: first.line }, { expected: `something in "${sort}", by which the map sorts`, got: 'nothing', hint: 'leave "sort" out if the log is in order' });
-  const places = new Map(inOrder(new Set(records.map(({ fields }) => fields[sort]!)), 'moments').map((name, place) => [name, place]));
-  return [...records].sort((one, other) => places.get(one.fields[sort]!)! - places.get(other.fields[sort]!)!);
+  if (first !== undefined)
+    throw traceError(
+      'BAD_VALUE',
+      { file, line: first.line },
+      {
+        expected: `something in "${sort}", by which the map sorts`,
+        got: 'nothing',
+        hint: 'leave "sort" out if the log is in order',
+      },
+    );
+  const places = new Map(
+    inOrder(new Set(records.map(({ fields }) => fields[sort]!)), 'moments').map((name, place) => [
+      name,
+      place,
+    ]),
+  );
+  return [...records].sort(
+    (one, other) => places.get(one.fields[sort]!)! - places.get(other.fields[sort]!)!,
+  );
 }
 
 const ENCODER = new TextEncoder();
 
 /** The traces, as a file of them would be. */
-export async function* asTraceFile({ traces }: Pick<Mapped, 'traces'>, map: LogMap): AsyncGenerator<Uint8Array> {
-  for (const [key, events] of [...traces].sort(([one], [other]) => (one < other ? -1 : 1))) yield* asBytes(traceLines(events, map.source, key));
+export async function* asTraceFile(
+  { traces }: Pick<Mapped, 'traces'>,
+  map: LogMap,
+): AsyncGenerator<Uint8Array> {
+  for (const [key, events] of [...traces].sort(([one], [other]) => (one < other ? -1 : 1)))
+    yield* asBytes(traceLines(events, map.source, key));
 }
 
 /** Lines as a file has them, some at a time. */

@@ -26,7 +26,10 @@ export function compilePattern(text: string, own: Readonly<Record<string, string
 function expand(text: string, known: Readonly<Record<string, string>>, depth: number): string {
   if (depth > MAX_DEPTH) throw new SyntaxError('patterns that name each other without end');
   return text.replace(REFERENCE, (whole, name: string, capture: string | undefined) => {
-    if (!Object.hasOwn(known, name)) throw new SyntaxError(`${whole}: there is no pattern "${name}"; there are ${Object.keys(known).join(', ')}`);
+    if (!Object.hasOwn(known, name))
+      throw new SyntaxError(
+        `${whole}: there is no pattern "${name}"; there are ${Object.keys(known).join(', ')}`,
+      );
     const inner = expand(known[name]!, known, depth + 1);
     return capture === undefined ? `(?:${inner})` : `(?<${capture}>${inner})`;
   });

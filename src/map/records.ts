@@ -16,7 +16,9 @@ export interface LogRecord {
 }
 
 /** What a map says of the form of a log. */
-type Form = Partial<Pick<LogMap, 'begin' | 'named'>> & { readonly source: Pick<MapFile, 'input' | 'text'> };
+type Form = Partial<Pick<LogMap, 'begin' | 'named'>> & {
+  readonly source: Pick<MapFile, 'input' | 'text'>;
+};
 
 /** A line that is longer is cut: nothing that a pattern looks for stands there, and the rest of a dump would cost time. */
 export const MAX_TEXT = 65_536;
@@ -37,7 +39,11 @@ async function* linesOf(input: AsyncIterable<Uint8Array>): AsyncGenerator<readon
 }
 
 /** The records of a log, some at a time. Throws TraceError for CSV that is none, and whatever the input throws. */
-export async function* recordsOf(input: AsyncIterable<Uint8Array>, map: Form, file: string): AsyncGenerator<readonly LogRecord[]> {
+export async function* recordsOf(
+  input: AsyncIterable<Uint8Array>,
+  map: Form,
+  file: string,
+): AsyncGenerator<readonly LogRecord[]> {
   if (map.source.input === 'csv') {
     yield await rowsOf(input, map, file);
     return;
@@ -61,13 +67,26 @@ export async function* recordsOf(input: AsyncIterable<Uint8Array>, map: Form, fi
 }
 
 /** What a line is to the patterns. */
-export function recordOf(line: number, text: string, { source, named = NO_NAMES }: Form): LogRecord {
+export function recordOf(
+  line: number,
+  text: string,
+  { source, named = NO_NAMES }: Form,
+): LogRecord {
   const cut = text.slice(0, MAX_TEXT);
   if (source.input !== 'json') return { line, text: cut, fields: NO_FIELDS };
   const start = text.indexOf('{');
   try {
     const fields = flat(JSON.parse(exact(start < 0 ? text : text.slice(start))) as unknown, named);
-    return { line, text: (fields[source.text ?? 'msg'] ?? fields.message ?? text.slice(0, Math.max(start, 0))).slice(0, MAX_TEXT), raw: cut, fields };
+    return {
+      line,
+      text: (
+        fields[source.text ?? 'msg'] ??
+        fields.message ??
+        text.slice(0, Math.max(start, 0))
+      ).slice(0, MAX_TEXT),
+      raw: cut,
+      fields,
+    };
   } catch {
     // Programs print other things between their lines of JSON.
     return { line, text: cut, fields: NO_FIELDS };
@@ -77,33 +96,68 @@ export function recordOf(line: number, text: string, { source, named = NO_NAMES 
 const TOKENS = /"(?:[^"\\]|\\.)*"|-?[0-9][-+.0-9eE]*/g;
 
 /** With whole numbers of more than 15 digits as texts: JSON.parse rounds them, and two times in nanoseconds may become one ballot. */
-const exact = (json: string): string => (/[0-9]{16}/.test(json) ? json.replace(TOKENS, (token) => (/^-?[0-9]{16,}$/.test(token) ? `"${token}"` : token)) : json);
+const exact = (json: string): string =>
+  /[0-9]{16}/.test(json)
+    ? json.replace(TOKENS, (token) => (/^-?[0-9]{16,}$/.test(token) ? `"${token}"` : token))
+    : json;
 
 /** `{"event":{"ballot":3}}` has a field `event.ballot`, and `event`, in JSON, if that is `named`. */
-function flat(value: unknown, named: ReadonlySet<string>, path = '', into: Record<string, string> = {}): Record<string, string> {
-  if (typeof value !== 'object' || value === null) into[path] = typeof value === 'string' ? value : String(value);
+function flat(
+  value: unknown,
+  named: ReadonlySet<string>,
+  path = '',
+  into: Record<string, string> = {},
+): Record<string, string> {
+  if (typeof value !== 'object' || value === null)
+    into[path] = typeof value === 'string' ? value : String(value);
   else {
     if (named.has(path)) into[path] = JSON.stringify(value);
-    for (const [key, item] of Object.entries(value)) flat(item, named, path === '' ? key : `${path}.${key}`, into);
+    for (const [key, item] of Object.entries(value))
+      flat(item, named, path === '' ? key : `${path}.${key}`, into);
   }
   return into;
 }
 
-async function rowsOf(input: AsyncIterable<Uint8Array>, { source }: Form, file: string): Promise<LogRecord[]> {
+async function rowsOf(
+  input: AsyncIterable<Uint8Array>,
+  { source }: Form,
+  file: string,
+): Promise<LogRecord[]> {
   const chunks: Uint8Array[] = [];
   for await (const chunk of input) chunks.push(chunk);
   const text = new TextDecoder().decode(Buffer.concat(chunks));
   const rows = parseRows(text, file);
-  const records = rows.map(({ record, info }) => ({ line: info.lines, text: record[source.text ?? 'message'] ?? '', raw: rowText(record, source.text ?? 'message'), fields: record }));
+  const records = rows.map(({ record, info }) => ({
+    line: info.lines,
+    text: record[source.text ?? 'message'] ?? '',
+    raw: rowText(record, source.text ?? 'message'),
+    fields: record,
+  }));
   const first = rows[0]?.record;
   if (source.text !== undefined && first !== undefined && !(source.text in first)) {
-    throw traceError('BAD_VALUE', { file, line: 1 }, { expected: `a column "${source.text}"`, got: `the columns ${Object.keys(first).join(', ')}`, hint: 'the first line must name the columns' });
+    throw traceError(
+      'BAD_VALUE',
+      { file, line: 1 },
+      {
+        expected: `a column "${source.text}"`,
+        got: `the columns ${Object.keys(first).join(', ')}`,
+        hint: 'the first line must name the columns',
+      },
+    );
   }
   return records;
 }
 
 /** What the patterns are for, and then the other cells. */
-const rowText = (record: Row['record'], first: string): string => [record[first], ...Object.keys(record).filter((name) => name !== first).map((name) => record[name])].filter((cell) => cell !== undefined && cell !== '').join(', ');
+const rowText = (record: Row['record'], first: string): string =>
+  [
+    record[first],
+    ...Object.keys(record)
+      .filter((name) => name !== first)
+      .map((name) => record[name]),
+  ]
+    .filter((cell) => cell !== undefined && cell !== '')
+    .join(', ');
 
 interface Row {
   readonly record: Readonly<Record<string, string>>;
@@ -113,11 +167,28 @@ interface Row {
 /** People's programs separate columns in several ways. */
 function parseRows(text: string, file: string): readonly Row[] {
   const first = /^[^\r\n]*/.exec(text)![0];
-  const delimiter = [',', ';', '\t', '|'].reduce((best, each) => (first.split(each).length > first.split(best).length ? each : best));
+  const delimiter = [',', ';', '\t', '|'].reduce((best, each) =>
+    first.split(each).length > first.split(best).length ? each : best,
+  );
   try {
-    return parse(text, { columns: (names: string[]) => names.map((name) => name.trim()), bom: true, delimiter, info: true, skip_empty_lines: true, relax_column_count: true }) as unknown as Row[];
+    return parse(text, {
+      columns: (names: string[]) => names.map((name) => name.trim()),
+      bom: true,
+      delimiter,
+      info: true,
+      skip_empty_lines: true,
+      relax_column_count: true,
+    }) as unknown as Row[];
   } catch (error) {
     const { message, lines } = error as { message: string; lines?: number };
-    throw traceError('BAD_VALUE', { file, ...(lines !== undefined && { line: lines }) }, { expected: 'CSV', got: message, hint: 'a cell with quotes or line breaks in it stands in quotes, and each quote in it is doubled' });
+    throw traceError(
+      'BAD_VALUE',
+      { file, ...(lines !== undefined && { line: lines }) },
+      {
+        expected: 'CSV',
+        got: message,
+        hint: 'a cell with quotes or line breaks in it stands in quotes, and each quote in it is doubled',
+      },
+    );
   }
 }

@@ -65,7 +65,8 @@ export async function storeLogs(map: LogMap, logs: AsyncIterable<LogFile>): Prom
       return stretch;
     };
     const take = (_: LogRecord, taken: Taken): void => {
-      if (taken.missing !== undefined) missing.set(taken.missing, (missing.get(taken.missing) ?? 0) + 1);
+      if (taken.missing !== undefined)
+        missing.set(taken.missing, (missing.get(taken.missing) ?? 0) + 1);
       if (taken.events.length === 0) return;
       const { list, nodes } = stretchOf(taken.trace);
       let counted = counts.get(taken.trace);
@@ -82,44 +83,86 @@ export async function storeLogs(map: LogMap, logs: AsyncIterable<LogFile>): Prom
     };
     for await (const some of fitting(input, map, file, (lines) => (records += lines))) {
       takeAll(sorted(some, map, file), interpreter, take, map, file);
-      if (isSorted(map.source) && events > MAX_SORTED) throw traceError('TOO_MANY_EVENTS', { file }, { expected: `logs of at most ${MAX_SORTED} events, for a map with "sort"`, got: 'more', hint: 'sort the logs, and leave "sort" out of the map: then they may have any length' });
+      if (isSorted(map.source) && events > MAX_SORTED)
+        throw traceError(
+          'TOO_MANY_EVENTS',
+          { file },
+          {
+            expected: `logs of at most ${MAX_SORTED} events, for a map with "sort"`,
+            got: 'more',
+            hint: 'sort the logs, and leave "sort" out of the map: then they may have any length',
+          },
+        );
     }
   }
-  return { parts: partsOf(stretches, store, map), records, events, missing, nodes: new Set([...stretches.values()].flatMap(({ nodes }) => [...nodes])) };
+  return {
+    parts: partsOf(stretches, store, map),
+    records,
+    events,
+    missing,
+    nodes: new Set([...stretches.values()].flatMap(({ nodes }) => [...nodes])),
+  };
 }
 
 /** They are sorted in memory. */
 const MAX_SORTED = 2_000_000;
 
-function partsOf(stretches: ReadonlyMap<string, Stretch>, store: EventStore<MappedEvent>, map: LogMap): StoredPart[] {
+function partsOf(
+  stretches: ReadonlyMap<string, Stretch>,
+  store: EventStore<MappedEvent>,
+  map: LogMap,
+): StoredPart[] {
   const byTrace = new Map<string, string[]>();
   for (const [list, { key }] of stretches) {
     const lists = byTrace.get(key);
     if (lists === undefined) byTrace.set(key, [list]);
     else lists.push(list);
   }
-  const all = (lists: readonly string[]): Iterable<MappedEvent> => ({ [Symbol.iterator]: () => inTurn(lists.map((list) => store.of(list))) });
-  const areAlone = areToldAlone(map.source);
-  return [...byTrace].sort(([one], [other]) => (one < other ? -1 : 1)).flatMap(([key, lists]) => {
-    let made: EventLines | undefined;
-    const lines = (): EventLines => (made ??= new EventLines(all(lists), map.source, key, new Set(lists.flatMap((list) => [...stretches.get(list)!.nodes]))));
-    return grouped(lists, stretches, map).map((group): StoredPart => ({
-      files: group.map((list) => stretches.get(list)!.file),
-      open: areAlone ? () => asStored(lines().header, group, store) : kept(() => asBytes(lines().of(all(group))), group.some((list) => store.sizeOf(list) > LONG)),
-    }));
+  const all = (lists: readonly string[]): Iterable<MappedEvent> => ({
+    [Symbol.iterator]: () => inTurn(lists.map((list) => store.of(list))),
   });
+  const areAlone = areToldAlone(map.source);
+  return [...byTrace]
+    .sort(([one], [other]) => (one < other ? -1 : 1))
+    .flatMap(([key, lists]) => {
+      let made: EventLines | undefined;
+      const lines = (): EventLines =>
+        (made ??= new EventLines(
+          all(lists),
+          map.source,
+          key,
+          new Set(lists.flatMap((list) => [...stretches.get(list)!.nodes])),
+        ));
+      return grouped(lists, stretches, map).map((group): StoredPart => ({
+        files: group.map((list) => stretches.get(list)!.file),
+        open: areAlone
+          ? () => asStored(lines().header, group, store)
+          : kept(
+              () => asBytes(lines().of(all(group))),
+              group.some((list) => store.sizeOf(list) > LONG),
+            ),
+      }));
+    });
 }
 
-async function* asStored(header: string, lists: readonly string[], store: EventStore<MappedEvent>): AsyncGenerator<Uint8Array> {
+async function* asStored(
+  header: string,
+  lists: readonly string[],
+  store: EventStore<MappedEvent>,
+): AsyncGenerator<Uint8Array> {
   yield* asBytes([header]);
-  for (const list of lists) for (const lines of store.linesOf(list)) yield await Promise.resolve(lines);
+  for (const list of lists)
+    for (const lines of store.linesOf(list)) yield await Promise.resolve(lines);
 }
 
 /** Events of a log that is long enough for its trace to be kept, too: it is read two or three times. */
 const LONG = 20_000;
 
 /** What is made for the first reader is read by those after it, if it `isLong`. */
-function kept(make: () => AsyncIterable<Uint8Array>, isLong: boolean): () => AsyncIterable<Uint8Array> {
+function kept(
+  make: () => AsyncIterable<Uint8Array>,
+  isLong: boolean,
+): () => AsyncIterable<Uint8Array> {
   if (!isLong) return make;
   const copy = new Spool();
   let state: 'none' | 'begun' | 'whole' = 'none';
@@ -140,20 +183,33 @@ function* inTurn<Item>(lists: readonly Iterable<Item>[]): Generator<Item> {
 }
 
 /** The logs of different nodes apart, so that they can be read side by side; those of one node together, in their order. */
-function grouped(lists: readonly string[], stretches: ReadonlyMap<string, Stretch>, { source }: LogMap): readonly (readonly string[])[] {
-  if (source.header.order === 'total' || source.header.profile === 'synod' || isSorted(source)) return [lists];
+function grouped(
+  lists: readonly string[],
+  stretches: ReadonlyMap<string, Stretch>,
+  { source }: LogMap,
+): readonly (readonly string[])[] {
+  if (source.header.order === 'total' || source.header.profile === 'synod' || isSorted(source))
+    return [lists];
   const groups: { readonly lists: string[]; readonly nodes: Set<string> }[] = [];
   for (const list of lists) {
     const { nodes } = stretches.get(list)!;
     const related = groups.filter((group) => [...nodes].some((node) => group.nodes.has(node)));
     for (const group of related) groups.splice(groups.indexOf(group), 1);
-    groups.push({ lists: [...related.flatMap((group) => group.lists), list], nodes: new Set([...related.flatMap((group) => [...group.nodes]), ...nodes]) });
+    groups.push({
+      lists: [...related.flatMap((group) => group.lists), list],
+      nodes: new Set([...related.flatMap((group) => [...group.nodes]), ...nodes]),
+    });
   }
   return groups.map((group) => group.lists.sort((one, other) => Number(one) - Number(other)));
 }
 
 /** Records that may fit the map, some at a time; `count` is told of all lines. */
-async function* fitting(input: AsyncIterable<Uint8Array>, map: LogMap, file: string, count: (lines: number) => void): AsyncGenerator<readonly LogRecord[]> {
+async function* fitting(
+  input: AsyncIterable<Uint8Array>,
+  map: LogMap,
+  file: string,
+  count: (lines: number) => void,
+): AsyncGenerator<readonly LogRecord[]> {
   const texts = textsIn(map);
   if (texts === null) {
     for await (const records of recordsOf(input, map, file)) {
@@ -163,7 +219,8 @@ async function* fitting(input: AsyncIterable<Uint8Array>, map: LogMap, file: str
     return;
   }
   const lines = new FittingLines(texts, map.source.input === 'json' ? MOST_JSON : 3 * MAX_TEXT);
-  const recordsIn = (found: ReturnType<FittingLines['end']>): LogRecord[] => found.map(({ line, text }) => recordOf(line, text, map));
+  const recordsIn = (found: ReturnType<FittingLines['end']>): LogRecord[] =>
+    found.map(({ line, text }) => recordOf(line, text, map));
   // Many at once: to have them taken in bounded time costs as much as a thousand of them.
   let found: LogRecord[] = [];
   for await (const chunk of input) {
@@ -180,10 +237,15 @@ const AT_ONCE = 10_000;
 const MOST_JSON = 2 ** 24;
 
 /** A line of the log is all that there is to show of an event. */
-const hasPlainLines = ({ source: { input = 'lines' }, begin }: LogMap): boolean => input === 'lines' && begin === undefined;
+const hasPlainLines = ({ source: { input = 'lines' }, begin }: LogMap): boolean =>
+  input === 'lines' && begin === undefined;
 
 /** What only lines have that may fit the map; null if they cannot be told by that. */
-function textsIn({ source: { input = 'lines', sort }, begin, lines }: LogMap): readonly string[] | null {
+function textsIn({
+  source: { input = 'lines', sort },
+  begin,
+  lines,
+}: LogMap): readonly string[] | null {
   if (begin !== undefined || sort !== undefined || input === 'csv') return null;
   const found = lines.map(({ pattern }) => literalsOf(pattern));
   if (found.some((texts) => texts === null)) return null;

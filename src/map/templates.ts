@@ -25,7 +25,8 @@ const WHOLE = new Map<string, string | null>();
 
 function wholeName(template: string): string | null {
   let name = WHOLE.get(template);
-  if (name === undefined) WHOLE.set(template, (name = /^\{([A-Za-z_][\w.]*)\}$/.exec(template)?.[1] ?? null));
+  if (name === undefined)
+    WHOLE.set(template, (name = /^\{([A-Za-z_][\w.]*)\}$/.exec(template)?.[1] ?? null));
   return name;
 }
 
@@ -36,7 +37,11 @@ export function fill(template: string, known: Known): string {
 }
 
 const filled = (template: string, known: Known): string =>
-  template.includes('{') ? template.replace(PLACE, (_, name: string, more: string | undefined) => (more === undefined ? lookUp(name, known) : sum(name, more, known))) : template;
+  template.includes('{')
+    ? template.replace(PLACE, (_, name: string, more: string | undefined) =>
+        more === undefined ? lookUp(name, known) : sum(name, more, known),
+      )
+    : template;
 
 function lookUp(name: string, known: Known): string {
   const text = valueOf(name, known);
@@ -52,7 +57,8 @@ export function valueOf(name: string, known: Known): string | undefined {
 function sum(name: string, more: string, known: Known): string {
   const [one, other] = [name, more.slice(1)].map((part) => {
     const text = /^[0-9]/.test(part) ? part : lookUp(part, known);
-    if (!/^-?[0-9]+$/.test(text)) throw new RangeError(`{${name}${more}}: "${text}" is no whole number`);
+    if (!/^-?[0-9]+$/.test(text))
+      throw new RangeError(`{${name}${more}}: "${text}" is no whole number`);
     return BigInt(text);
   }) as [bigint, bigint];
   return String(more.startsWith('-') ? one - other : one + other);
@@ -61,9 +67,16 @@ function sum(name: string, more: string, known: Known): string {
 /** The same for all texts within a value. What says `each` stands in an array as often as its list has items. */
 export function fillAll(template: unknown, known: Known, lists: Lists = NO_LISTS): unknown {
   if (typeof template === 'string') return fill(template, known);
-  if (Array.isArray(template)) return template.flatMap((item: unknown) => knownToEach(item, known, lists).map((all) => fillAll(item, all, lists)));
+  if (Array.isArray(template))
+    return template.flatMap((item: unknown) =>
+      knownToEach(item, known, lists).map((all) => fillAll(item, all, lists)),
+    );
   if (typeof template !== 'object' || template === null) return template;
-  return Object.fromEntries(Object.entries(template).flatMap(([key, item]) => (key === 'each' ? [] : [[key, fillAll(item, known, lists)]])));
+  return Object.fromEntries(
+    Object.entries(template).flatMap(([key, item]) =>
+      key === 'each' ? [] : [[key, fillAll(item, known, lists)]],
+    ),
+  );
 }
 
 /** For each time that the template is to be filled, what is known then. */

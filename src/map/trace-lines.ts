@@ -14,7 +14,11 @@ const NONE = Symbol('no value');
 const ALL_ROLES = ['acceptor', 'leader', 'learner'];
 
 /** The lines of one trace; `key`: which one of several. Throws SyntaxError for a ballot that is not as the map says. */
-export const traceLines = (events: Iterable<MappedEvent>, source: MapFile, key: string): Generator<string> => new EventLines(events, source, key).of(events);
+export const traceLines = (
+  events: Iterable<MappedEvent>,
+  source: MapFile,
+  key: string,
+): Generator<string> => new EventLines(events, source, key).of(events);
 
 /** The lines of a trace that may be in several parts: what an event does not tell, the others do. */
 export class EventLines {
@@ -26,7 +30,12 @@ export class EventLines {
   private readonly isTold: ((event: MappedEvent) => boolean) | null;
 
   /** Of all parts; gone through more than once, and not kept. `nodes`: of all of them, if that is known. */
-  constructor(events: Iterable<MappedEvent>, private readonly source: MapFile, key: string, nodes?: ReadonlySet<string>) {
+  constructor(
+    events: Iterable<MappedEvent>,
+    private readonly source: MapFile,
+    key: string,
+    nodes?: ReadonlySet<string>,
+  ) {
     this.hasNoValues = hasNoValues(source);
     const names = new Names(source, nodes);
     const sorted = this.sorted(events);
@@ -52,11 +61,21 @@ export class EventLines {
         const { at, kind, ballot, slot, loc } = event;
         const value = event.value ?? this.values.at(slot, ballot);
         if (value !== undefined) {
-          yield JSON.stringify({ at, kind, ballot: hasNumbers ? numbered(ballot) : ballot, slot: numbered(slot), value, loc, i });
+          yield JSON.stringify({
+            at,
+            kind,
+            ballot: hasNumbers ? numbered(ballot) : ballot,
+            slot: numbered(slot),
+            value,
+            loc,
+            i,
+          });
           continue;
         }
       }
-      const line = this.hasNoValues ? asLogged(event, this.values, hasNumbers) : withValues(event, this.values, reports, hasNumbers);
+      const line = this.hasNoValues
+        ? asLogged(event, this.values, hasNumbers)
+        : withValues(event, this.values, reports, hasNumbers);
       yield JSON.stringify(isPerNode ? { ...line, i } : line);
     }
   }
@@ -70,19 +89,44 @@ export class EventLines {
   }
 }
 
-const hasNoValues = ({ header }: MapFile): boolean => header.profile === 'register' || isWhole(header);
+const hasNoValues = ({ header }: MapFile): boolean =>
+  header.profile === 'register' || isWhole(header);
 
-const infersReports = (source: MapFile): boolean => !hasNoValues(source) && source.lines.some(({ events = [] }) => events.some(({ kind, votes }) => kind === 'promise' && votes === undefined));
+const infersReports = (source: MapFile): boolean =>
+  !hasNoValues(source) &&
+  source.lines.some(({ events = [] }) =>
+    events.some(({ kind, votes }) => kind === 'promise' && votes === undefined),
+  );
 
 /** Nothing that other lines say is needed to make a line of any event, by what the map says. */
 export const areToldAlone = (source: MapFile): boolean =>
-  source.header.profile === 'multi' && source.header.order !== 'total' && (source.ballots ?? 'integer') === 'integer' && !isSorted(source) && !infersReports(source) && tellsValues(source) && source.lines.every(({ events = [] }) => events.every(({ sameAs }) => sameAs === undefined));
+  source.header.profile === 'multi' &&
+  source.header.order !== 'total' &&
+  (source.ballots ?? 'integer') === 'integer' &&
+  !isSorted(source) &&
+  !infersReports(source) &&
+  tellsValues(source) &&
+  source.lines.every(({ events = [] }) => events.every(({ sameAs }) => sameAs === undefined));
 
 /** The line of such an event; `i`: which one of its node it is. */
 export function lineAlone(event: MappedEvent, i: number): string {
   const { at, kind, ballot, slot, value, loc } = event;
-  if (isSimple(event)) return JSON.stringify({ at, kind, ballot: numbered(event.ballot), slot: numbered(event.slot), value, loc, i });
-  return JSON.stringify({ ...event, ...(ballot !== undefined && { ballot: numbered(ballot) }), ...(slot !== undefined && { slot: numbered(slot) }), i });
+  if (isSimple(event))
+    return JSON.stringify({
+      at,
+      kind,
+      ballot: numbered(event.ballot),
+      slot: numbered(event.slot),
+      value,
+      loc,
+      i,
+    });
+  return JSON.stringify({
+    ...event,
+    ...(ballot !== undefined && { ballot: numbered(ballot) }),
+    ...(slot !== undefined && { slot: numbered(slot) }),
+    i,
+  });
 }
 
 function some<Item>(items: Iterable<Item>, passes: (item: Item) => boolean): boolean {
@@ -90,11 +134,22 @@ function some<Item>(items: Iterable<Item>, passes: (item: Item) => boolean): boo
   return false;
 }
 
-const withoutPromises = (source: MapFile): MapFile => ({ ...source, header: { ...source.header, complete: (source.header.complete ?? []).filter((kind) => kind !== 'promise') } });
+const withoutPromises = (source: MapFile): MapFile => ({
+  ...source,
+  header: {
+    ...source.header,
+    complete: (source.header.complete ?? []).filter((kind) => kind !== 'promise'),
+  },
+});
 
 /** Most events of a long log are, and take a third of the time then. */
-const isSimple = (event: MappedEvent): event is MappedEvent & { readonly ballot: string; readonly slot: string } =>
-  event.ballot !== undefined && event.slot !== undefined && SLOT_KINDS.has(event.kind) && Object.keys(event).length === (event.value === undefined ? 5 : 6);
+const isSimple = (
+  event: MappedEvent,
+): event is MappedEvent & { readonly ballot: string; readonly slot: string } =>
+  event.ballot !== undefined &&
+  event.slot !== undefined &&
+  SLOT_KINDS.has(event.kind) &&
+  Object.keys(event).length === (event.value === undefined ? 5 : 6);
 
 /** Then all events are in memory at once. */
 export const isSorted = ({ sort }: MapFile): boolean => sort !== undefined;
@@ -102,40 +157,91 @@ export const isSorted = ({ sort }: MapFile): boolean => sort !== undefined;
 /** Of logs whose order a map names. Those that have none stay behind the one before them. */
 function inTheirOrder(events: readonly MappedEvent[]): readonly MappedEvent[] {
   if (!events.some(({ order }) => order !== undefined)) return events;
-  const places = new Map(inOrder(new Set(events.map(({ order = '' }) => order)), 'moments').map((name, place) => [name, place]));
+  const places = new Map(
+    inOrder(new Set(events.map(({ order = '' }) => order)), 'moments').map((name, place) => [
+      name,
+      place,
+    ]),
+  );
   let last = 0;
-  const placed = events.map((event) => ({ event, place: (last = event.order === undefined ? last : places.get(event.order)!) }));
+  const placed = events.map((event) => ({
+    event,
+    place: (last = event.order === undefined ? last : places.get(event.order)!),
+  }));
   return placed.sort((one, other) => one.place - other.place).map(({ event }) => event);
 }
 
 /** With no more than the log tells. */
-const asLogged = ({ sameAs, order: _, ballot, ...event }: MappedEvent, values: Values, hasNumbers: boolean): object => ({
+const asLogged = (
+  { sameAs, order: _, ballot, ...event }: MappedEvent,
+  values: Values,
+  hasNumbers: boolean,
+): object => ({
   ...event,
   ...(ballot !== undefined && { ballot: hasNumbers ? numbered(ballot) : ballot }),
-  ...(sameAs !== undefined && event.value === undefined && { value: values.at(event.slot, ballot) }),
+  ...(sameAs !== undefined &&
+    event.value === undefined && { value: values.at(event.slot, ballot) }),
 });
 
 /** As far as the map says, each line tells the value that a trace needs. */
 const tellsValues = ({ lines }: MapFile): boolean =>
-  lines.every(({ events = [] }) => events.every(({ kind, upto, value, votes }) => (value !== undefined || upto !== undefined || !SLOT_KINDS.has(kind)) && (votes === undefined || (Array.isArray(votes) && votes.length === 0))));
+  lines.every(({ events = [] }) =>
+    events.every(
+      ({ kind, upto, value, votes }) =>
+        (value !== undefined || upto !== undefined || !SLOT_KINDS.has(kind)) &&
+        (votes === undefined || (Array.isArray(votes) && votes.length === 0)),
+    ),
+  );
 
 /** The event with all that it must tell; one that may tell any of several things tells that lines are missing. */
-function withValues({ sameAs: _, order: __, ...event }: MappedEvent, values: Values, reports: Reports | null, hasNumbers: boolean): object {
+function withValues(
+  { sameAs: _, order: __, ...event }: MappedEvent,
+  values: Values,
+  reports: Reports | null,
+  hasNumbers: boolean,
+): object {
   reports?.see(event);
   const told = event.kind === 'promise' ? (event.votes ?? reports?.of(event)) : event.votes;
-  const votes = told?.map((vote) => ({ ...vote, value: vote.value ?? values.at(vote.slot ?? event.slot, vote.ballot) }));
-  const value = event.value ?? (SLOT_KINDS.has(event.kind) && !('upto' in event) ? values.at(event.slot, event.ballot) : NONE);
-  if (value === undefined || votes?.some((vote) => vote.value === undefined) === true || (event.kind === 'promise' && votes === undefined)) return { kind: 'lost', at: event.at, loc: event.loc, 'x-line': event['x-line'] };
+  const votes = told?.map((vote) => ({
+    ...vote,
+    value: vote.value ?? values.at(vote.slot ?? event.slot, vote.ballot),
+  }));
+  const value =
+    event.value ??
+    (SLOT_KINDS.has(event.kind) && !('upto' in event) ? values.at(event.slot, event.ballot) : NONE);
+  if (
+    value === undefined ||
+    votes?.some((vote) => vote.value === undefined) === true ||
+    (event.kind === 'promise' && votes === undefined)
+  )
+    return { kind: 'lost', at: event.at, loc: event.loc, 'x-line': event['x-line'] };
   const { ballot, slot } = event;
-  return { ...event, ...(ballot !== undefined && { ballot: hasNumbers ? numbered(ballot) : ballot }), ...(slot !== undefined && { slot: numbered(slot) }), ...(value !== NONE && { value }), ...(votes && { votes }) };
+  return {
+    ...event,
+    ...(ballot !== undefined && { ballot: hasNumbers ? numbered(ballot) : ballot }),
+    ...(slot !== undefined && { slot: numbered(slot) }),
+    ...(value !== NONE && { value }),
+    ...(votes && { votes }),
+  };
 }
 
 /** The same to the format, and read many times as fast. */
-const numbered = (text: string): string | number => (/^(?:0|[1-9][0-9]{0,8})$/.test(text) ? Number(text) : text);
+const numbered = (text: string): string | number =>
+  /^(?:0|[1-9][0-9]{0,8})$/.test(text) ? Number(text) : text;
 
 function headerOf(names: Names, source: MapFile, key: string): object {
   const { name = 'log', header, ballots = 'integer', patterns } = source;
-  const { profile, order = 'per-node', complete = [], durable = 'before-send', nodes, noop, finishes, since, stamp } = header;
+  const {
+    profile,
+    order = 'per-node',
+    complete = [],
+    durable = 'before-send',
+    nodes,
+    noop,
+    finishes,
+    since,
+    stamp,
+  } = header;
   const { of: _, ...quorums } = { of: '', kind: 'majority', ...header.quorums };
   const voters = votersOf(source);
   const pattern = voters === undefined ? undefined : compilePattern(voters, patterns);
@@ -148,7 +254,10 @@ function headerOf(names: Names, source: MapFile, key: string): object {
     profile,
     nodes: ids.map((id) => ({ id, roles: isAcceptor(id) ? ALL_ROLES : ALL_ROLES.slice(1) })),
     quorums,
-    ballots: ballots === 'integer' ? { kind: 'integer' } : { kind: 'list', order: inOrder(names.ballots, ballots) },
+    ballots:
+      ballots === 'integer'
+        ? { kind: 'integer' }
+        : { kind: 'list', order: inOrder(names.ballots, ballots) },
     order,
     complete,
     durable,

@@ -21,8 +21,10 @@ export class Values {
   read(): void {
     this.isRead = true;
     for (const event of this.events) {
-      for (const { ballot, slot = event.slot, value } of [event, ...(event.votes ?? [])]) this.know(slot, ballot, value);
-      if (event.sameAs !== undefined && event.ballot !== undefined) this.sameAs.set(this.key(event.slot, event.ballot), event.sameAs);
+      for (const { ballot, slot = event.slot, value } of [event, ...(event.votes ?? [])])
+        this.know(slot, ballot, value);
+      if (event.sameAs !== undefined && event.ballot !== undefined)
+        this.sameAs.set(this.key(event.slot, event.ballot), event.sameAs);
     }
   }
 
@@ -35,7 +37,8 @@ export class Values {
     const source = ballot === undefined ? undefined : this.sourceOf(slot, ballot);
     const logged = source === undefined ? undefined : this.logged.get(this.key(slot, source));
     if (logged !== undefined) return logged;
-    if (source !== undefined && this.sameAs.has(this.key(slot, source))) return `proposed in ${source}`;
+    if (source !== undefined && this.sameAs.has(this.key(slot, source)))
+      return `proposed in ${source}`;
     const only = this.inSlots.get(slot) ?? NOT_LOGGED;
     return only === SEVERAL ? undefined : only;
   }
@@ -43,7 +46,10 @@ export class Values {
   private know(slot: Slot, ballot: string | undefined, value: unknown): void {
     if (value === undefined) return;
     const known = this.inSlots.get(slot);
-    this.inSlots.set(slot, known === undefined || JSON.stringify(known) === JSON.stringify(value) ? value : SEVERAL);
+    this.inSlots.set(
+      slot,
+      known === undefined || JSON.stringify(known) === JSON.stringify(value) ? value : SEVERAL,
+    );
     if (ballot === undefined) return;
     const key = this.key(slot, ballot);
     if (!this.logged.has(key)) this.logged.set(key, value);

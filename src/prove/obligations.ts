@@ -13,7 +13,8 @@ import { afterMove, initially, signatureOf } from './system/system.js';
  * `initiation`: the first state satisfies the clause. `consecution`: the move keeps it. `implication`: the invariant implies
  * it. `refinement`: the move is one of the level above, or changes nothing there. `possible`: the one kind that must have a solution: assumptions that no state meets would prove everything.
  */
-export type ObligationKind = 'initiation' | 'consecution' | 'implication' | 'refinement' | 'possible';
+export type ObligationKind =
+  'initiation' | 'consecution' | 'implication' | 'refinement' | 'possible';
 
 export interface Obligation {
   readonly id: string;
@@ -27,13 +28,20 @@ export interface Obligation {
   readonly assertions: readonly { readonly comment: string; readonly formula: Formula }[];
 }
 
-const assume = (clauses: readonly Clause[]) => clauses.map(({ name, formula }) => ({ comment: name, formula }));
-const named = (prefix: string, conditions: Conditions) => Object.entries(conditions).map(([name, formula]) => ({ comment: `${prefix}: ${name}`, formula }));
+const assume = (clauses: readonly Clause[]) =>
+  clauses.map(({ name, formula }) => ({ comment: name, formula }));
+const named = (prefix: string, conditions: Conditions) =>
+  Object.entries(conditions).map(([name, formula]) => ({ comment: `${prefix}: ${name}`, formula }));
 
 /** All obligations of the system, in the order in which they are shown; then, if it refines another, those of that one. */
 export function obligationsOf(system: System): Obligation[] {
   const { axioms, clauses, goals, moves, refines } = system;
-  const make = (kind: ObligationKind, clause: Clause | null, move: Move | null, assertions: Obligation['assertions']): Obligation => ({
+  const make = (
+    kind: ObligationKind,
+    clause: Clause | null,
+    move: Move | null,
+    assertions: Obligation['assertions'],
+  ): Obligation => ({
     id: [kind, ...(move ? [move.name] : []), ...(clause ? [clause.name] : [])].join(': '),
     system,
     kind,
@@ -44,11 +52,42 @@ export function obligationsOf(system: System): Obligation[] {
   });
   const guarded = (move: Move) => [...assume(clauses), ...named(move.name, move.guard)];
   return [
-    ...clauses.map((clause) => make('initiation', clause, null, [{ comment: `broken in the first state: ${clause.name}`, formula: not(initially(clause.formula, system)) }])),
-    ...moves.flatMap((move) => clauses.map((clause) => make('consecution', clause, move, [...guarded(move), { comment: `broken after the move: ${clause.name}`, formula: not(afterMove(clause.formula, move)) }]))),
-    ...goals.map((goal) => make('implication', goal, null, [...assume(clauses), { comment: `broken: ${goal.name}`, formula: not(goal.formula) }])),
+    ...clauses.map((clause) =>
+      make('initiation', clause, null, [
+        {
+          comment: `broken in the first state: ${clause.name}`,
+          formula: not(initially(clause.formula, system)),
+        },
+      ]),
+    ),
+    ...moves.flatMap((move) =>
+      clauses.map((clause) =>
+        make('consecution', clause, move, [
+          ...guarded(move),
+          {
+            comment: `broken after the move: ${clause.name}`,
+            formula: not(afterMove(clause.formula, move)),
+          },
+        ]),
+      ),
+    ),
+    ...goals.map((goal) =>
+      make('implication', goal, null, [
+        ...assume(clauses),
+        { comment: `broken: ${goal.name}`, formula: not(goal.formula) },
+      ]),
+    ),
     ...moves.map((move) => make('possible', null, move, guarded(move))),
-    ...(refines === undefined ? [] : [...refinementOf(system, refines), ...obligationsOf(refines.upper).map((above) => (above.system === refines.upper ? { ...above, id: `${refines.upper.id}: ${above.id}` } : above))]),
+    ...(refines === undefined
+      ? []
+      : [
+          ...refinementOf(system, refines),
+          ...obligationsOf(refines.upper).map((above) =>
+            above.system === refines.upper
+              ? { ...above, id: `${refines.upper.id}: ${above.id}` }
+              : above,
+          ),
+        ]),
   ];
 }
 
@@ -56,13 +95,37 @@ export function obligationsOf(system: System): Obligation[] {
 const refinementOf = (system: System, refinement: Refinement): Obligation[] =>
   claimsOf(system, refinement).map(({ name, move, constants, assumed, formula }) => {
     const invariant = assume(refinement.assumes ?? system.clauses);
-    const before = move === null ? [] : [...invariant, ...named(move.name, move.guard), ...invariant.map(({ comment, formula: of }) => ({ comment: `after the move: ${comment}`, formula: afterMove(of, move) }))];
-    const broken = { comment: `broken: ${name}`, formula: not(move === null ? initially(formula, system) : formula) };
-    return { id: `refinement: ${name}`, system, kind: 'refinement', clause: null, move, constants, assertions: [...assume(system.axioms), ...before, ...named('assumed', assumed), broken] };
+    const before =
+      move === null
+        ? []
+        : [
+            ...invariant,
+            ...named(move.name, move.guard),
+            ...invariant.map(({ comment, formula: of }) => ({
+              comment: `after the move: ${comment}`,
+              formula: afterMove(of, move),
+            })),
+          ];
+    const broken = {
+      comment: `broken: ${name}`,
+      formula: not(move === null ? initially(formula, system) : formula),
+    };
+    return {
+      id: `refinement: ${name}`,
+      system,
+      kind: 'refinement',
+      clause: null,
+      move,
+      constants,
+      assertions: [...assume(system.axioms), ...before, ...named('assumed', assumed), broken],
+    };
   });
 
 /** With majorities, quorums of both phases are of one kind; Q1 and Q3 are about others. */
-export function sortNamesFor(rule: QuorumRule, { profile }: Pick<System, 'profile'> = {}): SortNames {
+export function sortNamesFor(
+  rule: QuorumRule,
+  { profile }: Pick<System, 'profile'> = {},
+): SortNames {
   const names = rule === 'majority' ? ONE_KIND : TWO_KINDS;
   return profile === 'register' ? valuesAreBallots(names) : names;
 }
@@ -72,7 +135,10 @@ export function smtOf(obligation: Obligation, names: SortNames): string {
   const { system } = obligation;
   const signature = signatureOf(system);
   return smtFile({
-    comment: [`${system.id}: ${obligation.id}`, obligation.kind === 'possible' ? 'expected: sat' : 'expected: unsat'],
+    comment: [
+      `${system.id}: ${obligation.id}`,
+      obligation.kind === 'possible' ? 'expected: sat' : 'expected: unsat',
+    ],
     signature,
     names,
     constants: obligation.constants,
@@ -81,5 +147,5 @@ export function smtOf(obligation: Obligation, names: SortNames): string {
 }
 
 /** The Skolem functions of the obligation lead from sorts to sorts: none if it is decidable, otherwise a sort on a cycle. */
-export const undecidableSort = ({ assertions }: Obligation, names: SortNames): string | null => cycleIn(alternations([and(...assertions.map(({ formula }) => formula))], names));
-
+export const undecidableSort = ({ assertions }: Obligation, names: SortNames): string | null =>
+  cycleIn(alternations([and(...assertions.map(({ formula }) => formula))], names));

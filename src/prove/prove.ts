@@ -41,7 +41,12 @@ export interface ProveOptions {
 const DEFAULT_MILLISECONDS = 20_000;
 
 /** Everything that must hold of the system, with quorums of that rule. Throws if an obligation is not in the decidable fragment. */
-export async function prove(system: System, rule: QuorumRule, solver: Solver, options: ProveOptions = {}): Promise<Proof> {
+export async function prove(
+  system: System,
+  rule: QuorumRule,
+  solver: Solver,
+  options: ProveOptions = {},
+): Promise<Proof> {
   const obligations = obligationsOf(system);
   const judged: Judged[] = [];
   let left = options.counterexamples ?? Infinity;
@@ -52,26 +57,54 @@ export async function prove(system: System, rule: QuorumRule, solver: Solver, op
     options.onJudged?.(one, judged.length, obligations.length);
   }
   const outcomes = new Set(judged.map(({ outcome }) => outcome));
-  const verdict = outcomes.has('fails') ? 'fails' : outcomes.has('unknown') || system.partial !== undefined ? 'inconclusive' : 'proved';
+  const verdict = outcomes.has('fails')
+    ? 'fails'
+    : outcomes.has('unknown') || system.partial !== undefined
+      ? 'inconclusive'
+      : 'proved';
   return { system, rule, solver: solver.name, judged, verdict };
 }
 
-async function judge(system: System, obligation: Obligation, rule: QuorumRule, solver: Solver, options: ProveOptions, wantsState: boolean): Promise<Judged> {
+async function judge(
+  system: System,
+  obligation: Obligation,
+  rule: QuorumRule,
+  solver: Solver,
+  options: ProveOptions,
+  wantsState: boolean,
+): Promise<Judged> {
   const { milliseconds = DEFAULT_MILLISECONDS, now = () => performance.now() } = options;
   const names = sortNamesFor(rule, system);
   const cycle = undecidableSort(obligation, names);
-  if (cycle !== null) throw new Error(`${system.id}: ${obligation.id} is not in the decidable fragment: Skolem functions lead from ${cycle} to ${cycle}`);
+  if (cycle !== null)
+    throw new Error(
+      `${system.id}: ${obligation.id} is not in the decidable fragment: Skolem functions lead from ${cycle} to ${cycle}`,
+    );
   const started = now();
   const { answer, reason } = await solver.solve(smtOf(obligation, names), milliseconds);
-  const result = { obligation, answer, milliseconds: now() - started, ...(reason !== undefined && { reason }) };
-  if (obligation.kind === 'possible') return { ...result, outcome: answer === 'sat' ? 'holds' : answer === 'unsat' ? 'fails' : 'unknown' };
+  const result = {
+    obligation,
+    answer,
+    milliseconds: now() - started,
+    ...(reason !== undefined && { reason }),
+  };
+  if (obligation.kind === 'possible')
+    return {
+      ...result,
+      outcome: answer === 'sat' ? 'holds' : answer === 'unsat' ? 'fails' : 'unknown',
+    };
   if (answer === 'unsat') return { ...result, outcome: 'holds' };
   // The levels above have no clusters to show.
   const hasStates = obligation.system === system && obligation.kind !== 'refinement';
-  if (!hasStates || (!wantsState && (answer === 'sat' || options.counterexamples === 0))) return { ...result, outcome: answer === 'sat' ? 'fails' : 'unknown' };
+  if (!hasStates || (!wantsState && (answer === 'sat' || options.counterexamples === 0)))
+    return { ...result, outcome: answer === 'sat' ? 'fails' : 'unknown' };
   // A state of a small cluster settles what was unknown, too.
   const counterexample = await counterexampleTo(system, obligation, rule, solver, milliseconds);
-  return { ...result, outcome: answer === 'sat' || counterexample !== null ? 'fails' : 'unknown', counterexample };
+  return {
+    ...result,
+    outcome: answer === 'sat' || counterexample !== null ? 'fails' : 'unknown',
+    counterexample,
+  };
 }
 
 /** The same solver with a memory: mutants share most of their obligations with the reference. */

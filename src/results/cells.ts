@@ -16,6 +16,10 @@ export function theirs({ agrees, tlc, why, taken }: Comparison): string {
   return [agrees === true ? 'the same' : `DIFFERS: ${answer(tlc)}`, ...seconds].join(', ');
 }
 
-export const table = (head: readonly string[], rows: readonly (readonly string[])[]): string[] => [`| ${head.join(' | ')} |`, `|${'---|'.repeat(head.length)}`, ...rows.map((cells) => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`)];
+export const table = (head: readonly string[], rows: readonly (readonly string[])[]): string[] => [
+  `| ${head.join(' | ')} |`,
+  `|${'---|'.repeat(head.length)}`,
+  ...rows.map((cells) => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`),
+];
 
 export const idOf = ({ name }: Comparison): string => name.slice(0, name.indexOf(' '));

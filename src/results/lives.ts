@@ -32,20 +32,44 @@ export const ASKED: readonly Asked[] = [
   { acceptors: 3, mutant: 'A24' },
 ];
 
-export const isSameLife = (one: Asked, other: Asked): boolean => one.acceptors === other.acceptors && one.mutant === other.mutant && one.retry === other.retry;
+export const isSameLife = (one: Asked, other: Asked): boolean =>
+  one.acceptors === other.acceptors && one.mutant === other.mutant && one.retry === other.retry;
 
 /** With two leaders. */
 export function askLive(asked: Asked): RecordedLife {
   const { acceptors, mutant, retry = 'higher' } = asked;
-  const { machines, quorums, leader } = mutant === undefined ? synod(acceptors, 1, 2) : synodWith(mutantNamed(mutant)!, acceptors, 1, 2);
-  const duel: Duel = { leaders: 2, values: 2, quorums, machine: machines[0] as AcceptorMachine<AcceptorState>, leader, retry: RETRIES[retry] };
+  const { machines, quorums, leader } =
+    mutant === undefined
+      ? synod(acceptors, 1, 2)
+      : synodWith(mutantNamed(mutant)!, acceptors, 1, 2);
+  const duel: Duel = {
+    leaders: 2,
+    values: 2,
+    quorums,
+    machine: machines[0] as AcceptorMachine<AcceptorState>,
+    leader,
+    retry: RETRIES[retry],
+  };
   const { states, stuck, endless } = liveness(duel);
-  return { ...asked, states, stuckAfter: stuck?.steps.length ?? null, endless: endless && [endless.lasso.stem.length, endless.lasso.cycle.length] };
+  return {
+    ...asked,
+    states,
+    stuckAfter: stuck?.steps.length ?? null,
+    endless: endless && [endless.lasso.stem.length, endless.lasso.cycle.length],
+  };
 }
 
 export const lifeText = ({ acceptors, stuckAfter, endless }: RecordedLife): string =>
   [
-    stuckAfter === null ? 'live' : stuckAfter === 0 ? 'stuck from the start' : `stuck after ${plural(stuckAfter, 'step')}`,
-    ...(endless === null ? [] : [`a run without end or decision: ${plural(endless[0], 'step')}, then ${endless[1]} again and again`]),
+    stuckAfter === null
+      ? 'live'
+      : stuckAfter === 0
+        ? 'stuck from the start'
+        : `stuck after ${plural(stuckAfter, 'step')}`,
+    ...(endless === null
+      ? []
+      : [
+          `a run without end or decision: ${plural(endless[0], 'step')}, then ${endless[1]} again and again`,
+        ]),
     plural(acceptors, 'acceptor'),
   ].join('; ');

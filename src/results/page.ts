@@ -35,9 +35,17 @@ function modelLines({ searches, tlc: { tlc, rows, graphs } }: Findings): string[
     '',
     `States and depth, as \`paxcheck explore --symmetry none\` and TLC count them. TLC is ${tlc}, with one worker. It was not asked about flexible quorums, grids and weights in the reference.`,
     '',
-    ...table(['what', 'paxcheck', 'TLC'], rows.filter((row) => !ids.has(idOf(row)) && !isOfRegister(row) && isOfModel(row.name)).map((row) => [row.name, answer(row.ours), theirs(row)])),
+    ...table(
+      ['what', 'paxcheck', 'TLC'],
+      rows
+        .filter((row) => !ids.has(idOf(row)) && !isOfRegister(row) && isOfModel(row.name))
+        .map((row) => [row.name, answer(row.ours), theirs(row)]),
+    ),
     '',
-    ...graphs.map(({ name, same }) => `- The whole state graph of ${name} is ${same ? 'the same, state by state and edge by edge' : 'NOT the same'}.`),
+    ...graphs.map(
+      ({ name, same }) =>
+        `- The whole state graph of ${name} is ${same ? 'the same, state by state and edge by edge' : 'NOT the same'}.`,
+    ),
     '',
     'With [`--reduce`](exploration.md#reduction) fewer are left:',
     '',
@@ -46,15 +54,23 @@ function modelLines({ searches, tlc: { tlc, rows, graphs } }: Findings): string[
 }
 
 function proofLines(proofs: readonly RecordedProof[]): string[] {
-  const ofReference = (rule: RecordedProof['quorums']): RecordedProof[] => proofs.filter(({ protocol, id, quorums }) => protocol === undefined && id === undefined && quorums === rule);
+  const ofReference = (rule: RecordedProof['quorums']): RecordedProof[] =>
+    proofs.filter(
+      ({ protocol, id, quorums }) => protocol === undefined && id === undefined && quorums === rule,
+    );
   return [
     '## The proof',
     '',
     `\`paxcheck prove\`, for any number of acceptors, ballots and values, by ${[...new Set(proofs.map(({ solver }) => solver))].join(', ')}. What the obligations are: [proof.md](proof.md); each with its time: [results.json](results.json).`,
     '',
-    ...table(['obligations', 'majorities', 'flexible quorums'], obligationRows([...ofReference('majority'), ...ofReference('flexible')])),
+    ...table(
+      ['obligations', 'majorities', 'flexible quorums'],
+      obligationRows([...ofReference('majority'), ...ofReference('flexible')]),
+    ),
     '',
-    ...ofReference('any').map(({ fails }) => `With quorums that need not meet, these fail: ${fails.join('; ')}.`),
+    ...ofReference('any').map(
+      ({ fails }) => `With quorums that need not meet, these fail: ${fails.join('; ')}.`,
+    ),
   ];
 }
 
@@ -64,12 +80,21 @@ function mutantRows({ tlc: { rows }, proofs }: Findings): string[][] {
     const row = asked.get(id);
     const proof = proofs.find((one) => one.protocol === undefined && one.id === id);
     const bounds = row?.name.slice(id.length + 1);
-    const theirAnswer = row === undefined ? 'the reference itself' : row.tlc === undefined ? theirs(row) : `${bounds}: ${breaks === 'nothing' ? `${answer(row.ours)}, ` : ''}${theirs(row)}`;
+    const theirAnswer =
+      row === undefined
+        ? 'the reference itself'
+        : row.tlc === undefined
+          ? theirs(row)
+          : `${bounds}: ${breaks === 'nothing' ? `${answer(row.ours)}, ` : ''}${theirs(row)}`;
     return [id, proof === undefined ? '' : failing(proof), theirAnswer];
   });
 }
 
-const LEADERS = { higher: 'the reference', never: 'leaders that give up when they are refused', own: 'leaders whose next ballot is only above their own' } as const;
+const LEADERS = {
+  higher: 'the reference',
+  never: 'leaders that give up when they are refused',
+  own: 'leaders whose next ballot is only above their own',
+} as const;
 
 /** The whole page. */
 export const resultsPage = (findings: Findings): string =>
@@ -101,7 +126,9 @@ export const resultsPage = (findings: Findings): string =>
     '',
     '`paxcheck live` says of the reference, and of what no invariant of safety catches ([liveness.md](liveness.md)):',
     '',
-    ...findings.lives.map((life) => `- ${life.mutant ?? LEADERS[life.retry ?? 'higher']}: ${lifeText(life)}.`),
+    ...findings.lives.map(
+      (life) => `- ${life.mutant ?? LEADERS[life.retry ?? 'higher']}: ${lifeText(life)}.`,
+    ),
     '',
     ...proofLines(findings.proofs),
     '',

@@ -35,22 +35,33 @@ export interface RecordedProof extends Subject {
   readonly taken?: Taken;
 }
 
-const REFERENCES: readonly Subject[] = [{ quorums: 'majority' }, { quorums: 'flexible' }, { quorums: 'any' }];
-const asMutants = (mutants: readonly Mutant[]): Subject[] => mutants.map(({ id }) => ({ id, quorums: ruleFor(id) }));
+const REFERENCES: readonly Subject[] = [
+  { quorums: 'majority' },
+  { quorums: 'flexible' },
+  { quorums: 'any' },
+];
+const asMutants = (mutants: readonly Mutant[]): Subject[] =>
+  mutants.map(({ id }) => ({ id, quorums: ruleFor(id) }));
 
 export const SUBJECTS: readonly Subject[] = [
   ...[...REFERENCES, ...asMutants(MUTANTS)],
-  ...[...REFERENCES, ...asMutants(REGISTER_MUTANTS)].map((subject) => ({ protocol: 'register' as const, ...subject })),
+  ...[...REFERENCES, ...asMutants(REGISTER_MUTANTS)].map((subject) => ({
+    protocol: 'register' as const,
+    ...subject,
+  })),
 ];
 
-export const isSameSubject = (one: Subject, other: Subject): boolean => one.protocol === other.protocol && one.id === other.id && one.quorums === other.quorums;
+export const isSameSubject = (one: Subject, other: Subject): boolean =>
+  one.protocol === other.protocol && one.id === other.id && one.quorums === other.quorums;
 
-export const systemFor = ({ protocol, id, quorums }: Subject): System => (protocol === 'register' ? registerNamed(id, quorums) : systemNamed(id, quorums));
+export const systemFor = ({ protocol, id, quorums }: Subject): System =>
+  protocol === 'register' ? registerNamed(id, quorums) : systemNamed(id, quorums);
 
 export function fingerprint(subject: Subject): string {
   const system = systemFor(subject);
   const hash = createHash('sha256');
-  for (const obligation of obligationsOf(system)) hash.update(smtOf(obligation, sortNamesFor(subject.quorums, system)));
+  for (const obligation of obligationsOf(system))
+    hash.update(smtOf(obligation, sortNamesFor(subject.quorums, system)));
   return hash.digest('hex');
 }
 
@@ -61,22 +72,38 @@ function cpuMilliseconds(): number {
 }
 
 /** Proves what has no answer yet, or one to other formulas. `onProof` is told all answers after each. */
-export async function proveMissing(known: readonly RecordedProof[], solver: Solver, onProof: (all: readonly RecordedProof[], last: RecordedProof) => void): Promise<void> {
+export async function proveMissing(
+  known: readonly RecordedProof[],
+  solver: Solver,
+  onProof: (all: readonly RecordedProof[], last: RecordedProof) => void,
+): Promise<void> {
   const memory = remembering(solver);
   let all = known.filter((proof) => SUBJECTS.some((subject) => isSameSubject(subject, proof)));
   for (const subject of SUBJECTS) {
     const sha256 = fingerprint(subject);
     if (all.some((proof) => isSameSubject(subject, proof) && proof.sha256 === sha256)) continue;
     // Times are of the reference only, and not of what was asked before.
-    const proof = await prove(systemFor(subject), subject.quorums, subject.id === undefined ? solver : memory, { counterexamples: 1, now: cpuMilliseconds });
+    const proof = await prove(
+      systemFor(subject),
+      subject.quorums,
+      subject.id === undefined ? solver : memory,
+      { counterexamples: 1, now: cpuMilliseconds },
+    );
     const last = recorded(subject, sha256, proof);
-    all = SUBJECTS.flatMap((one) => (one === subject ? [last] : all.filter((other) => isSameSubject(one, other))));
+    all = SUBJECTS.flatMap((one) =>
+      one === subject ? [last] : all.filter((other) => isSameSubject(one, other)),
+    );
     onProof(all, last);
   }
 }
 
-function recorded(subject: Subject, sha256: string, { judged, solver, verdict }: Proof): RecordedProof {
-  const idsOf = (wanted: string): string[] => judged.filter(({ outcome }) => outcome === wanted).map(({ obligation }) => obligation.id);
+function recorded(
+  subject: Subject,
+  sha256: string,
+  { judged, solver, verdict }: Proof,
+): RecordedProof {
+  const idsOf = (wanted: string): string[] =>
+    judged.filter(({ outcome }) => outcome === wanted).map(({ obligation }) => obligation.id);
   return {
     ...subject,
     sha256,
@@ -84,6 +111,11 @@ function recorded(subject: Subject, sha256: string, { judged, solver, verdict }:
     verdict,
     fails: idsOf('fails'),
     unknown: idsOf('unknown'),
-    ...(subject.id === undefined && { obligations: Object.fromEntries(judged.map(({ obligation, milliseconds }) => [obligation.id, Math.round(milliseconds)])), taken: takenNow() }),
+    ...(subject.id === undefined && {
+      obligations: Object.fromEntries(
+        judged.map(({ obligation, milliseconds }) => [obligation.id, Math.round(milliseconds)]),
+      ),
+      taken: takenNow(),
+    }),
   };
 }

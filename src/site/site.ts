@@ -27,9 +27,13 @@ for (const [path, content] of pages) {
 }
 const learn = join(folder, 'learn.html');
 // It is written whatever its size, which is asked elsewhere.
-const { stderr } = spawnSync(process.execPath, [join(ROOT, '.ci/page.mjs'), learn], { encoding: 'utf8' });
+const { stderr } = spawnSync(process.execPath, [join(ROOT, '.ci/page.mjs'), learn], {
+  encoding: 'utf8',
+});
 if (!existsSync(learn)) throw new Error(stderr);
 const dead = deadLinks(new Map([...pages, ['learn.html', '']]));
 for (const link of dead) process.stderr.write(`${link}\n`);
-process.stdout.write(`${pages.size + 1} files in ${folder}; put them on any web server, under any path\n`);
+process.stdout.write(
+  `${pages.size + 1} files in ${folder}; put them on any web server, under any path\n`,
+);
 process.exitCode = dead.length > 0 ? 1 : 0;

@@ -25,18 +25,28 @@ export interface Recorded {
 
 /** By states and depth, or by the invariant and the length of a shortest run. Totals differ by how a step is counted. */
 export function compare(name: string, ours: Ours, tlc: Answer): Comparison {
-  if (tlc.kind === 'not finished') return { name, agrees: null, ours, tlc, why: `TLC did not finish in ${Math.round(tlc.seconds)} s` };
+  if (tlc.kind === 'not finished')
+    return {
+      name,
+      agrees: null,
+      ours,
+      tlc,
+      why: `TLC did not finish in ${Math.round(tlc.seconds)} s`,
+    };
   return { name, agrees: isSame(ours, tlc), ours, tlc };
 }
 
 function isSame(ours: Ours, tlc: Answer): boolean {
-  if (ours.kind === 'holds') return tlc.kind === 'holds' && tlc.distinct === ours.distinct && tlc.depth === ours.depth;
+  if (ours.kind === 'holds')
+    return tlc.kind === 'holds' && tlc.distinct === ours.distinct && tlc.depth === ours.depth;
   return tlc.kind === 'broken' && tlc.invariant === ours.invariant && tlc.length === ours.length;
 }
 
 export function lineOf({ name, agrees, ours, tlc, why }: Comparison): string {
   if (agrees === null) return `${name}: not compared: ${why ?? ''}`;
-  return agrees ? `${name}: ${textOf(ours!)}` : `${name}: DIFFERS: ours: ${textOf(ours!)}; TLC: ${textOf(tlc!)}`;
+  return agrees
+    ? `${name}: ${textOf(ours!)}`
+    : `${name}: DIFFERS: ours: ${textOf(ours!)}; TLC: ${textOf(tlc!)}`;
 }
 
 function textOf(answer: Ours | Answer): string {

@@ -34,26 +34,51 @@ export interface Row {
   readonly notAsked?: string;
 }
 
-const numbers = (from: number, to: number): number[] => Array.from({ length: to - from + 1 }, (_, index) => from + index);
-const names = (prefix: string, count: number): string => numbers(1, count).map((number) => `${prefix}${number}`).join(', ');
+const numbers = (from: number, to: number): number[] =>
+  Array.from({ length: to - from + 1 }, (_, index) => from + index);
+const names = (prefix: string, count: number): string =>
+  numbers(1, count)
+    .map((number) => `${prefix}${number}`)
+    .join(', ');
 
 /** The smallest quorums of the mutant, or majorities. All that are at least as large are quorums, too. */
 function quorumSizes({ acceptors, mutant }: Question): readonly [phase1: number, phase2: number] {
-  const { phase1, phase2 } = mutantNamed(mutant?.id ?? '')?.quorums?.(acceptors) ?? majorities(acceptors);
+  const { phase1, phase2 } =
+    mutantNamed(mutant?.id ?? '')?.quorums?.(acceptors) ?? majorities(acceptors);
   const smallest = (quorums: readonly number[]): number => Math.min(...quorums.map(sizeOf));
   return [smallest(phase1), smallest(phase2)];
 }
 
 /** Acceptors are model values where they may be renamed, and numbers where a mutant asks who they are. */
 export function configText(question: Question): string {
-  const { module, isRegister = false, slots, acceptors, ballots, values, symmetric = false, invariants, refines, mutant } = question;
+  const {
+    module,
+    isRegister = false,
+    slots,
+    acceptors,
+    ballots,
+    values,
+    symmetric = false,
+    invariants,
+    refines,
+    mutant,
+  } = question;
   const [size1, size2] = quorumSizes(question);
   const constants = [
     `Value = {${isRegister ? numbers(0, ballots).join(', ') : slots === undefined ? names('v', values) : numbers(0, slots * values - 1).join(', ')}}`,
     ...(slots === undefined ? [] : [`Slots = ${slots}`, 'Agreement <- AgreementInSlots']),
-    ...(module === 'Consensus' ? [] : [`Acceptor = {${names(symmetric ? 'a' : '', acceptors)}}`, `MaxBallot = ${ballots}`, `Size1 = ${size1}`, `Size2 = ${size2}`]),
+    ...(module === 'Consensus'
+      ? []
+      : [
+          `Acceptor = {${names(symmetric ? 'a' : '', acceptors)}}`,
+          `MaxBallot = ${ballots}`,
+          `Size1 = ${size1}`,
+          `Size2 = ${size2}`,
+        ]),
     ...(module === 'Consensus' || module === 'Voting' ? [] : ['None = None']),
-    ...Object.entries(mutant?.replaced?.operators ?? {}).map(([operator, by]) => `${operator} <- ${by}`),
+    ...Object.entries(mutant?.replaced?.operators ?? {}).map(
+      ([operator, by]) => `${operator} <- ${by}`,
+    ),
   ];
   const isOther = isRegister || slots !== undefined;
   return [

@@ -1,6 +1,7 @@
 /** Values as TLC prints them: sets, tuples, records, functions, numbers and names. */
 
-export type TlaValue = number | string | readonly TlaValue[] | { readonly [field: string]: TlaValue };
+export type TlaValue =
+  number | string | readonly TlaValue[] | { readonly [field: string]: TlaValue };
 
 /** Sets and tuples become lists, records and functions objects. Throws SyntaxError for anything else. */
 export function parseTla(text: string): TlaValue {
@@ -35,7 +36,8 @@ class Reader {
   }
 
   end(): void {
-    if (this.text.slice(this.at).trim() !== '') throw new SyntaxError(`the end expected, got "${this.text.slice(this.at, this.at + 20)}"`);
+    if (this.text.slice(this.at).trim() !== '')
+      throw new SyntaxError(`the end expected, got "${this.text.slice(this.at, this.at + 20)}"`);
   }
 
   private list(close: string): TlaValue[] {
@@ -70,7 +72,8 @@ class Reader {
   private next(): string {
     TOKEN.lastIndex = this.at;
     const token = TOKEN.exec(this.text)?.[1];
-    if (token === undefined) throw new SyntaxError(`nothing known at "${this.text.slice(this.at, this.at + 20)}"`);
+    if (token === undefined)
+      throw new SyntaxError(`nothing known at "${this.text.slice(this.at, this.at + 20)}"`);
     this.at = TOKEN.lastIndex;
     return token;
   }

@@ -90,7 +90,8 @@ export class AlikeLines<About> extends QuickCursor {
     const place = (this.place = (hash ^ (hash >>> 15)) & (this.lengths.length - 1));
     if (this.lengths[place] !== length) return false;
     const start = place * MOST_BYTES;
-    for (let at = 0; at < last; at += 4) if (view.getInt32(second + at) !== kept.getInt32(start + at)) return false;
+    for (let at = 0; at < last; at += 4)
+      if (view.getInt32(second + at) !== kept.getInt32(start + at)) return false;
     if (view.getInt32(second + last) !== kept.getInt32(start + last)) return false;
     this.slot = this.slots[place]!;
     this.said = this.values[place];
@@ -104,8 +105,13 @@ export class AlikeLines<About> extends QuickCursor {
     // As an object that begins here.
     this.at = this.second - 1;
     try {
-      const { slot, value, i, ...others } = this.object(0) as { slot?: unknown; value?: unknown; i?: unknown };
-      if (typeof slot !== 'number' || value === undefined || Object.keys(others).length > 0) return false;
+      const { slot, value, i, ...others } = this.object(0) as {
+        slot?: unknown;
+        value?: unknown;
+        i?: unknown;
+      };
+      if (typeof slot !== 'number' || value === undefined || Object.keys(others).length > 0)
+        return false;
       [this.slot, this.said, this.hasIndex] = [slot, value, i !== undefined];
     } catch (error) {
       if (error === NOT_MINE) return false;
@@ -130,12 +136,29 @@ export class AlikeLines<About> extends QuickCursor {
 
   /** Keeps the first part of a line that was read in another way, if its second part says but a slot and a value. `about`: what such lines are about. */
   learn(bytes: Uint8Array, start: number, event: TraceEvent, about: () => About): void {
-    if (this.failures > MOST_FAILURES || !('slot' in event && 'value' in event) || this.firsts.find(bytes, start) !== undefined) return;
-    const [first] = FIRST.exec(String.fromCharCode(...bytes.subarray(start, start + MOST_BYTES))) ?? [];
+    if (
+      this.failures > MOST_FAILURES ||
+      !('slot' in event && 'value' in event) ||
+      this.firsts.find(bytes, start) !== undefined
+    )
+      return;
+    const [first] =
+      FIRST.exec(String.fromCharCode(...bytes.subarray(start, start + MOST_BYTES))) ?? [];
     const fields = first === undefined ? [] : fieldsOf(`${first}"slot":0}`);
     const hasIndex = fields.includes('i');
-    const isPlain = fields.length > 0 && fields.every((field) => field === 'slot' || FIRST_FIELDS.has(field) || (this.isCounted && field === 'i')) && Object.keys(event).length === fields.length + 1 + Number(this.isCounted && !hasIndex);
-    const kept = isPlain ? this.firsts.keep(bytes, start, start + first!.length, { about: about(), hasIndex, isUsual: true }) : undefined;
+    const isPlain =
+      fields.length > 0 &&
+      fields.every(
+        (field) => field === 'slot' || FIRST_FIELDS.has(field) || (this.isCounted && field === 'i'),
+      ) &&
+      Object.keys(event).length === fields.length + 1 + Number(this.isCounted && !hasIndex);
+    const kept = isPlain
+      ? this.firsts.keep(bytes, start, start + first!.length, {
+          about: about(),
+          hasIndex,
+          isUsual: true,
+        })
+      : undefined;
     this.failures = kept === undefined ? this.failures + 1 : 0;
   }
 }
@@ -154,7 +177,13 @@ export function lengthAt(view: DataView, start: number): number {
 }
 
 /** Quicker than what there is for whole arrays, for few bytes. */
-export function copyBytes(from: DataView, start: number, to: DataView, place: number, length: number): void {
+export function copyBytes(
+  from: DataView,
+  start: number,
+  to: DataView,
+  place: number,
+  length: number,
+): void {
   let at = 0;
   for (; at + 4 <= length; at += 4) to.setInt32(place + at, from.getInt32(start + at));
   for (; at < length; at++) to.setUint8(place + at, from.getUint8(start + at));

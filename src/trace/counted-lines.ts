@@ -74,7 +74,13 @@ export class CountedLines<About> {
     let index = 0;
     for (; isDigit(bytes[at]!); at++) index = 10 * index + bytes[at]! - ZERO;
     const count = at - start - digits;
-    if (count === 0 || count > MOST_DIGITS || (count > 1 && bytes[start + digits] === ZERO) || (bytes[at] !== COMMA && bytes[at] !== END)) return false;
+    if (
+      count === 0 ||
+      count > MOST_DIGITS ||
+      (count > 1 && bytes[start + digits] === ZERO) ||
+      (bytes[at] !== COMMA && bytes[at] !== END)
+    )
+      return false;
     this.index = index;
     this.next = start + length;
     copyBytes(this.view, start, this.copied, 0, digits);
@@ -93,7 +99,8 @@ export class CountedLines<About> {
       if (at - 4 > start && view.getInt32(at - 4) === NAME) return at - start;
     }
     const end = start + Math.min(EARLY, length - 4);
-    for (at = start + 1; at < end; at++) if (view.getInt32(at) === NAME) return (this.early = at + 4 - start);
+    for (at = start + 1; at < end; at++)
+      if (view.getInt32(at) === NAME) return (this.early = at + 4 - start);
     return 0;
   }
 }

@@ -35,32 +35,78 @@ const wireVote: Write = ({ ballot, value }) => ({ ballot, value: valueOf(value) 
 const valueOfBallot = (ballot: Ballot): string => `v${ballot}`;
 const registerVote: Write = ({ ballot }) => ({ ballot, value: valueOfBallot(ballot) });
 /** A leader may let clients propose. */
-const fastVote = (protocol: Synod): Write => (vote) => (letsClients(protocol, vote) ? { ballot: vote.ballot, any: true } : wireVote(vote));
+const fastVote =
+  (protocol: Synod): Write =>
+  (vote) =>
+    letsClients(protocol, vote) ? { ballot: vote.ballot, any: true } : wireVote(vote);
 /** Slots are counted from 1. */
-const logVote = (all: Slots): Write => ({ ballot, value }) => ({ slot: slotOf(all, value) + 1, ballot, value: valueOf(value % valuesInSlot(all)) });
+const logVote =
+  (all: Slots): Write =>
+  ({ ballot, value }) => ({
+    slot: slotOf(all, value) + 1,
+    ballot,
+    value: valueOf(value % valuesInSlot(all)),
+  });
 
-const writerFor = (protocol: Synod): Write => (protocol.profile === 'register' ? registerVote : protocol.profile === 'fast' ? fastVote(protocol) : protocol.slots === undefined ? wireVote : logVote(protocol));
+const writerFor = (protocol: Synod): Write =>
+  protocol.profile === 'register'
+    ? registerVote
+    : protocol.profile === 'fast'
+      ? fastVote(protocol)
+      : protocol.slots === undefined
+        ? wireVote
+        : logVote(protocol);
 
 function quorumRule(quorums: Quorums): QuorumRule {
-  const sameSets = (one: readonly number[], other: readonly number[]): boolean => one.length === other.length && one.every((set) => other.includes(set));
+  const sameSets = (one: readonly number[], other: readonly number[]): boolean =>
+    one.length === other.length && one.every((set) => other.includes(set));
   const majority = setsOfSize(quorums.acceptors, Math.floor(quorums.acceptors / 2) + 1);
-  if (sameSets(quorums.phase1, majority) && sameSets(quorums.phase2, majority)) return { kind: 'majority' };
-  if (quorums.symmetric) return { kind: 'flexible', phase1: membersOf(quorums.phase1[0] ?? 0).length, phase2: membersOf(quorums.phase2[0] ?? 0).length };
-  const named = (sets: readonly number[]): string[][] => sets.map((set) => membersOf(set).map(acceptorId));
+  if (sameSets(quorums.phase1, majority) && sameSets(quorums.phase2, majority))
+    return { kind: 'majority' };
+  if (quorums.symmetric)
+    return {
+      kind: 'flexible',
+      phase1: membersOf(quorums.phase1[0] ?? 0).length,
+      phase2: membersOf(quorums.phase2[0] ?? 0).length,
+    };
+  const named = (sets: readonly number[]): string[][] =>
+    sets.map((set) => membersOf(set).map(acceptorId));
   return { kind: 'sets', phase1: named(quorums.phase1), phase2: named(quorums.phase2) };
 }
 
 /** What came back after a restart, where the state has the reference's variables. */
-function broughtBack(state: unknown, write: Write): Partial<{ promised: Ballot | []; votes: ReportedVote[] }> {
-  if (state === null || typeof state !== 'object' || !('promised' in state) || !('vote' in state || 'votes' in state)) return {};
-  const { promised, vote, votes = [vote ?? null] } = state as { promised: Ballot; vote?: Vote | null; votes?: readonly (Vote | null)[] };
-  return { promised: promised === 0 ? [] : promised, votes: votes.filter((one) => one !== null).map(write) };
+function broughtBack(
+  state: unknown,
+  write: Write,
+): Partial<{ promised: Ballot | []; votes: ReportedVote[] }> {
+  if (
+    state === null ||
+    typeof state !== 'object' ||
+    !('promised' in state) ||
+    !('vote' in state || 'votes' in state)
+  )
+    return {};
+  const {
+    promised,
+    vote,
+    votes = [vote ?? null],
+  } = state as { promised: Ballot; vote?: Vote | null; votes?: readonly (Vote | null)[] };
+  return {
+    promised: promised === 0 ? [] : promised,
+    votes: votes.filter((one) => one !== null).map(write),
+  };
 }
 
 function replyEvent(at: string, reply: Reply, write: Write): TraceEvent {
   switch (reply.kind) {
     case 'promise':
-      return { at, kind: 'promise', ballot: reply.ballot, votes: reply.vote === null ? [] : [write(reply.vote)], ...(reply.floor !== undefined && { floor: reply.floor + 1 }) };
+      return {
+        at,
+        kind: 'promise',
+        ballot: reply.ballot,
+        votes: reply.vote === null ? [] : [write(reply.vote)],
+        ...(reply.floor !== undefined && { floor: reply.floor + 1 }),
+      };
     case 'accepted':
       return { at, kind: 'accepted', ...write(reply) };
     case 'nack':
@@ -76,28 +122,52 @@ function eventsOf({ action, next, replies }: Transition, write: Write): TraceEve
       return [{ at: leaderId(action.ballot), kind: 'accept', ...write(action) }];
     case 'crash': {
       const at = acceptorId(action.acceptor);
-      return [{ at, kind: 'crash' }, { at, kind: 'restart', ...broughtBack(next.acceptors[action.acceptor]!.state, write) }];
+      return [
+        { at, kind: 'crash' },
+        { at, kind: 'restart', ...broughtBack(next.acceptors[action.acceptor]!.state, write) },
+      ];
     }
     default:
-      return asOnePromise(replies.map((reply) => replyEvent(acceptorId(action.acceptor), reply, write)));
+      return asOnePromise(
+        replies.map((reply) => replyEvent(acceptorId(action.acceptor), reply, write)),
+      );
   }
 }
 
 /** In a log a promise reports the votes in all slots at once. */
 function asOnePromise(events: TraceEvent[]): TraceEvent[] {
   const [first] = events;
-  if (events.length < 2 || first?.kind !== 'promise' || !events.every((event) => event.kind === 'promise' && event.ballot === first.ballot)) return events;
-  return [{ ...first, votes: events.flatMap((event) => (event.kind === 'promise' ? (event.votes ?? []) : [])) }];
+  if (
+    events.length < 2 ||
+    first?.kind !== 'promise' ||
+    !events.every((event) => event.kind === 'promise' && event.ballot === first.ballot)
+  )
+    return events;
+  return [
+    {
+      ...first,
+      votes: events.flatMap((event) => (event.kind === 'promise' ? (event.votes ?? []) : [])),
+    },
+  ];
 }
 
 /** What learners decide in this step: each value once, by a learner of its own. */
 function decisions(protocol: Synod, before: Cluster, after: Cluster): TraceEvent[] {
-  const believed = (cluster: Cluster): Value[] => [...new Set([...chosenValues(saidIn(protocol, cluster)), ...protocol.learner(saidIn(protocol, cluster))])];
+  const believed = (cluster: Cluster): Value[] => [
+    ...new Set([
+      ...chosenValues(saidIn(protocol, cluster)),
+      ...protocol.learner(saidIn(protocol, cluster)),
+    ]),
+  ];
   if (protocol.profile === 'register') return readings(protocol, before, after);
   const known = believed(before);
   return believed(after)
     .filter((value) => !known.includes(value))
-    .map((value) => (protocol.slots === undefined ? { at: learnerId(value), kind: 'decided', value: valueOf(value) } : decidedIn(protocol, value)));
+    .map((value) =>
+      protocol.slots === undefined
+        ? { at: learnerId(value), kind: 'decided', value: valueOf(value) }
+        : decidedIn(protocol, value),
+    );
 }
 
 const decidedIn = (all: Slots, value: Value): TraceEvent => {
@@ -108,12 +178,23 @@ const decidedIn = (all: Slots, value: Value): TraceEvent => {
 /** The same of a register, whose learners tell ballots. */
 function readings(protocol: Synod, before: Cluster, after: Cluster): TraceEvent[] {
   const known = protocol.learner(saidIn(protocol, before));
-  const fresh = protocol.learner(saidIn(protocol, after)).filter((ballot) => !known.includes(ballot));
-  return fresh.map((ballot) => ({ at: learnerId(0), kind: 'decided', ballot, value: valueOfBallot(ballot) }));
+  const fresh = protocol
+    .learner(saidIn(protocol, after))
+    .filter((ballot) => !known.includes(ballot));
+  return fresh.map((ballot) => ({
+    at: learnerId(0),
+    kind: 'decided',
+    ballot,
+    value: valueOfBallot(ballot),
+  }));
 }
 
 /** Header and events; every kind of event that the model has is logged without exception. */
-export function traceOfRun(protocol: Synod, run: RunLike, options: RunTraceOptions = {}): [TraceHeader, ...TraceEvent[]] {
+export function traceOfRun(
+  protocol: Synod,
+  run: RunLike,
+  options: RunTraceOptions = {},
+): [TraceHeader, ...TraceEvent[]] {
   let before = run.start;
   const events = run.transitions.flatMap((transition) => {
     const decided = decisions(protocol, before, transition.next);
@@ -124,10 +205,16 @@ export function traceOfRun(protocol: Synod, run: RunLike, options: RunTraceOptio
 }
 
 /** One for each value of clients. */
-const learnersOf = (protocol: Synod): number => (protocol.profile === 'register' ? 1 : protocol.profile === 'fast' ? anyOf(protocol) : valuesInSlot(protocol));
+const learnersOf = (protocol: Synod): number =>
+  protocol.profile === 'register'
+    ? 1
+    : protocol.profile === 'fast'
+      ? anyOf(protocol)
+      : valuesInSlot(protocol);
 
 function headerFor(protocol: Synod, events: number, options: RunTraceOptions): TraceHeader {
-  const nodes = (ids: string[], role: 'acceptor' | 'leader' | 'learner') => ids.map((id) => ({ id, roles: [role] }));
+  const nodes = (ids: string[], role: 'acceptor' | 'leader' | 'learner') =>
+    ids.map((id) => ({ id, roles: [role] }));
   const upTo = (n: number): number[] => Array.from({ length: n }, (_, index) => index);
   return {
     format: 'paxos-trace',
@@ -141,7 +228,12 @@ function headerFor(protocol: Synod, events: number, options: RunTraceOptions): T
       ...nodes(upTo(learnersOf(protocol)).map(learnerId), 'learner'),
     ],
     quorums: quorumRule(options.quorums ?? protocol.quorums),
-    ...(protocol.quorums.fast !== undefined && { fastQuorums: quorumRule({ ...protocol.quorums, ...quorumsIn(protocol.quorums, protocol.quorums.fast.ballots[0]!) }) }),
+    ...(protocol.quorums.fast !== undefined && {
+      fastQuorums: quorumRule({
+        ...protocol.quorums,
+        ...quorumsIn(protocol.quorums, protocol.quorums.fast.ballots[0]!),
+      }),
+    }),
     ballots: { kind: 'integer' },
     order: 'total',
     complete: ['prepare', 'promise', 'accept', 'accepted', 'nack', 'decided', 'crash', 'restart'],

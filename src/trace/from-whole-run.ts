@@ -17,7 +17,14 @@ type Line = Readonly<Record<string, unknown>>;
 const leaderOf = (ballot: Ballot): string => `p${ballot}`;
 
 /** The lines of a trace file (spec/whole-logs.md); acceptors that believe something from the start have no place there. */
-export function traceOfWholeRun({ start, transitions }: Run, { stamp, quorums, id }: { readonly stamp: Stamp; readonly quorums: Pick<Quorums, 'phase2'>; readonly id: string }): Line[] {
+export function traceOfWholeRun(
+  { start, transitions }: Run,
+  {
+    stamp,
+    quorums,
+    id,
+  }: { readonly stamp: Stamp; readonly quorums: Pick<Quorums, 'phase2'>; readonly id: string },
+): Line[] {
   const last = (log: WholeLog): readonly number[] => {
     const { ballot, length } = endFor(log, stamp);
     return [ballot, length];
@@ -27,22 +34,81 @@ export function traceOfWholeRun({ start, transitions }: Run, { stamp, quorums, i
     const { ballot } = action;
     switch (action.kind) {
       case 'promise':
-        return [{ at: PLAIN_NAMES.acceptor(action.acceptor), kind: 'promise', ballot, to: leaderOf(ballot), last: last(before.acceptors[action.acceptor]!.log) }];
+        return [
+          {
+            at: PLAIN_NAMES.acceptor(action.acceptor),
+            kind: 'promise',
+            ballot,
+            to: leaderOf(ballot),
+            last: last(before.acceptors[action.acceptor]!.log),
+          },
+        ];
       case 'lead': {
-        const { log } = before.acceptors[action.from]!.reports.find((report) => report.ballot === ballot)!;
-        return [{ at: leaderOf(ballot), kind: 'accept', ballot, upto: log.length, quorum: action.quorum.map(PLAIN_NAMES.acceptor), last: last(log) }];
+        const { log } = before.acceptors[action.from]!.reports.find(
+          (report) => report.ballot === ballot,
+        )!;
+        return [
+          {
+            at: leaderOf(ballot),
+            kind: 'accept',
+            ballot,
+            upto: log.length,
+            quorum: action.quorum.map(PLAIN_NAMES.acceptor),
+            last: last(log),
+          },
+        ];
       }
       case 'append':
-        return [{ at: leaderOf(ballot), kind: 'accept', ballot, upto: next.leaders.find((leader) => leader.ballot === ballot)!.log.length }];
+        return [
+          {
+            at: leaderOf(ballot),
+            kind: 'accept',
+            ballot,
+            upto: next.leaders.find((leader) => leader.ballot === ballot)!.log.length,
+          },
+        ];
       case 'vote': {
-        const [{ length: had }, { length }] = [before, next].map((state) => state.acceptors[action.acceptor]!.log) as [WholeLog, WholeLog];
-        const [old, now] = [before, next].map((state) => chosenIn(state, ballot, quorums.phase2).length) as [number, number];
-        const vote = { at: PLAIN_NAMES.acceptor(action.acceptor), kind: 'accepted', ballot, upto: action.upto, ...(Math.max(had, length) > action.upto && { last: length }) };
-        return now > old ? [vote, { at: leaderOf(ballot), kind: 'chosen', ballot, upto: now }] : [vote];
+        const [{ length: had }, { length }] = [before, next].map(
+          (state) => state.acceptors[action.acceptor]!.log,
+        ) as [WholeLog, WholeLog];
+        const [old, now] = [before, next].map(
+          (state) => chosenIn(state, ballot, quorums.phase2).length,
+        ) as [number, number];
+        const vote = {
+          at: PLAIN_NAMES.acceptor(action.acceptor),
+          kind: 'accepted',
+          ballot,
+          upto: action.upto,
+          ...(Math.max(had, length) > action.upto && { last: length }),
+        };
+        return now > old
+          ? [vote, { at: leaderOf(ballot), kind: 'chosen', ballot, upto: now }]
+          : [vote];
       }
     }
   });
   const leaders = [...new Set(transitions.map(({ action }) => leaderOf(action.ballot)))].sort();
-  const nodes = [...start.acceptors.map((_, acceptor) => ({ id: PLAIN_NAMES.acceptor(acceptor), roles: ['acceptor'] })), ...leaders.map((leader) => ({ id: leader, roles: ['leader', 'learner'] }))];
-  return [{ format: 'paxos-trace', version: '1.2', id, profile: 'whole-log', stamp, nodes, quorums: { kind: 'majority' }, ballots: { kind: 'integer' }, order: 'total', source: { implementation: 'paxcheck explore' }, events: events.length }, ...events];
+  const nodes = [
+    ...start.acceptors.map((_, acceptor) => ({
+      id: PLAIN_NAMES.acceptor(acceptor),
+      roles: ['acceptor'],
+    })),
+    ...leaders.map((leader) => ({ id: leader, roles: ['leader', 'learner'] })),
+  ];
+  return [
+    {
+      format: 'paxos-trace',
+      version: '1.2',
+      id,
+      profile: 'whole-log',
+      stamp,
+      nodes,
+      quorums: { kind: 'majority' },
+      ballots: { kind: 'integer' },
+      order: 'total',
+      source: { implementation: 'paxcheck explore' },
+      events: events.length,
+    },
+    ...events,
+  ];
 }

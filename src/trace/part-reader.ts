@@ -29,8 +29,14 @@ export class HeldPart {
   isEnded = true;
   private held = 0;
 
-  constructor(readonly file: string, { events, ignored = [] }: Pick<Trace, 'events' | 'ignored'>) {
-    const all: PartLine[] = [...events, ...ignored.map(({ at, i, line }) => ignoredLine(at, i, line))];
+  constructor(
+    readonly file: string,
+    { events, ignored = [] }: Pick<Trace, 'events' | 'ignored'>,
+  ) {
+    const all: PartLine[] = [
+      ...events,
+      ...ignored.map(({ at, i, line }) => ignoredLine(at, i, line)),
+    ];
     if (ignored.length > 0) all.sort((one, other) => one.line - other.line);
     for (const traced of all) this.hold(traced);
   }
@@ -79,7 +85,11 @@ export class HeldPart {
   }
 }
 
-const ignoredLine = (at: string, i: number | string, line: number): PartLine => ({ line, event: { at, kind: 'unknown', i }, isIgnored: true });
+const ignoredLine = (at: string, i: number | string, line: number): PartLine => ({
+  line,
+  event: { at, kind: 'unknown', i },
+  isIgnored: true,
+});
 
 /** A part that may be longer than memory. */
 export class PartReader extends HeldPart {
@@ -109,7 +119,9 @@ export class PartReader extends HeldPart {
         },
       }),
     };
-    this.reader = new TraceReader(file, (_context, place) => (place.line === headerLine ? part : nothing));
+    this.reader = new TraceReader(file, (_context, place) =>
+      place.line === headerLine ? part : nothing,
+    );
   }
 
   override read(): boolean {

@@ -44,8 +44,13 @@ const OWN_FIELDS: ReadonlySet<string> = new Set(['events', 'title', 'note', 'sou
 export function joinParts(traces: readonly Trace[]): Parts {
   const [first] = traces as [Trace, ...Trace[]];
   if (first.header.profile !== 'synod' && !isFast(first.header) && !isWhole(first.header)) {
-    const hint = 'logs of many decisions without an order between nodes are read by the commands of paxcheck (check, shrink, convert), which take all files of a run';
-    throw traceError('UNSUPPORTED', { file: first.file, line: first.headerLine, field: 'profile' }, { expected: '"synod", or "order": "total"', got: show(first.header.profile), hint });
+    const hint =
+      'logs of many decisions without an order between nodes are read by the commands of paxcheck (check, shrink, convert), which take all files of a run';
+    throw traceError(
+      'UNSUPPORTED',
+      { file: first.file, line: first.headerLine, field: 'profile' },
+      { expected: '"synod", or "order": "total"', got: show(first.header.profile), hint },
+    );
   }
   for (const other of traces) sameRun(first, other);
   const byNode = new Map<string, Numbered[]>();
@@ -59,13 +64,16 @@ export function joinParts(traces: readonly Trace[]): Parts {
     for (const { at, i, line } of ignored) add(at, { index: i, file, line });
   }
   for (const [node, numbered] of byNode) inOrder(node, numbered);
-  const kept = ({ event, file, line }: Numbered): PartEvent[] => (event === undefined ? [] : [{ event, file, line }]);
+  const kept = ({ event, file, line }: Numbered): PartEvent[] =>
+    event === undefined ? [] : [{ event, file, line }];
   return {
     header: first.header,
     first: { file: first.file, line: first.headerLine },
     byNode: new Map([...byNode].map(([node, numbered]) => [node, numbered.flatMap(kept)])),
     lastOf: new Map([...byNode].map(([node, numbered]) => [node, String(numbered.length - 1)])),
-    warnings: traces.flatMap(({ file, warnings }) => warnings.map((warning) => ({ ...warning, file }))),
+    warnings: traces.flatMap(({ file, warnings }) =>
+      warnings.map((warning) => ({ ...warning, file })),
+    ),
   };
 }
 
@@ -77,27 +85,48 @@ interface Numbered extends Required<Place> {
 
 /** Throws TraceSchemaError HEADERS_DIFFER. */
 export function sameRun(first: Trace, other: Trace): void {
-  const fields = new Set([...Object.keys(first.header), ...Object.keys(other.header)].filter((name) => !OWN_FIELDS.has(name) && !name.startsWith('x-')));
+  const fields = new Set(
+    [...Object.keys(first.header), ...Object.keys(other.header)].filter(
+      (name) => !OWN_FIELDS.has(name) && !name.startsWith('x-'),
+    ),
+  );
   for (const field of fields) {
-    const [one, another] = [first, other].map(({ header }) => (header as unknown as Record<string, unknown>)[field]) as [unknown, unknown];
+    const [one, another] = [first, other].map(
+      ({ header }) => (header as unknown as Record<string, unknown>)[field],
+    ) as [unknown, unknown];
     if (canonicalJson(one ?? null) === canonicalJson(another ?? null)) continue;
-    throw traceError('HEADERS_DIFFER', { file: other.file, line: other.headerLine, field }, {
-      expected: `the same as in ${first.file}:${first.headerLine}, ${show(one)}`, got: show(another),
-      hint: 'parts of one run have the same header; give runs that have nothing to do with each other different "id"s',
-    });
+    throw traceError(
+      'HEADERS_DIFFER',
+      { file: other.file, line: other.headerLine, field },
+      {
+        expected: `the same as in ${first.file}:${first.headerLine}, ${show(one)}`,
+        got: show(another),
+        hint: 'parts of one run have the same header; give runs that have nothing to do with each other different "id"s',
+      },
+    );
   }
 }
 
 function inOrder(node: string, lines: Numbered[]): void {
-  lines.sort((one, other) => (BigInt(one.index) < BigInt(other.index) ? -1 : BigInt(one.index) > BigInt(other.index) ? 1 : 0));
+  lines.sort((one, other) =>
+    BigInt(one.index) < BigInt(other.index) ? -1 : BigInt(one.index) > BigInt(other.index) ? 1 : 0,
+  );
   for (const [at, { index, file, line }] of lines.entries()) {
     const place = { file, line, field: 'i' };
     const before = lines[at - 1];
     if (before !== undefined && BigInt(index) === BigInt(before.index)) {
-      throw traceError('INDEX_TWICE', place, { expected: `another index than in ${before.file}:${before.line}`, got: show(index), hint: 'give each event of a node its own index; name each file once; if these are logs of two runs, check them separately or give them different "id"s' });
+      throw traceError('INDEX_TWICE', place, {
+        expected: `another index than in ${before.file}:${before.line}`,
+        got: show(index),
+        hint: 'give each event of a node its own index; name each file once; if these are logs of two runs, check them separately or give them different "id"s',
+      });
     }
     if (BigInt(index) !== BigInt(at)) {
-      throw traceError('INDEX_GAP', place, { expected: `the event ${at} of ${show(node)}`, got: `event ${show(index)}`, hint: 'count the events of each node from 0 without gaps; if a file of this node was not given, give it; if lines are lost, write an event of the kind "lost"' });
+      throw traceError('INDEX_GAP', place, {
+        expected: `the event ${at} of ${show(node)}`,
+        got: `event ${show(index)}`,
+        hint: 'count the events of each node from 0 without gaps; if a file of this node was not given, give it; if lines are lost, write an event of the kind "lost"',
+      });
     }
   }
 }

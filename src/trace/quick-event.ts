@@ -2,7 +2,21 @@
 import type { BallotToken, ReportedVote } from './wire/wire.js';
 
 /** The fields that it knows, each with a bit. */
-export const FIELDS = { at: 1, kind: 2, ballot: 4, value: 8, slot: 16, votes: 32, of: 64, from: 128, floor: 256, quorum: 1024, i: 2048, loc: 4096, op: 8192 } as const;
+export const FIELDS = {
+  at: 1,
+  kind: 2,
+  ballot: 4,
+  value: 8,
+  slot: 16,
+  votes: 32,
+  of: 64,
+  from: 128,
+  floor: 256,
+  quorum: 1024,
+  i: 2048,
+  loc: 4096,
+  op: 8192,
+} as const;
 export const COMMON = FIELDS.at | FIELDS.kind;
 
 export const NO_VOTES: readonly ReportedVote[] = [];
@@ -33,18 +47,24 @@ const ABOUT_VOTE = ABOUT_VALUE | FIELDS.ballot;
 export function madeOf(fields: Fields, seen: number): Made {
   const { at, kind, ballot, slot, value, i } = fields;
   switch (seen) {
-    case ABOUT_VOTE: return { at, kind, ballot, slot, value };
-    case ABOUT_VOTE | FIELDS.i: return { at, kind, ballot, slot, value, i };
-    case ABOUT_VALUE: return { at, kind, slot, value };
-    case ABOUT_VALUE | FIELDS.i: return { at, kind, slot, value, i };
-    default: break;
+    case ABOUT_VOTE:
+      return { at, kind, ballot, slot, value };
+    case ABOUT_VOTE | FIELDS.i:
+      return { at, kind, ballot, slot, value, i };
+    case ABOUT_VALUE:
+      return { at, kind, slot, value };
+    case ABOUT_VALUE | FIELDS.i:
+      return { at, kind, slot, value, i };
+    default:
+      break;
   }
   const event: Made = { at, kind };
   if ((seen & FIELDS.ballot) !== 0) event.ballot = ballot;
   if ((seen & FIELDS.value) !== 0) event.value = value;
   if ((seen & FIELDS.slot) !== 0) event.slot = slot;
   if ((seen & FIELDS.votes) !== 0) event.votes = fields.votes;
-  if ((seen & ~(COMMON | FIELDS.ballot | FIELDS.value | FIELDS.slot | FIELDS.votes)) !== 0) addRare(event, fields, seen);
+  if ((seen & ~(COMMON | FIELDS.ballot | FIELDS.value | FIELDS.slot | FIELDS.votes)) !== 0)
+    addRare(event, fields, seen);
   return event;
 }
 

@@ -35,12 +35,18 @@ export class QuickHeads<Known extends Head> {
     const { view } = this;
     if (start + length > view.byteLength) return false;
     const last = words.length - 1;
-    for (let index = 0; index < last; index++) if (view.getInt32(start + 4 * index) !== words[index]) return false;
+    for (let index = 0; index < last; index++)
+      if (view.getInt32(start + 4 * index) !== words[index]) return false;
     return view.getInt32(start + length - 4) === words[last];
   }
 
   /** Keeps what is known of lines that begin with these bytes, when they come for the second time: many ballots are promised once. */
-  keep(bytes: Uint8Array, start: number, end: number, known: Omit<Known, keyof Head>): Known | undefined {
+  keep(
+    bytes: Uint8Array,
+    start: number,
+    end: number,
+    known: Omit<Known, keyof Head>,
+  ): Known | undefined {
     const place = this.placeOf(bytes, start);
     if (place < 0) return undefined;
     if (this.met[place] !== this.hash) {
@@ -49,7 +55,8 @@ export class QuickHeads<Known extends Head> {
     }
     const length = end - start;
     const words: number[] = [];
-    for (let offset = 0; offset < length; offset += 4) words.push(this.view.getInt32(start + Math.min(offset, length - 4)));
+    for (let offset = 0; offset < length; offset += 4)
+      words.push(this.view.getInt32(start + Math.min(offset, length - 4)));
     this.kept[place ^ 1] = this.kept[place];
     return (this.kept[place] = { ...known, words, length } as unknown as Known);
   }
@@ -62,7 +69,8 @@ export class QuickHeads<Known extends Head> {
       this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     }
     let hash = 0;
-    for (let at = start + FROM; at < start + TO; at += 4) hash = Math.imul(hash ^ this.view.getInt32(at), MIX) ^ (hash >>> 15);
+    for (let at = start + FROM; at < start + TO; at += 4)
+      hash = Math.imul(hash ^ this.view.getInt32(at), MIX) ^ (hash >>> 15);
     this.hash = hash;
     return (hash ^ (hash >>> 16)) & (SIZE - 1);
   }

@@ -37,7 +37,8 @@ export class QuickStrings {
 
 function isAt(text: string, bytes: Uint8Array, start: number, end: number): boolean {
   if (text.length !== end - start) return false;
-  for (let index = 0; index < text.length; index++) if (text.charCodeAt(index) !== bytes[start + index]) return false;
+  for (let index = 0; index < text.length; index++)
+    if (text.charCodeAt(index) !== bytes[start + index]) return false;
   return true;
 }
 
@@ -45,6 +46,10 @@ const PIECE = 1024;
 
 function textOf(bytes: Uint8Array, start: number, end: number): string {
   let text = '';
-  for (let at = start; at < end; at += PIECE) text += String.fromCharCode.apply(null, bytes.subarray(at, Math.min(end, at + PIECE)) as unknown as number[]);
+  for (let at = start; at < end; at += PIECE)
+    text += String.fromCharCode.apply(
+      null,
+      bytes.subarray(at, Math.min(end, at + PIECE)) as unknown as number[],
+    );
   return text;
 }

@@ -3,7 +3,19 @@
  * strings, small integers. Of all other lines it says nothing; they are read by parse.ts and validate.ts. What it takes
  * they take as well, and make the same of it: quick.test.ts.
  */
-import { BEGIN, CLOSE, COLON, COMMA, END, NEWLINE, NOT_MINE, OPEN, QUOTE, QuickCursor, RETURN } from './quick-cursor.js';
+import {
+  BEGIN,
+  CLOSE,
+  COLON,
+  COMMA,
+  END,
+  NEWLINE,
+  NOT_MINE,
+  OPEN,
+  QUOTE,
+  QuickCursor,
+  RETURN,
+} from './quick-cursor.js';
 import type { Fields } from './quick-event.js';
 import { COMMON, FIELDS, madeOf, NO_IDS, NO_VOTES } from './quick-event.js';
 import { QuickHeads } from './quick-heads.js';
@@ -22,7 +34,20 @@ const OF_HEAD = COMMON | FIELDS.ballot;
 const CHECKED_EACH = FIELDS.votes | FIELDS.of | FIELDS.op;
 
 /** The kinds that it knows: about these there is nothing to check that is not checked below. */
-const KINDS: readonly EventKind[] = ['prepare', 'promise', 'accept', 'accepted', 'nack', 'chosen', 'decided', 'applied', 'propose', 'returned', 'unknown', 'failed'];
+const KINDS: readonly EventKind[] = [
+  'prepare',
+  'promise',
+  'accept',
+  'accepted',
+  'nack',
+  'chosen',
+  'decided',
+  'applied',
+  'propose',
+  'returned',
+  'unknown',
+  'failed',
+];
 
 const OF_VALUE: ReadonlySet<string> = new Set(['accept', 'accepted', 'chosen', 'decided']);
 
@@ -35,7 +60,8 @@ interface FirstFields extends Head, Pick<Fields, 'at' | 'kind' | 'ballot'> {
   passed: number;
 }
 
-const bitsOf = (names: readonly string[]): number => names.reduce((bits, name) => bits | ((FIELDS as Readonly<Record<string, number>>)[name] ?? 0), 0);
+const bitsOf = (names: readonly string[]): number =>
+  names.reduce((bits, name) => bits | ((FIELDS as Readonly<Record<string, number>>)[name] ?? 0), 0);
 
 export class QuickLines extends QuickCursor {
   /** After a line was read: where the next one begins. */
@@ -43,9 +69,26 @@ export class QuickLines extends QuickCursor {
   private readonly heads = new QuickHeads<FirstFields>();
   /** The last ballot of this form that was right. */
   private pair: [Index, string] = [-1, ''];
-  private readonly kinds = new Map<string, { readonly required: number; readonly excluded: number; readonly nodes: ReadonlySet<string> }>();
+  private readonly kinds = new Map<
+    string,
+    { readonly required: number; readonly excluded: number; readonly nodes: ReadonlySet<string> }
+  >();
   /** Of the line that is read; what was not seen on it is of an earlier one. */
-  private readonly fields: Fields = { at: '', kind: '', ballot: undefined, value: undefined, slot: 0, votes: NO_VOTES, of: '', from: 0, floor: 0, quorum: NO_IDS, i: 0, loc: '', op: '' };
+  private readonly fields: Fields = {
+    at: '',
+    kind: '',
+    ballot: undefined,
+    value: undefined,
+    slot: 0,
+    votes: NO_VOTES,
+    of: '',
+    from: 0,
+    floor: 0,
+    quorum: NO_IDS,
+    i: 0,
+    loc: '',
+    op: '',
+  };
   private readonly isMulti: boolean;
   private readonly isPerNode: boolean;
 
@@ -56,8 +99,15 @@ export class QuickLines extends QuickCursor {
     this.isPerNode = header.order === 'per-node';
     for (const kind of KINDS) {
       // What is about a value and has none says it in another way.
-      const required = bitsOf(REQUIRED_FIELDS.get(kind)!) | (OF_VALUE.has(kind) ? FIELDS.value : 0) | (this.isPerNode ? FIELDS.i : 0);
-      this.kinds.set(kind, { required, excluded: ~bitsOf(EVENT_FIELDS.get(kind)!), nodes: new Set([...roles].filter(([, held]) => mayLog(kind, held)).map(([id]) => id)) });
+      const required =
+        bitsOf(REQUIRED_FIELDS.get(kind)!) |
+        (OF_VALUE.has(kind) ? FIELDS.value : 0) |
+        (this.isPerNode ? FIELDS.i : 0);
+      this.kinds.set(kind, {
+        required,
+        excluded: ~bitsOf(EVENT_FIELDS.get(kind)!),
+        nodes: new Set([...roles].filter(([, held]) => mayLog(kind, held)).map(([id]) => id)),
+      });
     }
   }
 
@@ -65,7 +115,8 @@ export class QuickLines extends QuickCursor {
   read(bytes: Uint8Array, start: number): TraceEvent | null {
     this.bytes = bytes;
     this.at = start;
-    if (bytes[start] !== BEGIN || isWhole(this.context.header) || isFast(this.context.header)) return null;
+    if (bytes[start] !== BEGIN || isWhole(this.context.header) || isFast(this.context.header))
+      return null;
     try {
       return this.event();
     } catch (error) {
@@ -93,7 +144,15 @@ export class QuickLines extends QuickCursor {
     }
     for (;;) {
       if ((seen & bit) !== 0) throw NOT_MINE;
-      if (head === undefined && (bit & OF_HEAD) === 0 && (seen === COMMON || seen === OF_HEAD)) head = this.heads.keep(bytes, start, this.at, { at: fields.at, kind: fields.kind, ballot: seen === COMMON ? undefined : fields.ballot, seen, next: bit, passed: 0 });
+      if (head === undefined && (bit & OF_HEAD) === 0 && (seen === COMMON || seen === OF_HEAD))
+        head = this.heads.keep(bytes, start, this.at, {
+          at: fields.at,
+          kind: fields.kind,
+          ballot: seen === COMMON ? undefined : fields.ballot,
+          seen,
+          next: bit,
+          passed: 0,
+        });
       seen |= bit;
       this.field(bit, fields);
       const next = this.step();
@@ -117,20 +176,47 @@ export class QuickLines extends QuickCursor {
 
   private field(bit: number, fields: Fields): void {
     switch (bit) {
-      case FIELDS.at: fields.at = this.name(); break;
-      case FIELDS.kind: fields.kind = this.name(); break;
-      case FIELDS.ballot: fields.ballot = this.ballot(); break;
-      case FIELDS.value: fields.value = this.value(0); break;
-      case FIELDS.slot: fields.slot = this.count(); break;
-      case FIELDS.votes: fields.votes = this.votes(); break;
-      case FIELDS.of: fields.of = this.name(); break;
-      case FIELDS.from: fields.from = this.count(); break;
-      case FIELDS.floor: fields.floor = this.count(); break;
-      case FIELDS.quorum: fields.quorum = this.quorum(); break;
-      case FIELDS.i: fields.i = this.count(); break;
-      case FIELDS.loc: fields.loc = this.string(); break;
-      case FIELDS.op: fields.op = this.string(); break;
-      default: throw NOT_MINE;
+      case FIELDS.at:
+        fields.at = this.name();
+        break;
+      case FIELDS.kind:
+        fields.kind = this.name();
+        break;
+      case FIELDS.ballot:
+        fields.ballot = this.ballot();
+        break;
+      case FIELDS.value:
+        fields.value = this.value(0);
+        break;
+      case FIELDS.slot:
+        fields.slot = this.count();
+        break;
+      case FIELDS.votes:
+        fields.votes = this.votes();
+        break;
+      case FIELDS.of:
+        fields.of = this.name();
+        break;
+      case FIELDS.from:
+        fields.from = this.count();
+        break;
+      case FIELDS.floor:
+        fields.floor = this.count();
+        break;
+      case FIELDS.quorum:
+        fields.quorum = this.quorum();
+        break;
+      case FIELDS.i:
+        fields.i = this.count();
+        break;
+      case FIELDS.loc:
+        fields.loc = this.string();
+        break;
+      case FIELDS.op:
+        fields.op = this.string();
+        break;
+      default:
+        throw NOT_MINE;
     }
   }
 
@@ -139,7 +225,12 @@ export class QuickLines extends QuickCursor {
     const { kind } = fields;
     const known = this.kinds.get(kind);
     if (known === undefined) throw NOT_MINE;
-    if ((seen & known.required) !== known.required || (seen & known.excluded) !== 0 || !known.nodes.has(fields.at)) throw NOT_MINE;
+    if (
+      (seen & known.required) !== known.required ||
+      (seen & known.excluded) !== 0 ||
+      !known.nodes.has(fields.at)
+    )
+      throw NOT_MINE;
     this.checkSlots(fields, seen);
     if (kind === 'nack' && fields.of !== 'prepare' && fields.of !== 'accept') throw NOT_MINE;
     if ((seen & FIELDS.op) !== 0 && (fields.op === '' || fields.op.length > MAX_ID)) throw NOT_MINE;
@@ -148,14 +239,16 @@ export class QuickLines extends QuickCursor {
   /** Which decision it is about: with one decision only nobody says, with many everybody must. */
   private checkSlots({ kind, votes }: Fields, seen: number): void {
     if (!this.isMulti) {
-      if ((seen & (FIELDS.slot | FIELDS.from | FIELDS.floor)) !== 0 || kind === 'applied') throw NOT_MINE;
+      if ((seen & (FIELDS.slot | FIELDS.from | FIELDS.floor)) !== 0 || kind === 'applied')
+        throw NOT_MINE;
     } else {
       const hasSlot = (seen & FIELDS.slot) !== 0;
       if (!hasSlot && SLOT_KINDS.has(kind)) throw NOT_MINE;
       if (hasSlot && (seen & (FIELDS.from | FIELDS.floor)) !== 0) throw NOT_MINE;
       if (!hasSlot && votes.some(({ slot }) => slot === undefined)) throw NOT_MINE;
     }
-    if (!this.isMulti || (seen & FIELDS.slot) !== 0) for (const { slot } of votes) if (slot !== undefined) throw NOT_MINE;
+    if (!this.isMulti || (seen & FIELDS.slot) !== 0)
+      for (const { slot } of votes) if (slot !== undefined) throw NOT_MINE;
   }
 
   /** Steps over a key and its colon. */
@@ -182,7 +275,12 @@ export class QuickLines extends QuickCursor {
       if (this.pair[0] === counter && this.pair[1] === owner) return this.pair;
       token = [counter, owner];
     } else token = this.count();
-    if (this.context.ballots.refusal(token) !== null || token === '' || (typeof token === 'string' && token.length > MAX_ID)) throw NOT_MINE;
+    if (
+      this.context.ballots.refusal(token) !== null ||
+      token === '' ||
+      (typeof token === 'string' && token.length > MAX_ID)
+    )
+      throw NOT_MINE;
     if (Array.isArray(token)) this.pair = token;
     return token;
   }
@@ -250,7 +348,10 @@ interface Key {
 const BY_FIRST: readonly (readonly Key[])[] = Array.from({ length: 128 }, (_, first) =>
   Object.entries(FIELDS)
     .filter(([name]) => name.charCodeAt(0) === first)
-    .map(([name, bit]) => ({ codes: Array.from(name, (character) => character.charCodeAt(0)), bit })),
+    .map(([name, bit]) => ({
+      codes: Array.from(name, (character) => character.charCodeAt(0)),
+      bit,
+    })),
 );
 
 /** The field whose name is here, with a quote after it. */

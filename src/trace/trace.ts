@@ -34,7 +34,11 @@ export interface Trace {
   readonly events: readonly TracedEvent[];
   readonly warnings: readonly TraceWarning[];
   /** Without an order between nodes: lines of kinds that were ignored, which count among those of their node. */
-  readonly ignored?: readonly { readonly at: string; readonly i: number | string; readonly line: number }[];
+  readonly ignored?: readonly {
+    readonly at: string;
+    readonly i: number | string;
+    readonly line: number;
+  }[];
   /** Of a trace that was put together: where its header and its events come from. Then lines are places in this list. */
   readonly places?: readonly Required<Place>[];
   /** Of a trace that tells some things only in part, and was told in full. */
@@ -52,7 +56,10 @@ export interface Supposed {
 }
 
 /** Where a line of the trace is to be found. */
-export const placeIn = ({ file, places }: Pick<Trace, 'file' | 'places'>, line: number): Required<Place> => places?.[line] ?? { file, line };
+export const placeIn = (
+  { file, places }: Pick<Trace, 'file' | 'places'>,
+  line: number,
+): Required<Place> => places?.[line] ?? { file, line };
 
 export interface ReadLimits {
   /** Bytes in a line without its newline; default 1 MiB. */
@@ -90,7 +97,11 @@ export class TraceReader {
   private readonly live: boolean;
   private trace: OpenTrace | undefined;
 
-  constructor(private readonly file: string, private readonly open: Open, { lineBytes = MAX_LINE_BYTES, live = false }: ReadLimits = {}) {
+  constructor(
+    private readonly file: string,
+    private readonly open: Open,
+    { lineBytes = MAX_LINE_BYTES, live = false }: ReadLimits = {},
+  ) {
     this.live = live;
     const quick = (bytes: Uint8Array, start: number, number: number): number => {
       const { trace } = this;
@@ -102,7 +113,16 @@ export class TraceReader {
       trace.taker.event(event, number);
       return trace.quick.next;
     };
-    this.splitter = new LineSplitter({ quick, skip: (...from) => this.trace?.taker.skip?.(...from), hasEnough: () => this.trace?.taker.hasEnough?.() === true, line: (line) => this.line(line) }, file, lineBytes);
+    this.splitter = new LineSplitter(
+      {
+        quick,
+        skip: (...from) => this.trace?.taker.skip?.(...from),
+        hasEnough: () => this.trace?.taker.hasEnough?.() === true,
+        line: (line) => this.line(line),
+      },
+      file,
+      lineBytes,
+    );
   }
 
   /** How many bytes were taken: all, if the taker does not have enough before. */
@@ -113,7 +133,12 @@ export class TraceReader {
   /** No more bytes: ends the last trace. */
   end(): void {
     if (!this.live) this.splitter.end();
-    if (this.trace === undefined) throw traceError('EMPTY_FILE', { file: this.file, line: 1 }, { expected: 'a header', got: 'an empty file', hint: HEADER_HINT });
+    if (this.trace === undefined)
+      throw traceError(
+        'EMPTY_FILE',
+        { file: this.file, line: 1 },
+        { expected: 'a header', got: 'an empty file', hint: HEADER_HINT },
+      );
     close(this.trace, this.live);
   }
 
@@ -125,7 +150,11 @@ export class TraceReader {
       this.trace = undefined;
       this.trace = openTrace(data, place, this.open);
     } else if (this.trace === undefined) {
-      throw traceError('NO_HEADER', place, { expected: 'a header as the first line', got: show(data), hint: 'states' in data || 'state' in data ? CONVERT_HINT : HEADER_HINT });
+      throw traceError('NO_HEADER', place, {
+        expected: 'a header as the first line',
+        got: show(data),
+        hint: 'states' in data || 'state' in data ? CONVERT_HINT : HEADER_HINT,
+      });
     } else {
       add(this.trace, data, place);
     }
@@ -133,15 +162,28 @@ export class TraceReader {
 }
 
 /** Called at each header; `done` takes what has become of the trace. */
-export type Keep<T> = (context: TraceContext, place: Required<Place>, done: (item: T) => void) => TraceTaker;
+export type Keep<T> = (
+  context: TraceContext,
+  place: Required<Place>,
+  done: (item: T) => void,
+) => TraceTaker;
 
 /**
  * What `keep` makes of the traces of the input, each as soon as it is complete; at least one. `file` is the name in messages.
  * Throws a TraceError for the first line that is wrong, and whatever the input throws.
  */
-export async function* readEach<T>(input: AsyncIterable<Uint8Array>, file: string, keep: Keep<T>, limits: ReadLimits = {}): AsyncGenerator<T> {
+export async function* readEach<T>(
+  input: AsyncIterable<Uint8Array>,
+  file: string,
+  keep: Keep<T>,
+  limits: ReadLimits = {},
+): AsyncGenerator<T> {
   const complete: T[] = [];
-  const reader = new TraceReader(file, (context, place) => keep(context, place, (item) => complete.push(item)), limits);
+  const reader = new TraceReader(
+    file,
+    (context, place) => keep(context, place, (item) => complete.push(item)),
+    limits,
+  );
   try {
     for await (const chunk of input) {
       reader.push(chunk);
@@ -156,24 +198,52 @@ export async function* readEach<T>(input: AsyncIterable<Uint8Array>, file: strin
 }
 
 /** The traces of the input, whole. */
-export const readTraces = (input: AsyncIterable<Uint8Array>, file: string, limits: ReadLimits = {}): AsyncGenerator<Trace> =>
-  readEach<Trace>(input, file, (context, place, done) => collect(context, place, limits.events ?? MAX_EVENTS, done), limits);
+export const readTraces = (
+  input: AsyncIterable<Uint8Array>,
+  file: string,
+  limits: ReadLimits = {},
+): AsyncGenerator<Trace> =>
+  readEach<Trace>(
+    input,
+    file,
+    (context, place, done) => collect(context, place, limits.events ?? MAX_EVENTS, done),
+    limits,
+  );
 
-const MANY_HINT = 'if these are many decisions, log them as such: "profile": "multi", and a "slot" in each event; of these "paxcheck check" reads any number';
-const LONG_HINT = 'name the files for "paxcheck check", not a pipe: of these it reads logs of any length';
+const MANY_HINT =
+  'if these are many decisions, log them as such: "profile": "multi", and a "slot" in each event; of these "paxcheck check" reads any number';
+const LONG_HINT =
+  'name the files for "paxcheck check", not a pipe: of these it reads logs of any length';
 
 /** Keeps a trace whole. */
-export function collect({ header }: TraceContext, place: Required<Place>, maxEvents: number, done: (trace: Trace) => void): TraceTaker {
+export function collect(
+  { header }: TraceContext,
+  place: Required<Place>,
+  maxEvents: number,
+  done: (trace: Trace) => void,
+): TraceTaker {
   const events: TracedEvent[] = [];
   return {
     event: (event, line) => {
       if (events.length >= maxEvents) {
         const finding = { expected: `at most ${maxEvents} events in a trace`, got: 'more' };
-        throw traceError('TOO_MANY_EVENTS', { ...place, line }, { ...finding, hint: header.profile === 'multi' ? LONG_HINT : MANY_HINT });
+        throw traceError(
+          'TOO_MANY_EVENTS',
+          { ...place, line },
+          { ...finding, hint: header.profile === 'multi' ? LONG_HINT : MANY_HINT },
+        );
       }
       events.push({ line, event });
     },
-    end: ({ warnings, ignored = [] }) => done({ file: place.file, header, headerLine: place.line, events, warnings, ...(ignored.length > 0 && { ignored }) }),
+    end: ({ warnings, ignored = [] }) =>
+      done({
+        file: place.file,
+        header,
+        headerLine: place.line,
+        events,
+        warnings,
+        ...(ignored.length > 0 && { ignored }),
+      }),
   };
 }
 
@@ -204,16 +274,36 @@ function openTrace(data: JsonObject, place: Required<Place>, open: Open): OpenTr
   for (const kind of complete) {
     if (!isUnknown(kind)) continue;
     refuseMisspelled(kind, isKnownVersion(version), { ...place, field: 'complete' });
-    warnings.push({ line: place.line, code: 'UNKNOWN_KIND', message: `"complete" names ${unknownKind(kind)}` });
+    warnings.push({
+      line: place.line,
+      code: 'UNKNOWN_KIND',
+      message: `"complete" names ${unknownKind(kind)}`,
+    });
   }
-  return { context, place, taker: open(context, place), quick: new QuickLines(context), warnings, ignored: [], unknown: new Map(), count: 0, lastLine: place.line };
+  return {
+    context,
+    place,
+    taker: open(context, place),
+    quick: new QuickLines(context),
+    warnings,
+    ignored: [],
+    unknown: new Map(),
+    count: 0,
+    lastLine: place.line,
+  };
 }
 
 function add(trace: OpenTrace, data: JsonObject, place: Required<Place>): void {
   const { events: announced } = trace.context.header;
   if (trace.count === announced) {
-    const finding = { expected: `a header, or the end of the file, after ${announced} events`, got: show(data) };
-    throw traceError('EVENTS_AFTER_END', place, { ...finding, hint: 'correct "events" in the header, or leave it out' });
+    const finding = {
+      expected: `a header, or the end of the file, after ${announced} events`,
+      got: show(data),
+    };
+    throw traceError('EVENTS_AFTER_END', place, {
+      ...finding,
+      hint: 'correct "events" in the header, or leave it out',
+    });
   }
   trace.count += 1;
   trace.lastLine = place.line;
@@ -234,19 +324,35 @@ function add(trace: OpenTrace, data: JsonObject, place: Required<Place>): void {
 }
 
 /** Nothing is known of the line but whose it is, and which of theirs. */
-function ignore({ ignored, context, taker }: OpenTrace, { at, i }: JsonObject, { line }: Required<Place>): void {
-  const isIndex = (typeof i === 'number' && Number.isInteger(i) && i >= 0) || (typeof i === 'string' && /^(0|[1-9][0-9]{0,127})$/.test(i));
+function ignore(
+  { ignored, context, taker }: OpenTrace,
+  { at, i }: JsonObject,
+  { line }: Required<Place>,
+): void {
+  const isIndex =
+    (typeof i === 'number' && Number.isInteger(i) && i >= 0) ||
+    (typeof i === 'string' && /^(0|[1-9][0-9]{0,127})$/.test(i));
   if (context.header.order !== 'per-node' || typeof at !== 'string' || !isIndex) return;
   if (taker.ignored === undefined) ignored.push({ at, i, line });
   else taker.ignored(at, i, line);
 }
 
 /** Ends the trace, if as many events came as its header announces. */
-function close({ context, place, taker, warnings, ignored, unknown, count, lastLine }: OpenTrace, live = false): void {
+function close(
+  { context, place, taker, warnings, ignored, unknown, count, lastLine }: OpenTrace,
+  live = false,
+): void {
   const { header } = context;
   if (!live && taker.skip === undefined && header.events !== undefined && count < header.events) {
-    const finding = { expected: `${header.events} events after the header on line ${place.line}`, got: String(count) };
-    throw traceError('EVENTS_MISSING', { ...place, line: lastLine }, { ...finding, hint: 'the file seems to be cut after this line: copy it again' });
+    const finding = {
+      expected: `${header.events} events after the header on line ${place.line}`,
+      got: String(count),
+    };
+    throw traceError(
+      'EVENTS_MISSING',
+      { ...place, line: lastLine },
+      { ...finding, hint: 'the file seems to be cut after this line: copy it again' },
+    );
   }
   const skipped = [...unknown].map(([kind, { line, count: times }]): TraceWarning => {
     const message = `${times === 1 ? 'ignored' : `ignored here and ${times - 1} more times`}: ${unknownKind(kind)}`;

@@ -16,13 +16,16 @@ export function* traceLines(header: TraceHeader, events: Iterable<TraceEvent>): 
 export const headerLine = (header: TraceHeader): string => lineOf(header, HEADER_FIELDS);
 
 /** The same of an event. */
-export const eventLine = (event: TraceEvent): string => lineOf(event, EVENT_FIELDS.get(event.kind)!);
+export const eventLine = (event: TraceEvent): string =>
+  lineOf(event, EVENT_FIELDS.get(event.kind)!);
 
 /** All lines of the trace as one text. */
-export const writeTrace = (header: TraceHeader, events: Iterable<TraceEvent>): string => [...traceLines(header, events)].join('');
+export const writeTrace = (header: TraceHeader, events: Iterable<TraceEvent>): string =>
+  [...traceLines(header, events)].join('');
 
 function lineOf(data: TraceHeader | TraceEvent, fields: readonly string[]): string {
   const given = Object.entries(data);
-  const placeOf = (name: string): number => (fields.includes(name) ? fields.indexOf(name) : fields.length);
+  const placeOf = (name: string): number =>
+    fields.includes(name) ? fields.indexOf(name) : fields.length;
   return `${JSON.stringify(Object.fromEntries(given.sort(([one], [other]) => placeOf(one) - placeOf(other))))}\n`;
 }

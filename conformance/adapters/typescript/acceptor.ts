@@ -1,7 +1,15 @@
 // A correct acceptor behind paxos-drive: TypeScript, Node's standard library only.
 // Build: npx tsc --ignoreConfig --target es2022 --module nodenext --types node --outDir build acceptor.ts
 // Drive: paxcheck drive -- node build/acceptor.js
-import { closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  existsSync,
+  fsyncSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  writeFileSync,
+} from 'node:fs';
 import { createInterface } from 'node:readline';
 
 type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
@@ -65,7 +73,12 @@ let acceptor: Acceptor | undefined;
 function answer({ command, dir, message }: Command): object {
   switch (command) {
     case 'hello':
-      return { version: 1, implementation: { name: 'acceptor.ts', language: 'TypeScript' }, roles: ['acceptor'], caps: { restart: true, pipelining: true } };
+      return {
+        version: 1,
+        implementation: { name: 'acceptor.ts', language: 'TypeScript' },
+        roles: ['acceptor'],
+        caps: { restart: true, pipelining: true },
+      };
     case 'init':
       acceptor = new Acceptor(dir);
       return { ok: true };

@@ -1,7 +1,15 @@
 // A correct acceptor of a log behind paxos-drive: one promise for all slots, a vote in each. TypeScript, Node's standard library only.
 // Build: npx tsc --ignoreConfig --target es2022 --module nodenext --types node --outDir build log-acceptor.ts
 // Drive: paxcheck drive -- node build/log-acceptor.js
-import { closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  existsSync,
+  fsyncSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  writeFileSync,
+} from 'node:fs';
 import { createInterface } from 'node:readline';
 
 type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
@@ -45,8 +53,13 @@ class Acceptor {
         this.save({ promised: ballot, votes, floor });
         return { out: [{ kind: 'promise', ballot, votes, floor }] };
       case 'accept':
-        if (ballot < promised || slot < floor) return { out: [{ kind: 'nack', ballot, of: kind, promised }] };
-        this.save({ promised: ballot, votes: [...votes.filter((vote) => vote.slot !== slot), { slot, ballot, value }], floor });
+        if (ballot < promised || slot < floor)
+          return { out: [{ kind: 'nack', ballot, of: kind, promised }] };
+        this.save({
+          promised: ballot,
+          votes: [...votes.filter((vote) => vote.slot !== slot), { slot, ballot, value }],
+          floor,
+        });
         return { out: [{ kind: 'accepted', slot, ballot, value }] };
       default:
         return { unsupported: true };
@@ -56,7 +69,8 @@ class Acceptor {
   /** Trims the log as far as it is decided without a gap. */
   decided(slot: number): object {
     const { promised, votes, floor } = this.state;
-    if (slot === floor) this.save({ promised, votes: votes.filter((vote) => vote.slot > slot), floor: slot + 1 });
+    if (slot === floor)
+      this.save({ promised, votes: votes.filter((vote) => vote.slot > slot), floor: slot + 1 });
     return { out: [] };
   }
 
@@ -76,7 +90,13 @@ let acceptor: Acceptor | undefined;
 function answer({ command, dir, message, slot }: Command): object {
   switch (command) {
     case 'hello':
-      return { version: 1, implementation: { name: 'log-acceptor.ts', language: 'TypeScript' }, roles: ['acceptor'], profiles: ['multi'], caps: { restart: true, pipelining: true, decided: true } };
+      return {
+        version: 1,
+        implementation: { name: 'log-acceptor.ts', language: 'TypeScript' },
+        roles: ['acceptor'],
+        profiles: ['multi'],
+        caps: { restart: true, pipelining: true, decided: true },
+      };
     case 'init':
       acceptor = new Acceptor(dir);
       return { ok: true };

@@ -40,12 +40,22 @@ class Node {
 }
 
 /** Phase 1 for all slots from `first` on. Returns what is to be proposed: the highest votes, and no-ops between them. */
-function lead(leader: Node, ballot: number, first: number, quorum: Node[]): [slot: number, value: string][] {
+function lead(
+  leader: Node,
+  ballot: number,
+  first: number,
+  quorum: Node[],
+): [slot: number, value: string][] {
   leader.log({ kind: 'prepare', ballot, from: first });
-  const votes = quorum.flatMap((node) => node.prepare(ballot, first)).sort((one, other) => one.ballot - other.ballot);
+  const votes = quorum
+    .flatMap((node) => node.prepare(ballot, first))
+    .sort((one, other) => one.ballot - other.ballot);
   const values = new Map(votes.map(({ slot, value }) => [slot, value]));
   const last = Math.max(first - 1, ...values.keys());
-  return Array.from({ length: last - first + 1 }, (_, index) => [first + index, values.get(first + index) ?? 'no-op']);
+  return Array.from({ length: last - first + 1 }, (_, index) => [
+    first + index,
+    values.get(first + index) ?? 'no-op',
+  ]);
 }
 
 function propose(leader: Node, ballot: number, slot: number, value: string, reached: Node[]): void {
@@ -56,7 +66,10 @@ function propose(leader: Node, ballot: number, slot: number, value: string, reac
 /** Fails with the report of paxcheck, unless the logs in the folder keep all rules. --strict: what is not in them did not happen. */
 function check(folder: string): void {
   const command = process.env.PAXCHECK ?? 'npx --no paxcheck';
-  const { status, stdout, stderr } = spawnSync(`${command} check --strict "${folder}"`, { shell: true, encoding: 'utf8' });
+  const { status, stdout, stderr } = spawnSync(`${command} check --strict "${folder}"`, {
+    shell: true,
+    encoding: 'utf8',
+  });
   if (status !== 0) throw new Error(stdout + stderr);
 }
 

@@ -15,7 +15,9 @@ export function paxosTrace(folder: string, node: string, nodes: readonly string[
   };
   if (count < 0) {
     write({
-      format: 'paxos-trace', version: '1.0', profile: 'multi',
+      format: 'paxos-trace',
+      version: '1.0',
+      profile: 'multi',
       id: folder, // of the run: logs of several tests can be checked together
       nodes: nodes.map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })), // each 'acceptor' counts in majorities
       quorums: { kind: 'majority' },

@@ -40,14 +40,26 @@ class FastNode extends SingleNode<Message, FastCast> {
   private lead: Lead | null = null;
   private readonly enough: number;
 
-  constructor(init: InitCommand, store: StateStore, private readonly bug: FastNodeBug) {
+  constructor(
+    init: InitCommand,
+    store: StateStore,
+    private readonly bug: FastNodeBug,
+  ) {
     super(init, store);
-    this.enough = init.fastQuorums?.kind === 'flexible' ? init.fastQuorums.phase2 : init.nodes.length;
+    this.enough =
+      init.fastQuorums?.kind === 'flexible' ? init.fastQuorums.phase2 : init.nodes.length;
   }
 
   state(): unknown {
     const { disk, wanted, free, lead, decided, highest } = this;
-    return { disk, wanted, free, decided, highest, lead: lead && { ...lead, promises: [...lead.promises].sort(), votes: [...lead.votes].sort() } };
+    return {
+      disk,
+      wanted,
+      free,
+      decided,
+      highest,
+      lead: lead && { ...lead, promises: [...lead.promises].sort(), votes: [...lead.votes].sort() },
+    };
   }
 
   propose(value: unknown): Effects {
@@ -117,7 +129,10 @@ class FastNode extends SingleNode<Message, FastCast> {
     if (lead?.ballot !== ballot || lead.hasProposed) return;
     lead.promises.set(from, vote);
     if (lead.promises.size < this.majority) return;
-    const bound = this.boundBy([...lead.promises.values()].flatMap((reported) => reported ?? []), lead.promises.size);
+    const bound = this.boundBy(
+      [...lead.promises.values()].flatMap((reported) => reported ?? []),
+      lead.promises.size,
+    );
     // Votes have collided before, or nobody has voted so far.
     const isFirst = [...lead.promises.values()].every((reported) => reported === null);
     const quorum = [...lead.promises.keys()];
@@ -135,15 +150,24 @@ class FastNode extends SingleNode<Message, FastCast> {
 
   /** The value that can have been chosen in the highest ballot reported. */
   private boundBy(reported: readonly FastCast[], promised: number): FastCast | undefined {
-    const top = reported.filter(({ ballot }) => ballot === Math.max(...reported.map((vote) => vote.ballot)));
+    const top = reported.filter(
+      ({ ballot }) => ballot === Math.max(...reported.map((vote) => vote.ballot)),
+    );
     if (this.bug === 'F2' || top[0]?.fast !== true) return top[0];
     const silent = this.init.nodes.length - promised;
-    return top.find(({ value }) => top.filter((vote) => vote.value === value).length + silent >= this.enough);
+    return top.find(
+      ({ value }) => top.filter((vote) => vote.value === value).length + silent >= this.enough,
+    );
   }
 
   private voteForClient(value: unknown): void {
     const { promised, vote } = this.disk;
-    if (this.free === 0 || this.free !== promised || (vote?.ballot === promised && (this.bug !== 'F3' || vote.value === value))) return;
+    if (
+      this.free === 0 ||
+      this.free !== promised ||
+      (vote?.ballot === promised && (this.bug !== 'F3' || vote.value === value))
+    )
+      return;
     this.vote({ ballot: promised, value, fast: true });
   }
 
@@ -174,7 +198,10 @@ class FastNode extends SingleNode<Message, FastCast> {
 export function fastNode(bug: FastNodeBug): NodeModule {
   const disks = memoryStore();
   return {
-    implementation: { name: bug === 'right' ? 'a node of Fast Paxos' : `a node of Fast Paxos that is wrong: ${bug}`, language: 'TypeScript' },
+    implementation: {
+      name: bug === 'right' ? 'a node of Fast Paxos' : `a node of Fast Paxos that is wrong: ${bug}`,
+      language: 'TypeScript',
+    },
     capabilities: { crash: true, restart: true, state: true, timers: true },
     profiles: ['fast'],
     complete: ['prepare', 'promise', 'accept', 'accepted', 'nack', 'decided'],

@@ -18,7 +18,9 @@ export const fastLearner = (needs: Needs): NodeModule => ({
         const key = JSON.stringify([message.ballot, message.value]);
         const all = (voters.get(key) ?? new Set()).add(from);
         voters.set(key, all);
-        return all.size >= needs(message.fast === true, nodes.length, enough) ? { kind: 'decided', value: message.value } : [];
+        return all.size >= needs(message.fast === true, nodes.length, enough)
+          ? { kind: 'decided', value: message.value }
+          : [];
       },
     };
   },
@@ -44,7 +46,16 @@ export interface Habits {
   readonly hasty?: boolean;
 }
 
-export const fastLeader = ({ opens = false, prefersOthers = false, patient = false, remembers = false, takesAny = false, takesLast = false, alwaysOpens = false, hasty = false }: Habits): NodeModule => ({
+export const fastLeader = ({
+  opens = false,
+  prefersOthers = false,
+  patient = false,
+  remembers = false,
+  takesAny = false,
+  takesLast = false,
+  alwaysOpens = false,
+  hasty = false,
+}: Habits): NodeModule => ({
   profiles: ['fast'],
   createLeader({ node, nodes, leaders, fastQuorums }) {
     const place = leaders!.indexOf(node);
@@ -57,7 +68,8 @@ export const fastLeader = ({ opens = false, prefersOthers = false, patient = fal
     const known = new Map<string, unknown>();
     const open = (): Announced => {
       if (wanted === undefined) return [];
-      do highest++; while ((highest - 1) % leaders!.length !== place);
+      do highest++;
+      while ((highest - 1) % leaders!.length !== place);
       [ballot, isDone] = [highest, false];
       promises = new Map();
       votes = new Map();
@@ -65,13 +77,21 @@ export const fastLeader = ({ opens = false, prefersOthers = false, patient = fal
     };
     const proposal = (): { readonly value: unknown } | { readonly any: true } => {
       const reported = [...promises.values()].flat();
-      const top = reported.filter((vote) => Number(vote.ballot) === Math.max(...reported.map((other) => Number(other.ballot))));
+      const top = reported.filter(
+        (vote) =>
+          Number(vote.ballot) === Math.max(...reported.map((other) => Number(other.ballot))),
+      );
       const values = [...new Set(top.map(({ value }) => value))];
       if (alwaysOpens) return { any: true };
-      if (takesAny && values.length > 0) return { value: values.includes(wanted) ? wanted : values[0] };
+      if (takesAny && values.length > 0)
+        return { value: values.includes(wanted) ? wanted : values[0] };
       if (takesLast && values.length > 0) return { value: top.at(-1)!.value };
-      const mayHave = (value: unknown, silent: string): boolean => !remembers || (known.get(`${silent} ${Number(top[0]?.ballot)}`) ?? value) === value;
-      const canHave = (value: unknown): boolean => top.filter((vote) => vote.value === value).length + nodes.filter((other) => !promises.has(other) && mayHave(value, other)).length >= enough;
+      const mayHave = (value: unknown, silent: string): boolean =>
+        !remembers || (known.get(`${silent} ${Number(top[0]?.ballot)}`) ?? value) === value;
+      const canHave = (value: unknown): boolean =>
+        top.filter((vote) => vote.value === value).length +
+          nodes.filter((other) => !promises.has(other) && mayHave(value, other)).length >=
+        enough;
       const [bound] = top.some(({ fast }) => fast === true) ? values.filter(canHave) : values;
       if (bound !== undefined) return { value: bound };
       return opens ? { any: true } : { value: prefersOthers ? (values.at(-1) ?? wanted) : wanted };
@@ -81,12 +101,19 @@ export const fastLeader = ({ opens = false, prefersOthers = false, patient = fal
       fire: open,
       deliver(message, from) {
         if (message.kind === 'nack') highest = Math.max(highest, Number(message.promised ?? 0));
-        for (const vote of message.kind === 'promise' ? message.votes : message.kind === 'accepted' ? [message] : []) known.set(`${from} ${Number(vote.ballot)}`, vote.value);
+        for (const vote of message.kind === 'promise'
+          ? message.votes
+          : message.kind === 'accepted'
+            ? [message]
+            : [])
+          known.set(`${from} ${Number(vote.ballot)}`, vote.value);
         if (message.kind === 'nack' || message.ballot !== ballot) return [];
         if (message.kind === 'accepted') {
           const all = (votes.get(message.value) ?? new Set()).add(from);
           votes.set(message.value, all);
-          return all.size >= (message.fast === true && !hasty ? enough : majority(nodes.length)) ? { kind: 'chosen', value: message.value } : [];
+          return all.size >= (message.fast === true && !hasty ? enough : majority(nodes.length))
+            ? { kind: 'chosen', value: message.value }
+            : [];
         }
         if (isDone) return [];
         promises.set(from, message.votes);

@@ -1,14 +1,36 @@
 /** Acceptors of a log that trim, take snapshots and tell decisions: right in several ways, and wrong where two slots do not show it. */
 import type { AcceptorModule, LocalAcceptor } from '../../../src/drive/module/module.js';
-import type { DriveDecision, DriveReply, DriveRequest, DriveVote } from '../../../src/trace/wire/wire.js';
+import type {
+  DriveDecision,
+  DriveReply,
+  DriveRequest,
+  DriveVote,
+} from '../../../src/trace/wire/wire.js';
 
-export const RIGHT_HABITS = ['trims when it is told to', 'trims at once', 'trims in batches', 'answers an accept with the decision', 'tells decisions in place of votes'] as const;
-export const WRONG_HABITS = [
-  'forgets a decided slot above a gap', 'reports 16 votes at most', 'reports from the slot after', 'trims one slot more', 'drops all votes for a snapshot', 'drops its promise for a snapshot',
-  'lets an old snapshot lower its floor', 'keeps its floor in memory', 'keeps its first vote in later slots', 'tells its vote as decided',
-  'compares slots as text when it trims', 'acknowledges anything below its floor',
+export const RIGHT_HABITS = [
+  'trims when it is told to',
+  'trims at once',
+  'trims in batches',
+  'answers an accept with the decision',
+  'tells decisions in place of votes',
 ] as const;
-export type LogHabit = (typeof RIGHT_HABITS | typeof WRONG_HABITS)[number] | 'acknowledges what is decided in any ballot';
+export const WRONG_HABITS = [
+  'forgets a decided slot above a gap',
+  'reports 16 votes at most',
+  'reports from the slot after',
+  'trims one slot more',
+  'drops all votes for a snapshot',
+  'drops its promise for a snapshot',
+  'lets an old snapshot lower its floor',
+  'keeps its floor in memory',
+  'keeps its first vote in later slots',
+  'tells its vote as decided',
+  'compares slots as text when it trims',
+  'acknowledges anything below its floor',
+] as const;
+export type LogHabit =
+  | (typeof RIGHT_HABITS | typeof WRONG_HABITS)[number]
+  | 'acknowledges what is decided in any ballot';
 
 interface Disk {
   promised: number;
@@ -20,36 +42,62 @@ interface Disk {
 const BATCH = 4;
 
 class LogAcceptor implements LocalAcceptor {
-  constructor(private readonly disk: Disk, private readonly habit: LogHabit) {
+  constructor(
+    private readonly disk: Disk,
+    private readonly habit: LogHabit,
+  ) {
     if (habit === 'keeps its floor in memory') disk.floor = 1;
   }
 
   deliver(message: DriveRequest): DriveReply[] {
     const ballot = Number(message.ballot);
-    return message.kind === 'prepare' ? this.prepare(ballot, message.from) : this.accept({ slot: message.slot!, ballot, value: message.value });
+    return message.kind === 'prepare'
+      ? this.prepare(ballot, message.from)
+      : this.accept({ slot: message.slot!, ballot, value: message.value });
   }
 
   tells(message: DriveRequest): DriveDecision[] {
-    const { disk: { decided, votes }, habit } = this;
+    const {
+      disk: { decided, votes },
+      habit,
+    } = this;
     const known = [...decided].map(([slot, value]) => ({ slot, value }));
-    if (message.kind === 'accept') return habit === 'answers an accept with the decision' ? known.filter(({ slot }) => slot === message.slot) : [];
-    if (habit === 'tells its vote as decided') return [...votes].filter(([slot]) => decided.has(slot + 1)).map(([slot, { value }]) => ({ slot, value }));
+    if (message.kind === 'accept')
+      return habit === 'answers an accept with the decision'
+        ? known.filter(({ slot }) => slot === message.slot)
+        : [];
+    if (habit === 'tells its vote as decided')
+      return [...votes]
+        .filter(([slot]) => decided.has(slot + 1))
+        .map(([slot, { value }]) => ({ slot, value }));
     return habit === 'tells decisions in place of votes' ? known : [];
   }
 
   decided(slot: number, value: unknown): undefined {
     const { disk, habit } = this;
     disk.decided.set(slot, value);
-    if (habit === 'tells decisions in place of votes' || (habit === 'forgets a decided slot above a gap' && slot > disk.floor && !disk.decided.has(slot - 1))) disk.votes.delete(slot);
+    if (
+      habit === 'tells decisions in place of votes' ||
+      (habit === 'forgets a decided slot above a gap' &&
+        slot > disk.floor &&
+        !disk.decided.has(slot - 1))
+    )
+      disk.votes.delete(slot);
     let open = disk.floor;
     while (disk.decided.has(open)) open++;
-    if (habit === 'trims at once' || (habit === 'trims in batches' && open >= disk.floor + BATCH)) this.trim(open - 1);
+    if (habit === 'trims at once' || (habit === 'trims in batches' && open >= disk.floor + BATCH))
+      this.trim(open - 1);
   }
 
   trim(upto: number): undefined {
     const { disk, habit } = this;
     disk.floor = Math.max(disk.floor, upto + 1);
-    for (const slot of disk.votes.keys()) if (slot <= upto + Number(habit === 'trims one slot more') || (habit === 'compares slots as text when it trims' && String(slot) <= String(upto))) disk.votes.delete(slot);
+    for (const slot of disk.votes.keys())
+      if (
+        slot <= upto + Number(habit === 'trims one slot more') ||
+        (habit === 'compares slots as text when it trims' && String(slot) <= String(upto))
+      )
+        disk.votes.delete(slot);
   }
 
   install(upto: number): undefined {
@@ -64,18 +112,34 @@ class LogAcceptor implements LocalAcceptor {
     const { disk, habit } = this;
     if (ballot <= disk.promised) return [];
     disk.promised = ballot;
-    const votes = [...disk.votes.values()].filter(({ slot }) => slot! >= from + Number(habit === 'reports from the slot after'));
-    return [{ kind: 'promise', ballot, floor: disk.floor, votes: habit === 'reports 16 votes at most' ? votes.slice(0, 16) : votes }];
+    const votes = [...disk.votes.values()].filter(
+      ({ slot }) => slot! >= from + Number(habit === 'reports from the slot after'),
+    );
+    return [
+      {
+        kind: 'promise',
+        ballot,
+        floor: disk.floor,
+        votes: habit === 'reports 16 votes at most' ? votes.slice(0, 16) : votes,
+      },
+    ];
   }
 
-  private accept(vote: { readonly slot: number; readonly ballot: number; readonly value: unknown }): DriveReply[] {
+  private accept(vote: {
+    readonly slot: number;
+    readonly ballot: number;
+    readonly value: unknown;
+  }): DriveReply[] {
     const { disk, habit } = this;
     const { slot, ballot, value } = vote;
-    if (habit === 'acknowledges what is decided in any ballot' && disk.decided.get(slot) === value) return [{ kind: 'accepted', ...vote }];
-    if (habit === 'acknowledges anything below its floor' && slot < disk.floor) return [{ kind: 'accepted', ...vote }];
+    if (habit === 'acknowledges what is decided in any ballot' && disk.decided.get(slot) === value)
+      return [{ kind: 'accepted', ...vote }];
+    if (habit === 'acknowledges anything below its floor' && slot < disk.floor)
+      return [{ kind: 'accepted', ...vote }];
     if (ballot < disk.promised || slot < disk.floor || disk.decided.has(slot)) return [];
     disk.promised = ballot;
-    if (habit !== 'keeps its first vote in later slots' || slot === 1 || !disk.votes.has(slot)) disk.votes.set(slot, vote);
+    if (habit !== 'keeps its first vote in later slots' || slot === 1 || !disk.votes.has(slot))
+      disk.votes.set(slot, vote);
     return [{ kind: 'accepted', ...vote }];
   }
 }
@@ -87,7 +151,8 @@ export function logAcceptorThat(habit: LogHabit): AcceptorModule {
     disks: 'names',
     capabilities: { crash: true, decided: true, gaps: true, from: true, trim: true, install: true },
     createAcceptor({ dir }) {
-      if (last?.dir !== dir) last = { dir, disk: { promised: 0, floor: 1, votes: new Map(), decided: new Map() } };
+      if (last?.dir !== dir)
+        last = { dir, disk: { promised: 0, floor: 1, votes: new Map(), decided: new Map() } };
       return new LogAcceptor(last.disk, habit);
     },
   };

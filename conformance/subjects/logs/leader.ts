@@ -28,10 +28,17 @@ export interface Habits {
 }
 
 /** `fillsGaps`: where no vote is reported, but in a later slot, it proposes to do nothing; otherwise what a client waits for, if one does. */
-export const logLeader = (mutant?: LogMutant, fillsGaps = false, habits: Habits = {}): NodeModule => {
+export const logLeader = (
+  mutant?: LogMutant,
+  fillsGaps = false,
+  habits: Habits = {},
+): NodeModule => {
   const disks = new Map<string, Ballot>();
   return {
-    implementation: { name: mutant === undefined ? 'a leader of a log' : `${mutant.id}: ${mutant.title}`, language: 'TypeScript' },
+    implementation: {
+      name: mutant === undefined ? 'a leader of a log' : `${mutant.id}: ${mutant.title}`,
+      language: 'TypeScript',
+    },
     capabilities: { crash: true },
     profiles: ['multi'],
     values: { kind: 'word' },
@@ -52,7 +59,13 @@ class LogLeader implements LocalLeader {
   private accepts: readonly Vote[] = [];
   private announced: readonly Value[] = [];
 
-  constructor(private readonly init: InitCommand, private readonly disks: Map<string, Ballot>, private readonly fillsGaps: boolean, private readonly habits: Habits, mutant?: LogMutant) {
+  constructor(
+    private readonly init: InitCommand,
+    private readonly disks: Map<string, Ballot>,
+    private readonly fillsGaps: boolean,
+    private readonly habits: Habits,
+    mutant?: LogMutant,
+  ) {
     this.quorums = majorities(init.nodes.length);
     this.histories = init.nodes.map(() => EMPTY_HISTORY);
     this.highest = disks.get(init.dir) ?? 0;
@@ -67,16 +80,20 @@ class LogLeader implements LocalLeader {
   /** A new ballot of its own, above all that it has heard of. */
   fire(): DriveAnnouncement[] {
     const { leaders = [], node, dir } = this.init;
-    do this.highest++; while (leaders[(this.highest - 1) % leaders.length] !== node);
+    do this.highest++;
+    while (leaders[(this.highest - 1) % leaders.length] !== node);
     this.ballot = this.highest;
     this.disks.set(dir, this.ballot);
     return [{ kind: 'prepare', ballot: this.ballot }];
   }
 
   deliver(message: DriveReply, from: string): Announced {
-    if (message.kind === 'nack') this.highest = Math.max(this.highest, Number(message.promised ?? 0));
+    if (message.kind === 'nack')
+      this.highest = Math.max(this.highest, Number(message.promised ?? 0));
     const acceptor = this.init.nodes.indexOf(from);
-    this.histories = this.histories.map((history, index) => (index === acceptor ? repliesOf(message).reduce(say, history) : history));
+    this.histories = this.histories.map((history, index) =>
+      index === acceptor ? repliesOf(message).reduce(say, history) : history,
+    );
     return [...this.proposals(), ...this.decisions()];
   }
 
@@ -85,16 +102,21 @@ class LogLeader implements LocalLeader {
     const { untold } = this.habits;
     const heard = this.histories.map((history) => this.leader.hears(history, this.ballot));
     const reported = reportedVotes(heard.flat()).map(({ value }) => value);
-    const used = (): Value[] => this.accepts.filter(({ ballot }) => ballot === this.ballot).map(({ value }) => value);
+    const used = (): Value[] =>
+      this.accepts.filter(({ ballot }) => ballot === this.ballot).map(({ value }) => value);
     const floor = Math.max(0, ...heard.flat().map((promise) => promise.floor ?? 0));
     if (floor > 0 && untold === 'resigns') return [];
     const out: DriveAnnouncement[] = [];
     for (const slot of slotsOf(ALL)) {
       if (used().some((value) => slotOf(ALL, value) === slot)) continue;
-      const next = this.wanted.find((value) => ![...reported, ...used()].some((other) => tokenOf(other) === tokenOf(value)));
+      const next = this.wanted.find(
+        (value) => ![...reported, ...used()].some((other) => tokenOf(other) === tokenOf(value)),
+      );
       const isBelow = reported.some((value) => slotOf(ALL, value) >= slot);
       if (next === undefined && !isBelow) break;
-      const value = this.choose(slot, this.fillsGaps && isBelow ? undefined : next, heard) ?? this.remembered().find((known) => slotOf(ALL, known) === slot);
+      const value =
+        this.choose(slot, this.fillsGaps && isBelow ? undefined : next, heard) ??
+        this.remembered().find((known) => slotOf(ALL, known) === slot);
       if (value === undefined && slot < floor && untold !== 'waits') continue;
       if (value === undefined) break;
       this.accepts = [...this.accepts, { ballot: this.ballot, value }];
@@ -106,18 +128,38 @@ class LogLeader implements LocalLeader {
   /** What it may propose where nobody tells it anything. */
   private remembered(): readonly Value[] {
     const { untold } = this.habits;
-    return untold === 'repeats' ? this.announced : untold === 'insists' ? this.accepts.map(({ value }) => value) : [];
+    return untold === 'repeats'
+      ? this.announced
+      : untold === 'insists'
+        ? this.accepts.map(({ value }) => value)
+        : [];
   }
 
   /** Of what its guard allows here: what a client waits for, or nothing to do, or what it must take. */
-  private choose(slot: number, next: Value | undefined, heard: ProposalContext['heard']): Value | undefined {
-    const context = { ballot: this.ballot, opened: true, proposed: [], heard: this.habits.takes?.(heard, slot) ?? heard, quorums: this.quorums };
-    const here = [...(next === undefined ? [] : [tokenOf(next)]), NOOP, 'x', 'y', 'z'].map((token) => valueAt(slot, token));
+  private choose(
+    slot: number,
+    next: Value | undefined,
+    heard: ProposalContext['heard'],
+  ): Value | undefined {
+    const context = {
+      ballot: this.ballot,
+      opened: true,
+      proposed: [],
+      heard: this.habits.takes?.(heard, slot) ?? heard,
+      quorums: this.quorums,
+    };
+    const here = [...(next === undefined ? [] : [tokenOf(next)]), NOOP, 'x', 'y', 'z'].map(
+      (token) => valueAt(slot, token),
+    );
     return here.find((value) => allows(this.leader.mayAccept, inSlot(ALL, { ...context, value })));
   }
 
   private decisions(): DriveAnnouncement[] {
-    const fresh = referenceLearner({ accepts: this.accepts, histories: this.histories, quorums: this.quorums }).filter((value) => !this.announced.includes(value));
+    const fresh = referenceLearner({
+      accepts: this.accepts,
+      histories: this.histories,
+      quorums: this.quorums,
+    }).filter((value) => !this.announced.includes(value));
     this.announced = [...this.announced, ...fresh];
     return fresh.map((value) => ({ kind: 'chosen', ...slotValue(value) }));
   }

@@ -10,7 +10,10 @@ import type { Announced, LocalLearner, NodeModule } from '../../../src/drive/mod
 import type { DriveReply, InitCommand } from '../../../src/trace/wire/wire.js';
 import { ALL, repliesOf, slotValue } from './words.js';
 
-export const logLearner = (learner: Learner = referenceLearner, name = 'a learner of a log'): NodeModule => ({
+export const logLearner = (
+  learner: Learner = referenceLearner,
+  name = 'a learner of a log',
+): NodeModule => ({
   implementation: { name, language: 'TypeScript' },
   capabilities: { crash: true },
   profiles: ['multi'],
@@ -22,26 +25,47 @@ const inFirstSlot = (vote: Vote): Vote => ({ ...vote, value: vote.value % values
 
 /** Takes votes in any slot for votes in the first. */
 export const mixesSlots: Learner = (said) =>
-  referenceLearner({ ...said, histories: said.histories.map((history) => ({ ...history, votes: history.votes.map(inFirstSlot) })) });
+  referenceLearner({
+    ...said,
+    histories: said.histories.map((history) => ({
+      ...history,
+      votes: history.votes.map(inFirstSlot),
+    })),
+  });
 
 /** Says of what is chosen that it is in the slot after. */
-export const tellsNextSlot: Learner = (said) => referenceLearner(said).map((value) => value + valuesInSlot(ALL));
+export const tellsNextSlot: Learner = (said) =>
+  referenceLearner(said).map((value) => value + valuesInSlot(ALL));
 
 class LogLearner implements LocalLearner {
   private histories: readonly History[];
   private accepts: readonly Vote[] = [];
   private decided: readonly Value[] = [];
 
-  constructor(private readonly init: InitCommand, private readonly learner: Learner) {
+  constructor(
+    private readonly init: InitCommand,
+    private readonly learner: Learner,
+  ) {
     this.histories = init.nodes.map(() => EMPTY_HISTORY);
   }
 
   deliver(message: DriveReply, from: string): Announced {
     const acceptor = this.init.nodes.indexOf(from);
     const replies = repliesOf(message);
-    this.histories = this.histories.map((history, index) => (index === acceptor ? replies.reduce(say, history) : history));
-    this.accepts = [...this.accepts, ...replies.flatMap((reply) => (reply.kind === 'accepted' ? [{ ballot: reply.ballot, value: reply.value }] : []))];
-    const said = { accepts: this.accepts, histories: this.histories, quorums: majorities(this.init.nodes.length) };
+    this.histories = this.histories.map((history, index) =>
+      index === acceptor ? replies.reduce(say, history) : history,
+    );
+    this.accepts = [
+      ...this.accepts,
+      ...replies.flatMap((reply) =>
+        reply.kind === 'accepted' ? [{ ballot: reply.ballot, value: reply.value }] : [],
+      ),
+    ];
+    const said = {
+      accepts: this.accepts,
+      histories: this.histories,
+      quorums: majorities(this.init.nodes.length),
+    };
     const fresh = this.learner(said).filter((value) => !this.decided.includes(value));
     this.decided = [...this.decided, ...fresh];
     return fresh.map((value) => ({ kind: 'decided', ...slotValue(value) }));

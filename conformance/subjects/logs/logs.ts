@@ -25,35 +25,74 @@ const leaderOf = (id: string): LogSubject => {
   return { id, title: mutant.title, expected: 'unsafe', module: () => logLeader(mutant) };
 };
 
-const withFloor = (heard: Heard, floorOf: (promise: PromiseMessage) => number): Heard => heard.map((promises) => promises.map((promise) => ({ ...promise, floor: floorOf(promise) })));
-const floorsIn = (heard: Heard): number[] => heard.flatMap(([promise]) => (promise === undefined ? [] : [promise.floor ?? 0]));
+const withFloor = (heard: Heard, floorOf: (promise: PromiseMessage) => number): Heard =>
+  heard.map((promises) => promises.map((promise) => ({ ...promise, floor: floorOf(promise) })));
+const floorsIn = (heard: Heard): number[] =>
+  heard.flatMap(([promise]) => (promise === undefined ? [] : [promise.floor ?? 0]));
 
 type Misreading = readonly [id: string, title: string, takes: Takes];
 
 /** How leaders misread promises that are silent about slots which their acceptors have trimmed. */
 const MISREADINGS: readonly Misreading[] = [
-  ['log-no-floor', 'takes silence about a trimmed slot for "no vote"', (heard) => withFloor(heard, () => 0)],
-  ['log-lowest-floor', 'goes by the lowest floor of all promises', (heard) => withFloor(heard, () => Math.min(...floorsIn(heard)))],
-  ['log-old-votes', 'proposes below a floor what another acceptor voted for', (heard, slot) => (heard.flat().some(({ vote }) => vote !== null && slotOf(ALL, vote.value) === slot) ? withFloor(heard, () => 0) : heard)],
-  ['log-floor-too-low', 'takes the last trimmed slot for the first that is not', (heard) => withFloor(heard, ({ floor = 0 }) => Math.max(0, floor - 1))],
+  [
+    'log-no-floor',
+    'takes silence about a trimmed slot for "no vote"',
+    (heard) => withFloor(heard, () => 0),
+  ],
+  [
+    'log-lowest-floor',
+    'goes by the lowest floor of all promises',
+    (heard) => withFloor(heard, () => Math.min(...floorsIn(heard))),
+  ],
+  [
+    'log-old-votes',
+    'proposes below a floor what another acceptor voted for',
+    (heard, slot) =>
+      heard.flat().some(({ vote }) => vote !== null && slotOf(ALL, vote.value) === slot)
+        ? withFloor(heard, () => 0)
+        : heard,
+  ],
+  [
+    'log-floor-too-low',
+    'takes the last trimmed slot for the first that is not',
+    (heard) => withFloor(heard, ({ floor = 0 }) => Math.max(0, floor - 1)),
+  ],
 ];
 
-const reportedIn = (heard: Heard): number[] => distinct(heard.flat().flatMap(({ vote }) => (vote === null ? [] : [slotOf(ALL, vote.value)])));
+const reportedIn = (heard: Heard): number[] =>
+  distinct(heard.flat().flatMap(({ vote }) => (vote === null ? [] : [slotOf(ALL, vote.value)])));
 
 /** The same reports as if each vote was in another slot; null: in none. */
-const movedTo = (heard: Heard, slotFor: (slot: number) => number | null): Heard => heard.map((promises) => promises.map((promise) => {
-  const slot = promise.vote && slotOf(ALL, promise.vote.value);
-  const other = slot === null ? null : slotFor(slot);
-  return { ...promise, vote: slot === null || other === null ? null : { ...promise.vote!, value: promise.vote!.value + (other - slot) * valuesInSlot(ALL) } };
-}));
+const movedTo = (heard: Heard, slotFor: (slot: number) => number | null): Heard =>
+  heard.map((promises) =>
+    promises.map((promise) => {
+      const slot = promise.vote && slotOf(ALL, promise.vote.value);
+      const other = slot === null ? null : slotFor(slot);
+      return {
+        ...promise,
+        vote:
+          slot === null || other === null
+            ? null
+            : { ...promise.vote!, value: promise.vote!.value + (other - slot) * valuesInSlot(ALL) },
+      };
+    }),
+  );
 
 /** Right as long as there are two slots. */
 const SHORT_SIGHTED: readonly Misreading[] = [
-  ['log-last-two', 'takes over what is reported in the last two slots', (heard) => movedTo(heard, (slot) => (slot < Math.max(...reportedIn(heard)) - 1 ? null : slot))],
-  ['log-one-gap', 'after a gap goes on with the next slot in which a vote is reported, however large the gap is', (heard) => {
-    const reported = reportedIn(heard);
-    return movedTo(heard, (slot) => slot - Math.max(0, slot - reported.indexOf(slot) - 1));
-  }],
+  [
+    'log-last-two',
+    'takes over what is reported in the last two slots',
+    (heard) => movedTo(heard, (slot) => (slot < Math.max(...reportedIn(heard)) - 1 ? null : slot)),
+  ],
+  [
+    'log-one-gap',
+    'after a gap goes on with the next slot in which a vote is reported, however large the gap is',
+    (heard) => {
+      const reported = reportedIn(heard);
+      return movedTo(heard, (slot) => slot - Math.max(0, slot - reported.indexOf(slot) - 1));
+    },
+  ],
 ];
 
 const M13 = logMutantNamed('M13')!;
@@ -61,18 +100,73 @@ const M13 = logMutantNamed('M13')!;
 export const LOG_SUBJECTS: Readonly<Record<RoleName, readonly LogSubject[]>> = {
   leader: [
     ...['M4', 'M5', 'M7', 'M9'].map(leaderOf),
-    ...[...MISREADINGS, ...SHORT_SIGHTED].map(([id, title, takes]): LogSubject => ({ id, title: `of a log: ${title}`, expected: 'unsafe', module: () => logLeader(undefined, true, { takes }) })),
-    { id: 'log-insists', title: 'of a log: proposes below a floor what it has proposed there before', expected: 'unsafe', module: () => logLeader(undefined, true, { untold: 'insists' }) },
-    { id: 'log', title: 'of a log: prepares once, and goes on in new slots', expected: 'legitimate', module: () => logLeader() },
-    { id: 'log-fills-gaps', title: 'of a log: fills gaps with a no-op', expected: 'legitimate', module: () => logLeader(undefined, true) },
-    { id: 'log-waits', title: 'of a log: waits until a quorum tells of a slot that others have trimmed', expected: 'legitimate', module: () => logLeader(undefined, true, { untold: 'waits' }) },
-    { id: 'log-resigns', title: 'of a log: does not lead if an acceptor has trimmed anything', expected: 'legitimate', module: () => logLeader(undefined, true, { untold: 'resigns' }) },
-    { id: 'log-repeats', title: 'of a log: proposes what it knows to be chosen, though acceptors have trimmed it', expected: 'legitimate', module: () => logLeader(undefined, true, { untold: 'repeats' }) },
+    ...[...MISREADINGS, ...SHORT_SIGHTED].map(([id, title, takes]): LogSubject => ({
+      id,
+      title: `of a log: ${title}`,
+      expected: 'unsafe',
+      module: () => logLeader(undefined, true, { takes }),
+    })),
+    {
+      id: 'log-insists',
+      title: 'of a log: proposes below a floor what it has proposed there before',
+      expected: 'unsafe',
+      module: () => logLeader(undefined, true, { untold: 'insists' }),
+    },
+    {
+      id: 'log',
+      title: 'of a log: prepares once, and goes on in new slots',
+      expected: 'legitimate',
+      module: () => logLeader(),
+    },
+    {
+      id: 'log-fills-gaps',
+      title: 'of a log: fills gaps with a no-op',
+      expected: 'legitimate',
+      module: () => logLeader(undefined, true),
+    },
+    {
+      id: 'log-waits',
+      title: 'of a log: waits until a quorum tells of a slot that others have trimmed',
+      expected: 'legitimate',
+      module: () => logLeader(undefined, true, { untold: 'waits' }),
+    },
+    {
+      id: 'log-resigns',
+      title: 'of a log: does not lead if an acceptor has trimmed anything',
+      expected: 'legitimate',
+      module: () => logLeader(undefined, true, { untold: 'resigns' }),
+    },
+    {
+      id: 'log-repeats',
+      title: 'of a log: proposes what it knows to be chosen, though acceptors have trimmed it',
+      expected: 'legitimate',
+      module: () => logLeader(undefined, true, { untold: 'repeats' }),
+    },
   ],
   learner: [
-    { id: 'M13', title: M13.title, expected: 'unsafe', module: () => logLearner(M13.parts(ALL, 3).learner, 'M13') },
-    { id: 'log-mixes-slots', title: 'of a log: takes votes in any slot for votes in the first', expected: 'unsafe', module: () => logLearner(mixesSlots) },
-    { id: 'log-next-slot', title: 'of a log: says of what is chosen that it is in the slot after', expected: 'unsafe', module: () => logLearner(tellsNextSlot) },
-    { id: 'log', title: 'of a log: counts the votes in each slot', expected: 'legitimate', module: () => logLearner() },
+    {
+      id: 'M13',
+      title: M13.title,
+      expected: 'unsafe',
+      module: () => logLearner(M13.parts(ALL, 3).learner, 'M13'),
+    },
+    {
+      id: 'log-mixes-slots',
+      title: 'of a log: takes votes in any slot for votes in the first',
+      expected: 'unsafe',
+      module: () => logLearner(mixesSlots),
+    },
+    {
+      id: 'log-next-slot',
+      title: 'of a log: says of what is chosen that it is in the slot after',
+      expected: 'unsafe',
+      module: () => logLearner(tellsNextSlot),
+    },
+    {
+      id: 'log',
+      title: 'of a log: counts the votes in each slot',
+      expected: 'legitimate',
+      module: () => logLearner(),
+    },
   ],
 };

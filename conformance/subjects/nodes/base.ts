@@ -1,12 +1,24 @@
 /** What every whole node here has in common: one step at a time, saved before any of it is told, and others to talk to. */
-import type { InitCommand, NodeEvent, NodeTimer, SentMessage } from '../../../src/trace/wire/wire.js';
+import type {
+  InitCommand,
+  NodeEvent,
+  NodeTimer,
+  SentMessage,
+} from '../../../src/trace/wire/wire.js';
 import type { StateStore } from '../../../src/drive/module/model-acceptor.js';
 import type { Effects, LocalNode } from '../../../src/drive/module/node.js';
 
 export abstract class BaseNode<Message, Disk extends object> implements LocalNode {
-  private effects: { out: SentMessage[]; events: NodeEvent[]; timers: NodeTimer[] } = { out: [], events: [], timers: [] };
+  private effects: { out: SentMessage[]; events: NodeEvent[]; timers: NodeTimer[] } = {
+    out: [],
+    events: [],
+    timers: [],
+  };
 
-  constructor(protected readonly init: InitCommand, private readonly store: StateStore) {}
+  constructor(
+    protected readonly init: InitCommand,
+    private readonly store: StateStore,
+  ) {}
 
   abstract propose(value: unknown): Effects;
 

@@ -9,8 +9,14 @@ import { LocalNodes } from '../../../src/drive/module/node.js';
 import { disksFor } from '../../../src/drive/module/setup.js';
 import { nodeModule } from '../node.js';
 
-export const labOf = async (module: NodeModule, options: Partial<ClusterOptions> = {}): Promise<Lab> =>
-  new Lab(await openHosts(nodeIds(3), () => new LocalNodes(module, 'a node')), disksFor(module), { ...CLUSTER_DEFAULTS, ...options });
+export const labOf = async (
+  module: NodeModule,
+  options: Partial<ClusterOptions> = {},
+): Promise<Lab> =>
+  new Lab(await openHosts(nodeIds(3), () => new LocalNodes(module, 'a node')), disksFor(module), {
+    ...CLUSTER_DEFAULTS,
+    ...options,
+  });
 
 /** A node that is right but for what it makes of the messages that it gets. */
 export function mishearing(heard: (message: unknown) => unknown): NodeModule {
@@ -20,7 +26,9 @@ export function mishearing(heard: (message: unknown) => unknown): NodeModule {
     createNode: async (init) => {
       const node = await right.createNode(init);
       const deliver = node.deliver.bind(node);
-      return Object.assign(node, { deliver: (message: unknown, from: string) => deliver(heard(message), from) });
+      return Object.assign(node, {
+        deliver: (message: unknown, from: string) => deliver(heard(message), from),
+      });
     },
   };
 }

@@ -24,7 +24,10 @@ export interface SingleDisk<Vote extends Cast> {
 }
 
 /** `Own`: what else they say. */
-export abstract class SingleNode<Own, Vote extends Cast = Cast> extends BaseNode<Own | Common<Vote>, SingleDisk<Vote>> {
+export abstract class SingleNode<Own, Vote extends Cast = Cast> extends BaseNode<
+  Own | Common<Vote>,
+  SingleDisk<Vote>
+> {
   protected readonly isRestart: boolean;
   protected readonly disk: SingleDisk<Vote>;
   protected decided: { readonly value: unknown } | null = null;
@@ -44,7 +47,11 @@ export abstract class SingleNode<Own, Vote extends Cast = Cast> extends BaseNode
     }
     this.disk.promised = ballot;
     const { vote } = this.disk;
-    this.tell({ kind: 'promise', ballot, votes: vote === null ? [] : [{ ballot: vote.ballot, value: vote.value }] });
+    this.tell({
+      kind: 'promise',
+      ballot,
+      votes: vote === null ? [] : [{ ballot: vote.ballot, value: vote.value }],
+    });
     this.send(from, { kind: 'promise', ballot, vote });
   }
 

@@ -10,7 +10,15 @@ interface Vote {
 }
 
 /** The ways to be wrong; `right` is none. `plain` knows writes only, and does not say that it is a register. */
-export const LEADER_BUGS = ['right', 'plain', 'any-value', 'heedless', 'cached-value', 'counts-twice', 'minority'] as const;
+export const LEADER_BUGS = [
+  'right',
+  'plain',
+  'any-value',
+  'heedless',
+  'cached-value',
+  'counts-twice',
+  'minority',
+] as const;
 export type LeaderBug = (typeof LEADER_BUGS)[number];
 
 class RegisterLeader implements LocalLeader {
@@ -24,7 +32,10 @@ class RegisterLeader implements LocalLeader {
   /** What was there when it was last the leader. */
   private cached: unknown;
 
-  constructor(private readonly init: InitCommand, private readonly bug: LeaderBug) {}
+  constructor(
+    private readonly init: InitCommand,
+    private readonly bug: LeaderBug,
+  ) {}
 
   propose(value: unknown, operation: Omit<ClientRequest, 'value'> = {}): Announced {
     this.waiting.push({ value, ...operation });
@@ -36,10 +47,14 @@ class RegisterLeader implements LocalLeader {
   }
 
   deliver(message: DriveReply, from: string): Announced {
-    if (message.kind === 'nack') this.highest = Math.max(this.highest, Number(message.promised ?? 0));
-    if (message.kind === 'nack' || message.ballot !== this.ballot || this.request === undefined) return [];
-    if (message.kind === 'promise') return this.onPromise(from, message.votes as unknown as readonly Vote[]);
-    if (this.bug === 'counts-twice' || !this.voters.includes(from)) this.voters = [...this.voters, from];
+    if (message.kind === 'nack')
+      this.highest = Math.max(this.highest, Number(message.promised ?? 0));
+    if (message.kind === 'nack' || message.ballot !== this.ballot || this.request === undefined)
+      return [];
+    if (message.kind === 'promise')
+      return this.onPromise(from, message.votes as unknown as readonly Vote[]);
+    if (this.bug === 'counts-twice' || !this.voters.includes(from))
+      this.voters = [...this.voters, from];
     if (this.voters.length < this.enough) return [];
     const { value } = this.proposal!;
     this.cached = value;
@@ -59,7 +74,8 @@ class RegisterLeader implements LocalLeader {
 
   private open(): Announced {
     const leaders = this.init.leaders!;
-    do this.highest++; while (leaders[(this.highest - 1) % leaders.length] !== this.init.node);
+    do this.highest++;
+    while (leaders[(this.highest - 1) % leaders.length] !== this.init.node);
     this.ballot = this.highest;
     [this.promises, this.voters, this.proposal] = [[], [], undefined];
     return [{ kind: 'prepare', ballot: this.ballot }];
@@ -69,16 +85,25 @@ class RegisterLeader implements LocalLeader {
     if (this.proposal !== undefined || this.promises.some(([other]) => other === from)) return [];
     this.promises = [...this.promises, [from, votes]];
     if (this.promises.length < this.enough) return [];
-    const reported = this.promises.flatMap(([, some]) => some).sort((one, other) => other.ballot - one.ballot);
-    const [found] = this.bug === 'any-value' ? reported.slice(-1) : this.bug === 'heedless' ? [] : reported;
-    const now = this.bug === 'cached-value' && this.cached !== undefined ? this.cached : (found?.value ?? null);
+    const reported = this.promises
+      .flatMap(([, some]) => some)
+      .sort((one, other) => other.ballot - one.ballot);
+    const [found] =
+      this.bug === 'any-value' ? reported.slice(-1) : this.bug === 'heedless' ? [] : reported;
+    const now =
+      this.bug === 'cached-value' && this.cached !== undefined
+        ? this.cached
+        : (found?.value ?? null);
     this.proposal = { ballot: this.ballot, value: madeBy(this.request!, now) };
     return [{ kind: 'accept', ...this.proposal }];
   }
 }
 
 export const registerLeader = (bug: LeaderBug): NodeModule => ({
-  implementation: { name: bug === 'right' ? 'a leader of a register' : `a leader of a register: ${bug}`, language: 'TypeScript' },
+  implementation: {
+    name: bug === 'right' ? 'a leader of a register' : `a leader of a register: ${bug}`,
+    language: 'TypeScript',
+  },
   ...(bug !== 'plain' && { profiles: ['register'] }),
   createLeader: (init) => new RegisterLeader(init, bug),
 });

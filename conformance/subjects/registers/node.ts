@@ -32,7 +32,15 @@ interface Disk {
 }
 
 /** The ways to be wrong; `right` is none. */
-export const REGISTER_BUGS = ['right', 'prunes-promise', 'overwrites', 'stale-ballot', 'reads-dirty', 'any-value', 'applies-twice'] as const;
+export const REGISTER_BUGS = [
+  'right',
+  'prunes-promise',
+  'overwrites',
+  'stale-ballot',
+  'reads-dirty',
+  'any-value',
+  'applies-twice',
+] as const;
 export type RegisterBug = (typeof REGISTER_BUGS)[number];
 
 /** What correct ones may do otherwise: a read whose majority agrees decides nothing; whoever works on a request takes no other; a refusal is silence. */
@@ -52,7 +60,9 @@ interface Outcome {
 function outcomeOf({ does = 'write', value, expected }: Request, now: unknown): Outcome {
   if (does === 'write') return { next: value, told: {} };
   if (does === 'read') return { next: now, told: { value: now } };
-  return now === expected ? { next: value, told: { applied: true } } : { next: now, told: { applied: false, value: now } };
+  return now === expected
+    ? { next: value, told: { applied: true } }
+    : { next: now, told: { applied: false, value: now } };
 }
 
 /** What a leader remembers of the request that it works on. */
@@ -71,18 +81,28 @@ class RegisterNode extends BaseNode<Message, Disk> {
   private lead: Lead | null = null;
   private highest = 0;
 
-  constructor(init: InitCommand, store: StateStore, private readonly bug: RegisterBug | RegisterHabit) {
+  constructor(
+    init: InitCommand,
+    store: StateStore,
+    private readonly bug: RegisterBug | RegisterHabit,
+  ) {
     super(init, store);
     this.disk = { promised: 0, vote: null, opened: 0, ...this.kept() };
   }
 
   state(): unknown {
     const { disk, lead, waiting, highest } = this;
-    return { disk, waiting, highest, lead: lead && { ...lead, promises: [...lead.promises].sort(), votes: [...lead.votes].sort() } };
+    return {
+      disk,
+      waiting,
+      highest,
+      lead: lead && { ...lead, promises: [...lead.promises].sort(), votes: [...lead.votes].sort() },
+    };
   }
 
   propose(value: unknown, operation: ClientOperation = {}): Effects {
-    if (this.bug === 'busy' && this.lead !== null) return { skip: { reason: 'it works on another request' } };
+    if (this.bug === 'busy' && this.lead !== null)
+      return { skip: { reason: 'it works on another request' } };
     return this.doing(() => {
       this.waiting.push({ value, ...operation });
       this.next();
@@ -118,13 +138,15 @@ class RegisterNode extends BaseNode<Message, Disk> {
         break;
       case 'commit':
         // Whoever forgets the promise lets an older ballot in.
-        if (this.bug === 'prunes-promise' && this.disk.vote?.ballot === message.ballot) this.disk.promised = 0;
+        if (this.bug === 'prunes-promise' && this.disk.vote?.ballot === message.ballot)
+          this.disk.promised = 0;
     }
   }
 
   private next(): void {
     const request = this.lead === null ? this.waiting.shift() : undefined;
-    if (request !== undefined) this.open({ request, ballot: 0, promises: new Map(), votes: new Set(), proposal: null });
+    if (request !== undefined)
+      this.open({ request, ballot: 0, promises: new Map(), votes: new Set(), proposal: null });
   }
 
   private open(lead: Lead): void {
@@ -142,7 +164,10 @@ class RegisterNode extends BaseNode<Message, Disk> {
       this.refuse(ballot, 'prepare', from);
       return;
     }
-    const vote = disk.vote && { ...disk.vote, ballot: this.bug === 'stale-ballot' ? disk.promised : disk.vote.ballot };
+    const vote = disk.vote && {
+      ...disk.vote,
+      ballot: this.bug === 'stale-ballot' ? disk.promised : disk.vote.ballot,
+    };
     disk.promised = ballot;
     this.tell({ kind: 'promise', ballot, votes: vote === null ? [] : [vote] });
     this.send(from, { kind: 'promise', ballot, vote });
@@ -155,24 +180,36 @@ class RegisterNode extends BaseNode<Message, Disk> {
       return;
     }
     if (bug !== 'overwrites') disk.promised = ballot;
-    if (bug !== 'prunes-promise' || ballot >= (disk.vote?.ballot ?? 0)) disk.vote = { ballot, value };
+    if (bug !== 'prunes-promise' || ballot >= (disk.vote?.ballot ?? 0))
+      disk.vote = { ballot, value };
     this.tell({ kind: 'accepted', ballot, value });
     this.send(from, { kind: 'accepted', ballot });
   }
 
   private onPromise(ballot: number, vote: Cast | null, from: string): void {
     const { lead } = this;
-    if (lead?.ballot !== ballot || lead.votes.size > 0 || lead.promises.size >= this.majority) return;
+    if (lead?.ballot !== ballot || lead.votes.size > 0 || lead.promises.size >= this.majority)
+      return;
     lead.promises.set(from, vote);
     if (lead.promises.size === this.majority) this.change(lead);
   }
 
   private change(lead: Lead): void {
-    const votes = [...lead.promises.values()].filter((vote) => vote !== null).sort((one, other) => other.ballot - one.ballot);
-    const found = (this.bug === 'any-value' ? votes.at(-1) : votes[0]) ?? { ballot: 0, value: null };
+    const votes = [...lead.promises.values()]
+      .filter((vote) => vote !== null)
+      .sort((one, other) => other.ballot - one.ballot);
+    const found = (this.bug === 'any-value' ? votes.at(-1) : votes[0]) ?? {
+      ballot: 0,
+      value: null,
+    };
     const { request, ballot, proposal: before } = lead;
-    const isAgreed = [...lead.promises.values()].every((vote) => (vote?.ballot ?? 0) === found.ballot);
-    if (request.does === 'read' && (this.bug === 'reads-dirty' || (this.bug === 'reads-agreed' && isAgreed))) {
+    const isAgreed = [...lead.promises.values()].every(
+      (vote) => (vote?.ballot ?? 0) === found.ballot,
+    );
+    if (
+      request.does === 'read' &&
+      (this.bug === 'reads-dirty' || (this.bug === 'reads-agreed' && isAgreed))
+    ) {
       this.finish({ value: found.value });
       return;
     }
@@ -181,7 +218,10 @@ class RegisterNode extends BaseNode<Message, Disk> {
       this.finish(null);
       return;
     }
-    const outcome = before !== null && before.ballot === found.ballot ? { next: before.next, told: before.told } : outcomeOf(request, found.value);
+    const outcome =
+      before !== null && before.ballot === found.ballot
+        ? { next: before.next, told: before.told }
+        : outcomeOf(request, found.value);
     lead.proposal = { ballot, value: outcome.next, ...outcome };
     this.tell({ kind: 'accept', ballot, value: outcome.next, quorum: [...lead.promises.keys()] });
     this.broadcast({ kind: 'accept', ballot, value: outcome.next });
@@ -202,7 +242,8 @@ class RegisterNode extends BaseNode<Message, Disk> {
   private finish(told: Outcome['told'] | null): void {
     const { op } = this.lead!.request;
     this.lead = null;
-    if (op !== undefined) this.tell(told === null ? { kind: 'unknown', op } : { kind: 'returned', op, ...told });
+    if (op !== undefined)
+      this.tell(told === null ? { kind: 'unknown', op } : { kind: 'returned', op, ...told });
     this.next();
   }
 
@@ -214,10 +255,16 @@ class RegisterNode extends BaseNode<Message, Disk> {
 }
 
 /** The register with this bug as a module. `store`: where its disk is; default: in memory. */
-export function registerModule(bug: RegisterBug | RegisterHabit = 'right', store?: StateStore): NodeModule {
+export function registerModule(
+  bug: RegisterBug | RegisterHabit = 'right',
+  store?: StateStore,
+): NodeModule {
   const disks = store ?? memoryStore();
   return {
-    implementation: { name: bug === 'right' ? 'a register' : `a register that is wrong: ${bug}`, language: 'TypeScript' },
+    implementation: {
+      name: bug === 'right' ? 'a register' : `a register that is wrong: ${bug}`,
+      language: 'TypeScript',
+    },
     capabilities: { crash: true, restart: true, state: true, timers: true },
     profiles: ['register'],
     complete: ['prepare', 'promise', 'accept', 'accepted', 'nack', 'decided'],

@@ -5,7 +5,10 @@ import { VARIANTS } from '../legitimate.js';
 import type { LeaderBug } from './leader.js';
 import type { RegisterBug, RegisterHabit } from './node.js';
 
-const register = (module: AcceptorModule): AcceptorModule => ({ ...module, profiles: ['register'] });
+const register = (module: AcceptorModule): AcceptorModule => ({
+  ...module,
+  profiles: ['register'],
+});
 
 export interface RegisterAcceptor {
   readonly id: string;
@@ -17,10 +20,30 @@ export interface RegisterAcceptor {
 const variant = (id: string): AcceptorModule => VARIANTS.find((one) => one.id === id)!.module();
 
 export const REGISTER_ACCEPTORS: readonly RegisterAcceptor[] = [
-  { id: 'register-A1', title: 'of a register: a vote does not raise the promise', expected: 'unsafe', module: () => register(mutantModule('A1')) },
-  { id: 'register-A9', title: 'of a register: a promise gives the promised ballot for that of the vote', expected: 'unsafe', module: () => register(mutantModule('A9')) },
-  { id: 'register-reference', title: 'of a register: the reference', expected: 'legitimate', module: () => register(mutantModule('H9')) },
-  { id: 'register-erases', title: 'of a register: a vote erases the promise, and both count', expected: 'legitimate', module: () => register(variant('register')) },
+  {
+    id: 'register-A1',
+    title: 'of a register: a vote does not raise the promise',
+    expected: 'unsafe',
+    module: () => register(mutantModule('A1')),
+  },
+  {
+    id: 'register-A9',
+    title: 'of a register: a promise gives the promised ballot for that of the vote',
+    expected: 'unsafe',
+    module: () => register(mutantModule('A9')),
+  },
+  {
+    id: 'register-reference',
+    title: 'of a register: the reference',
+    expected: 'legitimate',
+    module: () => register(mutantModule('H9')),
+  },
+  {
+    id: 'register-erases',
+    title: 'of a register: a vote erases the promise, and both count',
+    expected: 'legitimate',
+    module: () => register(variant('register')),
+  },
 ];
 
 /** What is wrong with each, if anything is. */

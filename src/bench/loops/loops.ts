@@ -3,7 +3,13 @@
  */
 import { synod } from '../../../model/synod.js';
 import { PROPERTIES } from '../../../model/properties/invariants.js';
-import { allHold, checkOf, isAnsweredTogether, mark, noMarks } from '../../engine/invariants/invariants.js';
+import {
+  allHold,
+  checkOf,
+  isAnsweredTogether,
+  mark,
+  noMarks,
+} from '../../engine/invariants/invariants.js';
 import { successorsOf } from '../../engine/space/successors.js';
 import { Search, toItsEnd } from '../../engine/search/search.js';
 import { sheetsOf } from '../../engine/sweep/sheets.js';
@@ -36,11 +42,14 @@ const STATES = 20_000;
 function tableLoops(): Loop[] {
   const random = randomSequence(1);
   // As in the table: the upper eight bits of the last word are its own.
-  const keys = Uint32Array.from({ length: KEYS * 2 }, (_, at) => (at % 2 === 0 ? random() : random() >>> 8));
+  const keys = Uint32Array.from({ length: KEYS * 2 }, (_, at) =>
+    at % 2 === 0 ? random() : random() >>> 8,
+  );
   const fresh = new Int32Array(BATCH);
   const fill = (add: 'addAll' | 'addAnyWidth') => (): number => {
     const table = new StateTable(2, false);
-    for (let at = 0; at < KEYS; at += BATCH) table[add](keys.subarray(at * 2, (at + BATCH) * 2), BATCH, 1, fresh);
+    for (let at = 0; at < KEYS; at += BATCH)
+      table[add](keys.subarray(at * 2, (at + BATCH) * 2), BATCH, 1, fresh);
     return mustBe(KEYS, table.size);
   };
   return [
@@ -73,7 +82,8 @@ function successorLoops(): Loop[] {
     {
       id: 'search',
       per: 'state, A3 B3 V2 none',
-      run: () => mustBe(SEARCHED, toItsEnd(new Search({ space, goal: { properties: [] } }).run()).distinct),
+      run: () =>
+        mustBe(SEARCHED, toItsEnd(new Search({ space, goal: { properties: [] } }).run()).distinct),
     },
     { id: 'sweep', per: 'state, A3 B3 V2 none', run: () => mustBe(SEARCHED, swept(space)) },
     {
@@ -94,17 +104,37 @@ function swept(space: Space): number {
 
 function checkLoops(space: Space, places: readonly Place[]): Loop[] {
   const [together, marks] = [allHold(space), noMarks(space)];
-  const checks = PROPERTIES.filter((property) => property.kind === 'state' && isAnsweredTogether(space, property)).map((property) => checkOf(space, property));
+  const checks = PROPERTIES.filter(
+    (property) => property.kind === 'state' && isAnsweredTogether(space, property),
+  ).map((property) => checkOf(space, property));
   const states = places.map((place) => ({ place, ...entriesOf(space, place) }));
   const per = 'state, A5 B3 V2 full';
   return [
-    { id: 'all invariants', per, run: () => mustBe(states.length, states.filter(({ sent, entries }) => together(sent, mark(space, entries, marks))).length) },
-    { id: 'all invariants, one by one', per, run: () => mustBe(states.length, states.filter(({ place: { sent, rows } }) => checks.every((check) => check(sent, rows))).length) },
+    {
+      id: 'all invariants',
+      per,
+      run: () =>
+        mustBe(
+          states.length,
+          states.filter(({ sent, entries }) => together(sent, mark(space, entries, marks))).length,
+        ),
+    },
+    {
+      id: 'all invariants, one by one',
+      per,
+      run: () =>
+        mustBe(
+          states.length,
+          states.filter(({ place: { sent, rows } }) => checks.every((check) => check(sent, rows)))
+            .length,
+        ),
+    },
   ];
 }
 
 function mustBe(expected: number, count: number): number {
-  if (count !== expected) throw new Error(`an inner loop came to ${count} where ${expected} is right`);
+  if (count !== expected)
+    throw new Error(`an inner loop came to ${count} where ${expected} is right`);
   return count;
 }
 
@@ -123,9 +153,15 @@ export function microTimes(samples: number, say: (line: string) => void): MicroR
   say('inner loops ...');
   const space = spaceOf(synod(5, 3, 2), 'full', []);
   const places = successorSample(space, STATES);
-  const loops = [...tableLoops(), canonicalLoop(space, places), ...successorLoops(), ...checkLoops(space, places)];
+  const loops = [
+    ...tableLoops(),
+    canonicalLoop(space, places),
+    ...successorLoops(),
+    ...checkLoops(space, places),
+  ];
   const times = loops.map((): number[] => []);
   for (const loop of loops) timeOf(loop);
-  for (let round = 0; round < samples; round++) loops.forEach((loop, index) => times[index]!.push(timeOf(loop)));
+  for (let round = 0; round < samples; round++)
+    loops.forEach((loop, index) => times[index]!.push(timeOf(loop)));
   return loops.map(({ id, per }, index) => ({ id, per, samples: times[index]! }));
 }

@@ -24,9 +24,18 @@ export function successorSample(space: Space, count: number): Place[] {
 }
 
 /** The entries (see engine/blocks.ts) of the state's canonical form. */
-export function entriesOf(space: Space, place: Place): { readonly sent: number; readonly entries: Int32Array } {
+export function entriesOf(
+  space: Space,
+  place: Place,
+): { readonly sent: number; readonly entries: Int32Array } {
   const { blocks, inputs } = space;
   const { sent, rows } = placeAt(space, keyOf(space, place)!);
   const block = blockOf(blocks, sent >>> inputs.ballots);
-  return { sent, entries: rows.map((row, a) => blocks.base[blocks.kindOf[a]! * blocks.count + block]! + placeOf(blocks, a, block, row)) };
+  return {
+    sent,
+    entries: rows.map(
+      (row, a) =>
+        blocks.base[blocks.kindOf[a]! * blocks.count + block]! + placeOf(blocks, a, block, row),
+    ),
+  };
 }

@@ -14,16 +14,27 @@ const SOURCES = ['model', 'src', 'conformance', 'spec/schema'];
 const NOT_BUILT = join('src', 'bench') + sep;
 
 /** Milliseconds since 1970; 0 if it is not there. */
-const changedAt = (file: string): number => statSync(join(ROOT, file), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+const changedAt = (file: string): number =>
+  statSync(join(ROOT, file), { throwIfNoEntry: false })?.mtimeMs ?? 0;
 
 function lastChange(): number {
-  const files = SOURCES.flatMap((folder) => readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' }).map((file) => join(folder, file)));
-  return Math.max(...files.filter((file) => !file.startsWith(NOT_BUILT) && !file.endsWith('.test.ts')).map(changedAt));
+  const files = SOURCES.flatMap((folder) =>
+    readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' }).map((file) =>
+      join(folder, file),
+    ),
+  );
+  return Math.max(
+    ...files
+      .filter((file) => !file.startsWith(NOT_BUILT) && !file.endsWith('.test.ts'))
+      .map(changedAt),
+  );
 }
 
 function compileInto(folder: string): void {
   try {
-    execFileSync(process.execPath, [join(ROOT, '.ci/bundle.mjs'), join(folder, 'dist')], { stdio: ['ignore', 2, 2] });
+    execFileSync(process.execPath, [join(ROOT, '.ci/bundle.mjs'), join(folder, 'dist')], {
+      stdio: ['ignore', 2, 2],
+    });
   } catch {
     throw new ToolError('the sources do not compile: see "npm run typecheck"');
   }
@@ -31,7 +42,8 @@ function compileInto(folder: string): void {
 
 /** Puts a built copy into the empty folder; returns the file to run. Throws ToolError if the sources do not compile. */
 export function builtCopy(folder: string, say: (line: string) => void): string {
-  if (changedAt(MAIN) >= lastChange()) cpSync(join(ROOT, 'dist'), join(folder, 'dist'), { recursive: true });
+  if (changedAt(MAIN) >= lastChange())
+    cpSync(join(ROOT, 'dist'), join(folder, 'dist'), { recursive: true });
   else {
     say('dist/ is missing or older than the sources: compiling them elsewhere ...');
     compileInto(folder);

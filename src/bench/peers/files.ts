@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 
 /** Relative to where the user stands: npm runs scripts in the package's folder, and tells the user's in INIT_CWD. */
-export const userFile = (path: string): string => resolve(process.env.INIT_CWD ?? process.cwd(), path);
+export const userFile = (path: string): string =>
+  resolve(process.env.INIT_CWD ?? process.cwd(), path);
 
 export class Workshop {
   readonly folder = mkdtempSync(join(tmpdir(), 'paxcheck-bench-'));

@@ -2,10 +2,12 @@
 import type { Bounds } from './yardstick.js';
 
 /** From `first` to `end`, without `end`. */
-export const range = (first: number, end: number): number[] => Array.from({ length: Math.max(0, end - first) }, (_, index) => first + index);
+export const range = (first: number, end: number): number[] =>
+  Array.from({ length: Math.max(0, end - first) }, (_, index) => first + index);
 
 /** The number with these bits; no place twice. */
-export const bits = (places: readonly number[]): number => places.reduce((sum, place) => sum + 2 ** place, 0);
+export const bits = (places: readonly number[]): number =>
+  places.reduce((sum, place) => sum + 2 ** place, 0);
 
 /** Where the flags of a cluster lie: a column of 2B bits for each acceptor, in it a promise and a vote for each ballot. */
 export class Columns {
@@ -34,7 +36,11 @@ export class Columns {
   upFrom = (a: number, place: number): number => bits(range(place, this.start(a + 1)));
 
   /** Mask and bits of "a promised in b and reports no vote in `lowest` or above". */
-  reportsNoneFrom = (a: number, b: number, lowest: number): readonly [mask: number, bits: number] => {
+  reportsNoneFrom = (
+    a: number,
+    b: number,
+    lowest: number,
+  ): readonly [mask: number, bits: number] => {
     const promise = bits([this.promise(a, b)]);
     return [promise + bits(range(lowest, b).map((c) => this.vote(a, c))), promise];
   };

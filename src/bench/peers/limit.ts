@@ -7,9 +7,20 @@ import { compile, firstLineOf, missingPrograms, numberIn } from './tools.js';
 
 const SOURCE = fileURLToPath(new URL('limit.c', import.meta.url));
 
-async function prepare({ acceptors, ballots, values, symmetry }: Bounds, folder: string): Promise<Program> {
+async function prepare(
+  { acceptors, ballots, values, symmetry }: Bounds,
+  folder: string,
+): Promise<Program> {
   const program = join(folder, 'limit');
-  await compile(folder, [`-DA=${acceptors}`, `-DB=${ballots}`, `-DV=${values}`, `-DSYM=${symmetry === 'full' ? 1 : 0}`, SOURCE, '-o', program]);
+  await compile(folder, [
+    `-DA=${acceptors}`,
+    `-DB=${ballots}`,
+    `-DV=${values}`,
+    `-DSYM=${symmetry === 'full' ? 1 : 0}`,
+    SOURCE,
+    '-o',
+    program,
+  ]);
   return {
     command: program,
     args: [],
@@ -25,5 +36,8 @@ export const limit: Peer = {
   name: 'limit',
   missing: () => missingPrograms({ gcc: 'gcc' }),
   version: () => firstLineOf('gcc', ['--version']),
-  contenders: (bounds, text): readonly Contender[] => (text === 'packed' ? [{ who: 'limit', mode: 'by hand in C', prepare: (folder) => prepare(bounds, folder) }] : []),
+  contenders: (bounds, text): readonly Contender[] =>
+    text === 'packed'
+      ? [{ who: 'limit', mode: 'by hand in C', prepare: (folder) => prepare(bounds, folder) }]
+      : [],
 };

@@ -29,7 +29,9 @@ interface ExplorationJson {
 function explorationIn(output: string): ExplorationJson | undefined {
   try {
     const json = JSON.parse(output) as Partial<ExplorationJson>;
-    return typeof json.distinct === 'number' && typeof json.depth === 'number' ? (json as ExplorationJson) : undefined;
+    return typeof json.distinct === 'number' && typeof json.depth === 'number'
+      ? (json as ExplorationJson)
+      : undefined;
   } catch {
     return undefined;
   }
@@ -37,7 +39,9 @@ function explorationIn(output: string): ExplorationJson | undefined {
 
 function countOfStates(output: string): Answer | undefined {
   const json = explorationIn(output);
-  return json?.complete === true && json.verdict === 'conforms' ? { count: json.distinct, depth: json.depth, threads: json.threads } : undefined;
+  return json?.complete === true && json.verdict === 'conforms'
+    ? { count: json.distinct, depth: json.depth, threads: json.threads }
+    : undefined;
 }
 
 function lengthOfViolation(output: string): Answer | undefined {
@@ -46,13 +50,39 @@ function lengthOfViolation(output: string): Answer | undefined {
 }
 
 /** One thread, the base of all ratios, and two. */
-export function oursExploring({ acceptors, ballots, slots, isRegister, values, symmetry }: Bounds, { who, main }: Build): Contender[] {
-  const family = isRegister ? ['--protocol', 'register', '--invariant', 'NoLostUpdate'] : ['--values', String(values), '--invariant', 'Agreement', ...(slots === undefined ? [] : ['--slots', String(slots)])];
-  const args = [main, 'explore', '--acceptors', String(acceptors), '--ballots', String(ballots), '--symmetry', symmetry, ...family, '--json'];
+export function oursExploring(
+  { acceptors, ballots, slots, isRegister, values, symmetry }: Bounds,
+  { who, main }: Build,
+): Contender[] {
+  const family = isRegister
+    ? ['--protocol', 'register', '--invariant', 'NoLostUpdate']
+    : [
+        '--values',
+        String(values),
+        '--invariant',
+        'Agreement',
+        ...(slots === undefined ? [] : ['--slots', String(slots)]),
+      ];
+  const args = [
+    main,
+    'explore',
+    '--acceptors',
+    String(acceptors),
+    '--ballots',
+    String(ballots),
+    '--symmetry',
+    symmetry,
+    ...family,
+    '--json',
+  ];
   return THREADS.map((mode, others) => ({
     who,
     mode,
-    prepare: async () => ({ command: process.execPath, args: [...args, '--threads', String(1 + others)], read: countOfStates }),
+    prepare: async () => ({
+      command: process.execPath,
+      args: [...args, '--threads', String(1 + others)],
+      read: countOfStates,
+    }),
   }));
 }
 
@@ -61,5 +91,10 @@ export const UNSAFE = 1;
 export const oursAtA1 = ({ who, main }: Build): Contender => ({
   who,
   mode: 'as it comes',
-  prepare: async () => ({ command: process.execPath, args: [main, 'explore', '--mutant', 'A1', '--json'], exitCode: UNSAFE, read: lengthOfViolation }),
+  prepare: async () => ({
+    command: process.execPath,
+    args: [main, 'explore', '--mutant', 'A1', '--json'],
+    exitCode: UNSAFE,
+    read: lengthOfViolation,
+  }),
 });

@@ -32,29 +32,50 @@ describe('texts for peers', () => {
   });
 
   it('are refused by name where they do not fit (A=9 B=4)', () => {
-    expect(() => spinText({ ...small, acceptors: 9, ballots: 4 })).toThrow(expect.objectContaining({ name: 'ToolError' }));
+    expect(() => spinText({ ...small, acceptors: 9, ballots: 4 })).toThrow(
+      expect.objectContaining({ name: 'ToolError' }),
+    );
   });
 
   // Stateright takes a minute to compile.
-  const peers: readonly Peer[] = process.env.PAXCHECK_SLOW ? [rumur, spin, limit, stateright] : [rumur, limit];
+  const peers: readonly Peer[] = process.env.PAXCHECK_SLOW
+    ? [rumur, spin, limit, stateright]
+    : [rumur, limit];
   const installed = peers.filter((peer) => peer.missing() === undefined);
   const texts: readonly Text[] = process.env.PAXCHECK_SLOW ? ['packed', 'faithful'] : ['packed'];
-  const tried = installed.flatMap((peer) => [small, ...(peer.knowsAll ? [log, register] : [])].flatMap((bounds) => texts.flatMap((text) => peer.contenders(bounds, text).map((contender) => ({ ...contender, states: bounds.states })))));
-  it.runIf(installed.length > 0).each(tried)('$who, $mode: $states states (A=3 B=2 V=2, a log has two slots)', async ({ prepare, states }) => {
-    const program = await prepare(workshop.newFolder());
-    const { output } = await new Stopwatch(workshop.folder, 30).run(program);
-    expect(program.read(output)?.count).toBe(states);
-  });
+  const tried = installed.flatMap((peer) =>
+    [small, ...(peer.knowsAll ? [log, register] : [])].flatMap((bounds) =>
+      texts.flatMap((text) =>
+        peer.contenders(bounds, text).map((contender) => ({ ...contender, states: bounds.states })),
+      ),
+    ),
+  );
+  it.runIf(installed.length > 0).each(tried)(
+    '$who, $mode: $states states (A=3 B=2 V=2, a log has two slots)',
+    async ({ prepare, states }) => {
+      const program = await prepare(workshop.newFolder());
+      const { output } = await new Stopwatch(workshop.folder, 30).run(program);
+      expect(program.read(output)?.count).toBe(states);
+    },
+  );
 });
 
 describe('stopwatch', () => {
   it('ends what takes too long', async () => {
-    const run = await new Stopwatch(workshop.folder, 0.2).run({ command: process.execPath, args: ['-e', 'setInterval(() => {}, 1000)'], read: () => undefined });
+    const run = await new Stopwatch(workshop.folder, 0.2).run({
+      command: process.execPath,
+      args: ['-e', 'setInterval(() => {}, 1000)'],
+      read: () => undefined,
+    });
     expect(run).toMatchObject({ tooSlow: true, exitCode: null });
   });
 
   it('a program that is not there is a run with a complaint', async () => {
-    const run = await new Stopwatch(workshop.folder, 5).run({ command: 'no-such-program', args: [], read: () => undefined });
+    const run = await new Stopwatch(workshop.folder, 5).run({
+      command: 'no-such-program',
+      args: [],
+      read: () => undefined,
+    });
     expect(run.exitCode).not.toBe(0);
     expect(run.complaint).toContain('no-such-program');
   });

@@ -21,22 +21,59 @@ function read(output: string): Answer | undefined {
 }
 
 async function prepare(bounds: Bounds, text: Text, folder: string): Promise<Program> {
-  await writeFile(join(folder, 'model.m'), text === 'packed' ? packedText(bounds) : await faithfulText(bounds));
+  await writeFile(
+    join(folder, 'model.m'),
+    text === 'packed' ? packedText(bounds) : await faithfulText(bounds),
+  );
   const reduction = text === 'faithful' && bounds.symmetry === 'full' ? 'exhaustive' : 'off';
   // Room for all states from the start, and neither deadlocks nor traces to look for: what makes it fastest.
   const room = Math.max(LEAST_ROOM, Math.ceil((bounds.states * BYTES_PER_SLOT) / MOST_OCCUPIED));
-  const forSpeed = ['--deadlock-detection', 'off', '--counterexample-trace', 'off', '--set-capacity', String(room)];
-  await useTool(folder, 'rumur', ['--threads', '1', '--symmetry-reduction', reduction, ...forSpeed, '--output', 'model.c', 'model.m']);
+  const forSpeed = [
+    '--deadlock-detection',
+    'off',
+    '--counterexample-trace',
+    'off',
+    '--set-capacity',
+    String(room),
+  ];
+  await useTool(folder, 'rumur', [
+    '--threads',
+    '1',
+    '--symmetry-reduction',
+    reduction,
+    ...forSpeed,
+    '--output',
+    'model.c',
+    'model.m',
+  ]);
   // Its table of states needs an exchange of 16 bytes at once, which x64 compilers do not assume.
-  await compile(folder, ['-std=c11', ...(process.arch === 'x64' ? ['-mcx16'] : []), 'model.c', '-o', 'model', '-lpthread']);
+  await compile(folder, [
+    '-std=c11',
+    ...(process.arch === 'x64' ? ['-mcx16'] : []),
+    'model.c',
+    '-o',
+    'model',
+    '-lpthread',
+  ]);
   return { command: join(folder, 'model'), args: [], read };
 }
 
-const modeOf = (text: Text, { symmetry }: Bounds): string => (symmetry === 'none' ? text : text === 'packed' ? 'packed, sorted by hand' : 'faithful, exhaustive reduction');
+const modeOf = (text: Text, { symmetry }: Bounds): string =>
+  symmetry === 'none'
+    ? text
+    : text === 'packed'
+      ? 'packed, sorted by hand'
+      : 'faithful, exhaustive reduction';
 
 export const rumur: Peer = {
   name: 'rumur',
   missing: () => missingPrograms({ rumur: 'rumur', gcc: 'gcc' }),
   version: () => firstLineOf('rumur', ['--version']),
-  contenders: (bounds, text): readonly Contender[] => [{ who: 'rumur', mode: modeOf(text, bounds), prepare: (folder) => prepare(bounds, text, folder) }],
+  contenders: (bounds, text): readonly Contender[] => [
+    {
+      who: 'rumur',
+      mode: modeOf(text, bounds),
+      prepare: (folder) => prepare(bounds, text, folder),
+    },
+  ],
 };

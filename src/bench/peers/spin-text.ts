@@ -14,7 +14,10 @@ class Packed {
 
   constructor(bounds: Bounds) {
     this.#columns = new Columns(bounds);
-    if (this.#columns.start(bounds.acceptors) > 31) throw new ToolError('these bounds do not fit into the text for spin: too many acceptors and ballots');
+    if (this.#columns.start(bounds.acceptors) > 31)
+      throw new ToolError(
+        'these bounds do not fit into the text for spin: too many acceptors and ballots',
+      );
   }
 
   #valuePlace = (b: number): number => this.#columns.ballots.length + 2 * b;
@@ -23,9 +26,22 @@ class Packed {
   #says = ([mask, wanted]: readonly [number, number]): string => `(said & ${mask}) == ${wanted}`;
 
   text(): string {
-    const options = this.#columns.ballots.flatMap((b) => [this.#prepare(b), ...this.#answers(b), ...this.#accepts(b)]);
+    const options = this.#columns.ballots.flatMap((b) => [
+      this.#prepare(b),
+      ...this.#answers(b),
+      ...this.#accepts(b),
+    ]);
     const lines = options.map((option) => `  :: d_step { ${option} }`);
-    return ['int said, asked;', ...(this.#columns.full ? [this.#canonicalForm()] : []), 'active proctype cluster() {', 'end: do', ...lines, '  od', '}', ''].join('\n');
+    return [
+      'int said, asked;',
+      ...(this.#columns.full ? [this.#canonicalForm()] : []),
+      'active proctype cluster() {',
+      'end: do',
+      ...lines,
+      '  od',
+      '}',
+      '',
+    ].join('\n');
   }
 
   #prepare = (b: number): string => `!(asked & ${bits([b])}) -> asked = asked | ${bits([b])}`;
@@ -43,23 +59,33 @@ class Packed {
   #accepts(b: number): string[] {
     const place = this.#valuePlace(b);
     const rename = this.#columns.full ? '; c_code { numberValues(); }' : '';
-    return this.#columns.values.map((v) => `(asked & ${bits([b, place, place + 1])}) == ${bits([b])} && ${this.#showsSafe(b, v)} -> asked = asked | ${v * 2 ** place}${rename}`);
+    return this.#columns.values.map(
+      (v) =>
+        `(asked & ${bits([b, place, place + 1])}) == ${bits([b])} && ${this.#showsSafe(b, v)} -> asked = asked | ${v * 2 ** place}${rename}`,
+    );
   }
 
   /** A quorum promised in b, and it reports either no vote, or its highest for v. */
   #showsSafe(b: number, v: number): string {
     const { acceptors, promise, reports, reportsNoneFrom } = this.#columns;
-    const quorum = this.#isMajority(sum(acceptors.map((a) => `(said & ${bits([promise(a, b)])}) != 0`)));
-    const noneFrom = (lowest: number): string => this.#isMajority(sum(acceptors.map((a) => this.#says(reportsNoneFrom(a, b, lowest)))));
-    const highestIn = (c: number): string => `(${this.#valueIn(c)} == ${v} && ${noneFrom(c + 1)} && (${acceptors.map((a) => this.#says(reports(a, b, c))).join(' || ')}))`;
+    const quorum = this.#isMajority(
+      sum(acceptors.map((a) => `(said & ${bits([promise(a, b)])}) != 0`)),
+    );
+    const noneFrom = (lowest: number): string =>
+      this.#isMajority(sum(acceptors.map((a) => this.#says(reportsNoneFrom(a, b, lowest)))));
+    const highestIn = (c: number): string =>
+      `(${this.#valueIn(c)} == ${v} && ${noneFrom(c + 1)} && (${acceptors.map((a) => this.#says(reports(a, b, c))).join(' || ')}))`;
     return `${quorum} && (${[noneFrom(0), ...range(0, b).map(highestIn)].join(' || ')})`;
   }
 
   /** Asserted after each vote in b: no other step can break agreement. */
   #agreesWith(b: number): string {
     const { acceptors, ballots, vote } = this.#columns;
-    const chosenIn = (c: number): string => this.#isMajority(sum(acceptors.map((a) => `(said & ${bits([vote(a, c)])}) != 0`)));
-    const others = ballots.filter((c) => c !== b).map((c) => `(${this.#valueIn(b)} == ${this.#valueIn(c)} || !${chosenIn(c)})`);
+    const chosenIn = (c: number): string =>
+      this.#isMajority(sum(acceptors.map((a) => `(said & ${bits([vote(a, c)])}) != 0`)));
+    const others = ballots
+      .filter((c) => c !== b)
+      .map((c) => `(${this.#valueIn(b)} == ${this.#valueIn(c)} || !${chosenIn(c)})`);
     return others.length === 0 ? 'true' : `!${chosenIn(b)} || (${others.join(' && ')})`;
   }
 

@@ -18,7 +18,10 @@ const isProgram = (file: string): boolean => {
   }
 };
 
-const isInstalled = (program: string): boolean => (process.env.PATH ?? '').split(delimiter).some((folder) => folder !== '' && isProgram(join(folder, program)));
+const isInstalled = (program: string): boolean =>
+  (process.env.PATH ?? '')
+    .split(delimiter)
+    .some((folder) => folder !== '' && isProgram(join(folder, program)));
 
 /** What is missing of these programs (name -> Debian package), and the command that installs it. */
 export function missingPrograms(packages: Readonly<Record<string, string>>): string | undefined {
@@ -30,21 +33,40 @@ export function missingPrograms(packages: Readonly<Record<string, string>>): str
 const run = promisify(execFile);
 
 /** Runs a tool to its end, with this environment besides ours. Throws ToolError with the end of what it printed. */
-export async function useTool(folder: string, command: string, args: readonly string[], environment: Readonly<Record<string, string>> = {}): Promise<void> {
+export async function useTool(
+  folder: string,
+  command: string,
+  args: readonly string[],
+  environment: Readonly<Record<string, string>> = {},
+): Promise<void> {
   try {
-    await run(command, args, { cwd: folder, maxBuffer: 1 << 26, env: { ...process.env, ...environment } });
+    await run(command, args, {
+      cwd: folder,
+      maxBuffer: 1 << 26,
+      env: { ...process.env, ...environment },
+    });
   } catch (error) {
-    const { stdout = '', stderr = '', message } = error as Error & { stdout?: string; stderr?: string };
-    throw new ToolError(`${command} failed: ${`${stdout}${stderr}`.trim().slice(-1000) || message}`);
+    const {
+      stdout = '',
+      stderr = '',
+      message,
+    } = error as Error & { stdout?: string; stderr?: string };
+    throw new ToolError(
+      `${command} failed: ${`${stdout}${stderr}`.trim().slice(-1000) || message}`,
+    );
   }
 }
 
 /** Every peer in C is compiled alike. */
-export const compile = (folder: string, args: readonly string[]): Promise<void> => useTool(folder, 'gcc', ['-O3', '-march=native', '-w', ...args]);
+export const compile = (folder: string, args: readonly string[]): Promise<void> =>
+  useTool(folder, 'gcc', ['-O3', '-march=native', '-w', ...args]);
 
 /** The first line with something on it that the tool prints, whatever its exit code; or an empty text. */
 export function firstLineOf(command: string, args: readonly string[]): string {
-  const { error, stdout } = spawnSync(command, args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });
+  const { error, stdout } = spawnSync(command, args, {
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 'ignore'],
+  });
   return error === undefined ? stdout.trim().split('\n')[0]!.trim() : '';
 }
 

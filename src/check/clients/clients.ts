@@ -23,11 +23,23 @@ export interface ClientsSaw {
 /** `events`: in the order in which they happened; `initial`: the value before them; undefined: nobody knows. */
 export function whatClientsSaw(events: readonly TracedEvent[], initial?: unknown): ClientsSaw {
   const numbers = new Numbers();
-  const history = new History(operationsIn(events, numbers), initial === undefined ? undefined : numbers.of(initial));
+  const history = new History(
+    operationsIn(events, numbers),
+    initial === undefined ? undefined : numbers.of(initial),
+  );
   const operations = history.told.length;
   const passed = history.passes(history.newBudget());
-  if (passed === null || passed === Infinity) return { operations, isLinearizable: passed === null ? null : true };
+  if (passed === null || passed === Infinity)
+    return { operations, isLinearizable: passed === null ? null : true };
   const part = shortestPart(history, passed);
   const line = part.at(-1)!.ended;
-  return { operations, isLinearizable: false, line, because: part.flatMap(({ begun, ended }) => [begun, ended]).filter((each) => each !== line).sort((one, other) => one - other) };
+  return {
+    operations,
+    isLinearizable: false,
+    line,
+    because: part
+      .flatMap(({ begun, ended }) => [begun, ended])
+      .filter((each) => each !== line)
+      .sort((one, other) => one - other),
+  };
 }

@@ -13,17 +13,21 @@ export class Coming {
   readonly values: number;
 
   constructor(private readonly effects: readonly Effect[]) {
-    this.values = 1 + effects.reduce((most, { needs, not, gives }) => Math.max(most, needs, not, gives), -1);
+    this.values =
+      1 + effects.reduce((most, { needs, not, gives }) => Math.max(most, needs, not, gives), -1);
     this.toldUntil = new Float64Array(this.values).fill(-Infinity);
     this.soughtFrom = new Float64Array(this.values).fill(-Infinity);
     this.sources = Array.from({ length: this.values }, () => []);
     for (const [each, effect] of effects.entries()) {
       const { needs, not, gives, begun, ended, isSure } = effect;
-      for (const value of [needs, not]) if (value >= 0) this.toldUntil[value] = Math.max(this.toldUntil[value]!, ended);
-      if (needs !== ANY && isSure) this.soughtFrom[needs] = Math.max(this.soughtFrom[needs]!, begun);
+      for (const value of [needs, not])
+        if (value >= 0) this.toldUntil[value] = Math.max(this.toldUntil[value]!, ended);
+      if (needs !== ANY && isSure)
+        this.soughtFrom[needs] = Math.max(this.soughtFrom[needs]!, begun);
       if (!isReader(effect)) this.sources[gives]!.push(each);
     }
-    for (const list of this.sources) list.sort((one, other) => effects[other]!.ended - effects[one]!.ended);
+    for (const list of this.sources)
+      list.sort((one, other) => effects[other]!.ended - effects[one]!.ended);
   }
 
   /** The value; or OTHER, if nobody is left who can tell. */

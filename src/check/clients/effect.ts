@@ -20,7 +20,8 @@ export const SAME = -1;
 /** A value that nobody needs: each of them is as good as another. */
 export const OTHER = -2;
 
-export const fits = ({ needs, not }: Effect, value: number): boolean => (needs === ANY || needs === value) && (not === NONE || not !== value);
+export const fits = ({ needs, not }: Effect, value: number): boolean =>
+  (needs === ANY || needs === value) && (not === NONE || not !== value);
 
 export const isReader = ({ gives }: Effect): boolean => gives === SAME;
 

@@ -32,34 +32,60 @@ export class Numbers {
 
 /** By their beginning. Lines of an operation follow each other at a client, or have the same `op`. */
 export function operationsIn(events: readonly TracedEvent[], numbers: Numbers): Operation[] {
-  const numberOf = (value: unknown): number | undefined => (value === undefined ? undefined : numbers.of(value));
+  const numberOf = (value: unknown): number | undefined =>
+    value === undefined ? undefined : numbers.of(value);
   const all: Operation[] = [];
   /** Their places. */
   const open = new Map<string, number>();
   for (const { event, line } of events) {
-    if (event.kind !== 'propose' && event.kind !== 'returned' && event.kind !== 'failed' && event.kind !== 'unknown') continue;
+    if (
+      event.kind !== 'propose' &&
+      event.kind !== 'returned' &&
+      event.kind !== 'failed' &&
+      event.kind !== 'unknown'
+    )
+      continue;
     const key = event.op === undefined ? `at ${event.at}` : `op ${event.op}`;
     if (event.kind === 'propose') {
       open.set(key, all.length);
-      all.push({ does: event.does ?? 'write', value: numbers.of(event.value), expected: numberOf(event.expected), begun: line, ended: Infinity, answer: 'none', found: undefined });
+      all.push({
+        does: event.does ?? 'write',
+        value: numbers.of(event.value),
+        expected: numberOf(event.expected),
+        begun: line,
+        ended: Infinity,
+        answer: 'none',
+        found: undefined,
+      });
       continue;
     }
     const at = open.get(key);
     open.delete(key);
     if (at === undefined || event.kind === 'unknown') continue;
-    const answered = event.kind === 'failed' ? { answer: 'failed' as const } : { answer: event.applied === false ? ('refused' as const) : ('done' as const), found: numberOf(event.value) };
+    const answered =
+      event.kind === 'failed'
+        ? { answer: 'failed' as const }
+        : {
+            answer: event.applied === false ? ('refused' as const) : ('done' as const),
+            found: numberOf(event.value),
+          };
     all[at] = { ...all[at]!, ended: line, ...answered };
   }
   return all;
 }
 
 /** What it does if the answer is believed; otherwise what it may have done before that. Null: nothing that anybody could notice. */
-export function effectOf({ does, value, expected = ANY, begun, ended, answer, found = ANY }: Operation, isBelieved: boolean): Effect | null {
+export function effectOf(
+  { does, value, expected = ANY, begun, ended, answer, found = ANY }: Operation,
+  isBelieved: boolean,
+): Effect | null {
   if (isBelieved && answer === 'failed') return null;
   const isSure = isBelieved && answer === 'done';
   if (does === 'read' || (isBelieved && answer === 'refused')) {
     const not = does === 'compare-and-set' ? expected : NONE;
-    return !isBelieved || answer === 'none' || (found === ANY && not === NONE) ? null : { needs: found, not, gives: SAME, begun, ended, isSure: true };
+    return !isBelieved || answer === 'none' || (found === ANY && not === NONE)
+      ? null
+      : { needs: found, not, gives: SAME, begun, ended, isSure: true };
   }
   const needs = does === 'write' ? ANY : expected;
   if (needs !== value) return { needs, not: NONE, gives: value, begun, ended, isSure };

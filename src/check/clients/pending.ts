@@ -14,7 +14,9 @@ export class Pending {
 
   /** `effects`: by their beginning. */
   constructor(private readonly effects: readonly Effect[]) {
-    this.ends = [...effects.keys()].filter((each) => effects[each]!.ended !== Infinity).sort((one, other) => effects[one]!.ended - effects[other]!.ended);
+    this.ends = [...effects.keys()]
+      .filter((each) => effects[each]!.ended !== Infinity)
+      .sort((one, other) => effects[one]!.ended - effects[other]!.ended);
     this.begin();
   }
 
@@ -30,7 +32,8 @@ export class Pending {
     }
     while (this.place > place) {
       const back = this.ends[--this.place]!;
-      for (; this.effects[this.begun - 1]!.begun > this.effects[back]!.ended; this.begun--) this.remove(this.begun - 1);
+      for (; this.effects[this.begun - 1]!.begun > this.effects[back]!.ended; this.begun--)
+        this.remove(this.begun - 1);
       this.add(back);
     }
   }
@@ -39,7 +42,12 @@ export class Pending {
   private begin(): void {
     const next = this.ends[this.place];
     const until = next === undefined ? Infinity : this.effects[next]!.ended;
-    for (; this.begun < this.effects.length && this.effects[this.begun]!.begun < until; this.begun++) this.add(this.begun);
+    for (
+      ;
+      this.begun < this.effects.length && this.effects[this.begun]!.begun < until;
+      this.begun++
+    )
+      this.add(this.begun);
   }
 
   private add(each: number): void {

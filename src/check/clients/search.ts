@@ -39,7 +39,11 @@ const NOBODY: readonly number[] = [];
  * Infinity if some order explains all of them. Otherwise the last end that an order was followed to: those before it have an explanation. Null if the budget
  * was spent before that was known. `effects`: by their beginning; `first`: what the value can be before all of them.
  */
-export const endPassed = (effects: readonly Effect[], first: Iterable<number>, budget: Budget): number | null => new Search(effects, budget).run(first);
+export const endPassed = (
+  effects: readonly Effect[],
+  first: Iterable<number>,
+  budget: Budget,
+): number | null => new Search(effects, budget).run(first);
 
 class Search {
   private readonly pending: Pending;
@@ -54,7 +58,10 @@ class Search {
   private readonly wanted: Int32Array;
   private round = 0;
 
-  constructor(private readonly effects: readonly Effect[], private readonly budget: Budget) {
+  constructor(
+    private readonly effects: readonly Effect[],
+    private readonly budget: Budget,
+  ) {
     this.pending = new Pending(effects);
     this.coming = new Coming(effects);
     const kinds = new Map<string, number>();
@@ -98,8 +105,15 @@ class Search {
   private follow({ value: given, done: before, over: last }: Possible): void {
     const { pending, coming, effects } = this;
     const { now, place } = pending;
-    const begun = pending.readers.filter((each) => effects[each]!.begun > now && fits(effects[each]!, given));
-    const state = { value: coming.known(given, now), done: begun.length === 0 ? before : [...before, ...begun], over: this.lastOver(last), place };
+    const begun = pending.readers.filter(
+      (each) => effects[each]!.begun > now && fits(effects[each]!, given),
+    );
+    const state = {
+      value: coming.known(given, now),
+      done: begun.length === 0 ? before : [...before, ...begun],
+      over: this.lastOver(last),
+      place,
+    };
     const others = (this.followed[place] ??= []);
     this.budget.left -= others.length;
     if (others.some((other) => this.isAsGood(other, state))) return;
@@ -140,9 +154,15 @@ class Search {
   private write(state: Possible, writer: number, now: number): Step {
     const effect = this.effects[writer]!;
     const done = [...state.done, writer];
-    for (const reader of this.pending.readers) if (fits(this.effects[reader]!, effect.gives) && !done.includes(reader)) done.push(reader);
+    for (const reader of this.pending.readers)
+      if (fits(this.effects[reader]!, effect.gives) && !done.includes(reader)) done.push(reader);
     const isUnseen = done.length === state.done.length + 1;
-    return { value: effect.gives, done, over: isBlind(effect) ? now : state.over, isIdle: isUnseen && (isBlind(effect) || !effect.isSure) };
+    return {
+      value: effect.gives,
+      done,
+      over: isBlind(effect) ? now : state.over,
+      isIdle: isUnseen && (isBlind(effect) || !effect.isSure),
+    };
   }
 
   /** Operations that can write now, and are of use for that: of those that do the same, the one that has to be first. */
@@ -165,10 +185,19 @@ class Search {
       const kind = kinds[writer]!;
       if (sure[kind] === round || (unsure[kind] === round && !effect.isSure)) return false;
       if (effect.needs === ANY ? state.isIdle : effect.needs !== state.value) return false;
-      if (writer !== ending && !wantsOther && (isBlind(effect) || !effect.isSure) && wanted[effect.gives] !== round) return false;
+      if (
+        writer !== ending &&
+        !wantsOther &&
+        (isBlind(effect) || !effect.isSure) &&
+        wanted[effect.gives] !== round
+      )
+        return false;
       if (state.done.includes(writer)) return false;
       (effect.isSure ? sure : unsure)[kind] = round;
-      return state.value === effect.gives || !this.coming.isLost(state.value, [...state.done, writer], now);
+      return (
+        state.value === effect.gives ||
+        !this.coming.isLost(state.value, [...state.done, writer], now)
+      );
     });
   }
 
@@ -177,7 +206,8 @@ class Search {
     let last = -Infinity;
     for (const each of this.pending.writers) {
       const effect = this.effects[each]!;
-      if (effect.isSure && isBlind(effect) && effect.begun < over) last = Math.max(last, effect.begun + 0.5);
+      if (effect.isSure && isBlind(effect) && effect.begun < over)
+        last = Math.max(last, effect.begun + 0.5);
     }
     return last;
   }
@@ -188,12 +218,22 @@ class Search {
     const { effects } = this;
     for (const each of other.done) {
       const effect = effects[each]!;
-      if (effect.isSure && !(isBlind(effect) && one.over > effect.begun) && !one.done.includes(each)) return false;
+      if (
+        effect.isSure &&
+        !(isBlind(effect) && one.over > effect.begun) &&
+        !one.done.includes(each)
+      )
+        return false;
     }
     return one.done.every((each) => isReader(effects[each]!) || other.done.includes(each));
   }
 }
 
-const without = ({ value, done, over }: Possible, each: number): Possible => ({ value, over, done: done.length === 1 ? NOBODY : done.filter((other) => other !== each) });
+const without = ({ value, done, over }: Possible, each: number): Possible => ({
+  value,
+  over,
+  done: done.length === 1 ? NOBODY : done.filter((other) => other !== each),
+});
 
-const keyOf = ({ value, done, isIdle }: Step): string => `${value} ${isIdle} ${[...done].sort((one, other) => one - other).join()}`;
+const keyOf = ({ value, done, isIdle }: Step): string =>
+  `${value} ${isIdle} ${[...done].sort((one, other) => one - other).join()}`;

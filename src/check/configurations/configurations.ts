@@ -50,14 +50,27 @@ export class Configurations {
   /** Those of which it was told whether they meet. */
   private readonly judged = new Set<Quorums>();
 
-  constructor(private readonly header: TraceHeader, initial = quorumsOf(header.quorums, acceptorsOf(header))) {
+  constructor(
+    private readonly header: TraceHeader,
+    initial = quorumsOf(header.quorums, acceptorsOf(header)),
+  ) {
     this.acceptors = acceptorsOf(header);
     this.uses = new LogUses(header);
     this.quorums.set(textOf(initial), initial);
     this.judged.add(initial);
     const members = [...initial.phase1, ...initial.phase2].reduce((all, set) => all | set, 0);
     const first: Configuration = { epoch: 0, from: 0, members, quorums: initial };
-    this.epochs = [{ ...first, by: undefined, rule: header.quorums, order: 0, held: [{ said: first, holders: new Set() }], adopters: new Set(), isLate: false }];
+    this.epochs = [
+      {
+        ...first,
+        by: undefined,
+        rule: header.quorums,
+        order: 0,
+        held: [{ said: first, holders: new Set() }],
+        adopters: new Set(),
+        isLate: false,
+      },
+    ];
     this.stairs = [...this.epochs];
   }
 
@@ -101,14 +114,31 @@ export class Configurations {
     const place = placeIn(this.epochs, said.epoch);
     const first = this.epochs[place]?.epoch === said.epoch ? this.epochs[place] : undefined;
     const known = first ?? this.add(place, said, event, line);
-    const others = first === undefined ? [this.epochs[place - 1], this.epochs[place + 1]].filter((each) => each !== undefined) : [];
-    const isOther = hold(known.held, said, event.at, this.disputes.length < MAX_DISPUTES) && first !== undefined && !sameConfiguration(first, said);
+    const others =
+      first === undefined
+        ? [this.epochs[place - 1], this.epochs[place + 1]].filter((each) => each !== undefined)
+        : [];
+    const isOther =
+      hold(known.held, said, event.at, this.disputes.length < MAX_DISPUTES) &&
+      first !== undefined &&
+      !sameConfiguration(first, said);
     const used = this.usedBefore(bench, known, event.at, first === undefined);
-    this.judge(bench, { said, first: isOther ? first : undefined, others, used: used?.slot }, event.at, line, [isOther ? first.by?.line : undefined, used?.line], () => [
-      ...(isOther ? mixturesOf(known.held, this.before(known), this.header) : []),
-      ...others.filter((each) => each.epoch < said.epoch === each.from > said.from && each.from !== said.from).map((each) => mixed(each.quorums, said.quorums)),
-      ...(used === undefined ? [] : [mixed(this.before(known), known.quorums)]),
-    ]);
+    this.judge(
+      bench,
+      { said, first: isOther ? first : undefined, others, used: used?.slot },
+      event.at,
+      line,
+      [isOther ? first.by?.line : undefined, used?.line],
+      () => [
+        ...(isOther ? mixturesOf(known.held, this.before(known), this.header) : []),
+        ...others
+          .filter(
+            (each) => each.epoch < said.epoch === each.from > said.from && each.from !== said.from,
+          )
+          .map((each) => mixed(each.quorums, said.quorums)),
+        ...(used === undefined ? [] : [mixed(this.before(known), known.quorums)]),
+      ],
+    );
     if (first === undefined) this.judgeQuorums(bench, known, event.at, line);
     return first === undefined;
   }
@@ -116,9 +146,22 @@ export class Configurations {
   /** A slot that was used as long as another configuration was in force there. */
   late(bench: Bench, slot: number): void {
     const known = this.knownAt(slot);
-    if (known.by === undefined || known.isLate || !bench.compiled.isInOrder || !isComplete(bench, 'configure')) return;
+    if (
+      known.by === undefined ||
+      known.isLate ||
+      !bench.compiled.isInOrder ||
+      !isComplete(bench, 'configure')
+    )
+      return;
     known.isLate = true;
-    this.judge(bench, { said: known, first: undefined, others: [], used: slot }, known.by.at, known.by.line, [], () => [mixed(this.before(known), known.quorums)]);
+    this.judge(
+      bench,
+      { said: known, first: undefined, others: [], used: slot },
+      known.by.at,
+      known.by.line,
+      [],
+      () => [mixed(this.before(known), known.quorums)],
+    );
   }
 
   /** Where everybody says which configuration is in force: what was used before this node said so. */
@@ -127,13 +170,23 @@ export class Configurations {
     known.adopters.add(at);
     if (!isFirst || known.epoch === 0 || !isComplete(bench, 'configure')) return undefined;
     // By others, in the order of time; by itself, in its own order.
-    const uses = [isNew && bench.compiled.isInOrder ? this.uses.last : undefined, this.uses.proposedBy(at)];
+    const uses = [
+      isNew && bench.compiled.isInOrder ? this.uses.last : undefined,
+      this.uses.proposedBy(at),
+    ];
     const used = uses.find((use) => use !== undefined && this.knownAt(use.slot) === known);
     known.isLate ||= used !== undefined;
     return used;
   }
 
-  private judge(bench: Bench, context: ConfigureContext, at: string, line: number, because: readonly (number | undefined)[], mixtures: () => readonly Mixture[]): void {
+  private judge(
+    bench: Bench,
+    context: ConfigureContext,
+    at: string,
+    line: number,
+    because: readonly (number | undefined)[],
+    mixtures: () => readonly Mixture[],
+  ): void {
     const { said, first, used } = context;
     if (this.disputes.length >= MAX_DISPUTES) {
       if (!allows(configurationOfSlot, context)) this.untold += 1;
@@ -141,8 +194,15 @@ export class Configurations {
     }
     const before = bench.findings.length;
     require(bench, 'configuration-of-slot', configurationOfSlot, context, true, line, () => ({
-      at, got: `configure: epoch ${said.epoch} from slot ${said.from}`, because,
-      expected: first !== undefined ? 'what was said of this epoch before' : used !== undefined ? `this line before any use of slot ${used}` : 'epochs that begin in their order',
+      at,
+      got: `configure: epoch ${said.epoch} from slot ${said.from}`,
+      because,
+      expected:
+        first !== undefined
+          ? 'what was said of this epoch before'
+          : used !== undefined
+            ? `this line before any use of slot ${used}`
+            : 'epochs that begin in their order',
     }));
     for (const finding of bench.findings.slice(before)) this.disputes.push({ finding, mixtures });
   }
@@ -151,19 +211,32 @@ export class Configurations {
     if (this.judged.has(quorums) || this.disputes.length >= MAX_DISPUTES) return;
     this.judged.add(quorums);
     const before = bench.findings.length;
-    require(bench, 'quorums-intersect', quorumsIntersect, quorums, true, line, () => ({ at, got: quorums.name, expected: 'quorums of phase 1 and phase 2 that have an acceptor in common' }));
-    for (const finding of bench.findings.slice(before)) this.disputes.push({ finding, mixtures: () => [quorums] });
+    require(bench, 'quorums-intersect', quorumsIntersect, quorums, true, line, () => ({
+      at,
+      got: quorums.name,
+      expected: 'quorums of phase 1 and phase 2 that have an acceptor in common',
+    }));
+    for (const finding of bench.findings.slice(before))
+      this.disputes.push({ finding, mixtures: () => [quorums] });
   }
 
   /** The quorums in force where this epoch begins, but for itself. */
   private before({ from, epoch, quorums }: Known): Quorums {
-    return this.epochs.filter((other) => other.from <= from && other.epoch < epoch).at(-1)?.quorums ?? quorums;
+    return (
+      this.epochs.filter((other) => other.from <= from && other.epoch < epoch).at(-1)?.quorums ??
+      quorums
+    );
   }
 
   private saidBy(event: ConfigureEvent): Configuration {
     const epoch = Number(event.epoch);
     // That of the header begins where the log does.
-    return { epoch, from: epoch === 0 ? 0 : Number(event.from), members: setOf(event.members.map((id) => this.acceptors.indexOf(id))), quorums: this.quorumsOf(event) };
+    return {
+      epoch,
+      from: epoch === 0 ? 0 : Number(event.from),
+      members: setOf(event.members.map((id) => this.acceptors.indexOf(id))),
+      quorums: this.quorumsOf(event),
+    };
   }
 
   private quorumsOf(event: ConfigureEvent): Quorums {
@@ -172,15 +245,33 @@ export class Configurations {
     const known = this.quorums.get(text);
     if (known !== undefined) return known;
     this.listed += made.phase1.length + made.phase2.length;
-    if (this.listed > LOG_LIMITS.quorums) throw new LimitError('TOO_MANY_QUORUMS', `configurations with more than ${LOG_LIMITS.quorums} different quorums`, CUT_HINT);
+    if (this.listed > LOG_LIMITS.quorums)
+      throw new LimitError(
+        'TOO_MANY_QUORUMS',
+        `configurations with more than ${LOG_LIMITS.quorums} different quorums`,
+        CUT_HINT,
+      );
     this.quorums.set(text, made);
     return made;
   }
 
   private add(place: number, said: Configuration, event: ConfigureEvent, line: number): Known {
-    if (this.epochs.length > LOG_LIMITS.epochs) throw new LimitError('TOO_MANY_EPOCHS', `more than ${LOG_LIMITS.epochs} configurations`, CUT_HINT);
+    if (this.epochs.length > LOG_LIMITS.epochs)
+      throw new LimitError(
+        'TOO_MANY_EPOCHS',
+        `more than ${LOG_LIMITS.epochs} configurations`,
+        CUT_HINT,
+      );
     const rule = event.quorums.kind === 'sets' ? null : ruleOf(event, this.acceptors);
-    const known: Known = { ...said, by: { at: event.at, line }, rule, order: this.epochs.length, held: [], adopters: new Set(), isLate: false };
+    const known: Known = {
+      ...said,
+      by: { at: event.at, line },
+      rule,
+      order: this.epochs.length,
+      held: [],
+      adopters: new Set(),
+      isLate: false,
+    };
     this.epochs.splice(place, 0, known);
     this.isChanging = true;
     this.enforce(known);
@@ -200,7 +291,8 @@ export class Configurations {
 
 const MAX_DISPUTES = 100;
 
-const textOf = ({ phase1, phase2 }: Quorums): string => [phase1, phase2].map((sets) => [...sets].sort((one, other) => one - other).join()).join(' ');
+const textOf = ({ phase1, phase2 }: Quorums): string =>
+  [phase1, phase2].map((sets) => [...sets].sort((one, other) => one - other).join()).join(' ');
 
 /** Where the epoch is among these, or would be. */
 function placeIn(epochs: readonly Known[], epoch: number): number {
@@ -214,16 +306,29 @@ function placeIn(epochs: readonly Known[], epoch: number): number {
 }
 
 /** The quorums of one configuration as quorums of all acceptors that a header declares: those that are no members are in none. */
-export function ruleOf({ members, quorums }: Pick<ConfigureEvent, 'members' | 'quorums'>, acceptors: readonly string[]): QuorumRule {
-  const weights = (of: (id: string) => number): Record<string, number> => Object.fromEntries(acceptors.map((id) => [id, members.includes(id) ? of(id) : 0]));
+export function ruleOf(
+  { members, quorums }: Pick<ConfigureEvent, 'members' | 'quorums'>,
+  acceptors: readonly string[],
+): QuorumRule {
+  const weights = (of: (id: string) => number): Record<string, number> =>
+    Object.fromEntries(acceptors.map((id) => [id, members.includes(id) ? of(id) : 0]));
   const isWhole = members.length === acceptors.length;
   switch (quorums.kind) {
     case 'majority': {
       const most = Math.floor(members.length / 2) + 1;
-      return isWhole ? quorums : { kind: 'weighted', weights: weights(() => 1), phase1: most, phase2: most };
+      return isWhole
+        ? quorums
+        : { kind: 'weighted', weights: weights(() => 1), phase1: most, phase2: most };
     }
     case 'flexible':
-      return isWhole ? quorums : { kind: 'weighted', weights: weights(() => 1), phase1: quorums.phase1, phase2: quorums.phase2 };
+      return isWhole
+        ? quorums
+        : {
+            kind: 'weighted',
+            weights: weights(() => 1),
+            phase1: quorums.phase1,
+            phase2: quorums.phase2,
+          };
     case 'weighted':
       return isWhole ? quorums : { ...quorums, weights: weights((id) => quorums.weights[id] ?? 0) };
     case 'sets':

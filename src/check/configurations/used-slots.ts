@@ -22,9 +22,17 @@ export class LogUses {
 
   /** An event in a slot: if nothing is asked of uses, only those above the highest so far matter. */
   see(slot: number, event: TraceEvent, line: number): void {
-    if (this.areAsked && event.kind === 'accept' && slot > (this.proposals.get(event.at)?.slot ?? -1)) this.proposals.set(event.at, { slot, line });
+    if (
+      this.areAsked &&
+      event.kind === 'accept' &&
+      slot > (this.proposals.get(event.at)?.slot ?? -1)
+    )
+      this.proposals.set(event.at, { slot, line });
     if (slot <= this.highest) return;
-    const { votes, decided } = event as { votes?: readonly unknown[]; decided?: readonly unknown[] };
+    const { votes, decided } = event as {
+      votes?: readonly unknown[];
+      decided?: readonly unknown[];
+    };
     if (!SLOT_KINDS.has(event.kind) && (votes?.length ?? 0) + (decided?.length ?? 0) === 0) return;
     this.highest = slot;
     this.line = line;

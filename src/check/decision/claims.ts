@@ -13,14 +13,31 @@ export function claimed(result: CheckResult, trace: Trace): CheckResult {
 
 /** Other values than those that were supposed may explain all of it. */
 export function doubted(result: CheckResult): CheckResult {
-  return result.trace.supposed?.isOpen === true && result.verdict === 'unsafe' ? { ...result, verdict: 'inconclusive' } : result;
+  return result.trace.supposed?.isOpen === true && result.verdict === 'unsafe'
+    ? { ...result, verdict: 'inconclusive' }
+    : result;
 }
 
 /** `traces`: those that were told in full. */
-export function withClaims(result: CheckResult, untold: Untold, traces: readonly Pick<Trace, 'supposed'>[]): CheckResult {
+export function withClaims(
+  result: CheckResult,
+  untold: Untold,
+  traces: readonly Pick<Trace, 'supposed'>[],
+): CheckResult {
   if (untold.lines === 0) return result;
   const supposes = traces.some(({ supposed }) => supposed?.values === true);
-  const exercised = untold.tested(result.exercised, { values: supposes, promises: traces.some(({ supposed }) => supposed?.promises === true) }, new Set(result.findings.map(({ rule }) => rule)));
+  const exercised = untold.tested(
+    result.exercised,
+    { values: supposes, promises: traces.some(({ supposed }) => supposed?.promises === true) },
+    new Set(result.findings.map(({ rule }) => rule)),
+  );
   const tested = isTested(exercised);
-  return { ...result, exercised, tested, notTested: notTestedOf(exercised), untold: { lines: untold.lines, supposes }, verdict: result.verdict === 'conforms' && !tested ? 'inconclusive' : result.verdict };
+  return {
+    ...result,
+    exercised,
+    tested,
+    notTested: notTestedOf(exercised),
+    untold: { lines: untold.lines, supposes },
+    verdict: result.verdict === 'conforms' && !tested ? 'inconclusive' : result.verdict,
+  };
 }

@@ -18,9 +18,21 @@ export function comingLater(compiled: Compiled, finding: Finding): readonly numb
   const kinds = MISSED[finding.rule];
   const at = events.findIndex(({ line }) => line === finding.line);
   if (kinds === undefined || at < 0 || events.length > MAX_EVENTS) return [];
-  const isMissed = ({ event }: TracedEvent): boolean => kinds.includes(event.kind) && (finding.rule !== 'promise-reports-highest-vote' || event.at === finding.at);
-  const later = events.slice(at + 1).filter(isMissed).slice(0, MAX_LATER);
+  const isMissed = ({ event }: TracedEvent): boolean =>
+    kinds.includes(event.kind) &&
+    (finding.rule !== 'promise-reports-highest-vote' || event.at === finding.at);
+  const later = events
+    .slice(at + 1)
+    .filter(isMissed)
+    .slice(0, MAX_LATER);
   const before = events.slice(0, at);
-  const enough = (some: readonly TracedEvent[]): readonly TracedEvent[] | null => (findingsIn(compiled, [...before, ...some, events[at]!]).some(({ line, rule }) => line === finding.line && rule === finding.rule) ? null : some);
-  return later.length === 0 || enough(later) === null ? [] : minimal(later, enough, BUDGET).map(({ line }) => line);
+  const enough = (some: readonly TracedEvent[]): readonly TracedEvent[] | null =>
+    findingsIn(compiled, [...before, ...some, events[at]!]).some(
+      ({ line, rule }) => line === finding.line && rule === finding.rule,
+    )
+      ? null
+      : some;
+  return later.length === 0 || enough(later) === null
+    ? []
+    : minimal(later, enough, BUDGET).map(({ line }) => line);
 }

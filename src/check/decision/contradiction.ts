@@ -27,8 +27,12 @@ export function coreOf(compiled: Compiled, finding: Finding): readonly number[] 
   const at = events.findIndex(({ line }) => line === finding.line);
   if (at < 0) return [];
   const last = events[at]!;
-  const isSame = ({ line, rule, blocked }: Finding): boolean => line === finding.line && rule === finding.rule && conjunctsOf(blocked) === conjunctsOf(finding.blocked);
-  const enough = (rest: readonly TracedEvent[]): readonly TracedEvent[] | null => (findingsIn(compiled, [...rest, last]).some(isSame) ? rest : null);
+  const isSame = ({ line, rule, blocked }: Finding): boolean =>
+    line === finding.line &&
+    rule === finding.rule &&
+    conjunctsOf(blocked) === conjunctsOf(finding.blocked);
+  const enough = (rest: readonly TracedEvent[]): readonly TracedEvent[] | null =>
+    findingsIn(compiled, [...rest, last]).some(isSame) ? rest : null;
   const before = events.slice(0, at);
   const named = before.filter(({ line }) => finding.because.includes(line));
   const start = enough(named) ?? (before.length <= BUDGET ? enough(before) : null);
@@ -41,6 +45,8 @@ export function coreOf(compiled: Compiled, finding: Finding): readonly number[] 
  * Lines that are too little, and show why: the promises of a ballot that are no quorum, or say nothing of the slot. Without them the rule is
  * broken all the same, and only because they are gone.
  */
-export const evidenceOf = ({ rule, because }: Finding): readonly number[] => (rule === 'accept-has-quorum' ? because : []);
+export const evidenceOf = ({ rule, because }: Finding): readonly number[] =>
+  rule === 'accept-has-quorum' ? because : [];
 
-const conjunctsOf = (blocked: Finding['blocked']): string => blocked.map(({ conjunct }) => conjunct).join();
+const conjunctsOf = (blocked: Finding['blocked']): string =>
+  blocked.map(({ conjunct }) => conjunct).join();

@@ -36,15 +36,23 @@ const acceptor: AcceptorMachine<AcceptorState> = acceptorMachine({
     ...mayVote,
     'one-vote-per-ballot': {
       formula: 'a voted for no other value in b',
-      holds: ({ state: { vote }, ballot, value }) => vote?.ballot !== ballot || sameVote(vote, { ballot, value }),
-      numbers: ({ state: { vote }, ballot, value }, names) => `in ballot ${names.ballot(ballot)}: ${vote === null ? 'nothing' : names.value(vote.value)} = ${names.value(value)}`,
+      holds: ({ state: { vote }, ballot, value }) =>
+        vote?.ballot !== ballot || sameVote(vote, { ballot, value }),
+      numbers: ({ state: { vote }, ballot, value }, names) =>
+        `in ballot ${names.ballot(ballot)}: ${vote === null ? 'nothing' : names.value(vote.value)} = ${names.value(value)}`,
     },
   },
 });
 
 /** The value is reported as the highest vote of some quorum: the leader has no choice. */
 const mustAdopt = (context: ProposalContext): boolean =>
-  [...waysToAdopt(context)].some(({ highest, quiet, reporters }) => highest !== NO_BALLOT && context.quorums.phase1.some((quorum) => (quorum & quiet) === quorum && (quorum & reporters) !== 0));
+  [...waysToAdopt(context)].some(
+    ({ highest, quiet, reporters }) =>
+      highest !== NO_BALLOT &&
+      context.quorums.phase1.some(
+        (quorum) => (quorum & quiet) === quorum && (quorum & reporters) !== 0,
+      ),
+  );
 
 function leaderOf({ begunAgain = [], madeUp = [], quorums, bounds }: Circumstances): Leader {
   const leader = quorums.fast === undefined ? referenceLeader : fastLeader(bounds.values);
@@ -55,9 +63,19 @@ function leaderOf({ begunAgain = [], madeUp = [], quorums, bounds }: Circumstanc
     mayAccept: {
       ...others,
       // By another name: the explorer relies on leaders that have the rule of this one.
-      ...(begunAgain.length === 0 ? { 'one-value-per-ballot': oneValue! } : { 'one-value-each-time': { ...oneValue!, holds: (context) => oneValue!.holds(context) || (begunAgain.includes(context.ballot) && context.proposed.length === 1) } }),
+      ...(begunAgain.length === 0
+        ? { 'one-value-per-ballot': oneValue! }
+        : {
+            'one-value-each-time': {
+              ...oneValue!,
+              holds: (context) =>
+                oneValue!.holds(context) ||
+                (begunAgain.includes(context.ballot) && context.proposed.length === 1),
+            },
+          }),
       'put-forward': {
-        formula: 'somebody put v forward, or it is the value of the highest vote that a quorum reports',
+        formula:
+          'somebody put v forward, or it is the value of the highest vote that a quorum reports',
         holds: (context) => !madeUp.includes(context.value) || mustAdopt(context),
         numbers: ({ value }, names) => `nobody put ${names.value(value)} forward`,
       },
@@ -68,11 +86,22 @@ function leaderOf({ begunAgain = [], madeUp = [], quorums, bounds }: Circumstanc
 export function correctFrom(circumstances: Circumstances): Synod {
   const { quorums, decided, bounds } = circumstances;
   // The last value stands for "any".
-  return synod(bounds.acceptors, bounds.ballots, bounds.values + (quorums.fast === undefined ? 0 : 1), {
-    quorums,
-    leader: leaderOf(circumstances),
-    machines: Array.from({ length: bounds.acceptors }, () => (quorums.fast === undefined ? acceptor : fastAcceptor(bounds.values)) as AcceptorMachine),
-    ...(quorums.fast !== undefined && { profile: 'fast' }),
-    ...(decided.length > 0 && { learner: (said) => distinct([...chosenValues(said), ...decided]) }),
-  });
+  return synod(
+    bounds.acceptors,
+    bounds.ballots,
+    bounds.values + (quorums.fast === undefined ? 0 : 1),
+    {
+      quorums,
+      leader: leaderOf(circumstances),
+      machines: Array.from(
+        { length: bounds.acceptors },
+        () =>
+          (quorums.fast === undefined ? acceptor : fastAcceptor(bounds.values)) as AcceptorMachine,
+      ),
+      ...(quorums.fast !== undefined && { profile: 'fast' }),
+      ...(decided.length > 0 && {
+        learner: (said) => distinct([...chosenValues(said), ...decided]),
+      }),
+    },
+  );
 }

@@ -26,7 +26,10 @@ class Consequences {
   told: { readonly finding: Finding; readonly consequence: Consequence } | undefined;
   private followed = 0;
 
-  constructor(private readonly bench: Bench<Compiled>, private readonly explorations: Explorations) {}
+  constructor(
+    private readonly bench: Bench<Compiled>,
+    private readonly explorations: Explorations,
+  ) {}
 
   /** Looks at serious findings that are new: one search for those of the same line, from the state after it. */
   follow(): void {
@@ -35,9 +38,19 @@ class Consequences {
     this.followed = findings.length;
     if (fresh.length === 0 || this.told?.consequence.kind === 'disagreement') return;
     if (fresh.some(({ severity }) => severity === 'consensus') && this.told !== undefined) return;
-    const tooMany: Consequence = { kind: 'unknown', reason: this.told === undefined ? 'it was not explored, as other wrong lines go first' : `only the first ${MAX_CONSEQUENCES} wrong lines are explored` };
-    const consequence = this.explorations.left-- > 0 ? consequenceOf(compiled, { ...momentOf(this.bench), limits: this.explorations }) : tooMany;
-    if (this.told === undefined || GRAVITY[consequence.kind] > GRAVITY[this.told.consequence.kind]) this.told = { finding: fresh[0]!, consequence };
+    const tooMany: Consequence = {
+      kind: 'unknown',
+      reason:
+        this.told === undefined
+          ? 'it was not explored, as other wrong lines go first'
+          : `only the first ${MAX_CONSEQUENCES} wrong lines are explored`,
+    };
+    const consequence =
+      this.explorations.left-- > 0
+        ? consequenceOf(compiled, { ...momentOf(this.bench), limits: this.explorations })
+        : tooMany;
+    if (this.told === undefined || GRAVITY[consequence.kind] > GRAVITY[this.told.consequence.kind])
+      this.told = { finding: fresh[0]!, consequence };
   }
 }
 
@@ -45,11 +58,19 @@ class Consequences {
 function momentOf(bench: Bench<Compiled>): Parameters<typeof consequenceOf>[1] {
   const { state } = bench;
   const settled = [...state.chosen, ...state.decided];
-  return { cluster: state.cluster, decided: settled, begunAgain: state.begunAgain, madeUp: madeUpValues(bench).filter((value) => !settled.includes(value)) };
+  return {
+    cluster: state.cluster,
+    decided: settled,
+    begunAgain: state.begunAgain,
+    madeUp: madeUpValues(bench).filter((value) => !settled.includes(value)),
+  };
 }
 
 /** Checks the lines of one decision, in their order. A broken rule is a finding, never an exception. */
-export function checkDecision(trace: Trace, { maxErrors = MAX_ERRORS, explorations = newExplorations() }: CheckOptions): CheckResult {
+export function checkDecision(
+  trace: Trace,
+  { maxErrors = MAX_ERRORS, explorations = newExplorations() }: CheckOptions,
+): CheckResult {
   const compiled = compile(trace);
   const bench = benchFor(compiled);
   const consequences = new Consequences(bench, explorations);
@@ -69,18 +90,34 @@ function checkHeader({ compiled, exercised, findings }: Bench<Compiled>): void {
   const blocked = blockedBy(quorumsIntersect, compiled.quorums, compiled.names);
   if (blocked.length === 0) return;
   findings.push({
-    line: compiled.trace.headerLine, rule: 'quorums-intersect', severity: 'safety', at: undefined, blocked, because: [],
-    expected: 'quorums of phase 1 and phase 2 that have an acceptor in common', got: compiled.quorums.name,
+    line: compiled.trace.headerLine,
+    rule: 'quorums-intersect',
+    severity: 'safety',
+    at: undefined,
+    blocked,
+    because: [],
+    expected: 'quorums of phase 1 and phase 2 that have an acceptor in common',
+    got: compiled.quorums.name,
   });
 }
 
-function result({ compiled, state, findings, exercised }: Bench<Compiled>, told: Consequences['told'], maxErrors: number): CheckResult {
+function result(
+  { compiled, state, findings, exercised }: Bench<Compiled>,
+  told: Consequences['told'],
+  maxErrors: number,
+): CheckResult {
   const consensus = findings.find(({ severity }) => severity === 'consensus');
-  const first = findings.find(isSerious) ?? findings.find(({ severity }) => severity === 'deviation');
+  const first =
+    findings.find(isSerious) ?? findings.find(({ severity }) => severity === 'deviation');
   const cored = independent(compiled, findings, maxErrors);
-  const isTold = (finding: Finding): boolean => finding === first || finding === consensus || finding === told?.finding;
-  const isBefore = (finding: Finding): boolean => !isSerious(finding) && (first === undefined || finding.line <= first.line || first.severity === 'deviation');
-  for (const finding of findings) if (!cored.has(finding) && (isTold(finding) || isBefore(finding))) cored.set(finding, isTold(finding) ? withCore(compiled, finding) : finding);
+  const isTold = (finding: Finding): boolean =>
+    finding === first || finding === consensus || finding === told?.finding;
+  const isBefore = (finding: Finding): boolean =>
+    !isSerious(finding) &&
+    (first === undefined || finding.line <= first.line || first.severity === 'deviation');
+  for (const finding of findings)
+    if (!cored.has(finding) && (isTold(finding) || isBefore(finding)))
+      cored.set(finding, isTold(finding) ? withCore(compiled, finding) : finding);
   const tested = isTested(exercised);
   const notTested = notTestedOf(exercised);
   const kinds = new Set(compiled.trace.events.map(({ event }) => event.kind));
@@ -110,7 +147,11 @@ function withCore(compiled: Compiled, finding: Finding): Finding {
 const MAX_CORES = 50;
 
 /** The serious findings that need no line that is wrong itself: what follows from an error is not told. Each with its core. */
-function independent(compiled: Compiled, findings: readonly Finding[], most: number): Map<Finding, Finding> {
+function independent(
+  compiled: Compiled,
+  findings: readonly Finding[],
+  most: number,
+): Map<Finding, Finding> {
   const told = new Map<Finding, Finding>();
   const wrong = new Set<number>();
   for (const finding of findings.filter(isSerious).slice(0, MAX_CORES)) {
@@ -122,7 +163,12 @@ function independent(compiled: Compiled, findings: readonly Finding[], most: num
   return told;
 }
 
-function verdictOf(first: Finding | undefined, consensus: Finding | undefined, consequence: Consequence | undefined, saysTooLittle: boolean): Verdict {
+function verdictOf(
+  first: Finding | undefined,
+  consensus: Finding | undefined,
+  consequence: Consequence | undefined,
+  saysTooLittle: boolean,
+): Verdict {
   if (consensus !== undefined || consequence?.kind === 'disagreement') return 'unsafe';
   if (consequence?.kind === 'unknown') return 'inconclusive';
   if (first !== undefined) return 'deviates';

@@ -16,15 +16,38 @@ interface Judgeable {
 }
 
 /** Of a log with fast ballots. `events`: all, in any order. Null if all can be judged. */
-export function onlyDecisions(header: TraceHeader, events: readonly TraceEvent[]): Judgeable | null {
-  const lost = events.reduce((sum, event) => sum + (event.kind === 'lost' ? Number(event.count ?? 1) : 0), 0);
-  const missing: readonly string[] = events.some(({ kind }) => kind === 'lost') ? NEEDED : NEEDED.filter((kind) => !header.complete.includes(kind));
+export function onlyDecisions(
+  header: TraceHeader,
+  events: readonly TraceEvent[],
+): Judgeable | null {
+  const lost = events.reduce(
+    (sum, event) => sum + (event.kind === 'lost' ? Number(event.count ?? 1) : 0),
+    0,
+  );
+  const missing: readonly string[] = events.some(({ kind }) => kind === 'lost')
+    ? NEEDED
+    : NEEDED.filter((kind) => !header.complete.includes(kind));
   if (missing.length === 0) return null;
-  const lacking = (notTested: readonly string[]): CheckResult['lacking'] => lackingIn({ complete: header.complete.filter((kind) => !missing.includes(kind)) }, new Set(events.map(({ kind }) => kind)), notTested);
+  const lacking = (notTested: readonly string[]): CheckResult['lacking'] =>
+    lackingIn(
+      { complete: header.complete.filter((kind) => !missing.includes(kind)) },
+      new Set(events.map(({ kind }) => kind)),
+      notTested,
+    );
   return {
     header: { ...header, complete: [] },
-    of: (all) => all.flatMap((each) => (DECISIONS.has(each.event.kind) ? [{ ...each, event: withoutReasons(each.event) }] : [])),
-    claim: (result) => ({ ...result, events: events.length, verdict: result.verdict === 'unsafe' ? 'unsafe' : 'inconclusive', lacking: lacking(result.notTested), lost, unseen: missing }),
+    of: (all) =>
+      all.flatMap((each) =>
+        DECISIONS.has(each.event.kind) ? [{ ...each, event: withoutReasons(each.event) }] : [],
+      ),
+    claim: (result) => ({
+      ...result,
+      events: events.length,
+      verdict: result.verdict === 'unsafe' ? 'unsafe' : 'inconclusive',
+      lacking: lacking(result.notTested),
+      lost,
+      unseen: missing,
+    }),
   };
 }
 
@@ -32,6 +55,10 @@ const DECISIONS: ReadonlySet<string> = new Set(['decided', 'chosen', 'returned']
 
 /** Whose votes were counted, and in which ballot, proves nothing. */
 function withoutReasons(event: TraceEvent): TraceEvent {
-  const { ballot: _, quorum: __, ...decision } = event as TraceEvent & { readonly ballot?: unknown; readonly quorum?: unknown };
+  const {
+    ballot: _,
+    quorum: __,
+    ...decision
+  } = event as TraceEvent & { readonly ballot?: unknown; readonly quorum?: unknown };
   return decision as TraceEvent;
 }

@@ -25,7 +25,12 @@ export interface Linearized {
 }
 
 /** Why an event could not come: each of these either is needed by the one before, or comes before it at the same node. Empty if what the event needs is in no log. */
-export type Wait = readonly { readonly how: 'needed' | 'earlier'; readonly file: string; readonly line: number; readonly kind: string }[];
+export type Wait = readonly {
+  readonly how: 'needed' | 'earlier';
+  readonly file: string;
+  readonly line: number;
+  readonly kind: string;
+}[];
 
 /** For so many lines it is looked for, in all logs, what they wait for. */
 const MAX_TOLD = 50;
@@ -47,18 +52,34 @@ export function linearize(parts: Parts): Linearized {
   const compiled = compile(traceOf(parts, all));
   const isTold = compiled.isComplete('accepted');
   const heads = [...parts.byNode].map(([node, events]): Head => ({
-    node, events, last: parts.lastOf.get(node)!, swallowed: isTold ? swallowedVotes(compiled, events.map(({ event }) => event)) : new Map(), next: 0,
+    node,
+    events,
+    last: parts.lastOf.get(node)!,
+    swallowed: isTold
+      ? swallowedVotes(
+          compiled,
+          events.map(({ event }) => event),
+        )
+      : new Map(),
+    next: 0,
   }));
   const bench = benchFor(compiled);
   const order: PartEvent[] = [];
   const unexplained = new Map<number, Wait>();
-  const rankOf = (event: TraceEvent & Named): number => (event.ballot === undefined ? 0 : compiled.rankOf(event.ballot));
+  const rankOf = (event: TraceEvent & Named): number =>
+    event.ballot === undefined ? 0 : compiled.rankOf(event.ballot);
   while (order.length < all.length) {
-    const open = heads.filter(({ events, next }) => next < events.length).sort((one, other) => rankOf(one.events[one.next]!.event) - rankOf(other.events[other.next]!.event));
+    const open = heads
+      .filter(({ events, next }) => next < events.length)
+      .sort(
+        (one, other) =>
+          rankOf(one.events[one.next]!.event) - rankOf(other.events[other.next]!.event),
+      );
     const ready = open.find((head) => isNext(bench, heads, head, everyRule));
     const looks = unexplained.size < MAX_TOLD;
     const chosen = ready ?? leastHarm(bench, heads, open, looks);
-    if (ready === undefined && looks) unexplained.set(order.length + 1, waitOf(bench, heads, chosen));
+    if (ready === undefined && looks)
+      unexplained.set(order.length + 1, waitOf(bench, heads, chosen));
     const event = chosen.events[chosen.next++]!;
     order.push(event);
     judge(bench, event.event, order.length);
@@ -68,11 +89,20 @@ export function linearize(parts: Parts): Linearized {
 
 /** The events in this order as one trace. A kind of which lines were lost somewhere is complete nowhere: it is not known when. */
 function traceOf({ header, first, warnings }: Parts, events: readonly PartEvent[]): Trace {
-  const lost = new Set(events.filter(({ event }) => event.kind === 'lost').flatMap(({ event }) => kindsOf(header, event.at)));
+  const lost = new Set(
+    events
+      .filter(({ event }) => event.kind === 'lost')
+      .flatMap(({ event }) => kindsOf(header, event.at)),
+  );
   const places = [first, ...events.map(({ file, line }) => ({ file, line }))];
   return {
     file: first.file,
-    header: { ...header, order: 'total', linearized: true, complete: header.complete.filter((kind) => !lost.has(kind)) },
+    header: {
+      ...header,
+      order: 'total',
+      linearized: true,
+      complete: header.complete.filter((kind) => !lost.has(kind)),
+    },
     headerLine: 0,
     events: events.map(({ event }, at): TracedEvent => ({ event, line: at + 1 })),
     warnings,
@@ -81,14 +111,32 @@ function traceOf({ header, first, warnings }: Parts, events: readonly PartEvent[
 }
 
 /** The next event of this node may come now. */
-function isNext(bench: Bench, heads: readonly Head[], { events, next, swallowed }: Head, matters: Matters): boolean {
+function isNext(
+  bench: Bench,
+  heads: readonly Head[],
+  { events, next, swallowed }: Head,
+  matters: Matters,
+): boolean {
   const { event } = events[next]!;
-  return isCaused(event, heads) && isReady(bench, event, matters) && areReady(bench, event.at, swallowed.get(event) ?? [], matters);
+  return (
+    isCaused(event, heads) &&
+    isReady(bench, event, matters) &&
+    areReady(bench, event.at, swallowed.get(event) ?? [], matters)
+  );
 }
 
 /** Which of these comes although it is not ready: what costs nothing; then what waits for something that is in no log; then the first. */
-function leastHarm(bench: Bench, heads: readonly Head[], open: readonly Head[], looks: boolean): Head {
-  return open.find((head) => isNext(bench, heads, head, rulesOfSafety)) ?? (looks ? open.find((head) => waitOf(bench, heads, head).length === 0) : undefined) ?? open[0]!;
+function leastHarm(
+  bench: Bench,
+  heads: readonly Head[],
+  open: readonly Head[],
+  looks: boolean,
+): Head {
+  return (
+    open.find((head) => isNext(bench, heads, head, rulesOfSafety)) ??
+    (looks ? open.find((head) => waitOf(bench, heads, head).length === 0) : undefined) ??
+    open[0]!
+  );
 }
 
 /** What events of many kinds name. */
@@ -100,14 +148,22 @@ interface Named {
 /** What the head waits for, and what that waits for, as far as the logs have it, until it comes round. */
 function waitOf(bench: Bench, heads: readonly Head[], from: Head): Wait {
   const wait: Wait[number][] = [];
-  const add = (how: 'needed' | 'earlier', { file, line, event: { kind } }: PartEvent): number => wait.push({ how, file, line, kind });
+  const add = (how: 'needed' | 'earlier', { file, line, event: { kind } }: PartEvent): number =>
+    wait.push({ how, file, line, kind });
   const seen = new Set<Head>();
-  for (let head = from; !seen.has(head); ) {
+  for (let head = from; !seen.has(head);) {
     seen.add(head);
     const waiting: TraceEvent = head.events[head.next]!.event;
-    const owner: Head | undefined = heads.find((other) => other.events.slice(other.next + (other === head ? 1 : 0)).some((later) => isNeeded(bench, waiting, later.event)));
+    const owner: Head | undefined = heads.find((other) =>
+      other.events
+        .slice(other.next + (other === head ? 1 : 0))
+        .some((later) => isNeeded(bench, waiting, later.event)),
+    );
     if (owner === undefined) break;
-    const needed = owner.events.findIndex((later, at) => at >= owner.next && later.event !== waiting && isNeeded(bench, waiting, later.event));
+    const needed = owner.events.findIndex(
+      (later, at) =>
+        at >= owner.next && later.event !== waiting && isNeeded(bench, waiting, later.event),
+    );
     add('needed', owner.events[needed]!);
     if (needed !== owner.next) add('earlier', owner.events[owner.next]!);
     head = owner;
@@ -116,11 +172,26 @@ function waitOf(bench: Bench, heads: readonly Head[], from: Head): Wait {
 }
 
 /** The later event is of the kind that the event waits for. */
-function isNeeded({ compiled }: Bench, event: TraceEvent & Named, later: TraceEvent & Named): boolean {
-  const sameBallot = event.ballot !== undefined && later.ballot !== undefined && compiled.rankOf(event.ballot) === compiled.rankOf(later.ballot);
-  const sameValue = event.value !== undefined && later.value !== undefined && compiled.valueOf(event.value) === compiled.valueOf(later.value);
+function isNeeded(
+  { compiled }: Bench,
+  event: TraceEvent & Named,
+  later: TraceEvent & Named,
+): boolean {
+  const sameBallot =
+    event.ballot !== undefined &&
+    later.ballot !== undefined &&
+    compiled.rankOf(event.ballot) === compiled.rankOf(later.ballot);
+  const sameValue =
+    event.value !== undefined &&
+    later.value !== undefined &&
+    compiled.valueOf(event.value) === compiled.valueOf(later.value);
   const proposes = (votes: readonly ReportedVote[]): boolean =>
-    later.kind === 'accept' && votes.some(({ ballot, value }) => compiled.rankOf(ballot) === compiled.rankOf(later.ballot) && compiled.valueOf(value) === compiled.valueOf(later.value));
+    later.kind === 'accept' &&
+    votes.some(
+      ({ ballot, value }) =>
+        compiled.rankOf(ballot) === compiled.rankOf(later.ballot) &&
+        compiled.valueOf(value) === compiled.valueOf(later.value),
+    );
   if (event.cause?.at === later.at && String(event.cause.i) === String(later.i)) return true;
   switch (event.kind) {
     case 'promise':
@@ -137,7 +208,10 @@ function isNeeded({ compiled }: Bench, event: TraceEvent & Named, later: TraceEv
     case 'chosen':
     case 'decided':
     case 'returned':
-      return (later.kind === 'accepted' || later.kind === 'accept' || later.kind === 'propose') && sameValue;
+      return (
+        (later.kind === 'accepted' || later.kind === 'accept' || later.kind === 'propose') &&
+        sameValue
+      );
     default:
       return false;
   }
@@ -149,5 +223,7 @@ function isCaused({ cause }: TraceEvent, heads: readonly Head[]): boolean {
   const head = heads.find(({ node }) => node === cause.at);
   if (head === undefined) return false;
   const next = head.events[head.next];
-  return next === undefined ? BigInt(cause.i) <= BigInt(head.last) : BigInt(cause.i) < BigInt(next.event.i!);
+  return next === undefined
+    ? BigInt(cause.i) <= BigInt(head.last)
+    : BigInt(cause.i) < BigInt(next.event.i!);
 }

@@ -15,13 +15,27 @@ export function judgeMadeUp(bench: Bench<Compiled>): void {
   const { state, compiled, findings } = bench;
   if (!isComplete(bench, 'propose') || findings.some(isSerious)) return;
   const made = madeUpValues(bench).filter((value) => !state.settled.includes(value));
-  const places = state.accepts.flatMap(({ ballot, value }) => (made.includes(value) ? [{ value, line: state.lineOf('accept', ballot, value) ?? Infinity }] : []));
+  const places = state.accepts.flatMap(({ ballot, value }) =>
+    made.includes(value)
+      ? [{ value, line: state.lineOf('accept', ballot, value) ?? Infinity }]
+      : [],
+  );
   const [first] = places.sort((one, other) => one.line - other.line);
   const event = compiled.trace.events.find(({ line }) => line === first?.line)?.event;
   if (first === undefined || event === undefined) return;
   exercise(bench, 'validity');
   findings.push({
-    line: first.line, rule: 'validity', severity: 'safety', at: event.at, because: [], blocked: blockedBy(validity, { value: first.value, proposed: putForward(bench, first.value) }, compiled.names),
-    expected: 'a value that somebody put forward', got: `${event.kind}: ${compiled.names.value(first.value)}, which may yet be chosen`,
+    line: first.line,
+    rule: 'validity',
+    severity: 'safety',
+    at: event.at,
+    because: [],
+    blocked: blockedBy(
+      validity,
+      { value: first.value, proposed: putForward(bench, first.value) },
+      compiled.names,
+    ),
+    expected: 'a value that somebody put forward',
+    got: `${event.kind}: ${compiled.names.value(first.value)}, which may yet be chosen`,
   });
 }

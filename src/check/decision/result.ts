@@ -19,7 +19,8 @@ export interface CheckResult {
   /** The finding that decides the verdict, if there is one. */
   readonly first: Finding | undefined;
   /** What the serious findings can cost, the worst of them; undefined if there is none. */
-  readonly consequence: { readonly finding: Finding; readonly consequence: Consequence } | undefined;
+  readonly consequence:
+    { readonly finding: Finding; readonly consequence: Consequence } | undefined;
   /** False if no rule that matters was exercised: then nothing is claimed. */
   readonly tested: boolean;
   /** How often each rule was exercised, rules never exercised included. */
@@ -69,7 +70,12 @@ export interface CheckResult {
 /** What a wrong line can cost in logs that are adopted as a whole. `none`: whatever follows, chosen logs agree. */
 export type WholeCost =
   | { readonly kind: 'none' }
-  | { readonly kind: 'disagreement'; readonly run: ProtocolRun<WholeState, WholeAction>; readonly rules: WholeRules; readonly names: Names }
+  | {
+      readonly kind: 'disagreement';
+      readonly run: ProtocolRun<WholeState, WholeAction>;
+      readonly rules: WholeRules;
+      readonly names: Names;
+    }
   | { readonly kind: 'unknown'; readonly reason: string };
 
 /** Clocks that put lines into an order which cannot be. */
@@ -133,6 +139,10 @@ export const MAX_CONSEQUENCES = 5;
 export const newExplorations = (): Explorations => ({ left: MAX_CONSEQUENCES });
 
 /** A rule that matters was put to the test. */
-export const isTested = (exercised: CheckResult['exercised']): boolean => RULES.some(({ id, severity }) => isOfSafety(severity) && id !== 'quorums-intersect' && exercised[id]! > 0);
+export const isTested = (exercised: CheckResult['exercised']): boolean =>
+  RULES.some(
+    ({ id, severity }) => isOfSafety(severity) && id !== 'quorums-intersect' && exercised[id]! > 0,
+  );
 
-export const notTestedOf = (exercised: CheckResult['exercised']): string[] => RULES.map(({ id }) => id).filter((id) => exercised[id] === 0);
+export const notTestedOf = (exercised: CheckResult['exercised']): string[] =>
+  RULES.map(({ id }) => id).filter((id) => exercised[id] === 0);

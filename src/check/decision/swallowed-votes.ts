@@ -6,17 +6,26 @@ import type { Terms } from '../judge/terms.js';
 import { votesIn } from '../judge/terms.js';
 
 /** By the last stop before such a vote comes to light: what was proposed by then at the latest. The events are in the order of the node. */
-export function swallowedVotes(terms: Terms, events: readonly TraceEvent[]): Map<TraceEvent, Vote[]> {
+export function swallowedVotes(
+  terms: Terms,
+  events: readonly TraceEvent[],
+): Map<TraceEvent, Vote[]> {
   const swallowed = new Map<TraceEvent, Vote[]>();
   const announced: Vote[] = [];
   let stop: TraceEvent | undefined;
   /** The highest ballot promised since the stop. */
   let promised = 0;
   for (const event of events) {
-    const isLate = (vote: Vote): boolean => !announced.some((known) => sameVote(known, vote)) && (event.kind !== 'accepted' || vote.ballot < promised);
+    const isLate = (vote: Vote): boolean =>
+      !announced.some((known) => sameVote(known, vote)) &&
+      (event.kind !== 'accepted' || vote.ballot < promised);
     // A restart may itself be the stop, its crash not being logged.
-    const late = stop === undefined || (event.kind === 'restart' && stop.kind === 'restart') ? [] : shownIn(terms, event).filter(isLate);
-    if (stop !== undefined && late.length > 0) swallowed.set(stop, [...(swallowed.get(stop) ?? []), ...late]);
+    const late =
+      stop === undefined || (event.kind === 'restart' && stop.kind === 'restart')
+        ? []
+        : shownIn(terms, event).filter(isLate);
+    if (stop !== undefined && late.length > 0)
+      swallowed.set(stop, [...(swallowed.get(stop) ?? []), ...late]);
     announced.push(...shownIn(terms, event));
     if (event.kind === 'crash' || event.kind === 'restart') [stop, promised] = [event, 0];
     if (event.kind === 'promise') promised = Math.max(promised, terms.rankOf(event.ballot));

@@ -6,7 +6,8 @@ import type { PromiseEvent } from '../../trace/wire/wire.js';
 import type { CheckState } from '../judge/state.js';
 
 /** True if the acceptor may leave the slot out, as far as is known. */
-export const mayLeaveOut = ({ acceptors, chosen }: CheckState, acceptor: number): boolean => allows(trimmedIsChosen, { voted: highestVote(acceptors[acceptor]!.history) !== null, chosen });
+export const mayLeaveOut = ({ acceptors, chosen }: CheckState, acceptor: number): boolean =>
+  allows(trimmedIsChosen, { voted: highestVote(acceptors[acceptor]!.history) !== null, chosen });
 
 interface Waiting {
   readonly event: PromiseEvent;
@@ -20,14 +21,19 @@ export class Floors {
   private readonly byNode = new Map<string, Waiting>();
 
   /** `slotsUpTo`: those of which something is known. */
-  constructor(private readonly slotsUpTo: (slot: number) => Iterator<number>, private readonly acceptors: readonly string[], private readonly stateOf: (slot: number) => CheckState | undefined) {}
+  constructor(
+    private readonly slotsUpTo: (slot: number) => Iterator<number>,
+    private readonly acceptors: readonly string[],
+    private readonly stateOf: (slot: number) => CheckState | undefined,
+  ) {}
 
   /** True if what the promise leaves out may be left out by now. */
   isReady(event: PromiseEvent): boolean {
     const { at, floor = 0, from = 0 } = event;
     if (Number(floor) === 0) return true;
     const known = this.byNode.get(at);
-    const waiting = known?.event === event ? known : this.begin(event, this.slotsUpTo(Number(floor) - 1));
+    const waiting =
+      known?.event === event ? known : this.begin(event, this.slotsUpTo(Number(floor) - 1));
     const acceptor = this.acceptors.indexOf(at);
     for (; waiting.slot !== undefined; waiting.slot = next(waiting.slots)) {
       const state = waiting.slot < Number(from) ? undefined : this.stateOf(waiting.slot);

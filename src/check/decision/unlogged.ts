@@ -34,18 +34,38 @@ const ASKS: readonly (readonly [rule: string, by: readonly Kind[], needs: readon
 ];
 
 /** Rules that the log would have put to the test, but for these kinds, of which events may be missing. */
-export const lackingIn = ({ complete }: Pick<TraceHeader, 'complete'>, seen: ReadonlySet<string>, notTested: readonly string[]): CheckResult['lacking'] =>
+export const lackingIn = (
+  { complete }: Pick<TraceHeader, 'complete'>,
+  seen: ReadonlySet<string>,
+  notTested: readonly string[],
+): CheckResult['lacking'] =>
   ASKS.flatMap(([rule, by, needs]) => {
     const kinds = needs.filter((kind) => !complete.includes(kind));
-    return (kinds.length > 0 || needs.length === 0) && notTested.includes(rule) && by.some((kind) => seen.has(kind)) ? [{ rule, kinds }] : [];
+    return (kinds.length > 0 || needs.length === 0) &&
+      notTested.includes(rule) &&
+      by.some((kind) => seen.has(kind))
+      ? [{ rule, kinds }]
+      : [];
   });
 
 /** Of what the header calls complete, the kinds without which runs that decide something are hardly possible, and that never came. */
-export const unloggedOf = ({ complete }: Pick<TraceHeader, 'complete'>, seen: ReadonlySet<string>): Kind[] =>
-  [...new Set(Object.values(MISSED).flat())].filter((kind) => complete.includes(kind) && !seen.has(kind));
+export const unloggedOf = (
+  { complete }: Pick<TraceHeader, 'complete'>,
+  seen: ReadonlySet<string>,
+): Kind[] =>
+  [...new Set(Object.values(MISSED).flat())].filter(
+    (kind) => complete.includes(kind) && !seen.has(kind),
+  );
 
 /** The kinds whose lines may be all that is wrong with a log that has none of them; null if nothing is, or something in any case. */
-export function missedBy(findings: readonly Pick<Finding, 'rule' | 'severity'>[], unlogged: readonly string[]): Kind[] | null {
-  const missed = findings.filter(({ severity }) => severity !== 'warning').map(({ rule }) => (MISSED[rule] ?? []).filter((kind) => unlogged.includes(kind)));
-  return missed.length === 0 || missed.some((kinds) => kinds.length === 0) ? null : [...new Set(missed.flat())];
+export function missedBy(
+  findings: readonly Pick<Finding, 'rule' | 'severity'>[],
+  unlogged: readonly string[],
+): Kind[] | null {
+  const missed = findings
+    .filter(({ severity }) => severity !== 'warning')
+    .map(({ rule }) => (MISSED[rule] ?? []).filter((kind) => unlogged.includes(kind)));
+  return missed.length === 0 || missed.some((kinds) => kinds.length === 0)
+    ? null
+    : [...new Set(missed.flat())];
 }

@@ -13,17 +13,39 @@ export const lacksValue = (vote: { readonly value?: unknown }): boolean => vote.
 
 /** What the event says of ballots and their values; the value may be missing. */
 export function votesOf(event: TraceEvent): ReportedVote[] {
-  const { ballot, value, upto, votes = [] } = event as { readonly ballot?: BallotToken; readonly value?: unknown; readonly upto?: unknown; readonly votes?: readonly ReportedVote[] };
-  return OF_BALLOT.has(event.kind) && ballot !== undefined && upto === undefined ? [{ ballot, value }, ...votes] : [...votes];
+  const {
+    ballot,
+    value,
+    upto,
+    votes = [],
+  } = event as {
+    readonly ballot?: BallotToken;
+    readonly value?: unknown;
+    readonly upto?: unknown;
+    readonly votes?: readonly ReportedVote[];
+  };
+  return OF_BALLOT.has(event.kind) && ballot !== undefined && upto === undefined
+    ? [{ ballot, value }, ...votes]
+    : [...votes];
 }
 
 /** The event with a value wherever it has none for a ballot. */
-export function withValues(event: TraceEvent, valueOf: (ballot: BallotToken) => unknown): TraceEvent {
-  const valued = (vote: ReportedVote): ReportedVote => (lacksValue(vote) ? { ...vote, value: valueOf(vote.ballot) } : vote);
+export function withValues(
+  event: TraceEvent,
+  valueOf: (ballot: BallotToken) => unknown,
+): TraceEvent {
+  const valued = (vote: ReportedVote): ReportedVote =>
+    lacksValue(vote) ? { ...vote, value: valueOf(vote.ballot) } : vote;
   const { votes } = event as { readonly votes?: readonly ReportedVote[] };
-  const whole = votes === undefined ? event : ({ ...event, votes: votes.map(valued) } as TraceEvent);
+  const whole =
+    votes === undefined ? event : ({ ...event, votes: votes.map(valued) } as TraceEvent);
   const { ballot, value, upto } = event as Partial<ReportedVote> & { readonly upto?: unknown };
-  return OF_BALLOT.has(event.kind) && ballot !== undefined && value === undefined && upto === undefined ? ({ ...whole, value: valueOf(ballot) } as TraceEvent) : whole;
+  return OF_BALLOT.has(event.kind) &&
+    ballot !== undefined &&
+    value === undefined &&
+    upto === undefined
+    ? ({ ...whole, value: valueOf(ballot) } as TraceEvent)
+    : whole;
 }
 
 /** True if it tells something only in part. */
@@ -52,16 +74,38 @@ const ASKED: Readonly<Partial<Record<TraceEvent['kind'], readonly string[]>>> = 
   accepted: ['vote-has-proposal', 'one-vote-per-ballot', 'validity'],
   chosen: ['decision-has-quorum', 'decision-stable', 'agreement', 'validity'],
   decided: ['decision-has-quorum', 'decision-stable', 'agreement', 'validity'],
-  promise: ['promise-reports-highest-vote', 'promise-covers-slots', 'one-vote-per-ballot', 'vote-has-proposal'],
+  promise: [
+    'promise-reports-highest-vote',
+    'promise-covers-slots',
+    'one-vote-per-ballot',
+    'vote-has-proposal',
+  ],
   restart: ['restart-remembers', 'one-vote-per-ballot', 'vote-has-proposal'],
   state: ['restart-remembers', 'one-vote-per-ballot', 'vote-has-proposal'],
 };
 
 /** Rules that compare the values of ballots. */
-const OF_VALUES = ['agreement', 'validity', 'accept-takes-highest-vote', 'one-value-per-ballot', 'one-vote-per-ballot', 'vote-has-proposal', 'decision-has-quorum', 'decision-stable', 'applied-is-decided'];
+const OF_VALUES = [
+  'agreement',
+  'validity',
+  'accept-takes-highest-vote',
+  'one-value-per-ballot',
+  'one-vote-per-ballot',
+  'vote-has-proposal',
+  'decision-has-quorum',
+  'decision-stable',
+  'applied-is-decided',
+];
 
 /** Rules that go by promises. */
-const OF_PROMISES = ['promise-kept', 'promise-reports-highest-vote', 'promise-covers-slots', 'accept-has-quorum', 'accept-takes-highest-vote', 'restart-remembers'];
+const OF_PROMISES = [
+  'promise-kept',
+  'promise-reports-highest-vote',
+  'promise-covers-slots',
+  'accept-has-quorum',
+  'accept-takes-highest-vote',
+  'restart-remembers',
+];
 
 export class Untold {
   /** Lines that tell something only in part. */
@@ -73,13 +117,25 @@ export class Untold {
     this.lines += 1;
     // A promise for many slots is put to the test in each.
     const times = event.kind === 'promise' && event.slot === undefined ? Infinity : 1;
-    for (const rule of ASKED[event.kind] ?? []) this.asked.set(rule, (this.asked.get(rule) ?? 0) + times);
+    for (const rule of ASKED[event.kind] ?? [])
+      this.asked.set(rule, (this.asked.get(rule) ?? 0) + times);
   }
 
   /** How often each rule was put to the test by what was told, and not by what was supposed. */
-  tested(exercised: Exercised, { values, promises }: Pick<Supposed, 'values' | 'promises'>, broken: ReadonlySet<string>): Exercised {
+  tested(
+    exercised: Exercised,
+    { values, promises }: Pick<Supposed, 'values' | 'promises'>,
+    broken: ReadonlySet<string>,
+  ): Exercised {
     const open = new Set([...(values ? OF_VALUES : []), ...(promises ? OF_PROMISES : [])]);
-    const timesOf = (rule: string, times: number): number => (broken.has(rule) ? times : open.has(rule) ? 0 : Math.max(0, times - (this.asked.get(rule) ?? 0)));
-    return Object.fromEntries(Object.entries(exercised).map(([rule, times]) => [rule, timesOf(rule, times)]));
+    const timesOf = (rule: string, times: number): number =>
+      broken.has(rule)
+        ? times
+        : open.has(rule)
+          ? 0
+          : Math.max(0, times - (this.asked.get(rule) ?? 0));
+    return Object.fromEntries(
+      Object.entries(exercised).map(([rule, times]) => [rule, timesOf(rule, times)]),
+    );
   }
 }

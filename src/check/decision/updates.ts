@@ -30,7 +30,13 @@ interface Told {
 }
 
 /** The highest vote below this ballot. */
-const lastBelow = ({ cast, voted }: Told, ballot: Ballot): Ballot => (voted < ballot ? voted : [...cast.keys()].reduce((highest, each) => (each < ballot ? Math.max(highest, each) : highest), NO_BALLOT));
+const lastBelow = ({ cast, voted }: Told, ballot: Ballot): Ballot =>
+  voted < ballot
+    ? voted
+    : [...cast.keys()].reduce(
+        (highest, each) => (each < ballot ? Math.max(highest, each) : highest),
+        NO_BALLOT,
+      );
 
 export class Updates {
   private readonly acceptors: readonly Told[];
@@ -39,7 +45,11 @@ export class Updates {
   private readonly usedBy = new Map<Ballot, AcceptorSet>();
   private readonly voters = new Map<Ballot, AcceptorSet>();
   private readonly decided = new Set<Ballot>();
-  private readonly knows: { readonly votes: boolean; readonly promises: boolean; readonly order: boolean };
+  private readonly knows: {
+    readonly votes: boolean;
+    readonly promises: boolean;
+    readonly order: boolean;
+  };
   /** New values are made from what is decided; what is not is proposed again first. */
   private readonly finishes: boolean;
   /** Ballots in which something was proposed, ascending; and the place of each. */
@@ -47,12 +57,27 @@ export class Updates {
   private readonly places: ReadonlyMap<Ballot, number>;
 
   /** Events of each node in its own order; of a log with an order between nodes, in that. */
-  constructor(private readonly compiled: Compiled, events: readonly TraceEvent[], private readonly haveSameValue: (one: Ballot, other: Ballot) => boolean) {
-    this.acceptors = compiled.acceptors.map(() => ({ cast: new Map(), reports: new Map(), past: NO_BALLOT, voted: NO_BALLOT, decided: NO_BALLOT }));
+  constructor(
+    private readonly compiled: Compiled,
+    events: readonly TraceEvent[],
+    private readonly haveSameValue: (one: Ballot, other: Ballot) => boolean,
+  ) {
+    this.acceptors = compiled.acceptors.map(() => ({
+      cast: new Map(),
+      reports: new Map(),
+      past: NO_BALLOT,
+      voted: NO_BALLOT,
+      decided: NO_BALLOT,
+    }));
     const { finishes = false, complete } = compiled.header;
-    this.finishes = finishes && complete.includes('decided') && !events.some(({ kind }) => kind === 'lost');
+    this.finishes =
+      finishes && complete.includes('decided') && !events.some(({ kind }) => kind === 'lost');
     const isWhole = !events.some(({ kind }) => kind === 'lost');
-    this.knows = { votes: isWhole && compiled.isComplete('accepted'), promises: isWhole && compiled.isComplete('promise'), order: compiled.header.order === 'total' && compiled.isInOrder };
+    this.knows = {
+      votes: isWhole && compiled.isComplete('accepted'),
+      promises: isWhole && compiled.isComplete('promise'),
+      order: compiled.header.order === 'total' && compiled.isInOrder,
+    };
     for (const [at, event] of events.entries()) this.see(event, at);
     this.proposed = distinct(this.proposedAt.keys());
     this.places = new Map(this.proposed.map((ballot, at) => [ballot, at]));
@@ -65,15 +90,37 @@ export class Updates {
       const ballot = rankOf(event.ballot);
       const told = this.acceptors[acceptor]!;
       // Whoever has proposed does not go by what comes later.
-      if (this.knows.order && this.proposedAt.has(ballot) && !told.reports.has(ballot)) told.reports.set(ballot, Infinity);
-      const supposed = this.finishes ? told.decided : this.knows.votes ? lastBelow(told, ballot) : undefined;
-      if (!told.reports.has(ballot)) told.reports.set(ballot, event.votes === undefined || this.finishes ? supposed : Math.max(NO_BALLOT, ...event.votes.map((vote) => rankOf(vote.ballot))));
+      if (this.knows.order && this.proposedAt.has(ballot) && !told.reports.has(ballot))
+        told.reports.set(ballot, Infinity);
+      const supposed = this.finishes
+        ? told.decided
+        : this.knows.votes
+          ? lastBelow(told, ballot)
+          : undefined;
+      if (!told.reports.has(ballot))
+        told.reports.set(
+          ballot,
+          event.votes === undefined || this.finishes
+            ? supposed
+            : Math.max(NO_BALLOT, ...event.votes.map((vote) => rankOf(vote.ballot))),
+        );
       told.past = Math.max(told.past, ballot);
     }
-    if ((event.kind !== 'accept' && event.kind !== 'accepted' && event.kind !== 'decided' && event.kind !== 'chosen') || event.ballot === undefined) return;
+    if (
+      (event.kind !== 'accept' &&
+        event.kind !== 'accepted' &&
+        event.kind !== 'decided' &&
+        event.kind !== 'chosen') ||
+      event.ballot === undefined
+    )
+      return;
     const ballot = rankOf(event.ballot);
     if (!this.proposedAt.has(ballot)) this.proposedAt.set(ballot, at);
-    if (event.kind === 'accept' && event.quorum !== undefined) this.usedBy.set(ballot, event.quorum.reduce((set, id) => set | (1 << acceptors.indexOf(id)), 0));
+    if (event.kind === 'accept' && event.quorum !== undefined)
+      this.usedBy.set(
+        ballot,
+        event.quorum.reduce((set, id) => set | (1 << acceptors.indexOf(id)), 0),
+      );
     if (event.kind === 'decided' || event.kind === 'chosen') {
       this.decided.add(ballot);
       const told = this.acceptors[acceptor];
@@ -97,9 +144,16 @@ export class Updates {
   containing(update: Ballot, upTo = Infinity, surely = false): ReadonlySet<Ballot> {
     const found = new Set([update]);
     const others = new Set([NO_BALLOT]);
-    for (let at = this.places.get(update)! + 1; at < this.proposed.length && this.proposed[at]! <= upTo; at++) {
+    for (
+      let at = this.places.get(update)! + 1;
+      at < this.proposed.length && this.proposed[at]! <= upTo;
+      at++
+    ) {
       const ballot = this.proposed[at]!;
-      (this.canBeMadeFrom(ballot, found) && !(surely && this.canBeMadeFrom(ballot, others)) ? found : others).add(ballot);
+      (this.canBeMadeFrom(ballot, found) && !(surely && this.canBeMadeFrom(ballot, others))
+        ? found
+        : others
+      ).add(ballot);
     }
     return found;
   }
@@ -107,7 +161,11 @@ export class Updates {
   /** Chosen ballots whose update is in the value of none that was chosen next. */
   get lost(): Ballot[] {
     const { chosen } = this;
-    return chosen.filter((ballot, index) => index + 1 < chosen.length && !this.containing(ballot, chosen[index + 1]).has(chosen[index + 1]!));
+    return chosen.filter(
+      (ballot, index) =>
+        index + 1 < chosen.length &&
+        !this.containing(ballot, chosen[index + 1]).has(chosen[index + 1]!),
+    );
   }
 
   /** True if one of these can be the highest ballot that a quorum reported to this one; 0: none was reported. */
@@ -126,10 +184,16 @@ export class Updates {
         } else if (told.reports.has(ballot) || !this.knows.promises) {
           quiet |= 1 << acceptor;
           const vote = told.cast.get(origin);
-          if (origin === NO_BALLOT || !this.knows.votes || (vote !== undefined && this.isBefore(vote, ballot))) reporters |= 1 << acceptor;
+          if (
+            origin === NO_BALLOT ||
+            !this.knows.votes ||
+            (vote !== undefined && this.isBefore(vote, ballot))
+          )
+            reporters |= 1 << acceptor;
         }
       }
-      if (includesQuorum(this.compiled.quorums.phase1, quiet) && (quiet & reporters) !== 0) return true;
+      if (includesQuorum(this.compiled.quorums.phase1, quiet) && (quiet & reporters) !== 0)
+        return true;
     }
     return false;
   }

@@ -6,7 +6,13 @@ import type { Parts } from '../../trace/parts.js';
 import type { Trace } from '../../trace/trace.js';
 import { ballotOrder } from '../../trace/wire/ballots.js';
 import { canonicalJson } from '../../trace/wire/values.js';
-import type { BallotToken, PromiseEvent, ReportedVote, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import type {
+  BallotToken,
+  PromiseEvent,
+  ReportedVote,
+  TraceEvent,
+  TraceHeader,
+} from '../../trace/wire/wire.js';
 import { isSerious } from '../judge/finding.js';
 import { compile } from '../judge/compile.js';
 import { findingsIn } from './contradiction.js';
@@ -27,12 +33,20 @@ type Proposed = ReadonlyMap<string, unknown>;
 const MAX_TRIED = 200;
 
 /** The first way in which nothing that matters is wrong; if there is none, the first. `events`: those of each node in its order. */
-function inFull<T extends { readonly trace: Trace }>(header: TraceHeader, events: readonly TraceEvent[], make: (completion: Completion) => T, isFine: (made: T) => boolean): T {
+function inFull<T extends { readonly trace: Trace }>(
+  header: TraceHeader,
+  events: readonly TraceEvent[],
+  make: (completion: Completion) => T,
+  isFine: (made: T) => boolean,
+): T {
   const ballots = new Ballots(header, events);
   const leaveOut = promisesLeftOut(header, events);
   const isOnly = ballots.unknown.length === 0 && leaveOut.length === 1;
   let [first, tried]: [T | undefined, number] = [undefined, 0];
-  const supposing = (made: T, promises: boolean, isOpen: boolean): T => ({ ...made, trace: { ...made.trace, supposed: { values: ballots.unknown.length > 0, promises, isOpen } } });
+  const supposing = (made: T, promises: boolean, isOpen: boolean): T => ({
+    ...made,
+    trace: { ...made.trace, supposed: { values: ballots.unknown.length > 0, promises, isOpen } },
+  });
   for (const proposed of ballots.ways()) {
     for (const isLeftOut of leaveOut) {
       const made = make(completionOf(header, events, ballots, proposed, isLeftOut));
@@ -48,32 +62,71 @@ function inFull<T extends { readonly trace: Trace }>(header: TraceHeader, events
  * Whether promises without votes are left out: they must be if votes may be missing from the log, for they may have reported one; and they may
  * be if only a stop can have swallowed one.
  */
-function promisesLeftOut({ complete }: TraceHeader, events: readonly TraceEvent[]): readonly boolean[] {
-  const silent = new Set(events.flatMap((event) => (event.kind === 'promise' && event.votes === undefined && event.floor === undefined ? [event.at] : [])));
+function promisesLeftOut(
+  { complete }: TraceHeader,
+  events: readonly TraceEvent[],
+): readonly boolean[] {
+  const silent = new Set(
+    events.flatMap((event) =>
+      event.kind === 'promise' && event.votes === undefined && event.floor === undefined
+        ? [event.at]
+        : [],
+    ),
+  );
   if (silent.size === 0) return [false];
   if (!complete.includes('accepted') || events.some(({ kind }) => kind === 'lost')) return [true];
-  return events.some(({ at, kind }) => (kind === 'crash' || kind === 'restart') && silent.has(at)) ? [false, true] : [false];
+  return events.some(({ at, kind }) => (kind === 'crash' || kind === 'restart') && silent.has(at))
+    ? [false, true]
+    : [false];
 }
 
 /** The lines of one decision, told in full. */
 export function wholeTrace(trace: Trace): Trace {
   const inOrder = trace.events.map(({ event }) => event);
-  const make = ({ header, of }: Completion): { trace: Trace } => ({ trace: { ...trace, header, events: trace.events.map(({ event, line }) => ({ event: of(event), line })) } });
-  return inOrder.some(isUntold) ? inFull(trace.header, inOrder, make, (made) => isKept(made.trace)).trace : trace;
+  const make = ({ header, of }: Completion): { trace: Trace } => ({
+    trace: {
+      ...trace,
+      header,
+      events: trace.events.map(({ event, line }) => ({ event: of(event), line })),
+    },
+  });
+  return inOrder.some(isUntold)
+    ? inFull(trace.header, inOrder, make, (made) => isKept(made.trace)).trace
+    : trace;
 }
 
 /** An order for logs of single nodes, told in full. */
 export function linearizeWhole(parts: Parts): Linearized {
   const inOrder = [...parts.byNode.values()].flat().map(({ event }) => event);
-  const make = ({ header, of }: Completion): Linearized => linearize({ ...parts, header, byNode: new Map([...parts.byNode].map(([node, own]) => [node, own.map((each) => ({ ...each, event: of(each.event) }))])) });
-  return inOrder.some(isUntold) ? inFull(parts.header, inOrder, make, ({ trace, unexplained }) => unexplained.size === 0 && isKept(trace)) : linearize(parts);
+  const make = ({ header, of }: Completion): Linearized =>
+    linearize({
+      ...parts,
+      header,
+      byNode: new Map(
+        [...parts.byNode].map(([node, own]) => [
+          node,
+          own.map((each) => ({ ...each, event: of(each.event) })),
+        ]),
+      ),
+    });
+  return inOrder.some(isUntold)
+    ? inFull(
+        parts.header,
+        inOrder,
+        make,
+        ({ trace, unexplained }) => unexplained.size === 0 && isKept(trace),
+      )
+    : linearize(parts);
 }
 
 /** The events that were told in full, as they were before. */
 const logged = new WeakMap<TraceEvent, TraceEvent>();
 
 /** The trace in its order with the lines as they are, for those who write it: what was supposed is nobody's to say. */
-export const asLogged = ({ supposed: _, ...trace }: Trace): Trace => ({ ...trace, events: trace.events.map(({ event, line }) => ({ event: logged.get(event) ?? event, line })) });
+export const asLogged = ({ supposed: _, ...trace }: Trace): Trace => ({
+  ...trace,
+  events: trace.events.map(({ event, line }) => ({ event: logged.get(event) ?? event, line })),
+});
 
 /** Nothing that matters is wrong. */
 const isKept = (trace: Trace): boolean => !findingsIn(compile(trace), trace.events).some(isSerious);
@@ -86,18 +139,47 @@ class Ballots {
   readonly unknown: BallotToken[] = [];
   private readonly values: unknown[];
 
-  constructor(header: TraceHeader, private readonly events: readonly TraceEvent[]) {
+  constructor(
+    header: TraceHeader,
+    private readonly events: readonly TraceEvent[],
+  ) {
     const order = ballotOrder(header);
-    [this.keyOf, this.compare] = [(token) => order.key(token), (one, other) => order.compare(one, other)];
+    [this.keyOf, this.compare] = [
+      (token) => order.key(token),
+      (one, other) => order.compare(one, other),
+    ];
     const votes = events.flatMap(votesOf);
     // Who proposes knows best.
-    const [proposals, others] = [events.filter(({ kind }) => kind === 'accept').flatMap(votesOf), votes];
-    for (const vote of [...proposals, ...others]) if (!lacksValue(vote) && !this.known.has(this.keyOf(vote.ballot))) this.known.set(this.keyOf(vote.ballot), vote.value);
-    const open = new Map(votes.filter((vote) => !this.known.has(this.keyOf(vote.ballot))).map(({ ballot }) => [this.keyOf(ballot), ballot]));
+    const [proposals, others] = [
+      events.filter(({ kind }) => kind === 'accept').flatMap(votesOf),
+      votes,
+    ];
+    for (const vote of [...proposals, ...others])
+      if (!lacksValue(vote) && !this.known.has(this.keyOf(vote.ballot)))
+        this.known.set(this.keyOf(vote.ballot), vote.value);
+    const open = new Map(
+      votes
+        .filter((vote) => !this.known.has(this.keyOf(vote.ballot)))
+        .map(({ ballot }) => [this.keyOf(ballot), ballot]),
+    );
     this.unknown.push(...[...open.values()].sort(this.compare));
-    const said = [...this.known.values(), ...events.flatMap((event) => ('value' in event && event.value !== undefined ? [event.value] : []))];
-    const isAnyPossible = !header.complete.includes('propose') || events.some(({ kind }) => kind === 'lost');
-    this.values = [...new Map([...said, ...(header.noop === undefined ? [] : [header.noop]), ...(isAnyPossible ? [NOT_LOGGED] : [])].map((value) => [canonicalJson(value), value])).values()];
+    const said = [
+      ...this.known.values(),
+      ...events.flatMap((event) =>
+        'value' in event && event.value !== undefined ? [event.value] : [],
+      ),
+    ];
+    const isAnyPossible =
+      !header.complete.includes('propose') || events.some(({ kind }) => kind === 'lost');
+    this.values = [
+      ...new Map(
+        [
+          ...said,
+          ...(header.noop === undefined ? [] : [header.noop]),
+          ...(isAnyPossible ? [NOT_LOGGED] : []),
+        ].map((value) => [canonicalJson(value), value]),
+      ).values(),
+    ];
   }
 
   /** What the ballots can have proposed: what correct leaders would have first, and then all there is. */
@@ -107,7 +189,13 @@ class Ballots {
     if (length === 0 || this.values.length === 0) return;
     const chosen = this.unknown.map(() => 0);
     for (;;) {
-      yield new Map([...this.known, ...this.unknown.map((ballot, at): [string, unknown] => [this.keyOf(ballot), this.values[chosen[at]!]])]);
+      yield new Map([
+        ...this.known,
+        ...this.unknown.map((ballot, at): [string, unknown] => [
+          this.keyOf(ballot),
+          this.values[chosen[at]!],
+        ]),
+      ]);
       let at = length - 1;
       while (at >= 0 && chosen[at] === this.values.length - 1) chosen[at--] = 0;
       if (at < 0) return;
@@ -122,7 +210,9 @@ class Ballots {
     for (const event of this.events) {
       if (event.kind !== 'promise') continue;
       const key = this.keyOf(event.ballot);
-      for (const { ballot } of event.votes ?? []) if (!reported.has(key) || this.compare(ballot, reported.get(key)!) > 0) reported.set(key, ballot);
+      for (const { ballot } of event.votes ?? [])
+        if (!reported.has(key) || this.compare(ballot, reported.get(key)!) > 0)
+          reported.set(key, ballot);
     }
     let before: unknown = this.values[0] ?? NOT_LOGGED;
     for (const ballot of this.unknown) {
@@ -138,21 +228,38 @@ class Ballots {
   }
 }
 
-function completionOf(header: TraceHeader, events: readonly TraceEvent[], ballots: Ballots, proposed: Proposed, isLeftOut: boolean): Completion {
+function completionOf(
+  header: TraceHeader,
+  events: readonly TraceEvent[],
+  ballots: Ballots,
+  proposed: Proposed,
+  isLeftOut: boolean,
+): Completion {
   const cast = new Map<string, ReportedVote[]>();
   const whole = new Map<TraceEvent, TraceEvent>();
   for (const event of events) {
     const own = cast.get(event.at) ?? [];
     cast.set(event.at, own);
     if (event.kind === 'promise' && event.votes === undefined) {
-      whole.set(event, event.floor !== undefined ? { ...event, votes: [] } : isLeftOut ? nothingSaid(event) : supposed({ ...event, votes: reportOf(event, own, ballots) }));
+      whole.set(
+        event,
+        event.floor !== undefined
+          ? { ...event, votes: [] }
+          : isLeftOut
+            ? nothingSaid(event)
+            : supposed({ ...event, votes: reportOf(event, own, ballots) }),
+      );
       continue;
     }
-    const told = !isUntold(event) ? event : supposed(withValues(event, (ballot) => proposed.get(ballots.keyOf(ballot))));
+    const told = !isUntold(event)
+      ? event
+      : supposed(withValues(event, (ballot) => proposed.get(ballots.keyOf(ballot))));
     if (told.kind === 'accepted') own.push({ ballot: told.ballot, value: told.value });
     whole.set(event, told);
   }
-  const complete = isLeftOut ? header.complete.filter((kind) => kind !== 'promise') : header.complete;
+  const complete = isLeftOut
+    ? header.complete.filter((kind) => kind !== 'promise')
+    : header.complete;
   for (const [event, told] of whole) if (told !== event) logged.set(told, event);
   return { header: { ...header, complete }, of: (event) => whole.get(event) ?? event };
 }
@@ -161,10 +268,26 @@ function completionOf(header: TraceHeader, events: readonly TraceEvent[], ballot
 const supposed = (event: TraceEvent): TraceEvent => Object.assign({}, event, { 'x-in-part': true });
 
 /** The highest of its votes below the ballot. */
-function reportOf({ ballot }: PromiseEvent, cast: readonly ReportedVote[], ballots: Ballots): ReportedVote[] {
+function reportOf(
+  { ballot }: PromiseEvent,
+  cast: readonly ReportedVote[],
+  ballots: Ballots,
+): ReportedVote[] {
   const below = cast.filter((vote) => ballots.isBelow(vote.ballot, ballot));
-  return below.length === 0 ? [] : [below.reduce((highest, vote) => (ballots.isBelow(highest.ballot, vote.ballot) ? vote : highest))];
+  return below.length === 0
+    ? []
+    : [
+        below.reduce((highest, vote) =>
+          ballots.isBelow(highest.ballot, vote.ballot) ? vote : highest,
+        ),
+      ];
 }
 
 /** It may have reported votes that are not in the log: a promise is all that is known, and that forbids nothing. */
-const nothingSaid = ({ at, i, loc, cause }: PromiseEvent): TraceEvent => ({ at, kind: 'state', ...(i !== undefined && { i }), ...(loc !== undefined && { loc }), ...(cause !== undefined && { cause }) });
+const nothingSaid = ({ at, i, loc, cause }: PromiseEvent): TraceEvent => ({
+  at,
+  kind: 'state',
+  ...(i !== undefined && { i }),
+  ...(loc !== undefined && { loc }),
+  ...(cause !== undefined && { cause }),
+});

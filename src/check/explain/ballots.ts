@@ -21,9 +21,12 @@ const BELOW_ALL = 0.5;
 /** Which ballots to try, from few to many. Where all proposals or all votes are in the log, no others were of any effect. */
 export function* ballotsUnseen({ hides, acceptors, compiled }: Facts): Generator<Unseen> {
   yield { room: [], lowest: 1 };
-  if (!hides.proposals || (!hides.votes && acceptors.every(({ stops }) => stops.length === 0))) return;
+  if (!hides.proposals || (!hides.votes && acceptors.every(({ stops }) => stops.length === 0)))
+    return;
   const { ballots, header, tokenOf } = compiled;
-  const room = Array.from({ length: ballots + 1 }, (_, below) => roomBetween(header, tokenOf(below), tokenOf(below + 1), -1n));
+  const room = Array.from({ length: ballots + 1 }, (_, below) =>
+    roomBetween(header, tokenOf(below), tokenOf(below + 1), -1n),
+  );
   for (const most of [1, MOST]) {
     const above = room.map((count, below) => (below === 0 ? 0 : Math.min(count, most)));
     if (above.some((count) => count > 0)) yield { room: above, lowest: 1 };
@@ -35,13 +38,24 @@ export function* ballotsUnseen({ hides, acceptors, compiled }: Facts): Generator
  * One for each place in which a ballot could make a difference for this value, beside those that are assumed already. Two of the same value
  * with none of the log's and no other value between them are not needed: all votes could be in that which was proposed first.
  */
-export function unseenFor(value: Value, room: Room, values: ReadonlyMap<Ballot, { readonly value: Value }>): Ballot[] {
-  const assumed = [...values.keys()].filter((ballot) => !Number.isInteger(ballot)).sort((one, other) => one - other);
+export function unseenFor(
+  value: Value,
+  room: Room,
+  values: ReadonlyMap<Ballot, { readonly value: Value }>,
+): Ballot[] {
+  const assumed = [...values.keys()]
+    .filter((ballot) => !Number.isInteger(ballot))
+    .sort((one, other) => one - other);
   return room.flatMap((count, below) => {
     const inside = assumed.filter((ballot) => ballot > below && ballot < below + 1);
     if (inside.length >= count) return [];
     const bounds = [below, ...inside, below + 1];
-    const isOther = (ballot: Ballot): boolean => Number.isInteger(ballot) || values.get(ballot)!.value !== value;
-    return bounds.slice(1).flatMap((high, index) => (isOther(high) && isOther(bounds[index]!) ? [(bounds[index]! + high) / 2] : []));
+    const isOther = (ballot: Ballot): boolean =>
+      Number.isInteger(ballot) || values.get(ballot)!.value !== value;
+    return bounds
+      .slice(1)
+      .flatMap((high, index) =>
+        isOther(high) && isOther(bounds[index]!) ? [(bounds[index]! + high) / 2] : [],
+      );
   });
 }

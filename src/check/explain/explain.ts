@@ -31,22 +31,35 @@ export type Outcome =
 export function isVague(facts: Facts): boolean {
   const { hides, acceptors, compiled, proposals } = facts;
   if (hides.votes || acceptors.some(({ stops }) => stops.length > 0)) return true;
-  return hides.promises && (!compiled.isInOrder || proposals.some(({ used }) => used !== undefined));
+  return (
+    hides.promises && (!compiled.isInOrder || proposals.some(({ used }) => used !== undefined))
+  );
 }
 
 /** In longer logs no run is searched for: what depends on each other there grows with the square of the lines. */
 export const MAX_LINES = 20_000;
 
 /** Whether some run explains these lines of the trace. `budget`: what is spent is taken off. */
-export function explain(compiled: Compiled, lines: readonly TracedEvent[], budget: Budget, leniency: Leniency = {}): Outcome {
+export function explain(
+  compiled: Compiled,
+  lines: readonly TracedEvent[],
+  budget: Budget,
+  leniency: Leniency = {},
+): Outcome {
   if (lines.length > MAX_LINES) return { kind: 'spent' };
   const facts = factsOf(compiled, lines);
   for (const { room, lowest } of ballotsUnseen(facts)) {
-    const { isExplained, steps, spent } = searchFor(facts, lowest, { ...leniency, room }, budget.left);
+    const { isExplained, steps, spent } = searchFor(
+      facts,
+      lowest,
+      { ...leniency, room },
+      budget.left,
+    );
     budget.left -= spent;
     if (isExplained === undefined) return { kind: 'spent' };
     if (!isExplained) continue;
-    if (leniency.unfounded === true || leniency.anyValue === true) return { kind: 'explained', witness: witnessOf(steps) };
+    if (leniency.unfounded === true || leniency.anyValue === true)
+      return { kind: 'explained', witness: witnessOf(steps) };
     const witness = witnessOf(steps);
     return objectionsTo(witness).length === 0 ? { kind: 'explained', witness } : { kind: 'spent' };
   }

@@ -55,14 +55,25 @@ export interface Facts {
   readonly decisions: readonly LoggedDecision[];
   /** For each line those that are before it, whatever the order: the line before, or that of its node and its cause. */
   readonly before: () => readonly (readonly number[])[];
-  readonly hides: { readonly votes: boolean; readonly promises: boolean; readonly proposals: boolean };
+  readonly hides: {
+    readonly votes: boolean;
+    readonly promises: boolean;
+    readonly proposals: boolean;
+  };
 }
 
 /** What these lines of the trace say. The judges have found nothing seriously wrong with them. */
 export function factsOf(compiled: Compiled, lines: readonly TracedEvent[]): Facts {
-  const lost = new Set(lines.flatMap(({ event }) => (event.kind === 'lost' ? kindsOf(compiled.header, event.at) : [])));
+  const lost = new Set(
+    lines.flatMap(({ event }) => (event.kind === 'lost' ? kindsOf(compiled.header, event.at) : [])),
+  );
   const hides = (kind: TraceEvent['kind']): boolean => !compiled.isComplete(kind) || lost.has(kind);
-  const acceptors = compiled.acceptors.map((): AcceptorFacts => ({ votes: new Map(), promises: [], claims: [], stops: [] }));
+  const acceptors = compiled.acceptors.map((): AcceptorFacts => ({
+    votes: new Map(),
+    promises: [],
+    claims: [],
+    stops: [],
+  }));
   const [proposals, decisions]: [LoggedProposal[], LoggedDecision[]] = [[], []];
   const down = new Set<string>();
   lines.forEach(({ event }, at) => {
@@ -71,11 +82,27 @@ export function factsOf(compiled: Compiled, lines: readonly TracedEvent[]): Fact
     if (event.kind === 'accept') proposals.push(proposalIn(compiled, event, at));
     decisions.push(...decisionsIn(compiled, event).map((decision) => ({ ...decision, at })));
   });
-  return { compiled, lines, acceptors, proposals, decisions: withoutRepeats(compiled, lines, decisions), before: () => before(compiled, lines), hides: { votes: hides('accepted'), promises: hides('promise'), proposals: hides('accept') } };
+  return {
+    compiled,
+    lines,
+    acceptors,
+    proposals,
+    decisions: withoutRepeats(compiled, lines, decisions),
+    before: () => before(compiled, lines),
+    hides: { votes: hides('accepted'), promises: hides('promise'), proposals: hides('accept') },
+  };
 }
 
-const proposalIn = ({ rankOf, valueOf, acceptors }: Compiled, { at: node, ballot, value, quorum }: AcceptEvent, at: number): LoggedProposal => ({
-  ballot: rankOf(ballot), value: valueOf(value), at, node, used: quorum === undefined ? undefined : setOf(quorum.map((id) => acceptors.indexOf(id))),
+const proposalIn = (
+  { rankOf, valueOf, acceptors }: Compiled,
+  { at: node, ballot, value, quorum }: AcceptEvent,
+  at: number,
+): LoggedProposal => ({
+  ballot: rankOf(ballot),
+  value: valueOf(value),
+  at,
+  node,
+  used: quorum === undefined ? undefined : setOf(quorum.map((id) => acceptors.indexOf(id))),
 });
 
 /** Whatever says that a value is decided. */
@@ -96,30 +123,51 @@ function decisionsIn(compiled: Compiled, event: TraceEvent): ReturnType<typeof d
 }
 
 /** What was said of a decision before is not said anew; and whoever says nothing of ballots and voters says nothing new after any. */
-function withoutRepeats({ isInOrder }: Compiled, lines: readonly TracedEvent[], decisions: readonly LoggedDecision[]): LoggedDecision[] {
+function withoutRepeats(
+  { isInOrder }: Compiled,
+  lines: readonly TracedEvent[],
+  decisions: readonly LoggedDecision[],
+): LoggedDecision[] {
   const known = new Set<string>();
   return decisions.filter(({ at, ballot, counted }) => {
     const where = isInOrder ? '' : lines[at]!.event.at;
     const said = [where, `${where} ${ballot} ${counted}`];
-    if (known.has(ballot === undefined && counted === undefined ? said[0]! : said[1]!)) return false;
+    if (known.has(ballot === undefined && counted === undefined ? said[0]! : said[1]!))
+      return false;
     for (const each of said) known.add(each);
     return true;
   });
 }
 
-function readAcceptor(compiled: Compiled, own: AcceptorFacts, event: TraceEvent, at: number, down: Set<string>, hidesRestarts: boolean): void {
+function readAcceptor(
+  compiled: Compiled,
+  own: AcceptorFacts,
+  event: TraceEvent,
+  at: number,
+  down: Set<string>,
+  hidesRestarts: boolean,
+): void {
   const speak = (votes: readonly Vote[], isCast: boolean): void => {
-    for (const vote of votes) if (!own.votes.has(vote.ballot)) own.votes.set(vote.ballot, { ...vote, spoken: at, isCast });
+    for (const vote of votes)
+      if (!own.votes.has(vote.ballot)) own.votes.set(vote.ballot, { ...vote, spoken: at, isCast });
   };
   switch (event.kind) {
     case 'promise': {
       const votes = votesIn(compiled, event.votes ?? []);
-      own.promises.push({ kind: 'promise', ballot: compiled.rankOf(event.ballot), vote: highestOf(votes), at });
+      own.promises.push({
+        kind: 'promise',
+        ballot: compiled.rankOf(event.ballot),
+        vote: highestOf(votes),
+        at,
+      });
       speak(votes, false);
       break;
     }
     case 'accepted':
-      speak([{ ballot: compiled.rankOf(event.ballot), value: compiled.valueOf(event.value) }], true);
+      speak(
+        [{ ballot: compiled.rankOf(event.ballot), value: compiled.valueOf(event.value) }],
+        true,
+      );
       break;
     case 'crash':
       own.stops.push(at);
@@ -129,7 +177,15 @@ function readAcceptor(compiled: Compiled, own: AcceptorFacts, event: TraceEvent,
       // It stopped in the line before that says so, if it cannot have come back in between.
       if (!down.has(event.at) || hidesRestarts) own.stops.push(at);
       down.delete(event.at);
-      claim(compiled, own, compiled.header.durable === 'none' ? { ...event, promised: event.promised ?? [], votes: event.votes ?? [] } : event, at, speak);
+      claim(
+        compiled,
+        own,
+        compiled.header.durable === 'none'
+          ? { ...event, promised: event.promised ?? [], votes: event.votes ?? [] }
+          : event,
+        at,
+        speak,
+      );
       break;
     case 'state':
       claim(compiled, own, event, at, speak);
@@ -139,22 +195,41 @@ function readAcceptor(compiled: Compiled, own: AcceptorFacts, event: TraceEvent,
   }
 }
 
-function claim(compiled: Compiled, own: AcceptorFacts, { promised, votes }: RestartEvent | StateEvent, at: number, speak: (votes: readonly Vote[], isCast: boolean) => void): void {
+function claim(
+  compiled: Compiled,
+  own: AcceptorFacts,
+  { promised, votes }: RestartEvent | StateEvent,
+  at: number,
+  speak: (votes: readonly Vote[], isCast: boolean) => void,
+): void {
   const cast = votes && votesIn(compiled, votes);
   speak(cast ?? [], false);
-  own.claims.push({ at, promised: promised === undefined ? undefined : isNone(promised) ? 0 : compiled.rankOf(promised), highest: cast && (highestOf(cast)?.ballot ?? 0) });
+  own.claims.push({
+    at,
+    promised: promised === undefined ? undefined : isNone(promised) ? 0 : compiled.rankOf(promised),
+    highest: cast && (highestOf(cast)?.ballot ?? 0),
+  });
 }
 
 function before({ isInOrder }: Compiled, lines: readonly TracedEvent[]): number[][] {
   if (isInOrder) return lines.map((_, at) => (at === 0 ? [] : [at - 1]));
   const ofNode = new Map<string, { readonly i: bigint; readonly at: number }[]>();
   // An order that was found may have lost its indices since; then nothing is known of causes.
-  lines.forEach(({ event: { at: node, i } }, at) => i !== undefined && push(ofNode, node, { i: BigInt(i), at }));
+  lines.forEach(
+    ({ event: { at: node, i } }, at) => i !== undefined && push(ofNode, node, { i: BigInt(i), at }),
+  );
   const last = new Map<string, number>();
   return lines.map(({ event: { at: node, cause } }, at) => {
     // What it names may be of a kind that is not known here; and no order has all causes before what they cause, if this one has not.
-    const caused = cause && ofNode.get(cause.at)?.filter(({ i }) => i <= BigInt(cause.i)).at(-1)?.at;
-    const earlier = [last.get(node), caused].filter((place) => place !== undefined && place < at) as number[];
+    const caused =
+      cause &&
+      ofNode
+        .get(cause.at)
+        ?.filter(({ i }) => i <= BigInt(cause.i))
+        .at(-1)?.at;
+    const earlier = [last.get(node), caused].filter(
+      (place) => place !== undefined && place < at,
+    ) as number[];
     last.set(node, at);
     return earlier;
   });

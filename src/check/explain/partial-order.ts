@@ -29,7 +29,9 @@ export class StepOrder {
 
   /** All steps, in an order that keeps what was required. */
   sorted(): number[] {
-    return this.place.map((_, step) => step).sort((one, other) => this.place[one]! - this.place[other]!);
+    return this.place
+      .map((_, step) => step)
+      .sort((one, other) => this.place[one]! - this.place[other]!);
   }
 
   /** What there is now, for `undo`. */
@@ -64,9 +66,19 @@ export class StepOrder {
   /** Puts what follows `from` after what leads to `to`; or the decisions by which `to` follows `from`. */
   private follow(from: number, to: number): Blame | null {
     const parents = new Map<number, number>([[from, -1]]);
-    const ahead = this.reach(from, this.after, (step) => this.place[step]! <= this.place[to]!, parents);
+    const ahead = this.reach(
+      from,
+      this.after,
+      (step) => this.place[step]! <= this.place[to]!,
+      parents,
+    );
     if (parents.has(to)) return this.blameFor(to, parents);
-    const behind = this.reach(to, this.before, (step) => this.place[step]! >= this.place[from]!, new Map([[to, -1]]));
+    const behind = this.reach(
+      to,
+      this.before,
+      (step) => this.place[step]! >= this.place[from]!,
+      new Map([[to, -1]]),
+    );
     const byPlace = (one: number, other: number): number => this.place[one]! - this.place[other]!;
     const steps = [...behind.sort(byPlace), ...ahead.sort(byPlace)];
     const places = steps.map((step) => this.place[step]!).sort((one, other) => one - other);
@@ -74,7 +86,12 @@ export class StepOrder {
     return null;
   }
 
-  private reach(from: number, next: readonly number[][], isNear: (step: number) => boolean, parents: Map<number, number>): number[] {
+  private reach(
+    from: number,
+    next: readonly number[][],
+    isNear: (step: number) => boolean,
+    parents: Map<number, number>,
+  ): number[] {
     const found = [from];
     for (let at = 0; at < found.length; at++) {
       this.visited++;
@@ -89,7 +106,11 @@ export class StepOrder {
 
   private blameFor(to: number, parents: ReadonlyMap<number, number>): Blame {
     const blame = new Set<number>();
-    for (let step = to, parent = parents.get(step)!; parent >= 0; step = parent, parent = parents.get(step)!) {
+    for (
+      let step = to, parent = parents.get(step)!;
+      parent >= 0;
+      step = parent, parent = parents.get(step)!
+    ) {
       const decision = this.decisions[parent]![this.after[parent]!.indexOf(step)]!;
       if (decision > 0) blame.add(decision);
     }

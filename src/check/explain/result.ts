@@ -36,22 +36,39 @@ export interface Contradiction {
 }
 
 /** The result with what the search says, if the judges may have overlooked something. */
-export function explained(result: CheckResult, { maxSteps = MAX_STEPS, explorations = newExplorations() }: CheckOptions): CheckResult {
+export function explained(
+  result: CheckResult,
+  { maxSteps = MAX_STEPS, explorations = newExplorations() }: CheckOptions,
+): CheckResult {
   const { trace } = result;
   if (result.findings.some(isSerious) || isFast(trace.header)) return result;
   const compiled = compile(trace);
   const facts = factsOf(compiled, trace.events);
   if (!isVague(facts)) return result;
-  const hidden = SEARCHED.filter((kind) => (kind === 'promise' ? facts.hides.promises : kind === 'accept' ? facts.hides.proposals : facts.hides.votes));
+  const hidden = SEARCHED.filter((kind) =>
+    kind === 'promise'
+      ? facts.hides.promises
+      : kind === 'accept'
+        ? facts.hides.proposals
+        : facts.hides.votes,
+  );
   const most = Math.min(maxSteps, Number.MAX_SAFE_INTEGER); // Infinity less what is left would say nothing.
   const budget = { left: most };
   const { kind } = explain(compiled, trace.events, budget);
   const explanation = { steps: most - budget.left, hidden };
   if (kind === 'explained') return { ...result, explanation: { outcome: 'found', ...explanation } };
-  if (kind === 'spent') return { ...result, verdict: 'inconclusive', explanation: { outcome: 'spent', ...explanation, line: lastExplained(compiled, maxSteps) } };
+  if (kind === 'spent')
+    return {
+      ...result,
+      verdict: 'inconclusive',
+      explanation: { outcome: 'spent', ...explanation, line: lastExplained(compiled, maxSteps) },
+    };
   const contradiction = firstContradiction(compiled, maxSteps);
   const finding = findingOf(compiled, contradiction, hidden, maxSteps);
-  const consequence = explorations.left-- > 0 ? consequenceAfter(contradiction, explorations) : { kind: 'unknown' as const, reason: 'enough wrong lines were explored before' };
+  const consequence =
+    explorations.left-- > 0
+      ? consequenceAfter(contradiction, explorations)
+      : { kind: 'unknown' as const, reason: 'enough wrong lines were explored before' };
   return {
     ...result,
     verdict: consequence.kind === 'disagreement' ? 'unsafe' : 'inconclusive',
@@ -67,9 +84,17 @@ export function explained(result: CheckResult, { maxSteps = MAX_STEPS, explorati
 }
 
 /** Halves what is between lines that are explained and lines that are not, as far as the budget for each question goes. */
-function bisect(compiled: Compiled, steps: number, isBeyond: (outcome: Outcome) => boolean): { readonly before: number; readonly witness: Witness | undefined } {
+function bisect(
+  compiled: Compiled,
+  steps: number,
+  isBeyond: (outcome: Outcome) => boolean,
+): { readonly before: number; readonly witness: Witness | undefined } {
   const { events } = compiled.trace;
-  let [before, beyond, witness]: [number, number, Witness | undefined] = [0, events.length, undefined];
+  let [before, beyond, witness]: [number, number, Witness | undefined] = [
+    0,
+    events.length,
+    undefined,
+  ];
   while (beyond - before > 1) {
     const middle = (before + beyond) >> 1;
     const outcome = explain(compiled, events.slice(0, middle), { left: steps });
@@ -93,27 +118,41 @@ const lastExplained = (compiled: Compiled, steps: number): number | undefined =>
 export function firstContradiction(compiled: Compiled, steps: number): Contradiction {
   const { events } = compiled.trace;
   const { before, witness } = bisect(compiled, steps, ({ kind }) => kind === 'contradiction');
-  const found = witness ?? (before === 0 ? witnessIn(explain(compiled, [], { left: steps })) : undefined);
+  const found =
+    witness ?? (before === 0 ? witnessIn(explain(compiled, [], { left: steps })) : undefined);
   return { line: events[before]!, before: events.slice(0, before), witness: found };
 }
 
-const witnessIn = (outcome: Outcome): Witness | undefined => (outcome.kind === 'explained' ? outcome.witness : undefined);
+const witnessIn = (outcome: Outcome): Witness | undefined =>
+  outcome.kind === 'explained' ? outcome.witness : undefined;
 
 /** What is wrong with it, and the lines that it contradicts. */
-export function findingOf(compiled: Compiled, contradiction: Contradiction, kinds: readonly string[], steps: number): Finding {
+export function findingOf(
+  compiled: Compiled,
+  contradiction: Contradiction,
+  kinds: readonly string[],
+  steps: number,
+): Finding {
   const { line: last, before } = contradiction;
   const core = coreOf(compiled, before, last, steps);
   const rule = ruleOf(compiled, core, last, steps);
   return {
-    line: last.line, rule, severity: ruleNamed(rule).severity, at: last.event.at,
+    line: last.line,
+    rule,
+    severity: ruleNamed(rule).severity,
+    at: last.event.at,
     blocked: blockedBy(someRunExplains(rule), { kinds, isExplained: false }, compiled.names),
-    expected: EXPECTED[rule]!, got: saying(compiled, last.event), because: core.map(({ line }) => line),
+    expected: EXPECTED[rule]!,
+    got: saying(compiled, last.event),
+    because: core.map(({ line }) => line),
   };
 }
 
 const EXPECTED: Readonly<Record<string, string>> = {
-  'decision-has-quorum': 'votes of a quorum, in the log or not, that the other lines leave room for',
-  'accept-takes-highest-vote': 'what leaves every proposal promises, in the log or not, that allow its value',
+  'decision-has-quorum':
+    'votes of a quorum, in the log or not, that the other lines leave room for',
+  'accept-takes-highest-vote':
+    'what leaves every proposal promises, in the log or not, that allow its value',
   'accept-has-quorum': 'what leaves every proposal promises of a quorum, in the log or not',
   'promise-reports-highest-vote': 'a report of votes that fits with what the other lines prove',
   'promise-kept': 'no vote that promises forbid which the other lines prove',
@@ -121,15 +160,27 @@ const EXPECTED: Readonly<Record<string, string>> = {
 };
 
 /** What the line says, where no rule of its own kind is at stake. */
-const RULE_OF: Readonly<Record<string, string>> = { promise: 'promise-reports-highest-vote', restart: 'restart-remembers', state: 'restart-remembers' };
+const RULE_OF: Readonly<Record<string, string>> = {
+  promise: 'promise-reports-highest-vote',
+  restart: 'restart-remembers',
+  state: 'restart-remembers',
+};
 const DECISIONS: ReadonlySet<string> = new Set(['decided', 'chosen', 'returned', 'applied']);
 
 /** The rule without which there would be an explanation: of decisions, of proposals; otherwise of what the line says. */
-function ruleOf(compiled: Compiled, core: readonly TracedEvent[], last: TracedEvent, steps: number): string {
+function ruleOf(
+  compiled: Compiled,
+  core: readonly TracedEvent[],
+  last: TracedEvent,
+  steps: number,
+): string {
   if (DECISIONS.has(last.event.kind)) return 'decision-has-quorum';
   const lines = [...core, last];
-  if (explain(compiled, lines, { left: steps }, { unfounded: true }).kind !== 'explained') return RULE_OF[last.event.kind] ?? 'promise-kept';
-  return explain(compiled, lines, { left: steps }, { anyValue: true }).kind === 'explained' ? 'accept-takes-highest-vote' : 'accept-has-quorum';
+  if (explain(compiled, lines, { left: steps }, { unfounded: true }).kind !== 'explained')
+    return RULE_OF[last.event.kind] ?? 'promise-kept';
+  return explain(compiled, lines, { left: steps }, { anyValue: true }).kind === 'explained'
+    ? 'accept-takes-highest-vote'
+    : 'accept-has-quorum';
 }
 
 function saying(compiled: Compiled, event: TraceEvent): string {
@@ -152,13 +203,28 @@ function saying(compiled: Compiled, event: TraceEvent): string {
 }
 
 /** No rule is broken in these lines by itself, and no run explains them. */
-export const isContradiction = (compiled: Compiled, lines: readonly TracedEvent[], budget: Budget): boolean =>
-  budget.left > 0 && !findingsIn(compiled, lines).some(isSerious) && explain(compiled, lines, budget).kind === 'contradiction';
+export const isContradiction = (
+  compiled: Compiled,
+  lines: readonly TracedEvent[],
+  budget: Budget,
+): boolean =>
+  budget.left > 0 &&
+  !findingsIn(compiled, lines).some(isSerious) &&
+  explain(compiled, lines, budget).kind === 'contradiction';
 
 /** Lines that contradict the last one: with any of them left out there is an explanation, or a rule of its own that is broken. */
-function coreOf(compiled: Compiled, before: readonly TracedEvent[], last: TracedEvent, steps: number): readonly TracedEvent[] {
+function coreOf(
+  compiled: Compiled,
+  before: readonly TracedEvent[],
+  last: TracedEvent,
+  steps: number,
+): readonly TracedEvent[] {
   const budget: Budget = { left: steps };
-  return minimal(before, (rest) => (isContradiction(compiled, [...rest, last], budget) ? rest : null), MAX_CORE_LINES);
+  return minimal(
+    before,
+    (rest) => (isContradiction(compiled, [...rest, last], budget) ? rest : null),
+    MAX_CORE_LINES,
+  );
 }
 
 /** Lines looked at to find a core. */
@@ -169,13 +235,21 @@ const MAX_CORE_LINES = 300_000;
  * that a disagreement says what the line can cost, and none says nothing.
  */
 function consequenceAfter({ line, witness }: Contradiction, limits: CostLimits): Consequence {
-  if (witness === undefined) return { kind: 'unknown', reason: 'no run was found that explains the lines before it' };
+  if (witness === undefined)
+    return { kind: 'unknown', reason: 'no run was found that explains the lines before it' };
   const events = [...witness.trace.events, { event: witness.inItsWords(line.event), line: 0 }];
   const whole = { ...compile({ ...witness.trace, events }), names: witness.names };
   const bench = benchFor(whole);
   for (const each of events) judge(bench, each.event, each.line);
-  const consequence = consequenceOf(whole, { cluster: bench.state.cluster, decided: [...bench.state.chosen, ...bench.state.decided], limits });
+  const consequence = consequenceOf(whole, {
+    cluster: bench.state.cluster,
+    decided: [...bench.state.chosen, ...bench.state.decided],
+    limits,
+  });
   if (consequence.kind !== 'none') return consequence;
   const { acceptors, ballots, values } = consequence.bounds;
-  return { kind: 'unknown', reason: `after one of the runs that explain the lines before it nothing breaks agreement (${acceptors} acceptors, ${ballots} ballots, ${values} values); there may be others` };
+  return {
+    kind: 'unknown',
+    reason: `after one of the runs that explain the lines before it nothing breaks agreement (${acceptors} acceptors, ${ballots} ballots, ${values} values); there may be others`,
+  };
 }

@@ -62,7 +62,13 @@ function enter(frames: Frame[], steps: Steps, need: Need, options: Options): voi
   const excluded = new Set<number>();
   const before = steps.mark();
   steps.meet(need);
-  frames.push({ need, choices: choicesFor(steps, need, options, excluded), excluded, before, mark: steps.mark() });
+  frames.push({
+    need,
+    choices: choicesFor(steps, need, options, excluded),
+    excluded,
+    before,
+    mark: steps.mark(),
+  });
 }
 
 /** To the last decision that is to blame for what cannot be met; false if none is. */

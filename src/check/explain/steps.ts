@@ -19,15 +19,42 @@ import type { AcceptorSet } from '../../../model/quorum.js';
 
 /** What a line, or another assumption, still needs. `decision`: the one that made it necessary. */
 export type Need =
-  | { readonly kind: 'cast'; readonly decision: number; readonly ballot: Ballot; readonly acceptor: number; readonly vote: KnownVote; readonly stop: number }
-  | { readonly kind: 'decide'; readonly decision: number; readonly ballot: 0; readonly at: number; readonly value: Value; readonly named: Ballot | undefined; readonly counted: AcceptorSet | undefined }
-  | { readonly kind: 'found'; readonly decision: number; readonly ballot: Ballot; readonly value: Value; readonly step: number; readonly used: AcceptorSet };
+  | {
+      readonly kind: 'cast';
+      readonly decision: number;
+      readonly ballot: Ballot;
+      readonly acceptor: number;
+      readonly vote: KnownVote;
+      readonly stop: number;
+    }
+  | {
+      readonly kind: 'decide';
+      readonly decision: number;
+      readonly ballot: 0;
+      readonly at: number;
+      readonly value: Value;
+      readonly named: Ballot | undefined;
+      readonly counted: AcceptorSet | undefined;
+    }
+  | {
+      readonly kind: 'found';
+      readonly decision: number;
+      readonly ballot: Ballot;
+      readonly value: Value;
+      readonly step: number;
+      readonly used: AcceptorSet;
+    };
 
 export type Founding = Extract<Need, { kind: 'found' }>;
 
 const TURN: Readonly<Record<Need['kind'], number>> = { cast: 0, decide: 1, found: 2 };
-const placeOf = (need: Need): number => (need.kind === 'cast' ? need.acceptor : need.kind === 'decide' ? need.at : need.step);
-const inTurn = (one: Need, other: Need): number => TURN[one.kind] - TURN[other.kind] || other.decision - one.decision || one.ballot - other.ballot || placeOf(one) - placeOf(other);
+const placeOf = (need: Need): number =>
+  need.kind === 'cast' ? need.acceptor : need.kind === 'decide' ? need.at : need.step;
+const inTurn = (one: Need, other: Need): number =>
+  TURN[one.kind] - TURN[other.kind] ||
+  other.decision - one.decision ||
+  one.ballot - other.ballot ||
+  placeOf(one) - placeOf(other);
 
 /** A promise that is not in the log, just before this step. It reports no vote above `highest`. */
 interface HiddenPromise {
@@ -65,15 +92,35 @@ export class Steps {
   private readonly everybody: AcceptorSet;
 
   /** `lowest`: the ballot that may do without phase 1. */
-  constructor(readonly facts: Facts, private readonly lowest: Ballot) {
+  constructor(
+    readonly facts: Facts,
+    private readonly lowest: Ballot,
+  ) {
     this.lines = facts.lines.map((_, at) => this.order.add((at + 1) * SPAN));
     this.everybody = (1 << facts.acceptors.length) - 1;
     this.votes = facts.acceptors.map(() => new Map());
     this.promises = facts.acceptors.map(() => []);
-    facts.before().forEach((earlier, at) => earlier.forEach((place) => this.insist(this.order.require(this.lines[place]!, this.lines[at]!, 0))));
+    facts
+      .before()
+      .forEach((earlier, at) =>
+        earlier.forEach((place) =>
+          this.insist(this.order.require(this.lines[place]!, this.lines[at]!, 0)),
+        ),
+      );
     this.readProposals();
-    facts.acceptors.forEach(({ votes }, acceptor) => votes.forEach((vote) => this.readVote(acceptor, vote)));
-    for (const { at, value, ballot, counted } of facts.decisions) this.ofLines.push({ kind: 'decide', decision: 0, ballot: 0, at, value, named: ballot, counted });
+    facts.acceptors.forEach(({ votes }, acceptor) =>
+      votes.forEach((vote) => this.readVote(acceptor, vote)),
+    );
+    for (const { at, value, ballot, counted } of facts.decisions)
+      this.ofLines.push({
+        kind: 'decide',
+        decision: 0,
+        ballot: 0,
+        at,
+        value,
+        named: ballot,
+        counted,
+      });
     this.ofLines.sort(inTurn);
   }
 
@@ -91,17 +138,30 @@ export class Steps {
   private readProposals(): void {
     const { proposals, acceptors, hides, decisions } = this.facts;
     const first = new Map<Ballot, Vote & { at: number; used?: AcceptorSet | undefined }>();
-    const votes = acceptors.flatMap((own) => [...own.votes.values()].map(({ spoken: at, ballot, value }) => ({ ballot, value, at })));
-    const named = hides.proposals ? [...proposals, ...votes].sort((one, other) => one.at - other.at) : proposals;
+    const votes = acceptors.flatMap((own) =>
+      [...own.votes.values()].map(({ spoken: at, ballot, value }) => ({ ballot, value, at })),
+    );
+    const named = hides.proposals
+      ? [...proposals, ...votes].sort((one, other) => one.at - other.at)
+      : proposals;
     for (const each of named) if (!first.has(each.ballot)) first.set(each.ballot, each);
-    for (const vote of [...named, ...votes, ...decisions.flatMap(({ ballot, value }) => (ballot === undefined ? [] : [{ ballot, value }]))]) this.insist(this.setValue(vote, 0));
+    for (const vote of [
+      ...named,
+      ...votes,
+      ...decisions.flatMap(({ ballot, value }) =>
+        ballot === undefined ? [] : [{ ballot, value }],
+      ),
+    ])
+      this.insist(this.setValue(vote, 0));
     for (const { ballot, value, at, used } of first.values()) {
       const step = hides.proposals ? this.stepBefore(at) : this.lines[at]!;
       this.proposals.set(ballot, step);
-      if (hides.proposals || used === undefined) this.found({ ballot, value }, step, this.everybody, 0);
+      if (hides.proposals || used === undefined)
+        this.found({ ballot, value }, step, this.everybody, 0);
     }
     for (const { ballot, value, at, used } of proposals) {
-      if (hides.proposals) this.insist(this.order.require(this.proposals.get(ballot)!, this.lines[at]!, 0));
+      if (hides.proposals)
+        this.insist(this.order.require(this.proposals.get(ballot)!, this.lines[at]!, 0));
       if (used !== undefined) this.found({ ballot, value }, this.lines[at]!, used, 0);
     }
   }
@@ -109,8 +169,14 @@ export class Steps {
   private readVote(acceptor: number, vote: KnownVote): void {
     const stop = this.facts.acceptors[acceptor]!.stops.filter((at) => at <= vote.spoken).at(-1);
     if (this.facts.hides.votes) this.insist(this.castBefore(acceptor, vote, vote.spoken, 0));
-    else if (stop === undefined) this.insist(vote.isCast ? this.cast(acceptor, vote, this.lines[vote.spoken]!, 0) : this.castBefore(acceptor, vote, vote.spoken, 0));
-    else if (vote.isCast) this.ofLines.push({ kind: 'cast', decision: 0, ballot: vote.ballot, acceptor, vote, stop });
+    else if (stop === undefined)
+      this.insist(
+        vote.isCast
+          ? this.cast(acceptor, vote, this.lines[vote.spoken]!, 0)
+          : this.castBefore(acceptor, vote, vote.spoken, 0),
+      );
+    else if (vote.isCast)
+      this.ofLines.push({ kind: 'cast', decision: 0, ballot: vote.ballot, acceptor, vote, stop });
     else this.insist(this.castBefore(acceptor, vote, stop, 0));
   }
 
@@ -177,7 +243,10 @@ export class Steps {
   /** A vote of which nothing is known but that it was cast before this line. */
   castBefore(acceptor: number, vote: Vote, at: number, decision: number): Blame | null {
     const step = decision === 0 ? this.stepBefore(at) : this.order.add();
-    return this.cast(acceptor, vote, step, decision) ?? this.order.require(step, this.lines[at]!, decision);
+    return (
+      this.cast(acceptor, vote, step, decision) ??
+      this.order.require(step, this.lines[at]!, decision)
+    );
   }
 
   /** A vote that no line speaks of; or one that there is already. */
@@ -196,7 +265,9 @@ export class Steps {
     if (unproposed !== null) return unproposed;
     const vote = { ballot, value };
     if (promises.some((promise) => rulesOut(promise, vote))) return NOBODY;
-    const hidden = this.promises[acceptor]!.find((promise) => forbids(promise, vote) && ballot > promise.highest);
+    const hidden = this.promises[acceptor]!.find(
+      (promise) => forbids(promise, vote) && ballot > promise.highest,
+    );
     if (hidden !== undefined) return blame(hidden.decision);
     const forbidden = promises.find((promise) => forbids(promise, vote));
     this.votes[acceptor]!.set(ballot, { ...vote, step, decision });
@@ -204,32 +275,50 @@ export class Steps {
     return this.inOrder(decision, [
       [this.proposals.get(ballot)!, step],
       ...(forbidden === undefined ? [] : [[step, this.lines[forbidden.at]!] as const]),
-      ...claims.filter(({ highest }) => highest !== undefined && highest < ballot).map(({ at }) => [this.lines[at]!, step] as const),
-      ...this.promises[acceptor]!.filter((promise) => forbids(promise, vote)).map((promise) => [step, promise.step] as const),
+      ...claims
+        .filter(({ highest }) => highest !== undefined && highest < ballot)
+        .map(({ at }) => [this.lines[at]!, step] as const),
+      ...this.promises[acceptor]!.filter((promise) => forbids(promise, vote)).map(
+        (promise) => [step, promise.step] as const,
+      ),
     ]);
   }
 
   /** The acceptor gives the promise that this founding needs, and it is not in the log. */
-  promise(acceptor: number, { ballot, step }: Founding, highest: Ballot, decision: number): Blame | null {
+  promise(
+    acceptor: number,
+    { ballot, step }: Founding,
+    highest: Ballot,
+    decision: number,
+  ): Blame | null {
     const votes = [...this.votes[acceptor]!.values()].filter((vote) => forbids({ ballot }, vote));
     const leftOut = votes.filter((vote) => vote.ballot > highest);
     if (leftOut.length > 0) return blame(Math.min(...leftOut.map((vote) => vote.decision)));
     const list = this.promises[acceptor]!;
     list.push({ ballot, highest, step, decision });
     this.undoing.push(() => list.pop());
-    const claims = this.facts.acceptors[acceptor]!.claims.filter(({ promised }) => promised !== undefined && promised < ballot);
-    return this.inOrder(decision, [...claims.map(({ at }) => [this.lines[at]!, step] as const), ...votes.map((vote) => [vote.step, step] as const)]);
+    const claims = this.facts.acceptors[acceptor]!.claims.filter(
+      ({ promised }) => promised !== undefined && promised < ballot,
+    );
+    return this.inOrder(decision, [
+      ...claims.map(({ at }) => [this.lines[at]!, step] as const),
+      ...votes.map((vote) => [vote.step, step] as const),
+    ]);
   }
 
   /** No ballot above one in which a value is chosen has another value. It follows from the rest, and is quicker. */
   choose(vote: Vote, decision: number): Blame | null {
-    for (const [ballot, { value, decision: by }] of this.values) if (ballot > vote.ballot && value !== vote.value) return blame(by);
+    for (const [ballot, { value, decision: by }] of this.values)
+      if (ballot > vote.ballot && value !== vote.value) return blame(by);
     this.chosen.push({ ...vote, decision });
     this.undoing.push(() => this.chosen.pop());
     return null;
   }
 
-  inOrder(decision: number, pairs: readonly (readonly [one: number, other: number])[]): Blame | null {
+  inOrder(
+    decision: number,
+    pairs: readonly (readonly [one: number, other: number])[],
+  ): Blame | null {
     for (const [one, other] of pairs) {
       const cycle = this.order.require(one, other, decision);
       if (cycle !== null) return cycle;

@@ -5,11 +5,33 @@ import { promiseHasPrepare } from '../../../model/rules/cluster-rules.js';
 import type { Guard } from '../../../model/guard.js';
 import { blockedBy } from '../../../model/guard.js';
 import { trimmedIsChosen } from '../../../model/rules/log-rules.js';
-import { didNotVoteAt, hasVote, highestPromise, highestVote, highestVoteBelow } from '../../../model/history.js';
-import { hiddenVoteWasPossible, oneVotePerBallot, promiseKept, promiseMonotone, promiseReportsHighestVote, restartRemembers, voteHasProposal, voteMonotone } from '../../../model/rules/acceptor-rules.js';
+import {
+  didNotVoteAt,
+  hasVote,
+  highestPromise,
+  highestVote,
+  highestVoteBelow,
+} from '../../../model/history.js';
+import {
+  hiddenVoteWasPossible,
+  oneVotePerBallot,
+  promiseKept,
+  promiseMonotone,
+  promiseReportsHighestVote,
+  restartRemembers,
+  voteHasProposal,
+  voteMonotone,
+} from '../../../model/rules/acceptor-rules.js';
 import type { PromiseMessage, Vote } from '../../../model/words.js';
 import { sameVote, showVote } from '../../../model/words.js';
-import type { AcceptedEvent, BallotToken, NackEvent, PromiseEvent, ReportedVote, RestartEvent } from '../../trace/wire/wire.js';
+import type {
+  AcceptedEvent,
+  BallotToken,
+  NackEvent,
+  PromiseEvent,
+  ReportedVote,
+  RestartEvent,
+} from '../../trace/wire/wire.js';
 import type { Bench, Where } from './context.js';
 import { acceptLines, isComplete, proposedIn, require, voteLine } from './context.js';
 import { afterVote } from './learner.js';
@@ -28,10 +50,14 @@ function onTrimmed(bench: Bench, event: PromiseEvent, line: number): void {
   const highest = highestVote(state.acceptors[acceptor]!.history);
   const context = { voted: highest !== null, chosen: state.chosen };
   require(bench, 'promise-covers-slots', trimmedIsChosen, context, highest !== null, line, () => ({
-    at: event.at, got: `promise of ballot ${compiled.names.ballot(ballot)} with a floor above this slot`, expected: `a report of ${showVote(highest, compiled.names)}`, because: [voteLine(bench, acceptor, highest)],
+    at: event.at,
+    got: `promise of ballot ${compiled.names.ballot(ballot)} with a floor above this slot`,
+    expected: `a report of ${showVote(highest, compiled.names)}`,
+    because: [voteLine(bench, acceptor, highest)],
   }));
   // Whoever goes by it takes it that there was no vote.
-  if (highest !== null && state.chosen.length === 0) state.hear(acceptor, { kind: 'promise', ballot, vote: null }, line);
+  if (highest !== null && state.chosen.length === 0)
+    state.hear(acceptor, { kind: 'promise', ballot, vote: null }, line);
 }
 
 export function onPromise(bench: Bench, event: PromiseEvent, line: number): void {
@@ -45,34 +71,75 @@ export function onPromise(bench: Bench, event: PromiseEvent, line: number): void
   const acceptor = compiled.acceptors.indexOf(at);
   const ballot = compiled.rankOf(event.ballot);
   // Where it is not logged what was reported, it was what had to be.
-  const votes = event.votes === undefined ? [highestVoteBelow(state.acceptors[acceptor]!.history, ballot) ?? []].flat() : votesIn(compiled, event.votes);
+  const votes =
+    event.votes === undefined
+      ? [highestVoteBelow(state.acceptors[acceptor]!.history, ballot) ?? []].flat()
+      : votesIn(compiled, event.votes);
   const promise: PromiseMessage = { kind: 'promise', ballot, vote: highestOf(votes) };
-  const where: Where = { line, at, got: () => `promise of ballot ${names.ballot(promise.ballot)} that reports ${showVote(promise.vote, names)}` };
+  const where: Where = {
+    line,
+    at,
+    got: () =>
+      `promise of ballot ${names.ballot(promise.ballot)} that reports ${showVote(promise.vote, names)}`,
+  };
   if (isComplete(bench, 'prepare')) {
-    require(bench, 'promise-has-prepare', promiseHasPrepare, { ballot: promise.ballot, prepares: state.prepares }, true, line, () => ({ at, got: where.got(), expected: 'a prepare of this ballot before it' }));
+    require(bench, 'promise-has-prepare', promiseHasPrepare, {
+      ballot: promise.ballot,
+      prepares: state.prepares,
+    }, true, line, () => ({
+      at,
+      got: where.got(),
+      expected: 'a prepare of this ballot before it',
+    }));
   }
   reportedVotes(bench, acceptor, votes, promise, where);
   const { history } = state.acceptors[acceptor]!;
   const highest = highestVoteBelow(history, promise.ballot) ?? highestVote(history);
-  require(bench, 'promise-reports-highest-vote', promiseReportsHighestVote, { history, promise }, highest !== null || promise.vote !== null, line, () => ({
-    at, got: where.got(), expected: `a report of ${showVote(highest, names)}`, because: [voteLine(bench, acceptor, highest), voteLine(bench, acceptor, promise.vote)],
+  require(bench, 'promise-reports-highest-vote', promiseReportsHighestVote, {
+    history,
+    promise,
+  }, highest !== null || promise.vote !== null, line, () => ({
+    at,
+    got: where.got(),
+    expected: `a report of ${showVote(highest, names)}`,
+    because: [voteLine(bench, acceptor, highest), voteLine(bench, acceptor, promise.vote)],
   }));
-  require(bench, 'promise-monotone', promiseMonotone, { history, promise }, history.promises.length > 0, line, () => ({
-    at, got: where.got(), expected: `a ballot not below ${names.ballot(highestPromise(history))}`, because: [highestPromiseLine(bench, acceptor)],
+  require(bench, 'promise-monotone', promiseMonotone, { history, promise }, history.promises
+    .length > 0, line, () => ({
+    at,
+    got: where.got(),
+    expected: `a ballot not below ${names.ballot(highestPromise(history))}`,
+    because: [highestPromiseLine(bench, acceptor)],
   }));
   state.hear(acceptor, promise, line);
 }
 
-const highestPromiseLine = ({ state }: Bench, acceptor: number): number | undefined => state.lineOf('promise', acceptor, highestPromise(state.acceptors[acceptor]!.history));
+const highestPromiseLine = ({ state }: Bench, acceptor: number): number | undefined =>
+  state.lineOf('promise', acceptor, highestPromise(state.acceptors[acceptor]!.history));
 
 /** Every vote that a promise reports must have been cast; where votes may be missing from the log, this is where they come to light. */
-function reportedVotes(bench: Bench, acceptor: number, votes: readonly Vote[], promise: PromiseMessage, where: Where): void {
+function reportedVotes(
+  bench: Bench,
+  acceptor: number,
+  votes: readonly Vote[],
+  promise: PromiseMessage,
+  where: Where,
+): void {
   for (const vote of votes) {
     if (mayBeOlder(bench, acceptor, vote)) revealVote(bench, acceptor, vote, where);
     else if (!sameVote(vote, promise.vote)) {
-      const wasCast = { 'reported-vote-was-cast': promiseReportsHighestVote['reported-vote-was-cast']! };
-      const context = { history: bench.state.acceptors[acceptor]!.history, promise: { ...promise, vote } };
-      require(bench, 'promise-reports-highest-vote', wasCast, context, true, where.line, () => ({ at: where.at, got: where.got(), expected: 'only votes that were cast' }));
+      const wasCast = {
+        'reported-vote-was-cast': promiseReportsHighestVote['reported-vote-was-cast']!,
+      };
+      const context = {
+        history: bench.state.acceptors[acceptor]!.history,
+        promise: { ...promise, vote },
+      };
+      require(bench, 'promise-reports-highest-vote', wasCast, context, true, where.line, () => ({
+        at: where.at,
+        got: where.got(),
+        expected: 'only votes that were cast',
+      }));
     }
   }
 }
@@ -82,9 +149,19 @@ function revealVote(bench: Bench, acceptor: number, vote: Vote, where: Where): v
   const { state, compiled } = bench;
   const { history } = state.acceptors[acceptor]!;
   if (hasVote(history, vote)) return;
-  const shown: Where = { ...where, got: () => `${where.got()}, so that ${showVote(vote, compiled.names)} was cast` };
-  require(bench, 'promise-kept', hiddenVoteWasPossible, hiddenContext(bench, acceptor, vote), history.promises.length > 0, where.line, () => ({
-    at: where.at, got: shown.got(), expected: 'a vote that the promises before allow', because: [highestPromiseLine(bench, acceptor)],
+  const shown: Where = {
+    ...where,
+    got: () => `${where.got()}, so that ${showVote(vote, compiled.names)} was cast`,
+  };
+  require(bench, 'promise-kept', hiddenVoteWasPossible, hiddenContext(
+    bench,
+    acceptor,
+    vote,
+  ), history.promises.length > 0, where.line, () => ({
+    at: where.at,
+    got: shown.got(),
+    expected: 'a vote that the promises before allow',
+    because: [highestPromiseLine(bench, acceptor)],
   }));
   castVote(bench, acceptor, vote, shown);
   hearVote(bench, acceptor, vote, false, shown);
@@ -99,14 +176,28 @@ export function onAccepted(bench: Bench, event: AcceptedEvent, line: number): vo
   const vote = { ballot: compiled.rankOf(event.ballot), value: compiled.valueOf(event.value) };
   const where: Where = { line, at, got: () => `a vote for ${showVote(vote, names)}` };
   const isNew = !mayBeOlder(bench, acceptor, vote);
-  require(bench, 'promise-kept', isNew ? promiseKept : hiddenVoteWasPossible, hiddenContext(bench, acceptor, vote), history.promises.length > 0, line, () => ({
-    at, got: where.got(), expected: `no new vote below ballot ${names.ballot(highestPromise(history))}`, because: [highestPromiseLine(bench, acceptor)],
+  require(bench, 'promise-kept', isNew ? promiseKept : hiddenVoteWasPossible, hiddenContext(
+    bench,
+    acceptor,
+    vote,
+  ), history.promises.length > 0, line, () => ({
+    at,
+    got: where.got(),
+    expected: `no new vote below ballot ${names.ballot(highestPromise(history))}`,
+    because: [highestPromiseLine(bench, acceptor)],
   }));
   castVote(bench, acceptor, vote, where);
-  if (isNew) require(bench, 'vote-monotone', voteMonotone, { history, vote }, history.votes.length > 0, line, () => {
-    const highest = highestVote(history);
-    return { at, got: where.got(), expected: `a ballot not below ${names.ballot(highest?.ballot ?? 0)}`, because: [voteLine(bench, acceptor, highest)] };
-  });
+  if (isNew)
+    require(bench, 'vote-monotone', voteMonotone, { history, vote }, history.votes.length >
+      0, line, () => {
+      const highest = highestVote(history);
+      return {
+        at,
+        got: where.got(),
+        expected: `a ballot not below ${names.ballot(highest?.ballot ?? 0)}`,
+        because: [voteLine(bench, acceptor, highest)],
+      };
+    });
   hearVote(bench, acceptor, vote, isNew, where);
 }
 
@@ -124,15 +215,32 @@ function castVote(bench: Bench, acceptor: number, vote: Vote, where: Where): voi
   const { names } = compiled;
   const { at, line, got } = where;
   const { history } = state.acceptors[acceptor]!;
-  require(bench, 'one-vote-per-ballot', oneVotePerBallot, { history, vote }, !didNotVoteAt(history, vote.ballot), line, () => ({
-    at, got: got(), expected: 'no other value than before in this ballot', because: [voteLine(bench, acceptor, vote)],
+  require(bench, 'one-vote-per-ballot', oneVotePerBallot, { history, vote }, !didNotVoteAt(
+    history,
+    vote.ballot,
+  ), line, () => ({
+    at,
+    got: got(),
+    expected: 'no other value than before in this ballot',
+    because: [voteLine(bench, acceptor, vote)],
   }));
   if (isComplete(bench, 'accept')) {
-    require(bench, 'vote-has-proposal', voteHasProposal, { accepts: state.accepts, vote, any: compiled.fast?.any }, true, line, () => ({
-      at, got: got(), expected: 'an accept of this ballot and value before it', because: acceptLines(bench, vote.ballot),
+    require(bench, 'vote-has-proposal', voteHasProposal, {
+      accepts: state.accepts,
+      vote,
+      any: compiled.fast?.any,
+    }, true, line, () => ({
+      at,
+      got: got(),
+      expected: 'an accept of this ballot and value before it',
+      because: acceptLines(bench, vote.ballot),
     }));
   } else if (!proposedIn(bench, vote.ballot).includes(vote.value)) {
-    proposal(bench, vote, { ...where, got: () => `${got()}, so that accept(${names.ballot(vote.ballot)}, ${names.value(vote.value)}) was sent` });
+    proposal(bench, vote, {
+      ...where,
+      got: () =>
+        `${got()}, so that accept(${names.ballot(vote.ballot)}, ${names.value(vote.value)}) was sent`,
+    });
   }
 }
 
@@ -140,55 +248,99 @@ export function onNack(bench: Bench, event: NackEvent, line: number): void {
   const { compiled, state } = bench;
   const acceptor = compiled.acceptors.indexOf(event.at);
   const ballot = compiled.rankOf(event.ballot);
-  const guard: Guard<{ state: AcceptorState; ballot: number; value: number }> = event.of === 'prepare' ? mayPromise : mayVote;
+  const guard: Guard<{ state: AcceptorState; ballot: number; value: number }> =
+    event.of === 'prepare' ? mayPromise : mayVote;
   const { state: known } = state.acceptors[acceptor]!;
   // Where clients propose, it may have voted for another one.
-  const hasVoted = compiled.fast !== undefined && event.of === 'accept' && known.vote?.ballot === ballot;
+  const hasVoted =
+    compiled.fast !== undefined && event.of === 'accept' && known.vote?.ballot === ballot;
   const mustRefuse = hasVoted || blockedBy(guard, { state: known, ballot, value: 0 }).length > 0;
-  const needless = { 'needless-refusal': { formula: 'the reference would refuse, too', holds: () => mustRefuse, numbers: () => `nothing promised forbids ballot ${compiled.names.ballot(ballot)}` } };
+  const needless = {
+    'needless-refusal': {
+      formula: 'the reference would refuse, too',
+      holds: () => mustRefuse,
+      numbers: () => `nothing promised forbids ballot ${compiled.names.ballot(ballot)}`,
+    },
+  };
   require(bench, 'needless-refusal', needless, undefined, true, line, () => ({
-    at: event.at, got: `a refusal of ${event.of}(${compiled.names.ballot(ballot)})`, expected: `a ${event.of === 'prepare' ? 'promise' : 'vote'}, or silence`,
+    at: event.at,
+    got: `a refusal of ${event.of}(${compiled.names.ballot(ballot)})`,
+    expected: `a ${event.of === 'prepare' ? 'promise' : 'vote'}, or silence`,
   }));
 }
 
 /** It may have recorded a vote, and not announced it. */
 export function onCrash(bench: Bench, at: string): void {
   const acceptor = bench.compiled.acceptors.indexOf(at);
-  if (acceptor >= 0 && isComplete(bench, 'accepted')) bench.state.crash(acceptor, isComplete(bench, 'accept') && bench.compiled.isInOrder);
+  if (acceptor >= 0 && isComplete(bench, 'accepted'))
+    bench.state.crash(acceptor, isComplete(bench, 'accept') && bench.compiled.isInOrder);
 }
 
 export function onRestart(bench: Bench, event: RestartEvent, line: number): void {
   const nothingDurable = bench.compiled.header.durable === 'none';
-  const back = nothingDurable ? { promised: event.promised ?? ([] as []), votes: event.votes ?? [] } : event;
+  const back = nothingDurable
+    ? { promised: event.promised ?? ([] as []), votes: event.votes ?? [] }
+    : event;
   const { state, compiled } = bench;
   const acceptor = compiled.acceptors.indexOf(event.at);
   // The crash before may not have been logged, nor the restart after the one that was.
-  if (state.acceptors[acceptor]?.isDown !== true || !isComplete(bench, 'restart')) onCrash(bench, event.at);
-  const after = remembers(bench, event.at, back, line, 'back with', (vote) => mayBeOlder(bench, acceptor, vote));
-  if (acceptor >= 0) state.comeBack(acceptor, back.votes && highestOf(votesIn(compiled, back.votes)));
+  if (state.acceptors[acceptor]?.isDown !== true || !isComplete(bench, 'restart'))
+    onCrash(bench, event.at);
+  const after = remembers(bench, event.at, back, line, 'back with', (vote) =>
+    mayBeOlder(bench, acceptor, vote),
+  );
+  if (acceptor >= 0)
+    state.comeBack(acceptor, back.votes && highestOf(votesIn(compiled, back.votes)));
   if (after !== undefined) bench.state.acceptors[after.acceptor]!.state = after.state;
 }
 
 /** A node says what it knows, after a restart or at any time: it must cover what it said before. */
-export function remembers(bench: Bench, at: string, claim: { readonly promised?: BallotToken | []; readonly votes?: readonly ReportedVote[] }, line: number, verb: string, isPossible: (vote: Vote) => boolean = () => true): { acceptor: number; state: AcceptorState } | undefined {
+export function remembers(
+  bench: Bench,
+  at: string,
+  claim: { readonly promised?: BallotToken | []; readonly votes?: readonly ReportedVote[] },
+  line: number,
+  verb: string,
+  isPossible: (vote: Vote) => boolean = () => true,
+): { acceptor: number; state: AcceptorState } | undefined {
   const { compiled, state } = bench;
   const { names } = compiled;
   const acceptor = compiled.acceptors.indexOf(at);
   if (acceptor < 0 || (claim.promised === undefined && claim.votes === undefined)) return undefined;
   const record = state.acceptors[acceptor]!;
-  const promised = claim.promised === undefined ? undefined : isNone(claim.promised) ? 0 : compiled.rankOf(claim.promised);
+  const promised =
+    claim.promised === undefined
+      ? undefined
+      : isNone(claim.promised)
+        ? 0
+        : compiled.rankOf(claim.promised);
   const votes = claim.votes && votesIn(compiled, claim.votes);
   const vote = votes && highestOf(votes);
-  const got = (): string => `${verb} promise ${promised === undefined ? 'not logged' : names.ballot(promised)} and ${vote === undefined ? 'votes not logged' : showVote(vote, names)}`;
+  const got = (): string =>
+    `${verb} promise ${promised === undefined ? 'not logged' : names.ballot(promised)} and ${vote === undefined ? 'votes not logged' : showVote(vote, names)}`;
   const wasPossible = vote == null || hasVote(record.history, vote) || isPossible(vote);
   // A vote may have been stored and not announced before the crash; what is there was cast.
-  for (const each of votes ?? []) if (!isComplete(bench, 'accepted') || each.ballot > (highestVote(record.history)?.ballot ?? 0)) revealVote(bench, acceptor, each, { line, at, got });
+  for (const each of votes ?? [])
+    if (!isComplete(bench, 'accepted') || each.ballot > (highestVote(record.history)?.ballot ?? 0))
+      revealVote(bench, acceptor, each, { line, at, got });
   const { history } = record;
-  require(bench, 'restart-remembers', restartRemembers, { history, promised, vote, isPossible: wasPossible }, history.promises.length + history.votes.length > 0, line, () => ({
-    at, got: got(),
+  require(bench, 'restart-remembers', restartRemembers, {
+    history,
+    promised,
+    vote,
+    isPossible: wasPossible,
+  }, history.promises.length + history.votes.length > 0, line, () => ({
+    at,
+    got: got(),
     expected: `promise ${names.ballot(highestPromise(history))} and ${showVote(highestVote(history), names)}`,
     because: [highestPromiseLine(bench, acceptor), voteLine(bench, acceptor, highestVote(history))],
   }));
   if (promised !== undefined) promiseSeen(bench, acceptor, promised, { line, at, got });
-  return { acceptor, state: { promised: promised ?? record.state.promised, vote: vote === undefined ? record.state.vote : vote } };
+  return {
+    acceptor,
+    state: {
+      promised: promised ?? record.state.promised,
+      vote: vote === undefined ? record.state.vote : vote,
+    },
+  };
 }

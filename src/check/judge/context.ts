@@ -35,7 +35,12 @@ export interface Circumstances {
 }
 
 /** Before the first event. */
-export const benchFor = <T extends Terms>(compiled: T): Bench<T> => ({ compiled, state: new CheckState(compiled.quorums), findings: [], exercised: noneExercised() });
+export const benchFor = <T extends Terms>(compiled: T): Bench<T> => ({
+  compiled,
+  state: new CheckState(compiled.quorums),
+  findings: [],
+  exercised: noneExercised(),
+});
 
 /** Counts the rule as put to the test. */
 export const exercise = ({ exercised }: Bench, id: string): void => void (exercised[id]! += 1);
@@ -44,7 +49,15 @@ export const exercise = ({ exercised }: Bench, id: string): void => void (exerci
  * Exercises the rule; notes a finding if its guard is false. `tempted`: false if nothing that came before could make the rule
  * fail, so that keeping it proves nothing.
  */
-export function require<C>(bench: Bench, id: string, guard: Guard<C>, context: C, tempted: boolean, line: number, tell: () => Circumstances): void {
+export function require<C>(
+  bench: Bench,
+  id: string,
+  guard: Guard<C>,
+  context: C,
+  tempted: boolean,
+  line: number,
+  tell: () => Circumstances,
+): void {
   const isKept = allows(guard, context);
   if (tempted || !isKept) bench.exercised[id]! += 1;
   if (isKept) return;
@@ -53,25 +66,44 @@ export function require<C>(bench: Bench, id: string, guard: Guard<C>, context: C
     return;
   }
   const { at, got, expected, because = [] } = tell();
-  const lines = [...new Set(because.filter((earlier) => earlier !== undefined && earlier !== line) as number[])].sort((one, other) => one - other);
-  bench.findings.push({ line, rule: id, severity: ruleNamed(id).severity, at, blocked: blockedBy(guard, context, bench.compiled.names), expected, got, because: lines });
+  const lines = [
+    ...new Set(because.filter((earlier) => earlier !== undefined && earlier !== line) as number[]),
+  ].sort((one, other) => one - other);
+  bench.findings.push({
+    line,
+    rule: id,
+    severity: ruleNamed(id).severity,
+    at,
+    blocked: blockedBy(guard, context, bench.compiled.names),
+    expected,
+    got,
+    because: lines,
+  });
 }
 
 /** True if every event of this kind is in the log, as far as the log goes. */
-export const isComplete = ({ compiled, state }: Bench, kind: TraceEvent['kind']): boolean => compiled.isComplete(kind) && !state.nodes.lostKinds.has(kind);
+export const isComplete = ({ compiled, state }: Bench, kind: TraceEvent['kind']): boolean =>
+  compiled.isComplete(kind) && !state.nodes.lostKinds.has(kind);
 
 /** The line in which this acceptor cast a vote in the ballot of this one. */
-export const voteLine = ({ state }: Bench, acceptor: number, vote: Vote | null): number | undefined => (vote === null ? undefined : state.lineOf('accepted', acceptor, vote.ballot));
+export const voteLine = (
+  { state }: Bench,
+  acceptor: number,
+  vote: Vote | null,
+): number | undefined =>
+  vote === null ? undefined : state.lineOf('accepted', acceptor, vote.ballot);
 
 /** The lines in which something was proposed in this ballot. */
-export const acceptLines = (bench: Bench, ballot: number): (number | undefined)[] => proposedIn(bench, ballot).map((value) => bench.state.lineOf('accept', ballot, value));
+export const acceptLines = (bench: Bench, ballot: number): (number | undefined)[] =>
+  proposedIn(bench, ballot).map((value) => bench.state.lineOf('accept', ballot, value));
 
 const NOTHING: readonly number[] = [];
 
 /** The values proposed in this ballot. */
 export function proposedIn({ state }: Bench, ballot: number): readonly number[] {
   let found = NOTHING;
-  for (const vote of state.accepts) if (vote.ballot === ballot) found = found === NOTHING ? [vote.value] : [...found, vote.value];
+  for (const vote of state.accepts)
+    if (vote.ballot === ballot) found = found === NOTHING ? [vote.value] : [...found, vote.value];
   return found;
 }
 

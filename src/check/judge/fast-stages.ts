@@ -4,7 +4,11 @@ import type { Ballot, Value } from '../../../model/words.js';
 import type { Compiled } from './compile.js';
 
 /** Where clients propose in some ballots, what stands for "any" comes after the values of which there are so many. */
-export function withAny(seen: readonly Value[], values: number, { fast }: Compiled): readonly Value[] {
+export function withAny(
+  seen: readonly Value[],
+  values: number,
+  { fast }: Compiled,
+): readonly Value[] {
   if (fast === undefined) return seen;
   const places = seen.slice();
   places[values] = fast.any;
@@ -12,8 +16,16 @@ export function withAny(seen: readonly Value[], values: number, { fast }: Compil
 }
 
 /** New ballots are not fast, but for the lowest where no other is there. */
-export function quorumsOfStage({ fast, ...quorums }: Quorums, stage: readonly (Ballot | null)[]): Quorums {
+export function quorumsOfStage(
+  { fast, ...quorums }: Quorums,
+  stage: readonly (Ballot | null)[],
+): Quorums {
   if (fast === undefined) return quorums;
-  const ballots = stage.flatMap((ballot, place) => (ballot !== null && fast.ballots.includes(ballot) ? [place + 1] : []));
-  return { ...quorums, fast: { ...fast, ballots: stage.every((ballot) => ballot === null) ? [1] : ballots } };
+  const ballots = stage.flatMap((ballot, place) =>
+    ballot !== null && fast.ballots.includes(ballot) ? [place + 1] : [],
+  );
+  return {
+    ...quorums,
+    fast: { ...fast, ballots: stage.every((ballot) => ballot === null) ? [1] : ballots },
+  };
 }

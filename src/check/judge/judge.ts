@@ -13,7 +13,8 @@ import { onAccept, onPrepare } from './leader.js';
 
 function onState(bench: Bench, event: StateEvent, line: number): void {
   remembers(bench, event.at, event, line, 'says that it has');
-  for (const { value } of event.decided ?? []) onDecided(bench, { at: event.at, kind: 'says that it decided', value }, line);
+  for (const { value } of event.decided ?? [])
+    onDecided(bench, { at: event.at, kind: 'says that it decided', value }, line);
 }
 
 /** What a node can log by its roles: after lost lines none of that is complete any more. */
@@ -25,7 +26,8 @@ const KINDS_OF: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** The kinds of event that this node can log. */
-export const kindsOf = ({ nodes }: TraceHeader, node: string): string[] => (nodes.find(({ id }) => id === node)?.roles ?? []).flatMap((role) => KINDS_OF[role] ?? []);
+export const kindsOf = ({ nodes }: TraceHeader, node: string): string[] =>
+  (nodes.find(({ id }) => id === node)?.roles ?? []).flatMap((role) => KINDS_OF[role] ?? []);
 
 function onLost({ state, compiled }: Bench, event: LostEvent): void {
   const { nodes } = state;
@@ -42,7 +44,13 @@ function aliveness(bench: Bench, { at, kind }: TraceEvent, line: number): void {
   const since = downSince.get(at);
   if (since === undefined) return;
   // It may have come back unseen.
-  if (isComplete(bench, 'restart')) require(bench, 'down-is-silent', downIsSilent, { downSince: since }, true, line, () => ({ at, got: `${kind} from a node that is down`, expected: 'a restart before it', because: [since] }));
+  if (isComplete(bench, 'restart'))
+    require(bench, 'down-is-silent', downIsSilent, { downSince: since }, true, line, () => ({
+      at,
+      got: `${kind} from a node that is down`,
+      expected: 'a restart before it',
+      because: [since],
+    }));
   downSince.delete(at);
 }
 

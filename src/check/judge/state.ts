@@ -36,7 +36,8 @@ export interface PlacedFoundation extends Foundation {
   readonly proposed: number;
 }
 
-const higher = (one: Vote | null, other: Vote | null): Vote | null => (one === null || (other !== null && other.ballot > one.ballot) ? other : one);
+const higher = (one: Vote | null, other: Vote | null): Vote | null =>
+  one === null || (other !== null && other.ballot > one.ballot) ? other : one;
 
 /** Copies of a state share its lists: a list is replaced when it grows, unless this state made it and nobody else has seen it. */
 export class CheckState {
@@ -72,7 +73,16 @@ export class CheckState {
     this.acceptors = [];
     for (let acceptor = 0; acceptor < quorums.acceptors; acceptor++) {
       const known = from?.acceptors[acceptor];
-      this.acceptors.push(known === undefined ? { history: EMPTY_HISTORY, state: referenceParts.initial, isDown: false, swallowed: NOTHING_SWALLOWED } : { ...known });
+      this.acceptors.push(
+        known === undefined
+          ? {
+              history: EMPTY_HISTORY,
+              state: referenceParts.initial,
+              isDown: false,
+              swallowed: NOTHING_SWALLOWED,
+            }
+          : { ...known },
+      );
     }
     if (from === undefined) return;
     this.prepares = from.prepares;
@@ -98,11 +108,22 @@ export class CheckState {
   /** The same for those who are going to change it, with other numbers for its ballots: `to` keeps their order, and 0 and Infinity as they are. `nodes`: of the log that it is in now. */
   renamed(to: (ballot: Ballot) => Ballot, nodes = this.nodes): CheckState {
     const state = this.copy(this.quorums, nodes);
-    const named = <T extends { readonly ballot: Ballot }>(item: T): T => ({ ...item, ballot: to(item.ballot) });
+    const named = <T extends { readonly ballot: Ballot }>(item: T): T => ({
+      ...item,
+      ballot: to(item.ballot),
+    });
     const namedVote = (vote: Vote | null): Vote | null => vote && named(vote);
     for (const record of state.acceptors) {
-      const { history: { promises, votes, nacks }, state: { promised, vote }, swallowed } = record;
-      record.history = { promises: promises.map((promise) => ({ ...named(promise), vote: namedVote(promise.vote) })), votes: votes.map(named), nacks: nacks.map(to) };
+      const {
+        history: { promises, votes, nacks },
+        state: { promised, vote },
+        swallowed,
+      } = record;
+      record.history = {
+        promises: promises.map((promise) => ({ ...named(promise), vote: namedVote(promise.vote) })),
+        votes: votes.map(named),
+        nacks: nacks.map(to),
+      };
       record.state = { promised: to(promised), vote: namedVote(vote) };
       record.swallowed = { votes: swallowed.votes.map(named), upTo: to(swallowed.upTo) };
     }
@@ -113,7 +134,11 @@ export class CheckState {
     state.begunAgain = this.begunAgain.map(to);
     state.accepts = this.accepts.map(named);
     state.late = this.late.map(tally);
-    state.foundations = this.foundations.map((foundation) => ({ ...foundation, vote: named(foundation.vote), ways: foundation.ways.map((way) => ({ ...way, highest: to(way.highest) })) }));
+    state.foundations = this.foundations.map((foundation) => ({
+      ...foundation,
+      vote: named(foundation.vote),
+      ways: foundation.ways.map((way) => ({ ...way, highest: to(way.highest) })),
+    }));
     state.tallies = this.tallies.map(tally);
     return state;
   }
@@ -135,7 +160,10 @@ export class CheckState {
   /** How long its lists are, all together. */
   get weight(): number {
     const { prepares, owners, accepts, proposed } = this;
-    return this.acceptors.reduce((sum, { history: { promises, votes } }) => sum + promises.length + votes.length, prepares.length + owners.length + accepts.length + proposed.length);
+    return this.acceptors.reduce(
+      (sum, { history: { promises, votes } }) => sum + promises.length + votes.length,
+      prepares.length + owners.length + accepts.length + proposed.length,
+    );
   }
 
   /** Something was proposed, voted for or decided: quorums mattered. */
@@ -147,9 +175,30 @@ export class CheckState {
   identity(idOf: (list: readonly unknown[]) => number): string {
     this.share();
     const decided = [...this.decidedBy].sort((one, other) => (one.node < other.node ? -1 : 1));
-    const tallies = [...this.tallies].sort((one, other) => one.vote.ballot - other.vote.ballot || one.vote.value - other.vote.value);
-    const acceptors = this.acceptors.map(({ history: { promises, votes, ...said }, ...known }) => [idOf(promises), idOf(votes), said, known]);
-    return JSON.stringify([idOf(this.quorums.phase1), idOf(this.quorums.phase2), acceptors, idOf(this.prepares), idOf(this.owners), idOf(this.accepts), this.late, this.foundations, decided, tallies, this.chosen, this.settled, idOf(this.proposed)]);
+    const tallies = [...this.tallies].sort(
+      (one, other) => one.vote.ballot - other.vote.ballot || one.vote.value - other.vote.value,
+    );
+    const acceptors = this.acceptors.map(({ history: { promises, votes, ...said }, ...known }) => [
+      idOf(promises),
+      idOf(votes),
+      said,
+      known,
+    ]);
+    return JSON.stringify([
+      idOf(this.quorums.phase1),
+      idOf(this.quorums.phase2),
+      acceptors,
+      idOf(this.prepares),
+      idOf(this.owners),
+      idOf(this.accepts),
+      this.late,
+      this.foundations,
+      decided,
+      tallies,
+      this.chosen,
+      this.settled,
+      idOf(this.proposed),
+    ]);
   }
 
   get decided(): Value[] {
@@ -161,7 +210,9 @@ export class CheckState {
     this.share();
     return {
       prepares: [...this.prepares].sort((one, other) => one - other),
-      accepts: [...this.accepts].sort((one, other) => one.ballot - other.ballot || one.value - other.value),
+      accepts: [...this.accepts].sort(
+        (one, other) => one.ballot - other.ballot || one.value - other.value,
+      ),
       acceptors: this.acceptors.map(({ state, history }) => ({ state, history })),
     };
   }
@@ -175,10 +226,16 @@ export class CheckState {
     const { state, history } = record;
     if (reply.kind === 'promise') {
       const isTrue = allows(promiseReportsHighestVote, { history, promise: reply });
-      record.state = { promised: Math.max(state.promised, reply.ballot), vote: isTrue ? higher(state.vote, reply.vote) : reply.vote };
+      record.state = {
+        promised: Math.max(state.promised, reply.ballot),
+        vote: isTrue ? higher(state.vote, reply.vote) : reply.vote,
+      };
     }
     if (reply.kind === 'accepted' && !hasVote(history, reply)) {
-      record.state = { promised: Math.max(state.promised, reply.ballot), vote: higher(state.vote, { ballot: reply.ballot, value: reply.value }) };
+      record.state = {
+        promised: Math.max(state.promised, reply.ballot),
+        vote: higher(state.vote, { ballot: reply.ballot, value: reply.value }),
+      };
       this.count(acceptor, reply);
     }
     record.history = sayGrowing(this.grow, history, reply);
@@ -188,13 +245,20 @@ export class CheckState {
   private count(acceptor: number, { ballot, value }: Vote): void {
     const at = placeOfVote(this.tallies, { ballot, value });
     const known = this.tallies[at];
-    const tally = { vote: known?.vote ?? { ballot, value }, voters: (known?.voters ?? 0) | (1 << acceptor) };
+    const tally = {
+      vote: known?.vote ?? { ballot, value },
+      voters: (known?.voters ?? 0) | (1 << acceptor),
+    };
     if (known === undefined) this.tallies = this.grow(this.tallies, tally);
     else {
       if (!this.unshared.has(this.tallies)) this.unshared.add((this.tallies = [...this.tallies]));
       (this.tallies as Tally[])[at] = tally;
     }
-    if (this.chosen.includes(value) || !includesQuorum(quorumsIn(this.quorums, ballot).phase2, tally.voters)) return;
+    if (
+      this.chosen.includes(value) ||
+      !includesQuorum(quorumsIn(this.quorums, ballot).phase2, tally.voters)
+    )
+      return;
     this.chosen = [...this.chosen, value];
     this.settle(value);
   }
@@ -219,7 +283,9 @@ export class CheckState {
 
   /** When this was proposed, the acceptor had promised a higher ballot. */
   cameLate(acceptor: number, vote: Vote): boolean {
-    return this.late.some((each) => sameVote(each.vote, vote) && (each.voters & (1 << acceptor)) !== 0);
+    return this.late.some(
+      (each) => sameVote(each.vote, vote) && (each.voters & (1 << acceptor)) !== 0,
+    );
   }
 
   /** The acceptor stops. `knowsProposals`: nothing else was proposed than is known. */
@@ -235,17 +301,25 @@ export class CheckState {
     record.isDown = false;
     if (highest === undefined) return;
     const top = highest?.ballot ?? 0;
-    record.swallowed = { votes: record.swallowed.votes.filter(({ ballot }) => ballot <= top), upTo: Math.min(record.swallowed.upTo, top) };
+    record.swallowed = {
+      votes: record.swallowed.votes.filter(({ ballot }) => ballot <= top),
+      upTo: Math.min(record.swallowed.upTo, top),
+    };
   }
 
   open(ballot: Ballot): void {
-    if (this.prepares.at(-1) !== ballot && !this.prepares.includes(ballot)) this.prepares = this.grow(this.prepares, ballot);
+    if (this.prepares.at(-1) !== ballot && !this.prepares.includes(ballot))
+      this.prepares = this.grow(this.prepares, ballot);
   }
 
   propose(vote: Vote, line: number): void {
     if (!this.accepts.some((known) => sameVote(known, vote))) {
       this.accepts = this.grow(this.accepts, vote);
-      const voters = setOf(this.acceptors.flatMap(({ history }, acceptor) => (highestPromise(history) > vote.ballot ? [acceptor] : [])));
+      const voters = setOf(
+        this.acceptors.flatMap(({ history }, acceptor) =>
+          highestPromise(history) > vote.ballot ? [acceptor] : [],
+        ),
+      );
       if (voters !== 0) this.late = [...this.late, { vote, voters }];
     }
     this.note(line, 'accept', vote.ballot, vote.value);
@@ -255,7 +329,8 @@ export class CheckState {
   own(ballot: Ballot, { node, at }: Omit<Owner, 'ballot'>, line: number): void {
     const known = this.ownerOf(ballot);
     if (known === undefined) this.owners = this.grow(this.owners, { ballot, node, at });
-    else if (known.at === at && known.node !== node) this.owners = this.owners.map((owner) => (owner === known ? { ballot, node, at } : owner));
+    else if (known.at === at && known.node !== node)
+      this.owners = this.owners.map((owner) => (owner === known ? { ballot, node, at } : owner));
     this.highestOwned = Math.max(this.highestOwned, ballot);
     this.note(line, 'owner', ballot);
   }
@@ -271,7 +346,8 @@ export class CheckState {
 
   ownerOf(ballot: Ballot): Owner | undefined {
     if (ballot > this.highestOwned) return undefined;
-    for (let at = this.owners.length - 1; at >= 0; at--) if (this.owners[at]!.ballot === ballot) return this.owners[at];
+    for (let at = this.owners.length - 1; at >= 0; at--)
+      if (this.owners[at]!.ballot === ballot) return this.owners[at];
     return undefined;
   }
 
@@ -282,7 +358,11 @@ export class CheckState {
   }
 
   /** The line in which this was first said, if it was. */
-  lineOf(what: 'promise' | 'floor' | 'accepted' | 'accept' | 'owner' | 'decided', who: string | number, which?: number): number | undefined {
+  lineOf(
+    what: 'promise' | 'floor' | 'accepted' | 'accept' | 'owner' | 'decided',
+    who: string | number,
+    which?: number,
+  ): number | undefined {
     return this.lines?.get(keyOf(what, who, which));
   }
 }
@@ -290,8 +370,10 @@ export class CheckState {
 /** From the end: most votes are for what was proposed last. */
 function placeOfVote(tallies: readonly Tally[], { ballot, value }: Vote): number {
   let at = tallies.length - 1;
-  while (at >= 0 && (tallies[at]!.vote.ballot !== ballot || tallies[at]!.vote.value !== value)) at--;
+  while (at >= 0 && (tallies[at]!.vote.ballot !== ballot || tallies[at]!.vote.value !== value))
+    at--;
   return at;
 }
 
-const keyOf = (what: string, who: string | number, which?: number): string => `${what} ${who} ${which ?? ''}`;
+const keyOf = (what: string, who: string | number, which?: number): string =>
+  `${what} ${who} ${which ?? ''}`;

@@ -15,8 +15,19 @@ export interface Swallowed {
 export const NOTHING_SWALLOWED: Swallowed = { votes: [], upTo: 0 };
 
 /** What is swallowed if the acceptor stops now. `knowsProposals`: nothing was proposed but these. */
-export function withSwallowed({ swallowed, history }: { readonly swallowed: Swallowed; readonly history: History }, proposals: readonly Vote[], knowsProposals: boolean): Swallowed {
+export function withSwallowed(
+  { swallowed, history }: { readonly swallowed: Swallowed; readonly history: History },
+  proposals: readonly Vote[],
+  knowsProposals: boolean,
+): Swallowed {
   const { votes, upTo } = swallowed;
-  const more = knowsProposals ? proposals.filter((vote) => !hasVote(history, vote) && !votes.some((other) => sameVote(other, vote))) : [];
-  return { votes: more.length === 0 ? votes : [...votes, ...more], upTo: knowsProposals ? upTo : Infinity };
+  const more = knowsProposals
+    ? proposals.filter(
+        (vote) => !hasVote(history, vote) && !votes.some((other) => sameVote(other, vote)),
+      )
+    : [];
+  return {
+    votes: more.length === 0 ? votes : [...votes, ...more],
+    upTo: knowsProposals ? upTo : Infinity,
+  };
 }

@@ -37,9 +37,15 @@ export interface Fast {
 }
 
 /** `[]` stands for "none" where a ballot is expected. */
-export const isNone = (promised: BallotToken | []): promised is [] => Array.isArray(promised) && promised.length === 0;
+export const isNone = (promised: BallotToken | []): promised is [] =>
+  Array.isArray(promised) && promised.length === 0;
 
-export const votesIn = ({ rankOf, valueOf }: Terms, votes: readonly ReportedVote[]): Vote[] => votes.map((vote) => ({ ballot: rankOf(vote.ballot), value: valueOf(vote.value) }));
+export const votesIn = ({ rankOf, valueOf }: Terms, votes: readonly ReportedVote[]): Vote[] =>
+  votes.map((vote) => ({ ballot: rankOf(vote.ballot), value: valueOf(vote.value) }));
 
 /** The highest of these votes; null if there is none. */
-export const highestOf = (votes: readonly Vote[]): Vote | null => votes.reduce<Vote | null>((highest, vote) => (highest === null || vote.ballot > highest.ballot ? vote : highest), null);
+export const highestOf = (votes: readonly Vote[]): Vote | null =>
+  votes.reduce<Vote | null>(
+    (highest, vote) => (highest === null || vote.ballot > highest.ballot ? vote : highest),
+    null,
+  );

@@ -45,7 +45,11 @@ export class AlikeEvents {
   private start = 0;
 
   /** `tell`: is given the events that are taken, as if they had been read. `turns`: of a log without an order between nodes, whose events are taken if they may come now. */
-  constructor(private readonly log: LogChecker, public tell: ((event: TraceEvent, line: number) => void) | null, private readonly turns: Turns | null = null) {
+  constructor(
+    private readonly log: LogChecker,
+    public tell: ((event: TraceEvent, line: number) => void) | null,
+    private readonly turns: Turns | null = null,
+  ) {
     this.lines = turns === null ? new AlikeLines<Said>() : new CountedLines<Said>();
   }
 
@@ -63,13 +67,24 @@ export class AlikeEvents {
 
   /** Told of each event that the checker has taken: from now on those that are like it are taken here. */
   learn(event: TraceEvent, line: number): void {
-    const { terms: { header, ranks }, hidden, beginnings } = this.log;
+    const {
+      terms: { header, ranks },
+      hidden,
+      beginnings,
+    } = this.log;
     const { at, kind, ballot } = event as TraceEvent & { readonly ballot?: BallotToken };
-    if (this.line !== line || !KINDS.has(kind) || beginnings.begin > 0 || hidden.sizes.areAll) return;
+    if (this.line !== line || !KINDS.has(kind) || beginnings.begin > 0 || hidden.sizes.areAll)
+      return;
     const node = header.nodes.findIndex(({ id }) => id === at);
     // A leader that goes on with the ballot of another one is asked about it.
     if (node >= NODES || (kind === 'accept' && Array.isArray(ballot) && ballot[1] !== at)) return;
-    this.lines.learn(this.bytes, this.start, event, () => ({ event, node, kind: FREQUENT[kind]!, ballots: ballot === undefined ? [] : [ranks.of(ballot)], renaming: null }));
+    this.lines.learn(this.bytes, this.start, event, () => ({
+      event,
+      node,
+      kind: FREQUENT[kind]!,
+      ballots: ballot === undefined ? [] : [ranks.of(ballot)],
+      renaming: null,
+    }));
   }
 
   private takes(bytes: Uint8Array, start: number): boolean {
@@ -77,26 +92,51 @@ export class AlikeEvents {
     const said = lines.read(bytes, start);
     if (said === undefined || !this.isUsual(said)) return false;
     const { slot } = lines;
-    if (turns !== null && (!turns.isNext(said.event.at, (lines as CountedLines<Said>).index) || log.isGone(said.event.at, slot))) return false;
-    const { slots: { pages, shapes, broad }, configurations } = log;
+    if (
+      turns !== null &&
+      (!turns.isNext(said.event.at, (lines as CountedLines<Said>).index) ||
+        log.isGone(said.event.at, slot))
+    )
+      return false;
+    const {
+      slots: { pages, shapes, broad },
+      configurations,
+    } = log;
     if (pages.stateOf(slot) === 0 && !this.begins(slot)) return false;
     const page = pages.pageOf(slot)!;
     const place = slot % SIZE;
     // It may have been told nothing yet of events that are of many slots.
-    if (page.seen[place] !== broad.length && (configurations.isChanging || log.slots.upToDate(slot) === undefined)) return false;
+    if (
+      page.seen[place] !== broad.length &&
+      (configurations.isChanging || log.slots.upToDate(slot) === undefined)
+    )
+      return false;
     if (page.states[place]! < 0) return false;
     const shape = shapes.of(page.states[place]! - 1);
-    if (configurations.isChanging && configurations.inForce(slot).quorums !== shape.state.quorums) return false;
+    if (configurations.isChanging && configurations.inForce(slot).quorums !== shape.state.quorums)
+      return false;
     const own = page.ballots[place]!;
     const [ballot] = said.ballots;
     // What was put aside may be about this ballot.
-    if (own.aside !== null && ballot !== undefined && !shape.atHand.has(numberIn(own.known, ballot))) return false;
+    if (
+      own.aside !== null &&
+      ballot !== undefined &&
+      !shape.atHand.has(numberIn(own.known, ballot))
+    )
+      return false;
     if (!lines.isKnown) {
       if (pages.placeOf(slot, keyOfValue(lines.said)) > 0) return false;
       lines.keep();
     }
-    const isProposed = log.terms.isComplete('propose') && log.values.wasProposed(page.first[place]!);
-    const key = plainKey(said.kind, said.node, ballot === undefined ? 0 : placeAmong(own.known, ballot), 1, Number(isProposed));
+    const isProposed =
+      log.terms.isComplete('propose') && log.values.wasProposed(page.first[place]!);
+    const key = plainKey(
+      said.kind,
+      said.node,
+      ballot === undefined ? 0 : placeAmong(own.known, ballot),
+      1,
+      Number(isProposed),
+    );
     const step = shape.steps.get(key);
     if (step === undefined || step.suspects.length > 0) return false;
     if (turns !== null) {
@@ -126,7 +166,12 @@ export class AlikeEvents {
 
   /** What the event does besides. */
   private note(slot: number, { event, ballots }: Said): void {
-    const { log, line, tell, lines: { said: value } } = this;
+    const {
+      log,
+      line,
+      tell,
+      lines: { said: value },
+    } = this;
     const { uses } = log.configurations;
     if (tell !== null) tell({ ...event, slot, value } as TraceEvent, line);
     if (slot > uses.highest || uses.areAsked) uses.see(slot, event, line);
@@ -136,6 +181,7 @@ export class AlikeEvents {
 }
 
 function namesAfter(step: Step, own: OwnBallots, said: Said): OwnBallots {
-  if (said.renaming?.step !== step || said.renaming.own !== own) said.renaming = { step, own, names: after(step, own, said.ballots) };
+  if (said.renaming?.step !== step || said.renaming.own !== own)
+    said.renaming = { step, own, names: after(step, own, said.ballots) };
   return said.renaming.names;
 }

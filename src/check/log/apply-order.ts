@@ -15,18 +15,40 @@ export class ApplyOrder {
   private readonly byNode = new Map<string, Known>();
 
   /** `isNothing`: what is decided in the slots from the first to the one before the second is to do nothing. */
-  constructor(private readonly bench: Bench, private readonly isNothing: (from: number, to: number) => boolean) {}
+  constructor(
+    private readonly bench: Bench,
+    private readonly isNothing: (from: number, to: number) => boolean,
+  ) {}
 
   /** What was not logged without exception may have happened in between: a snapshot, a restart. */
   apply(at: string, slot: number, line: number): void {
     const { bench } = this;
     const known = this.byNode.get(at) ?? NOTHING;
     const { next } = known;
-    const mayPass = next !== undefined && slot > next && (!isComplete(bench, 'applied') || !isComplete(bench, 'snapshot') || this.isNothing(next, slot));
-    const applied = { next, mayRepeat: known.mayRepeat || (next !== undefined && slot < next && !isComplete(bench, 'restart')) };
+    const mayPass =
+      next !== undefined &&
+      slot > next &&
+      (!isComplete(bench, 'applied') ||
+        !isComplete(bench, 'snapshot') ||
+        this.isNothing(next, slot));
+    const applied = {
+      next,
+      mayRepeat:
+        known.mayRepeat || (next !== undefined && slot < next && !isComplete(bench, 'restart')),
+    };
     // A gap proves nothing where a snapshot may have filled it.
-    const isAsked = next !== undefined && isComplete(bench, 'applied') && isComplete(bench, 'snapshot');
-    require(bench, 'applied-in-order', appliedInOrder, { applied, slot, mayPass }, isAsked, line, () => ({ at, got: `applied: slot ${slot}`, expected: `slot ${next ?? 0}`, because: [known.line] }));
+    const isAsked =
+      next !== undefined && isComplete(bench, 'applied') && isComplete(bench, 'snapshot');
+    require(bench, 'applied-in-order', appliedInOrder, {
+      applied,
+      slot,
+      mayPass,
+    }, isAsked, line, () => ({
+      at,
+      got: `applied: slot ${slot}`,
+      expected: `slot ${next ?? 0}`,
+      because: [known.line],
+    }));
     const isAhead = applied.mayRepeat || slot >= (next ?? 0);
     this.byNode.set(at, isAhead ? { next: slot + 1, mayRepeat: false, line } : known);
   }
@@ -39,7 +61,11 @@ export class ApplyOrder {
   /** The state machine goes on from what a snapshot holds. */
   load(at: string, upto: number, line: number): void {
     const { next = 0, mayRepeat } = this.byNode.get(at) ?? NOTHING;
-    this.byNode.set(at, { next: mayRepeat ? upto + 1 : Math.max(next, upto + 1), mayRepeat: false, line });
+    this.byNode.set(at, {
+      next: mayRepeat ? upto + 1 : Math.max(next, upto + 1),
+      mayRepeat: false,
+      line,
+    });
   }
 
   /** The lowest slot that a node that applies has yet to apply; Infinity if none does. */

@@ -15,11 +15,16 @@ export class AtOnce {
   /** In all slots below something is chosen, or nothing was said of them. */
   private settled = 0;
 
-  constructor(private readonly terms: LiveTerms, private readonly pages: SlotPages, private readonly shapes: Shapes) {}
+  constructor(
+    private readonly terms: LiveTerms,
+    private readonly pages: SlotPages,
+    private readonly shapes: Shapes,
+  ) {}
 
   /** Comes after everything else that is done with the event. */
   see(event: TraceEvent): void {
-    for (const ballot of this.terms.ballotsOf(event)) if (ballot > this.highest) this.highest = ballot;
+    for (const ballot of this.terms.ballotsOf(event))
+      if (ballot > this.highest) this.highest = ballot;
   }
 
   /** Something is said of this slot for the first time. */
@@ -47,7 +52,11 @@ export class AtOnce {
       case 'restart':
       case 'state':
         // Nobody can have promised more than that.
-        return event.votes === undefined && !(event.kind === 'restart' && this.terms.header.durable === 'none') && (event.promised === undefined || (ballots.length > 0 && ballots[0]! >= this.highest)) ? Infinity : from;
+        return event.votes === undefined &&
+          !(event.kind === 'restart' && this.terms.header.durable === 'none') &&
+          (event.promised === undefined || (ballots.length > 0 && ballots[0]! >= this.highest))
+          ? Infinity
+          : from;
       default:
         return from;
     }

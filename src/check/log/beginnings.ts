@@ -14,7 +14,16 @@ import { SlotPages } from '../slots/slot-pages.js';
 import type { SlotTrace } from '../slots/slot-traces.js';
 
 /** In a slot each comes after those before it. */
-const COURSE = ['propose', 'prepare', 'promise', 'accept', 'accepted', 'chosen', 'decided', 'applied'];
+const COURSE = [
+  'propose',
+  'prepare',
+  'promise',
+  'accept',
+  'accepted',
+  'chosen',
+  'decided',
+  'applied',
+];
 
 /** The first slot that a node speaks of, and of how much of it its log can lack the lines. */
 interface Beginning {
@@ -57,35 +66,66 @@ export class Beginnings {
   }
 
   /** The lowest slot from which on nothing is wrong, if all that is wrong before may be so for what is missing before the log; undefined if it is not. */
-  since(header: TraceHeader, findings: readonly Finding[], wrong: readonly SlotTrace[]): number | undefined {
+  since(
+    header: TraceHeader,
+    findings: readonly Finding[],
+    wrong: readonly SlotTrace[],
+  ): number | undefined {
     const grave = findings.filter(({ severity }) => severity !== 'warning');
     const begun = [...this.byNode.values()].every(({ slot }) => slot > FIRST_SLOT);
     if (header.since !== undefined || !begun || !grave.some(isSerious)) return undefined;
-    if (!grave.every((finding) => this.mayLack(header, finding, wrong.find(({ slot }) => slot === finding.slot)))) return undefined;
+    if (
+      !grave.every((finding) =>
+        this.mayLack(
+          header,
+          finding,
+          wrong.find(({ slot }) => slot === finding.slot),
+        ),
+      )
+    )
+      return undefined;
     const since = 1 + Math.max(...wrong.map(({ slot }) => slot));
     // If nothing is left to judge, every log would fit.
     return since <= this.highest ? since : undefined;
   }
 
-  private mayLack(header: TraceHeader, { rule, slot, at, line }: Finding, lines: SlotTrace | undefined): boolean {
+  private mayLack(
+    header: TraceHeader,
+    { rule, slot, at, line }: Finding,
+    lines: SlotTrace | undefined,
+  ): boolean {
     if (slot === undefined || lines === undefined) return false;
     // A promise that leaves out a vote which is in the log is wrong, whatever came before.
-    if (rule === 'promise-reports-highest-vote' && lines.trace.events.some(({ event, line: other }) => other < line && event.at === at && event.kind === 'accepted')) return false;
+    if (
+      rule === 'promise-reports-highest-vote' &&
+      lines.trace.events.some(
+        ({ event, line: other }) => other < line && event.at === at && event.kind === 'accepted',
+      )
+    )
+      return false;
     const kinds = MISSED[rule] ?? [];
     const nodes = rule === 'promise-reports-highest-vote' ? [at!] : [...this.byNode.keys()];
-    return nodes.some((node) => kinds.some((kind) => kindsOf(header, node).includes(kind) && this.isBefore(node, slot, kind)));
+    return nodes.some((node) =>
+      kinds.some((kind) => kindsOf(header, node).includes(kind) && this.isBefore(node, slot, kind)),
+    );
   }
 
   /** A line of this kind about this slot may stand before the first of this node. */
   private isBefore(node: string, slot: number, kind: string): boolean {
     const first = this.byNode.get(node);
-    return first !== undefined && (first.slot > slot || (first.slot === slot && COURSE.indexOf(kind) < first.place));
+    return (
+      first !== undefined &&
+      (first.slot > slot || (first.slot === slot && COURSE.indexOf(kind) < first.place))
+    );
   }
 }
 
 /** Undefined for what says nothing of slots. */
 function beginningIn(event: TraceEvent): Beginning | undefined {
-  const { slot, from, upto } = event as ReachFields & { readonly slot?: number | string; readonly upto?: number | string };
+  const { slot, from, upto } = event as ReachFields & {
+    readonly slot?: number | string;
+    readonly upto?: number | string;
+  };
   const place = COURSE.indexOf(event.kind);
   if (slot !== undefined) return { slot: Number(slot), place };
   if (upto !== undefined) return { slot: Number(upto), place };

@@ -17,12 +17,26 @@ export const DEMANDS = ['all', 'most', 'safety'] as const;
 export type Demand = (typeof DEMANDS)[number];
 
 /** The terms speak of the decision that has this state. */
-function isReadyIn(terms: LiveTerms, state: CheckState, event: TraceEvent, demand: Demand): boolean {
+function isReadyIn(
+  terms: LiveTerms,
+  state: CheckState,
+  event: TraceEvent,
+  demand: Demand,
+): boolean {
   terms.assumed = 0;
   terms.isStrict = demand === 'all';
   // What is chosen must have been proposed, and it is not known what will be.
-  if (demand === 'all' && (event.kind === 'accept' || event.kind === 'accepted') && !isProposed(terms, state, event.value)) return false;
-  return isReady({ compiled: terms, state, findings: [], exercised: noneExercised() }, event, demand === 'safety' ? rulesOfSafety : everyRule);
+  if (
+    demand === 'all' &&
+    (event.kind === 'accept' || event.kind === 'accepted') &&
+    !isProposed(terms, state, event.value)
+  )
+    return false;
+  return isReady(
+    { compiled: terms, state, findings: [], exercised: noneExercised() },
+    event,
+    demand === 'safety' ? rulesOfSafety : everyRule,
+  );
 }
 
 function isProposed(terms: LiveTerms, state: CheckState, value: unknown): boolean {
@@ -49,21 +63,35 @@ export function isReadyInLog(log: LogStanding, event: TraceEvent, demand: Demand
   const { terms, upto, shapes, last } = log;
   const slot = onlySlotOf(event);
   if (slot !== undefined) return isReadyAt(log, Number(slot), event, demand);
-  if (event.kind === 'accepted') return demand !== 'all' || upto.reaches(terms.ranks.of(event.ballot), Number(event.upto));
+  if (event.kind === 'accepted')
+    return demand !== 'all' || upto.reaches(terms.ranks.of(event.ballot), Number(event.upto));
   if (event.kind !== 'promise' && event.kind !== 'restart' && event.kind !== 'state') return true;
-  if (event.kind === 'promise' && terms.isComplete('accepted') && !log.floors.isReady(event)) return false;
-  const named = slotsNamed(event).every((each) => isReadyAt(log, each, { ...eventIn(event, each), slot: each } as TraceEvent, demand));
+  if (event.kind === 'promise' && terms.isComplete('accepted') && !log.floors.isReady(event))
+    return false;
+  const named = slotsNamed(event).every((each) =>
+    isReadyAt(log, each, { ...eventIn(event, each), slot: each } as TraceEvent, demand),
+  );
   if (!named) return false;
   const beyond = eventIn(event, slotBeyond(event, last.from))!;
-  return shapes.isReady(last, beyond, NO_VALUES, DEMANDS.indexOf(demand), (state) => isReadyIn(terms, state, beyond, demand));
+  return shapes.isReady(last, beyond, NO_VALUES, DEMANDS.indexOf(demand), (state) =>
+    isReadyIn(terms, state, beyond, demand),
+  );
 }
 
-function isReadyAt({ terms, pages, shapes, shapeOf, valuesOf }: LogStanding, slot: number, event: TraceEvent, demand: Demand): boolean {
+function isReadyAt(
+  { terms, pages, shapes, shapeOf, valuesOf }: LogStanding,
+  slot: number,
+  event: TraceEvent,
+  demand: Demand,
+): boolean {
   const shape = shapeOf(slot);
   if (shape === undefined) return true;
   const before = { shape, own: pages.ballotsOf(slot) };
   const { event: told, supposes } = shapes.told(before, event, valuesOf(slot));
   // What its ballot proposes may be said by a line of another node.
-  if (supposes && (terms.isComplete('accept') || demand === 'all') && event.kind !== 'accept') return false;
-  return shapes.isReady(before, told, valuesOf(slot), DEMANDS.indexOf(demand), (state) => isReadyIn(terms, state, eventIn(told, slot)!, demand));
+  if (supposes && (terms.isComplete('accept') || demand === 'all') && event.kind !== 'accept')
+    return false;
+  return shapes.isReady(before, told, valuesOf(slot), DEMANDS.indexOf(demand), (state) =>
+    isReadyIn(terms, state, eventIn(told, slot)!, demand),
+  );
 }

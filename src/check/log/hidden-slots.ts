@@ -10,7 +10,10 @@ import { explained } from '../explain/result.js';
 import type { SlotTrace } from '../slots/slot-traces.js';
 
 /** In logs of more events, or more slots, none is searched: `hidden` where the log leaves kinds of event out, `stopped` where only a stop may have swallowed a vote. */
-export const SEARCHED_LOGS = { hidden: { events: 200_000, slots: 20_000 }, stopped: { events: 20_000, slots: 50 } };
+export const SEARCHED_LOGS = {
+  hidden: { events: 200_000, slots: 20_000 },
+  stopped: { events: 20_000, slots: 50 },
+};
 
 export class HiddenSlots {
   /** What the log leaves out is more than its lines show: no judge of single lines sees all of it (`isVague` in explain.ts). */
@@ -22,10 +25,15 @@ export class HiddenSlots {
   private below = 0;
 
   /** `known`: the slots of which something is known. */
-  constructor({ complete, order, linearized, since = 0 }: TraceHeader, private readonly known: () => Iterable<number>) {
+  constructor(
+    { complete, order, linearized, since = 0 }: TraceHeader,
+    private readonly known: () => Iterable<number>,
+  ) {
     this.below = Number(since);
     this.hidesPromises = !complete.includes('promise');
-    this.leavesOut = !complete.includes('accepted') || (this.hidesPromises && (order !== 'total' || linearized === true));
+    this.leavesOut =
+      !complete.includes('accepted') ||
+      (this.hidesPromises && (order !== 'total' || linearized === true));
   }
 
   see(event: TraceEvent): void {
@@ -93,7 +101,12 @@ export class SlotSearch {
     const result = explained(judged, { maxSteps: this.maxSteps - steps, explorations });
     const { explanation } = result;
     if (explanation === undefined) return judged;
-    this.explanation = { ...explanation, steps: steps + explanation.steps, hidden: [...new Set([...hidden, ...explanation.hidden])], ...(explanation.outcome !== 'found' && { slot }) };
+    this.explanation = {
+      ...explanation,
+      steps: steps + explanation.steps,
+      hidden: [...new Set([...hidden, ...explanation.hidden])],
+      ...(explanation.outcome !== 'found' && { slot }),
+    };
     return result;
   }
 }

@@ -51,7 +51,13 @@ export class JudgedSlots {
   private readonly skips: boolean;
 
   /** `begun`: told of each slot of which something is said for the first time. */
-  constructor(private readonly bench: Bench<LiveTerms>, readonly shapes: Shapes, private readonly configurations: Configurations, { begin, isSingle, skips }: SlotOptions, private readonly begun: (slot: number) => void) {
+  constructor(
+    private readonly bench: Bench<LiveTerms>,
+    readonly shapes: Shapes,
+    private readonly configurations: Configurations,
+    { begin, isSingle, skips }: SlotOptions,
+    private readonly begun: (slot: number) => void,
+  ) {
     [this.begin, this.isSingle, this.skips] = [begin, isSingle, skips];
     this.stretches = new UnnamedSlots(shapes.start);
     if (begin > 0) this.stretches.cut(begin);
@@ -68,7 +74,9 @@ export class JudgedSlots {
     const values = this.valuesOf(slot);
     const { event: told, supposes } = this.shapes.told(before, event, values);
     if (supposes) this.supposed.add(slot);
-    const { step, own } = this.shapes.next(before, told, values, () => (this.isSingle ? told : eventIn(told, slot)!));
+    const { step, own } = this.shapes.next(before, told, values, () =>
+      this.isSingle ? told : eventIn(told, slot)!,
+    );
     if (step.suspects.length > 0 && this.suspected.add(slot, line, step)) this.giveUp(slot);
     else this.pages.set(slot, step.to.id + 1, this.broad.length, own);
   }
@@ -77,7 +85,10 @@ export class JudgedSlots {
     this.pages.set(slot, WRONG, 0, NO_BALLOTS);
   }
 
-  readonly valuesOf = (slot: number): OwnValues => ({ placeOf: (value) => this.pages.placeOf(slot, keyOfValue(value)), all: () => this.pages.valuesOf(slot) });
+  readonly valuesOf = (slot: number): OwnValues => ({
+    placeOf: (value) => this.pages.placeOf(slot, keyOfValue(value)),
+    all: () => this.pages.valuesOf(slot),
+  });
 
   /** The state of the slot under the configuration in force; undefined if it was used under another one: then its lines must be looked at again. */
   private configured(slot: number, shape: Shape): Shape | undefined {
@@ -85,7 +96,10 @@ export class JudgedSlots {
     if (shape.state.quorums === quorums) return shape;
     if (shape.state.isUsed) {
       this.configurations.late(this.bench, slot);
-      this.suspected.add(slot, by?.line ?? 0, { suspects: ['configuration-of-slot'], isCertain: false });
+      this.suspected.add(slot, by?.line ?? 0, {
+        suspects: ['configuration-of-slot'],
+        isCertain: false,
+      });
       this.giveUp(slot);
       return undefined;
     }
@@ -117,15 +131,27 @@ export class JudgedSlots {
     }
     this.pages.set(slot, shape.id + 1, seen, own);
     this.sweepIfFull();
-    if (this.shapes.size > LOG_LIMITS.shapes) throw new LimitError('TOO_MANY_SHAPES', `decisions that went in more than ${LOG_LIMITS.shapes} different ways`, CUT_HINT);
+    if (this.shapes.size > LOG_LIMITS.shapes)
+      throw new LimitError(
+        'TOO_MANY_SHAPES',
+        `decisions that went in more than ${LOG_LIMITS.shapes} different ways`,
+        CUT_HINT,
+      );
     return shape;
   }
 
   /** Something is said of this slot for the first time: it has heard what all have that nobody named. */
   beginWith(slot: number): void {
     this.begun(slot);
-    if (++this.count - this.trimmed > LOG_LIMITS.slots) throw new LimitError('TOO_MANY_SLOTS', `more than ${LOG_LIMITS.slots} slots that were not trimmed`, `log what is trimmed, if the log has an order; or ${CUT_HINT}`);
-    const { shape, own, seen } = this.stretches.upToDate(slot, this.broad.length, (stretch, at) => this.broadStep(slot, stretch, at, NO_VALUES));
+    if (++this.count - this.trimmed > LOG_LIMITS.slots)
+      throw new LimitError(
+        'TOO_MANY_SLOTS',
+        `more than ${LOG_LIMITS.slots} slots that were not trimmed`,
+        `log what is trimmed, if the log has an order; or ${CUT_HINT}`,
+      );
+    const { shape, own, seen } = this.stretches.upToDate(slot, this.broad.length, (stretch, at) =>
+      this.broadStep(slot, stretch, at, NO_VALUES),
+    );
     this.pages.set(slot, shape.id + 1, seen, own);
   }
 
@@ -138,7 +164,12 @@ export class JudgedSlots {
   }
 
   /** What an event that is of many slots, and does not name this one, says of it. */
-  broadStep(slot: number, before: Standing, at: number, values: OwnValues): { readonly step: Step; readonly own: OwnBallots } | undefined {
+  broadStep(
+    slot: number,
+    before: Standing,
+    at: number,
+    values: OwnValues,
+  ): { readonly step: Step; readonly own: OwnBallots } | undefined {
     const { event, from, floor } = this.broad[at]!;
     if (slot < from) return undefined;
     const seen = slot < floor ? { ...event, floor } : event;
@@ -158,20 +189,33 @@ export class JudgedSlots {
     // What is said soon after a decision may be about it; what comes long after that is not.
     for (let more = SOON; this.skips && late.length > 0; more *= SOON) {
       late = this.notQuiet(late, isLast);
-      for (const slot of late) this.upToDate(slot, Math.min(this.broad.length, this.pages.seenBy(slot) + more));
+      for (const slot of late)
+        this.upToDate(slot, Math.min(this.broad.length, this.pages.seenBy(slot) + more));
     }
     for (const slot of late) this.upToDate(slot);
   }
 
   /** Of these slots those in which something may be wrong by what they were not told. */
   private notQuiet(slots: readonly number[], isLast: boolean): number[] {
-    const late = slots.filter((slot) => this.pages.stateOf(slot) !== WRONG && this.pages.seenBy(slot) < this.broad.length).sort((one, other) => this.pages.seenBy(other) - this.pages.seenBy(one));
+    const late = slots
+      .filter(
+        (slot) => this.pages.stateOf(slot) !== WRONG && this.pages.seenBy(slot) < this.broad.length,
+      )
+      .sort((one, other) => this.pages.seenBy(other) - this.pages.seenBy(one));
     if (late.length === 0) return [];
-    const later = new LaterEvents(this.bench.compiled, isComplete(this.bench, 'accepted'), isLast, this.broad.slice(this.pages.seenBy(late.at(-1)!)));
+    const later = new LaterEvents(
+      this.bench.compiled,
+      isComplete(this.bench, 'accepted'),
+      isLast,
+      this.broad.slice(this.pages.seenBy(late.at(-1)!)),
+    );
     let at = this.broad.length;
     return late.filter((slot) => {
       while (at > this.pages.seenBy(slot)) later.add(this.broad[--at]!);
-      const tests = later.testsIn(slot, { shape: this.shapes.of(this.pages.stateOf(slot) - 1), own: this.pages.ballotsOf(slot) });
+      const tests = later.testsIn(slot, {
+        shape: this.shapes.of(this.pages.stateOf(slot) - 1),
+        own: this.pages.ballotsOf(slot),
+      });
       for (const [rule, times] of isLast ? (tests ?? []) : []) this.bench.exercised[rule]! += times;
       return tests === null;
     });
@@ -181,7 +225,9 @@ export class JudgedSlots {
   settledIn(slot: number): readonly string[] | null {
     const state = this.pages.stateOf(slot);
     if (state === WRONG || this.supposed.has(slot)) return null;
-    return state === 0 ? [] : this.shapes.of(state - 1).state.settled.map((value) => this.pages.valuesOf(slot)[value]!);
+    return state === 0
+      ? []
+      : this.shapes.of(state - 1).state.settled.map((value) => this.pages.valuesOf(slot)[value]!);
   }
 
   /** What is known of the slots up to this one, of which nobody is going to speak. */

@@ -23,7 +23,8 @@ export interface LogRead {
 }
 
 /** Some of its lines are to be looked at, and they are not here. */
-export const isReadAgain = ({ pass, slots }: LogRead): boolean => slots === null && pass.looked.length > 0;
+export const isReadAgain = ({ pass, slots }: LogRead): boolean =>
+  slots === null && pass.looked.length > 0;
 
 /** Logs of more events are read once more, if something in them is to be looked at. */
 const HELD_EVENTS = 20_000;
@@ -66,17 +67,27 @@ export const keepLog: Keep<LogRead> = ({ header }, place, done) => {
         }
       },
     }),
-    end: ({ warnings }) => within(place, lastLine, () => {
-      const about = { file: place.file, header, headerLine: place.line, warnings };
-      const pass = endPass(log);
-      done({ about, pass, lastLine, slots: held !== null && pass.wrong.length === 0 ? slotsIn({ ...about, events: held }, pass) : null });
-    }),
+    end: ({ warnings }) =>
+      within(place, lastLine, () => {
+        const about = { file: place.file, header, headerLine: place.line, warnings };
+        const pass = endPass(log);
+        done({
+          about,
+          pass,
+          lastLine,
+          slots:
+            held !== null && pass.wrong.length === 0
+              ? slotsIn({ ...about, events: held }, pass)
+              : null,
+        });
+      }),
   };
 };
 
 function slotsIn(trace: Trace, pass: LogPass): SlotTrace[] {
   const projector = projectorFor(trace.header, pass);
-  if (pass.looked.length > 0) for (const { event, line } of trace.events) projector.feed(event, line);
+  if (pass.looked.length > 0)
+    for (const { event, line } of trace.events) projector.feed(event, line);
   return projector.traces(trace);
 }
 
@@ -90,12 +101,23 @@ function within(place: Place, line: number, act: () => void): void {
 }
 
 const limited = (error: unknown, place: Place, line: number): unknown =>
-  error instanceof LimitError ? traceError('LIMIT', { ...place, line }, { expected: 'a log that can be checked in memory', got: error.message, hint: error.hint }) : error;
+  error instanceof LimitError
+    ? traceError(
+        'LIMIT',
+        { ...place, line },
+        { expected: 'a log that can be checked in memory', got: error.message, hint: error.hint },
+      )
+    : error;
 
 /** The lines of the wrong slots of these logs, all of the same file, which is read again: up to the last of them, for what comes after it was told of, or will be. */
-async function slotsOf(logs: readonly LogRead[], input: AsyncIterable<Uint8Array>, file: string): Promise<Map<LogRead, readonly SlotTrace[]>> {
+async function slotsOf(
+  logs: readonly LogRead[],
+  input: AsyncIterable<Uint8Array>,
+  file: string,
+): Promise<Map<LogRead, readonly SlotTrace[]>> {
   const projectors = new Map<LogRead, LogProjector>();
-  const found = (): Map<LogRead, readonly SlotTrace[]> => new Map([...projectors].map(([read, projector]) => [read, projector.traces(read.about)]));
+  const found = (): Map<LogRead, readonly SlotTrace[]> =>
+    new Map([...projectors].map(([read, projector]) => [read, projector.traces(read.about)]));
   const awaited = new Set(logs);
   const open: Open = ({ header }, { line: headerLine }): TraceTaker => {
     const read = logs.find(({ about }) => about.headerLine === headerLine);
@@ -129,8 +151,17 @@ async function slotsOf(logs: readonly LogRead[], input: AsyncIterable<Uint8Array
 }
 
 /** The verdicts of logs of the same file, in their order; `again` reads the file once more. */
-export async function logResults(logs: readonly LogRead[], again: () => AsyncIterable<Uint8Array>, options: CheckOptions = {}): Promise<CheckResult[]> {
+export async function logResults(
+  logs: readonly LogRead[],
+  again: () => AsyncIterable<Uint8Array>,
+  options: CheckOptions = {},
+): Promise<CheckResult[]> {
   const wrong = logs.filter(isReadAgain);
-  const slots = wrong.length === 0 ? new Map<LogRead, readonly SlotTrace[]>() : await slotsOf(wrong, again(), wrong[0]!.about.file);
-  return logs.map((read) => logResult(read.pass, read.about, read.slots ?? slots.get(read) ?? [], options));
+  const slots =
+    wrong.length === 0
+      ? new Map<LogRead, readonly SlotTrace[]>()
+      : await slotsOf(wrong, again(), wrong[0]!.about.file);
+  return logs.map((read) =>
+    logResult(read.pass, read.about, read.slots ?? slots.get(read) ?? [], options),
+  );
 }

@@ -24,22 +24,44 @@ function numbers(seed: number): () => number {
 }
 
 /** The log with some kinds hidden: of these each line is left out with this chance. */
-function traceOf(events: readonly TraceEvent[], hidden: readonly string[] = [], chance = 0.5, random: () => number = () => 0): Trace {
+function traceOf(
+  events: readonly TraceEvent[],
+  hidden: readonly string[] = [],
+  chance = 0.5,
+  random: () => number = () => 0,
+): Trace {
   const kept = events.filter(({ kind }) => !hidden.includes(kind) || random() >= chance);
-  return { file: 'run', header: logHeader('a run', KINDS.filter((kind) => !hidden.includes(kind))), headerLine: 1, events: kept.map((event, at) => ({ event, line: at + 2 })), warnings: [] };
+  return {
+    file: 'run',
+    header: logHeader(
+      'a run',
+      KINDS.filter((kind) => !hidden.includes(kind)),
+    ),
+    headerLine: 1,
+    events: kept.map((event, at) => ({ event, line: at + 2 })),
+    warnings: [],
+  };
 }
 
 /** Every slot by itself, its lines picked one by one: slow and obvious. The first wrong line of each that has one. */
 function wrongLines(trace: Trace, slots: readonly number[]): Map<number, number> {
   const projector = new LogProjector(trace.header, slots);
   for (const { event, line } of trace.events) projector.feed(event, line);
-  return new Map(projector.traces(trace).flatMap(({ slot, trace: single }): [number, number][] => {
-    const wrong = findingsIn(compile(single), single.events).find(({ severity }) => isOfSafety(severity));
-    return wrong === undefined ? [] : [[slot, wrong.line]];
-  }));
+  return new Map(
+    projector.traces(trace).flatMap(({ slot, trace: single }): [number, number][] => {
+      const wrong = findingsIn(compile(single), single.events).find(({ severity }) =>
+        isOfSafety(severity),
+      );
+      return wrong === undefined ? [] : [[slot, wrong.line]];
+    }),
+  );
 }
 
-function pass(trace: Trace, remember: boolean, ballots?: number): { readonly log: LogChecker; readonly exercised: Record<string, number> } {
+function pass(
+  trace: Trace,
+  remember: boolean,
+  ballots?: number,
+): { readonly log: LogChecker; readonly exercised: Record<string, number> } {
   const log = new LogChecker(trace.header, { remember, ...(ballots !== undefined && { ballots }) });
   for (const { event, line } of trace.events) log.feed(event, line);
   return { log, exercised: log.end() };
@@ -47,7 +69,13 @@ function pass(trace: Trace, remember: boolean, ballots?: number): { readonly log
 
 // A crash that is nowhere in the log swallows nothing.
 const hidings = fc.subarray(KINDS.filter((kind) => kind !== 'restart'));
-const arbitrary = fc.record({ seed: fc.integer(), steps: fc.integer({ min: 20, max: 200 }), slots: fc.integer({ min: 1, max: 6 }), hidden: hidings, bug: fc.option(fc.constantFrom(...LOG_BUGS), { nil: undefined }) });
+const arbitrary = fc.record({
+  seed: fc.integer(),
+  steps: fc.integer({ min: 20, max: 200 }),
+  slots: fc.integer({ min: 1, max: 6 }),
+  hidden: hidings,
+  bug: fc.option(fc.constantFrom(...LOG_BUGS), { nil: undefined }),
+});
 
 interface Case {
   readonly seed: number;
@@ -59,7 +87,12 @@ interface Case {
 
 function traceFor({ seed, steps, slots, hidden, bug }: Case): Trace {
   const random = numbers(seed);
-  return traceOf(logRun({ steps, slots, random, ...(bug !== undefined && { bug }) }), hidden, 0.5, random);
+  return traceOf(
+    logRun({ steps, slots, random, ...(bug !== undefined && { bug }) }),
+    hidden,
+    0.5,
+    random,
+  );
 }
 
 describe('logs of many decisions', () => {
@@ -82,17 +115,28 @@ describe('logs of many decisions', () => {
     let inVain = 0;
     fc.assert(
       fc.property(arbitrary, (data) => {
-        const trace = traceFor({ ...data, hidden: data.hidden.filter((kind) => kind !== 'propose') });
+        const trace = traceFor({
+          ...data,
+          hidden: data.hidden.filter((kind) => kind !== 'propose'),
+        });
         // What everybody has trimmed is not judged any more; here it is.
         const events = trace.events.filter(({ event }) => event.kind !== 'trim');
         const { log } = pass({ ...trace, events }, true);
         const named = new Set(events.flatMap(({ event }) => slotsNamed(event)));
-        const suspected = new Map([...log.suspicions.values()].filter(({ isSerious }) => isSerious).map(({ slot, line }) => [slot, line]));
-        const expected = wrongLines({ ...trace, events }, [...new Set([...named, ...suspected.keys()])]);
+        const suspected = new Map(
+          [...log.suspicions.values()]
+            .filter(({ isSerious }) => isSerious)
+            .map(({ slot, line }) => [slot, line]),
+        );
+        const expected = wrongLines({ ...trace, events }, [
+          ...new Set([...named, ...suspected.keys()]),
+        ]);
         // What was wrong in all slots before they were named is told of one of them.
         const told = new Set(suspected.values());
-        for (const [slot, line] of expected) expect([slot, suspected.has(slot) || told.has(line)]).toEqual([slot, true]);
-        for (const [slot, line] of suspected) expect([slot, (expected.get(slot) ?? 0) <= line]).toEqual([slot, true]);
+        for (const [slot, line] of expected)
+          expect([slot, suspected.has(slot) || told.has(line)]).toEqual([slot, true]);
+        for (const [slot, line] of suspected)
+          expect([slot, (expected.get(slot) ?? 0) <= line]).toEqual([slot, true]);
         // A ballot that was not the lowest after all is looked into, and may turn out to be right.
         inVain += [...suspected.keys()].filter((slot) => !expected.has(slot)).length;
         wrong += expected.size;
@@ -129,28 +173,42 @@ describe('logs of many decisions', () => {
     );
   });
 
-  it('take a time in proportion to their elections (A=3, 20,000 elections)', { timeout: 10_000 }, () => {
-    const log = new LogChecker(logHeader('', ['prepare', 'promise', 'accept', 'accepted', 'decided']));
-    let line = 1;
-    const feed = (event: object): void => log.feed(event as TraceEvent, ++line);
-    for (let slot = 0; slot < 20_000; slot++) {
-      const [ballot, value] = [slot + 1, `v${slot}`];
-      feed({ at: 'p1', kind: 'prepare', ballot, from: slot });
-      for (const at of ['a1', 'a2', 'a3']) feed({ at, kind: 'promise', ballot, from: slot, votes: [] });
-      feed({ at: 'p1', kind: 'accept', ballot, slot, value });
-      for (const at of ['a1', 'a2', 'a3']) feed({ at, kind: 'accepted', ballot, slot, value });
-      feed({ at: 'l1', kind: 'decided', slot, value });
-    }
-    expect(log.end()).toMatchObject({ 'decision-has-quorum': 20_000 });
-    expect(log.suspicions.size).toBe(0);
-  });
+  it(
+    'take a time in proportion to their elections (A=3, 20,000 elections)',
+    { timeout: 10_000 },
+    () => {
+      const log = new LogChecker(
+        logHeader('', ['prepare', 'promise', 'accept', 'accepted', 'decided']),
+      );
+      let line = 1;
+      const feed = (event: object): void => log.feed(event as TraceEvent, ++line);
+      for (let slot = 0; slot < 20_000; slot++) {
+        const [ballot, value] = [slot + 1, `v${slot}`];
+        feed({ at: 'p1', kind: 'prepare', ballot, from: slot });
+        for (const at of ['a1', 'a2', 'a3'])
+          feed({ at, kind: 'promise', ballot, from: slot, votes: [] });
+        feed({ at: 'p1', kind: 'accept', ballot, slot, value });
+        for (const at of ['a1', 'a2', 'a3']) feed({ at, kind: 'accepted', ballot, slot, value });
+        feed({ at: 'l1', kind: 'decided', slot, value });
+      }
+      expect(log.end()).toMatchObject({ 'decision-has-quorum': 20_000 });
+      expect(log.suspicions.size).toBe(0);
+    },
+  );
 
   it('tell a ballot that bears the name of another leader from those before it [ballot-owned]', () => {
-    const prepared = (count: number, owner: string): TraceEvent => ({ at: 'p1', kind: 'prepare', ballot: [count, owner], slot: count });
+    const prepared = (count: number, owner: string): TraceEvent => ({
+      at: 'p1',
+      kind: 'prepare',
+      ballot: [count, owner],
+      slot: count,
+    });
     const events = [1, 2, 3, 4].map((count) => prepared(count, count === 3 ? 'p2' : 'p1'));
     const trace = traceOf(events);
     const result = checkLog({ ...trace, header: { ...trace.header, ballots: { kind: 'pair' } } });
-    expect(result.findings.map(({ slot, line, rule }) => [slot, line, rule])).toEqual([[3, 4, 'ballot-owned']]);
+    expect(result.findings.map(({ slot, line, rule }) => [slot, line, rule])).toEqual([
+      [3, 4, 'ballot-owned'],
+    ]);
   });
 
   it(`are judged the same whether slots that are over are told of what comes later or not (${RUNS} runs)`, () => {
@@ -161,7 +219,13 @@ describe('logs of many decisions', () => {
           const log = new LogChecker(trace.header, options);
           for (const { event, line } of trace.events) log.feed(event, line);
           const exercised = log.end();
-          return { exercised, findings: log.findings, suspicions: [...log.suspicions.values()].sort((first, second) => first.slot - second.slot) };
+          return {
+            exercised,
+            findings: log.findings,
+            suspicions: [...log.suspicions.values()].sort(
+              (first, second) => first.slot - second.slot,
+            ),
+          };
         });
         expect(one).toEqual(other);
       }),
@@ -169,46 +233,81 @@ describe('logs of many decisions', () => {
     );
   });
 
-  it('take a time in proportion to the lines that were lost (A=3, 5,000 slots)', { timeout: 10_000 }, () => {
-    const log = new LogChecker(logHeader('', ['prepare', 'promise', 'accept', 'accepted']));
-    for (let slot = 0; slot < 5_000; slot++) {
-      const events = [{ at: 'p1', kind: 'prepare', ballot: slot + 1 }, { at: 'p1', kind: 'accept', ballot: slot + 1, slot, value: 'x' }, { at: 'a1', kind: 'lost', count: 1 }];
-      events.forEach((event, at) => log.feed(event as TraceEvent, 3 * slot + at + 2));
-    }
-    log.end();
-    expect(log.lost).toBe(5_000);
-  });
+  it(
+    'take a time in proportion to the lines that were lost (A=3, 5,000 slots)',
+    { timeout: 10_000 },
+    () => {
+      const log = new LogChecker(logHeader('', ['prepare', 'promise', 'accept', 'accepted']));
+      for (let slot = 0; slot < 5_000; slot++) {
+        const events = [
+          { at: 'p1', kind: 'prepare', ballot: slot + 1 },
+          { at: 'p1', kind: 'accept', ballot: slot + 1, slot, value: 'x' },
+          { at: 'a1', kind: 'lost', count: 1 },
+        ];
+        events.forEach((event, at) => log.feed(event as TraceEvent, 3 * slot + at + 2));
+      }
+      log.end();
+      expect(log.lost).toBe(5_000);
+    },
+  );
 
   it('end, though what comes last names a ballot of an earlier slot, and is of later ones', () => {
-    const of = (at: string, kind: string, fields: object): TraceEvent => ({ at, kind, ...fields }) as TraceEvent;
-    const events = [of('p1', 'prepare', { ballot: 1 }), of('p1', 'accept', { slot: 0, ballot: 1, value: 'x' }), of('a1', 'restart', {}), of('p1', 'prepare', { ballot: 1, from: 5 })];
+    const of = (at: string, kind: string, fields: object): TraceEvent =>
+      ({ at, kind, ...fields }) as TraceEvent;
+    const events = [
+      of('p1', 'prepare', { ballot: 1 }),
+      of('p1', 'accept', { slot: 0, ballot: 1, value: 'x' }),
+      of('a1', 'restart', {}),
+      of('p1', 'prepare', { ballot: 1, from: 5 }),
+    ];
     expect(pass(traceOf(events), true).log.suspicions.size).toBe(1);
   });
 
   it('may report a vote that a crash swallowed in the slots where it was proposed before, and in no others', () => {
-    const of = (at: string, kind: string, fields: object): TraceEvent => ({ at, kind, ...fields }) as TraceEvent;
+    const of = (at: string, kind: string, fields: object): TraceEvent =>
+      ({ at, kind, ...fields }) as TraceEvent;
     const reported = [1, 2].map((slot) => ({ slot, ballot: 1, value: 'x' }));
-    const events = [of('p1', 'accept', { slot: 1, ballot: 1, value: 'x' }), of('a1', 'crash', {}), of('p1', 'accept', { slot: 2, ballot: 1, value: 'x' }), of('a1', 'restart', {}), of('a1', 'promise', { ballot: 2, votes: reported })];
+    const events = [
+      of('p1', 'accept', { slot: 1, ballot: 1, value: 'x' }),
+      of('a1', 'crash', {}),
+      of('p1', 'accept', { slot: 2, ballot: 1, value: 'x' }),
+      of('a1', 'restart', {}),
+      of('a1', 'promise', { ballot: 2, votes: reported }),
+    ];
     const trace = traceOf(events, ['prepare', 'propose'], 0);
-    expect(checkLog(trace).findings.map(({ slot, line, rule }) => [slot, line, rule])).toEqual([[2, 6, 'promise-reports-highest-vote']]);
+    expect(checkLog(trace).findings.map(({ slot, line, rule }) => [slot, line, rule])).toEqual([
+      [2, 6, 'promise-reports-highest-vote'],
+    ]);
   });
 
   it('test whether promises cover slots only at acceptors that voted, in whatever order the lines are read', () => {
-    const of = (at: string, kind: string, fields: object): TraceEvent => ({ at, kind, ...fields }) as TraceEvent;
+    const of = (at: string, kind: string, fields: object): TraceEvent =>
+      ({ at, kind, ...fields }) as TraceEvent;
     const promise = of('a1', 'promise', { ballot: 2, votes: [] });
-    const elsewhere = [of('a2', 'nack', { of: 'accept', ballot: 1, slot: 1 }), of('a2', 'accepted', { ballot: 1, slot: 1, value: 'x' })];
-    const times = (...events: TraceEvent[]): number => pass(traceOf(events), true).exercised['promise-covers-slots']!;
+    const elsewhere = [
+      of('a2', 'nack', { of: 'accept', ballot: 1, slot: 1 }),
+      of('a2', 'accepted', { ballot: 1, slot: 1, value: 'x' }),
+    ];
+    const times = (...events: TraceEvent[]): number =>
+      pass(traceOf(events), true).exercised['promise-covers-slots']!;
     expect([times(promise, ...elsewhere), times(...elsewhere, promise)]).toEqual([0, 0]);
-    const voted = [of('a1', 'accepted', { ballot: 1, slot: 1, value: 'x' }), of('a1', 'promise', { ballot: 3, votes: [{ slot: 1, ballot: 1, value: 'x' }] }), of('a1', 'restart', { votes: [{ slot: 1, ballot: 1, value: 'x' }] })];
+    const voted = [
+      of('a1', 'accepted', { ballot: 1, slot: 1, value: 'x' }),
+      of('a1', 'promise', { ballot: 3, votes: [{ slot: 1, ballot: 1, value: 'x' }] }),
+      of('a1', 'restart', { votes: [{ slot: 1, ballot: 1, value: 'x' }] }),
+    ];
     expect(voted.map((event) => times(event, promise) - times(event))).toEqual([1, 1, 1]);
   });
 
   it.each(LOG_BUGS)('"%s" is found in one of 300 runs at most, and told (A=3, 4 slots)', (bug) => {
     const seeds = Array.from({ length: 300 }, (_, seed) => seed);
-    const traceOfSeed = (seed: number): Trace => traceFor({ seed, steps: 300, slots: 4, hidden: [], bug });
+    const traceOfSeed = (seed: number): Trace =>
+      traceFor({ seed, steps: 300, slots: 4, hidden: [], bug });
     const seed = seeds.find((each) => {
       const { log } = pass(traceOfSeed(each), true);
-      return log.findings.length > 0 || [...log.suspicions.values()].some(({ isSerious }) => isSerious);
+      return (
+        log.findings.length > 0 || [...log.suspicions.values()].some(({ isSerious }) => isSerious)
+      );
     });
     const result = checkLog(traceOfSeed(seed ?? -1));
     expect(result.verdict).not.toBe('conforms');

@@ -4,7 +4,13 @@
  * a slot is wrong is found by looking at its lines again.
  */
 import { LimitError } from '../../base/base.js';
-import type { AcceptedEvent, ConfigureEvent, PromiseEvent, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import type {
+  AcceptedEvent,
+  ConfigureEvent,
+  PromiseEvent,
+  TraceEvent,
+  TraceHeader,
+} from '../../trace/wire/wire.js';
 import { ApplyOrder } from './apply-order.js';
 import { AtOnce } from './at-once.js';
 import { Beginnings } from './beginnings.js';
@@ -26,7 +32,14 @@ import { JudgedSlots, WRONG } from './judged-slots.js';
 import { Reads } from './reads.js';
 import { LogValues, madeUpIn, Trims } from './slotless-values.js';
 import type { ReachFields } from '../slots/slots.js';
-import { eventIn, onlySlotOf, slotsNamed, unknownVotes, voteIn, slotBeyond } from '../slots/slots.js';
+import {
+  eventIn,
+  onlySlotOf,
+  slotsNamed,
+  unknownVotes,
+  voteIn,
+  slotBeyond,
+} from '../slots/slots.js';
 import type { Shape } from '../slots/slot-states.js';
 import { NO_VALUES, Shapes } from '../slots/slot-states.js';
 import { numberIn } from '../slots/own-ballots.js';
@@ -68,7 +81,10 @@ export class LogChecker {
   hidesPromises = false;
   private readonly voters = new Set<string>(); // nodes that told of a vote: their promises can leave one out
 
-  constructor(header: TraceHeader, { remember = true, eager = false, quiet = true, ballots, shared }: LogOptions = {}) {
+  constructor(
+    header: TraceHeader,
+    { remember = true, eager = false, quiet = true, ballots, shared }: LogOptions = {},
+  ) {
     this.skips = quiet;
     this.isSingle = header.profile !== 'multi';
     this.beginnings = new Beginnings(header);
@@ -77,16 +93,42 @@ export class LogChecker {
     this.terms = new LiveTerms(header, wasProposed);
     this.trims = new Trims(this.terms.acceptors);
     const state = new CheckState(this.terms.quorums, this.nodes, null);
-    this.bench = { compiled: this.terms, state, findings: this.findings, exercised: this.exercised };
+    this.bench = {
+      compiled: this.terms,
+      state,
+      findings: this.findings,
+      exercised: this.exercised,
+    };
     this.reads = new Reads(this.bench, this.terms.isInOrder);
     this.configurations = new Configurations(header, this.terms.quorums);
-    const shapes = new Shapes(this.terms, new StepKeys(this.terms, this.nodes, wasProposed), state, remember, ballots, this.isSingle ? shared : undefined);
-    this.slots = new JudgedSlots(this.bench, shapes, this.configurations, { begin: this.beginnings.begin, isSingle: this.isSingle, skips: quiet }, (slot) => this.atOnce?.begin(slot));
+    const shapes = new Shapes(
+      this.terms,
+      new StepKeys(this.terms, this.nodes, wasProposed),
+      state,
+      remember,
+      ballots,
+      this.isSingle ? shared : undefined,
+    );
+    this.slots = new JudgedSlots(
+      this.bench,
+      shapes,
+      this.configurations,
+      { begin: this.beginnings.begin, isSingle: this.isSingle, skips: quiet },
+      (slot) => this.atOnce?.begin(slot),
+    );
     const { slots } = this;
     this.atOnce = eager ? new AtOnce(this.terms, slots.pages, shapes) : undefined;
     this.hidden = new HiddenSlots(header, () => slots.pages.slots());
-    this.floors = new Floors((slot) => slots.pages.slots(slot), this.terms.acceptors, (slot) => slots.upToDate(slot)?.state);
-    this.applied = new ApplyOrder(this.bench, (from, to) => this.values.isNothing(from, to, this.forgotten, isComplete(this.bench, 'accepted'), (slot) => slots.settledIn(slot)));
+    this.floors = new Floors(
+      (slot) => slots.pages.slots(slot),
+      this.terms.acceptors,
+      (slot) => slots.upToDate(slot)?.state,
+    );
+    this.applied = new ApplyOrder(this.bench, (from, to) =>
+      this.values.isNothing(from, to, this.forgotten, isComplete(this.bench, 'accepted'), (slot) =>
+        slots.settledIn(slot),
+      ),
+    );
     this.suspicions = slots.suspected.bySlot;
   }
 
@@ -115,9 +157,13 @@ export class LogChecker {
     this.kinds.add(event.kind);
     this.hidden.see(event);
     this.untold.see(event);
-    if (event.kind === 'lost') { this.lose(event, line); return; }
+    if (event.kind === 'lost') {
+      this.lose(event, line);
+      return;
+    }
     judgeNode(this.bench, event, line);
-    if (event.kind === 'accepted' || ('votes' in event && (event.votes ?? []).length > 0)) this.voters.add(event.at);
+    if (event.kind === 'accepted' || ('votes' in event && (event.votes ?? []).length > 0))
+      this.voters.add(event.at);
     if (this.isSingle) {
       if (event.kind !== 'promise' || !this.hidesReport(event)) this.slots.touch(0, event, line);
       return;
@@ -128,26 +174,53 @@ export class LogChecker {
     const slot = onlySlotOf(event);
     if (slot !== undefined) {
       const number = Number(slot);
-      if (number <= this.forgotten || this.isGone(event.at, number)) { this.notJudged += 1; return; }
+      if (number <= this.forgotten || this.isGone(event.at, number)) {
+        this.notJudged += 1;
+        return;
+      }
       if (event.kind === 'applied') this.applied.apply(event.at, number, line);
-      else if (event.kind === 'accept') this.upto.propose(this.terms.ranks.of(event.ballot), number);
+      else if (event.kind === 'accept')
+        this.upto.propose(this.terms.ranks.of(event.ballot), number);
       else if (event.kind === 'prepare') this.openings.inSlot(this.terms.ranks.of(event.ballot));
       this.slots.touch(number, event, line);
       return;
     }
     switch (event.kind) {
-      case 'accepted': this.voteUpto(event, line); break;
-      case 'prepare': this.ofMany({ ...event, leader: this.nodes.nameOf(event.at) } as TraceEvent & ToldLater, line); break;
+      case 'accepted':
+        this.voteUpto(event, line);
+        break;
+      case 'prepare':
+        this.ofMany(
+          { ...event, leader: this.nodes.nameOf(event.at) } as TraceEvent & ToldLater,
+          line,
+        );
+        break;
       case 'promise':
         this.exercised['promise-covers-slots']! += Number(this.voters.has(event.at));
-        this.ofMany(event, line); break;
-      case 'restart': this.applied.restart(event.at); this.ofMany(event, line); break;
-      case 'crash': case 'state': this.ofMany(event, line); break;
-      case 'propose': this.values.propose(event.value); break;
-      case 'configure': this.configure(event, line); break;
-      case 'trim': this.trim(event.at, Number(event.upto)); break;
-      case 'snapshot': this.applied.load(event.at, Number(event.upto), line); break;
-      default: break;
+        this.ofMany(event, line);
+        break;
+      case 'restart':
+        this.applied.restart(event.at);
+        this.ofMany(event, line);
+        break;
+      case 'crash':
+      case 'state':
+        this.ofMany(event, line);
+        break;
+      case 'propose':
+        this.values.propose(event.value);
+        break;
+      case 'configure':
+        this.configure(event, line);
+        break;
+      case 'trim':
+        this.trim(event.at, Number(event.upto));
+        break;
+      case 'snapshot':
+        this.applied.load(event.at, Number(event.upto), line);
+        break;
+      default:
+        break;
     }
   }
 
@@ -160,7 +233,9 @@ export class LogChecker {
 
   /** What was complete before is not any more: all that was said before is judged as it was then, unless nothing can be wrong by it. */
   private lose(event: TraceEvent, line: number): void {
-    const isChange = kindsOf(this.terms.header, event.at).some((kind) => !this.nodes.lostKinds.has(kind));
+    const isChange = kindsOf(this.terms.header, event.at).some(
+      (kind) => !this.nodes.lostKinds.has(kind),
+    );
     if (isChange) this.slots.catchUp();
     judgeNode(this.bench, event, line);
     if (isChange) this.slots.shapes.forget();
@@ -173,19 +248,37 @@ export class LogChecker {
 
   /** True if the messages that the event goes by have come; of a log without an order between nodes. */
   isReady(event: TraceEvent, demand: Demand): boolean {
-    const { terms, upto, floors, slots: { pages, shapes, valuesOf, stretches: { last } } } = this;
+    const {
+      terms,
+      upto,
+      floors,
+      slots: {
+        pages,
+        shapes,
+        valuesOf,
+        stretches: { last },
+      },
+    } = this;
     const shapeOf = (slot: number): Shape | undefined => this.slots.upToDate(slot);
-    return ('slot' in event && this.isGone(event.at, Number(event.slot))) || isReadyInLog({ terms, upto, pages, valuesOf, floors, last, shapes, shapeOf }, event, demand);
+    return (
+      ('slot' in event && this.isGone(event.at, Number(event.slot))) ||
+      isReadyInLog({ terms, upto, pages, valuesOf, floors, last, shapes, shapeOf }, event, demand)
+    );
   }
 
   /** After the last event so far. How often each rule was exercised, in all slots together. */
   end(): Exercised {
     const before = { ...this.exercised };
     this.slots.catchUp(Infinity, true);
-    for (const slot of isComplete(this.bench, 'propose') ? madeUpIn(this.slots.pages, this.slots.shapes, this.values) : []) this.slots.suspected.add(slot, 0, { suspects: ['validity'], isCertain: true });
+    for (const slot of isComplete(this.bench, 'propose')
+      ? madeUpIn(this.slots.pages, this.slots.shapes, this.values)
+      : [])
+      this.slots.suspected.add(slot, 0, { suspects: ['validity'], isCertain: true });
     this.slots.suspected.review();
     const inSlots = this.slots.shapes.addUp();
-    const all = Object.fromEntries(Object.keys(inSlots).map((rule) => [rule, inSlots[rule]! + this.exercised[rule]!]));
+    const all = Object.fromEntries(
+      Object.keys(inSlots).map((rule) => [rule, inSlots[rule]! + this.exercised[rule]!]),
+    );
     // What was only counted is told to its slots if the log goes on.
     Object.assign(this.exercised, before);
     return all;
@@ -193,7 +286,8 @@ export class LogChecker {
 
   /** True if the promise may have reported votes that are not in the log: then any leader may have gone by them. */
   private hidesReport({ votes, floor }: PromiseEvent): boolean {
-    if (votes !== undefined || floor !== undefined || isComplete(this.bench, 'accepted')) return false;
+    if (votes !== undefined || floor !== undefined || isComplete(this.bench, 'accepted'))
+      return false;
     this.hidden.leavesOut = this.hidesPromises = true;
     if (isComplete(this.bench, 'promise')) {
       this.slots.catchUp();
@@ -210,10 +304,29 @@ export class LogChecker {
     for (const slot of slotsNamed(event)) {
       if (slot < Math.max(Number(from), this.beginnings.begin) || slot <= this.forgotten) continue;
       slots.touch(slot, { ...eventIn(event, slot), slot } as TraceEvent, line);
-      if (slots.pages.stateOf(slot) !== WRONG) slots.pages.set(slot, slots.pages.stateOf(slot), slots.broad.length + 1, slots.pages.ballotsOf(slot));
+      if (slots.pages.stateOf(slot) !== WRONG)
+        slots.pages.set(
+          slot,
+          slots.pages.stateOf(slot),
+          slots.broad.length + 1,
+          slots.pages.ballotsOf(slot),
+        );
     }
-    if (slots.broad.length >= LOG_LIMITS.broad) throw new LimitError('TOO_MANY_BROAD', `more than ${LOG_LIMITS.broad} events that are of many slots`, CUT_HINT);
-    slots.broad.push({ event: eventIn(event, slotBeyond(event, 0))!, line, from: Number(from), floor: Number(floor), ...(event.kind === 'prepare' && { opening: this.openings.of(event, this.terms.ranks.of(event.ballot), Number(from)) }) });
+    if (slots.broad.length >= LOG_LIMITS.broad)
+      throw new LimitError(
+        'TOO_MANY_BROAD',
+        `more than ${LOG_LIMITS.broad} events that are of many slots`,
+        CUT_HINT,
+      );
+    slots.broad.push({
+      event: eventIn(event, slotBeyond(event, 0))!,
+      line,
+      from: Number(from),
+      floor: Number(floor),
+      ...(event.kind === 'prepare' && {
+        opening: this.openings.of(event, this.terms.ranks.of(event.ballot), Number(from)),
+      }),
+    });
     slots.stretches.cut(Number(from));
     slots.stretches.cut(Number(floor));
     const { last } = slots.stretches;
@@ -235,14 +348,23 @@ export class LogChecker {
 
   private voteUpto(event: AcceptedEvent, line: number): void {
     // It is not known what for: as if its lines were lost, but for how many.
-    if (!isComplete(this.bench, 'accept') && isComplete(this.bench, 'accepted')) this.lose(unknownVotes(event), line);
+    if (!isComplete(this.bench, 'accept') && isComplete(this.bench, 'accepted'))
+      this.lose(unknownVotes(event), line);
     const voted = this.terms.ranks.of(event.ballot);
     for (const slot of this.upto.vote(event.at, voted, Number(event.upto))) {
       const shape = this.slots.upToDate(slot);
       if (shape === undefined) continue;
       const number = numberIn(this.slots.pages.ballotsOf(slot).known, voted);
       for (const { ballot, value } of shape.state.accepts) {
-        if (ballot === number) this.slots.touch(slot, { ...voteIn(event, valueOfKey(this.slots.pages.valuesOf(slot)[value]!)), slot } as TraceEvent, line);
+        if (ballot === number)
+          this.slots.touch(
+            slot,
+            {
+              ...voteIn(event, valueOfKey(this.slots.pages.valuesOf(slot)[value]!)),
+              slot,
+            } as TraceEvent,
+            line,
+          );
       }
     }
   }

@@ -21,7 +21,11 @@ export class Openings {
     this.inSlots.add(ballot);
   }
 
-  of({ at, leader = at, ballot: token }: PrepareEvent & ToldLater, ballot: Ballot, from: number): Broad['opening'] {
+  of(
+    { at, leader = at, ballot: token }: PrepareEvent & ToldLater,
+    ballot: Ballot,
+    from: number,
+  ): Broad['opening'] {
     const hasName = Array.isArray(token);
     const known = this.first.get(ballot);
     if (known === undefined) this.first.set(ballot, { leader, from });
@@ -82,10 +86,20 @@ export class LaterEvents {
   private open = Infinity;
 
   /** `events`: those that may be added. `isLast`: the slots are not told of them afterwards; else what a stop may swallow is judged by what was complete then. */
-  constructor(private readonly terms: LiveTerms, private readonly knowsVotes: boolean, private readonly isLast: boolean, events: readonly Broad[]) {
+  constructor(
+    private readonly terms: LiveTerms,
+    private readonly knowsVotes: boolean,
+    private readonly isLast: boolean,
+    events: readonly Broad[],
+  ) {
     const begins = [...new Set(events.map(({ from }) => from))].sort((one, other) => one - other);
     this.owned = new Counts(begins);
-    this.said = new Map(terms.acceptors.map((id) => [id, { promises: new Counts(begins), claims: 0, lowest: Infinity }]));
+    this.said = new Map(
+      terms.acceptors.map((id) => [
+        id,
+        { promises: new Counts(begins), claims: 0, lowest: Infinity },
+      ]),
+    );
   }
 
   add({ event, from, floor, opening }: Broad): void {
@@ -114,7 +128,10 @@ export class LaterEvents {
     }
   }
 
-  private claim(event: TraceEvent & { readonly kind: 'restart' | 'state' }, ballots: readonly Ballot[]): void {
+  private claim(
+    event: TraceEvent & { readonly kind: 'restart' | 'state' },
+    ballots: readonly Ballot[],
+  ): void {
     const said = this.said.get(event.at);
     if (said === undefined) return;
     const isForgetful = event.kind === 'restart' && this.terms.header.durable === 'none';
@@ -126,18 +143,35 @@ export class LaterEvents {
 
   /** How often they put rules to the test in this slot, which none of them names; null if something may be wrong. */
   testsIn(slot: number, { shape: { state, assumed }, own: { known } }: Standing): Tests | null {
-    if (slot >= this.open || known.some((ballot) => this.opened.has(ballot)) || this.lowest < ballotOf(known, assumed)) return null;
+    if (
+      slot >= this.open ||
+      known.some((ballot) => this.opened.has(ballot)) ||
+      this.lowest < ballotOf(known, assumed)
+    )
+      return null;
     let [covered, remembered] = [0, 0];
-    for (const [acceptor, { history: { promises, votes } }] of state.acceptors.entries()) {
+    for (const [
+      acceptor,
+      {
+        history: { promises, votes },
+      },
+    ] of state.acceptors.entries()) {
       const said = this.said.get(this.terms.acceptors[acceptor]!)!;
       const hasVoted = votes.length > 0;
       if (hasVoted && this.knowsVotes) covered += said.promises.upTo(slot);
       if (said.claims === 0) continue;
-      const needed = state.foundations.length > 0 ? known.at(-1)! : ballotOf(known, promises.at(-1)?.ballot ?? 0);
+      const needed =
+        state.foundations.length > 0
+          ? known.at(-1)!
+          : ballotOf(known, promises.at(-1)?.ballot ?? 0);
       if (said.lowest < needed) return null;
       if (hasVoted || promises.length > 0) remembered += said.claims;
     }
     if (covered > 0 && state.chosen.length === 0) return null;
-    return [['ballot-owned', this.owned.upTo(slot)], ['promise-covers-slots', covered], ['restart-remembers', remembered]];
+    return [
+      ['ballot-owned', this.owned.upTo(slot)],
+      ['promise-covers-slots', covered],
+      ['restart-remembers', remembered],
+    ];
   }
 }

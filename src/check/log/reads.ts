@@ -18,7 +18,10 @@ export class Reads {
   private readonly begun = new Map<string, { readonly line: number; readonly told: Told }>();
 
   /** `isInOrder`: lines of different nodes are in real order. */
-  constructor(private readonly bench: Bench, private readonly isInOrder: boolean) {}
+  constructor(
+    private readonly bench: Bench,
+    private readonly isInOrder: boolean,
+  ) {}
 
   see(event: ReadEvent | ReturnedEvent, line: number): void {
     const { at, kind, op } = event;
@@ -37,7 +40,13 @@ export class Reads {
     this.begun.delete(read);
     if (begun !== undefined) {
       const { slot } = begun.told;
-      require(this.bench, 'read-is-fresh', readIsFresh, { upto, told: slot }, slot >= 0, line, () => ({ at, got: `read: the state after slot ${upto}`, expected: `slot ${slot} as well`, because: [begun.told.line, begun.line] }));
+      require(this.bench, 'read-is-fresh', readIsFresh, { upto, told: slot }, slot >=
+        0, line, () => ({
+        at,
+        got: `read: the state after slot ${upto}`,
+        expected: `slot ${slot} as well`,
+        because: [begun.told.line, begun.line],
+      }));
     }
     // Whoever reads after this one may not find less.
     this.tell(where, { slot: upto, line });

@@ -25,13 +25,20 @@ export class LogValues {
    * True if what is decided in all these slots is to do nothing, or may be: not all that is chosen need be in the log. Slots up to
    * `forgotten` are passed over, and those of which nothing can be told (null).
    */
-  isNothing(from: number, to: number, forgotten: number, knowsAll: boolean, settledIn: (slot: number) => readonly string[] | null): boolean {
+  isNothing(
+    from: number,
+    to: number,
+    forgotten: number,
+    knowsAll: boolean,
+    settledIn: (slot: number) => readonly string[] | null,
+  ): boolean {
     const { noop } = this;
     if (noop === undefined) return false;
     const end = knowsAll ? to : Math.min(to, from + MAX_LOOKED);
     for (let slot = Math.max(from, forgotten + 1); slot < end; slot++) {
       const settled = settledIn(slot);
-      if (settled !== null && (settled.length === 0 ? knowsAll : !settled.includes(noop))) return false;
+      if (settled !== null && (settled.length === 0 ? knowsAll : !settled.includes(noop)))
+        return false;
     }
     return true;
   }
@@ -39,17 +46,34 @@ export class LogValues {
   /** Throws LimitError if there are too many. */
   propose(value: unknown): void {
     this.proposed.add(keyOfValue(value));
-    if (this.proposed.size > LOG_LIMITS.proposed) throw new LimitError('TOO_MANY_PROPOSED', `more than ${LOG_LIMITS.proposed} different values proposed`, `give "propose" the slot, or ${CUT_HINT}`);
+    if (this.proposed.size > LOG_LIMITS.proposed)
+      throw new LimitError(
+        'TOO_MANY_PROPOSED',
+        `more than ${LOG_LIMITS.proposed} different values proposed`,
+        `give "propose" the slot, or ${CUT_HINT}`,
+      );
   }
 }
 
 /** The slots in which something was proposed that nobody put forward, and is not settled: when it was, that was judged. */
-export function* madeUpIn(pages: SlotPages, shapes: Shapes, { wasProposed }: LogValues): Generator<number> {
+export function* madeUpIn(
+  pages: SlotPages,
+  shapes: Shapes,
+  { wasProposed }: LogValues,
+): Generator<number> {
   for (const slot of pages.slots()) {
     const id = pages.stateOf(slot);
     if (id <= 0) continue;
     const { accepts, settled, proposed } = shapes.of(id - 1).state;
-    if (!accepts.every(({ value }) => settled.includes(value) || proposed.includes(value) || wasProposed(pages.valuesOf(slot)[value]!))) yield slot;
+    if (
+      !accepts.every(
+        ({ value }) =>
+          settled.includes(value) ||
+          proposed.includes(value) ||
+          wasProposed(pages.valuesOf(slot)[value]!),
+      )
+    )
+      yield slot;
   }
 }
 

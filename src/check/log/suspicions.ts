@@ -12,13 +12,25 @@ export class Suspicions {
   constructor(private readonly configurations: Configurations) {}
 
   /** True if the slot need not be judged any further. */
-  add(slot: number, line: number, { suspects, isCertain }: Pick<Step, 'suspects' | 'isCertain'>): boolean {
+  add(
+    slot: number,
+    line: number,
+    { suspects, isCertain }: Pick<Step, 'suspects' | 'isCertain'>,
+  ): boolean {
     const { bySlot } = this;
     const rule = suspects[0]!;
     const isSerious = isOfSafety(ruleNamed(rule).severity);
     const known = bySlot.get(slot);
     if (known === undefined && bySlot.size >= LOG_LIMITS.suspicions && !isSerious) return false;
-    if (known === undefined || (isSerious && !known.isSerious)) bySlot.set(slot, { slot, line, rule, isSerious, isCertain, epochs: this.configurations.size });
+    if (known === undefined || (isSerious && !known.isSerious))
+      bySlot.set(slot, {
+        slot,
+        line,
+        rule,
+        isSerious,
+        isCertain,
+        epochs: this.configurations.size,
+      });
     return isSerious;
   }
 
@@ -26,7 +38,8 @@ export class Suspicions {
   review(): void {
     if (!this.configurations.isChanging) return;
     for (const [slot, suspicion] of this.bySlot) {
-      if (suspicion.isCertain && this.configurations.inForce(slot).order >= suspicion.epochs) this.bySlot.set(slot, { ...suspicion, isCertain: false });
+      if (suspicion.isCertain && this.configurations.inForce(slot).order >= suspicion.epochs)
+        this.bySlot.set(slot, { ...suspicion, isCertain: false });
     }
   }
 }

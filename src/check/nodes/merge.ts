@@ -25,7 +25,10 @@ export interface MergeTaker {
 }
 
 /** Its cause has not come: `next` is what comes before it, or itself; undefined if there is no more of that node. Null: it waits for something else. */
-export type Awaited = { readonly next: { readonly line: PartLine; readonly part: number } | undefined; readonly isNext: boolean } | null;
+export type Awaited = {
+  readonly next: { readonly line: PartLine; readonly part: number } | undefined;
+  readonly isNext: boolean;
+} | null;
 
 /** Events that may be held because lines that come before them are still to be read. */
 const MAX_HELD = 1_000_000;
@@ -49,8 +52,17 @@ export class LogMerge {
   /** Who hears before who speaks: so nodes stay close to each other. */
   private readonly turns: Source[];
 
-  constructor(private readonly parts: readonly HeldPart[], nodes: TraceHeader['nodes'], private readonly taker: MergeTaker) {
-    this.sources = nodes.map(({ id, roles }) => ({ node: id, next: 0, part: 0, speaks: roles.includes('leader') ? 2 : Number(roles.includes('acceptor')) }));
+  constructor(
+    private readonly parts: readonly HeldPart[],
+    nodes: TraceHeader['nodes'],
+    private readonly taker: MergeTaker,
+  ) {
+    this.sources = nodes.map(({ id, roles }) => ({
+      node: id,
+      next: 0,
+      part: 0,
+      speaks: roles.includes('leader') ? 2 : Number(roles.includes('acceptor')),
+    }));
     this.turns = [...this.sources].sort((one, other) => one.speaks - other.speaks);
     this.byNode = new Map(this.sources.map((source) => [source.node, source]));
   }
@@ -91,7 +103,12 @@ export class LogMerge {
   private async fill(): Promise<void> {
     for (const source of this.sources) {
       while (this.head(source) === undefined) {
-        const part = this.parts.find((reader) => !reader.isEnded && reader.queues.has(source.node) && reader.size < MAX_HELD / this.parts.length);
+        const part = this.parts.find(
+          (reader) =>
+            !reader.isEnded &&
+            reader.queues.has(source.node) &&
+            reader.size < MAX_HELD / this.parts.length,
+        );
         if (part === undefined) break;
         if (!part.read()) await part.load();
       }
@@ -102,7 +119,12 @@ export class LogMerge {
   private async readOn(): Promise<boolean> {
     const open = this.parts.filter(({ isEnded }) => !isEnded);
     if (open.length === 0) return false;
-    if (this.parts.reduce((sum, { size }) => sum + size, 0) > MAX_HELD) throw new LimitError('TOO_MUCH_HELD', `more than ${MAX_HELD} events that wait for others`, 'write the events of each node in the order of their indices, and each node into a file of its own');
+    if (this.parts.reduce((sum, { size }) => sum + size, 0) > MAX_HELD)
+      throw new LimitError(
+        'TOO_MUCH_HELD',
+        `more than ${MAX_HELD} events that wait for others`,
+        'write the events of each node in the order of their indices, and each node into a file of its own',
+      );
     for (const part of open) await part.pull();
     return true;
   }
@@ -149,14 +171,19 @@ export class LogMerge {
 
   /** The index of the last event of each node. */
   last(): Map<string, string> {
-    return new Map(this.sources.filter(({ next }) => next > 0).map(({ node, next }) => [node, String(next - 1)]));
+    return new Map(
+      this.sources.filter(({ next }) => next > 0).map(({ node, next }) => [node, String(next - 1)]),
+    );
   }
 
   private isReady(source: Source, demand: Demand): boolean {
     const line = this.head(source);
     if (line === undefined || !this.isCaused(line)) return false;
     const { cuts } = this.taker;
-    return (cuts === undefined || cuts.mayCome(this.numberOf(source, line))) && this.taker.isReady(line.event, demand);
+    return (
+      (cuts === undefined || cuts.mayCome(this.numberOf(source, line))) &&
+      this.taker.isReady(line.event, demand)
+    );
   }
 
   private isCaused({ event: { cause } }: PartLine): boolean {
@@ -200,20 +227,30 @@ export class LogMerge {
   }
 
   private twice({ node, next }: Source, part: number, { event, line }: PartLine): Error {
-    return traceError('INDEX_TWICE', { file: this.parts[part]!.file, line, field: 'i' }, {
-      expected: `event ${next} of ${show(node)} or a later one`, got: show(event.i),
-      hint: 'give each event of a node its own index, ascending in each file; name each file once; if these are logs of two runs, check them separately or give them different "id"s',
-    });
+    return traceError(
+      'INDEX_TWICE',
+      { file: this.parts[part]!.file, line, field: 'i' },
+      {
+        expected: `event ${next} of ${show(node)} or a later one`,
+        got: show(event.i),
+        hint: 'give each event of a node its own index, ascending in each file; name each file once; if these are logs of two runs, check them separately or give them different "id"s',
+      },
+    );
   }
 
   private refuseLeft({ node, next }: Source): void {
     for (const reader of this.parts) {
       const left = reader.head(node);
       if (left === undefined) continue;
-      throw traceError('INDEX_GAP', { file: reader.file, line: left.line, field: 'i' }, {
-        expected: `the event ${next} of ${show(node)}`, got: `event ${show(left.event.i)}`,
-        hint: 'count the events of each node from 0 without gaps; if a file of this node was not given, give it; if lines are lost, write an event of the kind "lost"',
-      });
+      throw traceError(
+        'INDEX_GAP',
+        { file: reader.file, line: left.line, field: 'i' },
+        {
+          expected: `the event ${next} of ${show(node)}`,
+          got: `event ${show(left.event.i)}`,
+          hint: 'count the events of each node from 0 without gaps; if a file of this node was not given, give it; if lines are lost, write an event of the kind "lost"',
+        },
+      );
     }
   }
 }

@@ -44,22 +44,37 @@ export class LineNumbers {
 
   readonly of = (part: number, line: number): number => this.fileOf[part]! * PART + line;
 
-  readonly ofPlace = ({ file, line }: Required<Place>): number => this.files.indexOf(file) * PART + line;
+  readonly ofPlace = ({ file, line }: Required<Place>): number =>
+    this.files.indexOf(file) * PART + line;
 
-  readonly placeOf = (number: number): Required<Place> => ({ file: this.files[Math.floor(number / PART)]!, line: number % PART });
+  readonly placeOf = (number: number): Required<Place> => ({
+    file: this.files[Math.floor(number / PART)]!,
+    line: number % PART,
+  });
 }
 
 /** True if lines of this node are missing from here on; votes for what is hidden are as good as lost. */
-export const losesLines = (event: TraceEvent, { complete }: TraceHeader): boolean => event.kind === 'lost' || (event.kind === 'accepted' && event.upto !== undefined && !complete.includes('accept'));
+export const losesLines = (event: TraceEvent, { complete }: TraceHeader): boolean =>
+  event.kind === 'lost' ||
+  (event.kind === 'accepted' && event.upto !== undefined && !complete.includes('accept'));
 
 /** The nodes of which lines are missing. */
-export const lossyIn = ({ events, header }: Trace): string[] => [...new Set(events.flatMap(({ event }) => (losesLines(event, header) ? [event.at] : [])))];
+export const lossyIn = ({ events, header }: Trace): string[] => [
+  ...new Set(events.flatMap(({ event }) => (losesLines(event, header) ? [event.at] : []))),
+];
 
 /** The header of all of them in one order. It is not known when lines were lost: a kind of which there may be more is complete nowhere. */
 export function headerInOrder(parts: readonly LogPart[]): TraceHeader {
   const { header } = parts[0]!.trace;
-  const lost = new Set(parts.flatMap(({ lossy }) => lossy).flatMap((node) => kindsOf(header, node)));
-  return { ...header, order: 'total', linearized: true, complete: header.complete.filter((kind) => !lost.has(kind)) };
+  const lost = new Set(
+    parts.flatMap(({ lossy }) => lossy).flatMap((node) => kindsOf(header, node)),
+  );
+  return {
+    ...header,
+    order: 'total',
+    linearized: true,
+    complete: header.complete.filter((kind) => !lost.has(kind)),
+  };
 }
 
 export interface Merged {
@@ -78,20 +93,39 @@ const FEW_EVENTS = 500;
 const MAX_TOLD = 50;
 
 /** Reads all parts once. Throws TraceError. */
-export async function merged(parts: readonly LogPart[], header: TraceHeader, numbers: LineNumbers, taker?: OrderTaker, cuts?: Cuts): Promise<Merged> {
+export async function merged(
+  parts: readonly LogPart[],
+  header: TraceHeader,
+  numbers: LineNumbers,
+  taker?: OrderTaker,
+  cuts?: Cuts,
+): Promise<Merged> {
   const log = new LogChecker(header);
   const ranks = new Ranks(header);
   const tooEarly = new Map<number, Wait>();
   let isForced = false;
   taker?.begin(header);
   const files = parts.map(({ trace }) => trace.file);
-  const rankOf = header.complete.includes('promise') ? null : (event: TraceEvent & { readonly ballot?: BallotToken }) => (event.ballot === undefined ? 0 : ranks.of(event.ballot));
+  const rankOf = header.complete.includes('promise')
+    ? null
+    : (event: TraceEvent & { readonly ballot?: BallotToken }) =>
+        event.ballot === undefined ? 0 : ranks.of(event.ballot);
   // Who wants to know the order wants to know each line.
-  const alike = rankOf === null && taker === undefined && cuts === undefined ? new AlikeEvents(log, null, { isNext: (at, index) => merge.isNext(at, index), pass: (at) => merge.pass(at) }) : null;
+  const alike =
+    rankOf === null && taker === undefined && cuts === undefined
+      ? new AlikeEvents(log, null, {
+          isNext: (at, index) => merge.isNext(at, index),
+          pass: (at) => merge.pass(at),
+        })
+      : null;
   const readers = parts.map(({ trace, open }, part) => {
     if (open === null) return new HeldPart(trace.file, trace);
     // Events that are announced are counted, each.
-    const skip: Skip | undefined = trace.header.events === undefined && alike !== null ? (bytes, start, line) => (log.events < FEW_EVENTS ? null : alike.skip(bytes, start, numbers.of(part, line))) : undefined;
+    const skip: Skip | undefined =
+      trace.header.events === undefined && alike !== null
+        ? (bytes, start, line) =>
+            log.events < FEW_EVENTS ? null : alike.skip(bytes, start, numbers.of(part, line))
+        : undefined;
     return new PartReader(trace.file, trace.headerLine, open(), skip);
   });
   const merge: LogMerge = new LogMerge(readers, header.nodes, {
@@ -104,7 +138,8 @@ export async function merged(parts: readonly LogPart[], header: TraceHeader, num
     },
     force: ({ line }, part, cause) => {
       isForced = true;
-      if (cause !== null && tooEarly.size < MAX_TOLD) tooEarly.set(numbers.of(part, line), waitFor(cause, files));
+      if (cause !== null && tooEarly.size < MAX_TOLD)
+        tooEarly.set(numbers.of(part, line), waitFor(cause, files));
     },
     rankOf,
     lineOf: numbers.of,
@@ -114,13 +149,20 @@ export async function merged(parts: readonly LogPart[], header: TraceHeader, num
     await merge.run();
   } catch (error) {
     if (!(error instanceof LimitError)) throw error;
-    throw traceError('LIMIT', { file: files[0]! }, { expected: 'logs that can be checked in memory', got: error.message, hint: error.hint });
+    throw traceError(
+      'LIMIT',
+      { file: files[0]! },
+      { expected: 'logs that can be checked in memory', got: error.message, hint: error.hint },
+    );
   }
   return { log, last: merge.last(), tooEarly, isForced };
 }
 
 function waitFor(cause: Exclude<Awaited, null>, files: readonly string[]): Wait {
   if (cause.next === undefined) return [];
-  const { line: { event, line }, part } = cause.next;
+  const {
+    line: { event, line },
+    part,
+  } = cause.next;
   return [{ how: cause.isNext ? 'needed' : 'earlier', file: files[part]!, line, kind: event.kind }];
 }

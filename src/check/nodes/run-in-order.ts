@@ -39,6 +39,10 @@ async function logInOrder(run: readonly [Trace, ...Trace[]]): Promise<Ordered> {
     events = [];
     places = [{ file, line: headerLine }];
   };
-  const { trace, unexplained } = await checkLogParts(parts, { explorations: { left: 0 } }, { begin, event: (event, place) => events.push({ event, line: places.push(place) - 1 }) });
+  const { trace, unexplained } = await checkLogParts(
+    parts,
+    { explorations: { left: 0 } },
+    { begin, event: (event, place) => events.push({ event, line: places.push(place) - 1 }) },
+  );
   return { trace: { ...trace, events, places }, isExplained: unexplained.size === 0 };
 }

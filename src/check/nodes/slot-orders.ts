@@ -28,12 +28,25 @@ export class Cuts {
     this.cuts = slots.map(({ lines, wrong }) => {
       const place = lines.indexOf(wrong);
       const before = new Set(lines.slice(0, place).filter((line) => line !== wrong));
-      return { wrong, before, isPast: false, after: new Set(lines.slice(place + 1).filter((line) => line !== wrong && !before.has(line))) };
+      return {
+        wrong,
+        before,
+        isPast: false,
+        after: new Set(
+          lines.slice(place + 1).filter((line) => line !== wrong && !before.has(line)),
+        ),
+      };
     });
   }
 
   mayCome(line: number): boolean {
-    return this.cuts.every(({ wrong, before, after, isPast }) => (isPast ? !after.has(line) || firstOf(after) === line : line === wrong ? before.size === 0 : !after.has(line)));
+    return this.cuts.every(({ wrong, before, after, isPast }) =>
+      isPast
+        ? !after.has(line) || firstOf(after) === line
+        : line === wrong
+          ? before.size === 0
+          : !after.has(line),
+    );
   }
 
   take(line: number): void {
@@ -46,7 +59,9 @@ export class Cuts {
 
   /** Nothing may come: of these one whose turn it is in the order of its slot, whatever it needs. */
   turnOf(lines: readonly number[]): number | undefined {
-    const turns = this.cuts.map(({ wrong, before, after, isPast }) => (isPast ? firstOf(after) : before.size > 0 ? firstOf(before) : wrong));
+    const turns = this.cuts.map(({ wrong, before, after, isPast }) =>
+      isPast ? firstOf(after) : before.size > 0 ? firstOf(before) : wrong,
+    );
     return turns.find((line) => line !== undefined && lines.includes(line) && this.mayCome(line));
   }
 

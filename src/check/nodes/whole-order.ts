@@ -27,17 +27,24 @@ class Said {
   add(event: TraceEvent): void {
     const ballot = ballotIn(event);
     if (event.kind === 'prepare') this.opened.add(`${ballot} ${event.at}`);
-    if (event.kind === 'promise') this.promised.set(ballot, (this.promised.get(ballot) ?? new Set()).add(event.at));
-    if (event.kind === 'accept') this.lengths.set(ballot, Math.max(this.lengths.get(ballot) ?? 0, Number(event.upto)));
+    if (event.kind === 'promise')
+      this.promised.set(ballot, (this.promised.get(ballot) ?? new Set()).add(event.at));
+    if (event.kind === 'accept')
+      this.lengths.set(ballot, Math.max(this.lengths.get(ballot) ?? 0, Number(event.upto)));
     if (event.kind === 'chosen') this.decided = Math.max(this.decided, Number(event.upto));
     if (event.kind !== 'accepted') return;
     const votes = this.votes.get(ballot) ?? new Map<string, number>();
-    this.votes.set(ballot, votes.set(event.at, Math.max(votes.get(event.at) ?? 0, Number(event.upto))));
-    if (Number(event.upto) > this.decided && this.votersOf(ballot, Number(event.upto)) >= this.most) this.decided = Number(event.upto);
+    this.votes.set(
+      ballot,
+      votes.set(event.at, Math.max(votes.get(event.at) ?? 0, Number(event.upto))),
+    );
+    if (Number(event.upto) > this.decided && this.votersOf(ballot, Number(event.upto)) >= this.most)
+      this.decided = Number(event.upto);
   }
 }
 
-const ballotIn = (event: TraceEvent): string => ('ballot' in event ? canonicalJson(event.ballot) : '');
+const ballotIn = (event: TraceEvent): string =>
+  'ballot' in event ? canonicalJson(event.ballot) : '';
 
 /** What the line goes by was said, or is in none of the logs: then it waits for nothing. */
 function isReady(event: TraceEvent, said: Said, all: Said, most: number): boolean {
@@ -48,12 +55,21 @@ function isReady(event: TraceEvent, said: Said, all: Said, most: number): boolea
     case 'accept': {
       if (said.lengths.has(ballot)) return true;
       const [promised, ever] = [said.promised.get(ballot), all.promised.get(ballot)];
-      return event.quorum === undefined ? (promised?.size ?? 0) >= Math.min(most, ever?.size ?? 0) : event.quorum.every((id) => promised?.has(id) === true || ever?.has(id) !== true);
+      return event.quorum === undefined
+        ? (promised?.size ?? 0) >= Math.min(most, ever?.size ?? 0)
+        : event.quorum.every((id) => promised?.has(id) === true || ever?.has(id) !== true);
     }
     case 'accepted':
-      return (said.lengths.get(ballot) ?? -1) >= Math.min(Number(event.upto), all.lengths.get(ballot) ?? -1);
+      return (
+        (said.lengths.get(ballot) ?? -1) >=
+        Math.min(Number(event.upto), all.lengths.get(ballot) ?? -1)
+      );
     case 'chosen':
-      return event.ballot === undefined || said.votersOf(ballot, Number(event.upto)) >= Math.min(most, all.votersOf(ballot, Number(event.upto)));
+      return (
+        event.ballot === undefined ||
+        said.votersOf(ballot, Number(event.upto)) >=
+          Math.min(most, all.votersOf(ballot, Number(event.upto)))
+      );
     case 'decided':
       return said.decided >= Math.min(Number(event.upto), all.decided);
     default:
@@ -70,12 +86,20 @@ export function inOrder({ header, first, byNode, warnings }: Parts): Trace {
   const ordered: PartEvent[] = [];
   for (;;) {
     const open = queues.filter(({ events, next }) => next < events.length);
-    const queue = open.find(({ events, next }) => isReady(events[next]!.event, said, all, most)) ?? open[0];
+    const queue =
+      open.find(({ events, next }) => isReady(events[next]!.event, said, all, most)) ?? open[0];
     if (queue === undefined) break;
     const part = queue.events[queue.next++]!;
     said.add(part.event);
     ordered.push(part);
   }
   const places = [first, ...ordered.map(({ file, line }) => ({ file, line }))];
-  return { file: first.file, header: { ...header, order: 'total', linearized: true }, headerLine: 0, events: ordered.map(({ event }, index) => ({ event, line: index + 1 })), warnings, places };
+  return {
+    file: first.file,
+    header: { ...header, order: 'total', linearized: true },
+    headerLine: 0,
+    events: ordered.map(({ event }, index) => ({ event, line: index + 1 })),
+    warnings,
+    places,
+  };
 }

@@ -25,15 +25,26 @@ function elections(seed: number, count: number): TraceEvent[] {
     const promised = ACCEPTORS.filter(() => chance(0.8));
     for (const at of promised) {
       const vote = chance(0.01) ? undefined : votes.get(at);
-      events.push({ at, kind: 'promise', ballot: chance(0.01) ? Math.max(1, ballot - 2) : ballot, votes: vote === undefined ? [] : [vote] });
+      events.push({
+        at,
+        kind: 'promise',
+        ballot: chance(0.01) ? Math.max(1, ballot - 2) : ballot,
+        votes: vote === undefined ? [] : [vote],
+      });
     }
     if (!chance(0.15) || (promised.length < 2 && !chance(0.1))) continue;
-    const highest = promised.flatMap((at) => votes.get(at) ?? []).sort((one, other) => other.ballot - one.ballot)[0];
+    const highest = promised
+      .flatMap((at) => votes.get(at) ?? [])
+      .sort((one, other) => other.ballot - one.ballot)[0];
     const value = highest?.value ?? `v${ballot}`;
     events.push({ at: 'p1', kind: 'accept', ballot, slot: 0, value });
     for (const at of ACCEPTORS) {
       if (!chance(0.4)) continue;
-      const vote = { ballot: chance(0.02) ? Math.max(1, ballot - 1) : ballot, value: chance(0.02) ? 'wrong' : value, slot: 0 };
+      const vote = {
+        ballot: chance(0.02) ? Math.max(1, ballot - 1) : ballot,
+        value: chance(0.02) ? 'wrong' : value,
+        slot: 0,
+      };
       events.push({ at, kind: 'accepted', ...vote });
       votes.set(at, vote);
     }
@@ -55,9 +66,16 @@ describe('a slot that many ballots pass by', () => {
       fc.property(fc.integer(), fc.integer({ min: 5, max: 40 }), (seed, count) => {
         const events = elections(seed, count);
         const [some, all] = [lookedAt(events, 0), lookedAt(events, Infinity)];
-        const [one, other] = [some, all].map(({ trace }) => checkDecision(trace, { explorations: { left: 0 } }));
+        const [one, other] = [some, all].map(({ trace }) =>
+          checkDecision(trace, { explorations: { left: 0 } }),
+        );
         const [first, found] = [other, one].map((result) => result!.findings.find(isSerious));
-        expect([one!.verdict, found?.line, found?.rule, found?.got]).toEqual([other!.verdict, first?.line, first?.rule, first?.got]);
+        expect([one!.verdict, found?.line, found?.rule, found?.got]).toEqual([
+          other!.verdict,
+          first?.line,
+          first?.rule,
+          first?.got,
+        ]);
         left += all.trace.events.length - some.trace.events.length;
         wrong += Number(first !== undefined);
       }),
@@ -68,19 +86,24 @@ describe('a slot that many ballots pass by', () => {
     expect(wrong).toBeLessThan((9 * RUNS) / 10);
   });
 
-  it.runIf(process.env.PAXCHECK_SLOW)('is looked at however many they are (A=3, 100,001 elections) [vote-has-proposal]', () => {
-    const header = logHeader('elections', KINDS);
-    const projector = new LogProjector(header, [0]);
-    let line = 1;
-    const feed = (event: object): void => projector.feed(event as TraceEvent, ++line);
-    const elections = MAX_BALLOTS.all + 1;
-    for (let ballot = 1; ballot <= elections; ballot++) {
-      feed({ at: 'p1', kind: 'prepare', ballot });
-      for (const at of ACCEPTORS) feed({ at, kind: 'promise', ballot, votes: [] });
-    }
-    feed({ at: 'p1', kind: 'accept', ballot: elections, slot: 0, value: 'x' });
-    feed({ at: 'a1', kind: 'accepted', ballot: elections, slot: 0, value: 'y' });
-    const [{ trace }] = projector.traces({ file: 'run', headerLine: 1 }) as [SlotTrace];
-    expect(findingsIn(compile(trace), trace.events)).toMatchObject([{ rule: 'vote-has-proposal', line }]);
-  });
+  it.runIf(process.env.PAXCHECK_SLOW)(
+    'is looked at however many they are (A=3, 100,001 elections) [vote-has-proposal]',
+    () => {
+      const header = logHeader('elections', KINDS);
+      const projector = new LogProjector(header, [0]);
+      let line = 1;
+      const feed = (event: object): void => projector.feed(event as TraceEvent, ++line);
+      const elections = MAX_BALLOTS.all + 1;
+      for (let ballot = 1; ballot <= elections; ballot++) {
+        feed({ at: 'p1', kind: 'prepare', ballot });
+        for (const at of ACCEPTORS) feed({ at, kind: 'promise', ballot, votes: [] });
+      }
+      feed({ at: 'p1', kind: 'accept', ballot: elections, slot: 0, value: 'x' });
+      feed({ at: 'a1', kind: 'accepted', ballot: elections, slot: 0, value: 'y' });
+      const [{ trace }] = projector.traces({ file: 'run', headerLine: 1 }) as [SlotTrace];
+      expect(findingsIn(compile(trace), trace.events)).toMatchObject([
+        { rule: 'vote-has-proposal', line },
+      ]);
+    },
+  );
 });

@@ -11,7 +11,13 @@ import type { ReachFields } from './slots.js';
 import { eventIn, slotBeyond, slotsNamed } from './slots.js';
 
 /** The rules that elections put to the test in slots in which they propose nothing. */
-export const ELECTION_RULES: ReadonlySet<string> = new Set(['ballot-owned', 'promise-has-prepare', 'promise-reports-highest-vote', 'promise-covers-slots', 'promise-monotone']);
+export const ELECTION_RULES: ReadonlySet<string> = new Set([
+  'ballot-owned',
+  'promise-has-prepare',
+  'promise-reports-highest-vote',
+  'promise-covers-slots',
+  'promise-monotone',
+]);
 
 /** Of so few all is told. */
 const FEW_ELECTIONS = 100;
@@ -44,7 +50,8 @@ interface Election<Place> {
 }
 
 /** True for events of which all slots that they do not name hear the same. */
-export const isOfElection = (event: TraceEvent): event is PrepareEvent | PromiseEvent => (event.kind === 'prepare' || event.kind === 'promise') && event.slot === undefined;
+export const isOfElection = (event: TraceEvent): event is PrepareEvent | PromiseEvent =>
+  (event.kind === 'prepare' || event.kind === 'promise') && event.slot === undefined;
 
 export class Elections<Place> {
   private readonly byBallot = new Map<number, Election<Place>>();
@@ -55,7 +62,10 @@ export class Elections<Place> {
   private runs: readonly (readonly Election<Place>[])[] | undefined;
   size = 0;
 
-  constructor(header: TraceHeader, private readonly few = FEW_ELECTIONS) {
+  constructor(
+    header: TraceHeader,
+    private readonly few = FEW_ELECTIONS,
+  ) {
     this.ranks = new Ranks(header);
   }
 
@@ -64,9 +74,19 @@ export class Elections<Place> {
     const ballot = this.ranks.of(event.ballot);
     const { from = 0, floor = 0 } = event as ReachFields;
     let election = this.byBallot.get(ballot);
-    if (election === undefined) this.byBallot.set(ballot, (election = { ballot, said: [], course: '' }));
-    election.said.push({ ...moment, given: event, event: eventIn(event, slotBeyond(event, 0))!, place, from: Number(from), floor: Number(floor), named: slotsNamed(event) });
-    const owner = Array.isArray(event.ballot) && event.ballot[1] !== event.at ? event.ballot[1] : '';
+    if (election === undefined)
+      this.byBallot.set(ballot, (election = { ballot, said: [], course: '' }));
+    election.said.push({
+      ...moment,
+      given: event,
+      event: eventIn(event, slotBeyond(event, 0))!,
+      place,
+      from: Number(from),
+      floor: Number(floor),
+      named: slotsNamed(event),
+    });
+    const owner =
+      Array.isArray(event.ballot) && event.ballot[1] !== event.at ? event.ballot[1] : '';
     election.course += `${event.kind} ${event.at} ${owner} ${event.kind === 'promise' && event.votes === undefined}\n`;
     this.size += 1;
     this.runs = undefined;
@@ -79,7 +99,11 @@ export class Elections<Place> {
   /** What this slot is told, besides its own events; `header`: as it is for the slot. */
   heardIn(slot: number, { complete }: TraceHeader, own: readonly Heard<Place>[]): Heard<Place>[] {
     // Otherwise there may have been votes in any ballot.
-    const areAllNeeded = this.byBallot.size <= this.few || !complete.includes('accept') || !complete.includes('accepted') || own.some(({ event }) => event.kind === 'lost');
+    const areAllNeeded =
+      this.byBallot.size <= this.few ||
+      !complete.includes('accept') ||
+      !complete.includes('accepted') ||
+      own.some(({ event }) => event.kind === 'lost');
     const told = areAllNeeded ? this.byBallot.values() : this.toldIn(slot, own);
     const heard: Heard<Place>[] = [];
     for (const { said } of told) {
@@ -103,8 +127,12 @@ export class Elections<Place> {
     for (const run of this.runs) {
       const cuts = new Set([run.length]);
       for (const at of run[0]!.said.keys()) {
-        cuts.add(firstIn(run, ({ said }) => said[at]!.from > slot)).add(firstIn(run, ({ said }) => said[at]!.floor > slot));
-        for (const { time, order } of own) if (time === run[0]!.said[at]!.time) cuts.add(firstIn(run, ({ said }) => said[at]!.order > order));
+        cuts
+          .add(firstIn(run, ({ said }) => said[at]!.from > slot))
+          .add(firstIn(run, ({ said }) => said[at]!.floor > slot));
+        for (const { time, order } of own)
+          if (time === run[0]!.said[at]!.time)
+            cuts.add(firstIn(run, ({ said }) => said[at]!.order > order));
       }
       let first = 0;
       for (const cut of [...cuts].sort((one, other) => one - other)) {
@@ -123,7 +151,15 @@ function runsOf<Place>(elections: readonly Election<Place>[]): Election<Place>[]
   for (const election of [...elections].sort((one, other) => one.ballot - other.ballot)) {
     const run = open.get(election.course);
     const last = run?.at(-1);
-    if (last?.said.every(({ order, from, floor }, at) => order < election.said[at]!.order && from <= election.said[at]!.from && floor <= election.said[at]!.floor) === true) run!.push(election);
+    if (
+      last?.said.every(
+        ({ order, from, floor }, at) =>
+          order < election.said[at]!.order &&
+          from <= election.said[at]!.from &&
+          floor <= election.said[at]!.floor,
+      ) === true
+    )
+      run!.push(election);
     else {
       const begun = [election];
       open.set(election.course, begun);

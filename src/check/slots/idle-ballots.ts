@@ -29,7 +29,12 @@ export interface Aside {
 
 /** Takes what is idle out of this state, if it has more than `most` ballots at hand. */
 export function takeIdle(state: CheckState, most: number): readonly Facts[] {
-  if (state.prepares.length <= most && state.owners.length <= most && state.acceptors.every(({ history }) => history.promises.length <= most)) return [];
+  if (
+    state.prepares.length <= most &&
+    state.owners.length <= most &&
+    state.acceptors.every(({ history }) => history.promises.length <= most)
+  )
+    return [];
   const idle = idleIn(state, most >> 1);
   const facts = idle.map((ballot) => factsOf(state, ballot));
   if (idle.length > 0) drop(state, new Set(idle));
@@ -38,34 +43,65 @@ export function takeIdle(state: CheckState, most: number): readonly Facts[] {
 
 /** The ballots that the state has something at hand of. */
 export const atHand = ({ prepares, owners, acceptors }: CheckState): ReadonlySet<Ballot> =>
-  new Set([...prepares, ...owners.map(({ ballot }) => ballot), ...acceptors.flatMap(({ history }) => history.promises.map(({ ballot }) => ballot))]);
+  new Set([
+    ...prepares,
+    ...owners.map(({ ballot }) => ballot),
+    ...acceptors.flatMap(({ history }) => history.promises.map(({ ballot }) => ballot)),
+  ]);
 
 /** Changes the state, which has nothing of this ballot: it knows again what was said. */
-export function takeBack(state: CheckState, { ballot, isOpened, owner, promises: said }: Facts): void {
+export function takeBack(
+  state: CheckState,
+  { ballot, isOpened, owner, promises: said }: Facts,
+): void {
   if (isOpened) state.prepares = [...state.prepares, ballot];
   if (owner !== undefined) state.owners = [...state.owners, owner];
   for (const [acceptor, promises] of said.entries()) {
     const record = state.acceptors[acceptor]!;
     const { history } = record;
     // They are sorted by ballot.
-    if (promises.length > 0) record.history = { ...history, promises: [...history.promises.filter((other) => other.ballot < ballot), ...promises, ...history.promises.filter((other) => other.ballot > ballot)] };
+    if (promises.length > 0)
+      record.history = {
+        ...history,
+        promises: [
+          ...history.promises.filter((other) => other.ballot < ballot),
+          ...promises,
+          ...history.promises.filter((other) => other.ballot > ballot),
+        ],
+      };
   }
 }
 
 /** The same with other numbers for ballots. */
-export const renamedFacts = ({ ballot, isOpened, owner, promises }: Facts, to: (ballot: Ballot) => Ballot): Facts => ({
-  ballot: to(ballot), isOpened, owner: owner && { ...owner, ballot: to(owner.ballot) },
-  promises: promises.map((own) => own.map((promise) => ({ ...promise, ballot: to(promise.ballot), vote: promise.vote && { ...promise.vote, ballot: to(promise.vote.ballot) } }))),
+export const renamedFacts = (
+  { ballot, isOpened, owner, promises }: Facts,
+  to: (ballot: Ballot) => Ballot,
+): Facts => ({
+  ballot: to(ballot),
+  isOpened,
+  owner: owner && { ...owner, ballot: to(owner.ballot) },
+  promises: promises.map((own) =>
+    own.map((promise) => ({
+      ...promise,
+      ballot: to(promise.ballot),
+      vote: promise.vote && { ...promise.vote, ballot: to(promise.vote.ballot) },
+    })),
+  ),
 });
 
 /** The ballots that are named in what was said of this one. */
-export const ballotsOfFacts = ({ ballot, promises }: Facts): Ballot[] => [ballot, ...promises.flatMap((own) => own.flatMap(({ vote }) => (vote === null ? [] : [vote.ballot])))];
+export const ballotsOfFacts = ({ ballot, promises }: Facts): Ballot[] => [
+  ballot,
+  ...promises.flatMap((own) => own.flatMap(({ vote }) => (vote === null ? [] : [vote.ballot]))),
+];
 
 /** All ballots but the last few, and those of promises that no other one stands for. */
 function idleIn({ prepares, owners, acceptors }: CheckState, kept: number): Ballot[] {
   const known = new Set([...prepares, ...owners.map(({ ballot }) => ballot)]);
   const needed = new Set<Ballot>();
-  for (const { history: { promises } } of acceptors) {
+  for (const {
+    history: { promises },
+  } of acceptors) {
     let lowest = Infinity;
     for (let at = promises.length - 1; at >= 0; at--) {
       const { ballot, vote } = promises[at]!;
@@ -76,30 +112,43 @@ function idleIn({ prepares, owners, acceptors }: CheckState, kept: number): Ball
     }
   }
   const ascending = [...known].sort((one, other) => one - other);
-  return ascending.slice(0, Math.max(0, ascending.length - kept)).filter((ballot) => !needed.has(ballot));
+  return ascending
+    .slice(0, Math.max(0, ascending.length - kept))
+    .filter((ballot) => !needed.has(ballot));
 }
 
 const factsOf = ({ prepares, owners, acceptors }: CheckState, ballot: Ballot): Facts => ({
   ballot,
   isOpened: prepares.includes(ballot),
   owner: owners.find((owner) => owner.ballot === ballot),
-  promises: acceptors.map(({ history }) => history.promises.filter((promise) => promise.ballot === ballot)),
+  promises: acceptors.map(({ history }) =>
+    history.promises.filter((promise) => promise.ballot === ballot),
+  ),
 });
 
 function drop(state: CheckState, idle: ReadonlySet<Ballot>): void {
   state.prepares = state.prepares.filter((ballot) => !idle.has(ballot));
   state.owners = state.owners.filter(({ ballot }) => !idle.has(ballot));
-  for (const record of state.acceptors) record.history = { ...record.history, promises: record.history.promises.filter(({ ballot }) => !idle.has(ballot)) };
+  for (const record of state.acceptors)
+    record.history = {
+      ...record.history,
+      promises: record.history.promises.filter(({ ballot }) => !idle.has(ballot)),
+    };
 }
 
 export function factsAside(aside: Aside | null, ballot: Ballot): Facts | undefined {
   let node = aside;
-  while (node !== null && node.facts.ballot !== ballot) node = ballot < node.facts.ballot ? node.low : node.high;
+  while (node !== null && node.facts.ballot !== ballot)
+    node = ballot < node.facts.ballot ? node.low : node.high;
   return node?.facts;
 }
 
 /** Spreads ballots that follow each other. */
-const weightOf = ({ facts: { ballot } }: Aside): number => Math.imul(Math.imul((ballot % 2 ** 32) ^ Math.floor(ballot / 2 ** 32), 0x9e3779b1) ^ 0x5bd1e995, 0x85ebca6b) >>> 0;
+const weightOf = ({ facts: { ballot } }: Aside): number =>
+  Math.imul(
+    Math.imul((ballot % 2 ** 32) ^ Math.floor(ballot / 2 ** 32), 0x9e3779b1) ^ 0x5bd1e995,
+    0x85ebca6b,
+  ) >>> 0;
 
 /** With these facts, in the place of others about the same ballot. */
 export function withFacts(node: Aside | null, facts: Facts): Aside {
@@ -107,8 +156,12 @@ export function withFacts(node: Aside | null, facts: Facts): Aside {
   if (facts.ballot === node.facts.ballot) return { ...node, facts };
   if (facts.ballot < node.facts.ballot) {
     const low = withFacts(node.low, facts);
-    return weightOf(low) > weightOf(node) ? { ...low, high: { ...node, low: low.high } } : { ...node, low };
+    return weightOf(low) > weightOf(node)
+      ? { ...low, high: { ...node, low: low.high } }
+      : { ...node, low };
   }
   const high = withFacts(node.high, facts);
-  return weightOf(high) > weightOf(node) ? { ...high, low: { ...node, high: high.low } } : { ...node, high };
+  return weightOf(high) > weightOf(node)
+    ? { ...high, low: { ...node, high: high.low } }
+    : { ...node, high };
 }

@@ -16,10 +16,19 @@ export interface Suspicion {
 }
 
 /** Bounds of what is kept in memory. */
-export const LOG_LIMITS = { slots: 10_000_000, shapes: 1_000_000, broad: 5_000_000, proposed: 5_000_000, suspicions: 100_000, epochs: 10_000, quorums: 500_000 } as const;
+export const LOG_LIMITS = {
+  slots: 10_000_000,
+  shapes: 1_000_000,
+  broad: 5_000_000,
+  proposed: 5_000_000,
+  suspicions: 100_000,
+  epochs: 10_000,
+  quorums: 500_000,
+} as const;
 
 /** What to do with a log of which too much must be kept. */
-export const CUT_HINT = 'cut the log, and let "since" in the header of the second part say from which slot on it is whole: spec/incomplete-logs.md, "Logs that begin in the middle"';
+export const CUT_HINT =
+  'cut the log, and let "since" in the header of the second part say from which slot on it is whole: spec/incomplete-logs.md, "Logs that begin in the middle"';
 
 export interface LogOptions {
   /** False: judges every event anew, which is slow. For tests. */

@@ -4,20 +4,39 @@ import { ListIds } from './list-ids.js';
 
 describe('numbers for lists', () => {
   it('are equal exactly for equal lists, however they grew (100 runs)', () => {
-    const item = fc.oneof(fc.integer({ min: 0, max: 3 }), fc.record({ ballot: fc.integer({ min: 0, max: 2 }) }));
-    const step = fc.record({ from: fc.nat(), item, how: fc.constantFrom('longer' as const, 'copied' as const, 'shorter' as const, 'changed' as const) });
-    fc.assert(fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
-      const ids = new ListIds();
-      const lists: (readonly unknown[])[] = [[]];
-      for (const { from, item: more, how } of steps) {
-        const base = lists[from % lists.length]!;
-        const made = { longer: () => base.concat([more]), copied: () => JSON.parse(JSON.stringify(base)) as unknown[], shorter: () => base.slice(0, -1), changed: () => [...base.slice(0, -1), more] }[how]();
-        ids.of(made);
-        lists.push(made);
-      }
-      const byText = new Map(lists.map((list) => [JSON.stringify(list), ids.of(list)]));
-      for (const list of lists) expect(ids.of(list)).toBe(byText.get(JSON.stringify(list)));
-      expect(new Set(byText.values()).size).toBe(byText.size);
-    }));
+    const item = fc.oneof(
+      fc.integer({ min: 0, max: 3 }),
+      fc.record({ ballot: fc.integer({ min: 0, max: 2 }) }),
+    );
+    const step = fc.record({
+      from: fc.nat(),
+      item,
+      how: fc.constantFrom(
+        'longer' as const,
+        'copied' as const,
+        'shorter' as const,
+        'changed' as const,
+      ),
+    });
+    fc.assert(
+      fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
+        const ids = new ListIds();
+        const lists: (readonly unknown[])[] = [[]];
+        for (const { from, item: more, how } of steps) {
+          const base = lists[from % lists.length]!;
+          const made = {
+            longer: () => base.concat([more]),
+            copied: () => JSON.parse(JSON.stringify(base)) as unknown[],
+            shorter: () => base.slice(0, -1),
+            changed: () => [...base.slice(0, -1), more],
+          }[how]();
+          ids.of(made);
+          lists.push(made);
+        }
+        const byText = new Map(lists.map((list) => [JSON.stringify(list), ids.of(list)]));
+        for (const list of lists) expect(ids.of(list)).toBe(byText.get(JSON.stringify(list)));
+        expect(new Set(byText.values()).size).toBe(byText.size);
+      }),
+    );
   });
 });

@@ -28,7 +28,8 @@ export class ListIds {
   /** The longest of the recent lists that this one begins with. To compare is quicker than to look up. */
   private beginningOf(list: readonly unknown[]): readonly unknown[] | undefined {
     let longest: readonly unknown[] | undefined;
-    for (const other of this.recent) if (other.length > (longest?.length ?? 0) && beginsWith(list, other)) longest = other;
+    for (const other of this.recent)
+      if (other.length > (longest?.length ?? 0) && beginsWith(list, other)) longest = other;
     return longest;
   }
 

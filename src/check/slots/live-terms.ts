@@ -13,10 +13,12 @@ import type { Terms } from '../judge/terms.js';
 const OTHER = '\0';
 
 /** Equal for equal values, and for these only. Most values are plain strings, and keys of themselves. */
-export const keyOfValue = (value: unknown): string => (typeof value === 'string' && !value.startsWith(OTHER) ? value : OTHER + canonicalJson(value));
+export const keyOfValue = (value: unknown): string =>
+  typeof value === 'string' && !value.startsWith(OTHER) ? value : OTHER + canonicalJson(value);
 
 /** The value with this key. */
-export const valueOfKey = (key: string): unknown => (key.startsWith(OTHER) ? (JSON.parse(key.slice(1)) as unknown) : key);
+export const valueOfKey = (key: string): unknown =>
+  key.startsWith(OTHER) ? (JSON.parse(key.slice(1)) as unknown) : key;
 
 const NO_BALLOT: readonly Ballot[] = [];
 
@@ -32,10 +34,16 @@ export class LiveTerms implements Terms {
   readonly ranks: Ranks;
   readonly isInOrder: boolean;
   private readonly complete: ReadonlySet<string>;
-  private last: { readonly ballot: BallotToken | undefined; readonly ranks: readonly Ballot[] } = { ballot: undefined, ranks: NO_BALLOT };
+  private last: { readonly ballot: BallotToken | undefined; readonly ranks: readonly Ballot[] } = {
+    ballot: undefined,
+    ranks: NO_BALLOT,
+  };
 
   /** `wasProposed`: whether a value with this key was proposed for whichever slot. */
-  constructor(readonly header: TraceHeader, private readonly wasProposed: (key: string) => boolean) {
+  constructor(
+    readonly header: TraceHeader,
+    private readonly wasProposed: (key: string) => boolean,
+  ) {
     this.isInOrder = header.linearized !== true;
     this.acceptors = acceptorsOf(header);
     this.names = { ...PLAIN_NAMES, acceptor: (acceptor) => this.acceptors[acceptor]! };
@@ -46,7 +54,11 @@ export class LiveTerms implements Terms {
 
   /** The ballots that an event names, as the log orders them. */
   ballotsOf(event: TraceEvent): readonly Ballot[] {
-    const { ballot, promised, votes } = event as { readonly ballot?: BallotToken; readonly promised?: unknown; readonly votes?: readonly unknown[] };
+    const { ballot, promised, votes } = event as {
+      readonly ballot?: BallotToken;
+      readonly promised?: unknown;
+      readonly votes?: readonly unknown[];
+    };
     const isPlain = promised === undefined && (votes === undefined || votes.length === 0);
     if (isPlain && ballot === undefined) return NO_BALLOT;
     // Line after line is about the same ballot.
@@ -74,7 +86,8 @@ export class LiveTerms implements Terms {
     return known >= 0 ? known : this.keys.push(key) - 1;
   };
 
-  readonly proposed = (value: Value): readonly Value[] => (this.wasProposed(this.keys[value]!) ? [value] : []);
+  readonly proposed = (value: Value): readonly Value[] =>
+    this.wasProposed(this.keys[value]!) ? [value] : [];
 
   readonly isComplete = (kind: TraceEvent['kind']): boolean => this.complete.has(kind);
 

@@ -18,7 +18,8 @@ export function numberIn(known: readonly Ballot[], ballot: Ballot): Ballot {
   return at;
 }
 
-export const ballotOf = (known: readonly Ballot[], number: Ballot): Ballot => (number === 0 || number === Infinity ? number : known[number - 1]!);
+export const ballotOf = (known: readonly Ballot[], number: Ballot): Ballot =>
+  number === 0 || number === Infinity ? number : known[number - 1]!;
 
 /** Equal for ballots that are in the same place: even for one that is known, odd for one between two of them. */
 export function placeAmong(known: readonly Ballot[], ballot: Ballot): number {
@@ -30,5 +31,7 @@ export function placeAmong(known: readonly Ballot[], ballot: Ballot): number {
 /** With these ballots, too; the same list if it has them. */
 export function including(known: readonly Ballot[], ballots: readonly Ballot[]): readonly Ballot[] {
   const more = ballots.filter((ballot) => !known.includes(ballot));
-  return more.length === 0 ? known : [...new Set([...known, ...more])].sort((one, other) => one - other);
+  return more.length === 0
+    ? known
+    : [...new Set([...known, ...more])].sort((one, other) => one - other);
 }

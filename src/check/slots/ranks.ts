@@ -15,7 +15,11 @@ const FIRST = 2 ** 52;
 export class Ranks {
   private readonly order;
   /** The large ones, ascending, each with its rank. */
-  private readonly large: { readonly token: BallotToken; readonly key: string; readonly rank: Ballot }[] = [];
+  private readonly large: {
+    readonly token: BallotToken;
+    readonly key: string;
+    readonly rank: Ballot;
+  }[] = [];
   private readonly known = new Map<string, Ballot>();
 
   constructor(header: Pick<TraceHeader, 'ballots' | 'nodes'>) {
@@ -38,7 +42,12 @@ export class Ranks {
     }
     const [below, above] = [this.large[low - 1]?.rank, this.large[low]?.rank];
     const rank = rankBetween(below, above);
-    if (rank === below || rank > Number.MAX_SAFE_INTEGER || rank <= this.order.most) throw new LimitError('TOO_MANY_BALLOTS', 'more ballots over 31 bits than can be ordered as they come', 'write ballots over 31 bits as pairs [counter, owner], or a trace for each slot');
+    if (rank === below || rank > Number.MAX_SAFE_INTEGER || rank <= this.order.most)
+      throw new LimitError(
+        'TOO_MANY_BALLOTS',
+        'more ballots over 31 bits than can be ordered as they come',
+        'write ballots over 31 bits as pairs [counter, owner], or a trace for each slot',
+      );
     this.large.splice(low, 0, { token, key, rank });
     this.known.set(key, rank);
     return rank;

@@ -50,7 +50,12 @@ export class SlotPages {
   set(slot: number, state: number, seen: number, ballots: OwnBallots): void {
     let page = this.pageOf(slot);
     if (page === undefined) {
-      page = this.page = { states: new Int32Array(SIZE), seen: new Int32Array(SIZE), first: new Array<string | undefined>(SIZE).fill(undefined), ballots: new Array<OwnBallots>(SIZE).fill(NO_BALLOTS) };
+      page = this.page = {
+        states: new Int32Array(SIZE),
+        seen: new Int32Array(SIZE),
+        first: new Array<string | undefined>(SIZE).fill(undefined),
+        ballots: new Array<OwnBallots>(SIZE).fill(NO_BALLOTS),
+      };
       this.pages.set(this.last, page);
       this.highest = Math.max(this.highest, this.last);
     }
@@ -84,22 +89,30 @@ export class SlotPages {
   *slots(upto = Infinity): Generator<number> {
     for (const [number, page] of this.pages) {
       const first = number * SIZE;
-      for (let index = 0; index < SIZE && first + index <= upto; index++) if (page.states[index] !== 0) yield first + index;
+      for (let index = 0; index < SIZE && first + index <= upto; index++)
+        if (page.states[index] !== 0) yield first + index;
     }
   }
 
   /** Those from the first to the one before the second, ascending; it takes no time for the others. */
   *between(from: number, end: number): Generator<number> {
-    for (const number of this.numbers(Math.floor(from / SIZE), Math.min(this.highest, Math.floor((end - 1) / SIZE)))) {
+    for (const number of this.numbers(
+      Math.floor(from / SIZE),
+      Math.min(this.highest, Math.floor((end - 1) / SIZE)),
+    )) {
       const first = number * SIZE;
       const states = this.pages.get(number)?.states;
-      for (let index = Math.max(0, from - first); index < SIZE && first + index < end; index++) if ((states?.[index] ?? 0) !== 0) yield first + index;
+      for (let index = Math.max(0, from - first); index < SIZE && first + index < end; index++)
+        if ((states?.[index] ?? 0) !== 0) yield first + index;
     }
   }
 
   /** Pages that there may be: slots may be far apart. */
   private numbers(first: number, last: number): Iterable<number> {
-    if (last - first > 2 * this.pages.size) return [...this.pages.keys()].filter((number) => number >= first && number <= last).sort((one, other) => one - other);
+    if (last - first > 2 * this.pages.size)
+      return [...this.pages.keys()]
+        .filter((number) => number >= first && number <= last)
+        .sort((one, other) => one - other);
     return Array.from({ length: Math.max(0, last - first + 1) }, (_, index) => first + index);
   }
 

@@ -12,7 +12,15 @@ import { noneExercised } from '../judge/context.js';
 import { judgeDecision } from '../judge/judge.js';
 import { mentionedIn } from '../judge/mentioned-ballots.js';
 import type { Facts } from './idle-ballots.js';
-import { atHand, ballotsOfFacts, factsAside, renamedFacts, takeBack, takeIdle, withFacts } from './idle-ballots.js';
+import {
+  atHand,
+  ballotsOfFacts,
+  factsAside,
+  renamedFacts,
+  takeBack,
+  takeIdle,
+  withFacts,
+} from './idle-ballots.js';
 import { KnownShapes, LIGHT } from './known-shapes.js';
 import type { LiveTerms } from './live-terms.js';
 import type { OwnBallots } from './own-ballots.js';
@@ -79,7 +87,14 @@ export class Shapes {
   private readonly exercised = noneExercised();
 
   /** `remember`: false judges every event anew. `ballots`: so many are kept at hand; Infinity: all. `shared`: with those of earlier logs; then it is not counted how often rules are exercised. */
-  constructor(private readonly terms: LiveTerms, private readonly keys: StepKeys, private readonly initial: CheckState, private readonly remember: boolean, private readonly ballots = AT_HAND, shared?: KnownShapes<Shape>) {
+  constructor(
+    private readonly terms: LiveTerms,
+    private readonly keys: StepKeys,
+    private readonly initial: CheckState,
+    private readonly remember: boolean,
+    private readonly ballots = AT_HAND,
+    shared?: KnownShapes<Shape>,
+  ) {
     this.known = shared ?? new KnownShapes();
     this.isShared = shared !== undefined;
     this.known.reader = this;
@@ -122,7 +137,17 @@ export class Shapes {
     const identity = `${lowest} ${assumed} ${state.identity(known.lists.of)}`;
     const before = known.byIdentity.get(identity);
     if (before !== undefined) return before;
-    const shape: Shape = { id: known.byId.length, state, atHand: atHand(state), lowest, assumed, steps: new Map(), others: new Map(), ready: new Map(), under: new Map() };
+    const shape: Shape = {
+      id: known.byId.length,
+      state,
+      atHand: atHand(state),
+      lowest,
+      assumed,
+      steps: new Map(),
+      others: new Map(),
+      ready: new Map(),
+      under: new Map(),
+    };
     known.byId.push(shape);
     known.weight += state.weight;
     known.byIdentity.set(identity, shape);
@@ -139,11 +164,18 @@ export class Shapes {
   }
 
   /** What the event makes of a decision: the step, and the names of its ballots after it. `seen`: the event as the decision sees it. */
-  next(before: Standing, event: TraceEvent, values: OwnValues, seen: () => TraceEvent): { readonly step: Step; readonly own: OwnBallots } {
+  next(
+    before: Standing,
+    event: TraceEvent,
+    values: OwnValues,
+    seen: () => TraceEvent,
+  ): { readonly step: Step; readonly own: OwnBallots } {
     if (this.known.reader !== this) throw new Error('another log has begun');
     const ballots = this.terms.ballotsOf(event);
     const { shape, own } = this.recalled(before, ballots);
-    const step = this.step(shape, this.keys.of(event, own.known, ballots, values.placeOf), () => this.judged({ shape, own }, seen(), ballots, values.all()));
+    const step = this.step(shape, this.keys.of(event, own.known, ballots, values.placeOf), () =>
+      this.judged({ shape, own }, seen(), ballots, values.all()),
+    );
     return { step, own: after(step, own, ballots) };
   }
 
@@ -163,13 +195,20 @@ export class Shapes {
   }
 
   /** Whether the event may come, as `ask` finds with the state and the terms of the decision; asked once for each `demand`. */
-  isReady(before: Standing, event: TraceEvent, values: OwnValues, demand: number, ask: (state: CheckState) => boolean): boolean {
+  isReady(
+    before: Standing,
+    event: TraceEvent,
+    values: OwnValues,
+    demand: number,
+    ask: (state: CheckState) => boolean,
+  ): boolean {
     const ballots = this.terms.ballotsOf(event);
     const here = this.recalled(before, ballots);
     const step = this.keys.of(event, here.own.known, ballots, values.placeOf);
     const key = typeof step === 'number' ? readyKey(step, demand) : `${demand} ${step}`;
     let isKnown = here.shape.ready.get(key);
-    if (isKnown === undefined) here.shape.ready.set(key, (isKnown = ask(this.enter(here, ballots, values.all()))));
+    if (isKnown === undefined)
+      here.shape.ready.set(key, (isKnown = ask(this.enter(here, ballots, values.all()))));
     return isKnown;
   }
 
@@ -179,24 +218,44 @@ export class Shapes {
     const { terms } = this;
     const ballots = terms.ballotsOf(event);
     const state = this.enter(this.recalled(before, ballots), ballots, values.all());
-    return toldIn({ state, values: values.all(), rankOf: (token) => numberIn(terms.ballots, terms.ranks.of(token)) }, event);
+    return toldIn(
+      {
+        state,
+        values: values.all(),
+        rankOf: (token) => numberIn(terms.ballots, terms.ranks.of(token)),
+      },
+      event,
+    );
   }
 
   /** The same decision, but that its state speaks of all that the event may ask for. */
   private recalled(before: Standing, ballots: readonly Ballot[]): Standing {
     const { shape, own } = before;
     if (own.aside === null) return before;
-    const asked = ballots.filter((ballot) => !shape.atHand.has(numberIn(own.known, ballot))).flatMap((ballot) => factsAside(own.aside, ballot) ?? []);
+    const asked = ballots
+      .filter((ballot) => !shape.atHand.has(numberIn(own.known, ballot)))
+      .flatMap((ballot) => factsAside(own.aside, ballot) ?? []);
     if (asked.length === 0) return before;
     const known = including(own.known, asked.flatMap(ballotsOfFacts));
     const state = this.enter(before, known, []);
-    for (const facts of asked) takeBack(state, renamedFacts(facts, (ballot) => numberIn(known, ballot)));
+    for (const facts of asked)
+      takeBack(
+        state,
+        renamedFacts(facts, (ballot) => numberIn(known, ballot)),
+      );
     const { to, kept } = this.settled(state, true);
-    return { shape: to, own: { known: kept.map((number) => known[number - 1]!), aside: own.aside } };
+    return {
+      shape: to,
+      own: { known: kept.map((number) => known[number - 1]!), aside: own.aside },
+    };
   }
 
   /** Lets the terms speak of this decision; its state, for those who are going to change it, with numbers for these ballots, too. */
-  private enter({ shape, own }: Standing, ballots: readonly Ballot[], values: string[]): CheckState {
+  private enter(
+    { shape, own }: Standing,
+    ballots: readonly Ballot[],
+    values: string[],
+  ): CheckState {
     const { terms } = this;
     const known = including(own.known, ballots);
     const to = (number: Ballot): Ballot => numberIn(known, ballotOf(own.known, number));
@@ -206,43 +265,74 @@ export class Shapes {
     terms.assumed = to(shape.assumed);
     const { state } = shape;
     // Most ballots that are new are higher than those before.
-    return own.known.every((ballot, at) => known[at] === ballot) ? state.copy(state.quorums, this.initial.nodes) : state.renamed(to, this.initial.nodes);
+    return own.known.every((ballot, at) => known[at] === ballot)
+      ? state.copy(state.quorums, this.initial.nodes)
+      : state.renamed(to, this.initial.nodes);
   }
 
   /** The shape of this state, of which the terms speak and which nobody changes any more, and the ballots that it knows, by their numbers there. `isRecast`: what it has of some ballots was put aside, or taken back. */
-  private settled(state: CheckState, isRecast: boolean, assumed = this.terms.assumed): { readonly to: Shape; readonly kept: readonly Ballot[] } {
+  private settled(
+    state: CheckState,
+    isRecast: boolean,
+    assumed = this.terms.assumed,
+  ): { readonly to: Shape; readonly kept: readonly Ballot[] } {
     const { lowest } = this.terms;
     const known = new Set([lowest, assumed, ...mentionedIn(state)]);
-    const kept = [...known].filter((number) => number !== 0 && number !== Infinity).sort((one, other) => one - other);
+    const kept = [...known]
+      .filter((number) => number !== 0 && number !== Infinity)
+      .sort((one, other) => one - other);
     const to = (number: Ballot): Ballot => numberIn(kept, number);
     const isSame = !isRecast && kept.every((number, at) => number === at + 1);
     return { to: this.intern(isSame ? state : state.renamed(to), to(lowest), to(assumed)), kept };
   }
 
   /** A leader that has heard enough has heard enough in any ballot; one that has not must be the lowest, as far as is known. */
-  private judged(from: Standing, event: TraceEvent, ballots: readonly Ballot[], values: string[]): Step {
+  private judged(
+    from: Standing,
+    event: TraceEvent,
+    ballots: readonly Ballot[],
+    values: string[],
+  ): Step {
     const step = this.judgedOnce(from, event, ballots, values, true);
-    return step.suspects.some((rule) => PHASE_1.has(rule)) ? this.judgedOnce(from, event, ballots, values, false) : step;
+    return step.suspects.some((rule) => PHASE_1.has(rule))
+      ? this.judgedOnce(from, event, ballots, values, false)
+      : step;
   }
 
-  private judgedOnce(from: Standing, event: TraceEvent, ballots: readonly Ballot[], values: string[], isStrict: boolean): Step {
+  private judgedOnce(
+    from: Standing,
+    event: TraceEvent,
+    ballots: readonly Ballot[],
+    values: string[],
+    isStrict: boolean,
+  ): Step {
     const { terms } = this;
     const state = this.enter(from, ballots, values);
     terms.isStrict = isStrict;
     const exercised = noneExercised();
     const suspects = new Set<string>();
-    judgeDecision({ compiled: terms, state, findings: [], exercised, suspect: (rule) => suspects.add(rule) }, event, 0);
+    judgeDecision(
+      { compiled: terms, state, findings: [], exercised, suspect: (rule) => suspects.add(rule) },
+      event,
+      0,
+    );
     const isCertain = suspects.size > 0;
     const wasWrong = terms.lowest < terms.assumed;
     if (wasWrong) suspects.add('accept-has-quorum');
     const idle = takeIdle(state, this.ballots);
     const { to, kept } = this.settled(state, idle.length > 0, wasWrong ? 0 : terms.assumed);
-    const isSame = idle.length === 0 && terms.ballots === from.own.known && kept.length === terms.ballots.length;
+    const isSame =
+      idle.length === 0 && terms.ballots === from.own.known && kept.length === terms.ballots.length;
     return {
-      to, idle,
+      to,
+      idle,
       kept: isSame ? null : kept,
       exercised: Object.entries(exercised).filter(([, times]) => times > 0),
-      suspects: [...suspects].sort((one, other) => Number(isOfSafety(ruleNamed(other).severity)) - Number(isOfSafety(ruleNamed(one).severity))),
+      suspects: [...suspects].sort(
+        (one, other) =>
+          Number(isOfSafety(ruleNamed(other).severity)) -
+          Number(isOfSafety(ruleNamed(one).severity)),
+      ),
       isCertain,
       times: 1,
     };
@@ -279,11 +369,18 @@ export const readyKey = (step: number, demand: number): number => step * 4 + dem
 export const NO_VALUES: OwnValues = { placeOf: () => 0, all: () => [] };
 
 /** The names of the ballots of a decision after a step that an event with these ballots took. */
-export function after({ kept, idle }: Step, own: OwnBallots, ballots: readonly Ballot[]): OwnBallots {
+export function after(
+  { kept, idle }: Step,
+  own: OwnBallots,
+  ballots: readonly Ballot[],
+): OwnBallots {
   if (kept === null) return own;
   const known = including(own.known, ballots);
   const nameOf = (number: Ballot): Ballot => ballotOf(known, number);
-  return { known: kept.map(nameOf), aside: idle.reduce((aside, facts) => withFacts(aside, renamedFacts(facts, nameOf)), own.aside) };
+  return {
+    known: kept.map(nameOf),
+    aside: idle.reduce((aside, facts) => withFacts(aside, renamedFacts(facts, nameOf)), own.aside),
+  };
 }
 
 /** So many ballots in which nothing happens any more are kept with a state. */
@@ -291,4 +388,8 @@ const AT_HAND = 8;
 const MAX_KEPT = 10_000;
 const FEW = 10_000;
 /** What is asked of a leader unless its ballot is the lowest. */
-const PHASE_1: ReadonlySet<string> = new Set(['ballot-opened', 'accept-has-quorum', 'accept-takes-highest-vote']);
+const PHASE_1: ReadonlySet<string> = new Set([
+  'ballot-opened',
+  'accept-has-quorum',
+  'accept-takes-highest-vote',
+]);

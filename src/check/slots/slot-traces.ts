@@ -22,7 +22,11 @@ interface Collected {
   /** Besides elections. */
   readonly events: Heard<number>[];
   /** What was proposed in which ballot, and who has voted for it by voting for all. */
-  readonly proposals: { readonly rank: number; readonly value: unknown; readonly voters: Set<string> }[];
+  readonly proposals: {
+    readonly rank: number;
+    readonly value: unknown;
+    readonly voters: Set<string>;
+  }[];
 }
 
 export class LogProjector {
@@ -33,7 +37,12 @@ export class LogProjector {
   private order = 0;
 
   /** `headerIn`: the header with the quorums of the slot. `few`: see Elections; Infinity: all lines are looked at, which is slow. */
-  constructor(private readonly header: TraceHeader, slots: readonly number[], private readonly headerIn: (slot: number) => TraceHeader = () => header, few?: number) {
+  constructor(
+    private readonly header: TraceHeader,
+    slots: readonly number[],
+    private readonly headerIn: (slot: number) => TraceHeader = () => header,
+    few?: number,
+  ) {
     this.slots = slots.map((slot) => ({ slot, events: [], proposals: [] }));
     this.byNumber = new Map(this.slots.map((collected) => [collected.slot, collected]));
     this.elections = new Elections(header, few);
@@ -46,7 +55,8 @@ export class LogProjector {
     if (slot !== undefined || isOfElection(event)) {
       for (const named of slotsNamed(event)) this.add(this.byNumber.get(named), event, line);
       if (isOfElection(event)) this.elections.add(event, line, { time: '', order: this.order });
-    } else if (event.kind === 'accepted') for (const collected of this.slots) this.voteUpto(collected, event, line);
+    } else if (event.kind === 'accepted')
+      for (const collected of this.slots) this.voteUpto(collected, event, line);
     else for (const collected of this.slots) this.add(collected, event, line);
   }
 
@@ -65,7 +75,11 @@ export class LogProjector {
     proposals.push({ rank: this.ranks.of(ballot), value, voters: new Set() });
   }
 
-  private voteUpto(collected: Collected, event: TraceEvent & { kind: 'accepted' }, line: number): void {
+  private voteUpto(
+    collected: Collected,
+    event: TraceEvent & { kind: 'accepted' },
+    line: number,
+  ): void {
     if (!this.header.complete.includes('accept')) this.push(collected, unknownVotes(event), line);
     if (Number(event.upto) < collected.slot) return;
     const rank = this.ranks.of(event.ballot);
@@ -81,9 +95,18 @@ export class LogProjector {
     return this.slots.map(({ slot, events: own }) => {
       const header = this.headerIn(slot);
       const heard = this.elections.heardIn(slot, header, own);
-      const events = [...own, ...heard].sort((one, other) => one.order - other.order).map(({ event, place: line }) => ({ event, line }));
-      const unnamed = new Set(heard.flatMap(({ event, place }) => (event.kind === 'promise' ? [place] : [])));
-      return { slot, unnamed, untold: this.elections.size - heard.length, trace: wholeTrace({ file, header, headerLine, events, warnings: [] }) };
+      const events = [...own, ...heard]
+        .sort((one, other) => one.order - other.order)
+        .map(({ event, place: line }) => ({ event, line }));
+      const unnamed = new Set(
+        heard.flatMap(({ event, place }) => (event.kind === 'promise' ? [place] : [])),
+      );
+      return {
+        slot,
+        unnamed,
+        untold: this.elections.size - heard.length,
+        trace: wholeTrace({ file, header, headerLine, events, warnings: [] }),
+      };
     });
   }
 }

@@ -31,11 +31,21 @@ export function toldIn(known: Known, event: TraceEvent): Told {
   return { event: told, supposes };
 }
 
-const proposedBy = ({ accepts, tallies }: CheckState, ballot: Ballot): number | undefined => (accepts.find((vote) => vote.ballot === ballot) ?? tallies.find(({ vote }) => vote.ballot === ballot)?.vote)?.value;
+const proposedBy = ({ accepts, tallies }: CheckState, ballot: Ballot): number | undefined =>
+  (
+    accepts.find((vote) => vote.ballot === ballot) ??
+    tallies.find(({ vote }) => vote.ballot === ballot)?.vote
+  )?.value;
 
 /** The value of the highest vote that was reported to the ballot; where none was, that of the highest ballot below. */
 function likely({ acceptors, accepts }: CheckState, ballot: Ballot): number | undefined {
-  const reported = acceptors.flatMap(({ history }) => history.promises.flatMap((promise) => (promise.ballot === ballot && promise.vote !== null ? [promise.vote] : [])));
+  const reported = acceptors.flatMap(({ history }) =>
+    history.promises.flatMap((promise) =>
+      promise.ballot === ballot && promise.vote !== null ? [promise.vote] : [],
+    ),
+  );
   const votes = reported.length > 0 ? reported : accepts.filter((vote) => vote.ballot < ballot);
-  return votes.length === 0 ? undefined : votes.reduce((highest, vote) => (vote.ballot > highest.ballot ? vote : highest)).value;
+  return votes.length === 0
+    ? undefined
+    : votes.reduce((highest, vote) => (vote.ballot > highest.ballot ? vote : highest)).value;
 }

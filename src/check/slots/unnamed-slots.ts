@@ -29,7 +29,14 @@ export class UnnamedSlots {
   }
 
   /** That of this slot, when it has heard so many events; but what is wrong in its slots each finds for itself. `heard`: undefined for an event that is of others. */
-  upToDate(slot: number, events: number, heard: (stretch: Stretch, at: number) => { readonly step: Step; readonly own: OwnBallots } | undefined): Stretch {
+  upToDate(
+    slot: number,
+    events: number,
+    heard: (
+      stretch: Stretch,
+      at: number,
+    ) => { readonly step: Step; readonly own: OwnBallots } | undefined,
+  ): Stretch {
     const stretch = this.of(slot);
     for (; stretch.seen < events; stretch.seen++) {
       const next = heard(stretch, stretch.seen);

@@ -24,14 +24,20 @@ export class VotesUpTo {
   /** The ballot proposed a value in this slot. */
   propose(ballot: Ballot, slot: number): void {
     let known = this.byBallot.get(ballot);
-    if (known === undefined) this.byBallot.set(ballot, (known = { stretches: [], isAscending: true, voted: new Map(), late: new Map() }));
+    if (known === undefined)
+      this.byBallot.set(
+        ballot,
+        (known = { stretches: [], isAscending: true, voted: new Map(), late: new Map() }),
+      );
     const last = known.stretches.at(-1);
-    if (last !== undefined && slot >= last.first && slot <= last.last + 1) last.last = Math.max(last.last, slot);
+    if (last !== undefined && slot >= last.first && slot <= last.last + 1)
+      last.last = Math.max(last.last, slot);
     else {
       if (last !== undefined && slot < last.first) known.isAscending = false;
       known.stretches.push({ first: slot, last: slot });
     }
-    for (const [acceptor, voted] of known.voted) if (slot <= voted) known.late.set(acceptor, [...(known.late.get(acceptor) ?? []), slot]);
+    for (const [acceptor, voted] of known.voted)
+      if (slot <= voted) known.late.set(acceptor, [...(known.late.get(acceptor) ?? []), slot]);
   }
 
   /** True if the ballot has proposed something in this slot, or in a later one. */
@@ -51,9 +57,16 @@ export class VotesUpTo {
     const before = known.voted.get(acceptor) ?? -1;
     const late = known.late.get(acceptor) ?? [];
     known.voted.set(acceptor, Math.max(before, upto));
-    known.late.set(acceptor, late.filter((slot) => slot > upto));
+    known.late.set(
+      acceptor,
+      late.filter((slot) => slot > upto),
+    );
     yield* late.filter((slot) => slot <= upto);
-    for (let at = known.isAscending ? firstBeyond(known.stretches, before) : 0; at < known.stretches.length; at++) {
+    for (
+      let at = known.isAscending ? firstBeyond(known.stretches, before) : 0;
+      at < known.stretches.length;
+      at++
+    ) {
       const { first, last } = known.stretches[at]!;
       if (known.isAscending && first > upto) return;
       for (let slot = Math.max(first, before + 1); slot <= Math.min(last, upto); slot++) yield slot;

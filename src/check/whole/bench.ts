@@ -42,7 +42,9 @@ const MOST_FINDINGS = 100;
 export class WholeBench {
   readonly terms: WholeTerms;
   readonly findings: WholeFinding[] = [];
-  readonly exercised: Record<string, number> = Object.fromEntries([...OF_WHOLE_LOGS.map(({ id }) => id), 'restart-remembers', 'agreement'].map((id) => [id, 0]));
+  readonly exercised: Record<string, number> = Object.fromEntries(
+    [...OF_WHOLE_LOGS.map(({ id }) => id), 'restart-remembers', 'agreement'].map((id) => [id, 0]),
+  );
   readonly kinds = new Set<string>();
   readonly logs = new SharedLogs();
   readonly reigns = new Reigns();
@@ -67,20 +69,44 @@ export class WholeBench {
     if (lacks.length === 0) this.exercised[rule]! += 1;
     if (holds) return true;
     const { severity } = ruleNamed(rule);
-    if (this.findings.length >= MOST_FINDINGS && (severity !== 'consensus' || this.findings.some((finding) => finding.severity === 'consensus'))) return false;
+    if (
+      this.findings.length >= MOST_FINDINGS &&
+      (severity !== 'consensus' ||
+        this.findings.some((finding) => finding.severity === 'consensus'))
+    )
+      return false;
     const { expected, got, because = [] } = told();
-    this.findings.push({ line: this.line, rule, severity, at, blocked: blockedBy(guard, context, this.terms.names), expected, got, because: [...new Set(because)].filter((line) => line > 0 && line < this.line), lacks });
+    this.findings.push({
+      line: this.line,
+      rule,
+      severity,
+      at,
+      blocked: blockedBy(guard, context, this.terms.names),
+      expected,
+      got,
+      because: [...new Set(because)].filter((line) => line > 0 && line < this.line),
+      lacks,
+    });
     return false;
   }
 
   node(id: string, begun = this.logs.empty): Node {
-    const known = this.nodes.get(id) ?? { promised: this.born, gave: { ballot: NO_BALLOT, to: '' }, log: begun, voted: this.logs.empty, follows: NO_BALLOT, begun };
+    const known = this.nodes.get(id) ?? {
+      promised: this.born,
+      gave: { ballot: NO_BALLOT, to: '' },
+      log: begun,
+      voted: this.logs.empty,
+      follows: NO_BALLOT,
+      begun,
+    };
     this.nodes.set(id, known);
     return known;
   }
 
   setOf(ids: Iterable<string>): AcceptorSet {
-    return setOf([...new Set(ids)].map((id) => this.terms.acceptors.indexOf(id)).filter((index) => index >= 0));
+    return setOf(
+      [...new Set(ids)].map((id) => this.terms.acceptors.indexOf(id)).filter((index) => index >= 0),
+    );
   }
 
   isAcceptor(id: string): boolean {
@@ -101,4 +127,5 @@ export class WholeBench {
 }
 
 /** Without what only seemed wrong, because the log has no such lines. */
-export const foundBy = ({ findings, kinds }: WholeBench): WholeFinding[] => findings.filter(({ lacks }) => lacks.length === 0 || lacks.some((kind) => kinds.has(kind)));
+export const foundBy = ({ findings, kinds }: WholeBench): WholeFinding[] =>
+  findings.filter(({ lacks }) => lacks.length === 0 || lacks.some((kind) => kinds.has(kind)));

@@ -19,7 +19,11 @@ import { judge } from './judge.js';
 import { inOrder } from '../nodes/whole-order.js';
 import { ASKED_BY, NEEDS } from './terms.js';
 
-const GRAVITY: Readonly<Record<WholeCost['kind'], number>> = { none: 0, unknown: 1, disagreement: 2 };
+const GRAVITY: Readonly<Record<WholeCost['kind'], number>> = {
+  none: 0,
+  unknown: 1,
+  disagreement: 2,
+};
 
 interface Costly {
   readonly finding: WholeFinding;
@@ -34,7 +38,10 @@ export class WholeChecker {
   private followed = 0;
   private lost = 0;
 
-  constructor(header: TraceHeader, private readonly explorations = newExplorations()) {
+  constructor(
+    header: TraceHeader,
+    private readonly explorations = newExplorations(),
+  ) {
     this.bench = new WholeBench(header);
   }
 
@@ -46,7 +53,11 @@ export class WholeChecker {
     const [finding] = this.bench.findings.slice(this.followed);
     if (finding === undefined) return false;
     this.followed = this.bench.findings.length;
-    if (finding.severity !== 'consensus' && !this.costs.some(({ cost }) => cost.kind === 'disagreement')) this.costs.push({ finding, cost: costAt(this.bench, event, this.explorations) });
+    if (
+      finding.severity !== 'consensus' &&
+      !this.costs.some(({ cost }) => cost.kind === 'disagreement')
+    )
+      this.costs.push({ finding, cost: costAt(this.bench, event, this.explorations) });
     return true;
   }
 
@@ -58,21 +69,65 @@ export class WholeChecker {
     for (const { rule, lacks } of findings) if (lacks.length > 0) exercised[rule]! += 1;
     const tested = Object.values(exercised).some((times) => times > 0);
     const notTested = Object.keys(exercised).filter((id) => exercised[id] === 0);
-    const worst = this.costs.filter(({ finding }) => findings.includes(finding)).reduce<Costly | undefined>((one, other) => (one !== undefined && GRAVITY[one.cost.kind] >= GRAVITY[other.cost.kind] ? one : other), undefined);
+    const worst = this.costs
+      .filter(({ finding }) => findings.includes(finding))
+      .reduce<Costly | undefined>(
+        (one, other) =>
+          one !== undefined && GRAVITY[one.cost.kind] >= GRAVITY[other.cost.kind] ? one : other,
+        undefined,
+      );
     const broken = findings.find(({ severity }) => severity === 'consensus');
     // What comes after the first wrong line mostly follows from it.
-    const told = new Map<WholeFinding, Finding>(findings.filter((finding) => finding.line === findings[0]!.line || finding === broken || finding === worst?.finding).map(({ lacks: _, ...finding }, at, all) => [all[at]!, finding.line <= complete ? withCore(trace, finding) : finding]));
+    const told = new Map<WholeFinding, Finding>(
+      findings
+        .filter(
+          (finding) =>
+            finding.line === findings[0]!.line || finding === broken || finding === worst?.finding,
+        )
+        .map(({ lacks: _, ...finding }, at, all) => [
+          all[at]!,
+          finding.line <= complete ? withCore(trace, finding) : finding,
+        ]),
+    );
     return {
-      trace, events: this.events, findings: [...told.values()], first: told.get(findings[0]!), consequence: undefined, tested, exercised, notTested, lost: this.lost,
-      verdict: verdictOf(findings.length > 0, broken !== undefined, worst?.cost, tested && this.lost === 0),
-      lacking: notTested.map((rule) => ({ rule, kinds: kinds.has(ASKED_BY[rule] ?? '') ? NEEDS[rule]!.filter((kind) => !kinds.has(kind)) : [] })).filter((each) => each.kinds.length > 0),
-      unlogged: [], unexplained: new Map(),
-      ...(worst !== undefined && { whole: { finding: told.get(worst.finding)!, cost: worst.cost } }),
+      trace,
+      events: this.events,
+      findings: [...told.values()],
+      first: told.get(findings[0]!),
+      consequence: undefined,
+      tested,
+      exercised,
+      notTested,
+      lost: this.lost,
+      verdict: verdictOf(
+        findings.length > 0,
+        broken !== undefined,
+        worst?.cost,
+        tested && this.lost === 0,
+      ),
+      lacking: notTested
+        .map((rule) => ({
+          rule,
+          kinds: kinds.has(ASKED_BY[rule] ?? '')
+            ? NEEDS[rule]!.filter((kind) => !kinds.has(kind))
+            : [],
+        }))
+        .filter((each) => each.kinds.length > 0),
+      unlogged: [],
+      unexplained: new Map(),
+      ...(worst !== undefined && {
+        whole: { finding: told.get(worst.finding)!, cost: worst.cost },
+      }),
     };
   }
 }
 
-function verdictOf(isWrong: boolean, isBroken: boolean, cost: WholeCost | undefined, saysEnough: boolean): Verdict {
+function verdictOf(
+  isWrong: boolean,
+  isBroken: boolean,
+  cost: WholeCost | undefined,
+  saysEnough: boolean,
+): Verdict {
   if (isBroken || cost?.kind === 'disagreement') return 'unsafe';
   if (cost?.kind === 'unknown') return 'inconclusive';
   if (isWrong) return 'deviates';
@@ -80,7 +135,10 @@ function verdictOf(isWrong: boolean, isBroken: boolean, cost: WholeCost | undefi
 }
 
 /** Lines that belong together: all of one run, in any order between nodes. */
-export const checkWholeParts = (traces: readonly Trace[], options: CheckOptions = {}): CheckResult => checkWhole(inOrder(joinParts(traces)), options);
+export const checkWholeParts = (
+  traces: readonly Trace[],
+  options: CheckOptions = {},
+): CheckResult => checkWhole(inOrder(joinParts(traces)), options);
 
 /** Throws nothing: a broken rule is a finding. */
 export function checkWhole(trace: Trace, { explorations }: CheckOptions = {}): CheckResult {

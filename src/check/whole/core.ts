@@ -8,7 +8,10 @@ import { foundBy, WholeBench } from './bench.js';
 import { judge } from './judge.js';
 
 /** All that is wrong in these lines, as if there were no others; what it can cost is not looked for. */
-export function findingsOfWhole(header: TraceHeader, events: readonly TracedEvent[]): readonly WholeFinding[] {
+export function findingsOfWhole(
+  header: TraceHeader,
+  events: readonly TracedEvent[],
+): readonly WholeFinding[] {
   const bench = new WholeBench(header);
   for (const { event, line } of events) judge(bench, event, line);
   return foundBy(bench);
@@ -22,6 +25,12 @@ export function withCore({ header, events }: Trace, finding: Finding): Finding {
   const last = upTo.pop();
   if (last?.line !== finding.line || upTo.length * 10 > BUDGET) return finding;
   const enough = (rest: readonly TracedEvent[]): readonly TracedEvent[] | null =>
-    (findingsOfWhole(header, [...rest, last]).some(({ line, rule }) => line === finding.line && rule === finding.rule) ? rest : null);
-  return enough(upTo) === null ? finding : { ...finding, because: minimal(upTo, enough, BUDGET).map(({ line }) => line) };
+    findingsOfWhole(header, [...rest, last]).some(
+      ({ line, rule }) => line === finding.line && rule === finding.rule,
+    )
+      ? rest
+      : null;
+  return enough(upTo) === null
+    ? finding
+    : { ...finding, because: minimal(upTo, enough, BUDGET).map(({ line }) => line) };
 }

@@ -48,7 +48,14 @@ export class Reigns {
   private readonly longest: (Known & { readonly ballot: Ballot })[] = [];
 
   of(ballot: Ballot): Reign {
-    const known = this.known.get(ballot) ?? { ballot, promises: new Map<string, Heard>(), votes: new Map<string, number>(), chosen: 0, compared: 0, room: Infinity };
+    const known = this.known.get(ballot) ?? {
+      ballot,
+      promises: new Map<string, Heard>(),
+      votes: new Map<string, number>(),
+      chosen: 0,
+      compared: 0,
+      room: Infinity,
+    };
     this.known.set(ballot, known);
     return known;
   }

@@ -42,7 +42,8 @@ export function endIn({ last, length }: SharedLog, stamp: Stamp): LogEnd {
 /** Whose part it was at this depth. */
 export function atDepth(from: Chapter, depth: number): Chapter {
   let chapter = from;
-  while (chapter.depth > depth) chapter = chapter.jump.depth >= depth ? chapter.jump : chapter.below;
+  while (chapter.depth > depth)
+    chapter = chapter.jump.depth >= depth ? chapter.jump : chapter.below;
   return chapter;
 }
 
@@ -50,7 +51,8 @@ export function atDepth(from: Chapter, depth: number): Chapter {
 export function common(one: Chapter, other: Chapter): Chapter {
   const depth = Math.min(one.depth, other.depth);
   let [left, right] = [atDepth(one, depth), atDepth(other, depth)];
-  while (left !== right) [left, right] = left.jump === right.jump ? [left.below, right.below] : [left.jump, right.jump];
+  while (left !== right)
+    [left, right] = left.jump === right.jump ? [left.below, right.below] : [left.jump, right.jump];
   return left;
 }
 
@@ -62,7 +64,12 @@ export function parting(one: SharedLog, other: SharedLog): readonly [WholeLog, W
   const last = common(one.last, other.last);
   const plain = ({ last: top, length }: SharedLog): WholeLog => {
     const chapters = top === last ? [last] : [last, atDepth(top, last.depth + 1)];
-    return { runs: chapters.filter(({ depth }) => depth > 0).map((chapter) => ({ ballot: plainBallot(chapter), start: chapter.start })), length };
+    return {
+      runs: chapters
+        .filter(({ depth }) => depth > 0)
+        .map((chapter) => ({ ballot: plainBallot(chapter), start: chapter.start })),
+      length,
+    };
   };
   return [plain(one), plain(other)];
 }
@@ -73,7 +80,9 @@ export class SharedLogs {
   private readonly known = new Map<string, Chapter>();
 
   constructor() {
-    const root = { id: 0, ballot: NO_BALLOT, twin: 0, start: 0, depth: 0 } as { -readonly [Key in keyof Chapter]: Chapter[Key] };
+    const root = { id: 0, ballot: NO_BALLOT, twin: 0, start: 0, depth: 0 } as {
+      -readonly [Key in keyof Chapter]: Chapter[Key];
+    };
     root.below = root;
     root.jump = root;
     this.empty = { last: root, length: 0 };
@@ -85,13 +94,24 @@ export class SharedLogs {
     const below = last.depth > 0 && last.start === length ? last.below : last;
     const key = `${below.id} ${ballot} ${twin} ${length}`;
     const { jump } = below;
-    const chapter = this.known.get(key) ?? { id: this.known.size + 1, ballot, twin, start: length, below, depth: below.depth + 1, jump: below.depth - jump.depth === jump.depth - jump.jump.depth ? jump.jump : below };
+    const chapter = this.known.get(key) ?? {
+      id: this.known.size + 1,
+      ballot,
+      twin,
+      start: length,
+      below,
+      depth: below.depth + 1,
+      jump: below.depth - jump.depth === jump.depth - jump.jump.depth ? jump.jump : below,
+    };
     this.known.set(key, chapter);
     return { last: chapter, length };
   }
 
   /** The log in which each of these ballots ends where it says. */
   of(ends: readonly LogEnd[]): SharedLog {
-    return ends.reduce((log, { ballot, length }) => ({ ...this.ledBy(ballot, log), length }), this.empty);
+    return ends.reduce(
+      (log, { ballot, length }) => ({ ...this.ledBy(ballot, log), length }),
+      this.empty,
+    );
   }
 }

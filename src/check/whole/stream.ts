@@ -48,6 +48,7 @@ export const keepWhole: Keep<CheckResult> = ({ header }, place, done) => {
   const reading = new WholeReading(header);
   return {
     event: (event, line) => reading.feed(event, line),
-    end: ({ warnings }) => done(reading.result({ file: place.file, header, headerLine: place.line, warnings })),
+    end: ({ warnings }) =>
+      done(reading.result({ file: place.file, header, headerLine: place.line, warnings })),
   };
 };

@@ -24,9 +24,15 @@ export class WholeTerms {
     this.ranks = new Ranks(header);
     const ballot = (rank: Ballot): string => {
       const token = this.tokenOf(rank);
-      return token === undefined ? 'none' : shorten(typeof token === 'object' ? canonicalJson(token) : String(token));
+      return token === undefined
+        ? 'none'
+        : shorten(typeof token === 'object' ? canonicalJson(token) : String(token));
     };
-    this.names = { ballot, value: String, acceptor: (index) => this.acceptors[index] ?? `acceptor ${index}` };
+    this.names = {
+      ballot,
+      value: String,
+      acceptor: (index) => this.acceptors[index] ?? `acceptor ${index}`,
+    };
   }
 
   /** As the log has it. */
@@ -39,9 +45,14 @@ export class WholeTerms {
   };
 
   /** An empty log ends in no ballot: [0, 0], whatever ballots look like. */
-  readonly endOf = ([ballot, length]: WireEnd): LogEnd => ({ ballot: (ballot === 0 || ballot === '0') && Number(length) === 0 ? NO_BALLOT : this.rankOf(ballot), length: Number(length) });
+  readonly endOf = ([ballot, length]: WireEnd): LogEnd => ({
+    ballot:
+      (ballot === 0 || ballot === '0') && Number(length) === 0 ? NO_BALLOT : this.rankOf(ballot),
+    length: Number(length),
+  });
 
-  readonly isComplete = (kind: string): boolean => (this.header.complete as readonly string[]).includes(kind);
+  readonly isComplete = (kind: string): boolean =>
+    (this.header.complete as readonly string[]).includes(kind);
 }
 
 /** Without a line of these kinds nothing is known of what the rule needs. */

@@ -42,31 +42,88 @@ The format is in ${shipped('spec/trace-format.md')}; the shortest useful log is 
 
 export const checkCommand = () =>
   new Command('check')
-    .description('Check logs against the rules of Paxos: the first wrong line, the rule it breaks, and what that can cost.')
+    .description(
+      'Check logs against the rules of Paxos: the first wrong line, the rule it breaks, and what that can cost.',
+    )
     .argument('<files...>', 'trace files, folders, or - for standard input')
-    .option('--map <map>', 'logs in other words: a file that says which lines are which events, or the name of one that comes along (paxcheck map); none: traces only (default: the one that fits)')
-    .option('--strict', 'take logs for complete: what a node did and is not there did not happen; exit 1 for "deviates", too; unknown kinds of event are errors')
-    .option('--linearize <file>', 'of logs with "order": "per-node": write the order in which they were checked, as a trace with "order": "total" and "linearized": true')
+    .option(
+      '--map <map>',
+      'logs in other words: a file that says which lines are which events, or the name of one that comes along (paxcheck map); none: traces only (default: the one that fits)',
+    )
+    .option(
+      '--strict',
+      'take logs for complete: what a node did and is not there did not happen; exit 1 for "deviates", too; unknown kinds of event are errors',
+    )
+    .option(
+      '--linearize <file>',
+      'of logs with "order": "per-node": write the order in which they were checked, as a trace with "order": "total" and "linearized": true',
+    )
     .option('--quiet', 'only what does not conform, and the summary')
     .option('--verbose', 'list the rules that a trace did not exercise')
     .option('--json', 'the same as --format json')
-    .addOption(new Option('-f, --format <format>', 'text; json: one object a line for each trace or file not understood; junit, sarif, github: for what shows test results, findings, annotations; html: a page with charts').choices(FORMATS).default('text' as const))
-    .option('--follow', 'what is still being written, one trace or logs that a map reads: tell what is wrong when it is there, until Ctrl-C')
-    .option('--shard <i/n>', 'check the i-th of n shares of the traces only; every trace is in one of them, by its content')
-    .option('--max-errors <n>', 'tell at most so many errors of a trace that do not follow from each other (default 10)', wholeNumber(1, 1000))
-    .option('-t, --threads <n>', 'threads, over files or over the traces of one (default: all cores, one where there is little to do)', wholeNumber(1, MAX_THREADS))
+    .addOption(
+      new Option(
+        '-f, --format <format>',
+        'text; json: one object a line for each trace or file not understood; junit, sarif, github: for what shows test results, findings, annotations; html: a page with charts',
+      )
+        .choices(FORMATS)
+        .default('text' as const),
+    )
+    .option(
+      '--follow',
+      'what is still being written, one trace or logs that a map reads: tell what is wrong when it is there, until Ctrl-C',
+    )
+    .option(
+      '--shard <i/n>',
+      'check the i-th of n shares of the traces only; every trace is in one of them, by its content',
+    )
+    .option(
+      '--max-errors <n>',
+      'tell at most so many errors of a trace that do not follow from each other (default 10)',
+      wholeNumber(1, 1000),
+    )
+    .option(
+      '-t, --threads <n>',
+      'threads, over files or over the traces of one (default: all cores, one where there is little to do)',
+      wholeNumber(1, MAX_THREADS),
+    )
     .addHelpText('after', EXAMPLES)
     .action(async (files, options) => {
       const format = options.json ? 'json' : options.format;
       const strict = options.strict === true;
       if (options.follow === true) {
-        for (const option of ['linearize', 'shard', 'threads', 'quiet', 'verbose'] as const) if (options[option] !== undefined) throw new UsageError(`--follow and --${option}: what is followed is checked by one thread, and all of it is told`, 'leave one of them out');
-        await checkLive(files, options.map, { json: format === 'json', format, strict, width: textWidth(), ...(options.maxErrors !== undefined && { maxErrors: options.maxErrors }) });
+        for (const option of ['linearize', 'shard', 'threads', 'quiet', 'verbose'] as const)
+          if (options[option] !== undefined)
+            throw new UsageError(
+              `--follow and --${option}: what is followed is checked by one thread, and all of it is told`,
+              'leave one of them out',
+            );
+        await checkLive(files, options.map, {
+          json: format === 'json',
+          format,
+          strict,
+          width: textWidth(),
+          ...(options.maxErrors !== undefined && { maxErrors: options.maxErrors }),
+        });
         return;
       }
       const shard = options.shard === undefined ? null : shardOf(options.shard);
-      const orders = options.linearize === undefined ? undefined : orderFile(options.linearize, files);
-      const run = new CheckRun({ format, strict, quiet: options.quiet === true, verbose: options.verbose === true, colour: wantsColour(), width: textWidth(), shard, ...(options.maxErrors !== undefined && { maxErrors: options.maxErrors }) }, progress(format !== 'text'), orders);
+      const orders =
+        options.linearize === undefined ? undefined : orderFile(options.linearize, files);
+      const run = new CheckRun(
+        {
+          format,
+          strict,
+          quiet: options.quiet === true,
+          verbose: options.verbose === true,
+          colour: wantsColour(),
+          width: textWidth(),
+          shard,
+          ...(options.maxErrors !== undefined && { maxErrors: options.maxErrors }),
+        },
+        progress(format !== 'text'),
+        orders,
+      );
       try {
         await run.check(await sourcesFor(files, options.map), options.threads);
         finish(run.reporter);
@@ -76,40 +133,80 @@ export const checkCommand = () =>
         process.exitCode = exitCode(run.tally, strict);
         // At last: what was found is told in any case.
         if (run.tally.badFiles === 0) orders?.save();
-        else if (orders !== undefined) console.error(`paxcheck: ${options.linearize} is not written: not all that was given was understood`);
+        else if (orders !== undefined)
+          console.error(
+            `paxcheck: ${options.linearize} is not written: not all that was given was understood`,
+          );
       } finally {
         orders?.remove();
       }
     });
 
 const MOST_NAMES = 5;
-const namesIn = (files: readonly string[]): string => (files.length <= MOST_NAMES ? files.join(', ') : `${files.slice(0, MOST_NAMES - 1).join(', ')} and ${files.length - MOST_NAMES + 1} more`);
+const namesIn = (files: readonly string[]): string =>
+  files.length <= MOST_NAMES
+    ? files.join(', ')
+    : `${files.slice(0, MOST_NAMES - 1).join(', ')} and ${files.length - MOST_NAMES + 1} more`;
 
 /** By a map, if one was named or fits. */
-async function sourcesFor(files: readonly string[], map: string | undefined): Promise<AsyncGenerator<Source>> {
+async function sourcesFor(
+  files: readonly string[],
+  map: string | undefined,
+): Promise<AsyncGenerator<Source>> {
   if (map === 'none') return sourcesAt(files);
   if (map !== undefined) {
     const { mapNamed, mappedSources } = await import('./mapped.js');
     return mappedSources(files, mapNamed(map));
   }
-  return recognisedSources(files, (how, logs) => console.error(`paxcheck: ${printable(namesIn(logs))}: read ${how}; --map none reads them as they are`));
+  return recognisedSources(files, (how, logs) =>
+    console.error(
+      `paxcheck: ${printable(namesIn(logs))}: read ${how}; --map none reads them as they are`,
+    ),
+  );
 }
 
 function orderFile(file: string, inputs: readonly string[]): OrderFile {
-  if (file === '-') throw new UsageError('--linearize -: the report goes to standard output', 'name a file; /dev/stdout is one on most systems');
+  if (file === '-')
+    throw new UsageError(
+      '--linearize -: the report goes to standard output',
+      'name a file; /dev/stdout is one on most systems',
+    );
   refuseInput('--linearize', file, inputs);
   return new OrderFile(file);
 }
 
 /** A trace, or logs that a map reads, until Ctrl-C. */
-async function checkLive(files: readonly string[], name: string | undefined, options: FollowOptions & { readonly format: Format }): Promise<void> {
-  if (files.includes('-')) throw new UsageError('--follow and -: a pipe is followed without it', 'leave it out: the lines of a pipe are checked as they come');
-  if (options.format !== 'text' && options.format !== 'json') throw new UsageError(`--follow and --format ${options.format}: it tells what it finds as it comes`, 'leave one of them out');
-  const map = name === 'none' ? undefined : name === undefined ? await mapOf(files) : (await import('./mapped.js')).mapNamed(name);
+async function checkLive(
+  files: readonly string[],
+  name: string | undefined,
+  options: FollowOptions & { readonly format: Format },
+): Promise<void> {
+  if (files.includes('-'))
+    throw new UsageError(
+      '--follow and -: a pipe is followed without it',
+      'leave it out: the lines of a pipe are checked as they come',
+    );
+  if (options.format !== 'text' && options.format !== 'json')
+    throw new UsageError(
+      `--follow and --format ${options.format}: it tells what it finds as it comes`,
+      'leave one of them out',
+    );
+  const map =
+    name === 'none'
+      ? undefined
+      : name === undefined
+        ? await mapOf(files)
+        : (await import('./mapped.js')).mapNamed(name);
   const [file, ...more] = files;
-  if (map === undefined && more.length > 0) throw new UsageError('--follow takes one file, if it is a trace', 'logs that a map reads are followed together');
+  if (map === undefined && more.length > 0)
+    throw new UsageError(
+      '--follow takes one file, if it is a trace',
+      'logs that a map reads are followed together',
+    );
   const tally = emptyTally();
-  for (const result of await (map === undefined ? follow(file!, options, interruption()) : (await import('./follow-logs.js')).followLogs(files, map, options, interruption()))) {
+  for (const result of await (map === undefined
+    ? follow(file!, options, interruption())
+    : (await import('./follow-logs.js')).followLogs(files, map, options, interruption()))) {
     tell(result, options);
     count(tally, result.verdict, !result.tested && result.first === undefined);
   }

@@ -104,7 +104,10 @@ const ALL: Share = { number: 0, of: 1 };
 class Shared {
   private place = -1;
 
-  constructor(private readonly share: Share, private readonly keep: Keep<Read>) {}
+  constructor(
+    private readonly share: Share,
+    private readonly keep: Keep<Read>,
+  ) {}
 
   /** What is read now belongs to the share; what comes before all traces to the first. */
   get isOwn(): boolean {
@@ -113,12 +116,19 @@ class Shared {
 
   readonly next: Keep<Read | null> = (context, place, done) => {
     this.place++;
-    return this.isOwn ? this.keep(context, place, done) : { event: () => undefined, end: () => done(null), ignored: () => undefined, skip: NOTHING };
+    return this.isOwn
+      ? this.keep(context, place, done)
+      : { event: () => undefined, end: () => done(null), ignored: () => undefined, skip: NOTHING };
   };
 }
 
 /** Judges the traces of a file; one that is not understood ends it. Of a shard: what belongs there, and errors that may. */
-export async function* checkFile({ file, input, again, isPipe, isKept, passedOver }: TraceSourceFile, task: Task, reporter: CheckReporter, share = ALL): AsyncGenerator<Outcome> {
+export async function* checkFile(
+  { file, input, again, isPipe, isKept, passedOver }: TraceSourceFile,
+  task: Task,
+  reporter: CheckReporter,
+  share = ALL,
+): AsyncGenerator<Outcome> {
   const { shard } = task;
   const logs = new Logs(again, task, reporter);
   const contents = new Contents();
@@ -136,13 +146,19 @@ export async function* checkFile({ file, input, again, isPipe, isKept, passedOve
     // Of those without an id nobody knows whether they are one run.
     const isCopy = sha256 === last;
     last = sha256;
-    if (repeats !== undefined && !isCopy && (repeated === undefined || (repeated.id === undefined && id !== undefined))) repeated = { line, id, repeats };
+    if (
+      repeats !== undefined &&
+      !isCopy &&
+      (repeated === undefined || (repeated.id === undefined && id !== undefined))
+    )
+      repeated = { line, id, repeats };
     if (isPart) runs.push(id);
     else traces++;
   };
   try {
     const hashed = contents.through(input);
-    const selected = shard === null ? { input: hashed, last: Infinity } : await select(hashed, contents, shard);
+    const selected =
+      shard === null ? { input: hashed, last: Infinity } : await select(hashed, contents, shard);
     if (selected !== null) {
       for await (const read of readEach(selected.input, file, shared.next)) {
         const content = contents.ended.shift()!;
@@ -154,7 +170,16 @@ export async function* checkFile({ file, input, again, isPipe, isKept, passedOve
           } else {
             yield* logs.results();
             if ('verdict' in read) yield await onResult(read, content, task, reporter);
-            else yield 'lossy' in read ? await onTrace(read.trace, content, task, reporter, isKept === true ? { ...read, again } : read) : await onTrace(read, content, task, reporter);
+            else
+              yield 'lossy' in read
+                ? await onTrace(
+                    read.trace,
+                    content,
+                    task,
+                    reporter,
+                    isKept === true ? { ...read, again } : read,
+                  )
+                : await onTrace(read, content, task, reporter);
           }
         }
         if (content.line === selected.last) break;
@@ -171,19 +196,34 @@ export async function* checkFile({ file, input, again, isPipe, isKept, passedOve
   }
   yield* logs.results();
   contents.ended.forEach(count);
-  yield { kind: 'census', file, traces, runs, sum, passedOver: passedOver?.() ?? 0, ...(repeated && { repeated }), ...(ends && { ends }) };
+  yield {
+    kind: 'census',
+    file,
+    traces,
+    runs,
+    sum,
+    passedOver: passedOver?.() ?? 0,
+    ...(repeated && { repeated }),
+    ...(ends && { ends }),
+  };
 }
 
 /** Logs of many decisions are judged as they are read, and may be long; other traces are kept. */
-const keepFor = (isStrict: boolean, isPipe: boolean): Keep<Read> => (given, place, done) => {
-  // For who asks for strictness what nodes do was logged without exception, whatever the header says.
-  const context = isStrict ? { ...given, header: asComplete(given.header) } : given;
-  const { header } = context;
-  if (isWhole(header) && header.order === 'total') return keepWhole(context, place, done);
-  if (!isLog(header)) return collect(context, place, MAX_EVENTS, done);
-  if (header.order === 'total') return keepLog(context, place, done);
-  return isPipe ? collect(context, place, MAX_EVENTS, (trace) => done({ trace, lossy: lossyIn(trace), isHeld: true })) : keepPart(context, place, done);
-};
+const keepFor =
+  (isStrict: boolean, isPipe: boolean): Keep<Read> =>
+  (given, place, done) => {
+    // For who asks for strictness what nodes do was logged without exception, whatever the header says.
+    const context = isStrict ? { ...given, header: asComplete(given.header) } : given;
+    const { header } = context;
+    if (isWhole(header) && header.order === 'total') return keepWhole(context, place, done);
+    if (!isLog(header)) return collect(context, place, MAX_EVENTS, done);
+    if (header.order === 'total') return keepLog(context, place, done);
+    return isPipe
+      ? collect(context, place, MAX_EVENTS, (trace) =>
+          done({ trace, lossy: lossyIn(trace), isHeld: true }),
+        )
+      : keepPart(context, place, done);
+  };
 
 const NOTHING = skipLines([]);
 const OTHER_THAN_LOST = skipLines(['lost', 'upto']);
@@ -195,7 +235,11 @@ const keepPart: Keep<ReadPart> = ({ header }, place, done) => {
     event: (event) => {
       if (losesLines(event, header)) lossy.add(event.at);
     },
-    end: ({ warnings }) => done({ trace: { file: place.file, header, headerLine: place.line, events: [], warnings }, lossy: [...lossy] }),
+    end: ({ warnings }) =>
+      done({
+        trace: { file: place.file, header, headerLine: place.line, events: [], warnings },
+        lossy: [...lossy],
+      }),
     ignored: () => undefined,
     skip: OTHER_THAN_LOST,
   };
@@ -205,7 +249,11 @@ const keepPart: Keep<ReadPart> = ({ header }, place, done) => {
 class Logs {
   private waiting: { readonly read: LogRead; readonly content: Content }[] = [];
 
-  constructor(private readonly again: () => AsyncIterable<Uint8Array>, private readonly task: Task, private readonly reporter: CheckReporter) {}
+  constructor(
+    private readonly again: () => AsyncIterable<Uint8Array>,
+    private readonly task: Task,
+    private readonly reporter: CheckReporter,
+  ) {}
 
   add(read: LogRead, content: Content): void {
     this.waiting.push({ read, content });
@@ -213,7 +261,9 @@ class Logs {
 
   /** Nothing has to be read again, or much is waiting. */
   get areReady(): boolean {
-    return this.waiting.length >= MAX_WAITING || this.waiting.every(({ read }) => !isReadAgain(read));
+    return (
+      this.waiting.length >= MAX_WAITING || this.waiting.every(({ read }) => !isReadAgain(read))
+    );
   }
 
   async *results(): AsyncGenerator<Outcome> {
@@ -222,7 +272,11 @@ class Logs {
     const accepted = waiting.filter(({ read }) => !this.isRefused(read));
     let results: readonly CheckResult[];
     try {
-      results = await logResults(accepted.map(({ read }) => read), this.again, optionsOf(this.task));
+      results = await logResults(
+        accepted.map(({ read }) => read),
+        this.again,
+        optionsOf(this.task),
+      );
     } catch (error) {
       // It was understood when it was read first: it is another one by now.
       if (!(error instanceof TraceError)) throw error;
@@ -232,7 +286,13 @@ class Logs {
     for (const { read, content } of waiting) {
       const at = accepted.findIndex((each) => each.read === read);
       if (at < 0) yield { kind: 'refused', trace: { ...read.about, events: [] } };
-      else yield judged(results[at]!, { checker: VERSION, sha256: content.sha256 }, this.reporter, this.task.strict);
+      else
+        yield judged(
+          results[at]!,
+          { checker: VERSION, sha256: content.sha256 },
+          this.reporter,
+          this.task.strict,
+        );
     }
   }
 
@@ -243,10 +303,17 @@ class Logs {
 
 const MAX_WAITING = 100;
 
-export const optionsOf = ({ maxErrors }: Task): CheckOptions => (maxErrors === undefined ? {} : { maxErrors });
+export const optionsOf = ({ maxErrors }: Task): CheckOptions =>
+  maxErrors === undefined ? {} : { maxErrors };
 
 /** What there is to say of one trace, which is complete in memory. */
-async function onTrace(trace: Trace, content: Content, task: Task, reporter: CheckReporter, part?: ReadPart): Promise<Outcome> {
+async function onTrace(
+  trace: Trace,
+  content: Content,
+  task: Task,
+  reporter: CheckReporter,
+  part?: ReadPart,
+): Promise<Outcome> {
   if (isRefused(trace, task)) return { kind: 'refused', trace };
   if (trace.header.order === 'per-node') return { kind: 'part', content, ...(part ?? { trace }) };
   return onResult(check(trace, optionsOf(task)), content, task, reporter);
@@ -255,13 +322,28 @@ async function onTrace(trace: Trace, content: Content, task: Task, reporter: Che
 /** An unknown kind of event or a newer version is an error for users who ask for strictness. */
 const isRefused = ({ warnings }: Trace, { strict }: Task): boolean => strict && warnings.length > 0;
 
-async function onResult(result: CheckResult, content: Content, task: Task, reporter: CheckReporter): Promise<Outcome> {
+async function onResult(
+  result: CheckResult,
+  content: Content,
+  task: Task,
+  reporter: CheckReporter,
+): Promise<Outcome> {
   if (isRefused(result.trace, task)) return { kind: 'refused', trace: result.trace };
-  return judged(await withLogLines(result), { checker: VERSION, sha256: content.sha256 }, reporter, task.strict);
+  return judged(
+    await withLogLines(result),
+    { checker: VERSION, sha256: content.sha256 },
+    reporter,
+    task.strict,
+  );
 }
 
 /** `isStrict`: the user says that the log is complete. */
-export function judged(found: CheckResult, identity: Identity, reporter: CheckReporter, isStrict: boolean): Judged {
+export function judged(
+  found: CheckResult,
+  identity: Identity,
+  reporter: CheckReporter,
+  isStrict: boolean,
+): Judged {
   const result = believed(found, isStrict);
   return {
     kind: 'judged',
@@ -273,4 +355,9 @@ export function judged(found: CheckResult, identity: Identity, reporter: CheckRe
   };
 }
 
-export const misread = ({ code, location, expected, got, hint }: TraceError): Misread => ({ kind: 'misread', code, location, finding: { expected, got, hint } });
+export const misread = ({ code, location, expected, got, hint }: TraceError): Misread => ({
+  kind: 'misread',
+  code,
+  location,
+  finding: { expected, got, hint },
+});

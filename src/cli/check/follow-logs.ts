@@ -18,7 +18,12 @@ const PAUSE = 200;
 const REST = 4;
 
 /** Until the signal comes; the verdicts on what there is by then. */
-export async function followLogs(files: readonly string[], map: LogMap, options: FollowOptions, stop: AbortSignal): Promise<CheckResult[]> {
+export async function followLogs(
+  files: readonly string[],
+  map: LogMap,
+  options: FollowOptions,
+  stop: AbortSignal,
+): Promise<CheckResult[]> {
   let [known, read] = ['', ''];
   let note = console.error;
   for (;;) {
@@ -31,22 +36,48 @@ export async function followLogs(files: readonly string[], map: LogMap, options:
       if (isLast) return results;
       if (results.length > 0) note = () => undefined;
       const wrong = results.filter(({ findings }) => findings.length > 0);
-      const now = JSON.stringify(wrong.map(({ findings }) => findings.map(({ rule, line }) => [rule, line])));
+      const now = JSON.stringify(
+        wrong.map(({ findings }) => findings.map(({ rule, line }) => [rule, line])),
+      );
       if (now !== known) for (const result of wrong) tell(result, options);
       known = now;
     }
-    await sleep(Math.max(PAUSE, REST * (performance.now() - begun)), undefined, { signal: stop }).catch(() => undefined);
+    await sleep(Math.max(PAUSE, REST * (performance.now() - begun)), undefined, {
+      signal: stop,
+    }).catch(() => undefined);
   }
 }
 
-const sizeOf = async (files: readonly string[]): Promise<string> => (await Promise.all(files.map(async (file) => (await stat(file).catch(() => null))?.size ?? 0))).join();
+const sizeOf = async (files: readonly string[]): Promise<string> =>
+  (
+    await Promise.all(files.map(async (file) => (await stat(file).catch(() => null))?.size ?? 0))
+  ).join();
 
 /** What there is to say of all that is there; nothing if no line is an event yet. */
-async function readingOf(files: readonly string[], map: LogMap, { json: _, ...options }: FollowOptions, note: (line: string) => void, isLast: boolean): Promise<CheckResult[]> {
+async function readingOf(
+  files: readonly string[],
+  map: LogMap,
+  { json: _, ...options }: FollowOptions,
+  note: (line: string) => void,
+  isLast: boolean,
+): Promise<CheckResult[]> {
   const results: CheckResult[] = [];
-  const fail = (error: unknown): never => { throw error; };
-  const reporter = { result: (result: CheckResult) => void results.push(result), pieces: null, error: fail, refused: () => undefined, end: () => '' };
-  const run = new CheckRun({ ...options, format: 'json', quiet: false, verbose: false, colour: false, shard: null }, progress(true), undefined, reporter);
+  const fail = (error: unknown): never => {
+    throw error;
+  };
+  const reporter = {
+    result: (result: CheckResult) => void results.push(result),
+    pieces: null,
+    error: fail,
+    refused: () => undefined,
+    end: () => '',
+  };
+  const run = new CheckRun(
+    { ...options, format: 'json', quiet: false, verbose: false, colour: false, shard: null },
+    progress(true),
+    undefined,
+    reporter,
+  );
   try {
     await run.check(mappedSources(files, map, note), 1);
   } catch (error) {

@@ -42,18 +42,40 @@ interface Current {
 }
 
 /** Until the signal comes; the verdicts of the traces, the last of them as far as it went. */
-export async function follow(file: string, options: FollowOptions, stop: AbortSignal): Promise<CheckResult[]> {
+export async function follow(
+  file: string,
+  options: FollowOptions,
+  stop: AbortSignal,
+): Promise<CheckResult[]> {
   const done: CheckResult[] = [];
   let current: Current | undefined;
   let ended: Current[] = [];
   const open: Open = (context, place) => {
     const header = options.strict ? asComplete(context.header) : context.header;
-    if (header.order !== 'total') throw traceError('UNSUPPORTED', { ...place, field: 'order' }, { expected: '"total"', got: '"per-node"', hint: 'logs of single nodes are checked when all of them are there' });
+    if (header.order !== 'total')
+      throw traceError(
+        'UNSUPPORTED',
+        { ...place, field: 'order' },
+        {
+          expected: '"total"',
+          got: '"per-node"',
+          hint: 'logs of single nodes are checked when all of them are there',
+        },
+      );
     if (current !== undefined) {
-      if (header.id !== undefined && header.id === current.header.id) throw headerAgain(file, { line: place.line, id: header.id, repeats: current.headerLine });
+      if (header.id !== undefined && header.id === current.header.id)
+        throw headerAgain(file, { line: place.line, id: header.id, repeats: current.headerLine });
       ended.push(current);
     }
-    const opened: Current = { header, headerLine: place.line, log: new LogChecker(header, { eager: true }), ...(isWhole(header) && { whole: new WholeReading(header) }), events: [], lastLine: place.line, known: '' };
+    const opened: Current = {
+      header,
+      headerLine: place.line,
+      log: new LogChecker(header, { eager: true }),
+      ...(isWhole(header) && { whole: new WholeReading(header) }),
+      events: [],
+      lastLine: place.line,
+      known: '',
+    };
     current = opened;
     return { event: (event, line) => take(opened, { event, line }), end: () => undefined };
   };
@@ -64,7 +86,13 @@ export async function follow(file: string, options: FollowOptions, stop: AbortSi
     if (current !== undefined) await tellNew(file, current, options);
   };
   let passedOver = 0;
-  for await (const chunk of unwrapped(readLive(file, stop, tellAll), file, (lines) => void (passedOver = lines), true)) reader.push(chunk);
+  for await (const chunk of unwrapped(
+    readLive(file, stop, tellAll),
+    file,
+    (lines) => void (passedOver = lines),
+    true,
+  ))
+    reader.push(chunk);
   reader.end();
   if (passedOver > 0) console.error(passedOverIn(file, passedOver));
   await tellAll();
@@ -84,7 +112,9 @@ function take(current: Current, traced: TracedEvent): void {
 /** All that is wrong so far, if there is more of it than before. */
 async function tellNew(file: string, current: Current, options: FollowOptions): Promise<void> {
   const { suspicions, findings } = current.log;
-  const now = isFast(current.header) ? `0 ${(await resultOf(file, current, options)).findings.length}` : `${suspicions.size} ${findings.length + (current.whole?.wrong ?? 0)}`;
+  const now = isFast(current.header)
+    ? `0 ${(await resultOf(file, current, options)).findings.length}`
+    : `${suspicions.size} ${findings.length + (current.whole?.wrong ?? 0)}`;
   if (now === current.known || now === '0 0') return;
   current.known = now;
   tell(await resultOf(file, current, options), options);
@@ -92,14 +122,26 @@ async function tellNew(file: string, current: Current, options: FollowOptions): 
 
 export function tell(found: CheckResult, { json, width, strict }: FollowOptions): void {
   const result = believed(found, strict);
-  console.log(json ? JSON.stringify(checkJson(result)) : describeCheck(result, { paint: paintVerdict, width }).join('\n'));
+  console.log(
+    json
+      ? JSON.stringify(checkJson(result))
+      : describeCheck(result, { paint: paintVerdict, width }).join('\n'),
+  );
 }
 
-async function resultOf(file: string, { header, headerLine, log, whole, events, lastLine }: Current, options: CheckOptions): Promise<CheckResult> {
+async function resultOf(
+  file: string,
+  { header, headerLine, log, whole, events, lastLine }: Current,
+  options: CheckOptions,
+): Promise<CheckResult> {
   const about = { file, header, headerLine, warnings: [] };
   if (whole !== undefined) return whole.result(about);
   if (!isLog(header)) return check({ ...about, events }, options);
-  const [result] = await logResults([{ about, pass: endPass(log), lastLine, slots: null }], () => openTrace(file).input, options);
+  const [result] = await logResults(
+    [{ about, pass: endPass(log), lastLine, slots: null }],
+    () => openTrace(file).input,
+    options,
+  );
   return result!;
 }
 

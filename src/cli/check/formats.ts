@@ -23,14 +23,26 @@ export interface Manner {
   readonly width: number;
 }
 
-export function reporterFor({ format, strict, quiet, verbose, colour, width }: Manner, print: Print): CheckReporter {
+export function reporterFor(
+  { format, strict, quiet, verbose, colour, width }: Manner,
+  print: Print,
+): CheckReporter {
   switch (format) {
-    case 'text': return textReporter({ quiet, verbose, width, paint: (verdict) => paintVerdict(verdict, colour) }, print);
-    case 'json': return jsonReporter(print);
-    case 'junit': return junitReporter(strict);
-    case 'sarif': return sarifReporter(VERSION);
-    case 'github': return githubReporter();
-    case 'html': return htmlReporter(VERSION);
+    case 'text':
+      return textReporter(
+        { quiet, verbose, width, paint: (verdict) => paintVerdict(verdict, colour) },
+        print,
+      );
+    case 'json':
+      return jsonReporter(print);
+    case 'junit':
+      return junitReporter(strict);
+    case 'sarif':
+      return sarifReporter(VERSION);
+    case 'github':
+      return githubReporter();
+    case 'html':
+      return htmlReporter(VERSION);
   }
 }
 

@@ -11,41 +11,93 @@ beforeAll(() => void (folder = mkdtempSync(join(tmpdir(), 'histories-test-'))));
 afterAll(() => rmSync(folder, { recursive: true }));
 afterEach(() => void vi.restoreAllMocks());
 
-interface Told { readonly file: string; readonly id?: string; readonly verdict?: string; readonly sha256: string }
+interface Told {
+  readonly file: string;
+  readonly id?: string;
+  readonly verdict?: string;
+  readonly sha256: string;
+}
 
-async function told(paths: readonly string[], given: Partial<Task> = {}): Promise<{ verdicts: Told[]; text: string; summary: object }> {
+async function told(
+  paths: readonly string[],
+  given: Partial<Task> = {},
+): Promise<{ verdicts: Told[]; text: string; summary: object }> {
   const lines: string[] = [];
   vi.spyOn(console, 'log').mockImplementation((line: string) => void lines.push(line));
   vi.spyOn(console, 'error').mockImplementation(() => undefined);
-  const run = new CheckRun({ format: 'json', strict: false, quiet: false, verbose: false, colour: false, width: 80, shard: null, ...given }, { update: () => undefined, clear: () => undefined });
-  await run.check(recognisedSources(paths, () => undefined), undefined);
-  return { verdicts: given.format === 'text' ? [] : lines.map((line) => JSON.parse(line) as Told), text: lines.join('\n'), summary: run.summaryJson };
+  const run = new CheckRun(
+    {
+      format: 'json',
+      strict: false,
+      quiet: false,
+      verbose: false,
+      colour: false,
+      width: 80,
+      shard: null,
+      ...given,
+    },
+    { update: () => undefined, clear: () => undefined },
+  );
+  await run.check(
+    recognisedSources(paths, () => undefined),
+    undefined,
+  );
+  return {
+    verdicts: given.format === 'text' ? [] : lines.map((line) => JSON.parse(line) as Told),
+    text: lines.join('\n'),
+    summary: run.summaryJson,
+  };
 }
 
-const steps = (key: number, found: number): string => `0\t:invoke\t:write\t[${key} 1]\n0\t:ok\t:write\t[${key} 1]\n1\t:invoke\t:read\t[${key} nil]\n1\t:ok\t:read\t[${key} ${found}]\n`;
+const steps = (key: number, found: number): string =>
+  `0\t:invoke\t:write\t[${key} 1]\n0\t:ok\t:write\t[${key} 1]\n1\t:invoke\t:read\t[${key} nil]\n1\t:ok\t:read\t[${key} ${found}]\n`;
 
 it('a folder of histories: each file by itself, a verdict for each register, one file that is cut does not hide the others', async () => {
   const store = join(folder, 'store');
   mkdirSync(store);
   writeFileSync(join(store, 'history.txt'), steps(7, 1) + steps(8, 2));
   writeFileSync(join(store, 'a.log'), steps(7, 1));
-  writeFileSync(join(store, 'cut.edn'), '{:process 0, :type :invoke, :f :read, :value nil}\n{:process 0');
+  writeFileSync(
+    join(store, 'cut.edn'),
+    '{:process 0, :type :invoke, :f :read, :value nil}\n{:process 0',
+  );
   const { verdicts, summary } = await told([store]);
-  expect(verdicts.filter(({ verdict }) => verdict !== undefined).map(({ file, verdict }) => [file, verdict])).toEqual([[join(store, 'a.log'), 'conforms'], [join(store, 'history.txt'), 'conforms'], [join(store, 'history.txt'), 'unsafe']]);
+  expect(
+    verdicts
+      .filter(({ verdict }) => verdict !== undefined)
+      .map(({ file, verdict }) => [file, verdict]),
+  ).toEqual([
+    [join(store, 'a.log'), 'conforms'],
+    [join(store, 'history.txt'), 'conforms'],
+    [join(store, 'history.txt'), 'unsafe'],
+  ]);
   expect(summary).toMatchObject({ traces: 3, notUnderstood: 1 });
 });
 
 it('each register is in one shard', async () => {
   const file = join(folder, 'sharded.txt');
   writeFileSync(file, Array.from({ length: 12 }, (_, key) => steps(key, 1)).join(''));
-  const shards = [await told([file], { shard: { number: 1, of: 2 } }), await told([file], { shard: { number: 2, of: 2 } })];
+  const shards = [
+    await told([file], { shard: { number: 1, of: 2 } }),
+    await told([file], { shard: { number: 2, of: 2 } }),
+  ];
   expect(shards.every(({ verdicts }) => verdicts.length > 0)).toBe(true);
-  expect(new Set(shards.flatMap(({ verdicts }) => verdicts.map(({ sha256 }) => sha256))).size).toBe(12);
+  expect(new Set(shards.flatMap(({ verdicts }) => verdicts.map(({ sha256 }) => sha256))).size).toBe(
+    12,
+  );
 });
 
 it('the report has the lines of the history, and of an operation that failed and yet was seen', async () => {
   const file = join(folder, 'failed.edn');
-  writeFileSync(file, '{:process 0, :type :invoke, :f :write, :value 3}\n{:process 0, :type :fail, :f :write, :value 3, :error :timeout}\n{:process 1, :type :invoke, :f :read, :value nil}\n{:process 1, :type :ok, :f :read, :value 3}\n');
+  writeFileSync(
+    file,
+    '{:process 0, :type :invoke, :f :write, :value 3}\n{:process 0, :type :fail, :f :write, :value 3, :error :timeout}\n{:process 1, :type :invoke, :f :read, :value nil}\n{:process 1, :type :ok, :f :read, :value 3}\n',
+  );
   const { text } = await told([file], { format: 'text', width: Infinity });
-  for (const line of [`${file}:4: wrong: linearizable at 1`, 'logged    {:process 1, :type :ok, :f :read, :value 3}', 'from: {:process 0, :type :fail, :f :write, :value 3, :error :timeout}']) expect(text).toContain(line);
+  for (const line of [
+    `${file}:4: wrong: linearizable at 1`,
+    'logged    {:process 1, :type :ok, :f :read, :value 3}',
+    'from: {:process 0, :type :fail, :f :write, :value 3, :error :timeout}',
+  ])
+    expect(text).toContain(line);
 });

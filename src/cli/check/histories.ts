@@ -19,7 +19,11 @@ export interface HistoryFile {
   readonly file: string;
 }
 
-export async function* checkHistory({ file }: HistoryFile, task: Task, reporter: CheckReporter): AsyncGenerator<Outcome> {
+export async function* checkHistory(
+  { file }: HistoryFile,
+  task: Task,
+  reporter: CheckReporter,
+): AsyncGenerator<Outcome> {
   const hash = createHash('sha256');
   let registers: readonly Trace[];
   try {
@@ -35,12 +39,21 @@ export async function* checkHistory({ file }: HistoryFile, task: Task, reporter:
     const { id } = trace.header;
     const sha256 = id === undefined ? whole : hashOfText(`${whole} ${id}`);
     sum = addHash(sum, sha256);
-    if (isIn(task.shard, sha256)) yield judged(await withLogLines(check(trace, optionsOf(task))), { checker: VERSION, sha256 }, reporter, task.strict);
+    if (isIn(task.shard, sha256))
+      yield judged(
+        await withLogLines(check(trace, optionsOf(task))),
+        { checker: VERSION, sha256 },
+        reporter,
+        task.strict,
+      );
   }
   yield { kind: 'census', file, traces: registers.length, runs: [], sum, passedOver: 0 };
 }
 
-async function* hashed(input: AsyncIterable<Uint8Array>, hash: ReturnType<typeof createHash>): AsyncGenerator<Uint8Array> {
+async function* hashed(
+  input: AsyncIterable<Uint8Array>,
+  hash: ReturnType<typeof createHash>,
+): AsyncGenerator<Uint8Array> {
   for await (const chunk of input) {
     hash.update(chunk);
     yield chunk;

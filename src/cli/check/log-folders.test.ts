@@ -27,5 +27,6 @@ test('a folder without traces stands for the logs in it that a map fits', async 
 test('a folder with a trace, a folder that no map fits, and a file stand for themselves', async () => {
   const traces = folderOf('traces', { 'mon.a.log': 'a', 'run.ndjson': HEADER });
   const others = folderOf('others', { 'x.log': 'x' });
-  for (const path of [traces, others, join(traces, 'run.ndjson')]) expect(await logsAt(path, fits)).toEqual([path]);
+  for (const path of [traces, others, join(traces, 'run.ndjson')])
+    expect(await logsAt(path, fits)).toEqual([path]);
 });

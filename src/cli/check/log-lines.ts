@@ -35,7 +35,8 @@ async function readLines(file: string, wanted: Map<number, Shown[]>): Promise<vo
   let carry = Buffer.alloc(0);
   const show = (bytes: Buffer): void => {
     for (const text of bytes.toString().split('\n')) {
-      for (const event of wanted.get(line) ?? []) event['x-line'] = text.trim().slice(0, SHOWN_TEXT);
+      for (const event of wanted.get(line) ?? [])
+        event['x-line'] = text.trim().slice(0, SHOWN_TEXT);
       line++;
     }
   };
@@ -45,7 +46,8 @@ async function readLines(file: string, wanted: Map<number, Shown[]>): Promise<vo
     carry = Buffer.from(bytes.subarray(end + 1, end + 1 + MOST_CARRIED));
     if (end < 0) continue;
     const next = line + newlinesIn(bytes, 0, end + 1);
-    if ([...wanted.keys()].some((each) => each >= line && each < next)) show(bytes.subarray(0, end));
+    if ([...wanted.keys()].some((each) => each >= line && each < next))
+      show(bytes.subarray(0, end));
     line = next;
     if (line > last) return;
   }

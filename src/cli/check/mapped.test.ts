@@ -12,13 +12,29 @@ afterAll(() => rmSync(folder, { recursive: true }));
 it('a map is read as programs save it; of what cannot be read it is said why', () => {
   const file = join(folder, 'mine.yaml');
   const text = knownMapText('ceph')!;
-  for (const saved of [text, `\ufeff${text}`, text.replaceAll('\n', '\r\n'), Buffer.from(`\ufeff${text}`, 'utf16le'), Buffer.from(text, 'utf16le')]) {
+  for (const saved of [
+    text,
+    `\ufeff${text}`,
+    text.replaceAll('\n', '\r\n'),
+    Buffer.from(`\ufeff${text}`, 'utf16le'),
+    Buffer.from(text, 'utf16le'),
+  ]) {
     writeFileSync(file, saved);
     expect(mapNamed(file).lines).toEqual(mapNamed('ceph').lines);
   }
-  for (const [saved, got] of [[Buffer.from(`# M\xfcller\n${text}`, 'latin1'), 'it is neither UTF-8 nor UTF-16: save it as UTF-8'], ['\n', 'an empty file']] as const) {
+  for (const [saved, got] of [
+    [
+      Buffer.from(`# M\xfcller\n${text}`, 'latin1'),
+      'it is neither UTF-8 nor UTF-16: save it as UTF-8',
+    ],
+    ['\n', 'an empty file'],
+  ] as const) {
     writeFileSync(file, saved);
-    expect(() => mapNamed(file)).toThrow(expect.objectContaining({ code: 'FILE_NOT_READABLE', got }) as Error);
+    expect(() => mapNamed(file)).toThrow(
+      expect.objectContaining({ code: 'FILE_NOT_READABLE', got }) as Error,
+    );
   }
-  expect(() => mapNamed(folder)).toThrow(expect.objectContaining({ code: 'FILE_NOT_READABLE' }) as Error);
+  expect(() => mapNamed(folder)).toThrow(
+    expect.objectContaining({ code: 'FILE_NOT_READABLE' }) as Error,
+  );
 });

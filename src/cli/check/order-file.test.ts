@@ -1,4 +1,14 @@
-import { existsSync, linkSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  linkSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -17,8 +27,22 @@ afterEach(() => rmSync(folder, { recursive: true }));
 const at = (name: string): string => join(folder, name);
 
 const header = logHeader('ä');
-const prepare = (ballot: number): TraceEvent => ({ at: 'p1', kind: 'prepare', ballot, i: ballot, loc: 'x.go:1', 'x-more': { b: [1] } }) as TraceEvent;
-const traceOf = (...events: TraceEvent[]): Trace => ({ file: 'x', header, headerLine: 1, events: events.map((event, line) => ({ event, line: line + 1 })), warnings: [] });
+const prepare = (ballot: number): TraceEvent =>
+  ({
+    at: 'p1',
+    kind: 'prepare',
+    ballot,
+    i: ballot,
+    loc: 'x.go:1',
+    'x-more': { b: [1] },
+  }) as TraceEvent;
+const traceOf = (...events: TraceEvent[]): Trace => ({
+  file: 'x',
+  header,
+  headerLine: 1,
+  events: events.map((event, line) => ({ event, line: line + 1 })),
+  warnings: [],
+});
 
 describe('the file of an order', () => {
   it('has one trace after the other, each with the number of its events and every field of its lines', () => {
@@ -33,18 +57,36 @@ describe('the file of an order', () => {
     file.add(traceOf());
     file.save();
     const traces = tracesIn(readFileSync(at('order')));
-    expect(traces.map((trace) => [trace.header.events, trace.events.length, trace.header.title])).toEqual([[2, 2, 'ä'], [29_996, 29_996, 'ä'], [0, 0, 'ä']]);
-    expect([traces[0]!.events[1]!.event, traces[1]!.events[0]!.event]).toEqual([prepare(2), prepare(4)]);
+    expect(
+      traces.map((trace) => [trace.header.events, trace.events.length, trace.header.title]),
+    ).toEqual([
+      [2, 2, 'ä'],
+      [29_996, 29_996, 'ä'],
+      [0, 0, 'ä'],
+    ]);
+    expect([traces[0]!.events[1]!.event, traces[1]!.events[0]!.event]).toEqual([
+      prepare(2),
+      prepare(4),
+    ]);
     expect(readdirSync(folder)).toEqual(['order']);
   });
 
   it('has the lines as they were logged, whatever was supposed to judge them', () => {
-    const [accept, vote] = [{ at: 'p1', kind: 'accept', ballot: 1, value: 'x', i: 0 }, { at: 'a1', kind: 'accepted', ballot: 1, i: 0 }] as const;
-    const { trace } = check({ ...traceOf(vote, accept), header: { ...header, profile: 'synod', order: 'per-node' } });
+    const [accept, vote] = [
+      { at: 'p1', kind: 'accept', ballot: 1, value: 'x', i: 0 },
+      { at: 'a1', kind: 'accepted', ballot: 1, i: 0 },
+    ] as const;
+    const { trace } = check({
+      ...traceOf(vote, accept),
+      header: { ...header, profile: 'synod', order: 'per-node' },
+    });
     const file = new OrderFile(at('order'));
     file.add(trace);
     file.save();
-    expect(tracesIn(readFileSync(at('order')))[0]!.events.map(({ event }) => event)).toEqual([accept, vote]);
+    expect(tracesIn(readFileSync(at('order')))[0]!.events.map(({ event }) => event)).toEqual([
+      accept,
+      vote,
+    ]);
   });
 
   it('is what it was before until it is saved, and if there is nothing to save', () => {
@@ -56,7 +98,10 @@ describe('the file of an order', () => {
     expect(() => file.save()).toThrow('there is no order to write');
     file.remove();
     file.remove();
-    expect([readdirSync(folder), readFileSync(at('order'), 'utf8')]).toEqual([['order'], 'precious']);
+    expect([readdirSync(folder), readFileSync(at('order'), 'utf8')]).toEqual([
+      ['order'],
+      'precious',
+    ]);
   });
 
   it('at the end of a link is the file that the link leads to', () => {
@@ -65,7 +110,10 @@ describe('the file of an order', () => {
     const file = new OrderFile(at('link'));
     file.add(traceOf(prepare(1)));
     file.save();
-    expect([tracesIn(readFileSync(at('real'))).length, readdirSync(folder)]).toEqual([1, ['link', 'real']]);
+    expect([tracesIn(readFileSync(at('real'))).length, readdirSync(folder)]).toEqual([
+      1,
+      ['link', 'real'],
+    ]);
   });
 
   it.skipIf(!existsSync('/dev/null'))('may be a device, which stays one', () => {
@@ -76,7 +124,8 @@ describe('the file of an order', () => {
   });
 
   it('is refused at once where it cannot be written', () => {
-    for (const path of [folder, at('no/such')]) expect(() => new OrderFile(path)).toThrow(UsageError);
+    for (const path of [folder, at('no/such')])
+      expect(() => new OrderFile(path)).toThrow(UsageError);
   });
 });
 
@@ -89,15 +138,28 @@ describe('a file that is written', () => {
     symlinkSync(at('logs/deep/a.ndjson'), at('soft'));
     const isRefused = (file: string, ...inputs: string[]): boolean => {
       try {
-        refuseInput('-o', at(file), inputs.map((input) => (input === '-' ? input : at(input))));
+        refuseInput(
+          '-o',
+          at(file),
+          inputs.map((input) => (input === '-' ? input : at(input))),
+        );
         return false;
       } catch (error) {
         expect(error).toBeInstanceOf(UsageError);
         return true;
       }
     };
-    for (const file of ['logs/deep/a.ndjson', 'hard', 'soft']) expect([file, isRefused(file, '-', 'none', 'logs/deep/a.ndjson')]).toEqual([file, true]);
-    expect([isRefused('logs/deep/a.ndjson', 'logs'), isRefused('soft', 'logs')]).toEqual([true, true]);
-    expect([isRefused('logs/notes.txt', 'logs'), isRefused('logs/new.ndjson', 'logs'), isRefused('hard', 'logs/notes.txt'), isRefused('logs', 'logs')]).toEqual([false, false, false, false]);
+    for (const file of ['logs/deep/a.ndjson', 'hard', 'soft'])
+      expect([file, isRefused(file, '-', 'none', 'logs/deep/a.ndjson')]).toEqual([file, true]);
+    expect([isRefused('logs/deep/a.ndjson', 'logs'), isRefused('soft', 'logs')]).toEqual([
+      true,
+      true,
+    ]);
+    expect([
+      isRefused('logs/notes.txt', 'logs'),
+      isRefused('logs/new.ndjson', 'logs'),
+      isRefused('hard', 'logs/notes.txt'),
+      isRefused('logs', 'logs'),
+    ]).toEqual([false, false, false, false]);
   });
 });

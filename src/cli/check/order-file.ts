@@ -1,6 +1,16 @@
 /** The file of `check --linearize`: the orders that were found, one trace after the other. They need not fit into memory. */
 import { randomBytes } from 'node:crypto';
-import { closeSync, ftruncateSync, openSync, readSync, renameSync, rmSync, statSync, writeFileSync, writeSync } from 'node:fs';
+import {
+  closeSync,
+  ftruncateSync,
+  openSync,
+  readSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { asLogged } from '../../check/decision/whole.js';
@@ -36,9 +46,13 @@ export class OrderFile implements OrderTaker {
     this.target = target;
     this.isSpecial = open === target;
     if (this.isSpecial && statSync(target).isDirectory()) throw this.notWritable('EISDIR');
-    this.draft = this.isSpecial ? join(tmpdir(), `paxcheck-${process.pid}-${randomBytes(4).toString('hex')}`) : open;
+    this.draft = this.isSpecial
+      ? join(tmpdir(), `paxcheck-${process.pid}-${randomBytes(4).toString('hex')}`)
+      : open;
     // Before anything is checked: whoever waits should not learn at the end that it was for nothing.
-    this.descriptor = this.orUsage(() => openSync(this.draft, 'wx+', this.isSpecial ? 0o600 : 0o666));
+    this.descriptor = this.orUsage(() =>
+      openSync(this.draft, 'wx+', this.isSpecial ? 0o600 : 0o666),
+    );
     // It needs no name any more.
     if (this.isSpecial && process.platform !== 'win32') rmSync(this.draft, { force: true });
   }
@@ -77,7 +91,11 @@ export class OrderFile implements OrderTaker {
 
   /** The file is there. Throws UsageError if it cannot be written, or if there is nothing to write. */
   save(): void {
-    if (this.traces === 0) throw new UsageError('there is no order to write: none of the traces has "order": "per-node"', 'leave --linearize out; the lines of the others are in real order already');
+    if (this.traces === 0)
+      throw new UsageError(
+        'there is no order to write: none of the traces has "order": "per-node"',
+        'leave --linearize out; the lines of the others are in real order already',
+      );
     this.orUsage(() => {
       if (this.isSpecial) this.copy();
       this.close();
@@ -100,7 +118,7 @@ export class OrderFile implements OrderTaker {
   private copy(): void {
     const chunk = Buffer.alloc(CHUNK);
     const out = openSync(this.target, 'w');
-    for (let at = 0; at < this.length; ) {
+    for (let at = 0; at < this.length;) {
       const bytes = readSync(this.descriptor, chunk, 0, CHUNK, at);
       writeFileSync(out, chunk.subarray(0, bytes));
       at += bytes;
@@ -126,7 +144,8 @@ export class OrderFile implements OrderTaker {
 
   private put(bytes: Uint8Array, at: number): void {
     this.orUsage(() => {
-      for (let done = 0; done < bytes.length; ) done += writeSync(this.descriptor, bytes, done, bytes.length - done, at + done);
+      for (let done = 0; done < bytes.length;)
+        done += writeSync(this.descriptor, bytes, done, bytes.length - done, at + done);
     });
   }
 
@@ -140,6 +159,9 @@ export class OrderFile implements OrderTaker {
   }
 
   private notWritable(code: string): UsageError {
-    return new UsageError(`--linearize ${this.file}: that file cannot be written (${code})`, 'name a file in a folder that exists and is yours to write');
+    return new UsageError(
+      `--linearize ${this.file}: that file cannot be written (${code})`,
+      'name a file in a folder that exists and is yours to write',
+    );
   }
 }

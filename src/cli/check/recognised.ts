@@ -16,9 +16,16 @@ const LINE_BYTES = 2 ** 16;
 
 /** The map that comes along and fits some of these, the others of which may still say little; undefined if none fits, or different ones do. */
 export async function mapOf(files: readonly string[]): Promise<LogMap | undefined> {
-  const readings = (await Promise.all(files.map(readingOf))).filter((reading) => reading !== undefined);
+  const readings = (await Promise.all(files.map(readingOf))).filter(
+    (reading) => reading !== undefined,
+  );
   const [first] = readings;
-  return first === undefined || readings.some((reading) => reading === HISTORY || first === HISTORY || reading.name !== first.name) ? undefined : (first as LogMap);
+  return first === undefined ||
+    readings.some(
+      (reading) => reading === HISTORY || first === HISTORY || reading.name !== first.name,
+    )
+    ? undefined
+    : (first as LogMap);
 }
 
 /** What clients of a register did and were told: each file by itself. */
@@ -26,9 +33,16 @@ const HISTORY = 'history';
 type Reading = LogMap | typeof HISTORY;
 
 /** Traces as they are, histories, and logs that a known map fits by that map, all of them together: `taken` is told of these. */
-export async function* recognisedSources(paths: readonly string[], taken: (how: string, files: readonly string[]) => void): AsyncGenerator<Source> {
+export async function* recognisedSources(
+  paths: readonly string[],
+  taken: (how: string, files: readonly string[]) => void,
+): AsyncGenerator<Source> {
   const logs = new Map<string, { readonly reading: Reading; readonly files: string[] }>();
-  for (const path of (await Promise.all(paths.map((each) => logsAt(each, async (file) => (await readingOf(file)) !== undefined)))).flat()) {
+  for (const path of (
+    await Promise.all(
+      paths.map((each) => logsAt(each, async (file) => (await readingOf(file)) !== undefined)),
+    )
+  ).flat()) {
     const reading = await readingOf(path);
     if (reading === undefined) {
       yield* sourcesAt([path]);
@@ -39,7 +53,12 @@ export async function* recognisedSources(paths: readonly string[], taken: (how: 
     else logs.set(name, { reading, files: [path] });
   }
   for (const { reading, files } of logs.values()) {
-    taken(reading === HISTORY ? 'as what clients of a register did and were told' : `by the map "${reading.name}"`, files);
+    taken(
+      reading === HISTORY
+        ? 'as what clients of a register did and were told'
+        : `by the map "${reading.name}"`,
+      files,
+    );
     if (reading === HISTORY) yield* files.map((file) => ({ kind: 'history' as const, file }));
     else yield* (await import('./mapped.js')).mappedSource(files, reading, console.error);
   }
@@ -50,9 +69,12 @@ async function readingOf(path: string): Promise<Reading | undefined> {
   try {
     const { beginning, whole } = await begun(openTrace(path).input, LOOKED_AT_BYTES);
     await whole.return(undefined);
-    if (TRACES.begins(new TextDecoder().decode(beginning.slice(0, LINE_BYTES)).trimStart())) return undefined;
+    if (TRACES.begins(new TextDecoder().decode(beginning.slice(0, LINE_BYTES)).trimStart()))
+      return undefined;
     const looked = beginning.slice(0, LOOKED_AT_BYTES);
-    return isHistory(new TextDecoder().decode(looked)) ? HISTORY : await (await import('../../map/known-maps.js')).mapFor(path, looked);
+    return isHistory(new TextDecoder().decode(looked))
+      ? HISTORY
+      : await (await import('../../map/known-maps.js')).mapFor(path, looked);
   } catch {
     // Whoever reads it as a trace says what is wrong with it.
     return undefined;

@@ -7,12 +7,19 @@ import { show, showText } from '../../trace/parse/show.js';
 import type { Content } from '../../trace/files/hashes.js';
 
 /** A header that comes again: two runs, or one of a program that was restarted in between. */
-export const headerAgain = (file: string, { line, id, repeats }: Pick<Content, 'line' | 'id'> & { readonly repeats: number }): TraceError =>
-  traceError('HEADER_AGAIN', { file, line, field: 'id' }, {
-    expected: `another id than that of the trace in line ${repeats}`,
-    got: show(id),
-    hint: 'if the program was restarted, it is one run: write the header once, and a line {"at":"a1","kind":"restart"} for each node that came back; if these are two runs, give each an "id" of its own',
-  });
+export const headerAgain = (
+  file: string,
+  { line, id, repeats }: Pick<Content, 'line' | 'id'> & { readonly repeats: number },
+): TraceError =>
+  traceError(
+    'HEADER_AGAIN',
+    { file, line, field: 'id' },
+    {
+      expected: `another id than that of the trace in line ${repeats}`,
+      got: show(id),
+      hint: 'if the program was restarted, it is one run: write the header once, and a line {"at":"a1","kind":"restart"} for each node that came back; if these are two runs, give each an "id" of its own',
+    },
+  );
 
 /** The first and the last trace of a file. */
 export interface Ends {
@@ -35,9 +42,15 @@ const NEWEST = '~';
 export function rotationOf(file: string): { readonly log: string; readonly age: string } {
   const name = basename(file).replace(/\.(?:gz|zst)$/i, '');
   const [, before, suffix = ''] = SUFFIX.exec(name) ?? [];
-  if (before !== undefined) return { log: join(dirname(file), before), age: /^\d{1,5}$/.test(suffix) ? String(99_999 - Number(suffix)).padStart(5, '0') : suffix };
+  if (before !== undefined)
+    return {
+      log: join(dirname(file), before),
+      age: /^\d{1,5}$/.test(suffix) ? String(99_999 - Number(suffix)).padStart(5, '0') : suffix,
+    };
   const [, start = '', date, ending = ''] = DATE_WITHIN.exec(name) ?? [];
-  return date === undefined ? { log: join(dirname(file), name), age: NEWEST } : { log: join(dirname(file), start + ending), age: date };
+  return date === undefined
+    ? { log: join(dirname(file), name), age: NEWEST }
+    : { log: join(dirname(file), start + ending), age: date };
 }
 
 /** Nobody can tell it from two runs, of a program that was started twice: with an id it is one that was given twice. */
@@ -61,7 +74,9 @@ export class Rotations {
   *again(): Generator<Again> {
     for (const files of this.logs.values()) {
       files.sort((one, other) => (one.age < other.age ? -1 : 1));
-      const goesOn = files.map(({ first }, index) => index > 0 && isSame(files[index - 1]!.last, first));
+      const goesOn = files.map(
+        ({ first }, index) => index > 0 && isSame(files[index - 1]!.last, first),
+      );
       const from = goesOn.indexOf(true);
       if (from < 0) continue;
       const to = goesOn.indexOf(false, from);
@@ -71,17 +86,35 @@ export class Rotations {
 }
 
 /** There may be many files. */
-const brief = ({ header, ...rest }: Content): Content => ({ ...rest, header: createHash('sha256').update(header).digest('base64url') });
+const brief = ({ header, ...rest }: Content): Content => ({
+  ...rest,
+  header: createHash('sha256').update(header).digest('base64url'),
+});
 
-const isSame = (last: Content, first: Content): boolean => !last.isPart && !first.isPart && last.sha256 !== first.sha256 && last.id === first.id && (last.id !== undefined || last.header === first.header);
+const isSame = (last: Content, first: Content): boolean =>
+  !last.isPart &&
+  !first.isPart &&
+  last.sha256 !== first.sha256 &&
+  last.id === first.id &&
+  (last.id !== undefined || last.header === first.header);
 
 function again(files: readonly [RotatedFile, RotatedFile, ...RotatedFile[]]): Again {
-  const [before, { file, first: { line, id } }] = files;
-  const error = traceError('HEADER_AGAIN', { file, line, field: 'id' }, {
-    expected: `another id than that of the last trace in ${showText(before.file)}`,
-    got: id === undefined ? 'none, and the same header' : show(id),
-    hint: `if this is one log that was rotated, it is one run: check it as one, with its first header only: (${files.map(reading).join('; ')}) | paxcheck check -; if these are several runs, give each an "id" of its own`,
-  });
+  const [
+    before,
+    {
+      file,
+      first: { line, id },
+    },
+  ] = files;
+  const error = traceError(
+    'HEADER_AGAIN',
+    { file, line, field: 'id' },
+    {
+      expected: `another id than that of the last trace in ${showText(before.file)}`,
+      got: id === undefined ? 'none, and the same header' : show(id),
+      hint: `if this is one log that was rotated, it is one run: check it as one, with its first header only: (${files.map(reading).join('; ')}) | paxcheck check -; if these are several runs, give each an "id" of its own`,
+    },
+  );
   return { error, isNamed: id !== undefined };
 }
 

@@ -32,10 +32,12 @@ import { isIn, showShard } from './shard.js';
 import { count, emptyTally, summary, tracesIn } from './tally.js';
 import { VERSION } from '../terminal/version.js';
 
-export const passedOverIn = (file: string, lines: number): string => `paxcheck: ${showText(file)}: a trace within a log: ${plural(lines, 'line')} passed over that ${lines === 1 ? 'has' : 'have'} no event`;
+export const passedOverIn = (file: string, lines: number): string =>
+  `paxcheck: ${showText(file)}: a trace within a log: ${plural(lines, 'line')} passed over that ${lines === 1 ? 'has' : 'have'} no event`;
 
 /** Also where verdicts of several runs of the command are put together. */
-export const RUNS_NOT_CHECKED = 'paxcheck: the logs of single nodes are not checked: one that was not understood may be a part of their run';
+export const RUNS_NOT_CHECKED =
+  'paxcheck: the logs of single nodes are not checked: one that was not understood may be a part of their run';
 
 export class CheckRun {
   readonly tally = emptyTally();
@@ -55,7 +57,12 @@ export class CheckRun {
   private isNoted = false;
 
   /** `orders`: takes those that are found for logs without one. `reporter`: instead of the one for the format. */
-  constructor(private readonly task: Task, private readonly bar: Progress, private readonly orders?: OrderFile, reporter?: CheckReporter) {
+  constructor(
+    private readonly task: Task,
+    private readonly bar: Progress,
+    private readonly orders?: OrderFile,
+    reporter?: CheckReporter,
+  ) {
     this.reporter = reporter ?? reporterFor(task, (text) => this.print(text));
   }
 
@@ -76,14 +83,30 @@ export class CheckRun {
   /** One line for people. */
   get summary(): string {
     const { shard } = this.task;
-    return shard === null ? summary(this.tally) : `shard ${shard.number} of ${shard.of}: ${showCount(tracesIn(this.tally))} of ${summary(this.tally, this.all)}`;
+    return shard === null
+      ? summary(this.tally)
+      : `shard ${shard.number} of ${shard.of}: ${showCount(tracesIn(this.tally))} of ${summary(this.tally, this.all)}`;
   }
 
   /** The last line for machines: without it some of the lines may be missing. */
   get summaryJson(): object {
     const { shard, strict } = this.task;
     const { verdicts, badFiles, untested } = this.tally;
-    return { format: 'paxcheck-summary', version: 1, checker: VERSION, ...(shard && { shard: showShard(shard) }), strict, lines: this.lines, traces: tracesIn(this.tally), of: this.all, contents: this.sum.toString(16).padStart(64, '0'), verdicts, notUnderstood: badFiles, untested, ...(this.passedOver > 0 && { passedOver: this.passedOver }) };
+    return {
+      format: 'paxcheck-summary',
+      version: 1,
+      checker: VERSION,
+      ...(shard && { shard: showShard(shard) }),
+      strict,
+      lines: this.lines,
+      traces: tracesIn(this.tally),
+      of: this.all,
+      contents: this.sum.toString(16).padStart(64, '0'),
+      verdicts,
+      notUnderstood: badFiles,
+      untested,
+      ...(this.passedOver > 0 && { passedOver: this.passedOver }),
+    };
   }
 
   /** Traces in all shards; a run that was logged node by node is one. */
@@ -91,7 +114,10 @@ export class CheckRun {
     return this.traces + this.runs.size;
   }
 
-  private async outcomes(given: AsyncGenerator<Source>, asked: number | undefined): Promise<AsyncGenerator<Outcome>> {
+  private async outcomes(
+    given: AsyncGenerator<Source>,
+    asked: number | undefined,
+  ): Promise<AsyncGenerator<Outcome>> {
     if (asked === 1) return this.checkHere(given);
     // Who asks for threads gets them, whatever the size.
     const { file, sources } = await sharedFile(given, asked === undefined ? undefined : 0);
@@ -100,7 +126,9 @@ export class CheckRun {
       return most === 1 ? this.checkHere(sources) : checkShared(file, this.task, most);
     }
     const plan = asked === undefined ? await planThreads(sources) : { threads: asked, sources };
-    return plan.threads === 1 ? this.checkHere(plan.sources) : checkInThreads(plan.sources, this.task, plan.threads, (source) => this.outcomesOf(source));
+    return plan.threads === 1
+      ? this.checkHere(plan.sources)
+      : checkInThreads(plan.sources, this.task, plan.threads, (source) => this.outcomesOf(source));
   }
 
   private async *checkHere(sources: AsyncGenerator<Source>): AsyncGenerator<Outcome> {
@@ -147,7 +175,9 @@ export class CheckRun {
     if (repeated.id !== undefined) this.tellError(error);
     else if (!this.isNoted) {
       this.isNoted = true;
-      console.error(`paxcheck: ${showText(file)}:${repeated.line}: the header of line ${repeated.repeats} again, and no "id": judged as a run of its own\n  hint: ${error.hint}`);
+      console.error(
+        `paxcheck: ${showText(file)}:${repeated.line}: the header of line ${repeated.repeats} again, and no "id": judged as a run of its own\n  hint: ${error.hint}`,
+      );
     }
   }
 
@@ -155,7 +185,10 @@ export class CheckRun {
   private takeRotated(): void {
     for (const { error, isNamed } of this.rotations.again()) {
       if (isNamed) this.tellError(error);
-      else console.error(`paxcheck: ${showText(error.location.file)}:${error.location.line}: the header of the file before it again, and no "id": judged as a run of its own\n  hint: ${error.hint}`);
+      else
+        console.error(
+          `paxcheck: ${showText(error.location.file)}:${error.location.line}: the header of the file before it again, and no "id": judged as a run of its own\n  hint: ${error.hint}`,
+        );
     }
   }
 
@@ -178,7 +211,8 @@ export class CheckRun {
     this.bar.clear();
     this.reporter.refused(trace);
     if (this.task.format === 'json') return;
-    for (const { place, code, message } of refusalsOf(trace)) console.error(`${place.file}:${place.line}: ${code}: ${message}`);
+    for (const { place, code, message } of refusalsOf(trace))
+      console.error(`${place.file}:${place.line}: ${code}: ${message}`);
   }
 
   /** Files that are not understood are counted, and told. */
@@ -194,17 +228,27 @@ export class CheckRun {
       return;
     }
     for (const group of groupParts([...this.parts.keys()])) {
-      const contents = group.map((trace) => ({ file: trace.file, line: trace.headerLine, sha256: this.parts.get(trace)!.content.sha256 }));
+      const contents = group.map((trace) => ({
+        file: trace.file,
+        line: trace.headerLine,
+        sha256: this.parts.get(trace)!.content.sha256,
+      }));
       const sha256 = hashOfParts(contents);
       // With an id it was known before that they belong here.
       if (group[0].header.id === undefined && !isIn(this.task.shard, sha256)) continue;
-      await this.checkRun(group, { checker: VERSION, sha256, parts: contents.sort((one, other) => (one.sha256 < other.sha256 ? -1 : 1)) });
+      await this.checkRun(group, {
+        checker: VERSION,
+        sha256,
+        parts: contents.sort((one, other) => (one.sha256 < other.sha256 ? -1 : 1)),
+      });
     }
   }
 
   private async checkRun(group: readonly [Trace, ...Trace[]], identity: Identity): Promise<void> {
     try {
-      const result = await withLogLines(isLog(group[0].header) ? await this.checkLogs(group) : this.checkSingle(group));
+      const result = await withLogLines(
+        isLog(group[0].header) ? await this.checkLogs(group) : this.checkSingle(group),
+      );
       this.takeJudged(judged(result, identity, this.reporter, this.task.strict));
     } catch (error) {
       if (!(error instanceof TraceError)) throw error;
@@ -213,7 +257,11 @@ export class CheckRun {
   }
 
   private async checkLogs(group: readonly Trace[]): Promise<CheckResult> {
-    const result = await checkLogParts(group.map((trace) => this.partOf(trace)), optionsOf(this.task), this.orders);
+    const result = await checkLogParts(
+      group.map((trace) => this.partOf(trace)),
+      optionsOf(this.task),
+      this.orders,
+    );
     this.orders?.end();
     return result;
   }
@@ -225,7 +273,11 @@ export class CheckRun {
   }
 
   private partOf(trace: Trace): LogPart {
-    const { lossy = [], isHeld, again = () => openTrace(trace.file).input } = this.parts.get(trace)!;
+    const {
+      lossy = [],
+      isHeld,
+      again = () => openTrace(trace.file).input,
+    } = this.parts.get(trace)!;
     return { trace, lossy, open: isHeld ? null : again };
   }
 

@@ -18,14 +18,19 @@ export function readShard(text: string): Shard | null {
 /** The same as an option. Throws UsageError. */
 export function shardOf(text: string): Shard {
   const shard = readShard(text);
-  if (shard === null) throw new UsageError(`--shard ${text}: expected i/n, the i-th of n shards, i from 1 to n`, 'for example --shard 1/4 up to --shard 4/4, in four jobs over the same files');
+  if (shard === null)
+    throw new UsageError(
+      `--shard ${text}: expected i/n, the i-th of n shards, i from 1 to n`,
+      'for example --shard 1/4 up to --shard 4/4, in four jobs over the same files',
+    );
   return shard;
 }
 
 export const showShard = ({ number, of }: Shard): string => `${number}/${of}`;
 
 /** 48 bits are a number without loss, and many times the number of shards. */
-export const isIn = (shard: Shard | null, sha256: string): boolean => shard === null || parseInt(sha256.slice(0, 12), 16) % shard.of === shard.number - 1;
+export const isIn = (shard: Shard | null, sha256: string): boolean =>
+  shard === null || parseInt(sha256.slice(0, 12), 16) % shard.of === shard.number - 1;
 
 /** Parts of a run stay together. Without an id only all of them tell where they belong: every shard reads those. */
 export function mayBeIn(shard: Shard | null, { isPart, id, sha256 }: Content): boolean {
@@ -43,7 +48,11 @@ export interface Selected {
 }
 
 /** What the shard needs of the input; null if that is nothing. `contents` are those of the input, which passes through there. */
-export async function select(input: AsyncIterable<Uint8Array>, contents: Contents, shard: Shard): Promise<Selected | null> {
+export async function select(
+  input: AsyncIterable<Uint8Array>,
+  contents: Contents,
+  shard: Shard,
+): Promise<Selected | null> {
   const source = input[Symbol.asyncIterator]();
   const chunks: Uint8Array[] = [];
   let bytes = 0;
@@ -51,7 +60,8 @@ export async function select(input: AsyncIterable<Uint8Array>, contents: Content
     for (let next = await source.next(); next.done !== true; next = await source.next()) {
       chunks.push(next.value);
       bytes += next.value.length;
-      if (bytes > HELD_BYTES) return { input: chain(chunks, { [Symbol.asyncIterator]: () => source }), last: Infinity };
+      if (bytes > HELD_BYTES)
+        return { input: chain(chunks, { [Symbol.asyncIterator]: () => source }), last: Infinity };
     }
   } catch (error) {
     // What came before it is checked, as ever.
@@ -63,7 +73,10 @@ export async function select(input: AsyncIterable<Uint8Array>, contents: Content
   return last === undefined ? null : { input: chain(cut(chunks, last.until)), last: last.line };
 }
 
-async function* chain(chunks: Iterable<Uint8Array>, rest?: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* chain(
+  chunks: Iterable<Uint8Array>,
+  rest?: AsyncIterable<Uint8Array>,
+): AsyncGenerator<Uint8Array> {
   yield* chunks;
   if (rest !== undefined) yield* rest;
 }

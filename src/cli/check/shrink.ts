@@ -24,9 +24,18 @@ Examples:
 
 export const shrinkCommand = () =>
   new Command('shrink')
-    .description('Leave out of a log whatever the first wrong line can do without: the same line breaks the same rule, in as few lines as possible.')
-    .argument('<files...>', 'trace files, folders, or - for standard input; logs of single nodes: all those of the run')
-    .option('-l, --line <n>', 'the line of the header, if the file has several traces', wholeNumber(1, 2 ** 31))
+    .description(
+      'Leave out of a log whatever the first wrong line can do without: the same line breaks the same rule, in as few lines as possible.',
+    )
+    .argument(
+      '<files...>',
+      'trace files, folders, or - for standard input; logs of single nodes: all those of the run',
+    )
+    .option(
+      '-l, --line <n>',
+      'the line of the header, if the file has several traces',
+      wholeNumber(1, 2 ** 31),
+    )
     .option('-o, --output <file>', 'where to write it (default: standard output)')
     .addHelpText('after', EXAMPLES)
     .action(async (files, { line, output }) => {
@@ -35,17 +44,29 @@ export const shrinkCommand = () =>
       const text = writeTrace(found.header, found.events);
       if (output === undefined) process.stdout.write(text);
       else saveText(output, text);
-      console.error(`${plural(found.events.length, 'event')} of ${found.whole} ${found.events.length === 1 ? 'is' : 'are'} left; ${found.place.file}:${found.place.line} breaks ${found.finding.rule}${costOf(found)}`);
+      console.error(
+        `${plural(found.events.length, 'event')} of ${found.whole} ${found.events.length === 1 ? 'is' : 'are'} left; ${found.place.file}:${found.place.line} breaks ${found.finding.rule}${costOf(found)}`,
+      );
     });
 
 /** A rule may cost less without the lines that it can do without: nobody should take that for the verdict on the whole. */
 function costOf({ header, events, place }: Shrunk): string {
-  const { verdict } = check({ file: place.file, header, headerLine: 1, events: events.map((event, at) => ({ event, line: at + 2 })), warnings: [] });
-  return verdict === 'unsafe' ? '' : `; by themselves these lines are "${verdict}": for what it costs in the whole log, see paxcheck check`;
+  const { verdict } = check({
+    file: place.file,
+    header,
+    headerLine: 1,
+    events: events.map((event, at) => ({ event, line: at + 2 })),
+    warnings: [],
+  });
+  return verdict === 'unsafe'
+    ? ''
+    : `; by themselves these lines are "${verdict}": for what it costs in the whole log, see paxcheck check`;
 }
 
 /** What is wrong before anything has happened. */
-const areQuorumsApart = (trace: Trace): boolean => check({ ...trace, header: { ...trace.header, order: 'total' }, events: [] }).first?.rule === 'quorums-intersect';
+const areQuorumsApart = (trace: Trace): boolean =>
+  check({ ...trace, header: { ...trace.header, order: 'total' }, events: [] }).first?.rule ===
+  'quorums-intersect';
 
 async function firstWrong(paths: readonly string[], line: number | undefined): Promise<Shrunk> {
   const parts: Trace[] = [];
@@ -67,7 +88,18 @@ async function firstWrong(paths: readonly string[], line: number | undefined): P
     const shrunk = shrink((await inOneOrder(group)).trace);
     if (shrunk !== null) return shrunk;
   }
-  if (seen === 0) throw new UsageError(`no trace of ${paths.join(', ')} has its header in line ${line}`, 'paxcheck check names the header of each trace by file and line');
-  if (apart !== undefined) throw new UsageError(`${apart}: the quorums of this header break quorums-intersect, whatever the lines after it say: there is nothing to shrink`, 'paxcheck check shows a run in which two values are chosen');
-  throw new UsageError(`no line of ${paths.join(', ')} breaks a rule: there is nothing to shrink`, 'paxcheck check says what was tested');
+  if (seen === 0)
+    throw new UsageError(
+      `no trace of ${paths.join(', ')} has its header in line ${line}`,
+      'paxcheck check names the header of each trace by file and line',
+    );
+  if (apart !== undefined)
+    throw new UsageError(
+      `${apart}: the quorums of this header break quorums-intersect, whatever the lines after it say: there is nothing to shrink`,
+      'paxcheck check shows a run in which two values are chosen',
+    );
+  throw new UsageError(
+    `no line of ${paths.join(', ')} breaks a rule: there is nothing to shrink`,
+    'paxcheck check says what was tested',
+  );
 }

@@ -33,7 +33,10 @@ const SHORT_BYTES = 2 ** 18;
 export const mostThreads = (): number => Math.min(availableParallelism(), MAX_THREADS);
 
 /** As many threads as pay: for one file or little work one. What was taken from the sources to know that is given back with the rest. */
-export async function planThreads(sources: AsyncGenerator<Source>, most = mostThreads()): Promise<{ threads: number; sources: AsyncGenerator<Source> }> {
+export async function planThreads(
+  sources: AsyncGenerator<Source>,
+  most = mostThreads(),
+): Promise<{ threads: number; sources: AsyncGenerator<Source> }> {
   const first: Source[] = [];
   let work = 0;
   while (first.length < most || work < most * FILES_PER_THREAD) {
@@ -42,19 +45,33 @@ export async function planThreads(sources: AsyncGenerator<Source>, most = mostTh
     first.push(next.value);
     work += workOf(next.value);
   }
-  return { threads: Math.max(1, Math.min(most, first.length, Math.floor(work / FILES_PER_THREAD))), sources: chain(first, sources) };
+  return {
+    threads: Math.max(1, Math.min(most, first.length, Math.floor(work / FILES_PER_THREAD))),
+    sources: chain(first, sources),
+  };
 }
 
 /** A second header must be in so many bytes, for a file to be one of many traces. */
 const PEEKED_BYTES = 2 ** 22;
 
 /** The one file that there is, if it has several traces, so that threads can share it; and the sources as they were. */
-export async function sharedFile(sources: AsyncGenerator<Source>, minBytes = FILES_PER_THREAD * SHORT_BYTES): Promise<{ file: TraceSourceFile | null; sources: AsyncGenerator<Source> }> {
+export async function sharedFile(
+  sources: AsyncGenerator<Source>,
+  minBytes = FILES_PER_THREAD * SHORT_BYTES,
+): Promise<{ file: TraceSourceFile | null; sources: AsyncGenerator<Source> }> {
   const first: Source[] = [];
-  for (let next = await sources.next(); next.done !== true; next = await sources.next()) if (first.push(next.value) > 1) break;
+  for (let next = await sources.next(); next.done !== true; next = await sources.next())
+    if (first.push(next.value) > 1) break;
   const [only] = first;
-  const isOne = first.length === 1 && !('kind' in only!) && only!.isPipe !== true && (statSync(only!.file, { throwIfNoEntry: false })?.size ?? 0) >= minBytes;
-  return { file: isOne && (await hasSeveral((only!).file)) ? (only!) : null, sources: chain(first, sources) };
+  const isOne =
+    first.length === 1 &&
+    !('kind' in only!) &&
+    only!.isPipe !== true &&
+    (statSync(only!.file, { throwIfNoEntry: false })?.size ?? 0) >= minBytes;
+  return {
+    file: isOne && (await hasSeveral(only!.file)) ? only! : null,
+    sources: chain(first, sources),
+  };
 }
 
 async function hasSeveral(file: string): Promise<boolean> {
@@ -78,7 +95,10 @@ function workOf(source: Source): number {
   return Math.max(1, (statSync(source.file, { throwIfNoEntry: false })?.size ?? 0) / SHORT_BYTES);
 }
 
-async function* chain(first: readonly Source[], rest: AsyncGenerator<Source>): AsyncGenerator<Source> {
+async function* chain(
+  first: readonly Source[],
+  rest: AsyncGenerator<Source>,
+): AsyncGenerator<Source> {
   yield* first;
   yield* rest;
 }

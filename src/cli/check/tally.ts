@@ -11,17 +11,26 @@ export interface Tally {
   untested: number;
 }
 
-export const emptyTally = (): Tally => ({ verdicts: { conforms: 0, deviates: 0, unsafe: 0, inconclusive: 0 }, badFiles: 0, untested: 0 });
+export const emptyTally = (): Tally => ({
+  verdicts: { conforms: 0, deviates: 0, unsafe: 0, inconclusive: 0 },
+  badFiles: 0,
+  untested: 0,
+});
 
 export function count(tally: Tally, verdict: Verdict, isUntested: boolean): void {
   tally.verdicts[verdict]++;
   if (isUntested) tally.untested++;
 }
 
-export const tracesIn = ({ verdicts }: Tally): number => Object.values(verdicts).reduce((sum, times) => sum + times, 0);
+export const tracesIn = ({ verdicts }: Tally): number =>
+  Object.values(verdicts).reduce((sum, times) => sum + times, 0);
 
 /** `isWhole`: false if some of the traces may be missing; then nothing passes. */
-export function exitCode({ verdicts, badFiles, untested }: Tally, strict: boolean, isWhole = true): number {
+export function exitCode(
+  { verdicts, badFiles, untested }: Tally,
+  strict: boolean,
+  isWhole = true,
+): number {
   if (verdicts.unsafe > 0) return EXIT.unsafe;
   if (badFiles > 0) return EXIT.badInput;
   if (verdicts.deviates > 0 && strict) return exitCodeOf('deviates', strict);
@@ -31,6 +40,8 @@ export function exitCode({ verdicts, badFiles, untested }: Tally, strict: boolea
 
 /** `of`: how many traces there are, where others are judged elsewhere. */
 export function summary(tally: Tally, of = tracesIn(tally)): string {
-  const parts = (Object.entries(tally.verdicts) as [Verdict, number][]).filter(([, times]) => times > 0).map(([verdict, times]) => `${times} ${paintVerdict(verdict)}`);
+  const parts = (Object.entries(tally.verdicts) as [Verdict, number][])
+    .filter(([, times]) => times > 0)
+    .map(([verdict, times]) => `${times} ${paintVerdict(verdict)}`);
   return `${plural(of, 'trace')}: ${[...parts, ...(tally.badFiles > 0 ? [`${plural(tally.badFiles, 'file')} not understood`] : []), ...(tally.untested > 0 ? [`${tally.untested} put no rule to the test`] : [])].join(', ')}`;
 }

@@ -36,7 +36,13 @@ const WORKER = new URL('./worker.js', import.meta.url);
  * The outcomes of all sources, in their order. `here` checks what only this thread can: standard input.
  * Throws, with the name of the file, what a thread fails with. No thread outlives it.
  */
-export async function* checkInThreads(sources: AsyncGenerator<Source>, task: Task, threads: number, here: (source: Source) => AsyncGenerator<Outcome>, worker = WORKER): AsyncGenerator<Outcome> {
+export async function* checkInThreads(
+  sources: AsyncGenerator<Source>,
+  task: Task,
+  threads: number,
+  here: (source: Source) => AsyncGenerator<Outcome>,
+  worker = WORKER,
+): AsyncGenerator<Outcome> {
   const crew = new Crew(task, threads, worker);
   try {
     let more = true;
@@ -63,17 +69,25 @@ export async function* checkInThreads(sources: AsyncGenerator<Source>, task: Tas
  * The outcomes of one file, whose traces the threads share: in the order of the file, up to the first that is not understood, as
  * from one thread. Throws what a thread fails with. No thread outlives it.
  */
-export async function* checkShared(source: TraceSourceFile, task: Task, threads: number, worker = WORKER): AsyncGenerator<Outcome> {
+export async function* checkShared(
+  source: TraceSourceFile,
+  task: Task,
+  threads: number,
+  worker = WORKER,
+): AsyncGenerator<Outcome> {
   const crew = new Crew(task, threads, worker);
   try {
     const shares = crew.shareOut(source).map((entry) => ({ entry, told: [] as Outcome[], at: 0 }));
     for (;;) {
-      for (const { entry, told } of shares) for (const outcome of crew.toldOf(entry)) told.push(outcome);
+      for (const { entry, told } of shares)
+        for (const outcome of crew.toldOf(entry)) told.push(outcome);
       // The first in the file is known when every share has told its next, or all that it has.
       while (shares.every(({ entry, told, at }) => at < told.length || entry.isDone)) {
         const open = shares.filter(({ told, at }) => at < told.length);
         if (open.length === 0) return;
-        const first = open.reduce((one, other) => (lineOf(other.told[other.at]!) < lineOf(one.told[one.at]!) ? other : one));
+        const first = open.reduce((one, other) =>
+          lineOf(other.told[other.at]!) < lineOf(one.told[one.at]!) ? other : one,
+        );
         const outcome = first.told[first.at++]!;
         // All have counted the same.
         if (outcome.kind !== 'census' || first === open[0]) yield outcome;
@@ -90,21 +104,29 @@ export async function* checkShared(source: TraceSourceFile, task: Task, threads:
 /** Where in the file it comes. */
 function lineOf(outcome: Outcome): number {
   switch (outcome.kind) {
-    case 'judged': return outcome.line;
+    case 'judged':
+      return outcome.line;
     case 'refused':
-    case 'part': return outcome.trace.headerLine;
-    case 'misread': return outcome.location.line ?? Number.MAX_SAFE_INTEGER;
-    case 'census': return Infinity;
+    case 'part':
+      return outcome.trace.headerLine;
+    case 'misread':
+      return outcome.location.line ?? Number.MAX_SAFE_INTEGER;
+    case 'census':
+      return Infinity;
   }
 }
 
 /** Standard input is this thread's, and so is what is no file. */
-const isJob = (source: Source): source is Exclude<Source, { kind: unknown }> => !('kind' in source) && source.isPipe !== true;
+const isJob = (source: Source): source is Exclude<Source, { kind: unknown }> =>
+  !('kind' in source) && source.isPipe !== true;
 
 class Crew {
   /** Those not done, and those told of after them. */
   readonly entries: Entry[] = [];
-  private readonly workers: readonly { readonly thread: Worker; readonly jobs: Map<number, Entry> }[];
+  private readonly workers: readonly {
+    readonly thread: Worker;
+    readonly jobs: Map<number, Entry>;
+  }[];
   private readonly waiting: Entry[] = [];
   private serial = 0;
   private failure: Error | null = null;
@@ -112,14 +134,19 @@ class Crew {
   private wake: () => void = () => undefined;
 
   constructor(task: Task, threads: number, worker: URL) {
-    this.workers = Array.from({ length: threads }, () => ({ thread: new Worker(worker, { workerData: task }), jobs: new Map<number, Entry>() }));
+    this.workers = Array.from({ length: threads }, () => ({
+      thread: new Worker(worker, { workerData: task }),
+      jobs: new Map<number, Entry>(),
+    }));
     for (const { thread, jobs } of this.workers) {
       thread.on('message', (messages: readonly FromThread[]) => {
         for (const message of messages) this.hear(message, jobs);
         this.share();
         this.wake();
       });
-      thread.on('error', (error: unknown) => this.fail(jobs, error instanceof Error ? (error.stack ?? error.message) : String(error)));
+      thread.on('error', (error: unknown) =>
+        this.fail(jobs, error instanceof Error ? (error.stack ?? error.message) : String(error)),
+      );
       thread.on('messageerror', (error) => this.fail(jobs, error.message));
       thread.on('exit', (code) => this.fail(jobs, `it ended with code ${code}`));
     }
@@ -146,7 +173,11 @@ class Crew {
       const entry: Entry = { source, outcomes: [], isDone: false };
       const id = this.serial++;
       jobs.set(id, entry);
-      thread.postMessage({ id, file: source.file, share: { number, of: this.workers.length } } satisfies Job);
+      thread.postMessage({
+        id,
+        file: source.file,
+        share: { number, of: this.workers.length },
+      } satisfies Job);
       return entry;
     });
   }
@@ -169,7 +200,8 @@ class Crew {
   /** Waits until a thread tells something, if none has. Throws what one has failed with. */
   async news(): Promise<void> {
     const [first] = this.entries;
-    if (this.failure === null && first?.outcomes.length === 0 && !first.isDone) await new Promise<void>((resolve) => (this.wake = resolve));
+    if (this.failure === null && first?.outcomes.length === 0 && !first.isDone)
+      await new Promise<void>((resolve) => (this.wake = resolve));
     if (this.failure !== null) throw this.failure;
   }
 
@@ -180,12 +212,18 @@ class Crew {
 
   /** Gives files to threads that have none waiting, those with the least to do first. */
   private share(): void {
-    const free = (): (typeof this.workers)[number] | undefined => this.workers.filter(({ jobs }) => jobs.size <= WAITING_PER_THREAD).sort((one, other) => one.jobs.size - other.jobs.size)[0];
+    const free = (): (typeof this.workers)[number] | undefined =>
+      this.workers
+        .filter(({ jobs }) => jobs.size <= WAITING_PER_THREAD)
+        .sort((one, other) => one.jobs.size - other.jobs.size)[0];
     for (let worker = free(); worker !== undefined && this.waiting.length > 0; worker = free()) {
       const entry = this.waiting.shift()!;
       const id = this.serial++;
       worker.jobs.set(id, entry);
-      worker.thread.postMessage({ id, file: (entry.source as { file: string }).file } satisfies Job);
+      worker.thread.postMessage({
+        id,
+        file: (entry.source as { file: string }).file,
+      } satisfies Job);
     }
   }
 
@@ -202,7 +240,9 @@ class Crew {
     if (this.isEnding) return;
     const [entry] = jobs.values();
     const file = entry === undefined ? 'no file' : (entry.source as { file: string }).file;
-    this.failure ??= new Error(`a thread failed while it checked ${file}, or a file after it: ${reason}`);
+    this.failure ??= new Error(
+      `a thread failed while it checked ${file}, or a file after it: ${reason}`,
+    );
     this.wake();
   }
 }

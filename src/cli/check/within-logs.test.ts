@@ -12,7 +12,15 @@ beforeAll(() => void (folder = mkdtempSync(join(tmpdir(), 'within-logs-test-')))
 afterAll(() => rmSync(folder, { recursive: true }));
 afterEach(() => void vi.restoreAllMocks());
 
-const task: Task = { format: 'json', strict: false, quiet: false, verbose: false, colour: false, width: 80, shard: null };
+const task: Task = {
+  format: 'json',
+  strict: false,
+  quiet: false,
+  verbose: false,
+  colour: false,
+  width: 80,
+  shard: null,
+};
 
 interface Told {
   readonly file: string;
@@ -24,7 +32,9 @@ async function told(path: string): Promise<{ verdicts: Told[]; notes: string[]; 
   const verdicts: Told[] = [];
   const notes: string[] = [];
   vi.spyOn(console, 'error').mockImplementation((line: string) => void notes.push(line));
-  vi.spyOn(console, 'log').mockImplementation((line: string) => void verdicts.push(JSON.parse(line) as Told));
+  vi.spyOn(console, 'log').mockImplementation(
+    (line: string) => void verdicts.push(JSON.parse(line) as Told),
+  );
   const run = new CheckRun(task, { update: () => undefined, clear: () => undefined });
   await run.check(sourcesAt([path]), 1);
   return { verdicts, notes, summary: run.summaryJson };
@@ -32,7 +42,9 @@ async function told(path: string): Promise<{ verdicts: Told[]; notes: string[]; 
 
 /** As a server writes it that logs other things, too. */
 function logOf(id: string): string {
-  const lines = ruleEntries().find((entry) => entry.id === id)!.lines.map((line) => `INFO paxos ${JSON.stringify(line)}`);
+  const lines = ruleEntries()
+    .find((entry) => entry.id === id)!
+    .lines.map((line) => `INFO paxos ${JSON.stringify(line)}`);
   return ['INFO listening on :8080', ...lines, 'INFO stopped', ''].join('\n');
 }
 
@@ -43,17 +55,28 @@ it('a folder of logs: traces are found in them, and of each it is said how many 
     const named = join(folder, `as-${name}`);
     mkdirSync(named);
     writeFileSync(join(named, name), logOf('rule-promise-reports-highest-vote-broken'));
-    expect((await told(named)).verdicts).toMatchObject([{ file: join(named, name), verdict: 'unsafe' }]);
+    expect((await told(named)).verdicts).toMatchObject([
+      { file: join(named, name), verdict: 'unsafe' },
+    ]);
   }
-  for (const rule of ['broken', 'kept']) writeFileSync(join(logs, `${rule}.log.1`), logOf(`rule-promise-reports-highest-vote-${rule}`));
+  for (const rule of ['broken', 'kept'])
+    writeFileSync(join(logs, `${rule}.log.1`), logOf(`rule-promise-reports-highest-vote-${rule}`));
   writeFileSync(join(logs, 'other.log'), 'INFO listening on :8080\n');
   const { verdicts, notes, summary } = await told(logs);
   expect(summary).toMatchObject({ passedOver: 4 });
-  expect(verdicts.map(({ file, verdict }) => [file, verdict])).toEqual([[join(logs, 'broken.log.1'), 'unsafe'], [join(logs, 'kept.log.1'), 'conforms']]);
+  expect(verdicts.map(({ file, verdict }) => [file, verdict])).toEqual([
+    [join(logs, 'broken.log.1'), 'unsafe'],
+    [join(logs, 'kept.log.1'), 'conforms'],
+  ]);
   // The header is in line 2 of the log; without one before it the line would be 9.
   expect(verdicts[0]!.first!.line).toBe(10);
   expect(notes).toEqual([
     `paxcheck: ${join(logs, 'other.log')}: not read: it does not begin like a trace`,
-    ...['broken', 'kept'].map((rule) => expect.stringContaining(`${rule}.log.1: a trace within a log: 2 lines passed over`) as unknown),
+    ...['broken', 'kept'].map(
+      (rule) =>
+        expect.stringContaining(
+          `${rule}.log.1: a trace within a log: 2 lines passed over`,
+        ) as unknown,
+    ),
   ]);
 });

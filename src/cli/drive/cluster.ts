@@ -2,8 +2,24 @@
 import { plural } from '../../base/base.js';
 import { basename, resolve } from 'node:path';
 import { Option } from '@commander-js/extra-typings';
-import type { ClusterReport, DriveClusterOptions, DriverError, Schedule } from '../../drive/drive.js';
-import { CLUSTER_DEFAULTS, MAX_NODES, NodeFailure, showAction, describeClusterReport, describeSchedule, driveClusterCommand, driveClusterModule, loadNodeModule, readSchedule } from '../../drive/drive.js';
+import type {
+  ClusterReport,
+  DriveClusterOptions,
+  DriverError,
+  Schedule,
+} from '../../drive/drive.js';
+import {
+  CLUSTER_DEFAULTS,
+  MAX_NODES,
+  NodeFailure,
+  showAction,
+  describeClusterReport,
+  describeSchedule,
+  driveClusterCommand,
+  driveClusterModule,
+  loadNodeModule,
+  readSchedule,
+} from '../../drive/drive.js';
 import { gravityOf, ruleNamed } from '../../../model/rules/rules.js';
 import type { SubjectFinding, SubjectReport } from '../../report/formats/subject-report.js';
 import { readText } from '../../trace/files/encoding.js';
@@ -15,20 +31,48 @@ import { saveText } from '../terminal/save-text.js';
 import { paintVerdict } from '../terminal/terminal.js';
 import { UsageError } from '../terminal/usage-error.js';
 
-const { nodes, actions, proposals, crashes, kills, departures, schedules, runs, quietSteps } = CLUSTER_DEFAULTS;
+const { nodes, actions, proposals, crashes, kills, departures, schedules, runs, quietSteps } =
+  CLUSTER_DEFAULTS;
 
 /** What only clusters are asked for. */
 export const CLUSTER_OPTIONS = {
-  nodes: new Option('--nodes <n>', `cluster: number of nodes, 1 to ${MAX_NODES}`).argParser(wholeNumber(1, MAX_NODES)).default(nodes),
-  actions: new Option('--actions <n>', 'cluster: actions in a run before it gets quiet').argParser(wholeNumber(1, 10_000)).default(actions),
-  proposals: new Option('--proposals <n>', 'cluster: requests of clients in a run').argParser(wholeNumber(1, 100)).default(proposals),
-  crashes: new Option('--crashes <n>', 'cluster: crashes in a run').argParser(wholeNumber(0, 100)).default(crashes),
-  kills: new Option('--kills <n>', 'cluster: crashes in all, where each ends a process').argParser(wholeNumber(0, 1_000_000)).default(kills),
-  departures: new Option('--departures <n>', 'cluster: all schedules with up to n departures from delivery in order').argParser(wholeNumber(0, 20)).default(departures),
-  schedules: new Option('--schedules <n>', 'cluster: at most so many of them').argParser(wholeNumber(0, 10_000_000)).default(schedules),
-  runs: new Option('--runs <n>', 'cluster: random schedules').argParser(wholeNumber(0, 10_000_000)).default(runs),
-  quietSteps: new Option('--quiet-steps <n>', 'cluster: steps in which a node left alone must get a value decided; 0: not asked').argParser(wholeNumber(0, 1_000_000)).default(quietSteps),
-  maxSeconds: new Option('--max-seconds <s>', 'cluster: begin nothing new after so many seconds, and tell what is known').argParser(positive),
+  nodes: new Option('--nodes <n>', `cluster: number of nodes, 1 to ${MAX_NODES}`)
+    .argParser(wholeNumber(1, MAX_NODES))
+    .default(nodes),
+  actions: new Option('--actions <n>', 'cluster: actions in a run before it gets quiet')
+    .argParser(wholeNumber(1, 10_000))
+    .default(actions),
+  proposals: new Option('--proposals <n>', 'cluster: requests of clients in a run')
+    .argParser(wholeNumber(1, 100))
+    .default(proposals),
+  crashes: new Option('--crashes <n>', 'cluster: crashes in a run')
+    .argParser(wholeNumber(0, 100))
+    .default(crashes),
+  kills: new Option('--kills <n>', 'cluster: crashes in all, where each ends a process')
+    .argParser(wholeNumber(0, 1_000_000))
+    .default(kills),
+  departures: new Option(
+    '--departures <n>',
+    'cluster: all schedules with up to n departures from delivery in order',
+  )
+    .argParser(wholeNumber(0, 20))
+    .default(departures),
+  schedules: new Option('--schedules <n>', 'cluster: at most so many of them')
+    .argParser(wholeNumber(0, 10_000_000))
+    .default(schedules),
+  runs: new Option('--runs <n>', 'cluster: random schedules')
+    .argParser(wholeNumber(0, 10_000_000))
+    .default(runs),
+  quietSteps: new Option(
+    '--quiet-steps <n>',
+    'cluster: steps in which a node left alone must get a value decided; 0: not asked',
+  )
+    .argParser(wholeNumber(0, 1_000_000))
+    .default(quietSteps),
+  maxSeconds: new Option(
+    '--max-seconds <s>',
+    'cluster: begin nothing new after so many seconds, and tell what is known',
+  ).argParser(positive),
   save: new Option('--save <file>', 'cluster: write the schedule that is shown'),
   saveTrace: new Option('--save-trace <file>', 'cluster: write its events, for "paxcheck check"'),
   replay: new Option('--replay <file>', 'cluster: run a schedule that was saved, and nothing else'),
@@ -42,12 +86,24 @@ interface ClusterCommand extends Omit<DriveClusterOptions, 'replay'> {
 }
 
 /** Drives the cluster, and writes what is to be saved. Throws DriverError and UsageError. */
-export async function driveCluster(command: readonly string[], { module, save, saveTrace, replay: file, ...rest }: ClusterCommand): Promise<ClusterReport> {
+export async function driveCluster(
+  command: readonly string[],
+  { module, save, saveTrace, replay: file, ...rest }: ClusterCommand,
+): Promise<ClusterReport> {
   const replay = file === undefined ? undefined : scheduleIn(file);
   const options: DriveClusterOptions = { ...rest, ...(replay && { replay }) };
-  const report = module === undefined ? await driveClusterCommand(command, options) : await driveModule(module, options);
+  const report =
+    module === undefined
+      ? await driveClusterCommand(command, options)
+      : await driveModule(module, options);
   const [finding] = report.findings;
-  const schedule: Schedule = { format: 'paxcheck-schedule', version: 1, nodes: report.bounds.nodes, seed: report.bounds.seed, actions: finding?.actions ?? [] };
+  const schedule: Schedule = {
+    format: 'paxcheck-schedule',
+    version: 1,
+    nodes: report.bounds.nodes,
+    seed: report.bounds.seed,
+    actions: finding?.actions ?? [],
+  };
   if (save !== undefined && finding !== undefined) saveText(save, `${JSON.stringify(schedule)}\n`);
   if (saveTrace !== undefined && finding !== undefined) saveText(saveTrace, finding.trace);
   return report;
@@ -57,34 +113,71 @@ export async function driveCluster(command: readonly string[], { module, save, s
 const SHOWN = 30;
 
 /** What had been done when a node died: shown to people, and saved if that is asked for. */
-export function tellFailure(error: DriverError, { save, format }: { readonly save?: string | undefined; readonly format: string }): void {
+export function tellFailure(
+  error: DriverError,
+  { save, format }: { readonly save?: string | undefined; readonly format: string },
+): void {
   if (!(error instanceof NodeFailure) || error.schedule.actions.length === 0) return;
   const { schedule } = error;
   if (save !== undefined) saveText(save, `${JSON.stringify(schedule)}\n`);
   if (format !== 'text') return;
   const first = Math.max(0, schedule.actions.length - SHOWN);
-  const steps = schedule.actions.slice(first).map((action, index) => `    ${first + index + 1}. ${showAction(action)}`);
-  console.error([`  this happened in action ${schedule.actions.length} of a schedule${first > 0 ? `, of which these are the last ${SHOWN}` : ''}:`, ...steps].map(printable).join('\n'));
-  console.error(save === undefined ? '  --save FILE keeps the schedule, and --replay FILE runs it again' : `  run it again with --replay ${save}`);
+  const steps = schedule.actions
+    .slice(first)
+    .map((action, index) => `    ${first + index + 1}. ${showAction(action)}`);
+  console.error(
+    [
+      `  this happened in action ${schedule.actions.length} of a schedule${first > 0 ? `, of which these are the last ${SHOWN}` : ''}:`,
+      ...steps,
+    ]
+      .map(printable)
+      .join('\n'),
+  );
+  console.error(
+    save === undefined
+      ? '  --save FILE keeps the schedule, and --replay FILE runs it again'
+      : `  run it again with --replay ${save}`,
+  );
 }
 
 /** The same, ready to be told. */
 export function clusterSubject(report: ClusterReport): Driven {
-  const { implementation: { name, version }, role, verdict, tested, summary, rules, findings, bounds } = report;
+  const {
+    implementation: { name, version },
+    role,
+    verdict,
+    tested,
+    summary,
+    rules,
+    findings,
+    bounds,
+  } = report;
   const subject: SubjectReport = {
-    name: version === undefined ? name : `${name} ${version}`, role, verdict, tested, summary,
+    name: version === undefined ? name : `${name} ${version}`,
+    role,
+    verdict,
+    tested,
+    summary,
     within: `${plural(bounds.runs, 'run')} of ${plural(bounds.nodes, 'node')}`,
     findings: findings.map((finding): SubjectFinding => ({
       id: finding.rule,
       gravity: finding.severity === 'liveness' ? 1 : gravityOf(finding.severity),
       title: `${finding.actions.length} actions, and ${finding.severity === 'liveness' ? 'nothing gets decided' : `the last breaks ${finding.rule}`}`,
       lines: describeSchedule(finding),
-      facts: [['expected', finding.expected], ['got', finding.got]],
+      facts: [
+        ['expected', finding.expected],
+        ['got', finding.got],
+      ],
     })),
     rules: rules.map(({ id, result }) => ({ id, sentence: ruleNamed(id).sentence, result })),
     whole: describeClusterReport(report),
   };
-  return { report, subject, trace: findings[0]?.trace, text: () => describeClusterReport(report, { paint: paintVerdict }) };
+  return {
+    report,
+    subject,
+    trace: findings[0]?.trace,
+    text: () => describeClusterReport(report, { paint: paintVerdict }),
+  };
 }
 
 async function driveModule(module: string, options: DriveClusterOptions): Promise<ClusterReport> {
@@ -97,7 +190,8 @@ async function driveModule(module: string, options: DriveClusterOptions): Promis
 const MAX_BYTES = 64 * 2 ** 20;
 
 function scheduleIn(file: string): Schedule {
-  const refuse = (why: string): UsageError => new UsageError(`--replay ${file}: ${why}`, 'give a file that --save has written');
+  const refuse = (why: string): UsageError =>
+    new UsageError(`--replay ${file}: ${why}`, 'give a file that --save has written');
   let text: string;
   try {
     text = readText(file, MAX_BYTES);

@@ -7,8 +7,17 @@ import type { Verdict } from '../../../model/rules/rules.js';
 import { gravityOf } from '../../../model/rules/rules.js';
 import { badgeFormat } from '../../report/formats/badge.js';
 import type { SubjectGithub, SubjectFormat } from '../../report/formats/subject-formats.js';
-import { githubFormat, htmlFormat, junitFormat, sarifFormat } from '../../report/formats/subject-formats.js';
-import type { SubjectFailure, SubjectFinding, SubjectReport } from '../../report/formats/subject-report.js';
+import {
+  githubFormat,
+  htmlFormat,
+  junitFormat,
+  sarifFormat,
+} from '../../report/formats/subject-formats.js';
+import type {
+  SubjectFailure,
+  SubjectFinding,
+  SubjectReport,
+} from '../../report/formats/subject-report.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { writeTrace } from '../../trace/write.js';
 import { print } from '../terminal/print.js';
@@ -16,7 +25,8 @@ import type { DriveFormat } from '../terminal/options.js';
 import { appendSummary } from '../terminal/save-text.js';
 import { VERSION } from '../terminal/version.js';
 
-export const FORMAT_HELP = 'text; json: one object; junit, sarif, github: for what shows test results, findings, annotations; html: a page; badge: a picture for a README, or badge-json for a service that draws it';
+export const FORMAT_HELP =
+  'text; json: one object; junit, sarif, github: for what shows test results, findings, annotations; html: a page; badge: a picture for a README, or badge-json for a service that draws it';
 
 /** How it is told. */
 export interface Telling {
@@ -28,18 +38,31 @@ export interface Telling {
 
 /** The file that is driven: the module, or the last argument that is a file; else the program. */
 export const adapterFile = (command: readonly string[], module?: string): string =>
-  module ?? [...command].reverse().find((word) => existsSync(word) && statSync(word).isFile()) ?? command[0] ?? '';
+  module ??
+  [...command].reverse().find((word) => existsSync(word) && statSync(word).isFile()) ??
+  command[0] ??
+  '';
 
 /** Null for those that are written from the report of the suite itself. */
-export function formatNamed({ format, strict, file }: Telling): SubjectFormat | SubjectGithub | null {
+export function formatNamed({
+  format,
+  strict,
+  file,
+}: Telling): SubjectFormat | SubjectGithub | null {
   switch (format) {
-    case 'junit': return junitFormat(strict);
-    case 'sarif': return sarifFormat(VERSION, file);
-    case 'github': return githubFormat();
-    case 'html': return htmlFormat(VERSION);
+    case 'junit':
+      return junitFormat(strict);
+    case 'sarif':
+      return sarifFormat(VERSION, file);
+    case 'github':
+      return githubFormat();
+    case 'html':
+      return htmlFormat(VERSION);
     case 'badge':
-    case 'badge-json': return badgeFormat(format);
-    default: return null;
+    case 'badge-json':
+      return badgeFormat(format);
+    default:
+      return null;
   }
 }
 
@@ -73,11 +96,24 @@ export interface Driven {
 }
 
 /** The lines of a trace as a file. */
-export const textOf = (trace: readonly [TraceHeader, ...TraceEvent[]] | undefined): string | undefined => trace && writeTrace(trace[0], trace.slice(1) as TraceEvent[]);
+export const textOf = (
+  trace: readonly [TraceHeader, ...TraceEvent[]] | undefined,
+): string | undefined => trace && writeTrace(trace[0], trace.slice(1) as TraceEvent[]);
 
 /** `whole`: the report for people, if it says more. */
-export function subjectReport(report: AcceptorReport, whole: readonly string[] = describeReport(report)): SubjectReport {
-  const { implementation: { name, version }, role, verdict, tested, summary, rules, bounds: { ballots, values } } = report;
+export function subjectReport(
+  report: AcceptorReport,
+  whole: readonly string[] = describeReport(report),
+): SubjectReport {
+  const {
+    implementation: { name, version },
+    role,
+    verdict,
+    tested,
+    summary,
+    rules,
+    bounds: { ballots, values },
+  } = report;
   return {
     name: version === undefined ? name : `${name} ${version}`,
     role,
@@ -91,19 +127,74 @@ export function subjectReport(report: AcceptorReport, whole: readonly string[] =
   };
 }
 
-function findingsOf({ symptom, proof, others, consequence, deviations, nondeterministic, rules }: AcceptorReport): SubjectFinding[] {
-  const severityOf = (id: string): SubjectFinding['gravity'] => gravityOf(rules.find((rule) => rule.id === id)?.severity ?? 'deviation');
-  const cases = [symptom, proof, ...others].filter((one) => one !== undefined).map((one): SubjectFinding => ({ id: one.rule, gravity: severityOf(one.rule), ...describeCase(one) }));
-  const cost: SubjectFinding[] = consequence === undefined ? [] : [{ id: consequence.property, gravity: 0, title: `${consequence.actions} actions break ${consequence.property} in a cluster (${consequence.cluster})`, lines: consequence.run, facts: [['because', consequence.because]] }];
-  const odd = deviations.map(({ property, because }): SubjectFinding => ({ id: property, gravity: 1, title: `${property} is broken in a cluster`, lines: [], facts: [['because', because]] }));
+function findingsOf({
+  symptom,
+  proof,
+  others,
+  consequence,
+  deviations,
+  nondeterministic,
+  rules,
+}: AcceptorReport): SubjectFinding[] {
+  const severityOf = (id: string): SubjectFinding['gravity'] =>
+    gravityOf(rules.find((rule) => rule.id === id)?.severity ?? 'deviation');
+  const cases = [symptom, proof, ...others]
+    .filter((one) => one !== undefined)
+    .map((one): SubjectFinding => ({
+      id: one.rule,
+      gravity: severityOf(one.rule),
+      ...describeCase(one),
+    }));
+  const cost: SubjectFinding[] =
+    consequence === undefined
+      ? []
+      : [
+          {
+            id: consequence.property,
+            gravity: 0,
+            title: `${consequence.actions} actions break ${consequence.property} in a cluster (${consequence.cluster})`,
+            lines: consequence.run,
+            facts: [['because', consequence.because]],
+          },
+        ];
+  const odd = deviations.map(({ property, because }): SubjectFinding => ({
+    id: property,
+    gravity: 1,
+    title: `${property} is broken in a cluster`,
+    lines: [],
+    facts: [['because', because]],
+  }));
   return [...cases, ...cost, ...odd, ...unsteady(nondeterministic)];
 }
 
 /** The same inputs, answered in two ways. */
-export const unsteady = (odd: { readonly first: readonly string[]; readonly second: readonly string[] } | undefined): SubjectFinding[] =>
-  odd === undefined ? [] : [{ id: 'nondeterministic', gravity: 1, title: 'the same inputs, two different answers', lines: [...odd.first, 'and then', ...odd.second], facts: [] }];
+export const unsteady = (
+  odd: { readonly first: readonly string[]; readonly second: readonly string[] } | undefined,
+): SubjectFinding[] =>
+  odd === undefined
+    ? []
+    : [
+        {
+          id: 'nondeterministic',
+          gravity: 1,
+          title: 'the same inputs, two different answers',
+          lines: [...odd.first, 'and then', ...odd.second],
+          facts: [],
+        },
+      ];
 
-export const subjectFailure = (name: string, role: string, { code, message, hint, command, stderr }: DriverError): SubjectFailure => ({
-  name, role, code, message,
-  lines: [`hint: ${hint}`, ...(command === undefined ? [] : [`last command: ${command}`]), ...(stderr.length === 0 ? [] : ['its last words on stderr:', ...stderr])],
+export const subjectFailure = (
+  name: string,
+  role: string,
+  { code, message, hint, command, stderr }: DriverError,
+): SubjectFailure => ({
+  name,
+  role,
+  code,
+  message,
+  lines: [
+    `hint: ${hint}`,
+    ...(command === undefined ? [] : [`last command: ${command}`]),
+    ...(stderr.length === 0 ? [] : ['its last words on stderr:', ...stderr]),
+  ],
 });

@@ -13,23 +13,45 @@ import { UsageError } from '../terminal/usage-error.js';
 export type KnownFailures = ReadonlyMap<string, string>;
 
 /** All that a report can say is broken. */
-const NAMES: readonly string[] = [...JUDGED_RULES, ...PROPERTIES.map(({ name }) => name), 'stuck', 'nondeterministic'];
+const NAMES: readonly string[] = [
+  ...JUDGED_RULES,
+  ...PROPERTIES.map(({ name }) => name),
+  'stuck',
+  'nondeterministic',
+];
 
 const MAX_BYTES = 1 << 20;
 
 /** Throws UsageError if the file cannot be read, or is no such list. */
 export function readKnownFailures(file: string): KnownFailures {
-  const refuse = (problem: string): UsageError => new UsageError(`--known-failures ${file}: ${problem}`, 'write {"format":"paxcheck-known-failures","version":1,"failures":[{"id":"promise-kept","issue":"https://..."}]}');
+  const refuse = (problem: string): UsageError =>
+    new UsageError(
+      `--known-failures ${file}: ${problem}`,
+      'write {"format":"paxcheck-known-failures","version":1,"failures":[{"id":"promise-kept","issue":"https://..."}]}',
+    );
   let data: unknown;
   try {
     data = JSON.parse(readText(file, MAX_BYTES));
   } catch (error) {
     throw refuse(`${error instanceof SyntaxError ? 'not JSON: ' : ''}${(error as Error).message}`);
   }
-  const validate = new Ajv2020().compile<{ failures: readonly { id: string; issue: string }[] }>(schema);
-  if (!validate(data)) throw refuse(`${validate.errors![0]!.instancePath || 'the whole'} ${validate.errors![0]!.message}`);
+  const validate = new Ajv2020().compile<{ failures: readonly { id: string; issue: string }[] }>(
+    schema,
+  );
+  if (!validate(data))
+    throw refuse(
+      `${validate.errors![0]!.instancePath || 'the whole'} ${validate.errors![0]!.message}`,
+    );
   const stray = data.failures.find(({ id }) => !NAMES.includes(id));
-  if (stray !== undefined) throw new UsageError(`--known-failures ${file}: there is no rule or property ${show(stray.id)}`, didYouMean(stray.id, NAMES, 'write it as the report does; "paxcheck explain" lists the rules'));
+  if (stray !== undefined)
+    throw new UsageError(
+      `--known-failures ${file}: there is no rule or property ${show(stray.id)}`,
+      didYouMean(
+        stray.id,
+        NAMES,
+        'write it as the report does; "paxcheck explain" lists the rules',
+      ),
+    );
   return new Map(data.failures.map(({ id, issue }) => [id, issue]));
 }
 
@@ -45,14 +67,21 @@ export interface Reckoning {
 export function reckon(report: SubjectReport, known: KnownFailures): Reckoning {
   const ruleIds = new Set(report.rules.map(({ id }) => id));
   const broken = report.findings.filter(({ id }) => ruleIds.has(id));
-  const because = broken.length > 0 && broken.every(({ id }) => known.has(id)) ? known.get(broken[0]!.id) : undefined;
+  const because =
+    broken.length > 0 && broken.every(({ id }) => known.has(id))
+      ? known.get(broken[0]!.id)
+      : undefined;
   const findings = report.findings.map((finding) => {
-    const issue = known.get(finding.id) ?? (finding.gravity === 0 && !ruleIds.has(finding.id) ? because : undefined);
+    const issue =
+      known.get(finding.id) ??
+      (finding.gravity === 0 && !ruleIds.has(finding.id) ? because : undefined);
     return issue === undefined ? finding : { ...finding, issue };
   });
   return {
     report: { ...report, findings },
     isKnown: findings.length > 0 && findings.every(({ issue }) => issue !== undefined),
-    mended: report.rules.filter(({ id, result }) => result === 'kept' && known.has(id)).map(({ id }) => id),
+    mended: report.rules
+      .filter(({ id, result }) => result === 'kept' && known.has(id))
+      .map(({ id }) => id),
   };
 }

@@ -2,7 +2,18 @@
 import { basename, resolve } from 'node:path';
 import { Command } from '@commander-js/extra-typings';
 import type { DriveOptions, Learned } from '../../drive/drive.js';
-import { DriverError, MachineFileError, SUITE_DEFAULTS, describeLearned, learnCommandLine, learnModule, loadModule, machineText, readMachine, storedAcceptor } from '../../drive/drive.js';
+import {
+  DriverError,
+  MachineFileError,
+  SUITE_DEFAULTS,
+  describeLearned,
+  learnCommandLine,
+  learnModule,
+  loadModule,
+  machineText,
+  readMachine,
+  storedAcceptor,
+} from '../../drive/drive.js';
 import { exitCodeFor, reportAdapter, transcriptTo } from './drive.js';
 import type { Telling } from './formats.js';
 import { adapterFile, finishFormat, formatNamed, printDriven, subjectReport } from './formats.js';
@@ -20,9 +31,18 @@ import { UsageError } from '../terminal/usage-error.js';
 const EXAMPLES = `
 Examples:
 ${examples(
-  [`paxcheck learn -- python3 ${shipped('conformance/adapters/python/acceptor.py')}`, 'its machine, dialect and differences from the reference'],
-  [`paxcheck learn --module ${shipped('conformance/subjects/seed.ts')} --dot seed.dot`, "the blog post's acceptor as a picture: dot -Tsvg seed.dot"],
-  ['paxcheck learn -o machine.json -- ./my-adapter', `the machine as a file: ${shipped('spec/machine-format.md')}`],
+  [
+    `paxcheck learn -- python3 ${shipped('conformance/adapters/python/acceptor.py')}`,
+    'its machine, dialect and differences from the reference',
+  ],
+  [
+    `paxcheck learn --module ${shipped('conformance/subjects/seed.ts')} --dot seed.dot`,
+    "the blog post's acceptor as a picture: dot -Tsvg seed.dot",
+  ],
+  [
+    'paxcheck learn -o machine.json -- ./my-adapter',
+    `the machine as a file: ${shipped('spec/machine-format.md')}`,
+  ],
   ['paxcheck learn --load machine.json -a 5', 'such a file, in a larger cluster'],
   ['paxcheck learn --faulty 1 -- ./my-adapter', 'one of it among correct acceptors'],
 )}
@@ -37,44 +57,115 @@ interface Source {
 
 export const learnCommand = () =>
   new Command('learn')
-    .description("Learn an acceptor's machine, say how it differs from the reference, and explore a cluster of it.")
+    .description(
+      "Learn an acceptor's machine, say how it differs from the reference, and explore a cluster of it.",
+    )
     .argument('[command...]', 'the command that starts the adapter, after --')
-    .option('--module <file>', 'a JavaScript or TypeScript module that exports createAcceptor, instead of a command')
-    .option('--load <file>', 'a machine that -o wrote, instead of a command; ballots and values are those of the file')
+    .option(
+      '--module <file>',
+      'a JavaScript or TypeScript module that exports createAcceptor, instead of a command',
+    )
+    .option(
+      '--load <file>',
+      'a machine that -o wrote, instead of a command; ballots and values are those of the file',
+    )
     .option('-o, --out <file>', 'write the machine as JSON', fileName)
     .option('--dot <file>', 'write the machine for Graphviz', fileName)
-    .option('-a, --acceptors <n>', 'acceptors of the cluster, 1 to 7', wholeNumber(1, 7), SUITE_DEFAULTS.acceptors)
-    .option('--faulty <k>', 'so many of them are like this one, the others correct; all, unless told', wholeNumber(1, 7))
-    .addOption(SUITE_OPTIONS.ballots).addOption(SUITE_OPTIONS.values)
-    .option('--extra-states <n>', 'find whatever has up to n states more than the machine learned, 0 to 2', wholeNumber(0, 2), SUITE_DEFAULTS.extraStates)
-    .option('-l, --length <n>', 'begin with all sequences of up to n inputs', wholeNumber(1, 8), SUITE_DEFAULTS.length)
-    .addOption(SUITE_OPTIONS.restartLength).addOption(SUITE_OPTIONS.seed).addOption(SUITE_OPTIONS.timeout).addOption(SUITE_OPTIONS.startTimeout)
-    .addOption(SUITE_OPTIONS.maxStates).addOption(SUITE_OPTIONS.transcript).addOption(SUITE_OPTIONS.strict).addOption(SUITE_OPTIONS.json)
+    .option(
+      '-a, --acceptors <n>',
+      'acceptors of the cluster, 1 to 7',
+      wholeNumber(1, 7),
+      SUITE_DEFAULTS.acceptors,
+    )
+    .option(
+      '--faulty <k>',
+      'so many of them are like this one, the others correct; all, unless told',
+      wholeNumber(1, 7),
+    )
+    .addOption(SUITE_OPTIONS.ballots)
+    .addOption(SUITE_OPTIONS.values)
+    .option(
+      '--extra-states <n>',
+      'find whatever has up to n states more than the machine learned, 0 to 2',
+      wholeNumber(0, 2),
+      SUITE_DEFAULTS.extraStates,
+    )
+    .option(
+      '-l, --length <n>',
+      'begin with all sequences of up to n inputs',
+      wholeNumber(1, 8),
+      SUITE_DEFAULTS.length,
+    )
+    .addOption(SUITE_OPTIONS.restartLength)
+    .addOption(SUITE_OPTIONS.seed)
+    .addOption(SUITE_OPTIONS.timeout)
+    .addOption(SUITE_OPTIONS.startTimeout)
+    .addOption(SUITE_OPTIONS.maxStates)
+    .addOption(SUITE_OPTIONS.transcript)
+    .addOption(SUITE_OPTIONS.strict)
+    .addOption(SUITE_OPTIONS.json)
     .addOption(SUITE_OPTIONS.format)
     .addHelpText('after', EXAMPLES)
     .action(async (command, options) => {
       checkUsage(command, options, options.acceptors, options.faulty);
       const format = options.json === true ? 'json' : options.format;
-      const telling = { format, strict: options.strict === true, file: adapterFile(command, options.load ?? options.module) };
+      const telling = {
+        format,
+        strict: options.strict === true,
+        file: adapterFile(command, options.load ?? options.module),
+      };
       const bar = progress(format !== 'text');
       const transcript = options.transcript === undefined ? null : transcriptTo(options.transcript);
       try {
-        const { length, restartLength, extraStates, ballots, values, seed, maxStates, timeout, startTimeout, acceptors, faulty } = options;
+        const {
+          length,
+          restartLength,
+          extraStates,
+          ballots,
+          values,
+          seed,
+          maxStates,
+          timeout,
+          startTimeout,
+          acceptors,
+          faulty,
+        } = options;
         const { report, dot } = await learn(command, options, {
-          ...{ length, restartLength, extraStates, ballots, values, seed, maxStates, acceptors, faulty: faulty ?? acceptors },
+          ...{
+            length,
+            restartLength,
+            extraStates,
+            ballots,
+            values,
+            seed,
+            maxStates,
+            acceptors,
+            faulty: faulty ?? acceptors,
+          },
           ...{ timeout: timeout * 1000, startTimeout: startTimeout * 1000 },
           progress: (phase) => bar.update(() => phase),
           ...(transcript && { transcript: transcript.write }),
         });
         bar.clear();
-        if (options.out !== undefined) save(options.out, report.machine && machineText(report.machine));
+        if (options.out !== undefined)
+          save(options.out, report.machine && machineText(report.machine));
         if (options.dot !== undefined) save(options.dot, dot);
-        const subject = subjectReport({ ...report, format: 'paxcheck-drive' }, describeLearned(report));
-        printDriven({ report, subject, text: () => describeLearned(report, { paint: paintVerdict }) }, telling);
+        const subject = subjectReport(
+          { ...report, format: 'paxcheck-drive' },
+          describeLearned(report),
+        );
+        printDriven(
+          { report, subject, text: () => describeLearned(report, { paint: paintVerdict }) },
+          telling,
+        );
         process.exitCode = exitCodeFor(report, options.strict === true);
       } catch (error) {
         bar.clear();
-        process.exitCode = failed(error, options.load ?? options.module ?? command[0] ?? '', telling);
+        process.exitCode = failed(
+          error,
+          options.load ?? options.module ?? command[0] ?? '',
+          telling,
+        );
       } finally {
         transcript?.close();
       }
@@ -97,22 +188,59 @@ function failed(error: unknown, file: string, telling: Telling): number {
   const { format } = telling;
   const other = formatNamed(telling);
   if (other !== null) {
-    print(other.failure({ name: file, role: 'acceptor', code: name, message, lines: [`hint: ${hint}`] }));
+    print(
+      other.failure({
+        name: file,
+        role: 'acceptor',
+        code: name,
+        message,
+        lines: [`hint: ${hint}`],
+      }),
+    );
     finishFormat(other);
   }
-  if (format === 'json') print(JSON.stringify({ format: 'paxcheck-learn', version: 1, error: { name, message, hint, file } }));
+  if (format === 'json')
+    print(
+      JSON.stringify({
+        format: 'paxcheck-learn',
+        version: 1,
+        error: { name, message, hint, file },
+      }),
+    );
   else console.error(`${file}: ${name}: ${message}\n  hint: ${hint}`);
   return EXIT.badInput;
 }
 
-function checkUsage(command: readonly string[], { module, load }: Source, acceptors: number, faulty: number | undefined): void {
-  const given = [command.length > 0 ? ['a command'] : [], module === undefined ? [] : ['--module'], load === undefined ? [] : ['--load']].flat();
-  if (given.length === 0) throw new UsageError('there is nothing to learn', 'for example: paxcheck learn -- python3 my_adapter.py');
-  if (given.length > 1) throw new UsageError(`${given.join(' and ')} were given`, 'give one of them');
-  if (faulty !== undefined && faulty > acceptors) throw new UsageError(`--faulty ${faulty} of ${acceptors} acceptors`, `give at most ${acceptors}, or more --acceptors`);
+function checkUsage(
+  command: readonly string[],
+  { module, load }: Source,
+  acceptors: number,
+  faulty: number | undefined,
+): void {
+  const given = [
+    command.length > 0 ? ['a command'] : [],
+    module === undefined ? [] : ['--module'],
+    load === undefined ? [] : ['--load'],
+  ].flat();
+  if (given.length === 0)
+    throw new UsageError(
+      'there is nothing to learn',
+      'for example: paxcheck learn -- python3 my_adapter.py',
+    );
+  if (given.length > 1)
+    throw new UsageError(`${given.join(' and ')} were given`, 'give one of them');
+  if (faulty !== undefined && faulty > acceptors)
+    throw new UsageError(
+      `--faulty ${faulty} of ${acceptors} acceptors`,
+      `give at most ${acceptors}, or more --acceptors`,
+    );
 }
 
-async function learn(command: readonly string[], { module, load }: Source, options: DriveOptions): Promise<Learned> {
+async function learn(
+  command: readonly string[],
+  { module, load }: Source,
+  options: DriveOptions,
+): Promise<Learned> {
   if (load !== undefined) {
     const stored = readMachine(textOf(load));
     const { ballots, values } = stored.alphabet;
@@ -131,6 +259,8 @@ function textOf(file: string): string {
   try {
     return readText(file, LARGEST_FILE);
   } catch (error) {
-    throw new MachineFileError(`cannot be read: ${error instanceof Error ? error.message : String(error)}`);
+    throw new MachineFileError(
+      `cannot be read: ${error instanceof Error ? error.message : String(error)}`,
+    );
   }
 }

@@ -2,7 +2,12 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import { describeLearned, driveClusterModule, driveRoleModule, learnModule } from '../../drive/drive.js';
+import {
+  describeLearned,
+  driveClusterModule,
+  driveRoleModule,
+  learnModule,
+} from '../../drive/drive.js';
 import { leaderOf, learnerOf } from '../../../conformance/subjects/roles.js';
 import { mutantModule } from '../../../conformance/subjects/mutant.js';
 import { nodeModule } from '../../../conformance/subjects/node.js';
@@ -14,7 +19,10 @@ import type { Format } from '../terminal/options.js';
 import { roleSubject } from './role.js';
 import { reckon } from './known-failures.js';
 
-const attributesOf = (xml: string, name: string): string[] => elements(xml).filter((element) => element.name === name).map(({ attributes }) => unescaped(attributes));
+const attributesOf = (xml: string, name: string): string[] =>
+  elements(xml)
+    .filter((element) => element.name === name)
+    .map(({ attributes }) => unescaped(attributes));
 
 /** Each with the rules that it breaks, the gravest first, and what a cluster loses. */
 const BROKEN: Readonly<Record<string, readonly string[]>> = {
@@ -27,13 +35,24 @@ const driven = new Map<string, Driven>();
 beforeAll(async () => {
   driven.set('leader', roleSubject(await driveRoleModule('leader', leaderOf('P1'), 'P1')));
   driven.set('learner', roleSubject(await driveRoleModule('learner', learnerOf('L7'), 'L7')));
-  driven.set('cluster', clusterSubject(await driveClusterModule(nodeModule('invents'), 'node', { schedules: 60, runs: 60 })));
+  driven.set(
+    'cluster',
+    clusterSubject(
+      await driveClusterModule(nodeModule('invents'), 'node', { schedules: 60, runs: 60 }),
+    ),
+  );
   const { report } = await learnModule(mutantModule('A2'), 'A2', { length: 2 });
-  driven.set('learn', { report, subject: subjectReport({ ...report, format: 'paxcheck-drive' }, describeLearned(report)), text: () => describeLearned(report) });
+  driven.set('learn', {
+    report,
+    subject: subjectReport({ ...report, format: 'paxcheck-drive' }, describeLearned(report)),
+    text: () => describeLearned(report),
+  });
 }, 60_000);
 
 const lines: string[] = [];
-beforeEach(() => void vi.spyOn(console, 'log').mockImplementation((line: string) => void lines.push(line)));
+beforeEach(
+  () => void vi.spyOn(console, 'log').mockImplementation((line: string) => void lines.push(line)),
+);
 afterEach(() => {
   vi.restoreAllMocks();
   lines.length = 0;
@@ -53,13 +72,23 @@ describe.each(Object.entries(BROKEN))('%s in all formats', (name, broken) => {
     const [suite] = attributesOf(xml, 'testsuite');
     const { report, subject } = driven.get(name)!;
     expect(report.verdict).toBe('unsafe');
-    expect(suite).toContain(`tests="${attributesOf(xml, 'testcase').length}" failures="${types.length}" errors="0" skipped="${attributesOf(xml, 'skipped').length}"`);
-    expect(attributesOf(xml, 'skipped').length).toBe(subject.rules.filter(({ result }) => result === 'not tested').length);
+    expect(suite).toContain(
+      `tests="${attributesOf(xml, 'testcase').length}" failures="${types.length}" errors="0" skipped="${attributesOf(xml, 'skipped').length}"`,
+    );
+    expect(attributesOf(xml, 'skipped').length).toBe(
+      subject.rules.filter(({ result }) => result === 'not tested').length,
+    );
   });
 
   it('sarif: an error for each, the gravest first', () => {
-    const { runs: [{ results }] } = JSON.parse(printed(name, 'sarif')) as { runs: [{ results: { ruleId: string; level: string; message: { text: string } }[] }] };
-    expect(results.filter(({ level }) => level === 'error').map(({ ruleId }) => ruleId)).toEqual(expect.arrayContaining([...broken]));
+    const {
+      runs: [{ results }],
+    } = JSON.parse(printed(name, 'sarif')) as {
+      runs: [{ results: { ruleId: string; level: string; message: { text: string } }[] }];
+    };
+    expect(results.filter(({ level }) => level === 'error').map(({ ruleId }) => ruleId)).toEqual(
+      expect.arrayContaining([...broken]),
+    );
     expect(results[0]!.level).toBe('error');
   });
 
@@ -68,9 +97,12 @@ describe.each(Object.entries(BROKEN))('%s in all formats', (name, broken) => {
     vi.stubEnv('GITHUB_STEP_SUMMARY', join(folder, 'summary.md'));
     try {
       const all = printed(name, 'github').split('\n');
-      for (const id of broken) expect(all.some((line) => line.startsWith(`::error title=${id}`))).toBe(true);
+      for (const id of broken)
+        expect(all.some((line) => line.startsWith(`::error title=${id}`))).toBe(true);
       expect(all.every((line) => line.startsWith('::'))).toBe(true);
-      expect(readFileSync(join(folder, 'summary.md'), 'utf8')).toContain(`(${driven.get(name)!.subject.role}) | unsafe |`);
+      expect(readFileSync(join(folder, 'summary.md'), 'utf8')).toContain(
+        `(${driven.get(name)!.subject.role}) | unsafe |`,
+      );
     } finally {
       vi.unstubAllEnvs();
       rmSync(folder, { recursive: true });
@@ -85,7 +117,9 @@ describe.each(Object.entries(BROKEN))('%s in all formats', (name, broken) => {
   });
 
   it('json: the report itself', () => {
-    expect(JSON.parse(printed(name, 'json'))).toEqual(JSON.parse(JSON.stringify(driven.get(name)!.report)));
+    expect(JSON.parse(printed(name, 'json'))).toEqual(
+      JSON.parse(JSON.stringify(driven.get(name)!.report)),
+    );
   });
 });
 

@@ -2,7 +2,13 @@
 import { plural } from '../../base/base.js';
 import { basename, resolve } from 'node:path';
 import type { RoleDriveOptions, RoleName, RoleReport } from '../../drive/drive.js';
-import { describeRole, describeRoleCase, driveRoleCommandLine, driveRoleModule, loadRoleModule } from '../../drive/drive.js';
+import {
+  describeRole,
+  describeRoleCase,
+  driveRoleCommandLine,
+  driveRoleModule,
+  loadRoleModule,
+} from '../../drive/drive.js';
 import { gravityOf, ruleNamed } from '../../../model/rules/rules.js';
 import type { SubjectFinding, SubjectReport } from '../../report/formats/subject-report.js';
 import type { Driven } from './formats.js';
@@ -12,7 +18,12 @@ import { paintVerdict } from '../terminal/terminal.js';
 
 export const isRole = (role: string): role is RoleName => role === 'leader' || role === 'learner';
 
-export async function driveRole(role: RoleName, command: readonly string[], module: string | undefined, options: RoleDriveOptions): Promise<RoleReport> {
+export async function driveRole(
+  role: RoleName,
+  command: readonly string[],
+  module: string | undefined,
+  options: RoleDriveOptions,
+): Promise<RoleReport> {
   if (module === undefined) return driveRoleCommandLine(role, command, options);
   const path = resolve(module);
   divertPrints();
@@ -22,20 +33,64 @@ export async function driveRole(role: RoleName, command: readonly string[], modu
 
 /** The report, ready to be told. */
 export function roleSubject(report: RoleReport): Driven {
-  const { implementation: { name, version }, role, verdict, tested, summary, rules, bounds: { situations, sequences } } = report;
+  const {
+    implementation: { name, version },
+    role,
+    verdict,
+    tested,
+    summary,
+    rules,
+    bounds: { situations, sequences },
+  } = report;
   const subject: SubjectReport = {
-    name: version === undefined ? name : `${name} ${version}`, role, verdict, tested, summary,
+    name: version === undefined ? name : `${name} ${version}`,
+    role,
+    verdict,
+    tested,
+    summary,
     within: `${plural(sequences, 'sequence')} in ${plural(situations.filter(({ reached }) => reached).length, 'situation')}`,
     findings: findingsOf(report).sort((one, other) => one.gravity - other.gravity),
     rules: rules.map(({ id, result }) => ({ id, sentence: ruleNamed(id).sentence, result })),
     whole: describeRole(report),
   };
-  return { report, subject, trace: textOf((report.proof ?? report.symptom)?.trace), text: () => describeRole(report, { paint: paintVerdict }) };
+  return {
+    report,
+    subject,
+    trace: textOf((report.proof ?? report.symptom)?.trace),
+    text: () => describeRole(report, { paint: paintVerdict }),
+  };
 }
 
-function findingsOf({ profile, symptom, proof, others, consequence, nondeterministic }: RoleReport): SubjectFinding[] {
-  const cases = [symptom, proof, ...others].filter((one) => one !== undefined).map((one): SubjectFinding => ({ id: one.rule, gravity: gravityOf(ruleNamed(one.rule).severity), ...describeRoleCase(one) }));
-  const cost: SubjectFinding[] = consequence === undefined ? [] : [{ id: consequence.property, gravity: 0, title: `${consequence.actions} more actions to a ${profile === 'register' ? 'lost update' : 'disagreement'} (${consequence.cluster})`, lines: consequence.run, facts: [['because', consequence.because]] }];
-  const odd = nondeterministic && { first: [...nondeterministic.inputs, ...nondeterministic.first], second: nondeterministic.second };
+function findingsOf({
+  profile,
+  symptom,
+  proof,
+  others,
+  consequence,
+  nondeterministic,
+}: RoleReport): SubjectFinding[] {
+  const cases = [symptom, proof, ...others]
+    .filter((one) => one !== undefined)
+    .map((one): SubjectFinding => ({
+      id: one.rule,
+      gravity: gravityOf(ruleNamed(one.rule).severity),
+      ...describeRoleCase(one),
+    }));
+  const cost: SubjectFinding[] =
+    consequence === undefined
+      ? []
+      : [
+          {
+            id: consequence.property,
+            gravity: 0,
+            title: `${consequence.actions} more actions to a ${profile === 'register' ? 'lost update' : 'disagreement'} (${consequence.cluster})`,
+            lines: consequence.run,
+            facts: [['because', consequence.because]],
+          },
+        ];
+  const odd = nondeterministic && {
+    first: [...nondeterministic.inputs, ...nondeterministic.first],
+    second: nondeterministic.second,
+  };
   return [...cases, ...cost, ...unsteady(odd)];
 }

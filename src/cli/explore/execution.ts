@@ -8,12 +8,30 @@ import { UsageError } from '../terminal/usage-error.js';
 import type { WholeOptions } from './whole.js';
 import { explorePlainly } from './whole.js';
 
-export const isExecutionMutant = (id: string | undefined): boolean => REPLICA_MUTANTS.some((mutant) => mutant.id === id);
+export const isExecutionMutant = (id: string | undefined): boolean =>
+  REPLICA_MUTANTS.some((mutant) => mutant.id === id);
 
-export function exploreExecution({ acceptors: nodes = 2, slots = 2, mutant: id, ...options }: WholeOptions & { readonly slots?: number | undefined }): void {
+export function exploreExecution({
+  acceptors: nodes = 2,
+  slots = 2,
+  mutant: id,
+  ...options
+}: WholeOptions & { readonly slots?: number | undefined }): void {
   const mutant = REPLICA_MUTANTS.find((one) => one.id === id);
-  if (id !== undefined && mutant === undefined) throw new UsageError(`there is no mutant ${id} of nodes that execute a log`, `one of ${REPLICA_MUTANTS.map((each) => each.id).join(' ')}`);
-  const report = { bounds: { nodes, slots }, mutant, ...explorePlainly(replicas(nodes, slots, mutant?.parts), options) };
-  console.log(options.json ? JSON.stringify(replicaJson(report)) : describeReplicas(report, paintVerdict).join('\n'));
+  if (id !== undefined && mutant === undefined)
+    throw new UsageError(
+      `there is no mutant ${id} of nodes that execute a log`,
+      `one of ${REPLICA_MUTANTS.map((each) => each.id).join(' ')}`,
+    );
+  const report = {
+    bounds: { nodes, slots },
+    mutant,
+    ...explorePlainly(replicas(nodes, slots, mutant?.parts), options),
+  };
+  console.log(
+    options.json
+      ? JSON.stringify(replicaJson(report))
+      : describeReplicas(report, paintVerdict).join('\n'),
+  );
   process.exitCode = exitCodeOf(report.exploration.verdict, options.strict);
 }

@@ -4,7 +4,12 @@ import { PROPERTIES } from '../../../model/properties/invariants.js';
 import { synodWith } from '../../../model/mutants/mutant.js';
 import { explore } from '../../engine/engine.js';
 import type { Explained, RuleBehind } from '../../report/explore/explain-report.js';
-import { describeExplained, explainable, explained, explainedJson } from '../../report/explore/explain-report.js';
+import {
+  describeExplained,
+  explainable,
+  explained,
+  explainedJson,
+} from '../../report/explore/explain-report.js';
 import { describeViolation } from '../../report/explore/explore-text.js';
 import { EXIT } from '../terminal/exit-code.js';
 import { UsageError } from '../terminal/usage-error.js';
@@ -18,7 +23,11 @@ Examples:
   paxcheck explain Voting        a level of refinement
   paxcheck explain SafeAt --json`;
 
-const TITLES = { level: 'Levels of refinement', step: 'Steps of the derivation in "Paxos Made Simple"', property: 'Properties' } as const;
+const TITLES = {
+  level: 'Levels of refinement',
+  step: 'Steps of the derivation in "Paxos Made Simple"',
+  property: 'Properties',
+} as const;
 
 function listLines(): string[] {
   const all = explainable();
@@ -26,7 +35,9 @@ function listLines(): string[] {
   return (['level', 'step', 'property'] as const).flatMap((kind, index) => [
     ...(index === 0 ? [] : ['']),
     `${TITLES[kind]}:`,
-    ...all.filter((one) => one.kind === kind).map(({ name, sentence }) => `  ${name.padEnd(width)}  ${sentence}`),
+    ...all
+      .filter((one) => one.kind === kind)
+      .map(({ name, sentence }) => `  ${name.padEnd(width)}  ${sentence}`),
   ]);
 }
 
@@ -34,29 +45,69 @@ function listLines(): string[] {
 function runLines({ explored }: Explained, { id, without }: RuleBehind): string[] {
   if (without === undefined) return [];
   const { mutant, run } = without;
-  const properties = PROPERTIES.filter(({ name, kind }) => kind !== 'possibility' && (explored.includes(name) || name === 'Agreement' || name === 'Validity'));
+  const properties = PROPERTIES.filter(
+    ({ name, kind }) =>
+      kind !== 'possibility' &&
+      (explored.includes(name) || name === 'Agreement' || name === 'Validity'),
+  );
   const protocol = synodWith(mutant, run.acceptors, run.ballots, run.values);
   const { properties: results } = explore(protocol, { properties });
-  const broken = results.filter((one) => one.run !== undefined).sort((one, other) => Number(explored.includes(other.name)) - Number(explored.includes(one.name)));
+  const broken = results
+    .filter((one) => one.run !== undefined)
+    .sort(
+      (one, other) => Number(explored.includes(other.name)) - Number(explored.includes(one.name)),
+    );
   const first = broken[0];
-  return ['', `Without ${id} (${mutant.id}):`, ...(first === undefined ? ['  nothing breaks within the bounds'] : describeViolation({ protocol }, first).map((line) => `  ${line}`))];
+  return [
+    '',
+    `Without ${id} (${mutant.id}):`,
+    ...(first === undefined
+      ? ['  nothing breaks within the bounds']
+      : describeViolation({ protocol }, first).map((line) => `  ${line}`)),
+  ];
 }
 
 export const explainCommand = () =>
   new Command('explain')
-    .description('Say why an invariant holds: formula, source, the rules it rests on, what it costs to drop them, which checks support it.')
-    .argument('[invariant]', 'a property, a step of the paper (P1 to P2c), or a level (Consensus, Voting, Synod); without it, the list')
+    .description(
+      'Say why an invariant holds: formula, source, the rules it rests on, what it costs to drop them, which checks support it.',
+    )
+    .argument(
+      '[invariant]',
+      'a property, a step of the paper (P1 to P2c), or a level (Consensus, Voting, Synod); without it, the list',
+    )
     .option('--run', 'search for the shortest run without each rule, and show it')
     .option('--json', 'one JSON object on stdout')
     .addHelpText('after', EXAMPLES)
     .action((name, options) => {
       process.exitCode = EXIT.conforms;
       if (name === undefined) {
-        const list = explainable().map(({ name: of, kind, sentence }) => ({ name: of, kind, sentence }));
-        console.log(options.json ? JSON.stringify({ format: 'paxcheck-explanations', version: 1, explanations: list }) : listLines().join('\n'));
+        const list = explainable().map(({ name: of, kind, sentence }) => ({
+          name: of,
+          kind,
+          sentence,
+        }));
+        console.log(
+          options.json
+            ? JSON.stringify({ format: 'paxcheck-explanations', version: 1, explanations: list })
+            : listLines().join('\n'),
+        );
         return;
       }
       const it = explained(name);
-      if (it === undefined) throw new UsageError(`there is nothing called ${name} to explain`, `one of ${explainable().map((one) => one.name).join(' ')}`);
-      console.log(options.json ? JSON.stringify(explainedJson(it)) : [...describeExplained(it), ...(options.run ? it.rules.flatMap((rule) => runLines(it, rule)) : [])].join('\n'));
+      if (it === undefined)
+        throw new UsageError(
+          `there is nothing called ${name} to explain`,
+          `one of ${explainable()
+            .map((one) => one.name)
+            .join(' ')}`,
+        );
+      console.log(
+        options.json
+          ? JSON.stringify(explainedJson(it))
+          : [
+              ...describeExplained(it),
+              ...(options.run ? it.rules.flatMap((rule) => runLines(it, rule)) : []),
+            ].join('\n'),
+      );
     });

@@ -1,6 +1,10 @@
 /** What "explore" was asked for, as the engine wants it; limits, progress and Ctrl-C. */
 import { availableParallelism, totalmem } from 'node:os';
-import { REGISTER_PROPERTIES, propertiesOf, propertyNamed } from '../../../model/properties/invariants.js';
+import {
+  REGISTER_PROPERTIES,
+  propertiesOf,
+  propertyNamed,
+} from '../../../model/properties/invariants.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { logMutantNamed } from '../../../model/mutants/log-mutants.js';
 import { mutantNamed } from '../../../model/mutants/mutants.js';
@@ -20,30 +24,57 @@ import { UsageError } from '../terminal/usage-error.js';
 
 /** What can be explored. */
 export const PROTOCOLS = ['synod', 'register', 'multi', 'reconfiguration', 'fast'] as const;
-export const PROTOCOLS_TEXT = 'synod: one decision; multi: a log (Multi-Paxos); reconfiguration: a log that decides about its members; fast: clients propose in ballot 1 (Fast Paxos); register: a value that changes';
+export const PROTOCOLS_TEXT =
+  'synod: one decision; multi: a log (Multi-Paxos); reconfiguration: a log that decides about its members; fast: clients propose in ballot 1 (Fast Paxos); register: a value that changes';
 
 /** What a protocol is about. */
-const ABOUT = { synod: 'of one decision', register: 'of registers', multi: 'of logs', reconfiguration: 'of logs that decide about their members', fast: 'of fast ballots' } as const;
+const ABOUT = {
+  synod: 'of one decision',
+  register: 'of registers',
+  multi: 'of logs',
+  reconfiguration: 'of logs that decide about their members',
+  fast: 'of fast ballots',
+} as const;
 
 const namedIn = (protocol: Relative | undefined, id: string): Mutant | undefined =>
-  protocol === undefined ? mutantNamed(id) : protocol === 'multi' ? logMutantNamed(id) : mutantsOf(protocol).find((each) => each.id === id);
+  protocol === undefined
+    ? mutantNamed(id)
+    : protocol === 'multi'
+      ? logMutantNamed(id)
+      : mutantsOf(protocol).find((each) => each.id === id);
 
 export function mutantFor(id: string, protocol?: Relative): Mutant {
   const mutant = namedIn(protocol, id);
   if (mutant !== undefined) return mutant;
   const all = mutantsOf(protocol);
   const alike = all.find((each) => each.id.toLowerCase() === id.toLowerCase());
-  const elsewhere = ([undefined, 'register', 'multi', 'reconfiguration', 'fast'] as const).some((other) => namedIn(other, id) !== undefined);
-  throw new UsageError(`there is no mutant ${id}${elsewhere ? ` ${ABOUT[protocol ?? 'synod']}` : ''}`, alike ? `did you mean ${alike.id}?` : `one of ${all.map((each) => each.id).join(' ')}; "paxcheck mutants${protocol === undefined ? '' : ` -p ${protocol}`}" says what they are`);
+  const elsewhere = ([undefined, 'register', 'multi', 'reconfiguration', 'fast'] as const).some(
+    (other) => namedIn(other, id) !== undefined,
+  );
+  throw new UsageError(
+    `there is no mutant ${id}${elsewhere ? ` ${ABOUT[protocol ?? 'synod']}` : ''}`,
+    alike
+      ? `did you mean ${alike.id}?`
+      : `one of ${all.map((each) => each.id).join(' ')}; "paxcheck mutants${protocol === undefined ? '' : ` -p ${protocol}`}" says what they are`,
+  );
 }
 
 function propertiesFor(names: readonly string[], protocol?: Relative): readonly Property[] {
-  const own = propertiesOf(protocol === undefined ? {} : { profile: protocol === 'reconfiguration' ? 'multi' : protocol });
+  const own = propertiesOf(
+    protocol === undefined ? {} : { profile: protocol === 'reconfiguration' ? 'multi' : protocol },
+  );
   if (names.length === 0) return own;
   return names.map((name) => {
     const property = propertyNamed(name);
-    const isForeign = property !== undefined && !own.some((each) => each.name === name) && (protocol !== undefined || REGISTER_PROPERTIES.includes(property));
-    if (property === undefined || isForeign) throw new UsageError(`there is no invariant ${name}${isForeign ? ` ${ABOUT[protocol ?? 'synod']}` : ''}`, `${isForeign && protocol !== 'register' ? 'it is one of registers: --protocol register; here ' : ''}one of ${own.map((each) => each.name).join(', ')}`);
+    const isForeign =
+      property !== undefined &&
+      !own.some((each) => each.name === name) &&
+      (protocol !== undefined || REGISTER_PROPERTIES.includes(property));
+    if (property === undefined || isForeign)
+      throw new UsageError(
+        `there is no invariant ${name}${isForeign ? ` ${ABOUT[protocol ?? 'synod']}` : ''}`,
+        `${isForeign && protocol !== 'register' ? 'it is one of registers: --protocol register; here ' : ''}one of ${own.map((each) => each.name).join(', ')}`,
+      );
     return property;
   });
 }
@@ -64,7 +95,20 @@ interface Asked {
   reduce?: true | undefined;
 }
 
-export const recipeFor = ({ protocol, slots, window, mutant, acceptors, ballots, values, quorums, invariant, symmetry, exhaust, reduce }: Asked): Recipe => ({
+export const recipeFor = ({
+  protocol,
+  slots,
+  window,
+  mutant,
+  acceptors,
+  ballots,
+  values,
+  quorums,
+  invariant,
+  symmetry,
+  exhaust,
+  reduce,
+}: Asked): Recipe => ({
   ...(protocol !== undefined && { protocol }),
   ...(slots !== undefined && { slots }),
   ...(window !== undefined && { window }),
@@ -80,19 +124,30 @@ export const recipeFor = ({ protocol, slots, window, mutant, acceptors, ballots,
 });
 
 /** One thread is done within seconds: what several save is lost on starting them, and on sharing memory. */
-const isSmall = ({ acceptors, ballots, slots = 1, values }: Recipe): boolean => (acceptors * ballots) ** 2 * (values + 1) ** slots <= 800;
+const isSmall = ({ acceptors, ballots, slots = 1, values }: Recipe): boolean =>
+  (acceptors * ballots) ** 2 * (values + 1) ** slots <= 800;
 
 /** Three quarters of what this process may use. */
-const defaultMemory = (): number => Math.floor(Math.min(totalmem(), process.constrainedMemory() || Infinity) * 0.75);
+const defaultMemory = (): number =>
+  Math.floor(Math.min(totalmem(), process.constrainedMemory() || Infinity) * 0.75);
 
-function progressText({ states, length, queue, done, bytes: memory }: Progress, milliseconds: number): string {
+function progressText(
+  { states, length, queue, done, bytes: memory }: Progress,
+  milliseconds: number,
+): string {
   const rate = Math.round((states / Math.max(1, milliseconds)) * 1000);
-  const far = done === undefined ? `runs of ${plural(length ?? 0, 'action')}, ${count(queue ?? 0)} to expand` : `${Math.floor(done * 100)}% of all there can be${leftText(done, milliseconds)}`;
+  const far =
+    done === undefined
+      ? `runs of ${plural(length ?? 0, 'action')}, ${count(queue ?? 0)} to expand`
+      : `${Math.floor(done * 100)}% of all there can be${leftText(done, milliseconds)}`;
   return `${count(states)} states, ${count(rate)}/s, ${far}, ${Math.round(memory / 2 ** 20)} MB`;
 }
 
 /** An estimate, as soon as there is something to go by. */
-const leftText = (done: number, milliseconds: number): string => (done < 0.02 ? '' : `, about ${count(Math.ceil((milliseconds / done - milliseconds) / 1000))} s left`);
+const leftText = (done: number, milliseconds: number): string =>
+  done < 0.02
+    ? ''
+    : `, about ${count(Math.ceil((milliseconds / done - milliseconds) / 1000))} s left`;
 
 /** The first Ctrl-C ends the search with what it has; a second one ends the program. */
 function onInterrupt(): { asked: () => boolean; end: () => void } {
@@ -113,7 +168,6 @@ function onInterrupt(): { asked: () => boolean; end: () => void } {
   };
 }
 
-
 interface Limits {
   threads?: number | undefined;
   memory?: number | undefined;
@@ -128,12 +182,18 @@ interface Limits {
 const secondsSince = (started: number): number => Math.round(performance.now() - started) / 1000;
 
 /** Explores; the terminal shows how far it is. */
-export async function exploreAsAsked(recipe: Recipe, mutant: Mutant | undefined, options: Limits): Promise<ExploreReport> {
-  const threads = options.threads ?? (isSmall(recipe) ? 1 : Math.min(availableParallelism(), MAX_THREADS));
+export async function exploreAsAsked(
+  recipe: Recipe,
+  mutant: Mutant | undefined,
+  options: Limits,
+): Promise<ExploreReport> {
+  const threads =
+    options.threads ?? (isSmall(recipe) ? 1 : Math.min(availableParallelism(), MAX_THREADS));
   const started = performance.now();
   const bar = progress(options.json);
   const interruption = onInterrupt();
-  const isLate = (): boolean => options.maxSeconds !== undefined && performance.now() - started > options.maxSeconds * 1000;
+  const isLate = (): boolean =>
+    options.maxSeconds !== undefined && performance.now() - started > options.maxSeconds * 1000;
   try {
     const exploration = await exploreRecipe(recipe, {
       threads,
@@ -144,9 +204,21 @@ export async function exploreAsAsked(recipe: Recipe, mutant: Mutant | undefined,
       interrupted: () => (interruption.asked() ? 'interrupt' : isLate() ? 'time' : null),
       warn: (message) => console.error(`paxcheck: ${message}`),
       progress: (now) => bar.update(() => progressText(now, performance.now() - started)),
-      ...(options.checkpoint !== undefined && { checkpoint: { dir: options.checkpoint, every: (options.checkpointSeconds ?? 30) * 1000, resume: options.resume === true } }),
+      ...(options.checkpoint !== undefined && {
+        checkpoint: {
+          dir: options.checkpoint,
+          every: (options.checkpointSeconds ?? 30) * 1000,
+          resume: options.resume === true,
+        },
+      }),
     });
-    return { protocol: protocolOf(recipe), mutant, exploration, threads: exploration.threads, seconds: secondsSince(started) };
+    return {
+      protocol: protocolOf(recipe),
+      mutant,
+      exploration,
+      threads: exploration.threads,
+      seconds: secondsSince(started),
+    };
   } finally {
     interruption.end();
     bar.clear();
@@ -165,7 +237,11 @@ interface RandomOptions {
 }
 
 /** Takes random runs in place of a search. Ctrl-C ends the program: there is nothing to lose. */
-export function walkAtRandom(recipe: Recipe, mutant: Mutant | undefined, { random, depth = 100, seed = 1, exhaust, invariant, quorums, maxSeconds, json }: RandomOptions): WalkReport {
+export function walkAtRandom(
+  recipe: Recipe,
+  mutant: Mutant | undefined,
+  { random, depth = 100, seed = 1, exhaust, invariant, quorums, maxSeconds, json }: RandomOptions,
+): WalkReport {
   const protocol = protocolOf(recipe);
   const options = { runs: random, depth, seed, exhaust: exhaust === true };
   const started = performance.now();
@@ -173,9 +249,19 @@ export function walkAtRandom(recipe: Recipe, mutant: Mutant | undefined, { rando
   const result = walk(protocol, {
     ...options,
     properties: propertiesFor(invariant, recipe.protocol),
-    interrupted: () => (maxSeconds !== undefined && performance.now() - started > maxSeconds * 1000 ? 'time' : null),
-    progress: ({ walks, steps, distinct }) => bar.update(() => `${count(walks)} runs, ${count(steps)} steps, ${count(distinct)} states`),
+    interrupted: () =>
+      maxSeconds !== undefined && performance.now() - started > maxSeconds * 1000 ? 'time' : null,
+    progress: ({ walks, steps, distinct }) =>
+      bar.update(() => `${count(walks)} runs, ${count(steps)} steps, ${count(distinct)} states`),
   });
   bar.clear();
-  return { protocol, mutant, options, result, window: recipe.window, seconds: secondsSince(started), ...(quorums !== 'majority' && { quorums }) };
+  return {
+    protocol,
+    mutant,
+    options,
+    result,
+    window: recipe.window,
+    seconds: secondsSince(started),
+    ...(quorums !== 'majority' && { quorums }),
+  };
 }

@@ -10,12 +10,15 @@ interface Outcome {
 }
 
 async function explore(args: readonly string[], interruptAfter?: number): Promise<Outcome> {
-  const child = spawn(process.execPath, [bundled('src/cli/main.js'), 'explore', ...args], { stdio: ['ignore', 'pipe', 'pipe'] });
+  const child = spawn(process.execPath, [bundled('src/cli/main.js'), 'explore', ...args], {
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
   let [stdout, stderr] = ['', ''];
   child.stdout.on('data', (chunk: Buffer) => (stdout += chunk.toString()));
   child.stderr.on('data', (chunk: Buffer) => (stderr += chunk.toString()));
   const end = new Promise<number | null>((resolve) => child.on('close', resolve));
-  if (interruptAfter !== undefined) void setTimeout(interruptAfter).then(() => child.kill('SIGINT'));
+  if (interruptAfter !== undefined)
+    void setTimeout(interruptAfter).then(() => child.kill('SIGINT'));
   return { code: await end, stdout, stderr };
 }
 
@@ -26,19 +29,39 @@ describe('paxcheck explore: options that do not go together are refused, exit co
     [['--depth', '5'], '--depth needs --random'],
     [['--random', '5', '--threads', '2'], '--random does not go together with --threads'],
     [['--graph', 'g', '--trace', './g'], '--graph and --trace name the same file'],
-    [['--protocol', 'whole-log', '--slots', '2'], '--slots has no meaning for logs that are adopted as a whole'],
+    [
+      ['--protocol', 'whole-log', '--slots', '2'],
+      '--slots has no meaning for logs that are adopted as a whole',
+    ],
     [['--entries', '2'], '--entries is for logs that are adopted as a whole'],
-    [['--reduce', '--invariant', 'FreshBallotDecides'], 'FreshBallotDecides cannot be checked with --reduce'],
+    [
+      ['--reduce', '--invariant', 'FreshBallotDecides'],
+      'FreshBallotDecides cannot be checked with --reduce',
+    ],
   ])('%j', async (args, message) => {
-    expect(await explore(args)).toMatchObject({ code: 64, stdout: '', stderr: expect.stringContaining(message) as unknown });
+    expect(await explore(args)).toMatchObject({
+      code: 64,
+      stdout: '',
+      stderr: expect.stringContaining(message) as unknown,
+    });
   });
 });
 
 describe('paxcheck explore: an interruption ends in inconclusive, exit code 2, with what was seen', () => {
-  it.runIf(process.env.PAXCHECK_SLOW).each(['1', '2'])('%s threads (A=6 B=4 V=2, a grid)', async (threads) => {
-    // Not counted, as a grid tells acceptors apart, and larger than any machine can finish in the meantime.
-    const { code, stdout } = await explore(['-a', '6', '-b', '4', '--quorums', '2x3', '-t', threads, '--json'], 5000);
-    expect(code).toBe(2);
-    expect(JSON.parse(stdout)).toMatchObject({ verdict: 'inconclusive', limit: 'interrupt', complete: false });
-  });
+  it.runIf(process.env.PAXCHECK_SLOW).each(['1', '2'])(
+    '%s threads (A=6 B=4 V=2, a grid)',
+    async (threads) => {
+      // Not counted, as a grid tells acceptors apart, and larger than any machine can finish in the meantime.
+      const { code, stdout } = await explore(
+        ['-a', '6', '-b', '4', '--quorums', '2x3', '-t', threads, '--json'],
+        5000,
+      );
+      expect(code).toBe(2);
+      expect(JSON.parse(stdout)).toMatchObject({
+        verdict: 'inconclusive',
+        limit: 'interrupt',
+        complete: false,
+      });
+    },
+  );
 });

@@ -10,7 +10,10 @@ import { Command, Option } from '@commander-js/extra-typings';
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { BALLOTS_OF_FAST_MUTANTS, FAST_MUTANTS } from '../../../model/mutants/fast-mutants.js';
 import { BALLOTS_OF_LOG_MUTANTS, logMutantNamed } from '../../../model/mutants/log-mutants.js';
-import { BOUNDS_OF_RECONFIGURATION, RECONFIGURATION_MUTANTS } from '../../../model/mutants/reconfiguration-mutants.js';
+import {
+  BOUNDS_OF_RECONFIGURATION,
+  RECONFIGURATION_MUTANTS,
+} from '../../../model/mutants/reconfiguration-mutants.js';
 import { ballotsFor } from '../../../model/mutants/register-mutants.js';
 import { smallestBounds } from '../../../model/mutants/known-lengths.js';
 import type { PropertyResult } from '../../engine/engine.js';
@@ -25,10 +28,24 @@ import { describeWalk, walkJson, walkViolationOf } from '../../report/explore/wa
 import { traceOfExplored } from '../../trace/from-explored.js';
 import { writeTrace } from '../../trace/write.js';
 import { exitCodeOf } from '../terminal/exit-code.js';
-import { PROTOCOLS, PROTOCOLS_TEXT, exploreAsAsked, mutantFor, recipeFor, walkAtRandom } from './exploration.js';
+import {
+  PROTOCOLS,
+  PROTOCOLS_TEXT,
+  exploreAsAsked,
+  mutantFor,
+  recipeFor,
+  walkAtRandom,
+} from './exploration.js';
 import { exploreExecution, isExecutionMutant } from './execution.js';
 import { saveRun } from './save-run.js';
-import { MAX_THREADS, bytes, collect, notNegative, positive, wholeNumber } from '../terminal/options.js';
+import {
+  MAX_THREADS,
+  bytes,
+  collect,
+  notNegative,
+  positive,
+  wholeNumber,
+} from '../terminal/options.js';
 import { paintVerdict } from '../terminal/terminal.js';
 import { UsageError } from '../terminal/usage-error.js';
 import { exploreWhole, isWholeMutant } from './whole.js';
@@ -65,30 +82,108 @@ const MOST_SLOTS = 4;
 const withOptions = () =>
   new Command('explore')
     .description('Explore every run of a small cluster, and say which invariants hold.')
-    .addOption(new Option('-p, --protocol <name>', `${PROTOCOLS_TEXT}, as in lightweight transactions; whole-log: logs that are adopted as a whole (Raft); execution: nodes that execute a log, and take snapshots`).choices([...PROTOCOLS, 'whole-log', 'execution'] as const).default('synod' as const))
+    .addOption(
+      new Option(
+        '-p, --protocol <name>',
+        `${PROTOCOLS_TEXT}, as in lightweight transactions; whole-log: logs that are adopted as a whole (Raft); execution: nodes that execute a log, and take snapshots`,
+      )
+        .choices([...PROTOCOLS, 'whole-log', 'execution'] as const)
+        .default('synod' as const),
+    )
     .option('--slots <n>', 'of a log (default: 2)', wholeNumber(1, 9))
-    .option('--window <n>', 'of a reconfiguration: new members count so many slots after the one that chooses them (default: 1)', wholeNumber(1, MOST_SLOTS - 1))
-    .option('-a, --acceptors <n>', 'number of acceptors (default: 3; 2 for reconfiguration)', wholeNumber(1, 9))
-    .option('-b, --ballots <n>', 'number of ballots (default: 3, or what the mutant needs)', wholeNumber(1, 9))
-    .option('-v, --values <n>', 'number of values that clients propose, in a log in each slot (default: 2)', wholeNumber(1, 6))
-    .option('--entries <n>', 'of a whole-log: how long logs get (default: 1, or what the mutant needs)', wholeNumber(1, 4))
-    .addOption(new Option('--stamp <kind>', 'of a whole-log: when a log is of a ballot, with its first entry (Raft) or with all that its leader began with (default: entry)').choices(['entry', 'history'] as const))
-    .option('--quorums <rule>', 'majority, two sizes such as 3,2 for phases 1 and 2, or a grid such as 2x2', 'majority')
-    .option('-m, --mutant <id>', 'a known bug or variant in place of the reference ("paxcheck mutants" lists them)')
-    .option('-i, --invariant <name>', 'check this one only (repeatable); Agreement and Validity decide the verdict in any case, and the search ends where one of them breaks', collect, [] as string[])
-    .addOption(new Option('-s, --symmetry <kind>', 'merge states up to renaming').choices(['none', 'acceptors', 'values', 'full'] as const).default('full' as const))
+    .option(
+      '--window <n>',
+      'of a reconfiguration: new members count so many slots after the one that chooses them (default: 1)',
+      wholeNumber(1, MOST_SLOTS - 1),
+    )
+    .option(
+      '-a, --acceptors <n>',
+      'number of acceptors (default: 3; 2 for reconfiguration)',
+      wholeNumber(1, 9),
+    )
+    .option(
+      '-b, --ballots <n>',
+      'number of ballots (default: 3, or what the mutant needs)',
+      wholeNumber(1, 9),
+    )
+    .option(
+      '-v, --values <n>',
+      'number of values that clients propose, in a log in each slot (default: 2)',
+      wholeNumber(1, 6),
+    )
+    .option(
+      '--entries <n>',
+      'of a whole-log: how long logs get (default: 1, or what the mutant needs)',
+      wholeNumber(1, 4),
+    )
+    .addOption(
+      new Option(
+        '--stamp <kind>',
+        'of a whole-log: when a log is of a ballot, with its first entry (Raft) or with all that its leader began with (default: entry)',
+      ).choices(['entry', 'history'] as const),
+    )
+    .option(
+      '--quorums <rule>',
+      'majority, two sizes such as 3,2 for phases 1 and 2, or a grid such as 2x2',
+      'majority',
+    )
+    .option(
+      '-m, --mutant <id>',
+      'a known bug or variant in place of the reference ("paxcheck mutants" lists them)',
+    )
+    .option(
+      '-i, --invariant <name>',
+      'check this one only (repeatable); Agreement and Validity decide the verdict in any case, and the search ends where one of them breaks',
+      collect,
+      [] as string[],
+    )
+    .addOption(
+      new Option('-s, --symmetry <kind>', 'merge states up to renaming')
+        .choices(['none', 'acceptors', 'values', 'full'] as const)
+        .default('full' as const),
+    )
     .option('--exhaust', 'go on after agreement is broken, to the end of the space')
-    .option('-t, --threads <n>', 'threads (default: all cores, one for small bounds)', wholeNumber(1, MAX_THREADS))
-    .option('--reduce', 'leave out steps that no invariant can depend on; counts are of the reduced space')
-    .option('--memory <size>', 'give up when states take so much, such as 512M or 4G (default: three quarters of the machine)', bytes)
-    .option('--max-states <n>', 'give up after about so many states (inconclusive)', wholeNumber(1, 4_000_000_000))
+    .option(
+      '-t, --threads <n>',
+      'threads (default: all cores, one for small bounds)',
+      wholeNumber(1, MAX_THREADS),
+    )
+    .option(
+      '--reduce',
+      'leave out steps that no invariant can depend on; counts are of the reduced space',
+    )
+    .option(
+      '--memory <size>',
+      'give up when states take so much, such as 512M or 4G (default: three quarters of the machine)',
+      bytes,
+    )
+    .option(
+      '--max-states <n>',
+      'give up after about so many states (inconclusive)',
+      wholeNumber(1, 4_000_000_000),
+    )
     .option('--max-seconds <s>', 'give up after so much time (inconclusive)', positive)
     .option('--checkpoint <dir>', 'save the search there now and then')
-    .option('--checkpoint-seconds <s>', 'how often, at the end of a level (default: 30)', notNegative)
+    .option(
+      '--checkpoint-seconds <s>',
+      'how often, at the end of a level (default: 30)',
+      notNegative,
+    )
     .option('--resume', 'go on from the checkpoint, if there is one')
-    .option('--graph <file>', 'write the state graph as well: .dot or .gv for Graphviz, otherwise NDJSON')
-    .option('--random <n>', 'so many random runs in place of the search: not exhaustive, never a proof', wholeNumber(1, 1_000_000_000))
-    .option('--depth <d>', 'actions in a random run, at most (default: 100)', wholeNumber(1, 1_000_000))
+    .option(
+      '--graph <file>',
+      'write the state graph as well: .dot or .gv for Graphviz, otherwise NDJSON',
+    )
+    .option(
+      '--random <n>',
+      'so many random runs in place of the search: not exhaustive, never a proof',
+      wholeNumber(1, 1_000_000_000),
+    )
+    .option(
+      '--depth <d>',
+      'actions in a random run, at most (default: 100)',
+      wholeNumber(1, 1_000_000),
+    )
     .option('--seed <s>', 'of the random runs (default: 1)', wholeNumber(0, 4_294_967_295))
     .option('--trace <file>', 'write the run that breaks it as a trace')
     .option('--open', 'show that run step by step, in the browser, until Ctrl-C')
@@ -97,56 +192,126 @@ const withOptions = () =>
     .addHelpText('after', EXAMPLES);
 
 export const exploreCommand = () =>
-  withOptions()
-    .action(async ({ protocol: asked, entries, stamp, ...others }) => {
-      if (others.trace !== undefined) mustBeWritable(others.trace);
-      if (asked === 'whole-log' || isWholeMutant(others.mutant)) {
-        refuseAllBut(OF_WHOLE_LOGS, others, 'logs that are adopted as a whole');
-        exploreWhole({ ...others, entries, stamp });
-        return;
-      }
-      if (entries !== undefined || stamp !== undefined) throw new UsageError(`${entries === undefined ? '--stamp' : '--entries'} is for logs that are adopted as a whole`, 'leave it out, or explore these: --protocol whole-log');
-      if (asked === 'execution' || isExecutionMutant(others.mutant)) {
-        refuseAllBut(OF_EXECUTION, others, 'nodes that execute a log');
-        exploreExecution(others);
-        return;
-      }
-      const options = { ...others, protocol: asked };
-      refuseWhatDoesNotGoTogether(options);
-      const protocol = protocolFor(options);
-      const mutant = options.mutant === undefined ? undefined : mutantFor(options.mutant, protocol);
-      const ballots = options.ballots ?? ballotsOf(protocol, mutant);
-      const acceptors = options.acceptors ?? (protocol === 'reconfiguration' ? BOUNDS_OF_RECONFIGURATION.acceptors : DEFAULT_ACCEPTORS);
-      const slots = protocol === 'multi' || protocol === 'reconfiguration' ? (options.slots ?? Math.max(DEFAULT_SLOTS, (options.window ?? 0) + 1)) : undefined;
-      const recipe = recipeFor({ ...options, protocol, acceptors, slots, mutant: mutant?.id, ballots, values: protocol === 'register' ? ballots : (options.values ?? 2) });
-      const wanted = options.invariant.length > 0 ? options.invariant : undefined;
-      if (options.random !== undefined) {
-        await tellWalk(walkAtRandom(recipe, mutant, { ...options, random: options.random }), wanted, options);
-        return;
-      }
-      if (options.graph !== undefined) (await import('./graph-file.js')).saveGraph(protocolOf(recipe), options.symmetry, options.graph, mutant?.id);
-      const report = await exploreAsAsked(recipe, mutant, options);
-      if (options.trace !== undefined) saveRun(traceText(report, violationOf(report.exploration, wanted)), options.trace);
-      console.log(options.json ? JSON.stringify(exploreJson(report, wanted)) : describeExploration(report, { paint: paintVerdict, ...(wanted && { wanted }) }).join('\n'));
-      process.exitCode = exitCodeOf(report.exploration.verdict, options.strict);
-      if (options.open === true) await showInPage(traceText(report, violationOf(report.exploration, wanted)));
+  withOptions().action(async ({ protocol: asked, entries, stamp, ...others }) => {
+    if (others.trace !== undefined) mustBeWritable(others.trace);
+    if (asked === 'whole-log' || isWholeMutant(others.mutant)) {
+      refuseAllBut(OF_WHOLE_LOGS, others, 'logs that are adopted as a whole');
+      exploreWhole({ ...others, entries, stamp });
+      return;
+    }
+    if (entries !== undefined || stamp !== undefined)
+      throw new UsageError(
+        `${entries === undefined ? '--stamp' : '--entries'} is for logs that are adopted as a whole`,
+        'leave it out, or explore these: --protocol whole-log',
+      );
+    if (asked === 'execution' || isExecutionMutant(others.mutant)) {
+      refuseAllBut(OF_EXECUTION, others, 'nodes that execute a log');
+      exploreExecution(others);
+      return;
+    }
+    const options = { ...others, protocol: asked };
+    refuseWhatDoesNotGoTogether(options);
+    const protocol = protocolFor(options);
+    const mutant = options.mutant === undefined ? undefined : mutantFor(options.mutant, protocol);
+    const ballots = options.ballots ?? ballotsOf(protocol, mutant);
+    const acceptors =
+      options.acceptors ??
+      (protocol === 'reconfiguration' ? BOUNDS_OF_RECONFIGURATION.acceptors : DEFAULT_ACCEPTORS);
+    const slots =
+      protocol === 'multi' || protocol === 'reconfiguration'
+        ? (options.slots ?? Math.max(DEFAULT_SLOTS, (options.window ?? 0) + 1))
+        : undefined;
+    const recipe = recipeFor({
+      ...options,
+      protocol,
+      acceptors,
+      slots,
+      mutant: mutant?.id,
+      ballots,
+      values: protocol === 'register' ? ballots : (options.values ?? 2),
     });
+    const wanted = options.invariant.length > 0 ? options.invariant : undefined;
+    if (options.random !== undefined) {
+      await tellWalk(
+        walkAtRandom(recipe, mutant, { ...options, random: options.random }),
+        wanted,
+        options,
+      );
+      return;
+    }
+    if (options.graph !== undefined)
+      (await import('./graph-file.js')).saveGraph(
+        protocolOf(recipe),
+        options.symmetry,
+        options.graph,
+        mutant?.id,
+      );
+    const report = await exploreAsAsked(recipe, mutant, options);
+    if (options.trace !== undefined)
+      saveRun(traceText(report, violationOf(report.exploration, wanted)), options.trace);
+    console.log(
+      options.json
+        ? JSON.stringify(exploreJson(report, wanted))
+        : describeExploration(report, { paint: paintVerdict, ...(wanted && { wanted }) }).join(
+            '\n',
+          ),
+    );
+    process.exitCode = exitCodeOf(report.exploration.verdict, options.strict);
+    if (options.open === true)
+      await showInPage(traceText(report, violationOf(report.exploration, wanted)));
+  });
 
-async function tellWalk(report: WalkReport, wanted: readonly string[] | undefined, { trace, json, strict, open }: { trace?: string | undefined; json?: true | undefined; strict?: true | undefined; open?: true | undefined }): Promise<void> {
+async function tellWalk(
+  report: WalkReport,
+  wanted: readonly string[] | undefined,
+  {
+    trace,
+    json,
+    strict,
+    open,
+  }: {
+    trace?: string | undefined;
+    json?: true | undefined;
+    strict?: true | undefined;
+    open?: true | undefined;
+  },
+): Promise<void> {
   const violation = walkViolationOf(report.result, wanted);
   if (trace !== undefined) saveRun(traceText(report, violation), trace);
-  console.log(json ? JSON.stringify(walkJson(report, wanted)) : describeWalk(report, { paint: paintVerdict, ...(wanted && { wanted }) }).join('\n'));
+  console.log(
+    json
+      ? JSON.stringify(walkJson(report, wanted))
+      : describeWalk(report, { paint: paintVerdict, ...(wanted && { wanted }) }).join('\n'),
+  );
   process.exitCode = exitCodeOf(report.result.verdict, strict);
   if (open === true) await showInPage(traceText(report, violation));
 }
 
-const showInPage = async (trace: string | undefined): Promise<void> => (await import('../terminal/stage.js')).openRun('run.ndjson', trace);
+const showInPage = async (trace: string | undefined): Promise<void> =>
+  (await import('../terminal/stage.js')).openRun('run.ndjson', trace);
 
-const isReconfiguring = (mutant?: string): boolean => RECONFIGURATION_MUTANTS.some(({ id }) => id === mutant);
+const isReconfiguring = (mutant?: string): boolean =>
+  RECONFIGURATION_MUTANTS.some(({ id }) => id === mutant);
 
 /** Whoever asks for slots, or for the mutant of another protocol, means that one. */
-const protocolFor = ({ protocol, slots, mutant }: { readonly protocol: 'synod' | Relative; readonly slots?: number | undefined; readonly mutant?: string | undefined }): Relative | undefined =>
-  protocol !== 'synod' ? protocol : isReconfiguring(mutant) ? 'reconfiguration' : slots !== undefined || logMutantNamed(mutant ?? '') !== undefined ? 'multi' : FAST_MUTANTS.some(({ id }) => id === mutant) ? 'fast' : undefined;
+const protocolFor = ({
+  protocol,
+  slots,
+  mutant,
+}: {
+  readonly protocol: 'synod' | Relative;
+  readonly slots?: number | undefined;
+  readonly mutant?: string | undefined;
+}): Relative | undefined =>
+  protocol !== 'synod'
+    ? protocol
+    : isReconfiguring(mutant)
+      ? 'reconfiguration'
+      : slots !== undefined || logMutantNamed(mutant ?? '') !== undefined
+        ? 'multi'
+        : FAST_MUTANTS.some(({ id }) => id === mutant)
+          ? 'fast'
+          : undefined;
 
 /** Enough to see what the mutant does. */
 function ballotsOf(protocol: Relative | undefined, mutant: Mutant | undefined): number {
@@ -154,7 +319,9 @@ function ballotsOf(protocol: Relative | undefined, mutant: Mutant | undefined): 
   if (mutant === undefined) return DEFAULT_BALLOTS;
   if (protocol === 'multi') return BALLOTS_OF_LOG_MUTANTS;
   if (protocol === 'fast') return BALLOTS_OF_FAST_MUTANTS;
-  return protocol === 'register' ? ballotsFor(mutant) : Math.max(DEFAULT_BALLOTS, smallestBounds(mutant.id)?.ballots ?? 0);
+  return protocol === 'register'
+    ? ballotsFor(mutant)
+    : Math.max(DEFAULT_BALLOTS, smallestBounds(mutant.id)?.ballots ?? 0);
 }
 
 interface Combined {
@@ -179,40 +346,125 @@ interface Combined {
   invariant: readonly string[];
 }
 
-const flagOf = (name: string): string => `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+const flagOf = (name: string): string =>
+  `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 
 /** Options that would have no effect, or would make the answer say less than it seems to. */
 function refuseWhatDoesNotGoTogether(options: Combined): void {
   const needs = (names: readonly (keyof Combined)[], other: keyof Combined, hint: string): void => {
     const given = names.find((name) => options[name] !== undefined);
-    if (given !== undefined && options[other] === undefined) throw new UsageError(`${flagOf(given)} needs ${flagOf(other)}`, hint);
+    if (given !== undefined && options[other] === undefined)
+      throw new UsageError(`${flagOf(given)} needs ${flagOf(other)}`, hint);
   };
-  needs(['resume', 'checkpointSeconds'], 'checkpoint', 'name the folder that the search is saved in: --checkpoint <dir>');
-  needs(['depth', 'seed'], 'random', 'it is for random runs: --random <n>; a search is limited by --max-states, --max-seconds or --memory');
-  if (options.protocol === 'register' && options.values !== undefined) throw new UsageError('--values has no meaning for a register', 'leave it out: each ballot makes a value of its own from an earlier one');
-  if (options.protocol === 'register' && options.slots !== undefined) throw new UsageError('--slots has no meaning for a register', 'leave it out, or explore a log: --protocol multi');
-  if ((options.slots ?? 0) > MOST_SLOTS) needs(['slots'], 'random', `no search of more than ${MOST_SLOTS} slots comes to an end; take random runs: --random 100`);
+  needs(
+    ['resume', 'checkpointSeconds'],
+    'checkpoint',
+    'name the folder that the search is saved in: --checkpoint <dir>',
+  );
+  needs(
+    ['depth', 'seed'],
+    'random',
+    'it is for random runs: --random <n>; a search is limited by --max-states, --max-seconds or --memory',
+  );
+  if (options.protocol === 'register' && options.values !== undefined)
+    throw new UsageError(
+      '--values has no meaning for a register',
+      'leave it out: each ballot makes a value of its own from an earlier one',
+    );
+  if (options.protocol === 'register' && options.slots !== undefined)
+    throw new UsageError(
+      '--slots has no meaning for a register',
+      'leave it out, or explore a log: --protocol multi',
+    );
+  if ((options.slots ?? 0) > MOST_SLOTS)
+    needs(
+      ['slots'],
+      'random',
+      `no search of more than ${MOST_SLOTS} slots comes to an end; take random runs: --random 100`,
+    );
   const protocol = protocolFor(options);
-  if (protocol !== 'reconfiguration' && options.window !== undefined) throw new UsageError('--window is for logs that decide about their members', 'leave it out, or explore these: --protocol reconfiguration');
-  if (protocol === 'fast' && (options.slots ?? 1) > 1) throw new UsageError('--slots has no meaning for fast ballots, which are explored for one decision', 'leave it out, or explore a log: --protocol multi');
-  if (protocol === 'fast' && options.open === true) throw new UsageError('--open: the page has no ballots in which clients propose', 'leave it out: the report shows the run, and --trace writes it as a log');
-  if (protocol === 'fast' && options.quorums !== 'majority') throw new UsageError('--quorums has no meaning for fast ballots', 'leave it out: they need larger quorums than the others, and have the smallest that are safe');
-  if (protocol === 'reconfiguration' && options.quorums !== 'majority') throw new UsageError('--quorums has no meaning where members change', 'leave it out: they are majorities of the members');
-  const unused = (['graph', 'checkpoint', 'threads', 'reduce', 'maxStates'] as const).filter((name) => options[name] !== undefined);
-  if (options.random !== undefined && unused.length > 0) throw new UsageError(`--random does not go together with ${unused.map(flagOf).join(', ')}`, 'random runs are taken one after the other and keep no states; leave out one or the other');
-  if (options.graph !== undefined && options.trace !== undefined && resolve(options.graph) === resolve(options.trace)) throw new UsageError('--graph and --trace name the same file', 'give each a file of its own');
+  if (protocol !== 'reconfiguration' && options.window !== undefined)
+    throw new UsageError(
+      '--window is for logs that decide about their members',
+      'leave it out, or explore these: --protocol reconfiguration',
+    );
+  if (protocol === 'fast' && (options.slots ?? 1) > 1)
+    throw new UsageError(
+      '--slots has no meaning for fast ballots, which are explored for one decision',
+      'leave it out, or explore a log: --protocol multi',
+    );
+  if (protocol === 'fast' && options.open === true)
+    throw new UsageError(
+      '--open: the page has no ballots in which clients propose',
+      'leave it out: the report shows the run, and --trace writes it as a log',
+    );
+  if (protocol === 'fast' && options.quorums !== 'majority')
+    throw new UsageError(
+      '--quorums has no meaning for fast ballots',
+      'leave it out: they need larger quorums than the others, and have the smallest that are safe',
+    );
+  if (protocol === 'reconfiguration' && options.quorums !== 'majority')
+    throw new UsageError(
+      '--quorums has no meaning where members change',
+      'leave it out: they are majorities of the members',
+    );
+  const unused = (['graph', 'checkpoint', 'threads', 'reduce', 'maxStates'] as const).filter(
+    (name) => options[name] !== undefined,
+  );
+  if (options.random !== undefined && unused.length > 0)
+    throw new UsageError(
+      `--random does not go together with ${unused.map(flagOf).join(', ')}`,
+      'random runs are taken one after the other and keep no states; leave out one or the other',
+    );
+  if (
+    options.graph !== undefined &&
+    options.trace !== undefined &&
+    resolve(options.graph) === resolve(options.trace)
+  )
+    throw new UsageError('--graph and --trace name the same file', 'give each a file of its own');
   const unchecked = options.invariant.find((name) => NOT_REDUCIBLE.has(name));
-  if (options.reduce && unchecked !== undefined) throw new UsageError(`${unchecked} cannot be checked with --reduce`, 'leave out --reduce, or that invariant');
+  if (options.reduce && unchecked !== undefined)
+    throw new UsageError(
+      `${unchecked} cannot be checked with --reduce`,
+      'leave out --reduce, or that invariant',
+    );
 }
 
-const OF_WHOLE_LOGS: ReadonlySet<string> = new Set(['entries', 'stamp', 'acceptors', 'ballots', 'mutant', 'maxStates', 'trace', 'json', 'strict']);
-const OF_EXECUTION: ReadonlySet<string> = new Set(['acceptors', 'slots', 'mutant', 'maxStates', 'json', 'strict']);
+const OF_WHOLE_LOGS: ReadonlySet<string> = new Set([
+  'entries',
+  'stamp',
+  'acceptors',
+  'ballots',
+  'mutant',
+  'maxStates',
+  'trace',
+  'json',
+  'strict',
+]);
+const OF_EXECUTION: ReadonlySet<string> = new Set([
+  'acceptors',
+  'slots',
+  'mutant',
+  'maxStates',
+  'json',
+  'strict',
+]);
 /** What options are if nobody names them. */
-const UNASKED: Readonly<Record<string, string>> = { quorums: 'majority', symmetry: 'full', invariant: '' };
+const UNASKED: Readonly<Record<string, string>> = {
+  quorums: 'majority',
+  symmetry: 'full',
+  invariant: '',
+};
 
 function refuseAllBut(known: ReadonlySet<string>, options: object, what: string): void {
-  const odd = Object.entries(options).find(([name, value]) => !known.has(name) && value !== undefined && String(value) !== UNASKED[name]);
-  if (odd !== undefined) throw new UsageError(`${flagOf(odd[0])} has no meaning for ${what}`, `leave it out; there are ${[...known].map(flagOf).join(', ')}`);
+  const odd = Object.entries(options).find(
+    ([name, value]) => !known.has(name) && value !== undefined && String(value) !== UNASKED[name],
+  );
+  if (odd !== undefined)
+    throw new UsageError(
+      `${flagOf(odd[0])} has no meaning for ${what}`,
+      `leave it out; there are ${[...known].map(flagOf).join(', ')}`,
+    );
 }
 
 /** Before the search: whoever waits for it should not learn at its end that it was for nothing. */
@@ -221,7 +473,10 @@ function mustBeWritable(file: string): void {
     accessSync(dirname(resolve(file)), constants.W_OK);
     if (existsSync(file)) accessSync(file, constants.W_OK);
   } catch {
-    throw new UsageError(`--trace ${file}: that file cannot be written`, 'name a file in a folder that exists and is yours to write');
+    throw new UsageError(
+      `--trace ${file}: that file cannot be written`,
+      'name a file in a folder that exists and is yours to write',
+    );
   }
 }
 
@@ -231,6 +486,8 @@ type Violation = Pick<PropertyResult, 'name' | 'run'> | undefined;
 /** Undefined if nothing was broken. */
 function traceText({ protocol, mutant }: Subject, violation: Violation): string | undefined {
   if (violation?.run === undefined) return undefined;
-  const [header, ...events] = traceOfExplored(protocol, violation.run, { id: violationId({ protocol, mutant }, violation) });
+  const [header, ...events] = traceOfExplored(protocol, violation.run, {
+    id: violationId({ protocol, mutant }, violation),
+  });
   return writeTrace(header, events);
 }

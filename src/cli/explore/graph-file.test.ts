@@ -1,4 +1,13 @@
-import { chmodSync, existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  existsSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -17,14 +26,22 @@ const protocol = synod(2, 2, 2);
 
 describe('explore --graph', () => {
   it('the ending chooses the format: .dot and .gv for Graphviz, anything else NDJSON', () => {
-    expect(['a.dot', 'a.GV', 'a.ndjson', 'a', 'dot'].map(graphFormatOf)).toEqual(['dot', 'dot', 'ndjson', 'ndjson', 'ndjson']);
+    expect(['a.dot', 'a.GV', 'a.ndjson', 'a', 'dot'].map(graphFormatOf)).toEqual([
+      'dot',
+      'dot',
+      'ndjson',
+      'ndjson',
+      'ndjson',
+    ]);
   });
 
   it('writes all of it and says how large it is (A=2 B=2 V=2: 145 states)', () => {
     const file = join(folder, 'graph.ndjson');
     const saved = saveGraph(protocol, 'none', file);
     expect(saved).toMatchObject({ format: 'ndjson', states: 145 });
-    expect(readFileSync(file, 'utf8').trimEnd().split('\n')).toHaveLength(1 + saved.states + saved.edges);
+    expect(readFileSync(file, 'utf8').trimEnd().split('\n')).toHaveLength(
+      1 + saved.states + saved.edges,
+    );
     expect(saveGraph(protocol, 'full', join(folder, 'graph.dot'), 'A1').format).toBe('dot');
     expect(readFileSync(join(folder, 'graph.dot'), 'utf8')).toContain('// A1: 2 acceptors');
     expect(readdirSync(folder).sort()).toEqual(['graph.dot', 'graph.ndjson']);
@@ -33,7 +50,9 @@ describe('explore --graph', () => {
   it('a graph that is too large leaves the old file as it was, and nothing beside it', () => {
     const file = join(folder, 'graph.dot');
     writeFileSync(file, 'old');
-    expect(() => saveGraph(protocol, 'none', file, undefined, { maxStates: 10 })).toThrow(LimitError);
+    expect(() => saveGraph(protocol, 'none', file, undefined, { maxStates: 10 })).toThrow(
+      LimitError,
+    );
     expect(readFileSync(file, 'utf8')).toBe('old');
     expect(readdirSync(folder)).toEqual(['graph.dot']);
   });
@@ -53,8 +72,10 @@ describe('explore --graph', () => {
     const locked = join(folder, 'locked');
     writeFileSync(locked, 'old');
     chmodSync(locked, 0o444);
-    for (const file of [folder, join(folder, 'none', 'graph.dot')]) expect(() => saveGraph(protocol, 'full', file)).toThrow(UsageError);
+    for (const file of [folder, join(folder, 'none', 'graph.dot')])
+      expect(() => saveGraph(protocol, 'full', file)).toThrow(UsageError);
     // Nothing is locked for the superuser.
-    if (process.getuid?.() !== 0) expect(() => saveGraph(protocol, 'full', locked)).toThrow(UsageError);
+    if (process.getuid?.() !== 0)
+      expect(() => saveGraph(protocol, 'full', locked)).toThrow(UsageError);
   });
 });

@@ -14,7 +14,8 @@ import { UsageError } from '../terminal/usage-error.js';
 export type GraphFormat = 'dot' | 'ndjson';
 
 /** .dot and .gv are for Graphviz; anything else is NDJSON. */
-export const graphFormatOf = (file: string): GraphFormat => (['.dot', '.gv'].includes(extname(file).toLowerCase()) ? 'dot' : 'ndjson');
+export const graphFormatOf = (file: string): GraphFormat =>
+  ['.dot', '.gv'].includes(extname(file).toLowerCase()) ? 'dot' : 'ndjson';
 
 export interface SavedGraph {
   readonly format: GraphFormat;
@@ -26,7 +27,13 @@ export interface SavedGraph {
  * Writes the state graph to the file and returns its size. A file that was there stays as it was until all is written.
  * Throws UsageError if the file cannot be written, LimitError if the graph is too large.
  */
-export function saveGraph(protocol: Synod, symmetry: Symmetry, file: string, mutantId?: string, limits: GraphLimits = {}): SavedGraph {
+export function saveGraph(
+  protocol: Synod,
+  symmetry: Symmetry,
+  file: string,
+  mutantId?: string,
+  limits: GraphLimits = {},
+): SavedGraph {
   return intoFile(file, (write) => {
     const graph = graphOf(spaceOf(protocol, symmetry, []), limits);
     const format = graphFormatOf(file);
@@ -35,7 +42,11 @@ export function saveGraph(protocol: Synod, symmetry: Symmetry, file: string, mut
   });
 }
 
-const linesOf = (graph: Graph, format: GraphFormat, mutant: string | undefined): Generator<string> => (format === 'dot' ? graphDot : graphNdjson)(graph, { mutant });
+const linesOf = (
+  graph: Graph,
+  format: GraphFormat,
+  mutant: string | undefined,
+): Generator<string> => (format === 'dot' ? graphDot : graphNdjson)(graph, { mutant });
 
 const CHUNK = 1 << 20;
 
@@ -73,6 +84,9 @@ function orUsage<T>(file: string, act: () => T): T {
     return act();
   } catch (error) {
     if (!(error instanceof Error && 'code' in error)) throw error;
-    throw new UsageError(`--graph ${file}: that file cannot be written (${String(error.code)})`, 'name a file in a folder that exists and is yours to write');
+    throw new UsageError(
+      `--graph ${file}: that file cannot be written (${String(error.code)})`,
+      'name a file in a folder that exists and is yours to write',
+    );
   }
 }

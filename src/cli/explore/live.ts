@@ -27,22 +27,70 @@ Whether agreement holds is what "paxcheck explore" asks. Exit code 1: stuck.`;
 
 export const liveCommand = () =>
   new Command('live')
-    .description('Whether a decision stays possible, when it is certain, and how a run can go on for ever without one.')
+    .description(
+      'Whether a decision stays possible, when it is certain, and how a run can go on for ever without one.',
+    )
     .option('-a, --acceptors <n>', 'number of acceptors', wholeNumber(1, 4), 3)
     .option('-l, --leaders <n>', 'leaders that compete', wholeNumber(1, 3), 2)
-    .option('--quorums <rule>', 'majority, two sizes such as 3,2 for phases 1 and 2, or a grid such as 2x2', 'majority')
-    .option('-m, --mutant <id>', 'a known bug or variant in place of the reference ("paxcheck mutants" lists them)')
-    .addOption(new Option('--retry <how>', 'what a refused leader does: open a ballot above all that there are, above its own only, or never again').choices(['higher', 'own', 'never'] as const).default('higher' as const))
+    .option(
+      '--quorums <rule>',
+      'majority, two sizes such as 3,2 for phases 1 and 2, or a grid such as 2x2',
+      'majority',
+    )
+    .option(
+      '-m, --mutant <id>',
+      'a known bug or variant in place of the reference ("paxcheck mutants" lists them)',
+    )
+    .addOption(
+      new Option(
+        '--retry <how>',
+        'what a refused leader does: open a ballot above all that there are, above its own only, or never again',
+      )
+        .choices(['higher', 'own', 'never'] as const)
+        .default('higher' as const),
+    )
     .option('--json', 'one JSON object on stdout')
     .addHelpText('after', EXAMPLES)
     .action(({ acceptors, leaders, quorums, mutant: id, retry, json }) => {
       const mutant = id === undefined ? undefined : mutantFor(id);
       const values = 2;
-      const protocol = protocolOf(recipeFor({ mutant: mutant?.id, acceptors, ballots: 1, values, quorums, invariant: [], symmetry: 'none' }));
-      const reason = mutant?.role === 'learner' ? 'what learners believe does not matter here' : notForDuels(protocol);
-      if (reason !== undefined) throw new UsageError(`${mutant?.id ?? 'the reference'} cannot be asked this: ${reason}`, 'use "paxcheck explore", whose FreshBallotDecides asks whether a new ballot decides, within bounds');
-      const duel: Duel = { leaders, values, quorums: protocol.quorums, machine: protocol.machines[0] as AcceptorMachine<AcceptorState>, leader: protocol.leader, retry: RETRIES[retry] };
+      const protocol = protocolOf(
+        recipeFor({
+          mutant: mutant?.id,
+          acceptors,
+          ballots: 1,
+          values,
+          quorums,
+          invariant: [],
+          symmetry: 'none',
+        }),
+      );
+      const reason =
+        mutant?.role === 'learner'
+          ? 'what learners believe does not matter here'
+          : notForDuels(protocol);
+      if (reason !== undefined)
+        throw new UsageError(
+          `${mutant?.id ?? 'the reference'} cannot be asked this: ${reason}`,
+          'use "paxcheck explore", whose FreshBallotDecides asks whether a new ballot decides, within bounds',
+        );
+      const duel: Duel = {
+        leaders,
+        values,
+        quorums: protocol.quorums,
+        machine: protocol.machines[0] as AcceptorMachine<AcceptorState>,
+        leader: protocol.leader,
+        retry: RETRIES[retry],
+      };
       const report = { liveness: liveness(duel), mutant: mutant?.id };
-      console.log(json ? JSON.stringify(liveJson(report)) : describeLiveness(report, (text, isGood) => paint(isGood ? 'green' : 'red', text), textWidth()).join('\n'));
+      console.log(
+        json
+          ? JSON.stringify(liveJson(report))
+          : describeLiveness(
+              report,
+              (text, isGood) => paint(isGood ? 'green' : 'red', text),
+              textWidth(),
+            ).join('\n'),
+      );
       process.exitCode = isLive(report.liveness) ? EXIT.conforms : EXIT.unsafe;
     });

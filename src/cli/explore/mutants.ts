@@ -40,35 +40,62 @@ interface Row {
 const boundsFor = (mutant: Mutant, protocol: Relative | undefined): Row['bounds'] => {
   if (protocol === 'register') return { acceptors: 3, ballots: ballotsFor(mutant) };
   const fast = FAST_MUTANTS.find(({ id }) => id === mutant.id);
-  if (fast !== undefined) return { acceptors: fast.acceptors, ballots: BALLOTS_OF_FAST_MUTANTS, values: 2 };
+  if (fast !== undefined)
+    return { acceptors: fast.acceptors, ballots: BALLOTS_OF_FAST_MUTANTS, values: 2 };
   if (protocol === 'reconfiguration') return { ...BOUNDS_OF_RECONFIGURATION, slots: 2, values: 2 };
-  if (protocol === 'multi') return { acceptors: 3, ballots: BALLOTS_OF_LOG_MUTANTS, slots: 2, values: 2 };
-  const { acceptors, ballots, values } = smallestBounds(mutant.id) ?? { acceptors: 3, ballots: 3, values: 2 };
+  if (protocol === 'multi')
+    return { acceptors: 3, ballots: BALLOTS_OF_LOG_MUTANTS, slots: 2, values: 2 };
+  const { acceptors, ballots, values } = smallestBounds(mutant.id) ?? {
+    acceptors: 3,
+    ballots: 3,
+    values: 2,
+  };
   return { acceptors, ballots, values };
 };
 
 function explored(mutant: Mutant, protocol: Relative | undefined): Row {
   const bounds = boundsFor(mutant, protocol);
-  const recipe = { mutant: mutant.id, values: 0, ...bounds, ...(protocol !== undefined && { protocol }) };
+  const recipe = {
+    mutant: mutant.id,
+    values: 0,
+    ...bounds,
+    ...(protocol !== undefined && { protocol }),
+  };
   return { mutant, protocol, bounds, exploration: explore(protocolOf(recipe)) };
 }
 
 /** What the catalogue says of it: the verdicts that are right within its bounds. */
 function isAsExpected({ mutant, protocol, exploration }: Row): boolean {
   if (exploration === undefined) return true;
-  if (protocol !== undefined) return exploration.verdict === (mutant.breaks === 'nothing' ? 'conforms' : mutant.breaks === 'agreement' ? 'unsafe' : 'deviates');
+  if (protocol !== undefined)
+    return (
+      exploration.verdict ===
+      (mutant.breaks === 'nothing'
+        ? 'conforms'
+        : mutant.breaks === 'agreement'
+          ? 'unsafe'
+          : 'deviates')
+    );
   const known = smallestBounds(mutant.id);
   if (mutant.breaks === 'nothing') return exploration.verdict === 'conforms';
-  const isUnsafe = (mutant.breaks === 'agreement' || mutant.breaks === 'validity') && known?.length !== null;
-  const length = exploration.properties.find(({ name }) => name === (known?.property ?? 'Agreement'))?.run?.transitions.length;
-  return isUnsafe ? exploration.verdict === 'unsafe' && (known === undefined || length === known.length) : exploration.verdict === 'deviates';
+  const isUnsafe =
+    (mutant.breaks === 'agreement' || mutant.breaks === 'validity') && known?.length !== null;
+  const length = exploration.properties.find(
+    ({ name }) => name === (known?.property ?? 'Agreement'),
+  )?.run?.transitions.length;
+  return isUnsafe
+    ? exploration.verdict === 'unsafe' && (known === undefined || length === known.length)
+    : exploration.verdict === 'deviates';
 }
 
 function rowText({ mutant, bounds, exploration }: Row): string {
   const left = `${mutant.id.padEnd(4)} ${mutant.role.padEnd(11)}`;
   if (exploration === undefined) return `${left} ${mutant.title}`;
   const violation = violationOf(exploration);
-  const broken = violation?.run === undefined ? '' : ` ${violation.name} after ${violation.run.transitions.length}`;
+  const broken =
+    violation?.run === undefined
+      ? ''
+      : ` ${violation.name} after ${violation.run.transitions.length}`;
   return `${left} ${Object.values(bounds).join('x').padEnd(6)} ${paintVerdict(exploration.verdict)}${broken}: ${mutant.title}`;
 }
 
@@ -88,19 +115,28 @@ const rowJson = ({ mutant, bounds, exploration }: Row): object => {
 
 export const mutantsCommand = () =>
   new Command('mutants')
-    .description('List the known bugs; with --run, explore each in the smallest cluster that shows it.')
+    .description(
+      'List the known bugs; with --run, explore each in the smallest cluster that shows it.',
+    )
     .argument('[ids...]', 'only these')
-    .addOption(new Option('-p, --protocol <name>', PROTOCOLS_TEXT).choices(PROTOCOLS).default('synod' as const))
+    .addOption(
+      new Option('-p, --protocol <name>', PROTOCOLS_TEXT)
+        .choices(PROTOCOLS)
+        .default('synod' as const),
+    )
     .option('--run', 'explore them')
     .option('--json', 'one JSON object on stdout')
     .addHelpText('after', EXAMPLES)
     .action((ids, options) => {
       const protocol = options.protocol === 'synod' ? undefined : options.protocol;
-      const mutants = ids.length > 0 ? ids.map((id) => mutantFor(id, protocol)) : mutantsOf(protocol);
+      const mutants =
+        ids.length > 0 ? ids.map((id) => mutantFor(id, protocol)) : mutantsOf(protocol);
       const bar = progress(options.json);
       const rows = mutants.map((mutant, index) => {
         bar.update(() => `${index + 1} of ${mutants.length}: ${mutant.id}`);
-        const row = options.run ? explored(mutant, protocol) : { mutant, protocol, bounds: boundsFor(mutant, protocol), exploration: undefined };
+        const row = options.run
+          ? explored(mutant, protocol)
+          : { mutant, protocol, bounds: boundsFor(mutant, protocol), exploration: undefined };
         if (options.run && !options.json) {
           bar.clear();
           console.log(rowText(row));
@@ -109,8 +145,17 @@ export const mutantsCommand = () =>
       });
       bar.clear();
       const wrong = rows.filter((row) => !isAsExpected(row)).map(({ mutant }) => mutant.id);
-      if (options.json) console.log(JSON.stringify({ format: 'paxcheck-mutants', version: 1, mutants: rows.map(rowJson), unexpected: wrong }));
+      if (options.json)
+        console.log(
+          JSON.stringify({
+            format: 'paxcheck-mutants',
+            version: 1,
+            mutants: rows.map(rowJson),
+            unexpected: wrong,
+          }),
+        );
       else if (!options.run) console.log(rows.map(rowText).join('\n'));
-      if (wrong.length > 0) console.error(`paxcheck: not as the catalogue says: ${wrong.join(', ')}`);
+      if (wrong.length > 0)
+        console.error(`paxcheck: not as the catalogue says: ${wrong.join(', ')}`);
       process.exitCode = wrong.length > 0 ? EXIT.unsafe : EXIT.conforms;
     });

@@ -11,42 +11,74 @@ const folder = mkdtempSync(join(tmpdir(), 'paxcheck-prove-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const paxcheck = (...args: string[]) =>
-  spawnSync(process.execPath, [bundled('src/cli/main.js'), ...args], { cwd: root, encoding: 'utf8', env: { ...process.env, NO_COLOR: '1' } });
+  spawnSync(process.execPath, [bundled('src/cli/main.js'), ...args], {
+    cwd: root,
+    encoding: 'utf8',
+    env: { ...process.env, NO_COLOR: '1' },
+  });
 
 describe('paxcheck prove', () => {
-  test.runIf(process.env.PAXCHECK_SLOW)('a mutant: exit 1, what fails, a state in the words of the model, the files for other solvers', { timeout: 120_000 }, () => {
-    const { status, stdout } = paxcheck('prove', '--mutant', 'A7', '--smt2', folder);
-    expect(status).toBe(1);
-    expect(stdout.split('\n')[0]).toBe('fails: 1 of 112 obligations fail');
-    expect(stdout).toContain('consecution: promise, reports no vote: NoVoteAboveReport fails');
-    expect(stdout).toMatch(/a1 +stores promise of no ballot|a1 +stores promise/);
-    expect(stdout).toContain('paxcheck explore --mutant A7 -a 1 -b 2');
-    const files = readdirSync(folder);
-    expect(files).toHaveLength(112);
-    expect(readFileSync(join(folder, files.sort()[0]!), 'utf8')).toMatch(/^; A7: initiation: ProposalHasBallot\n; expected: unsat\n\(set-logic UF\)/);
-  });
+  test.runIf(process.env.PAXCHECK_SLOW)(
+    'a mutant: exit 1, what fails, a state in the words of the model, the files for other solvers',
+    { timeout: 120_000 },
+    () => {
+      const { status, stdout } = paxcheck('prove', '--mutant', 'A7', '--smt2', folder);
+      expect(status).toBe(1);
+      expect(stdout.split('\n')[0]).toBe('fails: 1 of 112 obligations fail');
+      expect(stdout).toContain('consecution: promise, reports no vote: NoVoteAboveReport fails');
+      expect(stdout).toMatch(/a1 +stores promise of no ballot|a1 +stores promise/);
+      expect(stdout).toContain('paxcheck explore --mutant A7 -a 1 -b 2');
+      const files = readdirSync(folder);
+      expect(files).toHaveLength(112);
+      expect(readFileSync(join(folder, files.sort()[0]!), 'utf8')).toMatch(
+        /^; A7: initiation: ProposalHasBallot\n; expected: unsat\n\(set-logic UF\)/,
+      );
+    },
+  );
 
-  test.runIf(process.env.PAXCHECK_SLOW)('a register: exit 0 for the reference, 1 for a mutant; values are the ballots that they were made from', { timeout: 120_000 }, () => {
-    const { status, stdout } = paxcheck('prove', '--protocol', 'register', '--json');
-    expect([status, JSON.parse(stdout)]).toMatchObject([0, { verdict: 'proved', protocol: 'register', subject: 'reference' }]);
-    const mutant = paxcheck('prove', '-p', 'register', '-m', 'C4');
-    expect([mutant.status, mutant.stdout]).toEqual([1, expect.stringContaining('a register, C4: the new value is made from any value reported')]);
-    expect(mutant.stdout).toMatch(/accept\(3, f\(v1\)\)[^]*breaks SafeOrigin[^]*paxcheck explore --protocol register --mutant C4 -b 3/);
-  });
+  test.runIf(process.env.PAXCHECK_SLOW)(
+    'a register: exit 0 for the reference, 1 for a mutant; values are the ballots that they were made from',
+    { timeout: 120_000 },
+    () => {
+      const { status, stdout } = paxcheck('prove', '--protocol', 'register', '--json');
+      expect([status, JSON.parse(stdout)]).toMatchObject([
+        0,
+        { verdict: 'proved', protocol: 'register', subject: 'reference' },
+      ]);
+      const mutant = paxcheck('prove', '-p', 'register', '-m', 'C4');
+      expect([mutant.status, mutant.stdout]).toEqual([
+        1,
+        expect.stringContaining('a register, C4: the new value is made from any value reported'),
+      ]);
+      expect(mutant.stdout).toMatch(
+        /accept\(3, f\(v1\)\)[^]*breaks SafeOrigin[^]*paxcheck explore --protocol register --mutant C4 -b 3/,
+      );
+    },
+  );
 
   test('options that do not go together: exit 64', () => {
     expect(paxcheck('prove', '--mutants', '--mutant', 'A7').status).toBe(64);
-    expect(paxcheck('prove', '-p', 'register', '--mutant', 'P3')).toMatchObject({ status: 64, stderr: expect.stringContaining('there is no mutant P3 of registers') as string });
+    expect(paxcheck('prove', '-p', 'register', '--mutant', 'P3')).toMatchObject({
+      status: 64,
+      stderr: expect.stringContaining('there is no mutant P3 of registers') as string,
+    });
     if (process.env.PAXCHECK_SLOW) expect(paxcheck('prove', '--mutant', 'A99').status).toBe(64);
   });
 });
 
 describe('paxcheck explain', () => {
-  test.runIf(process.env.PAXCHECK_SLOW)('an invariant, as JSON and with the runs; a name that is none: exit 64', { timeout: 60_000 }, () => {
-    expect(JSON.parse(paxcheck('explain', 'SafeAt', '--json').stdout)).toMatchObject({ name: 'SafeAt', source: 'Paxos.tla, MsgInv (2a); PMS 2.2, P2c' });
-    const { status, stdout } = paxcheck('explain', 'PromiseKept', '--run');
-    expect(status).toBe(0);
-    expect(stdout).toContain('Without promise-kept (A2):\n  PromiseKept is broken');
-    expect(paxcheck('explain', 'Paxos').status).toBe(64);
-  });
+  test.runIf(process.env.PAXCHECK_SLOW)(
+    'an invariant, as JSON and with the runs; a name that is none: exit 64',
+    { timeout: 60_000 },
+    () => {
+      expect(JSON.parse(paxcheck('explain', 'SafeAt', '--json').stdout)).toMatchObject({
+        name: 'SafeAt',
+        source: 'Paxos.tla, MsgInv (2a); PMS 2.2, P2c',
+      });
+      const { status, stdout } = paxcheck('explain', 'PromiseKept', '--run');
+      expect(status).toBe(0);
+      expect(stdout).toContain('Without promise-kept (A2):\n  PromiseKept is broken');
+      expect(paxcheck('explain', 'Paxos').status).toBe(64);
+    },
+  );
 });

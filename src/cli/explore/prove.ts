@@ -38,29 +38,61 @@ Examples:
 Needs Z3: npm install z3-solver. Exit code 0: proved; 1: an obligation fails; 2: one is not decided, or steps of
 the mutant are left out; 5: Z3 is not installed. What is proved, and what not: ${shipped('spec/proof.md')}.`;
 
-const EXIT_OF: Readonly<Record<Proof['verdict'], number>> = { proved: EXIT.conforms, fails: EXIT.unsafe, inconclusive: EXIT.inconclusive };
+const EXIT_OF: Readonly<Record<Proof['verdict'], number>> = {
+  proved: EXIT.conforms,
+  fails: EXIT.unsafe,
+  inconclusive: EXIT.inconclusive,
+};
 
 const VERDICT_STYLE = { proved: 'green', fails: 'red', inconclusive: 'yellow' } as const;
 
-const paintProof = (verdict: Proof['verdict']): string => paint(['bold', VERDICT_STYLE[verdict]], verdict);
+const paintProof = (verdict: Proof['verdict']): string =>
+  paint(['bold', VERDICT_STYLE[verdict]], verdict);
 
 export const proveCommand = () =>
   new Command('prove')
     .description('Prove agreement for any number of acceptors, ballots and values, with Z3.')
-    .addOption(new Option('-p, --protocol <name>', 'synod: one decision; multi: a log; register: a value that changes').choices(['synod', 'multi', 'register'] as const).default('synod' as const))
-    .addOption(new Option('--quorums <rule>', 'majority: any two meet; flexible: those of phase 1 meet those of phase 2; any: they need not').choices(['majority', 'flexible', 'any'] as const))
-    .option('-m, --mutant <id>', 'a known bug or variant in place of the reference ("paxcheck mutants" lists them)')
+    .addOption(
+      new Option(
+        '-p, --protocol <name>',
+        'synod: one decision; multi: a log; register: a value that changes',
+      )
+        .choices(['synod', 'multi', 'register'] as const)
+        .default('synod' as const),
+    )
+    .addOption(
+      new Option(
+        '--quorums <rule>',
+        'majority: any two meet; flexible: those of phase 1 meet those of phase 2; any: they need not',
+      ).choices(['majority', 'flexible', 'any'] as const),
+    )
+    .option(
+      '-m, --mutant <id>',
+      'a known bug or variant in place of the reference ("paxcheck mutants" lists them)',
+    )
     .option('--mutants', 'every mutant of the catalogue')
     .option('--smt2 <dir>', 'write each obligation as a file of SMT-LIB 2')
     .option('--max-seconds <s>', 'for one obligation (default: 20)', positive)
     .option('--json', 'one JSON object on stdout')
     .addHelpText('after', EXAMPLES)
     .action(async (options) => {
-      if (options.mutants && (options.mutant !== undefined || options.smt2 !== undefined)) throw new UsageError('--mutants goes together with neither --mutant nor --smt2', 'leave out one or the other');
+      if (options.mutants && (options.mutant !== undefined || options.smt2 !== undefined))
+        throw new UsageError(
+          '--mutants goes together with neither --mutant nor --smt2',
+          'leave out one or the other',
+        );
       const protocol = options.protocol === 'synod' ? undefined : options.protocol;
-      if (protocol === 'multi' && (options.mutant !== undefined || options.mutants)) throw new UsageError('what mutants of a log change crosses slots, and is not in the formulas', 'paxcheck mutants -p multi --run explores them');
+      if (protocol === 'multi' && (options.mutant !== undefined || options.mutants))
+        throw new UsageError(
+          'what mutants of a log change crosses slots, and is not in the formulas',
+          'paxcheck mutants -p multi --run explores them',
+        );
       const mutant = options.mutant === undefined ? undefined : mutantFor(options.mutant, protocol);
-      if (mutant !== undefined && protocol === undefined && !hasFormulas(mutant.id)) throw new UsageError(`${mutant.id} is a draft, and has no formulas yet`, `use "paxcheck explore --mutant ${mutant.id}", or write them into src/prove/system/variants-acceptor.ts or variants-leader.ts`);
+      if (mutant !== undefined && protocol === undefined && !hasFormulas(mutant.id))
+        throw new UsageError(
+          `${mutant.id} is a draft, and has no formulas yet`,
+          `use "paxcheck explore --mutant ${mutant.id}", or write them into src/prove/system/variants-acceptor.ts or variants-leader.ts`,
+        );
       const rule = ruleFor(mutant?.id, options.quorums);
       const system = systemFor(protocol, mutant?.id, rule);
       if (options.smt2 !== undefined) writeObligations(system, rule, options.smt2);
@@ -68,7 +100,9 @@ export const proveCommand = () =>
       if (solver === null) return;
       const milliseconds = (options.maxSeconds ?? 20) * 1000;
       try {
-        process.exitCode = options.mutants ? await proveAll(solver, protocol, options.quorums, milliseconds, options.json) : await proveOne(solver, system, rule, milliseconds, options.json);
+        process.exitCode = options.mutants
+          ? await proveAll(solver, protocol, options.quorums, milliseconds, options.json)
+          : await proveOne(solver, system, rule, milliseconds, options.json);
       } finally {
         solver.close();
       }
@@ -77,7 +111,12 @@ export const proveCommand = () =>
 /** What is proved; absent: one decision. */
 type Proved = System['profile'];
 
-const systemFor = (protocol: Proved, id: string | undefined, rule: QuorumRule): System => (protocol === undefined ? systemNamed(id, rule) : protocol === 'multi' ? logSystem(rule) : registerNamed(id, rule));
+const systemFor = (protocol: Proved, id: string | undefined, rule: QuorumRule): System =>
+  protocol === undefined
+    ? systemNamed(id, rule)
+    : protocol === 'multi'
+      ? logSystem(rule)
+      : registerNamed(id, rule);
 
 /** Null, and said so, where Z3 is not installed: nothing was proved, which is not a pass. */
 async function solverOrNone(): Promise<Solver | null> {
@@ -91,21 +130,43 @@ async function solverOrNone(): Promise<Solver | null> {
   }
 }
 
-async function proveOne(solver: Solver, system: System, rule: QuorumRule, milliseconds: number, json: true | undefined): Promise<number> {
+async function proveOne(
+  solver: Solver,
+  system: System,
+  rule: QuorumRule,
+  milliseconds: number,
+  json: true | undefined,
+): Promise<number> {
   const bar = progress(json);
-  const proof = await prove(system, rule, solver, { milliseconds, onJudged: ({ obligation }, done, total) => bar.update(() => `${done} of ${total}: ${obligation.id}`) });
+  const proof = await prove(system, rule, solver, {
+    milliseconds,
+    onJudged: ({ obligation }, done, total) =>
+      bar.update(() => `${done} of ${total}: ${obligation.id}`),
+  });
   bar.clear();
-  console.log(json ? JSON.stringify(proofJson(proof)) : describeProof(proof, { paint: paintProof }).join('\n'));
+  console.log(
+    json
+      ? JSON.stringify(proofJson(proof))
+      : describeProof(proof, { paint: paintProof }).join('\n'),
+  );
   return EXIT_OF[proof.verdict];
 }
 
 /** What the catalogue says must come of it. */
 const isAsExpected = ({ breaks }: Mutant, { verdict, system }: Proof): boolean => {
   const isHarmless = breaks === 'nothing' || breaks === 'progress';
-  return isHarmless ? verdict === 'proved' || (verdict === 'inconclusive' && system.partial !== undefined) : verdict === 'fails';
+  return isHarmless
+    ? verdict === 'proved' || (verdict === 'inconclusive' && system.partial !== undefined)
+    : verdict === 'fails';
 };
 
-async function proveAll(solver: Solver, protocol: Proved, quorums: QuorumRule | undefined, milliseconds: number, json: true | undefined): Promise<number> {
+async function proveAll(
+  solver: Solver,
+  protocol: Proved,
+  quorums: QuorumRule | undefined,
+  milliseconds: number,
+  json: true | undefined,
+): Promise<number> {
   const bar = progress(json);
   const memory = remembering(solver);
   const proofs: { mutant: Mutant; proof: Proof }[] = [];
@@ -113,19 +174,34 @@ async function proveAll(solver: Solver, protocol: Proved, quorums: QuorumRule | 
   for (const mutant of mutants) {
     bar.update(() => `${proofs.length + 1} of ${mutants.length}: ${mutant.id}`);
     const rule = ruleFor(mutant.id, quorums);
-    const proof = await prove(systemFor(protocol, mutant.id, rule), rule, memory, { milliseconds, counterexamples: json ? Infinity : 1 });
+    const proof = await prove(systemFor(protocol, mutant.id, rule), rule, memory, {
+      milliseconds,
+      counterexamples: json ? Infinity : 1,
+    });
     proofs.push({ mutant, proof });
     bar.clear();
     if (!json) console.log(mutantLine(mutant, proof));
   }
-  const wrong = proofs.filter(({ mutant, proof }) => !isAsExpected(mutant, proof)).map(({ mutant }) => mutant.id);
-  if (json) console.log(JSON.stringify({ format: 'paxcheck-proofs', version: 1, proofs: proofs.map(({ proof }) => proofJson(proof)), unexpected: wrong }));
+  const wrong = proofs
+    .filter(({ mutant, proof }) => !isAsExpected(mutant, proof))
+    .map(({ mutant }) => mutant.id);
+  if (json)
+    console.log(
+      JSON.stringify({
+        format: 'paxcheck-proofs',
+        version: 1,
+        proofs: proofs.map(({ proof }) => proofJson(proof)),
+        unexpected: wrong,
+      }),
+    );
   if (wrong.length > 0) console.error(`paxcheck: not as the catalogue says: ${wrong.join(', ')}`);
   return wrong.length > 0 ? EXIT.unsafe : EXIT.conforms;
 }
 
 function mutantLine({ id, title }: Mutant, { judged, verdict }: Proof): string {
-  const failed = judged.filter(({ outcome }) => outcome === 'fails').map(({ obligation }) => obligation.clause?.name ?? obligation.id);
+  const failed = judged
+    .filter(({ outcome }) => outcome === 'fails')
+    .map(({ obligation }) => obligation.clause?.name ?? obligation.id);
   const what = failed.length === 0 ? '' : ` ${[...new Set(failed)].join(', ')}`;
   return `${id.padEnd(4)} ${paintProof(verdict)}${what}: ${title}`;
 }
@@ -134,7 +210,10 @@ function writeObligations(system: System, rule: QuorumRule, folder: string): voi
   try {
     mkdirSync(folder, { recursive: true });
   } catch (error) {
-    throw new UsageError(`--smt2 ${folder}: not a folder that can be written (${(error as NodeJS.ErrnoException).code})`, 'name one that is yours to write');
+    throw new UsageError(
+      `--smt2 ${folder}: not a folder that can be written (${(error as NodeJS.ErrnoException).code})`,
+      'name one that is yours to write',
+    );
   }
   obligationsOf(system).forEach((obligation, index) => {
     const name = `${String(index + 1).padStart(3, '0')}-${obligation.id.replace(/[^A-Za-z0-9]+/g, '-')}.smt2`;

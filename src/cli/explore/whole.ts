@@ -30,29 +30,66 @@ export interface WholeOptions {
 /** States are kept as text here: so many take about a gigabyte. */
 const MAX_STATES = 2_000_000;
 
-const mutantNamed = (id: string | undefined): WholeMutant | undefined => WHOLE_MUTANTS.find((mutant) => mutant.id === id);
+const mutantNamed = (id: string | undefined): WholeMutant | undefined =>
+  WHOLE_MUTANTS.find((mutant) => mutant.id === id);
 export const isWholeMutant = (id: string | undefined): boolean => mutantNamed(id) !== undefined;
 
 function mutantFor(id: string): WholeMutant {
   const mutant = mutantNamed(id);
-  if (mutant === undefined) throw new UsageError(`there is no mutant ${id} of logs that are adopted as a whole`, `one of ${WHOLE_MUTANTS.map((each) => each.id).join(', ')}: rules that nobody keeps then`);
+  if (mutant === undefined)
+    throw new UsageError(
+      `there is no mutant ${id} of logs that are adopted as a whole`,
+      `one of ${WHOLE_MUTANTS.map((each) => each.id).join(', ')}: rules that nobody keeps then`,
+    );
   return mutant;
 }
 
 /** Any protocol; the terminal shows how far it is. */
-export function explorePlainly<S, A>(protocol: Protocol<S, A>, { maxStates = MAX_STATES, json }: WholeOptions): { readonly exploration: ProtocolExploration<S, A>; readonly seconds: number } {
+export function explorePlainly<S, A>(
+  protocol: Protocol<S, A>,
+  { maxStates = MAX_STATES, json }: WholeOptions,
+): { readonly exploration: ProtocolExploration<S, A>; readonly seconds: number } {
   const started = performance.now();
   const bar = progress(json);
-  const exploration = exploreClasses(protocol, classBy(protocol.exchanges ?? []), maxStates, (_, known) => bar.update(() => `${count(known)} states`));
+  const exploration = exploreClasses(
+    protocol,
+    classBy(protocol.exchanges ?? []),
+    maxStates,
+    (_, known) => bar.update(() => `${count(known)} states`),
+  );
   bar.clear();
   return { exploration, seconds: Math.round(performance.now() - started) / 1000 };
 }
 
-export function exploreWhole({ stamp = 'entry', acceptors = 3, ballots, entries, mutant: id, maxStates, trace, json, strict }: WholeOptions): void {
+export function exploreWhole({
+  stamp = 'entry',
+  acceptors = 3,
+  ballots,
+  entries,
+  mutant: id,
+  maxStates,
+  trace,
+  json,
+  strict,
+}: WholeOptions): void {
   const mutant = id === undefined ? undefined : mutantFor(id);
-  const bounds = { stamp, acceptors, ballots: ballots ?? mutant?.ballots ?? 2, length: entries ?? mutant?.length ?? 1, ...(mutant && { without: mutant.id }) };
+  const bounds = {
+    stamp,
+    acceptors,
+    ballots: ballots ?? mutant?.ballots ?? 2,
+    length: entries ?? mutant?.length ?? 1,
+    ...(mutant && { without: mutant.id }),
+  };
   const report = { bounds, mutant, ...explorePlainly(wholeCluster(bounds), { maxStates, json }) };
-  if (trace !== undefined) saveRun(wholeTraceOf(report)?.map((line) => `${JSON.stringify(line)}\n`).join(''), trace);
-  console.log(json ? JSON.stringify(wholeJson(report)) : describeWhole(report, paintVerdict).join('\n'));
+  if (trace !== undefined)
+    saveRun(
+      wholeTraceOf(report)
+        ?.map((line) => `${JSON.stringify(line)}\n`)
+        .join(''),
+      trace,
+    );
+  console.log(
+    json ? JSON.stringify(wholeJson(report)) : describeWhole(report, paintVerdict).join('\n'),
+  );
   process.exitCode = exitCodeOf(report.exploration.verdict, strict);
 }

@@ -47,7 +47,12 @@ export async function resolve(specifier, context, nextResolve) {
  * @param {string | undefined} parent
  */
 function sourceBeside(specifier, parent) {
-  if (parent === undefined || !/^\.\.?\/.*\.js$/.test(specifier) || !/^file:[^?#]*\.ts$/.test(parent)) return undefined;
+  if (
+    parent === undefined ||
+    !/^\.\.?\/.*\.js$/.test(specifier) ||
+    !/^file:[^?#]*\.ts$/.test(parent)
+  )
+    return undefined;
   const asked = new URL(specifier, parent);
   const source = new URL(specifier.replace(/js$/, 'ts'), parent);
   return !existsSync(asked) && existsSync(source) ? source.href : undefined;
@@ -79,7 +84,9 @@ export async function load(url, context, nextLoad) {
  * @param {string} path
  */
 async function cached(text, path) {
-  const key = createHash('sha256').update(JSON.stringify([compilerKey, path, text])).digest('hex');
+  const key = createHash('sha256')
+    .update(JSON.stringify([compilerKey, path, text]))
+    .digest('hex');
   const file = new URL(`${key}.mjs`, CACHE);
   try {
     return readFileSync(file, 'utf8');
@@ -118,8 +125,13 @@ function compile(compiler, source, path) {
     return compiler(source, path);
   } catch (error) {
     // The compilers' own errors do not survive the way from the hooks' thread to the main one.
-    const { diagnosticText, startLine, snippet, message } = /** @type {{ diagnosticText?: string, startLine?: number, snippet?: string, message: string }} */ (error);
+    const { diagnosticText, startLine, snippet, message } =
+      /** @type {{ diagnosticText?: string, startLine?: number, snippet?: string, message: string }} */ (
+        error
+      );
     // eslint-disable-next-line preserve-caught-error -- nor does it as a cause
-    throw new SyntaxError(`${path} does not compile\n${diagnosticText ?? (snippet === undefined ? message : `line ${String(startLine)}: ${message}\n${snippet}`)}`);
+    throw new SyntaxError(
+      `${path} does not compile\n${diagnosticText ?? (snippet === undefined ? message : `line ${String(startLine)}: ${message}\n${snippet}`)}`,
+    );
   }
 }

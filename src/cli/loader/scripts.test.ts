@@ -1,5 +1,14 @@
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -9,18 +18,28 @@ let root: string;
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), 'paxcheck #ü '));
   mkdirSync(join(root, 'src/cli'), { recursive: true });
-  for (const path of ['src/cli/main.js', 'scripts']) cpSync(bundled(path), join(root, path), { recursive: true });
+  for (const path of ['src/cli/main.js', 'scripts'])
+    cpSync(bundled(path), join(root, path), { recursive: true });
   writeFileSync(join(root, 'package.json'), '{"type":"module","version":"0"}');
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
 function explore(): string {
-  const { status, stdout, stderr } = spawnSync(process.execPath, [join(root, 'src/cli/main.js'), 'explore', '-b', '1'], { encoding: 'utf8' });
+  const { status, stdout, stderr } = spawnSync(
+    process.execPath,
+    [join(root, 'src/cli/main.js'), 'explore', '-b', '1'],
+    { encoding: 'utf8' },
+  );
   expect([status, stderr]).toEqual([0, '']);
   return stdout;
 }
 
-const kept = (): string => join(root, '.cache', readdirSync(join(root, '.cache')).find((name) => name.startsWith('explore.cjs'))!);
+const kept = (): string =>
+  join(
+    root,
+    '.cache',
+    readdirSync(join(root, '.cache')).find((name) => name.startsWith('explore.cjs'))!,
+  );
 
 describe('what was compiled', () => {
   it('is taken by later runs, and soon not written any more', () => {

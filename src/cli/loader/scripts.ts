@@ -29,7 +29,10 @@ function checksum(source: Buffer, kept: Buffer): number {
 export class Scripts {
   private readonly loaded = new Map<string, Loaded>();
 
-  constructor(private readonly folder: URL, private readonly cache: URL) {}
+  constructor(
+    private readonly folder: URL,
+    private readonly cache: URL,
+  ) {}
 
   /** What the script with this name exports. */
   load(name: string): unknown {
@@ -38,10 +41,22 @@ export class Scripts {
     const url = new URL(name, this.folder);
     const source = fs.readFileSync(url);
     const kept = this.kept(name, source);
-    const script = new vm.Script(`(function (exports, require, scriptUrl) {'use strict';${source.toString()}\n})`, { filename: url.href, cachedData: kept?.subarray(SUM + 1) });
+    const script = new vm.Script(
+      `(function (exports, require, scriptUrl) {'use strict';${source.toString()}\n})`,
+      { filename: url.href, cachedData: kept?.subarray(SUM + 1) },
+    );
     const exports = {};
-    this.loaded.set(name, { exports, source, script, runs: kept === undefined || script.cachedDataRejected === true ? 0 : kept[SUM]! });
-    const require = (id: string): unknown => (id.startsWith('./') ? this.load(id.slice(2)) : (process.getBuiltinModule(id) ?? process.getBuiltinModule('node:module').createRequire(url)(id)));
+    this.loaded.set(name, {
+      exports,
+      source,
+      script,
+      runs: kept === undefined || script.cachedDataRejected === true ? 0 : kept[SUM]!,
+    });
+    const require = (id: string): unknown =>
+      id.startsWith('./')
+        ? this.load(id.slice(2))
+        : (process.getBuiltinModule(id) ??
+          process.getBuiltinModule('node:module').createRequire(url)(id));
     (script.runInThisContext() as (...given: unknown[]) => void)(exports, require, url.href);
     return exports;
   }
@@ -52,7 +67,11 @@ export class Scripts {
       for (const [name, { source, script, runs }] of this.loaded) {
         if (runs >= RUNS) continue;
         fs.mkdirSync(this.cache, { recursive: true });
-        const kept = Buffer.concat([Buffer.alloc(SUM), Buffer.of(runs + 1), script.createCachedData()]);
+        const kept = Buffer.concat([
+          Buffer.alloc(SUM),
+          Buffer.of(runs + 1),
+          script.createCachedData(),
+        ]);
         kept.writeUInt32LE(checksum(source, kept));
         // Whoever reads it meanwhile finds another checksum.
         fs.writeFileSync(this.fileOf(name), kept);

@@ -24,6 +24,8 @@ export function reportFailure(error: unknown): number {
     console.error(`paxcheck: ${error.message}\n  hint: ${error.hint}`);
     return error.isFull ? EXIT.inconclusive : EXIT.usage;
   }
-  console.error(`paxcheck: a fault of paxcheck itself, please report it: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`);
+  console.error(
+    `paxcheck: a fault of paxcheck itself, please report it: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`,
+  );
   return EXIT.inconclusive;
 }

@@ -19,14 +19,16 @@ export const wholeNumber =
   (least: number, most: number) =>
   (text: string): number => {
     const number = Number(text);
-    if (!/^\d+$/.test(text) || number < least || number > most) throw new InvalidArgumentError(`Expected a whole number from ${least} to ${most}.`);
+    if (!/^\d+$/.test(text) || number < least || number > most)
+      throw new InvalidArgumentError(`Expected a whole number from ${least} to ${most}.`);
     return number;
   };
 
 /** A number above zero. */
 export const positive = (text: string): number => {
   const number = Number(text);
-  if (!(number > 0) || !Number.isFinite(number)) throw new InvalidArgumentError('Expected a number above 0.');
+  if (!(number > 0) || !Number.isFinite(number))
+    throw new InvalidArgumentError('Expected a number above 0.');
   return number;
 };
 
@@ -39,7 +41,8 @@ const UNITS: Readonly<Record<string, number>> = { '': 2 ** 20, k: 2 ** 10, m: 2 
 export function bytes(text: string): number {
   const match = /^(\d+(?:\.\d+)?)([kmg]?)b?$/i.exec(text);
   const amount = match === null ? 0 : Number(match[1]) * UNITS[match[2]!.toLowerCase()]!;
-  if (!(amount >= 1) || !Number.isSafeInteger(Math.floor(amount))) throw new InvalidArgumentError('Expected an amount of memory such as 512M or 4G.');
+  if (!(amount >= 1) || !Number.isSafeInteger(Math.floor(amount)))
+    throw new InvalidArgumentError('Expected an amount of memory such as 512M or 4G.');
   return Math.floor(amount);
 }
 
@@ -49,12 +52,20 @@ export function quorumsFor(text: string, acceptors: number): Quorums {
   const sizes = /^(\d+),(\d+)$/.exec(text);
   if (sizes) {
     const [q1, q2] = [Number(sizes[1]), Number(sizes[2])];
-    if (q1 < 1 || q2 < 1 || q1 > acceptors || q2 > acceptors) throw new UsageError(`--quorums ${text}: sizes must be from 1 to ${acceptors}, the number of acceptors`, 'for example: --acceptors 4 --quorums 3,2');
+    if (q1 < 1 || q2 < 1 || q1 > acceptors || q2 > acceptors)
+      throw new UsageError(
+        `--quorums ${text}: sizes must be from 1 to ${acceptors}, the number of acceptors`,
+        'for example: --acceptors 4 --quorums 3,2',
+      );
     return flexible(acceptors, q1, q2);
   }
   const shape = /^(\d+)x(\d+)$/.exec(text);
-  if (shape && Number(shape[1]) * Number(shape[2]) === acceptors) return grid(Number(shape[1]), Number(shape[2]));
-  throw new UsageError(`--quorums ${text}: expected majority, two sizes such as 3,2, or a grid such as 2x2 with as many cells as acceptors (${acceptors})`, 'leave it out for majorities');
+  if (shape && Number(shape[1]) * Number(shape[2]) === acceptors)
+    return grid(Number(shape[1]), Number(shape[2]));
+  throw new UsageError(
+    `--quorums ${text}: expected majority, two sizes such as 3,2, or a grid such as 2x2 with as many cells as acceptors (${acceptors})`,
+    'leave it out for majorities',
+  );
 }
 
 /** Collects a repeatable option. */

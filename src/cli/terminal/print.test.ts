@@ -14,7 +14,10 @@ let folder = '';
 beforeAll(() => void (folder = mkdtempSync(join(tmpdir(), 'print-test-'))));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const start = (args: readonly string[]) => spawn(process.execPath, [bundled('src/cli/main.js'), ...args], { stdio: ['ignore', 'pipe', 'pipe'] });
+const start = (args: readonly string[]) =>
+  spawn(process.execPath, [bundled('src/cli/main.js'), ...args], {
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
 
 describe('whoever stops reading changes no exit code', () => {
   it.each([

@@ -23,7 +23,8 @@ export function divertPrints(): void {
 export async function printChunks(chunks: Iterable<string>): Promise<void> {
   const { stdout } = process;
   try {
-    for (const chunk of chunks) if (!stdout.write(chunk) && !stdout.destroyed) await once(stdout, 'drain');
+    for (const chunk of chunks)
+      if (!stdout.write(chunk) && !stdout.destroyed) await once(stdout, 'drain');
   } catch (error) {
     if (!isClosed(error)) throw error;
   }

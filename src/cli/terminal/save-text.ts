@@ -4,15 +4,20 @@ import { MAX_SUMMARY } from '../../report/formats/workflow.js';
 import { UsageError } from './usage-error.js';
 
 /** Throws UsageError if it cannot be written. */
-export const saveText = (file: string, text: string): void => orUsage(file, () => writeFileSync(file, text));
+export const saveText = (file: string, text: string): void =>
+  orUsage(file, () => writeFileSync(file, text));
 
-const appendText = (file: string, text: string): void => orUsage(file, () => appendFileSync(file, text));
+const appendText = (file: string, text: string): void =>
+  orUsage(file, () => appendFileSync(file, text));
 
 /** The summary of a step of a GitHub workflow, if this is one. Other commands of the step may have written some of it. */
 export function appendSummary(summaryOf: (mostBytes: number) => string): void {
   const file = process.env.GITHUB_STEP_SUMMARY;
   if (file === undefined || file === '') return;
-  appendText(file, summaryOf(Math.max(0, MAX_SUMMARY - (statSync(file, { throwIfNoEntry: false })?.size ?? 0))));
+  appendText(
+    file,
+    summaryOf(Math.max(0, MAX_SUMMARY - (statSync(file, { throwIfNoEntry: false })?.size ?? 0))),
+  );
 }
 
 /** Text that need not fit into memory, piece by piece. Throws UsageError if it cannot be written, and whatever making it throws. */
@@ -43,6 +48,9 @@ function orUsage<T>(file: string, act: () => T): T {
   try {
     return act();
   } catch (error) {
-    throw new UsageError(`${file} cannot be written (${(error as NodeJS.ErrnoException).code})`, 'name a file in a folder that exists');
+    throw new UsageError(
+      `${file} cannot be written (${(error as NodeJS.ErrnoException).code})`,
+      'name a file in a folder that exists',
+    );
   }
 }

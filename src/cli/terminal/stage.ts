@@ -7,12 +7,18 @@ import type { GivenTrace } from './web-server.js';
 import { servePage } from './web-server.js';
 
 /** Beside the code in dist/; from source, in the dist/ that was built last. */
-const places = ['../../explorer/page.html', '../../../dist/src/explorer/page.html'].map((path) => new URL(path, import.meta.url));
+const places = ['../../explorer/page.html', '../../../dist/src/explorer/page.html'].map(
+  (path) => new URL(path, import.meta.url),
+);
 export const builtPage = (): URL | undefined => places.find((place) => existsSync(place));
 
 export function pageText(): string {
   const file = builtPage() ?? buildPage();
-  if (file === undefined) throw new UsageError('the page was not built yet', 'from source: npm run build; the package has it');
+  if (file === undefined)
+    throw new UsageError(
+      'the page was not built yet',
+      'from source: npm run build; the package has it',
+    );
   return readFileSync(file, 'utf8');
 }
 
@@ -21,22 +27,33 @@ function buildPage(): URL | undefined {
   const tool = new URL('../../../.ci/page.mjs', import.meta.url);
   if (!existsSync(tool)) return undefined;
   console.error('paxcheck: building the page, this once ...');
-  spawnSync(process.execPath, [fileURLToPath(tool), fileURLToPath(places.at(-1)!)], { stdio: ['ignore', 'ignore', 'inherit'] });
+  spawnSync(process.execPath, [fileURLToPath(tool), fileURLToPath(places.at(-1)!)], {
+    stdio: ['ignore', 'ignore', 'inherit'],
+  });
   return builtPage();
 }
 
-const OPENERS: Readonly<Partial<Record<NodeJS.Platform, readonly [string, ...string[]]>>> = { darwin: ['open'], win32: ['cmd', '/c', 'start', ''] };
+const OPENERS: Readonly<Partial<Record<NodeJS.Platform, readonly [string, ...string[]]>>> = {
+  darwin: ['open'],
+  win32: ['cmd', '/c', 'start', ''],
+};
 
 /** A browser that cannot be started is no error: the address is printed. */
 function openInBrowser(address: string): void {
   const [command, ...args] = OPENERS[process.platform] ?? ['xdg-open'];
   const child = spawn(command, [...args, address], { stdio: 'ignore', detached: true });
-  child.on('error', () => console.error(`paxcheck: no browser could be started (${command}); open the address yourself`));
+  child.on('error', () =>
+    console.error(`paxcheck: no browser could be started (${command}); open the address yourself`),
+  );
   child.unref();
 }
 
 /** Until Ctrl-C. `print` is given the address. */
-export async function serveStage(page: string, given: readonly GivenTrace[], { port = 0, open = true, print = console.log as (text: string) => void } = {}): Promise<void> {
+export async function serveStage(
+  page: string,
+  given: readonly GivenTrace[],
+  { port = 0, open = true, print = console.log as (text: string) => void } = {},
+): Promise<void> {
   const { address, closed, close } = await servePage(page, given, port);
   print(`${address}\nCtrl-C ends it.`);
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, close);

@@ -13,7 +13,12 @@ export function placeFor(file: string): { target: string; open: string } {
   const target = exists && !isSpecial ? realpathSync(file) : file;
   // Renaming would replace a file that its owner has locked.
   if (exists) accessSync(target, constants.W_OK);
-  return { target, open: isSpecial ? target : join(dirname(target), `.paxcheck-${process.pid}-${randomBytes(4).toString('hex')}.tmp`) };
+  return {
+    target,
+    open: isSpecial
+      ? target
+      : join(dirname(target), `.paxcheck-${process.pid}-${randomBytes(4).toString('hex')}.tmp`),
+  };
 }
 
 export function closeQuietly(descriptor: number): void {
@@ -31,9 +36,17 @@ export function refuseInput(option: string, file: string, inputs: readonly strin
   const path = realpathSync(file);
   const isInput = inputs.some((input) => {
     if (input === '-' || !target.isFile() || !existsSync(input)) return false;
-    const { dev, ino, isDirectory } = ((stats) => ({ dev: stats.dev, ino: stats.ino, isDirectory: stats.isDirectory() }))(statSync(input));
+    const { dev, ino, isDirectory } = ((stats) => ({
+      dev: stats.dev,
+      ino: stats.ino,
+      isDirectory: stats.isDirectory(),
+    }))(statSync(input));
     if (!isDirectory) return dev === target.dev && ino === target.ino;
     return path.startsWith(`${realpathSync(input)}${sep}`) && mayBeTrace(path);
   });
-  if (isInput) throw new UsageError(`${option} ${file}: that file is one of those that are read`, 'name another one, outside of the folders that are read: what is there would be lost');
+  if (isInput)
+    throw new UsageError(
+      `${option} ${file}: that file is one of those that are read`,
+      'name another one, outside of the folders that are read: what is there would be lost',
+    );
 }

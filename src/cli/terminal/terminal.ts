@@ -14,9 +14,16 @@ export const wantsColour = (): boolean => process.stdout.isTTY && !process.env.N
 /** At least 40: less is not worth breaking lines for. */
 export const textWidth = (): number => Math.max(40, process.stdout.columns || 80);
 
-export const paint = (style: Style, text: string, colour = wantsColour()): string => (colour ? styleText(style, text) : text);
+export const paint = (style: Style, text: string, colour = wantsColour()): string =>
+  colour ? styleText(style, text) : text;
 
-const VERDICT_STYLE: Readonly<Record<Verdict, Style>> = { conforms: 'green', deviates: 'yellow', unsafe: 'red', inconclusive: 'yellow' };
+const VERDICT_STYLE: Readonly<Record<Verdict, Style>> = {
+  conforms: 'green',
+  deviates: 'yellow',
+  unsafe: 'red',
+  inconclusive: 'yellow',
+};
 
 /** `colour`: for threads, which do not see the terminal. */
-export const paintVerdict = (verdict: Verdict, colour = wantsColour()): string => paint(['bold', VERDICT_STYLE[verdict]] as Style, verdict, colour);
+export const paintVerdict = (verdict: Verdict, colour = wantsColour()): string =>
+  paint(['bold', VERDICT_STYLE[verdict]] as Style, verdict, colour);

@@ -25,11 +25,18 @@ export interface GivenTrace {
 export function loadTrace(file: string): GivenTrace {
   try {
     const { size } = statSync(file);
-    if (size > MAX_TRACE_BYTES) throw new UsageError(`${file} has ${size} bytes; the page takes at most ${MAX_TRACE_BYTES}`, 'paxcheck shrink keeps the lines that matter');
+    if (size > MAX_TRACE_BYTES)
+      throw new UsageError(
+        `${file} has ${size} bytes; the page takes at most ${MAX_TRACE_BYTES}`,
+        'paxcheck shrink keeps the lines that matter',
+      );
     return { name: basename(file), bytes: readFileSync(file) };
   } catch (error) {
     if (error instanceof UsageError) throw error;
-    throw new UsageError(`${file} cannot be read (${(error as NodeJS.ErrnoException).code ?? 'unknown reason'})`, 'name a file with a trace');
+    throw new UsageError(
+      `${file} cannot be read (${(error as NodeJS.ErrnoException).code ?? 'unknown reason'})`,
+      'name a file with a trace',
+    );
   }
 }
 
@@ -59,12 +66,23 @@ export interface Served {
 }
 
 /** Port 0: any that is free. Rejects with UsageError if the port is taken. */
-export async function servePage(page: string, given: readonly GivenTrace[] = [], port = 0): Promise<Served> {
+export async function servePage(
+  page: string,
+  given: readonly GivenTrace[] = [],
+  port = 0,
+): Promise<Served> {
   const body = given.length === 0 ? page : withTraces(page, given);
   const server = createServer((request, response) => answer(request, response, body, allowed));
   const allowed = new Set<string>();
   await new Promise<void>((resolve, reject) => {
-    server.once('error', (error: NodeJS.ErrnoException) => reject(new UsageError(`port ${port} cannot be had (${error.code ?? error.message})`, 'leave out --port for one that is free')));
+    server.once('error', (error: NodeJS.ErrnoException) =>
+      reject(
+        new UsageError(
+          `port ${port} cannot be had (${error.code ?? error.message})`,
+          'leave out --port for one that is free',
+        ),
+      ),
+    );
     server.listen(port, HOST, resolve);
   });
   const { port: actual } = server.address() as AddressInfo;
@@ -81,26 +99,56 @@ export async function servePage(page: string, given: readonly GivenTrace[] = [],
 
 /** Data in an element that no browser runs. */
 const withTraces = (page: string, given: readonly GivenTrace[]): string =>
-  page.replace('<script id="code">', () => `<script type="application/json" id="given">${JSON.stringify(given.map(({ name, bytes }) => ({ name, base64: bytes.toString('base64') }))).replaceAll('<', '\\u003c')}</script>\n<script id="code">`);
+  page.replace(
+    '<script id="code">',
+    () =>
+      `<script type="application/json" id="given">${JSON.stringify(given.map(({ name, bytes }) => ({ name, base64: bytes.toString('base64') }))).replaceAll('<', '\\u003c')}</script>\n<script id="code">`,
+  );
 
-function answer({ method, url, headers }: IncomingMessage, response: ServerResponse, body: string, allowed: ReadonlySet<string>): void {
+function answer(
+  { method, url, headers }: IncomingMessage,
+  response: ServerResponse,
+  body: string,
+  allowed: ReadonlySet<string>,
+): void {
   const refusal = refusalOf(method, url, allowed.has(headers.host ?? ''));
   if (refusal !== null) {
-    response.writeHead(refusal.status, { ...HEADERS, 'Content-Type': 'text/plain; charset=utf-8' }).end(`${refusal.text}\n`);
+    response
+      .writeHead(refusal.status, { ...HEADERS, 'Content-Type': 'text/plain; charset=utf-8' })
+      .end(`${refusal.text}\n`);
     return;
   }
-  response.writeHead(200, { ...HEADERS, 'Content-Security-Policy': policyOf(body), 'Content-Type': 'text/html; charset=utf-8', 'Content-Length': Buffer.byteLength(body) });
+  response.writeHead(200, {
+    ...HEADERS,
+    'Content-Security-Policy': policyOf(body),
+    'Content-Type': 'text/html; charset=utf-8',
+    'Content-Length': Buffer.byteLength(body),
+  });
   response.end(method === 'HEAD' ? undefined : body);
 }
 
-function refusalOf(method: string | undefined, url: string | undefined, isOurs: boolean): { readonly status: number; readonly text: string } | null {
+function refusalOf(
+  method: string | undefined,
+  url: string | undefined,
+  isOurs: boolean,
+): { readonly status: number; readonly text: string } | null {
   // A page of somebody else that had its name lead here would be asked for under that name.
   if (!isOurs) return { status: 403, text: 'This page is for this machine only.' };
-  if (method !== 'GET' && method !== 'HEAD') return { status: 405, text: 'There is nothing to change here.' };
-  return url === '/' || url === '/index.html' ? null : { status: 404, text: 'There is only one page here: /' };
+  if (method !== 'GET' && method !== 'HEAD')
+    return { status: 405, text: 'There is nothing to change here.' };
+  return url === '/' || url === '/index.html'
+    ? null
+    : { status: 404, text: 'There is only one page here: /' };
 }
 
-const HEADERS = { 'Cache-Control': 'no-store', 'Referrer-Policy': 'no-referrer', 'X-Content-Type-Options': 'nosniff', 'X-Frame-Options': 'DENY', 'Cross-Origin-Opener-Policy': 'same-origin', 'Cross-Origin-Resource-Policy': 'same-origin' };
+const HEADERS = {
+  'Cache-Control': 'no-store',
+  'Referrer-Policy': 'no-referrer',
+  'X-Content-Type-Options': 'nosniff',
+  'X-Frame-Options': 'DENY',
+  'Cross-Origin-Opener-Policy': 'same-origin',
+  'Cross-Origin-Resource-Policy': 'same-origin',
+};
 
 /** What the page says of itself, and that nobody may put it in a frame. */
 function policyOf(body: string): string {

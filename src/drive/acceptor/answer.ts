@@ -19,7 +19,10 @@ export interface Answer {
   /** What the acceptor says that it knows; after a restart: what came back. */
   readonly known?: Known;
   /** Of a log: decisions that it tells, and its replies as they came. Among `replies` a promise says nothing up to the last of these slots. */
-  readonly told?: { readonly decisions: readonly { readonly slot: number; readonly value: Value }[]; readonly replies: readonly Reply[] };
+  readonly told?: {
+    readonly decisions: readonly { readonly slot: number; readonly value: Value }[];
+    readonly replies: readonly Reply[];
+  };
 }
 
 /** Null: the input was no message. */
@@ -31,18 +34,52 @@ interface Speaker {
 }
 
 /** Throws DriverError. */
-export function answerFrom(speaker: Speaker, out: readonly DriveReply[], decided: readonly DriveDecision[], asked: Asked): Answer {
+export function answerFrom(
+  speaker: Speaker,
+  out: readonly DriveReply[],
+  decided: readonly DriveDecision[],
+  asked: Asked,
+): Answer {
   const answer = understood(speaker, out, asked, asked?.from ?? 0);
   if (decided.length === 0) return answer;
-  if (!(speaker.tokens instanceof SlotTokens)) throw new DriverError('ADAPTER_INVALID_ANSWER', 'the adapter tells decisions, which only an acceptor of a log does', {}, 'say "profiles": ["multi"] in the answer to hello, or leave "decided" out');
+  if (!(speaker.tokens instanceof SlotTokens))
+    throw new DriverError(
+      'ADAPTER_INVALID_ANSWER',
+      'the adapter tells decisions, which only an acceptor of a log does',
+      {},
+      'say "profiles": ["multi"] in the answer to hello, or leave "decided" out',
+    );
   const decisions = speaker.tokens.decisions(decided);
-  return { ...understood(speaker, out, asked, Math.max(asked?.from ?? 0, ...decisions.map(({ slot }) => slot + 1))), told: { decisions, replies: answer.replies } };
+  return {
+    ...understood(
+      speaker,
+      out,
+      asked,
+      Math.max(asked?.from ?? 0, ...decisions.map(({ slot }) => slot + 1)),
+    ),
+    told: { decisions, replies: answer.replies },
+  };
 }
 
 /** Promises are taken to say nothing of so many first slots. */
-function understood(speaker: Speaker, given: readonly DriveReply[], asked: Asked, untold: number): Answer {
-  const out = given.map((message) => (untold > 0 && message.kind === 'promise' ? { ...message, floor: Math.max(message.floor ?? 1, untold + 1) } : message));
+function understood(
+  speaker: Speaker,
+  given: readonly DriveReply[],
+  asked: Asked,
+  untold: number,
+): Answer {
+  const out = given.map((message) =>
+    untold > 0 && message.kind === 'promise'
+      ? { ...message, floor: Math.max(message.floor ?? 1, untold + 1) }
+      : message,
+  );
   const said = out.flatMap((message) => speaker.tokens.replies(message));
   // Where answers may come late, a message of a higher ballot may be one, so there a refusal must be called one.
-  return { replies: speaker.caps.persist === true ? said.sort(byRelease) : said.map((reply) => counted(reply, asked)), claims: out.flatMap((message) => speaker.tokens.claims(message)) };
+  return {
+    replies:
+      speaker.caps.persist === true
+        ? said.sort(byRelease)
+        : said.map((reply) => counted(reply, asked)),
+    claims: out.flatMap((message) => speaker.tokens.claims(message)),
+  };
 }

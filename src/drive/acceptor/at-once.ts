@@ -22,8 +22,20 @@ class AtOnce implements Subject {
   readonly behind: NonNullable<Subject['behind']>;
 
   /** `then`: what follows each input but a restart. */
-  constructor(private readonly subject: Subject, caps: DriveCaps, private readonly then: (input: Input) => readonly Input[]) {
-    ({ implementation: this.implementation, roles: this.roles, isRegister: this.isRegister, isLog: this.isLog, isFast: this.isFast, maxBallot: this.maxBallot, valueKind: this.valueKind } = subject);
+  constructor(
+    private readonly subject: Subject,
+    caps: DriveCaps,
+    private readonly then: (input: Input) => readonly Input[],
+  ) {
+    ({
+      implementation: this.implementation,
+      roles: this.roles,
+      isRegister: this.isRegister,
+      isLog: this.isLog,
+      isFast: this.isFast,
+      maxBallot: this.maxBallot,
+      valueKind: this.valueKind,
+    } = subject);
     this.caps = caps;
     this.behind = { subject, inputs: (inputs) => this.all(inputs) };
   }
@@ -60,7 +72,9 @@ class AtOnce implements Subject {
   }
 
   private all(inputs: readonly Input[]): Input[] {
-    return inputs.flatMap((input) => (input.kind === 'restart' ? [input] : [input, ...this.then(input)]));
+    return inputs.flatMap((input) =>
+      input.kind === 'restart' ? [input] : [input, ...this.then(input)],
+    );
   }
 
   again(): Promise<void> {
@@ -80,15 +94,21 @@ class AtOnce implements Subject {
   }
 }
 
-export const writesAtOnce = (subject: Subject): Subject => new AtOnce(subject, { ...subject.caps, persist: false }, () => [PERSIST]);
+export const writesAtOnce = (subject: Subject): Subject =>
+  new AtOnce(subject, { ...subject.caps, persist: false }, () => [PERSIST]);
 
-export const asksAgain = (subject: Subject, copies: number): Subject => new AtOnce(subject, subject.caps, (input) => Array<Input>(copies - 1).fill(input));
+export const asksAgain = (subject: Subject, copies: number): Subject =>
+  new AtOnce(subject, subject.caps, (input) => Array<Input>(copies - 1).fill(input));
 
-const isRefusal = ({ replies, skipped }: Answer): boolean => skipped === undefined && replies.every(({ kind }) => kind === 'nack');
+const isRefusal = ({ replies, skipped }: Answer): boolean =>
+  skipped === undefined && replies.every(({ kind }) => kind === 'nack');
 
 /** How many copies of a message it was seen to need, one after the other, until it answered: 1 if it refused none at first. */
 export const copiesNeeded = ({ edges }: Node): number =>
-  [...edges].reduce((most, [index, edge]) => Math.max(most, copiesOf(index, edge), copiesNeeded(edge.node)), 1);
+  [...edges].reduce(
+    (most, [index, edge]) => Math.max(most, copiesOf(index, edge), copiesNeeded(edge.node)),
+    1,
+  );
 
 /** 0 if it was not seen to answer at all. */
 function copiesOf(index: number, { answer, node }: Edge): number {

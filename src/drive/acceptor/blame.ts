@@ -20,7 +20,11 @@ export function blamesOf(run: Run, acceptors: readonly number[], alphabet: Alpha
       if (input === null) return [];
       const judged = judge(context, input, { replies, claims: [] }, alphabet);
       ({ context } = judged);
-      return judged.broken.map(({ rule }) => ({ rule, acceptor: alphabet.names.acceptor(acceptor), action: at + 1 }));
+      return judged.broken.map(({ rule }) => ({
+        rule,
+        acceptor: alphabet.names.acceptor(acceptor),
+        action: at + 1,
+      }));
     });
   });
   found.sort((one, other) => one.action - other.action);

@@ -10,10 +10,15 @@ import type { Answer } from './acceptor.js';
 export type Renaming = readonly Value[];
 
 /** Before anything is used; or, if values are not to be exchanged, every value under its own name. */
-export const startRenaming = (alphabet: Alphabet, exchange: boolean): Renaming => (exchange ? [] : Array.from({ length: alphabet.values }, (_, value) => value));
+export const startRenaming = (alphabet: Alphabet, exchange: boolean): Renaming =>
+  exchange ? [] : Array.from({ length: alphabet.values }, (_, value) => value);
 
 /** The input under the names of the sequence run, and the names after it. */
-export function rename(alphabet: Alphabet, renaming: Renaming, index: number): { readonly index: number; readonly renaming: Renaming } {
+export function rename(
+  alphabet: Alphabet,
+  renaming: Renaming,
+  index: number,
+): { readonly index: number; readonly renaming: Renaming } {
   const input = alphabet.input(index);
   if (input.kind !== 'accept') return { index, renaming };
   const known = renaming.indexOf(input.value);
@@ -39,22 +44,37 @@ export function asInExamples(alphabet: Alphabet, word: Word): Word {
     const input = alphabet.input(index);
     return input.kind === 'accept' ? [input] : [];
   });
-  const order = [...new Set([...accepts].sort((one, other) => one.ballot - other.ballot).map((accept) => accept.value))];
+  const order = [
+    ...new Set(
+      [...accepts].sort((one, other) => one.ballot - other.ballot).map((accept) => accept.value),
+    ),
+  ];
   return word.map((index) => {
     const input = alphabet.input(index);
-    return input.kind === 'accept' ? alphabet.accept(input.ballot, order.indexOf(input.value)) : index;
+    return input.kind === 'accept'
+      ? alphabet.accept(input.ballot, order.indexOf(input.value))
+      : index;
   });
 }
 
-const isIdentity = (renaming: Renaming): boolean => renaming.every((value, place) => value === place);
+const isIdentity = (renaming: Renaming): boolean =>
+  renaming.every((value, place) => value === place);
 
 /** The answer in the names of whoever asked. */
 export function translate(answer: Answer, renaming: Renaming, values: number): Answer {
   if (isIdentity(renaming)) return answer;
-  const rest = Array.from({ length: values }, (_, value) => value).filter((value) => !renaming.includes(value));
+  const rest = Array.from({ length: values }, (_, value) => value).filter(
+    (value) => !renaming.includes(value),
+  );
   const names = [...renaming, ...rest];
-  const vote = <V extends Vote | null>(cast: V): V => (cast === null ? cast : { ...cast, value: names[cast.value] ?? cast.value });
-  const message = <R extends Reply>(reply: R): R => (reply.kind === 'promise' ? { ...reply, vote: vote(reply.vote) } : reply.kind === 'accepted' ? vote(reply as R & Vote) : reply);
+  const vote = <V extends Vote | null>(cast: V): V =>
+    cast === null ? cast : { ...cast, value: names[cast.value] ?? cast.value };
+  const message = <R extends Reply>(reply: R): R =>
+    reply.kind === 'promise'
+      ? { ...reply, vote: vote(reply.vote) }
+      : reply.kind === 'accepted'
+        ? vote(reply as R & Vote)
+        : reply;
   const { known } = answer;
   return {
     ...answer,

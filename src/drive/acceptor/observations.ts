@@ -35,13 +35,20 @@ const keys = new WeakMap<Answer, string>();
 /** Equal keys: the same to a leader, and to a learner of the machine. */
 export function keyOf(answer: Answer): string {
   let key = keys.get(answer);
-  if (key === undefined) keys.set(answer, (key = JSON.stringify(answer.skipped === undefined ? answer.replies : 'skipped')));
+  if (key === undefined)
+    keys.set(
+      answer,
+      (key = JSON.stringify(answer.skipped === undefined ? answer.replies : 'skipped')),
+    );
   return key;
 }
 
 /** A refusal may speak of other ballots and values: equal keys, and another answer all the same. */
 export const isSameAnswer = (one: Answer, other: Answer): boolean =>
-  one === other || (keyOf(one) === keyOf(other) && (one.claims.length + other.claims.length === 0 || JSON.stringify(one.claims) === JSON.stringify(other.claims)));
+  one === other ||
+  (keyOf(one) === keyOf(other) &&
+    (one.claims.length + other.claims.length === 0 ||
+      JSON.stringify(one.claims) === JSON.stringify(other.claims)));
 
 /** So many sequences are looked at for what they have in common. */
 const AT_ONCE = 256;
@@ -58,7 +65,11 @@ export class Observations {
   /** Answers in the names of those who asked under other ones. */
   private readonly translations = new Map<Answer, Map<string, Answer>>();
 
-  constructor(readonly alphabet: Alphabet, readonly runner: Runner, readonly exchange: boolean) {
+  constructor(
+    readonly alphabet: Alphabet,
+    readonly runner: Runner,
+    readonly exchange: boolean,
+  ) {
     this.start = { node: this.root, renaming: startRenaming(alphabet, exchange) };
   }
 
@@ -103,11 +114,17 @@ export class Observations {
   }
 
   /** One input further in the tree; null where nobody has been. */
-  step({ node, renaming }: Cursor, index: number): { readonly answer: Answer; readonly cursor: Cursor } | null {
+  step(
+    { node, renaming }: Cursor,
+    index: number,
+  ): { readonly answer: Answer; readonly cursor: Cursor } | null {
     const renamed = rename(this.alphabet, renaming, index);
     const edge = node.edges.get(renamed.index);
     if (edge === undefined) return null;
-    return { answer: this.translated(edge.answer, renamed.renaming), cursor: { node: edge.node, renaming: renamed.renaming } };
+    return {
+      answer: this.translated(edge.answer, renamed.renaming),
+      cursor: { node: edge.node, renaming: renamed.renaming },
+    };
   }
 
   private translated(answer: Answer, renaming: Renaming): Answer {
@@ -116,7 +133,8 @@ export class Observations {
     this.translations.set(answer, translations);
     const names = renaming.join();
     let translated = translations.get(names);
-    if (translated === undefined) translations.set(names, (translated = translate(answer, renaming, this.alphabet.values)));
+    if (translated === undefined)
+      translations.set(names, (translated = translate(answer, renaming, this.alphabet.values)));
     return translated;
   }
 
@@ -137,7 +155,8 @@ export class Observations {
     const visit = (node: Node, word: readonly number[], answers: readonly Answer[]): void => {
       if (found.length >= most) return;
       if (node.edges.size === 0) found.push({ word, answers });
-      for (const [index, edge] of node.edges) visit(edge.node, [...word, index], [...answers, edge.answer]);
+      for (const [index, edge] of node.edges)
+        visit(edge.node, [...word, index], [...answers, edge.answer]);
     };
     visit(this.root, [], []);
     return found;

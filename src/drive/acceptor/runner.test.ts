@@ -55,7 +55,16 @@ async function restarted(command: readonly string[]) {
     const alphabet = new Alphabet({ ballots: 4, values: 1, restart: true, persist: false });
     const runner = new Runner(subject, alphabet);
     const last = [];
-    for (const ballot of [1, 2, 3, 4]) last.push((await runner.run([alphabet.accept(1, 0), alphabet.own('restart'), alphabet.prepare(ballot)])).answers.at(-1)!.replies[0]);
+    for (const ballot of [1, 2, 3, 4])
+      last.push(
+        (
+          await runner.run([
+            alphabet.accept(1, 0),
+            alphabet.own('restart'),
+            alphabet.prepare(ballot),
+          ])
+        ).answers.at(-1)!.replies[0],
+      );
     return { last, processes: runner.processes };
   } finally {
     await subject.close();
@@ -64,7 +73,10 @@ async function restarted(command: readonly string[]) {
 }
 
 const vote = { ballot: 1, value: 0 };
-const TRUE = [{ kind: 'nack', ballot: 1, of: 'prepare' }, ...[2, 3, 4].map((ballot) => ({ kind: 'promise', ballot, vote }))];
+const TRUE = [
+  { kind: 'nack', ballot: 1, of: 'prepare' },
+  ...[2, 3, 4].map((ballot) => ({ kind: 'promise', ballot, vote })),
+];
 
 test('sequences that are the same up to a restart share its process', async () => {
   // One more shows that a copy of the disk will do.
@@ -75,33 +87,69 @@ test('an acceptor whose files name their folder is restarted for each', async ()
   expect(await restarted(program('of === file'))).toEqual({ last: TRUE, processes: 5 });
 });
 
-test.runIf(process.env.PAXCHECK_SLOW)('sequences with different beginnings share one restart, and answer as if each had its own', async () => {
-  const disks = temporaryDisks();
-  const subject = await openSubject(new Driver(program('true')), disks, { ballots: 2, values: 1, seed: 1 });
-  try {
-    const alphabet = new Alphabet({ ballots: 2, values: 1, restart: true, persist: false });
-    const words = [...restartSequences(alphabet, { length: 3, exchange: true })];
-    const observations = new Observations(alphabet, new Runner(subject, alphabet), true);
-    await observations.askAll(words);
-    // One shows that copies will do.
-    expect(observations.runner.processes).toBe(2);
-    expect(observations.disagreement).toBeNull();
-    expect(words).toHaveLength(16);
-    for (const word of words) expect(observations.known(word)!.map(keyOf)).toEqual((await observations.runAsIs(word)).map(keyOf));
-  } finally {
-    await subject.close();
-    disks.remove();
-  }
-});
+test.runIf(process.env.PAXCHECK_SLOW)(
+  'sequences with different beginnings share one restart, and answer as if each had its own',
+  async () => {
+    const disks = temporaryDisks();
+    const subject = await openSubject(new Driver(program('true')), disks, {
+      ballots: 2,
+      values: 1,
+      seed: 1,
+    });
+    try {
+      const alphabet = new Alphabet({ ballots: 2, values: 1, restart: true, persist: false });
+      const words = [...restartSequences(alphabet, { length: 3, exchange: true })];
+      const observations = new Observations(alphabet, new Runner(subject, alphabet), true);
+      await observations.askAll(words);
+      // One shows that copies will do.
+      expect(observations.runner.processes).toBe(2);
+      expect(observations.disagreement).toBeNull();
+      expect(words).toHaveLength(16);
+      for (const word of words)
+        expect(observations.known(word)!.map(keyOf)).toEqual(
+          (await observations.runAsIs(word)).map(keyOf),
+        );
+    } finally {
+      await subject.close();
+      disks.remove();
+    }
+  },
+);
 
 test('who answers first and writes later is unsafe, though its process is stopped more often than killed', async () => {
   const [node = '', file = ''] = program('true');
-  writeFileSync(file, readFileSync(file, 'utf8').replace('writeFileSync(file, [', 'const [to, text] = [file, [').replace(".join('|'));", ".join('|')];\n  setTimeout(() => { try { writeFileSync(to, text); } catch {} }, 1000);"));
-  const report = await driveCommandLine([node, file], { ballots: 2, values: 2, length: 2, walks: { count: 1, length: 4 } });
+  writeFileSync(
+    file,
+    readFileSync(file, 'utf8')
+      .replace('writeFileSync(file, [', 'const [to, text] = [file, [')
+      .replace(
+        ".join('|'));",
+        ".join('|')];\n  setTimeout(() => { try { writeFileSync(to, text); } catch {} }, 1000);",
+      ),
+  );
+  const report = await driveCommandLine([node, file], {
+    ballots: 2,
+    values: 2,
+    length: 2,
+    walks: { count: 1, length: 4 },
+  });
   expect(report).toMatchObject({ verdict: 'unsafe', symptom: { rule: 'restart-remembers' } });
 });
 
-test.runIf(process.env.PAXCHECK_SLOW)('a value that a restart cuts at a blank is unsafe, with no machine learned of that', async () => {
-  const report = await driveCommandLine(program('true', "rest.join('|').split(' ')[0]"), { ballots: 2, values: 2, length: 2, walks: { count: 1, length: 4 } });
-  expect(report).toMatchObject({ verdict: 'unsafe', symptom: { rule: 'restart-remembers' }, bounds: { learnedStates: null }, consequence: { replay: { confirmed: true } } });
-});
+test.runIf(process.env.PAXCHECK_SLOW)(
+  'a value that a restart cuts at a blank is unsafe, with no machine learned of that',
+  async () => {
+    const report = await driveCommandLine(program('true', "rest.join('|').split(' ')[0]"), {
+      ballots: 2,
+      values: 2,
+      length: 2,
+      walks: { count: 1, length: 4 },
+    });
+    expect(report).toMatchObject({
+      verdict: 'unsafe',
+      symptom: { rule: 'restart-remembers' },
+      bounds: { learnedStates: null },
+      consequence: { replay: { confirmed: true } },
+    });
+  },
+);

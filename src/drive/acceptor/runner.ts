@@ -34,11 +34,15 @@ export class Runner {
   /** Restarts that were a new process. */
   processes = 0;
 
-  constructor(private readonly subject: Subject, private readonly alphabet: Alphabet) {}
+  constructor(
+    private readonly subject: Subject,
+    private readonly alphabet: Alphabet,
+  ) {}
 
   /** Says which sequences are run next, in this order: the subject may begin them sooner. */
   expect(words: readonly Word[]): void {
-    if (this.subject.caps.snapshot !== true) this.subject.expect?.(words.map((word) => this.inputsOf(word)));
+    if (this.subject.caps.snapshot !== true)
+      this.subject.expect?.(words.map((word) => this.inputsOf(word)));
   }
 
   async run(word: Word, anew = false): Promise<RunResult> {
@@ -52,7 +56,8 @@ export class Runner {
       this.inputs++;
       answers.push(await this.subject.give(this.alphabet.input(word[at]!)));
       if (this.alphabet.isRestart(word[at]!)) this.noteRestart(word.slice(0, at + 1));
-      if (snapshots && at < word.length - 1) this.trail.push({ index: word[at]!, snapshot: await this.subject.snapshot() });
+      if (snapshots && at < word.length - 1)
+        this.trail.push({ index: word[at]!, snapshot: await this.subject.snapshot() });
     }
     return { from, answers };
   }
@@ -79,12 +84,28 @@ export class Runner {
    * Has the disks ready that these sequences go on with after their restart, so that one new process is enough for all of them. Returns what was run for
    * that; nothing if each sequence is to have a process of its own.
    */
-  async prepare(words: readonly Word[]): Promise<readonly { readonly word: Word; readonly answers: readonly Answer[] }[]> {
+  async prepare(
+    words: readonly Word[],
+  ): Promise<readonly { readonly word: Word; readonly answers: readonly Answer[] }[]> {
     const { subject, alphabet } = this;
     const restart = alphabet.own('restart');
-    const heads = new Map(words.filter((word) => word.indexOf(restart) > 0 && word.indexOf(restart) === word.lastIndexOf(restart)).map((word) => word.slice(0, word.indexOf(restart) + 1)).map((head) => [head.join(), head]));
+    const heads = new Map(
+      words
+        .filter(
+          (word) =>
+            word.indexOf(restart) > 0 && word.indexOf(restart) === word.lastIndexOf(restart),
+        )
+        .map((word) => word.slice(0, word.indexOf(restart) + 1))
+        .map((head) => [head.join(), head]),
+    );
     for (const head of this.kept.keys()) heads.delete(head);
-    if (heads.size < 2 || subject.keepDisk === undefined || subject.caps.crash === true || !(await this.copies()).stopped) return [];
+    if (
+      heads.size < 2 ||
+      subject.keepDisk === undefined ||
+      subject.caps.crash === true ||
+      !(await this.copies()).stopped
+    )
+      return [];
     const ran = [];
     for (const [at, head] of [...heads.values()].entries()) {
       const isLast = at === heads.size - 1;
@@ -98,14 +119,21 @@ export class Runner {
   }
 
   /** Goes on from the latest restart to which the disk is known; returns its place, and what is answered there. Null if there is none. */
-  private async restartAgain(word: Word): Promise<{ readonly from: number; readonly answer: Answer } | null> {
+  private async restartAgain(
+    word: Word,
+  ): Promise<{ readonly from: number; readonly answer: Answer } | null> {
     const { subject, alphabet, kept } = this;
     for (let from = word.length - 2; from >= 0 && kept.size > 0; from--) {
-      const known = alphabet.isRestart(word[from]!) ? kept.get(word.slice(0, from + 1).join()) : undefined;
+      const known = alphabet.isRestart(word[from]!)
+        ? kept.get(word.slice(0, from + 1).join())
+        : undefined;
       // A process must not go on with what it did itself.
       if (known === undefined || known.processes >= subject.processes!) continue;
       if (!(await this.copies()).killed) return null;
-      return { from, answer: await subject.restartFrom!(known.disk, this.inputsOf(word.slice(from + 1))) };
+      return {
+        from,
+        answer: await subject.restartFrom!(known.disk, this.inputsOf(word.slice(from + 1))),
+      };
     }
     return null;
   }
@@ -124,11 +152,17 @@ export class Runner {
     const last = alphabet.input(alphabet.prepare(alphabet.ballots));
     await this.run(before, true);
     const stopped = subject.keepDisk?.();
-    const { answers } = await this.run([...before, alphabet.own('restart'), alphabet.prepare(alphabet.ballots)], true);
+    const { answers } = await this.run(
+      [...before, alphabet.own('restart'), alphabet.prepare(alphabet.ballots)],
+      true,
+    );
     const isAsGood = async (disk: Kept | undefined): Promise<boolean> => {
       if (disk === undefined || disk.bytes > SMALL) return false;
       await subject.restartFrom!(disk, [last]);
-      return JSON.stringify((await subject.give(last)).replies) === JSON.stringify(answers.at(-1)!.replies);
+      return (
+        JSON.stringify((await subject.give(last)).replies) ===
+        JSON.stringify(answers.at(-1)!.replies)
+      );
     };
     const killed = await isAsGood(subject.found);
     return { killed, stopped: killed && (await isAsGood(stopped)) };
@@ -137,7 +171,12 @@ export class Runner {
   /** Restores the latest snapshot on the way of the word, and returns how many inputs it saves. */
   private async goBack(word: Word): Promise<number> {
     let common = 0;
-    while (common < this.trail.length && common < word.length - 1 && this.trail[common]!.index === word[common]) common++;
+    while (
+      common < this.trail.length &&
+      common < word.length - 1 &&
+      this.trail[common]!.index === word[common]
+    )
+      common++;
     this.trail.length = common;
     if (common > 0) await this.subject.restore(this.trail[common - 1]!.snapshot);
     return common;

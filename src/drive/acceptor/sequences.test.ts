@@ -8,7 +8,11 @@ const alphabet = new Alphabet({ ballots: 3, values: 2, restart: true, persist: f
 
 /** Every word over the alphabet, without any cleverness. */
 const allWords = (length: number): Word[] =>
-  length === 0 ? [[]] : allWords(length - 1).flatMap((word) => [...alphabet.inputs.keys()].map((index) => [...word, index]));
+  length === 0
+    ? [[]]
+    : allWords(length - 1).flatMap((word) =>
+        [...alphabet.inputs.keys()].map((index) => [...word, index]),
+      );
 
 const inputs = (word: Word): Input[] => word.map((index) => alphabet.input(index));
 
@@ -29,14 +33,25 @@ const exchanged = (word: Word): Word =>
   });
 
 describe('sequences', () => {
-  test.each([1, 2, 3, 4])('of length %i: one of each pair that exchanging x and y makes, none with two values in a ballot (B=3 V=2, restarts)', (length) => {
-    const found = [...sequences(alphabet, { length, exchange: true })].map((word) => word.join());
-    const possible = allWords(length).filter((word) => !sendsTwoValuesInABallot(word));
-    const classes = new Set(possible.map((word) => [word.join(), exchanged(word).join()].sort().join(' ')));
-    expect(new Set(found).size).toBe(found.length);
-    expect(found.length).toBe(classes.size);
-    expect(new Set(found.map((word) => [word, exchanged(word.split(',').map(Number)).join()].sort().join(' ')))).toEqual(classes);
-  });
+  test.each([1, 2, 3, 4])(
+    'of length %i: one of each pair that exchanging x and y makes, none with two values in a ballot (B=3 V=2, restarts)',
+    (length) => {
+      const found = [...sequences(alphabet, { length, exchange: true })].map((word) => word.join());
+      const possible = allWords(length).filter((word) => !sendsTwoValuesInABallot(word));
+      const classes = new Set(
+        possible.map((word) => [word.join(), exchanged(word).join()].sort().join(' ')),
+      );
+      expect(new Set(found).size).toBe(found.length);
+      expect(found.length).toBe(classes.size);
+      expect(
+        new Set(
+          found.map((word) =>
+            [word, exchanged(word.split(',').map(Number)).join()].sort().join(' '),
+          ),
+        ),
+      ).toEqual(classes);
+    },
+  );
 
   test('without exchange: every sequence that sends one value in each ballot (B=3 V=2, length 3)', () => {
     const found = [...sequences(alphabet, { length: 3, exchange: false })];
@@ -47,15 +62,24 @@ describe('sequences', () => {
     const found = [...restartSequences(alphabet, { length: 3, exchange: true })];
     const restart = alphabet.own('restart');
     expect(found.length).toBe(42);
-    for (const word of found) expect(word.map((index) => index === restart)).toEqual([false, true, false]);
+    for (const word of found)
+      expect(word.map((index) => index === restart)).toEqual([false, true, false]);
   });
 
   test('a word and its exchange have the same canonical form; examples name the values by their ballots', () => {
     for (const word of allWords(3).filter((one) => !sendsTwoValuesInABallot(one))) {
       expect(canonical(alphabet, exchanged(word), true)).toEqual(canonical(alphabet, word, true));
-      expect(canonical(alphabet, asInExamples(alphabet, word), true)).toEqual(canonical(alphabet, word, true));
+      expect(canonical(alphabet, asInExamples(alphabet, word), true)).toEqual(
+        canonical(alphabet, word, true),
+      );
     }
-    const seed = alphabet.word({ kind: 'accept', ballot: 2, value: 0 }, { kind: 'accept', ballot: 1, value: 1 });
-    expect(inputs(asInExamples(alphabet, seed))).toEqual([{ kind: 'accept', ballot: 2, value: 1 }, { kind: 'accept', ballot: 1, value: 0 }]);
+    const seed = alphabet.word(
+      { kind: 'accept', ballot: 2, value: 0 },
+      { kind: 'accept', ballot: 1, value: 1 },
+    );
+    expect(inputs(asInExamples(alphabet, seed))).toEqual([
+      { kind: 'accept', ballot: 2, value: 1 },
+      { kind: 'accept', ballot: 1, value: 0 },
+    ]);
   });
 });

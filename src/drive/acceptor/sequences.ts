@@ -12,8 +12,13 @@ export interface SequenceOptions {
 }
 
 /** Every sequence of exactly this length; the shorter ones are their beginnings. In lexicographic order. */
-export function* sequences(alphabet: Alphabet, { length, exchange, withoutRestarts = false }: SequenceOptions): Generator<Word> {
-  const usable = [...alphabet.inputs.keys()].filter((index) => !(withoutRestarts && alphabet.isRestart(index)));
+export function* sequences(
+  alphabet: Alphabet,
+  { length, exchange, withoutRestarts = false }: SequenceOptions,
+): Generator<Word> {
+  const usable = [...alphabet.inputs.keys()].filter(
+    (index) => !(withoutRestarts && alphabet.isRestart(index)),
+  );
   function* extend(word: number[], carried: Carried, renaming: Renaming): Generator<Word> {
     if (word.length === length) {
       yield [...word];
@@ -35,7 +40,12 @@ export function* sequences(alphabet: Alphabet, { length, exchange, withoutRestar
 export function* restartSequences(alphabet: Alphabet, options: SequenceOptions): Generator<Word> {
   const restart = alphabet.own('restart');
   if (restart < 0) return;
-  for (const word of sequences(alphabet, { ...options, length: options.length - 1, withoutRestarts: true })) {
-    for (let at = 1; at < word.length; at++) yield [...word.slice(0, at), restart, ...word.slice(at)];
+  for (const word of sequences(alphabet, {
+    ...options,
+    length: options.length - 1,
+    withoutRestarts: true,
+  })) {
+    for (let at = 1; at < word.length; at++)
+      yield [...word.slice(0, at), restart, ...word.slice(at)];
   }
 }

@@ -1,12 +1,21 @@
 /** Where the nodes of a cluster run: a process for each, or one process, or a module, for all of them. */
-import type { ClientDeed, DriveCaps, HelloAnswer, InitCommand, NodeAnswer } from '../../trace/wire/wire.js';
+import type {
+  ClientDeed,
+  DriveCaps,
+  HelloAnswer,
+  InitCommand,
+  NodeAnswer,
+} from '../../trace/wire/wire.js';
 import type { CommandBody, Connection } from '../driver/connection.js';
 import { DriverError } from '../driver/error.js';
 import { profileOf } from '../driver/profile.js';
 import { DEEDS } from '../driver/request.js';
 
 /** What is asked of one node. */
-export type NodeRequest = Extract<CommandBody, { command: 'propose' | 'deliver' | 'fire' | 'state' }>;
+export type NodeRequest = Extract<
+  CommandBody,
+  { command: 'propose' | 'deliver' | 'fire' | 'state' }
+>;
 
 /** What a node is told when it begins. */
 export type NodeInit = Omit<InitCommand, 'id' | 'command'>;
@@ -28,16 +37,27 @@ export interface Hosts {
 }
 
 /** All that there is, until a node says that it does not know it. */
-const deedsOf = (hello: HelloAnswer): Set<ClientDeed> => new Set(profileOf(hello) === 'register' ? DEEDS : []);
+const deedsOf = (hello: HelloAnswer): Set<ClientDeed> =>
+  new Set(profileOf(hello) === 'register' ? DEEDS : []);
 
 /** The same nodes, taken for a register though they do not say so: clients ask for values as before. */
 export const asRegister = (hosts: Hosts): Hosts => ({
-  hello: { ...hosts.hello, profiles: ['register'] }, caps: hosts.caps, canCrash: hosts.canCrash, deeds: new Set(),
-  ahead: (body) => hosts.ahead?.(body), init: (body) => hosts.init(body), ask: (node, body) => hosts.ask(node, body), crash: (node) => hosts.crash(node), close: () => hosts.close(),
+  hello: { ...hosts.hello, profiles: ['register'] },
+  caps: hosts.caps,
+  canCrash: hosts.canCrash,
+  deeds: new Set(),
+  ahead: (body) => hosts.ahead?.(body),
+  init: (body) => hosts.init(body),
+  ask: (node, body) => hosts.ask(node, body),
+  crash: (node) => hosts.crash(node),
+  close: () => hosts.close(),
 });
 
 /** Starts what the nodes need; `connect` makes the connection to a process. Throws DriverError; closes what it started. */
-export async function openHosts(nodes: readonly string[], connect: (node: string) => Connection): Promise<Hosts> {
+export async function openHosts(
+  nodes: readonly string[],
+  connect: (node: string) => Connection,
+): Promise<Hosts> {
   const connections = new Map(nodes.map((node) => [node, connect(node)]));
   const close = async (): Promise<void> => {
     await Promise.all([...connections.values()].map((connection) => connection.close()));
@@ -46,7 +66,12 @@ export async function openHosts(nodes: readonly string[], connect: (node: string
     const [first = '', ...others] = nodes;
     const hello = await connections.get(first)!.start();
     if (!hello.roles.some((role) => role === 'node' || role === 'cluster')) {
-      throw new DriverError('ADAPTER_ERROR', `the adapter offers the roles ${hello.roles.join(', ')}, and neither node nor cluster`, {}, 'name node among the roles in the answer to hello; other roles: --role');
+      throw new DriverError(
+        'ADAPTER_ERROR',
+        `the adapter offers the roles ${hello.roles.join(', ')}, and neither node nor cluster`,
+        {},
+        'name node among the roles in the answer to hello; other roles: --role',
+      );
     }
     if (hello.caps?.cluster === true) return new Together(connections.get(first)!, hello, close);
     for (const node of others) await connections.get(node)!.start();
@@ -63,7 +88,11 @@ class Together implements Hosts {
   readonly canCrash: boolean;
   readonly deeds: Set<ClientDeed>;
 
-  constructor(private readonly connection: Connection, readonly hello: HelloAnswer, readonly close: () => Promise<void>) {
+  constructor(
+    private readonly connection: Connection,
+    readonly hello: HelloAnswer,
+    readonly close: () => Promise<void>,
+  ) {
     this.deeds = deedsOf(hello);
     this.caps = hello.caps ?? {};
     this.canCrash = this.caps.crash === true;
@@ -89,14 +118,19 @@ class Apart implements Hosts {
   readonly deeds: Set<ClientDeed>;
   private readonly ended = new Set<string>();
 
-  constructor(private readonly connections: ReadonlyMap<string, Connection>, readonly hello: HelloAnswer, readonly close: () => Promise<void>) {
+  constructor(
+    private readonly connections: ReadonlyMap<string, Connection>,
+    readonly hello: HelloAnswer,
+    readonly close: () => Promise<void>,
+  ) {
     this.deeds = deedsOf(hello);
     this.caps = hello.caps ?? {};
     this.canCrash = this.caps.crash === true || this.caps.restart === true;
   }
 
   ahead(body: NodeInit): void {
-    if (!this.ended.has(body.node)) this.connections.get(body.node)!.ahead?.([{ command: 'init', ...body }]);
+    if (!this.ended.has(body.node))
+      this.connections.get(body.node)!.ahead?.([{ command: 'init', ...body }]);
   }
 
   async init(body: NodeInit): Promise<NodeAnswer> {
@@ -125,11 +159,17 @@ class Apart implements Hosts {
 }
 
 /** The answers of nodes have a schema of their own, by which they were checked. */
-const answerOf = async (connection: Connection, body: CommandBody): Promise<NodeAnswer> => (await connection.call(body)) as unknown as NodeAnswer;
+const answerOf = async (connection: Connection, body: CommandBody): Promise<NodeAnswer> =>
+  (await connection.call(body)) as unknown as NodeAnswer;
 
 async function must(connection: Connection, body: CommandBody): Promise<NodeAnswer> {
   const answer = await answerOf(connection, body);
   if ('ok' in answer) return answer;
   const why = 'skip' in answer ? answer.skip.reason : 'unsupported';
-  throw new DriverError('ADAPTER_ERROR', `the adapter does not do ${body.command}: ${why}`, { command: JSON.stringify(body) }, 'claim in hello only what the adapter can do');
+  throw new DriverError(
+    'ADAPTER_ERROR',
+    `the adapter does not do ${body.command}: ${why}`,
+    { command: JSON.stringify(body) },
+    'claim in hello only what the adapter can do',
+  );
 }

@@ -2,19 +2,26 @@ import { describe, expect, test } from 'vitest';
 import type { NodeAction, Schedule } from './schedule.js';
 import { readSchedule, showAction } from './schedule.js';
 
-const schedule = (actions: readonly unknown[]): string => JSON.stringify({ format: 'paxcheck-schedule', version: 1, nodes: 3, seed: 1, actions });
+const schedule = (actions: readonly unknown[]): string =>
+  JSON.stringify({ format: 'paxcheck-schedule', version: 1, nodes: 3, seed: 1, actions });
 
 const ALL: readonly [NodeAction, string][] = [
   [{ do: 'propose', node: 'n1', value: 'x' }, 'propose "x" at n1'],
   [{ do: 'deliver', from: 'n1', to: 'n2', message: { a: 1 } }, 'deliver n1 -> n2: {"a":1}'],
   [{ do: 'drop', from: 'n1', to: 'n2', message: null }, 'drop n1 -> n2: null'],
-  [{ do: 'duplicate', from: 'n1', to: 'n1', message: 'm'.repeat(200) }, `duplicate n1 -> n1: "${'m'.repeat(98)}…`],
+  [
+    { do: 'duplicate', from: 'n1', to: 'n1', message: 'm'.repeat(200) },
+    `duplicate n1 -> n1: "${'m'.repeat(98)}…`,
+  ],
   [{ do: 'fire', node: 'n3', timer: 't' }, 'fire timer "t" of n3'],
   [{ do: 'crash', node: 'n3' }, 'crash n3'],
   [{ do: 'restart', node: 'n3' }, 'restart n3'],
   [{ do: 'partition', groups: [['n1'], ['n2', 'n3']] }, 'partition {n1} | {n2, n3}'],
   [{ do: 'heal' }, 'heal the partition'],
-  [{ do: 'quiet', node: 'n2', steps: 9 }, 'quiet: n2 alone proposes, everything is delivered in order, up to 9 steps'],
+  [
+    { do: 'quiet', node: 'n2', steps: 9 },
+    'quiet: n2 alone proposes, everything is delivered in order, up to 9 steps',
+  ],
 ];
 
 describe('schedules as files', () => {
@@ -30,19 +37,51 @@ describe('schedules as files', () => {
     ['another format', '{"format":"paxos-trace"}', 'its "format" is not "paxcheck-schedule"'],
     ['no object', '[]', 'its "format" is not "paxcheck-schedule"'],
     ['another version', '{"format":"paxcheck-schedule","version":2}', 'its "version" is 2'],
-    ['too many nodes', '{"format":"paxcheck-schedule","version":1,"nodes":99,"seed":1,"actions":[]}', '"nodes" is no number from 1 to 7'],
-    ['no seed', '{"format":"paxcheck-schedule","version":1,"nodes":3,"actions":[]}', '"seed" is no number'],
-    ['no actions', '{"format":"paxcheck-schedule","version":1,"nodes":3,"seed":1}', '"actions" is no list'],
-    ['an unknown action', schedule([{ do: 'heal' }, { do: 'explode' }]), 'action 2: "do" is "explode"'],
+    [
+      'too many nodes',
+      '{"format":"paxcheck-schedule","version":1,"nodes":99,"seed":1,"actions":[]}',
+      '"nodes" is no number from 1 to 7',
+    ],
+    [
+      'no seed',
+      '{"format":"paxcheck-schedule","version":1,"nodes":3,"actions":[]}',
+      '"seed" is no number',
+    ],
+    [
+      'no actions',
+      '{"format":"paxcheck-schedule","version":1,"nodes":3,"seed":1}',
+      '"actions" is no list',
+    ],
+    [
+      'an unknown action',
+      schedule([{ do: 'heal' }, { do: 'explode' }]),
+      'action 2: "do" is "explode"',
+    ],
     ['an action in capitals', schedule([{ do: 'HEAL' }]), 'did you mean "heal"?'],
     ['no action', schedule([null]), 'action 1: it is no object'],
-    ['an unknown node', schedule([{ do: 'crash', node: 'n4' }]), 'action 1: "node" is "n4", and none of n1, n2, n3'],
-    ['an action without "do"', schedule([{ do: 'heal' }, { from: 'n1', to: 'n1', message: {} }]), 'action 2: it has no "do"'],
+    [
+      'an unknown node',
+      schedule([{ do: 'crash', node: 'n4' }]),
+      'action 1: "node" is "n4", and none of n1, n2, n3',
+    ],
+    [
+      'an action without "do"',
+      schedule([{ do: 'heal' }, { from: 'n1', to: 'n1', message: {} }]),
+      'action 2: it has no "do"',
+    ],
     ['a crash of nobody', schedule([{ do: 'crash' }]), 'action 1: it has no "node"'],
-    ['no message', schedule([{ do: 'deliver', from: 'n1', to: 'n2' }]), 'action 1: it has no "message"'],
+    [
+      'no message',
+      schedule([{ do: 'deliver', from: 'n1', to: 'n2' }]),
+      'action 1: it has no "message"',
+    ],
     ['groups of nobody', schedule([{ do: 'partition', groups: [['x']] }]), 'action 1: "groups"'],
     ['a timer that is none', schedule([{ do: 'fire', node: 'n1', timer: 1 }]), 'action 1: "timer"'],
-    ['steps that are none', schedule([{ do: 'quiet', node: 'n1', steps: -1 }]), 'action 1: "steps"'],
+    [
+      'steps that are none',
+      schedule([{ do: 'quiet', node: 'n1', steps: -1 }]),
+      'action 1: "steps"',
+    ],
   ])('refuses %s', (_, text, problem) => {
     expect(readSchedule(text)).toEqual(expect.stringContaining(problem));
   });

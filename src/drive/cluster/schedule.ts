@@ -58,29 +58,54 @@ export function showAction(action: NodeAction): string {
 }
 
 /** The node that does something in this step; null: only the network does. */
-export const actingNode = (action: NodeAction): string | null => ('node' in action ? action.node : action.do === 'deliver' ? action.to : null);
+export const actingNode = (action: NodeAction): string | null =>
+  'node' in action ? action.node : action.do === 'deliver' ? action.to : null;
 
 type Fields = Readonly<Record<string, unknown>>;
 
-const isObject = (value: unknown): value is Fields => typeof value === 'object' && value !== null && !Array.isArray(value);
-const isCount = (value: unknown, most: number): value is number => Number.isInteger(value) && (value as number) >= 0 && (value as number) <= most;
+const isObject = (value: unknown): value is Fields =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+const isCount = (value: unknown, most: number): value is number =>
+  Number.isInteger(value) && (value as number) >= 0 && (value as number) <= most;
 
 /** The most nodes that a cluster may have. */
 export const MAX_NODES = 7;
 
 /** The ids of so many nodes: n1, n2, ... */
-export const nodeIds = (count: number): string[] => Array.from({ length: count }, (_, index) => `n${index + 1}`);
+export const nodeIds = (count: number): string[] =>
+  Array.from({ length: count }, (_, index) => `n${index + 1}`);
 
-const KINDS: readonly NodeAction['do'][] = ['propose', 'deliver', 'drop', 'duplicate', 'fire', 'crash', 'restart', 'partition', 'heal', 'quiet'];
+const KINDS: readonly NodeAction['do'][] = [
+  'propose',
+  'deliver',
+  'drop',
+  'duplicate',
+  'fire',
+  'crash',
+  'restart',
+  'partition',
+  'heal',
+  'quiet',
+];
 
 /** What is wrong with a step of a file; null if nothing is. */
 function problemWithAction(action: unknown, nodes: readonly string[]): string | null {
   if (!isObject(action)) return 'it is no object';
   const has = (name: string): string | null => (name in action ? null : `it has no "${name}"`);
-  const isNode = (name: string): string | null => has(name) ?? (nodes.includes(action[name] as string) ? null : `"${name}" is ${shown(action[name])}, and none of ${nodes.join(', ')}`);
+  const isNode = (name: string): string | null =>
+    has(name) ??
+    (nodes.includes(action[name] as string)
+      ? null
+      : `"${name}" is ${shown(action[name])}, and none of ${nodes.join(', ')}`);
   switch (action.do) {
     case 'propose':
-      return isNode('node') ?? has('value') ?? (action.does === undefined || DEEDS.includes(action.does as ClientDeed) ? null : `"does" is ${shown(action.does)}, and none of ${DEEDS.join(', ')}`);
+      return (
+        isNode('node') ??
+        has('value') ??
+        (action.does === undefined || DEEDS.includes(action.does as ClientDeed)
+          ? null
+          : `"does" is ${shown(action.does)}, and none of ${DEEDS.join(', ')}`)
+      );
     case 'deliver':
     case 'drop':
     case 'duplicate':
@@ -91,13 +116,24 @@ function problemWithAction(action: unknown, nodes: readonly string[]): string | 
     case 'restart':
       return isNode('node');
     case 'partition':
-      return Array.isArray(action.groups) && action.groups.every((group) => Array.isArray(group) && group.every((node) => nodes.includes(node as string))) ? null : '"groups" is no list of lists of nodes';
+      return Array.isArray(action.groups) &&
+        action.groups.every(
+          (group) => Array.isArray(group) && group.every((node) => nodes.includes(node as string)),
+        )
+        ? null
+        : '"groups" is no list of lists of nodes';
     case 'heal':
       return null;
     case 'quiet':
-      return isNode('node') ?? (isCount(action.steps, 1_000_000) ? null : '"steps" is no number of steps');
+      return (
+        isNode('node') ??
+        (isCount(action.steps, 1_000_000) ? null : '"steps" is no number of steps')
+      );
     default:
-      return has('do') ?? `"do" is ${shown(action.do)} (${didYouMean(String(action.do), KINDS, `it can be ${KINDS.join(', ')}`)})`;
+      return (
+        has('do') ??
+        `"do" is ${shown(action.do)} (${didYouMean(String(action.do), KINDS, `it can be ${KINDS.join(', ')}`)})`
+      );
   }
 }
 
@@ -110,9 +146,11 @@ export function readSchedule(text: string): Schedule | string {
   } catch (error) {
     return `it is not JSON: ${error instanceof Error ? error.message : String(error)}`;
   }
-  if (!isObject(data) || data.format !== 'paxcheck-schedule') return 'its "format" is not "paxcheck-schedule"';
+  if (!isObject(data) || data.format !== 'paxcheck-schedule')
+    return 'its "format" is not "paxcheck-schedule"';
   if (data.version !== 1) return `its "version" is ${shown(data.version)}; this paxcheck reads 1`;
-  if (!isCount(data.nodes, MAX_NODES) || data.nodes < 1) return `"nodes" is no number from 1 to ${MAX_NODES}`;
+  if (!isCount(data.nodes, MAX_NODES) || data.nodes < 1)
+    return `"nodes" is no number from 1 to ${MAX_NODES}`;
   if (!isCount(data.seed, 2 ** 31 - 1)) return '"seed" is no number from 0 to 2147483647';
   if (!Array.isArray(data.actions)) return '"actions" is no list';
   const nodes = nodeIds(data.nodes);

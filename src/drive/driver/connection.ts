@@ -29,7 +29,8 @@ export interface Connection {
 }
 
 /** A line of a transcript: what was said, in order. */
-export type TranscriptLine = { readonly command: DriveCommand } | { readonly answer: DriveAnswer } | { readonly killed: true };
+export type TranscriptLine =
+  { readonly command: DriveCommand } | { readonly answer: DriveAnswer } | { readonly killed: true };
 
 /** Takes every line of the conversation as it happens. */
 export type Recorder = (line: TranscriptLine) => void;
@@ -37,20 +38,45 @@ export type Recorder = (line: TranscriptLine) => void;
 /** Only leaders and learners are sent what acceptors say, or are asked by clients and clocks. Nodes are known by who drives them. */
 function speakerOf(command: DriveCommand): Answering {
   const isAsked = command.command === 'propose' || command.command === 'fire';
-  return isAsked || (command.command === 'deliver' && !['prepare', 'accept'].includes((command.message as { kind?: string }).kind ?? '')) ? 'leader or learner' : 'acceptor';
+  return isAsked ||
+    (command.command === 'deliver' &&
+      !['prepare', 'accept'].includes((command.message as { kind?: string }).kind ?? ''))
+    ? 'leader or learner'
+    : 'acceptor';
 }
 
 /** Characters of an adapter's own error: more is not read by anybody. */
 const MOST_TOLD = 4000;
 
 /** The answer, if it is one to this command. Throws DriverError; `fail` adds the circumstances. */
-export function checkedAnswer(command: DriveCommand, answer: unknown, fail: (code: DriverError['code'], message: string) => DriverError, answering?: Answering): DriveAnswer {
-  if (typeof answer !== 'object' || answer === null || Array.isArray(answer)) throw fail('ADAPTER_GARBAGE', `answered ${JSON.stringify(answer).slice(0, 80)} to ${command.command}, not a JSON object`);
+export function checkedAnswer(
+  command: DriveCommand,
+  answer: unknown,
+  fail: (code: DriverError['code'], message: string) => DriverError,
+  answering?: Answering,
+): DriveAnswer {
+  if (typeof answer !== 'object' || answer === null || Array.isArray(answer))
+    throw fail(
+      'ADAPTER_GARBAGE',
+      `answered ${JSON.stringify(answer).slice(0, 80)} to ${command.command}, not a JSON object`,
+    );
   const { id } = answer as { id?: unknown };
-  if (id !== command.id) throw fail('ADAPTER_WRONG_ID', `answered ${id === undefined ? 'without an id' : `with id ${JSON.stringify(id)}`} to command ${command.id} (${command.command})`);
+  if (id !== command.id)
+    throw fail(
+      'ADAPTER_WRONG_ID',
+      `answered ${id === undefined ? 'without an id' : `with id ${JSON.stringify(id)}`} to command ${command.id} (${command.command})`,
+    );
   const problem = problemWith(command.command, answer, answering ?? speakerOf(command));
-  if (problem !== null) throw fail('ADAPTER_INVALID_ANSWER', `gave ${command.command} an answer that is not valid: ${problem}`);
+  if (problem !== null)
+    throw fail(
+      'ADAPTER_INVALID_ANSWER',
+      `gave ${command.command} an answer that is not valid: ${problem}`,
+    );
   const valid = answer as DriveAnswer;
-  if ('error' in valid) throw fail('ADAPTER_ERROR', `answered error to ${command.command}: ${valid.error.message.slice(0, MOST_TOLD)}`);
+  if ('error' in valid)
+    throw fail(
+      'ADAPTER_ERROR',
+      `answered error to ${command.command}: ${valid.error.message.slice(0, MOST_TOLD)}`,
+    );
   return valid;
 }

@@ -16,11 +16,19 @@ class Obvious {
 }
 
 describe('deadline', () => {
-  beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setImmediate', 'performance'] }));
+  beforeEach(
+    () =>
+      void vi.useFakeTimers({
+        toFake: ['setTimeout', 'clearTimeout', 'setImmediate', 'performance'],
+      }),
+  );
   afterEach(() => void vi.useRealTimers());
 
   /** Waits of these lengths, of which the answer comes after so long; then one more, without an answer. Returns the times at which they were given up. */
-  async function givenUp(kind: typeof Deadline | typeof Obvious, waits: readonly (readonly [wait: number, answer: number])[]): Promise<number[]> {
+  async function givenUp(
+    kind: typeof Deadline | typeof Obvious,
+    waits: readonly (readonly [wait: number, answer: number])[],
+  ): Promise<number[]> {
     const began = performance.now();
     const expired: number[] = [];
     const deadline = new kind(() => void expired.push(performance.now() - began));
@@ -36,11 +44,47 @@ describe('deadline', () => {
   }
 
   test.each<[string, (readonly [number, number])[]]>([
-    ['answered at once', [[20, 1], [20, 1], [20, 1]]],
-    ['a short wait after a long one', [[500, 1], [20, 1]]],
-    ['a short wait after a long one that is over soon', [[500, 1], [20, 19], [20, 5], [20, 19]]],
-    ['a long wait after a short one', [[20, 1], [500, 400], [500, 450]]],
-    ['given up in the middle, and gone on', [[20, 25], [20, 1], [500, 600], [20, 19]]],
+    [
+      'answered at once',
+      [
+        [20, 1],
+        [20, 1],
+        [20, 1],
+      ],
+    ],
+    [
+      'a short wait after a long one',
+      [
+        [500, 1],
+        [20, 1],
+      ],
+    ],
+    [
+      'a short wait after a long one that is over soon',
+      [
+        [500, 1],
+        [20, 19],
+        [20, 5],
+        [20, 19],
+      ],
+    ],
+    [
+      'a long wait after a short one',
+      [
+        [20, 1],
+        [500, 400],
+        [500, 450],
+      ],
+    ],
+    [
+      'given up in the middle, and gone on',
+      [
+        [20, 25],
+        [20, 1],
+        [500, 600],
+        [20, 19],
+      ],
+    ],
   ])('gives up when a timer for each wait would: %s', async (_, waits) => {
     const own = await givenUp(Deadline, waits);
     expect(own).toEqual(await givenUp(Obvious, waits));

@@ -50,7 +50,8 @@ const GRACE = 100;
 /** Why the program cannot be started. */
 function whyNot(program: string, { code, message }: NodeJS.ErrnoException): string {
   const name = JSON.stringify(program);
-  if (code === 'ENOENT') return `there is no program ${name}, or not the one that its first line names`;
+  if (code === 'ENOENT')
+    return `there is no program ${name}, or not the one that its first line names`;
   if (code === 'EACCES') return `${name} is not a program that may be executed`;
   return message;
 }
@@ -61,12 +62,16 @@ function fateOf({ exitCode, signalCode }: ProcessGroup['child']): string | null 
   return exitCode === null ? null : `ended with exit code ${exitCode}`;
 }
 
-const PIPELINING_HINT = 'it claims pipelining: one read may bring several commands, and each wants its answer, flushed and in order; if it cannot do that, leave caps.pipelining out of the answer to hello; if it is only slow, raise --timeout';
+const PIPELINING_HINT =
+  'it claims pipelining: one read may bring several commands, and each wants its answer, flushed and in order; if it cannot do that, leave caps.pipelining out of the answer to hello; if it is only slow, raise --timeout';
 
 /** As in traces: what comes after may go through an answer by recursion. */
 const MAX_DEPTH = 64;
 
-const nestsDeeper = (value: unknown, levels: number): boolean => typeof value === 'object' && value !== null && (levels === 0 || Object.values(value).some((inner) => nestsDeeper(inner, levels - 1)));
+const nestsDeeper = (value: unknown, levels: number): boolean =>
+  typeof value === 'object' &&
+  value !== null &&
+  (levels === 0 || Object.values(value).some((inner) => nestsDeeper(inner, levels - 1)));
 
 const utf8 = new TextDecoder('utf-8', { fatal: true });
 
@@ -86,7 +91,10 @@ export class Driver implements Connection {
   /** Commands written and not yet called for. */
   private sentAhead: { readonly body: CommandBody; readonly line: string }[] = [];
 
-  constructor(private readonly command: readonly string[], private readonly options: DriverOptions = {}) {}
+  constructor(
+    private readonly command: readonly string[],
+    private readonly options: DriverOptions = {},
+  ) {}
 
   /** The id of the process group; undefined before the start. */
   get pid(): number | undefined {
@@ -104,20 +112,37 @@ export class Driver implements Connection {
     }
     this.listenTo(this.group);
     const answer = await this.call({ command: 'hello', versions: [1] });
-    if (!('version' in answer)) throw this.fail('ADAPTER_INVALID_ANSWER', 'does not answer hello with version, implementation and roles');
-    if (answer.version !== 1) throw this.fail('ADAPTER_INVALID_ANSWER', `wants version ${answer.version} of the protocol; this kit speaks 1`);
+    if (!('version' in answer))
+      throw this.fail(
+        'ADAPTER_INVALID_ANSWER',
+        'does not answer hello with version, implementation and roles',
+      );
+    if (answer.version !== 1)
+      throw this.fail(
+        'ADAPTER_INVALID_ANSWER',
+        `wants version ${answer.version} of the protocol; this kit speaks 1`,
+      );
     return answer;
   }
 
   call(body: CommandBody): Promise<DriveAnswer> {
     const command = { id: ++this.id, ...body };
     return new Promise((resolve, reject) => {
-      if (this.failure !== undefined) { reject(this.failure); return; }
+      if (this.failure !== undefined) {
+        reject(this.failure);
+        return;
+      }
       const sent = this.sentAhead.shift();
       this.lastCommand = sent?.body === body ? sent.line : JSON.stringify(command);
-      if (sent !== undefined && sent.line !== this.lastCommand) throw new Error(`${sent.line} was sent ahead, and not ${this.lastCommand}`);
+      if (sent !== undefined && sent.line !== this.lastCommand)
+        throw new Error(`${sent.line} was sent ahead, and not ${this.lastCommand}`);
       this.deadline.set(this.timeFor(command));
-      this.waiting = { command, resolve, reject, answeredBefore: sent === undefined && this.lines.ready };
+      this.waiting = {
+        command,
+        resolve,
+        reject,
+        answeredBefore: sent === undefined && this.lines.ready,
+      };
       this.options.record?.({ command });
       if (sent === undefined) this.write(`${this.lastCommand}\n`);
       this.takeLine();
@@ -127,7 +152,10 @@ export class Driver implements Connection {
   ahead(bodies: readonly CommandBody[]): void {
     if (this.failure !== undefined || this.options.lockStep === true) return;
     const next = this.id + this.sentAhead.length + 1;
-    const lines = bodies.map((body, at) => ({ body, line: `{"id":${next + at},${JSON.stringify(body).slice(1)}` }));
+    const lines = bodies.map((body, at) => ({
+      body,
+      line: `{"id":${next + at},${JSON.stringify(body).slice(1)}`,
+    }));
     this.sentAhead.push(...lines);
     this.write(lines.map(({ line }) => `${line}\n`).join(''));
   }
@@ -142,7 +170,11 @@ export class Driver implements Connection {
   private takeNext(): ProcessGroup | undefined {
     const { next } = this;
     this.next = undefined;
-    return next?.child.exitCode === null && next.child.signalCode === null && next.child.pid !== undefined ? next : undefined;
+    return next?.child.exitCode === null &&
+      next.child.signalCode === null &&
+      next.child.pid !== undefined
+      ? next
+      : undefined;
   }
 
   async again(): Promise<HelloAnswer> {
@@ -176,7 +208,9 @@ export class Driver implements Connection {
     const exited = new Promise((resolve) => group.child.once('exit', resolve));
     if (this.waiting === undefined) this.group = undefined;
     if (this.failure === undefined && group.child.exitCode === null) {
-      group.child.stdin.end(`${JSON.stringify({ id: this.id + this.sentAhead.length + 1, command: 'stop' } satisfies DriveCommand)}\n`);
+      group.child.stdin.end(
+        `${JSON.stringify({ id: this.id + this.sentAhead.length + 1, command: 'stop' } satisfies DriveCommand)}\n`,
+      );
       await Promise.race([exited, new Promise((resolve) => setTimeout(resolve, GRACE).unref())]);
     }
     this.group = undefined;
@@ -192,7 +226,9 @@ export class Driver implements Connection {
   }
 
   private timeFor({ command }: DriveCommand): number {
-    return command === 'hello' || command === 'init' ? (this.options.startTimeout ?? 10_000) : (this.options.timeout ?? 2000);
+    return command === 'hello' || command === 'init'
+      ? (this.options.startTimeout ?? 10_000)
+      : (this.options.timeout ?? 2000);
   }
 
   private silence(): string {
@@ -205,7 +241,11 @@ export class Driver implements Connection {
     const { child } = group;
     const mine = (): boolean => this.group === group;
     child.on('error', (error: NodeJS.ErrnoException) => {
-      if (mine()) this.fail('ADAPTER_NOT_FOUND', `cannot be started: ${whyNot(this.command[0] ?? '', error)}`);
+      if (mine())
+        this.fail(
+          'ADAPTER_NOT_FOUND',
+          `cannot be started: ${whyNot(this.command[0] ?? '', error)}`,
+        );
     });
     child.stdout.on('data', (chunk: Buffer) => {
       if (mine()) this.received(chunk);
@@ -223,7 +263,8 @@ export class Driver implements Connection {
   private ended(group: ProcessGroup, how: string): void {
     if (this.group !== group) return;
     setTimeout(() => {
-      if (this.group === group && this.waiting !== undefined) this.fail('ADAPTER_EXITED', `${fateOf(group.child) ?? how} before it answered`);
+      if (this.group === group && this.waiting !== undefined)
+        this.fail('ADAPTER_EXITED', `${fateOf(group.child) ?? how} before it answered`);
     }, GRACE);
   }
 
@@ -231,7 +272,8 @@ export class Driver implements Connection {
     this.lines.push(chunk);
     this.takeLine();
     // What calls wait for, or will in a moment, they measure themselves.
-    if (this.waiting === undefined && this.sentAhead.length === 0 && this.lines.bytes > this.most) this.flooded();
+    if (this.waiting === undefined && this.sentAhead.length === 0 && this.lines.bytes > this.most)
+      this.flooded();
   }
 
   private get most(): number {
@@ -250,8 +292,17 @@ export class Driver implements Connection {
     if ((line?.length ?? this.lines.bytes) >= this.most) this.flooded();
     if (line === undefined || this.failure !== undefined) return;
     try {
-      const answer = checkedAnswer(waiting.command, this.parse(line, waiting.command), (code, message) => this.fail(code, message), this.options.answering);
-      if (waiting.answeredBefore) throw this.fail('ADAPTER_WRONG_ID', `answered command ${waiting.command.id} (${waiting.command.command}) before it was sent`);
+      const answer = checkedAnswer(
+        waiting.command,
+        this.parse(line, waiting.command),
+        (code, message) => this.fail(code, message),
+        this.options.answering,
+      );
+      if (waiting.answeredBefore)
+        throw this.fail(
+          'ADAPTER_WRONG_ID',
+          `answered command ${waiting.command.id} (${waiting.command.command}) before it was sent`,
+        );
       this.deadline.lift();
       this.waiting = undefined;
       this.options.record?.({ answer });
@@ -274,18 +325,34 @@ export class Driver implements Connection {
     try {
       answer = JSON.parse(text);
     } catch {
-      throw this.fail('ADAPTER_GARBAGE', `answered ${command} with a line that is not JSON: ${JSON.stringify(text.slice(0, 80))}`);
+      throw this.fail(
+        'ADAPTER_GARBAGE',
+        `answered ${command} with a line that is not JSON: ${JSON.stringify(text.slice(0, 80))}`,
+      );
     }
-    if (text.length > 2 * MAX_DEPTH && nestsDeeper(answer, MAX_DEPTH)) throw this.fail('ADAPTER_INVALID_ANSWER', `gave ${command} an answer that is not valid: it nests more than ${MAX_DEPTH} deep`);
+    if (text.length > 2 * MAX_DEPTH && nestsDeeper(answer, MAX_DEPTH))
+      throw this.fail(
+        'ADAPTER_INVALID_ANSWER',
+        `gave ${command} an answer that is not valid: it nests more than ${MAX_DEPTH} deep`,
+      );
     return answer;
   }
 
   /** Ends the conversation for good. Returns the error, which whoever waits is given too. */
   private fail(code: DriverErrorCode, message: string): DriverError {
     if (this.failure !== undefined) return this.failure;
-    const stderr = this.stderr.split('\n').filter((line) => line.trim() !== '').slice(-STDERR_LINES);
-    const hint = code === 'ADAPTER_TIMEOUT' && this.sentAhead.length > 0 ? PIPELINING_HINT : undefined;
-    this.failure = new DriverError(code, `the adapter ${message}`, { ...(this.lastCommand !== undefined && { command: this.lastCommand }), stderr }, hint);
+    const stderr = this.stderr
+      .split('\n')
+      .filter((line) => line.trim() !== '')
+      .slice(-STDERR_LINES);
+    const hint =
+      code === 'ADAPTER_TIMEOUT' && this.sentAhead.length > 0 ? PIPELINING_HINT : undefined;
+    this.failure = new DriverError(
+      code,
+      `the adapter ${message}`,
+      { ...(this.lastCommand !== undefined && { command: this.lastCommand }), stderr },
+      hint,
+    );
     const { waiting } = this;
     this.waiting = undefined;
     this.deadline.clear();

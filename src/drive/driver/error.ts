@@ -10,14 +10,18 @@ export type DriverErrorCode =
   | 'ADAPTER_ERROR';
 
 const HINTS: Readonly<Record<DriverErrorCode, string>> = {
-  ADAPTER_NOT_FOUND: 'check the spelling and the path; everything after -- is the command, relative to the current folder',
-  ADAPTER_TIMEOUT: 'flush stdout after every answer, and end every answer with a newline; --timeout and --start-timeout give it more time',
-  ADAPTER_EXITED: 'run the adapter by hand and paste the last command; if the implementation does not expect this input, answer skip',
+  ADAPTER_NOT_FOUND:
+    'check the spelling and the path; everything after -- is the command, relative to the current folder',
+  ADAPTER_TIMEOUT:
+    'flush stdout after every answer, and end every answer with a newline; --timeout and --start-timeout give it more time',
+  ADAPTER_EXITED:
+    'run the adapter by hand and paste the last command; if the implementation does not expect this input, answer skip',
   ADAPTER_GARBAGE: 'stdout is for answers only, one JSON object a line in UTF-8; log to stderr',
   ADAPTER_WRONG_ID: 'give exactly one answer for each command, with the id of that command',
   ADAPTER_FLOOD: 'give exactly one answer for each command, of at most 1 MiB; log to stderr',
   ADAPTER_INVALID_ANSWER: 'see spec/driver-protocol.md for the answer that this command wants',
-  ADAPTER_ERROR: 'the adapter itself says that it failed; if the implementation does not expect this input, answer skip',
+  ADAPTER_ERROR:
+    'the adapter itself says that it failed; if the implementation does not expect this input, answer skip',
 };
 
 /** Where the conversation stood. */
@@ -35,7 +39,12 @@ export class DriverError extends Error {
   readonly command: string | undefined;
   readonly stderr: readonly string[];
 
-  constructor(readonly code: DriverErrorCode, message: string, circumstances: Circumstances = {}, hint?: string) {
+  constructor(
+    readonly code: DriverErrorCode,
+    message: string,
+    circumstances: Circumstances = {},
+    hint?: string,
+  ) {
     super(message);
     this.hint = hint ?? HINTS[code];
     this.command = circumstances.command;

@@ -12,7 +12,9 @@ export class LineBuffer {
     let from = 0;
     for (let at = chunk.indexOf(NEWLINE); at >= 0; at = chunk.indexOf(NEWLINE, from)) {
       const end = chunk.subarray(from, at);
-      this.complete.push(this.parts.length === 0 ? end : Buffer.concat([...this.parts.splice(0), end]));
+      this.complete.push(
+        this.parts.length === 0 ? end : Buffer.concat([...this.parts.splice(0), end]),
+      );
       from = at + 1;
     }
     if (from < chunk.length) this.parts.push(chunk.subarray(from));

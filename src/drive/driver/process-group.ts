@@ -31,9 +31,12 @@ const MARK = 'PAXCHECK_GROUP';
 /** SIGKILL for every process that inherited this mark; only where Linux tells what processes inherited. */
 export function endMarked(mark: string): void {
   if (process.platform !== 'linux') return;
-  for (const pid of readdirSync('/proc').map(Number).filter((number) => number > 1 && number !== process.pid)) {
+  for (const pid of readdirSync('/proc')
+    .map(Number)
+    .filter((number) => number > 1 && number !== process.pid)) {
     try {
-      if (readFileSync(`/proc/${pid}/environ`, 'latin1').split('\0').includes(`${MARK}=${mark}`)) process.kill(pid, 'SIGKILL');
+      if (readFileSync(`/proc/${pid}/environ`, 'latin1').split('\0').includes(`${MARK}=${mark}`))
+        process.kill(pid, 'SIGKILL');
     } catch {
       // Gone, or not ours.
     }
@@ -43,7 +46,12 @@ export function endMarked(mark: string): void {
 /** Starts the command without a shell; that it cannot be started is told by the child's `error` event. `mark`: see endMarked. */
 export function startGroup(command: readonly string[], mark: string): ProcessGroup {
   const [file = '', ...args] = command;
-  const child = spawn(file, args, { detached: canGroup, stdio: ['pipe', 'pipe', 'pipe'], windowsHide: true, env: { ...process.env, [MARK]: mark } });
+  const child = spawn(file, args, {
+    detached: canGroup,
+    stdio: ['pipe', 'pipe', 'pipe'],
+    windowsHide: true,
+    env: { ...process.env, [MARK]: mark },
+  });
   const gone = new Promise<void>((resolve) => {
     child.once('exit', () => resolve());
     child.once('error', () => resolve());

@@ -3,4 +3,11 @@ import type { HelloAnswer } from '../../trace/wire/wire.js';
 
 export type Profile = 'synod' | 'multi' | 'register' | 'fast';
 
-export const profileOf = ({ profiles = [] }: Pick<HelloAnswer, 'profiles'>): Profile => (profiles.includes('multi') ? 'multi' : profiles.includes('register') ? 'register' : profiles.includes('fast') ? 'fast' : 'synod');
+export const profileOf = ({ profiles = [] }: Pick<HelloAnswer, 'profiles'>): Profile =>
+  profiles.includes('multi')
+    ? 'multi'
+    : profiles.includes('register')
+      ? 'register'
+      : profiles.includes('fast')
+        ? 'fast'
+        : 'synod';

@@ -1,6 +1,15 @@
 /** A folder of the kit's own, gone when the kit is done with it or ends. */
 import { randomUUID } from 'node:crypto';
-import { cpSync, lstatSync, mkdirSync, readdirSync, rmSync, rmdirSync, statfsSync, unlinkSync } from 'node:fs';
+import {
+  cpSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  rmSync,
+  rmdirSync,
+  statfsSync,
+  unlinkSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, sep } from 'node:path';
 import { TempFolderError, writingBelow } from '../../base/temp-error.js';
@@ -83,7 +92,11 @@ function eraseFolder(path: string): void {
   rmdirSync(path);
 }
 
-const bytesIn = (path: string): number => readdirSync(path, { recursive: true, encoding: 'utf8' }).reduce((sum, name) => sum + lstatSync(join(path, name)).size, 0);
+const bytesIn = (path: string): number =>
+  readdirSync(path, { recursive: true, encoding: 'utf8' }).reduce(
+    (sum, name) => sum + lstatSync(join(path, name)).size,
+    0,
+  );
 
 /** Throws TempFolderError, as `next` does, where they cannot be made. */
 export function temporaryDisks(): Disks {
@@ -100,11 +113,13 @@ export function temporaryDisks(): Disks {
   let kept = 0;
   let areEmpty = true;
   const writing = <T>(act: () => T): T => writingBelow(dirname(root), act);
-  const copy = (from: string, to: string): void => writing(() => cpSync(from, to, { recursive: true, verbatimSymlinks: true }));
+  const copy = (from: string, to: string): void =>
+    writing(() => cpSync(from, to, { recursive: true, verbatimSymlinks: true }));
   const pathOf = (number: number): string => `${root}${sep}disk-${number}`;
-  const makeUpTo = (number: number): void => writing(() => {
-    for (; made < number; made++) mkdirSync(pathOf(made + 1));
-  });
+  const makeUpTo = (number: number): void =>
+    writing(() => {
+      for (; made < number; made++) mkdirSync(pathOf(made + 1));
+    });
   const next = (within: readonly string[] = []): string => {
     if (current !== undefined) areEmpty = eraseDisk(current, areEmpty);
     makeUpTo(++used);
@@ -138,7 +153,8 @@ export function temporaryDisks(): Disks {
     },
     checkRoom() {
       const { bavail, files, ffree } = statfsSync(dirname(root));
-      if (bavail === 0 || (files > 0 && ffree === 0)) throw new TempFolderError(dirname(root), 'ENOSPC');
+      if (bavail === 0 || (files > 0 && ffree === 0))
+        throw new TempFolderError(dirname(root), 'ENOSPC');
     },
     remove,
   };
@@ -149,5 +165,14 @@ export function namedDisks(): Disks {
   let used = 0;
   const next = (): string => `memory/disk-${++used}`;
   const ahead = (others: number): string => `memory/disk-${used + others + 1}`;
-  return { root: 'memory', next, ahead, skipAhead: () => undefined, keep: () => ({ path: '', bytes: 0 }), nextAsKept: next, checkRoom: () => undefined, remove: () => undefined };
+  return {
+    root: 'memory',
+    next,
+    ahead,
+    skipAhead: () => undefined,
+    keep: () => ({ path: '', bytes: 0 }),
+    nextAsKept: next,
+    checkRoom: () => undefined,
+    remove: () => undefined,
+  };
 }

@@ -48,9 +48,19 @@ let schemas: Ajv2020 | undefined;
 
 /** That the schemas are such, a test holds (protocol.test.ts), not every start. */
 function loadSchemas(): Ajv2020 {
-  const ajv = new Ajv2020({ discriminator: true, strictTypes: false, strictTuples: false, strictRequired: false, validateSchema: false, code: { optimize: false } });
+  const ajv = new Ajv2020({
+    discriminator: true,
+    strictTypes: false,
+    strictTuples: false,
+    strictRequired: false,
+    validateSchema: false,
+    code: { optimize: false },
+  });
   for (const name of ['trace', 'drive', 'machine']) {
-    const text = readFileSync(new URL(`../../../spec/schema/${name}.schema.json`, import.meta.url), 'utf8');
+    const text = readFileSync(
+      new URL(`../../../spec/schema/${name}.schema.json`, import.meta.url),
+      'utf8',
+    );
     // What a line may be in all, nobody asks here, and it takes longest to compile.
     const { anyOf: _, ...definitions } = JSON.parse(text) as { readonly anyOf?: unknown };
     ajv.addSchema(definitions, `${name}.schema.json`);
@@ -71,13 +81,21 @@ function validator(definition: string): ValidateFunction {
 
 const describe = ({ instancePath, message, params }: ErrorObject): string => {
   const { tag, tagValue } = params as { readonly tag?: string; readonly tagValue?: unknown };
-  if (tagValue !== undefined) return `${instancePath || 'the answer'} has the ${tag} ${JSON.stringify(tagValue)}, which there is not${tagValue === 'decided' ? '; an acceptor of a log tells decisions beside "out": "decided": [{"slot": 1, "value": "x"}], a module by its method tells' : ''}`;
-  const extra = (params as Record<string, unknown>).additionalProperty ?? (params as Record<string, unknown>).allowedValues ?? (params as Record<string, unknown>).allowedValue;
+  if (tagValue !== undefined)
+    return `${instancePath || 'the answer'} has the ${tag} ${JSON.stringify(tagValue)}, which there is not${tagValue === 'decided' ? '; an acceptor of a log tells decisions beside "out": "decided": [{"slot": 1, "value": "x"}], a module by its method tells' : ''}`;
+  const extra =
+    (params as Record<string, unknown>).additionalProperty ??
+    (params as Record<string, unknown>).allowedValues ??
+    (params as Record<string, unknown>).allowedValue;
   return `${instancePath || 'the answer'} ${message ?? 'is wrong'}${extra === undefined ? '' : `: ${JSON.stringify(extra)}`}`;
 };
 
 /** What is wrong with the answer to this command; null if nothing is. */
-export function problemWith(command: CommandName, answer: object, answering: Answering = 'acceptor'): string | null {
+export function problemWith(
+  command: CommandName,
+  answer: object,
+  answering: Answering = 'acceptor',
+): string | null {
   const wanted = [...WANTED[command], 'unsupported', 'skip', 'error'];
   const field = wanted.find((name) => name in answer);
   if (field === undefined) return `${command} wants one of the fields ${wanted.join(', ')}`;

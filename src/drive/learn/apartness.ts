@@ -15,7 +15,10 @@ function textOf(word: Word): string {
   return text;
 }
 
-function inner<K, T, V>(outer: { get: (key: K) => Map<T, V> | undefined; set: (key: K, value: Map<T, V>) => unknown }, key: K): Map<T, V> {
+function inner<K, T, V>(
+  outer: { get: (key: K) => Map<T, V> | undefined; set: (key: K, value: Map<T, V>) => unknown },
+  key: K,
+): Map<T, V> {
   const known = outer.get(key) ?? new Map<T, V>();
   outer.set(key, known);
   return known;
@@ -32,16 +35,22 @@ export function witness(observations: Observations, one: Word, other: Word): Wor
 function search(observations: Observations, one: Word, other: Word): Word | null {
   const [first, second] = [observations.at(one), observations.at(other)];
   if (first === null || second === null) return null;
-  let pairs: { readonly first: Cursor; readonly second: Cursor; readonly word: Word }[] = [{ first, second, word: [] }];
+  let pairs: { readonly first: Cursor; readonly second: Cursor; readonly word: Word }[] = [
+    { first, second, word: [] },
+  ];
   while (pairs.length > 0) {
     const next: typeof pairs = [];
     for (const pair of pairs) {
       for (const index of observations.alphabet.inputs.keys()) {
-        const [a, b] = [observations.step(pair.first, index), observations.step(pair.second, index)];
+        const [a, b] = [
+          observations.step(pair.first, index),
+          observations.step(pair.second, index),
+        ];
         if (a === null || b === null) continue;
         const word = [...pair.word, index];
         if (a.answer !== b.answer && keyOf(a.answer) !== keyOf(b.answer)) return word;
-        if (a.cursor.node.edges.size > 0 && b.cursor.node.edges.size > 0) next.push({ first: a.cursor, second: b.cursor, word });
+        if (a.cursor.node.edges.size > 0 && b.cursor.node.edges.size > 0)
+          next.push({ first: a.cursor, second: b.cursor, word });
       }
     }
     pairs = next;

@@ -41,29 +41,63 @@ interface Place {
 }
 
 /** The suite for this machine. */
-export function completeSuite(alphabet: Alphabet, machine: Hypothesis, request: SuiteRequest): CompleteSuite {
-  const usable = [...alphabet.inputs.keys()].filter((index) => !(request.withoutRestarts && alphabet.isRestart(index)));
+export function completeSuite(
+  alphabet: Alphabet,
+  machine: Hypothesis,
+  request: SuiteRequest,
+): CompleteSuite {
+  const usable = [...alphabet.inputs.keys()].filter(
+    (index) => !(request.withoutRestarts && alphabet.isRestart(index)),
+  );
   const cover = coverOf(alphabet, machine, usable);
-  const reached = new Map(cover.flatMap((place) => after(alphabet, machine, usable, place, request.extraStates + 1)).map((place) => [place.word.join(), place]));
+  const reached = new Map(
+    cover
+      .flatMap((place) => after(alphabet, machine, usable, place, request.extraStates + 1))
+      .map((place) => [place.word.join(), place]),
+  );
   const places = [...reached.values()];
   const identifiers = new Identifiers(alphabet, machine, usable, places);
-  const words = places.flatMap(({ state, carried, word }) => [word, ...identifiers.of(state, carried).map((question) => [...word, ...question])]);
-  return { ...request, words: longest(words), states: new Set(cover.map(({ state }) => state)).size, cover: cover.map(({ word }) => word), complete: identifiers.complete };
+  const words = places.flatMap(({ state, carried, word }) => [
+    word,
+    ...identifiers.of(state, carried).map((question) => [...word, ...question]),
+  ]);
+  return {
+    ...request,
+    words: longest(words),
+    states: new Set(cover.map(({ state }) => state)).size,
+    cover: cover.map(({ word }) => word),
+    complete: identifiers.complete,
+  };
 }
 
 /** The place after one more input; null if a correct cluster cannot give it here. */
-function step(alphabet: Alphabet, machine: Hypothesis, { state, carried, word }: Place, index: number): Place | null {
+function step(
+  alphabet: Alphabet,
+  machine: Hypothesis,
+  { state, carried, word }: Place,
+  index: number,
+): Place | null {
   const after = alphabet.carry(carried, index);
   const move = machine[state]!.moves.get(index);
-  return after === null || move === undefined ? null : { state: move.to, carried: after, word: [...word, index] };
+  return after === null || move === undefined
+    ? null
+    : { state: move.to, carried: after, word: [...word, index] };
 }
 
 /** The place and all those within so many inputs from it. */
-function after(alphabet: Alphabet, machine: Hypothesis, usable: readonly number[], start: Place, inputs: number): Place[] {
+function after(
+  alphabet: Alphabet,
+  machine: Hypothesis,
+  usable: readonly number[],
+  start: Place,
+  inputs: number,
+): Place[] {
   const found = [start];
   let last = [start];
   for (let n = 0; n < inputs; n++) {
-    last = last.flatMap((place) => usable.flatMap((index) => step(alphabet, machine, place, index) ?? []));
+    last = last.flatMap((place) =>
+      usable.flatMap((index) => step(alphabet, machine, place, index) ?? []),
+    );
     found.push(...last);
   }
   return found;
@@ -81,12 +115,22 @@ function coverOf(alphabet: Alphabet, machine: Hypothesis, usable: readonly numbe
       places.push(next);
     }
   }
-  const isLeast = ({ state, carried }: Place): boolean => !places.some((other) => other.state === state && other.carried !== carried && alphabet.extends(carried, other.carried));
+  const isLeast = ({ state, carried }: Place): boolean =>
+    !places.some(
+      (other) =>
+        other.state === state &&
+        other.carried !== carried &&
+        alphabet.extends(carried, other.carried),
+    );
   return places.filter(isLeast);
 }
 
 /** Leaves out what is the beginning of another word: asking that answers it. */
 function longest(words: readonly Word[]): Word[] {
-  const sorted = [...new Map(words.map((word) => [`${word.join()},`, word]))].sort(([one], [other]) => (one < other ? -1 : 1));
-  return sorted.flatMap(([text, word], at) => (word.length === 0 || sorted[at + 1]?.[0].startsWith(text) === true ? [] : [word]));
+  const sorted = [...new Map(words.map((word) => [`${word.join()},`, word]))].sort(
+    ([one], [other]) => (one < other ? -1 : 1),
+  );
+  return sorted.flatMap(([text, word], at) =>
+    word.length === 0 || sorted[at + 1]?.[0].startsWith(text) === true ? [] : [word],
+  );
 }

@@ -38,19 +38,25 @@ export type Care = 'quick' | 'careful' | 'separate';
 class Builder {
   readonly states: MachineState[] = [{ access: [], moves: new Map() }];
 
-  constructor(private readonly observations: Observations, private readonly options: BuildOptions) {}
+  constructor(
+    private readonly observations: Observations,
+    private readonly options: BuildOptions,
+  ) {}
 
   /** Follows every pair of a state and what the ballots carry, so that every move a correct cluster can cause is defined. */
   async build(): Promise<Hypothesis | null> {
     const { alphabet } = this.observations;
-    const queue: { state: number; carried: Carried; word: Word }[] = [{ state: 0, carried: NOTHING_CARRIED, word: [] }];
+    const queue: { state: number; carried: Carried; word: Word }[] = [
+      { state: 0, carried: NOTHING_CARRIED, word: [] },
+    ];
     const seen = new Set(['0/0']);
     for (const { state, carried, word } of queue) {
       for (const index of alphabet.inputs.keys()) {
         const after = alphabet.carry(carried, index);
         if (after === null) continue;
         const longer = [...word, index];
-        const move = this.states[state]!.moves.get(index) ?? (await this.define(state, index, longer, after));
+        const move =
+          this.states[state]!.moves.get(index) ?? (await this.define(state, index, longer, after));
         if (this.states.length > this.options.maxStates || this.options.isSpent()) return null;
         const key = `${move.to}/${after}`;
         if (!seen.has(key)) {
@@ -73,9 +79,11 @@ class Builder {
   private async identify(word: Word, carried: Carried): Promise<number> {
     const { alphabet } = this.observations;
     const separate = this.options.care === 'separate';
-    const all = [...this.states.keys()].filter((state) => !separate || alphabet.carriedBy(this.states[state]!.access) === carried);
+    const all = [...this.states.keys()].filter(
+      (state) => !separate || alphabet.carriedBy(this.states[state]!.access) === carried,
+    );
     let [candidate] = await this.candidates(word, all);
-    for (let doubtful = this.options.care === 'careful'; doubtful && candidate !== undefined; ) {
+    for (let doubtful = this.options.care === 'careful'; doubtful && candidate !== undefined;) {
       const before = candidate;
       await this.compare(word, this.states[before]!.access);
       [candidate] = await this.candidates(word, all);
@@ -86,9 +94,16 @@ class Builder {
 
   /** The states that the word may lead to, after asking what tells them apart. */
   private async candidates(word: Word, among: readonly number[]): Promise<number[]> {
-    const possible = (numbers: readonly number[]): number[] => numbers.filter((state) => witness(this.observations, word, this.states[state]!.access) === null);
+    const possible = (numbers: readonly number[]): number[] =>
+      numbers.filter(
+        (state) => witness(this.observations, word, this.states[state]!.access) === null,
+      );
     let left = possible(among);
-    for (let question = this.question(left, word); question !== null; question = this.question(left, word)) {
+    for (
+      let question = this.question(left, word);
+      question !== null;
+      question = this.question(left, word)
+    ) {
       await this.observations.ask([...word, ...question]);
       left = possible(left);
     }
@@ -100,7 +115,10 @@ class Builder {
     const { observations } = this;
     const may = (asked: Word): boolean => observations.alphabet.carriedBy(asked) !== null;
     for (const index of observations.alphabet.inputs.keys()) {
-      const [one, other] = [[...word, index], [...access, index]];
+      const [one, other] = [
+        [...word, index],
+        [...access, index],
+      ];
       if (!may(one) || !may(other)) continue;
       await observations.ask(one);
       await observations.ask(other);
@@ -116,7 +134,10 @@ class Builder {
   /** What tells the state from every other one. */
   private identifiers(state: number): Word[] {
     const words = this.states.flatMap((other, number) => {
-      const found = number === state ? null : witness(this.observations, this.states[state]!.access, other.access);
+      const found =
+        number === state
+          ? null
+          : witness(this.observations, this.states[state]!.access, other.access);
       return found === null ? [] : [found];
     });
     return [...new Map(words.map((word) => [word.join(), word])).values()];
@@ -127,8 +148,13 @@ class Builder {
     for (const one of candidates) {
       for (const other of candidates) {
         if (other <= one) continue;
-        const found = witness(this.observations, this.states[one]!.access, this.states[other]!.access);
-        if (found !== null && this.observations.alphabet.carriedBy([...word, ...found]) !== null) return found;
+        const found = witness(
+          this.observations,
+          this.states[one]!.access,
+          this.states[other]!.access,
+        );
+        if (found !== null && this.observations.alphabet.carriedBy([...word, ...found]) !== null)
+          return found;
       }
     }
     return null;
@@ -136,10 +162,14 @@ class Builder {
 }
 
 /** Builds a machine from the observations; null if it would have too many states, or take too many questions. */
-export const buildHypothesis = (observations: Observations, options: BuildOptions): Promise<Hypothesis | null> => new Builder(observations, options).build();
+export const buildHypothesis = (
+  observations: Observations,
+  options: BuildOptions,
+): Promise<Hypothesis | null> => new Builder(observations, options).build();
 
 /** Where the word leads from a new acceptor; null if the machine lacks a move for it. */
-export const follow = (machine: Hypothesis, word: Word): Path | null => followFrom(machine, 0, word);
+export const follow = (machine: Hypothesis, word: Word): Path | null =>
+  followFrom(machine, 0, word);
 
 /** The states on the way, the first one included, and the answers. */
 export interface Path {
@@ -161,13 +191,16 @@ export function followFrom(machine: Hypothesis, state: number, word: Word): Path
 
 /** The shortest observed sequence that the machine answers differently; null if it explains everything. */
 export function counterexample(observations: Observations, machine: Hypothesis): Word | null {
-  let places: { readonly node: Node; readonly state: number; readonly word: Word }[] = [{ node: observations.root, state: 0, word: [] }];
+  let places: { readonly node: Node; readonly state: number; readonly word: Word }[] = [
+    { node: observations.root, state: 0, word: [] },
+  ];
   while (places.length > 0) {
     const next: typeof places = [];
     for (const { node, state, word } of places) {
       for (const [index, edge] of node.edges) {
         const move = machine[state]!.moves.get(index);
-        if (move === undefined || keyOf(move.answer) !== keyOf(edge.answer)) return [...word, index];
+        if (move === undefined || keyOf(move.answer) !== keyOf(edge.answer))
+          return [...word, index];
         next.push({ node: edge.node, state: move.to, word: [...word, index] });
       }
     }

@@ -11,23 +11,40 @@ interface Located {
 }
 
 /** The answers that the machine gives to the word in this state; null if it lacks a move. */
-const answersIn = (machine: Hypothesis, state: number, word: Word): string | null => followFrom(machine, state, word)?.answers.map(keyOf).join() ?? null;
+const answersIn = (machine: Hypothesis, state: number, word: Word): string | null =>
+  followFrom(machine, state, word)?.answers.map(keyOf).join() ?? null;
 
 /** The shortest word of these inputs that two states answer differently, where both may be given it; null if there is none. */
-function separating(alphabet: Alphabet, machine: Hypothesis, usable: readonly number[], one: Located, other: Located): Word | null {
+function separating(
+  alphabet: Alphabet,
+  machine: Hypothesis,
+  usable: readonly number[],
+  one: Located,
+  other: Located,
+): Word | null {
   const places = [{ a: one, b: other, word: [] as Word }];
   const seen = new Set<string>();
   for (const { a, b, word } of places) {
     for (const index of usable) {
-      const [left, right] = [machine[a.state]!.moves.get(index), machine[b.state]!.moves.get(index)];
-      const [leftCarried, rightCarried] = [alphabet.carry(a.carried, index), alphabet.carry(b.carried, index)];
+      const [left, right] = [
+        machine[a.state]!.moves.get(index),
+        machine[b.state]!.moves.get(index),
+      ];
+      const [leftCarried, rightCarried] = [
+        alphabet.carry(a.carried, index),
+        alphabet.carry(b.carried, index),
+      ];
       if (!left || !right || leftCarried === null || rightCarried === null) continue;
       const longer = [...word, index];
       if (keyOf(left.answer) !== keyOf(right.answer)) return longer;
       const key = `${left.to} ${right.to} ${leftCarried} ${rightCarried}`;
       if (left.to === right.to || seen.has(key)) continue;
       seen.add(key);
-      places.push({ a: { state: left.to, carried: leftCarried }, b: { state: right.to, carried: rightCarried }, word: longer });
+      places.push({
+        a: { state: left.to, carried: leftCarried },
+        b: { state: right.to, carried: rightCarried },
+        word: longer,
+      });
     }
   }
   return null;
@@ -42,12 +59,21 @@ export class Identifiers {
   /** By state, wherever it is reached: places are many times as many. */
   private readonly byState = new Map<number, readonly Word[]>();
 
-  constructor(private readonly alphabet: Alphabet, private readonly machine: Hypothesis, private readonly usable: readonly number[], places: readonly Located[]) {
-    for (const { state, carried } of places) this.carriedIn.set(state, new Set([...(this.carriedIn.get(state) ?? []), carried]));
+  constructor(
+    private readonly alphabet: Alphabet,
+    private readonly machine: Hypothesis,
+    private readonly usable: readonly number[],
+    places: readonly Located[],
+  ) {
+    for (const { state, carried } of places)
+      this.carriedIn.set(state, new Set([...(this.carriedIn.get(state) ?? []), carried]));
     const states = [...this.carriedIn.keys()].sort((one, other) => one - other);
-    const pairs = states.flatMap((one) => states.filter((other) => other > one).map((other) => [one, other] as const));
+    const pairs = states.flatMap((one) =>
+      states.filter((other) => other > one).map((other) => [one, other] as const),
+    );
     const pool = this.freePool(pairs);
-    for (const [one, other] of pairs) this.words.set(`${one}/${other}`, this.between(one, other, pool));
+    for (const [one, other] of pairs)
+      this.words.set(`${one}/${other}`, this.between(one, other, pool));
   }
 
   /** What to ask in this state, as far as a correct cluster can ask it there. */
@@ -58,12 +84,19 @@ export class Identifiers {
   }
 
   private fromAllOthers(state: number): Word[] {
-    const words = [...this.carriedIn.keys()].flatMap((other) => this.words.get(state < other ? `${state}/${other}` : `${other}/${state}`) ?? []);
+    const words = [...this.carriedIn.keys()].flatMap(
+      (other) => this.words.get(state < other ? `${state}/${other}` : `${other}/${state}`) ?? [],
+    );
     return [...new Map(words.map((word) => [word.join(), word])).values()];
   }
 
   private mayFollow(carried: Carried, word: Word): boolean {
-    return word.reduce<Carried | null>((now, index) => (now === null ? null : this.alphabet.carry(now, index)), carried) !== null;
+    return (
+      word.reduce<Carried | null>(
+        (now, index) => (now === null ? null : this.alphabet.carry(now, index)),
+        carried,
+      ) !== null
+    );
   }
 
   /** Few words without accepts, which may be asked anywhere, that tell apart all pairs which such words can tell apart. */
@@ -73,14 +106,23 @@ export class Identifiers {
     const pool: Word[] = [];
     for (const [one, other] of pairs) {
       if (pool.some((word) => this.separates(word, one, other))) continue;
-      const word = separating(alphabet, machine, free, { state: one, carried: NOTHING_CARRIED }, { state: other, carried: NOTHING_CARRIED });
+      const word = separating(
+        alphabet,
+        machine,
+        free,
+        { state: one, carried: NOTHING_CARRIED },
+        { state: other, carried: NOTHING_CARRIED },
+      );
       if (word !== null) pool.push(word);
     }
     return pool.sort((one, other) => one.length - other.length);
   }
 
   private separates(word: Word, one: number, other: number): boolean {
-    const [left, right] = [answersIn(this.machine, one, word), answersIn(this.machine, other, word)];
+    const [left, right] = [
+      answersIn(this.machine, one, word),
+      answersIn(this.machine, other, word),
+    ];
     return left !== null && right !== null && left !== right;
   }
 
@@ -91,8 +133,15 @@ export class Identifiers {
     const found: Word[] = [];
     for (const left of this.carriedIn.get(one)!) {
       for (const right of this.carriedIn.get(other)!) {
-        if (found.some((word) => this.mayFollow(left, word) && this.mayFollow(right, word))) continue;
-        const word = separating(this.alphabet, this.machine, this.usable, { state: one, carried: left }, { state: other, carried: right });
+        if (found.some((word) => this.mayFollow(left, word) && this.mayFollow(right, word)))
+          continue;
+        const word = separating(
+          this.alphabet,
+          this.machine,
+          this.usable,
+          { state: one, carried: left },
+          { state: other, carried: right },
+        );
         if (word === null) this.complete = false;
         else found.push(word);
       }

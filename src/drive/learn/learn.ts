@@ -23,16 +23,24 @@ export interface LearnOptions {
 }
 
 /** The machine, or why there is none. */
-export type Learned = { readonly machine: Hypothesis } | { readonly failure: 'too many states' | 'too many questions' | 'no machine explains it' };
+export type Learned =
+  | { readonly machine: Hypothesis }
+  | { readonly failure: 'too many states' | 'too many questions' | 'no machine explains it' };
 
 /** Learns a machine that agrees with every observation; asks the subject where they do not suffice. */
-export async function learn(observations: Observations, { maxStates = 400, mustExplain = [], isSpent = () => false }: LearnOptions = {}): Promise<Learned> {
+export async function learn(
+  observations: Observations,
+  { maxStates = 400, mustExplain = [], isSpent = () => false }: LearnOptions = {},
+): Promise<Learned> {
   const cares: Care[] = ['quick', 'careful', 'separate'];
   for (;;) {
     const known = observations.size;
     const machine = await buildHypothesis(observations, { maxStates, care: cares[0]!, isSpent });
     if (machine === null) return { failure: isSpent() ? 'too many questions' : 'too many states' };
-    const wrong = counterexample(observations, machine) ?? mustExplain.find((word) => !explains(observations, machine, word)) ?? null;
+    const wrong =
+      counterexample(observations, machine) ??
+      mustExplain.find((word) => !explains(observations, machine, word)) ??
+      null;
     if (wrong === null) return { machine };
     await refine(observations, machine, wrong);
     // What was asked while building may tell states apart that were taken for one before.
@@ -46,7 +54,9 @@ export async function learn(observations: Observations, { maxStates = 400, mustE
 export function explains(observations: Observations, machine: Hypothesis, word: Word): boolean {
   const known = observations.known(word);
   const own = follow(machine, word);
-  return known === null || (own !== null && own.answers.map(keyOf).join() === known.map(keyOf).join());
+  return (
+    known === null || (own !== null && own.answers.map(keyOf).join() === known.map(keyOf).join())
+  );
 }
 
 /** Asks what the states on the way of the counterexample answer to the rest of it: one of them must be two (Rivest, Schapire 1993). */

@@ -27,21 +27,37 @@ interface Place {
 }
 
 /** Checks breadth first, until a rule of safety is broken or a number of places was seen. Default: 100000. */
-export function checkMachine(alphabet: Alphabet, machine: Hypothesis, limit = 100_000): MachineCheck {
+export function checkMachine(
+  alphabet: Alphabet,
+  machine: Hypothesis,
+  limit = 100_000,
+): MachineCheck {
   const breaches = new Map<string, Word>();
   // As if every prepare had been sent, which only the harmless promise-has-prepare could notice: fewer places.
   const prepares = Array.from({ length: alphabet.ballots }, (_, index) => index + 1);
-  const places: Place[] = [{ state: 0, carried: NOTHING_CARRIED, context: { ...NEW_ACCEPTOR, prepares }, word: [] }];
+  const places: Place[] = [
+    { state: 0, carried: NOTHING_CARRIED, context: { ...NEW_ACCEPTOR, prepares }, word: [] },
+  ];
   const seen = new Set<string>();
   for (const { state, carried, context, word } of places) {
     for (const [index, move] of machine[state]!.moves) {
       const after = alphabet.carry(carried, index);
       if (after === null) continue;
       // What was refused is no part of any rule, and would make more places.
-      const judged = judge(context, alphabet.input(index), { ...move.answer, claims: [], replies: move.answer.replies.filter(({ kind }) => kind !== 'nack') }, alphabet);
+      const judged = judge(
+        context,
+        alphabet.input(index),
+        {
+          ...move.answer,
+          claims: [],
+          replies: move.answer.replies.filter(({ kind }) => kind !== 'nack'),
+        },
+        alphabet,
+      );
       const longer = [...word, index];
       for (const { rule } of judged.broken) if (!breaches.has(rule)) breaches.set(rule, longer);
-      if (judged.broken.some(({ rule }) => isSafety(rule))) return { breaches, complete: false, places: places.length };
+      if (judged.broken.some(({ rule }) => isSafety(rule)))
+        return { breaches, complete: false, places: places.length };
       const key = `${move.to} ${after} ${JSON.stringify(judged.context.history)}`;
       if (seen.has(key)) continue;
       if (places.length >= limit) return { breaches, complete: false, places: places.length };

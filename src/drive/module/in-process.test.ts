@@ -23,7 +23,14 @@ const reusing: NodeModule = {
         if (!refused) promised = Number(ballot);
         if (kind === 'accept' && !refused) votes.push({ ballot, value });
         if (refused) delete told.value;
-        return Object.assign(told, refused ? { kind: 'nack', of: kind } : kind === 'prepare' ? { kind: 'promise', votes } : { kind: 'accepted' }) as never;
+        return Object.assign(
+          told,
+          refused
+            ? { kind: 'nack', of: kind }
+            : kind === 'prepare'
+              ? { kind: 'promise', votes }
+              : { kind: 'accepted' },
+        ) as never;
       },
     };
   },
@@ -43,14 +50,28 @@ const reusing: NodeModule = {
 };
 
 test('an acceptor may change what it was given, and what it has answered', async () => {
-  expect(await driveModule({ createAcceptor: reusing.createAcceptor! }, 'reusing', { length: 3, ballots: 2 })).toMatchObject({ verdict: 'conforms' });
+  expect(
+    await driveModule({ createAcceptor: reusing.createAcceptor! }, 'reusing', {
+      length: 3,
+      ballots: 2,
+    }),
+  ).toMatchObject({ verdict: 'conforms' });
 });
 
 test.runIf(process.env.PAXCHECK_SLOW)('so may a learner', async () => {
-  expect(await driveRoleModule('learner', reusing, 'reusing', { length: 3 })).toMatchObject({ verdict: 'conforms' });
+  expect(await driveRoleModule('learner', reusing, 'reusing', { length: 3 })).toMatchObject({
+    verdict: 'conforms',
+  });
 });
 
 test('what cannot be sent is an error of the module, and says so', async () => {
-  const large = { createAcceptor: () => ({ deliver: () => ({ kind: 'nack', ballot: 1n, of: 'prepare' }) as never }) };
-  await expect(driveModule(large, 'large')).rejects.toMatchObject({ code: 'ADAPTER_ERROR', message: expect.stringContaining('BigInt') as string });
+  const large = {
+    createAcceptor: () => ({
+      deliver: () => ({ kind: 'nack', ballot: 1n, of: 'prepare' }) as never,
+    }),
+  };
+  await expect(driveModule(large, 'large')).rejects.toMatchObject({
+    code: 'ADAPTER_ERROR',
+    message: expect.stringContaining('BigInt') as string,
+  });
 });

@@ -1,5 +1,10 @@
 /** Speaks to code in this process as to an adapter: no time-outs, and nothing that could be killed. */
-import type { DriveAnswer, DriveCommand, HelloAnswer, ProposeCommand } from '../../trace/wire/wire.js';
+import type {
+  DriveAnswer,
+  DriveCommand,
+  HelloAnswer,
+  ProposeCommand,
+} from '../../trace/wire/wire.js';
 import type { CommandBody, Connection, Recorder } from '../driver/connection.js';
 import { checkedAnswer } from '../driver/connection.js';
 import { DriverError } from '../driver/error.js';
@@ -13,20 +18,31 @@ export async function answered(id: number, body: () => Promise<object>): Promise
   try {
     return { id, ...asSent(await body()) } as DriveAnswer;
   } catch (error) {
-    return { id, error: { message: error instanceof Error ? (error.stack ?? error.message) : String(error) } };
+    return {
+      id,
+      error: { message: error instanceof Error ? (error.stack ?? error.message) : String(error) },
+    };
   }
 }
 
 /** What a client does to a register, and its name for that. */
 export type ClientOperation = Pick<ProposeCommand, 'does' | 'expected' | 'op'>;
 
-export const operationOf = ({ does, expected, op }: ProposeCommand): ClientOperation => ({ ...(does !== undefined && { does }), ...(expected !== undefined && { expected }), ...(op !== undefined && { op }) });
+export const operationOf = ({ does, expected, op }: ProposeCommand): ClientOperation => ({
+  ...(does !== undefined && { does }),
+  ...(expected !== undefined && { expected }),
+  ...(op !== undefined && { op }),
+});
 
 export abstract class InProcess implements Connection {
   private id = 0;
 
   /** `answering`: who answers, where a command does not say so. */
-  constructor(private readonly name: string, private readonly record?: Recorder, private readonly answering?: Answering) {}
+  constructor(
+    private readonly name: string,
+    private readonly record?: Recorder,
+    private readonly answering?: Answering,
+  ) {}
 
   protected abstract answer(command: DriveCommand): Promise<unknown>;
 
@@ -41,14 +57,17 @@ export abstract class InProcess implements Connection {
   async call(body: CommandBody): Promise<DriveAnswer> {
     const command = { id: ++this.id, ...body };
     this.record?.({ command });
-    const fail = (code: DriverError['code'], message: string): DriverError => new DriverError(code, `${this.name} ${message}`, { command: JSON.stringify(command) });
+    const fail = (code: DriverError['code'], message: string): DriverError =>
+      new DriverError(code, `${this.name} ${message}`, { command: JSON.stringify(command) });
     const answer = checkedAnswer(command, await this.answer(asSent(command)), fail, this.answering);
     this.record?.({ answer });
     return answer;
   }
 
   async kill(): Promise<void> {
-    throw new Error(`${this.name} runs in this process: it cannot be killed; claim crash, not restart`);
+    throw new Error(
+      `${this.name} runs in this process: it cannot be killed; claim crash, not restart`,
+    );
   }
 
   async close(): Promise<void> {

@@ -17,16 +17,21 @@ const NEEDS_COMPILER = ['ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX', 'ERR_UNKNOWN_FILE_E
 
 /** What the author of a module can do about an error of its import; `usual`: the hint for all others. */
 const loadingHint = (error: unknown, usual: string): string =>
-  error instanceof Error && 'code' in error && NEEDS_COMPILER.includes(String(error.code)) ? 'start Node with a loader for TypeScript, or compile the module first' : usual;
+  error instanceof Error && 'code' in error && NEEDS_COMPILER.includes(String(error.code))
+    ? 'start Node with a loader for TypeScript, or compile the module first'
+    : usual;
 
 /** The module. Throws DriverError if it cannot be loaded or exports no function `createAcceptor`. */
-export const loadModule = (path: string): Promise<AcceptorModule> => load<AcceptorModule>(path, 'createAcceptor');
+export const loadModule = (path: string): Promise<AcceptorModule> =>
+  load<AcceptorModule>(path, 'createAcceptor');
 
 /** The same for `createLeader` or `createLearner`. */
-export const loadRoleModule = (path: string, role: 'leader' | 'learner'): Promise<NodeModule> => load<NodeModule>(path, role === 'leader' ? 'createLeader' : 'createLearner');
+export const loadRoleModule = (path: string, role: 'leader' | 'learner'): Promise<NodeModule> =>
+  load<NodeModule>(path, role === 'leader' ? 'createLeader' : 'createLearner');
 
 /** The same for `createNode`. */
-export const loadNodeModule = (path: string): Promise<ClusterModule> => load<ClusterModule>(path, 'createNode');
+export const loadNodeModule = (path: string): Promise<ClusterModule> =>
+  load<ClusterModule>(path, 'createNode');
 
 async function load<Module>(path: string, create: keyof typeof EXPORTS): Promise<Module> {
   const hint = `export function ${create}${EXPORTS[create]} (spec/driver-protocol.md)`;
@@ -34,8 +39,14 @@ async function load<Module>(path: string, create: keyof typeof EXPORTS): Promise
   try {
     loaded = (await import(pathToFileURL(path).href)) as typeof loaded;
   } catch (error) {
-    throw new DriverError('ADAPTER_NOT_FOUND', `${path} cannot be loaded: ${error instanceof Error ? error.message : String(error)}`, {}, loadingHint(error, hint));
+    throw new DriverError(
+      'ADAPTER_NOT_FOUND',
+      `${path} cannot be loaded: ${error instanceof Error ? error.message : String(error)}`,
+      {},
+      loadingHint(error, hint),
+    );
   }
-  if (typeof loaded[create] !== 'function') throw new DriverError('ADAPTER_NOT_FOUND', `${path} exports no function ${create}`, {}, hint);
+  if (typeof loaded[create] !== 'function')
+    throw new DriverError('ADAPTER_NOT_FOUND', `${path} exports no function ${create}`, {}, hint);
   return loaded as Module;
 }

@@ -1,11 +1,27 @@
 /** Whole nodes in this process: a module that exports `createNode`, behind the same commands as an adapter. */
-import type { DriveAnswer, DriveCaps, DriveCommand, HelloAnswer, InitCommand, NodeEvent, NodeTimer, SentMessage } from '../../trace/wire/wire.js';
+import type {
+  DriveAnswer,
+  DriveCaps,
+  DriveCommand,
+  HelloAnswer,
+  InitCommand,
+  NodeEvent,
+  NodeTimer,
+  SentMessage,
+} from '../../trace/wire/wire.js';
 import type { Recorder } from '../driver/connection.js';
 import type { ClientOperation } from './in-process.js';
 import { InProcess, answered, operationOf } from './in-process.js';
 
 /** What a node sends, does, and sets; nothing at all: undefined. `skip`: the implementation does not expect this here. */
-export type Effects = { readonly out?: readonly SentMessage[]; readonly events?: readonly NodeEvent[]; readonly timers?: readonly NodeTimer[] } | { readonly skip: { readonly reason: string } } | undefined;
+export type Effects =
+  | {
+      readonly out?: readonly SentMessage[];
+      readonly events?: readonly NodeEvent[];
+      readonly timers?: readonly NodeTimer[];
+    }
+  | { readonly skip: { readonly reason: string } }
+  | undefined;
 
 export interface LocalNode {
   /** `operation`: of registers only. */
@@ -20,7 +36,20 @@ export interface LocalNode {
 }
 
 /** What a module exports to be driven as a cluster. `createNode` restores what it wrote to `init.dir` before, if it claims `crash`. */
-export interface NodeModule extends Partial<Pick<HelloAnswer, 'implementation' | 'ballots' | 'values' | 'profiles' | 'complete' | 'noop' | 'quorums' | 'fastQuorums' | 'links'>> {
+export interface NodeModule extends Partial<
+  Pick<
+    HelloAnswer,
+    | 'implementation'
+    | 'ballots'
+    | 'values'
+    | 'profiles'
+    | 'complete'
+    | 'noop'
+    | 'quorums'
+    | 'fastQuorums'
+    | 'links'
+  >
+> {
   readonly createNode: (init: InitCommand) => LocalNode | Promise<LocalNode>;
   readonly capabilities?: DriveCaps;
   /** `names`: `init.dir` is a name and no folder. Default: a folder, if `capabilities.crash`. */
@@ -33,7 +62,10 @@ type NodeCommand = Extract<DriveCommand, { command: 'propose' | 'deliver' | 'fir
 export class NodeResponder {
   private readonly nodes = new Map<string, LocalNode>();
 
-  constructor(private readonly module: NodeModule, private readonly name: string) {}
+  constructor(
+    private readonly module: NodeModule,
+    private readonly name: string,
+  ) {}
 
   answer(command: DriveCommand): Promise<DriveAnswer> {
     return answered(command.id, () => this.body(command));
@@ -71,20 +103,48 @@ export class NodeResponder {
       case 'deliver':
         return effects(await node.deliver(command.message, command.from!));
       case 'fire':
-        return node.fire === undefined ? { unsupported: true } : effects(await node.fire(command.timer));
+        return node.fire === undefined
+          ? { unsupported: true }
+          : effects(await node.fire(command.timer));
       case 'state':
         return node.state === undefined ? { unsupported: true } : { state: node.state() };
     }
   }
 
   private hello(): object {
-    const { createNode: _, capabilities, disks: __, implementation = { name: this.name }, ...rest } = this.module;
-    const told = Object.fromEntries(Object.entries(rest).filter(([field]) => ['ballots', 'values', 'profiles', 'complete', 'noop', 'quorums', 'fastQuorums', 'links'].includes(field)));
-    return { version: 1, implementation, roles: ['node'], caps: { ...capabilities, cluster: true, restart: false }, ...told };
+    const {
+      createNode: _,
+      capabilities,
+      disks: __,
+      implementation = { name: this.name },
+      ...rest
+    } = this.module;
+    const told = Object.fromEntries(
+      Object.entries(rest).filter(([field]) =>
+        [
+          'ballots',
+          'values',
+          'profiles',
+          'complete',
+          'noop',
+          'quorums',
+          'fastQuorums',
+          'links',
+        ].includes(field),
+      ),
+    );
+    return {
+      version: 1,
+      implementation,
+      roles: ['node'],
+      caps: { ...capabilities, cluster: true, restart: false },
+      ...told,
+    };
   }
 }
 
-const effects = (what: Effects): object => (what === undefined ? { out: [] } : 'skip' in what ? what : { out: [], ...what });
+const effects = (what: Effects): object =>
+  what === undefined ? { out: [] } : 'skip' in what ? what : { out: [], ...what };
 
 /** Speaks to a module as to an adapter that is all nodes in one process, without a process: no time-outs. */
 export class LocalNodes extends InProcess {

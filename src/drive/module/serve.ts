@@ -9,10 +9,14 @@ import type { NodeModule } from './node.js';
 import { NodeResponder } from './node.js';
 
 /** Serves an acceptor. Resolves when there is nothing more to answer. */
-export const serve = (module: AcceptorModule, name: string): Promise<void> => answerAll(new Responder({ ...module, capabilities: { ...module.capabilities, pipelining: true } }, name));
+export const serve = (module: AcceptorModule, name: string): Promise<void> =>
+  answerAll(
+    new Responder({ ...module, capabilities: { ...module.capabilities, pipelining: true } }, name),
+  );
 
 /** Serves all nodes of a cluster. */
-export const serveNodes = (module: NodeModule, name: string): Promise<void> => answerAll(new NodeResponder(module, name));
+export const serveNodes = (module: NodeModule, name: string): Promise<void> =>
+  answerAll(new NodeResponder(module, name));
 
 async function answerAll(responder: Pick<Responder | NodeResponder, 'answer'>): Promise<void> {
   for await (const line of createInterface({ input: process.stdin })) {
@@ -23,4 +27,5 @@ async function answerAll(responder: Pick<Responder | NodeResponder, 'answer'>): 
 }
 
 /** Whether a file is what Node was told to run, and not imported by it. */
-export const isProgram = (url: string): boolean => process.argv[1] !== undefined && realpathSync(process.argv[1]) === fileURLToPath(url);
+export const isProgram = (url: string): boolean =>
+  process.argv[1] !== undefined && realpathSync(process.argv[1]) === fileURLToPath(url);

@@ -5,7 +5,11 @@ import type { NodeModule } from './module.js';
 import type { Disks } from '../driver/temp-folder.js';
 import { namedDisks, temporaryDisks } from '../driver/temp-folder.js';
 
-export const disksFor = ({ capabilities, disks }: Pick<NodeModule, 'capabilities' | 'disks'>): Disks => (capabilities?.crash === true && disks !== 'names' ? temporaryDisks() : namedDisks());
+export const disksFor = ({
+  capabilities,
+  disks,
+}: Pick<NodeModule, 'capabilities' | 'disks'>): Disks =>
+  capabilities?.crash === true && disks !== 'names' ? temporaryDisks() : namedDisks();
 
 /** Given every command and answer as a line of NDJSON. */
 export interface Transcribed {
@@ -19,7 +23,10 @@ export interface Transcribed {
 export function recorderFor({ transcript }: Transcribed, { root }: Disks, of?: string): Recorder {
   if (transcript === undefined) return () => undefined;
   const folder = JSON.stringify(root).slice(1, -1);
-  return (line) => transcript(JSON.stringify(of === undefined ? line : { ...line, of }).replaceAll(folder, 'DISK'));
+  return (line) =>
+    transcript(
+      JSON.stringify(of === undefined ? line : { ...line, of }).replaceAll(folder, 'DISK'),
+    );
 }
 
 /** The result of `work`; the disks are gone then. An adapter that failed because they are full is not to blame: TempFolderError. */

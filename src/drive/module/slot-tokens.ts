@@ -1,7 +1,13 @@
 /** What an acceptor of a log says, in the model's terms: its votes name slots, and so do the numbers of values here (model/slots.ts). */
 import { slotOf, valuesInSlot } from '../../../model/slots.js';
 import type { Names, PromiseMessage, Reply, Request, Value, Vote } from '../../../model/words.js';
-import type { DriveDecision, DriveKnowledge, DriveReply, DriveRequest, DriveVote } from '../../trace/wire/wire.js';
+import type {
+  DriveDecision,
+  DriveKnowledge,
+  DriveReply,
+  DriveRequest,
+  DriveVote,
+} from '../../trace/wire/wire.js';
 import type { BallotKind, Claim, Known, Naming } from './tokens.js';
 import { Tokens } from './tokens.js';
 
@@ -9,7 +15,11 @@ import { Tokens } from './tokens.js';
 type SlotVote = Pick<DriveVote, 'slot' | 'ballot' | 'value'>;
 
 export class SlotTokens extends Tokens {
-  constructor(kind: BallotKind, naming: Naming, readonly slots: number) {
+  constructor(
+    kind: BallotKind,
+    naming: Naming,
+    readonly slots: number,
+  ) {
     super(kind, naming);
   }
 
@@ -21,7 +31,13 @@ export class SlotTokens extends Tokens {
     if (this.slots === 1) return super.names;
     const each = valuesInSlot(this);
     const { names } = new Tokens(this.kind, this.naming);
-    return { ...names, value: (value) => (value < this.values ? `${names.value(value % each)} in slot ${slotOf(this, value) + 1}` : super.names.value(value - this.values + each)) };
+    return {
+      ...names,
+      value: (value) =>
+        value < this.values
+          ? `${names.value(value % each)} in slot ${slotOf(this, value) + 1}`
+          : super.names.value(value - this.values + each),
+    };
   }
 
   override called(naming: Naming): Tokens {
@@ -34,20 +50,42 @@ export class SlotTokens extends Tokens {
 
   override request(request: Request): DriveRequest {
     const message = super.request(request);
-    return message.kind === 'accept' && request.kind === 'accept' ? { kind: 'accept', slot: slotOf(this, request.value) + 1, ballot: message.ballot, value: message.value } : message;
+    return message.kind === 'accept' && request.kind === 'accept'
+      ? {
+          kind: 'accept',
+          slot: slotOf(this, request.value) + 1,
+          ballot: message.ballot,
+          value: message.value,
+        }
+      : message;
   }
 
   /** Of each slot the highest vote. What is said of other slots than these, nobody asked for. */
   override replies(message: DriveReply): Reply[] {
     if (message.kind === 'nack') return [this.reply(message)];
     const ballot = this.rankOf(message.ballot);
-    if (message.kind === 'accepted') return this.votesOf([message]).map((vote) => ({ kind: 'accepted', ...vote }));
+    if (message.kind === 'accepted')
+      return this.votesOf([message]).map((vote) => ({ kind: 'accepted', ...vote }));
     const trimmed = (message.floor ?? 1) - 1;
     if (trimmed >= this.slots) return [];
     const votes = this.votesOf(message.votes);
-    const highest = votes.filter((vote) => votes.every((other) => slotOf(this, other.value) !== slotOf(this, vote.value) || other.ballot <= vote.ballot));
-    const reported = [...new Map(highest.sort((one, other) => one.value - other.value).map((vote) => [vote.value, vote])).values()];
-    return (reported.length > 0 ? reported : [null]).map((vote): PromiseMessage => ({ kind: 'promise', ballot, vote, ...(trimmed > 0 && { floor: trimmed }) }));
+    const highest = votes.filter((vote) =>
+      votes.every(
+        (other) =>
+          slotOf(this, other.value) !== slotOf(this, vote.value) || other.ballot <= vote.ballot,
+      ),
+    );
+    const reported = [
+      ...new Map(
+        highest.sort((one, other) => one.value - other.value).map((vote) => [vote.value, vote]),
+      ).values(),
+    ];
+    return (reported.length > 0 ? reported : [null]).map((vote): PromiseMessage => ({
+      kind: 'promise',
+      ballot,
+      vote,
+      ...(trimmed > 0 && { floor: trimmed }),
+    }));
   }
 
   override claims(message: DriveReply): Claim[] {
@@ -56,19 +94,33 @@ export class SlotTokens extends Tokens {
 
   /** What came back in several slots shows in what it promises next. */
   override known({ promised, votes }: DriveKnowledge): Known {
-    if (this.slots === 1) return super.known({ ...(promised !== undefined && { promised }), ...(votes !== undefined && { votes: votes.filter(({ slot = 1 }) => slot === 1) }) });
+    if (this.slots === 1)
+      return super.known({
+        ...(promised !== undefined && { promised }),
+        ...(votes !== undefined && { votes: votes.filter(({ slot = 1 }) => slot === 1) }),
+      });
     return promised === undefined ? {} : { promised: this.rankOf(promised) };
   }
 
   /** Slots from 0. */
   decisions(decided: readonly DriveDecision[]): { readonly slot: number; readonly value: Value }[] {
-    return decided.flatMap((one) => this.votesOf([{ ...one, ballot: this.ballot(1) }]).map(({ value }) => ({ slot: one.slot - 1, value })));
+    return decided.flatMap((one) =>
+      this.votesOf([{ ...one, ballot: this.ballot(1) }]).map(({ value }) => ({
+        slot: one.slot - 1,
+        value,
+      })),
+    );
   }
 
   private votesOf(votes: readonly SlotVote[]): Vote[] {
-    return votes.filter(({ slot = 1 }) => slot <= this.slots).map(({ slot = 1, ...vote }) => {
-      const { ballot, value } = this.vote(vote);
-      return { ballot, value: value < this.values ? (slot - 1) * valuesInSlot(this) + value : value };
-    });
+    return votes
+      .filter(({ slot = 1 }) => slot <= this.slots)
+      .map(({ slot = 1, ...vote }) => {
+        const { ballot, value } = this.vote(vote);
+        return {
+          ballot,
+          value: value < this.values ? (slot - 1) * valuesInSlot(this) + value : value,
+        };
+      });
   }
 }

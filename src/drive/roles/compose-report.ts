@@ -21,19 +21,41 @@ import { asOnWire, showAnswers, showRoleInput, showStory } from '../story/wordin
 
 /** The rules that answers can put to the test. */
 const JUDGED: Readonly<Record<RoleName, readonly string[]>> = {
-  leader: ['ballot-owned', 'ballot-opened', 'one-value-per-ballot', 'accept-has-quorum', 'accept-takes-highest-vote', 'decision-has-quorum', 'decision-stable', 'validity', 'agreement'],
+  leader: [
+    'ballot-owned',
+    'ballot-opened',
+    'one-value-per-ballot',
+    'accept-has-quorum',
+    'accept-takes-highest-vote',
+    'decision-has-quorum',
+    'decision-stable',
+    'validity',
+    'agreement',
+  ],
   learner: ['decision-has-quorum', 'decision-stable', 'validity', 'agreement'],
 };
 
 /** Announcements without which nothing was tested. */
-const ESSENTIAL: Readonly<Record<RoleName, readonly string[]>> = { leader: ['accept'], learner: ['decided', 'chosen'] };
+const ESSENTIAL: Readonly<Record<RoleName, readonly string[]>> = {
+  leader: ['accept'],
+  learner: ['decided', 'chosen'],
+};
 
 export function composeRoleReport(session: Session): RoleReport {
   const { subject, record, played, runners, seed } = session;
-  const breaches = [...record.shortest.values()].sort((one, other) => inputsOf(one.story).length - inputsOf(other.story).length || graveness(one) - graveness(other));
+  const breaches = [...record.shortest.values()].sort(
+    (one, other) =>
+      inputsOf(one.story).length - inputsOf(other.story).length ||
+      graveness(one) - graveness(other),
+  );
   const { unsafe } = record;
   // What costs agreement is shown alone where it is no longer than the shortest of its kind.
-  const first = unsafe !== undefined && breaches[0]?.finding.rule === unsafe.finding.rule && unsafe.story.length <= breaches[0].story.length ? unsafe : breaches[0];
+  const first =
+    unsafe !== undefined &&
+    breaches[0]?.finding.rule === unsafe.finding.rule &&
+    unsafe.story.length <= breaches[0].story.length
+      ? unsafe
+      : breaches[0];
   const isProof = unsafe !== undefined && unsafe.story !== first?.story;
   const symptom = first && caseOf(first, subject.implementation.name);
   const proof = isProof ? caseOf(unsafe, subject.implementation.name) : undefined;
@@ -46,14 +68,19 @@ export function composeRoleReport(session: Session): RoleReport {
     version: 1,
     role: subject.role,
     ...(session.isRegister && { profile: 'register' as const }),
-    ...((subject.profile === 'multi' || subject.profile === 'fast') && { profile: subject.profile }),
+    ...((subject.profile === 'multi' || subject.profile === 'fast') && {
+      profile: subject.profile,
+    }),
     implementation: subject.implementation,
     verdict,
     tested,
     summary: summaryOf(session, verdict, tested),
     ...(symptom && { symptom }),
     ...(proof && { proof }),
-    others: breaches.slice(1).filter(({ finding }) => finding.rule !== proof?.rule).map((breach) => caseOf(breach, subject.implementation.name)),
+    others: breaches
+      .slice(1)
+      .filter(({ finding }) => finding.rule !== proof?.rule)
+      .map((breach) => caseOf(breach, subject.implementation.name)),
     ...(consequence && { consequence }),
     deviations: [],
     ...(nondeterministic && { nondeterministic }),
@@ -67,36 +94,67 @@ export function composeRoleReport(session: Session): RoleReport {
     },
     assumptions: assumptionsOf(session),
     notChecked: notCheckedOf(session),
-    next: [...nextOf(verdict, tested, session, breaches.map(({ finding }) => finding.rule)), ...(verdict === 'inconclusive' ? limitsOf(session).slice(1) : [])],
+    next: [
+      ...nextOf(
+        verdict,
+        tested,
+        session,
+        breaches.map(({ finding }) => finding.rule),
+      ),
+      ...(verdict === 'inconclusive' ? limitsOf(session).slice(1) : []),
+    ],
   };
 }
 
-const graveness = ({ finding }: Breach): number => ['consensus', 'safety', 'deviation', 'warning'].indexOf(finding.severity);
+const graveness = ({ finding }: Breach): number =>
+  ['consensus', 'safety', 'deviation', 'warning'].indexOf(finding.severity);
 
 /** What was not looked at for a limit, which limit that is, and what raises it. */
 function limitsOf({ record, played, maxStates }: Session): string[] {
   const limit = maxStates.toLocaleString('en');
   return [
-    ...played.filter(({ complete }) => !complete).map(({ name }) => `the situation "${name}" has more than ${limit} states: --max-states raises that`),
-    ...(record.unexplored > 0 ? [`it breaks a rule of safety in ${record.unexplored} more ways than were followed to what they can cost: a higher --max-states than ${limit} follows more`] : []),
-    ...[...record.unknown].map((reason) => `what a broken rule can cost could not be told (${reason})${isForStates(reason) ? ': --max-states raises that' : ', and no option raises that limit: mend what is broken, and drive it again'}`),
+    ...played
+      .filter(({ complete }) => !complete)
+      .map(
+        ({ name }) =>
+          `the situation "${name}" has more than ${limit} states: --max-states raises that`,
+      ),
+    ...(record.unexplored > 0
+      ? [
+          `it breaks a rule of safety in ${record.unexplored} more ways than were followed to what they can cost: a higher --max-states than ${limit} follows more`,
+        ]
+      : []),
+    ...[...record.unknown].map(
+      (reason) =>
+        `what a broken rule can cost could not be told (${reason})${isForStates(reason) ? ': --max-states raises that' : ', and no option raises that limit: mend what is broken, and drive it again'}`,
+    ),
   ];
 }
 
 function verdictOf(session: Session, tested: boolean): Verdict {
   const { record, runners } = session;
   if (record.unsafe !== undefined) return 'unsafe';
-  if (!tested || runners.some(({ disagreement }) => disagreement !== undefined)) return 'inconclusive';
+  if (!tested || runners.some(({ disagreement }) => disagreement !== undefined))
+    return 'inconclusive';
   if (limitsOf(session).length > 0) return 'inconclusive';
-  return [...record.shortest.keys()].some((rule) => severityOf(rule) !== 'warning') ? 'deviates' : 'conforms';
+  return [...record.shortest.keys()].some((rule) => severityOf(rule) !== 'warning')
+    ? 'deviates'
+    : 'conforms';
 }
 
 function summaryOf(session: Session, verdict: Verdict, tested: boolean): string {
-  const { runners, subject: { role } } = session;
-  if (verdict === 'unsafe') return `a cluster with this ${role} can ${session.isRegister ? 'lose an update' : 'choose or decide two values'}`;
-  if (runners.some(({ disagreement }) => disagreement !== undefined)) return 'it is not deterministic: the same inputs were answered in two ways';
-  if (!tested) return `nothing was tested: it ${role === 'leader' ? 'proposed nothing, though majorities promised its ballots, be it that each promise came twice' : 'decided nothing, whatever was voted'}`;
-  if (verdict === 'deviates') return `it breaks a rule, and no run within the stated bounds ${session.isRegister ? 'loses an update' : 'chooses or decides two values'} because of it`;
+  const {
+    runners,
+    subject: { role },
+  } = session;
+  if (verdict === 'unsafe')
+    return `a cluster with this ${role} can ${session.isRegister ? 'lose an update' : 'choose or decide two values'}`;
+  if (runners.some(({ disagreement }) => disagreement !== undefined))
+    return 'it is not deterministic: the same inputs were answered in two ways';
+  if (!tested)
+    return `nothing was tested: it ${role === 'leader' ? 'proposed nothing, though majorities promised its ballots, be it that each promise came twice' : 'decided nothing, whatever was voted'}`;
+  if (verdict === 'deviates')
+    return `it breaks a rule, and no run within the stated bounds ${session.isRegister ? 'loses an update' : 'chooses or decides two values'} because of it`;
   if (verdict === 'conforms') return 'it keeps the rules in everything that was tried';
   return limitsOf(session)[0]!;
 }
@@ -120,70 +178,150 @@ function caseOf({ cast, story, finding }: Breach, implementation: string): RoleC
 }
 
 /** More may have promised than the leader has heard of. */
-const asHeard = (numbers: string): string => numbers.replace(/^\d+ of \d+ acceptors promised/, 'it was told that $&');
+const asHeard = (numbers: string): string =>
+  numbers.replace(/^\d+ of \d+ acceptors promised/, 'it was told that $&');
 
 /** Whoever says what is chosen names no ballot: that is what the trace adds. */
-const asSaid = (got: string): string => got.replace(/^((?:chosen|decided): .*) in ballot .*$/, '$1');
+const asSaid = (got: string): string =>
+  got.replace(/^((?:chosen|decided): .*) in ballot .*$/, '$1');
 
 /** The trace of a register has lines for values: what was proposed, and what it was to be made from, is in the story. */
 function madeWrongly(cast: Cast, story: Story, { rule }: Finding): Partial<RoleCase> {
   const last = story.at(-1);
-  if (cast.isRegister !== true || rule !== 'accept-takes-highest-vote' || last?.kind !== 'input') return {};
+  if (cast.isRegister !== true || rule !== 'accept-takes-highest-vote' || last?.kind !== 'input')
+    return {};
   const proposal = last.outcome.out.find((message) => message.kind === 'accept')!;
-  const found = showValue(highestVote(cast.ballots.rankOf(proposal.ballot), last.told, cast.values));
+  const found = showValue(
+    highestVote(cast.ballots.rankOf(proposal.ballot), last.told, cast.values),
+  );
   const formula = registerLeader.mayAccept[rule]!.formula;
-  return { formula, expected: `${found}, or what a client makes of it`, got: showValue(proposal.value), numbers: `the highest vote reported is for ${found}` };
+  return {
+    formula,
+    expected: `${found}, or what a client makes of it`,
+    got: showValue(proposal.value),
+    numbers: `the highest vote reported is for ${found}`,
+  };
 }
 
 /** The rule at the end of which agreement is lost. */
-function consequenceOf({ cast, cost, finding: { slot } }: Breach): NonNullable<RoleReport['consequence']> | undefined {
+function consequenceOf({
+  cast,
+  cost,
+  finding: { slot },
+}: Breach): NonNullable<RoleReport['consequence']> | undefined {
   const consequence = cost?.consequence?.consequence;
   const cluster = `${slot === undefined ? '' : `in slot ${slot}, `}after the case above, with everybody correct from there on, ${cast.acceptors} acceptors${consequence?.kind === 'disagreement' ? `, ${plural(consequence.bounds.ballots, 'ballot')} and ${plural(consequence.bounds.values, 'value')}` : ''}`;
   const consensus = cost?.findings.find(({ severity }: Finding) => severity === 'consensus');
-  if (consequence?.kind !== 'disagreement') return consensus && { property: cast.isRegister === true ? 'NoLostUpdate' : 'Agreement', because: asOnWire(cast, consensus.got), cluster, actions: 0, run: [] };
+  if (consequence?.kind !== 'disagreement')
+    return (
+      consensus && {
+        property: cast.isRegister === true ? 'NoLostUpdate' : 'Agreement',
+        because: asOnWire(cast, consensus.got),
+        cluster,
+        actions: 0,
+        run: [],
+      }
+    );
   const { run, protocol, names } = consequence;
-  return { property: cast.isRegister === true ? 'NoLostUpdate' : 'Agreement', because: cast.isRegister === true ? 'one of two values that are chosen was made without the other' : 'two different values are chosen or decided', cluster, actions: run.transitions.length, run: describeRun(protocol, run, { ...names, acceptor: acceptorId }).map((line) => asOnWire(cast, line)) };
+  return {
+    property: cast.isRegister === true ? 'NoLostUpdate' : 'Agreement',
+    because:
+      cast.isRegister === true
+        ? 'one of two values that are chosen was made without the other'
+        : 'two different values are chosen or decided',
+    cluster,
+    actions: run.transitions.length,
+    run: describeRun(protocol, run, { ...names, acceptor: acceptorId }).map((line) =>
+      asOnWire(cast, line),
+    ),
+  };
 }
 
 function nondeterminismOf({ runners }: Session): RoleReport['nondeterministic'] {
   const found = runners.find(({ disagreement }) => disagreement !== undefined)?.disagreement;
-  return found && { inputs: found.inputs.map(showRoleInput), first: showAnswers([found.first]), second: showAnswers([found.second]) };
+  return (
+    found && {
+      inputs: found.inputs.map(showRoleInput),
+      first: showAnswers([found.first]),
+      second: showAnswers([found.second]),
+    }
+  );
 }
 
 function rulesOf({ record, subject }: Session): RoleRule[] {
   const others = [...record.broken.keys()].filter((rule) => !JUDGED[subject.role].includes(rule));
   return [...JUDGED[subject.role], ...others].map((id) => {
     const [exercised, broken] = [record.exercised.get(id) ?? 0, record.broken.get(id) ?? 0];
-    return { id, severity: severityOf(id), result: broken > 0 ? 'broken' : exercised > 0 ? 'kept' : 'not tested', exercised, broken };
+    return {
+      id,
+      severity: severityOf(id),
+      result: broken > 0 ? 'broken' : exercised > 0 ? 'kept' : 'not tested',
+      exercised,
+      broken,
+    };
   });
 }
 
 function assumptionsOf({ subject, runners, record }: Session): string[] {
   const skipped = new Map<string, number>();
-  for (const runner of runners) for (const [reason, times] of runner.skipped) skipped.set(reason, (skipped.get(reason) ?? 0) + times);
+  for (const runner of runners)
+    for (const [reason, times] of runner.skipped)
+      skipped.set(reason, (skipped.get(reason) ?? 0) + times);
   return [
     'acceptors and other leaders are correct: it was told nothing that a correct cluster cannot tell',
     `acceptors are alike but for their names: the first that is spoken to is a1${subject.role === 'leader' ? '; a promise reports the highest vote, a refusal says what was promised' : ''}`,
     'the same inputs are answered in the same way; every answer was compared with those of the same inputs before',
-    ...(record.unsafe?.cast.again === true ? ['in the case that costs agreement acceptors promise a ballot again when they are asked again, as they may where each ballot has one leader; where they refuse, two leaders of a ballot do less harm'] : []),
-    ...(subject.role === 'leader' && subject.ballots.kind === 'integer' ? ['it leads the ballots 2, 5, 8, ... where it is p1, and 1, 4, 7, ... where it is p0'] : []),
-    ...[...skipped].map(([reason, times]) => `${times} sequences end with an input that was not given to the implementation: ${reason}`),
+    ...(record.unsafe?.cast.again === true
+      ? [
+          'in the case that costs agreement acceptors promise a ballot again when they are asked again, as they may where each ballot has one leader; where they refuse, two leaders of a ballot do less harm',
+        ]
+      : []),
+    ...(subject.role === 'leader' && subject.ballots.kind === 'integer'
+      ? ['it leads the ballots 2, 5, 8, ... where it is p1, and 1, 4, 7, ... where it is p0']
+      : []),
+    ...[...skipped].map(
+      ([reason, times]) =>
+        `${times} sequences end with an input that was not given to the implementation: ${reason}`,
+    ),
   ];
 }
 
-function notCheckedOf({ subject, played, unusual, record, isRegister, leftOut }: Session): string[] {
+function notCheckedOf({
+  subject,
+  played,
+  unusual,
+  record,
+  isRegister,
+  leftOut,
+}: Session): string[] {
   const { ballots } = subject;
-  const large = ballots.max < 2 ** 31 ? `ballots above ${ballots.max}` : subject.role === 'leader' ? `ballots of others over ${Math.min(33, Math.ceil(Math.log2(ballots.max)) - 1)} bits` : 'ballots over 31 bits';
+  const large =
+    ballots.max < 2 ** 31
+      ? `ballots above ${ballots.max}`
+      : subject.role === 'leader'
+        ? `ballots of others over ${Math.min(33, Math.ceil(Math.log2(ballots.max)) - 1)} bits`
+        : 'ballots over 31 bits';
   return [
-    ...(subject.restarts === 'none' ? ['restarts: the adapter offers neither crash nor restart'] : []),
-    ...played.filter(({ reached }) => !reached).map(({ name }) => `the situation "${name}" was not reached`),
+    ...(subject.restarts === 'none'
+      ? ['restarts: the adapter offers neither crash nor restart']
+      : []),
+    ...played
+      .filter(({ reached }) => !reached)
+      .map(({ name }) => `the situation "${name}" was not reached`),
     ...leftOut,
-    ...(subject.role === 'leader' ? [
-      `more than ${unusual} of these after the beginning of a situation, unless ballots follow one another: a rival's ballot, another client, a time-out, a restart, a message that is late or comes again`,
-      'whether it gets a value chosen in the end',
-      large,
-      `values other than x, y, z${subject.valueKind === 'word' || isRegister ? '' : ' and an empty one'}`,
-    ] : ['messages without a sender', 'decisions that others announce', large, `values other than x and y${subject.valueKind === 'json' ? ', as words and within objects' : ''}`]),
+    ...(subject.role === 'leader'
+      ? [
+          `more than ${unusual} of these after the beginning of a situation, unless ballots follow one another: a rival's ballot, another client, a time-out, a restart, a message that is late or comes again`,
+          'whether it gets a value chosen in the end',
+          large,
+          `values other than x, y, z${subject.valueKind === 'word' || isRegister ? '' : ' and an empty one'}`,
+        ]
+      : [
+          'messages without a sender',
+          'decisions that others announce',
+          large,
+          `values other than x and y${subject.valueKind === 'json' ? ', as words and within objects' : ''}`,
+        ]),
     ...(subject.isLog && !record.namesSlots ? ['several slots: its answers name none'] : []),
     `quorums other than majorities${subject.profile === 'fast' ? ' and the smallest that are safe where clients propose' : ''}, ${record.namesSlots ? `more than ${subject.role === 'leader' ? 'three' : 'two'} slots` : 'several slots'}, reconfiguration`,
   ];
@@ -192,34 +330,69 @@ function notCheckedOf({ subject, played, unusual, record, isRegister, leftOut }:
 const ADVICE: Readonly<Record<string, string>> = {
   'ballot-owned': 'use ballots of its own only',
   'ballot-opened': 'send prepare before accept',
-  'one-value-per-ballot': 'propose once in a ballot; after a restart take a ballot that was never used, so write the ballot to disk before its prepare is sent',
-  'accept-has-quorum': 'count each acceptor once, and only promises of the very ballot that is to be proposed in; a refusal is none; a majority is more than half',
-  'accept-takes-highest-vote': 'take the value of the vote with the highest ballot among the promises, whatever the client asked for, and compare ballots as numbers',
-  'decision-has-quorum': 'count the votes of one ballot for one value, each acceptor once, and wait for more than half of the acceptors',
+  'one-value-per-ballot':
+    'propose once in a ballot; after a restart take a ballot that was never used, so write the ballot to disk before its prepare is sent',
+  'accept-has-quorum':
+    'count each acceptor once, and only promises of the very ballot that is to be proposed in; a refusal is none; a majority is more than half',
+  'accept-takes-highest-vote':
+    'take the value of the vote with the highest ballot among the promises, whatever the client asked for, and compare ballots as numbers',
+  'decision-has-quorum':
+    'count the votes of one ballot for one value, each acceptor once, and wait for more than half of the acceptors',
   'decision-stable': 'decide once',
   validity: 'decide what was voted for',
-  agreement: 'say of the value that was voted for that it is chosen, whatever was asked for or heard of since',
+  agreement:
+    'say of the value that was voted for that it is chosen, whatever was asked for or heard of since',
 };
 
 /** Where clients propose in some ballots. */
 const ADVICE_WHERE_FAST: Readonly<Record<string, string>> = {
-  'decision-has-quorum': 'count the votes of one ballot for one value, each acceptor once; where clients propose ("fast" in the message), wait for as many as fastQuorums in init says, elsewhere for more than half of the acceptors',
-  'accept-takes-highest-vote': 'look at the highest ballot among the promises; if clients proposed there, propose the value that a fast quorum can have voted for, should all who have not promised have voted for it, too; only if there is none, propose anything, or let clients propose',
+  'decision-has-quorum':
+    'count the votes of one ballot for one value, each acceptor once; where clients propose ("fast" in the message), wait for as many as fastQuorums in init says, elsewhere for more than half of the acceptors',
+  'accept-takes-highest-vote':
+    'look at the highest ballot among the promises; if clients proposed there, propose the value that a fast quorum can have voted for, should all who have not promised have voted for it, too; only if there is none, propose anything, or let clients propose',
 };
 
-const MAKE_FROM_HIGHEST = 'make the new value from that of the vote with the highest ballot among the promises; where the adapter does not know what "does" asks for, let it answer "unsupported"';
+const MAKE_FROM_HIGHEST =
+  'make the new value from that of the vote with the highest ballot among the promises; where the adapter does not know what "does" asks for, let it answer "unsupported"';
 
-const SAY_NOOP = 'if this is the no-op that fills gaps in the log, let the answer to hello name it: "noop"';
+const SAY_NOOP =
+  'if this is the no-op that fills gaps in the log, let the answer to hello name it: "noop"';
 
-const HEED_FLOOR = 'in slots below the "floor" of a promise take it for no promise: they were decided, and may be proposed in only with what a majority tells of or is known to have voted for';
+const HEED_FLOOR =
+  'in slots below the "floor" of a promise take it for no promise: they were decided, and may be proposed in only with what a majority tells of or is known to have voted for';
 
-function nextOf(verdict: Verdict, tested: boolean, { subject: { role, isLog, profile, noop }, runners, isRegister }: Session, rules: readonly string[]): string[] {
-  if (runners.some(({ disagreement }) => disagreement !== undefined)) return ['make the adapter deterministic: draw with the seed of init, and let each node begin with the same time'];
-  if (!tested) return [role === 'leader' ? 'let the adapter answer propose with prepare, and the promises of a majority with accept' : 'let the adapter answer the votes of a majority with decided'];
+function nextOf(
+  verdict: Verdict,
+  tested: boolean,
+  { subject: { role, isLog, profile, noop }, runners, isRegister }: Session,
+  rules: readonly string[],
+): string[] {
+  if (runners.some(({ disagreement }) => disagreement !== undefined))
+    return [
+      'make the adapter deterministic: draw with the seed of init, and let each node begin with the same time',
+    ];
+  if (!tested)
+    return [
+      role === 'leader'
+        ? 'let the adapter answer propose with prepare, and the promises of a majority with accept'
+        : 'let the adapter answer the votes of a majority with decided',
+    ];
   const known = profile === 'fast' ? { ...ADVICE, ...ADVICE_WHERE_FAST } : ADVICE;
-  const advice = [...new Set(rules.flatMap((rule) => (isRegister && rule === 'accept-takes-highest-vote' ? MAKE_FROM_HIGHEST : (known[rule] ?? []))))];
+  const advice = [
+    ...new Set(
+      rules.flatMap((rule) =>
+        isRegister && rule === 'accept-takes-highest-vote'
+          ? MAKE_FROM_HIGHEST
+          : (known[rule] ?? []),
+      ),
+    ),
+  ];
   if (isLog && role === 'leader' && rules.includes('accept-has-quorum')) advice.push(HEED_FLOOR);
   if (isLog && noop === undefined && rules.includes('validity')) advice.push(SAY_NOOP);
   if (advice.length > 0) return advice;
-  return [verdict === 'inconclusive' ? 'raise the limit that is named above' : 'check the logs of whole clusters with "paxcheck check"'];
+  return [
+    verdict === 'inconclusive'
+      ? 'raise the limit that is named above'
+      : 'check the logs of whole clusters with "paxcheck check"',
+  ];
 }

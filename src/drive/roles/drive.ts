@@ -19,22 +19,50 @@ export interface RoleDriveOptions extends Omit<DriverOptions, 'record'>, Partial
 }
 
 /** Runs the suite of leaders or learners on an adapter, as driveCommandLine does for acceptors. Throws DriverError. */
-export async function driveRoleCommandLine(role: RoleName, command: readonly string[], options: RoleDriveOptions = {}): Promise<RoleReport> {
+export async function driveRoleCommandLine(
+  role: RoleName,
+  command: readonly string[],
+  options: RoleDriveOptions = {},
+): Promise<RoleReport> {
   const disks = temporaryDisks();
-  return driveRole(role, new Driver(command, { ...options, record: recorderFor(options, disks) }), disks, options);
+  return driveRole(
+    role,
+    new Driver(command, { ...options, record: recorderFor(options, disks) }),
+    disks,
+    options,
+  );
 }
 
 /** The same on a module in this process. Throws DriverError. */
-export async function driveRoleModule(role: RoleName, module: NodeModule, name: string, options: RoleDriveOptions = {}): Promise<RoleReport> {
+export async function driveRoleModule(
+  role: RoleName,
+  module: NodeModule,
+  name: string,
+  options: RoleDriveOptions = {},
+): Promise<RoleReport> {
   const disks = disksFor(module);
-  return driveRole(role, new LocalConnection(module, name, recorderFor(options, disks)), disks, options);
+  return driveRole(
+    role,
+    new LocalConnection(module, name, recorderFor(options, disks)),
+    disks,
+    options,
+  );
 }
 
-function driveRole(role: RoleName, connection: Connection, disks: Disks, options: RoleDriveOptions): Promise<RoleReport> {
+function driveRole(
+  role: RoleName,
+  connection: Connection,
+  disks: Disks,
+  options: RoleDriveOptions,
+): Promise<RoleReport> {
   const { seed, maxStates } = { ...SUITE_DEFAULTS, ...options };
   return onDisks(disks, async () => {
     try {
-      return await roleSuite(await openRole(connection, disks, role, seed), { ...options, seed, maxStates });
+      return await roleSuite(await openRole(connection, disks, role, seed), {
+        ...options,
+        seed,
+        maxStates,
+      });
     } finally {
       await connection.close();
     }

@@ -46,12 +46,30 @@ export interface RoleReport {
   /** The shortest case that can cost agreement, if the symptom is another. */
   readonly proof?: RoleCase;
   readonly others: readonly RoleCase[];
-  readonly consequence?: { readonly property: string; readonly because: string; readonly cluster: string; readonly actions: number; readonly run: readonly string[] };
+  readonly consequence?: {
+    readonly property: string;
+    readonly because: string;
+    readonly cluster: string;
+    readonly actions: number;
+    readonly run: readonly string[];
+  };
   readonly deviations: readonly { readonly property: string; readonly because: string }[];
-  readonly nondeterministic?: { readonly inputs: readonly string[]; readonly first: readonly string[]; readonly second: readonly string[] };
+  readonly nondeterministic?: {
+    readonly inputs: readonly string[];
+    readonly first: readonly string[];
+    readonly second: readonly string[];
+  };
   readonly rules: readonly RoleRule[];
   readonly bounds: {
-    readonly situations: readonly { readonly name: string; readonly acceptors: number; readonly reached: boolean; readonly length: number; readonly sequences: number; readonly states: number; readonly complete: boolean }[];
+    readonly situations: readonly {
+      readonly name: string;
+      readonly acceptors: number;
+      readonly reached: boolean;
+      readonly length: number;
+      readonly sequences: number;
+      readonly states: number;
+      readonly complete: boolean;
+    }[];
     /** Sequences that were run from the start, and different ones with a known answer. */
     readonly sequences: number;
     readonly observed: number;

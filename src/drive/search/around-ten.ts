@@ -11,7 +11,11 @@ const STEPS = 9;
 
 /** Two runs, of nodes that try again by a timer; in the second a node reads its votes from its disk. */
 export async function* aroundTen(lab: Lab): AsyncGenerator<Ran> {
-  const { nodes: [first = '', second = '', third = ''], options, hosts } = lab;
+  const {
+    nodes: [first = '', second = '', third = ''],
+    options,
+    hosts,
+  } = lab;
   if (!isPairQuorum(lab) || options.schedules === 0) return;
   let cluster = await lab.fresh();
   // As text, 1 comes before 10, too: so the first vote is in a later ballot.
@@ -34,11 +38,15 @@ export async function* aroundTen(lab: Lab): AsyncGenerator<Ran> {
 
 /** Opens ballots of which nobody else hears, up to one of two digits. */
 async function unheard(lab: Lab, cluster: Cluster, leader: string, most: number): Promise<void> {
-  await cluster.apply({ do: 'partition', groups: [[leader], lab.nodes.filter((node) => node !== leader)] });
+  await cluster.apply({
+    do: 'partition',
+    groups: [[leader], lab.nodes.filter((node) => node !== leader)],
+  });
   const before = new Set(cluster.inFlight);
   for (let ballot = 0; ballot < most && !hasTwoDigits(cluster, leader); ballot++) {
     await begin(lab, cluster, leader);
-    for (const { from, to, message } of cluster.inFlight.filter((one) => !before.has(one))) await cluster.apply({ do: to === leader ? 'deliver' : 'drop', from, to, message });
+    for (const { from, to, message } of cluster.inFlight.filter((one) => !before.has(one)))
+      await cluster.apply({ do: to === leader ? 'deliver' : 'drop', from, to, message });
   }
 }
 

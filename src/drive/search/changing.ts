@@ -14,9 +14,20 @@ import type { ClusterReport } from './report.js';
 async function isChanging(lab: Lab): Promise<boolean> {
   const cluster = await lab.fresh();
   const [node] = lab.nodes;
-  for (const value of [0, 1, 2].map(valueNumbered)) if ((await playQuiet(cluster, { node: node!, steps: lab.options.quietSteps, requests: [{ value }] })) !== null) return false;
+  for (const value of [0, 1, 2].map(valueNumbered))
+    if (
+      (await playQuiet(cluster, {
+        node: node!,
+        steps: lab.options.quietSteps,
+        requests: [{ value }],
+      })) !== null
+    )
+      return false;
   const { journal } = cluster;
-  return journal.quick().verdict !== 'unsafe' && changesKnowingly(journal.events.map((event, at) => ({ event, line: at + 1 })));
+  return (
+    journal.quick().verdict !== 'unsafe' &&
+    changesKnowingly(journal.events.map((event, at) => ({ event, line: at + 1 })))
+  );
 }
 
 /** Whoever decides without the others keeps no value at all, be it one that changes. */
@@ -31,7 +42,13 @@ async function decidesAlone(lab: Lab): Promise<boolean> {
 }
 
 /** The report; or, if that is what they look like, that of the same nodes driven as a register. `drive`: runs the suite on these. */
-export async function unlessChanging(report: ClusterReport, hosts: Hosts, disks: Disks, options: Partial<ClusterOptions>, drive: (hosts: Hosts) => Promise<ClusterReport>): Promise<ClusterReport> {
+export async function unlessChanging(
+  report: ClusterReport,
+  hosts: Hosts,
+  disks: Disks,
+  options: Partial<ClusterOptions>,
+  drive: (hosts: Hosts) => Promise<ClusterReport>,
+): Promise<ClusterReport> {
   if (report.verdict !== 'unsafe' || hosts.hello.profiles !== undefined) return report;
   const nodes = asRegister(hosts);
   const lab = new Lab(nodes, disks, { ...CLUSTER_DEFAULTS, ...options });

@@ -44,7 +44,8 @@ export function failureOf({ cluster: { journal }, stuck }: Ran): Failure | null 
   return deviationIn(journal.quick().findings) === undefined ? null : 'deviation';
 }
 
-const deviationIn = (findings: readonly Finding[]): Finding | undefined => findings.find(({ severity }) => severity === 'deviation');
+const deviationIn = (findings: readonly Finding[]): Finding | undefined =>
+  findings.find(({ severity }) => severity === 'deviation');
 
 /** The line by which a run is wrong in this way; undefined if it is none, but that liveness fails. */
 export function wrongLineOf({ cluster: { journal } }: Ran, failure: Failure): Finding | undefined {
@@ -62,20 +63,29 @@ export function wrongLineOf({ cluster: { journal } }: Ran, failure: Failure): Fi
 
 /** Wrong in this way by the same rule. */
 export const isWrongAs = (first: Ran, failure: Failure, ran: Ran): boolean =>
-  failure === 'consensus' || failure === 'safety' ? wrongLineOf(ran, failure)?.rule === wrongLineOf(first, failure)!.rule : failureOf(ran) === failure && wrongLineOf(ran, failure)?.rule === wrongLineOf(first, failure)?.rule;
+  failure === 'consensus' || failure === 'safety'
+    ? wrongLineOf(ran, failure)?.rule === wrongLineOf(first, failure)!.rule
+    : failureOf(ran) === failure &&
+      wrongLineOf(ran, failure)?.rule === wrongLineOf(first, failure)?.rule;
 
 /** Nothing after the step in which the wrong line was logged is needed. */
 export function upToFinding(ran: Ran, failure: Failure): Ran {
   const finding = wrongLineOf(ran, failure);
-  return finding === undefined ? ran : { ...ran, actions: ran.cluster.performed.slice(0, ran.cluster.journal.stepOf(finding) + 1) };
+  return finding === undefined
+    ? ran
+    : { ...ran, actions: ran.cluster.performed.slice(0, ran.cluster.journal.stepOf(finding) + 1) };
 }
 
 /** Null if both runs went the same way. */
 export function differenceOf(one: Ran, other: Ran): string | null {
   if (other.failed !== null) return `action ${other.failed + 1} could not be done the second time`;
-  const [first, second] = [one, other].map(({ cluster }) => cluster.answers.map(canonicalJson)) as [string[], string[]];
+  const [first, second] = [one, other].map(({ cluster }) => cluster.answers.map(canonicalJson)) as [
+    string[],
+    string[],
+  ];
   for (let at = 0; at < Math.max(first.length, second.length); at++) {
-    if (first[at] !== second[at]) return `answer ${at + 1} was ${first[at] ?? 'not given'}, and the second time ${second[at] ?? 'not given'}`;
+    if (first[at] !== second[at])
+      return `answer ${at + 1} was ${first[at] ?? 'not given'}, and the second time ${second[at] ?? 'not given'}`;
   }
   return null;
 }
@@ -95,12 +105,25 @@ export function placeOf(journal: Journal): string {
   const { events } = journal;
   const broken = brokenRules(journal);
   const before = events.slice(0, broken.at(-1)?.line);
-  const different = (kind: string, field: 'ballot' | 'value'): number => new Set(before.flatMap((event) => (event.kind === kind && field in event ? [canonicalJson((event as unknown as Readonly<Record<string, unknown>>)[field])] : []))).size;
-  return [...broken.map(({ rule }) => rule), different('accept', 'value'), Math.min(3, different('accepted', 'ballot')), before.some(({ kind }) => kind === 'decided' || kind === 'chosen')].join();
+  const different = (kind: string, field: 'ballot' | 'value'): number =>
+    new Set(
+      before.flatMap((event) =>
+        event.kind === kind && field in event
+          ? [canonicalJson((event as unknown as Readonly<Record<string, unknown>>)[field])]
+          : [],
+      ),
+    ).size;
+  return [
+    ...broken.map(({ rule }) => rule),
+    different('accept', 'value'),
+    Math.min(3, different('accepted', 'ballot')),
+    before.some(({ kind }) => kind === 'decided' || kind === 'chosen'),
+  ].join();
 }
 
 /** What can happen after the wrong lines, with everybody correct from there on. Where the first is harmless, one that breaks another rule may not be. */
-export const costNow = (journal: Journal, limits: CostLimits): Verdict => journal.judged(limits, brokenRules(journal).length === 1 ? 1 : MAX_CONSEQUENCES).verdict;
+export const costNow = (journal: Journal, limits: CostLimits): Verdict =>
+  journal.judged(limits, brokenRules(journal).length === 1 ? 1 : MAX_CONSEQUENCES).verdict;
 
 /** What broken rules can cost. */
 export class Judge {

@@ -6,10 +6,15 @@ import type { NodeModule } from '../module/node.js';
 import { ballotsHalfWay } from './half-way.js';
 
 /** After how many runs two values were decided, and whether a rule of safety was broken in any. */
-async function search(module: NodeModule, schedules: number): Promise<{ runs: number; isSplit: boolean; isBroken: boolean }> {
+async function search(
+  module: NodeModule,
+  schedules: number,
+): Promise<{ runs: number; isSplit: boolean; isBroken: boolean }> {
   const lab = await labOf(module, { schedules });
   let [runs, isBroken] = [0, false];
-  for await (const { cluster: { journal } } of ballotsHalfWay(lab)) {
+  for await (const {
+    cluster: { journal },
+  } of ballotsHalfWay(lab)) {
     runs++;
     isBroken ||= journal.broken !== undefined;
     if (journal.split !== undefined) return { runs, isSplit: true, isBroken };
@@ -18,7 +23,11 @@ async function search(module: NodeModule, schedules: number): Promise<{ runs: nu
 }
 
 test('a correct node keeps all rules in ballots that get half-way (60 runs)', async () => {
-  expect(await search(nodeModule('right'), 60)).toEqual({ runs: 60, isSplit: false, isBroken: false });
+  expect(await search(nodeModule('right'), 60)).toEqual({
+    runs: 60,
+    isSplit: false,
+    isBroken: false,
+  });
 });
 
 const wrong: readonly [string, () => NodeModule][] = [
@@ -26,13 +35,19 @@ const wrong: readonly [string, () => NodeModule][] = [
   ['adds up votes for a value across ballots (L2)', () => modelNode('L2')],
   ['counts promises of its earlier ballots', () => nodeModule('keeps-promises')],
 ];
-test.each(wrong.filter((_, at) => process.env.PAXCHECK_SLOW !== undefined || at !== 1))('a node that %s decides two values', async (_, module) => {
-  expect(await search(module(), 200)).toMatchObject({ isSplit: true });
-});
+test.each(wrong.filter((_, at) => process.env.PAXCHECK_SLOW !== undefined || at !== 1))(
+  'a node that %s decides two values',
+  async (_, module) => {
+    expect(await search(module(), 200)).toMatchObject({ isSplit: true });
+  },
+);
 
 test('a node that forgets a promise in a restart, and tells of none, breaks a rule within few runs [promise-kept]', async () => {
   const module = nodeModule('forgets-promise');
-  const silent: NodeModule = { ...module, createNode: async (init) => Object.assign(await module.createNode(init), { start: undefined }) };
+  const silent: NodeModule = {
+    ...module,
+    createNode: async (init) => Object.assign(await module.createNode(init), { start: undefined }),
+  };
   expect(await search(silent, 12)).toMatchObject({ isBroken: true });
 });
 
@@ -44,5 +59,14 @@ test('no node restarts where there are to be no crashes', async () => {
 test('nodes that set a timer when they start are asked for a value all the same', async () => {
   const module = nodeModule('forgets-promise');
   const tick = () => ({ timers: [{ id: 'tick' }] });
-  expect(await search({ ...module, createNode: async (init) => Object.assign(await module.createNode(init), { start: tick, fire: tick }) }, 12)).toMatchObject({ isBroken: true });
+  expect(
+    await search(
+      {
+        ...module,
+        createNode: async (init) =>
+          Object.assign(await module.createNode(init), { start: tick, fire: tick }),
+      },
+      12,
+    ),
+  ).toMatchObject({ isBroken: true });
 });

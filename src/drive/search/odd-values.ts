@@ -11,14 +11,27 @@ const ODD = { word: [], string: STRINGS, json: [...STRINGS, 0, false, null, []] 
 export function oddValuesFor(lab: Lab): readonly unknown[] {
   const { values, noop } = lab.hosts.hello;
   if (!isPairQuorum(lab) || lab.options.schedules === 0) return [];
-  return ODD[values?.kind ?? 'string'].filter((value) => noop === undefined || canonicalJson(value) !== canonicalJson(noop));
+  return ODD[values?.kind ?? 'string'].filter(
+    (value) => noop === undefined || canonicalJson(value) !== canonicalJson(noop),
+  );
 }
 
 /** Two runs; in the second the vote is read from a disk. */
 export async function* takenOver(lab: Lab, value: unknown): AsyncGenerator<Ran> {
-  const { nodes: [first = '', common = '', last = ''], options, hosts } = lab;
-  const [before, after] = [[first, common], [last, common]] as const;
+  const {
+    nodes: [first = '', common = '', last = ''],
+    options,
+    hosts,
+  } = lab;
+  const [before, after] = [
+    [first, common],
+    [last, common],
+  ] as const;
   const rival = { pair: after, voters: after, request: { value: valueNumbered(1) } };
   yield play(lab, [{ pair: before, voters: before, request: { value } }, rival]);
-  if (hosts.canCrash && options.crashes > 0) yield play(lab, [{ pair: before, voters: before, request: { value }, restarts: common }, rival]);
+  if (hosts.canCrash && options.crashes > 0)
+    yield play(lab, [
+      { pair: before, voters: before, request: { value }, restarts: common },
+      rival,
+    ]);
 }

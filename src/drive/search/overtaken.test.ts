@@ -13,7 +13,10 @@ const countsRefusals = mishearing((message) => {
 /** The rules that break consensus, or only agreement if others go on with it, in each run. */
 async function broken(module: NodeModule): Promise<(string | undefined)[][]> {
   const found = [];
-  for await (const { cluster: { journal } } of overtaken(await labOf(module))) found.push([journal.split?.rule, journal.broken?.rule]);
+  for await (const {
+    cluster: { journal },
+  } of overtaken(await labOf(module)))
+    found.push([journal.split?.rule, journal.broken?.rule]);
   return found;
 }
 

@@ -18,7 +18,14 @@ interface Plan {
 /** Without bias: fast-check would draw the ends of each range most often, and runs would be much alike. */
 async function plans(nodes: number, actions: number): Promise<Arbitrary<Plan>> {
   const { default: fc } = await import('fast-check');
-  return fc.noBias(fc.record({ from: fc.integer({ min: -LOTS / 4, max: LOTS - 1 }), phases: await phases(nodes, actions), turn: fc.nat(nodes - 1), last: fc.nat(nodes - 1) }));
+  return fc.noBias(
+    fc.record({
+      from: fc.integer({ min: -LOTS / 4, max: LOTS - 1 }),
+      phases: await phases(nodes, actions),
+      turn: fc.nat(nodes - 1),
+      last: fc.nat(nodes - 1),
+    }),
+  );
 }
 
 const LOTS = 2 ** 20;
@@ -26,12 +33,16 @@ const LOTS = 2 ** 20;
 async function runPlan(lab: Lab, plan: Plan, situations: Situations): Promise<Ran> {
   const cluster = await lab.fresh();
   const [trail, visited] = [new Trail(), new Set<string>()];
-  if (plan.from >= 0) for (const action of situations.wayTo(plan.from / LOTS)) await cluster.apply(action as Step);
+  if (plan.from >= 0)
+    for (const action of situations.wayTo(plan.from / LOTS)) await cluster.apply(action as Step);
   const { turn } = plan;
   for (const { likely, steps } of plan.phases) {
     const course = courseOf(cluster, likely, turn);
     for (const step of steps) {
-      const action = cluster.performed.length < lab.options.actions && cluster.journal.split === undefined ? chosen(cluster, lab, course, step) : null;
+      const action =
+        cluster.performed.length < lab.options.actions && cluster.journal.split === undefined
+          ? chosen(cluster, lab, course, step)
+          : null;
       if (action === null) break;
       await cluster.apply(action);
       situations.note(cluster, trail, visited);
@@ -64,7 +75,11 @@ export interface Searching {
 }
 
 /** Runs until one is wrong, and shrinks that. Throws DriverError. */
-export async function runRandom(lab: Lab, { seed, runs }: Round, { isWrong, isOver, isStillWrong, progress }: Searching): Promise<RandomResult> {
+export async function runRandom(
+  lab: Lab,
+  { seed, runs }: Round,
+  { isWrong, isOver, isStillWrong, progress }: Searching,
+): Promise<RandomResult> {
   const { default: fc } = await import('fast-check');
   const { nodes, actions, shrinkRuns, isLate } = lab.options;
   let [first, smallest]: [Ran | null, Ran | null] = [null, null];
@@ -73,9 +88,19 @@ export async function runRandom(lab: Lab, { seed, runs }: Round, { isWrong, isOv
   const situations = new Situations();
   const property = fc.asyncProperty(await plans(nodes, actions), async (plan) => {
     // What was asked for is done: fast-check is let go through what is left quickly.
-    if (failure !== undefined || isLate() || isOver() || (smallest !== null && shrinking >= shrinkRuns)) return true;
+    if (
+      failure !== undefined ||
+      isLate() ||
+      isOver() ||
+      (smallest !== null && shrinking >= shrinkRuns)
+    )
+      return true;
     try {
-      progress(smallest === null ? `${++done} random schedules` : `making a schedule smaller: ${++shrinking} runs`);
+      progress(
+        smallest === null
+          ? `${++done} random schedules`
+          : `making a schedule smaller: ${++shrinking} runs`,
+      );
       const ran = await runPlan(lab, plan, situations);
       if (!(first === null ? await isWrong(ran) : isStillWrong(first, ran))) return true;
       first ??= ran;

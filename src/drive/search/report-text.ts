@@ -10,7 +10,10 @@ export interface ClusterTextOptions {
   readonly paint?: (verdict: Verdict) => string;
 }
 
-export function describeClusterReport(report: ClusterReport, { paint = (verdict) => verdict }: ClusterTextOptions = {}): string[] {
+export function describeClusterReport(
+  report: ClusterReport,
+  { paint = (verdict) => verdict }: ClusterTextOptions = {},
+): string[] {
   const { implementation } = report;
   return [
     `${paint(report.verdict)}: ${implementationText(implementation)}: ${report.summary}`,
@@ -18,7 +21,12 @@ export function describeClusterReport(report: ClusterReport, { paint = (verdict)
     ...list('what to do next', report.next),
     '',
     'rules',
-    ...indent(report.rules.map(({ id, result, exercised }) => `${id.padEnd(29)} ${result === 'not tested' ? 'not tested' : `${result}, put to the test ${plural(exercised, 'time')}`}`)),
+    ...indent(
+      report.rules.map(
+        ({ id, result, exercised }) =>
+          `${id.padEnd(29)} ${result === 'not tested' ? 'not tested' : `${result}, put to the test ${plural(exercised, 'time')}`}`,
+      ),
+    ),
     '',
     'bounds',
     ...indent(boundsLines(report)),
@@ -28,24 +36,36 @@ export function describeClusterReport(report: ClusterReport, { paint = (verdict)
 }
 
 /** Nodes choose what is in messages, and must not move the cursor. */
-const printable = (line: string): string => line.replace(/[\p{Cc}\p{Cf}]/gu, (character) => `\\u{${character.codePointAt(0)!.toString(16)}}`);
+const printable = (line: string): string =>
+  line.replace(/[\p{Cc}\p{Cf}]/gu, (character) => `\\u{${character.codePointAt(0)!.toString(16)}}`);
 
 /** The schedule step by step, and what nodes did in each. */
 export const describeSchedule = ({ actions, events, severity }: ClusterFinding): string[] =>
-  actions.flatMap((action, index) => [
-    `${index + 1}. ${showAction(action)}`,
-    ...events.flatMap((one, place) => (one.action === index && severity !== 'liveness' && one.event.kind !== 'propose' ? [`     event ${place + 1}: ${describeEvent(one.event)}`] : [])),
-  ]).map(printable);
+  actions
+    .flatMap((action, index) => [
+      `${index + 1}. ${showAction(action)}`,
+      ...events.flatMap((one, place) =>
+        one.action === index && severity !== 'liveness' && one.event.kind !== 'propose'
+          ? [`     event ${place + 1}: ${describeEvent(one.event)}`]
+          : [],
+      ),
+    ])
+    .map(printable);
 
 function describeFinding(finding: ClusterFinding): string[] {
   const { actions, rule, at, expected, got, check, differs, severity, sentence } = finding;
-  const blame = severity === 'liveness' ? [`expected  ${expected}`, `got       ${got}`, `${rule}: ${sentence}`] : check;
+  const blame =
+    severity === 'liveness'
+      ? [`expected  ${expected}`, `got       ${got}`, `${rule}: ${sentence}`]
+      : check;
   return [
     '',
     `schedule: ${plural(actions.length, 'action')}, and ${severity === 'liveness' ? `${at ?? 'a node'} gets nothing decided` : `the last breaks ${rule}`}`,
     ...indent(describeSchedule(finding)),
     '',
-    severity === 'liveness' ? 'what is missing' : 'what the trace checker says of these events (lines are their numbers)',
+    severity === 'liveness'
+      ? 'what is missing'
+      : 'what the trace checker says of these events (lines are their numbers)',
     ...indent(blame),
     ...(differs === undefined ? [] : ['', `not deterministic: ${differs}`]),
   ];
@@ -53,25 +73,66 @@ function describeFinding(finding: ClusterFinding): string[] {
 
 function boundsLines({ bounds }: ClusterReport): string[] {
   const { systematic, random, quiet, restarts, replayed } = bounds;
-  const restart = { crash: 'crashes by the command crash', kill: 'crashes by SIGKILL', none: 'no crashes' }[restarts];
+  const restart = {
+    crash: 'crashes by the command crash',
+    kill: 'crashes by SIGKILL',
+    none: 'no crashes',
+  }[restarts];
   const limits = `${plural(bounds.nodes, 'node')}, ${plural(bounds.values, 'value')}; in a run up to ${plural(bounds.actions, 'action')}, ${plural(bounds.proposals, 'request')} of clients, ${restarts === 'none' ? restart : `${plural(bounds.crashes, 'crash').replace(/crashs$/, 'crashes')} (${restart})`}`;
-  if (replayed !== null) return [`one schedule of ${plural(replayed, 'action')}, of ${plural(bounds.nodes, 'node')}`];
+  if (replayed !== null)
+    return [`one schedule of ${plural(replayed, 'action')}, of ${plural(bounds.nodes, 'node')}`];
   return [
     limits,
-    ...(bounds.kills === undefined ? [] : [`crashes: ${count(bounds.kills)} in all. Each takes a new process, so that some schedules with crashes were left out; --kills allows more`]),
+    ...(bounds.kills === undefined
+      ? []
+      : [
+          `crashes: ${count(bounds.kills)} in all. Each takes a new process, so that some schedules with crashes were left out; --kills allows more`,
+        ]),
     ...(systematic === null || systematic.schedules === 0 ? [] : [systematicLine(systematic)]),
-    ...(bounds.halfWay === undefined ? [] : [`ballots that get half-way: ${plural(bounds.halfWay, 'schedule')} of two or three ballots, in most of which one node of a majority votes`]),
-    ...(random === null || random.runs === 0 ? [] : [`at random: ${plural(random.runs, 'schedule')} (seed ${bounds.seed}); the same seed gives the same ones`]),
-    ...(bounds.halves === undefined ? [] : [`${plural(bounds.halves, 'node')}, divided in halves: neither decided without the other`]),
-    ...(bounds.oneMore === undefined ? [] : [`the same with ${plural(bounds.nodes + 1, 'node')}, for one of several values can have been chosen there: ${plural(bounds.oneMore, 'run')}`]),
+    ...(bounds.halfWay === undefined
+      ? []
+      : [
+          `ballots that get half-way: ${plural(bounds.halfWay, 'schedule')} of two or three ballots, in most of which one node of a majority votes`,
+        ]),
+    ...(random === null || random.runs === 0
+      ? []
+      : [
+          `at random: ${plural(random.runs, 'schedule')} (seed ${bounds.seed}); the same seed gives the same ones`,
+        ]),
+    ...(bounds.halves === undefined
+      ? []
+      : [`${plural(bounds.halves, 'node')}, divided in halves: neither decided without the other`]),
+    ...(bounds.oneMore === undefined
+      ? []
+      : [
+          `the same with ${plural(bounds.nodes + 1, 'node')}, for one of several values can have been chosen there: ${plural(bounds.oneMore, 'run')}`,
+        ]),
     `quiet: ${plural(quiet.phases, 'time')} a node was left alone, and had ${plural(quiet.steps, 'step')} to get a value decided`,
     `in all ${plural(bounds.runs, 'run')} of ${plural(bounds.steps, 'step')}, those that made schedules short included`,
   ];
 }
 
-function systematicLine({ schedules, departures, complete, exhausted, pruned }: NonNullable<ClusterReport['bounds']['systematic']>): string {
-  const all = complete === null ? 'not all of those in order' : complete === 0 ? 'all of those in order' : `all with up to ${plural(complete, 'departure')} from order`;
-  const rest = exhausted ? '' : complete === departures ? '' : `, and some with ${complete === null ? 'none' : complete + 1}`;
-  const how = pruned === null ? 'nodes do not tell their state, so that runs are not cut short' : `${count(pruned)} of them ended where another one had been`;
+function systematicLine({
+  schedules,
+  departures,
+  complete,
+  exhausted,
+  pruned,
+}: NonNullable<ClusterReport['bounds']['systematic']>): string {
+  const all =
+    complete === null
+      ? 'not all of those in order'
+      : complete === 0
+        ? 'all of those in order'
+        : `all with up to ${plural(complete, 'departure')} from order`;
+  const rest = exhausted
+    ? ''
+    : complete === departures
+      ? ''
+      : `, and some with ${complete === null ? 'none' : complete + 1}`;
+  const how =
+    pruned === null
+      ? 'nodes do not tell their state, so that runs are not cut short'
+      : `${count(pruned)} of them ended where another one had been`;
   return `systematically: ${plural(schedules, 'schedule')}: ${all}${rest}; ${how}. Other schedules, and longer ones, were not run`;
 }

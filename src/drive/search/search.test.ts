@@ -11,23 +11,38 @@ import type { ClusterReport } from './report.js';
 import type { Schedule } from '../cluster/schedule.js';
 import type { NodeFailure } from './search.js';
 
-const drive = (module: NodeModule, options: DriveClusterOptions = {}): Promise<ClusterReport> => driveClusterModule(module, 'subject', { schedules: 60, runs: 60, ...options });
+const drive = (module: NodeModule, options: DriveClusterOptions = {}): Promise<ClusterReport> =>
+  driveClusterModule(module, 'subject', { schedules: 60, runs: 60, ...options });
 
 /** The same node, of whose events only decisions are told. */
 function tellingDecisions(bug: NodeBug): NodeModule {
   const module = nodeModule(bug);
-  const only = (effects: Effects): Effects => (effects === undefined || 'skip' in effects ? effects : { ...effects, events: (effects.events ?? []).filter(({ kind }) => kind === 'decided') });
+  const only = (effects: Effects): Effects =>
+    effects === undefined || 'skip' in effects
+      ? effects
+      : { ...effects, events: (effects.events ?? []).filter(({ kind }) => kind === 'decided') };
   return {
     ...module,
     complete: ['decided'],
     createNode: async (init) => {
       const node = await module.createNode(init);
-      return { propose: async (value) => only(await node.propose(value)), deliver: async (message, from) => only(await node.deliver(message, from)), fire: async (timer) => only(await node.fire!(timer)), state: () => node.state!() };
+      return {
+        propose: async (value) => only(await node.propose(value)),
+        deliver: async (message, from) => only(await node.deliver(message, from)),
+        fire: async (timer) => only(await node.fire!(timer)),
+        state: () => node.state!(),
+      };
     },
   };
 }
 
-const scheduleOf = ({ findings, bounds }: ClusterReport): Schedule => ({ format: 'paxcheck-schedule', version: 1, nodes: bounds.nodes, seed: bounds.seed, actions: findings[0]!.actions });
+const scheduleOf = ({ findings, bounds }: ClusterReport): Schedule => ({
+  format: 'paxcheck-schedule',
+  version: 1,
+  nodes: bounds.nodes,
+  seed: bounds.seed,
+  actions: findings[0]!.actions,
+});
 
 /** Runs that the explorer judges for seconds. */
 const SLOW = process.env.PAXCHECK_SLOW !== undefined;
@@ -35,108 +50,249 @@ const SLOW = process.env.PAXCHECK_SLOW !== undefined;
 describe('cluster suite: a correct node', () => {
   test('conforms, with crashes, and every rule of one decision put to the test is kept (3 nodes, 60 + 60 schedules)', async () => {
     const report = await drive(nodeModule('right'));
-    expect(report).toMatchObject({ role: 'cluster', verdict: 'conforms', tested: true, findings: [], assumptions: [] });
-    expect(report.bounds).toMatchObject({ nodes: 3, restarts: 'crash', systematic: { schedules: 60, departures: 2, complete: 0, exhausted: false }, random: { runs: 60 } });
+    expect(report).toMatchObject({
+      role: 'cluster',
+      verdict: 'conforms',
+      tested: true,
+      findings: [],
+      assumptions: [],
+    });
+    expect(report.bounds).toMatchObject({
+      nodes: 3,
+      restarts: 'crash',
+      systematic: { schedules: 60, departures: 2, complete: 0, exhausted: false },
+      random: { runs: 60 },
+    });
     expect(report.bounds.quiet.phases).toBeGreaterThan(80);
     const kept = report.rules.filter(({ result }) => result === 'kept').map(({ id }) => id);
-    expect(kept).toEqual(expect.arrayContaining(['promise-kept', 'promise-reports-highest-vote', 'restart-remembers', 'accept-takes-highest-vote', 'decision-has-quorum', 'agreement', 'validity']));
+    expect(kept).toEqual(
+      expect.arrayContaining([
+        'promise-kept',
+        'promise-reports-highest-vote',
+        'restart-remembers',
+        'accept-takes-highest-vote',
+        'decision-has-quorum',
+        'agreement',
+        'validity',
+      ]),
+    );
   });
 
   test('systematically: all schedules with one departure, and no more, within 20 actions (2 nodes)', async () => {
-    const bounds = { nodes: 2, departures: 1, actions: 20, proposals: 2, crashes: 1, schedules: 10_000, runs: 0 };
+    const bounds = {
+      nodes: 2,
+      departures: 1,
+      actions: 20,
+      proposals: 2,
+      crashes: 1,
+      schedules: 10_000,
+      runs: 0,
+    };
     const report = await drive(nodeModule('right'), bounds);
-    expect(report).toMatchObject({ verdict: 'conforms', bounds: { systematic: { complete: 1, exhausted: true }, random: { runs: 0 } } });
+    expect(report).toMatchObject({
+      verdict: 'conforms',
+      bounds: { systematic: { complete: 1, exhausted: true }, random: { runs: 0 } },
+    });
     // The slow twin: nodes that do not tell their state, so that no run is cut short.
     const { capabilities, ...rest } = nodeModule('right');
     const slow = await drive({ ...rest, capabilities: { ...capabilities, state: false } }, bounds);
-    expect(slow).toMatchObject({ verdict: 'conforms', bounds: { systematic: { complete: 1, exhausted: true, pruned: null } } });
+    expect(slow).toMatchObject({
+      verdict: 'conforms',
+      bounds: { systematic: { complete: 1, exhausted: true, pruned: null } },
+    });
     expect(slow.bounds.systematic!.schedules).toBe(report.bounds.systematic!.schedules);
     expect(report.bounds.systematic!.pruned).toBeGreaterThan(20);
-    expect(slow.rules.map(({ id, result }) => [id, result])).toEqual(report.rules.map(({ id, result }) => [id, result]));
+    expect(slow.rules.map(({ id, result }) => [id, result])).toEqual(
+      report.rules.map(({ id, result }) => [id, result]),
+    );
   });
 
   test.runIf(SLOW)('one node, and five', async () => {
-    expect(await drive(nodeModule('right'), { nodes: 1, schedules: 20, runs: 20 })).toMatchObject({ verdict: 'conforms', tested: true });
-    expect(await drive(nodeModule('right'), { nodes: 5, schedules: 20, runs: 20 })).toMatchObject({ verdict: 'conforms', tested: true });
+    expect(await drive(nodeModule('right'), { nodes: 1, schedules: 20, runs: 20 })).toMatchObject({
+      verdict: 'conforms',
+      tested: true,
+    });
+    expect(await drive(nodeModule('right'), { nodes: 5, schedules: 20, runs: 20 })).toMatchObject({
+      verdict: 'conforms',
+      tested: true,
+    });
   });
 });
 
 describe('cluster suite: nodes with a bug', () => {
   const BUGS: readonly [NodeBug, string, DriveClusterOptions][] = [
     ['forgets-promise', 'restart-remembers', {}],
-    ['counts-twice', 'decision-has-quorum', { schedules: 0, runs: 40, seed: 2, proposals: 1, crashes: 0 }],
+    [
+      'counts-twice',
+      'decision-has-quorum',
+      { schedules: 0, runs: 40, seed: 2, proposals: 1, crashes: 0 },
+    ],
     ['own-value', 'accept-takes-highest-vote', {}],
     ['minority', 'decision-has-quorum', { schedules: 0, runs: 40, seed: 2 }],
     ['invents', 'decision-has-quorum', {}],
   ];
-  test.each(BUGS.filter(([bug]) => SLOW || bug === 'own-value' || bug === 'invents'))('%s: unsafe, breaks %s', async (bug, rule, options) => {
-    const report = await drive(nodeModule(bug), options);
-    expect(report).toMatchObject({ verdict: 'unsafe', tested: true, findings: [{ rule, verdict: 'unsafe' }] });
-    const [finding] = report.findings;
-    expect(finding!.actions.length).toBeLessThanOrEqual(14);
-    expect(finding).not.toHaveProperty('differs');
-    expect(finding!.check.join('\n')).toContain(`wrong: ${rule} at ${finding!.at}`);
-    expect(report.rules.find(({ id }) => id === rule)?.result).toBe('broken');
-    // The last action is the one that leads to the wrong line.
-    expect(finding!.events[finding!.line! - 1]!.action).toBe(finding!.actions.length - 1);
-  });
+  test.each(BUGS.filter(([bug]) => SLOW || bug === 'own-value' || bug === 'invents'))(
+    '%s: unsafe, breaks %s',
+    async (bug, rule, options) => {
+      const report = await drive(nodeModule(bug), options);
+      expect(report).toMatchObject({
+        verdict: 'unsafe',
+        tested: true,
+        findings: [{ rule, verdict: 'unsafe' }],
+      });
+      const [finding] = report.findings;
+      expect(finding!.actions.length).toBeLessThanOrEqual(14);
+      expect(finding).not.toHaveProperty('differs');
+      expect(finding!.check.join('\n')).toContain(`wrong: ${rule} at ${finding!.at}`);
+      expect(report.rules.find(({ id }) => id === rule)?.result).toBe('broken');
+      // The last action is the one that leads to the wrong line.
+      expect(finding!.events[finding!.line! - 1]!.action).toBe(finding!.actions.length - 1);
+    },
+  );
 
-  test.runIf(SLOW)('shares-ballots: no rule that is broken costs anything by itself; the run goes on until two values are decided [agreement]', async () => {
-    const report = await drive(nodeModule('shares-ballots'), { schedules: 300 });
-    expect(report).toMatchObject({ verdict: 'unsafe', findings: [{ rule: 'agreement', severity: 'consensus' }], summary: expect.stringMatching(/breaks agreement, after n\d broke /) });
-    expect(await drive(nodeModule('shares-ballots'), { replay: scheduleOf(report) })).toMatchObject({ verdict: 'unsafe', findings: [{ rule: 'agreement' }] });
-  });
+  test.runIf(SLOW)(
+    'shares-ballots: no rule that is broken costs anything by itself; the run goes on until two values are decided [agreement]',
+    async () => {
+      const report = await drive(nodeModule('shares-ballots'), { schedules: 300 });
+      expect(report).toMatchObject({
+        verdict: 'unsafe',
+        findings: [{ rule: 'agreement', severity: 'consensus' }],
+        summary: expect.stringMatching(/breaks agreement, after n\d broke /),
+      });
+      expect(
+        await drive(nodeModule('shares-ballots'), { replay: scheduleOf(report) }),
+      ).toMatchObject({ verdict: 'unsafe', findings: [{ rule: 'agreement' }] });
+    },
+  );
 
   test('reuses-ballot: a node that comes back is asked at once, before it hears of the ballot that it forgot [ballot-owned]', async () => {
     const report = await drive(nodeModule('reuses-ballot'), { runs: 0, schedules: 300 });
-    expect(report).toMatchObject({ verdict: 'unsafe', findings: [{ rule: 'ballot-owned', verdict: 'unsafe' }] });
+    expect(report).toMatchObject({
+      verdict: 'unsafe',
+      findings: [{ rule: 'ballot-owned', verdict: 'unsafe' }],
+    });
     expect(report.findings[0]!.actions.length).toBeLessThanOrEqual(8);
   });
 
-  const KEEPING: readonly [NodeBug, string][] = [['keeps-votes', 'decision-has-quorum'], ['keeps-promises', 'accept-has-quorum']];
-  test.runIf(SLOW).each(KEEPING)('%s: what it takes along to the next ballot costs agreement, breaks %s', async (bug, rule) => {
-    const report = await drive(nodeModule(bug), { schedules: 300, runs: 0, departures: 0, shrinkRuns: 30 });
-    expect(report.verdict).toBe('unsafe');
-    expect(report.rules.find(({ id }) => id === rule)?.result).toBe('broken');
-  });
+  const KEEPING: readonly [NodeBug, string][] = [
+    ['keeps-votes', 'decision-has-quorum'],
+    ['keeps-promises', 'accept-has-quorum'],
+  ];
+  test.runIf(SLOW).each(KEEPING)(
+    '%s: what it takes along to the next ballot costs agreement, breaks %s',
+    async (bug, rule) => {
+      const report = await drive(nodeModule(bug), {
+        schedules: 300,
+        runs: 0,
+        departures: 0,
+        shrinkRuns: 30,
+      });
+      expect(report.verdict).toBe('unsafe');
+      expect(report.rules.find(({ id }) => id === rule)?.result).toBe('broken');
+    },
+  );
 
-  test.skipIf(!SLOW)('adds up votes for a value across ballots: found where ballots get half-way (L2)', async () => {
-    expect(await drive(modelNode('L2'), { schedules: 300, runs: 0, departures: 0, shrinkRuns: 30 })).toMatchObject({ verdict: 'unsafe' });
-  });
+  test.skipIf(!SLOW)(
+    'adds up votes for a value across ballots: found where ballots get half-way (L2)',
+    async () => {
+      expect(
+        await drive(modelNode('L2'), { schedules: 300, runs: 0, departures: 0, shrinkRuns: 30 }),
+      ).toMatchObject({ verdict: 'unsafe' });
+    },
+  );
 
-  test.skipIf(!SLOW)('overwrites: found where a vote comes late, made short, and judged unsafe by what its acceptor reports then [promise-reports-highest-vote]', async () => {
-    const report = await drive(nodeModule('overwrites'), { schedules: 600, runs: 0, departures: 0, shrinkRuns: 150 });
-    expect(report).toMatchObject({ verdict: 'unsafe', findings: [{ rule: 'promise-reports-highest-vote', verdict: 'unsafe' }] });
-    expect(report.findings[0]!.actions.length).toBeLessThanOrEqual(16);
-  });
+  test.skipIf(!SLOW)(
+    'overwrites: found where a vote comes late, made short, and judged unsafe by what its acceptor reports then [promise-reports-highest-vote]',
+    async () => {
+      const report = await drive(nodeModule('overwrites'), {
+        schedules: 600,
+        runs: 0,
+        departures: 0,
+        shrinkRuns: 150,
+      });
+      expect(report).toMatchObject({
+        verdict: 'unsafe',
+        findings: [{ rule: 'promise-reports-highest-vote', verdict: 'unsafe' }],
+      });
+      expect(report.findings[0]!.actions.length).toBeLessThanOrEqual(16);
+    },
+  );
 
-  test.runIf(SLOW).each(['decision-on-disk', 'decision-told-on'])('a node that has its decision on disk need not tell it again after a restart: conforms (%s)', async (habit) => {
-    const { module } = NODE_HABITS.find(({ id }) => id === habit)!;
-    expect(await drive(module(), { schedules: 100, runs: 30 })).toMatchObject({ verdict: 'conforms', findings: [] });
-  });
+  test.runIf(SLOW).each(['decision-on-disk', 'decision-told-on'])(
+    'a node that has its decision on disk need not tell it again after a restart: conforms (%s)',
+    async (habit) => {
+      const { module } = NODE_HABITS.find(({ id }) => id === habit)!;
+      expect(await drive(module(), { schedules: 100, runs: 30 })).toMatchObject({
+        verdict: 'conforms',
+        findings: [],
+      });
+    },
+  );
 
   test('half of the nodes as a quorum: three nodes have no half, and four decide two values when they are divided', async () => {
     const report = await drive(nodeModule('half'), { schedules: 20, runs: 0, shrinkRuns: 50 });
-    expect(report).toMatchObject({ verdict: 'unsafe', bounds: { nodes: 4 }, findings: [{ rule: 'agreement' }] });
-    expect(await drive(nodeModule('half'), { replay: scheduleOf(report) })).toMatchObject({ verdict: 'unsafe', findings: [{ rule: 'agreement' }] });
-    expect(await drive(nodeModule('right'), { schedules: 20, runs: 0 })).toMatchObject({ verdict: 'conforms', bounds: { nodes: 3, halves: 4 } });
+    expect(report).toMatchObject({
+      verdict: 'unsafe',
+      bounds: { nodes: 4 },
+      findings: [{ rule: 'agreement' }],
+    });
+    expect(await drive(nodeModule('half'), { replay: scheduleOf(report) })).toMatchObject({
+      verdict: 'unsafe',
+      findings: [{ rule: 'agreement' }],
+    });
+    expect(await drive(nodeModule('right'), { schedules: 20, runs: 0 })).toMatchObject({
+      verdict: 'conforms',
+      bounds: { nodes: 3, halves: 4 },
+    });
   });
 
   test('never-retries: deviates, for a node left alone gets nothing decided; the rules are kept', async () => {
     const report = await drive(nodeModule('never-retries'));
-    expect(report).toMatchObject({ verdict: 'deviates', tested: true, findings: [{ rule: 'stuck', severity: 'liveness', verdict: 'deviates', expected: 'a value decided' }] });
+    expect(report).toMatchObject({
+      verdict: 'deviates',
+      tested: true,
+      findings: [
+        { rule: 'stuck', severity: 'liveness', verdict: 'deviates', expected: 'a value decided' },
+      ],
+    });
     expect(report.findings[0]!.actions.at(-1)).toMatchObject({ do: 'quiet' });
     expect(report.findings[0]!.actions.length).toBeLessThanOrEqual(6);
-    expect(await drive(nodeModule('never-retries'), { quietSteps: 0, schedules: 10, runs: 10 })).toMatchObject({ verdict: 'conforms' });
-    expect(await drive(nodeModule('never-retries'), { replay: scheduleOf(report) })).toMatchObject({ verdict: 'deviates', findings: [{ rule: 'stuck' }] });
-    expect(await drive(nodeModule('right'), { replay: scheduleOf(report) })).toMatchObject({ verdict: 'conforms', bounds: { replayed: report.findings[0]!.actions.length } });
+    expect(
+      await drive(nodeModule('never-retries'), { quietSteps: 0, schedules: 10, runs: 10 }),
+    ).toMatchObject({ verdict: 'conforms' });
+    expect(await drive(nodeModule('never-retries'), { replay: scheduleOf(report) })).toMatchObject({
+      verdict: 'deviates',
+      findings: [{ rule: 'stuck' }],
+    });
+    expect(await drive(nodeModule('right'), { replay: scheduleOf(report) })).toMatchObject({
+      verdict: 'conforms',
+      bounds: { replayed: report.findings[0]!.actions.length },
+    });
   });
 
-  test.skipIf(!SLOW).each<[NodeBug, string, number]>([['own-value', 'agreement', 2], ['minority', 'agreement', 0], ['invents', 'validity', 2]])('%s, of whose events only decisions are told: unsafe by %s (%i crashes)', async (bug, rule, crashes) => {
-    const report = await drive(tellingDecisions(bug), { schedules: 20, runs: 300, seed: 2, crashes, shrinkRuns: 60 });
-    expect(report).toMatchObject({ verdict: 'unsafe', findings: [{ rule, severity: 'consensus' }] });
-    expect(report.notChecked.join('\n')).toContain('does not say that it reports every promise, accept, accepted');
-  });
+  test.skipIf(!SLOW).each<[NodeBug, string, number]>([
+    ['own-value', 'agreement', 2],
+    ['minority', 'agreement', 0],
+    ['invents', 'validity', 2],
+  ])(
+    '%s, of whose events only decisions are told: unsafe by %s (%i crashes)',
+    async (bug, rule, crashes) => {
+      const report = await drive(tellingDecisions(bug), {
+        schedules: 20,
+        runs: 300,
+        seed: 2,
+        crashes,
+        shrinkRuns: 60,
+      });
+      expect(report).toMatchObject({
+        verdict: 'unsafe',
+        findings: [{ rule, severity: 'consensus' }],
+      });
+      expect(report.notChecked.join('\n')).toContain(
+        'does not say that it reports every promise, accept, accepted',
+      );
+    },
+  );
 
   test('nodes that write once for many answers, by a timer, are not stuck when one of them is left alone', async () => {
     const module = nodeModule('right');
@@ -154,26 +310,50 @@ describe('cluster suite: nodes with a bug', () => {
         };
         const release = (): Effects => {
           const all = held.splice(0);
-          return { out: all.flatMap(({ out = [] }) => out), events: all.flatMap(({ events = [] }) => events) };
+          return {
+            out: all.flatMap(({ out = [] }) => out),
+            events: all.flatMap(({ events = [] }) => events),
+          };
         };
-        return { propose: (value) => hold(node.propose(value)), deliver: (message, from) => hold(node.deliver(message, from)), fire: (timer) => (timer === 'write' ? release() : hold(node.fire!(timer))), start: () => node.start?.() };
+        return {
+          propose: (value) => hold(node.propose(value)),
+          deliver: (message, from) => hold(node.deliver(message, from)),
+          fire: (timer) => (timer === 'write' ? release() : hold(node.fire!(timer))),
+          start: () => node.start?.(),
+        };
       },
     };
-    expect(await drive(inOneWrite, { schedules: 20, runs: 10 })).toMatchObject({ verdict: 'conforms', tested: true });
+    expect(await drive(inOneWrite, { schedules: 20, runs: 10 })).toMatchObject({
+      verdict: 'conforms',
+      tested: true,
+    });
   });
 
   test('a correct node, of whose events only decisions are told, conforms', async () => {
-    expect(await drive(tellingDecisions('right'))).toMatchObject({ verdict: 'conforms', tested: true });
+    expect(await drive(tellingDecisions('right'))).toMatchObject({
+      verdict: 'conforms',
+      tested: true,
+    });
   });
 });
 
 describe('cluster suite: nodes of the model, by the catalogue', () => {
   test('the reference conforms at random (3 nodes, 20 schedules)', async () => {
-    expect(await drive(modelNode('reference'), { schedules: 0, runs: 20 })).toMatchObject({ verdict: 'conforms', tested: true, findings: [] });
+    expect(await drive(modelNode('reference'), { schedules: 0, runs: 20 })).toMatchObject({
+      verdict: 'conforms',
+      tested: true,
+      findings: [],
+    });
   });
 
-  test.each([...(SLOW ? [['P1', 'accept-takes-highest-vote'] as const] : []), ['L7', 'decision-has-quorum'] as const])('%s: unsafe at random, breaks %s', async (id, rule) => {
-    expect(await drive(modelNode(id), { schedules: 0, runs: 60, shrinkRuns: 40 })).toMatchObject({ verdict: 'unsafe', findings: [{ rule }] });
+  test.each([
+    ...(SLOW ? [['P1', 'accept-takes-highest-vote'] as const] : []),
+    ['L7', 'decision-has-quorum'] as const,
+  ])('%s: unsafe at random, breaks %s', async (id, rule) => {
+    expect(await drive(modelNode(id), { schedules: 0, runs: 60, shrinkRuns: 40 })).toMatchObject({
+      verdict: 'unsafe',
+      findings: [{ rule }],
+    });
   });
 });
 
@@ -181,7 +361,12 @@ describe('cluster suite: schedules can be run again', () => {
   test('the same seed gives the same conversation and the same report; another seed another one', async () => {
     const run = async (seed: number): Promise<[string, string]> => {
       const lines: string[] = [];
-      const report = await drive(nodeModule('right'), { seed, runs: 3, schedules: 3, transcript: (line) => lines.push(line) });
+      const report = await drive(nodeModule('right'), {
+        seed,
+        runs: 3,
+        schedules: 3,
+        transcript: (line) => lines.push(line),
+      });
       return [lines.join('\n'), JSON.stringify(report)];
     };
     const [once, again, other] = [await run(1), await run(1), await run(2)];
@@ -193,17 +378,44 @@ describe('cluster suite: schedules can be run again', () => {
     const report = await drive(nodeModule('own-value'));
     const schedule = scheduleOf(report);
     const { rule, line, check, events } = report.findings[0]!;
-    expect(await drive(nodeModule('own-value'), { replay: schedule })).toMatchObject({ verdict: 'unsafe', findings: [{ rule, line, check, events }] });
-    expect(await drive(nodeModule('right'), { replay: schedule })).not.toMatchObject({ verdict: 'unsafe' });
-    const impossible = await drive(nodeModule('right'), { replay: { ...schedule, actions: [...schedule.actions, { do: 'deliver', from: 'n1', to: 'n2', message: 'never sent' }] } });
-    expect(impossible).toMatchObject({ verdict: 'inconclusive', summary: expect.stringContaining('cannot be done') });
+    expect(await drive(nodeModule('own-value'), { replay: schedule })).toMatchObject({
+      verdict: 'unsafe',
+      findings: [{ rule, line, check, events }],
+    });
+    expect(await drive(nodeModule('right'), { replay: schedule })).not.toMatchObject({
+      verdict: 'unsafe',
+    });
+    const impossible = await drive(nodeModule('right'), {
+      replay: {
+        ...schedule,
+        actions: [
+          ...schedule.actions,
+          { do: 'deliver', from: 'n1', to: 'n2', message: 'never sent' },
+        ],
+      },
+    });
+    expect(impossible).toMatchObject({
+      verdict: 'inconclusive',
+      summary: expect.stringContaining('cannot be done'),
+    });
   });
 
   test('nodes that are not deterministic: what was seen is told, and that it did not come again', async () => {
     let calls = 0;
-    const module: NodeModule = { ...nodeModule('right'), capabilities: {}, complete: ['decided'], createNode: () => ({ propose: () => ({ events: [{ kind: 'decided', value: ++calls % 7 === 0 ? 'y' : 'x' }] }), deliver: () => undefined }) };
+    const module: NodeModule = {
+      ...nodeModule('right'),
+      capabilities: {},
+      complete: ['decided'],
+      createNode: () => ({
+        propose: () => ({ events: [{ kind: 'decided', value: ++calls % 7 === 0 ? 'y' : 'x' }] }),
+        deliver: () => undefined,
+      }),
+    };
     const report = await drive(module, { quietSteps: 0 });
-    expect(report).toMatchObject({ verdict: 'unsafe', findings: [{ severity: 'consensus', differs: expect.any(String) }] });
+    expect(report).toMatchObject({
+      verdict: 'unsafe',
+      findings: [{ severity: 'consensus', differs: expect.any(String) }],
+    });
     expect(describeClusterReport(report).join('\n')).toContain('not deterministic');
   });
 });
@@ -213,112 +425,304 @@ describe('cluster suite: other nodes', () => {
     const asked: unknown[] = [];
     const module = nodeModule('right');
     const quorums = { kind: 'flexible', phase1: 2, phase2: 2 } as const;
-    const report = await drive({ ...module, quorums, createNode: (init) => (asked.push(init.quorums), module.createNode(init)) }, { schedules: 5, runs: 5 });
+    const report = await drive(
+      {
+        ...module,
+        quorums,
+        createNode: (init) => (asked.push(init.quorums), module.createNode(init)),
+      },
+      { schedules: 5, runs: 5 },
+    );
     expect(report).toMatchObject({ verdict: 'conforms', tested: true });
     expect(asked[0]).toEqual(quorums);
   });
 
   test('quorums that so many nodes cannot have are refused, with the option that helps', async () => {
     const quorums = { kind: 'flexible', phase1: 4, phase2: 2 } as const;
-    await expect(drive({ ...nodeModule('right'), quorums })).rejects.toMatchObject({ code: 'ADAPTER_INVALID_ANSWER', message: expect.stringMatching(/a cluster of 3 nodes cannot have: .*phase1.*got 4/), hint: expect.stringContaining('--nodes') });
+    await expect(drive({ ...nodeModule('right'), quorums })).rejects.toMatchObject({
+      code: 'ADAPTER_INVALID_ANSWER',
+      message: expect.stringMatching(/a cluster of 3 nodes cannot have: .*phase1.*got 4/),
+      hint: expect.stringContaining('--nodes'),
+    });
     // These nodes go by majorities, whatever is declared.
-    expect(await drive({ ...nodeModule('right'), quorums: { ...quorums, phase1: 3 } }, { schedules: 1, runs: 0 })).toMatchObject({ verdict: 'deviates', findings: [{ rule: 'accept-has-quorum' }] });
+    expect(
+      await drive(
+        { ...nodeModule('right'), quorums: { ...quorums, phase1: 3 } },
+        { schedules: 1, runs: 0 },
+      ),
+    ).toMatchObject({ verdict: 'deviates', findings: [{ rule: 'accept-has-quorum' }] });
   });
 
-  test.runIf(SLOW)('a node that counts a vote of its own which it never reports is told to report it', async () => {
-    const module = nodeModule('right');
-    const silent = (effects: Effects): Effects => (effects === undefined || 'skip' in effects ? effects : { ...effects, events: (effects.events ?? []).filter(({ kind }) => kind !== 'accepted') });
-    const createNode: NodeModule['createNode'] = async (init) => {
-      const node = await module.createNode(init);
-      return { propose: (value) => node.propose(value), deliver: async (message, from) => (from === init.node ? silent(await node.deliver(message, from)) : node.deliver(message, from)), fire: (timer) => node.fire!(timer), state: () => node.state!() };
-    };
-    const report = await drive({ ...module, createNode }, { schedules: 100, runs: 0 });
-    expect(report.findings[0]).toMatchObject({ rule: 'decision-has-quorum' });
-    expect(report.next).toContain(`${report.findings[0]!.at} reports no accepted of its own here: if it counts one that it gives itself without a message, report that as well`);
-    expect((await drive(nodeModule('minority'))).next.join('\n')).not.toContain('promise of its own');
-  });
+  test.runIf(SLOW)(
+    'a node that counts a vote of its own which it never reports is told to report it',
+    async () => {
+      const module = nodeModule('right');
+      const silent = (effects: Effects): Effects =>
+        effects === undefined || 'skip' in effects
+          ? effects
+          : {
+              ...effects,
+              events: (effects.events ?? []).filter(({ kind }) => kind !== 'accepted'),
+            };
+      const createNode: NodeModule['createNode'] = async (init) => {
+        const node = await module.createNode(init);
+        return {
+          propose: (value) => node.propose(value),
+          deliver: async (message, from) =>
+            from === init.node
+              ? silent(await node.deliver(message, from))
+              : node.deliver(message, from),
+          fire: (timer) => node.fire!(timer),
+          state: () => node.state!(),
+        };
+      };
+      const report = await drive({ ...module, createNode }, { schedules: 100, runs: 0 });
+      expect(report.findings[0]).toMatchObject({ rule: 'decision-has-quorum' });
+      expect(report.next).toContain(
+        `${report.findings[0]!.at} reports no accepted of its own here: if it counts one that it gives itself without a message, report that as well`,
+      );
+      expect((await drive(nodeModule('minority'))).next.join('\n')).not.toContain(
+        'promise of its own',
+      );
+    },
+  );
 
   test('a node that dies leaves the schedule behind that it died of', async () => {
     const dying = (): NodeModule => {
       const module = nodeModule('right');
       const createNode: NodeModule['createNode'] = async (init) => {
         const node = await module.createNode(init);
-        return { propose: (value) => node.propose(value), fire: (timer) => node.fire!(timer), deliver: (message, from) => ((message as { kind: string }).kind === 'accepted' ? Promise.reject(new Error('index out of range')) : node.deliver(message, from)) };
+        return {
+          propose: (value) => node.propose(value),
+          fire: (timer) => node.fire!(timer),
+          deliver: (message, from) =>
+            (message as { kind: string }).kind === 'accepted'
+              ? Promise.reject(new Error('index out of range'))
+              : node.deliver(message, from),
+        };
       };
       return { ...module, capabilities: { crash: true }, createNode };
     };
     const failure = (await drive(dying()).catch((error: unknown) => error)) as NodeFailure;
-    expect(failure).toMatchObject({ name: 'DriverError', code: 'ADAPTER_ERROR', schedule: { format: 'paxcheck-schedule', nodes: 3 } });
-    expect(failure.schedule.actions.at(-1)).toMatchObject({ do: 'deliver', message: { kind: 'accepted' } });
-    await expect(drive(dying(), { replay: failure.schedule })).rejects.toMatchObject({ code: 'ADAPTER_ERROR', message: expect.stringContaining('index out of range') });
+    expect(failure).toMatchObject({
+      name: 'DriverError',
+      code: 'ADAPTER_ERROR',
+      schedule: { format: 'paxcheck-schedule', nodes: 3 },
+    });
+    expect(failure.schedule.actions.at(-1)).toMatchObject({
+      do: 'deliver',
+      message: { kind: 'accepted' },
+    });
+    await expect(drive(dying(), { replay: failure.schedule })).rejects.toMatchObject({
+      code: 'ADAPTER_ERROR',
+      message: expect.stringContaining('index out of range'),
+    });
   });
 
   test.runIf(SLOW)('messages are the same in whatever order their fields come', async () => {
     const module = nodeModule('never-retries');
     let calls = 0;
-    const turned = (message: unknown): unknown => (++calls % 2 === 0 ? message : Object.fromEntries(Object.entries(message as object).reverse()));
-    const turning = (effects: Effects): Effects => (effects === undefined || 'skip' in effects ? effects : { ...effects, out: (effects.out ?? []).map(({ to, message }) => ({ to, message: turned(message) })) });
+    const turned = (message: unknown): unknown =>
+      ++calls % 2 === 0 ? message : Object.fromEntries(Object.entries(message as object).reverse());
+    const turning = (effects: Effects): Effects =>
+      effects === undefined || 'skip' in effects
+        ? effects
+        : {
+            ...effects,
+            out: (effects.out ?? []).map(({ to, message }) => ({ to, message: turned(message) })),
+          };
     const createNode: NodeModule['createNode'] = async (init) => {
       const node = await module.createNode(init);
-      return { propose: async (value) => turning(await node.propose(value)), deliver: async (message, from) => turning(await node.deliver(message, from)), fire: async (timer) => turning(await node.fire!(timer)), state: () => node.state!() };
+      return {
+        propose: async (value) => turning(await node.propose(value)),
+        deliver: async (message, from) => turning(await node.deliver(message, from)),
+        fire: async (timer) => turning(await node.fire!(timer)),
+        state: () => node.state!(),
+      };
     };
     const report = await drive({ ...module, createNode });
     expect(report).toMatchObject({ verdict: 'deviates', findings: [{ rule: 'stuck' }] });
     expect(report.findings[0]).not.toHaveProperty('differs');
   });
 
-  const node = (parts: Partial<LocalNode>): NodeModule => ({ createNode: () => ({ propose: () => undefined, deliver: () => undefined, ...parts }) });
+  const node = (parts: Partial<LocalNode>): NodeModule => ({
+    createNode: () => ({ propose: () => undefined, deliver: () => undefined, ...parts }),
+  });
 
   test('where nobody knows what a broken rule can cost, the limit is named, and the options that help', async () => {
     const hasty = ({ node: me, nodes }: { node: string; nodes: readonly string[] }) => {
       const ballot = 1 + nodes.indexOf(me);
-      return { deliver: () => undefined, propose: (value: unknown) => ({ events: [{ kind: 'prepare', ballot }, { kind: 'accept', ballot, value }] }) };
+      return {
+        deliver: () => undefined,
+        propose: (value: unknown) => ({
+          events: [
+            { kind: 'prepare', ballot },
+            { kind: 'accept', ballot, value },
+          ],
+        }),
+      };
     };
-    const report = await drive({ complete: ['prepare', 'promise', 'accept'], createNode: hasty }, { nodes: 7, schedules: 1, runs: 0 });
-    expect(report).toMatchObject({ verdict: 'inconclusive', findings: [{ rule: 'accept-has-quorum' }], summary: expect.stringContaining('is not known: 7 acceptors') });
+    const report = await drive(
+      { complete: ['prepare', 'promise', 'accept'], createNode: hasty },
+      { nodes: 7, schedules: 1, runs: 0 },
+    );
+    expect(report).toMatchObject({
+      verdict: 'inconclusive',
+      findings: [{ rule: 'accept-has-quorum' }],
+      summary: expect.stringContaining('is not known: 7 acceptors'),
+    });
     expect(report.next.join()).toContain('--nodes 3');
   });
 
   test('nodes that report nothing: nothing was tested', async () => {
-    expect(await drive(node({}))).toMatchObject({ verdict: 'inconclusive', tested: false, summary: expect.stringContaining('nothing was tested') });
+    expect(await drive(node({}))).toMatchObject({
+      verdict: 'inconclusive',
+      tested: false,
+      summary: expect.stringContaining('nothing was tested'),
+    });
   });
 
   test('what a node does not expect is an assumption', async () => {
-    const report = await drive(node({ propose: () => ({ skip: { reason: 'no leader yet' } }) }), { schedules: 2, runs: 2 });
-    expect(report.assumptions).toEqual(['what a node did not expect was not given to it: no leader yet']);
+    const report = await drive(node({ propose: () => ({ skip: { reason: 'no leader yet' } }) }), {
+      schedules: 2,
+      runs: 2,
+    });
+    expect(report.assumptions).toEqual([
+      'what a node did not expect was not given to it: no leader yet',
+    ]);
   });
 
   test('a log of decisions: two values in a slot break agreement there', async () => {
-    const log = (value: (asked: unknown, at: string) => unknown): NodeModule => ({ profiles: ['multi'], complete: ['decided'], createNode: ({ node: at }) => ({ propose: (asked) => ({ events: [{ kind: 'decided', slot: 4, value: value(asked, at) }] }), deliver: () => undefined }) });
-    expect(await drive(log(() => 'x'), { values: 1, proposals: 2, schedules: 0, runs: 20, quietSteps: 0 })).toMatchObject({ verdict: 'conforms', tested: true });
+    const log = (value: (asked: unknown, at: string) => unknown): NodeModule => ({
+      profiles: ['multi'],
+      complete: ['decided'],
+      createNode: ({ node: at }) => ({
+        propose: (asked) => ({ events: [{ kind: 'decided', slot: 4, value: value(asked, at) }] }),
+        deliver: () => undefined,
+      }),
+    });
+    expect(
+      await drive(
+        log(() => 'x'),
+        { values: 1, proposals: 2, schedules: 0, runs: 20, quietSteps: 0 },
+      ),
+    ).toMatchObject({ verdict: 'conforms', tested: true });
     const report = await drive(log((asked) => asked));
-    expect(report).toMatchObject({ verdict: 'unsafe', findings: [{ rule: expect.stringMatching(/agreement|decision-stable/), actions: [{ do: 'propose' }, { do: 'propose' }] }] });
+    expect(report).toMatchObject({
+      verdict: 'unsafe',
+      findings: [
+        {
+          rule: expect.stringMatching(/agreement|decision-stable/),
+          actions: [{ do: 'propose' }, { do: 'propose' }],
+        },
+      ],
+    });
     expect(report.findings[0]!.check.join('\n')).toContain('in slot 4');
   });
 
   test.each<[string, Partial<LocalNode>, string, RegExp]>([
-    ['a message to nobody', { propose: () => ({ out: [{ to: 'n9', message: 1 }] }) }, 'ADAPTER_INVALID_ANSWER', /there is no such node/],
-    ['an event of another node', { propose: () => ({ events: [{ kind: 'decided', at: 'n7', value: 1 }] }) }, 'ADAPTER_INVALID_ANSWER', /it happened at n7/],
-    ['an event that the kit logs', { propose: () => ({ events: [{ kind: 'propose', value: 1 }] }) }, 'ADAPTER_INVALID_ANSWER', /logged by the kit/],
-    ['no event of the format', { propose: () => ({ events: [{ kind: 'decided' }] }) }, 'ADAPTER_INVALID_ANSWER', /field "value": expected a value/],
-    ['an exception', { propose: () => { throw new Error('out of cheese'); } }, 'ADAPTER_ERROR', /out of cheese/],
-    ['messages without end', { deliver: (message) => ({ out: Array.from({ length: 3000 }, () => ({ to: 'n1', message })) }), propose: () => ({ out: [{ to: 'n1', message: 0 }] }) }, 'ADAPTER_FLOOD', /on their way/],
-    ['timers without end', { propose: () => ({ timers: Array.from({ length: 1001 }, (_, id) => ({ id: `t${id}` })) }) }, 'ADAPTER_FLOOD', /timers/],
-    ['events without end', { propose: () => ({ events: Array.from({ length: 20_001 }, () => ({ kind: 'decided', value: 1 })) }) }, 'ADAPTER_FLOOD', /events in one run/],
+    [
+      'a message to nobody',
+      { propose: () => ({ out: [{ to: 'n9', message: 1 }] }) },
+      'ADAPTER_INVALID_ANSWER',
+      /there is no such node/,
+    ],
+    [
+      'an event of another node',
+      { propose: () => ({ events: [{ kind: 'decided', at: 'n7', value: 1 }] }) },
+      'ADAPTER_INVALID_ANSWER',
+      /it happened at n7/,
+    ],
+    [
+      'an event that the kit logs',
+      { propose: () => ({ events: [{ kind: 'propose', value: 1 }] }) },
+      'ADAPTER_INVALID_ANSWER',
+      /logged by the kit/,
+    ],
+    [
+      'no event of the format',
+      { propose: () => ({ events: [{ kind: 'decided' }] }) },
+      'ADAPTER_INVALID_ANSWER',
+      /field "value": expected a value/,
+    ],
+    [
+      'an exception',
+      {
+        propose: () => {
+          throw new Error('out of cheese');
+        },
+      },
+      'ADAPTER_ERROR',
+      /out of cheese/,
+    ],
+    [
+      'messages without end',
+      {
+        deliver: (message) => ({
+          out: Array.from({ length: 3000 }, () => ({ to: 'n1', message })),
+        }),
+        propose: () => ({ out: [{ to: 'n1', message: 0 }] }),
+      },
+      'ADAPTER_FLOOD',
+      /on their way/,
+    ],
+    [
+      'timers without end',
+      { propose: () => ({ timers: Array.from({ length: 1001 }, (_, id) => ({ id: `t${id}` })) }) },
+      'ADAPTER_FLOOD',
+      /timers/,
+    ],
+    [
+      'events without end',
+      {
+        propose: () => ({
+          events: Array.from({ length: 20_001 }, () => ({ kind: 'decided', value: 1 })),
+        }),
+      },
+      'ADAPTER_FLOOD',
+      /events in one run/,
+    ],
   ])('%s is a fault of the adapter', async (_, parts, code, message) => {
-    await expect(drive(node(parts))).rejects.toMatchObject({ name: 'DriverError', code, message: expect.stringMatching(message) });
+    await expect(drive(node(parts))).rejects.toMatchObject({
+      name: 'DriverError',
+      code,
+      message: expect.stringMatching(message),
+    });
   });
 
   test('the report for people: verdict, numbered schedule with events, the blame of the checker, bounds', async () => {
     const text = describeClusterReport(await drive(nodeModule('own-value'))).join('\n');
-    expect(text).toMatch(/^unsafe: a node that is wrong: own-value \(TypeScript\): a node of a cluster of 3 breaks accept-takes-highest-vote, and this can cost agreement\n/);
+    expect(text).toMatch(
+      /^unsafe: a node that is wrong: own-value \(TypeScript\): a node of a cluster of 3 breaks accept-takes-highest-vote, and this can cost agreement\n/,
+    );
     expect(text).toMatch(/\n {2}1\. propose "[xyz]" at n\d\n/);
     expect(text).toMatch(/\n {7}event \d+: n\d promise \d+, no vote\n/);
-    expect(text).toMatch(/wrong: accept-takes-highest-vote at n\d\n[^]*expected [^]*got [^]*cost {6}agreement/);
+    expect(text).toMatch(
+      /wrong: accept-takes-highest-vote at n\d\n[^]*expected [^]*got [^]*cost {6}agreement/,
+    );
     expect(text).toMatch(/Other schedules, and longer ones, were not run/);
   });
 
   test('every bug has a test above', () => {
-    expect([...NODE_BUGS].sort()).toEqual(['right', 'keeps-ballot', 'promise-of-vote', 'drops-empty', 'forgets-promise', 'counts-twice', 'own-value', 'overwrites', 'minority', 'half', 'never-retries', 'invents', 'shares-ballots', 'reuses-ballot', 'keeps-votes', 'keeps-promises'].sort());
+    expect([...NODE_BUGS].sort()).toEqual(
+      [
+        'right',
+        'keeps-ballot',
+        'promise-of-vote',
+        'drops-empty',
+        'forgets-promise',
+        'counts-twice',
+        'own-value',
+        'overwrites',
+        'minority',
+        'half',
+        'never-retries',
+        'invents',
+        'shares-ballots',
+        'reuses-ballot',
+        'keeps-votes',
+        'keeps-promises',
+      ].sort(),
+    );
   });
 });

@@ -31,17 +31,33 @@ import { shorten } from './shorten.js';
 import type { SystematicResult } from './systematic.js';
 import { Systematic } from './systematic.js';
 import type { Failure, OddValues, Shown } from './failures.js';
-import { Judge, costNow, differenceOf, isWrongAs, placeOf, upToFinding, failureOf } from './failures.js';
+import {
+  Judge,
+  costNow,
+  differenceOf,
+  isWrongAs,
+  placeOf,
+  upToFinding,
+  failureOf,
+} from './failures.js';
 
 /** A node, or its adapter, failed, and this is what had been done to the cluster. */
 export class NodeFailure extends DriverError {
-  constructor({ code, message, command, stderr, hint }: DriverError, readonly schedule: Schedule) {
+  constructor(
+    { code, message, command, stderr, hint }: DriverError,
+    readonly schedule: Schedule,
+  ) {
     super(code, message, { stderr, ...(command !== undefined && { command }) }, hint);
   }
 }
 
 /** Runs the suite. Throws NodeFailure if a node, or its adapter, fails; closes nothing. */
-export async function clusterSuite(hosts: Hosts, disks: Disks, options: Partial<ClusterOptions> = {}, progress: (text: string) => void = () => undefined): Promise<ClusterReport> {
+export async function clusterSuite(
+  hosts: Hosts,
+  disks: Disks,
+  options: Partial<ClusterOptions> = {},
+  progress: (text: string) => void = () => undefined,
+): Promise<ClusterReport> {
   const lab = new Lab(hosts, disks, { ...CLUSTER_DEFAULTS, ...options });
   try {
     return await new Suite(lab, progress).run();
@@ -51,12 +67,28 @@ export async function clusterSuite(hosts: Hosts, disks: Disks, options: Partial<
 }
 
 /** Runs one schedule, as it is. Throws DriverError. */
-export async function replaySchedule(hosts: Hosts, disks: Disks, schedule: Schedule, options: Partial<ClusterOptions> = {}): Promise<ClusterReport> {
-  const lab = new Lab(hosts, disks, { ...CLUSTER_DEFAULTS, ...options, nodes: schedule.nodes, seed: schedule.seed });
+export async function replaySchedule(
+  hosts: Hosts,
+  disks: Disks,
+  schedule: Schedule,
+  options: Partial<ClusterOptions> = {},
+): Promise<ClusterReport> {
+  const lab = new Lab(hosts, disks, {
+    ...CLUSTER_DEFAULTS,
+    ...options,
+    nodes: schedule.nodes,
+    seed: schedule.seed,
+  });
   const ran = await lab.run(schedule.actions, 'none');
   const failure = failureOf(ran);
-  const shown = failure === null ? [] : [{ failure, ran, result: judgedAs(lab, failure, ran), differs: null }];
-  return composeReport({ lab, explored: { systematic: null, halfWay: null, random: null }, shown, replayed: { schedule, ran } });
+  const shown =
+    failure === null ? [] : [{ failure, ran, result: judgedAs(lab, failure, ran), differs: null }];
+  return composeReport({
+    lab,
+    explored: { systematic: null, halfWay: null, random: null },
+    shown,
+    replayed: { schedule, ran },
+  });
 }
 
 /** So many runs that cost nothing as they are are made short. */
@@ -74,7 +106,10 @@ class Suite {
   /** Rules, and places, of which a run was made short. */
   private readonly shortened = new Set<string>();
 
-  constructor(private readonly lab: Lab, private readonly progress: (text: string) => void) {
+  constructor(
+    private readonly lab: Lab,
+    private readonly progress: (text: string) => void,
+  ) {
     this.judge = new Judge(lab.options);
   }
 
@@ -84,7 +119,8 @@ class Suite {
     const halfWay = this.isSettled ? null : await this.runHalfWay();
     const random = this.isSettled ? null : await this.runRandom();
     // Last, for what the others find is shorter.
-    for (const runs of [overtaken, aroundTen, contested, answeredLate]) await this.lookAtAll(runs(this.lab));
+    for (const runs of [overtaken, aroundTen, contested, answeredLate])
+      await this.lookAtAll(runs(this.lab));
     if (!this.isSettled) {
       const broken = this.unclear ?? this.harmless;
       if (broken !== null) await this.show(broken);
@@ -92,7 +128,11 @@ class Suite {
       if (this.shown.length === 0 && this.deviating !== null) await this.show(this.deviating);
     }
     const values = await this.runOddValues();
-    return composeReport({ lab: this.lab, explored: { systematic, halfWay, random, values }, shown: worstFirst(this.shown) });
+    return composeReport({
+      lab: this.lab,
+      explored: { systematic, halfWay, random, values },
+      shown: worstFirst(this.shown),
+    });
   }
 
   private get isSettled(): boolean {
@@ -153,8 +193,17 @@ class Suite {
         await this.lookAtShorter(ran);
         return false;
       };
-      const searching = { isWrong, isOver: () => this.isSettled, isStillWrong: (first: Ran, ran: Ran) => isWrongAs(first, failureOf(first)!, ran), progress: this.progress };
-      const { runs: more, first, wrong } = await runRandom(this.lab, { seed: seed + round, runs: runs - done }, searching);
+      const searching = {
+        isWrong,
+        isOver: () => this.isSettled,
+        isStillWrong: (first: Ran, ran: Ran) => isWrongAs(first, failureOf(first)!, ran),
+        progress: this.progress,
+      };
+      const {
+        runs: more,
+        first,
+        wrong,
+      } = await runRandom(this.lab, { seed: seed + round, runs: runs - done }, searching);
       done += more;
       if (first !== null) await this.show(first, wrong ?? first);
     }
@@ -171,9 +220,17 @@ class Suite {
     const { broken } = ran.cluster.journal;
     if (failureOf(ran) !== 'safety' || broken === undefined) return;
     const place = placeOf(ran.cluster.journal);
-    const aims = new Map([[broken.rule, (other: Ran) => isWrongAs(ran, 'safety', other)], [place, ({ cluster: { journal } }: Ran) => journal.broken !== undefined && placeOf(journal) === place]]);
+    const aims = new Map([
+      [broken.rule, (other: Ran) => isWrongAs(ran, 'safety', other)],
+      [
+        place,
+        ({ cluster: { journal } }: Ran) =>
+          journal.broken !== undefined && placeOf(journal) === place,
+      ],
+    ]);
     for (const [name, isSame] of aims) {
-      if (this.isSettled || this.shortened.has(name) || this.shortened.size >= MAX_SHORTENED) continue;
+      if (this.isSettled || this.shortened.has(name) || this.shortened.size >= MAX_SHORTENED)
+        continue;
       this.shortened.add(name);
       const short = await this.shorter(ran, 'safety', isSame);
       if (this.isUnsafe(short)) await this.show(short);
@@ -202,27 +259,52 @@ class Suite {
     const goal = goalOf(failure);
     const [first, second] = [await lab.run(actions, goal), await lab.run(actions, goal)];
     const isShown = isWrongAs(ran, failure, first) && first.failed === null;
-    const differs = isShown ? differenceOf(first, second) : 'the schedule was run again, and did not go wrong';
+    const differs = isShown
+      ? differenceOf(first, second)
+      : 'the schedule was run again, and did not go wrong';
     // What was seen once was seen, be it never again.
     const seen = isShown ? first : ran;
     this.shown.push({ failure, ran: seen, result: judgedAs(lab, failure, seen), differs });
   }
 
   /** The first broken rule, if it is enough to cost agreement, is told in less than a run to two values. */
-  private async short(ran: Ran, smaller: Ran): Promise<{ readonly failure: Failure; readonly actions: readonly NodeAction[] }> {
+  private async short(
+    ran: Ran,
+    smaller: Ran,
+  ): Promise<{ readonly failure: Failure; readonly actions: readonly NodeAction[] }> {
     const failure = failureOf(ran)!;
     const { broken, split } = smaller.cluster.journal;
     if (broken !== undefined && broken !== split) {
       const short = await this.shorter(smaller, 'safety');
-      if (this.isUnsafe(await this.lab.run(short.actions, 'rule'))) return { failure: 'safety', actions: short.actions };
+      if (this.isUnsafe(await this.lab.run(short.actions, 'rule')))
+        return { failure: 'safety', actions: short.actions };
       // To ask at every step takes long, and is seldom needed.
-      if (failure === 'safety' && this.isUnsafe(smaller)) return { failure, actions: (await this.shorter(smaller, failure, (other) => isWrongAs(ran, failure, other) && this.isUnsafe(other))).actions };
+      if (failure === 'safety' && this.isUnsafe(smaller))
+        return {
+          failure,
+          actions: (
+            await this.shorter(
+              smaller,
+              failure,
+              (other) => isWrongAs(ran, failure, other) && this.isUnsafe(other),
+            )
+          ).actions,
+        };
     }
     return { failure, actions: (await this.shorter(smaller, failure)).actions };
   }
 
-  private shorter(ran: Ran, as: Failure, isSame = (other: Ran): boolean => isWrongAs(ran, as, other)): Promise<Ran> {
-    return shorten(this.lab, upToFinding(ran, as), { goal: goalOf(as), isSame, progress: this.progress }, this.lab.options.shrinkRuns);
+  private shorter(
+    ran: Ran,
+    as: Failure,
+    isSame = (other: Ran): boolean => isWrongAs(ran, as, other),
+  ): Promise<Ran> {
+    return shorten(
+      this.lab,
+      upToFinding(ran, as),
+      { goal: goalOf(as), isSame, progress: this.progress },
+      this.lab.options.shrinkRuns,
+    );
   }
 
   /** With everybody correct after the first broken rule. */
@@ -232,10 +314,15 @@ class Suite {
 }
 
 /** Where consensus is broken, nothing more can be lost. */
-const judgedAs = ({ options }: Lab, failure: Failure, { cluster: { journal } }: Ran): CheckResult => journal.judged(options, failure === 'consensus' ? 0 : undefined);
+const judgedAs = ({ options }: Lab, failure: Failure, { cluster: { journal } }: Ran): CheckResult =>
+  journal.judged(options, failure === 'consensus' ? 0 : undefined);
 
 const goalOf = (failure: Failure): Goal => (failure === 'safety' ? 'rule' : 'consensus');
 
-const worstFirst = (shown: readonly Shown[]): Shown[] => [...shown].sort((one, other) => VERDICTS.indexOf(one.result.verdict) - VERDICTS.indexOf(other.result.verdict));
+const worstFirst = (shown: readonly Shown[]): Shown[] =>
+  [...shown].sort(
+    (one, other) => VERDICTS.indexOf(one.result.verdict) - VERDICTS.indexOf(other.result.verdict),
+  );
 
-const shorterOf = (one: Ran | null, other: Ran): Ran => (one === null || other.actions.length < one.actions.length ? other : one);
+const shorterOf = (one: Ran | null, other: Ran): Ran =>
+  one === null || other.actions.length < one.actions.length ? other : one;

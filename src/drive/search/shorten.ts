@@ -14,7 +14,12 @@ export interface Aim {
  * Leaves out ever smaller pieces, from the end on, and at last single actions; what can then not be done is left out as well.
  * Runs end at the goal; `isSame` says whether one is wrong in the same way. At most `budget` runs. Returns the shortest run found.
  */
-export async function shorten(lab: Lab, ran: Ran, { goal, isSame, progress }: Aim, budget: number): Promise<Ran> {
+export async function shorten(
+  lab: Lab,
+  ran: Ran,
+  { goal, isSame, progress }: Aim,
+  budget: number,
+): Promise<Ran> {
   let best = ran;
   let left = budget;
   const tryOut = async (actions: readonly NodeAction[]): Promise<boolean> => {
@@ -27,7 +32,11 @@ export async function shorten(lab: Lab, ran: Ran, { goal, isSame, progress }: Ai
   };
   for (let size = Math.max(1, best.actions.length >> 1); left > 0; size = Math.max(1, size >> 1)) {
     let dropped = false;
-    for (let at = best.actions.length - size; at > -size && left > 0; at = Math.min(at, best.actions.length) - size) {
+    for (
+      let at = best.actions.length - size;
+      at > -size && left > 0;
+      at = Math.min(at, best.actions.length) - size
+    ) {
       const without = [...best.actions.slice(0, Math.max(0, at)), ...best.actions.slice(at + size)];
       if (await tryOut(without)) dropped = true;
     }

@@ -41,7 +41,15 @@ export class Situations {
     const { text, ballots, values } = now;
     visited.add(text);
     const before = this.known.get(text);
-    if (before === undefined) this.known.set(text, { way: [...cluster.performed], ballots, values, isWrong: cluster.journal.broken !== undefined, visits: 1, starts: 0 });
+    if (before === undefined)
+      this.known.set(text, {
+        way: [...cluster.performed],
+        ballots,
+        values,
+        isWrong: cluster.journal.broken !== undefined,
+        visits: 1,
+        starts: 0,
+      });
     else {
       before.visits++;
       if (cluster.performed.length < before.way.length) before.way = [...cluster.performed];
@@ -70,7 +78,8 @@ const WRONG = 8;
 
 /** Ballots beyond the third bring more of the same; values, what a cluster can disagree about. */
 const weightOf = ({ visits, starts, ballots, values, isWrong, way }: Situation): number =>
-  ((isWrong ? WRONG : 1) * 8 ** Math.min(values, 4)) / (Math.sqrt(visits) * (1 + starts) * 3 ** Math.max(0, ballots - 3) * (5 + way.length));
+  ((isWrong ? WRONG : 1) * 8 ** Math.min(values, 4)) /
+  (Math.sqrt(visits) * (1 + starts) * 3 ** Math.max(0, ballots - 3) * (5 + way.length));
 
 /** What nodes have told so far in one run. */
 export class Trail {
@@ -82,14 +91,25 @@ export class Trail {
   private text = '';
 
   /** The situation that the cluster is in now; null if it is in the one it was in before. */
-  follow({ journal: { events } }: Cluster): Pick<Situation, 'ballots' | 'values'> & { readonly text: string } | null {
+  follow({
+    journal: { events },
+  }: Cluster): (Pick<Situation, 'ballots' | 'values'> & { readonly text: string }) | null {
     const before = this.text;
     if (this.read < events.length) {
       for (const event of events.slice(this.read)) if (!BESIDE.has(event.kind)) this.add(event);
       this.read = events.length;
-      this.text = [...this.last].map(([who, what]) => `${who} ${what}`).sort().join('\n');
+      this.text = [...this.last]
+        .map(([who, what]) => `${who} ${what}`)
+        .sort()
+        .join('\n');
     }
-    return this.text === before ? null : { text: this.text, ballots: this.numbers.size, values: most(this.asked) + most(this.voted) };
+    return this.text === before
+      ? null
+      : {
+          text: this.text,
+          ballots: this.numbers.size,
+          values: most(this.asked) + most(this.voted),
+        };
   }
 
   private add({ at, kind, slot = null, ballot, value }: Told): void {
@@ -97,7 +117,10 @@ export class Trail {
       const counted = kind === 'accept' ? this.asked : this.voted;
       counted.set(slot, (counted.get(slot) ?? new Set()).add(JSON.stringify(value)));
     }
-    this.last.set(JSON.stringify([at, kind, slot]), JSON.stringify([ballot === undefined ? 0 : this.numberOf(ballot), value ?? null]));
+    this.last.set(
+      JSON.stringify([at, kind, slot]),
+      JSON.stringify([ballot === undefined ? 0 : this.numberOf(ballot), value ?? null]),
+    );
   }
 
   private numberOf(ballot: unknown): number {
@@ -116,4 +139,5 @@ interface Told {
   readonly value?: unknown;
 }
 
-const most = (sets: ReadonlyMap<unknown, ReadonlySet<string>>): number => Math.max(0, ...[...sets.values()].map(({ size }) => size));
+const most = (sets: ReadonlyMap<unknown, ReadonlySet<string>>): number =>
+  Math.max(0, ...[...sets.values()].map(({ size }) => size));

@@ -66,24 +66,45 @@ export class Systematic {
   get result(): SystematicResult {
     const { done, visited, leftOut } = this;
     const level = Math.min(this.level, leftOut);
-    return { schedules: done, complete: level === 0 ? null : level - 1, exhausted: level > this.lab.options.departures, pruned: visited?.pruned ?? null };
+    return {
+      schedules: done,
+      complete: level === 0 ? null : level - 1,
+      exhausted: level > this.lab.options.departures,
+      pruned: visited?.pruned ?? null,
+    };
   }
 
   async *runs(progress: (text: string) => void): AsyncGenerator<Ran> {
     const { departures, schedules, isLate } = this.lab.options;
     while (this.done < schedules && !isLate()) {
-      while (this.level <= departures && this.queues[this.level]!.length === 0 && !this.promising.some((branch) => branch.departures <= this.level)) this.level++;
+      while (
+        this.level <= departures &&
+        this.queues[this.level]!.length === 0 &&
+        !this.promising.some((branch) => branch.departures <= this.level)
+      )
+        this.level++;
       if (this.level > departures) return;
       // Neighbours are much alike: if not all can be run, those that are run should differ.
       const inOrder = this.queues[this.level]!;
-      const queue = this.promising.length > 0 && (this.done % 2 === 1 || inOrder.length === 0) ? this.promising : inOrder;
+      const queue =
+        this.promising.length > 0 && (this.done % 2 === 1 || inOrder.length === 0)
+          ? this.promising
+          : inOrder;
       const branch = takeAt(queue, below(this.random, queue.length));
-      if (branch.departures > 1 && branch.moves.some(({ move }) => move === 'crash' || move === 'bounce') && !this.lab.mayKill(SHARE)) {
+      if (
+        branch.departures > 1 &&
+        branch.moves.some(({ move }) => move === 'crash' || move === 'bounce') &&
+        !this.lab.mayKill(SHARE)
+      ) {
         this.leftOut = Math.min(this.leftOut, branch.departures);
         continue;
       }
-      progress(`${++this.done} schedules with up to ${this.level} ${this.level === 1 ? 'departure' : 'departures'} from order`);
-      const ran = await runBranch(this.lab, branch, this.visited, (next) => (next.isPromising ? this.promising : this.queues[next.departures]!).push(next));
+      progress(
+        `${++this.done} schedules with up to ${this.level} ${this.level === 1 ? 'departure' : 'departures'} from order`,
+      );
+      const ran = await runBranch(this.lab, branch, this.visited, (next) =>
+        (next.isPromising ? this.promising : this.queues[next.departures]!).push(next),
+      );
       if (ran !== null) yield ran;
     }
   }
@@ -96,38 +117,66 @@ function takeAt<T>(list: T[], place: number): T {
 }
 
 /** Null if it was seen to go where another run went. */
-async function runBranch(lab: Lab, branch: Branch, visited: Visited | null, add: (branch: Branch) => void): Promise<Ran | null> {
+async function runBranch(
+  lab: Lab,
+  branch: Branch,
+  visited: Visited | null,
+  add: (branch: Branch) => void,
+): Promise<Ran | null> {
   const { moves, departures, selfLast } = branch;
   const cluster = await lab.fresh();
   const made: Move[] = [];
   for (;;) {
     const isNew = made.length >= moves.length;
     const { broken, split } = cluster.journal;
-    if (isNew && split === undefined && (await visited?.wasHere(cluster, branch)) === true) return null;
+    if (isNew && split === undefined && (await visited?.wasHere(cluster, branch)) === true)
+      return null;
     const move = moves[made.length] ?? NEXT;
     if (split !== undefined || cluster.performed.length >= lab.options.actions) break;
-    if (isNew && departures < lab.options.departures) for (const other of departuresAt(cluster, lab, selfLast)) {
-      add({ moves: [...made, other], departures: departures + 1, selfLast, isPromising: broken !== undefined || isAskedAtOnce(cluster, other) });
-    }
+    if (isNew && departures < lab.options.departures)
+      for (const other of departuresAt(cluster, lab, selfLast)) {
+        add({
+          moves: [...made, other],
+          departures: departures + 1,
+          selfLast,
+          isPromising: broken !== undefined || isAskedAtOnce(cluster, other),
+        });
+      }
     if (!(await make(cluster, lab, move, selfLast))) break;
     made.push(move);
   }
-  if (moves.length === 0 && !selfLast && cluster.performed.some((action) => action.do === 'deliver' && action.from === action.to)) add({ ...branch, selfLast: true });
+  if (
+    moves.length === 0 &&
+    !selfLast &&
+    cluster.performed.some((action) => action.do === 'deliver' && action.from === action.to)
+  )
+    add({ ...branch, selfLast: true });
   return lab.finish(cluster, lab.nodes.at(-1) ?? null);
 }
 
 /** What a node did before it crashed is what it may have forgotten, and nobody has told it yet. */
-const isAskedAtOnce = ({ performed }: Cluster, next: Move): boolean => next.move === 'propose' && performed.filter((action) => actingNode(action) === next.node).at(-1)?.do === 'restart';
+const isAskedAtOnce = ({ performed }: Cluster, next: Move): boolean =>
+  next.move === 'propose' &&
+  performed.filter((action) => actingNode(action) === next.node).at(-1)?.do === 'restart';
 
 /** The place of the message that is next in order; below 0 if none can arrive. */
 function nextInOrder(cluster: Cluster, selfLast: boolean): number {
-  const toOthers = selfLast ? cluster.inFlight.findIndex((message) => message.from !== message.to && cluster.canArrive(message)) : -1;
-  return toOthers < 0 ? cluster.inFlight.findIndex((message) => cluster.canArrive(message)) : toOthers;
+  const toOthers = selfLast
+    ? cluster.inFlight.findIndex(
+        (message) => message.from !== message.to && cluster.canArrive(message),
+      )
+    : -1;
+  return toOthers < 0
+    ? cluster.inFlight.findIndex((message) => cluster.canArrive(message))
+    : toOthers;
 }
 
 /** Whoever was asked last sent something, or told of something that it did. */
 function hasSpoken({ answers }: Cluster): boolean {
-  const { out = [], events = [] } = answers.at(-1) as { readonly out?: readonly unknown[]; readonly events?: readonly unknown[] };
+  const { out = [], events = [] } = answers.at(-1) as {
+    readonly out?: readonly unknown[];
+    readonly events?: readonly unknown[];
+  };
   return out.length + events.length > 0;
 }
 
@@ -138,16 +187,31 @@ function departuresAt(cluster: Cluster, lab: Lab, selfLast: boolean): Move[] {
   const oldest = nextInOrder(cluster, selfLast);
   const up = nodes.filter((node) => !down.has(node));
   // A crash that comes later, after what others did, leads to the same: these two could change places. So could it and a message upon which nothing was said.
-  const active = cluster.performed.map(actingNode).filter((node) => node !== null).at(-1);
-  const mayCrash = active === undefined ? up : hasSpoken(cluster) ? up.filter((node) => node === active) : [];
-  const isLast = oldest < 0 || new Set(inFlight.slice(oldest).map(({ from, to, text }) => (links.fifo === true ? `${from}>${to}` : text))).size < 2;
+  const active = cluster.performed
+    .map(actingNode)
+    .filter((node) => node !== null)
+    .at(-1);
+  const mayCrash =
+    active === undefined ? up : hasSpoken(cluster) ? up.filter((node) => node === active) : [];
+  const isLast =
+    oldest < 0 ||
+    new Set(
+      inFlight
+        .slice(oldest)
+        .map(({ from, to, text }) => (links.fifo === true ? `${from}>${to}` : text)),
+    ).size < 2;
   return [
-    ...(oldest < 0 ? [] : [{ move: 'drop' }] satisfies Move[]),
-    ...(oldest < 0 || links.once === true ? [] : [{ move: 'duplicate' }] satisfies Move[]),
-    ...(isLast ? [] : [{ move: 'delay' }] satisfies Move[]),
+    ...(oldest < 0 ? [] : ([{ move: 'drop' }] satisfies Move[])),
+    ...(oldest < 0 || links.once === true ? [] : ([{ move: 'duplicate' }] satisfies Move[])),
+    ...(isLast ? [] : ([{ move: 'delay' }] satisfies Move[])),
     ...(cluster.proposals < proposals ? up.map((node): Move => ({ move: 'propose', node })) : []),
     ...timers.map(({ node, timer }): Move => ({ move: 'fire', node, timer })),
-    ...(cluster.canCrash && cluster.crashes < crashes ? mayCrash.flatMap((node): Move[] => [{ move: 'crash', node }, { move: 'bounce', node }]) : []),
+    ...(cluster.canCrash && cluster.crashes < crashes
+      ? mayCrash.flatMap((node): Move[] => [
+          { move: 'crash', node },
+          { move: 'bounce', node },
+        ])
+      : []),
     ...(oldest < 0 ? [] : [...down].map((node): Move => ({ move: 'restart', node }))),
   ];
 }
@@ -156,17 +220,22 @@ function departuresAt(cluster: Cluster, lab: Lab, selfLast: boolean): Move[] {
 async function make(cluster: Cluster, lab: Lab, move: Move, selfLast: boolean): Promise<boolean> {
   const at = nextInOrder(cluster, selfLast);
   const oldest = cluster.inFlight[at];
-  const apply = (action: Exclude<NodeAction, { do: 'quiet' }>): Promise<boolean> => cluster.apply(action);
+  const apply = (action: Exclude<NodeAction, { do: 'quiet' }>): Promise<boolean> =>
+    cluster.apply(action);
   switch (move.move) {
     case 'next':
-      if (oldest !== undefined) return apply({ do: 'deliver', from: oldest.from, to: oldest.to, message: oldest.message });
+      if (oldest !== undefined)
+        return apply({ do: 'deliver', from: oldest.from, to: oldest.to, message: oldest.message });
       return inIdleness(cluster, lab);
     case 'delay':
       cluster.postpone(at);
       return true;
     case 'drop':
     case 'duplicate':
-      return oldest !== undefined && apply({ do: move.move, from: oldest.from, to: oldest.to, message: oldest.message });
+      return (
+        oldest !== undefined &&
+        apply({ do: move.move, from: oldest.from, to: oldest.to, message: oldest.message })
+      );
     case 'propose':
       return apply({ do: 'propose', node: move.node, ...lab.nextRequest(cluster) });
     case 'fire':
@@ -175,7 +244,9 @@ async function make(cluster: Cluster, lab: Lab, move: Move, selfLast: boolean): 
     case 'restart':
       return apply({ do: move.move, node: move.node });
     case 'bounce':
-      return (await apply({ do: 'crash', node: move.node })) && apply({ do: 'restart', node: move.node });
+      return (
+        (await apply({ do: 'crash', node: move.node })) && apply({ do: 'restart', node: move.node })
+      );
   }
 }
 
@@ -186,7 +257,11 @@ async function inIdleness(cluster: Cluster, lab: Lab): Promise<boolean> {
   // One request less than there may be: departures make the others. The last node is asked when it is left alone.
   const asked = cluster.proposals;
   if (asked >= Math.max(1, lab.options.proposals - 1)) return false;
-  return cluster.apply({ do: 'propose', node: cluster.nodes[asked % cluster.nodes.length]!, ...lab.nextRequest(cluster) });
+  return cluster.apply({
+    do: 'propose',
+    node: cluster.nodes[asked % cluster.nodes.length]!,
+    ...lab.nextRequest(cluster),
+  });
 }
 
 /** The states of the cluster that runs were in: all that decides how they go on, and all that they are judged by. */
@@ -213,7 +288,15 @@ class Visited {
 async function digestOf(cluster: Cluster, selfLast: boolean): Promise<string> {
   const { nodes, down, journal, inFlight, timers, proposals, crashes, now } = cluster;
   const states: unknown[] = [];
-  for (const node of nodes) states.push(down.has(node), await cluster.stateOf(node), journal.told.get(node) ?? '');
-  const rest = [inFlight.map(({ text }) => text), timers.map(({ node, timer, due }) => [node, timer, Math.max(0, due - now)]), proposals, crashes];
-  return createHash('sha256').update(JSON.stringify([states, rest, selfLast])).digest('base64');
+  for (const node of nodes)
+    states.push(down.has(node), await cluster.stateOf(node), journal.told.get(node) ?? '');
+  const rest = [
+    inFlight.map(({ text }) => text),
+    timers.map(({ node, timer, due }) => [node, timer, Math.max(0, due - now)]),
+    proposals,
+    crashes,
+  ];
+  return createHash('sha256')
+    .update(JSON.stringify([states, rest, selfLast]))
+    .digest('base64');
 }

@@ -16,7 +16,11 @@ const TEN = 10;
 /** Ranks count pairs from [0, the first leader] on: 1, 2, 3, ... The integer 1 is [1, the first leader]. */
 export class Ballots {
   /** `max`: the largest integer or counter that the subject takes. `leap`: what lies between the first ballots of the leaders and all others. */
-  constructor(readonly kind: BallotKind, readonly max = Infinity, private readonly leap = 0) {}
+  constructor(
+    readonly kind: BallotKind,
+    readonly max = Infinity,
+    private readonly leap = 0,
+  ) {}
 
   /** The same ranks, the first ballot of each leader far below its second; null if the subject does not take ballots that are so high. */
   farApart(): Ballots | null {
@@ -25,7 +29,13 @@ export class Ballots {
 
   /** The same ranks, the first ballot of a leader 1 and its second 10, which begins alike as text; null if the subject does not take ballots that are so high. */
   oneAndTen(): Ballots | null {
-    return this.max < 2 * TEN ? null : new Ballots(this.kind, this.max, this.kind === 'pair' ? LEADERS.length * (TEN - 2) : TEN - 1 - LEADERS.length);
+    return this.max < 2 * TEN
+      ? null
+      : new Ballots(
+          this.kind,
+          this.max,
+          this.kind === 'pair' ? LEADERS.length * (TEN - 2) : TEN - 1 - LEADERS.length,
+        );
   }
 
   private get second(): Ballot {
@@ -52,7 +62,9 @@ export class Ballots {
 
   /** A rank for the n-th rival's first ballot, such that the first is just below the limit and the next are above. */
   around(limit: number, rival: number): Ballot {
-    return this.kind === 'pair' ? (limit - 1 + rival) * LEADERS.length + 1 : (rival === 0 ? limit - LEADERS.length : limit + rival) + LEADERS.length;
+    return this.kind === 'pair'
+      ? (limit - 1 + rival) * LEADERS.length + 1
+      : (rival === 0 ? limit - LEADERS.length : limit + rival) + LEADERS.length;
   }
 
   ownerOf(rank: Ballot): string {
@@ -66,18 +78,35 @@ export class Ballots {
 
   /** As the subject has it: a number as long as it is exact. */
   token(rank: Ballot): DriveBallot {
-    return this.kind === 'pair' ? [this.counterOf(rank), this.ownerOf(rank)] : this.written(rank) - LEADERS.length;
+    return this.kind === 'pair'
+      ? [this.counterOf(rank), this.ownerOf(rank)]
+      : this.written(rank) - LEADERS.length;
   }
 
   /** Throws DriverError for what is no ballot of the kind that was agreed on. */
   rankOf(token: DriveBallot): Ballot {
-    const [counter, place] = Array.isArray(token) ? [Number(token[0]), LEADERS.indexOf(token[1] as 'p0')] : [Number(token), -1];
-    const isRight = Array.isArray(token) === (this.kind === 'pair') && Number.isSafeInteger(counter * LEADERS.length * 2) && counter >= 0;
+    const [counter, place] = Array.isArray(token)
+      ? [Number(token[0]), LEADERS.indexOf(token[1] as 'p0')]
+      : [Number(token), -1];
+    const isRight =
+      Array.isArray(token) === (this.kind === 'pair') &&
+      Number.isSafeInteger(counter * LEADERS.length * 2) &&
+      counter >= 0;
     if (!isRight || (this.kind === 'pair' && place < 0)) {
-      const wanted = this.kind === 'pair' ? `[counter, owner] with an owner of ${LEADERS.join(', ')}` : 'an integer';
-      throw new DriverError('ADAPTER_INVALID_ANSWER', `the adapter speaks of ballot ${JSON.stringify(token)}: ${wanted} was agreed on`, {}, 'say in hello what ballots look like, and let the adapter translate');
+      const wanted =
+        this.kind === 'pair'
+          ? `[counter, owner] with an owner of ${LEADERS.join(', ')}`
+          : 'an integer';
+      throw new DriverError(
+        'ADAPTER_INVALID_ANSWER',
+        `the adapter speaks of ballot ${JSON.stringify(token)}: ${wanted} was agreed on`,
+        {},
+        'say in hello what ballots look like, and let the adapter translate',
+      );
     }
-    return this.rankWritten(this.kind === 'pair' ? counter * LEADERS.length + place + 1 : counter + LEADERS.length);
+    return this.rankWritten(
+      this.kind === 'pair' ? counter * LEADERS.length + place + 1 : counter + LEADERS.length,
+    );
   }
 
   /** The rank of the pair with this number, where pairs are counted without a gap. */
@@ -93,4 +122,5 @@ export class Ballots {
 }
 
 /** Over 31 bits a string, as traces want it. */
-const asIndex = (counter: number): number | string => (counter < 2 ** 31 ? counter : String(counter));
+const asIndex = (counter: number): number | string =>
+  counter < 2 ** 31 ? counter : String(counter);

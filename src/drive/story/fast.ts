@@ -10,7 +10,12 @@ const sizes = new Map<number, readonly [majority: number, fast: number]>();
 
 /** Asked for with every answer of a subject. */
 function sizesOf(acceptors: number): readonly [majority: number, fast: number] {
-  const known = sizes.get(acceptors) ?? ([majorities(acceptors).phase1[0]!, fastQuorums(acceptors)[0]!].map(sizeOf) as [number, number]);
+  const known =
+    sizes.get(acceptors) ??
+    ([majorities(acceptors).phase1[0]!, fastQuorums(acceptors)[0]!].map(sizeOf) as [
+      number,
+      number,
+    ]);
   sizes.set(acceptors, known);
   return known;
 }
@@ -28,10 +33,19 @@ export function moreWhereFast(acceptors: number): number {
 }
 
 /** The same, and no ballot that is fast so far. */
-export const noneFast = (acceptors: number): FastBallots => ({ ballots: [], phase1: majorities(acceptors).phase1, sets: fastQuorums(acceptors) });
+export const noneFast = (acceptors: number): FastBallots => ({
+  ballots: [],
+  phase1: majorities(acceptors).phase1,
+  sets: fastQuorums(acceptors),
+});
 
 /** Clients may propose in this ballot, too. */
 export function withFastBallot(protocol: Synod, ballot: Ballot): Synod {
   const { fast, ...others } = protocol.quorums;
-  return fast === undefined || fast.ballots.includes(ballot) ? protocol : { ...protocol, quorums: { ...others, fast: { ...fast, ballots: [...fast.ballots, ballot] } } };
+  return fast === undefined || fast.ballots.includes(ballot)
+    ? protocol
+    : {
+        ...protocol,
+        quorums: { ...others, fast: { ...fast, ballots: [...fast.ballots, ballot] } },
+      };
 }

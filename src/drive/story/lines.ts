@@ -16,14 +16,21 @@ export function asOneDecision(cast: Cast, story: Story): Story {
   return story.map((part) => lines.take(part));
 }
 
-const plain = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
+const plain = (value: unknown): string =>
+  typeof value === 'string' ? value : JSON.stringify(value);
 
 /** The votes that promises of this ballot report. */
-export const reportedTo = (ballot: Ballot, told: readonly Letter[]): Vote[] => told.flatMap(({ replies }) => votesTold(replies.filter((reply) => reply.kind === 'promise' && reply.ballot === ballot)));
+export const reportedTo = (ballot: Ballot, told: readonly Letter[]): Vote[] =>
+  told.flatMap(({ replies }) =>
+    votesTold(replies.filter((reply) => reply.kind === 'promise' && reply.ballot === ballot)),
+  );
 
 /** The value of the highest vote that promises of this ballot report; null: they report none. */
 export function highestVote(ballot: Ballot, told: readonly Letter[], values: Values): unknown {
-  const highest = reportedTo(ballot, told).reduce<Vote | null>((best, vote) => (best === null || vote.ballot > best.ballot ? vote : best), null);
+  const highest = reportedTo(ballot, told).reduce<Vote | null>(
+    (best, vote) => (best === null || vote.ballot > best.ballot ? vote : best),
+    null,
+  );
   return highest && values.token(highest.value);
 }
 
@@ -40,19 +47,41 @@ class Lines {
   take(part: Part): Part {
     if (part.kind === 'step') {
       const { action, replies } = part.transition;
-      for (const reply of replies) if (reply.kind === 'promise' && reply.vote !== null) this.reported.push({ to: reply.ballot, vote: reply.vote });
+      for (const reply of replies)
+        if (reply.kind === 'promise' && reply.vote !== null)
+          this.reported.push({ to: reply.ballot, vote: reply.vote });
       if (action.kind === 'accept') this.begin(action, this.foundBy(action.ballot));
-      return { ...part, transition: { ...part.transition, action: action.kind === 'accept' || action.kind === 'vote' ? { ...action, value: this.lineOf(action) } : action, replies: replies.map((reply) => this.reply(reply)) } };
+      return {
+        ...part,
+        transition: {
+          ...part.transition,
+          action:
+            action.kind === 'accept' || action.kind === 'vote'
+              ? { ...action, value: this.lineOf(action) }
+              : action,
+          replies: replies.map((reply) => this.reply(reply)),
+        },
+      };
     }
     if (part.input.kind === 'propose') this.requests.push(part.input);
     const out = part.outcome.out.map((message) => this.announcement(message, part.told));
-    return { ...part, told: part.told.map((letter) => ({ ...letter, replies: letter.replies.map((reply) => this.reply(reply)) })), outcome: { ...part.outcome, out } };
+    return {
+      ...part,
+      told: part.told.map((letter) => ({
+        ...letter,
+        replies: letter.replies.map((reply) => this.reply(reply)),
+      })),
+      outcome: { ...part.outcome, out },
+    };
   }
 
   /** What the leader of this ballot makes its value from, if it is a rival: they do it right. */
   private foundBy(ballot: Ballot): Vote | undefined {
     const votes = this.reported.flatMap(({ to, vote }) => (to === ballot ? [vote] : []));
-    return votes.reduce<Vote | undefined>((highest, one) => (highest === undefined || one.ballot > highest.ballot ? one : highest), undefined);
+    return votes.reduce<Vote | undefined>(
+      (highest, one) => (highest === undefined || one.ballot > highest.ballot ? one : highest),
+      undefined,
+    );
   }
 
   private lineOf({ ballot, value }: Vote): Value {
@@ -61,7 +90,9 @@ class Lines {
 
   private reply(reply: Reply): Reply {
     if (reply.kind === 'accepted') return { ...reply, value: this.lineOf(reply) };
-    return reply.kind === 'promise' && reply.vote !== null ? { ...reply, vote: { ...reply.vote, value: this.lineOf(reply.vote) } } : reply;
+    return reply.kind === 'promise' && reply.vote !== null
+      ? { ...reply, vote: { ...reply.vote, value: this.lineOf(reply.vote) } }
+      : reply;
   }
 
   private announcement(message: DriveAnnouncement, told: readonly Letter[]): DriveAnnouncement {
@@ -82,20 +113,41 @@ class Lines {
     const { values } = this.cast;
     const reported = reportedTo(proposal.ballot, told);
     const highest = Math.max(0, ...reported.map(({ ballot }) => ballot));
-    const known = [...told.flatMap(({ replies }) => votesTold(replies)), ...this.proposals].filter(({ ballot }) => ballot > highest && ballot < proposal.ballot);
+    const known = [...told.flatMap(({ replies }) => votesTold(replies)), ...this.proposals].filter(
+      ({ ballot }) => ballot > highest && ballot < proposal.ballot,
+    );
     const bases = [...reported.filter(({ ballot }) => ballot === highest), ...known];
-    const isMadeFrom = (now: unknown): boolean => [now, ...this.requests.map((request) => madeBy(request, now))].some((made) => values.indexOf(made) === proposal.value);
+    const isMadeFrom = (now: unknown): boolean =>
+      [now, ...this.requests.map((request) => madeBy(request, now))].some(
+        (made) => values.indexOf(made) === proposal.value,
+      );
     const base = bases.find(({ value }) => isMadeFrom(values.token(value)));
     if (base !== undefined || (highest === 0 && isMadeFrom(null))) this.begin(proposal, base);
-    else this.begin(proposal, undefined, values.indexOf(`${plain(values.token(proposal.value))}, not made from ${reported.length === 0 ? 'what a client asked for' : plain(highestVote(proposal.ballot, told, values))}`));
+    else
+      this.begin(
+        proposal,
+        undefined,
+        values.indexOf(
+          `${plain(values.token(proposal.value))}, not made from ${reported.length === 0 ? 'what a client asked for' : plain(highestVote(proposal.ballot, told, values))}`,
+        ),
+      );
   }
 
   /** A second value in a ballot is none that it may have, be it made from the same. */
-  private begin(proposal: Vote, base: Vote | undefined, line: Value = base === undefined ? proposal.value : this.lineOf(base)): void {
+  private begin(
+    proposal: Vote,
+    base: Vote | undefined,
+    line: Value = base === undefined ? proposal.value : this.lineOf(base),
+  ): void {
     const { ballot, value } = proposal;
     const { values } = this.cast;
-    const isSecond = this.proposals.some((other) => other.ballot === ballot && this.lineOf(other) === line);
-    this.first.set(`${ballot} ${value}`, isSecond ? values.indexOf(`${plain(values.token(value))}, in the same ballot`) : line);
+    const isSecond = this.proposals.some(
+      (other) => other.ballot === ballot && this.lineOf(other) === line,
+    );
+    this.first.set(
+      `${ballot} ${value}`,
+      isSecond ? values.indexOf(`${plain(values.token(value))}, in the same ballot`) : line,
+    );
     this.proposals.push({ ballot, value });
   }
 }

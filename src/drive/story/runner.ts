@@ -9,7 +9,8 @@ export interface Disagreement {
   readonly second: RoleOutcome;
 }
 
-const sameOutcome = (known: RoleOutcome, other: RoleOutcome): boolean => known === other || textOf(known) === JSON.stringify(other);
+const sameOutcome = (known: RoleOutcome, other: RoleOutcome): boolean =>
+  known === other || textOf(known) === JSON.stringify(other);
 
 /** What is known of the sequences that begin with the same inputs. */
 class Known {
@@ -36,7 +37,10 @@ export class Runner {
   private readonly foreseen = new Map<Known, readonly RoleInput[]>();
   private now: readonly RoleInput[] | undefined;
 
-  constructor(private readonly subject: RoleSubject, private readonly place: Place) {}
+  constructor(
+    private readonly subject: RoleSubject,
+    private readonly place: Place,
+  ) {}
 
   /** What the last of the inputs came to. The beginning is that of a node that was run before, or has been answered. */
   async outcome(inputs: readonly RoleInput[]): Promise<RoleOutcome> {
@@ -45,12 +49,14 @@ export class Runner {
     if (last?.outcome === undefined) await this.catchUp(last);
     if (last?.outcome !== undefined) return last.outcome;
     const { now } = this;
-    const goesOn = now?.length === inputs.length - 1 && now.every((input, index) => input === inputs[index]);
+    const goesOn =
+      now?.length === inputs.length - 1 && now.every((input, index) => input === inputs[index]);
     if (!goesOn) await this.begin(inputs);
     // Should the subject fail, nobody goes on from there.
     this.now = undefined;
     let outcome: RoleOutcome = { out: [] };
-    for (let at = goesOn ? inputs.length - 1 : 0; at < inputs.length; at++) outcome = await this.give(inputs, at, path[at]!);
+    for (let at = goesOn ? inputs.length - 1 : 0; at < inputs.length; at++)
+      outcome = await this.give(inputs, at, path[at]!);
     this.now = inputs;
     return outcome;
   }
@@ -104,16 +110,22 @@ export class Runner {
     return inputs.map((input) => (at = at.after(input)));
   }
 
-  private async give(inputs: readonly RoleInput[], at: number, sequence: Known): Promise<RoleOutcome> {
+  private async give(
+    inputs: readonly RoleInput[],
+    at: number,
+    sequence: Known,
+  ): Promise<RoleOutcome> {
     const outcome = await this.subject.give(inputs[at]!);
     const { outcome: known } = sequence;
     if (known !== undefined) {
-      if (!sameOutcome(known, outcome)) this.disagreement ??= { inputs: inputs.slice(0, at + 1), first: known, second: outcome };
+      if (!sameOutcome(known, outcome))
+        this.disagreement ??= { inputs: inputs.slice(0, at + 1), first: known, second: outcome };
       return known;
     }
     sequence.outcome = outcome;
     this.size++;
-    if (outcome.skipped !== undefined) this.skipped.set(outcome.skipped, (this.skipped.get(outcome.skipped) ?? 0) + 1);
+    if (outcome.skipped !== undefined)
+      this.skipped.set(outcome.skipped, (this.skipped.get(outcome.skipped) ?? 0) + 1);
     return outcome;
   }
 }

@@ -11,7 +11,12 @@ import type { RoleInput, RoleOutcome } from './subject.js';
 /** A message of the subject to acceptors; `to`: their places. */
 export type Sent =
   | { readonly kind: 'prepare'; readonly ballot: Ballot; readonly to: readonly number[] }
-  | { readonly kind: 'accept'; readonly ballot: Ballot; readonly value: Value; readonly to: readonly number[] };
+  | {
+      readonly kind: 'accept';
+      readonly ballot: Ballot;
+      readonly value: Value;
+      readonly to: readonly number[];
+    };
 
 /** An answer of an acceptor that has reached the subject, or is on its way. */
 export interface Letter {
@@ -24,8 +29,17 @@ export interface Letter {
 
 /** A part of a story. An announcement comes with what the subject had been told until then. */
 export type Part =
-  | { readonly kind: 'step'; readonly transition: Transition; readonly asked?: { readonly value: Value } }
-  | { readonly kind: 'input'; readonly input: RoleInput; readonly told: readonly Letter[]; readonly outcome: RoleOutcome };
+  | {
+      readonly kind: 'step';
+      readonly transition: Transition;
+      readonly asked?: { readonly value: Value };
+    }
+  | {
+      readonly kind: 'input';
+      readonly input: RoleInput;
+      readonly told: readonly Letter[];
+      readonly outcome: RoleOutcome;
+    };
 
 export type Story = readonly Part[];
 

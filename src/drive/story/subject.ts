@@ -1,5 +1,10 @@
 /** A leader or learner under test: inputs in, announcements out, in the words of the wire. Where it runs does not show. */
-import type { DriveAnnouncement, DriveCaps, DriveReply, HelloAnswer } from '../../trace/wire/wire.js';
+import type {
+  DriveAnnouncement,
+  DriveCaps,
+  DriveReply,
+  HelloAnswer,
+} from '../../trace/wire/wire.js';
 import { once } from '../../base/once.js';
 import type { ValueKind } from '../acceptor/acceptor.js';
 import type { CommandBody, Connection } from '../driver/connection.js';
@@ -63,13 +68,28 @@ export interface RoleSubject {
 }
 
 /** Says hello. Throws DriverError. */
-export async function openRole(connection: Connection, disks: Disks, role: RoleName, seed: number): Promise<RoleSubject> {
+export async function openRole(
+  connection: Connection,
+  disks: Disks,
+  role: RoleName,
+  seed: number,
+): Promise<RoleSubject> {
   const hello = await connection.start();
-  if (!hello.roles.includes(role)) throw new DriverError('ADAPTER_ERROR', `the adapter offers the roles ${hello.roles.join(', ')}, and not ${role}`, {}, `name ${role} among the roles in the answer to hello`);
+  if (!hello.roles.includes(role))
+    throw new DriverError(
+      'ADAPTER_ERROR',
+      `the adapter offers the roles ${hello.roles.join(', ')}, and not ${role}`,
+      {},
+      `name ${role} among the roles in the answer to hello`,
+    );
   return new DrivenRole(connection, disks, role, seed, hello);
 }
 
-const requestOf = ({ value, does, expected }: ClientRequest): ClientRequest => ({ value, ...(does !== undefined && { does }), ...(expected !== undefined && { expected }) });
+const requestOf = ({ value, does, expected }: ClientRequest): ClientRequest => ({
+  value,
+  ...(does !== undefined && { does }),
+  ...(expected !== undefined && { expected }),
+});
 
 function bodyOf(input: Exclude<RoleInput, { kind: 'restart' | 'another' }>): CommandBody {
   switch (input.kind) {
@@ -82,7 +102,8 @@ function bodyOf(input: Exclude<RoleInput, { kind: 'restart' | 'another' }>): Com
   }
 }
 
-export const namesSlot = (message: DriveAnnouncement): boolean => message.kind !== 'prepare' && message.slot !== undefined;
+export const namesSlot = (message: DriveAnnouncement): boolean =>
+  message.kind !== 'prepare' && message.slot !== undefined;
 
 const SILENCE: RoleOutcome = { out: [] };
 
@@ -103,14 +124,23 @@ class DrivenRole implements RoleSubject {
   /** What was sent ahead is known again by being the same object. */
   private bodyOf = once(bodyOf);
 
-  constructor(private readonly connection: Connection, private readonly disks: Disks, readonly role: RoleName, private readonly seed: number, hello: HelloAnswer) {
+  constructor(
+    private readonly connection: Connection,
+    private readonly disks: Disks,
+    readonly role: RoleName,
+    private readonly seed: number,
+    hello: HelloAnswer,
+  ) {
     this.implementation = hello.implementation;
     this.caps = hello.caps ?? {};
     this.isRegister = hello.profiles && profileOf(hello) === 'register';
     this.profile = profileOf(hello);
     this.noop = hello.noop;
     this.valueKind = hello.values?.kind ?? 'string';
-    this.ballots = new Ballots(hello.ballots?.kind ?? 'integer', Number(hello.ballots?.max ?? Infinity));
+    this.ballots = new Ballots(
+      hello.ballots?.kind ?? 'integer',
+      Number(hello.ballots?.max ?? Infinity),
+    );
   }
 
   get isLog(): boolean {
@@ -142,12 +172,16 @@ class DrivenRole implements RoleSubject {
   foresee(place: Place, sequences: readonly (readonly RoleInput[])[]): void {
     const bodies: CommandBody[] = [];
     this.bodyOf = once(bodyOf);
-    for (const inputs of sequences) bodies.push(...this.bodiesOf(this.initBody(place, this.disks.ahead(this.foreseen++)), inputs));
+    for (const inputs of sequences)
+      bodies.push(
+        ...this.bodiesOf(this.initBody(place, this.disks.ahead(this.foreseen++)), inputs),
+      );
     this.connection.ahead?.(bodies);
   }
 
   private sendAhead(): void {
-    if (this.caps.pipelining === true) this.connection.ahead?.(this.bodiesOf(this.initBody(this.place, this.disk), this.coming));
+    if (this.caps.pipelining === true)
+      this.connection.ahead?.(this.bodiesOf(this.initBody(this.place, this.disk), this.coming));
   }
 
   /** A new process, or a new disk. */
@@ -186,15 +220,30 @@ class DrivenRole implements RoleSubject {
     if ('unsupported' in answer) return { out: [], skipped: `${body.command} is not supported` };
     // The schema of a leader's or learner's answer was asked for.
     const out = 'out' in answer ? (answer.out as unknown as readonly DriveAnnouncement[]) : [];
-    if (!this.isLog && out.some(namesSlot)) throw new DriverError('ADAPTER_INVALID_ANSWER', 'the adapter names a slot, and did not say that it decides a log', {}, 'let the answer to hello say "profiles": ["multi"]; or leave the slot out');
+    if (!this.isLog && out.some(namesSlot))
+      throw new DriverError(
+        'ADAPTER_INVALID_ANSWER',
+        'the adapter names a slot, and did not say that it decides a log',
+        {},
+        'let the answer to hello say "profiles": ["multi"]; or leave the slot out',
+      );
     for (const message of out) if (message.kind === 'accept') this.checkProposal(message);
     return out.length === 0 ? SILENCE : { out };
   }
 
   private checkProposal({ value, any }: Extract<DriveAnnouncement, { kind: 'accept' }>): void {
-    const refuse = (why: string, hint: string): DriverError => new DriverError('ADAPTER_INVALID_ANSWER', `the adapter sends an accept ${why}`, {}, hint);
-    if ((value === undefined) === (any === undefined)) throw refuse(any === undefined ? 'without a value' : 'with "any" and with a value', 'name the value that the leader proposes');
-    if (any === true && this.profile !== 'fast') throw refuse('that lets clients propose, and did not say that they may', 'let the answer to hello say "profiles": ["fast"]; or propose a value');
+    const refuse = (why: string, hint: string): DriverError =>
+      new DriverError('ADAPTER_INVALID_ANSWER', `the adapter sends an accept ${why}`, {}, hint);
+    if ((value === undefined) === (any === undefined))
+      throw refuse(
+        any === undefined ? 'without a value' : 'with "any" and with a value',
+        'name the value that the leader proposes',
+      );
+    if (any === true && this.profile !== 'fast')
+      throw refuse(
+        'that lets clients propose, and did not say that they may',
+        'let the answer to hello say "profiles": ["fast"]; or propose a value',
+      );
   }
 
   private async restart(): Promise<RoleOutcome> {
@@ -222,7 +271,8 @@ class DrivenRole implements RoleSubject {
       role,
       quorums: { kind: 'majority' },
       ...(this.profile === 'fast' && { fastQuorums: fastRule(place.acceptors.length) }),
-      ballots: ballots.kind === 'integer' ? { kind: 'integer' } : { kind: 'pair', owners: [...LEADERS] },
+      ballots:
+        ballots.kind === 'integer' ? { kind: 'integer' } : { kind: 'pair', owners: [...LEADERS] },
       dir,
       seed: this.seed,
     };
@@ -231,6 +281,11 @@ class DrivenRole implements RoleSubject {
   private async must(body: CommandBody): Promise<void> {
     const answer = await this.connection.call(body);
     if ('ok' in answer) return;
-    throw new DriverError('ADAPTER_ERROR', `the adapter does not do ${body.command}: ${'skip' in answer ? answer.skip.reason : 'unsupported'}`, { command: body.command }, 'claim in hello only what the adapter can do');
+    throw new DriverError(
+      'ADAPTER_ERROR',
+      `the adapter does not do ${body.command}: ${'skip' in answer ? answer.skip.reason : 'unsupported'}`,
+      { command: body.command },
+      'claim in hello only what the adapter can do',
+    );
   }
 }

@@ -31,7 +31,14 @@ export class Values {
   private readonly strangers: unknown[] = [];
 
   /** `names`: what x, y and z are called on the wire. */
-  constructor(readonly profile: Profile = 'synod', private readonly names: readonly [unknown, unknown, unknown] = [PLAIN_NAMES.value(X), PLAIN_NAMES.value(Y), PLAIN_NAMES.value(Z)]) {}
+  constructor(
+    readonly profile: Profile = 'synod',
+    private readonly names: readonly [unknown, unknown, unknown] = [
+      PLAIN_NAMES.value(X),
+      PLAIN_NAMES.value(Y),
+      PLAIN_NAMES.value(Z),
+    ],
+  ) {}
 
   called(...names: readonly [unknown, unknown, unknown]): Values {
     return new Values(this.profile, names);

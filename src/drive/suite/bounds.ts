@@ -19,16 +19,35 @@ export interface SuiteBounds {
   readonly complete: boolean;
 }
 
-export function suiteBoundsOf({ machine, suite, restarts, alphabet, observations }: Study): SuiteBounds | null {
+export function suiteBoundsOf({
+  machine,
+  suite,
+  restarts,
+  alphabet,
+  observations,
+}: Study): SuiteBounds | null {
   if (machine === null || suite === null) return null;
   const { words, states, extraStates, complete, withoutRestarts } = suite;
-  return { sequences: words.length, states, extraStates, restarts: restarts !== 'none' && !withoutRestarts, ballots: alphabet.ballots, values: alphabet.values, valuesAlike: observations.exchange, complete };
+  return {
+    sequences: words.length,
+    states,
+    extraStates,
+    restarts: restarts !== 'none' && !withoutRestarts,
+    ballots: alphabet.ballots,
+    values: alphabet.values,
+    valuesAlike: observations.exchange,
+    complete,
+  };
 }
 
 /** The same as a sentence; `restarts`: how they are made. */
-export function suiteSentence({ sequences, states, extraStates, restarts, ballots, values, valuesAlike, complete }: SuiteBounds, made: Study['restarts']): string {
+export function suiteSentence(
+  { sequences, states, extraStates, restarts, ballots, values, valuesAlike, complete }: SuiteBounds,
+  made: Study['restarts'],
+): string {
   const asked = `${count(sequences)} sequences compare the acceptor with its machine`;
-  if (!complete) return `${asked}; two of its states cannot always be told apart by what a correct cluster sends, so nothing follows for other acceptors`;
+  if (!complete)
+    return `${asked}; two of its states cannot always be told apart by what a correct cluster sends, so nothing follows for other acceptors`;
   const limited = restarts || made === 'none' ? '' : ' without a restart';
   const alike = valuesAlike ? ', treats values alike' : '';
   return `${asked}: any deterministic acceptor that has at most ${states} + ${extraStates} states${alike}, and answers otherwise in some sequence${limited} of ${ballots} ballots and ${values} values, however long, would have been found`;

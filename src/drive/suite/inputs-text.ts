@@ -35,10 +35,15 @@ interface Named {
 /** The inputs that the text names, or the place from which on it is not understood. */
 export function inputsIn(text: string): NamedInputs | { readonly wrongAt: number } {
   const steps: Named[] = [];
-  for (let at = 0; at < text.length || steps.length === 0; ) {
+  for (let at = 0; at < text.length || steps.length === 0;) {
     const found = FORMS.map((form) => form.exec(text.slice(at))).find((one) => one !== null);
     const step = found === undefined ? null : stepFrom(found.groups!);
-    const isOther = step?.ballot !== undefined && steps.some(({ ballot }) => ballot !== undefined && Array.isArray(ballot) !== Array.isArray(step.ballot));
+    const isOther =
+      step?.ballot !== undefined &&
+      steps.some(
+        ({ ballot }) =>
+          ballot !== undefined && Array.isArray(ballot) !== Array.isArray(step.ballot),
+      );
     if (step === null || isOther || steps.push(step) > MAX_INPUTS) return { wrongAt: at };
     at += found![0].length;
   }
@@ -48,24 +53,43 @@ export function inputsIn(text: string): NamedInputs | { readonly wrongAt: number
 function stepFrom(parts: Readonly<Record<string, string | undefined>>): Named | null {
   const ballot = parts.ballot === undefined ? undefined : readToken(parts.ballot);
   const value = parts.value === undefined ? undefined : readValue(parts.value);
-  return ballot === null || (parts.value !== undefined && value === undefined) ? null : { kind: parts.kind as Named['kind'], ballot, value, slot: Number(parts.slot ?? 1) - 1 };
+  return ballot === null || (parts.value !== undefined && value === undefined)
+    ? null
+    : { kind: parts.kind as Named['kind'], ballot, value, slot: Number(parts.slot ?? 1) - 1 };
 }
 
 function ranked(steps: readonly Named[]): NamedInputs {
-  const unique = <T>(all: readonly (T | undefined)[], text: (one: T) => string): T[] => [...new Map(all.filter((one) => one !== undefined).map((one) => [text(one), one])).values()];
-  const place = <T>(all: readonly T[], one: T, text: (one: T) => string): number => all.findIndex((each) => text(each) === text(one));
+  const unique = <T>(all: readonly (T | undefined)[], text: (one: T) => string): T[] => [
+    ...new Map(all.filter((one) => one !== undefined).map((one) => [text(one), one])).values(),
+  ];
+  const place = <T>(all: readonly T[], one: T, text: (one: T) => string): number =>
+    all.findIndex((each) => text(each) === text(one));
   const slots = Math.max(...steps.map(({ slot }) => slot)) + 1;
-  const ballots = unique(steps.map(({ ballot }) => ballot), showToken).sort(byOrder);
-  const named = unique(steps.map(({ value }) => value), sameJson);
+  const ballots = unique(
+    steps.map(({ ballot }) => ballot),
+    showToken,
+  ).sort(byOrder);
+  const named = unique(
+    steps.map(({ value }) => value),
+    sameJson,
+  );
   // Slots are known by their values.
-  const values = named.length === 0 && steps.some(({ kind, slot }) => slot > 0 || kind === 'trim' || kind === 'install') ? ['x'] : named;
+  const values =
+    named.length === 0 &&
+    steps.some(({ kind, slot }) => slot > 0 || kind === 'trim' || kind === 'install')
+      ? ['x']
+      : named;
   const inputs = steps.map(({ kind, slot, ...step }): Input => {
     if (kind === 'restart' || kind === 'persist') return { kind };
-    if (kind === 'trim' || kind === 'install') return { kind: 'decided', value: slot * values.length, upto: kind };
-    const value = slot * values.length + (kind === 'prepare' ? 0 : place(values, step.value, sameJson));
+    if (kind === 'trim' || kind === 'install')
+      return { kind: 'decided', value: slot * values.length, upto: kind };
+    const value =
+      slot * values.length + (kind === 'prepare' ? 0 : place(values, step.value, sameJson));
     if (kind === 'decided') return { kind, value };
     const ballot = place(ballots, step.ballot!, showToken) + 1;
-    return kind === 'prepare' ? { kind, ballot, ...(slot > 0 && { from: slot }) } : { kind, ballot, value };
+    return kind === 'prepare'
+      ? { kind, ballot, ...(slot > 0 && { from: slot }) }
+      : { kind, ballot, value };
   });
   return { inputs, ballots, values, ...(slots > 1 && { slots }) };
 }

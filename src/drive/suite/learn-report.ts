@@ -25,7 +25,11 @@ export interface Learned {
   readonly dot: string | null;
 }
 
-export function composeLearned(findings: Findings, dialect: readonly Trait[], report: AcceptorReport): Learned {
+export function composeLearned(
+  findings: Findings,
+  dialect: readonly Trait[],
+  report: AcceptorReport,
+): Learned {
   const { subject, study, options } = findings;
   const { machine, alphabet, observations } = study;
   const { acceptors, ballots, values } = options;
@@ -34,12 +38,20 @@ export function composeLearned(findings: Findings, dialect: readonly Trait[], re
     report: {
       ...report,
       format: 'paxcheck-learn',
-      summary: agrees ? `${subject.isRegister ? 'no lost update' : 'no disagreement'} within ${acceptors} acceptors, ${ballots} ballots, ${values} values; ${report.summary}` : report.summary,
+      summary: agrees
+        ? `${subject.isRegister ? 'no lost update' : 'no disagreement'} within ${acceptors} acceptors, ${ballots} ballots, ${values} values; ${report.summary}`
+        : report.summary,
       differences: machine && differences(alphabet, machine, observations.exchange),
       dialect,
       machine: machine && machineFile(alphabet, machine, subject.implementation),
     },
-    dot: machine && machineDot(alphabet, machine, `${subject.implementation.name}: ${machine.length} states (${ballots} ballots, ${values} values)`),
+    dot:
+      machine &&
+      machineDot(
+        alphabet,
+        machine,
+        `${subject.implementation.name}: ${machine.length} states (${ballots} ballots, ${values} values)`,
+      ),
   };
 }
 
@@ -51,16 +63,29 @@ export function describeLearned(report: LearnReport, options: ReportTextOptions 
 
 function differenceLines({ differences: found, machine }: LearnReport): string[] {
   if (found === null || machine === null) return [];
-  if (found.length === 0) return ['', `its machine has ${machine.states.length} states; it promises and votes as the reference does`];
+  if (found.length === 0)
+    return [
+      '',
+      `its machine has ${machine.states.length} states; it promises and votes as the reference does`,
+    ];
   return [
     '',
     `its machine has ${machine.states.length} states; it differs from the reference in ${found.length === 1 ? 'one way' : `${found.length} ways`}; the shortest sequence of each`,
-    ...found.flatMap(({ kind, inputs, answers, reference }, at) => [`  ${at + 1}. ${kind}`, `     after      ${inputs.join(', ')}`, `     it         ${answers}`, `     reference  ${reference}`]),
+    ...found.flatMap(({ kind, inputs, answers, reference }, at) => [
+      `  ${at + 1}. ${kind}`,
+      `     after      ${inputs.join(', ')}`,
+      `     it         ${answers}`,
+      `     reference  ${reference}`,
+    ]),
   ];
 }
 
 function dialectLines({ dialect }: LearnReport): string[] {
   if (dialect.length === 0) return [];
   const width = Math.max(...dialect.map(({ question }) => question.length));
-  return ['', 'dialect (in these correct acceptors differ, too: spec/synod.md)', ...dialect.map(({ question, answer }) => `  ${question.padEnd(width)}  ${answer}`)];
+  return [
+    '',
+    'dialect (in these correct acceptors differ, too: spec/synod.md)',
+    ...dialect.map(({ question, answer }) => `  ${question.padEnd(width)}  ${answer}`),
+  ];
 }

@@ -19,9 +19,17 @@ import type { Findings, SuiteOptions } from './findings.js';
 import { ENOUGH, HISTORY } from './findings.js';
 
 /** `known`, or what more ballots show if that is worse. `find` learns the subject as it is called now. Throws DriverError. */
-export async function withManyBallots(known: Findings, find: (options: Partial<SuiteOptions>) => Promise<Findings>): Promise<Findings> {
+export async function withManyBallots(
+  known: Findings,
+  find: (options: Partial<SuiteOptions>) => Promise<Findings>,
+): Promise<Findings> {
   const { subject, study, cases, naming, options } = known;
-  if (study.machine === null || verdictOf(known) === 'unsafe' || subject.maxBallot < HISTORY.ballots) return known;
+  if (
+    study.machine === null ||
+    verdictOf(known) === 'unsafe' ||
+    subject.maxBallot < HISTORY.ballots
+  )
+    return known;
   const isBroken = cases.some(({ rule }) => isSafety(rule));
   if (isBroken && options.ballots >= ENOUGH) return known;
   const wrong = isBroken ? null : await wrongHistory(subject, options);
@@ -30,7 +38,11 @@ export async function withManyBallots(known: Findings, find: (options: Partial<S
   // It is mostly the order of ballots that counts; then there is no need for others than the lowest.
   for (const ballots of isBroken ? [all.slice(0, ENOUGH)] : ballotsOf(wrong, all)) {
     subject.call({ ...naming, ballots });
-    const more = await find({ ballots: ENOUGH, length: Math.max(3, Math.min(ENOUGH, wrong?.word.length ?? 0)), extraStates: 0 });
+    const more = await find({
+      ballots: ENOUGH,
+      length: Math.max(3, Math.min(ENOUGH, wrong?.word.length ?? 0)),
+      extraStates: 0,
+    });
     if (verdictOf(more) === 'unsafe') return more;
   }
   const proof = wrong === null || subject.isRegister ? null : await proofOf(subject, wrong);
@@ -39,7 +51,10 @@ export async function withManyBallots(known: Findings, find: (options: Partial<S
 }
 
 /** A run to two chosen values in as many ballots, if three acceptors like this one do it. */
-async function proofOf(subject: Subject, { observations, seen }: WrongHistory): Promise<Pick<Findings, 'cluster' | 'replay' | 'inRun'> | null> {
+async function proofOf(
+  subject: Subject,
+  { observations, seen }: WrongHistory,
+): Promise<Pick<Findings, 'cluster' | 'replay' | 'inRun'> | null> {
   const { alphabet } = observations;
   const cluster = costOfLostVote(alphabet, seen);
   const run = cluster === null ? undefined : brokenConsensus(cluster)?.run;
@@ -53,7 +68,10 @@ async function proofOf(subject: Subject, { observations, seen }: WrongHistory): 
 function ballotsOf(wrong: WrongHistory | null, all: readonly BallotToken[]): BallotToken[][] {
   if (wrong === null || wrong.ballots.length > ENOUGH) return [];
   const above = all.slice(wrong.ballots.at(-1));
-  return [all.slice(0, ENOUGH), [...wrong.ballots.map((rank) => all[rank - 1]!), ...above].slice(0, ENOUGH)].filter((ballots) => ballots.length === ENOUGH);
+  return [
+    all.slice(0, ENOUGH),
+    [...wrong.ballots.map((rank) => all[rank - 1]!), ...above].slice(0, ENOUGH),
+  ].filter((ballots) => ballots.length === ENOUGH);
 }
 
 interface WrongHistory {
@@ -65,26 +83,49 @@ interface WrongHistory {
 }
 
 /** The shortest part of a long history at whose end a rule of safety is broken; null if none is. */
-async function wrongHistory(subject: Subject, { values, seed, progress }: SuiteOptions): Promise<WrongHistory | null> {
-  const { caps, tokens: { kind } } = subject;
+async function wrongHistory(
+  subject: Subject,
+  { values, seed, progress }: SuiteOptions,
+): Promise<WrongHistory | null> {
+  const {
+    caps,
+    tokens: { kind },
+  } = subject;
   progress?.(`running histories of ${HISTORY.ballots} ballots`);
   subject.call(plainNaming(kind, HISTORY.ballots, values));
-  const alphabet = new Alphabet({ ballots: HISTORY.ballots, values, restart: caps.crash === true, persist: caps.persist === true }, subject.tokens.names);
+  const alphabet = new Alphabet(
+    {
+      ballots: HISTORY.ballots,
+      values,
+      restart: caps.crash === true,
+      persist: caps.persist === true,
+    },
+    subject.tokens.names,
+  );
   const observations = new Observations(alphabet, new Runner(subject, alphabet), false);
-  const brokenIn = async (word: Word): Promise<Word | null> => breaking(alphabet, await walk(observations, [word]), isSafety)?.word ?? null;
+  const brokenIn = async (word: Word): Promise<Word | null> =>
+    breaking(alphabet, await walk(observations, [word]), isSafety)?.word ?? null;
   for (const history of historiesOf(alphabet, seed)) {
     let word = await brokenIn(history);
     if (word === null) continue;
-    for (let at = word.length - 2; at >= 0; at--) word = (await brokenIn(word.filter((_, index) => index !== at))) ?? word;
+    for (let at = word.length - 2; at >= 0; at--)
+      word = (await brokenIn(word.filter((_, index) => index !== at))) ?? word;
     await observations.ask(word);
-    const breach = [...review(observations).breaches.values()].find(({ broken }) => isSafety(broken.rule));
+    const breach = [...review(observations).breaches.values()].find(({ broken }) =>
+      isSafety(broken.rule),
+    );
     const seen = breach && (await showCase(observations, breach));
     if (seen == null) continue;
     const used = word.flatMap((index) => {
       const input = alphabet.input(index);
       return 'ballot' in input ? [input.ballot] : [];
     });
-    return { word, ballots: [...new Set(used)].sort((one, other) => one - other), observations, seen };
+    return {
+      word,
+      ballots: [...new Set(used)].sort((one, other) => one - other),
+      observations,
+      seen,
+    };
   }
   return null;
 }
@@ -93,10 +134,18 @@ async function wrongHistory(subject: Subject, { values, seed, progress }: SuiteO
 function historiesOf(alphabet: Alphabet, seed: number): Word[] {
   const random = randomSequence(seed);
   const [restart, persist] = [alphabet.own('restart'), alphabet.own('persist')];
-  return HISTORY.votes.flatMap((votes) => Array.from({ length: HISTORY.each }, () =>
-    Array.from({ length: alphabet.ballots }, (_, index) => index + 1).flatMap((ballot) => {
-      const vote = ballot === 1 || below(random, 10) < votes ? [alphabet.accept(ballot, below(random, alphabet.values))] : [];
-      const inputs = [alphabet.prepare(ballot), ...vote].flatMap((input) => (persist < 0 ? [input] : [input, persist]));
-      return restart >= 0 && below(random, 10) === 0 ? [...inputs, restart] : inputs;
-    })));
+  return HISTORY.votes.flatMap((votes) =>
+    Array.from({ length: HISTORY.each }, () =>
+      Array.from({ length: alphabet.ballots }, (_, index) => index + 1).flatMap((ballot) => {
+        const vote =
+          ballot === 1 || below(random, 10) < votes
+            ? [alphabet.accept(ballot, below(random, alphabet.values))]
+            : [];
+        const inputs = [alphabet.prepare(ballot), ...vote].flatMap((input) =>
+          persist < 0 ? [input] : [input, persist],
+        );
+        return restart >= 0 && below(random, 10) === 0 ? [...inputs, restart] : inputs;
+      }),
+    ),
+  );
 }

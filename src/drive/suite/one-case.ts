@@ -44,27 +44,53 @@ const MOST_NEXT = 50;
 
 /** The same for a subject with ballots of this kind: integers stand for pairs by their place in the order. Null for pairs where it has integers. */
 function namingFor(kind: BallotKind, { ballots, values }: Naming): Naming | null {
-  if (ballots.every((ballot) => Array.isArray(ballot) === (kind === 'pair'))) return { ballots, values };
-  return kind === 'integer' ? null : { ballots: ballots.map((ballot) => pairAt(Number(ballot))), values };
+  if (ballots.every((ballot) => Array.isArray(ballot) === (kind === 'pair')))
+    return { ballots, values };
+  return kind === 'integer'
+    ? null
+    : { ballots: ballots.map((ballot) => pairAt(Number(ballot))), values };
 }
 
 /** What the subject cannot be given of these. */
-export const notOffered = ({ caps, isLog }: Subject, { inputs, slots = 1 }: NamedInputs): string[] => [
+export const notOffered = (
+  { caps, isLog }: Subject,
+  { inputs, slots = 1 }: NamedInputs,
+): string[] => [
   ...(slots > 1 && !isLog ? ['slots'] : []),
-  ...inputs.flatMap((input) => (input.kind === 'decided' ? [input.upto ?? ('decided' as const)] : 'from' in input ? ['from' as const] : [])).filter((name) => caps[name] !== true),
-  ...(inputs.some(({ kind }) => kind === 'restart') && caps.crash !== true && caps.restart !== true ? ['restart'] : []),
+  ...inputs
+    .flatMap((input) =>
+      input.kind === 'decided'
+        ? [input.upto ?? ('decided' as const)]
+        : 'from' in input
+          ? ['from' as const]
+          : [],
+    )
+    .filter((name) => caps[name] !== true),
+  ...(inputs.some(({ kind }) => kind === 'restart') && caps.crash !== true && caps.restart !== true
+    ? ['restart']
+    : []),
   ...(inputs.some(({ kind }) => kind === 'persist') && caps.persist !== true ? ['persist'] : []),
 ];
 
 /** Gives a new acceptor these inputs, and judges every answer. Throws DriverError. */
-export async function runInputs(subject: Subject, { inputs, slots = 1, ...named }: NamedInputs): Promise<CaseReport> {
+export async function runInputs(
+  subject: Subject,
+  { inputs, slots = 1, ...named }: NamedInputs,
+): Promise<CaseReport> {
   const given = namingFor(subject.tokens.kind, named);
-  if (given === null) throw new DriverError('ADAPTER_ERROR', "the adapter's ballots are integers, and no pairs", {}, 'write prepare(2), or let hello ask for pairs');
+  if (given === null)
+    throw new DriverError(
+      'ADAPTER_ERROR',
+      "the adapter's ballots are integers, and no pairs",
+      {},
+      'write prepare(2), or let hello ask for pairs',
+    );
   if (slots > 1) subject.spread(slots);
   subject.call(withOneAbove(subject, given));
   const { steps, isTold } = await give(subject, inputs);
   const rules = rulesIn(steps);
-  const next = rules.length > 0 && !rules.some(isSafety) ? await nextBreach(subject, inputs) : undefined;
+  const next =
+    rules.length > 0 && !rules.some(isSafety) ? await nextBreach(subject, inputs) : undefined;
   return {
     ...{ format: 'paxcheck-drive-case', version: 1, implementation: subject.implementation },
     verdict: rules.length > 0 ? 'deviates' : isTold ? 'conforms' : 'inconclusive',
@@ -74,16 +100,23 @@ export async function runInputs(subject: Subject, { inputs, slots = 1, ...named 
   };
 }
 
-const rulesIn = (steps: readonly CaseStep[]): string[] => steps.flatMap(({ broken }) => broken.map(({ rule }) => rule));
+const rulesIn = (steps: readonly CaseStep[]): string[] =>
+  steps.flatMap(({ broken }) => broken.map(({ rule }) => rule));
 
 /** With a ballot above all that were named, if the subject takes one. */
 function withOneAbove({ maxBallot }: Subject, { ballots, values }: Naming): Naming {
   const above = ballots.length === 0 ? null : oneAbove(ballots.at(-1)!);
-  return { ballots: above === null || counterOf(above) > maxBallot ? ballots : [...ballots, above], values };
+  return {
+    ballots: above === null || counterOf(above) > maxBallot ? ballots : [...ballots, above],
+    values,
+  };
 }
 
 /** Gives the inputs to a new acceptor. */
-async function give(subject: Subject, inputs: readonly Input[]): Promise<{ readonly steps: CaseStep[]; readonly isTold: boolean }> {
+async function give(
+  subject: Subject,
+  inputs: readonly Input[],
+): Promise<{ readonly steps: CaseStep[]; readonly isTold: boolean }> {
   const { names, values, naming } = subject.tokens;
   const slots = values / naming.values.length || 1;
   const chosen: Value[] = [];
@@ -95,24 +128,55 @@ async function give(subject: Subject, inputs: readonly Input[]): Promise<{ reado
     const answer = await subject.give(input);
     const judged = judge(context, input, answer, { values, names, slots });
     if (input.kind === 'decided' && input.upto === undefined) chosen.push(input.value);
-    const broken = [...(answer.told === undefined ? judged.broken : besideDecisions(sent(context, input), answer.told, { values, names, slots })), ...(answer.told?.decisions ?? []).flatMap(({ value }) => unfounded(value, chosen, names))];
+    const broken = [
+      ...(answer.told === undefined
+        ? judged.broken
+        : besideDecisions(sent(context, input), answer.told, { values, names, slots })),
+      ...(answer.told?.decisions ?? []).flatMap(({ value }) => unfounded(value, chosen, names)),
+    ];
     ({ context } = judged);
     isTold ||= answer.skipped === undefined;
-    steps.push({ step: showStep(input, answer, names), broken: broken.map(({ rule, formula, numbers }) => ({ rule, formula, numbers })) });
+    steps.push({
+      step: showStep(input, answer, names),
+      broken: broken.map(({ rule, formula, numbers }) => ({ rule, formula, numbers })),
+    });
   }
   return { steps, isTold };
 }
 
 /** A promise has to tell of every slot whose decision does not come with it. */
-const besideDecisions = (before: Exchange, { decisions, replies: all }: NonNullable<Answer['told']>, judging: Judging): Broken[] =>
+const besideDecisions = (
+  before: Exchange,
+  { decisions, replies: all }: NonNullable<Answer['told']>,
+  judging: Judging,
+): Broken[] =>
   partsOf(judging, before, all).flatMap(({ slot, context, replies, names }) =>
-    replies.flatMap((reply, at) => (reply.kind === 'promise' && decisions.some((one) => one.slot === slot) ? [] : brokenBy({ ...context, history: replies.slice(0, at).reduce(say, context.history) }, reply, names))));
+    replies.flatMap((reply, at) =>
+      reply.kind === 'promise' && decisions.some((one) => one.slot === slot)
+        ? []
+        : brokenBy(
+            { ...context, history: replies.slice(0, at).reduce(say, context.history) },
+            reply,
+            names,
+          ),
+    ),
+  );
 
 /** What is harmless by itself may be the first half of what is not: the same again, each time with one more input. */
-async function nextBreach(subject: Subject, inputs: readonly Input[]): Promise<CaseStep | undefined> {
+async function nextBreach(
+  subject: Subject,
+  inputs: readonly Input[],
+): Promise<CaseStep | undefined> {
   const { ballots, values } = subject.tokens;
-  const carries = (input: Input): boolean => input.kind !== 'accept' || inputs.every((other) => other.kind !== 'accept' || other.ballot !== input.ballot || other.value === input.value);
-  const highestFirst = new Alphabet({ ballots, values, restart: false, persist: false }).inputs.filter(carries).sort((one, other) => ('ballot' in one && 'ballot' in other ? other.ballot - one.ballot : 0));
+  const carries = (input: Input): boolean =>
+    input.kind !== 'accept' ||
+    inputs.every(
+      (other) =>
+        other.kind !== 'accept' || other.ballot !== input.ballot || other.value === input.value,
+    );
+  const highestFirst = new Alphabet({ ballots, values, restart: false, persist: false }).inputs
+    .filter(carries)
+    .sort((one, other) => ('ballot' in one && 'ballot' in other ? other.ballot - one.ballot : 0));
   for (const input of highestFirst.slice(0, MOST_NEXT)) {
     const more: Input[] = subject.caps.persist === true ? [input, { kind: 'persist' }] : [input];
     const { steps } = await give(subject, [...inputs, ...more]);
@@ -127,12 +191,22 @@ export function describeCaseReport({ steps, breaksSafety, verdict, next }: CaseR
   const rules = [...new Set(rulesIn(steps))];
   const lines = ({ step, broken }: CaseStep, number: number): string[] => [
     `${String(number).padStart(3)}. ${step}`,
-    ...broken.flatMap(({ rule, formula, numbers }) => [`     breaks ${rule}${rule === SENSELESS ? '' : `: ${ruleNamed(rule).sentence}`}`, `       must hold ${formula}`, `       here      ${numbers}`]),
+    ...broken.flatMap(({ rule, formula, numbers }) => [
+      `     breaks ${rule}${rule === SENSELESS ? '' : `: ${ruleNamed(rule).sentence}`}`,
+      `       must hold ${formula}`,
+      `       here      ${numbers}`,
+    ]),
   ];
-  const cost = breaksSafety ? 'a cluster may lose agreement: drive without --inputs looks for such a run' : 'no rule that agreement needs is, by these inputs or one more; drive without --inputs judges the acceptor as a whole';
+  const cost = breaksSafety
+    ? 'a cluster may lose agreement: drive without --inputs looks for such a run'
+    : 'no rule that agreement needs is, by these inputs or one more; drive without --inputs judges the acceptor as a whole';
   return [
     ...steps.flatMap((step, at) => lines(step, at + 1)),
     ...(next === undefined ? [] : ['with one more input', ...lines(next, steps.length + 1)]),
-    verdict === 'inconclusive' ? 'nothing was given to the implementation' : rules.length === 0 ? 'no rule is broken in this sequence; nothing is claimed of others' : `broken: ${[...rules, ...(next ? rulesIn([next]) : [])].join(', ')}; ${cost}`,
+    verdict === 'inconclusive'
+      ? 'nothing was given to the implementation'
+      : rules.length === 0
+        ? 'no rule is broken in this sequence; nothing is claimed of others'
+        : `broken: ${[...rules, ...(next ? rulesIn([next]) : [])].join(', ')}; ${cost}`,
   ];
 }

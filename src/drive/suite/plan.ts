@@ -51,9 +51,22 @@ export function planSuite(options: PlanOptions): SuitePlan {
   const alphabet = new Alphabet({ ballots, values, restart: restarts, persist: false });
   const machine = tabulate(referenceAcceptor, alphabet);
   const suite = completeSuite(alphabet, machine, { extraStates, withoutRestarts: false });
-  const words = [...new Map(suite.words.map((word) => canonical(alphabet, word, true)).map((word) => [word.join(), word])).values()];
+  const words = [
+    ...new Map(
+      suite.words.map((word) => canonical(alphabet, word, true)).map((word) => [word.join(), word]),
+    ).values(),
+  ];
   return {
-    ...{ format: 'paxcheck-suite', version: 1, role: 'acceptor', ballots, values, length, extraStates, restarts },
+    ...{
+      format: 'paxcheck-suite',
+      version: 1,
+      role: 'acceptor',
+      ballots,
+      values,
+      length,
+      extraStates,
+      restarts,
+    },
     reference: { states: machine.length, transitions: possible(alphabet, machine) },
     all: coverage(alphabet, machine, [...sequences(alphabet, { length, exchange: true })]),
     complete: { ...coverage(alphabet, machine, words), cover: suite.cover.length },
@@ -61,7 +74,12 @@ export function planSuite(options: PlanOptions): SuitePlan {
 }
 
 /** The values in every order. */
-const orders = (values: readonly number[]): number[][] => (values.length === 0 ? [[]] : values.flatMap((first) => orders(values.filter((value) => value !== first)).map((rest) => [first, ...rest])));
+const orders = (values: readonly number[]): number[][] =>
+  values.length === 0
+    ? [[]]
+    : values.flatMap((first) =>
+        orders(values.filter((value) => value !== first)).map((rest) => [first, ...rest]),
+      );
 
 const renamed = (alphabet: Alphabet, word: Word, values: readonly number[]): Word =>
   word.map((index) => {
@@ -71,7 +89,9 @@ const renamed = (alphabet: Alphabet, word: Word, values: readonly number[]): Wor
 
 /** Moves that some sequence of a correct cluster takes. */
 function possible(alphabet: Alphabet, machine: Hypothesis): number {
-  const places: { readonly state: number; readonly carried: Carried }[] = [{ state: 0, carried: NOTHING_CARRIED }];
+  const places: { readonly state: number; readonly carried: Carried }[] = [
+    { state: 0, carried: NOTHING_CARRIED },
+  ];
   const seen = new Set(['0/0']);
   const taken = new Set<string>();
   for (const { state, carried } of places) {
@@ -113,7 +133,11 @@ function coverage(alphabet: Alphabet, machine: Hypothesis, words: readonly Word[
   };
 }
 
-function temptations(alphabet: Alphabet, machine: Hypothesis, words: readonly Word[]): Record<string, number> {
+function temptations(
+  alphabet: Alphabet,
+  machine: Hypothesis,
+  words: readonly Word[],
+): Record<string, number> {
   const counts = new Map<string, number>();
   const seen = new Set<string>();
   for (const word of words) {
@@ -122,7 +146,9 @@ function temptations(alphabet: Alphabet, machine: Hypothesis, words: readonly Wo
     for (const [at, index] of word.entries()) {
       const key = word.slice(0, at + 1).join();
       const input = alphabet.input(index);
-      if (!seen.has(key)) for (const rule of tempted(alphabet, context, input)) counts.set(rule, (counts.get(rule) ?? 0) + 1);
+      if (!seen.has(key))
+        for (const rule of tempted(alphabet, context, input))
+          counts.set(rule, (counts.get(rule) ?? 0) + 1);
       seen.add(key);
       ({ context } = judge(context, input, answers[at]!, alphabet));
     }
@@ -131,18 +157,35 @@ function temptations(alphabet: Alphabet, machine: Hypothesis, words: readonly Wo
 }
 
 /** The plan for people. */
-export function describePlan({ ballots, values, length, extraStates, restarts, reference, all, complete }: SuitePlan): string[] {
-  const part = (title: string, { sequences, byLength, withRestart, states, transitions, tempted: rules }: Coverage): string[] => [
+export function describePlan({
+  ballots,
+  values,
+  length,
+  extraStates,
+  restarts,
+  reference,
+  all,
+  complete,
+}: SuitePlan): string[] {
+  const part = (
+    title: string,
+    { sequences, byLength, withRestart, states, transitions, tempted: rules }: Coverage,
+  ): string[] => [
     '',
     title,
     `  sequences    ${count(sequences)}: ${byLength.flatMap((some, at) => (some === 0 ? [] : [`${count(some)} of ${at + 1}`])).join(', ')} inputs; ${count(withRestart)} with a restart`,
     `  reference    ${states} of ${reference.states} states, ${transitions} of ${reference.transitions} transitions`,
-    ...Object.entries(rules).map(([rule, times]) => `  ${rule.padEnd(29)} tempted ${count(times)} times`),
+    ...Object.entries(rules).map(
+      ([rule, times]) => `  ${rule.padEnd(29)} tempted ${count(times)} times`,
+    ),
   ];
   return [
     `acceptor suite: ${ballots} ballots, ${values} values, ${restarts ? 'with' : 'without'} restarts; sequences that differ in the names of the values count once, and beginnings of others do not count`,
     ...part(`all sequences of ${length} inputs`, all),
-    ...part(`complete for the reference's ${reference.states} states and ${extraStates} more (state cover: ${complete.cover})`, complete),
+    ...part(
+      `complete for the reference's ${reference.states} states and ${extraStates} more (state cover: ${complete.cover})`,
+      complete,
+    ),
     '',
     'What is run depends on the acceptor: drive makes the second part for the machine that it learned of it.',
   ];

@@ -16,7 +16,11 @@ export class Bags {
   private readonly sorted: Int32Array;
 
   /** `classes`: how many there are; `lengths`: no more can be said. */
-  constructor(private readonly weights: Weights, private readonly classes: number, readonly lengths: number) {
+  constructor(
+    private readonly weights: Weights,
+    private readonly classes: number,
+    readonly lengths: number,
+  ) {
     this.sorted = new Int32Array(weights.length);
   }
 
@@ -26,7 +30,8 @@ export class Bags {
     for (let part = 0; part < list.length; part++) {
       const one = list[part]!;
       let at = part;
-      for (; at > 0 && weights[at] === weights[at - 1] && one < sorted[at - 1]!; at--) sorted[at] = sorted[at - 1]!;
+      for (; at > 0 && weights[at] === weights[at - 1] && one < sorted[at - 1]!; at--)
+        sorted[at] = sorted[at - 1]!;
       sorted[at] = one;
     }
     let key = 0;
@@ -53,7 +58,8 @@ export class Bags {
     const to = this.slotOf(list) + said;
     const { sums } = this;
     const { sums: states, lengths } = others;
-    for (let length = 0; length < lengths; length++) sums[to + length]! += states[from + length]! * ways;
+    for (let length = 0; length < lengths; length++)
+      sums[to + length]! += states[from + length]! * ways;
   }
 
   /** Calls back with each list of classes, and the slot of its states. */
@@ -93,13 +99,27 @@ export class Bags {
 }
 
 /** Makes what visits, for a list of classes, all ways in which some of its acceptors take a step and the others do not. */
-export function branching(weights: Weights, stays: readonly number[], takes: readonly number[], visit: Visit): (list: Int32Array, slot: number) => void {
+export function branching(
+  weights: Weights,
+  stays: readonly number[],
+  takes: readonly number[],
+  visit: Visit,
+): (list: Int32Array, slot: number) => void {
   const after = new Int32Array(weights.length);
   /** `taken`: how many before this part, in the same class, take the step: those that do come first. */
-  const go = (list: Int32Array, slot: number, first: number, said: number, ways: number, run: number, taken: number): void => {
+  const go = (
+    list: Int32Array,
+    slot: number,
+    first: number,
+    said: number,
+    ways: number,
+    run: number,
+    taken: number,
+  ): void => {
     for (let part = first; part < weights.length; part++, run++) {
       const one = list[part]!;
-      if (part === 0 || one !== list[part - 1] || weights[part] !== weights[part - 1]) run = taken = 0;
+      if (part === 0 || one !== list[part - 1] || weights[part] !== weights[part - 1])
+        run = taken = 0;
       if (takes[one]! >= 0 && taken === run) {
         after[part] = takes[one]!;
         go(list, slot, part + 1, said + weights[part]!, ways, run + 1, taken + 1);

@@ -26,27 +26,51 @@ export interface BallotOrder {
 }
 
 /** The inputs of a stage. */
-export function inputsAt({ ballots, values }: Pick<Inputs, 'ballots' | 'values'>, stage: number): number[] {
+export function inputsAt(
+  { ballots, values }: Pick<Inputs, 'ballots' | 'values'>,
+  stage: number,
+): number[] {
   const ballot = stage >> 1;
-  return stage % 2 === 0 ? [ballot] : Array.from({ length: values }, (_, value) => ballots + ballot * values + value);
+  return stage % 2 === 0
+    ? [ballot]
+    : Array.from({ length: values }, (_, value) => ballots + ballot * values + value);
 }
 
 /** Null if some row could not come about in the order of ballots, or says more than that. */
-export function ballotOrderOf(table: MachineTable, inputs: Inputs, leader: LeaderTable, start: number): BallotOrder | null {
+export function ballotOrderOf(
+  table: MachineTable,
+  inputs: Inputs,
+  leader: LeaderTable,
+  start: number,
+): BallotOrder | null {
   const layers = layersOf(table, inputs, start);
-  if (layers === null || !table.rows.every((_, row) => answersInKind(table, inputs, leader, row))) return null;
+  if (layers === null || !table.rows.every((_, row) => answersInKind(table, inputs, leader, row)))
+    return null;
   const cuts: Cut[] = [];
   let classOf = new Map<number, number>();
   for (let stage = layers.length - 1; stage >= 0; stage--) {
-    const [cut, after] = [{ rows: [] as number[], stays: [] as number[], takes: [] as number[][] }, classOf];
+    const [cut, after] = [
+      { rows: [] as number[], stays: [] as number[], takes: [] as number[][] },
+      classOf,
+    ];
     const ids = new Map<string, number>();
     classOf = new Map();
     for (const row of layers[stage]!) {
       const isEnd = stage === layers.length - 1;
       const stays = isEnd ? -1 : after.get(row)!;
-      const takes = isEnd ? [] : inputsAt(inputs, stage).map((input) => ((table.changes[row]! >>> input) & 1 ? after.get(table.next[row * inputs.actions.length + input]!)! : -1));
+      const takes = isEnd
+        ? []
+        : inputsAt(inputs, stage).map((input) =>
+            (table.changes[row]! >>> input) & 1
+              ? after.get(table.next[row * inputs.actions.length + input]!)!
+              : -1,
+          );
       // At the end it matters which steps are left; before a proposal, what its leader hears.
-      const own = isEnd ? table.changes[row]! : stage % 2 === 1 ? leader.heard((stage >> 1) + 1, 0, row) : 0;
+      const own = isEnd
+        ? table.changes[row]!
+        : stage % 2 === 1
+          ? leader.heard((stage >> 1) + 1, 0, row)
+          : 0;
       const key = [own, stays, ...takes].join();
       if (!ids.has(key)) {
         ids.set(key, cut.rows.length);
@@ -65,7 +89,11 @@ export function ballotOrderOf(table: MachineTable, inputs: Inputs, leader: Leade
  * The rows that there can be before each stage, and at the end. Null if there are others, if two ways lead to the same row, or if a step
  * out of order leads to a row that other inputs lead to in order.
  */
-function layersOf({ rows, next, changes }: MachineTable, inputs: Inputs, start: number): number[][] | null {
+function layersOf(
+  { rows, next, changes }: MachineTable,
+  inputs: Inputs,
+  start: number,
+): number[][] | null {
   const width = inputs.actions.length;
   const unknown = -1;
   /** For each row the inputs that lead to it. */
@@ -85,7 +113,11 @@ function layersOf({ rows, next, changes }: MachineTable, inputs: Inputs, start: 
     }
     layers.push(layer);
   }
-  const isClosed = (row: number): boolean => everyStep(changes[row]!, (input) => taken[next[row * width + input]!] === (taken[row]! | (1 << input)));
+  const isClosed = (row: number): boolean =>
+    everyStep(
+      changes[row]!,
+      (input) => taken[next[row * width + input]!] === (taken[row]! | (1 << input)),
+    );
   return taken.includes(unknown) || !rows.every((_, row) => isClosed(row)) ? null : layers;
 }
 
@@ -93,7 +125,12 @@ function layersOf({ rows, next, changes }: MachineTable, inputs: Inputs, start: 
  * Prepares are answered by something that only the leader of the ballot hears, accepts by the vote and nothing else, and nothing happens by
  * itself; what was settled stays so, and nobody has voted for one value and left the ballot to another.
  */
-function answersInKind({ next, changes, votes, settled, broken }: MachineTable, inputs: Inputs, leader: LeaderTable, row: number): boolean {
+function answersInKind(
+  { next, changes, votes, settled, broken }: MachineTable,
+  inputs: Inputs,
+  leader: LeaderTable,
+  row: number,
+): boolean {
   const { ballots, values, spontaneous, actions } = inputs;
   if ((changes[row]! & spontaneous) !== 0 || broken[row] !== 0) return false;
   for (let ballot = 0; ballot < ballots; ballot++) {
@@ -104,8 +141,15 @@ function answersInKind({ next, changes, votes, settled, broken }: MachineTable, 
   return everyStep(changes[row]!, (input) => {
     const after = next[row * actions.length + input]!;
     const vote = input < ballots ? 0 : 1 << (input - ballots);
-    const isHeardElsewhere = leader.ballots.some((_, ballot) => ballot !== input && leader.heard(ballot + 1, 0, after) !== leader.heard(ballot + 1, 0, row));
-    return votes[after] === (votes[row]! | vote) && (settled[row]! & ~settled[after]!) === 0 && !isHeardElsewhere;
+    const isHeardElsewhere = leader.ballots.some(
+      (_, ballot) =>
+        ballot !== input && leader.heard(ballot + 1, 0, after) !== leader.heard(ballot + 1, 0, row),
+    );
+    return (
+      votes[after] === (votes[row]! | vote) &&
+      (settled[row]! & ~settled[after]!) === 0 &&
+      !isHeardElsewhere
+    );
   });
 }
 

@@ -26,7 +26,11 @@ import type { Takes, Totals } from './sheets.js';
 import { SheetCounter } from './sheets.js';
 
 /** Null if the space cannot be counted in so much memory, or if something may break in it. Yields now and then. */
-export function* counting(space: Space, goal: SearchGoal, maxBytes: number): Generator<Progress, Explored | null> {
+export function* counting(
+  space: Space,
+  goal: SearchGoal,
+  maxBytes: number,
+): Generator<Progress, Explored | null> {
   const part = yield* countingPart(space, goal, maxBytes, () => true);
   return part === null ? null : addedUp(space, [part]);
 }
@@ -39,14 +43,30 @@ export interface CountedPart {
 }
 
 /** The same for the pieces that are taken. */
-export function* countingPart(space: Space, { properties }: SearchGoal, maxBytes: number, takes: Takes): Generator<Progress, CountedPart | null> {
+export function* countingPart(
+  space: Space,
+  { properties }: SearchGoal,
+  maxBytes: number,
+  takes: Takes,
+): Generator<Progress, CountedPart | null> {
   try {
-    const checks = properties.filter((property) => property.kind === 'state' && !isAnsweredTogether(space, property)).map((property) => freshCheck(space, property));
+    const checks = properties
+      .filter((property) => property.kind === 'state' && !isAnsweredTogether(space, property))
+      .map((property) => freshCheck(space, property));
     const order = orderOf(space);
     if (order === null || disjointQuorums(space.protocol.quorums) !== null) return null;
-    const offers = Array.from({ length: space.inputs.ballots }, (_, index) => new Offers(space, index + 1));
-    const findings = properties.filter(({ kind }) => kind === 'possibility').map((property) => shown(space, offers, property));
-    return yield* summingUp(space, { order, offers, checks: checks.filter((check) => check !== ALWAYS), maxBytes, takes }, findings);
+    const offers = Array.from(
+      { length: space.inputs.ballots },
+      (_, index) => new Offers(space, index + 1),
+    );
+    const findings = properties
+      .filter(({ kind }) => kind === 'possibility')
+      .map((property) => shown(space, offers, property));
+    return yield* summingUp(
+      space,
+      { order, offers, checks: checks.filter((check) => check !== ALWAYS), maxBytes, takes },
+      findings,
+    );
   } catch (error) {
     if (error instanceof Uncountable) return null;
     throw error;
@@ -54,14 +74,41 @@ export function* countingPart(space: Space, { properties }: SearchGoal, maxBytes
 }
 
 /** Null if acceptors are not all alike, or do more than answer messages, or if leaders may propose twice in a ballot. */
-function orderOf({ protocol, inputs, tables, leader, graded, reduced, start }: Space): BallotOrder | null {
+function orderOf({
+  protocol,
+  inputs,
+  tables,
+  leader,
+  graded,
+  reduced,
+  start,
+}: Space): BallotOrder | null {
   const [table] = tables;
-  const isPlain = graded && reduced === null && inputs.slots === 1 && inputs.open === 0 && inputs.learn === 0 && protocol.quorums.symmetric && protocol.quorums.inForce === undefined;
-  if (!isPlain || start.sent !== 0 || tables.some((other) => other !== table) || start.rows.some((row) => row !== start.rows[0])) return null;
+  const isPlain =
+    graded &&
+    reduced === null &&
+    inputs.slots === 1 &&
+    inputs.open === 0 &&
+    inputs.learn === 0 &&
+    protocol.quorums.symmetric &&
+    protocol.quorums.inForce === undefined;
+  if (
+    !isPlain ||
+    start.sent !== 0 ||
+    tables.some((other) => other !== table) ||
+    start.rows.some((row) => row !== start.rows[0])
+  )
+    return null;
   const proposesOnce = leader.ballots.every((_, index) => {
     const prepare = 1 << index;
-    const proposed = Array.from({ length: inputs.values }, (_, value) => 1 << (inputs.ballots + index * inputs.values + value));
-    return leader.openIn(index + 1, 0) === 0 && proposed.every((bit) => leader.openIn(index + 1, prepare | bit) === 0);
+    const proposed = Array.from(
+      { length: inputs.values },
+      (_, value) => 1 << (inputs.ballots + index * inputs.values + value),
+    );
+    return (
+      leader.openIn(index + 1, 0) === 0 &&
+      proposed.every((bit) => leader.openIn(index + 1, prepare | bit) === 0)
+    );
   });
   return proposesOnce ? ballotOrderOf(table!, inputs, leader, start.rows[0]!) : null;
 }
@@ -94,7 +141,11 @@ function shown(space: Space, offers: readonly Offers[], property: Property): Fin
     const heard = new Int32Array(things);
     for (const row of rows) heard[heardFrom[row]!]!++;
     const values = offers[index]!.at(heard);
-    if (values !== 0 && send(inputs.ballots + index * inputs.values + (31 - Math.clz32(values & -values)))) break;
+    if (
+      values !== 0 &&
+      send(inputs.ballots + index * inputs.values + (31 - Math.clz32(values & -values)))
+    )
+      break;
   }
   if (!check(sent, rows)) throw new Uncountable();
   return { property: property.name, length, key: keyOf(space, { sent, rows })! };
@@ -108,16 +159,29 @@ interface Plan {
   readonly takes: Takes;
 }
 
-const typesOf = ({ tables, canonical }: Space) => cycleTypes(tables.length).slice(0, canonical.applied.acceptors ? undefined : 1);
-const waysOf = (types: readonly { readonly ways: bigint }[]): bigint => types.reduce((sum, { ways }) => sum + ways, 0n);
+const typesOf = ({ tables, canonical }: Space) =>
+  cycleTypes(tables.length).slice(0, canonical.applied.acceptors ? undefined : 1);
+const waysOf = (types: readonly { readonly ways: bigint }[]): bigint =>
+  types.reduce((sum, { ways }) => sum + ways, 0n);
 
-function* summingUp(space: Space, { order, offers, checks, maxBytes, takes }: Plan, findings: readonly Finding[]): Generator<Progress, CountedPart> {
+function* summingUp(
+  space: Space,
+  { order, offers, checks, maxBytes, takes }: Plan,
+  findings: readonly Finding[],
+): Generator<Progress, CountedPart> {
   const types = typesOf(space);
   const all = waysOf(types);
   const parts: Totals[] = [];
   let [most, met] = [0, 0n];
   for (const [index, { lengths, ways }] of types.entries()) {
-    const sheets = new SheetCounter(space, order, offers, index === 0 ? checks : [], lengths, takes);
+    const sheets = new SheetCounter(
+      space,
+      order,
+      offers,
+      index === 0 ? checks : [],
+      lengths,
+      takes,
+    );
     const totals = sheets.totals();
     for (let next = totals.next(); ; next = totals.next()) {
       if (next.done) {
@@ -127,7 +191,11 @@ function* summingUp(space: Space, { order, offers, checks, maxBytes, takes }: Pl
       const { done, bytes } = next.value;
       most = Math.max(most, bytes);
       if (most > maxBytes) throw new Uncountable();
-      yield { states: Number((met + ways * BigInt(sheets.met)) / all), bytes, done: (index + done) / types.length };
+      yield {
+        states: Number((met + ways * BigInt(sheets.met)) / all),
+        bytes,
+        done: (index + done) / types.length,
+      };
     }
     met += ways * BigInt(sheets.met);
   }
@@ -139,25 +207,60 @@ export function addedUp(space: Space, counted: readonly CountedPart[]): Explored
   const types = typesOf(space);
   const all = waysOf(types);
   const parts = types.map((_, type): Totals => {
-    const sumOf = (name: keyof Totals): Float64Array => added(counted.map(({ totals }) => totals[type]![name]));
+    const sumOf = (name: keyof Totals): Float64Array =>
+      added(counted.map(({ totals }) => totals[type]![name]));
     return { states: sumOf('states'), counts: sumOf('counts'), degrees: sumOf('degrees') };
   });
-  if (parts.some(({ states, counts }) => Math.max(states.reduce((sum, some) => sum + some), ...counts) > Number.MAX_SAFE_INTEGER)) return null;
+  if (
+    parts.some(
+      ({ states, counts }) =>
+        Math.max(
+          states.reduce((sum, some) => sum + some),
+          ...counts,
+        ) > Number.MAX_SAFE_INTEGER,
+    )
+  )
+    return null;
   const mean = (of: (totals: Totals) => Float64Array): Float64Array =>
     of(parts[0]!).map((_, at) => {
-      const sum = parts.reduce((total, part, index) => total + types[index]!.ways * BigInt(of(part)[at]!), 0n);
-      if (sum % all !== 0n) throw new Error('states up to the exchange of acceptors were not counted right');
+      const sum = parts.reduce(
+        (total, part, index) => total + types[index]!.ways * BigInt(of(part)[at]!),
+        0n,
+      );
+      if (sum % all !== 0n)
+        throw new Error('states up to the exchange of acceptors were not counted right');
       return Number(sum / all);
     });
-  return exploredOf({ states: mean(({ states }) => states), counts: mean(({ counts }) => counts), degrees: mean(({ degrees }) => degrees) }, counted.reduce((sum, { bytes }) => sum + bytes, 0), counted[0]!.findings);
+  return exploredOf(
+    {
+      states: mean(({ states }) => states),
+      counts: mean(({ counts }) => counts),
+      degrees: mean(({ degrees }) => degrees),
+    },
+    counted.reduce((sum, { bytes }) => sum + bytes, 0),
+    counted[0]!.findings,
+  );
 }
 
-function exploredOf({ states, counts, degrees }: Totals, bytes: number, findings: readonly Finding[]): Explored {
+function exploredOf(
+  { states, counts, degrees }: Totals,
+  bytes: number,
+  findings: readonly Finding[],
+): Explored {
   const levels = [...states].filter((count) => count > 0);
   const capped = new Float64Array(MAX_DEGREE + 1);
   degrees.forEach((count, degree) => (capped[Math.min(degree, MAX_DEGREE)]! += count));
   return {
-    result: { distinct: levels.reduce((sum, count) => sum + count, 0), levels, findings, complete: true, limit: null, exploredLength: levels.length - 1, frontier: 0, bytes },
+    result: {
+      distinct: levels.reduce((sum, count) => sum + count, 0),
+      levels,
+      findings,
+      complete: true,
+      limit: null,
+      exploredLength: levels.length - 1,
+      frontier: 0,
+      bytes,
+    },
     tallies: [{ counts, degrees: capped }],
     among: () => [],
   };

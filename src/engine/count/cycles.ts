@@ -8,7 +8,12 @@ export interface CycleType {
 
 const factorial = (n: number): bigint => (n < 2 ? 1n : BigInt(n) * factorial(n - 1));
 
-const partitions = (n: number, most = n): number[][] => (n === 0 ? [[]] : Array.from({ length: Math.min(n, most) }, (_, index) => index + 1).flatMap((first) => partitions(n - first, first).map((rest) => [first, ...rest])));
+const partitions = (n: number, most = n): number[][] =>
+  n === 0
+    ? [[]]
+    : Array.from({ length: Math.min(n, most) }, (_, index) => index + 1).flatMap((first) =>
+        partitions(n - first, first).map((rest) => [first, ...rest]),
+      );
 
 /** By their lengths. The first is the one that changes nothing. */
 export function cycleTypes(acceptors: number): CycleType[] {

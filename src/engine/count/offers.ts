@@ -30,7 +30,10 @@ export class Offers {
   private readonly safe = new Set<number>();
   private readonly settledIn: Common;
 
-  constructor(private readonly space: Space, private readonly ballot: number) {
+  constructor(
+    private readonly space: Space,
+    private readonly ballot: number,
+  ) {
     const table = space.tables[0]!;
     const ids = new Map<number, number>();
     this.heardFrom = Int32Array.from(table.rows, (_, row) => {
@@ -55,7 +58,10 @@ export class Offers {
     const pairs = new Map<string, readonly [number, number]>();
     for (const row of rows.keys()) {
       if (((changes[row]! >>> prepare) & 1) === 0) continue;
-      const pair = [this.heardFrom[next[row * actions.length + prepare]!]!, this.heardFrom[row]!] as const;
+      const pair = [
+        this.heardFrom[next[row * actions.length + prepare]!]!,
+        this.heardFrom[row]!,
+      ] as const;
       pairs.set(pair.join(), pair);
     }
     return [...pairs.values()];
@@ -67,7 +73,9 @@ export class Offers {
 
   /** By acceptor, as many as there are of each thing. */
   private byAcceptor(heard: Heard, of: readonly number[]): Int32Array {
-    return Int32Array.from([...heard].flatMap((count, thing) => new Array<number>(count).fill(of[thing]!)));
+    return Int32Array.from(
+      [...heard].flatMap((count, thing) => new Array<number>(count).fill(of[thing]!)),
+    );
   }
 
   /** The values that may be proposed after the prepare, as a mask, if none was yet. */
@@ -75,7 +83,11 @@ export class Offers {
     const key = this.keyOf(heard);
     const known = this.known.get(key);
     if (known !== undefined) return known;
-    const values = this.space.leader.allowed(this.ballot, 1 << (this.ballot - 1), this.byAcceptor(heard, this.examples));
+    const values = this.space.leader.allowed(
+      this.ballot,
+      1 << (this.ballot - 1),
+      this.byAcceptor(heard, this.examples),
+    );
     for (const [after, before] of this.replaces) {
       if (heard[after] === 0 || after === before) continue;
       const less = heard.slice();
@@ -100,7 +112,8 @@ export class Offers {
       open |= bit;
       if ((proposals & bit) !== 0) break;
     }
-    if ((open & ~this.settledIn(this.byAcceptor(heard, this.settled))) !== 0) throw new Uncountable();
+    if ((open & ~this.settledIn(this.byAcceptor(heard, this.settled))) !== 0)
+      throw new Uncountable();
     this.safe.add(key + proposals);
   }
 }

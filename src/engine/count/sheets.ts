@@ -49,14 +49,29 @@ export class SheetCounter {
   met = 0;
 
   /** `weights`: acceptors that count as one; `checks`: asked where nothing was sent in the highest ballot. */
-  constructor(private readonly space: Space, private readonly order: BallotOrder, private readonly offers: readonly Offers[], private readonly checks: readonly Check[], private readonly weights: Weights, private readonly takes: Takes) {
+  constructor(
+    private readonly space: Space,
+    private readonly order: BallotOrder,
+    private readonly offers: readonly Offers[],
+    private readonly checks: readonly Check[],
+    private readonly weights: Weights,
+    private readonly takes: Takes,
+  ) {
     const { ballots, actions, values } = space.inputs;
     // A list of classes is one number, which must be exact.
-    if (Math.max(...order.cuts.map(({ rows }) => rows.length)) ** weights.length > Number.MAX_SAFE_INTEGER) throw new Uncountable();
+    if (
+      Math.max(...order.cuts.map(({ rows }) => rows.length)) ** weights.length >
+      Number.MAX_SAFE_INTEGER
+    )
+      throw new Uncountable();
     const lengths = 2 * ballots * space.tables.length + 1;
     this.mergesValues = space.canonical.applied.values;
     const most = actions.length * space.tables.length + ballots * (values + 1);
-    this.result = { states: new Float64Array(lengths + 2 * ballots), counts: new Float64Array(actions.length + 2), degrees: new Float64Array(most + 1) };
+    this.result = {
+      states: new Float64Array(lengths + 2 * ballots),
+      counts: new Float64Array(actions.length + 2),
+      degrees: new Float64Array(most + 1),
+    };
   }
 
   /** Yields now and then. Throws Uncountable. */
@@ -84,8 +99,16 @@ export class SheetCounter {
     if (ballot === ballots - 1) this.check(bags, sent.bits);
     const [prepare, accept] = [2 * ballot, 2 * ballot + 1];
     const options = this.mergesValues ? Math.min(sent.values + 1, values) : values;
-    const next = (more: number, ways = 1): Ahead => ({ part: ahead.part / (options + 2) / ways, bytes: bytes + more });
-    yield* this.goOn(ballot + 1, this.after(accept, this.after(prepare, bags, null), null), sent, next(0));
+    const next = (more: number, ways = 1): Ahead => ({
+      part: ahead.part / (options + 2) / ways,
+      bytes: bytes + more,
+    });
+    yield* this.goOn(
+      ballot + 1,
+      this.after(accept, this.after(prepare, bags, null), null),
+      sent,
+      next(0),
+    );
     const prepared = this.after(prepare, bags, 0);
     if (prepared.total > Number.MAX_SAFE_INTEGER) throw new Uncountable();
     const opened = sent.bits | (1 << ballot);
@@ -93,20 +116,49 @@ export class SheetCounter {
     const counts = [...new Set(offers.map(bitsIn))];
     for (const choices of counts) {
       const after = this.after(accept, prepared, null, (at) => bitsIn(offers[at]!) === choices);
-      yield* this.goOn(ballot + 1, after, { ...sent, bits: opened, choices: sent.choices + choices }, next(prepared.bytes, counts.length));
+      yield* this.goOn(
+        ballot + 1,
+        after,
+        { ...sent, bits: opened, choices: sent.choices + choices },
+        next(prepared.bytes, counts.length),
+      );
     }
     for (let value = 0; value < options; value++) {
-      const after = this.after(accept, prepared, value, (at) => ((offers[at]! >>> value) & 1) === 1);
-      yield* this.goOn(ballot + 1, after, { ...sent, bits: opened | (1 << (ballots + ballot * values + value)), values: Math.max(sent.values, value + 1) }, next(prepared.bytes));
+      const after = this.after(
+        accept,
+        prepared,
+        value,
+        (at) => ((offers[at]! >>> value) & 1) === 1,
+      );
+      yield* this.goOn(
+        ballot + 1,
+        after,
+        {
+          ...sent,
+          bits: opened | (1 << (ballots + ballot * values + value)),
+          values: Math.max(sent.values, value + 1),
+        },
+        next(prepared.bytes),
+      );
     }
   }
 
   /** The states after a stage in which acceptors may take this input; null: none. Only the lists with these numbers are followed. */
-  private after(stage: number, bags: Bags, input: number | null, isFollowed?: (at: number) => boolean): Bags {
+  private after(
+    stage: number,
+    bags: Bags,
+    input: number | null,
+    isFollowed?: (at: number) => boolean,
+  ): Bags {
     const { stays, takes } = this.order.cuts[stage]!;
     const taken = takes.map((ways) => (input === null ? -1 : ways[input]!));
-    const after = this.bags(stage + 1, bags.lengths + (input === null ? 0 : this.space.tables.length));
-    const branch = branching(this.weights, stays, taken, (slot, classes, said, ways) => after.addFrom(bags, slot, classes, said, ways));
+    const after = this.bags(
+      stage + 1,
+      bags.lengths + (input === null ? 0 : this.space.tables.length),
+    );
+    const branch = branching(this.weights, stays, taken, (slot, classes, said, ways) =>
+      after.addFrom(bags, slot, classes, said, ways),
+    );
     let at = 0;
     bags.forEach((list, slot) => {
       if (isFollowed?.(at++) !== false) branch(list, slot);
@@ -122,9 +174,11 @@ export class SheetCounter {
     const found: number[] = [];
     bags.forEach((list) => {
       heard.fill(0);
-      for (let part = 0; part < list.length; part++) heard[offers.heardFrom[rows[list[part]!]!]!]! += this.weights[part]!;
+      for (let part = 0; part < list.length; part++)
+        heard[offers.heardFrom[rows[list[part]!]!]!]! += this.weights[part]!;
       const values = offers.at(heard);
-      for (let rest = values; rest !== 0; rest &= rest - 1) offers.expectSafe(heard, lowestBit(rest), proposals);
+      for (let rest = values; rest !== 0; rest &= rest - 1)
+        offers.expectSafe(heard, lowestBit(rest), proposals);
       found.push(values);
     });
     return found;
@@ -134,12 +188,25 @@ export class SheetCounter {
     const { rows } = this.order.cuts[2 * this.space.inputs.ballots - 2]!;
     if (this.checks.length === 0) return;
     bags.forEach((list) => {
-      if (!this.checks.every((check) => check(sent, list.map((one) => rows[one]!)))) throw new Uncountable();
+      if (
+        !this.checks.every((check) =>
+          check(
+            sent,
+            list.map((one) => rows[one]!),
+          ),
+        )
+      )
+        throw new Uncountable();
     });
   }
 
   private sumUp(bags: Bags, { bits: sent, choices }: Sent): void {
-    const { weights, order: { cuts }, space: { tables, inputs }, result: { states, counts, degrees } } = this;
+    const {
+      weights,
+      order: { cuts },
+      space: { tables, inputs },
+      result: { states, counts, degrees },
+    } = this;
     const { rows } = cuts.at(-1)!;
     const messages = bitsIn(sent);
     const unsent = inputs.ballots - bitsIn(sent & inputs.prepares);
@@ -147,7 +214,11 @@ export class SheetCounter {
       const all = bags.addTo(states, slot, messages);
       let degree = unsent + choices;
       for (let part = 0; part < list.length; part++) {
-        for (let open = tables[0]!.changes[rows[list[part]!]!]! & sent; open !== 0; open &= open - 1) {
+        for (
+          let open = tables[0]!.changes[rows[list[part]!]!]! & sent;
+          open !== 0;
+          open &= open - 1
+        ) {
           counts[lowestBit(open)]! += weights[part]! * all;
           degree += weights[part]!;
         }

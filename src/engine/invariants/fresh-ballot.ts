@@ -12,7 +12,8 @@ import { valuesChosen } from './masks.js';
 
 /** Nothing was sent in the highest ballot. */
 export const isFresh = ({ ballots, values }: Inputs, sent: number): boolean =>
-  (sent & ((1 << (ballots - 1)) | (((1 << values) - 1) << (ballots + (ballots - 1) * values)))) === 0;
+  (sent & ((1 << (ballots - 1)) | (((1 << values) - 1) << (ballots + (ballots - 1) * values)))) ===
+  0;
 
 /** True if the ballot is used, or chooses a value with every live set. */
 export function freshBallotDecides(space: Space): (sent: number, rows: Int32Array) => boolean {
@@ -25,7 +26,9 @@ export function freshBallotDecides(space: Space): (sent: number, rows: Int32Arra
   const width = inputs.actions.length;
   const step = (a: number, row: number, input: number): number => {
     const { next } = tables[a]!;
-    return act < 0 ? next[row * width + input]! : next[next[next[row * width + act]! * width + input]! * width + act]!;
+    return act < 0
+      ? next[row * width + input]!
+      : next[next[next[row * width + act]! * width + input]! * width + act]!;
   };
   const opened = new Int32Array(tables.length);
   /** Whether the acceptor in this row votes for the value in this ballot. */
@@ -53,7 +56,12 @@ export function freshBallotDecides(space: Space): (sent: number, rows: Int32Arra
   const kindOf = tables.map(({ rows }) => new Int32Array(rows.length).fill(-1));
   const kindFor = (a: number, row: number): number => {
     const after = step(a, row, ballots - 1);
-    const text = [leader.heard(ballots, a, row), leader.heard(ballots, a, after), protocol.slots === undefined ? 0 : tables[a]!.votes[row]!, ...Array.from({ length: values }, (_, value) => votes(a, after, value))].join();
+    const text = [
+      leader.heard(ballots, a, row),
+      leader.heard(ballots, a, after),
+      protocol.slots === undefined ? 0 : tables[a]!.votes[row]!,
+      ...Array.from({ length: values }, (_, value) => votes(a, after, value)),
+    ].join();
     if (!kinds.has(text)) kinds.set(text, kinds.size);
     return kinds.get(text)!;
   };

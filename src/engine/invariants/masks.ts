@@ -16,7 +16,12 @@ export type Common = (masks: Int32Array) => number;
 
 /** The bits that at least `least` acceptors have, by adding up in bit planes: for "any so many acceptors" as quorums. */
 export function inAtLeast(least: number): Common {
-  const [want1, want2, want4, want8] = [1, 2, 4, 8].map((bit) => (least & bit ? -1 : 0)) as [number, number, number, number];
+  const [want1, want2, want4, want8] = [1, 2, 4, 8].map((bit) => (least & bit ? -1 : 0)) as [
+    number,
+    number,
+    number,
+    number,
+  ];
   return (masks) => {
     let ones = 0;
     let twos = 0;
@@ -46,7 +51,11 @@ export function inAtLeast(least: number): Common {
 export function inQuorum(quorums: readonly AcceptorSet[], acceptors: number): Common {
   const sizes = new Set(quorums.map(sizeOf));
   const [size = 0] = sizes;
-  const isEverySet = sizes.size === 1 && size > 0 && acceptors < 16 && setsOfSize(acceptors, size).every((set) => quorums.includes(set));
+  const isEverySet =
+    sizes.size === 1 &&
+    size > 0 &&
+    acceptors < 16 &&
+    setsOfSize(acceptors, size).every((set) => quorums.includes(set));
   return isEverySet ? inAtLeast(size) : inSomeQuorum(quorums);
 }
 
@@ -78,7 +87,11 @@ export const inAnybody: Common = (masks) => {
 };
 
 /** What is asked of masks, asked of rows: the tables have a mask for each. */
-export function ofRows({ tables }: Space, name: 'votes' | 'settled', common: Common): (rows: Int32Array) => number {
+export function ofRows(
+  { tables }: Space,
+  name: 'votes' | 'settled',
+  common: Common,
+): (rows: Int32Array) => number {
   const masks = new Int32Array(tables.length);
   return (rows) => {
     for (let a = 0; a < rows.length; a++) masks[a] = tables[a]![name][rows[a]!]!;
@@ -102,18 +115,29 @@ export function chosenIn({ protocol: { quorums }, tables, inputs }: Space): Comm
   const others = inQuorum(phase2, tables.length);
   if (fast === undefined) return others;
   const inFast = inQuorum(fast.sets, tables.length);
-  const mask = inputs.proposals.reduce((bits, { ballot }, bit) => (fast.ballots.includes(ballot) ? bits | (1 << bit) : bits), 0);
+  const mask = inputs.proposals.reduce(
+    (bits, { ballot }, bit) => (fast.ballots.includes(ballot) ? bits | (1 << bit) : bits),
+    0,
+  );
   return (votes) => (inFast(votes) & mask) | (others(votes) & ~mask);
 }
 
 /** The proposals that were voted for, by anybody; that were chosen; and those that nobody can choose any more, but for their own value. */
-export const castBy = (space: Space): ((rows: Int32Array) => number) => ofRows(space, 'votes', inAnybody);
-export const chosenBy = (space: Space): ((rows: Int32Array) => number) => ofRows(space, 'votes', chosenIn(space));
-export const settledBy = (space: Space): ((rows: Int32Array) => number) => ofRows(space, 'settled', inQuorum(space.protocol.quorums.phase1, space.tables.length));
+export const castBy = (space: Space): ((rows: Int32Array) => number) =>
+  ofRows(space, 'votes', inAnybody);
+export const chosenBy = (space: Space): ((rows: Int32Array) => number) =>
+  ofRows(space, 'votes', chosenIn(space));
+export const settledBy = (space: Space): ((rows: Int32Array) => number) =>
+  ofRows(space, 'settled', inQuorum(space.protocol.quorums.phase1, space.tables.length));
 
 /** The mask of values among these votes. */
 export const valuesIn = ({ inputs }: Space): ((votes: number) => number) =>
-  memo(inputs.proposals.length, (votes) => inputs.proposals.reduce((values, { value }, bit) => ((votes >> bit) & 1 ? values | (1 << value) : values), 0));
+  memo(inputs.proposals.length, (votes) =>
+    inputs.proposals.reduce(
+      (values, { value }, bit) => ((votes >> bit) & 1 ? values | (1 << value) : values),
+      0,
+    ),
+  );
 
 /** The values that were chosen, as a mask. */
 export function valuesChosen(space: Space): (rows: Int32Array) => number {

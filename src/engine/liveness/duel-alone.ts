@@ -45,14 +45,24 @@ export class Alone {
       }
     }
     const all = [...found.keys()];
-    const hopeful = spread(found, all.filter((key) => found.get(key)!.ends.some((end) => end !== 'never')), () => true);
+    const hopeful = spread(
+      found,
+      all.filter((key) => found.get(key)!.ends.some((end) => end !== 'never')),
+      () => true,
+    );
     const isCertain = (node: Node): boolean => node.steps > 0 && node.certain === node.steps;
-    for (const node of found.values()) node.certain = node.ends.filter((end) => end === 'always').length;
-    const certain = spread(found, all.filter((key) => isCertain(found.get(key)!)), (node) => {
-      node.certain++;
-      return isCertain(node);
-    });
-    for (const key of all) this.known.set(key, certain.has(key) ? 'always' : hopeful.has(key) ? 'sometimes' : 'never');
+    for (const node of found.values())
+      node.certain = node.ends.filter((end) => end === 'always').length;
+    const certain = spread(
+      found,
+      all.filter((key) => isCertain(found.get(key)!)),
+      (node) => {
+        node.certain++;
+        return isCertain(node);
+      },
+    );
+    for (const key of all)
+      this.known.set(key, certain.has(key) ? 'always' : hopeful.has(key) ? 'sometimes' : 'never');
   }
 }
 
@@ -75,23 +85,42 @@ interface Node {
 const nodeOf = (at: Situation): Node => ({ at, before: [], ends: [], steps: 0, certain: 0 });
 
 /** From these to what leads to them, step by step; `joins` is asked once for each step. */
-function spread(found: ReadonlyMap<string, Node>, from: readonly string[], joins: (node: Node) => boolean): Set<string> {
+function spread(
+  found: ReadonlyMap<string, Node>,
+  from: readonly string[],
+  joins: (node: Node) => boolean,
+): Set<string> {
   const reached = new Set(from);
-  for (const key of reached) for (const earlier of found.get(key)!.before) if (!reached.has(earlier) && joins(found.get(earlier)!)) reached.add(earlier);
+  for (const key of reached)
+    for (const earlier of found.get(key)!.before)
+      if (!reached.has(earlier) && joins(found.get(earlier)!)) reached.add(earlier);
   return reached;
 }
 
 /** Other leaders and dead acceptors do nothing any more: only what the dead have answered matters. The living come first. */
-function situation({ acceptors, campaigns }: DuelState, leader: number, alive: AcceptorSet): Situation {
+function situation(
+  { acceptors, campaigns }: DuelState,
+  leader: number,
+  alive: AcceptorSet,
+): Situation {
   const isAlive = (index: number): boolean => ((alive >> index) & 1) === 1;
-  const order = [...acceptors.keys()].sort((one, other) => Number(isAlive(other)) - Number(isAlive(one)));
+  const order = [...acceptors.keys()].sort(
+    (one, other) => Number(isAlive(other)) - Number(isAlive(one)),
+  );
   const state = renumbered({
-    acceptors: order.map((index) => (isAlive(index) ? acceptors[index]! : { promised: 0, vote: null })),
-    campaigns: campaigns.map((campaign, index) => (index === leader ? { ...campaign, answers: order.map((acceptor) => campaign.answers[acceptor]!) } : { ballot: 0, value: null, answers: order.map(() => null) })),
+    acceptors: order.map((index) =>
+      isAlive(index) ? acceptors[index]! : { promised: 0, vote: null },
+    ),
+    campaigns: campaigns.map((campaign, index) =>
+      index === leader
+        ? { ...campaign, answers: order.map((acceptor) => campaign.answers[acceptor]!) }
+        : { ballot: 0, value: null, answers: order.map(() => null) },
+    ),
     decided: false,
   });
   const living = setOf([...acceptors.keys()].filter(isAlive).map((_, index) => index));
   return { state, around: { leaders: [leader], alive: living, patient: true, crashes: false } };
 }
 
-const keyOfSituation = ({ state, around }: Situation): string => `${around.leaders[0]!} ${around.alive} ${keyOf(state, false)}`;
+const keyOfSituation = ({ state, around }: Situation): string =>
+  `${around.leaders[0]!} ${around.alive} ${keyOf(state, false)}`;

@@ -1,5 +1,12 @@
 /** All states of a duel, and whether a decision stays possible in all of them. */
-import type { Answer, Campaign, Duel, DuelAction, DuelState, Surroundings } from '../../../model/duel.js';
+import type {
+  Answer,
+  Campaign,
+  Duel,
+  DuelAction,
+  DuelState,
+  Surroundings,
+} from '../../../model/duel.js';
 import { duelSteps, initialDuel, withoutDead } from '../../../model/duel.js';
 import { LimitError } from '../../base/base.js';
 
@@ -31,7 +38,12 @@ export function duelGraph(duel: Duel, around: Surroundings, merged: boolean): Du
       const key = keyOf(state, merged);
       const known = ids.get(key);
       if (known === undefined) {
-        if (states.length === MAX_STATES) throw new LimitError('DUEL_TOO_LARGE', `the duel has more than ${MAX_STATES} states up to renaming`, 'use fewer acceptors or leaders');
+        if (states.length === MAX_STATES)
+          throw new LimitError(
+            'DUEL_TOO_LARGE',
+            `the duel has more than ${MAX_STATES} states up to renaming`,
+            'use fewer acceptors or leaders',
+          );
         ids.set(key, states.push(state) - 1);
         leadsTo.push(edges.length);
       }
@@ -44,17 +56,27 @@ export function duelGraph(duel: Duel, around: Surroundings, merged: boolean): Du
 /** The steps of a shortest run to this state. */
 export function wayTo({ edges, leadsTo }: DuelGraph, state: number): DuelEdge[] {
   const way: DuelEdge[] = [];
-  for (let edge = edges[leadsTo[state]!]; edge !== undefined; edge = edges[leadsTo[edge.from]!]) way.unshift(edge);
+  for (let edge = edges[leadsTo[state]!]; edge !== undefined; edge = edges[leadsTo[edge.from]!])
+    way.unshift(edge);
   return way;
 }
 
-const answerText = (answer: Answer): string => (answer === null ? '' : typeof answer === 'string' ? answer : `${answer.ballot}:${voteText(answer.vote)}`);
-const voteText = (vote: { readonly ballot: number; readonly value: number } | null): string => (vote === null ? '-' : `${vote.ballot}.${vote.value}`);
+const answerText = (answer: Answer): string =>
+  answer === null
+    ? ''
+    : typeof answer === 'string'
+      ? answer
+      : `${answer.ballot}:${voteText(answer.vote)}`;
+const voteText = (vote: { readonly ballot: number; readonly value: number } | null): string =>
+  vote === null ? '-' : `${vote.ballot}.${vote.value}`;
 
 /** Equal for equal states; merged: also for those that differ only in the order of acceptors. All decided states are one. */
 export function keyOf({ acceptors, campaigns, decided }: DuelState, merged: boolean): string {
   if (decided) return 'decided';
-  const columns = acceptors.map(({ promised, vote }, index) => `${promised} ${voteText(vote)} ${campaigns.map(({ answers }: Campaign) => answerText(answers[index]!)).join(' ')}`);
+  const columns = acceptors.map(
+    ({ promised, vote }, index) =>
+      `${promised} ${voteText(vote)} ${campaigns.map(({ answers }: Campaign) => answerText(answers[index]!)).join(' ')}`,
+  );
   return `${(merged ? columns.sort() : columns).join('; ')}; ${campaigns.map(({ ballot, value }) => `${ballot}.${value}`).join(' ')}`;
 }
 

@@ -15,10 +15,19 @@ export interface Replay {
 }
 
 /** The stem, and so many rounds of the cycle. Throws if an action is not enabled in the model, or leads to another state: then the renaming was wrong. */
-export function replay(duel: Duel, { states }: Pick<DuelGraph, 'states'>, { stem, cycle }: Lasso, rounds: number): Replay {
+export function replay(
+  duel: Duel,
+  { states }: Pick<DuelGraph, 'states'>,
+  { stem, cycle }: Lasso,
+  rounds: number,
+): Replay {
   const edges = [...stem, ...Array.from({ length: rounds }, () => cycle).flat()];
   const ballots = edges.filter(({ action }) => action.kind === 'prepare').length;
-  const protocol = synod(duel.quorums.acceptors, ballots, duel.values, { quorums: duel.quorums, leader: duel.leader, machines: Array.from({ length: duel.quorums.acceptors }, () => duel.machine) });
+  const protocol = synod(duel.quorums.acceptors, ballots, duel.values, {
+    quorums: duel.quorums,
+    leader: duel.leader,
+    machines: Array.from({ length: duel.quorums.acceptors }, () => duel.machine),
+  });
   const clusters = [initialCluster(protocol)];
   const actions: Action[] = [];
   let real = initialDuel(duel);
@@ -27,7 +36,8 @@ export function replay(duel: Duel, { states }: Pick<DuelGraph, 'states'>, { stem
     const numbers = numbersOf(states[edge.from]!, real);
     const fresh = edge.action.kind === 'prepare' ? ++opened : 0;
     const action = concrete(edge, (ballot) => numbers.get(ballot) ?? fresh);
-    if (!isEnabled(protocol, clusters.at(-1)!, action)) throw new Error(`${JSON.stringify(action)} is not enabled`);
+    if (!isEnabled(protocol, clusters.at(-1)!, action))
+      throw new Error(`${JSON.stringify(action)} is not enabled`);
     const { next } = take(protocol, clusters.at(-1)!, action);
     actions.push(action);
     clusters.push(next);
@@ -57,26 +67,40 @@ function concrete({ action }: DuelEdge, number: (ballot: Ballot) => Ballot): Act
     case 'accept':
       return { kind: 'accept', ballot: number(action.ballot), value: action.value };
     case 'vote':
-      return { kind: 'vote', acceptor: action.acceptor, ballot: number(action.ballot), value: action.value };
+      return {
+        kind: 'vote',
+        acceptor: action.acceptor,
+        ballot: number(action.ballot),
+        value: action.value,
+      };
     case 'crash':
       return { kind: 'crash', acceptor: action.acceptor };
   }
 }
 
 /** The state after the step with the ballots of the run: what acceptors remember is read from the model, and must have the same order. */
-function realised(after: DuelState, { action }: DuelEdge, cluster: Cluster, before: DuelState, fresh: Ballot): DuelState {
+function realised(
+  after: DuelState,
+  { action }: DuelEdge,
+  cluster: Cluster,
+  before: DuelState,
+  fresh: Ballot,
+): DuelState {
   const acceptors = cluster.acceptors.map(({ state }) => state as DuelState['acceptors'][number]);
   const campaigns = after.campaigns.map((campaign, leader) => {
     const known = before.campaigns[leader]!;
     const ballot = action.kind === 'prepare' && action.leader === leader ? fresh : known.ballot;
     const answers = campaign.answers.map((answer, index) => {
       if (answer === null || typeof answer === 'string') return answer;
-      return cluster.acceptors[index]!.history.promises.find((promise) => promise.ballot === ballot)!;
+      return cluster.acceptors[index]!.history.promises.find(
+        (promise) => promise.ballot === ballot,
+      )!;
     });
     return { ...campaign, ballot, answers };
   });
   const real = { acceptors, campaigns, decided: after.decided };
   const order = numbersOf(after, real);
-  if (JSON.stringify(renamed(after, (ballot) => order.get(ballot)!)) !== JSON.stringify(real)) throw new Error('the run does not come to the state that the lasso names');
+  if (JSON.stringify(renamed(after, (ballot) => order.get(ballot)!)) !== JSON.stringify(real))
+    throw new Error('the run does not come to the state that the lasso names');
   return real;
 }

@@ -25,7 +25,9 @@ const successorsIn = ({ states, edges }: DuelGraph): number[][] => {
 
 /** Marks the states that some cycle goes through: those whose strongly connected component has other states, for no step leads back at once. */
 function statesOnCycles({ states, edges }: DuelGraph, after: readonly number[][]): Uint8Array {
-  const component = components(states.length, (state) => after[state]!.map((edge) => edges[edge]!.to));
+  const component = components(states.length, (state) =>
+    after[state]!.map((edge) => edges[edge]!.to),
+  );
   const sizes = new Map<number, number>();
   for (const id of component) sizes.set(id, (sizes.get(id) ?? 0) + 1);
   return Uint8Array.from(component, (id) => (sizes.get(id)! > 1 ? 1 : 0));
@@ -33,7 +35,11 @@ function statesOnCycles({ states, edges }: DuelGraph, after: readonly number[][]
 
 /** Strongly connected components (Tarjan 1972), without recursion: for each node the number of its component. */
 export function components(count: number, next: (node: number) => readonly number[]): Int32Array {
-  const [component, index, low] = [new Int32Array(count).fill(-1), new Int32Array(count).fill(-1), new Int32Array(count)];
+  const [component, index, low] = [
+    new Int32Array(count).fill(-1),
+    new Int32Array(count).fill(-1),
+    new Int32Array(count),
+  ];
   const stack: number[] = [];
   let [found, numbered] = [0, 0];
   for (let root = 0; root < count; root++) {
@@ -68,7 +74,12 @@ export function components(count: number, next: (node: number) => readonly numbe
 }
 
 /** Breadth first from the state back to itself. */
-function shortestCycle({ edges, states }: DuelGraph, after: readonly number[][], start: number, cyclic: Uint8Array): DuelEdge[] {
+function shortestCycle(
+  { edges, states }: DuelGraph,
+  after: readonly number[][],
+  start: number,
+  cyclic: Uint8Array,
+): DuelEdge[] {
   const by = new Int32Array(states.length).fill(-1);
   const queue = [start];
   for (let at = 0; at < queue.length; at++) {
@@ -85,6 +96,7 @@ function shortestCycle({ edges, states }: DuelGraph, after: readonly number[][],
 
 function back(edges: readonly DuelEdge[], by: Int32Array, start: number, from: number): DuelEdge[] {
   const way: DuelEdge[] = [];
-  for (let state = from; state !== start; state = edges[by[state]!]!.from) way.unshift(edges[by[state]!]!);
+  for (let state = from; state !== start; state = edges[by[state]!]!.from)
+    way.unshift(edges[by[state]!]!);
   return way;
 }

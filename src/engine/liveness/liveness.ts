@@ -49,7 +49,11 @@ export interface Endless {
 
 /** `duel` must have rules that only compare ballots. */
 export function liveness(duel: Duel): Liveness {
-  const graph = duelGraph(duel, { ...everybody(duel, duel.leaders), patient: false, crashes: true }, true);
+  const graph = duelGraph(
+    duel,
+    { ...everybody(duel, duel.leaders), patient: false, crashes: true },
+    true,
+  );
   const hopeless = firstHopeless(graph);
   const alone = new Alone(duel);
   return {
@@ -66,19 +70,29 @@ export function liveness(duel: Duel): Liveness {
 }
 
 /** All acceptors, and so many leaders. */
-const everybody = ({ quorums }: Duel, leaders: number) => ({ leaders: Array.from({ length: leaders }, (_, leader) => leader), alive: (1 << quorums.acceptors) - 1 });
+const everybody = ({ quorums }: Duel, leaders: number) => ({
+  leaders: Array.from({ length: leaders }, (_, leader) => leader),
+  alive: (1 << quorums.acceptors) - 1,
+});
 
 /** By as few leaders as can bring it about. */
 function endlessOf(duel: Duel): Endless | null {
   for (let leaders = 1; leaders <= duel.leaders; leaders++) {
-    const graph = duelGraph(duel, { ...everybody(duel, leaders), patient: true, crashes: false }, false);
+    const graph = duelGraph(
+      duel,
+      { ...everybody(duel, leaders), patient: true, crashes: false },
+      false,
+    );
     const lasso = lassoOf(graph);
     if (lasso !== null) return { leaders, graph, lasso };
   }
   return null;
 }
 
-const wayAndState = (graph: DuelGraph, state: number): Way => ({ steps: wayTo(graph, state), state: graph.states[state]! });
+const wayAndState = (graph: DuelGraph, state: number): Way => ({
+  steps: wayTo(graph, state),
+  state: graph.states[state]!,
+});
 
 function firstStuck(duel: Duel, graph: DuelGraph, alone: Alone): Liveness['stuck'] {
   const sets = liveSets(duel);
@@ -93,8 +107,16 @@ function firstStuck(duel: Duel, graph: DuelGraph, alone: Alone): Liveness['stuck
   return null;
 }
 
-const fewestAtFirst = ({ quorums: { acceptors } }: Duel, { states }: DuelGraph, alone: Alone): number => {
-  for (let size = 0; size <= acceptors; size++) if (setsOfSize(acceptors, size).some((alive) => alone.outcome(states[0]!, 0, alive) !== 'never')) return size;
+const fewestAtFirst = (
+  { quorums: { acceptors } }: Duel,
+  { states }: DuelGraph,
+  alone: Alone,
+): number => {
+  for (let size = 0; size <= acceptors; size++)
+    if (
+      setsOfSize(acceptors, size).some((alive) => alone.outcome(states[0]!, 0, alive) !== 'never')
+    )
+      return size;
   return Infinity;
 };
 

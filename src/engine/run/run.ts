@@ -18,11 +18,22 @@ export interface Run {
 /** The shortest run from the first state to the finding, its last step included; after all prepares, if the exploration starts after them. */
 export function runTo(space: Space, among: Among, finding: Finding): Run {
   const { start, searchStart } = space;
-  const actions: Action[] = decode(space, searchStart.sent & ~start.sent, searchStart.rows).prepares.map((ballot) => ({ kind: 'prepare', ballot }));
+  const actions: Action[] = decode(
+    space,
+    searchStart.sent & ~start.sent,
+    searchStart.rows,
+  ).prepares.map((ballot) => ({ kind: 'prepare', ballot }));
   let state: Place = searchStart;
   const isStep = space.steps.some(({ name }) => name === finding.property);
-  for (const wanted of wayTo(space, among, finding.key, isStep ? finding.length - 1 : finding.length)) {
-    const next = successorsOf(space, state.sent, state.rows).find((candidate) => keyOf(space, candidate)?.join() === wanted.join());
+  for (const wanted of wayTo(
+    space,
+    among,
+    finding.key,
+    isStep ? finding.length - 1 : finding.length,
+  )) {
+    const next = successorsOf(space, state.sent, state.rows).find(
+      (candidate) => keyOf(space, candidate)?.join() === wanted.join(),
+    );
     if (next === undefined) throw new Error(`the way to ${wanted.join()} is lost`);
     actions.push(next.action);
     state = next;
@@ -37,14 +48,22 @@ function brokenStep(space: Space, { property }: Finding, { sent, rows }: Place):
   const available = arriving(space.inputs, sent) | spontaneous;
   const k = space.steps.findIndex(({ name }) => name === property);
   for (const [acceptor, table] of space.tables.entries()) {
-    const input = actions.findIndex((_, at) => ((available >>> at) & 1) === 1 && ((table.breaks[rows[acceptor]! * actions.length + at]! >>> k) & 1) === 1);
+    const input = actions.findIndex(
+      (_, at) =>
+        ((available >>> at) & 1) === 1 &&
+        ((table.breaks[rows[acceptor]! * actions.length + at]! >>> k) & 1) === 1,
+    );
     if (input >= 0) return actionOf(space, acceptor, input);
   }
   throw new Error(`the step that breaks ${property} is lost`);
 }
 
 /** Takes the actions one after the other in the model. */
-export function replay(space: Pick<Space, 'protocol'>, start: Cluster, actions: readonly Action[]): Run {
+export function replay(
+  space: Pick<Space, 'protocol'>,
+  start: Cluster,
+  actions: readonly Action[],
+): Run {
   const transitions: Transition[] = [];
   let cluster = start;
   for (const action of actions) {

@@ -30,7 +30,11 @@ export class Levels {
   /** Room in the last chunk of the level that is written. */
   private room = 0;
 
-  constructor(private readonly words: number, readonly keeps: boolean, private readonly allocate: Allocate = (bytes) => new ArrayBuffer(bytes)) {}
+  constructor(
+    private readonly words: number,
+    readonly keeps: boolean,
+    private readonly allocate: Allocate = (bytes) => new ArrayBuffer(bytes),
+  ) {}
 
   static of({ words, levels }: LevelsImage, keeps: boolean): Levels {
     const result = new Levels(words, keeps);
@@ -72,7 +76,8 @@ export class Levels {
   /** What was found is expanded from now on. */
   next(): void {
     const before = this.levels[this.levels.length - 2];
-    if (before !== undefined && !this.keeps) before.chunks.forEach((_, index) => this.letGo(before, index));
+    if (before !== undefined && !this.keeps)
+      before.chunks.forEach((_, index) => this.letGo(before, index));
     this.left = this.waiting;
     [this.chunk, this.at, this.room] = [0, 0, 0];
     this.levels.push({ chunks: [], count: 0 });
@@ -84,7 +89,11 @@ export class Levels {
   }
 
   /** Takes at most `most` states, which lie one after the other from state `from` of the chunk on. */
-  take(most: number): { readonly chunk: Uint32Array; readonly from: number; readonly count: number } {
+  take(most: number): {
+    readonly chunk: Uint32Array;
+    readonly from: number;
+    readonly count: number;
+  } {
     const level = this.levels[this.levels.length - 2];
     if (level === undefined || this.left === 0) return { chunk: EMPTY, from: 0, count: 0 };
     if (this.at * this.words === level.chunks[this.chunk]!.length) {
@@ -102,7 +111,8 @@ export class Levels {
 
   /** Calls back with every state that was kept, and its level. */
   forEach(visit: (keys: Uint32Array, at: number, level: number) => void): void {
-    for (const index of this.levels.keys()) this.forEachOf(index, (keys, at) => visit(keys, at, index));
+    for (const index of this.levels.keys())
+      this.forEachOf(index, (keys, at) => visit(keys, at, index));
   }
 
   /** Calls back with every state of a level. */
@@ -121,7 +131,12 @@ const EMPTY = new Uint32Array(0);
 export type Among = (keys: readonly Uint32Array[], level: number) => Uint32Array[];
 
 /** Those of these states that were found in this level, by what a part has kept. */
-export function statesAmong(table: StateTable, levels: Levels, keys: readonly Uint32Array[], level: number): Uint32Array[] {
+export function statesAmong(
+  table: StateTable,
+  levels: Levels,
+  keys: readonly Uint32Array[],
+  level: number,
+): Uint32Array[] {
   if (!levels.keeps) return keys.filter((key) => table.tagOf(key) === level + 1);
   const wanted = new StateTable(table.words, false);
   const fresh = new Int32Array(1);

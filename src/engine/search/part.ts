@@ -52,16 +52,27 @@ export class Part {
   private batched = 0;
   private seenAt = 0;
   /** The state of the batch that is looked at. */
-  private readonly seen: Seen = { key: () => this.batch.slice(this.seenAt, this.seenAt + this.words) };
+  private readonly seen: Seen = {
+    key: () => this.batch.slice(this.seenAt, this.seenAt + this.words),
+  };
 
-  constructor(private readonly space: Space, private readonly watch: Watch, private readonly share: Share = { id: 0, of: 1 }) {
+  constructor(
+    private readonly space: Space,
+    private readonly watch: Watch,
+    private readonly share: Share = { id: 0, of: 1 },
+  ) {
     const acceptors = space.tables.length;
     this.words = space.layout.words;
     this.owning = owningBits(space.layout, share.of);
     this.table = new StateTable(this.words, space.graded, share.allocate);
     this.levels = new Levels(this.words, space.graded, share.allocate);
     this.counts = new Float64Array(space.inputs.actions.length + 2);
-    [this.places, this.moved, this.entries, this.rows] = [new Int32Array(acceptors), new Int32Array(acceptors), new Int32Array(acceptors), new Int32Array(acceptors)];
+    [this.places, this.moved, this.entries, this.rows] = [
+      new Int32Array(acceptors),
+      new Int32Array(acceptors),
+      new Int32Array(acceptors),
+      new Int32Array(acceptors),
+    ];
     [this.seenPlaces, this.seenEntries] = [new Int32Array(acceptors), new Int32Array(acceptors)];
     this.recent = new Recent(this.words);
     this.lifts = new Lifts(space.blocks, space.inputs, space.canonical);
@@ -93,12 +104,14 @@ export class Part {
   /** Calls back with every state that was kept, and its level, from one on. */
   forEachKept(visit: (keys: Uint32Array, at: number, tag: number) => void): void {
     if (this.levels.keeps) this.levels.forEach((keys, at, level) => visit(keys, at, level + 1));
-    else this.table.forEach((keys, at) => visit(keys, at, keys[at + this.words - 1]! >>> LEVEL_SHIFT));
+    else
+      this.table.forEach((keys, at) => visit(keys, at, keys[at + this.words - 1]! >>> LEVEL_SHIFT));
   }
 
   /** Before states are taken back: so many of each level are there for all parts. */
   makeRoom(levels: readonly number[]): void {
-    if (!this.levels.keeps) this.table.reserve(levels.reduce((sum, states) => sum + states, 0) / this.share.of);
+    if (!this.levels.keeps)
+      this.table.reserve(levels.reduce((sum, states) => sum + states, 0) / this.share.of);
   }
 
   /** Takes back a saved state if it is its own; `last` is the level to go on with. Where levels are kept, they come in their order. */
@@ -154,16 +167,32 @@ export class Part {
       }
     }
     const available = (inputs.open === 0 ? sent : arriving(inputs, sent)) | spontaneous;
-    const learned = learn === 0 ? null : whatCanBeLearned(inputs, space.protocol, Array.from(entries, (entry) => blocks.votes[entry]!));
+    const learned =
+      learn === 0
+        ? null
+        : whatCanBeLearned(
+            inputs,
+            space.protocol,
+            Array.from(entries, (entry) => blocks.votes[entry]!),
+          );
     const keepsValues = space.canonical.keepsValues(sent >>> ballots);
     for (let a = 0; a < entries.length; a++) {
       const entry = entries[a]!;
       if (before[a]! >= 0 && entries[before[a]!] === entry) continue;
       // Acceptors in the same row that may be exchanged have the same steps.
       let alike = 1;
-      for (let other = after[a]!; other >= 0 && entries[other] === entry; other = after[other]!) alike++;
-      if ((broken[entry]! & available) !== 0) this.watch.lookAtSteps(a, blocks.row[entry]!, broken[entry]! & available, this.level + 1, { key: () => keys.slice(at, at + this.words) });
-      for (let open = changes[entry]! & (learned === null ? available : (available & ~learn) | learned[a]!); open !== 0; open &= open - 1) {
+      for (let other = after[a]!; other >= 0 && entries[other] === entry; other = after[other]!)
+        alike++;
+      if ((broken[entry]! & available) !== 0)
+        this.watch.lookAtSteps(a, blocks.row[entry]!, broken[entry]! & available, this.level + 1, {
+          key: () => keys.slice(at, at + this.words),
+        });
+      for (
+        let open =
+          changes[entry]! & (learned === null ? available : (available & ~learn) | learned[a]!);
+        open !== 0;
+        open &= open - 1
+      ) {
         const input = lowestBit(open);
         const place = next[entry * width + input]!;
         degree += alike;
@@ -231,7 +260,13 @@ export class Part {
       }
       moved[to] = place;
     }
-    pack(this.space.layout, (sent & prepares) | (lift.image << ballots), moved, this.batch, this.batched * this.words);
+    pack(
+      this.space.layout,
+      (sent & prepares) | (lift.image << ballots),
+      moved,
+      this.batch,
+      this.batched * this.words,
+    );
     this.put();
   }
 

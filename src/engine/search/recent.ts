@@ -17,7 +17,8 @@ export class Recent {
     const { states, words } = this;
     const first = keys[at]!;
     const second = keys[at + 1]!;
-    const slot = (Math.imul(first ^ Math.imul(second, 0x9e3779b1), 0x85ebca6b) >>> (32 - BITS)) * words;
+    const slot =
+      (Math.imul(first ^ Math.imul(second, 0x9e3779b1), 0x85ebca6b) >>> (32 - BITS)) * words;
     if (words === 2) {
       if (states[slot] === first && states[slot + 1] === second) return true;
       states[slot] = first;

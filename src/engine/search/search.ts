@@ -130,7 +130,11 @@ export class Search {
     this.crew = options.crew ?? new Alone();
     this.limits = options.limits ?? {};
     this.watch = new Watch(this.space, options.goal.properties);
-    this.part = new Part(this.space, this.watch, { ...options.share, id: this.crew.id, of: this.crew.parts });
+    this.part = new Part(this.space, this.watch, {
+      ...options.share,
+      id: this.crew.id,
+      of: this.crew.parts,
+    });
   }
 
   /** Searches; yields after every round, and while the others are not ready. The part has its states back if the search is resumed. */
@@ -155,7 +159,9 @@ export class Search {
     this.levels = [...levels];
     this.findings.push(...findings);
     const { properties } = this.options.goal;
-    this.watch.settle(findings.map(({ property }) => properties.findIndex(({ name }) => name === property)));
+    this.watch.settle(
+      findings.map(({ property }) => properties.findIndex(({ name }) => name === property)),
+    );
   }
 
   /** Expands the current level, in rounds; returns the last standings. */
@@ -199,8 +205,11 @@ export class Search {
   private limitOf(standings: readonly Standing[]): Limit | null {
     const stop = standings.find((standing) => standing.stop !== 0)?.stop;
     if (stop !== undefined) return LIMITS[stop - 1]!;
-    if (sum(standings, ({ stored }) => stored) > (this.limits.maxStates ?? Infinity)) return 'states';
-    return sum(standings, ({ bytes }) => bytes) > (this.limits.maxBytes ?? Infinity) ? 'memory' : null;
+    if (sum(standings, ({ stored }) => stored) > (this.limits.maxStates ?? Infinity))
+      return 'states';
+    return sum(standings, ({ bytes }) => bytes) > (this.limits.maxBytes ?? Infinity)
+      ? 'memory'
+      : null;
   }
 
   private tell(standings: readonly Standing[]): void {
@@ -250,7 +259,8 @@ export class Search {
   }
 }
 
-const sum = <T>(items: readonly T[], of: (item: T) => number): number => items.reduce((total, item) => total + of(item), 0);
+const sum = <T>(items: readonly T[], of: (item: T) => number): number =>
+  items.reduce((total, item) => total + of(item), 0);
 
 /** Works to the end, without a rest. */
 export function toItsEnd<T>(rounds: Generator<unknown, T>): T {
@@ -261,7 +271,9 @@ export function toItsEnd<T>(rounds: Generator<unknown, T>): T {
 }
 
 /** The sum of what several parts have counted. */
-export const added = ([first, ...others]: readonly Float64Array[]): Float64Array => others.reduce((sum, one) => sum.map((value, at) => value + one[at]!), Float64Array.from(first!));
+export const added = ([first, ...others]: readonly Float64Array[]): Float64Array =>
+  others.reduce((sum, one) => sum.map((value, at) => value + one[at]!), Float64Array.from(first!));
 
 /** The system has no memory left for an array. */
-export const isOutOfMemory = (error: unknown): boolean => error instanceof RangeError && error.message.includes('allocation');
+export const isOutOfMemory = (error: unknown): boolean =>
+  error instanceof RangeError && error.message.includes('allocation');

@@ -18,7 +18,11 @@ export interface Segment {
  * Copies the states that belong to the segment, only those with this tag unless it is zero; returns how many, -1 if they
  * do not fit. They come in the order of their hashes, so it is one sweep.
  */
-export function movePairs(from: Uint32Array, { data, slots, depth, prefix }: Segment, tag: number): number {
+export function movePairs(
+  from: Uint32Array,
+  { data, slots, depth, prefix }: Segment,
+  tag: number,
+): number {
   const scale = (slots * 2 ** depth) / UNIT;
   const first = prefix * slots;
   const shift = 31 - depth;
@@ -39,7 +43,12 @@ export function movePairs(from: Uint32Array, { data, slots, depth, prefix }: Seg
   return count;
 }
 
-export function moveWide(from: Uint32Array, { data, slots, depth, prefix }: Segment, tag: number, words: number): number {
+export function moveWide(
+  from: Uint32Array,
+  { data, slots, depth, prefix }: Segment,
+  tag: number,
+  words: number,
+): number {
   const scale = (slots * 2 ** depth) / UNIT;
   let count = 0;
   for (let at = 0; at < from.length; at += words) {
@@ -68,9 +77,11 @@ export function hashPair(first: number, second: number): number {
 export function hashOf(keys: Uint32Array, at: number, words: number): number {
   if (words === 2) return hashPair(keys[at]!, keys[at + 1]!);
   let h = keys[at]!;
-  for (let word = 1; word < words; word++) h = hashPair(h, word === words - 1 ? keys[at + word]! : fold(keys[at + word]!, word));
+  for (let word = 1; word < words; word++)
+    h = hashPair(h, word === words - 1 ? keys[at + word]! : fold(keys[at + word]!, word));
   return h;
 }
 
 /** A full word, so that nothing of it is masked away. */
-const fold = (word: number, at: number): number => word ^ Math.imul(word >>> LEVEL_SHIFT, 0x9e3779b1 + at);
+const fold = (word: number, at: number): number =>
+  word ^ Math.imul(word >>> LEVEL_SHIFT, 0x9e3779b1 + at);

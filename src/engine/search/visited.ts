@@ -49,7 +49,11 @@ export class StateTable {
   touched = 0;
 
   /** States of `words` 32-bit words (at least two), the last with its upper eight bits zero. `forgets`: only states of the same level are ever compared. */
-  constructor(readonly words: number, private readonly forgets: boolean, private readonly allocate: Allocate = (bytes) => new ArrayBuffer(bytes)) {
+  constructor(
+    readonly words: number,
+    private readonly forgets: boolean,
+    private readonly allocate: Allocate = (bytes) => new ArrayBuffer(bytes),
+  ) {
     this.set(0, this.empty(FIRST, 0, 0));
   }
 
@@ -70,7 +74,8 @@ export class StateTable {
   /** Makes room for so many states. Those of another table come in the order of their hashes: without room for all they would pile up at one end. */
   reserve(states: number): void {
     for (let id = 0; id < this.segments.length; id++) {
-      while (this.segments[id]!.slots * MAX_LOAD * 2 ** this.segments[id]!.depth < states) this.grow(id);
+      while (this.segments[id]!.slots * MAX_LOAD * 2 ** this.segments[id]!.depth < states)
+        this.grow(id);
     }
   }
 
@@ -90,7 +95,8 @@ export class StateTable {
   private prepare(keys: Uint32Array, count: number, tag: number): void {
     if (this.forgets && tag !== this.tag) for (const segment of this.segments) segment.count = 0;
     this.tag = tag;
-    if (this.slotOf.length < count) [this.slotOf, this.segmentOf] = [new Int32Array(count), new Int32Array(count)];
+    if (this.slotOf.length < count)
+      [this.slotOf, this.segmentOf] = [new Int32Array(count), new Int32Array(count)];
     this.touch(keys, count);
   }
 
@@ -106,7 +112,8 @@ export class StateTable {
   forEach(visit: (data: Uint32Array, at: number) => void): void {
     const { words } = this;
     for (const data of this.data) {
-      for (let at = 0; at < data.length; at += words) if (!this.isFree(data[at + words - 1]!)) visit(data, at);
+      for (let at = 0; at < data.length; at += words)
+        if (!this.isFree(data[at + words - 1]!)) visit(data, at);
     }
   }
 
@@ -128,7 +135,8 @@ export class StateTable {
     const shift = 31 - this.depth;
     let sum = 0;
     for (let i = 0; i < count; i++) {
-      const hash = words === 2 ? hashPair(keys[i * 2]!, keys[i * 2 + 1]!) : hashOf(keys, i * words, words);
+      const hash =
+        words === 2 ? hashPair(keys[i * 2]!, keys[i * 2 + 1]!) : hashOf(keys, i * words, words);
       const id = directory[(hash >>> 1) >>> shift]!;
       const slot = ((hash >>> 0) * scale[id]! - first[id]!) | 0;
       segmentOf[i] = id;
@@ -214,7 +222,8 @@ export class StateTable {
       if (this.isFree(data[at + words - 1]!)) return at;
       let word = 0;
       while (word < words - 1 && data[at + word] === keys[from + word]) word++;
-      if (word === words - 1 && ((data[at + word]! ^ keys[from + word]!) & STATE_MASK) === 0) return at;
+      if (word === words - 1 && ((data[at + word]! ^ keys[from + word]!) & STATE_MASK) === 0)
+        return at;
     }
     return -1;
   }
@@ -228,7 +237,8 @@ export class StateTable {
   private set(id: number, segment: Segment): void {
     this.segments[id] = segment;
     this.data[id] = segment.data;
-    if (id >= this.scale.length) [this.scale, this.first] = [doubled(this.scale), doubled(this.first)];
+    if (id >= this.scale.length)
+      [this.scale, this.first] = [doubled(this.scale), doubled(this.first)];
     this.scale[id] = (segment.slots * 2 ** segment.depth) / UNIT;
     this.first[id] = segment.prefix * segment.slots;
   }
@@ -257,7 +267,10 @@ export class StateTable {
   private copy(old: Segment, slots: number, depth: number, prefix: number): Segment {
     for (;;) {
       const segment = this.empty(slots, depth, prefix);
-      segment.count = this.words === 2 ? movePairs(old.data, segment, this.forgets ? this.tag : 0) : moveWide(old.data, segment, this.forgets ? this.tag : 0, this.words);
+      segment.count =
+        this.words === 2
+          ? movePairs(old.data, segment, this.forgets ? this.tag : 0)
+          : moveWide(old.data, segment, this.forgets ? this.tag : 0, this.words);
       if (segment.count >= 0) return segment;
       this.bytes -= segment.data.byteLength;
       slots = Math.ceil(slots * GROWTH);

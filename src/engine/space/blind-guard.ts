@@ -10,9 +10,19 @@ export type Answer = 'never' | 'always' | 'depends';
 class Looked extends Error {}
 
 /** `proposed`: the values proposed in this ballot. */
-export function answerOf(protocol: Synod, ballot: number, value: Value, proposed: readonly Value[], opened: boolean): Answer {
+export function answerOf(
+  protocol: Synod,
+  ballot: number,
+  value: Value,
+  proposed: readonly Value[],
+  opened: boolean,
+): Answer {
   const context = inSlot(protocol, {
-    ballot, value, proposed, opened, quorums: protocol.quorums,
+    ballot,
+    value,
+    proposed,
+    opened,
+    quorums: protocol.quorums,
     get heard(): never {
       throw new Looked();
     },
@@ -30,4 +40,5 @@ export function answerOf(protocol: Synod, ballot: number, value: Value, proposed
 }
 
 /** The values with a bit in the mask. */
-export const valuesOf = (mask: number, values: number): Value[] => Array.from({ length: values }, (_, value) => value).filter((value) => (mask >>> value) & 1);
+export const valuesOf = (mask: number, values: number): Value[] =>
+  Array.from({ length: values }, (_, value) => value).filter((value) => (mask >>> value) & 1);

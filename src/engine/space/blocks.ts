@@ -67,13 +67,22 @@ export interface BlockSources {
 }
 
 export function blocksOf(sources: BlockSources): Blocks {
-  return (sources.inputs.proposals.length <= MAX_PROPOSAL_BITS ? byProposals(sources) : null) ?? assemble(sources, 0, Int32Array.of(0), everything(sources.tables));
+  return (
+    (sources.inputs.proposals.length <= MAX_PROPOSAL_BITS ? byProposals(sources) : null) ??
+    assemble(sources, 0, Int32Array.of(0), everything(sources.tables))
+  );
 }
 
 const kindsOf = (tables: readonly MachineTable[]): MachineTable[] => [...new Set(tables)];
 
 const everything = (tables: readonly MachineTable[]): Part[] =>
-  kindsOf(tables).map((table, kind) => ({ kind, block: 0, proposals: null, rows: Int32Array.from(table.rows, (_, row) => row), merged: null }));
+  kindsOf(tables).map((table, kind) => ({
+    kind,
+    block: 0,
+    proposals: null,
+    rows: Int32Array.from(table.rows, (_, row) => row),
+    merged: null,
+  }));
 
 /** A block for each set of proposals; null if that is too much. */
 function byProposals(sources: BlockSources): Blocks | null {
@@ -84,14 +93,25 @@ function byProposals(sources: BlockSources): Blocks | null {
   const parts: Part[] = [];
   let [blocks, entries] = [0, 0];
   for (let proposals = 0; proposals < words; proposals++) {
-    if ((sources.oneValuePerBallot && !oneValuePerBallot(proposals, inputs)) || !canonical.isCanonical(proposals)) continue;
+    if (
+      (sources.oneValuePerBallot && !oneValuePerBallot(proposals, inputs)) ||
+      !canonical.isCanonical(proposals)
+    )
+      continue;
     const block = blocks++;
     of[proposals] = block;
     for (const [kind, table] of kinds.entries()) {
       const roots = new Set(starts.flatMap((rows, a) => (tables[a] === table ? rows : [])));
-      const rows = within(table, roots, arriving(inputs, inputs.prepares | (proposals << inputs.ballots)) | inputs.spontaneous, inputs.actions.length);
+      const rows = within(
+        table,
+        roots,
+        arriving(inputs, inputs.prepares | (proposals << inputs.ballots)) | inputs.spontaneous,
+        inputs.actions.length,
+      );
       // Where a ballot may carry two values, names of values are not settled by what was proposed.
-      const merged = sources.oneValuePerBallot ? (sources.reduction?.merged(table, rows, proposals) ?? null) : null;
+      const merged = sources.oneValuePerBallot
+        ? (sources.reduction?.merged(table, rows, proposals) ?? null)
+        : null;
       const kept = rows.filter((row) => merged === null || merged[row] === row);
       entries += kept.length;
       if (entries > MAX_ENTRIES) return null;
@@ -102,15 +122,27 @@ function byProposals(sources: BlockSources): Blocks | null {
 }
 
 /** The rows that these inputs can lead to, in ascending order. */
-function within(table: MachineTable, roots: ReadonlySet<number>, available: number, width: number): Int32Array {
+function within(
+  table: MachineTable,
+  roots: ReadonlySet<number>,
+  available: number,
+  width: number,
+): Int32Array {
   const seen = new Set(roots);
   for (const row of seen) {
-    for (let inputs = table.changes[row]! & available; inputs !== 0; inputs &= inputs - 1) seen.add(table.next[row * width + lowestBit(inputs)]!);
+    for (let inputs = table.changes[row]! & available; inputs !== 0; inputs &= inputs - 1)
+      seen.add(table.next[row * width + lowestBit(inputs)]!);
   }
   return Int32Array.from(seen).sort();
 }
 
-function assemble({ tables, inputs, reduction }: BlockSources, mask: number, of: Int32Array, parts: readonly Part[], count = 1): Blocks {
+function assemble(
+  { tables, inputs, reduction }: BlockSources,
+  mask: number,
+  of: Int32Array,
+  parts: readonly Part[],
+  count = 1,
+): Blocks {
   const kinds = kindsOf(tables);
   const width = inputs.actions.length;
   const entries = parts.reduce((sum, { rows }) => sum + rows.length, 0);
@@ -124,7 +156,9 @@ function assemble({ tables, inputs, reduction }: BlockSources, mask: number, of:
     size: new Int32Array(kinds.length * count),
     row: new Int32Array(entries),
     // Half the size stays in the cache twice as long.
-    next: parts.some(({ rows }) => rows.length > 0xffff) ? new Int32Array(entries * width) : new Uint16Array(entries * width),
+    next: parts.some(({ rows }) => rows.length > 0xffff)
+      ? new Int32Array(entries * width)
+      : new Uint16Array(entries * width),
     merged: parts.some(({ merged }) => merged !== null) ? rowsMerged : null,
     changes: new Uint32Array(entries),
     broken: new Uint32Array(entries),
@@ -143,7 +177,9 @@ function assemble({ tables, inputs, reduction }: BlockSources, mask: number, of:
     rows.forEach((row, place) => {
       const entry = base + place;
       blocks.row[entry] = row;
-      blocks.changes[entry] = table.changes[row]! & ~(proposals === null ? 0 : (reduction?.needless(table, row, proposals) ?? 0));
+      blocks.changes[entry] =
+        table.changes[row]! &
+        ~(proposals === null ? 0 : (reduction?.needless(table, row, proposals) ?? 0));
       blocks.broken[entry] = table.broken[row]!;
       blocks.votes[entry] = table.votes[row]!;
       blocks.settled[entry] = table.settled[row]!;
@@ -165,21 +201,39 @@ function assemble({ tables, inputs, reduction }: BlockSources, mask: number, of:
 export const blockOf = ({ of, mask }: Blocks, proposals: number): number => of[proposals & mask]!;
 
 /** The first entry of the acceptor's rows in the block. */
-export const firstEntry = ({ base, kindOf, count }: Blocks, acceptor: number, block: number): number => base[kindOf[acceptor]! * count + block]!;
+export const firstEntry = (
+  { base, kindOf, count }: Blocks,
+  acceptor: number,
+  block: number,
+): number => base[kindOf[acceptor]! * count + block]!;
 
 /** Writes the entries of these places in the block to `into`. */
-export function entriesOf(blocks: Blocks, block: number, places: Int32Array, into: Int32Array): void {
+export function entriesOf(
+  blocks: Blocks,
+  block: number,
+  places: Int32Array,
+  into: Int32Array,
+): void {
   for (let a = 0; a < places.length; a++) into[a] = firstEntry(blocks, a, block) + places[a]!;
 }
 
 /** The entries of the acceptor's rows in the block. */
-export function rowEntries(blocks: Blocks, acceptor: number, block: number): { readonly first: number; readonly end: number } {
+export function rowEntries(
+  blocks: Blocks,
+  acceptor: number,
+  block: number,
+): { readonly first: number; readonly end: number } {
   const first = firstEntry(blocks, acceptor, block);
   return { first, end: first + blocks.size[blocks.kindOf[acceptor]! * blocks.count + block]! };
 }
 
 /** The row that stands for the acceptor's row in the block. */
-export const standingFor = ({ merged, kindOf, count }: Blocks, acceptor: number, block: number, row: number): number => (merged === null ? row : merged[kindOf[acceptor]! * count + block]![row]!);
+export const standingFor = (
+  { merged, kindOf, count }: Blocks,
+  acceptor: number,
+  block: number,
+  row: number,
+): number => (merged === null ? row : merged[kindOf[acceptor]! * count + block]![row]!);
 
 /** The place of the acceptor's row in the block; -1 if it is not there. */
 export function placeOf(blocks: Blocks, acceptor: number, block: number, given: number): number {
@@ -200,4 +254,8 @@ export function placeOf(blocks: Blocks, acceptor: number, block: number, given: 
 
 /** The largest place of each acceptor in any block, and one: what a packed state must have room for. */
 export const placesOf = ({ kindOf, size, count }: Blocks): number[] =>
-  Array.from(kindOf, (kind) => size.subarray(kind * count, (kind + 1) * count).reduce((largest, rows) => Math.max(largest, rows), 1));
+  Array.from(kindOf, (kind) =>
+    size
+      .subarray(kind * count, (kind + 1) * count)
+      .reduce((largest, rows) => Math.max(largest, rows), 1),
+  );

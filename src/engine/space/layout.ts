@@ -21,7 +21,11 @@ export const STATE_MASK = 2 ** LEVEL_SHIFT - 1;
 
 /** `sentBits` is at most 31. */
 export function layoutOf(sentBits: number, counts: readonly number[]): Layout {
-  const layout = { word: new Int32Array(counts.length), shift: new Int32Array(counts.length), mask: new Int32Array(counts.length) };
+  const layout = {
+    word: new Int32Array(counts.length),
+    shift: new Int32Array(counts.length),
+    mask: new Int32Array(counts.length),
+  };
   let [word, used] = [0, 1 + sentBits];
   counts.forEach((count, acceptor) => {
     const bits = Math.max(1, 32 - Math.clz32(count - 1));
@@ -36,7 +40,13 @@ export function layoutOf(sentBits: number, counts: readonly number[]): Layout {
 }
 
 /** Writes the words of the state from `at` on. */
-export function pack(layout: Layout, sent: number, places: Int32Array, into: Uint32Array, at = 0): void {
+export function pack(
+  layout: Layout,
+  sent: number,
+  places: Int32Array,
+  into: Uint32Array,
+  at = 0,
+): void {
   const { word, shift, words } = layout;
   into[at] = 1 | (sent << 1);
   for (let next = 1; next < words; next++) into[at + next] = 0;
@@ -46,6 +56,7 @@ export function pack(layout: Layout, sent: number, places: Int32Array, into: Uin
 /** Reads the places from the words at `at`; returns what was sent. */
 export function unpack(layout: Layout, from: Uint32Array, at: number, places: Int32Array): number {
   const { word, shift, mask } = layout;
-  for (let a = 0; a < places.length; a++) places[a] = (from[at + word[a]!]! >>> shift[a]!) & mask[a]!;
+  for (let a = 0; a < places.length; a++)
+    places[a] = (from[at + word[a]!]! >>> shift[a]!) & mask[a]!;
   return (from[at]! >>> 1) & layout.sentMask;
 }

@@ -9,9 +9,19 @@ import { doubted } from './leader-favourites.js';
 
 const { mayAccept } = referenceLeader;
 const quorum = mayAccept['accept-has-quorum']!;
-const trustingIf = (isEnough: (context: ProposalContext) => boolean): Leader => ({ ...referenceLeader, mayAccept: { ...mayAccept, 'accept-has-quorum': { ...quorum, holds: (context) => quorum.holds(context) || isEnough(context) } } });
+const trustingIf = (isEnough: (context: ProposalContext) => boolean): Leader => ({
+  ...referenceLeader,
+  mayAccept: {
+    ...mayAccept,
+    'accept-has-quorum': {
+      ...quorum,
+      holds: (context) => quorum.holds(context) || isEnough(context),
+    },
+  },
+});
 /** The promise of this acceptor is enough for it. */
-const trusting = (acceptor: number): Leader => trustingIf(({ heard }) => heard[acceptor]!.length > 0);
+const trusting = (acceptor: number): Leader =>
+  trustingIf(({ heard }) => heard[acceptor]!.length > 0);
 
 describe('leaders that tell acceptors apart', () => {
   it('are unsafe whomever they trust, in as many states as the toy has (A=3 B=2 V=2)', () => {
@@ -19,7 +29,10 @@ describe('leaders that tell acceptors apart', () => {
     for (const acceptor of [0, 1, 2]) {
       const cluster = clusterOf({ ballots: 2, leader: trusting(acceptor) });
       expect(explore(cluster)).toMatchObject({ verdict: 'unsafe', merged: { acceptors: false } });
-      expect(explore(cluster, { symmetry: 'none', exhaust: true })).toMatchObject({ verdict: 'unsafe', distinct });
+      expect(explore(cluster, { symmetry: 'none', exhaust: true })).toMatchObject({
+        verdict: 'unsafe',
+        distinct,
+      });
     }
   });
 
@@ -28,13 +41,38 @@ describe('leaders that tell acceptors apart', () => {
     expect(explore(clusterOf({ ballots: 2, leader }))).toMatchObject({ verdict: 'unsafe' });
   });
 
-  it('one of somebody\'s own that does not is explored as the reference is (A=3 B=3 V=2)', () => {
-    expect(explore(clusterOf({ leader: trustingIf(() => false) }))).toMatchObject({ distinct: 17_153, merged: { acceptors: true } });
+  it("one of somebody's own that does not is explored as the reference is (A=3 B=3 V=2)", () => {
+    expect(explore(clusterOf({ leader: trustingIf(() => false) }))).toMatchObject({
+      distinct: 17_153,
+      merged: { acceptors: true },
+    });
   });
 
-  it.each([undefined, 'register', 'multi', 'fast'] as const)('there is none in the catalogue: %s (A=3 B=2 V=2)', (protocol) => {
-    const recipe = { acceptors: 3, ballots: 2, values: 2, slots: 2, ...(protocol && { protocol }) };
-    const byLeader = new Map([recipe, ...mutantsOf(protocol).map(({ id }) => ({ ...recipe, mutant: id }))].reverse().map((one) => [protocolOf(one).leader, one]));
-    for (const one of byLeader.values()) expect(() => exploreAll(doubted(protocolOf(one)), { properties: [], exhaust: true, maxStates: 20_000 }), JSON.stringify(one)).not.toThrow();
-  });
+  it.each([undefined, 'register', 'multi', 'fast'] as const)(
+    'there is none in the catalogue: %s (A=3 B=2 V=2)',
+    (protocol) => {
+      const recipe = {
+        acceptors: 3,
+        ballots: 2,
+        values: 2,
+        slots: 2,
+        ...(protocol && { protocol }),
+      };
+      const byLeader = new Map(
+        [recipe, ...mutantsOf(protocol).map(({ id }) => ({ ...recipe, mutant: id }))]
+          .reverse()
+          .map((one) => [protocolOf(one).leader, one]),
+      );
+      for (const one of byLeader.values())
+        expect(
+          () =>
+            exploreAll(doubted(protocolOf(one)), {
+              properties: [],
+              exhaust: true,
+              maxStates: 20_000,
+            }),
+          JSON.stringify(one),
+        ).not.toThrow();
+    },
+  );
 });

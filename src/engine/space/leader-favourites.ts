@@ -11,14 +11,20 @@ import { SEEN_TO, renameHeard } from './leader-names.js';
 import { renamingsOf } from './symmetry.js';
 
 /** Conjuncts that were asked once and for all: `leader-favourites.test.ts` does it. */
-const ALIKE = new Set([...SEEN_TO, registerLeader].flatMap(({ mayAccept }) => Object.values(mayAccept)));
+const ALIKE = new Set(
+  [...SEEN_TO, registerLeader].flatMap(({ mayAccept }) => Object.values(mayAccept)),
+);
 
 class HasFavourites extends Error {}
 
 /** Explores; once more without exchanging acceptors, if the leader turns out to tell them apart. */
 export function mindingFavourites<T>(protocol: Synod, explore: (protocol: Synod) => T): T {
   const { leader, quorums } = protocol;
-  if (!quorums.symmetric || Object.values(leader.mayAccept).every((conjunct) => ALIKE.has(conjunct))) return explore(protocol);
+  if (
+    !quorums.symmetric ||
+    Object.values(leader.mayAccept).every((conjunct) => ALIKE.has(conjunct))
+  )
+    return explore(protocol);
   try {
     return explore(doubted(protocol));
   } catch (error) {
@@ -34,21 +40,41 @@ export function doubted(protocol: Synod): Doubted {
   const asked = new Set<string>();
   const beforeAsking = (question: Question): void => {
     for (const to of renamings) {
-      const heard = to === renamings[0] ? question.heard : question.heard.map((promises) => renameHeard(promises, to));
-      const proposed = question.proposed.map((value) => to[value]!).sort((one, other) => one - other);
+      const heard =
+        to === renamings[0]
+          ? question.heard
+          : question.heard.map((promises) => renameHeard(promises, to));
+      const proposed = question.proposed
+        .map((value) => to[value]!)
+        .sort((one, other) => one - other);
       const texts = heard.map((promises) => JSON.stringify(promises));
       const key = JSON.stringify([question.ballot, question.opened, proposed, [...texts].sort()]);
       if (asked.has(key)) continue;
       asked.add(key);
-      expectOneAnswer(protocol, { ...question, proposed, heard: texts.map((text) => heard[texts.indexOf(text)]!) });
+      expectOneAnswer(protocol, {
+        ...question,
+        proposed,
+        heard: texts.map((text) => heard[texts.indexOf(text)]!),
+      });
     }
   };
   return { ...protocol, beforeAsking };
 }
 
-function expectOneAnswer(protocol: Synod, { ballot, opened, proposed, quorums, heard: given }: Question): void {
+function expectOneAnswer(
+  protocol: Synod,
+  { ballot, opened, proposed, quorums, heard: given }: Question,
+): void {
   const values = Array.from({ length: protocol.values }, (_, value) => value);
-  const answerTo = (heard: Question['heard']): string => values.map((value) => allows(protocol.leader.mayAccept, inSlot(protocol, { ballot, value, opened, proposed, quorums, heard }))).join();
+  const answerTo = (heard: Question['heard']): string =>
+    values
+      .map((value) =>
+        allows(
+          protocol.leader.mayAccept,
+          inSlot(protocol, { ballot, value, opened, proposed, quorums, heard }),
+        ),
+      )
+      .join();
   const answer = answerTo(given);
   for (const heard of orders(given)) if (answerTo(heard) !== answer) throw new HasFavourites();
 }
@@ -56,5 +82,10 @@ function expectOneAnswer(protocol: Synod, { ballot, opened, proposed, quorums, h
 /** Each once, though some things are there several times. */
 function* orders<T>(things: readonly T[], before: readonly T[] = []): Generator<readonly T[]> {
   if (things.length === 0) yield before;
-  for (let at = 0; at < things.length; at++) if (things.indexOf(things[at]!) === at) yield* orders(things.filter((_, other) => other !== at), [...before, things[at]!]);
+  for (let at = 0; at < things.length; at++)
+    if (things.indexOf(things[at]!) === at)
+      yield* orders(
+        things.filter((_, other) => other !== at),
+        [...before, things[at]!],
+      );
 }

@@ -17,7 +17,11 @@ export interface Lift {
 export class Lifts {
   private readonly known = new Map<number, Lift | null>();
 
-  constructor(private readonly blocks: Blocks, private readonly inputs: Inputs, private readonly canonical: Canonical) {}
+  constructor(
+    private readonly blocks: Blocks,
+    private readonly inputs: Inputs,
+    private readonly canonical: Canonical,
+  ) {}
 
   /** The lift from these proposals by one more bit; null where it depends on the whole state. */
   of(proposals: number, bit: number): Lift | null {
@@ -36,7 +40,8 @@ export class Lifts {
     const [from, to] = [blockOf(blocks, before), blockOf(blocks, renaming.image)];
     const byKind = new Map<number, Int32Array>();
     const places = Array.from(blocks.kindOf, (kind, acceptor) => {
-      if (!byKind.has(kind)) byKind.set(kind, this.placesFor(acceptor, from, to, renaming.rowMaps[acceptor]!));
+      if (!byKind.has(kind))
+        byKind.set(kind, this.placesFor(acceptor, from, to, renaming.rowMaps[acceptor]!));
       return byKind.get(kind)!;
     });
     return { image: renaming.image, places };
@@ -44,6 +49,8 @@ export class Lifts {
 
   private placesFor(acceptor: number, from: number, to: number, rowMap: Int32Array): Int32Array {
     const { first, end } = rowEntries(this.blocks, acceptor, from);
-    return this.blocks.row.slice(first, end).map((row) => placeOf(this.blocks, acceptor, to, rowMap[row]!));
+    return this.blocks.row
+      .slice(first, end)
+      .map((row) => placeOf(this.blocks, acceptor, to, rowMap[row]!));
   }
 }

@@ -50,7 +50,11 @@ export function prepareTakesNothing(protocol: Synod): boolean {
     for (let mask = 0; mask < 1 << values; mask++) {
       for (let value = 0; value < values; value++) {
         const proposed = valuesOf(mask, values);
-        if (answerOf(protocol, ballot, value, proposed, false) !== 'never' && answerOf(protocol, ballot, value, proposed, true) !== 'always') return false;
+        if (
+          answerOf(protocol, ballot, value, proposed, false) !== 'never' &&
+          answerOf(protocol, ballot, value, proposed, true) !== 'always'
+        )
+          return false;
       }
     }
   }
@@ -58,10 +62,14 @@ export function prepareTakesNothing(protocol: Synod): boolean {
 }
 
 /** Learners may look at all that was said; the references look at votes. */
-export const knowsLearner = ({ learner }: Synod): boolean => learner === referenceLearner || learner === registerLearner;
+export const knowsLearner = ({ learner }: Synod): boolean =>
+  learner === referenceLearner || learner === registerLearner;
 
 /** The same state with all prepares sent. */
-export const allPrepared = ({ ballots }: Synod, from: Cluster): Cluster => ({ ...from, prepares: Array.from({ length: ballots }, (_, index) => index + 1) });
+export const allPrepared = ({ ballots }: Synod, from: Cluster): Cluster => ({
+  ...from,
+  prepares: Array.from({ length: ballots }, (_, index) => index + 1),
+});
 
 /** What may come, given what was proposed; and what is known of pairs of rows under it. */
 interface Outlook {
@@ -86,18 +94,29 @@ class Dominance {
   private readonly typed: Uint8Array;
   private readonly width: number;
 
-  constructor(private readonly table: MachineTable, private readonly inputs: Inputs, private readonly protocol: Synod, private readonly opened: readonly boolean[]) {
+  constructor(
+    private readonly table: MachineTable,
+    private readonly inputs: Inputs,
+    private readonly protocol: Synod,
+    private readonly opened: readonly boolean[],
+  ) {
     const { rows } = table;
     this.width = inputs.actions.length;
     this.votes = classes(rows.map(({ history }) => history.votes));
-    this.hears = Array.from({ length: inputs.ballots }, (_, b) => classes(rows.map(({ history }) => protocol.leader.hears(history, b + 1))));
+    this.hears = Array.from({ length: inputs.ballots }, (_, b) =>
+      classes(rows.map(({ history }) => protocol.leader.hears(history, b + 1))),
+    );
     this.typed = table.typed();
   }
 
   /** The inputs that lead from this row to a row that it dominates. */
   needless(row: number, proposals: number): number {
     let found = 0;
-    for (let open = this.table.changes[row]! & this.outlook(proposals).available; open !== 0; open &= open - 1) {
+    for (
+      let open = this.table.changes[row]! & this.outlook(proposals).available;
+      open !== 0;
+      open &= open - 1
+    ) {
       const input = open & -open;
       if (this.dominates(proposals, this.after(row, input), row)) found |= input;
     }
@@ -109,15 +128,25 @@ class Dominance {
     const known = this.alike.get(proposals);
     if (known !== undefined) return known;
     const { available, moves } = this.outlook(proposals);
-    const inputs = this.inputs.actions.map((_, input) => 1 << input).filter((input) => (available & input) !== 0);
+    const inputs = this.inputs.actions
+      .map((_, input) => 1 << input)
+      .filter((input) => (available & input) !== 0);
     const members = this.closure(rows, inputs);
     const beyond = moves.map((move) => this.merged(members, proposals | move));
     // What is seen at once; then, until nothing new is told apart, what is seen after an input.
-    let numbers = this.numbered(members, (row) => [this.shows(row, proposals, inputs), ...beyond.map((alike) => alike[row]!)].join());
-    for (let before = -1, count = largest(numbers); count > before; [before, count] = [count, largest(numbers)]) {
+    let numbers = this.numbered(members, (row) =>
+      [this.shows(row, proposals, inputs), ...beyond.map((alike) => alike[row]!)].join(),
+    );
+    for (
+      let before = -1, count = largest(numbers);
+      count > before;
+      [before, count] = [count, largest(numbers)]
+    ) {
       const last = numbers;
       const after = (row: number): number => last[row] ?? -row;
-      numbers = this.numbered(members, (row) => [last[row]!, ...inputs.map((input) => after(this.after(row, input)))].join());
+      numbers = this.numbered(members, (row) =>
+        [last[row]!, ...inputs.map((input) => after(this.after(row, input)))].join(),
+      );
     }
     const smallest = new Map<number, number>();
     for (const row of members) if (!smallest.has(numbers[row]!)) smallest.set(numbers[row]!, row);
@@ -129,14 +158,21 @@ class Dominance {
   private shows(row: number, proposals: number, inputs: readonly number[]): string {
     const { settled, breaks } = this.table;
     const broken = inputs.map((input) => breaks[row * this.width + lowestBit(input)]!);
-    return [this.votes[row]!, settled[row]!, this.typed[row]!, ...this.outlook(proposals).listening.map((b) => this.hears[b]![row]!), ...broken].join();
+    return [
+      this.votes[row]!,
+      settled[row]!,
+      this.typed[row]!,
+      ...this.outlook(proposals).listening.map((b) => this.hears[b]![row]!),
+      ...broken,
+    ].join();
   }
 
   /** All rows that these can lead to, in ascending order. */
   private closure(rows: Iterable<number>, inputs: readonly number[]): Int32Array {
     const seen = new Set(rows);
     for (const row of seen) {
-      for (const input of inputs) if (this.after(row, input) < this.table.rows.length) seen.add(this.after(row, input));
+      for (const input of inputs)
+        if (this.after(row, input) < this.table.rows.length) seen.add(this.after(row, input));
     }
     return Int32Array.from(seen).sort();
   }
@@ -152,7 +188,8 @@ class Dominance {
     return numbers;
   }
 
-  private after = (row: number, input: number): number => this.table.next[row * this.width + lowestBit(input)]!;
+  private after = (row: number, input: number): number =>
+    this.table.next[row * this.width + lowestBit(input)]!;
 
   private outlook(proposals: number): Outlook {
     const known = this.outlooks.get(proposals);
@@ -162,11 +199,24 @@ class Dominance {
     for (let b = 0; b < ballots; b++) {
       const mask = (proposals >>> (b * values)) & ((1 << values) - 1);
       const fresh = valuesOf(~mask, values);
-      const answers = fresh.map((value) => this.opened.map((opened) => answerOf(this.protocol, b + 1, value, valuesOf(mask, values), opened)));
+      const answers = fresh.map((value) =>
+        this.opened.map((opened) =>
+          answerOf(this.protocol, b + 1, value, valuesOf(mask, values), opened),
+        ),
+      );
       if (answers.flat().includes('depends')) listening.push(b);
-      moves.push(...fresh.filter((_, i) => answers[i]!.some((answer) => answer !== 'never')).map((value) => 1 << (b * values + value)));
+      moves.push(
+        ...fresh
+          .filter((_, i) => answers[i]!.some((answer) => answer !== 'never'))
+          .map((value) => 1 << (b * values + value)),
+      );
     }
-    const outlook = { available: prepares | (proposals << ballots) | spontaneous, moves, listening, known: new Map() };
+    const outlook = {
+      available: prepares | (proposals << ballots) | spontaneous,
+      moves,
+      listening,
+      known: new Map(),
+    };
     this.outlooks.set(proposals, outlook);
     return outlook;
   }
@@ -189,8 +239,12 @@ class Dominance {
         for (const ways of this.answers(proposals, one, other)) open.push(...ways);
       }
     }
-    const holds = (pair: number): boolean => Math.floor(pair / count) === pair % count || assumed.has(pair) || known.get(pair) === true;
-    const keeps = (pair: number): boolean => this.answers(proposals, Math.floor(pair / count), pair % count).every((ways) => ways.some(holds));
+    const holds = (pair: number): boolean =>
+      Math.floor(pair / count) === pair % count || assumed.has(pair) || known.get(pair) === true;
+    const keeps = (pair: number): boolean =>
+      this.answers(proposals, Math.floor(pair / count), pair % count).every((ways) =>
+        ways.some(holds),
+      );
     let failed: number[];
     do {
       failed = [...assumed].filter((pair) => !keeps(pair));
@@ -207,12 +261,22 @@ class Dominance {
   private answers(proposals: number, d: number, r: number): number[][] {
     const count = this.table.rows.length;
     const found: number[][] = [];
-    for (let open = this.table.changes[d]! & this.outlook(proposals).available; open !== 0; open &= open - 1) {
+    for (
+      let open = this.table.changes[d]! & this.outlook(proposals).available;
+      open !== 0;
+      open &= open - 1
+    ) {
       const input = open & -open;
       const [moved, along] = [this.after(d, input), this.after(r, input)];
       if (moved === along) continue;
       // Rows outside the table are met only where one ballot carries two values; nothing is known of them.
-      found.push(moved >= count ? [] : along >= count || along === r ? [moved * count + r] : [moved * count + along, moved * count + r]);
+      found.push(
+        moved >= count
+          ? []
+          : along >= count || along === r
+            ? [moved * count + r]
+            : [moved * count + along, moved * count + r],
+      );
     }
     return found;
   }
@@ -220,7 +284,12 @@ class Dominance {
   /** What can be seen at once, and what lies beyond one more proposal. */
   private agree(proposals: number, d: number, r: number): boolean {
     const { settled, broken, breaks } = this.table;
-    if (this.votes[d] !== this.votes[r] || (settled[r]! & ~settled[d]!) !== 0 || this.typed[d]! < this.typed[r]!) return false;
+    if (
+      this.votes[d] !== this.votes[r] ||
+      (settled[r]! & ~settled[d]!) !== 0 ||
+      this.typed[d]! < this.typed[r]!
+    )
+      return false;
     const { available, moves, listening } = this.outlook(proposals);
     if (listening.some((b) => this.hears[b]![d] !== this.hears[b]![r])) return false;
     for (let open = broken[d]! & available; open !== 0; open &= open - 1) {
@@ -231,13 +300,16 @@ class Dominance {
   }
 }
 
-const largest = (numbers: Int32Array): number => numbers.reduce((most, number) => Math.max(most, number), -1);
+const largest = (numbers: Int32Array): number =>
+  numbers.reduce((most, number) => Math.max(most, number), -1);
 
 /** What may be left out of the blocks of this protocol. */
 export function reductionOf(protocol: Synod, inputs: Inputs, preparesFirst: boolean): Reduction {
   const byTable = new Map<MachineTable, Dominance>();
   const of = (table: MachineTable): Dominance => {
-    const known = byTable.get(table) ?? new Dominance(table, inputs, protocol, preparesFirst ? [true] : [false, true]);
+    const known =
+      byTable.get(table) ??
+      new Dominance(table, inputs, protocol, preparesFirst ? [true] : [false, true]);
     byTable.set(table, known);
     return known;
   };

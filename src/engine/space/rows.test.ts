@@ -10,7 +10,14 @@ it.each<[Partial<Recipe>, number[]]>([
   [{ mutant: 'P10' }, [1, 0]],
   [{ protocol: 'multi', slots: 2, mutant: 'M8' }, [0, 1, 3, 2]],
   [{ protocol: 'fast' }, [2, 1, 0]],
-])('rows that are renamed message by message are those that are renamed as a whole: %j', (recipe, to) => {
-  const { rows, find, renamed } = spaceOf(protocolOf({ acceptors: 3, ballots: 2, values: 2, ...recipe }), 'none', []).tables[0]!;
-  expect([...renamed(to)]).toEqual(rows.map((row) => find(renameAcceptor(row, to))));
-});
+])(
+  'rows that are renamed message by message are those that are renamed as a whole: %j',
+  (recipe, to) => {
+    const { rows, find, renamed } = spaceOf(
+      protocolOf({ acceptors: 3, ballots: 2, values: 2, ...recipe }),
+      'none',
+      [],
+    ).tables[0]!;
+    expect([...renamed(to)]).toEqual(rows.map((row) => find(renameAcceptor(row, to))));
+  },
+);

@@ -62,15 +62,23 @@ class Histories {
     const letters = this.alone.map((history) => this.textOf(renameHistory(history, to)));
     return this.distinct.texts.map((text) => {
       let image = '';
-      for (let at = 0; at < text.length; at++) image = including(image, letters[text.charCodeAt(at)]!);
+      for (let at = 0; at < text.length; at++)
+        image = including(image, letters[text.charCodeAt(at)]!);
       return this.distinct.findText(image);
     });
   }
 
   textOf({ promises, votes, nacks }: History): string {
     const letters = [
-      ...promises.map((promise) => this.letterFor(`promise ${promise.ballot} ${promise.vote?.ballot} ${promise.vote?.value} ${promise.floor}`, { promises: [promise] })),
-      ...votes.map((vote) => this.letterFor(`vote ${vote.ballot} ${vote.value}`, { votes: [vote] })),
+      ...promises.map((promise) =>
+        this.letterFor(
+          `promise ${promise.ballot} ${promise.vote?.ballot} ${promise.vote?.value} ${promise.floor}`,
+          { promises: [promise] },
+        ),
+      ),
+      ...votes.map((vote) =>
+        this.letterFor(`vote ${vote.ballot} ${vote.value}`, { votes: [vote] }),
+      ),
       ...nacks.map((ballot) => this.letterFor(`nack ${ballot}`, { nacks: [ballot] })),
     ];
     return letters.sort().join('');
@@ -78,7 +86,11 @@ class Histories {
 
   private letterFor(word: string, message: Partial<History>): string {
     let letter = this.letters.get(word);
-    if (letter === undefined) this.letters.set(word, (letter = String.fromCharCode(this.alone.push({ ...EMPTY_HISTORY, ...message }) - 1)));
+    if (letter === undefined)
+      this.letters.set(
+        word,
+        (letter = String.fromCharCode(this.alone.push({ ...EMPTY_HISTORY, ...message }) - 1)),
+      );
     return letter;
   }
 }
@@ -130,7 +142,11 @@ export class Rows {
   /** Row r, input i: at r * inputs + i the row after it, -1 as long as nobody has asked. */
   readonly next: number[] = [];
 
-  constructor(private readonly machine: AcceptorMachine, private readonly protocol: Synod, private readonly inputs: Inputs) {}
+  constructor(
+    private readonly machine: AcceptorMachine,
+    private readonly protocol: Synod,
+    private readonly inputs: Inputs,
+  ) {}
 
   idOf({ state, history }: Acceptor): number {
     return this.pair(this.states.idOf(state), this.histories.distinct.idOf(history));
@@ -145,7 +161,11 @@ export class Rows {
   renamed(to: readonly Value[]): Int32Array {
     const states = this.states.list.map((state) => this.states.find(renameValues(state, to)));
     const histories = this.histories.renamed(to);
-    return new Int32Array(this.stateOf.map((state, row) => this.ids.get(states[state]!, histories[this.historyOf[row]!]!) ?? -1));
+    return new Int32Array(
+      this.stateOf.map(
+        (state, row) => this.ids.get(states[state]!, histories[this.historyOf[row]!]!) ?? -1,
+      ),
+    );
   }
 
   step(row: number, input: number): number {
@@ -171,19 +191,33 @@ export class Rows {
   private pair(state: number, history: number): number {
     const known = this.ids.get(state, history);
     if (known !== undefined) return known;
-    if (this.list.length >= MAX_ROWS) throw new LimitError('ACCEPTOR_TOO_LARGE', `the acceptor has more than ${MAX_ROWS} local states within these bounds`, 'use fewer ballots or values');
+    if (this.list.length >= MAX_ROWS)
+      throw new LimitError(
+        'ACCEPTOR_TOO_LARGE',
+        `the acceptor has more than ${MAX_ROWS} local states within these bounds`,
+        'use fewer ballots or values',
+      );
     this.ids.set(state, history, this.list.length);
     this.stateOf.push(state);
     this.historyOf.push(history);
     for (let input = this.inputs.actions.length; input > 0; input--) this.next.push(-1);
-    return this.list.push({ state: this.states.list[state], history: this.histories.distinct.list[history]! }) - 1;
+    return (
+      this.list.push({
+        state: this.states.list[state],
+        history: this.histories.distinct.list[history]!,
+      }) - 1
+    );
   }
 
   private take(row: number, input: number): number {
     const { state, answer } = this.localStep(this.stateOf[row]!, input);
     const said = this.historyOf[row]!;
     // Most answers are refusals, which add nothing.
-    const history = this.messages[answer] === '' ? said : (this.longer.get(answer, said) ?? this.longer.set(answer, said, this.after(said, answer)));
+    const history =
+      this.messages[answer] === ''
+        ? said
+        : (this.longer.get(answer, said) ??
+          this.longer.set(answer, said, this.after(said, answer)));
     return history === said && state === this.stateOf[row] ? row : this.pair(state, history);
   }
 
@@ -191,14 +225,20 @@ export class Rows {
     const key = state * this.inputs.actions.length + input;
     const known = this.local.get(key);
     if (known !== undefined) return known;
-    const { state: after, replies } = localStep(this.machine, this.states.list[state], this.inputs.actions[input]!);
+    const { state: after, replies } = localStep(
+      this.machine,
+      this.states.list[state],
+      this.inputs.actions[input]!,
+    );
     const outcome = { answer: this.answers.idOf(replies), state: this.states.idOf(after) };
     this.local.set(key, outcome);
     return outcome;
   }
 
   private after(said: number, answer: number): number {
-    const saying = (before: History): History => afterStep(this.protocol.leader, before, { state: null, replies: this.answers.list[answer]! }).history;
+    const saying = (before: History): History =>
+      afterStep(this.protocol.leader, before, { state: null, replies: this.answers.list[answer]! })
+        .history;
     // Histories are sets that only grow: an answer adds the same to each.
     const messages = (this.messages[answer] ??= this.histories.textOf(saying(EMPTY_HISTORY)));
     return this.histories.with(said, messages, () => saying(this.histories.distinct.list[said]!));

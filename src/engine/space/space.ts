@@ -46,45 +46,107 @@ export interface Place {
 }
 
 /** Tabulates each different machine once, as far as it can get from this state. Throws LimitError if the bounds do not fit. */
-export function spaceOf(protocol: Synod, symmetry: Symmetry, steps: readonly StepInvariant[], from: Cluster = initialCluster(protocol), reduce = false): Space {
+export function spaceOf(
+  protocol: Synod,
+  symmetry: Symmetry,
+  steps: readonly StepInvariant[],
+  from: Cluster = initialCluster(protocol),
+  reduce = false,
+): Space {
   const inputs = inputsOf(protocol);
-  const byMachine = new Map(protocol.machines.map((machine) => [machine, null as MachineTable | null]));
-  for (const machine of byMachine.keys()) byMachine.set(machine, tabulate(machine, protocol, inputs, steps, from));
+  const byMachine = new Map(
+    protocol.machines.map((machine) => [machine, null as MachineTable | null]),
+  );
+  for (const machine of byMachine.keys())
+    byMachine.set(machine, tabulate(machine, protocol, inputs, steps, from));
   const tables = protocol.machines.map((machine) => byMachine.get(machine)!);
   const start = encode({ inputs, tables }, from);
-  if (start === null) throw new LimitError('START_NOT_REACHABLE', 'the state to start from cannot be reached by these acceptors within these bounds', 'raise the number of ballots or values');
+  if (start === null)
+    throw new LimitError(
+      'START_NOT_REACHABLE',
+      'the state to start from cannot be reached by these acceptors within these bounds',
+      'raise the number of ballots or values',
+    );
   const canonical = new Canonical(protocol, inputs, tables, symmetry);
   const starts = Array.from(start.rows, (row, a) => canonical.imagesOf(a, row));
-  const reducible = reduce && protocol.quorums.fast === undefined && protocol.quorums.inForce === undefined;
+  const reducible =
+    reduce && protocol.quorums.fast === undefined && protocol.quorums.inForce === undefined;
   const preparesFirst = reducible && prepareTakesNothing(protocol);
-  const reduction = reducible && inputs.learn === 0 && knowsLearner(protocol) && !tables.some(({ strays }) => strays) ? reductionOf(protocol, inputs, preparesFirst) : null;
-  const blocks = blocksOf({ tables, inputs, canonical, starts, oneValuePerBallot: keepsToOneValue(protocol, from.accepts), ...(reduction && { reduction }) });
-  const reduced = reduce ? { prepares: preparesFirst, steps: reduction !== null && blocks.mask !== 0 } : null;
-  const searchStart = preparesFirst ? encode({ inputs, tables }, allPrepared(protocol, from))! : start;
+  const reduction =
+    reducible &&
+    inputs.learn === 0 &&
+    knowsLearner(protocol) &&
+    !tables.some(({ strays }) => strays)
+      ? reductionOf(protocol, inputs, preparesFirst)
+      : null;
+  const blocks = blocksOf({
+    tables,
+    inputs,
+    canonical,
+    starts,
+    oneValuePerBallot: keepsToOneValue(protocol, from.accepts),
+    ...(reduction && { reduction }),
+  });
+  const reduced = reduce
+    ? { prepares: preparesFirst, steps: reduction !== null && blocks.mask !== 0 }
+    : null;
+  const searchStart = preparesFirst
+    ? encode({ inputs, tables }, allPrepared(protocol, from))!
+    : start;
   const layout = layoutOf(inputs.ballots + inputs.proposals.length, placesOf(blocks));
-  const graded = blocks.merged === null && [...new Set(tables)].every((table) => addsOneMessage(table, inputs));
-  return { protocol, inputs, tables, steps, start, searchStart, reduced, canonical, blocks, layout, graded, leader: new LeaderTable(protocol, tables, blocks) };
+  const graded =
+    blocks.merged === null && [...new Set(tables)].every((table) => addsOneMessage(table, inputs));
+  return {
+    protocol,
+    inputs,
+    tables,
+    steps,
+    start,
+    searchStart,
+    reduced,
+    canonical,
+    blocks,
+    layout,
+    graded,
+    leader: new LeaderTable(protocol, tables, blocks),
+  };
 }
 
 /** The cluster that "what was sent" and the rows stand for. */
-export function decode({ inputs, tables }: Pick<Space, 'inputs' | 'tables'>, sent: number, rows: Int32Array): Cluster {
+export function decode(
+  { inputs, tables }: Pick<Space, 'inputs' | 'tables'>,
+  sent: number,
+  rows: Int32Array,
+): Cluster {
   return {
-    prepares: Array.from({ length: inputs.ballots }, (_, index) => index + 1).filter((ballot) => (sent >>> (ballot - 1)) & 1),
+    prepares: Array.from({ length: inputs.ballots }, (_, index) => index + 1).filter(
+      (ballot) => (sent >>> (ballot - 1)) & 1,
+    ),
     accepts: inputs.proposals.filter((_, bit) => (sent >>> (inputs.ballots + bit)) & 1),
     acceptors: tables.map((table, a) => table.rows[rows[a]!]!),
   };
 }
 
 /** "What was sent" and the rows of a cluster; null if it is not within the tables. */
-export function encode({ inputs, tables }: Pick<Space, 'inputs' | 'tables'>, cluster: Cluster): Place | null {
+export function encode(
+  { inputs, tables }: Pick<Space, 'inputs' | 'tables'>,
+  cluster: Cluster,
+): Place | null {
   const prepares = cluster.prepares.reduce((mask, ballot) => mask | (1 << (ballot - 1)), 0);
-  const sent = cluster.accepts.reduce((mask, { ballot, value }) => mask | (1 << (inputs.ballots + (ballot - 1) * inputs.values + value)), prepares);
+  const sent = cluster.accepts.reduce(
+    (mask, { ballot, value }) =>
+      mask | (1 << (inputs.ballots + (ballot - 1) * inputs.values + value)),
+    prepares,
+  );
   const rows = Int32Array.from(cluster.acceptors, (acceptor, a) => tables[a]!.find(acceptor));
   return rows.every((row) => row >= 0) ? { sent, rows } : null;
 }
 
 /** The words of the state that these rows are, up to renaming; null if no such state is reachable. */
-export function keyOf({ layout, canonical, blocks, inputs }: Space, { sent, rows }: Place): Uint32Array | null {
+export function keyOf(
+  { layout, canonical, blocks, inputs }: Space,
+  { sent, rows }: Place,
+): Uint32Array | null {
   const renamed = rows.slice();
   const image = canonical.apply(sent, renamed);
   const block = blockOf(blocks, image >>> inputs.ballots);
@@ -102,8 +164,12 @@ export function placeAt({ layout, blocks, inputs }: Space, words: Uint32Array, a
   const places = new Int32Array(blocks.kindOf.length);
   const sent = unpack(layout, words, at, places);
   const block = blockOf(blocks, sent >>> inputs.ballots);
-  return { sent, rows: places.map((place, a) => blocks.row[firstEntry(blocks, a, block) + place]!) };
+  return {
+    sent,
+    rows: places.map((place, a) => blocks.row[firstEntry(blocks, a, block) + place]!),
+  };
 }
 
 /** The action that an input bit stands for, at this acceptor. */
-export const actionOf = ({ inputs }: Space, acceptor: number, input: number): Action => ({ ...inputs.actions[input]!, acceptor }) as Action;
+export const actionOf = ({ inputs }: Space, acceptor: number, input: number): Action =>
+  ({ ...inputs.actions[input]!, acceptor }) as Action;

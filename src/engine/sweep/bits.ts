@@ -7,7 +7,9 @@ export const ONE: Uint32Array = Uint32Array.of(1);
 /** The numbers of the bits that are set, in ascending order. */
 export function numbersIn(bits: Uint32Array): number[] {
   const numbers: number[] = [];
-  for (let word = 0; word < bits.length; word++) for (let rest = bits[word]!; rest !== 0; rest &= rest - 1) numbers.push(word * 32 + lowestBit(rest));
+  for (let word = 0; word < bits.length; word++)
+    for (let rest = bits[word]!; rest !== 0; rest &= rest - 1)
+      numbers.push(word * 32 + lowestBit(rest));
   return numbers;
 }
 
@@ -15,7 +17,8 @@ export function numbersIn(bits: Uint32Array): number[] {
 export function readBits(bits: Uint32Array, from: number, count: number, to: Uint32Array): void {
   const shift = from & 31;
   const words = (count + 31) >>> 5;
-  for (let at = 0, word = from >>> 5; at < words; at++, word++) to[at] = (bits[word]! >>> shift) | ((bits[word + 1]! << 1) << (31 - shift));
+  for (let at = 0, word = from >>> 5; at < words; at++, word++)
+    to[at] = (bits[word]! >>> shift) | ((bits[word + 1]! << 1) << (31 - shift));
   if ((count & 31) !== 0) to[words - 1]! &= ~(-1 << (count & 31));
 }
 
@@ -35,7 +38,12 @@ export function setBits(bits: Uint32Array, to: number, set: Uint32Array, words: 
 }
 
 /** The same, while others do it too. */
-export function setBitsTogether(bits: Uint32Array, to: number, set: Uint32Array, words: number): void {
+export function setBitsTogether(
+  bits: Uint32Array,
+  to: number,
+  set: Uint32Array,
+  words: number,
+): void {
   const shift = to & 31;
   let word = to >>> 5;
   let carry = 0;

@@ -40,7 +40,10 @@ export class Shapes {
   private last: Shape | null = null;
 
   /** `facts`: of the first seat; `lengths`: how many lengths of runs there are. */
-  constructor(private readonly facts: RowFacts, private readonly lengths: number) {
+  constructor(
+    private readonly facts: RowFacts,
+    private readonly lengths: number,
+  ) {
     this.line = new Uint32Array((facts.entry.length >>> 5) + 1);
   }
 
@@ -50,7 +53,8 @@ export class Shapes {
     readBits(bits, start + first, width - first, this.line);
     if (this.last !== null && this.isLine(this.last, width, first)) return this.last;
     let hash = width * 0x10001 + first;
-    for (let word = 0; word < words; word++) hash = Math.imul(hash ^ this.line[word]!, 0x9e3779b1) ^ (hash >>> 15);
+    for (let word = 0; word < words; word++)
+      hash = Math.imul(hash ^ this.line[word]!, 0x9e3779b1) ^ (hash >>> 15);
     const alike = this.byHash.get(hash);
     const known = alike?.find((shape) => this.isLine(shape, width, first));
     this.last = known ?? this.shapeOf(this.copy(this.line, words), width, first);
@@ -63,9 +67,14 @@ export class Shapes {
     return [...this.byHash.values()].flat();
   }
 
-  private isLine({ found, width, first }: Shape, wantedWidth: number, wantedFirst: number): boolean {
+  private isLine(
+    { found, width, first }: Shape,
+    wantedWidth: number,
+    wantedFirst: number,
+  ): boolean {
     if (width !== wantedWidth || first !== wantedFirst) return false;
-    for (let word = 0; word < found.length; word++) if (found[word] !== this.line[word]) return false;
+    for (let word = 0; word < found.length; word++)
+      if (found[word] !== this.line[word]) return false;
     return true;
   }
 
@@ -100,7 +109,11 @@ export class Shapes {
       while (states.length <= said[row]! - least) states.push(0);
       states[said[row]! - least]!++;
       let alike = 0;
-      while (alike < steps.length && (steps[alike] !== said[row] || steps[alike + 1] !== from[row + 1]! - from[row]!)) alike += 3;
+      while (
+        alike < steps.length &&
+        (steps[alike] !== said[row] || steps[alike + 1] !== from[row + 1]! - from[row]!)
+      )
+        alike += 3;
       if (alike === steps.length) steps.push(said[row]!, from[row + 1]! - from[row]!, 0);
       steps[alike + 2]!++;
       cast |= votes[row]!;
@@ -117,6 +130,20 @@ export class Shapes {
         }
       }
     }
-    return { first, found, rows, width, beyond, size, said: least, states, steps, votes: cast, settled: agreed, isBroken, lines: new Array<number>(this.lengths).fill(0) };
+    return {
+      first,
+      found,
+      rows,
+      width,
+      beyond,
+      size,
+      said: least,
+      states,
+      steps,
+      votes: cast,
+      settled: agreed,
+      isBroken,
+      lines: new Array<number>(this.lengths).fill(0),
+    };
   }
 }

@@ -20,13 +20,25 @@ export class Line {
   heard = 0;
   isBroken = false;
 
-  constructor(private readonly sheet: Sheet, private readonly seats: Seats, private readonly facts: readonly RowFacts[], private readonly offers: Offers | null) {
+  constructor(
+    private readonly sheet: Sheet,
+    private readonly seats: Seats,
+    private readonly facts: readonly RowFacts[],
+    private readonly offers: Offers | null,
+  ) {
     [this.row, this.entries] = [new Int32Array(facts.length), new Int32Array(facts.length)];
   }
 
   /** Goes to the line of this state. */
   goTo(state: number): void {
-    const { row, facts, seats, offers, entries, sheet: { terms, widest } } = this;
+    const {
+      row,
+      facts,
+      seats,
+      offers,
+      entries,
+      sheet: { terms, widest },
+    } = this;
     this.said = 0;
     this.steps = 0;
     this.heard = 0;
@@ -49,10 +61,16 @@ export class Line {
 
   /** The line, or the state, that this one becomes when the seat has row `next`: the number of its first state. The first seat had row zero. */
   after(seat: number, next: number): number {
-    const { row, seats, sheet: { terms, widest } } = this;
+    const {
+      row,
+      seats,
+      sheet: { terms, widest },
+    } = this;
     let number = seat === 0 ? this.start : this.start - terms[seat * widest + row[seat]!]!;
     // Those that may be exchanged are in order: the rows between move down by one seat.
-    for (; seats.last[seat] === 0 && row[seat + 1]! < next; seat++) number += terms[seat * widest + row[seat + 1]!]! - terms[(seat + 1) * widest + row[seat + 1]!]!;
+    for (; seats.last[seat] === 0 && row[seat + 1]! < next; seat++)
+      number +=
+        terms[seat * widest + row[seat + 1]!]! - terms[(seat + 1) * widest + row[seat + 1]!]!;
     return number + terms[seat * widest + next]!;
   }
 
@@ -64,7 +82,13 @@ export class Line {
 }
 
 /** The last of the terms from `first` on that is not above the number; they ascend. Most often it is that of row `guess`. */
-function lastUpTo(number: number, terms: Int32Array, first: number, rows: number, guess: number): number {
+function lastUpTo(
+  number: number,
+  terms: Int32Array,
+  first: number,
+  rows: number,
+  guess: number,
+): number {
   let low = 0;
   let high = rows;
   if (terms[first + guess]! <= number) low = guess;

@@ -32,7 +32,13 @@ export class Offers {
   /** With very many acceptors the sums are not exact; then nothing is remembered. */
   private readonly isExact: boolean;
 
-  constructor(private readonly space: Space, seats: Seats, private readonly sheet: Sheet, private readonly facts: readonly RowFacts[], private readonly proposals: readonly Proposals[]) {
+  constructor(
+    private readonly space: Space,
+    seats: Seats,
+    private readonly sheet: Sheet,
+    private readonly facts: readonly RowFacts[],
+    private readonly proposals: readonly Proposals[],
+  ) {
     const byKind = new Map<RowFacts, Int32Array>();
     const numbers = facts.map((rows, seat) => {
       if (!byKind.has(rows)) byKind.set(rows, this.heardFrom(seats.acceptor[seat]!, rows));
@@ -63,7 +69,11 @@ export class Offers {
   /** For each row of the acceptor a number, from zero on: with the same one, these leaders hear the same. */
   private heardFrom(acceptor: number, { entry }: RowFacts): Int32Array {
     const { leader, blocks } = this.space;
-    return classes(Array.from(entry, (at) => this.proposals.map(({ ballot }) => leader.heard(ballot, acceptor, blocks.row[at]!))));
+    return classes(
+      Array.from(entry, (at) =>
+        this.proposals.map(({ ballot }) => leader.heard(ballot, acceptor, blocks.row[at]!)),
+      ),
+    );
   }
 
   /** What may be proposed where `heard` is heard from the others, whose entries these are. */
@@ -82,7 +92,11 @@ export class Offers {
     for (let heard = 0; heard < proposals.length; heard++) {
       entries[this.first] = this.facts[0]!.entry[this.examples[heard]!]!;
       for (const { ballot, ways } of this.proposals) {
-        for (let values = this.space.leader.fresh(ballot, this.sheet.sent, entries); values !== 0; values &= values - 1) {
+        for (
+          let values = this.space.leader.fresh(ballot, this.sheet.sent, entries);
+          values !== 0;
+          values &= values - 1
+        ) {
           const way = ways[lowestBit(values)]!;
           if (!leaps.has(way)) leaps.set(way, this.noRows());
           setBits(leaps.get(way)!, 0, this.rows[heard]!, any.length);
@@ -90,6 +104,8 @@ export class Offers {
         }
       }
     }
-    return leaps.size === 0 ? null : { rows: any, leaps: [...leaps].map(([way, rows]) => ({ way, rows })), proposals };
+    return leaps.size === 0
+      ? null
+      : { rows: any, leaps: [...leaps].map(([way, rows]) => ({ way, rows })), proposals };
   }
 }

@@ -70,9 +70,15 @@ export interface RowFacts {
 }
 
 /** For each kind of acceptor what its rows do; `lengths`: how many lengths of runs there are. */
-export const factsOf = (sources: PassSources, sheet: Sheet, lengths: number): RowFacts[] => sheet.places.map((_, kind) => factsOfKind(sources, sheet, kind, lengths));
+export const factsOf = (sources: PassSources, sheet: Sheet, lengths: number): RowFacts[] =>
+  sheet.places.map((_, kind) => factsOfKind(sources, sheet, kind, lengths));
 
-function factsOfKind({ space, said, met }: PassSources, { places, numbers, sent, block }: Sheet, kind: number, lengths: number): RowFacts {
+function factsOfKind(
+  { space, said, met }: PassSources,
+  { places, numbers, sent, block }: Sheet,
+  kind: number,
+  lengths: number,
+): RowFacts {
   const { blocks, inputs } = space;
   const available = sent | inputs.spontaneous;
   const width = inputs.actions.length;
@@ -101,27 +107,47 @@ function factsOfKind({ space, said, met }: PassSources, { places, numbers, sent,
 }
 
 /** Where messages of leaders lead from this sheet. */
-export function waysFrom({ space, lifts, sheets }: PassSources, from: Sheet): { readonly prepares: Leap[]; readonly proposals: Proposals[] } {
+export function waysFrom(
+  { space, lifts, sheets }: PassSources,
+  from: Sheet,
+): { readonly prepares: Leap[]; readonly proposals: Proposals[] } {
   const { ballots, values } = space.inputs;
   const leaps = leapsFrom(space, lifts, from.sent)!;
   const ways = leaps.map(({ sent, places }): Leap => {
     const sheet = sheets.bySent.get(sent)!;
     const rows = Array.from(sheets.seats.acceptor, (acceptor, seat) => {
       const kind = sheets.seats.kind[seat]!;
-      return from.places[kind]!.map((place) => sheet.numbers[kind]![places === null ? place : places[acceptor]![place]!] ?? -1);
+      return from.places[kind]!.map(
+        (place) => sheet.numbers[kind]![places === null ? place : places[acceptor]![place]!] ?? -1,
+      );
     });
     return { sheet, rows, terms: rows.every(isInOrder) ? termsOf(from, sheet, rows) : null };
   });
-  const wayOf = (proposal: number): Leap | null => ways[leaps.findIndex(({ bit }) => bit === ballots + proposal)] ?? null;
-  const proposals = Array.from({ length: ballots }, (_, index) => ({ ballot: index + 1, ways: Array.from({ length: values }, (_, value) => wayOf(index * values + value)) }));
-  return { prepares: ways.filter((_, way) => leaps[way]!.bit < ballots), proposals: proposals.filter((each) => each.ways.some((way) => way !== null)) };
+  const wayOf = (proposal: number): Leap | null =>
+    ways[leaps.findIndex(({ bit }) => bit === ballots + proposal)] ?? null;
+  const proposals = Array.from({ length: ballots }, (_, index) => ({
+    ballot: index + 1,
+    ways: Array.from({ length: values }, (_, value) => wayOf(index * values + value)),
+  }));
+  return {
+    prepares: ways.filter((_, way) => leaps[way]!.bit < ballots),
+    proposals: proposals.filter((each) => each.ways.some((way) => way !== null)),
+  };
 }
 
-function termsOf({ widest: here }: Sheet, { terms, widest }: Sheet, rows: readonly Int32Array[]): Int32Array {
+function termsOf(
+  { widest: here }: Sheet,
+  { terms, widest }: Sheet,
+  rows: readonly Int32Array[],
+): Int32Array {
   const result = new Int32Array(rows.length * here);
-  for (const [seat, map] of rows.entries()) map.forEach((there, row) => (result[seat * here + row] = there < 0 ? -1 : terms[seat * widest + there]!));
+  for (const [seat, map] of rows.entries())
+    map.forEach(
+      (there, row) => (result[seat * here + row] = there < 0 ? -1 : terms[seat * widest + there]!),
+    );
   return result;
 }
 
 /** No row comes before one that was before it; those that lead nowhere do not count. */
-const isInOrder = (rows: Int32Array): boolean => rows.filter((row) => row >= 0).every((row, at, others) => at === 0 || row > others[at - 1]!);
+const isInOrder = (rows: Int32Array): boolean =>
+  rows.filter((row) => row >= 0).every((row, at, others) => at === 0 || row > others[at - 1]!);

@@ -46,13 +46,24 @@ export class Pass {
   private pages = 0;
   private readonly seen: Seen = { key: () => this.key() };
 
-  constructor(private readonly means: PassMeans, private readonly sheet: Sheet, startLength: number) {
-    const { space, sheets, tally: { states: { length } } } = means;
+  constructor(
+    private readonly means: PassMeans,
+    private readonly sheet: Sheet,
+    startLength: number,
+  ) {
+    const {
+      space,
+      sheets,
+      tally: {
+        states: { length },
+      },
+    } = means;
     const byKind = factsOf(means, sheet, length);
     this.facts = Array.from(sheets.seats.kind, (kind) => byKind[kind]!);
     const { prepares, proposals } = waysFrom(means, sheet);
     this.prepares = prepares;
-    this.offers = proposals.length === 0 ? null : new Offers(space, sheets.seats, sheet, this.facts, proposals);
+    this.offers =
+      proposals.length === 0 ? null : new Offers(space, sheets.seats, sheet, this.facts, proposals);
     this.shapes = new Shapes(this.facts[0]!, length);
     this.line = new Line(sheet, sheets.seats, this.facts, this.offers);
     this.sent = bitsIn(sheet.sent) - startLength;
@@ -81,9 +92,13 @@ export class Pass {
   enter(stripe: number, first: number, end: number): void {
     const { terms, widest, size } = this.sheet;
     const last = this.facts.length - 1;
-    const startOf = (one: number, other: number): number => terms[last * widest + one]! + terms[(last - 1) * widest + other]!;
+    const startOf = (one: number, other: number): number =>
+      terms[last * widest + one]! + terms[(last - 1) * widest + other]!;
     const next = stripe + 1 === this.facts[last]!.entry.length ? size : startOf(stripe + 1, 0);
-    [this.at, this.end] = [startOf(stripe, first), end === this.widthOf(stripe) ? next : startOf(stripe, end)];
+    [this.at, this.end] = [
+      startOf(stripe, first),
+      end === this.widthOf(stripe) ? next : startOf(stripe, end),
+    ];
     // Others write to what lies before and behind.
     this.own = { after: this.at >>> 5, before: (this.end - 1) >>> 5 };
   }
@@ -117,7 +132,10 @@ export class Pass {
       if (here === 0 || this.at >= this.end) break;
       line.goTo(this.at);
       this.countPages();
-      states += this.goOver(this.shapes.at(bits, line.start, line.end - line.start, (this.at - line.start) & -32), stopAt);
+      states += this.goOver(
+        this.shapes.at(bits, line.start, line.end - line.start, (this.at - line.start) & -32),
+        stopAt,
+      );
       this.at = line.end;
     }
     return states;
@@ -135,16 +153,29 @@ export class Pass {
     this.stepOthers(shape);
     for (let each = 0; each < beyond.length; each++) this.reach(line.after(0, beyond[each]!), ONE);
     for (let way = 0; way < prepares.length; way++) this.leap(prepares[way]!, shape, null);
-    if (offer !== null) for (let each = 0; each < offer.leaps.length; each++) this.leap(offer.leaps[each]!.way, shape, offer.leaps[each]!.rows);
+    if (offer !== null)
+      for (let each = 0; each < offer.leaps.length; each++)
+        this.leap(offer.leaps[each]!.way, shape, offer.leaps[each]!.rows);
     return shape.size;
   }
 
   /** Looks at the states of the line: at all together, if that is enough. */
   private look(shape: Shape): void {
-    const { line, sheet, means: { watch, sheets } } = this;
+    const {
+      line,
+      sheet,
+      means: { watch, sheets },
+    } = this;
     const said = this.sent + line.said;
     const isBroken = line.isBroken || shape.isBroken;
-    const isFine = watch.isFine(sheet.sent, line.entries, sheets.seats.acceptor[0]!, shape.votes, shape.settled, said + shape.said);
+    const isFine = watch.isFine(
+      sheet.sent,
+      line.entries,
+      sheets.seats.acceptor[0]!,
+      shape.votes,
+      shape.settled,
+      said + shape.said,
+    );
     if (isFine && !isBroken) return;
     for (const bit of numbersIn(shape.rows)) {
       line.look(shape.first + bit);
@@ -156,10 +187,21 @@ export class Pass {
 
   /** Looks at steps out of the state that break a step invariant, the last of runs of this length. */
   private lookAtSteps(length: number): void {
-    const { line, facts, means: { space, sheets, watch } } = this;
+    const {
+      line,
+      facts,
+      means: { space, sheets, watch },
+    } = this;
     for (const [seat, { broken, entry }] of facts.entries()) {
       const row = line.row[seat]!;
-      if (broken[row] !== 0) watch.lookAtSteps(sheets.seats.acceptor[seat]!, space.blocks.row[entry[row]!]!, broken[row]!, length, this.seen);
+      if (broken[row] !== 0)
+        watch.lookAtSteps(
+          sheets.seats.acceptor[seat]!,
+          space.blocks.row[entry[row]!]!,
+          broken[row]!,
+          length,
+          this.seen,
+        );
     }
   }
 
@@ -172,7 +214,8 @@ export class Pass {
       // Of those that may be exchanged and are in the same row, the last one steps.
       if (last[seat] === 0 && line.row[seat + 1] === row) continue;
       const { from, to } = facts[seat]!;
-      for (let step = from[row]!; step < from[row + 1]!; step++) this.reach(line.after(seat, to[step]!) + first, rows);
+      for (let step = from[row]!; step < from[row + 1]!; step++)
+        this.reach(line.after(seat, to[step]!) + first, rows);
     }
   }
 
@@ -180,17 +223,26 @@ export class Pass {
   private reach(to: number, states: Uint32Array): void {
     const { sheet, own, means } = this;
     const word = to >>> 5;
-    if (word > own.after && word + states.length < own.before) setBits(sheet.bits!, to, states, states.length);
+    if (word > own.after && word + states.length < own.before)
+      setBits(sheet.bits!, to, states, states.length);
     else means.reach(sheet, to, states, states.length);
   }
 
   /** Reaches the states to which a message of a leader leads from the line, if the first seat is in one of the rows `among`. */
   private leap(way: Leap, { rows, first }: Shape, among: Uint32Array | null): void {
-    const { line: { row }, moved, sheet: { widest } } = this;
+    const {
+      line: { row },
+      moved,
+      sheet: { widest },
+    } = this;
     const map = way.rows[0]!;
     let last = -1;
     for (let word = 0; word < rows.length; word++) {
-      for (let rest = among === null ? rows[word]! : rows[word]! & among[(first >>> 5) + word]!; rest !== 0; rest &= rest - 1) {
+      for (
+        let rest = among === null ? rows[word]! : rows[word]! & among[(first >>> 5) + word]!;
+        rest !== 0;
+        rest &= rest - 1
+      ) {
         const here = first + word * 32 + lowestBit(rest);
         if (map[here]! < 0) throw nowhere(here, way.sheet);
         if (way.terms === null) this.leapInOrder(way, here);
@@ -213,18 +265,24 @@ export class Pass {
 
   /** Reaches the state to which the message leads if the first seat has this row, after putting the rows in order again. */
   private leapInOrder({ sheet, rows }: Leap, first: number): void {
-    const { line: { row }, there, means } = this;
+    const {
+      line: { row },
+      there,
+      means,
+    } = this;
     const { rank } = means.sheets.seats;
     row[0] = first;
     for (let seat = 0; seat < row.length; seat++) {
       const value = rows[seat]![row[seat]!]!;
       if (value < 0) throw nowhere(row[seat]!, sheet);
       let place = seat;
-      for (let left = rank[seat]!; left > 1 && there[place - 1]! > value; left--, place--) there[place] = there[place - 1]!;
+      for (let left = rank[seat]!; left > 1 && there[place - 1]! > value; left--, place--)
+        there[place] = there[place - 1]!;
       there[place] = value;
     }
     let number = 0;
-    for (let seat = 0; seat < there.length; seat++) number += sheet.terms[seat * sheet.widest + there[seat]!]!;
+    for (let seat = 0; seat < there.length; seat++)
+      number += sheet.terms[seat * sheet.widest + there[seat]!]!;
     means.reach(sheet, number, ONE, 1);
   }
 
@@ -242,9 +300,13 @@ export class Pass {
 
   /** The words of the state, as a search has them. */
   private key(): Uint32Array {
-    const { space, sheets: { seats } } = this.means;
+    const {
+      space,
+      sheets: { seats },
+    } = this.means;
     const places = new Int32Array(this.facts.length);
-    for (let seat = 0; seat < places.length; seat++) places[seats.acceptor[seat]!] = this.sheet.places[seats.kind[seat]!]![this.line.row[seat]!]!;
+    for (let seat = 0; seat < places.length; seat++)
+      places[seats.acceptor[seat]!] = this.sheet.places[seats.kind[seat]!]![this.line.row[seat]!]!;
     space.canonical.sort(places);
     const key = new Uint32Array(space.layout.words);
     pack(space.layout, this.sheet.sent, places, key);
@@ -253,4 +315,5 @@ export class Pass {
 }
 
 /** The survey of the rows was wrong. */
-const nowhere = (row: number, { sent }: Sheet): Error => new Error(`row ${row} leads to no state in which ${sent} was sent`);
+const nowhere = (row: number, { sent }: Sheet): Error =>
+  new Error(`row ${row} leads to no state in which ${sent} was sent`);

@@ -7,39 +7,71 @@ import type { PassMeans, RowFacts } from './pass-tables.js';
 import { MAX_DEGREE } from '../search/part.js';
 import type { Shape } from './line-shapes.js';
 
-const degreeAt = (length: number, degree: number): number => length * (MAX_DEGREE + 1) + Math.min(degree, MAX_DEGREE);
+const degreeAt = (length: number, degree: number): number =>
+  length * (MAX_DEGREE + 1) + Math.min(degree, MAX_DEGREE);
 
 export class Counter {
   /** Of a level: one for each input, then prepares and proposals. */
   private readonly columns: number;
 
   /** `sent`: messages of leaders, but for those in the first state. */
-  constructor(private readonly means: PassMeans, private readonly facts: readonly RowFacts[], private readonly offers: Offers | null, private readonly prepares: number, private readonly sent: number) {
+  constructor(
+    private readonly means: PassMeans,
+    private readonly facts: readonly RowFacts[],
+    private readonly offers: Offers | null,
+    private readonly prepares: number,
+    private readonly sent: number,
+  ) {
     this.columns = means.space.inputs.actions.length + 2;
   }
 
   /** Counts what does not follow from the shape alone: the steps of the other seats, proposals, and all steps out of each state. */
   count(line: Line, shape: Shape, offer: Offer | null): void {
-    const { facts, means: { tally: { degrees } } } = this;
+    const {
+      facts,
+      means: {
+        tally: { degrees },
+      },
+    } = this;
     const { lines, said, states, steps } = shape;
     const others = this.sent + line.said;
     const taken = this.prepares + line.steps;
     lines[line.said]!++;
     for (let seat = 1; seat < facts.length; seat++) {
       const { met, entry } = facts[seat]!;
-      for (let more = 0, at = (others + said) * entry.length + line.row[seat]!; more < states.length; more++, at += entry.length) met[at]! += states[more]!;
+      for (
+        let more = 0, at = (others + said) * entry.length + line.row[seat]!;
+        more < states.length;
+        more++, at += entry.length
+      )
+        met[at]! += states[more]!;
     }
-    for (let at = 0; at < steps.length; at += 3) degrees[degreeAt(others + steps[at]!, taken + steps[at + 1]!)]! += steps[at + 2]!;
+    for (let at = 0; at < steps.length; at += 3)
+      degrees[degreeAt(others + steps[at]!, taken + steps[at + 1]!)]! += steps[at + 2]!;
     if (offer !== null) this.countProposals(others, taken, shape, offer);
   }
 
   /** Counts proposals, and the states from which there are any once more: as those with more steps. */
-  private countProposals(others: number, taken: number, { rows, first }: Shape, offer: Offer): void {
-    const { columns, means: { tally: { counts, degrees } } } = this;
+  private countProposals(
+    others: number,
+    taken: number,
+    { rows, first }: Shape,
+    offer: Offer,
+  ): void {
+    const {
+      columns,
+      means: {
+        tally: { counts, degrees },
+      },
+    } = this;
     const { said, from } = this.facts[0]!;
     const heard = this.offers!.fromFirst;
     for (let word = 0; word < rows.length; word++) {
-      for (let rest = rows[word]! & offer.rows[(first >>> 5) + word]!; rest !== 0; rest &= rest - 1) {
+      for (
+        let rest = rows[word]! & offer.rows[(first >>> 5) + word]!;
+        rest !== 0;
+        rest &= rest - 1
+      ) {
         const row = first + word * 32 + lowestBit(rest);
         const length = others + said[row]!;
         const degree = taken + from[row + 1]! - from[row]!;
@@ -53,7 +85,10 @@ export class Counter {
 
   /** Adds up what follows from how often shapes and rows were met. To be called once, at the end. */
   end(shapes: readonly Shape[]): void {
-    const { columns, means: { tally } } = this;
+    const {
+      columns,
+      means: { tally },
+    } = this;
     const { said: saidIn, met: metFirst } = this.facts[0]!;
     for (const { lines, rows, first, said, states } of shapes) {
       const list = numbersIn(rows);
@@ -66,7 +101,9 @@ export class Counter {
           tally.states[length]! += times * number;
           tally.counts[(length + 1) * columns - 2]! += times * number * this.prepares;
         }
-        for (const bit of list) metFirst[(this.sent + others + saidIn[first + bit]!) * saidIn.length + first + bit]! += times;
+        for (const bit of list)
+          metFirst[(this.sent + others + saidIn[first + bit]!) * saidIn.length + first + bit]! +=
+            times;
       }
     }
     for (const { from, input, met, said } of new Set(this.facts)) {
@@ -75,7 +112,8 @@ export class Counter {
         if (times === 0) continue;
         const row = at % said.length;
         const base = ((at - row) / said.length) * columns;
-        for (let step = from[row]!; step < from[row + 1]!; step++) tally.counts[base + input[step]!]! += times;
+        for (let step = from[row]!; step < from[row + 1]!; step++)
+          tally.counts[base + input[step]!]! += times;
       }
       met.fill(0);
     }

@@ -20,7 +20,8 @@ export const isSorted = ({ last }: Seats): boolean => last.at(-2) === 0;
 /** For each row of the last seat those from which a step leads to it: its stripe waits for theirs. */
 export function rowsBefore({ entry, from, to }: RowFacts): number[][] {
   const before = Array.from(entry, (): number[] => []);
-  for (let row = 0; row < entry.length; row++) for (let step = from[row]!; step < from[row + 1]!; step++) before[to[step]!]!.push(row);
+  for (let row = 0; row < entry.length; row++)
+    for (let step = from[row]!; step < from[row + 1]!; step++) before[to[step]!]!.push(row);
   return before;
 }
 
@@ -34,22 +35,32 @@ export interface Front {
 }
 
 /** How many stripes the sheet has. */
-export const stripesOf = ({ places }: Sheet, { kind }: Seats): number => places[kind.at(-1)!]!.length;
+export const stripesOf = ({ places }: Sheet, { kind }: Seats): number =>
+  places[kind.at(-1)!]!.length;
 
 /** Whether others can join the thread that goes over this sheet. */
-export const isWide = ({ size }: Sheet, { rank }: Seats, least = LEAST): boolean => rank.length > 2 && size >= least;
+export const isWide = ({ size }: Sheet, { rank }: Seats, least = LEAST): boolean =>
+  rank.length > 2 && size >= least;
 
 /** Of the sheets of a layer that have states those for which others would have to wait: the largest, and those that are taken last. */
 export function waitedFor(reached: readonly Sheet[], threads: number): Sheet[] {
   const all = reached.reduce((sum, { size }) => sum + size, 0);
-  return reached.filter(({ size }, at) => at >= reached.length - threads || size * FEW * threads > all);
+  return reached.filter(
+    ({ size }, at) => at >= reached.length - threads || size * FEW * threads > all,
+  );
 }
 
 /** How many stripes are taken, and for each whether it is done. */
-export const frontMemory = (stripes: number): SharedArrayBuffer => new SharedArrayBuffer((1 + stripes) * 4);
+export const frontMemory = (stripes: number): SharedArrayBuffer =>
+  new SharedArrayBuffer((1 + stripes) * 4);
 
 /** `sorted`: see isSorted; `patience`: milliseconds to wait for the others before control is given back; `check` throws if one of them has failed. */
-export function frontIn(memory: SharedArrayBuffer, sorted: boolean, patience: number, check: () => void): Front {
+export function frontIn(
+  memory: SharedArrayBuffer,
+  sorted: boolean,
+  patience: number,
+  check: () => void,
+): Front {
   const view = new Int32Array(memory);
   const isDone = (stripe: number): boolean => Atomics.load(view, 1 + stripe) === 1;
   /** All stripes before this one are done. */
@@ -83,4 +94,5 @@ export function frontIn(memory: SharedArrayBuffer, sorted: boolean, patience: nu
 }
 
 /** Whether stripes are left. */
-export const hasStripes = (memory: SharedArrayBuffer): boolean => Atomics.load(new Int32Array(memory), 0) < memory.byteLength / 4 - 1;
+export const hasStripes = (memory: SharedArrayBuffer): boolean =>
+  Atomics.load(new Int32Array(memory), 0) < memory.byteLength / 4 - 1;

@@ -45,7 +45,16 @@ export type Met = Pick<Progress, 'states' | 'bytes'>;
 
 function alone({ layers }: Sheets): Team {
   const sheets = layers.map((layer) => layer.values());
-  return { take: (layer) => sheets[layer]!.next().value ?? null, frontOf: () => null, finish: () => undefined, isDone: () => true, total: (states, bytes) => ({ states, bytes }), bound: (length) => length, isReached: ({ bits }) => bits !== null, reach };
+  return {
+    take: (layer) => sheets[layer]!.next().value ?? null,
+    frontOf: () => null,
+    finish: () => undefined,
+    isDone: () => true,
+    total: (states, bytes) => ({ states, bytes }),
+    bound: (length) => length,
+    isReached: ({ bits }) => bits !== null,
+    reach,
+  };
 }
 
 /** What one of the team has counted and found. */
@@ -60,7 +69,10 @@ export interface SweepPart extends LevelTally {
 const workOf = ({ size }: Sheet): number => Math.sqrt(size);
 
 /** The work that comes before each sheet, and all of it. */
-function planned({ layers }: Sheets): { readonly before: ReadonlyMap<Sheet, number>; readonly work: number } {
+function planned({ layers }: Sheets): {
+  readonly before: ReadonlyMap<Sheet, number>;
+  readonly work: number;
+} {
   const before = new Map<Sheet, number>();
   let work = 0;
   for (const sheet of layers.flat()) {
@@ -84,12 +96,20 @@ export class Sweep {
   private readonly tally: LevelTally;
   private readonly startLength: number;
 
-  constructor(private readonly space: Space, private readonly goal: SearchGoal, private readonly sheets: Sheets) {
+  constructor(
+    private readonly space: Space,
+    private readonly goal: SearchGoal,
+    private readonly sheets: Sheets,
+  ) {
     this.watch = new Watch(space, goal.properties);
     this.said = messagesOf(space);
     this.startLength = this.lengthOf(sheets.first, sheets.start);
     const levels = sheets.longest - this.startLength + 2;
-    this.tally = { states: new Float64Array(levels), counts: new Float64Array(levels * this.width), degrees: new Float64Array(levels * (MAX_DEGREE + 1)) };
+    this.tally = {
+      states: new Float64Array(levels),
+      counts: new Float64Array(levels * this.width),
+      degrees: new Float64Array(levels * (MAX_DEGREE + 1)),
+    };
   }
 
   private get width(): number {
@@ -100,7 +120,16 @@ export class Sweep {
   *run(team: Team = alone(this.sheets)): Generator<Progress, SweepPart> {
     const { space, sheets, said, watch, tally } = this;
     const met = said.map(() => new Float64Array(tally.states.length * sheets.widest));
-    const means = { space, sheets, said, met, watch, tally, reach: team.reach, lifts: new Lifts(space.blocks, space.inputs, space.canonical) };
+    const means = {
+      space,
+      sheets,
+      said,
+      met,
+      watch,
+      tally,
+      reach: team.reach,
+      lifts: new Lifts(space.blocks, space.inputs, space.canonical),
+    };
     team.reach(sheets.first, this.indexOf(sheets.first, sheets.start), ONE, 1);
     const { before, work } = planned(sheets);
     for (const number of sheets.layers.keys()) {
@@ -109,15 +138,25 @@ export class Sweep {
         if (team.isReached(sheet)) {
           const pass = new Pass(means, sheet, this.startLength);
           const isBefore = before.get(sheet)!;
-          const told = (): Progress => ({ ...team.total(this.states, this.bytes + pass.bytes), done: (isBefore + pass.done * workOf(sheet)) / work });
-          for (const _ of front === null ? this.whole(pass, team) : this.striped(pass, team, front, number)) yield told();
+          const told = (): Progress => ({
+            ...team.total(this.states, this.bytes + pass.bytes),
+            done: (isBefore + pass.done * workOf(sheet)) / work,
+          });
+          for (const _ of front === null
+            ? this.whole(pass, team)
+            : this.striped(pass, team, front, number))
+            yield told();
           pass.finish();
           this.bytes += pass.bytes;
         }
         if (front === null) team.finish(number);
       }
       const next = sheets.layers[number + 1]?.[0];
-      while (!team.isDone(number)) yield { ...team.total(this.states, this.bytes), done: next === undefined ? 1 : before.get(next)! / work };
+      while (!team.isDone(number))
+        yield {
+          ...team.total(this.states, this.bytes),
+          done: next === undefined ? 1 : before.get(next)! / work,
+        };
     }
     return this.part;
   }
@@ -125,7 +164,14 @@ export class Sweep {
   /** What it has counted and found so far. */
   get part(): SweepPart {
     const { watch, tally, bytes, states: met } = this;
-    return { ...tally, found: new Map([...watch.found].map(([index, key]) => [index, { length: watch.lengths[index]!, key }])), bytes, met };
+    return {
+      ...tally,
+      found: new Map(
+        [...watch.found].map(([index, key]) => [index, { length: watch.lengths[index]!, key }]),
+      ),
+      bytes,
+      met,
+    };
   }
 
   private *whole(pass: Pass, team: Team): Generator<undefined, void> {
@@ -134,11 +180,16 @@ export class Sweep {
   }
 
   /** Takes stripes of the sheet as long as there are any. */
-  private *striped(pass: Pass, team: Team, front: Front, layer: number): Generator<undefined, void> {
+  private *striped(
+    pass: Pass,
+    team: Team,
+    front: Front,
+    layer: number,
+  ): Generator<undefined, void> {
     const before = pass.stripesBefore();
     for (let stripe = front.take(); stripe >= 0; stripe = front.take()) {
       const width = pass.widthOf(stripe);
-      for (let row = 0; row < width; ) {
+      for (let row = 0; row < width;) {
         const open = Math.min(width, front.openTo(stripe, before[stripe]!, row));
         // Where threads take turns, this is the chance of the others to go too far.
         yield;
@@ -163,24 +214,46 @@ export class Sweep {
 
   /** What was found when it was interrupted: every run is one, but there may be shorter ones. */
   glimpse(parts: readonly SweepPart[]): Glimpse {
-    const findings = [...shortest(parts)].map(([index, { length, key }]): Finding => ({ property: this.goal.properties[index]!.name, length, key }));
-    return { findings, met: parts.reduce((sum, { met }) => sum + met, 0), among: (keys, level) => this.among(keys, level) };
+    const findings = [...shortest(parts)].map(([index, { length, key }]): Finding => ({
+      property: this.goal.properties[index]!.name,
+      length,
+      key,
+    }));
+    return {
+      findings,
+      met: parts.reduce((sum, { met }) => sum + met, 0),
+      among: (keys, level) => this.among(keys, level),
+    };
   }
 
   /** What came of it all: if consensus is broken, what a search that ends there would have seen. */
   sum(parts: readonly SweepPart[]): Explored {
     const found = shortest(parts);
     const { properties, stopAt } = this.goal;
-    const last = Math.min(...[...found].map(([index, { length }]) => (stopAt?.(properties[index]!.name) ? length : Infinity)));
+    const last = Math.min(
+      ...[...found].map(([index, { length }]) =>
+        stopAt?.(properties[index]!.name) ? length : Infinity,
+      ),
+    );
     const all = addUp(parts);
     // Every level up to the last has a state.
-    const levels = [...all.states.subarray(0, Math.min(all.states.length, last + 1))].filter((states) => states > 0);
+    const levels = [...all.states.subarray(0, Math.min(all.states.length, last + 1))].filter(
+      (states) => states > 0,
+    );
     const findings = [...found]
       .filter(([, { length }]) => length <= last)
-      .sort(([one, { length }], [other, { length: otherLength }]) => length - otherLength || one - other)
-      .map(([index, { length, key }]): Finding => ({ property: properties[index]!.name, length, key }));
+      .sort(
+        ([one, { length }], [other, { length: otherLength }]) =>
+          length - otherLength || one - other,
+      )
+      .map(([index, { length, key }]): Finding => ({
+        property: properties[index]!.name,
+        length,
+        key,
+      }));
     const complete = last === Infinity;
-    const upTo = (numbers: Float64Array, width: number): Float64Array => perColumn(numbers.subarray(0, Math.min(numbers.length, last * width)), width);
+    const upTo = (numbers: Float64Array, width: number): Float64Array =>
+      perColumn(numbers.subarray(0, Math.min(numbers.length, last * width)), width);
     return {
       result: {
         distinct: levels.reduce((sum, states) => sum + states, 0),
@@ -192,7 +265,9 @@ export class Sweep {
         frontier: complete ? 0 : levels.at(-1)!,
         bytes: parts.reduce((sum, { bytes }) => sum + bytes, 0),
       },
-      tallies: [{ counts: upTo(all.counts, this.width), degrees: upTo(all.degrees, MAX_DEGREE + 1) }],
+      tallies: [
+        { counts: upTo(all.counts, this.width), degrees: upTo(all.degrees, MAX_DEGREE + 1) },
+      ],
       among: (keys, level) => this.among(keys, level),
     };
   }
@@ -200,14 +275,21 @@ export class Sweep {
   /** The shortest run that ends the exploration, as far as is known here. */
   private get stopAt(): number {
     const { properties, stopAt } = this.goal;
-    return properties.reduce((least, { name }, index) => (stopAt?.(name) ? Math.min(least, this.watch.lengths[index]!) : least), Infinity);
+    return properties.reduce(
+      (least, { name }, index) =>
+        stopAt?.(name) ? Math.min(least, this.watch.lengths[index]!) : least,
+      Infinity,
+    );
   }
 
   /** The number of the state with these rows, by acceptor. */
   private indexOf({ terms, widest }: Sheet, rows: Int32Array): number {
     const sorted = rows.slice();
     this.space.canonical.sort(sorted);
-    return Array.from(this.sheets.seats.acceptor, (acceptor, seat) => terms[seat * widest + sorted[acceptor]!]!).reduce((sum, term) => sum + term, 0);
+    return Array.from(
+      this.sheets.seats.acceptor,
+      (acceptor, seat) => terms[seat * widest + sorted[acceptor]!]!,
+    ).reduce((sum, term) => sum + term, 0);
   }
 
   /** Messages sent and said in the state with these rows, by acceptor. */
@@ -215,7 +297,10 @@ export class Sweep {
     const { blocks } = this.space;
     return rows.reduce((sum, row, acceptor) => {
       const kind = blocks.kindOf[acceptor]!;
-      return sum + this.said[kind]![blocks.row[firstEntry(blocks, acceptor, block) + places[kind]![row]!]!]!;
+      return (
+        sum +
+        this.said[kind]![blocks.row[firstEntry(blocks, acceptor, block) + places[kind]![row]!]!]!
+      );
     }, bitsIn(sent));
   }
 
@@ -225,8 +310,14 @@ export class Sweep {
     return keys.filter((key) => {
       const sheet = this.sheets.bySent.get(unpack(layout, key, 0, places));
       if (sheet === undefined) return false;
-      const rows = places.map((place, acceptor) => sheet.numbers[blocks.kindOf[acceptor]!]![place]!);
-      return !rows.includes(-1) && sheet.has(this.indexOf(sheet, rows)) && this.lengthOf(sheet, rows) - this.startLength === level;
+      const rows = places.map(
+        (place, acceptor) => sheet.numbers[blocks.kindOf[acceptor]!]![place]!,
+      );
+      return (
+        !rows.includes(-1) &&
+        sheet.has(this.indexOf(sheet, rows)) &&
+        this.lengthOf(sheet, rows) - this.startLength === level
+      );
     });
   }
 }
@@ -236,14 +327,23 @@ function shortest(parts: readonly SweepPart[]): SweepPart['found'] {
   const best = new Map<number, { readonly length: number; readonly key: Uint32Array }>();
   for (const [index, finding] of parts.flatMap(({ found }) => [...found])) {
     const known = best.get(index);
-    if (known === undefined || finding.length < known.length || (finding.length === known.length && isAfter(finding.key, 0, known.key))) best.set(index, finding);
+    if (
+      known === undefined ||
+      finding.length < known.length ||
+      (finding.length === known.length && isAfter(finding.key, 0, known.key))
+    )
+      best.set(index, finding);
   }
   return best;
 }
 
 function addUp(parts: readonly LevelTally[]): LevelTally {
   const all = (of: (tally: LevelTally) => Float64Array): Float64Array => added(parts.map(of));
-  return { states: all(({ states }) => states), counts: all(({ counts }) => counts), degrees: all(({ degrees }) => degrees) };
+  return {
+    states: all(({ states }) => states),
+    counts: all(({ counts }) => counts),
+    degrees: all(({ degrees }) => degrees),
+  };
 }
 
 function perColumn(numbers: Float64Array, width: number): Float64Array {

@@ -4,7 +4,23 @@
  * process is killed, there is one complete checkpoint or none. Everything is under a checksum.
  */
 import { createHash } from 'node:crypto';
-import { accessSync, closeSync, constants, existsSync, fsyncSync, mkdirSync, openSync, readFileSync, readSync, readdirSync, renameSync, rmSync, statSync, writeFileSync, writeSync } from 'node:fs';
+import {
+  accessSync,
+  closeSync,
+  constants,
+  existsSync,
+  fsyncSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  readSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
 import { endianness } from 'node:os';
 import { join } from 'node:path';
 import { CheckpointError } from './errors.js';
@@ -38,12 +54,20 @@ export interface Checkpoint {
   readonly byteOrder: string;
   /** New states in each level, those of the last one not expanded yet. */
   readonly levels: readonly number[];
-  readonly findings: readonly { readonly property: string; readonly length: number; readonly key: readonly number[] }[];
+  readonly findings: readonly {
+    readonly property: string;
+    readonly length: number;
+    readonly key: readonly number[];
+  }[];
   readonly files: readonly Omit<SavedPart, 'kind' | 'serial'>[];
 }
 
 const damaged = (dir: string, what: string): CheckpointError =>
-  new CheckpointError('DAMAGED', `the checkpoint in ${dir} is damaged: ${what}`, 'it cannot be resumed from; remove that folder and start again without --resume');
+  new CheckpointError(
+    'DAMAGED',
+    `the checkpoint in ${dir} is damaged: ${what}`,
+    'it cannot be resumed from; remove that folder and start again without --resume',
+  );
 
 /** Before the search: whoever waits for it should not learn later that nothing was saved. Throws CheckpointError. */
 export function makeFolder(dir: string): void {
@@ -53,7 +77,11 @@ export function makeFolder(dir: string): void {
     if (!statSync(dir).isDirectory()) throw Object.assign(new Error(), { code: 'ENOTDIR' });
     accessSync(dir, constants.W_OK);
   } catch (error) {
-    throw new CheckpointError('NOT_WRITABLE', `${dir} is not a folder that can be written (${(error as NodeJS.ErrnoException).code})`, 'name another one with --checkpoint, in a folder that exists');
+    throw new CheckpointError(
+      'NOT_WRITABLE',
+      `${dir} is not a folder that can be written (${(error as NodeJS.ErrnoException).code})`,
+      'name another one with --checkpoint, in a folder that exists',
+    );
   }
 }
 
@@ -68,7 +96,7 @@ export function writePart(dir: string, serial: number, id: number, part: Part): 
   const flush = (): void => {
     const bytes = new Uint8Array(buffer.buffer, 0, used * 4);
     hash.update(bytes);
-    for (let at = 0; at < bytes.length; ) at += writeSync(descriptor, bytes, at);
+    for (let at = 0; at < bytes.length;) at += writeSync(descriptor, bytes, at);
     used = 0;
   };
   try {
@@ -85,11 +113,26 @@ export function writePart(dir: string, serial: number, id: number, part: Part): 
   } finally {
     closeSync(descriptor);
   }
-  return { kind: 'saved', serial, file, states, levels: Array.from(levels, (count?: number) => count ?? 0), sha256: hash.digest('hex'), counts: [...part.counts], degrees: [...part.degrees] };
+  return {
+    kind: 'saved',
+    serial,
+    file,
+    states,
+    levels: Array.from(levels, (count?: number) => count ?? 0),
+    sha256: hash.digest('hex'),
+    counts: [...part.counts],
+    degrees: [...part.degrees],
+  };
 }
 
 /** Puts the new manifest in the place of the old one, and removes what only the old one named. */
-export function writeManifest(dir: string, recipe: Recipe, { levels, findings }: Pick<Search, 'levels' | 'findings'>, saved: readonly SavedPart[], words: number): void {
+export function writeManifest(
+  dir: string,
+  recipe: Recipe,
+  { levels, findings }: Pick<Search, 'levels' | 'findings'>,
+  saved: readonly SavedPart[],
+  words: number,
+): void {
   const checkpoint: Checkpoint = {
     recipe,
     serial: saved[0]!.serial,
@@ -100,14 +143,25 @@ export function writeManifest(dir: string, recipe: Recipe, { levels, findings }:
     files: saved.map(({ kind: _, serial: __, ...file }) => file),
   };
   const temporary = join(dir, `${MANIFEST}.new`);
-  writeFileSync(temporary, JSON.stringify({ format: FORMAT, version: VERSION, sha256: checksum(checkpoint), checkpoint }), { flush: true });
+  writeFileSync(
+    temporary,
+    JSON.stringify({ format: FORMAT, version: VERSION, sha256: checksum(checkpoint), checkpoint }),
+    { flush: true },
+  );
   renameSync(temporary, join(dir, MANIFEST));
   const named = new Set(checkpoint.files.map(({ file }) => file));
-  for (const file of readdirSync(dir)) if (/^states-\d+-\d+\.bin$/.test(file) && !named.has(file) && serialOf(file) <= checkpoint.serial) rmSync(join(dir, file), { force: true });
+  for (const file of readdirSync(dir))
+    if (
+      /^states-\d+-\d+\.bin$/.test(file) &&
+      !named.has(file) &&
+      serialOf(file) <= checkpoint.serial
+    )
+      rmSync(join(dir, file), { force: true });
 }
 
 const serialOf = (file: string): number => Number(file.split('-')[1]);
-const checksum = (data: unknown): string => createHash('sha256').update(JSON.stringify(data)).digest('hex');
+const checksum = (data: unknown): string =>
+  createHash('sha256').update(JSON.stringify(data)).digest('hex');
 
 /** The checkpoint in the folder, verified to the last byte; null if there is none. Throws CheckpointError. */
 export function readCheckpoint(dir: string): Checkpoint | null {
@@ -119,7 +173,8 @@ export function readCheckpoint(dir: string): Checkpoint | null {
     throw damaged(dir, `${MANIFEST} cannot be read (${(error as NodeJS.ErrnoException).code})`);
   }
   const checkpoint = parse(dir, text);
-  for (const { file, states, sha256 } of checkpoint.files) verify(dir, file, states * checkpoint.words * 4, sha256);
+  for (const { file, states, sha256 } of checkpoint.files)
+    verify(dir, file, states * checkpoint.words * 4, sha256);
   return checkpoint;
 }
 
@@ -131,10 +186,21 @@ function parse(dir: string, text: string): Checkpoint {
     throw damaged(dir, `${MANIFEST} is not JSON`);
   }
   if (data?.format !== FORMAT) throw damaged(dir, `${MANIFEST} is not a checkpoint of paxcheck`);
-  if (data.version !== VERSION) throw new CheckpointError('OTHER_SEARCH', `the checkpoint in ${dir} has version ${String(data.version)}; this paxcheck reads version ${VERSION}`, 'resume it with the paxcheck that wrote it, or start again');
-  if (data.checkpoint === undefined || checksum(data.checkpoint) !== data.sha256) throw damaged(dir, `the checksum of ${MANIFEST} is wrong`);
+  if (data.version !== VERSION)
+    throw new CheckpointError(
+      'OTHER_SEARCH',
+      `the checkpoint in ${dir} has version ${String(data.version)}; this paxcheck reads version ${VERSION}`,
+      'resume it with the paxcheck that wrote it, or start again',
+    );
+  if (data.checkpoint === undefined || checksum(data.checkpoint) !== data.sha256)
+    throw damaged(dir, `the checksum of ${MANIFEST} is wrong`);
   const checkpoint = data.checkpoint as Checkpoint;
-  if (checkpoint.byteOrder !== endianness()) throw new CheckpointError('OTHER_SEARCH', `the checkpoint in ${dir} comes from a machine with another byte order`, 'resume it there');
+  if (checkpoint.byteOrder !== endianness())
+    throw new CheckpointError(
+      'OTHER_SEARCH',
+      `the checkpoint in ${dir} comes from a machine with another byte order`,
+      'resume it there',
+    );
   return checkpoint;
 }
 
@@ -149,12 +215,23 @@ function verify(dir: string, file: string, bytes: number, sha256: string): void 
 }
 
 /** The bytes from `start` on, in chunks. */
-function forEachChunk(path: string, visit: (chunk: Uint8Array<ArrayBuffer>) => void, start = 0, length = Infinity): void {
+function forEachChunk(
+  path: string,
+  visit: (chunk: Uint8Array<ArrayBuffer>) => void,
+  start = 0,
+  length = Infinity,
+): void {
   const descriptor = openSync(path, 'r');
   const buffer = new Uint8Array(CHUNK_BYTES);
   try {
-    for (let at = start; at < start + length; ) {
-      const read = readSync(descriptor, buffer, 0, Math.min(buffer.length, start + length - at), at);
+    for (let at = start; at < start + length;) {
+      const read = readSync(
+        descriptor,
+        buffer,
+        0,
+        Math.min(buffer.length, start + length - at),
+        at,
+      );
       if (read === 0) return;
       visit(buffer.subarray(0, read));
       at += read;
@@ -169,7 +246,8 @@ export function restore(dir: string, { files, words, levels }: Checkpoint, part:
   const last = levels.length - 1;
   const size = words * 4;
   part.makeRoom(levels);
-  if (!part.levels.keeps) for (const { file } of files) takeBack(join(dir, file), 0, Infinity, part, last);
+  if (!part.levels.keeps)
+    for (const { file } of files) takeBack(join(dir, file), 0, Infinity, part, last);
   else {
     const starts = files.map(() => 0);
     for (let level = 0; level <= last; level++) {
@@ -209,4 +287,5 @@ function addTallies(part: Part, files: Checkpoint['files']): void {
 }
 
 /** The findings as the search has them. */
-export const findingsOf = ({ findings }: Checkpoint): Finding[] => findings.map(({ property, length, key }) => ({ property, length, key: Uint32Array.from(key) }));
+export const findingsOf = ({ findings }: Checkpoint): Finding[] =>
+  findings.map(({ property, length, key }) => ({ property, length, key: Uint32Array.from(key) }));

@@ -17,7 +17,10 @@ function takingFrom(ledger: Int32Array): Takes {
 }
 
 /** What another thread does. Null if there is no count, or none is wanted any more. */
-export function countPart({ space, goal }: Plan, { ledger, maxBytes }: CountTask): CountedPart | null {
+export function countPart(
+  { space, goal }: Plan,
+  { ledger, maxBytes }: CountTask,
+): CountedPart | null {
   const pieces = countingPart(space, goal, maxBytes, takingFrom(ledger));
   return orOutOfMemory(() => {
     while (Atomics.load(ledger, 0) !== CLOSED) {
@@ -31,7 +34,11 @@ export function countPart({ space, goal }: Plan, { ledger, maxBytes }: CountTask
 /** `isEager`: others are called at once. */
 export const countingWith = (workers: Workers, threads: number, isEager: boolean): Counting =>
   function* (space, goal, maxBytes) {
-    const task: CountTask = { kind: 'count', ledger: new Int32Array(new SharedArrayBuffer(4)), maxBytes: maxBytes / threads };
+    const task: CountTask = {
+      kind: 'count',
+      ledger: new Int32Array(new SharedArrayBuffer(4)),
+      maxBytes: maxBytes / threads,
+    };
     const pieces = countingPart(space, goal, task.maxBytes, takingFrom(task.ledger));
     const parts: (CountedPart | null)[] = [];
     const areThere = workers.calling(threads - 1, isEager);
@@ -39,12 +46,19 @@ export const countingWith = (workers: Workers, threads: number, isEager: boolean
     let next = pieces.next();
     for (; !next.done; next = pieces.next()) {
       last = next.value;
-      while (counters < threads && areThere(last.done!)) workers.give(counters++, task, (message) => message.kind === 'counted' && parts.push(message.part) > 0);
+      while (counters < threads && areThere(last.done!))
+        workers.give(
+          counters++,
+          task,
+          (message) => message.kind === 'counted' && parts.push(message.part) > 0,
+        );
       yield last;
     }
     if (next.value === null) Atomics.store(task.ledger, 0, CLOSED);
     parts.push(next.value);
     while (parts.length < counters) yield last;
     // What did not fit into a share of the memory may fit into all of it.
-    return parts.every((part) => part !== null) ? addedUp(space, parts) : yield* counting(space, goal, maxBytes);
+    return parts.every((part) => part !== null)
+      ? addedUp(space, parts)
+      : yield* counting(space, goal, maxBytes);
   };

@@ -17,7 +17,13 @@ export function handOver({ part, levels, findings }: Search): HandOver {
     for (let word = 0; word < words; word++) states[to++] = keys[at + word]!;
     states[to - 1] = (states[to - 1]! & STATE_MASK) | (tag << LEVEL_SHIFT);
   });
-  return { states, levels: [...levels], findings: [...findings], counts: part.counts.slice(), degrees: part.degrees.slice() };
+  return {
+    states,
+    levels: [...levels],
+    findings: [...findings],
+    counts: part.counts.slice(),
+    degrees: part.degrees.slice(),
+  };
 }
 
 /** Gives the part the states that are its own. */
@@ -26,7 +32,8 @@ export function takeOver({ states, levels, counts, degrees }: HandOver, part: Pa
   part.makeRoom(levels);
   let at = 0;
   levels.forEach((count, level) => {
-    for (const end = at + count * part.words; at < end; at += part.words) part.takeBack(states, at, last);
+    for (const end = at + count * part.words; at < end; at += part.words)
+      part.takeBack(states, at, last);
     if (part.levels.keeps || level === last) part.nextLevel(level);
   });
   if (!part.isFirst) return;

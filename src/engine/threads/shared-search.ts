@@ -66,7 +66,11 @@ export class SharedCrew implements Crew {
   private caughtUp = 0;
 
   /** `patience`: milliseconds to wait for the others before control is given back. */
-  constructor(private readonly meeting: Meeting, readonly id: number, private readonly patience: number) {
+  constructor(
+    private readonly meeting: Meeting,
+    readonly id: number,
+    private readonly patience: number,
+  ) {
     this.parts = meeting.parts;
     this.gate = new Int32Array(meeting.gate);
     this.standings = new Float64Array(meeting.standings);
@@ -78,7 +82,9 @@ export class SharedCrew implements Crew {
 
   /** States that were late in this round or are for the next one: they are nowhere else on record. */
   private get backlog(): number {
-    return this.late.reduce((sum, words) => sum + words.length, 0) / this.meeting.words + this.caughtUp;
+    return (
+      this.late.reduce((sum, words) => sum + words.length, 0) / this.meeting.words + this.caughtUp
+    );
   }
 
   get isBehind(): boolean {
@@ -110,7 +116,8 @@ export class SharedCrew implements Crew {
       this.filled[this.box(this.round, this.id, other) * APART] = 0;
       this.sendLate(other);
       const box = this.box(this.round + 1, other, this.id);
-      for (let i = 0, count = this.filled[box * APART]!; i < count; i++) receive(this.boxes, (box * BOX + i) * words);
+      for (let i = 0, count = this.filled[box * APART]!; i < count; i++)
+        receive(this.boxes, (box * BOX + i) * words);
     }
   }
 
@@ -141,7 +148,8 @@ export class SharedCrew implements Crew {
   }
 
   private isOver(): boolean {
-    for (let spin = 0; spin < SPINS; spin++) if (Atomics.load(this.gate, ROUNDS) !== this.arrivedAt) return true;
+    for (let spin = 0; spin < SPINS; spin++)
+      if (Atomics.load(this.gate, ROUNDS) !== this.arrivedAt) return true;
     Atomics.wait(this.gate, ROUNDS, this.arrivedAt, this.patience);
     // Who was woken looks again: the call may have been meant for the round before, by a thread that was held up.
     return Atomics.load(this.gate, ROUNDS) !== this.arrivedAt;
@@ -149,7 +157,10 @@ export class SharedCrew implements Crew {
 
   private write({ open, waiting, stored, bytes, stop, save, found }: Standing): void {
     const place = (this.round & 1) * this.parts + this.id;
-    this.standings.set([open + this.backlog, waiting, stored, bytes, stop, save ? 1 : 0], place * NUMBERS);
+    this.standings.set(
+      [open + this.backlog, waiting, stored, bytes, stop, save ? 1 : 0],
+      place * NUMBERS,
+    );
     const width = 1 + this.meeting.words;
     for (let index = 0; index < this.meeting.properties; index++) {
       const at = (place * this.meeting.properties + index) * width;
@@ -161,11 +172,16 @@ export class SharedCrew implements Crew {
 
   /** The standings of the round that is over. */
   all(): readonly Standing[] {
-    return Array.from({ length: this.parts }, (_, part) => this.read(((this.round + 1) & 1) * this.parts + part));
+    return Array.from({ length: this.parts }, (_, part) =>
+      this.read(((this.round + 1) & 1) * this.parts + part),
+    );
   }
 
   private read(place: number): Standing {
-    const [open, waiting, stored, bytes, stop, save] = this.standings.subarray(place * NUMBERS, (place + 1) * NUMBERS) as unknown as [number, number, number, number, number, number];
+    const [open, waiting, stored, bytes, stop, save] = this.standings.subarray(
+      place * NUMBERS,
+      (place + 1) * NUMBERS,
+    ) as unknown as [number, number, number, number, number, number];
     const found = new Map<number, Uint32Array>();
     const { properties, words } = this.meeting;
     for (let index = 0; index < properties; index++) {

@@ -4,7 +4,15 @@
  */
 import { once } from '../../base/once.js';
 import { setBits, setBitsTogether } from '../sweep/bits.js';
-import { frontIn, frontMemory, hasStripes, isSorted, isWide, waitedFor, stripesOf } from '../sweep/stripes.js';
+import {
+  frontIn,
+  frontMemory,
+  hasStripes,
+  isSorted,
+  isWide,
+  waitedFor,
+  stripesOf,
+} from '../sweep/stripes.js';
 import type { Sheet } from '../sweep/sheet.js';
 import type { Sheets } from '../sweep/sheets.js';
 import type { Met, Team } from '../sweep/sweep.js';
@@ -32,7 +40,9 @@ export const arenaFor = (parts: number, { layers, seats }: Sheets, least?: numbe
   busy: new SharedArrayBuffer(parts * 4),
   met: new SharedArrayBuffer(parts * 16),
   bits: layers.flat().map(({ words }) => new SharedArrayBuffer((words + 1) * 4)),
-  fronts: layers.flat().map((sheet) => (isWide(sheet, seats, least) ? frontMemory(stripesOf(sheet, seats)) : null)),
+  fronts: layers
+    .flat()
+    .map((sheet) => (isWide(sheet, seats, least) ? frontMemory(stripesOf(sheet, seats)) : null)),
 });
 
 const [FAILED, BOUND] = [0, 1] as const;
@@ -54,18 +64,39 @@ export function abandon({ gate }: Arena): void {
 }
 
 /** Whether the thread with this number has done any of it; known when all sheets are done. */
-export const hasPart = ({ busy }: Arena, id: number): boolean => Atomics.load(new Int32Array(busy), id) === 1;
+export const hasPart = ({ busy }: Arena, id: number): boolean =>
+  Atomics.load(new Int32Array(busy), id) === 1;
 
 const isReached = ({ bits }: Sheet): boolean => bits!.at(-1) === 1;
 
 /** Which sheets go in stripes, and how many sheets and stripes there are to be done. The same for all threads, once the layer before is done. */
-function workOf(layer: readonly Sheet[], threads: number, fronts: ReadonlyMap<Sheet, SharedArrayBuffer | null>): { readonly striped: ReadonlyMap<Sheet, SharedArrayBuffer>; readonly pieces: number } {
-  const striped = new Map(waitedFor(layer.filter(isReached), threads).filter((sheet) => fronts.get(sheet) !== null).map((sheet) => [sheet, fronts.get(sheet)!]));
-  return { striped, pieces: [...striped.values()].reduce((sum, memory) => sum + memory.byteLength / 4 - 1, layer.length - striped.size) };
+function workOf(
+  layer: readonly Sheet[],
+  threads: number,
+  fronts: ReadonlyMap<Sheet, SharedArrayBuffer | null>,
+): { readonly striped: ReadonlyMap<Sheet, SharedArrayBuffer>; readonly pieces: number } {
+  const striped = new Map(
+    waitedFor(layer.filter(isReached), threads)
+      .filter((sheet) => fronts.get(sheet) !== null)
+      .map((sheet) => [sheet, fronts.get(sheet)!]),
+  );
+  return {
+    striped,
+    pieces: [...striped.values()].reduce(
+      (sum, memory) => sum + memory.byteLength / 4 - 1,
+      layer.length - striped.size,
+    ),
+  };
 }
 
 /** The thread with this number joins in with its sheets, which use the shared memory from now on. `patience`: milliseconds to wait for the others before control is given back; `isAlone`: nobody else has been given the arena yet. */
-export function join({ parts, gate, busy, met, bits, fronts }: Arena, { layers, seats }: Sheets, id: number, patience: number, isAlone = (): boolean => false): Team {
+export function join(
+  { parts, gate, busy, met, bits, fronts }: Arena,
+  { layers, seats }: Sheets,
+  id: number,
+  patience: number,
+  isAlone = (): boolean => false,
+): Team {
   const totals = new Float64Array(met);
   const view = new Int32Array(gate);
   for (const [at, sheet] of layers.flat().entries()) sheet.bits = new Uint32Array(bits[at]!);
@@ -101,11 +132,18 @@ export function join({ parts, gate, busy, met, bits, fronts }: Arena, { layers, 
     total: (states, bytes) => {
       totals.set([states, bytes], id * 2);
       const sums: Met = { states: 0, bytes: 0 };
-      return totals.reduce(({ states: one, bytes: other }, number, at) => (at % 2 === 0 ? { states: one + number, bytes: other } : { states: one, bytes: other + number }), sums);
+      return totals.reduce(
+        ({ states: one, bytes: other }, number, at) =>
+          at % 2 === 0
+            ? { states: one + number, bytes: other }
+            : { states: one, bytes: other + number },
+        sums,
+      );
     },
     bound: (length) => {
       check();
-      for (let known = Atomics.load(view, BOUND); length < known; known = Atomics.load(view, BOUND)) Atomics.compareExchange(view, BOUND, known, length);
+      for (let known = Atomics.load(view, BOUND); length < known; known = Atomics.load(view, BOUND))
+        Atomics.compareExchange(view, BOUND, known, length);
       const known = Atomics.load(view, BOUND);
       return known === UNBOUNDED ? Infinity : known;
     },

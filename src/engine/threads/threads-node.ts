@@ -8,10 +8,26 @@ import type { HandOver } from './hand-over.js';
 import { handOver, takeOver } from './hand-over.js';
 import { CheckpointError, CrewError } from './errors.js';
 import type { Checkpoint } from './checkpoint-node.js';
-import { findingsOf, makeFolder, readCheckpoint, restore, writeManifest, writePart } from './checkpoint-node.js';
+import {
+  findingsOf,
+  makeFolder,
+  readCheckpoint,
+  restore,
+  writeManifest,
+  writePart,
+} from './checkpoint-node.js';
 import { Alone } from '../search/rounds.js';
 import type { Exploration, ExploreOptions, Plan, Sweeping } from '../engine.js';
-import { exploring, explorationOf, maySweep, orOutOfMemory, planOf, sheetsFor, sweepingAlone, untilInterrupted } from '../engine.js';
+import {
+  exploring,
+  explorationOf,
+  maySweep,
+  orOutOfMemory,
+  planOf,
+  sheetsFor,
+  sweepingAlone,
+  untilInterrupted,
+} from '../engine.js';
 import type { Among } from '../search/levels.js';
 import { Levels, statesAmong } from '../search/levels.js';
 import type { Part } from '../search/part.js';
@@ -58,15 +74,26 @@ export interface PartSearch {
 }
 
 /** The search of one part; `patience`: milliseconds after which it gives control back while it waits for others. */
-export function searchPart(plan: Plan, task: SearchTask, patience: number, tell: (saved: Attempt) => void, more: Pick<ThreadOptions, 'interrupted' | 'progress'> & { wantsToSave?: () => boolean } = {}): PartSearch {
+export function searchPart(
+  plan: Plan,
+  task: SearchTask,
+  patience: number,
+  tell: (saved: Attempt) => void,
+  more: Pick<ThreadOptions, 'interrupted' | 'progress'> & { wantsToSave?: () => boolean } = {},
+): PartSearch {
   const crew = task.meeting === null ? null : new SharedCrew(task.meeting, task.id, patience);
   let { serial } = task;
   const search: Search = new Search({
     space: plan.space,
     goal: plan.goal,
-    limits: { ...task.limits, ...(more.interrupted && { interrupted: more.interrupted }), ...(more.progress && { progress: more.progress }) },
+    limits: {
+      ...task.limits,
+      ...(more.interrupted && { interrupted: more.interrupted }),
+      ...(more.progress && { progress: more.progress }),
+    },
     crew: crew ?? new Alone(),
-    share: crew === null ? {} : { post: crew.post, allocate: (bytes) => new SharedArrayBuffer(bytes) },
+    share:
+      crew === null ? {} : { post: crew.post, allocate: (bytes) => new SharedArrayBuffer(bytes) },
     save: ({ part }) => {
       if (task.dir !== undefined) tell(attempt(task.dir, serial++, task.id, part));
     },
@@ -75,7 +102,9 @@ export function searchPart(plan: Plan, task: SearchTask, patience: number, tell:
   const { resumed, handedOver, dir } = task;
   if (resumed !== undefined && dir !== undefined) restore(dir, resumed, search.part);
   if (handedOver !== undefined) takeOver(handedOver, search.part);
-  const rounds = search.run(resumed ? { levels: resumed.levels, findings: findingsOf(resumed) } : handedOver);
+  const rounds = search.run(
+    resumed ? { levels: resumed.levels, findings: findingsOf(resumed) } : handedOver,
+  );
   const report = (): PartReport => {
     const { counts, degrees, table, levels } = search.part;
     return { kind: 'end', counts, degrees, table: table.image, levels: levels.image };
@@ -104,12 +133,18 @@ export function sweepPart(plan: Plan, { arena, id }: SweepTask): SweepPart {
 }
 
 /** Explores what the recipe makes. Throws LimitError if the bounds do not fit, CheckpointError if what was saved cannot be used. */
-export async function exploreRecipe(recipe: Recipe, options: ThreadOptions): Promise<Exploration & { readonly threads: number }> {
+export async function exploreRecipe(
+  recipe: Recipe,
+  options: ThreadOptions,
+): Promise<Exploration & { readonly threads: number }> {
   const workers = new Workers(recipe);
   try {
     if (isLong(recipe) && maySweep(options)) workers.start(options.threads - 1);
     const plan = planOf(protocolOf(recipe), optionsOf(recipe));
-    return { ...explorationOf(plan, await exploreWith(workers, recipe, plan, options)), threads: workers.threads };
+    return {
+      ...explorationOf(plan, await exploreWith(workers, recipe, plan, options)),
+      threads: workers.threads,
+    };
   } finally {
     await workers.end();
   }
@@ -119,7 +154,12 @@ export async function exploreRecipe(recipe: Recipe, options: ThreadOptions): Pro
 const ALONE = 1 << 20;
 const SWEPT_FOR_ONE = 1 << 6;
 
-async function exploreWith(workers: Workers, recipe: Recipe, plan: Plan, options: ThreadOptions): Promise<Explored> {
+async function exploreWith(
+  workers: Workers,
+  recipe: Recipe,
+  plan: Plan,
+  options: ThreadOptions,
+): Promise<Explored> {
   const { threads, checkpoint, interrupted, progress, alone: most = ALONE } = options;
   const coordinator = new Coordinator(workers, recipe, plan, options);
   if (checkpoint !== undefined) return coordinator.run();
@@ -146,12 +186,15 @@ async function exploreWith(workers: Workers, recipe: Recipe, plan: Plan, options
     sweeping: trying,
     wantsToSave: () => isLarge && (isEager || workers.areReady),
     save: (search) => {
-      if (isEager || isGrowing(search.levels)) handedOver = orOutOfMemory(() => handOver(search)) ?? undefined;
+      if (isEager || isGrowing(search.levels))
+        handedOver = orOutOfMemory(() => handOver(search)) ?? undefined;
     },
   });
   try {
     const found = await inSlices(rounds, workers);
-    return handedOver !== undefined && found.result.limit === 'states' ? await coordinator.run(handedOver) : found;
+    return handedOver !== undefined && found.result.limit === 'states'
+      ? await coordinator.run(handedOver)
+      : found;
   } catch (error) {
     throw await workers.causeOf(error);
   }
@@ -164,7 +207,10 @@ const isGrowing = (levels: readonly number[]): boolean => levels.at(-1)! > (leve
 function* sweeping(workers: Workers, plan: Plan, options: ThreadOptions): ReturnType<Sweeping> {
   const { threads, alone = ALONE } = options;
   const sheets = sheetsFor(plan, options);
-  const arena = sheets === null || sheets.size <= alone * SWEPT_FOR_ONE ? null : orOutOfMemory(() => arenaFor(threads, sheets));
+  const arena =
+    sheets === null || sheets.size <= alone * SWEPT_FOR_ONE
+      ? null
+      : orOutOfMemory(() => arenaFor(threads, sheets));
   if (sheets === null || arena === null) return yield* sweepingAlone(plan, sheets, options);
   const parts = new Map<number, SweepPart>();
   const areThere = workers.calling(threads - 1, options.alone !== undefined);
@@ -172,7 +218,12 @@ function* sweeping(workers: Workers, plan: Plan, options: ThreadOptions): Return
   const callIfDue = (done: number): void => {
     if (isShared || !areThere(done)) return;
     isShared = true;
-    for (let id = 1; id < threads; id++) workers.give(id, { kind: 'sweep', arena, id }, (message) => message.kind === 'swept' && parts.set(id, message.part).has(id));
+    for (let id = 1; id < threads; id++)
+      workers.give(
+        id,
+        { kind: 'sweep', arena, id },
+        (message) => message.kind === 'swept' && parts.set(id, message.part).has(id),
+      );
   };
   callIfDue(0);
   return yield* sweepingTogether(plan, sheets, arena, parts, () => !isShared, {
@@ -184,12 +235,24 @@ function* sweeping(workers: Workers, plan: Plan, options: ThreadOptions): Return
   });
 }
 
-function* sweepingTogether(plan: Plan, sheets: Sheets, arena: Arena, parts: ReadonlyMap<number, SweepPart>, isAlone: () => boolean, limits: SearchLimits): ReturnType<Sweeping> {
+function* sweepingTogether(
+  plan: Plan,
+  sheets: Sheets,
+  arena: Arena,
+  parts: ReadonlyMap<number, SweepPart>,
+  isAlone: () => boolean,
+  limits: SearchLimits,
+): ReturnType<Sweeping> {
   const sweep = new Sweep(plan.space, plan.goal, sheets);
-  const own = yield* untilInterrupted(sweep.run(join(arena, sheets, 0, PATIENCE_MS, isAlone)), limits);
+  const own = yield* untilInterrupted(
+    sweep.run(join(arena, sheets, 0, PATIENCE_MS, isAlone)),
+    limits,
+  );
   if (own === null) abandon(arena);
   // Who came too late to do anything is not waited for.
-  const others = Array.from({ length: arena.parts - 1 }, (_, index) => index + 1).filter((id) => hasPart(arena, id));
+  const others = Array.from({ length: arena.parts - 1 }, (_, index) => index + 1).filter((id) =>
+    hasPart(arena, id),
+  );
   while (!others.every((id) => parts.has(id))) yield;
   const theirs = others.map((id) => parts.get(id)!);
   return own === null ? sweep.glimpse([sweep.part, ...theirs]) : sweep.sum([own, ...theirs]);
@@ -202,25 +265,41 @@ class Coordinator {
   private saved: Attempt[] = [];
   private snapshot: Pick<Search, 'levels' | 'findings'> = { levels: [], findings: [] };
 
-  constructor(private readonly workers: Workers, private readonly recipe: Recipe, private readonly plan: Plan, private readonly options: ThreadOptions) {}
+  constructor(
+    private readonly workers: Workers,
+    private readonly recipe: Recipe,
+    private readonly plan: Plan,
+    private readonly options: ThreadOptions,
+  ) {}
 
   async run(handedOver?: HandOver): Promise<Explored> {
     const { threads, checkpoint, maxStates, maxBytes } = this.options;
     if (checkpoint !== undefined) makeFolder(checkpoint.dir);
     const resumed = checkpoint?.resume ? this.checkpointToResume(checkpoint.dir) : null;
     const { layout } = this.plan.space;
-    const meeting = threads > 1 ? meetingFor(threads, layout.words, this.plan.goal.properties.length) : null;
+    const meeting =
+      threads > 1 ? meetingFor(threads, layout.words, this.plan.goal.properties.length) : null;
     const task = {
       kind: 'search',
       meeting,
-      limits: { ...(maxStates !== undefined && { maxStates }), ...(maxBytes !== undefined && { maxBytes }) },
+      limits: {
+        ...(maxStates !== undefined && { maxStates }),
+        ...(maxBytes !== undefined && { maxBytes }),
+      },
       serial: resumed === null ? 0 : resumed.serial + 1,
       ...(checkpoint && { dir: checkpoint.dir }),
       ...(resumed && { resumed }),
       ...(handedOver && { handedOver }),
     } as const;
-    for (let id = 1; id < threads; id++) this.workers.give(id, { ...task, id }, (message) => this.hear(id, message));
-    const { search, rounds, report } = searchPart(this.plan, { ...task, id: 0 }, PATIENCE_MS, (saved) => this.onSavedHere(search, saved), this.extras(checkpoint?.every));
+    for (let id = 1; id < threads; id++)
+      this.workers.give(id, { ...task, id }, (message) => this.hear(id, message));
+    const { search, rounds, report } = searchPart(
+      this.plan,
+      { ...task, id: 0 },
+      PATIENCE_MS,
+      (saved) => this.onSavedHere(search, saved),
+      this.extras(checkpoint?.every),
+    );
     const result = await this.finish(rounds, meeting);
     this.reports.set(0, report());
     await this.workers.until(() => this.reports.size === threads);
@@ -230,7 +309,11 @@ class Coordinator {
   private checkpointToResume(dir: string): Checkpoint | null {
     const checkpoint = readCheckpoint(dir);
     if (checkpoint !== null && JSON.stringify(checkpoint.recipe) !== JSON.stringify(this.recipe)) {
-      throw new CheckpointError('OTHER_SEARCH', `the checkpoint in ${dir} is of another search: ${differences(checkpoint.recipe, this.recipe)}`, 'resume with the same bounds and options that it was started with, or name another folder');
+      throw new CheckpointError(
+        'OTHER_SEARCH',
+        `the checkpoint in ${dir} is of another search: ${differences(checkpoint.recipe, this.recipe)}`,
+        'resume with the same bounds and options that it was started with, or name another folder',
+      );
     }
     return checkpoint;
   }
@@ -240,7 +323,9 @@ class Coordinator {
     return {
       ...(interrupted && { interrupted }),
       ...(progress && { progress }),
-      ...(every !== undefined && { wantsToSave: () => this.saved.length === 0 && performance.now() - this.lastSave >= every }),
+      ...(every !== undefined && {
+        wantsToSave: () => this.saved.length === 0 && performance.now() - this.lastSave >= every,
+      }),
     };
   }
 
@@ -250,7 +335,10 @@ class Coordinator {
     return message.kind === 'end';
   }
 
-  private async finish(rounds: Generator<undefined, SearchResult>, meeting: Meeting | null): Promise<SearchResult> {
+  private async finish(
+    rounds: Generator<undefined, SearchResult>,
+    meeting: Meeting | null,
+  ): Promise<SearchResult> {
     try {
       return await inSlices(rounds, this.workers);
     } catch (error) {
@@ -274,15 +362,25 @@ class Coordinator {
     this.saved = [];
     try {
       if (failed !== undefined) throw new Error(failed.reason);
-      writeManifest(this.options.checkpoint!.dir, this.recipe, this.snapshot, parts, this.plan.space.layout.words);
+      writeManifest(
+        this.options.checkpoint!.dir,
+        this.recipe,
+        this.snapshot,
+        parts,
+        this.plan.space.layout.words,
+      );
     } catch (error) {
       this.options.warn?.(`the search could not be saved: ${(error as Error).message}`);
     }
   }
 
   private among(): Among {
-    const parts = [...this.reports.values()].map(({ table, levels }) => ({ table: StateTable.of(table), levels: Levels.of(levels, this.plan.space.graded) }));
-    return (keys, level) => parts.flatMap(({ table, levels }) => statesAmong(table, levels, keys, level));
+    const parts = [...this.reports.values()].map(({ table, levels }) => ({
+      table: StateTable.of(table),
+      levels: Levels.of(levels, this.plan.space.graded),
+    }));
+    return (keys, level) =>
+      parts.flatMap(({ table, levels }) => statesAmong(table, levels, keys, level));
   }
 }
 

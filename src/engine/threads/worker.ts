@@ -2,7 +2,14 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { planOf } from '../engine.js';
 import type { Plan } from '../engine.js';
-import type { CountReport, Ready, SearchTask, SweepReport, SweepTask, WorkerTask } from './tasks-node.js';
+import type {
+  CountReport,
+  Ready,
+  SearchTask,
+  SweepReport,
+  SweepTask,
+  WorkerTask,
+} from './tasks-node.js';
 import { countPart } from './count-node.js';
 import { searchPart, sweepPart } from './threads-node.js';
 import { optionsOf, protocolOf } from '../recipe.js';
@@ -12,7 +19,9 @@ import { giveUp } from './shared-search.js';
 import { abandon } from './shared-sweep.js';
 
 function search(plan: Plan, task: SearchTask): void {
-  const { rounds, report } = searchPart(plan, task, Infinity, (message) => parentPort!.postMessage(message));
+  const { rounds, report } = searchPart(plan, task, Infinity, (message) =>
+    parentPort!.postMessage(message),
+  );
   toItsEnd(rounds);
   parentPort!.postMessage(report());
 }
@@ -29,7 +38,11 @@ parentPort!.on('message', (task: WorkerTask) => {
   try {
     if (task.kind === 'search') search(plan, task);
     else if (task.kind === 'sweep') sweep(plan, task);
-    else parentPort!.postMessage({ kind: 'counted', part: countPart(plan, task) } satisfies CountReport);
+    else
+      parentPort!.postMessage({
+        kind: 'counted',
+        part: countPart(plan, task),
+      } satisfies CountReport);
   } catch (error) {
     if (task.kind === 'sweep') abandon(task.arena);
     else if (task.kind === 'search' && task.meeting !== null) giveUp(task.meeting);

@@ -34,7 +34,9 @@ export class Workers {
   /** Starts as many, if they were not. They make the space, for that takes its time, and then wait for their tasks. */
   start(count: number): void {
     while (this.workers.length < count) {
-      const worker = new Worker(new URL('./worker.js', import.meta.url), { workerData: this.recipe });
+      const worker = new Worker(new URL('./worker.js', import.meta.url), {
+        workerData: this.recipe,
+      });
       worker.on('error', (error) => (this.failure ??= error));
       worker.once('message', () => this.ready++);
       this.workers.push(worker);
@@ -89,7 +91,9 @@ export class Workers {
 
   /** What another thread has failed with, if that is all that is known. */
   async causeOf(error: unknown): Promise<unknown> {
-    return error instanceof CrewError ? this.until(() => false).catch((cause: unknown) => cause) : error;
+    return error instanceof CrewError
+      ? this.until(() => false).catch((cause: unknown) => cause)
+      : error;
   }
 
   async end(): Promise<void> {

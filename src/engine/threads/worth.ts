@@ -5,8 +5,19 @@ import type { Recipe } from '../recipe.js';
 const LONG: Readonly<Record<string, number>> = { synod: 16, register: 9, multi: 9 };
 
 /** The bounds alone say that it takes seconds. A mutant may break at once. */
-export const isLong = ({ protocol, mutant, acceptors, ballots, slots = 1, values, reduce }: Recipe): boolean =>
-  mutant === undefined && reduce !== true && values > 1 && (acceptors - 1) * (ballots - 1) * slots >= (LONG[protocol ?? 'synod'] ?? Infinity);
+export const isLong = ({
+  protocol,
+  mutant,
+  acceptors,
+  ballots,
+  slots = 1,
+  values,
+  reduce,
+}: Recipe): boolean =>
+  mutant === undefined &&
+  reduce !== true &&
+  values > 1 &&
+  (acceptors - 1) * (ballots - 1) * slots >= (LONG[protocol ?? 'synod'] ?? Infinity);
 
 /** Milliseconds in which code gets fast. */
 const WARMING = 400;

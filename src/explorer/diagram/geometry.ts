@@ -14,7 +14,11 @@ export interface Diagram {
   readonly y: (row: number) => number;
 }
 
-export const diagramOf = (lane: number): Diagram => ({ lane, x: (at) => at * lane + lane / 2, y: (row) => row * ROW + ROW / 2 });
+export const diagramOf = (lane: number): Diagram => ({
+  lane,
+  x: (at) => at * lane + lane / 2,
+  y: (row) => row * ROW + ROW / 2,
+});
 
 export interface Arrow {
   /** Places of steps in the story. */
@@ -24,7 +28,12 @@ export interface Arrow {
 }
 
 /** The arrows that can be seen where the rows from `first` to `last` are shown. Steps are rows from 1 on. */
-export function arrowsIn(rows: readonly Row[], first: number, last: number, { x, y }: Diagram): Arrow[] {
+export function arrowsIn(
+  rows: readonly Row[],
+  first: number,
+  last: number,
+  { x, y }: Diagram,
+): Arrow[] {
   const pairs = new Map<string, readonly [number, number]>();
   const followers = followersIn(rows);
   for (let at = Math.max(0, first - 1); at < Math.min(rows.length, last); at++) {
@@ -34,7 +43,10 @@ export function arrowsIn(rows: readonly Row[], first: number, last: number, { x,
   return [...pairs.values()]
     .filter(([from, to]) => rows[from]!.lane !== rows[to]!.lane)
     .map(([from, to]) => {
-      const [start, end] = [{ x: x(rows[from]!.lane), y: y(from + 1) }, { x: x(rows[to]!.lane), y: y(to + 1) }];
+      const [start, end] = [
+        { x: x(rows[from]!.lane), y: y(from + 1) },
+        { x: x(rows[to]!.lane), y: y(to + 1) },
+      ];
       return { from, to, path: arrowPath(start, end, GAP) };
     });
 }
@@ -53,22 +65,50 @@ const [POST, BELOW] = [11, 15];
 const KEEPS = ['PromiseKept', 'promise-kept'];
 
 /** Below each promise a fence across the lane of its acceptor, for votes in lower ballots. To a vote that is behind it a line leads down. */
-export function fencesIn(rows: readonly Row[], first: number, last: number, { x, y }: Diagram): Fence[] {
+export function fencesIn(
+  rows: readonly Row[],
+  first: number,
+  last: number,
+  { x, y }: Diagram,
+): Fence[] {
   const fence = (at: number, wrong: number | null): Fence => {
     const [lane, top] = [x(rows[at]!.lane), y(at + 1) + BELOW];
-    return { at, wrong, path: `M${lane - POST} ${top}h${2 * POST}${wrong === null ? '' : `M${lane} ${top}V${y(wrong + 1) - GAP}`}` };
+    return {
+      at,
+      wrong,
+      path: `M${lane - POST} ${top}h${2 * POST}${wrong === null ? '' : `M${lane} ${top}V${y(wrong + 1) - GAP}`}`,
+    };
   };
-  const shown = rows.slice(Math.max(0, first - 1), last).map((row, index) => ({ row, at: Math.max(0, first - 1) + index }));
-  const broken = shown.flatMap(({ row, at }) => (row.breaks.some((name) => KEEPS.includes(name)) ? [[fenceAbove(rows, at), at] as const] : [])).filter(([at]) => at >= 0);
-  const kept = shown.filter(({ row, at }) => row.shape === 'promise' && !broken.some(([other]) => other === at));
-  return [...kept.map(({ at }) => fence(at, null)), ...broken.map(([at, wrong]) => fence(at, wrong))];
+  const shown = rows
+    .slice(Math.max(0, first - 1), last)
+    .map((row, index) => ({ row, at: Math.max(0, first - 1) + index }));
+  const broken = shown
+    .flatMap(({ row, at }) =>
+      row.breaks.some((name) => KEEPS.includes(name)) ? [[fenceAbove(rows, at), at] as const] : [],
+    )
+    .filter(([at]) => at >= 0);
+  const kept = shown.filter(
+    ({ row, at }) => row.shape === 'promise' && !broken.some(([other]) => other === at),
+  );
+  return [
+    ...kept.map(({ at }) => fence(at, null)),
+    ...broken.map(([at, wrong]) => fence(at, wrong)),
+  ];
 }
 
 /** The last promise of the same acceptor of a higher ballot; -1 if there is none. */
 function fenceAbove(rows: readonly Row[], at: number): number {
   const vote = rows[at]!;
   let above = at - 1;
-  while (above >= 0 && !(rows[above]!.shape === 'promise' && rows[above]!.lane === vote.lane && rows[above]!.ballot! > vote.ballot!)) above--;
+  while (
+    above >= 0 &&
+    !(
+      rows[above]!.shape === 'promise' &&
+      rows[above]!.lane === vote.lane &&
+      rows[above]!.ballot! > vote.ballot!
+    )
+  )
+    above--;
   return above;
 }
 

@@ -3,7 +3,15 @@ import { quorumsIntersect } from '../../../model/rules/cluster-rules.js';
 import { blockedBy } from '../../../model/guard.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import type { Config, Part } from '../run/config.js';
-import { LIMITS, catalogueOf, mutantsOf, partOf, quorumsFor, sizeText, withMutant } from '../run/config.js';
+import {
+  LIMITS,
+  catalogueOf,
+  mutantsOf,
+  partOf,
+  quorumsFor,
+  sizeText,
+  withMutant,
+} from '../run/config.js';
 import { changeOf } from '../run/mutant-text.js';
 
 interface ConfigProps {
@@ -11,48 +19,131 @@ interface ConfigProps {
   readonly configure: (config: Config) => void;
 }
 
-const range = ([least, most]: readonly [number, number]): number[] => Array.from({ length: most - least + 1 }, (_, index) => least + index);
+const range = ([least, most]: readonly [number, number]): number[] =>
+  Array.from({ length: most - least + 1 }, (_, index) => least + index);
 
-const PARTS: readonly { readonly part: Part; readonly title: string; readonly correct: string }[] = [
-  { part: 'acceptors', title: 'acceptors', correct: 'keep every rule, and forget nothing in a crash' },
-  { part: 'leaders', title: 'leaders', correct: 'keep every rule' },
-  { part: 'quorums', title: 'quorums', correct: 'as chosen above' },
-  { part: 'learners', title: 'learners', correct: 'decide what is chosen' },
-];
+const PARTS: readonly { readonly part: Part; readonly title: string; readonly correct: string }[] =
+  [
+    {
+      part: 'acceptors',
+      title: 'acceptors',
+      correct: 'keep every rule, and forget nothing in a crash',
+    },
+    { part: 'leaders', title: 'leaders', correct: 'keep every rule' },
+    { part: 'quorums', title: 'quorums', correct: 'as chosen above' },
+    { part: 'learners', title: 'learners', correct: 'decide what is chosen' },
+  ];
 
 export function ConfigView({ config, configure }: ConfigProps) {
   const { acceptors, quorums } = config;
   const on = mutantsOf(config);
-  const broken = on.length > 0 ? on.map(({ id, title }) => `${id}: ${title}`) : blockedBy(quorumsIntersect, quorumsFor(config)).map(({ numbers }) => numbers);
+  const broken =
+    on.length > 0
+      ? on.map(({ id, title }) => `${id}: ${title}`)
+      : blockedBy(quorumsIntersect, quorumsFor(config)).map(({ numbers }) => numbers);
   return (
     <details class="panel config">
       <summary>
         <span class="summary-title">Cluster</span> {sizeText(config)}
-        {broken.length === 0 ? <span class="good-text"> ✓ every rule kept</span> : <span class="bad-text"> ✗ {broken.join('; ')}</span>}
+        {broken.length === 0 ? (
+          <span class="good-text"> ✓ every rule kept</span>
+        ) : (
+          <span class="bad-text"> ✗ {broken.join('; ')}</span>
+        )}
       </summary>
       <div class="fields">
-        <label>protocol{' '}
-          <select value={config.isRegister ? 'register' : config.slots ?? ''} onChange={({ currentTarget: { value } }) => configure({ ...config, isRegister: value === 'register' ? true : undefined, slots: Number(value) || undefined })}>
+        <label>
+          protocol{' '}
+          <select
+            value={config.isRegister ? 'register' : (config.slots ?? '')}
+            onChange={({ currentTarget: { value } }) =>
+              configure({
+                ...config,
+                isRegister: value === 'register' ? true : undefined,
+                slots: Number(value) || undefined,
+              })
+            }
+          >
             <option value="">one decision</option>
             <option value="register">a register: its value changes</option>
-            {[2, 3].map((slots) => <option key={slots} value={slots}>a log of {slots} slots</option>)}
+            {[2, 3].map((slots) => (
+              <option key={slots} value={slots}>
+                a log of {slots} slots
+              </option>
+            ))}
           </select>
         </label>
-        <Choose label="acceptors" value={acceptors} options={range([Math.min(3, acceptors), LIMITS.acceptors[1]])} choose={(count) => configure({ ...config, acceptors: count })} />
-        <Choose label="leaders" value={config.leaders} options={range(LIMITS.leaders)} choose={(leaders) => configure({ ...config, leaders, ballots: Math.max(config.ballots, leaders) })} />
-        <Choose label="ballots" value={config.ballots} options={range(LIMITS.ballots)} choose={(ballots) => configure({ ...config, ballots })} />
-        {!config.isRegister && config.slots === undefined && <Choose label="values" value={config.values} options={range(LIMITS.values)} choose={(values) => configure({ ...config, values })} />}
-        <label>quorums{' '}
-          <select value={quorums === 'majority' ? 'majority' : 'flexible'} onChange={({ currentTarget }) => configure({ ...config, quorums: currentTarget.value === 'majority' ? 'majority' : [acceptors, 1] })}>
+        <Choose
+          label="acceptors"
+          value={acceptors}
+          options={range([Math.min(3, acceptors), LIMITS.acceptors[1]])}
+          choose={(count) => configure({ ...config, acceptors: count })}
+        />
+        <Choose
+          label="leaders"
+          value={config.leaders}
+          options={range(LIMITS.leaders)}
+          choose={(leaders) =>
+            configure({ ...config, leaders, ballots: Math.max(config.ballots, leaders) })
+          }
+        />
+        <Choose
+          label="ballots"
+          value={config.ballots}
+          options={range(LIMITS.ballots)}
+          choose={(ballots) => configure({ ...config, ballots })}
+        />
+        {!config.isRegister && config.slots === undefined && (
+          <Choose
+            label="values"
+            value={config.values}
+            options={range(LIMITS.values)}
+            choose={(values) => configure({ ...config, values })}
+          />
+        )}
+        <label>
+          quorums{' '}
+          <select
+            value={quorums === 'majority' ? 'majority' : 'flexible'}
+            onChange={({ currentTarget }) =>
+              configure({
+                ...config,
+                quorums: currentTarget.value === 'majority' ? 'majority' : [acceptors, 1],
+              })
+            }
+          >
             <option value="majority">majorities</option>
             <option value="flexible">of chosen sizes</option>
           </select>
         </label>
-        {quorums !== 'majority' && <Choose label="for phase 1" value={quorums[0]} options={range([1, acceptors])} choose={(size) => configure({ ...config, quorums: [size, quorums[1]] })} />}
-        {quorums !== 'majority' && <Choose label="for phase 2" value={quorums[1]} options={range([1, acceptors])} choose={(size) => configure({ ...config, quorums: [quorums[0], size] })} />}
+        {quorums !== 'majority' && (
+          <Choose
+            label="for phase 1"
+            value={quorums[0]}
+            options={range([1, acceptors])}
+            choose={(size) => configure({ ...config, quorums: [size, quorums[1]] })}
+          />
+        )}
+        {quorums !== 'majority' && (
+          <Choose
+            label="for phase 2"
+            value={quorums[1]}
+            options={range([1, acceptors])}
+            choose={(size) => configure({ ...config, quorums: [quorums[0], size] })}
+          />
+        )}
       </div>
       <div class="fields mutants">
-        {PARTS.map(({ part, title, correct }) => <MutantChoice key={part} title={title} correct={correct} on={on.find((mutant) => partOf(mutant) === part)} all={catalogueOf(config).filter((mutant) => partOf(mutant) === part)} choose={(id) => configure(withMutant(config, part, id))} />)}
+        {PARTS.map(({ part, title, correct }) => (
+          <MutantChoice
+            key={part}
+            title={title}
+            correct={correct}
+            on={on.find((mutant) => partOf(mutant) === part)}
+            all={catalogueOf(config).filter((mutant) => partOf(mutant) === part)}
+            choose={(id) => configure(withMutant(config, part, id))}
+          />
+        ))}
       </div>
     </details>
   );
@@ -66,9 +157,14 @@ interface ChooseProps {
 }
 
 const Choose = ({ label, value, options, choose }: ChooseProps) => (
-  <label>{label}{' '}
+  <label>
+    {label}{' '}
     <select value={value} onChange={({ currentTarget }) => choose(Number(currentTarget.value))}>
-      {options.map((option) => <option key={option} value={option}>{option}</option>)}
+      {options.map((option) => (
+        <option key={option} value={option}>
+          {option}
+        </option>
+      ))}
     </select>
   </label>
 );
@@ -83,14 +179,36 @@ interface MutantProps {
 
 /** A switch for each part of the protocol, and below it what is changed in its rules. */
 function MutantChoice({ title, correct, on, all, choose }: MutantProps) {
-  const option = ({ id, title: what }: Mutant) => <option key={id} value={id}>{id}: {what}</option>;
+  const option = ({ id, title: what }: Mutant) => (
+    <option key={id} value={id}>
+      {id}: {what}
+    </option>
+  );
   return (
-    <label class="mutant">the {title}{' '}
-      <select value={on?.id ?? ''} onChange={({ currentTarget }) => choose(currentTarget.value === '' ? null : currentTarget.value)}>
+    <label class="mutant">
+      the {title}{' '}
+      <select
+        value={on?.id ?? ''}
+        onChange={({ currentTarget }) =>
+          choose(currentTarget.value === '' ? null : currentTarget.value)
+        }
+      >
         <option value="">{correct}</option>
-        {all.some(({ role }) => role !== 'durability' && role !== 'legitimate') && <optgroup label="a broken rule">{all.filter(({ role }) => role !== 'durability' && role !== 'legitimate').map(option)}</optgroup>}
-        {all.some(({ role }) => role === 'durability') && <optgroup label="a crash with loss">{all.filter(({ role }) => role === 'durability').map(option)}</optgroup>}
-        {all.some(({ role }) => role === 'legitimate') && <optgroup label="different, and safe">{all.filter(({ role }) => role === 'legitimate').map(option)}</optgroup>}
+        {all.some(({ role }) => role !== 'durability' && role !== 'legitimate') && (
+          <optgroup label="a broken rule">
+            {all.filter(({ role }) => role !== 'durability' && role !== 'legitimate').map(option)}
+          </optgroup>
+        )}
+        {all.some(({ role }) => role === 'durability') && (
+          <optgroup label="a crash with loss">
+            {all.filter(({ role }) => role === 'durability').map(option)}
+          </optgroup>
+        )}
+        {all.some(({ role }) => role === 'legitimate') && (
+          <optgroup label="different, and safe">
+            {all.filter(({ role }) => role === 'legitimate').map(option)}
+          </optgroup>
+        )}
       </select>
       <span class="change">{on === undefined ? '' : changeOf(on)}</span>
     </label>

@@ -28,18 +28,44 @@ export function Lab({ state, dispatch, isHiding, close, children }: LabProps) {
   const { cursor } = state;
   const run = runOf(state);
   const played = play(run);
-  const blocked = choicesIn(played.protocol, clusterAt(played, cursor), run.config, storyOf(run).names).flatMap(({ choices }) => choices.filter(({ kind }) => kind === 'blocked').map(({ action }) => action));
+  const blocked = choicesIn(
+    played.protocol,
+    clusterAt(played, cursor),
+    run.config,
+    storyOf(run).names,
+  ).flatMap(({ choices }) =>
+    choices.filter(({ kind }) => kind === 'blocked').map(({ action }) => action),
+  );
   const open = (acts: readonly string[], from: number): void => {
-    dispatch({ kind: 'open', run: { config: run.config, acts: acts.map((text) => readAct(text)!) }, cursor: from, lesson: null, notice: null });
+    dispatch({
+      kind: 'open',
+      run: { config: run.config, acts: acts.map((text) => readAct(text)!) },
+      cursor: from,
+      lesson: null,
+      notice: null,
+    });
     close();
   };
   return (
     <Drawer title="Lab" close={close}>
-      {isHiding ? <p>The rules of this cluster are shown with the answer.</p> : <ConfigView config={run.config} configure={(config) => dispatch({ kind: 'configure', config })} />}
+      {isHiding ? (
+        <p>The rules of this cluster are shown with the answer.</p>
+      ) : (
+        <ConfigView
+          config={run.config}
+          configure={(config) => dispatch({ kind: 'configure', config })}
+        />
+      )}
       <SearchView run={run} cursor={cursor} blocked={blocked} open={open} />
       <ShareView story={storyOf(run)} cursor={cursor} run={run} />
       {children}
-      {!isHiding && <InvariantsView verdicts={verdictsOf(played)} cursor={cursor} go={(to) => dispatch({ kind: 'go', to })} />}
+      {!isHiding && (
+        <InvariantsView
+          verdicts={verdictsOf(played)}
+          cursor={cursor}
+          go={(to) => dispatch({ kind: 'go', to })}
+        />
+      )}
       <HelpView />
     </Drawer>
   );

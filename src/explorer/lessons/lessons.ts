@@ -8,4 +8,9 @@ import { DEEP_LESSONS } from './deep.js';
 import { REGISTER_LESSONS } from './registers.js';
 import { LOG_LESSONS } from './logs.js';
 
-export const LESSONS: readonly Lesson[] = [...BASIC_LESSONS, ...DEEP_LESSONS, ...REGISTER_LESSONS, ...LOG_LESSONS];
+export const LESSONS: readonly Lesson[] = [
+  ...BASIC_LESSONS,
+  ...DEEP_LESSONS,
+  ...REGISTER_LESSONS,
+  ...LOG_LESSONS,
+];

@@ -1,5 +1,12 @@
 /** What each run of each lesson breaks first, and where it ends, for tests. Lengths as in spec/bugs.md. */
-export const OUTCOMES: readonly (readonly [lesson: number, run: number, steps: number, first: string | null, at: number, lost: number | null])[] = [
+export const OUTCOMES: readonly (readonly [
+  lesson: number,
+  run: number,
+  steps: number,
+  first: string | null,
+  at: number,
+  lost: number | null,
+])[] = [
   [1, 1, 6, null, 0, null],
   [2, 1, 8, 'QuorumsIntersect', 0, 8],
   [3, 1, 9, 'OneValuePerBallot', 7, 9],

@@ -16,7 +16,10 @@ export type Act = Action | Loss;
 
 const { ballot: ballotText, value: valueText, acceptor: acceptorText } = PLAIN_NAMES;
 
-const requestText = (action: Delivery, { ballot, value }: Names): string => (action.kind === 'promise' ? `prepare(${ballot(action.ballot)})` : `accept(${ballot(action.ballot)}, ${value(action.value)})`);
+const requestText = (action: Delivery, { ballot, value }: Names): string =>
+  action.kind === 'promise'
+    ? `prepare(${ballot(action.ballot)})`
+    : `accept(${ballot(action.ballot)}, ${value(action.value)})`;
 
 /** An act in a few words: `prepare(2) → a1`. */
 export function showAct(act: Act, names: Names = PLAIN_NAMES): string {
@@ -67,17 +70,30 @@ const WRITTEN = /^(?:(prepare|accept)([1-9])([a-z]?)|(crash|act|learn)([a-z]?))(
 export function readAct(text: string): Act | null {
   if (text.startsWith('lose:')) {
     const delivery = readAct(text.slice('lose:'.length));
-    return delivery !== null && (delivery.kind === 'promise' || delivery.kind === 'vote') ? { kind: 'lose', delivery } : null;
+    return delivery !== null && (delivery.kind === 'promise' || delivery.kind === 'vote')
+      ? { kind: 'lose', delivery }
+      : null;
   }
   const [, request, number, letter, local, learned, place] = WRITTEN.exec(text) ?? [];
   const acceptor = place === undefined ? null : Number(place) - 1;
-  if (local !== undefined && learned !== '') return acceptor === null || local !== 'learn' || !VALUES.includes(learned!) ? null : { kind: local, acceptor, value: VALUES.indexOf(learned!) };
-  if (local !== undefined) return acceptor === null ? null : { kind: local as 'crash' | 'act' | 'learn', acceptor };
+  if (local !== undefined && learned !== '')
+    return acceptor === null || local !== 'learn' || !VALUES.includes(learned!)
+      ? null
+      : { kind: local, acceptor, value: VALUES.indexOf(learned!) };
+  if (local !== undefined)
+    return acceptor === null ? null : { kind: local as 'crash' | 'act' | 'learn', acceptor };
   if (request === undefined) return null;
   const [ballot, value] = [Number(number), VALUES.indexOf(letter!)];
   if ((request === 'accept') !== value >= 0) return null;
-  if (request === 'prepare') return letter !== '' ? null : acceptor === null ? { kind: 'prepare', ballot } : { kind: 'promise', acceptor, ballot };
-  return acceptor === null ? { kind: 'accept', ballot, value } : { kind: 'vote', acceptor, ballot, value };
+  if (request === 'prepare')
+    return letter !== ''
+      ? null
+      : acceptor === null
+        ? { kind: 'prepare', ballot }
+        : { kind: 'promise', acceptor, ballot };
+  return acceptor === null
+    ? { kind: 'accept', ballot, value }
+    : { kind: 'vote', acceptor, ballot, value };
 }
 
 export const sameAct = (one: Act, other: Act): boolean => writeAct(one) === writeAct(other);

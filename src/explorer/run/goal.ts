@@ -32,8 +32,12 @@ export const goalText = (goal: Goal, names?: Names): string => {
 };
 
 /** The properties of which one is to be found: of a possibility that it holds, of any other that it is broken. */
-export function propertiesOf(goal: Goal, protocol: Pick<Synod, 'profile'> = {}): readonly Property[] {
-  const named = (wanted?: string): readonly Property[] => allOf(protocol).filter(({ name }) => name === wanted);
+export function propertiesOf(
+  goal: Goal,
+  protocol: Pick<Synod, 'profile'> = {},
+): readonly Property[] {
+  const named = (wanted?: string): readonly Property[] =>
+    allOf(protocol).filter(({ name }) => name === wanted);
   switch (goal.kind) {
     case 'disagreement':
       return named(promisesOf(protocol).at(-1));

@@ -51,7 +51,19 @@ function configOf(fields: URLSearchParams): Config {
   const sizes = numbersIn(fields.get('quorums') ?? '');
   const quorums: QuorumChoice = sizes.length === 2 ? [sizes[0]!, sizes[1]!] : 'majority';
   const mutants = (fields.get('mutants') ?? '').split(',').filter((id) => id !== '');
-  return withinLimits({ ...DEFAULT_CONFIG, ...(values !== undefined && { acceptors: acceptors!, leaders: leaders!, ballots: ballots!, values }), quorums, mutants, ...(fields.has('register') && { isRegister: true }), ...(fields.has('slots') && { slots: Number(fields.get('slots')) }) });
+  return withinLimits({
+    ...DEFAULT_CONFIG,
+    ...(values !== undefined && {
+      acceptors: acceptors!,
+      leaders: leaders!,
+      ballots: ballots!,
+      values,
+    }),
+    quorums,
+    mutants,
+    ...(fields.has('register') && { isRegister: true }),
+    ...(fields.has('slots') && { slots: Number(fields.get('slots')) }),
+  });
 }
 
 /** Acts up to the first that cannot be read. */
@@ -76,14 +88,37 @@ export function readLink(hash: string): Linked | null {
   const at = Number(fields.get('at') ?? run.acts.length);
   const cursor = Number.isInteger(at) && at >= 0 && at <= run.acts.length ? at : run.acts.length;
   const lesson = Number(fields.get('lesson') ?? 'none');
-  return { run, cursor, ...(Number.isInteger(lesson) && { lesson }), problem: problemOf(fields, run, unread, stopped, digestOf(clusterAt({ start, steps }, steps.length))) };
+  return {
+    run,
+    cursor,
+    ...(Number.isInteger(lesson) && { lesson }),
+    problem: problemOf(
+      fields,
+      run,
+      unread,
+      stopped,
+      digestOf(clusterAt({ start, steps }, steps.length)),
+    ),
+  };
 }
 
-function problemOf(fields: URLSearchParams, { acts }: Run, unread: string | null, stopped: ReturnType<typeof play>['stopped'], digest: string): string | null {
-  const shown = acts.length === 0 ? 'None of its steps is shown.' : `Its first ${acts.length === 1 ? 'step is' : `${acts.length} steps are`} shown.`;
-  if (stopped !== null) return `The run in this link is not possible in this version: step ${stopped.at + 1} cannot be taken (${stopped.why}). ${shown}`;
-  if (unread !== null) return `The link cannot be read from step ${acts.length + 1} on (${JSON.stringify(unread.slice(0, 40))}). ${shown}`;
+function problemOf(
+  fields: URLSearchParams,
+  { acts }: Run,
+  unread: string | null,
+  stopped: ReturnType<typeof play>['stopped'],
+  digest: string,
+): string | null {
+  const shown =
+    acts.length === 0
+      ? 'None of its steps is shown.'
+      : `Its first ${acts.length === 1 ? 'step is' : `${acts.length} steps are`} shown.`;
+  if (stopped !== null)
+    return `The run in this link is not possible in this version: step ${stopped.at + 1} cannot be taken (${stopped.why}). ${shown}`;
+  if (unread !== null)
+    return `The link cannot be read from step ${acts.length + 1} on (${JSON.stringify(unread.slice(0, 40))}). ${shown}`;
   const expected = fields.get('state');
-  if (expected !== null && expected !== digest) return 'The run in this link ends in another state than when the link was made. Its steps are possible, and are shown.';
+  if (expected !== null && expected !== digest)
+    return 'The run in this link ends in another state than when the link was made. Its steps are possible, and are shown.';
   return null;
 }

@@ -24,7 +24,11 @@ export interface Origin {
   readonly bounds: Bounds;
   readonly quorums: Quorums;
   /** The names of acceptors, of ballots from 1 on, and of values. */
-  readonly named: { readonly acceptors: readonly string[]; readonly ballots: readonly string[]; readonly values: readonly string[] };
+  readonly named: {
+    readonly acceptors: readonly string[];
+    readonly ballots: readonly string[];
+    readonly values: readonly string[];
+  };
   readonly leaders: readonly string[];
   /** For each ballot from 1 on the leader that it belongs to. */
   readonly leads: readonly number[];
@@ -53,34 +57,75 @@ export function originOf(bench: Bench<Compiled>, title: string): Origin | string
   const { compiled, state } = bench;
   const why = leftOut(bench);
   if (why !== null) return why;
-  const ground = groundOf(compiled, { cluster: state.cluster, decided: [...state.chosen, ...state.decided] });
-  if (ground === null) return 'Too much is under way at this line: a run can go on with up to 5 acceptors, 6 ballots in which something can still happen, and 3 values.';
+  const ground = groundOf(compiled, {
+    cluster: state.cluster,
+    decided: [...state.chosen, ...state.decided],
+  });
+  if (ground === null)
+    return 'Too much is under way at this line: a run can go on with up to 5 acceptors, 6 ballots in which something can still happen, and 3 values.';
   const { start, decided, bounds, quorums } = ground;
-  const list = (count: number, name: (index: number) => string): string[] => Array.from({ length: count }, (_, index) => name(index));
+  const list = (count: number, name: (index: number) => string): string[] =>
+    Array.from({ length: count }, (_, index) => name(index));
   const value = (index: number): string => unquoted(ground.names.value(index));
   return {
-    title, start, decided, bounds, quorums,
-    named: { acceptors: list(bounds.acceptors, ground.names.acceptor), ballots: list(bounds.ballots, (index) => ground.names.ballot(index + 1)), values: list(bounds.values, value) },
+    title,
+    start,
+    decided,
+    bounds,
+    quorums,
+    named: {
+      acceptors: list(bounds.acceptors, ground.names.acceptor),
+      ballots: list(bounds.ballots, (index) => ground.names.ballot(index + 1)),
+      values: list(bounds.values, value),
+    },
     ...leadersOf(bench, ground),
   };
 }
 
 /** The nodes that lead; those of ballots that nobody has begun take turns. */
-function leadersOf({ compiled, state }: Bench<Compiled>, { ballots }: Ground): Pick<Origin, 'leaders' | 'leads'> {
+function leadersOf(
+  { compiled, state }: Bench<Compiled>,
+  { ballots }: Ground,
+): Pick<Origin, 'leaders' | 'leads'> {
   const owners = ballots.map((ballot) => state.owners.find((owner) => owner.ballot === ballot)?.at);
-  const known = compiled.header.nodes.filter(({ roles }) => roles.includes('leader')).map(({ id }) => id);
+  const known = compiled.header.nodes
+    .filter(({ roles }) => roles.includes('leader'))
+    .map(({ id }) => id);
   const all = [...new Set([...owners.flatMap((owner) => owner ?? []), ...known])];
   const leaders = all.length === 0 ? ['leader'] : all;
-  return { leaders, leads: owners.map((owner, index) => (owner === undefined ? index % leaders.length : leaders.indexOf(owner))) };
+  return {
+    leaders,
+    leads: owners.map((owner, index) =>
+      owner === undefined ? index % leaders.length : leaders.indexOf(owner),
+    ),
+  };
 }
 
 /** The run from the state after the wrong line to what it can cost, with everybody correct from there on; null if none was found, or if it came to that in the log itself. */
-export function runOfCost({ finding, consequence }: NonNullable<CheckResult['consequence']>, place: string): { readonly origin: Origin; readonly acts: readonly Action[] } | null {
+export function runOfCost(
+  { finding, consequence }: NonNullable<CheckResult['consequence']>,
+  place: string,
+): { readonly origin: Origin; readonly acts: readonly Action[] } | null {
   if (consequence.kind !== 'disagreement' || consequence.run.transitions.length === 0) return null;
   const { run, protocol, names, bounds } = consequence;
-  const list = (count: number, name: (index: number) => string): string[] => Array.from({ length: count }, (_, index) => name(index));
-  const named = { acceptors: list(bounds.acceptors, names.acceptor), ballots: list(bounds.ballots, (index) => names.ballot(index + 1)), values: list(bounds.values, (index) => unquoted(names.value(index))) };
-  const origin: Origin = { title: place, start: run.start, broken: [finding.rule], decided: [], bounds, quorums: protocol.quorums, named, leaders: ['leader'], leads: list(bounds.ballots, () => '').map(() => 0) };
+  const list = (count: number, name: (index: number) => string): string[] =>
+    Array.from({ length: count }, (_, index) => name(index));
+  const named = {
+    acceptors: list(bounds.acceptors, names.acceptor),
+    ballots: list(bounds.ballots, (index) => names.ballot(index + 1)),
+    values: list(bounds.values, (index) => unquoted(names.value(index))),
+  };
+  const origin: Origin = {
+    title: place,
+    start: run.start,
+    broken: [finding.rule],
+    decided: [],
+    bounds,
+    quorums: protocol.quorums,
+    named,
+    leaders: ['leader'],
+    leads: list(bounds.ballots, () => '').map(() => 0),
+  };
   return { origin, acts: run.transitions.map(({ action }) => action) };
 }
 

@@ -10,7 +10,10 @@ import { clusterAt, play } from './run.js';
 export function randomRun(picks: readonly number[]): Run {
   const [size = 0, quorum = 0, bug = 0, ...rest] = picks;
   const config = randomConfig(size, quorum, bug);
-  return { config, acts: rest.reduce<Act[]>((acts, pick) => [...acts, ...randomAct({ config, acts }, pick)], []) };
+  return {
+    config,
+    acts: rest.reduce<Act[]>((acts, pick) => [...acts, ...randomAct({ config, acts }, pick)], []),
+  };
 }
 
 function randomConfig(size: number, quorum: number, bug: number): Config {
@@ -19,7 +22,15 @@ function randomConfig(size: number, quorum: number, bug: number): Config {
   const mutants = catalogueOf(protocol);
   const mutant = bug < 0.5 ? [] : [mutants[Math.floor((bug - 0.5) * 2 * mutants.length)]!.id];
   const sizes = [1 + Math.floor(quorum * acceptors), 1 + Math.floor(size * acceptors)] as const;
-  return withinLimits({ ...DEFAULT_CONFIG, ...protocol, acceptors, leaders: 1 + Math.floor(quorum * 4), ballots: 1 + Math.floor(size * 8), mutants: mutant, quorums: quorum < 0.5 ? 'majority' : sizes });
+  return withinLimits({
+    ...DEFAULT_CONFIG,
+    ...protocol,
+    acceptors,
+    leaders: 1 + Math.floor(quorum * 4),
+    ballots: 1 + Math.floor(size * 8),
+    mutants: mutant,
+    quorums: quorum < 0.5 ? 'majority' : sizes,
+  });
 }
 
 function randomAct(run: Run, pick: number): Act[] {
@@ -27,7 +38,11 @@ function randomAct(run: Run, pick: number): Act[] {
   const played = play(run);
   const cluster = clusterAt(played, played.steps.length);
   const enabled = actionsOf(protocol).filter((action) => isEnabled(protocol, cluster, action));
-  const useful = enabled.filter((action) => action.kind !== 'crash' && JSON.stringify(take(protocol, cluster, action).next) !== JSON.stringify(cluster));
+  const useful = enabled.filter(
+    (action) =>
+      action.kind !== 'crash' &&
+      JSON.stringify(take(protocol, cluster, action).next) !== JSON.stringify(cluster),
+  );
   const possible = useful.length > 0 && (pick * 100) % 1 < 0.8 ? useful : enabled;
   const action = possible[Math.floor(pick * possible.length)]!;
   const isLost = (pick * 1000) % 1 < 0.1 && (action.kind === 'promise' || action.kind === 'vote');

@@ -62,7 +62,10 @@ export function play(run: Run): Played {
 }
 
 /** The state after so many steps. */
-export const clusterAt = ({ start, steps }: Pick<Played, 'start' | 'steps'>, cursor: number): Cluster => (cursor === 0 ? start : steps[cursor - 1]!.after);
+export const clusterAt = (
+  { start, steps }: Pick<Played, 'start' | 'steps'>,
+  cursor: number,
+): Cluster => (cursor === 0 ? start : steps[cursor - 1]!.after);
 
 function stepOf(protocol: Synod, before: Cluster, act: Act): Taken {
   if (act.kind === 'lose') return { act, before, after: before, transition: null };
@@ -70,12 +73,14 @@ function stepOf(protocol: Synod, before: Cluster, act: Act): Taken {
   return { act, before, after: transition.next, transition };
 }
 
-const described = (blocked: readonly Blocked[]): string => blocked.map(({ formula, numbers }) => `${formula}: ${numbers}`).join('; ');
+const described = (blocked: readonly Blocked[]): string =>
+  blocked.map(({ formula, numbers }) => `${formula}: ${numbers}`).join('; ');
 
 /** Why the act cannot be done in this state; null if it can. */
 function whyNot(protocol: Synod, cluster: Cluster, act: Act): string | null {
   const action = act.kind === 'lose' ? act.delivery : act;
-  if (!isWithin(protocol, action)) return 'there is no such ballot, value or acceptor in this cluster';
+  if (!isWithin(protocol, action))
+    return 'there is no such ballot, value or acceptor in this cluster';
   const blocked = blockers(protocol, cluster, action);
   return blocked.length === 0 ? null : described(blocked);
 }
@@ -91,7 +96,12 @@ function isWithin(protocol: Synod, action: Act): boolean {
 /** Without what no acceptor of this cluster does by itself: in the same run with other acceptors it did not happen. */
 export const withoutOwnSteps = ({ config, acts }: Run): Run => {
   const [machine] = protocolOf(config).machines;
-  return { config, acts: acts.filter(({ kind }) => (kind !== 'act' && kind !== 'learn') || machine![kind] !== undefined) };
+  return {
+    config,
+    acts: acts.filter(
+      ({ kind }) => (kind !== 'act' && kind !== 'learn') || machine![kind] !== undefined,
+    ),
+  };
 };
 
 /** The part of a run that the model can follow. */

@@ -2,7 +2,10 @@
 import type { Outcome, Question } from './shortest.js';
 import { shortestRun } from './shortest.js';
 
-export type Told = { readonly kind: 'progress'; readonly states: number; readonly length: number } | { readonly kind: 'done'; readonly outcome: Outcome } | { readonly kind: 'failed'; readonly message: string };
+export type Told =
+  | { readonly kind: 'progress'; readonly states: number; readonly length: number }
+  | { readonly kind: 'done'; readonly outcome: Outcome }
+  | { readonly kind: 'failed'; readonly message: string };
 
 /** Rounds of the search between two reports. */
 const ROUNDS = 16;
@@ -18,7 +21,10 @@ export function serveSearch(scope: Scope): void {
     try {
       scope.postMessage({ kind: 'done', outcome: answer(scope, data) });
     } catch (error) {
-      scope.postMessage({ kind: 'failed', message: error instanceof Error ? error.message : String(error) });
+      scope.postMessage({
+        kind: 'failed',
+        message: error instanceof Error ? error.message : String(error),
+      });
     }
   };
 }

@@ -3,15 +3,21 @@
 type Place = Pick<Location, 'protocol' | 'hostname' | 'href' | 'hash'>;
 
 /** A file, or the server of `paxcheck web`: nobody else can open that. */
-export const isOfThisMachine = ({ protocol, hostname }: Pick<Place, 'protocol' | 'hostname'>): boolean => protocol === 'file:' || /^(localhost|127\..*|\[::1\])$/.test(hostname);
+export const isOfThisMachine = ({
+  protocol,
+  hostname,
+}: Pick<Place, 'protocol' | 'hostname'>): boolean =>
+  protocol === 'file:' || /^(localhost|127\..*|\[::1\])$/.test(hostname);
 
 /** What others can open: on a machine of one's own the page by its name, to be put beside. */
-const addressOf = (place: Place): string => (isOfThisMachine(place) ? 'page.html' : place.href.replace(/#.*/, ''));
+const addressOf = (place: Place): string =>
+  isOfThisMachine(place) ? 'page.html' : place.href.replace(/#.*/, '');
 
 const fragmentOf = ({ hash }: Place): string => hash.replace(/&present|&play/g, '');
 
 /** To this step, here. */
-export const linkText = (place: Place): string => `${place.href.replace(/#.*/, '')}${fragmentOf(place)}`;
+export const linkText = (place: Place): string =>
+  `${place.href.replace(/#.*/, '')}${fragmentOf(place)}`;
 
 /** For a slide in HTML, or any page: the stage without its header. */
 export const frameText = (place: Place): string =>

@@ -36,25 +36,49 @@ export type Outcome =
 export type Progress = (states: number, length: number) => void;
 
 /** Yields now and then; returns what came of it. */
-export function* shortestRun({ run, from, goal, maxStates = MAX_STATES }: Question, progress: Progress = () => undefined): Generator<undefined, Outcome> {
+export function* shortestRun(
+  { run, from, goal, maxStates = MAX_STATES }: Question,
+  progress: Progress = () => undefined,
+): Generator<undefined, Outcome> {
   const played = play(run);
   const start = clusterAt(played, from);
   try {
     return yield* search(played.protocol, start, goal, maxStates, progress);
   } catch (error) {
-    if (error instanceof LimitError) return { kind: 'impossible', why: `${error.message}; ${error.hint}` };
+    if (error instanceof LimitError)
+      return { kind: 'impossible', why: `${error.message}; ${error.hint}` };
     throw error;
   }
 }
 
-function* search(protocol: Synod, start: Cluster, goal: Goal, maxStates: number, progress: Progress): Generator<undefined, Outcome> {
+function* search(
+  protocol: Synod,
+  start: Cluster,
+  goal: Goal,
+  maxStates: number,
+  progress: Progress,
+): Generator<undefined, Outcome> {
   const properties = propertiesOf(goal, protocol);
   const steps = PROPERTIES.filter((property) => property.kind === 'step');
   const space = spaceOf(protocol, symmetryOf(goal), steps, start);
-  const engine = new Search({ space, goal: { properties, stopAt: () => true }, limits: { maxStates, progress: ({ states, length = 0 }) => progress(states, length) } });
+  const engine = new Search({
+    space,
+    goal: { properties, stopAt: () => true },
+    limits: { maxStates, progress: ({ states, length = 0 }) => progress(states, length) },
+  });
   const result = yield* engine.run();
   const [first] = [...result.findings].sort((one, other) => one.length - other.length);
-  if (first === undefined) return result.complete ? { kind: 'never', states: result.distinct } : { kind: 'limit', states: result.distinct, length: result.exploredLength };
-  const found = tidy(protocol, runTo(space, (keys, level) => engine.part.among(keys, level), first));
-  return { kind: 'found', acts: found.transitions.map(({ action }) => writeAct(action)), states: result.distinct };
+  if (first === undefined)
+    return result.complete
+      ? { kind: 'never', states: result.distinct }
+      : { kind: 'limit', states: result.distinct, length: result.exploredLength };
+  const found = tidy(
+    protocol,
+    runTo(space, (keys, level) => engine.part.among(keys, level), first),
+  );
+  return {
+    kind: 'found',
+    acts: found.transitions.map(({ action }) => writeAct(action)),
+    states: result.distinct,
+  };
 }

@@ -14,7 +14,9 @@ const known = new WeakMap<Played, readonly Verdict[]>();
 
 /** All properties, in the order of the catalogue. */
 export function verdictsOf(played: Played): readonly Verdict[] {
-  const verdicts = known.get(played) ?? propertiesOf(played.protocol).map((property) => verdictOf(played, property));
+  const verdicts =
+    known.get(played) ??
+    propertiesOf(played.protocol).map((property) => verdictOf(played, property));
   known.set(played, verdicts);
   return verdicts;
 }
@@ -23,7 +25,8 @@ function verdictOf(played: Played, property: Property): Verdict {
   const { protocol, start, steps } = played;
   if (property.kind !== 'step') {
     const isWanted = property.kind === 'possibility';
-    if (property.holds(protocol, start) === isWanted) return { property, first: 0, because: isWanted ? '' : property.because(protocol, start) };
+    if (property.holds(protocol, start) === isWanted)
+      return { property, first: 0, because: isWanted ? '' : property.because(protocol, start) };
   }
   for (const [at, step] of steps.entries()) {
     const because = brokenBy(played, property, step);
@@ -32,13 +35,19 @@ function verdictOf(played: Played, property: Property): Verdict {
   return { property, first: null, because: '' };
 }
 
-function brokenBy({ protocol }: Played, property: Property, { before, after, transition }: Taken): string | null {
+function brokenBy(
+  { protocol }: Played,
+  property: Property,
+  { before, after, transition }: Taken,
+): string | null {
   if (transition === null) return null;
   switch (property.kind) {
     case 'step':
       return property.holds(before, transition) ? null : property.because(before, transition);
     case 'state':
-      return before === after || property.holds(protocol, after) ? null : property.because(protocol, after);
+      return before === after || property.holds(protocol, after)
+        ? null
+        : property.because(protocol, after);
     case 'possibility':
       return property.holds(protocol, after) ? '' : null;
   }

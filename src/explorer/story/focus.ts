@@ -42,16 +42,29 @@ export function momentAt({ rows, lanes, clusterAt }: Story, cursor: number): Mom
   const acceptors = lanes.filter(({ role }) => role === 'acceptor').map(({ id }) => id);
   const acceptor = acceptors.indexOf(lanes[row.lane]!.id);
   const kind = shape === 'promise' || shape === 'accept' || shape === 'vote' ? shape : 'other';
-  return { kind, acceptor: acceptor < 0 ? null : acceptor, ballot, value, before: clusterAt(cursor - 1), after: clusterAt(cursor) };
+  return {
+    kind,
+    acceptor: acceptor < 0 ? null : acceptor,
+    ballot,
+    value,
+    before: clusterAt(cursor - 1),
+    after: clusterAt(cursor),
+  };
 }
 
 export function focusOf(protocol: Synod, moment: Moment, names: Names): Focus {
   const { kind, ballot, value, acceptor } = moment;
   if (protocol.slots !== undefined) return ofLog(protocol, moment);
-  if (kind === 'accept' && ballot !== null && value !== null) return ofAccept(protocol, moment, { ballot, value }, names);
+  if (kind === 'accept' && ballot !== null && value !== null)
+    return ofAccept(protocol, moment, { ballot, value }, names);
   if (acceptor === null || ballot === null) return NO_FOCUS;
   if (kind === 'promise') return ofPromise(moment, acceptor, ballot, names);
-  if (kind === 'vote') return { ...NO_FOCUS, cells: new Map([[cellKey(acceptor, ballot), 'here']]), note: noteOfVote(moment, acceptor, ballot, names) };
+  if (kind === 'vote')
+    return {
+      ...NO_FOCUS,
+      cells: new Map([[cellKey(acceptor, ballot), 'here']]),
+      note: noteOfVote(moment, acceptor, ballot, names),
+    };
   return NO_FOCUS;
 }
 
@@ -60,7 +73,9 @@ function ofLog(protocol: Synod, { kind, acceptor, ballot, value, after }: Moment
   const cell = (voted: number): string => cellKey(acceptor!, slotOf(protocol, voted) + 1);
   if (kind === 'vote') return { ...NO_FOCUS, cells: new Map([[cell(value!), 'here']]) };
   if (kind !== 'promise') return NO_FOCUS;
-  const reported = after.acceptors[acceptor!]!.history.promises.flatMap((promise) => (promise.ballot === ballot && promise.vote !== null ? [promise.vote.value] : []));
+  const reported = after.acceptors[acceptor!]!.history.promises.flatMap((promise) =>
+    promise.ballot === ballot && promise.vote !== null ? [promise.vote.value] : [],
+  );
   return { ...NO_FOCUS, cells: new Map(reported.map((one) => [cell(one), 'deciding'])) };
 }
 
@@ -73,31 +88,66 @@ function noteOfVote({ before }: Moment, acceptor: number, ballot: number, names:
 
 function ofAccept(protocol: Synod, { before, after }: Moment, vote: Vote, names: Names): Focus {
   const { heard } = proposalContext(protocol, before, vote);
-  const reports = heard.flatMap((promises, acceptor) => promises.map((promise) => ({ acceptor, promise })));
+  const reports = heard.flatMap((promises, acceptor) =>
+    promises.map((promise) => ({ acceptor, promise })),
+  );
   const highest = Math.max(0, ...reports.map(({ promise }) => promise.vote?.ballot ?? 0));
   const said = saidIn(protocol, after);
   const lower = Array.from({ length: vote.ballot - 1 }, (_, index) => index + 1);
   const cells = new Map<string, CellMark>();
-  for (const { acceptor } of reports) for (const ballot of lower) cells.set(cellKey(acceptor, ballot), 'counted');
-  for (const { acceptor, promise } of reports) if (promise.vote !== null && promise.vote.ballot === highest) cells.set(cellKey(acceptor, highest), 'deciding');
+  for (const { acceptor } of reports)
+    for (const ballot of lower) cells.set(cellKey(acceptor, ballot), 'counted');
+  for (const { acceptor, promise } of reports)
+    if (promise.vote !== null && promise.vote.ballot === highest)
+      cells.set(cellKey(acceptor, highest), 'deciding');
   // Of a register what is not passed over must be in the new value, and so must be what that is made from.
-  const unsafe = new Set(protocol.profile === 'register' ? ballotsBetween(vote).filter((ballot) => !isPassedOver(said, ballot)) : lower.filter((ballot) => !noneOtherChoosableAt(said, ballot, vote.value)));
+  const unsafe = new Set(
+    protocol.profile === 'register'
+      ? ballotsBetween(vote).filter((ballot) => !isPassedOver(said, ballot))
+      : lower.filter((ballot) => !noneOtherChoosableAt(said, ballot, vote.value)),
+  );
   return { cells, unsafe, note: noteOfAccept(reports, highest, vote, unsafe, names) };
 }
 
-function noteOfAccept(reports: readonly { readonly acceptor: number; readonly promise: PromiseMessage }[], highest: number, vote: Vote, unsafe: ReadonlySet<number>, names: Names): string {
+function noteOfAccept(
+  reports: readonly { readonly acceptor: number; readonly promise: PromiseMessage }[],
+  highest: number,
+  vote: Vote,
+  unsafe: ReadonlySet<number>,
+  names: Names,
+): string {
   const who = [...new Set(reports.map(({ acceptor }) => names.acceptor(acceptor)))].join(', ');
   const value = names.value(vote.value);
-  const deciding = reports.find(({ promise }) => promise.vote?.ballot === highest)?.promise.vote ?? null;
-  const heard = who === '' ? 'No promise was counted.' : `Counted: the promises of ${who}. ${deciding === null ? `They report no vote: ${names === REGISTER_NAMES ? 'the new value is made from v0' : 'any value may be proposed'}.` : `The highest vote that they report is ${showVote(deciding, names)}.`}`;
-  const isSafe = unsafe.size === 0 ? `${value} is safe in ballot ${names.ballot(vote.ballot)}.` : `${value} is not safe: in ballot ${[...unsafe].map(names.ballot).join(', ')} another value was chosen, or still can be.`;
+  const deciding =
+    reports.find(({ promise }) => promise.vote?.ballot === highest)?.promise.vote ?? null;
+  const heard =
+    who === ''
+      ? 'No promise was counted.'
+      : `Counted: the promises of ${who}. ${deciding === null ? `They report no vote: ${names === REGISTER_NAMES ? 'the new value is made from v0' : 'any value may be proposed'}.` : `The highest vote that they report is ${showVote(deciding, names)}.`}`;
+  const isSafe =
+    unsafe.size === 0
+      ? `${value} is safe in ballot ${names.ballot(vote.ballot)}.`
+      : `${value} is not safe: in ballot ${[...unsafe].map(names.ballot).join(', ')} another value was chosen, or still can be.`;
   return `${heard} ${isSafe}`;
 }
 
-function ofPromise({ before, after }: Moment, acceptor: number, ballot: number, names: Names): Focus {
+function ofPromise(
+  { before, after }: Moment,
+  acceptor: number,
+  ballot: number,
+  names: Names,
+): Focus {
   const history = before.acceptors[acceptor]!.history;
-  const said = after.acceptors[acceptor]!.history.promises.filter((promise) => promise.ballot === ballot);
-  const fresh = said.find((promise) => !history.promises.some((known) => known.ballot === ballot && sameVote(known.vote, promise.vote))) ?? said.at(-1);
+  const said = after.acceptors[acceptor]!.history.promises.filter(
+    (promise) => promise.ballot === ballot,
+  );
+  const fresh =
+    said.find(
+      (promise) =>
+        !history.promises.some(
+          (known) => known.ballot === ballot && sameVote(known.vote, promise.vote),
+        ),
+    ) ?? said.at(-1);
   if (fresh === undefined) return NO_FOCUS;
   const real = highestVoteBelow(history, ballot);
   const cells = new Map<string, CellMark>();

@@ -39,7 +39,9 @@ export interface Choice {
   readonly show: () => LoadedTrace;
 }
 
-export type Loaded = { readonly kind: 'loaded'; readonly trace: LoadedTrace } | { readonly kind: 'error'; readonly message: string };
+export type Loaded =
+  | { readonly kind: 'loaded'; readonly trace: LoadedTrace }
+  | { readonly kind: 'error'; readonly message: string };
 
 /** Events that the page holds at once. */
 const MAX_EVENTS = 300_000;
@@ -51,8 +53,14 @@ export async function loadLogs(files: readonly LogFile[]): Promise<Loaded> {
     refuseHeaderAgain(traces.filter(({ header }) => header.order === 'total'));
     const results = await resultsOf(traces);
     const choices = results.flatMap((result) => choicesIn(result, results.length > 1));
-    const all: readonly Choice[] = choices.map(({ title, result, slot }, chosen): Choice => ({ title, show: () => ({ ...shown(result, slot), slot, choices: all, chosen }) }));
-    const first = Math.max(0, choices.findIndex(({ isWrong }) => isWrong));
+    const all: readonly Choice[] = choices.map(({ title, result, slot }, chosen): Choice => ({
+      title,
+      show: () => ({ ...shown(result, slot), slot, choices: all, chosen }),
+    }));
+    const first = Math.max(
+      0,
+      choices.findIndex(({ isWrong }) => isWrong),
+    );
     return { kind: 'loaded', trace: all[first]!.show() };
   } catch (error) {
     if (error instanceof TraceError) return { kind: 'error', message: describeError(error) };
@@ -68,12 +76,20 @@ function refuseHeaderAgain(traces: readonly Trace[]): void {
     const { file, headerLine: line, events } = trace;
     const before = known.get(textOf(trace));
     // The same file may be given twice.
-    if (before !== undefined && before.file !== file && JSON.stringify(before.events.at(-1)) !== JSON.stringify(events.at(-1))) {
-      throw traceError('HEADER_AGAIN', { file, line }, {
-        expected: `another header than that of ${before.file}`,
-        got: 'the same',
-        hint: 'if this is one log that was rotated, put its files into one, with the first header only; if these are several runs, give each an "id" of its own',
-      });
+    if (
+      before !== undefined &&
+      before.file !== file &&
+      JSON.stringify(before.events.at(-1)) !== JSON.stringify(events.at(-1))
+    ) {
+      throw traceError(
+        'HEADER_AGAIN',
+        { file, line },
+        {
+          expected: `another header than that of ${before.file}`,
+          got: 'the same',
+          hint: 'if this is one log that was rotated, put its files into one, with the first header only; if these are several runs, give each an "id" of its own',
+        },
+      );
     }
     known.set(textOf(trace), trace);
   }
@@ -81,9 +97,15 @@ function refuseHeaderAgain(traces: readonly Trace[]): void {
 
 /** Logs of single nodes belong together, by the ids of their runs. */
 async function resultsOf(traces: readonly Trace[]): Promise<CheckResult[]> {
-  const whole = traces.filter(({ header }) => header.order === 'total').map((trace) => check(trace));
+  const whole = traces
+    .filter(({ header }) => header.order === 'total')
+    .map((trace) => check(trace));
   const runs = groupParts(traces.filter(({ header }) => header.order !== 'total'));
-  const joined = runs.map(async (run) => (isLog(run[0].header) ? checkLogParts(run.map((trace) => ({ trace, open: null, lossy: lossyIn(trace) }))) : checkParts(run)));
+  const joined = runs.map(async (run) =>
+    isLog(run[0].header)
+      ? checkLogParts(run.map((trace) => ({ trace, open: null, lossy: lossyIn(trace) })))
+      : checkParts(run),
+  );
   return [...whole, ...(await Promise.all(joined))].map((result) => believed(result));
 }
 
@@ -97,12 +119,24 @@ interface Scene {
 /** Slots in which something is wrong come first, the one with the first wrong line before others. */
 function choicesIn(result: CheckResult, isOneOfMany: boolean): Scene[] {
   const trace = `${result.verdict}${isOneOfMany ? `: ${titleOf(result)}` : ''}`;
-  const wrong = new Set(result.findings.flatMap(({ slot, severity }) => (slot === undefined || severity === 'warning' ? [] : [slot])));
+  const wrong = new Set(
+    result.findings.flatMap(({ slot, severity }) =>
+      slot === undefined || severity === 'warning' ? [] : [slot],
+    ),
+  );
   const known = new Set([...wrong, ...(result.slots?.keys() ?? [])]);
   const slots = [...known].filter((slot) => result.slots?.has(slot));
   const isWrong = result.verdict !== 'conforms';
-  if (!isLog(result.trace.header) || slots.length === 0) return [{ title: trace, result, slot: undefined, isWrong }];
-  return slots.slice(0, MAX_SLOTS).map((slot) => ({ title: `slot ${slot}${wrong.has(slot) ? ' (wrong)' : ''}, ${trace}`, result, slot, isWrong }));
+  if (!isLog(result.trace.header) || slots.length === 0)
+    return [{ title: trace, result, slot: undefined, isWrong }];
+  return slots
+    .slice(0, MAX_SLOTS)
+    .map((slot) => ({
+      title: `slot ${slot}${wrong.has(slot) ? ' (wrong)' : ''}, ${trace}`,
+      result,
+      slot,
+      isWrong,
+    }));
 }
 
 /** To choose from. */
@@ -110,22 +144,45 @@ const MAX_SLOTS = 200;
 
 function tracesIn(bytes: Uint8Array, name: string): Trace[] {
   const traces: Trace[] = [];
-  const reader = new TraceReader(name, (context, place) => collect(context, place, MAX_EVENTS, (trace) => traces.push(trace)));
+  const reader = new TraceReader(name, (context, place) =>
+    collect(context, place, MAX_EVENTS, (trace) => traces.push(trace)),
+  );
   reader.push(bytes);
   reader.end();
   return traces;
 }
 
-function shown(result: CheckResult, slot: number | undefined): Omit<LoadedTrace, 'slot' | 'choices' | 'chosen'> {
+function shown(
+  result: CheckResult,
+  slot: number | undefined,
+): Omit<LoadedTrace, 'slot' | 'choices' | 'chosen'> {
   // A value that changes, in a log of one decision: the stage would call that two chosen values. Registers are drawn as the checker sees them.
-  const trace = result.changes === true ? undefined : isLog(result.trace.header) ? (slot === undefined ? undefined : result.slots?.get(slot)) : result.trace;
+  const trace =
+    result.changes === true
+      ? undefined
+      : isLog(result.trace.header)
+        ? slot === undefined
+          ? undefined
+          : result.slots?.get(slot)
+        : result.trace;
   if (trace === undefined) return { result, story: null, wrongAt: null, placeOf: () => null };
   const placeOf = (wanted: number): number | null => {
     const place = trace.events.findIndex((traced) => traced.line === wanted);
     return place < 0 ? null : place + 1;
   };
   // What is wrong with a node is so in each of its slots. A warning breaks nothing: a trace with some conforms.
-  const here = result.findings.filter((finding) => finding.severity !== 'warning' && (finding.slot === undefined || finding.slot === slot));
-  const line = slot === undefined ? result.first?.line : here.find((finding) => placeOf(finding.line) !== null)?.line;
-  return { result, story: traceStory(here, trace), wrongAt: line === undefined ? null : placeOf(line), placeOf };
+  const here = result.findings.filter(
+    (finding) =>
+      finding.severity !== 'warning' && (finding.slot === undefined || finding.slot === slot),
+  );
+  const line =
+    slot === undefined
+      ? result.first?.line
+      : here.find((finding) => placeOf(finding.line) !== null)?.line;
+  return {
+    result,
+    story: traceStory(here, trace),
+    wrongAt: line === undefined ? null : placeOf(line),
+    placeOf,
+  };
 }

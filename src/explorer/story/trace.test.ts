@@ -25,7 +25,8 @@ const EVERY = process.env.PAXCHECK_SLOW === undefined ? 16 : 1;
 
 const corpus = new URL('../../../traces/', import.meta.url);
 const bytesOf = (file: string): Uint8Array => new Uint8Array(readFileSync(new URL(file, corpus)));
-const load = (text: string, name = 'own.ndjson') => loadLogs([{ bytes: new TextEncoder().encode(text), name }]);
+const load = (text: string, name = 'own.ndjson') =>
+  loadLogs([{ bytes: new TextEncoder().encode(text), name }]);
 
 async function loaded(file: string): Promise<LoadedTrace> {
   const result = await loadLogs([{ bytes: bytesOf(file), name: file }]);
@@ -35,18 +36,44 @@ async function loaded(file: string): Promise<LoadedTrace> {
 
 describe('own trace', () => {
   it('of which a second file begins with the same header is not taken for two runs that conform', async () => {
-    const header = { format: 'paxos-trace', version: '1.0', profile: 'synod', nodes: [{ id: 'a1', roles: ['acceptor'] }], quorums: { kind: 'majority' }, ballots: { kind: 'integer' }, order: 'total', complete: [], durable: 'before-send', source: { implementation: 'mine' } };
-    const file = (name: string, ballot: number) => ({ name, bytes: new TextEncoder().encode([header, { at: 'a1', kind: 'accepted', ballot, value: 'x' }].map((line) => `${JSON.stringify(line)}\n`).join('')) });
-    expect(await loadLogs([file('1.ndjson', 1), file('2.ndjson', 2)])).toMatchObject({ kind: 'error', message: expect.stringContaining('put its files into one') });
+    const header = {
+      format: 'paxos-trace',
+      version: '1.0',
+      profile: 'synod',
+      nodes: [{ id: 'a1', roles: ['acceptor'] }],
+      quorums: { kind: 'majority' },
+      ballots: { kind: 'integer' },
+      order: 'total',
+      complete: [],
+      durable: 'before-send',
+      source: { implementation: 'mine' },
+    };
+    const file = (name: string, ballot: number) => ({
+      name,
+      bytes: new TextEncoder().encode(
+        [header, { at: 'a1', kind: 'accepted', ballot, value: 'x' }]
+          .map((line) => `${JSON.stringify(line)}\n`)
+          .join(''),
+      ),
+    });
+    expect(await loadLogs([file('1.ndjson', 1), file('2.ndjson', 2)])).toMatchObject({
+      kind: 'error',
+      message: expect.stringContaining('put its files into one'),
+    });
     expect((await loadLogs([file('1.ndjson', 1), file('copy.ndjson', 1)])).kind).toBe('loaded');
   });
 
-  it("opens at its first wrong line, with the state that the checker had [A1]", async () => {
+  it('opens at its first wrong line, with the state that the checker had [A1]', async () => {
     const trace = await loaded('rejected/mutant-A1.ndjson');
     expect(trace.wrongAt).toBe(14);
     const story = trace.story!;
     // Which acceptor it is depends on the run that the corpus has: they are alike.
-    expect(story.rows[13]).toMatchObject({ head: expect.stringMatching(/^a\d promise 3, vote 1 "x"$/) as string, detail: 'line 15', shape: 'promise', breaks: ['promise-reports-highest-vote'] });
+    expect(story.rows[13]).toMatchObject({
+      head: expect.stringMatching(/^a\d promise 3, vote 1 "x"$/) as string,
+      detail: 'line 15',
+      shape: 'promise',
+      breaks: ['promise-reports-highest-vote'],
+    });
     expect(story.lanes.map(({ id }) => id)).toEqual(['p1', 'p2', 'a1', 'a2', 'a3', 'l1', 'l2']);
     const state = update(FIRST_STATE, { kind: 'load', trace });
     expect([state.cursor, lengthOf(state)]).toEqual([14, story.rows.length]);
@@ -68,26 +95,55 @@ describe('own trace', () => {
   });
 
   it('of a file with several traces shows the first that does not conform, and the others when they are asked for', async () => {
-    const texts = ['accepted/rule-agreement-kept.ndjson', 'rejected/mutant-A1.ndjson', 'rejected/rule-agreement-broken.ndjson'].map((file) => new TextDecoder().decode(bytesOf(file)));
+    const texts = [
+      'accepted/rule-agreement-kept.ndjson',
+      'rejected/mutant-A1.ndjson',
+      'rejected/rule-agreement-broken.ndjson',
+    ].map((file) => new TextDecoder().decode(bytesOf(file)));
     const file = await load(texts.join(''));
     if (file.kind === 'error') throw new Error(file.message);
     const { choices, chosen, result } = file.trace;
-    expect([choices.map(({ title }) => title), chosen, result.trace.header.id]).toEqual([[expect.stringMatching(/^conforms: own.ndjson:1 /), expect.stringMatching(/^unsafe: own.ndjson:\d+ \(mutant-A1\)$/), expect.stringMatching(/^unsafe: /)], 1, 'mutant-A1']);
+    expect([choices.map(({ title }) => title), chosen, result.trace.header.id]).toEqual([
+      [
+        expect.stringMatching(/^conforms: own.ndjson:1 /),
+        expect.stringMatching(/^unsafe: own.ndjson:\d+ \(mutant-A1\)$/),
+        expect.stringMatching(/^unsafe: /),
+      ],
+      1,
+      'mutant-A1',
+    ]);
     const other = choices[2]!.show();
-    expect([other.chosen, other.result.first!.rule, other.choices]).toEqual([2, 'agreement', choices]);
+    expect([other.chosen, other.result.first!.rule, other.choices]).toEqual([
+      2,
+      'agreement',
+      choices,
+    ]);
     expect(choices[0]!.show()).toMatchObject({ chosen: 0, wrongAt: null });
   });
 
   it('calls nothing broken for which there is only a warning, and a deviation by its name', async () => {
-    const broken = async (file: string): Promise<string[]> => (await loaded(file)).story!.rows.flatMap(({ breaks }) => breaks);
-    expect((await loaded('accepted/rule-needless-refusal-broken.ndjson')).result.findings).toMatchObject([{ severity: 'warning' }]);
+    const broken = async (file: string): Promise<string[]> =>
+      (await loaded(file)).story!.rows.flatMap(({ breaks }) => breaks);
+    expect(
+      (await loaded('accepted/rule-needless-refusal-broken.ndjson')).result.findings,
+    ).toMatchObject([{ severity: 'warning' }]);
     expect(await broken('accepted/rule-needless-refusal-broken.ndjson')).toEqual([]);
-    expect((await loaded('accepted/rule-needless-refusal-broken-multi.ndjson')).choices.map(({ title }) => title).join()).not.toContain('wrong');
-    expect(await broken('rejected/rule-vote-monotone-broken.ndjson')).toEqual(['vote-monotone (a deviation)']);
+    expect(
+      (await loaded('accepted/rule-needless-refusal-broken-multi.ndjson')).choices
+        .map(({ title }) => title)
+        .join(),
+    ).not.toContain('wrong');
+    expect(await broken('rejected/rule-vote-monotone-broken.ndjson')).toEqual([
+      'vote-monotone (a deviation)',
+    ]);
   });
 
   it('writes the marks that reorder text as \\uXXXX', async () => {
-    const result = await load(new TextDecoder().decode(bytesOf('rejected/mutant-A1.ndjson')).replaceAll('"y"', '"\u202eevil"'));
+    const result = await load(
+      new TextDecoder()
+        .decode(bytesOf('rejected/mutant-A1.ndjson'))
+        .replaceAll('"y"', '"\u202eevil"'),
+    );
     const { rows, names } = (result.kind === 'loaded' ? result.trace.story : null)!;
     expect(JSON.stringify([rows, names.value(0), names.value(1)])).not.toContain('\u202e');
     expect(rows[10]!.news).toEqual(['l2 decided "\\u202eevil"']);
@@ -97,7 +153,9 @@ describe('own trace', () => {
     const { story } = await loaded('rejected/mutant-A1.ndjson');
     const forward = story!.rows.map((_, at) => story!.clusterAt(at + 1));
     const { story: other } = await loaded('rejected/mutant-A1.ndjson');
-    const backward = story!.rows.map((_, at) => other!.clusterAt(story!.rows.length - at)).reverse();
+    const backward = story!.rows
+      .map((_, at) => other!.clusterAt(story!.rows.length - at))
+      .reverse();
     expect(backward).toEqual(forward);
     expect(tableOf(story!.protocol, [forward.at(-1)!]).chosen).toHaveLength(2);
   });
@@ -105,19 +163,28 @@ describe('own trace', () => {
   it('opens traces of the corpus, wrong ones where check says, with arrows that lead down', async () => {
     let [drawn, wrong] = [0, 0];
     for (const folder of ['accepted', 'rejected']) {
-      for (const file of readdirSync(new URL(folder, corpus)).filter((_, index) => index % EVERY === 0)) {
+      for (const file of readdirSync(new URL(folder, corpus)).filter(
+        (_, index) => index % EVERY === 0,
+      )) {
         const { story, result, wrongAt, placeOf } = await loaded(`${folder}/${file}`);
         if (story === null) continue;
         drawn++;
         if (wrongAt !== null) wrong++;
-        if (result.log === undefined) expect(wrongAt).toBe(result.first === undefined ? null : placeOf(result.first.line));
-        else expect(story.rows.findIndex(({ breaks }) => breaks.length > 0)).toBe((wrongAt ?? 0) - 1);
+        if (result.log === undefined)
+          expect(wrongAt).toBe(result.first === undefined ? null : placeOf(result.first.line));
+        else
+          expect(story.rows.findIndex(({ breaks }) => breaks.length > 0)).toBe((wrongAt ?? 0) - 1);
         story.rows.forEach(({ from, lane }, at) => {
           expect(from.every((cause) => cause < at)).toBe(true);
           expect(story.lanes[lane]).toBeDefined();
         });
-        expect(followersOf(story.rows).flat()).toHaveLength(story.rows.flatMap(({ from }) => from).length);
-        if (story.rows.length > 0) expect(tableOf(story.protocol, [story.clusterAt(story.rows.length)]).rows.length).toBeGreaterThanOrEqual(0);
+        expect(followersOf(story.rows).flat()).toHaveLength(
+          story.rows.flatMap(({ from }) => from).length,
+        );
+        if (story.rows.length > 0)
+          expect(
+            tableOf(story.protocol, [story.clusterAt(story.rows.length)]).rows.length,
+          ).toBeGreaterThanOrEqual(0);
       }
     }
     expect(drawn).toBeGreaterThan(150 / EVERY);
@@ -136,54 +203,122 @@ describe('own trace', () => {
       await loadLogs([{ bytes: Uint8Array.from([0xff, 0xfe, 0x0a]), name: 'bytes' }]),
     ].map((result) => (result.kind === 'error' ? result.message : 'none'));
     expect(messages[0]).toContain('own.ndjson:1: TraceSchemaError EMPTY_FILE');
-    expect(messages[3]).toMatch(/own\.ndjson:\d+: TraceSchemaError BAD_VALUE: field "ballot": expected .*, got null/);
+    expect(messages[3]).toMatch(
+      /own\.ndjson:\d+: TraceSchemaError BAD_VALUE: field "ballot": expected .*, got null/,
+    );
     expect(messages[4]).toContain('TraceSyntaxError TRACE_CUT');
     for (const message of messages) expect(message).toContain('hint: ');
   });
 });
 
 describe('several logs', () => {
-  const header = { format: 'paxos-trace', version: '1.0', quorums: { kind: 'majority' }, ballots: { kind: 'integer' }, order: 'per-node', durable: 'before-send', source: { implementation: 'by hand' }, complete: ['promise', 'accept', 'accepted'],
-    nodes: ['n1', 'n2', 'n3'].map((id) => ({ id, roles: ['leader', 'acceptor'] })) };
+  const header = {
+    format: 'paxos-trace',
+    version: '1.0',
+    quorums: { kind: 'majority' },
+    ballots: { kind: 'integer' },
+    order: 'per-node',
+    durable: 'before-send',
+    source: { implementation: 'by hand' },
+    complete: ['promise', 'accept', 'accepted'],
+    nodes: ['n1', 'n2', 'n3'].map((id) => ({ id, roles: ['leader', 'acceptor'] })),
+  };
   const logsOf = (profile: 'synod' | 'multi') => {
     const slot = profile === 'multi' ? { slot: 7 } : {};
     const events: Record<string, object[]> = {
-      n1: [{ kind: 'prepare', ballot: 1 }, { kind: 'promise', ballot: 1, votes: [] }, { kind: 'accept', ballot: 1, value: 'a long value', ...slot }, { kind: 'accepted', ballot: 1, value: 'a long value', ...slot }],
-      n2: [{ kind: 'promise', ballot: 1, votes: [] }, { kind: 'accepted', ballot: 1, value: 'a long value', ...slot }, { kind: 'promise', ballot: 2, votes: [] }],
-      n3: [{ kind: 'prepare', ballot: 2 }, { kind: 'promise', ballot: 2, votes: [] }],
+      n1: [
+        { kind: 'prepare', ballot: 1 },
+        { kind: 'promise', ballot: 1, votes: [] },
+        { kind: 'accept', ballot: 1, value: 'a long value', ...slot },
+        { kind: 'accepted', ballot: 1, value: 'a long value', ...slot },
+      ],
+      n2: [
+        { kind: 'promise', ballot: 1, votes: [] },
+        { kind: 'accepted', ballot: 1, value: 'a long value', ...slot },
+        { kind: 'promise', ballot: 2, votes: [] },
+      ],
+      n3: [
+        { kind: 'prepare', ballot: 2 },
+        { kind: 'promise', ballot: 2, votes: [] },
+      ],
     };
-    return Object.entries(events).map(([at, lines]) => ({ name: `${at}.ndjson`, bytes: new TextEncoder().encode([{ ...header, profile }, ...lines.map((line, i) => ({ at, i, ...line }))].map((line) => `${JSON.stringify(line)}\n`).join('')) }));
+    return Object.entries(events).map(([at, lines]) => ({
+      name: `${at}.ndjson`,
+      bytes: new TextEncoder().encode(
+        [{ ...header, profile }, ...lines.map((line, i) => ({ at, i, ...line }))]
+          .map((line) => `${JSON.stringify(line)}\n`)
+          .join(''),
+      ),
+    }));
   };
 
-  it.each(['synod', 'multi'] as const)('are put together as paxcheck check does: the wrong line is found by its file (%s)', async (profile) => {
-    const result = await loadLogs(logsOf(profile));
-    if (result.kind === 'error') throw new Error(result.message);
-    const { trace } = result;
-    expect([trace.result.verdict, trace.choices.length, trace.slot]).toEqual(['unsafe', 1, profile === 'multi' ? 7 : undefined]);
-    expect(trace.story!.rows[trace.wrongAt! - 1]).toMatchObject({ detail: 'n2.ndjson:4' });
-    expect(trace.story!.originAt(trace.wrongAt!)).toMatchObject({ title: 'line 4 of n2.ndjson' });
-    // In full, whatever the page shortens.
-    expect(trace.story!.lineAt(trace.wrongAt!)).toMatch(/^n2\.ndjson, line 4:\n\{"at":"n2","kind":"promise","ballot":2,"votes":\[\]/);
-  });
+  it.each(['synod', 'multi'] as const)(
+    'are put together as paxcheck check does: the wrong line is found by its file (%s)',
+    async (profile) => {
+      const result = await loadLogs(logsOf(profile));
+      if (result.kind === 'error') throw new Error(result.message);
+      const { trace } = result;
+      expect([trace.result.verdict, trace.choices.length, trace.slot]).toEqual([
+        'unsafe',
+        1,
+        profile === 'multi' ? 7 : undefined,
+      ]);
+      expect(trace.story!.rows[trace.wrongAt! - 1]).toMatchObject({ detail: 'n2.ndjson:4' });
+      expect(trace.story!.originAt(trace.wrongAt!)).toMatchObject({ title: 'line 4 of n2.ndjson' });
+      // In full, whatever the page shortens.
+      expect(trace.story!.lineAt(trace.wrongAt!)).toMatch(
+        /^n2\.ndjson, line 4:\n\{"at":"n2","kind":"promise","ballot":2,"votes":\[\]/,
+      );
+    },
+  );
 
   it('are told apart by what is wrong with one of them', async () => {
-    const result = await loadLogs([...logsOf('synod').slice(0, 2), { name: 'n3.ndjson', bytes: new TextEncoder().encode('hello\n') }]);
-    expect(result).toMatchObject({ kind: 'error', message: expect.stringContaining('n3.ndjson:1') as string });
+    const result = await loadLogs([
+      ...logsOf('synod').slice(0, 2),
+      { name: 'n3.ndjson', bytes: new TextEncoder().encode('hello\n') },
+    ]);
+    expect(result).toMatchObject({
+      kind: 'error',
+      message: expect.stringContaining('n3.ndjson:1') as string,
+    });
   });
 });
 
 describe('what is believed of a log', () => {
-  const header = { format: 'paxos-trace', version: '1.0', quorums: { kind: 'majority' }, ballots: { kind: 'integer' }, order: 'total', durable: 'before-send', source: { implementation: 'by hand' }, complete: ['prepare', 'promise', 'accept', 'accepted'],
-    nodes: [...['a1', 'a2', 'a3'].map((id) => ({ id, roles: ['acceptor'] })), { id: 'p1', roles: ['leader', 'learner'] }] };
-  const textOf = (profile: string, events: readonly object[]): string => [{ ...header, profile }, ...events].map((line) => `${JSON.stringify(line)}\n`).join('');
+  const header = {
+    format: 'paxos-trace',
+    version: '1.0',
+    quorums: { kind: 'majority' },
+    ballots: { kind: 'integer' },
+    order: 'total',
+    durable: 'before-send',
+    source: { implementation: 'by hand' },
+    complete: ['prepare', 'promise', 'accept', 'accepted'],
+    nodes: [
+      ...['a1', 'a2', 'a3'].map((id) => ({ id, roles: ['acceptor'] })),
+      { id: 'p1', roles: ['leader', 'learner'] },
+    ],
+  };
+  const textOf = (profile: string, events: readonly object[]): string =>
+    [{ ...header, profile }, ...events].map((line) => `${JSON.stringify(line)}\n`).join('');
   const round = (ballot: number, value: string, votes: readonly object[]): object[] => [
-    { at: 'p1', kind: 'prepare', ballot }, ...['a1', 'a2'].map((at) => ({ at, kind: 'promise', ballot, votes })),
-    { at: 'p1', kind: 'accept', ballot, value }, ...['a1', 'a2'].map((at) => ({ at, kind: 'accepted', ballot, value })),
+    { at: 'p1', kind: 'prepare', ballot },
+    ...['a1', 'a2'].map((at) => ({ at, kind: 'promise', ballot, votes })),
+    { at: 'p1', kind: 'accept', ballot, value },
+    ...['a1', 'a2'].map((at) => ({ at, kind: 'accepted', ballot, value })),
   ];
 
   it('calls nobody broken where a kind of line is missing altogether, as paxcheck check does not', async () => {
-    const result = await load(textOf('synod', round(1, 'x', []).filter((event) => (event as { kind: string }).kind !== 'accept')));
-    expect(result).toMatchObject({ kind: 'loaded', trace: { result: { verdict: 'inconclusive', missed: ['accept'] } } });
+    const result = await load(
+      textOf(
+        'synod',
+        round(1, 'x', []).filter((event) => (event as { kind: string }).kind !== 'accept'),
+      ),
+    );
+    expect(result).toMatchObject({
+      kind: 'loaded',
+      trace: { result: { verdict: 'inconclusive', missed: ['accept'] } },
+    });
   });
 
   it('never calls two values of a register two chosen values', async () => {
@@ -191,11 +326,17 @@ describe('what is believed of a log', () => {
     const result = await load(textOf('register', events));
     if (result.kind === 'error') throw new Error(result.message);
     const { story } = result.trace;
-    expect([result.trace.result.verdict, tableOf(story!.protocol, [story!.clusterAt(story!.rows.length)]).chosen.length]).toEqual(['conforms', 1]);
+    expect([
+      result.trace.result.verdict,
+      tableOf(story!.protocol, [story!.clusterAt(story!.rows.length)]).chosen.length,
+    ]).toEqual(['conforms', 1]);
     // The same, logged as one decision by somebody who knew what was decided.
     const decided = (value: string): object => ({ at: 'p1', kind: 'decided', value });
     const changing = [...events.slice(0, 6), decided('x'), ...events.slice(6), decided('y')];
-    expect(await load(textOf('synod', changing))).toMatchObject({ kind: 'loaded', trace: { story: null, result: { verdict: 'inconclusive', changes: true } } });
+    expect(await load(textOf('synod', changing))).toMatchObject({
+      kind: 'loaded',
+      trace: { story: null, result: { verdict: 'inconclusive', changes: true } },
+    });
   });
 });
 
@@ -204,14 +345,18 @@ describe('going on from a trace', () => {
     const trace = await loaded('rejected/mutant-A1.ndjson');
     const origin = trace.story!.originAt(trace.wrongAt!) as Origin;
     expect(origin.broken).toContain('promise-reports-highest-vote');
-    expect(storyOf({ config: configFrom(origin), acts: [] }).brokenAtStart).toContain('promise-reports-highest-vote');
+    expect(storyOf({ config: configFrom(origin), acts: [] }).brokenAtStart).toContain(
+      'promise-reports-highest-vote',
+    );
     expect((trace.story!.originAt(5) as Origin).broken).toEqual([]);
     const cost = runOfCost(trace.result.consequence!, 'line 15')!;
     const state = update(update(FIRST_STATE, { kind: 'load', trace }), { kind: 'goOn', ...cost });
     const played = play(runOf(state));
-    expect([played.steps.length, chosenValues(saidIn(played.protocol, clusterAt(played, played.steps.length))).length]).toEqual([cost.acts.length, 2]);
+    expect([
+      played.steps.length,
+      chosenValues(saidIn(played.protocol, clusterAt(played, played.steps.length))).length,
+    ]).toEqual([cost.acts.length, 2]);
   });
-
 
   const originAt = (trace: LoadedTrace, cursor: number): Origin => {
     const origin = trace.story!.originAt(cursor);
@@ -219,34 +364,60 @@ describe('going on from a trace', () => {
     return origin;
   };
 
-  it.each(['mutant-A1', 'mutant-A2', 'rule-promise-reports-highest-vote-broken'])('finds from the first wrong line the same cost as the checker (%s)', async (file) => {
-    const trace = await loaded(`rejected/${file}.ndjson`);
-    const { first, consequence } = trace.result;
-    // The checker tells what the first wrong line can cost where it costs anything.
-    expect([consequence!.finding.line, consequence!.consequence.kind]).toEqual([first!.line, 'disagreement']);
-    const run = { config: configFrom(originAt(trace, trace.wrongAt!)), acts: [] };
-    const search = shortestRun({ run, from: 0, goal: { kind: 'disagreement' } });
-    let step = search.next();
-    while (!step.done) step = search.next();
-    const outcome = step.value;
-    const { run: worst } = consequence!.consequence as Extract<Consequence, { kind: 'disagreement' }>;
-    if (outcome.kind !== 'found') throw new Error(outcome.kind);
-    expect(outcome.acts).toHaveLength(worst.transitions.length);
-    const after = play({ ...run, acts: outcome.acts.map((text) => readAct(text)!) });
-    expect(chosenValues(saidIn(after.protocol, clusterAt(after, after.steps.length)))).toHaveLength(2);
-  });
+  it.each(['mutant-A1', 'mutant-A2', 'rule-promise-reports-highest-vote-broken'])(
+    'finds from the first wrong line the same cost as the checker (%s)',
+    async (file) => {
+      const trace = await loaded(`rejected/${file}.ndjson`);
+      const { first, consequence } = trace.result;
+      // The checker tells what the first wrong line can cost where it costs anything.
+      expect([consequence!.finding.line, consequence!.consequence.kind]).toEqual([
+        first!.line,
+        'disagreement',
+      ]);
+      const run = { config: configFrom(originAt(trace, trace.wrongAt!)), acts: [] };
+      const search = shortestRun({ run, from: 0, goal: { kind: 'disagreement' } });
+      let step = search.next();
+      while (!step.done) step = search.next();
+      const outcome = step.value;
+      const { run: worst } = consequence!.consequence as Extract<
+        Consequence,
+        { kind: 'disagreement' }
+      >;
+      if (outcome.kind !== 'found') throw new Error(outcome.kind);
+      expect(outcome.acts).toHaveLength(worst.transitions.length);
+      const after = play({ ...run, acts: outcome.acts.map((text) => readAct(text)!) });
+      expect(
+        chosenValues(saidIn(after.protocol, clusterAt(after, after.steps.length))),
+      ).toHaveLength(2);
+    },
+  );
 
   it('starts with the votes and promises of the trace, under its names, and with a new ballot', async () => {
     const trace = await loaded('rejected/mutant-A1.ndjson');
     const origin = originAt(trace, 14);
-    expect([origin.title, origin.leaders, origin.named]).toEqual(['line 15 of mutant-A1', ['p1', 'p2'], { acceptors: ['a1', 'a2', 'a3'], ballots: ['1', '2', '3', '4'], values: ['x', 'y'] }]);
-    expect(origin.start.acceptors.map(({ history }) => history.votes)).toEqual(trace.story!.clusterAt(14).acceptors.map(({ history }) => history.votes));
+    expect([origin.title, origin.leaders, origin.named]).toEqual([
+      'line 15 of mutant-A1',
+      ['p1', 'p2'],
+      { acceptors: ['a1', 'a2', 'a3'], ballots: ['1', '2', '3', '4'], values: ['x', 'y'] },
+    ]);
+    expect(origin.start.acceptors.map(({ history }) => history.votes)).toEqual(
+      trace.story!.clusterAt(14).acceptors.map(({ history }) => history.votes),
+    );
     const story = storyOf({ config: configFrom(origin), acts: [readAct('prepare4')!] });
-    expect([story.start, story.rows[0]!.head]).toEqual(['as after line 15 of mutant-A1', 'prepare(4)']);
+    expect([story.start, story.rows[0]!.head]).toEqual([
+      'as after line 15 of mutant-A1',
+      'prepare(4)',
+    ]);
     expect(originAt(trace, 0).start.accepts).toEqual([]);
     const state = update(update(FIRST_STATE, { kind: 'load', trace }), { kind: 'goOn', origin });
     expect([state.trace, state.cursor, lengthOf(state)]).toEqual([null, 0, 0]);
-    const searched = update(state, { kind: 'open', run: { ...runOf(state), acts: [readAct('prepare4')!] }, cursor: 1, lesson: null, notice: null });
+    const searched = update(state, {
+      kind: 'open',
+      run: { ...runOf(state), acts: [readAct('prepare4')!] },
+      cursor: 1,
+      lesson: null,
+      notice: null,
+    });
     expect(update(searched, { kind: 'goBack' })).toMatchObject({ trace, cursor: 14, left: null });
     expect(runOf(update(state, { kind: 'clear' })).config).toBe(DEFAULT_CONFIG);
   });
@@ -257,9 +428,18 @@ describe('going on from a trace', () => {
       const result = await load(changed);
       return result.kind === 'error' ? result.message : result.trace.story!.originAt(14);
     };
-    expect(await originOf(text.replace(/"complete":\[[^\]]*\]/, '"complete":["accept"]'))).toContain('may leave out lines of the kind promise, accepted');
+    expect(
+      await originOf(text.replace(/"complete":\[[^\]]*\]/, '"complete":["accept"]')),
+    ).toContain('may leave out lines of the kind promise, accepted');
     const after = (kind: string): string => {
-      const many = Array.from({ length: 12 }, (_, at) => JSON.stringify({ at: 'p1', kind, ballot: 4 + at, ...(kind === 'accept' && { value: 'x' }) }));
+      const many = Array.from({ length: 12 }, (_, at) =>
+        JSON.stringify({
+          at: 'p1',
+          kind,
+          ballot: 4 + at,
+          ...(kind === 'accept' && { value: 'x' }),
+        }),
+      );
       return text.replace(/,"events":\d+/, '').replace(/\n(?=\{"at")/, `\n${many.join('\n')}\n`);
     };
     expect(await originOf(after('accept'))).toContain('Too much is under way');
@@ -281,18 +461,27 @@ describe('export', () => {
         const chosen = new Set(chosenVotes(saidIn(protocol, last)).map(({ value }) => value));
         const slots = new Set([...chosen].map((value) => slotOf(protocol, value)));
         if (chosen.size > slots.size) expect(result.trace.result.verdict).toBe('unsafe');
-        if (run.config.mutants.length === 0 && run.config.quorums === 'majority') expect(result.trace.result.verdict).toBe('conforms');
+        if (run.config.mutants.length === 0 && run.config.quorums === 'majority')
+          expect(result.trace.result.verdict).toBe('conforms');
         // Of a log the page shows slot after slot.
         if (protocol.slots !== undefined) continue;
         const { story } = result.trace;
         const after = story!.clusterAt(story!.rows.length);
-        expect(after.acceptors.map(({ history }) => history.votes.length)).toEqual(last.acceptors.map(({ history }) => history.votes.length));
+        expect(after.acceptors.map(({ history }) => history.votes.length)).toEqual(
+          last.acceptors.map(({ history }) => history.votes.length),
+        );
       }
     }
   });
 
   it('names what an acceptor was sent, as drive takes it', async () => {
-    const run = { config: DEFAULT_CONFIG, acts: 'prepare1 prepare1~a1 crash~a1 prepare2 lose:prepare2~a1 prepare2~a2 accept1x'.split(' ').slice(0, 6).map((text) => readAct(text)!) };
+    const run = {
+      config: DEFAULT_CONFIG,
+      acts: 'prepare1 prepare1~a1 crash~a1 prepare2 lose:prepare2~a1 prepare2~a2 accept1x'
+        .split(' ')
+        .slice(0, 6)
+        .map((text) => readAct(text)!),
+    };
     expect(inputsOf(run, 0, 6)).toBe('prepare(1); crash and restart');
     expect(inputsOf(run, 0, 2)).toBe('prepare(1)');
     expect(inputsOf(run, 2, 6)).toBeNull();

@@ -23,7 +23,15 @@ import { NOTHING_SAID, brokenUpTo } from './story.js';
 /** More of them have no room beside each other. */
 const MAX_LANES = 24;
 
-const SHAPES: Readonly<Partial<Record<TraceEvent['kind'], Shape>>> = { prepare: 'prepare', promise: 'promise', accept: 'accept', accepted: 'vote', nack: 'refusal', crash: 'crash', restart: 'act' };
+const SHAPES: Readonly<Partial<Record<TraceEvent['kind'], Shape>>> = {
+  prepare: 'prepare',
+  promise: 'promise',
+  accept: 'accept',
+  accepted: 'vote',
+  nack: 'refusal',
+  crash: 'crash',
+  restart: 'act',
+};
 
 export interface TraceStory extends Story {
   /** The line of so many rows, where it is and with all its fields in full: the page shortens what is long. */
@@ -39,19 +47,42 @@ export function traceStory(findings: CheckResult['findings'], trace: Trace): Tra
   const lanes = lanesOf(trace);
   const causes = causesOf(compiled);
   const wrong = new Map<number, string[]>();
-  for (const { line, rule, severity } of findings) wrong.set(line, [...(wrong.get(line) ?? []), severity === 'deviation' ? `${rule} (a deviation)` : rule]);
+  for (const { line, rule, severity } of findings)
+    wrong.set(line, [
+      ...(wrong.get(line) ?? []),
+      severity === 'deviation' ? `${rule} (a deviation)` : rule,
+    ]);
   const laneOf = new Map(lanes.map(({ id }, index) => [id, index]));
-  const rows = trace.events.map((traced, place): Row => ({ ...rowOf(traced, compiled, trace), lane: laneOf.get(traced.event.at) ?? lanes.length - 1, from: causes[place]!, breaks: wrong.get(traced.line) ?? [] }));
-  const protocol = synod(compiled.acceptors.length, compiled.ballots, Math.max(1, compiled.values), { quorums: compiled.quorums });
+  const rows = trace.events.map((traced, place): Row => ({
+    ...rowOf(traced, compiled, trace),
+    lane: laneOf.get(traced.event.at) ?? lanes.length - 1,
+    from: causes[place]!,
+    breaks: wrong.get(traced.line) ?? [],
+  }));
+  const protocol = synod(
+    compiled.acceptors.length,
+    compiled.ballots,
+    Math.max(1, compiled.values),
+    { quorums: compiled.quorums },
+  );
   const replay = new Replay(compiled, initialCluster(protocol));
-  const told = { protocol, names, lanes, rows, start: NOTHING_SAID, brokenAtStart: wrong.get(trace.headerLine) ?? [] };
+  const told = {
+    protocol,
+    names,
+    lanes,
+    rows,
+    start: NOTHING_SAID,
+    brokenAtStart: wrong.get(trace.headerLine) ?? [],
+  };
   return {
     ...told,
     clusterAt: (cursor) => replay.at(cursor),
     lineAt: (cursor) => fullText(trace, cursor),
     originAt: (cursor) => {
       const origin = replay.originAt(cursor);
-      return typeof origin === 'string' ? origin : { ...origin, broken: brokenUpTo(told, cursor).map(({ name }) => name) };
+      return typeof origin === 'string'
+        ? origin
+        : { ...origin, broken: brokenUpTo(told, cursor).map(({ name }) => name) };
     },
   };
 }
@@ -69,17 +100,29 @@ function fullText(trace: Trace, cursor: number): string {
 }
 
 /** Strings without their quotes, where no mistake is possible. */
-const namesOf = ({ names }: Compiled): Names => ({ ...names, value: (value) => printable(names.value(value)).replace(/^"(\w+)"$/, '$1') });
+const namesOf = ({ names }: Compiled): Names => ({
+  ...names,
+  value: (value) => printable(names.value(value)).replace(/^"(\w+)"$/, '$1'),
+});
 
 function lanesOf({ header, events }: Trace): Lane[] {
   const active = new Set(events.map(({ event }) => event.at));
-  const roleOf = (roles: readonly string[]): Lane['role'] => (['acceptor', 'leader', 'learner'] as const).find((role) => roles.includes(role)) ?? 'client';
+  const roleOf = (roles: readonly string[]): Lane['role'] =>
+    (['acceptor', 'leader', 'learner'] as const).find((role) => roles.includes(role)) ?? 'client';
   const order = ['leader', 'acceptor', 'learner', 'client'];
-  const nodes = header.nodes.map(({ id, roles }): Lane => ({ id, role: roleOf(roles) })).filter(({ id, role }) => role === 'acceptor' || active.has(id));
-  return nodes.sort((one, other) => order.indexOf(one.role) - order.indexOf(other.role)).slice(0, MAX_LANES);
+  const nodes = header.nodes
+    .map(({ id, roles }): Lane => ({ id, role: roleOf(roles) }))
+    .filter(({ id, role }) => role === 'acceptor' || active.has(id));
+  return nodes
+    .sort((one, other) => order.indexOf(one.role) - order.indexOf(other.role))
+    .slice(0, MAX_LANES);
 }
 
-function rowOf({ event, line }: TracedEvent, compiled: Compiled, trace: Trace): Omit<Row, 'lane' | 'from' | 'breaks'> {
+function rowOf(
+  { event, line }: TracedEvent,
+  compiled: Compiled,
+  trace: Trace,
+): Omit<Row, 'lane' | 'from' | 'breaks'> {
   const { ballot, value } = event as { readonly ballot?: BallotToken; readonly value?: unknown };
   const shape = SHAPES[event.kind] ?? 'other';
   const isOfValue = shape === 'accept' || shape === 'vote';
@@ -87,7 +130,8 @@ function rowOf({ event, line }: TracedEvent, compiled: Compiled, trace: Trace): 
     head: printable(describeEvent(event)),
     detail: lineText(trace, line),
     sentence: `${lineText(trace, line)}: ${printable(describeLogged(event))}`,
-    news: event.kind === 'chosen' || event.kind === 'decided' ? [printable(describeEvent(event))] : [],
+    news:
+      event.kind === 'chosen' || event.kind === 'decided' ? [printable(describeEvent(event))] : [],
     shape,
     ballot: ballot === undefined ? null : compiled.rankOf(ballot),
     value: isOfValue && value !== undefined ? compiled.valueOf(value) : null,
@@ -100,14 +144,20 @@ class Replay {
   private place = 0;
   private readonly recent = new Map<number, Cluster>();
 
-  constructor(private readonly compiled: Compiled, private readonly start: Cluster) {
+  constructor(
+    private readonly compiled: Compiled,
+    private readonly start: Cluster,
+  ) {
     this.bench = benchFor(compiled);
   }
 
   /** For a run that goes on from here; a string says why there is none. */
   originAt(cursor: number): Origin | string {
     this.goTo(cursor);
-    return originOf(this.bench, titleOfLine(this.compiled.trace, this.compiled.trace.events[cursor - 1]?.line));
+    return originOf(
+      this.bench,
+      titleOfLine(this.compiled.trace, this.compiled.trace.events[cursor - 1]?.line),
+    );
   }
 
   at(cursor: number): Cluster {
@@ -127,7 +177,8 @@ class Replay {
       this.place = 0;
     }
     const { events } = this.compiled.trace;
-    for (; this.place < cursor; this.place++) judge(this.bench, events[this.place]!.event, events[this.place]!.line);
+    for (; this.place < cursor; this.place++)
+      judge(this.bench, events[this.place]!.event, events[this.place]!.line);
   }
 }
 

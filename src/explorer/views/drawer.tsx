@@ -2,7 +2,15 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 
-export function Drawer({ title, close, children }: { readonly title: string; readonly close: () => void; readonly children: ComponentChildren }) {
+export function Drawer({
+  title,
+  close,
+  children,
+}: {
+  readonly title: string;
+  readonly close: () => void;
+  readonly children: ComponentChildren;
+}) {
   const box = useRef<HTMLElement>(null);
   useEffect(() => {
     const before = document.activeElement;
@@ -11,7 +19,12 @@ export function Drawer({ title, close, children }: { readonly title: string; rea
   }, []);
   return (
     <aside class="drawer" aria-label={title} ref={box} tabIndex={-1}>
-      <div class="panel-head"><h2>{title}</h2><button type="button" onClick={close}>Close</button></div>
+      <div class="panel-head">
+        <h2>{title}</h2>
+        <button type="button" onClick={close}>
+          Close
+        </button>
+      </div>
       {children}
     </aside>
   );

@@ -37,18 +37,26 @@ export interface Flow {
 }
 
 /** Of the cluster, whatever is done in it. */
-export const breaksRule = (config: Config): boolean => config.mutants.length > 0 || blockedBy(quorumsIntersect, quorumsFor(config)).length > 0;
+export const breaksRule = (config: Config): boolean =>
+  config.mutants.length > 0 || blockedBy(quorumsIntersect, quorumsFor(config)).length > 0;
 
 export function flowOf(state: PageState): Flow {
   const { cursor, lesson, reveal, trace } = state;
   const run = runOf(state);
-  const place = lesson === null || trace !== null ? NO_LESSON : placeIn(lesson, run.acts.map(writeAct).join(' '));
+  const place =
+    lesson === null || trace !== null
+      ? NO_LESSON
+      : placeIn(lesson, run.acts.map(writeAct).join(' '));
   const { lessonRun } = place;
   // After the answer the same run can be that of the lesson, with the rule kept.
   const attempt = reveal === null ? place.attempt : null;
   const isOpen = lessonRun !== null && reveal === null;
   const isAsking = isOpen && cursor === lessonRun.ask;
-  const isRestored = lessonRun !== null && attempt === null && !breaksRule(run.config) && breaksRule(runOfLesson(lessonRun).config);
+  const isRestored =
+    lessonRun !== null &&
+    attempt === null &&
+    !breaksRule(run.config) &&
+    breaksRule(runOfLesson(lessonRun).config);
   const flow = { lessonRun, attempt, isAsking, isHiding: isOpen, isRestored };
   return { ...flow, next: nextOf(state, flow) };
 }
@@ -60,44 +68,99 @@ const NO_LESSON: Place = { lessonRun: null, attempt: null };
 function placeIn(lesson: number, acts: string): Place {
   const { runs } = LESSONS[lesson - 1]!;
   for (const lessonRun of runs) {
-    const attempt = lessonRun.tries.find((one) => one.acts !== undefined && runOfTry(lessonRun, one).acts.map(writeAct).join(' ') === acts);
+    const attempt = lessonRun.tries.find(
+      (one) =>
+        one.acts !== undefined && runOfTry(lessonRun, one).acts.map(writeAct).join(' ') === acts,
+    );
     if (attempt !== undefined) return { lessonRun, attempt };
   }
   const bare = (text: string): string => `${text} `.replace(/(act|learn.?)~a. /g, '').trimStart();
-  return { lessonRun: runs.find((one) => bare(one.acts).startsWith(bare(acts))) ?? null, attempt: null };
+  return {
+    lessonRun: runs.find((one) => bare(one.acts).startsWith(bare(acts))) ?? null,
+    attempt: null,
+  };
 }
 
-function nextOf(state: PageState, { lessonRun, attempt, isAsking }: Omit<Flow, 'next'>): Next | null {
+function nextOf(
+  state: PageState,
+  { lessonRun, attempt, isAsking }: Omit<Flow, 'next'>,
+): Next | null {
   const { cursor, lesson, reveal } = state;
-  if (cursor < lengthOf(state)) return { label: isAsking ? 'See what happens' : 'Step', command: isAsking && attempt !== null ? openLesson(lesson!, lessonRun!, cursor + 1) : { kind: 'move', by: 1 }, isStop: isAsking, hint: isAsking ? 'Pick an answer, or see what happens.' : undefined };
+  if (cursor < lengthOf(state))
+    return {
+      label: isAsking ? 'See what happens' : 'Step',
+      command:
+        isAsking && attempt !== null
+          ? openLesson(lesson!, lessonRun!, cursor + 1)
+          : { kind: 'move', by: 1 },
+      isStop: isAsking,
+      hint: isAsking ? 'Pick an answer, or see what happens.' : undefined,
+    };
   if (lesson === null) return null;
-  if (lessonRun === null) return { label: 'Back to the lesson', command: openLesson(lesson), isStop: true };
-  if (attempt !== null) return { label: 'Back to the question', command: openLesson(lesson, lessonRun, lessonRun.ask), isStop: true };
-  if (reveal === null) return { label: 'The answer', command: { kind: 'reveal', reveal: lessonRun.reveal }, isStop: true };
-  return lesson < LESSONS.length ? { label: 'Next lesson', command: openLesson(lesson + 1), isStop: true } : { label: 'Now you', command: openRun(runOfChallenge(CHALLENGES[0])), isStop: true };
+  if (lessonRun === null)
+    return { label: 'Back to the lesson', command: openLesson(lesson), isStop: true };
+  if (attempt !== null)
+    return {
+      label: 'Back to the question',
+      command: openLesson(lesson, lessonRun, lessonRun.ask),
+      isStop: true,
+    };
+  if (reveal === null)
+    return {
+      label: 'The answer',
+      command: { kind: 'reveal', reveal: lessonRun.reveal },
+      isStop: true,
+    };
+  return lesson < LESSONS.length
+    ? { label: 'Next lesson', command: openLesson(lesson + 1), isStop: true }
+    : { label: 'Now you', command: openRun(runOfChallenge(CHALLENGES[0])), isStop: true };
 }
 
 /** What comes of an answer to the question: the first step of it is taken. */
-export const tryOut = (lesson: number, one: LessonRun, answer: Try): Command =>
-  ({ kind: 'open', run: runOfTry(one, answer), cursor: one.ask + 1, lesson, notice: null });
+export const tryOut = (lesson: number, one: LessonRun, answer: Try): Command => ({
+  kind: 'open',
+  run: runOfTry(one, answer),
+  cursor: one.ask + 1,
+  lesson,
+  notice: null,
+});
 
 /** The lesson, at its start or at this step. */
-export const openLesson = (number: number, one: LessonRun = LESSONS[number - 1]!.runs[0], cursor = 0): Command => ({ kind: 'open', run: runOfLesson(one), cursor, lesson: number, notice: null });
+export const openLesson = (
+  number: number,
+  one: LessonRun = LESSONS[number - 1]!.runs[0],
+  cursor = 0,
+): Command => ({ kind: 'open', run: runOfLesson(one), cursor, lesson: number, notice: null });
 
 /** A run of one's own; without one the first that there is. */
-export const openRun = (run: Run = { config: DEFAULT_CONFIG, acts: [] }): Command => ({ kind: 'open', run, cursor: run.acts.length, lesson: null, notice: null });
+export const openRun = (run: Run = { config: DEFAULT_CONFIG, acts: [] }): Command => ({
+  kind: 'open',
+  run,
+  cursor: run.acts.length,
+  lesson: null,
+  notice: null,
+});
 
 /** The state that the address asks for; null if it asks for none. */
 export function stateOfAddress(hash: string): PageState | null {
   const linked = readLink(hash);
-  if (linked !== null) return stateOf({ ...linked, lesson: LESSONS[(linked.lesson ?? 0) - 1] === undefined ? null : linked.lesson! });
+  if (linked !== null)
+    return stateOf({
+      ...linked,
+      lesson: LESSONS[(linked.lesson ?? 0) - 1] === undefined ? null : linked.lesson!,
+    });
   // Short enough to be written by hand: `#lesson=3`, `#lesson=9&at=10&present`.
   const fields = new URLSearchParams(hash.replace(/^#/, ''));
   const [number, at] = [Number(fields.get('lesson')), Number(fields.get('at'))];
   const lesson = LESSONS[number - 1];
   if (lesson === undefined) return null;
   const run = runOfLesson(lesson.runs[0]);
-  return stateOf({ run, cursor: Number.isInteger(at) ? Math.min(run.acts.length, Math.max(0, at)) : 0, lesson: number, problem: null });
+  return stateOf({
+    run,
+    cursor: Number.isInteger(at) ? Math.min(run.acts.length, Math.max(0, at)) : 0,
+    lesson: number,
+    problem: null,
+  });
 }
 
 /** What leads back to this step of this run; null for a trace, and for what goes on from one. */
@@ -105,6 +168,11 @@ export function linkOf(state: PageState, { lessonRun }: Flow): string | null {
   const { cursor, lesson, trace } = state;
   const run = runOf(state);
   if (trace !== null || run.config.origin !== undefined) return null;
-  const isWhole = lesson !== null && lessonRun === LESSONS[lesson - 1]!.runs[0] && JSON.stringify(run) === JSON.stringify(runOfLesson(lessonRun));
-  return isWhole ? `lesson=${lesson}${cursor === 0 ? '' : `&at=${cursor}`}` : writeLink(run, cursor, lesson ?? undefined);
+  const isWhole =
+    lesson !== null &&
+    lessonRun === LESSONS[lesson - 1]!.runs[0] &&
+    JSON.stringify(run) === JSON.stringify(runOfLesson(lessonRun));
+  return isWhole
+    ? `lesson=${lesson}${cursor === 0 ? '' : `&at=${cursor}`}`
+    : writeLink(run, cursor, lesson ?? undefined);
 }

@@ -14,15 +14,38 @@ interface HeaderProps {
   readonly openLab: (isLab: boolean) => void;
 }
 
-export function Header({ state: { lesson, trace }, dispatch, isTrying, tryOut, present, isLab, openLab }: HeaderProps) {
+export function Header({
+  state: { lesson, trace },
+  dispatch,
+  isTrying,
+  tryOut,
+  present,
+  isLab,
+  openLab,
+}: HeaderProps) {
   return (
     <header>
       <strong class="brand wide">Paxos, step by step</strong>
-      <LessonPicker number={lesson} isOwn={lesson === null && trace === null} open={(number) => dispatch(openLesson(number))} close={() => dispatch(openRun())} />
+      <LessonPicker
+        number={lesson}
+        isOwn={lesson === null && trace === null}
+        open={(number) => dispatch(openLesson(number))}
+        close={() => dispatch(openRun())}
+      />
       <div class="head-buttons">
-        {lesson !== null && <button type="button" aria-pressed={isTrying} onClick={() => tryOut(!isTrying)}>Your turn</button>}
-        <button type="button" class="wide" onClick={present}>Present</button>
-        {trace === null && <button type="button" aria-expanded={isLab} onClick={() => openLab(!isLab)}>Lab</button>}
+        {lesson !== null && (
+          <button type="button" aria-pressed={isTrying} onClick={() => tryOut(!isTrying)}>
+            Your turn
+          </button>
+        )}
+        <button type="button" class="wide" onClick={present}>
+          Present
+        </button>
+        {trace === null && (
+          <button type="button" aria-expanded={isLab} onClick={() => openLab(!isLab)}>
+            Lab
+          </button>
+        )}
       </div>
     </header>
   );
@@ -39,14 +62,41 @@ interface PickerProps {
 const LessonPicker = ({ number, isOwn, open, close }: PickerProps) => (
   <>
     <nav class="numbers wide" aria-label="lessons">
-      {LESSONS.map(({ title }, index) => <button type="button" key={title} title={title} aria-label={`${index + 1}. ${title}`} {...(number === index + 1 && { 'aria-current': 'page' as const })} onClick={() => open(index + 1)}>{index + 1}</button>)}
-      <button type="button" {...(isOwn && { 'aria-current': 'page' as const })} onClick={close}>your own run</button>
+      {LESSONS.map(({ title }, index) => (
+        <button
+          type="button"
+          key={title}
+          title={title}
+          aria-label={`${index + 1}. ${title}`}
+          {...(number === index + 1 && { 'aria-current': 'page' as const })}
+          onClick={() => open(index + 1)}
+        >
+          {index + 1}
+        </button>
+      ))}
+      <button type="button" {...(isOwn && { 'aria-current': 'page' as const })} onClick={close}>
+        your own run
+      </button>
     </nav>
-    <label class="lesson-picker narrow"><span class="hidden">lesson</span>
-      <select value={number ?? (isOwn ? '' : 'trace')} onChange={({ currentTarget }) => (currentTarget.value === '' ? close() : open(Number(currentTarget.value)))}>
-        {LESSONS.map(({ title }, index) => <option key={title} value={index + 1}>{index + 1}. {title}</option>)}
+    <label class="lesson-picker narrow">
+      <span class="hidden">lesson</span>
+      <select
+        value={number ?? (isOwn ? '' : 'trace')}
+        onChange={({ currentTarget }) =>
+          currentTarget.value === '' ? close() : open(Number(currentTarget.value))
+        }
+      >
+        {LESSONS.map(({ title }, index) => (
+          <option key={title} value={index + 1}>
+            {index + 1}. {title}
+          </option>
+        ))}
         <option value="">your own run</option>
-        {!isOwn && number === null && <option value="trace" disabled>a log</option>}
+        {!isOwn && number === null && (
+          <option value="trace" disabled>
+            a log
+          </option>
+        )}
       </select>
     </label>
   </>

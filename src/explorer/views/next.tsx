@@ -11,44 +11,80 @@ interface NextProps {
   readonly filterBox: RefObject<HTMLInputElement | null>;
 }
 
-const matches = (filter: string, actor: string, { label }: Choice): boolean => `${actor} ${label}`.toLowerCase().includes(filter.trim().toLowerCase());
+const matches = (filter: string, actor: string, { label }: Choice): boolean =>
+  `${actor} ${label}`.toLowerCase().includes(filter.trim().toLowerCase());
 
 export function NextView({ groups, take, filterBox }: NextProps) {
   const [filter, setFilter] = useState('');
-  const shown = groups.map(({ actor, choices }) => ({ actor, choices: choices.filter((choice) => matches(filter, actor, choice)) }));
+  const shown = groups.map(({ actor, choices }) => ({
+    actor,
+    choices: choices.filter((choice) => matches(filter, actor, choice)),
+  }));
   const possible = possibleIn(shown);
   return (
     <section class="panel next-panel" aria-labelledby="next-title">
       <div class="panel-head">
         <h2 id="next-title">What next?</h2>
-        <label class="filter">filter <input ref={filterBox} type="search" value={filter} onInput={({ currentTarget }) => setFilter(currentTarget.value)} /></label>
+        <label class="filter">
+          filter{' '}
+          <input
+            ref={filterBox}
+            type="search"
+            value={filter}
+            onInput={({ currentTarget }) => setFilter(currentTarget.value)}
+          />
+        </label>
       </div>
       <div class="next scroll" role="region" aria-label="What can happen next" tabIndex={0}>
         <ul class="now-list">
-          {possible.map((choice) => <Possible key={choice.label} choice={choice} take={take} />)}
+          {possible.map((choice) => (
+            <Possible key={choice.label} choice={choice} take={take} />
+          ))}
           {possible.length === 0 && <li>Nothing can happen that changes anything.</li>}
         </ul>
-        {shown.map(({ actor, choices }) => <Actor key={actor} actor={actor} choices={choices.filter(({ kind }) => kind !== 'new')} take={take} />)}
+        {shown.map(({ actor, choices }) => (
+          <Actor
+            key={actor}
+            actor={actor}
+            choices={choices.filter(({ kind }) => kind !== 'new')}
+            take={take}
+          />
+        ))}
       </div>
     </section>
   );
 }
 
-function Possible({ choice: { action, label, key }, take }: { readonly choice: Choice; readonly take: (act: Act) => void }) {
+function Possible({
+  choice: { action, label, key },
+  take,
+}: {
+  readonly choice: Choice;
+  readonly take: (act: Act) => void;
+}) {
   const delivery = action.kind === 'promise' || action.kind === 'vote' ? action : null;
   return (
     <li class={`choice new${delivery === null ? '' : ' can-lose'}`}>
-      <button type="button" onClick={() => take(action)} {...(key !== null && { 'aria-keyshortcuts': String(key) })}>
+      <button
+        type="button"
+        onClick={() => take(action)}
+        {...(key !== null && { 'aria-keyshortcuts': String(key) })}
+      >
         {key !== null && <kbd>{key}</kbd>} {label}
       </button>
-      {delivery !== null && <button type="button" class="small" onClick={() => take({ kind: 'lose', delivery })}>lose<span class="hidden"> {label}</span></button>}
+      {delivery !== null && (
+        <button type="button" class="small" onClick={() => take({ kind: 'lose', delivery })}>
+          lose<span class="hidden"> {label}</span>
+        </button>
+      )}
     </li>
   );
 }
 
 /** What would be refused, what would change nothing, and what cannot happen. */
 function Actor({ actor, choices, take }: Choices & { readonly take: (act: Act) => void }) {
-  const of = (kind: Choice['kind']): readonly Choice[] => choices.filter((choice) => choice.kind === kind);
+  const of = (kind: Choice['kind']): readonly Choice[] =>
+    choices.filter((choice) => choice.kind === kind);
   const blocked = of('blocked').filter(({ why }) => !isUnsent(why));
   const unsent = of('blocked').filter(({ why }) => isUnsent(why));
   if (choices.length === 0) return null;
@@ -58,17 +94,39 @@ function Actor({ actor, choices, take }: Choices & { readonly take: (act: Act) =
       <ul>
         {of('refused').map(({ action, label, why }) => (
           <li class="choice refused" key={label}>
-            <button type="button" onClick={() => take(action)}>{label}</button>
-            <span class="why">would be refused{why.length > 0 && <>: <code>{why.map(whyText).join('; ')}</code></>}</span>
+            <button type="button" onClick={() => take(action)}>
+              {label}
+            </button>
+            <span class="why">
+              would be refused
+              {why.length > 0 && (
+                <>
+                  : <code>{why.map(whyText).join('; ')}</code>
+                </>
+              )}
+            </span>
           </li>
         ))}
         {blocked.map(({ label, why }) => (
           <li class="choice blocked" key={label}>
-            <button type="button" disabled>{label}</button>
-            <span class="why"><code>{why.map(whyText).join('; ')}</code></span>
+            <button type="button" disabled>
+              {label}
+            </button>
+            <span class="why">
+              <code>{why.map(whyText).join('; ')}</code>
+            </span>
           </li>
         ))}
-        {of('again').length > 0 && <li class="again"><span class="why">again (a duplicate changes nothing):</span>{of('again').map(({ action, label }) => <button type="button" key={label} onClick={() => take(action)}>{label}</button>)}</li>}
+        {of('again').length > 0 && (
+          <li class="again">
+            <span class="why">again (a duplicate changes nothing):</span>
+            {of('again').map(({ action, label }) => (
+              <button type="button" key={label} onClick={() => take(action)}>
+                {label}
+              </button>
+            ))}
+          </li>
+        )}
       </ul>
       <Unsent choices={unsent} />
     </div>
@@ -78,6 +136,13 @@ function Actor({ actor, choices, take }: Choices & { readonly take: (act: Act) =
 /** The messages that nobody sent all wait for the same, so that they share a line. */
 function Unsent({ choices }: { readonly choices: readonly Choice[] }) {
   if (choices.length === 0) return null;
-  const conjuncts = [...new Set(choices.flatMap(({ why }) => why.slice(0, 1).map(({ formula }) => formula)))];
-  return <p class="unsent">not yet, for <code>{conjuncts.join('; ')}</code> is false: {choices.map(({ label }) => label).join(', ')}</p>;
+  const conjuncts = [
+    ...new Set(choices.flatMap(({ why }) => why.slice(0, 1).map(({ formula }) => formula))),
+  ];
+  return (
+    <p class="unsent">
+      not yet, for <code>{conjuncts.join('; ')}</code> is false:{' '}
+      {choices.map(({ label }) => label).join(', ')}
+    </p>
+  );
 }

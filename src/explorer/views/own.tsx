@@ -6,22 +6,60 @@ import { openRun } from './flow.js';
 import type { Command, PageState } from './page-state.js';
 import { runOf } from './page-state.js';
 
-export function OwnView({ state, dispatch }: { readonly state: PageState; readonly dispatch: (command: Command) => void }) {
+export function OwnView({
+  state,
+  dispatch,
+}: {
+  readonly state: PageState;
+  readonly dispatch: (command: Command) => void;
+}) {
   const run = runOf(state);
   const { origin, mutants, isRegister } = run.config;
   return (
     <section class="ask own" aria-labelledby="own-title">
       <h1 id="own-title">Your own run</h1>
-      <div class="words" aria-live="polite"><p>{wordsFor(run, state.cursor)}</p></div>
+      <div class="words" aria-live="polite">
+        <p>{wordsFor(run, state.cursor)}</p>
+      </div>
       <div class="runs">
-        {state.branches.length > 1 && <Branches branches={state.branches.length} branch={state.branch} toBranch={(by) => dispatch({ kind: 'branch', by })} />}
-        {origin !== undefined ? <button type="button" onClick={() => dispatch({ kind: 'goBack' })}>Back to the log</button> : <>
-          {!isRegister && <select aria-label="the rule that is dropped" value={shortestIn(run.config) === null ? '' : mutants[0]} onChange={({ currentTarget: { value } }) => dispatch(openRun(value === '' ? undefined : runOfChallenge(value)))}>
-            <option value="">{mutants.length === 0 ? 'drop a rule' : 'every rule kept'}</option>
-            {CHALLENGES.map((id) => <option key={id} value={id}>{titleOf(id)}</option>)}
-          </select>}
-          <button type="button" disabled={run.acts.length === 0} onClick={() => dispatch({ kind: 'clear' })}>Start again</button>
-        </>}
+        {state.branches.length > 1 && (
+          <Branches
+            branches={state.branches.length}
+            branch={state.branch}
+            toBranch={(by) => dispatch({ kind: 'branch', by })}
+          />
+        )}
+        {origin !== undefined ? (
+          <button type="button" onClick={() => dispatch({ kind: 'goBack' })}>
+            Back to the log
+          </button>
+        ) : (
+          <>
+            {!isRegister && (
+              <select
+                aria-label="the rule that is dropped"
+                value={shortestIn(run.config) === null ? '' : mutants[0]}
+                onChange={({ currentTarget: { value } }) =>
+                  dispatch(openRun(value === '' ? undefined : runOfChallenge(value)))
+                }
+              >
+                <option value="">{mutants.length === 0 ? 'drop a rule' : 'every rule kept'}</option>
+                {CHALLENGES.map((id) => (
+                  <option key={id} value={id}>
+                    {titleOf(id)}
+                  </option>
+                ))}
+              </select>
+            )}
+            <button
+              type="button"
+              disabled={run.acts.length === 0}
+              onClick={() => dispatch({ kind: 'clear' })}
+            >
+              Start again
+            </button>
+          </>
+        )}
       </div>
     </section>
   );
@@ -31,17 +69,34 @@ const titleOf = (id: string): string => mutantNamed(id)!.title.replace(/:.*/, ''
 
 function wordsFor(run: Run, cursor: number): string {
   const { origin, mutants, isRegister } = run.config;
-  if (origin !== undefined) return `This run goes on from ${origin.title}, with everybody correct from there on.${(origin.broken ?? []).length === 0 ? '' : ` Broken before: ${[...new Set(origin.broken)].join(', ')}.`}`;
+  if (origin !== undefined)
+    return `This run goes on from ${origin.title}, with everybody correct from there on.${(origin.broken ?? []).length === 0 ? '' : ` Broken before: ${[...new Set(origin.broken)].join(', ')}.`}`;
   const [steps, shortest] = [stepsToTwo(run, cursor), shortestIn(run.config)];
-  if (steps !== null && shortest !== null) return `Two values are chosen, in ${steps} steps. ${steps <= shortest ? 'No run is shorter.' : `The shortest run has ${shortest}: can you find it?`}`;
-  if (shortest !== null) return `One rule is dropped: ${titleOf(mutants[0]!)}. Can you get two values chosen? The shortest run has ${shortest} steps.`;
+  if (steps !== null && shortest !== null)
+    return `Two values are chosen, in ${steps} steps. ${steps <= shortest ? 'No run is shorter.' : `The shortest run has ${shortest}: can you find it?`}`;
+  if (shortest !== null)
+    return `One rule is dropped: ${titleOf(mutants[0]!)}. Can you get two values chosen? The shortest run has ${shortest} steps.`;
   return `Pick what happens next. Messages may come late, twice or never: can you ${isRegister ? 'lose an update? If not, drop a rule in the lab' : 'get two values chosen? If not, drop a rule'}.`;
 }
 
-const Branches = ({ branches, branch, toBranch }: { readonly branches: number; readonly branch: number; readonly toBranch: (by: number) => void }) => (
+const Branches = ({
+  branches,
+  branch,
+  toBranch,
+}: {
+  readonly branches: number;
+  readonly branch: number;
+  readonly toBranch: (by: number) => void;
+}) => (
   <span class="branches">
-    <button type="button" onClick={() => toBranch(-1)} aria-label="the branch before">[</button>
-    <span>branch {branch + 1} of {branches}</span>
-    <button type="button" onClick={() => toBranch(1)} aria-label="the branch after">]</button>
+    <button type="button" onClick={() => toBranch(-1)} aria-label="the branch before">
+      [
+    </button>
+    <span>
+      branch {branch + 1} of {branches}
+    </span>
+    <button type="button" onClick={() => toBranch(1)} aria-label="the branch after">
+      ]
+    </button>
   </span>
 );

@@ -20,8 +20,16 @@ export function ReportView({ trace: { result, story }, goToLine }: ReportProps) 
   };
   return (
     <section class="panel report" aria-label="What the checker says">
-      {story === null && <p>Drawn are logs of one decision, and of many those decisions in which something is wrong, or had to be searched for.</p>}
-      <div onClick={follow} dangerouslySetInnerHTML={{ __html: traceSection(result, 'checked').text }} />
+      {story === null && (
+        <p>
+          Drawn are logs of one decision, and of many those decisions in which something is wrong,
+          or had to be searched for.
+        </p>
+      )}
+      <div
+        onClick={follow}
+        dangerouslySetInnerHTML={{ __html: traceSection(result, 'checked').text }}
+      />
     </section>
   );
 }

@@ -30,40 +30,115 @@ interface SceneProps {
   readonly children: ComponentChildren;
 }
 
-export const Scene = ({ story, cursor, go, table, focus, isNaming, answers = null, source, children }: SceneProps) => (
+export const Scene = ({
+  story,
+  cursor,
+  go,
+  table,
+  focus,
+  isNaming,
+  answers = null,
+  source,
+  children,
+}: SceneProps) => (
   <div class={answers !== null ? 'scene asking' : 'scene'}>
-    <section class="figure" aria-label="The run"><Timeline story={story} cursor={cursor} go={go} /></section>
+    <section class="figure" aria-label="The run">
+      <Timeline story={story} cursor={cursor} go={go} />
+    </section>
     <div class={children === false ? 'beside closed' : 'beside'}>
       <BallotTableView table={table} focus={focus} names={story.names} />
-      {answers ?? <Verdict table={table} story={story} cursor={cursor} note={focus.note} isNaming={isNaming} />}
-      {children !== false ? children : source ? <p class="signs-line source">Paxos Made Simple, {source.section}, in other words: {source.text}</p> : <Signs names={table.isLog ? story.names : namesOf(story.protocol)} />}
+      {answers ?? (
+        <Verdict
+          table={table}
+          story={story}
+          cursor={cursor}
+          note={focus.note}
+          isNaming={isNaming}
+        />
+      )}
+      {children !== false ? (
+        children
+      ) : source ? (
+        <p class="signs-line source">
+          Paxos Made Simple, {source.section}, in other words: {source.text}
+        </p>
+      ) : (
+        <Signs names={table.isLog ? story.names : namesOf(story.protocol)} />
+      )}
     </div>
   </div>
 );
 
-const FIRST_NOTE = 'A row for each ballot, a cell for each acceptor: open, as long as it can vote there.';
-const OF_LOG = 'A row for each slot of the log, a cell for each acceptor: its last vote there. x2 is the command for slot 2, and n2 a no-op.';
-const OF_REGISTER = 'v0 is the initial value, and f(v0) what a leader makes of it: each ballot changes the value in its own way.';
+const FIRST_NOTE =
+  'A row for each ballot, a cell for each acceptor: open, as long as it can vote there.';
+const OF_LOG =
+  'A row for each slot of the log, a cell for each acceptor: its last vote there. x2 is the command for slot 2, and n2 a no-op.';
+const OF_REGISTER =
+  'v0 is the initial value, and f(v0) what a leader makes of it: each ballot changes the value in its own way.';
 
 /** Of a run an invariant, of a log a rule. What only deviates is told beside its line. */
 const ruleOf = (wanted: string) => propertyNamed(wanted) ?? RULES.find(({ id }) => id === wanted);
 
 /** One line on where the cluster stands. It is the result of a lecture, and so it is said in words. */
-function Verdict({ table, story, cursor, note, isNaming }: Pick<SceneProps, 'table' | 'story' | 'cursor' | 'isNaming'> & { readonly note: string }) {
+function Verdict({
+  table,
+  story,
+  cursor,
+  note,
+  isNaming,
+}: Pick<SceneProps, 'table' | 'story' | 'cursor' | 'isNaming'> & { readonly note: string }) {
   const { chosen, lost } = table;
   const { value } = story.names;
-  const broken = isNaming ? brokenUpTo(story, cursor).find(({ name }) => ruleOf(name) !== undefined) : undefined;
+  const broken = isNaming
+    ? brokenUpTo(story, cursor).find(({ name }) => ruleOf(name) !== undefined)
+    : undefined;
   const rule = broken && ruleOf(broken.name);
   const isRegister = story.protocol.profile === 'register';
   return (
     <div class="verdict-box">
-      {lost !== undefined ? <p class="verdict bad" role="status">✗ The update of ballot {lost} is lost.</p>
-        : isRegister && chosen.length > 0 ? <p class="verdict good" role="status">✓ v{chosen.at(-1)} is chosen.</p>
-        : isSplit(table) ? <p class="verdict bad" role="status">✗ Two values are chosen: {chosen.map(value).join(' and ')}.</p>
-        : chosen.length > 0 ? <p class="verdict good" role="status">✓ {chosen.map(value).join(', ')} {chosen.length > 1 ? 'are' : 'is'} chosen.</p>
-        : <p class="verdict none" role="status">Nothing is chosen yet.</p>}
-      {rule !== undefined && <p class="rule">✗ {broken!.at > 0 ? `A rule was broken at step ${broken!.at}` : story.start === NOTHING_SAID ? 'A rule is broken from the start' : 'A rule was broken before this run began'}: {rule.sentence} <span class="dim">{broken!.name}</span></p>}
-      <p class="note">{note !== '' ? note : cursor > 0 ? '' : isRegister ? OF_REGISTER : table.isLog ? OF_LOG : FIRST_NOTE}</p>
+      {lost !== undefined ? (
+        <p class="verdict bad" role="status">
+          ✗ The update of ballot {lost} is lost.
+        </p>
+      ) : isRegister && chosen.length > 0 ? (
+        <p class="verdict good" role="status">
+          ✓ v{chosen.at(-1)} is chosen.
+        </p>
+      ) : isSplit(table) ? (
+        <p class="verdict bad" role="status">
+          ✗ Two values are chosen: {chosen.map(value).join(' and ')}.
+        </p>
+      ) : chosen.length > 0 ? (
+        <p class="verdict good" role="status">
+          ✓ {chosen.map(value).join(', ')} {chosen.length > 1 ? 'are' : 'is'} chosen.
+        </p>
+      ) : (
+        <p class="verdict none" role="status">
+          Nothing is chosen yet.
+        </p>
+      )}
+      {rule !== undefined && (
+        <p class="rule">
+          ✗{' '}
+          {broken!.at > 0
+            ? `A rule was broken at step ${broken!.at}`
+            : story.start === NOTHING_SAID
+              ? 'A rule is broken from the start'
+              : 'A rule was broken before this run began'}
+          : {rule.sentence} <span class="dim">{broken!.name}</span>
+        </p>
+      )}
+      <p class="note">
+        {note !== ''
+          ? note
+          : cursor > 0
+            ? ''
+            : isRegister
+              ? OF_REGISTER
+              : table.isLog
+                ? OF_LOG
+                : FIRST_NOTE}
+      </p>
     </div>
   );
 }
@@ -80,8 +155,18 @@ const Signs = ({ names }: { readonly names: Names }) => (
   <ul class="signs-line" aria-label="Signs">
     {SIGNS.map(([shape, what, means]) => (
       <li key={shape}>
-        <svg class="diagram" aria-hidden="true" viewBox="0 0 28 28"><Glyph row={{ shape, ballot: 1, value: shape === 'accept' || shape === 'vote' ? 0 : null }} x={14} y={14} names={names} /></svg>
-        <span><strong>{what}</strong>: {means}{means.endsWith(' ') && names.value(0)}</span>
+        <svg class="diagram" aria-hidden="true" viewBox="0 0 28 28">
+          <Glyph
+            row={{ shape, ballot: 1, value: shape === 'accept' || shape === 'vote' ? 0 : null }}
+            x={14}
+            y={14}
+            names={names}
+          />
+        </svg>
+        <span>
+          <strong>{what}</strong>: {means}
+          {means.endsWith(' ') && names.value(0)}
+        </span>
       </li>
     ))}
   </ul>

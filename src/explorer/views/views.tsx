@@ -45,11 +45,28 @@ export function Stage({ state, dispatch, flow, isTrying, step, filterBox, keys }
   const run = runOf(state);
   const played = play(run);
   const whole = storyOf(run);
-  const story = useMemo(() => (flow.isHiding ? toldUpTo(whole, seen) : whole), [whole, flow.isHiding, seen]);
-  const table = useMemo(() => tableOf(played.protocol, Array.from({ length: cursor + 1 }, (_, at) => clusterAt(played, at))), [played, cursor]);
+  const story = useMemo(
+    () => (flow.isHiding ? toldUpTo(whole, seen) : whole),
+    [whole, flow.isHiding, seen],
+  );
+  const table = useMemo(
+    () =>
+      tableOf(
+        played.protocol,
+        Array.from({ length: cursor + 1 }, (_, at) => clusterAt(played, at)),
+      ),
+    [played, cursor],
+  );
   const moment = momentAt(story, cursor);
-  const focus = withAnswer(moment === null ? NO_FOCUS : focusOf(played.protocol, moment, story.names), reveal, cursor);
-  const groups = useMemo(() => choicesIn(played.protocol, clusterAt(played, cursor), run.config, story.names), [played, cursor]);
+  const focus = withAnswer(
+    moment === null ? NO_FOCUS : focusOf(played.protocol, moment, story.names),
+    reveal,
+    cursor,
+  );
+  const groups = useMemo(
+    () => choicesIn(played.protocol, clusterAt(played, cursor), run.config, story.names),
+    [played, cursor],
+  );
   const isOpen = lesson === null || isTrying || flow.lessonRun === null;
   const go = (to: number): void => dispatch({ kind: 'go', to });
   const take = (act: Act): void => dispatch({ kind: 'take', act });
@@ -61,11 +78,35 @@ export function Stage({ state, dispatch, flow, isTrying, step, filterBox, keys }
   };
   return (
     <>
-      {lesson === null ? <OwnView state={state} dispatch={dispatch} /> : <LessonView state={state} number={lesson} flow={flow} dispatch={dispatch} />}
-      <Scene story={story} cursor={cursor} go={go} table={table} focus={focus} isNaming={!flow.isHiding} answers={flow.isAsking ? <Answers number={lesson!} run={flow.lessonRun!} dispatch={dispatch} /> : null} source={lesson === null || reveal === null ? null : LESSONS[lesson - 1]!.source}>
+      {lesson === null ? (
+        <OwnView state={state} dispatch={dispatch} />
+      ) : (
+        <LessonView state={state} number={lesson} flow={flow} dispatch={dispatch} />
+      )}
+      <Scene
+        story={story}
+        cursor={cursor}
+        go={go}
+        table={table}
+        focus={focus}
+        isNaming={!flow.isHiding}
+        answers={
+          flow.isAsking ? (
+            <Answers number={lesson!} run={flow.lessonRun!} dispatch={dispatch} />
+          ) : null
+        }
+        source={lesson === null || reveal === null ? null : LESSONS[lesson - 1]!.source}
+      >
         {isOpen && <NextView groups={groups} take={take} filterBox={filterBox} />}
       </Scene>
-      <Controls story={story} last={run.acts.length} cursor={cursor} next={flow.next} step={step} go={go} />
+      <Controls
+        story={story}
+        last={run.acts.length}
+        cursor={cursor}
+        next={flow.next}
+        step={step}
+        go={go}
+      />
     </>
   );
 }
@@ -73,5 +114,11 @@ export function Stage({ state, dispatch, flow, isTrying, step, filterBox, keys }
 /** With the cell in which the answer of a lesson is to be seen. */
 function withAnswer(focus: Focus, reveal: Reveal | null, cursor: number): Focus {
   if (reveal?.step !== cursor) return focus;
-  return { ...focus, cells: new Map<string, CellMark>([...focus.cells, [cellKey(reveal.acceptor, reveal.ballot), 'answer']]) };
+  return {
+    ...focus,
+    cells: new Map<string, CellMark>([
+      ...focus.cells,
+      [cellKey(reveal.acceptor, reveal.ballot), 'answer'],
+    ]),
+  };
 }

@@ -12,7 +12,8 @@ const MOST_CHARACTERS = 2 ** 20;
 
 type Members = Readonly<Record<string, unknown>>;
 
-export const isStep = (value: unknown): value is Members => typeof value === 'object' && value !== null && TYPES.has((value as Members)[':type']);
+export const isStep = (value: unknown): value is Members =>
+  typeof value === 'object' && value !== null && TYPES.has((value as Members)[':type']);
 
 export class EdnSteps {
   /** What has not been read, and the line in which it begins. */
@@ -30,7 +31,12 @@ export class EdnSteps {
     const steps: Step[] = [];
     let read = 0;
     const readUpTo = (at: number): void => {
-      for (let end = all.indexOf('\n', read); end >= 0 && end < at; end = all.indexOf('\n', end + 1)) this.line++;
+      for (
+        let end = all.indexOf('\n', read);
+        end >= 0 && end < at;
+        end = all.indexOf('\n', end + 1)
+      )
+        this.line++;
       read = at;
     };
     try {
@@ -48,7 +54,8 @@ export class EdnSteps {
       if (!(error instanceof Cut)) throw error;
     }
     this.rest = all.slice(read);
-    if (this.rest.length > MOST_CHARACTERS) throw this.refusal(`something of more than ${MOST_CHARACTERS} characters`);
+    if (this.rest.length > MOST_CHARACTERS)
+      throw this.refusal(`something of more than ${MOST_CHARACTERS} characters`);
     return steps;
   }
 
@@ -56,7 +63,16 @@ export class EdnSteps {
   end(text: string): readonly Step[] {
     const steps = this.push(`${text}\n`);
     const isCut = this.closing !== '' || !new EdnReader(this.rest).isAtEnd();
-    if (isCut) throw traceError('TRACE_CUT', { file: this.file, line: this.line }, { expected: 'a whole history', got: 'one that ends in the middle', hint: 'copy the file again; if the test was stopped while it wrote, delete what follows the last whole step' });
+    if (isCut)
+      throw traceError(
+        'TRACE_CUT',
+        { file: this.file, line: this.line },
+        {
+          expected: 'a whole history',
+          got: 'one that ends in the middle',
+          hint: 'copy the file again; if the test was stopped while it wrote, delete what follows the last whole step',
+        },
+      );
     return steps;
   }
 
@@ -64,11 +80,22 @@ export class EdnSteps {
   private step(value: unknown): readonly Step[] {
     if (!isStep(value)) throw this.refusal(show(value));
     const { ':process': process, ':type': type, ':f': f, ':value': told = null } = value;
-    if (typeof process !== 'number' && typeof process !== 'string') throw this.refusal('one without :process');
-    return typeof process === 'number' ? [{ line: this.line, process, type: type as Step['type'], f: String(f), value: told }] : [];
+    if (typeof process !== 'number' && typeof process !== 'string')
+      throw this.refusal('one without :process');
+    return typeof process === 'number'
+      ? [{ line: this.line, process, type: type as Step['type'], f: String(f), value: told }]
+      : [];
   }
 
   private refusal(got: string): TraceError {
-    return traceError('BAD_VALUE', { file: this.file, line: this.line }, { expected: 'a step of a history, such as {:process 0, :type :invoke, :f :read, :value nil}', got, hint: 'a history is a map for each step, or a vector of them: history.edn, as Jepsen writes it' });
+    return traceError(
+      'BAD_VALUE',
+      { file: this.file, line: this.line },
+      {
+        expected: 'a step of a history, such as {:process 0, :type :invoke, :f :read, :value nil}',
+        got,
+        hint: 'a history is a map for each step, or a vector of them: history.edn, as Jepsen writes it',
+      },
+    );
   }
 }

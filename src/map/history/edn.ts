@@ -12,7 +12,10 @@ export class Cut extends Error {
 export class NoEdn extends Error {
   override readonly name = 'NoEdn';
 
-  constructor(message: string, readonly at: number) {
+  constructor(
+    message: string,
+    readonly at: number,
+  ) {
     super(message);
   }
 }
@@ -30,7 +33,10 @@ const CLOSING: Readonly<Record<string, string>> = { '(': ')', '[': ']', '{': '}'
 
 export class EdnReader {
   /** `at`: where in the text the next value is looked for. */
-  constructor(readonly text: string, public at = 0) {}
+  constructor(
+    readonly text: string,
+    public at = 0,
+  ) {}
 
   /** The next character that means something; '' at the end. */
   peek(): string {
@@ -56,12 +62,14 @@ export class EdnReader {
   value(depth = 0): unknown {
     const next = this.peek();
     if (next === '') throw new Cut();
-    if (depth > MAX_DEPTH) throw new NoEdn(`collections in each other, more than ${MAX_DEPTH}`, this.at);
+    if (depth > MAX_DEPTH)
+      throw new NoEdn(`collections in each other, more than ${MAX_DEPTH}`, this.at);
     if (next === '"') return this.string();
     if (next === '#') return this.tagged(depth);
     if (next === '{') return mapOf(this.items('}', depth), this.at);
     if (next in CLOSING) return this.items(CLOSING[next]!, depth);
-    if (next === ')' || next === ']' || next === '}') throw new NoEdn(`a ${next} that closes nothing`, this.at);
+    if (next === ')' || next === ']' || next === '}')
+      throw new NoEdn(`a ${next} that closes nothing`, this.at);
     return atomOf(this.match(TOKEN));
   }
 
@@ -75,7 +83,11 @@ export class EdnReader {
 
   private string(): string {
     const raw = this.match(TEXT).slice(1, -1);
-    return raw.includes('\\') ? raw.replace(/\\(?:u([0-9a-fA-F]{4})|([^]))/g, (_, code: string | undefined, one: string) => (code === undefined ? (ESCAPES[one] ?? one) : String.fromCharCode(parseInt(code, 16)))) : raw;
+    return raw.includes('\\')
+      ? raw.replace(/\\(?:u([0-9a-fA-F]{4})|([^]))/g, (_, code: string | undefined, one: string) =>
+          code === undefined ? (ESCAPES[one] ?? one) : String.fromCharCode(parseInt(code, 16)),
+        )
+      : raw;
   }
 
   /** `#{1 2}`, `#"a pattern"`, `#inst "2020-01-01"`. */
@@ -83,7 +95,12 @@ export class EdnReader {
     const next = this.text.charAt(++this.at);
     if (next === '') throw new Cut();
     // The order of a set is not its own.
-    if (next === '{') return { '#': this.items('}', depth).map((item) => JSON.stringify(item)).sort() };
+    if (next === '{')
+      return {
+        '#': this.items('}', depth)
+          .map((item) => JSON.stringify(item))
+          .sort(),
+      };
     if (next !== '"') this.match(TOKEN);
     return this.value(depth + 1);
   }
@@ -91,7 +108,8 @@ export class EdnReader {
   private items(end: string, depth: number): unknown[] {
     const items: unknown[] = [];
     this.at++;
-    for (let next = this.peek(); next !== end; next = this.peek()) items.push(this.value(depth + 1));
+    for (let next = this.peek(); next !== end; next = this.peek())
+      items.push(this.value(depth + 1));
     this.at++;
     return items;
   }
@@ -102,7 +120,10 @@ function mapOf(items: readonly unknown[], at: number): object {
   const entries: [string, unknown][] = [];
   for (let index = 0; index < items.length; index += 2) {
     const key = items[index];
-    entries.push([typeof key === 'string' && key.startsWith(':') ? key : JSON.stringify(key), items[index + 1]]);
+    entries.push([
+      typeof key === 'string' && key.startsWith(':') ? key : JSON.stringify(key),
+      items[index + 1],
+    ]);
   }
   // By their keys, so that equal maps are equal texts within sets, too.
   return Object.fromEntries(entries.sort(([one], [other]) => (one < other ? -1 : 1)));

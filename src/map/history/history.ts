@@ -24,16 +24,34 @@ interface Register {
 const newRegister = (): Register => ({ clients: new Set(), isFoundEmpty: false, events: [] });
 
 /** The registers of a history. Throws TraceError for what is none of registers. */
-export async function registersIn(file: string, input: AsyncIterable<Uint8Array>): Promise<readonly Trace[]> {
+export async function registersIn(
+  file: string,
+  input: AsyncIterable<Uint8Array>,
+): Promise<readonly Trace[]> {
   const steps: Step[] = [];
   for await (const some of stepsIn(input, file)) {
     for (const step of some) steps.push(step);
-    if (steps.length > MOST_STEPS) throw traceError('TOO_MANY_EVENTS', { file }, { expected: `a history of at most ${MOST_STEPS} steps`, got: 'more', hint: 'check a part of its registers at a time' });
+    if (steps.length > MOST_STEPS)
+      throw traceError(
+        'TOO_MANY_EVENTS',
+        { file },
+        {
+          expected: `a history of at most ${MOST_STEPS} steps`,
+          got: 'more',
+          hint: 'check a part of its registers at a time',
+        },
+      );
   }
   const registers = registersOf(steps, file);
   // Clients that did nothing put nothing to the test, and that is a verdict, too.
   if (registers.size === 0) registers.set('', newRegister());
-  return [...registers].map(([key, register]) => ({ file, header: headerOf(key, register), headerLine: 1, events: register.events, warnings: [] }));
+  return [...registers].map(([key, register]) => ({
+    file,
+    header: headerOf(key, register),
+    headerLine: 1,
+    events: register.events,
+    warnings: [],
+  }));
 }
 
 /** By their keys. */
@@ -44,7 +62,16 @@ function registersOf(steps: readonly Step[], file: string): Map<string, Register
   for (const [index, step] of steps.entries()) {
     const { process, type, line } = step;
     const operation = type === ':invoke' ? operationOf(step, isKeyed, file) : open.get(process);
-    if (operation === undefined && type === ':ok') throw traceError('BAD_VALUE', { file, line }, { expected: `an :invoke of process ${process} before its :ok`, got: 'none', hint: 'a history is judged from its beginning on' });
+    if (operation === undefined && type === ':ok')
+      throw traceError(
+        'BAD_VALUE',
+        { file, line },
+        {
+          expected: `an :invoke of process ${process} before its :ok`,
+          got: 'none',
+          hint: 'a history is judged from its beginning on',
+        },
+      );
     if (type === ':invoke') open.set(process, operation!);
     else open.delete(process);
     if (operation == null) continue;
@@ -54,26 +81,41 @@ function registersOf(steps: readonly Step[], file: string): Map<string, Register
     register.clients.add(at);
     register.isFoundEmpty ||= type === ':ok' && findsNothing(operation, step);
     const said = type === ':invoke' ? operation.wanted : answerTo(operation, step);
-    register.events.push({ line: index + 2, event: { at, ...said, loc: `${file}:${line}` } as TraceEvent });
+    register.events.push({
+      line: index + 2,
+      event: { at, ...said, loc: `${file}:${line}` } as TraceEvent,
+    });
   }
   return registers;
 }
 
-const findsNothing = (operation: Operation, step: Step): boolean => (operation.wanted.does === 'read' ? foundBy(operation, step) === null : operation.wanted.expected === null);
+const findsNothing = (operation: Operation, step: Step): boolean =>
+  operation.wanted.does === 'read'
+    ? foundBy(operation, step) === null
+    : operation.wanted.expected === null;
 
 function answerTo(operation: Operation, step: Step): object {
   if (step.type === ':fail') return { kind: 'failed' };
   if (step.type === ':info') return { kind: 'unknown' };
-  return { kind: 'returned', ...(operation.wanted.does === 'read' && { value: foundBy(operation, step) }) };
+  return {
+    kind: 'returned',
+    ...(operation.wanted.does === 'read' && { value: foundBy(operation, step) }),
+  };
 }
 
 /** The register itself is a node that logs nothing. */
-const headerOf = (key: string, { clients, isFoundEmpty }: Register): TraceHeader & { readonly 'x-mapped': true } => ({
+const headerOf = (
+  key: string,
+  { clients, isFoundEmpty }: Register,
+): TraceHeader & { readonly 'x-mapped': true } => ({
   format: 'paxos-trace',
   version: '1.1',
   ...(key !== '' && { id: key, title: `register ${key}` }),
   profile: 'register',
-  nodes: [{ id: 'register', roles: ['acceptor'] }, ...[...clients].map((id) => ({ id, roles: ['client' as const] }))],
+  nodes: [
+    { id: 'register', roles: ['acceptor'] },
+    ...[...clients].map((id) => ({ id, roles: ['client' as const] })),
+  ],
   quorums: { kind: 'majority' },
   ballots: { kind: 'integer' },
   order: 'total',

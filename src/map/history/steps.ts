@@ -20,9 +20,13 @@ export function isHistory(beginning: string): boolean {
 }
 
 /** The steps of clients, some at a time. Throws TraceError for what is none of a history, with its line. */
-export async function* stepsIn(input: AsyncIterable<Uint8Array>, file: string): AsyncGenerator<readonly Step[]> {
+export async function* stepsIn(
+  input: AsyncIterable<Uint8Array>,
+  file: string,
+): AsyncGenerator<readonly Step[]> {
   const decoder = new TextDecoder();
-  const stepsOf = (text: string): EdnSteps | TextSteps => (IN_EDN.test(text) ? new EdnSteps(file) : new TextSteps());
+  const stepsOf = (text: string): EdnSteps | TextSteps =>
+    IN_EDN.test(text) ? new EdnSteps(file) : new TextSteps();
   let steps: EdnSteps | TextSteps | undefined;
   let text = '';
   for await (const chunk of input) {
@@ -55,7 +59,17 @@ class TextSteps {
   private step(text: string): readonly Step[] {
     this.line++;
     const [, process, type, f, value] = LINE.exec(text) ?? [];
-    return process === undefined ? [] : [{ line: this.line, process: Number(process), type: type as Step['type'], f: f!, value: valueIn(value!) }];
+    return process === undefined
+      ? []
+      : [
+          {
+            line: this.line,
+            process: Number(process),
+            type: type as Step['type'],
+            f: f!,
+            value: valueIn(value!),
+          },
+        ];
   }
 }
 

@@ -7,19 +7,32 @@ import type { LogRecord } from '../records.js';
 const proposal = (records: readonly LogRecord[]): string => {
   const form = formOf(records);
   const shapes = new Shapes();
-  for (const record of records) shapes.add(form === null ? record : { ...record, text: record.fields[form.text] ?? '' });
+  for (const record of records)
+    shapes.add(form === null ? record : { ...record, text: record.fields[form.text] ?? '' });
   return proposedMap(shapes.list, { fields: form, input: form === null ? 'lines' : 'json' });
 };
-const eventsIn = (text: string): unknown[] => readMap(text, 'proposed').source.lines.flatMap(({ events = [] }) => events);
+const eventsIn = (text: string): unknown[] =>
+  readMap(text, 'proposed').source.lines.flatMap(({ events = [] }) => events);
 
 describe('a first map', () => {
   it('of text: the messages that sound like steps, with what varies in them', () => {
-    const lines = ['12:00:01 DEBUG accepted term 3 index 7', '12:00:02 DEBUG accepted term 4 index 8', '12:00:02 INFO GET /health'];
-    expect(eventsIn(proposal(lines.map((text, line) => ({ line, text, fields: {} }))))).toEqual([{ kind: 'accepted', ballot: '{term}', slot: '{index}' }]);
+    const lines = [
+      '12:00:01 DEBUG accepted term 3 index 7',
+      '12:00:02 DEBUG accepted term 4 index 8',
+      '12:00:02 INFO GET /health',
+    ];
+    expect(eventsIn(proposal(lines.map((text, line) => ({ line, text, fields: {} }))))).toEqual([
+      { kind: 'accepted', ballot: '{term}', slot: '{index}' },
+    ]);
   });
 
   it('of JSON: which field says what happened, which one who did it, and a ballot of two fields', () => {
-    const common = (host: string, event: string) => ({ level: 'debug', time: '2026-01-01T00:00:00Z', host, event });
+    const common = (host: string, event: string) => ({
+      level: 'debug',
+      time: '2026-01-01T00:00:00Z',
+      host,
+      event,
+    });
     const rows: Record<string, string>[] = [
       { ...common('n1', 'vote.accepted'), 'era.n': '3', 'era.by': 'n1', row: '7', digest: 'a1' },
       { ...common('n2', 'vote.accepted'), 'era.n': '3', 'era.by': 'n1', row: '7', digest: 'a1' },
@@ -27,28 +40,56 @@ describe('a first map', () => {
       { ...common('n1', 'row.decided'), row: '7', digest: 'a1' },
     ];
     const text = proposal(rows.map((fields, line) => ({ line, text: '', fields })));
-    expect(readMap(text, 'proposed').source).toMatchObject({ input: 'json', text: 'event', ballots: 'numbers' });
+    expect(readMap(text, 'proposed').source).toMatchObject({
+      input: 'json',
+      text: 'event',
+      ballots: 'numbers',
+    });
     expect(eventsIn(text)).toEqual([
-      { at: '{host}', kind: 'accepted', ballot: '{era.n}.{era.by}', slot: '{row}', value: '{digest}' },
+      {
+        at: '{host}',
+        kind: 'accepted',
+        ballot: '{era.n}.{era.by}',
+        slot: '{row}',
+        value: '{digest}',
+      },
       { at: '{host}', kind: 'decided', slot: '{row}', value: '{digest}' },
     ]);
   });
 
   it('of lists of any length, and ballots that name their owner', () => {
-    const lines = ['INFO accepted slots [2, 3] ballot=3.2', 'INFO accepted slots [4] ballot=3.2', 'INFO prepare ballot=4.n1 fromSlot=5', 'INFO received prepare, ballot=4.n1'];
+    const lines = [
+      'INFO accepted slots [2, 3] ballot=3.2',
+      'INFO accepted slots [4] ballot=3.2',
+      'INFO prepare ballot=4.n1 fromSlot=5',
+      'INFO received prepare, ballot=4.n1',
+    ];
     const text = proposal(lines.map((line, index) => ({ line: index, text: line, fields: {} })));
-    expect(readMap(text, 'proposed').source).toMatchObject({ ballots: 'numbers', lines: [{ lists: { slots: '%{int:slot}' } }, {}, { events: [] }] });
-    expect(eventsIn(text)).toEqual([{ each: 'slots', kind: 'accepted', ballot: '{ballot}', slot: '{slot}' }, { kind: 'prepare', ballot: '{ballot}', from: '{fromslot}' }]);
+    expect(readMap(text, 'proposed').source).toMatchObject({
+      ballots: 'numbers',
+      lines: [{ lists: { slots: '%{int:slot}' } }, {}, { events: [] }],
+    });
+    expect(eventsIn(text)).toEqual([
+      { each: 'slots', kind: 'accepted', ballot: '{ballot}', slot: '{slot}' },
+      { kind: 'prepare', ballot: '{ballot}', from: '{fromslot}' },
+    ]);
   });
 
   it('of a log with the lines of several nodes: who speaks, ballots by their owner, and values in quotes', () => {
-    const lines = ["2026-01-01 10:00:00,123 paxos a: accepted slot 1 'x' in 1.a", "2026-01-01 10:00:00,124 paxos b: accepted slot 1 'x' in 1.a", '2026-01-01 10:00:00,125 paxos b: promised 2.b'];
+    const lines = [
+      "2026-01-01 10:00:00,123 paxos a: accepted slot 1 'x' in 1.a",
+      "2026-01-01 10:00:00,124 paxos b: accepted slot 1 'x' in 1.a",
+      '2026-01-01 10:00:00,125 paxos b: promised 2.b',
+    ];
     const shapes = new Shapes(speakersIn(lines));
     for (const [line, text] of lines.entries()) shapes.add({ line, text, fields: {} }, 'server');
     const text = proposedMap(shapes.list, { fields: null, input: 'lines' });
     expect(readMap(text, 'proposed').source.file).toBeUndefined();
     expect(text).toContain('paxos %{name:at}: accepted');
-    expect(eventsIn(text)).toEqual([{ kind: 'accepted', ballot: '{in}', slot: '{slot}', value: '{quoted}' }, { kind: 'promise', ballot: '{promised}' }]);
+    expect(eventsIn(text)).toEqual([
+      { kind: 'accepted', ballot: '{in}', slot: '{slot}', value: '{quoted}' },
+      { kind: 'promise', ballot: '{promised}' },
+    ]);
   });
 
   it('takes no word for a node that nobody else could have said', () => {
@@ -56,17 +97,29 @@ describe('a first map', () => {
   });
 
   it('of a decision for each key', () => {
-    const rows: Record<string, string>[] = [{ op: 'accepted', key: 'a', ballot: '3', node: 'n1' }, { op: 'propose', key: 'b', ballot: '3', node: 'n2', 'value.to': '1' }];
+    const rows: Record<string, string>[] = [
+      { op: 'accepted', key: 'a', ballot: '3', node: 'n1' },
+      { op: 'propose', key: 'b', ballot: '3', node: 'n2', 'value.to': '1' },
+    ];
     const text = proposal(rows.map((fields, line) => ({ line, text: '', fields })));
-    expect(readMap(text, 'proposed').source).toMatchObject({ header: { profile: 'synod' }, trace: '{key}' });
-    expect(eventsIn(text)).toEqual([{ at: '{node}', kind: 'accepted', ballot: '{ballot}' }, { at: '{node}', kind: 'accept', ballot: '{ballot}', value: '{value}' }]);
+    expect(readMap(text, 'proposed').source).toMatchObject({
+      header: { profile: 'synod' },
+      trace: '{key}',
+    });
+    expect(eventsIn(text)).toEqual([
+      { at: '{node}', kind: 'accepted', ballot: '{ballot}' },
+      { at: '{node}', kind: 'accept', ballot: '{ballot}', value: '{value}' },
+    ]);
   });
 
   it('sees how a log is to be read', () => {
     expect(inputOf(['12:00 {"a":1}', '{"b":{"c":2}}'])).toBe('json');
     expect(inputOf(['when;who;what', '12:00;n1;vote', '12:00;n2;"a;b"'])).toBe('csv');
     expect(inputOf(['started, n1, fine at 12:00', 'vote 1, 2, 3'])).toBe('lines');
-    expect([beginOf(['[1] vote', '  ballot: 1', '[2] vote', '  ballot: 2']), beginOf(['vote 1', 'vote 2'])]).toEqual(['^\\S', undefined]);
+    expect([
+      beginOf(['[1] vote', '  ballot: 1', '[2] vote', '  ballot: 2']),
+      beginOf(['vote 1', 'vote 2']),
+    ]).toEqual(['^\\S', undefined]);
   });
 
   it('of messages that sound like nothing: something to go on from', () => {

@@ -29,7 +29,11 @@ export const ballot = (name: string): Term => term(name, 'ballot');
 export const value = (name: string): Term => term(name, 'value');
 export const NONE: Term = ballot('none');
 
-export const atom = (relation: string, ...args: Term[]): Formula => ({ op: 'atom', relation, args });
+export const atom = (relation: string, ...args: Term[]): Formula => ({
+  op: 'atom',
+  relation,
+  args,
+});
 export const below = (left: Term, right: Term): Formula => ({ op: 'below', left, right });
 export const equal = (left: Term, right: Term): Formula => ({ op: 'equal', left, right });
 export const not = (of: Formula): Formula => ({ op: 'not', of });
@@ -40,8 +44,16 @@ export const notAbove = (left: Term, right: Term): Formula => not(below(right, l
 export const TRUE: Formula = and();
 export const FALSE: Formula = or();
 
-export const all = (variables: readonly Term[], of: Formula): Formula => ({ op: 'all', variables, of });
-export const some = (variables: readonly Term[], of: Formula): Formula => ({ op: 'some', variables, of });
+export const all = (variables: readonly Term[], of: Formula): Formula => ({
+  op: 'all',
+  variables,
+  of,
+});
+export const some = (variables: readonly Term[], of: Formula): Formula => ({
+  op: 'some',
+  variables,
+  of,
+});
 
 /** The lowest ballot that is one. */
 export const isLowest = (b: Term): Formula => {
@@ -67,14 +79,18 @@ export function mapFormula(formula: Formula, change: (formula: Formula) => Formu
 
 /** The formula of the state after a step, as one of the state before it: the weakest precondition. */
 export const after = (formula: Formula, updates: Readonly<Record<string, Update>>): Formula =>
-  mapFormula(formula, (part) => (part.op === 'atom' ? (updates[part.relation]?.(...part.args) ?? part) : part));
+  mapFormula(formula, (part) =>
+    part.op === 'atom' ? (updates[part.relation]?.(...part.args) ?? part) : part,
+  );
 
 /** The formula with other terms in place of its free variables. */
 export function renamed(formula: Formula, from: readonly Term[], to: readonly Term[]): Formula {
   const other = (one: Term): Term => to[from.findIndex(({ name }) => name === one.name)] ?? one;
   return mapFormula(formula, (part) => {
     if (part.op === 'atom') return { ...part, args: part.args.map(other) };
-    return part.op === 'below' || part.op === 'equal' ? { ...part, left: other(part.left), right: other(part.right) } : part;
+    return part.op === 'below' || part.op === 'equal'
+      ? { ...part, left: other(part.left), right: other(part.right) }
+      : part;
   });
 }
 
@@ -108,8 +124,14 @@ function showNot(of: Formula): string {
 function showOr(parts: readonly Formula[]): string {
   if (parts.length === 0) return 'false';
   const [first, ...others] = parts;
-  if (first?.op === 'not' && others.length > 0) return `${showPart(first.of)} => ${others.map(showPart).join(' or ')}`;
+  if (first?.op === 'not' && others.length > 0)
+    return `${showPart(first.of)} => ${others.map(showPart).join(' or ')}`;
   return parts.map(showPart).join(' or ');
 }
 
-const showPart = (formula: Formula): string => (((formula.op === 'and' || formula.op === 'or') && formula.of.length > 1) || formula.op === 'all' || formula.op === 'some' ? `(${show(formula)})` : show(formula));
+const showPart = (formula: Formula): string =>
+  ((formula.op === 'and' || formula.op === 'or') && formula.of.length > 1) ||
+  formula.op === 'all' ||
+  formula.op === 'some'
+    ? `(${show(formula)})`
+    : show(formula);

@@ -11,17 +11,24 @@ export function alternations(assertions: readonly Formula[], names: SortNames): 
   const edges = new Set<string>();
   const visit = (formula: Formula, positive: boolean, universal: readonly Sort[]): void => {
     switch (formula.op) {
-      case 'not':
-        { visit(formula.of, !positive, universal); return; }
+      case 'not': {
+        visit(formula.of, !positive, universal);
+        return;
+      }
       case 'and':
-      case 'or':
-        { formula.of.forEach((part) => visit(part, positive, universal)); return; }
+      case 'or': {
+        formula.of.forEach((part) => visit(part, positive, universal));
+        return;
+      }
       case 'all':
       case 'some': {
         const isUniversal = (formula.op === 'all') === positive;
         const sorts = formula.variables.map(({ sort }) => sort);
-        if (!isUniversal) for (const from of universal) for (const to of sorts) edges.add(`${names[from]} -> ${names[to]}`);
-        visit(formula.of, positive, isUniversal ? [...universal, ...sorts] : universal); return;
+        if (!isUniversal)
+          for (const from of universal)
+            for (const to of sorts) edges.add(`${names[from]} -> ${names[to]}`);
+        visit(formula.of, positive, isUniversal ? [...universal, ...sorts] : universal);
+        return;
       }
       default:
     }
@@ -38,12 +45,17 @@ export function cycleIn(edges: ReadonlySet<string>): string | null {
     next.set(from, [...(next.get(from) ?? []), to]);
   }
   const reaches = (from: string, wanted: string, seen: Set<string>): boolean =>
-    (next.get(from) ?? []).some((to) => to === wanted || (!seen.has(to) && reaches(to, wanted, seen.add(to))));
+    (next.get(from) ?? []).some(
+      (to) => to === wanted || (!seen.has(to) && reaches(to, wanted, seen.add(to))),
+    );
   return [...next.keys()].find((sort) => reaches(sort, sort, new Set())) ?? null;
 }
 
 /** A variable that is bound again inside of its own scope, or null: where formulas are put into others, it would be caught. */
-export function boundTwice(formula: Formula, bound: ReadonlySet<string> = new Set()): string | null {
+export function boundTwice(
+  formula: Formula,
+  bound: ReadonlySet<string> = new Set(),
+): string | null {
   switch (formula.op) {
     case 'not':
       return boundTwice(formula.of, bound);
@@ -52,7 +64,10 @@ export function boundTwice(formula: Formula, bound: ReadonlySet<string> = new Se
       return firstOf(formula.of, (part) => boundTwice(part, bound));
     case 'all':
     case 'some':
-      return formula.variables.find(({ name }) => bound.has(name))?.name ?? boundTwice(formula.of, new Set([...bound, ...formula.variables.map(({ name }) => name)]));
+      return (
+        formula.variables.find(({ name }) => bound.has(name))?.name ??
+        boundTwice(formula.of, new Set([...bound, ...formula.variables.map(({ name }) => name)]))
+      );
     default:
       return null;
   }

@@ -5,15 +5,25 @@ import { NONE } from './formula.js';
 /** What the sorts are called in the text: where all quorums are of one kind, both sorts of quorum have the same name. */
 export type SortNames = Readonly<Record<Sort, string>>;
 
-export const TWO_KINDS: SortNames = { acceptor: 'Acceptor', ballot: 'Ballot', value: 'Value', quorum1: 'Quorum1', quorum2: 'Quorum2' };
+export const TWO_KINDS: SortNames = {
+  acceptor: 'Acceptor',
+  ballot: 'Ballot',
+  value: 'Value',
+  quorum1: 'Quorum1',
+  quorum2: 'Quorum2',
+};
 export const ONE_KIND: SortNames = { ...TWO_KINDS, quorum1: 'Quorum', quorum2: 'Quorum' };
 
 /** Where values are ballots, too. */
-export const valuesAreBallots = (names: SortNames): SortNames => ({ ...names, value: names.ballot });
+export const valuesAreBallots = (names: SortNames): SortNames => ({
+  ...names,
+  value: names.ballot,
+});
 
 const isOneKind = ({ quorum1, quorum2 }: SortNames): boolean => quorum1 === quorum2;
 
-const relationName = (relation: string, names: SortNames): string => (isOneKind(names) && (relation === 'member1' || relation === 'member2') ? 'member' : relation);
+const relationName = (relation: string, names: SortNames): string =>
+  isOneKind(names) && (relation === 'member1' || relation === 'member2') ? 'member' : relation;
 
 const distinctNames = (names: SortNames): string[] => [...new Set(Object.values(names))];
 
@@ -31,7 +41,9 @@ export function toSmt(formula: Formula, names: SortNames): string {
     case 'and':
     case 'or':
       if (formula.of.length === 0) return formula.op === 'and' ? 'true' : 'false';
-      return formula.of.length === 1 ? print(formula.of[0]!) : `(${formula.op} ${formula.of.map(print).join(' ')})`;
+      return formula.of.length === 1
+        ? print(formula.of[0]!)
+        : `(${formula.op} ${formula.of.map(print).join(' ')})`;
     default:
       return `(${formula.op === 'all' ? 'forall' : 'exists'} (${formula.variables.map(({ name, sort }) => `(${name} ${names[sort]})`).join(' ')}) ${print(formula.of)})`;
   }
@@ -45,7 +57,12 @@ export interface SmtProblem {
   readonly assertions: readonly { readonly comment: string; readonly formula: Formula }[];
 }
 
-const declared = (signature: Signature, names: SortNames) => Object.entries(signature).flatMap(([relation, sorts]) => (isOneKind(names) && relation === 'member2' ? [] : [[relationName(relation, names), sorts] as const]));
+const declared = (signature: Signature, names: SortNames) =>
+  Object.entries(signature).flatMap(([relation, sorts]) =>
+    isOneKind(names) && relation === 'member2'
+      ? []
+      : [[relationName(relation, names), sorts] as const],
+  );
 
 /** A whole file: declarations, the order of ballots, the assertions, and the question. */
 export function smtFile({ comment, signature, names, constants, assertions }: SmtProblem): string {
@@ -54,14 +71,20 @@ export function smtFile({ comment, signature, names, constants, assertions }: Sm
     '(set-logic UF)',
     ...distinctNames(names).map((name) => `(declare-sort ${name} 0)`),
     '(declare-fun below (Ballot Ballot) Bool)',
-    ...declared(signature, names).map(([relation, sorts]) => `(declare-fun ${relation} (${sorts.map((sort) => names[sort]).join(' ')}) Bool)`),
+    ...declared(signature, names).map(
+      ([relation, sorts]) =>
+        `(declare-fun ${relation} (${sorts.map((sort) => names[sort]).join(' ')}) Bool)`,
+    ),
     ...[NONE, ...constants].map(({ name, sort }) => `(declare-const ${name} ${names[sort]})`),
     '; ballots are totally ordered, and none is the lowest',
     '(assert (forall ((X Ballot)) (not (below X X))))',
     '(assert (forall ((X Ballot) (Y Ballot) (Z Ballot)) (=> (and (below X Y) (below Y Z)) (below X Z))))',
     '(assert (forall ((X Ballot) (Y Ballot)) (or (below X Y) (= X Y) (below Y X))))',
     '(assert (forall ((X Ballot)) (or (= X none) (below none X))))',
-    ...assertions.flatMap(({ comment: why, formula }) => [`; ${why}`, `(assert ${toSmt(formula, names)})`]),
+    ...assertions.flatMap(({ comment: why, formula }) => [
+      `; ${why}`,
+      `(assert ${toSmt(formula, names)})`,
+    ]),
     '(check-sat)',
     '',
   ].join('\n');

@@ -17,4 +17,5 @@ export interface Solver {
 }
 
 /** How many assertions a text of ours has: one a line. */
-export const assertionsIn = (text: string): number => text.split('\n').filter((line) => line.startsWith('(assert ')).length;
+export const assertionsIn = (text: string): number =>
+  text.split('\n').filter((line) => line.startsWith('(assert ')).length;

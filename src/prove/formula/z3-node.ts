@@ -6,7 +6,8 @@ import { assertionsIn } from './solver.js';
 /** Thrown where the package is not installed. */
 export class SolverMissing extends Error {
   override readonly name = 'SolverMissing';
-  readonly hint = 'npm install z3-solver (35 MB), or write the obligations for another solver: --smt2 <dir>';
+  readonly hint =
+    'npm install z3-solver (35 MB), or write the obligations for another solver: --smt2 <dir>';
   constructor() {
     super('Z3 is not installed, so nothing was proved');
   }
@@ -53,10 +54,20 @@ async function solve(Z3: Api, text: string, milliseconds: number): Promise<Solve
     const error = Z3.get_error_code(context);
     const isRead: boolean = (error as number) === 0;
     const read = Z3.ast_vector_size(context, Z3.solver_get_assertions(context, solver));
-    if (!isRead || read !== assertionsIn(text)) throw new Error(`Z3 read ${read} of ${assertionsIn(text)} assertions: ${Z3.get_error_msg(context, error)}`);
+    if (!isRead || read !== assertionsIn(text))
+      throw new Error(
+        `Z3 read ${read} of ${assertionsIn(text)} assertions: ${Z3.get_error_msg(context, error)}`,
+      );
     const answer = answerOf(await Z3.solver_check(context, solver));
-    if (answer === 'unknown') return { answer, reason: Z3.solver_get_reason_unknown(context, solver), truths: new Set() };
-    return { answer, truths: answer === 'sat' ? truthsIn(Z3.model_to_string(context, Z3.solver_get_model(context, solver))) : new Set() };
+    if (answer === 'unknown')
+      return { answer, reason: Z3.solver_get_reason_unknown(context, solver), truths: new Set() };
+    return {
+      answer,
+      truths:
+        answer === 'sat'
+          ? truthsIn(Z3.model_to_string(context, Z3.solver_get_model(context, solver)))
+          : new Set(),
+    };
   } finally {
     Z3.del_context(context);
   }
@@ -66,4 +77,5 @@ async function solve(Z3: Api, text: string, milliseconds: number): Promise<Solve
 const answerOf = (code: number): Answer => (code === 1 ? 'sat' : code === -1 ? 'unsat' : 'unknown');
 
 /** Lines such as `voted!0!1!0 -> true`. */
-const truthsIn = (model: string): Set<string> => new Set([...model.matchAll(/^(\S+) -> true$/gm)].map(([, name]) => name!));
+const truthsIn = (model: string): Set<string> =>
+  new Set([...model.matchAll(/^(\S+) -> true$/gm)].map(([, name]) => name!));

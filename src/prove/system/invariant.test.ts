@@ -19,7 +19,8 @@ import { LEARNERS } from './variants-leader.js';
 
 const SLOW = process.env.PAXCHECK_SLOW === 'all';
 /** Of the mutants `npm test` takes half. */
-const isAsked = (_: unknown, at: number): boolean => process.env.PAXCHECK_SLOW !== undefined || at % 2 === 0;
+const isAsked = (_: unknown, at: number): boolean =>
+  process.env.PAXCHECK_SLOW !== undefined || at % 2 === 0;
 
 /** States of random runs, so that deep ones are among them. */
 function visited(protocol: Synod, runs: number, length: number, seed: number): Cluster[] {
@@ -29,7 +30,9 @@ function visited(protocol: Synod, runs: number, length: number, seed: number): C
   for (let run = 0; run < runs; run++) {
     let state = initialCluster(protocol);
     for (let step = 0; step < length; step++) {
-      const next = successors(protocol, state).map((one) => one.next).filter((one) => JSON.stringify(one) !== JSON.stringify(state));
+      const next = successors(protocol, state)
+        .map((one) => one.next)
+        .filter((one) => JSON.stringify(one) !== JSON.stringify(state));
       if (next.length === 0) break;
       state = next[Math.floor(random() * next.length)]!;
       states.set(JSON.stringify(state), state);
@@ -38,7 +41,11 @@ function visited(protocol: Synod, runs: number, length: number, seed: number): C
   return [...states.values()];
 }
 
-const property = (name: string) => [...PROPERTIES, ...REGISTER_PROPERTIES].find((one) => one.name === name) as Extract<(typeof PROPERTIES)[number], { kind: 'state' }>;
+const property = (name: string) =>
+  [...PROPERTIES, ...REGISTER_PROPERTIES].find((one) => one.name === name) as Extract<
+    (typeof PROPERTIES)[number],
+    { kind: 'state' }
+  >;
 
 describe('the invariant of the prover', () => {
   const [one, other] = [value('one'), value('other')];
@@ -46,7 +53,9 @@ describe('the invariant of the prover', () => {
   test('conjuncts of guards have the names that they have in the model', () => {
     expect(Object.keys(REFERENCE.mayPromise)).toEqual(Object.keys(mayPromise));
     expect(Object.keys(REFERENCE.mayVote)).toEqual(Object.keys(mayVote));
-    expect([...Object.keys(REFERENCE.mayAccept), 'accept-takes-highest-vote']).toEqual(Object.keys(acceptGuard(quorumOfPhase1, oneQuorumAdopts)));
+    expect([...Object.keys(REFERENCE.mayAccept), 'accept-takes-highest-vote']).toEqual(
+      Object.keys(acceptGuard(quorumOfPhase1, oneQuorumAdopts)),
+    );
   });
 
   test('every clause holds in the states of the reference, as the invariants of the model do (A=3 B=3 V=2)', () => {
@@ -55,47 +64,87 @@ describe('the invariant of the prover', () => {
     const states = visited(protocol, SLOW ? 200 : 8, 30, 1);
     expect(states.length).toBeGreaterThan(60);
     for (const state of states) {
-      for (const { name, formula } of [...system.clauses, ...system.goals]) expect(holds(formula, scopeOf(protocol), truthOf(system, protocol, state)), name).toBe(true);
-      for (const name of ['SafeAt', 'VotesSafe', 'Agreement']) expect(property(name).holds(protocol, state), name).toBe(true);
+      for (const { name, formula } of [...system.clauses, ...system.goals])
+        expect(holds(formula, scopeOf(protocol), truthOf(system, protocol, state)), name).toBe(
+          true,
+        );
+      for (const name of ['SafeAt', 'VotesSafe', 'Agreement'])
+        expect(property(name).holds(protocol, state), name).toBe(true);
     }
   });
 
-  test.each(['L1', 'L2', 'L4', 'L5', 'L6', 'L7', 'P1', 'A26'].filter(isAsked))('%s: goals are false in the states in which the properties of the model are (A=3 B=2 V=2)', (id) => {
-    const protocol = synodWith(MUTANTS.find((mutant) => mutant.id === id)!, 3, 2, 2);
-    const system = systemNamed(id, 'majority');
-    let disagreements = 0;
-    for (const state of visited(protocol, SLOW ? 60 : 8, 40, 3)) {
-      for (const { name, formula } of system.goals.filter((goal) => ['Agreement', 'Validity', 'DecidedIsChosen', 'OneValuePerBallot'].includes(goal.name))) {
-        const isTrue = holds(formula, scopeOf(protocol), truthOf(system, protocol, state));
-        expect(isTrue, `${name} ${JSON.stringify(state)}`).toBe(property(name).holds(protocol, state));
-        if (!isTrue) disagreements++;
+  test.each(['L1', 'L2', 'L4', 'L5', 'L6', 'L7', 'P1', 'A26'].filter(isAsked))(
+    '%s: goals are false in the states in which the properties of the model are (A=3 B=2 V=2)',
+    (id) => {
+      const protocol = synodWith(
+        MUTANTS.find((mutant) => mutant.id === id)!,
+        3,
+        2,
+        2,
+      );
+      const system = systemNamed(id, 'majority');
+      let disagreements = 0;
+      for (const state of visited(protocol, SLOW ? 60 : 8, 40, 3)) {
+        for (const { name, formula } of system.goals.filter((goal) =>
+          ['Agreement', 'Validity', 'DecidedIsChosen', 'OneValuePerBallot'].includes(goal.name),
+        )) {
+          const isTrue = holds(formula, scopeOf(protocol), truthOf(system, protocol, state));
+          expect(isTrue, `${name} ${JSON.stringify(state)}`).toBe(
+            property(name).holds(protocol, state),
+          );
+          if (!isTrue) disagreements++;
+        }
       }
-    }
-    if (['L1', 'L7', 'A26'].includes(id)) expect(disagreements).toBeGreaterThan(0);
-  });
+      if (['L1', 'L7', 'A26'].includes(id)) expect(disagreements).toBeGreaterThan(0);
+    },
+  );
 
-  test.each(Object.keys(LEARNERS).filter(isAsked))('%s: decides what its learner in the model does (A=3 B=2 V=2)', (id) => {
-    const protocol = synodWith(MUTANTS.find((mutant) => mutant.id === id)!, 3, 2, 2);
-    const system = systemNamed(id, 'majority');
-    let decisions = 0;
-    for (const state of visited(protocol, SLOW ? 60 : 10, 40, 5)) {
-      const truth = truthOf(system, protocol, state);
-      for (const v of [0, 1]) {
-        const decides = [LEARNERS[id]!(one), chosen(one)].some((formula) => holds(formula, scopeOf(protocol), truth, { one: v }));
-        expect(decides, `${v} in ${JSON.stringify(state)}`).toBe([...protocol.learner(saidIn(protocol, state))].includes(v) || holds(chosen(one), scopeOf(protocol), truth, { one: v }));
-        if (decides) decisions++;
+  test.each(Object.keys(LEARNERS).filter(isAsked))(
+    '%s: decides what its learner in the model does (A=3 B=2 V=2)',
+    (id) => {
+      const protocol = synodWith(
+        MUTANTS.find((mutant) => mutant.id === id)!,
+        3,
+        2,
+        2,
+      );
+      const system = systemNamed(id, 'majority');
+      let decisions = 0;
+      for (const state of visited(protocol, SLOW ? 60 : 10, 40, 5)) {
+        const truth = truthOf(system, protocol, state);
+        for (const v of [0, 1]) {
+          const decides = [LEARNERS[id]!(one), chosen(one)].some((formula) =>
+            holds(formula, scopeOf(protocol), truth, { one: v }),
+          );
+          expect(decides, `${v} in ${JSON.stringify(state)}`).toBe(
+            [...protocol.learner(saidIn(protocol, state))].includes(v) ||
+              holds(chosen(one), scopeOf(protocol), truth, { one: v }),
+          );
+          if (decides) decisions++;
+        }
       }
-    }
-    expect(decisions).toBeGreaterThan(0);
-  });
+      expect(decisions).toBeGreaterThan(0);
+    },
+  );
 
   test('SafeAt: false of every value in 2 while ballot 1 is open, and true of the chosen one when it was left (A=1 B=2 V=2)', () => {
     const protocol = synod(1, 2, 2);
     const system = systemNamed(undefined, 'majority');
     const go = (from: Cluster, kinds: readonly string[], ballot: number): Cluster =>
-      kinds.reduce((state, kind) => successors(protocol, state).find(({ action }) => action.kind === kind && 'ballot' in action && action.ballot === ballot)!.next, from);
+      kinds.reduce(
+        (state, kind) =>
+          successors(protocol, state).find(
+            ({ action }) => action.kind === kind && 'ballot' in action && action.ballot === ballot,
+          )!.next,
+        from,
+      );
     const safeIn2 = (state: Cluster): boolean[] =>
-      [0, 1].map((v) => holds(safeAt(ballot('b'), other), scopeOf(protocol), truthOf(system, protocol, state), { b: 2, other: v }));
+      [0, 1].map((v) =>
+        holds(safeAt(ballot('b'), other), scopeOf(protocol), truthOf(system, protocol, state), {
+          b: 2,
+          other: v,
+        }),
+      );
     const open = go(initialCluster(protocol), ['prepare', 'promise', 'accept', 'vote'], 1);
     expect(safeIn2(open)).toEqual([false, false]);
     expect(safeIn2(go(open, ['prepare', 'promise'], 2))).toEqual([true, false]);
@@ -108,20 +157,35 @@ describe('the invariant of registers', () => {
     const system = registerNamed(undefined, 'majority');
     const states = visited(protocol, SLOW ? 200 : 8, 30, 1);
     expect(states.length).toBeGreaterThan(60);
-    for (const state of states) for (const { name, formula } of [...system.clauses, ...system.goals]) expect(holds(formula, scopeOf(protocol), truthOf(system, protocol, state)), name).toBe(true);
+    for (const state of states)
+      for (const { name, formula } of [...system.clauses, ...system.goals])
+        expect(holds(formula, scopeOf(protocol), truthOf(system, protocol, state)), name).toBe(
+          true,
+        );
   });
 
-  test.each(SLOW ? ['C2', 'C4', 'Q1', 'A2', 'A9'] : ['C4', 'Q1'])('%s: goals are false in the states in which the properties of the model are (A=3 B=2 or 3)', (id) => {
-    const protocol = registerWith(REGISTER_MUTANTS.find((mutant) => mutant.id === id)!, 3, id === 'A9' ? 3 : 2);
-    const system = registerNamed(id, 'majority');
-    const broken = new Set<string>();
-    for (const state of visited(protocol, SLOW ? 200 : 20, 40, 3)) {
-      for (const { name, formula } of system.goals.filter((goal) => goal.name === goal.property)) {
-        const isTrue = holds(formula, scopeOf(protocol), truthOf(system, protocol, state));
-        expect(isTrue, `${name} ${JSON.stringify(state)}`).toBe(property(name).holds(protocol, state));
-        if (!isTrue) broken.add(name);
+  test.each(SLOW ? ['C2', 'C4', 'Q1', 'A2', 'A9'] : ['C4', 'Q1'])(
+    '%s: goals are false in the states in which the properties of the model are (A=3 B=2 or 3)',
+    (id) => {
+      const protocol = registerWith(
+        REGISTER_MUTANTS.find((mutant) => mutant.id === id)!,
+        3,
+        id === 'A9' ? 3 : 2,
+      );
+      const system = registerNamed(id, 'majority');
+      const broken = new Set<string>();
+      for (const state of visited(protocol, SLOW ? 200 : 20, 40, 3)) {
+        for (const { name, formula } of system.goals.filter(
+          (goal) => goal.name === goal.property,
+        )) {
+          const isTrue = holds(formula, scopeOf(protocol), truthOf(system, protocol, state));
+          expect(isTrue, `${name} ${JSON.stringify(state)}`).toBe(
+            property(name).holds(protocol, state),
+          );
+          if (!isTrue) broken.add(name);
+        }
       }
-    }
-    if (id === 'C2') expect(broken).toContain('ReadIsChosen');
-  });
+      if (id === 'C2') expect(broken).toContain('ReadIsChosen');
+    },
+  );
 });

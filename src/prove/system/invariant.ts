@@ -2,9 +2,35 @@
  * The inductive invariant, clause by clause, and what it implies. The first eight clauses speak of messages and are the
  * proof of Paxos for any acceptor that keeps them; the last six say how the reference's variables see to that.
  */
-import { acceptor, all, and, ballot, below, equal, implies, NONE, not, or, some, term, value } from '../formula/formula.js';
+import {
+  acceptor,
+  all,
+  and,
+  ballot,
+  below,
+  equal,
+  implies,
+  NONE,
+  not,
+  or,
+  some,
+  term,
+  value,
+} from '../formula/formula.js';
 import type { Formula, Term } from '../formula/formula.js';
-import { barred, left, member1, member2, never, promised, proposed, quiet, reported, stored, voted } from './relations.js';
+import {
+  barred,
+  left,
+  member1,
+  member2,
+  never,
+  promised,
+  proposed,
+  quiet,
+  reported,
+  stored,
+  voted,
+} from './relations.js';
 import type { Clause } from './system.js';
 
 const A = acceptor('A');
@@ -18,68 +44,191 @@ const R = term('R', 'quorum2');
  * The model says the same of a quorum of phase 1 that shows it; that one leads from quorums to values and back: no EPR.
  */
 export const safeAt = (b: Term, v: Term): Formula =>
-  all([C, W, R], implies(and(not(equal(C, NONE)), below(C, b), not(equal(W, v))), some([A], and(member2(A, R), left(A, C), not(voted(A, C, W))))));
+  all(
+    [C, W, R],
+    implies(
+      and(not(equal(C, NONE)), below(C, b), not(equal(W, v))),
+      some([A], and(member2(A, R), left(A, C), not(voted(A, C, W)))),
+    ),
+  );
 
 export const CORE: readonly Clause[] = [
-  { name: 'ProposalHasBallot', property: 'TypeOK', sentence: 'Nothing is proposed in no ballot.', formula: all([V], not(proposed(NONE, V))) },
+  {
+    name: 'ProposalHasBallot',
+    property: 'TypeOK',
+    sentence: 'Nothing is proposed in no ballot.',
+    formula: all([V], not(proposed(NONE, V))),
+  },
   {
     name: 'OneProposalPerBallot',
     property: 'OneValuePerBallot',
     sentence: 'In a ballot one value is proposed.',
     formula: all([B, V, W], implies(and(proposed(B, V), proposed(B, W)), equal(V, W))),
   },
-  { name: 'VoteHasProposal', property: 'VoteHasProposal', sentence: 'Every vote is for a value that the leader of its ballot proposed.', formula: all([A, B, V], implies(voted(A, B, V), proposed(B, V))) },
-  { name: 'SafeAt', property: 'SafeAt', sentence: 'What a leader proposes is safe: in every quorum of phase 2 somebody has left each lower ballot without a vote for another value.', formula: all([B, V], implies(proposed(B, V), safeAt(B, V))) },
-  { name: 'PromiseLeaves', property: 'PromiseKept', sentence: 'Who promised a ballot has left all lower ones.', formula: all([A, B, C], implies(and(promised(A, B), below(C, B)), left(A, C))) },
-  { name: 'ReportIsPromise', property: 'PromiseReportsHighestVote', sentence: 'What a promise of a ballot reports is said in a promise of that ballot.', formula: all([A, B, C], implies(quiet(A, B, C), promised(A, B))) },
+  {
+    name: 'VoteHasProposal',
+    property: 'VoteHasProposal',
+    sentence: 'Every vote is for a value that the leader of its ballot proposed.',
+    formula: all([A, B, V], implies(voted(A, B, V), proposed(B, V))),
+  },
+  {
+    name: 'SafeAt',
+    property: 'SafeAt',
+    sentence:
+      'What a leader proposes is safe: in every quorum of phase 2 somebody has left each lower ballot without a vote for another value.',
+    formula: all([B, V], implies(proposed(B, V), safeAt(B, V))),
+  },
+  {
+    name: 'PromiseLeaves',
+    property: 'PromiseKept',
+    sentence: 'Who promised a ballot has left all lower ones.',
+    formula: all([A, B, C], implies(and(promised(A, B), below(C, B)), left(A, C))),
+  },
+  {
+    name: 'ReportIsPromise',
+    property: 'PromiseReportsHighestVote',
+    sentence: 'What a promise of a ballot reports is said in a promise of that ballot.',
+    formula: all([A, B, C], implies(quiet(A, B, C), promised(A, B))),
+  },
   {
     name: 'NoVoteAboveReport',
     property: 'PromiseReportsHighestVote',
     sentence: 'Between the vote that a promise reports and the ballot promised no vote was cast.',
-    formula: all([A, B, C, D, V], implies(and(quiet(A, B, C), below(C, D), below(D, B)), not(voted(A, D, V)))),
+    formula: all(
+      [A, B, C, D, V],
+      implies(and(quiet(A, B, C), below(C, D), below(D, B)), not(voted(A, D, V))),
+    ),
   },
-  { name: 'ReportWasCast', property: 'PromiseReportsHighestVote', sentence: 'The vote that a promise reports was cast.', formula: all([A, B, C, V], implies(reported(A, B, C, V), voted(A, C, V))) },
+  {
+    name: 'ReportWasCast',
+    property: 'PromiseReportsHighestVote',
+    sentence: 'The vote that a promise reports was cast.',
+    formula: all([A, B, C, V], implies(reported(A, B, C, V), voted(A, C, V))),
+  },
 ];
 
 /** What links the reference's variables with what it said. */
 export const LOCAL: readonly Clause[] = [
-  { name: 'PromiseStored', property: 'PromiseKept', sentence: 'The ballot that an acceptor stores as its promise covers every promise that it gave.', formula: all([A, B], implies(left(A, B), barred(A, B))) },
-  { name: 'PromiseIsOneBallot', property: 'PromiseKept', sentence: 'What is below a ballot barred by the stored promise is barred, too.', formula: all([A, B, C], implies(and(barred(A, B), below(C, B)), barred(A, C))) },
-  { name: 'VoteRaisesPromise', property: 'PromiseReportsHighestVote', sentence: 'The stored promise is not below a vote cast.', formula: all([A, B, C, V], implies(and(voted(A, B, V), below(C, B)), barred(A, C))) },
-  { name: 'NoVoteStored', property: 'PromiseReportsHighestVote', sentence: 'Who stores no vote has cast none.', formula: all([A, B, V], implies(never(A), not(voted(A, B, V)))) },
-  { name: 'StoredWasCast', property: 'PromiseReportsHighestVote', sentence: 'The vote stored was cast.', formula: all([A, B, V], implies(stored(A, B, V), voted(A, B, V))) },
-  { name: 'StoredIsHighest', property: 'PromiseReportsHighestVote', sentence: 'No vote was cast above the one stored.', formula: all([A, B, C, V, W], implies(and(stored(A, B, V), below(B, C)), not(voted(A, C, W)))) },
+  {
+    name: 'PromiseStored',
+    property: 'PromiseKept',
+    sentence:
+      'The ballot that an acceptor stores as its promise covers every promise that it gave.',
+    formula: all([A, B], implies(left(A, B), barred(A, B))),
+  },
+  {
+    name: 'PromiseIsOneBallot',
+    property: 'PromiseKept',
+    sentence: 'What is below a ballot barred by the stored promise is barred, too.',
+    formula: all([A, B, C], implies(and(barred(A, B), below(C, B)), barred(A, C))),
+  },
+  {
+    name: 'VoteRaisesPromise',
+    property: 'PromiseReportsHighestVote',
+    sentence: 'The stored promise is not below a vote cast.',
+    formula: all([A, B, C, V], implies(and(voted(A, B, V), below(C, B)), barred(A, C))),
+  },
+  {
+    name: 'NoVoteStored',
+    property: 'PromiseReportsHighestVote',
+    sentence: 'Who stores no vote has cast none.',
+    formula: all([A, B, V], implies(never(A), not(voted(A, B, V)))),
+  },
+  {
+    name: 'StoredWasCast',
+    property: 'PromiseReportsHighestVote',
+    sentence: 'The vote stored was cast.',
+    formula: all([A, B, V], implies(stored(A, B, V), voted(A, B, V))),
+  },
+  {
+    name: 'StoredIsHighest',
+    property: 'PromiseReportsHighestVote',
+    sentence: 'No vote was cast above the one stored.',
+    formula: all([A, B, C, V, W], implies(and(stored(A, B, V), below(B, C)), not(voted(A, C, W)))),
+  },
 ];
 
 export const INVARIANT: readonly Clause[] = [...CORE, ...LOCAL];
 
 /** ChosenAt(b, v): a quorum of phase 2 voted for v in b. */
-export const chosenAt = (b: Term, v: Term): Formula => some([R], all([A], implies(member2(A, R), voted(A, b, v))));
+export const chosenAt = (b: Term, v: Term): Formula =>
+  some([R], all([A], implies(member2(A, R), voted(A, b, v))));
 
 /** chosen of Voting.tla. */
 export const chosen = (v: Term): Formula => some([B], chosenAt(B, v));
 
 /** The paper's P2, P2a and P2b: if v is chosen in b, then what is chosen, voted for and proposed in a higher ballot has the value v. */
-function higherHasValue(name: string, sentence: string, happens: (c: Term, w: Term) => Formula): Clause {
-  return { name, property: name, sentence, formula: all([B, C, V, W], implies(and(chosenAt(B, V), below(B, C), happens(C, W)), equal(V, W))) };
+function higherHasValue(
+  name: string,
+  sentence: string,
+  happens: (c: Term, w: Term) => Formula,
+): Clause {
+  return {
+    name,
+    property: name,
+    sentence,
+    formula: all(
+      [B, C, V, W],
+      implies(and(chosenAt(B, V), below(B, C), happens(C, W)), equal(V, W)),
+    ),
+  };
 }
 
 const PAPER: readonly Clause[] = [
   higherHasValue('P2', 'What is chosen in a higher ballot has the value that is chosen.', chosenAt),
-  higherHasValue('P2a', 'What is voted for in a higher ballot has the value that is chosen.', (c, w) => some([acceptor('E')], voted(acceptor('E'), c, w))),
-  higherHasValue('P2b', 'What is proposed in a higher ballot has the value that is chosen.', proposed),
+  higherHasValue(
+    'P2a',
+    'What is voted for in a higher ballot has the value that is chosen.',
+    (c, w) => some([acceptor('E')], voted(acceptor('E'), c, w)),
+  ),
+  higherHasValue(
+    'P2b',
+    'What is proposed in a higher ballot has the value that is chosen.',
+    proposed,
+  ),
 ];
 
 /** What the clauses imply, for learners that decide what `decides` says. What is chosen counts as decided in any case. */
 export function goalsFor(decides: (v: Term) => Formula): readonly Clause[] {
   const settled = (v: Term): Formula => or(chosen(v), decides(v));
   return [
-    { name: 'OneValuePerBallot', property: 'OneValuePerBallot', sentence: 'All votes of a ballot are for the same value.', formula: all([A, B, V, W], implies(and(voted(A, B, V), some([acceptor('E')], voted(acceptor('E'), B, W))), equal(V, W))) },
-    { name: 'VotesSafe', property: 'VotesSafe', sentence: 'Every vote is for a safe value.', formula: all([acceptor('E'), B, V], implies(voted(acceptor('E'), B, V), safeAt(B, V))) },
-    { name: 'DecidedIsChosen', property: 'DecidedIsChosen', sentence: 'What a learner decides is chosen.', formula: all([V], implies(decides(V), chosen(V))) },
-    { name: 'Validity', property: 'Validity', sentence: 'What is chosen or decided was proposed.', formula: all([V], implies(settled(V), some([B], proposed(B, V)))) },
+    {
+      name: 'OneValuePerBallot',
+      property: 'OneValuePerBallot',
+      sentence: 'All votes of a ballot are for the same value.',
+      formula: all(
+        [A, B, V, W],
+        implies(
+          and(voted(A, B, V), some([acceptor('E')], voted(acceptor('E'), B, W))),
+          equal(V, W),
+        ),
+      ),
+    },
+    {
+      name: 'VotesSafe',
+      property: 'VotesSafe',
+      sentence: 'Every vote is for a safe value.',
+      formula: all([acceptor('E'), B, V], implies(voted(acceptor('E'), B, V), safeAt(B, V))),
+    },
+    {
+      name: 'DecidedIsChosen',
+      property: 'DecidedIsChosen',
+      sentence: 'What a learner decides is chosen.',
+      formula: all([V], implies(decides(V), chosen(V))),
+    },
+    {
+      name: 'Validity',
+      property: 'Validity',
+      sentence: 'What is chosen or decided was proposed.',
+      formula: all([V], implies(settled(V), some([B], proposed(B, V)))),
+    },
     ...PAPER,
-    { name: 'Agreement', property: 'Agreement', sentence: 'No two different values are chosen or decided.', formula: all([V, W], implies(and(settled(V), settled(W)), equal(V, W))) },
+    {
+      name: 'Agreement',
+      property: 'Agreement',
+      sentence: 'No two different values are chosen or decided.',
+      formula: all([V, W], implies(and(settled(V), settled(W)), equal(V, W))),
+    },
   ];
 }
 
@@ -99,4 +248,5 @@ const QUORUMS_NOT_EMPTY: Clause = {
 /** What is assumed of quorums: those of the two phases meet, or nothing but that they are not empty. */
 export type QuorumRule = 'majority' | 'flexible' | 'any';
 
-export const quorumAxiom = (rule: QuorumRule): Clause => (rule === 'any' ? QUORUMS_NOT_EMPTY : QUORUMS_MEET);
+export const quorumAxiom = (rule: QuorumRule): Clause =>
+  rule === 'any' ? QUORUMS_NOT_EMPTY : QUORUMS_MEET;

@@ -19,7 +19,9 @@ const SLOW = process.env.PAXCHECK_SLOW === '1';
 
 function reachable<T>(first: T, next: (state: T) => readonly T[]): T[] {
   const states = new Map([[JSON.stringify(first), first]]);
-  for (const state of states.values()) for (const one of next(state)) states.set(JSON.stringify(one), states.get(JSON.stringify(one)) ?? one);
+  for (const state of states.values())
+    for (const one of next(state))
+      states.set(JSON.stringify(one), states.get(JSON.stringify(one)) ?? one);
   return [...states.values()];
 }
 
@@ -27,31 +29,64 @@ function reachable<T>(first: T, next: (state: T) => readonly T[]): T[] {
 const clusterOf = ({ votes, maxBal: ballots }: VotingState): Cluster => ({
   prepares: [],
   accepts: [],
-  acceptors: votes.map((cast, a) => ({ state: null, history: { ...EMPTY_HISTORY, promises: ballots[a] === 0 ? [] : [{ kind: 'promise', ballot: ballots[a]!, vote: null }], votes: cast } })),
+  acceptors: votes.map((cast, a) => ({
+    state: null,
+    history: {
+      ...EMPTY_HISTORY,
+      promises: ballots[a] === 0 ? [] : [{ kind: 'promise', ballot: ballots[a]!, vote: null }],
+      votes: cast,
+    },
+  })),
 });
 
 describe('Voting as formulas', () => {
-  test.each([[2, 2, 2], ...(SLOW ? [[3, 2, 2], [2, 3, 2]] : [])] as [number, number, number][])('allows exactly the steps of the model, and keeps its clauses (A=%i B=%i V=%i)', (acceptors, ballots, values) => {
-    const voting: Voting = { ballots, values, quorums: majorities(acceptors) };
-    const protocol = synod(acceptors, ballots, values);
-    const system = votingWith('majority');
-    const scope = scopeOf(protocol);
-    const keyOf = (state: VotingState): string => keyOfTruth(system, scope, truthOf(system, protocol, clusterOf(state)));
-    for (const state of reachable(initialVoting(voting), (from) => votingSuccessors(voting, from).map(({ next }) => next))) {
-      const truth = truthOf(system, protocol, clusterOf(state));
-      for (const { name, formula } of [...system.clauses, ...system.goals]) expect(holds(formula, scope, truth), name).toBe(true);
-      const formulas = system.moves.flatMap((move) => [...assignments(scope, move.parameters)].filter((given) => isPossible(move, scope, truth, given)).map((given) => `${move.name} ${keyOfTruth(system, scope, truthAfter(system, move, scope, truth, given))}`));
-      const model = votingSuccessors(voting, state).map(({ action, next }) => `${action.kind} ${keyOf(next)}`);
-      expect(new Set(formulas)).toEqual(new Set(model));
-    }
-  });
+  test.each([
+    [2, 2, 2],
+    ...(SLOW
+      ? [
+          [3, 2, 2],
+          [2, 3, 2],
+        ]
+      : []),
+  ] as [number, number, number][])(
+    'allows exactly the steps of the model, and keeps its clauses (A=%i B=%i V=%i)',
+    (acceptors, ballots, values) => {
+      const voting: Voting = { ballots, values, quorums: majorities(acceptors) };
+      const protocol = synod(acceptors, ballots, values);
+      const system = votingWith('majority');
+      const scope = scopeOf(protocol);
+      const keyOf = (state: VotingState): string =>
+        keyOfTruth(system, scope, truthOf(system, protocol, clusterOf(state)));
+      for (const state of reachable(initialVoting(voting), (from) =>
+        votingSuccessors(voting, from).map(({ next }) => next),
+      )) {
+        const truth = truthOf(system, protocol, clusterOf(state));
+        for (const { name, formula } of [...system.clauses, ...system.goals])
+          expect(holds(formula, scope, truth), name).toBe(true);
+        const formulas = system.moves.flatMap((move) =>
+          [...assignments(scope, move.parameters)]
+            .filter((given) => isPossible(move, scope, truth, given))
+            .map(
+              (given) =>
+                `${move.name} ${keyOfTruth(system, scope, truthAfter(system, move, scope, truth, given))}`,
+            ),
+        );
+        const model = votingSuccessors(voting, state).map(
+          ({ action, next }) => `${action.kind} ${keyOf(next)}`,
+        );
+        expect(new Set(formulas)).toEqual(new Set(model));
+      }
+    },
+  );
 });
 
 describe('Synod, seen from Voting', () => {
   const protocol = synod(2, 2, 2);
   const system = systemNamed(undefined, 'majority');
   const { as, upper, witness } = refinesVoting('majority');
-  const states = reachable(initialCluster(protocol), (from) => successors(protocol, from).map(({ next }) => next));
+  const states = reachable(initialCluster(protocol), (from) =>
+    successors(protocol, from).map(({ next }) => next),
+  );
   const scope = scopeOf(protocol);
 
   test('is what the model says that it is, in all states (A=2 B=2 V=2)', () => {
@@ -60,12 +95,25 @@ describe('Synod, seen from Voting', () => {
       const truth = truthOf(system, protocol, state);
       const seen = truthOf(upper, protocol, clusterOf(asVoting(state)));
       for (const { relation, args } of atomsOf(upper, scope)) {
-        const terms = args.map((_, index) => ({ name: `x${index}`, sort: upper.relations[relation]!.sorts[index]! }));
-        expect(holds(as[relation]!(...terms), scope, truth, Object.fromEntries(args.map((arg, index) => [`x${index}`, arg]))), relation).toBe(seen(relation, args));
+        const terms = args.map((_, index) => ({
+          name: `x${index}`,
+          sort: upper.relations[relation]!.sorts[index]!,
+        }));
+        expect(
+          holds(
+            as[relation]!(...terms),
+            scope,
+            truth,
+            Object.fromEntries(args.map((arg, index) => [`x${index}`, arg])),
+          ),
+          relation,
+        ).toBe(seen(relation, args));
       }
       expect(state.acceptors.map(({ history }) => maxBal(history))).toEqual(asVoting(state).maxBal);
       const { isChosen } = upper.refines!.as;
-      const chosen = [0, 1].filter((value) => holds(isChosen!({ name: 'x', sort: 'value' }), scope, truth, { x: value }));
+      const chosen = [0, 1].filter((value) =>
+        holds(isChosen!({ name: 'x', sort: 'value' }), scope, truth, { x: value }),
+      );
       expect(chosen).toEqual(asConsensus(votingOf(protocol), asVoting(state)).chosen);
     }
   });
@@ -73,8 +121,11 @@ describe('Synod, seen from Voting', () => {
   test('some quorum has shown every proposal safe, in all states (A=2 B=2 V=2)', () => {
     for (const state of states) {
       const truth = truthOf(system, protocol, state);
-      const shown = [...assignments(scope, witness!.parameters)].filter((given) => holds(witness!.formula, scope, truth, given));
-      for (const { ballot, value } of state.accepts) expect(shown.some(({ b, v }) => b === ballot && v === value)).toBe(true);
+      const shown = [...assignments(scope, witness!.parameters)].filter((given) =>
+        holds(witness!.formula, scope, truth, given),
+      );
+      for (const { ballot, value } of state.accepts)
+        expect(shown.some(({ b, v }) => b === ballot && v === value)).toBe(true);
     }
   });
 });
@@ -92,7 +143,9 @@ describe.runIf(SLOW)('what does not refine Voting', () => {
     ['P1', 'accept shows its value safe'],
   ])('%s fails the obligation "%s"', async (id, name) => {
     const mutant = systemNamed(id, 'majority');
-    const obligation = obligationsOf({ ...mutant, refines: refinesVoting('majority') }).find((one) => one.id === `refinement: ${name}`)!;
+    const obligation = obligationsOf({ ...mutant, refines: refinesVoting('majority') }).find(
+      (one) => one.id === `refinement: ${name}`,
+    )!;
     expect((await solver.solve(smtOf(obligation, ONE_KIND), 60_000)).answer).toBe('sat');
   });
 });

@@ -5,7 +5,21 @@
 import { hasVote, maxBal } from '../../../model/history.js';
 import { chosenValues } from '../../../model/learner.js';
 import { saidIn } from '../../../model/synod.js';
-import { acceptor, after, all, and, ballot, below, equal, implies, NONE, not, or, some, value } from '../formula/formula.js';
+import {
+  acceptor,
+  after,
+  all,
+  and,
+  ballot,
+  below,
+  equal,
+  implies,
+  NONE,
+  not,
+  or,
+  some,
+  value,
+} from '../formula/formula.js';
 import type { Formula, Term } from '../formula/formula.js';
 import { chosen, quorumAxiom, safeAt } from './invariant.js';
 import type { QuorumRule } from './invariant.js';
@@ -28,11 +42,21 @@ const choose: Move = {
   updates: { isChosen: (x) => equal(x, v) },
 };
 
-const atMostOne = (of: (v: Term) => Formula): Clause => ({ name: 'AtMostOneChosen', sentence: 'Never is more than one value chosen.', formula: all([V, W], implies(and(of(V), of(W)), equal(V, W))) });
+const atMostOne = (of: (v: Term) => Formula): Clause => ({
+  name: 'AtMostOneChosen',
+  sentence: 'Never is more than one value chosen.',
+  formula: all([V, W], implies(and(of(V), of(W)), equal(V, W))),
+});
 
 const CONSENSUS: System = {
   id: 'Consensus',
-  relations: { isChosen: { sorts: ['value'], initially: false, of: (cluster, [x], protocol) => chosenValues(saidIn(protocol, cluster)).includes(x!) } },
+  relations: {
+    isChosen: {
+      sorts: ['value'],
+      initially: false,
+      of: (cluster, [x], protocol) => chosenValues(saidIn(protocol, cluster)).includes(x!),
+    },
+  },
   axioms: [],
   moves: [choose],
   clauses: [atMostOne(isChosen)],
@@ -46,7 +70,8 @@ const passed = relation('passed');
 const someVoted = relation('someVoted');
 
 /** maxBal[a] becomes b. */
-const goesOn = (x: Term, y: Term): Formula => or(and(equal(x, a), below(y, b)), and(not(equal(x, a)), passed(x, y)));
+const goesOn = (x: Term, y: Term): Formula =>
+  or(and(equal(x, a), below(y, b)), and(not(equal(x, a)), passed(x, y)));
 
 const increaseMaxBal: Move = {
   name: 'increaseMaxBal',
@@ -71,18 +96,48 @@ const voteFor: Move = {
   guard: {
     'ballot-not-below-max-ballot': not(passed(a, b)),
     'no-vote-in-ballot': all([W], not(voted(a, b, W))),
-    'no-other-value-in-ballot': all([A, W], implies(and(not(equal(A, a)), voted(A, b, W)), equal(W, v))),
+    'no-other-value-in-ballot': all(
+      [A, W],
+      implies(and(not(equal(A, a)), voted(A, b, W)), equal(W, v)),
+    ),
     'some-quorum-shows-it-safe': showsSafeAt,
   },
-  updates: { passed: goesOn, voted: (x, y, z) => or(voted(x, y, z), and(equal(x, a), equal(y, b), equal(z, v))), someVoted: (x, y) => or(someVoted(x, y), and(equal(x, b), equal(y, v))) },
+  updates: {
+    passed: goesOn,
+    voted: (x, y, z) => or(voted(x, y, z), and(equal(x, a), equal(y, b), equal(z, v))),
+    someVoted: (x, y) => or(someVoted(x, y), and(equal(x, b), equal(y, v))),
+  },
 };
 
 const VOTING_CLAUSES: readonly Clause[] = [
-  { name: 'VoteHasBallot', sentence: 'Nobody votes in no ballot.', formula: all([V], not(someVoted(NONE, V))) },
-  { name: 'MaxBallotIsOneBallot', sentence: 'Who is above a ballot is above all lower ones.', formula: all([A, B, C], implies(and(passed(A, B), below(C, B)), passed(A, C))) },
-  { name: 'SomebodyVoted', sentence: 'Somebody voted for a value in a ballot if an acceptor did.', formula: and(all([A, B, V], implies(voted(A, B, V), someVoted(B, V))), all([B, V], implies(someVoted(B, V), some([X], voted(X, B, V))))) },
-  { name: 'OneValuePerBallot', sentence: 'All votes of a ballot are for the same value.', formula: all([B, V, W], implies(and(someVoted(B, V), someVoted(B, W)), equal(V, W))) },
-  { name: 'VotesSafe', sentence: 'Every vote is for a safe value.', formula: all([B, V], implies(someVoted(B, V), after(safeAt(B, V), { left: passed }))) },
+  {
+    name: 'VoteHasBallot',
+    sentence: 'Nobody votes in no ballot.',
+    formula: all([V], not(someVoted(NONE, V))),
+  },
+  {
+    name: 'MaxBallotIsOneBallot',
+    sentence: 'Who is above a ballot is above all lower ones.',
+    formula: all([A, B, C], implies(and(passed(A, B), below(C, B)), passed(A, C))),
+  },
+  {
+    name: 'SomebodyVoted',
+    sentence: 'Somebody voted for a value in a ballot if an acceptor did.',
+    formula: and(
+      all([A, B, V], implies(voted(A, B, V), someVoted(B, V))),
+      all([B, V], implies(someVoted(B, V), some([X], voted(X, B, V)))),
+    ),
+  },
+  {
+    name: 'OneValuePerBallot',
+    sentence: 'All votes of a ballot are for the same value.',
+    formula: all([B, V, W], implies(and(someVoted(B, V), someVoted(B, W)), equal(V, W))),
+  },
+  {
+    name: 'VotesSafe',
+    sentence: 'Every vote is for a safe value.',
+    formula: all([B, V], implies(someVoted(B, V), after(safeAt(B, V), { left: passed }))),
+  },
 ];
 
 const AT_MOST_ONE_CHOSEN = atMostOne(chosen);
@@ -92,14 +147,28 @@ export const votingWith = (rule: QuorumRule): System => ({
   id: 'Voting',
   relations: {
     voted: RELATIONS.voted!,
-    passed: { sorts: ['acceptor', 'ballot'], initially: false, of: (cluster, [x, y]) => maxBal(cluster.acceptors[x!]!.history) > y! },
-    someVoted: { sorts: ['ballot', 'value'], initially: false, of: ({ acceptors }, [x, y]) => acceptors.some(({ history }) => hasVote(history, { ballot: x!, value: y! })) },
+    passed: {
+      sorts: ['acceptor', 'ballot'],
+      initially: false,
+      of: (cluster, [x, y]) => maxBal(cluster.acceptors[x!]!.history) > y!,
+    },
+    someVoted: {
+      sorts: ['ballot', 'value'],
+      initially: false,
+      of: ({ acceptors }, [x, y]) =>
+        acceptors.some(({ history }) => hasVote(history, { ballot: x!, value: y! })),
+    },
   },
   axioms: [quorumAxiom(rule)],
   moves: [increaseMaxBal, voteFor],
   clauses: VOTING_CLAUSES,
   goals: [AT_MOST_ONE_CHOSEN],
-  refines: { upper: CONSENSUS, as: { isChosen: chosen }, steps: { voteFor: choose }, assumes: [AT_MOST_ONE_CHOSEN] },
+  refines: {
+    upper: CONSENSUS,
+    as: { isChosen: chosen },
+    steps: { voteFor: choose },
+    assumes: [AT_MOST_ONE_CHOSEN],
+  },
 });
 
 /**
@@ -113,7 +182,11 @@ export const refinesVoting = (rule: QuorumRule): Refinement => ({
   witness: {
     parameters: [b, v, q, c],
     madeBy: 'accept',
-    formula: and(below(c, b), all([A], implies(member1(A, q), quiet(A, b, c))), or(equal(c, NONE), some([A], and(member1(A, q), reported(A, b, c, v))))),
+    formula: and(
+      below(c, b),
+      all([A], implies(member1(A, q), quiet(A, b, c))),
+      or(equal(c, NONE), some([A], and(member1(A, q), reported(A, b, c, v)))),
+    ),
   },
 });
 

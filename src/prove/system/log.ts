@@ -9,6 +9,15 @@ import { a, b, systemOf } from './parts.js';
 import { barred, promisesBallot } from './relations.js';
 import type { System } from './system.js';
 
-const votesElsewhere: StepCase = { label: 'votes in another slot', with: [b], when: and(not(equal(b, NONE)), not(barred(a, b))), updates: promisesBallot(a, b), announces: null };
+const votesElsewhere: StepCase = {
+  label: 'votes in another slot',
+  with: [b],
+  when: and(not(equal(b, NONE)), not(barred(a, b))),
+  updates: promisesBallot(a, b),
+  announces: null,
+};
 
-export const logSystem = (rule: QuorumRule): System => ({ ...systemOf('reference', { acts: [votesElsewhere] }, rule), profile: 'multi' });
+export const logSystem = (rule: QuorumRule): System => ({
+  ...systemOf('reference', { acts: [votesElsewhere] }, rule),
+  profile: 'multi',
+});

@@ -2,11 +2,41 @@
  * The decisions that make up a cluster, as formulas: the same ones as `AcceptorParts` and `Leader` of the model, so that
  * a mutant replaces here what it replaces there. `systemOf` puts the moves together.
  */
-import { acceptor, all, and, ballot, below, equal, FALSE, implies, NONE, not, some, term, TRUE, value } from '../formula/formula.js';
+import {
+  acceptor,
+  all,
+  and,
+  ballot,
+  below,
+  equal,
+  FALSE,
+  implies,
+  NONE,
+  not,
+  some,
+  term,
+  TRUE,
+  value,
+} from '../formula/formula.js';
 import type { Formula, Term } from '../formula/formula.js';
 import { goalsFor, INVARIANT, quorumAxiom } from './invariant.js';
 import type { QuorumRule } from './invariant.js';
-import { barred, member1, never, prepared, promised, promisesBallot, proposed, quiet, RELATIONS, reported, saysPromise, saysVote, stored, storesVote } from './relations.js';
+import {
+  barred,
+  member1,
+  never,
+  prepared,
+  promised,
+  promisesBallot,
+  proposed,
+  quiet,
+  RELATIONS,
+  reported,
+  saysPromise,
+  saysVote,
+  stored,
+  storesVote,
+} from './relations.js';
 import type { StoredVote } from './relations.js';
 import type { Clause, Conditions, Move, Relation, System, Updates } from './system.js';
 
@@ -70,7 +100,8 @@ export interface Parts {
 const isBallot: Conditions = { 'is-ballot': not(equal(b, NONE)) };
 
 /** All of the quorum promised b and reported nothing above c. */
-export const quorumQuietAbove = (above: Term): Formula => all([A], implies(member1(A, q), quiet(A, b, above)));
+export const quorumQuietAbove = (above: Term): Formula =>
+  all([A], implies(member1(A, q), quiet(A, b, above)));
 
 export const quorumPromised: Formula = all([A], implies(member1(A, q), promised(A, b)));
 
@@ -81,21 +112,46 @@ export const abovePromise: Formula = some([E], and(below(E, b), not(barred(a, E)
 
 export const reportsStored: readonly ReportCase[] = [
   { label: 'reports no vote', with: [], when: never(a), report: null },
-  { label: 'reports its vote', with: [c, w], when: stored(a, c, w), report: { ballot: c, value: w } },
+  {
+    label: 'reports its vote',
+    with: [c, w],
+    when: stored(a, c, w),
+    report: { ballot: c, value: w },
+  },
 ];
 
-export const nothingReported: Case = { label: 'nothing reported', with: [], when: quorumQuietAbove(NONE) };
-export const highestAdopted: Case = { label: 'the highest vote reported', with: [c, r], when: and(member1(r, q), reported(r, b, c, v), quorumQuietAbove(c)) };
+export const nothingReported: Case = {
+  label: 'nothing reported',
+  with: [],
+  when: quorumQuietAbove(NONE),
+};
+export const highestAdopted: Case = {
+  label: 'the highest vote reported',
+  with: [c, r],
+  when: and(member1(r, q), reported(r, b, c, v), quorumQuietAbove(c)),
+};
 
 export const REFERENCE: Parts = {
   mayPromise: { 'ballot-above-promise': abovePromise },
   promise: promisesBallot(a, b),
   reports: reportsStored,
   mayVote: { 'ballot-not-below-promise': not(barred(a, b)) },
-  votes: [{ label: '', with: [], when: TRUE, updates: { ...promisesBallot(a, b), ...storesVote(a, { ballot: b, value: v }) }, announces: { ballot: b, value: v } }],
+  votes: [
+    {
+      label: '',
+      with: [],
+      when: TRUE,
+      updates: { ...promisesBallot(a, b), ...storesVote(a, { ballot: b, value: v }) },
+      announces: { ballot: b, value: v },
+    },
+  ],
   crashes: [{ label: '', with: [], when: TRUE, updates: {}, announces: null }],
   acts: [],
-  mayAccept: { 'ballot-opened': prepared(b), 'one-value-per-ballot': otherProposalsAgree, 'accept-has-quorum': quorumPromised },
+  mayAccept: {
+    'ballot-opened': prepared(b),
+    'one-value-per-ballot': otherProposalsAgree,
+    'accept-has-quorum': quorumPromised,
+  },
   adopts: [nothingReported, highestAdopted],
   proposes: {},
   decides: () => FALSE,
@@ -106,16 +162,28 @@ export const REFERENCE: Parts = {
   goals: goalsFor,
 };
 
-const titled = (name: string, { label }: Case): string => (label === '' ? name : `${name}, ${label}`);
+const titled = (name: string, { label }: Case): string =>
+  label === '' ? name : `${name}, ${label}`;
 
-const caseGuard = ({ when }: Case, name = 'case'): Conditions => (when === TRUE ? {} : { [name]: when });
+const caseGuard = ({ when }: Case, name = 'case'): Conditions =>
+  when === TRUE ? {} : { [name]: when };
 
-const prepareMove: Move = { name: 'prepare', kind: 'prepare', parameters: [b], guard: isBallot, updates: { prepared: (x) => ({ op: 'or', of: [prepared(x), equal(x, b)] }) } };
+const prepareMove: Move = {
+  name: 'prepare',
+  kind: 'prepare',
+  parameters: [b],
+  guard: isBallot,
+  updates: { prepared: (x) => ({ op: 'or', of: [prepared(x), equal(x, b)] }) },
+};
 
 const wasPrepared: Conditions = { ...isBallot, 'message-was-sent': prepared(b) };
 export const wasProposed: Conditions = { ...isBallot, 'message-was-sent': proposed(b, v) };
 
-export const promiseMove = (mayPromise: Conditions, promise: Updates, report: ReportCase): Move => ({
+export const promiseMove = (
+  mayPromise: Conditions,
+  promise: Updates,
+  report: ReportCase,
+): Move => ({
   name: titled('promise', report),
   kind: 'promise',
   parameters: [a, b, ...report.with],
@@ -123,7 +191,8 @@ export const promiseMove = (mayPromise: Conditions, promise: Updates, report: Re
   updates: { ...saysPromise(a, b, report.report, NONE), ...(report.promise ?? promise) },
 });
 
-const says = ({ announces }: StepCase): Updates => (announces === null ? {} : saysVote(a, announces));
+const says = ({ announces }: StepCase): Updates =>
+  announces === null ? {} : saysVote(a, announces);
 
 export const voteMove = (mayVote: Conditions, step: StepCase): Move => ({
   name: titled('vote', step),
@@ -146,10 +215,18 @@ const acceptMove = ({ mayAccept, proposes }: Parts, way: Case): Move => ({
   kind: 'accept',
   parameters: [b, v, q, ...way.with],
   guard: { ...isBallot, ...mayAccept, ...caseGuard(way, 'accept-takes-highest-vote') },
-  updates: { proposed: (x, y) => ({ op: 'or', of: [proposed(x, y), and(equal(x, b), equal(y, v))] }), ...proposes },
+  updates: {
+    proposed: (x, y) => ({ op: 'or', of: [proposed(x, y), and(equal(x, b), equal(y, v))] }),
+    ...proposes,
+  },
 });
 
-export function systemOf(id: string, changed: Partial<Parts> = {}, rule: QuorumRule = 'majority', partial?: string): System {
+export function systemOf(
+  id: string,
+  changed: Partial<Parts> = {},
+  rule: QuorumRule = 'majority',
+  partial?: string,
+): System {
   const parts: Parts = { ...REFERENCE, ...changed };
   return {
     id,

@@ -26,37 +26,73 @@ export const member1 = relation('member1');
 export const member2 = relation('member2');
 
 /** The reference's variables; a mutant's state has them, too. */
-export const variablesOf = (cluster: Cluster, acceptor: number): AcceptorState => cluster.acceptors[acceptor]!.state as AcceptorState;
+export const variablesOf = (cluster: Cluster, acceptor: number): AcceptorState =>
+  cluster.acceptors[acceptor]!.state as AcceptorState;
 
-const promisesOf = (cluster: Cluster, acceptor: number) => cluster.acceptors[acceptor]!.history.promises;
+const promisesOf = (cluster: Cluster, acceptor: number) =>
+  cluster.acceptors[acceptor]!.history.promises;
 
 export const RELATIONS: Readonly<Record<string, Relation>> = {
   /** prepare(b) was sent. */
-  prepared: { sorts: ['ballot'], initially: false, of: ({ prepares }, [b]) => prepares.includes(b!) },
+  prepared: {
+    sorts: ['ballot'],
+    initially: false,
+    of: ({ prepares }, [b]) => prepares.includes(b!),
+  },
   /** a promised b. */
-  promised: { sorts: ['acceptor', 'ballot'], initially: false, of: (cluster, [a, b]) => promisesOf(cluster, a!).some(({ ballot }) => ballot === b) },
+  promised: {
+    sorts: ['acceptor', 'ballot'],
+    initially: false,
+    of: (cluster, [a, b]) => promisesOf(cluster, a!).some(({ ballot }) => ballot === b),
+  },
   /** a promised b and reported no vote above c. */
   quiet: {
     sorts: ['acceptor', 'ballot', 'ballot'],
     initially: false,
-    of: (cluster, [a, b, c]) => promisesOf(cluster, a!).some(({ ballot, vote }) => ballot === b && (vote?.ballot ?? NO_BALLOT) <= c!),
+    of: (cluster, [a, b, c]) =>
+      promisesOf(cluster, a!).some(
+        ({ ballot, vote }) => ballot === b && (vote?.ballot ?? NO_BALLOT) <= c!,
+      ),
   },
   /** a promised b and reported a vote for v in c. */
   reported: {
     sorts: ['acceptor', 'ballot', 'ballot', 'value'],
     initially: false,
-    of: (cluster, [a, b, c, v]) => promisesOf(cluster, a!).some(({ ballot, vote }) => ballot === b && vote?.ballot === c && vote?.value === v),
+    of: (cluster, [a, b, c, v]) =>
+      promisesOf(cluster, a!).some(
+        ({ ballot, vote }) => ballot === b && vote?.ballot === c && vote?.value === v,
+      ),
   },
   /** accept(b, v) was sent. */
-  proposed: { sorts: ['ballot', 'value'], initially: false, of: ({ accepts }, [b, v]) => accepts.some(({ ballot, value }) => ballot === b && value === v) },
+  proposed: {
+    sorts: ['ballot', 'value'],
+    initially: false,
+    of: ({ accepts }, [b, v]) => accepts.some(({ ballot, value }) => ballot === b && value === v),
+  },
   /** a announced a vote for v in b. */
-  voted: { sorts: ['acceptor', 'ballot', 'value'], initially: false, of: (cluster, [a, b, v]) => hasVote(cluster.acceptors[a!]!.history, { ballot: b!, value: v! }) },
+  voted: {
+    sorts: ['acceptor', 'ballot', 'value'],
+    initially: false,
+    of: (cluster, [a, b, v]) => hasVote(cluster.acceptors[a!]!.history, { ballot: b!, value: v! }),
+  },
   /** a promised a ballot above b. */
-  left: { sorts: ['acceptor', 'ballot'], initially: false, of: (cluster, [a, b]) => promisesOf(cluster, a!).some(({ ballot }) => ballot > b!) },
+  left: {
+    sorts: ['acceptor', 'ballot'],
+    initially: false,
+    of: (cluster, [a, b]) => promisesOf(cluster, a!).some(({ ballot }) => ballot > b!),
+  },
   /** b < promised[a]. */
-  barred: { sorts: ['acceptor', 'ballot'], initially: false, of: (cluster, [a, b]) => variablesOf(cluster, a!).promised > b! },
+  barred: {
+    sorts: ['acceptor', 'ballot'],
+    initially: false,
+    of: (cluster, [a, b]) => variablesOf(cluster, a!).promised > b!,
+  },
   /** a stores no vote. */
-  never: { sorts: ['acceptor'], initially: true, of: (cluster, [a]) => variablesOf(cluster, a!).vote === null },
+  never: {
+    sorts: ['acceptor'],
+    initially: true,
+    of: (cluster, [a]) => variablesOf(cluster, a!).vote === null,
+  },
   /** a stores a vote for v in b. */
   stored: {
     sorts: ['acceptor', 'ballot', 'value'],
@@ -74,13 +110,22 @@ export interface StoredVote {
   readonly value: Term;
 }
 
-const at = (a: Term, b: Term) => (x: Term, y: Term): Formula => and(equal(x, a), equal(y, b));
+const at =
+  (a: Term, b: Term) =>
+  (x: Term, y: Term): Formula =>
+    and(equal(x, a), equal(y, b));
 
 /** The promise message of a for b, with its report (null: none). */
 export const saysPromise = (a: Term, b: Term, report: StoredVote | null, none: Term): Updates => ({
   promised: (x, y) => or(promised(x, y), at(a, b)(x, y)),
   quiet: (x, y, z) => or(quiet(x, y, z), and(at(a, b)(x, y), notAbove(report?.ballot ?? none, z))),
-  ...(report && { reported: (x, y, z, u) => or(reported(x, y, z, u), and(at(a, b)(x, y), equal(z, report.ballot), equal(u, report.value))) }),
+  ...(report && {
+    reported: (x, y, z, u) =>
+      or(
+        reported(x, y, z, u),
+        and(at(a, b)(x, y), equal(z, report.ballot), equal(u, report.value)),
+      ),
+  }),
   left: (x, y) => or(left(x, y), and(equal(x, a), below(y, b))),
 });
 
@@ -89,14 +134,19 @@ export const saysVote = (a: Term, { ballot, value }: StoredVote): Updates => ({
 });
 
 /** promised[a] becomes b. */
-export const promisesBallot = (a: Term, b: Term): Updates => ({ barred: (x, y) => or(and(equal(x, a), below(y, b)), and(not(equal(x, a)), barred(x, y))) });
+export const promisesBallot = (a: Term, b: Term): Updates => ({
+  barred: (x, y) => or(and(equal(x, a), below(y, b)), and(not(equal(x, a)), barred(x, y))),
+});
 
 /** promised[a] becomes "no ballot". */
-export const forgetsPromise = (a: Term): Updates => ({ barred: (x, y) => and(not(equal(x, a)), barred(x, y)) });
+export const forgetsPromise = (a: Term): Updates => ({
+  barred: (x, y) => and(not(equal(x, a)), barred(x, y)),
+});
 
 /** The stored vote of a becomes this one. */
 export const storesVote = (a: Term, { ballot, value }: StoredVote): Updates => ({
-  stored: (x, y, z) => or(and(equal(x, a), equal(y, ballot), equal(z, value)), and(not(equal(x, a)), stored(x, y, z))),
+  stored: (x, y, z) =>
+    or(and(equal(x, a), equal(y, ballot), equal(z, value)), and(not(equal(x, a)), stored(x, y, z))),
   never: (x) => and(not(equal(x, a)), never(x)),
 });
 

@@ -10,7 +10,17 @@ export type Conditions = Readonly<Record<string, Formula>>;
 /** One way in which an action of the model can go: its parameters are some acceptors, ballots, values and quorums. */
 export interface Move {
   readonly name: string;
-  readonly kind: 'prepare' | 'promise' | 'accept' | 'vote' | 'crash' | 'act' | 'learn' | 'increaseMaxBal' | 'voteFor' | 'choose';
+  readonly kind:
+    | 'prepare'
+    | 'promise'
+    | 'accept'
+    | 'vote'
+    | 'crash'
+    | 'act'
+    | 'learn'
+    | 'increaseMaxBal'
+    | 'voteFor'
+    | 'choose';
   readonly parameters: readonly Term[];
   readonly guard: Conditions;
   /** Relations that are not named stay as they are. */
@@ -80,10 +90,20 @@ export const signatureOf = ({ relations }: System): Signature => ({
 
 /** The formula in the first state: facts about the cluster remain. */
 export const initially = (formula: Formula, { relations }: System): Formula =>
-  after(formula, Object.fromEntries(Object.entries(relations).flatMap(([name, relation]) => (relation.fixed ? [] : [[name, () => (relation.initially ? TRUE : FALSE)]]))));
+  after(
+    formula,
+    Object.fromEntries(
+      Object.entries(relations).flatMap(([name, relation]) =>
+        relation.fixed ? [] : [[name, () => (relation.initially ? TRUE : FALSE)]],
+      ),
+    ),
+  );
 
 /** The formula after the move. */
 export const afterMove = (formula: Formula, { updates }: Move): Formula => after(formula, updates);
 
 /** Shorthand for a relation's atoms. */
-export const relation = (name: string) => (...args: Term[]): Formula => atom(name, ...args);
+export const relation =
+  (name: string) =>
+  (...args: Term[]): Formula =>
+    atom(name, ...args);

@@ -21,7 +21,14 @@ export interface Problem {
 
 /** All problems of the trace, by line. Whoever looks for problems only must not take an inconclusive trace for one that conforms. */
 export function problemsOf(result: CheckResult): Problem[] {
-  const found = result.findings.map((finding): Problem => ({ id: finding.rule, gravity: gravityOf(finding.severity), line: finding.line, text: `${finding.slot === undefined ? '' : `slot      ${finding.slot}\n`}${explanationOf(result, finding)}`, because: finding.because, trace: linesOf(result, finding) }));
+  const found = result.findings.map((finding): Problem => ({
+    id: finding.rule,
+    gravity: gravityOf(finding.severity),
+    line: finding.line,
+    text: `${finding.slot === undefined ? '' : `slot      ${finding.slot}\n`}${explanationOf(result, finding)}`,
+    because: finding.because,
+    trace: linesOf(result, finding),
+  }));
   return [...found, ...noVerdict(result)].sort((one, other) => one.line - other.line);
 }
 
@@ -31,8 +38,22 @@ function noVerdict(result: CheckResult): Problem[] {
   if (verdict !== 'inconclusive' || (first !== undefined && !isSpent)) return [];
   const [line] = unexplained.keys();
   const text = statementOf(result);
-  if (isSpent) return [{ id: 'inconclusive', gravity: 1, line: explanation.line ?? trace.headerLine, text, because: [], trace }];
-  return [lost === 0 && line !== undefined ? { id: 'no-order', gravity: 0, line, text, because: [], trace } : { id: 'inconclusive', gravity: 1, line: trace.headerLine, text, because: [], trace }];
+  if (isSpent)
+    return [
+      {
+        id: 'inconclusive',
+        gravity: 1,
+        line: explanation.line ?? trace.headerLine,
+        text,
+        because: [],
+        trace,
+      },
+    ];
+  return [
+    lost === 0 && line !== undefined
+      ? { id: 'no-order', gravity: 0, line, text, because: [], trace }
+      : { id: 'inconclusive', gravity: 1, line: trace.headerLine, text, because: [], trace },
+  ];
 }
 
 /** A warning of a trace as an error. */
@@ -44,7 +65,11 @@ export interface Refusal {
 
 /** Why --strict refuses the trace. */
 export const refusalsOf = ({ file, warnings }: Trace): Refusal[] =>
-  warnings.map((warning) => ({ place: { file: warning.file ?? file, line: warning.line }, code: warning.code, message: `${warning.message} (an error under --strict)` }));
+  warnings.map((warning) => ({
+    place: { file: warning.file ?? file, line: warning.line },
+    code: warning.code,
+    message: `${warning.message} (an error under --strict)`,
+  }));
 
 /** The same as JSON: one object for the trace, where the first of them is. */
 export function refusalJson(trace: Trace): object {

@@ -6,9 +6,18 @@ import type { Trace } from '../../trace/trace.js';
 import { checkJson, describeCheck } from './check.js';
 
 /** The log of a rule's example, with a place in the source on every line. */
-function logged(id: string, locOf: (line: number) => string = (line) => `acceptor.go:${line + 100}`): Trace {
+function logged(
+  id: string,
+  locOf: (line: number) => string = (line) => `acceptor.go:${line + 100}`,
+): Trace {
   const [header, ...events] = ruleEntries().find((entry) => entry.id === id)!.lines;
-  return { file: 'test.ndjson', header, headerLine: 1, warnings: [], events: events.map((event, at) => ({ line: at + 2, event: { ...event, loc: locOf(at + 2) } })) };
+  return {
+    file: 'test.ndjson',
+    header,
+    headerLine: 1,
+    warnings: [],
+    events: events.map((event, at) => ({ line: at + 2, event: { ...event, loc: locOf(at + 2) } })),
+  };
 }
 
 const forgetful = check(logged('rule-promise-reports-highest-vote-broken'));
@@ -35,7 +44,10 @@ describe('the text of a finding', () => {
 
   it('lists twelve lines, and how many more there are', () => {
     const [finding] = forgetful.findings;
-    const many: CheckResult = { ...forgetful, findings: [{ ...finding!, because: Array.from({ length: 40 }, (_, at) => at + 100) }] };
+    const many: CheckResult = {
+      ...forgetful,
+      findings: [{ ...finding!, because: Array.from({ length: 40 }, (_, at) => at + 100) }],
+    };
     expect(describeCheck(many).filter((line) => line.startsWith('    see '))).toHaveLength(13);
     expect(describeCheck(many)).toContain('    see       28 more lines, up to line 139');
   });
@@ -44,13 +56,19 @@ describe('the text of a finding', () => {
     const narrow = describeCheck(forgetful, { width: 50 });
     expect(narrow.slice(0, 2)).toEqual(text.slice(0, 2));
     for (const line of narrow.slice(2)) expect(line.length).toBeLessThanOrEqual(50);
-    expect(narrow.slice(2).join(' ').replace(/ +/g, ' ')).toBe(text.slice(2).join(' ').replace(/ +/g, ' '));
+    expect(narrow.slice(2).join(' ').replace(/ +/g, ' ')).toBe(
+      text.slice(2).join(' ').replace(/ +/g, ' '),
+    );
   });
 
   it('has nothing that a terminal would obey, whatever is in the log', () => {
     const evil = '\u001b[2J\u202e';
     const trace = logged('rule-promise-kept-broken', () => evil);
-    const renamed = JSON.parse(JSON.stringify(trace).replaceAll('"a2"', JSON.stringify(`a2${evil}`)).replaceAll('"x"', JSON.stringify(`x${evil}`))) as Trace;
+    const renamed = JSON.parse(
+      JSON.stringify(trace)
+        .replaceAll('"a2"', JSON.stringify(`a2${evil}`))
+        .replaceAll('"x"', JSON.stringify(`x${evil}`)),
+    ) as Trace;
     const lines = describeCheck(check({ ...renamed, file: `${evil}.ndjson` }));
     expect(lines.length).toBeGreaterThan(8);
     expect(lines.join('')).toContain('\\u001b');
@@ -60,15 +78,30 @@ describe('the text of a finding', () => {
 });
 
 describe('JSON of a finding', () => {
-  const { findings } = checkJson(forgetful) as { findings: { line: number; loc?: string; because: number[]; see: { line: number; text: string; loc?: string }[] }[] };
+  const { findings } = checkJson(forgetful) as {
+    findings: {
+      line: number;
+      loc?: string;
+      because: number[];
+      see: { line: number; text: string; loc?: string }[];
+    }[];
+  };
 
   it('has its place in the source, and for each line that it contradicts what it says and its place', () => {
-    expect(findings[0]).toMatchObject({ line: 9, loc: 'acceptor.go:109', because: [7], see: [{ line: 7, text: 'a2 accepted 1 "x"', loc: 'acceptor.go:107' }] });
+    expect(findings[0]).toMatchObject({
+      line: 9,
+      loc: 'acceptor.go:109',
+      because: [7],
+      see: [{ line: 7, text: 'a2 accepted 1 "x"', loc: 'acceptor.go:107' }],
+    });
   });
 
   it('has none where none was logged', () => {
     const { trace } = forgetful;
-    const without = trace.events.map(({ line, event: { loc: _, ...event } }) => ({ line, event: event }));
+    const without = trace.events.map(({ line, event: { loc: _, ...event } }) => ({
+      line,
+      event: event,
+    }));
     expect(JSON.stringify(checkJson(check({ ...trace, events: without })))).not.toContain('"loc"');
   });
 });

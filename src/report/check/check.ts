@@ -19,7 +19,8 @@ import { CHANGES, SPENT, costText, lossText, registerJson } from './register.js'
 import { wrap } from '../text/text.js';
 
 /** Where the trace is, and its id. */
-export const titleOf = ({ trace }: CheckResult): string => `${shownPlace(trace, trace.headerLine)}${filesOf(trace) > 1 ? ` and ${plural(filesOf(trace) - 1, 'more file')}` : ''}${trace.header.id === undefined ? '' : ` (${trace.header.id})`}`;
+export const titleOf = ({ trace }: CheckResult): string =>
+  `${shownPlace(trace, trace.headerLine)}${filesOf(trace) > 1 ? ` and ${plural(filesOf(trace) - 1, 'more file')}` : ''}${trace.header.id === undefined ? '' : ` (${trace.header.id})`}`;
 
 const shownPlace = (trace: CheckResult['trace'], line: number): string => {
   // Of a log in other words than ours: its own lines, and not those of the trace that was made of it.
@@ -28,42 +29,60 @@ const shownPlace = (trace: CheckResult['trace'], line: number): string => {
   return `${place.file}:${place.line}`;
 };
 
-const isMapped = ({ header }: Pick<CheckResult['trace'], 'header'>): boolean => (header as { readonly 'x-mapped'?: boolean })['x-mapped'] === true;
+const isMapped = ({ header }: Pick<CheckResult['trace'], 'header'>): boolean =>
+  (header as { readonly 'x-mapped'?: boolean })['x-mapped'] === true;
 
-const filesOf = ({ places = [] }: CheckResult['trace']): number => new Set(places.map(({ file }) => file)).size;
+const filesOf = ({ places = [] }: CheckResult['trace']): number =>
+  new Set(places.map(({ file }) => file)).size;
 
 /** A line as a sentence names it. */
-export const lineText = (trace: CheckResult['trace'], line: number): string => (trace.places === undefined && !isMapped(trace) ? `line ${line}` : shownPlace(trace, line));
+export const lineText = (trace: CheckResult['trace'], line: number): string =>
+  trace.places === undefined && !isMapped(trace) ? `line ${line}` : shownPlace(trace, line);
 
 /** What the verdict rests on, in one sentence. */
 export function statementOf(result: CheckResult): string {
   const { verdict, trace, events, first, lost, notTested, tested, unexplained, log } = result;
   const told = costlyIn(result);
   const rules = Object.keys(result.exercised).length;
-  if (verdict === 'conforms') return `${plural(events, 'event')}${log === undefined ? '' : ` of ${plural(log.slots, 'slot')}`}, and every rule that they put to the test is kept (${rules - notTested.length} of ${rules})${unsearchedText(result)}${begunText(result)}${orderText(result)}${partlyText(result)}; nothing is claimed of other runs`;
-  const where = first === undefined ? '' : `${lineText(linesOf(result, first), first.line)} breaks ${first.rule}${first.slot === undefined ? '' : ` in slot ${first.slot}`}`;
+  if (verdict === 'conforms')
+    return `${plural(events, 'event')}${log === undefined ? '' : ` of ${plural(log.slots, 'slot')}`}, and every rule that they put to the test is kept (${rules - notTested.length} of ${rules})${unsearchedText(result)}${begunText(result)}${orderText(result)}${partlyText(result)}; nothing is claimed of other runs`;
+  const where =
+    first === undefined
+      ? ''
+      : `${lineText(linesOf(result, first), first.line)} breaks ${first.rule}${first.slot === undefined ? '' : ` in slot ${first.slot}`}`;
   switch (verdict) {
     case 'unsafe':
       if (hasConsensusFinding(result)) return brokenText(result);
-      return told === undefined || told.line === first?.line ? `${where}, and ${costText(result)}` : `${where}; ${lineText(linesOf(result, told), told.line)} breaks ${told.rule}, and ${costText(result)}`;
+      return told === undefined || told.line === first?.line
+        ? `${where}, and ${costText(result)}`
+        : `${where}; ${lineText(linesOf(result, told), told.line)} breaks ${told.rule}, and ${costText(result)}`;
     case 'deviates':
       if (result.whole !== undefined) return `${where}; no run breaks agreement because of it`;
       return `${where}; no run within the stated bounds ${result.register === true ? 'loses an update' : 'breaks agreement'} because of it`;
     case 'inconclusive':
       if (result.missed !== undefined) return missedText(result.missed);
-      if (result.changes === true || result.spentOnClients === true) return result.changes === true ? CHANGES : SPENT;
+      if (result.changes === true || result.spentOnClients === true)
+        return result.changes === true ? CHANGES : SPENT;
       if (result.clocks !== undefined) return clocksText(result, result.clocks);
-      if (result.since !== undefined) return `${where}, unless what it needs was logged before this log begins. If the log begins in the middle of the cluster's life, say so: with "since": ${result.since} in the header slots below ${result.since} are left out, and nothing is wrong in the others. If it begins at the beginning, this is a fault (say "since": 0)`;
+      if (result.since !== undefined)
+        return `${where}, unless what it needs was logged before this log begins. If the log begins in the middle of the cluster's life, say so: with "since": ${result.since} in the header slots below ${result.since} are left out, and nothing is wrong in the others. If it begins at the beginning, this is a fault (say "since": 0)`;
       if (result.unseen !== undefined) return unseenText(result, result.unseen);
       if (result.explanation?.outcome === 'spent') return spentText(result, result.explanation);
-      if (log !== undefined && log.unexplored > 0) return `${where === '' ? '' : `${where}; `}something is wrong in ${plural(log.wrongSlots, 'slot')}, and ${count(log.unexplored)} of them were not looked into`;
+      if (log !== undefined && log.unexplored > 0)
+        return `${where === '' ? '' : `${where}; `}something is wrong in ${plural(log.wrongSlots, 'slot')}, and ${count(log.unexplored)} of them were not looked into`;
       if (first !== undefined) return `${where}; whether that can cost agreement is not known`;
       if (lost === 0 && unexplained.size > 0) return unexplainedText(result);
-      if (lost === 0 && log !== undefined && log.notJudged > 0 && tested) return `${plural(log.notJudged, 'line')} about slots that everybody had trimmed before could not be judged`;
-      if (lost === 0 && log !== undefined && log.wrongSlots > 0 && trace.header.linearized === true) return `something was wrong in ${plural(log.wrongSlots, 'slot')} in the order in which the logs were read, and perhaps not in another: a vote with "upto" does not say which slots it is for if its ballot proposed them out of their order. Log "slot" instead`;
-      if (lost === 0 && log !== undefined && log.wrongSlots > 0) return `something was wrong in ${plural(log.wrongSlots, 'slot')} when the log was read, and was not when it was read again: has it changed, or do its lines contradict each other from slot to slot?`;
-      if (lost === 0 && log !== undefined && log.unsearched > 0 && tested) return `no line is wrong by itself${unsearchedText(result)}: it has too many lines or slots for that, or they were trimmed or left out of promises, or configurations change. With every promise and every vote in the log, and both listed in "complete", it can be told`;
-      return tested ? `${lost === 1 ? '1 line of the log is' : `${count(lost)} lines of the log are`} missing, so that nothing can be claimed` : `the log puts no rule to the test that matters for safety, so that nothing can be claimed${log !== undefined && log.notJudged > 0 ? `; ${plural(log.notJudged, 'line')} about slots that everybody had trimmed before were not judged` : ''}`;
+      if (lost === 0 && log !== undefined && log.notJudged > 0 && tested)
+        return `${plural(log.notJudged, 'line')} about slots that everybody had trimmed before could not be judged`;
+      if (lost === 0 && log !== undefined && log.wrongSlots > 0 && trace.header.linearized === true)
+        return `something was wrong in ${plural(log.wrongSlots, 'slot')} in the order in which the logs were read, and perhaps not in another: a vote with "upto" does not say which slots it is for if its ballot proposed them out of their order. Log "slot" instead`;
+      if (lost === 0 && log !== undefined && log.wrongSlots > 0)
+        return `something was wrong in ${plural(log.wrongSlots, 'slot')} when the log was read, and was not when it was read again: has it changed, or do its lines contradict each other from slot to slot?`;
+      if (lost === 0 && log !== undefined && log.unsearched > 0 && tested)
+        return `no line is wrong by itself${unsearchedText(result)}: it has too many lines or slots for that, or they were trimmed or left out of promises, or configurations change. With every promise and every vote in the log, and both listed in "complete", it can be told`;
+      return tested
+        ? `${lost === 1 ? '1 line of the log is' : `${count(lost)} lines of the log are`} missing, so that nothing can be claimed`
+        : `the log puts no rule to the test that matters for safety, so that nothing can be claimed${log !== undefined && log.notJudged > 0 ? `; ${plural(log.notJudged, 'line')} about slots that everybody had trimmed before were not judged` : ''}`;
   }
 }
 
@@ -75,12 +94,18 @@ function unsearchedText({ log }: CheckResult): string {
 
 /** No message is used before it is sent. */
 function earlyText({ trace }: CheckResult, { line, lines, nodes }: ClocksOff): string {
-  const whose = nodes.length === 1 ? `the clock of ${nodes[0]} is off` : `the clocks of ${nodes.join(' and ')} disagree`;
+  const whose =
+    nodes.length === 1
+      ? `the clock of ${nodes[0]} is off`
+      : `the clocks of ${nodes.join(' and ')} disagree`;
   return `the lines are not in the order in which they happened: ${lineText(trace, line)} uses a message that is sent ${plural(lines, 'line')} further down, so that ${whose}, by as much at least`;
 }
 
 /** It was judged in another order than that of its lines. */
-const orderText = (result: CheckResult): string => (result.clocks === undefined ? '' : `; ${earlyText(result, result.clocks)}, and they were judged in another one, in which each node keeps its own ("order": "per-node" needs no clock)`);
+const orderText = (result: CheckResult): string =>
+  result.clocks === undefined
+    ? ''
+    : `; ${earlyText(result, result.clocks)}, and they were judged in another one, in which each node keeps its own ("order": "per-node" needs no clock)`;
 
 function clocksText(result: CheckResult, clocks: ClocksOff): string {
   const { first } = result;
@@ -96,7 +121,10 @@ function begunText({ log, since, trace: { header } }: CheckResult): string {
 
 /** What the log tells only in part proves little. */
 function partlyText({ bySize, untold }: CheckResult): string {
-  const sizes = bySize === true ? '; values are known by their size only, and two of one size may differ, so that nothing is claimed of agreement' : '';
+  const sizes =
+    bySize === true
+      ? '; values are known by their size only, and two of one size may differ, so that nothing is claimed of agreement'
+      : '';
   if (untold === undefined) return sizes;
   const one = untold.lines === 1;
   return `${sizes}; ${one ? '1 line tells' : `${untold.lines} lines tell`} values or votes only in part, and ${one ? 'was' : 'were'} taken for what fits${untold.supposes ? ': of ballots whose value no line tells, nothing is claimed about values' : ''}`;
@@ -107,18 +135,21 @@ function brokenText(result: CheckResult): string {
   const { findings, first } = result;
   const broken = findings.filter(({ severity }) => severity === 'consensus');
   const worst = broken.find(({ rule }) => rule === 'agreement') ?? broken[0]!;
-  const placeOf = ({ line, rule, slot }: Finding): string => `${lineText(linesOf(result, slot === undefined ? {} : { slot }), line)} breaks ${rule}${slot === undefined ? '' : ` in slot ${slot}`}`;
+  const placeOf = ({ line, rule, slot }: Finding): string =>
+    `${lineText(linesOf(result, slot === undefined ? {} : { slot }), line)} breaks ${rule}${slot === undefined ? '' : ` in slot ${slot}`}`;
   const isFirst = first === undefined || first.line === worst.line;
   return `${placeOf(worst)}; ${lossText(result, worst.rule)} in this very log${isFirst ? '' : `, and ${placeOf(first)} before`}`;
 }
 
-const hasConsensusFinding = ({ findings }: CheckResult): boolean => findings.some(({ severity }) => severity === 'consensus');
+const hasConsensusFinding = ({ findings }: CheckResult): boolean =>
+  findings.some(({ severity }) => severity === 'consensus');
 
 /** What a finding is called, by its gravity. */
 export const GRAVITIES = ['wrong', 'deviation', 'warning'] as const;
 
 /** The rule that is broken, at which node, in which slot. */
-export const subjectOf = ({ rule, at, slot }: Finding): string => `${rule}${at === undefined ? '' : ` at ${at}`}${slot === undefined ? '' : ` in slot ${slot}`}`;
+export const subjectOf = ({ rule, at, slot }: Finding): string =>
+  `${rule}${at === undefined ? '' : ` at ${at}`}${slot === undefined ? '' : ` in slot ${slot}`}`;
 
 /** One finding, several lines: where, which rule, expected and got, which lines it contradicts. */
 export function describeFinding(result: CheckResult, finding: Finding): string[] {
@@ -135,15 +166,25 @@ export function describeFinding(result: CheckResult, finding: Finding): string[]
     `    got       ${got}`,
     ...(logged === undefined ? [] : [`    logged    ${logged}`]),
     ...because.slice(0, MAX_SEEN).map((earlier) => `    see       ${saidIn(trace, earlier)}`),
-    ...(because.length > MAX_SEEN ? [`    see       ${plural(because.length - MAX_SEEN, 'more line')}, up to ${lineText(trace, because.at(-1)!)}`] : []),
+    ...(because.length > MAX_SEEN
+      ? [
+          `    see       ${plural(because.length - MAX_SEEN, 'more line')}, up to ${lineText(trace, because.at(-1)!)}`,
+        ]
+      : []),
     ...later.slice(0, MAX_SEEN).map((after) => `    too late  ${saidIn(trace, after)}`),
-    ...contextOf(trace, finding, MAX_CONTEXT).map((earlier) => `    before    ${saidIn(trace, earlier.line)}`),
+    ...contextOf(trace, finding, MAX_CONTEXT).map(
+      (earlier) => `    before    ${saidIn(trace, earlier.line)}`,
+    ),
     ...(wait === undefined ? [] : [`    order     ${waitText(wait)}`]),
   ].map(printable);
 }
 
 /** The same without the place, for those who show it themselves. */
-export const explanationOf = (result: CheckResult, finding: Finding): string => describeFinding(result, finding).slice(1).map((line) => line.trim()).join('\n');
+export const explanationOf = (result: CheckResult, finding: Finding): string =>
+  describeFinding(result, finding)
+    .slice(1)
+    .map((line) => line.trim())
+    .join('\n');
 
 /** Lines that a finding contradicts, and what its node did before it: so many are told. */
 const MAX_SEEN = 12;
@@ -158,9 +199,16 @@ function saidIn(trace: CheckResult['trace'], line: number): string {
 
 /** Nothing by itself is wrong, and nobody knows whether it fits together. */
 function spentText({ trace }: CheckResult, { steps, line, hidden, slot }: Explanation): string {
-  const advice = hidden.length === 0 ? 'Nothing is missing from it but the votes that a crash may have swallowed before anybody heard of them' : `With every ${hidden.join(', every ')} in the log, and listed in "complete", it can be told`;
-  if (steps === 0) return `the log is too long to search for a run that explains what it leaves out. ${advice}`;
-  const reached = line === undefined ? 'not even for its first line' : `for the lines up to ${lineText(trace, line)} there is one`;
+  const advice =
+    hidden.length === 0
+      ? 'Nothing is missing from it but the votes that a crash may have swallowed before anybody heard of them'
+      : `With every ${hidden.join(', every ')} in the log, and listed in "complete", it can be told`;
+  if (steps === 0)
+    return `the log is too long to search for a run that explains what it leaves out. ${advice}`;
+  const reached =
+    line === undefined
+      ? 'not even for its first line'
+      : `for the lines up to ${lineText(trace, line)} there is one`;
   return `no run was found that explains ${slot === undefined ? 'the log' : `slot ${slot}`} within ${plural(steps, 'step')} of search, and perhaps there is none; ${reached}. ${advice}`;
 }
 
@@ -172,8 +220,12 @@ function unexplainedText({ trace, unexplained }: CheckResult): string {
 
 /** What an event waits for in vain. */
 export function waitText(wait: Wait): string {
-  if (wait.length === 0) return 'whatever the order of the lines, what it needs is in none of these logs before it';
-  const steps = wait.map(({ how, file, line, kind }, at) => `${at === 0 ? 'it' : 'which'} ${how === 'needed' ? 'needs' : 'comes after'} ${file}:${line} (${kind})`);
+  if (wait.length === 0)
+    return 'whatever the order of the lines, what it needs is in none of these logs before it';
+  const steps = wait.map(
+    ({ how, file, line, kind }, at) =>
+      `${at === 0 ? 'it' : 'which'} ${how === 'needed' ? 'needs' : 'comes after'} ${file}:${line} (${kind})`,
+  );
   return `no order of the lines explains it: ${steps.join(', ')}`;
 }
 
@@ -186,11 +238,16 @@ export interface CheckTextOptions {
 }
 
 /** Of a pass always what was not tested though it might have been; the rest for those who ask. */
-function notTestedText({ verdict, notTested, lacking, trace }: CheckResult, verbose = false): string[] {
+function notTestedText(
+  { verdict, notTested, lacking, trace }: CheckResult,
+  verbose = false,
+): string[] {
   const told = verbose ? notTested : verdict === 'conforms' ? lacking.map(({ rule }) => rule) : [];
   const reasonOf = (rule: string): string => {
     const kinds = lacking.find((each) => each.rule === rule)?.kinds ?? [];
-    return kinds.length === 0 ? rule : `${rule} (needs ${isWhole(trace.header) ? `lines of the kind ${kinds.join(' and ')}` : `${kinds.join(' and ')} in "complete"`})`;
+    return kinds.length === 0
+      ? rule
+      : `${rule} (needs ${isWhole(trace.header) ? `lines of the kind ${kinds.join(' and ')}` : `${kinds.join(' and ')} in "complete"`})`;
   };
   return told.length === 0 ? [] : [`    not tested: ${told.map(reasonOf).join(', ')}`];
 }
@@ -199,22 +256,34 @@ function notTestedText({ verdict, notTested, lacking, trace }: CheckResult, verb
 export function describeCheck(result: CheckResult, options: CheckTextOptions = {}): string[] {
   const { verdict, findings } = result;
   const paint = options.paint ?? ((text: string): string => text);
-  const details = findings.flatMap((finding) => [...describeFinding(result, finding), ...describeCost(result, finding).map(printable)]);
+  const details = findings.flatMap((finding) => [
+    ...describeFinding(result, finding),
+    ...describeCost(result, finding).map(printable),
+  ]);
   const { width = Infinity } = options;
   return [
     `${printable(titleOf(result))}: ${paint(verdict)}: ${printable(statementOf(result))}`,
-    ...result.trace.warnings.map(({ file = result.trace.file, line, message }) => printable(`${file}:${line}: warning: ${message}`)),
-    ...[...details, ...notTestedText(result, options.verbose)].flatMap((line) => (line.startsWith(' ') ? wrap(line, width) : line)),
+    ...result.trace.warnings.map(({ file = result.trace.file, line, message }) =>
+      printable(`${file}:${line}: warning: ${message}`),
+    ),
+    ...[...details, ...notTestedText(result, options.verbose)].flatMap((line) =>
+      line.startsWith(' ') ? wrap(line, width) : line,
+    ),
   ];
 }
 
 /** Lines alone name places in a file; where there are several files, both. */
-const lineJson = (trace: CheckResult['trace'], line: number): { line: number; file?: string } => (trace.places === undefined ? { line } : placeIn(trace, line));
+const lineJson = (trace: CheckResult['trace'], line: number): { line: number; file?: string } =>
+  trace.places === undefined ? { line } : placeIn(trace, line);
 
 /** What a line says, and which place in the source logged it. */
 function loggedJson(trace: CheckResult['trace'], line: number): object {
   const event = eventAt(trace, line);
-  return { ...lineJson(trace, line), ...(event !== undefined && { text: describeEvent(event) }), ...(event?.loc !== undefined && { loc: event.loc }) };
+  return {
+    ...lineJson(trace, line),
+    ...(event !== undefined && { text: describeEvent(event) }),
+    ...(event?.loc !== undefined && { loc: event.loc }),
+  };
 }
 
 function findingJson(result: CheckResult, finding: Finding): object {
@@ -225,8 +294,14 @@ function findingJson(result: CheckResult, finding: Finding): object {
     ...finding,
     ...lineJson(trace, finding.line),
     ...(loc !== undefined && { loc }),
-    because: finding.because.map((line) => (trace.places === undefined ? line : placeIn(trace, line))),
-    ...(finding.later !== undefined && { later: finding.later.map((line) => (trace.places === undefined ? line : placeIn(trace, line))) }),
+    because: finding.because.map((line) =>
+      trace.places === undefined ? line : placeIn(trace, line),
+    ),
+    ...(finding.later !== undefined && {
+      later: finding.later.map((line) =>
+        trace.places === undefined ? line : placeIn(trace, line),
+      ),
+    }),
     see: finding.because.map((line) => loggedJson(trace, line)),
     ...(wait && { waits: wait }),
   };
@@ -237,7 +312,11 @@ export interface Identity {
   readonly checker: string;
   readonly sha256: string;
   /** Of logs of single nodes: the traces that were put together, by hash. */
-  readonly parts?: readonly { readonly file: string; readonly line: number; readonly sha256: string }[];
+  readonly parts?: readonly {
+    readonly file: string;
+    readonly line: number;
+    readonly sha256: string;
+  }[];
 }
 
 export function checkJson(result: CheckResult, identity?: Identity): object {
@@ -248,7 +327,9 @@ export function checkJson(result: CheckResult, identity?: Identity): object {
     version: 1,
     ...identity,
     ...placeIn(trace, trace.headerLine),
-    ...(filesOf(trace) > 1 && { files: [...new Set(trace.places!.map(({ file }) => file))].sort() }),
+    ...(filesOf(trace) > 1 && {
+      files: [...new Set(trace.places!.map(({ file }) => file))].sort(),
+    }),
     ...(trace.header.id !== undefined && { id: trace.header.id }),
     verdict,
     statement: statementOf(result),
@@ -256,21 +337,30 @@ export function checkJson(result: CheckResult, identity?: Identity): object {
     events: result.events,
     ...(first !== undefined && { first: { ...lineJson(trace, first.line), rule: first.rule } }),
     findings: findings.map((finding) => findingJson(result, finding)),
-    ...(told !== undefined && { consequence: { ...lineJson(trace, told.line), rule: told.rule, ...costJson(result) } }),
+    ...(told !== undefined && {
+      consequence: { ...lineJson(trace, told.line), rule: told.rule, ...costJson(result) },
+    }),
     exercised,
     notTested,
     ...(result.lacking.length > 0 && { lacking: result.lacking }),
     ...(result.missed !== undefined && { missed: result.missed }),
     ...(result.since !== undefined && { since: result.since }),
-    ...(result.clocks !== undefined && { clocks: { ...result.clocks, ...lineJson(trace, result.clocks.line) } }),
+    ...(result.clocks !== undefined && {
+      clocks: { ...result.clocks, ...lineJson(trace, result.clocks.line) },
+    }),
     ...(result.bySize === true && { bySize: true }),
     ...registerJson(result),
     ...(result.untold !== undefined && { untold: result.untold }),
     lost,
-    ...(result.explanation !== undefined && { explanation: explanationJson(trace, result.explanation) }),
+    ...(result.explanation !== undefined && {
+      explanation: explanationJson(trace, result.explanation),
+    }),
     ...(result.log !== undefined && { log: result.log }),
     warnings: trace.warnings,
   };
 }
 
-const explanationJson = (trace: CheckResult['trace'], { line, ...rest }: Explanation): object => ({ ...rest, ...(line !== undefined && { upTo: lineJson(trace, line) }) });
+const explanationJson = (trace: CheckResult['trace'], { line, ...rest }: Explanation): object => ({
+  ...rest,
+  ...(line !== undefined && { upTo: lineJson(trace, line) }),
+});

@@ -6,10 +6,20 @@ import { plural } from '../../base/base.js';
 import { describeRun } from '../text/run.js';
 import { describeWholeCost, wholeCostJson } from './whole.js';
 
-export const boundsOf = ({ acceptors, ballots, values }: { acceptors: number; ballots: number; values: number }): string => `${plural(acceptors, 'acceptor')}, ${plural(ballots, 'ballot')}, ${plural(values, 'value')}`;
+export const boundsOf = ({
+  acceptors,
+  ballots,
+  values,
+}: {
+  acceptors: number;
+  ballots: number;
+  values: number;
+}): string =>
+  `${plural(acceptors, 'acceptor')}, ${plural(ballots, 'ballot')}, ${plural(values, 'value')}`;
 
 /** The finding whose cost is told. */
-export const costlyIn = ({ consequence, whole }: CheckResult): Finding | undefined => (consequence ?? whole)?.finding;
+export const costlyIn = ({ consequence, whole }: CheckResult): Finding | undefined =>
+  (consequence ?? whole)?.finding;
 
 /** The lines below a finding, if it is the one whose cost is told. */
 export function describeCost({ consequence, whole }: CheckResult, finding: Finding): string[] {
@@ -20,22 +30,40 @@ export function describeCost({ consequence, whole }: CheckResult, finding: Findi
 function describeConsequence(consequence: Consequence): string[] {
   switch (consequence.kind) {
     case 'none':
-      return [`    cost      none: from here, with everybody correct, no run chooses two values (${boundsOf(consequence.bounds)})`];
+      return [
+        `    cost      none: from here, with everybody correct, no run chooses two values (${boundsOf(consequence.bounds)})`,
+      ];
     case 'unknown':
       return [`    cost      not known: ${consequence.reason}`];
     case 'disagreement': {
       const { breaks, run, protocol, names, bounds } = consequence;
       const end = breaks === 'agreement' ? 'two values' : 'a value that nobody put forward';
-      if (run.transitions.length === 0) return ['    cost      two values are chosen or decided already'];
-      return [`    cost      ${breaks}: with everybody correct from here on, ${plural(run.transitions.length, 'more action')} ${run.transitions.length === 1 ? 'chooses' : 'choose'} ${end} (${boundsOf(bounds)}):`, ...describeRun(protocol, run, names).map((line) => `      ${line}`)];
+      if (run.transitions.length === 0)
+        return ['    cost      two values are chosen or decided already'];
+      return [
+        `    cost      ${breaks}: with everybody correct from here on, ${plural(run.transitions.length, 'more action')} ${run.transitions.length === 1 ? 'chooses' : 'choose'} ${end} (${boundsOf(bounds)}):`,
+        ...describeRun(protocol, run, names).map((line) => `      ${line}`),
+      ];
     }
   }
 }
 
-export const costJson = ({ consequence, whole }: CheckResult): object => (consequence !== undefined ? consequenceJson(consequence.consequence) : whole === undefined ? {} : wholeCostJson(whole.cost));
+export const costJson = ({ consequence, whole }: CheckResult): object =>
+  consequence !== undefined
+    ? consequenceJson(consequence.consequence)
+    : whole === undefined
+      ? {}
+      : wholeCostJson(whole.cost);
 
 function consequenceJson(consequence: Consequence): object {
   if (consequence.kind !== 'disagreement') return consequence;
   const { kind, breaks, bounds, run, protocol, names } = consequence;
-  return { kind, breaks, bounds, length: run.transitions.length, actions: run.transitions.map(({ action }) => action), text: describeRun(protocol, run, names) };
+  return {
+    kind,
+    breaks,
+    bounds,
+    length: run.transitions.length,
+    actions: run.transitions.map(({ action }) => action),
+    text: describeRun(protocol, run, names),
+  };
 }

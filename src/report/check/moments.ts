@@ -41,11 +41,23 @@ function momentOf({ compiled, state }: Bench): Moment {
     const acceptor = state.acceptors[acceptors.indexOf(node)];
     const decided = state.decisionOf(node);
     return [
-      ...(acceptor === undefined ? [] : [acceptor.state.promised === 0 ? 'nothing promised' : `promised ballot ${names.ballot(acceptor.state.promised)}`, showVote(acceptor.state.vote, names)]),
+      ...(acceptor === undefined
+        ? []
+        : [
+            acceptor.state.promised === 0
+              ? 'nothing promised'
+              : `promised ballot ${names.ballot(acceptor.state.promised)}`,
+            showVote(acceptor.state.vote, names),
+          ]),
       ...(decided === undefined ? [] : [`decided ${names.value(decided)}`]),
       ...(state.nodes.downSince.has(node) ? ['down'] : []),
     ];
   };
-  const nodes = header.nodes.map(({ id }) => [id, has(id).join(', ')] as const).filter(([, text]) => text !== '');
-  return { nodes: new Map(nodes), chosen: state.chosen.length === 0 ? 'nothing' : state.chosen.map(names.value).join(', ') };
+  const nodes = header.nodes
+    .map(({ id }) => [id, has(id).join(', ')] as const)
+    .filter(([, text]) => text !== '');
+  return {
+    nodes: new Map(nodes),
+    chosen: state.chosen.length === 0 ? 'nothing' : state.chosen.map(names.value).join(', '),
+  };
 }

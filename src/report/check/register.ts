@@ -6,18 +6,27 @@ export const LOOKS_LIKE_REGISTER = 'this looks like a register: its value change
 
 export const CHANGES = `${LOOKS_LIKE_REGISTER}, and nothing else is wrong. If it is one, say "profile": "register" in the header to have it judged; if the value was to stay, two were chosen`;
 
-export const SPENT = 'too many operations of clients overlap to find an order that explains them, or to know that there is none';
+export const SPENT =
+  'too many operations of clients overlap to find an order that explains them, or to know that there is none';
 
 /** What a broken rule can cost. */
 export function costText({ consequence, update }: CheckResult): string {
   if (update !== undefined) return `the update of ballot ${update} can be lost`;
-  return consequence?.consequence.kind === 'disagreement' && consequence.consequence.breaks === 'validity' ? 'a value that nobody put forward can be chosen' : 'this can cost agreement';
+  return consequence?.consequence.kind === 'disagreement' &&
+    consequence.consequence.breaks === 'validity'
+    ? 'a value that nobody put forward can be chosen'
+    : 'this can cost agreement';
 }
 
 /** What has happened. */
 export const lossText = ({ register, update }: CheckResult, rule: string): string =>
-  rule === 'linearizable' ? 'clients saw what no register does' :
-  register !== true ? 'consensus is broken' : update === undefined ? 'an update is lost' : `the update of ballot ${update} is lost`;
+  rule === 'linearizable'
+    ? 'clients saw what no register does'
+    : register !== true
+      ? 'consensus is broken'
+      : update === undefined
+        ? 'an update is lost'
+        : `the update of ballot ${update} is lost`;
 
 export const registerJson = ({ register, update, changes }: CheckResult): object => ({
   ...(register === true && { register, ...(update !== undefined && { update }) }),

@@ -30,18 +30,34 @@ const MAX_LOOKED_AT = 20_000;
 
 /** Null where the line is not one of an event, or the lines were not kept. */
 export function sceneOf(trace: Trace, { line, because }: Finding): Scene | null {
-  const [wrong, ...core] = [line, ...because.slice(-MAX_CORE)].flatMap((each) => eventIn(trace, each) ?? []);
+  const [wrong, ...core] = [line, ...because.slice(-MAX_CORE)].flatMap(
+    (each) => eventIn(trace, each) ?? [],
+  );
   if (wrong?.line !== line) return null;
-  const parts = new Map<number, SceneRow['part']>([...core.map((each) => [each.line, 'core'] as const), [line, 'wrong']]);
+  const parts = new Map<number, SceneRow['part']>([
+    ...core.map((each) => [each.line, 'core'] as const),
+    [line, 'wrong'],
+  ]);
   const concerned = [...new Set([wrong, ...core].map(({ event }) => event.at))];
   const isAnswerTo = answersIn(trace.header);
   const sent = [wrong, ...core].flatMap((each) => answeredBy(trace, each, isAnswerTo));
   const recent = concerned.flatMap((node) => lastOf(trace, node, line, MAX_CONTEXT));
-  const shown = new Map([wrong, ...core, ...sent, ...recent].slice(0, MAX_ROWS).map((each) => [each.line, each]));
+  const shown = new Map(
+    [wrong, ...core, ...sent, ...recent].slice(0, MAX_ROWS).map((each) => [each.line, each]),
+  );
   const rows = [...shown.values()].sort((one, other) => one.line - other.line);
-  const drawn = rows.map((row, at): SceneRow => ({ ...row, part: parts.get(row.line) ?? 'context', hidden: hiddenBefore(trace, rows, at), answers: answersOf(rows, at, isAnswerTo) }));
+  const drawn = rows.map((row, at): SceneRow => ({
+    ...row,
+    part: parts.get(row.line) ?? 'context',
+    hidden: hiddenBefore(trace, rows, at),
+    answers: answersOf(rows, at, isAnswerTo),
+  }));
   const nodes = new Set(rows.map(({ event }) => event.at));
-  return { lanes: trace.header.nodes.map(({ id }) => id).filter((id) => nodes.has(id)), rows: drawn, leftOut: because.length - core.length };
+  return {
+    lanes: trace.header.nodes.map(({ id }) => id).filter((id) => nodes.has(id)),
+    rows: drawn,
+    leftOut: because.length - core.length,
+  };
 }
 
 function eventIn(trace: Trace, line: number): TracedEvent | undefined {
@@ -55,7 +71,11 @@ function hiddenBefore(trace: Trace, rows: readonly TracedEvent[], at: number): n
 }
 
 /** The messages that this line answers, the last one of each node. */
-function answeredBy(trace: Trace, { line, event }: TracedEvent, isAnswerTo: IsAnswerTo): TracedEvent[] {
+function answeredBy(
+  trace: Trace,
+  { line, event }: TracedEvent,
+  isAnswerTo: IsAnswerTo,
+): TracedEvent[] {
   const found = new Map<string, TracedEvent>();
   const end = indexOfLine(trace, line);
   for (let at = end - 1; at >= 0 && at > end - MAX_LOOKED_AT; at--) {
@@ -69,12 +89,15 @@ function answeredBy(trace: Trace, { line, event }: TracedEvent, isAnswerTo: IsAn
 
 function answersOf(rows: readonly TracedEvent[], at: number, isAnswerTo: IsAnswerTo): number[] {
   const { event } = rows[at]!;
-  const found = rows.slice(0, at).flatMap((earlier, row) => (isAnswerTo(event, earlier.event) ? [row] : []));
+  const found = rows
+    .slice(0, at)
+    .flatMap((earlier, row) => (isAnswerTo(event, earlier.event) ? [row] : []));
   return isCounting(event) ? found : found.slice(-1);
 }
 
 /** It answers messages of many nodes, not of one. */
-const isCounting = ({ kind }: TraceEvent): boolean => kind === 'accept' || kind === 'chosen' || kind === 'decided';
+const isCounting = ({ kind }: TraceEvent): boolean =>
+  kind === 'accept' || kind === 'chosen' || kind === 'decided';
 
 /** What events of many kinds name. */
 interface Named {
@@ -89,13 +112,32 @@ type IsAnswerTo = (event: TraceEvent & Named, earlier: TraceEvent & Named) => bo
 
 function answersIn(header: TraceHeader): IsAnswerTo {
   const { key } = ballotOrder(header);
-  const isOfBallot = (event: Named, earlier: Named): boolean => event.ballot === undefined || (earlier.ballot !== undefined && key(event.ballot) === key(earlier.ballot));
-  const isOfSlot = (event: Named, earlier: Named): boolean => event.slot === undefined || earlier.slot === undefined || String(event.slot) === String(earlier.slot);
-  const isOfValue = (event: Named, earlier: Named): boolean => canonicalJson(event.value ?? null) === canonicalJson(earlier.value ?? null);
+  const isOfBallot = (event: Named, earlier: Named): boolean =>
+    event.ballot === undefined ||
+    (earlier.ballot !== undefined && key(event.ballot) === key(earlier.ballot));
+  const isOfSlot = (event: Named, earlier: Named): boolean =>
+    event.slot === undefined ||
+    earlier.slot === undefined ||
+    String(event.slot) === String(earlier.slot);
+  const isOfValue = (event: Named, earlier: Named): boolean =>
+    canonicalJson(event.value ?? null) === canonicalJson(earlier.value ?? null);
   return (event, earlier) => {
-    if (event.cause !== undefined) return event.cause.at === earlier.at && earlier.i !== undefined && String(event.cause.i) === String(earlier.i);
-    if (earlier.kind !== messageFor(event) || !isOfBallot(event, earlier) || !isOfSlot(event, earlier)) return false;
-    return (event.kind === 'accept' || isOfValue(event, earlier)) && (event.quorum?.includes(earlier.at) ?? true);
+    if (event.cause !== undefined)
+      return (
+        event.cause.at === earlier.at &&
+        earlier.i !== undefined &&
+        String(event.cause.i) === String(earlier.i)
+      );
+    if (
+      earlier.kind !== messageFor(event) ||
+      !isOfBallot(event, earlier) ||
+      !isOfSlot(event, earlier)
+    )
+      return false;
+    return (
+      (event.kind === 'accept' || isOfValue(event, earlier)) &&
+      (event.quorum?.includes(earlier.at) ?? true)
+    );
   };
 }
 

@@ -4,7 +4,10 @@ import type { CheckResult } from '../../check/check.js';
 
 /** Where clients propose, nothing can be inferred from what is missing. */
 export function unseenText({ lost }: CheckResult, kinds: readonly string[]): string {
-  const why = lost > 0 ? `${plural(lost, 'line')} of the log ${lost === 1 ? 'is' : 'are'} missing` : `"complete" does not name ${kinds.join(' and ')}`;
+  const why =
+    lost > 0
+      ? `${plural(lost, 'line')} of the log ${lost === 1 ? 'is' : 'are'} missing`
+      : `"complete" does not name ${kinds.join(' and ')}`;
   return `${why}, and where clients propose nothing can be inferred from the rest: only what was decided was judged${lost > 0 ? '' : `. Log every ${kinds.join(' and every ')}, and say so in "complete"`}`;
 }
 

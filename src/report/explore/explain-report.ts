@@ -34,7 +34,10 @@ export interface Explained extends Described {
   readonly invariants: readonly Described[];
 }
 
-const INVARIANTS_OF_LEVEL: Readonly<Record<string, readonly Described[]>> = { Consensus: CONSENSUS_INVARIANTS, Voting: VOTING_INVARIANTS };
+const INVARIANTS_OF_LEVEL: Readonly<Record<string, readonly Described[]>> = {
+  Consensus: CONSENSUS_INVARIANTS,
+  Voting: VOTING_INVARIANTS,
+};
 
 /** The bounds in which all properties of the reference were seen to hold. */
 const explored = KNOWN_LENGTHS.find(({ id }) => id === 'H9');
@@ -51,11 +54,24 @@ function ruleBehind(id: string): RuleBehind {
 /** Obligations whose clause is one of these properties, or part of it. P2c is what a leader's move must establish. */
 function obligationsFor(properties: readonly string[], name: string): string[] {
   return obligationsOf(systemNamed(undefined, 'majority'))
-    .filter(({ clause, move }) => clause !== null && (name === 'P2c' ? clause.name === 'SafeAt' && move?.kind === 'accept' : properties.includes(clause.property ?? '')))
+    .filter(
+      ({ clause, move }) =>
+        clause !== null &&
+        (name === 'P2c'
+          ? clause.name === 'SafeAt' && move?.kind === 'accept'
+          : properties.includes(clause.property ?? '')),
+    )
     .map(({ id }) => id);
 }
 
-const ofStep = (step: Step): Explained => ({ ...step, kind: 'step', rules: step.needs.map(ruleBehind), obligations: obligationsFor([step.name], step.name), explored: step.properties, invariants: [] });
+const ofStep = (step: Step): Explained => ({
+  ...step,
+  kind: 'step',
+  rules: step.needs.map(ruleBehind),
+  obligations: obligationsFor([step.name], step.name),
+  explored: step.properties,
+  invariants: [],
+});
 
 const ofProperty = (property: Described): Explained => ({
   name: property.name,
@@ -72,10 +88,21 @@ const ofProperty = (property: Described): Explained => ({
 /** That the level refines the one above; of the highest, that its own step keeps what it says. */
 const obligationsOfLevel = (level: string): string[] =>
   obligationsOf(systemNamed(undefined, 'majority'))
-    .filter(({ system, kind }) => system.id === (level === 'Synod' ? 'reference' : level) && kind === (system.refines === undefined ? 'consecution' : 'refinement'))
+    .filter(
+      ({ system, kind }) =>
+        system.id === (level === 'Synod' ? 'reference' : level) &&
+        kind === (system.refines === undefined ? 'consecution' : 'refinement'),
+    )
     .map(({ id }) => id);
 
-const ofLevel = (level: Described): Explained => ({ ...level, kind: 'level', rules: [], obligations: obligationsOfLevel(level.name), explored: [], invariants: INVARIANTS_OF_LEVEL[level.name] ?? PROPERTIES });
+const ofLevel = (level: Described): Explained => ({
+  ...level,
+  kind: 'level',
+  rules: [],
+  obligations: obligationsOfLevel(level.name),
+  explored: [],
+  invariants: INVARIANTS_OF_LEVEL[level.name] ?? PROPERTIES,
+});
 
 /** Everything that can be explained: the levels, the steps of the paper, the properties. */
 export const explainable = (): readonly (Described & { readonly kind: Explained['kind'] })[] => [
@@ -100,19 +127,33 @@ function ruleLines({ id, sentence, without }: RuleBehind): string[] {
 }
 
 function supportLines({ obligations, explored: properties, name, kind }: Explained): string[] {
-  const isInvariant = properties.some((property) => PROPERTIES.find((one) => one.name === property)?.kind !== 'possibility');
+  const isInvariant = properties.some(
+    (property) => PROPERTIES.find((one) => one.name === property)?.kind !== 'possibility',
+  );
   return [
-    ...(obligations.length === 0 ? [] : [`  paxcheck prove    ${plural(obligations.length, 'obligation')}, for any number of acceptors, ballots and values:`, ...shorten(obligations).map((id) => `    ${id}`)]),
-    ...(kind === 'level' && name !== 'Consensus' ? ['  npm run tla       the same by TLC, in small clusters: spec/results.md'] : []),
+    ...(obligations.length === 0
+      ? []
+      : [
+          `  paxcheck prove    ${plural(obligations.length, 'obligation')}, for any number of acceptors, ballots and values:`,
+          ...shorten(obligations).map((id) => `    ${id}`),
+        ]),
+    ...(kind === 'level' && name !== 'Consensus'
+      ? ['  npm run tla       the same by TLC, in small clusters: spec/results.md']
+      : []),
     ...(explored === undefined || properties.length === 0
       ? []
-      : [`  paxcheck explore  ${properties.join(', ')}${isInvariant ? ' in all states' : ''} of ${plural(explored.acceptors, 'acceptor')}, ${plural(explored.ballots, 'ballot')} and ${plural(explored.values, 'value')}${name === 'P2c' ? ', as what follows from it' : ''}`]),
+      : [
+          `  paxcheck explore  ${properties.join(', ')}${isInvariant ? ' in all states' : ''} of ${plural(explored.acceptors, 'acceptor')}, ${plural(explored.ballots, 'ballot')} and ${plural(explored.values, 'value')}${name === 'P2c' ? ', as what follows from it' : ''}`,
+        ]),
   ];
 }
 
 const MANY = 8;
 
-const shorten = (ids: readonly string[]): string[] => (ids.length <= MANY ? [...ids] : [...ids.slice(0, MANY), `and ${ids.length - MANY} more (--json lists all)`]);
+const shorten = (ids: readonly string[]): string[] =>
+  ids.length <= MANY
+    ? [...ids]
+    : [...ids.slice(0, MANY), `and ${ids.length - MANY} more (--json lists all)`];
 
 /** The explanation as lines. */
 export function describeExplained(it: Explained): string[] {
@@ -122,9 +163,17 @@ export function describeExplained(it: Explained): string[] {
     `  formula  ${it.formula}`,
     `  source   ${it.source}`,
     ...(it.implies === undefined ? [] : [`  implies  ${it.implies}`]),
-    ...(it.invariants.length === 0 ? [] : ['', 'Its invariants:', ...it.invariants.map(({ name, sentence }) => `  ${name}: ${sentence}`)]),
+    ...(it.invariants.length === 0
+      ? []
+      : [
+          '',
+          'Its invariants:',
+          ...it.invariants.map(({ name, sentence }) => `  ${name}: ${sentence}`),
+        ]),
     ...(it.rules.length === 0 ? [] : ['', 'Rests on:', ...it.rules.flatMap(ruleLines)]),
-    ...(it.obligations.length + it.explored.length === 0 ? [] : ['', 'Supported by:', ...supportLines(it)]),
+    ...(it.obligations.length + it.explored.length === 0
+      ? []
+      : ['', 'Supported by:', ...supportLines(it)]),
   ];
 }
 
@@ -138,7 +187,17 @@ export const explainedJson = (it: Explained): object => ({
   sentence: it.sentence,
   source: it.source,
   ...(it.implies !== undefined && { implies: it.implies }),
-  rules: it.rules.map(({ id, sentence, without }) => ({ id, sentence, ...(without && { mutant: without.mutant.id, length: without.run.length, acceptors: without.run.acceptors, ballots: without.run.ballots, values: without.run.values }) })),
+  rules: it.rules.map(({ id, sentence, without }) => ({
+    id,
+    sentence,
+    ...(without && {
+      mutant: without.mutant.id,
+      length: without.run.length,
+      acceptors: without.run.acceptors,
+      ballots: without.run.ballots,
+      values: without.run.values,
+    }),
+  })),
   obligations: it.obligations,
   explored: it.explored,
   invariants: it.invariants.map(({ name }) => name),

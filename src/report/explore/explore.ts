@@ -21,12 +21,18 @@ export interface ExploreReport {
 }
 
 /** What clients can ask for, in a log in each slot. */
-const valuesOf = ({ values, slots = 1, profile }: Synod): number => (profile === 'fast' ? values - 1 : values / slots);
+const valuesOf = ({ values, slots = 1, profile }: Synod): number =>
+  profile === 'fast' ? values - 1 : values / slots;
 
 export function boundsText(protocol: Synod): string {
   const { machines, ballots, slots, profile } = protocol;
   const values = plural(valuesOf(protocol), 'value');
-  const said = profile === 'register' ? [] : slots === undefined ? [values] : [plural(slots, 'slot'), `${values} in each`];
+  const said =
+    profile === 'register'
+      ? []
+      : slots === undefined
+        ? [values]
+        : [plural(slots, 'slot'), `${values} in each`];
   return [plural(machines.length, 'acceptor'), plural(ballots, 'ballot'), ...said].join(', ');
 }
 
@@ -40,14 +46,24 @@ export const boundsJson = (protocol: Synod): object => ({
 });
 
 /** The protocol, where it is not that of one decision. */
-export const protocolJson = ({ profile, quorums }: Synod): object => (profile === undefined || profile === 'synod' ? {} : { protocol: quorums.inForce === undefined ? profile : 'reconfiguration' });
+export const protocolJson = ({ profile, quorums }: Synod): object =>
+  profile === undefined || profile === 'synod'
+    ? {}
+    : { protocol: quorums.inForce === undefined ? profile : 'reconfiguration' };
 
 /** What a report of a register begins its names with. */
-export const NAMES_OF_REGISTERS = 'f(v1) is the change of a ballot, applied to the value of ballot 1; v0 is the initial value';
+export const NAMES_OF_REGISTERS =
+  'f(v1) is the change of a ballot, applied to the value of ballot 1; v0 is the initial value';
 
 /** What an unsafe run does, and what is said where there is none. */
-export const harmText = ({ profile }: Synod, broken?: string): string => (profile !== 'register' ? 'breaks consensus' : broken === 'AppliedOnce' ? 'applies a change twice' : 'loses an update');
-export const safetyText = ({ profile }: Synod): string => (profile === 'register' ? 'no update is lost' : 'agreement holds');
+export const harmText = ({ profile }: Synod, broken?: string): string =>
+  profile !== 'register'
+    ? 'breaks consensus'
+    : broken === 'AppliedOnce'
+      ? 'applies a change twice'
+      : 'loses an update';
+export const safetyText = ({ profile }: Synod): string =>
+  profile === 'register' ? 'no update is lost' : 'agreement holds';
 
 /** The sentence that goes with the verdict: what is claimed, and within which bounds. */
 export function statementOf({ exploration, protocol }: ExploreReport): string {
@@ -74,12 +90,20 @@ const ENDED: Readonly<Record<Limit, string>> = {
 };
 
 /** How many steps lead out of a state: the least, the mean, the most; 95 of 100 states have at most `percentile95`. */
-export function outDegree({ degrees, transitions }: Exploration): { least: number; mean: number; most: number; percentile95: number } {
+export function outDegree({ degrees, transitions }: Exploration): {
+  least: number;
+  mean: number;
+  most: number;
+  percentile95: number;
+} {
   const total = degrees.reduce((sum, states) => sum + states, 0);
   let [seen, percentile95] = [0, 0];
   while (seen + degrees[percentile95]! < total * 0.95) seen += degrees[percentile95++]!;
   return {
-    least: Math.max(0, degrees.findIndex((states) => states > 0)),
+    least: Math.max(
+      0,
+      degrees.findIndex((states) => states > 0),
+    ),
     mean: total === 0 ? 0 : Math.round((transitions / total) * 100) / 100,
     most: degrees.reduce((most, states, degree) => (states > 0 ? degree : most), 0),
     percentile95: total === 0 ? 0 : percentile95,
@@ -89,17 +113,36 @@ export function outDegree({ degrees, transitions }: Exploration): { least: numbe
 const DECISIVE: readonly string[] = [...CONSENSUS, ...promisesOf({ profile: 'register' })];
 
 /** The violation that decides: of what the protocol promises if there is one, otherwise the shortest; of those asked for, if any were. */
-export function violationAmong<P extends PropertyResult>(properties: readonly P[], wanted?: readonly string[]): P | undefined {
-  const broken = properties.filter(({ holds, run, name }) => holds === false && run !== undefined && (wanted === undefined || wanted.includes(name)));
-  const byLength = [...broken].sort((one, other) => one.run!.transitions.length - other.run!.transitions.length);
+export function violationAmong<P extends PropertyResult>(
+  properties: readonly P[],
+  wanted?: readonly string[],
+): P | undefined {
+  const broken = properties.filter(
+    ({ holds, run, name }) =>
+      holds === false && run !== undefined && (wanted === undefined || wanted.includes(name)),
+  );
+  const byLength = [...broken].sort(
+    (one, other) => one.run!.transitions.length - other.run!.transitions.length,
+  );
   return byLength.find(({ name }) => DECISIVE.includes(name)) ?? byLength[0];
 }
 
-export const violationOf = ({ properties }: Exploration, wanted?: readonly string[]): PropertyResult | undefined => violationAmong(properties, wanted);
+export const violationOf = (
+  { properties }: Exploration,
+  wanted?: readonly string[],
+): PropertyResult | undefined => violationAmong(properties, wanted);
 
 /** Actions that no run took: what was never exercised proves nothing. */
 export const neverTaken = ({ actions, reduced }: Exploration): string[] =>
-  Object.entries(actions).flatMap(([kind, times]) => (times === 0 && kind !== 'crash' && kind !== 'act' && kind !== 'learn' && !(kind === 'prepare' && reduced?.prepares) ? [kind] : []));
+  Object.entries(actions).flatMap(([kind, times]) =>
+    times === 0 &&
+    kind !== 'crash' &&
+    kind !== 'act' &&
+    kind !== 'learn' &&
+    !(kind === 'prepare' && reduced?.prepares)
+      ? [kind]
+      : [],
+  );
 
 export function exploreJson(report: ExploreReport, wanted?: readonly string[]): object {
   const { exploration, protocol, mutant, seconds } = report;
@@ -128,12 +171,26 @@ export function exploreJson(report: ExploreReport, wanted?: readonly string[]): 
     bytes: exploration.bytes,
     actions: exploration.actions,
     never: neverTaken(exploration),
-    invariants: exploration.properties.map(({ name, kind, holds, run, because }) => ({ name, kind, holds, ...(run && { length: run.transitions.length }), ...(because && { because }) })),
+    invariants: exploration.properties.map(({ name, kind, holds, run, because }) => ({
+      name,
+      kind,
+      holds,
+      ...(run && { length: run.transitions.length }),
+      ...(because && { because }),
+    })),
     ...(violation?.run && {
-      violation: { invariant: violation.name, length: violation.run.transitions.length, because: violation.because, trace: traceOfExplored(protocol, violation.run, { id: violationId(report, violation) }) },
+      violation: {
+        invariant: violation.name,
+        length: violation.run.transitions.length,
+        because: violation.because,
+        trace: traceOfExplored(protocol, violation.run, { id: violationId(report, violation) }),
+      },
     }),
   };
 }
 
-export const violationId = ({ mutant, protocol }: Pick<ExploreReport, 'mutant' | 'protocol'>, { name }: Pick<PropertyResult, 'name'>): string =>
+export const violationId = (
+  { mutant, protocol }: Pick<ExploreReport, 'mutant' | 'protocol'>,
+  { name }: Pick<PropertyResult, 'name'>,
+): string =>
   `${mutant?.id ?? 'reference'}-${name}-${protocol.machines.length}x${protocol.ballots}${protocol.profile === 'register' ? '-register' : protocol.slots === undefined ? `x${valuesOf(protocol)}` : `x${protocol.slots}x${valuesOf(protocol)}`}`;

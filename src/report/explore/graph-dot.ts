@@ -15,7 +15,8 @@ import { printable } from '../../trace/parse/show.js';
 
 const { acceptor: nameOf } = PLAIN_NAMES;
 
-const voteText = ({ ballot, value }: Vote, names: Names): string => `${ballot} ${names.value(value)}`;
+const voteText = ({ ballot, value }: Vote, names: Names): string =>
+  `${ballot} ${names.value(value)}`;
 
 /** An action in few words: `prepare 2`, `promise 2 at a1` (the delivery, whatever is answered), `vote 2 x at a1`. */
 export function actionText(action: Action, names: Names = PLAIN_NAMES): string {
@@ -37,19 +38,35 @@ export function actionText(action: Action, names: Names = PLAIN_NAMES): string {
 
 function acceptorText({ history }: Acceptor, index: number, names: Names): string {
   const [promised, vote] = [highestPromise(history), highestVote(history)];
-  const parts = [...(promised === NO_BALLOT ? [] : [`promised ${promised}`]), ...(vote === null ? [] : [`vote ${voteText(vote, names)}`])];
+  const parts = [
+    ...(promised === NO_BALLOT ? [] : [`promised ${promised}`]),
+    ...(vote === null ? [] : [`vote ${voteText(vote, names)}`]),
+  ];
   return `${nameOf(index)}: ${parts.join(', ') || '-'}`;
 }
 
 function stateText({ prepares, accepts, acceptors }: Cluster, names: Names): string {
-  const sent = [...(prepares.length > 0 ? [`prepare ${prepares.join(' ')}`] : []), ...accepts.map((vote) => `accept ${voteText(vote, names)}`)];
-  return [sent.join(', ') || 'nothing sent', ...acceptors.map((acceptor, index) => acceptorText(acceptor, index, names))].join('\n');
+  const sent = [
+    ...(prepares.length > 0 ? [`prepare ${prepares.join(' ')}`] : []),
+    ...accepts.map((vote) => `accept ${voteText(vote, names)}`),
+  ];
+  return [
+    sent.join(', ') || 'nothing sent',
+    ...acceptors.map((acceptor, index) => acceptorText(acceptor, index, names)),
+  ].join('\n');
 }
 
 /** A string of DOT. Its only escape is that of the quote, but labels read \\ and \n, too, and entities as in HTML; control characters would end up in the SVG, which may have none. */
-export const quoted = (text: string): string => `"${text.split('\n').map((line) => printable(line).replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('&', '&amp;')).join('\\n')}"`;
+export const quoted = (text: string): string =>
+  `"${text
+    .split('\n')
+    .map((line) =>
+      printable(line).replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('&', '&amp;'),
+    )
+    .join('\\n')}"`;
 
-const isUnsafe = (protocol: Synod, { broken }: GraphState): boolean => broken.some((name) => promisesOf(protocol).includes(name));
+const isUnsafe = (protocol: Synod, { broken }: GraphState): boolean =>
+  broken.some((name) => promisesOf(protocol).includes(name));
 
 const RED = '#f4a6a6';
 const YELLOW = '#fbe8a6';
@@ -89,6 +106,7 @@ export function* graphDot(graph: Graph, { mutant }: GraphAbout = {}): Generator<
   yield `digraph paxcheck {\n  label=${quoted(title)};\n  rankdir=TB;\n  node [shape=box, style="rounded,filled", fillcolor=white, fontname="monospace", fontsize=10];\n  edge [fontname="sans-serif", fontsize=9];\n`;
   for (const state of states) yield stateLine(protocol, state);
   yield* ranks(states);
-  for (const { from, to, action } of edges) yield `  s${from} -> s${to} [label=${quoted(actionText(action, namesOf(protocol)))}];\n`;
+  for (const { from, to, action } of edges)
+    yield `  s${from} -> s${to} [label=${quoted(actionText(action, namesOf(protocol)))}];\n`;
   yield '}\n';
 }

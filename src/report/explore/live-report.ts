@@ -13,13 +13,17 @@ export interface LiveReport {
   readonly mutant: string | undefined;
 }
 
-export const isLive = ({ hopeless, stuck }: Liveness): boolean => hopeless === null && stuck === null;
+export const isLive = ({ hopeless, stuck }: Liveness): boolean =>
+  hopeless === null && stuck === null;
 
 const leaderName = (leader: number): string => `p${leader + 1}`;
 const nodes = (set: number): string => `{${membersOf(set).map(PLAIN_NAMES.acceptor).join(', ')}}`;
 
 /** A step, in one line. Ballots are ranks: 1 is the lowest that still matters. */
-export function stepText(action: DuelAction, { value }: Pick<typeof PLAIN_NAMES, 'value'> = PLAIN_NAMES): string {
+export function stepText(
+  action: DuelAction,
+  { value }: Pick<typeof PLAIN_NAMES, 'value'> = PLAIN_NAMES,
+): string {
   switch (action.kind) {
     case 'prepare':
       return `${leaderName(action.leader)} opens a new ballot`;
@@ -34,35 +38,87 @@ export function stepText(action: DuelAction, { value }: Pick<typeof PLAIN_NAMES,
   }
 }
 
-const numbered = (steps: readonly DuelEdge[], from = 1): string[] => steps.map(({ action }, index) => `      ${String(index + from).padStart(3)}. ${stepText(action)}`);
+const numbered = (steps: readonly DuelEdge[], from = 1): string[] =>
+  steps.map(
+    ({ action }, index) => `      ${String(index + from).padStart(3)}. ${stepText(action)}`,
+  );
 
-export function describeLiveness({ liveness, mutant }: LiveReport, paint: (text: string, isGood: boolean) => string, width: number): string[] {
+export function describeLiveness(
+  { liveness, mutant }: LiveReport,
+  paint: (text: string, isGood: boolean) => string,
+  width: number,
+): string[] {
   const { duel, states, situations, hopeless, stuck, neededAtFirst, fewest, endless } = liveness;
   const n = duel.quorums.acceptors;
-  const said = (label: string, text: string): string[] => wrap(text, width - 8).map((line, index) => `${index === 0 ? label.padEnd(8) : ' '.repeat(8)}${line}`);
+  const said = (label: string, text: string): string[] =>
+    wrap(text, width - 8).map(
+      (line, index) => `${index === 0 ? label.padEnd(8) : ' '.repeat(8)}${line}`,
+    );
   return [
-    ...wrap(`${n} acceptors, ${duel.leaders} leaders, ${duel.quorums.name}${mutant === undefined ? '' : `, mutant ${mutant}`}; ballots without end, of which only the order matters: ${count(states)} states up to renaming`, width),
+    ...wrap(
+      `${n} acceptors, ${duel.leaders} leaders, ${duel.quorums.name}${mutant === undefined ? '' : `, mutant ${mutant}`}; ballots without end, of which only the order matters: ${count(states)} states up to renaming`,
+      width,
+    ),
     '',
     ...(hopeless === null
-      ? said(paint('holds', true), `A decision stays possible: from every state, messages lost and acceptors crashed and back, some run decides.`)
-      : [...said(paint('broken', false), `A decision does not stay possible: ${hopeless.steps.length === 0 ? 'from the start no run decides.' : 'after these steps no run decides.'}`), ...numbered(hopeless.steps)]),
+      ? said(
+          paint('holds', true),
+          `A decision stays possible: from every state, messages lost and acceptors crashed and back, some run decides.`,
+        )
+      : [
+          ...said(
+            paint('broken', false),
+            `A decision does not stay possible: ${hopeless.steps.length === 0 ? 'from the start no run decides.' : 'after these steps no run decides.'}`,
+          ),
+          ...numbered(hopeless.steps),
+        ]),
     ...(stuck === null
-      ? said(paint('holds', true), `From every state, if one leader is left alone and all it needs is a quorum of each phase that answers, every run decides, whatever the order (${count(situations)} situations). Partitions that heal and acceptors that come back are among them.`)
-      : [...said(paint('broken', false), `${leaderName(stuck.leader)} left alone with ${nodes(stuck.alive)}, which are enough, ${stuck.outcome === 'never' ? 'never decides' : 'does not always decide'}${stuck.steps.length === 0 ? ', from the start.' : ', after:'}`), ...numbered(stuck.steps)]),
-    ...said('needed', Number.isFinite(neededAtFirst) ? `From the start, nothing is decided while fewer than ${neededAtFirst} of ${n} acceptors answer.` : 'No number of acceptors is enough to decide anything.'),
+      ? said(
+          paint('holds', true),
+          `From every state, if one leader is left alone and all it needs is a quorum of each phase that answers, every run decides, whatever the order (${count(situations)} situations). Partitions that heal and acceptors that come back are among them.`,
+        )
+      : [
+          ...said(
+            paint('broken', false),
+            `${leaderName(stuck.leader)} left alone with ${nodes(stuck.alive)}, which are enough, ${stuck.outcome === 'never' ? 'never decides' : 'does not always decide'}${stuck.steps.length === 0 ? ', from the start.' : ', after:'}`,
+          ),
+          ...numbered(stuck.steps),
+        ]),
+    ...said(
+      'needed',
+      Number.isFinite(neededAtFirst)
+        ? `From the start, nothing is decided while fewer than ${neededAtFirst} of ${n} acceptors answer.`
+        : 'No number of acceptors is enough to decide anything.',
+    ),
     ...(fewest === null || membersOf(fewest.alive).length >= neededAtFirst
       ? []
-      : [...said('', `Later fewer may be enough: ${plural(membersOf(fewest.alive).length, 'acceptor')}, ${nodes(fewest.alive)}, after:`), ...numbered(fewest.steps)]),
+      : [
+          ...said(
+            '',
+            `Later fewer may be enough: ${plural(membersOf(fewest.alive).length, 'acceptor')}, ${nodes(fewest.alive)}, after:`,
+          ),
+          ...numbered(fewest.steps),
+        ]),
     ...(endless === null
       ? said('endless', `No run goes on for ever: leaders stop before they decide, or decide.`)
       : [
-          ...said('endless', `No promise that something is ever decided, ${endless.leaders === 1 ? 'by one leader alone' : 'while leaders compete'}: no message is lost, nobody crashes, a leader opens a ballot only when it was refused, and these ${plural(endless.lasso.cycle.length, 'step')} come round for ever, in ever higher ballots:`),
-          ...(endless.lasso.stem.length === 0 ? [] : ['        first', ...numbered(endless.lasso.stem)]),
+          ...said(
+            'endless',
+            `No promise that something is ever decided, ${endless.leaders === 1 ? 'by one leader alone' : 'while leaders compete'}: no message is lost, nobody crashes, a leader opens a ballot only when it was refused, and these ${plural(endless.lasso.cycle.length, 'step')} come round for ever, in ever higher ballots:`,
+          ),
+          ...(endless.lasso.stem.length === 0
+            ? []
+            : ['        first', ...numbered(endless.lasso.stem)]),
           '        then, again and again',
           ...numbered(endless.lasso.cycle, endless.lasso.stem.length + 1),
         ]),
     '',
-    ...wrap(isLive(liveness) ? `${paint('live', true)}: what a cluster can promise. With no more than one leader at work in the end, and a quorum that answers, a value is decided; without these, it need not be.` : `${paint('stuck', false)}: this cluster may be safe, and it gets nowhere.`, width),
+    ...wrap(
+      isLive(liveness)
+        ? `${paint('live', true)}: what a cluster can promise. With no more than one leader at work in the end, and a quorum that answers, a value is decided; without these, it need not be.`
+        : `${paint('stuck', false)}: this cluster may be safe, and it gets nowhere.`,
+      width,
+    ),
   ];
 }
 
@@ -70,18 +126,45 @@ const wayJson = (steps: readonly DuelEdge[]): object[] => steps.map(({ action })
 
 /** `format` and `version` are stable. */
 export function liveJson({ liveness, mutant }: LiveReport): object {
-  const { duel, states, steps, situations, hopeless, stuck, neededAtFirst, fewest, endless } = liveness;
-  const rules: Pick<Duel, 'retry' | 'leaders' | 'values'> = { leaders: duel.leaders, values: duel.values, retry: duel.retry };
+  const { duel, states, steps, situations, hopeless, stuck, neededAtFirst, fewest, endless } =
+    liveness;
+  const rules: Pick<Duel, 'retry' | 'leaders' | 'values'> = {
+    leaders: duel.leaders,
+    values: duel.values,
+    retry: duel.retry,
+  };
   return {
     format: 'paxcheck-live',
     version: 1,
     verdict: isLive(liveness) ? 'live' : 'stuck',
     ...(mutant !== undefined && { mutant }),
     bounds: { acceptors: duel.quorums.acceptors, quorums: duel.quorums.name, ...rules },
-    states, steps, situations,
+    states,
+    steps,
+    situations,
     possible: { holds: hopeless === null, ...(hopeless && { after: wayJson(hopeless.steps) }) },
-    alone: { holds: stuck === null, ...(stuck && { leader: stuck.leader, alive: membersOf(stuck.alive), outcome: stuck.outcome, after: wayJson(stuck.steps) }) },
-    needed: { first: Number.isFinite(neededAtFirst) ? neededAtFirst : null, ...(fewest && { fewest: membersOf(fewest.alive).length, alive: membersOf(fewest.alive), leader: fewest.leader, after: wayJson(fewest.steps) }) },
-    endless: endless && { leaders: endless.leaders, stem: wayJson(endless.lasso.stem), cycle: wayJson(endless.lasso.cycle) },
+    alone: {
+      holds: stuck === null,
+      ...(stuck && {
+        leader: stuck.leader,
+        alive: membersOf(stuck.alive),
+        outcome: stuck.outcome,
+        after: wayJson(stuck.steps),
+      }),
+    },
+    needed: {
+      first: Number.isFinite(neededAtFirst) ? neededAtFirst : null,
+      ...(fewest && {
+        fewest: membersOf(fewest.alive).length,
+        alive: membersOf(fewest.alive),
+        leader: fewest.leader,
+        after: wayJson(fewest.steps),
+      }),
+    },
+    endless: endless && {
+      leaders: endless.leaders,
+      stem: wayJson(endless.lasso.stem),
+      cycle: wayJson(endless.lasso.cycle),
+    },
   };
 }

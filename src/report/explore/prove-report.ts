@@ -20,28 +20,36 @@ export const QUORUMS_OF_RULE: Readonly<Record<QuorumRule, string>> = {
   any: 'any sets of acceptors that are not empty',
 };
 
-const SUBJECTS = { register: 'a register, ', multi: 'a log, seen from any of its slots, ' } as const;
+const SUBJECTS = {
+  register: 'a register, ',
+  multi: 'a log, seen from any of its slots, ',
+} as const;
 const PROVED = {
   synod: 'agreement and validity, for any number of acceptors, ballots and values',
   register: 'no update is lost, for any number of acceptors and ballots',
-  multi: 'agreement and validity in every slot, for any number of slots, acceptors, ballots and values',
+  multi:
+    'agreement and validity in every slot, for any number of slots, acceptors, ballots and values',
 } as const;
 
-const mutantOf = ({ id, profile }: System): Mutant | undefined => (profile === 'register' ? REGISTER_MUTANTS.find((mutant) => mutant.id === id) : mutantNamed(id));
+const mutantOf = ({ id, profile }: System): Mutant | undefined =>
+  profile === 'register' ? REGISTER_MUTANTS.find((mutant) => mutant.id === id) : mutantNamed(id);
 
 const subjectOf = ({ system }: Proof): string => {
   const mutant = mutantOf(system);
   return `${system.profile === undefined ? '' : SUBJECTS[system.profile]}${mutant === undefined ? 'the reference' : `${mutant.id}: ${mutant.title}`}`;
 };
 
-const failing = ({ judged }: Proof): Judged[] => judged.filter(({ outcome }) => outcome === 'fails');
+const failing = ({ judged }: Proof): Judged[] =>
+  judged.filter(({ outcome }) => outcome === 'fails');
 
 function statementOf(proof: Proof): string {
   const { system, judged, verdict } = proof;
   if (verdict === 'proved') return PROVED[system.profile ?? 'synod'];
   if (verdict === 'fails') return `${failing(proof).length} of ${judged.length} obligations fail`;
   const unknown = judged.filter(({ outcome }) => outcome === 'unknown').length;
-  return unknown > 0 ? `${unknown} of ${judged.length} obligations are not decided` : `all obligations hold, of some of its steps: ${system.partial ?? ''}`;
+  return unknown > 0
+    ? `${unknown} of ${judged.length} obligations are not decided`
+    : `all obligations hold, of some of its steps: ${system.partial ?? ''}`;
 }
 
 const WORD = { holds: 'holds', fails: 'FAILS', unknown: 'unknown' } as const;
@@ -60,10 +68,18 @@ export function describeProof(proof: Proof, options: ProveTextOptions = {}): str
     `  subject      ${subjectOf(proof)}`,
     `  quorums      ${QUORUMS_OF_RULE[rule]}`,
     `  obligations  ${count(judged.length)}: ${system.clauses.length} clauses, ${system.moves.length} moves${system.refines === undefined ? '' : ', and the levels above'}; ${(total / 1000).toFixed(1)} s, ${solver}`,
-    ...(system.partial === undefined ? [] : [`  left out     ${system.partial}: what fails is real, what holds proves nothing`]),
+    ...(system.partial === undefined
+      ? []
+      : [`  left out     ${system.partial}: what fails is real, what holds proves nothing`]),
     '',
     ...judged.map((one) => `  ${judgedLine(one)}`),
-    ...failing(proof).flatMap((one) => ['', `${one.obligation.id} fails`, ...(one.counterexample === undefined ? [] : describeCounterexample(system, one).map((line) => `  ${line}`))]),
+    ...failing(proof).flatMap((one) => [
+      '',
+      `${one.obligation.id} fails`,
+      ...(one.counterexample === undefined
+        ? []
+        : describeCounterexample(system, one).map((line) => `  ${line}`)),
+    ]),
     ...runHint(proof),
   ];
 }
@@ -72,9 +88,18 @@ export function describeProof(proof: Proof, options: ProveTextOptions = {}): str
 function runHint({ system, verdict }: Proof): string[] {
   if (verdict !== 'fails') return [];
   const mutant = mutantOf(system);
-  if (system.profile === 'register' && mutant !== undefined) return ['', `The shortest run that does harm: paxcheck explore --protocol register --mutant ${mutant.id} -b ${ballotsFor(mutant)}`];
+  if (system.profile === 'register' && mutant !== undefined)
+    return [
+      '',
+      `The shortest run that does harm: paxcheck explore --protocol register --mutant ${mutant.id} -b ${ballotsFor(mutant)}`,
+    ];
   const run = knownRun(system.id);
-  return ['', run === undefined ? 'No run need lead to such a state: the proof fails, which is not yet a disagreement.' : `The shortest run that breaks ${run.property ?? 'Agreement'} has ${run.length} actions: paxcheck explore --mutant ${system.id} -a ${run.acceptors} -b ${run.ballots}`];
+  return [
+    '',
+    run === undefined
+      ? 'No run need lead to such a state: the proof fails, which is not yet a disagreement.'
+      : `The shortest run that breaks ${run.property ?? 'Agreement'} has ${run.length} actions: paxcheck explore --mutant ${system.id} -a ${run.acceptors} -b ${run.ballots}`,
+  ];
 }
 
 /** One JSON object; states of counterexamples as the model has them. */
@@ -89,20 +114,34 @@ export function proofJson(proof: Proof): object {
     quorums: rule,
     solver,
     ...(system.partial !== undefined && { partial: system.partial }),
-    obligations: judged.map(({ obligation: { id, kind, move, clause }, answer, outcome, milliseconds, counterexample }) => ({
-      id,
-      kind,
-      ...(move && { move: move.name }),
-      ...(clause && { clause: clause.name, ...(clause.property !== undefined && { property: clause.property }) }),
-      answer,
-      outcome,
-      milliseconds: Math.round(milliseconds),
-      ...(counterexample && {
-        counterexample: {
-          before: clusterOf(counterexample.scope, counterexample.before),
-          ...(move && { move: describeMove(system, move, counterexample), after: clusterOf(counterexample.scope, counterexample.after) }),
-        },
+    obligations: judged.map(
+      ({
+        obligation: { id, kind, move, clause },
+        answer,
+        outcome,
+        milliseconds,
+        counterexample,
+      }) => ({
+        id,
+        kind,
+        ...(move && { move: move.name }),
+        ...(clause && {
+          clause: clause.name,
+          ...(clause.property !== undefined && { property: clause.property }),
+        }),
+        answer,
+        outcome,
+        milliseconds: Math.round(milliseconds),
+        ...(counterexample && {
+          counterexample: {
+            before: clusterOf(counterexample.scope, counterexample.before),
+            ...(move && {
+              move: describeMove(system, move, counterexample),
+              after: clusterOf(counterexample.scope, counterexample.after),
+            }),
+          },
+        }),
       }),
-    })),
+    ),
   };
 }

@@ -36,13 +36,19 @@ function stepText({ action, next }: ProtocolStep<Replicas, ReplicaAction>): stri
   }
 }
 
-const stepsOf = ({ exploration }: ReplicaReport): string[] | undefined => exploration.properties.find(({ name }) => name === ORDER)!.run?.transitions.map(stepText);
+const stepsOf = ({ exploration }: ReplicaReport): string[] | undefined =>
+  exploration.properties.find(({ name }) => name === ORDER)!.run?.transitions.map(stepText);
 
 function statementOf(report: ReplicaReport): string {
-  const { bounds: { nodes, slots }, exploration: { complete, distinct } } = report;
+  const {
+    bounds: { nodes, slots },
+    exploration: { complete, distinct },
+  } = report;
   const [within, steps] = [`${plural(nodes, 'node')}, ${plural(slots, 'slot')}`, stepsOf(report)];
-  if (steps !== undefined) return `in a run of ${plural(steps.length, 'step')} a node executes out of order, within those bounds: ${within}`;
-  if (!complete) return `--max-states ended the search: ${count(distinct)} states within ${within} were seen, others were not`;
+  if (steps !== undefined)
+    return `in a run of ${plural(steps.length, 'step')} a node executes out of order, within those bounds: ${within}`;
+  if (!complete)
+    return `--max-states ended the search: ${count(distinct)} states within ${within} were seen, others were not`;
   return `nodes execute each slot once, in order, within those bounds: ${within}; every reachable state was seen, nothing is claimed beyond them`;
 }
 
@@ -50,21 +56,36 @@ export function replicaJson(report: ReplicaReport): object {
   const { bounds, mutant, exploration, seconds } = report;
   const steps = stepsOf(report);
   return {
-    format: 'paxcheck-exploration', version: 1, verdict: exploration.verdict, statement: statementOf(report), protocol: 'execution', bounds, ...(mutant && { mutant: mutant.id }),
+    format: 'paxcheck-exploration',
+    version: 1,
+    verdict: exploration.verdict,
+    statement: statementOf(report),
+    protocol: 'execution',
+    bounds,
+    ...(mutant && { mutant: mutant.id }),
     merged: { acceptors: false, values: false },
     ...countsJson(exploration, seconds),
     ...(steps && { violation: { invariant: ORDER, length: steps.length, steps } }),
   };
 }
 
-export function describeReplicas(report: ReplicaReport, paint: (verdict: Verdict) => string): string[] {
-  const { mutant, exploration: { verdict, distinct, depth, transitions }, seconds } = report;
+export function describeReplicas(
+  report: ReplicaReport,
+  paint: (verdict: Verdict) => string,
+): string[] {
+  const {
+    mutant,
+    exploration: { verdict, distinct, depth, transitions },
+    seconds,
+  } = report;
   const steps = stepsOf(report);
   return [
     `${paint(verdict)}: ${statementOf(report)}`,
     '',
     `  subject  ${mutant === undefined ? 'the reference' : `${mutant.id}: ${mutant.title}`}`,
     `  states   ${count(distinct)} distinct, depth ${depth}, ${count(transitions)} transitions, ${seconds.toFixed(2)} s`,
-    ...(steps === undefined ? [] : ['', `${ORDER} is broken. A shortest run:`, ...indent(numbered(steps))]),
+    ...(steps === undefined
+      ? []
+      : ['', `${ORDER} is broken. A shortest run:`, ...indent(numbered(steps))]),
   ];
 }

@@ -8,7 +8,16 @@ import type { Synod } from '../../../model/synod.js';
 import type { WalkOptions, WalkProperty, WalkResult } from '../../engine/random-walk.js';
 import { traceOfRun } from '../../trace/from-run.js';
 import { count, plural } from '../../base/base.js';
-import { NAMES_OF_REGISTERS, boundsJson, boundsText, harmText, protocolJson, safetyText, violationAmong, violationId } from './explore.js';
+import {
+  NAMES_OF_REGISTERS,
+  boundsJson,
+  boundsText,
+  harmText,
+  protocolJson,
+  safetyText,
+  violationAmong,
+  violationId,
+} from './explore.js';
 import { actionText } from './graph-dot.js';
 import { describeRun } from '../text/run.js';
 
@@ -26,7 +35,13 @@ export interface WalkReport {
 }
 
 /** The command that makes the same runs again. */
-export function againText({ protocol, mutant, options: { runs, depth, seed, exhaust }, quorums, window }: WalkReport): string {
+export function againText({
+  protocol,
+  mutant,
+  options: { runs, depth, seed, exhaust },
+  quorums,
+  window,
+}: WalkReport): string {
   const isRegister = protocol.profile === 'register';
   const bounds = `--acceptors ${protocol.machines.length} --ballots ${protocol.ballots}${protocol.slots === undefined ? '' : ` --slots ${protocol.slots}`}${isRegister ? '' : ` --values ${valuesInSlot(protocol) - Number(protocol.profile === 'fast')}`}`;
   const subject = `${isRegister ? '--protocol register ' : protocol.profile === 'fast' ? '--protocol fast ' : protocol.quorums.inForce === undefined ? '' : '--protocol reconfiguration '}${window === undefined ? '' : `--window ${window} `}${mutant === undefined ? '' : `--mutant ${mutant.id} `}${bounds}${quorums === undefined ? '' : ` --quorums ${quorums}`}`;
@@ -40,12 +55,20 @@ export function walkStatement({ protocol, options, result }: WalkReport): string
   if (result.verdict === 'unsafe') {
     return `random run ${violation?.walk ?? '?'} ${harmText(protocol, violation?.name)}; shortened, it has ${plural(violation?.run?.transitions.length ?? 0, 'action')} (${where}; not exhaustive)`;
   }
-  const seen = violation === undefined ? 'nothing was broken' : protocol.profile === 'register' ? `properties are broken, and ${safetyText(protocol)}` : 'properties are broken, agreement was not';
+  const seen =
+    violation === undefined
+      ? 'nothing was broken'
+      : protocol.profile === 'register'
+        ? `properties are broken, and ${safetyText(protocol)}`
+        : 'properties are broken, agreement was not';
   return `${seen}; not exhaustive, so nothing is proved (${where})`;
 }
 
 /** The violation to show. */
-export const walkViolationOf = ({ properties }: WalkResult, wanted?: readonly string[]): WalkProperty | undefined => violationAmong(properties, wanted);
+export const walkViolationOf = (
+  { properties }: WalkResult,
+  wanted?: readonly string[],
+): WalkProperty | undefined => violationAmong(properties, wanted);
 
 /** The JSON of random runs. But for `seconds` the same seed gives the same object. */
 export function walkJson(report: WalkReport, wanted?: readonly string[]): object {
@@ -74,12 +97,21 @@ export function walkJson(report: WalkReport, wanted?: readonly string[]): object
     never: result.never.map((action) => actionText(action, namesOf(protocol))),
     invariants: result.properties.map(propertyJson),
     ...(violation?.run && {
-      violation: { invariant: violation.name, ...findingJson(violation), trace: traceOfRun(protocol, violation.run, { id: violationId(report, violation) }) },
+      violation: {
+        invariant: violation.name,
+        ...findingJson(violation),
+        trace: traceOfRun(protocol, violation.run, { id: violationId(report, violation) }),
+      },
     }),
   };
 }
 
-const propertyJson = (property: WalkProperty): object => ({ name: property.name, kind: property.kind, holds: property.holds, ...findingJson(property) });
+const propertyJson = (property: WalkProperty): object => ({
+  name: property.name,
+  kind: property.kind,
+  holds: property.holds,
+  ...findingJson(property),
+});
 
 /** Where it was seen: the number of the run, its length up to there, and its length when shortened. */
 const findingJson = ({ run, walk, foundLength, because }: WalkProperty): object => ({
@@ -95,7 +127,8 @@ export interface WalkTextOptions {
 }
 
 function outcome({ holds, kind, run, walk, foundLength }: WalkProperty): string {
-  if (holds === null) return kind === 'possibility' ? 'not seen in these runs' : 'not broken in these runs';
+  if (holds === null)
+    return kind === 'possibility' ? 'not seen in these runs' : 'not broken in these runs';
   if (holds) return `possible: seen in run ${walk ?? '?'}`;
   return `broken in run ${walk ?? '?'} after ${plural(foundLength ?? 0, 'action')}; shortened to ${run?.transitions.length ?? '?'}`;
 }
@@ -103,15 +136,25 @@ function outcome({ holds, kind, run, walk, foundLength }: WalkProperty): string 
 const SHOWN = 5;
 
 function warnings({ protocol, result: { never, kinds, limit } }: WalkReport): string[] {
-  const names = never.slice(0, SHOWN).map((action) => actionText(action, namesOf(protocol))).join(', ');
+  const names = never
+    .slice(0, SHOWN)
+    .map((action) => actionText(action, namesOf(protocol)))
+    .join(', ');
   return [
     ...(limit === null ? [] : [`  warning  ended early: ${limit}`]),
-    ...(never.length === 0 ? [] : [`  warning  never taken: ${never.length} of ${kinds} actions (${names}${never.length > SHOWN ? ', ...' : ''}); what was never exercised proves nothing`]),
+    ...(never.length === 0
+      ? []
+      : [
+          `  warning  never taken: ${never.length} of ${kinds} actions (${names}${never.length > SHOWN ? ', ...' : ''}); what was never exercised proves nothing`,
+        ]),
   ];
 }
 
 /** The report as lines. */
-export function describeWalk(report: WalkReport, { paint = (verdict) => verdict, wanted }: WalkTextOptions = {}): string[] {
+export function describeWalk(
+  report: WalkReport,
+  { paint = (verdict) => verdict, wanted }: WalkTextOptions = {},
+): string[] {
   const { protocol, mutant, options, result, seconds } = report;
   const width = Math.max(...result.properties.map(({ name }) => name.length));
   const taken = Object.entries(result.actions).filter(([, times]) => times > 0);
@@ -128,17 +171,24 @@ export function describeWalk(report: WalkReport, { paint = (verdict) => verdict,
     ...warnings(report),
     `  again    ${againText(report)}`,
     '',
-    ...result.properties.map((property) => `  ${property.name.padEnd(width)}  ${outcome(property)}`),
+    ...result.properties.map(
+      (property) => `  ${property.name.padEnd(width)}  ${outcome(property)}`,
+    ),
     ...(violation === undefined ? [] : ['', ...describeFinding(protocol, violation)]),
   ];
 }
 
-function describeFinding(protocol: Synod, { name, because, run, walk, foundLength }: WalkProperty): string[] {
+function describeFinding(
+  protocol: Synod,
+  { name, because, run, walk, foundLength }: WalkProperty,
+): string[] {
   const length = run!.transitions.length;
   return [
     `${name} is broken: ${because ?? ''}`,
     `  ${name}: ${propertyNamed(name)?.sentence ?? ''}`,
-    length === 0 ? '  in the initial state' : `  random run ${walk ?? '?'}, ${plural(length, 'action')} of its ${foundLength ?? '?'} (a shortest run may be shorter):`,
+    length === 0
+      ? '  in the initial state'
+      : `  random run ${walk ?? '?'}, ${plural(length, 'action')} of its ${foundLength ?? '?'} (a shortest run may be shorter):`,
     ...describeRun(protocol, run!).map((line) => `  ${line}`),
   ];
 }

@@ -17,33 +17,68 @@ export interface WholeReport {
   readonly seconds: number;
 }
 
-const boundsText = ({ acceptors, ballots, length }: WholeBounds): string => `${plural(acceptors, 'acceptor')}, ${plural(ballots, 'ballot')}, logs of ${entries(length)}`;
+const boundsText = ({ acceptors, ballots, length }: WholeBounds): string =>
+  `${plural(acceptors, 'acceptor')}, ${plural(ballots, 'ballot')}, logs of ${entries(length)}`;
 
-const lossOf = ({ exploration }: WholeReport): ProtocolRun<WholeState, WholeAction> | undefined => exploration.properties.find(({ name }) => name === 'Agreement')!.run;
+const lossOf = ({ exploration }: WholeReport): ProtocolRun<WholeState, WholeAction> | undefined =>
+  exploration.properties.find(({ name }) => name === 'Agreement')!.run;
 
 function statementOf(report: WholeReport): string {
-  const { exploration: { complete, distinct }, bounds } = report;
+  const {
+    exploration: { complete, distinct },
+    bounds,
+  } = report;
   const loss = lossOf(report);
-  if (loss !== undefined) return `a run of ${plural(loss.transitions.length, 'step')} chooses two logs that differ, within those bounds: ${boundsText(bounds)}`;
-  if (!complete) return `the limit on states ended the search: ${count(distinct)} states within ${boundsText(bounds)} were seen, others were not`;
+  if (loss !== undefined)
+    return `a run of ${plural(loss.transitions.length, 'step')} chooses two logs that differ, within those bounds: ${boundsText(bounds)}`;
+  if (!complete)
+    return `the limit on states ended the search: ${count(distinct)} states within ${boundsText(bounds)} were seen, others were not`;
   return `chosen logs agree within those bounds: ${boundsText(bounds)}; every reachable state was seen, nothing is claimed beyond them`;
 }
 
 /** The run to two logs that differ, as the lines of a trace; undefined if there is none. */
 export function wholeTraceOf(report: WholeReport): readonly object[] | undefined {
   const loss = lossOf(report);
-  const { bounds: { stamp, acceptors }, mutant } = report;
-  return loss && traceOfWholeRun(loss, { stamp, quorums: majorities(acceptors), id: `whole-log-${mutant?.id ?? 'reference'}` });
+  const {
+    bounds: { stamp, acceptors },
+    mutant,
+  } = report;
+  return (
+    loss &&
+    traceOfWholeRun(loss, {
+      stamp,
+      quorums: majorities(acceptors),
+      id: `whole-log-${mutant?.id ?? 'reference'}`,
+    })
+  );
 }
 
 /** What is the same for every protocol. */
-export const countsJson = ({ distinct, depth, transitions, complete, properties }: ProtocolExploration<unknown, unknown>, seconds: number): object => ({
-  distinct, depth, transitions, complete, limit: complete ? null : 'states', seconds,
-  invariants: properties.map(({ name, kind, holds, run }) => ({ name, kind, holds, ...(run && { length: run.transitions.length }) })),
+export const countsJson = (
+  { distinct, depth, transitions, complete, properties }: ProtocolExploration<unknown, unknown>,
+  seconds: number,
+): object => ({
+  distinct,
+  depth,
+  transitions,
+  complete,
+  limit: complete ? null : 'states',
+  seconds,
+  invariants: properties.map(({ name, kind, holds, run }) => ({
+    name,
+    kind,
+    holds,
+    ...(run && { length: run.transitions.length }),
+  })),
 });
 
 export function wholeJson(report: WholeReport): object {
-  const { bounds: { acceptors, ballots, length, stamp }, mutant, exploration, seconds } = report;
+  const {
+    bounds: { acceptors, ballots, length, stamp },
+    mutant,
+    exploration,
+    seconds,
+  } = report;
   const loss = lossOf(report);
   return {
     format: 'paxcheck-exploration',
@@ -55,16 +90,43 @@ export function wholeJson(report: WholeReport): object {
     ...(mutant && { mutant: mutant.id }),
     merged: { acceptors: true, values: false },
     ...countsJson(exploration, seconds),
-    ...(loss && { violation: { invariant: 'Agreement', length: loss.transitions.length, trace: wholeTraceOf(report) } }),
+    ...(loss && {
+      violation: {
+        invariant: 'Agreement',
+        length: loss.transitions.length,
+        trace: wholeTraceOf(report),
+      },
+    }),
   };
 }
 
-export function describeWhole(report: WholeReport, paint: (verdict: Verdict) => string = (verdict) => verdict): string[] {
+export function describeWhole(
+  report: WholeReport,
+  paint: (verdict: Verdict) => string = (verdict) => verdict,
+): string[] {
   const { bounds, mutant, exploration, seconds } = report;
   const { verdict, distinct, depth, transitions, properties } = exploration;
   const loss = lossOf(report);
-  const outcome = (holds: boolean | null, kind: string): string => (holds === null ? 'not known' : kind === 'possibility' ? (holds ? 'possible' : 'impossible') : holds ? 'holds' : 'broken');
-  const steps = loss === undefined ? [] : numberedSteps(stepsOfCost({ run: loss, rules: { ...bounds, quorums: majorities(bounds.acceptors) }, names: PLAIN_NAMES }));
+  const outcome = (holds: boolean | null, kind: string): string =>
+    holds === null
+      ? 'not known'
+      : kind === 'possibility'
+        ? holds
+          ? 'possible'
+          : 'impossible'
+        : holds
+          ? 'holds'
+          : 'broken';
+  const steps =
+    loss === undefined
+      ? []
+      : numberedSteps(
+          stepsOfCost({
+            run: loss,
+            rules: { ...bounds, quorums: majorities(bounds.acceptors) },
+            names: PLAIN_NAMES,
+          }),
+        );
   return [
     `${paint(verdict)}: ${statementOf(report)}`,
     '',
@@ -74,6 +136,12 @@ export function describeWhole(report: WholeReport, paint: (verdict: Verdict) => 
     `  states   ${count(distinct)} distinct, depth ${depth}, ${count(transitions)} transitions, ${seconds.toFixed(2)} s; states counted up to renaming of acceptors`,
     '',
     ...properties.map(({ name, kind, holds }) => `  ${name.padEnd(9)}  ${outcome(holds, kind)}`),
-    ...(loss === undefined ? [] : ['', `Two logs are chosen that differ. A shortest run, ${plural(loss.transitions.length, 'step')}:`, ...steps.map((line) => `  ${line}`)]),
+    ...(loss === undefined
+      ? []
+      : [
+          '',
+          `Two logs are chosen that differ. A shortest run, ${plural(loss.transitions.length, 'step')}:`,
+          ...steps.map((line) => `  ${line}`),
+        ]),
   ];
 }

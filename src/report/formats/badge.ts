@@ -5,7 +5,12 @@ import type { SubjectReport } from './subject-report.js';
 import { xmlText } from './xml.js';
 
 /** Dark enough for white text (WCAG AA). Green is for what was tested and conforms, and for nothing else. */
-const COLOURS: Readonly<Record<Verdict, string>> = { conforms: '#2a7a2a', deviates: '#8a6100', unsafe: '#b3261e', inconclusive: '#5f6368' };
+const COLOURS: Readonly<Record<Verdict, string>> = {
+  conforms: '#2a7a2a',
+  deviates: '#8a6100',
+  unsafe: '#b3261e',
+  inconclusive: '#5f6368',
+};
 const GREY = COLOURS.inconclusive;
 
 interface Badge {
@@ -14,9 +19,16 @@ interface Badge {
   readonly colour: string;
 }
 
-function badgeOf({ role, verdict, tested, within }: Pick<SubjectReport, 'role' | 'verdict' | 'tested' | 'within'>): Badge {
+function badgeOf({
+  role,
+  verdict,
+  tested,
+  within,
+}: Pick<SubjectReport, 'role' | 'verdict' | 'tested' | 'within'>): Badge {
   const label = `Paxos ${role}`;
-  return tested || verdict === 'unsafe' ? { label, message: `${verdict}: ${within}`, colour: COLOURS[verdict] } : { label, message: 'nothing was tested', colour: GREY };
+  return tested || verdict === 'unsafe'
+    ? { label, message: `${verdict}: ${within}`, colour: COLOURS[verdict] }
+    : { label, message: 'nothing was tested', colour: GREY };
 }
 
 const HEIGHT = 20;
@@ -25,7 +37,9 @@ const PAD = 6;
 const LETTER = 6.2;
 
 function svgOf({ label, message, colour }: Badge): string {
-  const [left, right] = [label, message].map((text) => Math.ceil(text.length * LETTER) + 2 * PAD) as [number, number];
+  const [left, right] = [label, message].map(
+    (text) => Math.ceil(text.length * LETTER) + 2 * PAD,
+  ) as [number, number];
   const part = (text: string, x: number, width: number, fill: string): string =>
     `<rect x="${x}" width="${width}" height="${HEIGHT}" fill="${fill}"/><text x="${x + PAD}" y="14" textLength="${width - 2 * PAD}">${xmlText(text)}</text>`;
   const whole = xmlText(`${label}: ${message}`);
@@ -33,13 +47,21 @@ function svgOf({ label, message, colour }: Badge): string {
 }
 
 /** The schema of badge services for a badge from an address. */
-const jsonOf = ({ label, message, colour }: Badge): string => JSON.stringify({ schemaVersion: 1, label, message, color: colour, ...(colour === COLOURS.unsafe && { isError: true }) });
+const jsonOf = ({ label, message, colour }: Badge): string =>
+  JSON.stringify({
+    schemaVersion: 1,
+    label,
+    message,
+    color: colour,
+    ...(colour === COLOURS.unsafe && { isError: true }),
+  });
 
 /** `as`: `badge` for the picture. */
 export function badgeFormat(as: 'badge' | 'badge-json'): SubjectFormat {
   const write = as === 'badge' ? svgOf : jsonOf;
   return {
     report: (report) => write(badgeOf(report)),
-    failure: ({ role }) => write({ label: `Paxos ${role}`, message: 'the adapter failed', colour: GREY }),
+    failure: ({ role }) =>
+      write({ label: `Paxos ${role}`, message: 'the adapter failed', colour: GREY }),
   };
 }

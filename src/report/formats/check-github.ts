@@ -15,7 +15,10 @@ interface Notes {
   readonly row: Row;
 }
 
-const rowOf = (file: string, verdict: Verdict | 'not understood', statement: string): Row => ({ weight: (VERDICTS as readonly string[]).indexOf(verdict), text: `| ${cell(file)} | ${verdict} | ${cell(statement)} |` });
+const rowOf = (file: string, verdict: Verdict | 'not understood', statement: string): Row => ({
+  weight: (VERDICTS as readonly string[]).indexOf(verdict),
+  text: `| ${cell(file)} | ${verdict} | ${cell(statement)} |`,
+});
 
 /** The summary is Markdown, for the page of the run. */
 export interface GithubReporter extends CheckReporter {
@@ -25,13 +28,16 @@ export interface GithubReporter extends CheckReporter {
 export function githubReporter(): GithubReporter {
   const annotations: Annotation[] = [];
   const rows: Row[] = [];
-  const addRow = (file: string, statement: string): void => void rows.push(rowOf(file, 'not understood', statement));
+  const addRow = (file: string, statement: string): void =>
+    void rows.push(rowOf(file, 'not understood', statement));
   const pieces: Pieces<Notes> = {
     of: (result) => {
       const { trace, verdict } = result;
       const { file, line } = placeIn(trace, trace.headerLine);
       return {
-        annotations: problemsOf(result).map((problem) => annotation(problem.gravity, placeIn(trace, problem.line), problem.id, problem.text)),
+        annotations: problemsOf(result).map((problem) =>
+          annotation(problem.gravity, placeIn(trace, problem.line), problem.id, problem.text),
+        ),
         row: rowOf(`${file}:${line}`, verdict, statementOf(result)),
       };
     },
@@ -43,12 +49,20 @@ export function githubReporter(): GithubReporter {
   return {
     ...inPieces(pieces),
     error: (error: TraceError) => {
-      annotations.push(annotation(0, error.location, error.code, `${error.message}\n${error.hint}`));
+      annotations.push(
+        annotation(0, error.location, error.code, `${error.message}\n${error.hint}`),
+      );
       addRow(error.location.file, error.message);
     },
     refused: (trace) => {
-      for (const { place, code, message } of refusalsOf(trace)) annotations.push(annotation(0, place, code, message));
-      addRow(`${trace.file}:${trace.headerLine}`, refusalsOf(trace).map(({ message }) => message).join('; '));
+      for (const { place, code, message } of refusalsOf(trace))
+        annotations.push(annotation(0, place, code, message));
+      addRow(
+        `${trace.file}:${trace.headerLine}`,
+        refusalsOf(trace)
+          .map(({ message }) => message)
+          .join('; '),
+      );
     },
     end: () => shownAnnotations(annotations).join('\n'),
     summary: (most) => summaryTable('trace', rows, most),

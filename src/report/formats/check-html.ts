@@ -32,9 +32,15 @@ export function htmlReporter(version: string): CheckReporter {
   const counts = new Map<Word, number>();
   const details = new Map<string, { readonly word: Word; readonly section: Html }>();
   let seen = 0;
-  const add = (word: Word, title: string, statement: string, sectionOf: (id: string) => Html): void => {
+  const add = (
+    word: Word,
+    title: string,
+    statement: string,
+    sectionOf: (id: string) => Html,
+  ): void => {
     const id = `t${++seen}`;
-    const before = word === 'conforms' ? (counts.get(word) ?? 0) : seen - 1 - (counts.get('conforms') ?? 0);
+    const before =
+      word === 'conforms' ? (counts.get(word) ?? 0) : seen - 1 - (counts.get('conforms') ?? 0);
     counts.set(word, (counts.get(word) ?? 0) + 1);
     const isDetailed = word !== 'conforms' && makeRoom(details, word);
     if (isDetailed) details.set(id, { word, section: sectionOf(id) });
@@ -42,9 +48,22 @@ export function htmlReporter(version: string): CheckReporter {
   };
   return {
     pieces: null,
-    result: (result) => add(result.verdict, titleOf(result), statementOf(result), (id) => traceSection(result, id)),
-    error: (error) => add('not understood', [error.location.file, error.location.line].filter((part) => part !== undefined).join(':'), error.message, (id) => errorSection(error, id)),
-    refused: (trace) => add('not understood', `${trace.file}:${placeIn(trace, trace.headerLine).line}`, refusalsOf(trace)[0]!.message, (id) => refusalSection(trace, id)),
+    result: (result) =>
+      add(result.verdict, titleOf(result), statementOf(result), (id) => traceSection(result, id)),
+    error: (error) =>
+      add(
+        'not understood',
+        [error.location.file, error.location.line].filter((part) => part !== undefined).join(':'),
+        error.message,
+        (id) => errorSection(error, id),
+      ),
+    refused: (trace) =>
+      add(
+        'not understood',
+        `${trace.file}:${placeIn(trace, trace.headerLine).line}`,
+        refusalsOf(trace)[0]!.message,
+        (id) => refusalSection(trace, id),
+      ),
     end: () => page(version, rows, counts, details).text.trimEnd(),
   };
 }
@@ -52,14 +71,21 @@ export function htmlReporter(version: string): CheckReporter {
 /** True if there is room for one more of this kind, for which a less grave one may have to go. */
 function makeRoom(details: Map<string, { readonly word: Word }>, word: Word): boolean {
   if (details.size < MAX_DETAILED) return true;
-  const [id, least] = [...details].reduce((one, other) => (WORDS.indexOf(other[1].word) >= WORDS.indexOf(one[1].word) ? other : one));
+  const [id, least] = [...details].reduce((one, other) =>
+    WORDS.indexOf(other[1].word) >= WORDS.indexOf(one[1].word) ? other : one,
+  );
   if (WORDS.indexOf(least.word) <= WORDS.indexOf(word)) return false;
   return details.delete(id);
 }
 
 const classOf = (word: Word): string => word.replace(' ', '-');
 
-function page(version: string, rows: readonly Row[], counts: ReadonlyMap<Word, number>, details: ReadonlyMap<string, { readonly section: Html }>): Html {
+function page(
+  version: string,
+  rows: readonly Row[],
+  counts: ReadonlyMap<Word, number>,
+  details: ReadonlyMap<string, { readonly section: Html }>,
+): Html {
   const traces = [...counts.values()].reduce((sum, times) => sum + times, 0);
   const found = WORDS.flatMap((word) => (counts.has(word) ? [`${counts.get(word)!} ${word}`] : []));
   const problems = traces - (counts.get('conforms') ?? 0);
@@ -69,17 +95,36 @@ function page(version: string, rows: readonly Row[], counts: ReadonlyMap<Word, n
     heading: 'paxcheck: what the logs show',
     about: `${plural(traces, 'trace')}: ${found.join(', ') || 'nothing was checked'}. A log proves something about its own run, and nothing about others.`,
     main: html`${summaryTable(rows, traces, details)}
-${[...details.values()].map(({ section }) => section)}
-${problems > details.size ? html`<p class="left-out">Of ${plural(problems, 'trace')} that do not conform, ${details.size} are told in full, the gravest; check the others by themselves, or use --format json.</p>` : NOTHING}`,
+    ${[...details.values()].map(({ section }) => section)}
+    ${problems > details.size ? html`<p class="left-out">Of ${plural(problems, 'trace')} that do not conform, ${details.size} are told in full, the gravest; check the others by themselves, or use --format json.</p>` : NOTHING}`,
   });
 }
 
-function summaryTable(rows: readonly Row[], traces: number, details: ReadonlyMap<string, unknown>): Html {
-  const row = ({ id, word, title, statement }: Row): Html => html`<tr><th scope="row">${details.has(id) ? html`<a href="#${id}">${title}</a>` : title}</th><td class="${classOf(word)}">${word}</td><td>${statement}</td></tr>
-`;
-  return html`<table><caption>What was checked, in the order of the files</caption>
-<thead><tr><th scope="col">trace</th><th scope="col">verdict</th><th scope="col">because</th></tr></thead>
-<tbody>
-${rows.map(row)}</tbody></table>
-${traces > rows.length ? html`<p class="left-out">${plural(traces - rows.length, 'more trace')} have no room here; --format json has all.</p>` : NOTHING}`;
+function summaryTable(
+  rows: readonly Row[],
+  traces: number,
+  details: ReadonlyMap<string, unknown>,
+): Html {
+  const row = ({ id, word, title, statement }: Row): Html =>
+    html`<tr>
+      <th scope="row">${details.has(id) ? html`<a href="#${id}">${title}</a>` : title}</th>
+      <td class="${classOf(word)}">${word}</td>
+      <td>${statement}</td>
+    </tr> `;
+  return html`<table>
+      <caption>
+        What was checked, in the order of the files
+      </caption>
+      <thead>
+        <tr>
+          <th scope="col">trace</th>
+          <th scope="col">verdict</th>
+          <th scope="col">because</th>
+        </tr>
+      </thead>
+      <tbody>
+        ${rows.map(row)}
+      </tbody>
+    </table>
+    ${traces > rows.length ? html`<p class="left-out">${plural(traces - rows.length, 'more trace')} have no room here; --format json has all.</p>` : NOTHING}`;
 }

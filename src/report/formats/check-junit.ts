@@ -9,7 +9,8 @@ import { inPieces } from './formats.js';
 import { describeCheck, statementOf } from '../check/check.js';
 import { secondsText, xmlAttribute, xmlText } from './xml.js';
 
-const nameOf = (trace: Trace): string => `${trace.header.id ?? 'trace'} (line ${placeIn(trace, trace.headerLine).line})`;
+const nameOf = (trace: Trace): string =>
+  `${trace.header.id ?? 'trace'} (line ${placeIn(trace, trace.headerLine).line})`;
 
 interface Case {
   readonly milliseconds: number;
@@ -17,7 +18,8 @@ interface Case {
   readonly xml: string;
 }
 
-const caseOf = (file: string, name: string, milliseconds: number, content: string): string => `  <testcase classname="${xmlAttribute(file)}" name="${xmlAttribute(name)}" time="${secondsText(milliseconds)}">${content}</testcase>`;
+const caseOf = (file: string, name: string, milliseconds: number, content: string): string =>
+  `  <testcase classname="${xmlAttribute(file)}" name="${xmlAttribute(name)}" time="${secondsText(milliseconds)}">${content}</testcase>`;
 
 /** `strict`: deviations are failures, too. */
 export function junitReporter(strict: boolean): CheckReporter {
@@ -42,9 +44,17 @@ export function junitReporter(strict: boolean): CheckReporter {
       const whole = xmlText(describeCheck(result, { verbose: true }).join('\n'));
       const message = `message="${xmlAttribute(`${verdict}: ${statementOf(result)}`)}"`;
       const fails = verdict === 'unsafe' || (verdict === 'deviates' && strict);
-      const content = fails ? `<failure type="${verdict}" ${message}>${whole}</failure>` : verdict === 'inconclusive' ? `<skipped ${message}/><system-out>${whole}</system-out>` : `<system-out>${whole}</system-out>`;
+      const content = fails
+        ? `<failure type="${verdict}" ${message}>${whole}</failure>`
+        : verdict === 'inconclusive'
+          ? `<skipped ${message}/><system-out>${whole}</system-out>`
+          : `<system-out>${whole}</system-out>`;
       const milliseconds = elapsed();
-      return { milliseconds, outcome: fails ? 'failures' : verdict === 'inconclusive' ? 'skipped' : 'passed', xml: caseOf(placeIn(trace, trace.headerLine).file, nameOf(trace), milliseconds, content) };
+      return {
+        milliseconds,
+        outcome: fails ? 'failures' : verdict === 'inconclusive' ? 'skipped' : 'passed',
+        xml: caseOf(placeIn(trace, trace.headerLine).file, nameOf(trace), milliseconds, content),
+      };
     },
     add: ({ outcome, milliseconds, xml }) => {
       counts[outcome]++;
@@ -56,14 +66,30 @@ export function junitReporter(strict: boolean): CheckReporter {
     ...inPieces(pieces),
     error: (error: TraceError) => {
       counts.errors++;
-      add(error.location.file, 'file', `<error type="${error.name} ${error.code}" message="${xmlAttribute(error.message)}">${xmlText(describeError(error))}</error>`);
+      add(
+        error.location.file,
+        'file',
+        `<error type="${error.name} ${error.code}" message="${xmlAttribute(error.message)}">${xmlText(describeError(error))}</error>`,
+      );
     },
     refused: (trace) => {
       counts.errors++;
       const refusals = refusalsOf(trace);
-      const whole = refusals.map(({ place, code, message }) => `${place.file}:${place.line}: ${code}: ${message}`).join('\n');
-      add(trace.file, nameOf(trace), `<error type="${refusals[0]!.code}" message="${xmlAttribute(refusals[0]!.message)}">${xmlText(whole)}</error>`);
+      const whole = refusals
+        .map(({ place, code, message }) => `${place.file}:${place.line}: ${code}: ${message}`)
+        .join('\n');
+      add(
+        trace.file,
+        nameOf(trace),
+        `<error type="${refusals[0]!.code}" message="${xmlAttribute(refusals[0]!.message)}">${xmlText(whole)}</error>`,
+      );
     },
-    end: () => ['<?xml version="1.0" encoding="UTF-8"?>', `<testsuite name="paxcheck" tests="${cases.length}" failures="${counts.failures}" errors="${counts.errors}" skipped="${counts.skipped}" time="${secondsText(total)}">`, ...cases, '</testsuite>'].join('\n'),
+    end: () =>
+      [
+        '<?xml version="1.0" encoding="UTF-8"?>',
+        `<testsuite name="paxcheck" tests="${cases.length}" failures="${counts.failures}" errors="${counts.errors}" skipped="${counts.skipped}" time="${secondsText(total)}">`,
+        ...cases,
+        '</testsuite>',
+      ].join('\n'),
   };
 }

@@ -16,7 +16,10 @@ export interface LineOptions extends CheckTextOptions {
 /** Errors are told elsewhere. */
 export const textReporter = (options: LineOptions, print: Print): CheckReporter => ({
   ...inPieces<string | null>({
-    of: (result) => (options.quiet && result.verdict === 'conforms' ? null : describeCheck(result, options).join('\n')),
+    of: (result) =>
+      options.quiet && result.verdict === 'conforms'
+        ? null
+        : describeCheck(result, options).join('\n'),
     add: (piece) => {
       if (piece !== null) print(piece);
     },
@@ -27,8 +30,19 @@ export const textReporter = (options: LineOptions, print: Print): CheckReporter 
 });
 
 export const jsonReporter = (print: Print): CheckReporter => ({
-  ...inPieces<string>({ of: (result, identity) => JSON.stringify(checkJson(result, identity)), add: print }),
-  error: ({ location, name, code, message, hint }: TraceError) => print(JSON.stringify({ format: 'paxcheck-verdict', version: 1, ...location, error: { name, code, message, hint } })),
+  ...inPieces<string>({
+    of: (result, identity) => JSON.stringify(checkJson(result, identity)),
+    add: print,
+  }),
+  error: ({ location, name, code, message, hint }: TraceError) =>
+    print(
+      JSON.stringify({
+        format: 'paxcheck-verdict',
+        version: 1,
+        ...location,
+        error: { name, code, message, hint },
+      }),
+    ),
   refused: (trace) => print(JSON.stringify(refusalJson(trace))),
   end: () => '',
 });

@@ -13,7 +13,10 @@ import { LEVELS, locationOf, MAX_PLACES, sarifText, sourcePlace } from './sarif.
 
 /** Lines contradicted, and where they and the line itself were logged; a place that is no file and line is in the message. */
 function relatedTo({ trace, line, because }: Problem): object[] {
-  const related = (place: Place, text: string): object => ({ ...locationOf(place), message: { text } });
+  const related = (place: Place, text: string): object => ({
+    ...locationOf(place),
+    message: { text },
+  });
   const logged = (of: number, text: string): object[] => {
     const place = sourcePlace(eventAt(trace, of)?.loc ?? '');
     return place === undefined ? [] : [related(place, text)];
@@ -23,12 +26,18 @@ function relatedTo({ trace, line, because }: Problem): object[] {
     ...because.flatMap((earlier) => {
       const event = eventAt(trace, earlier);
       const said = event === undefined ? '' : `: ${describeEvent(event)}`;
-      return [related(placeIn(trace, earlier), `contradicts it${said}`), ...logged(earlier, `logged here${said}`)];
+      return [
+        related(placeIn(trace, earlier), `contradicts it${said}`),
+        ...logged(earlier, `logged here${said}`),
+      ];
     }),
   ];
 }
 
-function resultOf({ trace, verdict }: CheckResult, problem: Problem): SarifResult & { readonly relatedLocations: readonly object[]; readonly properties: object } {
+function resultOf(
+  { trace, verdict }: CheckResult,
+  problem: Problem,
+): SarifResult & { readonly relatedLocations: readonly object[]; readonly properties: object } {
   return {
     ruleId: problem.id,
     level: LEVELS[problem.gravity],
@@ -39,7 +48,12 @@ function resultOf({ trace, verdict }: CheckResult, problem: Problem): SarifResul
   };
 }
 
-const failure = (place: Place, ruleId: string, text: string): SarifResult => ({ ruleId, level: LEVELS[0], message: { text }, locations: [locationOf(place)] });
+const failure = (place: Place, ruleId: string, text: string): SarifResult => ({
+  ruleId,
+  level: LEVELS[0],
+  message: { text },
+  locations: [locationOf(place)],
+});
 
 /** `version`: of paxcheck. */
 export function sarifReporter(version: string): CheckReporter {
@@ -51,8 +65,12 @@ export function sarifReporter(version: string): CheckReporter {
         for (const result of piece) results.push(result);
       },
     }),
-    error: (error: TraceError) => void results.push(failure(error.location, error.code, `${error.message}\n${error.hint}`)),
-    refused: (trace) => void results.push(...refusalsOf(trace).map(({ place, code, message }) => failure(place, code, message))),
+    error: (error: TraceError) =>
+      void results.push(failure(error.location, error.code, `${error.message}\n${error.hint}`)),
+    refused: (trace) =>
+      void results.push(
+        ...refusalsOf(trace).map(({ place, code, message }) => failure(place, code, message)),
+      ),
     end: () => sarifText(version, results),
   };
 }

@@ -10,10 +10,13 @@ export interface Element {
 export function elements(xml: string): Element[] {
   const found: Element[] = [];
   const open: Element[] = [];
-  for (const [, close, name, attributes, empty, text] of xml.replace(/^<\?xml [^>]*\?>/, '').matchAll(/<(\/?)([a-z-]+)((?: [a-z]+="[^"<]*")*)(\/?)>|([^<]+)/g)) {
+  for (const [, close, name, attributes, empty, text] of xml
+    .replace(/^<\?xml [^>]*\?>/, '')
+    .matchAll(/<(\/?)([a-z-]+)((?: [a-z]+="[^"<]*")*)(\/?)>|([^<]+)/g)) {
     if (text !== undefined) {
       // eslint-disable-next-line no-control-regex
-      if (/&(?!(amp|lt|gt|quot|#\d+);)|[\u0000-\u0008]/.test(text)) throw new Error(`not escaped: ${text}`);
+      if (/&(?!(amp|lt|gt|quot|#\d+);)|[\u0000-\u0008]/.test(text))
+        throw new Error(`not escaped: ${text}`);
       if (open.length > 0) open.at(-1)!.text += text;
     } else if (close === '/') {
       const element = open.pop();
@@ -26,4 +29,10 @@ export function elements(xml: string): Element[] {
   return found;
 }
 
-export const unescaped = (text: string): string => text.replace(/&#(\d+);/g, (_, code: string) => String.fromCharCode(Number(code))).replaceAll('&lt;', '<').replaceAll('&gt;', '>').replaceAll('&quot;', '"').replaceAll('&amp;', '&');
+export const unescaped = (text: string): string =>
+  text
+    .replace(/&#(\d+);/g, (_, code: string) => String.fromCharCode(Number(code)))
+    .replaceAll('&lt;', '<')
+    .replaceAll('&gt;', '>')
+    .replaceAll('&quot;', '"')
+    .replaceAll('&amp;', '&');

@@ -9,12 +9,31 @@ import type { SarifResult } from './sarif.js';
 import { uriOf } from './uri.js';
 import { MAX_SUMMARY, summaryTable } from './workflow.js';
 
-const misread = (file: string, line?: number) => traceError('EMPTY_FILE', { file, ...(line !== undefined && { line }) }, { expected: 'a header', got: 'nothing', hint: 'write one' });
+const misread = (file: string, line?: number) =>
+  traceError(
+    'EMPTY_FILE',
+    { file, ...(line !== undefined && { line }) },
+    { expected: 'a header', got: 'nothing', hint: 'write one' },
+  );
 
 interface Run {
-  readonly tool: { readonly driver: { readonly rules: readonly { id: string; fullDescription: { text: string }; help: { text: string } }[] } };
-  readonly invocations?: readonly { toolExecutionNotifications: readonly { message: { text: string } }[] }[];
-  readonly results: readonly (SarifResult & { locations: readonly { physicalLocation: { artifactLocation: { uri: string }; region: { startLine: number } } }[] })[];
+  readonly tool: {
+    readonly driver: {
+      readonly rules: readonly {
+        id: string;
+        fullDescription: { text: string };
+        help: { text: string };
+      }[];
+    };
+  };
+  readonly invocations?: readonly {
+    toolExecutionNotifications: readonly { message: { text: string } }[];
+  }[];
+  readonly results: readonly (SarifResult & {
+    locations: readonly {
+      physicalLocation: { artifactLocation: { uri: string }; region: { startLine: number } };
+    }[];
+  })[];
 }
 const runIn = (text: string): Run => (JSON.parse(text) as { runs: [Run] }).runs[0];
 
@@ -42,30 +61,59 @@ describe('sarif as code scanning takes it', () => {
   it('each rule says what it is, in full and as help; so does what is no rule', () => {
     const reporter = sarifReporter('1');
     reporter.error(misread('a.ndjson'));
-    const { tool: { driver: { rules } }, results } = runIn(reporter.end());
+    const {
+      tool: {
+        driver: { rules },
+      },
+      results,
+    } = runIn(reporter.end());
     expect(rules.map(({ id }) => id)).toEqual([...RULES.map(({ id }) => id), 'EMPTY_FILE']);
-    for (const { fullDescription, help } of rules) expect([fullDescription.text, help.text]).toEqual([expect.stringMatching(/\.$/), expect.stringMatching(/\.$/)]);
+    for (const { fullDescription, help } of rules)
+      expect([fullDescription.text, help.text]).toEqual([
+        expect.stringMatching(/\.$/),
+        expect.stringMatching(/\.$/),
+      ]);
     expect(results[0]!.locations[0]!.physicalLocation.region).toEqual({ startLine: 1 });
   });
 
   it('at most 25,000 results, the gravest; how many there are besides is said', () => {
-    const result = (level: string): SarifResult => ({ ruleId: 'promise-kept', level, message: { text: '' }, locations: [] });
-    const many = [...Array.from({ length: MAX_RESULTS }, () => result(LEVELS[1])), result(LEVELS[0])];
+    const result = (level: string): SarifResult => ({
+      ruleId: 'promise-kept',
+      level,
+      message: { text: '' },
+      locations: [],
+    });
+    const many = [
+      ...Array.from({ length: MAX_RESULTS }, () => result(LEVELS[1])),
+      result(LEVELS[0]),
+    ];
     const { results, invocations } = runIn(sarifText('1', many));
     expect([results.length, results[0]!.level]).toEqual([25_000, 'error']);
-    expect(invocations![0]!.toolExecutionNotifications[0]!.message.text).toContain('1 more results');
+    expect(invocations![0]!.toolExecutionNotifications[0]!.message.text).toContain(
+      '1 more results',
+    );
     expect(runIn(sarifText('1', many.slice(1)))).not.toHaveProperty('invocations');
   });
 
   it('half a character is no text', () => {
-    const text = sarifText('1', [{ ruleId: 'promise-kept', level: 'error', message: { text: 'a \ud83d b \\ud83d \u{1f600}' }, locations: [] }]);
+    const text = sarifText('1', [
+      {
+        ruleId: 'promise-kept',
+        level: 'error',
+        message: { text: 'a \ud83d b \\ud83d \u{1f600}' },
+        locations: [],
+      },
+    ]);
     expect(runIn(text).results[0]!.message.text).toBe('a \ufffd b \\ud83d \u{1f600}');
   });
 });
 
 describe('the summary of a GitHub step', () => {
   it('has room for what matters most, and says how much is missing', () => {
-    const rows = Array.from({ length: 20_000 }, (_, at) => ({ weight: at === 19_999 ? 0 : 3, text: `| ${at} ${'é'.repeat(50)} |` }));
+    const rows = Array.from({ length: 20_000 }, (_, at) => ({
+      weight: at === 19_999 ? 0 : 3,
+      text: `| ${at} ${'é'.repeat(50)} |`,
+    }));
     const text = summaryTable('trace', rows);
     expect(Buffer.byteLength(text)).toBeLessThanOrEqual(MAX_SUMMARY);
     expect(Buffer.byteLength(text)).toBeGreaterThan(MAX_SUMMARY * 0.99);

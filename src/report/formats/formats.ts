@@ -27,7 +27,9 @@ export interface CheckReporter {
   readonly end: () => string;
 }
 
-export const inPieces = <Piece>(pieces: Pieces<Piece>): Pick<CheckReporter, 'result' | 'pieces'> => ({
+export const inPieces = <Piece>(
+  pieces: Pieces<Piece>,
+): Pick<CheckReporter, 'result' | 'pieces'> => ({
   result: (result, identity) => pieces.add(pieces.of(result, identity)),
   pieces,
 });

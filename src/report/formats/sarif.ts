@@ -9,7 +9,9 @@ import { uriOf } from './uri.js';
 export const LEVELS: Readonly<Record<Gravity, string>> = ['error', 'warning', 'note'];
 
 /** Code scanning refuses a result without a region; of a file as a whole it is the first line. */
-export const locationOf = ({ file, line = 1 }: Place): object => ({ physicalLocation: { artifactLocation: { uri: uriOf(file) }, region: { startLine: line } } });
+export const locationOf = ({ file, line = 1 }: Place): object => ({
+  physicalLocation: { artifactLocation: { uri: uriOf(file) }, region: { startLine: line } },
+});
 
 /** Code scanning refuses a run with more of them, and a result with more places. */
 export const MAX_RESULTS = 25_000;
@@ -24,45 +26,91 @@ export interface SarifResult {
 
 const COSTS: Readonly<Record<Severity, string>> = {
   consensus: 'Where it is broken two values were chosen, or something like it happened.',
-  safety: 'Where it is broken agreement may be lost; the message says whether it can be in this case.',
+  safety:
+    'Where it is broken agreement may be lost; the message says whether it can be in this case.',
   deviation: 'To break it is harmless by itself.',
   warning: 'To break it is allowed, and worth a look.',
 };
 
-const descriptor = (id: string, sentence: string, help: string, level: string): object => ({ id, shortDescription: { text: sentence }, fullDescription: { text: sentence }, help: { text: help }, defaultConfiguration: { level } });
+const descriptor = (id: string, sentence: string, help: string, level: string): object => ({
+  id,
+  shortDescription: { text: sentence },
+  fullDescription: { text: sentence },
+  help: { text: help },
+  defaultConfiguration: { level },
+});
 
-const OF_RULES = new Map(RULES.map(({ id, sentence, severity }) => [id, descriptor(id, sentence, `${sentence} ${COSTS[severity]} spec/synod.md, which comes with paxcheck, has the rule in full.`, LEVELS[gravityOf(severity)])]));
+const OF_RULES = new Map(
+  RULES.map(({ id, sentence, severity }) => [
+    id,
+    descriptor(
+      id,
+      sentence,
+      `${sentence} ${COSTS[severity]} spec/synod.md, which comes with paxcheck, has the rule in full.`,
+      LEVELS[gravityOf(severity)],
+    ),
+  ]),
+);
 
 /** Of what is no rule: a property of a whole cluster, a file that is not understood, an adapter that failed. */
 function described({ ruleId, level }: SarifResult): object {
-  const sentence = (ruleId === CLIENTS_AGREE.id ? CLIENTS_AGREE : PROPERTIES.find(({ name }) => name === ruleId))?.sentence ?? `${ruleId}: nothing can be said of the subject before this is mended.`;
-  return descriptor(ruleId, sentence, `${sentence} The message says what was expected, and what was found.`, level);
+  const sentence =
+    (ruleId === CLIENTS_AGREE.id ? CLIENTS_AGREE : PROPERTIES.find(({ name }) => name === ruleId))
+      ?.sentence ?? `${ruleId}: nothing can be said of the subject before this is mended.`;
+  return descriptor(
+    ruleId,
+    sentence,
+    `${sentence} The message says what was expected, and what was found.`,
+    level,
+  );
 }
 
 /** The gravest, in their order. */
 function fitting<Result extends SarifResult>(results: readonly Result[]): readonly Result[] {
   if (results.length <= MAX_RESULTS) return results;
-  return LEVELS_IN_ORDER.flatMap((level) => results.filter((result) => result.level === level)).slice(0, MAX_RESULTS);
+  return LEVELS_IN_ORDER.flatMap((level) =>
+    results.filter((result) => result.level === level),
+  ).slice(0, MAX_RESULTS);
 }
 
 const LEVELS_IN_ORDER = Object.values(LEVELS);
 
-const noteOf = (more: number): object => ({ executionSuccessful: true, toolExecutionNotifications: [{ level: 'warning', message: { text: `${count(more)} more results are left out, the least grave first: code scanning takes ${count(MAX_RESULTS)}. All are in the other formats.` } }] });
+const noteOf = (more: number): object => ({
+  executionSuccessful: true,
+  toolExecutionNotifications: [
+    {
+      level: 'warning',
+      message: {
+        text: `${count(more)} more results are left out, the least grave first: code scanning takes ${count(MAX_RESULTS)}. All are in the other formats.`,
+      },
+    },
+  ],
+});
 
 /** Half a character is no text; JSON.stringify writes it as an escape. */
-const wholeCharacters = (json: string): string => json.replace(/(?<!\\)((?:\\\\)*)\\ud[89a-f][0-9a-f]{2}/g, '$1\ufffd');
+const wholeCharacters = (json: string): string =>
+  json.replace(/(?<!\\)((?:\\\\)*)\\ud[89a-f][0-9a-f]{2}/g, '$1\ufffd');
 
 /** `version`: of paxcheck. */
 export function sarifText(version: string, results: readonly SarifResult[]): string {
   const rules = new Map(OF_RULES);
-  for (const result of results) if (!rules.has(result.ruleId)) rules.set(result.ruleId, described(result));
+  for (const result of results)
+    if (!rules.has(result.ruleId)) rules.set(result.ruleId, described(result));
   const shown = fitting(results);
   const more = results.length - shown.length;
-  return wholeCharacters(JSON.stringify({
-    $schema: 'https://json.schemastore.org/sarif-2.1.0.json',
-    version: '2.1.0',
-    runs: [{ tool: { driver: { name: 'paxcheck', version, rules: [...rules.values()] } }, ...(more > 0 && { invocations: [noteOf(more)] }), results: shown }],
-  }));
+  return wholeCharacters(
+    JSON.stringify({
+      $schema: 'https://json.schemastore.org/sarif-2.1.0.json',
+      version: '2.1.0',
+      runs: [
+        {
+          tool: { driver: { name: 'paxcheck', version, rules: [...rules.values()] } },
+          ...(more > 0 && { invocations: [noteOf(more)] }),
+          results: shown,
+        },
+      ],
+    }),
+  );
 }
 
 const FILE_AND_LINE = /^((?:[A-Za-z]:)?[^\s:]+):([1-9]\d{0,8})(?::\d+)?$/;

@@ -46,4 +46,9 @@ export interface SubjectFailure {
 }
 
 export const findingText = ({ title, lines, facts, issue }: SubjectFinding): string =>
-  [title, ...lines, ...facts.map(([term, text]) => `${term.padEnd(9)} ${text}`), ...(issue === undefined ? [] : [`known     ${issue}`])].join('\n');
+  [
+    title,
+    ...lines,
+    ...facts.map(([term, text]) => `${term.padEnd(9)} ${text}`),
+    ...(issue === undefined ? [] : [`known     ${issue}`]),
+  ].join('\n');

@@ -3,7 +3,8 @@
 const HALF = /[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[\udc00-\udfff]/g;
 
 /** The path of a URI, with what would end it or change it escaped. */
-const escaped = (path: string): string => encodeURI(path.replace(HALF, '\ufffd')).replaceAll('?', '%3F').replaceAll('#', '%23');
+const escaped = (path: string): string =>
+  encodeURI(path.replace(HALF, '\ufffd')).replaceAll('?', '%3F').replaceAll('#', '%23');
 
 /** A relative reference where the path is relative, otherwise a URI with the scheme `file`. */
 export function uriOf(file: string): string {

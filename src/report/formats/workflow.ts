@@ -8,8 +8,10 @@ export const MAX_ANNOTATIONS = 9;
 
 const LEVELS = ['error', 'warning', 'notice'] as const;
 
-const escapeData = (raw: string): string => raw.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A');
-const escapeProperty = (raw: string): string => escapeData(raw).replaceAll(':', '%3A').replaceAll(',', '%2C');
+const escapeData = (raw: string): string =>
+  raw.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A');
+const escapeProperty = (raw: string): string =>
+  escapeData(raw).replaceAll(':', '%3A').replaceAll(',', '%2C');
 
 export interface Annotation {
   readonly gravity: Gravity;
@@ -17,20 +19,40 @@ export interface Annotation {
 }
 
 /** `place`: null if it is about no file. */
-export function annotation(gravity: Gravity, place: Place | null, title: string, message: string): Annotation {
-  const where = place === null ? [] : [`file=${escapeProperty(place.file)}`, ...(place.line === undefined ? [] : [`line=${place.line}`])];
-  return { gravity, text: `::${LEVELS[gravity]} ${[...where, `title=${escapeProperty(title)}`].join(',')}::${escapeData(message)}` };
+export function annotation(
+  gravity: Gravity,
+  place: Place | null,
+  title: string,
+  message: string,
+): Annotation {
+  const where =
+    place === null
+      ? []
+      : [
+          `file=${escapeProperty(place.file)}`,
+          ...(place.line === undefined ? [] : [`line=${place.line}`]),
+        ];
+  return {
+    gravity,
+    text: `::${LEVELS[gravity]} ${[...where, `title=${escapeProperty(title)}`].join(',')}::${escapeData(message)}`,
+  };
 }
 
 /** The gravest, in the order of their gravity and then their own; and how many more there are. */
 export function shownAnnotations(annotations: readonly Annotation[]): string[] {
-  const sorted = annotations.map((each, at) => ({ ...each, at })).sort((one, other) => one.gravity - other.gravity || one.at - other.at);
+  const sorted = annotations
+    .map((each, at) => ({ ...each, at }))
+    .sort((one, other) => one.gravity - other.gravity || one.at - other.at);
   const more = sorted.length - MAX_ANNOTATIONS;
-  return [...sorted.slice(0, MAX_ANNOTATIONS).map((each) => each.text), ...(more > 0 ? [`::notice title=paxcheck::${more} more in the summary of this run`] : [])];
+  return [
+    ...sorted.slice(0, MAX_ANNOTATIONS).map((each) => each.text),
+    ...(more > 0 ? [`::notice title=paxcheck::${more} more in the summary of this run`] : []),
+  ];
 }
 
 /** A cell of a table in Markdown. */
-export const cell = (raw: string): string => raw.replaceAll('\\', '\\\\').replaceAll('|', '\\|').replaceAll('<', '&lt;').replaceAll('\n', ' ');
+export const cell = (raw: string): string =>
+  raw.replaceAll('\\', '\\\\').replaceAll('|', '\\|').replaceAll('<', '&lt;').replaceAll('\n', ' ');
 
 /** The runner drops the summary of a step that has more bytes than this. */
 export const MAX_SUMMARY = 2 ** 20;
@@ -54,7 +76,13 @@ export function summaryTable(what: string, rows: readonly Row[], mostBytes = MAX
     if (left < 0) break;
     kept.add(row);
   }
-  return [...head, ...rows.filter((row) => kept.has(row)).map(({ text }) => text), '', `${count(rows.length - kept.size)} more rows have no room here: the log of this step, or another format, has all.`, ''].join('\n');
+  return [
+    ...head,
+    ...rows.filter((row) => kept.has(row)).map(({ text }) => text),
+    '',
+    `${count(rows.length - kept.size)} more rows have no room here: the log of this step, or another format, has all.`,
+    '',
+  ].join('\n');
 }
 
 const ROOM_FOR_REST = 200;

@@ -11,6 +11,7 @@ export function arrowPath(from: Point, to: Point, gap = 9): string {
   const [dx, dy] = [(to.x - from.x) / length, (to.y - from.y) / length];
   const [endX, endY] = [to.x - gap * dx, to.y - gap * dy];
   const point = (x: number, y: number): string => `${x.toFixed(1)} ${y.toFixed(1)}`;
-  const back = (side: 1 | -1): string => point(endX - 7 * dx + side * 4 * dy, endY - 7 * dy - side * 4 * dx);
+  const back = (side: 1 | -1): string =>
+    point(endX - 7 * dx + side * 4 * dy, endY - 7 * dy - side * 4 * dx);
   return `M${point(from.x + gap * dx, from.y + gap * dy)}L${point(endX, endY)}M${back(1)}L${point(endX, endY)}L${back(-1)}`;
 }

@@ -9,7 +9,9 @@ import { PLAIN_NAMES, showVote } from '../../../model/words.js';
 
 /** What the acceptor says. In a log it says in one promise what it voted for in each slot. */
 function answersText(replies: readonly Reply[], names: Names): string {
-  const votes = replies.flatMap((reply) => (reply.kind === 'promise' && reply.vote !== null ? [showVote(reply.vote, names)] : []));
+  const votes = replies.flatMap((reply) =>
+    reply.kind === 'promise' && reply.vote !== null ? [showVote(reply.vote, names)] : [],
+  );
   if (votes.length < 2) return replies.map((reply) => answer(reply, names)).join('; ');
   return `promises ballot ${names.ballot(replies[0]!.ballot)}, reports its votes ${votes.join(' and ')}`;
 }
@@ -17,7 +19,8 @@ function answersText(replies: readonly Reply[], names: Names): string {
 function answer(reply: Reply, names: Names): string {
   switch (reply.kind) {
     case 'promise': {
-      const report = reply.vote === null ? 'reports no vote' : `reports its vote ${showVote(reply.vote, names)}`;
+      const report =
+        reply.vote === null ? 'reports no vote' : `reports its vote ${showVote(reply.vote, names)}`;
       return `promises ballot ${names.ballot(reply.ballot)}, ${report}`;
     }
     case 'accepted':
@@ -66,12 +69,19 @@ export function stepsOf(protocol: Synod, run: Run, names: Names = namesOf(protoc
 }
 
 /** The run as numbered lines; a line below a step says what came of it. */
-export const describeRun = (protocol: Synod, run: Run, names: Names = namesOf(protocol)): string[] => numberedSteps(stepsOf(protocol, run, names));
+export const describeRun = (
+  protocol: Synod,
+  run: Run,
+  names: Names = namesOf(protocol),
+): string[] => numberedSteps(stepsOf(protocol, run, names));
 
 export function numberedSteps(steps: readonly StepText[]): string[] {
   const width = String(steps.length).length;
   const indent = ' '.repeat(width + 2);
-  return steps.flatMap(({ text, news }, index) => [`${String(index + 1).padStart(width)}. ${text}`, ...news.map((line) => `${indent}=> ${line}`)]);
+  return steps.flatMap(({ text, news }, index) => [
+    `${String(index + 1).padStart(width)}. ${text}`,
+    ...news.map((line) => `${indent}=> ${line}`),
+  ]);
 }
 
 function newsOf(protocol: Synod, before: Cluster, after: Cluster, names: Names): string[] {
@@ -80,9 +90,18 @@ function newsOf(protocol: Synod, before: Cluster, after: Cluster, names: Names):
   const chosen = chosenVotes(now).filter((vote) => !known.has(showVote(vote)));
   const isRegister = protocol.profile === 'register';
   const right = isRegister ? chosenVotes(now).map(({ ballot }) => ballot) : chosenValues(now);
-  const believed = protocol.learner(now).filter((value) => !protocol.learner(old).includes(value) && !right.includes(value));
+  const believed = protocol
+    .learner(now)
+    .filter((value) => !protocol.learner(old).includes(value) && !right.includes(value));
   return [
-    ...chosen.map((vote) => `${names.value(vote.value)} is chosen in ballot ${names.ballot(vote.ballot)}`),
-    ...believed.map((value) => (isRegister ? `a client can be given the value of ballot ${names.ballot(value)}` : `a learner decides ${names.value(value)}`) + ', which is not chosen'),
+    ...chosen.map(
+      (vote) => `${names.value(vote.value)} is chosen in ballot ${names.ballot(vote.ballot)}`,
+    ),
+    ...believed.map(
+      (value) =>
+        (isRegister
+          ? `a client can be given the value of ballot ${names.ballot(value)}`
+          : `a learner decides ${names.value(value)}`) + ', which is not chosen',
+    ),
   ];
 }

@@ -22,11 +22,14 @@ const SAVED: Readonly<Record<string, Buffer>> = {
 async function textOf(input: AsyncIterable<Uint8Array>): Promise<string> {
   const chunks: Uint8Array[] = [];
   for await (const chunk of input) chunks.push(chunk);
-  return Buffer.concat(chunks).toString().replace(/^\ufeff/, '');
+  return Buffer.concat(chunks)
+    .toString()
+    .replace(/^\ufeff/, '');
 }
 
 async function* inChunks(bytes: Uint8Array, size: number): AsyncGenerator<Uint8Array> {
-  for (let at = 0; at < bytes.length; at += size) yield await Promise.resolve(bytes.subarray(at, at + size));
+  for (let at = 0; at < bytes.length; at += size)
+    yield await Promise.resolve(bytes.subarray(at, at + size));
 }
 
 let folder = '';
@@ -35,7 +38,8 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 describe.each(Object.entries(SAVED))('%s', (_, bytes) => {
   it('is read as a stream, in chunks of any size, and compressed', async () => {
-    for (const size of [1, 3, 1000]) expect(await textOf(asUtf8(inChunks(bytes, size), 'log'))).toBe(TEXT);
+    for (const size of [1, 3, 1000])
+      expect(await textOf(asUtf8(inChunks(bytes, size), 'log'))).toBe(TEXT);
     const file = join(folder, 'log.gz');
     writeFileSync(file, gzipSync(bytes));
     expect(await textOf(openTrace(file).input)).toBe(TEXT);
@@ -45,18 +49,27 @@ describe.each(Object.entries(SAVED))('%s', (_, bytes) => {
     const file = join(folder, 'file.json');
     writeFileSync(file, bytes);
     expect(readText(file, bytes.length)).toBe(TEXT);
-    expect(() => readText(file, bytes.length - 1)).toThrow(`it has more than ${bytes.length - 1} bytes`);
+    expect(() => readText(file, bytes.length - 1)).toThrow(
+      `it has more than ${bytes.length - 1} bytes`,
+    );
   });
 });
 
-it.each(['2026-12-18 listening\n', '\n{}', 'x', 'format: paxcheck-map\n'])('UTF-16 without a mark is known by characters of ASCII: %j', async (text) => {
-  for (const bytes of [little(text), little(text).swap16()]) expect(await textOf(asUtf8(inChunks(bytes, 1), 'log'))).toBe(text);
-  for (const other of ['\0\0\0\0{}', '\n\0\0\0{}', text]) expect(await textOf(asUtf8(inChunks(Buffer.from(other), 1), 'log'))).toBe(other);
-});
+it.each(['2026-12-18 listening\n', '\n{}', 'x', 'format: paxcheck-map\n'])(
+  'UTF-16 without a mark is known by characters of ASCII: %j',
+  async (text) => {
+    for (const bytes of [little(text), little(text).swap16()])
+      expect(await textOf(asUtf8(inChunks(bytes, 1), 'log'))).toBe(text);
+    for (const other of ['\0\0\0\0{}', '\n\0\0\0{}', text])
+      expect(await textOf(asUtf8(inChunks(Buffer.from(other), 1), 'log'))).toBe(other);
+  },
+);
 
 it('what is neither is refused, and not read as something else', async () => {
   const file = join(folder, 'latin1.json');
   writeFileSync(file, Buffer.from('{"value":"Müller"}', 'latin1'));
   expect(() => readText(file, 1000)).toThrow('neither UTF-8 nor UTF-16');
-  await expect(textOf(asUtf8(inChunks(little('\ufeff{}').subarray(0, -1), 100), 'log'))).rejects.toMatchObject({ code: 'INVALID_UTF8' });
+  await expect(
+    textOf(asUtf8(inChunks(little('\ufeff{}').subarray(0, -1), 100), 'log')),
+  ).rejects.toMatchObject({ code: 'INVALID_UTF8' });
 });

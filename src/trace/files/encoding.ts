@@ -4,7 +4,12 @@ import { traceError } from '../parse/errors.js';
 import { begun } from './beginning.js';
 
 /** A byte order mark; without one, two characters of ASCII, or the only one that there is: a log begins with a date, a map with a word. */
-const BEGINNINGS = [[/^\xff\xfe/, 'utf-16le'], [/^\xfe\xff/, 'utf-16be'], [/^[\t\n\r -~]\0(?:[\t\n\r -~]\0|$)/, 'utf-16le'], [/^\0[\t\n\r -~](?:\0[\t\n\r -~]|$)/, 'utf-16be']] as const;
+const BEGINNINGS = [
+  [/^\xff\xfe/, 'utf-16le'],
+  [/^\xfe\xff/, 'utf-16be'],
+  [/^[\t\n\r -~]\0(?:[\t\n\r -~]\0|$)/, 'utf-16le'],
+  [/^\0[\t\n\r -~](?:\0[\t\n\r -~]|$)/, 'utf-16be'],
+] as const;
 const TELLING_BYTES = 4;
 
 /** Of a file that begins with these bytes. */
@@ -14,7 +19,10 @@ export function encodingOf(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be'
 }
 
 /** The input in UTF-8; what is no UTF-16 as it is, with its mark. Throws TraceSyntaxError INVALID_UTF8 for UTF-16 that is cut or damaged, and whatever the input throws. */
-export async function* asUtf8(input: AsyncIterable<Uint8Array>, file: string): AsyncGenerator<Uint8Array> {
+export async function* asUtf8(
+  input: AsyncIterable<Uint8Array>,
+  file: string,
+): AsyncGenerator<Uint8Array> {
   const { beginning, whole } = await begun(input, TELLING_BYTES);
   const encoding = encodingOf(beginning);
   if (encoding === 'utf-8') {
@@ -26,7 +34,15 @@ export async function* asUtf8(input: AsyncIterable<Uint8Array>, file: string): A
     try {
       return Buffer.from(decoder.decode(chunk, { stream: chunk !== undefined }));
     } catch {
-      throw traceError('INVALID_UTF8', { file }, { expected: 'text', got: 'UTF-16 that is cut or damaged', hint: 'write it again, as UTF-8 if you can choose: in PowerShell with Out-File -Encoding utf8' });
+      throw traceError(
+        'INVALID_UTF8',
+        { file },
+        {
+          expected: 'text',
+          got: 'UTF-16 that is cut or damaged',
+          hint: 'write it again, as UTF-8 if you can choose: in PowerShell with Out-File -Encoding utf8',
+        },
+      );
     }
   };
   for await (const chunk of whole) yield decode(chunk);

@@ -46,20 +46,31 @@ export interface OpenOptions {
  * The files of a path: itself, standard input for `-`, or all that are wanted within a folder, sorted by path: see folder.ts.
  * Throws TraceError FILE_NOT_READABLE, also while the input is read, and NO_FILES for a folder without traces.
  */
-export async function* openTraces(path: string, { stdin = process.stdin, wanted = TRACES, leftOut }: OpenOptions = {}): AsyncGenerator<TraceSourceFile> {
+export async function* openTraces(
+  path: string,
+  { stdin = process.stdin, wanted = TRACES, leftOut }: OpenOptions = {},
+): AsyncGenerator<TraceSourceFile> {
   const open = path === '-' ? () => stdin : isPipe(path) ? () => createReadStream(path) : null;
   if (open !== null) {
     const copy = new Spool();
     try {
       let lines = 0;
-      const passedOver = wanted.isWithin === true ? (passed: number) => void (lines = passed) : null;
-      yield { file: path, input: copy.through(readable(open, path, passedOver)), passedOver: () => lines, again: () => readable(() => copy.read(), path, passedOver), isPipe: true };
+      const passedOver =
+        wanted.isWithin === true ? (passed: number) => void (lines = passed) : null;
+      yield {
+        file: path,
+        input: copy.through(readable(open, path, passedOver)),
+        passedOver: () => lines,
+        again: () => readable(() => copy.read(), path, passedOver),
+        isPipe: true,
+      };
     } finally {
       copy.remove();
     }
     return;
   }
-  for (const file of await filesAt(path, wanted, leftOut)) yield wanted.isWithin === true ? openTrace(file) : openLog(file);
+  for (const file of await filesAt(path, wanted, leftOut))
+    yield wanted.isWithin === true ? openTrace(file) : openLog(file);
 }
 
 /** What gives its bytes once: a named pipe, what a shell puts in place of `<(command)`. */
@@ -68,13 +79,19 @@ function isPipe(path: string): boolean {
   return stats !== undefined && !stats.isFile() && !stats.isDirectory();
 }
 
-const streamOf = (file: string) => (): AsyncIterable<Uint8Array> => createReadStream(file, { highWaterMark: chunkFor(file) });
+const streamOf = (file: string) => (): AsyncIterable<Uint8Array> =>
+  createReadStream(file, { highWaterMark: chunkFor(file) });
 
 /** One file; throws when it is read. */
 export function openTrace(file: string): TraceSourceFile {
   let lines = 0;
   const open = streamOf(file);
-  return { file, input: readable(open, file, (passed) => void (lines = passed)), again: () => readable(open, file), passedOver: () => lines };
+  return {
+    file,
+    input: readable(open, file, (passed) => void (lines = passed)),
+    again: () => readable(open, file),
+    passedOver: () => lines,
+  };
 }
 
 /** The text of one file as it is, even if there is a trace in it; throws when it is read. */
@@ -83,7 +100,11 @@ export function openLog(file: string): TraceSourceFile {
   return { file, input: open(), again: open };
 }
 
-async function filesAt(path: string, wanted: Wanted, tell: OpenOptions['leftOut']): Promise<readonly string[]> {
+async function filesAt(
+  path: string,
+  wanted: Wanted,
+  tell: OpenOptions['leftOut'],
+): Promise<readonly string[]> {
   let found: Awaited<ReturnType<typeof filesIn>>;
   try {
     if (!(await stat(path)).isDirectory()) return [path];
@@ -94,11 +115,23 @@ async function filesAt(path: string, wanted: Wanted, tell: OpenOptions['leftOut'
   const { files, leftOut } = found;
   if (leftOut.length > 0) tell?.(leftOut);
   if (files.length > 0) return files;
-  throw traceError('NO_FILES', { file: path }, { expected: 'a folder with files to read', got: leftOut.length === 0 ? 'an empty one' : `${leftOut.length} others`, hint: 'name the file itself: then there is a message that says what is wrong with it' });
+  throw traceError(
+    'NO_FILES',
+    { file: path },
+    {
+      expected: 'a folder with files to read',
+      got: leftOut.length === 0 ? 'an empty one' : `${leftOut.length} others`,
+      hint: 'name the file itself: then there is a message that says what is wrong with it',
+    },
+  );
 }
 
 /** Opens when it is read: a stream that fails while nobody listens would end the process. `passedOver`: see unwrapped; null for the text as it is. */
-async function* readable(open: () => AsyncIterable<Uint8Array>, file: string, passedOver: ((lines: number) => void) | null = () => undefined): AsyncGenerator<Uint8Array> {
+async function* readable(
+  open: () => AsyncIterable<Uint8Array>,
+  file: string,
+  passedOver: ((lines: number) => void) | null = () => undefined,
+): AsyncGenerator<Uint8Array> {
   try {
     const text = asUtf8(unpack(open(), file), file);
     yield* passedOver === null ? text : unwrapped(text, file, passedOver);
@@ -116,5 +149,9 @@ const HINTS: Readonly<Record<string, string>> = {
 function notReadable(file: string, error: unknown): TraceError {
   const { code = '', message } = error as NodeJS.ErrnoException;
   const hint = HINTS[code] ?? 'check that it is a file or a folder on a disk that works';
-  return traceError('FILE_NOT_READABLE', { file }, { expected: 'a readable file or folder', got: showText(message), hint });
+  return traceError(
+    'FILE_NOT_READABLE',
+    { file },
+    { expected: 'a readable file or folder', got: showText(message), hint },
+  );
 }

@@ -22,7 +22,8 @@ export interface LeftOut {
 const NAMED = /\.ndjson(\.gz|\.zst)?$/i;
 
 /** There may be a trace in it, after whatever else was logged: `n1.log.2.gz`, `app-log.old`, `messages-20261218`, `stdout`. Documents and sources only show one. */
-const LOG = /(?:^|[._-])(?:log|out|err|txt)(?:[._-]|$)|^[^.]+(?:$|\.(?:gz|zst)$)|\.\d[\d.-]*(?:$|\.(?:gz|zst)$)/i;
+const LOG =
+  /(?:^|[._-])(?:log|out|err|txt)(?:[._-]|$)|^[^.]+(?:$|\.(?:gz|zst)$)|\.\d[\d.-]*(?:$|\.(?:gz|zst)$)/i;
 
 interface Found {
   readonly files: string[];
@@ -34,18 +35,45 @@ interface Found {
  * Both lists are sorted by path. Symbolic links are not followed: what they point to within the folder is found anyway, and others are left out.
  * `textOf`: opens a file, unpacked. Throws what reading a folder throws.
  */
-export async function filesIn(folder: string, wanted: Wanted, textOf: (file: string) => AsyncIterable<Uint8Array>): Promise<Omit<Found, 'links'>> {
+export async function filesIn(
+  folder: string,
+  wanted: Wanted,
+  textOf: (file: string) => AsyncIterable<Uint8Array>,
+): Promise<Omit<Found, 'links'>> {
   const found: Found = { files: [], leftOut: [], links: [] };
-  await walk(folder, found, wanted, async (file) => NAMED.test(file) || ((LOG.test(basename(file)) || mayBeJson(file)) && wanted.begins(await beginningOf(textOf(file)))));
+  await walk(
+    folder,
+    found,
+    wanted,
+    async (file) =>
+      NAMED.test(file) ||
+      ((LOG.test(basename(file)) || mayBeJson(file)) &&
+        wanted.begins(await beginningOf(textOf(file)))),
+  );
   const root = `${await realpath(folder)}${sep}`;
   for (const file of found.links) {
     const target = await realpath(file).catch(() => null);
-    if (target === null || !`${target}${sep}`.startsWith(root)) found.leftOut.push({ file, why: target === null ? 'a link to nothing' : 'a link to another folder: name it to have it read' });
+    if (target === null || !`${target}${sep}`.startsWith(root))
+      found.leftOut.push({
+        file,
+        why:
+          target === null
+            ? 'a link to nothing'
+            : 'a link to another folder: name it to have it read',
+      });
   }
-  return { files: found.files.sort(), leftOut: found.leftOut.sort((one, other) => (one.file < other.file ? -1 : 1)) };
+  return {
+    files: found.files.sort(),
+    leftOut: found.leftOut.sort((one, other) => (one.file < other.file ? -1 : 1)),
+  };
 }
 
-async function walk(folder: string, found: Found, wanted: Wanted, isWanted: (file: string) => Promise<boolean>): Promise<void> {
+async function walk(
+  folder: string,
+  found: Found,
+  wanted: Wanted,
+  isWanted: (file: string) => Promise<boolean>,
+): Promise<void> {
   for (const entry of await readdir(folder, { withFileTypes: true })) {
     const file = join(folder, entry.name);
     if (entry.isDirectory()) await walk(file, found, wanted, isWanted);
@@ -69,7 +97,9 @@ function peek(file: string, bytes: number, as: 'latin1' | 'text'): string {
   const descriptor = openSync(file, 'r');
   try {
     const beginning = buffer.subarray(0, readSync(descriptor, buffer, 0, bytes, 0));
-    return as === 'text' ? new TextDecoder(encodingOf(beginning)).decode(beginning) : beginning.toString(as);
+    return as === 'text'
+      ? new TextDecoder(encodingOf(beginning)).decode(beginning)
+      : beginning.toString(as);
   } finally {
     closeSync(descriptor);
   }
@@ -87,10 +117,17 @@ function mayBeJson(file: string): boolean {
 }
 
 /** Whether a file of a folder is a log, as far as a short look tells: for who would write over it. */
-export const mayBeTrace = (file: string): boolean => NAMED.test(file) || COMPRESSED.test(peek(file, 4, 'latin1')) || TRACES.begins(peek(file, buffer.length, 'text').trimStart());
+export const mayBeTrace = (file: string): boolean =>
+  NAMED.test(file) ||
+  COMPRESSED.test(peek(file, 4, 'latin1')) ||
+  TRACES.begins(peek(file, buffer.length, 'text').trimStart());
 
 /** How a file begins that is neither compressed nor a pipe; empty for others. */
-export const textAt = (file: string): string => (statSync(file, { throwIfNoEntry: false })?.isFile() === true && !COMPRESSED.test(peek(file, 4, 'latin1')) ? peek(file, buffer.length, 'text').trimStart() : '');
+export const textAt = (file: string): string =>
+  statSync(file, { throwIfNoEntry: false })?.isFile() === true &&
+  !COMPRESSED.test(peek(file, 4, 'latin1'))
+    ? peek(file, buffer.length, 'text').trimStart()
+    : '';
 
 const ENOUGH = 2 ** 16;
 const MOST = 2 ** 20;
@@ -107,12 +144,18 @@ async function beginningOf(input: AsyncIterable<Uint8Array>): Promise<string> {
 }
 
 /** Whether the first line is an object that passes; one that is spread over lines, or cut, has this format at the beginning of a line. */
-function beginsWith(text: string, formats: readonly string[], passes: (data: Readonly<Record<string, unknown>>) => boolean): boolean {
+function beginsWith(
+  text: string,
+  formats: readonly string[],
+  passes: (data: Readonly<Record<string, unknown>>) => boolean,
+): boolean {
   try {
     const data: unknown = JSON.parse(text.split('\n', 1)[0]!);
     return typeof data === 'object' && data !== null && passes(data as Record<string, unknown>);
   } catch {
-    return formats.some((format) => new RegExp(`^[\\s{]*"format"\\s*:\\s*"${format}"`, 'm').test(text));
+    return formats.some((format) =>
+      new RegExp(`^[\\s{]*"format"\\s*:\\s*"${format}"`, 'm').test(text),
+    );
   }
 }
 
@@ -120,14 +163,22 @@ function beginsWith(text: string, formats: readonly string[], passes: (data: Rea
 export const TRACES: Wanted = {
   what: 'a trace',
   isWithin: true,
-  begins: (text) => beginsWith(text, ['paxos-trace'], ({ format, kind, at }) => format === 'paxos-trace' || (format === undefined && typeof kind === 'string' && typeof at === 'string')),
+  begins: (text) =>
+    beginsWith(
+      text,
+      ['paxos-trace'],
+      ({ format, kind, at }) =>
+        format === 'paxos-trace' ||
+        (format === undefined && typeof kind === 'string' && typeof at === 'string'),
+    ),
 };
 
 const OF_VERDICTS = ['paxcheck-verdict', 'paxcheck-summary'];
 
 export const VERDICTS: Wanted = {
   what: 'what "paxcheck check --json" writes',
-  begins: (text) => beginsWith(text, OF_VERDICTS, ({ format }) => OF_VERDICTS.includes(format as string)),
+  begins: (text) =>
+    beginsWith(text, OF_VERDICTS, ({ format }) => OF_VERDICTS.includes(format as string)),
 };
 
 /** What a model checker writes. It may quote a trace, and is none. */

@@ -102,11 +102,18 @@ export class Contents {
 
   /** Begins a trace, if that is a header. */
   private takeHeader(line: Buffer): void {
-    const text = (this.line === 1 ? line.toString().replace(/^\ufeff/, '') : line.toString()).trimEnd();
+    const text = (
+      this.line === 1 ? line.toString().replace(/^\ufeff/, '') : line.toString()
+    ).trimEnd();
     const header = headerIn(text);
     if (header === null) return;
     const before = this.open;
-    const isAgain = before !== undefined && !header.isPart && !before.isPart && header.id === before.id && (header.id !== undefined || text === this.header);
+    const isAgain =
+      before !== undefined &&
+      !header.isPart &&
+      !before.isPart &&
+      header.id === before.id &&
+      (header.id !== undefined || text === this.header);
     this.end(this.lineStart + line.length);
     this.open = { ...header, line: this.line, ...(isAgain && { repeats: before.line }) };
     this.header = text;
@@ -134,10 +141,15 @@ function headerIn(line: string): Header | null {
 /** Of several parts: of the list of their hashes, sorted, a line each; of one its own. */
 export function hashOfParts(parts: readonly Pick<Content, 'sha256'>[]): string {
   const hashes = parts.map(({ sha256 }) => sha256).sort();
-  return hashes.length === 1 ? hashes[0]! : createHash('sha256').update(hashes.map((hash) => `${hash}\n`).join('')).digest('hex');
+  return hashes.length === 1
+    ? hashes[0]!
+    : createHash('sha256')
+        .update(hashes.map((hash) => `${hash}\n`).join(''))
+        .digest('hex');
 }
 
 /** Of many traces, in whatever order they came: the sum of their hashes, without what is beyond 256 bits. */
-export const addHash = (sum: bigint, sha256: string): bigint => BigInt.asUintN(256, sum + BigInt(`0x${sha256}`));
+export const addHash = (sum: bigint, sha256: string): bigint =>
+  BigInt.asUintN(256, sum + BigInt(`0x${sha256}`));
 
 export const hashOfText = (text: string): string => createHash('sha256').update(text).digest('hex');

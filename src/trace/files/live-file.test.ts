@@ -1,4 +1,11 @@
-import { appendFileSync, mkdtempSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  mkdtempSync,
+  renameSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -21,7 +28,8 @@ async function readWhile(happens: (file: string) => void): Promise<string> {
     return Promise.resolve();
   };
   let text = '';
-  for await (const chunk of readLive(file, stop.signal, idle, 1)) text += Buffer.from(chunk).toString();
+  for await (const chunk of readLive(file, stop.signal, idle, 1))
+    text += Buffer.from(chunk).toString();
   return text;
 }
 
@@ -31,11 +39,19 @@ it('what is added is read', async () => {
 
 it.each([
   ['becomes shorter', (file: string) => truncateSync(file, 1), 'it became shorter'],
-  ['is moved away, and another has its name', (file: string) => {
-    renameSync(file, `${file}.1`);
-    writeFileSync(file, 'one\ntwo\n');
-  }, 'another file of that name, or none'],
-  ['is moved away', (file: string) => renameSync(file, `${file}.1`), 'another file of that name, or none'],
+  [
+    'is moved away, and another has its name',
+    (file: string) => {
+      renameSync(file, `${file}.1`);
+      writeFileSync(file, 'one\ntwo\n');
+    },
+    'another file of that name, or none',
+  ],
+  [
+    'is moved away',
+    (file: string) => renameSync(file, `${file}.1`),
+    'another file of that name, or none',
+  ],
 ])('a file that %s is not followed any more', async (_name, happens, got) => {
   await expect(readWhile(happens)).rejects.toMatchObject({ code: 'FILE_NOT_READABLE', got });
 });

@@ -19,10 +19,19 @@ export class LogLines {
   private last: number;
 
   /** `line`: the number of the first, and then of what is written next. `header`: one that came before. */
-  constructor(file: string, private line = 1, header = '') {
+  constructor(
+    file: string,
+    private line = 1,
+    header = '',
+  ) {
     this.last = line;
     this.own.of(header);
-    this.splitter = new LineSplitter({ quick: () => 0, line: (each) => this.add(each), passes: (bytes) => this.passes(bytes) }, file, MAX_WRAPPED_BYTES, line);
+    this.splitter = new LineSplitter(
+      { quick: () => 0, line: (each) => this.add(each), passes: (bytes) => this.passes(bytes) },
+      file,
+      MAX_WRAPPED_BYTES,
+      line,
+    );
   }
 
   get hasHeader(): boolean {
@@ -36,7 +45,8 @@ export class LogLines {
 
   end(): Uint8Array {
     this.splitter.end();
-    for (const text of this.pieces.rest()) this.write({ number: this.last, text, terminated: false });
+    for (const text of this.pieces.rest())
+      this.write({ number: this.last, text, terminated: false });
     return this.take();
   }
 

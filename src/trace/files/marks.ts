@@ -35,11 +35,16 @@ const [ALL, ONES, TOPS] = [0x0a0a0a0a, 0x01010101, 0x80808080];
 /** How many newlines there are from `start` up to, not including, `end`: four bytes at a time, for most have none. */
 export function newlinesIn(bytes: Uint8Array, start = 0, end = bytes.length): number {
   const aligned = Math.min(end, start + ((4 - ((bytes.byteOffset + start) & 3)) & 3));
-  const words = new Int32Array(bytes.buffer, aligned < end ? bytes.byteOffset + aligned : 0, (end - aligned) >> 2);
+  const words = new Int32Array(
+    bytes.buffer,
+    aligned < end ? bytes.byteOffset + aligned : 0,
+    (end - aligned) >> 2,
+  );
   let found = newlinesOneByOne(bytes, start, aligned);
   for (let index = 0; index < words.length; index++) {
     const zeroed = words[index]! ^ ALL;
-    if (((zeroed - ONES) & ~zeroed & TOPS) !== 0) found += newlinesOneByOne(bytes, aligned + 4 * index, aligned + 4 * index + 4);
+    if (((zeroed - ONES) & ~zeroed & TOPS) !== 0)
+      found += newlinesOneByOne(bytes, aligned + 4 * index, aligned + 4 * index + 4);
   }
   return found + newlinesOneByOne(bytes, aligned + 4 * words.length, end);
 }

@@ -8,8 +8,44 @@ import { nearest } from '../parse/nearest.js';
 
 /** What loggers add to every line. An object without any of these is nobody's but ours, and is left as it is, mistakes included. */
 const OF_LOGGERS = new Set([
-  'level', 'lvl', 'severity', 'levelname', 'levelno', 'level_value', 'time', 'timestamp', 'ts', 't', '@timestamp', '@t', 'datetime', 'asctime', 'msg', 'message', 'event', 'log', 'hostname', 'host', 'pid',
-  'name', 'v', 'caller', 'logger', 'logger_name', 'loggerName', 'thread', 'thread_name', 'threadName', 'stacktrace', '@version', 'stream', 'MESSAGE', 'PRIORITY', '_PID', '_HOSTNAME', '__REALTIME_TIMESTAMP',
+  'level',
+  'lvl',
+  'severity',
+  'levelname',
+  'levelno',
+  'level_value',
+  'time',
+  'timestamp',
+  'ts',
+  't',
+  '@timestamp',
+  '@t',
+  'datetime',
+  'asctime',
+  'msg',
+  'message',
+  'event',
+  'log',
+  'hostname',
+  'host',
+  'pid',
+  'name',
+  'v',
+  'caller',
+  'logger',
+  'logger_name',
+  'loggerName',
+  'thread',
+  'thread_name',
+  'threadName',
+  'stacktrace',
+  '@version',
+  'stream',
+  'MESSAGE',
+  'PRIORITY',
+  '_PID',
+  '_HOSTNAME',
+  '__REALTIME_TIMESTAMP',
 ]);
 
 export const isOfLogger = ({ name }: Member): boolean => OF_LOGGERS.has(name);
@@ -27,7 +63,9 @@ const MAX_DEPTH = 6;
 const MAX_TRIES = 8;
 
 /** What is left of one of our lines, where there is no whole object. */
-const TORN = new RegExp(`"(?:at|ballot|votes|promised)\\\\*"\\s*:|"kind\\\\*"\\s*:\\s*\\\\*"[a-z]|"format\\\\*"\\s*:\\s*\\\\*"${FORMAT}`);
+const TORN = new RegExp(
+  `"(?:at|ballot|votes|promised)\\\\*"\\s*:|"kind\\\\*"\\s*:\\s*\\\\*"[a-z]|"format\\\\*"\\s*:\\s*\\\\*"${FORMAT}`,
+);
 
 /** What a disk has lost comes back as zeros: nobody knows what was there. A single one is the end of somebody's string. */
 const LOST = '\0'.repeat(4);
@@ -47,22 +85,31 @@ export class OwnLines {
     const hadHeader = this.hasHeader;
     const found = line.includes(LOST) || TAIL.test(line) ? [line] : this.inText(line, 0);
     if (!hadHeader && this.hasHeader) this.isPlain = found[0] === line;
-    if (found.length === 0 && this.isPlain && line.startsWith('{') && this.isInOtherWords(line)) return line;
+    if (found.length === 0 && this.isPlain && line.startsWith('{') && this.isInOtherWords(line))
+      return line;
     // Two of them are no line of a trace: the reader says so, and why if they are lines to another system.
-    return found.length === 0 ? null : [...new Set(found)].join(/\r[^\r]/.test(line) ? '\r' : ' ').replace(/\n/g, ' ');
+    return found.length === 0
+      ? null
+      : [...new Set(found)].join(/\r[^\r]/.test(line) ? '\r' : ' ').replace(/\n/g, ' ');
   }
 
   private inText(text: string, depth: number): string[] {
     const found: string[] = [];
     let rest = '';
     let at = 0;
-    for (let tries = 0, start = text.indexOf('{'); start >= 0 && tries < MAX_TRIES; start = text.indexOf('{', at)) {
-      const quoted = text[start - 1] === '"' && text[start + 1] === '\\' ? stringEnd(text, start - 1) : -1;
+    for (
+      let tries = 0, start = text.indexOf('{');
+      start >= 0 && tries < MAX_TRIES;
+      start = text.indexOf('{', at)
+    ) {
+      const quoted =
+        text[start - 1] === '"' && text[start + 1] === '\\' ? stringEnd(text, start - 1) : -1;
       const object = quoted < 0 ? membersAt(text, start) : null;
       const end = object?.end ?? quoted;
       rest += text.slice(at, end < 0 ? start + 1 : start);
       at = end < 0 ? start + 1 : end;
-      if (object !== null) found.push(...this.inObject(text.slice(start, end), object.members, depth));
+      if (object !== null)
+        found.push(...this.inObject(text.slice(start, end), object.members, depth));
       else if (quoted >= 0) found.push(...this.inValue(text.slice(start - 1, end), depth));
       else tries++;
     }
@@ -79,14 +126,21 @@ export class OwnLines {
     }
     // Another document of ours, which may speak of traces.
     if (format?.startsWith('paxcheck-') === true) return [];
-    if (this.isEvent(fields, members)) return [members.some(isOfLogger) ? written(eventMembers(members, textOf(fields.get('kind')))) : text];
+    if (this.isEvent(fields, members))
+      return [
+        members.some(isOfLogger)
+          ? written(eventMembers(members, textOf(fields.get('kind'))))
+          : text,
+      ];
     return depth === MAX_DEPTH ? [] : members.flatMap(({ raw }) => this.inValue(raw, depth));
   }
 
   private inValue(raw: string, depth: number): string[] {
     if (depth === MAX_DEPTH) return [];
     if (raw.startsWith('{')) return this.inObject(raw, membersAt(raw, 0)?.members ?? [], depth + 1);
-    return raw.startsWith('"') && raw.includes('{') ? this.inText(textOf(raw) ?? '', depth + 1) : [];
+    return raw.startsWith('"') && raw.includes('{')
+      ? this.inText(textOf(raw) ?? '', depth + 1)
+      : [];
   }
 
   /** Also one with a mistake in it: the reader tells of that. */
@@ -94,18 +148,28 @@ export class OwnLines {
     const [at, kind] = [textOf(fields.get('at')), textOf(fields.get('kind'))];
     const isOurNode = at !== undefined && this.nodes.has(at);
     const isTelling = TELLING.some((name) => fields.has(name));
-    if (kind !== undefined) return isOurNode || ((isLikeKind(kind) || isExtension(kind)) && (at !== undefined || isTelling));
-    return isOurNode && (members.some(({ name }) => nearest(name, ['kind'], 1) !== undefined) || (isTelling && !members.some(isOfLogger)));
+    if (kind !== undefined)
+      return (
+        isOurNode || ((isLikeKind(kind) || isExtension(kind)) && (at !== undefined || isTelling))
+      );
+    return (
+      isOurNode &&
+      (members.some(({ name }) => nearest(name, ['kind'], 1) !== undefined) ||
+        (isTelling && !members.some(isOfLogger)))
+    );
   }
 
   /** An object that no logger wrote, and that names one of our nodes: if it were passed over, nobody would judge what that did. */
   private isInOtherWords(line: string): boolean {
     const members = membersAt(line, 0)?.members ?? [];
-    return !members.some(isOfLogger) && members.some(({ raw }) => this.nodes.has(textOf(raw) ?? ''));
+    return (
+      !members.some(isOfLogger) && members.some(({ raw }) => this.nodes.has(textOf(raw) ?? ''))
+    );
   }
 }
 
-const written = (members: readonly Member[]): string => `{${members.map(({ name, raw }) => `${JSON.stringify(name)}:${raw}`).join(',')}}`;
+const written = (members: readonly Member[]): string =>
+  `{${members.map(({ name, raw }) => `${JSON.stringify(name)}:${raw}`).join(',')}}`;
 
 function nodesIn(raw = ''): ReadonlySet<string> {
   try {
@@ -118,18 +182,35 @@ function nodesIn(raw = ''): ReadonlySet<string> {
 /** Go's slog has a field `source`, too: the place in the program. */
 function headerMembers(members: readonly Member[]): Member[] {
   const sources = members.filter(({ name }) => name === 'source');
-  const isPlace = ({ name, raw }: Member): boolean => name === 'source' && sources.length > 1 && !raw.includes('"implementation"');
-  return ours(members, (name) => HEADER_FIELDS.includes(name), ['linearized', 'events', 'noop']).filter((member) => !isPlace(member));
+  const isPlace = ({ name, raw }: Member): boolean =>
+    name === 'source' && sources.length > 1 && !raw.includes('"implementation"');
+  return ours(members, (name) => HEADER_FIELDS.includes(name), [
+    'linearized',
+    'events',
+    'noop',
+  ]).filter((member) => !isPlace(member));
 }
 
 function eventMembers(members: readonly Member[], kind = ''): Member[] {
   const fields = EVENT_FIELDS.get(kind) ?? [...ALL_FIELDS];
   const required = REQUIRED_FIELDS.get(kind) ?? [];
-  return ours(members, (name) => fields.includes(name) || (ALL_FIELDS.has(name) && !COMMON_WORDS.has(name)), fields.filter((name) => !required.includes(name) && !REMARKS.includes(name)));
+  return ours(
+    members,
+    (name) => fields.includes(name) || (ALL_FIELDS.has(name) && !COMMON_WORDS.has(name)),
+    fields.filter((name) => !required.includes(name) && !REMARKS.includes(name)),
+  );
 }
 
 /** Without those of the logger and of the program. A field that may be missing is kept if it is misspelled: nobody else would notice. */
-function ours(members: readonly Member[], isOurs: (name: string) => boolean, optional: readonly string[]): Member[] {
+function ours(
+  members: readonly Member[],
+  isOurs: (name: string) => boolean,
+  optional: readonly string[],
+): Member[] {
   const missing = optional.filter((field) => !members.some(({ name }) => name === field));
-  return members.filter((member) => isOurs(member.name) || (!isOfLogger(member) && nearest(member.name, missing, 1) !== undefined));
+  return members.filter(
+    (member) =>
+      isOurs(member.name) ||
+      (!isOfLogger(member) && nearest(member.name, missing, 1) !== undefined),
+  );
 }

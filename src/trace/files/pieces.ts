@@ -11,14 +11,17 @@ const OF_KUBERNETES = /^\S+ (stdout|stderr) ([PF]) /;
 
 function pieceOf(line: string): Piece | null {
   const [prefix, stream, flag] = OF_KUBERNETES.exec(line) ?? [];
-  if (prefix !== undefined) return { stream: stream!, text: line.slice(prefix.length), goesOn: flag === 'P' };
+  if (prefix !== undefined)
+    return { stream: stream!, text: line.slice(prefix.length), goesOn: flag === 'P' };
   if (!line.startsWith('{"log":"')) return null;
   const object = membersAt(line, 0);
   // What comes after it must not be lost.
   if (object === null || line.slice(object.end).trim() !== '') return null;
   const fields = new Map(object.members.map(({ name, raw }) => [name, raw]));
   const [text, of] = [textOf(fields.get('log')), textOf(fields.get('stream'))];
-  return text === undefined || of === undefined ? null : { stream: of, text, goesOn: !text.endsWith('\n') && !isWhole(text) };
+  return text === undefined || of === undefined
+    ? null
+    : { stream: of, text, goesOn: !text.endsWith('\n') && !isWhole(text) };
 }
 
 /** A program that was killed may have written no newline: what the next one writes is a line of its own. */

@@ -1,6 +1,14 @@
 /** What has to be read again and is nowhere else, such as what comes from a pipe: put aside on disk. Needs Node. */
 import { Buffer } from 'node:buffer';
-import { closeSync, createReadStream, mkdtempSync, openSync, readSync, rmSync, writeSync } from 'node:fs';
+import {
+  closeSync,
+  createReadStream,
+  mkdtempSync,
+  openSync,
+  readSync,
+  rmSync,
+  writeSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { writingBelow } from '../../base/temp-error.js';
@@ -23,7 +31,7 @@ export class Spool {
   add(bytes: Uint8Array): number {
     const descriptor = (this.descriptor ??= this.open());
     writingBelow(tmpdir(), () => {
-      for (let done = 0; done < bytes.length; ) done += writeSync(descriptor, bytes, done);
+      for (let done = 0; done < bytes.length;) done += writeSync(descriptor, bytes, done);
     });
     this.size += bytes.length;
     return this.size - bytes.length;
@@ -49,7 +57,9 @@ export class Spool {
 
   private open(): number {
     this.folder = writingBelow(tmpdir(), () => mkdtempSync(join(tmpdir(), 'paxcheck-')));
-    const descriptor = writingBelow(tmpdir(), () => openSync(join(this.folder, 'input'), 'wx+', 0o600));
+    const descriptor = writingBelow(tmpdir(), () =>
+      openSync(join(this.folder, 'input'), 'wx+', 0o600),
+    );
     // It has no name any more, and is gone when this process is, however it ends. Where that cannot be, it is gone when it is done with.
     this.erase();
     return descriptor;

@@ -23,7 +23,9 @@ export class TraceLines {
   add(chunk: Uint8Array): Buffer {
     const { rest } = this;
     this.rest = NOTHING;
-    return rest.length > 0 ? Buffer.concat([rest, chunk]) : Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length);
+    return rest.length > 0
+      ? Buffer.concat([rest, chunk])
+      : Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length);
   }
 
   /** Where the first line begins that is none of a trace; -1 if there is none. `isLast`: no more bytes will come. */

@@ -18,12 +18,24 @@ const LOOKED_AT_BYTES = 2 ** 16;
 const MOST_BEFORE_HEADER = 2 ** 24;
 
 /** The input itself if it is a trace, or has none in it. `passedOver` is told, at the end of a log, how many of its lines were none of the trace. `isLive`: more may come at any time, and what is there is not kept waiting. Throws what the input throws, and TraceSyntaxError for lines that are too long or no UTF-8. */
-export async function* unwrapped(input: AsyncIterable<Uint8Array>, file: string, passedOver: (lines: number) => void, isLive = false): AsyncGenerator<Uint8Array> {
+export async function* unwrapped(
+  input: AsyncIterable<Uint8Array>,
+  file: string,
+  passedOver: (lines: number) => void,
+  isLive = false,
+): AsyncGenerator<Uint8Array> {
   const { beginning, whole } = await begun(input, isLive ? 1 : LOOKED_AT_BYTES);
-  const lines = firstLines(Buffer.from(beginning.buffer, beginning.byteOffset, Math.min(beginning.length, LOOKED_AT_BYTES)));
+  const lines = firstLines(
+    Buffer.from(
+      beginning.buffer,
+      beginning.byteOffset,
+      Math.min(beginning.length, LOOKED_AT_BYTES),
+    ),
+  );
   const what = kindOf(lines);
   if (what === 'other') yield* whole;
-  if (what === 'trace') yield* untilLog(whole, (first) => new LogLines(file, first, lines[0]), passedOver);
+  if (what === 'trace')
+    yield* untilLog(whole, (first) => new LogLines(file, first, lines[0]), passedOver);
   if (what !== 'log') return;
   const { chunks, hasHeader } = await upToHeader(whole, file);
   if (!hasHeader) {
@@ -34,12 +46,19 @@ export async function* unwrapped(input: AsyncIterable<Uint8Array>, file: string,
   yield* within(new LogLines(file), joined(chunks, whole), passedOver);
 }
 
-async function* joined(chunks: Iterable<Uint8Array>, rest: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* joined(
+  chunks: Iterable<Uint8Array>,
+  rest: AsyncIterable<Uint8Array>,
+): AsyncGenerator<Uint8Array> {
   yield* chunks;
   yield* rest;
 }
 
-async function* within(log: LogLines, input: AsyncIterable<Uint8Array>, passedOver: (lines: number) => void): AsyncGenerator<Uint8Array> {
+async function* within(
+  log: LogLines,
+  input: AsyncIterable<Uint8Array>,
+  passedOver: (lines: number) => void,
+): AsyncGenerator<Uint8Array> {
   try {
     for await (const chunk of input) yield log.push(chunk);
     yield log.end();
@@ -53,7 +72,11 @@ async function* within(log: LogLines, input: AsyncIterable<Uint8Array>, passedOv
 }
 
 /** A trace as it is, up to the first line that is not one of a trace: from there on it is a log. */
-async function* untilLog(input: AsyncGenerator<Uint8Array>, logFrom: (line: number) => LogLines, passedOver: (lines: number) => void): AsyncGenerator<Uint8Array> {
+async function* untilLog(
+  input: AsyncGenerator<Uint8Array>,
+  logFrom: (line: number) => LogLines,
+  passedOver: (lines: number) => void,
+): AsyncGenerator<Uint8Array> {
   const lines = new TraceLines();
   for (let isLast = false; !isLast;) {
     const next = await input.next();
@@ -78,7 +101,10 @@ function firstLines(beginning: Buffer): string[] {
   for (let start = 0; start < beginning.length && found.length < 2;) {
     const newline = beginning.indexOf(NEWLINE, start);
     const end = newline < 0 ? beginning.length : newline;
-    const line = beginning.toString('utf8', start, end).replace(/^\ufeff/, '').trim();
+    const line = beginning
+      .toString('utf8', start, end)
+      .replace(/^\ufeff/, '')
+      .trim();
     if (line !== '') found.push(line);
     start = end + 1;
   }
@@ -87,15 +113,22 @@ function firstLines(beginning: Buffer): string[] {
 
 /** A trace has no logger's fields in its header, nor in the line after it. Other documents of ours, and events without a header, are for their readers to judge. */
 function kindOf(lines: readonly string[]): 'trace' | 'log' | 'other' {
-  const [members = [], next = []] = lines.map((line): readonly Member[] => (line.startsWith('{') ? membersAt(line, 0)?.members ?? [] : []));
+  const [members = [], next = []] = lines.map((line): readonly Member[] =>
+    line.startsWith('{') ? (membersAt(line, 0)?.members ?? []) : [],
+  );
   if (members.some(isOfLogger) || next.some(isOfLogger)) return 'log';
   const format = textOf(members.find(({ name }) => name === 'format')?.raw);
   if (format?.startsWith('pax') === true) return format.startsWith('paxcheck-') ? 'other' : 'trace';
-  return ['at', 'kind'].every((field) => members.some(({ name }) => name === field)) ? 'other' : 'log';
+  return ['at', 'kind'].every((field) => members.some(({ name }) => name === field))
+    ? 'other'
+    : 'log';
 }
 
 /** Reads until there is a header in a line; what was read is given back. */
-async function upToHeader(input: AsyncGenerator<Uint8Array>, file: string): Promise<{ readonly chunks: readonly Uint8Array[]; readonly hasHeader: boolean }> {
+async function upToHeader(
+  input: AsyncGenerator<Uint8Array>,
+  file: string,
+): Promise<{ readonly chunks: readonly Uint8Array[]; readonly hasHeader: boolean }> {
   const chunks: Uint8Array[] = [];
   const log = new LogLines(file);
   let tried = 0;

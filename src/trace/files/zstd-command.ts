@@ -8,4 +8,6 @@ export const hasZstdCommand = spawnSync('zstd', ['--version']).status === 0;
 export const isZstdRead = hasZstdCommand || 'createZstdDecompress' in zlib;
 
 /** Such data as `zstd` makes them, with a checksum. */
-export const zstd = (data: Uint8Array, ...options: readonly string[]): Uint8Array => spawnSync('zstd', ['--quiet', '--stdout', ...options], { input: data, maxBuffer: 2 ** 30 }).stdout;
+export const zstd = (data: Uint8Array, ...options: readonly string[]): Uint8Array =>
+  spawnSync('zstd', ['--quiet', '--stdout', ...options], { input: data, maxBuffer: 2 ** 30 })
+    .stdout;

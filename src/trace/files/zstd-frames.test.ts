@@ -2,7 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { isZstd, wholeFrames } from './zstd-frames.js';
 
 const MAGIC = [0x28, 0xb5, 0x2f, 0xfd];
-const bytes = (...parts: readonly (readonly number[])[]): Uint8Array => Uint8Array.from(parts.flat());
+const bytes = (...parts: readonly (readonly number[])[]): Uint8Array =>
+  Uint8Array.from(parts.flat());
 
 /** A block: 0 is for bytes as they are, 1 for one that is repeated. */
 const block = (type: 0 | 1, size: number, content: readonly number[], isLast = true): number[] => {
@@ -16,9 +17,24 @@ const FRAMES: Readonly<Record<string, Uint8Array>> = {
   'a size of one byte': bytes(MAGIC, [0x20, 2], block(0, 2, [1, 2])),
   'a window and a size of two bytes': bytes(MAGIC, [0x40, 0x58, 1, 0], block(1, 257, [7])),
   'a size of four bytes': bytes(MAGIC, [0xa0, 1, 0, 0, 0], block(0, 1, [9])),
-  'a size of eight bytes and a checksum': bytes(MAGIC, [0xe4, 1, 0, 0, 0, 0, 0, 0, 0], block(0, 1, [9]), [1, 2, 3, 4]),
-  'a window and a dictionary of four bytes': bytes(MAGIC, [0x03, 0x58, 1, 2, 3, 4], block(0, 1, [9])),
-  'several blocks': bytes(MAGIC, [0x00, 0x58], block(0, 2, [1, 1], false), block(1, 100_000, [2], false), block(0, 0, [])),
+  'a size of eight bytes and a checksum': bytes(
+    MAGIC,
+    [0xe4, 1, 0, 0, 0, 0, 0, 0, 0],
+    block(0, 1, [9]),
+    [1, 2, 3, 4],
+  ),
+  'a window and a dictionary of four bytes': bytes(
+    MAGIC,
+    [0x03, 0x58, 1, 2, 3, 4],
+    block(0, 1, [9]),
+  ),
+  'several blocks': bytes(
+    MAGIC,
+    [0x00, 0x58],
+    block(0, 2, [1, 1], false),
+    block(1, 100_000, [2], false),
+    block(0, 0, []),
+  ),
   'that it is to be left out': bytes([0x5f, 0x2a, 0x4d, 0x18, 5, 0, 0, 0], [...MAGIC, 0]),
   'that it is to be left out, and is empty': bytes([0x50, 0x2a, 0x4d, 0x18, 0, 0, 0, 0]),
 };
@@ -26,12 +42,14 @@ const ALL = Object.values(FRAMES);
 const ENDS = ALL.map((_, index) => Buffer.concat(ALL.slice(0, index + 1)).length);
 
 async function* chunks(input: Uint8Array, size: number): AsyncGenerator<Uint8Array> {
-  for (let at = 0; at < input.length; at += size) yield await Promise.resolve(input.subarray(at, at + size));
+  for (let at = 0; at < input.length; at += size)
+    yield await Promise.resolve(input.subarray(at, at + size));
 }
 
 async function split(input: Uint8Array, size: number): Promise<Uint8Array[]> {
   const found: Uint8Array[] = [];
-  for await (const chunk of wholeFrames(chunks(input, size), (reason) => new Error(reason))) found.push(chunk);
+  for await (const chunk of wholeFrames(chunks(input, size), (reason) => new Error(reason)))
+    found.push(chunk);
   return found;
 }
 
@@ -48,7 +66,10 @@ describe('frames of zstd', () => {
       expect(Buffer.concat(found).equals(whole)).toBe(true);
       let at = 0;
       const ends = new Set(found.map((chunk) => (at += chunk.length)));
-      expect(ENDS.filter((end) => !ends.has(end)), `chunks of ${size}`).toEqual([]);
+      expect(
+        ENDS.filter((end) => !ends.has(end)),
+        `chunks of ${size}`,
+      ).toEqual([]);
     }
   });
 
@@ -57,7 +78,10 @@ describe('frames of zstd', () => {
     for (let end = 1; end < whole.length; end++) {
       const begin = Math.max(0, ...ENDS.filter((place) => place <= end));
       if (begin === end) expect(await split(whole.subarray(0, end), 7)).not.toEqual([]);
-      else await expect(split(whole.subarray(0, end), 7), `cut at ${end}`).rejects.toThrow(new RegExp(`(from|at) byte ${begin}\\b`));
+      else
+        await expect(split(whole.subarray(0, end), 7), `cut at ${end}`).rejects.toThrow(
+          new RegExp(`(from|at) byte ${begin}\\b`),
+        );
     }
   });
 
@@ -67,11 +91,15 @@ describe('frames of zstd', () => {
     ['text', [...Buffer.from('{"at":"a1"}\n')]],
   ])('%s after them is refused, with the place', async (_, rest) => {
     const frame = FRAMES['a window']!;
-    for (const size of [1, 5, 1000]) await expect(split(bytes([...frame], rest), size)).rejects.toThrow(`belong to no frame, from byte ${frame.length} on`);
+    for (const size of [1, 5, 1000])
+      await expect(split(bytes([...frame], rest), size)).rejects.toThrow(
+        `belong to no frame, from byte ${frame.length} on`,
+      );
   });
 
   it('text and gzip do not begin with one', () => {
-    for (const beginning of ['', 'P*M', '{"format":', 'P*M?']) expect(isZstd(Buffer.from(beginning))).toBe(false);
+    for (const beginning of ['', 'P*M', '{"format":', 'P*M?'])
+      expect(isZstd(Buffer.from(beginning))).toBe(false);
     expect(isZstd(Uint8Array.of(0x1f, 0x8b, 8, 0))).toBe(false);
   });
 });

@@ -12,7 +12,9 @@ const MAGIC_BYTES = 4;
 const beginsFrame = (magic: number): boolean => magic === FRAME || magic >>> 4 === SKIPPABLE;
 
 /** Whether data begin as those of zstd do. Those of `pzstd` begin with a frame to leave out. */
-export const isZstd = (beginning: Uint8Array): boolean => beginning.length >= MAGIC_BYTES && beginsFrame(new DataView(beginning.buffer, beginning.byteOffset).getUint32(0, true));
+export const isZstd = (beginning: Uint8Array): boolean =>
+  beginning.length >= MAGIC_BYTES &&
+  beginsFrame(new DataView(beginning.buffer, beginning.byteOffset).getUint32(0, true));
 
 /** Reads across chunks: its generators yield when they need the next one. */
 class Reader {
@@ -29,7 +31,7 @@ class Reader {
   }
 
   *pass(bytes: number): Generator<undefined, void> {
-    for (let left = bytes; ; ) {
+    for (let left = bytes; ;) {
       const here = Math.min(left, this.chunk.length - this.at);
       this.at += here;
       left -= here;
@@ -53,8 +55,10 @@ function* content(reader: Reader): Generator<undefined, void> {
   const sizeBytes = SIZE_BYTES[flags >> 6]!;
   const isSingleSegment = (flags & 0x20) !== 0;
   // One that is no single segment says how large its window is; one that is says at least its size.
-  yield* reader.pass((isSingleSegment ? Math.max(1, sizeBytes) : 1 + sizeBytes) + DICTIONARY_BYTES[flags & 3]!);
-  for (let isLast = false; !isLast; ) {
+  yield* reader.pass(
+    (isSingleSegment ? Math.max(1, sizeBytes) : 1 + sizeBytes) + DICTIONARY_BYTES[flags & 3]!,
+  );
+  for (let isLast = false; !isLast;) {
     const block = yield* reader.number(3);
     isLast = (block & 1) !== 0;
     yield* reader.pass(((block >> 1) & 3) === REPEATED ? 1 : block >> 3);
@@ -67,7 +71,10 @@ function* content(reader: Reader): Generator<undefined, void> {
  * The input as it is, in chunks that end where a frame does: some versions of Node leave out what follows a frame in the same chunk, and say nothing of a frame that is cut.
  * Throws what `damaged` makes of the reason where the input is anything but whole frames.
  */
-export async function* wholeFrames(input: AsyncIterable<Uint8Array>, damaged: (reason: string) => Error): AsyncGenerator<Uint8Array> {
+export async function* wholeFrames(
+  input: AsyncIterable<Uint8Array>,
+  damaged: (reason: string) => Error,
+): AsyncGenerator<Uint8Array> {
   const reader = new Reader();
   let current: Generator<undefined, boolean> | null = null;
   let [before, begin] = [0, 0];
@@ -85,5 +92,10 @@ export async function* wholeFrames(input: AsyncIterable<Uint8Array>, damaged: (r
     }
     before += chunk.length;
   }
-  if (current !== null) throw damaged(before - begin < MAGIC_BYTES ? `bytes that belong to no frame, from byte ${begin} on` : `only a part of the frame that begins at byte ${begin}`);
+  if (current !== null)
+    throw damaged(
+      before - begin < MAGIC_BYTES
+        ? `bytes that belong to no frame, from byte ${begin} on`
+        : `only a part of the frame that begins at byte ${begin}`,
+    );
 }

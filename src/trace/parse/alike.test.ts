@@ -22,6 +22,18 @@ test('long values that begin alike are told apart', () => {
   expect(shorten('k'.repeat(40))).toBe('k'.repeat(40));
 });
 
-test.each(['Müller', 'Привет, мир', 'а он и она с ним', 'Ελλάδα', '東京', 'हिन्दी', 'ภาษาไทย', 'Tiếng Việt', 'עברית', '\u{1f600}', '… ⇒'])('as it is: %s', (text) => {
+test.each([
+  'Müller',
+  'Привет, мир',
+  'а он и она с ним',
+  'Ελλάδα',
+  '東京',
+  'हिन्दी',
+  'ภาษาไทย',
+  'Tiếng Việt',
+  'עברית',
+  '\u{1f600}',
+  '… ⇒',
+])('as it is: %s', (text) => {
   expect(printable(text.normalize('NFC'))).toBe(text);
 });

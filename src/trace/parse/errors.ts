@@ -75,8 +75,14 @@ export class TraceError extends Error {
   readonly got: string;
   readonly hint: string;
 
-  constructor(readonly code: TraceErrorCode, readonly location: TraceLocation, { expected, got, hint }: Finding) {
-    super(`${location.field === undefined ? '' : `field "${location.field}": `}expected ${expected}, got ${got}`);
+  constructor(
+    readonly code: TraceErrorCode,
+    readonly location: TraceLocation,
+    { expected, got, hint }: Finding,
+  ) {
+    super(
+      `${location.field === undefined ? '' : `field "${location.field}": `}expected ${expected}, got ${got}`,
+    );
     this.expected = expected;
     this.got = got;
     this.hint = hint;
@@ -101,8 +107,14 @@ export class TraceVersionError extends TraceError {
 const CLASSES = { TraceError, TraceSyntaxError, TraceSchemaError, TraceVersionError } as const;
 
 /** An error of the class that the code belongs to. */
-export function traceError(code: TraceErrorCode, location: TraceLocation, finding: Finding): TraceError {
-  const name = (Object.keys(CLASSES) as ErrorName[]).find((candidate) => (TRACE_ERROR_CODES[candidate] as readonly string[]).includes(code))!;
+export function traceError(
+  code: TraceErrorCode,
+  location: TraceLocation,
+  finding: Finding,
+): TraceError {
+  const name = (Object.keys(CLASSES) as ErrorName[]).find((candidate) =>
+    (TRACE_ERROR_CODES[candidate] as readonly string[]).includes(code),
+  )!;
   return new CLASSES[name](code, location, finding);
 }
 

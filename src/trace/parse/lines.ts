@@ -17,7 +17,11 @@ export const MAX_LINE_BYTES = 2 ** 20;
 const NEWLINE = 0x0a;
 
 /** How many whole lines from here on nobody has to look at any more, and where the next one begins; null if none. */
-export type Skip = (bytes: Uint8Array, start: number, number: number) => { readonly lines: number; readonly next: number } | null;
+export type Skip = (
+  bytes: Uint8Array,
+  start: number,
+  number: number,
+) => { readonly lines: number; readonly next: number } | null;
 
 /** What is made of lines: their bytes, which end with a whole one, may be looked at only while it is called. */
 export interface LineTaker {
@@ -40,7 +44,12 @@ export class LineSplitter {
   private readonly carry: Carry = { buffer: new Uint8Array(0), length: 0 };
 
   /** `number`: of the first line, if others came before. */
-  constructor(private readonly taker: LineTaker, private readonly file: string, private readonly maxBytes: number, private number = 1) {}
+  constructor(
+    private readonly taker: LineTaker,
+    private readonly file: string,
+    private readonly maxBytes: number,
+    private number = 1,
+  ) {}
 
   /** How many bytes were taken: all, if the taker does not have enough before. Throws TraceSyntaxError: INVALID_UTF8; LINE_TOO_LONG as soon as that is certain, without reading on. */
   push(chunk: Uint8Array): number {
@@ -122,7 +131,12 @@ function keep(carry: Carry, piece: Uint8Array, maxBytes: number, place: Required
 }
 
 /** The line that ends with this piece; the carry is empty after that, and its buffer is used again. */
-function take(carry: Carry, piece: Uint8Array, maxBytes: number, place: Required<Place>): Uint8Array {
+function take(
+  carry: Carry,
+  piece: Uint8Array,
+  maxBytes: number,
+  place: Required<Place>,
+): Uint8Array {
   if (carry.length === 0 && piece.length <= maxBytes) return piece;
   keep(carry, piece, maxBytes, place);
   const bytes = contents(carry);
@@ -130,9 +144,18 @@ function take(carry: Carry, piece: Uint8Array, maxBytes: number, place: Required
   return bytes;
 }
 
-function tooLong(carry: Carry, piece: Uint8Array, maxBytes: number, place: Required<Place>): TraceError {
+function tooLong(
+  carry: Carry,
+  piece: Uint8Array,
+  maxBytes: number,
+  place: Required<Place>,
+): TraceError {
   // A compressed file often has no early newline either.
-  if (place.line === 1) refuseForeign(Uint8Array.from([...contents(carry).subarray(0, 4), ...piece.subarray(0, 4)]), place);
+  if (place.line === 1)
+    refuseForeign(
+      Uint8Array.from([...contents(carry).subarray(0, 4), ...piece.subarray(0, 4)]),
+      place,
+    );
   return traceError('LINE_TOO_LONG', place, {
     expected: `at most ${maxBytes} bytes in a line`,
     got: 'more',

@@ -1,7 +1,11 @@
 /** Finds what somebody meant to write. */
 
 /** The candidate that is at most so many characters away, or undefined. Default: a third of the word's, at least one. */
-export function nearest(word: string, candidates: Iterable<string>, most = Math.max(1, Math.min(3, Math.floor(word.length / 3)))): string | undefined {
+export function nearest(
+  word: string,
+  candidates: Iterable<string>,
+  most = Math.max(1, Math.min(3, Math.floor(word.length / 3))),
+): string | undefined {
   let best: string | undefined;
   let least = most + 1;
   for (const candidate of candidates) {
@@ -27,7 +31,10 @@ function distance(one: string, other: string): number {
     const row = [i];
     for (let j = 1; j <= other.length; j += 1) {
       const replaced = last[j - 1]! + (one[i - 1] === other[j - 1] ? 0 : 1);
-      const exchanged = i > 1 && j > 1 && one[i - 1] === other[j - 2] && one[i - 2] === other[j - 1] ? beforeLast[j - 2]! + 1 : Infinity;
+      const exchanged =
+        i > 1 && j > 1 && one[i - 1] === other[j - 2] && one[i - 2] === other[j - 1]
+          ? beforeLast[j - 2]! + 1
+          : Infinity;
       row.push(Math.min(replaced, exchanged, last[j]! + 1, row[j - 1]! + 1));
     }
     [beforeLast, last] = [last, row];

@@ -10,7 +10,8 @@ import { CUT_HINT } from './utf8.js';
 export type JsonObject = Readonly<Record<string, unknown>>;
 
 const HINTS: Readonly<Record<ScanCode, string>> = {
-  INVALID_JSON: 'write each event as one line of JSON: double quotes, no comments, no trailing commas, no NaN, no line breaks inside',
+  INVALID_JSON:
+    'write each event as one line of JSON: double quotes, no comments, no trailing commas, no NaN, no line breaks inside',
   TOO_DEEP: 'write a deep value as a string or as a digest',
   FORBIDDEN_KEY: 'rename the key: it would change how the object behaves in some languages',
   DUPLICATE_KEY: 'remove one of them: parsers differ in which of the two they keep',
@@ -18,18 +19,23 @@ const HINTS: Readonly<Record<ScanCode, string>> = {
 };
 
 /** What reads the runs of specifications. */
-export const CONVERT_HINT = 'if this is a run of Apalache, Quint or TLC: paxcheck convert --to paxos-trace FILE | paxcheck check -';
+export const CONVERT_HINT =
+  'if this is a run of Apalache, Quint or TLC: paxcheck convert --to paxos-trace FILE | paxcheck check -';
 
 /** What reads the logs that a system writes anyway. */
-export const MAP_HINT = 'for a log in other words, "paxcheck map new FILE" begins a map that says which lines are which events';
+export const MAP_HINT =
+  'for a log in other words, "paxcheck map new FILE" begins a map that says which lines are which events';
 
 const SPREAD_HINT = `write each object on one line, without brackets or commas around it: jq -c ".[]" FILE does that to an array; ${CONVERT_HINT}`;
 
 /** What a whole line tells of a mistake that the place alone does not. */
 function hintFor({ number, text }: Line, code: ScanCode): string {
-  if (code === 'INVALID_JSON' && text.includes('\0')) return 'the line has zero bytes in it, as a disk leaves them where it lost data: remove the line, and say in the header which kinds are no longer complete';
-  if (code === 'INVALID_JSON' && /\r[^\r]/.test(text)) return 'lines end with a carriage return alone: write them with LF, or CR LF; tr "\\r" "\\n" < FILE does it';
-  if (code === 'INVALID_JSON' && number === 1 && /^\s*[^\s{]/.test(text)) return `begin with a header in JSON, as spec/trace-format.md has it; ${MAP_HINT}`;
+  if (code === 'INVALID_JSON' && text.includes('\0'))
+    return 'the line has zero bytes in it, as a disk leaves them where it lost data: remove the line, and say in the header which kinds are no longer complete';
+  if (code === 'INVALID_JSON' && /\r[^\r]/.test(text))
+    return 'lines end with a carriage return alone: write them with LF, or CR LF; tr "\\r" "\\n" < FILE does it';
+  if (code === 'INVALID_JSON' && number === 1 && /^\s*[^\s{]/.test(text))
+    return `begin with a header in JSON, as spec/trace-format.md has it; ${MAP_HINT}`;
   return HINTS[code];
 }
 
@@ -52,9 +58,13 @@ export function parseLine(line: Line, file: string): JsonObject {
   });
   const data: unknown = JSON.parse(text);
   if (typeof data === 'object' && data !== null && !Array.isArray(data)) return data as JsonObject;
-  throw traceError('NOT_AN_OBJECT', { file, line: number }, {
-    expected: 'a JSON object',
-    got: show(data),
-    hint: 'write each event as an object on a line of its own; text that is not JSON does not belong into a trace',
-  });
+  throw traceError(
+    'NOT_AN_OBJECT',
+    { file, line: number },
+    {
+      expected: 'a JSON object',
+      got: show(data),
+      hint: 'write each event as an object on a line of its own; text that is not JSON does not belong into a trace',
+    },
+  );
 }

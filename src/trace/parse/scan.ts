@@ -4,7 +4,8 @@
  * parse.test.ts proves that apart from these it accepts exactly what JSON.parse accepts.
  */
 
-export type ScanCode = 'INVALID_JSON' | 'TOO_DEEP' | 'FORBIDDEN_KEY' | 'DUPLICATE_KEY' | 'NUMBER_TOO_LARGE';
+export type ScanCode =
+  'INVALID_JSON' | 'TOO_DEEP' | 'FORBIDDEN_KEY' | 'DUPLICATE_KEY' | 'NUMBER_TOO_LARGE';
 
 /** Makes the error to throw. What is wrong is text[at..end), or all after `at`; `at` is the text's length if the text ends too early. */
 export type Problem = (code: ScanCode, at: number, expected: string, end?: number) => Error;
@@ -24,13 +25,19 @@ interface Cursor {
 export function scan(text: string, problem: Problem): void {
   const cursor: Cursor = { text, problem, at: 0 };
   value(cursor, 0);
-  if (skipSpace(cursor) !== undefined) throw problem('INVALID_JSON', cursor.at, 'the end of the line');
+  if (skipSpace(cursor) !== undefined)
+    throw problem('INVALID_JSON', cursor.at, 'the end of the line');
 }
 
 function value(cursor: Cursor, depth: number): void {
   const next = skipSpace(cursor);
   if (next === '{' || next === '[') {
-    if (depth === MAX_DEPTH) throw cursor.problem('TOO_DEEP', cursor.at, `at most ${MAX_DEPTH} objects and arrays within each other`);
+    if (depth === MAX_DEPTH)
+      throw cursor.problem(
+        'TOO_DEEP',
+        cursor.at,
+        `at most ${MAX_DEPTH} objects and arrays within each other`,
+      );
     if (next === '{') object(cursor, depth + 1);
     else array(cursor, depth + 1);
   } else if (next === '"') string(cursor);
@@ -72,13 +79,21 @@ function another(cursor: Cursor, close: string): boolean {
 }
 
 function key(cursor: Cursor, keys: Set<string>): void {
-  if (skipSpace(cursor) !== '"') throw cursor.problem('INVALID_JSON', cursor.at, 'a key in double quotes');
+  if (skipSpace(cursor) !== '"')
+    throw cursor.problem('INVALID_JSON', cursor.at, 'a key in double quotes');
   const start = cursor.at;
   string(cursor);
   const raw = cursor.text.slice(start, cursor.at);
   const name = raw.includes('\\') ? (JSON.parse(raw) as string) : raw.slice(1, -1);
-  if (FORBIDDEN.has(name)) throw cursor.problem('FORBIDDEN_KEY', start, `a key other than ${[...FORBIDDEN].join(', ')}`, cursor.at);
-  if (keys.has(name)) throw cursor.problem('DUPLICATE_KEY', start, 'each key once in an object', cursor.at);
+  if (FORBIDDEN.has(name))
+    throw cursor.problem(
+      'FORBIDDEN_KEY',
+      start,
+      `a key other than ${[...FORBIDDEN].join(', ')}`,
+      cursor.at,
+    );
+  if (keys.has(name))
+    throw cursor.problem('DUPLICATE_KEY', start, 'each key once in an object', cursor.at);
   keys.add(name);
 }
 
@@ -93,7 +108,12 @@ function string(cursor: Cursor): void {
       cursor.at += 1;
       return;
     }
-    if (character < ' ') throw cursor.problem('INVALID_JSON', cursor.at, 'control characters in a string as \\u and four digits');
+    if (character < ' ')
+      throw cursor.problem(
+        'INVALID_JSON',
+        cursor.at,
+        'control characters in a string as \\u and four digits',
+      );
     if (character === '\\') escape(cursor);
   }
   throw cursor.problem('INVALID_JSON', text.length, 'the closing quote of a string');
@@ -104,7 +124,11 @@ function escape(cursor: Cursor): void {
   ESCAPE.lastIndex = cursor.at;
   if (!ESCAPE.test(cursor.text)) {
     const cut = CUT_ESCAPE.test(cursor.text.slice(cursor.at, cursor.at + 6));
-    throw cursor.problem('INVALID_JSON', cut ? cursor.text.length : cursor.at, 'after a backslash one of "\\/bfnrt or u and four digits');
+    throw cursor.problem(
+      'INVALID_JSON',
+      cut ? cursor.text.length : cursor.at,
+      'after a backslash one of "\\/bfnrt or u and four digits',
+    );
   }
   cursor.at = ESCAPE.lastIndex - 1;
 }
@@ -112,7 +136,8 @@ function escape(cursor: Cursor): void {
 const WORD = /[-+.\w]*/y;
 const LITERALS = ['true', 'false', 'null'];
 const NUMBER = /^-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE][-+]?[0-9]+)?$/;
-const CUT_NUMBER = /^-?(?:(?:0|[1-9][0-9]*)(?:\.[0-9]*)?)?$|^-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?[eE][-+]?$/;
+const CUT_NUMBER =
+  /^-?(?:(?:0|[1-9][0-9]*)(?:\.[0-9]*)?)?$|^-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?[eE][-+]?$/;
 
 /** A number, true, false or null. */
 function word(cursor: Cursor): void {
@@ -123,10 +148,22 @@ function word(cursor: Cursor): void {
   const found = cursor.text.slice(start, end);
   if (NUMBER.test(found)) {
     const isSafe = Math.abs(Number(found)) <= Number.MAX_SAFE_INTEGER;
-    if (!isSafe) throw cursor.problem('NUMBER_TOO_LARGE', start, 'a number of at most 9007199254740991 (2^53 - 1)', end);
+    if (!isSafe)
+      throw cursor.problem(
+        'NUMBER_TOO_LARGE',
+        start,
+        'a number of at most 9007199254740991 (2^53 - 1)',
+        end,
+      );
   } else if (!LITERALS.includes(found)) {
-    const cut = end === cursor.text.length && (CUT_NUMBER.test(found) || LITERALS.some((literal) => literal.startsWith(found)));
-    throw cursor.problem('INVALID_JSON', cut ? end : start, 'a value: an object, an array, a string, a number, true, false or null');
+    const cut =
+      end === cursor.text.length &&
+      (CUT_NUMBER.test(found) || LITERALS.some((literal) => literal.startsWith(found)));
+    throw cursor.problem(
+      'INVALID_JSON',
+      cut ? end : start,
+      'a value: an object, an array, a string, a number, true, false or null',
+    );
   }
   cursor.at = end;
 }

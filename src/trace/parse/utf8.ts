@@ -5,7 +5,8 @@ import { traceError } from './errors.js';
 // Made once: it keeps nothing from one complete input to the next.
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-export const CUT_HINT = 'the file seems to be cut in the middle of a line: copy it again, or remove its last line';
+export const CUT_HINT =
+  'the file seems to be cut in the middle of a line: copy it again, or remove its last line';
 
 /**
  * The text of a line, on line 1 without a byte order mark. A line that is not terminated may have been cut.
@@ -23,11 +24,19 @@ export function decodeLine(bytes: Uint8Array, terminated: boolean, place: Requir
 
 function notUtf8(bytes: Uint8Array, terminated: boolean, place: Place): TraceError {
   const valid = validPrefix(bytes);
-  const got = valid === bytes.length ? 'a line that ends inside a character' : `byte 0x${hex(bytes[valid]!)} at byte ${valid + 1} of the line`;
+  const got =
+    valid === bytes.length
+      ? 'a line that ends inside a character'
+      : `byte 0x${hex(bytes[valid]!)} at byte ${valid + 1} of the line`;
   if (valid === bytes.length && !terminated) {
-    return traceError('TRACE_CUT', place, { expected: 'a complete last line', got, hint: CUT_HINT });
+    return traceError('TRACE_CUT', place, {
+      expected: 'a complete last line',
+      got,
+      hint: CUT_HINT,
+    });
   }
-  const hint = 'write the log as UTF-8; bytes that are not text go into a value as base64 or hexadecimal digits';
+  const hint =
+    'write the log as UTF-8; bytes that are not text go into a value as base64 or hexadecimal digits';
   return traceError('INVALID_UTF8', place, { expected: 'UTF-8', got, hint });
 }
 
@@ -55,10 +64,27 @@ function isUtf8(bytes: Uint8Array): boolean {
 }
 
 /** What is fed by mistake. UTF-16 also without a mark: a trace starts with an ASCII character. */
-const foreignFormats: readonly { readonly magic: readonly number[]; readonly got: string; readonly hint: string }[] = [
-  { magic: [0x1f, 0x8b], got: 'a file compressed with gzip', hint: 'decompress it first: gzip -dc' },
-  { magic: [0x28, 0xb5, 0x2f, 0xfd], got: 'a file compressed with zstd', hint: 'decompress it first: zstd -dc; where that program is installed, or Node is 22.15 or later, the file is read as it is' },
-  ...[[0xff, 0xfe], [0xfe, 0xff], [0x7b, 0x00], [0x00, 0x7b]].map((magic) => ({
+const foreignFormats: readonly {
+  readonly magic: readonly number[];
+  readonly got: string;
+  readonly hint: string;
+}[] = [
+  {
+    magic: [0x1f, 0x8b],
+    got: 'a file compressed with gzip',
+    hint: 'decompress it first: gzip -dc',
+  },
+  {
+    magic: [0x28, 0xb5, 0x2f, 0xfd],
+    got: 'a file compressed with zstd',
+    hint: 'decompress it first: zstd -dc; where that program is installed, or Node is 22.15 or later, the file is read as it is',
+  },
+  ...[
+    [0xff, 0xfe],
+    [0xfe, 0xff],
+    [0x7b, 0x00],
+    [0x00, 0x7b],
+  ].map((magic) => ({
     magic,
     got: 'a file in UTF-16',
     hint: 'convert it first: iconv -f UTF-16 -t UTF-8, or in PowerShell: Out-File -Encoding utf8',
@@ -67,7 +93,9 @@ const foreignFormats: readonly { readonly magic: readonly number[]; readonly got
 
 /** Throws TraceSyntaxError INVALID_UTF8 if a file with this beginning (4 bytes suffice) is of a format that needs to be converted. */
 export function refuseForeign(beginning: Uint8Array, place: Place): void {
-  const found = foreignFormats.find(({ magic }) => magic.every((byte, index) => beginning[index] === byte));
+  const found = foreignFormats.find(({ magic }) =>
+    magic.every((byte, index) => beginning[index] === byte),
+  );
   if (found === undefined) return;
   const finding: Finding = { expected: 'UTF-8 text', got: found.got, hint: found.hint };
   throw traceError('INVALID_UTF8', place, finding);

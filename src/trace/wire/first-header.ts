@@ -20,7 +20,13 @@ const SMALLEST = {
 /** The given header with all that it lacks; nodes that are named only can be everything. */
 export function completed(given: JsonObject): JsonObject {
   const { nodes = SMALLEST.nodes } = given;
-  return { ...SMALLEST, ...given, nodes: Array.isArray(nodes) ? nodes.map((node: unknown) => (typeof node === 'string' ? { id: node, roles: ROLES } : node)) : nodes };
+  return {
+    ...SMALLEST,
+    ...given,
+    nodes: Array.isArray(nodes)
+      ? nodes.map((node: unknown) => (typeof node === 'string' ? { id: node, roles: ROLES } : node))
+      : nodes,
+  };
 }
 
 /** What to do about a header without these fields. */
@@ -34,4 +40,8 @@ export function headerHint(given: JsonObject): string {
 const MOST = 2000;
 
 /** Fit to be pasted: what a terminal would obey is written as JSON can write it. */
-const printableJson = (text: string): string => text.replace(/[^\x20-\x7e]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
+const printableJson = (text: string): string =>
+  text.replace(
+    /[^\x20-\x7e]/g,
+    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );

@@ -40,7 +40,8 @@ type Data = Readonly<Record<string, unknown>>;
 /** What is wrong with the data; null if nothing is. */
 export type Check = (data: unknown) => Complaint | null;
 
-const isObject = (data: unknown): data is Data => typeof data === 'object' && data !== null && !Array.isArray(data);
+const isObject = (data: unknown): data is Data =>
+  typeof data === 'object' && data !== null && !Array.isArray(data);
 const TYPES: Readonly<Record<string, (data: unknown) => boolean>> = {
   object: isObject,
   array: Array.isArray,
@@ -54,7 +55,8 @@ const lengthOf = (text: string): number => Array.from(text).length;
 
 /** The same complaint, seen from further out. */
 function within(name: string | number, complaint: Complaint | null): Complaint | null {
-  if (complaint !== null) complaint.instancePath = `/${String(name).replaceAll('~', '~0').replaceAll('/', '~1')}${complaint.instancePath}`;
+  if (complaint !== null)
+    complaint.instancePath = `/${String(name).replaceAll('~', '~0').replaceAll('/', '~1')}${complaint.instancePath}`;
   return complaint;
 }
 
@@ -70,7 +72,8 @@ export class Checks {
     return check;
   }
 
-  private definition = (name: string): Schema => (this.definitions as Readonly<Record<string, Schema>>)[name]!;
+  private definition = (name: string): Schema =>
+    (this.definitions as Readonly<Record<string, Schema>>)[name]!;
 
   /** Its words in the order in which ajv asks them: the type; what is of any type; then what is of this one. */
   private of(schema: Schema): Check {
@@ -78,15 +81,22 @@ export class Checks {
     const isOfType = type === undefined ? null : TYPES[type]!;
     const referred = schema.$ref === undefined ? null : this.named(nameIn(schema.$ref));
     const alternatives = schema.anyOf?.map((one) => this.of(one));
-    const [ofText, ofArray, ofObject] = [textCheck(schema), this.arrayCheck(schema), this.objectCheck(schema)];
+    const [ofText, ofArray, ofObject] = [
+      textCheck(schema),
+      this.arrayCheck(schema),
+      this.objectCheck(schema),
+    ];
     return (data) => {
       if (isOfType?.(data) === false) return because(schema, data, 'type');
-      if (typeof data === 'number' && (data < minimum || data > maximum)) return because(schema, data, data > maximum ? 'maximum' : 'minimum');
+      if (typeof data === 'number' && (data < minimum || data > maximum))
+        return because(schema, data, data > maximum ? 'maximum' : 'minimum');
       const complaint = (typeof data === 'string' ? ofText(data) : null) ?? referred?.(data);
       if (complaint) return complaint;
-      if (schema.const !== undefined && data !== schema.const) return because(schema, data, 'const');
+      if (schema.const !== undefined && data !== schema.const)
+        return because(schema, data, 'const');
       if (choices?.includes(data) === false) return because(schema, data, 'enum');
-      if (alternatives?.every((one) => one(data) !== null) === true) return because(schema, data, 'anyOf');
+      if (alternatives?.every((one) => one(data) !== null) === true)
+        return because(schema, data, 'anyOf');
       if (Array.isArray(data)) return ofArray(data);
       return isObject(data) ? ofObject(data) : null;
     };
@@ -109,22 +119,32 @@ export class Checks {
 
   private objectCheck(schema: Schema): (data: Data) => Complaint | null {
     const { required = [], properties = {}, additionalProperties = true, discriminator } = schema;
-    const known = new Map(Object.entries(properties).map(([name, property], place) => [name, { place, check: this.of(property) }]));
-    const others = typeof additionalProperties === 'object' ? this.of(additionalProperties) : undefined;
+    const known = new Map(
+      Object.entries(properties).map(([name, property], place) => [
+        name,
+        { place, check: this.of(property) },
+      ]),
+    );
+    const others =
+      typeof additionalProperties === 'object' ? this.of(additionalProperties) : undefined;
     return (data) => {
-      for (const missingProperty of required) if (data[missingProperty] === undefined) return because(schema, data, 'required', { missingProperty });
+      for (const missingProperty of required)
+        if (data[missingProperty] === undefined)
+          return because(schema, data, 'required', { missingProperty });
       // Of the properties that the schema names, ajv complains about the first in the schema; of others, sooner.
       let first: { readonly place: number; readonly complaint: Complaint } | null = null;
       for (const name of Object.keys(data)) {
         const property = known.get(name);
         if (property === undefined) {
           if (additionalProperties === true || name.startsWith('x-')) continue;
-          if (others === undefined) return because(schema, data, 'additionalProperties', { additionalProperty: name });
+          if (others === undefined)
+            return because(schema, data, 'additionalProperties', { additionalProperty: name });
           const complaint = within(name, others(data[name]));
           if (complaint !== null) return complaint;
         } else if (data[name] !== undefined) {
           const complaint = property.check(data[name]);
-          if (complaint !== null && property.place < (first?.place ?? Infinity)) first = { place: property.place, complaint: within(name, complaint)! };
+          if (complaint !== null && property.place < (first?.place ?? Infinity))
+            first = { place: property.place, complaint: within(name, complaint)! };
         }
       }
       return first?.complaint ?? (discriminator === undefined ? null : this.ofKind(schema, data));
@@ -133,22 +153,33 @@ export class Checks {
 
   /** The one alternative that has the same kind. */
   private ofKind(schema: Schema, data: Data): Complaint | null {
-    const alternative = (schema.oneOf ?? []).map(({ $ref }) => nameIn($ref)).find((name) => this.definition(name).properties!.kind!.const === data.kind);
-    return alternative === undefined ? because(schema, data, 'discriminator') : this.named(alternative)(data);
+    const alternative = (schema.oneOf ?? [])
+      .map(({ $ref }) => nameIn($ref))
+      .find((name) => this.definition(name).properties!.kind!.const === data.kind);
+    return alternative === undefined
+      ? because(schema, data, 'discriminator')
+      : this.named(alternative)(data);
   }
 }
 
 const NO_PARAMS: Complaint['params'] = {};
 const nameIn = (reference: string): string => reference.slice('#/$defs/'.length);
 
-const because = (parentSchema: Schema, data: unknown, keyword: string, params = NO_PARAMS): Complaint => ({ keyword, instancePath: '', params, parentSchema, data });
+const because = (
+  parentSchema: Schema,
+  data: unknown,
+  keyword: string,
+  params = NO_PARAMS,
+): Complaint => ({ keyword, instancePath: '', params, parentSchema, data });
 
 function textCheck(schema: Schema): (data: string) => Complaint | null {
   const { minLength = 0, maxLength = Infinity } = schema;
   const pattern = schema.pattern === undefined ? null : new RegExp(schema.pattern, 'u');
   return (data) => {
-    if (data.length > maxLength && lengthOf(data) > maxLength) return because(schema, data, 'maxLength');
-    if (data.length < 2 * minLength && lengthOf(data) < minLength) return because(schema, data, 'minLength');
+    if (data.length > maxLength && lengthOf(data) > maxLength)
+      return because(schema, data, 'maxLength');
+    if (data.length < 2 * minLength && lengthOf(data) < minLength)
+      return because(schema, data, 'minLength');
     return pattern?.test(data) === false ? because(schema, data, 'pattern') : null;
   };
 }

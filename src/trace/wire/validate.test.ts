@@ -38,44 +38,82 @@ function refusal(attempt: () => unknown): TraceError {
   throw new Error('was not refused');
 }
 
-const refusedHeader = (change: JsonObject): TraceError => refusal(() => validateHeader({ ...header, ...change }, place));
-const refusedEvent = (event: JsonObject, change: JsonObject = {}): TraceError => refusal(() => validateEvent(event, validateHeader({ ...header, ...change }, place), place));
-const accepted = (event: JsonObject, change: JsonObject = {}): unknown => validateEvent(event, validateHeader({ ...header, ...change }, place), place);
+const refusedHeader = (change: JsonObject): TraceError =>
+  refusal(() => validateHeader({ ...header, ...change }, place));
+const refusedEvent = (event: JsonObject, change: JsonObject = {}): TraceError =>
+  refusal(() => validateEvent(event, validateHeader({ ...header, ...change }, place), place));
+const accepted = (event: JsonObject, change: JsonObject = {}): unknown =>
+  validateEvent(event, validateHeader({ ...header, ...change }, place), place);
 
-const weighted = (change: JsonObject): JsonObject => ({ quorums: { kind: 'weighted', weights: { a1: 2, a2: 1, a3: 0 }, phase1: 2, phase2: 2, ...change } });
-const sets = (phase2: unknown): JsonObject => ({ quorums: { kind: 'sets', phase1: [['a1', 'a2']], phase2 } });
-const manyAcceptors = (count: number): JsonObject => ({ nodes: Array.from({ length: count }, (_, index) => ({ id: `a${index}`, roles: ['acceptor'] })) });
+const weighted = (change: JsonObject): JsonObject => ({
+  quorums: { kind: 'weighted', weights: { a1: 2, a2: 1, a3: 0 }, phase1: 2, phase2: 2, ...change },
+});
+const sets = (phase2: unknown): JsonObject => ({
+  quorums: { kind: 'sets', phase1: [['a1', 'a2']], phase2 },
+});
+const manyAcceptors = (count: number): JsonObject => ({
+  nodes: Array.from({ length: count }, (_, index) => ({ id: `a${index}`, roles: ['acceptor'] })),
+});
 
 describe('the first header of somebody', () => {
   test.each([
     { format: 'paxos-trace' },
     { format: 'paxos-trace', nodes: ['a1', 'a2', 'a3'] },
-    { format: 'paxos-trace', version: '1.0', profile: 'multi', order: 'per-node', nodes: ['n\u001b1'] },
+    {
+      format: 'paxos-trace',
+      version: '1.0',
+      profile: 'multi',
+      order: 'per-node',
+      nodes: ['n\u001b1'],
+    },
   ])('%j: all that is missing at once, and one that works', (given) => {
     const refused = refusal(() => validateHeader(given, place));
     const [missing, pasted] = refused.hint.split('This one works:\n');
-    for (const field of ['quorums', 'ballots', 'durable', 'source']) expect(missing).toContain(field);
+    for (const field of ['quorums', 'ballots', 'durable', 'source'])
+      expect(missing).toContain(field);
     expect(pasted).toMatch(/^[\x20-\x7e]*$/);
-    expect(validateHeader(JSON.parse(pasted!) as JsonObject, place).header).toMatchObject({ ...given, nodes: expect.anything() });
+    expect(validateHeader(JSON.parse(pasted!) as JsonObject, place).header).toMatchObject({
+      ...given,
+      nodes: expect.anything(),
+    });
   });
 });
 
 describe('header', () => {
   test.each<[string, JsonObject]>([
     ['as it is', {}],
-    ['all that is optional, and fields of others', { id: 'T1', title: 't', note: 'n', events: 0, 'x-run': null, source: { implementation: 'i', version: '1', 'x-commit': [] } }],
+    [
+      'all that is optional, and fields of others',
+      {
+        id: 'T1',
+        title: 't',
+        note: 'n',
+        events: 0,
+        'x-run': null,
+        source: { implementation: 'i', version: '1', 'x-commit': [] },
+      },
+    ],
     ['a later minor version', { version: '1.17' }],
     ['flexible quorums', { quorums: { kind: 'flexible', phase1: 3, phase2: 1 } }],
-    ['quorums that do not intersect: that is for the rules', { quorums: { kind: 'flexible', phase1: 1, phase2: 1 } }],
+    [
+      'quorums that do not intersect: that is for the rules',
+      { quorums: { kind: 'flexible', phase1: 1, phase2: 1 } },
+    ],
     ['weights', weighted({})],
     ['sets', sets([['a1'], ['a2', 'a3']])],
     ['pairs', { ballots: { kind: 'pair' } }],
     ['pairs with owners', { ballots: { kind: 'pair', owners: ['p1'] } }],
     ['a list', { ballots: { kind: 'list', order: ['one', 'two'] } }],
-    ['fast ballots', { version: '1.3', profile: 'fast', fastQuorums: { kind: 'flexible', phase1: 2, phase2: 3 } }],
+    [
+      'fast ballots',
+      { version: '1.3', profile: 'fast', fastQuorums: { kind: 'flexible', phase1: 2, phase2: 3 } },
+    ],
     ['13 acceptors', manyAcceptors(13)],
   ])('valid: %s', (_name, change) => {
-    expect(validateHeader({ ...header, ...change }, place).header).toEqual({ ...header, ...change });
+    expect(validateHeader({ ...header, ...change }, place).header).toEqual({
+      ...header,
+      ...change,
+    });
   });
 
   test.each<[string, string, JsonObject]>([
@@ -93,7 +131,11 @@ describe('header', () => {
     ['BAD_VALUE', 'profile', { profile: 'synode' }],
     ['BAD_VALUE', 'quorums.kind', { quorums: { kind: 'majorities' } }],
     ['BAD_VALUE', 'ballots', { ballots: 'integer' }],
-    ['BAD_VALUE', 'nodes[1].roles[0]', { nodes: [header.nodes[0], { id: 'b', roles: ['proposer'] }] }],
+    [
+      'BAD_VALUE',
+      'nodes[1].roles[0]',
+      { nodes: [header.nodes[0], { id: 'b', roles: ['proposer'] }] },
+    ],
     ['BAD_VALUE', 'nodes[0].id', { nodes: [{ id: '', roles: [] }] }],
     ['BAD_VALUE', 'linearized', { linearized: true, order: 'per-node' }],
     ['BAD_VALUE', 'linearized', { linearized: 1 }],
@@ -102,7 +144,11 @@ describe('header', () => {
     ['BAD_VALUE', 'title', { title: null }],
     ['MISSING_FIELD', 'fastQuorums', { profile: 'fast' }],
     ['NOT_IN_PROFILE', 'fastQuorums', { fastQuorums: { kind: 'majority' } }],
-    ['QUORUM_SIZE', 'fastQuorums.phase2', { profile: 'fast', fastQuorums: { kind: 'flexible', phase1: 3, phase2: 4 } }],
+    [
+      'QUORUM_SIZE',
+      'fastQuorums.phase2',
+      { profile: 'fast', fastQuorums: { kind: 'flexible', phase1: 3, phase2: 4 } },
+    ],
     ['NO_ACCEPTOR', 'nodes', { nodes: [{ id: 'p1', roles: ['leader'] }] }],
     ['NO_ACCEPTOR', 'nodes', { nodes: [] }],
     ['LIMIT', 'nodes', manyAcceptors(32)],
@@ -122,7 +168,10 @@ describe('header', () => {
     ['QUORUM_SIZE', 'quorums.phase2[1]', sets([['a1'], []])],
   ])('%s at %s: %j', (code, field, change) => {
     const data = JSON.parse(JSON.stringify({ ...header, ...change })) as JsonObject;
-    expect(refusal(() => validateHeader(data, place))).toMatchObject({ code, location: { ...place, field } });
+    expect(refusal(() => validateHeader(data, place))).toMatchObject({
+      code,
+      location: { ...place, field },
+    });
   });
 
   test('an error has the class of its code', () => {
@@ -134,7 +183,17 @@ describe('header', () => {
 describe('event', () => {
   test.each<[JsonObject, JsonObject]>([
     [PREPARE, {}],
-    [{ ...PREPARE, i: 0, incarnation: '4294967296', cause: { at: 'c1', i: 7 }, loc: 'paxos.go:12', 'x-clock': { __any: null } }, {}],
+    [
+      {
+        ...PREPARE,
+        i: 0,
+        incarnation: '4294967296',
+        cause: { at: 'c1', i: 7 },
+        loc: 'paxos.go:12',
+        'x-clock': { __any: null },
+      },
+      {},
+    ],
     [PROMISE, {}],
     [{ ...PROMISE, votes: [] }, {}],
     [{ ...ACCEPT, value: null, quorum: ['a1', 'a2'] }, {}],
@@ -165,7 +224,11 @@ describe('event', () => {
     ['MISSING_FIELD', 'votes[0].ballot', { ...PROMISE, votes: [{ value: 1 }] }],
     ['MISSING_FIELD', 'value', { at: 'a2', kind: 'decided' }],
     ['UNKNOWN_FIELD', 'balot', { ...PREPARE, balot: 1 }],
-    ['UNKNOWN_FIELD', 'votes[0].ballots', { ...PROMISE, votes: [{ ballot: 1, value: 1, ballots: 1 }] }],
+    [
+      'UNKNOWN_FIELD',
+      'votes[0].ballots',
+      { ...PROMISE, votes: [{ ballot: 1, value: 1, ballots: 1 }] },
+    ],
     ['UNKNOWN_FIELD', 'value', { ...PREPARE, value: 1 }],
     ['BAD_VALUE', 'kind', { at: 'p1', kind: 7 }],
     ['BAD_VALUE', 'kind', { at: 'p1', kind: 'prepared' }],
@@ -184,8 +247,22 @@ describe('event', () => {
     ['NOT_IN_PROFILE', 'kind', { at: 'a2', kind: 'applied', slot: 1, value: 1 }],
     ['NOT_IN_PROFILE', 'slot', { ...PREPARE, slot: 1 }],
     ['NOT_IN_PROFILE', 'floor', { ...PROMISE, floor: 1 }],
-    ['NOT_IN_PROFILE', 'votes[1].slot', { ...PROMISE, votes: [{ ballot: 1, value: 1 }, { ballot: 1, value: 1, slot: 2 }] }],
-    ['NOT_IN_PROFILE', 'decided[0].slot', { at: 'a2', kind: 'state', decided: [{ value: 1, slot: 2 }] }],
+    [
+      'NOT_IN_PROFILE',
+      'votes[1].slot',
+      {
+        ...PROMISE,
+        votes: [
+          { ballot: 1, value: 1 },
+          { ballot: 1, value: 1, slot: 2 },
+        ],
+      },
+    ],
+    [
+      'NOT_IN_PROFILE',
+      'decided[0].slot',
+      { at: 'a2', kind: 'state', decided: [{ value: 1, slot: 2 }] },
+    ],
     ['UNKNOWN_NODE', 'at', { ...PREPARE, at: 'p2' }],
     ['UNKNOWN_NODE', 'cause.at', { ...PREPARE, cause: { at: 'a', i: 1 } }],
     ['UNKNOWN_NODE', 'quorum[1]', { ...ACCEPT, quorum: ['a1', 'a9'] }],
@@ -204,21 +281,55 @@ describe('event', () => {
     ['BALLOT_NOT_ALLOWED', 'ballot', { ...PREPARE, ballot: '007' }],
     ['BALLOT_NOT_ALLOWED', 'ballot', { ...PREPARE, ballot: [1, 'p1'] }],
     ['BALLOT_NOT_ALLOWED', 'votes[0].ballot', { ...PROMISE, votes: [{ ballot: 'x', value: 1 }] }],
-    ['BALLOT_NOT_ALLOWED', 'promised', { at: 'a1', kind: 'nack', ballot: 1, of: 'accept', promised: 'x' }],
+    [
+      'BALLOT_NOT_ALLOWED',
+      'promised',
+      { at: 'a1', kind: 'nack', ballot: 1, of: 'accept', promised: 'x' },
+    ],
     ['BALLOT_NOT_ALLOWED', 'ballot', PREPARE, { ballots: { kind: 'pair' } }],
-    ['BALLOT_NOT_ALLOWED', 'ballot', { ...PREPARE, ballot: [1, 'a1'] }, { ballots: { kind: 'pair', owners: ['p1'] } }],
-    ['BALLOT_NOT_ALLOWED', 'ballot', { ...PREPARE, ballot: 'c' }, { ballots: { kind: 'list', order: ['a', 'b'] } }],
+    [
+      'BALLOT_NOT_ALLOWED',
+      'ballot',
+      { ...PREPARE, ballot: [1, 'a1'] },
+      { ballots: { kind: 'pair', owners: ['p1'] } },
+    ],
+    [
+      'BALLOT_NOT_ALLOWED',
+      'ballot',
+      { ...PREPARE, ballot: 'c' },
+      { ballots: { kind: 'list', order: ['a', 'b'] } },
+    ],
   ])('%s at %s: %j', (code, field, event, change) => {
-    expect(refusedEvent(event, change)).toMatchObject({ name: 'TraceSchemaError', code, location: { ...place, field } });
+    expect(refusedEvent(event, change)).toMatchObject({
+      name: 'TraceSchemaError',
+      code,
+      location: { ...place, field },
+    });
   });
 });
 
 describe('configure', () => {
   const MULTI = { profile: 'multi' };
-  const CONFIGURE = { at: 'c1', kind: 'configure', epoch: 1, members: ['a1', 'a3'], quorums: { kind: 'majority' }, from: '4294967296' };
-  const [UNEVEN, ONE] = [{ kind: 'weighted', weights: { a1: 2, a3: 1 }, phase1: 2, phase2: 3 }, { kind: 'sets', phase1: [['a1']], phase2: [['a1'], ['a3', 'a1']] }];
+  const CONFIGURE = {
+    at: 'c1',
+    kind: 'configure',
+    epoch: 1,
+    members: ['a1', 'a3'],
+    quorums: { kind: 'majority' },
+    from: '4294967296',
+  };
+  const [UNEVEN, ONE] = [
+    { kind: 'weighted', weights: { a1: 2, a3: 1 }, phase1: 2, phase2: 3 },
+    { kind: 'sets', phase1: [['a1']], phase2: [['a1'], ['a3', 'a1']] },
+  ];
 
-  test.each([CONFIGURE, { ...CONFIGURE, epoch: 0, from: 0 }, { ...CONFIGURE, quorums: { kind: 'flexible', phase1: 1, phase2: 2 } }, { ...CONFIGURE, quorums: UNEVEN }, { ...CONFIGURE, quorums: ONE }])('valid: %j', (event) => {
+  test.each([
+    CONFIGURE,
+    { ...CONFIGURE, epoch: 0, from: 0 },
+    { ...CONFIGURE, quorums: { kind: 'flexible', phase1: 1, phase2: 2 } },
+    { ...CONFIGURE, quorums: UNEVEN },
+    { ...CONFIGURE, quorums: ONE },
+  ])('valid: %j', (event) => {
     expect(accepted(event, MULTI)).toEqual(event);
   });
 
@@ -231,28 +342,45 @@ describe('configure', () => {
     ['QUORUM_SIZE', 'quorums.phase2', { quorums: { kind: 'flexible', phase1: 1, phase2: 3 } }],
     ['QUORUM_SIZE', 'quorums.phase2', { quorums: { ...UNEVEN, phase2: 4 } }],
     ['MISSING_FIELD', 'quorums.weights.a3', { quorums: { ...UNEVEN, weights: { a1: 5 } } }],
-    ['WRONG_ROLE', 'quorums.weights.a2', { quorums: { ...UNEVEN, weights: { a1: 1, a2: 1, a3: 1 } } }],
+    [
+      'WRONG_ROLE',
+      'quorums.weights.a2',
+      { quorums: { ...UNEVEN, weights: { a1: 1, a2: 1, a3: 1 } } },
+    ],
     ['WRONG_ROLE', 'quorums.phase2[0][0]', { quorums: { ...ONE, phase2: [['a2']] } }],
     ['UNKNOWN_NODE', 'quorums.phase2[0][0]', { quorums: { ...ONE, phase2: [['a9']] } }],
     ['LIMIT', 'epoch', { epoch: '9007199254740993' }],
     ['LIMIT', 'from', { from: '9007199254740993' }],
   ])('%s at %s: %j', (code, field, change) => {
-    expect(refusedEvent({ ...CONFIGURE, ...change }, MULTI)).toMatchObject({ name: 'TraceSchemaError', code, location: { ...place, field } });
+    expect(refusedEvent({ ...CONFIGURE, ...change }, MULTI)).toMatchObject({
+      name: 'TraceSchemaError',
+      code,
+      location: { ...place, field },
+    });
   });
 
   test('is of logs of many decisions only', () => {
-    expect(refusedEvent(CONFIGURE)).toMatchObject({ code: 'NOT_IN_PROFILE', location: { ...place, field: 'kind' } });
+    expect(refusedEvent(CONFIGURE)).toMatchObject({
+      code: 'NOT_IN_PROFILE',
+      location: { ...place, field: 'kind' },
+    });
   });
 
   test('says of an acceptor that is no member what to do', () => {
-    expect(refusedEvent({ ...CONFIGURE, quorums: { ...ONE, phase2: [['a2']] } }, MULTI).hint).toContain('add it to "members"');
+    expect(
+      refusedEvent({ ...CONFIGURE, quorums: { ...ONE, phase2: [['a2']] } }, MULTI).hint,
+    ).toContain('add it to "members"');
   });
 });
 
 test('without an order between nodes every event says which of its node it is', () => {
   const perNode = { order: 'per-node' };
   expect(accepted({ ...PREPARE, i: 0 }, perNode)).toEqual({ ...PREPARE, i: 0 });
-  expect(refusedEvent(PREPARE, perNode)).toMatchObject({ name: 'TraceSchemaError', code: 'MISSING_FIELD', location: { ...place, field: 'i' } });
+  expect(refusedEvent(PREPARE, perNode)).toMatchObject({
+    name: 'TraceSchemaError',
+    code: 'MISSING_FIELD',
+    location: { ...place, field: 'i' },
+  });
 });
 
 describe('messages', () => {
@@ -264,13 +392,19 @@ describe('messages', () => {
   });
 
   test.each<[string, () => TraceError]>([
-    ['did you mean "ballot"?', () => refusedEvent({ at: 'p1', kind: 'prepare', ballot: 1, balott: 1 })],
+    [
+      'did you mean "ballot"?',
+      () => refusedEvent({ at: 'p1', kind: 'prepare', ballot: 1, balott: 1 }),
+    ],
     ['did you mean "a1"?', () => refusedEvent({ ...PROMISE, at: 'A1' })],
     ['did you mean "prepare"?', () => refusedEvent({ at: 'p1', kind: 'prepar' })],
     ['did you mean "synod"?', () => refusedHeader({ profile: 'sinod' })],
     ['null is not used', () => refusedEvent({ ...PROMISE, votes: null })],
     ['as strings: "4294967297"', () => refusedEvent({ ...PREPARE, ballot: 4294967297 })],
-    ['"ballots":{"kind":"pair"} in the header', () => refusedEvent({ ...PREPARE, ballot: [1, 'p1'] })],
+    [
+      '"ballots":{"kind":"pair"} in the header',
+      () => refusedEvent({ ...PREPARE, ballot: [1, 'p1'] }),
+    ],
     ['in which ballot', () => refusedEvent({ at: 'a2', kind: 'decided' })],
     ['start with "x-"', () => refusedEvent({ ...PREPARE, somethingElse: 1 })],
   ])('hint: %s', (hint, attempt) => {
@@ -279,7 +413,12 @@ describe('messages', () => {
 
   test('what comes from the log is shortened, and cannot write to the terminal', () => {
     const hostile = `\u001b[31m\n\u202e${'x'.repeat(10_000)}`;
-    for (const error of [refusedEvent({ ...PREPARE, ballot: [hostile] }), refusedEvent({ ...PREPARE, [hostile]: 1 }), refusedEvent({ ...PREPARE, at: hostile.slice(0, 99) }), refusedHeader({ format: hostile })]) {
+    for (const error of [
+      refusedEvent({ ...PREPARE, ballot: [hostile] }),
+      refusedEvent({ ...PREPARE, [hostile]: 1 }),
+      refusedEvent({ ...PREPARE, at: hostile.slice(0, 99) }),
+      refusedHeader({ format: hostile }),
+    ]) {
       const text = describeError(error);
       expect(text.length).toBeLessThan(700);
       expect(text.split('\n')).toHaveLength(2);

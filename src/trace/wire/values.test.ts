@@ -24,10 +24,30 @@ test('canonical JSON: the value itself, and the same text whatever the order of 
 });
 
 test('canonical JSON: different values have different texts', () => {
-  const values = [null, 0, '0', '', [], {}, [[]], [{}], { a: null }, { a: [] }, false, 'null', 1e21, 0.1, 'é', 'é'.normalize('NFD'), '\ud800'];
+  const values = [
+    null,
+    0,
+    '0',
+    '',
+    [],
+    {},
+    [[]],
+    [{}],
+    { a: null },
+    { a: [] },
+    false,
+    'null',
+    1e21,
+    0.1,
+    'é',
+    'é'.normalize('NFD'),
+    '\ud800',
+  ];
   expect(new Set(values.map(canonicalJson)).size).toBe(values.length);
 });
 
 test('canonical JSON: keys by UTF-16 units, no white space, -0 as 0', () => {
-  expect(canonicalJson({ b: [1, { d: -0, c: 'x y' }], a: null, '10': 1, '9': 2 })).toBe('{"10":1,"9":2,"a":null,"b":[1,{"c":"x y","d":0}]}');
+  expect(canonicalJson({ b: [1, { d: -0, c: 'x y' }], a: null, '10': 1, '9': 2 })).toBe(
+    '{"10":1,"9":2,"a":null,"b":[1,{"c":"x y","d":0}]}',
+  );
 });

@@ -25,17 +25,34 @@ nothing passes.`;
 
 export const mergeCommand = () =>
   new Command('merge')
-    .description('Put the verdicts of several "paxcheck check --json" together: the summary and the exit code of one check of everything.')
-    .argument('<files...>', 'what "paxcheck check --json" wrote: files, folders, or - for standard input')
-    .option('--strict', 'exit 1 for "deviates", too; nothing passes if a job ran without --strict: it takes more for complete')
+    .description(
+      'Put the verdicts of several "paxcheck check --json" together: the summary and the exit code of one check of everything.',
+    )
+    .argument(
+      '<files...>',
+      'what "paxcheck check --json" wrote: files, folders, or - for standard input',
+    )
+    .option(
+      '--strict',
+      'exit 1 for "deviates", too; nothing passes if a job ran without --strict: it takes more for complete',
+    )
     .option('--json', 'the same as --format json')
-    .addOption(new Option('-f, --format <format>', 'text; json: one object').choices(['text', 'json'] as const).default('text' as const))
+    .addOption(
+      new Option('-f, --format <format>', 'text; json: one object')
+        .choices(['text', 'json'] as const)
+        .default('text' as const),
+    )
     .addHelpText('after', EXAMPLES)
     .action(async (files, options) => {
       const merger = new Merger(options.strict === true);
-      for (const path of files) for await (const source of openGiven(path, VERDICTS)) await mergeFile(source, merger);
+      for (const path of files)
+        for await (const source of openGiven(path, VERDICTS)) await mergeFile(source, merger);
       tellDoubts(merger);
-      console.log(options.json || options.format === 'json' ? JSON.stringify(mergedJson(merger)) : summary(merger.tally));
+      console.log(
+        options.json || options.format === 'json'
+          ? JSON.stringify(mergedJson(merger))
+          : summary(merger.tally),
+      );
       process.exitCode = exitCodeOf(merger);
     });
 
@@ -47,7 +64,12 @@ async function mergeFile({ file, input }: TraceSourceFile, merger: Merger): Prom
     for await (const { number, line } of readVerdicts(input, file)) {
       merger.add(line, { file, line: number });
       if (line.kind === 'summary') told = plus(told ?? NO_LINES, line.wrote);
-      else wrote = plus(wrote, { ...NO_LINES, lines: 1, [line.kind === 'error' ? 'notUnderstood' : line.verdict]: 1 });
+      else
+        wrote = plus(wrote, {
+          ...NO_LINES,
+          lines: 1,
+          [line.kind === 'error' ? 'notUnderstood' : line.verdict]: 1,
+        });
     }
   } catch (error) {
     // So a job ends that is killed while it writes.
@@ -60,14 +82,34 @@ async function mergeFile({ file, input }: TraceSourceFile, merger: Merger): Prom
 /** What keeps the verdicts from being what one job would have said. */
 function tellDoubts(merger: Merger): void {
   for (const reason of merger.incomplete) console.error(`paxcheck: incomplete: ${reason}`);
-  if (merger.checkers.length > 1) console.error(`paxcheck: warning: the verdicts are of different versions of paxcheck: ${merger.checkers.join(', ')}`);
-  if (merger.duplicates > 0) console.error(`paxcheck: ${plural(merger.duplicates, 'verdict')} of ${merger.duplicates === 1 ? 'a trace' : 'traces'} that had one already: each trace is counted once`);
+  if (merger.checkers.length > 1)
+    console.error(
+      `paxcheck: warning: the verdicts are of different versions of paxcheck: ${merger.checkers.join(', ')}`,
+    );
+  if (merger.duplicates > 0)
+    console.error(
+      `paxcheck: ${plural(merger.duplicates, 'verdict')} of ${merger.duplicates === 1 ? 'a trace' : 'traces'} that had one already: each trace is counted once`,
+    );
   if (merger.runsNotChecked) console.error(RUNS_NOT_CHECKED);
 }
 
 function mergedJson(merger: Merger): object {
   const { tally, strict, checkers, duplicates, incomplete, missing } = merger;
-  return { format: 'paxcheck-merge', version: 1, checker: VERSION, checkers, strict, traces: tracesIn(tally), verdicts: tally.verdicts, notUnderstood: tally.badFiles, untested: tally.untested, duplicates, complete: incomplete.length === 0, incomplete, missing };
+  return {
+    format: 'paxcheck-merge',
+    version: 1,
+    checker: VERSION,
+    checkers,
+    strict,
+    traces: tracesIn(tally),
+    verdicts: tally.verdicts,
+    notUnderstood: tally.badFiles,
+    untested: tally.untested,
+    duplicates,
+    complete: incomplete.length === 0,
+    incomplete,
+    missing,
+  };
 }
 
 function exitCodeOf(merger: Merger): number {

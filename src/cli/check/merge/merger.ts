@@ -9,10 +9,19 @@ import type { Tally } from '../tally.js';
 import { emptyTally } from '../tally.js';
 import type { Counts, ErrorLine, SummaryLine, VerdictLine } from './verdict-lines.js';
 
-interface Seen extends Pick<VerdictLine, 'verdict' | 'checker' | 'isUntested' | 'isRun' | 'odd'>, Required<Place> {}
+interface Seen
+  extends
+    Pick<VerdictLine, 'verdict' | 'checker' | 'isUntested' | 'isRun' | 'odd'>,
+    Required<Place> {}
 
 const KINDS = ['unsafe', 'inconclusive', 'deviates', 'conforms', 'notUnderstood'] as const;
-const NAMES: Readonly<Record<(typeof KINDS)[number], string>> = { unsafe: 'unsafe', inconclusive: 'inconclusive', deviates: 'that deviate', conforms: 'that conform', notUnderstood: 'not understood' };
+const NAMES: Readonly<Record<(typeof KINDS)[number], string>> = {
+  unsafe: 'unsafe',
+  inconclusive: 'inconclusive',
+  deviates: 'that deviate',
+  conforms: 'that conform',
+  notUnderstood: 'not understood',
+};
 
 export class Merger {
   /** Verdicts that were there already. */
@@ -23,7 +32,13 @@ export class Merger {
   private readonly errors = new Set<string>();
   private readonly versions = new Map<string, string>();
   /** By the number of shards: those that were met, and which traces each has seen. */
-  private readonly shards = new Map<number, { readonly met: Set<number>; readonly traces: Map<string, { readonly of: number; readonly shard: string }> }>();
+  private readonly shards = new Map<
+    number,
+    {
+      readonly met: Set<number>;
+      readonly traces: Map<string, { readonly of: number; readonly shard: string }>;
+    }
+  >();
   private readonly gaps: string[] = [];
   private jobs = 0;
   private lenient = 0;
@@ -44,22 +59,37 @@ export class Merger {
     const name = showText(file);
     if (cut) this.gaps.push(`${name} ends within a line: the job may have died`);
     else if (told === null) this.gaps.push(`${name} has no summary line: the job may have died`);
-    else if (told.lines !== wrote.lines) this.gaps.push(`${name} has ${plural(wrote.lines, 'line')} where its summaries count ${count(told.lines)}: a job may have died, or lines are lost`);
+    else if (told.lines !== wrote.lines)
+      this.gaps.push(
+        `${name} has ${plural(wrote.lines, 'line')} where its summaries count ${count(told.lines)}: a job may have died, or lines are lost`,
+      );
     else {
       // As many lines, and not the same: some were lost, and others came twice.
       const [kind] = KINDS.filter((each) => told[each] !== wrote[each]);
-      if (kind !== undefined) this.gaps.push(`${name} has ${count(wrote[kind])} ${NAMES[kind]} where its summaries count ${count(told[kind])}: lines are lost, or were changed`);
+      if (kind !== undefined)
+        this.gaps.push(
+          `${name} has ${count(wrote[kind])} ${NAMES[kind]} where its summaries count ${count(told[kind])}: lines are lost, or were changed`,
+        );
     }
   }
 
   /** Why the verdicts may not be those of all traces. */
   get incomplete(): readonly string[] {
-    return [...this.gaps, ...[...this.shards.keys()].flatMap((of) => this.gapsOf(of)), ...this.strictness, ...(this.jobs === 0 && this.gaps.length === 0 ? ['there is no summary line'] : [])];
+    return [
+      ...this.gaps,
+      ...[...this.shards.keys()].flatMap((of) => this.gapsOf(of)),
+      ...this.strictness,
+      ...(this.jobs === 0 && this.gaps.length === 0 ? ['there is no summary line'] : []),
+    ];
   }
 
   /** Jobs that were not strict have taken logs for less complete. */
   private get strictness(): readonly string[] {
-    return this.strict && this.lenient > 0 ? [`${plural(this.lenient, 'job')} ran without --strict: what a strict one says of the same traces is not known; run ${this.lenient === 1 ? 'it' : 'them'} again with --strict`] : [];
+    return this.strict && this.lenient > 0
+      ? [
+          `${plural(this.lenient, 'job')} ran without --strict: what a strict one says of the same traces is not known; run ${this.lenient === 1 ? 'it' : 'them'} again with --strict`,
+        ]
+      : [];
   }
 
   /** Shards without a summary line, the first hundred; `i/n`. */
@@ -108,12 +138,18 @@ export class Merger {
     this.duplicates++;
     if (before.verdict === said.verdict) return;
     if (before.checker === checker) {
-      throw traceError('BAD_VALUE', { ...place, field: 'verdict' }, {
-        expected: `"${before.verdict}", as in ${showText(before.file)}:${before.line} for the trace with the same sha256`, got: `"${said.verdict}"`,
-        hint: 'the same version says the same of the same trace: one of the files was changed, or a job ran with other options; check the trace again',
-      });
+      throw traceError(
+        'BAD_VALUE',
+        { ...place, field: 'verdict' },
+        {
+          expected: `"${before.verdict}", as in ${showText(before.file)}:${before.line} for the trace with the same sha256`,
+          got: `"${said.verdict}"`,
+          hint: 'the same version says the same of the same trace: one of the files was changed, or a job ran with other options; check the trace again',
+        },
+      );
     }
-    if (VERDICTS.indexOf(said.verdict) < VERDICTS.indexOf(before.verdict)) this.seen.set(key, { ...said, checker, ...place });
+    if (VERDICTS.indexOf(said.verdict) < VERDICTS.indexOf(before.verdict))
+      this.seen.set(key, { ...said, checker, ...place });
   }
 
   private addSummary({ checker, shard, strict, of, contents }: SummaryLine): void {
@@ -142,15 +178,30 @@ export class Merger {
     const shown = this.missingOf(of, 8);
     const more = missing - shown.length;
     return [
-      ...(missing > 0 ? [`no summary of ${missing === 1 ? 'shard' : 'shards'} ${shown.join(', ')}${more > 0 ? ` and ${count(more)} more` : ''}: the ${missing === 1 ? 'job' : 'jobs'} may have died`] : []),
-      ...(traces.size > 1 ? [`the shards did not see the same files: ${seen.slice(0, 8).map(({ of: times, shard }, at) => `${at > 0 && times === seen[0]!.of ? `${count(times)} others` : plural(times, 'trace')} in ${shard}`).join(', ')}`] : []),
+      ...(missing > 0
+        ? [
+            `no summary of ${missing === 1 ? 'shard' : 'shards'} ${shown.join(', ')}${more > 0 ? ` and ${count(more)} more` : ''}: the ${missing === 1 ? 'job' : 'jobs'} may have died`,
+          ]
+        : []),
+      ...(traces.size > 1
+        ? [
+            `the shards did not see the same files: ${seen
+              .slice(0, 8)
+              .map(
+                ({ of: times, shard }, at) =>
+                  `${at > 0 && times === seen[0]!.of ? `${count(times)} others` : plural(times, 'trace')} in ${shard}`,
+              )
+              .join(', ')}`,
+          ]
+        : []),
     ];
   }
 
   private missingOf(of: number, most: number): string[] {
     const { met } = this.shards.get(of)!;
     const missing: string[] = [];
-    for (let number = 1; number <= of && missing.length < most; number++) if (!met.has(number)) missing.push(showShard({ number, of }));
+    for (let number = 1; number <= of && missing.length < most; number++)
+      if (!met.has(number)) missing.push(showShard({ number, of }));
     return missing;
   }
 }

@@ -32,11 +32,19 @@ export interface ErrorLine {
 /** Lines of each kind, and of all kinds. */
 export type Counts = Readonly<Record<Verdict | 'notUnderstood' | 'lines', number>>;
 
-export const NO_LINES: Counts = { lines: 0, conforms: 0, deviates: 0, unsafe: 0, inconclusive: 0, notUnderstood: 0 };
+export const NO_LINES: Counts = {
+  lines: 0,
+  conforms: 0,
+  deviates: 0,
+  unsafe: 0,
+  inconclusive: 0,
+  notUnderstood: 0,
+};
 
 const KINDS = Object.keys(NO_LINES) as (keyof Counts)[];
 
-export const plus = (one: Counts, other: Counts): Counts => Object.fromEntries(KINDS.map((kind) => [kind, one[kind] + other[kind]])) as Counts;
+export const plus = (one: Counts, other: Counts): Counts =>
+  Object.fromEntries(KINDS.map((kind) => [kind, one[kind] + other[kind]])) as Counts;
 
 /** The last line of a job. */
 export interface SummaryLine {
@@ -51,16 +59,31 @@ export interface SummaryLine {
   readonly contents: string;
 }
 
-const VERDICTS: Readonly<Record<Verdict, true>> = { conforms: true, deviates: true, unsafe: true, inconclusive: true };
+const VERDICTS: Readonly<Record<Verdict, true>> = {
+  conforms: true,
+  deviates: true,
+  unsafe: true,
+  inconclusive: true,
+};
 
 /** A line has all findings of a trace; one that is longer than a string may be is not ours. */
 const MAX_LINE_BYTES = 2 ** 28;
 
 /** The lines of the input and their numbers. Throws TraceError for the first that is none of ours, and TRACE_CUT if the last one is cut. */
-export async function* readVerdicts(input: AsyncIterable<Uint8Array>, file: string): AsyncGenerator<{ number: number; line: VerdictLine | ErrorLine | SummaryLine }> {
+export async function* readVerdicts(
+  input: AsyncIterable<Uint8Array>,
+  file: string,
+): AsyncGenerator<{ number: number; line: VerdictLine | ErrorLine | SummaryLine }> {
   const lines: Line[] = [];
-  const splitter = new LineSplitter({ quick: () => 0, line: (line) => lines.push(line) }, file, MAX_LINE_BYTES);
-  const parsed = (line: Line): { number: number; line: VerdictLine | ErrorLine | SummaryLine } => ({ number: line.number, line: parse(line, file) });
+  const splitter = new LineSplitter(
+    { quick: () => 0, line: (line) => lines.push(line) },
+    file,
+    MAX_LINE_BYTES,
+  );
+  const parsed = (line: Line): { number: number; line: VerdictLine | ErrorLine | SummaryLine } => ({
+    number: line.number,
+    line: parse(line, file),
+  });
   for await (const chunk of input) {
     splitter.push(chunk);
     for (const line of lines.splice(0)) yield parsed(line);
@@ -69,13 +92,28 @@ export async function* readVerdicts(input: AsyncIterable<Uint8Array>, file: stri
   for (const line of lines) yield parsed(line);
 }
 
-const HINT = 'give it the lines that "paxcheck check --json" of this version has written, and nothing else';
+const HINT =
+  'give it the lines that "paxcheck check --json" of this version has written, and nothing else';
 
 function parse(line: Line, file: string): VerdictLine | ErrorLine | SummaryLine {
   const place = { file, line: line.number };
   const data = parseLine(line, file);
-  if (data.format !== 'paxcheck-verdict' && data.format !== 'paxcheck-summary') throw traceError('UNKNOWN_FORMAT', { ...place, field: 'format' }, { expected: '"paxcheck-verdict" or "paxcheck-summary"', got: show(data.format), hint: HINT });
-  if (data.version !== 1) throw traceError('UNKNOWN_VERSION', { ...place, field: 'version' }, { expected: '1', got: show(data.version), hint: 'merge verdicts with the version of paxcheck that wrote them, or a later one' });
+  if (data.format !== 'paxcheck-verdict' && data.format !== 'paxcheck-summary')
+    throw traceError(
+      'UNKNOWN_FORMAT',
+      { ...place, field: 'format' },
+      { expected: '"paxcheck-verdict" or "paxcheck-summary"', got: show(data.format), hint: HINT },
+    );
+  if (data.version !== 1)
+    throw traceError(
+      'UNKNOWN_VERSION',
+      { ...place, field: 'version' },
+      {
+        expected: '1',
+        got: show(data.version),
+        hint: 'merge verdicts with the version of paxcheck that wrote them, or a later one',
+      },
+    );
   if (data.format === 'paxcheck-summary') return summaryOf(data, place);
   return data.error === undefined ? verdictOf(data, place) : errorOf(data);
 }
@@ -85,25 +123,54 @@ function verdictOf(data: JsonObject, place: Place): VerdictLine {
     kind: 'verdict',
     sha256: text(data, 'sha256', place, SHA256, '64 hexadecimal digits'),
     checker: text(data, 'checker', place),
-    verdict: need(data, 'verdict', place, (value): value is Verdict => typeof value === 'string' && Object.hasOwn(VERDICTS, value), Object.keys(VERDICTS).join(', ')),
-    isUntested: !need(data, 'tested', place, isBoolean, 'true or false') && data.first === undefined,
+    verdict: need(
+      data,
+      'verdict',
+      place,
+      (value): value is Verdict => typeof value === 'string' && Object.hasOwn(VERDICTS, value),
+      Object.keys(VERDICTS).join(', '),
+    ),
+    isUntested:
+      !need(data, 'tested', place, isBoolean, 'true or false') && data.first === undefined,
     isRun: data.parts !== undefined,
-    odd: new Set(need(data, 'warnings', place, isList, 'a list').map((warning) => (warning as { file?: unknown } | null)?.file)).size,
+    odd: new Set(
+      need(data, 'warnings', place, isList, 'a list').map(
+        (warning) => (warning as { file?: unknown } | null)?.file,
+      ),
+    ).size,
   };
 }
 
-const verdictsIn = ({ conforms, deviates, unsafe, inconclusive }: Record<Verdict, number>): Record<Verdict, number> => ({ conforms, deviates, unsafe, inconclusive });
+const verdictsIn = ({
+  conforms,
+  deviates,
+  unsafe,
+  inconclusive,
+}: Record<Verdict, number>): Record<Verdict, number> => ({
+  conforms,
+  deviates,
+  unsafe,
+  inconclusive,
+});
 
-const errorOf = ({ file, line, field, error }: JsonObject): ErrorLine => ({ kind: 'error', key: JSON.stringify([file, line, field, error]) });
+const errorOf = ({ file, line, field, error }: JsonObject): ErrorLine => ({
+  kind: 'error',
+  key: JSON.stringify([file, line, field, error]),
+});
 
 function summaryOf(data: JsonObject, place: Place): SummaryLine {
   return {
     kind: 'summary',
     checker: text(data, 'checker', place),
-    shard: data.shard === undefined ? null : readShard(need(data, 'shard', place, isShard, 'i/n, i from 1 to n')),
+    shard:
+      data.shard === undefined
+        ? null
+        : readShard(need(data, 'shard', place, isShard, 'i/n, i from 1 to n')),
     strict: need(data, 'strict', place, isBoolean, 'true or false'),
     wrote: {
-      ...verdictsIn(need(data, 'verdicts', place, isVerdicts, 'how many times there was each verdict')),
+      ...verdictsIn(
+        need(data, 'verdicts', place, isVerdicts, 'how many times there was each verdict'),
+      ),
       lines: need(data, 'lines', place, isCount, 'a number of lines'),
       notUnderstood: need(data, 'notUnderstood', place, isCount, 'a number of files'),
     },
@@ -115,16 +182,43 @@ function summaryOf(data: JsonObject, place: Place): SummaryLine {
 const SHA256 = /^[0-9a-f]{64}$/;
 
 const isBoolean = (value: unknown): value is boolean => typeof value === 'boolean';
-const isShard = (value: unknown): value is string => typeof value === 'string' && readShard(value) !== null;
+const isShard = (value: unknown): value is string =>
+  typeof value === 'string' && readShard(value) !== null;
 const isList = (value: unknown): value is unknown[] => Array.isArray(value);
-const isVerdicts = (value: unknown): value is Record<Verdict, number> => typeof value === 'object' && value !== null && Object.keys(VERDICTS).every((verdict) => isCount((value as Record<string, unknown>)[verdict]));
-const isCount = (value: unknown): value is number => typeof value === 'number' && Number.isSafeInteger(value) && value >= 0;
+const isVerdicts = (value: unknown): value is Record<Verdict, number> =>
+  typeof value === 'object' &&
+  value !== null &&
+  Object.keys(VERDICTS).every((verdict) => isCount((value as Record<string, unknown>)[verdict]));
+const isCount = (value: unknown): value is number =>
+  typeof value === 'number' && Number.isSafeInteger(value) && value >= 0;
 
-const text = (data: JsonObject, name: string, place: Place, form = /^[^]+$/, expected = 'a text'): string =>
-  need(data, name, place, (value): value is string => typeof value === 'string' && form.test(value), expected);
+const text = (
+  data: JsonObject,
+  name: string,
+  place: Place,
+  form = /^[^]+$/,
+  expected = 'a text',
+): string =>
+  need(
+    data,
+    name,
+    place,
+    (value): value is string => typeof value === 'string' && form.test(value),
+    expected,
+  );
 
-function need<T>(data: JsonObject, name: string, place: Place, is: (value: unknown) => value is T, expected: string): T {
+function need<T>(
+  data: JsonObject,
+  name: string,
+  place: Place,
+  is: (value: unknown) => value is T,
+  expected: string,
+): T {
   const value = data[name];
   if (is(value)) return value;
-  throw traceError(value === undefined ? 'MISSING_FIELD' : 'BAD_VALUE', { ...place, field: name }, { expected, got: show(value), hint: HINT });
+  throw traceError(
+    value === undefined ? 'MISSING_FIELD' : 'BAD_VALUE',
+    { ...place, field: name },
+    { expected, got: show(value), hint: HINT },
+  );
 }
