@@ -62,6 +62,7 @@ const rooms = {
     'decision',
     'clients',
     'judge',
+    'evidence',
   ],
   'src/report': ['formats', 'html', 'check', 'explore', 'text'],
   'src/drive': [

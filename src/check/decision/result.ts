@@ -1,4 +1,5 @@
 /** What a check comes to. */
+import type { Evidence } from '../evidence/types.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import { RULES, isOfSafety } from '../../../model/rules/rules.js';
 import type { WholeAction, WholeRules, WholeState } from '../../../model/whole/cluster.js';
@@ -14,6 +15,8 @@ export interface CheckResult {
   readonly trace: Trace;
   readonly events: number;
   readonly verdict: Verdict;
+  /** What was read and assumed, what could not be checked, and why. */
+  readonly evidence?: Evidence;
   /** The first line that breaks a rule that matters for safety, others that do not follow from it, deviations before it, and where consensus broke. By line. */
   readonly findings: readonly Finding[];
   /** The finding that decides the verdict, if there is one. */
