@@ -206,15 +206,10 @@ export function implementationPages(root: string): Map<string, string> {
     }),
   );
   const rows = [...folders.values()].flat().map(
-    (one) =>
-      html`<tr>
-        <th scope="row">
-          <a href="implementations/${one.folder}.html#${one.report.role}">${nameOf(one)}</a>
-        </th>
-        <td>${one.report.role}</td>
-        <td><span class="${one.report.verdict}">${one.report.verdict}</span></td>
-        <td>${subjectOf(one.report).within}</td>
-      </tr> `,
+    (
+      one,
+    ) => html`<tr><th scope="row"><a href="implementations/${one.folder}.html#${one.report.role}">${nameOf(one)}</a></th><td>${one.report.role}</td><td><span class="${one.report.verdict}">${one.report.verdict}</span></td><td>${subjectOf(one.report).within}</td></tr>
+`,
   );
   pages.set(
     'implementations.html',
@@ -222,23 +217,9 @@ export function implementationPages(root: string): Map<string, string> {
       root,
       'implementations.html',
       'Implementations and their verdicts',
-      html`<p>
-          Each was driven through its adapter, or its logs were checked. A verdict is about what was
-          asked, within the bounds beside it.
-        </p>
-        <table>
-          <thead>
-            <tr>
-              <th scope="col">implementation</th>
-              <th scope="col">as</th>
-              <th scope="col">verdict</th>
-              <th scope="col">within</th>
-            </tr>
-          </thead>
-          <tbody>
-            ${rows}
-          </tbody>
-        </table>`,
+      html`<p>Each was driven through its adapter, or its logs were checked. A verdict is about what was asked, within the bounds beside it.</p>
+<table><thead><tr><th scope="col">implementation</th><th scope="col">as</th><th scope="col">verdict</th><th scope="col">within</th></tr></thead>
+<tbody>${rows}</tbody></table>`,
     ),
   );
   return pages;
@@ -246,17 +227,18 @@ export function implementationPages(root: string): Map<string, string> {
 
 function section(recorded: Recorded): Html {
   const { folder, install, report } = recorded;
-  return html`<section aria-labelledby="${report.role}">
-    <h2 id="${report.role}">As ${report.role}</h2>
-    <p>
-      <img
-        src="${folder}-${report.role}.svg"
-        alt="${report.verdict}: ${subjectOf(report).within}"
-      />
-    </p>
-    <p>To see it again, in <code>conformance/adapters/${folder}</code>:</p>
-    <pre class="scroll" tabindex="0">
-${install === '' ? '' : html`${install} `}${commandOf(recorded)}</pre>
-    <pre class="scroll" tabindex="0">${subjectOf(report).whole.map((line) => html`${line} `)}</pre>
-  </section> `;
+  return html`<section aria-labelledby="${report.role}"><h2 id="${report.role}">As ${report.role}</h2>
+<p><img src="${folder}-${report.role}.svg" alt="${report.verdict}: ${subjectOf(report).within}"/></p>
+<p>To see it again, in <code>conformance/adapters/${folder}</code>:</p>
+<pre class="scroll" tabindex="0">${
+    install === ''
+      ? ''
+      : html`${install}
+`
+  }${commandOf(recorded)}</pre>
+<pre class="scroll" tabindex="0">${subjectOf(report).whole.map(
+    (line) => html`${line}
+`,
+  )}</pre></section>
+`;
 }

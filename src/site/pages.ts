@@ -104,9 +104,7 @@ function contentOf(
       root,
       place,
       path,
-      html`<ul>
-        ${names.map((name) => html`<li><code>${name}</code></li>`)}
-      </ul>`,
+      html`<ul>${names.map((name) => html`<li><code>${name}</code></li>`)}</ul>`,
     );
   }
   const text = readFileSync(file, 'utf8');

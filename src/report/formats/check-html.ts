@@ -95,8 +95,8 @@ function page(
     heading: 'paxcheck: what the logs show',
     about: `${plural(traces, 'trace')}: ${found.join(', ') || 'nothing was checked'}. A log proves something about its own run, and nothing about others.`,
     main: html`${summaryTable(rows, traces, details)}
-    ${[...details.values()].map(({ section }) => section)}
-    ${problems > details.size ? html`<p class="left-out">Of ${plural(problems, 'trace')} that do not conform, ${details.size} are told in full, the gravest; check the others by themselves, or use --format json.</p>` : NOTHING}`,
+${[...details.values()].map(({ section }) => section)}
+${problems > details.size ? html`<p class="left-out">Of ${plural(problems, 'trace')} that do not conform, ${details.size} are told in full, the gravest; check the others by themselves, or use --format json.</p>` : NOTHING}`,
   });
 }
 
@@ -105,26 +105,16 @@ function summaryTable(
   traces: number,
   details: ReadonlyMap<string, unknown>,
 ): Html {
-  const row = ({ id, word, title, statement }: Row): Html =>
-    html`<tr>
-      <th scope="row">${details.has(id) ? html`<a href="#${id}">${title}</a>` : title}</th>
-      <td class="${classOf(word)}">${word}</td>
-      <td>${statement}</td>
-    </tr> `;
-  return html`<table>
-      <caption>
-        What was checked, in the order of the files
-      </caption>
-      <thead>
-        <tr>
-          <th scope="col">trace</th>
-          <th scope="col">verdict</th>
-          <th scope="col">because</th>
-        </tr>
-      </thead>
-      <tbody>
-        ${rows.map(row)}
-      </tbody>
-    </table>
-    ${traces > rows.length ? html`<p class="left-out">${plural(traces - rows.length, 'more trace')} have no room here; --format json has all.</p>` : NOTHING}`;
+  const row = ({
+    id,
+    word,
+    title,
+    statement,
+  }: Row): Html => html`<tr><th scope="row">${details.has(id) ? html`<a href="#${id}">${title}</a>` : title}</th><td class="${classOf(word)}">${word}</td><td>${statement}</td></tr>
+`;
+  return html`<table><caption>What was checked, in the order of the files</caption>
+<thead><tr><th scope="col">trace</th><th scope="col">verdict</th><th scope="col">because</th></tr></thead>
+<tbody>
+${rows.map(row)}</tbody></table>
+${traces > rows.length ? html`<p class="left-out">${plural(traces - rows.length, 'more trace')} have no room here; --format json has all.</p>` : NOTHING}`;
 }

@@ -195,21 +195,21 @@ export function htmlFormat(version: string): SubjectFormat {
         report.role,
         `${report.verdict}: ${report.summary}`,
         html`${rulesTable(report)}
-          ${report.findings.map((finding, at) => findingSection(finding, `f${at + 1}`))}
-          <section aria-labelledby="whole">
-            <h2 id="whole">Everything</h2>
-            <pre class="scroll" tabindex="0">${report.whole.map((line) => html`${line} `)}</pre>
-          </section>`,
+${report.findings.map((finding, at) => findingSection(finding, `f${at + 1}`))}
+<section aria-labelledby="whole"><h2 id="whole">Everything</h2><pre class="scroll" tabindex="0">${report.whole.map(
+          (line) => html`${line}
+`,
+        )}</pre></section>`,
       ),
     failure: ({ name, role, code, message, lines }) =>
       page(
         name,
         role,
         `the adapter failed: ${message}`,
-        html`<section aria-labelledby="e">
-          <h2 id="e"><span class="not-understood">${code}</span></h2>
-          <pre class="scroll" tabindex="0">${lines.map((line) => html`${line} `)}</pre>
-        </section>`,
+        html`<section aria-labelledby="e"><h2 id="e"><span class="not-understood">${code}</span></h2><pre class="scroll" tabindex="0">${lines.map(
+          (line) => html`${line}
+`,
+        )}</pre></section>`,
       ),
   };
 }
@@ -220,50 +220,29 @@ function rulesTable({ verdict, summary, rules, findings }: SubjectReport): Html 
     return at < 0 ? html`<code>${id}</code>` : html`<a href="#f${at + 1}"><code>${id}</code></a>`;
   };
   return html`<p><span class="${verdict}">${verdict}</span>: ${summary}.</p>
-    <table>
-      <caption>
-        The rules
-      </caption>
-      <thead>
-        <tr>
-          <th scope="col">rule</th>
-          <th scope="col">result</th>
-          <th scope="col">what it asks for</th>
-        </tr>
-      </thead>
-      <tbody>
-        ${rules.map(
-          ({
-            id,
-            sentence,
-            result,
-          }) => html`<tr><th scope="row">${link(id)}</th><td${result === 'broken' ? html` class="wrong-word"` : NOTHING}>${result}</td><td>${sentence}</td></tr>
+<table><caption>The rules</caption>
+<thead><tr><th scope="col">rule</th><th scope="col">result</th><th scope="col">what it asks for</th></tr></thead>
+<tbody>
+${rules.map(
+  ({
+    id,
+    sentence,
+    result,
+  }) => html`<tr><th scope="row">${link(id)}</th><td${result === 'broken' ? html` class="wrong-word"` : NOTHING}>${result}</td><td>${sentence}</td></tr>
 `,
-        )}
-      </tbody>
-    </table>`;
+)}</tbody></table>`;
 }
 
 function findingSection(
   { id, gravity, title, lines, facts, issue }: SubjectFinding,
   anchor: string,
 ): Html {
-  return html`<section aria-labelledby="${anchor}">
-    <h2 id="${anchor}">
-      <span class="${gravity === 0 ? 'wrong-word' : 'deviates'}">${id}</span>: ${title}
-    </h2>
-    <pre class="scroll" tabindex="0">${lines.map((line) => html`${line} `)}</pre>
-    <dl>
-      ${facts.map(
-        ([term, text]) =>
-          html`<dt>${term}</dt>
-            <dd>${text}</dd>`,
-      )}${
-        issue === undefined
-          ? NOTHING
-          : html`<dt>known</dt>
-              <dd>${issue}</dd>`
-      }
-    </dl>
-  </section> `;
+  return html`<section aria-labelledby="${anchor}"><h2 id="${anchor}"><span class="${gravity === 0 ? 'wrong-word' : 'deviates'}">${id}</span>: ${title}</h2>
+<pre class="scroll" tabindex="0">${lines.map(
+    (line) => html`${line}
+`,
+  )}</pre>
+<dl>${facts.map(([term, text]) => html`<dt>${term}</dt><dd>${text}</dd>`)}${issue === undefined ? NOTHING : html`<dt>known</dt><dd>${issue}</dd>`}</dl>
+</section>
+`;
 }

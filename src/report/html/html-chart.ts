@@ -69,40 +69,15 @@ export function chartOf(trace: Trace, scene: Scene, id: string): Html {
   );
   const layout = layoutOf(scene, texts);
   const wrong = rows.find(({ part }) => part === 'wrong')!;
-  return html`<figure>
-    <div
-      class="scroll"
-      role="region"
-      tabindex="0"
-      aria-label="chart of line ${labelOf(trace, wrong.line)}"
-    >
-      <svg
-        xmlns="http://www.w3.org/2000/svg"
-        role="graphics-document document"
-        aria-labelledby="${id}-title ${id}-desc"
-        width="${layout.width}"
-        height="${layout.height}"
-        viewBox="0 0 ${layout.width} ${layout.height}"
-      >
-        <title id="${id}-title">
-          What led to line ${labelOf(trace, wrong.line)}: ${describeEvent(wrong.event)}
-        </title>
-        <desc id="${id}-desc">
-          ${rows.length} lines of ${lanes.join(', ')}, the earliest at the top.
-          ${rows.map((row) => `${sentenceOf(trace, rows, row)} `)}
-        </desc>
-        ${lanes.map((node) => laneOf(node, layout))}
-        ${rows.map((row, at) => rowOf(row, texts[at]!, at, layout, id))}
-        ${rows.flatMap((row, at) => row.answers.map((above) => arrow(rows[above]!, above, row, at, layout)))}
-      </svg>
-    </div>
-    <figcaption>
-      ${MARKS.wrong} the wrong line, ${MARKS.core} lines that it contradicts, ${MARKS.context} what
-      else these nodes did, and what they answer. Arrows lead from a message to its answer; dashes
-      mean that lines are left
-      out.${scene.leftOut > 0 ? ` Of the lines that it contradicts, ${scene.leftOut} more are not shown.` : ''}
-    </figcaption>
-  </figure>`;
+  return html`<figure><div class="scroll" role="region" tabindex="0" aria-label="chart of line ${labelOf(trace, wrong.line)}">
+<svg xmlns="http://www.w3.org/2000/svg" role="graphics-document document" aria-labelledby="${id}-title ${id}-desc" width="${layout.width}" height="${layout.height}" viewBox="0 0 ${layout.width} ${layout.height}">
+<title id="${id}-title">What led to line ${labelOf(trace, wrong.line)}: ${describeEvent(wrong.event)}</title>
+<desc id="${id}-desc">${rows.length} lines of ${lanes.join(', ')}, the earliest at the top. ${rows.map((row) => `${sentenceOf(trace, rows, row)} `)}</desc>
+${lanes.map((node) => laneOf(node, layout))}
+${rows.map((row, at) => rowOf(row, texts[at]!, at, layout, id))}
+${rows.flatMap((row, at) => row.answers.map((above) => arrow(rows[above]!, above, row, at, layout)))}
+</svg></div>
+<figcaption>${MARKS.wrong} the wrong line, ${MARKS.core} lines that it contradicts, ${MARKS.context} what else these nodes did, and what they answer. Arrows lead from a message to its answer; dashes mean that lines are left out.${scene.leftOut > 0 ? ` Of the lines that it contradicts, ${scene.leftOut} more are not shown.` : ''}</figcaption></figure>`;
 }
 
 function sentenceOf(
@@ -118,15 +93,8 @@ function sentenceOf(
 }
 
 function laneOf(node: string, { xOf, height }: Layout): Html {
-  return html`<g class="lane"
-    ><title>${node}</title
-    ><line x1="${xOf(node)}" y1="${TOP - 8}" x2="${xOf(node)}" y2="${height}" /><text
-      x="${xOf(node)}"
-      y="${TOP - 16}"
-      text-anchor="middle"
-      >${shortened(node, MAX_NODE)}</text
-    ></g
-  > `;
+  return html`<g class="lane"><title>${node}</title><line x1="${xOf(node)}" y1="${TOP - 8}" x2="${xOf(node)}" y2="${height}"/><text x="${xOf(node)}" y="${TOP - 16}" text-anchor="middle">${shortened(node, MAX_NODE)}</text></g>
+`;
 }
 
 function rowOf(
@@ -139,23 +107,11 @@ function rowOf(
   const y = yOf(at);
   const gap =
     hidden > 0 && at > 0
-      ? html`<line class="gap" x1="0" y1="${y - ROW / 2}" x2="${width}" y2="${y - ROW / 2}"
-          ><title>${plural(hidden, 'line')} left out</title></line
-        >`
+      ? html`<line class="gap" x1="0" y1="${y - ROW / 2}" x2="${width}" y2="${y - ROW / 2}"><title>${plural(hidden, 'line')} left out</title></line>`
       : NOTHING;
   const label = html`<text x="4" y="${y + 4}" xml:space="preserve">${text}</text>`;
-  return html`<g id="${id}-l${line}" class="${part}"
-    ><rect
-      x="0"
-      y="${y - ROW / 2}"
-      width="${width}"
-      height="${ROW}"
-    />${gap}${part === 'context' ? label : html`<a href="#${id}-rule">${label}</a>`}<circle
-      cx="${xOf(event.at)}"
-      cy="${y}"
-      r="${part === 'context' ? 4 : 7}"
-    />${part === 'wrong' ? html`<path class="cross" d="M${xOf(event.at) - 3} ${y - 3}l6 6m0-6l-6 6" />` : NOTHING}</g
-  > `;
+  return html`<g id="${id}-l${line}" class="${part}"><rect x="0" y="${y - ROW / 2}" width="${width}" height="${ROW}"/>${gap}${part === 'context' ? label : html`<a href="#${id}-rule">${label}</a>`}<circle cx="${xOf(event.at)}" cy="${y}" r="${part === 'context' ? 4 : 7}"/>${part === 'wrong' ? html`<path class="cross" d="M${xOf(event.at) - 3} ${y - 3}l6 6m0-6l-6 6"/>` : NOTHING}</g>
+`;
 }
 
 /** None within a lane. */
@@ -167,8 +123,6 @@ function arrow(
   { xOf, yOf }: Layout,
 ): Html {
   if (from.event.at === to.event.at) return NOTHING;
-  return html`<path
-    class="arrow"
-    d="${arrowPath({ x: xOf(from.event.at), y: yOf(fromRow) }, { x: xOf(to.event.at), y: yOf(toRow) })}"
-  /> `;
+  return html`<path class="arrow" d="${arrowPath({ x: xOf(from.event.at), y: yOf(fromRow) }, { x: xOf(to.event.at), y: yOf(toRow) })}"/>
+`;
 }

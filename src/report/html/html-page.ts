@@ -16,26 +16,22 @@ export interface Page {
 export function pageOf({ version, title, heading, about, main }: Page): Html {
   const hash = createHash('sha256').update(STYLE).digest('base64');
   return html`<!DOCTYPE html>
-    <html lang="en">
-      <head>
-        <meta charset="utf-8" />
-        <meta
-          http-equiv="Content-Security-Policy"
-          content="default-src 'none'; style-src 'sha256-${verbatim(hash)}'; base-uri 'none'; form-action 'none'"
-        />
-        <meta name="viewport" content="width=device-width, initial-scale=1" />
-        <meta name="generator" content="paxcheck ${version}" />
-        <title>${title}</title>
-        <style>
-          ${verbatim(STYLE)}
-        </style>
-      </head>
-      <body>
-        <header>
-          <h1>${heading}</h1>
-          <p>${about}</p>
-        </header>
-        <main>${main}</main>
-      </body>
-    </html> `;
+<html lang="en">
+<head>
+<meta charset="utf-8"/>
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'sha256-${verbatim(hash)}'; base-uri 'none'; form-action 'none'"/>
+<meta name="viewport" content="width=device-width, initial-scale=1"/>
+<meta name="generator" content="paxcheck ${version}"/>
+<title>${title}</title>
+<style>${verbatim(STYLE)}</style>
+</head>
+<body>
+<header><h1>${heading}</h1>
+<p>${about}</p></header>
+<main>
+${main}
+</main>
+</body>
+</html>
+`;
 }

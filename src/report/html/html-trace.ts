@@ -17,11 +17,14 @@ import { linesOf } from '../check/neighbours.js';
 const MAX_FINDINGS = 6;
 const MAX_LISTED = 10;
 
-const section = (id: string, title: Content, content: Content): Html =>
-  html`<section aria-labelledby="${id}">
-    <h2 id="${id}">${title}</h2>
-    ${content}
-  </section> `;
+const section = (
+  id: string,
+  title: Content,
+  content: Content,
+): Html => html`<section aria-labelledby="${id}"><h2 id="${id}">${title}</h2>
+${content}
+</section>
+`;
 
 const leftOut = (number: number, noun: string): Html =>
   number > 0
@@ -44,11 +47,12 @@ export function traceSection(result: CheckResult, id: string): Html {
     id,
     html`<span class="${verdict}">${verdict}</span>: ${titleOf(result)}`,
     html`<p>${statementOf(result)}.</p>
-      ${trace.header.title === undefined ? NOTHING : html`<p>${trace.header.title}</p>`}
-      ${warningsOf(trace)} ${unexplainedOf(result)}
-      ${told.map((finding, at) => findingSection(result, finding, changes.get(finding), `${id}-f${at + 1}`))}
-      ${leftOut(findings.length - told.length, 'more finding')}
-      ${notTested.length === 0 ? NOTHING : html`<p>Not tested: ${notTested.join(', ')}.</p>`}`,
+${trace.header.title === undefined ? NOTHING : html`<p>${trace.header.title}</p>`}
+${warningsOf(trace)}
+${unexplainedOf(result)}
+${told.map((finding, at) => findingSection(result, finding, changes.get(finding), `${id}-f${at + 1}`))}
+${leftOut(findings.length - told.length, 'more finding')}
+${notTested.length === 0 ? NOTHING : html`<p>Not tested: ${notTested.join(', ')}.</p>`}`,
   );
 }
 
@@ -73,11 +77,7 @@ function changesOf(
 
 function warningsOf({ file, warnings }: Trace): Html {
   if (warnings.length === 0) return NOTHING;
-  return html`<h3>Warnings</h3>
-    <ul>
-      ${warnings.slice(0, MAX_LISTED).map((warning) => html`<li>${warning.file ?? file}:${warning.line}: ${warning.message}</li>`)}
-    </ul>
-    ${leftOut(warnings.length - MAX_LISTED, 'more warning')}`;
+  return html`<h3>Warnings</h3><ul>${warnings.slice(0, MAX_LISTED).map((warning) => html`<li>${warning.file ?? file}:${warning.line}: ${warning.message}</li>`)}</ul>${leftOut(warnings.length - MAX_LISTED, 'more warning')}`;
 }
 
 /** Lines that no order explains, but for those that a finding speaks of. */
@@ -86,11 +86,7 @@ function unexplainedOf({ trace, unexplained, findings }: CheckResult): Html {
     ([line]) => !findings.some((finding) => finding.line === line),
   );
   if (lines.length === 0) return NOTHING;
-  return html`<h3>Lines without a place</h3>
-    <ul>
-      ${lines.slice(0, MAX_LISTED).map(([line, wait]) => html`<li>${lineText(trace, line)}: ${waitText(wait)}</li>`)}
-    </ul>
-    ${leftOut(lines.length - MAX_LISTED, 'more line')}`;
+  return html`<h3>Lines without a place</h3><ul>${lines.slice(0, MAX_LISTED).map(([line, wait]) => html`<li>${lineText(trace, line)}: ${waitText(wait)}</li>`)}</ul>${leftOut(lines.length - MAX_LISTED, 'more line')}`;
 }
 
 /** Of a file that is not a trace. */
@@ -100,19 +96,9 @@ export const errorSection = (
 ): Html =>
   section(
     id,
-    html`<span class="not-understood">not understood</span>:
-      ${[file, line, column].filter((part) => part !== undefined).join(':')}`,
+    html`<span class="not-understood">not understood</span>: ${[file, line, column].filter((part) => part !== undefined).join(':')}`,
     html`<p>${message}.</p>
-      <dl>
-        <dt>error</dt>
-        <dd><code>${name} ${code}</code></dd>
-        <dt>expected</dt>
-        <dd>${expected}</dd>
-        <dt>got</dt>
-        <dd>${got}</dd>
-        <dt>hint</dt>
-        <dd>${hint}</dd>
-      </dl>`,
+<dl><dt>error</dt><dd><code>${name} ${code}</code></dd><dt>expected</dt><dd>${expected}</dd><dt>got</dt><dd>${got}</dd><dt>hint</dt><dd>${hint}</dd></dl>`,
   );
 
 /** Of a trace that --strict refuses. */
@@ -120,13 +106,11 @@ export const refusalSection = (trace: Trace, id: string): Html =>
   section(
     id,
     html`<span class="not-understood">not understood</span>: ${trace.file}:${trace.headerLine}`,
-    html`<ul>
-        ${refusalsOf(trace)
-          .slice(0, MAX_LISTED)
-          .map(
-            ({ place, code, message }) =>
-              html`<li>${place.file}:${place.line}: <code>${code}</code>: ${message}</li>`,
-          )}
-      </ul>
-      ${leftOut(trace.warnings.length - MAX_LISTED, 'more error')}`,
+    html`<ul>${refusalsOf(trace)
+      .slice(0, MAX_LISTED)
+      .map(
+        ({ place, code, message }) =>
+          html`<li>${place.file}:${place.line}: <code>${code}</code>: ${message}</li>`,
+      )}</ul>
+${leftOut(trace.warnings.length - MAX_LISTED, 'more error')}`,
   );
