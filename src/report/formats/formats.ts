@@ -7,6 +7,7 @@ import type { CheckResult } from '../../check/check.js';
 import type { TraceError } from '../../trace/parse/errors.js';
 import type { Trace } from '../../trace/trace.js';
 import type { Identity } from '../check/check.js';
+import type { InputSummary } from './inputs.js';
 
 /** What a report says of one trace, as plain data, for another thread may have made it. */
 export interface Pieces<Piece = unknown> {
@@ -23,6 +24,8 @@ export interface CheckReporter {
   readonly error: (error: TraceError) => void;
   /** A trace with warnings, which --strict takes for errors. */
   readonly refused: (trace: Trace) => void;
+  /** Which files were read or skipped. Called once, before `end`. */
+  readonly inputs?: (summary: InputSummary) => void;
   /** The rest of the report, without a newline at its end; empty if all was told trace by trace. */
   readonly end: () => string;
 }
