@@ -8,7 +8,7 @@ export type { Synod } from '../model/synod.js';
 export { LimitError } from './base/base.js';
 export type { CheckOptions, CheckResult } from './check/check.js';
 export type { Checker, CheckerHeader } from './check/checker.js';
-export type { Finding } from './check/judge/finding.js';
+export type { Finding } from './check/rules/finding.js';
 export type { Shrunk } from './check/shrink.js';
 export type { Exploration, PropertyResult } from './engine/engine.js';
 export type { ProtocolExploration, ProtocolRun } from './engine/protocol.js';

@@ -3,10 +3,10 @@ import type { Trace } from '../trace/trace.js';
 import { inOwnOrder } from './clocks.js';
 import { check } from './check.js';
 import { areSizes } from './decision/by-size.js';
-import { changesKnowingly } from './decision/register.js';
-import { isSerious } from './judge/finding.js';
-import type { CheckResult } from './decision/result.js';
-import { missedBy } from './decision/unlogged.js';
+import { changesKnowingly } from './profiles/register/register.js';
+import { isSerious } from './rules/finding.js';
+import type { CheckResult } from './analysis/result.js';
+import { missedBy } from './rules/unlogged.js';
 
 /** All that is wrong is in slots that began before the log did, as far as anybody can tell; and most slots did not. */
 function hasOnlyBegun({

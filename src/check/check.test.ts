@@ -14,7 +14,7 @@ import type { Trace } from '../trace/trace.js';
 import { placeIn } from '../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import { check } from './check.js';
-import { MAX_BALLOTS } from './judge/compile.js';
+import { MAX_BALLOTS } from './rules/compile.js';
 
 const traceOf = ([header, ...events]: readonly [TraceHeader, ...TraceEvent[]]): Trace => ({
   file: 'test.ndjson',

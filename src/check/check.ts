@@ -4,16 +4,16 @@ import { isFast } from '../trace/wire/fast.js';
 import { isWhole } from '../trace/wire/whole.js';
 import type { Trace } from '../trace/trace.js';
 import { checkDecision } from './decision/decision.js';
-import { explained } from './explain/result.js';
+import { explained } from './decision/hidden-events.js';
 import { claimed } from './decision/claims.js';
-import { onlyDecisions } from './decision/fast.js';
-import { checkRegister, isRegister } from './decision/register.js';
+import { onlyDecisions } from './profiles/fast/decisions-only.js';
+import { checkRegister, isRegister } from './profiles/register/register.js';
 import { linearizeWhole, wholeTrace } from './decision/whole.js';
-import { checkLog, isLog } from './log/log-check.js';
-import { checkWhole, checkWholeParts } from './whole/check.js';
-import type { CheckOptions, CheckResult } from './decision/result.js';
+import { checkLog, isLog } from './profiles/multi/stream/log-check.js';
+import { checkWhole, checkWholeParts } from './profiles/whole-log/check.js';
+import type { CheckOptions, CheckResult } from './analysis/result.js';
 
-export type { CheckOptions, CheckResult } from './decision/result.js';
+export type { CheckOptions, CheckResult } from './analysis/result.js';
 
 /** Checks a complete trace in memory. A broken rule is a finding, never an exception. Without an order between nodes it is checked in one that explains it, if there is one. */
 export function check(trace: Trace, options: CheckOptions = {}): CheckResult {

@@ -6,7 +6,7 @@ import type { TraceEvent } from '../trace/wire/wire.js';
 import { check } from './check.js';
 import type { CheckerHeader } from './checker.js';
 import { checkersFor, createChecker } from './checker.js';
-import type { Finding } from './judge/finding.js';
+import type { Finding } from './rules/finding.js';
 
 const corpus = storedCorpus()
   .map(([{ id }, trace]) => [id, trace] as const)

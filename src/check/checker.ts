@@ -8,12 +8,12 @@ import type { TraceContext } from '../trace/wire/validate.js';
 import { FORMAT, validateEvent, validateHeader, VERSION } from '../trace/wire/validate.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import { check } from './check.js';
-import { ByBallots, isRegister } from './decision/register.js';
-import type { Finding } from './judge/finding.js';
-import { LogChecker } from './log/log.js';
-import { KnownShapes } from './slots/known-shapes.js';
-import type { Shape } from './slots/slot-states.js';
-import type { CheckOptions, CheckResult } from './decision/result.js';
+import { ByBallots, isRegister } from './profiles/register/register.js';
+import type { Finding } from './rules/finding.js';
+import { LogChecker } from './profiles/multi/stream/log.js';
+import { KnownShapes } from './profiles/multi/slots/known-shapes.js';
+import type { Shape } from './profiles/multi/slots/slot-states.js';
+import type { CheckOptions, CheckResult } from './analysis/result.js';
 
 /** What a header says; the rest has defaults: one decision, majorities, integer ballots, everything durable, nothing complete. */
 export type CheckerHeader = Pick<TraceHeader, 'nodes'> &

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import { check } from './check.js';
-import type { CheckResult } from './decision/result.js';
+import type { CheckResult } from './analysis/result.js';
 import { believed } from './believed.js';
 
 const header: TraceHeader = {

@@ -4,16 +4,16 @@
  */
 import type { PartEvent } from '../trace/parts.js';
 import type { Trace } from '../trace/trace.js';
-import { compile } from './judge/compile.js';
-import type { Finding } from './judge/finding.js';
-import { isSerious } from './judge/finding.js';
-import { findingsIn } from './decision/contradiction.js';
+import { compile } from './rules/compile.js';
+import type { Finding } from './rules/finding.js';
+import { isSerious } from './rules/finding.js';
+import { findingsIn } from './diagnosis/contradiction.js';
 import { checkDecision } from './decision/decision.js';
-import type { Linearized } from './decision/linearize.js';
-import { linearize } from './decision/linearize.js';
-import type { CheckResult, ClocksOff } from './decision/result.js';
-import { isTested, notTestedOf } from './decision/result.js';
-import { explained } from './explain/result.js';
+import type { Linearized } from './ordering/linearize.js';
+import { linearize } from './ordering/linearize.js';
+import type { CheckResult, ClocksOff } from './analysis/result.js';
+import { isTested, notTestedOf } from './analysis/result.js';
+import { explained } from './decision/hidden-events.js';
 
 /** Rules that are broken by a message which is used and was not sent: nobody can guess one. */
 const USES_MESSAGE: ReadonlySet<string> = new Set(['vote-has-proposal', 'promise-has-prepare']);

@@ -12,9 +12,9 @@ import { TraceError } from '../trace/parse/errors.js';
 import type { Trace } from '../trace/trace.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
 import { writeTrace } from '../trace/write.js';
-import { highestOf, votesIn } from './judge/terms.js';
+import { highestOf, votesIn } from './rules/terms.js';
 import { check } from './check.js';
-import { compile } from './judge/compile.js';
+import { compile } from './rules/compile.js';
 
 /** Null: refused with one of the errors that are meant for it. */
 function verdictOfText(bytes: Uint8Array): { trace: Trace; verdict: string }[] | null {

@@ -11,13 +11,13 @@ import { joinParts } from '../trace/parts.js';
 import type { Trace } from '../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import { hasExplanation } from './brute-force.js';
-import { compile } from './judge/compile.js';
-import { findingsIn } from './decision/contradiction.js';
-import { explain, isVague } from './explain/explain.js';
-import { factsOf } from './explain/facts.js';
-import { findingOf, firstContradiction } from './explain/result.js';
-import { linearize } from './decision/linearize.js';
-import { MAX_STEPS } from './decision/result.js';
+import { compile } from './rules/compile.js';
+import { findingsIn } from './diagnosis/contradiction.js';
+import { explain, isVague } from './diagnosis/explain/explain.js';
+import { factsOf } from './diagnosis/explain/facts.js';
+import { findingOf, firstContradiction } from './decision/hidden-events.js';
+import { linearize } from './ordering/linearize.js';
+import { MAX_STEPS } from './analysis/result.js';
 
 const CORRECT: Readonly<Record<string, Synod>> = {
   A3B3: synod(3, 3, 2),

@@ -7,7 +7,7 @@ import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import type { CheckResult } from './check.js';
 import { check } from './check.js';
 import { believed } from './believed.js';
-import { checkLogParts } from './nodes/nodes.js';
+import { checkLogParts } from './profiles/multi/nodes/nodes.js';
 import { shrink } from './shrink.js';
 
 const ACCEPTORS = ['a1', 'a2', 'a3'];

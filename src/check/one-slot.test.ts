@@ -3,8 +3,8 @@ import type { Trace } from '../trace/trace.js';
 import type { BallotRule, TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import { check } from './check.js';
 import { checkDecision } from './decision/decision.js';
-import type { LogRead } from './log/log-file.js';
-import { keepLog, logResults } from './log/log-file.js';
+import type { LogRead } from './profiles/multi/stream/log-file.js';
+import { keepLog, logResults } from './profiles/multi/stream/log-file.js';
 import { readEach } from '../trace/trace.js';
 
 const KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];

@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { storedCorpus, traceIn } from '../corpus/stored-node.js';
 import { writeTrace } from '../trace/write.js';
 import { check } from './check.js';
-import { compile } from './judge/compile.js';
-import { evidenceOf, findingsIn } from './decision/contradiction.js';
+import { compile } from './rules/compile.js';
+import { evidenceOf, findingsIn } from './diagnosis/contradiction.js';
 import { believed } from './believed.js';
-import { inOneOrder } from './nodes/run-in-order.js';
+import { inOneOrder } from './run-in-order.js';
 import { shrink } from './shrink.js';
 
 /** Of the corpus one in so many, unless there is time. */

@@ -1,6 +1,6 @@
 /** A smallest sub-trace that breaks the same rule in the same line first. */
 import { check } from './check.js';
-import { isRegister } from './decision/register.js';
+import { isRegister } from './profiles/register/register.js';
 import { gravityOf, isOfSafety } from '../../model/rules/rules.js';
 import { minimal } from '../base/minimal.js';
 import type { Place } from '../trace/parse/errors.js';
@@ -8,18 +8,18 @@ import type { Trace, TracedEvent } from '../trace/trace.js';
 import { placeIn } from '../trace/trace.js';
 import { isWhole } from '../trace/wire/whole.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
-import { compile } from './judge/compile.js';
-import { evidenceOf, findingsIn } from './decision/contradiction.js';
+import { compile } from './rules/compile.js';
+import { evidenceOf, findingsIn } from './diagnosis/contradiction.js';
 import { wholeTrace } from './decision/whole.js';
 import { checkDecision } from './decision/decision.js';
-import { missedBy, unloggedOf } from './decision/unlogged.js';
-import { explained, isContradiction } from './explain/result.js';
-import type { Finding } from './judge/finding.js';
-import { checkLog, findingsOfLog, isLog } from './log/log-check.js';
-import { eventIn } from './slots/slots.js';
-import { findingsOfWhole } from './whole/core.js';
-import type { CheckResult } from './decision/result.js';
-import { MAX_STEPS } from './decision/result.js';
+import { missedBy, unloggedOf } from './rules/unlogged.js';
+import { explained, isContradiction } from './decision/hidden-events.js';
+import type { Finding } from './rules/finding.js';
+import { checkLog, findingsOfLog, isLog } from './profiles/multi/stream/log-check.js';
+import { eventIn } from './profiles/multi/slots/slots.js';
+import { findingsOfWhole } from './profiles/whole-log/core.js';
+import type { CheckResult } from './analysis/result.js';
+import { MAX_STEPS } from './analysis/result.js';
 
 export interface Shrunk {
   readonly header: TraceHeader;

@@ -5,9 +5,9 @@ import { describeCheck } from '../report/check/check.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import type { CheckResult } from './check.js';
 import { check } from './check.js';
-import { checkLogParts } from './nodes/nodes.js';
-import { inOneOrder } from './nodes/run-in-order.js';
-import { eventIn } from './slots/slots.js';
+import { checkLogParts } from './profiles/multi/nodes/nodes.js';
+import { inOneOrder } from './run-in-order.js';
+import { eventIn } from './profiles/multi/slots/slots.js';
 
 const RUNS = process.env.PAXCHECK_SLOW === undefined ? 60 : 3_000;
 const SEED = Number(process.env.PAXCHECK_SEED ?? 1) || 1;

@@ -1,8 +1,8 @@
 /** `paxcheck convert`: runs from the tools of TLA+, and traces for other tools to read or show. */
 import { Command, Option } from '@commander-js/extra-typings';
 import { wholeTrace } from '../check/decision/whole.js';
-import { isLog } from '../check/log/log-check.js';
-import { inOneOrder } from '../check/nodes/run-in-order.js';
+import { isLog } from '../check/profiles/multi/stream/log-check.js';
+import { inOneOrder } from '../check/run-in-order.js';
 import { documentIn, documentText } from '../convert/document.js';
 import { fromConsole, isConsole } from '../convert/from-console.js';
 import { fromItf, isItf } from '../convert/from-itf.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { inOneOrder } from '../check/nodes/run-in-order.js';
+import { inOneOrder } from '../check/run-in-order.js';
 import { logHeader } from '../corpus/log-run.js';
 import type { Trace } from '../trace/trace.js';
 import type { TraceEvent } from '../trace/wire/wire.js';

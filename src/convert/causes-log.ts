@@ -1,9 +1,9 @@
 /** What the events of a log of many decisions follow from: in each slot what they follow from in a single decision. */
-import { compile } from '../check/judge/compile.js';
-import { Configurations } from '../check/configurations/configurations.js';
-import { isLog } from '../check/log/log-check.js';
-import { slotsNamed } from '../check/slots/slots.js';
-import { LogProjector } from '../check/slots/slot-traces.js';
+import { compile } from '../check/rules/compile.js';
+import { Configurations } from '../check/profiles/multi/configurations/configurations.js';
+import { isLog } from '../check/profiles/multi/stream/log-check.js';
+import { slotsNamed } from '../check/profiles/multi/slots/slots.js';
+import { LogProjector } from '../check/profiles/multi/slots/slot-traces.js';
 import { traceError } from '../trace/parse/errors.js';
 import type { Trace } from '../trace/trace.js';
 import { causesOf } from './causes.js';

@@ -1,7 +1,7 @@
 /** Which earlier events each event of a trace follows from by messages: the edges between nodes of a space-time diagram. */
 import type { AcceptorSet } from '../../model/quorum.js';
 import { includesQuorum } from '../../model/quorum.js';
-import type { Compiled } from '../check/judge/compile.js';
+import type { Compiled } from '../check/rules/compile.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
 import type { Fields } from './convert.js';
 

@@ -6,8 +6,8 @@
  * over, a line for a person.
  */
 import { showVote } from '../../model/words.js';
-import type { Compiled } from '../check/judge/compile.js';
-import { highestOf, isNone, votesIn } from '../check/judge/terms.js';
+import type { Compiled } from '../check/rules/compile.js';
+import { highestOf, isNone, votesIn } from '../check/rules/terms.js';
 import { showText } from '../trace/parse/show.js';
 import type { Trace } from '../trace/trace.js';
 import { canonicalJson } from '../trace/wire/values.js';

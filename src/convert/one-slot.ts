@@ -1,6 +1,6 @@
 /** One decision of a log of many, as a trace of its own. */
-import { Configurations } from '../check/configurations/configurations.js';
-import { LogProjector } from '../check/slots/slot-traces.js';
+import { Configurations } from '../check/profiles/multi/configurations/configurations.js';
+import { LogProjector } from '../check/profiles/multi/slots/slot-traces.js';
 import { traceError } from '../trace/parse/errors.js';
 import type { Trace } from '../trace/trace.js';
 

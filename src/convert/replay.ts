@@ -1,9 +1,9 @@
 /** The cluster after each event of a trace, as the checker sees it. */
 import type { Cluster } from '../../model/synod.js';
 import type { Value } from '../../model/words.js';
-import { benchFor } from '../check/judge/context.js';
-import type { Compiled } from '../check/judge/compile.js';
-import { judge } from '../check/judge/judge.js';
+import { benchFor } from '../check/rules/context.js';
+import type { Compiled } from '../check/rules/compile.js';
+import { judge } from '../check/rules/judge.js';
 import type { TracedEvent } from '../trace/trace.js';
 
 export interface ReplayedState {

@@ -1,5 +1,5 @@
 /** A trace as a sequence diagram of Mermaid. A request is drawn where it was used: an arrow has no length in time. */
-import { compile } from '../check/judge/compile.js';
+import { compile } from '../check/rules/compile.js';
 import type { Trace } from '../trace/trace.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
 import { causesIn } from './causes-log.js';

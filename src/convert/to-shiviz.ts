@@ -1,5 +1,5 @@
 /** A trace as a log for ShiViz: each event with its vector clock. */
-import { compile } from '../check/judge/compile.js';
+import { compile } from '../check/rules/compile.js';
 import type { Trace } from '../trace/trace.js';
 import { causesIn } from './causes-log.js';
 import { eventText, plainNames } from './convert.js';

@@ -4,9 +4,9 @@
  */
 import type { Vote } from '../../model/words.js';
 import { NO_BALLOT } from '../../model/words.js';
-import type { Compiled } from '../check/judge/compile.js';
-import { compile } from '../check/judge/compile.js';
-import { highestOf, isNone, votesIn } from '../check/judge/terms.js';
+import type { Compiled } from '../check/rules/compile.js';
+import { compile } from '../check/rules/compile.js';
+import { highestOf, isNone, votesIn } from '../check/rules/terms.js';
 import type { Trace } from '../trace/trace.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
 import type { Fields } from './convert.js';

@@ -4,9 +4,9 @@
  */
 import type { AcceptorSet } from '../../model/quorum.js';
 import { membersOf, sizeOf } from '../../model/quorum.js';
-import { compile } from '../check/judge/compile.js';
-import type { Compiled } from '../check/judge/compile.js';
-import { kindsOf } from '../check/judge/judge.js';
+import { compile } from '../check/rules/compile.js';
+import type { Compiled } from '../check/rules/compile.js';
+import { kindsOf } from '../check/rules/judge.js';
 import type { Trace } from '../trace/trace.js';
 import { numberOf, tlaNames } from './to-tla.js';
 

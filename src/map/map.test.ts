@@ -351,7 +351,7 @@ describe('maps that come along', () => {
     const files = cluster(size);
     const map = (await mapFor('mon.a.log', Buffer.from(files.a)))!;
     expect(map.name).toBe('ceph');
-    const { checkLogParts } = await import('../check/nodes/nodes.js');
+    const { checkLogParts } = await import('../check/profiles/multi/nodes/nodes.js');
     const [trace] = await all(readTraces(asTraceFile(await mapLogs(map, logs(files)), map), 'log'));
     expect((await checkLogParts([{ trace: trace!, lossy: [], open: null }], {})).verdict).toBe(
       verdict,

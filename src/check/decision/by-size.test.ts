@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { statementOf } from '../../report/check/check.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { check } from '../check.js';
-import type { CheckResult } from './result.js';
+import type { CheckResult } from '../analysis/result.js';
 import { believed } from '../believed.js';
 
 const header: TraceHeader = {

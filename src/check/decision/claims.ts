@@ -1,7 +1,7 @@
 /** What may be claimed of a log that tells some things only in part: what was supposed for the rest proves nothing. */
 import type { Trace } from '../../trace/trace.js';
-import type { CheckResult } from './result.js';
-import { isTested, notTestedOf } from './result.js';
+import type { CheckResult } from '../analysis/result.js';
+import { isTested, notTestedOf } from '../analysis/result.js';
 import { Untold } from './untold.js';
 
 /** `trace`: as it was logged. */

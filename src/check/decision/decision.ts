@@ -3,22 +3,28 @@ import { quorumsIntersect } from '../../../model/rules/cluster-rules.js';
 import { blockedBy } from '../../../model/guard.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import type { Trace } from '../../trace/trace.js';
-import type { Bench } from '../judge/context.js';
-import { benchFor } from '../judge/context.js';
-import type { Compiled } from '../judge/compile.js';
-import { compile } from '../judge/compile.js';
-import type { Consequence } from './cost.js';
-import { consequenceOf, GRAVITY } from './cost.js';
-import { comingLater } from './comes-later.js';
-import { coreOf } from './contradiction.js';
-import type { Finding } from '../judge/finding.js';
-import { isSerious } from '../judge/finding.js';
-import { judge } from '../judge/judge.js';
-import { madeUpValues } from '../judge/learner.js';
-import type { CheckOptions, CheckResult, Explorations } from './result.js';
-import { judgeMadeUp } from './made-up.js';
-import { lackingIn, unloggedOf } from './unlogged.js';
-import { isTested, MAX_CONSEQUENCES, MAX_ERRORS, newExplorations, notTestedOf } from './result.js';
+import type { Bench } from '../rules/context.js';
+import { benchFor } from '../rules/context.js';
+import type { Compiled } from '../rules/compile.js';
+import { compile } from '../rules/compile.js';
+import type { Consequence } from '../diagnosis/cost.js';
+import { consequenceOf, GRAVITY } from '../diagnosis/cost.js';
+import { comingLater } from '../diagnosis/comes-later.js';
+import { coreOf } from '../diagnosis/contradiction.js';
+import type { Finding } from '../rules/finding.js';
+import { isSerious } from '../rules/finding.js';
+import { judge } from '../rules/judge.js';
+import { madeUpValues } from '../rules/learner.js';
+import type { CheckOptions, CheckResult, Explorations } from '../analysis/result.js';
+import { judgeMadeUp } from '../diagnosis/made-up.js';
+import { lackingIn, unloggedOf } from '../rules/unlogged.js';
+import {
+  isTested,
+  MAX_CONSEQUENCES,
+  MAX_ERRORS,
+  newExplorations,
+  notTestedOf,
+} from '../analysis/result.js';
 
 /** The consequences of serious findings, until one of them is a disagreement. */
 class Consequences {

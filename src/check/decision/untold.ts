@@ -1,7 +1,7 @@
 /** What events leave untold, of all that they could say: values, and the votes that a promise reported. What rests on them is not claimed. */
 import type { Supposed } from '../../trace/trace.js';
 import type { BallotToken, ReportedVote, TraceEvent } from '../../trace/wire/wire.js';
-import type { Exercised } from '../judge/context.js';
+import type { Exercised } from '../rules/context.js';
 
 /** Stands for a value of which nothing is known. */
 export const NOT_LOGGED = 'a value that is not logged';

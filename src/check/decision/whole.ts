@@ -13,11 +13,11 @@ import type {
   TraceEvent,
   TraceHeader,
 } from '../../trace/wire/wire.js';
-import { isSerious } from '../judge/finding.js';
-import { compile } from '../judge/compile.js';
-import { findingsIn } from './contradiction.js';
-import type { Linearized } from './linearize.js';
-import { linearize } from './linearize.js';
+import { isSerious } from '../rules/finding.js';
+import { compile } from '../rules/compile.js';
+import { findingsIn } from '../diagnosis/contradiction.js';
+import type { Linearized } from '../ordering/linearize.js';
+import { linearize } from '../ordering/linearize.js';
 import { isUntold, lacksValue, NOT_LOGGED, votesOf, withValues } from './untold.js';
 
 /** One way to tell everything. */

@@ -2,12 +2,12 @@
 import type { Verdict } from '../../../model/rules/rules.js';
 import type { CheckOptions, CheckResult } from '../../check/check.js';
 import { check } from '../../check/check.js';
-import { isLog } from '../../check/log/log-check.js';
-import type { LogRead } from '../../check/log/log-file.js';
+import { isLog } from '../../check/profiles/multi/stream/log-check.js';
+import type { LogRead } from '../../check/profiles/multi/stream/log-file.js';
 import { believed } from '../../check/believed.js';
-import { keepWhole } from '../../check/whole/stream.js';
-import { isReadAgain, keepLog, logResults } from '../../check/log/log-file.js';
-import { losesLines, lossyIn } from '../../check/nodes/order.js';
+import { keepWhole } from '../../check/profiles/whole-log/stream.js';
+import { isReadAgain, keepLog, logResults } from '../../check/profiles/multi/stream/log-file.js';
+import { losesLines, lossyIn } from '../../check/profiles/multi/nodes/order.js';
 import type { Identity } from '../../report/check/check.js';
 import type { CheckReporter } from '../../report/formats/formats.js';
 import type { Finding, TraceErrorCode, TraceLocation } from '../../trace/parse/errors.js';

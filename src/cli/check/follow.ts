@@ -2,10 +2,10 @@
 import type { CheckOptions, CheckResult } from '../../check/check.js';
 import { check } from '../../check/check.js';
 import { believed } from '../../check/believed.js';
-import { isLog, endPass } from '../../check/log/log-check.js';
-import { logResults } from '../../check/log/log-file.js';
-import { LogChecker } from '../../check/log/log.js';
-import { WholeReading } from '../../check/whole/stream.js';
+import { isLog, endPass } from '../../check/profiles/multi/stream/log-check.js';
+import { logResults } from '../../check/profiles/multi/stream/log-file.js';
+import { LogChecker } from '../../check/profiles/multi/stream/log.js';
+import { WholeReading } from '../../check/profiles/whole-log/stream.js';
 import { checkJson, describeCheck } from '../../report/check/check.js';
 import { traceError } from '../../trace/parse/errors.js';
 import { openTrace } from '../../trace/files/files.js';

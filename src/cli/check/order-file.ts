@@ -14,7 +14,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { asLogged } from '../../check/decision/whole.js';
-import type { OrderTaker } from '../../check/nodes/order.js';
+import type { OrderTaker } from '../../check/profiles/multi/nodes/order.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { eventLine, headerLine } from '../../trace/write.js';

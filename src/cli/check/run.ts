@@ -1,10 +1,10 @@
 /** `paxcheck check` over many files: what is told of each is counted and reported, and parts of runs are put together. */
 import type { CheckResult } from '../../check/check.js';
 import { checkParts } from '../../check/check.js';
-import { asRegisterAgain } from '../../check/decision/register.js';
-import { isLog } from '../../check/log/log-check.js';
-import type { LogPart } from '../../check/nodes/order.js';
-import { checkLogParts } from '../../check/nodes/nodes.js';
+import { asRegisterAgain } from '../../check/profiles/register/register.js';
+import { isLog } from '../../check/profiles/multi/stream/log-check.js';
+import type { LogPart } from '../../check/profiles/multi/nodes/order.js';
+import { checkLogParts } from '../../check/profiles/multi/nodes/nodes.js';
 import { count as showCount, plural } from '../../base/base.js';
 import { refusalsOf } from '../../report/check/check-problems.js';
 import type { Identity } from '../../report/check/check.js';

@@ -3,7 +3,7 @@ import { Command } from '@commander-js/extra-typings';
 import { plural } from '../../base/base.js';
 import { check } from '../../check/check.js';
 import type { Shrunk } from '../../check/shrink.js';
-import { inOneOrder } from '../../check/nodes/run-in-order.js';
+import { inOneOrder } from '../../check/run-in-order.js';
 import { shrink } from '../../check/shrink.js';
 import { groupParts } from '../../trace/parts.js';
 import type { Trace } from '../../trace/trace.js';

@@ -1,9 +1,9 @@
 /** The verdict on a leader or learner, and the report around it. */
-import { isForStates } from '../../check/decision/cost.js';
+import { isForStates } from '../../check/diagnosis/cost.js';
 import { registerLeader } from '../../../model/register.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import { plural } from '../../base/base.js';
-import type { Finding } from '../../check/judge/finding.js';
+import type { Finding } from '../../check/rules/finding.js';
 import { describeRun } from '../../report/text/run.js';
 import { showValue } from '../module/token-text.js';
 import { acceptorId, chronicle } from '../story/trace.js';

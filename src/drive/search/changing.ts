@@ -1,5 +1,5 @@
 /** Nodes that seem to choose two values, and may be a register: whose value changes, and is to. */
-import { changesKnowingly } from '../../check/decision/register.js';
+import { changesKnowingly } from '../../check/profiles/register/register.js';
 import type { Disks } from '../driver/temp-folder.js';
 import type { Hosts } from '../cluster/hosts.js';
 import { asRegister } from '../cluster/hosts.js';

@@ -1,10 +1,10 @@
 /** In which way a run is wrong, how grave that is, and whether two runs went the same way. */
 import type { Verdict } from '../../../model/rules/rules.js';
-import type { CostLimits } from '../../check/decision/cost.js';
-import type { CheckResult } from '../../check/decision/result.js';
-import { MAX_CONSEQUENCES } from '../../check/decision/result.js';
-import type { Finding } from '../../check/judge/finding.js';
-import { isSerious } from '../../check/judge/finding.js';
+import type { CostLimits } from '../../check/diagnosis/cost.js';
+import type { CheckResult } from '../../check/analysis/result.js';
+import { MAX_CONSEQUENCES } from '../../check/analysis/result.js';
+import type { Finding } from '../../check/rules/finding.js';
+import { isSerious } from '../../check/rules/finding.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { Journal } from '../cluster/journal.js';
 import type { Ran } from '../cluster/lab.js';

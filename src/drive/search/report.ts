@@ -1,8 +1,8 @@
 /** What the cluster suite found, as stable JSON: format `paxcheck-drive`, version 1, role `cluster` (spec/driver-protocol.md). */
 import type { Severity, Verdict } from '../../../model/rules/rules.js';
-import { isForStates } from '../../check/decision/cost.js';
-import type { Finding } from '../../check/judge/finding.js';
-import { isSerious } from '../../check/judge/finding.js';
+import { isForStates } from '../../check/diagnosis/cost.js';
+import type { Finding } from '../../check/rules/finding.js';
+import { isSerious } from '../../check/rules/finding.js';
 import type { HelloAnswer, TraceEvent } from '../../trace/wire/wire.js';
 import {
   CLIENTS_AGREE,

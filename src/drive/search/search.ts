@@ -7,7 +7,7 @@
  * and situations.ts (where to begin). failures.ts says in which way a run is wrong, shorten.ts makes it short, report.ts tells of it. drive.ts starts the nodes.
  */
 import { VERDICTS } from '../../../model/rules/rules.js';
-import type { CheckResult } from '../../check/decision/result.js';
+import type { CheckResult } from '../../check/analysis/result.js';
 import type { Disks } from '../driver/temp-folder.js';
 import { DriverError } from '../driver/error.js';
 import type { Hosts } from '../cluster/hosts.js';

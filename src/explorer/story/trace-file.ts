@@ -1,10 +1,10 @@
 /** Somebody's own logs: read and checked in the page, as `paxcheck check` does. */
 import { check, checkParts } from '../../check/check.js';
 import type { CheckResult } from '../../check/check.js';
-import { isLog } from '../../check/log/log-check.js';
+import { isLog } from '../../check/profiles/multi/stream/log-check.js';
 import { believed } from '../../check/believed.js';
-import { checkLogParts } from '../../check/nodes/nodes.js';
-import { lossyIn } from '../../check/nodes/order.js';
+import { checkLogParts } from '../../check/profiles/multi/nodes/nodes.js';
+import { lossyIn } from '../../check/profiles/multi/nodes/order.js';
 import { groupParts } from '../../trace/parts.js';
 import { titleOf } from '../../report/check/check.js';
 import { TraceError, describeError, traceError } from '../../trace/parse/errors.js';
@@ -129,14 +129,12 @@ function choicesIn(result: CheckResult, isOneOfMany: boolean): Scene[] {
   const isWrong = result.verdict !== 'conforms';
   if (!isLog(result.trace.header) || slots.length === 0)
     return [{ title: trace, result, slot: undefined, isWrong }];
-  return slots
-    .slice(0, MAX_SLOTS)
-    .map((slot) => ({
-      title: `slot ${slot}${wrong.has(slot) ? ' (wrong)' : ''}, ${trace}`,
-      result,
-      slot,
-      isWrong,
-    }));
+  return slots.slice(0, MAX_SLOTS).map((slot) => ({
+    title: `slot ${slot}${wrong.has(slot) ? ' (wrong)' : ''}, ${trace}`,
+    result,
+    slot,
+    isWrong,
+  }));
 }
 
 /** To choose from. */

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { chosenValues, chosenVotes } from '../../../model/learner.js';
 import { slotOf } from '../../../model/slots.js';
 import { saidIn } from '../../../model/synod.js';
-import type { Consequence } from '../../check/decision/cost.js';
+import type { Consequence } from '../../check/diagnosis/cost.js';
 import { readAct } from '../run/act.js';
 import { DEFAULT_CONFIG, configFrom } from '../run/config.js';
 import { caseCommand, inputsOf, traceText } from '../run/export.js';

@@ -2,12 +2,12 @@
 import { synod, initialCluster } from '../../../model/synod.js';
 import type { Cluster } from '../../../model/synod.js';
 import type { Names } from '../../../model/words.js';
-import { benchFor } from '../../check/judge/context.js';
-import type { Bench } from '../../check/judge/context.js';
+import { benchFor } from '../../check/rules/context.js';
+import type { Bench } from '../../check/rules/context.js';
 import type { CheckResult } from '../../check/check.js';
-import { compile } from '../../check/judge/compile.js';
-import type { Compiled } from '../../check/judge/compile.js';
-import { judge } from '../../check/judge/judge.js';
+import { compile } from '../../check/rules/compile.js';
+import type { Compiled } from '../../check/rules/compile.js';
+import { judge } from '../../check/rules/judge.js';
 import { causesOf } from '../../convert/causes.js';
 import { describeEvent, describeLogged } from '../../report/text/event.js';
 import { lineText } from '../../report/check/check.js';

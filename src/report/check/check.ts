@@ -4,9 +4,9 @@
  */
 import { gravityOf, ruleNamed } from '../../../model/rules/rules.js';
 import type { CheckResult } from '../../check/check.js';
-import type { Finding } from '../../check/judge/finding.js';
-import type { Wait } from '../../check/decision/linearize.js';
-import type { ClocksOff, Explanation } from '../../check/decision/result.js';
+import type { Finding } from '../../check/rules/finding.js';
+import type { Wait } from '../../check/ordering/linearize.js';
+import type { ClocksOff, Explanation } from '../../check/analysis/result.js';
 import { count, plural } from '../../base/base.js';
 import { placeIn } from '../../trace/trace.js';
 import { isWhole } from '../../trace/wire/whole.js';

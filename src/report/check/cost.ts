@@ -1,7 +1,7 @@
 /** What a broken rule can cost, in words and as JSON. */
 import type { CheckResult } from '../../check/check.js';
-import type { Consequence } from '../../check/decision/cost.js';
-import type { Finding } from '../../check/judge/finding.js';
+import type { Consequence } from '../../check/diagnosis/cost.js';
+import type { Finding } from '../../check/rules/finding.js';
 import { plural } from '../../base/base.js';
 import { describeRun } from '../text/run.js';
 import { describeWholeCost, wholeCostJson } from './whole.js';

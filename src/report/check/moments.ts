@@ -1,9 +1,9 @@
 /** What the nodes had just before and after some lines of a trace, replayed by the judge itself. */
 import { showVote } from '../../../model/words.js';
-import type { Bench } from '../../check/judge/context.js';
-import { benchFor } from '../../check/judge/context.js';
-import { compile } from '../../check/judge/compile.js';
-import { judge } from '../../check/judge/judge.js';
+import type { Bench } from '../../check/rules/context.js';
+import { benchFor } from '../../check/rules/context.js';
+import { compile } from '../../check/rules/compile.js';
+import { judge } from '../../check/rules/judge.js';
 import type { Trace } from '../../trace/trace.js';
 import { isWhole } from '../../trace/wire/whole.js';
 import { eventAt } from './neighbours.js';

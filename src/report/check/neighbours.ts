@@ -1,6 +1,6 @@
 /** The lines of a trace around a finding. Of a log of many decisions only those of wrong slots are kept. */
 import type { CheckResult } from '../../check/check.js';
-import type { Finding } from '../../check/judge/finding.js';
+import type { Finding } from '../../check/rules/finding.js';
 import type { Trace, TracedEvent } from '../../trace/trace.js';
 
 /** The trace that has the lines of the finding: its slot's, if it is about one. */

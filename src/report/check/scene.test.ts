@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Finding } from '../../check/judge/finding.js';
+import type { Finding } from '../../check/rules/finding.js';
 import { eventOf, ruleEntries } from '../../corpus/rule-entries.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';

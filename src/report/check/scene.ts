@@ -1,5 +1,5 @@
 /** What a chart of a finding shows: the lines that contradict each other, what led to them, and what their nodes did last. */
-import type { Finding } from '../../check/judge/finding.js';
+import type { Finding } from '../../check/rules/finding.js';
 import { ballotOrder } from '../../trace/wire/ballots.js';
 import type { Trace, TracedEvent } from '../../trace/trace.js';
 import { canonicalJson } from '../../trace/wire/values.js';

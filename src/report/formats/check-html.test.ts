@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import type { CheckResult } from '../../check/check.js';
 import { check, checkParts } from '../../check/check.js';
-import { checkLog } from '../../check/log/log-check.js';
+import { checkLog } from '../../check/profiles/multi/stream/log-check.js';
 import { storedCorpus } from '../../corpus/stored-node.js';
 import { ruleEntries } from '../../corpus/rule-entries.js';
 import { traceError } from '../../trace/parse/errors.js';

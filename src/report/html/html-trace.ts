@@ -1,6 +1,6 @@
 /** What the HTML report says of one trace that does not conform, or was not understood. */
 import type { CheckResult } from '../../check/check.js';
-import type { Finding } from '../../check/judge/finding.js';
+import type { Finding } from '../../check/rules/finding.js';
 import { plural } from '../../base/base.js';
 import type { TraceError } from '../../trace/parse/errors.js';
 import type { Trace } from '../../trace/trace.js';

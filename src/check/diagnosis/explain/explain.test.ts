@@ -1,0 +1,255 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import type { Quorums } from '../../../../model/quorum.js';
+import { flexible, majorities } from '../../../../model/quorum.js';
+import { busyRun } from '../../../corpus/busy-run.js';
+import { HIDDEN_EXAMPLES } from '../../../corpus/hidden-examples.js';
+import { hiddenEntry } from '../../../corpus/rule-entries.js';
+import { checkJson, describeCheck } from '../../../report/check/check.js';
+import { joinParts } from '../../../trace/parts.js';
+import type { Trace } from '../../../trace/trace.js';
+import type { TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
+import { check } from '../../check.js';
+import { compile } from '../../rules/compile.js';
+import { findingsIn } from '../contradiction.js';
+import { explain, isVague } from './explain.js';
+import { factsOf } from './facts.js';
+import { StepOrder } from './partial-order.js';
+import { isContradiction } from '../../decision/hidden-events.js';
+import { linearize } from '../../ordering/linearize.js';
+import { MAX_STEPS } from '../../analysis/result.js';
+import { shrink } from '../../shrink.js';
+
+const isSlow = process.env.PAXCHECK_SLOW !== undefined;
+
+describe('an order of steps that grows', () => {
+  it('is one that keeps what was required, and refuses a pair exactly if the other way round follows, after undoing too (500 random sequences)', () => {
+    const pair = fc.record({ one: fc.nat(7), other: fc.nat(7), undo: fc.boolean() });
+    fc.assert(
+      fc.property(fc.array(pair, { maxLength: 30 }), (pairs) => {
+        const order = new StepOrder();
+        for (let step = 0; step < 8; step++) order.add();
+        let kept: (readonly [number, number])[] = [];
+        pairs.forEach(({ one, other, undo }, index) => {
+          const mark = order.mark();
+          const follows = (from: number, to: number, seen = new Set<number>()): boolean =>
+            from === to ||
+            (!seen.has(from) &&
+              kept.some(
+                ([before, after]) => before === from && follows(after, to, seen.add(from)),
+              ));
+          const blame = order.require(one, other, index + 1);
+          expect(blame !== null).toBe(follows(other, one));
+          // Those to blame, by themselves, exclude the pair.
+          if (blame !== null)
+            kept.forEach(() =>
+              expect([...blame].every((decision) => decision <= index)).toBe(true),
+            );
+          else kept = [...kept, [one, other]];
+          if (!undo) return;
+          order.undo(mark);
+          if (blame === null) kept = kept.slice(0, -1);
+        });
+        const sorted = order.sorted();
+        for (const [one, other] of kept)
+          expect(sorted.indexOf(one)).toBeLessThan(sorted.indexOf(other));
+      }),
+      { numRuns: 500 },
+    );
+  });
+});
+
+const KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided', 'crash', 'restart'];
+const CLUSTERS: readonly Quorums[] = [
+  majorities(3),
+  majorities(5),
+  flexible(4, 3, 2),
+  flexible(3, 3, 1),
+];
+
+/** The log of a long run, of which kinds are hidden, all lines of them or some. Crashes are not: who crashes unseen looks forgetful. */
+function logOf(random: () => number, length: number): Trace {
+  const next = (below: number): number => Math.floor(random() * below);
+  const quorums = CLUSTERS[next(CLUSTERS.length)]!;
+  const hidden = KINDS.filter((kind) => kind !== 'crash' && next(2) === 0);
+  const rate = next(4);
+  const lines = busyRun(quorums, 3 + next(30), 3, length * 2, next)
+    .filter(({ kind }) => !hidden.includes(kind) || next(4) < rate)
+    .slice(0, length);
+  const order = next(2) === 0 ? 'total' : 'per-node';
+  const counts = new Map<string, number>();
+  const indexOf = (at: string): number => counts.set(at, (counts.get(at) ?? -1) + 1).get(at)!;
+  const events = lines.map((event, at) => ({
+    line: at + 2,
+    event: order === 'total' ? event : { ...event, i: indexOf(event.at) },
+  }));
+  const ids = Array.from({ length: quorums.acceptors }, (_, acceptor) => `a${acceptor + 1}`);
+  const sizes = (sets: readonly number[]): number =>
+    Math.min(...sets.map((set) => set.toString(2).replaceAll('0', '').length));
+  const header: TraceHeader = {
+    format: 'paxos-trace',
+    version: '1.0',
+    profile: 'synod',
+    ballots: { kind: 'integer' },
+    order,
+    durable: 'before-send',
+    source: { implementation: 'model' },
+    nodes: [
+      ...ids.map((id) => ({ id, roles: ['acceptor' as const] })),
+      { id: 'p1', roles: ['leader'] },
+      { id: 'l1', roles: ['learner'] },
+      { id: 'l2', roles: ['learner'] },
+    ],
+    quorums: { kind: 'flexible', phase1: sizes(quorums.phase1), phase2: sizes(quorums.phase2) },
+    complete: KINDS.filter((kind) => !hidden.includes(kind)),
+  };
+  return { file: 'log.ndjson', header, headerLine: 1, events, warnings: [] };
+}
+
+describe('logs of correct clusters, some kinds hidden, with crashes, decisions and late messages', () => {
+  it.each([
+    [30, isSlow ? 6000 : 300],
+    [60, isSlow ? 4000 : 100],
+    [300, isSlow ? 200 : 10],
+  ])(
+    'of up to %i lines are never wrong, and the search finds a run that the judges agree with (%i logs)',
+    (length, runs) => {
+      const counts = { searched: 0, spent: 0, visited: 0 };
+      fc.assert(
+        fc.property(
+          fc.infiniteStream(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true })),
+          (numbers) => {
+            const trace = logOf(() => numbers.next().value!, length);
+            const ordered =
+              trace.header.order === 'total' ? trace : linearize(joinParts([trace])).trace;
+            const compiled = compile(ordered);
+            expect(
+              findingsIn(compiled, ordered.events).filter(
+                ({ severity }) => severity === 'safety' || severity === 'consensus',
+              ),
+            ).toEqual([]);
+            if (!isVague(factsOf(compiled, ordered.events))) return;
+            const budget = { left: MAX_STEPS };
+            const { kind } = explain(compiled, ordered.events, budget);
+            expect(kind, JSON.stringify(trace)).not.toBe('contradiction');
+            counts.searched++;
+            counts.visited = Math.max(counts.visited, MAX_STEPS - budget.left);
+            if (kind === 'spent') counts.spent++;
+          },
+        ),
+        { numRuns: runs },
+      );
+      expect(counts.searched).toBeGreaterThan(runs / 2);
+      expect(counts.spent).toBeLessThanOrEqual(runs / 1000);
+    },
+    600_000,
+  );
+});
+
+describe('logs that no run explains', () => {
+  const traceOf = (id: string): Trace => {
+    const [header, ...events] = hiddenEntry(
+      HIDDEN_EXAMPLES.find((example) => example.id === id)!,
+    ).lines;
+    return {
+      file: 'log.ndjson',
+      header,
+      headerLine: 1,
+      events: events.map((event, at) => ({ event, line: at + 2 })),
+      warnings: [],
+    };
+  };
+
+  it.each([
+    'hidden-promises-report-another-value',
+    'hidden-votes-decide',
+    'hidden-promises-forgotten',
+  ])('%s: none of the lines told can be left out, and the rest is explained', (id) => {
+    const trace = traceOf(id);
+    const ordered = trace.header.order === 'total' ? trace : linearize(joinParts([trace])).trace;
+    const compiled = compile(ordered);
+    const { first, verdict } = check(trace);
+    const told = ordered.events.filter(
+      ({ line }) => line === first!.line || first!.because.includes(line),
+    );
+    expect(verdict).not.toBe('conforms');
+    expect(isContradiction(compiled, told, { left: MAX_STEPS })).toBe(true);
+    for (const { line } of told)
+      expect(
+        isContradiction(
+          compiled,
+          told.filter((other) => other.line !== line),
+          { left: MAX_STEPS },
+        ),
+      ).toBe(false);
+    expect(
+      explain(
+        compiled,
+        ordered.events.filter(({ line }) => line < first!.line),
+        { left: MAX_STEPS },
+      ).kind,
+    ).toBe('explained');
+  });
+
+  it('are found although lines are in the way that contradict nothing, and shrink to those that do', () => {
+    const { events, ...rest } = traceOf('hidden-votes-decide');
+    const between: TraceEvent[] = [
+      { at: 'a1', kind: 'nack', ballot: 1, of: 'accept' },
+      { at: 'p1', kind: 'prepare', ballot: 4 },
+    ];
+    const [one, two, three] = events.map(({ event }) => event) as [
+      TraceEvent,
+      TraceEvent,
+      TraceEvent,
+    ];
+    const trace = {
+      ...rest,
+      events: [...between, one, ...between, two, ...between, three, ...between].map(
+        (event, at) => ({ event, line: at + 2 }),
+      ),
+    };
+    expect(check(trace).first).toMatchObject({
+      rule: 'accept-takes-highest-vote',
+      line: 10,
+      because: [4, 7],
+    });
+    expect(shrink(trace)!.events).toEqual([one, two, three]);
+  });
+
+  it('are not known to be if the budget is spent: the report says how far a run was found, and what to log', () => {
+    const trace = traceOf('hidden-votes-decide');
+    const result = check(trace, { maxSteps: 5 });
+    expect(result).toMatchObject({
+      verdict: 'inconclusive',
+      findings: [],
+      explanation: { outcome: 'spent', line: 3, hidden: ['promise', 'accepted'] },
+    });
+    expect(describeCheck(result).join('\n')).toContain(
+      'for the lines up to line 3 there is one. With every promise, every accepted in the log',
+    );
+    expect(checkJson(result)).toMatchObject({
+      explanation: { outcome: 'spent', upTo: { line: 3 } },
+    });
+  });
+
+  it('are not known to be if they are very long: that is said, too (20,001 lines)', () => {
+    const { events, ...rest } = traceOf('hidden-votes-decide');
+    const result = check({
+      ...rest,
+      events: Array.from({ length: 20_001 }, (_, at) => ({
+        event: events[Math.min(at, 1)]!.event,
+        line: at + 2,
+      })),
+    });
+    expect(result).toMatchObject({
+      verdict: 'inconclusive',
+      explanation: { outcome: 'spent', steps: 0 },
+    });
+    expect(describeCheck(result)[0]).toContain('too long to search');
+    expect(
+      describeCheck({ ...result, explanation: { ...result.explanation!, hidden: [] } })[0],
+    ).toMatch(
+      /too long to search .* Nothing is missing from it but the votes that a crash may have swallowed/,
+    );
+  });
+});

@@ -1,0 +1,312 @@
+import { describe, expect, it } from 'vitest';
+import { OF_WHOLE_LOGS } from '../../../../model/rules/whole-rules.js';
+import type { Stamp } from '../../../../model/whole/whole.js';
+import { check, checkParts } from '../../check.js';
+import { shrink } from '../../shrink.js';
+import { readTraces } from '../../../index.js';
+import type { Trace } from '../../../trace/trace.js';
+
+type Line = Readonly<Record<string, unknown>>;
+type End = readonly [ballot: number, length: number];
+
+const header = (stamp: Stamp, more: Line = {}): Line => ({
+  format: 'paxos-trace',
+  version: '1.2',
+  profile: 'whole-log',
+  stamp,
+  order: 'total',
+  quorums: { kind: 'majority' },
+  ballots: { kind: 'integer' },
+  nodes: ['n1', 'n2', 'n3'].map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
+  ...more,
+});
+const promise = (ballot: number, to: string, reports: Readonly<Record<string, End>>): Line[] =>
+  Object.entries(reports).map(([at, last]) => ({ at, kind: 'promise', ballot, to, last }));
+const accept = (at: string, ballot: number, upto: number): Line => ({
+  at,
+  kind: 'accept',
+  ballot,
+  upto,
+});
+const votes = (ballot: number, upto: number, ...ids: string[]): Line[] =>
+  ids.map((at) => ({ at, kind: 'accepted', ballot, upto }));
+const chosen = (at: string, ballot: number, upto: number): Line => ({
+  at,
+  kind: 'chosen',
+  ballot,
+  upto,
+});
+
+async function traceOf(lines: readonly Line[], name = 'log'): Promise<Trace> {
+  for await (const trace of readTraces(lines.map((line) => JSON.stringify(line)).join('\n'), name))
+    return trace;
+  throw new Error('no trace');
+}
+
+const judged = async (stamp: Stamp, events: readonly Line[]) => {
+  const { verdict, findings } = check(await traceOf([header(stamp), ...events]));
+  return [verdict, findings[0] === undefined ? null : `${findings[0].rule} ${findings[0].line}`];
+};
+
+/** Each node's lines by themselves. */
+async function nodeByNode(stamp: Stamp, events: readonly Line[]): Promise<Trace[]> {
+  const ids = ['n3', 'n1', 'n2'];
+  return Promise.all(
+    ids.map((id) =>
+      traceOf(
+        [
+          header(stamp, { order: 'per-node' }),
+          ...events.filter(({ at }) => at === id).map((event, i) => ({ ...event, i })),
+        ],
+        id,
+      ),
+    ),
+  );
+}
+
+/** n1 leads ballot 1, and two entries are chosen. */
+const FIRST = [
+  ...promise(1, 'n1', { n1: [0, 0], n2: [0, 0] }),
+  accept('n1', 1, 0),
+  accept('n1', 1, 2),
+  ...votes(1, 2, 'n1', 'n2'),
+  chosen('n1', 1, 2),
+];
+
+/** n2 goes on from them; in Raft an entry of its own must follow. */
+const NEXT: Readonly<Record<Stamp, readonly Line[]>> = {
+  entry: [
+    ...FIRST,
+    ...promise(2, 'n2', { n2: [1, 2], n3: [0, 0] }),
+    accept('n2', 2, 2),
+    accept('n2', 2, 3),
+    ...votes(2, 3, 'n2', 'n3'),
+    chosen('n2', 2, 3),
+    { at: 'n3', kind: 'decided', upto: 3 },
+  ],
+  history: [
+    ...FIRST,
+    ...promise(2, 'n3', { n2: [1, 2], n3: [0, 0] }),
+    accept('n3', 2, 2),
+    ...votes(2, 2, 'n3', 'n2'),
+    chosen('n3', 2, 2),
+    { at: 'n2', kind: 'decided', upto: 2 },
+  ],
+};
+
+/** What costs nothing by itself: the others had promised no more, or had chosen without it. */
+const HARMLESS = ['promise-is-highest', 'vote-keeps-promise'];
+
+/** Where each mistake is, by the number of its line. */
+const WRONG: readonly (readonly [
+  rule: string,
+  line: number,
+  stamp: Stamp,
+  events: readonly Line[],
+])[] = [
+  [
+    'promise-is-highest',
+    5,
+    'entry',
+    [
+      ...promise(2, 'n2', { n2: [0, 0], n3: [0, 0] }),
+      accept('n2', 2, 0),
+      ...promise(1, 'n1', { n2: [0, 0] }),
+    ],
+  ],
+  [
+    'one-promise-per-ballot',
+    4,
+    'entry',
+    [...promise(1, 'n1', { n1: [0, 0], n2: [0, 0] }), ...promise(1, 'n3', { n2: [0, 0] })],
+  ],
+  [
+    'promise-reports-log',
+    10,
+    'history',
+    [
+      ...FIRST,
+      { at: 'n3', kind: 'promise', ballot: 2, to: 'n3', last: [0, 0] },
+      ...promise(2, 'n3', { n2: [0, 0] }),
+    ],
+  ],
+  ['leader-has-quorum', 3, 'entry', [...promise(1, 'n1', { n1: [0, 0] }), accept('n1', 1, 0)]],
+  [
+    'adopts-most-up-to-date',
+    11,
+    'entry',
+    [...FIRST, ...promise(2, 'n3', { n3: [0, 0], n2: [1, 2] }), accept('n3', 2, 0)],
+  ],
+  [
+    'one-leader-per-ballot',
+    5,
+    'entry',
+    [...promise(1, 'n1', { n1: [0, 0], n2: [0, 0] }), accept('n1', 1, 0), accept('n3', 1, 0)],
+  ],
+  ['leader-only-appends', 9, 'entry', [...FIRST, accept('n1', 1, 1)]],
+  [
+    'vote-keeps-promise',
+    11,
+    'entry',
+    [...FIRST, ...promise(2, 'n2', { n2: [1, 2], n3: [0, 0] }), ...votes(1, 2, 'n3')],
+  ],
+  ['vote-has-accept', 9, 'entry', [...FIRST, ...votes(1, 3, 'n3')]],
+  [
+    'vote-keeps-log',
+    9,
+    'entry',
+    [...FIRST, { at: 'n2', kind: 'accepted', ballot: 1, upto: 1, last: 1 }],
+  ],
+  ['chosen-has-votes', 7, 'history', [...FIRST.slice(0, 5), chosen('n1', 1, 2)]],
+  [
+    'decided-is-chosen',
+    7,
+    'history',
+    [...FIRST.slice(0, 5), { at: 'n1', kind: 'decided', upto: 2 }],
+  ],
+  [
+    'restart-remembers',
+    9,
+    'entry',
+    [...FIRST, { at: 'n2', kind: 'restart', promised: 1, log: [[1, 1]] }],
+  ],
+];
+
+describe('logs that are adopted as a whole', () => {
+  it.each(['entry', 'history'] as const)(
+    'a right run conforms, in one log and node by node (%s)',
+    async (stamp) => {
+      expect(await judged(stamp, NEXT[stamp])).toEqual(['conforms', null]);
+      expect(checkParts(await nodeByNode(stamp, NEXT[stamp])).verdict).toBe('conforms');
+    },
+  );
+
+  it.each(WRONG)(
+    '%s is broken in line %i (%s), and by the same line node by node',
+    async (rule, line, stamp, events) => {
+      expect(await judged(stamp, events)).toEqual([
+        HARMLESS.includes(rule) ? 'deviates' : 'unsafe',
+        `${rule} ${line}`,
+      ]);
+      // Another order may show by another rule that it is wrong.
+      const { first, trace } = checkParts(await nodeByNode(stamp, events));
+      const { i: _, ...event } = trace.events.find((each) => each.line === first!.line)!.event;
+      expect(event).toEqual(events[line - 2]);
+    },
+  );
+
+  it.each(WRONG)(
+    'the lines that %s needs are enough to break it in line %i (%s), and none of them can go',
+    async (rule, line, stamp, events) => {
+      const small = shrink(await traceOf([header(stamp), ...events]))!;
+      expect([small.finding.rule, small.finding.line]).toEqual([rule, line]);
+      const { events: _, ...first } = { ...small.header };
+      const rulesOf = async (lines: readonly unknown[]) =>
+        check(await traceOf([first as unknown as Line, ...(lines as Line[])])).findings.map(
+          (finding) => finding.rule,
+        );
+      expect(await rulesOf(small.events)).toContain(rule);
+      for (const at of small.events.slice(0, -1).keys())
+        expect(await rulesOf(small.events.filter((__, other) => other !== at))).not.toContain(rule);
+    },
+  );
+
+  it('every rule has a run that breaks it', () => {
+    expect([...WRONG.map(([rule]) => rule), 'leader-has-chosen'].sort()).toEqual(
+      OF_WHOLE_LOGS.map(({ id }) => id)
+        .concat('restart-remembers')
+        .sort(),
+    );
+  });
+
+  it('what a node had before its first line may have been decided then; nothing else [decided-is-chosen]', async () => {
+    const begins = ['n1', 'n2', 'n3'].map((at) => ({
+      at,
+      kind: 'restart',
+      promised: 1,
+      log: [[1, 3]],
+    }));
+    const leads = [
+      ...promise(2, 'n1', { n1: [1, 3], n2: [1, 3] }),
+      accept('n1', 2, 3),
+      accept('n1', 2, 4),
+    ];
+    expect(
+      await judged('entry', [
+        ...begins,
+        { at: 'n2', kind: 'decided', upto: 3 },
+        ...leads,
+        ...votes(2, 4, 'n1', 'n2'),
+        { at: 'n2', kind: 'decided', upto: 4 },
+      ]),
+    ).toEqual(['conforms', null]);
+    expect(
+      await judged('entry', [
+        ...begins,
+        ...leads,
+        ...votes(2, 4, 'n1'),
+        { at: 'n1', kind: 'decided', upto: 4 },
+      ]),
+    ).toEqual(['unsafe', 'decided-is-chosen 10']);
+  });
+
+  it('copies of an older entry are no votes: figure 8 of the Raft paper loses agreement [chosen-has-votes]', async () => {
+    const five = ['n1', 'n2', 'n3', 'n4', 'n5'].map((id) => ({
+      id,
+      roles: ['acceptor', 'leader', 'learner'],
+    }));
+    const events = [
+      ...promise(2, 'n1', { n1: [0, 0], n2: [0, 0], n3: [0, 0] }),
+      accept('n1', 2, 0),
+      accept('n1', 2, 1),
+      ...votes(2, 1, 'n1', 'n2'),
+      ...promise(3, 'n5', { n3: [0, 0], n4: [0, 0], n5: [0, 0] }),
+      accept('n5', 3, 0),
+      accept('n5', 3, 1),
+      ...votes(3, 1, 'n5'),
+      ...promise(4, 'n1', { n1: [2, 1], n2: [2, 1], n3: [0, 0] }),
+      accept('n1', 4, 1),
+      ...votes(4, 1, 'n1', 'n2', 'n3'),
+      chosen('n1', 4, 1),
+      ...promise(5, 'n5', { n5: [3, 1], n3: [2, 1], n4: [0, 0] }),
+      accept('n5', 5, 1),
+      accept('n5', 5, 2),
+      ...votes(5, 2, 'n5', 'n3', 'n4'),
+      chosen('n5', 5, 2),
+    ];
+    const { verdict, findings } = check(
+      await traceOf([header('entry', { nodes: five }), ...events]),
+    );
+    expect([verdict, findings.map(({ rule, line }) => `${rule} ${line}`)]).toEqual([
+      'unsafe',
+      ['chosen-has-votes 22', 'agreement 31'],
+    ]);
+  });
+
+  it.each<[string, Line, Line, string]>([
+    ['without a stamp', header('entry', { stamp: undefined }), {}, 'MISSING_FIELD'],
+    [
+      'with slots',
+      header('entry'),
+      { at: 'n1', kind: 'accept', ballot: 1, slot: 1, value: 'x' },
+      'NOT_IN_PROFILE',
+    ],
+    [
+      'given as many decisions',
+      {
+        ...header('entry', { stamp: undefined }),
+        profile: 'multi',
+        complete: [],
+        durable: 'before-send',
+        source: { implementation: 'x' },
+      },
+      { at: 'n1', kind: 'promise', ballot: 1, to: 'n1', last: [0, 0] },
+      'NOT_IN_PROFILE',
+    ],
+  ])('a log %s is refused, and told what it looks like', async (_, first, event, code) => {
+    await expect(traceOf([first, event])).rejects.toMatchObject({
+      code,
+      hint: expect.stringMatching(/"whole-log"|Raft|"upto"/) as unknown,
+    });
+  });
+});
