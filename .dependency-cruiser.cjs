@@ -52,6 +52,7 @@ const rooms = {
   'src/trace': ['files', '.', 'wire', 'parse'],
   'src/prove': ['.', 'system', 'formula'],
   'src/check': [
+    'testing',
     '.',
     'profiles',
     'decision',

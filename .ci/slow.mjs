@@ -29,6 +29,7 @@ const files = [
   'src/check/diagnosis/explain/explain.test.ts',
   'src/check/corruption.test.ts',
   'src/check/fuzz.test.ts',
+  'src/check/evidence/properties.test.ts',
   'src/prove/system/levels.test.ts',
   'src/cli/check/check.test.ts',
   'src/cli/check/threads.test.ts',

@@ -8,7 +8,7 @@ import { readTraces } from '../trace/trace.js';
 import { unpack } from '../trace/files/unpack.js';
 import { canonicalJson } from '../trace/wire/values.js';
 import { hasZstdCommand, zstd } from '../trace/files/zstd-command.js';
-import { hasExplanation } from './brute-force.js';
+import { hasExplanation } from './testing/brute-force.js';
 import { check } from './check.js';
 
 const FORMS: Readonly<Record<string, (data: Uint8Array) => Uint8Array>> = {

@@ -10,7 +10,7 @@ import { chosenRun } from '../corpus/chosen-run.js';
 import { joinParts } from '../trace/parts.js';
 import type { Trace } from '../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
-import { hasExplanation } from './brute-force.js';
+import { hasExplanation } from './testing/brute-force.js';
 import { compile } from './rules/compile.js';
 import { findingsIn } from './diagnosis/contradiction.js';
 import { explain, isVague } from './diagnosis/explain/explain.js';

@@ -3,7 +3,7 @@
  * leaves open and all steps that it may have left out, and asks the rules of spec/synod.md as they are written there, over
  * plain sets. It shares nothing with the checker. For logs of a few lines, with integers for ballots.
  */
-import type { Trace } from '../trace/trace.js';
+import type { Trace } from '../../trace/trace.js';
 import type {
   AcceptEvent,
   DecidedEvent,
@@ -11,7 +11,7 @@ import type {
   ReportedVote,
   RestartEvent,
   TraceEvent,
-} from '../trace/wire/wire.js';
+} from '../../trace/wire/wire.js';
 
 /** By ballot: the value. Not more than one for each ballot, as S6 and S11 have it. */
 type Votes = Readonly<Record<number, string>>;

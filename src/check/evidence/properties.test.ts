@@ -1,0 +1,171 @@
+/**
+ * Property tests of the evidence model, through the public API. A failure prints the trace, which
+ * `paxcheck check` accepts as it is. Properties 4 and 5 are in src/cli/check/properties.test.ts.
+ */
+import fc from 'fast-check';
+import { describe, it } from 'vitest';
+import type { CheckResult, Trace, Verdict } from '../../index.js';
+import { checkAll, readTraces } from '../../index.js';
+import { BranchCounts } from '../testing/branch-counts.js';
+import { contradictionsIn, hasDifferentDecisions } from '../testing/contradictions.js';
+import type { Cut } from '../testing/cuts.js';
+import { cutLog, cutsFor } from '../testing/cuts.js';
+import { healthyRun } from '../testing/healthy-logs.js';
+import type { Log, NodeId, Order, Run } from '../testing/log.js';
+import { isDecision, NODES, ORDERS, PROFILES, uncutLog } from '../testing/log.js';
+import { separateFiles, singleFile } from '../testing/ndjson.js';
+import { correctOptions, mutantOptions, simulate, simulateUntil } from '../testing/simulate.js';
+
+const isSlow = process.env.PAXCHECK_SLOW !== undefined;
+
+const NOT_BLAMED: readonly Verdict[] = ['conforms', 'inconclusive'];
+const NOT_CONFORMING: readonly Verdict[] = ['unsafe', 'deviates', 'inconclusive'];
+
+/** The text of a log: one trace, or one for each node. */
+const layouts = fc.boolean();
+const textOf = (log: Log, isSplit: boolean): string =>
+  isSplit ? separateFiles(log).join('') : singleFile(log);
+
+async function checkText(text: string): Promise<CheckResult> {
+  try {
+    const traces: Trace[] = [];
+    for await (const trace of readTraces(text, 'run.ndjson')) traces.push(trace);
+    const [result] = await checkAll(traces);
+    return result!;
+  } catch (cause) {
+    throw new Error(`The check threw ${String(cause)}\n${text}`, { cause });
+  }
+}
+
+function failure(expected: string, { verdict, findings }: CheckResult, text: string): Error {
+  const rules = findings.map(({ rule, line }) => `${rule} at line ${line}`).join(', ');
+  return new Error(`Expected ${expected}, got ${verdict} (${rules || 'no findings'})\n${text}`);
+}
+
+async function expectVerdict(text: string, allowed: readonly Verdict[]): Promise<Verdict> {
+  const result = await checkText(text);
+  if (!allowed.includes(result.verdict)) throw failure(allowed.join(' or '), result, text);
+  return result.verdict;
+}
+
+const isContradictory = (run: Run): boolean => contradictionsIn(run).length > 0;
+
+describe.each(PROFILES.flatMap((profile) => ORDERS.map((order) => ({ profile, order }))))(
+  '$profile in $order order',
+  ({ profile, order }) => {
+    it('property 1: a correct run conforms if it decides anything', async () => {
+      const numRuns = isSlow ? 200 : 25;
+      const branches = new BranchCounts(numRuns);
+      await fc.assert(
+        fc.asyncProperty(correctOptions(), layouts, async (options, isSplit) => {
+          const run = simulate(profile, options);
+          const decides = run.events.some(isDecision);
+          if (decides) branches.add('decides');
+          const text = textOf(uncutLog(run, order), isSplit);
+          await expectVerdict(text, decides ? ['conforms'] : NOT_BLAMED);
+        }),
+        { numRuns },
+      );
+      branches.require('decides', 25);
+    });
+
+    it('property 1: a cut of a correct run is never unsafe and never deviates', async () => {
+      const numRuns = isSlow ? 800 : 80;
+      const branches = new BranchCounts(numRuns);
+      await fc.assert(
+        fc.asyncProperty(
+          correctOptions(),
+          cutsFor(profile),
+          layouts,
+          async (options, cuts, isSplit) => {
+            const log = cutLog(simulate(profile, options), order, cuts);
+            branches.add(await expectVerdict(textOf(log, isSplit), NOT_BLAMED));
+          },
+        ),
+        { numRuns },
+      );
+      branches.require('conforms', 10);
+      branches.require('inconclusive', 5);
+    });
+
+    it('property 2: a cut never conforms while contradicting lines survive', async () => {
+      const numRuns = isSlow ? 300 : 30;
+      const branches = new BranchCounts(numRuns);
+      await fc.assert(
+        fc.asyncProperty(
+          mutantOptions(),
+          cutsFor(profile),
+          layouts,
+          async (options, cuts, isSplit) => {
+            const log = cutLog(simulateUntil(profile, options, isContradictory), order, cuts);
+            if (!isContradictory(log)) return;
+            branches.add('contradiction survives');
+            await expectVerdict(textOf(log, isSplit), NOT_CONFORMING);
+          },
+        ),
+        { numRuns },
+      );
+      branches.require('contradiction survives', 10);
+    });
+
+    // A register's value changes by design, and whole logs have no values.
+    it.skipIf(profile === 'register' || profile === 'whole-log')(
+      'property 2: two surviving, different decisions in one slot are unsafe',
+      async () => {
+        const numRuns = isSlow ? 300 : 40;
+        const branches = new BranchCounts(numRuns);
+        await fc.assert(
+          fc.asyncProperty(
+            mutantOptions(),
+            cutsFor(profile),
+            layouts,
+            async (options, cuts, isSplit) => {
+              const run = simulateUntil(profile, options, hasDifferentDecisions);
+              const log = cutLog(run, order, cuts);
+              if (!hasDifferentDecisions(log)) return;
+              branches.add('decisions survive');
+              await expectVerdict(textOf(log, isSplit), ['unsafe']);
+            },
+          ),
+          { numRuns },
+        );
+        branches.require('decisions survive', 5);
+      },
+    );
+  },
+);
+
+describe.each(['multi', 'whole-log', 'register'] as const)('a long, healthy %s log', (profile) => {
+  const cutsAt = (
+    type: 'prefix' | 'suffix',
+    nodes: readonly NodeId[],
+    max: number,
+  ): fc.Arbitrary<Cut[]> =>
+    fc.tuple(
+      ...nodes.map((node) =>
+        fc.noBias(fc.nat({ max })).map((percent) => ({ type, node, percent })),
+      ),
+    );
+
+  const rows: [string, Order, fc.Arbitrary<Cut[]>, readonly Verdict[]][] = [
+    ['each node ends elsewhere', 'per-node', cutsAt('suffix', NODES, 90), NOT_BLAMED],
+    ['each node starts elsewhere', 'per-node', cutsAt('prefix', NODES, 90), NOT_BLAMED],
+    ['one node starts late', 'per-node', cutsAt('prefix', ['n2'], 90), NOT_BLAMED],
+    ['it starts late in total order', 'total', cutsAt('prefix', ['n1'], 90), NOT_BLAMED],
+    ['it ends early in total order', 'total', cutsAt('suffix', ['n1'], 90), ['conforms']],
+    ['each node lacks a short prefix', 'per-node', cutsAt('prefix', NODES, 25), ['conforms']],
+    ['one node lacks a short prefix', 'per-node', cutsAt('prefix', ['n2'], 25), ['conforms']],
+    ['it lacks a short prefix in total order', 'total', cutsAt('prefix', ['n1'], 25), ['conforms']],
+  ];
+  for (const [description, order, arbitraryCuts, allowed] of rows)
+    it(`${allowed === NOT_BLAMED ? 'is not blamed' : 'conforms'} if ${description}`, async () => {
+      await fc.assert(
+        fc.asyncProperty(fc.nat(), arbitraryCuts, layouts, async (seed, cuts, isSplit) => {
+          const log = cutLog(healthyRun(profile, seed), order, cuts);
+          await expectVerdict(textOf(log, isSplit), allowed);
+        }),
+        // Shrinking does not shorten these logs.
+        { numRuns: isSlow ? 15 : 2, endOnFailure: true },
+      );
+    });
+});

@@ -1,0 +1,19 @@
+/** Counts how many generated cases reach each branch of a property, so that none passes vacuously. */
+export class BranchCounts {
+  private readonly counts = new Map<string, number>();
+
+  constructor(private readonly cases: number) {}
+
+  add(branch: string): void {
+    this.counts.set(branch, (this.counts.get(branch) ?? 0) + 1);
+  }
+
+  /** Throws unless at least `percent` of the cases reached the branch. */
+  require(branch: string, percent: number): void {
+    const count = this.counts.get(branch) ?? 0;
+    if (count * 100 < this.cases * percent)
+      throw new Error(
+        `Only ${count} of ${this.cases} cases reached "${branch}"; expected ${percent}%`,
+      );
+  }
+}

@@ -1,0 +1,106 @@
+/** Removes parts of a run, in the ways that leave a blind spot the checker must recognise. */
+import fc from 'fast-check';
+import type { Kind, Log, LogEvent, NodeId, Order, Profile, Run } from './log.js';
+import { KINDS, NODES, positionOf } from './log.js';
+
+/** In total order all nodes share one start and one end, so `node` has no effect on those cuts. */
+export type Cut =
+  /** Removes the last `percent` of a log. */
+  | { readonly type: 'suffix'; readonly node: NodeId; readonly percent: number }
+  /** Removes a log up to its last line about position 0 or 1, and `percent` of the rest. */
+  | { readonly type: 'prefix'; readonly node: NodeId; readonly percent: number }
+  | { readonly type: 'node'; readonly node: NodeId }
+  | { readonly type: 'kind'; readonly kind: Kind }
+  /** Removes values. With `reports`, also what promises report and restarts recover. */
+  | { readonly type: 'values'; readonly reports: boolean }
+  /** Removes the line `percent` into the run, and leaves a `lost` event or declares the log lossy. */
+  | { readonly type: 'lost' | 'lossy'; readonly percent: number };
+
+/** The log that remains of a run. It has no `events` count, even if `cuts` is empty. */
+export function cutLog(run: Run, order: Order, cuts: readonly Cut[]): Log {
+  const removed = new Set(cuts.flatMap((cut) => removedBy(cut, run, order)));
+  const lost = new Set(
+    cuts.flatMap((cut) => (cut.type === 'lost' ? lineAt(run, cut.percent) : [])),
+  );
+  let events = run.events
+    .filter((event) => !removed.has(event))
+    .map((event): LogEvent => (lost.has(event) ? { at: event.at, kind: 'lost', count: 1 } : event));
+  for (const cut of cuts)
+    if (cut.type === 'values') events = events.map((event) => withoutValues(event, cut.reports));
+  return {
+    profile: run.profile,
+    order,
+    events,
+    complete: run.complete.filter(
+      (kind) => !cuts.some((cut) => cut.type === 'kind' && cut.kind === kind),
+    ),
+    hasEventCount: false,
+    isLossy: cuts.some(({ type }) => type === 'lossy'),
+  };
+}
+
+const share = (length: number, percent: number): number => Math.floor((length * percent) / 100);
+
+const lineAt = ({ events }: Run, percent: number): LogEvent[] =>
+  events.filter((_, index) => index === share(events.length, percent));
+
+function removedBy(cut: Cut, run: Run, order: Order): readonly LogEvent[] {
+  const logOf = (node: NodeId): readonly LogEvent[] =>
+    run.events.filter(({ at }) => order === 'total' || at === node);
+  switch (cut.type) {
+    case 'suffix': {
+      const events = logOf(cut.node);
+      return events.slice(share(events.length, 100 - cut.percent));
+    }
+    case 'prefix': {
+      const events = logOf(cut.node);
+      const isEarly = events.map((event) => (positionOf(run.profile, event) ?? Infinity) <= 1);
+      const start = isEarly.lastIndexOf(true) + 1;
+      return events.slice(0, start + share(events.length - start, cut.percent));
+    }
+    case 'node':
+      return run.events.filter(({ at }) => at === cut.node);
+    case 'kind':
+      return run.events.filter(({ kind }) => kind === cut.kind);
+    case 'lossy':
+      return lineAt(run, cut.percent);
+    case 'lost':
+    case 'values':
+      return [];
+  }
+}
+
+function withoutValues(event: LogEvent, removesReports: boolean): LogEvent {
+  // A decision must name its value or its ballot.
+  if (event.kind === 'decided' && event.ballot === undefined) return event;
+  const { value: _value, ...rest } = event;
+  if (removesReports) {
+    const { votes: _votes, last: _last, log: _log, promised: _promised, ...bare } = rest;
+    return bare;
+  }
+  const votes = rest.votes?.map(({ value: _reported, ...vote }) => vote);
+  return { ...rest, ...(votes && { votes }) };
+}
+
+/** Up to three cuts that are valid for the profile. */
+export function cutsFor(profile: Profile): fc.Arbitrary<Cut[]> {
+  const node = fc.constantFrom(...NODES);
+  const percent = (max: number) => fc.noBias(fc.nat({ max }));
+  // Restarts stay: an unlogged vote is allowed only where a crash or a restart is logged.
+  const kind = fc.constantFrom(...KINDS.filter((each) => each !== 'restart'));
+  const choices: fc.Arbitrary<Cut>[] = [
+    fc.record({ type: fc.constant('suffix'), node, percent: percent(90) }),
+    fc.record({ type: fc.constant('node'), node }),
+    fc.record({ type: fc.constant('kind'), kind }),
+    fc.record({ type: fc.constantFrom('lost', 'lossy'), percent: percent(99) }),
+  ];
+  // The format requires values in fast ballots.
+  if (profile !== 'fast')
+    choices.push(fc.record({ type: fc.constant('values'), reports: fc.boolean() }));
+  // An unmapped single-decree trace has no open start.
+  if (profile !== 'fast' && profile !== 'synod') {
+    const prefix = fc.record({ type: fc.constant('prefix'), node, percent: percent(50) });
+    choices.push(prefix, prefix);
+  }
+  return fc.noBias(fc.array(fc.oneof(...choices), { maxLength: 3 }));
+}

@@ -1,0 +1,53 @@
+/** Writes generated logs as trace files. */
+import type { Log, LogEvent } from './log.js';
+import { NODES } from './log.js';
+
+export function headerOf(log: Log): Record<string, unknown> {
+  return {
+    format: 'paxos-trace',
+    version: '1.3',
+    profile: log.profile,
+    ...(log.profile === 'whole-log' && { stamp: 'entry' }),
+    nodes: NODES.map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
+    quorums: { kind: 'majority' },
+    ...(log.profile === 'fast' && { fastQuorums: { kind: 'flexible', phase1: 2, phase2: 3 } }),
+    ballots: { kind: 'integer' },
+    order: log.order,
+    complete: log.complete,
+    durable: 'before-send',
+    source: { implementation: 'simulator' },
+    ...(log.isLossy && { 'x-log': lossyProvenance(log) }),
+  };
+}
+
+const lossyProvenance = ({ complete, events }: Log): Record<string, unknown> => ({
+  map: 'simulator',
+  files: ['simulator.log'],
+  hasInferredMembers: false,
+  isLossy: true,
+  limits: [],
+  neverLogged: complete.filter((kind) => !events.some((event) => event.kind === kind)),
+  unreadable: [],
+});
+
+/** The events of each node that has any, numbered with `i`. */
+export const eventsByNode = ({ events }: Log): LogEvent[][] =>
+  NODES.map((node) =>
+    events.filter(({ at }) => at === node).map((event, i) => ({ ...event, i })),
+  ).filter((own) => own.length > 0);
+
+/** A file with the log's header and these events. */
+export function traceFile(log: Log, events: readonly LogEvent[]): string {
+  const header = { ...headerOf(log), ...(log.hasEventCount && { events: events.length }) };
+  return [header, ...events].map((line) => `${JSON.stringify(line)}\n`).join('');
+}
+
+/** The log as one trace. Per-node events are grouped by node, which hides their real order. */
+export const singleFile = (log: Log): string =>
+  traceFile(log, log.order === 'total' ? log.events : eventsByNode(log).flat());
+
+/** One trace for each node of a per-node log; otherwise a single trace. */
+export const separateFiles = (log: Log): string[] =>
+  log.order === 'total' || log.events.length === 0
+    ? [singleFile(log)]
+    : eventsByNode(log).map((events) => traceFile(log, events));

@@ -1,0 +1,138 @@
+/** Simulates the `whole-log` profile as Raft does it (`"stamp": "entry"`). */
+import type { Entries } from './entries.js';
+import { ballotEnds, endOf, isAhead, isPrefix } from './entries.js';
+import type { LogEvent, NodeId } from './log.js';
+import { MAJORITY, NODES } from './log.js';
+import type { Network, Protocol, RunOptions } from './network.js';
+import type { Random } from './random.js';
+
+interface Leadership {
+  readonly node: NodeId;
+  readonly ballot: number;
+  readonly supporters: Set<NodeId>;
+  /** The longest log that each node has acknowledged. */
+  readonly acknowledged: Map<NodeId, number>;
+  isElected: boolean;
+  chosen: number;
+}
+
+interface NodeState {
+  promised: number;
+  entries: Entries;
+  decided: number;
+  leadership: Leadership | undefined;
+}
+
+const newNode = (): NodeState => ({ promised: 0, entries: [], decided: 0, leadership: undefined });
+
+const othersThan = (node: NodeId): NodeId[] => NODES.filter((other) => other !== node);
+
+export class WholeLogProtocol implements Protocol {
+  private readonly nodes = { n1: newNode(), n2: newNode(), n3: newNode() };
+
+  constructor(
+    private readonly options: RunOptions,
+    private readonly network: Network,
+    private readonly random: Random,
+  ) {}
+
+  startBallot(node: NodeId, ballot: number): void {
+    const leadership: Leadership = {
+      node,
+      ballot,
+      supporters: new Set([node]),
+      acknowledged: new Map(),
+      isElected: false,
+      chosen: 0,
+    };
+    this.nodes[node].leadership = leadership;
+    this.network.log({ at: node, kind: 'prepare', ballot });
+    this.onPrepare(node, leadership);
+    this.network.broadcast((other) => this.onPrepare(other, leadership), othersThan(node));
+  }
+
+  propose(node: NodeId): void {
+    const state = this.nodes[node];
+    const { leadership } = state;
+    if (!leadership?.isElected || !this.isLeading(leadership)) return;
+    if (state.entries.length >= this.options.slots) return;
+    state.entries = [...state.entries, leadership.ballot];
+    this.replicate(leadership);
+  }
+
+  recover(node: NodeId): Partial<LogEvent> {
+    const state = this.nodes[node];
+    state.leadership = undefined;
+    if (this.options.mutant === 'restart-forgets') {
+      state.promised = 0;
+      state.entries = [];
+    }
+    if (this.random.percent(30)) return {};
+    return { promised: state.promised === 0 ? [] : state.promised, log: ballotEnds(state.entries) };
+  }
+
+  private isLeading(leadership: Leadership): boolean {
+    const state = this.nodes[leadership.node];
+    return state.leadership === leadership && state.promised === leadership.ballot;
+  }
+
+  private onPrepare(node: NodeId, leadership: Leadership): void {
+    const { mutant } = this.options;
+    const state = this.nodes[node];
+    const { ballot, supporters } = leadership;
+    if (ballot <= state.promised) return;
+    state.promised = ballot;
+    const last = endOf(mutant === 'promise-omits-vote' ? [] : state.entries);
+    this.network.log({ at: node, kind: 'promise', ballot, to: leadership.node, last });
+    this.network.send(leadership.node, () => {
+      if (!this.isLeading(leadership) || leadership.isElected) return;
+      const own = endOf(this.nodes[leadership.node].entries);
+      if (!isAhead(last, own) || mutant === 'leader-ignores-reports') supporters.add(node);
+      if (supporters.size < MAJORITY && mutant !== 'leader-skips-quorum') return;
+      leadership.isElected = true;
+      this.replicate(leadership);
+    });
+  }
+
+  private replicate(leadership: Leadership): void {
+    const { node, ballot } = leadership;
+    const { entries } = this.nodes[node];
+    this.network.log({ at: node, kind: 'accept', ballot, upto: entries.length });
+    if (entries.length === 0) return;
+    this.onAccept(node, leadership, entries);
+    this.network.broadcast((other) => this.onAccept(other, leadership, entries), othersThan(node));
+  }
+
+  private onAccept(node: NodeId, leadership: Leadership, proposed: Entries): void {
+    const { mutant } = this.options;
+    const state = this.nodes[node];
+    const { ballot } = leadership;
+    if (ballot < state.promised && mutant !== 'votes-below-promise') return;
+    const addsEntry =
+      mutant === 'votes-for-unproposed' && node !== leadership.node && this.random.percent(30);
+    const entries = addsEntry ? [...proposed, ballot] : proposed;
+    state.promised = Math.max(state.promised, ballot);
+    if (!isPrefix(entries, state.entries)) state.entries = entries;
+    this.network.log({ at: node, kind: 'accepted', ballot, upto: entries.length });
+    this.network.send(leadership.node, () => this.onVote(node, leadership, proposed));
+  }
+
+  private onVote(voter: NodeId, leadership: Leadership, entries: Entries): void {
+    const { ballot, acknowledged } = leadership;
+    const upto = entries.length;
+    if (!this.isLeading(leadership)) return;
+    acknowledged.set(voter, Math.max(upto, acknowledged.get(voter) ?? 0));
+    const votes = [...acknowledged.values()].filter((length) => length >= upto).length;
+    const needed = this.options.mutant === 'decides-on-one-vote' ? 1 : MAJORITY;
+    // A leader counts votes only for entries of its own ballot (figure 8 of the Raft paper).
+    if (votes < needed || upto <= leadership.chosen || entries.at(-1) !== ballot) return;
+    leadership.chosen = upto;
+    this.network.log({ at: leadership.node, kind: 'chosen', ballot, upto });
+    this.network.broadcast((node) => {
+      const state = this.nodes[node];
+      if (upto <= state.decided || !isPrefix(entries, state.entries)) return;
+      state.decided = upto;
+      this.network.log({ at: node, kind: 'decided', upto });
+    });
+  }
+}
