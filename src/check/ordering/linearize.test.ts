@@ -214,7 +214,7 @@ describe('what is said', () => {
     );
     expect(text).toContain('a1.ndjson:3: wrong: vote-has-proposal at a1');
     expect(text).toContain(
-      'order     no order of the lines explains it: it needs p1.ndjson:4 (accept), which comes after p1.ndjson:3 (prepare), which needs a1.ndjson:4 (promise), which comes after a1.ndjson:3 (accepted)',
+      'order     no interleaving of these traces makes this event valid: it needs p1.ndjson:4 (accept), which comes after p1.ndjson:3 (prepare), which needs a1.ndjson:4 (promise), which comes after a1.ndjson:3 (accepted)',
     );
   });
 
@@ -232,7 +232,7 @@ describe('what is said', () => {
     );
     expect([result.verdict, result.findings]).toEqual(['inconclusive', []]);
     expect(describeCheck(result)[0]).toContain(
-      'a1.ndjson:2 has no place in any order of the lines: no order of the lines explains it: it needs a2.ndjson:2 (promise), which needs a1.ndjson:3 (promise)',
+      'a1.ndjson:2: no interleaving of these traces makes this event valid: it needs a2.ndjson:2 (promise), which needs a1.ndjson:3 (promise)',
     );
   });
 
@@ -354,7 +354,7 @@ describe('what is said', () => {
       }),
     );
     expect(text).toContain('a1.ndjson:2: wrong: vote-has-proposal at a1');
-    expect(text).toContain('what it needs is in none of these logs');
+    expect(text).toContain('no interleaving of these traces makes this event valid');
   });
 
   it('earlier lines by their file', () => {

@@ -19,6 +19,8 @@ export interface Finding {
   readonly because: readonly number[];
   /** Later lines, ascending: had they come before this one, the rule would have been kept. Absent if there are none. */
   readonly later?: readonly number[];
+  /** The missing prerequisite may be in a blind spot, so this is only a probable cause of an `unsafe` verdict. */
+  readonly unresolved?: true;
 }
 
 /** To break such a rule is, or may lead to, a disagreement. */

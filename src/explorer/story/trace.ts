@@ -10,7 +10,7 @@ import type { Compiled } from '../../check/rules/compile.js';
 import { judge } from '../../check/rules/judge.js';
 import { causesOf } from '../../convert/causes.js';
 import { describeEvent, describeLogged } from '../../report/text/event.js';
-import { lineText } from '../../report/check/check.js';
+import { lineText } from '../../report/check/places.js';
 import type { Trace, TracedEvent } from '../../trace/trace.js';
 import { placeIn } from '../../trace/trace.js';
 import { printable } from '../../trace/parse/show.js';

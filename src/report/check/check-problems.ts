@@ -2,10 +2,14 @@
 import type { Gravity } from '../../../model/rules/rules.js';
 import { gravityOf } from '../../../model/rules/rules.js';
 import type { CheckResult } from '../../check/check.js';
+import type { EvidenceGap } from '../../check/evidence/types.js';
 import type { Place } from '../../trace/parse/errors.js';
 import type { Trace } from '../../trace/trace.js';
-import { explanationOf, statementOf } from './check.js';
+import { explanationOf, labelOf, statementOf } from './check.js';
+import { describeGap } from './evidence.js';
+import { MAX_ROWS, noteText } from './evidence-rows.js';
 import { linesOf } from './neighbours.js';
+import { headerPlace, inputPlace } from './places.js';
 
 export interface Problem {
   /** The rule, or why there is no verdict: `no-order`, `inconclusive`. */
@@ -23,16 +27,47 @@ export interface Problem {
 export function problemsOf(result: CheckResult): Problem[] {
   const found = result.findings.map((finding): Problem => ({
     id: finding.rule,
-    gravity: gravityOf(finding.severity),
+    gravity: finding.unresolved === true ? 1 : gravityOf(finding.severity),
     line: finding.line,
-    text: `${finding.slot === undefined ? '' : `slot      ${finding.slot}\n`}${explanationOf(result, finding)}`,
+    text: `${finding.unresolved === true ? `${labelOf(finding)}\n` : ''}${finding.slot === undefined ? '' : `slot      ${finding.slot}\n`}${explanationOf(result, finding)}`,
     because: finding.because,
     trace: linesOf(result, finding),
   }));
   return [...found, ...noVerdict(result)].sort((one, other) => one.line - other.line);
 }
 
+/** Returns the place in the user's files at which to show the problem. */
+export const placeOfProblem = (result: CheckResult, { trace, line }: Problem): Required<Place> =>
+  line === result.trace.headerLine ? headerPlace(result) : inputPlace(trace, line);
+
+/** Locates a gap at the event that it concerns, or else at the header. */
+function gapProblem(gap: EvidenceGap, result: CheckResult): Problem {
+  const { trace, explanation, unexplained, clocks } = result;
+  const text = noteText(describeGap(gap, result));
+  const problem: Problem = {
+    id: 'inconclusive',
+    gravity: 1,
+    line: trace.headerLine,
+    text,
+    because: [],
+    trace,
+  };
+  if (gap.kind === 'unresolved') {
+    const detail = `${text}\nexpected  ${gap.expected}\ngot       ${gap.got}`;
+    return { ...problem, line: gap.line, text: detail, trace: linesOf(result, gap) };
+  }
+  if (gap.kind === 'no-valid-order') {
+    const [line = problem.line] = unexplained.keys();
+    return { ...problem, id: 'no-order', gravity: 0, line };
+  }
+  if (gap.kind === 'search-limit') return { ...problem, line: explanation?.line ?? problem.line };
+  return gap.kind === 'clock-skew' ? { ...problem, line: clocks?.line ?? problem.line } : problem;
+}
+
 function noVerdict(result: CheckResult): Problem[] {
+  const gaps = result.evidence?.gaps ?? [];
+  if (result.verdict === 'inconclusive' && gaps.length > 0)
+    return gaps.slice(0, MAX_ROWS).map((gap) => gapProblem(gap, result));
   const { verdict, first, lost, unexplained, trace, explanation } = result;
   const isSpent = explanation?.outcome === 'spent';
   if (verdict !== 'inconclusive' || (first !== undefined && !isSpent)) return [];

@@ -5,51 +5,38 @@
 import { gravityOf, ruleNamed } from '../../../model/rules/rules.js';
 import type { CheckResult } from '../../check/check.js';
 import type { Finding } from '../../check/rules/finding.js';
-import type { Wait } from '../../check/ordering/linearize.js';
 import type { ClocksOff, Explanation } from '../../check/analysis/result.js';
 import { count, plural } from '../../base/base.js';
 import { placeIn } from '../../trace/trace.js';
-import { isWhole } from '../../trace/wire/whole.js';
 import { printable, showText } from '../../trace/parse/show.js';
 import { describeEvent, describeLogged, lineOfLog } from '../text/event.js';
 import { contextOf, eventAt, linesOf } from './neighbours.js';
 import { costJson, costlyIn, describeCost } from './cost.js';
 import { missedText, unseenText } from './unseen.js';
 import { CHANGES, SPENT, costText, lossText, registerJson } from './register.js';
-import { wrap } from '../text/text.js';
+import { coverageText, describeGap } from './evidence.js';
+import { evidenceJson } from './evidence-json.js';
+import { describeEvidence } from './evidence-text.js';
+import { lineText, shownPlace, waitText } from './places.js';
+import { defuseCommands, wrap } from '../text/text.js';
 
 /** Where the trace is, and its id. */
 export const titleOf = ({ trace }: CheckResult): string =>
   `${shownPlace(trace, trace.headerLine)}${filesOf(trace) > 1 ? ` and ${plural(filesOf(trace) - 1, 'more file')}` : ''}${trace.header.id === undefined ? '' : ` (${trace.header.id})`}`;
 
-const shownPlace = (trace: CheckResult['trace'], line: number): string => {
-  // Of a log in other words than ours: its own lines, and not those of the trace that was made of it.
-  if (isMapped(trace)) return eventAt(trace, line)?.loc ?? trace.file;
-  const place = placeIn(trace, line);
-  return `${place.file}:${place.line}`;
-};
-
-const isMapped = ({ header }: Pick<CheckResult['trace'], 'header'>): boolean =>
-  (header as { readonly 'x-mapped'?: boolean })['x-mapped'] === true;
-
 const filesOf = ({ places = [] }: CheckResult['trace']): number =>
   new Set(places.map(({ file }) => file)).size;
 
-/** A line as a sentence names it. */
-export const lineText = (trace: CheckResult['trace'], line: number): string =>
-  trace.places === undefined && !isMapped(trace) ? `line ${line}` : shownPlace(trace, line);
-
 /** What the verdict rests on, in one sentence. */
 export function statementOf(result: CheckResult): string {
-  const { verdict, trace, events, first, lost, notTested, tested, unexplained, log } = result;
+  const { verdict, trace, first, lost, tested, unexplained, log } = result;
   const told = costlyIn(result);
-  const rules = Object.keys(result.exercised).length;
   if (verdict === 'conforms')
-    return `${plural(events, 'event')}${log === undefined ? '' : ` of ${plural(log.slots, 'slot')}`}, and every rule that they put to the test is kept (${rules - notTested.length} of ${rules})${unsearchedText(result)}${begunText(result)}${orderText(result)}${partlyText(result)}; nothing is claimed of other runs`;
-  const where =
-    first === undefined
-      ? ''
-      : `${lineText(linesOf(result, first), first.line)} breaks ${first.rule}${first.slot === undefined ? '' : ` in slot ${first.slot}`}`;
+    return `no violations; ${coverageText(result)}${unsearchedText(result)}${result.evidence === undefined ? `${begunText(result)}${orderText(result)}${partlyText(result)}` : ''}`;
+  const gap = result.evidence?.gaps[0];
+  if (verdict === 'inconclusive' && first === undefined && gap !== undefined)
+    return describeGap(gap, result).text;
+  const where = first === undefined ? '' : violationText(result, first);
   switch (verdict) {
     case 'unsafe':
       if (hasConsensusFinding(result)) return brokenText(result);
@@ -130,22 +117,32 @@ function partlyText({ bySize, untold }: CheckResult): string {
   return `${sizes}; ${one ? '1 line tells' : `${untold.lines} lines tell`} values or votes only in part, and ${one ? 'was' : 'were'} taken for what fits${untold.supposes ? ': of ballots whose value no line tells, nothing is claimed about values' : ''}`;
 }
 
+function violationText(result: CheckResult, finding: Finding): string {
+  const { line, rule, slot, unresolved } = finding;
+  const verb = unresolved === true ? 'probably breaks' : 'breaks';
+  return `${lineText(linesOf(result, finding), line)} ${verb} ${rule}${slot === undefined ? '' : ` in slot ${slot}`}`;
+}
+
 /** The worst comes first, and what led to it after it. */
 function brokenText(result: CheckResult): string {
   const { findings, first } = result;
   const broken = findings.filter(({ severity }) => severity === 'consensus');
   const worst = broken.find(({ rule }) => rule === 'agreement') ?? broken[0]!;
-  const placeOf = ({ line, rule, slot }: Finding): string =>
-    `${lineText(linesOf(result, slot === undefined ? {} : { slot }), line)} breaks ${rule}${slot === undefined ? '' : ` in slot ${slot}`}`;
   const isFirst = first === undefined || first.line === worst.line;
-  return `${placeOf(worst)}; ${lossText(result, worst.rule)} in this very log${isFirst ? '' : `, and ${placeOf(first)} before`}`;
+  return `${violationText(result, worst)}; ${lossText(result, worst.rule)} in this very log${isFirst ? '' : `, and ${violationText(result, first)} before`}`;
 }
 
 const hasConsensusFinding = ({ findings }: CheckResult): boolean =>
   findings.some(({ severity }) => severity === 'consensus');
 
-/** What a finding is called, by its gravity. */
-export const GRAVITIES = ['wrong', 'deviation', 'warning'] as const;
+const GRAVITIES = ['wrong', 'deviation', 'warning'] as const;
+
+/** The word that introduces a finding. */
+export const labelOf = ({ severity, unresolved }: Finding): string =>
+  unresolved === true ? 'probable cause' : GRAVITIES[gravityOf(severity)];
+
+export const UNRESOLVED =
+  'the events that it needs may be in a part of the run that was not logged';
 
 /** The rule that is broken, at which node, in which slot. */
 export const subjectOf = ({ rule, at, slot }: Finding): string =>
@@ -154,12 +151,12 @@ export const subjectOf = ({ rule, at, slot }: Finding): string =>
 /** One finding, several lines: where, which rule, expected and got, which lines it contradicts. */
 export function describeFinding(result: CheckResult, finding: Finding): string[] {
   const trace = linesOf(result, finding);
-  const { line, blocked, expected, got, because, severity, later = [] } = finding;
+  const { line, blocked, expected, got, because, later = [] } = finding;
   const wait = result.unexplained.get(line);
   const event = eventAt(trace, line);
   const logged = lineOfLog(event) ?? (event?.loc === undefined ? undefined : showText(event.loc));
   return [
-    `${shownPlace(trace, line)}: ${GRAVITIES[gravityOf(severity)]}: ${subjectOf(finding)}`,
+    `${shownPlace(trace, line)}: ${labelOf(finding)}: ${subjectOf(finding)}`,
     `    rule      ${ruleNamed(finding.rule).sentence}`,
     ...blocked.map(({ formula, numbers }) => `    false     ${formula}   [${numbers}]`),
     `    expected  ${expected}`,
@@ -176,6 +173,7 @@ export function describeFinding(result: CheckResult, finding: Finding): string[]
       (earlier) => `    before    ${saidIn(trace, earlier.line)}`,
     ),
     ...(wait === undefined ? [] : [`    order     ${waitText(wait)}`]),
+    ...(finding.unresolved === true ? [`    unproven  ${UNRESOLVED}`] : []),
   ].map(printable);
 }
 
@@ -215,18 +213,7 @@ function spentText({ trace }: CheckResult, { steps, line, hidden, slot }: Explan
 /** No rule is broken, and yet the log cannot be true. */
 function unexplainedText({ trace, unexplained }: CheckResult): string {
   const [line, wait] = [...unexplained][0]!;
-  return `${lineText(trace, line)} has no place in any order of the lines: ${waitText(wait)}`;
-}
-
-/** What an event waits for in vain. */
-export function waitText(wait: Wait): string {
-  if (wait.length === 0)
-    return 'whatever the order of the lines, what it needs is in none of these logs before it';
-  const steps = wait.map(
-    ({ how, file, line, kind }, at) =>
-      `${at === 0 ? 'it' : 'which'} ${how === 'needed' ? 'needs' : 'comes after'} ${file}:${line} (${kind})`,
-  );
-  return `no order of the lines explains it: ${steps.join(', ')}`;
+  return `${lineText(trace, line)}: ${waitText(wait)}`;
 }
 
 export interface CheckTextOptions {
@@ -237,21 +224,6 @@ export interface CheckTextOptions {
   readonly width?: number;
 }
 
-/** Of a pass always what was not tested though it might have been; the rest for those who ask. */
-function notTestedText(
-  { verdict, notTested, lacking, trace }: CheckResult,
-  verbose = false,
-): string[] {
-  const told = verbose ? notTested : verdict === 'conforms' ? lacking.map(({ rule }) => rule) : [];
-  const reasonOf = (rule: string): string => {
-    const kinds = lacking.find((each) => each.rule === rule)?.kinds ?? [];
-    return kinds.length === 0
-      ? rule
-      : `${rule} (needs ${isWhole(trace.header) ? `lines of the kind ${kinds.join(' and ')}` : `${kinds.join(' and ')} in "complete"`})`;
-  };
-  return told.length === 0 ? [] : [`    not tested: ${told.map(reasonOf).join(', ')}`];
-}
-
 /** The whole report of one trace, as lines. */
 export function describeCheck(result: CheckResult, options: CheckTextOptions = {}): string[] {
   const { verdict, findings } = result;
@@ -260,16 +232,17 @@ export function describeCheck(result: CheckResult, options: CheckTextOptions = {
     ...describeFinding(result, finding),
     ...describeCost(result, finding).map(printable),
   ]);
-  const { width = Infinity } = options;
+  const { width = Infinity, verbose = false } = options;
+  const statement = statementOf(result);
   return [
-    `${printable(titleOf(result))}: ${paint(verdict)}: ${printable(statementOf(result))}`,
+    `${printable(titleOf(result))}: ${paint(verdict)}: ${printable(statement)}`,
     ...result.trace.warnings.map(({ file = result.trace.file, line, message }) =>
       printable(`${file}:${line}: warning: ${message}`),
     ),
-    ...[...details, ...notTestedText(result, options.verbose)].flatMap((line) =>
+    ...[...details, ...describeEvidence(result, statement, verbose)].flatMap((line) =>
       line.startsWith(' ') ? wrap(line, width) : line,
     ),
-  ];
+  ].map(defuseCommands);
 }
 
 /** Lines alone name places in a file; where there are several files, both. */
@@ -356,6 +329,7 @@ export function checkJson(result: CheckResult, identity?: Identity): object {
       explanation: explanationJson(trace, result.explanation),
     }),
     ...(result.log !== undefined && { log: result.log }),
+    ...(result.evidence !== undefined && { evidence: evidenceJson(result.evidence, result) }),
     warnings: trace.warnings,
   };
 }

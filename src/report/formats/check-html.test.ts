@@ -131,7 +131,8 @@ describe('the page', () => {
 
   it('has a row for each trace and each file, with its verdict and statement', () => {
     const cells = named(all, 'td').map(({ text }) => text);
-    for (const result of results) expect(cells).toContain(statementOf(result));
+    for (const result of results)
+      expect(cells.some((text) => text.startsWith(statementOf(result)))).toBe(true);
     const verdicts = cells.filter((text) =>
       /^(unsafe|deviates|inconclusive|conforms|not understood)$/.test(text),
     );

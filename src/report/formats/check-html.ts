@@ -3,10 +3,14 @@
  * the gravest traces are told in full, the others have a row each, as far as there is room.
  */
 import { plural } from '../../base/base.js';
+import type { CheckResult } from '../../check/check.js';
 import { placeIn } from '../../trace/trace.js';
 import type { CheckReporter } from './formats.js';
 import { refusalsOf } from '../check/check-problems.js';
 import { statementOf, titleOf } from '../check/check.js';
+import { evidenceRows } from '../check/evidence-rows.js';
+import { inputRows } from '../check/input-rows.js';
+import { evidenceList } from '../html/html-evidence.js';
 import { pageOf } from '../html/html-page.js';
 import { errorSection, refusalSection, traceSection } from '../html/html-trace.js';
 import type { Html } from '../html/html.js';
@@ -24,6 +28,8 @@ interface Row {
   readonly word: Word;
   readonly title: string;
   readonly statement: string;
+  /** Shown in the row if the trace has no section of its own. */
+  readonly evidence: Html;
 }
 
 /** `version`: of paxcheck. */
@@ -32,11 +38,13 @@ export function htmlReporter(version: string): CheckReporter {
   const counts = new Map<Word, number>();
   const details = new Map<string, { readonly word: Word; readonly section: Html }>();
   let seen = 0;
+  let inputs = NOTHING;
   const add = (
     word: Word,
     title: string,
     statement: string,
     sectionOf: (id: string) => Html,
+    evidenceOf = (): Html => NOTHING,
   ): void => {
     const id = `t${++seen}`;
     const before =
@@ -44,12 +52,19 @@ export function htmlReporter(version: string): CheckReporter {
     counts.set(word, (counts.get(word) ?? 0) + 1);
     const isDetailed = word !== 'conforms' && makeRoom(details, word);
     if (isDetailed) details.set(id, { word, section: sectionOf(id) });
-    if (isDetailed || before < MAX_ROWS) rows.push({ id, word, title, statement });
+    if (isDetailed || before < MAX_ROWS)
+      rows.push({ id, word, title, statement, evidence: evidenceOf() });
   };
   return {
     pieces: null,
     result: (result) =>
-      add(result.verdict, titleOf(result), statementOf(result), (id) => traceSection(result, id)),
+      add(
+        result.verdict,
+        titleOf(result),
+        statementOf(result),
+        (id) => traceSection(result, id),
+        () => collapsedEvidence(result),
+      ),
     error: (error) =>
       add(
         'not understood',
@@ -64,8 +79,27 @@ export function htmlReporter(version: string): CheckReporter {
         refusalsOf(trace)[0]!.message,
         (id) => refusalSection(trace, id),
       ),
-    end: () => page(version, rows, counts, details).text.trimEnd(),
+    inputs: (summary) => {
+      const listed = inputRows(summary);
+      if (listed.length > 0)
+        inputs = html`<section aria-labelledby="inputs"><h2 id="inputs">Input files</h2>${evidenceList(listed)}</section>`;
+    },
+    end: () => page(version, rows, counts, details, inputs).text.trimEnd(),
   };
+}
+
+/** The summary counts the limits, so that a reader sees them without opening every row. */
+function collapsedEvidence(result: CheckResult): Html {
+  const rows = evidenceRows(result);
+  const counts = Object.entries({
+    gap: 'gap',
+    assumed: 'assumption',
+    unseen: 'blind spot',
+  }).flatMap(([label, noun]) => {
+    const { length } = rows.filter((row) => row.label === label);
+    return length === 0 ? [] : plural(length, noun);
+  });
+  return html`<details><summary>Evidence${counts.length === 0 ? '' : `: ${counts.join(', ')}`}</summary>${evidenceList(rows)}</details>`;
 }
 
 /** True if there is room for one more of this kind, for which a less grave one may have to go. */
@@ -85,6 +119,7 @@ function page(
   rows: readonly Row[],
   counts: ReadonlyMap<Word, number>,
   details: ReadonlyMap<string, { readonly section: Html }>,
+  inputs: Html,
 ): Html {
   const traces = [...counts.values()].reduce((sum, times) => sum + times, 0);
   const found = WORDS.flatMap((word) => (counts.has(word) ? [`${counts.get(word)!} ${word}`] : []));
@@ -95,6 +130,7 @@ function page(
     heading: 'paxcheck: what the logs show',
     about: `${plural(traces, 'trace')}: ${found.join(', ') || 'nothing was checked'}. A log proves something about its own run, and nothing about others.`,
     main: html`${summaryTable(rows, traces, details)}
+${inputs}
 ${[...details.values()].map(({ section }) => section)}
 ${problems > details.size ? html`<p class="left-out">Of ${plural(problems, 'trace')} that do not conform, ${details.size} are told in full, the gravest; check the others by themselves, or use --format json.</p>` : NOTHING}`,
   });
@@ -110,7 +146,8 @@ function summaryTable(
     word,
     title,
     statement,
-  }: Row): Html => html`<tr><th scope="row">${details.has(id) ? html`<a href="#${id}">${title}</a>` : title}</th><td class="${classOf(word)}">${word}</td><td>${statement}</td></tr>
+    evidence,
+  }: Row): Html => html`<tr><th scope="row">${details.has(id) ? html`<a href="#${id}">${title}</a>` : title}</th><td class="${classOf(word)}">${word}</td><td>${statement}${details.has(id) ? NOTHING : evidence}</td></tr>
 `;
   return html`<table><caption>What was checked, in the order of the files</caption>
 <thead><tr><th scope="col">trace</th><th scope="col">verdict</th><th scope="col">because</th></tr></thead>

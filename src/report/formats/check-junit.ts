@@ -1,12 +1,15 @@
 /** Verdicts for whatever shows test results: a test case for each trace, the whole diagnosis in the text of a failure. */
 import type { TraceError } from '../../trace/parse/errors.js';
 import { describeError } from '../../trace/parse/errors.js';
+import { printable } from '../../trace/parse/show.js';
 import type { Trace } from '../../trace/trace.js';
 import { placeIn } from '../../trace/trace.js';
 import { refusalsOf } from '../check/check-problems.js';
 import type { CheckReporter, Pieces } from './formats.js';
 import { inPieces } from './formats.js';
 import { describeCheck, statementOf } from '../check/check.js';
+import { noteText, rowText } from '../check/evidence-rows.js';
+import { inputRows, skippedNote, skippedWithEvents } from '../check/input-rows.js';
 import { secondsText, xmlAttribute, xmlText } from './xml.js';
 
 const nameOf = (trace: Trace): string =>
@@ -25,6 +28,7 @@ const caseOf = (file: string, name: string, milliseconds: number, content: strin
 export function junitReporter(strict: boolean): CheckReporter {
   const cases: string[] = [];
   const counts = { failures: 0, errors: 0, skipped: 0, passed: 0 };
+  let inputs = '';
   let total = 0;
   let last = performance.now();
   /** Since the trace before this one was told, in the same thread: what it took to read and judge this one. */
@@ -84,11 +88,20 @@ export function junitReporter(strict: boolean): CheckReporter {
         `<error type="${refusals[0]!.code}" message="${xmlAttribute(refusals[0]!.message)}">${xmlText(whole)}</error>`,
       );
     },
+    inputs: (summary) => {
+      inputs = inputRows(summary).map(rowText).map(printable).join('\n');
+      for (const skipped of skippedWithEvents(summary)) {
+        counts.skipped++;
+        const message = printable(`inconclusive: skipped ${noteText(skippedNote(skipped))}`);
+        add(skipped.file, 'file', `<skipped message="${xmlAttribute(message)}"/>`);
+      }
+    },
     end: () =>
       [
         '<?xml version="1.0" encoding="UTF-8"?>',
         `<testsuite name="paxcheck" tests="${cases.length}" failures="${counts.failures}" errors="${counts.errors}" skipped="${counts.skipped}" time="${secondsText(total)}">`,
         ...cases,
+        ...(inputs === '' ? [] : [`  <system-out>${xmlText(inputs)}</system-out>`]),
         '</testsuite>',
       ].join('\n'),
   };

@@ -3,6 +3,9 @@ import type { TraceError } from '../../trace/parse/errors.js';
 import { refusalJson } from '../check/check-problems.js';
 import type { CheckTextOptions } from '../check/check.js';
 import { checkJson, describeCheck } from '../check/check.js';
+import { rowLines } from '../check/evidence-text.js';
+import { inputRows, omissionRows } from '../check/input-rows.js';
+import { defuseCommands, wrap } from '../text/text.js';
 import type { CheckReporter } from './formats.js';
 import { inPieces } from './formats.js';
 
@@ -26,6 +29,13 @@ export const textReporter = (options: LineOptions, print: Print): CheckReporter 
   }),
   error: () => undefined,
   refused: () => undefined,
+  // Each trace's report names its own files, so the files that were read are repeated only on request.
+  inputs: (summary) => {
+    const lines = (options.verbose === true ? inputRows : omissionRows)(summary)
+      .flatMap(rowLines)
+      .flatMap((line) => wrap(line, options.width ?? Infinity));
+    if (lines.length > 0) print(['input:', ...lines.map(defuseCommands)].join('\n'));
+  },
   end: () => '',
 });
 

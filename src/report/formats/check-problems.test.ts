@@ -45,7 +45,8 @@ const githubOf = (
 ): [string[], string] => {
   const reporter = githubReporter();
   tell(reporter);
-  return [reporter.end().split('\n').filter(Boolean), reporter.summary()];
+  const isProblem = (line: string): boolean => line.includes(' file=');
+  return [reporter.end().split('\n').filter(isProblem), reporter.summary()];
 };
 const at = (file: string, line: number): object => ({
   physicalLocation: { artifactLocation: { uri: file }, region: { startLine: line } },

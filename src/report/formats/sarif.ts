@@ -75,16 +75,18 @@ function fitting<Result extends SarifResult>(results: readonly Result[]): readon
 
 const LEVELS_IN_ORDER = Object.values(LEVELS);
 
-const noteOf = (more: number): object => ({
-  executionSuccessful: true,
-  toolExecutionNotifications: [
-    {
-      level: 'warning',
-      message: {
-        text: `${count(more)} more results are left out, the least grave first: code scanning takes ${count(MAX_RESULTS)}. All are in the other formats.`,
-      },
-    },
-  ],
+/** A message about the run itself. Unlike a result, it raises no alert in code scanning. */
+export interface SarifNotification {
+  readonly level: string;
+  readonly message: { readonly text: string };
+  readonly locations?: readonly object[];
+}
+
+const omittedResults = (more: number): SarifNotification => ({
+  level: 'warning',
+  message: {
+    text: `${count(more)} more results are left out, the least grave first: code scanning takes ${count(MAX_RESULTS)}. All are in the other formats.`,
+  },
 });
 
 /** Half a character is no text; JSON.stringify writes it as an escape. */
@@ -92,12 +94,17 @@ const wholeCharacters = (json: string): string =>
   json.replace(/(?<!\\)((?:\\\\)*)\\ud[89a-f][0-9a-f]{2}/g, '$1\ufffd');
 
 /** `version`: of paxcheck. */
-export function sarifText(version: string, results: readonly SarifResult[]): string {
+export function sarifText(
+  version: string,
+  results: readonly SarifResult[],
+  notes: readonly SarifNotification[] = [],
+): string {
   const rules = new Map(OF_RULES);
   for (const result of results)
     if (!rules.has(result.ruleId)) rules.set(result.ruleId, described(result));
   const shown = fitting(results);
   const more = results.length - shown.length;
+  const notifications = [...(more > 0 ? [omittedResults(more)] : []), ...notes];
   return wholeCharacters(
     JSON.stringify({
       $schema: 'https://json.schemastore.org/sarif-2.1.0.json',
@@ -105,7 +112,9 @@ export function sarifText(version: string, results: readonly SarifResult[]): str
       runs: [
         {
           tool: { driver: { name: 'paxcheck', version, rules: [...rules.values()] } },
-          ...(more > 0 && { invocations: [noteOf(more)] }),
+          ...(notifications.length > 0 && {
+            invocations: [{ executionSuccessful: true, toolExecutionNotifications: notifications }],
+          }),
           results: shown,
         },
       ],

@@ -38,21 +38,28 @@ export function annotation(
   };
 }
 
-/** The gravest, in the order of their gravity and then their own; and how many more there are. */
-export function shownAnnotations(annotations: readonly Annotation[]): string[] {
+/** Returns the gravest annotations, then one notice that counts the others and holds the `closing` lines. */
+export function shownAnnotations(
+  annotations: readonly Annotation[],
+  closing: readonly string[] = [],
+): string[] {
   const sorted = annotations
     .map((each, at) => ({ ...each, at }))
     .sort((one, other) => one.gravity - other.gravity || one.at - other.at);
   const more = sorted.length - MAX_ANNOTATIONS;
+  const notice = [...(more > 0 ? [`${more} more in the summary of this run`] : []), ...closing];
   return [
     ...sorted.slice(0, MAX_ANNOTATIONS).map((each) => each.text),
-    ...(more > 0 ? [`::notice title=paxcheck::${more} more in the summary of this run`] : []),
+    ...(notice.length > 0 ? [annotation(2, null, 'paxcheck', notice.join('\n')).text] : []),
   ];
 }
 
-/** A cell of a table in Markdown. */
+/** Escapes text for a Markdown table cell, so that it cannot become a link, an image or markup. */
 export const cell = (raw: string): string =>
-  raw.replaceAll('\\', '\\\\').replaceAll('|', '\\|').replaceAll('<', '&lt;').replaceAll('\n', ' ');
+  raw
+    .replace(/[\\|`*~[]|(?<![a-z\d])_|&(?=#?\w+;)/gi, '\\$&')
+    .replaceAll('<', '&lt;')
+    .replace(/[\r\n]/g, ' ');
 
 /** The runner drops the summary of a step that has more bytes than this. */
 export const MAX_SUMMARY = 2 ** 20;

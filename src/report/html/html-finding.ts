@@ -7,7 +7,8 @@ import type { Finding } from '../../check/rules/finding.js';
 import { plural } from '../../base/base.js';
 import type { Trace } from '../../trace/trace.js';
 import { showText } from '../../trace/parse/show.js';
-import { GRAVITIES, lineText, subjectOf, waitText } from '../check/check.js';
+import { labelOf, subjectOf, UNRESOLVED } from '../check/check.js';
+import { lineText, waitText } from '../check/places.js';
 import { boundsOf } from '../check/cost.js';
 import { lossText, NO_COST } from '../check/whole.js';
 import { stepsOfCost } from '../text/whole-run.js';
@@ -38,7 +39,7 @@ export function findingSection(
   const { consequence, whole } = result;
   const { line, severity } = finding;
   const scene = sceneOf(trace, finding);
-  return html`<section aria-labelledby="${id}"><h3 id="${id}">${lineText(trace, line)}: <span class="${gravityOf(severity) === 0 ? 'wrong-word' : 'deviates'}">${GRAVITIES[gravityOf(severity)]}</span>: ${subjectOf(finding)}</h3>
+  return html`<section aria-labelledby="${id}"><h3 id="${id}">${lineText(trace, line)}: <span class="${gravityOf(severity) === 0 ? 'wrong-word' : 'deviates'}">${labelOf(finding)}</span>: ${subjectOf(finding)}</h3>
 ${detailsOf(result, finding, id, new Set(scene?.rows.map((row) => row.line)))}
 ${scene === null ? noLines(result, finding) : chartOf(trace, scene, id)}
 ${change === undefined ? NOTHING : stateTable(change, lineText(trace, line))}
@@ -69,7 +70,7 @@ ${item('expected', expected)}
 ${item('got', got)}
 ${loc === undefined ? NOTHING : item('logged', html`<code>${showText(loc)}</code>`)}
 ${because.length === 0 ? NOTHING : item('see', html`<ul class="plain">${because.slice(0, MAX_SEEN).map((earlier) => html`<li>${link(earlier)}${saidIn(trace, earlier)}</li>`)}${more > 0 ? html`<li class="left-out">and ${plural(more, 'more line')}</li>` : NOTHING}</ul>`)}
-${wait === undefined ? NOTHING : item('order', waitText(wait))}
+${wait === undefined ? NOTHING : item('order', waitText(wait))}${finding.unresolved === true ? item('unproven', UNRESOLVED) : NOTHING}
 </dl>`;
 }
 

@@ -5,7 +5,10 @@ import { plural } from '../../base/base.js';
 import type { TraceError } from '../../trace/parse/errors.js';
 import type { Trace } from '../../trace/trace.js';
 import { refusalsOf } from '../check/check-problems.js';
-import { lineText, statementOf, titleOf, waitText } from '../check/check.js';
+import { statementOf, titleOf } from '../check/check.js';
+import { evidenceRows } from '../check/evidence-rows.js';
+import { lineText, waitText } from '../check/places.js';
+import { evidenceList } from './html-evidence.js';
 import { findingSection } from './html-finding.js';
 import type { Content, Html } from './html.js';
 import { html, NOTHING } from './html.js';
@@ -33,7 +36,7 @@ const leftOut = (number: number, noun: string): Html =>
 
 /** `id` begins all ids in it. */
 export function traceSection(result: CheckResult, id: string): Html {
-  const { trace, verdict, findings, notTested } = result;
+  const { trace, verdict, findings } = result;
   const costly = costlyIn(result);
   // What decides the verdict comes in any case.
   const decides = (finding: Finding): boolean => finding === result.first || finding === costly;
@@ -52,7 +55,7 @@ ${warningsOf(trace)}
 ${unexplainedOf(result)}
 ${told.map((finding, at) => findingSection(result, finding, changes.get(finding), `${id}-f${at + 1}`))}
 ${leftOut(findings.length - told.length, 'more finding')}
-${notTested.length === 0 ? NOTHING : html`<p>Not tested: ${notTested.join(', ')}.</p>`}`,
+<h3>Evidence</h3>${evidenceList(evidenceRows(result))}`,
   );
 }
 

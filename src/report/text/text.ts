@@ -21,3 +21,10 @@ export function wrap(line: string, width: number): string[] {
   }
   return [...pieces, rest];
 }
+
+/**
+ * Escapes what a GitHub Actions runner would execute as a workflow command: `::` at the start of a
+ * line, even an indented one, and `##[` anywhere. Reports quote logs and often run in CI.
+ */
+export const defuseCommands = (line: string): string =>
+  line.replace(/^(\s*)::/, '$1\\u003a:').replaceAll('##[', '##\\u005b');

@@ -512,7 +512,7 @@ describe('an order of the lines of a log', () => {
     const result = await checkLogParts(partsOf(round));
     expect(result).toMatchObject({ verdict: 'inconclusive', findings: [] });
     expect(describeCheck(result)[0]).toContain(
-      'a1.ndjson:2 has no place in any order of the lines: no order of the lines explains it: it needs a2.ndjson:2 (promise)',
+      'a1.ndjson:2: no interleaving of these traces makes this event valid: it needs a2.ndjson:2 (promise)',
     );
   });
 

@@ -1,0 +1,31 @@
+/** The `evidence` field of a verdict in JSON output; see spec/json.md. */
+import type { CheckResult } from '../../check/check.js';
+import type { BlindSpot, Evidence, EvidenceGap } from '../../check/evidence/types.js';
+import { coverageText, describeAssumption, describeBlindSpots, describeGap } from './evidence.js';
+import { linesOf } from './neighbours.js';
+import { inputPlace } from './places.js';
+
+const blindSpotJson = (spot: BlindSpot, result: CheckResult): object => ({
+  ...spot,
+  ...describeBlindSpots([spot], result),
+});
+
+const gapJson = (gap: EvidenceGap, result: CheckResult): object => ({
+  ...gap,
+  ...(gap.kind === 'unresolved' && {
+    ...inputPlace(linesOf(result, gap), gap.line),
+    blindSpots: gap.blindSpots.map((spot) => blindSpotJson(spot, result)),
+  }),
+  ...describeGap(gap, result),
+});
+
+export const evidenceJson = (evidence: Evidence, result: CheckResult): object => ({
+  ...evidence,
+  checked: coverageText(result),
+  blindSpots: evidence.blindSpots.map((spot) => blindSpotJson(spot, result)),
+  assumptions: evidence.assumptions.map((assumption) => ({
+    ...assumption,
+    ...describeAssumption(assumption, result),
+  })),
+  gaps: evidence.gaps.map((gap) => gapJson(gap, result)),
+});

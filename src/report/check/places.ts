@@ -1,0 +1,45 @@
+/** Resolves the lines of a trace to places in the input files, and names them in sentences. */
+import type { CheckResult } from '../../check/check.js';
+import type { Wait } from '../../check/ordering/linearize.js';
+import type { Place } from '../../trace/parse/errors.js';
+import type { Trace } from '../../trace/trace.js';
+import { placeIn } from '../../trace/trace.js';
+import { eventAt } from './neighbours.js';
+
+const isMapped = ({ header }: Trace): boolean =>
+  (header as { readonly 'x-mapped'?: boolean })['x-mapped'] === true;
+
+/** Formats a line as `file:line`. For mapped input, this is the line of the original log file. */
+export function shownPlace(trace: Trace, line: number): string {
+  if (isMapped(trace)) return eventAt(trace, line)?.loc ?? trace.file;
+  const place = placeIn(trace, line);
+  return `${place.file}:${place.line}`;
+}
+
+/** Names a line in a sentence. The file is omitted if the trace has only one. */
+export const lineText = (trace: Trace, line: number): string =>
+  trace.places === undefined && !isMapped(trace) ? `line ${line}` : shownPlace(trace, line);
+
+/** Returns the file and line that the user should open: for mapped input, in the original log file. */
+export function inputPlace(trace: Trace, line: number): Required<Place> {
+  const original = isMapped(trace) ? /^(.+):(\d+)$/s.exec(eventAt(trace, line)?.loc ?? '') : null;
+  return original === null
+    ? placeIn(trace, line)
+    : { file: original[1]!, line: Number(original[2]) };
+}
+
+/** Returns the place that stands for the whole trace. Mapped input has no header, so its first file does. */
+export function headerPlace({ trace, evidence }: CheckResult): Required<Place> {
+  const file = isMapped(trace) ? evidence?.files[0] : undefined;
+  return file === undefined ? placeIn(trace, trace.headerLine) : { file, line: 1 };
+}
+
+/** Explains why an event cannot be placed in any interleaving of the nodes' traces. */
+export function waitText(wait: Wait): string {
+  const steps = wait.map(
+    ({ how, file, line, kind }, index) =>
+      `${index === 0 ? 'it' : 'which'} ${how === 'needed' ? 'needs' : 'comes after'} ${file}:${line} (${kind})`,
+  );
+  const reason = steps.length === 0 ? '' : `: ${steps.join(', ')}`;
+  return `no interleaving of these traces makes this event valid${reason}`;
+}
