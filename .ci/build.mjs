@@ -22,7 +22,12 @@ function copyAdapters() {
   });
 }
 
-/** Programs read the votes of a promise without asking whether they were logged: since 1.1 of the format they may be missing, and to those programs that must be no error. */
+/**
+ * Declares `PromiseEvent.votes` as required in the published types, although the field can be
+ * absent since version 1.1 of the trace format. The declaration is inaccurate on purpose: released
+ * versions declared the field required, so programs that read it without a check would stop
+ * compiling. spec/library.md warns users about this.
+ */
 function keepReleasedTypes() {
   const file = 'dist/src/trace/wire/wire.d.ts';
   const text = readFileSync(file, 'utf8');
