@@ -11,9 +11,11 @@ import { contradictionsIn, hasDifferentDecisions } from '../testing/contradictio
 import type { Cut } from '../testing/cuts.js';
 import { cutLog, cutsFor } from '../testing/cuts.js';
 import { healthyRun } from '../testing/healthy-logs.js';
-import type { Log, NodeId, Order, Run } from '../testing/log.js';
+import type { Log, NodeId, Order, Profile, Run } from '../testing/log.js';
 import { isDecision, NODES, ORDERS, PROFILES, uncutLog } from '../testing/log.js';
 import { separateFiles, singleFile } from '../testing/ndjson.js';
+import type { RunOptions } from '../testing/network.js';
+import { findCompletion } from '../testing/oracle.js';
 import { correctOptions, mutantOptions, simulate, simulateUntil } from '../testing/simulate.js';
 
 const isSlow = process.env.PAXCHECK_SLOW !== undefined;
@@ -49,6 +51,22 @@ async function expectVerdict(text: string, allowed: readonly Verdict[]): Promise
 }
 
 const isContradictory = (run: Run): boolean => contradictionsIn(run).length > 0;
+
+/** The oracle needs short runs. */
+const ORACLE_STEPS = 50;
+const ORACLE_STATES = isSlow ? 4000 : 1500;
+
+const faultyRun = (profile: Profile, options: RunOptions): Run =>
+  simulateUntil(
+    profile,
+    options,
+    (run) => findCompletion(uncutLog(run, 'total'), ORACLE_STATES) === 'none',
+  );
+
+const hasDefiniteViolation = ({ verdict, findings }: CheckResult): boolean =>
+  verdict === 'unsafe' ||
+  verdict === 'deviates' ||
+  findings.some(({ severity }) => severity !== 'warning');
 
 describe.each(PROFILES.flatMap((profile) => ORDERS.map((order) => ({ profile, order }))))(
   '$profile in $order order',
@@ -132,6 +150,60 @@ describe.each(PROFILES.flatMap((profile) => ORDERS.map((order) => ({ profile, or
         branches.require('decisions survive', 5);
       },
     );
+
+    it('the oracle never rules out a cut of a correct run', () => {
+      const numRuns = isSlow ? 100 : 10;
+      const branches = new BranchCounts(numRuns);
+      fc.assert(
+        fc.property(correctOptions(ORACLE_STEPS), cutsFor(profile), (options, cuts) => {
+          const log = cutLog(simulate(profile, options), order, cuts);
+          const answer = findCompletion(log, ORACLE_STATES);
+          branches.add(answer);
+          if (answer === 'none') throw new Error(`No completion of\n${singleFile(log)}`);
+        }),
+        { numRuns },
+      );
+      branches.require('exists', 50);
+    });
+
+    it('property 3: a definite violation has no correct completion, and a pass has one', async () => {
+      const numRuns = isSlow ? 250 : 30;
+      const branches = new BranchCounts(numRuns);
+      await fc.assert(
+        fc.asyncProperty(mutantOptions(ORACLE_STEPS), cutsFor(profile), async (options, cuts) => {
+          const log = cutLog(faultyRun(profile, options), order, cuts);
+          const text = singleFile(log);
+          const result = await checkText(text);
+          const answer = findCompletion(log, ORACLE_STATES);
+          branches.add(answer);
+          if (answer === 'exists' && hasDefiniteViolation(result))
+            throw failure('no violation, because a correct completion exists', result, text);
+          if (answer === 'none' && result.verdict === 'conforms')
+            throw failure('no pass, because no completion is correct', result, text);
+        }),
+        { numRuns },
+      );
+      branches.require('exists', 10);
+      branches.require('none', 3);
+    });
+
+    it('property 3: in an uncut run, the checker finds a violation if the oracle does', async () => {
+      const numRuns = isSlow ? 120 : 15;
+      const branches = new BranchCounts(numRuns);
+      await fc.assert(
+        fc.asyncProperty(mutantOptions(ORACLE_STEPS), async (options) => {
+          const log = uncutLog(faultyRun(profile, options), order);
+          const text = singleFile(log);
+          const result = await checkText(text);
+          const answer = findCompletion(log, ORACLE_STATES);
+          branches.add(answer);
+          if (answer !== 'unknown' && hasDefiniteViolation(result) !== (answer === 'none'))
+            throw failure(answer === 'none' ? 'a violation' : 'no violation', result, text);
+        }),
+        { numRuns },
+      );
+      branches.require('none', 15);
+    });
   },
 );
 

@@ -12,6 +12,8 @@ export type NodeId = (typeof NODES)[number];
 
 export const MAJORITY = 2;
 
+export const BALLOTS = [1, 2, 3] as const;
+
 /** The kinds of event that the simulators log. */
 export const KINDS = [
   'prepare',

@@ -1,0 +1,62 @@
+/** Where a completion may add events to a log. Written from the specification, not from the checker. */
+import type { Kind, Log, LogEvent, NodeId } from './log.js';
+import { NODES, positionOf } from './log.js';
+
+/** How many events of each sequence have happened. */
+export type Progress = readonly number[];
+
+export class BlindSpots {
+  /** The sequences whose order is known: the whole log, or each node's events. */
+  readonly sequences: readonly (readonly LogEvent[])[];
+  private readonly loggedNodes: ReadonlySet<NodeId>;
+  private readonly loggedKinds: ReadonlySet<string>;
+  private readonly hasOpenStart: readonly boolean[];
+
+  constructor(private readonly log: Log) {
+    const { events, order } = log;
+    this.sequences =
+      order === 'total' ? [events] : NODES.map((node) => events.filter(({ at }) => at === node));
+    this.loggedNodes = new Set(events.map(({ at }) => at));
+    this.loggedKinds = new Set(
+      log.complete.filter((kind) => events.some((event) => event.kind === kind)),
+    );
+    this.hasOpenStart = this.sequences.map((sequence) => this.startsLate(sequence));
+  }
+
+  /** Whether the node may have taken a step of this kind now, without logging it. */
+  canHide(node: NodeId, kind: Kind, progress: Progress): boolean {
+    if (this.hidesEverywhere(kind)) return true;
+    const { hasEventCount, order } = this.log;
+    if (!this.loggedNodes.has(node)) return !hasEventCount || this.loggedNodes.size < 2;
+    const index = this.sequenceOf(node);
+    const next = this.sequences[index]![progress[index]!];
+    if (next?.kind === 'lost' && next.at === node) return true;
+    if (hasEventCount) return false;
+    if (next === undefined && order === 'per-node') return true;
+    return progress[index] === 0 && this.hasOpenStart[index]!;
+  }
+
+  hidesEverywhere(kind: Kind): boolean {
+    return this.log.isLossy || !this.loggedKinds.has(kind);
+  }
+
+  /** Whether the node's next event shows that a crash may interrupt it now. */
+  isAboutToCrash(node: NodeId, progress: Progress): boolean {
+    const index = this.sequenceOf(node);
+    const next = this.sequences[index]!.find(
+      ({ at }, position) => at === node && position >= progress[index]!,
+    );
+    return next?.kind === 'crash' || (next?.kind === 'restart' && this.hidesEverywhere('crash'));
+  }
+
+  private sequenceOf(node: NodeId): number {
+    return this.log.order === 'total' ? 0 : NODES.indexOf(node);
+  }
+
+  private startsLate(sequence: readonly LogEvent[]): boolean {
+    const { profile } = this.log;
+    if (profile === 'synod' || profile === 'fast') return false;
+    const [first = Infinity] = sequence.flatMap((event) => positionOf(profile, event) ?? []);
+    return first > 1;
+  }
+}

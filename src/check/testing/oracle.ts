@@ -1,0 +1,56 @@
+/**
+ * Decides by brute force whether a log has a correct completion. It shares no code with the checker.
+ *
+ * `exists` is always right: the completion obeys every rule, deviations included. `none` is right
+ * only for the simulator's logs. The search uses ballots 1 to 3, and it omits some freedoms that
+ * the rules grant but the simulator never uses, such as reporting several votes in one slot.
+ */
+import { BlindSpots } from './blind-spots.js';
+import type { Answer, Rules } from './completion-search.js';
+import { searchCompletions } from './completion-search.js';
+import type { Log } from './log.js';
+import type { SlotState } from './slot-rules.js';
+import { SlotRules } from './slot-rules.js';
+import { WholeLogRules } from './whole-log-rules.js';
+
+export function findCompletion(log: Log, maxStates: number): Answer {
+  const blindSpots = new BlindSpots(log);
+  if (log.profile === 'whole-log')
+    return searchCompletions(blindSpots, new WholeLogRules(log, blindSpots), maxStates);
+
+  const slots = slotsOf(log).map((slot) => new SlotRules(log, blindSpots, slot));
+  const answers = slots.map((rules) => searchCompletions(blindSpots, rules, maxStates));
+  if (answers.includes('none')) return 'none';
+  if (answers.includes('unknown')) return 'unknown';
+  // Slots share only the order between nodes, which a total order already fixes.
+  if (log.order === 'total' || slots.length === 1) return 'exists';
+  return searchCompletions(blindSpots, allSlots(slots), maxStates);
+}
+
+function slotsOf({ profile, events }: Log): (number | undefined)[] {
+  if (profile !== 'multi') return [undefined];
+  const mentions = events.flatMap((event) => [event, ...(event.votes ?? [])]);
+  const slots = [...mentions.map(({ slot }) => slot), ...events.map(({ from }) => from)];
+  return [...new Set(slots)].filter((slot) => slot !== undefined);
+}
+
+/** Runs all slots in one interleaving. A hidden event concerns a single slot. */
+function allSlots(slots: readonly SlotRules[]): Rules<SlotState[]> {
+  return {
+    initial: slots.map(({ initial }) => initial),
+    logged: (states, event) =>
+      slots.reduce<SlotState[][]>(
+        (partial, rules, index) =>
+          rules
+            .logged(states[index]!, event)
+            .flatMap((next) => partial.map((earlier) => [...earlier, next])),
+        [[]],
+      ),
+    hidden: (states, progress) =>
+      slots.flatMap((rules, index) =>
+        rules
+          .hidden(states[index]!, progress)
+          .map((next) => states.map((state, other) => (other === index ? next : state))),
+      ),
+  };
+}

@@ -1,0 +1,253 @@
+/** The rules of spec/synod.md in one slot, for the oracle. Covers `synod`, `multi`, `fast` and `register`. */
+import type { BlindSpots, Progress } from './blind-spots.js';
+import type { Rules } from './completion-search.js';
+import type { Log, LogEvent, NodeId, Vote } from './log.js';
+import { BALLOTS, coversSlot, MAJORITY, NODES, recoveredPromise } from './log.js';
+
+/** The proposal that opens a fast ballot. */
+const ANY = '(any)';
+/** Stands for every value that the log does not name. */
+const UNNAMED = '(unnamed)';
+
+type ByBallot<T> = Readonly<Partial<Record<number, T>>>;
+
+interface Acceptor {
+  readonly votes: ByBallot<string>;
+  /** The ballot of a vote that a crash interrupted, or 0. It counts only once it is reported. */
+  readonly unannounced: number;
+  /** For each promised ballot, the ballot of the reported vote, or 0. */
+  readonly promises: ByBallot<number>;
+}
+
+export interface SlotState {
+  readonly leaders: ByBallot<NodeId>;
+  readonly proposals: ByBallot<string>;
+  readonly acceptors: Readonly<Record<NodeId, Acceptor>>;
+}
+
+const NEW_ACCEPTOR: Acceptor = { votes: {}, unannounced: 0, promises: {} };
+
+const highest = (items: ByBallot<unknown>): number =>
+  Math.max(0, ...Object.keys(items).map(Number));
+
+const withAcceptor = (state: SlotState, node: NodeId, changes: Partial<Acceptor>): SlotState => ({
+  ...state,
+  acceptors: { ...state.acceptors, [node]: { ...state.acceptors[node], ...changes } },
+});
+
+const announce = (state: SlotState, node: NodeId, ballot: number): SlotState =>
+  state.acceptors[node].unannounced === ballot
+    ? withAcceptor(state, node, { unannounced: 0 })
+    : state;
+
+export class SlotRules implements Rules<SlotState> {
+  readonly initial: SlotState = {
+    leaders: {},
+    proposals: {},
+    acceptors: { n1: NEW_ACCEPTOR, n2: NEW_ACCEPTOR, n3: NEW_ACCEPTOR },
+  };
+  private readonly events: readonly LogEvent[];
+  /** The events and reported votes of this slot. */
+  private readonly mentions: readonly Partial<Vote>[];
+  /** The lowest ballot needs no phase 1, so no completion gains from a lower one. */
+  private readonly ballots: readonly number[];
+
+  constructor(
+    private readonly log: Log,
+    private readonly blindSpots: BlindSpots,
+    private readonly slot: number | undefined,
+  ) {
+    this.events = log.events.filter((event) => this.concerns(event));
+    this.mentions = this.events.flatMap((event) => [event, ...this.reportedVotes(event)]);
+    const mentioned = BALLOTS.find((each) => this.mentions.some(({ ballot }) => ballot === each));
+    this.ballots = BALLOTS.filter((ballot) => ballot >= (mentioned ?? 0));
+  }
+
+  logged(state: SlotState, event: LogEvent): SlotState[] {
+    if (!this.concerns(event)) return [state];
+    const { at, ballot = 0 } = event;
+    const named = event.any ? ANY : event.value;
+    const values = named === undefined ? this.valuesFor(ballot) : [named];
+    switch (event.kind) {
+      case 'prepare':
+        return this.lead(state, at, ballot);
+      case 'promise':
+        return this.reportsLastVote(state, event) ? this.promise(state, at, ballot) : [];
+      case 'accept':
+        return values.flatMap((value) => this.propose(state, at, ballot, value));
+      case 'accepted':
+        return values.flatMap((value) =>
+          state.acceptors[at].votes[ballot] === value
+            ? [announce(state, at, ballot)]
+            : this.vote(state, at, ballot, value),
+        );
+      case 'chosen':
+      case 'decided':
+        return this.isChosen(state, event) ? [state] : [];
+      case 'restart':
+        return this.restart(state, event);
+      case 'crash':
+      case 'lost':
+        return [state];
+    }
+  }
+
+  hidden(state: SlotState, progress: Progress): SlotState[] {
+    return NODES.flatMap((node) =>
+      this.ballots.flatMap((ballot) => [...this.hiddenSteps(state, progress, node, ballot)].flat()),
+    );
+  }
+
+  /** A logged event other than a vote is a first occurrence, so no hidden event repeats it. */
+  private *hiddenSteps(
+    state: SlotState,
+    progress: Progress,
+    node: NodeId,
+    ballot: number,
+  ): Generator<SlotState[]> {
+    const canHide = (kind: 'prepare' | 'promise' | 'accept'): boolean =>
+      this.blindSpots.canHide(node, kind, progress) &&
+      !this.events.some(
+        (event) =>
+          event.kind === kind &&
+          event.ballot === ballot &&
+          (kind !== 'promise' || event.at === node),
+      );
+    if (!this.isOpen(state, ballot) && canHide('prepare')) yield this.lead(state, node, ballot);
+    if (this.needsPhase1(ballot) && state.proposals[ballot] === undefined && canHide('promise'))
+      yield this.promise(state, node, ballot);
+
+    const values = this.valuesFor(ballot);
+    if (state.proposals[ballot] === undefined && canHide('accept'))
+      for (const value of this.log.profile === 'fast' ? [...values, ANY] : values)
+        yield this.propose(state, node, ballot, value);
+
+    const votes = (): SlotState[] =>
+      values.flatMap((value) => this.vote(state, node, ballot, value));
+    if (this.blindSpots.canHide(node, 'accepted', progress))
+      yield ballot === state.acceptors[node].unannounced
+        ? [announce(state, node, ballot)]
+        : votes();
+    else if (this.blindSpots.isAboutToCrash(node, progress))
+      yield votes().map((voted) => withAcceptor(voted, node, { unannounced: ballot }));
+  }
+
+  private concerns(event: LogEvent): boolean {
+    return event.slot === undefined ? coversSlot(event, this.slot) : event.slot === this.slot;
+  }
+
+  private reportedVotes({ votes = [] }: LogEvent): Vote[] {
+    return votes.filter(({ slot }) => slot === this.slot);
+  }
+
+  /** The values worth trying where the log leaves a ballot's value open. */
+  private valuesFor(ballot: number): string[] {
+    const valuesOf = (mentions: readonly Partial<Vote>[]): string[] => [
+      ...new Set(mentions.flatMap(({ value }) => value ?? [])),
+    ];
+    const inBallot = valuesOf(this.mentions.filter((mention) => mention.ballot === ballot));
+    if (inBallot.length > 0 && this.log.profile !== 'fast') return inBallot;
+    const inSlot = this.log.profile === 'register' ? [] : valuesOf(this.mentions);
+    return inSlot.length > 0 ? inSlot : [UNNAMED];
+  }
+
+  private needsPhase1(ballot: number): boolean {
+    return ballot !== this.ballots[0];
+  }
+
+  /** S9 and S20: the ballot was prepared. */
+  private isOpen({ leaders }: SlotState, ballot: number): boolean {
+    return leaders[ballot] !== undefined || this.blindSpots.hidesEverywhere('prepare');
+  }
+
+  /** S10. */
+  private lead(state: SlotState, node: NodeId, ballot: number): SlotState[] {
+    if ((state.leaders[ballot] ?? node) !== node) return [];
+    return [{ ...state, leaders: { ...state.leaders, [ballot]: node } }];
+  }
+
+  /** S3 and S9. The promise reports the acceptor's last vote. */
+  private promise(state: SlotState, node: NodeId, ballot: number): SlotState[] {
+    const { promises, votes } = state.acceptors[node];
+    if (!this.isOpen(state, ballot)) return [];
+    if (ballot < highest(promises) && promises[ballot] === undefined) return [];
+    const promised = withAcceptor(state, node, {
+      promises: { ...promises, [ballot]: highest(votes) },
+    });
+    return [announce(promised, node, highest(votes))];
+  }
+
+  /** S2 and S7. The simulator reports at most one vote in a slot. */
+  private reportsLastVote(state: SlotState, event: LogEvent): boolean {
+    const { votes } = state.acceptors[event.at];
+    const [reported] = this.reportedVotes(event);
+    if (reported === undefined) {
+      // In `multi`, a restart that lists votes says nothing about the other slots.
+      const isSilent = event.kind === 'restart' && event.votes?.length !== 0;
+      const below = event.ballot ?? Infinity;
+      const hasVoted = Object.keys(votes).some((ballot) => Number(ballot) < below);
+      return event.votes === undefined || isSilent || !hasVoted;
+    }
+    const value = votes[reported.ballot];
+    return reported.ballot === highest(votes) && (reported.value ?? value) === value;
+  }
+
+  /** S7. */
+  private restart(state: SlotState, event: LogEvent): SlotState[] {
+    const { promises, unannounced } = state.acceptors[event.at];
+    const [reported] = this.reportedVotes(event);
+    const keepsPromise = (recoveredPromise(event) ?? Infinity) >= highest(promises);
+    if (!keepsPromise || !this.reportsLastVote(state, event)) return [];
+    return [reported?.ballot === unannounced ? announce(state, event.at, unannounced) : state];
+  }
+
+  /** S10 to S13 and S20. */
+  private propose(state: SlotState, node: NodeId, ballot: number, value: string): SlotState[] {
+    if ((state.proposals[ballot] ?? value) !== value) return [];
+    if (this.needsPhase1(ballot)) {
+      const quorums = NODES.map((absent) => NODES.filter((member) => member !== absent));
+      const isAllowed = quorums.some((quorum) => this.allows(state, quorum, ballot, value));
+      if (!isAllowed || !this.isOpen(state, ballot)) return [];
+    }
+    const proposals = { ...state.proposals, [ballot]: value };
+    return this.lead({ ...state, proposals }, node, ballot);
+  }
+
+  private allows(
+    { acceptors, proposals }: SlotState,
+    quorum: readonly NodeId[],
+    ballot: number,
+    value: string,
+  ): boolean {
+    const reports = quorum.flatMap((node) => acceptors[node].promises[ballot] ?? []);
+    if (reports.length < quorum.length) return false;
+    const reported = Math.max(...reports);
+    if (reported === 0 || this.log.profile === 'register') return true;
+    if (proposals[reported] !== ANY) return proposals[reported] === value;
+    // A fast ballot needs every vote, so it binds the leader only if the whole quorum agrees.
+    const [first, second] = quorum.map((node, index) =>
+      reports[index] === reported ? acceptors[node].votes[reported] : undefined,
+    );
+    return first !== second || first === value;
+  }
+
+  /** S1 and S4 to S6, for a new vote. */
+  private vote(state: SlotState, node: NodeId, ballot: number, value: string): SlotState[] {
+    const { promises, votes } = state.acceptors[node];
+    const proposal = state.proposals[ballot];
+    if (ballot < highest(promises) || ballot <= highest(votes)) return [];
+    if (proposal !== value && proposal !== ANY) return [];
+    return [withAcceptor(state, node, { votes: { ...votes, [ballot]: value } })];
+  }
+
+  /** S14. Agreement follows from the other rules. */
+  private isChosen({ acceptors, proposals }: SlotState, decision: LogEvent): boolean {
+    return (decision.ballot === undefined ? this.ballots : [decision.ballot]).some((ballot) => {
+      const value = decision.value ?? proposals[ballot] ?? UNNAMED;
+      const voters = Object.values(acceptors).filter(
+        ({ votes, unannounced }) => votes[ballot] === value && unannounced !== ballot,
+      );
+      return voters.length >= (proposals[ballot] === ANY ? NODES.length : MAJORITY);
+    });
+  }
+}

@@ -1,0 +1,168 @@
+/** The rules of spec/whole-logs.md with `"stamp": "entry"`, for the oracle. */
+import type { BlindSpots, Progress } from './blind-spots.js';
+import type { Rules } from './completion-search.js';
+import type { Entries } from './entries.js';
+import { ballotEnds, endOf, isAhead, isPrefix } from './entries.js';
+import type { Log, LogEnd, LogEvent, NodeId } from './log.js';
+import { BALLOTS, MAJORITY, NODES, recoveredPromise } from './log.js';
+
+type ByBallot<T> = Readonly<Partial<Record<number, T>>>;
+
+interface NodeState {
+  readonly promised: number;
+  readonly entries: Entries;
+  readonly promises: ByBallot<{ readonly to: NodeId; readonly last: LogEnd }>;
+  /** The longest log voted for in each ballot, if it ends with an entry of that ballot. */
+  readonly votes: ByBallot<number>;
+}
+
+export interface WholeLogState {
+  readonly leaders: ByBallot<{ readonly node: NodeId; readonly entries: Entries }>;
+  readonly nodes: Readonly<Record<NodeId, NodeState>>;
+}
+
+type State = WholeLogState;
+
+const NEW_NODE: NodeState = { promised: 0, entries: [], promises: {}, votes: {} };
+
+const withNode = (state: State, node: NodeId, changes: Partial<NodeState>): State => ({
+  ...state,
+  nodes: { ...state.nodes, [node]: { ...state.nodes[node], ...changes } },
+});
+
+const isAbsentOrEqual = (logged: unknown, actual: unknown): boolean =>
+  logged === undefined || JSON.stringify(logged) === JSON.stringify(actual);
+
+function promise(state: State, node: NodeId, ballot: number, to: NodeId): State[] {
+  const { promised, promises, entries } = state.nodes[node];
+  if (ballot < promised || (promises[ballot]?.to ?? to) !== to) return [];
+  const given = { ...promises, [ballot]: { to, last: endOf(entries) } };
+  return [withNode(state, node, { promised: ballot, promises: given })];
+}
+
+function isElected({ nodes }: State, leader: NodeId, ballot: number): boolean {
+  const supporters = Object.values(nodes).filter(({ promises }) => {
+    const given = promises[ballot];
+    return given?.to === leader && !isAhead(given.last, endOf(nodes[leader].entries));
+  });
+  return supporters.length >= MAJORITY;
+}
+
+function vote(state: State, node: NodeId, ballot: number, upto: number): State[] {
+  const own = state.nodes[node];
+  const proposed = state.leaders[ballot]?.entries.slice(0, upto);
+  if (ballot < own.promised || proposed?.length !== upto) return [];
+  const counts = proposed.at(-1) === ballot && upto > (own.votes[ballot] ?? 0);
+  return [
+    withNode(state, node, {
+      promised: ballot,
+      entries: isPrefix(proposed, own.entries) ? own.entries : proposed,
+      votes: counts ? { ...own.votes, [ballot]: upto } : own.votes,
+    }),
+  ];
+}
+
+const isChosen = ({ nodes }: State, ballot: number, upto: number): boolean =>
+  Object.values(nodes).filter(({ votes }) => (votes[ballot] ?? 0) >= upto).length >= MAJORITY;
+
+const isDecidable = (state: State, node: NodeId, upto: number): boolean =>
+  BALLOTS.some(
+    (ballot) =>
+      isChosen(state, ballot, upto) &&
+      isPrefix(state.nodes[node].entries.slice(0, upto), state.leaders[ballot]!.entries),
+  );
+
+export class WholeLogRules implements Rules<State> {
+  readonly initial: State = { leaders: {}, nodes: { n1: NEW_NODE, n2: NEW_NODE, n3: NEW_NODE } };
+  /** From 0 to the longest log that any event mentions. */
+  private readonly lengths: readonly number[];
+
+  constructor(
+    private readonly log: Log,
+    private readonly blindSpots: BlindSpots,
+  ) {
+    const mentioned = log.events.map(
+      ({ upto, last, log: ends }) => upto ?? (last ?? ends?.at(-1))?.[1],
+    );
+    const longest = Math.max(0, ...mentioned.map((length) => length ?? 0));
+    this.lengths = Array.from({ length: longest + 1 }, (_, length) => length);
+  }
+
+  logged(state: State, event: LogEvent): State[] {
+    const { at, ballot = 0, upto = 0 } = event;
+    const own = state.nodes[at];
+    switch (event.kind) {
+      case 'promise':
+        return isAbsentOrEqual(event.last, endOf(own.entries))
+          ? promise(state, at, ballot, event.to!)
+          : [];
+      case 'accept':
+        return this.propose(state, at, ballot, upto);
+      case 'accepted':
+        return vote(state, at, ballot, upto);
+      case 'chosen': {
+        // `chosen` counts as the leader's own vote.
+        const withOwnVote = state.leaders[ballot]?.node === at ? vote(state, at, ballot, upto) : [];
+        return [withOwnVote[0] ?? state].filter((next) => isChosen(next, ballot, upto));
+      }
+      case 'decided':
+        return isDecidable(state, at, upto) ? [state] : [];
+      case 'restart': {
+        const promised = recoveredPromise(event) ?? own.promised;
+        const keepsLog = isAbsentOrEqual(event.log, ballotEnds(own.entries));
+        return keepsLog && promised >= own.promised ? [withNode(state, at, { promised })] : [];
+      }
+      case 'prepare':
+      case 'crash':
+      case 'lost':
+        return [state];
+    }
+  }
+
+  hidden(state: State, progress: Progress): State[] {
+    return NODES.flatMap((node) =>
+      BALLOTS.flatMap((ballot) => [...this.hiddenSteps(state, progress, node, ballot)].flat()),
+    );
+  }
+
+  /** A logged event other than a vote is a first occurrence, so no hidden event repeats it. */
+  private *hiddenSteps(
+    state: State,
+    progress: Progress,
+    node: NodeId,
+    ballot: number,
+  ): Generator<State[]> {
+    const { blindSpots } = this;
+    const logged = this.log.events.filter((event) => event.ballot === ballot);
+    const accepts = logged.filter(({ kind }) => kind === 'accept');
+    const candidates = NODES.filter((each) => accepts.every(({ at }) => at === each));
+    const hasPromised = logged.some(({ kind, at }) => kind === 'promise' && at === node);
+
+    const isElectionOpen = state.leaders[ballot] === undefined;
+    if (isElectionOpen && !hasPromised && blindSpots.canHide(node, 'promise', progress))
+      for (const leader of candidates) yield promise(state, node, ballot, leader);
+    if (candidates.includes(node) && blindSpots.canHide(node, 'accept', progress))
+      for (const upto of this.lengths)
+        if (!accepts.some((accept) => accept.upto === upto))
+          yield this.propose(state, node, ballot, upto);
+    if (blindSpots.canHide(node, 'accepted', progress))
+      for (const upto of this.lengths.slice(1)) yield vote(state, node, ballot, upto);
+  }
+
+  private propose(state: State, node: NodeId, ballot: number, upto: number): State[] {
+    const leader = state.leaders[ballot];
+    const own = state.nodes[node].entries;
+    if ((leader?.node ?? node) !== node || upto < own.length) return [];
+    if (ballot < state.nodes[node].promised) return [];
+    // A leader's first `accept` counts as its own promise.
+    const elected =
+      leader === undefined
+        ? promise(state, node, ballot, node).filter((next) => isElected(next, node, ballot))
+        : [state];
+    const entries = [...own, ...Array<number>(upto - own.length).fill(ballot)];
+    return elected.map((next) => ({
+      ...withNode(next, node, { entries }),
+      leaders: { ...next.leaders, [ballot]: { node, entries } },
+    }));
+  }
+}
