@@ -32,6 +32,7 @@ const files = [
   'src/check/evidence/properties.test.ts',
   'src/prove/system/levels.test.ts',
   'src/cli/check/check.test.ts',
+  'src/cli/check/properties.test.ts',
   'src/cli/check/threads.test.ts',
   'src/cli/check/merge/merge.test.ts',
   'src/cli/convert.test.ts',

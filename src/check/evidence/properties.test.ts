@@ -7,7 +7,7 @@ import { describe, it } from 'vitest';
 import type { CheckResult, Trace, Verdict } from '../../index.js';
 import { checkAll, readTraces } from '../../index.js';
 import { BranchCounts } from '../testing/branch-counts.js';
-import { contradictionsIn, hasDifferentDecisions } from '../testing/contradictions.js';
+import { hasDifferentDecisions, isContradictory } from '../testing/contradictions.js';
 import type { Cut } from '../testing/cuts.js';
 import { cutLog, cutsFor } from '../testing/cuts.js';
 import { healthyRun } from '../testing/healthy-logs.js';
@@ -49,8 +49,6 @@ async function expectVerdict(text: string, allowed: readonly Verdict[]): Promise
   if (!allowed.includes(result.verdict)) throw failure(allowed.join(' or '), result, text);
   return result.verdict;
 }
-
-const isContradictory = (run: Run): boolean => contradictionsIn(run).length > 0;
 
 /** The oracle needs short runs. */
 const ORACLE_STEPS = 50;

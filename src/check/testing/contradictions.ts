@@ -68,19 +68,17 @@ const leaderLacksChosen = (chosen: LogEvent, accept: LogEvent): boolean =>
 const wholeLogLosesEntries: PairTest = (one, other, profile) =>
   profile === 'whole-log' && (leaderLacksChosen(one, other) || leaderLacksChosen(other, one));
 
-const CONTRADICTIONS = {
+const CONTRADICTIONS = [
   decisionsDiffer,
   twoValuesInBallot,
   voteBreaksPromise,
   promiseOmitsVote,
   restartForgetsPromise,
   wholeLogLosesEntries,
-};
+];
 
-/** The names of the contradictions in a run or log. None depends on the order between nodes. */
-export const contradictionsIn = (run: Run): string[] =>
-  Object.entries(CONTRADICTIONS)
-    .filter(([, test]) => somePair(run, test))
-    .map(([name]) => name);
+/** None of these contradictions depends on the order between nodes. */
+export const isContradictory = (run: Run): boolean =>
+  CONTRADICTIONS.some((test) => somePair(run, test));
 
 export const hasDifferentDecisions = (run: Run): boolean => somePair(run, decisionsDiffer);

@@ -62,6 +62,8 @@ export interface Run {
 
 /** What the checker is given of a run. */
 export interface Log extends Run {
+  /** Tells runs apart when several are checked together. */
+  readonly id?: string;
   readonly order: Order;
   /** Whether the header has `events`, which closes both ends of the log. */
   readonly hasEventCount: boolean;

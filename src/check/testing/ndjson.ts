@@ -6,6 +6,7 @@ export function headerOf(log: Log): Record<string, unknown> {
   return {
     format: 'paxos-trace',
     version: '1.3',
+    ...(log.id !== undefined && { id: log.id }),
     profile: log.profile,
     ...(log.profile === 'whole-log' && { stamp: 'entry' }),
     nodes: NODES.map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),

@@ -14,6 +14,11 @@ export class Random {
     return this.below(100) < chance;
   }
 
+  shuffled<T>(items: readonly T[]): T[] {
+    const remaining = [...items];
+    return items.flatMap(() => remaining.splice(this.below(remaining.length), 1));
+  }
+
   pick<T>(items: readonly T[]): T {
     return items[this.below(items.length)]!;
   }
