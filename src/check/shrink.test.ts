@@ -85,6 +85,8 @@ describe('the lines that contradict each other', () => {
     const result = check(trace);
     // Those that only a search contradicts: see explain.test.ts.
     if (result.explanation?.outcome === 'none') return;
+    // `findingsIn` checks neither the rules of whole logs nor linearizability.
+    if (trace.header.profile === 'whole-log' || result.first?.rule === 'linearizable') return;
     for (const finding of result.findings.filter(isSerious)) {
       const { line, slot, because, blocked } = finding;
       // Without an order between nodes, the lines are those of the order found; of a log, those of the slot.

@@ -7,7 +7,9 @@ import { coverageEntries } from '../corpus/coverage-entries.js';
 import type { CorpusEntry } from '../corpus/corpus.js';
 import { fastEntries } from '../corpus/fast-entries.js';
 import { mutantEntries } from '../corpus/mutant-entries.js';
+import { registerEntries } from '../corpus/register-entries.js';
 import { hiddenEntries, ruleEntries } from '../corpus/rule-entries.js';
+import { wholeLogEntries } from '../corpus/whole-log-entries.js';
 import { writeTrace } from '../trace/write.js';
 import { plural } from '../base/base.js';
 import { UsageError } from './terminal/usage-error.js';
@@ -27,6 +29,8 @@ export const corpusEntries = (): CorpusEntry[] => [
   ...hiddenEntries(),
   ...mutantEntries(),
   ...fastEntries(),
+  ...registerEntries(),
+  ...wholeLogEntries(),
 ];
 
 const folderOf = ({ wrong, expected }: CorpusEntry): string =>

@@ -19,7 +19,10 @@ async function* stream(text: string): AsyncGenerator<Uint8Array> {
 
 const corpusOf = (folder: string): Trace[] => {
   const url = new URL(`../../traces/${folder}/`, import.meta.url);
-  return readdirSync(url).map((file) => traceIn(readFileSync(new URL(file, url), 'utf8')));
+  // The converter needs values. The command infers omitted ones first; whole logs have none.
+  return readdirSync(url)
+    .filter((file) => !/no-values|^whole-log-/.test(file))
+    .map((file) => traceIn(readFileSync(new URL(file, url), 'utf8')));
 };
 
 /** An expression of ADR-015, rule by rule; the path to what is none. */

@@ -98,7 +98,11 @@ const ORDERLESS: ReadonlySet<string> = new Set([
 
 /** The lines node by node. Null where another order would have nothing wrong, or something else. */
 export function perNodeForm(entry: CorpusEntry, rule: string): CorpusEntry | null {
-  if (entry.wrong !== undefined && !ORDERLESS.has(rule)) return null;
+  return entry.wrong === undefined || ORDERLESS.has(rule) ? inNodeOrder(entry) : null;
+}
+
+/** Groups the events by node. The caller must know that the expected result holds in every interleaving. */
+export function inNodeOrder(entry: CorpusEntry): CorpusEntry {
   const lines = entry.lines.slice(1) as Lines;
   const nodes = [...new Set(lines.map(({ at }) => at))];
   const sorted = nodes.flatMap((node) => lines.filter(({ at }) => at === node));

@@ -1,0 +1,137 @@
+/**
+ * Handwritten traces of the `register` profile. Each expected verdict, line and rule follows from
+ * the reason in `about`, not from the checker's output.
+ */
+import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
+import type { Example } from './example.js';
+import { entriesOf, violating } from './example.js';
+import type { CorpusEntry } from './corpus.js';
+import { eventOf } from './rule-entries.js';
+
+const KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
+
+const HEADER: TraceHeader = {
+  format: 'paxos-trace',
+  version: '1.1',
+  profile: 'register',
+  nodes: [
+    ...['a1', 'a2', 'a3'].map((id) => ({ id, roles: ['acceptor' as const] })),
+    ...['p1', 'p2'].map((id) => ({ id, roles: ['leader' as const, 'learner' as const] })),
+    ...['c1', 'c2'].map((id) => ({ id, roles: ['client' as const] })),
+  ],
+  quorums: { kind: 'majority' },
+  ballots: { kind: 'integer' },
+  order: 'total',
+  complete: KINDS,
+  durable: 'before-send',
+  source: { implementation: 'written by hand' },
+};
+
+const events = (...lines: string[]): TraceEvent[] => lines.map(eventOf);
+
+const decided = (at: string, ballot: number, value: string): TraceEvent => ({
+  at,
+  kind: 'decided',
+  ballot,
+  value,
+});
+
+const PROPOSE_X = events('p1 prepare 1', 'a1 promise 1', 'a2 promise 1', 'p1 accept 1 x');
+const WRITE_X = [
+  ...PROPOSE_X,
+  ...events('a1 accepted 1 x', 'a2 accepted 1 x'),
+  decided('p1', 1, 'x'),
+];
+const WRITE_Y = [
+  ...events('p2 prepare 2', 'a2 promise 2 1:x', 'a3 promise 2', 'p2 accept 2 y'),
+  ...events('a2 accepted 2 y', 'a3 accepted 2 y'),
+  decided('p2', 2, 'y'),
+];
+
+const withoutValues = (event: TraceEvent): TraceEvent =>
+  JSON.parse(
+    JSON.stringify(event, (key, value: unknown) => (key === 'value' ? undefined : value)),
+  ) as TraceEvent;
+
+/** c1 writes x and then y; afterwards, c2 starts a read. */
+const BEFORE_READ: TraceEvent[] = [
+  { at: 'c1', kind: 'propose', does: 'write', value: 'x' },
+  ...WRITE_X,
+  { at: 'c1', kind: 'returned' },
+  { at: 'c1', kind: 'propose', does: 'write', value: 'y' },
+  ...WRITE_Y,
+  { at: 'c1', kind: 'returned' },
+  { at: 'c2', kind: 'propose', does: 'read', value: null },
+];
+
+/** Linearizability depends on real time, so these examples have no per-node form. */
+const WITH_CLIENTS = { header: { complete: [...KINDS, 'propose'] }, needsTotalOrder: true };
+
+const EXAMPLES: readonly Example[] = [
+  {
+    id: 'two-updates',
+    about: 'ballot 2 reads the chosen value x and replaces it with y',
+    events: [...WRITE_X, ...WRITE_Y],
+  },
+  {
+    id: 'no-values',
+    about: 'ballot 2 reads the update of ballot 1 and replaces it; no event has a value',
+    events: [...WRITE_X, ...WRITE_Y].map(withoutValues),
+  },
+  {
+    id: 'unchosen-update',
+    about: 'only a1 votes for x, so ballot 2 may overlook it',
+    events: [
+      ...PROPOSE_X,
+      ...events('a1 accepted 1 x', 'p2 prepare 2', 'a2 promise 2', 'a3 promise 2'),
+      ...events('p2 accept 2 y', 'a2 accepted 2 y', 'a3 accepted 2 y'),
+      decided('p2', 2, 'y'),
+    ],
+  },
+  {
+    id: 'fresh-read',
+    about: 'a read that starts after y was written returns y',
+    ...WITH_CLIENTS,
+    events: [...BEFORE_READ, { at: 'c2', kind: 'returned', value: 'y' }],
+  },
+  {
+    id: 'stale-read',
+    about: 'a read that starts after y was written returns the older x',
+    ...WITH_CLIENTS,
+    ...violating('linearizable', BEFORE_READ, { at: 'c2', kind: 'returned', value: 'x' }),
+  },
+  {
+    id: 'broken-promise',
+    about:
+      'a2 votes in ballot 1 after promising ballot 2, so x is chosen and ballot 2 can overwrite it unread',
+    ...violating(
+      'promise-kept',
+      [...PROPOSE_X, ...events('a1 accepted 1 x', 'p2 prepare 2', 'a2 promise 2', 'a3 promise 2')],
+      eventOf('a2 accepted 1 x'),
+    ),
+  },
+  {
+    id: 'forgotten-vote',
+    about: 'a2 does not report its vote for the chosen x, so ballot 2 loses that update',
+    ...violating(
+      'promise-reports-highest-vote',
+      [...WRITE_X, eventOf('p2 prepare 2')],
+      eventOf('a2 promise 2'),
+      events('a3 promise 2', 'p2 accept 2 y', 'a2 accepted 2 y', 'a3 accepted 2 y'),
+    ),
+  },
+  {
+    id: 'no-quorum',
+    about: 'p2 proposes with only the promise of a3, which never saw the chosen x',
+    ...violating(
+      'accept-has-quorum',
+      [...WRITE_X, ...events('p2 prepare 2', 'a3 promise 2')],
+      eventOf('p2 accept 2 y'),
+    ),
+  },
+];
+
+export const registerEntries = (): CorpusEntry[] =>
+  EXAMPLES.flatMap((example) =>
+    entriesOf(example, HEADER, { acceptors: 3, ballots: 2, values: 2 }),
+  );
