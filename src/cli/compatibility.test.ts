@@ -1,0 +1,88 @@
+/**
+ * Pins what users depend on. `.ci/consumer/surface.json` records it: additions pass, and removals
+ * fail. When you release a new export, option or field, add it there.
+ */
+import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import type { CommandUnknownOpts } from '@commander-js/extra-typings';
+import ts from 'typescript';
+import { describe, expect, it } from 'vitest';
+import { bundled } from '../../.ci/bundled.mjs';
+import * as drive from '../drive.js';
+import * as index from '../index.js';
+import * as model from '../model.js';
+import { program } from './cli.js';
+
+/** Each list of names is one string, separated by spaces. */
+interface Surface {
+  readonly exports: Record<keyof typeof MODULES, { values: string; types: string }>;
+  readonly options: Record<string, string>;
+  readonly commands: Record<string, { exit: number; fields: string }>;
+}
+
+const MODULES = { index, model, drive };
+const root = fileURLToPath(new URL('../../', import.meta.url));
+const surface = JSON.parse(readFileSync(`${root}.ci/consumer/surface.json`, 'utf8')) as Surface;
+
+const missing = (recorded: string, actual: readonly string[]): string[] =>
+  recorded.split(' ').filter((name) => name !== '' && !actual.includes(name));
+
+/** Returns the paths of all fields, such as `findings[].rule`. */
+function fieldsOf(value: unknown, path = ''): string[] {
+  if (Array.isArray(value)) return value.flatMap((item) => fieldsOf(item, `${path}[]`));
+  if (value === null || typeof value !== 'object') return [];
+  return Object.entries(value).flatMap(([key, item]) => {
+    const field = path === '' ? key : `${path}.${key}`;
+    return [field, ...fieldsOf(item, field)];
+  });
+}
+
+describe('the entry points', () => {
+  const entries = Object.keys(MODULES) as (keyof typeof MODULES)[];
+
+  it.each(entries)('%s exports every released value', (entry) => {
+    expect(missing(surface.exports[entry].values, Object.keys(MODULES[entry]))).toEqual([]);
+  });
+
+  it('export every released type', () => {
+    const fileOf = (entry: string): string => `${root}src/${entry}.ts`;
+    const options = { module: ts.ModuleKind.NodeNext, noLib: true, types: [] };
+    const compiled = ts.createProgram(entries.map(fileOf), options);
+    const checker = compiled.getTypeChecker();
+    for (const entry of entries) {
+      const module = checker.getSymbolAtLocation(compiled.getSourceFile(fileOf(entry))!)!;
+      const names = checker.getExportsOfModule(module).map(({ name }) => name);
+      expect(missing(surface.exports[entry].types, names), entry).toEqual([]);
+    }
+  }, 60_000);
+});
+
+describe('the command line', () => {
+  it.each(Object.entries(surface.options))('%s keeps its options', async (name, recorded) => {
+    const words = name.split(' ');
+    let command: CommandUnknownOpts = await program(words[0]);
+    for (const word of words) command = command.commands.find((each) => each.name() === word)!;
+    const flags = command.options.flatMap(({ short, long }) => [short ?? '', long ?? '']);
+    expect(missing(recorded, flags)).toEqual([]);
+  });
+
+  it.each(Object.entries(surface.commands))(
+    '%s keeps its exit code and JSON fields',
+    (line, { exit, fields }) => {
+      const { status, stdout } = spawnSync(
+        process.execPath,
+        [bundled('src/cli/main.js'), ...line.split(' ')],
+        { cwd: root, encoding: 'utf8' },
+      );
+      const printed = stdout.split('\n').filter((text) => text !== '');
+      expect(status).toBe(exit);
+      expect(
+        missing(
+          fields,
+          printed.flatMap((text) => fieldsOf(JSON.parse(text))),
+        ),
+      ).toEqual([]);
+    },
+  );
+});
