@@ -36,7 +36,7 @@ export async function mapFor(file: string, beginning: Uint8Array): Promise<LogMa
 }
 
 /** A log that is none for this map has none; one that it refuses is one of its own. */
-async function eventsIn(map: LogMap, file: string, beginning: Uint8Array): Promise<number> {
+export async function eventsIn(map: LogMap, file: string, beginning: Uint8Array): Promise<number> {
   try {
     return (await mapLogs(map, once({ file, input: once(beginning) }))).events;
   } catch (error) {

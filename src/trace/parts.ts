@@ -36,7 +36,7 @@ export const groupParts = (traces: readonly Trace[]): [Trace, ...Trace[]][] => {
 };
 
 /** What may differ between the headers of one run. */
-const OWN_FIELDS: ReadonlySet<string> = new Set(['events', 'title', 'note', 'source']);
+export const OWN_FIELDS: ReadonlySet<string> = new Set(['events', 'title', 'note', 'source']);
 
 /**
  * Puts the parts of one run together. Throws TraceSchemaError HEADERS_DIFFER, INDEX_TWICE, INDEX_GAP; TraceVersionError UNSUPPORTED for logs of many decisions.

@@ -41,6 +41,8 @@ export interface Trace {
   }[];
   /** Of a trace that was put together: where its header and its events come from. Then lines are places in this list. */
   readonly places?: readonly Required<Place>[];
+  /** Set for a trace in rotated files, whose lines are numbered throughout. Then `places` only names the files. */
+  readonly segments?: readonly Segment[];
   /** Of a trace that tells some things only in part, and was told in full. */
   readonly supposed?: Supposed;
 }
@@ -55,11 +57,25 @@ export interface Supposed {
   readonly isOpen: boolean;
 }
 
+/** The lines of a rotated trace from `start` on are those of `file` from `line` on. */
+export interface Segment extends Required<Place> {
+  readonly start: number;
+  /** The reader inserted these lines to mark a gap. All of them are cited as `line`. */
+  readonly isInserted?: true;
+}
+
+export function placeInSegments(segments: readonly Segment[], number: number): Required<Place> {
+  const { start, file, line, isInserted } =
+    segments.filter((segment) => segment.start <= number).at(-1) ?? segments[0]!;
+  return { file, line: isInserted ? line : line + number - start };
+}
+
 /** Where a line of the trace is to be found. */
 export const placeIn = (
-  { file, places }: Pick<Trace, 'file' | 'places'>,
+  { file, places, segments }: Pick<Trace, 'file' | 'places' | 'segments'>,
   line: number,
-): Required<Place> => places?.[line] ?? { file, line };
+): Required<Place> =>
+  segments === undefined ? (places?.[line] ?? { file, line }) : placeInSegments(segments, line);
 
 export interface ReadLimits {
   /** Bytes in a line without its newline; default 1 MiB. */

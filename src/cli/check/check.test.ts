@@ -138,6 +138,14 @@ describe('paxcheck check: logs of single nodes, one of them compressed', () => {
     expect(JSON.parse(last!)).toEqual({
       format: 'paxcheck-summary',
       version: 1,
+      inputs: {
+        read: ['a1.ndjson', 'a2.ndjson', 'p1.ndjson.gz', 'p2.ndjson'].map((file) => ({
+          file,
+          as: 'trace',
+        })),
+        skipped: [],
+        notes: [],
+      },
       checker: VERSION,
       strict: false,
       lines: 1,

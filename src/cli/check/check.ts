@@ -12,15 +12,14 @@ import type { FollowOptions } from './follow.js';
 import { follow, interruption, tell } from './follow.js';
 import type { Format } from '../terminal/options.js';
 import { FORMATS, MAX_THREADS, wholeNumber } from '../terminal/options.js';
-import { mapOf, recognisedSources } from './recognised.js';
+import { recognisedSources, sourcesAt, sourcesByMap } from './discovery.js';
+import { mapOf } from './recognised.js';
 import { OrderFile } from './order-file.js';
 import { progress } from '../terminal/progress.js';
 import { shardOf } from './shard.js';
-import { printable } from '../../trace/parse/show.js';
 import { shipped } from '../terminal/shipped.js';
 import { textWidth, wantsColour } from '../terminal/terminal.js';
 import type { Source } from './sources.js';
-import { sourcesAt } from './sources.js';
 import { count, emptyTally, exitCode, summary } from './tally.js';
 import { refuseInput } from '../terminal/target-file.js';
 import { UsageError } from '../terminal/usage-error.js';
@@ -142,27 +141,14 @@ export const checkCommand = () =>
       }
     });
 
-const MOST_NAMES = 5;
-const namesIn = (files: readonly string[]): string =>
-  files.length <= MOST_NAMES
-    ? files.join(', ')
-    : `${files.slice(0, MOST_NAMES - 1).join(', ')} and ${files.length - MOST_NAMES + 1} more`;
-
 /** By a map, if one was named or fits. */
 async function sourcesFor(
   files: readonly string[],
   map: string | undefined,
 ): Promise<AsyncGenerator<Source>> {
   if (map === 'none') return sourcesAt(files);
-  if (map !== undefined) {
-    const { mapNamed, mappedSources } = await import('./mapped.js');
-    return mappedSources(files, mapNamed(map));
-  }
-  return recognisedSources(files, (how, logs) =>
-    console.error(
-      `paxcheck: ${printable(namesIn(logs))}: read ${how}; --map none reads them as they are`,
-    ),
-  );
+  if (map === undefined) return recognisedSources(files);
+  return sourcesByMap(files, (await import('./mapped.js')).mapNamed(map));
 }
 
 function orderFile(file: string, inputs: readonly string[]): OrderFile {

@@ -22,7 +22,6 @@ import { asComplete } from '../../trace/wire/fields.js';
 import { isWhole } from '../../trace/wire/whole.js';
 import type { Manner } from './formats.js';
 import { withLogLines } from './log-lines.js';
-import type { Ends } from './rotated.js';
 import type { Shard } from './shard.js';
 import { mayBeIn, select } from './shard.js';
 import { VERSION } from '../terminal/version.js';
@@ -63,8 +62,6 @@ export interface Census {
   readonly passedOver: number;
   /** The first header that comes again: a program that was restarted writes it once more, and one run is judged as two. */
   readonly repeated?: Pick<Content, 'line' | 'id'> & { readonly repeats: number };
-  /** Missing if it has no trace. */
-  readonly ends?: Ends;
 }
 
 /** A log of single nodes; of many decisions without its events, and with the nodes that lost lines. */
@@ -138,10 +135,8 @@ export async function* checkFile(
   let sum = 0n;
   let last = '';
   let repeated: Census['repeated'];
-  let ends: Ends | undefined;
   const count = (content: Content): void => {
     const { isPart, id, sha256, line, repeats } = content;
-    ends = { first: ends?.first ?? content, last: content };
     sum = addHash(sum, sha256);
     // Of those without an id nobody knows whether they are one run.
     const isCopy = sha256 === last;
@@ -204,7 +199,6 @@ export async function* checkFile(
     sum,
     passedOver: passedOver?.() ?? 0,
     ...(repeated && { repeated }),
-    ...(ends && { ends }),
   };
 }
 

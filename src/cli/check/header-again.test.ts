@@ -30,8 +30,6 @@ async function told(text: string): Promise<{ codes: string[]; notes: string[]; c
     yield bytes;
   };
   const codes: string[] = [];
-  const notes: string[] = [];
-  vi.spyOn(console, 'error').mockImplementation((line: string) => void notes.push(line));
   vi.spyOn(console, 'log').mockImplementation(
     (line: string) =>
       void codes.push(
@@ -44,6 +42,7 @@ async function told(text: string): Promise<{ codes: string[]; notes: string[]; c
     yield* checkFile({ file: 'log.ndjson', input: again(), again }, task, run.reporter);
   };
   await run.takeAll(outcomes());
+  const notes = run.summaryJson.inputs.notes.map(({ message }) => message);
   return { codes, notes, code: exitCode(run.tally, false) };
 }
 
@@ -61,9 +60,7 @@ describe('a header that comes again', () => {
   test('without an id nobody knows: it is said, once', async () => {
     const { codes, notes, code } = await told(runOf({}) + runOf({}, -1) + runOf({}));
     expect([codes, code]).toEqual([['conforms', 'conforms', 'conforms'], 0]);
-    expect(notes).toEqual([
-      expect.stringMatching(/^paxcheck: log\.ndjson:\d+: the header of line 1 again/),
-    ]);
+    expect(notes).toEqual([expect.stringMatching(/^the header of line 1 is repeated/)]);
   });
 
   test.each([

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
 import type { Task } from './files.js';
-import { recognisedSources } from './recognised.js';
+import { recognisedSources } from './discovery.js';
 import { CheckRun } from './run.js';
 
 let folder = '';
@@ -38,10 +38,7 @@ async function told(
     },
     { update: () => undefined, clear: () => undefined },
   );
-  await run.check(
-    recognisedSources(paths, () => undefined),
-    undefined,
-  );
+  await run.check(recognisedSources(paths), undefined);
   return {
     verdicts: given.format === 'text' ? [] : lines.map((line) => JSON.parse(line) as Told),
     text: lines.join('\n'),

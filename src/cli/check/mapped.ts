@@ -66,7 +66,7 @@ export async function* mappedSources(
   yield* mappedSource(paths.flatMap(filesAt), map, note);
 }
 
-const filesAt = (path: string): string[] =>
+export const filesAt = (path: string): string[] =>
   statSync(path, { throwIfNoEntry: false })?.isDirectory() === true
     ? readdirSync(path)
         .sort()

@@ -1,48 +1,58 @@
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { check } from '../../check/check.js';
-import { readTraces } from '../../trace/trace.js';
-import type { Task } from './files.js';
-import { rotationOf } from './rotated.js';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import type { InputSummary } from '../../report/formats/inputs.js';
+import { recognisedSources } from './discovery.js';
 import { CheckRun } from './run.js';
-import { sourcesAt } from './sources.js';
 import { exitCode } from './tally.js';
 
-const header = (id?: string): string =>
-  JSON.stringify({
-    format: 'paxos-trace',
-    version: '1.0',
-    ...(id !== undefined && { id }),
-    profile: 'synod',
-    nodes: [
-      ...['a1', 'a2', 'a3'].map((node) => ({ id: node, roles: ['acceptor'] })),
-      { id: 'p1', roles: ['leader'] },
-    ],
-    quorums: { kind: 'majority' },
-    ballots: { kind: 'integer' },
-    order: 'total',
-    complete: ['prepare', 'promise', 'accept', 'accepted'],
-    durable: 'before-send',
-    source: { implementation: 'x' },
+const header = (fields: object = {}): object => ({
+  format: 'paxos-trace',
+  version: '1.0',
+  profile: 'synod',
+  nodes: [
+    ...['a1', 'a2', 'a3'].map((id) => ({ id, roles: ['acceptor'] })),
+    { id: 'p1', roles: ['leader'] },
+  ],
+  quorums: { kind: 'majority' },
+  ballots: { kind: 'integer' },
+  order: 'total',
+  complete: ['prepare', 'promise', 'accept', 'accepted'],
+  durable: 'before-send',
+  source: { implementation: 'x' },
+  ...fields,
+});
+
+/** Six events: two acceptors report no votes and choose the value. */
+const chosen = (ballot: number, value: string, acceptors: string[], slot?: number) => [
+  { at: 'p1', kind: 'prepare', ballot },
+  ...acceptors.map((at) => ({ at, kind: 'promise', ballot, votes: [] })),
+  { at: 'p1', kind: 'accept', ballot, value, slot },
+  ...acceptors.map((at) => ({ at, kind: 'accepted', ballot, value, slot })),
+];
+
+const FIRST = chosen(1, 'x', ['a1', 'a2']);
+/** Its second event is the fault: a2 hides its vote for "x". */
+const SECOND = chosen(2, 'y', ['a2', 'a3']);
+
+function numbered(events: readonly { at: string }[]): object[] {
+  const counts = new Map<string, number>();
+  return events.map((event) => {
+    const i = counts.get(event.at) ?? 0;
+    counts.set(event.at, i + 1);
+    return { ...event, i };
   });
+}
 
-/** Chosen by the two acceptors, who know of nothing before. */
-const chosen = (ballot: number, value: string, acceptors: readonly string[]): string[] =>
-  [
-    { at: 'p1', kind: 'prepare', ballot },
-    ...acceptors.map((at) => ({ at, kind: 'promise', ballot, votes: [] })),
-    { at: 'p1', kind: 'accept', ballot, value },
-    ...acceptors.map((at) => ({ at, kind: 'accepted', ballot, value })),
-  ].map((event) => JSON.stringify(event));
-
-const OLDER = chosen(1, 'x', ['a1', 'a2']);
-const NEWER = chosen(2, 'y', ['a2', 'a3']);
-const file = (events: readonly string[], id?: string): string =>
-  [header(id), ...events, ''].join('\n');
+const plain = (...lines: object[]): string =>
+  lines.map((line) => `${JSON.stringify(line)}\n`).join('');
+const syslog = (time: string, ...lines: (object | string)[]): string =>
+  lines
+    .map((line) => (typeof line === 'string' ? line : JSON.stringify(line)))
+    .map((line) => `Mar  1 ${time} host db[12]: ${line}\n`)
+    .join('');
 
 let folder = '';
 beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'rotated-test-'))));
@@ -51,86 +61,261 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-const task: Task = {
-  format: 'json',
-  strict: false,
-  quiet: false,
-  verbose: false,
-  colour: false,
-  width: 80,
-  shard: null,
-};
-
-async function told(
-  files: Readonly<Record<string, string | Buffer>>,
-): Promise<{
-  errors: { error: { code: string; hint: string }; line: number; file: string }[];
-  notes: string[];
-  code: number;
-}> {
-  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
-  const lines: { error?: { code: string; hint: string }; line: number; file: string }[] = [];
-  const notes: string[] = [];
-  vi.spyOn(console, 'error').mockImplementation((line: string) => void notes.push(line));
-  vi.spyOn(console, 'log').mockImplementation(
-    (line: string) => void lines.push(JSON.parse(line) as (typeof lines)[number]),
-  );
-  const run = new CheckRun(task, { update: () => undefined, clear: () => undefined });
-  await run.check(sourcesAt([folder]), 1);
-  return {
-    errors: lines.filter((line): line is Required<typeof line> => line.error !== undefined),
-    notes,
-    code: exitCode(run.tally, false),
-  };
+interface Checked {
+  readonly code: number;
+  readonly lines: readonly Record<string, unknown>[];
+  readonly inputs: InputSummary;
 }
 
-it('a log that was rotated within a run does not pass, and is unsafe when it is read as the hint says', async () => {
-  const { errors, notes, code } = await told({
-    'n1.log.2.gz': gzipSync(file(OLDER.slice(0, 3), 'run')),
-    'n1.log.1': file(OLDER.slice(3), 'run'),
-    'n1.log': `starting\n${file(NEWER, 'run')}`,
+/** Checks the files in a folder, or the named ones. Paths in the result are relative to the folder. */
+async function check(files: Record<string, string | Buffer>, names = ['']): Promise<Checked> {
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+  const relative = (json: string): unknown => JSON.parse(json.replaceAll(join(folder, '/'), ''));
+  const lines: Record<string, unknown>[] = [];
+  vi.spyOn(console, 'error').mockReturnValue(undefined);
+  vi.spyOn(console, 'log').mockImplementation(
+    (line: string) => void lines.push(relative(line) as Record<string, unknown>),
+  );
+  const run = new CheckRun(
+    {
+      format: 'json',
+      strict: false,
+      quiet: false,
+      verbose: false,
+      colour: false,
+      width: 80,
+      shard: null,
+    },
+    { update: () => undefined, clear: () => undefined },
+  );
+  await run.check(recognisedSources(names.map((name) => join(folder, name))), 1);
+  const inputs = relative(JSON.stringify(run.summaryJson.inputs)) as InputSummary;
+  return { code: exitCode(run.tally, false), lines, inputs };
+}
+
+describe('a rotated trace', () => {
+  it.each([[['']], [['n.log', 'n.log.2.gz', 'n.log.1']], [['n.log.1', 'n.log', 'n.log.2.gz']]])(
+    'is one run, and findings cite the original lines (arguments %j)',
+    async (names) => {
+      const { code, lines, inputs } = await check(
+        {
+          'n.log.2.gz': gzipSync(plain(header({ id: 'run' }), ...FIRST.slice(0, 3))),
+          'n.log.1': `\ufeff${plain(...FIRST.slice(3)).trimEnd()}`,
+          'n.log': `starting\n${plain(header({ id: 'run', note: 'reopened' }), ...SECOND)}`,
+        },
+        names,
+      );
+      expect(code).toBe(1);
+      expect(lines).toMatchObject([
+        { file: 'n.log.2.gz', line: 1, verdict: 'unsafe', first: { file: 'n.log', line: 4 } },
+      ]);
+      expect(lines[0]!.findings).toContainEqual(
+        expect.objectContaining({
+          file: 'n.log',
+          line: 4,
+          because: [{ file: 'n.log.1', line: 3 }],
+        }),
+      );
+      expect(inputs.read).toEqual([
+        { file: 'n.log.2.gz', as: 'trace' },
+        { file: 'n.log.1', as: 'trace', continues: 'n.log.2.gz' },
+        { file: 'n.log', as: 'wrapped-trace', passedOver: 1, continues: 'n.log.1' },
+      ]);
+    },
+  );
+
+  it('is ordered by timestamps, and may have files without events', async () => {
+    const { code, lines } = await check({
+      'app.log.1': syslog('10:00:00', 'up', header(), ...FIRST),
+      'app.log.2': syslog('11:00:00', 'idle'),
+      'app.log.3': syslog('12:00:00', 'busy', ...SECOND),
+      'app.log': '',
+    });
+    expect(code).toBe(1);
+    expect(lines).toMatchObject([{ first: { file: 'app.log.3', line: 3 } }]);
   });
-  expect(errors).toMatchObject([
-    { file: join(folder, 'n1.log.1'), line: 1, error: { code: 'HEADER_AGAIN' } },
-  ]);
-  expect(notes).toHaveLength(1);
-  expect(code).not.toBe(0);
-  const [, command] = /: (\(.*\)) \| paxcheck check -/.exec(errors[0]!.error.hint)!;
-  const whole = execFileSync('sh', ['-c', command!]).toString().replace('starting\n', '');
-  expect(whole.match(/"format"/g)).toHaveLength(1);
-  const bytes = async function* (): AsyncGenerator<Uint8Array> {
-    yield Buffer.from(whole);
-  };
-  for await (const trace of readTraces(bytes(), 'whole'))
-    expect(check(trace).verdict).toBe('unsafe');
-});
 
-it('without an id nobody knows whether it is one run: it is said, and they are judged as two', async () => {
-  const { errors, notes, code } = await told({
-    'n1.log-20261217': file(OLDER),
-    'n1.log': file(NEWER),
+  it.each([
+    ['multi', 'total'],
+    ['multi', 'per-node'],
+    ['synod', 'per-node'],
+  ])('cites the original lines in profile %s and order %s', async (profile, order) => {
+    const slot = profile === 'multi' ? 0 : undefined;
+    const events = numbered([
+      ...chosen(1, 'x', ['a1', 'a2'], slot),
+      ...chosen(2, 'y', ['a2', 'a3'], slot),
+    ]);
+    const { code, lines } = await check({
+      'n.ndjson.1': plain(header({ profile, order }), ...events.slice(0, 6)),
+      'n.ndjson': plain(...events.slice(6)),
+    });
+    expect(code).toBe(1);
+    expect(lines).toMatchObject([{ first: { file: 'n.ndjson', line: 2 } }]);
   });
-  expect([errors, code]).toEqual([[], 0]);
-  expect(notes).toEqual([
-    expect.stringContaining('n1.log:1: the header of the file before it again'),
-  ]);
+
+  it.each([
+    ['without indexes', header(), FIRST],
+    ['with indexes', header(), numbered(FIRST)],
+    ['with an event count', header({ events: 6 }), FIRST],
+    ['in per-node order', header({ order: 'per-node' }), numbered(FIRST)],
+  ])('conforms wherever a correct run is split: %s', async (_, head, events) => {
+    for (let split = 0; split <= events.length; split++) {
+      const { code } = await check({
+        'n.log.1': plain(head, ...events.slice(0, split)),
+        'n.log': plain(...events.slice(split)),
+      });
+      expect([split, code]).toEqual([split, 0]);
+    }
+  });
+
+  it.each([
+    ['total', FIRST],
+    ['per-node', numbered(FIRST)],
+  ])('is inconclusive if a file is missing, in %s order', async (order, events) => {
+    const { code } = await check({
+      'n.log.2': plain(header({ order }), ...events.slice(0, 1)),
+      'n.log': plain(...events.slice(4)),
+    });
+    expect(code).not.toBe(0);
+    expect(code).not.toBe(1);
+  });
+
+  it('cites the original line in errors', async () => {
+    const events = numbered(FIRST);
+    const older = plain(header({ order: 'per-node' }), ...events.slice(0, 4));
+    expect(
+      (await check({ 'n.log.1': older, 'n.log': '\n{"at":"a1","kind":"acepted"}\n' })).lines,
+    ).toMatchObject([{ file: 'n.log', line: 2, error: { code: 'BAD_VALUE' } }]);
+    expect((await check({ 'n.log': plain(events[4]!, events[4]!) })).lines).toMatchObject([
+      {
+        file: 'n.log',
+        line: 2,
+        error: { code: 'INDEX_TWICE', message: expect.stringContaining('in n.log:1') as string },
+      },
+    ]);
+  });
+
+  it('is refused if the same id has two different headers', async () => {
+    const { code, lines } = await check({
+      'n.log.1': plain(header({ id: 'run' }), ...FIRST),
+      'n.log': plain(header({ id: 'run', durable: 'none' }), ...SECOND),
+    });
+    expect(code).toBe(3);
+    expect(lines.at(-1)).toMatchObject({ file: 'n.log', line: 1, error: { code: 'HEADER_AGAIN' } });
+  });
+
+  it.each([
+    ['different ids', 'n.log.1', plain(header({ id: 'one' }), ...SECOND)],
+    ['different nodes', 'n2.log', plain(header(), ...SECOND)],
+    ['copies', 'n.log.1', plain(header(), ...FIRST)],
+    ['a complete older trace', 'n.log.1', plain(header({ events: 6 }), ...SECOND)],
+  ])('is not assumed for %s', async (_, name, text) => {
+    const { code, lines } = await check({ [name]: text, 'n.log': plain(header(), ...FIRST) });
+    expect(code).toBe(0);
+    expect(lines).toMatchObject([{ verdict: 'conforms' }, { verdict: 'conforms' }]);
+  });
 });
 
-it.each<[string, Record<string, string>]>([
-  ['other ids', { 'n1.log.1': file(OLDER, 'one'), 'n1.log': file(NEWER, 'two') }],
-  ['logs of other names', { 'n1.log': file(OLDER, 'run'), 'n2.log': file(NEWER, 'run') }],
-  ['copies', { 'n1.log.1': file(OLDER, 'run'), 'n1.log': file(OLDER, 'run') }],
-])('%s: runs of their own, without a word', async (_, files) => {
-  expect(await told(files)).toEqual({ errors: [], notes: [], code: 0 });
+describe('a folder with a correct trace', () => {
+  const CORRECT = { 'run.ndjson': plain(header(), ...FIRST) };
+  const STALE_READ = [
+    [0, 'invoke', 'write', 1],
+    [0, 'ok', 'write', 1],
+    [0, 'invoke', 'write', 2],
+    [0, 'ok', 'write', 2],
+    [1, 'invoke', 'read', 'nil'],
+    [1, 'ok', 'read', 1],
+  ]
+    .map(([id, type, f, value]) => `{:process ${id}, :type :${type}, :f :${f}, :value ${value}}\n`)
+    .join('');
+
+  it.each([
+    ['history.edn', STALE_READ],
+    ['history.edn.gz', gzipSync(STALE_READ)],
+    ['node.stdout', syslog('10:00:00', header(), ...FIRST, ...SECOND)],
+  ])('is unsafe if %s is', async (name, text) => {
+    const { code, inputs } = await check({ ...CORRECT, [name]: text });
+    expect(code).toBe(1);
+    expect(inputs.read.map(({ file }) => file).sort()).toEqual([name, 'run.ndjson']);
+  });
+
+  it.each([
+    ['other.log', syslog('10:00:00', ...SECOND)],
+    [
+      'other.log.gz',
+      gzipSync(`${'chatter '.repeat(100)}\n`.repeat(2000) + syslog('10:00:00', ...SECOND)),
+    ],
+    ['other.json', plain(...SECOND.map((event) => ({ msg: JSON.stringify(event) })))],
+    ['events.json', JSON.stringify(SECOND, null, 2)],
+    ['run.ndjson.1', syslog('10:00:00', ...SECOND)],
+  ])('is inconclusive if %s has events and no header', async (name, text) => {
+    const { code, inputs } = await check({ ...CORRECT, [name]: text });
+    expect(code).toBe(2);
+    expect(inputs.skipped).toMatchObject([{ file: name, hasEvents: true }]);
+  });
+
+  it('is inconclusive if a link leads to a trace elsewhere', async () => {
+    const elsewhere = `${folder}.ndjson`;
+    writeFileSync(elsewhere, plain(header(), ...FIRST));
+    symlinkSync(elsewhere, join(folder, 'link.log'));
+    try {
+      expect((await check(CORRECT)).code).toBe(2);
+    } finally {
+      rmSync(elsewhere);
+    }
+  });
+
+  it.each([
+    ['other.log.gz', gzipSync(plain(header(), ...SECOND)).subarray(0, 30)],
+    ['other.log.1.xz', Buffer.from('\xfd7zXZ\0', 'latin1')],
+  ])('is refused if the log %s cannot be read', async (name, bytes) => {
+    expect((await check({ ...CORRECT, [name]: bytes })).code).toBe(3);
+  });
+
+  it('conforms beside files without events, and lists them', async () => {
+    const { code, inputs } = await check({
+      ...CORRECT,
+      'README.md': plain(header(), ...SECOND),
+      'server.log': 'listening {"kind":"tcp","at":"port 80"}\n',
+      'verdicts.json': plain({ format: 'paxcheck-verdict', event: FIRST[0] }),
+    });
+    expect(code).toBe(0);
+    expect(inputs.skipped.map(({ file }) => file)).toEqual([
+      'README.md',
+      'server.log',
+      'verdicts.json',
+    ]);
+  });
 });
 
-it.each([
-  [['a/n.log.10', 'a/n.log.9.gz', 'a/n.log.1', 'a/n.log'], 'a/n.log'],
-  [['n.log.old', 'n.log'], 'n.log'],
-  [['n.log-20251231', 'n.log-20260101.gz', 'n.log'], 'n.log'],
-  [['n-2026-12-17T10-00-00.000.log', 'n-2026-12-18.log', 'n.log'], 'n.log'],
-])('%j: one log, from its oldest file on', (files, log) => {
-  expect(files.map((name) => rotationOf(name).log)).toEqual(files.map(() => log));
-  const ages = files.map((name) => rotationOf(name).age);
-  expect(ages).toEqual([...ages].sort());
+describe('records that a logging system changed', () => {
+  const journal = (...messages: unknown[]): string =>
+    plain(...messages.map((MESSAGE) => ({ _PID: '41', MESSAGE })));
+  const START = [header(), ...FIRST].map((line) => JSON.stringify(line));
+
+  it.each([
+    [journal(...START, null), '--all'],
+    [syslog('10:00:00', ...START, '[4.2K blob data]'), '--all'],
+    [journal(...START, 'Suppressed 12 messages from db.service'), 'LogRateLimit'],
+    [
+      syslog('10:00:00', ...START, 'imuxsock lost 7 messages from pid 12 due to rate-limiting'),
+      'rsyslog',
+    ],
+    [syslog('10:00:00', ...START, 'imjournal: 7 messages lost due to rate-limiting'), 'rsyslog'],
+  ])('a dropped record is an error that names the fix (%#)', async (text, fix) => {
+    const { code, lines } = await check({ 'db.log': text });
+    expect(code).toBe(3);
+    expect(lines).toMatchObject([
+      { line: 8, error: { code: 'RECORD_DROPPED', hint: expect.stringContaining(fix) as string } },
+    ]);
+  });
+
+  it('a record dropped before the header does not matter', async () => {
+    expect((await check({ 'db.log': journal(null, ...START) })).code).toBe(0);
+  });
+
+  it('a message that journald wrote as bytes is read', async () => {
+    const coloured = SECOND.map((event) => [...Buffer.from(`\x1b[32m${JSON.stringify(event)}`)]);
+    expect((await check({ 'db.log': journal(...START, ...coloured) })).code).toBe(1);
+  });
 });

@@ -9,11 +9,13 @@ import { count as showCount, plural } from '../../base/base.js';
 import { refusalsOf } from '../../report/check/check-problems.js';
 import type { Identity } from '../../report/check/check.js';
 import type { CheckReporter } from '../../report/formats/formats.js';
+import type { InputSummary, ReadFile } from '../../report/formats/inputs.js';
 import { TraceError, traceError } from '../../trace/parse/errors.js';
 import { showText } from '../../trace/parse/show.js';
 import { openTrace } from '../../trace/files/files.js';
 import type { Content } from '../../trace/files/hashes.js';
 import { hashOfParts } from '../../trace/files/hashes.js';
+import type { JoinedSource } from '../../trace/files/joined.js';
 import { groupParts } from '../../trace/parts.js';
 import type { Trace } from '../../trace/trace.js';
 import type { Census, Judged, Outcome, Part, Task } from './files.js';
@@ -27,7 +29,8 @@ import { checkHistory } from './histories.js';
 import { withLogLines } from './log-lines.js';
 import type { OrderFile } from './order-file.js';
 import type { Progress } from '../terminal/progress.js';
-import { headerAgain, Rotations } from './rotated.js';
+import { InputLog } from './input-log.js';
+import { headerAgain, Relocator } from './rotated.js';
 import { isIn, showShard } from './shard.js';
 import { count, emptyTally, summary, tracesIn } from './tally.js';
 import { VERSION } from '../terminal/version.js';
@@ -38,6 +41,9 @@ export const passedOverIn = (file: string, lines: number): string =>
 /** Also where verdicts of several runs of the command are put together. */
 export const RUNS_NOT_CHECKED =
   'paxcheck: the logs of single nodes are not checked: one that was not understood may be a part of their run';
+
+const traceRead = (file: string, passedOver: number): ReadFile =>
+  passedOver > 0 ? { file, as: 'wrapped-trace', passedOver } : { file, as: 'trace' };
 
 export class CheckRun {
   readonly tally = emptyTally();
@@ -50,7 +56,10 @@ export class CheckRun {
   private sum = 0n;
   private lines = 0;
   private seen = 0;
-  private readonly rotations = new Rotations();
+  private readonly inputs = new InputLog();
+  private readonly relocator = new Relocator();
+  /** The reporter for results whose lines may still be numbered throughout a rotated trace. */
+  private readonly relocating: CheckReporter;
   /** Lines of logs that are none of a trace. */
   private passedOver = 0;
   /** Of headers without an id that come again it is told once. */
@@ -64,20 +73,29 @@ export class CheckRun {
     reporter?: CheckReporter,
   ) {
     this.reporter = reporter ?? reporterFor(task, (text) => this.print(text));
+    const { pieces } = this.reporter;
+    this.relocating = {
+      ...this.reporter,
+      pieces: pieces && {
+        ...pieces,
+        of: (result, identity) => pieces.of(this.relocator.result(result), identity),
+      },
+    };
   }
 
   /** Checks every source; one that is not understood does not keep the others from being checked. `threads`: undefined for as many as pay; some reports need one. */
   async check(sources: AsyncGenerator<Source>, threads: number | undefined): Promise<void> {
     const most = this.reporter.pieces === null ? 1 : threads;
-    await this.takeAll(await this.outcomes(sources, most));
+    await this.takeAll(await this.outcomes(this.recorded(sources), most));
   }
 
   /** What there is to say of all files. */
   async takeAll(outcomes: AsyncIterable<Outcome>): Promise<void> {
     for await (const outcome of outcomes) this.take(outcome);
-    this.takeRotated();
     await this.checkRuns();
     this.bar.clear();
+    this.tally.skippedWithEvents = this.inputs.skippedWithEvents;
+    this.reporter.inputs?.(this.inputs.summary);
   }
 
   /** One line for people. */
@@ -89,7 +107,7 @@ export class CheckRun {
   }
 
   /** The last line for machines: without it some of the lines may be missing. */
-  get summaryJson(): object {
+  get summaryJson(): Readonly<Record<string, unknown>> & { readonly inputs: InputSummary } {
     const { shard, strict } = this.task;
     const { verdicts, badFiles, untested } = this.tally;
     return {
@@ -106,12 +124,39 @@ export class CheckRun {
       notUnderstood: badFiles,
       untested,
       ...(this.passedOver > 0 && { passedOver: this.passedOver }),
+      inputs: this.inputs.summary,
     };
   }
 
   /** Traces in all shards; a run that was logged node by node is one. */
   private get all(): number {
     return this.traces + this.runs.size;
+  }
+
+  /** The sources that hold something to check. All of them are entered in the summary of inputs. */
+  private async *recorded(sources: AsyncGenerator<Source>): AsyncGenerator<Source> {
+    for await (const source of sources) {
+      if ('kind' in source) {
+        if (source.kind === 'inputs') {
+          this.inputs.add(source);
+          continue;
+        }
+        if (source.kind === 'history')
+          this.inputs.add({ read: [{ file: source.file, as: 'history' }] });
+      } else if ('segments' in source) this.recordJoined(source as JoinedSource);
+      // A kept source that is not joined comes from a map, whose log files are entered already.
+      else if (source.isKept !== true) this.inputs.add({ read: [traceRead(source.file, 0)] });
+      yield source;
+    }
+  }
+
+  private recordJoined(source: JoinedSource): void {
+    this.relocator.add(source);
+    const read = source.files.map(({ file, passedOver }, index) => ({
+      ...traceRead(file, passedOver),
+      ...(index > 0 && { continues: source.files[index - 1]!.file }),
+    }));
+    this.inputs.add({ read });
   }
 
   private async outcomes(
@@ -136,9 +181,9 @@ export class CheckRun {
   }
 
   private async *outcomesOf(source: Source): AsyncGenerator<Outcome> {
-    if (!('kind' in source)) yield* checkFile(source, this.task, this.reporter);
+    if (!('kind' in source)) yield* checkFile(source, this.task, this.relocating);
     else if (source.kind === 'history') yield* checkHistory(source, this.task, this.reporter);
-    else yield source;
+    else if (source.kind === 'misread') yield source;
   }
 
   private take(outcome: Outcome): void {
@@ -148,11 +193,12 @@ export class CheckRun {
         this.takeJudged(outcome);
         break;
       case 'misread':
+        if (outcome.code === 'FILE_NOT_READABLE') this.inputs.retract(outcome.location.file);
         this.tellError(traceError(outcome.code, outcome.location, outcome.finding));
         break;
       case 'refused':
         this.tellProgress(outcome.trace.file);
-        this.takeRefused(outcome.trace);
+        this.takeRefused(this.relocator.trace(outcome.trace));
         break;
       case 'part':
         this.tellProgress(outcome.trace.file);
@@ -163,46 +209,39 @@ export class CheckRun {
         this.sum = BigInt.asUintN(256, this.sum + outcome.sum);
         for (const id of outcome.runs) this.runs.add(id);
         this.takeAgain(outcome);
-        this.tellPassedOver(outcome);
-        if (outcome.ends !== undefined) this.rotations.add(outcome.file, outcome.ends);
+        this.takePassedOver(outcome);
     }
   }
 
   /** One run that is judged as two may pass although it is unsafe. Without an id nobody knows whether it is one. */
   private takeAgain({ file, repeated }: Census): void {
     if (repeated === undefined) return;
-    const error = headerAgain(file, repeated);
-    if (repeated.id !== undefined) this.tellError(error);
+    const place = this.relocator.place({ file, line: repeated.line });
+    const earlier = this.relocator.place({ file, line: repeated.repeats });
+    const error = headerAgain(
+      place.file,
+      { ...repeated, line: place.line, repeats: earlier.line },
+      earlier.file,
+    );
+    if (repeated.id !== undefined) this.reportError(error);
     else if (!this.isNoted) {
       this.isNoted = true;
-      console.error(
-        `paxcheck: ${showText(file)}:${repeated.line}: the header of line ${repeated.repeats} again, and no "id": judged as a run of its own\n  hint: ${error.hint}`,
-      );
+      const where = earlier.file === place.file ? 'line ' : `${earlier.file}:`;
+      const message = `the header of ${where}${earlier.line} is repeated without an "id", so what follows is checked as a separate run`;
+      this.inputs.add({ notes: [{ ...place, message, hint: error.hint }] });
     }
   }
 
-  /** The same of files that are one log by their names. */
-  private takeRotated(): void {
-    for (const { error, isNamed } of this.rotations.again()) {
-      if (isNamed) this.tellError(error);
-      else
-        console.error(
-          `paxcheck: ${showText(error.location.file)}:${error.location.line}: the header of the file before it again, and no "id": judged as a run of its own\n  hint: ${error.hint}`,
-        );
-    }
-  }
-
-  /** So that nobody takes a verdict for more than it is. */
-  private tellPassedOver({ file, passedOver }: Census): void {
-    if (passedOver === 0) return;
+  private takePassedOver({ file, passedOver }: Census): void {
     this.passedOver += passedOver;
-    this.bar.clear();
-    console.error(passedOverIn(file, passedOver));
+    if (passedOver > 0 && !this.relocator.has(file))
+      this.inputs.add({ read: [traceRead(file, passedOver)] });
   }
 
   private takeJudged({ verdict, isUntested, piece }: Judged): void {
     count(this.tally, verdict, isUntested);
-    if (this.reporter.pieces === null) this.reporter.result(piece as CheckResult);
+    if (this.reporter.pieces === null)
+      this.reporter.result(this.relocator.result(piece as CheckResult));
     else this.reporter.pieces.add(piece);
   }
 
@@ -215,8 +254,12 @@ export class CheckRun {
       console.error(`${place.file}:${place.line}: ${code}: ${message}`);
   }
 
-  /** Files that are not understood are counted, and told. */
   private tellError(error: TraceError): void {
+    this.reportError(this.relocator.error(error));
+  }
+
+  /** Files that are not understood are counted and reported. */
+  private reportError(error: TraceError): void {
     this.tally.badFiles++;
     this.reporter.error(error);
     if (this.task.format !== 'json') reportFailure(error);
@@ -229,8 +272,7 @@ export class CheckRun {
     }
     for (const group of groupParts([...this.parts.keys()])) {
       const contents = group.map((trace) => ({
-        file: trace.file,
-        line: trace.headerLine,
+        ...this.relocator.place({ file: trace.file, line: trace.headerLine }),
         sha256: this.parts.get(trace)!.content.sha256,
       }));
       const sha256 = hashOfParts(contents);
@@ -249,7 +291,7 @@ export class CheckRun {
       const result = await withLogLines(
         isLog(group[0].header) ? await this.checkLogs(group) : this.checkSingle(group),
       );
-      this.takeJudged(judged(result, identity, this.reporter, this.task.strict));
+      this.takeJudged(judged(result, identity, this.relocating, this.task.strict));
     } catch (error) {
       if (!(error instanceof TraceError)) throw error;
       this.tellError(error);

@@ -1,28 +1,21 @@
-/** The files that a command line names, one after the other, and what keeps a name from being one. */
+/** The sources that a check reads, and how many threads they are worth. */
 import { statSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
+import type { InputSummary } from '../../report/formats/inputs.js';
 import { TraceError } from '../../trace/parse/errors.js';
 import type { TraceSourceFile } from '../../trace/files/files.js';
 import { openTrace } from '../../trace/files/files.js';
 import { Contents } from '../../trace/files/hashes.js';
 import type { Misread } from './files.js';
-import { misread } from './files.js';
 import type { HistoryFile } from './histories.js';
-import { openGiven } from '../terminal/given.js';
 import { MAX_THREADS } from '../terminal/options.js';
 
-export type Source = TraceSourceFile | Misread | HistoryFile;
-
-export async function* sourcesAt(paths: readonly string[]): AsyncGenerator<Source> {
-  for (const path of paths) {
-    try {
-      yield* openGiven(path);
-    } catch (error) {
-      if (!(error instanceof TraceError)) throw error;
-      yield misread(error);
-    }
-  }
+/** Entries for the summary of inputs. They hold nothing to check. */
+export interface InputEntries extends Partial<InputSummary> {
+  readonly kind: 'inputs';
 }
+
+export type Source = TraceSourceFile | Misread | HistoryFile | InputEntries;
 
 /** A thread takes about as long to start as this many short files take to be checked. */
 const FILES_PER_THREAD = 100;

@@ -9,12 +9,15 @@ export interface Tally {
   badFiles: number;
   /** Traces that put no rule to the test; they are inconclusive, too. */
   untested: number;
+  /** Files that were not read although they contain events. With any, nothing passes. */
+  skippedWithEvents: number;
 }
 
 export const emptyTally = (): Tally => ({
   verdicts: { conforms: 0, deviates: 0, unsafe: 0, inconclusive: 0 },
   badFiles: 0,
   untested: 0,
+  skippedWithEvents: 0,
 });
 
 export function count(tally: Tally, verdict: Verdict, isUntested: boolean): void {
@@ -27,14 +30,15 @@ export const tracesIn = ({ verdicts }: Tally): number =>
 
 /** `isWhole`: false if some of the traces may be missing; then nothing passes. */
 export function exitCode(
-  { verdicts, badFiles, untested }: Tally,
+  { verdicts, badFiles, untested, skippedWithEvents }: Tally,
   strict: boolean,
   isWhole = true,
 ): number {
   if (verdicts.unsafe > 0) return EXIT.unsafe;
   if (badFiles > 0) return EXIT.badInput;
   if (verdicts.deviates > 0 && strict) return exitCodeOf('deviates', strict);
-  if (verdicts.inconclusive > untested || !isWhole) return EXIT.inconclusive;
+  if (verdicts.inconclusive > untested || skippedWithEvents > 0 || !isWhole)
+    return EXIT.inconclusive;
   return untested > 0 ? EXIT.nothingTested : EXIT.conforms;
 }
 
@@ -43,5 +47,12 @@ export function summary(tally: Tally, of = tracesIn(tally)): string {
   const parts = (Object.entries(tally.verdicts) as [Verdict, number][])
     .filter(([, times]) => times > 0)
     .map(([verdict, times]) => `${times} ${paintVerdict(verdict)}`);
-  return `${plural(of, 'trace')}: ${[...parts, ...(tally.badFiles > 0 ? [`${plural(tally.badFiles, 'file')} not understood`] : []), ...(tally.untested > 0 ? [`${tally.untested} put no rule to the test`] : [])].join(', ')}`;
+  const { badFiles, untested, skippedWithEvents } = tally;
+  if (badFiles > 0) parts.push(`${plural(badFiles, 'file')} not understood`);
+  if (untested > 0) parts.push(`${untested} put no rule to the test`);
+  const skipped =
+    skippedWithEvents > 0
+      ? `; ${plural(skippedWithEvents, 'file')} with events skipped, so the check is incomplete`
+      : '';
+  return `${plural(of, 'trace')}: ${parts.join(', ')}${skipped}`;
 }

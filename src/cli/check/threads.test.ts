@@ -9,7 +9,8 @@ import type { TraceSourceFile } from '../../trace/files/files.js';
 import type { Outcome, Task } from './files.js';
 import { checkFile } from './files.js';
 import type { Source } from './sources.js';
-import { planThreads, sharedFile, sourcesAt } from './sources.js';
+import { sourcesAt } from './discovery.js';
+import { planThreads, sharedFile } from './sources.js';
 import { checkInThreads, checkShared } from './threads.js';
 
 const SLOW = process.env.PAXCHECK_SLOW !== undefined;

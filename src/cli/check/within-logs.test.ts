@@ -5,7 +5,7 @@ import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
 import { ruleEntries } from '../../corpus/rule-entries.js';
 import type { Task } from './files.js';
 import { CheckRun } from './run.js';
-import { sourcesAt } from './sources.js';
+import { sourcesAt } from './discovery.js';
 
 let folder = '';
 beforeAll(() => void (folder = mkdtempSync(join(tmpdir(), 'within-logs-test-'))));
@@ -70,13 +70,15 @@ it('a folder of logs: traces are found in them, and of each it is said how many 
   ]);
   // The header is in line 2 of the log; without one before it the line would be 9.
   expect(verdicts[0]!.first!.line).toBe(10);
-  expect(notes).toEqual([
-    `paxcheck: ${join(logs, 'other.log')}: not read: it does not begin like a trace`,
-    ...['broken', 'kept'].map(
-      (rule) =>
-        expect.stringContaining(
-          `${rule}.log.1: a trace within a log: 2 lines passed over`,
-        ) as unknown,
-    ),
-  ]);
+  expect(notes).toEqual([]);
+  expect(summary).toMatchObject({
+    inputs: {
+      read: ['broken', 'kept'].map((rule) => ({
+        file: join(logs, `${rule}.log.1`),
+        as: 'wrapped-trace',
+        passedOver: 2,
+      })),
+      skipped: [{ file: join(logs, 'other.log'), hasEvents: false }],
+    },
+  });
 });

@@ -82,14 +82,14 @@ function isPipe(path: string): boolean {
 const streamOf = (file: string) => (): AsyncIterable<Uint8Array> =>
   createReadStream(file, { highWaterMark: chunkFor(file) });
 
-/** One file; throws when it is read. */
-export function openTrace(file: string): TraceSourceFile {
+/** One file; throws when it is read. `header`: that of an older file whose trace this one may continue. */
+export function openTrace(file: string, header?: string): TraceSourceFile {
   let lines = 0;
   const open = streamOf(file);
   return {
     file,
-    input: readable(open, file, (passed) => void (lines = passed)),
-    again: () => readable(open, file),
+    input: readable(open, file, (passed) => void (lines = passed), header),
+    again: () => readable(open, file, undefined, header),
     passedOver: () => lines,
   };
 }
@@ -115,26 +115,30 @@ async function filesAt(
   const { files, leftOut } = found;
   if (leftOut.length > 0) tell?.(leftOut);
   if (files.length > 0) return files;
-  throw traceError(
+  throw noFiles(path, leftOut.length);
+}
+
+export const noFiles = (folder: string, otherFiles: number): TraceError =>
+  traceError(
     'NO_FILES',
-    { file: path },
+    { file: folder },
     {
       expected: 'a folder with files to read',
-      got: leftOut.length === 0 ? 'an empty one' : `${leftOut.length} others`,
+      got: otherFiles === 0 ? 'an empty one' : `${otherFiles} others`,
       hint: 'name the file itself: then there is a message that says what is wrong with it',
     },
   );
-}
 
 /** Opens when it is read: a stream that fails while nobody listens would end the process. `passedOver`: see unwrapped; null for the text as it is. */
 async function* readable(
   open: () => AsyncIterable<Uint8Array>,
   file: string,
   passedOver: ((lines: number) => void) | null = () => undefined,
+  header?: string,
 ): AsyncGenerator<Uint8Array> {
   try {
     const text = asUtf8(unpack(open(), file), file);
-    yield* passedOver === null ? text : unwrapped(text, file, passedOver);
+    yield* passedOver === null ? text : unwrapped(text, file, passedOver, false, header);
   } catch (error) {
     throw error instanceof TraceError ? error : notReadable(file, error);
   }
@@ -146,7 +150,7 @@ const HINTS: Readonly<Record<string, string>> = {
   EPERM: 'give yourself the right to read it',
 };
 
-function notReadable(file: string, error: unknown): TraceError {
+export function notReadable(file: string, error: unknown): TraceError {
   const { code = '', message } = error as NodeJS.ErrnoException;
   const hint = HINTS[code] ?? 'check that it is a file or a folder on a disk that works';
   return traceError(

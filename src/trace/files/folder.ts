@@ -25,69 +25,63 @@ const NAMED = /\.ndjson(\.gz|\.zst)?$/i;
 const LOG =
   /(?:^|[._-])(?:log|out|err|txt)(?:[._-]|$)|^[^.]+(?:$|\.(?:gz|zst)$)|\.\d[\d.-]*(?:$|\.(?:gz|zst)$)/i;
 
+export const isNamedAsTrace = (file: string): boolean => NAMED.test(file);
+export const isNamedAsLog = (file: string): boolean => LOG.test(basename(file));
+
+/** Both lists are sorted by path. */
 interface Found {
   readonly files: string[];
   readonly leftOut: LeftOut[];
-  readonly links: string[];
 }
 
+const byPath = (one: LeftOut, other: LeftOut): number => (one.file < other.file ? -1 : 1);
+
 /**
- * Both lists are sorted by path. Symbolic links are not followed: what they point to within the folder is found anyway, and others are left out.
- * `textOf`: opens a file, unpacked. Throws what reading a folder throws.
+ * The regular files below a folder. Symbolic links are not followed: a target within the folder is
+ * found anyway, and other links are left out. Throws what reading a folder throws.
  */
+export async function listFolder(folder: string): Promise<Found> {
+  const files: string[] = [];
+  const leftOut: LeftOut[] = [];
+  const root = `${await realpath(folder)}${sep}`;
+  const walk = async (parent: string): Promise<void> => {
+    for (const entry of await readdir(parent, { withFileTypes: true })) {
+      const file = join(parent, entry.name);
+      if (entry.isDirectory()) await walk(file);
+      else if (entry.isFile()) files.push(file);
+      else if (!entry.isSymbolicLink()) leftOut.push({ file, why: 'no file' });
+      else {
+        const target = await realpath(file).catch(() => null);
+        if (target === null) leftOut.push({ file, why: 'a link to nothing' });
+        else if (!`${target}${sep}`.startsWith(root))
+          leftOut.push({ file, why: 'a link to another folder: name it to have it read' });
+      }
+    }
+  };
+  await walk(folder);
+  return { files: files.sort(), leftOut: leftOut.sort(byPath) };
+}
+
+/** The files below a folder that hold what is wanted. `textOf`: opens a file, unpacked. */
 export async function filesIn(
   folder: string,
   wanted: Wanted,
   textOf: (file: string) => AsyncIterable<Uint8Array>,
-): Promise<Omit<Found, 'links'>> {
-  const found: Found = { files: [], leftOut: [], links: [] };
-  await walk(
-    folder,
-    found,
-    wanted,
-    async (file) =>
-      NAMED.test(file) ||
-      ((LOG.test(basename(file)) || mayBeJson(file)) &&
-        wanted.begins(await beginningOf(textOf(file)))),
-  );
-  const root = `${await realpath(folder)}${sep}`;
-  for (const file of found.links) {
-    const target = await realpath(file).catch(() => null);
-    if (target === null || !`${target}${sep}`.startsWith(root))
-      found.leftOut.push({
-        file,
-        why:
-          target === null
-            ? 'a link to nothing'
-            : 'a link to another folder: name it to have it read',
-      });
-  }
-  return {
-    files: found.files.sort(),
-    leftOut: found.leftOut.sort((one, other) => (one.file < other.file ? -1 : 1)),
-  };
-}
-
-async function walk(
-  folder: string,
-  found: Found,
-  wanted: Wanted,
-  isWanted: (file: string) => Promise<boolean>,
-): Promise<void> {
-  for (const entry of await readdir(folder, { withFileTypes: true })) {
-    const file = join(folder, entry.name);
-    if (entry.isDirectory()) await walk(file, found, wanted, isWanted);
-    else if (entry.isSymbolicLink()) found.links.push(file);
-    else if (!entry.isFile()) found.leftOut.push({ file, why: 'no file' });
-    else {
-      try {
-        if (await isWanted(file)) found.files.push(file);
-        else found.leftOut.push({ file, why: `it does not begin like ${wanted.what}` });
-      } catch (error) {
-        found.leftOut.push({ file, why: (error as Error).message });
-      }
+): Promise<Found> {
+  const { files: all, leftOut } = await listFolder(folder);
+  const files: string[] = [];
+  for (const file of all) {
+    try {
+      const isWanted =
+        isNamedAsTrace(file) ||
+        ((isNamedAsLog(file) || mayBeJson(file)) && wanted.begins(await beginningOf(textOf(file))));
+      if (isWanted) files.push(file);
+      else leftOut.push({ file, why: `it does not begin like ${wanted.what}` });
+    } catch (error) {
+      leftOut.push({ file, why: (error as Error).message });
     }
   }
+  return { files, leftOut: leftOut.sort(byPath) };
 }
 
 const buffer = Buffer.alloc(2 ** 16);
@@ -123,10 +117,10 @@ export const mayBeTrace = (file: string): boolean =>
   TRACES.begins(peek(file, buffer.length, 'text').trimStart());
 
 /** How a file begins that is neither compressed nor a pipe; empty for others. */
-export const textAt = (file: string): string =>
+export const textAt = (file: string, bytes = buffer.length): string =>
   statSync(file, { throwIfNoEntry: false })?.isFile() === true &&
   !COMPRESSED.test(peek(file, 4, 'latin1'))
-    ? peek(file, buffer.length, 'text').trimStart()
+    ? peek(file, bytes, 'text').trimStart()
     : '';
 
 const ENOUGH = 2 ** 16;

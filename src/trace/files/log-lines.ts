@@ -1,5 +1,6 @@
 /** The lines of a log as those of the trace that is in it. Needs Node. */
 import { Buffer } from 'node:buffer';
+import { traceError } from '../parse/errors.js';
 import { LineSplitter, MAX_LINE_BYTES } from '../parse/lines.js';
 import type { Line } from '../parse/lines.js';
 import { OwnLines } from './own-line.js';
@@ -8,7 +9,32 @@ import { Pieces } from './pieces.js';
 /** Text within text within text is longer than the line of the trace. */
 const MAX_WRAPPED_BYTES = 4 * MAX_LINE_BYTES;
 
-/** Each line becomes what it has in it of a trace, or a blank one. Throws TraceSyntaxError for lines that are too long or no UTF-8. */
+/** What logging systems write in place of records that they dropped. Those may have been events. */
+const DROPPED_RECORDS = [
+  {
+    pattern: /"MESSAGE"\s*:\s*null\b/,
+    got: '"MESSAGE": null, which journalctl writes for a message over 4096 bytes',
+    hint: 'export the journal again with "journalctl --all -o json"',
+  },
+  {
+    pattern: /\[[\d.]+[BKMG] blob data\]/,
+    got: '"blob data", which journalctl writes for a long or unprintable message',
+    hint: 'export the journal again with "journalctl --all"',
+  },
+  {
+    pattern: /Suppressed \d+ messages from /,
+    got: 'a notice that journald dropped messages',
+    hint: 'set LogRateLimitIntervalSec=0 for the service and record again; if the notice concerns another service, remove the line',
+  },
+  {
+    pattern: /messages[^"]{0,60} due to rate-limiting/,
+    got: 'a notice that rsyslog dropped messages',
+    hint: 'turn off rate limiting in rsyslog and record again; if the notice concerns another program, remove the line',
+  },
+];
+const ANY_DROPPED = new RegExp(DROPPED_RECORDS.map(({ pattern }) => pattern.source).join('|'));
+
+/** Each line becomes what it has in it of a trace, or a blank one. Throws TraceSyntaxError for lines that are too long, are not UTF-8, or replace dropped records. */
 export class LogLines {
   passedOver = 0;
   private readonly own = new OwnLines();
@@ -18,14 +44,15 @@ export class LogLines {
   /** Of what was read last. */
   private last: number;
 
-  /** `line`: the number of the first, and then of what is written next. `header`: one that came before. */
+  /** `line`: the number of the first, and then of what is written next. `header`: one that came before. `isPlain`: false if events are expected within a logger's lines. */
   constructor(
-    file: string,
+    private readonly file: string,
     private line = 1,
     header = '',
+    isPlain = true,
   ) {
     this.last = line;
-    this.own.of(header);
+    this.own.continueAfter(header, isPlain);
     this.splitter = new LineSplitter(
       { quick: () => 0, line: (each) => this.add(each), passes: (bytes) => this.passes(bytes) },
       file,
@@ -70,9 +97,19 @@ export class LogLines {
     return true;
   }
 
+  private refuseDropped(text: string, line: number): never {
+    const { got, hint } = DROPPED_RECORDS.find(({ pattern }) => pattern.test(text))!;
+    throw traceError(
+      'RECORD_DROPPED',
+      { file: this.file, line },
+      { expected: 'every record of the log', got, hint },
+    );
+  }
+
   private write({ number, text, terminated }: Line): void {
     const own = this.own.of(text);
     if (own === null) {
+      if (this.hasHeader && ANY_DROPPED.test(text)) this.refuseDropped(text, number);
       this.passedOver++;
       return;
     }

@@ -80,6 +80,12 @@ export class OwnLines {
   /** The header was a line by itself, so events are, too. */
   private isPlain = false;
 
+  /** Takes a header that was read elsewhere. `isPlain`: events are expected on lines of their own. */
+  continueAfter(header: string, isPlain: boolean): void {
+    this.of(header);
+    this.isPlain &&= isPlain;
+  }
+
   /** As a trace has it; null if the line is none of ours. What looks like ours and cannot be understood is given as it is, for a reader to refuse. */
   of(line: string): string | null {
     const hadHeader = this.hasHeader;
@@ -132,7 +138,9 @@ export class OwnLines {
           ? written(eventMembers(members, textOf(fields.get('kind'))))
           : text,
       ];
-    return depth === MAX_DEPTH ? [] : members.flatMap(({ raw }) => this.inValue(raw, depth));
+    return depth === MAX_DEPTH
+      ? []
+      : members.flatMap((member) => this.inValue(rawOf(member), depth));
   }
 
   private inValue(raw: string, depth: number): string[] {
@@ -167,6 +175,12 @@ export class OwnLines {
     );
   }
 }
+
+/** journald writes a message with control characters, such as colour codes, as an array of bytes. */
+const rawOf = ({ name, raw }: Member): string =>
+  name === 'MESSAGE' && /^\[[\d\s,]+\]$/.test(raw)
+    ? JSON.stringify(new TextDecoder().decode(Uint8Array.from(raw.slice(1, -1).split(','), Number)))
+    : raw;
 
 const written = (members: readonly Member[]): string =>
   `{${members.map(({ name, raw }) => `${JSON.stringify(name)}:${raw}`).join(',')}}`;

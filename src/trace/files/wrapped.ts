@@ -17,12 +17,13 @@ const LOOKED_AT_BYTES = 2 ** 16;
 /** A header is looked for in so much of a log. */
 const MOST_BEFORE_HEADER = 2 ** 24;
 
-/** The input itself if it is a trace, or has none in it. `passedOver` is told, at the end of a log, how many of its lines were none of the trace. `isLive`: more may come at any time, and what is there is not kept waiting. Throws what the input throws, and TraceSyntaxError for lines that are too long or no UTF-8. */
+/** The input itself if it is a trace, or has none in it. `passedOver` is told, at the end of a log, how many of its lines were none of the trace. `isLive`: more may come at any time, and what is there is not kept waiting. `header`: that of an older file whose trace this one may continue. Throws what the input throws, and TraceSyntaxError for lines that are too long or no UTF-8. */
 export async function* unwrapped(
   input: AsyncIterable<Uint8Array>,
   file: string,
   passedOver: (lines: number) => void,
   isLive = false,
+  header?: string,
 ): AsyncGenerator<Uint8Array> {
   const { beginning, whole } = await begun(input, isLive ? 1 : LOOKED_AT_BYTES);
   const lines = firstLines(
@@ -33,7 +34,14 @@ export async function* unwrapped(
     ),
   );
   const what = kindOf(lines);
-  if (what === 'other') yield* whole;
+  if (header !== undefined && what === 'log') {
+    yield* within(new LogLines(file, 1, header, false), whole, passedOver);
+    return;
+  }
+  if (what === 'other')
+    yield* header === undefined
+      ? whole
+      : untilLog(whole, (first) => new LogLines(file, first, header), passedOver);
   if (what === 'trace')
     yield* untilLog(whole, (first) => new LogLines(file, first, lines[0]), passedOver);
   if (what !== 'log') return;

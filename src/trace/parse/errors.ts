@@ -17,6 +17,7 @@ export const TRACE_ERROR_CODES = {
     'DUPLICATE_KEY',
     'NUMBER_TOO_LARGE',
     'DAMAGED_ARCHIVE',
+    'RECORD_DROPPED',
   ],
   TraceVersionError: ['UNKNOWN_VERSION', 'UNSUPPORTED'],
   TraceSchemaError: [

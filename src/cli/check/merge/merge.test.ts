@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { bundled } from '../../../../.ci/bundled.mjs';
 import { bytesOf, storedTraces } from '../../../corpus/stored-node.js';
+import { exitCode } from '../tally.js';
 import { Merger } from './merger.js';
 import type { Counts } from './verdict-lines.js';
 import { NO_LINES, readVerdicts } from './verdict-lines.js';
@@ -184,9 +185,25 @@ describe('merger', () => {
         verdicts: { conforms: 1, deviates: 1, unsafe: 0, inconclusive: 0 },
         badFiles: 0,
         untested: 0,
+        skippedWithEvents: 0,
       },
       1,
     ]);
+  });
+
+  it('counts a skipped file with events once, unless another job has read it', async () => {
+    const job = (inputs: object): string =>
+      summaryLine({ inputs: { read: [], skipped: [], notes: [], ...inputs } });
+    const skipping = job({
+      skipped: [
+        { file: 'n1.log', reason: 'no header', hasEvents: true },
+        { file: 'notes.txt', reason: 'not a trace', hasEvents: false },
+      ],
+    });
+    const { tally } = await merged(false, verdict(), skipping, skipping);
+    expect([tally.skippedWithEvents, exitCode(tally, false)]).toEqual([1, 2]);
+    const reading = job({ read: [{ file: 'n1.log', as: 'trace' }] });
+    expect(exitCode((await merged(false, verdict(), skipping, reading)).tally, false)).toBe(0);
   });
 
   it('of what two versions say the worse counts, whichever came first', async () => {
@@ -285,6 +302,7 @@ describe('merger', () => {
           wrote: NO_LINES,
           of: 0,
           contents: sha('0'),
+          inputs: {},
         },
         { file: 'v', line: 1 },
       );

@@ -2,6 +2,7 @@
 import { Command, Option } from '@commander-js/extra-typings';
 import { plural } from '../../../base/base.js';
 import { TraceError } from '../../../trace/parse/errors.js';
+import { printable } from '../../../trace/parse/show.js';
 import type { TraceSourceFile } from '../../../trace/files/files.js';
 import { VERDICTS } from '../../../trace/files/folder.js';
 import { EXIT } from '../../terminal/exit-code.js';
@@ -82,6 +83,9 @@ async function mergeFile({ file, input }: TraceSourceFile, merger: Merger): Prom
 /** What keeps the verdicts from being what one job would have said. */
 function tellDoubts(merger: Merger): void {
   for (const reason of merger.incomplete) console.error(`paxcheck: incomplete: ${reason}`);
+  for (const { file, reason, hasEvents } of merger.inputs.summary.skipped)
+    if (hasEvents)
+      console.error(printable(`paxcheck: ${file} contains events but was skipped: ${reason}`));
   if (merger.checkers.length > 1)
     console.error(
       `paxcheck: warning: the verdicts are of different versions of paxcheck: ${merger.checkers.join(', ')}`,
@@ -109,6 +113,7 @@ function mergedJson(merger: Merger): object {
     complete: incomplete.length === 0,
     incomplete,
     missing,
+    inputs: merger.inputs.summary,
   };
 }
 

@@ -4,6 +4,7 @@ import { count, plural } from '../../../base/base.js';
 import type { Place } from '../../../trace/parse/errors.js';
 import { traceError } from '../../../trace/parse/errors.js';
 import { showText } from '../../../trace/parse/show.js';
+import { InputLog } from '../input-log.js';
 import { showShard } from '../shard.js';
 import type { Tally } from '../tally.js';
 import { emptyTally } from '../tally.js';
@@ -28,6 +29,7 @@ export class Merger {
   duplicates = 0;
   /** If one of the jobs was. */
   strict: boolean;
+  readonly inputs = new InputLog();
   private readonly seen = new Map<string, Seen>();
   private readonly errors = new Set<string>();
   private readonly versions = new Map<string, string>();
@@ -108,7 +110,7 @@ export class Merger {
   /** As `check` counts: with a file that was not understood, nothing is said of logs of single nodes. */
   get tally(): Tally {
     const { badFiles } = this;
-    const tally = { ...emptyTally(), badFiles };
+    const tally = { ...emptyTally(), badFiles, skippedWithEvents: this.inputs.skippedWithEvents };
     for (const { verdict, isUntested, isRun, odd } of this.seen.values()) {
       if ((isRun && badFiles > 0) || this.isRefused(odd)) continue;
       tally.verdicts[verdict]++;
@@ -152,7 +154,8 @@ export class Merger {
       this.seen.set(key, { ...said, checker, ...place });
   }
 
-  private addSummary({ checker, shard, strict, of, contents }: SummaryLine): void {
+  private addSummary({ checker, shard, strict, of, contents, inputs }: SummaryLine): void {
+    this.inputs.add(inputs);
     this.jobs++;
     this.known(checker);
     this.strict ||= strict;

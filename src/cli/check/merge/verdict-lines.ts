@@ -1,5 +1,6 @@
 /** The lines that `paxcheck check --json` writes, read again. */
 import type { Verdict } from '../../../../model/rules/rules.js';
+import type { InputSummary } from '../../../report/formats/inputs.js';
 import type { Place } from '../../../trace/parse/errors.js';
 import { traceError } from '../../../trace/parse/errors.js';
 import type { Line } from '../../../trace/parse/lines.js';
@@ -57,6 +58,8 @@ export interface SummaryLine {
   /** Traces in all shards; and what they are, the same for all shards. */
   readonly of: number;
   readonly contents: string;
+  /** Empty in the output of older versions. */
+  readonly inputs: Partial<InputSummary>;
 }
 
 const VERDICTS: Readonly<Record<Verdict, true>> = {
@@ -176,7 +179,24 @@ function summaryOf(data: JsonObject, place: Place): SummaryLine {
     },
     of: need(data, 'of', place, isCount, 'a number of traces'),
     contents: text(data, 'contents', place, SHA256, '64 hexadecimal digits'),
+    inputs:
+      data.inputs === undefined
+        ? {}
+        : need(data, 'inputs', place, isInputs, 'lists of files read, files skipped and notes'),
   };
+}
+
+const isFileList = (value: unknown): value is JsonObject[] =>
+  isList(value) && value.every((entry) => typeof (entry as JsonObject | null)?.file === 'string');
+
+function isInputs(value: unknown): value is InputSummary {
+  const { read, skipped, notes } = (value ?? {}) as JsonObject;
+  return (
+    isFileList(read) &&
+    isFileList(notes) &&
+    isFileList(skipped) &&
+    skipped.every(({ hasEvents, reason }) => isBoolean(hasEvents) && typeof reason === 'string')
+  );
 }
 
 const SHA256 = /^[0-9a-f]{64}$/;

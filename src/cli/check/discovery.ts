@@ -1,0 +1,236 @@
+/**
+ * Turns the paths on a command line into sources. Files in folders are read like named files,
+ * rotated files are joined, and every file that is not read is reported with the reason.
+ */
+import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import type { LogMap } from '../../map/map-file.js';
+import type { ReadFile, SkippedFile } from '../../report/formats/inputs.js';
+import { noFiles, notReadable, openTrace, openTraces } from '../../trace/files/files.js';
+import { isNamedAsLog, isNamedAsTrace, listFolder } from '../../trace/files/folder.js';
+import { joinRotated } from '../../trace/files/joined.js';
+import type { RotatedFile } from '../../trace/files/rotation.js';
+import { rotatedLogs } from '../../trace/files/rotation.js';
+import { TraceError, traceError } from '../../trace/parse/errors.js';
+import type { Misread } from './files.js';
+import { misread } from './files.js';
+import type { Format } from './recognised.js';
+import { formatOf, hasTraceEvents, isFile, mapWithEvents, timestampOf } from './recognised.js';
+import type { Source } from './sources.js';
+
+/** The sources at these paths, with every file read as a trace (`--map none`). */
+export const sourcesAt = (paths: readonly string[]): AsyncGenerator<Source> =>
+  new Discovery(true).sources(paths);
+
+/** The sources at these paths: traces, then client histories, then the logs of each built-in map. */
+export const recognisedSources = (paths: readonly string[]): AsyncGenerator<Source> =>
+  new Discovery(false).sources(paths);
+
+interface Candidate {
+  readonly file: string;
+  /** The folder on the command line in which it was found; undefined for a named file. */
+  readonly folder: string | undefined;
+  format: Format;
+}
+
+/** These show or produce traces, and are not logs. They are read only if they are named. */
+const DOCUMENT =
+  /\.(?:md|rst|adoc|html?|svg|png|jpe?g|gif|pdf|[cm]?[jt]sx?|py|go|rs|java|kt|scala|clj|rb|c|cc|cpp|h|hpp|cs|sh|tla|ya?ml|toml)$/i;
+const UNSUPPORTED_COMPRESSION = /\.(?:xz|bz2|lz4|lzma|br|zip|7z)$/i;
+
+class Discovery {
+  /** In the order of the command line. A string is a pipe or a path that does not exist. */
+  private readonly entries: (Candidate | Misread | string)[] = [];
+  private readonly skipped: SkippedFile[] = [];
+  /** How many files each folder on the command line holds. */
+  private readonly folders = new Map<string, number>();
+
+  constructor(private readonly tracesOnly: boolean) {}
+
+  async *sources(paths: readonly string[]): AsyncGenerator<Source> {
+    for (const path of paths) await this.addPath(path);
+    const candidates = this.entries.filter((entry) => typeof entry !== 'string' && 'file' in entry);
+    const logs = await rotationsOf(candidates);
+    for (const log of new Set(logs.values())) shareFormat(log.map(({ candidate }) => candidate));
+    await this.settleUnknown(candidates, logs);
+    for (const entry of this.entries) {
+      if (typeof entry === 'string') yield* streamAt(entry);
+      else if ('kind' in entry) yield entry;
+      else if (entry.format.as === 'trace') yield* tracesFrom(entry, logs.get(entry));
+    }
+    yield* this.emptyFolders(candidates);
+    if (this.skipped.length > 0)
+      yield {
+        kind: 'inputs',
+        skipped: this.skipped.sort((one, other) => (one.file < other.file ? -1 : 1)),
+      };
+    yield* historiesIn(candidates);
+    yield* mappedLogsIn(candidates);
+  }
+
+  private async addPath(path: string): Promise<void> {
+    try {
+      const stats = path === '-' ? undefined : statSync(path, { throwIfNoEntry: false });
+      if (stats?.isDirectory() === true) await this.addFolder(path);
+      else if (stats?.isFile() === true) await this.addFile(path, undefined);
+      else this.entries.push(path);
+    } catch (error) {
+      this.entries.push(misread(notReadable(path, error)));
+    }
+  }
+
+  private async addFolder(folder: string): Promise<void> {
+    const { files, leftOut } = await listFolder(folder);
+    this.folders.set(folder, files.length + leftOut.length);
+    for (const file of files) {
+      if (UNSUPPORTED_COMPRESSION.test(file) && isNamedAsLog(file))
+        this.entries.push(unsupportedCompression(file));
+      else if (DOCUMENT.test(file))
+        this.skipped.push({ file, reason: 'a document or source file', hasEvents: false });
+      else await this.addFile(file, folder);
+    }
+    for (const { file, why } of leftOut)
+      this.skipped.push({ file, reason: why, hasEvents: await linksToEvents(file) });
+  }
+
+  private async addFile(file: string, folder: string | undefined): Promise<void> {
+    this.entries.push({ file, folder, format: await formatOf(file, this.tracesOnly) });
+  }
+
+  /** Each file of no known format is given to a map, read as a trace for the error, or skipped. */
+  private async settleUnknown(candidates: readonly Candidate[], logs: Rotations): Promise<void> {
+    const maps = [...byMap(candidates).values()].map(({ map }) => map);
+    for (const candidate of candidates) {
+      const { file, folder, format } = candidate;
+      if (format.as !== 'unknown' && format.as !== 'unreadable') continue;
+      const map = await mapWithEvents(file, maps);
+      const isRotatedTrace = logs.get(candidate)?.some((each) => isTrace(each.candidate)) === true;
+      const mustBeRead =
+        format.as === 'unreadable'
+          ? folder === undefined || isNamedAsLog(file) || isNamedAsTrace(file)
+          : !isRotatedTrace && (folder === undefined || isNamedAsTrace(file));
+      if (map !== undefined) candidate.format = { as: 'mapped', map };
+      else if (mustBeRead) candidate.format = { as: 'trace' };
+      else this.skipped.push(await this.skippedFile(candidate));
+    }
+  }
+
+  private async skippedFile({ file, format }: Candidate): Promise<SkippedFile> {
+    const hasEvents = await hasTraceEvents(file);
+    if (format.as === 'unreadable') return { file, reason: format.reason, hasEvents };
+    if (hasEvents) return { file, reason: 'no trace header precedes its events', hasEvents };
+    if (!this.tracesOnly)
+      return { file, reason: 'not a trace, a history or a log of a built-in map', hasEvents };
+    return (await formatOf(file)).as === 'unknown'
+      ? { file, reason: 'not a trace', hasEvents }
+      : { file, reason: 'not a trace, and --map none reads only traces', hasEvents: true };
+  }
+
+  private *emptyFolders(candidates: readonly Candidate[]): Generator<Misread> {
+    const used = new Set(candidates.filter(isRead).map(({ folder }) => folder));
+    for (const [folder, files] of this.folders)
+      if (!used.has(folder)) yield misread(noFiles(folder, files));
+  }
+}
+
+const isTrace = ({ format }: Candidate): boolean => format.as === 'trace';
+const isRead = ({ format }: Candidate): boolean =>
+  format.as !== 'unknown' && format.as !== 'unreadable';
+
+async function linksToEvents(link: string): Promise<boolean> {
+  if (!isFile(link) || DOCUMENT.test(link)) return false;
+  const { as } = await formatOf(link);
+  return (as !== 'unknown' && as !== 'unreadable') || hasTraceEvents(link);
+}
+
+const unsupportedCompression = (file: string): Misread =>
+  misread(
+    traceError(
+      'FILE_NOT_READABLE',
+      { file },
+      {
+        expected: 'a log that is uncompressed, or compressed with gzip or zstd',
+        got: 'another kind of compression',
+        hint: 'decompress the file, or move it out of the folder if it holds no events',
+      },
+    ),
+  );
+
+type RotatedLog = readonly RotatedFile<{ readonly file: string; readonly candidate: Candidate }>[];
+/** For each file of a log that has several, all of them, oldest first. */
+type Rotations = ReadonlyMap<Candidate, RotatedLog>;
+
+async function rotationsOf(candidates: readonly Candidate[]): Promise<Rotations> {
+  // A file that is given twice is checked twice, and is not its own continuation.
+  const distinct = new Map<string, Candidate>();
+  for (const candidate of candidates) {
+    const path = resolve(candidate.file);
+    if (!distinct.has(path)) distinct.set(path, candidate);
+  }
+  const rotations = new Map<Candidate, RotatedLog>();
+  const files = [...distinct.values()].map((candidate) => ({ file: candidate.file, candidate }));
+  for (const byName of rotatedLogs(files)) {
+    if (byName.length === 1) continue;
+    const timed = [];
+    for (const each of byName) timed.push({ ...each, timestamp: await timestampOf(each.file) });
+    const log = rotatedLogs(timed).flat();
+    for (const { candidate } of log) rotations.set(candidate, log);
+  }
+  return rotations;
+}
+
+/** A rotated file may have no header, or no line that identifies a map. It is read like its log. */
+function shareFormat(log: readonly Candidate[]): void {
+  let format = log.find((candidate) => candidate.format.as === 'mapped')?.format;
+  for (const candidate of log) {
+    if (isTrace(candidate)) format = candidate.format;
+    else if (format !== undefined && !isRead(candidate)) candidate.format = format;
+  }
+}
+
+async function* streamAt(path: string): AsyncGenerator<Source> {
+  try {
+    yield* openTraces(path);
+  } catch (error) {
+    if (!(error instanceof TraceError)) throw error;
+    yield misread(error);
+  }
+}
+
+/** A rotated trace takes the place of its oldest file. */
+async function* tracesFrom(candidate: Candidate, log?: RotatedLog): AsyncGenerator<Source> {
+  const files = log?.filter((each) => isTrace(each.candidate));
+  if (files === undefined) yield openTrace(candidate.file);
+  else if (files[0]!.candidate === candidate) yield* await joinRotated(files);
+}
+
+function* historiesIn(candidates: readonly Candidate[]): Generator<Source> {
+  for (const { file, format } of candidates)
+    if (format.as === 'history') yield { kind: 'history', file };
+}
+
+function byMap(candidates: readonly Candidate[]): Map<string, { map: LogMap; files: string[] }> {
+  const groups = new Map<string, { map: LogMap; files: string[] }>();
+  for (const { file, format } of candidates) {
+    if (format.as !== 'mapped') continue;
+    const group = groups.get(format.map.name) ?? { map: format.map, files: [] };
+    group.files.push(file);
+    groups.set(format.map.name, group);
+  }
+  return groups;
+}
+
+async function* mappedLogsIn(candidates: readonly Candidate[]): AsyncGenerator<Source> {
+  for (const { map, files } of byMap(candidates).values()) yield* sourcesByMap(files, map);
+}
+
+/** The sources at these paths, with every file read through this map (`--map NAME`). */
+export async function* sourcesByMap(paths: readonly string[], map: LogMap): AsyncGenerator<Source> {
+  const { filesAt, mappedSources } = await import('./mapped.js');
+  const files = paths.flatMap(filesAt);
+  yield {
+    kind: 'inputs',
+    read: files.map((file): ReadFile => ({ file, as: 'mapped', map: map.name })),
+  };
+  yield* mappedSources(files, map);
+}

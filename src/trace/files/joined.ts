@@ -1,0 +1,321 @@
+/**
+ * Reads the files of a rotated trace as one stream. The header carries across each join, and
+ * `lost` events mark the joins at which lines may be missing. Needs Node.
+ */
+import { Buffer } from 'node:buffer';
+import { createHash } from 'node:crypto';
+import { TraceError } from '../parse/errors.js';
+import { LineSplitter, MAX_LINE_BYTES } from '../parse/lines.js';
+import type { Segment } from '../trace.js';
+import { OWN_FIELDS } from '../parts.js';
+import { canonicalJson } from '../wire/values.js';
+import { begun } from './beginning.js';
+import type { TraceSourceFile } from './files.js';
+import { openTrace } from './files.js';
+import { newlinesIn } from './marks.js';
+import type { RotatedFile } from './rotation.js';
+
+/** Several files as one source, which has the name of the oldest. Its lines are numbered throughout. */
+export interface JoinedSource extends TraceSourceFile {
+  readonly segments: readonly Segment[];
+  /** Oldest first. `passedOver` counts the lines that hold no event. */
+  readonly files: readonly { readonly file: string; readonly passedOver: number }[];
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+interface Header {
+  readonly line: number;
+  readonly text: string;
+  readonly fields: Fields;
+}
+
+/** The events that follow one header, or that precede the first, within one file. */
+interface Section {
+  readonly header: Header | undefined;
+  events: number;
+  /** The lowest and highest `i` of each node; empty if the events have none. */
+  readonly indexes: Map<string, { first: number; last: number }>;
+}
+
+/** What a first reading of a file found. It is not validated: errors surface in the second reading. */
+interface Scan extends RotatedFile {
+  /** The header in force at the end of the previous file. */
+  readonly carried: Header | undefined;
+  /** There is at least one. */
+  readonly sections: readonly Section[];
+  readonly newlines: number;
+  readonly endsWithNewline: boolean;
+  readonly passedOver: number;
+  readonly sha256: string;
+}
+
+/** A file in a joined stream. */
+interface Piece extends Scan {
+  /** Whether its first section continues the trace of the previous file. */
+  readonly continues: boolean;
+}
+
+/**
+ * The sources in the files of one rotated log, which are given oldest first. A file that starts an
+ * unrelated trace starts a new source.
+ */
+export async function joinRotated(
+  files: readonly RotatedFile[],
+): Promise<(TraceSourceFile | JoinedSource)[]> {
+  if (files.length === 1) return [openTrace(files[0]!.file)];
+  const chains: Piece[][] = [];
+  let header: Header | undefined;
+  let events = 0;
+  for (const file of files) {
+    const scanned = await scan(file, header);
+    const chain = chains.at(-1);
+    const isCopy =
+      scanned.sections[0]!.header !== undefined && chain?.at(-1)?.sha256 === scanned.sha256;
+    const relation = isCopy ? 'unrelated' : relationOf(header, events, scanned.sections[0]!.header);
+    const continues = relation === 'continues';
+    if (relation === 'unrelated') chains.push([{ ...scanned, carried: undefined, continues }]);
+    else chain!.push({ ...scanned, continues });
+    const last = scanned.sections.at(-1)!;
+    if (continues && scanned.sections.length === 1) events += last.events;
+    else [header, events] = [last.header, last.events];
+  }
+  return chains.map((chain) => (chain.length === 1 ? openTrace(chain[0]!.file) : sourceOf(chain)));
+}
+
+/**
+ * How a file that starts with the header `next`, or with none, relates to the open trace, which
+ * has `events` events so far. `repeats`: the file starts a new trace that claims to be the same
+ * run. It stays in the stream, so that it is treated like a repeated header within one file.
+ */
+function relationOf(
+  open: Header | undefined,
+  events: number,
+  next: Header | undefined,
+): 'continues' | 'repeats' | 'unrelated' {
+  if (open === undefined) return 'unrelated';
+  if (next === undefined) return 'continues';
+  const { id, order, events: announced } = open.fields;
+  const isSame = identityOf(open) === identityOf(next);
+  const isComplete = typeof announced === 'number' && events >= announced;
+  if (isSame && announced === next.fields.events && !isComplete) return 'continues';
+  const claimsSameRun = id === undefined ? isSame : id === next.fields.id;
+  return claimsSameRun && order === 'total' ? 'repeats' : 'unrelated';
+}
+
+const identityOf = ({ fields }: Header): string =>
+  canonicalJson(
+    Object.fromEntries(
+      Object.entries(fields).filter(([name]) => !OWN_FIELDS.has(name) && !name.startsWith('x-')),
+    ),
+  );
+
+const NEWLINE = 0x0a;
+
+async function scan(rotated: RotatedFile, carried: Header | undefined): Promise<Scan> {
+  const { input, passedOver } = openTrace(rotated.file, carried?.text);
+  const sections: Section[] = [];
+  const splitter = new LineSplitter(
+    { quick: () => 0, line: ({ text, number }) => scanLine(text, number, sections) },
+    rotated.file,
+    MAX_LINE_BYTES,
+  );
+  const hash = createHash('sha256');
+  let newlines = 0;
+  let endsWithNewline = true;
+  try {
+    for await (const chunk of input) {
+      hash.update(chunk);
+      newlines += newlinesIn(chunk);
+      if (chunk.length > 0) endsWithNewline = chunk.at(-1) === NEWLINE;
+      splitter.push(chunk);
+    }
+    splitter.end();
+  } catch (error) {
+    if (!(error instanceof TraceError)) throw error;
+  }
+  return {
+    ...rotated,
+    carried,
+    sections: sections.length > 0 ? sections : [sectionAfter(undefined)],
+    newlines,
+    endsWithNewline,
+    passedOver: passedOver?.() ?? 0,
+    sha256: hash.digest('hex'),
+  };
+}
+
+const sectionAfter = (header: Header | undefined): Section => ({
+  header,
+  events: 0,
+  indexes: new Map(),
+});
+
+function scanLine(text: string, line: number, sections: Section[]): void {
+  const fields = text.includes('"i"') || text.includes('"format"') ? fieldsOf(text) : {};
+  if ('format' in fields) {
+    sections.push(sectionAfter({ line, text, fields }));
+    return;
+  }
+  if (sections.length === 0) sections.push(sectionAfter(undefined));
+  const section = sections.at(-1)!;
+  section.events++;
+  const { at } = fields;
+  const index = Number(fields.i);
+  if (typeof at !== 'string' || !Number.isSafeInteger(index)) return;
+  const { first = index, last = index } = section.indexes.get(at) ?? {};
+  section.indexes.set(at, { first: Math.min(first, index), last: Math.max(last, index) });
+}
+
+function fieldsOf(text: string): Fields {
+  try {
+    const data: unknown = JSON.parse(text);
+    return typeof data === 'object' && data !== null ? (data as Fields) : {};
+  } catch {
+    return {};
+  }
+}
+
+/** A `lost` event to insert, followed by `fillers` ignored lines that use up the missing indexes. */
+interface Gap {
+  readonly event: { readonly at: string; readonly i?: number } & Fields;
+  readonly fillers: number;
+}
+
+/** A larger jump in `i` is left for the reader to reject as INDEX_GAP. */
+const MAX_FILLERS = 10_000_000;
+
+/** The gaps before each file of the chain. */
+function gapsIn(chain: readonly Piece[]): Gap[][] {
+  let expected = new Map<string, number>();
+  return chain.map((piece, position) => {
+    const gaps = piece.continues ? gapsBefore(piece, nextIndexes(chain, position), expected) : [];
+    for (const { event, fillers } of gaps)
+      if (event.i !== undefined) expected.set(event.at, event.i + fillers + 1);
+    if (!piece.continues || piece.sections.length > 1) expected = new Map();
+    for (const [node, range] of piece.sections.at(-1)!.indexes) expected.set(node, range.last + 1);
+    return gaps;
+  });
+}
+
+/** The first `i` that each node logs in the same trace, from this file on. */
+function nextIndexes(chain: readonly Piece[], position: number): Map<string, number> {
+  const next = new Map<string, number>();
+  for (const { continues, sections } of chain.slice(position)) {
+    if (!continues) break;
+    for (const [node, { first }] of sections[0]!.indexes)
+      if (!next.has(node)) next.set(node, first);
+    if (sections.length > 1) break;
+  }
+  return next;
+}
+
+/** `expected`: for each node that has logged an `i`, the one that continues it. */
+function gapsBefore(
+  { carried, followsMissingFile }: Piece,
+  next: ReadonlyMap<string, number>,
+  expected: ReadonlyMap<string, number>,
+): Gap[] {
+  const { events, order, nodes } = carried!.fields;
+  // The reader verifies an announced number of events, which rules out a gap.
+  if (events !== undefined) return [];
+  if (order === 'per-node')
+    // A node that this log has not mentioned yet may have its earlier events in another log.
+    return [...expected].flatMap(([at, i]): Gap[] => {
+      if (!next.has(at))
+        return followsMissingFile ? [{ event: { at, i, kind: 'lost' }, fillers: 0 }] : [];
+      const count = next.get(at)! - i;
+      return count > 0 && count <= MAX_FILLERS
+        ? [{ event: { at, i, kind: 'lost', count }, fillers: count - 1 }]
+        : [];
+    });
+  const continues = (node: string): boolean => next.get(node) === (expected.get(node) ?? 0);
+  if (!followsMissingFile && next.size > 0 && [...next.keys()].every(continues)) return [];
+  const cause = followsMissingFile ? {} : { count: 0, 'x-gap': 'join' };
+  return idsOf(nodes)
+    .filter((node) => !continues(node))
+    .map((at) => ({ event: { at, kind: 'lost', ...cause }, fillers: 0 }));
+}
+
+const idsOf = (nodes: unknown): string[] =>
+  (Array.isArray(nodes) ? (nodes as (Fields | null)[]) : [])
+    .map((node) => node?.id)
+    .filter((id) => typeof id === 'string');
+
+/** The lines at the start of a file that end with its repeated header. */
+const droppedLines = ({ continues, sections }: Piece): number =>
+  continues ? (sections[0]!.header?.line ?? 0) : 0;
+
+function sourceOf(chain: readonly Piece[]): JoinedSource {
+  const gaps = gapsIn(chain);
+  const segments: Segment[] = [];
+  let start = 1;
+  chain.forEach((piece, position) => {
+    const { file, newlines, endsWithNewline } = piece;
+    const inserted = gaps[position]!.reduce((sum, { fillers }) => sum + 1 + fillers, 0);
+    if (inserted > 0) segments.push({ start, file, line: 1, isInserted: true });
+    start += inserted;
+    segments.push({ start, file, line: droppedLines(piece) + 1 });
+    start += newlines + Number(!endsWithNewline) - droppedLines(piece);
+  });
+  async function* read(): AsyncGenerator<Uint8Array> {
+    for (const [position, piece] of chain.entries()) {
+      for (const gap of gaps[position]!) yield* linesOf(gap);
+      const { input } = openTrace(piece.file, piece.carried?.text);
+      yield* withoutFirstLines(withoutByteOrderMark(input), droppedLines(piece));
+      const isHeaderOnly = droppedLines(piece) > piece.newlines;
+      if (!piece.endsWithNewline && !isHeaderOnly && position < chain.length - 1)
+        yield Uint8Array.of(NEWLINE);
+    }
+  }
+  return {
+    file: chain[0]!.file,
+    input: read(),
+    again: read,
+    passedOver: () => chain.reduce((sum, { passedOver }) => sum + passedOver, 0),
+    isPipe: true,
+    isKept: true,
+    segments,
+    files: chain.map(({ file, passedOver }) => ({ file, passedOver })),
+  };
+}
+
+const FILLERS_PER_CHUNK = 4096;
+
+function* linesOf({ event, fillers }: Gap): Generator<Uint8Array> {
+  let text = `${JSON.stringify(event)}\n`;
+  for (let number = 1; number <= fillers; number++) {
+    text += `${JSON.stringify({ at: event.at, i: event.i! + number, kind: 'x-lost' })}\n`;
+    if (number % FILLERS_PER_CHUNK > 0) continue;
+    yield Buffer.from(text);
+    text = '';
+  }
+  yield Buffer.from(text);
+}
+
+const BYTE_ORDER_MARK = Buffer.from('\ufeff');
+
+async function* withoutByteOrderMark(input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  const { beginning, whole } = await begun(input, BYTE_ORDER_MARK.length);
+  if (BYTE_ORDER_MARK.equals(beginning.subarray(0, BYTE_ORDER_MARK.length))) {
+    await whole.next();
+    yield beginning.subarray(BYTE_ORDER_MARK.length);
+  }
+  yield* whole;
+}
+
+async function* withoutFirstLines(
+  input: AsyncIterable<Uint8Array>,
+  lines: number,
+): AsyncGenerator<Uint8Array> {
+  let left = lines;
+  for await (const chunk of input) {
+    let start = 0;
+    while (left > 0 && start < chunk.length) {
+      const newline = chunk.indexOf(NEWLINE, start);
+      start = newline < 0 ? chunk.length : newline + 1;
+      if (newline >= 0) left--;
+    }
+    if (start < chunk.length) yield chunk.subarray(start);
+  }
+}
