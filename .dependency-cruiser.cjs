@@ -82,7 +82,7 @@ const rooms = {
   'src/map': ['propose', 'history', '.'],
   'src/cli': ['.', 'check', 'drive', 'explore', 'init', 'terminal', 'loader'],
   'src/bench': ['.', 'loops', 'peers'],
-  conformance: ['mutation-score', 'subjects', 'adapters', 'starters'],
+  conformance: ['systems', 'mutation-score', 'subjects', 'adapters', 'starters'],
 };
 
 /** No folder holds more source files than one can take in. */

@@ -1,0 +1,197 @@
+/** Three real Ceph monitors on the loopback interface, with all their files in one folder. */
+import type { ChildProcess } from 'node:child_process';
+import { randomInt, randomUUID } from 'node:crypto';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { connect, createServer } from 'node:net';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Output } from './processes.js';
+import { isRunning, run, start, stop, TIMEOUT_MS } from './processes.js';
+
+export const PROGRAMS = ['ceph-mon', 'ceph', 'monmaptool', 'ceph-kvstore-tool'];
+export const PACKAGES = ['ceph-mon', 'ceph-base', 'ceph-common'];
+
+export const MONITORS = ['a', 'b', 'c'] as const;
+export type Monitor = (typeof MONITORS)[number];
+
+const LOOPBACK = '127.0.0.1';
+const ENOENT = 2;
+
+/** Without CEPH_ARGS and CEPH_CONF, which could point the tools at another cluster. */
+const env = Object.fromEntries(
+  Object.entries(process.env).filter(([name]) => !name.startsWith('CEPH_')),
+);
+
+interface Status {
+  readonly state: string;
+  readonly quorum: readonly number[];
+}
+
+export class CephCluster {
+  private readonly processes = new Map<Monitor, ChildProcess>();
+
+  private constructor(
+    readonly folder: string,
+    private readonly ports: readonly number[],
+  ) {}
+
+  /** Creates the monitors' stores in an empty folder. No monitor runs yet. */
+  static async create(folder: string): Promise<CephCluster> {
+    const cluster = new CephCluster(folder, await freePorts(MONITORS.length));
+    const fsid = randomUUID();
+    writeFileSync(join(folder, 'ceph.conf'), cluster.configuration(fsid));
+    const members = MONITORS.flatMap((name) => ['--addv', name, cluster.address(name)]);
+    await cluster.tool('monmaptool', '--create', '--fsid', fsid, ...members, 'monmap');
+    for (const name of MONITORS)
+      await cluster.tool('ceph-mon', ...cluster.options(name), '--mkfs', '--monmap', 'monmap');
+    return cluster;
+  }
+
+  /** Starts the monitors and waits until all running ones form a quorum. */
+  async start(...names: Monitor[]): Promise<void> {
+    for (const name of names) {
+      const args = ['-c', 'ceph.conf', ...this.options(name), '-f'];
+      this.processes.set(name, start('ceph-mon', args, { cwd: this.folder, env, stdio: 'ignore' }));
+    }
+    await this.leader();
+  }
+
+  /** With SIGTERM, a monitor flushes its log before it exits. */
+  async stop(...names: Monitor[]): Promise<void> {
+    await Promise.all(names.map((name) => stop(this.processes.get(name)!, 'SIGTERM')));
+    for (const name of names) this.processes.delete(name);
+  }
+
+  /** Waits until all running monitors form a quorum, and returns its leader. */
+  async leader(): Promise<Monitor> {
+    const names = [...this.processes.keys()];
+    const deadline = Date.now() + TIMEOUT_MS;
+    while (Date.now() < deadline) {
+      await sleep(250);
+      for (const [name, child] of this.processes)
+        if (!isRunning(child)) throw new Error(`mon.${name} exited:\n${this.endOfLog(name)}`);
+      const statuses = await Promise.all(names.map((name) => this.status(name)));
+      const isFormed = statuses.every(
+        (status) =>
+          (status?.state === 'leader' || status?.state === 'peon') &&
+          status.quorum.length === names.length,
+      );
+      const leader = names[statuses.findIndex((status) => status?.state === 'leader')];
+      if (isFormed && leader !== undefined) return leader;
+    }
+    throw new Error(`no quorum of ${names.join(', ')}:\n${this.endOfLog(names[0]!)}`);
+  }
+
+  /** Returns when the cluster has acknowledged the write. */
+  async put(key: string, value: string): Promise<void> {
+    succeeded('ceph config-key set', await this.client('set', key, value));
+  }
+
+  /** Undefined if the cluster answers that the key does not exist. */
+  async get(key: string): Promise<string | undefined> {
+    const output = await this.client('get', key);
+    return output.status === ENOENT && output.stderr.includes('ENOENT')
+      ? undefined
+      : succeeded('ceph config-key get', output).trim();
+  }
+
+  /** Ceph's disaster recovery: gives a stopped monitor a monitor map in which it is the only member. */
+  async makeSoleMember(name: Monitor): Promise<void> {
+    const others = MONITORS.filter((other) => other !== name).flatMap((other) => ['--rm', other]);
+    await this.tool('ceph-mon', ...this.options(name), '--extract-monmap', 'alone');
+    await this.tool('monmaptool', 'alone', ...others);
+    await this.tool('ceph-mon', ...this.options(name), '--inject-monmap', 'alone');
+  }
+
+  /** The checksum of the value of each Paxos version (slot) in the store of a stopped monitor. */
+  async checksums(name: Monitor): Promise<Map<number, string>> {
+    const store = `store.${name}/store.db`;
+    const listing = await this.tool('ceph-kvstore-tool', 'rocksdb', store, 'list-crc', 'paxos');
+    const rows = [...listing.matchAll(/^paxos\s+(\d+)\s+(\d+)$/gm)];
+    return new Map(rows.map(([, version, checksum]) => [Number(version), checksum!]));
+  }
+
+  private configuration(fsid: string): string {
+    return `[global]
+fsid = ${fsid}
+mon_host = ${MONITORS.map((name) => this.address(name)).join(',')}
+auth_cluster_required = none
+auth_service_required = none
+auth_client_required = none
+keyring = ${this.folder}/keyring
+run_dir = ${this.folder}
+crash_dir = ${this.folder}/crash
+log_file =
+[mon]
+mon_data = ${this.folder}/store.$id
+log_file = ${this.folder}/mon.$id.log
+mon_cluster_log_to_file = false
+mon_data_avail_crit = 0
+paxos_propose_interval = 0.2
+debug_paxos = 10
+`;
+  }
+
+  private address(name: Monitor): string {
+    return `[v2:${LOOPBACK}:${this.ports[MONITORS.indexOf(name)]}]`;
+  }
+
+  private options(name: Monitor): string[] {
+    return ['-i', name, '--public-addrv', this.address(name)];
+  }
+
+  private async tool(program: string, ...args: string[]): Promise<string> {
+    const options = { cwd: this.folder, env };
+    return succeeded(program, await run(program, ['-c', 'ceph.conf', ...args], options));
+  }
+
+  /** Contacts only running monitors: the port of a stopped one is no longer ours. */
+  private client(...args: string[]): Promise<Output> {
+    const hosts = [...this.processes.keys()].map((name) => this.address(name)).join(',');
+    const options = ['-c', 'ceph.conf', '--mon-host-override', hosts];
+    return run('ceph', [...options, 'config-key', ...args], { cwd: this.folder, env });
+  }
+
+  /** Asks the monitor's admin socket. Undefined while it does not answer. */
+  private async status(name: Monitor): Promise<Status | undefined> {
+    const socket = connect(join(this.folder, `ceph-mon.${name}.asok`));
+    socket.setTimeout(10_000, () => socket.destroy());
+    socket.write('{"prefix":"mon_status"}\0');
+    try {
+      const chunks: Buffer[] = [];
+      for await (const chunk of socket) chunks.push(chunk as Buffer);
+      // The answer starts with its length, in four bytes.
+      return JSON.parse(Buffer.concat(chunks).toString('utf8', 4)) as Status;
+    } catch {
+      return undefined;
+    }
+  }
+
+  private endOfLog(name: Monitor): string {
+    const log = readFileSync(join(this.folder, `mon.${name}.log`), 'utf8');
+    return log.split('\n').slice(-20).join('\n');
+  }
+}
+
+function succeeded(command: string, { status, stdout, stderr }: Output): string {
+  if (status !== 0) throw new Error(`${command} ended with ${status ?? 'a signal'}: ${stderr}`);
+  return stdout;
+}
+
+/** Below the ephemeral range, so that no outgoing connection takes the port of a stopped monitor. */
+async function freePorts(count: number): Promise<number[]> {
+  const ports = new Set<number>();
+  for (let tries = 0; ports.size < count; tries++) {
+    if (tries === 100) throw new Error(`found no free port on ${LOOPBACK}`);
+    const port = randomInt(20_000, 30_000);
+    if (await isFree(port)) ports.add(port);
+  }
+  // Ceph may rank monitors by address, and the lowest rank leads.
+  return [...ports].sort((one, other) => one - other);
+}
+
+const isFree = (port: number): Promise<boolean> =>
+  new Promise((resolve) => {
+    const server = createServer().once('error', () => resolve(false));
+    server.listen(port, LOOPBACK, () => server.close(() => resolve(true)));
+  });

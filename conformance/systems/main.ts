@@ -1,0 +1,56 @@
+/**
+ * `npm run test:systems`: checks the logs of real, running systems.
+ *
+ * --install      only install what is needed; if that is not possible, print why and exit with 1
+ * --save FOLDER  keep the logs of each scenario there
+ */
+import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { constants, tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { CephCluster, PACKAGES, PROGRAMS } from './ceph-cluster.js';
+import type { Scenario } from './ceph.js';
+import { SCENARIOS } from './ceph.js';
+import { provide } from './install.js';
+import { killAll } from './processes.js';
+
+const { values: options } = parseArgs({
+  options: { install: { type: 'boolean' }, save: { type: 'string' } },
+});
+
+const print = (line: string): void => void process.stdout.write(`${line}\n`);
+
+async function runScenario({ name, run }: Scenario, folder: string): Promise<void> {
+  const started = Date.now();
+  mkdirSync(folder);
+  try {
+    const confirmed = await run(await CephCluster.create(folder));
+    print(`ok      ceph ${name}: ${confirmed} (${Math.round((Date.now() - started) / 1000)} s)`);
+  } catch (error) {
+    print(`FAILED  ceph ${name}: ${String(error)}`);
+    process.exitCode = 1;
+  }
+  await killAll();
+  if (options.save !== undefined) saveLogs(folder, join(options.save, name));
+}
+
+function saveLogs(folder: string, target: string): void {
+  mkdirSync(target, { recursive: true });
+  for (const file of readdirSync(folder))
+    if (file.endsWith('.log')) copyFileSync(join(folder, file), join(target, file));
+}
+
+async function runAll(): Promise<void> {
+  const root = mkdtempSync(join(tmpdir(), 'paxcheck-ceph-'));
+  // This runs after the handler in processes.ts, which kills the monitors.
+  process.on('exit', () => rmSync(root, { recursive: true, force: true, maxRetries: 10 }));
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
+    process.on(signal, () => process.exit(128 + constants.signals[signal]));
+  for (const scenario of SCENARIOS) await runScenario(scenario, join(root, scenario.name));
+}
+
+const reason = provide(PROGRAMS, PACKAGES);
+if (reason !== undefined) {
+  print(`skipped: ${reason}`);
+  if (options.install === true) process.exitCode = 1;
+} else if (options.install !== true) await runAll();

@@ -1,0 +1,60 @@
+/** Child processes that never outlive the test. */
+import type { ChildProcess, SpawnOptions } from 'node:child_process';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+
+/** For hangs only: on a busy machine, everything may take many times longer than usual. */
+export const TIMEOUT_MS = 180_000;
+
+const running = new Set<ChildProcess>();
+process.on('exit', () => running.forEach((child) => child.kill('SIGKILL')));
+
+export const isRunning = (child: ChildProcess): boolean => running.has(child);
+
+export function start(
+  program: string,
+  args: readonly string[],
+  options: SpawnOptions,
+): ChildProcess {
+  const child = spawn(program, args, options);
+  running.add(child);
+  for (const event of ['exit', 'error']) child.once(event, () => running.delete(child));
+  return child;
+}
+
+/** Sends the signal and waits for the process to end. Kills it if it does not. */
+export async function stop(child: ChildProcess, signal: NodeJS.Signals): Promise<void> {
+  if (!isRunning(child)) return;
+  const timer = setTimeout(() => child.kill('SIGKILL'), TIMEOUT_MS);
+  child.kill(signal);
+  await once(child, 'exit').finally(() => clearTimeout(timer));
+}
+
+export const killAll = (): Promise<unknown> =>
+  Promise.all([...running].map((child) => stop(child, 'SIGKILL')));
+
+export interface Output {
+  /** Null after a timeout or a signal. */
+  readonly status: number | null;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+/** Runs a program to its end. */
+export async function run(
+  program: string,
+  args: readonly string[],
+  options: Pick<SpawnOptions, 'cwd' | 'env'>,
+): Promise<Output> {
+  const child = start(program, args, {
+    ...options,
+    stdio: ['ignore', 'pipe', 'pipe'],
+    timeout: TIMEOUT_MS,
+    killSignal: 'SIGKILL',
+  });
+  const output = { stdout: '', stderr: '' };
+  for (const name of ['stdout', 'stderr'] as const)
+    child[name]!.setEncoding('utf8').on('data', (text: string) => (output[name] += text));
+  const [status] = (await once(child, 'close')) as [number | null];
+  return { status, ...output };
+}
