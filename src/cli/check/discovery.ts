@@ -54,7 +54,7 @@ class Discovery {
     for (const log of new Set(logs.values())) shareFormat(log.map(({ candidate }) => candidate));
     await this.settleUnknown(candidates, logs);
     for (const entry of this.entries) {
-      if (typeof entry === 'string') yield* streamAt(entry);
+      if (typeof entry === 'string') yield* orError(openTraces(entry));
       else if ('kind' in entry) yield entry;
       else if (entry.format.as === 'trace') yield* tracesFrom(entry, logs.get(entry));
     }
@@ -188,9 +188,10 @@ function shareFormat(log: readonly Candidate[]): void {
   }
 }
 
-async function* streamAt(path: string): AsyncGenerator<Source> {
+/** An input that cannot be read does not keep the others from being checked. */
+async function* orError(sources: AsyncIterable<Source>): AsyncGenerator<Source> {
   try {
-    yield* openTraces(path);
+    yield* sources;
   } catch (error) {
     if (!(error instanceof TraceError)) throw error;
     yield misread(error);
@@ -221,7 +222,7 @@ function byMap(candidates: readonly Candidate[]): Map<string, { map: LogMap; fil
 }
 
 async function* mappedLogsIn(candidates: readonly Candidate[]): AsyncGenerator<Source> {
-  for (const { map, files } of byMap(candidates).values()) yield* sourcesByMap(files, map);
+  for (const { map, files } of byMap(candidates).values()) yield* orError(sourcesByMap(files, map));
 }
 
 /** The sources at these paths, with every file read through this map (`--map NAME`). */

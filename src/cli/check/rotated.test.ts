@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -252,6 +252,23 @@ describe('a folder with a correct trace', () => {
     const { code, inputs } = await check({ ...CORRECT, [name]: text });
     expect(code).toBe(2);
     expect(inputs.skipped).toMatchObject([{ file: name, hasEvents: true }]);
+  });
+
+  it('has a run for per-node traces and another for the logs of a built-in map', async () => {
+    const ceph = ['a', 'b', 'c', 'd', 'e']
+      .map((id) => `mon.${id}.log`)
+      .map((name): [string, Buffer] => [
+        name,
+        readFileSync(new URL(`../../../spec/examples/${name}`, import.meta.url)),
+      ]);
+    const { lines } = await check({
+      'run.ndjson': plain(header({ order: 'per-node' }), ...numbered(FIRST)),
+      ...Object.fromEntries(ceph),
+    });
+    expect(lines).toMatchObject([
+      { file: 'run.ndjson', verdict: 'conforms' },
+      { verdict: 'unsafe' },
+    ]);
   });
 
   it('is inconclusive if a link leads to a trace elsewhere', async () => {

@@ -51,7 +51,9 @@ export class CheckRun {
   private readonly parts = new Map<Trace, Omit<Part, 'trace'> & { readonly content: Content }>();
   /** Of all shards: traces in real order, and runs by their ids. */
   private traces = 0;
-  private readonly runs = new Set<string | undefined>();
+  private readonly runs = new Set<string>();
+  /** For each source that a map produced, the map's name. */
+  private readonly maps = new Map<string, string | undefined>();
   /** Of the contents of both. */
   private sum = 0n;
   private lines = 0;
@@ -135,17 +137,20 @@ export class CheckRun {
 
   /** The sources that hold something to check. All of them are entered in the summary of inputs. */
   private async *recorded(sources: AsyncGenerator<Source>): AsyncGenerator<Source> {
+    let map: string | undefined;
     for await (const source of sources) {
       if ('kind' in source) {
         if (source.kind === 'inputs') {
           this.inputs.add(source);
+          map = source.read?.find((entry) => entry.as === 'mapped')?.map;
           continue;
         }
         if (source.kind === 'history')
           this.inputs.add({ read: [{ file: source.file, as: 'history' }] });
       } else if ('segments' in source) this.recordJoined(source as JoinedSource);
       // A kept source that is not joined comes from a map, whose log files are entered already.
-      else if (source.isKept !== true) this.inputs.add({ read: [traceRead(source.file, 0)] });
+      else if (source.isKept === true) this.maps.set(source.file, map);
+      else this.inputs.add({ read: [traceRead(source.file, 0)] });
       yield source;
     }
   }
@@ -207,7 +212,8 @@ export class CheckRun {
       case 'census':
         this.traces += outcome.traces;
         this.sum = BigInt.asUintN(256, this.sum + outcome.sum);
-        for (const id of outcome.runs) this.runs.add(id);
+        for (const id of outcome.runs)
+          this.runs.add(JSON.stringify([this.maps.get(outcome.file), id]));
         this.takeAgain(outcome);
         this.takePassedOver(outcome);
     }
@@ -270,7 +276,7 @@ export class CheckRun {
       console.error(RUNS_NOT_CHECKED);
       return;
     }
-    for (const group of groupParts([...this.parts.keys()])) {
+    for (const group of this.partsByRun()) {
       const contents = group.map((trace) => ({
         ...this.relocator.place({ file: trace.file, line: trace.headerLine }),
         sha256: this.parts.get(trace)!.content.sha256,
@@ -284,6 +290,15 @@ export class CheckRun {
         parts: contents.sort((one, other) => (one.sha256 < other.sha256 ? -1 : 1)),
       });
     }
+  }
+
+  /** Parts without an id form one run, but only with those that were read the same way. */
+  private partsByRun(): [Trace, ...Trace[]][] {
+    const traces = [...this.parts.keys()];
+    const mapOf = ({ file }: Trace): string | undefined => this.maps.get(file);
+    return [...new Set(traces.map(mapOf))].flatMap((map) =>
+      groupParts(traces.filter((trace) => mapOf(trace) === map)),
+    );
   }
 
   private async checkRun(group: readonly [Trace, ...Trace[]], identity: Identity): Promise<void> {
