@@ -28,7 +28,7 @@ export interface SlotState {
 const NEW_ACCEPTOR: Acceptor = { votes: {}, unannounced: 0, promises: {} };
 
 const highest = (items: ByBallot<unknown>): number =>
-  Math.max(0, ...Object.keys(items).map(Number));
+  BALLOTS.reduce<number>((found, ballot) => (items[ballot] === undefined ? found : ballot), 0);
 
 const withAcceptor = (state: SlotState, node: NodeId, changes: Partial<Acceptor>): SlotState => ({
   ...state,
@@ -51,6 +51,7 @@ export class SlotRules implements Rules<SlotState> {
   private readonly mentions: readonly Partial<Vote>[];
   /** The lowest ballot needs no phase 1, so no completion gains from a lower one. */
   private readonly ballots: readonly number[];
+  private readonly values: Partial<Record<number, readonly string[]>> = {};
 
   constructor(
     private readonly log: Log,
@@ -93,9 +94,11 @@ export class SlotRules implements Rules<SlotState> {
   }
 
   hidden(state: SlotState, progress: Progress): SlotState[] {
-    return NODES.flatMap((node) =>
-      this.ballots.flatMap((ballot) => [...this.hiddenSteps(state, progress, node, ballot)].flat()),
-    );
+    const states: SlotState[] = [];
+    for (const node of NODES)
+      for (const ballot of this.ballots)
+        for (const next of this.hiddenSteps(state, progress, node, ballot)) states.push(...next);
+    return states;
   }
 
   /** A logged event other than a vote is a first occurrence, so no hidden event repeats it. */
@@ -140,8 +143,12 @@ export class SlotRules implements Rules<SlotState> {
     return votes.filter(({ slot }) => slot === this.slot);
   }
 
+  private valuesFor(ballot: number): readonly string[] {
+    return (this.values[ballot] ??= this.candidateValues(ballot));
+  }
+
   /** The values worth trying where the log leaves a ballot's value open. */
-  private valuesFor(ballot: number): string[] {
+  private candidateValues(ballot: number): string[] {
     const valuesOf = (mentions: readonly Partial<Vote>[]): string[] => [
       ...new Set(mentions.flatMap(({ value }) => value ?? [])),
     ];
