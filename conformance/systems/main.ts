@@ -45,7 +45,10 @@ async function runAll(): Promise<void> {
   // This runs after the handler in processes.ts, which kills the monitors.
   process.on('exit', () => rmSync(root, { recursive: true, force: true, maxRetries: 10 }));
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
-    process.on(signal, () => process.exit(128 + constants.signals[signal]));
+    process.on(
+      signal,
+      () => void killAll().then(() => process.exit(128 + constants.signals[signal])),
+    );
   for (const scenario of SCENARIOS) await runScenario(scenario, join(root, scenario.name));
 }
 
