@@ -14,6 +14,7 @@ import type { TraceSourceFile } from './files.js';
 import { openTrace } from './files.js';
 import { newlinesIn } from './marks.js';
 import type { RotatedFile } from './rotation.js';
+import { skipLines } from './skip.js';
 
 /** Several files as one source, which has the name of the oldest. Its lines are numbered throughout. */
 export interface JoinedSource extends TraceSourceFile {
@@ -33,6 +34,7 @@ interface Header {
 /** The events that follow one header, or that precede the first, within one file. */
 interface Section {
   readonly header: Header | undefined;
+  /** Counted exactly only if the header announces a number. */
   events: number;
   /** The lowest and highest `i` of each node; empty if the events have none. */
   readonly indexes: Map<string, { first: number; last: number }>;
@@ -115,8 +117,17 @@ const NEWLINE = 0x0a;
 async function scan(rotated: RotatedFile, carried: Header | undefined): Promise<Scan> {
   const { input, passedOver } = openTrace(rotated.file, carried?.text);
   const sections: Section[] = [];
+  const skipUnindexed = skipLines(['"i"']);
   const splitter = new LineSplitter(
-    { quick: () => 0, line: ({ text, number }) => scanLine(text, number, sections) },
+    {
+      quick: () => 0,
+      line: ({ text, number }) => scanLine(text, number, sections),
+      skip: (...line) => {
+        const section = sections.at(-1);
+        const isCounted = (section?.header ?? carried)?.fields.events !== undefined;
+        return section === undefined || isCounted ? null : skipUnindexed(...line);
+      },
+    },
     rotated.file,
     MAX_LINE_BYTES,
   );
