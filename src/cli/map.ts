@@ -90,7 +90,7 @@ async function tryOut(map: LogMap, logs: readonly string[]): Promise<void> {
   const prepared = new Set<string>();
   let unprepared: string | undefined;
   let shown = 0;
-  const { events, records, matched, missing } = await mapLogs(
+  const { events, records, matched, missing, unreadable } = await mapLogs(
     map,
     opened(logs),
     (file, record, taken) => {
@@ -101,9 +101,9 @@ async function tryOut(map: LogMap, logs: readonly string[]): Promise<void> {
         else if (kind === 'accept' && !prepared.has(`${at} ${ballot}`))
           unprepared ??= `${printable(file)}:${record.line}: ${at} proposes in ballot ${ballot}`;
       }
-      if (taken.rule === undefined && record.text === '' && !lacking.has(''))
+      if (taken.rules.length === 0 && record.text === '' && !lacking.has(''))
         lacking.set('', record);
-      if (taken.rule === undefined) unknown.add(record);
+      if (taken.rules.length === 0) unknown.add(record);
       else if (taken.events.length > 0 && ++shown <= SHOWN_LINES) {
         print(`${printable(file)}:${record.line}: ${printable(inOneLine(record.text))}`);
         for (const { loc: _, 'x-line': __, order: ___, ...event } of taken.events)
@@ -121,13 +121,15 @@ async function tryOut(map: LogMap, logs: readonly string[]): Promise<void> {
     print(
       `  {${name}} was missing ${plural(count, 'time')}: no line before said it${fieldsOf(lacking.get(name)!)}`,
     );
+  for (const [reason, count] of unreadable)
+    print(`  ${plural(count, 'unreadable record')}: ${reason}`);
   if (events === 0 && lacking.has(''))
     print(
       `  Many lines have nothing in "${map.source.text ?? 'msg'}", where the patterns look ("text" in the map)${fieldsOf(lacking.get('')!)}`,
     );
   if (prepared.size > 0 && unprepared !== undefined)
     print(
-      `${unprepared}, and no line before says that it prepared it.\n  If this log begins in the middle, say so ("since" in the header): else it is held against it that earlier lines are missing.`,
+      `${unprepared}, and no line before says that it prepared it.\n  If this log begins in the middle, add its older rotated files or set "since" in the header.`,
     );
   const candidates = unknown.list.filter(({ kind }) => kind !== undefined).slice(0, 10);
   if (candidates.length > 0) print('Lines that fit nothing, and sound like steps of the protocol:');

@@ -23,13 +23,21 @@ export const knownMap = (name: string): LogMap | undefined => {
   return text === undefined ? undefined : readMap(text, name);
 };
 
-/** The map that fits this beginning of a log; undefined if none does, or several do as well. */
+/**
+ * The map that finds the most events in this beginning of a log, or else the one whose signature it
+ * has. Undefined if there is none, or a tie.
+ */
 export async function mapFor(file: string, beginning: Uint8Array): Promise<LogMap | undefined> {
+  const maps = mapNames().map((name) => knownMap(name)!);
   const fits: { map: LogMap; events: number }[] = [];
-  for (const name of mapNames()) {
-    const map = knownMap(name)!;
+  for (const map of maps) {
     const events = await eventsIn(map, file, beginning);
     if (events > 0) fits.push({ map, events });
+  }
+  if (fits.length === 0) {
+    const text = new TextDecoder().decode(beginning);
+    const signed = maps.filter(({ signature }) => signature?.test(text));
+    return signed.length === 1 ? signed[0] : undefined;
   }
   fits.sort((one, other) => other.events - one.events);
   return fits.length > 1 && fits[0]!.events === fits[1]!.events ? undefined : fits[0]?.map;
@@ -38,7 +46,12 @@ export async function mapFor(file: string, beginning: Uint8Array): Promise<LogMa
 /** A log that is none for this map has none; one that it refuses is one of its own. */
 export async function eventsIn(map: LogMap, file: string, beginning: Uint8Array): Promise<number> {
   try {
-    return (await mapLogs(map, once({ file, input: once(beginning) }))).events;
+    let count = 0;
+    await mapLogs(map, once({ file, input: once(beginning) }), (_file, _record, taken) => {
+      // Damaged JSON matches no rule, and could be any system's.
+      if (taken.rules.length > 0) count += taken.events.length;
+    });
+    return count;
   } catch (error) {
     return error instanceof TraceError && error.code === 'UNSUPPORTED' ? 1 : 0;
   }

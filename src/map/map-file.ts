@@ -14,7 +14,10 @@ import type { MapFile, MapLine } from '../trace/wire/wire.js';
 import { compilePattern } from './patterns.js';
 
 /** A line of the map, ready for use. */
-export interface LineRule extends Pick<MapLine, 'when' | 'once' | 'events' | 'refuse'> {
+export interface LineRule extends Pick<
+  MapLine,
+  'when' | 'known' | 'once' | 'events' | 'refuse' | 'members' | 'set' | 'forget' | 'continue'
+> {
   readonly pattern: RegExp;
   /** By name, a pattern for one item. */
   readonly lists?: Readonly<Record<string, RegExp>>;
@@ -33,6 +36,7 @@ export interface LogMap {
   readonly file: RegExp | undefined;
   readonly begin: RegExp | undefined;
   readonly prefix: RegExp | undefined;
+  readonly signature: RegExp | undefined;
   readonly lines: readonly LineRule[];
   /** What its templates and lists name: captures, fields and columns. */
   readonly named: ReadonlySet<string>;
@@ -99,6 +103,7 @@ class Reader {
       file: compile(['file'], source.file),
       begin: compile(['begin'], source.begin),
       prefix: compile(['prefix'], source.prefix),
+      signature: compile(['signature'], source.signature),
       lines: source.lines.map((line, index) => this.rule(line, index, source)),
       named: new Set(
         [...JSON.stringify(source).matchAll(/\{([A-Za-z_][\w.]*)/g)]
@@ -125,7 +130,7 @@ class Reader {
     if (additionalProperty !== undefined) {
       const fields = Object.keys(
         path[0] === 'lines'
-          ? schema.$defs.mapLine.properties
+          ? schema.$defs[path[2] === 'members' ? 'mapMembers' : 'mapLine'].properties
           : path[0] === 'header'
             ? schema.$defs.mapHeader.properties
             : schema.properties,
@@ -148,10 +153,12 @@ class Reader {
   }
 
   private rule(
-    { match, when, once, lists, events, refuse, sample }: MapLine,
+    { match, lists, sample, ...actions }: MapLine,
     index: number,
-    { patterns = {}, header: { profile } }: MapFile,
+    source: MapFile,
   ): LineRule {
+    const { patterns = {}, header } = source;
+    const { events, members } = actions;
     const path = ['lines', index];
     const pattern = this.pattern([...path, 'match'], match, patterns);
     if (sample !== undefined && !pattern.test(sample))
@@ -162,21 +169,49 @@ class Reader {
         `the pattern is ${show(match)}`,
       );
     for (const [place, event] of (events ?? []).entries())
-      this.event([...path, 'events', place], event, profile, Object.keys(lists ?? {}));
+      this.event([...path, 'events', place], event, header.profile, Object.keys(lists ?? {}));
+    if (members !== undefined) this.members([...path, 'members'], members, lists ?? {}, source);
     const items = Object.entries(lists ?? {}).map(
       ([name, item]) =>
         [name, new RegExp(this.pattern([...path, 'lists', name], item, patterns), 'gs')] as const,
     );
     return {
+      ...actions,
       pattern,
       match,
       line: this.lineOf(path),
-      ...(when && { when }),
-      ...(once && { once }),
       ...(lists && { lists: Object.fromEntries(items) }),
-      ...(events && { events }),
-      ...(refuse !== undefined && { refuse }),
     };
+  }
+
+  private members(
+    path: Path,
+    { each, epoch, from }: NonNullable<MapLine['members']>,
+    lists: NonNullable<MapLine['lists']>,
+    { header: { profile, quorums }, trace }: MapFile,
+  ): void {
+    if (!Object.hasOwn(lists, each))
+      throw this.error(
+        [...path, 'each'],
+        'the name of one of the "lists" of this rule',
+        show(each),
+        `add a pattern for one member, such as lists: { ${each}: '%{name:node}' }`,
+      );
+    if (epoch === undefined && from !== undefined)
+      throw this.error(
+        path,
+        '"epoch" together with "from"',
+        'no epoch',
+        'add it, or remove "from"',
+      );
+    const hasMajorities = (quorums?.kind ?? 'majority') === 'majority';
+    if (epoch !== undefined && (profile !== 'multi' || trace !== undefined || !hasMajorities))
+      throw this.error(
+        [...path, 'epoch'],
+        'a map with the profile multi, majority quorums and no "trace"',
+        'another map',
+        'remove "epoch": the members are then all nodes that any line lists',
+      );
   }
 
   private event(

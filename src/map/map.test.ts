@@ -51,7 +51,7 @@ describe('maps: what a line stands for', () => {
   it('a line that needs what nobody said before is a gap, never a guess', async () => {
     const map = `${HEADER}lines: [{ match: '%{word:at} vote %{int:s}', events: [{ kind: accepted, ballot: '{b}', slot: '{s}' }] }]`;
     expect(await eventsOf(map, { log: 'n1 vote 1\n' })).toEqual({
-      '': [{ at: 'n1', kind: 'lost' }],
+      '': [{ at: 'n1', kind: 'lost', 'x-gap': 'unreadable' }],
     });
   });
 
@@ -146,7 +146,7 @@ describe('maps: what a line stands for', () => {
     ]);
   });
 
-  it('a promise whose report is not logged reports the last vote of its node there', async () => {
+  it('leaves out the report of a promise that does not log it', async () => {
     const map = mapOf(
       `header: { profile: multi, complete: [promise, accepted] }\nprefix: '^%{word:at} '\nlines:\n  - { match: 'vote %{int:b} %{int:s} %{word:v}', events: [{ kind: accepted, ballot: '{b}', slot: '{s}', value: '{v}' }] }\n  - { match: 'promise %{int:b} in %{int:s}', events: [{ kind: promise, ballot: '{b}', slot: '{s}' }] }\n  - { match: 'promise %{int:b} from %{int:s}', events: [{ kind: promise, ballot: '{b}', from: '{s}' }] }`,
     );
@@ -163,10 +163,8 @@ describe('maps: what a line stands for', () => {
     };
     expect(await reportsIn(log)).toEqual([
       ['promise', 'accepted'],
-      [[{ ballot: '1', value: 'y' }], [{ ballot: '1', slot: '2', value: 'y' }], []],
+      [undefined, undefined, undefined],
     ]);
-    // It may have voted in slot 5 before the log begins, and not in slot 6.
-    expect(await reportsIn('a promise 3 in 5\na promise 3 in 6\n')).toEqual([['accepted'], [[]]]);
   });
 
   it('what stands before the first event of each node, and sums of two captures', async () => {

@@ -7,9 +7,10 @@
 import { traceError } from '../trace/parse/errors.js';
 import { show, showText } from '../trace/parse/show.js';
 import { boundedWork } from './bounded-node.js';
-import type { MappedEvent, Matches, Taken } from './interpreter.js';
-import { Interpreter } from './interpreter.js';
+import type { Interpreter, MappedEvent, Matches, Taken } from './interpreter.js';
 import type { LineRule, LogMap } from './map-file.js';
+import type { TraceFacts } from './reading.js';
+import { Reading } from './reading.js';
 import type { LogRecord } from './records.js';
 import { recordsOf } from './records.js';
 import { traceLines } from './trace-lines.js';
@@ -22,6 +23,8 @@ export interface LogFile {
   readonly input: AsyncIterable<Uint8Array>;
   /** It cannot be read again. */
   readonly isPipe?: boolean;
+  /** Present if the file continues the previous one's log, directly or after a missing rotated file. */
+  readonly follows?: 'previous-file' | 'missing-file';
 }
 
 /** What was made of the logs, and of how much of them. */
@@ -34,6 +37,9 @@ export interface Mapped {
   readonly matched: ReadonlyMap<LineRule, number>;
   /** By name: how many records needed something that no line before them said. */
   readonly missing: ReadonlyMap<string, number>;
+  /** By reason, the number of records that may be events and cannot be read. */
+  readonly unreadable: ReadonlyMap<string, number>;
+  readonly factsOf: (key: string) => TraceFacts;
 }
 
 /** More than any pattern needs that does not go back over the line again and again, for some thousand lines. */
@@ -48,28 +54,24 @@ export async function mapLogs(
 ): Promise<Mapped> {
   const traces = new Map<string, MappedEvent[]>();
   const matched = new Map<LineRule, number>(map.lines.map((rule) => [rule, 0]));
-  const missing = new Map<string, number>();
-  const seen = new Set<string>();
   let records = 0;
-  let events = 0;
-  for await (const { file, name, input } of logs) {
-    const interpreter = new Interpreter(map, file, seen, name);
+  const reading = new Reading(map, (key, events) => {
+    const trace = traces.get(key);
+    if (trace === undefined) traces.set(key, [...events]);
+    else trace.push(...events);
+  });
+  for await (const log of logs) {
+    const { file, input } = log;
+    const interpreter = reading.open(log);
     const take = (record: LogRecord, taken: Taken): void => {
       records++;
       tell?.(file, record, taken);
-      if (taken.rule === undefined) return;
-      matched.set(taken.rule, matched.get(taken.rule)! + 1);
-      if (taken.missing !== undefined)
-        missing.set(taken.missing, (missing.get(taken.missing) ?? 0) + 1);
-      if (taken.events.length === 0) return;
-      events += taken.events.length;
-      const trace = traces.get(taken.trace);
-      if (trace === undefined) traces.set(taken.trace, [...taken.events]);
-      else trace.push(...taken.events);
+      for (const rule of taken.rules) matched.set(rule, matched.get(rule)! + 1);
+      reading.take(taken);
     };
     for await (const some of recordsOf(input, map, file))
       takeAll(sorted(some, map, file), interpreter, take, map, file);
-    if (events > MAX_EVENTS)
+    if (reading.events > MAX_EVENTS)
       throw traceError(
         'TOO_MANY_EVENTS',
         { file },
@@ -80,7 +82,10 @@ export async function mapLogs(
         },
       );
   }
-  return { traces, records, events, matched, missing };
+  reading.finish();
+  const { events, missing, unreadable } = reading;
+  const factsOf = (key: string): TraceFacts => reading.factsOf(key);
+  return { traces, records, events, matched, missing, unreadable, factsOf };
 }
 
 /** Has all records taken; patterns that are not done with one of them in a second end that. */
@@ -176,11 +181,11 @@ const ENCODER = new TextEncoder();
 
 /** The traces, as a file of them would be. */
 export async function* asTraceFile(
-  { traces }: Pick<Mapped, 'traces'>,
+  { traces, factsOf }: Mapped,
   map: LogMap,
 ): AsyncGenerator<Uint8Array> {
   for (const [key, events] of [...traces].sort(([one], [other]) => (one < other ? -1 : 1)))
-    yield* asBytes(traceLines(events, map.source, key));
+    yield* asBytes(traceLines(events, map.source, factsOf(key)));
 }
 
 /** Lines as a file has them, some at a time. */

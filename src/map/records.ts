@@ -13,6 +13,15 @@ export interface LogRecord {
   readonly raw?: string;
   /** What has a name of its own. */
   readonly fields: Readonly<Record<string, string>>;
+  /** Present if the record is JSON whose message cannot be read. */
+  readonly damage?: Damage;
+}
+
+export interface Damage {
+  /** A sentence that says what is wrong. */
+  readonly reason: string;
+  /** The messages that can still be seen. If there are none, the record may have been any event. */
+  readonly messages: readonly string[];
 }
 
 /** What a map says of the form of a log. */
@@ -75,22 +84,41 @@ export function recordOf(
   const cut = text.slice(0, MAX_TEXT);
   if (source.input !== 'json') return { line, text: cut, fields: NO_FIELDS };
   const start = text.indexOf('{');
+  const names = [source.text ?? 'msg', 'message'];
+  const before = text.slice(0, Math.max(start, 0));
+  let parsed: unknown;
   try {
-    const fields = flat(JSON.parse(exact(start < 0 ? text : text.slice(start))) as unknown, named);
-    return {
-      line,
-      text: (
-        fields[source.text ?? 'msg'] ??
-        fields.message ??
-        text.slice(0, Math.max(start, 0))
-      ).slice(0, MAX_TEXT),
-      raw: cut,
-      fields,
-    };
+    parsed = JSON.parse(exact(start < 0 ? text : text.slice(start)));
   } catch {
     // Programs print other things between their lines of JSON.
-    return { line, text: cut, fields: NO_FIELDS };
+    const damage = start < 0 ? undefined : damageOf(before, cut.slice(start), names);
+    return { line, text: cut, fields: NO_FIELDS, ...(damage && { damage }) };
   }
+  const fields = flat(parsed, named);
+  const name = names.find((each) => fields[each] !== undefined);
+  const message = name === undefined ? before : fields[name]!;
+  const record = { line, text: message.slice(0, MAX_TEXT), raw: cut, fields };
+  if (message !== 'null' || fieldAt(parsed, name ?? '') !== null) return record;
+  const reason = `The field "${name!}" is null. For long messages, run journalctl with --all.`;
+  return { ...record, text: '', damage: { reason, messages: [] } };
+}
+
+const fieldAt = (value: unknown, path: string): unknown =>
+  path
+    .split('.')
+    .reduce((inner, key) => (inner as Record<string, unknown> | null | undefined)?.[key], value);
+
+const STRING_FIELD = /"([^"\\]*)"\s*:\s*"((?:[^"\\]|\\.)*)"/g;
+
+/** Describes text that starts like a JSON object and is not one: it is truncated, or two records share a line. */
+function damageOf(before: string, json: string, names: readonly string[]): Damage | undefined {
+  if (!/^\{\s*"/.test(json)) return undefined;
+  const keys = names.map((name) => name.split('.').at(-1));
+  const messages = [...json.matchAll(STRING_FIELD)].flatMap(([, key, message]) =>
+    keys.includes(key) ? [message!] : [],
+  );
+  if (before.trim() !== '') messages.push(before);
+  return { reason: 'The line is not valid JSON: it is truncated or holds two records.', messages };
 }
 
 const TOKENS = /"(?:[^"\\]|\\.)*"|-?[0-9][-+.0-9eE]*/g;

@@ -7,11 +7,11 @@ import { traceError } from '../trace/parse/errors.js';
 import { EventStore } from './event-store.js';
 import { FittingLines } from './fitting-lines.js';
 import type { MappedEvent, Taken } from './interpreter.js';
-import { Interpreter } from './interpreter.js';
 import { literalsOf } from './literals.js';
 import type { LogFile } from './map.js';
 import { asBytes, sorted, takeAll } from './map.js';
-import type { LogMap } from './map-file.js';
+import type { LineRule, LogMap } from './map-file.js';
+import { Reading } from './reading.js';
 import type { LogRecord } from './records.js';
 import { MAX_TEXT, recordOf, recordsOf } from './records.js';
 import { areToldAlone, EventLines, isSorted, lineAlone } from './trace-lines.js';
@@ -28,9 +28,8 @@ export interface StoredLogs {
   /** Lines, or rows. */
   readonly records: number;
   readonly events: number;
-  readonly nodes: ReadonlySet<string>;
-  /** By name: how many records needed something that no line before them said. */
-  readonly missing: ReadonlyMap<string, number>;
+  /** By reason, the number of records that may be events and cannot be read. */
+  readonly unreadable: ReadonlyMap<string, number>;
 }
 
 /** What one log says of one trace. */
@@ -44,46 +43,44 @@ interface Stretch {
 export async function storeLogs(map: LogMap, logs: AsyncIterable<LogFile>): Promise<StoredLogs> {
   const store = new EventStore<MappedEvent>();
   const stretches = new Map<string, Stretch>();
-  const missing = new Map<string, number>();
-  const seen = new Set<string>();
   /** Then lines are made at once, and not of events that were put aside and read again. */
   const areAlone = areToldAlone(map.source);
   /** By trace and node. */
   const counts = new Map<string, Map<string, number>>();
   let records = 0;
-  let events = 0;
-  for await (const { file, name, input, isPipe } of logs) {
-    const isReadAgain = isPipe !== true && hasPlainLines(map);
-    const interpreter = new Interpreter(map, file, seen, name, !isReadAgain);
-    const own = new Map<string, Stretch & { readonly list: string }>();
-    const stretchOf = (trace: string): Stretch & { readonly list: string } => {
-      let stretch = own.get(trace);
-      if (stretch !== undefined) return stretch;
-      stretch = { key: trace, file, nodes: new Set(), list: String(stretches.size) };
-      own.set(trace, stretch);
-      stretches.set(stretch.list, stretch);
-      return stretch;
-    };
-    const take = (_: LogRecord, taken: Taken): void => {
-      if (taken.missing !== undefined)
-        missing.set(taken.missing, (missing.get(taken.missing) ?? 0) + 1);
-      if (taken.events.length === 0) return;
-      const { list, nodes } = stretchOf(taken.trace);
-      let counted = counts.get(taken.trace);
-      if (counted === undefined) counts.set(taken.trace, (counted = new Map<string, number>()));
-      for (const event of taken.events) {
-        if (areAlone) {
-          const i = counted.get(event.at) ?? 0;
-          counted.set(event.at, i + 1);
-          store.addLine(list, lineAlone(event, i));
-        } else store.add(list, event);
-        nodes.add(event.at);
-      }
-      events += taken.events.length;
-    };
+  let file = '';
+  /** By trace, the stretches of the current file. */
+  const own = new Map<string, Stretch & { readonly list: string }>();
+  const stretchOf = (key: string): Stretch & { readonly list: string } => {
+    let stretch = own.get(key);
+    if (stretch !== undefined) return stretch;
+    stretch = { key, file, nodes: new Set(), list: String(stretches.size) };
+    own.set(key, stretch);
+    stretches.set(stretch.list, stretch);
+    return stretch;
+  };
+  const reading = new Reading(map, (key, events) => {
+    const { list, nodes } = stretchOf(key);
+    let counted = counts.get(key);
+    if (counted === undefined) counts.set(key, (counted = new Map<string, number>()));
+    for (const event of events) {
+      if (areAlone) {
+        const i = counted.get(event.at) ?? 0;
+        counted.set(event.at, i + 1);
+        store.addLine(list, lineAlone(event, i));
+      } else store.add(list, event);
+      nodes.add(event.at);
+    }
+  });
+  const take = (_: LogRecord, taken: Taken): void => reading.take(taken);
+  for await (const log of logs) {
+    const { input, isPipe } = log;
+    file = log.file;
+    own.clear();
+    const interpreter = reading.open(log, isPipe === true || !hasPlainLines(map));
     for await (const some of fitting(input, map, file, (lines) => (records += lines))) {
       takeAll(sorted(some, map, file), interpreter, take, map, file);
-      if (isSorted(map.source) && events > MAX_SORTED)
+      if (isSorted(map.source) && reading.events > MAX_SORTED)
         throw traceError(
           'TOO_MANY_EVENTS',
           { file },
@@ -95,13 +92,9 @@ export async function storeLogs(map: LogMap, logs: AsyncIterable<LogFile>): Prom
         );
     }
   }
-  return {
-    parts: partsOf(stretches, store, map),
-    records,
-    events,
-    missing,
-    nodes: new Set([...stretches.values()].flatMap(({ nodes }) => [...nodes])),
-  };
+  reading.finish();
+  const { events, unreadable } = reading;
+  return { parts: partsOf(stretches, store, map, reading), records, events, unreadable };
 }
 
 /** They are sorted in memory. */
@@ -111,6 +104,7 @@ function partsOf(
   stretches: ReadonlyMap<string, Stretch>,
   store: EventStore<MappedEvent>,
   map: LogMap,
+  reading: Reading,
 ): StoredPart[] {
   const byTrace = new Map<string, string[]>();
   for (const [list, { key }] of stretches) {
@@ -127,12 +121,7 @@ function partsOf(
     .flatMap(([key, lists]) => {
       let made: EventLines | undefined;
       const lines = (): EventLines =>
-        (made ??= new EventLines(
-          all(lists),
-          map.source,
-          key,
-          new Set(lists.flatMap((list) => [...stretches.get(list)!.nodes])),
-        ));
+        (made ??= new EventLines(all(lists), map.source, reading.factsOf(key)));
       return grouped(lists, stretches, map).map((group): StoredPart => ({
         files: group.map((list) => stretches.get(list)!.file),
         open: areAlone
@@ -247,10 +236,14 @@ function textsIn({
   lines,
 }: LogMap): readonly string[] | null {
   if (begin !== undefined || sort !== undefined || input === 'csv') return null;
-  const found = lines.map(({ pattern }) => literalsOf(pattern));
+  const found = lines.filter(hasEffect).map(({ pattern }) => literalsOf(pattern));
   if (found.some((texts) => texts === null)) return null;
   const texts = [...new Set(found.flatMap((each) => each!))];
   if (input === 'lines') return texts;
-  // In JSON a text may be written with escapes, and a number in several ways.
-  return texts.every((text) => /[^-+.0-9a-z]/i.test(text)) ? [...texts, '\\'] : null;
+  // In JSON a text may be written with escapes, a number in several ways, and a message may be null.
+  return texts.every((text) => /[^-+.0-9a-z]/i.test(text)) ? [...texts, '\\', 'null'] : null;
 }
+
+/** A rule without any effect only hides lines from later rules, so its lines need not be found. */
+const hasEffect = ({ pattern, events, members, set, forget, refuse }: LineRule): boolean =>
+  (events ?? members ?? set ?? forget ?? refuse) !== undefined || /\(\?<[^=!]/.test(pattern.source);

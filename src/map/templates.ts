@@ -36,6 +36,18 @@ export function fill(template: string, known: Known): string {
   return name === null ? filled(template, known) : lookUp(name, known);
 }
 
+/** Like `fill`, but undefined if the template names something that was not captured. */
+export function fillIfKnown(template: string, known: Known): string | undefined {
+  const name = wholeName(template);
+  if (name !== null) return valueOf(name, known);
+  try {
+    return filled(template, known);
+  } catch (error) {
+    if (error instanceof NotCaptured) return undefined;
+    throw error;
+  }
+}
+
 const filled = (template: string, known: Known): string =>
   template.includes('{')
     ? template.replace(PLACE, (_, name: string, more: string | undefined) =>

@@ -6,82 +6,73 @@ import { inOrder } from './ballots.js';
 import type { MappedEvent } from './interpreter.js';
 import { votersOf } from './map-file.js';
 import { compilePattern } from './patterns.js';
-import { Reports, reportsKnown } from './reports.js';
+import type { TraceFacts } from './reading.js';
 import { Values } from './values.js';
 
-/** Of an event that has none. */
-const NONE = Symbol('no value');
 const ALL_ROLES = ['acceptor', 'leader', 'learner'];
 
-/** The lines of one trace; `key`: which one of several. Throws SyntaxError for a ballot that is not as the map says. */
+/** The lines of one trace. Throws SyntaxError for a ballot that is not as the map says. */
 export const traceLines = (
   events: Iterable<MappedEvent>,
   source: MapFile,
-  key: string,
-): Generator<string> => new EventLines(events, source, key).of(events);
+  facts: TraceFacts,
+): Generator<string> => new EventLines(events, source, facts).of(events);
 
-/** The lines of a trace that may be in several parts: what an event does not tell, the others do. */
+/** The lines of a trace that may be in several parts. One part may hold the values of another's events. */
 export class EventLines {
-  /** Ballots say all that is asked of it: what the values are does not matter. */
-  private readonly hasNoValues: boolean;
-  private readonly values: Values;
   readonly header: string;
-  /** A promise that does not tell what it reported is no line of a trace where nobody knows: then promises are not complete. */
-  private readonly isTold: ((event: MappedEvent) => boolean) | null;
+  private readonly values: Values;
+  /** The `configure` events that each node starts with. */
+  private readonly configurations: readonly object[];
 
-  /** Of all parts; gone through more than once, and not kept. `nodes`: of all of them, if that is known. */
+  /** `events`: those of all parts. They are read at most once, and not kept. */
   constructor(
     events: Iterable<MappedEvent>,
     private readonly source: MapFile,
-    key: string,
-    nodes?: ReadonlySet<string>,
+    facts: TraceFacts,
   ) {
-    this.hasNoValues = hasNoValues(source);
-    const names = new Names(source, nodes);
-    const sorted = this.sorted(events);
-    this.values = new Values(names.areKnown ? sorted : names.in(sorted));
-    if (!names.areKnown || !tellsValues(source)) this.values.read();
-    this.isTold = this.infersReports ? reportsKnown(sorted, source) : null;
-    const isWhole = this.isTold === null || !some(sorted, (event) => !this.isTold!(event));
-    this.header = JSON.stringify(headerOf(names, isWhole ? source : withoutPromises(source), key));
+    this.values = new Values(source);
+    const ballots = new Set<string>();
+    const listsBallots = !hasIntegerBallots(source);
+    const needsValues = hasSameAs(source) || !(hasNoValues(source) || tellsValues(source));
+    for (const event of listsBallots || needsValues ? this.sorted(events) : []) {
+      if (needsValues) this.values.add(event);
+      if (listsBallots) for (const ballot of ballotsOf(event)) ballots.add(ballot);
+    }
+    this.header = JSON.stringify(headerOf(source, facts, ballots));
+    const isAcceptor = acceptorTest(source);
+    this.configurations = (facts.membership?.changes ?? []).map(({ members, ...change }) => ({
+      kind: 'configure',
+      ...change,
+      members: members.filter(isAcceptor),
+      quorums: { kind: 'majority' },
+    }));
   }
 
   /** The header, and the lines of one part, which has all events of its nodes. */
   *of(part: Iterable<MappedEvent>): Generator<string> {
     yield this.header;
     const counts = new Map<string, number>();
-    const reports = this.infersReports ? new Reports() : null;
     const isPerNode = this.source.header.order !== 'total';
-    const hasNumbers = (this.source.ballots ?? 'integer') === 'integer';
+    const hasNumbers = hasIntegerBallots(this.source);
+    const toLine = hasNoValues(this.source) ? asLogged : withValues;
     for (const event of this.sorted(part)) {
-      if (this.isTold?.(event) === false) continue;
-      const i = counts.get(event.at) ?? 0;
-      counts.set(event.at, i + 1);
-      if (isPerNode && reports === null && isSimple(event)) {
-        const { at, kind, ballot, slot, loc } = event;
-        const value = event.value ?? this.values.at(slot, ballot);
-        if (value !== undefined) {
-          yield JSON.stringify({
-            at,
-            kind,
-            ballot: hasNumbers ? numbered(ballot) : ballot,
-            slot: numbered(slot),
-            value,
-            loc,
-            i,
-          });
-          continue;
-        }
+      const { at, kind, loc } = event;
+      let i = counts.get(at) ?? 0;
+      // Only some nodes log a member list, and late. A configuration applies by slot, not by time.
+      for (; i < this.configurations.length; i++)
+        yield JSON.stringify({ at, ...this.configurations[i], ...(isPerNode && { i }) });
+      counts.set(at, i + 1);
+      if (isPerNode && isSimple(event)) {
+        const { ballot, slot } = event;
+        const value = this.values.of(slot, ballot, event.value);
+        const named = hasNumbers ? numbered(ballot) : ballot;
+        yield JSON.stringify({ at, kind, ballot: named, slot: numbered(slot), value, loc, i });
+      } else {
+        const line = toLine(event, this.values, hasNumbers);
+        yield JSON.stringify(isPerNode ? { ...line, i } : line);
       }
-      const line = this.hasNoValues
-        ? asLogged(event, this.values, hasNumbers)
-        : withValues(event, this.values, reports, hasNumbers);
-      yield JSON.stringify(isPerNode ? { ...line, i } : line);
     }
-  }
-
-  private get infersReports(): boolean {
-    return infersReports(this.source);
   }
 
   private sorted(events: Iterable<MappedEvent>): Iterable<MappedEvent> {
@@ -89,24 +80,29 @@ export class EventLines {
   }
 }
 
+/** These profiles are checked by their ballots, whatever the values are. */
 const hasNoValues = ({ header }: MapFile): boolean =>
   header.profile === 'register' || isWhole(header);
 
-const infersReports = (source: MapFile): boolean =>
-  !hasNoValues(source) &&
-  source.lines.some(({ events = [] }) =>
+const hasIntegerBallots = ({ ballots = 'integer' }: MapFile): boolean => ballots === 'integer';
+
+const hasSameAs = ({ lines }: MapFile): boolean =>
+  lines.some(({ events = [] }) => events.some(({ sameAs }) => sameAs !== undefined));
+
+const omitsReports = ({ lines }: MapFile): boolean =>
+  lines.some(({ events = [] }) =>
     events.some(({ kind, votes }) => kind === 'promise' && votes === undefined),
   );
 
-/** Nothing that other lines say is needed to make a line of any event, by what the map says. */
+/** True if the map's events can be written as trace lines without knowing any other event. */
 export const areToldAlone = (source: MapFile): boolean =>
   source.header.profile === 'multi' &&
   source.header.order !== 'total' &&
-  (source.ballots ?? 'integer') === 'integer' &&
+  hasIntegerBallots(source) &&
   !isSorted(source) &&
-  !infersReports(source) &&
   tellsValues(source) &&
-  source.lines.every(({ events = [] }) => events.every(({ sameAs }) => sameAs === undefined));
+  !hasSameAs(source) &&
+  source.lines.every(({ members }) => members?.epoch === undefined);
 
 /** The line of such an event; `i`: which one of its node it is. */
 export function lineAlone(event: MappedEvent, i: number): string {
@@ -128,19 +124,6 @@ export function lineAlone(event: MappedEvent, i: number): string {
     i,
   });
 }
-
-function some<Item>(items: Iterable<Item>, passes: (item: Item) => boolean): boolean {
-  for (const item of items) if (passes(item)) return true;
-  return false;
-}
-
-const withoutPromises = (source: MapFile): MapFile => ({
-  ...source,
-  header: {
-    ...source.header,
-    complete: (source.header.complete ?? []).filter((kind) => kind !== 'promise'),
-  },
-});
 
 /** Most events of a long log are, and take a third of the time then. */
 const isSimple = (
@@ -179,8 +162,7 @@ const asLogged = (
 ): object => ({
   ...event,
   ...(ballot !== undefined && { ballot: hasNumbers ? numbered(ballot) : ballot }),
-  ...(sameAs !== undefined &&
-    event.value === undefined && { value: values.at(event.slot, ballot) }),
+  ...(sameAs !== undefined && { value: values.of(event.slot, ballot, event.value) }),
 });
 
 /** As far as the map says, each line tells the value that a trace needs. */
@@ -193,35 +175,28 @@ const tellsValues = ({ lines }: MapFile): boolean =>
     ),
   );
 
-/** The event with all that it must tell; one that may tell any of several things tells that lines are missing. */
+/** The event with every value that the logs determine. Unknown values are omitted. */
 function withValues(
   { sameAs: _, order: __, ...event }: MappedEvent,
   values: Values,
-  reports: Reports | null,
   hasNumbers: boolean,
 ): object {
-  reports?.see(event);
-  const told = event.kind === 'promise' ? (event.votes ?? reports?.of(event)) : event.votes;
-  const votes = told?.map((vote) => ({
+  const { kind, at, ballot, slot, loc } = event;
+  const hasValue = SLOT_KINDS.has(kind) && !('upto' in event);
+  const value = hasValue ? values.of(slot, ballot, event.value) : event.value;
+  // An event with neither a value nor a ballot cannot be written in a trace.
+  if (hasValue && value === undefined && ballot === undefined)
+    return { kind: 'lost', at, 'x-gap': 'unreadable', loc, 'x-line': event['x-line'] };
+  const votes = event.votes?.map((vote) => ({
     ...vote,
-    value: vote.value ?? values.at(vote.slot ?? event.slot, vote.ballot),
+    value: values.of(vote.slot ?? slot, vote.ballot, vote.value),
   }));
-  const value =
-    event.value ??
-    (SLOT_KINDS.has(event.kind) && !('upto' in event) ? values.at(event.slot, event.ballot) : NONE);
-  if (
-    value === undefined ||
-    votes?.some((vote) => vote.value === undefined) === true ||
-    (event.kind === 'promise' && votes === undefined)
-  )
-    return { kind: 'lost', at: event.at, loc: event.loc, 'x-line': event['x-line'] };
-  const { ballot, slot } = event;
   return {
     ...event,
     ...(ballot !== undefined && { ballot: hasNumbers ? numbered(ballot) : ballot }),
     ...(slot !== undefined && { slot: numbered(slot) }),
-    ...(value !== NONE && { value }),
-    ...(votes && { votes }),
+    value,
+    votes,
   };
 }
 
@@ -229,35 +204,59 @@ function withValues(
 const numbered = (text: string): string | number =>
   /^(?:0|[1-9][0-9]{0,8})$/.test(text) ? Number(text) : text;
 
-function headerOf(names: Names, source: MapFile, key: string): object {
-  const { name = 'log', header, ballots = 'integer', patterns } = source;
+function acceptorTest(source: MapFile): (id: string) => boolean {
+  const voters = votersOf(source);
+  const pattern = voters === undefined ? undefined : compilePattern(voters, source.patterns);
+  return (id) => pattern?.test(id) !== false;
+}
+
+function clusterOf(source: MapFile, { nodes: logged, membership }: TraceFacts): object {
+  const { of: _, ...quorums } = { of: '', kind: 'majority', ...source.header.quorums };
+  const { initial = [], changes = [] } = membership ?? {};
+  const listed = [...initial, ...changes.flatMap(({ members }) => members)];
+  const ids = source.header.nodes ?? [...new Set([...logged, ...listed])].sort();
+  const isAcceptor = acceptorTest(source);
+  const nodes = ids.map((id) => ({ id, roles: isAcceptor(id) ? ALL_ROLES : ALL_ROLES.slice(1) }));
+  const isFixed = changes.length === 0 && source.header.nodes !== undefined;
+  const acceptors = ids.filter(isAcceptor);
+  const size = acceptors.filter((id) => initial.includes(id)).length;
+  if (isFixed || size === 0 || size === acceptors.length || quorums.kind !== 'majority')
+    return { nodes, quorums };
+  // A header declares the acceptors of all configurations. Those that are not members yet weigh 0.
+  const weights = Object.fromEntries(acceptors.map((id) => [id, Number(initial.includes(id))]));
+  const majority = Math.floor(size / 2) + 1;
+  return { nodes, quorums: { kind: 'weighted', weights, phase1: majority, phase2: majority } };
+}
+
+function versionOf(source: MapFile): string {
+  const { stamp, since } = source.header;
+  if (stamp !== undefined) return '1.2';
+  return since === undefined && tellsValues(source) && !omitsReports(source) ? '1.0' : '1.1';
+}
+
+function headerOf(source: MapFile, facts: TraceFacts, ballotNames: ReadonlySet<string>): object {
+  const { name = 'log', header, ballots = 'integer' } = source;
+  const { key, provenance } = facts;
   const {
     profile,
     order = 'per-node',
     complete = [],
     durable = 'before-send',
-    nodes,
     noop,
     finishes,
     since,
     stamp,
   } = header;
-  const { of: _, ...quorums } = { of: '', kind: 'majority', ...header.quorums };
-  const voters = votersOf(source);
-  const pattern = voters === undefined ? undefined : compilePattern(voters, patterns);
-  const isAcceptor = (id: string): boolean => pattern?.test(id) !== false;
-  const ids = nodes ?? [...names.nodes].sort();
   return {
     format: 'paxos-trace',
-    version: stamp !== undefined ? '1.2' : since === undefined ? '1.0' : '1.1',
+    version: versionOf(source),
     ...(key !== '' && { id: key, title: key }),
     profile,
-    nodes: ids.map((id) => ({ id, roles: isAcceptor(id) ? ALL_ROLES : ALL_ROLES.slice(1) })),
-    quorums,
+    ...clusterOf(source, facts),
     ballots:
       ballots === 'integer'
         ? { kind: 'integer' }
-        : { kind: 'list', order: inOrder(names.ballots, ballots) },
+        : { kind: 'list', order: inOrder(ballotNames, ballots) },
     order,
     complete,
     durable,
@@ -268,30 +267,8 @@ function headerOf(names: Names, source: MapFile, key: string): object {
     ...(stamp !== undefined && { stamp }),
     // Reports show where the log says it, not this line.
     'x-mapped': true,
+    'x-log': provenance,
   };
-}
-
-/** The nodes and ballots that events mention; all of these are known when the events have gone through. */
-class Names {
-  readonly nodes: Set<string>;
-  readonly ballots = new Set<string>();
-  /** No event need be looked at for them. */
-  readonly areKnown: boolean;
-  private readonly areListed: boolean;
-
-  constructor({ ballots = 'integer' }: MapFile, nodes?: ReadonlySet<string>) {
-    this.nodes = new Set(nodes);
-    this.areListed = ballots !== 'integer';
-    this.areKnown = nodes !== undefined && !this.areListed;
-  }
-
-  *in(events: Iterable<MappedEvent>): Generator<MappedEvent> {
-    for (const event of events) {
-      this.nodes.add(event.at);
-      if (this.areListed) for (const ballot of ballotsOf(event)) this.ballots.add(ballot);
-      yield event;
-    }
-  }
 }
 
 function* ballotsOf({ ballot, votes = [], ...rest }: MappedEvent): Generator<string> {

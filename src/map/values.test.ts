@@ -1,68 +1,123 @@
 import { describe, expect, it } from 'vitest';
-import type { MappedEvent } from './interpreter.js';
-import { traceLines } from './trace-lines.js';
 import type { MapFile } from '../trace/wire/wire.js';
+import { Values } from './values.js';
 
-const source: MapFile = {
-  format: 'paxcheck-map',
-  version: 1,
-  header: { profile: 'multi' },
-  lines: [{ match: 'x' }],
-};
-const event = (kind: string, at: string, ballot: string, more: object = {}): MappedEvent => ({
-  kind,
-  at,
+interface Line {
+  readonly ballot?: string;
+  readonly value?: string;
+  readonly sameAs?: string;
+}
+
+/** The value that each line gets, if all are about one slot. */
+function valuesOf(
+  lines: readonly Line[],
+  profile: MapFile['header']['profile'] = 'multi',
+): unknown[] {
+  const values = new Values({
+    format: 'paxcheck-map',
+    version: 1,
+    header: { profile },
+    lines: [{ match: 'x' }],
+  });
+  for (const line of lines)
+    values.add({ kind: 'accept', at: 'a', slot: '1', loc: 'log:1', ...line });
+  return lines.map(({ ballot, value }) => values.of('1', ballot, value));
+}
+
+/** One letter for each distinct value, in order of appearance, and "?" for an unknown one. */
+function patternOf(...args: Parameters<typeof valuesOf>): string {
+  const values = valuesOf(...args);
+  const known: unknown[] = [...new Set(values)].filter((value) => value !== undefined);
+  return values.map((value) => 'ABCD'[known.indexOf(value)] ?? '?').join('');
+}
+
+const fresh = (ballot: string, value?: string): Line => ({
   ballot,
-  slot: '1',
-  loc: 'log:1',
-  'x-line': '',
-  ...more,
+  sameAs: ballot,
+  ...(value && { value }),
 });
-const valuesOf = (events: readonly MappedEvent[]): unknown[] =>
-  [...traceLines(events, source, '')].slice(1).map((line) => {
-    const { kind, value } = JSON.parse(line) as { kind: string; value?: unknown };
-    return kind === 'lost' ? 'lost' : value;
+
+describe('omitted values', () => {
+  it('are taken from another line of the same ballot', () => {
+    expect(valuesOf([{ ballot: '1' }, { ballot: '1', value: 'x' }])).toEqual(['x', 'x']);
   });
 
-describe('values that a log does not tell', () => {
-  it('two ballots of which nothing is told may have proposed the same', () => {
-    expect(new Set(valuesOf([event('accepted', 'a', '1'), event('accepted', 'b', '2')])).size).toBe(
-      1,
-    );
+  it('stay unknown if only another ballot has a value, or none has', () => {
+    expect(patternOf([{ ballot: '1' }, { ballot: '2' }])).toBe('??');
+    expect(patternOf([{ ballot: '1', value: 'x' }, { ballot: '2' }])).toBe('A?');
   });
 
-  it('one value in the slot is that of every ballot; of several it may be any, and the line tells nothing', () => {
+  it('of a decision without a ballot are known only if the slot has one value', () => {
+    expect(patternOf([{ ballot: '1', value: 'x' }, {}])).toBe('AA');
+    expect(patternOf([{ ballot: '1', value: 'x' }, { ballot: '2', value: 'y' }, {}])).toBe('AB?');
+  });
+});
+
+describe('sameAs', () => {
+  it('is followed through several ballots, which are compared as numbers', () => {
     expect(
-      valuesOf([event('accepted', 'a', '1', { value: 'x' }), event('accepted', 'b', '2')]),
-    ).toEqual(['x', 'x']);
-    expect(
-      valuesOf([
-        event('accepted', 'a', '1', { value: 'x' }),
-        event('accepted', 'a', '3', { value: 'y' }),
-        event('accepted', 'b', '2'),
+      patternOf([
+        fresh('9'),
+        { ballot: '10', sameAs: '9' },
+        { ballot: '11', sameAs: '10' },
+        fresh('12'),
       ]),
-    ).toEqual(['x', 'y', 'lost']);
+    ).toBe('AAAB');
   });
 
-  it('a ballot that says whose value it proposes has that one, through any number of others', () => {
-    const own = (ballot: string) => event('accept', 'a', ballot, { sameAs: ballot });
-    const again = (ballot: string, old: string) => event('accept', 'a', ballot, { sameAs: old });
-    const [one, two, three, four] = valuesOf([
-      own('1'),
-      again('2', '1'),
-      again('3', '2'),
-      own('4'),
+  it('gives an earlier ballot the value that a later one repeats', () => {
+    expect(valuesOf([{ ballot: '1' }, { ballot: '2', sameAs: '1', value: 'x' }])).toEqual([
+      'x',
+      'x',
     ]);
-    expect([two, three]).toEqual([one, one]);
-    expect(four).not.toBe(one);
   });
 
-  it('ballots that name each other in a circle end it', () => {
+  it('makes a new value differ from an unknown earlier one, but not from a later one', () => {
+    expect(patternOf([{ ballot: '1' }, { ballot: '2' }, fresh('3'), { ballot: '4' }])).toBe('AAB?');
+  });
+
+  it('does not choose between two values that an unknown one may equal', () => {
+    expect(patternOf([fresh('1'), fresh('2'), { ballot: '3' }, fresh('4')])).toBe('AB?C');
+  });
+
+  it('claims nothing about the unknown values of a register', () => {
+    expect(patternOf([fresh('1'), { ballot: '2' }, fresh('3')], 'register')).toBe('A?B');
+  });
+
+  it('yields to logged values', () => {
+    expect(patternOf([fresh('1', 'x'), fresh('2', 'x')])).toBe('AA');
+    expect(patternOf([fresh('1', 'x'), { ballot: '2', sameAs: '1', value: 'y' }])).toBe('AB');
+  });
+
+  it('tolerates a cycle', () => {
     expect(
-      valuesOf([
-        event('accept', 'a', '1', { sameAs: '2' }),
-        event('accept', 'a', '2', { sameAs: '1' }),
+      patternOf([
+        { ballot: '1', sameAs: '2' },
+        { ballot: '2', sameAs: '1' },
       ]),
-    ).toHaveLength(2);
+    ).toBe('AA');
+  });
+});
+
+describe('sizes', () => {
+  const sized = (ballot: string, size: number, sameAs?: string): Line => ({
+    ballot,
+    value: `${size} bytes`,
+    ...(sameAs && { sameAs }),
+  });
+
+  it('are assumed to be one value if equal, unless the later one is declared new', () => {
+    expect(patternOf([sized('1', 20), sized('2', 20)])).toBe('AA');
+    expect(patternOf([sized('1', 20), sized('2', 20, '2')])).toBe('AB');
+  });
+
+  it('prove different values, whatever sameAs says', () => {
+    expect(patternOf([sized('1', 20), sized('2', 30, '1')])).toBe('AB');
+  });
+
+  it('match a labelled value of that size: the one that sameAs names, or else the latest', () => {
+    const earlier = [fresh('1', '20 bytes, at noon'), fresh('2', '20 bytes, at night')];
+    expect(patternOf([...earlier, sized('3', 20, '1')])).toBe('ABA');
+    expect(patternOf([...earlier, sized('3', 20)])).toBe('ABB');
   });
 });

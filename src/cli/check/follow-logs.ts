@@ -25,16 +25,14 @@ export async function followLogs(
   stop: AbortSignal,
 ): Promise<CheckResult[]> {
   let [known, read] = ['', ''];
-  let note = console.error;
   for (;;) {
     const isLast = stop.aborted;
     const begun = performance.now();
     const size = await sizeOf(files);
     if (size !== read || isLast) {
       read = size;
-      const results = await readingOf(files, map, options, note, isLast);
+      const results = await readingOf(files, map, options, isLast);
       if (isLast) return results;
-      if (results.length > 0) note = () => undefined;
       const wrong = results.filter(({ findings }) => findings.length > 0);
       const now = JSON.stringify(
         wrong.map(({ findings }) => findings.map(({ rule, line }) => [rule, line])),
@@ -58,7 +56,6 @@ async function readingOf(
   files: readonly string[],
   map: LogMap,
   { json: _, ...options }: FollowOptions,
-  note: (line: string) => void,
   isLast: boolean,
 ): Promise<CheckResult[]> {
   const results: CheckResult[] = [];
@@ -79,7 +76,7 @@ async function readingOf(
     reporter,
   );
   try {
-    await run.check(mappedSources(files, map, note), 1);
+    await run.check(mappedSources(files, map), 1);
   } catch (error) {
     if (isLast || !(error instanceof TraceError) || error.code !== 'EMPTY_FILE') throw error;
   }

@@ -12,11 +12,13 @@ import { storeLogs } from '../../map/stored-logs.js';
 import { readText } from '../../trace/files/encoding.js';
 import type { TraceSourceFile } from '../../trace/files/files.js';
 import { openLog } from '../../trace/files/files.js';
+import { rotatedLogs } from '../../trace/files/rotation.js';
 import type { TraceError } from '../../trace/parse/errors.js';
 import { traceError } from '../../trace/parse/errors.js';
 import { didYouMean } from '../../trace/parse/nearest.js';
 import { printable, showText } from '../../trace/parse/show.js';
 import { UsageError } from '../terminal/usage-error.js';
+import { isFile, timestampOf } from './recognised.js';
 import type { Source } from './sources.js';
 
 const MAX_MAP_BYTES = 2 ** 20;
@@ -57,13 +59,12 @@ function textOfMap(file: string): string {
   return text;
 }
 
-/** All that was named, read by this map. `note`: given what there is to know of how it was read. */
+/** Reads the files, and all files in the folders, through the map. */
 export async function* mappedSources(
   paths: readonly string[],
   map: LogMap,
-  note = console.error,
 ): AsyncGenerator<Source> {
-  yield* mappedSource(paths.flatMap(filesAt), map, note);
+  yield* mappedSource(paths.flatMap(filesAt), map);
 }
 
 export const filesAt = (path: string): string[] =>
@@ -73,35 +74,31 @@ export const filesAt = (path: string): string[] =>
         .flatMap((name) => filesAt(join(path, name)))
     : [path];
 
+/** Opens the files in reading order: the rotated files of each log together, oldest first. */
 export async function* opened(files: readonly string[]): AsyncGenerator<LogFile> {
   const names = namesOf(files);
-  for (const [index, file] of files.entries())
-    yield {
-      ...(file === '-' ? { file, input: process.stdin } : openLog(file)),
-      name: names[index]!,
-      isPipe: statSync(file, { throwIfNoEntry: false })?.isFile() !== true,
-    };
+  for (const log of rotatedLogs(files.map((file, index) => ({ file, name: names[index]! })))) {
+    const timed = [];
+    for (const { file, name } of log) {
+      const needsTimestamp = log.length > 1 && isFile(file);
+      timed.push({ file, name, timestamp: needsTimestamp ? await timestampOf(file) : undefined });
+    }
+    for (const [index, { file, name, followsMissingFile }] of rotatedLogs(timed).flat().entries())
+      yield {
+        ...(file === '-' ? { file, input: process.stdin } : openLog(file)),
+        name,
+        isPipe: !isFile(file),
+        ...(index > 0 && { follows: followsMissingFile ? 'missing-file' : 'previous-file' }),
+      };
+  }
 }
 
-export async function* mappedSource(
+async function* mappedSource(
   files: readonly string[],
   map: LogMap,
-  note: (line: string) => void,
 ): AsyncGenerator<TraceSourceFile> {
   const logs = await storeLogs(map, opened(files));
-  if (logs.events === 0) {
-    const hint = `"paxcheck map try ${map.given} ${files[0]}" shows which lines fit, and what is missing; ${map.source.about?.trim() ?? ''}`;
-    throw traceError(
-      'EMPTY_FILE',
-      { file: nameOf(files) },
-      {
-        expected: `lines that the map "${map.name}" knows`,
-        got: `none in ${plural(logs.records, 'line')}`,
-        hint,
-      },
-    );
-  }
-  for (const line of notesOn(logs, map, files.length)) note(printable(line));
+  if (logs.events === 0) throw noEvents(files, map, logs);
   for (const { files: own, open } of logs.parts)
     yield { file: nameOf(own), input: open(), again: open, isPipe: true, isKept: true };
 }
@@ -109,24 +106,23 @@ export async function* mappedSource(
 const nameOf = (files: readonly string[]): string =>
   files.length === 1 ? files[0]! : `${files[0]} and ${plural(files.length - 1, 'more log')}`;
 
-/** What was read, so that nobody takes a verdict for more than it is. */
-function notesOn(
-  { nodes, events, records, missing }: StoredLogs,
-  { name, source }: LogMap,
-  files: number,
-): string[] {
-  const cluster = source.header.nodes ?? [...nodes].sort();
-  return [
-    `paxcheck: map "${name}": ${plural(events, 'event')} from ${plural(records, 'line')} of ${plural(files, 'log')}; the nodes are taken to be ${cluster.join(', ')}`,
-    ...(cluster.length === 1
-      ? [
-          '  a single node is its own majority: if there are others, give their logs, too, or name all under "nodes" in the "header" of the map',
-        ]
-      : []),
-    ...[...missing].map(
-      ([capture, lines]) =>
-        `  ${plural(lines, 'line')} could not be told for lack of {${capture}}: the log begins later, or no pattern captures it`,
-    ),
-    ...(source.blind ?? []).map((what) => `  not seen: ${what}`),
+function noEvents(
+  files: readonly string[],
+  { name, given, source }: LogMap,
+  { records, unreadable }: StoredLogs,
+): TraceError {
+  const advice = [
+    ...[...unreadable].map(([reason, count]) => `${plural(count, 'unreadable record')}: ${reason}`),
+    (source.requires ?? source.about)?.trim(),
+    `"paxcheck map try ${given} ${files[0]}" shows which lines match`,
   ];
+  return traceError(
+    'EMPTY_FILE',
+    { file: nameOf(files) },
+    {
+      expected: `lines that the map "${name}" knows`,
+      got: `none in ${plural(records, 'line')}`,
+      hint: advice.filter((sentence) => sentence !== undefined).join(' '),
+    },
+  );
 }

@@ -1,0 +1,173 @@
+import { describe, expect, it } from 'vitest';
+import { provenanceOf } from '../trace/provenance.js';
+import type { Trace } from '../trace/trace.js';
+import { readTraces } from '../trace/trace.js';
+import { readMap } from './map-file.js';
+import type { LogFile } from './map.js';
+import { storeLogs } from './stored-logs.js';
+
+async function* each<Item>(items: readonly Item[]): AsyncGenerator<Item> {
+  for (const item of items) yield await Promise.resolve(item);
+}
+
+async function tracesOf(mapText: string, ...texts: readonly string[]): Promise<Trace[]> {
+  const map = readMap(`format: paxcheck-map\nversion: 1\nname: mine\n${mapText}`, 'mine.yaml');
+  const logs = texts.map((text, index): LogFile => ({
+    file: `log${index}`,
+    input: each([Buffer.from(text)]),
+  }));
+  const traces: Trace[] = [];
+  for (const { open } of (await storeLogs(map, each(logs))).parts)
+    for await (const trace of readTraces(open(), 'log')) traces.push(trace);
+  return traces;
+}
+
+const kindsOf = ({ events }: Trace): string[] =>
+  events.map(({ event }) => `${event.at} ${event.kind}`);
+const unreadableIn = ({ header }: Trace): number[] =>
+  provenanceOf(header)!.unreadable.map(({ count }) => count);
+
+const VOTE = `  - { match: 'vote %{int:slot}', events: [{ kind: accepted, ballot: 1, slot: '{slot}' }] }\n`;
+const TEXT = `header: { profile: multi }\nprefix: '^%{word:at}:'\nlines:\n${VOTE}`;
+
+describe('the x-log header field', () => {
+  it('names the map, all files, the limits and the complete kinds that never occur', async () => {
+    const map = `lossy: true\nblind: [no values]\n${TEXT}`.replace(
+      'multi',
+      'multi, complete: [promise, accepted, chosen]',
+    );
+    const traces = await tracesOf(map, 'a: vote 1\n', 'b: vote 1\n', 'no events\n');
+    const expected = {
+      map: 'mine',
+      files: ['log0', 'log1', 'log2'],
+      hasInferredMembers: true,
+      isLossy: true,
+      limits: ['no values'],
+      neverLogged: ['chosen'],
+      unreadable: [],
+    };
+    expect(traces.map(({ header }) => provenanceOf(header))).toEqual([expected, expected]);
+  });
+
+  it('counts a kind as logged if any key has it', async () => {
+    const map = `trace: '{key}'\nheader: { profile: multi, complete: [chosen], nodes: [a] }\nprefix: '^%{word:at} %{word:key}:'\nlines:\n${VOTE}  - { match: done, events: [{ kind: chosen, ballot: 1, slot: 1 }] }`;
+    const [x] = await tracesOf(map, 'a x: vote 1\na y: done\n');
+    expect(provenanceOf(x!.header)).toMatchObject({ neverLogged: [], hasInferredMembers: false });
+  });
+});
+
+describe('unreadable records', () => {
+  it('are counted if they lack their node', async () => {
+    const [trace] = await tracesOf(TEXT, 'a: vote 1\n? vote 2\n? vote 3\n');
+    expect(kindsOf(trace!)).toEqual(['a accepted']);
+    expect(provenanceOf(trace!.header)!.unreadable).toEqual([
+      { reason: expect.stringContaining('{at}'), count: 2 },
+    ]);
+  });
+
+  it('count against their own key, or against every key if it is unknown', async () => {
+    const map = `trace: '{key}'\nheader: { profile: multi }\nprefix: '^(?:%{word:at})?/(?:%{word:key})?:'\nlines:\n${VOTE}`;
+    const traces = await tracesOf(map, 'a/x: vote 1\na/y: vote 1\n/y: vote 2\na/: vote 3\n');
+    expect(traces.map(unreadableIn)).toEqual([[1], [1, 1]]);
+  });
+
+  const JSON_MAP = `input: json\nheader: { profile: multi }\nlines: [{ match: '^has voted$', events: [{ kind: accepted, ballot: 1, slot: 1 }] }]`;
+  const GOOD = '{"msg":"has voted","at":"a"}';
+
+  it.each([
+    ['two records on one line', GOOD + GOOD, [1]],
+    ['a truncated event', GOOD.slice(0, -3), [1]],
+    ['a null message', '{"msg":null,"at":"a"}', [1]],
+    ['a truncated record of another kind', '{"msg":"has started","at":', []],
+    ['the message "null"', '{"msg":"null","at":"a"}', []],
+    ['text with braces', 'main.go:12 {0xc000 null}', []],
+  ])('in JSON: %s', async (_, line, counts) => {
+    const [trace] = await tracesOf(JSON_MAP, `${GOOD}\n${line}\n`);
+    expect(unreadableIn(trace!)).toEqual(counts);
+  });
+
+  it('become a gap at their node if it is known', async () => {
+    const [trace] = await tracesOf(JSON_MAP, `{"msg":null,"at":"b"}\n${GOOD}\n`);
+    expect(trace!.events[0]!.event).toMatchObject({ at: 'b', kind: 'lost', 'x-gap': 'unreadable' });
+  });
+});
+
+it('rules can set, compare and forget captures, and pass a line on', async () => {
+  const map = `header: { profile: multi }\nprefix: '^%{word:at}:'\nlines:
+  - { match: 'vote %{int:slot}', when: ['{slot}', '>', '{next}'], events: [{ kind: lost }], continue: true }
+  - { match: 'vote %{int:slot}', set: { next: '{slot+1}' }, events: [{ kind: accepted, ballot: 1, slot: '{slot}' }] }
+  - { match: reset, known: [next], forget: [next], events: [{ kind: restart }] }`;
+  const [trace] = await tracesOf(
+    map,
+    'a: vote 8\na: vote 9\na: vote 11\na: reset\na: reset\na: vote 20\n',
+  );
+  expect(trace!.events.map(({ event }) => event.kind).join(' ')).toBe(
+    'accepted accepted lost accepted restart accepted',
+  );
+});
+
+describe('member lists', () => {
+  const LIST = `lists: { names: '%{word:name}' }, members: { each: names, name: '{name}'`;
+  const MAP = `${TEXT}  - { match: 'members %{list:names}', ${LIST} } }
+  - { match: 'epoch %{int:epoch} %{list:names}', ${LIST}, epoch: '{epoch}' } }
+  - { match: 'change %{int:epoch} from %{int:from} %{list:names}', ${LIST}, epoch: '{epoch}', from: '{from}' } }`;
+
+  async function clusterOf(...logs: readonly string[]): Promise<object> {
+    const [{ header, events }] = (await tracesOf(MAP, ...logs)) as [Trace];
+    return {
+      nodes: header.nodes.map(({ id }) => id).join(''),
+      weights: 'weights' in header.quorums ? header.quorums.weights : undefined,
+      changes: events.flatMap(({ event }) =>
+        event.kind === 'configure' ? `${event.members.join('')} from ${event.from}` : [],
+      ),
+      isInferred: provenanceOf(header)!.hasInferredMembers,
+    };
+  }
+
+  it('name members that have no log', async () => {
+    expect(await clusterOf('a: members [a b c]\na: vote 1\n')).toEqual({
+      nodes: 'abc',
+      changes: [],
+      isInferred: false,
+    });
+  });
+
+  it('with an epoch take effect at the next slot of the log', async () => {
+    expect(
+      await clusterOf(
+        'a: epoch 1 [a]\na: vote 1\na: epoch 2 [a b]\na: vote 2\na: epoch 2 [a b]\na: vote 3\n',
+      ),
+    ).toEqual({
+      nodes: 'ab',
+      weights: { a: 1, b: 0 },
+      changes: ['ab from 2'],
+      isInferred: false,
+    });
+  });
+
+  it('are ignored if they were replaced before the first slot', async () => {
+    expect(await clusterOf('a: epoch 1 [a x y]\na: epoch 2 [a b c]\na: vote 50\n')).toEqual({
+      nodes: 'abc',
+      changes: [],
+      isInferred: false,
+    });
+  });
+
+  it('leave the members before the first known change inferred', async () => {
+    expect(await clusterOf('a: vote 1\na: change 2 from 5 [a b]\n')).toMatchObject({
+      changes: ['ab from 5'],
+      isInferred: true,
+    });
+  });
+
+  it('are not trusted to be complete if another node votes', async () => {
+    expect(await clusterOf('a: members [a b]\na: vote 1\n', 'c: vote 1\n')).toMatchObject({
+      nodes: 'abc',
+      isInferred: true,
+    });
+  });
+
+  it('cannot change in a map with one trace for each key', async () => {
+    await expect(tracesOf(`trace: '{at}'\n${MAP}`)).rejects.toThrow(/profile multi/);
+  });
+});

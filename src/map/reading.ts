@@ -1,0 +1,156 @@
+/** The state of one pass over all logs: what carries across rotated files, and what the trace headers report. */
+import type { MapProvenance } from '../trace/provenance.js';
+import type { MappedEvent, Taken } from './interpreter.js';
+import { Interpreter } from './interpreter.js';
+import type { LogFile } from './map.js';
+import type { LogMap } from './map-file.js';
+import type { Membership } from './members.js';
+import { Members } from './members.js';
+
+/** What is known about one trace once all logs have been read. */
+export interface TraceFacts {
+  readonly key: string;
+  /** The nodes that have events. */
+  readonly nodes: ReadonlySet<string>;
+  readonly membership: Membership | undefined;
+  readonly provenance: MapProvenance;
+}
+
+/** Receives the events of one trace, in the order of the log. */
+export type Sink = (key: string, events: readonly MappedEvent[]) => void;
+
+/** A pass is insufficient if the map declares one of these complete and it never occurs. */
+const ESSENTIAL_KINDS = ['accept', 'accepted', 'chosen', 'decided'];
+
+interface TraceState {
+  readonly nodes: Set<string>;
+  readonly files: Set<string>;
+  /** By reason. */
+  readonly unreadable: Map<string, number>;
+}
+
+export class Reading {
+  events = 0;
+  /** By capture name, the number of records that lacked it. */
+  readonly missing = new Map<string, number>();
+  /** By reason, all unreadable records. */
+  readonly unreadable = new Map<string, number>();
+
+  private readonly traces = new Map<string, TraceState>();
+  /** Unreadable records that could belong to any trace. */
+  private readonly unattributed = new Map<string, number>();
+  /** By node, the first gap among them. */
+  private readonly unattributedGaps = new Map<string, MappedEvent>();
+  private readonly kinds = new Set<string>();
+  private readonly files: string[] = [];
+  private readonly seen = new Set<string>();
+  private readonly members: Members | undefined;
+  private interpreter: Interpreter | undefined;
+  /** By trace, the nodes in the rotated files read so far, and whether they have events since the last join. */
+  private nodesInLog = new Map<string, Map<string, boolean>>();
+
+  constructor(
+    private readonly map: LogMap,
+    private readonly sink: Sink,
+  ) {
+    if (map.lines.some(({ members }) => members !== undefined)) this.members = new Members();
+  }
+
+  /** Starts the next file, and returns the interpreter for its records. */
+  open({ file, name, follows }: LogFile, keepsLines = true): Interpreter {
+    const previous = this.interpreter;
+    this.interpreter = new Interpreter(this.map, file, this.seen, name, keepsLines);
+    this.files.push(file);
+    if (follows === 'previous-file' && previous !== undefined) this.interpreter.resume(previous);
+    else this.members?.endLog();
+    if (follows === undefined) this.nodesInLog = new Map();
+    else this.markGap(file, follows);
+    return this.interpreter;
+  }
+
+  take({ trace: key, events, missing, unreadable, members }: Taken): void {
+    if (members !== undefined) this.members?.add(members);
+    if (missing !== undefined) increment(this.missing, missing);
+    if (unreadable !== undefined) {
+      increment(this.unreadable, unreadable);
+      increment(key === undefined ? this.unattributed : this.traceOf(key).unreadable, unreadable);
+    }
+    if (key !== undefined && events.length > 0) this.add(key, events);
+    else
+      for (const gap of events)
+        if (!this.unattributedGaps.has(gap.at)) this.unattributedGaps.set(gap.at, gap);
+  }
+
+  /** If no record could be assigned to a trace, the gaps form one, so that there is a verdict. */
+  finish(): void {
+    if (this.events === 0 && this.unattributedGaps.size > 0)
+      this.add('', [...this.unattributedGaps.values()]);
+  }
+
+  private add(key: string, events: readonly MappedEvent[]): void {
+    this.events += events.length;
+    const { nodes, files } = this.traceOf(key);
+    files.add(this.files.at(-1)!);
+    let inLog = this.nodesInLog.get(key);
+    if (inLog === undefined) this.nodesInLog.set(key, (inLog = new Map<string, boolean>()));
+    for (const { kind, at, slot } of events) {
+      nodes.add(at);
+      inLog.set(at, true);
+      this.kinds.add(kind);
+      if (slot !== undefined) this.members?.seeEvent(kind, at, Number(slot));
+    }
+    this.sink(key, events);
+  }
+
+  factsOf(key: string): TraceFacts {
+    const { name, source } = this.map;
+    const { nodes, files, unreadable } = this.traceOf(key);
+    const membership = this.members?.membership();
+    const counts = new Map(this.unattributed);
+    for (const [reason, count] of unreadable) increment(counts, reason, count);
+    return {
+      key,
+      nodes,
+      membership,
+      provenance: {
+        map: name,
+        files: [...(source.trace === undefined ? this.files : files)].sort(),
+        hasInferredMembers: source.header.nodes === undefined && (membership?.isInferred ?? true),
+        isLossy: source.lossy === true,
+        limits: source.blind ?? [],
+        neverLogged: ESSENTIAL_KINDS.filter(
+          (kind) => source.header.complete?.includes(kind) === true && !this.kinds.has(kind),
+        ),
+        unreadable: [...counts.keys()]
+          .sort()
+          .map((reason) => ({ reason, count: counts.get(reason)! })),
+      },
+    };
+  }
+
+  private markGap(file: string, follows: NonNullable<LogFile['follows']>): void {
+    const isJoin = follows === 'previous-file';
+    const gap = isJoin
+      ? { count: 0, 'x-gap': 'join', 'x-line': '(start of a rotated file)' }
+      : { 'x-line': '(the rotated file before this one is missing)' };
+    for (const [key, nodes] of this.nodesInLog) {
+      const events: MappedEvent[] = [];
+      for (const [at, hasEvents] of nodes) {
+        if (hasEvents || !isJoin) events.push({ at, kind: 'lost', ...gap, loc: `${file}:1` });
+        nodes.set(at, false);
+      }
+      if (events.length > 0) this.sink(key, events);
+    }
+  }
+
+  private traceOf(key: string): TraceState {
+    let trace = this.traces.get(key);
+    if (trace === undefined)
+      this.traces.set(key, (trace = { nodes: new Set(), files: new Set(), unreadable: new Map() }));
+    return trace;
+  }
+}
+
+function increment(counts: Map<string, number>, key: string, by = 1): void {
+  counts.set(key, (counts.get(key) ?? 0) + by);
+}
