@@ -33,7 +33,7 @@ import type {
   RestartEvent,
 } from '../../trace/wire/wire.js';
 import type { Bench, Where } from './context.js';
-import { acceptLines, isComplete, proposedIn, require, voteLine } from './context.js';
+import { acceptLines, isComplete, proposedIn, checkRule, voteLine } from './context.js';
 import { afterVote } from './learner.js';
 import { promiseSeen, voteSeen } from './hidden-promises.js';
 import { hiddenContext, mayBeOlder } from './hidden-votes.js';
@@ -49,12 +49,20 @@ function onTrimmed(bench: Bench, event: PromiseEvent, line: number): void {
   if (!isComplete(bench, 'accepted')) return;
   const highest = highestVote(state.acceptors[acceptor]!.history);
   const context = { voted: highest !== null, chosen: state.chosen };
-  require(bench, 'promise-covers-slots', trimmedIsChosen, context, highest !== null, line, () => ({
-    at: event.at,
-    got: `promise of ballot ${compiled.names.ballot(ballot)} with a floor above this slot`,
-    expected: `a report of ${showVote(highest, compiled.names)}`,
-    because: [voteLine(bench, acceptor, highest)],
-  }));
+  checkRule(
+    bench,
+    'promise-covers-slots',
+    trimmedIsChosen,
+    context,
+    highest !== null,
+    line,
+    () => ({
+      at: event.at,
+      got: `promise of ballot ${compiled.names.ballot(ballot)} with a floor above this slot`,
+      expected: `a report of ${showVote(highest, compiled.names)}`,
+      because: [voteLine(bench, acceptor, highest)],
+    }),
+  );
   // Whoever goes by it takes it that there was no vote.
   if (highest !== null && state.chosen.length === 0)
     state.hear(acceptor, { kind: 'promise', ballot, vote: null }, line);
@@ -83,34 +91,57 @@ export function onPromise(bench: Bench, event: PromiseEvent, line: number): void
       `promise of ballot ${names.ballot(promise.ballot)} that reports ${showVote(promise.vote, names)}`,
   };
   if (isComplete(bench, 'prepare')) {
-    require(bench, 'promise-has-prepare', promiseHasPrepare, {
-      ballot: promise.ballot,
-      prepares: state.prepares,
-    }, true, line, () => ({
-      at,
-      got: where.got(),
-      expected: 'a prepare of this ballot before it',
-    }));
+    checkRule(
+      bench,
+      'promise-has-prepare',
+      promiseHasPrepare,
+      {
+        ballot: promise.ballot,
+        prepares: state.prepares,
+      },
+      true,
+      line,
+      () => ({
+        at,
+        got: where.got(),
+        expected: 'a prepare of this ballot before it',
+      }),
+    );
   }
   reportedVotes(bench, acceptor, votes, promise, where);
   const { history } = state.acceptors[acceptor]!;
   const highest = highestVoteBelow(history, promise.ballot) ?? highestVote(history);
-  require(bench, 'promise-reports-highest-vote', promiseReportsHighestVote, {
-    history,
-    promise,
-  }, highest !== null || promise.vote !== null, line, () => ({
-    at,
-    got: where.got(),
-    expected: `a report of ${showVote(highest, names)}`,
-    because: [voteLine(bench, acceptor, highest), voteLine(bench, acceptor, promise.vote)],
-  }));
-  require(bench, 'promise-monotone', promiseMonotone, { history, promise }, history.promises
-    .length > 0, line, () => ({
-    at,
-    got: where.got(),
-    expected: `a ballot not below ${names.ballot(highestPromise(history))}`,
-    because: [highestPromiseLine(bench, acceptor)],
-  }));
+  checkRule(
+    bench,
+    'promise-reports-highest-vote',
+    promiseReportsHighestVote,
+    {
+      history,
+      promise,
+    },
+    highest !== null || promise.vote !== null,
+    line,
+    () => ({
+      at,
+      got: where.got(),
+      expected: `a report of ${showVote(highest, names)}`,
+      because: [voteLine(bench, acceptor, highest), voteLine(bench, acceptor, promise.vote)],
+    }),
+  );
+  checkRule(
+    bench,
+    'promise-monotone',
+    promiseMonotone,
+    { history, promise },
+    history.promises.length > 0,
+    line,
+    () => ({
+      at,
+      got: where.got(),
+      expected: `a ballot not below ${names.ballot(highestPromise(history))}`,
+      because: [highestPromiseLine(bench, acceptor)],
+    }),
+  );
   state.hear(acceptor, promise, line);
 }
 
@@ -135,7 +166,7 @@ function reportedVotes(
         history: bench.state.acceptors[acceptor]!.history,
         promise: { ...promise, vote },
       };
-      require(bench, 'promise-reports-highest-vote', wasCast, context, true, where.line, () => ({
+      checkRule(bench, 'promise-reports-highest-vote', wasCast, context, true, where.line, () => ({
         at: where.at,
         got: where.got(),
         expected: 'only votes that were cast',
@@ -153,16 +184,20 @@ function revealVote(bench: Bench, acceptor: number, vote: Vote, where: Where): v
     ...where,
     got: () => `${where.got()}, so that ${showVote(vote, compiled.names)} was cast`,
   };
-  require(bench, 'promise-kept', hiddenVoteWasPossible, hiddenContext(
+  checkRule(
     bench,
-    acceptor,
-    vote,
-  ), history.promises.length > 0, where.line, () => ({
-    at: where.at,
-    got: shown.got(),
-    expected: 'a vote that the promises before allow',
-    because: [highestPromiseLine(bench, acceptor)],
-  }));
+    'promise-kept',
+    hiddenVoteWasPossible,
+    hiddenContext(bench, acceptor, vote),
+    history.promises.length > 0,
+    where.line,
+    () => ({
+      at: where.at,
+      got: shown.got(),
+      expected: 'a vote that the promises before allow',
+      because: [highestPromiseLine(bench, acceptor)],
+    }),
+  );
   castVote(bench, acceptor, vote, shown);
   hearVote(bench, acceptor, vote, false, shown);
 }
@@ -176,28 +211,39 @@ export function onAccepted(bench: Bench, event: AcceptedEvent, line: number): vo
   const vote = { ballot: compiled.rankOf(event.ballot), value: compiled.valueOf(event.value) };
   const where: Where = { line, at, got: () => `a vote for ${showVote(vote, names)}` };
   const isNew = !mayBeOlder(bench, acceptor, vote);
-  require(bench, 'promise-kept', isNew ? promiseKept : hiddenVoteWasPossible, hiddenContext(
+  checkRule(
     bench,
-    acceptor,
-    vote,
-  ), history.promises.length > 0, line, () => ({
-    at,
-    got: where.got(),
-    expected: `no new vote below ballot ${names.ballot(highestPromise(history))}`,
-    because: [highestPromiseLine(bench, acceptor)],
-  }));
+    'promise-kept',
+    isNew ? promiseKept : hiddenVoteWasPossible,
+    hiddenContext(bench, acceptor, vote),
+    history.promises.length > 0,
+    line,
+    () => ({
+      at,
+      got: where.got(),
+      expected: `no new vote below ballot ${names.ballot(highestPromise(history))}`,
+      because: [highestPromiseLine(bench, acceptor)],
+    }),
+  );
   castVote(bench, acceptor, vote, where);
   if (isNew)
-    require(bench, 'vote-monotone', voteMonotone, { history, vote }, history.votes.length >
-      0, line, () => {
-      const highest = highestVote(history);
-      return {
-        at,
-        got: where.got(),
-        expected: `a ballot not below ${names.ballot(highest?.ballot ?? 0)}`,
-        because: [voteLine(bench, acceptor, highest)],
-      };
-    });
+    checkRule(
+      bench,
+      'vote-monotone',
+      voteMonotone,
+      { history, vote },
+      history.votes.length > 0,
+      line,
+      () => {
+        const highest = highestVote(history);
+        return {
+          at,
+          got: where.got(),
+          expected: `a ballot not below ${names.ballot(highest?.ballot ?? 0)}`,
+          because: [voteLine(bench, acceptor, highest)],
+        };
+      },
+    );
   hearVote(bench, acceptor, vote, isNew, where);
 }
 
@@ -215,26 +261,39 @@ function castVote(bench: Bench, acceptor: number, vote: Vote, where: Where): voi
   const { names } = compiled;
   const { at, line, got } = where;
   const { history } = state.acceptors[acceptor]!;
-  require(bench, 'one-vote-per-ballot', oneVotePerBallot, { history, vote }, !didNotVoteAt(
-    history,
-    vote.ballot,
-  ), line, () => ({
-    at,
-    got: got(),
-    expected: 'no other value than before in this ballot',
-    because: [voteLine(bench, acceptor, vote)],
-  }));
-  if (isComplete(bench, 'accept')) {
-    require(bench, 'vote-has-proposal', voteHasProposal, {
-      accepts: state.accepts,
-      vote,
-      any: compiled.fast?.any,
-    }, true, line, () => ({
+  checkRule(
+    bench,
+    'one-vote-per-ballot',
+    oneVotePerBallot,
+    { history, vote },
+    !didNotVoteAt(history, vote.ballot),
+    line,
+    () => ({
       at,
       got: got(),
-      expected: 'an accept of this ballot and value before it',
-      because: acceptLines(bench, vote.ballot),
-    }));
+      expected: 'no other value than before in this ballot',
+      because: [voteLine(bench, acceptor, vote)],
+    }),
+  );
+  if (isComplete(bench, 'accept')) {
+    checkRule(
+      bench,
+      'vote-has-proposal',
+      voteHasProposal,
+      {
+        accepts: state.accepts,
+        vote,
+        any: compiled.fast?.any,
+      },
+      true,
+      line,
+      () => ({
+        at,
+        got: got(),
+        expected: 'an accept of this ballot and value before it',
+        because: acceptLines(bench, vote.ballot),
+      }),
+    );
   } else if (!proposedIn(bench, vote.ballot).includes(vote.value)) {
     proposal(bench, vote, {
       ...where,
@@ -262,7 +321,7 @@ export function onNack(bench: Bench, event: NackEvent, line: number): void {
       numbers: () => `nothing promised forbids ballot ${compiled.names.ballot(ballot)}`,
     },
   };
-  require(bench, 'needless-refusal', needless, undefined, true, line, () => ({
+  checkRule(bench, 'needless-refusal', needless, undefined, true, line, () => ({
     at: event.at,
     got: `a refusal of ${event.of}(${compiled.names.ballot(ballot)})`,
     expected: `a ${event.of === 'prepare' ? 'promise' : 'vote'}, or silence`,
@@ -324,17 +383,28 @@ export function remembers(
     if (!isComplete(bench, 'accepted') || each.ballot > (highestVote(record.history)?.ballot ?? 0))
       revealVote(bench, acceptor, each, { line, at, got });
   const { history } = record;
-  require(bench, 'restart-remembers', restartRemembers, {
-    history,
-    promised,
-    vote,
-    isPossible: wasPossible,
-  }, history.promises.length + history.votes.length > 0, line, () => ({
-    at,
-    got: got(),
-    expected: `promise ${names.ballot(highestPromise(history))} and ${showVote(highestVote(history), names)}`,
-    because: [highestPromiseLine(bench, acceptor), voteLine(bench, acceptor, highestVote(history))],
-  }));
+  checkRule(
+    bench,
+    'restart-remembers',
+    restartRemembers,
+    {
+      history,
+      promised,
+      vote,
+      isPossible: wasPossible,
+    },
+    history.promises.length + history.votes.length > 0,
+    line,
+    () => ({
+      at,
+      got: got(),
+      expected: `promise ${names.ballot(highestPromise(history))} and ${showVote(highestVote(history), names)}`,
+      because: [
+        highestPromiseLine(bench, acceptor),
+        voteLine(bench, acceptor, highestVote(history)),
+      ],
+    }),
+  );
   if (promised !== undefined) promiseSeen(bench, acceptor, promised, { line, at, got });
   return {
     acceptor,

@@ -49,7 +49,7 @@ export const exercise = ({ exercised }: Bench, id: string): void => void (exerci
  * Exercises the rule; notes a finding if its guard is false. `tempted`: false if nothing that came before could make the rule
  * fail, so that keeping it proves nothing.
  */
-export function require<C>(
+export function checkRule<C>(
   bench: Bench,
   id: string,
   guard: Guard<C>,

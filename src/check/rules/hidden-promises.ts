@@ -8,7 +8,7 @@ import { waysToAdopt } from '../../../model/leader.js';
 import type { Ballot, Vote } from '../../../model/words.js';
 import { sameVote } from '../../../model/words.js';
 import type { Bench, Where } from './context.js';
-import { isComplete, require } from './context.js';
+import { isComplete, checkRule } from './context.js';
 import type { PlacedFoundation } from './state.js';
 
 /** Each conjunct as a guard of its own: each is a rule. */
@@ -118,7 +118,7 @@ function isLeft(
   const { vote } = foundation;
   const context = { foundation, quorums: state.quorums };
   for (const [id, guard] of RULES) {
-    require(bench, id, guard, context, tempted, line, () => ({
+    checkRule(bench, id, guard, context, tempted, line, () => ({
       at,
       got: got(),
       expected: `that a quorum can have promised ballot ${compiled.names.ballot(vote.ballot)} before ${compiled.names.value(vote.value)} was proposed in it`,

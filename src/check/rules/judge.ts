@@ -6,7 +6,7 @@
 import { downIsSilent } from '../../../model/rules/cluster-rules.js';
 import type { LostEvent, StateEvent, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import type { Bench } from './context.js';
-import { exercise, isComplete, require } from './context.js';
+import { exercise, isComplete, checkRule } from './context.js';
 import { onAccepted, onCrash, onNack, onPromise, onRestart, remembers } from './acceptor.js';
 import { findsNothing, onApplied, onDecided } from './learner.js';
 import { onAccept, onPrepare } from './leader.js';
@@ -45,7 +45,7 @@ function aliveness(bench: Bench, { at, kind }: TraceEvent, line: number): void {
   if (since === undefined) return;
   // It may have come back unseen.
   if (isComplete(bench, 'restart'))
-    require(bench, 'down-is-silent', downIsSilent, { downSince: since }, true, line, () => ({
+    checkRule(bench, 'down-is-silent', downIsSilent, { downSince: since }, true, line, () => ({
       at,
       got: `${kind} from a node that is down`,
       expected: 'a restart before it',

@@ -9,7 +9,7 @@ import { setOf } from '../../../model/quorum.js';
 import type { PromiseMessage, Vote } from '../../../model/words.js';
 import type { AcceptEvent, PrepareEvent } from '../../trace/wire/wire.js';
 import type { Bench, Where } from './context.js';
-import { acceptLines, isComplete, proposedIn, require } from './context.js';
+import { acceptLines, isComplete, proposedIn, checkRule } from './context.js';
 import { found } from './hidden-promises.js';
 import { swallowedBy } from './hidden-votes.js';
 import type { AcceptorRecord } from './state.js';
@@ -47,15 +47,22 @@ function ownership(
   const isHeir = cameBack && remembers(bench, ballot, value);
   // A ballot bears the name of a node, and that is the same after a restart.
   const owner = isHeir ? node : (known?.node ?? (declared === at ? node : declared));
-  require(bench, 'ballot-owned', ballotOwned, { ballot, node, owner }, owner !==
-    undefined, where.line, () => ({
-    at,
-    got: `${where.got()} from ${node}`,
-    expected: cameBack
-      ? `what it proposed in this ballot before, or a new ballot`
-      : `messages of this ballot only from ${owner ?? node}`,
-    because: [state.lineOf('owner', ballot)],
-  }));
+  checkRule(
+    bench,
+    'ballot-owned',
+    ballotOwned,
+    { ballot, node, owner },
+    owner !== undefined,
+    where.line,
+    () => ({
+      at,
+      got: `${where.got()} from ${node}`,
+      expected: cameBack
+        ? `what it proposed in this ballot before, or a new ballot`
+        : `messages of this ballot only from ${owner ?? node}`,
+      because: [state.lineOf('owner', ballot)],
+    }),
+  );
   if (cameBack && !isHeir && value === undefined && proposedIn(bench, ballot).length > 0)
     state.beginAgain(ballot);
   state.own(ballot, { node, at }, where.line);
@@ -112,7 +119,7 @@ export function proposal(bench: Bench, vote: Vote, where: Where, used?: readonly
   const { state } = bench;
   const context = proposalContextOf(bench, vote, where.line, used);
   for (const { id, tempted } of accountable(bench, context, used !== undefined)) {
-    require(bench, id, ruleIn(bench, id), context, tempted, where.line, () => {
+    checkRule(bench, id, ruleIn(bench, id), context, tempted, where.line, () => {
       const promises = state.acceptors.flatMap((_, acceptor) => [
         state.lineOf('promise', acceptor, vote.ballot),
         state.lineOf('floor', acceptor, vote.ballot),

@@ -15,7 +15,7 @@ import { voteHasProposal } from '../../../model/rules/acceptor-rules.js';
 import type { Ballot, Value } from '../../../model/words.js';
 import type { AppliedEvent, BallotToken } from '../../trace/wire/wire.js';
 import type { Bench, Where } from './context.js';
-import { acceptLines, exercise, isComplete, proposedIn, require } from './context.js';
+import { acceptLines, exercise, isComplete, proposedIn, checkRule } from './context.js';
 import { proposal } from './leader.js';
 import { possibleQuorums } from './hidden-votes.js';
 import type { Terms } from './terms.js';
@@ -25,23 +25,31 @@ export function agree(bench: Bench, where: Where): void {
   const { state } = bench;
   if (state.settled.length === 1) exercise(bench, 'agreement');
   if (state.settled.length < 2) return;
-  require(bench, 'agreement', agreement, {
-    chosen: state.chosen,
-    decided: state.decided,
-  }, true, where.line, () => {
-    const choosing = state.tallies.filter(({ vote, voters }) =>
-      includesQuorum(quorumsIn(state.quorums, vote.ballot).phase2, voters),
-    );
-    const votes = choosing.flatMap(({ vote, voters }) =>
-      membersOf(voters).map((acceptor) => state.lineOf('accepted', acceptor, vote.ballot)),
-    );
-    return {
-      at: where.at,
-      got: where.got(),
-      expected: 'at most one value chosen or decided',
-      because: [...votes, ...state.decidedBy.map(({ node }) => state.lineOf('decided', node))],
-    };
-  });
+  checkRule(
+    bench,
+    'agreement',
+    agreement,
+    {
+      chosen: state.chosen,
+      decided: state.decided,
+    },
+    true,
+    where.line,
+    () => {
+      const choosing = state.tallies.filter(({ vote, voters }) =>
+        includesQuorum(quorumsIn(state.quorums, vote.ballot).phase2, voters),
+      );
+      const votes = choosing.flatMap(({ vote, voters }) =>
+        membersOf(voters).map((acceptor) => state.lineOf('accepted', acceptor, vote.ballot)),
+      );
+      return {
+        at: where.at,
+        got: where.got(),
+        expected: 'at most one value chosen or decided',
+        because: [...votes, ...state.decidedBy.map(({ node }) => state.lineOf('decided', node))],
+      };
+    },
+  );
 }
 
 /** After a vote: what it may have made chosen was proposed, and agrees with the rest. `before`: what was chosen until then. */
@@ -106,44 +114,68 @@ export function onDecided(
   };
   const { tallies, quorums } = state;
   if (isComplete(bench, 'accepted')) {
-    require(bench, 'decision-has-quorum', decisionHasQuorum, {
-      tallies,
-      quorums,
-      value,
-      ballot,
-      counted,
-    }, true, line, () => {
-      const voters = tallies
-        .filter(({ vote }) => vote.value === value)
-        .flatMap((tally) =>
-          membersOf(tally.voters).map((acceptor) =>
-            state.lineOf('accepted', acceptor, tally.vote.ballot),
-          ),
-        );
-      return {
-        at,
-        got: where.got(),
-        expected: 'votes of a quorum in one ballot before it',
-        because: voters,
-      };
-    });
+    checkRule(
+      bench,
+      'decision-has-quorum',
+      decisionHasQuorum,
+      {
+        tallies,
+        quorums,
+        value,
+        ballot,
+        counted,
+      },
+      true,
+      line,
+      () => {
+        const voters = tallies
+          .filter(({ vote }) => vote.value === value)
+          .flatMap((tally) =>
+            membersOf(tally.voters).map((acceptor) =>
+              state.lineOf('accepted', acceptor, tally.vote.ballot),
+            ),
+          );
+        return {
+          at,
+          got: where.got(),
+          expected: 'votes of a quorum in one ballot before it',
+          because: voters,
+        };
+      },
+    );
   } else if (counted !== undefined)
-    require(bench, 'decision-has-quorum', countedIsQuorum, {
-      counted,
-      quorums,
-    }, true, line, () => ({ at, got: where.got(), expected: 'a quorum of phase 2' }));
+    checkRule(
+      bench,
+      'decision-has-quorum',
+      countedIsQuorum,
+      {
+        counted,
+        quorums,
+      },
+      true,
+      line,
+      () => ({ at, got: where.got(), expected: 'a quorum of phase 2' }),
+    );
   wasPossible(bench, { value, ballot, counted }, where);
   if (isComplete(bench, 'accept') && ballot !== undefined) {
-    require(bench, 'vote-has-proposal', voteHasProposal, {
-      accepts: state.accepts,
-      vote: { ballot, value },
-      any: compiled.fast?.any,
-    }, true, line, () => ({
-      at,
-      got: where.got(),
-      expected: 'an accept of this ballot and value before it',
-      because: acceptLines(bench, ballot),
-    }));
+    checkRule(
+      bench,
+      'vote-has-proposal',
+      voteHasProposal,
+      {
+        accepts: state.accepts,
+        vote: { ballot, value },
+        any: compiled.fast?.any,
+      },
+      true,
+      line,
+      () => ({
+        at,
+        got: where.got(),
+        expected: 'an accept of this ballot and value before it',
+        because: acceptLines(bench, ballot),
+      }),
+    );
   } else if (
     ballot !== undefined &&
     compiled.isInOrder &&
@@ -174,23 +206,31 @@ function wasPossible(
   const proposals = state.accepts.filter(
     (made) => made.value === value && (ballot === undefined || made.ballot === ballot),
   );
-  require(bench, 'decision-has-quorum', decisionWasPossible, {
-    value,
-    ...possibleQuorums(bench, proposals, counted),
-  }, true, line, () => {
-    const promises = state.acceptors.flatMap(({ history }, acceptor) =>
-      history.promises.map((promise) => state.lineOf('promise', acceptor, promise.ballot)),
-    );
-    return {
-      at,
-      got: got(),
-      expected: 'votes of a quorum that their promises allow',
-      because: [
-        ...promises,
-        ...proposals.map((made) => state.lineOf('accept', made.ballot, made.value)),
-      ],
-    };
-  });
+  checkRule(
+    bench,
+    'decision-has-quorum',
+    decisionWasPossible,
+    {
+      value,
+      ...possibleQuorums(bench, proposals, counted),
+    },
+    true,
+    line,
+    () => {
+      const promises = state.acceptors.flatMap(({ history }, acceptor) =>
+        history.promises.map((promise) => state.lineOf('promise', acceptor, promise.ballot)),
+      );
+      return {
+        at,
+        got: got(),
+        expected: 'votes of a quorum that their promises allow',
+        because: [
+          ...promises,
+          ...proposals.map((made) => state.lineOf('accept', made.ballot, made.value)),
+        ],
+      };
+    },
+  );
 }
 
 /** The state machine of this node goes by this value: what is not chosen must not be applied. */
@@ -201,12 +241,20 @@ export function onApplied(bench: Bench, event: AppliedEvent, line: number): void
   const [votes, beliefs] = [isComplete(bench, 'accepted'), isComplete(bench, 'decided')];
   if (votes || beliefs) {
     const decided = votes ? state.chosen : state.settled;
-    require(bench, 'applied-is-decided', appliedIsDecided, { value, decided }, true, line, () => ({
-      at: event.at,
-      got: where.got(),
-      expected: 'only what is chosen',
-      because: state.decidedBy.map(({ node }) => state.lineOf('decided', node)),
-    }));
+    checkRule(
+      bench,
+      'applied-is-decided',
+      appliedIsDecided,
+      { value, decided },
+      true,
+      line,
+      () => ({
+        at: event.at,
+        got: where.got(),
+        expected: 'only what is chosen',
+        because: state.decidedBy.map(({ node }) => state.lineOf('decided', node)),
+      }),
+    );
   }
   believe(bench, value, where);
 }
@@ -217,13 +265,20 @@ function believe(bench: Bench, value: number, where: Where): void {
   const { at, line } = where;
   proposedSomewhere(bench, value, where);
   const before = state.decisionOf(at);
-  require(bench, 'decision-stable', decisionStable, { value, before }, before !==
-    undefined, line, () => ({
-    at,
-    got: where.got(),
-    expected: 'the value that it decided before',
-    because: [state.lineOf('decided', at)],
-  }));
+  checkRule(
+    bench,
+    'decision-stable',
+    decisionStable,
+    { value, before },
+    before !== undefined,
+    line,
+    () => ({
+      at,
+      got: where.got(),
+      expected: 'the value that it decided before',
+      because: [state.lineOf('decided', at)],
+    }),
+  );
   state.decide(at, value, line);
   agree(bench, where);
 }
@@ -237,7 +292,7 @@ function proposedSomewhere(bench: Bench, value: number, { at, line, got }: Where
   const proposed = isComplete(bench, 'propose')
     ? putForward(bench, value)
     : bench.state.accepts.map((made) => made.value);
-  require(bench, 'validity', validity, { value, proposed }, true, line, () => ({
+  checkRule(bench, 'validity', validity, { value, proposed }, true, line, () => ({
     at,
     got: got(),
     expected: 'a value that somebody proposed',

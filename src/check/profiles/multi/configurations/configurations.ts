@@ -9,7 +9,7 @@ import { setOf } from '../../../../../model/quorum.js';
 import { LimitError } from '../../../../base/base.js';
 import type { ConfigureEvent, QuorumRule, TraceHeader } from '../../../../trace/wire/wire.js';
 import type { Bench } from '../../../rules/context.js';
-import { isComplete, require } from '../../../rules/context.js';
+import { isComplete, checkRule } from '../../../rules/context.js';
 import { acceptorsOf, quorumsOf } from '../../../rules/compile.js';
 import type { Dispute, Held, Mixture } from './disputes.js';
 import { hold, mixed, mixturesOf, setsRule } from './disputes.js';
@@ -193,7 +193,7 @@ export class Configurations {
       return;
     }
     const before = bench.findings.length;
-    require(bench, 'configuration-of-slot', configurationOfSlot, context, true, line, () => ({
+    checkRule(bench, 'configuration-of-slot', configurationOfSlot, context, true, line, () => ({
       at,
       got: `configure: epoch ${said.epoch} from slot ${said.from}`,
       because,
@@ -211,7 +211,7 @@ export class Configurations {
     if (this.judged.has(quorums) || this.disputes.length >= MAX_DISPUTES) return;
     this.judged.add(quorums);
     const before = bench.findings.length;
-    require(bench, 'quorums-intersect', quorumsIntersect, quorums, true, line, () => ({
+    checkRule(bench, 'quorums-intersect', quorumsIntersect, quorums, true, line, () => ({
       at,
       got: quorums.name,
       expected: 'quorums of phase 1 and phase 2 that have an acceptor in common',

@@ -2,7 +2,7 @@
 import { appliedInOrder } from '../../../../../model/rules/log-rules.js';
 import type { Applied } from '../../../../../model/rules/log-rules.js';
 import type { Bench } from '../../../rules/context.js';
-import { isComplete, require } from '../../../rules/context.js';
+import { isComplete, checkRule } from '../../../rules/context.js';
 
 const NOTHING: Known = { next: undefined, mayRepeat: false };
 
@@ -39,16 +39,24 @@ export class ApplyOrder {
     // A gap proves nothing where a snapshot may have filled it.
     const isAsked =
       next !== undefined && isComplete(bench, 'applied') && isComplete(bench, 'snapshot');
-    require(bench, 'applied-in-order', appliedInOrder, {
-      applied,
-      slot,
-      mayPass,
-    }, isAsked, line, () => ({
-      at,
-      got: `applied: slot ${slot}`,
-      expected: `slot ${next ?? 0}`,
-      because: [known.line],
-    }));
+    checkRule(
+      bench,
+      'applied-in-order',
+      appliedInOrder,
+      {
+        applied,
+        slot,
+        mayPass,
+      },
+      isAsked,
+      line,
+      () => ({
+        at,
+        got: `applied: slot ${slot}`,
+        expected: `slot ${next ?? 0}`,
+        because: [known.line],
+      }),
+    );
     const isAhead = applied.mayRepeat || slot >= (next ?? 0);
     this.byNode.set(at, isAhead ? { next: slot + 1, mayRepeat: false, line } : known);
   }

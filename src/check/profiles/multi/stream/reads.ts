@@ -2,7 +2,7 @@
 import { readIsFresh } from '../../../../../model/rules/log-rules.js';
 import type { ReadEvent, ReturnedEvent } from '../../../../trace/wire/wire.js';
 import type { Bench } from '../../../rules/context.js';
-import { require } from '../../../rules/context.js';
+import { checkRule } from '../../../rules/context.js';
 
 /** The highest slot of which a client was told, and the line that says so. */
 interface Told {
@@ -40,13 +40,20 @@ export class Reads {
     this.begun.delete(read);
     if (begun !== undefined) {
       const { slot } = begun.told;
-      require(this.bench, 'read-is-fresh', readIsFresh, { upto, told: slot }, slot >=
-        0, line, () => ({
-        at,
-        got: `read: the state after slot ${upto}`,
-        expected: `slot ${slot} as well`,
-        because: [begun.told.line, begun.line],
-      }));
+      checkRule(
+        this.bench,
+        'read-is-fresh',
+        readIsFresh,
+        { upto, told: slot },
+        slot >= 0,
+        line,
+        () => ({
+          at,
+          got: `read: the state after slot ${upto}`,
+          expected: `slot ${slot} as well`,
+          because: [begun.told.line, begun.line],
+        }),
+      );
     }
     // Whoever reads after this one may not find less.
     this.tell(where, { slot: upto, line });
