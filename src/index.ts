@@ -6,7 +6,7 @@ export type { Claim, Protocol, ProtocolStep } from '../model/protocol.js';
 export type { Verdict } from '../model/rules/rules.js';
 export type { Synod } from '../model/synod.js';
 export { LimitError } from './base/base.js';
-export type { CheckOptions, CheckResult } from './check/check.js';
+export type { CheckOptions, CheckResult } from './check/pipeline.js';
 export type { Checker, CheckerHeader } from './check/checker.js';
 export type { Finding } from './check/rules/finding.js';
 export type { Shrunk } from './check/shrink.js';

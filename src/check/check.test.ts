@@ -13,7 +13,7 @@ import { describeCheck } from '../report/check/check.js';
 import type { Trace } from '../trace/trace.js';
 import { placeIn } from '../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
-import { check } from './check.js';
+import { check } from './testing/harness.js';
 import { MAX_BALLOTS } from './rules/compile.js';
 
 const traceOf = ([header, ...events]: readonly [TraceHeader, ...TraceEvent[]]): Trace => ({

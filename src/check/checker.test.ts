@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { storedCorpus } from '../corpus/stored-node.js';
 import { TraceError } from '../trace/parse/errors.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
-import { check } from './check.js';
+import { check } from './testing/harness.js';
 import type { CheckerHeader } from './checker.js';
 import { checkersFor, createChecker } from './checker.js';
 import type { Finding } from './rules/finding.js';

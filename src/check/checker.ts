@@ -3,17 +3,12 @@ import type { Place } from '../trace/parse/errors.js';
 import type { JsonObject } from '../trace/parse/parse.js';
 import { parseLine } from '../trace/parse/parse.js';
 import type { TracedEvent } from '../trace/trace.js';
-import { isFast } from '../trace/wire/fast.js';
 import type { TraceContext } from '../trace/wire/validate.js';
 import { FORMAT, validateEvent, validateHeader, VERSION } from '../trace/wire/validate.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
-import { check } from './check.js';
-import { ByBallots, isRegister } from './profiles/register/register.js';
+import type { CheckOptions, CheckResult } from './pipeline.js';
+import { TraceCheck } from './pipeline.js';
 import type { Finding } from './rules/finding.js';
-import { LogChecker } from './profiles/multi/stream/log.js';
-import { KnownShapes } from './profiles/multi/slots/known-shapes.js';
-import type { Shape } from './profiles/multi/slots/slot-states.js';
-import type { CheckOptions, CheckResult } from './analysis/result.js';
 
 /** What a header says; the rest has defaults: one decision, majorities, integer ballots, everything durable, nothing complete. */
 export type CheckerHeader = Pick<TraceHeader, 'nodes'> &
@@ -44,11 +39,7 @@ export const createChecker = (header: CheckerHeader, options: CheckOptions = {})
  */
 export function checkersFor(header: CheckerHeader): (options: CheckOptions) => Checker {
   const context = contextOf(header);
-  let shared = new KnownShapes<Shape>();
-  return (options) => {
-    if (shared.isFull || shared.isBiased) shared = new KnownShapes();
-    return checkerOf(context, options, shared);
-  };
+  return (options) => checkerOf(context, options, context);
 }
 
 function contextOf(header: CheckerHeader): TraceContext {
@@ -67,38 +58,26 @@ function contextOf(header: CheckerHeader): TraceContext {
   return validateHeader(asData(whole, 0), { file: NAME, line: 0 });
 }
 
-function checkerOf(
-  context: TraceContext,
-  options: CheckOptions,
-  shared?: KnownShapes<Shape>,
-): Checker {
-  // What clients were told, and whether an update is lost, shows in the result.
-  const register = isRegister(context.header) ? new ByBallots(context.header) : undefined;
-  const log = new LogChecker(register?.header ?? context.header, {
-    eager: true,
-    ...(shared && { shared }),
+function checkerOf(context: TraceContext, options: CheckOptions, series?: object): Checker {
+  const check = new TraceCheck(context.header, 'harness', options, {
+    isLive: true,
+    ...(series && { series }),
   });
   const events: TracedEvent[] = [];
   const told = new Set<string>();
   const result = (): CheckResult =>
-    check({ file: NAME, header: context.header, headerLine: 0, events, warnings: [] }, options);
+    check.result({ file: NAME, header: context.header, headerLine: 0, events, warnings: [] });
   return {
     result,
     add(given) {
       const place: Required<Place> = { file: NAME, line: events.length + 1 };
       const event = validateEvent(asData(given, place.line), context, place);
       events.push({ event, line: place.line });
-      const before = suspected(log);
-      if (!isFast(context.header)) log.feed(register?.take(event) ?? event, place.line);
-      if (suspected(log) === before && !isFast(context.header)) return [];
+      if (!check.push(event, place.line)) return [];
       return result().findings.filter((finding) => isNew(told, finding));
     },
   };
 }
-
-/** Changes whenever something more is wrong. */
-const suspected = ({ suspicions, findings }: LogChecker): string =>
-  `${findings.length} ${[...suspicions.values()].map(({ line, rule }) => `${line} ${rule}`).join()}`;
 
 function isNew(told: Set<string>, { line, rule }: Finding): boolean {
   const key = `${line} ${rule}`;

@@ -1,8 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
-import { check } from './check.js';
 import type { CheckResult } from './analysis/result.js';
-import { believed } from './believed.js';
+import { checkAsLog } from './testing/harness.js';
 
 const header: TraceHeader = {
   format: 'paxos-trace',
@@ -18,28 +17,24 @@ const header: TraceHeader = {
 };
 
 const inLog = (events: readonly TraceEvent[]): CheckResult =>
-  believed(
-    check({
-      file: 'log',
-      header,
-      headerLine: 1,
-      warnings: [],
-      events: events.map((event, at) => ({ event, line: at + 2 })),
-    }),
-  );
+  checkAsLog({
+    file: 'log',
+    header,
+    headerLine: 1,
+    warnings: [],
+    events: events.map((event, at) => ({ event, line: at + 2 })),
+  });
 const alone = (events: readonly TraceEvent[]): CheckResult =>
-  believed(
-    check({
-      file: 'log',
-      header: { ...header, profile: 'synod' },
-      headerLine: 1,
-      warnings: [],
-      events: events.map(({ slot: _, ...event }: TraceEvent & { slot?: unknown }, at) => ({
-        event: event as TraceEvent,
-        line: at + 2,
-      })),
-    }),
-  );
+  checkAsLog({
+    file: 'log',
+    header: { ...header, profile: 'synod' },
+    headerLine: 1,
+    warnings: [],
+    events: events.map(({ slot: _, ...event }: TraceEvent & { slot?: unknown }, at) => ({
+      event: event as TraceEvent,
+      line: at + 2,
+    })),
+  });
 
 const accept = (at: string, value = 'x', ballot = 1): TraceEvent => ({
   at,

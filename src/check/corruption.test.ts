@@ -9,7 +9,7 @@ import { unpack } from '../trace/files/unpack.js';
 import { canonicalJson } from '../trace/wire/values.js';
 import { hasZstdCommand, zstd } from '../trace/files/zstd-command.js';
 import { hasExplanation } from './testing/brute-force.js';
-import { check } from './check.js';
+import { check } from './testing/harness.js';
 
 const FORMS: Readonly<Record<string, (data: Uint8Array) => Uint8Array>> = {
   plain: (data) => data,

@@ -16,8 +16,8 @@ import type { RunLike } from '../trace/from-run.js';
 import { traceOfRun } from '../trace/from-run.js';
 import type { Trace } from '../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
-import type { CheckResult } from './check.js';
-import { check, checkParts } from './check.js';
+import type { CheckResult } from './pipeline.js';
+import { check, checkParts } from './testing/harness.js';
 
 const RUNS = process.env.PAXCHECK_SLOW === 'all' ? 1_000 : process.env.PAXCHECK_SLOW ? 20 : 6;
 

@@ -13,7 +13,7 @@ import type { Trace } from '../trace/trace.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
 import { writeTrace } from '../trace/write.js';
 import { highestOf, votesIn } from './rules/terms.js';
-import { check } from './check.js';
+import { check } from './testing/harness.js';
 import { compile } from './rules/compile.js';
 
 /** Null: refused with one of the errors that are meant for it. */

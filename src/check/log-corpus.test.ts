@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { storedCorpus } from '../corpus/stored-node.js';
 import type { Trace, TracedEvent } from '../trace/trace.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
-import type { CheckResult } from './check.js';
-import { check } from './check.js';
+import type { CheckResult } from './pipeline.js';
+import { check } from './testing/harness.js';
 
 const single = storedCorpus()
   .map(([{ id }, trace]) => [id, trace] as const)

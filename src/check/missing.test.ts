@@ -4,10 +4,10 @@ import { describeCheck } from '../report/check/check.js';
 import type { Trace } from '../trace/trace.js';
 import { readTraces } from '../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
-import type { CheckResult } from './check.js';
-import { check } from './check.js';
-import { believed } from './believed.js';
-import { checkLogParts } from './profiles/multi/nodes/nodes.js';
+import type { CheckResult } from './pipeline.js';
+import { check } from './testing/harness.js';
+import { checkAsLog } from './testing/harness.js';
+import { checkLogParts } from './testing/harness.js';
 import { shrink } from './shrink.js';
 
 const ACCEPTORS = ['a1', 'a2', 'a3'];
@@ -47,9 +47,10 @@ const inBoth = (
   complete: TraceHeader['complete'],
   events: readonly object[],
   rest: Partial<TraceHeader> = {},
+  checkWith = check,
 ): CheckResult[] => [
-  check(traceOf({ complete, profile: 'synod', ...rest }, alone(events))),
-  check(traceOf({ complete, ...rest }, events)),
+  checkWith(traceOf({ complete, profile: 'synod', ...rest }, alone(events))),
+  checkWith(traceOf({ complete, ...rest }, events)),
 ];
 
 describe('a value that nobody put forward [validity]', () => {
@@ -104,22 +105,28 @@ describe('a kind that the header calls complete, and of which there is no line',
       [{ at: 'a1', kind: 'promise', ballot: 1, votes: [], slot: 1 }],
     ],
   ] as const)('%s: is told, and nothing is called broken', (kind, complete, events) => {
-    for (const result of inBoth([...complete], events).map((each) => believed(each))) {
+    for (const result of inBoth([...complete], events, {}, checkAsLog)) {
       expect(result).toMatchObject({ verdict: 'inconclusive', findings: [], missed: [kind] });
       expect(describeCheck(result)[0]).toContain(`"complete" names ${kind}, and no line is one`);
     }
   });
 
   it('does not excuse what is wrong without it', () => {
-    for (const result of inBoth(['propose', 'accepted'], [...votes(1, 'x'), ...votes(1, 'y')]).map(
-      (each) => believed(each),
+    for (const result of inBoth(
+      ['propose', 'accepted'],
+      [...votes(1, 'x'), ...votes(1, 'y')],
+      {},
+      checkAsLog,
     ))
       expect(result.verdict).toBe('unsafe');
   });
 
   it('is called broken where there are such lines', () => {
-    for (const result of inBoth(['propose', 'accepted'], [proposes('y'), ...votes(1, 'x')]).map(
-      (each) => believed(each),
+    for (const result of inBoth(
+      ['propose', 'accepted'],
+      [proposes('y'), ...votes(1, 'x')],
+      {},
+      checkAsLog,
     ))
       expect(result.verdict).toBe('unsafe');
   });
@@ -169,7 +176,7 @@ describe('slots that were trimmed', () => {
         .filter((other) => (other as { at: string }).at === (event as { at: string }).at).length,
     }));
     const apart = await checkLogParts([
-      { trace: traceOf({ complete, order: 'per-node' }, counted), open: null, lossy: [] },
+      { trace: traceOf({ complete, order: 'per-node' }, counted), open: null },
     ]);
     const whole = check(traceOf({ complete }, late));
     expect([apart.verdict, apart.findings, whole.verdict]).toEqual([
@@ -274,7 +281,7 @@ describe('the corpus', () => {
       const different: string[] = [];
       for (const { file, verdict } of traces.filter(({ file }) => file.startsWith('rejected/'))) {
         for await (const trace of readTraces(createReadStream(new URL(file, folder)), file)) {
-          const found = believed(check(trace)).verdict;
+          const found = checkAsLog(trace).verdict;
           if (found !== verdict) different.push(`${file}: ${found}, not ${verdict}`);
         }
       }

@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { Trace } from '../trace/trace.js';
 import type { BallotRule, TraceEvent, TraceHeader } from '../trace/wire/wire.js';
-import { check } from './check.js';
-import { checkDecision } from './decision/decision.js';
-import type { LogRead } from './profiles/multi/stream/log-file.js';
-import { keepLog, logResults } from './profiles/multi/stream/log-file.js';
+import { check } from './testing/harness.js';
+
+import type { ReadTrace } from './read.js';
+import { keepChecked } from './read.js';
+import { finishAll } from './testing/harness.js';
 import { readEach } from '../trace/trace.js';
 
 const KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
@@ -75,10 +76,7 @@ describe('a leader that restarted', () => {
 
   it('proposes in a ballot that it may have used before: found though the slot is told of the prepare after the restart', () => {
     const complete = KINDS.filter((kind) => kind !== 'accept');
-    const alone = checkDecision(
-      traceOf(headerOf({ profile: 'synod', complete }), single(events)),
-      {},
-    );
+    const alone = check(traceOf(headerOf({ profile: 'synod', complete }), single(events)));
     expect(alone.first).toMatchObject({ rule: 'ballot-owned', line: 8 });
     expect(check(traceOf(headerOf({ complete }), events))).toMatchObject({
       verdict: alone.verdict,
@@ -183,13 +181,13 @@ describe('a log that is another one when it is read again', () => {
 
   it('is no pass, though nothing wrong is found in it any more', async () => {
     const wrong = [headerOf(), ...phase1(1), ...phase2(0, 1, 'x'), ...phase2(0, 1, 'y')];
-    const reads: LogRead[] = [];
-    for await (const read of readEach(bytes(...wrong), 'log', keepLog)) reads.push(read);
+    const reads: ReadTrace[] = [];
+    for await (const read of readEach(bytes(...wrong), 'log', keepChecked('log'))) reads.push(read);
     const moved = async function* (): AsyncGenerator<Uint8Array> {
       yield Buffer.from('\n');
       yield* bytes(...wrong);
     };
-    expect((await logResults(reads, moved))[0]!.verdict).toBe('inconclusive');
+    expect((await finishAll(reads, moved))[0]!.verdict).toBe('inconclusive');
   });
 });
 

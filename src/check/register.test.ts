@@ -11,8 +11,8 @@ import { traceOfRun } from '../trace/from-run.js';
 import type { Trace } from '../trace/trace.js';
 import { writeTrace } from '../trace/write.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
-import { believed } from './believed.js';
-import { check, checkParts } from './check.js';
+import { checkAsLog } from './testing/harness.js';
+import { check, checkParts } from './testing/harness.js';
 import { shrink } from './shrink.js';
 
 const noLostUpdate = propertyNamed('NoLostUpdate') as StateInvariant;
@@ -241,8 +241,8 @@ describe('registers that are logged as one decision', () => {
   ];
 
   it('are told so where somebody changed what he knew to be decided, and not called unsafe', () => {
-    const result = believed(
-      check(asOne(logOf(...round(1, 'x'), ...round(2, 'y', { ballot: 1, value: 'x' })))),
+    const result = checkAsLog(
+      asOne(logOf(...round(1, 'x'), ...round(2, 'y', { ballot: 1, value: 'x' }))),
     );
     expect([result.verdict, result.changes, result.first]).toEqual([
       'inconclusive',
@@ -260,7 +260,7 @@ describe('registers that are logged as one decision', () => {
     ];
     const losing = [...round(1, 'x'), ...round(2, 'y')];
     for (const events of [unknowing, losing])
-      expect(believed(check(asOne(logOf(...events)))).verdict).toBe('unsafe');
+      expect(checkAsLog(asOne(logOf(...events))).verdict).toBe('unsafe');
   });
 });
 

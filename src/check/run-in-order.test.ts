@@ -6,7 +6,7 @@ import type { Trace } from '../trace/trace.js';
 import { placeIn } from '../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import { writeTrace } from '../trace/write.js';
-import { check } from './check.js';
+import { check } from './testing/harness.js';
 import { inOneOrder } from './run-in-order.js';
 import { shrink } from './shrink.js';
 

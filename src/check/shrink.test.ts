@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { storedCorpus, traceIn } from '../corpus/stored-node.js';
 import { writeTrace } from '../trace/write.js';
-import { check } from './check.js';
+import { check } from './testing/harness.js';
 import { compile } from './rules/compile.js';
 import { evidenceOf, findingsIn } from './diagnosis/contradiction.js';
-import { believed } from './believed.js';
+import { checkAsLog } from './testing/harness.js';
 import { inOneOrder } from './run-in-order.js';
 import { shrink } from './shrink.js';
 
@@ -54,7 +54,7 @@ describe('shrinking', () => {
         };
         const rest = shrink(left);
         // Without any line of a kind that is said to be complete, nothing is called broken any more; where clients propose, only decisions are judged then.
-        const judged = believed(check(left));
+        const judged = checkAsLog(left);
         const isSame =
           rest?.finding.rule === finding.rule &&
           rest.finding.line === without.length + 1 &&
@@ -71,7 +71,7 @@ it('what is left of a log is judged as the log was: it keeps a line of each kind
   const { header, events } = shrink(trace)!;
   expect([
     check(trace).verdict,
-    believed(check(traceIn(writeTrace(header, events), 'small'))).verdict,
+    checkAsLog(traceIn(writeTrace(header, events), 'small')).verdict,
   ]).toEqual(['unsafe', 'unsafe']);
 });
 

@@ -1,7 +1,5 @@
 /** A smallest sub-trace that breaks the same rule in the same line first. */
-import { check } from './check.js';
-import { isRegister } from './profiles/register/register.js';
-import { gravityOf, isOfSafety } from '../../model/rules/rules.js';
+import { gravityOf } from '../../model/rules/rules.js';
 import { minimal } from '../base/minimal.js';
 import type { Place } from '../trace/parse/errors.js';
 import type { Trace, TracedEvent } from '../trace/trace.js';
@@ -11,15 +9,16 @@ import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import { compile } from './rules/compile.js';
 import { evidenceOf, findingsIn } from './diagnosis/contradiction.js';
 import { wholeTrace } from './decision/whole.js';
-import { checkDecision } from './decision/decision.js';
-import { missedBy, unloggedOf } from './rules/unlogged.js';
-import { explained, isContradiction } from './decision/hidden-events.js';
+import { isContradiction } from './decision/hidden-events.js';
 import type { Finding } from './rules/finding.js';
-import { checkLog, findingsOfLog, isLog } from './profiles/multi/stream/log-check.js';
 import { eventIn } from './profiles/multi/slots/slots.js';
 import { findingsOfWhole } from './profiles/whole-log/core.js';
 import type { CheckResult } from './analysis/result.js';
 import { MAX_STEPS } from './analysis/result.js';
+import { isLog, isRegister } from '../trace/wire/profiles.js';
+import { checkTrace } from './pipeline.js';
+import { findingsOfLog } from './profiles/multi/monitor.js';
+import { MISSED } from './rules/unlogged.js';
 
 export interface Shrunk {
   readonly header: TraceHeader;
@@ -46,13 +45,27 @@ const allFindings = (trace: Trace, events: readonly TracedEvent[]): readonly Fin
 const findingsInWhole = (trace: Trace): readonly Finding[] =>
   findingsIn(compile(trace), trace.events);
 
-/** A log without any line of a kind that it says to be complete in is not believed, and what seems wrong in it proves nothing. */
-const isBelieved = (
+/** False if every finding may be due to a complete kind that never occurs, which makes it unresolved. */
+function isBelieved(
   { header }: Trace,
   events: readonly TracedEvent[],
   findings: readonly Finding[],
-): boolean =>
-  missedBy(findings, unloggedOf(header, new Set(events.map(({ event }) => event.kind)))) === null;
+): boolean {
+  const kinds = new Set<string>(events.map(({ event }) => event.kind));
+  const isNeverLogged = (kind: string): boolean =>
+    header.complete.includes(kind) && !kinds.has(kind);
+  const violations = findings.filter(({ severity }) => severity !== 'warning');
+  return (
+    violations.length === 0 ||
+    violations.some(({ rule }) => !(MISSED[rule] ?? []).some(isNeverLogged))
+  );
+}
+
+const keyOf = ({ line, rule }: Finding): string => `${line} ${rule}`;
+
+const hasUnresolved = ({ evidence }: CheckResult): boolean =>
+  evidence!.gaps.some(({ kind }) => kind === 'unresolved') ||
+  evidence!.assumptions.some(({ kind }) => kind === 'excused-start');
 
 /** In a log, what is of the slot that is wrong comes first: nearly always it suffices. */
 const isOf = ({ slot }: Finding, { event }: TracedEvent): boolean =>
@@ -65,29 +78,43 @@ const isOf = ({ slot }: Finding, { event }: TracedEvent): boolean =>
  * Leaves out every event that the first finding can do without; ballots keep their names, and no line is changed. Null if nothing is
  * wrong. Logs without an order between nodes are put in one before (run-in-order.ts).
  */
-export function shrink(trace: Trace): Shrunk | null {
-  if (isRegister(trace.header)) {
-    // As one decision: whether later values contain the update that is lost.
-    const result = check(trace);
-    return result.first === undefined ? null : shrink(result.trace);
-  }
-  const findings = allFindings(trace, trace.events);
+export function shrink(given: Trace): Shrunk | null {
+  // A register is shrunk as one decision: whether later values contain the update that is lost.
+  const result = checkTrace(
+    given,
+    'log',
+    isRegister(given.header) ? {} : { explorations: { left: 0 } },
+  );
+  if (isRegister(given.header) && result.first === undefined) return null;
+  const trace = isRegister(given.header) ? result.trace : given;
+  if (result.explanation?.outcome === 'none')
+    return shrunk(trace, result.first!, contradictionOf(trace, result));
+  if (!hasUnresolved(result)) return minimised(trace, new Set());
+  // The shrunk trace has no blind spots, so only a definite violation may be its subject.
+  const definite = firstOf(result.findings.filter(({ unresolved }) => unresolved !== true));
+  if (definite === undefined) return null;
+  const events = trace.events.filter((event) => isOf(definite, event));
+  const others = allFindings(trace, events)
+    .map(keyOf)
+    .filter((key) => key !== keyOf(definite));
+  const found = minimised({ ...trace, events }, new Set(others));
+  return found && { ...found, whole: trace.events.length };
+}
+
+/** `ignored`: findings that neither are the subject nor stand in its way. */
+function minimised(trace: Trace, ignored: ReadonlySet<string>): Shrunk | null {
+  const findingsAmong = (events: readonly TracedEvent[]): readonly Finding[] =>
+    allFindings(trace, events).filter((each) => !ignored.has(keyOf(each)));
+  const findings = findingsAmong(trace.events);
   const finding = firstOf(findings);
-  if (!isWhole(trace.header) && (finding === undefined || !isOfSafety(finding.severity))) {
-    const result = isLog(trace.header)
-      ? checkLog(trace)
-      : explained(checkDecision(wholeTrace(trace), {}), {});
-    if (result.explanation?.outcome === 'none')
-      return shrunk(trace, result.first!, contradictionOf(trace, result));
-  }
   if (finding === undefined) return null;
   const isSame = (found: Finding | undefined): boolean =>
     found?.line === finding.line && found.rule === finding.rule;
   const upTo = trace.events.filter(({ line }) => line <= finding.line);
   const mustBeBelieved =
-    isBelieved(trace, trace.events, findings) && isBelieved(trace, upTo, allFindings(trace, upTo));
+    isBelieved(trace, trace.events, findings) && isBelieved(trace, upTo, findingsAmong(upTo));
   const enough = (rest: readonly TracedEvent[]): readonly TracedEvent[] | null => {
-    const found = allFindings(trace, rest);
+    const found = findingsAmong(rest);
     return isSame(firstOf(found)) && (!mustBeBelieved || isBelieved(trace, rest, found))
       ? rest
       : null;
@@ -98,7 +125,8 @@ export function shrink(trace: Trace): Shrunk | null {
   const left = minimal(enough(upTo.filter((event) => isOf(finding, event))) ?? upTo, withEvidence);
   const header = claimingLess(trace, left, isSame);
   // A log that claims less needs fewer lines to be believed.
-  const smaller = header === trace.header ? null : shrink({ ...trace, header, events: left });
+  const smaller =
+    header === trace.header ? null : minimised({ ...trace, header, events: left }, ignored);
   return smaller === null
     ? shrunk(trace, finding, left)
     : { ...smaller, finding, whole: trace.events.length };
@@ -147,7 +175,11 @@ function contradictionIn(trace: Trace, { line, because }: Finding): readonly Tra
 }
 
 function shrunk(trace: Trace, finding: Finding, left: readonly TracedEvent[]): Shrunk {
-  const { events: _, ...header } = trace.header;
+  const {
+    events: _,
+    'x-open-ended': __,
+    ...header
+  } = trace.header as TraceHeader & { 'x-open-ended'?: true };
   return {
     header: { ...header, events: left.length },
     events: left.map(({ event }) => event),

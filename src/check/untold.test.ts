@@ -3,9 +3,9 @@ import { randomNumbers } from '../base/random.js';
 import { LOG_BUGS, logHeader, logRun } from '../corpus/log-run.js';
 import { describeCheck } from '../report/check/check.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
-import type { CheckResult } from './check.js';
-import { check } from './check.js';
-import { checkLogParts } from './profiles/multi/nodes/nodes.js';
+import type { CheckResult } from './pipeline.js';
+import { check } from './testing/harness.js';
+import { checkLogParts } from './testing/harness.js';
 import { inOneOrder } from './run-in-order.js';
 import { eventIn } from './profiles/multi/slots/slots.js';
 
@@ -31,7 +31,7 @@ async function judged(header: TraceHeader, events: readonly TraceEvent[]): Promi
     events: indexed.map((event, at) => ({ event, line: at + 2 })),
   };
   return header.order === 'per-node' && header.profile === 'multi'
-    ? await checkLogParts([{ trace, open: null, lossy: [] }])
+    ? await checkLogParts([{ trace, open: null }])
     : check(trace);
 }
 

@@ -1,7 +1,7 @@
 /** What the events of a log of many decisions follow from: in each slot what they follow from in a single decision. */
 import { compile } from '../check/rules/compile.js';
 import { Configurations } from '../check/profiles/multi/configurations/configurations.js';
-import { isLog } from '../check/profiles/multi/stream/log-check.js';
+import { isLog } from '../trace/wire/profiles.js';
 import { slotsNamed } from '../check/profiles/multi/slots/slots.js';
 import { LogProjector } from '../check/profiles/multi/slots/slot-traces.js';
 import { traceError } from '../trace/parse/errors.js';

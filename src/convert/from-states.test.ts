@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { check } from '../check/check.js';
+import { check } from '../check/testing/harness.js';
 import { TraceError } from '../trace/parse/errors.js';
 import type { Trace } from '../trace/trace.js';
 import { readDocument } from './document.js';

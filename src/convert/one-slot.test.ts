@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { check } from '../check/check.js';
+import { check } from '../check/testing/harness.js';
 import { storedCorpus, traceIn } from '../corpus/stored-node.js';
 import { TraceError } from '../trace/parse/errors.js';
 import { writeTrace } from '../trace/write.js';

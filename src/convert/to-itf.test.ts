@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { check } from '../check/check.js';
+import { check } from '../check/testing/harness.js';
 import { traceIn } from '../corpus/stored-node.js';
 import type { Trace } from '../trace/trace.js';
 import { readDocument } from './document.js';

@@ -6,9 +6,22 @@ import type { AcceptorSet } from '../../model/quorum.js';
 import { membersOf, sizeOf } from '../../model/quorum.js';
 import { compile } from '../check/rules/compile.js';
 import type { Compiled } from '../check/rules/compile.js';
-import { kindsOf } from '../check/rules/judge.js';
+
 import type { Trace } from '../trace/trace.js';
 import { numberOf, tlaNames } from './to-tla.js';
+import type { TraceHeader } from '../trace/wire/wire.js';
+
+/** The kinds of event that each role logs. After a `lost` event, TLC may insert any of them. */
+const KINDS_OF: Readonly<Record<string, readonly string[]>> = {
+  acceptor: ['promise', 'accepted', 'nack', 'crash', 'restart', 'configure'],
+  leader: ['prepare', 'accept', 'chosen', 'propose', 'crash', 'restart', 'configure'],
+  learner: ['decided', 'applied', 'crash', 'restart', 'configure'],
+  client: ['propose', 'returned'],
+};
+
+/** The kinds of event that this node can log. */
+const kindsOf = ({ nodes }: TraceHeader, node: string): string[] =>
+  (nodes.find(({ id }) => id === node)?.roles ?? []).flatMap((role) => KINDS_OF[role] ?? []);
 
 export const TRACE_CONFIG = 'INIT Init\nNEXT Next\nINVARIANT Agreement\n';
 

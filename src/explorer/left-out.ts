@@ -26,16 +26,14 @@ export const treatsValuesAlike = ({ profile }: Pick<Synod, 'profile'>): boolean 
 export const OF_WHOLE_LOGS: readonly never[] = [];
 export const [
   checkStamp,
-  checkWhole,
-  checkWholeParts,
+  wholeLogProfile,
   findingsOfWhole,
-  inOrder,
   describeWholeCost,
   wholeCostJson,
   stepsOfCost,
   lossText,
   NO_COST,
-] = [() => undefined, null, null, null, null, null, null, null, null, null];
+] = [() => undefined, null, null, null, null, null, null, null];
 
 /** Of a header. */
 export function withDefaults<T extends { readonly profile?: unknown }>(header: T): T {
@@ -56,11 +54,7 @@ export function withDefaults<T extends { readonly profile?: unknown }>(header: T
 
 /** Fast ballots: whoever asks is told that there are none. */
 export const isFast = (): boolean => false;
-export const [checkFastQuorums, refuseAny, onlyDecisions] = [
-  () => undefined,
-  () => undefined,
-  () => null,
-];
+export const [checkFastQuorums, refuseAny, fastProfile] = [() => undefined, () => undefined, null];
 export const fastQuorumsIntersect = {};
 export const quorumsOfStage = <Q>(quorums: Q): Q => quorums;
 export const withAny = <V>(seen: V): V => seen;

@@ -1,13 +1,7 @@
 /** What nodes did, judged: traces, the logs of several nodes, and events while they happen. */
 import type { Verdict } from '../../model/rules/rules.js';
-import type { CheckOptions, CheckResult } from '../check/check.js';
-import { check as checkTrace, checkParts } from '../check/check.js';
 import type { Checker, CheckerHeader } from '../check/checker.js';
 import { createChecker as checkerFor } from '../check/checker.js';
-import { believed } from '../check/believed.js';
-import { isLog } from '../check/profiles/multi/stream/log-check.js';
-import { checkLogParts } from '../check/profiles/multi/nodes/nodes.js';
-import { lossyIn } from '../check/profiles/multi/nodes/order.js';
 import { inOneOrder } from '../check/run-in-order.js';
 import type { Shrunk } from '../check/shrink.js';
 import { shrink as shrinkTrace } from '../check/shrink.js';
@@ -31,6 +25,8 @@ import {
   withFields,
 } from './arguments.js';
 import { asSound, aTrace, mustBeSound } from './wanted.js';
+import type { CheckOptions, CheckResult } from '../check/pipeline.js';
+import { checkNodeLogs, checkTrace, heldLogs } from '../check/pipeline.js';
 
 const someOptions = releasedOptionsOf({
   maxErrors: aLimit,
@@ -69,7 +65,7 @@ function told(result: CheckResult): CheckResult {
 export function check(trace: Trace, options: CheckOptions = {}): CheckResult {
   expectArguments('check', { trace: [trace, aTrace], options: [options, someOptions] });
   mustBeSound(trace);
-  return told(believed(checkTrace(trace, given(options))));
+  return told(checkTrace(trace, 'log', given(options)));
 }
 
 /**
@@ -107,18 +103,11 @@ export async function checkAll(
   const isPart = ({ header }: Trace): boolean => header.order === 'per-node';
   const results = traces
     .filter((trace) => !isPart(trace))
-    .map((trace) => checkTrace(trace, given(options)));
+    .map((trace) => checkTrace(trace, 'log', given(options)));
   for (const run of groupParts(traces.filter(isPart))) {
-    results.push(
-      isLog(run[0].header)
-        ? await checkLogParts(
-            run.map((trace) => ({ trace, open: null, lossy: lossyIn(trace) })),
-            given(options),
-          )
-        : checkParts(run, given(options)),
-    );
+    results.push(await checkNodeLogs(heldLogs(run), 'log', given(options)));
   }
-  return results.map((result) => told(believed(result)));
+  return results.map(told);
 }
 
 /**

@@ -349,11 +349,9 @@ describe('maps that come along', () => {
     const files = cluster(size);
     const map = (await mapFor('mon.a.log', Buffer.from(files.a)))!;
     expect(map.name).toBe('ceph');
-    const { checkLogParts } = await import('../check/profiles/multi/nodes/nodes.js');
+    const { checkLogParts } = await import('../check/testing/harness.js');
     const [trace] = await all(readTraces(asTraceFile(await mapLogs(map, logs(files)), map), 'log'));
-    expect((await checkLogParts([{ trace: trace!, lossy: [], open: null }], {})).verdict).toBe(
-      verdict,
-    );
+    expect((await checkLogParts([{ trace: trace!, open: null }], {})).verdict).toBe(verdict);
   });
 
   it('none fits a log of something else', async () =>

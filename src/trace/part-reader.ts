@@ -2,6 +2,7 @@
 import type { Skip } from './parse/lines.js';
 import type { Trace, TracedEvent, TraceTaker } from './trace.js';
 import { TraceReader } from './trace.js';
+import type { TraceEvent } from './wire/wire.js';
 
 /** A line of a node. */
 export interface PartLine extends TracedEvent {
@@ -73,6 +74,14 @@ export class HeldPart {
   head(node: string): PartLine | undefined {
     const queue = this.queues.get(node);
     return queue?.events[queue.taken];
+  }
+
+  /** True if one of the next `count` held events of the node passes the test. */
+  someAhead(node: string, count: number, test: (event: TraceEvent) => boolean): boolean {
+    const { events, taken } = this.queues.get(node) ?? { events: [], taken: 0 };
+    const end = Math.min(events.length, taken + count);
+    for (let at = taken; at < end; at++) if (test(events[at]!.event)) return true;
+    return false;
   }
 
   take(node: string): void {

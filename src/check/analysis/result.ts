@@ -37,22 +37,22 @@ export interface CheckResult {
   readonly unseen?: readonly string[];
   /** Kinds that the header calls complete and of which there is no line. */
   readonly unlogged: readonly string[];
-  /** Of these, what is missed, if nothing else is wrong: then nothing is called broken (see `believed`). */
+  /** Of these, the kinds that could hold a missing prerequisite, if there is no definite violation. */
   readonly missed?: readonly string[];
-  /** Of logs of many decisions in which something is wrong: if the log began in the middle, nothing would be from this slot on. Then nothing is called broken (see `believed`). */
+  /** Of replicated logs with an open start: the first slot after those that it excuses. */
   readonly since?: number;
-  /** The log without the slots in which something is wrong, if it puts a rule to the test. */
+  /** @deprecated Never set. `evidence` says which slots were checked. */
   readonly apart?: Pick<CheckResult, 'verdict' | 'exercised'>;
-  /** The same, if all of these slots may have begun before it did. */
+  /** @deprecated Never set. `evidence` says which slots were excused. */
   readonly begun?: CheckResult;
-  /** Of logs in one order that contradicts itself, where another explains them: then they are judged in that (see `believed`). */
+  /** Of logs in one order that contradicts itself, where another explains them: then they are judged in that. */
   readonly clocks?: ClocksOff;
   /** It is a register, judged as one decision for each of its updates; and the ballot whose update is or can be lost. */
   readonly register?: true;
   readonly update?: string;
   /** There was no time left to find out whether the operations of its clients are linearizable. */
   readonly spentOnClients?: true;
-  /** Logged as one decision, and its value changed after it was decided: judged as a register, nothing is wrong. Then nothing is called broken (see `believed`). */
+  /** Logged as one decision, and its value changed after it was decided: judged as a register, nothing is wrong. */
   readonly changes?: true;
   /** Values are known by their size only: two of one size may differ, and nothing is claimed of agreement. */
   readonly bySize?: boolean;

@@ -1,182 +1,97 @@
-/** Checks the trace of one decision: which rules its events exercise, the first that breaks one, and what that can cost. */
-import { quorumsIntersect } from '../../../model/rules/cluster-rules.js';
-import { blockedBy } from '../../../model/guard.js';
-import type { Verdict } from '../../../model/rules/rules.js';
+/**
+ * Analyses one decision: a single-decree trace, a register's update, or one slot of a replicated log.
+ *
+ * The trace is read up to twice. The closed reading trusts `complete`, and classifies each finding
+ * against the blind spots. If that leaves findings unresolved and none definite, the open reading
+ * takes no kind of event to be complete. It finds the contradictions that no missing event explains.
+ */
+import { isFast } from '../../trace/wire/fast.js';
 import type { Trace } from '../../trace/trace.js';
-import type { Bench } from '../rules/context.js';
-import { benchFor } from '../rules/context.js';
-import type { Compiled } from '../rules/compile.js';
-import { compile } from '../rules/compile.js';
-import type { Consequence } from '../diagnosis/cost.js';
-import { consequenceOf, GRAVITY } from '../diagnosis/cost.js';
-import { comingLater } from '../diagnosis/comes-later.js';
-import { coreOf } from '../diagnosis/contradiction.js';
-import type { Finding } from '../rules/finding.js';
+import type { TraceHeader } from '../../trace/wire/wire.js';
+import type { Analysis } from '../analysis/analysis.js';
+import type { CheckOptions } from '../analysis/result.js';
+import { newExplorations } from '../analysis/result.js';
+import type { Visibility } from '../diagnosis/classify.js';
+import type { Linearized } from '../ordering/linearize.js';
 import { isSerious } from '../rules/finding.js';
-import { judge } from '../rules/judge.js';
-import { madeUpValues } from '../rules/learner.js';
-import type { CheckOptions, CheckResult, Explorations } from '../analysis/result.js';
-import { judgeMadeUp } from '../diagnosis/made-up.js';
-import { lackingIn, unloggedOf } from '../rules/unlogged.js';
-import {
-  isTested,
-  MAX_CONSEQUENCES,
-  MAX_ERRORS,
-  newExplorations,
-  notTestedOf,
-} from '../analysis/result.js';
+import { onlyDecisions } from './decisions-only.js';
+import { withHiddenEvents } from './hidden-events.js';
+import { readDecision } from './reading.js';
+import { asLogged, wholeTrace } from './whole.js';
 
-/** The consequences of serious findings, until one of them is a disagreement. */
-class Consequences {
-  /** What the report tells: a disagreement if there is one, otherwise the first. */
-  told: { readonly finding: Finding; readonly consequence: Consequence } | undefined;
-  private followed = 0;
+export interface DecisionOptions extends CheckOptions {
+  /** Without it, every finding is definite. */
+  readonly visibility?: Visibility;
+  /** The events that no order explains, if the trace was ordered from per-node logs. */
+  readonly unexplained?: Linearized['unexplained'];
+  /** False skips the search for hidden events in the closed reading. */
+  readonly searches?: boolean;
+}
 
-  constructor(
-    private readonly bench: Bench<Compiled>,
-    private readonly explorations: Explorations,
-  ) {}
+/** The open reading only looks for further contradictions, so it gives up sooner. */
+const MAX_OPEN_STEPS = 20_000;
 
-  /** Looks at serious findings that are new: one search for those of the same line, from the state after it. */
-  follow(): void {
-    const { compiled, findings } = this.bench;
-    const fresh = findings.slice(this.followed).filter(isSerious);
-    this.followed = findings.length;
-    if (fresh.length === 0 || this.told?.consequence.kind === 'disagreement') return;
-    if (fresh.some(({ severity }) => severity === 'consensus') && this.told !== undefined) return;
-    const tooMany: Consequence = {
-      kind: 'unknown',
-      reason:
-        this.told === undefined
-          ? 'it was not explored, as other wrong lines go first'
-          : `only the first ${MAX_CONSEQUENCES} wrong lines are explored`,
-    };
-    const consequence =
-      this.explorations.left-- > 0
-        ? consequenceOf(compiled, { ...momentOf(this.bench), limits: this.explorations })
-        : tooMany;
-    if (this.told === undefined || GRAVITY[consequence.kind] > GRAVITY[this.told.consequence.kind])
-      this.told = { finding: fresh[0]!, consequence };
+/** `trace` has its omitted fields filled in: see `wholeTrace`. */
+export function analyzeDecision(trace: Trace, given: DecisionOptions): Analysis {
+  const options = { explorations: newExplorations(), ...given };
+  const read = readDecision(trace, options, options.visibility);
+  const closed =
+    given.searches === false ? read : withHiddenEvents(read, options, options.visibility);
+  const isUndecided = closed.unresolved.length > 0 && !hasViolation(closed);
+  const analysis = isUndecided ? withOpenReading(closed, options) : withDoubtedValues(closed);
+  return withProbableCauses(withUnexplained(analysis, given.unexplained));
+}
+
+const hasViolation = ({ findings }: Analysis): boolean => findings.some(isSerious);
+
+function withOpenReading(closed: Analysis, options: DecisionOptions): Analysis {
+  const { trace } = closed;
+  if (options.visibility?.spots.mayHaveUnknownMember === true) {
+    const larger = { ...trace, header: withUnknownMember(trace.header) };
+    if (!hasViolation(readOpen(larger, { ...options, explorations: { left: 0 } }))) return closed;
   }
+  const open = readOpen(trace, options);
+  if (!hasViolation(open)) return closed;
+  const { findings, first, consequence, impact } = withDoubtedValues(open);
+  return { ...closed, findings, first, consequence, impact };
 }
 
-/** What a run from here on depends on. What is settled already breaks validity by itself. */
-function momentOf(bench: Bench<Compiled>): Parameters<typeof consequenceOf>[1] {
-  const { state } = bench;
-  const settled = [...state.chosen, ...state.decided];
-  return {
-    cluster: state.cluster,
-    decided: settled,
-    begunAgain: state.begunAgain,
-    madeUp: madeUpValues(bench).filter((value) => !settled.includes(value)),
-  };
+function readOpen(trace: Trace, options: CheckOptions): Analysis {
+  const logged = asLogged(trace);
+  const events = isFast(trace.header) ? onlyDecisions(logged.events) : logged.events;
+  const open = wholeTrace({ ...logged, events, header: { ...logged.header, complete: [] } });
+  const maxSteps = Math.min(options.maxSteps ?? Infinity, MAX_OPEN_STEPS);
+  return withHiddenEvents(readDecision(open, options), { ...options, maxSteps });
 }
 
-/** Checks the lines of one decision, in their order. A broken rule is a finding, never an exception. */
-export function checkDecision(
-  trace: Trace,
-  { maxErrors = MAX_ERRORS, explorations = newExplorations() }: CheckOptions,
-): CheckResult {
-  const compiled = compile(trace);
-  const bench = benchFor(compiled);
-  const consequences = new Consequences(bench, explorations);
-  checkHeader(bench);
-  consequences.follow();
-  for (const { event, line } of trace.events) {
-    judge(bench, event, line);
-    consequences.follow();
-  }
-  judgeMadeUp(bench);
-  consequences.follow();
-  return result(bench, consequences.told, maxErrors);
+const withUnknownMember = (header: TraceHeader): TraceHeader => ({
+  ...header,
+  nodes: [...header.nodes, { id: '(unknown member)', roles: ['acceptor', 'leader'] }],
+});
+
+/** A counterexample that rests on guessed values proves nothing while other guesses remain. */
+function withDoubtedValues(analysis: Analysis): Analysis {
+  const isGuess = analysis.trace.supposed?.isOpen === true && analysis.impact === 'counterexample';
+  return isGuess ? { ...analysis, impact: 'unknown' } : analysis;
 }
 
-function checkHeader({ compiled, exercised, findings }: Bench<Compiled>): void {
-  exercised['quorums-intersect'] = 1;
-  const blocked = blockedBy(quorumsIntersect, compiled.quorums, compiled.names);
-  if (blocked.length === 0) return;
-  findings.push({
-    line: compiled.trace.headerLine,
-    rule: 'quorums-intersect',
-    severity: 'safety',
-    at: undefined,
-    blocked,
-    because: [],
-    expected: 'quorums of phase 1 and phase 2 that have an acceptor in common',
-    got: compiled.quorums.name,
-  });
+/** An event that waits for an unresolved prerequisite is no sign of a contradiction. */
+function withUnexplained(analysis: Analysis, all: Linearized['unexplained'] = new Map()): Analysis {
+  if (analysis.unresolved.length === 0) return { ...analysis, unexplained: all };
+  const violations = new Set(analysis.findings.map(({ line }) => line));
+  return { ...analysis, unexplained: new Map([...all].filter(([line]) => violations.has(line))) };
 }
 
-function result(
-  { compiled, state, findings, exercised }: Bench<Compiled>,
-  told: Consequences['told'],
-  maxErrors: number,
-): CheckResult {
-  const consensus = findings.find(({ severity }) => severity === 'consensus');
-  const first =
-    findings.find(isSerious) ?? findings.find(({ severity }) => severity === 'deviation');
-  const cored = independent(compiled, findings, maxErrors);
-  const isTold = (finding: Finding): boolean =>
-    finding === first || finding === consensus || finding === told?.finding;
-  const isBefore = (finding: Finding): boolean =>
-    !isSerious(finding) &&
-    (first === undefined || finding.line <= first.line || first.severity === 'deviation');
-  for (const finding of findings)
-    if (!cored.has(finding) && (isTold(finding) || isBefore(finding)))
-      cored.set(finding, isTold(finding) ? withCore(compiled, finding) : finding);
-  const tested = isTested(exercised);
-  const notTested = notTestedOf(exercised);
-  const kinds = new Set(compiled.trace.events.map(({ event }) => event.kind));
-  return {
-    trace: compiled.trace,
-    events: compiled.trace.events.length,
-    verdict: verdictOf(first, consensus, told?.consequence, state.nodes.lost > 0 || !tested),
-    findings: findings.flatMap((finding) => cored.get(finding) ?? []),
-    first: first && cored.get(first),
-    consequence: told && { ...told, finding: cored.get(told.finding) ?? told.finding },
-    tested,
-    exercised,
-    notTested,
-    lacking: lackingIn(compiled.header, kinds, notTested),
-    lost: state.nodes.lost,
-    unlogged: unloggedOf(compiled.header, kinds),
-    unexplained: new Map(),
-  };
-}
-
-function withCore(compiled: Compiled, finding: Finding): Finding {
-  const later = comingLater(compiled, finding);
-  return { ...finding, because: coreOf(compiled, finding), ...(later.length > 0 && { later }) };
-}
-
-/** So many findings are looked at for independent ones. */
-const MAX_CORES = 50;
-
-/** The serious findings that need no line that is wrong itself: what follows from an error is not told. Each with its core. */
-function independent(
-  compiled: Compiled,
-  findings: readonly Finding[],
-  most: number,
-): Map<Finding, Finding> {
-  const told = new Map<Finding, Finding>();
-  const wrong = new Set<number>();
-  for (const finding of findings.filter(isSerious).slice(0, MAX_CORES)) {
-    if (told.size >= most || wrong.has(finding.line)) continue;
-    const cored = withCore(compiled, finding);
-    if (!cored.because.some((line) => wrong.has(line))) told.set(finding, cored);
-    wrong.add(finding.line);
-  }
-  return told;
-}
-
-function verdictOf(
-  first: Finding | undefined,
-  consensus: Finding | undefined,
-  consequence: Consequence | undefined,
-  saysTooLittle: boolean,
-): Verdict {
-  if (consensus !== undefined || consequence?.kind === 'disagreement') return 'unsafe';
-  if (consequence?.kind === 'unknown') return 'inconclusive';
-  if (first !== undefined) return 'deviates';
-  return saysTooLittle ? 'inconclusive' : 'conforms';
+/** Where a counterexample exists, the missing prerequisites before it are its probable cause. */
+function withProbableCauses(analysis: Analysis): Analysis {
+  const { impact, first, unresolved } = analysis;
+  if (impact !== 'counterexample' || first === undefined) return analysis;
+  const cause = unresolved.find(
+    ({ finding, resolution }) =>
+      resolution.excuse === undefined && isSerious(finding) && finding.line <= first.line,
+  );
+  if (cause === undefined) return analysis;
+  const probable = { ...cause.finding, unresolved: true as const };
+  const findings = [probable, ...analysis.findings].sort((one, other) => one.line - other.line);
+  return { ...analysis, findings, first: probable };
 }

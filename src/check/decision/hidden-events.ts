@@ -20,9 +20,13 @@ import type { Witness } from '../diagnosis/explain/witness.js';
 import type { Finding } from '../rules/finding.js';
 import { isSerious } from '../rules/finding.js';
 import { judge } from '../rules/judge.js';
-import type { CheckOptions, CheckResult } from '../analysis/result.js';
+import type { CheckOptions } from '../analysis/result.js';
 import { MAX_STEPS, newExplorations } from '../analysis/result.js';
 import { highestOf, votesIn } from '../rules/terms.js';
+import type { Analysis } from '../analysis/analysis.js';
+import { impactOfSearch } from '../analysis/analysis.js';
+import type { Visibility } from '../diagnosis/classify.js';
+import { anyEvent, Classifier } from '../diagnosis/classify.js';
 
 /** The kinds whose hidden lines are searched for. */
 const SEARCHED = ['promise', 'accept', 'accepted'] as const;
@@ -35,13 +39,16 @@ export interface Contradiction {
   readonly witness: Witness | undefined;
 }
 
-/** The result with what the search says, if the judges may have overlooked something. */
-export function explained(
-  result: CheckResult,
+/** Adds the outcome of the search for hidden events, where the event-by-event check may have overlooked something. */
+export function withHiddenEvents(
+  result: Analysis,
   { maxSteps = MAX_STEPS, explorations = newExplorations() }: CheckOptions,
-): CheckResult {
+  visibility?: Visibility,
+): Analysis {
   const { trace } = result;
-  if (result.findings.some(isSerious) || isFast(trace.header)) return result;
+  const isSettled =
+    result.findings.some(isSerious) || result.unresolved.some(({ finding }) => isSerious(finding));
+  if (isSettled || isFast(trace.header)) return result;
   const compiled = compile(trace);
   const facts = factsOf(compiled, trace.events);
   if (!isVague(facts)) return result;
@@ -60,18 +67,22 @@ export function explained(
   if (kind === 'spent')
     return {
       ...result,
-      verdict: 'inconclusive',
+      gaps: [...result.gaps, { kind: 'search-limit' }],
       explanation: { outcome: 'spent', ...explanation, line: lastExplained(compiled, maxSteps) },
     };
   const contradiction = firstContradiction(compiled, maxSteps);
   const finding = findingOf(compiled, contradiction, hidden, maxSteps);
+  const resolution =
+    visibility && new Classifier(compiled, visibility).classify(finding, anyEvent(compiled));
+  if (resolution !== undefined)
+    return { ...result, unresolved: [...result.unresolved, { finding, resolution, count: 1 }] };
   const consequence =
     explorations.left-- > 0
       ? consequenceAfter(contradiction, explorations)
       : { kind: 'unknown' as const, reason: 'enough wrong lines were explored before' };
   return {
     ...result,
-    verdict: consequence.kind === 'disagreement' ? 'unsafe' : 'inconclusive',
+    impact: impactOfSearch(consequence.kind),
     findings: [...result.findings.filter(({ line }) => line <= finding.line), finding],
     first: finding,
     consequence: { finding, consequence },

@@ -2,6 +2,8 @@
 import type { Supposed } from '../../trace/trace.js';
 import type { BallotToken, ReportedVote, TraceEvent } from '../../trace/wire/wire.js';
 import type { Exercised } from '../rules/context.js';
+import type { Analysis } from '../analysis/analysis.js';
+import { isTested, notTestedOf } from '../analysis/result.js';
 
 /** Stands for a value of which nothing is known. */
 export const NOT_LOGGED = 'a value that is not logged';
@@ -138,4 +140,24 @@ export class Untold {
       Object.entries(exercised).map(([rule, times]) => [rule, timesOf(rule, times)]),
     );
   }
+}
+
+/** Removes the coverage that rests on assumed values and reports. `assumed`: for each trace that was filled in. */
+export function withoutAssumedCoverage(
+  analysis: Analysis,
+  untold: Untold,
+  assumed: readonly (Pick<Supposed, 'values' | 'promises'> | undefined)[],
+): Analysis {
+  if (untold.lines === 0) return analysis;
+  const values = assumed.some((each) => each?.values === true);
+  const promises = assumed.some((each) => each?.promises === true);
+  const violated = new Set(analysis.findings.map(({ rule }) => rule));
+  const exercised = untold.tested(analysis.exercised, { values, promises }, violated);
+  return {
+    ...analysis,
+    exercised,
+    tested: isTested(exercised),
+    notTested: notTestedOf(exercised),
+    untold: { lines: untold.lines, supposes: values },
+  };
 }

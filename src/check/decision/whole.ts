@@ -15,10 +15,15 @@ import type {
 } from '../../trace/wire/wire.js';
 import { isSerious } from '../rules/finding.js';
 import { compile } from '../rules/compile.js';
-import { findingsIn } from '../diagnosis/contradiction.js';
+
 import type { Linearized } from '../ordering/linearize.js';
 import { linearize } from '../ordering/linearize.js';
 import { isUntold, lacksValue, NOT_LOGGED, votesOf, withValues } from './untold.js';
+import type { Visibility } from '../diagnosis/classify.js';
+import { classifyingBench } from '../diagnosis/classify.js';
+import { judgeMadeUp } from '../diagnosis/made-up.js';
+import { isUnknownVotes } from '../rules/hidden-votes.js';
+import { judge } from '../rules/judge.js';
 
 /** One way to tell everything. */
 interface Completion {
@@ -32,17 +37,22 @@ type Proposed = ReadonlyMap<string, unknown>;
 /** So many ways are tried. */
 const MAX_TRIED = 200;
 
-/** The first way in which nothing that matters is wrong; if there is none, the first. `events`: those of each node in its order. */
+/** How well a guess at the omitted fields fits: without findings, with unresolved ones only, or with a violation. */
+type Fit = 'valid' | 'unresolved' | 'invalid';
+
+/** Returns the first of the best-fitting guesses. `events`: those of each node in its order. */
 function inFull<T extends { readonly trace: Trace }>(
   header: TraceHeader,
   events: readonly TraceEvent[],
   make: (completion: Completion) => T,
-  isFine: (made: T) => boolean,
+  fitOf: (made: T) => Fit,
 ): T {
   const ballots = new Ballots(header, events);
   const leaveOut = promisesLeftOut(header, events);
   const isOnly = ballots.unknown.length === 0 && leaveOut.length === 1;
-  let [first, tried]: [T | undefined, number] = [undefined, 0];
+  let first: T | undefined;
+  let firstUnresolved: T | undefined;
+  let tried = 0;
   const supposing = (made: T, promises: boolean, isOpen: boolean): T => ({
     ...made,
     trace: { ...made.trace, supposed: { values: ballots.unknown.length > 0, promises, isOpen } },
@@ -50,12 +60,14 @@ function inFull<T extends { readonly trace: Trace }>(
   for (const proposed of ballots.ways()) {
     for (const isLeftOut of leaveOut) {
       const made = make(completionOf(header, events, ballots, proposed, isLeftOut));
-      if (isOnly || isFine(made)) return supposing(made, isLeftOut, !isOnly);
+      const fit = isOnly ? 'valid' : fitOf(made);
+      if (fit === 'valid') return supposing(made, isLeftOut, !isOnly);
+      if (fit === 'unresolved') firstUnresolved ??= supposing(made, isLeftOut, true);
       first ??= supposing(made, isLeftOut, false);
-      if (++tried === MAX_TRIED) return supposing(first, isLeftOut, true);
+      if (++tried === MAX_TRIED) return firstUnresolved ?? supposing(first, isLeftOut, true);
     }
   }
-  return first!;
+  return firstUnresolved ?? first!;
 }
 
 /**
@@ -74,14 +86,14 @@ function promisesLeftOut(
     ),
   );
   if (silent.size === 0) return [false];
-  if (!complete.includes('accepted') || events.some(({ kind }) => kind === 'lost')) return [true];
+  if (!complete.includes('accepted') || events.some(isUnknownVotes)) return [true];
   return events.some(({ at, kind }) => (kind === 'crash' || kind === 'restart') && silent.has(at))
     ? [false, true]
     : [false];
 }
 
 /** The lines of one decision, told in full. */
-export function wholeTrace(trace: Trace): Trace {
+export function wholeTrace(trace: Trace, visibility?: Visibility): Trace {
   const inOrder = trace.events.map(({ event }) => event);
   const make = ({ header, of }: Completion): { trace: Trace } => ({
     trace: {
@@ -91,32 +103,33 @@ export function wholeTrace(trace: Trace): Trace {
     },
   });
   return inOrder.some(isUntold)
-    ? inFull(trace.header, inOrder, make, (made) => isKept(made.trace)).trace
+    ? inFull(trace.header, inOrder, make, (made) => fitOf(made.trace, visibility)).trace
     : trace;
 }
 
 /** An order for logs of single nodes, told in full. */
-export function linearizeWhole(parts: Parts): Linearized {
+export function linearizeWhole(parts: Parts, visibility?: Visibility): Linearized {
   const inOrder = [...parts.byNode.values()].flat().map(({ event }) => event);
   const make = ({ header, of }: Completion): Linearized =>
-    linearize({
-      ...parts,
-      header,
-      byNode: new Map(
-        [...parts.byNode].map(([node, own]) => [
-          node,
-          own.map((each) => ({ ...each, event: of(each.event) })),
-        ]),
-      ),
-    });
+    linearize(
+      {
+        ...parts,
+        header,
+        byNode: new Map(
+          [...parts.byNode].map(([node, own]) => [
+            node,
+            own.map((each) => ({ ...each, event: of(each.event) })),
+          ]),
+        ),
+      },
+      visibility,
+    );
   return inOrder.some(isUntold)
-    ? inFull(
-        parts.header,
-        inOrder,
-        make,
-        ({ trace, unexplained }) => unexplained.size === 0 && isKept(trace),
-      )
-    : linearize(parts);
+    ? inFull(parts.header, inOrder, make, ({ trace, unexplained }) => {
+        const fit = fitOf(trace, visibility);
+        return fit === 'valid' && unexplained.size > 0 ? 'invalid' : fit;
+      })
+    : linearize(parts, visibility);
 }
 
 /** The events that were told in full, as they were before. */
@@ -128,8 +141,14 @@ export const asLogged = ({ supposed: _, ...trace }: Trace): Trace => ({
   events: trace.events.map(({ event, line }) => ({ event: logged.get(event) ?? event, line })),
 });
 
-/** Nothing that matters is wrong. */
-const isKept = (trace: Trace): boolean => !findingsIn(compile(trace), trace.events).some(isSerious);
+function fitOf(trace: Trace, visibility: Visibility | undefined): Fit {
+  const bench = classifyingBench(compile(trace), visibility);
+  for (const { event, line } of trace.events) judge(bench, event, line);
+  judgeMadeUp(bench);
+  if (bench.findings.some((finding) => isSerious(finding) && !bench.resolutions.has(finding)))
+    return 'invalid';
+  return bench.findings.some(isSerious) ? 'unresolved' : 'valid';
+}
 
 class Ballots {
   readonly keyOf: (token: BallotToken) => string;

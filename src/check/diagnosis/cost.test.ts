@@ -6,8 +6,8 @@ import type { StepInvariant } from '../../../model/properties/properties.js';
 import { proposalContext } from '../../../model/synod.js';
 import { storedCorpus } from '../../corpus/stored-node.js';
 import { eventOf, ruleEntries } from '../../corpus/rule-entries.js';
-import type { CheckResult } from '../check.js';
-import { check } from '../check.js';
+import type { CheckResult } from '../pipeline.js';
+import { check } from '../testing/harness.js';
 
 const verdictOf = (complete: readonly string[], ...texts: string[]): CheckResult =>
   check({

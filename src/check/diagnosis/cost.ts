@@ -18,6 +18,7 @@ import type { Bounds, Circumstances } from './correct.js';
 import { quorumsOfStage, withAny } from '../rules/fast-stages.js';
 import { correctFrom } from './correct.js';
 import { hasRoom } from './unseen-ballots.js';
+import { floorOf, withLatestBallots, withoutSettledBallots } from './relevant-ballots.js';
 
 /** The bounds within which a consequence is looked for at all. */
 const MAX_ACCEPTORS = 5;
@@ -339,11 +340,38 @@ function continuationOf(given: Compiled, moment: Moment): Consequence {
     const outcome = within(compiled, few, false);
     if (outcome.kind === 'disagreement') return outcome;
   }
-  return within(compiled, whole, true);
+  const outcome = within(compiled, whole, true);
+  return outcome.kind === 'unknown' && isTooLarge(compiled, whole)
+    ? fromRelevantBallots(compiled, whole)
+    : outcome;
+}
+
+function isTooLarge(compiled: Compiled, moment: Moment): boolean {
+  const { ballots, values } = used(moment);
+  return values.length > MAX_VALUES || !stages(compiled, ballots, lowestPromise(moment)).all;
+}
+
+/** Searches without the ballots that cannot matter; if too many remain, with the latest ones only. */
+function fromRelevantBallots(compiled: Compiled, whole: Moment): Consequence {
+  const relevant = withoutSettledBallots(whole, compiled.quorums);
+  const outcome = within(compiled, relevant, true, floorOf(relevant.cluster, compiled.quorums));
+  if (outcome.kind !== 'unknown') return outcome;
+  for (let count = MAX_BALLOTS - 1; count > 0; count--) {
+    const latest = withLatestBallots(relevant, count);
+    if (used(latest).ballots.length >= MAX_BALLOTS) continue;
+    const partial = within(compiled, latest, false);
+    return partial.kind === 'disagreement' ? partial : outcome;
+  }
+  return outcome;
 }
 
 /** `everywhere`: new ballots wherever there is room, not above only. */
-function within(compiled: Compiled, moment: Moment, everywhere: boolean): Consequence {
+function within(
+  compiled: Compiled,
+  moment: Moment,
+  everywhere: boolean,
+  floor = lowestPromise(moment),
+): Consequence {
   const { ballots, values: all } = used(moment);
   const seen = all.filter((value) => value !== compiled.fast?.any);
   const { begunAgain = [], madeUp = [] } = moment;
@@ -362,7 +390,7 @@ function within(compiled: Compiled, moment: Moment, everywhere: boolean): Conseq
     kind: 'unknown',
     reason: `more than ${MAX_BALLOTS} ballots would have to be explored`,
   };
-  const { all: areAll, list } = stages(compiled, ballots, lowestPromise(moment));
+  const { all: areAll, list } = stages(compiled, ballots, floor);
   for (const stage of everywhere ? list : list.slice(0, 2)) {
     const renaming = { ballots: stage, values: withAny(seen, values, compiled) };
     const start = rename(withPrepares(moment.cluster), renaming) as Cluster;

@@ -6,6 +6,8 @@ import { exercise, isComplete } from '../rules/context.js';
 import type { Compiled } from '../rules/compile.js';
 import { isSerious } from '../rules/finding.js';
 import { madeUpValues, putForward } from '../rules/learner.js';
+import { clientRequest } from '../rules/prerequisites.js';
+import type { Finding } from '../rules/finding.js';
 
 /**
  * After the last line, for a value may be put forward in a line further down. Nothing is told where something else is wrong: that may be
@@ -24,7 +26,7 @@ export function judgeMadeUp(bench: Bench<Compiled>): void {
   const event = compiled.trace.events.find(({ line }) => line === first?.line)?.event;
   if (first === undefined || event === undefined) return;
   exercise(bench, 'validity');
-  findings.push({
+  const finding: Finding = {
     line: first.line,
     rule: 'validity',
     severity: 'safety',
@@ -37,5 +39,7 @@ export function judgeMadeUp(bench: Bench<Compiled>): void {
     ),
     expected: 'a value that somebody put forward',
     got: `${event.kind}: ${compiled.names.value(first.value)}, which may yet be chosen`,
-  });
+  };
+  findings.push(finding);
+  bench.onFinding?.(finding, [clientRequest(bench)]);
 }

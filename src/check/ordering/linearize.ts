@@ -1,20 +1,27 @@
 /**
  * An order for the events of logs that have none between nodes. Messages that were sent stay sent, so there is no need to
  * search: an event whose messages are there may come next, and takes nothing from any other. If no event may come next, no
- * order explains the log; then the one that waits in the lowest ballot comes anyway, and the check says what is wrong with it.
+ * order explains the log; then one event comes anyway (see `forcedHead`), and the check says what is wrong with it.
  * Low ballots first: a leader that went by promises which were not logged heard of all lower votes that it could hear of.
  */
 import type { Vote } from '../../../model/words.js';
 import type { PartEvent, Parts } from '../../trace/parts.js';
 import type { Trace, TracedEvent } from '../../trace/trace.js';
-import type { BallotToken, ReportedVote, TraceEvent } from '../../trace/wire/wire.js';
+import type { BallotToken, TraceEvent } from '../../trace/wire/wire.js';
 import type { Bench } from '../rules/context.js';
-import { benchFor } from '../rules/context.js';
+import { benchFor, noneExercised } from '../rules/context.js';
 import { compile } from '../rules/compile.js';
-import { judge, kindsOf } from '../rules/judge.js';
+import { judge, judgeDecision } from '../rules/judge.js';
 import type { Matters } from './enabled.js';
 import { areReady, everyRule, isReady, rulesOfSafety } from './enabled.js';
 import { swallowedVotes } from './swallowed-votes.js';
+import type { Visibility } from '../diagnosis/classify.js';
+import { Classifier } from '../diagnosis/classify.js';
+import type { Resolution } from '../evidence/resolution.js';
+import type { Finding } from '../rules/finding.js';
+import { isUnknownVotes } from '../rules/hidden-votes.js';
+import type { Prerequisite } from '../rules/prerequisites.js';
+import { LOOKAHEAD_EVENTS, needsEvent, rootCauses } from './root-causes.js';
 
 /** A trace in which every event has a place. */
 export interface Linearized {
@@ -46,8 +53,8 @@ interface Head {
   next: number;
 }
 
-/** Finds the order. */
-export function linearize(parts: Parts): Linearized {
+/** Finds the order. Without `visibility`, the logs are taken to have no blind spots. */
+export function linearize(parts: Parts, visibility?: Visibility): Linearized {
   const all = [...parts.byNode.values()].flat();
   const compiled = compile(traceOf(parts, all));
   const isTold = compiled.isComplete('accepted');
@@ -64,6 +71,8 @@ export function linearize(parts: Parts): Linearized {
     next: 0,
   }));
   const bench = benchFor(compiled);
+  const classifier =
+    visibility?.spots.mayExist === true ? new Classifier(compiled, visibility) : undefined;
   const order: PartEvent[] = [];
   const unexplained = new Map<number, Wait>();
   const rankOf = (event: TraceEvent & Named): number =>
@@ -77,9 +86,8 @@ export function linearize(parts: Parts): Linearized {
       );
     const ready = open.find((head) => isNext(bench, heads, head, everyRule));
     const looks = unexplained.size < MAX_TOLD;
-    const chosen = ready ?? leastHarm(bench, heads, open, looks);
-    if (ready === undefined && looks)
-      unexplained.set(order.length + 1, waitOf(bench, heads, chosen));
+    const chosen = ready ?? forcedHead(bench, heads, open, classifier);
+    if (ready === undefined && looks) unexplained.set(order.length + 1, waitOf(heads, chosen));
     const event = chosen.events[chosen.next++]!;
     order.push(event);
     judge(bench, event.event, order.length);
@@ -87,13 +95,9 @@ export function linearize(parts: Parts): Linearized {
   return { trace: traceOf(parts, order), unexplained };
 }
 
-/** The events in this order as one trace. A kind of which lines were lost somewhere is complete nowhere: it is not known when. */
+/** The events in this order as one trace. Votes for unknown values may have been cast at any time. */
 function traceOf({ header, first, warnings }: Parts, events: readonly PartEvent[]): Trace {
-  const lost = new Set(
-    events
-      .filter(({ event }) => event.kind === 'lost')
-      .flatMap(({ event }) => kindsOf(header, event.at)),
-  );
+  const hasUnknownVotes = events.some(({ event }) => isUnknownVotes(event));
   const places = [first, ...events.map(({ file, line }) => ({ file, line }))];
   return {
     file: first.file,
@@ -101,7 +105,7 @@ function traceOf({ header, first, warnings }: Parts, events: readonly PartEvent[
       ...header,
       order: 'total',
       linearized: true,
-      complete: header.complete.filter((kind) => !lost.has(kind)),
+      complete: header.complete.filter((kind) => kind !== 'accepted' || !hasUnknownVotes),
     },
     headerLine: 0,
     events: events.map(({ event }, at): TracedEvent => ({ event, line: at + 1 })),
@@ -125,18 +129,70 @@ function isNext(
   );
 }
 
-/** Which of these comes although it is not ready: what costs nothing; then what waits for something that is in no log; then the first. */
-function leastHarm(
+/**
+ * Chooses the node whose event comes although no event is ready. An event whose prerequisite may be
+ * in a blind spot goes first: taking it may let other logs run to their ends, which are blind spots
+ * too. So an event is blamed only when every node is blocked by a definite violation.
+ */
+function forcedHead(
   bench: Bench,
   heads: readonly Head[],
   open: readonly Head[],
-  looks: boolean,
+  classifier: Classifier | undefined,
 ): Head {
-  return (
-    open.find((head) => isNext(bench, heads, head, rulesOfSafety)) ??
-    (looks ? open.find((head) => waitOf(bench, heads, head).length === 0) : undefined) ??
-    open[0]!
+  if (open.length === 1) return open[0]!;
+  const trials = new Map(
+    classifier === undefined
+      ? []
+      : open.map((head) => [head, trial(bench, open, head, classifier)]),
   );
+  const withAll = (holds: (resolution: Resolution) => boolean): Head | undefined =>
+    open.find((head) => {
+      const resolutions = trials.get(head) ?? [];
+      return (
+        resolutions.length > 0 && resolutions.every((each) => each !== undefined && holds(each))
+      );
+    });
+  const unresolved =
+    withAll(({ excuse }) => excuse !== undefined) ??
+    withAll(({ assumesRepeat }) => assumesRepeat !== true);
+  if (unresolved !== undefined) return unresolved;
+
+  const needsLater = ({ events, next }: Head, other: Head): boolean =>
+    other.events
+      .slice(other.next, other.next + LOOKAHEAD_EVENTS)
+      .some(({ event }) => needsEvent(events[next]!.event, event));
+  const roots = rootCauses(open, needsLater);
+  return (
+    roots.find((head) => trials.get(head)?.length === 0) ??
+    withAll(() => true) ??
+    roots.find((head) => isNext(bench, heads, head, rulesOfSafety)) ??
+    roots.find((head) => !open.some((other) => needsLater(head, other))) ??
+    roots[0]!
+  );
+}
+
+/** Classifies each finding that the head's event would cause if it came now. Undefined stands for a definite one. */
+function trial(
+  bench: Bench,
+  open: readonly Head[],
+  head: Head,
+  classifier: Classifier,
+): (Resolution | undefined)[] {
+  const traced = head.events[head.next]!;
+  const hasEnded = (node: string): boolean => !open.some((other) => other.node === node);
+  const resolutions: (Resolution | undefined)[] = [];
+  const onFinding = ({ severity }: Finding, needs: readonly Prerequisite[]): void => {
+    // Only a missing prerequisite depends on the order between nodes.
+    if (severity === 'warning' || needs.every(({ nodes }) => nodes.length === 0)) return;
+    resolutions.push(classifier.classifyAt(traced, needs, hasEnded));
+  };
+  judgeDecision(
+    { ...bench, state: bench.state.copy(), findings: [], exercised: noneExercised(), onFinding },
+    traced.event,
+    0,
+  );
+  return resolutions;
 }
 
 /** What events of many kinds name. */
@@ -146,7 +202,7 @@ interface Named {
 }
 
 /** What the head waits for, and what that waits for, as far as the logs have it, until it comes round. */
-function waitOf(bench: Bench, heads: readonly Head[], from: Head): Wait {
+function waitOf(heads: readonly Head[], from: Head): Wait {
   const wait: Wait[number][] = [];
   const add = (how: 'needed' | 'earlier', { file, line, event: { kind } }: PartEvent): number =>
     wait.push({ how, file, line, kind });
@@ -157,64 +213,18 @@ function waitOf(bench: Bench, heads: readonly Head[], from: Head): Wait {
     const owner: Head | undefined = heads.find((other) =>
       other.events
         .slice(other.next + (other === head ? 1 : 0))
-        .some((later) => isNeeded(bench, waiting, later.event)),
+        .some((later) => needsEvent(waiting, later.event)),
     );
     if (owner === undefined) break;
     const needed = owner.events.findIndex(
       (later, at) =>
-        at >= owner.next && later.event !== waiting && isNeeded(bench, waiting, later.event),
+        at >= owner.next && later.event !== waiting && needsEvent(waiting, later.event),
     );
     add('needed', owner.events[needed]!);
     if (needed !== owner.next) add('earlier', owner.events[owner.next]!);
     head = owner;
   }
   return wait;
-}
-
-/** The later event is of the kind that the event waits for. */
-function isNeeded(
-  { compiled }: Bench,
-  event: TraceEvent & Named,
-  later: TraceEvent & Named,
-): boolean {
-  const sameBallot =
-    event.ballot !== undefined &&
-    later.ballot !== undefined &&
-    compiled.rankOf(event.ballot) === compiled.rankOf(later.ballot);
-  const sameValue =
-    event.value !== undefined &&
-    later.value !== undefined &&
-    compiled.valueOf(event.value) === compiled.valueOf(later.value);
-  const proposes = (votes: readonly ReportedVote[]): boolean =>
-    later.kind === 'accept' &&
-    votes.some(
-      ({ ballot, value }) =>
-        compiled.rankOf(ballot) === compiled.rankOf(later.ballot) &&
-        compiled.valueOf(value) === compiled.valueOf(later.value),
-    );
-  if (event.cause?.at === later.at && String(event.cause.i) === String(later.i)) return true;
-  switch (event.kind) {
-    case 'promise':
-      return (later.kind === 'prepare' && sameBallot) || proposes(event.votes ?? []);
-    case 'restart':
-    case 'state':
-      return proposes(event.votes ?? []);
-    case 'nack':
-      return later.kind === event.of && sameBallot;
-    case 'accept':
-      return (later.kind === 'promise' || later.kind === 'prepare') && sameBallot;
-    case 'accepted':
-      return later.kind === 'accept' && sameBallot && sameValue;
-    case 'chosen':
-    case 'decided':
-    case 'returned':
-      return (
-        (later.kind === 'accepted' || later.kind === 'accept' || later.kind === 'propose') &&
-        sameValue
-      );
-    default:
-      return false;
-  }
 }
 
 /** What it names as its cause has come: all events of that node up to it. */

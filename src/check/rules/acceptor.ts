@@ -3,7 +3,7 @@ import type { AcceptorState } from '../../../model/acceptor.js';
 import { mayPromise, mayVote } from '../../../model/acceptor.js';
 import { promiseHasPrepare } from '../../../model/rules/cluster-rules.js';
 import type { Guard } from '../../../model/guard.js';
-import { blockedBy } from '../../../model/guard.js';
+import { allows, blockedBy } from '../../../model/guard.js';
 import { trimmedIsChosen } from '../../../model/rules/log-rules.js';
 import {
   didNotVoteAt,
@@ -39,6 +39,8 @@ import { promiseSeen, voteSeen } from './hidden-promises.js';
 import { hiddenContext, mayBeOlder } from './hidden-votes.js';
 import { proposal } from './leader.js';
 import { highestOf, isNone, votesIn } from './terms.js';
+import type { Prerequisite } from './prerequisites.js';
+import { leaderMessage, ownEvent, proposalFor, quorumOfVotes } from './prerequisites.js';
 
 /** The promise says nothing of this decision, for its acceptor has trimmed it. */
 function onTrimmed(bench: Bench, event: PromiseEvent, line: number): void {
@@ -61,6 +63,7 @@ function onTrimmed(bench: Bench, event: PromiseEvent, line: number): void {
       got: `promise of ballot ${compiled.names.ballot(ballot)} with a floor above this slot`,
       expected: `a report of ${showVote(highest, compiled.names)}`,
       because: [voteLine(bench, acceptor, highest)],
+      needs: () => quorumOfVotes(bench, undefined),
     }),
   );
   // Whoever goes by it takes it that there was no vote.
@@ -105,6 +108,7 @@ export function onPromise(bench: Bench, event: PromiseEvent, line: number): void
         at,
         got: where.got(),
         expected: 'a prepare of this ballot before it',
+        needs: () => [leaderMessage(bench, 'prepare', ballot)],
       }),
     );
   }
@@ -126,6 +130,10 @@ export function onPromise(bench: Bench, event: PromiseEvent, line: number): void
       got: where.got(),
       expected: `a report of ${showVote(highest, names)}`,
       because: [voteLine(bench, acceptor, highest), voteLine(bench, acceptor, promise.vote)],
+      needs: () =>
+        allows(omitsNoVote, { history, promise })
+          ? earlierVote(bench, acceptor, promise.vote!)
+          : [],
     }),
   );
   checkRule(
@@ -139,10 +147,33 @@ export function onPromise(bench: Bench, event: PromiseEvent, line: number): void
       at,
       got: where.got(),
       expected: `a ballot not below ${names.ballot(highestPromise(history))}`,
+      needs: () => [ownEvent('promise', at, ballot, firstPromiseAbove(bench, acceptor, ballot))],
       because: [highestPromiseLine(bench, acceptor)],
     }),
   );
   state.hear(acceptor, promise, line);
+}
+
+const omitsNoVote = {
+  'no-higher-vote-was-cast': promiseReportsHighestVote['no-higher-vote-was-cast']!,
+};
+
+function firstPromiseAbove({ state }: Bench, acceptor: number, ballot: number): number | undefined {
+  const promise = state.acceptors[acceptor]!.history.promises.find((each) => each.ballot > ballot);
+  return promise && state.lineOf('promise', acceptor, promise.ballot);
+}
+
+/** The acceptor may have cast the vote earlier, before it promised or voted in a higher ballot. */
+function earlierVote(bench: Bench, acceptor: number, vote: Vote): Prerequisite[] {
+  const { history } = bench.state.acceptors[acceptor]!;
+  if (!didNotVoteAt(history, vote.ballot)) return [];
+  const higherVote = history.votes.find(({ ballot }) => ballot > vote.ballot) ?? null;
+  const limits = [
+    firstPromiseAbove(bench, acceptor, vote.ballot),
+    voteLine(bench, acceptor, higherVote),
+  ];
+  const [before] = limits.filter((line) => line !== undefined).sort((one, other) => one - other);
+  return [ownEvent('accepted', bench.compiled.acceptors[acceptor]!, vote.ballot, before)];
 }
 
 const highestPromiseLine = ({ state }: Bench, acceptor: number): number | undefined =>
@@ -170,6 +201,7 @@ function reportedVotes(
         at: where.at,
         got: where.got(),
         expected: 'only votes that were cast',
+        needs: () => earlierVote(bench, acceptor, vote),
       }));
     }
   }
@@ -195,6 +227,7 @@ function revealVote(bench: Bench, acceptor: number, vote: Vote, where: Where): v
       at: where.at,
       got: shown.got(),
       expected: 'a vote that the promises before allow',
+      needs: () => earlierVote(bench, acceptor, vote),
       because: [highestPromiseLine(bench, acceptor)],
     }),
   );
@@ -222,6 +255,7 @@ export function onAccepted(bench: Bench, event: AcceptedEvent, line: number): vo
       at,
       got: where.got(),
       expected: `no new vote below ballot ${names.ballot(highestPromise(history))}`,
+      needs: () => earlierVote(bench, acceptor, vote),
       because: [highestPromiseLine(bench, acceptor)],
     }),
   );
@@ -240,6 +274,7 @@ export function onAccepted(bench: Bench, event: AcceptedEvent, line: number): vo
           at,
           got: where.got(),
           expected: `a ballot not below ${names.ballot(highest?.ballot ?? 0)}`,
+          needs: () => earlierVote(bench, acceptor, vote),
           because: [voteLine(bench, acceptor, highest)],
         };
       },
@@ -292,6 +327,7 @@ function castVote(bench: Bench, acceptor: number, vote: Vote, where: Where): voi
         got: got(),
         expected: 'an accept of this ballot and value before it',
         because: acceptLines(bench, vote.ballot),
+        needs: () => proposalFor(bench, vote),
       }),
     );
   } else if (!proposedIn(bench, vote.ballot).includes(vote.value)) {
@@ -399,6 +435,10 @@ export function remembers(
       at,
       got: got(),
       expected: `promise ${names.ballot(highestPromise(history))} and ${showVote(highestVote(history), names)}`,
+      needs: () =>
+        vote != null && allows(restartRemembers, { history, promised, vote })
+          ? [...proposalFor(bench, vote), ownEvent('accepted', at, vote.ballot)]
+          : [],
       because: [
         highestPromiseLine(bench, acceptor),
         voteLine(bench, acceptor, highestVote(history)),

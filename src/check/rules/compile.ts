@@ -127,18 +127,15 @@ export function quorumsOf(rule: QuorumRule, ids: readonly string[]): Quorums {
   }
 }
 
-/** A ballot is fast if its leader lets clients propose there. */
-function withFast(
-  { header: { quorums, fastQuorums }, events }: Trace,
+/** Returns the quorums of a header, given the ballots in which clients propose. */
+export function fastQuorumsOf(
+  { quorums, fastQuorums }: TraceHeader,
   acceptors: readonly string[],
-  rankOf: (token: BallotToken) => Ballot,
+  ballots: readonly Ballot[],
 ): Quorums {
   const others = quorumsOf(quorums, acceptors);
   if (fastQuorums === undefined) return others;
   const { name, phase1, phase2, symmetric } = quorumsOf(fastQuorums, acceptors);
-  const ballots = distinct(
-    events.flatMap(({ event }) => ('any' in event ? [rankOf(event.ballot)] : [])),
-  );
   return {
     ...others,
     name: `${others.name}; where clients propose ${name}`,
@@ -201,7 +198,12 @@ export function compile(trace: Trace): Compiled {
     trace,
     header,
     acceptors,
-    quorums: withFast(trace, acceptors, rankOf),
+    // A ballot is fast if its leader lets clients propose there.
+    quorums: fastQuorumsOf(
+      header,
+      acceptors,
+      distinct(all.flatMap((event) => ('any' in event ? [rankOf(event.ballot)] : []))),
+    ),
     ballots: ranks.size,
     values: values.size,
     ...(any !== undefined && { fast: { any, leader: lenientFastLeader } }),
@@ -222,5 +224,6 @@ export function compile(trace: Trace): Compiled {
     proposed: (value) =>
       header.noop !== undefined && value === valueOf(header.noop) ? [value] : [],
     needsPhase1: (ballot) => ballot > 1,
+    hasInferredReports: all.some((event) => event.kind === 'promise' && 'x-in-part' in event),
   };
 }

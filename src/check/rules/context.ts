@@ -7,6 +7,7 @@ import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { Finding } from './finding.js';
 import { CheckState } from './state.js';
 import type { Terms } from './terms.js';
+import type { Prerequisite } from './prerequisites.js';
 
 /** How often each rule was exercised; all rules are there. */
 export type Exercised = Record<string, number>;
@@ -23,6 +24,8 @@ export interface Bench<T extends Terms = Terms> {
   readonly exercised: Exercised;
   /** For those who only ask whether something is wrong: told instead of a finding, the first time and any other. */
   readonly suspect?: (rule: string, line: number) => void;
+  /** Called with each new finding and its prerequisites, while the state is still that of the finding. */
+  readonly onFinding?: (finding: Finding, prerequisites: readonly Prerequisite[]) => void;
 }
 
 /** What a report says of a rule that is broken; made only then. */
@@ -32,6 +35,8 @@ export interface Circumstances {
   readonly expected: string;
   /** Earlier lines, as CheckState has them. */
   readonly because?: readonly (number | undefined)[];
+  /** Alternative sets of earlier events, any of which would satisfy the rule. Absent for a contradiction. */
+  readonly needs?: () => readonly Prerequisite[];
 }
 
 /** Before the first event. */
@@ -65,11 +70,11 @@ export function checkRule<C>(
     bench.suspect(id, line);
     return;
   }
-  const { at, got, expected, because = [] } = tell();
+  const { at, got, expected, because = [], needs } = tell();
   const lines = [
     ...new Set(because.filter((earlier) => earlier !== undefined && earlier !== line) as number[]),
   ].sort((one, other) => one - other);
-  bench.findings.push({
+  const finding = {
     line,
     rule: id,
     severity: ruleNamed(id).severity,
@@ -78,7 +83,9 @@ export function checkRule<C>(
     expected,
     got,
     because: lines,
-  });
+  };
+  bench.findings.push(finding);
+  bench.onFinding?.(finding, needs?.() ?? []);
 }
 
 /** True if every event of this kind is in the log, as far as the log goes. */

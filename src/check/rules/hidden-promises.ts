@@ -10,6 +10,7 @@ import { sameVote } from '../../../model/words.js';
 import type { Bench, Where } from './context.js';
 import { isComplete, checkRule } from './context.js';
 import type { PlacedFoundation } from './state.js';
+import { anyPhase2Event } from './prerequisites.js';
 
 /** Each conjunct as a guard of its own: each is a rule. */
 const RULES: readonly (readonly [
@@ -123,6 +124,7 @@ function isLeft(
       got: got(),
       expected: `that a quorum can have promised ballot ${compiled.names.ballot(vote.ballot)} before ${compiled.names.value(vote.value)} was proposed in it`,
       because: [state.lineOf('accept', vote.ballot, vote.value)],
+      needs: () => anyPhase2Event(bench),
     }));
   }
   return allows(hasFoundation, context);

@@ -13,6 +13,7 @@ import type { Bench } from './context.js';
 import { isComplete } from './context.js';
 import type { Swallowed } from './swallowed.js';
 import { withSwallowed } from './swallowed.js';
+import type { AcceptedEvent, TraceEvent } from '../../trace/wire/wire.js';
 
 /** The vote may have been cast before this line, and not been logged: not announced before a crash, or where votes may be missing. */
 export function mayBeOlder(bench: Bench, acceptor: number, vote: Vote): boolean {
@@ -88,3 +89,9 @@ export function possibleQuorums(
   );
   return { able, possible };
 }
+
+/** Stands for a vote with `upto` when proposals are not logged: it is not known which values it is for. */
+export const unknownVotes = ({ at }: AcceptedEvent): TraceEvent =>
+  Object.assign({ at, kind: 'lost' as const, count: 0 }, { 'x-unknown-votes': true });
+
+export const isUnknownVotes = (event: TraceEvent): boolean => 'x-unknown-votes' in event;

@@ -10,6 +10,8 @@ import { exercise, isComplete, checkRule } from './context.js';
 import { onAccepted, onCrash, onNack, onPromise, onRestart, remembers } from './acceptor.js';
 import { findsNothing, onApplied, onDecided } from './learner.js';
 import { onAccept, onPrepare } from './leader.js';
+import { ownEvent } from './prerequisites.js';
+import { isUnknownVotes } from './hidden-votes.js';
 
 function onState(bench: Bench, event: StateEvent, line: number): void {
   remembers(bench, event.at, event, line, 'says that it has');
@@ -17,24 +19,10 @@ function onState(bench: Bench, event: StateEvent, line: number): void {
     onDecided(bench, { at: event.at, kind: 'says that it decided', value }, line);
 }
 
-/** What a node can log by its roles: after lost lines none of that is complete any more. */
-const KINDS_OF: Readonly<Record<string, readonly string[]>> = {
-  acceptor: ['promise', 'accepted', 'nack', 'crash', 'restart', 'configure'],
-  leader: ['prepare', 'accept', 'chosen', 'propose', 'crash', 'restart', 'configure'],
-  learner: ['decided', 'applied', 'crash', 'restart', 'configure'],
-  client: ['propose', 'returned'],
-};
-
-/** The kinds of event that this node can log. */
-export const kindsOf = ({ nodes }: TraceHeader, node: string): string[] =>
-  (nodes.find(({ id }) => id === node)?.roles ?? []).flatMap((role) => KINDS_OF[role] ?? []);
-
-function onLost({ state, compiled }: Bench, event: LostEvent): void {
-  const { nodes } = state;
-  nodes.lost += Number(event.count ?? 1);
-  // It may have come back in one of them.
+function onLost({ state: { nodes } }: Bench, event: LostEvent): void {
+  // The node's restart, or a change of configuration, may be among the missing lines.
   nodes.downSince.delete(event.at);
-  for (const kind of kindsOf(compiled.header, event.at)) nodes.lostKinds.add(kind);
+  nodes.lostKinds.add(isUnknownVotes(event) ? 'accepted' : 'configure');
 }
 
 /** A node that is down does nothing. */
@@ -50,6 +38,7 @@ function aliveness(bench: Bench, { at, kind }: TraceEvent, line: number): void {
       got: `${kind} from a node that is down`,
       expected: 'a restart before it',
       because: [since],
+      needs: () => [{ ...ownEvent('restart', at), after: since }],
     }));
   downSince.delete(at);
 }

@@ -14,6 +14,14 @@ import { found } from './hidden-promises.js';
 import { swallowedBy } from './hidden-votes.js';
 import type { AcceptorRecord } from './state.js';
 import type { Swallowed } from './swallowed.js';
+import type { Prerequisite } from './prerequisites.js';
+import {
+  anyPhase2Event,
+  furtherPromises,
+  leaderMessage,
+  ownEvent,
+  quorumOfVotes,
+} from './prerequisites.js';
 
 /** A prepare that is told later than it came: by whom it was then, for the leader may have restarted since. */
 export interface ToldLater {
@@ -135,6 +143,7 @@ export function proposal(bench: Bench, vote: Vote, where: Where, used?: readonly
         got: where.got(),
         expected: expectedProposal(bench, id, context),
         because,
+        needs: () => prerequisitesOfProposal(bench, id, context, where.at, used),
       };
     });
   }
@@ -146,6 +155,34 @@ export function proposal(bench: Bench, vote: Vote, where: Where, used?: readonly
     where,
   );
   state.propose(vote, where.line);
+}
+
+function prerequisitesOfProposal(
+  bench: Bench,
+  rule: string,
+  context: ProposalContext,
+  at: string,
+  used: readonly number[] | undefined,
+): Prerequisite[] {
+  if (rule === 'one-value-per-ballot') return [];
+  if (rule === 'ballot-opened') return [leaderMessage(bench, 'prepare', context.ballot)];
+  if (!isComplete(bench, 'promise'))
+    return rule === 'accept-has-quorum' ? [] : anyPhase2Event(bench);
+  const { compiled, state } = bench;
+  const alternatives = [furtherPromises(bench, ruleIn(bench, rule), context, used)];
+  if (rule === 'accept-takes-highest-vote' && compiled.hasInferredReports === true)
+    alternatives.push(...anyPhase2Event(bench));
+  // See knowsChosen: a leader that has decided the value needs no promises.
+  if (compiled.header.profile !== 'multi') return alternatives;
+  if (state.decisionOf(at) === context.value)
+    alternatives.push(...quorumOfVotes(bench, context.value));
+  else if (
+    state.acceptors.some(
+      (_, acceptor) => state.lineOf('floor', acceptor, context.ballot) !== undefined,
+    )
+  )
+    alternatives.push(ownEvent('decided', at));
+  return alternatives;
 }
 
 /** Waiting for more messages would not make the proposal any better founded. `matters`: the rules that are asked. */

@@ -19,6 +19,16 @@ import { acceptLines, exercise, isComplete, proposedIn, checkRule } from './cont
 import { proposal } from './leader.js';
 import { possibleQuorums } from './hidden-votes.js';
 import type { Terms } from './terms.js';
+import {
+  anyDecision,
+  anyPhase2Event,
+  clientRequest,
+  largerCluster,
+  leaderMessage,
+  proposalFor,
+  quorumOfVotes,
+} from './prerequisites.js';
+import type { Prerequisite } from './prerequisites.js';
 
 /** Agreement of all that is chosen and decided; the guard is asked only where there is more than one value. */
 export function agree(bench: Bench, where: Where): void {
@@ -47,6 +57,7 @@ export function agree(bench: Bench, where: Where): void {
         got: where.got(),
         expected: 'at most one value chosen or decided',
         because: [...votes, ...state.decidedBy.map(({ node }) => state.lineOf('decided', node))],
+        needs: () => [largerCluster(bench)],
       };
     },
   );
@@ -140,6 +151,7 @@ export function onDecided(
           got: where.got(),
           expected: 'votes of a quorum in one ballot before it',
           because: voters,
+          needs: () => quorumOfVotes(bench, value, ballot, counted),
         };
       },
     );
@@ -174,6 +186,7 @@ export function onDecided(
         got: where.got(),
         expected: 'an accept of this ballot and value before it',
         because: acceptLines(bench, ballot),
+        needs: () => proposalFor(bench, { ballot, value }),
       }),
     );
   } else if (
@@ -228,6 +241,12 @@ function wasPossible(
           ...promises,
           ...proposals.map((made) => state.lineOf('accept', made.ballot, made.value)),
         ],
+        needs: () =>
+          ballot === undefined
+            ? [leaderMessage(bench, 'accept')]
+            : proposals.length === 0
+              ? proposalFor(bench, { ballot, value })
+              : anyPhase2Event(bench),
       };
     },
   );
@@ -252,6 +271,7 @@ export function onApplied(bench: Bench, event: AppliedEvent, line: number): void
         at: event.at,
         got: where.got(),
         expected: 'only what is chosen',
+        needs: () => (votes ? quorumOfVotes(bench, value) : [anyDecision(bench)]),
         because: state.decidedBy.map(({ node }) => state.lineOf('decided', node)),
       }),
     );
@@ -296,8 +316,19 @@ function proposedSomewhere(bench: Bench, value: number, { at, line, got }: Where
     at,
     got: got(),
     expected: 'a value that somebody proposed',
+    needs: () => [
+      isComplete(bench, 'propose') ? clientRequest(bench) : proposalOfValue(bench, value),
+    ],
   }));
 }
+
+/** The missing accept is in the ballot of a vote for the value, if one is logged. */
+const proposalOfValue = (bench: Bench, value: Value): Prerequisite =>
+  leaderMessage(
+    bench,
+    'accept',
+    bench.state.tallies.find(({ vote }) => vote.value === value)?.vote.ballot,
+  );
 
 /** What was put forward by now, and this value if nobody has to. */
 export const putForward = ({ state, compiled }: Bench, value: number): readonly number[] => [

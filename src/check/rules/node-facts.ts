@@ -12,9 +12,8 @@ export class NodeFacts {
   /** Nodes that are down, with the line of the crash. */
   readonly downSince = new Map<string, number>();
   readonly restarts = new Map<string, number>();
-  /** Kinds of event of which lines were lost: they are not complete any more. */
+  /** Kinds of event that the header declares complete, but that are inferred from here on. */
   readonly lostKinds = new Set<string>();
-  lost = 0;
 
   /** A leader that restarts is another leader: it may not know what it did in its ballots. */
   nameOf(at: string): string {

@@ -23,6 +23,8 @@ export interface Terms {
   readonly proposed?: (value: Value) => readonly Value[];
   /** Whether this acceptor stops after this line, which may swallow votes that it has recorded before; not known of a log that is read as it comes. */
   readonly stopsAfter?: (acceptor: number, line: number) => boolean;
+  /** True if some promise does not log its report, which was then inferred from the logged votes. */
+  readonly hasInferredReports?: boolean;
   /** Where clients propose in some ballots. */
   readonly fast?: Fast;
   /** False for the lowest ballot: it may do without phase 1, for nothing can have been chosen below it. */

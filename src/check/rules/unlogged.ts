@@ -1,6 +1,5 @@
-/** Kinds of event that are not in a log: what cannot be judged without them, and what may only look wrong. */
+/** The kinds of event that each rule depends on, and the rules that go unchecked without them. */
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
-import type { Finding } from './finding.js';
 
 type Kind = TraceEvent['kind'];
 
@@ -46,25 +45,3 @@ export const lackingIn = (
       ? [{ rule, kinds }]
       : [];
   });
-
-/** Of what the header calls complete, the kinds without which runs that decide something are hardly possible, and that never came. */
-export const unloggedOf = (
-  { complete }: Pick<TraceHeader, 'complete'>,
-  seen: ReadonlySet<string>,
-): Kind[] =>
-  [...new Set(Object.values(MISSED).flat())].filter(
-    (kind) => complete.includes(kind) && !seen.has(kind),
-  );
-
-/** The kinds whose lines may be all that is wrong with a log that has none of them; null if nothing is, or something in any case. */
-export function missedBy(
-  findings: readonly Pick<Finding, 'rule' | 'severity'>[],
-  unlogged: readonly string[],
-): Kind[] | null {
-  const missed = findings
-    .filter(({ severity }) => severity !== 'warning')
-    .map(({ rule }) => (MISSED[rule] ?? []).filter((kind) => unlogged.includes(kind)));
-  return missed.length === 0 || missed.some((kinds) => kinds.length === 0)
-    ? null
-    : [...new Set(missed.flat())];
-}

@@ -20,7 +20,7 @@ import { shardOf } from './shard.js';
 import { shipped } from '../terminal/shipped.js';
 import { textWidth, wantsColour } from '../terminal/terminal.js';
 import type { Source } from './sources.js';
-import { count, emptyTally, exitCode, summary } from './tally.js';
+import { count, countedOf, emptyTally, exitCode, summary } from './tally.js';
 import { refuseInput } from '../terminal/target-file.js';
 import { UsageError } from '../terminal/usage-error.js';
 
@@ -194,7 +194,7 @@ async function checkLive(
     ? follow(file!, options, interruption())
     : (await import('./follow-logs.js')).followLogs(files, map, options, interruption()))) {
     tell(result, options);
-    count(tally, result.verdict, !result.tested && result.first === undefined);
+    count(tally, countedOf(result));
   }
   if (options.format === 'text') console.log(summary(tally));
   process.exitCode = exitCode(tally, options.strict);

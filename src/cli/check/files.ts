@@ -1,14 +1,4 @@
 /** What there is to say of a file, trace by trace: in this thread or in another, so it is plain data. */
-import type { Verdict } from '../../../model/rules/rules.js';
-import type { CheckOptions, CheckResult } from '../../check/check.js';
-import { check } from '../../check/check.js';
-import { isLog } from '../../check/profiles/multi/stream/log-check.js';
-import type { LogRead } from '../../check/profiles/multi/stream/log-file.js';
-import { believed } from '../../check/believed.js';
-import { keepWhole } from '../../check/profiles/whole-log/stream.js';
-import { isReadAgain, keepLog, logResults } from '../../check/profiles/multi/stream/log-file.js';
-import { losesLines, lossyIn } from '../../check/profiles/multi/nodes/order.js';
-import type { Identity } from '../../report/check/check.js';
 import type { CheckReporter } from '../../report/formats/formats.js';
 import type { Finding, TraceErrorCode, TraceLocation } from '../../trace/parse/errors.js';
 import { TraceError } from '../../trace/parse/errors.js';
@@ -18,13 +8,20 @@ import { addHash, Contents } from '../../trace/files/hashes.js';
 import type { Keep, Trace } from '../../trace/trace.js';
 import { collect, MAX_EVENTS, readEach } from '../../trace/trace.js';
 import { skipLines } from '../../trace/files/skip.js';
-import { asComplete } from '../../trace/wire/fields.js';
-import { isWhole } from '../../trace/wire/whole.js';
 import type { Manner } from './formats.js';
 import { withLogLines } from './log-lines.js';
 import type { Shard } from './shard.js';
 import { mayBeIn, select } from './shard.js';
 import { VERSION } from '../terminal/version.js';
+import type { Identity } from '../../report/check/check.js';
+import type { Trust } from '../../check/evidence/types.js';
+import type { CheckOptions, CheckResult } from '../../check/pipeline.js';
+import { isUnknownVote } from '../../check/profiles/multi/nodes/order.js';
+import { profileOf } from '../../check/profiles/profiles.js';
+import type { ReadTrace } from '../../check/read.js';
+import { keepChecked, replayAll } from '../../check/read.js';
+import type { Counted } from './tally.js';
+import { countedOf } from './tally.js';
 
 export interface Task extends Manner {
   readonly shard: Shard | null;
@@ -32,13 +29,12 @@ export interface Task extends Manner {
   readonly maxErrors?: number;
 }
 
-export interface Judged {
+export interface Judged extends Counted {
   readonly kind: 'judged';
   readonly file: string;
   /** Of the header. */
   readonly line: number;
-  readonly verdict: Verdict;
-  readonly isUntested: boolean;
+
   /** What the report says of it; the result itself if the reporter needs that. */
   readonly piece: unknown;
 }
@@ -64,21 +60,17 @@ export interface Census {
   readonly repeated?: Pick<Content, 'line' | 'id'> & { readonly repeats: number };
 }
 
-/** A log of single nodes; of many decisions without its events, and with the nodes that lost lines. */
+/** One file of a per-node run. */
 export interface Part {
   readonly trace: Trace;
-  readonly lossy?: readonly string[];
-  /** It has its events after all, for it came from a pipe and cannot be read again. */
-  readonly isHeld?: true;
+  /** Set if the trace lacks its events, which are read again when all parts are known. See NodeLog. */
+  readonly unread?: { readonly hasUnknownVotes: boolean };
   /** Reads it again, if that is not done by its name. */
   readonly again?: () => AsyncIterable<Uint8Array>;
 }
 
-/** A part of a log of many decisions. */
-type ReadPart = Part & { readonly lossy: readonly string[] };
-
-/** What comes of a trace when it was read once; the result itself where nothing more is asked. */
-type Read = Trace | LogRead | ReadPart | CheckResult;
+/** What becomes of a trace in the first pass. */
+type Read = ReadTrace | Part;
 
 export type Outcome =
   | Judged
@@ -127,9 +119,9 @@ export async function* checkFile(
   share = ALL,
 ): AsyncGenerator<Outcome> {
   const { shard } = task;
-  const logs = new Logs(again, task, reporter);
+  const pending = new PendingTraces(again, task, reporter);
   const contents = new Contents();
-  const shared = new Shared(share, keepFor(task.strict, isPipe === true && isKept !== true));
+  const shared = new Shared(share, keepFor(task, isPipe === true && isKept !== true));
   const runs: (string | undefined)[] = [];
   let traces = 0;
   let sum = 0n;
@@ -159,22 +151,19 @@ export async function* checkFile(
         const content = contents.ended.shift()!;
         count(content);
         if (read !== null && mayBeIn(shard, content)) {
-          if ('pass' in read) {
-            logs.add(read, content);
-            if (logs.areReady) yield* logs.results();
+          if ('finish' in read) {
+            pending.add(read, content);
+            if (pending.areReady) yield* pending.results();
           } else {
-            yield* logs.results();
-            if ('verdict' in read) yield await onResult(read, content, task, reporter);
+            yield* pending.results();
+            if (isRefused(read.trace, task)) yield { kind: 'refused', trace: read.trace };
             else
-              yield 'lossy' in read
-                ? await onTrace(
-                    read.trace,
-                    content,
-                    task,
-                    reporter,
-                    isKept === true ? { ...read, again } : read,
-                  )
-                : await onTrace(read, content, task, reporter);
+              yield {
+                kind: 'part',
+                content,
+                ...read,
+                ...(read.unread !== undefined && isKept === true && { again }),
+              };
           }
         }
         if (content.line === selected.last) break;
@@ -182,14 +171,14 @@ export async function* checkFile(
     }
   } catch (error) {
     if (!(error instanceof TraceError)) throw error;
-    yield* logs.results();
+    yield* pending.results();
     const { line = 0 } = error.location;
     const where = contents.ended.filter((content) => content.line <= line).at(-1);
     // What is wrong in no line is wrong for all.
     const isOwn = shared.isOwn || error.location.line === undefined;
     if (isOwn && (where === undefined || mayBeIn(shard, where))) yield misread(error);
   }
-  yield* logs.results();
+  yield* pending.results();
   contents.ended.forEach(count);
   yield {
     kind: 'census',
@@ -202,46 +191,42 @@ export async function* checkFile(
   };
 }
 
-/** Logs of many decisions are judged as they are read, and may be long; other traces are kept. */
+/** A trace in total order is checked as it is read. A per-node trace waits for the other parts of its run. */
 const keepFor =
-  (isStrict: boolean, isPipe: boolean): Keep<Read> =>
-  (given, place, done) => {
-    // For who asks for strictness what nodes do was logged without exception, whatever the header says.
-    const context = isStrict ? { ...given, header: asComplete(given.header) } : given;
+  (task: Task, isPipe: boolean): Keep<Read> =>
+  (context, place, done) => {
     const { header } = context;
-    if (isWhole(header) && header.order === 'total') return keepWhole(context, place, done);
-    if (!isLog(header)) return collect(context, place, MAX_EVENTS, done);
-    if (header.order === 'total') return keepLog(context, place, done);
-    return isPipe
-      ? collect(context, place, MAX_EVENTS, (trace) =>
-          done({ trace, lossy: lossyIn(trace), isHeld: true }),
-        )
-      : keepPart(context, place, done);
+    if (header.order === 'total')
+      return keepChecked(trustOf(task), optionsOf(task))(context, place, done);
+    if (isPipe || profileOf(header).analyzeNodeLogs === undefined)
+      return collect(context, place, MAX_EVENTS, (trace) => done({ trace }));
+    return scanPart(context, place, done);
   };
 
 const NOTHING = skipLines([]);
-const OTHER_THAN_LOST = skipLines(['lost', 'upto']);
+const OTHER_THAN_UPTO = skipLines(['upto']);
 
-/** Events are read again when all parts are known. */
-const keepPart: Keep<ReadPart> = ({ header }, place, done) => {
-  const lossy = new Set<string>();
+const scanPart: Keep<Part> = ({ header }, place, done) => {
+  let hasUnknownVotes = false;
   return {
     event: (event) => {
-      if (losesLines(event, header)) lossy.add(event.at);
+      hasUnknownVotes ||= isUnknownVote(event, header);
     },
     end: ({ warnings }) =>
       done({
         trace: { file: place.file, header, headerLine: place.line, events: [], warnings },
-        lossy: [...lossy],
+        unread: { hasUnknownVotes },
       }),
     ignored: () => undefined,
-    skip: OTHER_THAN_LOST,
+    skip: OTHER_THAN_UPTO,
   };
 };
 
-/** Logs that were read once. What is wrong in them is looked for in all of them together, for it takes another reading. */
-class Logs {
-  private waiting: { readonly read: LogRead; readonly content: Content }[] = [];
+const MAX_WAITING = 100;
+
+/** Traces of one file after their first pass. Those that need a second pass share one. */
+class PendingTraces {
+  private waiting: { readonly read: ReadTrace; readonly content: Content }[] = [];
 
   constructor(
     private readonly again: () => AsyncIterable<Uint8Array>,
@@ -249,102 +234,59 @@ class Logs {
     private readonly reporter: CheckReporter,
   ) {}
 
-  add(read: LogRead, content: Content): void {
+  add(read: ReadTrace, content: Content): void {
     this.waiting.push({ read, content });
   }
 
-  /** Nothing has to be read again, or much is waiting. */
   get areReady(): boolean {
     return (
-      this.waiting.length >= MAX_WAITING || this.waiting.every(({ read }) => !isReadAgain(read))
+      this.waiting.length >= MAX_WAITING ||
+      this.waiting.every(({ read }) => read.replay === undefined)
     );
   }
 
   async *results(): AsyncGenerator<Outcome> {
-    const { waiting } = this;
+    const { waiting, task } = this;
     this.waiting = [];
-    const accepted = waiting.filter(({ read }) => !this.isRefused(read));
-    let results: readonly CheckResult[];
     try {
-      results = await logResults(
-        accepted.map(({ read }) => read),
+      await replayAll(
+        waiting.map(({ read }) => read).filter(({ about }) => !isRefused(about, task)),
         this.again,
-        optionsOf(this.task),
       );
     } catch (error) {
-      // It was understood when it was read first: it is another one by now.
+      // The first pass could read the file, so it has changed since.
       if (!(error instanceof TraceError)) throw error;
       yield misread(error);
       return;
     }
     for (const { read, content } of waiting) {
-      const at = accepted.findIndex((each) => each.read === read);
-      if (at < 0) yield { kind: 'refused', trace: { ...read.about, events: [] } };
+      if (isRefused(read.about, task))
+        yield { kind: 'refused', trace: { ...read.about, events: [] } };
       else
         yield judged(
-          results[at]!,
+          await withLogLines(read.finish()),
           { checker: VERSION, sha256: content.sha256 },
           this.reporter,
-          this.task.strict,
         );
     }
   }
-
-  private isRefused({ about }: LogRead): boolean {
-    return this.task.strict && about.warnings.length > 0;
-  }
 }
 
-const MAX_WAITING = 100;
-
-export const optionsOf = ({ maxErrors }: Task): CheckOptions =>
+export const optionsOf = ({ maxErrors }: Pick<Task, 'maxErrors'>): CheckOptions =>
   maxErrors === undefined ? {} : { maxErrors };
 
-/** What there is to say of one trace, which is complete in memory. */
-async function onTrace(
-  trace: Trace,
-  content: Content,
-  task: Task,
-  reporter: CheckReporter,
-  part?: ReadPart,
-): Promise<Outcome> {
-  if (isRefused(trace, task)) return { kind: 'refused', trace };
-  if (trace.header.order === 'per-node') return { kind: 'part', content, ...(part ?? { trace }) };
-  return onResult(check(trace, optionsOf(task)), content, task, reporter);
-}
+export const trustOf = ({ strict }: Pick<Task, 'strict'>): Trust => (strict ? 'strict' : 'log');
 
-/** An unknown kind of event or a newer version is an error for users who ask for strictness. */
-const isRefused = ({ warnings }: Trace, { strict }: Task): boolean => strict && warnings.length > 0;
+/** With `--strict`, an unknown kind of event or a newer version is an error. */
+const isRefused = ({ warnings }: Pick<Trace, 'warnings'>, { strict }: Task): boolean =>
+  strict && warnings.length > 0;
 
-async function onResult(
-  result: CheckResult,
-  content: Content,
-  task: Task,
-  reporter: CheckReporter,
-): Promise<Outcome> {
-  if (isRefused(result.trace, task)) return { kind: 'refused', trace: result.trace };
-  return judged(
-    await withLogLines(result),
-    { checker: VERSION, sha256: content.sha256 },
-    reporter,
-    task.strict,
-  );
-}
-
-/** `isStrict`: the user says that the log is complete. */
-export function judged(
-  found: CheckResult,
-  identity: Identity,
-  reporter: CheckReporter,
-  isStrict: boolean,
-): Judged {
-  const result = believed(found, isStrict);
+export function judged(result: CheckResult, identity: Identity, reporter: CheckReporter): Judged {
   return {
     kind: 'judged',
     file: result.trace.file,
     line: result.trace.headerLine,
-    verdict: result.verdict,
-    isUntested: !result.tested && result.first === undefined,
+    ...countedOf(result),
     piece: reporter.pieces === null ? result : reporter.pieces.of(result, identity),
   };
 }

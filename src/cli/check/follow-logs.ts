@@ -4,7 +4,7 @@
  */
 import { stat } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { CheckResult } from '../../check/check.js';
+import type { CheckResult } from '../../check/pipeline.js';
 import type { LogMap } from '../../map/map-file.js';
 import { TraceError } from '../../trace/parse/errors.js';
 import { progress } from '../terminal/progress.js';

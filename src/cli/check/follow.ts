@@ -1,25 +1,19 @@
 /** `paxcheck check --follow`: a log that is still being written; what is wrong is told when it is there. */
-import type { CheckOptions, CheckResult } from '../../check/check.js';
-import { check } from '../../check/check.js';
-import { believed } from '../../check/believed.js';
-import { isLog, endPass } from '../../check/profiles/multi/stream/log-check.js';
-import { logResults } from '../../check/profiles/multi/stream/log-file.js';
-import { LogChecker } from '../../check/profiles/multi/stream/log.js';
-import { WholeReading } from '../../check/profiles/whole-log/stream.js';
 import { checkJson, describeCheck } from '../../report/check/check.js';
 import { traceError } from '../../trace/parse/errors.js';
 import { openTrace } from '../../trace/files/files.js';
 import { readLive } from '../../trace/files/live-file.js';
 import { unwrapped } from '../../trace/files/wrapped.js';
-import type { Open, TracedEvent } from '../../trace/trace.js';
-import { MAX_EVENTS, TraceReader } from '../../trace/trace.js';
-import { isFast } from '../../trace/wire/fast.js';
-import { asComplete } from '../../trace/wire/fields.js';
-import { isWhole } from '../../trace/wire/whole.js';
+import type { Open } from '../../trace/trace.js';
+import { TraceReader } from '../../trace/trace.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
 import { headerAgain } from './rotated.js';
 import { passedOverIn } from './run.js';
 import { paintVerdict } from '../terminal/terminal.js';
+import type { CheckOptions, CheckResult } from '../../check/pipeline.js';
+import { TraceCheck } from '../../check/pipeline.js';
+import { replayAll } from '../../check/read.js';
+import { optionsOf, trustOf } from './files.js';
 
 export interface FollowOptions extends CheckOptions {
   readonly json: boolean;
@@ -31,14 +25,12 @@ export interface FollowOptions extends CheckOptions {
 interface Current {
   readonly header: TraceHeader;
   readonly headerLine: number;
-  readonly log: LogChecker;
-  /** Of logs that are adopted as a whole, in place of the others. */
-  readonly whole?: WholeReading;
-  /** Of a single decision all of them; of a log none, for they can be read again. */
-  readonly events: TracedEvent[];
+  readonly check: TraceCheck;
   lastLine: number;
-  /** What was wrong when it was last told. */
-  known: string;
+  /** Whether an event since the last report may have introduced a violation. */
+  isSuspect: boolean;
+  /** The findings of the last report. */
+  reported: string;
 }
 
 /** Until the signal comes; the verdicts of the traces, the last of them as far as it went. */
@@ -51,7 +43,7 @@ export async function follow(
   let current: Current | undefined;
   let ended: Current[] = [];
   const open: Open = (context, place) => {
-    const header = options.strict ? asComplete(context.header) : context.header;
+    const { header } = context;
     if (header.order !== 'total')
       throw traceError(
         'UNSUPPORTED',
@@ -70,18 +62,23 @@ export async function follow(
     const opened: Current = {
       header,
       headerLine: place.line,
-      log: new LogChecker(header, { eager: true }),
-      ...(isWhole(header) && { whole: new WholeReading(header) }),
-      events: [],
+      check: new TraceCheck(header, trustOf(options), optionsOf(options), { isLive: true }),
       lastLine: place.line,
-      known: '',
+      isSuspect: false,
+      reported: '',
     };
     current = opened;
-    return { event: (event, line) => take(opened, { event, line }), end: () => undefined };
+    return {
+      event: (event, line) => {
+        opened.lastLine = line;
+        if (opened.check.push(event, line)) opened.isSuspect = true;
+      },
+      end: () => undefined,
+    };
   };
   const reader = new TraceReader(file, open, { live: true });
   const tellAll = async (): Promise<void> => {
-    for (const each of ended) done.push(await resultOf(file, each, options));
+    for (const each of ended) done.push(await resultOf(file, each));
     ended = [];
     if (current !== undefined) await tellNew(file, current, options);
   };
@@ -96,32 +93,21 @@ export async function follow(
   reader.end();
   if (passedOver > 0) console.error(passedOverIn(file, passedOver));
   await tellAll();
-  return current === undefined ? done : [...done, await resultOf(file, current, options)];
+  return current === undefined ? done : [...done, await resultOf(file, current)];
 }
 
-function take(current: Current, traced: TracedEvent): void {
-  current.lastLine = traced.line;
-  if (current.whole !== undefined) {
-    current.whole.feed(traced.event, traced.line);
-    return;
-  }
-  if (!isLog(current.header) && current.events.length < MAX_EVENTS) current.events.push(traced);
-  if (!isFast(current.header)) current.log.feed(traced.event, traced.line);
-}
-
-/** All that is wrong so far, if there is more of it than before. */
+/** Reports the trace so far if its violations have changed. */
 async function tellNew(file: string, current: Current, options: FollowOptions): Promise<void> {
-  const { suspicions, findings } = current.log;
-  const now = isFast(current.header)
-    ? `0 ${(await resultOf(file, current, options)).findings.length}`
-    : `${suspicions.size} ${findings.length + (current.whole?.wrong ?? 0)}`;
-  if (now === current.known || now === '0 0') return;
-  current.known = now;
-  tell(await resultOf(file, current, options), options);
+  if (!current.isSuspect) return;
+  current.isSuspect = false;
+  const result = await resultOf(file, current);
+  const findings = result.findings.map(({ line, rule }) => `${line} ${rule}`).join();
+  if (findings === current.reported) return;
+  current.reported = findings;
+  tell(result, options);
 }
 
-export function tell(found: CheckResult, { json, width, strict }: FollowOptions): void {
-  const result = believed(found, strict);
+export function tell(result: CheckResult, { json, width }: FollowOptions): void {
   console.log(
     json
       ? JSON.stringify(checkJson(result))
@@ -131,18 +117,12 @@ export function tell(found: CheckResult, { json, width, strict }: FollowOptions)
 
 async function resultOf(
   file: string,
-  { header, headerLine, log, whole, events, lastLine }: Current,
-  options: CheckOptions,
+  { header, headerLine, check, lastLine }: Current,
 ): Promise<CheckResult> {
   const about = { file, header, headerLine, warnings: [] };
-  if (whole !== undefined) return whole.result(about);
-  if (!isLog(header)) return check({ ...about, events }, options);
-  const [result] = await logResults(
-    [{ about, pass: endPass(log), lastLine, slots: null }],
-    () => openTrace(file).input,
-    options,
-  );
-  return result!;
+  const pending = check.diagnose(about);
+  await replayAll([{ about, lastLine, ...pending }], () => openTrace(file).input);
+  return pending.finish();
 }
 
 /** Comes with the first Ctrl-C, the second ends the process as ever; or when nobody reads what is told. */

@@ -1,6 +1,6 @@
 /** What clients of registers did and were told, as Jepsen writes it: the registers of a file are judged, each by itself. */
 import { createHash } from 'node:crypto';
-import { check } from '../../check/check.js';
+import { checkTrace } from '../../check/pipeline.js';
 import { registersIn } from '../../map/history/history.js';
 import type { CheckReporter } from '../../report/formats/formats.js';
 import { TraceError } from '../../trace/parse/errors.js';
@@ -41,10 +41,9 @@ export async function* checkHistory(
     sum = addHash(sum, sha256);
     if (isIn(task.shard, sha256))
       yield judged(
-        await withLogLines(check(trace, optionsOf(task))),
+        await withLogLines(checkTrace(trace, 'log', optionsOf(task))),
         { checker: VERSION, sha256 },
         reporter,
-        task.strict,
       );
   }
   yield { kind: 'census', file, traces: registers.length, runs: [], sum, passedOver: 0 };

@@ -1,6 +1,6 @@
 /** The lines of logs in other words than ours: they are not kept with the events that were made of them, and read again to be shown. */
 import { Buffer } from 'node:buffer';
-import type { CheckResult } from '../../check/check.js';
+import type { CheckResult } from '../../check/pipeline.js';
 import { openLog } from '../../trace/files/files.js';
 import { newlinesIn } from '../../trace/files/marks.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';

@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { check } from '../../check/check.js';
+import { check } from '../../check/testing/harness.js';
 import { logHeader } from '../../corpus/log-run.js';
 import { tracesIn } from '../../corpus/stored-node.js';
 import type { Trace } from '../../trace/trace.js';
@@ -20,6 +20,7 @@ import type { TraceEvent } from '../../trace/wire/wire.js';
 import { OrderFile } from './order-file.js';
 import { refuseInput } from '../terminal/target-file.js';
 import { UsageError } from '../terminal/usage-error.js';
+import { asLogged } from '../../check/decision/whole.js';
 
 let folder = '';
 beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'order-file-test-'))));
@@ -44,17 +45,23 @@ const traceOf = (...events: TraceEvent[]): Trace => ({
   warnings: [],
 });
 
+function addTo(file: OrderFile, trace: Trace): void {
+  file.begin(trace.header);
+  for (const { event } of trace.events) file.event(event);
+  file.end();
+}
+
 describe('the file of an order', () => {
   it('has one trace after the other, each with the number of its events and every field of its lines', () => {
     const file = new OrderFile(at('order'));
-    file.add(traceOf(prepare(1), prepare(2)));
+    addTo(file, traceOf(prepare(1), prepare(2)));
     file.begin(header);
     file.event(prepare(3));
     // Another order was better.
     file.begin(header);
     for (let ballot = 4; ballot < 30_000; ballot++) file.event(prepare(ballot));
     file.end();
-    file.add(traceOf());
+    addTo(file, traceOf());
     file.save();
     const traces = tracesIn(readFileSync(at('order')));
     expect(
@@ -81,7 +88,7 @@ describe('the file of an order', () => {
       header: { ...header, profile: 'synod', order: 'per-node' },
     });
     const file = new OrderFile(at('order'));
-    file.add(trace);
+    addTo(file, asLogged(trace));
     file.save();
     expect(tracesIn(readFileSync(at('order')))[0]!.events.map(({ event }) => event)).toEqual([
       accept,
@@ -108,7 +115,7 @@ describe('the file of an order', () => {
     writeFileSync(at('real'), '');
     symlinkSync(at('real'), at('link'));
     const file = new OrderFile(at('link'));
-    file.add(traceOf(prepare(1)));
+    addTo(file, traceOf(prepare(1)));
     file.save();
     expect([tracesIn(readFileSync(at('real'))).length, readdirSync(folder)]).toEqual([
       1,
@@ -118,7 +125,7 @@ describe('the file of an order', () => {
 
   it.skipIf(!existsSync('/dev/null'))('may be a device, which stays one', () => {
     const file = new OrderFile('/dev/null');
-    file.add(traceOf(prepare(1)));
+    addTo(file, traceOf(prepare(1)));
     file.save();
     expect(readFileSync('/dev/null', 'utf8')).toBe('');
   });

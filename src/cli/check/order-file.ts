@@ -13,9 +13,8 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { asLogged } from '../../check/decision/whole.js';
-import type { OrderTaker } from '../../check/profiles/multi/nodes/order.js';
-import type { Trace } from '../../trace/trace.js';
+import type { OrderTaker } from '../../check/analysis/profile.js';
+
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { eventLine, headerLine } from '../../trace/write.js';
 import { placeFor } from '../terminal/target-file.js';
@@ -55,13 +54,6 @@ export class OrderFile implements OrderTaker {
     );
     // It needs no name any more.
     if (this.isSpecial && process.platform !== 'win32') rmSync(this.draft, { force: true });
-  }
-
-  /** A trace that is in memory. */
-  add(trace: Trace): void {
-    this.begin(trace.header);
-    for (const { event } of asLogged(trace).events) this.event(event);
-    this.end();
   }
 
   begin(header: TraceHeader): void {

@@ -2,7 +2,7 @@
  * A rotated trace is checked as one stream whose lines are numbered throughout. This module
  * translates those numbers back to files and lines, in results and in errors.
  */
-import type { CheckResult } from '../../check/check.js';
+import type { CheckResult } from '../../check/pipeline.js';
 import type { JoinedSource } from '../../trace/files/joined.js';
 import type { Content } from '../../trace/files/hashes.js';
 import type { Place, TraceError } from '../../trace/parse/errors.js';

@@ -1,10 +1,4 @@
 /** `paxcheck check` over many files: what is told of each is counted and reported, and parts of runs are put together. */
-import type { CheckResult } from '../../check/check.js';
-import { checkParts } from '../../check/check.js';
-import { asRegisterAgain } from '../../check/profiles/register/register.js';
-import { isLog } from '../../check/profiles/multi/stream/log-check.js';
-import type { LogPart } from '../../check/profiles/multi/nodes/order.js';
-import { checkLogParts } from '../../check/profiles/multi/nodes/nodes.js';
 import { count as showCount, plural } from '../../base/base.js';
 import { refusalsOf } from '../../report/check/check-problems.js';
 import type { Identity } from '../../report/check/check.js';
@@ -19,7 +13,7 @@ import type { JoinedSource } from '../../trace/files/joined.js';
 import { groupParts } from '../../trace/parts.js';
 import type { Trace } from '../../trace/trace.js';
 import type { Census, Judged, Outcome, Part, Task } from './files.js';
-import { checkFile, judged, optionsOf } from './files.js';
+import { checkFile, judged, optionsOf, trustOf } from './files.js';
 import { reporterFor } from './formats.js';
 import type { Source } from './sources.js';
 import { mostThreads, planThreads, sharedFile } from './sources.js';
@@ -34,6 +28,9 @@ import { headerAgain, Relocator } from './rotated.js';
 import { isIn, showShard } from './shard.js';
 import { count, emptyTally, summary, tracesIn } from './tally.js';
 import { VERSION } from '../terminal/version.js';
+import type { NodeLog } from '../../check/analysis/profile.js';
+import type { CheckResult } from '../../check/pipeline.js';
+import { checkNodeLogs } from '../../check/pipeline.js';
 
 export const passedOverIn = (file: string, lines: number): string =>
   `paxcheck: ${showText(file)}: a trace within a log: ${plural(lines, 'line')} passed over that ${lines === 1 ? 'has' : 'have'} no event`;
@@ -244,8 +241,8 @@ export class CheckRun {
       this.inputs.add({ read: [traceRead(file, passedOver)] });
   }
 
-  private takeJudged({ verdict, isUntested, piece }: Judged): void {
-    count(this.tally, verdict, isUntested);
+  private takeJudged({ piece, ...counted }: Judged): void {
+    count(this.tally, counted);
     if (this.reporter.pieces === null)
       this.reporter.result(this.relocator.result(piece as CheckResult));
     else this.reporter.pieces.add(piece);
@@ -303,39 +300,24 @@ export class CheckRun {
 
   private async checkRun(group: readonly [Trace, ...Trace[]], identity: Identity): Promise<void> {
     try {
-      const result = await withLogLines(
-        isLog(group[0].header) ? await this.checkLogs(group) : this.checkSingle(group),
+      const logs = group.map((trace) => this.logOf(trace));
+      const result = await checkNodeLogs(
+        logs,
+        trustOf(this.task),
+        optionsOf(this.task),
+        this.orders,
       );
-      this.takeJudged(judged(result, identity, this.relocating, this.task.strict));
+      this.orders?.end();
+      this.takeJudged(judged(await withLogLines(result), identity, this.relocating));
     } catch (error) {
       if (!(error instanceof TraceError)) throw error;
       this.tellError(error);
     }
   }
 
-  private async checkLogs(group: readonly Trace[]): Promise<CheckResult> {
-    const result = await checkLogParts(
-      group.map((trace) => this.partOf(trace)),
-      optionsOf(this.task),
-      this.orders,
-    );
-    this.orders?.end();
-    return result;
-  }
-
-  private checkSingle(group: readonly Trace[]): CheckResult {
-    const result = checkParts(group, optionsOf(this.task));
-    this.orders?.add(result.register === true ? asRegisterAgain(result.trace) : result.trace);
-    return result;
-  }
-
-  private partOf(trace: Trace): LogPart {
-    const {
-      lossy = [],
-      isHeld,
-      again = () => openTrace(trace.file).input,
-    } = this.parts.get(trace)!;
-    return { trace, lossy, open: isHeld ? null : again };
+  private logOf(trace: Trace): NodeLog {
+    const { unread, again = () => openTrace(trace.file).input } = this.parts.get(trace)!;
+    return unread === undefined ? { trace, open: null } : { trace, open: again, ...unread };
   }
 
   private print(text: string): void {

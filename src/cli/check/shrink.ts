@@ -1,7 +1,7 @@
 /** `paxcheck shrink`: of a long log what is needed to break the same rule. */
 import { Command } from '@commander-js/extra-typings';
 import { plural } from '../../base/base.js';
-import { check } from '../../check/check.js';
+import { checkTrace } from '../../check/pipeline.js';
 import type { Shrunk } from '../../check/shrink.js';
 import { inOneOrder } from '../../check/run-in-order.js';
 import { shrink } from '../../check/shrink.js';
@@ -51,13 +51,16 @@ export const shrinkCommand = () =>
 
 /** A rule may cost less without the lines that it can do without: nobody should take that for the verdict on the whole. */
 function costOf({ header, events, place }: Shrunk): string {
-  const { verdict } = check({
-    file: place.file,
-    header,
-    headerLine: 1,
-    events: events.map((event, at) => ({ event, line: at + 2 })),
-    warnings: [],
-  });
+  const { verdict } = checkTrace(
+    {
+      file: place.file,
+      header,
+      headerLine: 1,
+      events: events.map((event, at) => ({ event, line: at + 2 })),
+      warnings: [],
+    },
+    'harness',
+  );
   return verdict === 'unsafe'
     ? ''
     : `; by themselves these lines are "${verdict}": for what it costs in the whole log, see paxcheck check`;
@@ -65,8 +68,8 @@ function costOf({ header, events, place }: Shrunk): string {
 
 /** What is wrong before anything has happened. */
 const areQuorumsApart = (trace: Trace): boolean =>
-  check({ ...trace, header: { ...trace.header, order: 'total' }, events: [] }).first?.rule ===
-  'quorums-intersect';
+  checkTrace({ ...trace, header: { ...trace.header, order: 'total' }, events: [] }, 'harness').first
+    ?.rule === 'quorums-intersect';
 
 async function firstWrong(paths: readonly string[], line: number | undefined): Promise<Shrunk> {
   const parts: Trace[] = [];

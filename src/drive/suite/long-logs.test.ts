@@ -4,7 +4,7 @@ import {
   WRONG_HABITS,
   logAcceptorThat,
 } from '../../../conformance/subjects/logs/acceptor.js';
-import { check } from '../../check/check.js';
+import { check } from '../../check/testing/harness.js';
 import { openSubject } from '../acceptor/acceptor.js';
 import type { AcceptorModule, AcceptorReport, NamedInputs } from '../drive.js';
 import { SUITE_DEFAULTS, driveModule, driveModuleOnce, inputsIn, learnModule } from '../drive.js';

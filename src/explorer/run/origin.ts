@@ -2,7 +2,7 @@
 import type { Quorums } from '../../../model/quorum.js';
 import type { Action, Cluster, Synod } from '../../../model/synod.js';
 import type { Names, Value } from '../../../model/words.js';
-import type { CheckResult } from '../../check/check.js';
+import type { CheckResult } from '../../check/pipeline.js';
 import type { Bench } from '../../check/rules/context.js';
 import { isComplete } from '../../check/rules/context.js';
 import type { Compiled } from '../../check/rules/compile.js';

@@ -1,10 +1,5 @@
 /** Somebody's own logs: read and checked in the page, as `paxcheck check` does. */
-import { check, checkParts } from '../../check/check.js';
-import type { CheckResult } from '../../check/check.js';
-import { isLog } from '../../check/profiles/multi/stream/log-check.js';
-import { believed } from '../../check/believed.js';
-import { checkLogParts } from '../../check/profiles/multi/nodes/nodes.js';
-import { lossyIn } from '../../check/profiles/multi/nodes/order.js';
+import { isLog } from '../../trace/wire/profiles.js';
 import { groupParts } from '../../trace/parts.js';
 import { titleOf } from '../../report/check/check.js';
 import { TraceError, describeError, traceError } from '../../trace/parse/errors.js';
@@ -12,6 +7,8 @@ import type { Trace } from '../../trace/trace.js';
 import { TraceReader, collect } from '../../trace/trace.js';
 import type { TraceStory } from './trace.js';
 import { traceStory } from './trace.js';
+import type { CheckResult } from '../../check/pipeline.js';
+import { checkNodeLogs, checkTrace, heldLogs } from '../../check/pipeline.js';
 
 export interface LogFile {
   readonly name: string;
@@ -99,14 +96,10 @@ function refuseHeaderAgain(traces: readonly Trace[]): void {
 async function resultsOf(traces: readonly Trace[]): Promise<CheckResult[]> {
   const whole = traces
     .filter(({ header }) => header.order === 'total')
-    .map((trace) => check(trace));
+    .map((trace) => checkTrace(trace, 'log'));
   const runs = groupParts(traces.filter(({ header }) => header.order !== 'total'));
-  const joined = runs.map(async (run) =>
-    isLog(run[0].header)
-      ? checkLogParts(run.map((trace) => ({ trace, open: null, lossy: lossyIn(trace) })))
-      : checkParts(run),
-  );
-  return [...whole, ...(await Promise.all(joined))].map((result) => believed(result));
+  const joined = runs.map((run) => checkNodeLogs(heldLogs(run), 'log'));
+  return [...whole, ...(await Promise.all(joined))];
 }
 
 interface Scene {

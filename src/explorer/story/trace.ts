@@ -4,7 +4,7 @@ import type { Cluster } from '../../../model/synod.js';
 import type { Names } from '../../../model/words.js';
 import { benchFor } from '../../check/rules/context.js';
 import type { Bench } from '../../check/rules/context.js';
-import type { CheckResult } from '../../check/check.js';
+import type { CheckResult } from '../../check/pipeline.js';
 import { compile } from '../../check/rules/compile.js';
 import type { Compiled } from '../../check/rules/compile.js';
 import { judge } from '../../check/rules/judge.js';

@@ -1,7 +1,7 @@
 /** What reports show beside the lines of a log: findings, what keeps a trace from a verdict, and what --strict refuses. */
 import type { Gravity } from '../../../model/rules/rules.js';
 import { gravityOf } from '../../../model/rules/rules.js';
-import type { CheckResult } from '../../check/check.js';
+import type { CheckResult } from '../../check/pipeline.js';
 import type { EvidenceGap } from '../../check/evidence/types.js';
 import type { Place } from '../../trace/parse/errors.js';
 import type { Trace } from '../../trace/trace.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { CheckResult } from '../../check/check.js';
-import { check } from '../../check/check.js';
+import type { CheckResult } from '../../check/pipeline.js';
+import { check } from '../../check/testing/harness.js';
 import { ruleEntries } from '../../corpus/rule-entries.js';
 import type { Trace } from '../../trace/trace.js';
 import { checkJson, describeCheck } from './check.js';

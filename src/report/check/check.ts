@@ -3,7 +3,7 @@
  * check-problems.ts; what leads to a finding is chosen in scene.ts, with the lines around it (neighbours.ts) and what nodes had then (moments.ts).
  */
 import { gravityOf, ruleNamed } from '../../../model/rules/rules.js';
-import type { CheckResult } from '../../check/check.js';
+import type { CheckResult } from '../../check/pipeline.js';
 import type { Finding } from '../../check/rules/finding.js';
 import type { ClocksOff, Explanation } from '../../check/analysis/result.js';
 import { count, plural } from '../../base/base.js';

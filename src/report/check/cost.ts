@@ -1,5 +1,5 @@
 /** What a broken rule can cost, in words and as JSON. */
-import type { CheckResult } from '../../check/check.js';
+import type { CheckResult } from '../../check/pipeline.js';
 import type { Consequence } from '../../check/diagnosis/cost.js';
 import type { Finding } from '../../check/rules/finding.js';
 import { plural } from '../../base/base.js';

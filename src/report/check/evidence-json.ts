@@ -1,5 +1,5 @@
 /** The `evidence` field of a verdict in JSON output; see spec/json.md. */
-import type { CheckResult } from '../../check/check.js';
+import type { CheckResult } from '../../check/pipeline.js';
 import type { BlindSpot, Evidence, EvidenceGap } from '../../check/evidence/types.js';
 import { coverageText, describeAssumption, describeBlindSpots, describeGap } from './evidence.js';
 import { linesOf } from './neighbours.js';

@@ -1,6 +1,6 @@
 /** The evidence behind a verdict as labelled rows, which the text, XML, Markdown and HTML formats share. */
 import { plural } from '../../base/base.js';
-import type { CheckResult } from '../../check/check.js';
+import type { CheckResult } from '../../check/pipeline.js';
 import type { Note } from './evidence.js';
 import {
   blindSpotNotes,

@@ -1,5 +1,5 @@
 /** Lays out the evidence behind a verdict for a terminal. */
-import type { CheckResult } from '../../check/check.js';
+import type { CheckResult } from '../../check/pipeline.js';
 import { printable } from '../../trace/parse/show.js';
 import { untestedRuleText } from './evidence.js';
 import type { EvidenceRow } from './evidence-rows.js';

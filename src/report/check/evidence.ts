@@ -3,7 +3,7 @@
  * They contain the user's node IDs and file names verbatim, so each format must escape them.
  */
 import { count, plural } from '../../base/base.js';
-import type { CheckResult } from '../../check/check.js';
+import type { CheckResult } from '../../check/pipeline.js';
 import type {
   Assumption,
   BlindSpot,

@@ -1,5 +1,5 @@
 /** The lines of a trace around a finding. Of a log of many decisions only those of wrong slots are kept. */
-import type { CheckResult } from '../../check/check.js';
+import type { CheckResult } from '../../check/pipeline.js';
 import type { Finding } from '../../check/rules/finding.js';
 import type { Trace, TracedEvent } from '../../trace/trace.js';
 

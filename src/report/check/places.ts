@@ -1,5 +1,5 @@
 /** Resolves the lines of a trace to places in the input files, and names them in sentences. */
-import type { CheckResult } from '../../check/check.js';
+import type { CheckResult } from '../../check/pipeline.js';
 import type { Wait } from '../../check/ordering/linearize.js';
 import type { Place } from '../../trace/parse/errors.js';
 import type { Trace } from '../../trace/trace.js';

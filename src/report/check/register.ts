@@ -1,5 +1,5 @@
 /** What is said of registers, where one decision would lose agreement. */
-import type { CheckResult } from '../../check/check.js';
+import type { CheckResult } from '../../check/pipeline.js';
 
 /** Of a log of one decision that looks like one. */
 export const LOOKS_LIKE_REGISTER = 'this looks like a register: its value changed after a decision';

@@ -1,6 +1,6 @@
 /** What cannot be judged, for kinds of event that are not in the log. */
 import { plural } from '../../base/base.js';
-import type { CheckResult } from '../../check/check.js';
+import type { CheckResult } from '../../check/pipeline.js';
 
 /** Where clients propose, nothing can be inferred from what is missing. */
 export function unseenText({ lost }: CheckResult, kinds: readonly string[]): string {

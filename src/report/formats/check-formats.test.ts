@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { check } from '../../check/check.js';
+import { check } from '../../check/testing/harness.js';
 import { storedCorpus } from '../../corpus/stored-node.js';
 import { traceError } from '../../trace/parse/errors.js';
 import { githubReporter } from './check-github.js';

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import type { CheckResult } from '../../check/check.js';
-import { check, checkParts } from '../../check/check.js';
-import { checkLog } from '../../check/profiles/multi/stream/log-check.js';
+import type { CheckResult } from '../../check/pipeline.js';
+import { check, checkParts } from '../../check/testing/harness.js';
+import { checkLog } from '../../check/testing/harness.js';
 import { storedCorpus } from '../../corpus/stored-node.js';
 import { ruleEntries } from '../../corpus/rule-entries.js';
 import { traceError } from '../../trace/parse/errors.js';

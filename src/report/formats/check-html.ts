@@ -3,7 +3,7 @@
  * the gravest traces are told in full, the others have a row each, as far as there is room.
  */
 import { plural } from '../../base/base.js';
-import type { CheckResult } from '../../check/check.js';
+import type { CheckResult } from '../../check/pipeline.js';
 import { placeIn } from '../../trace/trace.js';
 import type { CheckReporter } from './formats.js';
 import { refusalsOf } from '../check/check-problems.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { CheckResult } from '../../check/check.js';
-import { check, checkParts } from '../../check/check.js';
+import type { CheckResult } from '../../check/pipeline.js';
+import { check, checkParts } from '../../check/testing/harness.js';
 import { eventOf, ruleEntries } from '../../corpus/rule-entries.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';

@@ -1,6 +1,6 @@
 /** Findings for tools that show them beside the code: SARIF 2.1.0. */
 import { plural } from '../../base/base.js';
-import type { CheckResult } from '../../check/check.js';
+import type { CheckResult } from '../../check/pipeline.js';
 import type { Place, TraceError } from '../../trace/parse/errors.js';
 import type { Problem } from '../check/check-problems.js';
 import { placeOfProblem, problemsOf, refusalsOf } from '../check/check-problems.js';

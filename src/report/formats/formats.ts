@@ -3,7 +3,7 @@
  * in each format. An implementation that was driven is one thing to tell: subject-report.ts says what, subject-formats.ts how. Both
  * write the formats alike: sarif.ts, workflow.ts (GitHub), xml.ts (JUnit).
  */
-import type { CheckResult } from '../../check/check.js';
+import type { CheckResult } from '../../check/pipeline.js';
 import type { TraceError } from '../../trace/parse/errors.js';
 import type { Trace } from '../../trace/trace.js';
 import type { Identity } from '../check/check.js';

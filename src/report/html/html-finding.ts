@@ -1,6 +1,6 @@
 /** A finding in the HTML report: the rule, what is false, the lines around it as a chart, what the nodes had, and what it can cost. */
 import { gravityOf, ruleNamed } from '../../../model/rules/rules.js';
-import type { CheckResult } from '../../check/check.js';
+import type { CheckResult } from '../../check/pipeline.js';
 import type { Consequence } from '../../check/diagnosis/cost.js';
 import type { WholeCost } from '../../check/analysis/result.js';
 import type { Finding } from '../../check/rules/finding.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ruleEntries } from '../../corpus/rule-entries.js';
-import { check } from '../../check/check.js';
+import { check } from '../../check/testing/harness.js';
 import type { Trace } from '../trace.js';
 import { readTraces } from '../trace.js';
 import { unwrapped } from './wrapped.js';

@@ -9,7 +9,7 @@ import { checkJson, describeCheck } from '../../../report/check/check.js';
 import { joinParts } from '../../../trace/parts.js';
 import type { Trace } from '../../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
-import { check } from '../../check.js';
+import { check } from '../../testing/harness.js';
 import { compile } from '../../rules/compile.js';
 import { findingsIn } from '../contradiction.js';
 import { explain, isVague } from './explain.js';

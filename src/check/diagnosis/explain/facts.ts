@@ -10,7 +10,7 @@ import type {
   TraceEvent,
 } from '../../../trace/wire/wire.js';
 import type { Compiled } from '../../rules/compile.js';
-import { kindsOf } from '../../rules/judge.js';
+import { isUnknownVotes } from '../../rules/hidden-votes.js';
 import { decisionIn } from '../../rules/learner.js';
 import { highestOf, isNone, votesIn } from '../../rules/terms.js';
 
@@ -69,10 +69,9 @@ export interface Facts {
 
 /** What these lines of the trace say. The judges have found nothing seriously wrong with them. */
 export function factsOf(compiled: Compiled, lines: readonly TracedEvent[]): Facts {
-  const lost = new Set(
-    lines.flatMap(({ event }) => (event.kind === 'lost' ? kindsOf(compiled.header, event.at) : [])),
-  );
-  const hides = (kind: TraceEvent['kind']): boolean => !compiled.isComplete(kind) || lost.has(kind);
+  const hasUnknownVotes = lines.some(({ event }) => isUnknownVotes(event));
+  const hides = (kind: TraceEvent['kind']): boolean =>
+    !compiled.isComplete(kind) || (kind === 'accepted' && hasUnknownVotes);
   const acceptors = compiled.acceptors.map((): AcceptorFacts => ({
     votes: new Map(),
     promises: [],

@@ -27,6 +27,8 @@ interface Told {
   past: Ballot;
   voted: Ballot;
   decided: Ballot;
+  /** It may have learned a decision in a blind spot since the last one that it logged. */
+  mayKnowMore: boolean;
 }
 
 /** The highest vote below this ballot. */
@@ -61,21 +63,21 @@ export class Updates {
     private readonly compiled: Compiled,
     events: readonly TraceEvent[],
     private readonly haveSameValue: (one: Ballot, other: Ballot) => boolean,
+    startsLate: (node: string) => boolean,
   ) {
-    this.acceptors = compiled.acceptors.map(() => ({
+    this.acceptors = compiled.acceptors.map((node) => ({
       cast: new Map(),
       reports: new Map(),
       past: NO_BALLOT,
       voted: NO_BALLOT,
       decided: NO_BALLOT,
+      mayKnowMore: startsLate(node),
     }));
     const { finishes = false, complete } = compiled.header;
-    this.finishes =
-      finishes && complete.includes('decided') && !events.some(({ kind }) => kind === 'lost');
-    const isWhole = !events.some(({ kind }) => kind === 'lost');
+    this.finishes = finishes && complete.includes('decided');
     this.knows = {
-      votes: isWhole && compiled.isComplete('accepted'),
-      promises: isWhole && compiled.isComplete('promise'),
+      votes: compiled.isComplete('accepted'),
+      promises: compiled.isComplete('promise'),
       order: compiled.header.order === 'total' && compiled.isInOrder,
     };
     for (const [at, event] of events.entries()) this.see(event, at);
@@ -86,6 +88,7 @@ export class Updates {
   private see(event: TraceEvent, at: number): void {
     const { rankOf, acceptors, quorums } = this.compiled;
     const acceptor = acceptors.indexOf(event.at);
+    if (event.kind === 'lost' && acceptor >= 0) this.acceptors[acceptor]!.mayKnowMore = true;
     if (event.kind === 'promise') {
       const ballot = rankOf(event.ballot);
       const told = this.acceptors[acceptor]!;
@@ -93,7 +96,9 @@ export class Updates {
       if (this.knows.order && this.proposedAt.has(ballot) && !told.reports.has(ballot))
         told.reports.set(ballot, Infinity);
       const supposed = this.finishes
-        ? told.decided
+        ? told.mayKnowMore
+          ? undefined
+          : told.decided
         : this.knows.votes
           ? lastBelow(told, ballot)
           : undefined;
@@ -124,7 +129,8 @@ export class Updates {
     if (event.kind === 'decided' || event.kind === 'chosen') {
       this.decided.add(ballot);
       const told = this.acceptors[acceptor];
-      if (told !== undefined) told.decided = Math.max(told.decided, ballot);
+      if (told !== undefined)
+        Object.assign(told, { decided: Math.max(told.decided, ballot), mayKnowMore: false });
     }
     if (event.kind !== 'accepted') return;
     const told = this.acceptors[acceptor]!;

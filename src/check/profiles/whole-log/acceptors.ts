@@ -42,12 +42,13 @@ export function onPromise(bench: WholeBench, event: PromiseEvent): void {
       got: `${got()} to ${to}`,
     }));
   if (event.last !== undefined) {
-    bench.require(promiseReportsLog, { reported, end }, event, () => ({
+    const isTrue = bench.require(promiseReportsLog, { reported, end }, event, () => ({
       expected: isNew
         ? 'the end of its log (if it had one before this log began, a restart that says so comes first)'
         : 'the end of its log',
       got: `${got()} with another one`,
     }));
+    if (!isTrue && bench.wasUnresolved) node.log = bench.logNamed(reported, node.log);
   }
   if (ballot >= node.promised)
     Object.assign(node, { promised: ballot, gave: { ballot, to: before ?? to } });
@@ -79,8 +80,11 @@ export function onAccepted(bench: WholeBench, event: AcceptedEvent): void {
       () => ({ expected: 'a vote for what the leader has', got: vote() }),
     )
   ) {
-    takeUnknown(bench, event, reign);
-    return;
+    if (!bench.wasUnresolved) {
+      takeUnknown(bench, event, reign);
+      return;
+    }
+    suppose(bench, reign, upto);
   }
   const leaders = cut(reign.log!, upto);
   // In Raft a follower keeps what is longer and the same; the others keep only what they have of this very ballot.

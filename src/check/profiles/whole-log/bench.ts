@@ -34,7 +34,11 @@ export interface Node {
 export type WholeFinding = Finding & { readonly lacks: readonly string[] };
 
 /** What is told of a broken rule. */
-type Told = Pick<Finding, 'expected' | 'got'> & { readonly because?: readonly number[] };
+type Told = Pick<Finding, 'expected' | 'got'> & {
+  readonly because?: readonly number[];
+  /** Of a rule that asks for a quorum: the acceptors that do count. */
+  readonly counted?: AcceptorSet;
+};
 
 /** So many findings are kept, and the first where agreement is lost. */
 const MOST_FINDINGS = 100;
@@ -57,36 +61,42 @@ export class WholeBench {
   lowest = Infinity;
   /** The ballot in which everybody is from the beginning. */
   born = NO_BALLOT;
+  /** Returns true for a finding that a blind spot may explain. Such a finding is not kept here. */
+  isUnresolved: (finding: WholeFinding, event: TraceEvent, counted: AcceptorSet) => boolean = () =>
+    false;
+  /** Whether the last finding was unresolved. Its missing events are then assumed. */
+  wasUnresolved = false;
+  /** False if some node's log may start after the first ballot. */
+  startsAtFirstBallot: () => boolean = () => true;
 
   constructor(header: TraceHeader) {
     this.terms = new WholeTerms(header);
   }
 
-  require<C>(guard: Guard<C>, context: C, { at }: TraceEvent, told: () => Told): boolean {
+  require<C>(guard: Guard<C>, context: C, event: TraceEvent, told: () => Told): boolean {
     const [rule] = Object.keys(guard) as [string];
     const holds = allows(guard, context);
     const lacks = holds ? [] : (NEEDS[rule] ?? []).filter((kind) => !this.kinds.has(kind));
     if (lacks.length === 0) this.exercised[rule]! += 1;
     if (holds) return true;
     const { severity } = ruleNamed(rule);
-    if (
-      this.findings.length >= MOST_FINDINGS &&
-      (severity !== 'consensus' ||
-        this.findings.some((finding) => finding.severity === 'consensus'))
-    )
-      return false;
-    const { expected, got, because = [] } = told();
-    this.findings.push({
+    const { expected, got, because = [], counted = 0 } = told();
+    const finding = {
       line: this.line,
       rule,
       severity,
-      at,
+      at: event.at,
       blocked: blockedBy(guard, context, this.terms.names),
       expected,
       got,
       because: [...new Set(because)].filter((line) => line > 0 && line < this.line),
       lacks,
-    });
+    };
+    this.wasUnresolved = this.isUnresolved(finding, event, counted);
+    const isFirstDisagreement =
+      severity === 'consensus' && !this.findings.some((other) => other.severity === 'consensus');
+    if (!this.wasUnresolved && (this.findings.length < MOST_FINDINGS || isFirstDisagreement))
+      this.findings.push(finding);
     return false;
   }
 

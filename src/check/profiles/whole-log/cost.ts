@@ -17,7 +17,7 @@ export function costAt(
   explorations: Explorations,
 ): WholeCost {
   const { acceptors, rankOf } = bench.terms;
-  if (bench.kinds.has('lost')) return { kind: 'unknown', reason: 'lines are missing before it' };
+
   if (acceptors.length > MAX_ACCEPTORS)
     return {
       kind: 'unknown',

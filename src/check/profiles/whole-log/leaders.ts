@@ -32,6 +32,7 @@ export function onAccept(bench: WholeBench, event: AcceptEvent): void {
     return;
   }
   if (reign.log === undefined) begin(bench, event, reign, node);
+  reign.leader ??= event.at;
   const { length } = reign.log!;
   if (
     !bench.require(leaderOnlyAppends, { upto, length }, event, () => ({
@@ -73,9 +74,9 @@ function begin(bench: WholeBench, event: AcceptEvent, reign: Reign, node: Node):
         : highest.last;
   const began = `the first accept of ${bench.ballot(ballot)}`;
   if (isFirst(bench, reign)) {
-    bench.born = ballot;
+    if (bench.startsAtFirstBallot()) bench.born = ballot;
     for (const id of bench.terms.acceptors)
-      bench.node(id).promised = Math.max(bench.node(id).promised, ballot);
+      bench.node(id).promised = Math.max(bench.node(id).promised, bench.born);
   } else {
     const election = {
       quorums: bench.terms.quorums.phase1,
@@ -88,11 +89,13 @@ function begin(bench: WholeBench, event: AcceptEvent, reign: Reign, node: Node):
     if (
       bench.require(leaderHasQuorum, election, event, () => ({
         expected: 'promises of a quorum before it',
+        counted: election.promised,
         got: began,
       }))
     ) {
       bench.require(adoptsMostUpToDate, election, event, () => ({
         expected: 'the most up-to-date log that was reported',
+        counted: election.notAhead,
         got: `${began}, which goes on from another one`,
       }));
     }

@@ -89,6 +89,9 @@ export function onChosen(bench: WholeBench, event: ChosenEvent): void {
     };
     bench.require(chosenHasVotes, context, event, () => ({
       expected: 'votes of a quorum before it',
+      // A leader has voted for its own entries, whether or not that is logged.
+      counted:
+        (context.voters | (reign.leader === undefined ? bench.setOf([event.at]) : 0)) & counted,
       got: `${upto} entries taken for chosen in ${bench.ballot(reign.ballot)}`,
     }));
   }

@@ -1,105 +1,228 @@
 /**
- * Logs of single nodes in one order. No search is needed, for what was sent stays sent: a line waits for what it goes by, and whatever may
- * come may come at once.
+ * Merges per-node whole logs into one order. No search is needed, because a message that was sent
+ * stays sent: an event waits for the messages that it uses, and may come as soon as they are there.
+ * If every node is blocked, `forced` picks the event that comes anyway.
  */
-import { sizeOf } from '../../../../model/quorum.js';
-import { canonicalJson } from '../../../trace/wire/values.js';
-import type { Parts, PartEvent } from '../../../trace/parts.js';
+import type { AcceptorSet } from '../../../../model/quorum.js';
+import { includesQuorum, setOf } from '../../../../model/quorum.js';
+import type { Ballot } from '../../../../model/words.js';
+import type { PartEvent, Parts } from '../../../trace/parts.js';
 import type { Trace } from '../../../trace/trace.js';
-import type { TraceEvent } from '../../../trace/wire/wire.js';
-import { acceptorsOf, quorumsOf } from '../../rules/compile.js';
+import type { BallotToken } from '../../../trace/wire/wire.js';
+import type { BlindSpots } from '../../evidence/blind-spots.js';
+import { resolve } from '../../evidence/resolution.js';
+import { missingFor } from './missing.js';
+import { WholeTerms } from './terms.js';
 
-/** What was said so far, as far as others go by it. */
-class Said {
-  /** By ballot, whoever promised it. */
-  readonly promised = new Map<string, Set<string>>();
-  readonly opened = new Set<string>();
-  readonly lengths = new Map<string, number>();
-  readonly votes = new Map<string, Map<string, number>>();
+/** The messages that a set of events has sent. */
+class Messages {
+  readonly kinds = new Set<string>();
+  readonly prepared = new Set<string>();
+  readonly promised = new Map<Ballot, AcceptorSet>();
+  readonly lengths = new Map<Ballot, number>();
+  readonly leaders = new Map<Ballot, string>();
+  private readonly votes = new Map<Ballot, Map<string, number>>();
   decided = 0;
+  lowestBallot = Infinity;
 
-  constructor(private readonly most: number) {}
+  constructor(private readonly terms: WholeTerms) {}
 
-  votersOf(ballot: string, upto: number): number {
-    return [...(this.votes.get(ballot)?.values() ?? [])].filter((length) => length >= upto).length;
+  setOf(nodes: readonly string[]): AcceptorSet {
+    return setOf(
+      nodes.map((node) => this.terms.acceptors.indexOf(node)).filter((index) => index >= 0),
+    );
   }
 
-  add(event: TraceEvent): void {
-    const ballot = ballotIn(event);
-    if (event.kind === 'prepare') this.opened.add(`${ballot} ${event.at}`);
+  votersOf(ballot: Ballot, upto: number): AcceptorSet {
+    return this.setOf(
+      [...(this.votes.get(ballot) ?? [])]
+        .filter(([, length]) => length >= upto)
+        .map(([node]) => node),
+    );
+  }
+
+  add({ event, ballot = 0, upto }: Queued): void {
+    this.kinds.add(event.kind);
+    if (ballot > 0) this.lowestBallot = Math.min(this.lowestBallot, ballot);
+    if (event.kind === 'prepare') this.prepared.add(`${ballot} ${event.at}`);
     if (event.kind === 'promise')
-      this.promised.set(ballot, (this.promised.get(ballot) ?? new Set()).add(event.at));
-    if (event.kind === 'accept')
-      this.lengths.set(ballot, Math.max(this.lengths.get(ballot) ?? 0, Number(event.upto)));
-    if (event.kind === 'chosen') this.decided = Math.max(this.decided, Number(event.upto));
+      this.promised.set(ballot, (this.promised.get(ballot) ?? 0) | this.setOf([event.at]));
+    if (event.kind === 'chosen') this.decided = Math.max(this.decided, upto);
+    if (event.kind === 'accept') {
+      this.lengths.set(ballot, Math.max(this.lengths.get(ballot) ?? 0, upto));
+      if (!this.leaders.has(ballot)) this.leaders.set(ballot, event.at);
+    }
     if (event.kind !== 'accepted') return;
     const votes = this.votes.get(ballot) ?? new Map<string, number>();
-    this.votes.set(
-      ballot,
-      votes.set(event.at, Math.max(votes.get(event.at) ?? 0, Number(event.upto))),
-    );
-    if (Number(event.upto) > this.decided && this.votersOf(ballot, Number(event.upto)) >= this.most)
-      this.decided = Number(event.upto);
+    this.votes.set(ballot, votes.set(event.at, Math.max(votes.get(event.at) ?? 0, upto)));
+    if (
+      upto > this.decided &&
+      includesQuorum(this.terms.quorums.phase2, this.votersOf(ballot, upto))
+    )
+      this.decided = upto;
   }
 }
 
-const ballotIn = (event: TraceEvent): string =>
-  'ballot' in event ? canonicalJson(event.ballot) : '';
+interface Queued extends PartEvent {
+  readonly ballot: Ballot | undefined;
+  readonly upto: number;
+}
 
-/** What the line goes by was said, or is in none of the logs: then it waits for nothing. */
-function isReady(event: TraceEvent, said: Said, all: Said, most: number): boolean {
-  const ballot = ballotIn(event);
-  switch (event.kind) {
-    case 'promise':
-      return said.opened.has(`${ballot} ${event.to}`) || !all.opened.has(`${ballot} ${event.to}`);
-    case 'accept': {
-      if (said.lengths.has(ballot)) return true;
-      const [promised, ever] = [said.promised.get(ballot), all.promised.get(ballot)];
-      return event.quorum === undefined
-        ? (promised?.size ?? 0) >= Math.min(most, ever?.size ?? 0)
-        : event.quorum.every((id) => promised?.has(id) === true || ever?.has(id) !== true);
+interface Queue {
+  readonly events: readonly Queued[];
+  next: number;
+}
+
+const headOf = ({ events, next }: Queue): Queued => events[next]!;
+
+/** Within one ballot and log length, each of these comes after the ones before it. */
+const STAGES = ['prepare', 'promise', 'accept', 'accepted', 'chosen', 'decided'];
+
+/** Orders events by their likely causal order. */
+const earlierFirst = (one: Queued, other: Queued): number =>
+  (one.ballot !== undefined && other.ballot !== undefined ? one.ballot - other.ballot : 0) ||
+  one.upto - other.upto ||
+  STAGES.indexOf(one.event.kind) - STAGES.indexOf(other.event.kind);
+
+class Merge {
+  private readonly terms: WholeTerms;
+  private readonly queues: Queue[];
+  private readonly sent: Messages;
+  private readonly all: Messages;
+
+  constructor(
+    { header, byNode }: Parts,
+    private readonly spots: BlindSpots,
+  ) {
+    const terms = (this.terms = new WholeTerms(header));
+    const queued = (part: PartEvent): Queued => {
+      const { ballot, upto = 0 } = part.event as { ballot?: BallotToken; upto?: number | string };
+      return {
+        event: part.event,
+        file: part.file,
+        line: part.line,
+        ballot: ballot === undefined ? undefined : terms.rankOf(ballot),
+        upto: Number(upto),
+      };
+    };
+    this.queues = [...byNode.values()].map((events) => ({ events: events.map(queued), next: 0 }));
+    this.sent = new Messages(terms);
+    this.all = new Messages(terms);
+    for (const { events } of this.queues) for (const each of events) this.all.add(each);
+  }
+
+  *events(): Generator<PartEvent> {
+    for (;;) {
+      const open = this.queues.filter(({ events, next }) => next < events.length);
+      if (open.length === 0) return;
+      // Low ballots first: a leader without logged promises must not overtake earlier ballots.
+      open.sort((one, other) => (headOf(one).ballot ?? 0) - (headOf(other).ballot ?? 0));
+      const queue = open.find((each) => this.isReady(headOf(each))) ?? this.forced(open);
+      const head = headOf(queue);
+      queue.next += 1;
+      this.sent.add(head);
+      yield head;
     }
-    case 'accepted':
-      return (
-        (said.lengths.get(ballot) ?? -1) >=
-        Math.min(Number(event.upto), all.lengths.get(ballot) ?? -1)
-      );
-    case 'chosen':
-      return (
-        event.ballot === undefined ||
-        said.votersOf(ballot, Number(event.upto)) >=
-          Math.min(most, all.votersOf(ballot, Number(event.upto)))
-      );
-    case 'decided':
-      return said.decided >= Math.min(Number(event.upto), all.decided);
-    default:
-      return true;
+  }
+
+  /** The acceptors whose promises or votes the event can count. A leader counts itself. */
+  private counted({ event, ballot = 0, upto }: Queued, messages: Messages): AcceptorSet {
+    const others =
+      event.kind === 'accept'
+        ? (messages.promised.get(ballot) ?? 0)
+        : messages.votersOf(ballot, upto);
+    const named =
+      'quorum' in event && event.quorum !== undefined ? messages.setOf(event.quorum) : -1;
+    return (others | messages.setOf([event.at])) & named;
+  }
+
+  /** True if the event needs no more messages than these. Kinds that never occur are inferred. */
+  private isSatisfied(head: Queued, messages: Messages): boolean {
+    const { event, ballot = 0, upto } = head;
+    const { all, terms } = this;
+    switch (event.kind) {
+      case 'promise':
+        return (
+          messages.prepared.has(`${ballot} ${event.to}`) ||
+          !all.prepared.has(`${ballot} ${event.to}`)
+        );
+      case 'accept': {
+        const needsNoPromises =
+          !all.kinds.has('promise') || (ballot === all.lowestBallot && !all.promised.has(ballot));
+        return (
+          needsNoPromises ||
+          this.sent.lengths.has(ballot) ||
+          includesQuorum(terms.quorums.phase1, this.counted(head, messages))
+        );
+      }
+      case 'accepted':
+        return !all.kinds.has('accept') || (messages.lengths.get(ballot) ?? -1) >= upto;
+      case 'chosen':
+        return (
+          head.ballot === undefined ||
+          !all.kinds.has('accepted') ||
+          includesQuorum(terms.quorums.phase2, this.counted(head, messages))
+        );
+      case 'decided':
+        return messages.decided >= upto || all.decided === 0;
+      default:
+        return true;
+    }
+  }
+
+  private isReady(head: Queued): boolean {
+    return this.isSatisfied(head, this.sent) && !this.awaitsNamedPromise(head);
+  }
+
+  /** A leader that names its quorum may have adopted the log of any of its members. */
+  private awaitsNamedPromise(head: Queued): boolean {
+    const { event, ballot = 0 } = head;
+    if (event.kind !== 'accept' || event.quorum === undefined || this.sent.lengths.has(ballot))
+      return false;
+    return this.counted(head, this.sent) !== this.counted(head, this.all);
+  }
+
+  /**
+   * An event that a blind spot may explain comes before one that gets the blame, because it may let
+   * other logs run to their ends. On a cycle, the event that is furthest ahead of its time is to blame.
+   */
+  private forced(open: readonly Queue[]): Queue {
+    const sorted = [...open].sort((one, other) => earlierFirst(headOf(one), headOf(other)));
+    const hopeless = sorted.filter((queue) => !this.isSatisfied(headOf(queue), this.all));
+    const isUnresolved = (queue: Queue): boolean => this.isUnresolved(headOf(queue), open);
+    const isVote = (queue: Queue): boolean => headOf(queue).event.kind === 'accepted';
+    return (
+      hopeless.find(isUnresolved) ??
+      sorted.find((queue) => !isVote(queue) && isUnresolved(queue)) ??
+      sorted.find(isUnresolved) ??
+      hopeless[0] ??
+      sorted.reduce((furthest, queue) =>
+        headOf(queue).upto > headOf(furthest).upto ? queue : furthest,
+      )
+    );
+  }
+
+  private isUnresolved(head: Queued, open: readonly Queue[]): boolean {
+    const { ballot = 0 } = head;
+    const missing = missingFor(head, this.terms, {
+      counted: this.counted(head, this.sent),
+      leader: this.all.leaders.get(ballot),
+      hasLed: this.sent.lengths.has(ballot),
+      fitsAfterEnd: (node) => !open.some((queue) => headOf(queue).event.at === node),
+    });
+    return resolve(missing, this.spots) !== undefined;
   }
 }
 
-/** Where nothing can come, something is wrong, and the next line comes nevertheless. */
-export function inOrder({ header, first, byNode, warnings }: Parts): Trace {
-  const queues = [...byNode.values()].map((events) => ({ events, next: 0 }));
-  const most = Math.min(...quorumsOf(header.quorums, acceptorsOf(header)).phase2.map(sizeOf));
-  const [said, all] = [new Said(most), new Said(most)];
-  for (const { events } of queues) for (const { event } of events) all.add(event);
-  const ordered: PartEvent[] = [];
-  for (;;) {
-    const open = queues.filter(({ events, next }) => next < events.length);
-    const queue =
-      open.find(({ events, next }) => isReady(events[next]!.event, said, all, most)) ?? open[0];
-    if (queue === undefined) break;
-    const part = queue.events[queue.next++]!;
-    said.add(part.event);
-    ordered.push(part);
-  }
-  const places = [first, ...ordered.map(({ file, line }) => ({ file, line }))];
+export function inOrder(parts: Parts, spots: BlindSpots): Trace {
+  const { header, first, warnings } = parts;
+  const ordered = [...new Merge(parts, spots).events()];
   return {
     file: first.file,
     header: { ...header, order: 'total', linearized: true },
     headerLine: 0,
     events: ordered.map(({ event }, index) => ({ event, line: index + 1 })),
     warnings,
-    places,
+    places: [first, ...ordered.map(({ file, line }) => ({ file, line }))],
   };
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { OF_WHOLE_LOGS } from '../../../../model/rules/whole-rules.js';
 import type { Stamp } from '../../../../model/whole/whole.js';
-import { check, checkParts } from '../../check.js';
+import { check, checkParts } from '../../testing/harness.js';
 import { shrink } from '../../shrink.js';
 import { readTraces } from '../../../index.js';
 import type { Trace } from '../../../trace/trace.js';

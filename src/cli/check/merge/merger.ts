@@ -6,14 +6,11 @@ import { traceError } from '../../../trace/parse/errors.js';
 import { showText } from '../../../trace/parse/show.js';
 import { InputLog } from '../input-log.js';
 import { showShard } from '../shard.js';
-import type { Tally } from '../tally.js';
-import { emptyTally } from '../tally.js';
+import type { Counted, Tally } from '../tally.js';
+import { count as addTo, emptyTally } from '../tally.js';
 import type { Counts, ErrorLine, SummaryLine, VerdictLine } from './verdict-lines.js';
 
-interface Seen
-  extends
-    Pick<VerdictLine, 'verdict' | 'checker' | 'isUntested' | 'isRun' | 'odd'>,
-    Required<Place> {}
+interface Seen extends Counted, Pick<VerdictLine, 'checker' | 'isRun' | 'odd'>, Required<Place> {}
 
 const KINDS = ['unsafe', 'inconclusive', 'deviates', 'conforms', 'notUnderstood'] as const;
 const NAMES: Readonly<Record<(typeof KINDS)[number], string>> = {
@@ -111,10 +108,8 @@ export class Merger {
   get tally(): Tally {
     const { badFiles } = this;
     const tally = { ...emptyTally(), badFiles, skippedWithEvents: this.inputs.skippedWithEvents };
-    for (const { verdict, isUntested, isRun, odd } of this.seen.values()) {
-      if ((isRun && badFiles > 0) || this.isRefused(odd)) continue;
-      tally.verdicts[verdict]++;
-      if (isUntested) tally.untested++;
+    for (const seen of this.seen.values()) {
+      if (!(seen.isRun && badFiles > 0) && !this.isRefused(seen.odd)) addTo(tally, seen);
     }
     return tally;
   }

@@ -10,13 +10,23 @@ import type { JsonObject } from '../../../trace/parse/parse.js';
 import { show } from '../../../trace/parse/show.js';
 import type { Shard } from '../shard.js';
 import { readShard } from '../shard.js';
+import type { Counted } from '../tally.js';
 
-export interface VerdictLine {
+/** Verdicts of earlier versions have no evidence. */
+const evidenceIn = ({
+  evidence,
+}: Record<string, unknown>): { readonly gaps?: unknown; readonly map?: unknown } => evidence ?? {};
+
+function hasGaps(data: Record<string, unknown>): boolean {
+  const { gaps } = evidenceIn(data);
+  return Array.isArray(gaps) && gaps.length > 0;
+}
+
+export interface VerdictLine extends Counted {
   readonly kind: 'verdict';
   readonly sha256: string;
   readonly checker: string;
-  readonly verdict: Verdict;
-  readonly isUntested: boolean;
+
   /** Of logs of single nodes. */
   readonly isRun: boolean;
   /** Files with something that is an error under --strict. */
@@ -134,7 +144,11 @@ function verdictOf(data: JsonObject, place: Place): VerdictLine {
       Object.keys(VERDICTS).join(', '),
     ),
     isUntested:
-      !need(data, 'tested', place, isBoolean, 'true or false') && data.first === undefined,
+      !need(data, 'tested', place, isBoolean, 'true or false') &&
+      data.first === undefined &&
+      !hasGaps(data),
+    hasViolation: data.first !== undefined,
+    isKey: evidenceIn(data).map !== undefined && data.id !== undefined,
     isRun: data.parts !== undefined,
     odd: new Set(
       need(data, 'warnings', place, isList, 'a list').map(

@@ -11,9 +11,9 @@ import { writeTrace } from '../../../../trace/write.js';
 import { acceptorsOf, compile, quorumsOf } from '../../../rules/compile.js';
 import { Configurations, ruleOf } from './configurations.js';
 import { findingsIn } from '../../../diagnosis/contradiction.js';
-import { checkLog } from '../stream/log-check.js';
+import { checkLog } from '../../../testing/harness.js';
 import { LogChecker } from '../stream/log.js';
-import { checkLogParts } from '../nodes/nodes.js';
+import { checkLogParts } from '../../../testing/harness.js';
 import { LogProjector } from '../slots/slot-traces.js';
 import { slotsNamed } from '../slots/slots.js';
 import { shrink } from '../../../shrink.js';
@@ -241,7 +241,6 @@ async function checkNodes(data: Case, left?: number): ReturnType<typeof checkLog
     [
       {
         trace: { file: 'nodes.ndjson', header, headerLine: 1, events: [], warnings: [] },
-        lossy: [],
         open,
       },
     ],
@@ -470,7 +469,7 @@ describe('configurations', () => {
 
   it('may be 10,000 and no more', () => {
     const log = new LogChecker(configuredHeader(''));
-    const adopt = (epoch: number): void =>
+    const adopt = (epoch: number): boolean =>
       log.feed(configure('p1', epoch, epoch, epoch % 2 === 0 ? OLD : NEW), epoch);
     for (let epoch = 1; epoch <= 10_000; epoch++) adopt(epoch);
     expect(() => adopt(10_001)).toThrow('more than 10000 configurations');

@@ -8,8 +8,8 @@ import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import { writeTrace } from '../../../../trace/write.js';
 import type { CheckResult } from '../../../analysis/result.js';
 import { LogChecker } from '../stream/log.js';
-import { checkLogParts } from './nodes.js';
-import type { LogPart } from './order.js';
+import { checkLogParts } from '../../../testing/harness.js';
+import type { NodeLog } from '../../../analysis/profile.js';
 
 const RUNS = process.env.PAXCHECK_SLOW === undefined ? 6 : 100;
 const SLOTS = 400;
@@ -32,14 +32,14 @@ function partsOf(
   header: TraceHeader,
   style: number,
   piece: number,
-): LogPart[] {
+): NodeLog[] {
   const byNode = new Map<string, TraceEvent[]>();
   for (const event of events) {
     const own = byNode.get(event.at) ?? [];
     byNode.set(event.at, own);
     own.push(STYLES[style]!(event, own.length));
   }
-  return [...byNode].map(([node, own]): LogPart => {
+  return [...byNode].map(([node, own]): NodeLog => {
     const text = Buffer.from(
       `${writeTrace(header, [])}${own.map((event) => `${JSON.stringify(event)}\n`).join('')}`,
     );
@@ -49,7 +49,6 @@ function partsOf(
     };
     return {
       trace: { file: node, header, headerLine: 1, events: [], warnings: [] },
-      lossy: [],
       open,
     };
   });

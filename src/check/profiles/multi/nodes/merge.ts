@@ -9,7 +9,8 @@ import { show } from '../../../../trace/parse/show.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import type { Cuts } from './slot-orders.js';
 import type { Demand } from '../stream/enabled.js';
-import { DEMANDS } from '../stream/enabled.js';
+
+import { LOOKAHEAD_EVENTS, needsEvent, rootCauses } from '../../../ordering/root-causes.js';
 
 /** What is done with the events in their order. */
 export interface MergeTaker {
@@ -19,6 +20,8 @@ export interface MergeTaker {
   readonly force?: (line: PartLine, part: number, cause: Awaited) => void;
   /** The ballots of proposals matter for the order, for what their leaders heard of was not logged: low ballots first. */
   readonly rankOf: ((event: TraceEvent) => number) | null;
+  /** Orders the next events of blocked nodes: the one that likely happened first comes first. */
+  readonly compare: (one: TraceEvent, other: TraceEvent) => number;
   /** To be kept, as far as that can be; lines are as `lineOf` says. */
   readonly cuts?: Cuts;
   readonly lineOf: (part: number, line: number) => number;
@@ -32,6 +35,9 @@ export type Awaited = {
 
 /** Events that may be held because lines that come before them are still to be read. */
 const MAX_HELD = 1_000_000;
+/** When each file has shown one node only, a node that none has shown within this many events is taken to have no log. */
+const MAX_HELD_FOR_UNSEEN = 200_000;
+
 /** A node whose events may come goes on for so many, then another one. */
 const TURN = 4096;
 
@@ -75,7 +81,7 @@ export class LogMerge {
       await this.fill();
       if (this.advance('all')) continue;
       if (await this.readOn()) continue;
-      if (DEMANDS.slice(1).some((demand) => this.advance(demand))) continue;
+      if (this.advance('most')) continue;
       const open = this.sources.filter((source) => this.head(source) !== undefined);
       if (open.length === 0) break;
       this.force(open);
@@ -115,9 +121,15 @@ export class LogMerge {
     }
   }
 
-  /** Reads on wherever there is more; false if there is none. */
+  /** Reads on as far as is needed to know that no event may come; false if that is known. */
   private async readOn(): Promise<boolean> {
-    const open = this.parts.filter(({ isEnded }) => !isEnded);
+    const unread = this.parts.filter(({ isEnded }) => !isEnded);
+    const mayHideHead = this.sources.some(
+      (source) => this.head(source) === undefined && this.mayBeUnread(source, unread),
+    );
+    const open = mayHideHead
+      ? unread
+      : unread.filter(({ size }) => size < LOOKAHEAD_EVENTS * this.sources.length);
     if (open.length === 0) return false;
     if (this.parts.reduce((sum, { size }) => sum + size, 0) > MAX_HELD)
       throw new LimitError(
@@ -127,6 +139,15 @@ export class LogMerge {
       );
     for (const part of open) await part.pull();
     return true;
+  }
+
+  /** True if the next event of the node may be further down in one of these parts. */
+  private mayBeUnread({ node }: Source, unread: readonly HeldPart[]): boolean {
+    const isOneFileEach =
+      this.parts.length > 1 && this.parts.every(({ queues }) => queues.size <= 1);
+    if (!isOneFileEach || unread.some(({ queues }) => queues.has(node))) return true;
+    const isUnseen = !this.parts.some(({ queues }) => queues.has(node));
+    return isUnseen && unread.reduce((sum, { size }) => sum + size, 0) < MAX_HELD_FOR_UNSEEN;
   }
 
   /** Takes events that may come; false if there are none. */
@@ -194,16 +215,41 @@ export class LogMerge {
     return this.taker.lineOf(part, line);
   }
 
-  /** Nothing may come: something comes anyway. */
+  /** No event may come, so one comes anyway. */
   private force(open: readonly Source[]): void {
     const { cuts } = this.taker;
+    const roots = cuts === undefined ? this.roots(open) : open;
+    const harmless = roots.find((source) => this.isReady(source, 'safety'));
+    if (harmless !== undefined) {
+      this.take(harmless);
+      return;
+    }
     const lines = open.map((each) => this.numberOf(each, this.head(each)!));
     const turn = cuts?.turnOf(lines);
     if (turn === undefined && cuts?.relax() === true) return;
-    const source = turn === undefined ? this.lowest(open) : open[lines.indexOf(turn)]!;
+    const source =
+      turn === undefined
+        ? (cuts === undefined ? roots : this.roots(open))[0]!
+        : open[lines.indexOf(turn)]!;
     const line = this.head(source)!;
     this.taker.force?.(line, source.part, this.isCaused(line) ? null : this.awaited(line));
     this.take(source);
+  }
+
+  /** Returns the blocked nodes that are not merely waiting for another, the likeliest cause first. */
+  private roots(open: readonly Source[]): Source[] {
+    const eventOf = (source: Source): TraceEvent => this.head(source)!.event;
+    const waitsFor = (waiting: Source, other: Source): boolean => {
+      const event = eventOf(waiting);
+      return this.parts[other.part]!.someAhead(other.node, LOOKAHEAD_EVENTS, (later) =>
+        needsEvent(event, later),
+      );
+    };
+    const sorted = [...open].sort((one, other) => this.taker.compare(eventOf(one), eventOf(other)));
+    const alone = sorted.find(
+      (source) => !sorted.some((other) => other !== source && waitsFor(source, other)),
+    );
+    return alone === undefined ? rootCauses(sorted, waitsFor) : [alone];
   }
 
   private awaited({ event: { cause } }: PartLine): Awaited {

@@ -10,14 +10,15 @@ import type { PartEvent } from '../../../../trace/parts.js';
 import type { TracedEvent } from '../../../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import { writeTrace } from '../../../../trace/write.js';
-import type { CheckOptions } from '../../../check.js';
-import { check } from '../../../check.js';
+import type { CheckOptions } from '../../../pipeline.js';
+import { check } from '../../../testing/harness.js';
 import { compile } from '../../../rules/compile.js';
 import { findingsIn } from '../../../diagnosis/contradiction.js';
 import { isContradiction } from '../../../decision/hidden-events.js';
 import { linearize } from '../../../ordering/linearize.js';
-import type { LogPart, OrderTaker } from './order.js';
-import { checkLogParts } from './nodes.js';
+import type { NodeLog } from '../../../analysis/profile.js';
+import type { OrderTaker } from '../../../analysis/profile.js';
+import { checkLogParts } from '../../../testing/harness.js';
 import { eventIn, slotsNamed } from '../slots/slots.js';
 import { MAX_STEPS } from '../../../analysis/result.js';
 
@@ -40,7 +41,7 @@ interface Case {
 interface Logs {
   readonly header: TraceHeader;
   readonly byNode: ReadonlyMap<string, readonly TraceEvent[]>;
-  readonly parts: readonly LogPart[];
+  readonly parts: readonly NodeLog[];
 }
 
 /** A run as its nodes would have logged it, each node in one of the files. */
@@ -65,7 +66,7 @@ function logsOf({ seed, steps, slots, hidden, bug, files, changes = 0 }: Case): 
     byNode.set(event.at, [...own, { ...event, i: own.length }]);
   }
   const places = [...byNode.keys()].map((node, index) => [node, index % files] as const);
-  const parts = Array.from({ length: files }, (_, file): LogPart => {
+  const parts = Array.from({ length: files }, (_, file): NodeLog => {
     const own = places.filter(([, at]) => at === file).flatMap(([node]) => byNode.get(node)!);
     const text = Buffer.from(writeTrace(header, own));
     const open = async function* () {
@@ -74,7 +75,6 @@ function logsOf({ seed, steps, slots, hidden, bug, files, changes = 0 }: Case): 
     };
     return {
       trace: { file: `${file}.ndjson`, header, headerLine: 1, events: [], warnings: [] },
-      lossy: [],
       open,
     };
   });
@@ -287,8 +287,8 @@ describe('an order of the lines of a log', () => {
   const partsOf = (
     byNode: Readonly<Record<string, readonly object[]>>,
     complete: readonly string[] = KINDS,
-  ): LogPart[] =>
-    nodes.flatMap((at): LogPart[] => {
+  ): NodeLog[] =>
+    nodes.flatMap((at): NodeLog[] => {
       const events = (byNode[at] ?? []).map((event, i) => ({
         line: i + 2,
         event: { at, ...event, i } as unknown as TraceEvent,
@@ -305,12 +305,11 @@ describe('an order of the lines of a log', () => {
                 warnings: [],
               },
               open: null,
-              lossy: [],
             },
           ];
     });
   const orderOf = async (
-    parts: readonly LogPart[],
+    parts: readonly NodeLog[],
   ): Promise<{ verdict: string; order: string[] }> => {
     const { lines, taker } = collector();
     const { verdict } = await checkLogParts(parts, {}, taker);
@@ -452,7 +451,7 @@ describe('an order of the lines of a log', () => {
 
   it('votes with "upto" are for what was proposed by then, which nobody knows of a ballot that did not propose slot after slot', async () => {
     const vote = (slot: number): object => ({ slot, ballot: 1, value: `v${slot}` });
-    const logs = (...slots: number[]): LogPart[] =>
+    const logs = (...slots: number[]): NodeLog[] =>
       partsOf({
         a1: [
           { kind: 'promise', ballot: 1, votes: [] },
@@ -520,7 +519,7 @@ describe('an order of the lines of a log', () => {
     const [a1, ...others] = partsOf({
       a1: [{ kind: 'crash' }, { kind: 'restart' }, { kind: 'promise', ballot: 1, votes: [] }],
       p1: [{ kind: 'prepare', ballot: 1 }],
-    }) as [LogPart, ...LogPart[]];
+    }) as [NodeLog, ...NodeLog[]];
     const [crash, , promise] = a1.trace.events as [TracedEvent, TracedEvent, TracedEvent];
     const trace = {
       ...a1.trace,
@@ -567,7 +566,7 @@ describe('an order of the lines of a log', () => {
             value: isWrong && slot === 140 && at === 'a2' ? 'wrong' : value,
           });
       }
-      const parts = [...byNode].map(([at, own]): LogPart => ({
+      const parts = [...byNode].map(([at, own]): NodeLog => ({
         trace: {
           file: at,
           header,
@@ -575,7 +574,6 @@ describe('an order of the lines of a log', () => {
           events: own.map((event, index) => ({ event, line: index + 2 })),
           warnings: [],
         },
-        lossy: [],
         open: null,
       }));
       const result = await checkLogParts(parts, { explorations: { left: 0 } });

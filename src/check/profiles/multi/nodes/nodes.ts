@@ -7,79 +7,85 @@ import type { TracedEvent } from '../../../../trace/trace.js';
 import { readEach } from '../../../../trace/trace.js';
 import type { BallotToken, TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import { Cuts } from './slot-orders.js';
-import type { Wait } from '../../../ordering/linearize.js';
+
 import { linearizeWhole } from '../../../decision/whole.js';
 import type { LogChecker } from '../stream/log.js';
-import { endPass, logResult } from '../stream/log-check.js';
-import type { LogPart, Merged, OrderTaker } from './order.js';
+import { analyzeLog } from '../stream/log-check.js';
+import { endPass } from '../stream/selection.js';
+import type { Merged } from './order.js';
 import { headerInOrder, LineNumbers, merged } from './order.js';
 import type { Heard } from '../slots/elections.js';
 import { Elections, isOfElection } from '../slots/elections.js';
-import { eventIn, onlySlotOf, slotsNamed, unknownVotes, voteIn } from '../slots/slots.js';
+import { eventIn, onlySlotOf, slotsNamed, voteIn } from '../slots/slots.js';
 import type { SlotTrace } from '../slots/slot-traces.js';
 import { Ranks } from '../slots/ranks.js';
-import type { CheckOptions, CheckResult } from '../../../analysis/result.js';
+import type { Analysis } from '../../../analysis/analysis.js';
+import type { CheckContext, NodeLog, OrderTaker } from '../../../analysis/profile.js';
+import { BlindSpots } from '../../../evidence/blind-spots.js';
+import { CausalHorizon } from '../../../evidence/horizon.js';
+import { unknownVotes } from '../../../rules/hidden-votes.js';
 import type { VotesUpTo } from '../slots/votes-up-to.js';
 
-/** Checks the logs of one run. Throws TraceError if they do not fit together. `taker` is given all lines in the order in which they were checked. */
-export async function checkLogParts(
-  parts: readonly LogPart[],
-  options: CheckOptions = {},
+/** Throws TraceError if the logs do not fit together. `taker` is given all lines in the order in which they were checked. */
+export async function analyzeNodeLogs(
+  parts: readonly NodeLog[],
+  context: CheckContext,
   taker?: OrderTaker,
-): Promise<CheckResult> {
-  const [first] = parts as [LogPart, ...LogPart[]];
+): Promise<Analysis> {
+  const { spots } = context;
+  const [first] = parts as [NodeLog, ...NodeLog[]];
   for (const { trace } of parts) sameRun(first.trace, trace);
   const header = headerInOrder(parts);
   const numbers = new LineNumbers(parts.map(({ trace }) => trace.file));
-  const { log, last, tooEarly } = await merged(parts, header, numbers, taker);
-  const pass = endPass(log);
+  const { log, last, tooEarly } = await merged(parts, header, numbers, spots, taker);
+  const pass = endPass(log, spots);
   const unnamedEvents = new Set<TraceEvent>();
+  const horizon = spots.mayExist && pass.wrong.length > 0 ? new CausalHorizon(header) : undefined;
   const eventsIn = await eventsOf(parts, pass.looked, header, {
     unnamed: unnamedEvents,
     upto: log.upto,
+    horizon,
   });
+  if (horizon !== undefined)
+    for (const part of parts) await eachEvent(part, ({ event }) => horizon.seeMessage(event));
+
   const places: Required<Place>[] = [{ file: first.trace.file, line: first.trace.headerLine }];
-  const unexplained = new Map<number, Wait>();
-  const slots = pass.looked.map((slot, index): SlotTrace => {
+  const slots = pass.looked.map((slot): SlotTrace => {
     const inSlot = log.configurations.headerIn(slot);
-    const { byNode, untold } = eventsIn(slot, inSlot);
-    const { trace, unexplained: here } = linearizeWhole({
-      header: inSlot,
-      first: places[0]!,
-      byNode,
-      lastOf: last,
-      warnings: [],
-    });
+    const { trace, unexplained } = linearizeWhole(
+      {
+        header: inSlot,
+        first: places[0]!,
+        byNode: eventsIn(slot, inSlot),
+        lastOf: last,
+        warnings: [],
+      },
+      { spots, slot, horizon },
+    );
     const offset = places.length - 1;
     places.push(...trace.places!.slice(1));
-    if (index < pass.wrong.length)
-      for (const [line, wait] of here) unexplained.set(line + offset, wait);
     const events = trace.events.map(({ event, line }) => ({ event, line: line + offset }));
-    const unnamed = new Set(
-      events.filter(({ event }) => unnamedEvents.has(event)).map(({ line }) => line),
-    );
-    return { slot, unnamed, untold, trace: { ...trace, events, places } };
+    return {
+      slot,
+      unnamed: new Set(
+        events.filter(({ event }) => unnamedEvents.has(event)).map(({ line }) => line),
+      ),
+      unexplained: new Map([...unexplained].map(([line, wait]) => [line + offset, wait])),
+      trace: { ...trace, events, places },
+    };
   });
-  for (const [line, wait] of tooEarly)
-    unexplained.set(places.push(numbers.placeOf(line)) - 1, wait);
+  const early = new Map(
+    [...tooEarly].map(([line, wait]) => [places.push(numbers.placeOf(line)) - 1, wait]),
+  );
   placeFindings(log, numbers, places);
   const warnings = parts.flatMap(({ trace: { file, warnings: own } }) =>
     own.map((warning) => ({ ...warning, file })),
   );
-  const result = logResult(
-    pass,
-    { file: first.trace.file, header, headerLine: 0, warnings, places },
-    slots,
-    options,
-  );
-  if (taker !== undefined && (pass.wrong.length > 0 || result.findings.length > 0))
-    await mergedAsJudged(parts, header, numbers, taker, cutsOf(slots, result, numbers));
-  return {
-    ...result,
-    unexplained,
-    verdict:
-      result.verdict === 'conforms' && unexplained.size > 0 ? 'inconclusive' : result.verdict,
-  };
+  const about = { file: first.trace.file, header, headerLine: 0, warnings, places };
+  const analysis = analyzeLog(pass, about, { slots, horizon, tooEarly: early }, context);
+  if (taker !== undefined && (pass.wrong.length > 0 || analysis.findings.length > 0))
+    await mergedAsJudged(parts, header, numbers, spots, taker, cutsOf(slots, analysis, numbers));
+  return analysis;
 }
 
 /** In so many slots the same lines come before the wrong one. */
@@ -88,7 +94,7 @@ const MAX_CUTS = 10;
 /** Where the wrong slots are wrong; first that which decides the verdict. */
 function cutsOf(
   slots: readonly SlotTrace[],
-  { consequence, findings }: CheckResult,
+  { consequence, findings }: Analysis,
   numbers: LineNumbers,
 ): Cuts {
   const wrong = consequence === undefined ? findings : [consequence.finding, ...findings];
@@ -108,18 +114,21 @@ function cutsOf(
 
 /** Gives all lines once more, in an order in which the wrong ones are wrong for the reasons that were told. */
 async function mergedAsJudged(
-  parts: readonly LogPart[],
+  parts: readonly NodeLog[],
   header: TraceHeader,
   numbers: LineNumbers,
+  { trust, unit }: BlindSpots,
   taker: OrderTaker,
   cuts: Cuts,
 ): Promise<Merged> {
+  // The events have been surveyed once already.
+  const newSpots = (): BlindSpots => new BlindSpots(header, trust, unit);
   try {
-    return await merged(parts, header, numbers, taker, cuts);
+    return await merged(parts, header, numbers, newSpots(), taker, cuts);
   } catch (error) {
     // What waits for its place must be held, and that may be too much. Then any order must do.
     if (!(error instanceof TraceError) || error.code !== 'LIMIT') throw error;
-    return await merged(parts, header, numbers, taker);
+    return await merged(parts, header, numbers, newSpots(), taker);
   }
 }
 
@@ -129,22 +138,22 @@ type Events = Map<string, PartEvent[]>;
 interface Known {
   readonly unnamed: Set<TraceEvent>;
   readonly upto: VotesUpTo;
+  readonly horizon: CausalHorizon | undefined;
 }
 
-/** What each of these slots sees of each node, in its own order; and how many lines of elections it is not told at most. */
+/** What each of these slots sees of each node, in its own order. */
 async function eventsOf(
-  parts: readonly LogPart[],
+  parts: readonly NodeLog[],
   slots: readonly number[],
   header: TraceHeader,
-  { unnamed, upto }: Known,
-): Promise<
-  (slot: number, inSlot: TraceHeader) => { readonly byNode: Events; readonly untold: number }
-> {
+  { unnamed, upto, horizon }: Known,
+): Promise<(slot: number, inSlot: TraceHeader) => Events> {
   const found = new Map(slots.map((slot): [number, Heard<Required<Place>>[]] => [slot, []]));
   const elections = new Elections<Required<Place>>(header);
   const nodes = new Set<string>();
   const take = (event: TraceEvent, place: Required<Place>): void => {
     nodes.add(event.at);
+    horizon?.seeAnswer(event);
     const moment = { time: event.at, order: Number(event.i) };
     const isNamed = onlySlotOf(event) !== undefined || isOfElection(event);
     for (const slot of isNamed ? slotsNamed(event) : slots) {
@@ -169,12 +178,12 @@ async function eventsOf(
       byNode.get(time)!.push({ event, ...place });
     for (const [node, events] of byNode) if (events.length === 0) byNode.delete(node);
     votedUpto(byNode, new Ranks(header), upto);
-    return { byNode, untold: elections.size - heard.length };
+    return byNode;
   };
 }
 
 async function eachEvent(
-  { trace, open }: LogPart,
+  { trace, open }: NodeLog,
   take: (traced: TracedEvent) => void,
 ): Promise<void> {
   if (open === null) {

@@ -4,32 +4,17 @@ import type { Place } from '../../../../trace/parse/errors.js';
 import { traceError } from '../../../../trace/parse/errors.js';
 import type { Skip } from '../../../../trace/parse/lines.js';
 import { HeldPart, PartReader } from '../../../../trace/part-reader.js';
-import type { Trace } from '../../../../trace/trace.js';
+
 import type { BallotToken, TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import type { Cuts } from './slot-orders.js';
-import { kindsOf } from '../../../rules/judge.js';
+import type { NodeLog, OrderTaker } from '../../../analysis/profile.js';
+import type { BlindSpots } from '../../../evidence/blind-spots.js';
 import type { Wait } from '../../../ordering/linearize.js';
 import { AlikeEvents } from '../stream/alike-events.js';
 import { LogChecker } from '../stream/log.js';
 import type { Awaited } from './merge.js';
 import { LogMerge } from './merge.js';
 import { Ranks } from '../slots/ranks.js';
-
-/** One of the logs. */
-export interface LogPart {
-  readonly trace: Trace;
-  /** Its events are read when they are needed, more than once; null if the trace has them all. */
-  readonly open: (() => AsyncIterable<Uint8Array>) | null;
-  /** The nodes of which lines were lost. */
-  readonly lossy: readonly string[];
-}
-
-/** Takes the lines of a run in the order that was found for them. */
-export interface OrderTaker {
-  /** Comes first; if it comes again, what came before does not count. */
-  readonly begin: (header: TraceHeader) => void;
-  readonly event: (event: TraceEvent, place: Required<Place>) => void;
-}
 
 /** Lines of different parts as one number. */
 const PART = 2 ** 40;
@@ -53,28 +38,19 @@ export class LineNumbers {
   });
 }
 
-/** True if lines of this node are missing from here on; votes for what is hidden are as good as lost. */
-export const losesLines = (event: TraceEvent, { complete }: TraceHeader): boolean =>
-  event.kind === 'lost' ||
-  (event.kind === 'accepted' && event.upto !== undefined && !complete.includes('accept'));
+/** True for a vote with `upto` where proposals are not logged: it is not known which values it is for. */
+export const isUnknownVote = (event: TraceEvent, { complete }: TraceHeader): boolean =>
+  event.kind === 'accepted' && event.upto !== undefined && !complete.includes('accept');
 
-/** The nodes of which lines are missing. */
-export const lossyIn = ({ events, header }: Trace): string[] => [
-  ...new Set(events.flatMap(({ event }) => (losesLines(event, header) ? [event.at] : []))),
-];
-
-/** The header of all of them in one order. It is not known when lines were lost: a kind of which there may be more is complete nowhere. */
-export function headerInOrder(parts: readonly LogPart[]): TraceHeader {
+/** Returns the header of the merged logs. Votes for unknown values may have been cast at any time. */
+export function headerInOrder(parts: readonly NodeLog[]): TraceHeader {
   const { header } = parts[0]!.trace;
-  const lost = new Set(
-    parts.flatMap(({ lossy }) => lossy).flatMap((node) => kindsOf(header, node)),
+  const hasUnknownVotes = parts.some(
+    (part) =>
+      part.hasUnknownVotes ?? part.trace.events.some(({ event }) => isUnknownVote(event, header)),
   );
-  return {
-    ...header,
-    order: 'total',
-    linearized: true,
-    complete: header.complete.filter((kind) => !lost.has(kind)),
-  };
+  const complete = header.complete.filter((kind) => kind !== 'accepted' || !hasUnknownVotes);
+  return { ...header, order: 'total', linearized: true, complete };
 }
 
 export interface Merged {
@@ -83,8 +59,6 @@ export interface Merged {
   readonly last: ReadonlyMap<string, string>;
   /** Lines that came before what they name as their cause, by number, the first of them. */
   readonly tooEarly: ReadonlyMap<number, Wait>;
-  /** No order explains all lines. */
-  readonly isForced: boolean;
 }
 
 /** It does not pay to look for lines that are like others in shorter logs. */
@@ -94,16 +68,17 @@ const MAX_TOLD = 50;
 
 /** Reads all parts once. Throws TraceError. */
 export async function merged(
-  parts: readonly LogPart[],
+  parts: readonly NodeLog[],
   header: TraceHeader,
   numbers: LineNumbers,
+  spots: BlindSpots,
   taker?: OrderTaker,
   cuts?: Cuts,
 ): Promise<Merged> {
-  const log = new LogChecker(header);
+  const log = new LogChecker(header, { spots });
   const ranks = new Ranks(header);
   const tooEarly = new Map<number, Wait>();
-  let isForced = false;
+
   taker?.begin(header);
   const files = parts.map(({ trace }) => trace.file);
   const rankOf = header.complete.includes('promise')
@@ -133,15 +108,16 @@ export async function merged(
     feed: ({ event, line, isIgnored }, part) => {
       if (isIgnored) return;
       taker?.event(event, { file: files[part]!, line });
+      spots.survey.see(event, numbers.of(part, line));
       log.feed(event, numbers.of(part, line));
       alike?.learn(event, numbers.of(part, line));
     },
     force: ({ line }, part, cause) => {
-      isForced = true;
       if (cause !== null && tooEarly.size < MAX_TOLD)
         tooEarly.set(numbers.of(part, line), waitFor(cause, files));
     },
     rankOf,
+    compare: (one, other) => earlierFirst(ranks, one, other),
     lineOf: numbers.of,
     ...(cuts !== undefined && { cuts }),
   });
@@ -155,7 +131,23 @@ export async function merged(
       { expected: 'logs that can be checked in memory', got: error.message, hint: error.hint },
     );
   }
-  return { log, last: merge.last(), tooEarly, isForced };
+  for (const [part, { trace }] of parts.entries())
+    spots.addPart(trace, [...readers[part]!.queues.keys()]);
+  return { log, last: merge.last(), tooEarly };
+}
+
+type Numbered = TraceEvent & { readonly ballot?: BallotToken; readonly slot?: number | string };
+
+/** Compares by ballot, then by slot, as far as both events have them. */
+function earlierFirst(ranks: Ranks, one: Numbered, other: Numbered): number {
+  const byBallot =
+    one.ballot === undefined || other.ballot === undefined
+      ? 0
+      : ranks.of(one.ballot) - ranks.of(other.ballot);
+  return (
+    byBallot ||
+    (one.slot === undefined || other.slot === undefined ? 0 : Number(one.slot) - Number(other.slot))
+  );
 }
 
 function waitFor(cause: Exclude<Awaited, null>, files: readonly string[]): Wait {

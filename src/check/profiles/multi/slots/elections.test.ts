@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { randomNumbers } from '../../../../base/random.js';
 import { logHeader } from '../../../../corpus/log-run.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
-import { checkDecision } from '../../../decision/decision.js';
+import { readDecision } from '../../../decision/reading.js';
 import { findingsIn } from '../../../diagnosis/contradiction.js';
 import { compile, MAX_BALLOTS } from '../../../rules/compile.js';
 import { isSerious } from '../../../rules/finding.js';
@@ -67,11 +67,11 @@ describe('a slot that many ballots pass by', () => {
         const events = elections(seed, count);
         const [some, all] = [lookedAt(events, 0), lookedAt(events, Infinity)];
         const [one, other] = [some, all].map(({ trace }) =>
-          checkDecision(trace, { explorations: { left: 0 } }),
+          readDecision(trace, { explorations: { left: 0 } }),
         );
         const [first, found] = [other, one].map((result) => result!.findings.find(isSerious));
-        expect([one!.verdict, found?.line, found?.rule, found?.got]).toEqual([
-          other!.verdict,
+        expect([one!.impact, found?.line, found?.rule, found?.got]).toEqual([
+          other!.impact,
           first?.line,
           first?.rule,
           first?.got,

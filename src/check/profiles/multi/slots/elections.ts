@@ -14,15 +14,7 @@ import { ballotsIn } from '../../../rules/compile.js';
 import { Ranks } from './ranks.js';
 import type { ReachFields } from './slots.js';
 import { eventIn, slotBeyond, slotsNamed } from './slots.js';
-
-/** The rules that elections put to the test in slots in which they propose nothing. */
-export const ELECTION_RULES: ReadonlySet<string> = new Set([
-  'ballot-owned',
-  'promise-has-prepare',
-  'promise-reports-highest-vote',
-  'promise-covers-slots',
-  'promise-monotone',
-]);
+import { isUnknownVotes } from '../../../rules/hidden-votes.js';
 
 /** Of so few all is told. */
 const FEW_ELECTIONS = 100;
@@ -65,7 +57,6 @@ export class Elections<Place> {
   /** Elections with a promise that came out of turn, or before such a one. */
   private readonly odd = new Set<number>();
   private runs: readonly (readonly Election<Place>[])[] | undefined;
-  size = 0;
 
   constructor(
     header: TraceHeader,
@@ -93,7 +84,7 @@ export class Elections<Place> {
     const owner =
       Array.isArray(event.ballot) && event.ballot[1] !== event.at ? event.ballot[1] : '';
     election.course += `${event.kind} ${event.at} ${owner} ${event.kind === 'promise' && event.votes === undefined}\n`;
-    this.size += 1;
+
     this.runs = undefined;
     if (event.kind === 'prepare') return;
     const highest = this.promised.get(event.at) ?? 0;
@@ -108,7 +99,7 @@ export class Elections<Place> {
       this.byBallot.size <= this.few ||
       !complete.includes('accept') ||
       !complete.includes('accepted') ||
-      own.some(({ event }) => event.kind === 'lost');
+      own.some(({ event }) => isUnknownVotes(event));
     const told = areAllNeeded ? this.byBallot.values() : this.toldIn(slot, own);
     const heard: Heard<Place>[] = [];
     for (const { said } of told) {

@@ -1,14 +1,19 @@
 /** What is told of a log, and what may be asked for. */
 import type { KnownShapes } from './known-shapes.js';
 import type { Shape } from './slot-states.js';
+import type { BlindSpots } from '../../../evidence/blind-spots.js';
 
 /** A slot in which a rule may be broken, where and which. */
 export interface Suspicion {
   readonly slot: number;
   readonly line: number;
   readonly rule: string;
-  /** It matters for safety: the slot was not judged any further. */
+  /** The rule matters for safety. */
   readonly isSerious: boolean;
+  /** No blind spot can explain the slot's events, so it was not monitored any further. */
+  readonly isViolation: boolean;
+  /** Equal for slots that had the same findings in the same states; 0 if no finding can be unresolved. */
+  readonly history: number;
   /** False if it may turn out to be nothing. */
   readonly isCertain: boolean;
   /** How many epochs were known by then. */
@@ -28,9 +33,11 @@ export const LOG_LIMITS = {
 
 /** What to do with a log of which too much must be kept. */
 export const CUT_HINT =
-  'cut the log, and let "since" in the header of the second part say from which slot on it is whole: spec/incomplete-logs.md, "Logs that begin in the middle"';
+  'cut the log, and let "since" in the header of the second part say from which slot on it is whole: spec/evidence.md, "Cutting a long log"';
 
 export interface LogOptions {
+  /** Without them, the log is taken to have none. */
+  readonly spots?: BlindSpots | undefined;
   /** False: judges every event anew, which is slow. For tests. */
   readonly remember?: boolean;
   /** False: tells each slot of every event that is of many, which is slow. For tests. */

@@ -1,11 +1,14 @@
 /** The lines of some slots of a log, each as the trace of a single decision. */
 import type { Trace } from '../../../../trace/trace.js';
 import type { BallotToken, TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
-import { eventIn, onlySlotOf, slotsNamed, unknownVotes, voteIn } from './slots.js';
+import { eventIn, onlySlotOf, slotsNamed, voteIn } from './slots.js';
 import { wholeTrace } from '../../../decision/whole.js';
 import type { Heard } from './elections.js';
 import { Elections, isOfElection } from './elections.js';
 import { Ranks } from './ranks.js';
+import { unknownVotes } from '../../../rules/hidden-votes.js';
+import type { BlindSpots } from '../../../evidence/blind-spots.js';
+import type { Linearized } from '../../../ordering/linearize.js';
 
 /** A slot with its lines. */
 export interface SlotTrace {
@@ -13,8 +16,8 @@ export interface SlotTrace {
   readonly trace: Trace;
   /** Lines of promises for many slots that do not name this one. */
   readonly unnamed: ReadonlySet<number>;
-  /** At most so many lines are left out that change nothing (elections.ts). */
-  readonly untold?: number;
+  /** Of per-node logs: the events that no order of this slot explains. */
+  readonly unexplained?: Linearized['unexplained'];
 }
 
 interface Collected {
@@ -91,7 +94,10 @@ export class LogProjector {
   }
 
   /** `file`, `headerLine`: where the log is. */
-  traces({ file, headerLine }: Pick<Trace, 'file' | 'headerLine'>): SlotTrace[] {
+  traces(
+    { file, headerLine }: Pick<Trace, 'file' | 'headerLine'>,
+    spots?: BlindSpots,
+  ): SlotTrace[] {
     return this.slots.map(({ slot, events: own }) => {
       const header = this.headerIn(slot);
       const heard = this.elections.heardIn(slot, header, own);
@@ -104,8 +110,11 @@ export class LogProjector {
       return {
         slot,
         unnamed,
-        untold: this.elections.size - heard.length,
-        trace: wholeTrace({ file, header, headerLine, events, warnings: [] }),
+
+        trace: wholeTrace(
+          { file, header, headerLine, events, warnings: [] },
+          spots && { spots, slot },
+        ),
       };
     });
   }

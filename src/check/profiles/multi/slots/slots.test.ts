@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
-import { check } from '../../../check.js';
+import { check } from '../../../testing/harness.js';
 
 test('a vote for all that its ballot proposed keeps the place in the source that logged it', () => {
   const header: TraceHeader = {

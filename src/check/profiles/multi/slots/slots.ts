@@ -111,9 +111,6 @@ export const voteIn = ({ at, ballot, loc }: AcceptedEvent, value: unknown): Trac
   ...(loc !== undefined && { loc }),
 });
 
-/** Votes for all that a ballot proposed, where proposals are hidden: of this acceptor not all votes are known any more. */
-export const unknownVotes = ({ at }: AcceptedEvent): TraceEvent => ({ at, kind: 'lost', count: 0 });
-
 /** An event that is of many slots, and how far it reaches. */
 export interface Broad {
   /** As a slot sees it that it does not name, and that is not below its floor. */

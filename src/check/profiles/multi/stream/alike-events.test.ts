@@ -10,7 +10,7 @@ import { writeTrace } from '../../../../trace/write.js';
 import type { LogOptions } from '../slots/limits.js';
 import { AlikeEvents } from './alike-events.js';
 import { LogChecker } from './log.js';
-import { endPass } from './log-check.js';
+import { endPass } from './selection.js';
 
 const RUNS = process.env.PAXCHECK_SLOW === 'all' ? 5_000 : process.env.PAXCHECK_SLOW ? 200 : 50;
 
@@ -19,15 +19,14 @@ function standing(log: LogChecker): unknown {
   const { exercised, looked, wrong } = endPass(log);
   const {
     events,
-    kinds,
+
     findings,
     suspicions,
     notJudged,
     slotCount,
     supposed,
     hidesPromises,
-    lost,
-    beginnings,
+    excluded,
     configurations: { uses, disputes },
     slots: { pages },
   } = log;
@@ -42,22 +41,19 @@ function standing(log: LogChecker): unknown {
     looked,
     wrong,
     events,
-    kinds,
+
     findings,
     suspicions,
     notJudged,
     slotCount,
     supposed,
     hidesPromises,
-    lost,
-    left: beginnings.left,
-    highest: beginnings.highest,
+    excluded: excluded.count,
     uses,
     disputes: disputes.length,
     slots,
     upto: log.upto,
     applied: log.applied.lowest,
-    areSizes: log.hidden.sizes.areAll,
   };
 }
 

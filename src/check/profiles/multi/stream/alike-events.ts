@@ -69,11 +69,16 @@ export class AlikeEvents {
   learn(event: TraceEvent, line: number): void {
     const {
       terms: { header, ranks },
-      hidden,
-      beginnings,
+      spots,
+      excluded,
     } = this.log;
     const { at, kind, ballot } = event as TraceEvent & { readonly ballot?: BallotToken };
-    if (this.line !== line || !KINDS.has(kind) || beginnings.begin > 0 || hidden.sizes.areAll)
+    if (
+      this.line !== line ||
+      !KINDS.has(kind) ||
+      excluded.end > 0 ||
+      spots?.survey.areValuesSizes === true
+    )
       return;
     const node = header.nodes.findIndex(({ id }) => id === at);
     // A leader that goes on with the ballot of another one is asked about it.
@@ -157,9 +162,9 @@ export class AlikeEvents {
 
   /** Something is said of this slot for the first time; false if it was forgotten. */
   private begins(slot: number): boolean {
-    const { slots, beginnings, forgotten } = this.log;
+    const { slots, forgotten } = this.log;
     if (slot <= forgotten) return false;
-    if (slot > beginnings.highest) beginnings.highest = slot;
+
     slots.beginWith(slot);
     return true;
   }

@@ -13,11 +13,13 @@ interface Known extends Applied {
 
 export class ApplyOrder {
   private readonly byNode = new Map<string, Known>();
+  /** For findings about skipped slots that may be no-ops, because no value is known to be chosen there: the first such slot. By position among the findings. */
+  readonly unsettledSkips = new Map<number, number>();
 
   /** `isNothing`: what is decided in the slots from the first to the one before the second is to do nothing. */
   constructor(
     private readonly bench: Bench,
-    private readonly isNothing: (from: number, to: number) => boolean,
+    private readonly isNothing: (from: number, to: number, knowsVotes: boolean) => boolean,
   ) {}
 
   /** What was not logged without exception may have happened in between: a snapshot, a restart. */
@@ -30,7 +32,7 @@ export class ApplyOrder {
       slot > next &&
       (!isComplete(bench, 'applied') ||
         !isComplete(bench, 'snapshot') ||
-        this.isNothing(next, slot));
+        this.isNothing(next, slot, isComplete(bench, 'accepted')));
     const applied = {
       next,
       mayRepeat:
@@ -39,6 +41,7 @@ export class ApplyOrder {
     // A gap proves nothing where a snapshot may have filled it.
     const isAsked =
       next !== undefined && isComplete(bench, 'applied') && isComplete(bench, 'snapshot');
+    const position = bench.findings.length;
     checkRule(
       bench,
       'applied-in-order',
@@ -57,8 +60,15 @@ export class ApplyOrder {
         because: [known.line],
       }),
     );
+    if (bench.findings.length > position && slot > next! && this.isNothing(next!, slot, false))
+      this.unsettledSkips.set(position, next!);
     const isAhead = applied.mayRepeat || slot >= (next ?? 0);
     this.byNode.set(at, isAhead ? { next: slot + 1, mayRepeat: false, line } : known);
+  }
+
+  /** The node may have applied any slots in a gap of its log. */
+  skipGap(at: string): void {
+    if (this.byNode.has(at)) this.byNode.set(at, NOTHING);
   }
 
   /** The state machine may begin anew. */

@@ -57,7 +57,7 @@ describe('what is wrong in a log that goes on', () => {
         { eager: true },
       );
       let line = 1;
-      const feed = (event: object): void => log.feed(event as TraceEvent, ++line);
+      const feed = (event: object): boolean => log.feed(event as TraceEvent, ++line);
       for (let slot = 0; slot < 20_000; slot++) {
         const [ballot, value] = [slot + 1, `v${slot}`];
         feed({ at: 'p1', kind: 'prepare', ballot });

@@ -7,13 +7,14 @@ import type { Trace, TracedEvent } from '../../../../trace/trace.js';
 import { readEach } from '../../../../trace/trace.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
 import { writeTrace } from '../../../../trace/write.js';
-import { check } from '../../../check.js';
+import { check } from '../../../testing/harness.js';
 import { compile } from '../../../rules/compile.js';
 import { findingsIn } from '../../../diagnosis/contradiction.js';
 import { isContradiction } from '../../../decision/hidden-events.js';
 import { HiddenSlots, SEARCHED_LOGS } from './hidden-slots.js';
-import type { LogRead } from './log-file.js';
-import { isReadAgain, keepLog, logResults } from './log-file.js';
+import type { ReadTrace } from '../../../read.js';
+import { keepChecked } from '../../../read.js';
+import { finishAll } from '../../../testing/harness.js';
 import { LogProjector } from '../slots/slot-traces.js';
 import { MAX_STEPS } from '../../../analysis/result.js';
 import { shrink } from '../../../shrink.js';
@@ -150,10 +151,10 @@ describe('hidden steps in the slots of a log', () => {
     const bytes = async function* () {
       yield text;
     };
-    const reads: LogRead[] = [];
-    for await (const read of readEach(bytes(), 'log.ndjson', keepLog)) reads.push(read);
-    expect(reads.map(isReadAgain)).toEqual([false, false]);
-    const results = await logResults(reads, () => expect.unreachable());
+    const reads: ReadTrace[] = [];
+    for await (const read of readEach(bytes(), 'log.ndjson', keepChecked('log'))) reads.push(read);
+    expect(reads.map(({ replay }) => replay !== undefined)).toEqual([false, false]);
+    const results = await finishAll(reads, () => expect.unreachable());
     expect(results.map(({ verdict, explanation }) => [verdict, explanation?.outcome])).toEqual([
       ['unsafe', 'none'],
       ['inconclusive', 'found'],

@@ -3,11 +3,6 @@
  * the log is a run in each of its slots.
  */
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
-import { Sizes } from '../../../decision/by-size.js';
-import type { CheckResult, Explanation, Explorations } from '../../../analysis/result.js';
-import { MAX_STEPS } from '../../../analysis/result.js';
-import { explained } from '../../../decision/hidden-events.js';
-import type { SlotTrace } from '../slots/slot-traces.js';
 
 /** In logs of more events, or more slots, none is searched: `hidden` where the log leaves kinds of event out, `stopped` where only a stop may have swallowed a vote. */
 export const SEARCHED_LOGS = {
@@ -18,7 +13,7 @@ export const SEARCHED_LOGS = {
 export class HiddenSlots {
   /** What the log leaves out is more than its lines show: no judge of single lines sees all of it (`isVague` in explain.ts). */
   leavesOut: boolean;
-  readonly sizes = new Sizes();
+
   private hasStops = false;
   private readonly hidesPromises: boolean;
   /** Slots below were trimmed by somebody: what was promised in them is not known. */
@@ -37,14 +32,12 @@ export class HiddenSlots {
   }
 
   see(event: TraceEvent): void {
-    this.sizes.see(event);
     switch (event.kind) {
       case 'accept':
         if (event.quorum !== undefined && this.hidesPromises) this.leavesOut = true;
         break;
       case 'crash':
       case 'restart':
-      case 'lost':
         this.hasStops = true;
         break;
       case 'trim':
@@ -84,29 +77,5 @@ export class HiddenSlots {
       if (found.push(slot) > this.limits.slots) return [];
     }
     return found;
-  }
-}
-
-/** Searches them, one after the other, until one of them has no explanation or the budget is spent. */
-export class SlotSearch {
-  /** Of all slots together: of the last that was searched, unless all have one. */
-  explanation: Explanation | undefined;
-
-  constructor(private readonly maxSteps = MAX_STEPS) {}
-
-  /** What there is to say of the slot: nothing, if it hides nothing. */
-  in({ slot }: SlotTrace, judged: CheckResult, explorations: Explorations): CheckResult {
-    const { outcome = 'found', steps = 0, hidden = [] } = this.explanation ?? {};
-    if (outcome !== 'found') return judged;
-    const result = explained(judged, { maxSteps: this.maxSteps - steps, explorations });
-    const { explanation } = result;
-    if (explanation === undefined) return judged;
-    this.explanation = {
-      ...explanation,
-      steps: steps + explanation.steps,
-      hidden: [...new Set([...hidden, ...explanation.hidden])],
-      ...(explanation.outcome !== 'found' && { slot }),
-    };
-    return result;
   }
 }

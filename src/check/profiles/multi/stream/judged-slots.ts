@@ -20,6 +20,7 @@ import { eventIn, reachOf } from '../slots/slots.js';
 import { UnnamedSlots } from '../slots/unnamed-slots.js';
 import { LaterEvents } from './quiet-slots.js';
 import { Suspicions } from './suspicions.js';
+import type { BlindSpots } from '../../../evidence/blind-spots.js';
 
 /** So many events that are of many slots. */
 const SOON = 16;
@@ -34,6 +35,7 @@ interface SlotOptions {
   readonly isSingle: boolean;
   /** False: each slot is told of every event; see quiet-slots.ts. */
   readonly skips: boolean;
+  readonly spots: BlindSpots | undefined;
 }
 
 export class JudgedSlots {
@@ -43,6 +45,8 @@ export class JudgedSlots {
   readonly suspected: Suspicions;
   /** Slots with ballots of which it was not known what they proposed. */
   readonly supposed = new Set<number>();
+  /** Of those, the ones with a decision and proposals in several ballots. */
+  private readonly withSeveralBallots = new Set<number>();
   /** The slots of which something was said; of these, so many are forgotten. */
   count = 0;
   private trimmed = 0;
@@ -55,13 +59,13 @@ export class JudgedSlots {
     private readonly bench: Bench<LiveTerms>,
     readonly shapes: Shapes,
     private readonly configurations: Configurations,
-    { begin, isSingle, skips }: SlotOptions,
+    { begin, isSingle, skips, spots }: SlotOptions,
     private readonly begun: (slot: number) => void,
   ) {
     [this.begin, this.isSingle, this.skips] = [begin, isSingle, skips];
     this.stretches = new UnnamedSlots(shapes.start);
     if (begin > 0) this.stretches.cut(begin);
-    this.suspected = new Suspicions(configurations);
+    this.suspected = new Suspicions(configurations, spots);
   }
 
   /** The event as this slot sees it: the slot may have been told nothing yet of events that are of many. */
@@ -77,8 +81,25 @@ export class JudgedSlots {
     const { step, own } = this.shapes.next(before, told, values, () =>
       this.isSingle ? told : eventIn(told, slot)!,
     );
-    if (step.suspects.length > 0 && this.suspected.add(slot, line, step)) this.giveUp(slot);
+    if (step.suspects.length > 0 && this.suspected.add(slot, line, step, own.known))
+      this.giveUp(slot);
     else this.pages.set(slot, step.to.id + 1, this.broad.length, own);
+    if (this.supposed.has(slot)) this.noteBallots(slot);
+  }
+
+  private noteBallots(slot: number): void {
+    const id = this.pages.stateOf(slot);
+    if (id <= 0) return;
+    const { accepts, tallies, settled } = this.shapes.of(id - 1).state;
+    const votes = [...accepts, ...tallies.map(({ vote }) => vote)];
+    if (settled.length > 0 && votes.some(({ ballot }) => ballot !== votes[0]!.ballot))
+      this.withSeveralBallots.add(slot);
+  }
+
+  /** Returns the slots that lack a value, and may have been proposed again after they were chosen. */
+  reproposed(): number[] {
+    for (const slot of this.supposed) this.noteBallots(slot);
+    return [...this.withSeveralBallots];
   }
 
   private giveUp(slot: number): void {
@@ -124,7 +145,10 @@ export class JudgedSlots {
       const { step } = next;
       ({ own } = next);
       shape = step.to;
-      if (step.suspects.length > 0 && this.suspected.add(slot, this.broad[seen]!.line, step)) {
+      if (
+        step.suspects.length > 0 &&
+        this.suspected.add(slot, this.broad[seen]!.line, step, own.known)
+      ) {
         this.giveUp(slot);
         return undefined;
       }

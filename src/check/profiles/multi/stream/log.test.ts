@@ -8,7 +8,7 @@ import type { Trace } from '../../../../trace/trace.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
 import { compile } from '../../../rules/compile.js';
 import { findingsIn } from '../../../diagnosis/contradiction.js';
-import { checkLog } from './log-check.js';
+import { checkLog } from '../../../testing/harness.js';
 import { LogChecker } from './log.js';
 import { LogProjector } from '../slots/slot-traces.js';
 import { slotsNamed } from '../slots/slots.js';
@@ -181,7 +181,7 @@ describe('logs of many decisions', () => {
         logHeader('', ['prepare', 'promise', 'accept', 'accepted', 'decided']),
       );
       let line = 1;
-      const feed = (event: object): void => log.feed(event as TraceEvent, ++line);
+      const feed = (event: object): boolean => log.feed(event as TraceEvent, ++line);
       for (let slot = 0; slot < 20_000; slot++) {
         const [ballot, value] = [slot + 1, `v${slot}`];
         feed({ at: 'p1', kind: 'prepare', ballot, from: slot });
@@ -247,7 +247,7 @@ describe('logs of many decisions', () => {
         events.forEach((event, at) => log.feed(event as TraceEvent, 3 * slot + at + 2));
       }
       log.end();
-      expect(log.lost).toBe(5_000);
+      expect([log.events, log.slotCount]).toEqual([15_000, 5_000]);
     },
   );
 

@@ -13,7 +13,9 @@ import type {
 } from '../../../../trace/wire/wire.js';
 import { ApplyOrder } from './apply-order.js';
 import { AtOnce } from './at-once.js';
-import { Beginnings } from './beginnings.js';
+import { ExcludedSlots } from './since.js';
+import type { BlindSpots } from '../../../evidence/blind-spots.js';
+import { isUnknownVotes, unknownVotes } from '../../../rules/hidden-votes.js';
 import type { Bench, Exercised } from '../../../rules/context.js';
 import { isComplete, noneExercised } from '../../../rules/context.js';
 import { Configurations } from '../configurations/configurations.js';
@@ -21,7 +23,7 @@ import type { Finding } from '../../../rules/finding.js';
 import { Floors } from '../../../ordering/trimmed-slots.js';
 import { Openings } from './quiet-slots.js';
 import { HiddenSlots } from './hidden-slots.js';
-import { judgeNode, kindsOf } from '../../../rules/judge.js';
+import { judgeNode } from '../../../rules/judge.js';
 import type { ToldLater } from '../../../rules/leader.js';
 import { LiveTerms, valueOfKey } from '../slots/live-terms.js';
 import type { Demand } from './enabled.js';
@@ -32,14 +34,7 @@ import { JudgedSlots, WRONG } from './judged-slots.js';
 import { Reads } from './reads.js';
 import { LogValues, madeUpIn, Trims } from './slotless-values.js';
 import type { ReachFields } from '../slots/slots.js';
-import {
-  eventIn,
-  onlySlotOf,
-  slotsNamed,
-  unknownVotes,
-  voteIn,
-  slotBeyond,
-} from '../slots/slots.js';
+import { eventIn, onlySlotOf, slotsNamed, voteIn, slotBeyond } from '../slots/slots.js';
 import type { Shape } from '../slots/slot-states.js';
 import { NO_VALUES, Shapes } from '../slots/slot-states.js';
 import { numberIn } from '../slots/own-ballots.js';
@@ -49,14 +44,18 @@ import { Untold } from '../../../decision/untold.js';
 import { StepKeys } from '../slots/step-keys.js';
 import { VotesUpTo } from '../slots/votes-up-to.js';
 
+/** The kinds of event that the rules about nodes depend on. Those rules cannot be checked in a lossy log. */
+const NODE_KINDS = ['restart', 'applied', 'snapshot', 'configure'];
+
 export class LogChecker {
   /** What is wrong with nodes, or with the order in which they apply; complete as it is. */
   readonly findings: Finding[] = [];
   readonly configurations: Configurations;
   events = 0;
-  readonly kinds = new Set<string>(); // of which there was a line
+
   notJudged = 0; // events about slots that had been forgotten
-  readonly beginnings: Beginnings;
+  readonly excluded: ExcludedSlots;
+  readonly spots: BlindSpots | undefined;
   readonly terms: LiveTerms;
   readonly values: LogValues;
   private readonly isSingle: boolean; // there is one decision only, and all events are about it
@@ -83,11 +82,13 @@ export class LogChecker {
 
   constructor(
     header: TraceHeader,
-    { remember = true, eager = false, quiet = true, ballots, shared }: LogOptions = {},
+    { remember = true, eager = false, quiet = true, ballots, shared, spots }: LogOptions = {},
   ) {
     this.skips = quiet;
     this.isSingle = header.profile !== 'multi';
-    this.beginnings = new Beginnings(header);
+    this.excluded = new ExcludedSlots(header);
+    this.spots = spots;
+    if (spots?.isLossy === true) for (const kind of NODE_KINDS) this.nodes.lostKinds.add(kind);
     this.values = new LogValues(header);
     const { wasProposed } = this.values;
     this.terms = new LiveTerms(header, wasProposed);
@@ -113,7 +114,7 @@ export class LogChecker {
       this.bench,
       shapes,
       this.configurations,
-      { begin: this.beginnings.begin, isSingle: this.isSingle, skips: quiet },
+      { begin: this.excluded.end, isSingle: this.isSingle, skips: quiet, spots },
       (slot) => this.atOnce?.begin(slot),
     );
     const { slots } = this;
@@ -124,10 +125,8 @@ export class LogChecker {
       this.terms.acceptors,
       (slot) => slots.upToDate(slot)?.state,
     );
-    this.applied = new ApplyOrder(this.bench, (from, to) =>
-      this.values.isNothing(from, to, this.forgotten, isComplete(this.bench, 'accepted'), (slot) =>
-        slots.settledIn(slot),
-      ),
+    this.applied = new ApplyOrder(this.bench, (from, to, knowsVotes) =>
+      this.values.isNothing(from, to, this.forgotten, knowsVotes, (slot) => slots.settledIn(slot)),
     );
     this.suspicions = slots.suspected.bySlot;
   }
@@ -142,19 +141,17 @@ export class LogChecker {
     return this.slots.count;
   }
 
-  get lost(): number {
-    return this.nodes.lost;
-  }
-
-  /** Takes the next event. Throws LimitError if it would have to keep too much. */
-  feed(event: TraceEvent, line: number): void {
+  /** Returns true if the event may have introduced a violation. Throws LimitError if too much must be kept. */
+  feed(event: TraceEvent, line: number): boolean {
+    const before = this.findings.length + this.slots.suspected.changes;
     this.take(event, line);
     this.atOnce?.see(event);
+    return this.findings.length + this.slots.suspected.changes > before;
   }
 
   private take(event: TraceEvent, line: number): void {
     this.events += 1;
-    this.kinds.add(event.kind);
+
     this.hidden.see(event);
     this.untold.see(event);
     if (event.kind === 'lost') {
@@ -169,7 +166,7 @@ export class LogChecker {
       return;
     }
     if (event.kind === 'read' || event.kind === 'returned') this.reads.see(event, line);
-    if (event.kind === 'read' || this.beginnings.leavesOut(event)) return;
+    if (event.kind === 'read' || this.excluded.excludes(event)) return;
     if (event.kind === 'promise' && this.hidesReport(event)) return;
     const slot = onlySlotOf(event);
     if (slot !== undefined) {
@@ -231,11 +228,10 @@ export class LogChecker {
     if (this.atOnce !== undefined) this.slots.catchUp();
   }
 
-  /** What was complete before is not any more: all that was said before is judged as it was then, unless nothing can be wrong by it. */
+  /** After votes for unknown values, votes are inferred. Earlier events are checked first, while votes are still complete. */
   private lose(event: TraceEvent, line: number): void {
-    const isChange = kindsOf(this.terms.header, event.at).some(
-      (kind) => !this.nodes.lostKinds.has(kind),
-    );
+    const isChange = isUnknownVotes(event) && !this.nodes.lostKinds.has('accepted');
+    if (!isUnknownVotes(event)) this.applied.skipGap(event.at);
     if (isChange) this.slots.catchUp();
     judgeNode(this.bench, event, line);
     if (isChange) this.slots.shapes.forget();
@@ -302,7 +298,7 @@ export class LogChecker {
     const { from = 0, floor = 0 } = event as ReachFields;
     // Slots that it names hear all that it says of them; it comes after what others said.
     for (const slot of slotsNamed(event)) {
-      if (slot < Math.max(Number(from), this.beginnings.begin) || slot <= this.forgotten) continue;
+      if (slot < Math.max(Number(from), this.excluded.end) || slot <= this.forgotten) continue;
       slots.touch(slot, { ...eventIn(event, slot), slot } as TraceEvent, line);
       if (slots.pages.stateOf(slot) !== WRONG)
         slots.pages.set(

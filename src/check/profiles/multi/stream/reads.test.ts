@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { logHeader } from '../../../../corpus/log-run.js';
 import type { Trace } from '../../../../trace/trace.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
-import { checkLog } from './log-check.js';
+import { checkLog } from '../../../testing/harness.js';
 
 const returned = (at: string, slot: number): TraceEvent => ({
   at,

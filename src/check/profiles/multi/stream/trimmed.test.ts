@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { check } from '../../../check.js';
-import type { CheckResult } from '../../../check.js';
+import { check } from '../../../testing/harness.js';
+import type { CheckResult } from '../../../pipeline.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 
 const acceptors = ['a1', 'a2', 'a3'];

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import { logHeader } from '../../../../corpus/log-run.js';
-import type { Keep } from '../../../../trace/trace.js';
-import { readEach } from '../../../../trace/trace.js';
-import { asComplete } from '../../../../trace/wire/fields.js';
-import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
-import { writeTrace } from '../../../../trace/write.js';
-import { checkLog } from './log-check.js';
-import type { LogRead } from './log-file.js';
-import { isReadAgain, keepLog, logResults } from './log-file.js';
-import type { CheckResult } from '../../../analysis/result.js';
+import { logHeader } from '../corpus/log-run.js';
+import { readEach } from '../trace/trace.js';
+import { asComplete } from '../trace/wire/fields.js';
+import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
+import { writeTrace } from '../trace/write.js';
+import { checkLog } from './testing/harness.js';
+import type { ReadTrace } from './read.js';
+import { keepChecked } from './read.js';
+import { finishAll } from './testing/harness.js';
+import type { CheckResult } from './analysis/result.js';
 
 const KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
 
@@ -30,24 +30,27 @@ const decided = (slot: number, value: string): TraceEvent => ({
   value,
 });
 
-const keepComplete: Keep<LogRead> = (context, place, done) =>
-  keepLog({ ...context, header: asComplete(context.header) }, place, done);
+const keepComplete = keepChecked('strict');
 
 /** Of the logs that come before what is wrong with the file, if something is. */
-async function resultsOf(text: string, keep = keepLog, chunk = 2 ** 16): Promise<CheckResult[]> {
+async function resultsOf(
+  text: string,
+  keep = keepChecked('log'),
+  chunk = 2 ** 16,
+): Promise<CheckResult[]> {
   const bytes = Buffer.from(text);
   const again = async function* (): AsyncGenerator<Uint8Array> {
     for (let start = 0; start < bytes.length; start += chunk)
       yield bytes.subarray(start, start + chunk);
   };
-  const reads: LogRead[] = [];
+  const reads: ReadTrace[] = [];
   try {
     for await (const read of readEach(again(), 'log', keep)) reads.push(read);
   } catch {
     // What is told of it elsewhere.
   }
-  expect(reads.map(isReadAgain)).toContain(true);
-  return logResults(reads, again);
+  expect(reads.map(({ replay }) => replay !== undefined)).toContain(true);
+  return finishAll(reads, again);
 }
 
 const textOf = (header: TraceHeader, events: readonly TraceEvent[]): string =>
@@ -72,7 +75,7 @@ describe('a file that is read again', () => {
     ],
   ])('is judged as far as it was understood, before %s', async (_name, rest) => {
     for (const chunk of [2 ** 16, 100]) {
-      const results = await resultsOf(`${wrong}${whole}${wrong}${rest}`, keepLog, chunk);
+      const results = await resultsOf(`${wrong}${whole}${wrong}${rest}`, keepChecked('log'), chunk);
       expect(results.map(({ first }) => first?.rule).slice(0, 2)).toEqual([
         'one-value-per-ballot',
         undefined,
@@ -82,17 +85,17 @@ describe('a file that is read again', () => {
   });
 
   it('is read no further than to the last log that is looked into', async () => {
-    const reads: LogRead[] = [];
+    const reads: ReadTrace[] = [];
     const text = Buffer.from(wrong);
     for await (const read of readEach(
       (async function* () {
         yield text;
       })(),
       'log',
-      keepLog,
+      keepChecked('log'),
     ))
       reads.push(read);
-    const [result] = await logResults(reads, async function* () {
+    const [result] = await finishAll(reads, async function* () {
       yield text;
       expect.unreachable();
     });

@@ -1,9 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { statementOf } from '../../../../report/check/check.js';
-import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
-import { check } from '../../../check.js';
-import { believed } from '../../../believed.js';
-import type { CheckResult } from '../../../analysis/result.js';
+import { statementOf } from '../../report/check/check.js';
+import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import { checkAsLog } from '../testing/harness.js';
+import type { CheckResult } from '../analysis/result.js';
 
 const header: TraceHeader = {
   format: 'paxos-trace',
@@ -19,15 +18,13 @@ const header: TraceHeader = {
 };
 
 const judged = (lines: readonly TraceEvent[], since?: number): CheckResult =>
-  believed(
-    check({
-      file: 'log',
-      header: { ...header, ...(since !== undefined && { since }) },
-      headerLine: 1,
-      warnings: [],
-      events: lines.map((event, at) => ({ event, line: at + 2 })),
-    }),
-  );
+  checkAsLog({
+    file: 'log',
+    header: { ...header, ...(since !== undefined && { since }) },
+    headerLine: 1,
+    warnings: [],
+    events: lines.map((event, at) => ({ event, line: at + 2 })),
+  });
 
 const vote = (at: string, slot: number, value = `v${slot}`, ballot = 1): TraceEvent => ({
   at,

@@ -2,18 +2,19 @@
  * Logs of several nodes that were put in order by clocks which disagree. Nobody uses a message before it is sent: where a log says so, its order
  * is not the real one, and what else is wrong in it may be wrong for that only. A node's own lines keep their order whatever its clock says.
  */
-import type { PartEvent } from '../trace/parts.js';
-import type { Trace } from '../trace/trace.js';
-import { compile } from './rules/compile.js';
-import type { Finding } from './rules/finding.js';
-import { isSerious } from './rules/finding.js';
-import { findingsIn } from './diagnosis/contradiction.js';
-import { checkDecision } from './decision/decision.js';
-import type { Linearized } from './ordering/linearize.js';
-import { linearize } from './ordering/linearize.js';
-import type { CheckResult, ClocksOff } from './analysis/result.js';
-import { isTested, notTestedOf } from './analysis/result.js';
-import { explained } from './decision/hidden-events.js';
+import type { PartEvent } from '../../trace/parts.js';
+import type { Trace } from '../../trace/trace.js';
+import type { Analysis } from '../analysis/analysis.js';
+import { isClean, isExcused } from '../analysis/analysis.js';
+import type { CheckContext } from '../analysis/profile.js';
+import type { ClocksOff } from '../analysis/result.js';
+import { findingsIn } from '../diagnosis/contradiction.js';
+import type { Linearized } from '../ordering/linearize.js';
+import { linearize } from '../ordering/linearize.js';
+import { compile } from '../rules/compile.js';
+import type { Finding } from '../rules/finding.js';
+import { isSerious } from '../rules/finding.js';
+import { analyzeDecision } from './decision.js';
 
 /** Rules that are broken by a message which is used and was not sent: nobody can guess one. */
 const USES_MESSAGE: ReadonlySet<string> = new Set(['vote-has-proposal', 'promise-has-prepare']);
@@ -29,11 +30,20 @@ interface Early {
   readonly lines: number;
 }
 
+/** Reorders a trace whose lines were merged by skewed clocks. A harness records the real order, so its traces stay as they are. */
+export function withClockSkew(analysis: Analysis, { spots }: CheckContext): Analysis {
+  const mayBeSkewed =
+    spots.trust !== 'harness' &&
+    analysis.first !== undefined &&
+    analysis.unresolved.every(isExcused);
+  return (mayBeSkewed ? inOwnOrder(analysis) : undefined) ?? analysis;
+}
+
 /**
- * The result in an order in which each node keeps its own, if the order of the lines contradicts itself and that one explains all of them; with whose
- * clocks disagree. Slots in which nothing is wrong are judged as they are.
+ * Returns the analysis in an order that keeps each node's own, if the order of the lines contradicts
+ * itself and that one explains all of them. Slots without findings keep their order.
  */
-export function inOwnOrder(result: CheckResult): CheckResult | undefined {
+function inOwnOrder(result: Analysis): Analysis | undefined {
   const { trace, findings, log, slots } = result;
   if (
     trace.header.order !== 'total' ||
@@ -68,55 +78,37 @@ export function inOwnOrder(result: CheckResult): CheckResult | undefined {
     lines: most.lines,
   };
   const warnings = findings.filter(({ severity }) => severity === 'warning');
-  return judgedAnew(
-    { ...result, verdict: 'inconclusive', findings: warnings, consequence: undefined, clocks },
-    findings,
-    ordered,
-  );
+  const doubtful = {
+    ...result,
+    impact: 'harmless' as const,
+    findings: warnings,
+    first: undefined,
+    consequence: undefined,
+    clocks,
+  };
+  if (!isRightInOrder(result, clocks, ordered))
+    return { ...doubtful, gaps: [{ kind: 'clock-skew' }, ...result.gaps] };
+  return { ...doubtful, ...(log !== undefined && { log: { ...log, wrongSlots: 0 } }) };
 }
 
 /** What is missed stands further down, and no further than clocks are off for certain. */
 const isByClocks = (finding: Finding, { lines }: ClocksOff): boolean =>
   !isSerious(finding) || ((finding.later ?? []).at(-1) ?? Infinity) - finding.line <= lines;
 
-/** Conforms if all that is wrong is right in the other order, and clocks are off by enough for it. */
-function judgedAnew(
-  doubtful: CheckResult,
-  findings: readonly Finding[],
+/** True if the clocks are off by enough for every finding, and the other order has none. */
+function isRightInOrder(
+  { findings, log, untold }: Analysis,
+  clocks: ClocksOff,
   ordered: readonly Linearized[],
-): CheckResult {
-  const { apart, log, untold, lacking, clocks } = doubtful;
-  if (!findings.every((finding) => isByClocks(finding, clocks!))) return doubtful;
+): boolean {
   const isOfNode = ({ severity, slot }: Finding): boolean =>
     severity !== 'warning' && log !== undefined && slot === undefined;
   if (
     untold !== undefined ||
-    findings.some(isOfNode) ||
-    (log !== undefined && apart?.verdict !== 'conforms')
+    findings.some((finding) => isOfNode(finding) || !isByClocks(finding, clocks))
   )
-    return doubtful;
-  const judged = ordered.map(({ trace }) => explained(checkDecision(trace, {}), {}));
-  const isRight = (result: CheckResult): boolean =>
-    result.lost === 0 &&
-    result.findings.every(({ severity }) => severity === 'warning') &&
-    (result.explanation?.outcome ?? 'found') === 'found';
-  const exercised = Object.fromEntries(
-    Object.keys(doubtful.exercised).map((rule) => [
-      rule,
-      judged.reduce((sum, each) => sum + each.exercised[rule]!, apart?.exercised[rule] ?? 0),
-    ]),
-  );
-  if (!judged.every(isRight) || !isTested(exercised)) return doubtful;
-  const notTested = notTestedOf(exercised);
-  return {
-    ...doubtful,
-    verdict: 'conforms',
-    first: undefined,
-    exercised,
-    notTested,
-    lacking: lacking.filter(({ rule }) => notTested.includes(rule)),
-    ...(log !== undefined && { log: { ...log, wrongSlots: 0 } }),
-  };
+    return false;
+  return ordered.every(({ trace }) => isClean(analyzeDecision(trace, {})));
 }
 
 function earlyIn(finding: Finding, { events }: Trace): Early[] {

@@ -1,30 +1,35 @@
 /** A log of any length, judged while it is read. What is kept of it are its lines, if they are not many, or else those around what is wrong. */
-import type { Keep, Trace, TracedEvent } from '../../../trace/trace.js';
-import type { TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
-import type { CheckResult } from '../../analysis/result.js';
-import { WholeChecker } from './check.js';
+import type { TracedEvent } from '../../../trace/trace.js';
+import type { TraceEvent } from '../../../trace/wire/wire.js';
+import type { CheckContext, Diagnosis, Monitor, TraceInfo } from '../../analysis/profile.js';
+import { WholeChecker } from './checker.js';
 
 /** So many lines are kept of every log, and of a longer one so many before each that is wrong. */
 const HELD = 20_000;
 const AROUND = 100;
 const MOST_WRONG = 20;
 
-export class WholeReading {
+export class WholeMonitor implements Monitor {
   /** Lines that are wrong. */
-  wrong = 0;
+  private wrong = 0;
   private readonly checker: WholeChecker;
   private held: TracedEvent[] = [];
   private recent: TracedEvent[] = [];
   /** Up to this line none is missing among them. */
   private complete = Infinity;
 
-  constructor(header: TraceHeader) {
-    this.checker = new WholeChecker(header);
+  constructor(context: CheckContext) {
+    this.checker = new WholeChecker(context);
   }
 
-  feed(event: TraceEvent, line: number): void {
+  push(event: TraceEvent, line: number): boolean {
     const isWrong = this.checker.feed(event, line);
     if (isWrong) this.wrong++;
+    this.hold(event, line, isWrong);
+    return isWrong;
+  }
+
+  private hold(event: TraceEvent, line: number, isWrong: boolean): void {
     if (this.checker.events <= HELD) {
       this.held.push({ event, line });
       return;
@@ -38,17 +43,8 @@ export class WholeReading {
     if (this.recent.length >= 2 * AROUND) this.recent.splice(0, AROUND);
   }
 
-  result(about: Omit<Trace, 'events'>): CheckResult {
-    return this.checker.result({ ...about, events: this.held }, this.complete);
+  diagnose(about: TraceInfo): Diagnosis {
+    const complete = about.events === undefined ? this.complete : Infinity;
+    return { finish: () => this.checker.analyze({ events: this.held, ...about }, complete) };
   }
 }
-
-/** Reads a log in one order, once. */
-export const keepWhole: Keep<CheckResult> = ({ header }, place, done) => {
-  const reading = new WholeReading(header);
-  return {
-    event: (event, line) => reading.feed(event, line),
-    end: ({ warnings }) =>
-      done(reading.result({ file: place.file, header, headerLine: place.line, warnings })),
-  };
-};

@@ -1,9 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { statementOf } from '../../report/check/check.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
-import { check } from '../check.js';
 import type { CheckResult } from '../analysis/result.js';
-import { believed } from '../believed.js';
+import { checkAsLog } from '../testing/harness.js';
 
 const header: TraceHeader = {
   format: 'paxos-trace',
@@ -31,15 +30,13 @@ function judged(profile: 'synod' | 'multi', voted: string, decided: string): Che
     })),
     { at: 'a', kind: 'decided', value: decided, ...slot },
   ];
-  return believed(
-    check({
-      file: 'log',
-      header: { ...header, profile },
-      headerLine: 1,
-      warnings: [],
-      events: events.map((event, at) => ({ event, line: at + 2 })),
-    }),
-  );
+  return checkAsLog({
+    file: 'log',
+    header: { ...header, profile },
+    headerLine: 1,
+    warnings: [],
+    events: events.map((event, at) => ({ event, line: at + 2 })),
+  });
 }
 
 describe.each(['synod', 'multi'] as const)(

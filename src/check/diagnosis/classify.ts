@@ -1,0 +1,205 @@
+/** Classifies the findings of one decision as definite or unresolved. */
+import type { Ballot } from '../../../model/words.js';
+import type { TracedEvent } from '../../trace/trace.js';
+import type { TraceEvent } from '../../trace/wire/wire.js';
+import type { BlindSpots } from '../evidence/blind-spots.js';
+import type { CausalHorizon } from '../evidence/horizon.js';
+import type { Candidate, MissingEvents, Resolution } from '../evidence/resolution.js';
+import { resolve } from '../evidence/resolution.js';
+import type { Compiled } from '../rules/compile.js';
+import type { Bench } from '../rules/context.js';
+import { benchFor } from '../rules/context.js';
+import type { Finding } from '../rules/finding.js';
+import type { Prerequisite } from '../rules/prerequisites.js';
+
+/** What the input shows of one decision. */
+export interface Visibility {
+  readonly spots: BlindSpots;
+  /** The decision's slot in a replicated log, and what the other slots prove about order. */
+  readonly slot?: number;
+  readonly horizon?: CausalHorizon | undefined;
+}
+
+/** The kind of message that each kind of event answers or follows. */
+const CAUSES: Readonly<Record<string, string>> = {
+  promise: 'prepare',
+  accept: 'prepare',
+  accepted: 'accept',
+};
+
+/** One node's events in the decision, as far as they limit what its blind spots can hold. */
+interface NodeIndex {
+  lastLine: number;
+  lowestPromise: Ballot;
+  /** The highest ballot that it promised or voted in. */
+  highestBallot: Ballot;
+  /** For each promise that logs its report: the ballots between the reported vote and the promise. */
+  readonly withoutVotes: { readonly above: Ballot; readonly below: Ballot }[];
+}
+
+const newNodeIndex = (): NodeIndex => ({
+  lastLine: 0,
+  lowestPromise: Infinity,
+  highestBallot: 0,
+  withoutVotes: [],
+});
+
+class DecisionIndex {
+  readonly byLine = new Map<number, TracedEvent>();
+  private readonly nodes = new Map<string, NodeIndex>();
+  private readonly firstEvents = new Map<string, TracedEvent>();
+
+  constructor(private readonly compiled: Compiled) {
+    for (const traced of compiled.trace.events) this.add(traced);
+  }
+
+  private add(traced: TracedEvent): void {
+    const { event, line } = traced;
+    const node = this.node(event.at);
+    this.byLine.set(line, traced);
+    if (event.kind !== 'lost') node.lastLine = line;
+    if (!('ballot' in event) || event.ballot === undefined) return;
+    const ballot = this.compiled.rankOf(event.ballot);
+    for (const key of [`${event.kind} ${ballot} `, `${event.kind} ${ballot} ${event.at}`])
+      if (!this.firstEvents.has(key)) this.firstEvents.set(key, traced);
+    if (event.kind !== 'promise' && event.kind !== 'accepted') return;
+    node.highestBallot = Math.max(node.highestBallot, ballot);
+    if (event.kind !== 'promise') return;
+    node.lowestPromise = Math.min(node.lowestPromise, ballot);
+    if (event.votes === undefined || event.floor !== undefined || 'x-in-part' in event) return;
+    const reported = event.votes.map((vote) => this.compiled.rankOf(vote.ballot));
+    node.withoutVotes.push({ above: Math.max(0, ...reported), below: ballot });
+  }
+
+  node(id: string): NodeIndex {
+    const node = this.nodes.get(id) ?? newNodeIndex();
+    this.nodes.set(id, node);
+    return node;
+  }
+
+  /** Returns the first event of this kind and ballot, at the given node or at any. */
+  first(kind: string | undefined, ballot: Ballot | undefined, node = ''): TracedEvent | undefined {
+    return this.firstEvents.get(`${kind} ${ballot} ${node}`);
+  }
+}
+
+export class Classifier {
+  private lazyIndex: DecisionIndex | undefined;
+
+  constructor(
+    private readonly compiled: Compiled,
+    private readonly visibility: Visibility,
+  ) {}
+
+  /** Most traces have no finding, so the index is built for the first one. */
+  private get index(): DecisionIndex {
+    return (this.lazyIndex ??= new DecisionIndex(this.compiled));
+  }
+
+  /** For a trace that is in its final order. Returns undefined for a definite violation. */
+  classify(
+    { line }: Pick<Finding, 'line'>,
+    needs: readonly Prerequisite[],
+  ): Resolution | undefined {
+    if (needs.length === 0 || !this.visibility.spots.mayExist) return undefined;
+    const hasEnded = (node: string): boolean => this.index.node(node).lastLine < line;
+    return this.classifyAt(this.index.byLine.get(line)!, needs, hasEnded);
+  }
+
+  /** `hasEnded`: whether all events of a node come before the dependent event. */
+  classifyAt(
+    dependent: TracedEvent,
+    needs: readonly Prerequisite[],
+    hasEnded: (node: string) => boolean,
+  ): Resolution | undefined {
+    const { spots, horizon } = this.visibility;
+    const mayHaveEnded = (node: string): boolean =>
+      hasEnded(node) && horizon?.follows(node, dependent.event) !== true;
+    return resolve(
+      needs.map((need) => this.missingEvents(need, dependent, mayHaveEnded)),
+      spots,
+    );
+  }
+
+  private missingEvents(
+    need: Prerequisite,
+    dependent: TracedEvent,
+    mayHaveEnded: (node: string) => boolean,
+  ): MissingEvents {
+    const { index } = this;
+    const { kind, ballot } = need;
+    const leader = kind === 'prepare' || kind === 'accept' ? this.leaderOf(ballot) : undefined;
+    const nodes = leader === undefined ? need.nodes : [leader];
+    return {
+      kind,
+      ballot: ballot === undefined ? undefined : this.compiled.tokenOf(ballot),
+      slot: this.visibility.slot,
+      candidates: nodes.flatMap((node) => this.candidate(need, node, mayHaveEnded(node)) ?? []),
+      after: index.byLine.get(need.after ?? -1) ?? index.first(CAUSES[kind], ballot),
+      before: index.byLine.get(need.before ?? -1) ?? dependent,
+      suffices: leader === undefined ? need.suffices : (found) => found.length > 0,
+    };
+  }
+
+  private leaderOf(ballot: Ballot | undefined): string | undefined {
+    const token = ballot === undefined ? undefined : this.compiled.tokenOf(ballot);
+    if (token === undefined) return undefined;
+    if (Array.isArray(token)) return token[1];
+    const message = this.index.first('prepare', ballot) ?? this.index.first('accept', ballot);
+    return message?.event.at ?? this.visibility.horizon?.leaderOf(token);
+  }
+
+  /** Returns undefined if the node's own promises rule the event out everywhere. */
+  private candidate(
+    { kind, ballot }: Prerequisite,
+    node: string,
+    mayHaveEnded: boolean,
+  ): Candidate | undefined {
+    if (ballot === undefined) return { node, fitsBeforeStart: true, fitsAfterEnd: mayHaveEnded };
+    const { lowestPromise, highestBallot, withoutVotes } = this.index.node(node);
+    const isVote = kind === 'accepted';
+    if (isVote && withoutVotes.some(({ above, below }) => above < ballot && ballot < below))
+      return undefined;
+    const isLogged = this.index.first(kind, ballot, node) !== undefined;
+    const isForbiddenAtEnd = (isVote || kind === 'promise') && highestBallot > ballot;
+    return {
+      node,
+      fitsBeforeStart: kind !== 'promise' || lowestPromise >= ballot,
+      fitsAfterEnd: mayHaveEnded && !isLogged && !isForbiddenAtEnd,
+      // An acceptor may repeat a vote at any time.
+      isLoggedLater: isLogged && !isVote,
+    };
+  }
+}
+
+/** A checker context that records which of its findings are unresolved. */
+export interface ClassifyingBench extends Bench<Compiled> {
+  readonly resolutions: Map<Finding, Resolution>;
+}
+
+/** Without `visibility`, every finding is definite. */
+export function classifyingBench(compiled: Compiled, visibility?: Visibility): ClassifyingBench {
+  const resolutions = new Map<Finding, Resolution>();
+  const classifier = visibility && new Classifier(compiled, visibility);
+  const onFinding = (finding: Finding, needs: readonly Prerequisite[]): void => {
+    const resolution = classifier?.classify(finding, needs);
+    if (resolution !== undefined) resolutions.set(finding, resolution);
+  };
+  return {
+    ...benchFor(compiled),
+    resolutions,
+    ...(visibility?.spots.mayExist === true && { onFinding }),
+  };
+}
+
+/** Events of any complete kind at any node, for a contradiction whose cause is not known. */
+export const anyEvent = ({ header }: Compiled): Prerequisite[] =>
+  (['accepted', 'accept', 'promise'] as TraceEvent['kind'][])
+    .filter((kind) => header.complete.includes(kind))
+    .map((kind) => ({
+      kind,
+      nodes: header.nodes
+        .filter(({ roles }) => roles.includes(kind === 'accept' ? 'leader' : 'acceptor'))
+        .map(({ id }) => id),
+      suffices: (nodes, withUnknownMember) => nodes.length > 0 || withUnknownMember,
+    }));

@@ -1,0 +1,103 @@
+/**
+ * Removes old ballots from a cluster's state, so that the length of a log does not limit the search
+ * for a counterexample. The caller passes the values that are already chosen to the search
+ * separately, so the votes that chose them are not needed. relevant-ballots.test.ts compares the
+ * outcome with the search from the full state.
+ */
+import type { AcceptorState } from '../../../model/acceptor.js';
+import type { AcceptorSet, Quorums } from '../../../model/quorum.js';
+import { includesQuorum, membersOf, quorumsIn, setOf } from '../../../model/quorum.js';
+import type { Cluster } from '../../../model/synod.js';
+import type { Ballot, Value } from '../../../model/words.js';
+
+export interface ClusterMoment {
+  readonly cluster: Cluster;
+  readonly decided: readonly Value[];
+  /** Ballots whose leader may propose a second time. */
+  readonly begunAgain?: readonly Ballot[];
+}
+
+const statesOf = ({ acceptors }: Cluster): AcceptorState[] =>
+  acceptors.map(({ state }) => state as AcceptorState);
+
+/**
+ * Returns the ballot below which no new vote can influence a leader: every acceptor has promised
+ * it, or every quorum of phase 1 has an acceptor that will report at least this ballot.
+ */
+export function floorOf(cluster: Cluster, { phase1 }: Quorums): Ballot {
+  const states = statesOf(cluster);
+  const reported = states.map(({ promised, vote }) => Math.min(promised, vote?.ballot ?? 0));
+  const highestIn = (quorum: AcceptorSet): Ballot =>
+    Math.max(...membersOf(quorum).map((member) => reported[member]!));
+  return Math.max(
+    Math.min(...states.map(({ promised }) => promised)),
+    Math.min(...phase1.map(highestIn)),
+  );
+}
+
+/** Drops the ballots below the floor that can no longer choose a new value. This loses no counterexample. */
+export function withoutSettledBallots<M extends ClusterMoment>(moment: M, quorums: Quorums): M {
+  const { cluster, decided } = moment;
+  const floor = floorOf(cluster, quorums);
+  const mayChoose = (ballot: Ballot): boolean => {
+    const proposals = cluster.accepts.filter((made) => made.ballot === ballot);
+    if (proposals.length > 0 && proposals.every(({ value }) => decided.includes(value)))
+      return false;
+    const voters = cluster.acceptors.flatMap(({ state, history }, acceptor) =>
+      (state as AcceptorState).promised <= ballot ||
+      history.votes.some((vote) => vote.ballot === ballot)
+        ? [acceptor]
+        : [],
+    );
+    return includesQuorum(quorumsIn(quorums, ballot).phase2, setOf(voters));
+  };
+  return restrict(
+    moment,
+    ballotsOf(cluster).filter((ballot) => ballot >= floor || mayChoose(ballot)),
+  );
+}
+
+/** Keeps the `count` highest ballots. Every run from the result is a run from the full state, but some are lost. */
+export const withLatestBallots = <M extends ClusterMoment>(moment: M, count: number): M =>
+  restrict(moment, ballotsOf(moment.cluster).slice(-count));
+
+function ballotsOf({ prepares, accepts, acceptors }: Cluster): Ballot[] {
+  const messages = [
+    ...accepts,
+    ...acceptors.flatMap(({ history }) => [...history.promises, ...history.votes]),
+  ];
+  return [...new Set([...prepares, ...messages.map(({ ballot }) => ballot)])].sort(
+    (one, other) => one - other,
+  );
+}
+
+/** Keeps the messages of these ballots, and the proposals that acceptors hold or have reported to them. */
+function restrict<M extends ClusterMoment>(moment: M, ballots: readonly Ballot[]): M {
+  const { cluster, begunAgain = [] } = moment;
+  const proposed = new Set(cluster.accepts.map(({ ballot }) => ballot));
+  // A leader that has proposed has no more use for its promises.
+  const inPhase1 = new Set(
+    ballots.filter((ballot) => !proposed.has(ballot) || begunAgain.includes(ballot)),
+  );
+  const promises = cluster.acceptors.map(({ history }) =>
+    history.promises.filter(({ ballot }) => inPhase1.has(ballot)),
+  );
+  const held = [...statesOf(cluster), ...promises.flat()].flatMap(({ vote }) => vote?.ballot ?? []);
+  const kept = new Set([...ballots, ...held, ...statesOf(cluster).map(({ promised }) => promised)]);
+  return {
+    ...moment,
+    cluster: {
+      ...cluster,
+      prepares: cluster.prepares.filter((ballot) => kept.has(ballot)),
+      accepts: cluster.accepts.filter(({ ballot }) => kept.has(ballot)),
+      acceptors: cluster.acceptors.map(({ state, history }, acceptor) => ({
+        state,
+        history: {
+          ...history,
+          promises: promises[acceptor]!,
+          votes: history.votes.filter(({ ballot }) => kept.has(ballot)),
+        },
+      })),
+    },
+  };
+}

@@ -1,0 +1,179 @@
+/** The blind spots of one run's input: the parts of the run that it does not show. See spec/evidence.md. */
+import type { MapProvenance } from '../../trace/provenance.js';
+import { provenanceOf } from '../../trace/provenance.js';
+import type { BallotToken, TraceHeader } from '../../trace/wire/wire.js';
+import type { LogStart } from './log-start.js';
+import type { Gap } from './survey.js';
+import { Survey } from './survey.js';
+import type { BlindSpot, GapCause, Trust } from './types.js';
+import type { Trace } from '../../trace/trace.js';
+
+/** What a profile counts as its run advances. A single decision does not advance. */
+export type ProgressUnit = 'slot' | 'ballot' | 'none';
+
+/** Implementations number their slots and ballots from 0 or from 1. */
+const HIGHEST_INITIAL_NUMBER = 1;
+
+/** The kinds of event that other events depend on. */
+const PREREQUISITE_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'propose'] as const;
+
+const GAP_CAUSES: readonly GapCause[] = ['lost', 'unreadable', 'join'];
+
+/** All answers are about the events that `survey` has seen so far. */
+export class BlindSpots {
+  readonly survey: Survey;
+  readonly provenance: MapProvenance | undefined;
+  /** The files of a run in several parts. */
+  readonly files = new Set<string>();
+  /** True if the order between nodes is the real one. */
+  readonly isTotalOrder: boolean;
+  /** The nodes whose logs hold the whole run, by an `events` count or by trust. */
+  private closed: Set<string> | 'all';
+
+  constructor(
+    readonly header: TraceHeader,
+    readonly trust: Trust,
+    readonly unit: ProgressUnit,
+  ) {
+    this.survey = new Survey(header);
+    this.provenance = provenanceOf(header);
+    this.isTotalOrder = header.order === 'total' && header.linearized !== true;
+    const isCounted = header.order === 'total' && header.events !== undefined;
+    this.closed = trust !== 'log' || (isCounted && !('x-open-ended' in header)) ? 'all' : new Set();
+  }
+
+  /** Notes one file of a per-node run, and the nodes that have events in it. */
+  addPart({ file, header }: Pick<Trace, 'file' | 'header'>, nodes: readonly string[]): void {
+    this.files.add(file);
+    if (header.events === undefined || this.closed === 'all') return;
+    if (nodes.length > 1) this.closed = 'all';
+    else for (const node of nodes) this.closed.add(node);
+  }
+
+  private isClosed(node: string): boolean {
+    return this.closed === 'all' || this.closed.has(node);
+  }
+
+  /** True if some blind spot can hold an event of a complete kind, or may turn out to. */
+  get mayExist(): boolean {
+    return this.trust === 'log' || this.survey.hasGaps;
+  }
+
+  /** Returns the start of the node's log if it is open. */
+  openStartOf(node: string): LogStart | undefined {
+    if (this.isClosed(node) || this.header.since !== undefined) return undefined;
+    const start = this.isTotalOrder ? this.survey.sharedStart : this.survey.nodes.get(node)?.start;
+    return start !== undefined && this.isMidRun(start) ? start : undefined;
+  }
+
+  private isMidRun({ firstSlot, firstBallot }: LogStart): boolean {
+    const { sharedStart } = this.survey;
+    switch (this.unit) {
+      case 'slot':
+        if (firstSlot === undefined) return sharedStart.firstSlot !== undefined;
+        return firstSlot > HIGHEST_INITIAL_NUMBER;
+      case 'ballot':
+        if (firstBallot === undefined) return sharedStart.firstBallot !== undefined;
+        return !this.isInitialBallot(firstBallot);
+      case 'none':
+        return this.provenance !== undefined;
+    }
+  }
+
+  private isInitialBallot(ballot: BallotToken): boolean {
+    const { ballots } = this.header;
+    if (ballots.kind !== 'list')
+      return Number(Array.isArray(ballot) ? ballot[0] : ballot) <= HIGHEST_INITIAL_NUMBER;
+    // A map lists only the ballots that it saw, so their positions say nothing.
+    return this.provenance === undefined && ballots.order[0] === ballot;
+  }
+
+  private get openStarts(): LogStart[] {
+    return this.header.nodes.flatMap(({ id }) => this.openStartOf(id) ?? []);
+  }
+
+  /** The slot at which the latest log begins; -1 if no start is open. */
+  get latestSlot(): number {
+    return Math.max(-1, ...this.openStarts.map(({ beginning = -1 }) => beginning));
+  }
+
+  /** The ballot at which the latest log begins, if a start is open. */
+  get latestBallot(): BallotToken | undefined {
+    return this.openStarts
+      .flatMap(({ firstBallot, firstAcceptorBallot }) => [firstBallot, firstAcceptorBallot])
+      .filter((ballot) => ballot !== undefined)
+      .sort(this.survey.compareBallots)
+      .at(-1);
+  }
+
+  hasOpenEnd(node: string): boolean {
+    return !this.isTotalOrder && !this.isClosed(node) && this.survey.nodes.has(node);
+  }
+
+  gapsOf(node: string): readonly Gap[] {
+    return this.survey.nodes.get(node)?.gaps ?? [];
+  }
+
+  /** A trace in total order that several nodes wrote together is also the log of its silent nodes. */
+  isAbsent(node: string): boolean {
+    if (this.isClosed(node) || this.survey.nodes.has(node)) return false;
+    return !this.isTotalOrder || this.provenance !== undefined;
+  }
+
+  /** True if the cluster may have a member that no log mentions. */
+  get mayHaveUnknownMember(): boolean {
+    const isInferred = this.trust === 'log' && this.provenance?.hasInferredMembers === true;
+    return isInferred && !this.isTotalOrder && this.header.quorums.kind === 'majority';
+  }
+
+  get isLossy(): boolean {
+    return this.trust === 'log' && this.provenance?.isLossy === true;
+  }
+
+  /** The kinds that other events depend on, that are declared complete, and that never occur. */
+  get unloggedKinds(): string[] {
+    const { complete } = this.header;
+    return PREREQUISITE_KINDS.filter(
+      (kind) => complete.includes(kind) && !this.survey.kinds.has(kind),
+    );
+  }
+
+  isNeverLogged(kind: string): boolean {
+    return this.trust === 'log' && this.unloggedKinds.includes(kind);
+  }
+
+  describeOpenStart(node: string): BlindSpot {
+    const { beginning, firstBallot } = this.openStartOf(node)!;
+    const first = this.unit === 'slot' ? beginning : firstBallot;
+    return { kind: 'open-start', node, ...(first !== undefined && { beginning: String(first) }) };
+  }
+
+  describeGaps(node: string, gaps = this.gapsOf(node)): BlindSpot[] {
+    return GAP_CAUSES.flatMap((cause) => {
+      const count = gaps.filter((gap) => gap.cause === cause).length;
+      return count === 0 ? [] : [{ kind: 'gap' as const, node, cause, count }];
+    });
+  }
+
+  /** `inferredKinds`: the kinds of event that the profile infers, because they are not complete. */
+  describe(inferredKinds: readonly string[]): BlindSpot[] {
+    const spots: BlindSpot[] = [];
+    for (const { id: node, roles } of this.header.nodes) {
+      if (this.isAbsent(node)) {
+        if (roles.some((role) => role !== 'learner')) spots.push({ kind: 'absent-member', node });
+        continue;
+      }
+      if (this.survey.nodes.has(node) && this.openStartOf(node) !== undefined)
+        spots.push(this.describeOpenStart(node));
+      spots.push(...this.describeGaps(node));
+      if (this.hasOpenEnd(node)) spots.push({ kind: 'open-end', node });
+    }
+    if (this.mayHaveUnknownMember) spots.push({ kind: 'unknown-member' });
+    if (this.isLossy) spots.push({ kind: 'lossy' });
+    if (this.trust === 'log')
+      for (const eventKind of this.unloggedKinds) spots.push({ kind: 'never-logged', eventKind });
+    if (inferredKinds.length > 0)
+      spots.push({ kind: 'inferred-events', eventKinds: inferredKinds });
+    return spots;
+  }
+}

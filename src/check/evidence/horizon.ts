@@ -1,0 +1,61 @@
+/**
+ * Proves that a node's log reaches past an event of another node. A vote follows its proposal and
+ * a promise follows its prepare, so a node that answered a leader's message logged that answer
+ * after everything that the leader had logged before the message.
+ *
+ * It takes two passes, because each node's log is read on its own: the first keeps each node's
+ * latest answer in each ballot, and the second finds the messages that they answer.
+ */
+import { ballotOrder } from '../../trace/wire/ballots.js';
+import type { BallotToken, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+
+const ANSWERED_KIND: Readonly<Record<string, string>> = { promise: 'prepare', accepted: 'accept' };
+
+export class CausalHorizon {
+  /** By the kind and ballot of a leader's message: the highest slot in which each node answered it. */
+  private readonly answers = new Map<string, Map<string, number>>();
+  /** By answering node and leader: the index of the latest message that was answered. */
+  private readonly reach = new Map<string, Map<string, number>>();
+  private readonly leaders = new Map<string, string>();
+  private readonly keyOfBallot: (ballot: BallotToken) => string;
+
+  constructor(header: TraceHeader) {
+    const order = ballotOrder(header);
+    this.keyOfBallot = (ballot) => order.key(ballot);
+  }
+
+  seeAnswer(event: TraceEvent): void {
+    if ((event.kind !== 'promise' && event.kind !== 'accepted') || 'upto' in event) return;
+    const key = `${ANSWERED_KIND[event.kind]!} ${this.keyOfBallot(event.ballot)}`;
+    const slots = this.answers.get(key) ?? new Map<string, number>();
+    this.answers.set(key, slots);
+    slots.set(event.at, Math.max(slots.get(event.at) ?? -1, Number(event.slot ?? -1)));
+  }
+
+  seeMessage(event: TraceEvent): void {
+    if (event.kind !== 'prepare' && event.kind !== 'accept') return;
+    const ballot = this.keyOfBallot(event.ballot);
+    if (!this.leaders.has(ballot)) this.leaders.set(ballot, event.at);
+    const slots = this.answers.get(`${event.kind} ${ballot}`);
+    for (const [node, slot] of slots ?? []) {
+      if (slot !== Number(event.slot ?? -1)) continue;
+      // A resent message proves nothing: the answer may be to the first one.
+      slots!.delete(node);
+      const reach = this.reach.get(node) ?? new Map<string, number>();
+      this.reach.set(
+        node,
+        reach.set(event.at, Math.max(reach.get(event.at) ?? -1, Number(event.i))),
+      );
+    }
+  }
+
+  /** Returns the node that sent the ballot's messages, in any slot. */
+  leaderOf(ballot: BallotToken): string | undefined {
+    return this.leaders.get(this.keyOfBallot(ballot));
+  }
+
+  /** True if the last line of the node is known to follow the event. */
+  follows(node: string, { at, i }: TraceEvent): boolean {
+    return (this.reach.get(node)?.get(at) ?? -1) >= Number(i ?? Infinity);
+  }
+}

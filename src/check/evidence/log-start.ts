@@ -1,0 +1,68 @@
+/** Finds where a log starts, from its first events: at the beginning of the run, or in mid-run. */
+import type { BallotToken, TraceEvent } from '../../trace/wire/wire.js';
+
+/** The fields with which events of any profile say how far the replicated log has come. */
+interface ProgressFields {
+  readonly ballot?: BallotToken;
+  readonly slot?: number | string;
+  readonly upto?: number | string;
+  readonly votes?: readonly { readonly slot?: number | string }[];
+  /** Whole logs: `[ballot, length]` in a promise. */
+  readonly last?: unknown;
+  /** Whole logs: `[ballot, length]` for each ballot, in a restart. */
+  readonly log?: readonly (readonly [BallotToken, number | string])[];
+}
+
+/** Returns the highest slot or log length that the event names. */
+function slotOf(event: TraceEvent): number | undefined {
+  const { slot, upto, votes = [], last, log } = event as ProgressFields;
+  if (slot !== undefined || upto !== undefined) return Number(slot ?? upto);
+  if (Array.isArray(last)) return Number(last[1]);
+  if (log !== undefined) return Number(log.at(-1)?.[1] ?? 0);
+  return votes.reduce<number | undefined>(
+    (highest, vote) =>
+      vote.slot === undefined ? highest : Math.max(highest ?? 0, Number(vote.slot)),
+    undefined,
+  );
+}
+
+export class LogStart {
+  firstSlot: number | undefined;
+  firstBallot: BallotToken | undefined;
+  /** The ballot of the first promise or vote. */
+  firstAcceptorBallot: BallotToken | undefined;
+  /**
+   * The last slot that may have been in progress when the log started. A pipelining leader
+   * proposes ahead of its decisions, so the first vote and the first proposal count as well.
+   */
+  beginning: number | undefined;
+  private hasVote = false;
+  private hasProposal = false;
+
+  constructor(private readonly compare: (one: BallotToken, other: BallotToken) => number) {}
+
+  /** True if later events cannot change anything. */
+  get isSettled(): boolean {
+    return this.hasVote && this.hasProposal;
+  }
+
+  see(event: TraceEvent): void {
+    const { kind } = event;
+    const { ballot } = event as ProgressFields;
+    this.firstBallot ??= ballot;
+    if (kind === 'promise' || kind === 'accepted') this.firstAcceptorBallot ??= ballot;
+
+    const isFirstVote = kind === 'accepted' && !this.hasVote;
+    const isFirstProposal = kind === 'accept' && !this.hasProposal;
+    this.hasVote ||= isFirstVote;
+    this.hasProposal ||= isFirstProposal;
+    const wasInProgress =
+      (isFirstVote || isFirstProposal) && this.compare(ballot!, this.firstBallot!) <= 0;
+    if (this.firstSlot !== undefined && !wasInProgress) return;
+
+    const slot = slotOf(event);
+    if (slot === undefined) return;
+    this.firstSlot ??= slot;
+    this.beginning = Math.max(this.beginning ?? 0, slot);
+  }
+}

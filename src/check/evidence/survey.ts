@@ -1,0 +1,84 @@
+/** Records, while events are read, the facts from which blind spots follow. Memory grows only with gaps. */
+import { gapCauseOf } from '../../trace/provenance.js';
+import { ballotOrder } from '../../trace/wire/ballots.js';
+import type { BallotToken, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import { LogStart } from './log-start.js';
+import type { GapCause } from './types.js';
+
+/** An interruption of one node's events. */
+export interface Gap {
+  readonly cause: GapCause;
+  /** The position among the node's own events. */
+  readonly index: number;
+  /** The lines of the node's events on either side; meaningful in total order. */
+  readonly previousLine: number;
+  nextLine: number;
+}
+
+export interface NodeSurvey {
+  readonly start: LogStart;
+  readonly gaps: Gap[];
+  lastLine: number;
+  /** Gaps that no event of the node has followed yet. */
+  trailingGaps: Gap[];
+}
+
+/** Returns the position of an event among those of its node. Traces in total order may have no `i`. */
+export const indexOf = (event: TraceEvent, line: number): number => Number(event.i ?? line);
+
+const SIZE = /^\d+ ?(?:bytes?|octets?|[kKMG]i?B|B)$/;
+
+export class Survey {
+  readonly kinds = new Set<string>();
+  readonly nodes = new Map<string, NodeSurvey>();
+  /** The start that all nodes share in total order. */
+  readonly sharedStart: LogStart;
+  /** Missing lines, by cause. */
+  readonly missing: Record<GapCause, number> = { lost: 0, unreadable: 0, join: 0 };
+  hasGaps = false;
+  /** Whether every value is a size such as "412 bytes"; undefined before the first value. */
+  areValuesSizes: boolean | undefined;
+  readonly compareBallots: (one: BallotToken, other: BallotToken) => number;
+
+  constructor(header: TraceHeader) {
+    const order = ballotOrder(header);
+    this.compareBallots = (one, other) => order.compare(one, other);
+    this.sharedStart = new LogStart(this.compareBallots);
+  }
+
+  /** Takes each node's events in that node's order. Repeats of an event in later slots may be skipped. */
+  see(event: TraceEvent, line: number): void {
+    this.kinds.add(event.kind);
+    const node = this.nodes.get(event.at) ?? this.addNode(event.at);
+    if (event.kind === 'lost') {
+      const cause = gapCauseOf(event);
+      const index = indexOf(event, line);
+      const gap = { cause, index, previousLine: node.lastLine, nextLine: Infinity };
+      node.gaps.push(gap);
+      node.trailingGaps.push(gap);
+      this.hasGaps = true;
+      this.missing[cause] += Number(event.count ?? 1);
+      return;
+    }
+    node.lastLine = line;
+    if (node.trailingGaps.length > 0) {
+      for (const gap of node.trailingGaps) gap.nextLine = line;
+      node.trailingGaps = [];
+    }
+    if (!node.start.isSettled) node.start.see(event);
+    if (!this.sharedStart.isSettled) this.sharedStart.see(event);
+    if (this.areValuesSizes !== false && 'value' in event && event.value !== undefined)
+      this.areValuesSizes = typeof event.value === 'string' && SIZE.test(event.value);
+  }
+
+  private addNode(id: string): NodeSurvey {
+    const node = {
+      start: new LogStart(this.compareBallots),
+      gaps: [],
+      lastLine: 0,
+      trailingGaps: [],
+    };
+    this.nodes.set(id, node);
+    return node;
+  }
+}

@@ -1,0 +1,25 @@
+/** The slots that a header's `since` excludes: they began before the log did, and are not checked. */
+import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
+import { NO_BALLOTS } from '../slots/own-ballots.js';
+import { SlotPages } from '../slots/slot-pages.js';
+import { onlySlotOf } from '../slots/slots.js';
+
+export class ExcludedSlots {
+  /** The first slot that is checked. */
+  readonly end: number;
+  /** The number of excluded slots that have events. */
+  count = 0;
+  private readonly seen = new SlotPages();
+
+  constructor({ since = 0 }: Pick<TraceHeader, 'since'>) {
+    this.end = Number(since);
+  }
+
+  excludes(event: TraceEvent): boolean {
+    const slot = Number(onlySlotOf(event) ?? Infinity);
+    if (slot >= this.end) return false;
+    if (this.seen.stateOf(slot) === 0) this.count += 1;
+    this.seen.set(slot, 1, 0, NO_BALLOTS);
+    return true;
+  }
+}

@@ -1,0 +1,18 @@
+/** The protocol families that can be checked. A family that the trace format has and this table lacks does not compile. */
+import type { TraceHeader } from '../../trace/wire/wire.js';
+import type { CheckProfile } from '../analysis/profile.js';
+import { fastProfile } from './fast/fast.js';
+import { multiProfile } from './multi/multi.js';
+import { registerProfile } from './register/profile.js';
+import { synodProfile } from './synod/synod.js';
+import { wholeLogProfile } from './whole-log/whole-log.js';
+
+const PROFILES: Readonly<Record<TraceHeader['profile'], CheckProfile>> = {
+  synod: synodProfile,
+  multi: multiProfile,
+  fast: fastProfile,
+  register: registerProfile,
+  'whole-log': wholeLogProfile,
+};
+
+export const profileOf = ({ profile }: TraceHeader): CheckProfile => PROFILES[profile];

@@ -1,0 +1,55 @@
+/** Single-decree Paxos. */
+import { joinParts } from '../../../trace/parts.js';
+import type { Trace } from '../../../trace/trace.js';
+import type { Analysis } from '../../analysis/analysis.js';
+import { isClean } from '../../analysis/analysis.js';
+import type { CheckContext, CheckProfile } from '../../analysis/profile.js';
+import { withClockSkew } from '../../decision/clock-skew.js';
+import { analyzeInOrder, analyzeUnordered } from '../../decision/single-decree.js';
+import { asLogged } from '../../decision/whole.js';
+import { isSerious } from '../../rules/finding.js';
+import { classicDetector, decisionMonitor } from '../multi/decision-monitor.js';
+import { analyzeRegister, changesKnowingly } from '../register/register.js';
+
+export const synodProfile: CheckProfile = {
+  unit: 'none',
+  isStreaming: false,
+  createMonitor: (context, options) =>
+    decisionMonitor(
+      (trace) => withClockSkew(withRegisterHint(analyzeInOrder(trace, context), context), context),
+      options.isLive === true ? classicDetector(context, options) : undefined,
+    ),
+  analyzeParts: (traces, context) =>
+    withRegisterHint(analyzeUnordered(joinParts(traces), context), context),
+  orderOf: ({ trace }) => asLogged(trace),
+};
+
+/** The rules that hold only for a value that never changes. */
+const OF_ONE_VALUE: ReadonlySet<string> = new Set([
+  'agreement',
+  'accept-takes-highest-vote',
+  'decision-stable',
+]);
+
+/** A register that declares the wrong profile seems to choose several values. `drive` makes this test itself. */
+function withRegisterHint(analysis: Analysis, context: CheckContext): Analysis {
+  const { trace, impact, findings } = analysis;
+  if (impact !== 'counterexample' || context.spots.trust === 'harness') return analysis;
+  if (
+    !findings.filter(isSerious).every(({ rule }) => OF_ONE_VALUE.has(rule)) ||
+    !changesKnowingly(trace.events)
+  )
+    return analysis;
+  const register: Trace = { ...trace, header: { ...trace.header, profile: 'register' } };
+  const asRegister = analyzeRegister([register], { ...context, options: {} });
+  if (!isClean(asRegister) || !asRegister.tested) return analysis;
+  return {
+    ...analysis,
+    findings: findings.filter(({ severity }) => severity === 'warning'),
+    first: undefined,
+    consequence: undefined,
+    impact: 'harmless',
+    changes: true,
+    gaps: [{ kind: 'looks-like-register' }],
+  };
+}

@@ -1,0 +1,230 @@
+/**
+ * Classifies the findings of a whole log as definite or unresolved.
+ *
+ * Events name no entries, so the checker derives each node's log from all earlier events. Once an
+ * event may be missing, those derived logs may be wrong, and so may every finding about their
+ * contents. Such findings stay unresolved until all acceptors have voted for new entries of one
+ * leader, which fixes their logs again.
+ */
+import type { AcceptorSet } from '../../../../model/quorum.js';
+import { begins } from '../../../../model/whole/whole.js';
+import type { TracedEvent } from '../../../trace/trace.js';
+import type { Unresolved } from '../../analysis/analysis.js';
+import type { BlindSpots } from '../../evidence/blind-spots.js';
+import type { Resolution } from '../../evidence/resolution.js';
+import { resolve } from '../../evidence/resolution.js';
+import type { BlindSpot } from '../../evidence/types.js';
+import type { WholeBench, WholeFinding } from './bench.js';
+import { missingFor } from './missing.js';
+import type { Reign } from './reigns.js';
+import { parting } from './shared-log.js';
+
+/** Rules that ask for earlier events of other nodes. */
+const OF_PREREQUISITES: ReadonlySet<string> = new Set([
+  'leader-has-quorum',
+  'adopts-most-up-to-date',
+  'vote-has-accept',
+  'chosen-has-votes',
+  'decided-is-chosen',
+]);
+
+/** Rules that compare derived logs. */
+const OF_CONTENTS: ReadonlySet<string> = new Set([
+  'promise-reports-log',
+  'adopts-most-up-to-date',
+  'leader-has-chosen',
+  'leader-only-appends',
+  'vote-keeps-log',
+  'chosen-has-votes',
+  'decided-is-chosen',
+  'restart-remembers',
+  'agreement',
+]);
+
+/** Until a trace has ended, a silent node, kind or log may yet turn up. */
+const PROVISIONAL: ReadonlySet<BlindSpot['kind']> = new Set([
+  'absent-member',
+  'never-logged',
+  'open-end',
+]);
+
+type WholeUnresolved = Unresolved & { readonly finding: WholeFinding };
+
+export class WholeClassifier {
+  /** The first unresolved finding of each sort. */
+  private readonly groups = new Map<string, WholeUnresolved>();
+  /** For each finding that is definite so far: its classification against the final blind spots. */
+  private readonly retries = new Map<WholeFinding, () => Resolution | undefined>();
+  /** The blind spots, other than open starts, that may have held events since the logs were last fixed. */
+  private readonly passed = new Map<string, BlindSpot>();
+  private wereLogsFixed = false;
+  private readonly firstAccepts = new Map<Reign, TracedEvent>();
+  private readonly prepares = new Map<Reign, TracedEvent>();
+
+  /** `lastLines`: each node's last line, if the whole trace is known in advance. */
+  constructor(
+    private readonly bench: WholeBench,
+    private readonly spots: BlindSpots,
+    private readonly lastLines: ReadonlyMap<string, number> | undefined,
+  ) {}
+
+  /** Returns true if the finding is unresolved, and then keeps it. */
+  take(finding: WholeFinding, traced: TracedEvent, counted: AcceptorSet): boolean {
+    if (!this.spots.mayExist) return false;
+    const retry = this.prerequisiteTest(finding, traced, counted);
+    const direct = retry();
+    const isProvisional =
+      this.lastLines === undefined &&
+      direct?.blindSpots.some(({ kind }) => PROVISIONAL.has(kind)) === true;
+    const resolution = (isProvisional ? undefined : direct) ?? this.ofContents(finding, traced);
+    if (resolution === undefined) {
+      if (this.retries.size <= this.bench.findings.length) this.retries.set(finding, retry);
+      return false;
+    }
+    if (finding.lacks.length === 0) this.pass(resolution.blindSpots);
+    const key = JSON.stringify([finding.rule, finding.lacks, resolution]);
+    const first = this.groups.get(key);
+    this.groups.set(key, {
+      finding: first?.finding ?? finding,
+      resolution,
+      count: (first?.count ?? 0) + 1,
+    });
+    return true;
+  }
+
+  private prerequisiteTest(
+    { rule }: WholeFinding,
+    traced: TracedEvent,
+    counted: AcceptorSet,
+  ): () => Resolution | undefined {
+    if (!OF_PREREQUISITES.has(rule)) return () => undefined;
+    const { bench, spots } = this;
+    const reign = this.reignOf(traced);
+    const { kind } = traced.event;
+    const isPromisedHigher = new Set(
+      [...bench.nodes]
+        .filter(([, node]) => node.promised > (reign?.ballot ?? Infinity))
+        .map(([id]) => id),
+    );
+    const hasEnded = (node: string): boolean =>
+      (this.lastLines?.get(node) ?? spots.survey.nodes.get(node)?.lastLine ?? 0) < traced.line;
+    const situation = {
+      counted,
+      leader: reign?.leader,
+      hasLed: reign !== undefined && this.firstAccepts.has(reign),
+      after: kind === 'accept' ? this.prepares.get(reign!) : undefined,
+      fitsAfterEnd: (node: string) =>
+        hasEnded(node) && (kind === 'accepted' || !isPromisedHigher.has(node)),
+    };
+    return () => resolve(missingFor(traced, bench.terms, situation), spots);
+  }
+
+  private reignOf({ event }: TracedEvent): Reign | undefined {
+    return 'ballot' in event && event.ballot !== undefined
+      ? this.bench.reigns.of(this.bench.terms.rankOf(event.ballot))
+      : undefined;
+  }
+
+  private ofContents({ rule }: WholeFinding, { event }: TracedEvent): Resolution | undefined {
+    if (!OF_CONTENTS.has(rule)) return undefined;
+    const needs = ['accepted'];
+    // The node's first word about its log is taken as it is.
+    if (
+      rule === 'promise-reports-log' &&
+      this.hasUnknownStart(event.at) &&
+      this.bench.node(event.at).log.length === 0
+    )
+      return { needs, blindSpots: [this.spots.describeOpenStart(event.at)], excuse: 'early-slot' };
+    const blindSpots = this.doubts();
+    return blindSpots.length === 0 ? undefined : { needs, blindSpots };
+  }
+
+  private hasUnknownStart(node: string): boolean {
+    const isDeclared = (this.bench.nodes.get(node)?.begun.length ?? 0) > 0;
+    return !this.wereLogsFixed && !isDeclared && this.spots.openStartOf(node) !== undefined;
+  }
+
+  /** Returns the blind spots because of which the derived logs may be wrong. */
+  private doubts(): BlindSpot[] {
+    if (this.spots.isLossy) return [{ kind: 'lossy' }];
+    const starts = this.bench.terms.acceptors.filter((node) => this.hasUnknownStart(node));
+    return [...starts.map((node) => this.spots.describeOpenStart(node)), ...this.passed.values()];
+  }
+
+  get hasDoubts(): boolean {
+    return this.spots.mayExist && this.doubts().length > 0;
+  }
+
+  private pass(spots: readonly BlindSpot[]): void {
+    for (const spot of spots) {
+      const isListed = spot.kind === 'open-start' && this.hasUnknownStart(spot.node);
+      if (!isListed) this.passed.set(`${spot.kind} ${'node' in spot ? spot.node : ''}`, spot);
+    }
+  }
+
+  /** Call after each event has been checked. */
+  after(traced: TracedEvent): void {
+    const { event } = traced;
+    if (event.kind === 'lost') this.pass(this.spots.describeGaps(event.at));
+    if (event.kind === 'prepare' && !this.prepares.has(this.reignOf(traced)!))
+      this.prepares.set(this.reignOf(traced)!, traced);
+    if (event.kind === 'accept' && !this.firstAccepts.has(this.reignOf(traced)!))
+      this.begin(this.reignOf(traced)!, traced);
+    if (event.kind !== 'accepted' || (this.wereLogsFixed && this.passed.size === 0)) return;
+    if (!this.fixesLogs(this.reignOf(traced)!)) return;
+    this.wereLogsFixed = true;
+    this.passed.clear();
+  }
+
+  private begin(reign: Reign, traced: TracedEvent): void {
+    this.firstAccepts.set(reign, traced);
+    const { terms } = this.bench;
+    if (terms.stamp === 'entry' || 'last' in traced.event || !this.spots.mayExist) return;
+    // The leader does not say which log it adopted, and an unlogged promise may have reported a better one.
+    const promised = new Set([...reign.promises.values()].map(({ node }) => node));
+    const hasEnded = (node: string): boolean =>
+      (this.lastLines?.get(node) ?? Infinity) < traced.line;
+    for (const node of terms.acceptors.filter(
+      (id) => id !== traced.event.at && !promised.has(id),
+    )) {
+      if (this.lastLines !== undefined && this.spots.isAbsent(node))
+        this.pass([{ kind: 'absent-member', node }]);
+      else if (hasEnded(node) && this.spots.hasOpenEnd(node))
+        this.pass([{ kind: 'open-end', node }]);
+    }
+  }
+
+  private fixesLogs(reign: Reign): boolean {
+    const { terms, nodes, chosen, said } = this.bench;
+    const first = this.firstAccepts.get(reign)?.event;
+    if (first?.kind !== 'accept' || reign.log === undefined) return false;
+    const hasNewEntries = (id: string): boolean =>
+      nodes.get(id)?.follows === reign.ballot && (reign.votes.get(id) ?? 0) > Number(first.upto);
+    return (
+      terms.acceptors.every(hasNewEntries) &&
+      [chosen, said].every(({ log }) => begins(...parting(log, reign.log!)))
+    );
+  }
+
+  /** Splits the findings that were definite when they arose by the final blind spots. */
+  finish(findings: readonly WholeFinding[]): {
+    definite: WholeFinding[];
+    unresolved: Unresolved[];
+  } {
+    const { kinds } = this.bench;
+    const unresolved: Unresolved[] = [...this.groups.values()].filter(
+      ({ finding: { lacks } }) => lacks.length === 0 || lacks.some((kind) => kinds.has(kind)),
+    );
+    const definite: WholeFinding[] = [];
+    let doubt: Resolution | undefined;
+    for (const finding of findings) {
+      const resolution =
+        this.retries.get(finding)?.() ?? (OF_CONTENTS.has(finding.rule) ? doubt : undefined);
+      if (resolution === undefined) definite.push(finding);
+      else unresolved.push({ finding, resolution, count: 1 });
+      if (resolution !== undefined)
+        doubt ??= { needs: resolution.needs, blindSpots: resolution.blindSpots };
+    }
+    return { definite, unresolved };
+  }
+}

@@ -1,0 +1,30 @@
+/**
+ * Protocols that adopt a log as a whole, such as Raft and Viewstamped Replication.
+ *
+ * judge.ts checks each event against the rules, with the state in bench.ts. classify.ts tells definite
+ * violations from unresolved ones. cost.ts searches for the impact of a violation, from the small
+ * cluster that moment.ts builds. order.ts merges per-node logs.
+ */
+import { joinParts } from '../../../trace/parts.js';
+import type { CheckProfile } from '../../analysis/profile.js';
+import { WholeChecker } from './checker.js';
+import { WholeMonitor } from './monitor.js';
+import { inOrder } from './order.js';
+
+export const wholeLogProfile: CheckProfile = {
+  unit: 'slot',
+  isStreaming: true,
+  createMonitor: (context) => new WholeMonitor(context),
+  analyzeParts(traces, context) {
+    const trace = inOrder(joinParts(traces), context.spots);
+    const lastLines = new Map(
+      trace.events
+        .filter(({ event }) => event.kind !== 'lost')
+        .map(({ event, line }) => [event.at, line]),
+    );
+    const checker = new WholeChecker({ ...context, header: trace.header }, lastLines);
+    for (const { event, line } of trace.events) checker.feed(event, line);
+    return checker.analyze(trace);
+  },
+  orderOf: ({ trace }) => trace,
+};

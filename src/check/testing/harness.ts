@@ -1,0 +1,49 @@
+/** The pipeline with harness trust, for tests of the rules on runs that are known to be complete. */
+import type { Trace } from '../../trace/trace.js';
+import type { NodeLog, OrderTaker } from '../analysis/profile.js';
+import { BlindSpots } from '../evidence/blind-spots.js';
+import type { CheckOptions, CheckResult } from '../pipeline.js';
+import * as pipeline from '../pipeline.js';
+import { createLogMonitor } from '../profiles/multi/monitor.js';
+import type { LogOptions } from '../profiles/multi/slots/limits.js';
+import { decide } from '../verdict.js';
+import type { ReadTrace } from '../read.js';
+import { replayAll } from '../read.js';
+
+export type { CheckOptions, CheckResult };
+
+export const check = (trace: Trace, options?: CheckOptions): CheckResult =>
+  pipeline.checkTrace(trace, 'harness', options);
+
+export const checkParts = (traces: readonly Trace[], options?: CheckOptions): CheckResult =>
+  pipeline.checkParts(traces, 'harness', options);
+
+export const checkLogParts = (
+  logs: readonly NodeLog[],
+  options?: CheckOptions,
+  taker?: OrderTaker,
+): Promise<CheckResult> => pipeline.checkNodeLogs(logs, 'harness', options, taker);
+
+/** Checks a replicated log in total order, with some optimisations turned off if `options` say so. */
+export function checkLog(trace: Trace, options: CheckOptions & LogOptions = {}): CheckResult {
+  const spots = new BlindSpots(trace.header, 'harness', 'slot');
+  const monitor = createLogMonitor({ header: trace.header, spots, options }, {}, options);
+  for (const { event, line } of trace.events) {
+    spots.survey.see(event, line);
+    monitor.push(event, line);
+  }
+  return decide(monitor.diagnose(trace).finish(), spots);
+}
+
+/** Checks a trace as `paxcheck check` does, with its blind spots. */
+export const checkAsLog = (trace: Trace, options?: CheckOptions): CheckResult =>
+  pipeline.checkTrace(trace, 'log', options);
+
+/** Finishes traces that `keepChecked` has read. `again` supplies their file a second time. */
+export async function finishAll(
+  reads: readonly ReadTrace[],
+  again: () => AsyncIterable<Uint8Array>,
+): Promise<CheckResult[]> {
+  await replayAll(reads, again);
+  return reads.map((read) => read.finish());
+}
