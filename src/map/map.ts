@@ -1,8 +1,7 @@
 /**
- * Logs in other words than ours, as traces. A map (map-file.ts; spec/maps.md has the format) says which lines are which events:
- * records.ts reads lines, JSON or CSV, interpreter.ts makes events of them, with the patterns and templates of the map, and trace-lines.ts puts them
- * together. The maps that come along are in maps/, made-up logs for each in samples/, and known-maps.ts finds the one that fits a log;
- * propose/ has a first map for any other.
+ * Turns existing logs into traces with a map (map-file.ts; spec/maps.md has the format). records.ts splits a log into records,
+ * interpreter.ts makes events of them, reading.ts tracks what spans files, and trace-lines.ts writes the trace. The built-in
+ * maps are in maps/, with synthetic logs in samples/; known-maps.ts recognises their logs, and propose/ drafts a new map.
  */
 import { traceError } from '../trace/parse/errors.js';
 import { show, showText } from '../trace/parse/show.js';
