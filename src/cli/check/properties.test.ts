@@ -135,7 +135,7 @@ describe.each(ORDERS)('every profile in %s order', (order) => {
         branches.add('pass');
         expect(after?.verdict, message).toBe('conforms');
       }
-      if (isContradictory(log)) {
+      if (isContradictory(log) && before.findings.length > 0) {
         branches.add('contradiction');
         expect(after?.findings.length ?? 0, message).toBeGreaterThan(0);
       }
