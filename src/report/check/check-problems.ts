@@ -40,18 +40,20 @@ export function problemsOf(result: CheckResult): Problem[] {
 export const placeOfProblem = (result: CheckResult, { trace, line }: Problem): Required<Place> =>
   line === result.trace.headerLine ? headerPlace(result) : inputPlace(trace, line);
 
+const headerProblem = ({ trace }: CheckResult, text: string): Problem => ({
+  id: 'inconclusive',
+  gravity: 1,
+  line: trace.headerLine,
+  text,
+  because: [],
+  trace,
+});
+
 /** Locates a gap at the event that it concerns, or else at the header. */
 function gapProblem(gap: EvidenceGap, result: CheckResult): Problem {
-  const { trace, explanation, unexplained, clocks } = result;
+  const { explanation, unexplained, clocks } = result;
   const text = noteText(describeGap(gap, result));
-  const problem: Problem = {
-    id: 'inconclusive',
-    gravity: 1,
-    line: trace.headerLine,
-    text,
-    because: [],
-    trace,
-  };
+  const problem = headerProblem(result, text);
   if (gap.kind === 'unresolved') {
     const detail = `${text}\nexpected  ${gap.expected}\ngot       ${gap.got}`;
     return { ...problem, line: gap.line, text: detail, trace: linesOf(result, gap) };
@@ -64,31 +66,13 @@ function gapProblem(gap: EvidenceGap, result: CheckResult): Problem {
   return gap.kind === 'clock-skew' ? { ...problem, line: clocks?.line ?? problem.line } : problem;
 }
 
+/** Returns the reasons for an `inconclusive` verdict that are not findings. */
 function noVerdict(result: CheckResult): Problem[] {
-  const gaps = result.evidence?.gaps ?? [];
-  if (result.verdict === 'inconclusive' && gaps.length > 0)
-    return gaps.slice(0, MAX_ROWS).map((gap) => gapProblem(gap, result));
-  const { verdict, first, lost, unexplained, trace, explanation } = result;
-  const isSpent = explanation?.outcome === 'spent';
-  if (verdict !== 'inconclusive' || (first !== undefined && !isSpent)) return [];
-  const [line] = unexplained.keys();
-  const text = statementOf(result);
-  if (isSpent)
-    return [
-      {
-        id: 'inconclusive',
-        gravity: 1,
-        line: explanation.line ?? trace.headerLine,
-        text,
-        because: [],
-        trace,
-      },
-    ];
-  return [
-    lost === 0 && line !== undefined
-      ? { id: 'no-order', gravity: 0, line, text, because: [], trace }
-      : { id: 'inconclusive', gravity: 1, line: trace.headerLine, text, because: [], trace },
-  ];
+  const { verdict, first, evidence } = result;
+  if (verdict !== 'inconclusive') return [];
+  const gaps = evidence?.gaps ?? [];
+  if (gaps.length === 0 && first === undefined) return [headerProblem(result, statementOf(result))];
+  return gaps.slice(0, MAX_ROWS).map((gap) => gapProblem(gap, result));
 }
 
 /** A warning of a trace as an error. */

@@ -5,15 +5,14 @@
 import { gravityOf, ruleNamed } from '../../../model/rules/rules.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { Finding } from '../../check/rules/finding.js';
-import type { ClocksOff, Explanation } from '../../check/analysis/result.js';
-import { count, plural } from '../../base/base.js';
+import type { Explanation } from '../../check/analysis/result.js';
+import { plural } from '../../base/base.js';
 import { placeIn } from '../../trace/trace.js';
 import { printable, showText } from '../../trace/parse/show.js';
 import { describeEvent, describeLogged, lineOfLog } from '../text/event.js';
 import { contextOf, eventAt, linesOf } from './neighbours.js';
 import { costJson, costlyIn, describeCost } from './cost.js';
-import { missedText, unseenText } from './unseen.js';
-import { CHANGES, SPENT, costText, lossText, registerJson } from './register.js';
+import { costText, lossText, registerJson } from './register.js';
 import { coverageText, describeGap } from './evidence.js';
 import { evidenceJson } from './evidence-json.js';
 import { describeEvidence } from './evidence-text.js';
@@ -27,95 +26,40 @@ export const titleOf = ({ trace }: CheckResult): string =>
 const filesOf = ({ places = [] }: CheckResult['trace']): number =>
   new Set(places.map(({ file }) => file)).size;
 
-/** What the verdict rests on, in one sentence. */
+/** Returns the sentence that follows the verdict on a report's first line. */
 export function statementOf(result: CheckResult): string {
-  const { verdict, trace, first, lost, tested, unexplained, log } = result;
-  const told = costlyIn(result);
-  if (verdict === 'conforms')
-    return `no violations; ${coverageText(result)}${unsearchedText(result)}${result.evidence === undefined ? `${begunText(result)}${orderText(result)}${partlyText(result)}` : ''}`;
-  const gap = result.evidence?.gaps[0];
-  if (verdict === 'inconclusive' && first === undefined && gap !== undefined)
-    return describeGap(gap, result).text;
-  const where = first === undefined ? '' : violationText(result, first);
+  const { verdict, first, log } = result;
+  if (verdict === 'conforms') {
+    const unsearched = log?.unsearched ?? 0;
+    const caveat = `; in ${plural(unsearched, 'slot')}, unlogged events were inferred line by line, without a search for a complete run`;
+    return `no violations; ${coverageText(result)}${unsearched === 0 ? '' : caveat}`;
+  }
+  if (first === undefined) {
+    const gap = result.evidence?.gaps[0];
+    return gap === undefined
+      ? 'the trace exercises no safety rule, so nothing was checked'
+      : describeGap(gap, result).text;
+  }
+  const where = violationText(result, first);
+  const costly = costlyIn(result);
   switch (verdict) {
     case 'unsafe':
       if (hasConsensusFinding(result)) return brokenText(result);
-      return told === undefined || told.line === first?.line
+      return costly === undefined || costly.line === first.line
         ? `${where}, and ${costText(result)}`
-        : `${where}; ${lineText(linesOf(result, told), told.line)} breaks ${told.rule}, and ${costText(result)}`;
+        : `${where}; ${lineText(linesOf(result, costly), costly.line)} breaks ${costly.rule}, and ${costText(result)}`;
     case 'deviates':
       if (result.whole !== undefined) return `${where}; no run breaks agreement because of it`;
       return `${where}; no run within the stated bounds ${result.register === true ? 'loses an update' : 'breaks agreement'} because of it`;
     case 'inconclusive':
-      if (result.missed !== undefined) return missedText(result.missed);
-      if (result.changes === true || result.spentOnClients === true)
-        return result.changes === true ? CHANGES : SPENT;
-      if (result.clocks !== undefined) return clocksText(result, result.clocks);
-      if (result.since !== undefined)
-        return `${where}, unless what it needs was logged before this log begins. If the log begins in the middle of the cluster's life, say so: with "since": ${result.since} in the header slots below ${result.since} are left out, and nothing is wrong in the others. If it begins at the beginning, this is a fault (say "since": 0)`;
-      if (result.unseen !== undefined) return unseenText(result, result.unseen);
-      if (result.explanation?.outcome === 'spent') return spentText(result, result.explanation);
-      if (log !== undefined && log.unexplored > 0)
-        return `${where === '' ? '' : `${where}; `}something is wrong in ${plural(log.wrongSlots, 'slot')}, and ${count(log.unexplored)} of them were not looked into`;
-      if (first !== undefined) return `${where}; whether that can cost agreement is not known`;
-      if (lost === 0 && unexplained.size > 0) return unexplainedText(result);
-      if (lost === 0 && log !== undefined && log.notJudged > 0 && tested)
-        return `${plural(log.notJudged, 'line')} about slots that everybody had trimmed before could not be judged`;
-      if (lost === 0 && log !== undefined && log.wrongSlots > 0 && trace.header.linearized === true)
-        return `something was wrong in ${plural(log.wrongSlots, 'slot')} in the order in which the logs were read, and perhaps not in another: a vote with "upto" does not say which slots it is for if its ballot proposed them out of their order. Log "slot" instead`;
-      if (lost === 0 && log !== undefined && log.wrongSlots > 0)
-        return `something was wrong in ${plural(log.wrongSlots, 'slot')} when the log was read, and was not when it was read again: has it changed, or do its lines contradict each other from slot to slot?`;
-      if (lost === 0 && log !== undefined && log.unsearched > 0 && tested)
-        return `no line is wrong by itself${unsearchedText(result)}: it has too many lines or slots for that, or they were trimmed or left out of promises, or configurations change. With every promise and every vote in the log, and both listed in "complete", it can be told`;
-      return tested
-        ? `${lost === 1 ? '1 line of the log is' : `${count(lost)} lines of the log are`} missing, so that nothing can be claimed`
-        : `the log puts no rule to the test that matters for safety, so that nothing can be claimed${log !== undefined && log.notJudged > 0 ? `; ${plural(log.notJudged, 'line')} about slots that everybody had trimmed before were not judged` : ''}`;
+      return isImpactUnknown(result) || (result.evidence?.gaps.length ?? 0) === 0
+        ? `${where}; whether that can cost agreement is not known`
+        : `${where}, and the evidence is insufficient to rule out other violations`;
   }
 }
 
-/** What may be missing is not known everywhere. */
-function unsearchedText({ log }: CheckResult): string {
-  if (log === undefined || log.unsearched === 0) return '';
-  return `; in ${log.unsearched === log.slots ? (log.slots === 1 ? 'its slot' : 'all of them') : count(log.unsearched)} what the log may leave out was inferred line by line, and no run was searched for that explains all of it`;
-}
-
-/** No message is used before it is sent. */
-function earlyText({ trace }: CheckResult, { line, lines, nodes }: ClocksOff): string {
-  const whose =
-    nodes.length === 1
-      ? `the clock of ${nodes[0]} is off`
-      : `the clocks of ${nodes.join(' and ')} disagree`;
-  return `the lines are not in the order in which they happened: ${lineText(trace, line)} uses a message that is sent ${plural(lines, 'line')} further down, so that ${whose}, by as much at least`;
-}
-
-/** It was judged in another order than that of its lines. */
-const orderText = (result: CheckResult): string =>
-  result.clocks === undefined
-    ? ''
-    : `; ${earlyText(result, result.clocks)}, and they were judged in another one, in which each node keeps its own ("order": "per-node" needs no clock)`;
-
-function clocksText(result: CheckResult, clocks: ClocksOff): string {
-  const { first } = result;
-  return `${earlyText(result, clocks)}. In another order, in which each node keeps its own, no rule that matters is broken${first === undefined ? '' : ` where ${first.rule} seemed to be`}. Log with "order": "per-node", which needs no clock, to have it judged`;
-}
-
-/** What the header says of the beginning is taken at its word; where it says nothing, whoever reads the report can. */
-function begunText({ log, since, trace: { header } }: CheckResult): string {
-  if (log?.begunBefore === undefined) return '';
-  const left = `${plural(log.begunBefore, 'slot')} below ${since ?? header.since} began before the log, and ${log.begunBefore === 1 ? 'was' : 'were'} left out`;
-  return `; ${left}${since === undefined ? '' : ` (if the log begins at the beginning, say "since": 0 in its header: then something is wrong there)`}`;
-}
-
-/** What the log tells only in part proves little. */
-function partlyText({ bySize, untold }: CheckResult): string {
-  const sizes =
-    bySize === true
-      ? '; values are known by their size only, and two of one size may differ, so that nothing is claimed of agreement'
-      : '';
-  if (untold === undefined) return sizes;
-  const one = untold.lines === 1;
-  return `${sizes}; ${one ? '1 line tells' : `${untold.lines} lines tell`} values or votes only in part, and ${one ? 'was' : 'were'} taken for what fits${untold.supposes ? ': of ballots whose value no line tells, nothing is claimed about values' : ''}`;
-}
+const isImpactUnknown = ({ consequence, whole }: CheckResult): boolean =>
+  (consequence?.consequence ?? whole?.cost)?.kind === 'unknown';
 
 function violationText(result: CheckResult, finding: Finding): string {
   const { line, rule, slot, unresolved } = finding;
@@ -193,27 +137,6 @@ function saidIn(trace: CheckResult['trace'], line: number): string {
   const event = eventAt(trace, line);
   const logged = lineOfLog(event);
   return `${lineText(trace, line)}${event === undefined ? '' : `: ${logged === undefined ? describeLogged(event) : `${describeEvent(event)}, from: ${logged}`}`}`;
-}
-
-/** Nothing by itself is wrong, and nobody knows whether it fits together. */
-function spentText({ trace }: CheckResult, { steps, line, hidden, slot }: Explanation): string {
-  const advice =
-    hidden.length === 0
-      ? 'Nothing is missing from it but the votes that a crash may have swallowed before anybody heard of them'
-      : `With every ${hidden.join(', every ')} in the log, and listed in "complete", it can be told`;
-  if (steps === 0)
-    return `the log is too long to search for a run that explains what it leaves out. ${advice}`;
-  const reached =
-    line === undefined
-      ? 'not even for its first line'
-      : `for the lines up to ${lineText(trace, line)} there is one`;
-  return `no run was found that explains ${slot === undefined ? 'the log' : `slot ${slot}`} within ${plural(steps, 'step')} of search, and perhaps there is none; ${reached}. ${advice}`;
-}
-
-/** No rule is broken, and yet the log cannot be true. */
-function unexplainedText({ trace, unexplained }: CheckResult): string {
-  const [line, wait] = [...unexplained][0]!;
-  return `${lineText(trace, line)}: ${waitText(wait)}`;
 }
 
 export interface CheckTextOptions {

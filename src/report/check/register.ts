@@ -4,11 +4,6 @@ import type { CheckResult } from '../../check/pipeline.js';
 /** Of a log of one decision that looks like one. */
 export const LOOKS_LIKE_REGISTER = 'this looks like a register: its value changed after a decision';
 
-export const CHANGES = `${LOOKS_LIKE_REGISTER}, and nothing else is wrong. If it is one, say "profile": "register" in the header to have it judged; if the value was to stay, two were chosen`;
-
-export const SPENT =
-  'too many operations of clients overlap to find an order that explains them, or to know that there is none';
-
 /** What a broken rule can cost. */
 export function costText({ consequence, update }: CheckResult): string {
   if (update !== undefined) return `the update of ballot ${update} can be lost`;
