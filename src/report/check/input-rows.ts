@@ -37,7 +37,7 @@ export const skippedNote = ({ file, reason, hasEvents }: SkippedFile): Note =>
   hasEvents
     ? {
         text: `${file}: ${reason}; it contains events, so the check cannot pass`,
-        remedy: 'name the file on the command line to check it, or move it out of the folder',
+        remedy: 'supply its header or a map that reads it, or move it out of the folder',
       }
     : { text: `${file}: ${reason}` };
 
