@@ -20,8 +20,12 @@ import { lineText, shownPlace, waitText } from './places.js';
 import { defuseCommands, wrap } from '../text/text.js';
 
 /** Where the trace is, and its id. */
-export const titleOf = ({ trace }: CheckResult): string =>
-  `${shownPlace(trace, trace.headerLine)}${filesOf(trace) > 1 ? ` and ${plural(filesOf(trace) - 1, 'more file')}` : ''}${trace.header.id === undefined ? '' : ` (${trace.header.id})`}`;
+export function titleOf({ trace, evidence }: CheckResult): string {
+  const others = Math.max(filesOf(trace), evidence?.files.length ?? 0) - 1;
+  const files = others > 0 ? ` and ${plural(others, 'more file')}` : '';
+  const id = trace.header.id === undefined ? '' : ` (${trace.header.id})`;
+  return `${shownPlace(trace, trace.headerLine)}${files}${id}`;
+}
 
 const filesOf = ({ places = [] }: CheckResult['trace']): number =>
   new Set(places.map(({ file }) => file)).size;

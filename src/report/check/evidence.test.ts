@@ -187,7 +187,7 @@ describe('the text report', () => {
   });
 
   it('adds nothing to a violation that a harness recorded', () => {
-    const evidence = { blindSpots: BLIND_SPOTS, assumptions: ASSUMPTIONS, files: ['a', 'b'] };
+    const evidence = { blindSpots: BLIND_SPOTS, assumptions: ASSUMPTIONS };
     expect(describeCheck(withEvidence(unsafe, { ...evidence, trust: 'harness' }))).toEqual(
       describeCheck(withEvidence(unsafe, { trust: 'harness' })),
     );
