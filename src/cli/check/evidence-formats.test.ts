@@ -1,0 +1,84 @@
+/** Runs `paxcheck check` on incomplete logs, and reads the evidence from every output format. */
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { bundled } from '../../../.ci/bundled.mjs';
+
+const HEADER = {
+  format: 'paxos-trace',
+  version: '1.1',
+  id: 'run',
+  profile: 'multi',
+  nodes: ['n1', 'n2', 'n3'].map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
+  quorums: { kind: 'majority' },
+  ballots: { kind: 'integer' },
+  order: 'per-node',
+  complete: ['accept', 'accepted'],
+  durable: 'before-send',
+  source: { implementation: 'test' },
+};
+
+/** n1 proposes in slots 0 to 2, and every node votes and learns. */
+function logOf(at: string): string {
+  const events = [0, 1, 2].flatMap((slot) => [
+    ...(at === 'n1' ? [{ kind: 'accept', ballot: 1, slot, value: `v${slot}` }] : []),
+    { kind: 'accepted', ballot: 1, slot, value: `v${slot}` },
+    { kind: 'decided', slot, value: `v${slot}` },
+  ]);
+  return [HEADER, ...events.map((event, i) => ({ at, i, ...event }))]
+    .map((line) => `${JSON.stringify(line)}\n`)
+    .join('');
+}
+
+let folder = '';
+beforeAll(() => {
+  folder = mkdtempSync(join(tmpdir(), 'evidence-formats-'));
+  mkdirSync(join(folder, 'logs'));
+  // The leader's log is absent.
+  for (const node of ['n2', 'n3'])
+    writeFileSync(join(folder, 'logs', `${node}.ndjson`), logOf(node));
+  writeFileSync(join(folder, 'logs', 'notes.txt'), 'copied on Monday\n');
+  writeFileSync(join(folder, 'n1.ndjson'), logOf('n1'));
+});
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function check(format: string, ...paths: string[]) {
+  const summary = join(folder, 'summary.md');
+  writeFileSync(summary, '');
+  const { status, stdout } = spawnSync(
+    process.execPath,
+    [bundled('src/cli/main.js'), 'check', '--format', format, ...paths],
+    { cwd: folder, encoding: 'utf8', env: { ...process.env, GITHUB_STEP_SUMMARY: summary } },
+  );
+  const outputs = format === 'github' ? [stdout, readFileSync(summary, 'utf8')] : [stdout];
+  // The text format wraps long lines.
+  return { status, outputs: outputs.map((output) => output.replace(/\s+/g, ' ')) };
+}
+
+describe.each(['text', 'json', 'junit', 'sarif', 'github', 'html'])('--format %s', (format) => {
+  it("names the files, the coverage and the remedy when the leader's log is absent", () => {
+    const { status, outputs } = check(format, 'logs');
+    expect(status).toBe(2);
+    for (const output of outputs) {
+      for (const phrase of [
+        'logs/n3.ndjson',
+        'logs/notes.txt',
+        'rules exercised',
+        '3 slots',
+        'cannot check vote-has-proposal',
+        'supply the log of n1',
+      ])
+        expect(output).toContain(phrase);
+      expect(output).not.toMatch(/in (\\?"|&quot;)complete/);
+    }
+  });
+
+  it('names the blind spots of a pass', () => {
+    const { status, outputs } = check(format, 'logs', 'n1.ndjson');
+    expect(status).toBe(0);
+    for (const output of outputs)
+      expect(output).toContain('copy the logs after the cluster is quiet');
+  });
+});
