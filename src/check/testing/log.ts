@@ -93,5 +93,8 @@ export const coversSlot = ({ from = 0 }: LogEvent, slot = 0): boolean => from <=
  */
 export function positionOf(profile: Profile, event: LogEvent): number | undefined {
   if (profile === 'register') return event.ballot;
-  return profile === 'whole-log' ? (event.upto ?? event.last?.[1]) : event.slot;
+  if (event.log !== undefined) return event.log.at(-1)?.[1] ?? 0;
+  const reported = (event.votes ?? []).flatMap(({ slot }) => slot ?? []);
+  if (reported.length > 0) return Math.max(...reported);
+  return event.slot ?? event.upto ?? event.last?.[1];
 }
