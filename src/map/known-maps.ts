@@ -17,6 +17,9 @@ export const mapNames = (): string[] =>
 export const knownMapText = (name: string): string | undefined =>
   mapNames().includes(name) ? readFileSync(new URL(`${name}.yaml`, FOLDER), 'utf8') : undefined;
 
+/** Compiled once, because `mapFor` is asked about every unknown file of a folder. */
+let allMaps: readonly LogMap[] | undefined;
+
 /** A map that came along. */
 export const knownMap = (name: string): LogMap | undefined => {
   const text = knownMapText(name);
@@ -28,7 +31,7 @@ export const knownMap = (name: string): LogMap | undefined => {
  * has. Undefined if there is none, or a tie.
  */
 export async function mapFor(file: string, beginning: Uint8Array): Promise<LogMap | undefined> {
-  const maps = mapNames().map((name) => knownMap(name)!);
+  const maps = (allMaps ??= mapNames().map((name) => knownMap(name)!));
   const fits: { map: LogMap; events: number }[] = [];
   for (const map of maps) {
     const events = await eventsIn(map, file, beginning);
