@@ -176,8 +176,7 @@ describe('a rotated trace', () => {
       'n.log.2': plain(header({ order }), ...events.slice(0, 1)),
       'n.log': plain(...events.slice(4)),
     });
-    expect(code).not.toBe(0);
-    expect(code).not.toBe(1);
+    expect(code).toBe(2);
   });
 
   it('cites the original line in errors', async () => {

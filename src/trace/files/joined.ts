@@ -230,9 +230,11 @@ function gapsBefore(
   const { events, order, nodes } = carried!.fields;
   // The reader verifies an announced number of events, which rules out a gap.
   if (events !== undefined) return [];
-  if (order === 'per-node')
-    // A node that this log has not mentioned yet may have its earlier events in another log.
-    return [...expected].flatMap(([at, i]): Gap[] => {
+  if (order === 'per-node') {
+    // The first events of a node that is new here are in the missing file, or else in another log.
+    const known = followsMissingFile ? [...expected.keys(), ...next.keys()] : expected.keys();
+    return [...new Set(known)].flatMap((at): Gap[] => {
+      const i = expected.get(at) ?? 0;
       if (!next.has(at))
         return followsMissingFile ? [{ event: { at, i, kind: 'lost' }, fillers: 0 }] : [];
       const count = next.get(at)! - i;
@@ -240,6 +242,7 @@ function gapsBefore(
         ? [{ event: { at, i, kind: 'lost', count }, fillers: count - 1 }]
         : [];
     });
+  }
   const continues = (node: string): boolean => next.get(node) === (expected.get(node) ?? 0);
   if (!followsMissingFile && next.size > 0 && [...next.keys()].every(continues)) return [];
   const cause = followsMissingFile ? {} : { count: 0, 'x-gap': 'join' };
