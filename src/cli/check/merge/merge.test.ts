@@ -185,6 +185,8 @@ describe('merger', () => {
         verdicts: { conforms: 1, deviates: 1, unsafe: 0, inconclusive: 0 },
         badFiles: 0,
         untested: 0,
+        untestedKeys: 0,
+        violations: 0,
         skippedWithEvents: 0,
       },
       1,
