@@ -178,7 +178,7 @@ describe('the text report', () => {
   it('opens an inconclusive report with the first gap, and does not repeat it', () => {
     const result = inconclusive({ gaps: [unresolved(absent)], blindSpots: [absent] });
     expect(statementOf(result)).toBe(
-      'cannot check vote-has-proposal at line 7 (and 2 more like it), because the accept events that it needs may be missing from the input: the input has no events from n1',
+      'cannot check vote-has-proposal at line 7 (and 2 more like it), because the accept events that it needs may be missing: the input has no events from n1',
     );
     expect(describeCheck(result).slice(1)).toEqual([
       '    fix       supply the log of n1',

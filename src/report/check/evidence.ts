@@ -212,7 +212,7 @@ function unresolvedNote(gap: UnresolvedPrerequisite, result: CheckResult): Note 
   const others = gap.count > 1 ? ` (and ${count(gap.count - 1)} more like it)` : '';
   const why = causes.length === 0 ? '' : `: ${causes.map(({ text }) => text).join('; ')}`;
   return {
-    text: `cannot check ${gap.rule}${inSlot(gap.slot)} at ${place}${others}, because the ${needs} events that it needs may be missing from the input${why}`,
+    text: `cannot check ${gap.rule}${inSlot(gap.slot)} at ${place}${others}, because the ${needs} events that it needs may be missing${why}`,
     ...(remedies.size > 0 && { remedy: [...remedies].join('; ') }),
   };
 }
