@@ -107,7 +107,7 @@ describe('a kind that the header calls complete, and of which there is no line',
   ] as const)('%s: is told, and nothing is called broken', (kind, complete, events) => {
     for (const result of inBoth([...complete], events, {}, checkAsLog)) {
       expect(result).toMatchObject({ verdict: 'inconclusive', findings: [], missed: [kind] });
-      expect(describeCheck(result)[0]).toContain(`"complete" names ${kind}, and no line is one`);
+      expect(describeCheck(result)[0]).toContain(`the input has no ${kind} events`);
     }
   });
 

@@ -136,7 +136,7 @@ describe.each<readonly [Profile, Order]>([
     expect(result.notTested).toEqual(
       expect.arrayContaining(['agreement', 'accept-takes-highest-vote', 'vote-has-proposal']),
     );
-    expect(describeCheck(result)[0]).toContain('nothing is claimed about values');
+    expect(describeCheck(result).join('\n')).toContain('were not compared');
   });
 
   test('is unsafe if a promise leaves a vote out, whatever that was for', async () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { statementOf } from '../../report/check/check.js';
+import { describeCheck } from '../../report/check/check.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { checkAsLog } from '../testing/harness.js';
 import type { CheckResult } from '../analysis/result.js';
@@ -57,7 +57,9 @@ describe('a log that begins in the middle', () => {
       since: 12,
       log: { slots: 2, begunBefore: 1 },
     });
-    expect(statementOf(result)).toContain('1 slot below 12 began before the log, and was left out');
+    expect(describeCheck(result).join('\n')).toContain(
+      'below slot 12 happened before the logs start',
+    );
   });
 
   test('claims nothing of rules that only those slots put to the test', () => {

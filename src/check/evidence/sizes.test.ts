@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { statementOf } from '../../report/check/check.js';
+import { describeCheck } from '../../report/check/check.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import type { CheckResult } from '../analysis/result.js';
 import { checkAsLog } from '../testing/harness.js';
@@ -43,8 +43,8 @@ describe.each(['synod', 'multi'] as const)(
   'values known by their size, in the profile %s',
   (profile) => {
     test('prove no agreement if the sizes are equal', () => {
-      expect(statementOf(judged(profile, '412 bytes', '412 bytes'))).toContain(
-        'nothing is claimed of agreement',
+      expect(describeCheck(judged(profile, '412 bytes', '412 bytes')).join('\n')).toContain(
+        'values of equal size are equal',
       );
     });
 
@@ -54,7 +54,7 @@ describe.each(['synod', 'multi'] as const)(
 
     test('are not meant by other values', () => {
       expect(judged(profile, 'x', 'x').verdict).toBe('conforms');
-      expect(statementOf(judged(profile, 'x', 'x'))).not.toContain('agreement');
+      expect(describeCheck(judged(profile, 'x', 'x')).join('\n')).not.toContain('equal size');
     });
   },
 );

@@ -224,8 +224,8 @@ describe('logs that no run explains', () => {
       findings: [],
       explanation: { outcome: 'spent', line: 3, hidden: ['promise', 'accepted'] },
     });
-    expect(describeCheck(result).join('\n')).toContain(
-      'for the lines up to line 3 there is one. With every promise, every accepted in the log',
+    expect(describeCheck(result).join('\n')).toMatch(
+      /the events up to line 3 are explained\n +fix +log every promise and accepted event/,
     );
     expect(checkJson(result)).toMatchObject({
       explanation: { outcome: 'spent', upTo: { line: 3 } },
@@ -247,9 +247,7 @@ describe('logs that no run explains', () => {
     });
     expect(describeCheck(result)[0]).toContain('too long to search');
     expect(
-      describeCheck({ ...result, explanation: { ...result.explanation!, hidden: [] } })[0],
-    ).toMatch(
-      /too long to search .* Nothing is missing from it but the votes that a crash may have swallowed/,
-    );
+      describeCheck({ ...result, explanation: { ...result.explanation!, hidden: [] } })[1],
+    ).toMatch(/check a shorter part of the run/);
   });
 });

@@ -170,7 +170,7 @@ describe('hidden steps in the slots of a log', () => {
     for (const result of spent) {
       expect(result.verdict).toBe('inconclusive');
       expect(describeCheck(result).join(' ').replaceAll(/\s+/g, ' ')).toContain(
-        `no run was found that explains slot ${result.explanation!.slot} within`,
+        `the search for unlogged events in slot ${result.explanation!.slot} reached its limit`,
       );
     }
   });
@@ -232,7 +232,7 @@ describe('hidden steps in the slots of a log', () => {
         describeCheck(result)
           .join(' ')
           .replaceAll(/\s+/g, ' ')
-          .includes('in all of them what the log may leave out was inferred line by line'),
+          .includes('unlogged events were inferred line by line'),
       ];
     };
     expect([whole(stopped.slots), whole(stopped.slots + 1)]).toEqual([
