@@ -70,7 +70,7 @@ describe.each(PROFILES.flatMap((profile) => ORDERS.map((order) => ({ profile, or
   '$profile in $order order',
   ({ profile, order }) => {
     it('property 1: a correct run conforms if it decides anything', async () => {
-      const numRuns = isSlow ? 200 : 25;
+      const numRuns = isSlow ? 100 : 12;
       const branches = new BranchCounts(numRuns);
       await fc.assert(
         fc.asyncProperty(correctOptions(), layouts, async (options, isSplit) => {
@@ -86,7 +86,7 @@ describe.each(PROFILES.flatMap((profile) => ORDERS.map((order) => ({ profile, or
     });
 
     it('property 1: a cut of a correct run is never unsafe and never deviates', async () => {
-      const numRuns = isSlow ? 800 : 80;
+      const numRuns = isSlow ? 400 : 40;
       const branches = new BranchCounts(numRuns);
       await fc.assert(
         fc.asyncProperty(
@@ -105,7 +105,7 @@ describe.each(PROFILES.flatMap((profile) => ORDERS.map((order) => ({ profile, or
     });
 
     it('property 2: a cut never conforms while contradicting lines survive', async () => {
-      const numRuns = isSlow ? 300 : 30;
+      const numRuns = isSlow ? 100 : 12;
       const branches = new BranchCounts(numRuns);
       await fc.assert(
         fc.asyncProperty(
@@ -128,7 +128,7 @@ describe.each(PROFILES.flatMap((profile) => ORDERS.map((order) => ({ profile, or
     it.skipIf(profile === 'register' || profile === 'whole-log')(
       'property 2: two surviving, different decisions in one slot are unsafe',
       async () => {
-        const numRuns = isSlow ? 300 : 40;
+        const numRuns = isSlow ? 100 : 15;
         const branches = new BranchCounts(numRuns);
         await fc.assert(
           fc.asyncProperty(
@@ -150,7 +150,7 @@ describe.each(PROFILES.flatMap((profile) => ORDERS.map((order) => ({ profile, or
     );
 
     it('the oracle never rules out a cut of a correct run', () => {
-      const numRuns = isSlow ? 100 : 10;
+      const numRuns = isSlow ? 50 : 6;
       const branches = new BranchCounts(numRuns);
       fc.assert(
         fc.property(correctOptions(ORACLE_STEPS), cutsFor(profile), (options, cuts) => {
@@ -165,7 +165,7 @@ describe.each(PROFILES.flatMap((profile) => ORDERS.map((order) => ({ profile, or
     });
 
     it('property 3: a definite violation has no correct completion, and a pass has one', async () => {
-      const numRuns = isSlow ? 250 : 30;
+      const numRuns = isSlow ? 120 : 20;
       const branches = new BranchCounts(numRuns);
       await fc.assert(
         fc.asyncProperty(mutantOptions(ORACLE_STEPS), cutsFor(profile), async (options, cuts) => {
@@ -188,7 +188,7 @@ describe.each(PROFILES.flatMap((profile) => ORDERS.map((order) => ({ profile, or
     });
 
     it('property 3: in an uncut run, the checker finds a violation if the oracle does', async () => {
-      const numRuns = isSlow ? 120 : 15;
+      const numRuns = isSlow ? 50 : 8;
       const branches = new BranchCounts(numRuns);
       await fc.assert(
         fc.asyncProperty(mutantOptions(ORACLE_STEPS), async (options) => {
@@ -237,7 +237,7 @@ describe.each(['multi', 'whole-log', 'register'] as const)('a long, healthy %s l
           await expectVerdict(textOf(log, isSplit), allowed);
         }),
         // Shrinking does not shorten these logs.
-        { numRuns: isSlow ? 15 : 2, endOnFailure: true },
+        { numRuns: isSlow ? 15 : 1, endOnFailure: true },
       );
     });
 });

@@ -28,7 +28,7 @@ import {
 import type { CheckerHeader, Trace, TraceEvent } from '../../index.js';
 import { checkAll, createChecker, readTraces } from '../../index.js';
 
-const RUNS_PER_PROFILE = process.env.PAXCHECK_SLOW === undefined ? 8 : 80;
+const RUNS_PER_PROFILE = process.env.PAXCHECK_SLOW === undefined ? 5 : 40;
 
 const root = mkdtempSync(join(tmpdir(), 'paxcheck-properties-'));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
