@@ -10,13 +10,13 @@ import { check } from './testing/harness.js';
 import { inOneOrder } from './run-in-order.js';
 import { shrink } from './shrink.js';
 
-/** Each node in a file of its own. */
+/** Each node in a file of its own, with a count that closes its ends. */
 function split(header: TraceHeader, events: readonly TraceEvent[]): [Trace, ...Trace[]] {
   const { events: _, ...rest } = header;
   const nodes = [...new Set(events.map(({ at }) => at))];
   return nodes.map((node): Trace => ({
     file: `${node}.ndjson`,
-    header: { ...rest, order: 'per-node' },
+    header: { ...rest, order: 'per-node', events: events.filter(({ at }) => at === node).length },
     headerLine: 1,
     warnings: [],
     events: events

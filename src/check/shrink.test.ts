@@ -58,7 +58,7 @@ describe('shrinking', () => {
         const isSame =
           rest?.finding.rule === finding.rule &&
           rest.finding.line === without.length + 1 &&
-          judged.missed === undefined &&
+          !judged.evidence!.gaps.some(({ kind }) => kind === 'unresolved') &&
           judged.findings.some(({ rule }) => rule === finding.rule);
         expect(isSame, `line ${out + 2} of the small trace can go`).toBe(false);
       }

@@ -18,7 +18,6 @@ import { MAX_STEPS } from './analysis/result.js';
 import { isLog, isRegister } from '../trace/wire/profiles.js';
 import { checkTrace } from './pipeline.js';
 import { findingsOfLog } from './profiles/multi/monitor.js';
-import { MISSED } from './rules/unlogged.js';
 
 export interface Shrunk {
   readonly header: TraceHeader;
@@ -45,27 +44,29 @@ const allFindings = (trace: Trace, events: readonly TracedEvent[]): readonly Fin
 const findingsInWhole = (trace: Trace): readonly Finding[] =>
   findingsIn(compile(trace), trace.events);
 
-/** False if every finding may be due to a complete kind that never occurs, which makes it unresolved. */
-function isBelieved(
-  { header }: Trace,
-  events: readonly TracedEvent[],
-  findings: readonly Finding[],
-): boolean {
-  const kinds = new Set<string>(events.map(({ event }) => event.kind));
-  const isNeverLogged = (kind: string): boolean =>
-    header.complete.includes(kind) && !kinds.has(kind);
-  const violations = findings.filter(({ severity }) => severity !== 'warning');
-  return (
-    violations.length === 0 ||
-    violations.some(({ rule }) => !(MISSED[rule] ?? []).some(isNeverLogged))
-  );
-}
-
 const keyOf = ({ line, rule }: Finding): string => `${line} ${rule}`;
 
 const hasUnresolved = ({ evidence }: CheckResult): boolean =>
   evidence!.gaps.some(({ kind }) => kind === 'unresolved') ||
   evidence!.assumptions.some(({ kind }) => kind === 'excused-start');
+
+/** False if a finding of the shrunk trace would be unresolved, because none of its events is of a kind that it declares complete. */
+function staysDefinite(trace: Trace, events: readonly TracedEvent[]): boolean {
+  const kinds = new Set<string>(events.map(({ event }) => event.kind));
+  if (trace.header.complete.every((kind) => kinds.has(kind))) return true;
+  const shrunkTrace = { ...trace, header: closedHeader(trace.header, events.length), events };
+  return !hasUnresolved(checkTrace(shrunkTrace, 'log', { explorations: { left: 0 }, maxSteps: 0 }));
+}
+
+/** The `events` count tells a reader that the trace has no open ends. */
+function closedHeader(header: TraceHeader, events: number): TraceHeader {
+  const {
+    events: _,
+    'x-open-ended': __,
+    ...rest
+  } = header as TraceHeader & { 'x-open-ended'?: true };
+  return { ...rest, events };
+}
 
 /** In a log, what is of the slot that is wrong comes first: nearly always it suffices. */
 const isOf = ({ slot }: Finding, { event }: TracedEvent): boolean =>
@@ -105,26 +106,22 @@ export function shrink(given: Trace): Shrunk | null {
 function minimised(trace: Trace, ignored: ReadonlySet<string>): Shrunk | null {
   const findingsAmong = (events: readonly TracedEvent[]): readonly Finding[] =>
     allFindings(trace, events).filter((each) => !ignored.has(keyOf(each)));
-  const findings = findingsAmong(trace.events);
-  const finding = firstOf(findings);
+  const finding = firstOf(findingsAmong(trace.events));
   if (finding === undefined) return null;
   const isSame = (found: Finding | undefined): boolean =>
     found?.line === finding.line && found.rule === finding.rule;
   const upTo = trace.events.filter(({ line }) => line <= finding.line);
-  const mustBeBelieved =
-    isBelieved(trace, trace.events, findings) && isBelieved(trace, upTo, findingsAmong(upTo));
-  const enough = (rest: readonly TracedEvent[]): readonly TracedEvent[] | null => {
-    const found = findingsAmong(rest);
-    return isSame(firstOf(found)) && (!mustBeBelieved || isBelieved(trace, rest, found))
+  const mustStayDefinite = staysDefinite(trace, upTo);
+  const enough = (rest: readonly TracedEvent[]): readonly TracedEvent[] | null =>
+    isSame(firstOf(findingsAmong(rest))) && (!mustStayDefinite || staysDefinite(trace, rest))
       ? rest
       : null;
-  };
   const evidence = new Set(evidenceOf(finding));
   const withEvidence = (rest: readonly TracedEvent[]): readonly TracedEvent[] | null =>
     upTo.every((event) => !evidence.has(event.line) || rest.includes(event)) ? enough(rest) : null;
   const left = minimal(enough(upTo.filter((event) => isOf(finding, event))) ?? upTo, withEvidence);
   const header = claimingLess(trace, left, isSame);
-  // A log that claims less needs fewer lines to be believed.
+  // A header with fewer complete kinds needs fewer events to keep the finding definite.
   const smaller =
     header === trace.header ? null : minimised({ ...trace, header, events: left }, ignored);
   return smaller === null
@@ -181,7 +178,7 @@ function shrunk(trace: Trace, finding: Finding, left: readonly TracedEvent[]): S
     ...header
   } = trace.header as TraceHeader & { 'x-open-ended'?: true };
   return {
-    header: { ...header, events: left.length },
+    header: closedHeader(trace.header, left.length),
     events: left.map(({ event }) => event),
     finding,
     place: placeIn(trace, finding.line),

@@ -130,13 +130,18 @@ describe.each<readonly [Profile, Order]>([
     ] as TraceEvent[];
   const reported = { votes: [{ ballot: 1, ...slot }] };
 
-  test('may have no values at all: then nothing is claimed of them', async () => {
+  test('is inconclusive without values if a chosen slot is proposed again', async () => {
     const result = await judged(header, run(reported, [{}, {}]));
-    expect(result).toMatchObject({ verdict: 'conforms', untold: { supposes: true } });
+    expect(result).toMatchObject({
+      verdict: 'inconclusive',
+      untold: { supposes: true },
+      evidence: { gaps: [{ kind: 'values-not-comparable' }] },
+    });
     expect(result.notTested).toEqual(
       expect.arrayContaining(['agreement', 'accept-takes-highest-vote', 'vote-has-proposal']),
     );
     expect(describeCheck(result).join('\n')).toContain('were not compared');
+    expect((await judged(header, run(reported, [{}, {}]).slice(0, 9))).verdict).toBe('conforms');
   });
 
   test('is unsafe if a promise leaves a vote out, whatever that was for', async () => {
@@ -156,7 +161,7 @@ describe.each<readonly [Profile, Order]>([
         verdict: 'unsafe',
         first: { rule: 'accept-takes-highest-vote' },
       });
-      expect((await judged(header, run(votes, [{}, { value: 'y' }]))).verdict).toBe('conforms');
+      expect((await judged(header, run(votes, [{}, { value: 'y' }]))).verdict).toBe('inconclusive');
     }
   });
 

@@ -114,10 +114,8 @@ export class BlindSpots {
     return this.survey.nodes.get(node)?.gaps ?? [];
   }
 
-  /** A trace in total order that several nodes wrote together is also the log of its silent nodes. */
   isAbsent(node: string): boolean {
-    if (this.isClosed(node) || this.survey.nodes.has(node)) return false;
-    return !this.isTotalOrder || this.provenance !== undefined;
+    return !this.isClosed(node) && !this.survey.nodes.has(node);
   }
 
   /** True if the cluster may have a member that no log mentions. */

@@ -21,6 +21,7 @@ import {
   leaderMessage,
   ownEvent,
   quorumOfVotes,
+  unknownFastBallots,
 } from './prerequisites.js';
 
 /** A prepare that is told later than it came: by whom it was then, for the leader may have restarted since. */
@@ -170,6 +171,7 @@ function prerequisitesOfProposal(
     return rule === 'accept-has-quorum' ? [] : anyPhase2Event(bench);
   const { compiled, state } = bench;
   const alternatives = [furtherPromises(bench, ruleIn(bench, rule), context, used)];
+  if (rule === 'accept-takes-highest-vote') alternatives.push(...unknownFastBallots(bench));
   if (rule === 'accept-takes-highest-vote' && compiled.hasInferredReports === true)
     alternatives.push(...anyPhase2Event(bench));
   // See knowsChosen: a leader that has decided the value needs no promises.

@@ -27,6 +27,7 @@ import {
   leaderMessage,
   proposalFor,
   quorumOfVotes,
+  unknownFastBallots,
 } from './prerequisites.js';
 import type { Prerequisite } from './prerequisites.js';
 
@@ -57,7 +58,10 @@ export function agree(bench: Bench, where: Where): void {
         got: where.got(),
         expected: 'at most one value chosen or decided',
         because: [...votes, ...state.decidedBy.map(({ node }) => state.lineOf('decided', node))],
-        needs: () => [largerCluster(bench)],
+        needs: () => [
+          largerCluster(bench),
+          ...(distinct(state.decided).length < 2 ? unknownFastBallots(bench) : []),
+        ],
       };
     },
   );

@@ -183,3 +183,15 @@ export function largerCluster(context: Context): Prerequisite {
   };
   return { kind: 'accepted', nodes: [], suffices };
 }
+
+/** With fast ballots: the missing proposals of ballots that have votes. Each may have been fast, and so have other quorums. */
+export function unknownFastBallots(context: Context): Prerequisite[] {
+  const { compiled, state } = context;
+  if (compiled.fast === undefined) return [];
+  const reported = state.acceptors.flatMap(({ history }) =>
+    history.promises.flatMap(({ vote }) => vote ?? []),
+  );
+  return [...state.tallies.map(({ vote }) => vote), ...reported].flatMap((vote) =>
+    proposalFor(context, vote),
+  );
+}

@@ -31,7 +31,7 @@ const OF_ONE_VALUE: ReadonlySet<string> = new Set([
   'decision-stable',
 ]);
 
-/** A register that declares the wrong profile seems to choose several values. `drive` makes this test itself. */
+/** A register that declares the wrong profile seems to choose several values, so the report suggests the right one. `drive` makes this test itself. */
 function withRegisterHint(analysis: Analysis, context: CheckContext): Analysis {
   const { trace, impact, findings } = analysis;
   if (impact !== 'counterexample' || context.spots.trust === 'harness') return analysis;
@@ -42,14 +42,5 @@ function withRegisterHint(analysis: Analysis, context: CheckContext): Analysis {
     return analysis;
   const register: Trace = { ...trace, header: { ...trace.header, profile: 'register' } };
   const asRegister = analyzeRegister([register], { ...context, options: {} });
-  if (!isClean(asRegister) || !asRegister.tested) return analysis;
-  return {
-    ...analysis,
-    findings: findings.filter(({ severity }) => severity === 'warning'),
-    first: undefined,
-    consequence: undefined,
-    impact: 'harmless',
-    changes: true,
-    gaps: [{ kind: 'looks-like-register' }],
-  };
+  return isClean(asRegister) && asRegister.tested ? { ...analysis, changes: true } : analysis;
 }

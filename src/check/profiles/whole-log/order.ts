@@ -8,17 +8,19 @@ import { includesQuorum, setOf } from '../../../../model/quorum.js';
 import type { Ballot } from '../../../../model/words.js';
 import type { PartEvent, Parts } from '../../../trace/parts.js';
 import type { Trace } from '../../../trace/trace.js';
-import type { BallotToken } from '../../../trace/wire/wire.js';
+import type { AcceptEvent, BallotToken, PromiseEvent } from '../../../trace/wire/wire.js';
 import type { BlindSpots } from '../../evidence/blind-spots.js';
 import { resolve } from '../../evidence/resolution.js';
 import { missingFor } from './missing.js';
 import { WholeTerms } from './terms.js';
+import type { LogEnd } from '../../../../model/whole/whole.js';
+import { compareEnds } from '../../../../model/whole/whole.js';
 
 /** The messages that a set of events has sent. */
 class Messages {
   readonly kinds = new Set<string>();
   readonly prepared = new Set<string>();
-  readonly promised = new Map<Ballot, AcceptorSet>();
+  readonly promises = new Map<Ballot, PromiseEvent[]>();
   readonly lengths = new Map<Ballot, number>();
   readonly leaders = new Map<Ballot, string>();
   private readonly votes = new Map<Ballot, Map<string, number>>();
@@ -46,7 +48,7 @@ class Messages {
     if (ballot > 0) this.lowestBallot = Math.min(this.lowestBallot, ballot);
     if (event.kind === 'prepare') this.prepared.add(`${ballot} ${event.at}`);
     if (event.kind === 'promise')
-      this.promised.set(ballot, (this.promised.get(ballot) ?? 0) | this.setOf([event.at]));
+      this.promises.set(ballot, [...(this.promises.get(ballot) ?? []), event]);
     if (event.kind === 'chosen') this.decided = Math.max(this.decided, upto);
     if (event.kind === 'accept') {
       this.lengths.set(ballot, Math.max(this.lengths.get(ballot) ?? 0, upto));
@@ -129,11 +131,31 @@ class Merge {
   private counted({ event, ballot = 0, upto }: Queued, messages: Messages): AcceptorSet {
     const others =
       event.kind === 'accept'
-        ? (messages.promised.get(ballot) ?? 0)
+        ? this.supporters(event, ballot, messages)
         : messages.votersOf(ballot, upto);
     const named =
       'quorum' in event && event.quorum !== undefined ? messages.setOf(event.quorum) : -1;
     return (others | messages.setOf([event.at])) & named;
+  }
+
+  /** Returns the acceptors that promised this leader, and did not report a better log than it adopted. */
+  private supporters(accept: AcceptEvent, ballot: Ballot, messages: Messages): AcceptorSet {
+    const adopted = this.adoptedBy(accept, ballot);
+    const isAhead = ({ last }: PromiseEvent): boolean =>
+      adopted !== undefined &&
+      last !== undefined &&
+      compareEnds(this.terms.endOf(last), adopted) > 0;
+    const promises = (messages.promises.get(ballot) ?? []).filter(
+      (promise) => (promise.to ?? accept.at) === accept.at && !isAhead(promise),
+    );
+    return messages.setOf(promises.map(({ at }) => at));
+  }
+
+  /** Returns the end of the log that the leader goes on from, if an event states it. In Raft that is the leader's own. */
+  private adoptedBy({ at, last }: AcceptEvent, ballot: Ballot): LogEnd | undefined {
+    const own = this.all.promises.get(ballot)?.find((promise) => promise.at === at)?.last;
+    const end = last ?? (this.terms.stamp === 'entry' ? own : undefined);
+    return end && this.terms.endOf(end);
   }
 
   /** True if the event needs no more messages than these. Kinds that never occur are inferred. */
@@ -148,7 +170,7 @@ class Merge {
         );
       case 'accept': {
         const needsNoPromises =
-          !all.kinds.has('promise') || (ballot === all.lowestBallot && !all.promised.has(ballot));
+          !all.kinds.has('promise') || (ballot === all.lowestBallot && !all.promises.has(ballot));
         return (
           needsNoPromises ||
           this.sent.lengths.has(ballot) ||
@@ -171,15 +193,18 @@ class Merge {
   }
 
   private isReady(head: Queued): boolean {
-    return this.isSatisfied(head, this.sent) && !this.awaitsNamedPromise(head);
+    return this.isSatisfied(head, this.sent) && !this.awaitsPromise(head);
   }
 
-  /** A leader that names its quorum may have adopted the log of any of its members. */
-  private awaitsNamedPromise(head: Queued): boolean {
+  /** True if a leader has a quorum, but further promises may be the ones that it used. */
+  private awaitsPromise(head: Queued): boolean {
     const { event, ballot = 0 } = head;
-    if (event.kind !== 'accept' || event.quorum === undefined || this.sent.lengths.has(ballot))
-      return false;
-    return this.counted(head, this.sent) !== this.counted(head, this.all);
+    if (event.kind !== 'accept' || this.sent.lengths.has(ballot)) return false;
+    const isAmbiguous = this.terms.stamp === 'entry' && this.adoptedBy(event, ballot) === undefined;
+    return (
+      (event.quorum !== undefined || isAmbiguous) &&
+      this.counted(head, this.sent) !== this.counted(head, this.all)
+    );
   }
 
   /**
@@ -193,6 +218,7 @@ class Merge {
     const isVote = (queue: Queue): boolean => headOf(queue).event.kind === 'accepted';
     return (
       hopeless.find(isUnresolved) ??
+      sorted.find((queue) => this.isSatisfied(headOf(queue), this.sent)) ??
       sorted.find((queue) => !isVote(queue) && isUnresolved(queue)) ??
       sorted.find(isUnresolved) ??
       hopeless[0] ??
