@@ -14,6 +14,7 @@ import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import { checkAsLog } from './testing/harness.js';
 import { check, checkParts } from './testing/harness.js';
 import { shrink } from './shrink.js';
+import { statementOf } from '../report/check/check.js';
 
 const noLostUpdate = propertyNamed('NoLostUpdate') as StateInvariant;
 const read = (text: string): Trace[] => tracesIn(new TextEncoder().encode(text));
@@ -240,18 +241,19 @@ describe('registers that are logged as one decision', () => {
     { at: 'a', kind: 'decided', ballot, value },
   ];
 
-  it('are told so where somebody changed what he knew to be decided, and not called unsafe', () => {
+  it('are unsafe, with a hint at the profile, where a leader changed a value that it knew to be decided', () => {
     const result = checkAsLog(
       asOne(logOf(...round(1, 'x'), ...round(2, 'y', { ballot: 1, value: 'x' }))),
     );
-    expect([result.verdict, result.changes, result.first]).toEqual([
-      'inconclusive',
-      true,
-      undefined,
-    ]);
+    expect(result).toMatchObject({
+      verdict: 'unsafe',
+      changes: true,
+      first: { rule: 'accept-takes-highest-vote' },
+    });
+    expect(statementOf(result)).toContain('declare "profile": "register"');
   });
 
-  it('stay unsafe where nobody knew, or where a register would be wrong as well', () => {
+  it('get no hint where nobody knew, or where a register would be wrong as well', () => {
     const unknowing = [
       ...promises(1, []),
       ...votes(1, 'x'),
@@ -259,8 +261,10 @@ describe('registers that are logged as one decision', () => {
       ...votes(2, 'y'),
     ];
     const losing = [...round(1, 'x'), ...round(2, 'y')];
-    for (const events of [unknowing, losing])
-      expect(checkAsLog(asOne(logOf(...events))).verdict).toBe('unsafe');
+    for (const events of [unknowing, losing]) {
+      const { verdict, changes } = checkAsLog(asOne(logOf(...events)));
+      expect([verdict, changes]).toEqual(['unsafe', undefined]);
+    }
   });
 });
 

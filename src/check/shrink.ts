@@ -172,11 +172,6 @@ function contradictionIn(trace: Trace, { line, because }: Finding): readonly Tra
 }
 
 function shrunk(trace: Trace, finding: Finding, left: readonly TracedEvent[]): Shrunk {
-  const {
-    events: _,
-    'x-open-ended': __,
-    ...header
-  } = trace.header as TraceHeader & { 'x-open-ended'?: true };
   return {
     header: closedHeader(trace.header, left.length),
     events: left.map(({ event }) => event),

@@ -52,7 +52,7 @@ export interface CheckResult {
   readonly update?: string;
   /** There was no time left to find out whether the operations of its clients are linearizable. */
   readonly spentOnClients?: true;
-  /** Logged as one decision, and its value changed after it was decided: judged as a register, nothing is wrong. */
+  /** Logged as one decision, and its value changed after it was decided: judged as a register, nothing is wrong. The report then suggests that profile. */
   readonly changes?: true;
   /** Values are known by their size only: two of one size may differ, and nothing is claimed of agreement. */
   readonly bySize?: boolean;

@@ -108,8 +108,7 @@ export type EvidenceGap =
   | { readonly kind: 'no-valid-order' }
   /** The lines are not in causal order, and another order was not enough to check them; see `CheckResult.clocks`. */
   | { readonly kind: 'clock-skew' }
-  /** A single-decree trace changes its value as a register does. */
-  | { readonly kind: 'looks-like-register' }
+
   /** The linearizability check of client operations reached its limit. */
   | { readonly kind: 'linearizability-limit' };
 

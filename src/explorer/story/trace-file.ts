@@ -147,15 +147,8 @@ function shown(
   result: CheckResult,
   slot: number | undefined,
 ): Omit<LoadedTrace, 'slot' | 'choices' | 'chosen'> {
-  // A value that changes, in a log of one decision: the stage would call that two chosen values. Registers are drawn as the checker sees them.
-  const trace =
-    result.changes === true
-      ? undefined
-      : isLog(result.trace.header)
-        ? slot === undefined
-          ? undefined
-          : result.slots?.get(slot)
-        : result.trace;
+  // Registers are drawn as the checker sees them.
+  const trace = isLog(result.trace.header) ? result.slots?.get(slot ?? -1) : result.trace;
   if (trace === undefined) return { result, story: null, wrongAt: null, placeOf: () => null };
   const placeOf = (wanted: number): number | null => {
     const place = trace.events.findIndex((traced) => traced.line === wanted);

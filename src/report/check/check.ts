@@ -48,6 +48,8 @@ export function statementOf(result: CheckResult): string {
   const costly = costlyIn(result);
   switch (verdict) {
     case 'unsafe':
+      if (result.changes === true)
+        return `${hasConsensusFinding(result) ? brokenText(result) : where}. ${LOOKS_LIKE_REGISTER}`;
       if (hasConsensusFinding(result)) return brokenText(result);
       return costly === undefined || costly.line === first.line
         ? `${where}, and ${costText(result)}`
@@ -61,6 +63,9 @@ export function statementOf(result: CheckResult): string {
         : `${where}, and the evidence is insufficient to rule out other violations`;
   }
 }
+
+const LOOKS_LIKE_REGISTER =
+  'The trace would be valid for a register, whose value may change: if it is one, declare "profile": "register" in the header';
 
 const isImpactUnknown = ({ consequence, whole }: CheckResult): boolean =>
   (consequence?.consequence ?? whole?.cost)?.kind === 'unknown';

@@ -91,7 +91,7 @@ const GAPS = Object.values({
   'trimmed-slots': { kind: 'trimmed-slots', count: 2 },
   'no-valid-order': { kind: 'no-valid-order' },
   'clock-skew': { kind: 'clock-skew' },
-  'looks-like-register': { kind: 'looks-like-register' },
+
   'linearizability-limit': { kind: 'linearizability-limit' },
 } satisfies Examples<EvidenceGap>);
 

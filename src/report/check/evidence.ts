@@ -291,11 +291,6 @@ export const describeGap = wordingOf<EvidenceGap, CheckResult>({
   }),
   'no-valid-order': (_, result) => noValidOrderNote(result),
   'clock-skew': (_, result) => clockSkewNote(result),
-  'looks-like-register': () => ({
-    text: 'this looks like a register: its value changed after a decision, and nothing else is wrong',
-    remedy:
-      'if it is a register, declare "profile": "register" in the header; otherwise two values were chosen',
-  }),
   'linearizability-limit': () => ({
     text: 'the linearizability check reached its limit, because too many client operations overlap',
     remedy: 'record a history with fewer concurrent or timed-out operations',

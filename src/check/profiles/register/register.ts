@@ -8,7 +8,7 @@ import { joinParts } from '../../../trace/parts.js';
 import type { Trace } from '../../../trace/trace.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import type { BallotToken, TraceEvent } from '../../../trace/wire/wire.js';
-import type { Analysis } from '../../analysis/analysis.js';
+import type { Analysis, Unresolved } from '../../analysis/analysis.js';
 import type { CheckContext } from '../../analysis/profile.js';
 import { isTested, notTestedOf } from '../../analysis/result.js';
 import { analyzeInOrder, analyzeUnordered } from '../../decision/single-decree.js';
@@ -20,7 +20,7 @@ import { isSerious } from '../../rules/finding.js';
 import { isClientEvent, withClients } from './clients.js';
 import type { Label } from './labels.js';
 import { BallotValues, byBallot, oneDecision } from './labels.js';
-import { unplacedDecisions, withUnplaced } from './unplaced.js';
+import { unloggedDecision, unplacedDecisions, withUnplaced } from './unlogged.js';
 import { Updates } from './updates.js';
 
 /** The number of updates before a violation that are searched for one that can be lost. */
@@ -82,8 +82,7 @@ class RegisterRun {
     );
     const haveSameValue = (one: Ballot, other: Ballot): boolean =>
       this.values.areSame(tokens.get(one)!, tokens.get(other)!);
-    const startsLate = (node: string): boolean => context.spots.openStartOf(node) !== undefined;
-    this.updates = new Updates(this.compiled, events, haveSameValue, startsLate);
+    this.updates = new Updates(this.compiled, events, haveSameValue);
   }
 
   private labelled(label: Label): Trace[] {
@@ -92,17 +91,17 @@ class RegisterRun {
 
   analyze(): Analysis {
     const plain = withUnplaced(analyzeLabelled(this.plain, this.context), this.unplaced);
-    const analysis = this.withImpact(plain);
+    const { lost, unresolved } = this.lostUpdates(plain);
+    const analysis = this.withImpact({ ...plain, unresolved }, lost);
     return { ...asRegister(analysis, this.updates.chosen.length), extent: this.extentOf(analysis) };
   }
 
-  private withImpact(plain: Analysis): Analysis {
-    const lost = this.lostUpdates(plain);
+  private withImpact(plain: Analysis, lost: readonly Ballot[]): Analysis {
     const violation = plain.findings.find(isSerious);
     if (lost.length === 0 && (plain.impact === 'counterexample' || violation === undefined))
       return plain;
     let isUnknown = lost.length > 0;
-    for (const update of lost.length > 0 ? lost.slice(0, 1) : this.updatesAtRisk(plain)) {
+    for (const update of lost.length > 0 ? lost : this.updatesAtRisk(plain)) {
       const followed = this.follow(update);
       if (followed.impact === 'counterexample')
         return { ...followed, update: this.compiled.names.ballot(update) };
@@ -113,18 +112,27 @@ class RegisterRun {
     return isUnknown ? { ...plain, impact: 'unknown' } : plain;
   }
 
-  /** An update is not known to be lost if events are missing between its ballot and the next chosen one. */
-  private lostUpdates({ trace, unresolved }: Analysis): Ballot[] {
-    const { lost, chosen } = this.updates;
-    if (lost.length === 0) return lost;
-    const lines = new Set(unresolved.map(({ finding }) => finding.line));
+  /** Returns the first update that is lost, if any. None is known to be lost while events are missing between its ballot and the next chosen one. */
+  private lostUpdates({ trace, unresolved: known }: Analysis): {
+    lost: Ballot[];
+    unresolved: Unresolved[];
+  } {
+    const { chosen, finishes } = this.updates;
+    const lines = new Set(known.map(({ finding }) => finding.line));
     const doubtful = trace.events
       .filter(({ line }) => lines.has(line))
       .flatMap(({ event }) => this.ranksIn(event));
-    return lost.filter((update) => {
+    const unresolved = [...known];
+    for (const update of this.updates.lost) {
       const next = chosen[chosen.indexOf(update) + 1]!;
-      return !doubtful.some((ballot) => ballot >= update && ballot <= next);
-    });
+      if (doubtful.some((ballot) => ballot >= update && ballot <= next)) continue;
+      const unlogged = finishes
+        ? unloggedDecision([update, next], trace, this.compiled, this.context.spots)
+        : undefined;
+      if (unlogged === undefined) return { lost: [update], unresolved };
+      unresolved.push(unlogged);
+    }
+    return { lost: [], unresolved };
   }
 
   /** Returns the last updates before each violation, the latest first. */

@@ -27,8 +27,6 @@ interface Told {
   past: Ballot;
   voted: Ballot;
   decided: Ballot;
-  /** It may have learned a decision in a blind spot since the last one that it logged. */
-  mayKnowMore: boolean;
 }
 
 /** The highest vote below this ballot. */
@@ -53,7 +51,7 @@ export class Updates {
     readonly order: boolean;
   };
   /** New values are made from what is decided; what is not is proposed again first. */
-  private readonly finishes: boolean;
+  readonly finishes: boolean;
   /** Ballots in which something was proposed, ascending; and the place of each. */
   readonly proposed: readonly Ballot[];
   private readonly places: ReadonlyMap<Ballot, number>;
@@ -63,15 +61,13 @@ export class Updates {
     private readonly compiled: Compiled,
     events: readonly TraceEvent[],
     private readonly haveSameValue: (one: Ballot, other: Ballot) => boolean,
-    startsLate: (node: string) => boolean,
   ) {
-    this.acceptors = compiled.acceptors.map((node) => ({
+    this.acceptors = compiled.acceptors.map(() => ({
       cast: new Map(),
       reports: new Map(),
       past: NO_BALLOT,
       voted: NO_BALLOT,
       decided: NO_BALLOT,
-      mayKnowMore: startsLate(node),
     }));
     const { finishes = false, complete } = compiled.header;
     this.finishes = finishes && complete.includes('decided');
@@ -88,7 +84,7 @@ export class Updates {
   private see(event: TraceEvent, at: number): void {
     const { rankOf, acceptors, quorums } = this.compiled;
     const acceptor = acceptors.indexOf(event.at);
-    if (event.kind === 'lost' && acceptor >= 0) this.acceptors[acceptor]!.mayKnowMore = true;
+
     if (event.kind === 'promise') {
       const ballot = rankOf(event.ballot);
       const told = this.acceptors[acceptor]!;
@@ -96,9 +92,7 @@ export class Updates {
       if (this.knows.order && this.proposedAt.has(ballot) && !told.reports.has(ballot))
         told.reports.set(ballot, Infinity);
       const supposed = this.finishes
-        ? told.mayKnowMore
-          ? undefined
-          : told.decided
+        ? told.decided
         : this.knows.votes
           ? lastBelow(told, ballot)
           : undefined;
@@ -129,8 +123,7 @@ export class Updates {
     if (event.kind === 'decided' || event.kind === 'chosen') {
       this.decided.add(ballot);
       const told = this.acceptors[acceptor];
-      if (told !== undefined)
-        Object.assign(told, { decided: Math.max(told.decided, ballot), mayKnowMore: false });
+      if (told !== undefined) told.decided = Math.max(told.decided, ballot);
     }
     if (event.kind !== 'accepted') return;
     const told = this.acceptors[acceptor]!;

@@ -48,7 +48,9 @@ export function onPromise(bench: WholeBench, event: PromiseEvent): void {
         : 'the end of its log',
       got: `${got()} with another one`,
     }));
-    if (!isTrue && bench.wasUnresolved) node.log = bench.logNamed(reported, node.log);
+    // Where the node's votes may be unlogged, its report is all that is known of its log.
+    if (!isTrue && (bench.wasUnresolved || !bench.kinds.has('accepted')))
+      node.log = bench.logNamed(reported, node.log);
   }
   if (ballot >= node.promised)
     Object.assign(node, { promised: ballot, gave: { ballot, to: before ?? to } });

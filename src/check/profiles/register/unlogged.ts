@@ -1,4 +1,4 @@
-/** Decisions of a register that name no ballot, and whose value no logged ballot has. */
+/** The findings of a register that its relabelled trace does not show as missing prerequisites. */
 import { ruleNamed } from '../../../../model/rules/rules.js';
 import { shorten } from '../../../trace/parse/show.js';
 import type { TracedEvent } from '../../../trace/trace.js';
@@ -10,8 +10,11 @@ import type { Resolution } from '../../evidence/resolution.js';
 import { resolve } from '../../evidence/resolution.js';
 import type { BallotValues } from './labels.js';
 import { unlabelledEvent } from './labels.js';
+import type { Ballot } from '../../../../model/words.js';
+import type { Trace } from '../../../trace/trace.js';
+import type { Compiled } from '../../rules/compile.js';
 
-/** Returns those decisions whose ballot may be in a blind spot. `events`: each node's in its order. */
+/** Returns the decisions that name no ballot, whose value no logged ballot has, and whose ballot may be in a blind spot. `events`: each node's in its order. */
 export function unplacedDecisions(
   events: readonly TracedEvent[],
   values: BallotValues,
@@ -64,4 +67,54 @@ export function withUnplaced(
     ];
   });
   return { ...analysis, unresolved: [...analysis.unresolved, ...added] };
+}
+
+/**
+ * Where leaders derive values from the decisions that acceptors have learned, an update seems lost
+ * if no acceptor logged its decision. Returns an unresolved finding if a blind spot can hold one.
+ */
+export function unloggedDecision(
+  [update, next]: readonly [Ballot, Ballot],
+  { events }: Trace,
+  compiled: Compiled,
+  spots: BlindSpots,
+): Unresolved | undefined {
+  const rankOf = ({ event }: TracedEvent): Ballot | undefined =>
+    'ballot' in event && event.ballot !== undefined ? compiled.rankOf(event.ballot) : undefined;
+  const promises = events.filter(
+    (each) => each.event.kind === 'promise' && rankOf(each)! <= update,
+  );
+  const before = events.find(
+    (each) =>
+      each.event.kind !== 'prepare' && each.event.kind !== 'promise' && rankOf(each) === next,
+  )!;
+  const candidates = compiled.acceptors.map((node) => ({
+    node,
+    fitsBeforeStart: !promises.some(({ event }) => event.at === node),
+    fitsAfterEnd: false,
+  }));
+  const after = promises.find((each) => rankOf(each) === update);
+  const suffices = (nodes: readonly string[]): boolean => nodes.length > 0;
+  const resolution = resolve(
+    [{ kind: 'decided', ballot: compiled.tokenOf(update), candidates, after, before, suffices }],
+    spots,
+  );
+  if (resolution === undefined) return undefined;
+  const { id: rule, severity } = ruleNamed('agreement');
+  const expected = `a value with the update of ballot ${compiled.names.ballot(update)}`;
+  const got = `ballot ${compiled.names.ballot(next)}, to which no acceptor is known to have reported that update`;
+  return {
+    finding: {
+      line: before.line,
+      rule,
+      severity,
+      at: before.event.at,
+      blocked: [],
+      because: [],
+      expected,
+      got,
+    },
+    resolution,
+    count: 1,
+  };
 }
