@@ -9,7 +9,7 @@ import type { CheckReporter, Pieces } from './formats.js';
 import { inPieces } from './formats.js';
 import { statementOf, titleOf } from '../check/check.js';
 import { evidenceRows, noteText, rowText } from '../check/evidence-rows.js';
-import { inputRows, skippedNote, skippedWithEvents } from '../check/input-rows.js';
+import { inputRows, skippedNote, skippedWithEvents } from './input-rows.js';
 import { headerPlace } from '../check/places.js';
 import type { Annotation, Row } from './workflow.js';
 import { annotation, cell, shownAnnotations, summaryTable } from './workflow.js';

@@ -9,7 +9,7 @@ import type { CheckReporter } from './formats.js';
 import { refusalsOf } from '../check/check-problems.js';
 import { statementOf, titleOf } from '../check/check.js';
 import { evidenceRows } from '../check/evidence-rows.js';
-import { inputRows } from '../check/input-rows.js';
+import { inputRows } from './input-rows.js';
 import { evidenceList } from '../html/html-evidence.js';
 import { pageOf } from '../html/html-page.js';
 import { errorSection, refusalSection, traceSection } from '../html/html-trace.js';

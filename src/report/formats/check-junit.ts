@@ -9,7 +9,7 @@ import type { CheckReporter, Pieces } from './formats.js';
 import { inPieces } from './formats.js';
 import { describeCheck, statementOf } from '../check/check.js';
 import { noteText, rowText } from '../check/evidence-rows.js';
-import { inputRows, skippedNote, skippedWithEvents } from '../check/input-rows.js';
+import { inputRows, skippedNote, skippedWithEvents } from './input-rows.js';
 import { secondsText, xmlAttribute, xmlText } from './xml.js';
 
 const nameOf = (trace: Trace): string =>

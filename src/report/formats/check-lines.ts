@@ -4,7 +4,7 @@ import { refusalJson } from '../check/check-problems.js';
 import type { CheckTextOptions } from '../check/check.js';
 import { checkJson, describeCheck } from '../check/check.js';
 import { rowLines } from '../check/evidence-text.js';
-import { inputRows, omissionRows } from '../check/input-rows.js';
+import { inputRows, omissionRows } from './input-rows.js';
 import { defuseCommands, wrap } from '../text/text.js';
 import type { CheckReporter } from './formats.js';
 import { inPieces } from './formats.js';

@@ -9,7 +9,7 @@ import { inPieces } from './formats.js';
 import { describeEvent } from '../text/event.js';
 import { eventAt } from '../check/neighbours.js';
 import { evidenceRows, noteText, rowText } from '../check/evidence-rows.js';
-import { inputRows, skippedNote, skippedWithEvents } from '../check/input-rows.js';
+import { inputRows, skippedNote, skippedWithEvents } from './input-rows.js';
 import { headerPlace, inputPlace } from '../check/places.js';
 import type { SarifNotification, SarifResult } from './sarif.js';
 import { LEVELS, locationOf, MAX_PLACES, sarifText, sourcePlace } from './sarif.js';

@@ -1,9 +1,9 @@
 /** The wording of the files that a whole `check` run read or skipped. */
 import { plural } from '../../base/base.js';
-import type { InputSummary, ReadFile, SkippedFile } from '../formats/inputs.js';
-import type { Note } from './evidence.js';
-import type { EvidenceRow } from './evidence-rows.js';
-import { filesText, labelled } from './evidence-rows.js';
+import type { InputSummary, ReadFile, SkippedFile } from './inputs.js';
+import type { Note } from '../check/evidence.js';
+import type { EvidenceRow } from '../check/evidence-rows.js';
+import { filesText, labelled } from '../check/evidence-rows.js';
 
 function readingText(file: ReadFile): string {
   switch (file.as) {
