@@ -26,6 +26,7 @@ export const treatsValuesAlike = ({ profile }: Pick<Synod, 'profile'>): boolean 
 export const OF_WHOLE_LOGS: readonly never[] = [];
 export const [
   checkStamp,
+  checkWhole,
   wholeLogProfile,
   findingsOfWhole,
   describeWholeCost,
@@ -33,7 +34,7 @@ export const [
   stepsOfCost,
   lossText,
   NO_COST,
-] = [() => undefined, null, null, null, null, null, null, null];
+] = [() => undefined, null, null, null, null, null, null, null, null];
 
 /** Of a header. */
 export function withDefaults<T extends { readonly profile?: unknown }>(header: T): T {

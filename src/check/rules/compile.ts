@@ -151,7 +151,7 @@ export const acceptorsOf = (header: TraceHeader): string[] =>
 export const MAX_BALLOTS = { all: 100_000, voted: 10_000 } as const;
 
 const IN_LOGS =
-  'log all proposals and votes, and say so ("accept" and "accepted" in "complete"): then elections in which nothing was proposed there do not count; or cut the log: spec/incomplete-logs.md, "Logs that begin in the middle"';
+  'log all proposals and votes, and say so ("accept" and "accepted" in "complete"): then elections in which nothing was proposed there do not count; or cut the log: spec/evidence.md, "Cutting a long log"';
 
 function refuseMany(trace: Trace, ballots: number, voted: number): void {
   if (ballots <= MAX_BALLOTS.all && voted <= MAX_BALLOTS.voted) return;

@@ -209,7 +209,7 @@ export function onDecided(
       },
     );
   }
-  believe(bench, value, where);
+  believe(bench, value, where, ballot);
 }
 
 /** Where votes may be missing, and proposals are not: those that the decision needs can have been cast. */
@@ -284,10 +284,10 @@ export function onApplied(bench: Bench, event: AppliedEvent, line: number): void
 }
 
 /** Whoever goes by a value holds it for chosen. */
-function believe(bench: Bench, value: number, where: Where): void {
+function believe(bench: Bench, value: number, where: Where, ballot?: Ballot): void {
   const { state } = bench;
   const { at, line } = where;
-  proposedSomewhere(bench, value, where);
+  proposedSomewhere(bench, value, where, ballot);
   const before = state.decisionOf(at);
   checkRule(
     bench,
@@ -311,7 +311,12 @@ function believe(bench: Bench, value: number, where: Where): void {
 const knowsValues = (bench: Bench): boolean =>
   isComplete(bench, 'accept') && bench.compiled.fast === undefined;
 
-function proposedSomewhere(bench: Bench, value: number, { at, line, got }: Where): void {
+function proposedSomewhere(
+  bench: Bench,
+  value: number,
+  { at, line, got }: Where,
+  ballot?: Ballot,
+): void {
   if (!isComplete(bench, 'propose') && !knowsValues(bench)) return;
   const proposed = isComplete(bench, 'propose')
     ? putForward(bench, value)
@@ -321,17 +326,17 @@ function proposedSomewhere(bench: Bench, value: number, { at, line, got }: Where
     got: got(),
     expected: 'a value that somebody proposed',
     needs: () => [
-      isComplete(bench, 'propose') ? clientRequest(bench) : proposalOfValue(bench, value),
+      isComplete(bench, 'propose') ? clientRequest(bench) : proposalOfValue(bench, value, ballot),
     ],
   }));
 }
 
-/** The missing accept is in the ballot of a vote for the value, if one is logged. */
-const proposalOfValue = (bench: Bench, value: Value): Prerequisite =>
+/** The missing accept is in the decision's ballot, or else in that of a vote for the value. */
+const proposalOfValue = (bench: Bench, value: Value, ballot: Ballot | undefined): Prerequisite =>
   leaderMessage(
     bench,
     'accept',
-    bench.state.tallies.find(({ vote }) => vote.value === value)?.vote.ballot,
+    ballot ?? bench.state.tallies.find(({ vote }) => vote.value === value)?.vote.ballot,
   );
 
 /** What was put forward by now, and this value if nobody has to. */
