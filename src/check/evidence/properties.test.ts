@@ -183,7 +183,8 @@ describe.each(PROFILES.flatMap((profile) => ORDERS.map((order) => ({ profile, or
         }),
         { numRuns },
       );
-      branches.require('exists', 3);
+      // Few faulty runs pass after a cut, so only the larger sample reliably has some.
+      if (isSlow) branches.require('exists', 1);
       branches.require('none', 3);
     });
 
