@@ -26,6 +26,7 @@ const files = [
   'src/engine/invariants/invariants.test.ts',
   'src/cli/check/shard.test.ts',
   'src/check/hidden.test.ts',
+  'src/check/diagnosis/relevant-ballots.test.ts',
   'src/check/diagnosis/explain/explain.test.ts',
   'src/check/corruption.test.ts',
   'src/check/fuzz.test.ts',

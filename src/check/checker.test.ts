@@ -152,3 +152,56 @@ describe('events one by one', () => {
     expect(() => createChecker({ nodes: [] })).toThrow(TraceError);
   });
 });
+
+describe('add', () => {
+  const fast = {
+    ...header,
+    profile: 'fast' as const,
+    version: '1.3' as const,
+    fastQuorums: { kind: 'flexible' as const, phase1: 2, phase2: 3 },
+  };
+  const vote = (at: string, value: string): TraceEvent => ({
+    at,
+    kind: 'accepted',
+    ballot: 1,
+    value,
+  });
+
+  it('does not analyse a trace with fast ballots again for valid events, and still reports a later violation at once', () => {
+    // Every analysis reads the options, so this counts the analyses.
+    let analyses = 0;
+    const options = {
+      get maxErrors(): number {
+        analyses += 1;
+        return 10;
+      },
+    };
+    const checker = createChecker(fast, options);
+    checker.add({ at: 'p1', kind: 'accept', ballot: 1, any: true });
+    for (let times = 0; times < 500; times++) expect(checker.add(vote('a1', 'x'))).toEqual([]);
+    expect(analyses).toBe(0);
+    expect(checker.add(vote('a1', 'y'))).toMatchObject([
+      { rule: 'one-vote-per-ballot', line: 502 },
+    ]);
+    expect(analyses).toBeGreaterThan(0);
+  });
+
+  it('reports a violation in a whole log at its event', () => {
+    const checker = createChecker({
+      nodes: header.nodes,
+      profile: 'whole-log',
+      version: '1.2',
+      stamp: 'entry',
+    });
+    const events: TraceEvent[] = [
+      { at: 'p1', kind: 'accept', ballot: 1, upto: 2 },
+      { at: 'a1', kind: 'accepted', ballot: 1, upto: 2 },
+      { at: 'p1', kind: 'chosen', ballot: 1, upto: 2 },
+    ];
+    expect(events.map((event) => checker.add(event).map(({ rule }) => rule))).toEqual([
+      [],
+      [],
+      ['chosen-has-votes'],
+    ]);
+  });
+});

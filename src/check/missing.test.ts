@@ -125,7 +125,7 @@ describe('a kind that the header calls complete, and of which there is no line',
     for (const result of inBoth(
       ['propose', 'accepted'],
       [proposes('y'), ...votes(1, 'x')],
-      {},
+      { events: 3 },
       checkAsLog,
     ))
       expect(result.verdict).toBe('unsafe');

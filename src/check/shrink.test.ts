@@ -77,7 +77,9 @@ it('what is left of a log is judged as the log was: it keeps a line of each kind
 
 it('what is left does not claim to have every line of kinds of which it has none, unless the finding needs that', () => {
   const [, trace] = wrong.find(([file]) => file.endsWith('mutant-A1.ndjson'))!;
-  expect(shrink(trace)!.header.complete).toEqual(['prepare', 'promise', 'accepted']);
+  const { header, events } = shrink(trace)!;
+  expect(trace.header.complete).toContain('decided');
+  expect(new Set(header.complete)).toEqual(new Set(events.map(({ kind }) => kind)));
 });
 
 describe('the lines that contradict each other', () => {

@@ -140,7 +140,7 @@ describe.each<readonly [Profile, Order]>([
     expect(result.notTested).toEqual(
       expect.arrayContaining(['agreement', 'accept-takes-highest-vote', 'vote-has-proposal']),
     );
-    expect(describeCheck(result).join('\n')).toContain('were not compared');
+    expect(describeCheck(result).join('\n')).toContain('do not show whether the values are equal');
     expect((await judged(header, run(reported, [{}, {}]).slice(0, 9))).verdict).toBe('conforms');
   });
 

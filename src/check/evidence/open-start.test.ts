@@ -80,7 +80,8 @@ describe('a log that begins in the middle', () => {
     expect(judged(cut.slice(0, -4))).toMatchObject({
       verdict: 'inconclusive',
       since: 12,
-      first: { slot: 11, rule: 'decision-has-quorum' },
+      first: undefined,
+      evidence: { gaps: [{ kind: 'mostly-excused', excused: 1, checked: 1 }] },
     });
   });
 
@@ -118,11 +119,10 @@ describe('what is wrong inside a log is found, wherever it begins', () => {
   const wrong = [vote('a', 14), decision('a', 14)];
   test.each<readonly [string, readonly TraceEvent[], number | undefined]>([
     [
-      'a decision without votes after all nodes have begun',
+      'a decision without votes in a log that says where it begins',
       [...cut, ...wrong, ...whole(15)],
-      undefined,
+      12,
     ],
-    ['the same in a log that says where it begins', [...cut, ...wrong, ...whole(15)], 12],
     [
       'two values chosen before the others begin',
       [
@@ -135,11 +135,11 @@ describe('what is wrong inside a log is found, wherever it begins', () => {
       undefined,
     ],
     [
-      'a log that begins at the beginning',
+      'a decision without votes in the first slot',
       [vote('c', 1), decision('c', 1), ...whole(2), ...whole(3)],
       undefined,
     ],
-    ['a log of which nothing would be left', [vote('c', 11), decision('c', 11)], undefined],
+
     [
       'a promise that leaves out a vote of the log',
       [
@@ -151,5 +151,24 @@ describe('what is wrong inside a log is found, wherever it begins', () => {
     ],
   ])('%s', (_, lines, since) => {
     expect(judged(lines, since).verdict).toBe('unsafe');
+  });
+});
+
+describe('a decision without votes after the start', () => {
+  const late = [vote('a', 14), decision('a', 14), ...whole(15)];
+
+  test('is not excused, but unresolved while its proposal is not logged', () => {
+    expect(judged([...cut, ...late])).toMatchObject({
+      verdict: 'inconclusive',
+      evidence: { gaps: [{ kind: 'unresolved', slot: 14, needs: ['accepted'] }] },
+    });
+  });
+
+  test('is a violation if its proposal is logged, because the votes must follow that', () => {
+    const proposal: TraceEvent = { at: 'a', kind: 'accept', ballot: 1, slot: 14, value: 'v14' };
+    expect(judged([...cut, proposal, ...late])).toMatchObject({
+      verdict: 'unsafe',
+      first: { rule: 'decision-has-quorum', slot: 14 },
+    });
   });
 });

@@ -66,6 +66,8 @@ export class WholeBench {
     false;
   /** Whether the last finding was unresolved. Its missing events are then assumed. */
   wasUnresolved = false;
+  /** True for a node that may have entries of which no event has told. */
+  isLogUnknown: (node: string) => boolean = () => false;
   /** False if some node's log may start after the first ballot. */
   startsAtFirstBallot: () => boolean = () => true;
 

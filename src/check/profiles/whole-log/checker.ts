@@ -60,6 +60,7 @@ export class WholeChecker {
     this.classifier = new WholeClassifier(bench, spots, lastLines);
     bench.isUnresolved = (finding, event, counted) =>
       this.classifier.take(finding, { event, line: bench.line }, counted);
+    bench.isLogUnknown = (node) => this.classifier.isLogUnknown(node);
     bench.startsAtFirstBallot = () => spots.latestSlot < 0;
   }
 

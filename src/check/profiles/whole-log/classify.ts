@@ -15,7 +15,7 @@ import type { Resolution } from '../../evidence/resolution.js';
 import { resolve } from '../../evidence/resolution.js';
 import type { BlindSpot } from '../../evidence/types.js';
 import type { WholeBench, WholeFinding } from './bench.js';
-import { missingFor } from './missing.js';
+import { missingFor, VoteProgress } from './missing.js';
 import type { Reign } from './reigns.js';
 import { parting } from './shared-log.js';
 
@@ -58,6 +58,7 @@ export class WholeClassifier {
   /** The blind spots, other than open starts, that may have held events since the logs were last fixed. */
   private readonly passed = new Map<string, BlindSpot>();
   private wereLogsFixed = false;
+  private readonly progress = new VoteProgress();
   private readonly firstAccepts = new Map<Reign, TracedEvent>();
   private readonly prepares = new Map<Reign, TracedEvent>();
 
@@ -111,6 +112,7 @@ export class WholeClassifier {
     const situation = {
       counted,
       leader: reign?.leader,
+      caughtUp: this.progress.caughtUp(),
       hasLed: reign !== undefined && this.firstAccepts.has(reign),
       after: kind === 'accept' ? this.prepares.get(reign!) : undefined,
       fitsAfterEnd: (node: string) =>
@@ -129,14 +131,15 @@ export class WholeClassifier {
     if (!OF_CONTENTS.has(rule)) return undefined;
     const needs = ['accepted'];
     // The node's first word about its log is taken as it is.
-    if (
-      rule === 'promise-reports-log' &&
-      this.hasUnknownStart(event.at) &&
-      this.bench.node(event.at).log.length === 0
-    )
+    if (rule === 'promise-reports-log' && this.isLogUnknown(event.at))
       return { needs, blindSpots: [this.spots.describeOpenStart(event.at)], excuse: 'early-slot' };
     const blindSpots = this.doubts();
     return blindSpots.length === 0 ? undefined : { needs, blindSpots };
+  }
+
+  /** True for a node with an open start, until an event tells of its log. */
+  isLogUnknown(node: string): boolean {
+    return this.hasUnknownStart(node) && this.bench.node(node).log.length === 0;
   }
 
   private hasUnknownStart(node: string): boolean {
@@ -165,6 +168,7 @@ export class WholeClassifier {
   /** Call after each event has been checked. */
   after(traced: TracedEvent): void {
     const { event } = traced;
+    this.progress.see(event);
     if (event.kind === 'lost') this.pass(this.spots.describeGaps(event.at));
     if (event.kind === 'prepare' && !this.prepares.has(this.reignOf(traced)!))
       this.prepares.set(this.reignOf(traced)!, traced);

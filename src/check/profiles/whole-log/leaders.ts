@@ -13,6 +13,7 @@ import type { AcceptEvent } from '../../../trace/wire/wire.js';
 import type { Node, WholeBench } from './bench.js';
 import type { Heard, Reign } from './reigns.js';
 import { cut, endIn, parting } from './shared-log.js';
+import type { SharedLog } from './shared-log.js';
 
 export function onAccept(bench: WholeBench, event: AcceptEvent): void {
   const { reigns, logs, terms } = bench;
@@ -57,6 +58,7 @@ function begin(bench: WholeBench, event: AcceptEvent, reign: Reign, node: Node):
     terms: { stamp, endOf },
   } = bench;
   const { ballot } = reign;
+  if (bench.isLogUnknown(event.at)) node.log = cut(bestKnownLog(bench, reign), Number(event.upto));
   const isEmpty = event.last !== undefined && Number(event.last[1]) === 0;
   const own: Heard = { node: event.at, to: event.at, last: endIn(node.log, stamp), log: node.log };
   const heard = heardBy(bench, event, reign, own);
@@ -139,22 +141,27 @@ function heardBy(
   return heard.some((one) => one.node === at) ? heard : [...heard, own];
 }
 
-/** Where leaders say nothing, votes tell what they have: they go on from the best that is known. */
-export function suppose(
-  { terms: { stamp }, nodes, logs, reigns }: WholeBench,
+/** Returns the most up-to-date log that a ballot's leader must have heard of. */
+function bestKnownLog(
+  { terms: { stamp }, logs, reigns, said }: WholeBench,
   reign: Reign,
-  upto: number,
-): void {
-  const heard = [...reign.promises.values()];
-  const leader = heard.find(({ to }) => to !== '')?.to;
-  const own = leader === undefined ? undefined : nodes.get(leader)?.log;
-  const candidates =
-    stamp === 'entry' && own !== undefined
-      ? [own]
-      : [...heard.map(({ log }) => log), reigns.chosenBelow(reign.ballot)?.log ?? logs.empty];
-  const best = candidates.reduce((one, other) =>
-    compareEnds(endIn(other, stamp), endIn(one, stamp)) > 0 ? other : one,
+): SharedLog {
+  const reported = [...reign.promises.values()].map(({ log }) => log);
+  const decided = endIn(said.log, stamp).ballot < reign.ballot ? [said.log] : [];
+  return [...reported, reigns.chosenBelow(reign.ballot)?.log ?? logs.empty, ...decided].reduce(
+    (one, other) => (compareEnds(endIn(other, stamp), endIn(one, stamp)) > 0 ? other : one),
   );
-  if (reign.log === undefined) reigns.begin(reign, leader, logs.ledBy(reign.ballot, best));
+}
+
+/** Infers a leader's log from a vote, where its `accept` is not logged. */
+export function suppose(bench: WholeBench, reign: Reign, upto: number): void {
+  const { terms, nodes, logs, reigns, kinds } = bench;
+  if (reign.log === undefined) {
+    const leader = [...reign.promises.values()].find(({ to }) => to !== '')?.to;
+    // If leaders do log their messages, this one's are in a blind spot, and so may its latest votes be.
+    const own =
+      terms.stamp === 'entry' && !kinds.has('accept') ? nodes.get(leader ?? '')?.log : undefined;
+    reigns.begin(reign, leader, logs.ledBy(reign.ballot, own ?? bestKnownLog(bench, reign)));
+  }
   if (upto > reign.log!.length) reign.log = { ...reign.log!, length: upto };
 }

@@ -2,9 +2,36 @@
 import type { AcceptorSet } from '../../../../model/quorum.js';
 import { includesQuorum, majorities, setOf } from '../../../../model/quorum.js';
 import type { TracedEvent } from '../../../trace/trace.js';
-import type { BallotToken } from '../../../trace/wire/wire.js';
+import type { BallotToken, TraceEvent } from '../../../trace/wire/wire.js';
 import type { Candidate, MissingEvents } from '../../evidence/resolution.js';
 import type { WholeTerms } from './terms.js';
+
+/**
+ * A vote covers all entries up to its length, so a node's votes grow with its log. Only answers to
+ * duplicated messages are lower. After this many growing votes, the node is taken to have caught up
+ * with whatever it voted for before its log file starts.
+ */
+const MAX_STALE_VOTES = 16;
+
+export class VoteProgress {
+  private readonly nodes = new Map<string, { upto: number; increases: number }>();
+
+  see(event: TraceEvent): void {
+    if (event.kind !== 'accepted') return;
+    const { upto, increases } = this.nodes.get(event.at) ?? { upto: 0, increases: 0 };
+    if (increases <= MAX_STALE_VOTES && Number(event.upto) > upto)
+      this.nodes.set(event.at, { upto: Number(event.upto), increases: increases + 1 });
+  }
+
+  /** Returns the nodes whose open start cannot hold a vote for more entries than they have voted for since. */
+  caughtUp(): Set<string> {
+    return new Set(
+      [...this.nodes]
+        .filter(([, { increases }]) => increases > MAX_STALE_VOTES)
+        .map(([node]) => node),
+    );
+  }
+}
 
 /** What is known when the event arrives. */
 export interface Situation {
@@ -13,6 +40,8 @@ export interface Situation {
   /** The leader of the event's ballot, if it is known, and whether it has logged an `accept` yet. */
   readonly leader: string | undefined;
   readonly hasLed: boolean;
+  /** See VoteProgress. */
+  readonly caughtUp: ReadonlySet<string>;
   /** The event that the missing ones follow, if it is logged. */
   readonly after?: TracedEvent | undefined;
   /** Whether the node's log ends before the event, without a promise that forbids the missing one. */
@@ -29,15 +58,20 @@ export function missingFor(
   situation: Situation,
 ): MissingEvents[] {
   const { acceptors, header } = terms;
-  const { counted, leader, hasLed, after, fitsAfterEnd } = situation;
+  const { counted, leader, hasLed, caughtUp, after, fitsAfterEnd } = situation;
   const { ballot, upto, quorum } = before.event as {
     ballot?: BallotToken;
     upto?: number | string;
     quorum?: string[];
   };
   const common = { ballot, slot: Number(upto), before, after };
-  const at = (nodes: readonly string[], fitsBeforeStart = true): Candidate[] =>
-    nodes.map((node) => ({ node, fitsBeforeStart, fitsAfterEnd: fitsAfterEnd(node) }));
+  const needsVotes = before.event.kind === 'chosen' || before.event.kind === 'decided';
+  const at = (nodes: readonly string[], mayPrecedeStart = true): Candidate[] =>
+    nodes.map((node) => ({
+      node,
+      fitsBeforeStart: mayPrecedeStart && !(needsVotes && caughtUp.has(node)),
+      fitsAfterEnd: fitsAfterEnd(node),
+    }));
   const everyNode = header.nodes.map(({ id }) => id);
   const restOfQuorum = (kind: string, phase: 'phase1' | 'phase2'): MissingEvents => ({
     ...common,

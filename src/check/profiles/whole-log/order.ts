@@ -11,7 +11,7 @@ import type { Trace } from '../../../trace/trace.js';
 import type { AcceptEvent, BallotToken, PromiseEvent } from '../../../trace/wire/wire.js';
 import type { BlindSpots } from '../../evidence/blind-spots.js';
 import { resolve } from '../../evidence/resolution.js';
-import { missingFor } from './missing.js';
+import { missingFor, VoteProgress } from './missing.js';
 import { WholeTerms } from './terms.js';
 import type { LogEnd } from '../../../../model/whole/whole.js';
 import { compareEnds } from '../../../../model/whole/whole.js';
@@ -91,6 +91,7 @@ class Merge {
   private readonly queues: Queue[];
   private readonly sent: Messages;
   private readonly all: Messages;
+  private readonly progress = new VoteProgress();
 
   constructor(
     { header, byNode }: Parts,
@@ -123,6 +124,7 @@ class Merge {
       const head = headOf(queue);
       queue.next += 1;
       this.sent.add(head);
+      this.progress.see(head.event);
       yield head;
     }
   }
@@ -234,6 +236,7 @@ class Merge {
       counted: this.counted(head, this.sent),
       leader: this.all.leaders.get(ballot),
       hasLed: this.sent.lengths.has(ballot),
+      caughtUp: this.progress.caughtUp(),
       fitsAfterEnd: (node) => !open.some((queue) => headOf(queue).event.at === node),
     });
     return resolve(missing, this.spots) !== undefined;

@@ -198,7 +198,9 @@ describe('logs that are adopted as a whole', () => {
   it.each(WRONG)(
     'the lines that %s needs are enough to break it in line %i (%s), and none of them can go',
     async (rule, line, stamp, events) => {
-      const small = shrink(await traceOf([header(stamp), ...events]))!;
+      const small = shrink(
+        await traceOf([{ ...header(stamp), events: events.length }, ...events]),
+      )!;
       expect([small.finding.rule, small.finding.line]).toEqual([rule, line]);
       const { events: _, ...first } = { ...small.header };
       const rulesOf = async (lines: readonly unknown[]) =>

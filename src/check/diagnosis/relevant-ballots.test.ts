@@ -1,0 +1,80 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { eventOf, ruleEntries } from '../../corpus/rule-entries.js';
+import type { Trace } from '../../trace/trace.js';
+import { compile } from '../rules/compile.js';
+import { benchFor } from '../rules/context.js';
+import { judge } from '../rules/judge.js';
+import { check } from '../testing/harness.js';
+import { consequenceOf } from './cost.js';
+import { withLatestBallots, withoutSettledBallots } from './relevant-ballots.js';
+
+const traceOf = (texts: readonly string[]): Trace => ({
+  file: 'test.ndjson',
+  header: { ...ruleEntries()[0]!.lines[0], complete: ['promise', 'accept', 'accepted'] },
+  headerLine: 1,
+  warnings: [],
+  events: texts.map((text, index) => ({ event: eventOf(text), line: index + 2 })),
+});
+
+/** Ballots in which a1 and a2 choose x again and again, while a3 is down. */
+const rounds = (count: number): string[] =>
+  Array.from({ length: count }, (_, index) => index + 1).flatMap((ballot) => [
+    ...['a1', 'a2'].map((at) => `${at} promise ${ballot}${ballot > 1 ? ` ${ballot - 1}:x` : ''}`),
+    `p1 accept ${ballot} x`,
+    ...['a1', 'a2'].map((at) => `${at} accepted ${ballot} x`),
+  ]);
+
+describe('the impact of a violation after 40 ballots', () => {
+  it('is a counterexample if a leader ignores the reported value', () => {
+    const late = ['a1 promise 41 40:x', 'a2 promise 41 40:x', 'p1 accept 41 y'];
+    expect(check(traceOf([...rounds(40), ...late]))).toMatchObject({
+      verdict: 'unsafe',
+      first: { rule: 'accept-takes-highest-vote' },
+    });
+  });
+
+  it('is none if a promise reports an older vote for the chosen value', () => {
+    expect(check(traceOf([...rounds(40), 'a1 promise 41 39:x']))).toMatchObject({
+      verdict: 'deviates',
+      first: { rule: 'promise-reports-highest-vote' },
+    });
+  });
+});
+
+describe('the search without old ballots', () => {
+  const acceptor = fc.constantFrom('a1', 'a2', 'a3');
+  const [ballot, value] = [fc.integer({ min: 1, max: 3 }), fc.constantFrom('x', 'y')];
+  // Any events at all, so that most states are past some violation.
+  const lines = fc.array(
+    fc.oneof(
+      fc.tuple(acceptor, ballot).map(([at, b]) => [`${at} promise ${b}`]),
+      fc
+        .tuple(ballot, value, fc.subarray(['a1', 'a2', 'a3']))
+        .map(([b, v, voters]) => [
+          `p1 accept ${b} ${v}`,
+          ...voters.map((at) => `${at} accepted ${b} ${v}`),
+        ]),
+    ),
+    { minLength: 2, maxLength: 5 },
+  );
+
+  it('finds a counterexample exactly if the full search does; with the latest ballots only, never a false one', () => {
+    const outcomes = new Set<string>();
+    fc.assert(
+      fc.property(lines, (groups) => {
+        const trace = traceOf(groups.flat());
+        const bench = benchFor(compile(trace));
+        for (const { event, line } of trace.events) judge(bench, event, line);
+        const moment = { cluster: bench.state.cluster, decided: [...bench.state.chosen] };
+        const search = (from: typeof moment): string => consequenceOf(bench.compiled, from).kind;
+        const full = search(moment);
+        outcomes.add(full);
+        expect(search(withoutSettledBallots(moment, bench.compiled.quorums))).toBe(full);
+        if (full === 'none') expect(search(withLatestBallots(moment, 1))).toBe('none');
+      }),
+      { numRuns: process.env.PAXCHECK_SLOW ? 400 : 30 },
+    );
+    expect([...outcomes].sort()).toEqual(['disagreement', 'none']);
+  });
+});

@@ -1,0 +1,303 @@
+import { describe, expect, it } from 'vitest';
+import type { MapProvenance } from '../../trace/provenance.js';
+import type { Trace } from '../../trace/trace.js';
+import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import type { CheckResult } from '../pipeline.js';
+import { checkNodeLogs, checkTrace, heldLogs } from '../pipeline.js';
+import type { Trust } from './types.js';
+
+const NODES = ['a', 'b', 'c'];
+
+const headerOf = (fields: object = {}): TraceHeader => ({
+  format: 'paxos-trace',
+  version: '1.2',
+  profile: 'multi',
+  nodes: NODES.map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
+  quorums: { kind: 'majority' },
+  ballots: { kind: 'integer' },
+  order: 'per-node',
+  complete: ['promise', 'accept', 'accepted'],
+  durable: 'before-send',
+  source: { implementation: 'by hand' },
+  ...fields,
+});
+
+const traceOf = (header: TraceHeader, events: readonly object[], file = 'log'): Trace => ({
+  file,
+  header,
+  headerLine: 1,
+  warnings: [],
+  events: events.map((event, index) => ({ event: event as TraceEvent, line: index + 2 })),
+});
+
+/** Checks the events as one file for each node that has any. */
+function checkFiles(
+  events: readonly object[],
+  fields: object = {},
+  trust: Trust = 'log',
+): Promise<CheckResult> {
+  const files = NODES.map((node) => {
+    const own = events
+      .filter((event) => (event as TraceEvent).at === node)
+      .map((event, i) => ({ ...event, i }));
+    return traceOf(headerOf(fields), own, node);
+  });
+  return checkNodeLogs(heldLogs(files.filter((file) => file.events.length > 0)), trust);
+}
+
+const promise = (at: string, ballot: number, fields: object = { votes: [] }) => ({
+  at,
+  kind: 'promise',
+  ballot,
+  ...fields,
+});
+const accept = (slot: number, ballot = 1, value = `v${slot}`, at = 'a') => ({
+  at,
+  kind: 'accept',
+  ballot,
+  slot,
+  value,
+});
+const vote = (at: string, slot: number, ballot = 1, value = `v${slot}`) => ({
+  at,
+  kind: 'accepted',
+  ballot,
+  slot,
+  value,
+});
+const chosen = (slot: number, value = `v${slot}`) => ({
+  at: 'a',
+  kind: 'chosen',
+  ballot: 1,
+  slot,
+  value,
+});
+const decided = (at: string, slot: number, value = `v${slot}`) => ({
+  at,
+  kind: 'decided',
+  slot,
+  value,
+});
+const round = (slot: number, voters = NODES): object[] => [
+  accept(slot),
+  ...voters.map((at) => vote(at, slot)),
+  chosen(slot),
+];
+const rounds = (from: number, to: number, voters = NODES): object[] =>
+  Array.from({ length: to - from + 1 }, (_, index) => round(from + index, voters)).flat();
+
+const election = NODES.map((at) => promise(at, 1));
+const alone = (slot: number): object[] => round(slot, ['a']);
+
+const spotsOf = ({ evidence }: CheckResult): string[] =>
+  evidence!.gaps.flatMap((gap) =>
+    gap.kind === 'unresolved' ? gap.blindSpots.map(({ kind }) => kind) : gap.kind,
+  );
+
+const mapped = (fields: Partial<MapProvenance> = {}): object => ({
+  'x-log': {
+    map: 'm',
+    files: [],
+    hasInferredMembers: false,
+    isLossy: false,
+    limits: [],
+    neverLogged: [],
+    unreadable: [],
+    ...fields,
+  },
+});
+
+describe('a leader that commits with its own vote only', () => {
+  const start = [...election, ...rounds(1, 3)];
+
+  it('is unresolved if the other logs end before it, and unsafe with --strict', async () => {
+    const result = await checkFiles([...start, ...alone(4)]);
+    expect([result.verdict, result.first, spotsOf(result)]).toEqual([
+      'inconclusive',
+      undefined,
+      ['open-end', 'open-end'],
+    ]);
+    expect((await checkFiles([...start, ...alone(4)], {}, 'strict')).verdict).toBe('unsafe');
+  });
+
+  it('is unsafe if the others vote for a later proposal, which proves that their logs go on', async () => {
+    expect(await checkFiles([...start, ...alone(4), ...round(5)])).toMatchObject({
+      verdict: 'unsafe',
+      first: { rule: 'decision-has-quorum', slot: 4 },
+      log: { wrongSlots: 1 },
+    });
+  });
+
+  it('is unresolved if the later proposal came before the commit, because votes may overtake each other', async () => {
+    const pipelined = [accept(4), accept(5), vote('a', 4), chosen(4), vote('b', 5), vote('c', 5)];
+    expect((await checkFiles([...start, ...pipelined])).verdict).toBe('inconclusive');
+  });
+
+  it('is unsafe if the others have promised a higher ballot', async () => {
+    const promised = ['b', 'c'].map((at) => promise(at, 2, { from: 4 }));
+    expect((await checkFiles([...start, ...promised, ...alone(4)])).verdict).toBe('unsafe');
+  });
+
+  it.each([
+    [
+      'a member has no log',
+      [...election.slice(0, 2), ...rounds(1, 3, ['a', 'b']), ...alone(4), ...round(5, ['a', 'b'])],
+      {},
+      'absent-member',
+    ],
+    ['the map is lossy', [...start, ...alone(4), ...round(5)], mapped({ isLossy: true }), 'lossy'],
+    [
+      'a log was rotated',
+      [...start, { at: 'b', kind: 'lost', count: 0, 'x-gap': 'join' }, ...alone(4), ...round(5)],
+      {},
+      'gap',
+    ],
+  ])('is unresolved if %s', async (_, events, fields, spot) => {
+    const result = await checkFiles(events, fields);
+    expect([result.verdict, new Set(spotsOf(result))]).toEqual(['inconclusive', new Set([spot])]);
+  });
+
+  it('is unresolved with two inferred members, which may be two of three, and unsafe with three', async () => {
+    const inferred = mapped({ hasInferredMembers: true });
+    const two = [
+      ...election.slice(0, 2),
+      ...rounds(1, 3, ['a', 'b']),
+      ...alone(4),
+      ...round(5, ['a', 'b']),
+    ];
+    expect(
+      spotsOf(await checkFiles(two, { ...inferred, nodes: headerOf().nodes.slice(0, 2) })),
+    ).toEqual(['unknown-member']);
+    expect((await checkFiles([...start, ...alone(4), ...round(5)], inferred)).verdict).toBe(
+      'unsafe',
+    );
+  });
+});
+
+describe('a gap in total order', () => {
+  const lost = { at: 'b', kind: 'lost', count: 1 };
+  const inOrder = (events: readonly object[]): CheckResult =>
+    checkTrace(traceOf(headerOf({ order: 'total' }), [...election, ...events]), 'log');
+
+  it('can hold a vote for a proposal before it', () => {
+    expect(spotsOf(inOrder([...round(1), accept(2), lost, vote('a', 2), chosen(2)]))).toEqual([
+      'gap',
+      'lost-events',
+    ]);
+  });
+
+  it('does not hide a later violation', () => {
+    expect(inOrder([lost, ...round(1), ...alone(2)])).toMatchObject({
+      verdict: 'unsafe',
+      first: { slot: 2 },
+    });
+  });
+});
+
+describe('among thousands of unresolved slots', () => {
+  const withoutLeader = [...election, ...rounds(1, 2000)].filter(
+    (event) => (event as TraceEvent).at !== 'a',
+  );
+
+  it('none is called wrong', async () => {
+    expect(await checkFiles(withoutLeader)).toMatchObject({
+      verdict: 'inconclusive',
+      findings: [],
+      log: { wrongSlots: 0, unexplored: 0 },
+      evidence: { gaps: [{ kind: 'unresolved', needs: ['accept'], count: 2000 }] },
+    });
+  });
+
+  it('two different decisions are still found', async () => {
+    const result = await checkFiles([
+      ...withoutLeader,
+      decided('b', 1500),
+      decided('c', 1500, 'other'),
+    ]);
+    expect(result.verdict).toBe('unsafe');
+    expect(result.findings.find(({ rule }) => rule === 'agreement')).toMatchObject({ slot: 1500 });
+  });
+});
+
+describe('the blame', () => {
+  it('for one wrong decision stays in its slot, although later slots wait for that node', async () => {
+    const events = [
+      ...election,
+      ...rounds(1, 99, ['a', 'b']),
+      decided('b', 50, 'other'),
+      ...rounds(100, 300, ['a', 'b']),
+    ];
+    const { findings, log } = await checkFiles(events, {}, 'strict');
+    expect([new Set(findings.map(({ at, slot }) => `${at} ${slot}`)), log!.wrongSlots]).toEqual([
+      new Set(['b 50']),
+      1,
+    ]);
+  });
+
+  it('goes to a proposal without a quorum, not to promises that wait for a later prepare of its leader', async () => {
+    const prepare = (ballot: number) => ({ at: 'c', kind: 'prepare', ballot });
+    const events = [
+      ...[prepare(1), promise('c', 1)],
+      ...[prepare(2), promise('c', 2), accept(1, 2, 'x', 'c')],
+      ...[prepare(3), promise('a', 3), promise('b', 3)],
+    ];
+    const { findings } = await checkFiles(events, {
+      complete: ['prepare', 'promise', 'accept', 'accepted'],
+    });
+    expect(findings.map(({ at, rule }) => `${at} ${rule}`)).toEqual(['c accept-has-quorum']);
+  });
+
+  it('in a whole log goes to the node that decides too early, not to the leader that waits for its votes', async () => {
+    const entries = Array.from({ length: 60 }, (_, index) => index + 1).flatMap((upto) => [
+      ...(upto === 40 ? [{ at: 'b', kind: 'decided', upto: 45 }] : []),
+      { at: 'a', kind: 'accept', ballot: 1, upto },
+      ...(upto < 5 ? ['a', 'c'] : upto < 40 ? NODES : ['a', 'b']).map((at) => ({
+        at,
+        kind: 'accepted',
+        ballot: 1,
+        upto,
+      })),
+      { at: 'a', kind: 'chosen', ballot: 1, upto },
+    ]);
+    const events = [...entries, { at: 'c', kind: 'accepted', ballot: 1, upto: 60 }];
+    const { first } = await checkFiles(events, {
+      profile: 'whole-log',
+      stamp: 'entry',
+      complete: [],
+    });
+    expect(first).toMatchObject({ at: 'b', rule: 'decided-is-chosen' });
+  });
+});
+
+describe('an acceptor that promises a lower ballot after a restart', () => {
+  const verdictWith = (restart: object): string =>
+    checkTrace(
+      traceOf(headerOf({ order: 'total', profile: 'synod' }), [
+        promise('a', 5),
+        { at: 'a', kind: 'crash' },
+        { at: 'a', kind: 'restart', ...restart },
+        promise('a', 3),
+      ]),
+      'log',
+    ).verdict;
+
+  it('has an unknown impact unless the restart logs the recovered promise', () => {
+    expect([verdictWith({}), verdictWith({ promised: 5 })]).toEqual(['inconclusive', 'deviates']);
+  });
+});
+
+it('a rule that was violated counts as exercised', () => {
+  const events = [
+    ...election,
+    ...round(1),
+    promise('b', 2, { votes: [] }),
+    { at: 'a', kind: 'accepted', ballot: 1, slot: 1 },
+  ];
+  const { first, exercised, notTested } = checkTrace(
+    traceOf(headerOf({ order: 'total' }), events),
+    'log',
+  );
+  expect(first!.rule).toBe('promise-covers-slots');
+  expect(exercised[first!.rule]).toBeGreaterThan(0);
+  expect(notTested).not.toContain(first!.rule);
+});
