@@ -49,7 +49,12 @@ describe('events one by one', () => {
       // A ballot that is the lowest so far needs no promises: that a lower one comes shows later only.
       const expected = whole.first;
       // What only all lines together contradict is looked for at the end.
-      if (expected === undefined || expected.line === 0 || whole.explanation?.outcome === 'none')
+      if (
+        expected === undefined ||
+        expected.line === 0 ||
+        expected.rule === 'linearizable' ||
+        whole.explanation?.outcome === 'none'
+      )
         return;
       const found = told.find(
         ({ finding }) => finding.line === expected.line && finding.rule === expected.rule,

@@ -24,6 +24,7 @@ import { classifyingBench } from '../diagnosis/classify.js';
 import { judgeMadeUp } from '../diagnosis/made-up.js';
 import { isUnknownVotes } from '../rules/hidden-votes.js';
 import { judge } from '../rules/judge.js';
+import { needsPromises } from './needs-promises.js';
 
 /** One way to tell everything. */
 interface Completion {
@@ -72,12 +73,10 @@ function inFull<T extends { readonly trace: Trace }>(
 
 /**
  * Whether promises without votes are left out: they must be if votes may be missing from the log, for they may have reported one; and they may
- * be if only a stop can have swallowed one.
+ * be if only a stop can have swallowed one. They stay if that would hide a finding.
  */
-function promisesLeftOut(
-  { complete }: TraceHeader,
-  events: readonly TraceEvent[],
-): readonly boolean[] {
+function promisesLeftOut(header: TraceHeader, events: readonly TraceEvent[]): readonly boolean[] {
+  const { complete } = header;
   const silent = new Set(
     events.flatMap((event) =>
       event.kind === 'promise' && event.votes === undefined && event.floor === undefined
@@ -85,7 +84,7 @@ function promisesLeftOut(
         : [],
     ),
   );
-  if (silent.size === 0) return [false];
+  if (silent.size === 0 || needsPromises(header, events)) return [false];
   if (!complete.includes('accepted') || events.some(isUnknownVotes)) return [true];
   return events.some(({ at, kind }) => (kind === 'crash' || kind === 'restart') && silent.has(at))
     ? [false, true]
@@ -266,7 +265,9 @@ function completionOf(
           ? { ...event, votes: [] }
           : isLeftOut
             ? nothingSaid(event)
-            : supposed({ ...event, votes: reportOf(event, own, ballots) }),
+            : Object.assign(supposed({ ...event, votes: reportOf(event, own, ballots) }), {
+                'x-inferred-report': true,
+              }),
       );
       continue;
     }

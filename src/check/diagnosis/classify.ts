@@ -11,6 +11,7 @@ import type { Bench } from '../rules/context.js';
 import { benchFor } from '../rules/context.js';
 import type { Finding } from '../rules/finding.js';
 import type { Prerequisite } from '../rules/prerequisites.js';
+import { hasInferredReport } from '../rules/compile.js';
 
 /** What the input shows of one decision. */
 export interface Visibility {
@@ -30,6 +31,7 @@ const CAUSES: Readonly<Record<string, string>> = {
 /** One node's events in the decision, as far as they limit what its blind spots can hold. */
 interface NodeIndex {
   lastLine: number;
+  hasStopped: boolean;
   lowestPromise: Ballot;
   /** The highest ballot that it promised or voted in. */
   highestBallot: Ballot;
@@ -39,6 +41,7 @@ interface NodeIndex {
 
 const newNodeIndex = (): NodeIndex => ({
   lastLine: 0,
+  hasStopped: false,
   lowestPromise: Infinity,
   highestBallot: 0,
   withoutVotes: [],
@@ -58,6 +61,7 @@ class DecisionIndex {
     const node = this.node(event.at);
     this.byLine.set(line, traced);
     if (event.kind !== 'lost') node.lastLine = line;
+    node.hasStopped ||= event.kind === 'crash' || event.kind === 'restart';
     if (!('ballot' in event) || event.ballot === undefined) return;
     const ballot = this.compiled.rankOf(event.ballot);
     for (const key of [`${event.kind} ${ballot} `, `${event.kind} ${ballot} ${event.at}`])
@@ -66,7 +70,7 @@ class DecisionIndex {
     node.highestBallot = Math.max(node.highestBallot, ballot);
     if (event.kind !== 'promise') return;
     node.lowestPromise = Math.min(node.lowestPromise, ballot);
-    if (event.votes === undefined || event.floor !== undefined || 'x-in-part' in event) return;
+    if (event.votes === undefined || event.floor !== undefined || hasInferredReport(event)) return;
     const reported = event.votes.map((vote) => this.compiled.rankOf(vote.ballot));
     node.withoutVotes.push({ above: Math.max(0, ...reported), below: ballot });
   }
@@ -82,6 +86,12 @@ class DecisionIndex {
     return this.firstEvents.get(`${kind} ${ballot} ${node}`);
   }
 }
+
+const mayBeUnresolved = (
+  { hasInferredReports }: Compiled,
+  visibility: Visibility | undefined,
+): boolean =>
+  visibility !== undefined && (visibility.spots.mayExist || hasInferredReports === true);
 
 export class Classifier {
   private lazyIndex: DecisionIndex | undefined;
@@ -101,7 +111,7 @@ export class Classifier {
     { line }: Pick<Finding, 'line'>,
     needs: readonly Prerequisite[],
   ): Resolution | undefined {
-    if (needs.length === 0 || !this.visibility.spots.mayExist) return undefined;
+    if (needs.length === 0 || !mayBeUnresolved(this.compiled, this.visibility)) return undefined;
     const hasEnded = (node: string): boolean => this.index.node(node).lastLine < line;
     return this.classifyAt(this.index.byLine.get(line)!, needs, hasEnded);
   }
@@ -115,9 +125,22 @@ export class Classifier {
     const { spots, horizon } = this.visibility;
     const mayHaveEnded = (node: string): boolean =>
       hasEnded(node) && horizon?.follows(node, dependent.event) !== true;
-    return resolve(
-      needs.map((need) => this.missingEvents(need, dependent, mayHaveEnded)),
-      spots,
+    const alternatives = needs.map((need) => this.missingEvents(need, dependent, mayHaveEnded));
+    const resolution = resolve(alternatives, spots);
+    if (resolution !== undefined || this.compiled.hasInferredReports !== true) return resolution;
+    const isExplained = alternatives.some(
+      (missing, at) => needs[at]!.changesReport === true && this.mayBeInferred(missing),
+    );
+    return isExplained
+      ? { needs: ['accepted'], blindSpots: [{ kind: 'inferred-events', eventKinds: ['accepted'] }] }
+      : undefined;
+  }
+
+  /** True if a vote may be unlogged although no log has a gap: votes are not complete, or a crash interrupted it. */
+  private mayBeInferred({ candidates, after, before }: MissingEvents): boolean {
+    if (this.compiled.isInOrder && after !== undefined && after.line > before.line) return false;
+    return candidates.some(
+      ({ node }) => !this.compiled.isComplete('accepted') || this.index.node(node).hasStopped,
     );
   }
 
@@ -188,16 +211,20 @@ export function classifyingBench(compiled: Compiled, visibility?: Visibility): C
   return {
     ...benchFor(compiled),
     resolutions,
-    ...(visibility?.spots.mayExist === true && { onFinding }),
+    ...(mayBeUnresolved(compiled, visibility) && { onFinding }),
   };
 }
 
 /** Events of any complete kind at any node, for a contradiction whose cause is not known. */
-export const anyEvent = ({ header }: Compiled): Prerequisite[] =>
+export const anyEvent = ({ header, hasInferredReports }: Compiled): Prerequisite[] =>
   (['accepted', 'accept', 'promise'] as TraceEvent['kind'][])
-    .filter((kind) => header.complete.includes(kind))
+    .filter(
+      (kind) =>
+        header.complete.includes(kind) || (kind === 'accepted' && hasInferredReports === true),
+    )
     .map((kind) => ({
       kind,
+      changesReport: kind === 'accepted',
       nodes: header.nodes
         .filter(({ roles }) => roles.includes(kind === 'accept' ? 'leader' : 'acceptor'))
         .map(({ id }) => id),

@@ -352,17 +352,25 @@ function isTooLarge(compiled: Compiled, moment: Moment): boolean {
 }
 
 /** Searches without the ballots that cannot matter; if too many remain, with the latest ones only. */
-function fromRelevantBallots(compiled: Compiled, whole: Moment): Consequence {
+export function fromRelevantBallots(compiled: Compiled, whole: Moment): Consequence {
   const relevant = withoutSettledBallots(whole, compiled.quorums);
   const outcome = within(compiled, relevant, true, floorOf(relevant.cluster, compiled.quorums));
   if (outcome.kind !== 'unknown') return outcome;
-  for (let count = MAX_BALLOTS - 1; count > 0; count--) {
-    const latest = withLatestBallots(relevant, count);
-    if (used(latest).ballots.length >= MAX_BALLOTS) continue;
-    const partial = within(compiled, latest, false);
-    return partial.kind === 'disagreement' ? partial : outcome;
+  const partial = fromLatestBallots(compiled, relevant, MAX_BALLOTS - 1);
+  return partial?.kind === 'disagreement' ? partial : outcome;
+}
+
+/** Searches with at most `most` of the log's ballots, and new ones above them only. Just a counterexample is conclusive. */
+export function fromLatestBallots(
+  compiled: Compiled,
+  moment: Moment,
+  most: number,
+): Consequence | undefined {
+  for (let count = most; count > 0; count--) {
+    const latest = withLatestBallots(moment, count);
+    if (used(latest).ballots.length <= most) return within(compiled, latest, false);
   }
-  return outcome;
+  return undefined;
 }
 
 /** `everywhere`: new ballots wherever there is room, not above only. */

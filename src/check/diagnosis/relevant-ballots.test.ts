@@ -6,8 +6,7 @@ import { compile } from '../rules/compile.js';
 import { benchFor } from '../rules/context.js';
 import { judge } from '../rules/judge.js';
 import { check } from '../testing/harness.js';
-import { consequenceOf } from './cost.js';
-import { withLatestBallots, withoutSettledBallots } from './relevant-ballots.js';
+import { consequenceOf, fromLatestBallots, fromRelevantBallots } from './cost.js';
 
 const traceOf = (texts: readonly string[]): Trace => ({
   file: 'test.ndjson',
@@ -67,11 +66,11 @@ describe('the search without old ballots', () => {
         const bench = benchFor(compile(trace));
         for (const { event, line } of trace.events) judge(bench, event, line);
         const moment = { cluster: bench.state.cluster, decided: [...bench.state.chosen] };
-        const search = (from: typeof moment): string => consequenceOf(bench.compiled, from).kind;
-        const full = search(moment);
+        const full = consequenceOf(bench.compiled, moment).kind;
         outcomes.add(full);
-        expect(search(withoutSettledBallots(moment, bench.compiled.quorums))).toBe(full);
-        if (full === 'none') expect(search(withLatestBallots(moment, 1))).toBe('none');
+        expect(fromRelevantBallots(bench.compiled, moment).kind).toBe(full);
+        if (full === 'none')
+          expect(fromLatestBallots(bench.compiled, moment, 2)?.kind).not.toBe('disagreement');
       }),
       { numRuns: process.env.PAXCHECK_SLOW ? 400 : 30 },
     );

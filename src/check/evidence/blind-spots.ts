@@ -67,13 +67,12 @@ export class BlindSpots {
   }
 
   private isMidRun({ firstSlot, firstBallot }: LogStart): boolean {
-    const { sharedStart } = this.survey;
     switch (this.unit) {
       case 'slot':
-        if (firstSlot === undefined) return sharedStart.firstSlot !== undefined;
-        return firstSlot > HIGHEST_INITIAL_NUMBER;
+        return firstSlot === undefined || firstSlot > HIGHEST_INITIAL_NUMBER;
       case 'ballot':
-        if (firstBallot === undefined) return sharedStart.firstBallot !== undefined;
+        // A history of clients alone has no ballots, and starts with its first operation.
+        if (firstBallot === undefined) return this.survey.sharedStart.firstBallot !== undefined;
         return !this.isInitialBallot(firstBallot);
       case 'none':
         return this.provenance !== undefined;

@@ -227,7 +227,7 @@ describe('the blame', () => {
       decided('b', 50, 'other'),
       ...rounds(100, 300, ['a', 'b']),
     ];
-    const { findings, log } = await checkFiles(events, {}, 'strict');
+    const { findings, log } = await checkFiles(events, {}, 'harness');
     expect([new Set(findings.map(({ at, slot }) => `${at} ${slot}`)), log!.wrongSlots]).toEqual([
       new Set(['b 50']),
       1,
@@ -241,9 +241,11 @@ describe('the blame', () => {
       ...[prepare(2), promise('c', 2), accept(1, 2, 'x', 'c')],
       ...[prepare(3), promise('a', 3), promise('b', 3)],
     ];
-    const { findings } = await checkFiles(events, {
-      complete: ['prepare', 'promise', 'accept', 'accepted'],
-    });
+    const { findings } = await checkFiles(
+      events,
+      { complete: ['prepare', 'promise', 'accept', 'accepted'] },
+      'harness',
+    );
     expect(findings.map(({ at, rule }) => `${at} ${rule}`)).toEqual(['c accept-has-quorum']);
   });
 
@@ -283,6 +285,45 @@ describe('an acceptor that promises a lower ballot after a restart', () => {
 
   it('has an unknown impact unless the restart logs the recovered promise', () => {
     expect([verdictWith({}), verdictWith({ promised: 5 })]).toEqual(['inconclusive', 'deviates']);
+  });
+});
+
+describe('promises that do not log their reports', () => {
+  const silent = (at: string, ballot: number): object => promise(at, ballot, {});
+  const restart = ['crash', 'restart'].map((kind) => ({ at: 'b', kind }));
+  const inOrder = (events: readonly object[], complete = headerOf().complete): CheckResult =>
+    checkTrace(
+      traceOf(headerOf({ order: 'total', complete, events: events.length }), events),
+      'log',
+    );
+  const first = NODES.map((at) => silent(at, 1));
+
+  it.each([[['promise', 'accept', 'accepted']], [['promise', 'accept']]])(
+    'still count towards a quorum (%j complete)',
+    (complete) => {
+      const events = [
+        ...first,
+        ...restart,
+        silent('b', 2),
+        accept(1, 2, 'x', 'b'),
+        vote('b', 1, 2, 'x'),
+      ];
+      expect(inOrder(events, complete).first).toMatchObject({ rule: 'accept-has-quorum' });
+    },
+  );
+
+  it('forbid a vote for a lower proposal that comes after them, even across a restart', () => {
+    const events = [...first, silent('b', 2), ...restart, accept(1), vote('b', 1)];
+    expect(inOrder(events).first).toMatchObject({ rule: 'promise-kept' });
+  });
+
+  it('leave such a vote unresolved if it may repeat one that the crash interrupted', () => {
+    const result = inOrder([...first, accept(1), silent('b', 2), ...restart, vote('b', 1)]);
+    expect([result.verdict, result.first, spotsOf(result)]).toEqual([
+      'inconclusive',
+      undefined,
+      ['inferred-events'],
+    ]);
   });
 });
 

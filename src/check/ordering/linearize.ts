@@ -168,6 +168,8 @@ function forcedHead(
     withAll(() => true) ??
     roots.find((head) => isNext(bench, heads, head, rulesOfSafety)) ??
     roots.find((head) => !open.some((other) => needsLater(head, other))) ??
+    // No node can answer a message before it is sent.
+    roots.find(({ events, next }) => events[next]!.event.kind !== 'accepted') ??
     roots[0]!
   );
 }

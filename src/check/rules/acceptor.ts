@@ -173,7 +173,12 @@ function earlierVote(bench: Bench, acceptor: number, vote: Vote): Prerequisite[]
     voteLine(bench, acceptor, higherVote),
   ];
   const [before] = limits.filter((line) => line !== undefined).sort((one, other) => one - other);
-  return [ownEvent('accepted', bench.compiled.acceptors[acceptor]!, vote.ballot, before)];
+  return [
+    {
+      ...ownEvent('accepted', bench.compiled.acceptors[acceptor]!, vote.ballot, before),
+      changesReport: true,
+    },
+  ];
 }
 
 const highestPromiseLine = ({ state }: Bench, acceptor: number): number | undefined =>

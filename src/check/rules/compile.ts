@@ -165,6 +165,9 @@ function refuseMany(trace: Trace, ballots: number, voted: number): void {
   });
 }
 
+/** True for a promise whose report was not logged, but inferred from the logged votes. */
+export const hasInferredReport = (event: TraceEvent): boolean => 'x-inferred-report' in event;
+
 /** Throws TraceError for more ballots than MAX_BALLOTS has. */
 export function compile(trace: Trace): Compiled {
   const { header, events } = trace;
@@ -224,6 +227,6 @@ export function compile(trace: Trace): Compiled {
     proposed: (value) =>
       header.noop !== undefined && value === valueOf(header.noop) ? [value] : [],
     needsPhase1: (ballot) => ballot > 1,
-    hasInferredReports: all.some((event) => event.kind === 'promise' && 'x-in-part' in event),
+    hasInferredReports: all.some(hasInferredReport),
   };
 }

@@ -21,6 +21,8 @@ export interface Prerequisite {
   readonly before?: number | undefined;
   /** The line that the events must follow, if it is not the message that they answer. */
   readonly after?: number;
+  /** True for a vote that would have changed a promise's report, where that is inferred. */
+  readonly changesReport?: boolean;
   /** Whether events at these nodes suffice, in a cluster with or without one unknown member. */
   readonly suffices: (nodes: readonly string[], withUnknownMember: boolean) => boolean;
 }
@@ -91,7 +93,7 @@ export const anyDecision = (context: Context): Prerequisite => ({
 
 /** For findings that rest on inferred events: any further proposal or vote may change the inference. */
 export const anyPhase2Event = (context: Context): Prerequisite[] => [
-  { kind: 'accepted', nodes: context.compiled.acceptors, suffices: anyNode },
+  { kind: 'accepted', nodes: context.compiled.acceptors, changesReport: true, suffices: anyNode },
   leaderMessage(context, 'accept'),
 ];
 

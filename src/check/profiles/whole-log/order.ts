@@ -218,13 +218,17 @@ class Merge {
     const hopeless = sorted.filter((queue) => !this.isSatisfied(headOf(queue), this.all));
     const isUnresolved = (queue: Queue): boolean => this.isUnresolved(headOf(queue), open);
     const isVote = (queue: Queue): boolean => headOf(queue).event.kind === 'accepted';
+    // No node can answer a message before it is sent.
+    const suspects = sorted.filter(
+      (queue) => !isVote(queue) && headOf(queue).event.kind !== 'promise',
+    );
     return (
       hopeless.find(isUnresolved) ??
       sorted.find((queue) => this.isSatisfied(headOf(queue), this.sent)) ??
       sorted.find((queue) => !isVote(queue) && isUnresolved(queue)) ??
       sorted.find(isUnresolved) ??
       hopeless[0] ??
-      sorted.reduce((furthest, queue) =>
+      (suspects.length > 0 ? suspects : sorted).reduce((furthest, queue) =>
         headOf(queue).upto > headOf(furthest).upto ? queue : furthest,
       )
     );
