@@ -124,7 +124,7 @@ const LESSONS = ['lessons/basic.ts', 'lessons/deep.ts', 'lessons/registers.ts', 
 const CHECKER = ['story/trace-file.ts', 'views/trace.tsx', 'views/report.tsx', 'run/origin.ts'];
 
 /** In bytes, packed: CONTRIBUTING.md says why. */
-const LIMITS = { proper: 75_600, withoutLessons: 160_600 };
+const LIMITS = { proper: 75_600, withoutLessons: 172_000 };
 
 /** Writes the page to the file, and returns it. */
 export async function buildPage(file) {

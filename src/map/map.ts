@@ -8,23 +8,14 @@ import { show, showText } from '../trace/parse/show.js';
 import { boundedWork } from './bounded-node.js';
 import type { Interpreter, MappedEvent, Matches, Taken } from './interpreter.js';
 import type { LineRule, LogMap } from './map-file.js';
-import type { TraceFacts } from './reading.js';
+import type { LogFile, TraceFacts } from './reading.js';
 import { Reading } from './reading.js';
 import type { LogRecord } from './records.js';
 import { recordsOf } from './records.js';
 import { traceLines } from './trace-lines.js';
 import { inOrder } from './ballots.js';
 
-export interface LogFile {
-  readonly file: string;
-  /** What it is told from the others by, if they have the same name (`namesOf`). */
-  readonly name?: string;
-  readonly input: AsyncIterable<Uint8Array>;
-  /** It cannot be read again. */
-  readonly isPipe?: boolean;
-  /** Present if the file continues the previous one's log, directly or after a missing rotated file. */
-  readonly follows?: 'previous-file' | 'missing-file';
-}
+export type { LogFile } from './reading.js';
 
 /** What was made of the logs, and of how much of them. */
 export interface Mapped {

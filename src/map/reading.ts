@@ -2,10 +2,20 @@
 import type { MapProvenance } from '../trace/provenance.js';
 import type { MappedEvent, Taken } from './interpreter.js';
 import { Interpreter } from './interpreter.js';
-import type { LogFile } from './map.js';
 import type { LogMap } from './map-file.js';
 import type { Membership } from './members.js';
 import { Members } from './members.js';
+
+export interface LogFile {
+  readonly file: string;
+  /** What it is told from the others by, if they have the same name (`namesOf`). */
+  readonly name?: string;
+  readonly input: AsyncIterable<Uint8Array>;
+  /** It cannot be read again. */
+  readonly isPipe?: boolean;
+  /** Present if the file continues the previous one's log, directly or after a missing rotated file. */
+  readonly follows?: 'previous-file' | 'missing-file';
+}
 
 /** What is known about one trace once all logs have been read. */
 export interface TraceFacts {

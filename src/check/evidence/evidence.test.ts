@@ -342,3 +342,27 @@ it('a rule that was violated counts as exercised', () => {
   expect(exercised[first!.rule]).toBeGreaterThan(0);
   expect(notTested).not.toContain(first!.rule);
 });
+
+describe('after a gap in a whole log, a new leader', () => {
+  const resultWith = (upto: number): CheckResult =>
+    checkTrace(
+      traceOf(headerOf({ order: 'total', profile: 'whole-log', stamp: 'entry', complete: [] }), [
+        ...['a', 'b'].map((at) => promise(at, 1, { to: 'a', last: [0, 0] })),
+        { at: 'a', kind: 'accept', ballot: 1, upto: 1 },
+        ...['a', 'b'].map((at) => ({ at, kind: 'accepted', ballot: 1, upto: 1 })),
+        { at: 'a', kind: 'chosen', ballot: 1, upto: 1 },
+        ...NODES.map((at) => ({ at, kind: 'lost' })),
+        promise('b', 2, { to: 'c', last: [1, 1] }),
+        { at: 'c', kind: 'accept', ballot: 2, upto },
+      ]),
+      'log',
+    );
+
+  it('definitely violates a rule if its log is shorter than a chosen one', () => {
+    expect(resultWith(0).first).toMatchObject({ at: 'c', rule: 'leader-has-chosen' });
+  });
+
+  it('is not blamed if the gap can hold the chosen entries', () => {
+    expect(resultWith(1).first).toBeUndefined();
+  });
+});

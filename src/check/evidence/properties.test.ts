@@ -220,15 +220,17 @@ describe.each(['multi', 'whole-log', 'register'] as const)('a long, healthy %s l
       ),
     );
 
+  // Without a leader's first lines, the ballots of a whole log's early entries cannot be derived.
+  const afterCut: readonly Verdict[] = profile === 'whole-log' ? NOT_BLAMED : ['conforms'];
   const rows: [string, Order, fc.Arbitrary<Cut[]>, readonly Verdict[]][] = [
     ['each node ends elsewhere', 'per-node', cutsAt('suffix', NODES, 90), NOT_BLAMED],
     ['each node starts elsewhere', 'per-node', cutsAt('prefix', NODES, 90), NOT_BLAMED],
     ['one node starts late', 'per-node', cutsAt('prefix', ['n2'], 90), NOT_BLAMED],
     ['it starts late in total order', 'total', cutsAt('prefix', ['n1'], 90), NOT_BLAMED],
     ['it ends early in total order', 'total', cutsAt('suffix', ['n1'], 90), ['conforms']],
-    ['each node lacks a short prefix', 'per-node', cutsAt('prefix', NODES, 25), ['conforms']],
-    ['one node lacks a short prefix', 'per-node', cutsAt('prefix', ['n2'], 25), ['conforms']],
-    ['it lacks a short prefix in total order', 'total', cutsAt('prefix', ['n1'], 25), ['conforms']],
+    ['each node lacks a short prefix', 'per-node', cutsAt('prefix', NODES, 25), afterCut],
+    ['one node lacks a short prefix', 'per-node', cutsAt('prefix', ['n2'], 25), afterCut],
+    ['it lacks a short prefix in total order', 'total', cutsAt('prefix', ['n1'], 25), afterCut],
   ];
   for (const [description, order, arbitraryCuts, allowed] of rows)
     it(`${allowed === NOT_BLAMED ? 'is not blamed' : 'conforms'} if ${description}`, async () => {

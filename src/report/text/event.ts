@@ -110,7 +110,7 @@ function actText(event: TraceEvent): string {
     case 'state':
       return `state${stateText(event)}${event.decided === undefined ? '' : `, decided ${listed(event.decided, ({ value, slot }) => `${valueText(value)}${slotText(slot)}`)}`}`;
     case 'lost':
-      return `lost ${event.count ?? 'some'} lines`;
+      return event.count === 0 ? 'may have lost lines' : `lost ${event.count ?? 'some'} lines`;
     case 'propose':
       return `${operationText(event)}${slotText(event.slot)}`;
     case 'returned':

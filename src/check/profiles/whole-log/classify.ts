@@ -61,6 +61,10 @@ export class WholeClassifier {
   private readonly progress = new VoteProgress();
   private readonly firstAccepts = new Map<Reign, TracedEvent>();
   private readonly prepares = new Map<Reign, TracedEvent>();
+  /** For each ballot, the longest log that a `chosen` event reports. */
+  private readonly chosenLengths = new Map<number, number>();
+  /** Findings that follow from logged lengths alone, whatever the derived logs hold. */
+  private readonly ofLengths = new WeakSet<WholeFinding>();
 
   /** `lastLines`: each node's last line, if the whole trace is known in advance. */
   constructor(
@@ -72,6 +76,10 @@ export class WholeClassifier {
   /** Returns true if the finding is unresolved, and then keeps it. */
   take(finding: WholeFinding, traced: TracedEvent, counted: AcceptorSet): boolean {
     if (!this.spots.mayExist) return false;
+    if (finding.rule === 'leader-has-chosen' && this.isShorterThanChosen(traced)) {
+      this.ofLengths.add(finding);
+      return false;
+    }
     const retry = this.prerequisiteTest(finding, traced, counted);
     const direct = retry();
     const isProvisional =
@@ -91,6 +99,15 @@ export class WholeClassifier {
       count: (first?.count ?? 0) + 1,
     });
     return true;
+  }
+
+  /** True if a leader's log is shorter than one that was logged as chosen in a lower ballot. */
+  private isShorterThanChosen({ event }: TracedEvent): boolean {
+    if (event.kind !== 'accept') return false;
+    const rank = this.bench.terms.rankOf(event.ballot);
+    return [...this.chosenLengths].some(
+      ([ballot, length]) => ballot < rank && Number(event.upto) < length,
+    );
   }
 
   private prerequisiteTest(
@@ -169,6 +186,10 @@ export class WholeClassifier {
   after(traced: TracedEvent): void {
     const { event } = traced;
     this.progress.see(event);
+    if (event.kind === 'chosen' && event.ballot !== undefined) {
+      const rank = this.bench.terms.rankOf(event.ballot);
+      this.chosenLengths.set(rank, Math.max(this.chosenLengths.get(rank) ?? 0, Number(event.upto)));
+    }
     if (event.kind === 'lost') this.pass(this.spots.describeGaps(event.at));
     if (event.kind === 'prepare' && !this.prepares.has(this.reignOf(traced)!))
       this.prepares.set(this.reignOf(traced)!, traced);
@@ -222,8 +243,8 @@ export class WholeClassifier {
     const definite: WholeFinding[] = [];
     let doubt: Resolution | undefined;
     for (const finding of findings) {
-      const resolution =
-        this.retries.get(finding)?.() ?? (OF_CONTENTS.has(finding.rule) ? doubt : undefined);
+      const isOfContents = OF_CONTENTS.has(finding.rule) && !this.ofLengths.has(finding);
+      const resolution = this.retries.get(finding)?.() ?? (isOfContents ? doubt : undefined);
       if (resolution === undefined) definite.push(finding);
       else unresolved.push({ finding, resolution, count: 1 });
       if (resolution !== undefined)
