@@ -36,7 +36,6 @@ const KINDS = [
   'crash',
 ] as const;
 
-/* eslint-disable max-lines-per-function -- one step of each kind, all about the same cluster */
 /** Events of `ballots` leaders at most, in the order in which they happen. `next`: a number below the one given. */
 export function busyRun(
   quorums: Quorums,

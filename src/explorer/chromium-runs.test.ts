@@ -261,9 +261,10 @@ describe.skipIf(PAGE === undefined)('runs in Chromium (npm run test:page)', () =
         const state = `state=${digestOf(clusterAt(play(run), run.acts.length))}`;
         await page.evaluate(
           async ([at, expected]) => {
-            document
-              .querySelectorAll<HTMLElement>('.now-list .choice.new > button:first-child')
-              [at]!.click();
+            const buttons = document.querySelectorAll<HTMLElement>(
+              '.now-list .choice.new > button:first-child',
+            );
+            buttons[at]!.click();
             for (let tries = 0; tries < 500 && !location.hash.endsWith(expected); tries++)
               await new Promise((done) => setTimeout(done, 10));
           },

@@ -62,7 +62,7 @@ class DecisionIndex {
     this.byLine.set(line, traced);
     if (event.kind !== 'lost') node.lastLine = line;
     node.hasStopped ||= event.kind === 'crash' || event.kind === 'restart';
-    if (!('ballot' in event) || event.ballot === undefined) return;
+    if (!('ballot' in event)) return;
     const ballot = this.compiled.rankOf(event.ballot);
     for (const key of [`${event.kind} ${ballot} `, `${event.kind} ${ballot} ${event.at}`])
       if (!this.firstEvents.has(key)) this.firstEvents.set(key, traced);

@@ -4,7 +4,7 @@
  * their absence proves nothing: rules that would need it are not exercised.
  */
 import { downIsSilent } from '../../../model/rules/cluster-rules.js';
-import type { LostEvent, StateEvent, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import type { LostEvent, StateEvent, TraceEvent } from '../../trace/wire/wire.js';
 import type { Bench } from './context.js';
 import { exercise, isComplete, checkRule } from './context.js';
 import { onAccepted, onCrash, onNack, onPromise, onRestart, remembers } from './acceptor.js';

@@ -1,9 +1,9 @@
 /** Text for XML, which has no place for most control characters, not even escaped. */
 
 export const xmlText = (raw: string): string =>
-  // eslint-disable-next-line no-control-regex
   raw
     .replace(
+      // eslint-disable-next-line no-control-regex
       /[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff]|[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[\udc00-\udfff]/g,
       '\ufffd',
     )

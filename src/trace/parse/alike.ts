@@ -5,8 +5,8 @@ export const escaped = (text: string): string =>
   text.replace(/[^]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
 /** Hyphens and a minus sign that are no "-", ligatures, and what is a canonical form of another character. */
-// eslint-disable-next-line no-misleading-character-class -- each by itself
 const SINGLE =
+  // eslint-disable-next-line no-misleading-character-class -- each by itself
   /[\u2010-\u2013\u2212\ufb00-\ufb06\u0340\u0341\u0343\u0344\u0374\u037e\u0387\u1fbe\u1fef\u2126\u212a\u212b]/g;
 
 /** A letter whose marks follow it, where there is one character for them together. */

@@ -4,8 +4,8 @@ import { apart, escaped } from './alike.js';
 const MAX_SHOWN = 80;
 
 // Controls, the marks that reorder or hide text on a terminal, whatever is invisible, and blanks that are no spaces.
-// eslint-disable-next-line no-control-regex, no-misleading-character-class -- these are what must not get through, each by itself
 const unsafe =
+  // eslint-disable-next-line no-control-regex, no-misleading-character-class -- these are what must not get through, each by itself
   /[\u0000-\u001f\u007f-\u00a0\u00ad\u034f\u061c\u115f\u1160\u1680\u17b4\u17b5\u180b-\u180f\u2000-\u200f\u2028-\u202f\u205f-\u206f\u2800\u3000\u3164\ufe00-\ufe0f\ufeff\uffa0\ufff9-\ufffb]|\udb40[\udc00-\udfff]/g;
 
 /** The text with those characters written as \uXXXX, cut after about 80 characters. */

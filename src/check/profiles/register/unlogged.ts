@@ -30,7 +30,7 @@ export function unplacedDecisions(
   const unplaced = new Map<TraceEvent, Resolution>();
   for (const traced of events) {
     const { event } = traced;
-    if ('ballot' in event && event.ballot !== undefined) lastBallots.set(event.at, event.ballot);
+    if ('ballot' in event) lastBallots.set(event.at, event.ballot);
     if (!values.isOfNoBallot(event)) continue;
     // The node's own progress stands in for the ballot, which is not known.
     const ballot = lastBallots.get(event.at) ?? spots.latestBallot;
@@ -80,7 +80,7 @@ export function unloggedDecision(
   spots: BlindSpots,
 ): Unresolved | undefined {
   const rankOf = ({ event }: TracedEvent): Ballot | undefined =>
-    'ballot' in event && event.ballot !== undefined ? compiled.rankOf(event.ballot) : undefined;
+    'ballot' in event ? compiled.rankOf(event.ballot) : undefined;
   const promises = events.filter(
     (each) => each.event.kind === 'promise' && rankOf(each)! <= update,
   );

@@ -139,7 +139,7 @@ export class WholeClassifier {
   }
 
   private reignOf({ event }: TracedEvent): Reign | undefined {
-    return 'ballot' in event && event.ballot !== undefined
+    return 'ballot' in event
       ? this.bench.reigns.of(this.bench.terms.rankOf(event.ballot))
       : undefined;
   }

@@ -135,8 +135,7 @@ class Merge {
       event.kind === 'accept'
         ? this.supporters(event, ballot, messages)
         : messages.votersOf(ballot, upto);
-    const named =
-      'quorum' in event && event.quorum !== undefined ? messages.setOf(event.quorum) : -1;
+    const named = 'quorum' in event ? messages.setOf(event.quorum) : -1;
     return (others | messages.setOf([event.at])) & named;
   }
 
