@@ -86,7 +86,7 @@ describe.each([
     ],
     [
       'a leader decides before it has the votes: no clock need be wrong for that',
-      [accept('a'), vote('a'), chosen, vote('b')],
+      [accept('a'), vote('a'), chosen, vote('b'), vote('c')],
     ],
     [
       'something else is wrong in every order',

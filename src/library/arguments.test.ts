@@ -226,7 +226,9 @@ describe('programs that were written before arguments were looked at', () => {
       color: false,
     } as object;
     expect(check(trace, wide)).toEqual(result);
-    expect(describeCheck(result, { ...wide, width: 80 })).toEqual(describeCheck(result));
+    expect(describeCheck(result, { ...wide, width: 80 })).toEqual(
+      describeCheck(result, { width: 80 }),
+    );
     expect(explore(known, wide).distinct).toBe(exploration.distinct);
     expect(createChecker({ nodes: [node] as never }, wide).result().verdict).toBe(result.verdict);
     expect(traceOfRun(known, run!, { id: 'mine', found: true } as object)[0].id).toBe('mine');

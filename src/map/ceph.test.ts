@@ -111,6 +111,11 @@ describe('the ballot of a commit', () => {
     expect(await commitsOf(a)).toEqual(['500/1', 'lost', '500/9']);
   });
 
+  it('follows a gap if debug output returned between the proposal and the commit', async () => {
+    const a = mon('a').collects(500, 0).commits(1, 500).paxos('updating', 8, 'commit_start 9');
+    expect(await commitsOf(a)).toEqual(['500/1', 'lost', '500/9']);
+  });
+
   it('follows no gap if the skipped slots were copied from another monitor', async () => {
     const a = mon('a').collects(100, 0).commits(1, 100).collects(300, 1);
     a.paxos('recovering', 8, 'store_state [2..8]').commits(9, 300);

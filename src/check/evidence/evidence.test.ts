@@ -343,26 +343,19 @@ it('a rule that was violated counts as exercised', () => {
   expect(notTested).not.toContain(first!.rule);
 });
 
-describe('after a gap in a whole log, a new leader', () => {
-  const resultWith = (upto: number): CheckResult =>
-    checkTrace(
-      traceOf(headerOf({ order: 'total', profile: 'whole-log', stamp: 'entry', complete: [] }), [
-        ...['a', 'b'].map((at) => promise(at, 1, { to: 'a', last: [0, 0] })),
-        { at: 'a', kind: 'accept', ballot: 1, upto: 1 },
-        ...['a', 'b'].map((at) => ({ at, kind: 'accepted', ballot: 1, upto: 1 })),
-        { at: 'a', kind: 'chosen', ballot: 1, upto: 1 },
-        ...NODES.map((at) => ({ at, kind: 'lost' })),
-        promise('b', 2, { to: 'c', last: [1, 1] }),
-        { at: 'c', kind: 'accept', ballot: 2, upto },
-      ]),
-      'log',
-    );
-
-  it('definitely violates a rule if its log is shorter than a chosen one', () => {
-    expect(resultWith(0).first).toMatchObject({ at: 'c', rule: 'leader-has-chosen' });
-  });
-
-  it('is not blamed if the gap can hold the chosen entries', () => {
-    expect(resultWith(1).first).toBeUndefined();
+describe('an open start in per-node logs', () => {
+  it('does not excuse the promises of nodes that go on voting in a lower ballot', async () => {
+    const before = [10, 11, 12, 13].flatMap((slot) => [
+      accept(slot, 4, `v${slot}`, 'b'),
+      vote('b', slot, 4),
+      vote('c', slot, 4),
+    ]);
+    const after = Array.from({ length: 20 }, (_, index) => index + 14).flatMap((slot) => [
+      accept(slot, 5),
+      ...NODES.map((at) => vote(at, slot, 5)),
+    ]);
+    const contested = [accept(14, 4, 'other', 'b'), vote('b', 14, 4, 'other')];
+    const events = [...before, ...contested, promise('a', 5, { votes: [], from: 14 }), ...after];
+    expect((await checkFiles(events)).verdict).toBe('inconclusive');
   });
 });

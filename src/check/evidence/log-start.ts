@@ -63,6 +63,8 @@ export class LogStart {
     const slot = slotOf(event);
     if (slot === undefined) return;
     this.firstSlot ??= slot;
-    this.beginning = Math.max(this.beginning ?? 0, slot);
+    // The proposal's own slot starts within the log.
+    const inProgress = isFirstProposal ? slot - 1 : slot;
+    this.beginning = Math.max(this.beginning ?? this.firstSlot, inProgress);
   }
 }

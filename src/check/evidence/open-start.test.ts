@@ -164,9 +164,12 @@ describe('a decision without votes after the start', () => {
     });
   });
 
-  test('is a violation if its proposal is logged, because the votes must follow that', () => {
+  test('is a violation if it names a logged proposal, because the votes must follow that', () => {
     const proposal: TraceEvent = { at: 'a', kind: 'accept', ballot: 1, slot: 14, value: 'v14' };
-    expect(judged([...cut, proposal, ...late])).toMatchObject({
+    const chosen: TraceEvent = { at: 'a', kind: 'chosen', ballot: 1, slot: 14, value: 'v14' };
+    // Without a ballot, the decision may rest on the votes of an earlier one.
+    expect(judged([...cut, proposal, ...late]).verdict).toBe('inconclusive');
+    expect(judged([...cut, proposal, vote('a', 14), chosen, ...whole(15)])).toMatchObject({
       verdict: 'unsafe',
       first: { rule: 'decision-has-quorum', slot: 14 },
     });

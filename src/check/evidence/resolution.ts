@@ -71,7 +71,10 @@ export function resolve(
 
 function excuse(missing: MissingEvents, spots: BlindSpots): Resolution | undefined {
   const open = missing.candidates.filter(
-    (candidate) => candidate.isLoggedLater !== true && fitsBeforeStart(missing, candidate, spots),
+    (candidate) =>
+      candidate.isLoggedLater !== true &&
+      fitsBeforeStart(missing, candidate, spots) &&
+      !startsBelowPromise(missing, candidate.node, spots),
   );
   const excuseBy = (reason: Excuse, candidates: readonly Candidate[]): Resolution | undefined => {
     const nodes = candidates.map(({ node }) => node);
@@ -164,6 +167,19 @@ function fitsInGap(
   const isTooLate = before.event.at === node && gap.index > indexOf(before.event, before.line);
   const isTooEarly = after?.event.at === node && gap.index < indexOf(after.event, after.line);
   return !isTooLate && !isTooEarly;
+}
+
+/** True if the node's log starts in a lower ballot. After the promise, its first vote could only be a repeat. */
+function startsBelowPromise(
+  { kind, ballot, slot = 0 }: MissingEvents,
+  node: string,
+  spots: BlindSpots,
+): boolean {
+  const { firstAcceptorBallot: first, beginning = 0 } = spots.survey.nodes.get(node)?.start ?? {};
+  if (kind !== 'promise' || ballot === undefined || first === undefined) return false;
+  // Each slot may have its own ballots, and the log says nothing about the slots before it.
+  if (spots.header.profile === 'multi' && slot < beginning) return false;
+  return spots.survey.compareBallots(first, ballot) < 0;
 }
 
 /** True if the event concerns a slot or register ballot up to the latest log's beginning. */

@@ -169,7 +169,10 @@ function forcedHead(
     roots.find((head) => isNext(bench, heads, head, rulesOfSafety)) ??
     roots.find((head) => !open.some((other) => needsLater(head, other))) ??
     // No node can answer a message before it is sent.
-    roots.find(({ events, next }) => events[next]!.event.kind !== 'accepted') ??
+    roots.find(({ events, next }) => {
+      const { kind, cause } = events[next]!.event;
+      return kind !== 'accepted' && cause === undefined;
+    }) ??
     roots[0]!
   );
 }

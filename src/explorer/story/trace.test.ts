@@ -321,7 +321,7 @@ describe('what is believed of a log', () => {
     });
   });
 
-  it('never calls two values of a register two chosen values', async () => {
+  it('accepts two values of a register, and suggests that profile for a single decision that changes', async () => {
     const events = [...round(1, 'x', []), ...round(2, 'y', [{ ballot: 1, value: 'x' }])];
     const result = await load(textOf('register', events));
     if (result.kind === 'error') throw new Error(result.message);
@@ -335,7 +335,7 @@ describe('what is believed of a log', () => {
     const changing = [...events.slice(0, 6), decided('x'), ...events.slice(6), decided('y')];
     expect(await load(textOf('synod', changing))).toMatchObject({
       kind: 'loaded',
-      trace: { story: null, result: { verdict: 'inconclusive', changes: true } },
+      trace: { result: { verdict: 'unsafe', changes: true } },
     });
   });
 });

@@ -146,7 +146,11 @@ export function onRestart(bench: WholeBench, event: RestartEvent): void {
       before: node.promised,
     },
     event,
-    () => ({ expected: 'what it had promised and voted for', got: 'less of it' }),
+    () => ({
+      expected: 'what it had promised and voted for',
+      got: 'less of it',
+      isDefinite: promised < node.promised,
+    }),
   );
   Object.assign(node, { log, voted: cut(node.voted, inCommon(voted, back)), promised });
 }

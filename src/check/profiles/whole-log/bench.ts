@@ -38,7 +38,16 @@ type Told = Pick<Finding, 'expected' | 'got'> & {
   readonly because?: readonly number[];
   /** Of a rule that asks for a quorum: the acceptors that do count. */
   readonly counted?: AcceptorSet;
+  /** True if the finding follows from logged fields alone, so that no missing event can explain it. */
+  readonly isDefinite?: boolean;
 };
+
+/** The length of a log, as an event of this ballot states it. */
+export interface LoggedLength {
+  readonly ballot: Ballot;
+  readonly length: number;
+  readonly line: number;
+}
 
 /** So many findings are kept, and the first where agreement is lost. */
 const MOST_FINDINGS = 100;
@@ -56,6 +65,11 @@ export class WholeBench {
   /** The longest log that is chosen, and the longest that somebody took for chosen. */
   chosen: Known = { log: this.logs.empty, line: 0 };
   said: Known = this.chosen;
+  /** See lengths.ts. */
+  longestChosen: LoggedLength | undefined;
+  latestLeader: LoggedLength | undefined;
+  /** The findings that follow from logged fields alone. */
+  readonly definite = new WeakSet<WholeFinding>();
   line = 0;
   /** The lowest ballot that somebody prepared, promised or led. */
   lowest = Infinity;
@@ -78,11 +92,14 @@ export class WholeBench {
   require<C>(guard: Guard<C>, context: C, event: TraceEvent, told: () => Told): boolean {
     const [rule] = Object.keys(guard) as [string];
     const holds = allows(guard, context);
-    const lacks = holds ? [] : (NEEDS[rule] ?? []).filter((kind) => !this.kinds.has(kind));
-    if (lacks.length === 0) this.exercised[rule]! += 1;
-    if (holds) return true;
+    if (holds) {
+      this.exercised[rule]! += 1;
+      return true;
+    }
     const { severity } = ruleNamed(rule);
-    const { expected, got, because = [], counted = 0 } = told();
+    const { expected, got, because = [], counted = 0, isDefinite = false } = told();
+    const lacks = isDefinite ? [] : (NEEDS[rule] ?? []).filter((kind) => !this.kinds.has(kind));
+    if (lacks.length === 0) this.exercised[rule]! += 1;
     const finding = {
       line: this.line,
       rule,
@@ -94,7 +111,8 @@ export class WholeBench {
       because: [...new Set(because)].filter((line) => line > 0 && line < this.line),
       lacks,
     };
-    this.wasUnresolved = this.isUnresolved(finding, event, counted);
+    if (isDefinite) this.definite.add(finding);
+    this.wasUnresolved = !isDefinite && this.isUnresolved(finding, event, counted);
     const isFirstDisagreement =
       severity === 'consensus' && !this.findings.some((other) => other.severity === 'consensus');
     if (!this.wasUnresolved && (this.findings.length < MOST_FINDINGS || isFirstDisagreement))

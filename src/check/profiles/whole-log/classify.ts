@@ -57,14 +57,12 @@ export class WholeClassifier {
   private readonly retries = new Map<WholeFinding, () => Resolution | undefined>();
   /** The blind spots, other than open starts, that may have held events since the logs were last fixed. */
   private readonly passed = new Map<string, BlindSpot>();
+  /** The nodes that have not voted for a leader's whole log since their last gap. */
+  private readonly interrupted = new Set<string>();
   private wereLogsFixed = false;
   private readonly progress = new VoteProgress();
   private readonly firstAccepts = new Map<Reign, TracedEvent>();
   private readonly prepares = new Map<Reign, TracedEvent>();
-  /** For each ballot, the longest log that a `chosen` event reports. */
-  private readonly chosenLengths = new Map<number, number>();
-  /** Findings that follow from logged lengths alone, whatever the derived logs hold. */
-  private readonly ofLengths = new WeakSet<WholeFinding>();
 
   /** `lastLines`: each node's last line, if the whole trace is known in advance. */
   constructor(
@@ -76,10 +74,6 @@ export class WholeClassifier {
   /** Returns true if the finding is unresolved, and then keeps it. */
   take(finding: WholeFinding, traced: TracedEvent, counted: AcceptorSet): boolean {
     if (!this.spots.mayExist) return false;
-    if (finding.rule === 'leader-has-chosen' && this.isShorterThanChosen(traced)) {
-      this.ofLengths.add(finding);
-      return false;
-    }
     const retry = this.prerequisiteTest(finding, traced, counted);
     const direct = retry();
     const isProvisional =
@@ -101,15 +95,6 @@ export class WholeClassifier {
     return true;
   }
 
-  /** True if a leader's log is shorter than one that was logged as chosen in a lower ballot. */
-  private isShorterThanChosen({ event }: TracedEvent): boolean {
-    if (event.kind !== 'accept') return false;
-    const rank = this.bench.terms.rankOf(event.ballot);
-    return [...this.chosenLengths].some(
-      ([ballot, length]) => ballot < rank && Number(event.upto) < length,
-    );
-  }
-
   private prerequisiteTest(
     { rule }: WholeFinding,
     traced: TracedEvent,
@@ -129,6 +114,11 @@ export class WholeClassifier {
     const situation = {
       counted,
       leader: reign?.leader,
+      promised: new Set(
+        [...(reign?.promises.values() ?? [])]
+          .filter(({ to }) => to === '' || to === traced.event.at)
+          .map(({ node }) => node),
+      ),
       caughtUp: this.progress.caughtUp(),
       hasLed: reign !== undefined && this.firstAccepts.has(reign),
       after: kind === 'accept' ? this.prepares.get(reign!) : undefined,
@@ -186,17 +176,18 @@ export class WholeClassifier {
   after(traced: TracedEvent): void {
     const { event } = traced;
     this.progress.see(event);
-    if (event.kind === 'chosen' && event.ballot !== undefined) {
-      const rank = this.bench.terms.rankOf(event.ballot);
-      this.chosenLengths.set(rank, Math.max(this.chosenLengths.get(rank) ?? 0, Number(event.upto)));
+    if (event.kind === 'lost') {
+      this.pass(this.spots.describeGaps(event.at));
+      this.interrupted.add(event.at);
     }
-    if (event.kind === 'lost') this.pass(this.spots.describeGaps(event.at));
     if (event.kind === 'prepare' && !this.prepares.has(this.reignOf(traced)!))
       this.prepares.set(this.reignOf(traced)!, traced);
     if (event.kind === 'accept' && !this.firstAccepts.has(this.reignOf(traced)!))
       this.begin(this.reignOf(traced)!, traced);
     if (event.kind !== 'accepted' || (this.wereLogsFixed && this.passed.size === 0)) return;
-    if (!this.fixesLogs(this.reignOf(traced)!)) return;
+    const reign = this.reignOf(traced)!;
+    if (Number(event.upto) >= (reign.log?.length ?? 0)) this.interrupted.delete(event.at);
+    if (!this.fixesLogs(reign)) return;
     this.wereLogsFixed = true;
     this.passed.clear();
   }
@@ -224,7 +215,9 @@ export class WholeClassifier {
     const first = this.firstAccepts.get(reign)?.event;
     if (first?.kind !== 'accept' || reign.log === undefined) return false;
     const hasNewEntries = (id: string): boolean =>
-      nodes.get(id)?.follows === reign.ballot && (reign.votes.get(id) ?? 0) > Number(first.upto);
+      !this.interrupted.has(id) &&
+      nodes.get(id)?.follows === reign.ballot &&
+      (reign.votes.get(id) ?? 0) > Number(first.upto);
     return (
       terms.acceptors.every(hasNewEntries) &&
       [chosen, said].every(({ log }) => begins(...parting(log, reign.log!)))
@@ -243,7 +236,7 @@ export class WholeClassifier {
     const definite: WholeFinding[] = [];
     let doubt: Resolution | undefined;
     for (const finding of findings) {
-      const isOfContents = OF_CONTENTS.has(finding.rule) && !this.ofLengths.has(finding);
+      const isOfContents = OF_CONTENTS.has(finding.rule) && !this.bench.definite.has(finding);
       const resolution = this.retries.get(finding)?.() ?? (isOfContents ? doubt : undefined);
       if (resolution === undefined) definite.push(finding);
       else unresolved.push({ finding, resolution, count: 1 });

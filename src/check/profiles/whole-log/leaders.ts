@@ -14,6 +14,7 @@ import type { Node, WholeBench } from './bench.js';
 import type { Heard, Reign } from './reigns.js';
 import { cut, endIn, parting } from './shared-log.js';
 import type { SharedLog } from './shared-log.js';
+import { checkLeaderLength } from './lengths.js';
 
 export function onAccept(bench: WholeBench, event: AcceptEvent): void {
   const { reigns, logs, terms } = bench;
@@ -102,12 +103,12 @@ function begin(bench: WholeBench, event: AcceptEvent, reign: Reign, node: Node):
       }));
     }
   }
-  const log = bench.logs.ledBy(
-    ballot,
-    [own, ...heard].find((one) => compareEnds(one.last, adopted) === 0)?.log ??
-      bench.logNamed(adopted, node.log),
-  );
   const known = reigns.chosenBelow(ballot);
+  const base =
+    [own, ...heard].find((one) => compareEnds(one.last, adopted) === 0)?.log ??
+    bench.logNamed(adopted, node.log);
+  const dropsChosen = Number(event.upto) < (known?.log.length ?? 0);
+  const log = bench.logs.ledBy(ballot, dropsChosen ? cut(base, Number(event.upto)) : base);
   if (known !== undefined) {
     const [chosen, later] = parting(known.log, log);
     bench.require(leaderHasChosen, { log: later, chosen }, event, () => ({
@@ -116,6 +117,7 @@ function begin(bench: WholeBench, event: AcceptEvent, reign: Reign, node: Node):
       because: [known.line],
     }));
   }
+  checkLeaderLength(bench, event);
   reigns.begin(reign, event.at, log);
   node.voted = cut(node.voted, inCommon(...parting(node.voted, log)));
 }

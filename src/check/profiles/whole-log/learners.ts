@@ -13,6 +13,7 @@ import type { WholeBench } from './bench.js';
 import type { Reign } from './reigns.js';
 import type { SharedLog } from './shared-log.js';
 import { cut, endIn, parting } from './shared-log.js';
+import { checkChosenLength } from './lengths.js';
 
 const votersOf = (bench: WholeBench, { votes }: Reign, upto: number): AcceptorSet =>
   bench.setOf([...votes].filter(([, length]) => length >= upto).map(([id]) => id));
@@ -87,13 +88,15 @@ export function onChosen(bench: WholeBench, event: ChosenEvent): void {
         return copiesOf(bench, log);
       },
     };
-    bench.require(chosenHasVotes, context, event, () => ({
+    const hasVotes = bench.require(chosenHasVotes, context, event, () => ({
       expected: 'votes of a quorum before it',
       // A leader has voted for its own entries, whether or not that is logged.
       counted:
         (context.voters | (reign.leader === undefined ? bench.setOf([event.at]) : 0)) & counted,
       got: `${upto} entries taken for chosen in ${bench.ballot(reign.ballot)}`,
     }));
+    if (hasVotes || bench.wasUnresolved || !bench.kinds.has('accepted'))
+      checkChosenLength(bench, event, reign.ballot);
   }
   believe(bench, event, log);
 }
@@ -104,6 +107,15 @@ export function onDecided(bench: WholeBench, event: DecidedEvent): void {
   // Without votes there is only what leaders say.
   const known = bench.kinds.has('accepted') ? chosen.log : said.log;
   const node = bench.node(event.at);
+  // Where votes are not logged, the node may have followed a later leader.
+  const { ballot } = endIn(cut(known, upto), bench.terms.stamp);
+  if (
+    !bench.kinds.has('accepted') &&
+    known.length >= upto &&
+    ballot > node.follows &&
+    !begins(...parting(cut(known, upto), node.log))
+  )
+    Object.assign(node, { log: cut(known, upto), follows: ballot });
   const own = cut(node.log, upto);
   if (own.length === upto && begins(...parting(own, node.begun))) return;
   // It may have learned more than it voted for.

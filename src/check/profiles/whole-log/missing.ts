@@ -40,6 +40,8 @@ export interface Situation {
   /** The leader of the event's ballot, if it is known, and whether it has logged an `accept` yet. */
   readonly leader: string | undefined;
   readonly hasLed: boolean;
+  /** The nodes whose promise for the event's ballot is logged. */
+  readonly promised: ReadonlySet<string>;
   /** See VoteProgress. */
   readonly caughtUp: ReadonlySet<string>;
   /** The event that the missing ones follow, if it is logged. */
@@ -58,7 +60,7 @@ export function missingFor(
   situation: Situation,
 ): MissingEvents[] {
   const { acceptors, header } = terms;
-  const { counted, leader, hasLed, caughtUp, after, fitsAfterEnd } = situation;
+  const { counted, promised, leader, hasLed, caughtUp, after, fitsAfterEnd } = situation;
   const { ballot, upto, quorum } = before.event as {
     ballot?: BallotToken;
     upto?: number | string;
@@ -78,7 +80,10 @@ export function missingFor(
     kind,
     candidates: at(
       acceptors.filter(
-        (id, index) => ((counted >> index) & 1) === 0 && (quorum?.includes(id) ?? true),
+        (id, index) =>
+          ((counted >> index) & 1) === 0 &&
+          (quorum?.includes(id) ?? true) &&
+          !(kind === 'promise' && promised.has(id)),
       ),
     ),
     suffices(nodes, withUnknownMember) {

@@ -225,8 +225,8 @@ class Merge {
       hopeless.find(isUnresolved) ??
       sorted.find((queue) => this.isSatisfied(headOf(queue), this.sent)) ??
       sorted.find((queue) => !isVote(queue) && isUnresolved(queue)) ??
-      sorted.find(isUnresolved) ??
       hopeless[0] ??
+      sorted.find(isUnresolved) ??
       (suspects.length > 0 ? suspects : sorted).reduce((furthest, queue) =>
         headOf(queue).upto > headOf(furthest).upto ? queue : furthest,
       )
@@ -237,6 +237,11 @@ class Merge {
     const { ballot = 0 } = head;
     const missing = missingFor(head, this.terms, {
       counted: this.counted(head, this.sent),
+      promised: new Set(
+        (this.all.promises.get(ballot) ?? [])
+          .filter(({ to }) => to === undefined || to === head.event.at)
+          .map(({ at }) => at),
+      ),
       leader: this.all.leaders.get(ballot),
       hasLed: this.sent.lengths.has(ballot),
       caughtUp: this.progress.caughtUp(),

@@ -1,0 +1,122 @@
+import { describe, expect, it } from 'vitest';
+import type { TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
+import type { CheckResult } from '../../pipeline.js';
+import { checkTrace } from '../../pipeline.js';
+
+const NODES = ['a', 'b', 'c'];
+
+function check(events: readonly object[], fields: object = {}): CheckResult {
+  const header = {
+    format: 'paxos-trace',
+    version: '1.3',
+    profile: 'whole-log',
+    stamp: 'entry',
+    nodes: NODES.map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
+    quorums: { kind: 'majority' },
+    ballots: { kind: 'integer' },
+    order: 'total',
+    complete: [],
+    durable: 'before-send',
+    source: { implementation: 'by hand' },
+    ...fields,
+  } as TraceHeader;
+  const traced = events.map((event, index) => ({ event: event as TraceEvent, line: index + 2 }));
+  return checkTrace({ file: 'log', header, headerLine: 1, warnings: [], events: traced }, 'log');
+}
+
+const promise = (at: string, ballot: number, to: string, last: number[]) => ({
+  at,
+  kind: 'promise',
+  ballot,
+  to,
+  last,
+});
+const accept = (at: string, ballot: number, upto: number) => ({ at, kind: 'accept', ballot, upto });
+const vote = (at: string, ballot: number, upto: number) => ({ at, kind: 'accepted', ballot, upto });
+const chosen = (at: string, ballot: number, upto: number) => ({ at, kind: 'chosen', ballot, upto });
+
+/** The leader appends and commits the entries `from` to `to`, one at a time. */
+const commits = (
+  leader: string,
+  ballot: number,
+  from: number,
+  to: number,
+  voters = NODES,
+): object[] =>
+  Array.from({ length: to - from + 1 }, (_, index) => from + index).flatMap((upto) => [
+    accept(leader, ballot, upto),
+    ...voters.map((at) => vote(at, ballot, upto)),
+    chosen(leader, ballot, upto),
+  ]);
+
+const election = ['a', 'b'].map((at) => promise(at, 1, 'a', [0, 0]));
+const gaps = NODES.map((at) => ({ at, kind: 'lost' }));
+
+describe('a leader whose log is shorter than a chosen one', () => {
+  const afterGap = (upto: number): CheckResult =>
+    check([
+      ...election,
+      ...commits('a', 1, 1, 1, ['a', 'b']),
+      ...gaps,
+      promise('b', 2, 'c', [1, 1]),
+      accept('c', 2, upto),
+    ]);
+
+  it('is a definite violation after a gap', () => {
+    expect(afterGap(0).first).toMatchObject({ at: 'c', rule: 'leader-has-chosen' });
+    expect(afterGap(1).first).toBeUndefined();
+  });
+
+  it('is a definite violation after an open start', () => {
+    const { first } = check([chosen('b', 4, 12), accept('a', 5, 9), ...commits('a', 5, 10, 40)]);
+    expect(first).toMatchObject({ at: 'a', rule: 'leader-has-chosen' });
+  });
+
+  it('is unsafe if promises are not logged', () => {
+    const events = [...commits('b', 1, 1, 5), ...commits('a', 2, 3, 7)];
+    expect(check(events, { events: events.length }).verdict).toBe('unsafe');
+  });
+});
+
+it('an open start does not excuse a stale leader whose promises are all logged', () => {
+  const events = [
+    promise('a', 5, 'a', [3, 9]),
+    promise('b', 5, 'a', [4, 12]),
+    promise('c', 5, 'a', [4, 12]),
+    { ...accept('a', 5, 9), last: [3, 9] },
+    ...commits('a', 5, 10, 40),
+  ];
+  expect(check(events).verdict).not.toBe('conforms');
+});
+
+it('a gap can hold a vote, although the other nodes vote after it', () => {
+  const events = [
+    ...election,
+    ...commits('a', 1, 1, 2),
+    accept('a', 1, 3),
+    ...gaps,
+    vote('a', 1, 3),
+    promise('c', 2, 'b', [1, 3]),
+  ];
+  expect(check(events)).toMatchObject({ verdict: 'inconclusive', findings: [] });
+});
+
+it('a gap does not excuse a restart with a lower promise', () => {
+  const restart = { at: 'b', kind: 'restart', promised: [], log: [] };
+  const { first } = check([...election, ...gaps, { at: 'b', kind: 'crash' }, restart]);
+  expect(first).toMatchObject({ at: 'b', rule: 'restart-remembers' });
+});
+
+it('without logged votes, a deposed leader may have followed its successor', () => {
+  const events = [
+    ...election,
+    ...commits('a', 1, 1, 2, []),
+    accept('a', 1, 3),
+    promise('b', 2, 'b', [1, 2]),
+    promise('c', 2, 'b', [0, 0]),
+    accept('b', 2, 2),
+    ...commits('b', 2, 3, 4, []),
+    { at: 'a', kind: 'decided', upto: 4 },
+  ];
+  expect(check(events).verdict).toBe('conforms');
+});
