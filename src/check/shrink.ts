@@ -51,11 +51,11 @@ const hasUnresolved = ({ evidence }: CheckResult): boolean =>
   evidence!.assumptions.some(({ kind }) => kind === 'excused-start');
 
 /** False if a finding of the shrunk trace would be unresolved, because none of its events is of a kind that it declares complete. */
-function staysDefinite(trace: Trace, events: readonly TracedEvent[]): boolean {
+function staysDefinite(trace: Trace, events: readonly TracedEvent[], maxSteps = 0): boolean {
   const kinds = new Set<string>(events.map(({ event }) => event.kind));
   if (trace.header.complete.every((kind) => kinds.has(kind))) return true;
   const shrunkTrace = { ...trace, header: closedHeader(trace.header, events.length), events };
-  return !hasUnresolved(checkTrace(shrunkTrace, 'log', { explorations: { left: 0 }, maxSteps: 0 }));
+  return !hasUnresolved(checkTrace(shrunkTrace, 'log', { explorations: { left: 0 }, maxSteps }));
 }
 
 /** The `events` count tells a reader that the trace has no open ends. */
@@ -159,10 +159,13 @@ function contradictionOf(
 function contradictionIn(trace: Trace, { line, because }: Finding): readonly TracedEvent[] {
   const budget = { left: MAX_STEPS };
   const upTo = trace.events.filter((event) => event.line <= line);
+  const mustStayDefinite = staysDefinite(trace, upTo, MAX_STEPS);
   const isContradicted = (some: Trace): boolean =>
     isContradiction(compile(some), some.events, budget);
   const enough = (rest: readonly TracedEvent[]): readonly TracedEvent[] | null =>
-    rest.at(-1)?.line === line && isContradicted(wholeTrace({ ...trace, events: rest }))
+    rest.at(-1)?.line === line &&
+    isContradicted(wholeTrace({ ...trace, events: rest })) &&
+    (!mustStayDefinite || staysDefinite(trace, rest, MAX_STEPS))
       ? rest
       : null;
   return minimal(

@@ -39,7 +39,7 @@ export function analyzeDecision(trace: Trace, given: DecisionOptions): Analysis 
     given.searches === false ? read : withHiddenEvents(read, options, options.visibility);
   const isUndecided = closed.unresolved.length > 0 && !hasViolation(closed);
   const analysis = isUndecided ? withOpenReading(closed, options) : withDoubtedValues(closed);
-  return withProbableCauses(withUnexplained(analysis, given.unexplained));
+  return withUnexplained(withProbableCauses(analysis), given.unexplained);
 }
 
 const hasViolation = ({ findings }: Analysis): boolean => findings.some(isSerious);

@@ -245,13 +245,16 @@ describe('paxcheck check: logs of single nodes, one of them compressed', () => {
     },
   );
 
-  it.skipIf(!SLOW)('without the file of a leader: votes that nobody asked for', () => {
-    const { code, stdout } = run(['check', 'a1.ndjson', 'a2.ndjson', 'p2.ndjson']);
-    expect([code, stdout.replace(/\s+/g, ' ')]).toEqual([
-      1,
-      expect.stringContaining('what it needs is in none of these logs'),
-    ]);
-  });
+  it.skipIf(!SLOW)(
+    'without the file of a leader: inconclusive, and the missing log is named',
+    () => {
+      const { code, stdout } = run(['check', 'a1.ndjson', 'a2.ndjson', 'p2.ndjson']);
+      expect([code, stdout.replace(/\s+/g, ' ')]).toEqual([
+        2,
+        expect.stringContaining('supply the log of p1'),
+      ]);
+    },
+  );
 
   it.skipIf(!SLOW)(
     'with a file that is not understood: nothing is said of the others, exit code 3',

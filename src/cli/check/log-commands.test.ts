@@ -94,7 +94,13 @@ describe.skipIf(!SLOW)('logs of many decisions, node by node', () => {
       expect.stringContaining('logs/a1.ndjson:5: wrong: promise-covers-slots at a1 in slot 1'),
     ]);
     const [header, ...events] = linesOf(readFileSync(join(folder, 'order.ndjson'), 'utf8'));
-    expect(header).toEqual({ ...HEADER, order: 'total', linearized: true, events: 11 });
+    expect(header).toEqual({
+      ...HEADER,
+      order: 'total',
+      linearized: true,
+      events: 11,
+      'x-open-ended': true,
+    });
     for (const [at, own] of Object.entries(NODES))
       expect(events.filter((event) => event.at === at)).toEqual(
         own.map((event, i) => ({ at, i, ...event })),
@@ -171,11 +177,13 @@ describe.skipIf(!SLOW)('logs of many decisions, node by node', () => {
     const { code, stdout, stderr } = run(['shrink', 'logs']);
     expect([code, stderr]).toEqual([
       0,
-      '5 events of 11 are left; logs/a1.ndjson:5 breaks promise-covers-slots\n',
+      '6 events of 11 are left; logs/a1.ndjson:5 breaks promise-covers-slots\n',
     ]);
+    // One prepare stays, because a complete kind without any event would be a blind spot.
     expect(
       linesOf(stdout)
         .slice(1)
+        .filter(({ kind }) => kind !== 'prepare')
         .map(({ at, kind }) => `${String(at)} ${String(kind)}`),
     ).toEqual(['p1 accept', 'p1 accept', 'a1 accepted', 'a1 accepted', 'a1 promise']);
     expect(run(['check', '-'], stdout)).toMatchObject({
