@@ -55,9 +55,7 @@ async function until(condition: () => boolean): Promise<void> {
 }
 
 /** The command, as somebody runs it, with its own folder for what is temporary. */
-async function paxcheck(
-  ...args: string[]
-): Promise<{
+async function paxcheck(...args: string[]): Promise<{
   readonly status: number | null;
   readonly stdout: string;
   readonly stderr: string;
