@@ -37,10 +37,10 @@ export function decide(given: Analysis, spots: BlindSpots): CheckResult {
   const { lost, unreadable } = spots.survey.missing;
   const missed = neverLoggedIn(unresolved);
   const excused = extent?.excused ?? 0;
-  const isPass = verdictOf(analysis, evidence.gaps) === 'conforms';
+  const verdict = verdictOf(analysis, evidence.gaps);
   return {
     ...result,
-    verdict: verdictOf(analysis, evidence.gaps),
+    verdict,
     evidence,
     lost: lost + unreadable,
     unlogged: spots.unloggedKinds,
@@ -48,7 +48,7 @@ export function decide(given: Analysis, spots: BlindSpots): CheckResult {
     ...(spots.survey.areValuesSizes === true && { bySize: true }),
     ...(excused > 0 && result.log !== undefined && { since: lastExcusedSlot(unresolved) + 1 }),
     ...(excused > 0 &&
-      isPass &&
+      verdict === 'conforms' &&
       result.log !== undefined && {
         log: { ...result.log, slots: result.log.slots - excused, begunBefore: excused },
       }),

@@ -9,7 +9,7 @@ import {
   logsAgree,
 } from '../../../../model/whole/whole.js';
 import type { ChosenEvent, DecidedEvent, TraceEvent } from '../../../trace/wire/wire.js';
-import type { WholeBench } from './bench.js';
+import type { Node, WholeBench } from './bench.js';
 import type { Reign } from './reigns.js';
 import type { SharedLog } from './shared-log.js';
 import { cut, endIn, parting } from './shared-log.js';
@@ -101,21 +101,22 @@ export function onChosen(bench: WholeBench, event: ChosenEvent): void {
   believe(bench, event, log);
 }
 
+/** Where votes are not logged, a node that decides a later leader's entries may have voted for them. */
+function inferVote({ terms }: WholeBench, node: Node, decided: SharedLog): void {
+  const { ballot } = endIn(decided, terms.stamp);
+  if (ballot <= node.follows || begins(...parting(decided, node.log))) return;
+  node.log = decided;
+  node.follows = ballot;
+}
+
 export function onDecided(bench: WholeBench, event: DecidedEvent): void {
   const upto = Number(event.upto);
   const { chosen, said } = bench;
   // Without votes there is only what leaders say.
   const known = bench.kinds.has('accepted') ? chosen.log : said.log;
   const node = bench.node(event.at);
-  // Where votes are not logged, the node may have followed a later leader.
-  const { ballot } = endIn(cut(known, upto), bench.terms.stamp);
-  if (
-    !bench.kinds.has('accepted') &&
-    known.length >= upto &&
-    ballot > node.follows &&
-    !begins(...parting(cut(known, upto), node.log))
-  )
-    Object.assign(node, { log: cut(known, upto), follows: ballot });
+  if (!bench.kinds.has('accepted') && known.length >= upto)
+    inferVote(bench, node, cut(known, upto));
   const own = cut(node.log, upto);
   if (own.length === upto && begins(...parting(own, node.begun))) return;
   // It may have learned more than it voted for.
