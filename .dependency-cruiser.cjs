@@ -2,12 +2,11 @@ const { readdirSync } = require('node:fs');
 
 // The direction of imports: conformance -> src -> model, and inside src from the top of this table to its bottom.
 const mayImport = {
-  site: ['cli', 'drive', 'report'],
+  tools: ['cli', 'drive', 'report', 'prove', 'check', 'trace', 'engine'],
   cli: [
     'drive',
     'map',
-    'explorer',
-    'bench',
+    'web',
     'corpus',
     'convert',
     'report',
@@ -19,11 +18,8 @@ const mayImport = {
   library: ['drive', 'report', 'check', 'trace', 'engine'],
   corpus: ['report', 'trace', 'engine'],
   convert: ['check', 'trace'],
-  explorer: ['convert', 'report', 'check', 'trace', 'engine'],
+  web: ['convert', 'report', 'check', 'trace', 'engine'],
   drive: ['report', 'check', 'trace', 'engine'],
-  results: ['tla', 'bench', 'prove', 'engine'],
-  tla: ['bench', 'engine'],
-  bench: ['report', 'check', 'trace', 'engine'],
   report: ['prove', 'check', 'trace', 'engine'],
   check: ['trace', 'engine'],
   prove: ['engine'],
@@ -37,15 +33,15 @@ const mayImport = {
  * So there is no circle between rooms, and a new one needs a place here.
  */
 const rooms = {
-  model: ['whole', 'replica', 'mutants', 'refinement', 'properties', 'rules', 'lease', '.'],
+  model: ['whole-log', 'replica', 'mutants', 'refinement', 'properties', 'rules', 'lease', '.'],
   'src/engine': [
     'threads',
     '.',
     'liveness',
     'count',
     'sweep',
-    'run',
-    'search',
+    'counterexample',
+    'bfs',
     'invariants',
     'space',
   ],
@@ -55,8 +51,8 @@ const rooms = {
     'testing',
     '.',
     'profiles',
-    'decision',
-    'analysis',
+    'single-decree',
+    'types',
     'ordering',
     'diagnosis',
     'linearizability',
@@ -68,20 +64,21 @@ const rooms = {
   'src/report': ['formats', 'html', 'check', 'explore', 'text'],
   'src/drive': [
     '.',
-    'search',
+    'schedules',
     'cluster',
     'roles',
-    'story',
+    'scenario',
     'suite',
     'learn',
     'acceptor',
     'module',
-    'driver',
+    'adapter',
   ],
-  'src/explorer': ['.', 'lab', 'views', 'diagram', 'lessons', 'story', 'run'],
+  'src/web': ['.', 'playground', 'views', 'diagram', 'lessons', 'playback', 'run'],
   'src/map': ['propose', 'history', '.'],
   'src/cli': ['.', 'check', 'drive', 'explore', 'init', 'terminal', 'loader'],
-  'src/bench': ['.', 'loops', 'peers'],
+  'src/tools': ['site', 'results', 'tla', 'bench'],
+  'src/tools/bench': ['.', 'loops', 'peers'],
   conformance: ['systems', 'mutation-score', 'subjects', 'adapters', 'starters'],
 };
 
@@ -108,7 +105,7 @@ const theirs = '^conformance/adapters/gryadka/';
 const face = '^src/[^/]+\\.ts$';
 // What all folders stand on, such as errors that several of them throw.
 const ground = '^src/base/';
-const nodeOnly = '^src/(engine/threads|prove/formula|explorer)/(worker[^/]*|[^/]*-node)\\.ts$';
+const nodeOnly = '^src/(engine/threads|prove/formula|web)/(worker[^/]*|[^/]*-node)\\.ts$';
 
 const folderRules = Object.entries(mayImport).map(([folder, targets]) => ({
   name: `direction-of-src-${folder}`,
@@ -171,7 +168,7 @@ const rules = [
   {
     name: 'no-node-in-portable-code',
     comment: 'The teaching page runs this code in a browser.',
-    from: { path: '^(model|src/(engine|check|explorer|prove))/', pathNot: [test, nodeOnly] },
+    from: { path: '^(model|src/(engine|check|web|prove))/', pathNot: [test, nodeOnly] },
     to: { dependencyTypes: ['core'] },
   },
   {
@@ -202,7 +199,7 @@ const rules = [
   {
     name: 'face-of-src-hides-the-programs',
     from: { path: face },
-    to: { path: '^src/(cli|bench|results|site|tla|explorer)/' },
+    to: { path: '^src/(cli|tools|web)/' },
   },
   {
     name: 'only-the-face-of-drive-needs-node',
@@ -232,7 +229,7 @@ const rules = [
       path: '^(model|src|conformance)/',
       pathNot: [
         test,
-        '^src/(bench|explorer|site)/',
+        '^src/(tools|web)/',
         '^src/cli/loader/compiler\\.mjs$',
         '^conformance/adapters/',
       ],

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { buildPage } from './page.mjs';
 
-const PICTURE = fileURLToPath(new URL('../src/explorer/page.png', import.meta.url));
+const PICTURE = fileURLToPath(new URL('../src/web/page.png', import.meta.url));
 const NAMES = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable'];
 
 const works = (command, ...args) => spawnSync(command, args, { stdio: 'ignore' }).status === 0;
@@ -48,7 +48,7 @@ async function test(executablePath, page, options) {
     '300000',
     '--hookTimeout',
     '60000',
-    'src/explorer/chromium',
+    'src/web/chromium',
     ...options,
   ];
   const run = spawn('npx', vitest, {

@@ -51,4 +51,4 @@ keepReleasedTypes();
 await bundle('dist');
 copyAdapters();
 chmodSync('dist/src/cli/main.js', 0o755);
-await buildPage('dist/src/explorer/page.html');
+await buildPage('dist/src/web/page.html');

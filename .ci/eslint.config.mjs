@@ -73,7 +73,7 @@ export default defineConfig(
     rules: { 'no-console': 'error' },
   },
   {
-    files: ['model/**', 'src/{engine,check,explorer}/**'],
+    files: ['model/**', 'src/{engine,check,web}/**'],
     ignores: nodeOnly,
     rules: { 'no-restricted-globals': ['error', ...nodeGlobals] },
   },

@@ -45,7 +45,7 @@ const smaller = {
   enforce: 'pre',
   resolveId: (id, importer = root) =>
     id.startsWith('.') && LEFT_OUT.has(resolve(dirname(importer), id))
-      ? `${root}src/explorer/left-out.ts`
+      ? `${root}src/web/left-out.ts`
       : null,
 };
 
@@ -68,11 +68,11 @@ const tight = {
   },
 };
 
-/** To see how large the rest is: these modules of src/explorer without what is in them. */
+/** To see how large the rest is: these modules of src/web without what is in them. */
 const hollow = (modules) => ({
   name: 'hollow',
   load(id) {
-    if (!modules.includes(id.slice(`${root}src/explorer/`.length))) return null;
+    if (!modules.includes(id.slice(`${root}src/web/`.length))) return null;
     const names = [
       ...readFileSync(id, 'utf8').matchAll(/^export (?:const|(?:async )?function) (\w+)/gm),
     ].map(([, name]) => name);
@@ -90,7 +90,7 @@ async function bundle(without = []) {
       write: false,
       target: 'es2022',
       modulePreload: false,
-      rolldownOptions: { input: `${root}src/explorer/main.tsx`, output: { format: 'iife' } },
+      rolldownOptions: { input: `${root}src/web/main.tsx`, output: { format: 'iife' } },
     },
   });
   const { output } = Array.isArray(result) ? result[0] : result;
@@ -121,7 +121,7 @@ const packed = (text) => gzipSync(text, { level: 9 }).length;
 
 const LESSONS = ['lessons/basic.ts', 'lessons/deep.ts', 'lessons/registers.ts', 'lessons/logs.ts'];
 /** Where the checker of traces comes in: the same that `paxcheck check` has, with all that it can say. */
-const CHECKER = ['story/trace-file.ts', 'views/trace.tsx', 'views/report.tsx', 'run/origin.ts'];
+const CHECKER = ['playback/trace-file.ts', 'views/trace.tsx', 'views/report.tsx', 'run/origin.ts'];
 
 /** In bytes, packed: CONTRIBUTING.md says why. */
 const LIMITS = { proper: 75_600, withoutLessons: 172_000 };
@@ -148,5 +148,5 @@ async function sizeOf(text) {
 
 if (process.argv[1] === fileURLToPath(import.meta.url))
   console.log(
-    await sizeOf(await buildPage(process.argv[2] ?? `${root}dist/src/explorer/page.html`)),
+    await sizeOf(await buildPage(process.argv[2] ?? `${root}dist/src/web/page.html`)),
   );

@@ -5,7 +5,7 @@ import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
-const LAST_BUILT = 'dist/src/explorer/page.html';
+const LAST_BUILT = 'dist/src/web/page.html';
 const SOURCES = ['model', 'src', 'conformance', 'spec/schema', '.ci'];
 
 function canBuild() {

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { ruleEntries } from '../src/corpus/rule-entries.js';
 import { storedTraces } from '../src/corpus/stored-node.js';
 import { hasFormulas } from '../src/prove/system/variants.js';
-import { replacedOperators } from '../src/tla/mutants.js';
+import { replacedOperators } from '../src/tools/tla/mutants.js';
 import { draft } from './draft.js';
 import { smallestBounds } from './mutants/known-lengths.js';
 import type { Mutant } from './mutants/mutant.js';

@@ -12,7 +12,7 @@ export type { Finding } from './check/rules/finding.js';
 export type { Shrunk } from './check/shrink.js';
 export type { Exploration, PropertyResult } from './engine/engine.js';
 export type { ProtocolExploration, ProtocolRun } from './engine/protocol.js';
-export type { Run } from './engine/run/run.js';
+export type { Run } from './engine/counterexample/run.js';
 export { ArgumentError } from './library/arguments.js';
 export {
   check,

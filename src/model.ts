@@ -26,5 +26,5 @@ export * from '../model/rules/rules.js';
 export * from '../model/slots.js';
 export * from '../model/synod.js';
 export * from '../model/words.js';
-export { wholeCluster } from '../model/whole/cluster.js';
-export type { WholeAction, WholeBounds, WholeState } from '../model/whole/cluster.js';
+export { wholeCluster } from '../model/whole-log/cluster.js';
+export type { WholeAction, WholeBounds, WholeState } from '../model/whole-log/cluster.js';

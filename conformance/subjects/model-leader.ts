@@ -17,8 +17,8 @@ import { majorities } from '../../model/quorum.js';
 import type { Announced, LocalLeader, NodeModule } from '../../src/drive/module/module.js';
 import type { StateStore } from '../../src/drive/module/model-acceptor.js';
 import { memoryStore } from '../../src/drive/module/model-acceptor.js';
-import { Ballots, LEADERS } from '../../src/drive/story/ballots.js';
-import { Values } from '../../src/drive/story/values.js';
+import { Ballots, LEADERS } from '../../src/drive/scenario/ballots.js';
+import { Values } from '../../src/drive/scenario/values.js';
 
 export interface ModelLeaderOptions {
   readonly name?: string;

@@ -7,8 +7,8 @@ import { EMPTY_HISTORY, say } from '../../model/history.js';
 import { referenceLearner } from '../../model/learner.js';
 import { majorities } from '../../model/quorum.js';
 import type { Announced, LocalLearner, NodeModule } from '../../src/drive/module/module.js';
-import { Ballots } from '../../src/drive/story/ballots.js';
-import { Values } from '../../src/drive/story/values.js';
+import { Ballots } from '../../src/drive/scenario/ballots.js';
+import { Values } from '../../src/drive/scenario/values.js';
 
 export const modelLearner = (
   learner: Learner = referenceLearner,

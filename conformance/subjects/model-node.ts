@@ -15,7 +15,7 @@ import { mutantNamed } from '../../model/mutants/mutants.js';
 import { majorities } from '../../model/quorum.js';
 import { memoryStore } from '../../src/drive/module/model-acceptor.js';
 import type { StateStore } from '../../src/drive/module/model-acceptor.js';
-import { Values } from '../../src/drive/story/values.js';
+import { Values } from '../../src/drive/scenario/values.js';
 import type { Effects, NodeModule } from '../../src/drive/module/node.js';
 import { BaseNode } from './nodes/base.js';
 

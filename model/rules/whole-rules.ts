@@ -1,4 +1,4 @@
-/** The rules of logs that are adopted as a whole. Their guards are in whole/whole.ts; agreement and restart-remembers are asked there, too. */
+/** The rules of logs that are adopted as a whole. Their guards are in whole-log/whole.ts; agreement and restart-remembers are asked there, too. */
 
 const rule = (id: string, sentence: string) => ({ id, severity: 'safety' as const, sentence });
 

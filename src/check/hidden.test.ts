@@ -15,9 +15,9 @@ import { compile } from './rules/compile.js';
 import { findingsIn } from './diagnosis/contradiction.js';
 import { explain, isVague } from './diagnosis/explain/explain.js';
 import { factsOf } from './diagnosis/explain/facts.js';
-import { findingOf, firstContradiction } from './decision/hidden-events.js';
+import { findingOf, firstContradiction } from './single-decree/hidden-events.js';
 import { linearize } from './ordering/linearize.js';
-import { MAX_STEPS } from './analysis/result.js';
+import { MAX_STEPS } from './types/result.js';
 
 const CORRECT: Readonly<Record<string, Synod>> = {
   A3B3: synod(3, 3, 2),

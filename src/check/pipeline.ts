@@ -19,14 +19,14 @@ import type {
   NodeLog,
   OrderTaker,
   TraceInfo,
-} from './analysis/profile.js';
-import type { CheckOptions, CheckResult } from './analysis/result.js';
+} from './types/profile.js';
+import type { CheckOptions, CheckResult } from './types/result.js';
 import { BlindSpots } from './evidence/blind-spots.js';
 import type { Trust } from './evidence/types.js';
 import { profileOf } from './profiles/profiles.js';
 import { decide } from './verdict.js';
 
-export type { CheckOptions, CheckResult } from './analysis/result.js';
+export type { CheckOptions, CheckResult } from './types/result.js';
 
 function contextOf(given: TraceHeader, trust: Trust, options: CheckOptions): CheckContext {
   const header = trusted(given, trust);

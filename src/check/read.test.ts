@@ -8,7 +8,7 @@ import { checkLog } from './testing/harness.js';
 import type { ReadTrace } from './read.js';
 import { keepChecked } from './read.js';
 import { finishAll } from './testing/harness.js';
-import type { CheckResult } from './analysis/result.js';
+import type { CheckResult } from './types/result.js';
 
 const KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
 

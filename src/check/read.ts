@@ -5,7 +5,7 @@ import { TraceError, traceError } from '../trace/parse/errors.js';
 import type { Skip } from '../trace/parse/lines.js';
 import type { Keep, Open, TraceTaker } from '../trace/trace.js';
 import { collect, MAX_EVENTS, TraceReader } from '../trace/trace.js';
-import type { TraceInfo } from './analysis/profile.js';
+import type { TraceInfo } from './types/profile.js';
 import type { Trust } from './evidence/types.js';
 import type { CheckOptions, PendingResult } from './pipeline.js';
 import { checkTrace, TraceCheck } from './pipeline.js';

@@ -1,7 +1,7 @@
 /** Puts a run into one order, for commands that go on from a single trace. */
 import type { Place } from '../trace/parse/errors.js';
 import type { Trace, TracedEvent } from '../trace/trace.js';
-import type { OrderTaker } from './analysis/profile.js';
+import type { OrderTaker } from './types/profile.js';
 import { checkNodeLogs, heldLogs } from './pipeline.js';
 
 export interface Ordered {

@@ -1,9 +1,9 @@
 /** Turns an analysis into a result. The verdict table of spec/evidence.md is here, and nowhere else. */
 import type { Verdict } from '../../model/rules/rules.js';
 import type { Trace } from '../trace/trace.js';
-import type { Analysis, Unresolved } from './analysis/analysis.js';
-import { isExcused } from './analysis/analysis.js';
-import type { CheckResult } from './analysis/result.js';
+import type { Analysis, Unresolved } from './types/analysis.js';
+import { isExcused } from './types/analysis.js';
+import type { CheckResult } from './types/result.js';
 import type { BlindSpots } from './evidence/blind-spots.js';
 import type {
   Assumption,

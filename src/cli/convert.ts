@@ -1,6 +1,6 @@
 /** `paxcheck convert`: runs from the tools of TLA+, and traces for other tools to read or show. */
 import { Command, Option } from '@commander-js/extra-typings';
-import { wholeTrace } from '../check/decision/whole.js';
+import { wholeTrace } from '../check/single-decree/whole.js';
 import { isLog } from '../trace/wire/profiles.js';
 import { inOneOrder } from '../check/run-in-order.js';
 import { documentIn, documentText } from '../convert/document.js';

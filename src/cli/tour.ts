@@ -11,7 +11,7 @@ import { synod } from '../../model/synod.js';
 import type { Exploration } from '../engine/engine.js';
 import { explore } from '../engine/engine.js';
 import { PLAIN_NAMES } from '../../model/words.js';
-import type { Run } from '../engine/run/run.js';
+import type { Run } from '../engine/counterexample/run.js';
 import { boundsText } from '../report/explore/explore.js';
 import { describeViolation } from '../report/explore/explore-text.js';
 import { count } from '../base/base.js';

@@ -26,7 +26,7 @@ export const webCommand = () =>
     .addHelpText(
       'after',
       () =>
-        `${EXAMPLES}\n  ${builtPage()?.pathname ?? 'dist/src/explorer/page.html, after npm run build'}`,
+        `${EXAMPLES}\n  ${builtPage()?.pathname ?? 'dist/src/web/page.html, after npm run build'}`,
     )
     .action(async (traces, { port = 0, open }) => {
       const page = pageText();

@@ -14,7 +14,7 @@ import type { Verdict } from '../../model/rules/rules.js';
 import type { Cluster, Synod, Transition } from '../../model/synod.js';
 import { blockers, saidIn, synod } from '../../model/synod.js';
 import { explore } from '../engine/engine.js';
-import type { Run } from '../engine/run/run.js';
+import type { Run } from '../engine/counterexample/run.js';
 import { violationOf } from '../report/explore/explore.js';
 import { traceOfRun } from '../trace/from-run.js';
 import type { CorpusEntry } from './corpus.js';

@@ -3,12 +3,12 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import type { DriveAnswer, DriveCaps } from '../trace/wire/wire.js';
 import type { Input } from './acceptor/alphabet.js';
-import { Driver } from './driver/driver.js';
-import { DriverError } from './driver/error.js';
+import { Driver } from './adapter/driver.js';
+import { DriverError } from './adapter/error.js';
 import type { AcceptorReport, DriveOptions } from './drive.js';
 import { driveCommandLine, driveRoleCommandLine } from './drive.js';
 import { openSubject } from './acceptor/acceptor.js';
-import { namedDisks } from './driver/temp-folder.js';
+import { namedDisks } from './adapter/temp-folder.js';
 
 const SLOW = process.env.PAXCHECK_SLOW === 'all';
 

@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { describe, expect, test } from 'vitest';
 import type { DriveCommand } from '../trace/wire/wire.js';
-import type { DriverErrorCode } from './driver/error.js';
+import type { DriverErrorCode } from './adapter/error.js';
 import { LocalConnection, Responder } from './module/module.js';
 import { mutantModule } from '../../conformance/subjects/mutant.js';
-import { isAnswer, isCommand, problemWith } from './driver/validate.js';
+import { isAnswer, isCommand, problemWith } from './adapter/validate.js';
 
 const text = readFileSync(new URL('../../spec/driver-protocol.md', import.meta.url), 'utf8');
 const lines = (mark: string): unknown[] =>

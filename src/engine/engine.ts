@@ -22,22 +22,22 @@ import type {
   SearchLimits,
   SearchOptions,
   SearchResult,
-} from './search/search.js';
-import { Search, added, isOutOfMemory, toItsEnd } from './search/search.js';
+} from './bfs/search.js';
+import { Search, added, isOutOfMemory, toItsEnd } from './bfs/search.js';
 import { sheetsOf } from './sweep/sheets.js';
 import type { Sheets } from './sweep/sheets.js';
 import { Sweep } from './sweep/sweep.js';
-import type { Run } from './run/run.js';
-import { replay, runTo } from './run/run.js';
+import type { Run } from './counterexample/run.js';
+import { replay, runTo } from './counterexample/run.js';
 import type { Reduced } from './space/reduce.js';
 import { NOT_REDUCIBLE } from './space/reduce.js';
 import { asAsked, lookedAt, symmetryFor, withOwn } from './invariants/asked.js';
 import { spaceOf } from './space/space.js';
 import type { Space } from './space/space.js';
 import type { Symmetry } from './space/symmetry.js';
-import { tidy } from './run/tidy.js';
-import { shortened } from './run/shorten.js';
-import type { Among } from './search/levels.js';
+import { tidy } from './counterexample/tidy.js';
+import { shortened } from './counterexample/shorten.js';
+import type { Among } from './bfs/levels.js';
 
 export interface ExploreOptions extends SearchLimits {
   /**

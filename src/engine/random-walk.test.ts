@@ -5,9 +5,9 @@ import { mutantNamed } from '../../model/mutants/mutants.js';
 import type { Action, Synod } from '../../model/synod.js';
 import { blockers, initialCluster, synod, take } from '../../model/synod.js';
 import { explore } from './engine.js';
-import type { Run } from './run/run.js';
+import type { Run } from './counterexample/run.js';
 import type { WalkProperty, WalkResult } from './random-walk.js';
-import { shortened } from './run/shorten.js';
+import { shortened } from './counterexample/shorten.js';
 import { protocolOf } from './recipe.js';
 import { walk } from './random-walk.js';
 

@@ -1,7 +1,7 @@
 /** What random runs are asked for, and what they come back with: on the tables (random-walk.ts), or in the model (model-walk.ts). */
 import type { Property } from '../../model/properties/properties.js';
 import type { Action } from '../../model/synod.js';
-import type { Limit } from './search/search.js';
+import type { Limit } from './bfs/search.js';
 
 export interface WalkOptions {
   readonly runs: number;

@@ -16,7 +16,7 @@ import type { ExploreOptions as EngineOptions, Exploration } from '../engine/eng
 import { explore as exploreAll } from '../engine/engine.js';
 import type { ProtocolExploration } from '../engine/protocol.js';
 import { exploreProtocol as exploreAny } from '../engine/protocol.js';
-import type { Run } from '../engine/run/run.js';
+import type { Run } from '../engine/counterexample/run.js';
 import { mindingFavourites } from '../engine/space/leader-favourites.js';
 import { exploreJson as reportJson } from '../report/explore/explore.js';
 import { describeRun as runLines } from '../report/text/run.js';

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { WHOLE_MUTANTS } from '../../model/whole/mutants.js';
+import { WHOLE_MUTANTS } from '../../model/whole-log/mutants.js';
 import { majorities } from '../../model/quorum.js';
-import type { WholeAction, WholeState } from '../../model/whole/cluster.js';
-import { wholeCluster } from '../../model/whole/cluster.js';
-import type { Stamp } from '../../model/whole/whole.js';
+import type { WholeAction, WholeState } from '../../model/whole-log/cluster.js';
+import { wholeCluster } from '../../model/whole-log/cluster.js';
+import type { Stamp } from '../../model/whole-log/whole.js';
 import { below, randomSequence } from '../base/random.js';
 import { exploreProtocol } from '../engine/protocol.js';
 import type { ProtocolRun } from '../engine/protocol.js';
@@ -50,7 +50,7 @@ describe('runs of logs that are adopted as a whole, as logs', () => {
     60_000,
   );
 
-  // The last one takes a minute. That agreement is lost without any of them, model/whole/cluster.test.ts shows.
+  // The last one takes a minute. That agreement is lost without any of them, model/whole-log/cluster.test.ts shows.
   it.each(
     WHOLE_MUTANTS.filter(
       ({ id }) =>

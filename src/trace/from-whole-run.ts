@@ -1,8 +1,8 @@
 /** A run of a small cluster whose logs are adopted as a whole, as a log of that run. */
 import type { Quorums } from '../../model/quorum.js';
-import type { WholeAction, WholeState } from '../../model/whole/cluster.js';
-import { chosenIn, endFor } from '../../model/whole/cluster.js';
-import type { Stamp, WholeLog } from '../../model/whole/whole.js';
+import type { WholeAction, WholeState } from '../../model/whole-log/cluster.js';
+import { chosenIn, endFor } from '../../model/whole-log/cluster.js';
+import type { Stamp, WholeLog } from '../../model/whole-log/whole.js';
 import { PLAIN_NAMES } from '../../model/words.js';
 import type { Ballot } from '../../model/words.js';
 

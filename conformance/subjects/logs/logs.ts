@@ -5,7 +5,7 @@ import type { ProposalContext } from '../../../model/leader.js';
 import { slotOf, valuesInSlot } from '../../../model/slots.js';
 import type { PromiseMessage } from '../../../model/words.js';
 import type { NodeModule } from '../../../src/drive/module/module.js';
-import type { RoleName } from '../../../src/drive/story/subject.js';
+import type { RoleName } from '../../../src/drive/scenario/subject.js';
 import type { Takes } from './leader.js';
 import { logLeader } from './leader.js';
 import { logLearner, mixesSlots, tellsNextSlot } from './learner.js';

@@ -1,6 +1,6 @@
 /** Leaders of registers, right and wrong: each makes the next value from that of the highest vote, or should. */
-import { madeBy } from '../../../src/drive/driver/request.js';
-import type { ClientRequest } from '../../../src/drive/driver/request.js';
+import { madeBy } from '../../../src/drive/adapter/request.js';
+import type { ClientRequest } from '../../../src/drive/adapter/request.js';
 import type { Announced, LocalLeader, NodeModule } from '../../../src/drive/module/module.js';
 import type { DriveReply, InitCommand } from '../../../src/trace/wire/wire.js';
 

@@ -11,7 +11,7 @@ import type { Cluster, Synod } from '../../../model/synod.js';
 import { saidIn } from '../../../model/synod.js';
 import type { Ballot, Names, Value } from '../../../model/words.js';
 import { explore } from '../../engine/engine.js';
-import type { Run } from '../../engine/run/run.js';
+import type { Run } from '../../engine/counterexample/run.js';
 import { propertyNamed } from '../../../model/properties/invariants.js';
 import type { Compiled } from '../rules/compile.js';
 import type { Bounds, Circumstances } from './correct.js';

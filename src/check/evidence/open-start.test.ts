@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { describeCheck } from '../../report/check/check.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { checkAsLog } from '../testing/harness.js';
-import type { CheckResult } from '../analysis/result.js';
+import type { CheckResult } from '../types/result.js';
 
 const header: TraceHeader = {
   format: 'paxos-trace',

@@ -1,6 +1,6 @@
 /** The protocol families that can be checked. A family that the trace format has and this table lacks does not compile. */
 import type { TraceHeader } from '../../trace/wire/wire.js';
-import type { CheckProfile } from '../analysis/profile.js';
+import type { CheckProfile } from '../types/profile.js';
 import { fastProfile } from './fast/fast.js';
 import { multiProfile } from './multi/multi.js';
 import { registerProfile } from './register/profile.js';

@@ -1,6 +1,6 @@
 /** The pipeline with harness trust, for tests of the rules on runs that are known to be complete. */
 import type { Trace } from '../../trace/trace.js';
-import type { NodeLog, OrderTaker } from '../analysis/profile.js';
+import type { NodeLog, OrderTaker } from '../types/profile.js';
 import { BlindSpots } from '../evidence/blind-spots.js';
 import type { CheckOptions, CheckResult } from '../pipeline.js';
 import * as pipeline from '../pipeline.js';

@@ -20,7 +20,7 @@ import type { TraceEvent } from '../../trace/wire/wire.js';
 import { OrderFile } from './order-file.js';
 import { refuseInput } from '../terminal/target-file.js';
 import { UsageError } from '../terminal/usage-error.js';
-import { asLogged } from '../../check/decision/whole.js';
+import { asLogged } from '../../check/single-decree/whole.js';
 
 let folder = '';
 beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'order-file-test-'))));

@@ -13,7 +13,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { OrderTaker } from '../../check/analysis/profile.js';
+import type { OrderTaker } from '../../check/types/profile.js';
 
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { eventLine, headerLine } from '../../trace/write.js';

@@ -28,7 +28,7 @@ import { headerAgain, Relocator } from './rotated.js';
 import { isIn, showShard } from './shard.js';
 import { count, emptyTally, summary, tracesIn } from './tally.js';
 import { VERSION } from '../terminal/version.js';
-import type { NodeLog } from '../../check/analysis/profile.js';
+import type { NodeLog } from '../../check/types/profile.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import { checkNodeLogs } from '../../check/pipeline.js';
 

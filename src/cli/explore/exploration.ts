@@ -11,7 +11,7 @@ import { mutantNamed } from '../../../model/mutants/mutants.js';
 import type { Property } from '../../../model/properties/properties.js';
 import type { Recipe, Relative } from '../../engine/recipe.js';
 import { mutantsOf, protocolOf } from '../../engine/recipe.js';
-import type { Progress } from '../../engine/search/search.js';
+import type { Progress } from '../../engine/bfs/search.js';
 import type { Symmetry } from '../../engine/space/symmetry.js';
 import { exploreRecipe } from '../../engine/threads/threads-node.js';
 import { walk } from '../../engine/random-walk.js';

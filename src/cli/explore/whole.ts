@@ -1,9 +1,9 @@
 /** `paxcheck explore --protocol whole-log`: every run of a small cluster whose logs are adopted as a whole. */
 import type { Protocol } from '../../../model/protocol.js';
-import type { WholeMutant } from '../../../model/whole/mutants.js';
-import { WHOLE_MUTANTS } from '../../../model/whole/mutants.js';
-import { wholeCluster } from '../../../model/whole/cluster.js';
-import type { Stamp } from '../../../model/whole/whole.js';
+import type { WholeMutant } from '../../../model/whole-log/mutants.js';
+import { WHOLE_MUTANTS } from '../../../model/whole-log/mutants.js';
+import { wholeCluster } from '../../../model/whole-log/cluster.js';
+import type { Stamp } from '../../../model/whole-log/whole.js';
 import { count } from '../../base/base.js';
 import type { ProtocolExploration } from '../../engine/protocol.js';
 import { exploreClasses } from '../../engine/protocol.js';

@@ -7,7 +7,7 @@ import type { GivenTrace } from './web-server.js';
 import { servePage } from './web-server.js';
 
 /** Beside the code in dist/; from source, in the dist/ that was built last. */
-const places = ['../../explorer/page.html', '../../../dist/src/explorer/page.html'].map(
+const places = ['../../web/page.html', '../../../dist/src/web/page.html'].map(
   (path) => new URL(path, import.meta.url),
 );
 export const builtPage = (): URL | undefined => places.find((place) => existsSync(place));

@@ -2,7 +2,7 @@
 import type { Reply, Request, Value } from '../../../model/words.js';
 import { byRelease } from '../../../model/words.js';
 import type { DriveCaps, DriveDecision, DriveReply } from '../../trace/wire/wire.js';
-import { DriverError } from '../driver/error.js';
+import { DriverError } from '../adapter/error.js';
 import { SlotTokens } from '../module/slot-tokens.js';
 import type { Claim, Known, Tokens } from '../module/tokens.js';
 import { counted } from '../module/tokens.js';

@@ -1,5 +1,5 @@
 /** Which rules of an acceptor are broken in a run of a cluster, and where first: what the run is due to. */
-import type { Run } from '../../engine/run/run.js';
+import type { Run } from '../../engine/counterexample/run.js';
 import type { Alphabet } from './alphabet.js';
 import { NEW_ACCEPTOR, judge } from './judge.js';
 import { inputOf } from './replay.js';

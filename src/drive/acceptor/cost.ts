@@ -5,7 +5,7 @@ import type { Property, StateInvariant } from '../../../model/properties/propert
 import type { Synod } from '../../../model/synod.js';
 import type { Names, Value } from '../../../model/words.js';
 import type { Exploration } from '../../engine/engine.js';
-import type { Run } from '../../engine/run/run.js';
+import type { Run } from '../../engine/counterexample/run.js';
 import { referenceAcceptor } from '../../../model/acceptor.js';
 import { fastAcceptor, fastPaxos } from '../../../model/fast.js';
 import { bitLeader, bitRegister } from '../../../model/bit.js';

@@ -2,7 +2,7 @@
  * Runs sequences on a subject, each from a new acceptor; or, where snapshots are offered, from where they part. Where a restart is a new
  * process, sequences share it: each goes on with a copy of the disk that its acceptor left, taken when its process was killed or stopped.
  */
-import type { Kept } from '../driver/temp-folder.js';
+import type { Kept } from '../adapter/temp-folder.js';
 import type { Alphabet, Input, Word } from './alphabet.js';
 import type { Answer, Subject } from './acceptor.js';
 import { SMALL } from './acceptor.js';

@@ -6,10 +6,10 @@ import type {
   InitCommand,
   NodeAnswer,
 } from '../../trace/wire/wire.js';
-import type { CommandBody, Connection } from '../driver/connection.js';
-import { DriverError } from '../driver/error.js';
-import { profileOf } from '../driver/profile.js';
-import { DEEDS } from '../driver/request.js';
+import type { CommandBody, Connection } from '../adapter/connection.js';
+import { DriverError } from '../adapter/error.js';
+import { profileOf } from '../adapter/profile.js';
+import { DEEDS } from '../adapter/request.js';
 
 /** What is asked of one node. */
 export type NodeRequest = Extract<

@@ -2,8 +2,8 @@
 import { shortened } from '../../report/text/lines.js';
 import { didYouMean } from '../../trace/parse/nearest.js';
 import type { ClientDeed } from '../../trace/wire/wire.js';
-import type { ClientRequest } from '../driver/request.js';
-import { DEEDS, showRequest } from '../driver/request.js';
+import type { ClientRequest } from '../adapter/request.js';
+import { DEEDS, showRequest } from '../adapter/request.js';
 
 /** A message on its way. */
 export interface Envelope {

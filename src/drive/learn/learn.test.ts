@@ -12,7 +12,7 @@ import { modelAcceptor } from '../module/model-acceptor.js';
 import type { StudyOptions } from '../suite/study.js';
 import { study } from '../suite/study.js';
 import { openSubject } from '../acceptor/acceptor.js';
-import { namedDisks } from '../driver/temp-folder.js';
+import { namedDisks } from '../adapter/temp-folder.js';
 
 const SLOW = process.env.PAXCHECK_SLOW !== undefined;
 const options: StudyOptions = {

@@ -11,7 +11,7 @@ import type { Carried, Input } from '../acceptor/alphabet.js';
 import { Alphabet, NOTHING_CARRIED } from '../acceptor/alphabet.js';
 import type { Hypothesis, Move } from './hypothesis.js';
 import { stateNames } from './state-names.js';
-import { problemWithMachine } from '../driver/validate.js';
+import { problemWithMachine } from '../adapter/validate.js';
 import { showInput } from '../acceptor/wording.js';
 
 /** Bad input: the file is no machine that a subject could have. */

@@ -5,10 +5,10 @@ import type {
   HelloAnswer,
   ProposeCommand,
 } from '../../trace/wire/wire.js';
-import type { CommandBody, Connection, Recorder } from '../driver/connection.js';
-import { checkedAnswer } from '../driver/connection.js';
-import { DriverError } from '../driver/error.js';
-import type { Answering } from '../driver/validate.js';
+import type { CommandBody, Connection, Recorder } from '../adapter/connection.js';
+import { checkedAnswer } from '../adapter/connection.js';
+import { DriverError } from '../adapter/error.js';
+import type { Answering } from '../adapter/validate.js';
 
 /** As if it had been sent: whoever gets it may change it, and so may who gave it. */
 const asSent = <T extends object>(told: T): T => JSON.parse(JSON.stringify(told)) as T;

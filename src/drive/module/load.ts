@@ -1,6 +1,6 @@
 /** Loads a module that exports the function of its role. TypeScript needs the loader of src/cli/loader/register.mjs, which is the caller's to start. */
 import { pathToFileURL } from 'node:url';
-import { DriverError } from '../driver/error.js';
+import { DriverError } from '../adapter/error.js';
 import type { AcceptorModule, NodeModule } from './module.js';
 import type { NodeModule as ClusterModule } from './node.js';
 

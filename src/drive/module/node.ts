@@ -9,7 +9,7 @@ import type {
   NodeTimer,
   SentMessage,
 } from '../../trace/wire/wire.js';
-import type { Recorder } from '../driver/connection.js';
+import type { Recorder } from '../adapter/connection.js';
 import type { ClientOperation } from './in-process.js';
 import { InProcess, answered, operationOf } from './in-process.js';
 

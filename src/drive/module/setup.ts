@@ -1,9 +1,9 @@
 /** What every drive needs besides its subject: disks, and somebody who writes down what is said. */
-import type { Recorder } from '../driver/connection.js';
-import { DriverError } from '../driver/error.js';
+import type { Recorder } from '../adapter/connection.js';
+import { DriverError } from '../adapter/error.js';
 import type { NodeModule } from './module.js';
-import type { Disks } from '../driver/temp-folder.js';
-import { namedDisks, temporaryDisks } from '../driver/temp-folder.js';
+import type { Disks } from '../adapter/temp-folder.js';
+import { namedDisks, temporaryDisks } from '../adapter/temp-folder.js';
 
 export const disksFor = ({
   capabilities,

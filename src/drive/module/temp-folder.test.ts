@@ -12,9 +12,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { TempFolderError } from '../../base/temp-error.js';
-import { DriverError } from '../driver/error.js';
+import { DriverError } from '../adapter/error.js';
 import { onDisks } from './setup.js';
-import { namedDisks, temporaryDisks } from '../driver/temp-folder.js';
+import { namedDisks, temporaryDisks } from '../adapter/temp-folder.js';
 
 describe('disks', () => {
   test.each<[string, (disk: string, kept: string) => void]>([

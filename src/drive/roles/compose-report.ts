@@ -6,18 +6,18 @@ import { plural } from '../../base/base.js';
 import type { Finding } from '../../check/rules/finding.js';
 import { describeRun } from '../../report/text/run.js';
 import { showValue } from '../module/token-text.js';
-import { acceptorId, chronicle } from '../story/trace.js';
-import type { Cast } from '../story/trace.js';
+import { acceptorId, chronicle } from '../scenario/trace.js';
+import type { Cast } from '../scenario/trace.js';
 import type { Breach } from './explore.js';
 import { severityOf } from './explore.js';
 import type { RoleCase, RoleReport, RoleRule } from './report.js';
 import type { Session } from './session.js';
-import type { Story } from '../story/story.js';
-import { inputsOf } from '../story/story.js';
-import { highestVote } from '../story/lines.js';
-import { judgedAs } from '../story/judge.js';
-import type { RoleName } from '../story/subject.js';
-import { asOnWire, showAnswers, showRoleInput, showStory } from '../story/wording.js';
+import type { Story } from '../scenario/story.js';
+import { inputsOf } from '../scenario/story.js';
+import { highestVote } from '../scenario/lines.js';
+import { judgedAs } from '../scenario/judge.js';
+import type { RoleName } from '../scenario/subject.js';
+import { asOnWire, showAnswers, showRoleInput, showStory } from '../scenario/wording.js';
 
 /** The rules that answers can put to the test. */
 const JUDGED: Readonly<Record<RoleName, readonly string[]>> = {

@@ -1,18 +1,18 @@
 /** Runs the suites of leaders and learners on adapters and modules. */
-import type { Connection } from '../driver/connection.js';
-import { Driver } from '../driver/driver.js';
-import type { DriverOptions } from '../driver/driver.js';
+import type { Connection } from '../adapter/connection.js';
+import { Driver } from '../adapter/driver.js';
+import type { DriverOptions } from '../adapter/driver.js';
 import { SUITE_DEFAULTS } from '../suite/findings.js';
 import { LocalConnection } from '../module/module.js';
 import type { NodeModule } from '../module/module.js';
 import { disksFor, onDisks, recorderFor } from '../module/setup.js';
-import type { Disks } from '../driver/temp-folder.js';
-import { temporaryDisks } from '../driver/temp-folder.js';
+import type { Disks } from '../adapter/temp-folder.js';
+import { temporaryDisks } from '../adapter/temp-folder.js';
 import type { RoleReport } from './report.js';
 import type { RoleOptions } from './roles.js';
 import { roleSuite } from './roles.js';
-import type { RoleName } from '../story/subject.js';
-import { openRole } from '../story/subject.js';
+import type { RoleName } from '../scenario/subject.js';
+import { openRole } from '../scenario/subject.js';
 
 export interface RoleDriveOptions extends Omit<DriverOptions, 'record'>, Partial<RoleOptions> {
   readonly transcript?: (line: string) => void;

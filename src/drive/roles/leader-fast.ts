@@ -1,9 +1,9 @@
 /** What is asked besides of leaders that may let clients propose: what they make of votes for several values in one ballot. */
 import type { Value } from '../../../model/words.js';
-import type { Ballots } from '../story/ballots.js';
-import { LEADERS } from '../story/ballots.js';
-import type { Values } from '../story/values.js';
-import { X, Y } from '../story/values.js';
+import type { Ballots } from '../scenario/ballots.js';
+import { LEADERS } from '../scenario/ballots.js';
+import type { Values } from '../scenario/values.js';
+import { X, Y } from '../scenario/values.js';
 import type { LeaderCue, Situation } from './leader-game.js';
 import { exchange, promise, propose, retry } from './leader-game.js';
 import { NO_BUDGET } from './leader-moves.js';

@@ -1,7 +1,7 @@
 /** What is asked of leaders of a log besides: two or three slots, for which one promise is enough. */
-import type { Ballots } from '../story/ballots.js';
-import { LEADERS } from '../story/ballots.js';
-import type { Values } from '../story/values.js';
+import type { Ballots } from '../scenario/ballots.js';
+import { LEADERS } from '../scenario/ballots.js';
+import type { Values } from '../scenario/values.js';
 import type { LeaderCue, Situation } from './leader-game.js';
 import { exchange, promise, propose, retry, vote } from './leader-game.js';
 import type { Budget } from './leader-moves.js';

@@ -4,17 +4,17 @@ import type { Vote } from '../../../model/words.js';
 import { plural } from '../../base/base.js';
 import { once } from '../../base/once.js';
 import type { ValueKind } from '../acceptor/acceptor.js';
-import type { Ballots } from '../story/ballots.js';
-import { acceptorId } from '../story/trace.js';
+import type { Ballots } from '../scenario/ballots.js';
+import { acceptorId } from '../scenario/trace.js';
 import type { Game, Prepared } from './explore.js';
 import type { Cue } from './leader-game.js';
 import { wire } from './leader-state.js';
-import type { Letter, Story } from '../story/story.js';
-import { inputsText, textOf } from '../story/story.js';
-import type { RoleInput } from '../story/subject.js';
-import type { Values } from '../story/values.js';
-import { X, Y } from '../story/values.js';
-import type { Moved, World } from '../story/world.js';
+import type { Letter, Story } from '../scenario/story.js';
+import { inputsText, textOf } from '../scenario/story.js';
+import type { RoleInput } from '../scenario/subject.js';
+import type { Values } from '../scenario/values.js';
+import { X, Y } from '../scenario/values.js';
+import type { Moved, World } from '../scenario/world.js';
 import {
   newWorld,
   openRival,
@@ -23,7 +23,7 @@ import {
   rivalBallots,
   stay,
   voteFor,
-} from '../story/world.js';
+} from '../scenario/world.js';
 
 export interface LearnerState {
   readonly world: World;

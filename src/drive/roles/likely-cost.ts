@@ -4,10 +4,10 @@ import type { Ballot, Value, Vote } from '../../../model/words.js';
 import { noneOtherChoosableAt } from '../../../model/properties/invariants.js';
 import { membersOf } from '../../../model/quorum.js';
 import { saidIn } from '../../../model/synod.js';
-import type { Story } from '../story/story.js';
-import type { Cast } from '../story/trace.js';
-import type { World } from '../story/world.js';
-import { worldIn } from '../story/world.js';
+import type { Story } from '../scenario/story.js';
+import type { Cast } from '../scenario/trace.js';
+import type { World } from '../scenario/world.js';
+import { worldIn } from '../scenario/world.js';
 
 /** What is known just after an announcement: the cluster, with the subject's proposals, and what the subject takes for chosen. */
 export interface Moment {

@@ -1,9 +1,9 @@
 /** Leaders of registers: what clients ask of them, and how one shows itself that does not say what it is. */
 import { LOOKS_LIKE_REGISTER } from '../../report/check/register.js';
-import type { ClientRequest } from '../driver/request.js';
-import { Runner } from '../story/runner.js';
-import type { RoleSubject } from '../story/subject.js';
-import type { Values } from '../story/values.js';
+import type { ClientRequest } from '../adapter/request.js';
+import { Runner } from '../scenario/runner.js';
+import type { RoleSubject } from '../scenario/subject.js';
+import type { Values } from '../scenario/values.js';
 import { step } from './explore.js';
 import { leaderGame, twoClients } from './leader-game.js';
 import { newLeader, placeOf } from './leader-state.js';

@@ -1,7 +1,7 @@
 /** What the suite of a leader or learner found, as stable JSON: format `paxcheck-drive`, version 1 (spec/driver-protocol.md). */
 import type { Severity, Verdict } from '../../../model/rules/rules.js';
 import type { HelloAnswer, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
-import type { RoleName } from '../story/subject.js';
+import type { RoleName } from '../scenario/subject.js';
 
 export interface RoleCase {
   readonly rule: string;

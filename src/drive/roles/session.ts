@@ -1,8 +1,8 @@
 /** What a suite of leaders or learners gathers before it is judged as a whole. */
 import type { Ledger } from './explore.js';
 import type { RoleReport } from './report.js';
-import type { Runner } from '../story/runner.js';
-import type { RoleSubject } from '../story/subject.js';
+import type { Runner } from '../scenario/runner.js';
+import type { RoleSubject } from '../scenario/subject.js';
 
 export type Played = RoleReport['bounds']['situations'][number] & { readonly observed: number };
 

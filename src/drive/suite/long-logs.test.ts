@@ -8,7 +8,7 @@ import { check } from '../../check/testing/harness.js';
 import { openSubject } from '../acceptor/acceptor.js';
 import type { AcceptorModule, AcceptorReport, NamedInputs } from '../drive.js';
 import { SUITE_DEFAULTS, driveModule, driveModuleOnce, inputsIn, learnModule } from '../drive.js';
-import { namedDisks } from '../driver/temp-folder.js';
+import { namedDisks } from '../adapter/temp-folder.js';
 import { LocalConnection } from '../module/module.js';
 import { runLongLogs, withLongLogs } from './long-logs.js';
 

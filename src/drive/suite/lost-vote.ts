@@ -6,7 +6,7 @@ import { chosenValues } from '../../../model/learner.js';
 import type { Action, Cluster, Transition } from '../../../model/synod.js';
 import { initialCluster, isEnabled, saidIn, synod, take } from '../../../model/synod.js';
 import type { Ballot, Value } from '../../../model/words.js';
-import type { Run } from '../../engine/run/run.js';
+import type { Run } from '../../engine/counterexample/run.js';
 import type { Alphabet } from '../acceptor/alphabet.js';
 import type { Seen } from '../acceptor/case.js';
 import type { ClusterResult } from '../acceptor/cost.js';

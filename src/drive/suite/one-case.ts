@@ -3,7 +3,7 @@ import { say } from '../../../model/history.js';
 import { ruleNamed } from '../../../model/rules/rules.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import type { Value } from '../../../model/words.js';
-import { DriverError } from '../driver/error.js';
+import { DriverError } from '../adapter/error.js';
 import { counterOf, oneAbove } from '../module/token-text.js';
 import type { BallotKind, Naming } from '../module/tokens.js';
 import { pairAt } from '../module/tokens.js';

@@ -11,7 +11,7 @@ import type { Synod } from '../../../model/synod.js';
 import { synod } from '../../../model/synod.js';
 import type { Exploration, ExploreOptions } from '../engine.js';
 import { explorationOf, explore, planOf } from '../engine.js';
-import { toItsEnd } from '../search/search.js';
+import { toItsEnd } from '../bfs/search.js';
 import { sheetsOf } from '../sweep/sheets.js';
 import { Sweep } from '../sweep/sweep.js';
 import { counting } from './count.js';

@@ -4,7 +4,7 @@ import { lowestBit } from '../space/inputs.js';
 import type { Line } from './line.js';
 import type { Offer, Offers } from './offers.js';
 import type { PassMeans, RowFacts } from './pass-tables.js';
-import { MAX_DEGREE } from '../search/part.js';
+import { MAX_DEGREE } from '../bfs/part.js';
 import type { Shape } from './line-shapes.js';
 
 const degreeAt = (length: number, degree: number): number =>

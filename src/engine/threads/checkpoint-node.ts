@@ -25,9 +25,9 @@ import { endianness } from 'node:os';
 import { join } from 'node:path';
 import { CheckpointError } from './errors.js';
 import { LEVEL_SHIFT, STATE_MASK } from '../space/layout.js';
-import type { Part } from '../search/part.js';
+import type { Part } from '../bfs/part.js';
 import type { Recipe } from '../recipe.js';
-import type { Finding, Search } from '../search/search.js';
+import type { Finding, Search } from '../bfs/search.js';
 
 const FORMAT = 'paxcheck-checkpoint';
 const VERSION = 1;

@@ -4,7 +4,7 @@ import { addedUp, counting, countingPart } from '../count/count.js';
 import type { Takes } from '../count/sheets.js';
 import type { Counting, Plan } from '../engine.js';
 import { orOutOfMemory } from '../engine.js';
-import type { Progress } from '../search/search.js';
+import type { Progress } from '../bfs/search.js';
 import type { CountTask } from './tasks-node.js';
 import type { Workers } from './workers-node.js';
 

@@ -1,6 +1,6 @@
 /** What one thread has searched, for several to go on from: a checkpoint that stays in memory. */
-import type { Part } from '../search/part.js';
-import type { Resumed, Search, Tally } from '../search/search.js';
+import type { Part } from '../bfs/part.js';
+import type { Resumed, Search, Tally } from '../bfs/search.js';
 import { LEVEL_SHIFT, STATE_MASK } from '../space/layout.js';
 
 export interface HandOver extends Resumed, Tally {

@@ -4,7 +4,7 @@
  * round the others read in the next, and between the two everybody waits for everybody. So no two parts can race for a
  * state either: each state belongs to one of them.
  */
-import type { Crew, Standing } from '../search/rounds.js';
+import type { Crew, Standing } from '../bfs/rounds.js';
 import { CrewError } from './errors.js';
 
 /** States that fit into a box; what does not waits for the next round. */

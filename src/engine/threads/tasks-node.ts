@@ -2,12 +2,12 @@
 import type { Checkpoint, SavedPart } from './checkpoint-node.js';
 import type { CountedPart } from '../count/count.js';
 import type { HandOver } from './hand-over.js';
-import type { LevelsImage } from '../search/levels.js';
-import type { SearchLimits, Tally } from '../search/search.js';
+import type { LevelsImage } from '../bfs/levels.js';
+import type { SearchLimits, Tally } from '../bfs/search.js';
 import type { Meeting } from './shared-search.js';
 import type { Arena } from './shared-sweep.js';
 import type { SweepPart } from '../sweep/sweep.js';
-import type { TableImage } from '../search/visited.js';
+import type { TableImage } from '../bfs/visited.js';
 
 /** What a thread is to do, once it has made the space. */
 export type WorkerTask = CountTask | SearchTask | SweepTask;

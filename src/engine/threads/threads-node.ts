@@ -16,7 +16,7 @@ import {
   writeManifest,
   writePart,
 } from './checkpoint-node.js';
-import { Alone } from '../search/rounds.js';
+import { Alone } from '../bfs/rounds.js';
 import type { Exploration, ExploreOptions, Plan, Sweeping } from '../engine.js';
 import {
   exploring,
@@ -28,13 +28,13 @@ import {
   sweepingAlone,
   untilInterrupted,
 } from '../engine.js';
-import type { Among } from '../search/levels.js';
-import { Levels, statesAmong } from '../search/levels.js';
-import type { Part } from '../search/part.js';
+import type { Among } from '../bfs/levels.js';
+import { Levels, statesAmong } from '../bfs/levels.js';
+import type { Part } from '../bfs/part.js';
 import type { Recipe } from '../recipe.js';
 import { optionsOf, protocolOf } from '../recipe.js';
-import type { Explored, SearchLimits, SearchResult } from '../search/search.js';
-import { Search, toItsEnd } from '../search/search.js';
+import type { Explored, SearchLimits, SearchResult } from '../bfs/search.js';
+import { Search, toItsEnd } from '../bfs/search.js';
 import type { Meeting } from './shared-search.js';
 import { SharedCrew, giveUp, meetingFor } from './shared-search.js';
 import type { Arena } from './shared-sweep.js';
@@ -45,7 +45,7 @@ import { Sweep } from '../sweep/sweep.js';
 import type { Attempt, FromWorker, PartReport, SearchTask, SweepTask } from './tasks-node.js';
 import { Workers, inSlices } from './workers-node.js';
 import { isLong } from './worth.js';
-import { StateTable } from '../search/visited.js';
+import { StateTable } from '../bfs/visited.js';
 
 export interface ThreadOptions extends SearchLimits, Pick<ExploreOptions, 'sweep'> {
   readonly threads: number;

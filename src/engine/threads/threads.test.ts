@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { KNOWN_LENGTHS } from '../../../model/mutants/known-lengths.js';
 import { addedUp, countingPart } from '../count/count.js';
 import { explorationOf, explore, planOf } from '../engine.js';
-import { toItsEnd } from '../search/search.js';
+import { toItsEnd } from '../bfs/search.js';
 import type { Exploration } from '../engine.js';
 import { optionsOf, protocolOf } from '../recipe.js';
 import type { Recipe } from '../recipe.js';

@@ -14,7 +14,7 @@ import { countPart } from './count-node.js';
 import { searchPart, sweepPart } from './threads-node.js';
 import { optionsOf, protocolOf } from '../recipe.js';
 import type { Recipe } from '../recipe.js';
-import { toItsEnd } from '../search/search.js';
+import { toItsEnd } from '../bfs/search.js';
 import { giveUp } from './shared-search.js';
 import { abandon } from './shared-sweep.js';
 

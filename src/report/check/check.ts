@@ -5,7 +5,7 @@
 import { gravityOf, ruleNamed } from '../../../model/rules/rules.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { Finding } from '../../check/rules/finding.js';
-import type { Explanation } from '../../check/analysis/result.js';
+import type { Explanation } from '../../check/types/result.js';
 import { plural } from '../../base/base.js';
 import { placeIn } from '../../trace/trace.js';
 import { printable, showText } from '../../trace/parse/show.js';

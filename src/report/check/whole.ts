@@ -1,5 +1,5 @@
 /** What a wrong line can cost in logs that are adopted as a whole. */
-import type { WholeCost } from '../../check/analysis/result.js';
+import type { WholeCost } from '../../check/types/result.js';
 import { plural } from '../../base/base.js';
 import { numberedSteps } from '../text/run.js';
 import { stepsOfCost } from '../text/whole-run.js';

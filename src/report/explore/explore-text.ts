@@ -4,7 +4,7 @@ import type { Verdict } from '../../../model/rules/rules.js';
 import type { Exploration, PropertyResult } from '../../engine/engine.js';
 import type { Reduced } from '../../engine/space/reduce.js';
 import { NOT_REDUCIBLE } from '../../engine/space/reduce.js';
-import type { ActionCounts } from '../../engine/search/search.js';
+import type { ActionCounts } from '../../engine/bfs/search.js';
 import { count, plural } from '../../base/base.js';
 import type { ExploreReport } from './explore.js';
 import {

@@ -4,7 +4,7 @@
  * (live-report.ts), proofs (prove-report.ts), reasons (explain-report.ts), and whole graphs of states (`graph-*.ts`).
  */
 import type { Exploration, PropertyResult } from '../../engine/engine.js';
-import type { Limit } from '../../engine/search/search.js';
+import type { Limit } from '../../engine/bfs/search.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { CONSENSUS, promisesOf } from '../../../model/properties/invariants.js';
 import type { Synod } from '../../../model/synod.js';

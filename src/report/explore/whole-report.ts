@@ -1,8 +1,8 @@
 /** What an exploration of logs that are adopted as a whole says, in words and as JSON (spec/json.md). */
 import { majorities } from '../../../model/quorum.js';
 import type { Verdict } from '../../../model/rules/rules.js';
-import type { WholeMutant } from '../../../model/whole/mutants.js';
-import type { WholeAction, WholeBounds, WholeState } from '../../../model/whole/cluster.js';
+import type { WholeMutant } from '../../../model/whole-log/mutants.js';
+import type { WholeAction, WholeBounds, WholeState } from '../../../model/whole-log/cluster.js';
 import { PLAIN_NAMES } from '../../../model/words.js';
 import { count, plural } from '../../base/base.js';
 import type { ProtocolExploration, ProtocolRun } from '../../engine/protocol.js';

@@ -2,7 +2,7 @@
 import { gravityOf, ruleNamed } from '../../../model/rules/rules.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { Consequence } from '../../check/diagnosis/cost.js';
-import type { WholeCost } from '../../check/analysis/result.js';
+import type { WholeCost } from '../../check/types/result.js';
 import type { Finding } from '../../check/rules/finding.js';
 import { plural } from '../../base/base.js';
 import type { Trace } from '../../trace/trace.js';

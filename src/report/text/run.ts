@@ -1,5 +1,5 @@
 /** A run of the model in words, one line an action, for a terminal of 80 columns. */
-import type { Run } from '../../engine/run/run.js';
+import type { Run } from '../../engine/counterexample/run.js';
 import { chosenValues, chosenVotes } from '../../../model/learner.js';
 import { namesOf } from '../../../model/names.js';
 import type { Transition, Synod, Cluster } from '../../../model/synod.js';

@@ -1,8 +1,8 @@
 /** A run of logs that are adopted as a whole in words, one line a step. */
-import type { WholeAction, WholeRules, WholeState } from '../../../model/whole/cluster.js';
-import { chosenIn, chosenLogs } from '../../../model/whole/cluster.js';
-import type { WholeLog } from '../../../model/whole/whole.js';
-import { agree, ballotOfEntry, inCommon, showEnd } from '../../../model/whole/whole.js';
+import type { WholeAction, WholeRules, WholeState } from '../../../model/whole-log/cluster.js';
+import { chosenIn, chosenLogs } from '../../../model/whole-log/cluster.js';
+import type { WholeLog } from '../../../model/whole-log/whole.js';
+import { agree, ballotOfEntry, inCommon, showEnd } from '../../../model/whole-log/whole.js';
 import type { Names } from '../../../model/words.js';
 import { count } from '../../base/base.js';
 import type { ProtocolRun } from '../../engine/protocol.js';

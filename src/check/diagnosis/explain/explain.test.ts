@@ -15,9 +15,9 @@ import { findingsIn } from '../contradiction.js';
 import { explain, isVague } from './explain.js';
 import { factsOf } from './facts.js';
 import { StepOrder } from './partial-order.js';
-import { isContradiction } from '../../decision/hidden-events.js';
+import { isContradiction } from '../../single-decree/hidden-events.js';
 import { linearize } from '../../ordering/linearize.js';
-import { MAX_STEPS } from '../../analysis/result.js';
+import { MAX_STEPS } from '../../types/result.js';
 import { shrink } from '../../shrink.js';
 
 const isSlow = process.env.PAXCHECK_SLOW !== undefined;

@@ -9,7 +9,7 @@ import type { Ballot, Value } from '../../../../model/words.js';
 import { PLAIN_NAMES } from '../../../../model/words.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import type { TraceHeader } from '../../../trace/wire/wire.js';
-import { isUntold } from '../../decision/untold.js';
+import { isUntold } from '../../single-decree/untold.js';
 import { acceptorsOf, ballotsIn, fastQuorumsOf } from '../../rules/compile.js';
 import { benchFor } from '../../rules/context.js';
 import { judge } from '../../rules/judge.js';

@@ -2,12 +2,12 @@
 import { joinParts } from '../../../trace/parts.js';
 import type { Trace } from '../../../trace/trace.js';
 import type { TraceHeader } from '../../../trace/wire/wire.js';
-import type { Analysis } from '../../analysis/analysis.js';
-import type { CheckContext, CheckProfile } from '../../analysis/profile.js';
-import { withClockSkew } from '../../decision/clock-skew.js';
-import { onlyDecisions } from '../../decision/decisions-only.js';
-import { analyzeInOrder, analyzeUnordered } from '../../decision/single-decree.js';
-import { asLogged } from '../../decision/whole.js';
+import type { Analysis } from '../../types/analysis.js';
+import type { CheckContext, CheckProfile } from '../../types/profile.js';
+import { withClockSkew } from '../../single-decree/clock-skew.js';
+import { onlyDecisions } from '../../single-decree/decisions-only.js';
+import { analyzeInOrder, analyzeUnordered } from '../../single-decree/single-decree.js';
+import { asLogged } from '../../single-decree/whole.js';
 import { lackingIn } from '../../rules/unlogged.js';
 import type { Detector } from '../multi/decision-monitor.js';
 import { decisionMonitor } from '../multi/decision-monitor.js';

@@ -1,8 +1,8 @@
 /** The monitor of a single decision. It keeps all events, and analyses them on request. */
 import type { Trace, TracedEvent } from '../../../trace/trace.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
-import type { Analysis } from '../../analysis/analysis.js';
-import type { CheckContext, Monitor, MonitorOptions } from '../../analysis/profile.js';
+import type { Analysis } from '../../types/analysis.js';
+import type { CheckContext, Monitor, MonitorOptions } from '../../types/profile.js';
 import { KnownShapes } from './slots/known-shapes.js';
 import type { Shape } from './slots/slot-states.js';
 import { LogChecker } from './stream/log.js';

@@ -1,8 +1,8 @@
 /** The monitor of a replicated log in total order. It keeps a state for each slot, and the events only of a short log. */
 import type { Trace, TracedEvent } from '../../../trace/trace.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
-import type { CheckContext, Monitor, MonitorOptions } from '../../analysis/profile.js';
-import { withClockSkew } from '../../decision/clock-skew.js';
+import type { CheckContext, Monitor, MonitorOptions } from '../../types/profile.js';
+import { withClockSkew } from '../../single-decree/clock-skew.js';
 import { findingsIn } from '../../diagnosis/contradiction.js';
 import { compile } from '../../rules/compile.js';
 import type { Finding } from '../../rules/finding.js';

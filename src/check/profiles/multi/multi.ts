@@ -1,7 +1,7 @@
 /** Multi-Paxos: a replicated log with one decision in each slot. */
 import { traceError } from '../../../trace/parse/errors.js';
 import { show } from '../../../trace/parse/show.js';
-import type { CheckProfile } from '../../analysis/profile.js';
+import type { CheckProfile } from '../../types/profile.js';
 import { createLogMonitor } from './monitor.js';
 import { analyzeNodeLogs } from './nodes/nodes.js';
 

@@ -4,7 +4,7 @@ import { shorten } from '../../../trace/parse/show.js';
 import type { Trace, TracedEvent } from '../../../trace/trace.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
-import type { Analysis } from '../../analysis/analysis.js';
+import type { Analysis } from '../../types/analysis.js';
 import type { BlindSpots } from '../../evidence/blind-spots.js';
 import type { Resolution } from '../../evidence/resolution.js';
 import { resolve } from '../../evidence/resolution.js';

@@ -8,8 +8,8 @@ import type {
   TraceEvent,
   TraceHeader,
 } from '../../../trace/wire/wire.js';
-import { votesOf } from '../../decision/untold.js';
-import { asLogged } from '../../decision/whole.js';
+import { votesOf } from '../../single-decree/untold.js';
+import { asLogged } from '../../single-decree/whole.js';
 
 /** The same lines with another value for each ballot; null: as if nothing had happened in it. `isFirst`: false for a second value in the same ballot. */
 export type Label = (ballot: BallotToken, isFirst: boolean) => string | null;

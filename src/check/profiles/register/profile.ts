@@ -1,6 +1,6 @@
 /** A register: one value that each ballot may change, as in CASPaxos and lightweight transactions. */
-import type { CheckContext, CheckProfile, MonitorOptions } from '../../analysis/profile.js';
-import { withClockSkew } from '../../decision/clock-skew.js';
+import type { CheckContext, CheckProfile, MonitorOptions } from '../../types/profile.js';
+import { withClockSkew } from '../../single-decree/clock-skew.js';
 import type { Detector } from '../multi/decision-monitor.js';
 import { classicDetector, decisionMonitor } from '../multi/decision-monitor.js';
 import { asRegisterAgain, ByBallots } from './labels.js';

@@ -4,7 +4,7 @@ import { shorten } from '../../../trace/parse/show.js';
 import type { TracedEvent } from '../../../trace/trace.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import type { BallotToken, TraceEvent } from '../../../trace/wire/wire.js';
-import type { Analysis, Unresolved } from '../../analysis/analysis.js';
+import type { Analysis, Unresolved } from '../../types/analysis.js';
 import type { BlindSpots } from '../../evidence/blind-spots.js';
 import type { Resolution } from '../../evidence/resolution.js';
 import { resolve } from '../../evidence/resolution.js';

@@ -1,12 +1,12 @@
 /** Single-decree Paxos. */
 import { joinParts } from '../../../trace/parts.js';
 import type { Trace } from '../../../trace/trace.js';
-import type { Analysis } from '../../analysis/analysis.js';
-import { isClean } from '../../analysis/analysis.js';
-import type { CheckContext, CheckProfile } from '../../analysis/profile.js';
-import { withClockSkew } from '../../decision/clock-skew.js';
-import { analyzeInOrder, analyzeUnordered } from '../../decision/single-decree.js';
-import { asLogged } from '../../decision/whole.js';
+import type { Analysis } from '../../types/analysis.js';
+import { isClean } from '../../types/analysis.js';
+import type { CheckContext, CheckProfile } from '../../types/profile.js';
+import { withClockSkew } from '../../single-decree/clock-skew.js';
+import { analyzeInOrder, analyzeUnordered } from '../../single-decree/single-decree.js';
+import { asLogged } from '../../single-decree/whole.js';
 import { isSerious } from '../../rules/finding.js';
 import { classicDetector, decisionMonitor } from '../multi/decision-monitor.js';
 import { analyzeRegister, changesKnowingly } from '../register/register.js';

@@ -9,7 +9,7 @@ import {
   voteHasAccept,
   voteKeepsLog,
   voteKeepsPromise,
-} from '../../../../model/whole/whole.js';
+} from '../../../../model/whole-log/whole.js';
 import { NO_BALLOT } from '../../../../model/words.js';
 import type { AcceptedEvent, PromiseEvent, RestartEvent } from '../../../trace/wire/wire.js';
 import type { WholeBench } from './bench.js';

@@ -1,8 +1,8 @@
 /** Checks the events of a whole log as they arrive, and keeps none of them. */
 import type { Trace } from '../../../trace/trace.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
-import type { Explorations, WholeCost } from '../../analysis/result.js';
-import { newExplorations } from '../../analysis/result.js';
+import type { Explorations, WholeCost } from '../../types/result.js';
+import { newExplorations } from '../../types/result.js';
 import type { Finding } from '../../rules/finding.js';
 import type { WholeFinding } from './bench.js';
 import { foundBy, WholeBench } from './bench.js';
@@ -10,9 +10,9 @@ import { withCore } from './core.js';
 import { costAt } from './cost.js';
 import { judge } from './judge.js';
 import { ASKED_BY, NEEDS } from './terms.js';
-import type { Analysis } from '../../analysis/analysis.js';
-import { impactOfSearch } from '../../analysis/analysis.js';
-import type { CheckContext } from '../../analysis/profile.js';
+import type { Analysis } from '../../types/analysis.js';
+import { impactOfSearch } from '../../types/analysis.js';
+import type { CheckContext } from '../../types/profile.js';
 import { AMNESIA } from '../../diagnosis/amnesia.js';
 import { WholeClassifier } from './classify.js';
 

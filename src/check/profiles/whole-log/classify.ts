@@ -7,9 +7,9 @@
  * leader, which fixes their logs again.
  */
 import type { AcceptorSet } from '../../../../model/quorum.js';
-import { begins } from '../../../../model/whole/whole.js';
+import { begins } from '../../../../model/whole-log/whole.js';
 import type { TracedEvent } from '../../../trace/trace.js';
-import type { Unresolved } from '../../analysis/analysis.js';
+import type { Unresolved } from '../../types/analysis.js';
 import type { BlindSpots } from '../../evidence/blind-spots.js';
 import type { Resolution } from '../../evidence/resolution.js';
 import { resolve } from '../../evidence/resolution.js';

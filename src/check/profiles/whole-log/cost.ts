@@ -1,8 +1,8 @@
 /** What a wrong line can cost in logs that are adopted as a whole, if everybody is correct from there on. */
-import { isSecure } from '../../../../model/whole/secure.js';
+import { isSecure } from '../../../../model/whole-log/secure.js';
 import type { BallotToken, TraceEvent } from '../../../trace/wire/wire.js';
-import type { Explorations, WholeCost } from '../../analysis/result.js';
-import { MAX_CONSEQUENCES } from '../../analysis/result.js';
+import type { Explorations, WholeCost } from '../../types/result.js';
+import { MAX_CONSEQUENCES } from '../../types/result.js';
 import type { WholeBench } from './bench.js';
 import { momentOf, MOST_BALLOTS } from './moment.js';
 import { disagrees, findDisagreement } from './search.js';

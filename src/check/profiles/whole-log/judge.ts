@@ -1,4 +1,4 @@
-/** A line of a log that is adopted as a whole, against the rules of model/whole/whole.ts. */
+/** A line of a log that is adopted as a whole, against the rules of model/whole-log/whole.ts. */
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import { onAccepted, onPromise, onRestart } from './acceptors.js';
 import type { WholeBench } from './bench.js';

@@ -7,7 +7,7 @@ import {
   leaderHasQuorum,
   leaderOnlyAppends,
   oneLeaderPerBallot,
-} from '../../../../model/whole/whole.js';
+} from '../../../../model/whole-log/whole.js';
 import { NO_BALLOT } from '../../../../model/words.js';
 import type { AcceptEvent } from '../../../trace/wire/wire.js';
 import type { Node, WholeBench } from './bench.js';

@@ -7,7 +7,7 @@ import {
   decidedIsChosen,
   leaderHasChosen,
   logsAgree,
-} from '../../../../model/whole/whole.js';
+} from '../../../../model/whole-log/whole.js';
 import type { ChosenEvent, DecidedEvent, TraceEvent } from '../../../trace/wire/wire.js';
 import type { Node, WholeBench } from './bench.js';
 import type { Reign } from './reigns.js';

@@ -2,7 +2,7 @@
  * Checks `leader-has-chosen` on logged lengths alone. A leader's log that is shorter than one chosen
  * in a lower ballot violates the rule whatever events are missing, and whatever the entries are.
  */
-import { leaderHasChosen } from '../../../../model/whole/whole.js';
+import { leaderHasChosen } from '../../../../model/whole-log/whole.js';
 import type { AcceptEvent, ChosenEvent } from '../../../trace/wire/wire.js';
 import type { LoggedLength, WholeBench } from './bench.js';
 

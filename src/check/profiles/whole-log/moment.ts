@@ -8,9 +8,9 @@ import type {
   Reign as PlainReign,
   WholeRules,
   WholeState,
-} from '../../../../model/whole/cluster.js';
-import { ballotOf, mostOf } from '../../../../model/whole/cluster.js';
-import type { WholeLog } from '../../../../model/whole/whole.js';
+} from '../../../../model/whole-log/cluster.js';
+import { ballotOf, mostOf } from '../../../../model/whole-log/cluster.js';
+import type { WholeLog } from '../../../../model/whole-log/whole.js';
 import type { Ballot, Names } from '../../../../model/words.js';
 import { NO_BALLOT } from '../../../../model/words.js';
 import { hasRoom } from '../../diagnosis/unseen-ballots.js';
@@ -147,7 +147,7 @@ export function momentOf(bench: WholeBench, now: Ballot | undefined): Moment | n
   const numberOf = (ballot: Ballot): Ballot => 2 * (all.indexOf(ballot) + 1);
   const numbered = (log: SharedLog): WholeLog =>
     plain(log, ({ ballot, twin }) => numberOf(ballot) + twin / 16);
-  // Leaders of one ballot are told apart by a fraction (model/whole/cluster.ts).
+  // Leaders of one ballot are told apart by a fraction (model/whole-log/cluster.ts).
   const asked = candidates.map((candidate, at) => ({
     ...candidate,
     leader: numberOf(candidate.reign.ballot) + (at + 3) / 64,

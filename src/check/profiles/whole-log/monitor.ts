@@ -1,7 +1,7 @@
 /** A log of any length, judged while it is read. What is kept of it are its lines, if they are not many, or else those around what is wrong. */
 import type { TracedEvent } from '../../../trace/trace.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
-import type { CheckContext, Diagnosis, Monitor, TraceInfo } from '../../analysis/profile.js';
+import type { CheckContext, Diagnosis, Monitor, TraceInfo } from '../../types/profile.js';
 import { WholeChecker } from './checker.js';
 
 /** So many lines are kept of every log, and of a longer one so many before each that is wrong. */

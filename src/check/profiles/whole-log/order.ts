@@ -13,8 +13,8 @@ import type { BlindSpots } from '../../evidence/blind-spots.js';
 import { resolve } from '../../evidence/resolution.js';
 import { missingFor, VoteProgress } from './missing.js';
 import { WholeTerms } from './terms.js';
-import type { LogEnd } from '../../../../model/whole/whole.js';
-import { compareEnds } from '../../../../model/whole/whole.js';
+import type { LogEnd } from '../../../../model/whole-log/whole.js';
+import { compareEnds } from '../../../../model/whole-log/whole.js';
 
 /** The messages that a set of events has sent. */
 class Messages {

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { begins } from '../../../../model/whole/whole.js';
+import { begins } from '../../../../model/whole-log/whole.js';
 import { Reigns } from './reigns.js';
 import type { SharedLog } from './shared-log.js';
 import { cut, parting, SharedLogs } from './shared-log.js';

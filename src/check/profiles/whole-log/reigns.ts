@@ -1,6 +1,6 @@
 /** What happened in each ballot of logs that are adopted as a whole, and what is chosen. */
-import type { LogEnd } from '../../../../model/whole/whole.js';
-import { inCommon } from '../../../../model/whole/whole.js';
+import type { LogEnd } from '../../../../model/whole-log/whole.js';
+import { inCommon } from '../../../../model/whole-log/whole.js';
 import type { Ballot } from '../../../../model/words.js';
 import { NO_BALLOT } from '../../../../model/words.js';
 import type { SharedLog } from './shared-log.js';

@@ -10,7 +10,7 @@ import type {
   WholeRules,
   WholeState,
   WholeStep,
-} from '../../../../model/whole/cluster.js';
+} from '../../../../model/whole-log/cluster.js';
 import {
   append,
   chosenLogs,
@@ -19,8 +19,8 @@ import {
   promise,
   vote,
   votedIn,
-} from '../../../../model/whole/cluster.js';
-import { isSecure } from '../../../../model/whole/secure.js';
+} from '../../../../model/whole-log/cluster.js';
+import { isSecure } from '../../../../model/whole-log/secure.js';
 import type { ProtocolRun } from '../../../engine/protocol.js';
 
 export type WholeRun = ProtocolRun<WholeState, WholeAction>;

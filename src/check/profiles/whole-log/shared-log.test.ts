@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { Stamp, WholeLog } from '../../../../model/whole/whole.js';
-import { beginningOf, begins, EMPTY_LOG, endOf, inCommon } from '../../../../model/whole/whole.js';
+import type { Stamp, WholeLog } from '../../../../model/whole-log/whole.js';
+import { beginningOf, begins, EMPTY_LOG, endOf, inCommon } from '../../../../model/whole-log/whole.js';
 import type { SharedLog } from './shared-log.js';
 import { cut, endIn, parting, SharedLogs } from './shared-log.js';
 

@@ -1,8 +1,8 @@
 /**
  * Logs that share what they have in common. A log is the leader that wrote in it last, which knows the one before, and a length: so a long log costs
- * no more than a short one, and neither does comparing two of them. shared-log.test.ts compares this with the plain logs of model/whole/whole.ts.
+ * no more than a short one, and neither does comparing two of them. shared-log.test.ts compares this with the plain logs of model/whole-log/whole.ts.
  */
-import type { LogEnd, Stamp, WholeLog } from '../../../../model/whole/whole.js';
+import type { LogEnd, Stamp, WholeLog } from '../../../../model/whole-log/whole.js';
 import type { Ballot } from '../../../../model/words.js';
 import { NO_BALLOT } from '../../../../model/words.js';
 

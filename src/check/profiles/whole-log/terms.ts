@@ -1,6 +1,6 @@
 /** The words of the model for a log that is read as it comes: ballots as ranks, acceptors as numbers. */
 import type { Quorums } from '../../../../model/quorum.js';
-import type { LogEnd, Stamp } from '../../../../model/whole/whole.js';
+import type { LogEnd, Stamp } from '../../../../model/whole-log/whole.js';
 import type { Ballot, Names } from '../../../../model/words.js';
 import { NO_BALLOT } from '../../../../model/words.js';
 import { shorten } from '../../../trace/parse/show.js';

@@ -6,7 +6,7 @@
  * cluster that moment.ts builds. order.ts merges per-node logs.
  */
 import { joinParts } from '../../../trace/parts.js';
-import type { CheckProfile } from '../../analysis/profile.js';
+import type { CheckProfile } from '../../types/profile.js';
 import { WholeChecker } from './checker.js';
 import { WholeMonitor } from './monitor.js';
 import { inOrder } from './order.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { OF_WHOLE_LOGS } from '../../../../model/rules/whole-rules.js';
-import type { Stamp } from '../../../../model/whole/whole.js';
+import type { Stamp } from '../../../../model/whole-log/whole.js';
 import { check, checkParts } from '../../testing/harness.js';
 import { shrink } from '../../shrink.js';
 import { readTraces } from '../../../index.js';

@@ -6,10 +6,10 @@ import { logHeader } from '../../../../corpus/log-run.js';
 import { regularRun, withPairs } from '../../../../corpus/regular-run.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import { writeTrace } from '../../../../trace/write.js';
-import type { CheckResult } from '../../../analysis/result.js';
+import type { CheckResult } from '../../../types/result.js';
 import { LogChecker } from '../stream/log.js';
 import { checkLogParts } from '../../../testing/harness.js';
-import type { NodeLog } from '../../../analysis/profile.js';
+import type { NodeLog } from '../../../types/profile.js';
 
 const RUNS = process.env.PAXCHECK_SLOW === undefined ? 6 : 100;
 const SLOTS = 400;

@@ -14,13 +14,13 @@ import type { CheckOptions } from '../../../pipeline.js';
 import { check } from '../../../testing/harness.js';
 import { compile } from '../../../rules/compile.js';
 import { findingsIn } from '../../../diagnosis/contradiction.js';
-import { isContradiction } from '../../../decision/hidden-events.js';
+import { isContradiction } from '../../../single-decree/hidden-events.js';
 import { linearize } from '../../../ordering/linearize.js';
-import type { NodeLog } from '../../../analysis/profile.js';
-import type { OrderTaker } from '../../../analysis/profile.js';
+import type { NodeLog } from '../../../types/profile.js';
+import type { OrderTaker } from '../../../types/profile.js';
 import { checkLogParts } from '../../../testing/harness.js';
 import { eventIn, slotsNamed } from '../slots/slots.js';
-import { MAX_STEPS } from '../../../analysis/result.js';
+import { MAX_STEPS } from '../../../types/result.js';
 
 const RUNS = process.env.PAXCHECK_SLOW === 'all' ? 2_000 : process.env.PAXCHECK_SLOW ? 40 : 15;
 /** What a wrong line can cost takes a second each. */

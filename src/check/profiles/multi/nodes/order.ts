@@ -7,7 +7,7 @@ import { HeldPart, PartReader } from '../../../../trace/part-reader.js';
 
 import type { BallotToken, TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import type { Cuts } from './slot-orders.js';
-import type { NodeLog, OrderTaker } from '../../../analysis/profile.js';
+import type { NodeLog, OrderTaker } from '../../../types/profile.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
 import type { Wait } from '../../../ordering/linearize.js';
 import { AlikeEvents } from '../stream/alike-events.js';

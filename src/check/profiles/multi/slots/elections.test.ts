@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { randomNumbers } from '../../../../base/random.js';
 import { logHeader } from '../../../../corpus/log-run.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
-import { readDecision } from '../../../decision/reading.js';
+import { readDecision } from '../../../single-decree/reading.js';
 import { findingsIn } from '../../../diagnosis/contradiction.js';
 import { compile, MAX_BALLOTS } from '../../../rules/compile.js';
 import { isSerious } from '../../../rules/finding.js';

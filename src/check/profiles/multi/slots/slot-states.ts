@@ -26,7 +26,7 @@ import type { LiveTerms } from './live-terms.js';
 import type { OwnBallots } from './own-ballots.js';
 import { ballotOf, including, numberIn } from './own-ballots.js';
 import type { StepKey, StepKeys } from './step-keys.js';
-import { isUntold } from '../../../decision/untold.js';
+import { isUntold } from '../../../single-decree/untold.js';
 import type { Told } from './told-values.js';
 import { toldIn } from './told-values.js';
 import type { CheckState } from '../../../rules/state.js';

@@ -2,7 +2,7 @@
 import type { Trace } from '../../../../trace/trace.js';
 import type { BallotToken, TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import { eventIn, onlySlotOf, slotsNamed, voteIn } from './slots.js';
-import { wholeTrace } from '../../../decision/whole.js';
+import { wholeTrace } from '../../../single-decree/whole.js';
 import type { Heard } from './elections.js';
 import { Elections, isOfElection } from './elections.js';
 import { Ranks } from './ranks.js';

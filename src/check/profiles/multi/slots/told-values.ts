@@ -1,7 +1,7 @@
 /** What an event leaves untold of a slot, told as far as the slot knows by now: it is read once, and the rest may come later. */
 import type { Ballot } from '../../../../../model/words.js';
 import type { BallotToken, TraceEvent } from '../../../../trace/wire/wire.js';
-import { NOT_LOGGED, withValues } from '../../../decision/untold.js';
+import { NOT_LOGGED, withValues } from '../../../single-decree/untold.js';
 import type { CheckState } from '../../../rules/state.js';
 import { valueOfKey } from './live-terms.js';
 

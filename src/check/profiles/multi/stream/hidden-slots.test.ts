@@ -10,13 +10,13 @@ import { writeTrace } from '../../../../trace/write.js';
 import { check } from '../../../testing/harness.js';
 import { compile } from '../../../rules/compile.js';
 import { findingsIn } from '../../../diagnosis/contradiction.js';
-import { isContradiction } from '../../../decision/hidden-events.js';
+import { isContradiction } from '../../../single-decree/hidden-events.js';
 import { HiddenSlots, SEARCHED_LOGS } from './hidden-slots.js';
 import type { ReadTrace } from '../../../read.js';
 import { keepChecked } from '../../../read.js';
 import { finishAll } from '../../../testing/harness.js';
 import { LogProjector } from '../slots/slot-traces.js';
-import { MAX_STEPS } from '../../../analysis/result.js';
+import { MAX_STEPS } from '../../../types/result.js';
 import { shrink } from '../../../shrink.js';
 
 const KINDS = logHeader('').complete;

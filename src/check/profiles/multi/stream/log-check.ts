@@ -1,13 +1,13 @@
 /** The analysis of a replicated log: combines the first pass with the analyses of the examined slots. */
 import type { Trace } from '../../../../trace/trace.js';
-import type { Analysis, Impact, Unresolved } from '../../../analysis/analysis.js';
-import { worstImpact } from '../../../analysis/analysis.js';
-import type { CheckContext, TraceInfo } from '../../../analysis/profile.js';
-import type { CheckOptions, LogCounts } from '../../../analysis/result.js';
-import { isTested, MAX_ERRORS, newExplorations, notTestedOf } from '../../../analysis/result.js';
-import { hasIncomparableValues } from '../../../decision/comparable.js';
-import { readDecision } from '../../../decision/reading.js';
-import { withoutAssumedCoverage } from '../../../decision/untold.js';
+import type { Analysis, Impact, Unresolved } from '../../../types/analysis.js';
+import { worstImpact } from '../../../types/analysis.js';
+import type { CheckContext, TraceInfo } from '../../../types/profile.js';
+import type { CheckOptions, LogCounts } from '../../../types/result.js';
+import { isTested, MAX_ERRORS, newExplorations, notTestedOf } from '../../../types/result.js';
+import { hasIncomparableValues } from '../../../single-decree/comparable.js';
+import { readDecision } from '../../../single-decree/reading.js';
+import { withoutAssumedCoverage } from '../../../single-decree/untold.js';
 import { GRAVITY } from '../../../diagnosis/cost.js';
 import type { CausalHorizon } from '../../../evidence/horizon.js';
 import type { EvidenceGap } from '../../../evidence/types.js';

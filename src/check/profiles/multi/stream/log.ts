@@ -40,7 +40,7 @@ import { NO_VALUES, Shapes } from '../slots/slot-states.js';
 import { numberIn } from '../slots/own-ballots.js';
 import { NodeFacts } from '../../../rules/node-facts.js';
 import { CheckState } from '../../../rules/state.js';
-import { Untold } from '../../../decision/untold.js';
+import { Untold } from '../../../single-decree/untold.js';
 import { StepKeys } from '../slots/step-keys.js';
 import { VotesUpTo } from '../slots/votes-up-to.js';
 

@@ -1,9 +1,9 @@
 /** Analyses the selected slots of a replicated log, each as one decision. */
-import type { Analysis } from '../../../analysis/analysis.js';
-import type { Explanation, Explorations } from '../../../analysis/result.js';
-import { MAX_STEPS } from '../../../analysis/result.js';
-import type { DecisionOptions } from '../../../decision/decision.js';
-import { analyzeDecision } from '../../../decision/decision.js';
+import type { Analysis } from '../../../types/analysis.js';
+import type { Explanation, Explorations } from '../../../types/result.js';
+import { MAX_STEPS } from '../../../types/result.js';
+import type { DecisionOptions } from '../../../single-decree/decision.js';
+import { analyzeDecision } from '../../../single-decree/decision.js';
 import type { Visibility } from '../../../diagnosis/classify.js';
 import type { Finding } from '../../../rules/finding.js';
 import type { SlotTrace } from '../slots/slot-traces.js';

@@ -1,0 +1,35 @@
+/** The analysis of a run with one decision, which the `synod`, `fast` and `register` profiles share. */
+import type { Parts } from '../../trace/parts.js';
+import type { Trace, TracedEvent } from '../../trace/trace.js';
+import type { Analysis } from '../types/analysis.js';
+import type { CheckContext } from '../types/profile.js';
+import { hasIncomparableValues } from './comparable.js';
+import { analyzeDecision } from './decision.js';
+import { Untold, withoutAssumedCoverage } from './untold.js';
+import { linearizeWhole, wholeTrace } from './whole.js';
+
+export function analyzeInOrder(trace: Trace, { spots, options }: CheckContext): Analysis {
+  const visibility = { spots };
+  return withOmissions(
+    analyzeDecision(wholeTrace(trace, visibility), { ...options, visibility }),
+    trace.events,
+  );
+}
+
+export function analyzeUnordered(parts: Parts, { spots, options }: CheckContext): Analysis {
+  const visibility = { spots };
+  const { trace, unexplained } = linearizeWhole(parts, visibility);
+  const analysis = analyzeDecision(trace, { ...options, visibility, unexplained });
+  // The logs contradict each other without violating a rule, for example through their `cause` fields.
+  const hasNoOrder = analysis.first === undefined && analysis.unexplained.size > 0;
+  const gaps = hasNoOrder ? [...analysis.gaps, { kind: 'no-valid-order' as const }] : analysis.gaps;
+  return withOmissions({ ...analysis, gaps }, [...parts.byNode.values()].flat());
+}
+
+function withOmissions(analysis: Analysis, logged: readonly TracedEvent[]): Analysis {
+  const untold = new Untold();
+  for (const { event } of logged) untold.see(event);
+  const covered = withoutAssumedCoverage(analysis, untold, [analysis.trace.supposed]);
+  if (!hasIncomparableValues(analysis.trace)) return covered;
+  return { ...covered, gaps: [...covered.gaps, { kind: 'values-not-comparable' }] };
+}

@@ -1,0 +1,126 @@
+/** The parts of spec/results.md on known bugs, and on variants that are safe: what `paxcheck explore` finds. */
+import { KNOWN_LENGTHS } from '../../../model/mutants/known-lengths.js';
+import { count } from '../../base/base.js';
+import type { Comparison } from '../tla/comparison.js';
+import { table, theirs } from './cells.js';
+import type { Bounds, FamilyName, RecordedSearch } from './explored.js';
+import { FAMILIES } from './explored.js';
+
+const inBounds = (bounds: Bounds): string => `(${bounds.join()})`;
+
+/** "SafeAt 14, Agreement 17". */
+export const breaksText = ({ breaks }: RecordedSearch): string =>
+  Object.entries(breaks)
+    .map(([name, length]) => `${name} ${length ?? 'never'}`)
+    .join(', ') || 'nothing';
+
+/** Those with another number of acceptors than three. */
+const elsewhere = (id: string): string =>
+  KNOWN_LENGTHS.flatMap((row) =>
+    row.id === id && row.acceptors !== 3 && row.length !== null
+      ? [
+          `${inBounds([row.acceptors, row.ballots, row.values])}: ${row.property ?? 'Agreement'} ${row.length}`,
+        ]
+      : [],
+  )
+    .sort()
+    .join('; ') || '-';
+
+const foundOf = (
+  searches: readonly RecordedSearch[],
+  protocol: FamilyName,
+  id: string,
+): RecordedSearch[] =>
+  searches.filter((search) => search.protocol === protocol && search.id === id);
+
+/** Id, title, and what breaks. */
+const rowsOf = (searches: readonly RecordedSearch[], protocol: FamilyName): string[][] =>
+  FAMILIES[protocol].bugs.flatMap(({ id, title, breaks }) =>
+    breaks === 'nothing'
+      ? []
+      : [
+          [
+            id,
+            title,
+            foundOf(searches, protocol, id)
+              .map((search) => `${inBounds(search.bounds)}: ${breaksText(search)}`)
+              .join('; '),
+          ],
+        ],
+  );
+
+/** Rows of TLC on logs are called "Log M1 (3,2,2,2)". */
+const ofLogs = (rows: readonly Comparison[], id: string): string =>
+  rows
+    .filter(({ name }) => name.startsWith(`Log ${id} `))
+    .map(theirs)
+    .join('');
+
+export const shortestRuns = (
+  searches: readonly RecordedSearch[],
+  rows: readonly Comparison[],
+): string[] => [
+  '## Shortest runs',
+  '',
+  'What breaks in each of the [known bugs](bugs.md), and after how many actions. Prepare, promise, accept, vote, crash and act count as one action each; learning is free. `npx paxcheck explore --mutant A1` finds them again.',
+  '',
+  '### One decision',
+  '',
+  'Bounds are (acceptors, ballots, values): three acceptors, and the fewest ballots that show the bug. If it loses agreement with fewer acceptors, the smallest such cluster is given, too. In a cluster smaller than that it keeps agreement: with fewer acceptors in up to four ballots, with fewer ballots in up to three acceptors.',
+  '',
+  ...table(
+    ['bug', 'what it does', 'breaks', 'with other numbers of acceptors'],
+    rowsOf(searches, 'synod').map((cells) => [...cells, elsewhere(cells[0]!)]),
+  ),
+  '',
+  ...(['multi', 'execution', 'reconfiguration', 'fast', 'lease', 'whole'] as const).flatMap(
+    (protocol) => [
+      `### ${FAMILIES[protocol].title}`,
+      '',
+      `Bounds are (${FAMILIES[protocol].boundsAre}).`,
+      '',
+      ...(protocol === 'multi'
+        ? table(
+            ['bug', 'what it does', 'breaks', 'TLC'],
+            rowsOf(searches, protocol).map((cells) => [...cells, ofLogs(rows, cells[0]!)]),
+          )
+        : protocol === 'lease' || protocol === 'whole'
+          ? table(
+              [protocol === 'whole' ? 'without the rule' : 'bug', 'breaks'],
+              rowsOf(searches, protocol).map((cells) => cells.slice(1)),
+            )
+          : table(['bug', 'what it does', 'breaks'], rowsOf(searches, protocol))),
+      '',
+    ],
+  ),
+];
+
+export const safeVariants = (searches: readonly RecordedSearch[]): string[] => [
+  '## Safe variants',
+  '',
+  'Every property holds in all states. H4 has too many in (3,3,2) to see them all: no run of up to 28 actions breaks anything there.',
+  '',
+  ...table(
+    ['variant', 'what it does', 'bounds', 'states', 'up to renaming', 'depth'],
+    FAMILIES.synod.bugs.flatMap(({ id, title, breaks }) =>
+      breaks === 'nothing'
+        ? foundOf(searches, 'synod', id).map(({ bounds, states, renamed, depth }) => [
+            id,
+            title,
+            inBounds(bounds),
+            count(states!),
+            count(renamed!),
+            String(depth),
+          ])
+        : [],
+    ),
+  ),
+];
+
+export const reducedCounts = (searches: readonly RecordedSearch[]): string[] =>
+  table(
+    ['what', 'states that are left'],
+    searches.flatMap(({ id, bounds, renamed }) =>
+      id === undefined ? [[`Synod ${inBounds(bounds)}`, count(renamed!)]] : [],
+    ),
+  );

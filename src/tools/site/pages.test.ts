@@ -1,0 +1,36 @@
+import { fileURLToPath } from 'node:url';
+import { expect, it } from 'vitest';
+import { implementationPages } from './implementations.js';
+import { deadLinks, documentPages } from './pages.js';
+
+const root = fileURLToPath(new URL('../../../', import.meta.url));
+
+it('the site has every page and heading that it links to', () => {
+  const pages = new Map<string, string | Uint8Array>([
+    ...documentPages(root),
+    ...implementationPages(root),
+    ['learn.html', ''],
+  ]);
+  expect(deadLinks(pages)).toEqual([]);
+  for (const place of [
+    'index.html',
+    'spec/guide.html',
+    'spec/synod.html',
+    'conformance/adapters/README.html',
+  ])
+    expect([...pages.keys()]).toContain(place);
+});
+
+it('a link to no page, or to no heading of it, is told with its page', () => {
+  const pages = new Map([
+    [
+      'index.html',
+      '<a href="spec/a.html#here">a</a> <a href="spec/a.html#gone">a</a> <a href="b.html">b</a> <a href="https://example.org/">c</a>',
+    ],
+    ['spec/a.html', '<h2 id="here">x</h2><a href="../index.html">up</a>'],
+  ]);
+  expect(deadLinks(pages)).toEqual([
+    'index.html links to spec/a.html#gone, which is not there',
+    'index.html links to b.html, which is not there',
+  ]);
+});

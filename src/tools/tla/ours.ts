@@ -1,0 +1,70 @@
+/** The same questions to our engine. */
+import { propertyNamed } from '../../../model/properties/invariants.js';
+import { log } from '../../../model/log.js';
+import { logMutantNamed, logWith } from '../../../model/mutants/log-mutants.js';
+import { mutantNamed } from '../../../model/mutants/mutants.js';
+import { synodWith } from '../../../model/mutants/mutant.js';
+import { REGISTER_MUTANTS, registerWith } from '../../../model/mutants/register-mutants.js';
+import { register } from '../../../model/register.js';
+import type { Synod } from '../../../model/synod.js';
+import { synod } from '../../../model/synod.js';
+import type { Voting } from '../../../model/refinement/voting.js';
+import { votingProtocol } from '../../../model/refinement/voting.js';
+import { majorities } from '../../../model/quorum.js';
+import { explore } from '../../engine/engine.js';
+import { exploreProtocol } from '../../engine/protocol.js';
+import type { Answer } from './tlc.js';
+import type { Question } from './model.js';
+
+/** What both can be asked for. */
+export type Ours =
+  | Omit<Extract<Answer, { kind: 'holds' }>, 'generated' | 'seconds'>
+  | Omit<Extract<Answer, { kind: 'broken' }>, 'seconds'>;
+
+export function answerOurs(question: Question): Ours {
+  const { module, slots, acceptors, ballots, values, symmetric = false, invariants } = question;
+  if (module === 'Voting') return voting({ ballots, values, quorums: majorities(acceptors) });
+  const result = explore(protocolOf(question), {
+    symmetry: !symmetric ? 'none' : slots === undefined ? 'full' : 'acceptors',
+    properties: invariants.map((name) => propertyNamed(name)!),
+  });
+  const broken = result.properties.find(({ holds }) => holds === false);
+  if (broken !== undefined)
+    return { kind: 'broken', invariant: broken.name, length: broken.run!.transitions.length };
+  return { kind: 'holds', distinct: result.distinct, depth: result.depth };
+}
+
+function protocolOf({
+  isRegister = false,
+  slots,
+  acceptors,
+  ballots,
+  values,
+  mutant,
+}: Question): Synod {
+  if (slots !== undefined)
+    return mutant === undefined
+      ? log(acceptors, ballots, slots, values)
+      : logWith(logMutantNamed(mutant.id)!, acceptors, ballots, slots, values);
+  if (mutant === undefined)
+    return isRegister ? register(acceptors, ballots) : synod(acceptors, ballots, values);
+  if (isRegister)
+    return registerWith(
+      REGISTER_MUTANTS.find(({ id }) => id === mutant.id)!,
+      acceptors,
+      ballots,
+    );
+  return synodWith(mutantNamed(mutant.id)!, acceptors, ballots, values);
+}
+
+function voting(protocol: Voting): Ours {
+  const { distinct, depth, properties } = exploreProtocol(votingProtocol(protocol), {
+    maxStates: Infinity,
+  });
+  const [broken] = properties
+    .flatMap(({ name, run }) =>
+      run === undefined ? [] : [{ invariant: name, length: run.transitions.length }],
+    )
+    .sort((one, other) => one.length - other.length);
+  return broken === undefined ? { kind: 'holds', distinct, depth } : { kind: 'broken', ...broken };
+}

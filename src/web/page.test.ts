@@ -1,0 +1,629 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { KNOWN_LENGTHS } from '../../model/mutants/known-lengths.js';
+import { cannotVoteAt, didNotVoteAt } from '../../model/history.js';
+import { MUTANTS, mutantNamed } from '../../model/mutants/mutants.js';
+import { REGISTER_NAMES } from '../../model/register.js';
+import { blockers, isEnabled, take } from '../../model/synod.js';
+import { PLAIN_NAMES } from '../../model/words.js';
+import { readAct } from './run/act.js';
+import { DEFAULT_CONFIG, partOf, protocolOf, withMutant, withinLimits } from './run/config.js';
+import { focusOf } from './playback/focus.js';
+import { arrowsIn, diagramOf, fencesIn } from './diagram/geometry.js';
+import { flowOf, linkOf, openLesson, stateOfAddress, tryOut } from './views/flow.js';
+import { commandOf } from './views/keys.js';
+import { changeOf } from './run/mutant-text.js';
+import { momentAt } from './playback/focus.js';
+import { outcomeOf } from './playback/paper.js';
+import { choicesIn, possibleIn, whyText } from './run/next.js';
+import { FIRST_STATE, runOf, update } from './views/page-state.js';
+import type { PageState } from './views/page-state.js';
+import { randomRun } from './run/random.js';
+import type { Run } from './run/run.js';
+import { clusterAt, play } from './run/run.js';
+import { storyOf } from './playback/run.js';
+import { tableOf } from './playback/table.js';
+import { nextBreak, verdictsOf } from './run/verdicts.js';
+import { scrollTo, shownOf } from './diagram/visible-rows.js';
+
+const picks = fc.noBias(
+  fc.array(
+    fc.integer({ min: 0, max: 9999 }).map((number) => number / 10_000),
+    { minLength: 3, maxLength: 30, size: 'max' },
+  ),
+);
+const runFrom = (text: string, mutants: readonly string[] = []): Run => ({
+  config: { ...DEFAULT_CONFIG, mutants },
+  acts: text.split(' ').map((word) => readAct(word)!),
+});
+
+/** The acceptor of the blog post. */
+const SEED = runFrom(
+  'prepare1 prepare1~a1 prepare1~a2 accept1x prepare2 prepare2~a1 prepare2~a3 accept2y accept2y~a2 accept2y~a1 accept1x~a2 prepare3 prepare3~a2 prepare3~a3 accept3x accept3x~a1 accept3x~a3',
+  ['A1'],
+);
+const statesOf = (run: Run, cursor = run.acts.length) =>
+  Array.from({ length: cursor + 1 }, (_, at) => clusterAt(play(run), at));
+const tableAt = (run: Run, cursor?: number) =>
+  tableOf(protocolOf(run.config), statesOf(run, cursor));
+
+describe('what next', () => {
+  it('offers exactly what the model enables, and says of the rest what the model says (random runs)', () => {
+    const seen = { new: 0, refused: 0, again: 0, blocked: 0 };
+    fc.assert(
+      fc.property(picks, (numbers) => {
+        const run = randomRun(numbers);
+        const { protocol } = play(run);
+        const cluster = statesOf(run).at(-1)!;
+        for (const { action, kind, why } of choicesIn(
+          protocol,
+          cluster,
+          run.config,
+          PLAIN_NAMES,
+        ).flatMap(({ choices }) => choices)) {
+          seen[kind]++;
+          expect(kind !== 'blocked').toBe(isEnabled(protocol, cluster, action));
+          if (kind === 'blocked') expect(why).toEqual(blockers(protocol, cluster, action));
+          if (kind === 'again') expect(take(protocol, cluster, action).next).toEqual(cluster);
+          if (kind === 'refused')
+            expect(
+              take(protocol, cluster, action).replies.some((reply) => reply.kind === 'nack'),
+            ).toBe(true);
+        }
+      }),
+      { numRuns: 30 },
+    );
+    expect(Object.values(seen).every((times) => times > 0)).toBe(true);
+  });
+
+  it('says why with the numbers of the run, and gives keys to what changes something', () => {
+    const run = runFrom('prepare1 prepare2 prepare2~a1');
+    const groups = choicesIn(
+      protocolOf(run.config),
+      statesOf(run).at(-1)!,
+      run.config,
+      PLAIN_NAMES,
+    );
+    const all = groups.flatMap(({ choices }) => choices);
+    expect(all.find(({ label }) => label === 'prepare(1) → a1')).toMatchObject({
+      kind: 'refused',
+      key: null,
+    });
+    expect(all.find(({ label }) => label === 'prepare(1) → a1')!.why.map(whyText)).toEqual([
+      'b > promised[a]: 1 > 2 is false',
+    ]);
+    expect(all.find(({ label }) => label === 'accept(2, x)')!.why.map(whyText)).toEqual([
+      'a quorum of phase 1 promised b: 1 of 3 acceptors promised ballot 2; needed: 2',
+    ]);
+    expect(possibleIn(groups).map(({ key, label }) => `${key} ${label}`)).toEqual([
+      '1 prepare(3)',
+      '2 prepare(1) → a2',
+      '3 prepare(2) → a2',
+      '4 prepare(1) → a3',
+      '5 prepare(2) → a3',
+      '6 crash a1',
+      '7 crash a2',
+      '8 crash a3',
+    ]);
+    expect(groups.map(({ actor }) => actor)).toEqual(['p1', 'p2', 'a1', 'a2', 'a3']);
+  });
+});
+
+describe('ballot table', () => {
+  it('reads voted, never or open as the model does (random runs)', () => {
+    const kinds = new Set<string>();
+    fc.assert(
+      fc.property(picks, (numbers) => {
+        const run = randomRun(numbers);
+        const cluster = statesOf(run).at(-1)!;
+        for (const { ballot, cells } of tableAt(run).rows) {
+          cells.forEach(({ kind, values }, acceptor) => {
+            const { history } = cluster.acceptors[acceptor]!;
+            kinds.add(kind);
+            expect(kind === 'voted').toBe(!didNotVoteAt(history, ballot));
+            expect(kind === 'never').toBe(cannotVoteAt(history, ballot));
+            expect(values.length > 0).toBe(kind === 'voted');
+          });
+        }
+      }),
+      { numRuns: 30 },
+    );
+    expect([...kinds].sort()).toEqual(['never', 'open', 'voted']);
+  });
+
+  it('shows the acceptor of the blog post: a vote where the table read never, and two values chosen [A1]', () => {
+    const { rows, chosen } = tableAt(SEED);
+    expect(
+      rows.map(({ cells }) =>
+        cells
+          .map(
+            ({ kind, values, isLate }) =>
+              `${kind === 'voted' ? values.map(PLAIN_NAMES.value).join() : kind}${isLate ? '!' : ''}`,
+          )
+          .join(' '),
+      ),
+    ).toEqual(['never x! never', 'y y never', 'x open x']);
+    expect(rows.map((row) => row.chosen)).toEqual([[], [1], [0]]);
+    expect(chosen).toEqual([0, 1]);
+    const open = (steps: number): number[][] =>
+      tableAt(SEED, steps).rows.map(({ outlooks }) =>
+        outlooks.flatMap(({ kind, value }) => (kind === 'out' ? [] : [value])),
+      );
+    // y is chosen: nothing else can be, until a2 tells the leader of ballot 3 of x alone.
+    expect(open(10)).toEqual([[], [1], [1]]);
+    expect(open(13)).toEqual([[], [1], [0, 1]]);
+  });
+
+  it('says what an accept rests on, and what a promise leaves out [A1]', () => {
+    const focusAt = (cursor: number) =>
+      focusOf(protocolOf(SEED.config), momentAt(storyOf(SEED), cursor)!, PLAIN_NAMES);
+    expect(focusAt(13).note).toBe(
+      'a2 reports x in ballot 1, but below ballot 3 its highest vote is y in ballot 2.',
+    );
+    expect([...focusAt(13).cells]).toEqual([
+      ['1 1', 'deciding'],
+      ['1 2', 'wrong'],
+    ]);
+    expect(focusAt(15).note).toContain(
+      'Counted: the promises of a2, a3. The highest vote that they report is x in ballot 1. x is not safe: in ballot 2',
+    );
+    expect([...focusAt(15).unsafe]).toEqual([2]);
+    expect(focusAt(11).note).toContain(
+      'Before this vote the cell read never: a2 was at ballot 2 already',
+    );
+    expect(focusAt(10).note).toBe('');
+    expect(focusAt(8).note).toContain(
+      'They report no vote: any value may be proposed. y is safe in ballot 2.',
+    );
+    expect(momentAt(storyOf(SEED), 0)).toBeNull();
+  });
+});
+
+describe('status', () => {
+  it('says from the start what is broken whatever is done: quorums that do not meet', () => {
+    const run = { config: { ...DEFAULT_CONFIG, quorums: [1, 1] as const }, acts: [] };
+    expect(storyOf(run).brokenAtStart).toEqual(['QuorumsIntersect']);
+    expect(storyOf(SEED).brokenAtStart).toEqual([]);
+  });
+});
+
+describe('registers', () => {
+  const lost = stateOfAddress('#lesson=14&at=13')!;
+  const run = runOf(lost);
+
+  it('have a value for each ballot, and say which update is lost [C3]', () => {
+    const { rows, chosen, lost: update } = tableAt(run);
+    expect(
+      rows.map(({ cells }) =>
+        cells
+          .map(
+            ({ kind, values, isLate }) =>
+              `${kind === 'voted' ? values.map(REGISTER_NAMES.value).join() : kind}${isLate ? '!' : ''}`,
+          )
+          .join(' '),
+      ),
+    ).toEqual(['never f(v0)! f(v0)', 'f(v0) f(v0) open']);
+    expect([chosen, update, tableAt(run, 12).lost]).toEqual([[1, 2], 1, undefined]);
+    expect(outcomeOf(storyOf(run), 13)).toEqual({
+      isBad: true,
+      text: 'The update of ballot 1 is lost: the value of ballot 2 was made without it.',
+    });
+    expect(outcomeOf(storyOf(run), 12)).toEqual({
+      isBad: false,
+      text: 'Chosen: f(v0) in ballot 2.',
+    });
+  });
+
+  it('tell what can still get lost, steps before it is [C2]', () => {
+    const read = runOf(stateOfAddress('#lesson=13')!);
+    const loses = (cursor: number) =>
+      tableAt(read, cursor).rows.map(({ outlooks }) =>
+        outlooks.map(({ kind, loses: update }) => (kind === 'second' ? update : kind)),
+      );
+    expect(loses(7)).toEqual([
+      ['possible'],
+      ['possible', 'possible'],
+      ['possible', 'possible', 'possible'],
+    ]);
+    // p2 has told its client of v1, and a majority without a1 knows nothing of it.
+    expect(loses(8)).toEqual([['possible'], [1, 'possible'], [1, 'possible', 1]]);
+    expect(loses(12)).toEqual([['out'], ['out', 'out'], [1, 'out', 'out']]);
+  });
+
+  it('tell what an acceptor forgets by itself, and what a new value rests on', () => {
+    const { rows } = storyOf(run);
+    expect(rows[11]).toMatchObject({
+      head: 'a2 learns',
+      detail: 'goes on without its promise',
+      sentence: 'a2 learns that its vote was chosen, goes on without its promise',
+    });
+    const noteAt = (of: Run, cursor: number) =>
+      focusOf(protocolOf(of.config), momentAt(storyOf(of), cursor)!, REGISTER_NAMES).note;
+    expect(noteAt(run, 9)).toBe(
+      'Counted: the promises of a1, a2. They report no vote: the new value is made from v0. f(v0) is safe in ballot 2.',
+    );
+    const careless = {
+      config: withinLimits({ ...run.config, ballots: 2, mutants: ['P8'] }),
+      acts: 'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 prepare2 accept2x'
+        .split(' ')
+        .map((text) => readAct(text)!),
+    };
+    expect(noteAt(careless, 7)).toContain(
+      'f(v0) is not safe: in ballot 1 another value was chosen, or still can be.',
+    );
+  });
+
+  it('keep their rules when the acceptor remembers again, and have no values to choose from', () => {
+    const restored = update(
+      update(lost, { kind: 'reveal', reveal: { step: 13, acceptor: 1, ballot: 1 } }),
+      { kind: 'configure', config: { ...run.config, mutants: [] } },
+    );
+    expect([runOf(restored).acts.length, restored.notice, flowOf(restored).isRestored]).toEqual([
+      12,
+      null,
+      true,
+    ]);
+    expect(tableAt(runOf(restored)).lost).toBeUndefined();
+    expect(
+      withinLimits({
+        ...DEFAULT_CONFIG,
+        isRegister: true,
+        ballots: 8,
+        values: 1,
+        mutants: ['C3', 'A8'],
+      }),
+    ).toMatchObject({ isRegister: true, ballots: 5, values: 5, mutants: ['C3'] });
+    expect(withinLimits({ ...run.config, isRegister: undefined }).mutants).toEqual([]);
+  });
+});
+
+describe('invariants', () => {
+  it('finds the first break of every property as a search through the run does (random runs)', () => {
+    fc.assert(
+      fc.property(picks, (numbers) => {
+        const played = play(randomRun(numbers));
+        const { protocol, steps } = played;
+        for (const { property, first } of verdictsOf(played)) {
+          const states = [played.start, ...steps.map(({ after }) => after)];
+          const broken =
+            property.kind === 'step'
+              ? steps.findIndex(
+                  ({ before, transition }) =>
+                    transition !== null && !property.holds(before, transition),
+                ) + 1 || -1
+              : states.findIndex(
+                  (state) => property.holds(protocol, state) === (property.kind === 'possibility'),
+                );
+          expect(first ?? -1).toBe(broken);
+        }
+      }),
+      { numRuns: 20 },
+    );
+  });
+
+  it('jumps from break to break, and round [A1]', () => {
+    const played = play(SEED);
+    expect(
+      verdictsOf(played)
+        .filter(({ property, first }) => first !== null && property.kind !== 'possibility')
+        .map(({ property, first }) => `${property.name} ${first}`),
+    ).toEqual(['PromiseReportsHighestVote 13', 'VotesSafe 16', 'SafeAt 15', 'Agreement 17']);
+    expect([0, 13, 15, 16, 17].map((after) => nextBreak(played, after))).toEqual([
+      13, 15, 16, 17, 13,
+    ]);
+    expect(nextBreak(play(runFrom('prepare1')), 0)).toBeNull();
+  });
+});
+
+describe('story', () => {
+  it('has a row for each step, with arrows from what was sent and from the quorum that answered', () => {
+    const { rows, lanes } = storyOf(SEED);
+    expect(lanes.map(({ id }) => id)).toEqual(['p1', 'p2', 'a1', 'a2', 'a3']);
+    expect(rows.map(({ from }) => from.map((at) => at + 1).join())).toEqual([
+      '',
+      '1',
+      '1',
+      '2,3',
+      '',
+      '5',
+      '5',
+      '6,7',
+      '8',
+      '8',
+      '4',
+      '',
+      '12',
+      '12',
+      '13,14',
+      '15',
+      '15',
+    ]);
+    expect(rows[12]).toMatchObject({
+      head: 'prepare(3) → a2',
+      detail: 'promises 3, had x in 1',
+      breaks: ['PromiseReportsHighestVote'],
+      shape: 'promise',
+      lane: 3,
+    });
+    expect(rows[16]!.news).toEqual(['x is chosen in ballot 3']);
+    const arrows = arrowsIn(rows, 0, rows.length, diagramOf(40));
+    expect(arrows).toHaveLength(rows.reduce((sum, { from }) => sum + from.length, 0));
+    expect(
+      arrowsIn(rows, 9, 12, diagramOf(40))
+        .map(({ from, to }) => `${from + 1}-${to + 1}`)
+        .sort(),
+    ).toEqual(['12-13', '12-14', '4-11', '8-10', '8-9']);
+  });
+
+  it('has a fence below each promise, which leads down to a vote that is behind it', () => {
+    const { rows } = storyOf(
+      runFrom(
+        'prepare1 prepare1~a1 prepare1~a2 accept1x prepare2 prepare2~a1 accept1x~a2 accept1x~a1',
+        ['A2'],
+      ),
+    );
+    expect(rows[7]!.breaks).toContain('PromiseKept');
+    const fences = fencesIn(rows, 0, rows.length, diagramOf(40));
+    expect(fences.map(({ at, wrong }) => [at + 1, wrong === null ? null : wrong + 1])).toEqual([
+      [2, null],
+      [3, null],
+      [6, 8],
+    ]);
+    expect(fencesIn(rows, 8, 8, diagramOf(40))).toEqual(fences.slice(2));
+  });
+
+  it('tells a loss, a refusal, and what a crash takes', () => {
+    const { rows } = storyOf(
+      runFrom('prepare1 prepare2 lose:prepare1~a1 prepare2~a2 prepare1~a2 crash~a2 crash~a1', [
+        'D3',
+      ]),
+    );
+    expect(rows.map(({ shape }) => shape)).toEqual([
+      'prepare',
+      'prepare',
+      'loss',
+      'promise',
+      'refusal',
+      'crash',
+      'crash',
+    ]);
+    expect(rows.slice(2).map(({ detail }) => detail)).toEqual([
+      'is lost; it can be sent again',
+      'promises 2, no vote',
+      'refuses',
+      'back without its promise',
+      'back with all that it had',
+    ]);
+  });
+});
+
+describe('configuration', () => {
+  it('switches every mutant on by itself, and several of different parts together', () => {
+    for (const mutant of MUTANTS) {
+      const config = withMutant(DEFAULT_CONFIG, partOf(mutant), mutant.id);
+      expect(config.mutants).toEqual([mutant.id]);
+      const protocol = protocolOf(config);
+      if (mutant.leader) expect(protocol.leader).toBe(mutant.leader);
+      if (mutant.learner) expect(protocol.learner).toBe(mutant.learner);
+      expect(changeOf(mutant)).not.toBe('');
+    }
+    const both = withMutant(
+      withMutant(withMutant(DEFAULT_CONFIG, 'acceptors', 'A1'), 'leaders', 'P1'),
+      'acceptors',
+      'D2',
+    );
+    expect(both.mutants).toEqual(['P1', 'D2']);
+    expect(protocolOf(both).leader).toBe(mutantNamed('P1')!.leader);
+    expect(withMutant(both, 'leaders', null).mutants).toEqual(['D2']);
+    expect(KNOWN_LENGTHS.every(({ id }) => mutantNamed(id) !== undefined)).toBe(true);
+  });
+
+  it('names the conjuncts that a mutant drops', () => {
+    expect(changeOf(mutantNamed('A2')!)).toContain(
+      'Drops the conjunct ballot-not-below-promise. Breaks promise-kept: ',
+    );
+    expect(changeOf(mutantNamed('P1')!)).toContain(
+      'Drops the conjunct accept-takes-highest-vote. ',
+    );
+    expect(changeOf(mutantNamed('A1')!)).toMatch(/^Breaks promise-reports-highest-vote/);
+    expect(changeOf(mutantNamed('A23')!)).toBe('Agreement holds, but the cluster can get stuck.');
+  });
+
+  it('puts right what is out of range', () => {
+    expect(
+      withinLimits({
+        acceptors: 99,
+        leaders: 0,
+        ballots: 2.5,
+        values: -1,
+        quorums: [9, 0],
+        mutants: ['A1', 'nobody', 'A2', 'P1'],
+      }),
+    ).toEqual({
+      acceptors: 5,
+      leaders: 1,
+      ballots: 1,
+      values: 1,
+      quorums: [5, 1],
+      mutants: ['A2', 'P1'],
+    });
+  });
+});
+
+describe('page state', () => {
+  const act = (text: string) => ({ kind: 'take', act: readAct(text)! }) as const;
+  const after = (...commands: Parameters<typeof update>[1][]): PageState =>
+    commands.reduce(update, FIRST_STATE);
+
+  it('keeps a branch for each way that was tried, and finds it again', () => {
+    const first = after(
+      act('prepare1'),
+      act('prepare1~a1'),
+      act('prepare1~a2'),
+      { kind: 'go', to: 1 },
+      act('prepare2'),
+    );
+    expect(first.branches.map(({ acts }) => acts.length)).toEqual([3, 2]);
+    expect([first.branch, first.cursor]).toEqual([1, 2]);
+    const back = update(first, { kind: 'branch', by: 1 });
+    expect([back.branch, back.cursor]).toEqual([0, 2]);
+    expect(update(update(back, { kind: 'go', to: 1 }), { kind: 'branch', by: -1 })).toMatchObject({
+      branch: 1,
+      cursor: 1,
+    });
+    // The same step again is no new branch.
+    expect(update(update(first, { kind: 'go', to: 1 }), act('prepare1~a1'))).toMatchObject({
+      branch: 0,
+      cursor: 2,
+      branches: { length: 2 },
+    });
+    expect(after({ kind: 'branch', by: 1 })).toBe(FIRST_STATE);
+  });
+
+  it('stays within the run, and keeps what is possible of it in another cluster', () => {
+    expect(after({ kind: 'move', by: -1 }).cursor).toBe(0);
+    expect(after(act('prepare1'), { kind: 'go', to: Infinity }).cursor).toBe(1);
+    const open = after({ kind: 'open', run: SEED, cursor: 17, lesson: 9, notice: null });
+    const correct = update(open, { kind: 'configure', config: DEFAULT_CONFIG });
+    expect(runOf(correct).acts).toHaveLength(14);
+    expect([
+      correct.cursor,
+      correct.notice?.startsWith('In this cluster step 15 of the run cannot be taken'),
+    ]).toEqual([14, true]);
+    expect(update(correct, { kind: 'warn', notice: null }).notice).toBeNull();
+    expect(update(open, { kind: 'nextBreak' }).cursor).toBe(13);
+    expect(runOf(update(open, { kind: 'clear' })).acts).toEqual([]);
+    const again = update(open, {
+      kind: 'open',
+      run: { ...SEED, config: { ...SEED.config } },
+      cursor: 11,
+      lesson: 9,
+      notice: null,
+      reveal: { step: 11, acceptor: 1, ballot: 1 },
+    });
+    expect(again).toMatchObject({ branches: { length: 1 }, cursor: 11, reveal: { step: 11 } });
+    expect(
+      update(again, {
+        kind: 'open',
+        run: { ...SEED, acts: SEED.acts.slice(0, 3) },
+        cursor: 0,
+        lesson: null,
+        notice: null,
+      }),
+    ).toMatchObject({ branches: { length: 2 }, branch: 1, lesson: null, reveal: null });
+  });
+});
+
+describe('flow', () => {
+  it('leads with one command through every lesson: steps, the question, the answer, and the next', () => {
+    let state = update(FIRST_STATE, openLesson(1));
+    const labels: string[] = [];
+    for (
+      let next = flowOf(state).next;
+      next !== null && labels.length < 400;
+      next = flowOf(state).next
+    ) {
+      const { isAsking, isHiding } = flowOf(state);
+      expect([isAsking, isAsking && !isHiding]).toEqual([next.label === 'See what happens', false]);
+      labels.push(next.label);
+      state = update(state, next.command);
+    }
+    expect(
+      ['See what happens', 'The answer', 'Next lesson'].map(
+        (label) => labels.filter((one) => one === label).length,
+      ),
+    ).toEqual([16, 16, 15]);
+    // At the end a rule is dropped, and it is the reader's turn.
+    expect([labels.at(-1), state.lesson, runOf(state).config.mutants.length]).toEqual([
+      'Now you',
+      null,
+      1,
+    ]);
+  });
+
+  it('goes from the question to what comes of an answer, and back to it', () => {
+    const asked = stateOfAddress('#lesson=9&at=10')!;
+    const { lessonRun } = flowOf(asked);
+    const refused = update(asked, tryOut(9, lessonRun!, lessonRun!.tries[1]!));
+    expect([refused.cursor, flowOf(refused).attempt?.says, flowOf(refused).isHiding]).toEqual([
+      11,
+      'refuse',
+      true,
+    ]);
+    const end = update(refused, { kind: 'go', to: Infinity });
+    expect(flowOf(end).next).toMatchObject({ label: 'Back to the question', isStop: true });
+    const back = update(end, flowOf(end).next!.command);
+    expect([back.cursor, flowOf(back).isAsking, runOf(back)]).toEqual([10, true, runOf(asked)]);
+    // The other answer is what happens in the lesson.
+    expect(flowOf(update(asked, tryOut(9, lessonRun!, lessonRun!.tries[0]!)))).toMatchObject({
+      attempt: null,
+      next: { label: 'Step' },
+    });
+    expect(linkOf(refused, flowOf(refused))).toContain('lesson=9&cluster=');
+    expect(flowOf(stateOfAddress(`#${linkOf(refused, flowOf(refused))!}`)!).attempt?.says).toBe(
+      'refuse',
+    );
+  });
+
+  it('gives a link to every step of a lesson that leads back to it, and reads those that were given before', () => {
+    for (const hash of ['#lesson=1', '#lesson=9&at=17', '#lesson=4&at=3&present']) {
+      const state = stateOfAddress(hash)!;
+      expect(`#${linkOf(state, flowOf(state))}`).toBe(hash.replace('&present', ''));
+    }
+    const long = stateOfAddress(
+      '#lesson=6&cluster=3,2,2,2&mutants=D1&run=prepare1,prepare1~a3&at=1',
+    )!;
+    expect([long.lesson, long.cursor, flowOf(long).lessonRun?.label]).toEqual([6, 1, 'a crash']);
+    expect(stateOfAddress('#lesson=17')).toBeNull();
+    expect(stateOfAddress('#lesson=77&cluster=3,2,2,2')!.lesson).toBeNull();
+  });
+
+  it('knows when the rule was put back, and when the run was left', () => {
+    const end = stateOfAddress('#lesson=9&at=17')!;
+    const restored = update(end, {
+      kind: 'configure',
+      config: { ...runOf(end).config, mutants: [] },
+    });
+    expect(flowOf(restored)).toMatchObject({ isRestored: true, isAsking: false });
+    const left = update(update(end, { kind: 'go', to: 2 }), {
+      kind: 'take',
+      act: readAct('prepare3')!,
+    });
+    expect(flowOf(left)).toMatchObject({
+      lessonRun: null,
+      isHiding: false,
+      next: { label: 'Back to the lesson' },
+    });
+  });
+});
+
+describe('keys and rows', () => {
+  it('leaves keys with modifiers, and keys in fields, alone', () => {
+    const key = (name: string, ctrlKey = false) => ({
+      key: name,
+      ctrlKey,
+      altKey: false,
+      metaKey: false,
+    });
+    expect(commandOf(key('ArrowRight'), 'BODY')).toBe('forward');
+    expect(commandOf(key('3'), 'button')).toEqual({ take: 3 });
+    expect(commandOf(key('ArrowRight', true), 'BODY')).toBeNull();
+    for (const field of ['input', 'SELECT', 'textarea'])
+      expect(commandOf(key('n'), field)).toBeNull();
+    expect(
+      ['ArrowRight', 'ArrowDown', 'Home'].map((name) => commandOf(key(name), 'SELECT')),
+    ).toEqual(['forward', null, null]);
+    expect(commandOf(key('ArrowRight'), 'INPUT')).toBeNull();
+    expect(commandOf(key('0'), 'BODY')).toBeNull();
+  });
+
+  it('draws the rows in sight, and scrolls no more than is needed', () => {
+    expect(shownOf(100_001, 40, 2_000_000, 400)).toEqual({ first: 49_992, end: 50_018 });
+    expect(shownOf(3, 40, 0, 400)).toEqual({ first: 0, end: 3 });
+    expect(scrollTo(5, 40, 0, 400)).toBe(0);
+    expect(scrollTo(50_000, 40, 0, 400)).toBe(50_002 * 40 - 400);
+    expect(scrollTo(10, 40, 4000, 400)).toBe(360);
+    // Where there is room for one row, that one.
+    expect(scrollTo(10, 40, 0, 60)).toBe(400);
+  });
+});

@@ -1,0 +1,63 @@
+/** What the keys do, and what the signs mean. */
+import { PLAIN_NAMES } from '../../../model/words.js';
+import { Glyph } from '../diagram/glyph.js';
+import { KEYS } from '../views/keys.js';
+import type { Shape } from '../playback/story.js';
+
+const SIGNS: readonly (readonly [shape: Shape, meaning: string])[] = [
+  ['prepare', 'a leader sends prepare; in it the ballot'],
+  [
+    'promise',
+    'an acceptor promises the ballot; below it a fence, for no vote in a lower ballot may come after it: to one that does a red line leads down',
+  ],
+  ['accept', 'a leader sends accept; in it the value'],
+  ['vote', 'an acceptor votes for the value'],
+  ['refusal', 'an acceptor refuses'],
+  ['loss', 'a message is lost on its way'],
+  ['crash', 'an acceptor crashes, and restarts'],
+];
+
+const Sign = ({ shape }: { readonly shape: Shape }) => (
+  <svg class="diagram" aria-hidden="true" viewBox="0 0 28 28">
+    <Glyph
+      row={{ shape, ballot: 2, value: shape === 'accept' || shape === 'vote' ? 0 : null }}
+      x={14}
+      y={14}
+      names={PLAIN_NAMES}
+    />
+    {shape === 'promise' && <path class="fence" d="M3 29h22" />}
+  </svg>
+);
+
+export const HelpView = () => (
+  <section class="panel help" aria-labelledby="help-title">
+    <h2 id="help-title">Keys and signs</h2>
+    <div class="help-columns">
+      <dl>
+        {KEYS.map(({ key, does }) => [
+          <dt>
+            <kbd>{key === ' ' ? 'Space' : key.replace('Arrow', '')}</kbd>
+          </dt>,
+          <dd>{does}</dd>,
+        ])}
+        <dt>
+          <kbd>1</kbd> to <kbd>9</kbd>
+        </dt>
+        <dd>take the step with that number</dd>
+      </dl>
+      <dl class="signs">
+        {SIGNS.map(([shape, meaning]) => [
+          <dt>
+            <Sign shape={shape} />
+          </dt>,
+          <dd>{meaning}</dd>,
+        ])}
+      </dl>
+    </div>
+    <p>
+      A cell of the ballot table reads <em>voted</em> (the value), <em>never</em> (the acceptor has
+      gone past the ballot without a vote in it) or <em>open</em>. Messages are never used up: one
+      that was lost can be sent again, one that was delivered can arrive again.
+    </p>
+  </section>
+);

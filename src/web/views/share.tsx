@@ -1,0 +1,155 @@
+/** What can be taken away from what is on the page: links, the page itself, figures and text. */
+import { useState } from 'preact/hooks';
+import { figureText } from '../diagram/figure.js';
+import { mutantsOf, sizeText } from '../run/config.js';
+import { caseCommand, inputsOf, traceText } from '../run/export.js';
+import type { Run } from '../run/run.js';
+import { frameText, isOfThisMachine, linkText, pageText } from '../run/share.js';
+import { paperText } from '../playback/paper.js';
+import type { Story } from '../playback/story.js';
+
+interface ShareProps {
+  readonly story: Story;
+  readonly cursor: number;
+  /** Null while somebody's log is shown. */
+  readonly run: Run | null;
+}
+
+function download(text: string, name: string, type: string): void {
+  const address = URL.createObjectURL(new Blob([text], { type }));
+  const link = document.createElement('a');
+  link.href = address;
+  link.download = name;
+  link.click();
+  URL.revokeObjectURL(address);
+}
+
+export function ShareView({ story, cursor, run }: ShareProps) {
+  const [said, say] = useState('');
+  const copy = async (words: string, what: string, more = ''): Promise<void> => {
+    try {
+      await navigator.clipboard.writeText(words);
+      say(`${what} copied.${more}`);
+    } catch {
+      say(words);
+    }
+  };
+  const isWhole = run !== null && run.config.origin === undefined;
+  const title =
+    run === null
+      ? 'A run of Paxos, from a log.'
+      : `A run of Paxos with ${[sizeText(run.config), ...mutantsOf(run.config).map((mutant) => mutant.title)].join('; ')}.`;
+  const place = isOfThisMachine(location)
+    ? ' Only this machine can open this address. For others, put page.html (The page, one file) on any web server or beside your slides: what follows # works there, too.'
+    : '';
+  return (
+    <section class="panel" aria-labelledby="share-title">
+      <h2 id="share-title">Take it with you</h2>
+      {isWhole && (
+        <div class="fields">
+          <button
+            type="button"
+            onClick={() => void copy(linkText(location), 'The link to this step', place)}
+          >
+            Link to this step
+          </button>
+          <button
+            type="button"
+            onClick={() =>
+              void copy(frameText(location), 'A frame for slides, or for a page,', place)
+            }
+          >
+            Frame for slides
+          </button>
+          <button
+            type="button"
+            onClick={() => download(pageText(document), 'page.html', 'text/html')}
+          >
+            The page, one file
+          </button>
+        </div>
+      )}
+      <div class="fields">
+        <button
+          type="button"
+          disabled={cursor === 0}
+          onClick={() => download(figureText(story, cursor), 'run.svg', 'image/svg+xml')}
+        >
+          Figure (SVG)
+        </button>
+        {(['Markdown', 'LaTeX'] as const).map((markup) => (
+          <button
+            type="button"
+            key={markup}
+            disabled={cursor === 0}
+            onClick={() =>
+              void copy(paperText(story, cursor, title, markup), `The steps as ${markup}`)
+            }
+          >
+            Text ({markup})
+          </button>
+        ))}
+        {isWhole && (
+          <button
+            type="button"
+            disabled={run.acts.length === 0}
+            onClick={() =>
+              download(
+                traceText(run, 'a run of the teaching page'),
+                'run.ndjson',
+                'application/x-ndjson',
+              )
+            }
+          >
+            Log for paxcheck check
+          </button>
+        )}
+      </div>
+      {isWhole && (
+        <Case
+          run={run}
+          cursor={cursor}
+          copy={(inputs) => void copy(caseCommand(inputs), 'The command')}
+        />
+      )}
+      <p class="said-line" role="status">
+        {said}
+      </p>
+    </section>
+  );
+}
+
+/** What one acceptor was sent, for an implementation to be driven with. */
+function Case({
+  run,
+  cursor,
+  copy,
+}: {
+  readonly run: Run;
+  readonly cursor: number;
+  readonly copy: (inputs: string) => void;
+}) {
+  const [acceptor, setAcceptor] = useState(0);
+  const inputs = inputsOf(run, Math.min(acceptor, run.config.acceptors - 1), cursor);
+  return (
+    <div class="fields">
+      <label>
+        what{' '}
+        <select
+          value={acceptor}
+          onChange={({ currentTarget }) => setAcceptor(Number(currentTarget.value))}
+        >
+          {Array.from({ length: run.config.acceptors }, (_, index) => (
+            <option key={index} value={index}>
+              a{index + 1}
+            </option>
+          ))}
+        </select>{' '}
+        was sent, for your own acceptor:
+      </label>
+      <button type="button" disabled={inputs === null} onClick={() => copy(inputs!)}>
+        Command for paxcheck drive
+      </button>
+    </div>
+  );
+}
