@@ -1,6 +1,9 @@
-// The teaching page in a real Chromium: every step of every lesson in every window, links, hostile traces, accessibility, and pictures of
-// each view in screenshots/. Without Chromium this is skipped, and says how to get it. --find: only whether there is one; installs it on a machine of CI's own.
-// --picture: no tests, but the picture in README.md and spec/teaching.md.
+// Tests the teaching page in Chromium: every lesson step at every viewport, links, malformed traces
+// and accessibility. Screenshots go to screenshots/. Without Chromium, prints how to install it and
+// skips.
+//
+//   --find     Only reports whether Chromium is available. In CI, installs it first.
+//   --picture  Runs no tests; retakes the screenshot in README.md and spec/teaching.md.
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, statSync } from 'node:fs';
@@ -9,37 +12,44 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { buildPage } from './page.mjs';
 
-const PICTURE = fileURLToPath(new URL('../src/web/page.png', import.meta.url));
-const NAMES = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable'];
+const SCREENSHOT_PATH = fileURLToPath(new URL('../src/web/page.png', import.meta.url));
+const CHROMIUM_COMMANDS = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable'];
 
-const works = (command, ...args) => spawnSync(command, args, { stdio: 'ignore' }).status === 0;
-const installed = () =>
-  [process.env.PAXCHECK_CHROMIUM, ...NAMES].find(
-    (name) => name !== undefined && works(name, '--version'),
+const succeeds = (command, ...args) => spawnSync(command, args, { stdio: 'ignore' }).status === 0;
+const findInstalledChromium = () =>
+  [process.env.PAXCHECK_CHROMIUM, ...CHROMIUM_COMMANDS].find(
+    (name) => name !== undefined && succeeds(name, '--version'),
   );
 
-function find() {
-  const found = installed();
-  if (found !== undefined || process.env.CI !== 'true' || process.getuid?.() !== 0) return found;
-  const install = () => works('apt-get', 'install', '--yes', '--no-install-recommends', 'chromium');
-  return install() || (works('apt-get', 'update') && install()) ? installed() : undefined;
+function findOrInstallChromium() {
+  const command = findInstalledChromium();
+  if (command !== undefined || process.env.CI !== 'true' || process.getuid?.() !== 0)
+    return command;
+  const install = () =>
+    succeeds('apt-get', 'install', '--yes', '--no-install-recommends', 'chromium');
+  return install() || (succeeds('apt-get', 'update') && install())
+    ? findInstalledChromium()
+    : undefined;
 }
 
-const whereIs = (name) =>
+const resolveExecutable = (name) =>
   name.includes('/')
     ? name
     : spawnSync('sh', ['-c', `command -v ${name}`], { encoding: 'utf8' }).stdout.trim();
 
-const launched = (executablePath) => ({
+const launchOptions = (executablePath) => ({
   executablePath,
   args: ['--no-sandbox', '--disable-dev-shm-usage'],
 });
 
-/** All test files share one browser. */
-async function test(executablePath, page, options) {
+/** Runs the page tests. All test files share one browser. */
+async function runPageTests(executablePath, page, extraArguments) {
   const { chromium: browsers } = await import('playwright-core');
-  const server = await browsers.launchServer({ ...launched(executablePath), host: '127.0.0.1' });
-  const vitest = [
+  const server = await browsers.launchServer({
+    ...launchOptions(executablePath),
+    host: '127.0.0.1',
+  });
+  const vitestArguments = [
     'vitest',
     'run',
     '--config',
@@ -49,21 +59,21 @@ async function test(executablePath, page, options) {
     '--hookTimeout',
     '60000',
     'src/web/chromium',
-    ...options,
+    ...extraArguments,
   ];
-  const run = spawn('npx', vitest, {
+  const vitestProcess = spawn('npx', vitestArguments, {
     stdio: 'inherit',
     env: { ...process.env, PAXCHECK_PAGE: page, PAXCHECK_BROWSER: server.wsEndpoint() },
   });
-  const [status] = await once(run, 'exit');
+  const [status] = await once(vitestProcess, 'exit');
   process.exitCode = status ?? 1;
   await server.close();
 }
 
-/** Lesson 9, at its end. */
-async function picture(executablePath, page) {
+/** Saves a screenshot of the last step of lesson 9. */
+async function takeScreenshot(executablePath, page) {
   const { chromium: browsers } = await import('playwright-core');
-  const browser = await browsers.launch(launched(executablePath));
+  const browser = await browsers.launch(launchOptions(executablePath));
   const tab = await browser.newPage({
     viewport: { width: 1280, height: 720 },
     deviceScaleFactor: 1,
@@ -71,23 +81,23 @@ async function picture(executablePath, page) {
   await tab.goto(`${pathToFileURL(page).href}#lesson=9&at=17&present`);
   await tab.getByRole('button', { name: 'Answer' }).first().click();
   await tab.mouse.move(0, 0);
-  await tab.screenshot({ path: PICTURE });
+  await tab.screenshot({ path: SCREENSHOT_PATH });
   await browser.close();
-  console.log(`${PICTURE}: ${statSync(PICTURE).size} bytes`);
+  console.log(`${SCREENSHOT_PATH}: ${statSync(SCREENSHOT_PATH).size} bytes`);
 }
 
-const chromium = find();
-const isAsked = process.argv.includes('--find');
+const chromium = findOrInstallChromium();
+const isFindOnly = process.argv.includes('--find');
 if (chromium === undefined) {
   console.log(
     'skipped: no chromium; on Debian: apt-get install chromium, elsewhere: PAXCHECK_CHROMIUM=/path/to/chromium npm run test:page',
   );
-  process.exitCode = isAsked ? 1 : 0;
-} else if (!isAsked) {
+  process.exitCode = isFindOnly ? 1 : 0;
+} else if (!isFindOnly) {
   const folder = mkdtempSync(join(tmpdir(), 'paxcheck-page-'));
   const file = join(folder, 'page.html');
   await buildPage(file);
-  if (process.argv.includes('--picture')) await picture(whereIs(chromium), file);
-  else await test(whereIs(chromium), file, process.argv.slice(2));
+  if (process.argv.includes('--picture')) await takeScreenshot(resolveExecutable(chromium), file);
+  else await runPageTests(resolveExecutable(chromium), file, process.argv.slice(2));
   rmSync(folder, { recursive: true, force: true });
 }

@@ -1,4 +1,5 @@
-// Builds dist/: types that mirror the project, and the code in few files (bundle.mjs).
+// Builds dist/: type declarations, the bundled code (bundle.mjs), the adapters and the teaching
+// page.
 import { execFileSync } from 'node:child_process';
 import { chmodSync, cpSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -10,15 +11,17 @@ import { buildPage } from './page.mjs';
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 const tsc = createRequire(import.meta.url).resolve('typescript/bin/tsc');
 
-const INSTALLED = ['__pycache__', 'node_modules', 'build'];
+const GENERATED_FOLDERS = ['__pycache__', 'node_modules', 'build'];
 
-/** Those in other languages: nobody compiles them. */
+/** Copies the adapters that are not written in TypeScript, which need no compilation. */
 function copyAdapters() {
-  const isCopied = (path) =>
-    statSync(path).isDirectory() ? !INSTALLED.includes(basename(path)) : !path.endsWith('.ts');
+  const shouldCopy = (path) =>
+    statSync(path).isDirectory()
+      ? !GENERATED_FOLDERS.includes(basename(path))
+      : !path.endsWith('.ts');
   cpSync('conformance/adapters', 'dist/conformance/adapters', {
     recursive: true,
-    filter: isCopied,
+    filter: shouldCopy,
   });
 }
 
@@ -31,12 +34,12 @@ function copyAdapters() {
 function keepReleasedTypes() {
   const file = 'dist/src/trace/wire/wire.d.ts';
   const text = readFileSync(file, 'utf8');
-  const kept = text.replace(/(interface PromiseEvent \{[^}]*?)votes\?:/, '$1votes:');
-  if (kept === text)
+  const patched = text.replace(/(interface PromiseEvent \{[^}]*?)votes\?:/, '$1votes:');
+  if (patched === text)
     throw new Error(
       `${file} has no PromiseEvent whose votes may be missing: take keepReleasedTypes out`,
     );
-  writeFileSync(file, kept);
+  writeFileSync(file, patched);
 }
 
 rmSync('dist', { recursive: true, force: true });

@@ -1,5 +1,6 @@
-// Compiles the sources into few files, for Node takes longer to find hundreds of modules than to run them. What users, workers and
-// adapters name keeps its place, so that a path relative to it is the same as in the sources; the rest is in dist/parts.
+// Bundles the sources into a few files, because Node takes longer to resolve hundreds of modules
+// than to run them. Entry points that users, workers and adapters refer to keep their source paths.
+// Shared chunks go to dist/parts.
 import { cpSync, readFileSync, readdirSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -7,7 +8,7 @@ import { rolldown } from 'rolldown';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
-const NAMED = [
+const FIXED_ENTRY_POINTS = [
   'src/index.ts',
   'src/drive.ts',
   'src/model.ts',
@@ -16,46 +17,52 @@ const NAMED = [
   'src/engine/threads/worker.ts',
   ...['compiler', 'loader', 'register'].map((name) => `src/cli/loader/${name}.mjs`),
 ];
-const subjects = ['conformance/subjects', 'conformance/adapters/typescript'].flatMap((folder) =>
+const subjectFiles = ['conformance/subjects', 'conformance/adapters/typescript'].flatMap((folder) =>
   readdirSync(root + folder, { recursive: true })
     .filter((name) => /(?<!\.test)\.ts$/.test(name))
     .map((name) => `${folder}/${name}`),
 );
-export const entries = [...NAMED, ...subjects];
+export const entries = [...FIXED_ENTRY_POINTS, ...subjectFiles];
 
-const named = (file) => file.replace(/ts$/, 'js');
+const outputName = (file) => file.replace(/ts$/, 'js');
 
-/** What a module finds beside itself it still finds from where it has come to. */
-const places = (here) => ({
+/**
+ * Plugin that rewrites `import.meta.url` to the module's source location, so that relative paths
+ * still resolve after bundling.
+ */
+const preserveSourceUrls = (chunkUrlExpression) => ({
   name: 'places',
   transform(code, id) {
     return code.includes('import.meta.url')
       ? code.replaceAll(
           'import.meta.url',
-          `urlOfSource(${JSON.stringify(named(relative(root, id)))})`,
+          `urlOfSource(${JSON.stringify(outputName(relative(root, id)))})`,
         )
       : null;
   },
   renderChunk(code, { fileName }) {
-    return code.replace(/urlOfSource\("([^"]*)"\)/g, (_, place) =>
-      place === fileName
-        ? here
-        : `new URL(${JSON.stringify(relative(dirname(fileName), place))}, ${here}).href`,
+    return code.replace(/urlOfSource\("([^"]*)"\)/g, (_, sourcePath) =>
+      sourcePath === fileName
+        ? chunkUrlExpression
+        : `new URL(${JSON.stringify(relative(dirname(fileName), sourcePath))}, ${chunkUrlExpression}).href`,
     );
   },
 });
 
-/** Of Node's own modules those that take long to load and are seldom used, with the functions that we take from them: they are loaded by the first call. */
-const SELDOM = {
+/**
+ * Built-in modules that load slowly and are rarely used, with the functions that we import from
+ * them. The bundle loads each module on the first call.
+ */
+const LAZY_BUILTINS = {
   'node:crypto': ['createHash', 'randomBytes', 'randomUUID'],
   'node:http': ['createServer'],
   'node:child_process': ['execFileSync', 'spawn', 'spawnSync'],
 };
-const late = {
+const lazyBuiltinsPlugin = {
   name: 'late',
-  resolveId: (id) => (id in SELDOM ? `\0${id}` : null),
+  resolveId: (id) => (id in LAZY_BUILTINS ? `\0${id}` : null),
   load: (id) =>
-    SELDOM[id.slice(1)]
+    LAZY_BUILTINS[id.slice(1)]
       ?.map(
         (name) =>
           `export const ${name} = (...args) => process.getBuiltinModule('${id.slice(1)}').${name}(...args);`,
@@ -63,8 +70,11 @@ const late = {
       .join('\n') ?? null,
 };
 
-/** Small modules that most commands need; the others lie with those that are needed by the same commands. */
-const TOGETHER = [
+/**
+ * Chunk groups for the small modules that most commands need. Rolldown groups the other modules by
+ * the commands that import them.
+ */
+const CHUNK_GROUPS = [
   {
     name: 'start',
     test: /node:|src.(base|cli.terminal.(exit-code|failure|paths|print|usage-error|version))/,
@@ -74,20 +84,25 @@ const TOGETHER = [
   { name: 'trace', test: /src.trace/ },
 ];
 
-const isExternal = (id) => /^[^./\0]/.test(id) && !(id in SELDOM);
+const isExternal = (id) => /^[^./\0]/.test(id) && !(id in LAZY_BUILTINS);
 
-/** Packages that scripts have in them, with their licences at the end. */
-const TAKEN_IN = ['commander', '@commander-js/extra-typings'];
-const licences = () =>
-  TAKEN_IN.map(
+/**
+ * Packages that are inlined into the command scripts. Their licences are appended to each script.
+ */
+const INLINED_PACKAGES = ['commander', '@commander-js/extra-typings'];
+const readLicences = () =>
+  INLINED_PACKAGES.map(
     (name) => `/* ${name}\n${readFileSync(`${root}node_modules/${name}/LICENSE`, 'utf8')}*/`,
   ).join('\n');
 
-/** A command once more, for src/cli/loader/scripts.ts: all that it always needs in one file. */
-async function script(folder, command) {
+/**
+ * Bundles one command as a single CommonJS script, whose compiled code src/cli/loader/scripts.ts
+ * can cache.
+ */
+async function bundleCommandScript(folder, command) {
   const entry = `\0${command}`;
-  const text = `import ${JSON.stringify(`${root}src/cli/${command}/${command}.ts`)}; export * from ${JSON.stringify(`${root}src/cli/start.ts`)};`;
-  const alone = {
+  const entrySource = `import ${JSON.stringify(`${root}src/cli/${command}/${command}.ts`)}; export * from ${JSON.stringify(`${root}src/cli/start.ts`)};`;
+  const singleCommandPlugin = {
     name: 'alone',
     resolveId: (id, importer, { kind }) =>
       id === entry
@@ -95,49 +110,49 @@ async function script(folder, command) {
         : kind === 'dynamic-import' && importer.endsWith('cli.ts') && !id.endsWith(`/${command}.js`)
           ? false
           : null,
-    load: (id) => (id === entry ? text : null),
+    load: (id) => (id === entry ? entrySource : null),
   };
-  const bundled = await rolldown({
+  const build = await rolldown({
     cwd: root,
     input: entry,
     platform: 'node',
-    external: (id) => isExternal(id) && !TAKEN_IN.includes(id),
+    external: (id) => isExternal(id) && !INLINED_PACKAGES.includes(id),
     preserveEntrySignatures: 'allow-extension',
     checks: { ineffectiveDynamicImport: false },
-    plugins: [alone, places('scriptUrl'), late],
+    plugins: [singleCommandPlugin, preserveSourceUrls('scriptUrl'), lazyBuiltinsPlugin],
   });
-  await bundled.write({
+  await build.write({
     dir: folder,
     format: 'cjs',
-    postFooter: ({ isEntry }) => (isEntry ? licences() : ''),
+    postFooter: ({ isEntry }) => (isEntry ? readLicences() : ''),
     comments: false,
     dynamicImportInCjs: false,
     entryFileNames: `scripts/${command}.cjs`,
     chunkFileNames: `scripts/${command}-[name].cjs`,
   });
-  await bundled.close();
+  await build.close();
 }
 
-/** Writes into the folder all that runs. */
+/** Writes all executable code and its data files into `folder`. */
 export async function bundle(folder) {
-  const bundled = await rolldown({
+  const build = await rolldown({
     cwd: root,
-    input: Object.fromEntries(entries.map((file) => [named(file), file])),
+    input: Object.fromEntries(entries.map((file) => [outputName(file), file])),
     platform: 'node',
     external: isExternal,
-    plugins: [places('import.meta.url'), late],
+    plugins: [preserveSourceUrls('import.meta.url'), lazyBuiltinsPlugin],
   });
-  await bundled.write({
+  await build.write({
     dir: folder,
     comments: false,
     entryFileNames: '[name]',
     chunkFileNames: 'parts/[name].js',
-    codeSplitting: { groups: TOGETHER },
+    codeSplitting: { groups: CHUNK_GROUPS },
   });
-  await bundled.close();
-  for (const command of ['explore', 'check']) await script(folder, command);
-  for (const data of ['spec/schema', 'src/map/maps'])
-    cpSync(root + data, `${folder}/${data}`, { recursive: true });
+  await build.close();
+  for (const command of ['explore', 'check']) await bundleCommandScript(folder, command);
+  for (const dataFolder of ['spec/schema', 'src/map/maps'])
+    cpSync(root + dataFolder, `${folder}/${dataFolder}`, { recursive: true });
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) await bundle(process.argv[2]);

@@ -1,14 +1,18 @@
-// Tests start programs from a bundle that bundle-tests.mjs makes: from the sources it takes five times as long.
+// Tests start programs from the bundle that bundle-tests.mjs writes, because starting from the
+// sources takes five times as long.
 import process from 'node:process';
 import { fileURLToPath, URL } from 'node:url';
 
-/** Lies where dist/ does, for programs look around themselves. The processes that run tests inherit its name. */
-const folder = (process.env.PAXCHECK_BUNDLE ??= fileURLToPath(
+/**
+ * The bundle is a sibling of dist/, because programs find their data files by relative path. Test
+ * workers inherit the path through the environment.
+ */
+const bundleFolder = (process.env.PAXCHECK_BUNDLE ??= fileURLToPath(
   new URL(`../dist-tests-${process.pid}/`, import.meta.url),
 ));
 
 /**
- * The path of a program, by its name in the package: `bundled('src/cli/main.js')` is the command.
+ * Returns the path of a bundled program, such as `bundled('src/cli/main.js')` for the CLI.
  * @param {string} file
  */
-export const bundled = (file) => folder + file;
+export const bundled = (file) => bundleFolder + file;

@@ -1,5 +1,6 @@
-// Compiles the programs of .ci/consumer, and the examples in the docstrings, against the packed package as its users do: with the oldest TypeScript that we support
-// and newer ones, in both ways to find modules, and with the types of libraries checked. Needs what `npm run build` has built.
+// Compiles the programs in .ci/consumer and the docstring examples against the packed package.
+// Covers the oldest supported TypeScript and newer versions, and both module resolution modes, with
+// library type checks on. Run `npm run build` first.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,8 +8,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { examplesIn } from './examples.mjs';
 
-const VERSIONS = ['5.2', '5.9', '6.0'];
-const WAYS = [
+const TYPESCRIPT_VERSIONS = ['5.2', '5.9', '6.0'];
+const MODULE_SETTINGS = [
   { moduleResolution: 'node16', module: 'node16' },
   { moduleResolution: 'bundler', module: 'esnext' },
 ];
@@ -22,15 +23,15 @@ const npm = (/** @type {string[]} */ ...args) =>
     stdio: ['ignore', 'pipe', 'inherit'],
   });
 
-/** The package alone, without what it needs at run time: its types must not need that either. */
-function unpack() {
+/** Unpacks the package without its dependencies, because its types must compile without them. */
+function unpackPackage() {
   const [packed] = JSON.parse(npm('pack', root, '--ignore-scripts', '--json', '--loglevel=error'));
   const target = join(folder, 'node_modules/paxcheck');
   mkdirSync(target, { recursive: true });
   execFileSync('tar', ['xzf', join(folder, packed.filename), '-C', target, '--strip-components=1']);
 }
 
-/** The programs, and a file for each example. */
+/** Copies the consumer programs and writes one file per docstring example. */
 function writePrograms() {
   cpSync(join(root, '.ci/consumer'), folder, { recursive: true });
   const examples = ['check', 'drive', 'explore', 'traces'].flatMap((name) =>
@@ -49,17 +50,17 @@ try {
     '--no-audit',
     '--no-fund',
     '--loglevel=error',
-    ...VERSIONS.map((version) => `typescript-${version}@npm:typescript@~${version}.0`),
+    ...TYPESCRIPT_VERSIONS.map((version) => `typescript-${version}@npm:typescript@~${version}.0`),
   );
-  unpack();
+  unpackPackage();
   writePrograms();
-  for (const version of VERSIONS) {
-    for (const way of WAYS) {
+  for (const version of TYPESCRIPT_VERSIONS) {
+    for (const moduleSettings of MODULE_SETTINGS) {
       writeFileSync(
         join(folder, 'tsconfig.json'),
         JSON.stringify({
           compilerOptions: {
-            ...way,
+            ...moduleSettings,
             target: 'es2022',
             strict: true,
             noEmit: true,
@@ -75,7 +76,7 @@ try {
         { cwd: folder, encoding: 'utf8' },
       );
       console.log(
-        `${status === 0 ? 'ok    ' : 'FAILED'} TypeScript ${version}, ${way.moduleResolution}`,
+        `${status === 0 ? 'ok    ' : 'FAILED'} TypeScript ${version}, ${moduleSettings.moduleResolution}`,
       );
       if (status !== 0) {
         console.log(stdout);

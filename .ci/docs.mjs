@@ -1,5 +1,6 @@
-// Holds README.md and the pages of spec/ to what the product does. Blocks after a marker show a file, or what a command prints: they are written
-// anew. Lines of ```sh blocks that begin with "npx paxcheck" are run, with the files of spec/examples. --check only compares, and runs them.
+// Keeps README.md and the pages in spec/ consistent with the product. Regenerates each code block
+// that follows a `file`, `output` or `run` marker. With --check, compares the blocks instead, and
+// runs every `npx paxcheck` line of the `sh` blocks on the files in spec/examples.
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -13,8 +14,11 @@ const PAGES = [
     .filter((name) => name.endsWith('.md'))
     .map((name) => `spec/${name}`),
 ];
-/** Bad input, an adapter that fails, nothing tested, wrong usage: no example may end so. */
-const LAST_VERDICT = 2;
+/**
+ * Higher exit codes mean bad input, adapter failure, nothing tested or wrong usage. No example may
+ * end with one of those.
+ */
+const MAX_VERDICT_EXIT_CODE = 2;
 
 const folder = mkdtempSync(join(tmpdir(), 'paxcheck-docs-'));
 cpSync(`${root}spec/examples`, folder, { recursive: true });
@@ -23,17 +27,19 @@ cpSync(`${root}conformance/adapters`, `${folder}/conformance/adapters`, {
   filter: (path) => !/[\\/](?:node_modules|build)$/.test(path),
 });
 
-const main = [
+const paxcheckCommand = [
   process.execPath,
   '--import',
   `${root}src/cli/loader/register.mjs`,
   `${root}src/cli/main.ts`,
 ];
-/** As a user's shell would, but for `npx`, which would ask the registry. */
-function run(line) {
+/**
+ * Runs a documented command in a shell. Replaces `npx paxcheck`, which would query the registry.
+ */
+function runCommand(line) {
   const command = line
     .replace(/ +# .*$/, '')
-    .replaceAll('npx paxcheck', main.map((part) => `'${part}'`).join(' '));
+    .replaceAll('npx paxcheck', paxcheckCommand.map((part) => `'${part}'`).join(' '));
   return spawnSync('bash', ['-o', 'pipefail', '-c', command], {
     cwd: folder,
     encoding: 'utf8',
@@ -42,43 +48,48 @@ function run(line) {
   });
 }
 
-function printed(args) {
-  const { stdout, stderr } = run(`npx paxcheck ${args}`);
+function outputOf(args) {
+  const { stdout, stderr } = runCommand(`npx paxcheck ${args}`);
   if (stdout === '') throw new Error(`paxcheck ${args} printed nothing: ${stderr}`);
   return stdout.trimEnd();
 }
 
-const LANGUAGE = { '.mjs': 'js', '.ts': 'ts', '.py': 'python', '.ndjson': 'json' };
-const BLOCKS = {
-  file: (path) => [LANGUAGE[extname(path)] ?? '', readFileSync(root + path, 'utf8').trimEnd()],
-  output: (args) => ['', printed(args)],
-  /** The run of a mutant, from its first action on. */
+const LANGUAGE_BY_EXTENSION = { '.mjs': 'js', '.ts': 'ts', '.py': 'python', '.ndjson': 'json' };
+const BLOCK_GENERATORS = {
+  file: (path) => [
+    LANGUAGE_BY_EXTENSION[extname(path)] ?? '',
+    readFileSync(root + path, 'utf8').trimEnd(),
+  ],
+  output: (args) => ['', outputOf(args)],
+  /** The counterexample of a mutant, starting at its first action. */
   run: (mutant) => {
-    const lines = printed(`explore --mutant ${mutant} --invariant Agreement`).split('\n');
+    const lines = outputOf(`explore --mutant ${mutant} --invariant Agreement`).split('\n');
     return ['', lines.slice(lines.findIndex((line) => /^ +1\. /.test(line))).join('\n')];
   },
 };
 
-const block = /<!-- (file|output|run):([^\n]+?) -->\n(?:\n```\w*\n[\s\S]*?\n```\n)?/g;
+const markedBlockPattern = /<!-- (file|output|run):([^\n]+?) -->\n(?:\n```\w*\n[\s\S]*?\n```\n)?/g;
 const problems = [];
 
 for (const page of PAGES) {
-  const before = readFileSync(root + page, 'utf8');
-  const after = before.replace(block, (marker, kind, what) => {
-    const [language, text] = BLOCKS[kind](what);
-    return `<!-- ${kind}:${what} -->\n\n\`\`\`${language}\n${text}\n\`\`\`\n`;
+  const currentText = readFileSync(root + page, 'utf8');
+  const generatedText = currentText.replace(markedBlockPattern, (marker, kind, argument) => {
+    const [language, text] = BLOCK_GENERATORS[kind](argument);
+    return `<!-- ${kind}:${argument} -->\n\n\`\`\`${language}\n${text}\n\`\`\`\n`;
   });
-  if (before !== after && process.argv.includes('--check'))
+  if (currentText !== generatedText && process.argv.includes('--check'))
     problems.push(`${page} does not show what is there today: node .ci/docs.mjs writes it`);
-  else if (before !== after) writeFileSync(root + page, after);
+  else if (currentText !== generatedText) writeFileSync(root + page, generatedText);
 }
 
 if (process.argv.includes('--check')) {
   for (const page of PAGES) {
     for (const [, lines] of readFileSync(root + page, 'utf8').matchAll(/```sh\n([\s\S]*?)```/g)) {
-      for (const line of lines.split('\n').filter((each) => each.startsWith('npx paxcheck '))) {
-        const { status, stderr } = run(line);
-        if (status === null || status > LAST_VERDICT)
+      for (const line of lines
+        .split('\n')
+        .filter((candidate) => candidate.startsWith('npx paxcheck '))) {
+        const { status, stderr } = runCommand(line);
+        if (status === null || status > MAX_VERDICT_EXIT_CODE)
           problems.push(`${page}: exit code ${status} of ${line}\n${stderr}`);
       }
     }

@@ -1,4 +1,7 @@
-/** The examples in the docstrings of a file, each with the function that it is of. A test runs them, and consumers.mjs compiles them. */
+/**
+ * Extracts the docstring examples of a source file, each with the name of its function. A test runs
+ * the examples, and consumers.mjs compiles them.
+ */
 /** @type {(source: string) => { name: string; text: string }[]} */
 export const examplesIn = (source) =>
   [...source.matchAll(/ \* ```ts\n([^]*?) \* ```\n \*\/\nexport (?:async )?function (\w+)/g)].map(

@@ -1,4 +1,4 @@
-// Writes src/trace/wire/wire.ts from spec/schema/*.schema.json; with --check, only compares.
+// Generates src/trace/wire/wire.ts from spec/schema/*.schema.json. With --check, only compares.
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -24,43 +24,52 @@ function readSchemas() {
   ]);
 }
 
-/** One document of all schemas, so that a definition which two schemas share becomes one type. */
-function bundle(schemas) {
+/** Merges all schemas into one document, so that a shared definition becomes one type. */
+function mergeSchemas(schemas) {
   const names = new Map(
     schemas.flatMap(([name, { $id }]) => [
       [`${name}${suffix}`, name],
       [$id, name],
     ]),
   );
-  const definitions = schemas.map(([name, schema]) => [name, adapt(schema, name, names)]);
+  const definitions = schemas.map(([name, schema]) => [name, adaptSchema(schema, name, names)]);
   return {
     $defs: Object.fromEntries(definitions),
     anyOf: definitions.map(([name]) => ({ $ref: `#/$defs/${name}` })),
   };
 }
 
-/** Rewrites what the generator does not know: references between files, draft 2020's tuples, `true` as a definition. */
-function adapt(node, name, names) {
-  if (Array.isArray(node)) return node.map((item) => adapt(item, name, names));
+/**
+ * Rewrites constructs that the generator does not support: references between files, draft 2020
+ * tuples, and `true` as a definition.
+ */
+function adaptSchema(node, name, names) {
+  if (Array.isArray(node)) return node.map((item) => adaptSchema(item, name, names));
   if (typeof node !== 'object' || node === null) return node;
-  // The fields that `patternProperties` allow would give every type an index signature, and every typo a type.
+  // `patternProperties` is dropped because it would give every type an index signature, which hides
+  // misspelled field names.
   const { $id: _, patternProperties: __, $defs, $ref, prefixItems, ...rest } = node;
   const result = Object.fromEntries(
-    Object.entries(rest).map(([key, value]) => [key, adapt(value, name, names)]),
+    Object.entries(rest).map(([key, value]) => [key, adaptSchema(value, name, names)]),
   );
   if ($ref !== undefined) result.$ref = localReference($ref, name, names);
   if ($defs !== undefined) result.$defs = adaptDefinitions($defs, name, names);
   if (prefixItems !== undefined) {
     result.additionalItems = result.items ?? true;
-    result.items = adapt(prefixItems, name, names);
+    result.items = adaptSchema(prefixItems, name, names);
   }
   return result;
 }
 
 function adaptDefinitions(definitions, name, names) {
   const entries = Object.entries(definitions).map(([id, schema]) => {
-    const { title = id, description, ...rest } = schema === true ? {} : adapt(schema, name, names);
-    // A title makes the generator give every definition a name of its own; `{}` it would take for an object.
+    const {
+      title = id,
+      description,
+      ...rest
+    } = schema === true ? {} : adaptSchema(schema, name, names);
+    // A title makes the generator emit a named type. It would read `{}` as an object type, so an
+    // empty schema becomes `unknown`.
     const adapted = Object.keys(rest).length === 0 ? { tsType: 'unknown' } : rest;
     return [id, { title, ...(description && { description }), ...adapted }];
   });
@@ -91,7 +100,7 @@ function indent(text) {
 
 async function generate() {
   const options = { bannerComment: banner, format: false };
-  return indent(await compile(bundle(readSchemas()), 'Wire', options));
+  return indent(await compile(mergeSchemas(readSchemas()), 'Wire', options));
 }
 
 try {

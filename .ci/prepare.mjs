@@ -1,11 +1,12 @@
-// npm, pnpm and yarn run this in a checkout that they install or pack. A package from a git URL gets its dist/ nowhere else.
-// It must work before anything is installed: after `npm ci --omit=dev` there is nothing to build with, and `npm start` runs the sources.
+// Builds dist/ when npm, pnpm or yarn installs or packs a checkout; a package installed from a git
+// URL has no other source for it. Does nothing if the build tools are missing, as after `npm ci
+// --omit=dev`.
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
-const LAST_BUILT = 'dist/src/web/page.html';
+const LAST_BUILD_OUTPUT = 'dist/src/web/page.html';
 const SOURCES = ['model', 'src', 'conformance', 'spec/schema', '.ci'];
 
 function canBuild() {
@@ -19,21 +20,25 @@ function canBuild() {
   }
 }
 
-/** Folders count too: a file that is gone has changed its folder. */
-function isBuilt() {
-  if (!existsSync(LAST_BUILT)) return false;
-  const built = statSync(LAST_BUILT).mtimeMs;
+/**
+ * Returns true if dist/ is newer than every source. Folders are included, because deleting a file
+ * only changes its folder's timestamp.
+ */
+function isBuildCurrent() {
+  if (!existsSync(LAST_BUILD_OUTPUT)) return false;
+  const builtAtMs = statSync(LAST_BUILD_OUTPUT).mtimeMs;
   const paths = SOURCES.flatMap((folder) => [
     folder,
     ...readdirSync(folder, { recursive: true }).map((name) => `${folder}/${name}`),
   ]);
   return [...paths, 'package-lock.json', 'tsconfig.json'].every(
-    (path) => statSync(path).mtimeMs < built,
+    (path) => statSync(path).mtimeMs < builtAtMs,
   );
 }
 
-// npm prepares a package from a git URL twice. What is packed by hand, to be published, is always new.
-const isPacked = ['pack', 'publish'].includes(process.env.npm_command ?? '');
-// In a fresh clone that needs the tools first.
-if (isPacked && !canBuild()) await import('./setup.mjs');
-if (isPacked || (canBuild() && !isBuilt())) await import('./build.mjs');
+// npm prepares a package from a git URL twice, so an up-to-date build is reused. Packing and
+// publishing always rebuild.
+const isPacking = ['pack', 'publish'].includes(process.env.npm_command ?? '');
+// A fresh clone must install the build tools before it can be packed.
+if (isPacking && !canBuild()) await import('./setup.mjs');
+if (isPacking || (canBuild() && !isBuildCurrent())) await import('./build.mjs');

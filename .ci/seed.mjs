@@ -1,3 +1,3 @@
-// Property tests look at the same cases each time, so that a commit is not refused for what it did not bring.
-// PAXCHECK_SEED=random looks at others, PAXCHECK_SEED=N at those of a failure.
+// Property tests use a fixed seed, so that a commit cannot fail on an unrelated random case. Set
+// PAXCHECK_SEED=random to try new cases, or PAXCHECK_SEED=N to reproduce a failure.
 export const seed = process.env.PAXCHECK_SEED ?? '20261123';

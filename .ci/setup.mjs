@@ -1,28 +1,30 @@
-// Runs before `npm start` and `npm test`: installs the dependencies when they are missing or older than the lock file.
-// It must work before anything is installed, and write to stderr only: stdout belongs to the program.
+// Runs before `npm start` and `npm test`, and installs the dependencies if they are missing or
+// older than the lock file. It imports no package, and writes only to stderr because stdout belongs
+// to the program.
 import { spawnSync } from 'node:child_process';
 import { existsSync, lstatSync, statSync, utimesSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const lock = `${root}package-lock.json`;
-const installed = `${root}node_modules/.package-lock.json`;
+const lockFile = `${root}package-lock.json`;
+const installedLockFile = `${root}node_modules/.package-lock.json`;
 
-/** A link belongs to somebody else: `npm ci` would empty the folder behind it. */
+/** A symlinked node_modules is shared with another checkout, and `npm ci` would empty it. */
 const isLink =
   lstatSync(`${root}node_modules`, { throwIfNoEntry: false })?.isSymbolicLink() ?? false;
 
-/** After `npm ci --omit=dev` the compiler is missing, and nothing runs from the sources. */
-function upToDate() {
+/** Also checks for ts-node, which `npm ci --omit=dev` leaves out and the sources need to run. */
+function isUpToDate() {
   return (
     existsSync(`${root}node_modules/ts-node`) &&
-    existsSync(installed) &&
-    statSync(installed).mtimeMs >= statSync(lock).mtimeMs
+    existsSync(installedLockFile) &&
+    statSync(installedLockFile).mtimeMs >= statSync(lockFile).mtimeMs
   );
 }
 
 function install() {
-  // Without scripts, of which only `prepare` does something: nothing is built that runs from the sources. `npm pack --dry-run` hands its option on.
+  // `--ignore-scripts` skips the build, which running from the sources does not need.
+  // `--no-dry-run` overrides the option inherited from `npm pack --dry-run`.
   const options = [
     'ci',
     '--include=dev',
@@ -44,15 +46,15 @@ function install() {
   });
 }
 
-if (existsSync(lock) && !isLink && !upToDate()) {
+if (existsSync(lockFile) && !isLink && !isUpToDate()) {
   process.stderr.write(
     'paxcheck: installing the dependencies in package-lock.json with npm ci (only when something is missing or has changed; about a minute) ...\n',
   );
   const { status, error, stdout, stderr } = install();
   if (status === 0) {
-    // A lock file dated in the future must not mean an installation at every start.
-    const now = new Date(Math.max(Date.now(), statSync(lock).mtimeMs));
-    utimesSync(installed, now, now);
+    // Without this, a lock file dated in the future would trigger an installation at every start.
+    const now = new Date(Math.max(Date.now(), statSync(lockFile).mtimeMs));
+    utimesSync(installedLockFile, now, now);
   } else {
     process.stderr.write(
       `${stdout ?? ''}${stderr ?? ''}paxcheck: npm ci failed (${error?.message ?? `exit code ${status}`})\n`,

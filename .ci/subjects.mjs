@@ -1,12 +1,16 @@
-// Packages that others wrote, from their registries into the folders of their adapters (conformance/adapters), at the locked
-// versions; then the tests that drive them. What cannot be had here is skipped, with the reason. --install: no tests; --installed: only they.
+// Installs third-party Paxos and Raft packages beside their adapters in conformance/adapters, at
+// the locked versions, and runs the tests that drive them. A package that cannot be installed is
+// skipped with the reason.
+//
+//   --install    Only installs.
+//   --installed  Only runs the tests.
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 
 const adapters = fileURLToPath(new URL('../conformance/adapters/', import.meta.url));
-const npm = [['npm', 'ci', '--ignore-scripts', '--no-audit', '--no-fund']];
-const cargo = [['cargo', 'build', '--locked', '--target-dir', 'build']];
-const pip = [
+const npmInstall = [['npm', 'ci', '--ignore-scripts', '--no-audit', '--no-fund']];
+const cargoBuild = [['cargo', 'build', '--locked', '--target-dir', 'build']];
+const pipInstall = [
   [
     'python3',
     '-m',
@@ -23,40 +27,42 @@ const pip = [
   ],
 ];
 
-/** `tools`: what must be there, and what provides it. */
+/** `tools` maps each required program to the Debian package that provides it. */
 const subjects = {
-  'npm-paxos': { tools: {}, install: npm },
-  gryadka: { tools: { 'redis-server': 'redis-server' }, install: npm },
-  'composable-paxos': { tools: { python3: 'python3-pip' }, install: pip },
-  'essential-paxos': { tools: { python3: 'python3-pip' }, install: pip },
-  konsensus: { tools: { python3: 'python3-pip' }, install: pip },
-  'pypi-paxos': { tools: { python3: 'python3-pip' }, install: pip },
-  omnipaxos: { tools: { cargo: 'cargo' }, install: cargo },
-  'tikv-raft': { tools: { cargo: 'cargo' }, install: cargo },
-  // Debian's Go is older than the library asks for.
+  'npm-paxos': { tools: {}, install: npmInstall },
+  gryadka: { tools: { 'redis-server': 'redis-server' }, install: npmInstall },
+  'composable-paxos': { tools: { python3: 'python3-pip' }, install: pipInstall },
+  'essential-paxos': { tools: { python3: 'python3-pip' }, install: pipInstall },
+  konsensus: { tools: { python3: 'python3-pip' }, install: pipInstall },
+  'pypi-paxos': { tools: { python3: 'python3-pip' }, install: pipInstall },
+  omnipaxos: { tools: { cargo: 'cargo' }, install: cargoBuild },
+  'tikv-raft': { tools: { cargo: 'cargo' }, install: cargoBuild },
+  // Debian's Go is older than the version that this library requires.
   'etcd-raft': {
     tools: { go: null },
     install: [['go', 'build', '-tags', 'with_tla', '-o', 'build/etcd-raft-trace', '.']],
   },
 };
 
-const works = (command, ...args) => spawnSync(command, args, { stdio: 'ignore' }).status === 0;
-const runs = (tool) => works(tool, '--version') || works(tool, 'version');
+const succeeds = (command, ...args) => spawnSync(command, args, { stdio: 'ignore' }).status === 0;
+const canRun = (tool) => succeeds(tool, '--version') || succeeds(tool, 'version');
 
-/** On a machine of CI's own, what Debian has is installed. */
-function has(tool, debian) {
-  if (runs(tool)) return true;
-  if (debian === null || process.env.CI !== 'true' || process.getuid?.() !== 0) return false;
-  const install = () => works('apt-get', 'install', '--yes', '--no-install-recommends', debian);
-  return (install() || (works('apt-get', 'update') && install())) && runs(tool);
+/** Returns true if the tool runs. In CI, tries to install a missing tool from Debian first. */
+function ensureTool(tool, debianPackage) {
+  if (canRun(tool)) return true;
+  if (debianPackage === null || process.env.CI !== 'true' || process.getuid?.() !== 0) return false;
+  const install = () =>
+    succeeds('apt-get', 'install', '--yes', '--no-install-recommends', debianPackage);
+  return (install() || (succeeds('apt-get', 'update') && install())) && canRun(tool);
 }
 
-function whyNot(name, { tools, install }) {
-  for (const [tool, debian] of Object.entries(tools))
-    if (!has(tool, debian))
-      return debian === null
+/** Installs a subject. Returns the reason for a failure, or null on success. */
+function installSubject(name, { tools, install }) {
+  for (const [tool, debianPackage] of Object.entries(tools))
+    if (!ensureTool(tool, debianPackage))
+      return debianPackage === null
         ? `no ${tool}; get its current version from its makers`
-        : `no ${tool}; on Debian: apt-get install ${debian}`;
+        : `no ${tool}; on Debian: apt-get install ${debianPackage}`;
   for (const [command, ...args] of install) {
     const { status, stderr, error } = spawnSync(command, args, {
       cwd: `${adapters}${name}`,
@@ -72,12 +78,12 @@ function whyNot(name, { tools, install }) {
 for (const [name, subject] of process.argv.includes('--installed')
   ? []
   : Object.entries(subjects)) {
-  const reason = whyNot(name, subject);
+  const reason = installSubject(name, subject);
   console.log(reason === null ? `installed ${name}` : `skipped ${name} ${reason}`);
 }
 
 if (!process.argv.includes('--install')) {
-  const vitest = [
+  const vitestArguments = [
     'vitest',
     'run',
     '--config',
@@ -87,7 +93,7 @@ if (!process.argv.includes('--install')) {
     'conformance/third-party.test.ts',
     'conformance/whole-logs.test.ts',
   ];
-  const { status } = spawnSync('npx', vitest, {
+  const { status } = spawnSync('npx', vitestArguments, {
     stdio: 'inherit',
     env: { ...process.env, PAXCHECK_SUBJECTS: '1' },
   });

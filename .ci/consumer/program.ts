@@ -1,4 +1,7 @@
-/** What a user writes: it must compile against the packed package, whatever TypeScript they have, with its types checked. */
+/**
+ * A typical user program. It must compile against the packed package with every supported
+ * TypeScript version.
+ */
 import type { CheckResult, Trace } from 'paxcheck';
 import {
   ArgumentError,
@@ -18,7 +21,7 @@ import { describeDrive, driveAcceptor, driveCluster } from 'paxcheck/drive';
 import type { AcceptorMachine, AcceptorState } from 'paxcheck/model';
 import { MUTANTS, referenceAcceptor, synod } from 'paxcheck/model';
 
-/** An acceptor of one's own in the model. */
+/** A custom acceptor for the model. */
 const forgetful: AcceptorMachine<AcceptorState> = {
   ...referenceAcceptor,
   restart: () => referenceAcceptor.initial,
@@ -44,7 +47,7 @@ export const checkMine = async (log: AsyncIterable<Uint8Array>): Promise<CheckRe
   return small === null || checkJson(results[0]!).verdict === 'conforms' ? results : [];
 };
 
-/** As programs were written before a log could leave the votes out. */
+/** Code written before `votes` became optional in the trace format must still compile. */
 export const reportsIn = ({ events }: Trace): number =>
   events.reduce((sum, { event }) => sum + (event.kind === 'promise' ? event.votes.length : 0), 0);
 

@@ -1,4 +1,7 @@
-/** Every name that `paxcheck` has ever exported: none may go. Compiled as a program of a user; a test wants the values at run time, too. */
+/**
+ * Imports every name that `paxcheck` has released, so that removing one fails compilation. A test
+ * also checks that the values exist at run time.
+ */
 export {
   CONSENSUS,
   CONSENSUS_INVARIANTS,
