@@ -9,7 +9,8 @@ import { didYouMean } from '../trace/parse/nearest.js';
 import { show, showPath, showText } from '../trace/parse/show.js';
 import { EVENT_FIELDS, EVENT_KINDS, REQUIRED_FIELDS } from '../trace/wire/fields.js';
 import { SLOT_KINDS } from '../trace/wire/slots.js';
-import { isWhole, NEEDS_LENGTH } from '../trace/wire/whole.js';
+import { isLog, isWhole } from '../trace/wire/profiles.js';
+import { NEEDS_LENGTH } from '../trace/wire/whole-fields.js';
 import type { MapFile, MapLine } from '../trace/wire/wire.js';
 import { compilePattern } from './patterns.js';
 
@@ -205,7 +206,7 @@ class Reader {
         'add it, or remove "from"',
       );
     const hasMajorities = (quorums?.kind ?? 'majority') === 'majority';
-    if (epoch !== undefined && (profile !== 'multi' || trace !== undefined || !hasMajorities))
+    if (epoch !== undefined && (!isLog({ profile }) || trace !== undefined || !hasMajorities))
       throw this.error(
         [...path, 'epoch'],
         'a map with the profile multi, majority quorums and no "trace"',
@@ -257,7 +258,7 @@ class Reader {
       );
     const place = isWhole({ profile })
       ? NEEDS_LENGTH.has(kind) && 'upto'
-      : profile === 'multi' && SLOT_KINDS.has(kind) && !('upto' in event) && 'slot';
+      : isLog({ profile }) && SLOT_KINDS.has(kind) && !('upto' in event) && 'slot';
     const needed = [
       ...REQUIRED_FIELDS.get(kind)!.filter((field) => mustSay(kind, field)),
       ...(place === false ? [] : [place]),

@@ -15,6 +15,7 @@ import { Reading } from './reading.js';
 import type { LogRecord } from './records.js';
 import { MAX_TEXT, recordOf, recordsOf } from './records.js';
 import { areToldAlone, EventLines, isSorted, lineAlone } from './trace-lines.js';
+import { traceProfileOf } from '../trace/wire/profiles.js';
 
 /** What the logs of some nodes say of one trace. */
 export interface StoredPart {
@@ -177,7 +178,11 @@ function grouped(
   stretches: ReadonlyMap<string, Stretch>,
   { source }: LogMap,
 ): readonly (readonly string[])[] {
-  if (source.header.order === 'total' || source.header.profile === 'synod' || isSorted(source))
+  if (
+    source.header.order === 'total' ||
+    !traceProfileOf(source.header).canSplitMappedTrace ||
+    isSorted(source)
+  )
     return [lists];
   const groups: { readonly lists: string[]; readonly nodes: Set<string> }[] = [];
   for (const list of lists) {

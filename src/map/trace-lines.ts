@@ -1,6 +1,6 @@
 /** Turns what logs say into traces: a header, then the events, with the values that a log tells elsewhere or not at all. */
 import { SLOT_KINDS } from '../trace/wire/slots.js';
-import { isWhole } from '../trace/wire/whole.js';
+import { isLog, traceProfileOf } from '../trace/wire/profiles.js';
 import type { MapFile } from '../trace/wire/wire.js';
 import { inOrder } from './ballots.js';
 import type { MappedEvent } from './interpreter.js';
@@ -81,8 +81,7 @@ export class EventLines {
 }
 
 /** These profiles are checked by their ballots, whatever the values are. */
-const hasNoValues = ({ header }: MapFile): boolean =>
-  header.profile === 'register' || isWhole(header);
+const hasNoValues = ({ header }: MapFile): boolean => !traceProfileOf(header).comparesValues;
 
 const hasIntegerBallots = ({ ballots = 'integer' }: MapFile): boolean => ballots === 'integer';
 
@@ -96,7 +95,7 @@ const omitsReports = ({ lines }: MapFile): boolean =>
 
 /** True if the map's events can be written as trace lines without knowing any other event. */
 export const areToldAlone = (source: MapFile): boolean =>
-  source.header.profile === 'multi' &&
+  isLog(source.header) &&
   source.header.order !== 'total' &&
   hasIntegerBallots(source) &&
   !isSorted(source) &&

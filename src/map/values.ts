@@ -5,6 +5,7 @@
 import type { MapFile } from '../trace/wire/wire.js';
 import { inOrder } from './ballots.js';
 import type { MappedEvent } from './interpreter.js';
+import { isRegister } from '../trace/wire/profiles.js';
 
 type Slot = string | undefined;
 
@@ -109,7 +110,7 @@ class SlotValues {
     this.group(inOrder(numbered, ballots).map((ballot) => proposals.get(ballot)!));
     for (const [origin, group] of this.groups) this.name(group, this.nameOf(origin, group));
     // A register's value may change in any ballot, so other ballots say nothing about this one.
-    if (header.profile !== 'register') this.nameUnknown();
+    if (!isRegister(header)) this.nameUnknown();
   }
 
   of(ballot: string | undefined, logged: unknown): unknown {

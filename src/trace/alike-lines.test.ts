@@ -8,21 +8,21 @@ import type { TraceEvent } from './wire/wire.js';
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
 
-const logs = storedLines().flatMap(({ context, lines }) => {
-  const aboutSlots = lines.filter((line) => /"slot":\d+,"value"/.test(line));
+const totalOrderTraces = storedLines().flatMap(({ context, lines }) => {
+  const slotLines = lines.filter((line) => /"slot":\d+,"value"/.test(line));
   return context.header.profile === 'multi' &&
     context.header.order === 'total' &&
-    aboutSlots.length > 1
-    ? [{ context, lines: aboutSlots }]
+    slotLines.length > 1
+    ? [{ context, lines: slotLines }]
     : [];
 });
-const ofNodes = logs.map(({ context: { header }, lines }) => ({
+const perNodeTraces = totalOrderTraces.map(({ context: { header }, lines }) => ({
   context: validateHeader({ ...header, order: 'per-node' }, { file: 'log', line: 1 }),
   lines: lines.map((line) => line.replace(/(,"i":\d+)?\}$/, ',"i":0}')),
 }));
 
-/** Changes of a line, most of which leave it one. */
-const change = fc.oneof(
+/** Random edits of a line. Most of them leave the line valid. */
+const lineEdit = fc.oneof(
   { weight: 12, arbitrary: fc.constant((line: string) => line) },
   {
     weight: 20,
@@ -82,23 +82,25 @@ const change = fc.oneof(
   fc.constantFrom('\r', ' ', ',', '}').map((end) => (line: string) => line + end),
 );
 
-const early = (line: string): string =>
+const moveIndexToFront = (line: string): string =>
   line.replace(/,("i":\d+)\}$/, '}').replace(',', `,${/"i":\d+/.exec(line)?.[0] ?? '"i":3'},`);
-/** Where its index stands, and what it is. */
-const indexed = fc.oneof(
+/** Random edits of the position and the value of a line's event index. */
+const indexEdit = fc.oneof(
   {
     weight: 12,
     arbitrary: fc.nat(30).map((i) => (line: string) => line.replace(/"i":\d+/, `"i":${i}`)),
   },
   {
     weight: 12,
-    arbitrary: fc.nat(30).map((i) => (line: string) => early(line).replace(/"i":\d+/, `"i":${i}`)),
+    arbitrary: fc
+      .nat(30)
+      .map((i) => (line: string) => moveIndexToFront(line).replace(/"i":\d+/, `"i":${i}`)),
   },
   fc
     .constantFrom('05', '-1', '1.5', '1e1', '"7"', '"07"', '99999999999', '3 ', ' 3')
     .map((i) => (line: string) => line.replace(/"i":\d+/, `"i":${i}`)),
   fc.constantFrom(
-    (line: string) => `${early(line).slice(0, -1)},"i":3}`,
+    (line: string) => `${moveIndexToFront(line).slice(0, -1)},"i":3}`,
     (line: string) => line.replace(/,"i":\d+/, ''),
     (line: string) => line.replace(/"value":.*\}$/, '"value":{"a":1,"i":5}}'),
   ),
@@ -107,49 +109,54 @@ const indexed = fc.oneof(
 it.each([
   {
     of: 'in real order',
-    all: logs,
+    all: totalOrderTraces,
     make: () => new AlikeLines<TraceEvent>(),
     indexed: fc.constant((line: string) => line),
   },
-  { of: 'of single nodes', all: ofNodes, make: () => new CountedLines<TraceEvent>(), indexed },
+  {
+    of: 'of single nodes',
+    all: perNodeTraces,
+    make: () => new CountedLines<TraceEvent>(),
+    indexed: indexEdit,
+  },
 ])(
-  'makes of lines $of what reading them makes, and takes none that is refused (lines of the corpus with other slots and values, members added, changed and left out)',
-  ({ all, make, indexed: changedIndex }) => {
-    let [taken, repeated] = [0, 0];
+  'agrees with the full parser on mutated corpus lines $of, and accepts no invalid line',
+  ({ all, make, indexed: indexEdits }) => {
+    let [acceptedLines, cacheHits] = [0, 0];
     fc.assert(
       fc.property(
         fc.nat(),
-        fc.array(fc.tuple(fc.nat(), change, changedIndex), { minLength: 5, maxLength: 60 }),
-        (which, changes) => {
-          const { context, lines } = all[which % all.length]!;
-          const alike = make();
-          const texts = changes.map(([at, changed, counted]) =>
-            counted(changed(lines[at % Math.min(3, lines.length)]!)),
+        fc.array(fc.tuple(fc.nat(), lineEdit, indexEdits), { minLength: 5, maxLength: 60 }),
+        (traceIndex, edits) => {
+          const { context, lines } = all[traceIndex % all.length]!;
+          const cache = make();
+          const texts = edits.map(([lineIndex, editLine, editIndex]) =>
+            editIndex(editLine(lines[lineIndex % Math.min(3, lines.length)]!)),
           );
           const bytes = utf8(texts.map((text) => `${text}\n`).join(''));
           let start = 0;
           for (const text of texts) {
             const expected = readSlowly(text, context);
-            const next = start + utf8(text).length + 1;
-            const said = alike.read(bytes, start);
-            if (said !== undefined) {
-              taken++;
-              repeated += Number(alike.isKnown);
+            const nextLineStart = start + utf8(text).length + 1;
+            const prefixEvent = cache.read(bytes, start);
+            if (prefixEvent !== undefined) {
+              acceptedLines++;
+              cacheHits += Number(cache.isKnown);
               expect({
-                ...said,
-                slot: alike.slot,
-                value: alike.said,
-                ...(alike instanceof CountedLines && { i: alike.index }),
+                ...prefixEvent,
+                slot: cache.slot,
+                value: cache.said,
+                ...(cache instanceof CountedLines && { i: cache.index }),
               }).toEqual(expected);
-              expect(alike.next).toBe(next);
-              alike.keep();
-            } else if (expected !== null) alike.learn(bytes, start, expected, () => expected);
-            start = next;
+              expect(cache.next).toBe(nextLineStart);
+              cache.keep();
+            } else if (expected !== null) cache.learn(bytes, start, expected, () => expected);
+            start = nextLineStart;
           }
         },
       ),
       { numRuns: process.env.PAXCHECK_SLOW === undefined ? 2_000 : 50_000 },
     );
-    expect(Math.min(taken, repeated)).toBeGreaterThan(1_000);
+    expect(Math.min(acceptedLines, cacheHits)).toBeGreaterThan(1_000);
   },
 );

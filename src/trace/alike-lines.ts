@@ -1,116 +1,138 @@
 /**
- * Most lines of a long log are made of two parts that were there before: one says who does what, as in other slots, and one says which slot and which value, as others
- * do. What such a line means is known without reading it: alike-lines.test.ts compares that with reading it.
+ * A cache that recognizes the repeated halves of Multi-Paxos trace lines without parsing them.
+ *
+ * Most lines of a long trace consist of a prefix (node, kind and ballot), which recurs in other
+ * slots, and a suffix (slot and value), which recurs at other nodes. Each half is looked up in a
+ * fixed-size hash table. A hit is confirmed by comparing every byte, so a hash collision can only
+ * cause a miss. A line costs a few passes over its bytes, four at a time, and a hit allocates
+ * nothing. line-cache.test.ts compares the results with those of the full parser.
  */
 import { NEWLINE, NOT_MINE, QuickCursor, RETURN } from './quick-cursor.js';
 import { QuickHeads } from './quick-heads.js';
 import type { Head } from './quick-heads.js';
 import type { TraceEvent } from './wire/wire.js';
 
-/** The first part ends where the slot or the value is named. */
-const FIRST = /^\{.*?(?="(?:slot|value)")/;
-const FIRST_FIELDS: ReadonlySet<string> = new Set(['at', 'kind', 'ballot', 'loc']);
+/** Matches a line's prefix, which ends before the `slot` or `value` key. */
+const PREFIX_PATTERN = /^\{.*?(?="(?:slot|value)")/;
+const PREFIX_FIELDS: ReadonlySet<string> = new Set(['at', 'kind', 'ballot', 'loc']);
 
-interface First<About> extends Head {
-  readonly about: About;
+interface CachedLinePrefix<PrefixData> extends Head {
+  readonly about: PrefixData;
   readonly hasIndex: boolean;
-  /** False after a line that said something else than a slot and a value in its second part. */
+  /**
+   * Becomes false once a line with this prefix has a suffix that is not just a slot and a value.
+   */
   isUsual: boolean;
 }
 
-/** So many second parts are kept, a power of two: nodes that are read one after the other say the same much later. Longer ones are not. */
-const [FEW, MANY] = [1024, 8192];
-const MOST_BYTES = 256;
-const MIX = 0x9e3779b1;
+/**
+ * The sizes of the suffix cache, both powers of two. Per-node traces need the larger one: they are
+ * read in turn, so a suffix recurs much later.
+ */
+const [TOTAL_ORDER_BUCKETS, PER_NODE_BUCKETS] = [1024, 8192];
+const MAX_CACHED_BYTES = 256;
+const HASH_MULTIPLIER = 0x9e3779b1;
 
-/** After so many lines in a row from which nothing was learned, no other one is looked at. */
-const MOST_FAILURES = 1000;
+/** The cache stops learning prefixes after this many consecutive failed attempts. */
+const MAX_LEARNING_FAILURES = 1000;
 
-export class AlikeLines<About> extends QuickCursor {
-  /** Of the line that was read last: its slot and its value, and where the next line begins. */
+export class AlikeLines<PrefixData> extends QuickCursor {
+  /**
+   * The slot of the last line read. `value` is its value, and `nextLineStart` the offset after it.
+   */
   slot = 0;
   said: unknown;
   next = 0;
-  /** True if its second part was kept. */
+  /** True if the last line's suffix was found in the cache. */
   isKnown = false;
-  private readonly firsts = new QuickHeads<First<About>>();
-  /** The second parts, with their newlines. */
+  private readonly firsts = new QuickHeads<CachedLinePrefix<PrefixData>>();
+  /** The bytes of the cached suffixes, including their newlines. */
   private readonly kept: DataView;
   private readonly lengths: Int32Array;
   private readonly slots: Int32Array;
   private readonly values: unknown[];
   private readonly indexed: Uint8Array;
   private view = new DataView(this.bytes.buffer);
-  /** Where the second part of the line begins. */
+  /** The offset at which the current line's suffix starts. */
   second = 0;
-  /** Its place among those that are kept. */
+  /** The cache bucket of the current line's suffix. */
   private place = 0;
-  /** Its index is in its second part. */
+  /** True if the current line's suffix contains the event index `i`. */
   private hasIndex = false;
   private failures = 0;
 
-  /** `isCounted`: lines have an index, too, which is not looked at: counted-lines.ts. */
+  /**
+   * With `isIndexed`, every line must have an event index `i`, whose value is ignored (see
+   * indexed-line-cache.ts).
+   */
   constructor(private readonly isCounted = false) {
     super();
-    const places = isCounted ? MANY : FEW;
-    this.kept = new DataView(new ArrayBuffer(places * MOST_BYTES));
-    this.lengths = new Int32Array(places);
-    this.slots = new Int32Array(places);
-    this.values = new Array<unknown>(places).fill(undefined);
-    this.indexed = new Uint8Array(places);
+    const bucketCount = isCounted ? PER_NODE_BUCKETS : TOTAL_ORDER_BUCKETS;
+    this.kept = new DataView(new ArrayBuffer(bucketCount * MAX_CACHED_BYTES));
+    this.lengths = new Int32Array(bucketCount);
+    this.slots = new Int32Array(bucketCount);
+    this.values = new Array<unknown>(bucketCount).fill(undefined);
+    this.indexed = new Uint8Array(bucketCount);
   }
 
-  /** What the line that begins here is about by its first part; undefined if that is not known, or the second one unusual. */
-  read(bytes: Uint8Array, start: number): About | undefined {
-    const first = this.firsts.find(bytes, start);
-    if (first?.isUsual !== true) return undefined;
+  /**
+   * Returns the data stored for the prefix of the line at `start`, or undefined if the prefix is
+   * not cached or the suffix is not a slot and a value.
+   */
+  read(bytes: Uint8Array, start: number): PrefixData | undefined {
+    const prefix = this.firsts.find(bytes, start);
+    if (prefix?.isUsual !== true) return undefined;
     if (bytes !== this.bytes) {
       this.bytes = bytes;
       this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     }
-    this.second = start + first.length;
+    this.second = start + prefix.length;
     this.isKnown = this.find();
-    if (!this.isKnown) first.isUsual = this.parse();
-    const indices = Number(first.hasIndex) + Number(this.hasIndex);
-    return first.isUsual && indices === Number(this.isCounted) ? first.about : undefined;
+    if (!this.isKnown) prefix.isUsual = this.parse();
+    const indexCount = Number(prefix.hasIndex) + Number(this.hasIndex);
+    return prefix.isUsual && indexCount === Number(this.isCounted) ? prefix.about : undefined;
   }
 
-  /** Looks for the second part among those that are kept. */
+  /** Looks up the current suffix in the cache and loads its fields on a hit. */
   private find(): boolean {
     const { view, kept, second } = this;
     const length = lengthAt(view, second);
-    // Four bytes at a time; of the last four some were taken before.
-    const last = length - 4;
-    if (last < 0 || length > MOST_BYTES) return false;
-    let hash = view.getInt32(second + last);
-    for (let at = 0; at < last; at += 4) {
-      hash = Math.imul(hash ^ view.getInt32(second + at), MIX);
+    // Hash four bytes at a time. The last word may overlap the one before it.
+    const lastWordOffset = length - 4;
+    if (lastWordOffset < 0 || length > MAX_CACHED_BYTES) return false;
+    let hash = view.getInt32(second + lastWordOffset);
+    for (let offset = 0; offset < lastWordOffset; offset += 4) {
+      hash = Math.imul(hash ^ view.getInt32(second + offset), HASH_MULTIPLIER);
       hash ^= hash >>> 15;
     }
-    const place = (this.place = (hash ^ (hash >>> 15)) & (this.lengths.length - 1));
-    if (this.lengths[place] !== length) return false;
-    const start = place * MOST_BYTES;
-    for (let at = 0; at < last; at += 4)
-      if (view.getInt32(second + at) !== kept.getInt32(start + at)) return false;
-    if (view.getInt32(second + last) !== kept.getInt32(start + last)) return false;
-    this.slot = this.slots[place]!;
-    this.said = this.values[place];
-    this.hasIndex = this.indexed[place] === 1;
+    const bucket = (this.place = (hash ^ (hash >>> 15)) & (this.lengths.length - 1));
+    if (this.lengths[bucket] !== length) return false;
+    const start = bucket * MAX_CACHED_BYTES;
+    for (let offset = 0; offset < lastWordOffset; offset += 4)
+      if (view.getInt32(second + offset) !== kept.getInt32(start + offset)) return false;
+    if (view.getInt32(second + lastWordOffset) !== kept.getInt32(start + lastWordOffset))
+      return false;
+    this.slot = this.slots[bucket]!;
+    this.said = this.values[bucket];
+    this.hasIndex = this.indexed[bucket] === 1;
     this.next = second + length;
     return true;
   }
 
-  /** Reads the second part; false if it says anything but a slot and a value, or is not plain. */
+  /**
+   * Parses the current suffix. Returns false unless it holds just a slot, a value and perhaps an
+   * index.
+   */
   private parse(): boolean {
-    // As an object that begins here.
+    // Parse the suffix as if the byte before it were an opening brace.
     this.at = this.second - 1;
     try {
-      const { slot, value, i, ...others } = this.object(0) as {
+      const { slot, value, i, ...otherFields } = this.object(0) as {
         slot?: unknown;
         value?: unknown;
         i?: unknown;
       };
-      if (typeof slot !== 'number' || value === undefined || Object.keys(others).length > 0)
+      if (typeof slot !== 'number' || value === undefined || Object.keys(otherFields).length > 0)
         return false;
       [this.slot, this.said, this.hasIndex] = [slot, value, i !== undefined];
     } catch (error) {
@@ -122,75 +144,90 @@ export class AlikeLines<About> extends QuickCursor {
     return this.bytes[this.at] === NEWLINE;
   }
 
-  /** Keeps the second part of the line that was read last: others will say the same. */
+  /**
+   * Caches the suffix of the last line read, because other nodes will log the same slot and value.
+   */
   keep(): void {
     const { place, second, next, view } = this;
     const length = next - second;
-    if (length > MOST_BYTES) return;
+    if (length > MAX_CACHED_BYTES) return;
     this.lengths[place] = length;
     this.slots[place] = this.slot;
     this.values[place] = this.said;
     this.indexed[place] = Number(this.hasIndex);
-    copyBytes(view, second, this.kept, place * MOST_BYTES, length);
+    copyBytes(view, second, this.kept, place * MAX_CACHED_BYTES, length);
   }
 
-  /** Keeps the first part of a line that was read in another way, if its second part says but a slot and a value. `about`: what such lines are about. */
-  learn(bytes: Uint8Array, start: number, event: TraceEvent, about: () => About): void {
+  /**
+   * Caches the prefix of a line that another parser has read, if the rest is only a slot and a
+   * value. `createData` returns the data to store with the prefix.
+   */
+  learn(bytes: Uint8Array, start: number, event: TraceEvent, createData: () => PrefixData): void {
     if (
-      this.failures > MOST_FAILURES ||
+      this.failures > MAX_LEARNING_FAILURES ||
       !('slot' in event && 'value' in event) ||
       this.firsts.find(bytes, start) !== undefined
     )
       return;
-    const [first] =
-      FIRST.exec(String.fromCharCode(...bytes.subarray(start, start + MOST_BYTES))) ?? [];
-    const fields = first === undefined ? [] : fieldsOf(`${first}"slot":0}`);
+    const [prefix] =
+      PREFIX_PATTERN.exec(
+        String.fromCharCode(...bytes.subarray(start, start + MAX_CACHED_BYTES)),
+      ) ?? [];
+    const fields = prefix === undefined ? [] : jsonKeysOf(`${prefix}"slot":0}`);
     const hasIndex = fields.includes('i');
-    const isPlain =
+    const isCacheable =
       fields.length > 0 &&
       fields.every(
-        (field) => field === 'slot' || FIRST_FIELDS.has(field) || (this.isCounted && field === 'i'),
+        (field) =>
+          field === 'slot' || PREFIX_FIELDS.has(field) || (this.isCounted && field === 'i'),
       ) &&
       Object.keys(event).length === fields.length + 1 + Number(this.isCounted && !hasIndex);
-    const kept = isPlain
-      ? this.firsts.keep(bytes, start, start + first!.length, {
-          about: about(),
+    const cachedPrefix = isCacheable
+      ? this.firsts.keep(bytes, start, start + prefix!.length, {
+          about: createData(),
           hasIndex,
           isUsual: true,
         })
       : undefined;
-    this.failures = kept === undefined ? this.failures + 1 : 0;
+    this.failures = cachedPrefix === undefined ? this.failures + 1 : 0;
   }
 }
 
-const [NEWLINES, ONES, TOPS] = [0x0a0a0a0a, 0x01010101, 0x80808080];
+const [NEWLINE_IN_EACH_BYTE, ONE_IN_EACH_BYTE, HIGH_BIT_IN_EACH_BYTE] = [
+  0x0a0a0a0a, 0x01010101, 0x80808080,
+];
 
-/** How long the rest of the line is, with its newline: four bytes at a time, for most have none. */
+/**
+ * Returns the length of the rest of the line, including its newline. Tests four bytes at a time.
+ */
 export function lengthAt(view: DataView, start: number): number {
-  let at = start;
-  for (; at + 4 <= view.byteLength; at += 4) {
-    const zeroed = view.getInt32(at) ^ NEWLINES;
-    if (((zeroed - ONES) & ~zeroed & TOPS) !== 0) break;
+  let offset = start;
+  for (; offset + 4 <= view.byteLength; offset += 4) {
+    const newlinesAsZeros = view.getInt32(offset) ^ NEWLINE_IN_EACH_BYTE;
+    if (((newlinesAsZeros - ONE_IN_EACH_BYTE) & ~newlinesAsZeros & HIGH_BIT_IN_EACH_BYTE) !== 0)
+      break;
   }
-  while (view.getUint8(at) !== NEWLINE) at++;
-  return at + 1 - start;
+  while (view.getUint8(offset) !== NEWLINE) offset++;
+  return offset + 1 - start;
 }
 
-/** Quicker than what there is for whole arrays, for few bytes. */
+/** Copies a short byte range, faster than the built-in methods of typed arrays do. */
 export function copyBytes(
-  from: DataView,
+  source: DataView,
   start: number,
-  to: DataView,
-  place: number,
+  target: DataView,
+  targetStart: number,
   length: number,
 ): void {
-  let at = 0;
-  for (; at + 4 <= length; at += 4) to.setInt32(place + at, from.getInt32(start + at));
-  for (; at < length; at++) to.setUint8(place + at, from.getUint8(start + at));
+  let offset = 0;
+  for (; offset + 4 <= length; offset += 4)
+    target.setInt32(targetStart + offset, source.getInt32(start + offset));
+  for (; offset < length; offset++)
+    target.setUint8(targetStart + offset, source.getUint8(start + offset));
 }
 
-/** None if it is no object. */
-function fieldsOf(text: string): string[] {
+/** Returns the keys of the JSON object in `text`, or an empty array if it cannot be parsed. */
+function jsonKeysOf(text: string): string[] {
   try {
     return Object.keys(JSON.parse(text) as object);
   } catch {

@@ -1,34 +1,34 @@
 /**
- * Lines of a log of single nodes: each has its index, and is like others but for that. So the index is read apart, and the line as if it were 0.
- * What such a line means is known without reading it: alike-lines.test.ts compares that with reading it.
+ * Adapts `LineCache` to per-node traces, in which otherwise identical lines differ in their event
+ * index `i`. The index is parsed separately, and the cache sees a copy of the line with index 0.
+ * line-cache.test.ts compares the results with those of the full parser.
  */
 import { AlikeLines, copyBytes, lengthAt } from './alike-lines.js';
 import { COMMA, END, NEWLINE } from './quick-cursor.js';
 import type { TraceEvent } from './wire/wire.js';
 
-/** `"i":` */
-const NAME = 0x22_69_22_3a;
+/** The bytes of `"i":` as one big-endian word. */
+const INDEX_KEY = 0x22_69_22_3a;
 const ZERO = 0x30;
-/** Longer lines are not looked at. */
-const MOST_BYTES = 512;
-/** An index that is not the last member is looked for among so many bytes. */
-const EARLY = 64;
-/** Of an index. */
-const MOST_DIGITS = 9;
+/** Longer lines are left to the other readers. */
+const MAX_LINE_BYTES = 512;
+/** An index that is not the line's last member is searched for within this many leading bytes. */
+const INDEX_SEARCH_BYTES = 64;
+const MAX_INDEX_DIGITS = 9;
 
 const isDigit = (byte: number): boolean => byte >= ZERO && byte <= ZERO + 9;
 
-export class CountedLines<About> {
-  /** Of the line that was read last. */
+export class CountedLines<PrefixData> {
+  /** The event index of the last line read. */
   index = 0;
-  /** Where the next one begins. */
+  /** The offset at which the next line starts. */
   next = 0;
-  private readonly lines = new AlikeLines<About>(true);
-  private readonly copy = new Uint8Array(MOST_BYTES + 4);
+  private readonly lines = new AlikeLines<PrefixData>(true);
+  private readonly copy = new Uint8Array(MAX_LINE_BYTES + 4);
   private readonly copied = new DataView(this.copy.buffer);
   private bytes: Uint8Array = new Uint8Array(0);
   private view = new DataView(this.bytes.buffer);
-  /** Where the digits of its index begin; 0 if the index is its last member. */
+  /** The offset of the index digits within the line, or 0 if the index is the last member. */
   private early = 0;
 
   get slot(): number {
@@ -43,23 +43,26 @@ export class CountedLines<About> {
     return this.lines.isKnown;
   }
 
-  /** See AlikeLines. */
-  read(bytes: Uint8Array, start: number): About | undefined {
+  /** Works like `LineCache.read`, and also sets `index`. */
+  read(bytes: Uint8Array, start: number): PrefixData | undefined {
     if (!this.take(bytes, start)) return undefined;
-    const about = this.lines.read(this.copy, 0);
-    // Further on it may be part of a value.
-    return this.early >= this.lines.second ? undefined : about;
+    const prefixData = this.lines.read(this.copy, 0);
+    // An `"i":` found inside the suffix may belong to the value and not to the event.
+    return this.early >= this.lines.second ? undefined : prefixData;
   }
 
   keep(): void {
     this.lines.keep();
   }
 
-  learn(bytes: Uint8Array, start: number, event: TraceEvent, about: () => About): void {
-    if (this.take(bytes, start)) this.lines.learn(this.copy, 0, event, about);
+  learn(bytes: Uint8Array, start: number, event: TraceEvent, createData: () => PrefixData): void {
+    if (this.take(bytes, start)) this.lines.learn(this.copy, 0, event, createData);
   }
 
-  /** Copies the line, with 0 for its index; false if that is not found, or the line is long. */
+  /**
+   * Copies the line with its index replaced by 0. Returns false if it has no valid index or is too
+   * long.
+   */
   private take(bytes: Uint8Array, start: number): boolean {
     if (start >= bytes.length) return false;
     if (bytes !== this.bytes) {
@@ -67,40 +70,40 @@ export class CountedLines<About> {
       this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     }
     const length = lengthAt(this.view, start);
-    if (length > MOST_BYTES) return false;
-    const digits = this.digitsIn(start, length);
-    if (digits === 0) return false;
-    let at = start + digits;
+    if (length > MAX_LINE_BYTES) return false;
+    const digitsOffset = this.digitsIn(start, length);
+    if (digitsOffset === 0) return false;
+    let offset = start + digitsOffset;
     let index = 0;
-    for (; isDigit(bytes[at]!); at++) index = 10 * index + bytes[at]! - ZERO;
-    const count = at - start - digits;
+    for (; isDigit(bytes[offset]!); offset++) index = 10 * index + bytes[offset]! - ZERO;
+    const digitCount = offset - start - digitsOffset;
     if (
-      count === 0 ||
-      count > MOST_DIGITS ||
-      (count > 1 && bytes[start + digits] === ZERO) ||
-      (bytes[at] !== COMMA && bytes[at] !== END)
+      digitCount === 0 ||
+      digitCount > MAX_INDEX_DIGITS ||
+      (digitCount > 1 && bytes[start + digitsOffset] === ZERO) ||
+      (bytes[offset] !== COMMA && bytes[offset] !== END)
     )
       return false;
     this.index = index;
     this.next = start + length;
-    copyBytes(this.view, start, this.copied, 0, digits);
-    this.copy[digits] = ZERO;
-    copyBytes(this.view, at, this.copied, digits + 1, start + length - at);
+    copyBytes(this.view, start, this.copied, 0, digitsOffset);
+    this.copy[digitsOffset] = ZERO;
+    copyBytes(this.view, offset, this.copied, digitsOffset + 1, start + length - offset);
     return true;
   }
 
-  /** Where its digits are, counted from the beginning of the line; 0 if that is not clear. */
+  /** Returns the offset of the index digits from the start of the line, or 0 if none are found. */
   private digitsIn(start: number, length: number): number {
     const { bytes, view } = this;
-    let at = start + length - 2;
-    if (bytes[at] === END && bytes[at + 1] === NEWLINE) {
-      while (isDigit(bytes[at - 1]!)) at--;
+    let offset = start + length - 2;
+    if (bytes[offset] === END && bytes[offset + 1] === NEWLINE) {
+      while (isDigit(bytes[offset - 1]!)) offset--;
       this.early = 0;
-      if (at - 4 > start && view.getInt32(at - 4) === NAME) return at - start;
+      if (offset - 4 > start && view.getInt32(offset - 4) === INDEX_KEY) return offset - start;
     }
-    const end = start + Math.min(EARLY, length - 4);
-    for (at = start + 1; at < end; at++)
-      if (view.getInt32(at) === NAME) return (this.early = at + 4 - start);
+    const end = start + Math.min(INDEX_SEARCH_BYTES, length - 4);
+    for (offset = start + 1; offset < end; offset++)
+      if (view.getInt32(offset) === INDEX_KEY) return (this.early = offset + 4 - start);
     return 0;
   }
 }

@@ -1,4 +1,7 @@
-/** A run that was explored as a trace, of whatever protocol. Where a log decides about its members, nodes say whose quorums they go by. */
+/**
+ * Converts a run of any model to a trace. For models with reconfiguration, it adds `configure`
+ * events that name the quorums in force.
+ */
 import type { Quorums } from '../../model/quorum.js';
 import { membersOf } from '../../model/quorum.js';
 import { slotsOf, valuesInSlot } from '../../model/slots.js';
@@ -16,28 +19,35 @@ export const traceOfExplored = (
 ): [TraceHeader, ...TraceEvent[]] =>
   protocol.quorums.inForce === undefined
     ? traceOfRun(protocol, run, options)
-    : withConfigurations(protocol, run, options);
+    : traceWithConfigurations(protocol, run, options);
 
-function withConfigurations(
+function traceWithConfigurations(
   protocol: Synod,
   { start, transitions }: RunLike,
   options: RunTraceOptions,
 ): [TraceHeader, ...TraceEvent[]] {
-  const inForce = (cluster: Cluster, slot: number): Quorums =>
+  const quorumsInForce = (cluster: Cluster, slot: number): Quorums =>
     protocol.quorums.inForce!(saidIn(protocol, cluster), slot * valuesInSlot(protocol));
   const headerWith = (quorums: Quorums): TraceHeader =>
     traceOfRun(protocol, { start, transitions: [] }, { ...options, quorums })[0];
-  const header = headerWith(inForce(start, 0));
-  const told = new Map([[0, JSON.stringify(header.quorums)]]);
-  /** Slots are counted from 1. The header has the first configuration, and each slot may have another. */
-  const adopted = (cluster: Cluster): ConfigureEvent[] =>
+  const header = headerWith(quorumsInForce(start, 0));
+  const loggedQuorumsBySlot = new Map([[0, JSON.stringify(header.quorums)]]);
+  /**
+   * Returns `configure` events for the slots whose quorums have changed. The header holds the first
+   * configuration, and trace slots count from 1.
+   */
+  const newConfigureEvents = (cluster: Cluster): ConfigureEvent[] =>
     slotsOf(protocol).flatMap((slot) => {
-      const sets = inForce(cluster, slot);
-      const { quorums } = headerWith(sets);
-      if (sets.phase1.length === 0 || told.get(slot) === JSON.stringify(quorums)) return [];
-      told.set(slot, JSON.stringify(quorums));
+      const slotQuorums = quorumsInForce(cluster, slot);
+      const { quorums } = headerWith(slotQuorums);
+      if (
+        slotQuorums.phase1.length === 0 ||
+        loggedQuorumsBySlot.get(slot) === JSON.stringify(quorums)
+      )
+        return [];
+      loggedQuorumsBySlot.set(slot, JSON.stringify(quorums));
       const members = membersOf(
-        [...sets.phase1, ...sets.phase2].reduce((all, set) => all | set, 0),
+        [...slotQuorums.phase1, ...slotQuorums.phase2].reduce((union, set) => union | set, 0),
       ).map(PLAIN_NAMES.acceptor);
       return ['p1', 'p2'].map((at) => ({
         at,
@@ -49,11 +59,11 @@ function withConfigurations(
       }));
     });
   const events = transitions.flatMap((transition, at) => {
-    const [, ...step] = traceOfRun(protocol, {
+    const [, ...stepEvents] = traceOfRun(protocol, {
       start: transitions[at - 1]?.next ?? start,
       transitions: [transition],
     });
-    return [...step, ...adopted(transition.next)];
+    return [...stepEvents, ...newConfigureEvents(transition.next)];
   });
   return [
     { ...header, complete: [...header.complete, 'configure'], events: events.length },

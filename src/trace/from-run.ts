@@ -1,4 +1,4 @@
-/** A run of the model as a trace: what each node would have logged. */
+/** Converts a run of the model to the trace that its nodes would have logged. */
 import { chosenValues } from '../../model/learner.js';
 import type { Quorums } from '../../model/quorum.js';
 import { membersOf, quorumsIn, setsOfSize } from '../../model/quorum.js';
@@ -17,51 +17,54 @@ export interface RunLike {
 export interface RunTraceOptions {
   readonly id?: string;
   readonly title?: string;
-  /** The quorums that the header declares, if not those of the protocol. */
+  /** The quorums to declare in the header. Defaults to the protocol's quorums. */
   readonly quorums?: Quorums;
 }
 
 const acceptorId = PLAIN_NAMES.acceptor;
-const valueOf = PLAIN_NAMES.value;
-/** Two leaders take turns. */
+const valueName = PLAIN_NAMES.value;
+/** Returns the leader of a ballot. Two leaders own alternate ballots. */
 const leaderId = (ballot: Ballot): string => `p${((ballot - 1) % 2) + 1}`;
-/** A learner for each value, so that a disagreement is one between nodes. */
+/** Each value gets its own learner, so that an agreement violation appears between two nodes. */
 const learnerId = (value: Value): string => `l${value + 1}`;
 
-/** How votes are written. */
-type Write = (vote: Vote) => ReportedVote & { readonly any?: true };
-const wireVote: Write = ({ ballot, value }) => ({ ballot, value: valueOf(value) });
-/** Each ballot of a register has a value of its own. */
+/** Converts a vote of the model to its fields in a trace event. */
+type VoteEncoder = (vote: Vote) => ReportedVote & { readonly any?: true };
+const encodeVoteWithValue: VoteEncoder = ({ ballot, value }) => ({
+  ballot,
+  value: valueName(value),
+});
+/** Names the value of a register's ballot. Every ballot writes a different value. */
 const valueOfBallot = (ballot: Ballot): string => `v${ballot}`;
-const registerVote: Write = ({ ballot }) => ({ ballot, value: valueOfBallot(ballot) });
-/** A leader may let clients propose. */
-const fastVote =
-  (protocol: Synod): Write =>
+const encodeRegisterVote: VoteEncoder = ({ ballot }) => ({ ballot, value: valueOfBallot(ballot) });
+/** Writes `any: true` instead of a value when the leader lets clients propose. */
+const fastVoteEncoder =
+  (protocol: Synod): VoteEncoder =>
   (vote) =>
-    letsClients(protocol, vote) ? { ballot: vote.ballot, any: true } : wireVote(vote);
-/** Slots are counted from 1. */
-const logVote =
-  (all: Slots): Write =>
+    letsClients(protocol, vote) ? { ballot: vote.ballot, any: true } : encodeVoteWithValue(vote);
+/** Writes a Multi-Paxos vote. Trace slots count from 1, model slots from 0. */
+const slotVoteEncoder =
+  (slotConfig: Slots): VoteEncoder =>
   ({ ballot, value }) => ({
-    slot: slotOf(all, value) + 1,
+    slot: slotOf(slotConfig, value) + 1,
     ballot,
-    value: valueOf(value % valuesInSlot(all)),
+    value: valueName(value % valuesInSlot(slotConfig)),
   });
 
-const writerFor = (protocol: Synod): Write =>
+const voteEncoderFor = (protocol: Synod): VoteEncoder =>
   protocol.profile === 'register'
-    ? registerVote
+    ? encodeRegisterVote
     : protocol.profile === 'fast'
-      ? fastVote(protocol)
+      ? fastVoteEncoder(protocol)
       : protocol.slots === undefined
-        ? wireVote
-        : logVote(protocol);
+        ? encodeVoteWithValue
+        : slotVoteEncoder(protocol);
 
-function quorumRule(quorums: Quorums): QuorumRule {
-  const sameSets = (one: readonly number[], other: readonly number[]): boolean =>
+function toQuorumRule(quorums: Quorums): QuorumRule {
+  const areSameSets = (one: readonly number[], other: readonly number[]): boolean =>
     one.length === other.length && one.every((set) => other.includes(set));
   const majority = setsOfSize(quorums.acceptors, Math.floor(quorums.acceptors / 2) + 1);
-  if (sameSets(quorums.phase1, majority) && sameSets(quorums.phase2, majority))
+  if (areSameSets(quorums.phase1, majority) && areSameSets(quorums.phase2, majority))
     return { kind: 'majority' };
   if (quorums.symmetric)
     return {
@@ -69,15 +72,22 @@ function quorumRule(quorums: Quorums): QuorumRule {
       phase1: membersOf(quorums.phase1[0] ?? 0).length,
       phase2: membersOf(quorums.phase2[0] ?? 0).length,
     };
-  const named = (sets: readonly number[]): string[][] =>
+  const toAcceptorIds = (sets: readonly number[]): string[][] =>
     sets.map((set) => membersOf(set).map(acceptorId));
-  return { kind: 'sets', phase1: named(quorums.phase1), phase2: named(quorums.phase2) };
+  return {
+    kind: 'sets',
+    phase1: toAcceptorIds(quorums.phase1),
+    phase2: toAcceptorIds(quorums.phase2),
+  };
 }
 
-/** What came back after a restart, where the state has the reference's variables. */
-function broughtBack(
+/**
+ * Returns the promise and votes recovered after a restart, or nothing if the state lacks the
+ * reference acceptor's fields.
+ */
+function recoveredState(
   state: unknown,
-  write: Write,
+  encodeVote: VoteEncoder,
 ): Partial<{ promised: Ballot | []; votes: ReportedVote[] }> {
   if (
     state === null ||
@@ -93,49 +103,55 @@ function broughtBack(
   } = state as { promised: Ballot; vote?: Vote | null; votes?: readonly (Vote | null)[] };
   return {
     promised: promised === 0 ? [] : promised,
-    votes: votes.filter((one) => one !== null).map(write),
+    votes: votes.filter((slotVote) => slotVote !== null).map(encodeVote),
   };
 }
 
-function replyEvent(at: string, reply: Reply, write: Write): TraceEvent {
+function replyEvent(at: string, reply: Reply, encodeVote: VoteEncoder): TraceEvent {
   switch (reply.kind) {
     case 'promise':
       return {
         at,
         kind: 'promise',
         ballot: reply.ballot,
-        votes: reply.vote === null ? [] : [write(reply.vote)],
+        votes: reply.vote === null ? [] : [encodeVote(reply.vote)],
         ...(reply.floor !== undefined && { floor: reply.floor + 1 }),
       };
     case 'accepted':
-      return { at, kind: 'accepted', ...write(reply) };
+      return { at, kind: 'accepted', ...encodeVote(reply) };
     case 'nack':
       return { at, kind: 'nack', ballot: reply.ballot, of: reply.of };
   }
 }
 
-function eventsOf({ action, next, replies }: Transition, write: Write): TraceEvent[] {
+function eventsOf({ action, next, replies }: Transition, encodeVote: VoteEncoder): TraceEvent[] {
   switch (action.kind) {
     case 'prepare':
       return [{ at: leaderId(action.ballot), kind: 'prepare', ballot: action.ballot }];
     case 'accept':
-      return [{ at: leaderId(action.ballot), kind: 'accept', ...write(action) }];
+      return [{ at: leaderId(action.ballot), kind: 'accept', ...encodeVote(action) }];
     case 'crash': {
       const at = acceptorId(action.acceptor);
       return [
         { at, kind: 'crash' },
-        { at, kind: 'restart', ...broughtBack(next.acceptors[action.acceptor]!.state, write) },
+        {
+          at,
+          kind: 'restart',
+          ...recoveredState(next.acceptors[action.acceptor]!.state, encodeVote),
+        },
       ];
     }
     default:
-      return asOnePromise(
-        replies.map((reply) => replyEvent(acceptorId(action.acceptor), reply, write)),
+      return mergePromises(
+        replies.map((reply) => replyEvent(acceptorId(action.acceptor), reply, encodeVote)),
       );
   }
 }
 
-/** In a log a promise reports the votes in all slots at once. */
-function asOnePromise(events: TraceEvent[]): TraceEvent[] {
+/**
+ * Merges the per-slot promises of one ballot into one promise that reports the votes of all slots.
+ */
+function mergePromises(events: TraceEvent[]): TraceEvent[] {
   const [first] = events;
   if (
     events.length < 2 ||
@@ -151,37 +167,37 @@ function asOnePromise(events: TraceEvent[]): TraceEvent[] {
   ];
 }
 
-/** What learners decide in this step: each value once, by a learner of its own. */
-function decisions(protocol: Synod, before: Cluster, after: Cluster): TraceEvent[] {
-  const believed = (cluster: Cluster): Value[] => [
+/** Returns a `decided` event for each value that is first chosen or learned in this step. */
+function newDecidedEvents(protocol: Synod, before: Cluster, after: Cluster): TraceEvent[] {
+  const decidedValues = (cluster: Cluster): Value[] => [
     ...new Set([
       ...chosenValues(saidIn(protocol, cluster)),
       ...protocol.learner(saidIn(protocol, cluster)),
     ]),
   ];
-  if (protocol.profile === 'register') return readings(protocol, before, after);
-  const known = believed(before);
-  return believed(after)
-    .filter((value) => !known.includes(value))
+  if (protocol.profile === 'register') return newRegisterDecidedEvents(protocol, before, after);
+  const alreadyDecided = decidedValues(before);
+  return decidedValues(after)
+    .filter((value) => !alreadyDecided.includes(value))
     .map((value) =>
       protocol.slots === undefined
-        ? { at: learnerId(value), kind: 'decided', value: valueOf(value) }
-        : decidedIn(protocol, value),
+        ? { at: learnerId(value), kind: 'decided', value: valueName(value) }
+        : decidedEventInSlot(protocol, value),
     );
 }
 
-const decidedIn = (all: Slots, value: Value): TraceEvent => {
-  const { ballot: _ballot, ...decided } = logVote(all)({ ballot: 0, value });
-  return { at: learnerId(value % valuesInSlot(all)), kind: 'decided', ...decided };
+const decidedEventInSlot = (slotConfig: Slots, value: Value): TraceEvent => {
+  const { ballot: _ballot, ...decided } = slotVoteEncoder(slotConfig)({ ballot: 0, value });
+  return { at: learnerId(value % valuesInSlot(slotConfig)), kind: 'decided', ...decided };
 };
 
-/** The same of a register, whose learners tell ballots. */
-function readings(protocol: Synod, before: Cluster, after: Cluster): TraceEvent[] {
-  const known = protocol.learner(saidIn(protocol, before));
-  const fresh = protocol
+/** Returns the `decided` events of a register, whose learner reports ballots instead of values. */
+function newRegisterDecidedEvents(protocol: Synod, before: Cluster, after: Cluster): TraceEvent[] {
+  const alreadyDecided = protocol.learner(saidIn(protocol, before));
+  const newlyDecided = protocol
     .learner(saidIn(protocol, after))
-    .filter((ballot) => !known.includes(ballot));
-  return fresh.map((ballot) => ({
+    .filter((ballot) => !alreadyDecided.includes(ballot));
+  return newlyDecided.map((ballot) => ({
     at: learnerId(0),
     kind: 'decided',
     ballot,
@@ -189,7 +205,10 @@ function readings(protocol: Synod, before: Cluster, after: Cluster): TraceEvent[
   }));
 }
 
-/** Header and events; every kind of event that the model has is logged without exception. */
+/**
+ * Returns the header and events of the run's trace. Every event kind that the model has is logged
+ * completely.
+ */
 export function traceOfRun(
   protocol: Synod,
   run: RunLike,
@@ -197,15 +216,18 @@ export function traceOfRun(
 ): [TraceHeader, ...TraceEvent[]] {
   let before = run.start;
   const events = run.transitions.flatMap((transition) => {
-    const decided = decisions(protocol, before, transition.next);
+    const decided = newDecidedEvents(protocol, before, transition.next);
     before = transition.next;
-    return [...eventsOf(transition, writerFor(protocol)), ...decided];
+    return [...eventsOf(transition, voteEncoderFor(protocol)), ...decided];
   });
   return [headerFor(protocol, events.length, options), ...events];
 }
 
-/** One for each value of clients. */
-const learnersOf = (protocol: Synod): number =>
+/**
+ * Returns the number of learner nodes: one for each value that clients can propose, or one for a
+ * register.
+ */
+const learnerCount = (protocol: Synod): number =>
   protocol.profile === 'register'
     ? 1
     : protocol.profile === 'fast'
@@ -215,7 +237,7 @@ const learnersOf = (protocol: Synod): number =>
 function headerFor(protocol: Synod, events: number, options: RunTraceOptions): TraceHeader {
   const nodes = (ids: string[], role: 'acceptor' | 'leader' | 'learner') =>
     ids.map((id) => ({ id, roles: [role] }));
-  const upTo = (n: number): number[] => Array.from({ length: n }, (_, index) => index);
+  const range = (n: number): number[] => Array.from({ length: n }, (_, index) => index);
   return {
     format: 'paxos-trace',
     version: protocol.quorums.fast === undefined ? '1.0' : '1.3',
@@ -223,13 +245,13 @@ function headerFor(protocol: Synod, events: number, options: RunTraceOptions): T
     ...(options.title !== undefined && { title: options.title }),
     profile: protocol.profile === 'bit' ? 'register' : (protocol.profile ?? 'synod'),
     nodes: [
-      ...nodes(upTo(protocol.machines.length).map(acceptorId), 'acceptor'),
+      ...nodes(range(protocol.machines.length).map(acceptorId), 'acceptor'),
       ...nodes(['p1', 'p2'], 'leader'),
-      ...nodes(upTo(learnersOf(protocol)).map(learnerId), 'learner'),
+      ...nodes(range(learnerCount(protocol)).map(learnerId), 'learner'),
     ],
-    quorums: quorumRule(options.quorums ?? protocol.quorums),
+    quorums: toQuorumRule(options.quorums ?? protocol.quorums),
     ...(protocol.quorums.fast !== undefined && {
-      fastQuorums: quorumRule({
+      fastQuorums: toQuorumRule({
         ...protocol.quorums,
         ...quorumsIn(protocol.quorums, protocol.quorums.fast.ballots[0]!),
       }),

@@ -10,7 +10,7 @@ import type { ProtocolRun } from '../engine/protocol.js';
 import { check, readTraces } from '../index.js';
 import { traceOfWholeRun } from './from-whole-run.js';
 
-async function judged(
+async function checkRun(
   run: ProtocolRun<WholeState, WholeAction>,
   stamp: Stamp,
   acceptors = 3,
@@ -21,49 +21,50 @@ async function judged(
   throw new Error('no trace');
 }
 
-const SLOW = process.env.PAXCHECK_SLOW !== undefined;
-const RUNS = SLOW ? 100 : 30;
+const IS_SLOW = process.env.PAXCHECK_SLOW !== undefined;
+const RUN_COUNT = IS_SLOW ? 100 : 30;
 
-describe('runs of logs that are adopted as a whole, as logs', () => {
+describe('traces of whole-log model runs', () => {
   it.each(['entry', 'history'] as const)(
-    `those of the reference conform (A=3 B=3, two entries, %s, ${RUNS} at random)`,
+    `runs of the reference model conform (A=3 B=3, two entries, %s, ${RUN_COUNT} random runs)`,
     async (stamp) => {
       const { initial, next } = wholeCluster({ stamp, acceptors: 3, ballots: 3, length: 2 });
       const random = randomSequence(3);
-      let chosen = 0;
-      for (let run = 0; run < RUNS; run++) {
+      let runsWithChosen = 0;
+      for (let run = 0; run < RUN_COUNT; run++) {
         const transitions = [];
         for (let state = initial, step = 0; step < 40; step++) {
           const steps = next(state).filter(
-            (one) => JSON.stringify(one.next) !== JSON.stringify(state),
+            (transition) => JSON.stringify(transition.next) !== JSON.stringify(state),
           );
           if (steps.length === 0) break;
           transitions.push(steps[below(random, steps.length)]!);
           state = transitions.at(-1)!.next;
         }
-        const { verdict, findings, trace } = await judged({ start: initial, transitions }, stamp);
+        const { verdict, findings, trace } = await checkRun({ start: initial, transitions }, stamp);
         expect([verdict, findings]).toEqual(['conforms', []]);
-        if (trace.events.some(({ event }) => event.kind === 'chosen')) chosen++;
+        if (trace.events.some(({ event }) => event.kind === 'chosen')) runsWithChosen++;
       }
-      expect(chosen).toBeGreaterThan(RUNS / 5);
+      expect(runsWithChosen).toBeGreaterThan(RUN_COUNT / 5);
     },
     60_000,
   );
 
-  // The last one takes a minute. That agreement is lost without any of them, model/whole-log/cluster.test.ts shows.
+  // The last mutant takes a minute. model/whole-log/cluster.test.ts shows that each of them
+  // violates agreement.
   it.each(
     WHOLE_MUTANTS.filter(
       ({ id }) =>
         process.env.PAXCHECK_SLOW === 'all' ||
-        (SLOW ? id !== 'chosen-has-votes' : id === 'adopts-most-up-to-date'),
+        (IS_SLOW ? id !== 'chosen-has-votes' : id === 'adopts-most-up-to-date'),
     ),
   )(
-    'the one without $id breaks that rule first, and then agreement',
+    'the mutant without $id violates that rule first, and then agreement',
     async ({ id, ballots, length }) => {
       const { properties } = exploreProtocol(
         wholeCluster({ stamp: 'entry', acceptors: 3, ballots, length, without: id }),
       );
-      const { verdict, findings } = await judged(
+      const { verdict, findings } = await checkRun(
         properties.find(({ name }) => name === 'Agreement')!.run!,
         'entry',
       );

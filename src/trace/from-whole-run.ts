@@ -1,4 +1,4 @@
-/** A run of a small cluster whose logs are adopted as a whole, as a log of that run. */
+/** Converts a run of the whole-log model to a trace. */
 import type { Quorums } from '../../model/quorum.js';
 import type { WholeAction, WholeState } from '../../model/whole-log/cluster.js';
 import { chosenIn, endFor } from '../../model/whole-log/cluster.js';
@@ -13,10 +13,13 @@ interface Run {
 
 type Line = Readonly<Record<string, unknown>>;
 
-/** Each ballot has a leader of its own, which counts its votes. */
+/** Names the leader of a ballot. Each ballot has its own leader, which also counts its votes. */
 const leaderOf = (ballot: Ballot): string => `p${ballot}`;
 
-/** The lines of a trace file (spec/whole-logs.md); acceptors that believe something from the start have no place there. */
+/**
+ * Returns the lines of a whole-log trace (spec/whole-logs.md). The format cannot express acceptors
+ * that start with a non-initial state.
+ */
 export function traceOfWholeRun(
   { start, transitions }: Run,
   {
@@ -25,12 +28,12 @@ export function traceOfWholeRun(
     id,
   }: { readonly stamp: Stamp; readonly quorums: Pick<Quorums, 'phase2'>; readonly id: string },
 ): Line[] {
-  const last = (log: WholeLog): readonly number[] => {
+  const logEndOf = (log: WholeLog): readonly number[] => {
     const { ballot, length } = endFor(log, stamp);
     return [ballot, length];
   };
-  const events = transitions.flatMap(({ action, next }, at): Line[] => {
-    const before = transitions[at - 1]?.next ?? start;
+  const events = transitions.flatMap(({ action, next }, stepIndex): Line[] => {
+    const before = transitions[stepIndex - 1]?.next ?? start;
     const { ballot } = action;
     switch (action.kind) {
       case 'promise':
@@ -40,7 +43,7 @@ export function traceOfWholeRun(
             kind: 'promise',
             ballot,
             to: leaderOf(ballot),
-            last: last(before.acceptors[action.acceptor]!.log),
+            last: logEndOf(before.acceptors[action.acceptor]!.log),
           },
         ];
       case 'lead': {
@@ -54,7 +57,7 @@ export function traceOfWholeRun(
             ballot,
             upto: log.length,
             quorum: action.quorum.map(PLAIN_NAMES.acceptor),
-            last: last(log),
+            last: logEndOf(log),
           },
         ];
       }
@@ -68,10 +71,10 @@ export function traceOfWholeRun(
           },
         ];
       case 'vote': {
-        const [{ length: had }, { length }] = [before, next].map(
+        const [{ length: previousLength }, { length }] = [before, next].map(
           (state) => state.acceptors[action.acceptor]!.log,
         ) as [WholeLog, WholeLog];
-        const [old, now] = [before, next].map(
+        const [chosenBefore, chosenAfter] = [before, next].map(
           (state) => chosenIn(state, ballot, quorums.phase2).length,
         ) as [number, number];
         const vote = {
@@ -79,10 +82,10 @@ export function traceOfWholeRun(
           kind: 'accepted',
           ballot,
           upto: action.upto,
-          ...(Math.max(had, length) > action.upto && { last: length }),
+          ...(Math.max(previousLength, length) > action.upto && { last: length }),
         };
-        return now > old
-          ? [vote, { at: leaderOf(ballot), kind: 'chosen', ballot, upto: now }]
+        return chosenAfter > chosenBefore
+          ? [vote, { at: leaderOf(ballot), kind: 'chosen', ballot, upto: chosenAfter }]
           : [vote];
       }
     }

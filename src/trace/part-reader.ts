@@ -1,32 +1,41 @@
-/** One part of a run, whose events are taken node by node: read piece by piece as they are asked for, or in memory. */
+/**
+ * Buffers the events of one part of a per-node trace in a queue for each node. The part is either
+ * in memory or read on demand.
+ */
 import type { Skip } from './parse/lines.js';
 import type { Trace, TracedEvent, TraceTaker } from './trace.js';
 import { TraceReader } from './trace.js';
 import type { TraceEvent } from './wire/wire.js';
 
-/** A line of a node. */
+/** An event in a node's queue. */
 export interface PartLine extends TracedEvent {
-  /** Of a kind that is not known: it takes a place in the order of its node, and says nothing. */
+  /**
+   * Set if the event's kind is unknown. Such a line occupies an index of its node but is not
+   * checked.
+   */
   readonly isIgnored?: true;
 }
 
-/** The lines of one node that were read and not taken yet. */
-interface Queue {
+/** The events of one node that have been read but not yet consumed. */
+interface NodeQueue {
   readonly events: PartLine[];
-  /** So many of them are taken. */
+  /** The number of leading events that have been consumed. */
   taken: number;
 }
 
-const TIDY = 256;
-/** So many are held at once where none could be taken without: lines that are held are taken one by one. */
-const MOST_AT_ONCE = 8;
-/** What is read on when nothing that is held may come. */
-const PIECE_BYTES = 32 * 1024;
+const MIN_EVENTS_TO_COMPACT = 256;
+/**
+ * The most events that one `read` call buffers. It stays small because buffered lines can no longer
+ * be skipped in bulk.
+ */
+const MAX_BATCH_EVENTS = 8;
+/** The number of bytes that `pull` reads when no buffered event can be consumed. */
+const PULL_BYTES = 32 * 1024;
 
-/** A part in memory. */
+/** A part whose events are all in memory. */
 export class HeldPart {
-  /** By node. */
-  readonly queues = new Map<string, Queue>();
+  /** The queue of each node, by node ID. */
+  readonly queues = new Map<string, NodeQueue>();
   isEnded = true;
   private held = 0;
 
@@ -34,53 +43,53 @@ export class HeldPart {
     readonly file: string,
     { events, ignored = [] }: Pick<Trace, 'events' | 'ignored'>,
   ) {
-    const all: PartLine[] = [
+    const partLines: PartLine[] = [
       ...events,
       ...ignored.map(({ at, i, line }) => ignoredLine(at, i, line)),
     ];
-    if (ignored.length > 0) all.sort((one, other) => one.line - other.line);
-    for (const traced of all) this.hold(traced);
+    if (ignored.length > 0) partLines.sort((a, b) => a.line - b.line);
+    for (const partLine of partLines) this.hold(partLine);
   }
 
-  /** Events that are held. */
+  /** The number of buffered events. */
   get size(): number {
     return this.held;
   }
 
-  /** Reads on in the bytes that have come; false if there are no more events in these. */
+  /** Parses more of the bytes already loaded. Returns false if they contain no further event. */
   read(): boolean {
     return false;
   }
 
-  /** Waits for more bytes, if all were read. */
+  /** Loads the next chunk of input, if all loaded bytes have been parsed. */
   load(): Promise<void> {
     return Promise.resolve();
   }
 
-  /** Reads on, whatever is held. */
+  /** Loads and parses more input, however many events are already buffered. */
   pull(): Promise<void> {
     return Promise.resolve();
   }
 
-  protected hold(traced: PartLine): void {
-    const { at } = traced.event;
+  protected hold(partLine: PartLine): void {
+    const { at } = partLine.event;
     const queue = this.queues.get(at);
-    if (queue === undefined) this.queues.set(at, { events: [traced], taken: 0 });
-    else queue.events.push(traced);
+    if (queue === undefined) this.queues.set(at, { events: [partLine], taken: 0 });
+    else queue.events.push(partLine);
     this.held += 1;
   }
 
-  /** The next event of the node, if it is held. */
+  /** Returns the node's next event, if one is buffered. */
   head(node: string): PartLine | undefined {
     const queue = this.queues.get(node);
     return queue?.events[queue.taken];
   }
 
-  /** True if one of the next `count` held events of the node passes the test. */
+  /** Returns true if one of the node's next `count` buffered events passes `test`. */
   someAhead(node: string, count: number, test: (event: TraceEvent) => boolean): boolean {
     const { events, taken } = this.queues.get(node) ?? { events: [], taken: 0 };
     const end = Math.min(events.length, taken + count);
-    for (let at = taken; at < end; at++) if (test(events[at]!.event)) return true;
+    for (let index = taken; index < end; index++) if (test(events[index]!.event)) return true;
     return false;
   }
 
@@ -88,7 +97,7 @@ export class HeldPart {
     const queue = this.queues.get(node)!;
     queue.taken += 1;
     this.held -= 1;
-    if (queue.taken < TIDY || queue.taken * 2 < queue.events.length) return;
+    if (queue.taken < MIN_EVENTS_TO_COMPACT || queue.taken * 2 < queue.events.length) return;
     queue.events.splice(0, queue.taken);
     queue.taken = 0;
   }
@@ -100,43 +109,46 @@ const ignoredLine = (at: string, i: number | string, line: number): PartLine => 
   isIgnored: true,
 });
 
-/** A part that may be longer than memory. */
+/** Streams a part from its file, so that the part may be larger than memory. */
 export class PartReader extends HeldPart {
   private readonly chunks: AsyncIterator<Uint8Array>;
   private readonly reader: TraceReader;
   private rest: Uint8Array = new Uint8Array(0);
-  /** When so many events are held, no more are read. */
+  /** Parsing pauses once this many events are buffered. */
   private enough = Infinity;
   private atOnce = 1;
 
-  /** `headerLine`: which of the traces of the file. `skip`: takes lines that need not be held. */
+  /**
+   * `headerLine` selects one of the file's traces. `skip` may consume lines so that they need not
+   * be buffered.
+   */
   constructor(file: string, headerLine: number, input: AsyncIterable<Uint8Array>, skip?: Skip) {
     super(file, { events: [] });
     this.isEnded = false;
     this.chunks = input[Symbol.asyncIterator]();
-    const nothing = { event: () => undefined, end: () => undefined };
-    const part: TraceTaker = {
+    const discardingConsumer = { event: () => undefined, end: () => undefined };
+    const partConsumer: TraceTaker = {
       event: (event, line) => this.hold({ event, line }),
       end: () => undefined,
       ignored: (at, i, line) => this.hold(ignoredLine(at, i, line)),
       hasEnough: () => this.size >= this.enough,
       ...(skip !== undefined && {
-        skip: (...from) => {
-          const skipped = skip(...from);
+        skip: (...skipArguments) => {
+          const skipped = skip(...skipArguments);
           if (skipped !== null) this.atOnce = 1;
           return skipped;
         },
       }),
     };
     this.reader = new TraceReader(file, (_context, place) =>
-      place.line === headerLine ? part : nothing,
+      place.line === headerLine ? partConsumer : discardingConsumer,
     );
   }
 
   override read(): boolean {
     const { size } = this;
     this.enough = size + this.atOnce;
-    this.atOnce = Math.min(2 * this.atOnce, MOST_AT_ONCE);
+    this.atOnce = Math.min(2 * this.atOnce, MAX_BATCH_EVENTS);
     if (this.rest.length > 0) this.rest = this.rest.subarray(this.reader.push(this.rest));
     return this.size > size;
   }
@@ -155,7 +167,7 @@ export class PartReader extends HeldPart {
   override async pull(): Promise<void> {
     await this.load();
     this.enough = Infinity;
-    const piece = this.rest.subarray(0, PIECE_BYTES);
+    const piece = this.rest.subarray(0, PULL_BYTES);
     this.rest = this.rest.subarray(piece.length);
     this.reader.push(piece);
   }

@@ -1,4 +1,7 @@
-/** Steps through the bytes of a plain line: no escapes, nothing but ASCII, small integers, no white space but spaces. */
+/**
+ * A byte-level JSON tokenizer for the fast path. It accepts only simple lines: ASCII without
+ * escapes, non-negative 31-bit integers, and spaces as the only white space.
+ */
 import { QuickStrings } from './quick-strings.js';
 
 export const QUOTE = 0x22;
@@ -10,21 +13,27 @@ export const [OPEN, CLOSE, BEGIN, END] = [0x5b, 0x5d, 0x7b, 0x7d] as const;
 const SPACE = 0x20;
 const [ZERO, NINE] = [0x30, 0x39];
 
-const MAX_COUNT = 0x7fffffff;
-/** Deeper ones are rare. */
+const MAX_INTEGER = 0x7fffffff;
+/** Values nested more deeply than this are rare and are left to the full parser. */
 const MAX_DEPTH = 8;
 
-/** Thrown, and caught at once: the line is not plain. Made once, for to make one takes longer than to read a line. */
+/**
+ * Thrown to abandon the fast path for one line. It is allocated once, because creating an Error
+ * costs more than reading a line.
+ */
 export const NOT_MINE = new Error('not a plain line');
 
 export class QuickCursor {
   protected bytes: Uint8Array = new Uint8Array(0);
   protected at = 0;
   private readonly strings = new QuickStrings((text) => text);
-  /** As the literals of a program are kept: to compare two of them is to compare two addresses. */
+  /**
+   * Interns strings as property keys, as the engine does for literals, so that comparing two of
+   * them compares pointers.
+   */
   private readonly names = new QuickStrings((text) => Object.keys({ [text]: 0 })[0]!);
 
-  /** Steps over white space and one character, and says which. */
+  /** Skips spaces, then consumes and returns one byte. */
   protected step(): number {
     const byte = this.peek();
     this.at += 1;
@@ -41,7 +50,7 @@ export class QuickCursor {
     return this.stringFrom(this.strings);
   }
 
-  /** A string of which there are few. */
+  /** Reads and interns a string from a small set, such as a key, a node ID or an event kind. */
   protected name(): string {
     return this.stringFrom(this.names);
   }
@@ -54,32 +63,32 @@ export class QuickCursor {
     return text;
   }
 
-  /** An integer from 0 to 2147483647. */
+  /** Reads an integer from 0 to 2147483647. */
   protected count(): number {
-    const first = this.peek();
-    if (first < ZERO || first > NINE) throw NOT_MINE;
+    const firstDigit = this.peek();
+    if (firstDigit < ZERO || firstDigit > NINE) throw NOT_MINE;
     const { bytes } = this;
     const start = this.at;
     let at = start;
     let number = 0;
-    let digit = first;
+    let digit = firstDigit;
     do {
       number = 10 * number + digit - ZERO;
       digit = bytes[++at] ?? 0;
-    } while (digit >= ZERO && digit <= NINE && number <= MAX_COUNT);
-    if (number > MAX_COUNT || (first === ZERO && at - start > 1)) throw NOT_MINE;
+    } while (digit >= ZERO && digit <= NINE && number <= MAX_INTEGER);
+    if (number > MAX_INTEGER || (firstDigit === ZERO && at - start > 1)) throw NOT_MINE;
     if (digit !== COMMA && digit !== END && digit !== CLOSE && digit !== SPACE) throw NOT_MINE;
     this.at = at;
     return number;
   }
 
-  /** A string, an integer, or an object or array of such, not too deep. */
+  /** Reads a string, an integer, or an object or array of these up to MAX_DEPTH levels deep. */
   protected value(depth: number): unknown {
-    const next = this.peek();
-    if (next === QUOTE) return this.string();
+    const nextByte = this.peek();
+    if (nextByte === QUOTE) return this.string();
     if (depth > MAX_DEPTH) throw NOT_MINE;
-    if (next === BEGIN) return this.object(depth);
-    return next === OPEN ? this.array(depth) : this.count();
+    if (nextByte === BEGIN) return this.object(depth);
+    return nextByte === OPEN ? this.array(depth) : this.count();
   }
 
   private array(depth: number): unknown[] {
@@ -91,27 +100,27 @@ export class QuickCursor {
     }
     for (;;) {
       items.push(this.value(depth + 1));
-      const next = this.step();
-      if (next === CLOSE) return items;
-      if (next !== COMMA) throw NOT_MINE;
+      const nextByte = this.step();
+      if (nextByte === CLOSE) return items;
+      if (nextByte !== COMMA) throw NOT_MINE;
     }
   }
 
   protected object(depth: number): object {
     this.at += 1;
-    const made: Record<string, unknown> = {};
+    const result: Record<string, unknown> = {};
     if (this.peek() === END) {
       this.at += 1;
-      return made;
+      return result;
     }
     for (;;) {
       const key = this.name();
-      // What reaches a prototype is in there already, too.
-      if (key in made || this.step() !== COLON) throw NOT_MINE;
-      made[key] = this.value(depth + 1);
-      const next = this.step();
-      if (next === END) return made;
-      if (next !== COMMA) throw NOT_MINE;
+      // `in` rejects duplicate keys and also inherited ones such as `__proto__`.
+      if (key in result || this.step() !== COLON) throw NOT_MINE;
+      result[key] = this.value(depth + 1);
+      const nextByte = this.step();
+      if (nextByte === END) return result;
+      if (nextByte !== COMMA) throw NOT_MINE;
     }
   }
 }

@@ -1,7 +1,7 @@
-/** An event, made of the fields that were seen on a plain line. */
+/** Builds an event object from the fields that the fast path has read from a line. */
 import type { BallotToken, ReportedVote } from './wire/wire.js';
 
-/** The fields that it knows, each with a bit. */
+/** The bit that stands for each field that the fast path supports. */
 export const FIELDS = {
   at: 1,
   kind: 2,
@@ -38,42 +38,45 @@ export interface Fields {
   op: string;
 }
 
-type Made = { -readonly [Name in keyof Fields]?: Fields[Name] };
+type EventFields = { -readonly [Name in keyof Fields]?: Fields[Name] };
 
-const ABOUT_VALUE = COMMON | FIELDS.value | FIELDS.slot;
-const ABOUT_VOTE = ABOUT_VALUE | FIELDS.ballot;
+const SLOT_VALUE_BITS = COMMON | FIELDS.value | FIELDS.slot;
+const SLOT_VOTE_BITS = SLOT_VALUE_BITS | FIELDS.ballot;
 
-/** The fields that were seen, as an object; made at once where there are as many as mostly. */
-export function madeOf(fields: Fields, seen: number): Made {
+/**
+ * Builds an event from the fields in `seenBits`. Common combinations use a single object literal
+ * for speed.
+ */
+export function madeOf(fields: Fields, seenBits: number): EventFields {
   const { at, kind, ballot, slot, value, i } = fields;
-  switch (seen) {
-    case ABOUT_VOTE:
+  switch (seenBits) {
+    case SLOT_VOTE_BITS:
       return { at, kind, ballot, slot, value };
-    case ABOUT_VOTE | FIELDS.i:
+    case SLOT_VOTE_BITS | FIELDS.i:
       return { at, kind, ballot, slot, value, i };
-    case ABOUT_VALUE:
+    case SLOT_VALUE_BITS:
       return { at, kind, slot, value };
-    case ABOUT_VALUE | FIELDS.i:
+    case SLOT_VALUE_BITS | FIELDS.i:
       return { at, kind, slot, value, i };
     default:
       break;
   }
-  const event: Made = { at, kind };
-  if ((seen & FIELDS.ballot) !== 0) event.ballot = ballot;
-  if ((seen & FIELDS.value) !== 0) event.value = value;
-  if ((seen & FIELDS.slot) !== 0) event.slot = slot;
-  if ((seen & FIELDS.votes) !== 0) event.votes = fields.votes;
-  if ((seen & ~(COMMON | FIELDS.ballot | FIELDS.value | FIELDS.slot | FIELDS.votes)) !== 0)
-    addRare(event, fields, seen);
+  const event: EventFields = { at, kind };
+  if ((seenBits & FIELDS.ballot) !== 0) event.ballot = ballot;
+  if ((seenBits & FIELDS.value) !== 0) event.value = value;
+  if ((seenBits & FIELDS.slot) !== 0) event.slot = slot;
+  if ((seenBits & FIELDS.votes) !== 0) event.votes = fields.votes;
+  if ((seenBits & ~(COMMON | FIELDS.ballot | FIELDS.value | FIELDS.slot | FIELDS.votes)) !== 0)
+    addRareFields(event, fields, seenBits);
   return event;
 }
 
-function addRare(event: Made, fields: Fields, seen: number): void {
-  if ((seen & FIELDS.of) !== 0) event.of = fields.of;
-  if ((seen & FIELDS.from) !== 0) event.from = fields.from;
-  if ((seen & FIELDS.floor) !== 0) event.floor = fields.floor;
-  if ((seen & FIELDS.quorum) !== 0) event.quorum = fields.quorum;
-  if ((seen & FIELDS.i) !== 0) event.i = fields.i;
-  if ((seen & FIELDS.loc) !== 0) event.loc = fields.loc;
-  if ((seen & FIELDS.op) !== 0) event.op = fields.op;
+function addRareFields(event: EventFields, fields: Fields, seenBits: number): void {
+  if ((seenBits & FIELDS.of) !== 0) event.of = fields.of;
+  if ((seenBits & FIELDS.from) !== 0) event.from = fields.from;
+  if ((seenBits & FIELDS.floor) !== 0) event.floor = fields.floor;
+  if ((seenBits & FIELDS.quorum) !== 0) event.quorum = fields.quorum;
+  if ((seenBits & FIELDS.i) !== 0) event.i = fields.i;
+  if ((seenBits & FIELDS.loc) !== 0) event.loc = fields.loc;
+  if ((seenBits & FIELDS.op) !== 0) event.op = fields.op;
 }

@@ -1,55 +1,58 @@
-/** Plain strings of a line, made once for many times: logs say the same few things over and over. */
+/** Decodes ASCII strings through a cache, because a trace repeats the same few strings. */
 
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
 const SPACE = 0x20;
-const ASCII = 0x7f;
+const MAX_ASCII = 0x7f;
 
-/** Slots of the cache, a power of two; and the longest string that it keeps. */
-const SIZE = 4096;
-const MAX_KEPT = 64;
+/** The number of cache buckets, a power of two. */
+const BUCKET_COUNT = 4096;
+const MAX_CACHED_LENGTH = 64;
 
 export class QuickStrings {
-  /** After a string was read: what follows its closing quote. */
+  /** The offset after the closing quote of the last string read. */
   next = 0;
-  private readonly kept = new Array<string>(SIZE).fill(''); // not Array.from: a file may have many traces, each with a cache
+  private readonly kept = new Array<string>(BUCKET_COUNT).fill(''); // Array.from is too slow here: every trace in a file has its own cache.
 
   constructor(private readonly make: (text: string) => string) {}
 
-  /** The string whose first character is here, after its quote; null if it has escapes or is not ASCII, or does not end. */
+  /**
+   * Reads the string whose first character is at `start`. Returns null if it has escapes, is not
+   * ASCII or is unterminated.
+   */
   read(bytes: Uint8Array, start: number): string | null {
     let hash = 0;
-    let at = start;
-    let byte = bytes[at] ?? 0;
+    let offset = start;
+    let byte = bytes[offset] ?? 0;
     while (byte !== QUOTE) {
-      if (byte < SPACE || byte > ASCII || byte === BACKSLASH) return null;
+      if (byte < SPACE || byte > MAX_ASCII || byte === BACKSLASH) return null;
       hash = (Math.imul(hash, 31) + byte) | 0;
-      byte = bytes[++at] ?? 0;
+      byte = bytes[++offset] ?? 0;
     }
-    this.next = at + 1;
-    if (at - start > MAX_KEPT) return textOf(bytes, start, at);
-    const place = (hash ^ (hash >>> 12)) & (SIZE - 1);
-    const known = this.kept[place]!;
-    if (isAt(known, bytes, start, at)) return known;
-    return (this.kept[place] = this.make(textOf(bytes, start, at)));
+    this.next = offset + 1;
+    if (offset - start > MAX_CACHED_LENGTH) return decodeAscii(bytes, start, offset);
+    const bucket = (hash ^ (hash >>> 12)) & (BUCKET_COUNT - 1);
+    const cached = this.kept[bucket]!;
+    if (equalsBytes(cached, bytes, start, offset)) return cached;
+    return (this.kept[bucket] = this.make(decodeAscii(bytes, start, offset)));
   }
 }
 
-function isAt(text: string, bytes: Uint8Array, start: number, end: number): boolean {
+function equalsBytes(text: string, bytes: Uint8Array, start: number, end: number): boolean {
   if (text.length !== end - start) return false;
   for (let index = 0; index < text.length; index++)
     if (text.charCodeAt(index) !== bytes[start + index]) return false;
   return true;
 }
 
-const PIECE = 1024;
+const DECODE_CHUNK_BYTES = 1024;
 
-function textOf(bytes: Uint8Array, start: number, end: number): string {
+function decodeAscii(bytes: Uint8Array, start: number, end: number): string {
   let text = '';
-  for (let at = start; at < end; at += PIECE)
+  for (let offset = start; offset < end; offset += DECODE_CHUNK_BYTES)
     text += String.fromCharCode.apply(
       null,
-      bytes.subarray(at, Math.min(end, at + PIECE)) as unknown as number[],
+      bytes.subarray(offset, Math.min(end, offset + DECODE_CHUNK_BYTES)) as unknown as number[],
     );
   return text;
 }

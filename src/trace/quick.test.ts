@@ -8,7 +8,7 @@ const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
 
 const corpus = storedLines();
 
-/** Members that lines may have, right and wrong. */
+/** Valid and invalid JSON members to insert into lines. */
 const member = fc.constantFrom(
   '"at":"a1"',
   '"at":"p1"',
@@ -70,27 +70,27 @@ const member = fc.constantFrom(
 );
 const space = fc.constantFrom('', '', '', '', ' ', ' ', '\t');
 
-describe('quick lines', () => {
-  it('takes the lines of the corpus that are plain, and makes of them what the slow way makes', () => {
-    let taken = 0;
-    let all = 0;
+describe('fast-path reader', () => {
+  it('accepts over 90% of the corpus lines and returns the same events as the full parser', () => {
+    let acceptedLines = 0;
+    let supportedLines = 0;
     for (const { context, lines } of corpus) {
-      const quick = new QuickLines(context);
+      const reader = new QuickLines(context);
       for (const line of lines) {
-        const event = quick.read(utf8(`${line}\n`), 0);
-        // Of the others none is taken.
-        if (['synod', 'multi', 'register'].includes(context.header.profile)) all++;
+        const event = reader.read(utf8(`${line}\n`), 0);
+        // The fast path does not support the other profiles.
+        if (['synod', 'multi', 'register'].includes(context.header.profile)) supportedLines++;
         if (event === null) continue;
-        taken++;
+        acceptedLines++;
         expect(event).toEqual(readSlowly(line, context));
-        expect(quick.next).toBe(utf8(line).length + 1);
+        expect(reader.next).toBe(utf8(line).length + 1);
       }
     }
-    expect(taken).toBeGreaterThan(all * 0.9);
+    expect(acceptedLines).toBeGreaterThan(supportedLines * 0.9);
   });
 
-  it('takes nothing that the slow way refuses, nor makes anything else of it (lines of the corpus with members left out, changed, added, in another order)', () => {
-    let [taken, refused] = [0, 0];
+  it('agrees with the full parser on lines with members removed, changed, added or reordered', () => {
+    let [acceptedLines, rejectedLines] = [0, 0];
     const change = fc.record({
       at: fc.nat(),
       out: fc.boolean(),
@@ -105,34 +105,34 @@ describe('quick lines', () => {
         space,
         space,
         fc.constantFrom('', '', '', '', '\r', ' ', ','),
-        (which, where, changes, turn, before, after, end) => {
-          const { context, lines } = corpus[which % corpus.length]!;
+        (traceIndex, lineIndex, changes, rotation, leadingSpace, trailingSpace, end) => {
+          const { context, lines } = corpus[traceIndex % corpus.length]!;
           const members = Object.entries(
-            JSON.parse(lines[where % Math.max(1, lines.length)] ?? '{}') as object,
+            JSON.parse(lines[lineIndex % Math.max(1, lines.length)] ?? '{}') as object,
           ).map(([key, value]) => `${JSON.stringify(key)}:${JSON.stringify(value)}`);
-          for (const { at, out, member: added } of changes)
+          for (const { at, out, member: addedMember } of changes)
             members.splice(
               at % (members.length + 1),
               out ? 1 : 0,
-              ...(added === undefined ? [] : [added]),
+              ...(addedMember === undefined ? [] : [addedMember]),
             );
-          const turned = [
-            ...members.slice(turn % (members.length + 1)),
-            ...members.slice(0, turn % (members.length + 1)),
+          const rotatedMembers = [
+            ...members.slice(rotation % (members.length + 1)),
+            ...members.slice(0, rotation % (members.length + 1)),
           ];
-          const line = `{${turned.map((text) => `${before}${text}${after}`).join(',')}}${end}`;
-          const quick = new QuickLines(context);
+          const line = `{${rotatedMembers.map((text) => `${leadingSpace}${text}${trailingSpace}`).join(',')}}${end}`;
+          const reader = new QuickLines(context);
           const expected = readSlowly(line, context);
-          const other = utf8(`${lines[(where + 1) % Math.max(1, lines.length)]}\n`);
-          // Also when it knows how such lines begin, and has read another one since.
+          const otherLine = utf8(`${lines[(lineIndex + 1) % Math.max(1, lines.length)]}\n`);
+          // Read the line again once its prefix is cached, with another line in between.
           const read = (): TraceEvent | null => (
-            quick.read(other, 0),
-            quick.read(utf8(`${line}\n`), 0)
+            reader.read(otherLine, 0),
+            reader.read(utf8(`${line}\n`), 0)
           );
-          for (const event of [quick.read(utf8(`${line}\n`), 0), read(), read(), read()]) {
-            if (event === null) refused++;
+          for (const event of [reader.read(utf8(`${line}\n`), 0), read(), read(), read()]) {
+            if (event === null) rejectedLines++;
             else {
-              taken++;
+              acceptedLines++;
               expect(event).toEqual(expected);
             }
           }
@@ -140,10 +140,10 @@ describe('quick lines', () => {
       ),
       { numRuns: process.env.PAXCHECK_SLOW === undefined ? 2_000 : 50_000 },
     );
-    expect(Math.min(taken, refused)).toBeGreaterThan(250);
+    expect(Math.min(acceptedLines, rejectedLines)).toBeGreaterThan(250);
   });
 
-  it('leaves a line alone that does not end in the bytes at hand', () => {
+  it('returns null for a line that does not end within the buffer', () => {
     const { context, lines } = corpus.find((trace) => trace.lines.length > 0)!;
     const bytes = utf8(lines[0]!);
     for (let end = 0; end <= bytes.length; end++)

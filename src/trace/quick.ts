@@ -1,7 +1,15 @@
 /**
- * Reads lines as most programs write them, byte by byte and without anything in between: known kinds and fields, plain
- * strings, small integers. Of all other lines it says nothing; they are read by parse.ts and validate.ts. What it takes
- * they take as well, and make the same of it: quick.test.ts.
+ * The fast path for reading trace events.
+ *
+ * It parses and validates a line in one pass over its bytes, without decoding it to a string or
+ * calling JSON.parse. It handles only the common case: known kinds and fields, ASCII strings
+ * without escapes, and small integers. On anything else it gives up without an error, and parse.ts
+ * and validate.ts read the line instead. Recurring line prefixes (node, kind and ballot) are cached
+ * together with the result of their validation.
+ *
+ * Invariant: any line that the fast path accepts is also accepted by the full parser and yields an
+ * equal event. The cost is linear in the line's length. fast-path-reader.test.ts compares the two
+ * paths on the corpus and on randomly mutated lines.
  */
 import {
   BEGIN,
@@ -25,16 +33,18 @@ import type { EventKind } from './wire/fields.js';
 import { EVENT_FIELDS, REQUIRED_FIELDS } from './wire/fields.js';
 import { SLOT_KINDS } from './wire/slots.js';
 import { mayLog } from './wire/validate.js';
-import { isFast } from './wire/fast.js';
-import { isWhole } from './wire/whole.js';
+import { isLog, traceProfileOf } from './wire/profiles.js';
 import type { BallotToken, Index, ReportedVote, TraceEvent } from './wire/wire.js';
 
-const OF_HEAD = COMMON | FIELDS.ballot;
-/** Whether they are right does not follow from which there are. */
-const CHECKED_EACH = FIELDS.votes | FIELDS.of | FIELDS.op;
+const PREFIX_FIELD_BITS = COMMON | FIELDS.ballot;
+/** The fields whose contents must be validated on every line, even if the prefix is cached. */
+const ALWAYS_VALIDATED_BITS = FIELDS.votes | FIELDS.of | FIELDS.op;
 
-/** The kinds that it knows: about these there is nothing to check that is not checked below. */
-const KINDS: readonly EventKind[] = [
+/**
+ * The event kinds that the fast path supports. They need no validation beyond the checks in this
+ * file.
+ */
+const SUPPORTED_KINDS: readonly EventKind[] = [
   'prepare',
   'promise',
   'accept',
@@ -49,14 +59,23 @@ const KINDS: readonly EventKind[] = [
   'failed',
 ];
 
-const OF_VALUE: ReadonlySet<string> = new Set(['accept', 'accepted', 'chosen', 'decided']);
+const KINDS_WITH_VALUE: ReadonlySet<string> = new Set(['accept', 'accepted', 'chosen', 'decided']);
 
-/** The members that a line begins with, and the name of the next one with its colon. */
-interface FirstFields extends Head, Pick<Fields, 'at' | 'kind' | 'ballot'> {
-  /** The fields that were read, and the one that comes next, as bits. */
+/**
+ * A cached line prefix: the leading `at`, `kind` and `ballot` members, plus the next key and its
+ * colon.
+ */
+interface EventPrefix extends Head, Pick<Fields, 'at' | 'kind' | 'ballot'> {
+  /**
+   * The bits of the fields in the prefix. `nextFieldBit` is the field whose value follows the
+   * prefix.
+   */
   readonly seen: number;
   readonly next: number;
-  /** The fields of the last line that began so, if with these all such lines are right. */
+  /**
+   * The field bits of the last valid line with this prefix. Lines with the same bits need no
+   * validation.
+   */
   passed: number;
 }
 
@@ -64,16 +83,19 @@ const bitsOf = (names: readonly string[]): number =>
   names.reduce((bits, name) => bits | ((FIELDS as Readonly<Record<string, number>>)[name] ?? 0), 0);
 
 export class QuickLines extends QuickCursor {
-  /** After a line was read: where the next one begins. */
+  /** The offset at which the line after the last one read starts. */
   next = 0;
-  private readonly heads = new QuickHeads<FirstFields>();
-  /** The last ballot of this form that was right. */
+  private readonly heads = new QuickHeads<EventPrefix>();
+  /** The last valid [counter, owner] ballot. */
   private pair: [Index, string] = [-1, ''];
   private readonly kinds = new Map<
     string,
     { readonly required: number; readonly excluded: number; readonly nodes: ReadonlySet<string> }
   >();
-  /** Of the line that is read; what was not seen on it is of an earlier one. */
+  /**
+   * The fields of the current line. A field that the line lacks keeps its value from an earlier
+   * line.
+   */
   private readonly fields: Fields = {
     at: '',
     kind: '',
@@ -90,33 +112,39 @@ export class QuickLines extends QuickCursor {
     op: '',
   };
   private readonly isMulti: boolean;
+  private readonly isProfileSupported: boolean;
   private readonly isPerNode: boolean;
 
   constructor(private readonly context: TraceContext) {
     super();
     const { header, roles } = context;
-    this.isMulti = header.profile === 'multi';
+    this.isMulti = isLog(header);
+    this.isProfileSupported = traceProfileOf(header).hasFastPathReader;
     this.isPerNode = header.order === 'per-node';
-    for (const kind of KINDS) {
-      // What is about a value and has none says it in another way.
+    for (const kind of SUPPORTED_KINDS) {
+      // Events that omit their value are left to the full parser.
       const required =
         bitsOf(REQUIRED_FIELDS.get(kind)!) |
-        (OF_VALUE.has(kind) ? FIELDS.value : 0) |
+        (KINDS_WITH_VALUE.has(kind) ? FIELDS.value : 0) |
         (this.isPerNode ? FIELDS.i : 0);
       this.kinds.set(kind, {
         required,
         excluded: ~bitsOf(EVENT_FIELDS.get(kind)!),
-        nodes: new Set([...roles].filter(([, held]) => mayLog(kind, held)).map(([id]) => id)),
+        nodes: new Set(
+          [...roles].filter(([, nodeRoles]) => mayLog(kind, nodeRoles)).map(([id]) => id),
+        ),
       });
     }
   }
 
-  /** The event on the line that begins here, if the line ends in these bytes and is plain; null says nothing. */
+  /**
+   * Returns the event on the line at `start`, or null if the line is incomplete or needs the full
+   * parser. Null does not mean that the line is invalid.
+   */
   read(bytes: Uint8Array, start: number): TraceEvent | null {
     this.bytes = bytes;
     this.at = start;
-    if (bytes[start] !== BEGIN || isWhole(this.context.header) || isFast(this.context.header))
-      return null;
+    if (bytes[start] !== BEGIN || !this.isProfileSupported) return null;
     try {
       return this.event();
     } catch (error) {
@@ -128,44 +156,49 @@ export class QuickLines extends QuickCursor {
   private event(): TraceEvent {
     const { fields, bytes, at: start } = this;
     fields.votes = NO_VOTES;
-    let head = this.heads.find(bytes, start);
-    let seen = 0;
+    let prefix = this.heads.find(bytes, start);
+    let seenBits = 0;
     let bit: number;
-    if (head === undefined) {
+    if (prefix === undefined) {
       this.at += 1;
       bit = this.key();
     } else {
-      fields.at = head.at;
-      fields.kind = head.kind;
-      fields.ballot = head.ballot;
-      seen = head.seen;
-      bit = head.next;
-      this.at += head.length;
+      fields.at = prefix.at;
+      fields.kind = prefix.kind;
+      fields.ballot = prefix.ballot;
+      seenBits = prefix.seen;
+      bit = prefix.next;
+      this.at += prefix.length;
     }
     for (;;) {
-      if ((seen & bit) !== 0) throw NOT_MINE;
-      if (head === undefined && (bit & OF_HEAD) === 0 && (seen === COMMON || seen === OF_HEAD))
-        head = this.heads.keep(bytes, start, this.at, {
+      if ((seenBits & bit) !== 0) throw NOT_MINE;
+      if (
+        prefix === undefined &&
+        (bit & PREFIX_FIELD_BITS) === 0 &&
+        (seenBits === COMMON || seenBits === PREFIX_FIELD_BITS)
+      )
+        prefix = this.heads.keep(bytes, start, this.at, {
           at: fields.at,
           kind: fields.kind,
-          ballot: seen === COMMON ? undefined : fields.ballot,
-          seen,
+          ballot: seenBits === COMMON ? undefined : fields.ballot,
+          seen: seenBits,
           next: bit,
           passed: 0,
         });
-      seen |= bit;
+      seenBits |= bit;
       this.field(bit, fields);
-      const next = this.step();
-      if (next === END) break;
-      if (next !== COMMA) throw NOT_MINE;
+      const nextByte = this.step();
+      if (nextByte === END) break;
+      if (nextByte !== COMMA) throw NOT_MINE;
       bit = this.key();
     }
     this.lineEnd();
-    if (head?.passed !== seen) {
-      this.check(fields, seen);
-      if (head !== undefined && (seen & CHECKED_EACH) === 0) head.passed = seen;
+    if (prefix?.passed !== seenBits) {
+      this.check(fields, seenBits);
+      if (prefix !== undefined && (seenBits & ALWAYS_VALIDATED_BITS) === 0)
+        prefix.passed = seenBits;
     }
-    return madeOf(fields, seen) as unknown as TraceEvent;
+    return madeOf(fields, seenBits) as unknown as TraceEvent;
   }
 
   private lineEnd(): void {
@@ -220,53 +253,54 @@ export class QuickLines extends QuickCursor {
     }
   }
 
-  /** Throws unless the fields are as validate.ts wants them. */
-  private check(fields: Fields, seen: number): void {
+  /** Abandons the fast path unless the fields satisfy the rules of validate.ts. */
+  private check(fields: Fields, seenBits: number): void {
     const { kind } = fields;
-    const known = this.kinds.get(kind);
-    if (known === undefined) throw NOT_MINE;
+    const kindRules = this.kinds.get(kind);
+    if (kindRules === undefined) throw NOT_MINE;
     if (
-      (seen & known.required) !== known.required ||
-      (seen & known.excluded) !== 0 ||
-      !known.nodes.has(fields.at)
+      (seenBits & kindRules.required) !== kindRules.required ||
+      (seenBits & kindRules.excluded) !== 0 ||
+      !kindRules.nodes.has(fields.at)
     )
       throw NOT_MINE;
-    this.checkSlots(fields, seen);
+    this.checkSlots(fields, seenBits);
     if (kind === 'nack' && fields.of !== 'prepare' && fields.of !== 'accept') throw NOT_MINE;
-    if ((seen & FIELDS.op) !== 0 && (fields.op === '' || fields.op.length > MAX_ID)) throw NOT_MINE;
+    if ((seenBits & FIELDS.op) !== 0 && (fields.op === '' || fields.op.length > MAX_ID_LENGTH))
+      throw NOT_MINE;
   }
 
-  /** Which decision it is about: with one decision only nobody says, with many everybody must. */
-  private checkSlots({ kind, votes }: Fields, seen: number): void {
+  /** Checks the slot fields, which Multi-Paxos traces require and other traces forbid. */
+  private checkSlots({ kind, votes }: Fields, seenBits: number): void {
     if (!this.isMulti) {
-      if ((seen & (FIELDS.slot | FIELDS.from | FIELDS.floor)) !== 0 || kind === 'applied')
+      if ((seenBits & (FIELDS.slot | FIELDS.from | FIELDS.floor)) !== 0 || kind === 'applied')
         throw NOT_MINE;
     } else {
-      const hasSlot = (seen & FIELDS.slot) !== 0;
+      const hasSlot = (seenBits & FIELDS.slot) !== 0;
       if (!hasSlot && SLOT_KINDS.has(kind)) throw NOT_MINE;
-      if (hasSlot && (seen & (FIELDS.from | FIELDS.floor)) !== 0) throw NOT_MINE;
+      if (hasSlot && (seenBits & (FIELDS.from | FIELDS.floor)) !== 0) throw NOT_MINE;
       if (!hasSlot && votes.some(({ slot }) => slot === undefined)) throw NOT_MINE;
     }
-    if (!this.isMulti || (seen & FIELDS.slot) !== 0)
+    if (!this.isMulti || (seenBits & FIELDS.slot) !== 0)
       for (const { slot } of votes) if (slot !== undefined) throw NOT_MINE;
   }
 
-  /** Steps over a key and its colon. */
+  /** Consumes a key and its colon, and returns the field's bit. */
   private key(): number {
     if (this.step() !== QUOTE) throw NOT_MINE;
-    const known = keyAt(this.bytes, this.at);
-    if (known === undefined) throw NOT_MINE;
-    this.at += known.codes.length + 1;
+    const fieldKey = keyAt(this.bytes, this.at);
+    if (fieldKey === undefined) throw NOT_MINE;
+    this.at += fieldKey.codes.length + 1;
     if (this.step() !== COLON) throw NOT_MINE;
-    return known.bit;
+    return fieldKey.bit;
   }
 
-  /** Pairs that are alike are one: to compare them is to compare two addresses. */
+  /** Reads a ballot. Consecutive equal pairs share one array, so that they compare by identity. */
   private ballot(): BallotToken {
-    const next = this.peek();
+    const nextByte = this.peek();
     let token: BallotToken;
-    if (next === QUOTE) token = this.string();
-    else if (next === OPEN) {
+    if (nextByte === QUOTE) token = this.string();
+    else if (nextByte === OPEN) {
       this.at += 1;
       const counter = this.count();
       if (this.step() !== COMMA) throw NOT_MINE;
@@ -278,7 +312,7 @@ export class QuickLines extends QuickCursor {
     if (
       this.context.ballots.refusal(token) !== null ||
       token === '' ||
-      (typeof token === 'string' && token.length > MAX_ID)
+      (typeof token === 'string' && token.length > MAX_ID_LENGTH)
     )
       throw NOT_MINE;
     if (Array.isArray(token)) this.pair = token;
@@ -294,29 +328,29 @@ export class QuickLines extends QuickCursor {
     const votes: ReportedVote[] = [];
     for (;;) {
       votes.push(this.vote());
-      const next = this.step();
-      if (next === CLOSE) return votes;
-      if (next !== COMMA) throw NOT_MINE;
+      const nextByte = this.step();
+      if (nextByte === CLOSE) return votes;
+      if (nextByte !== COMMA) throw NOT_MINE;
     }
   }
 
   private vote(): ReportedVote {
     if (this.step() !== BEGIN) throw NOT_MINE;
     const vote: { ballot?: BallotToken; value?: unknown; slot?: number } = {};
-    let seen = 0;
+    let seenBits = 0;
     for (;;) {
       const bit = this.key();
-      if ((seen & bit) !== 0) throw NOT_MINE;
-      seen |= bit;
+      if ((seenBits & bit) !== 0) throw NOT_MINE;
+      seenBits |= bit;
       if (bit === FIELDS.ballot) vote.ballot = this.ballot();
       else if (bit === FIELDS.value) vote.value = this.value(0);
       else if (bit === FIELDS.slot) vote.slot = this.count();
       else throw NOT_MINE;
-      const next = this.step();
-      if (next === END) break;
-      if (next !== COMMA) throw NOT_MINE;
+      const nextByte = this.step();
+      if (nextByte === END) break;
+      if (nextByte !== COMMA) throw NOT_MINE;
     }
-    if ((seen & FIELDS.ballot) === 0 || (seen & FIELDS.value) === 0) throw NOT_MINE;
+    if ((seenBits & FIELDS.ballot) === 0 || (seenBits & FIELDS.value) === 0) throw NOT_MINE;
     return vote as ReportedVote;
   }
 
@@ -331,34 +365,36 @@ export class QuickLines extends QuickCursor {
       const id = this.string();
       if (!this.context.acceptors.includes(id) || ids.includes(id)) throw NOT_MINE;
       ids.push(id);
-      const next = this.step();
-      if (next === CLOSE) return ids;
-      if (next !== COMMA) throw NOT_MINE;
+      const nextByte = this.step();
+      if (nextByte === CLOSE) return ids;
+      if (nextByte !== COMMA) throw NOT_MINE;
     }
   }
 }
 
-const MAX_ID = 128;
-interface Key {
+const MAX_ID_LENGTH = 128;
+interface FieldKey {
   readonly codes: readonly number[];
   readonly bit: number;
 }
 
-/** The names of the fields by first character: few begin with the same. */
-const BY_FIRST: readonly (readonly Key[])[] = Array.from({ length: 128 }, (_, first) =>
-  Object.entries(FIELDS)
-    .filter(([name]) => name.charCodeAt(0) === first)
-    .map(([name, bit]) => ({
-      codes: Array.from(name, (character) => character.charCodeAt(0)),
-      bit,
-    })),
+/** The field keys, indexed by the code of their first character. */
+const KEYS_BY_FIRST_CHARACTER: readonly (readonly FieldKey[])[] = Array.from(
+  { length: 128 },
+  (_, firstCode) =>
+    Object.entries(FIELDS)
+      .filter(([name]) => name.charCodeAt(0) === firstCode)
+      .map(([name, bit]) => ({
+        codes: Array.from(name, (character) => character.charCodeAt(0)),
+        bit,
+      })),
 );
 
-/** The field whose name is here, with a quote after it. */
-function keyAt(bytes: Uint8Array, start: number): Key | undefined {
-  const first = bytes[start] ?? 0;
-  if (first > 127) return undefined;
-  for (const key of BY_FIRST[first]!) {
+/** Returns the field whose name, followed by a quote, is at `start`. */
+function keyAt(bytes: Uint8Array, start: number): FieldKey | undefined {
+  const firstCode = bytes[start] ?? 0;
+  if (firstCode > 127) return undefined;
+  for (const key of KEYS_BY_FIRST_CHARACTER[firstCode]!) {
     const { codes } = key;
     let length = 1;
     while (length < codes.length && bytes[start + length] === codes[length]) length += 1;

@@ -11,7 +11,7 @@ const [HEADER, ...EVENTS] = EXAMPLE.trimEnd().split('\n') as [string, ...string[
 const header = JSON.parse(HEADER);
 const headerWith = (change: object): string =>
   `${JSON.stringify({ ...header, events: undefined, ...change })}\n`;
-const OPEN_HEADER = headerWith({});
+const HEADER_WITHOUT_COUNT = headerWith({});
 const CRASH = '{"at":"a1","kind":"crash"}\n';
 
 async function* stream(data: string | Uint8Array): AsyncGenerator<Uint8Array> {
@@ -30,8 +30,8 @@ async function traceOf(data: string): Promise<Trace> {
   return traces[0]!;
 }
 
-describe('traces', () => {
-  test('the example of the specification: 12 lines, no warnings', async () => {
+describe('reading traces', () => {
+  test("reads the specification's 12-line example without warnings", async () => {
     const trace = await traceOf(EXAMPLE);
     expect(trace).toMatchObject({ file: 'log.ndjson', headerLine: 1, header, warnings: [] });
     expect(trace.events).toEqual(
@@ -40,9 +40,9 @@ describe('traces', () => {
     expect(trace.events).toHaveLength(11);
   });
 
-  test('several traces in a file; blank lines, CRLF and a byte order mark change nothing but line numbers', async () => {
+  test('reads several traces from one file, ignoring blank lines, CRLF and a byte order mark', async () => {
     const traces = await tracesOf(
-      `\ufeff\n${OPEN_HEADER}${CRASH}\r\n${EXAMPLE.replaceAll('\n', '\r\n')}${OPEN_HEADER}`,
+      `\ufeff\n${HEADER_WITHOUT_COUNT}${CRASH}\r\n${EXAMPLE.replaceAll('\n', '\r\n')}${HEADER_WITHOUT_COUNT}`,
     );
     expect(
       traces.map(({ headerLine, events }) => [headerLine, events.map(({ line }) => line)]),
@@ -53,8 +53,11 @@ describe('traces', () => {
     ]);
   });
 
-  test('a trace is given before the next one is read', async () => {
-    const traces = readTraces(stream(`${OPEN_HEADER}${OPEN_HEADER}nonsense\n`), 'log.ndjson');
+  test('yields each trace before reading the next one', async () => {
+    const traces = readTraces(
+      stream(`${HEADER_WITHOUT_COUNT}${HEADER_WITHOUT_COUNT}nonsense\n`),
+      'log.ndjson',
+    );
     expect((await traces.next()).value).toMatchObject({ headerLine: 1 });
     await expect(traces.next()).rejects.toMatchObject({
       code: 'INVALID_JSON',
@@ -70,7 +73,7 @@ describe('traces', () => {
     expect(trace.warnings).toEqual([]);
   });
 
-  test('unknown kinds and a later minor version are warnings, with line and suggestion', async () => {
+  test('warns about unknown kinds and a later minor version, with a line number and a suggestion', async () => {
     const trace = await traceOf(
       `${headerWith({ version: '1.4', events: 4, complete: ['acepted'] })}{"kind":"acepted"}\n${CRASH}{"kind":"acepted"}\n{"kind":"reticulate"}\n`,
     );
@@ -94,12 +97,12 @@ describe('traces', () => {
   });
 });
 
-describe('bad files', () => {
+describe('invalid files', () => {
   test.each([
     ['on one line', 0],
     ['spread over lines', 1],
   ])(
-    'a run of a specification, %s, is no trace: the message names what reads it',
+    "rejects a TLA+ specification's run (%s) and points to the convert command",
     async (_, indent) => {
       await expect(
         tracesOf(JSON.stringify({ vars: ['msgs'], states: [] }, null, indent)),
@@ -116,7 +119,7 @@ describe('bad files', () => {
       'BAD_VALUE',
       'a kind in other letters',
       3,
-      `${OPEN_HEADER}${CRASH}{"at":"a1","kind":"Accepted","ballot":1,"value":"x"}\n`,
+      `${HEADER_WITHOUT_COUNT}${CRASH}{"at":"a1","kind":"Accepted","ballot":1,"value":"x"}\n`,
     ],
     [
       'BAD_VALUE',
@@ -128,19 +131,24 @@ describe('bad files', () => {
       'BAD_VALUE',
       'a kind in characters that look like ours',
       2,
-      `${OPEN_HEADER}{"at":"a1","kind":"accepted\u200b"}\n`,
+      `${HEADER_WITHOUT_COUNT}{"at":"a1","kind":"accepted\u200b"}\n`,
     ],
-    ['BAD_VALUE', 'a kind with a typo', 2, `${OPEN_HEADER}{"at":"a1","kind":"acepted"}\n`],
+    ['BAD_VALUE', 'a kind with a typo', 2, `${HEADER_WITHOUT_COUNT}{"at":"a1","kind":"acepted"}\n`],
     [
       'BAD_VALUE',
       'a kind with a typo that is said to be complete',
       1,
       headerWith({ complete: ['acepted'] }),
     ],
-    ['NO_HEADER', 'an event first', 2, `\n${CRASH}${OPEN_HEADER}`],
+    ['NO_HEADER', 'an event first', 2, `\n${CRASH}${HEADER_WITHOUT_COUNT}`],
     ['UNKNOWN_FORMAT', 'a header of something else', 1, '{"format":"jepsen"}\n'],
     ['UNKNOWN_VERSION', 'version 2', 1, headerWith({ version: '2.0' })],
-    ['INVALID_JSON', 'text among the events', 3, `${OPEN_HEADER}${CRASH}panic: oops\n${CRASH}`],
+    [
+      'INVALID_JSON',
+      'text among the events',
+      3,
+      `${HEADER_WITHOUT_COUNT}${CRASH}panic: oops\n${CRASH}`,
+    ],
     ['INVALID_JSON', 'pretty-printed JSON', 1, JSON.stringify(header, null, 2)],
     ['NOT_AN_OBJECT', 'an array of events', 1, `[${EVENTS.join(',')}]\n`],
     [
@@ -148,7 +156,7 @@ describe('bad files', () => {
       'a byte that is no UTF-8',
       2,
       Buffer.concat([
-        Buffer.from(`${OPEN_HEADER}{"at":"`),
+        Buffer.from(`${HEADER_WITHOUT_COUNT}{"at":"`),
         Buffer.from([0xff]),
         Buffer.from('"}\n'),
       ]),
@@ -158,56 +166,56 @@ describe('bad files', () => {
       'LINE_TOO_LONG',
       'a line beyond 1 MiB',
       2,
-      `${OPEN_HEADER}{"at":"a1","kind":"crash","loc":"${'x'.repeat(2 ** 20)}"}\n`,
+      `${HEADER_WITHOUT_COUNT}{"at":"a1","kind":"crash","loc":"${'x'.repeat(2 ** 20)}"}\n`,
     ],
     [
       'LINE_TOO_LONG',
       'a line beyond a limit of 1,000',
       2,
-      `${OPEN_HEADER}{"at":"a1","kind":"crash","loc":"${'x'.repeat(1000)}"}\n`,
+      `${HEADER_WITHOUT_COUNT}{"at":"a1","kind":"crash","loc":"${'x'.repeat(1000)}"}\n`,
       { lineBytes: 1000 },
     ],
     [
       'TOO_DEEP',
       '10,000 arrays within each other',
       2,
-      `${OPEN_HEADER}{"at":"c","kind":"propose","value":${'['.repeat(10_000)}${']'.repeat(10_000)}}\n`,
+      `${HEADER_WITHOUT_COUNT}{"at":"c","kind":"propose","value":${'['.repeat(10_000)}${']'.repeat(10_000)}}\n`,
     ],
     [
       'FORBIDDEN_KEY',
       '__proto__',
       2,
-      `${OPEN_HEADER}{"at":"a1","kind":"crash","__proto__":{"polluted":1}}\n`,
+      `${HEADER_WITHOUT_COUNT}{"at":"a1","kind":"crash","__proto__":{"polluted":1}}\n`,
     ],
     [
       'FORBIDDEN_KEY',
       '__proto__, escaped, in a value',
       2,
-      `${OPEN_HEADER}{"at":"p1","kind":"propose","value":{"a":[{"\\u005f_proto__":1}]}}\n`,
+      `${HEADER_WITHOUT_COUNT}{"at":"p1","kind":"propose","value":{"a":[{"\\u005f_proto__":1}]}}\n`,
     ],
     [
       'DUPLICATE_KEY',
       'two ballots',
       2,
-      `${OPEN_HEADER}{"at":"p1","kind":"prepare","ballot":1,"ballot":2}\n`,
+      `${HEADER_WITHOUT_COUNT}{"at":"p1","kind":"prepare","ballot":1,"ballot":2}\n`,
     ],
     [
       'NUMBER_TOO_LARGE',
       'a ballot beyond 2^53',
       2,
-      `${OPEN_HEADER}{"at":"p1","kind":"prepare","ballot":9007199254740993}\n`,
+      `${HEADER_WITHOUT_COUNT}{"at":"p1","kind":"prepare","ballot":9007199254740993}\n`,
     ],
     [
       'NUMBER_TOO_LARGE',
       'a value beyond 2^53',
       2,
-      `${OPEN_HEADER}{"at":"p1","kind":"propose","value":[-9007199254740993]}\n`,
+      `${HEADER_WITHOUT_COUNT}{"at":"p1","kind":"propose","value":[-9007199254740993]}\n`,
     ],
     [
       'BALLOT_NOT_ALLOWED',
       'a name for an integer',
       3,
-      `${OPEN_HEADER}${CRASH}{"at":"p1","kind":"prepare","ballot":"x7"}\n`,
+      `${HEADER_WITHOUT_COUNT}${CRASH}{"at":"p1","kind":"prepare","ballot":"x7"}\n`,
     ],
     [
       'BALLOT_NOT_ALLOWED',
@@ -219,7 +227,7 @@ describe('bad files', () => {
       'UNKNOWN_NODE',
       'an event at a node that is not there',
       2,
-      `${OPEN_HEADER}{"at":"a4","kind":"crash"}\n`,
+      `${HEADER_WITHOUT_COUNT}{"at":"a4","kind":"crash"}\n`,
     ],
     ['TRACE_CUT', 'cut in the middle of a line', 12, EXAMPLE.slice(0, -3)],
     ['TRACE_CUT', 'cut in the header', 1, HEADER.slice(0, 40)],
@@ -236,7 +244,7 @@ describe('bad files', () => {
       'TOO_MANY_EVENTS',
       'a limit of 2 events',
       4,
-      `${OPEN_HEADER}${CRASH.repeat(3)}`,
+      `${HEADER_WITHOUT_COUNT}${CRASH.repeat(3)}`,
       { events: 2 },
     ],
   ])('%s: %s, at line %i', async (code, _name, line, data, limits) => {
@@ -252,7 +260,7 @@ describe('bad files', () => {
     expect(({} as Record<string, unknown>).polluted).toBeUndefined();
   });
 
-  test('a file cut anywhere gives the events before the cut, or a named error (the example, at each of its bytes)', async () => {
+  test('reports a named error when the example file is truncated at any byte', async () => {
     const bytes = new TextEncoder().encode(EXAMPLE);
     const codes = new Set<string>();
     for (let end = 0; end < bytes.length - 1; end += 1) {
@@ -266,22 +274,22 @@ describe('bad files', () => {
     expect(await tracesOf(bytes.subarray(0, -1))).toHaveLength(1);
   });
 
-  test('whatever the bytes: traces or a TraceError, never another exception (2000 files with 1 to 5 mutations, 500 random ones)', async () => {
+  test('throws nothing but TraceError on arbitrary bytes (2000 files with 1 to 5 mutations, 500 random files)', async () => {
     const bytes = new TextEncoder().encode(EXAMPLE);
-    const interesting = fc.oneof(
+    const mutationByte = fc.oneof(
       fc.nat(255),
       fc.constantFrom(...Buffer.from('"{}[],:\\0-9eunx\n\r_')),
     );
     const mutation = fc.record({
       at: fc.nat(bytes.length - 1),
-      byte: interesting,
+      byte: mutationByte,
       how: fc.constantFrom('replace', 'insert', 'remove', 'cut'),
     });
-    const survives = async (data: Uint8Array): Promise<void> => {
+    const expectTracesOrTraceError = async (data: Uint8Array): Promise<void> => {
       const result: unknown = await tracesOf(data).catch((reason: unknown) => reason);
       if (!(result instanceof TraceError)) expect(result).toBeInstanceOf(Array);
     };
-    const mutated = fc.array(mutation, { minLength: 1, maxLength: 5 }).map((mutations) => {
+    const mutatedFile = fc.array(mutation, { minLength: 1, maxLength: 5 }).map((mutations) => {
       let data = [...bytes];
       for (const { at, byte, how } of mutations) {
         if (how === 'cut') data = data.slice(0, at);
@@ -289,14 +297,14 @@ describe('bad files', () => {
       }
       return Uint8Array.from(data);
     });
-    await fc.assert(fc.asyncProperty(mutated, survives), { numRuns: 2000 });
-    await fc.assert(fc.asyncProperty(fc.uint8Array({ maxLength: 200 }), survives), {
+    await fc.assert(fc.asyncProperty(mutatedFile, expectTracesOrTraceError), { numRuns: 2000 });
+    await fc.assert(fc.asyncProperty(fc.uint8Array({ maxLength: 200 }), expectTracesOrTraceError), {
       numRuns: 500,
     });
   });
 });
 
-test('the specification lists each error code with its class, and no other', () => {
+test('the specification lists exactly the defined error codes, each with its class', () => {
   const rows = [...SPEC.matchAll(/^\| `([A-Z0-9_]+)` \| (Trace\w+) \|/gm)].map(
     ([, code, name]) => `${name!} ${code!}`,
   );

@@ -1,4 +1,4 @@
-/** Reads the traces of a file, one after the other. */
+/** Reads the traces in a file one after another, as a stream of bytes. */
 import type { Place } from './parse/errors.js';
 import { traceError } from './parse/errors.js';
 import type { Line, Skip } from './parse/lines.js';
@@ -11,15 +11,19 @@ import { isExtension, isUnknown, refuseMisspelled, unknownKind } from './wire/ki
 import type { TraceContext } from './wire/validate.js';
 import { FORMAT, isKnownVersion, validateEvent, validateHeader, VERSION } from './wire/validate.js';
 import type { TraceEvent, TraceHeader } from './wire/wire.js';
+import { isLog } from './wire/profiles.js';
 
 export interface TracedEvent {
   readonly line: number;
   readonly event: TraceEvent;
 }
 
-/** What is odd, and does not keep the rest from being understood. An error for users who ask for strictness. */
+/**
+ * An irregularity that does not prevent reading the rest of the trace. Strict mode treats it as an
+ * error.
+ */
 export interface TraceWarning {
-  /** Where the trace was put together from several files. */
+  /** Set only if the trace was joined from several files. */
   readonly file?: string;
   readonly line: number;
   readonly code: 'NEWER_VERSION' | 'UNKNOWN_KIND';
@@ -30,30 +34,37 @@ export interface Trace {
   readonly file: string;
   readonly header: TraceHeader;
   readonly headerLine: number;
-  /** In the order of the file, without those of unknown kinds. */
+  /** The events in file order, excluding those of unknown kinds. */
   readonly events: readonly TracedEvent[];
   readonly warnings: readonly TraceWarning[];
-  /** Without an order between nodes: lines of kinds that were ignored, which count among those of their node. */
+  /** In a per-node trace, the lines of ignored kinds. Each still occupies an index of its node. */
   readonly ignored?: readonly {
     readonly at: string;
     readonly i: number | string;
     readonly line: number;
   }[];
-  /** Of a trace that was put together: where its header and its events come from. Then lines are places in this list. */
+  /**
+   * In a joined trace, the source locations of the header and events. Line numbers are then indices
+   * into this list.
+   */
   readonly places?: readonly Required<Place>[];
   /** Set for a trace in rotated files, whose lines are numbered throughout. Then `places` only names the files. */
   readonly segments?: readonly Segment[];
-  /** Of a trace that tells some things only in part, and was told in full. */
+  /**
+   * Set if the trace logged some events only partially and the checker inferred the omitted fields.
+   */
   readonly supposed?: Supposed;
 }
 
-/** What was supposed where a log tells something only in part. */
+/** The assumptions that were made to complete partially logged events. */
 export interface Supposed {
-  /** Of some ballot no line says what it proposed. */
+  /** True if no line gives the value proposed in some ballot. */
   readonly values: boolean;
-  /** Some promises are left out: they may have reported votes that are not in the log. */
+  /**
+   * True if some promises were dropped because they may have reported votes that the trace lacks.
+   */
   readonly promises: boolean;
-  /** Something else may explain more. */
+  /** True if other assumptions might explain more of the trace. */
   readonly isOpen: boolean;
 }
 
@@ -64,13 +75,13 @@ export interface Segment extends Required<Place> {
   readonly isInserted?: true;
 }
 
-export function placeInSegments(segments: readonly Segment[], number: number): Required<Place> {
+export function placeInSegments(segments: readonly Segment[], lineNumber: number): Required<Place> {
   const { start, file, line, isInserted } =
-    segments.filter((segment) => segment.start <= number).at(-1) ?? segments[0]!;
-  return { file, line: isInserted ? line : line + number - start };
+    segments.filter((segment) => segment.start <= lineNumber).at(-1) ?? segments[0]!;
+  return { file, line: isInserted ? line : line + lineNumber - start };
 }
 
-/** Where a line of the trace is to be found. */
+/** Returns the file and line that a line number of the trace refers to. */
 export const placeIn = (
   { file, places, segments }: Pick<Trace, 'file' | 'places' | 'segments'>,
   line: number,
@@ -78,36 +89,45 @@ export const placeIn = (
   segments === undefined ? (places?.[line] ?? { file, line }) : placeInSegments(segments, line);
 
 export interface ReadLimits {
-  /** Bytes in a line without its newline; default 1 MiB. */
+  /** The maximum length of a line in bytes, excluding its newline. Defaults to 1 MiB. */
   readonly lineBytes?: number;
-  /** Events in a trace that is kept in memory; default 2,000,000. */
+  /** The maximum number of events in a trace that is held in memory. Defaults to 2,000,000. */
   readonly events?: number;
-  /** The input may go on some time: a last line without its end, and events that were announced, are not missed. */
+  /**
+   * True if the input is still being written. An unterminated last line and missing announced
+   * events are then not errors.
+   */
   readonly live?: boolean;
 }
 
-/** Of a trace that is kept in memory. */
+/** The default limit on the events of a trace that is held in memory. */
 export const MAX_EVENTS = 2_000_000;
 
-/** What is known of a trace besides its events when it is over. */
+/** The information, apart from events, that is available once a trace has ended. */
 export type TraceEnd = Pick<Trace, 'warnings' | 'ignored'>;
 
-/** What is made of a trace while it is read. */
+/** Receives the events of one trace as they are read. */
 export interface TraceTaker {
   readonly event: (event: TraceEvent, line: number) => void;
   readonly end: (end: TraceEnd) => void;
-  /** What is wrong with the lines that it passes over is not noticed; it must not pass over headers. */
+  /** Skips lines without validating them. It must never skip a header. */
   readonly skip?: Skip;
-  /** True after the last event that is wanted for now. */
+  /** Returns true to pause reading after the current event. */
   readonly hasEnough?: () => boolean;
-  /** Without an order between nodes: a line of a kind that is ignored, which counts among those of its node. */
+  /**
+   * Receives each line of an ignored kind in a per-node trace, because it occupies an index of its
+   * node.
+   */
   readonly ignored?: (at: string, i: number | string, line: number) => void;
 }
 
-/** Called at each header. */
-export type Open = (context: TraceContext, place: Required<Place>) => TraceTaker;
+/** Creates the consumer for a trace when its header has been read. */
+export type Open = (context: TraceContext, position: Required<Place>) => TraceTaker;
 
-/** Reads traces from bytes as they come, and keeps nothing of them. All methods throw a TraceError for the first line that is wrong. */
+/**
+ * Parses traces incrementally and passes their events on without storing them. Every method throws
+ * a TraceError at the first invalid line.
+ */
 export class TraceReader {
   private readonly splitter: LineSplitter;
   private readonly live: boolean;
@@ -119,20 +139,20 @@ export class TraceReader {
     { lineBytes = MAX_LINE_BYTES, live = false }: ReadLimits = {},
   ) {
     this.live = live;
-    const quick = (bytes: Uint8Array, start: number, number: number): number => {
+    const tryFastPath = (bytes: Uint8Array, start: number, lineNumber: number): number => {
       const { trace } = this;
       if (trace === undefined || trace.count === trace.context.header.events) return 0;
       const event = trace.quick.read(bytes, start);
       if (event === null || trace.quick.next - 1 - start > lineBytes) return 0;
       trace.count += 1;
-      trace.lastLine = number;
-      trace.taker.event(event, number);
+      trace.lastLine = lineNumber;
+      trace.taker.event(event, lineNumber);
       return trace.quick.next;
     };
     this.splitter = new LineSplitter(
       {
-        quick,
-        skip: (...from) => this.trace?.taker.skip?.(...from),
+        quick: tryFastPath,
+        skip: (...skipArguments) => this.trace?.taker.skip?.(...skipArguments),
         hasEnough: () => this.trace?.taker.hasEnough?.() === true,
         line: (line) => this.line(line),
       },
@@ -141,12 +161,15 @@ export class TraceReader {
     );
   }
 
-  /** How many bytes were taken: all, if the taker does not have enough before. */
+  /**
+   * Returns the number of bytes consumed, which is the whole chunk unless the consumer pauses
+   * reading.
+   */
   push(chunk: Uint8Array): number {
     return this.splitter.push(chunk);
   }
 
-  /** No more bytes: ends the last trace. */
+  /** Signals the end of the input and closes the last trace. */
   end(): void {
     if (!this.live) this.splitter.end();
     if (this.trace === undefined)
@@ -155,65 +178,69 @@ export class TraceReader {
         { file: this.file, line: 1 },
         { expected: 'a header', got: 'an empty file', hint: HEADER_HINT },
       );
-    close(this.trace, this.live);
+    closeTrace(this.trace, this.live);
   }
 
   private line(line: Line): void {
     const data = parseLine(line, this.file);
-    const place = { file: this.file, line: line.number };
+    const position = { file: this.file, line: line.number };
     if ('format' in data) {
-      if (this.trace !== undefined) close(this.trace);
+      if (this.trace !== undefined) closeTrace(this.trace);
       this.trace = undefined;
-      this.trace = openTrace(data, place, this.open);
+      this.trace = openTrace(data, position, this.open);
     } else if (this.trace === undefined) {
-      throw traceError('NO_HEADER', place, {
+      throw traceError('NO_HEADER', position, {
         expected: 'a header as the first line',
         got: show(data),
         hint: 'states' in data || 'state' in data ? CONVERT_HINT : HEADER_HINT,
       });
     } else {
-      add(this.trace, data, place);
+      addEventLine(this.trace, data, position);
     }
   }
 }
 
-/** Called at each header; `done` takes what has become of the trace. */
+/**
+ * Creates the consumer for a trace when its header has been read. The consumer passes its result to
+ * `done`.
+ */
 export type Keep<T> = (
   context: TraceContext,
-  place: Required<Place>,
+  position: Required<Place>,
   done: (item: T) => void,
 ) => TraceTaker;
 
 /**
- * What `keep` makes of the traces of the input, each as soon as it is complete; at least one. `file` is the name in messages.
- * Throws a TraceError for the first line that is wrong, and whatever the input throws.
+ * Yields the consumer's result for each trace of the input as soon as that trace ends. The input
+ * must hold at least one trace. `file` names the input in error messages. Throws a TraceError at
+ * the first invalid line, and rethrows errors of the input.
  */
 export async function* readEach<T>(
   input: AsyncIterable<Uint8Array>,
   file: string,
-  keep: Keep<T>,
+  createConsumer: Keep<T>,
   limits: ReadLimits = {},
 ): AsyncGenerator<T> {
-  const complete: T[] = [];
+  const completedItems: T[] = [];
   const reader = new TraceReader(
     file,
-    (context, place) => keep(context, place, (item) => complete.push(item)),
+    (context, position) => createConsumer(context, position, (item) => completedItems.push(item)),
     limits,
   );
   try {
     for await (const chunk of input) {
       reader.push(chunk);
-      yield* complete.splice(0);
+      yield* completedItems.splice(0);
     }
     reader.end();
   } catch (error) {
-    yield* complete.splice(0);
+    yield* completedItems.splice(0);
     throw error;
   }
-  yield* complete;
+  yield* completedItems;
 }
 
-/** The traces of the input, whole. */
+/** Yields each trace of the input with all its events in memory. */
 export const readTraces = (
   input: AsyncIterable<Uint8Array>,
   file: string,
@@ -222,19 +249,19 @@ export const readTraces = (
   readEach<Trace>(
     input,
     file,
-    (context, place, done) => collect(context, place, limits.events ?? MAX_EVENTS, done),
+    (context, position, done) => collect(context, position, limits.events ?? MAX_EVENTS, done),
     limits,
   );
 
-const MANY_HINT =
+const USE_SLOTS_HINT =
   'if these are many decisions, log them as such: "profile": "multi", and a "slot" in each event; of these "paxcheck check" reads any number';
-const LONG_HINT =
+const USE_FILES_HINT =
   'name the files for "paxcheck check", not a pipe: of these it reads logs of any length';
 
-/** Keeps a trace whole. */
+/** Returns a consumer that collects a trace's events in memory and passes the trace to `done`. */
 export function collect(
   { header }: TraceContext,
-  place: Required<Place>,
+  position: Required<Place>,
   maxEvents: number,
   done: (trace: Trace) => void,
 ): TraceTaker {
@@ -242,20 +269,20 @@ export function collect(
   return {
     event: (event, line) => {
       if (events.length >= maxEvents) {
-        const finding = { expected: `at most ${maxEvents} events in a trace`, got: 'more' };
+        const details = { expected: `at most ${maxEvents} events in a trace`, got: 'more' };
         throw traceError(
           'TOO_MANY_EVENTS',
-          { ...place, line },
-          { ...finding, hint: header.profile === 'multi' ? LONG_HINT : MANY_HINT },
+          { ...position, line },
+          { ...details, hint: isLog(header) ? USE_FILES_HINT : USE_SLOTS_HINT },
         );
       }
       events.push({ line, event });
     },
     end: ({ warnings, ignored = [] }) =>
       done({
-        file: place.file,
+        file: position.file,
         header,
-        headerLine: place.line,
+        headerLine: position.line,
         events,
         warnings,
         ...(ignored.length > 0 && { ignored }),
@@ -272,75 +299,78 @@ interface OpenTrace {
   readonly quick: QuickLines;
   readonly warnings: TraceWarning[];
   readonly ignored: { readonly at: string; readonly i: number | string; readonly line: number }[];
-  /** By unknown kind: where it was met first, and how often. */
+  /** For each unknown kind, the line of its first occurrence and the number of occurrences. */
   readonly unknown: Map<string, { readonly line: number; count: number }>;
-  /** Lines after the header, those of unknown kinds included. */
+  /** The number of lines after the header, including those of unknown kinds. */
   count: number;
   lastLine: number;
 }
 
-function openTrace(data: JsonObject, place: Required<Place>, open: Open): OpenTrace {
-  const context = validateHeader(data, place);
+function openTrace(data: JsonObject, position: Required<Place>, open: Open): OpenTrace {
+  const context = validateHeader(data, position);
   const { version, complete } = context.header;
   const warnings: TraceWarning[] = [];
   if (!isKnownVersion(version)) {
     const message = `the trace is of version ${show(version)}, this is a reader of "1.1": it may miss something`;
-    warnings.push({ line: place.line, code: 'NEWER_VERSION', message });
+    warnings.push({ line: position.line, code: 'NEWER_VERSION', message });
   }
   for (const kind of complete) {
     if (!isUnknown(kind)) continue;
-    refuseMisspelled(kind, isKnownVersion(version), { ...place, field: 'complete' });
+    refuseMisspelled(kind, isKnownVersion(version), { ...position, field: 'complete' });
     warnings.push({
-      line: place.line,
+      line: position.line,
       code: 'UNKNOWN_KIND',
       message: `"complete" names ${unknownKind(kind)}`,
     });
   }
   return {
     context,
-    place,
-    taker: open(context, place),
+    place: position,
+    taker: open(context, position),
     quick: new QuickLines(context),
     warnings,
     ignored: [],
     unknown: new Map(),
     count: 0,
-    lastLine: place.line,
+    lastLine: position.line,
   };
 }
 
-function add(trace: OpenTrace, data: JsonObject, place: Required<Place>): void {
-  const { events: announced } = trace.context.header;
-  if (trace.count === announced) {
-    const finding = {
-      expected: `a header, or the end of the file, after ${announced} events`,
+function addEventLine(trace: OpenTrace, data: JsonObject, position: Required<Place>): void {
+  const { events: announcedEvents } = trace.context.header;
+  if (trace.count === announcedEvents) {
+    const details = {
+      expected: `a header, or the end of the file, after ${announcedEvents} events`,
       got: show(data),
     };
-    throw traceError('EVENTS_AFTER_END', place, {
-      ...finding,
+    throw traceError('EVENTS_AFTER_END', position, {
+      ...details,
       hint: 'correct "events" in the header, or leave it out',
     });
   }
   trace.count += 1;
-  trace.lastLine = place.line;
+  trace.lastLine = position.line;
   const { kind } = data;
   if (typeof kind !== 'string' || !isUnknown(kind)) {
-    if (isExtension(kind)) ignore(trace, data, place);
-    else trace.taker.event(validateEvent(data, trace.context, place), place.line);
+    if (isExtension(kind)) recordIgnoredLine(trace, data, position);
+    else trace.taker.event(validateEvent(data, trace.context, position), position.line);
     return;
   }
-  ignore(trace, data, place);
-  const known = trace.unknown.get(kind);
-  if (known !== undefined) {
-    known.count += 1;
+  recordIgnoredLine(trace, data, position);
+  const occurrences = trace.unknown.get(kind);
+  if (occurrences !== undefined) {
+    occurrences.count += 1;
     return;
   }
-  refuseMisspelled(kind, isKnownVersion(trace.context.header.version), { ...place, field: 'kind' });
-  trace.unknown.set(kind, { line: place.line, count: 1 });
+  refuseMisspelled(kind, isKnownVersion(trace.context.header.version), {
+    ...position,
+    field: 'kind',
+  });
+  trace.unknown.set(kind, { line: position.line, count: 1 });
 }
 
-/** Nothing is known of the line but whose it is, and which of theirs. */
-function ignore(
+/** Records only the node and index of a line whose kind is ignored. */
+function recordIgnoredLine(
   { ignored, context, taker }: OpenTrace,
   { at, i }: JsonObject,
   { line }: Required<Place>,
@@ -353,26 +383,29 @@ function ignore(
   else taker.ignored(at, i, line);
 }
 
-/** Ends the trace, if as many events came as its header announces. */
-function close(
-  { context, place, taker, warnings, ignored, unknown, count, lastLine }: OpenTrace,
+/** Ends the trace. Throws EVENTS_MISSING if it has fewer events than its header announces. */
+function closeTrace(
+  { context, place: position, taker, warnings, ignored, unknown, count, lastLine }: OpenTrace,
   live = false,
 ): void {
   const { header } = context;
   if (!live && taker.skip === undefined && header.events !== undefined && count < header.events) {
-    const finding = {
-      expected: `${header.events} events after the header on line ${place.line}`,
+    const details = {
+      expected: `${header.events} events after the header on line ${position.line}`,
       got: String(count),
     };
     throw traceError(
       'EVENTS_MISSING',
-      { ...place, line: lastLine },
-      { ...finding, hint: 'the file seems to be cut after this line: copy it again' },
+      { ...position, line: lastLine },
+      { ...details, hint: 'the file seems to be cut after this line: copy it again' },
     );
   }
-  const skipped = [...unknown].map(([kind, { line, count: times }]): TraceWarning => {
+  const unknownKindWarnings = [...unknown].map(([kind, { line, count: times }]): TraceWarning => {
     const message = `${times === 1 ? 'ignored' : `ignored here and ${times - 1} more times`}: ${unknownKind(kind)}`;
     return { line, code: 'UNKNOWN_KIND', message };
   });
-  taker.end({ warnings: [...warnings, ...skipped], ...(ignored.length > 0 && { ignored }) });
+  taker.end({
+    warnings: [...warnings, ...unknownKindWarnings],
+    ...(ignored.length > 0 && { ignored }),
+  });
 }

@@ -10,21 +10,23 @@ const EXAMPLE = /```ndjson\n([^`]*)```/.exec(
   readFileSync(new URL('../../spec/trace-format.md', import.meta.url), 'utf8'),
 )![1]!;
 
-const rewritten = ({ header, events }: Trace): string =>
+const rewriteTrace = ({ header, events }: Trace): string =>
   writeTrace(
     header,
     events.map(({ event }) => event),
   );
 
 const ids = ['a1', 'a2', 'a3', 'p1', 'c'];
-const isRefused = (key: string, part: unknown): boolean =>
+const isRejectedByParser = (key: string, part: unknown): boolean =>
   ['__proto__', 'constructor', 'prototype'].includes(key) ||
   (typeof part === 'number' && Math.abs(part) > Number.MAX_SAFE_INTEGER);
 const value = fc
   .jsonValue({ maxDepth: 3 })
-  .map((any): unknown =>
+  .map((jsonValue): unknown =>
     JSON.parse(
-      JSON.stringify([any], (key, part: unknown) => (isRefused(key, part) ? undefined : part)),
+      JSON.stringify([jsonValue], (key, part: unknown) =>
+        isRejectedByParser(key, part) ? undefined : part,
+      ),
     ),
   );
 const ballot = fc.tuple(
@@ -33,28 +35,28 @@ const ballot = fc.tuple(
 );
 const acceptor = fc.constantFrom('a1', 'a2', 'a3');
 const votes = fc.array(fc.record({ ballot, value }), { maxLength: 3 });
-const common = { i: fc.nat(), incarnation: fc.nat(), loc: fc.string(), 'x-note': value };
-const optional = <T extends object>(
+const commonFields = { i: fc.nat(), incarnation: fc.nat(), loc: fc.string(), 'x-note': value };
+const eventArbitrary = <T extends object>(
   required: { [K in keyof T]: fc.Arbitrary<T[K]> },
-  others: object = {},
+  optionalFields: object = {},
 ) =>
   fc.record(
-    { ...required, ...common, ...others },
+    { ...required, ...commonFields, ...optionalFields },
     { requiredKeys: Object.keys(required) as never },
   );
 const event = fc.oneof(
-  optional({ kind: fc.constant('prepare'), at: fc.constant('p1'), ballot }),
-  optional({ ballot, kind: fc.constant('promise'), at: acceptor, votes }),
-  optional(
+  eventArbitrary({ kind: fc.constant('prepare'), at: fc.constant('p1'), ballot }),
+  eventArbitrary({ ballot, kind: fc.constant('promise'), at: acceptor, votes }),
+  eventArbitrary(
     { value, ballot, at: fc.constant('p1'), kind: fc.constant('accept') },
     { quorum: fc.uniqueArray(acceptor) },
   ),
-  optional({ at: acceptor, value, kind: fc.constant('accepted'), ballot }),
-  optional(
+  eventArbitrary({ at: acceptor, value, kind: fc.constant('accepted'), ballot }),
+  eventArbitrary(
     { at: acceptor, kind: fc.constant('restart') },
     { promised: fc.oneof(ballot, fc.constant([])), votes },
   ),
-  optional(
+  eventArbitrary(
     { at: fc.constant('c'), kind: fc.constant('propose'), value },
     { op: fc.string({ minLength: 1, maxLength: 9 }) },
   ),
@@ -95,26 +97,26 @@ const header = fc.record(
   },
 ) as unknown as fc.Arbitrary<TraceHeader>;
 
-describe('write', () => {
-  test('what is written is read as the same trace, and is written again byte for byte (200 traces of up to 10 events)', () => {
+describe('writeTrace', () => {
+  test('round-trips through the reader byte for byte (200 traces of up to 10 events)', () => {
     fc.assert(
-      fc.property(header, fc.array(event), (given, events) => {
-        const text = writeTrace({ ...given, events: events.length }, events);
+      fc.property(header, fc.array(event), (generatedHeader, events) => {
+        const text = writeTrace({ ...generatedHeader, events: events.length }, events);
         const trace = traceIn(text);
         expect(trace.header).toEqual(
-          JSON.parse(JSON.stringify({ ...given, events: events.length })),
+          JSON.parse(JSON.stringify({ ...generatedHeader, events: events.length })),
         );
         expect(trace.events.map((traced) => traced.event)).toEqual(
           JSON.parse(JSON.stringify(events)),
         );
         expect(trace.warnings).toEqual([]);
-        expect(rewritten(trace)).toBe(text);
+        expect(rewriteTrace(trace)).toBe(text);
       }),
       { numRuns: 200 },
     );
   });
 
-  test('fields come in one order, whatever order they are given in', () => {
+  test('writes fields in schema order regardless of their input order', () => {
     const events = [
       { 'x-z': 1, value: 'v', loc: 'l', kind: 'accepted', ballot: 1, at: 'a1' },
     ] as object[] as TraceEvent[];
@@ -127,13 +129,13 @@ describe('write', () => {
     );
   });
 
-  test('an undefined field is absent', () => {
+  test('omits undefined fields', () => {
     expect(
       writeTrace({ format: 'paxos-trace', title: undefined } as unknown as TraceHeader, []),
     ).toBe('{"format":"paxos-trace"}\n');
   });
 
-  test('the example of the specification is as it would be written', () => {
-    expect(rewritten(traceIn(EXAMPLE))).toBe(EXAMPLE);
+  test("reproduces the specification's example exactly", () => {
+    expect(rewriteTrace(traceIn(EXAMPLE))).toBe(EXAMPLE);
   });
 });

@@ -3,29 +3,29 @@ import { EVENT_FIELDS, HEADER_FIELDS } from './wire/fields.js';
 import type { TraceEvent, TraceHeader } from './wire/wire.js';
 
 /**
- * A line for the header and one for each event, each with its newline. The fields of a line come in the order of the
- * schema, those that it does not name last; what is within a field stays as it is. So equal traces give equal bytes, and
- * what was written and read is written again byte for byte. Expects a valid trace: it checks nothing.
+ * Yields one newline-terminated line for the header and one for each event. Top-level fields follow
+ * the schema's order, with unknown fields last; nested objects are not reordered. Reading and
+ * rewriting the output therefore reproduces it byte for byte. The trace is not validated.
  */
 export function* traceLines(header: TraceHeader, events: Iterable<TraceEvent>): Generator<string> {
   yield headerLine(header);
   for (const event of events) yield eventLine(event);
 }
 
-/** The line of a header, with its newline. */
-export const headerLine = (header: TraceHeader): string => lineOf(header, HEADER_FIELDS);
+/** Serializes a header as one line, including its newline. */
+export const headerLine = (header: TraceHeader): string => serializeLine(header, HEADER_FIELDS);
 
-/** The same of an event. */
+/** Serializes an event as one line, including its newline. */
 export const eventLine = (event: TraceEvent): string =>
-  lineOf(event, EVENT_FIELDS.get(event.kind)!);
+  serializeLine(event, EVENT_FIELDS.get(event.kind)!);
 
-/** All lines of the trace as one text. */
+/** Serializes the whole trace as one string. */
 export const writeTrace = (header: TraceHeader, events: Iterable<TraceEvent>): string =>
   [...traceLines(header, events)].join('');
 
-function lineOf(data: TraceHeader | TraceEvent, fields: readonly string[]): string {
-  const given = Object.entries(data);
-  const placeOf = (name: string): number =>
+function serializeLine(data: TraceHeader | TraceEvent, fields: readonly string[]): string {
+  const entries = Object.entries(data);
+  const fieldRank = (name: string): number =>
     fields.includes(name) ? fields.indexOf(name) : fields.length;
-  return `${JSON.stringify(Object.fromEntries(given.sort(([one], [other]) => placeOf(one) - placeOf(other))))}\n`;
+  return `${JSON.stringify(Object.fromEntries(entries.sort(([a], [b]) => fieldRank(a) - fieldRank(b))))}\n`;
 }

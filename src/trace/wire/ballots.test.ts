@@ -25,9 +25,9 @@ const cases: [string, BallotRule, fc.Arbitrary<BallotToken>][] = [
   ],
 ];
 
-describe('ballots', () => {
+describe('ballot order', () => {
   test.each(cases)(
-    '%s: a total order, and equal exactly for equal keys (counters up to 2^80)',
+    '%s ballots are totally ordered and compare equal exactly if their keys match (counters up to 2^80)',
     (_kind, rule, token) => {
       const { compare, key, refusal } = orderOf(rule);
       fc.assert(
@@ -52,7 +52,7 @@ describe('ballots', () => {
   });
 
   test.each(cases)(
-    '%s: ranks are 1, 2, ... in order, without regard to how often and where a ballot occurs',
+    '%s ballots get ranks 1, 2, ... in order, regardless of duplicates and input order',
     (_kind, rule, token) => {
       const order = orderOf(rule);
       fc.assert(
@@ -70,7 +70,7 @@ describe('ballots', () => {
     },
   );
 
-  test('7 and "7" are the same ballot; [1,10] comes after [1,9] and "10" after "9", as numbers do', () => {
+  test('treats 7 and "7" as the same ballot and compares counters numerically', () => {
     const integers = orderOf({ kind: 'integer' });
     expect(integers.compare(7, '7')).toBe(0);
     expect(integers.key(7)).toBe(integers.key('7'));
@@ -80,7 +80,7 @@ describe('ballots', () => {
     expect(pairs.key(['7', 'n1'])).toBe(pairs.key([7, 'n1']));
   });
 
-  test('ties in the counter are broken by the place in `owners`, by default in the nodes', () => {
+  test('breaks counter ties by the order of `owners`, which defaults to the order of the nodes', () => {
     expect(orderOf({ kind: 'pair' }).compare([1, 'n1'], [1, 'n2'])).toBeLessThan(0);
     expect(
       orderOf({ kind: 'pair', owners: ['n2', 'n1'] }).compare([1, 'n1'], [1, 'n2']),
@@ -101,7 +101,7 @@ describe('ballots', () => {
     [{ kind: 'list', order: ['a'] }, 'b'],
     [{ kind: 'list', order: ['1'] }, 1],
     [{ kind: 'list', order: ['n1'] }, [1, 'n1']],
-  ])('%j does not allow %j, and says what it expects', (rule, token) => {
+  ])('the rule %j rejects %j with an expected form and a hint', (rule, token) => {
     expect(orderOf(rule).refusal(token)).toMatchObject({
       expected: expect.any(String),
       hint: expect.any(String),

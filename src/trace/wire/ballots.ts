@@ -1,22 +1,28 @@
 /**
- * Ballots as a header declares them. To the rules a ballot is a rank and nothing else (model/words.ts); here is the
- * only place that knows what a ballot looks like in a log.
+ * Orders ballots as a trace header declares. The rules treat a ballot only as a rank; this module
+ * knows how ballots are written in a trace.
  */
 import type { BallotToken, Index, TraceHeader } from './wire.js';
 import { once } from '../../base/once.js';
 import { showChoice } from '../parse/show.js';
 
-/** The order that a header declares. `key` and `compare` expect tokens that it allows: those with `refusal` null. */
+/**
+ * The ballot order that a header declares. `key` and `compare` accept only tokens for which
+ * `rejection` returns null.
+ */
 export interface BallotOrder {
-  /** Null if the header allows the token, else what was expected and what to do. */
+  /** Returns null if the header allows the token, and otherwise the expected form and a hint. */
   readonly refusal: (
     token: BallotToken,
   ) => { readonly expected: string; readonly hint: string } | null;
-  /** Equal for tokens of the same ballot, and only for these: 7 and "7" are the same. */
+  /** Returns a string that is equal exactly for tokens of the same ballot, such as 7 and "7". */
   readonly key: (token: BallotToken) => string;
-  /** Negative, 0 or positive, as for Array.sort. */
-  readonly compare: (one: BallotToken, other: BallotToken) => number;
-  /** A number from 1 to `most` for a ballot that has its place whatever others there are, ordered as these are; null for a large one. */
+  /** Compares two ballots, as a comparator for Array.sort. */
+  readonly compare: (a: BallotToken, b: BallotToken) => number;
+  /**
+   * Returns an order-preserving number from 1 to `maxOrdinal` that does not depend on which other
+   * ballots occur, or null if the ballot is too large.
+   */
   readonly small: (token: BallotToken) => number | null;
   readonly most: number;
 }
@@ -27,40 +33,43 @@ export function ballotOrder({
 }: Pick<TraceHeader, 'ballots' | 'nodes'>): BallotOrder {
   switch (ballots.kind) {
     case 'integer':
-      return integers;
+      return INTEGER_ORDER;
     case 'pair':
-      return pairs(ballots.owners ?? nodes.map(({ id }) => id));
+      return pairOrder(ballots.owners ?? nodes.map(({ id }) => id));
     case 'list':
-      return listed(ballots.order);
+      return listOrder(ballots.order);
   }
 }
 
-/** The ranks of the ballots that occur: key -> 1, 2, ..., in the declared order. */
+/** Maps the key of each distinct ballot to its rank 1, 2, ... in the declared order. */
 export function rankBallots(
   order: BallotOrder,
   tokens: Iterable<BallotToken>,
 ): Map<string, number> {
-  const distinct = new Map([...tokens].map((token) => [order.key(token), token]));
-  const sorted = [...distinct].sort(([, one], [, other]) => order.compare(one, other));
+  const tokensByKey = new Map([...tokens].map((token) => [order.key(token), token]));
+  const sorted = [...tokensByKey].sort(([, a], [, b]) => order.compare(a, b));
   return new Map(sorted.map(([key], index) => [key, index + 1]));
 }
 
 const isInteger = (token: BallotToken): token is Index =>
   typeof token === 'number' || (typeof token === 'string' && /^(?:0|[1-9][0-9]*)$/.test(token));
 
-/** Decimals without leading zeros: the longer one is larger. No BigInt: its constructor is slower, and quadratic. */
-function compareDecimals(one: string, other: string): number {
-  if (one.length !== other.length) return one.length - other.length;
-  return one < other ? -1 : Number(one > other);
+/**
+ * Compares decimal strings without leading zeros, by length first. Constructing a BigInt would be
+ * slower, and quadratic in the length.
+ */
+function compareDecimals(a: string, b: string): number {
+  if (a.length !== b.length) return a.length - b.length;
+  return a < b ? -1 : Number(a > b);
 }
 
-/** Counters below this are small. */
-const SMALL = 2 ** 31;
+/** Only ballots with a counter below this limit have an ordinal. */
+const COUNTER_LIMIT = 2 ** 31;
 
-/** The counter as a number if it is small, else null. */
-function smallCounter(counter: Index): number | null {
+/** Returns the counter as a number, or null if it is not below COUNTER_LIMIT. */
+function counterAsNumber(counter: Index): number | null {
   if (typeof counter === 'number') return counter;
-  return counter.length <= 10 && Number(counter) < SMALL ? Number(counter) : null;
+  return counter.length <= 10 && Number(counter) < COUNTER_LIMIT ? Number(counter) : null;
 }
 
 const EXPECTED_INTEGER = 'an integer from 0 to 2147483647, or a larger one as a decimal string';
@@ -69,25 +78,25 @@ const INTEGER_HINT =
 const PAIR_HINT =
   'for ballots of a counter and the id of a node, write "ballots":{"kind":"pair"} in the header';
 
-const integers: BallotOrder = {
+const INTEGER_ORDER: BallotOrder = {
   refusal: (token) =>
     isInteger(token)
       ? null
       : { expected: EXPECTED_INTEGER, hint: Array.isArray(token) ? PAIR_HINT : INTEGER_HINT },
   key: String,
-  compare: (one, other) => compareDecimals(String(one), String(other)),
+  compare: (a, b) => compareDecimals(String(a), String(b)),
   small(token) {
     if (typeof token === 'number') return token + 1;
-    const counter = smallCounter(token as string);
+    const counter = counterAsNumber(token as string);
     return counter === null ? null : counter + 1;
   },
-  most: SMALL,
+  most: COUNTER_LIMIT,
 };
 
-function pairs(owners: readonly string[]): BallotOrder {
-  const places = new Map(owners.map((owner, place) => [owner, place]));
-  const quoted = once((owner: string) => JSON.stringify(owner));
-  const split = (token: BallotToken): readonly [string, string] => {
+function pairOrder(owners: readonly string[]): BallotOrder {
+  const positions = new Map(owners.map((owner, position) => [owner, position]));
+  const quoteOwner = once((owner: string) => JSON.stringify(owner));
+  const splitPair = (token: BallotToken): readonly [string, string] => {
     const [counter, owner] = token as [Index, string];
     return [String(counter), owner];
   };
@@ -98,7 +107,7 @@ function pairs(owners: readonly string[]): BallotOrder {
           expected: '[counter, owner]',
           hint: 'the header declares ballots of kind "pair": write [7, "n1"], or change the header',
         };
-      return places.has(token[1])
+      return positions.has(token[1])
         ? null
         : {
             expected: `${showChoice(owners)} as the owner`,
@@ -107,35 +116,37 @@ function pairs(owners: readonly string[]): BallotOrder {
     },
     key(token) {
       const [counter, owner] = token as [Index, string];
-      return `[${counter},${quoted(owner)}]`;
+      return `[${counter},${quoteOwner(owner)}]`;
     },
-    compare(one, other) {
-      const [[counter, owner], [otherCounter, otherOwner]] = [split(one), split(other)];
-      return compareDecimals(counter, otherCounter) || places.get(owner)! - places.get(otherOwner)!;
+    compare(a, b) {
+      const [[counter, owner], [otherCounter, otherOwner]] = [splitPair(a), splitPair(b)];
+      return (
+        compareDecimals(counter, otherCounter) || positions.get(owner)! - positions.get(otherOwner)!
+      );
     },
     small(token) {
-      const [own, owner] = token as [Index, string];
-      const counter = smallCounter(own);
-      return counter === null ? null : counter * owners.length + places.get(owner)! + 1;
+      const [rawCounter, owner] = token as [Index, string];
+      const counter = counterAsNumber(rawCounter);
+      return counter === null ? null : counter * owners.length + positions.get(owner)! + 1;
     },
-    most: SMALL * owners.length,
+    most: COUNTER_LIMIT * owners.length,
   };
 }
 
-function listed(order: readonly string[]): BallotOrder {
-  const places = new Map(order.map((name, place) => [name, place]));
-  const placeOf = (token: BallotToken): number => places.get(token as string)!;
+function listOrder(order: readonly string[]): BallotOrder {
+  const positions = new Map(order.map((name, position) => [name, position]));
+  const positionOf = (token: BallotToken): number => positions.get(token as string)!;
   return {
     refusal: (token) =>
-      typeof token === 'string' && places.has(token)
+      typeof token === 'string' && positions.has(token)
         ? null
         : {
             expected: showChoice(order),
             hint: 'add the ballot at its place to the list in the header',
           },
     key: (token) => token as string,
-    compare: (one, other) => placeOf(one) - placeOf(other),
-    small: (token) => placeOf(token) + 1,
+    compare: (a, b) => positionOf(a) - positionOf(b),
+    small: (token) => positionOf(token) + 1,
     most: order.length,
   };
 }

@@ -1,10 +1,10 @@
-/** The kinds of events and their fields, as the JSON Schema has them. */
+/** Derives the event kinds and their fields from the JSON Schema of traces. */
 import schema from '../../../spec/schema/trace.schema.json' with { type: 'json' };
 import type { TraceEvent, TraceHeader } from './wire.js';
 
 export type EventKind = TraceEvent['kind'];
 
-/** A part of the schema. */
+/** One definition in the JSON Schema. */
 export interface Definition {
   readonly description?: string;
   readonly properties?: Readonly<Record<string, { readonly const?: string }>>;
@@ -22,24 +22,24 @@ const kindOf = (definition: Definition): string => definition.properties!.kind!.
 export const kindsOf = (union: Definition): string[] =>
   union.oneOf!.map(({ $ref }) => kindOf(definitionOf($ref)));
 
-/** All kinds of events of this version of the format, whatever the profile. */
+/** All event kinds of this format version, across all profiles. */
 export const EVENT_KINDS = kindsOf(definitions.event!) as readonly EventKind[];
 
 export const fieldsOf = (definition: Definition): string[] =>
   Object.keys(definition.properties ?? {});
 export const HEADER_FIELDS: readonly string[] = fieldsOf(definitions.header!);
-/** The fields of a kind of event, in the order in which they are written. */
+/** The fields of each event kind, in the order in which they are written. */
 export const EVENT_FIELDS: ReadonlyMap<string, readonly string[]> = new Map(
   EVENT_KINDS.map((kind) => [kind, fieldsOf(definitions[`${kind}Event`]!)]),
 );
 
-/** Those of them that it must have. */
+/** The required fields of each event kind. */
 export const REQUIRED_FIELDS: ReadonlyMap<string, readonly string[]> = new Map(
   EVENT_KINDS.map((kind) => [kind, definitions[`${kind}Event`]!.required ?? []]),
 );
 
-/** What the nodes of a cluster do. What its clients do is nobody's to know but theirs. */
-const DONE_BY_NODES: readonly TraceEvent['kind'][] = [
+/** The event kinds that cluster nodes log, as opposed to clients. */
+const NODE_EVENT_KINDS: readonly TraceEvent['kind'][] = [
   'prepare',
   'promise',
   'accept',
@@ -55,8 +55,10 @@ const DONE_BY_NODES: readonly TraceEvent['kind'][] = [
   'snapshot',
 ];
 
-/** The header of a log that is taken for complete although it does not say so: nothing that nodes do is missing. */
+/**
+ * Returns a copy of the header that declares every non-client event kind to be completely logged.
+ */
 export const asComplete = (header: TraceHeader): TraceHeader => ({
   ...header,
-  complete: [...new Set([...header.complete, ...DONE_BY_NODES])],
+  complete: [...new Set([...header.complete, ...NODE_EVENT_KINDS])],
 });

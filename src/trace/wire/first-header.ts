@@ -1,14 +1,17 @@
-/** The first header that somebody writes lacks much: all of it is told at once, with a header that works. */
+/**
+ * Builds the hint for an incomplete header. It lists all missing fields at once and suggests a
+ * valid header.
+ */
 import type { JsonObject } from '../parse/parse.js';
 
-const ROLES = ['acceptor', 'leader', 'learner'];
+const DEFAULT_ROLES = ['acceptor', 'leader', 'learner'];
 
-/** The smallest header, but for the version, which says what the others mean. */
-const SMALLEST = {
+/** A minimal valid header. */
+const MINIMAL_HEADER = {
   format: 'paxos-trace',
   version: '1.0',
   profile: 'synod',
-  nodes: ['a1', 'a2', 'a3'].map((id) => ({ id, roles: ROLES })),
+  nodes: ['a1', 'a2', 'a3'].map((id) => ({ id, roles: DEFAULT_ROLES })),
   quorums: { kind: 'majority' },
   ballots: { kind: 'integer' },
   order: 'total',
@@ -17,29 +20,36 @@ const SMALLEST = {
   source: { implementation: 'mine' },
 };
 
-/** The given header with all that it lacks; nodes that are named only can be everything. */
-export function completed(given: JsonObject): JsonObject {
-  const { nodes = SMALLEST.nodes } = given;
+/**
+ * Fills in the fields that the header lacks. A node given only by its name gets the acceptor,
+ * leader and learner roles.
+ */
+export function completed(partialHeader: JsonObject): JsonObject {
+  const { nodes = MINIMAL_HEADER.nodes } = partialHeader;
   return {
-    ...SMALLEST,
-    ...given,
+    ...MINIMAL_HEADER,
+    ...partialHeader,
     nodes: Array.isArray(nodes)
-      ? nodes.map((node: unknown) => (typeof node === 'string' ? { id: node, roles: ROLES } : node))
+      ? nodes.map((node: unknown) =>
+          typeof node === 'string' ? { id: node, roles: DEFAULT_ROLES } : node,
+        )
       : nodes,
   };
 }
 
-/** What to do about a header without these fields. */
-export function headerHint(given: JsonObject): string {
-  const missing = Object.keys(SMALLEST).filter((field) => !(field in given));
-  const text = JSON.stringify(completed(given));
-  return `it lacks ${missing.join(', ')}. ${text.length > MOST ? 'spec/trace-format.md has a table of the fields' : `This one works:\n${printableJson(text)}`}`;
+/** Returns a hint that names the header's missing fields and shows a completed header. */
+export function headerHint(partialHeader: JsonObject): string {
+  const missingFields = Object.keys(MINIMAL_HEADER).filter((field) => !(field in partialHeader));
+  const text = JSON.stringify(completed(partialHeader));
+  return `it lacks ${missingFields.join(', ')}. ${text.length > MAX_SUGGESTED_HEADER_LENGTH ? 'spec/trace-format.md has a table of the fields' : `This one works:\n${printableJson(text)}`}`;
 }
 
-/** What is longer is no first header. */
-const MOST = 2000;
+/** A longer header is not printed in the hint. */
+const MAX_SUGGESTED_HEADER_LENGTH = 2000;
 
-/** Fit to be pasted: what a terminal would obey is written as JSON can write it. */
+/**
+ * Escapes control and non-ASCII characters, so that the JSON is safe to print and can be pasted.
+ */
 const printableJson = (text: string): string =>
   text.replace(
     /[^\x20-\x7e]/g,

@@ -1,4 +1,7 @@
-/** Kinds of events that the format does not have: some are passed over, some are mistakes. */
+/**
+ * Classifies event kinds that the format does not define: extensions and unknown kinds are ignored,
+ * and misspellings are errors.
+ */
 import type { Place } from '../parse/errors.js';
 import { traceError } from '../parse/errors.js';
 import { didYouMean, nearest } from '../parse/nearest.js';
@@ -15,37 +18,43 @@ export const isUnknown = (kind: string): boolean =>
 export const unknownKind = (kind: string): string =>
   `${show(kind)}, which is no kind of event (${didYouMean(kind, EVENT_KINDS, `the kinds are ${EVENT_KINDS.join(', ')}`)})`;
 
-/** Letters alone, whatever their case and width. */
+/** Reduces a kind to its letters, in lower case and normalized form. */
 const lettersOf = (kind: string): string =>
   kind
     .normalize('NFKC')
     .toLowerCase()
     .replace(/[^\p{L}]/gu, '');
 
-/** What somebody meant who wrote an unknown kind. A later version may have kinds that are like ours, but for more than their letter case. */
-function meant(kind: string, isOurs: boolean): EventKind | undefined {
+/**
+ * Returns the known kind that `kind` probably misspells. A later format version may add similar
+ * kinds, so for such a version only the same letters count as a match.
+ */
+function findIntendedKind(kind: string, isKnownVersion: boolean): EventKind | undefined {
   const letters = lettersOf(kind);
   return (
-    EVENT_KINDS.find((known) => known === letters) ??
-    (isOurs ? (nearest(kind, EVENT_KINDS) as EventKind | undefined) : undefined)
+    EVENT_KINDS.find((knownKind) => knownKind === letters) ??
+    (isKnownVersion ? (nearest(kind, EVENT_KINDS) as EventKind | undefined) : undefined)
   );
 }
 
-/** A kind of this text, or one that somebody misspelled. */
+/** Returns true for a known kind, an extension kind or a misspelling of a known kind. */
 export const isLikeKind = (kind: string): boolean =>
-  !isUnknown(kind) || meant(kind, true) !== undefined;
+  !isUnknown(kind) || findIntendedKind(kind, true) !== undefined;
 
-/** Throws TraceSchemaError BAD_VALUE for an unknown kind that is a known one misspelled: a vote that is passed over is a vote that nobody judges. `isOurs`: the trace is of the version of this reader. */
+/**
+ * Throws TraceSchemaError BAD_VALUE if an unknown kind is a misspelling of a known one, because
+ * ignoring it would leave, say, a vote unchecked.
+ */
 export function refuseMisspelled(
   kind: string,
-  isOurs: boolean,
+  isKnownVersion: boolean,
   location: Place & { readonly field: string },
 ): void {
-  const known = meant(kind, isOurs);
-  if (known === undefined) return;
+  const knownKind = findIntendedKind(kind, isKnownVersion);
+  if (knownKind === undefined) return;
   throw traceError('BAD_VALUE', location, {
     expected: 'a kind of event as the format writes it',
     got: show(kind),
-    hint: `did you mean ${show(known)}? a kind of your own begins with "x-", and is ignored`,
+    hint: `did you mean ${show(knownKind)}? a kind of your own begins with "x-", and is ignored`,
   });
 }

@@ -1,7 +1,117 @@
-/** Tests for the profiles that have no module of their own here. */
-import type { TraceHeader } from './wire.js';
+/**
+ * The trace layer's table of protocol families: how the traces of each family are validated, and
+ * the capabilities that other layers test instead of comparing profile names.
+ */
+import type { Place } from '../parse/errors.js';
+import type { JsonObject } from '../parse/parse.js';
+import { checkTold, refuseAny } from './fast-fields.js';
+import { rejectRegisterFields } from './register-fields.js';
+import { checkSingle, checkSlots } from './slots.js';
+import { checkWhole, refuseWhole } from './whole-fields.js';
+import type { TraceEvent, TraceHeader } from './wire.js';
 
-/** True for a replicated log with one decision in each slot. */
-export const isLog = ({ profile }: TraceHeader): boolean => profile === 'multi';
+export type ProfileId = TraceHeader['profile'];
 
-export const isRegister = ({ profile }: TraceHeader): boolean => profile === 'register';
+/** Throws a TraceSchemaError if an event that matches the schema is invalid in the profile. */
+type EventCheck = (event: TraceEvent, position: Place, profile: ProfileId) => void;
+
+export interface TraceProfile {
+  /** The values of the header fields that a trace may omit. */
+  readonly headerDefaults: JsonObject;
+  /** The checks that every event must pass, in the order in which they run. */
+  readonly eventChecks: readonly EventCheck[];
+  /** True if a trace describes one consensus instance, in which only one value may be chosen. */
+  readonly isSingleDecree: boolean;
+  /** True if events carry slot numbers and each slot is a separate consensus instance. */
+  readonly hasSlots: boolean;
+  /** True if clients may propose directly, so that one ballot can have several values. */
+  readonly hasFastBallots: boolean;
+  /** True if any ballot may change the chosen value, as in a CASPaxos register. */
+  readonly hasMutableValue: boolean;
+  /** True if nodes adopt a leader's entire log, as in Raft, and events carry log lengths. */
+  readonly adoptsWholeLogs: boolean;
+  /** True if the checker compares values; if false, it identifies a proposal by its ballot. */
+  readonly comparesValues: boolean;
+  /** True if the fast-path line reader can read the profile's events. */
+  readonly hasFastPathReader: boolean;
+  /** True if `joinParts` can join the profile's per-node traces in memory. */
+  readonly canJoinInMemory: boolean;
+  /** True if a map may write one trace for each group of nodes instead of one for all nodes. */
+  readonly canSplitMappedTrace: boolean;
+}
+
+const SYNOD: TraceProfile = {
+  headerDefaults: {},
+  eventChecks: [rejectRegisterFields, refuseWhole, refuseAny, checkSingle],
+  isSingleDecree: true,
+  hasSlots: false,
+  hasFastBallots: false,
+  hasMutableValue: false,
+  adoptsWholeLogs: false,
+  comparesValues: true,
+  hasFastPathReader: true,
+  canJoinInMemory: true,
+  canSplitMappedTrace: false,
+};
+
+export const TRACE_PROFILES: Readonly<Record<ProfileId, TraceProfile>> = {
+  synod: SYNOD,
+  multi: {
+    ...SYNOD,
+    eventChecks: [rejectRegisterFields, refuseWhole, refuseAny, checkSlots],
+    isSingleDecree: false,
+    hasSlots: true,
+    canJoinInMemory: false,
+    canSplitMappedTrace: true,
+  },
+  fast: {
+    ...SYNOD,
+    eventChecks: [rejectRegisterFields, refuseWhole, checkTold, checkSingle],
+    hasFastBallots: true,
+    hasFastPathReader: false,
+    canSplitMappedTrace: true,
+  },
+  register: {
+    ...SYNOD,
+    eventChecks: [refuseWhole, refuseAny, checkSingle],
+    isSingleDecree: false,
+    hasMutableValue: true,
+    comparesValues: false,
+    canJoinInMemory: false,
+    canSplitMappedTrace: true,
+  },
+  'whole-log': {
+    ...SYNOD,
+    headerDefaults: {
+      complete: [],
+      durable: 'before-send',
+      source: { implementation: 'not named' },
+    },
+    eventChecks: [rejectRegisterFields, checkWhole],
+    isSingleDecree: false,
+    adoptsWholeLogs: true,
+    comparesValues: false,
+    hasFastPathReader: false,
+    canSplitMappedTrace: true,
+  },
+};
+
+/** A trace header, or any other object that names a profile. */
+type WithProfile = Pick<TraceHeader, 'profile'>;
+
+export const traceProfileOf = ({ profile }: WithProfile): TraceProfile => TRACE_PROFILES[profile];
+
+/** Fills in the profile's defaults. The header is not validated yet, so its profile may be unknown. */
+export function withHeaderDefaults(header: JsonObject): JsonObject {
+  const { profile } = header;
+  if (typeof profile !== 'string' || !Object.hasOwn(TRACE_PROFILES, profile)) return header;
+  return { ...structuredClone(TRACE_PROFILES[profile as ProfileId].headerDefaults), ...header };
+}
+
+export const isLog = (header: WithProfile): boolean => traceProfileOf(header).hasSlots;
+
+export const isRegister = (header: WithProfile): boolean => traceProfileOf(header).hasMutableValue;
+
+export const isFast = (header: WithProfile): boolean => traceProfileOf(header).hasFastBallots;
+
+export const isWhole = (header: WithProfile): boolean => traceProfileOf(header).adoptsWholeLogs;

@@ -1,4 +1,7 @@
-/** Checks that a header's quorums are sets of its acceptors. Whether they intersect is a question about the protocol, and not asked here. */
+/**
+ * Checks that a header's quorums consist of its acceptors. Quorum intersection is a protocol rule
+ * and is not checked here.
+ */
 import type { Place, TraceError } from '../parse/errors.js';
 import { traceError } from '../parse/errors.js';
 import type { Nodes } from './nodes.js';
@@ -15,15 +18,18 @@ import type {
 
 const PHASES = ['phase1', 'phase2'] as const;
 
-/** Members are acceptors, and quorums are sets of members. Throws what checkQuorums throws. */
+/**
+ * Checks that a configuration's members are acceptors and that its quorums consist of members.
+ * Throws the same errors as `checkQuorums`.
+ */
 export function checkConfiguration(
   { members, quorums }: Pick<ConfigureEvent, 'members' | 'quorums'>,
   nodes: Nodes,
-  place: Place,
+  position: Place,
 ): void {
-  if (members.length === 0) throw empty(['members'], 'at least one acceptor', place);
-  checkMembers(members, checkAcceptor, nodes, ['members'], place);
-  checkQuorums(quorums, { ...nodes, acceptors: members }, place, (id, _nodes, location) => {
+  if (members.length === 0) throw emptyListError(['members'], 'at least one acceptor', position);
+  checkMembers(members, checkAcceptor, nodes, ['members'], position);
+  checkQuorums(quorums, { ...nodes, acceptors: members }, position, (id, _nodes, location) => {
     checkAcceptor(id, nodes, location);
     if (members.includes(id)) return;
     throw traceError('WRONG_ROLE', location, {
@@ -34,74 +40,77 @@ export function checkConfiguration(
   });
 }
 
-/** `field`: where they stand. Throws TraceSchemaError QUORUM_SIZE, UNKNOWN_NODE, WRONG_ROLE, DUPLICATE_MEMBER, MISSING_FIELD. */
+/**
+ * Validates the quorum rule in the field named `field`. Throws TraceSchemaError QUORUM_SIZE,
+ * UNKNOWN_NODE, WRONG_ROLE, DUPLICATE_MEMBER or MISSING_FIELD.
+ */
 export function checkQuorums(
   quorums: QuorumRule,
   nodes: Nodes,
-  place: Place,
-  check = checkAcceptor,
+  position: Place,
+  checkMember = checkAcceptor,
   field = 'quorums',
 ): void {
   switch (quorums.kind) {
     case 'majority':
       return;
     case 'flexible':
-      checkSizes(quorums, nodes.acceptors.length, 'the number of acceptors', place, field);
+      checkSizes(quorums, nodes.acceptors.length, 'the number of acceptors', position, field);
       return;
     case 'weighted':
-      checkWeights(quorums, nodes, place, check, field);
+      checkWeights(quorums, nodes, position, checkMember, field);
       return;
     case 'sets':
-      checkSets(quorums, nodes, place, check, field);
+      checkSets(quorums, nodes, position, checkMember, field);
   }
 }
 
 function checkSizes(
   quorums: FlexibleQuorums | WeightedQuorums,
-  most: number,
-  what: string,
-  place: Place,
+  maxSize: number,
+  maxSizeDescription: string,
+  position: Place,
   field: string,
 ): void {
   for (const phase of PHASES) {
-    if (quorums[phase] >= 1 && quorums[phase] <= most) continue;
-    const finding = {
-      expected: `1 to ${most} (${what})`,
+    if (quorums[phase] >= 1 && quorums[phase] <= maxSize) continue;
+    const details = {
+      expected: `1 to ${maxSize} (${maxSizeDescription})`,
       got: String(quorums[phase]),
       hint: 'a quorum has at least one member, and all acceptors together are a quorum',
     };
-    throw traceError('QUORUM_SIZE', { ...place, field: `${field}.${phase}` }, finding);
+    throw traceError('QUORUM_SIZE', { ...position, field: `${field}.${phase}` }, details);
   }
 }
 
 function checkWeights(
   quorums: WeightedQuorums,
   nodes: Nodes,
-  place: Place,
-  check: typeof checkAcceptor,
+  position: Place,
+  checkMember: typeof checkAcceptor,
   field: string,
 ): void {
   const { weights } = quorums;
   for (const id of Object.keys(weights))
-    check(id, nodes, { ...place, field: showPath([field, 'weights', id]) });
-  const without = nodes.acceptors.find((acceptor) => !Object.hasOwn(weights, acceptor));
-  if (without !== undefined) {
-    const finding = {
+    checkMember(id, nodes, { ...position, field: showPath([field, 'weights', id]) });
+  const unweightedAcceptor = nodes.acceptors.find((acceptor) => !Object.hasOwn(weights, acceptor));
+  if (unweightedAcceptor !== undefined) {
+    const details = {
       expected: 'the weight of this acceptor',
       got: 'no such field',
       hint: 'write 0 for an acceptor that does not count',
     };
     throw traceError(
       'MISSING_FIELD',
-      { ...place, field: showPath([field, 'weights', without]) },
-      finding,
+      { ...position, field: showPath([field, 'weights', unweightedAcceptor]) },
+      details,
     );
   }
   checkSizes(
     quorums,
     Object.values(weights).reduce((sum, weight) => sum + weight, 0),
     'the sum of the weights',
-    place,
+    position,
     field,
   );
 }
@@ -109,23 +118,24 @@ function checkWeights(
 function checkSets(
   quorums: ExplicitQuorums,
   nodes: Nodes,
-  place: Place,
-  check: typeof checkAcceptor,
+  position: Place,
+  checkMember: typeof checkAcceptor,
   field: string,
 ): void {
   for (const phase of PHASES) {
     const sets = quorums[phase];
-    if (sets.length === 0) throw empty([field, phase], 'at least one quorum', place);
+    if (sets.length === 0) throw emptyListError([field, phase], 'at least one quorum', position);
     for (const [index, set] of sets.entries()) {
-      if (set.length === 0) throw empty([field, phase, index], 'at least one acceptor', place);
-      checkMembers(set, check, nodes, [field, phase, index], place);
+      if (set.length === 0)
+        throw emptyListError([field, phase, index], 'at least one acceptor', position);
+      checkMembers(set, checkMember, nodes, [field, phase, index], position);
     }
   }
 }
 
-const empty = (path: Path, expected: string, place: Place): TraceError =>
+const emptyListError = (path: Path, expected: string, position: Place): TraceError =>
   traceError(
     'QUORUM_SIZE',
-    { ...place, field: showPath(path) },
+    { ...position, field: showPath(path) },
     { expected, got: '[]', hint: 'name the smallest sets that suffice' },
   );

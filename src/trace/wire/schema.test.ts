@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import schema from '../../../spec/schema/trace.schema.json' with { type: 'json' };
 import { Checks } from './schema.js';
 
-const KNOWN = [
+const SUPPORTED_KEYWORDS = [
   'title',
   'description',
   '$ref',
@@ -31,9 +31,9 @@ const KNOWN = [
 ];
 
 const corpus = new URL('../../../traces/', import.meta.url);
-/** Some lines of each kind from the corpus. */
-const LINES: unknown[] = (() => {
-  const kinds = new Map<string, string[]>();
+/** Up to three corpus lines for each combination of event kind and field types. */
+const SAMPLE_LINES: unknown[] = (() => {
+  const linesByShape = new Map<string, string[]>();
   for (const folder of ['accepted', 'rejected']) {
     for (const file of readdirSync(new URL(folder, corpus)).filter((name) =>
       name.endsWith('.ndjson'),
@@ -48,15 +48,15 @@ const LINES: unknown[] = (() => {
               `${name} ${name === 'ballot' ? JSON.stringify(value).replace(/\d+/g, '0') : typeof value}`,
           )
           .join()}`;
-        const known = kinds.get(key) ?? [];
-        if (known.length < 3) kinds.set(key, [...known, line]);
+        const samples = linesByShape.get(key) ?? [];
+        if (samples.length < 3) linesByShape.set(key, [...samples, line]);
       }
     }
   }
-  return [...kinds.values()].flat().map((line) => JSON.parse(line) as unknown);
+  return [...linesByShape.values()].flat().map((line) => JSON.parse(line) as unknown);
 })();
 
-const odd = fc.constantFrom<unknown>(
+const replacementValue = fc.constantFrom<unknown>(
   null,
   true,
   0,
@@ -100,45 +100,49 @@ const name = fc.constantFrom(
   'owners',
 );
 
-/** The data with something else at one place, chosen by the numbers. */
-function changed(data: unknown, picks: readonly number[], key: string, value: unknown): unknown {
+/** Returns a copy of `data` with `value` placed at the position that `picks` selects. */
+function mutate(data: unknown, picks: readonly number[], key: string, value: unknown): unknown {
   if (typeof data !== 'object' || data === null || picks.length === 0) return value;
   const [pick, ...rest] = picks;
   const keys = [...Object.keys(data), key];
-  const chosen = keys[pick! % keys.length]!;
+  const chosenKey = keys[pick! % keys.length]!;
   if (Array.isArray(data))
-    return chosen === key
+    return chosenKey === key
       ? [...data, value]
-      : data.map((item: unknown, at) =>
-          String(at) === chosen ? changed(item, rest, key, value) : item,
+      : data.map((item: unknown, index) =>
+          String(index) === chosenKey ? mutate(item, rest, key, value) : item,
         );
-  const inner = Object.hasOwn(data, chosen)
-    ? changed((data as Record<string, unknown>)[chosen], rest, key, value)
+  const mutatedChild = Object.hasOwn(data, chosenKey)
+    ? mutate((data as Record<string, unknown>)[chosenKey], rest, key, value)
     : value;
-  return { ...data, [chosen]: inner };
+  return { ...data, [chosenKey]: mutatedChild };
 }
 
-describe('small schema', () => {
-  it('knows every word of the schema of traces', () => {
-    const words = new Set<string>();
+describe('schema validator', () => {
+  it('supports every keyword that the trace schema uses', () => {
+    const usedKeywords = new Set<string>();
     const walk = (node: object): void => {
-      for (const [word, below] of Object.entries(node)) {
-        words.add(word);
-        if (word === 'properties') Object.values(below as object).forEach(walk);
+      for (const [keyword, child] of Object.entries(node)) {
+        usedKeywords.add(keyword);
+        if (keyword === 'properties') Object.values(child as object).forEach(walk);
         else if (
-          typeof below === 'object' &&
-          below !== null &&
-          word !== 'discriminator' &&
-          word !== 'patternProperties'
+          typeof child === 'object' &&
+          child !== null &&
+          keyword !== 'discriminator' &&
+          keyword !== 'patternProperties'
         )
-          (Array.isArray(below)
-            ? (below as unknown[]).filter((item) => typeof item === 'object')
-            : [below]
+          (Array.isArray(child)
+            ? (child as unknown[]).filter((item) => typeof item === 'object')
+            : [child]
           ).forEach((item) => walk(item as object));
       }
     };
     Object.values(schema.$defs).forEach(walk);
-    expect([...words].filter((word) => !KNOWN.includes(word) && !/^\d+$/.test(word))).toEqual([]);
+    expect(
+      [...usedKeywords].filter(
+        (keyword) => !SUPPORTED_KEYWORDS.includes(keyword) && !/^\d+$/.test(keyword),
+      ),
+    ).toEqual([]);
     expect(
       JSON.stringify(schema)
         .match(/"patternProperties":\{[^}]*\}/g)!
@@ -147,49 +151,55 @@ describe('small schema', () => {
   });
 
   it.each(['header', 'event'])(
-    'has the complaints of ajv about a %s (corpus, changed at random)',
+    'reports the same errors as ajv for a randomly mutated %s from the corpus',
     (definition) => {
       const id = `${schema.$id}#/$defs/${definition}`;
-      const [theirs, ours] = [
+      const [ajvValidate, validate] = [
         new Ajv2020({ schemas: [schema], discriminator: true, verbose: true }).getSchema(id)!,
         new Checks(schema.$defs).named(definition),
       ];
-      const keywords = new Map<string, number>();
+      const keywordCounts = new Map<string, number>();
       const compare = (data: unknown): void => {
-        const isGood = theirs(data) as boolean;
-        const complaint = theirs.errors?.at(-1);
-        const own = ours(data);
-        expect([data, own === null]).toEqual([data, isGood]);
-        keywords.set(
-          complaint?.keyword ?? 'none',
-          (keywords.get(complaint?.keyword ?? 'none') ?? 0) + 1,
+        const isValid = ajvValidate(data) as boolean;
+        const ajvError = ajvValidate.errors?.at(-1);
+        const violation = validate(data);
+        expect([data, violation === null]).toEqual([data, isValid]);
+        keywordCounts.set(
+          ajvError?.keyword ?? 'none',
+          (keywordCounts.get(ajvError?.keyword ?? 'none') ?? 0) + 1,
         );
-        if (complaint === undefined) return;
-        expect([data, own!.keyword, own!.instancePath, own!.parentSchema, own!.data]).toEqual([
+        if (ajvError === undefined) return;
+        expect([
           data,
-          complaint.keyword,
-          complaint.instancePath,
-          complaint.parentSchema,
-          complaint.data,
+          violation!.keyword,
+          violation!.instancePath,
+          violation!.parentSchema,
+          violation!.data,
+        ]).toEqual([
+          data,
+          ajvError.keyword,
+          ajvError.instancePath,
+          ajvError.parentSchema,
+          ajvError.data,
         ]);
-        if (complaint.keyword === 'required' || complaint.keyword === 'additionalProperties')
-          expect(own!.params).toEqual(complaint.params);
+        if (ajvError.keyword === 'required' || ajvError.keyword === 'additionalProperties')
+          expect(violation!.params).toEqual(ajvError.params);
       };
-      for (const line of LINES) compare(line);
+      for (const line of SAMPLE_LINES) compare(line);
       fc.assert(
         fc.property(
-          fc.constantFrom(...LINES),
+          fc.constantFrom(...SAMPLE_LINES),
           fc.array(fc.nat(50), { minLength: 1, maxLength: 4 }),
           name,
-          odd,
+          replacementValue,
           (line, picks, key, value) => {
-            compare(changed(line, picks, key, value));
+            compare(mutate(line, picks, key, value));
           },
         ),
         { numRuns: 6000 },
       );
-      expect(keywords.size).toBeGreaterThan(6);
-      expect(keywords.get('none')).toBeGreaterThan(50);
+      expect(keywordCounts.size).toBeGreaterThan(6);
+      expect(keywordCounts.get('none')).toBeGreaterThan(50);
     },
   );
 });

@@ -1,9 +1,10 @@
 /**
- * Validates by the part of JSON Schema that the schema of traces uses, with ajv's first complaint: to load ajv, and to let it make its
- * code, takes longer than to read a short log, and a page may not make code. `schema.test.ts` holds it to ajv.
+ * Validates data against the subset of JSON Schema that the trace schema uses, and reports the same
+ * error as ajv. Loading ajv and compiling a schema takes longer than reading a short trace, and the
+ * teaching page forbids code generation. schema.test.ts compares this validator with ajv.
  */
 
-/** A schema, or true. Of its words those that the schema of traces has. */
+/** The JSON Schema keywords that the trace schema uses. */
 interface Schema {
   readonly $ref?: string;
   readonly type?: string;
@@ -26,7 +27,7 @@ interface Schema {
   readonly items?: boolean | Schema;
 }
 
-/** As in ajv: the outermost complaint. */
+/** The outermost validation error, in the shape that ajv reports. */
 export interface Complaint {
   readonly keyword: string;
   instancePath: string;
@@ -35,14 +36,14 @@ export interface Complaint {
   readonly data: unknown;
 }
 
-type Data = Readonly<Record<string, unknown>>;
+type JsonRecord = Readonly<Record<string, unknown>>;
 
-/** What is wrong with the data; null if nothing is. */
+/** Returns the validation error for `data`, or null if it is valid. */
 export type Check = (data: unknown) => Complaint | null;
 
-const isObject = (data: unknown): data is Data =>
+const isObject = (data: unknown): data is JsonRecord =>
   typeof data === 'object' && data !== null && !Array.isArray(data);
-const TYPES: Readonly<Record<string, (data: unknown) => boolean>> = {
+const TYPE_TESTS: Readonly<Record<string, (data: unknown) => boolean>> = {
   object: isObject,
   array: Array.isArray,
   string: (data) => typeof data === 'string',
@@ -50,14 +51,14 @@ const TYPES: Readonly<Record<string, (data: unknown) => boolean>> = {
   integer: Number.isInteger,
 };
 
-/** In characters, of which some take two places. */
-const lengthOf = (text: string): number => Array.from(text).length;
+/** Returns the length in code points, as JSON Schema defines it, and not in UTF-16 units. */
+const codePointLength = (text: string): number => Array.from(text).length;
 
-/** The same complaint, seen from further out. */
-function within(name: string | number, complaint: Complaint | null): Complaint | null {
-  if (complaint !== null)
-    complaint.instancePath = `/${String(name).replaceAll('~', '~0').replaceAll('/', '~1')}${complaint.instancePath}`;
-  return complaint;
+/** Prefixes the error's path with the enclosing property name or array index. */
+function prefixPath(name: string | number, violation: Complaint | null): Complaint | null {
+  if (violation !== null)
+    violation.instancePath = `/${String(name).replaceAll('~', '~0').replaceAll('/', '~1')}${violation.instancePath}`;
+  return violation;
 }
 
 export class Checks {
@@ -65,121 +66,135 @@ export class Checks {
 
   constructor(private readonly definitions: object) {}
 
-  /** By the definition of this name. */
+  /** Returns the validator for the schema definition with this name. */
   named(name: string): Check {
-    let check = this.known.get(name);
-    if (check === undefined) this.known.set(name, (check = this.of(this.definition(name))));
-    return check;
+    let validate = this.known.get(name);
+    if (validate === undefined) this.known.set(name, (validate = this.of(this.definition(name))));
+    return validate;
   }
 
   private definition = (name: string): Schema =>
     (this.definitions as Readonly<Record<string, Schema>>)[name]!;
 
-  /** Its words in the order in which ajv asks them: the type; what is of any type; then what is of this one. */
+  /**
+   * Compiles a schema into a validator. Keywords are tested in ajv's order: the type, then generic
+   * keywords, then type-specific ones.
+   */
   private of(schema: Schema): Check {
     const { type, minimum = -Infinity, maximum = Infinity, enum: choices } = schema;
-    const isOfType = type === undefined ? null : TYPES[type]!;
-    const referred = schema.$ref === undefined ? null : this.named(nameIn(schema.$ref));
-    const alternatives = schema.anyOf?.map((one) => this.of(one));
-    const [ofText, ofArray, ofObject] = [
-      textCheck(schema),
+    const isOfType = type === undefined ? null : TYPE_TESTS[type]!;
+    const validateReference =
+      schema.$ref === undefined ? null : this.named(definitionNameOf(schema.$ref));
+    const alternatives = schema.anyOf?.map((alternative) => this.of(alternative));
+    const [validateString, validateArray, validateObject] = [
+      compileStringSchema(schema),
       this.arrayCheck(schema),
       this.objectCheck(schema),
     ];
     return (data) => {
-      if (isOfType?.(data) === false) return because(schema, data, 'type');
+      if (isOfType?.(data) === false) return createViolation(schema, data, 'type');
       if (typeof data === 'number' && (data < minimum || data > maximum))
-        return because(schema, data, data > maximum ? 'maximum' : 'minimum');
-      const complaint = (typeof data === 'string' ? ofText(data) : null) ?? referred?.(data);
-      if (complaint) return complaint;
+        return createViolation(schema, data, data > maximum ? 'maximum' : 'minimum');
+      const violation =
+        (typeof data === 'string' ? validateString(data) : null) ?? validateReference?.(data);
+      if (violation) return violation;
       if (schema.const !== undefined && data !== schema.const)
-        return because(schema, data, 'const');
-      if (choices?.includes(data) === false) return because(schema, data, 'enum');
-      if (alternatives?.every((one) => one(data) !== null) === true)
-        return because(schema, data, 'anyOf');
-      if (Array.isArray(data)) return ofArray(data);
-      return isObject(data) ? ofObject(data) : null;
+        return createViolation(schema, data, 'const');
+      if (choices?.includes(data) === false) return createViolation(schema, data, 'enum');
+      if (alternatives?.every((alternative) => alternative(data) !== null) === true)
+        return createViolation(schema, data, 'anyOf');
+      if (Array.isArray(data)) return validateArray(data);
+      return isObject(data) ? validateObject(data) : null;
     };
   }
 
   private arrayCheck(schema: Schema): (data: readonly unknown[]) => Complaint | null {
     const { minItems = 0, maxItems = Infinity, items } = schema;
-    const first = (schema.prefixItems ?? []).map((item) => this.of(item));
-    const others = typeof items === 'object' ? this.of(items) : undefined;
+    const prefixValidators = (schema.prefixItems ?? []).map((item) => this.of(item));
+    const validateItem = typeof items === 'object' ? this.of(items) : undefined;
     return (data) => {
-      if (data.length > maxItems) return because(schema, data, 'maxItems');
-      if (data.length < minItems) return because(schema, data, 'minItems');
-      for (let at = 0; at < data.length; at++) {
-        const complaint = within(at, (first[at] ?? others)?.(data[at]) ?? null);
-        if (complaint !== null) return complaint;
+      if (data.length > maxItems) return createViolation(schema, data, 'maxItems');
+      if (data.length < minItems) return createViolation(schema, data, 'minItems');
+      for (let index = 0; index < data.length; index++) {
+        const violation = prefixPath(
+          index,
+          (prefixValidators[index] ?? validateItem)?.(data[index]) ?? null,
+        );
+        if (violation !== null) return violation;
       }
       return null;
     };
   }
 
-  private objectCheck(schema: Schema): (data: Data) => Complaint | null {
+  private objectCheck(schema: Schema): (data: JsonRecord) => Complaint | null {
     const { required = [], properties = {}, additionalProperties = true, discriminator } = schema;
-    const known = new Map(
+    const declaredProperties = new Map(
       Object.entries(properties).map(([name, property], place) => [
         name,
         { place, check: this.of(property) },
       ]),
     );
-    const others =
+    const validateAdditional =
       typeof additionalProperties === 'object' ? this.of(additionalProperties) : undefined;
     return (data) => {
       for (const missingProperty of required)
         if (data[missingProperty] === undefined)
-          return because(schema, data, 'required', { missingProperty });
-      // Of the properties that the schema names, ajv complains about the first in the schema; of others, sooner.
-      let first: { readonly place: number; readonly complaint: Complaint } | null = null;
+          return createViolation(schema, data, 'required', { missingProperty });
+      // Like ajv, report an undeclared property first, and otherwise the invalid property that the
+      // schema lists first.
+      let firstViolation: { readonly place: number; readonly complaint: Complaint } | null = null;
       for (const name of Object.keys(data)) {
-        const property = known.get(name);
+        const property = declaredProperties.get(name);
         if (property === undefined) {
           if (additionalProperties === true || name.startsWith('x-')) continue;
-          if (others === undefined)
-            return because(schema, data, 'additionalProperties', { additionalProperty: name });
-          const complaint = within(name, others(data[name]));
-          if (complaint !== null) return complaint;
+          if (validateAdditional === undefined)
+            return createViolation(schema, data, 'additionalProperties', {
+              additionalProperty: name,
+            });
+          const violation = prefixPath(name, validateAdditional(data[name]));
+          if (violation !== null) return violation;
         } else if (data[name] !== undefined) {
-          const complaint = property.check(data[name]);
-          if (complaint !== null && property.place < (first?.place ?? Infinity))
-            first = { place: property.place, complaint: within(name, complaint)! };
+          const violation = property.check(data[name]);
+          if (violation !== null && property.place < (firstViolation?.place ?? Infinity))
+            firstViolation = { place: property.place, complaint: prefixPath(name, violation)! };
         }
       }
-      return first?.complaint ?? (discriminator === undefined ? null : this.ofKind(schema, data));
+      return (
+        firstViolation?.complaint ??
+        (discriminator === undefined ? null : this.ofKind(schema, data))
+      );
     };
   }
 
-  /** The one alternative that has the same kind. */
-  private ofKind(schema: Schema, data: Data): Complaint | null {
+  /** Validates `data` against the `oneOf` alternative that has the same `kind`. */
+  private ofKind(schema: Schema, data: JsonRecord): Complaint | null {
     const alternative = (schema.oneOf ?? [])
-      .map(({ $ref }) => nameIn($ref))
+      .map(({ $ref }) => definitionNameOf($ref))
       .find((name) => this.definition(name).properties!.kind!.const === data.kind);
     return alternative === undefined
-      ? because(schema, data, 'discriminator')
+      ? createViolation(schema, data, 'discriminator')
       : this.named(alternative)(data);
   }
 }
 
 const NO_PARAMS: Complaint['params'] = {};
-const nameIn = (reference: string): string => reference.slice('#/$defs/'.length);
+const definitionNameOf = (reference: string): string => reference.slice('#/$defs/'.length);
 
-const because = (
+const createViolation = (
   parentSchema: Schema,
   data: unknown,
   keyword: string,
   params = NO_PARAMS,
 ): Complaint => ({ keyword, instancePath: '', params, parentSchema, data });
 
-function textCheck(schema: Schema): (data: string) => Complaint | null {
+function compileStringSchema(schema: Schema): (data: string) => Complaint | null {
   const { minLength = 0, maxLength = Infinity } = schema;
   const pattern = schema.pattern === undefined ? null : new RegExp(schema.pattern, 'u');
   return (data) => {
-    if (data.length > maxLength && lengthOf(data) > maxLength)
-      return because(schema, data, 'maxLength');
-    if (data.length < 2 * minLength && lengthOf(data) < minLength)
-      return because(schema, data, 'minLength');
-    return pattern?.test(data) === false ? because(schema, data, 'pattern') : null;
+    if (data.length > maxLength && codePointLength(data) > maxLength)
+      return createViolation(schema, data, 'maxLength');
+    if (data.length < 2 * minLength && codePointLength(data) < minLength)
+      return createViolation(schema, data, 'minLength');
+    return pattern?.test(data) === false ? createViolation(schema, data, 'pattern') : null;
   };
 }

@@ -1,4 +1,7 @@
-/** The shape of a line: what the JSON Schema says, with its first complaint as an error that a person can use. */
+/**
+ * Validates a line against the JSON Schema and turns the first violation into a readable
+ * TraceError.
+ */
 import schema from '../../../spec/schema/trace.schema.json' with { type: 'json' };
 import type { Finding, Place, TraceError } from '../parse/errors.js';
 import { traceError } from '../parse/errors.js';
@@ -13,39 +16,43 @@ import type { Complaint } from './schema.js';
 import { Checks } from './schema.js';
 import type { TraceEvent, TraceHeader } from './wire.js';
 
-const checks = new Checks(schema.$defs);
+const schemaCompiler = new Checks(schema.$defs);
 
-/** The data as a header. Throws TraceSchemaError MISSING_FIELD, UNKNOWN_FIELD or BAD_VALUE. */
-export const headerShape = (data: JsonObject, place: Place): TraceHeader =>
-  shaped('header', data, place) as unknown as TraceHeader;
+/**
+ * Validates `data` as a header. Throws TraceSchemaError MISSING_FIELD, UNKNOWN_FIELD or BAD_VALUE.
+ */
+export const headerShape = (data: JsonObject, position: Place): TraceHeader =>
+  validateShape('header', data, position) as unknown as TraceHeader;
 
-/** The data as an event. Throws TraceSchemaError MISSING_FIELD, UNKNOWN_FIELD or BAD_VALUE. */
-export const eventShape = (data: JsonObject, place: Place): TraceEvent =>
-  shaped(
+/**
+ * Validates `data` as an event. Throws TraceSchemaError MISSING_FIELD, UNKNOWN_FIELD or BAD_VALUE.
+ */
+export const eventShape = (data: JsonObject, position: Place): TraceEvent =>
+  validateShape(
     EVENT_FIELDS.has(data.kind as string) ? `${data.kind as string}Event` : 'event',
     data,
-    place,
+    position,
   ) as unknown as TraceEvent;
 
-function shaped(definition: string, data: JsonObject, place: Place): JsonObject {
-  const complaint = checks.named(definition)(data);
-  if (complaint !== null) throw explain(complaint, place);
+function validateShape(definition: string, data: JsonObject, position: Place): JsonObject {
+  const violation = schemaCompiler.named(definition)(data);
+  if (violation !== null) throw toTraceError(violation, position);
   return data;
 }
 
-function explain(
+function toTraceError(
   { keyword, instancePath, params, parentSchema, data }: Complaint,
-  place: Place,
+  position: Place,
 ): TraceError {
   const path = pathOf(instancePath);
-  const at = (...more: string[]): Place & { field: string } => ({
-    ...place,
-    field: showPath([...path, ...more]),
+  const locationOf = (...subpath: string[]): Place & { field: string } => ({
+    ...position,
+    field: showPath([...path, ...subpath]),
   });
   const definition = parentSchema as Definition;
   if (keyword === 'required') {
     const { missingProperty } = params as { missingProperty: string };
-    return traceError('MISSING_FIELD', at(missingProperty), {
+    return traceError('MISSING_FIELD', locationOf(missingProperty), {
       expected: 'a value',
       got: 'no such field',
       hint:
@@ -57,7 +64,7 @@ function explain(
   if (keyword === 'additionalProperties') {
     const { additionalProperty } = params as { additionalProperty: string };
     const fields = fieldsOf(definition);
-    return traceError('UNKNOWN_FIELD', at(additionalProperty), {
+    return traceError('UNKNOWN_FIELD', locationOf(additionalProperty), {
       expected: `one of the fields ${fields.join(', ')}`,
       got: show(additionalProperty),
       hint: didYouMean(
@@ -69,17 +76,24 @@ function explain(
   }
   if (keyword === 'discriminator') {
     const { kind } = data as { kind?: unknown };
-    return traceError('BAD_VALUE', at('kind'), chosenOf(kindsOf(definition), kind));
+    return traceError(
+      'BAD_VALUE',
+      locationOf('kind'),
+      invalidChoiceDetails(kindsOf(definition), kind),
+    );
   }
-  if (definition.enum) return traceError('BAD_VALUE', at(), chosenOf(definition.enum, data));
-  return traceError('BAD_VALUE', at(), {
-    expected: expectation(definition),
+  if (definition.enum)
+    return traceError('BAD_VALUE', locationOf(), invalidChoiceDetails(definition.enum, data));
+  return traceError('BAD_VALUE', locationOf(), {
+    expected: describeExpectedValue(definition),
     got: show(data),
     hint: hintFor(data, definition),
   });
 }
 
-/** JSON pointer to path; a member name that looks like an index is shown as one. */
+/**
+ * Converts a JSON pointer to a path. A member name that consists of digits becomes an array index.
+ */
 const pathOf = (pointer: string): Path =>
   pointer
     .split('/')
@@ -90,13 +104,13 @@ const pathOf = (pointer: string): Path =>
 
 const MISSING_HINT = 'add it; spec/trace-format.md has a table of the fields';
 
-const chosenOf = (choices: readonly string[], got: unknown): Finding => ({
+const invalidChoiceDetails = (choices: readonly string[], actual: unknown): Finding => ({
   expected: showChoice(choices),
-  got: show(got),
-  hint: didYouMean(got, choices, 'write one of these'),
+  got: show(actual),
+  hint: didYouMean(actual, choices, 'write one of these'),
 });
 
-function expectation({
+function describeExpectedValue({
   description,
   const: constant,
   type,
@@ -108,10 +122,10 @@ function expectation({
   return type === undefined ? 'another value' : `${/^[aeiou]/.test(type) ? 'an' : 'a'} ${type}`;
 }
 
-function hintFor(got: unknown, { description = '' }: Definition): string {
-  if (got === null)
+function hintFor(actual: unknown, { description = '' }: Definition): string {
+  if (actual === null)
     return 'leave the field out if it was not logged, write [] for none: null is not used';
-  if (typeof got === 'number' && got > 0x7fffffff && description.includes('decimal string'))
-    return `write integers over 31 bits as strings: "${got}"`;
+  if (typeof actual === 'number' && actual > 0x7fffffff && description.includes('decimal string'))
+    return `write integers over 31 bits as strings: "${actual}"`;
   return 'correct the value; spec/trace-format.md has a table of the fields';
 }

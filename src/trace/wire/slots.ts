@@ -1,21 +1,24 @@
-/** Which decision an event is about. In the profile "synod" there is one; in the profile "multi" there is one in each slot. */
+/**
+ * Validates the slot fields of events. A "multi" trace has one consensus instance per slot; the
+ * other profiles have no slots.
+ */
 import type { Place, TraceError } from '../parse/errors.js';
 import { traceError } from '../parse/errors.js';
 import type { Path } from '../parse/show.js';
 import { show, showPath } from '../parse/show.js';
 import type { Index, ReportedDecision, ReportedVote, TraceEvent } from './wire.js';
 
-/** What makes sense with several slots only. */
-const KINDS_OF_SLOTS: ReadonlySet<string> = new Set([
+/** The event kinds that are valid only in a trace with slots. */
+const SLOT_ONLY_KINDS: ReadonlySet<string> = new Set([
   'applied',
   'configure',
   'trim',
   'snapshot',
   'read',
 ]);
-const FIELDS_OF_SLOTS = ['slot', 'from', 'floor', 'upto'] as const;
+const SLOT_FIELDS = ['slot', 'from', 'floor', 'upto'] as const;
 
-/** The kinds that say nothing without a slot. */
+/** The event kinds that must name a slot in a trace with slots. */
 export const SLOT_KINDS: ReadonlySet<string> = new Set([
   'accept',
   'accepted',
@@ -24,7 +27,7 @@ export const SLOT_KINDS: ReadonlySet<string> = new Set([
   'applied',
 ]);
 
-/** The fields that name slots; an event of any kind has some of them at most. */
+/** The fields that refer to slots. Each event kind has only some of them. */
 interface SlotFields {
   readonly slot?: Index;
   readonly from?: Index;
@@ -33,101 +36,112 @@ interface SlotFields {
   readonly value?: unknown;
 }
 
-/** The lists within an event whose members may name slots. */
-interface Lists {
+/** The lists within an event whose items may name slots. */
+interface NestedLists {
   readonly votes?: readonly ReportedVote[];
   readonly decided?: readonly ReportedDecision[];
 }
 
-/** Throws TraceSchemaError NOT_IN_PROFILE for what only a log of many decisions has, MISSING_FIELD for a decision without a value or a ballot. */
-export function checkSingle(event: TraceEvent & SlotFields, lists: Lists, place: Place): void {
+/**
+ * Validates an event of a trace without slots. Throws TraceSchemaError NOT_IN_PROFILE for slot
+ * fields and slot-only kinds, and MISSING_FIELD for a decision with neither value nor ballot.
+ */
+export function checkSingle(event: TraceEvent & SlotFields, position: Place): void {
   const hint =
     'the profile "synod" is about a single decision: leave this out, or declare the profile "multi"';
-  if (KINDS_OF_SLOTS.has(event.kind)) {
+  if (SLOT_ONLY_KINDS.has(event.kind)) {
     throw traceError(
       'NOT_IN_PROFILE',
-      { ...place, field: 'kind' },
+      { ...position, field: 'kind' },
       { expected: 'a kind of event of the profile "synod"', got: show(event.kind), hint },
     );
   }
-  for (const [part, path] of partsOf(event, lists)) {
-    const field = FIELDS_OF_SLOTS.find((name) => Object.hasOwn(part, name));
+  for (const [part, path] of partsOf(event)) {
+    const field = SLOT_FIELDS.find((name) => Object.hasOwn(part, name));
     if (field !== undefined)
       throw traceError(
         'NOT_IN_PROFILE',
-        { ...place, field: showPath([...path, field]) },
+        { ...position, field: showPath([...path, field]) },
         { expected: 'no such field in the profile "synod"', got: 'one', hint },
       );
   }
-  checkValue(event, place);
+  checkDecisionValue(event, position);
 }
 
-/** Throws TraceSchemaError MISSING_FIELD, BAD_VALUE, LIMIT where it is not clear which slots are meant. */
-export function checkSlots(event: TraceEvent & SlotFields, lists: Lists, place: Place): void {
-  if (event.kind === 'configure') checkSize(event.epoch, ['epoch'], place);
-  const parts = partsOf(event, lists);
+/**
+ * Validates an event of a trace with slots. Throws TraceSchemaError MISSING_FIELD, BAD_VALUE or
+ * LIMIT if its slots are missing, ambiguous or too large.
+ */
+export function checkSlots(event: TraceEvent & SlotFields, position: Place): void {
+  if (event.kind === 'configure') checkSize(event.epoch, ['epoch'], position);
+  const parts = partsOf(event);
   for (const [part, path] of parts)
-    for (const name of FIELDS_OF_SLOTS) checkSize(part[name], [...path, name], place);
-  const about = event.slot !== undefined;
-  if (!about && SLOT_KINDS.has(event.kind) && event.upto === undefined)
-    throw missing(
+    for (const name of SLOT_FIELDS) checkSize(part[name], [...path, name], position);
+  const hasSlot = event.slot !== undefined;
+  if (!hasSlot && SLOT_KINDS.has(event.kind) && event.upto === undefined)
+    throw missingFieldError(
       ['slot'],
       'say which slot it is about; a Paxos that decides once has "profile":"synod" in the header, and no slots',
-      place,
+      position,
     );
-  if (about)
-    refuse(
+  if (hasSlot)
+    rejectFields(
       event,
       ['from', 'floor', 'upto'],
       [],
       'a slot alone: the event is about this one',
-      place,
+      position,
     );
   for (const [part, path] of parts.slice(1)) {
-    if (about) refuse(part, ['slot'], path, 'no slot: the event has one', place);
+    if (hasSlot) rejectFields(part, ['slot'], path, 'no slot: the event has one', position);
     else if (part.slot === undefined)
-      throw missing(
+      throw missingFieldError(
         [...path, 'slot'],
         'say which slot it is about, or give the event a slot',
-        place,
+        position,
       );
   }
   if (event.kind === 'accepted' && event.upto !== undefined)
-    refuse(
+    rejectFields(
       event,
       ['value'],
       [],
       'no value: with "upto" the vote is for what the ballot proposed',
-      place,
+      position,
     );
-  checkValue(event, place);
+  checkDecisionValue(event, position);
 }
 
-/** The event, and what within it names slots. */
-function partsOf(event: SlotFields, { votes = [], decided = [] }: Lists): [SlotFields, Path][] {
+/** Returns the event and its nested votes and decisions, each with its path. */
+function partsOf(event: SlotFields): [SlotFields, Path][] {
+  const { votes = [], decided = [] } = event as NestedLists;
   const parts: [SlotFields, Path][] = [[event, []]];
   for (const [index, vote] of votes.entries()) parts.push([vote, ['votes', index]]);
   for (const [index, decision] of decided.entries()) parts.push([decision, ['decided', index]]);
   return parts;
 }
 
-/** What was decided is known by its value, or by the ballot that proposed it. */
-function checkValue(event: TraceEvent & SlotFields, place: Place): void {
+/** Checks that a decision is identified by its value or by the ballot that proposed it. */
+function checkDecisionValue(event: TraceEvent & SlotFields, position: Place): void {
   if (
     (event.kind === 'chosen' || event.kind === 'decided') &&
     event.ballot === undefined &&
     !Object.hasOwn(event, 'value')
   )
-    throw missing(['value'], 'say what was decided, or at least in which ballot', place);
+    throw missingFieldError(
+      ['value'],
+      'say what was decided, or at least in which ballot',
+      position,
+    );
 }
 
-/** Slots and epochs are counted: they must be exact as numbers. */
-export function checkSize(index: Index | undefined, path: Path, place: Place): void {
+/** Throws TraceSchemaError LIMIT unless a slot or epoch can be represented exactly as a number. */
+export function checkSize(index: Index | undefined, path: Path, position: Place): void {
   if (index === undefined || typeof index === 'number' || Number(index) <= Number.MAX_SAFE_INTEGER)
     return;
   throw traceError(
     'LIMIT',
-    { ...place, field: showPath(path) },
+    { ...position, field: showPath(path) },
     {
       expected: 'a number of at most 9007199254740991 (2^53 - 1)',
       got: show(index),
@@ -136,25 +150,25 @@ export function checkSize(index: Index | undefined, path: Path, place: Place): v
   );
 }
 
-function refuse(
+function rejectFields(
   part: SlotFields,
   names: readonly (keyof SlotFields)[],
   path: Path,
   expected: string,
-  place: Place,
+  position: Place,
 ): void {
-  const found = names.find((name) => Object.hasOwn(part, name));
-  if (found !== undefined)
+  const forbiddenField = names.find((name) => Object.hasOwn(part, name));
+  if (forbiddenField !== undefined)
     throw traceError(
       'BAD_VALUE',
-      { ...place, field: showPath([...path, found]) },
-      { expected, got: show(part[found]), hint: 'leave one of the two out' },
+      { ...position, field: showPath([...path, forbiddenField]) },
+      { expected, got: show(part[forbiddenField]), hint: 'leave one of the two out' },
     );
 }
 
-const missing = (path: Path, hint: string, place: Place): TraceError =>
+const missingFieldError = (path: Path, hint: string, position: Place): TraceError =>
   traceError(
     'MISSING_FIELD',
-    { ...place, field: showPath(path) },
+    { ...position, field: showPath(path) },
     { expected: 'a value', got: 'no such field', hint },
   );

@@ -3,7 +3,7 @@ import { describeError, TraceError } from '../parse/errors.js';
 import type { JsonObject } from '../parse/parse.js';
 import { validateEvent, validateHeader } from './validate.js';
 
-const place = { file: 'log.ndjson', line: 3 };
+const position = { file: 'log.ndjson', line: 3 };
 
 const header = {
   format: 'paxos-trace',
@@ -28,7 +28,7 @@ const PREPARE = { at: 'p1', kind: 'prepare', ballot: 1 };
 const PROMISE = { at: 'a1', kind: 'promise', ballot: 2, votes: [{ ballot: 1, value: 'x' }] };
 const ACCEPT = { at: 'p1', kind: 'accept', ballot: 2, value: 'x' };
 
-function refusal(attempt: () => unknown): TraceError {
+function catchTraceError(attempt: () => unknown): TraceError {
   try {
     attempt();
   } catch (error) {
@@ -38,24 +38,32 @@ function refusal(attempt: () => unknown): TraceError {
   throw new Error('was not refused');
 }
 
-const refusedHeader = (change: JsonObject): TraceError =>
-  refusal(() => validateHeader({ ...header, ...change }, place));
-const refusedEvent = (event: JsonObject, change: JsonObject = {}): TraceError =>
-  refusal(() => validateEvent(event, validateHeader({ ...header, ...change }, place), place));
-const accepted = (event: JsonObject, change: JsonObject = {}): unknown =>
-  validateEvent(event, validateHeader({ ...header, ...change }, place), place);
+const headerError = (overrides: JsonObject): TraceError =>
+  catchTraceError(() => validateHeader({ ...header, ...overrides }, position));
+const eventError = (event: JsonObject, overrides: JsonObject = {}): TraceError =>
+  catchTraceError(() =>
+    validateEvent(event, validateHeader({ ...header, ...overrides }, position), position),
+  );
+const validatedEvent = (event: JsonObject, overrides: JsonObject = {}): unknown =>
+  validateEvent(event, validateHeader({ ...header, ...overrides }, position), position);
 
-const weighted = (change: JsonObject): JsonObject => ({
-  quorums: { kind: 'weighted', weights: { a1: 2, a2: 1, a3: 0 }, phase1: 2, phase2: 2, ...change },
+const weightedQuorums = (overrides: JsonObject): JsonObject => ({
+  quorums: {
+    kind: 'weighted',
+    weights: { a1: 2, a2: 1, a3: 0 },
+    phase1: 2,
+    phase2: 2,
+    ...overrides,
+  },
 });
-const sets = (phase2: unknown): JsonObject => ({
+const explicitQuorums = (phase2: unknown): JsonObject => ({
   quorums: { kind: 'sets', phase1: [['a1', 'a2']], phase2 },
 });
 const manyAcceptors = (count: number): JsonObject => ({
   nodes: Array.from({ length: count }, (_, index) => ({ id: `a${index}`, roles: ['acceptor'] })),
 });
 
-describe('the first header of somebody', () => {
+describe('incomplete headers', () => {
   test.each([
     { format: 'paxos-trace' },
     { format: 'paxos-trace', nodes: ['a1', 'a2', 'a3'] },
@@ -66,20 +74,22 @@ describe('the first header of somebody', () => {
       order: 'per-node',
       nodes: ['n\u001b1'],
     },
-  ])('%j: all that is missing at once, and one that works', (given) => {
-    const refused = refusal(() => validateHeader(given, place));
-    const [missing, pasted] = refused.hint.split('This one works:\n');
+  ])('lists all missing fields of %j at once and suggests a valid header', (partialHeader) => {
+    const error = catchTraceError(() => validateHeader(partialHeader, position));
+    const [missingFieldsText, suggestedHeader] = error.hint.split('This one works:\n');
     for (const field of ['quorums', 'ballots', 'durable', 'source'])
-      expect(missing).toContain(field);
-    expect(pasted).toMatch(/^[\x20-\x7e]*$/);
-    expect(validateHeader(JSON.parse(pasted!) as JsonObject, place).header).toMatchObject({
-      ...given,
+      expect(missingFieldsText).toContain(field);
+    expect(suggestedHeader).toMatch(/^[\x20-\x7e]*$/);
+    expect(
+      validateHeader(JSON.parse(suggestedHeader!) as JsonObject, position).header,
+    ).toMatchObject({
+      ...partialHeader,
       nodes: expect.anything(),
     });
   });
 });
 
-describe('header', () => {
+describe('header validation', () => {
   test.each<[string, JsonObject]>([
     ['as it is', {}],
     [
@@ -99,8 +109,8 @@ describe('header', () => {
       'quorums that do not intersect: that is for the rules',
       { quorums: { kind: 'flexible', phase1: 1, phase2: 1 } },
     ],
-    ['weights', weighted({})],
-    ['sets', sets([['a1'], ['a2', 'a3']])],
+    ['weights', weightedQuorums({})],
+    ['sets', explicitQuorums([['a1'], ['a2', 'a3']])],
     ['pairs', { ballots: { kind: 'pair' } }],
     ['pairs with owners', { ballots: { kind: 'pair', owners: ['p1'] } }],
     ['a list', { ballots: { kind: 'list', order: ['one', 'two'] } }],
@@ -109,10 +119,10 @@ describe('header', () => {
       { version: '1.3', profile: 'fast', fastQuorums: { kind: 'flexible', phase1: 2, phase2: 3 } },
     ],
     ['13 acceptors', manyAcceptors(13)],
-  ])('valid: %s', (_name, change) => {
-    expect(validateHeader({ ...header, ...change }, place).header).toEqual({
+  ])('valid: %s', (_name, overrides) => {
+    expect(validateHeader({ ...header, ...overrides }, position).header).toEqual({
       ...header,
-      ...change,
+      ...overrides,
     });
   });
 
@@ -125,7 +135,7 @@ describe('header', () => {
     ['MISSING_FIELD', 'version', { version: undefined }],
     ['MISSING_FIELD', 'nodes[0].roles', { nodes: [{ id: 'a1' }] }],
     ['MISSING_FIELD', 'quorums.kind', { quorums: {} }],
-    ['MISSING_FIELD', 'quorums.weights.a3', weighted({ weights: { a1: 1, a2: 1 } })],
+    ['MISSING_FIELD', 'quorums.weights.a3', weightedQuorums({ weights: { a1: 1, a2: 1 } })],
     ['UNKNOWN_FIELD', 'quorum', { quorum: { kind: 'majority' } }],
     ['UNKNOWN_FIELD', 'ballots.order', { ballots: { kind: 'integer', order: [] } }],
     ['BAD_VALUE', 'profile', { profile: 'synode' }],
@@ -155,32 +165,40 @@ describe('header', () => {
     ['DUPLICATE_NODE', 'nodes[1].id', { nodes: [header.nodes[0], header.nodes[0]] }],
     ['DUPLICATE_MEMBER', 'ballots.owners[1]', { ballots: { kind: 'pair', owners: ['p1', 'p1'] } }],
     ['DUPLICATE_MEMBER', 'ballots.order[2]', { ballots: { kind: 'list', order: ['1', '2', '1'] } }],
-    ['DUPLICATE_MEMBER', 'quorums.phase2[0][1]', sets([['a1', 'a1']])],
+    ['DUPLICATE_MEMBER', 'quorums.phase2[0][1]', explicitQuorums([['a1', 'a1']])],
     ['UNKNOWN_NODE', 'ballots.owners[0]', { ballots: { kind: 'pair', owners: ['p9'] } }],
-    ['UNKNOWN_NODE', 'quorums.phase2[1][0]', sets([['a1'], ['a4']])],
-    ['UNKNOWN_NODE', 'quorums.weights.a4', weighted({ weights: { a1: 1, a2: 1, a3: 1, a4: 1 } })],
-    ['WRONG_ROLE', 'quorums.phase2[0][0]', sets([['p1']])],
-    ['WRONG_ROLE', 'quorums.weights.p1', weighted({ weights: { a1: 1, a2: 1, a3: 1, p1: 1 } })],
+    ['UNKNOWN_NODE', 'quorums.phase2[1][0]', explicitQuorums([['a1'], ['a4']])],
+    [
+      'UNKNOWN_NODE',
+      'quorums.weights.a4',
+      weightedQuorums({ weights: { a1: 1, a2: 1, a3: 1, a4: 1 } }),
+    ],
+    ['WRONG_ROLE', 'quorums.phase2[0][0]', explicitQuorums([['p1']])],
+    [
+      'WRONG_ROLE',
+      'quorums.weights.p1',
+      weightedQuorums({ weights: { a1: 1, a2: 1, a3: 1, p1: 1 } }),
+    ],
     ['QUORUM_SIZE', 'quorums.phase1', { quorums: { kind: 'flexible', phase1: 4, phase2: 1 } }],
     ['QUORUM_SIZE', 'quorums.phase2', { quorums: { kind: 'flexible', phase1: 3, phase2: 0 } }],
-    ['QUORUM_SIZE', 'quorums.phase1', weighted({ phase1: 4 })],
-    ['QUORUM_SIZE', 'quorums.phase2', sets([])],
-    ['QUORUM_SIZE', 'quorums.phase2[1]', sets([['a1'], []])],
-  ])('%s at %s: %j', (code, field, change) => {
-    const data = JSON.parse(JSON.stringify({ ...header, ...change })) as JsonObject;
-    expect(refusal(() => validateHeader(data, place))).toMatchObject({
+    ['QUORUM_SIZE', 'quorums.phase1', weightedQuorums({ phase1: 4 })],
+    ['QUORUM_SIZE', 'quorums.phase2', explicitQuorums([])],
+    ['QUORUM_SIZE', 'quorums.phase2[1]', explicitQuorums([['a1'], []])],
+  ])('%s at %s: %j', (code, field, overrides) => {
+    const data = JSON.parse(JSON.stringify({ ...header, ...overrides })) as JsonObject;
+    expect(catchTraceError(() => validateHeader(data, position))).toMatchObject({
       code,
-      location: { ...place, field },
+      location: { ...position, field },
     });
   });
 
-  test('an error has the class of its code', () => {
-    expect(refusedHeader({ version: '2.0' }).name).toBe('TraceVersionError');
-    expect(refusedHeader({ nodes: [] }).name).toBe('TraceSchemaError');
+  test('gives each error the class that belongs to its code', () => {
+    expect(headerError({ version: '2.0' }).name).toBe('TraceVersionError');
+    expect(headerError({ nodes: [] }).name).toBe('TraceSchemaError');
   });
 });
 
-describe('event', () => {
+describe('event validation', () => {
   test.each<[JsonObject, JsonObject]>([
     [PREPARE, {}],
     [
@@ -213,8 +231,8 @@ describe('event', () => {
     [{ ...PREPARE, ballot: '18446744073709551615' }, {}],
     [{ ...PREPARE, ballot: [7, 'p1'] }, { ballots: { kind: 'pair' } }],
     [{ ...PREPARE, ballot: 'b' }, { ballots: { kind: 'list', order: ['a', 'b'] } }],
-  ])('valid: %j', (event, change) => {
-    expect(accepted(event, change)).toEqual(event);
+  ])('valid: %j', (event, overrides) => {
+    expect(validatedEvent(event, overrides)).toEqual(event);
   });
 
   test.each<[string, string, JsonObject, JsonObject?]>([
@@ -299,16 +317,16 @@ describe('event', () => {
       { ...PREPARE, ballot: 'c' },
       { ballots: { kind: 'list', order: ['a', 'b'] } },
     ],
-  ])('%s at %s: %j', (code, field, event, change) => {
-    expect(refusedEvent(event, change)).toMatchObject({
+  ])('%s at %s: %j', (code, field, event, overrides) => {
+    expect(eventError(event, overrides)).toMatchObject({
       name: 'TraceSchemaError',
       code,
-      location: { ...place, field },
+      location: { ...position, field },
     });
   });
 });
 
-describe('configure', () => {
+describe('configure events', () => {
   const MULTI = { profile: 'multi' };
   const CONFIGURE = {
     at: 'c1',
@@ -318,7 +336,7 @@ describe('configure', () => {
     quorums: { kind: 'majority' },
     from: '4294967296',
   };
-  const [UNEVEN, ONE] = [
+  const [WEIGHTED_QUORUMS, EXPLICIT_QUORUMS] = [
     { kind: 'weighted', weights: { a1: 2, a3: 1 }, phase1: 2, phase2: 3 },
     { kind: 'sets', phase1: [['a1']], phase2: [['a1'], ['a3', 'a1']] },
   ];
@@ -327,10 +345,10 @@ describe('configure', () => {
     CONFIGURE,
     { ...CONFIGURE, epoch: 0, from: 0 },
     { ...CONFIGURE, quorums: { kind: 'flexible', phase1: 1, phase2: 2 } },
-    { ...CONFIGURE, quorums: UNEVEN },
-    { ...CONFIGURE, quorums: ONE },
+    { ...CONFIGURE, quorums: WEIGHTED_QUORUMS },
+    { ...CONFIGURE, quorums: EXPLICIT_QUORUMS },
   ])('valid: %j', (event) => {
-    expect(accepted(event, MULTI)).toEqual(event);
+    expect(validatedEvent(event, MULTI)).toEqual(event);
   });
 
   test.each<[string, string, JsonObject]>([
@@ -340,52 +358,60 @@ describe('configure', () => {
     ['DUPLICATE_MEMBER', 'members[1]', { members: ['a1', 'a1'] }],
     ['QUORUM_SIZE', 'members', { members: [] }],
     ['QUORUM_SIZE', 'quorums.phase2', { quorums: { kind: 'flexible', phase1: 1, phase2: 3 } }],
-    ['QUORUM_SIZE', 'quorums.phase2', { quorums: { ...UNEVEN, phase2: 4 } }],
-    ['MISSING_FIELD', 'quorums.weights.a3', { quorums: { ...UNEVEN, weights: { a1: 5 } } }],
+    ['QUORUM_SIZE', 'quorums.phase2', { quorums: { ...WEIGHTED_QUORUMS, phase2: 4 } }],
+    [
+      'MISSING_FIELD',
+      'quorums.weights.a3',
+      { quorums: { ...WEIGHTED_QUORUMS, weights: { a1: 5 } } },
+    ],
     [
       'WRONG_ROLE',
       'quorums.weights.a2',
-      { quorums: { ...UNEVEN, weights: { a1: 1, a2: 1, a3: 1 } } },
+      { quorums: { ...WEIGHTED_QUORUMS, weights: { a1: 1, a2: 1, a3: 1 } } },
     ],
-    ['WRONG_ROLE', 'quorums.phase2[0][0]', { quorums: { ...ONE, phase2: [['a2']] } }],
-    ['UNKNOWN_NODE', 'quorums.phase2[0][0]', { quorums: { ...ONE, phase2: [['a9']] } }],
+    ['WRONG_ROLE', 'quorums.phase2[0][0]', { quorums: { ...EXPLICIT_QUORUMS, phase2: [['a2']] } }],
+    [
+      'UNKNOWN_NODE',
+      'quorums.phase2[0][0]',
+      { quorums: { ...EXPLICIT_QUORUMS, phase2: [['a9']] } },
+    ],
     ['LIMIT', 'epoch', { epoch: '9007199254740993' }],
     ['LIMIT', 'from', { from: '9007199254740993' }],
-  ])('%s at %s: %j', (code, field, change) => {
-    expect(refusedEvent({ ...CONFIGURE, ...change }, MULTI)).toMatchObject({
+  ])('%s at %s: %j', (code, field, overrides) => {
+    expect(eventError({ ...CONFIGURE, ...overrides }, MULTI)).toMatchObject({
       name: 'TraceSchemaError',
       code,
-      location: { ...place, field },
+      location: { ...position, field },
     });
   });
 
-  test('is of logs of many decisions only', () => {
-    expect(refusedEvent(CONFIGURE)).toMatchObject({
+  test('are rejected in a trace without slots', () => {
+    expect(eventError(CONFIGURE)).toMatchObject({
       code: 'NOT_IN_PROFILE',
-      location: { ...place, field: 'kind' },
+      location: { ...position, field: 'kind' },
     });
   });
 
-  test('says of an acceptor that is no member what to do', () => {
+  test('explain what to do when a quorum names an acceptor that is not a member', () => {
     expect(
-      refusedEvent({ ...CONFIGURE, quorums: { ...ONE, phase2: [['a2']] } }, MULTI).hint,
+      eventError({ ...CONFIGURE, quorums: { ...EXPLICIT_QUORUMS, phase2: [['a2']] } }, MULTI).hint,
     ).toContain('add it to "members"');
   });
 });
 
-test('without an order between nodes every event says which of its node it is', () => {
+test('requires an index on every event of a per-node trace', () => {
   const perNode = { order: 'per-node' };
-  expect(accepted({ ...PREPARE, i: 0 }, perNode)).toEqual({ ...PREPARE, i: 0 });
-  expect(refusedEvent(PREPARE, perNode)).toMatchObject({
+  expect(validatedEvent({ ...PREPARE, i: 0 }, perNode)).toEqual({ ...PREPARE, i: 0 });
+  expect(eventError(PREPARE, perNode)).toMatchObject({
     name: 'TraceSchemaError',
     code: 'MISSING_FIELD',
-    location: { ...place, field: 'i' },
+    location: { ...position, field: 'i' },
   });
 });
 
-describe('messages', () => {
-  test('say where, what was expected, what was found and what to do', () => {
-    expect(describeError(refusedEvent({ ...PREPARE, ballot: 'x7' }))).toBe(
+describe('error messages', () => {
+  test('give the location, the expected and actual values, and a hint', () => {
+    expect(describeError(eventError({ ...PREPARE, ballot: 'x7' }))).toBe(
       'log.ndjson:3: TraceSchemaError BALLOT_NOT_ALLOWED: field "ballot": expected an integer from 0 to 2147483647, or a larger one as a decimal string, got "x7"\n' +
         '  hint: write the integer as a number or, over 31 bits, as a string of digits without leading zeros; the header may declare other ballots',
     );
@@ -394,30 +420,30 @@ describe('messages', () => {
   test.each<[string, () => TraceError]>([
     [
       'did you mean "ballot"?',
-      () => refusedEvent({ at: 'p1', kind: 'prepare', ballot: 1, balott: 1 }),
+      () => eventError({ at: 'p1', kind: 'prepare', ballot: 1, balott: 1 }),
     ],
-    ['did you mean "a1"?', () => refusedEvent({ ...PROMISE, at: 'A1' })],
-    ['did you mean "prepare"?', () => refusedEvent({ at: 'p1', kind: 'prepar' })],
-    ['did you mean "synod"?', () => refusedHeader({ profile: 'sinod' })],
-    ['null is not used', () => refusedEvent({ ...PROMISE, votes: null })],
-    ['as strings: "4294967297"', () => refusedEvent({ ...PREPARE, ballot: 4294967297 })],
+    ['did you mean "a1"?', () => eventError({ ...PROMISE, at: 'A1' })],
+    ['did you mean "prepare"?', () => eventError({ at: 'p1', kind: 'prepar' })],
+    ['did you mean "synod"?', () => headerError({ profile: 'sinod' })],
+    ['null is not used', () => eventError({ ...PROMISE, votes: null })],
+    ['as strings: "4294967297"', () => eventError({ ...PREPARE, ballot: 4294967297 })],
     [
       '"ballots":{"kind":"pair"} in the header',
-      () => refusedEvent({ ...PREPARE, ballot: [1, 'p1'] }),
+      () => eventError({ ...PREPARE, ballot: [1, 'p1'] }),
     ],
-    ['in which ballot', () => refusedEvent({ at: 'a2', kind: 'decided' })],
-    ['start with "x-"', () => refusedEvent({ ...PREPARE, somethingElse: 1 })],
-  ])('hint: %s', (hint, attempt) => {
+    ['in which ballot', () => eventError({ at: 'a2', kind: 'decided' })],
+    ['start with "x-"', () => eventError({ ...PREPARE, somethingElse: 1 })],
+  ])('include the hint: %s', (hint, attempt) => {
     expect(attempt().hint).toContain(hint);
   });
 
-  test('what comes from the log is shortened, and cannot write to the terminal', () => {
-    const hostile = `\u001b[31m\n\u202e${'x'.repeat(10_000)}`;
+  test('truncate text from the trace and escape its terminal control characters', () => {
+    const hostileText = `\u001b[31m\n\u202e${'x'.repeat(10_000)}`;
     for (const error of [
-      refusedEvent({ ...PREPARE, ballot: [hostile] }),
-      refusedEvent({ ...PREPARE, [hostile]: 1 }),
-      refusedEvent({ ...PREPARE, at: hostile.slice(0, 99) }),
-      refusedHeader({ format: hostile }),
+      eventError({ ...PREPARE, ballot: [hostileText] }),
+      eventError({ ...PREPARE, [hostileText]: 1 }),
+      eventError({ ...PREPARE, at: hostileText.slice(0, 99) }),
+      headerError({ format: hostileText }),
     ]) {
       const text = describeError(error);
       expect(text.length).toBeLessThan(700);

@@ -1,4 +1,7 @@
-/** A header and its events, checked: the schema, and what a schema cannot say. */
+/**
+ * Validates headers and events: first against the JSON Schema, then against the rules that a schema
+ * cannot express.
+ */
 import type { BallotOrder } from './ballots.js';
 import { ballotOrder } from './ballots.js';
 import type { Place } from '../parse/errors.js';
@@ -9,12 +12,12 @@ import { checkAcceptor, checkMembers, checkNode, nodesOf } from './nodes.js';
 import type { JsonObject } from '../parse/parse.js';
 import { checkConfiguration, checkQuorums } from './quorums.js';
 import type { EventKind } from './fields.js';
-import { checkFastQuorums, checkTold, isFast, refuseAny } from './fast.js';
+import { checkFastQuorums } from './fast-fields.js';
+import { traceProfileOf, withHeaderDefaults } from './profiles.js';
 import { eventShape, headerShape } from './shape.js';
 import type { Path } from '../parse/show.js';
-import { checkSingle, checkSize, checkSlots } from './slots.js';
-import { checkStamp, checkWhole, withDefaults } from './whole-fields.js';
-import { isWhole, refuseWhole } from './whole.js';
+import { checkSize } from './slots.js';
+import { checkStamp } from './whole-fields.js';
 import { show, showChoice, showPath } from '../parse/show.js';
 import type {
   BallotRule,
@@ -30,104 +33,112 @@ import type {
 export const FORMAT = 'paxos-trace';
 export const VERSION = '1.0';
 
-/** The versions of which this reader knows all that they may have. */
+/** Returns true if this reader supports every feature of the format version. */
 export const isKnownVersion = (version: string): boolean =>
   [VERSION, '1.1', '1.2', '1.3'].includes(version);
 
-/** A header with what follows from it for the events. */
+/** A validated header with the derived data that is needed to validate events. */
 export interface TraceContext extends Nodes {
   readonly header: TraceHeader;
   readonly ballots: BallotOrder;
 }
 
 /**
- * The header with its context.
- * Throws TraceVersionError UNKNOWN_VERSION; TraceSchemaError UNKNOWN_FORMAT, MISSING_FIELD, UNKNOWN_FIELD,
- * BAD_VALUE, NO_ACCEPTOR, LIMIT, DUPLICATE_NODE, DUPLICATE_MEMBER, QUORUM_SIZE, UNKNOWN_NODE, WRONG_ROLE.
+ * Validates a header and returns its context. Throws TraceVersionError UNKNOWN_VERSION, or
+ * TraceSchemaError UNKNOWN_FORMAT, MISSING_FIELD, UNKNOWN_FIELD, BAD_VALUE, NOT_IN_PROFILE,
+ * NO_ACCEPTOR, LIMIT, DUPLICATE_NODE, DUPLICATE_MEMBER, QUORUM_SIZE, UNKNOWN_NODE or WRONG_ROLE.
  */
-export function validateHeader(data: JsonObject, place: Place): TraceContext {
-  checkFormat(data, place);
-  checkVersion(data, place);
-  const header = headerShape(withDefaults(data), place);
-  checkStamp(header, place);
-  checkFastQuorums(header, place);
-  checkOrder(header, place);
-  checkSince(header, place);
-  const nodes = nodesOf(header, place);
-  checkQuorums(header.quorums, nodes, place);
+export function validateHeader(data: JsonObject, position: Place): TraceContext {
+  checkFormat(data, position);
+  checkVersion(data, position);
+  const header = headerShape(withHeaderDefaults(data), position);
+  const profile = traceProfileOf(header);
+  checkStamp(header, profile.adoptsWholeLogs, position);
+  checkFastQuorums(header, profile.hasFastBallots, position);
+  checkOrder(header, position);
+  checkSince(header, position);
+  const nodes = nodesOf(header, position);
+  checkQuorums(header.quorums, nodes, position);
   if (header.fastQuorums !== undefined)
-    checkQuorums(header.fastQuorums, nodes, place, undefined, 'fastQuorums');
-  checkBallotRule(header.ballots, nodes, place);
+    checkQuorums(header.fastQuorums, nodes, position, undefined, 'fastQuorums');
+  checkBallotRule(header.ballots, nodes, position);
   return { header, ...nodes, ballots: ballotOrder(header) };
 }
 
-function checkFormat({ format }: JsonObject, place: Place): void {
+function checkFormat({ format }: JsonObject, position: Place): void {
   if (format === FORMAT) return;
   const hint = didYouMean(format, [FORMAT], 'only the header of a trace has a field "format"');
   throw traceError(
     'UNKNOWN_FORMAT',
-    { ...place, field: 'format' },
+    { ...position, field: 'format' },
     { expected: show(FORMAT), got: show(format), hint },
   );
 }
 
-/** Comes before the schema, which is that of version 1; a header without a version is left to the schema. */
-function checkVersion({ version }: JsonObject, place: Place): void {
+/**
+ * Checks the version before the schema is applied, because the schema describes version 1 only. The
+ * schema reports a missing version.
+ */
+function checkVersion({ version }: JsonObject, position: Place): void {
   if (version === undefined || (typeof version === 'string' && /^1\.[0-9]+$/.test(version))) return;
   const hint = `write "version": "${VERSION}" if that is what it is, or use a version of paxcheck that knows this one`;
   throw traceError(
     'UNKNOWN_VERSION',
-    { ...place, field: 'version' },
+    { ...position, field: 'version' },
     { expected: '"1.0", or a later minor version of 1', got: show(version), hint },
   );
 }
 
-function checkOrder({ order, linearized }: TraceHeader, place: Place): void {
+function checkOrder({ order, linearized }: TraceHeader, position: Place): void {
   if (order === 'total' || linearized !== true) return;
   const hint =
     'an order was found or it was not: leave "linearized" out, or write the lines in that order, with "order": "total"';
   throw traceError(
     'BAD_VALUE',
-    { ...place, field: 'linearized' },
+    { ...position, field: 'linearized' },
     { expected: 'none, or false, with "order": "per-node"', got: 'true', hint },
   );
 }
 
-function checkSince({ profile, since }: TraceHeader, place: Place): void {
+function checkSince({ profile, since }: TraceHeader, position: Place): void {
   if (since === undefined) return;
-  if (profile !== 'multi')
+  if (!traceProfileOf({ profile }).hasSlots)
     throw traceError(
       'NOT_IN_PROFILE',
-      { ...place, field: 'since' },
+      { ...position, field: 'since' },
       {
         expected: `no such field in the profile ${show(profile)}`,
         got: 'one',
         hint: 'a single decision has no slots: if lines are missing, write an event of the kind "lost"',
       },
     );
-  checkSize(since, ['since'], place);
+  checkSize(since, ['since'], position);
 }
 
-function checkBallotRule(rule: BallotRule, nodes: Nodes, place: Place): void {
+function checkBallotRule(rule: BallotRule, nodes: Nodes, position: Place): void {
   if (rule.kind === 'pair' && rule.owners !== undefined)
-    checkMembers(rule.owners, checkNode, nodes, ['ballots', 'owners'], place);
+    checkMembers(rule.owners, checkNode, nodes, ['ballots', 'owners'], position);
   if (rule.kind !== 'list') return;
-  const seen = new Set<string>();
+  const seenNames = new Set<string>();
   for (const [index, name] of rule.order.entries()) {
-    if (seen.has(name)) {
-      const finding = {
+    if (seenNames.has(name)) {
+      const details = {
         expected: 'each ballot once',
         got: show(name),
         hint: 'remove one of them: a ballot has one place in the order',
       };
-      throw traceError('DUPLICATE_MEMBER', { ...place, field: `ballots.order[${index}]` }, finding);
+      throw traceError(
+        'DUPLICATE_MEMBER',
+        { ...position, field: `ballots.order[${index}]` },
+        details,
+      );
     }
-    seen.add(name);
+    seenNames.add(name);
   }
 }
 
-/** Whose business these are; the other kinds are anybody's. */
-const ROLES: Readonly<Partial<Record<EventKind, readonly Role[]>>> = {
+/** The roles that may log each event kind. Any node may log the kinds that are not listed. */
+const ROLES_BY_KIND: Readonly<Partial<Record<EventKind, readonly Role[]>>> = {
   prepare: ['leader'],
   promise: ['acceptor'],
   accept: ['leader'],
@@ -142,11 +153,11 @@ const ROLES: Readonly<Partial<Record<EventKind, readonly Role[]>>> = {
   failed: ['client', 'leader'],
 };
 
-/** True if nodes with these roles can log events of this kind, whatever else is in them. */
-export const mayLog = (kind: EventKind, held: ReadonlySet<Role>): boolean =>
-  ROLES[kind]?.some((role) => held.has(role)) ?? true;
+/** Returns true if a node with these roles may log this event kind. */
+export const mayLog = (kind: EventKind, nodeRoles: ReadonlySet<Role>): boolean =>
+  ROLES_BY_KIND[kind]?.some((role) => nodeRoles.has(role)) ?? true;
 
-/** The fields of events whose contents the header restricts. */
+/** The event fields whose allowed contents depend on the header. */
 interface RestrictedFields {
   readonly ballot?: BallotToken;
   readonly promised?: PromisedBallot;
@@ -156,63 +167,37 @@ interface RestrictedFields {
 }
 
 /**
- * The event, of a kind that the format knows.
- * Throws TraceSchemaError MISSING_FIELD, UNKNOWN_FIELD, BAD_VALUE, NOT_IN_PROFILE, UNKNOWN_NODE, WRONG_ROLE,
- * BALLOT_NOT_ALLOWED, DUPLICATE_MEMBER, QUORUM_SIZE.
+ * Validates an event of a known kind. Throws TraceSchemaError MISSING_FIELD, UNKNOWN_FIELD,
+ * BAD_VALUE, NOT_IN_PROFILE, UNKNOWN_NODE, WRONG_ROLE, BALLOT_NOT_ALLOWED, DUPLICATE_MEMBER or
+ * QUORUM_SIZE.
  */
-export function validateEvent(data: JsonObject, context: TraceContext, place: Place): TraceEvent {
-  const event = eventShape(data, place);
+export function validateEvent(
+  data: JsonObject,
+  context: TraceContext,
+  position: Place,
+): TraceEvent {
+  const event = eventShape(data, position);
   const fields = event as RestrictedFields;
-  checkProfile(event, fields, context, place);
-  checkIndex(event, context, place);
-  checkNode(event.at, context, { ...place, field: 'at' });
+  for (const check of traceProfileOf(context.header).eventChecks)
+    check(event, position, context.header.profile);
+  checkIndex(event, context, position);
+  checkNode(event.at, context, { ...position, field: 'at' });
   if (event.cause !== undefined)
-    checkNode(event.cause.at, context, { ...place, field: 'cause.at' });
-  checkRole(event, fields, context, place);
-  for (const [token, path] of ballotsOf(fields)) checkBallot(token, path, context, place);
-  if (event.kind === 'configure') checkConfiguration(event, context, place);
+    checkNode(event.cause.at, context, { ...position, field: 'cause.at' });
+  checkRole(event, fields, context, position);
+  for (const [token, path] of ballotsOf(fields)) checkBallot(token, path, context, position);
+  if (event.kind === 'configure') checkConfiguration(event, context, position);
   if (fields.quorum !== undefined)
-    checkMembers(fields.quorum, checkAcceptor, context, ['quorum'], place);
+    checkMembers(fields.quorum, checkAcceptor, context, ['quorum'], position);
   return event;
 }
 
-function checkProfile(
-  event: TraceEvent,
-  fields: RestrictedFields,
-  context: TraceContext,
-  place: Place,
-): void {
-  const ofRegisters =
-    context.header.profile === 'register'
-      ? undefined
-      : (['does', 'expected', 'applied'] as const).find((name) => Object.hasOwn(event, name));
-  if (ofRegisters !== undefined)
-    throw traceError(
-      'NOT_IN_PROFILE',
-      { ...place, field: ofRegisters },
-      {
-        expected: `no such field in the profile ${show(context.header.profile)}`,
-        got: 'one',
-        hint: 'operations other than writes are for the profile "register"',
-      },
-    );
-  if (isWhole(context.header)) {
-    checkWhole(event, place);
-    return;
-  }
-  refuseWhole(event, context.header, place);
-  if (isFast(context.header)) checkTold(event, place);
-  else refuseAny(event, context.header, place);
-  if (context.header.profile === 'multi') checkSlots(event, fields, place);
-  else checkSingle(event, fields, place);
-}
-
-/** Without it nobody knows which event of the node came first. */
-function checkIndex({ i }: TraceEvent, { header }: TraceContext, place: Place): void {
+/** Checks that an event of a per-node trace has the index `i`, which orders the node's events. */
+function checkIndex({ i }: TraceEvent, { header }: TraceContext, position: Place): void {
   if (header.order === 'total' || i !== undefined) return;
   throw traceError(
     'MISSING_FIELD',
-    { ...place, field: 'i' },
+    { ...position, field: 'i' },
     {
       expected: 'the index of the event among those of its node',
       got: 'none',
@@ -225,46 +210,47 @@ function checkRole(
   { at, kind }: TraceEvent,
   { promised, votes }: RestrictedFields,
   { roles }: Nodes,
-  place: Place,
+  position: Place,
 ): void {
-  // Only acceptors have a promise or a vote that could come back after a restart.
-  const allowed =
-    ROLES[kind] ??
+  // Only an acceptor has a promise or votes to recover after a restart.
+  const allowedRoles =
+    ROLES_BY_KIND[kind] ??
     (promised !== undefined || votes !== undefined ? ['acceptor' as const] : undefined);
-  const actual = roles.get(at)!;
-  if (allowed === undefined || allowed.some((role) => actual.has(role))) return;
-  const finding = {
-    expected: `${kind} at a node with the role ${showChoice(allowed)}`,
-    got: `${show(at)} with ${actual.size === 0 ? 'none' : [...actual].map(show).join(', ')}`,
+  const actualRoles = roles.get(at)!;
+  if (allowedRoles === undefined || allowedRoles.some((role) => actualRoles.has(role))) return;
+  const details = {
+    expected: `${kind} at a node with the role ${showChoice(allowedRoles)}`,
+    got: `${show(at)} with ${actualRoles.size === 0 ? 'none' : [...actualRoles].map(show).join(', ')}`,
     hint: 'add the role to the node in the header, or correct "at": it is the node that did this, not the one that it was sent to',
   };
-  throw traceError('WRONG_ROLE', { ...place, field: 'at' }, finding);
+  throw traceError('WRONG_ROLE', { ...position, field: 'at' }, details);
 }
 
 function ballotsOf({ ballot, promised, votes = [] }: RestrictedFields): [BallotToken, Path][] {
-  const found: [BallotToken, Path][] = votes.map((vote, index) => [
+  const ballotsWithPaths: [BallotToken, Path][] = votes.map((vote, index) => [
     vote.ballot,
     ['votes', index, 'ballot'],
   ]);
-  if (promised !== undefined && !isNone(promised)) found.unshift([promised, ['promised']]);
-  if (ballot !== undefined) found.unshift([ballot, ['ballot']]);
-  return found;
+  if (promised !== undefined && !isEmptyPromise(promised))
+    ballotsWithPaths.unshift([promised, ['promised']]);
+  if (ballot !== undefined) ballotsWithPaths.unshift([ballot, ['ballot']]);
+  return ballotsWithPaths;
 }
 
-const isNone = (promised: PromisedBallot): promised is [] =>
+const isEmptyPromise = (promised: PromisedBallot): promised is [] =>
   Array.isArray(promised) && promised.length === 0;
 
 function checkBallot(
   token: BallotToken,
   path: Path,
   { ballots }: TraceContext,
-  place: Place,
+  position: Place,
 ): void {
-  const refusal = ballots.refusal(token);
-  if (refusal !== null)
+  const rejection = ballots.refusal(token);
+  if (rejection !== null)
     throw traceError(
       'BALLOT_NOT_ALLOWED',
-      { ...place, field: showPath(path) },
-      { ...refusal, got: show(token) },
+      { ...position, field: showPath(path) },
+      { ...rejection, got: show(token) },
     );
 }

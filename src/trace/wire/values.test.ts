@@ -2,28 +2,28 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { canonicalJson } from './values.js';
 
-/** The same value with the members of its objects the other way round. */
-function reversed(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(reversed);
+/** Returns a copy of the value with the members of every object in reverse order. */
+function reverseMembers(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(reverseMembers);
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(
     Object.entries(value)
       .reverse()
-      .map(([key, member]) => [key, reversed(member)]),
+      .map(([key, member]) => [key, reverseMembers(member)]),
   );
 }
 
-test('canonical JSON: the value itself, and the same text whatever the order of members (100 values)', () => {
+test('canonical JSON preserves the value and does not depend on member order (100 values)', () => {
   fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       const parsed: unknown = JSON.parse(JSON.stringify(value));
       expect(JSON.parse(canonicalJson(parsed))).toEqual(parsed);
-      expect(canonicalJson(reversed(parsed))).toBe(canonicalJson(parsed));
+      expect(canonicalJson(reverseMembers(parsed))).toBe(canonicalJson(parsed));
     }),
   );
 });
 
-test('canonical JSON: different values have different texts', () => {
+test('canonical JSON differs for different values', () => {
   const values = [
     null,
     0,
@@ -46,7 +46,7 @@ test('canonical JSON: different values have different texts', () => {
   expect(new Set(values.map(canonicalJson)).size).toBe(values.length);
 });
 
-test('canonical JSON: keys by UTF-16 units, no white space, -0 as 0', () => {
+test('canonical JSON sorts keys by UTF-16 code units, omits white space and writes -0 as 0', () => {
   expect(canonicalJson({ b: [1, { d: -0, c: 'x y' }], a: null, '10': 1, '9': 2 })).toBe(
     '{"10":1,"9":2,"a":null,"b":[1,{"c":"x y","d":0}]}',
   );

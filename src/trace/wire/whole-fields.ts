@@ -1,33 +1,62 @@
-/** What the header and the events of a trace have whose logs are adopted as a whole (spec/whole-logs.md). */
+/**
+ * Validates the header and event fields that are specific to whole-log traces (spec/whole-logs.md).
+ */
 import type { Place } from '../parse/errors.js';
 import { traceError } from '../parse/errors.js';
-import type { JsonObject } from '../parse/parse.js';
 import { show } from '../parse/show.js';
-import { isWhole, NEEDS_LENGTH, WHOLE } from './whole.js';
 import type { TraceEvent, TraceHeader } from './wire.js';
 
-/** What its header may leave out: nothing is asked of a line that is not there. */
-export const withDefaults = (data: JsonObject): JsonObject =>
-  data.profile === WHOLE
-    ? { complete: [], durable: 'before-send', source: { implementation: 'not named' }, ...data }
-    : data;
+const WHOLE_LOG_PROFILE = 'whole-log';
 
-/** Throws TraceSchemaError MISSING_FIELD, NOT_IN_PROFILE. */
-export function checkStamp({ profile, stamp }: TraceHeader, place: Place): void {
-  if (isWhole({ profile }) === (stamp !== undefined)) return;
+/** The event kinds that must state a log length in `upto`. */
+export const NEEDS_LENGTH: ReadonlySet<string> = new Set([
+  'accept',
+  'accepted',
+  'chosen',
+  'decided',
+]);
+
+/**
+ * Throws TraceSchemaError NOT_IN_PROFILE if the event has a field that only whole-log traces allow.
+ */
+export function refuseWhole(event: TraceEvent, position: Place, profile: string): void {
+  const wholeLogField =
+    (['last', 'to', 'log'] as const).find((name) => Object.hasOwn(event, name)) ??
+    (event.kind !== 'accepted' && NEEDS_LENGTH.has(event.kind) && Object.hasOwn(event, 'upto')
+      ? 'upto'
+      : undefined);
+  if (wholeLogField === undefined) return;
+  const hint = `if nodes adopt the log of another one as a whole, as in Raft, Viewstamped Replication or Sequence Paxos, write "profile": "${WHOLE_LOG_PROFILE}" into the header`;
+  throw traceError(
+    'NOT_IN_PROFILE',
+    { ...position, field: wholeLogField },
+    { expected: `no such field in the profile ${show(profile)}`, got: 'one', hint },
+  );
+}
+
+/**
+ * Checks that the header has a `stamp` exactly if one is required. Throws TraceSchemaError
+ * MISSING_FIELD or NOT_IN_PROFILE.
+ */
+export function checkStamp(
+  { profile, stamp }: TraceHeader,
+  isRequired: boolean,
+  position: Place,
+): void {
+  if (isRequired === (stamp !== undefined)) return;
   if (stamp !== undefined)
     throw traceError(
       'NOT_IN_PROFILE',
-      { ...place, field: 'stamp' },
+      { ...position, field: 'stamp' },
       {
         expected: `no such field in the profile ${show(profile)}`,
         got: 'one',
-        hint: `it is for logs that are adopted as a whole: "profile": "${WHOLE}"`,
+        hint: `it is for logs that are adopted as a whole: "profile": "${WHOLE_LOG_PROFILE}"`,
       },
     );
   throw traceError(
     'MISSING_FIELD',
-    { ...place, field: 'stamp' },
+    { ...position, field: 'stamp' },
     {
       expected: '"entry" or "history"',
       got: 'no such field',
@@ -36,7 +65,7 @@ export function checkStamp({ profile, stamp }: TraceHeader, place: Place): void 
   );
 }
 
-const KINDS: ReadonlySet<string> = new Set([
+const WHOLE_LOG_KINDS: ReadonlySet<string> = new Set([
   'prepare',
   'promise',
   'crash',
@@ -47,27 +76,29 @@ const KINDS: ReadonlySet<string> = new Set([
   'applied',
   ...NEEDS_LENGTH,
 ]);
-const NOT_HERE = ['slot', 'from', 'floor', 'votes'] as const;
+const FORBIDDEN_FIELDS = ['slot', 'from', 'floor', 'votes'] as const;
 
-/** Throws TraceSchemaError NOT_IN_PROFILE, MISSING_FIELD. */
-export function checkWhole(event: TraceEvent, place: Place): void {
-  if (!KINDS.has(event.kind))
+/**
+ * Validates an event of a whole-log trace. Throws TraceSchemaError NOT_IN_PROFILE or MISSING_FIELD.
+ */
+export function checkWhole(event: TraceEvent, position: Place): void {
+  if (!WHOLE_LOG_KINDS.has(event.kind))
     throw traceError(
       'NOT_IN_PROFILE',
-      { ...place, field: 'kind' },
+      { ...position, field: 'kind' },
       {
-        expected: `a kind of event of the profile "${WHOLE}"`,
+        expected: `a kind of event of the profile "${WHOLE_LOG_PROFILE}"`,
         got: show(event.kind),
         hint: 'leave it out',
       },
     );
-  const field = NOT_HERE.find((name) => Object.hasOwn(event, name));
+  const field = FORBIDDEN_FIELDS.find((name) => Object.hasOwn(event, name));
   if (field !== undefined)
     throw traceError(
       'NOT_IN_PROFILE',
-      { ...place, field },
+      { ...position, field },
       {
-        expected: `no such field in the profile "${WHOLE}"`,
+        expected: `no such field in the profile "${WHOLE_LOG_PROFILE}"`,
         got: 'one',
         hint: 'say how long the log is: "upto", and in a promise "last": [ballot, length]; if each slot is decided by itself, as in Multi-Paxos, write "profile": "multi" into the header',
       },
@@ -75,7 +106,7 @@ export function checkWhole(event: TraceEvent, place: Place): void {
   if (NEEDS_LENGTH.has(event.kind) && !Object.hasOwn(event, 'upto'))
     throw traceError(
       'MISSING_FIELD',
-      { ...place, field: 'upto' },
+      { ...position, field: 'upto' },
       {
         expected: 'a length',
         got: 'no such field',

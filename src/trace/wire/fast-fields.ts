@@ -1,0 +1,87 @@
+/** Validates the fields that are specific to Fast Paxos traces (spec/fast-ballots.md). */
+import type { Place, TraceError } from '../parse/errors.js';
+import { traceError } from '../parse/errors.js';
+import { show } from '../parse/show.js';
+import type { TraceEvent, TraceHeader } from './wire.js';
+
+/**
+ * Checks that the header has `fastQuorums` exactly if they are required. Throws TraceSchemaError
+ * MISSING_FIELD or NOT_IN_PROFILE.
+ */
+export function checkFastQuorums(
+  { profile, fastQuorums }: TraceHeader,
+  isRequired: boolean,
+  position: Place,
+): void {
+  if (isRequired === (fastQuorums !== undefined)) return;
+  if (fastQuorums !== undefined) throw fastOnlyFieldError('fastQuorums', profile, position);
+  const hint =
+    'say how many acceptors suffice where clients propose, as for "quorums": of 4 acceptors {"kind":"flexible","phase1":3,"phase2":3}';
+  throw traceError(
+    'MISSING_FIELD',
+    { ...position, field: 'fastQuorums' },
+    { expected: 'the quorums of fast ballots', got: 'no such field', hint },
+  );
+}
+
+const fastOnlyFieldError = (field: string, profile: string, position: Place): TraceError =>
+  traceError(
+    'NOT_IN_PROFILE',
+    { ...position, field },
+    {
+      expected: `no such field in the profile ${show(profile)}`,
+      got: 'one',
+      hint: 'it is for ballots in which clients propose: "profile": "fast"',
+    },
+  );
+
+/** Throws TraceSchemaError NOT_IN_PROFILE if the event has the Fast Paxos field `any`. */
+export function refuseAny(event: TraceEvent, position: Place, profile: string): void {
+  if ('any' in event) throw fastOnlyFieldError('any', profile, position);
+}
+
+/**
+ * Checks that an event states its values explicitly. A fast ballot can have several values, so an
+ * omitted one cannot be inferred. Throws TraceSchemaError MISSING_FIELD or BAD_VALUE.
+ */
+export function checkTold(event: TraceEvent, position: Place): void {
+  const missingFieldError = (field: string, hint: string): TraceError =>
+    traceError(
+      'MISSING_FIELD',
+      { ...position, field },
+      { expected: 'a value', got: 'no such field', hint },
+    );
+  const { kind, any, value } = event as {
+    readonly kind: string;
+    readonly any?: true;
+    readonly value?: unknown;
+  };
+  if (any !== undefined && value !== undefined)
+    throw traceError(
+      'BAD_VALUE',
+      { ...position, field: 'any' },
+      {
+        expected: 'no such field beside a value',
+        got: 'true',
+        hint: 'a leader proposes a value, or lets clients propose: leave one of the two out',
+      },
+    );
+  if (any === undefined && value === undefined && KINDS_WITH_VALUE.has(kind))
+    throw missingFieldError(
+      'value',
+      kind === 'accept'
+        ? 'say what was proposed, or "any": true if clients may propose'
+        : 'say which value: a fast ballot may have several',
+    );
+  if (event.kind === 'promise' && event.votes === undefined)
+    throw missingFieldError('votes', 'say which vote was reported; []: none');
+  const { votes = [] } = event as { readonly votes?: readonly { readonly value?: unknown }[] };
+  const valuelessVoteIndex = votes.findIndex((vote) => vote.value === undefined);
+  if (valuelessVoteIndex >= 0)
+    throw missingFieldError(
+      `votes[${valuelessVoteIndex}].value`,
+      'say which value: a fast ballot may have several',
+    );
+}
+
+const KINDS_WITH_VALUE: ReadonlySet<string> = new Set(['accept', 'accepted', 'chosen', 'decided']);
