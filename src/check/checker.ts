@@ -1,4 +1,4 @@
-/** Checks events as they happen: for tests of one's own implementation, in the same process. */
+/** The in-process checker, which lets a test check an implementation's events as they happen. */
 import type { Place } from '../trace/parse/errors.js';
 import type { JsonObject } from '../trace/parse/parse.js';
 import { parseLine } from '../trace/parse/parse.js';
@@ -10,40 +10,45 @@ import type { CheckOptions, CheckResult } from './pipeline.js';
 import { TraceCheck } from './pipeline.js';
 import type { Finding } from './rules/finding.js';
 
-/** What a header says; the rest has defaults: one decision, majorities, integer ballots, everything durable, nothing complete. */
+/**
+ * A trace header in which only `nodes` is required. The defaults are single-decree Paxos, majority
+ * quorums, integer ballots, state that is durable before sending, and no complete event kinds.
+ */
 export type CheckerHeader = Pick<TraceHeader, 'nodes'> &
   Partial<Omit<TraceHeader, 'order' | 'events'>>;
 
 export interface Checker {
   /**
-   * Takes the next event; what is wrong from here on, most often nothing. Lines in findings are the numbers of events, from 1 on.
-   * Throws TraceError for what is no event of the format.
+   * Checks the next event and returns the new findings, usually none. A finding's `line` is the
+   * event's number, counted from 1. Throws TraceError if the event is malformed.
    */
   readonly add: (event: TraceEvent) => readonly Finding[];
   /**
-   * The verdict on all events so far, with what it rests on. What only all of them together contradict is searched for here, and not by `add`: where kinds of event
-   * are hidden, and of a register what its clients were told.
+   * Returns the verdict on all events so far, with its evidence. Unlike `add`, it also searches for
+   * violations that only the full trace reveals: contradictions that no unlogged events explain,
+   * and non-linearizable register histories.
    */
   readonly result: () => CheckResult;
 }
 
-const NAME = 'events';
+const TRACE_NAME = 'events';
 
-/** A checker for one run. Throws TraceError for a header that is none. */
+/** Creates a checker for one run. Throws TraceError if the header is invalid. */
 export const createChecker = (header: CheckerHeader, options: CheckOptions = {}): Checker =>
-  checkerOf(contextOf(header), options);
+  buildChecker(createTraceContext(header), options);
 
 /**
- * Makes checkers for runs of the same nodes, which follow each other: when the next one is made, nothing is added to the last any more. What one of them
- * finds out about a state the others need not find out again. Throws TraceError for a header that is none.
+ * Returns a factory of checkers for consecutive runs of the same cluster. The checkers share a
+ * cache of state transitions, so a checker must not receive events once the next one exists. Throws
+ * TraceError if the header is invalid.
  */
 export function checkersFor(header: CheckerHeader): (options: CheckOptions) => Checker {
-  const context = contextOf(header);
-  return (options) => checkerOf(context, options, context);
+  const context = createTraceContext(header);
+  return (options) => buildChecker(context, options, context);
 }
 
-function contextOf(header: CheckerHeader): TraceContext {
-  const whole = {
+function createTraceContext(header: CheckerHeader): TraceContext {
+  const fullHeader = {
     format: FORMAT,
     version: VERSION,
     profile: 'synod',
@@ -55,44 +60,47 @@ function contextOf(header: CheckerHeader): TraceContext {
     ...header,
     order: 'total',
   };
-  return validateHeader(asData(whole, 0), { file: NAME, line: 0 });
+  return validateHeader(toJsonObject(fullHeader, 0), { file: TRACE_NAME, line: 0 });
 }
 
-function checkerOf(context: TraceContext, options: CheckOptions, series?: object): Checker {
+function buildChecker(context: TraceContext, options: CheckOptions, series?: object): Checker {
   const check = new TraceCheck(context.header, 'harness', options, {
     isLive: true,
     ...(series && { series }),
   });
   const events: TracedEvent[] = [];
-  const told = new Set<string>();
+  const reportedKeys = new Set<string>();
   const result = (): CheckResult =>
-    check.result({ file: NAME, header: context.header, headerLine: 0, events, warnings: [] });
+    check.result({ file: TRACE_NAME, header: context.header, headerLine: 0, events, warnings: [] });
   return {
     result,
-    add(given) {
-      const place: Required<Place> = { file: NAME, line: events.length + 1 };
-      const event = validateEvent(asData(given, place.line), context, place);
+    add(rawEvent) {
+      const place: Required<Place> = { file: TRACE_NAME, line: events.length + 1 };
+      const event = validateEvent(toJsonObject(rawEvent, place.line), context, place);
       events.push({ event, line: place.line });
       if (!check.push(event, place.line)) return [];
-      return result().findings.filter((finding) => isNew(told, finding));
+      return result().findings.filter((finding) => markReported(reportedKeys, finding));
     },
   };
 }
 
-function isNew(told: Set<string>, { line, rule }: Finding): boolean {
+function markReported(reportedKeys: Set<string>, { line, rule }: Finding): boolean {
   const key = `${line} ${rule}`;
-  if (told.has(key)) return false;
-  told.add(key);
+  if (reportedKeys.has(key)) return false;
+  reportedKeys.add(key);
   return true;
 }
 
-/** What JSON has of it: no functions, nothing undefined, nothing that changes later. */
-const asData = (value: unknown, number: number): JsonObject =>
+/**
+ * Copies a value through JSON, which drops functions and `undefined` and protects against later
+ * mutation.
+ */
+const toJsonObject = (value: unknown, lineNumber: number): JsonObject =>
   parseLine(
     {
-      number,
+      number: lineNumber,
       text: typeof value === 'object' ? JSON.stringify(value) : 'nothing',
       terminated: true,
     },
-    NAME,
+    TRACE_NAME,
   );

@@ -28,21 +28,25 @@ import { decide } from './verdict.js';
 
 export type { CheckOptions, CheckResult } from './types/result.js';
 
-function contextOf(given: TraceHeader, trust: Trust, options: CheckOptions): CheckContext {
-  const header = trusted(given, trust);
+function createContext(
+  declaredHeader: TraceHeader,
+  trust: Trust,
+  options: CheckOptions,
+): CheckContext {
+  const header = applyTrust(declaredHeader, trust);
   return { header, spots: new BlindSpots(header, trust, profileOf(header).unit), options };
 }
 
-const trusted = (header: TraceHeader, trust: Trust): TraceHeader =>
+const applyTrust = (header: TraceHeader, trust: Trust): TraceHeader =>
   trust === 'strict' ? asComplete(header) : header;
 
-/** A result that may need the events a second time first. */
+/** A result that may need a second pass over the events before it can be finished. */
 export interface PendingResult {
   readonly replay: Diagnosis['replay'];
   readonly finish: () => CheckResult;
 }
 
-/** The check of one trace in total order, while its events arrive. */
+/** Checks one totally ordered trace incrementally, as its events arrive. */
 export class TraceCheck {
   private readonly context: CheckContext;
   private readonly monitor: Monitor;
@@ -53,7 +57,7 @@ export class TraceCheck {
     options: CheckOptions = {},
     monitorOptions: MonitorOptions = {},
   ) {
-    this.context = contextOf(header, trust, options);
+    this.context = createContext(header, trust, options);
     this.monitor = profileOf(header).createMonitor(this.context, monitorOptions);
   }
 
@@ -68,12 +72,12 @@ export class TraceCheck {
   }
 
   diagnose(trace: TraceInfo): PendingResult {
-    const { header, spots } = this.context;
+    const { header, spots: blindSpots } = this.context;
     const diagnosis = this.monitor.diagnose({ ...trace, header });
-    return { replay: diagnosis.replay, finish: () => decide(diagnosis.finish(), spots) };
+    return { replay: diagnosis.replay, finish: () => decide(diagnosis.finish(), blindSpots) };
   }
 
-  /** `trace` holds all events that were pushed. */
+  /** Returns the result for `trace`, which must contain all events that were pushed. */
   result(trace: Trace): CheckResult {
     const { replay, finish } = this.diagnose(trace);
     if (replay !== undefined) for (const { event, line } of trace.events) replay(event, line);
@@ -91,58 +95,70 @@ export function checkTrace(trace: Trace, trust: Trust, options: CheckOptions = {
 
 /** Checks the per-node traces of one run, in memory. Replicated logs need `checkNodeLogs`. */
 export function checkParts(
-  given: readonly Trace[],
+  inputTraces: readonly Trace[],
   trust: Trust,
   options: CheckOptions = {},
-  taker?: OrderTaker,
+  orderConsumer?: OrderTaker,
 ): CheckResult {
-  const context = contextOf(given[0]!.header, trust, options);
-  const traces = given.map((trace) => ({ ...trace, header: trusted(trace.header, trust) }));
-  surveyParts(traces, context.spots);
+  const context = createContext(inputTraces[0]!.header, trust, options);
+  const traces = inputTraces.map((trace) => ({
+    ...trace,
+    header: applyTrust(trace.header, trust),
+  }));
+  surveyNodeTraces(traces, context.spots);
   const profile = profileOf(context.header);
   const analysis = profile.analyzeParts(traces, context);
-  if (taker !== undefined) {
+  if (orderConsumer !== undefined) {
     const ordered = profile.orderOf(analysis);
-    taker.begin(ordered.header);
-    for (const { event, line } of ordered.events) taker.event(event, placeIn(ordered, line));
+    orderConsumer.begin(ordered.header);
+    for (const { event, line } of ordered.events)
+      orderConsumer.event(event, placeIn(ordered, line));
   }
   return decide(analysis, context.spots);
 }
 
-function surveyParts(traces: readonly Trace[], spots: BlindSpots): void {
+function surveyNodeTraces(traces: readonly Trace[], blindSpots: BlindSpots): void {
   for (const trace of traces)
-    spots.addPart(trace, [...new Set(trace.events.map(({ event }) => event.at))]);
+    blindSpots.addPart(trace, [...new Set(trace.events.map(({ event }) => event.at))]);
   const events = traces
     .flatMap((trace) => trace.events)
-    .sort((one, other) => Number(one.event.i) - Number(other.event.i));
-  for (const { event, line } of events) spots.survey.see(event, line);
+    .sort((a, b) => Number(a.event.i) - Number(b.event.i));
+  for (const { event, line } of events) blindSpots.survey.see(event, line);
 }
 
 /** Checks the per-node logs of one run. Throws TraceError if they do not fit together. */
 export async function checkNodeLogs(
-  given: readonly NodeLog[],
+  inputLogs: readonly NodeLog[],
   trust: Trust,
   options: CheckOptions = {},
-  taker?: OrderTaker,
+  orderConsumer?: OrderTaker,
 ): Promise<CheckResult> {
-  const traces = given.map(({ trace }) => trace);
-  const marking = taker && markingOpenEnds(taker, traces, trust);
+  const traces = inputLogs.map(({ trace }) => trace);
+  const markingConsumer = orderConsumer && withOpenEndMarker(orderConsumer, traces, trust);
   const { analyzeNodeLogs } = profileOf(traces[0]!.header);
-  if (analyzeNodeLogs === undefined) return checkParts(traces, trust, options, marking);
-  const context = contextOf(traces[0]!.header, trust, options);
-  const logs = given.map((log) => ({
+  if (analyzeNodeLogs === undefined) return checkParts(traces, trust, options, markingConsumer);
+  const context = createContext(traces[0]!.header, trust, options);
+  const logs = inputLogs.map((log) => ({
     ...log,
-    trace: { ...log.trace, header: trusted(log.trace.header, trust) },
+    trace: { ...log.trace, header: applyTrust(log.trace.header, trust) },
   }));
-  return decide(await analyzeNodeLogs(logs, context, marking), context.spots);
+  return decide(await analyzeNodeLogs(logs, context, markingConsumer), context.spots);
 }
 
-/** The ordered trace gets an `events` count of its own, which must not close the ends of the logs that it came from. */
-function markingOpenEnds(taker: OrderTaker, traces: readonly Trace[], trust: Trust): OrderTaker {
-  if (trust !== 'log' || traces.every(({ header }) => header.events !== undefined)) return taker;
+/**
+ * Marks the merged trace as open-ended if any source log was. The merged trace gets its own
+ * `events` count, which would otherwise claim that no events are missing at its ends.
+ */
+function withOpenEndMarker(
+  orderConsumer: OrderTaker,
+  traces: readonly Trace[],
+  trust: Trust,
+): OrderTaker {
+  if (trust !== 'log' || traces.every(({ header }) => header.events !== undefined))
+    return orderConsumer;
   return {
-    begin: (header) => taker.begin(Object.assign({}, header, { 'x-open-ended': true })),
-    event: (event, place) => taker.event(event, place),
+    begin: (header) => orderConsumer.begin(Object.assign({}, header, { 'x-open-ended': true })),
+    event: (event, place) => orderConsumer.event(event, place),
   };
 }
 

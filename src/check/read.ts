@@ -1,4 +1,7 @@
-/** The read stage for files, which may be longer than memory: one pass, and a second only if a monitor asks for it. */
+/**
+ * Reads trace files, which may be larger than memory. It makes one pass, and a second only if a
+ * monitor asks for it.
+ */
 import { LimitError } from '../base/base.js';
 import type { Place } from '../trace/parse/errors.js';
 import { TraceError, traceError } from '../trace/parse/errors.js';
@@ -11,14 +14,14 @@ import type { CheckOptions, PendingResult } from './pipeline.js';
 import { checkTrace, TraceCheck } from './pipeline.js';
 import { profileOf } from './profiles/profiles.js';
 
-/** A trace in total order after its first pass. */
+/** A totally ordered trace after its first pass. */
 export interface ReadTrace extends PendingResult {
   readonly about: TraceInfo;
   /** The last line that was read. The file may have grown since. */
   readonly lastLine: number;
 }
 
-/** Returns the consumer of a trace in total order. */
+/** Returns a trace consumer that checks a totally ordered trace while it is read. */
 export const keepChecked =
   (trust: Trust, options: CheckOptions = {}): Keep<ReadTrace> =>
   (context, place, done) => {
@@ -52,12 +55,13 @@ export const keepChecked =
           throw asTraceError(error, place, line);
         }
       },
-      // The reader must count each event that the header announces.
+      // Lines may bypass the reader only if the header declares no event count for the reader to
+      // verify.
       ...(header.events === undefined && check.skip !== undefined && { skip }),
       end: ({ warnings }) => {
-        const about = { file: place.file, header, headerLine: place.line, warnings };
+        const traceInfo = { file: place.file, header, headerLine: place.line, warnings };
         try {
-          done({ about, lastLine, ...check.diagnose(about) });
+          done({ about: traceInfo, lastLine, ...check.diagnose(traceInfo) });
         } catch (error) {
           throw asTraceError(error, place, lastLine);
         }
@@ -65,7 +69,9 @@ export const keepChecked =
     };
   };
 
-/** A limit of the checker is an error of this trace, and does not affect the others. */
+/**
+ * Converts a LimitError into an error of this one trace, so that other traces are still checked.
+ */
 const asTraceError = (error: unknown, place: Place, line: number): unknown =>
   error instanceof LimitError
     ? traceError(
@@ -75,33 +81,38 @@ const asTraceError = (error: unknown, place: Place, line: number): unknown =>
       )
     : error;
 
-/** Gives these traces, all of one file, their second pass if they need one. It stops after the last line of the first pass. */
+/**
+ * Runs the second pass for the traces of one file that need it. Reading stops at the last line of
+ * the first pass.
+ */
 export async function replayAll(
   traces: readonly ReadTrace[],
-  again: () => AsyncIterable<Uint8Array>,
+  reopen: () => AsyncIterable<Uint8Array>,
 ): Promise<void> {
-  const awaited = new Set(traces.filter(({ replay }) => replay !== undefined));
-  const [first] = awaited;
+  const pendingTraces = new Set(traces.filter(({ replay }) => replay !== undefined));
+  const [first] = pendingTraces;
   if (first === undefined) return;
   const open: Open = (_context, { line: headerLine }): TraceTaker => {
-    const read = [...awaited].find(({ about }) => about.headerLine === headerLine);
+    const pendingTrace = [...pendingTraces].find(
+      ({ about: traceInfo }) => traceInfo.headerLine === headerLine,
+    );
     return {
       event: (event, line) => {
-        if (read === undefined || line > read.lastLine) return;
-        read.replay!(event, line);
-        if (line === read.lastLine) awaited.delete(read);
+        if (pendingTrace === undefined || line > pendingTrace.lastLine) return;
+        pendingTrace.replay!(event, line);
+        if (line === pendingTrace.lastLine) pendingTraces.delete(pendingTrace);
       },
       end: () => undefined,
     };
   };
   const reader = new TraceReader(first.about.file, open, { live: true });
   try {
-    for await (const chunk of again()) {
+    for await (const chunk of reopen()) {
       reader.push(chunk);
-      if (awaited.size === 0) return;
+      if (pendingTraces.size === 0) return;
     }
     reader.end();
   } catch (error) {
-    if (!(error instanceof TraceError) || awaited.size > 0) throw error;
+    if (!(error instanceof TraceError) || pendingTraces.size > 0) throw error;
   }
 }

@@ -1,4 +1,4 @@
-/** Puts a run into one order, for commands that go on from a single trace. */
+/** Merges the traces of a run into one total order, for commands that need a single trace. */
 import type { Place } from '../trace/parse/errors.js';
 import type { Trace, TracedEvent } from '../trace/trace.js';
 import type { OrderTaker } from './types/profile.js';
@@ -6,20 +6,20 @@ import { checkNodeLogs, heldLogs } from './pipeline.js';
 
 export interface Ordered {
   readonly trace: Trace;
-  /** False if no order explains all lines. */
+  /** False if no interleaving of the per-node traces makes every event valid. */
   readonly isExplained: boolean;
 }
 
-/** Takes all traces of a run, in memory. Throws TraceError if they do not fit together. */
+/** Merges all traces of a run in memory. Throws TraceError if they do not belong to one run. */
 export async function inOneOrder(run: readonly [Trace, ...Trace[]]): Promise<Ordered> {
   const [first] = run;
   if (first.header.order === 'total') return { trace: first, isExplained: true };
   let { header } = first;
   let events: TracedEvent[] = [];
   let places: Required<Place>[] = [];
-  const taker: OrderTaker = {
-    begin: (ordered) => {
-      header = ordered;
+  const orderConsumer: OrderTaker = {
+    begin: (orderedHeader) => {
+      header = orderedHeader;
       events = [];
       places = [{ file: first.file, line: first.headerLine }];
     },
@@ -29,7 +29,7 @@ export async function inOneOrder(run: readonly [Trace, ...Trace[]]): Promise<Ord
     heldLogs(run),
     'log',
     { explorations: { left: 0 } },
-    taker,
+    orderConsumer,
   );
   return {
     trace: { file: first.file, header, headerLine: 0, warnings: trace.warnings, events, places },

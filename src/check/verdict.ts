@@ -1,4 +1,7 @@
-/** Turns an analysis into a result. The verdict table of spec/evidence.md is here, and nowhere else. */
+/**
+ * Turns an analysis into a result. This is the only implementation of the verdict table in
+ * spec/evidence.md.
+ */
 import type { Verdict } from '../../model/rules/rules.js';
 import type { Trace } from '../trace/trace.js';
 import type { Analysis, Unresolved } from './types/analysis.js';
@@ -23,8 +26,8 @@ function verdictOf({ first, impact, tested }: Analysis, gaps: readonly EvidenceG
 export const isUntested = ({ verdict, tested, first, evidence }: CheckResult): boolean =>
   verdict === 'inconclusive' && !tested && first === undefined && evidence?.gaps.length === 0;
 
-export function decide(given: Analysis, spots: BlindSpots): CheckResult {
-  const analysis = withViolationsExercised(given);
+export function decide(rawAnalysis: Analysis, blindSpots: BlindSpots): CheckResult {
+  const analysis = withViolationsExercised(rawAnalysis);
   const {
     impact: _impact,
     unresolved,
@@ -33,42 +36,42 @@ export function decide(given: Analysis, spots: BlindSpots): CheckResult {
     inferredKinds: _kinds,
     ...result
   } = analysis;
-  const evidence = evidenceOf(analysis, spots);
-  const { lost, unreadable } = spots.survey.missing;
-  const missed = neverLoggedIn(unresolved);
-  const excused = extent?.excused ?? 0;
+  const evidence = evidenceOf(analysis, blindSpots);
+  const { lost, unreadable } = blindSpots.survey.missing;
+  const neverLoggedKinds = findNeverLoggedKinds(unresolved);
+  const excusedCount = extent?.excused ?? 0;
   const verdict = verdictOf(analysis, evidence.gaps);
   return {
     ...result,
     verdict,
     evidence,
     lost: lost + unreadable,
-    unlogged: spots.unloggedKinds,
-    ...(missed.length > 0 && result.first === undefined && { missed }),
-    ...(spots.survey.areValuesSizes === true && { bySize: true }),
-    ...(excused > 0 && result.log !== undefined && { since: lastExcusedSlot(unresolved) + 1 }),
-    ...(excused > 0 &&
+    unlogged: blindSpots.unloggedKinds,
+    ...(neverLoggedKinds.length > 0 && result.first === undefined && { missed: neverLoggedKinds }),
+    ...(blindSpots.survey.areValuesSizes === true && { bySize: true }),
+    ...(excusedCount > 0 && result.log !== undefined && { since: lastExcusedSlot(unresolved) + 1 }),
+    ...(excusedCount > 0 &&
       verdict === 'conforms' &&
       result.log !== undefined && {
-        log: { ...result.log, slots: result.log.slots - excused, begunBefore: excused },
+        log: { ...result.log, slots: result.log.slots - excusedCount, begunBefore: excusedCount },
       }),
   };
 }
 
 function withViolationsExercised(analysis: Analysis): Analysis {
-  const violated = analysis.findings.map(({ rule }) => rule);
-  if (violated.every((rule) => (analysis.exercised[rule] ?? 0) > 0)) return analysis;
+  const violatedRules = analysis.findings.map(({ rule }) => rule);
+  if (violatedRules.every((rule) => (analysis.exercised[rule] ?? 0) > 0)) return analysis;
   const exercised = { ...analysis.exercised };
-  for (const rule of violated) exercised[rule] = Math.max(1, exercised[rule] ?? 0);
+  for (const rule of violatedRules) exercised[rule] = Math.max(1, exercised[rule] ?? 0);
   return {
     ...analysis,
     exercised,
-    notTested: analysis.notTested.filter((rule) => !violated.includes(rule)),
-    lacking: analysis.lacking.filter(({ rule }) => !violated.includes(rule)),
+    notTested: analysis.notTested.filter((rule) => !violatedRules.includes(rule)),
+    lacking: analysis.lacking.filter(({ rule }) => !violatedRules.includes(rule)),
   };
 }
 
-const neverLoggedIn = (unresolved: readonly Unresolved[]): string[] => [
+const findNeverLoggedKinds = (unresolved: readonly Unresolved[]): string[] => [
   ...new Set(
     unresolved
       .flatMap(({ resolution }) => resolution.blindSpots)
@@ -81,32 +84,35 @@ const lastExcusedSlot = (unresolved: readonly Unresolved[]): number =>
     .filter(({ resolution }) => resolution.excuse === 'early-slot')
     .reduce((last, { finding }) => Math.max(last, finding.slot ?? -1), -1);
 
-/** The kinds of event that the rules are about, and that are inferred unless they are complete. */
+/**
+ * The event kinds that the Paxos rules depend on. They are inferred unless the header declares them
+ * complete.
+ */
 const PROTOCOL_KINDS = ['promise', 'accept', 'accepted'];
 
-function evidenceOf(analysis: Analysis, spots: BlindSpots): Evidence {
-  const { provenance, header, trust } = spots;
-  const inferred =
+function evidenceOf(analysis: Analysis, blindSpots: BlindSpots): Evidence {
+  const { provenance, header, trust } = blindSpots;
+  const inferredEventKinds =
     analysis.inferredKinds ?? PROTOCOL_KINDS.filter((kind) => !header.complete.includes(kind));
   return {
     trust,
-    files: provenance?.files ?? filesOf(analysis.trace, spots),
+    files: provenance?.files ?? filesOf(analysis.trace, blindSpots),
     ...(provenance !== undefined && { map: provenance.map }),
-    blindSpots: spots.describe(inferred),
-    assumptions: assumptionsOf(analysis, spots),
-    gaps: gapsOf(analysis, spots),
+    blindSpots: blindSpots.describe(inferredEventKinds),
+    assumptions: assumptionsOf(analysis, blindSpots),
+    gaps: gapsOf(analysis, blindSpots),
   };
 }
 
 const filesOf = ({ file }: Trace, { files }: BlindSpots): string[] =>
   files.size > 0 ? [...files] : [file];
 
-function assumptionsOf(analysis: Analysis, spots: BlindSpots): Assumption[] {
+function assumptionsOf(analysis: Analysis, blindSpots: BlindSpots): Assumption[] {
   const { untold, clocks, log, unresolved } = analysis;
-  const { provenance, header, survey } = spots;
+  const { provenance, header, survey } = blindSpots;
   const assumptions: Assumption[] = [];
   if (unresolved.some(isExcused)) {
-    const since = firstFullyChecked(analysis, spots);
+    const since = firstFullyChecked(analysis, blindSpots);
     const lacksPhase1 = unresolved.some(({ resolution }) => resolution.excuse === 'phase-1');
     assumptions.push({ kind: 'excused-start', ...(since !== undefined && { since }), lacksPhase1 });
   }
@@ -126,19 +132,22 @@ function assumptionsOf(analysis: Analysis, spots: BlindSpots): Assumption[] {
   return assumptions;
 }
 
-function firstFullyChecked({ unresolved, log }: Analysis, spots: BlindSpots): string | undefined {
+function firstFullyChecked(
+  { unresolved, log }: Analysis,
+  blindSpots: BlindSpots,
+): string | undefined {
   if (!unresolved.some(({ resolution }) => resolution.excuse === 'early-slot')) return undefined;
-  if (spots.unit === 'ballot') return String(spots.latestBallot);
-  return String((log === undefined ? spots.latestSlot : lastExcusedSlot(unresolved)) + 1);
+  if (blindSpots.unit === 'ballot') return String(blindSpots.latestBallot);
+  return String((log === undefined ? blindSpots.latestSlot : lastExcusedSlot(unresolved)) + 1);
 }
 
 function gapsOf(analysis: Analysis, { provenance, survey }: BlindSpots): EvidenceGap[] {
   const gaps: EvidenceGap[] = groupUnresolved(
-    analysis.unresolved.filter((each) => !isExcused(each)),
+    analysis.unresolved.filter((entry) => !isExcused(entry)),
   );
-  const { excused = 0, total = 0 } = analysis.extent ?? {};
-  if (excused > 0 && excused >= total - excused)
-    gaps.push({ kind: 'mostly-excused', excused, checked: total - excused });
+  const { excused: excusedCount = 0, total = 0 } = analysis.extent ?? {};
+  if (excusedCount > 0 && excusedCount >= total - excusedCount)
+    gaps.push({ kind: 'mostly-excused', excused: excusedCount, checked: total - excusedCount });
   if (survey.missing.lost > 0) gaps.push({ kind: 'lost-events', count: survey.missing.lost });
   const records = provenance?.unreadable ?? [];
   const unreadable = Math.max(

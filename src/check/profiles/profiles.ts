@@ -1,4 +1,7 @@
-/** The protocol families that can be checked. A family that the trace format has and this table lacks does not compile. */
+/**
+ * The check layer's table of protocol families. Compilation fails if the trace format has a family
+ * that is missing here.
+ */
 import type { TraceHeader } from '../../trace/wire/wire.js';
 import type { CheckProfile } from '../types/profile.js';
 import { fastProfile } from './fast/fast.js';

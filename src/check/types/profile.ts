@@ -1,13 +1,20 @@
-/** What a protocol family gives the pipeline. ../profiles/profiles.ts lists the implementations. */
+/**
+ * The interface between the pipeline and a protocol family. ../profiles/profiles.ts lists the
+ * implementations.
+ */
 import type { Place } from '../../trace/parse/errors.js';
 import type { Skip } from '../../trace/parse/lines.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import type { BlindSpots, ProgressUnit } from '../evidence/blind-spots.js';
+import type { Finding } from '../rules/finding.js';
 import type { Analysis } from './analysis.js';
 import type { CheckOptions } from './result.js';
 
-/** One run to check. The pipeline feeds `spots.survey`, except where a profile reads the logs itself. */
+/**
+ * The inputs for checking one run. The pipeline feeds `blindSpots.survey`, unless the profile reads
+ * the log files itself.
+ */
 export interface CheckContext {
   readonly header: TraceHeader;
   readonly spots: BlindSpots;
@@ -28,9 +35,9 @@ export interface MonitorOptions {
 export interface Monitor {
   /** Returns true if the event may have introduced a violation. */
   push(event: TraceEvent, line: number): boolean;
-  /** A fast path that takes lines directly from the bytes of a file. */
+  /** A fast path that consumes lines directly from the bytes of a file. */
   readonly skip?: Skip;
-  /** May be called repeatedly while events arrive. */
+  /** Starts the diagnosis of the events so far. It may be called repeatedly while events arrive. */
   diagnose(trace: TraceInfo): Diagnosis;
 }
 
@@ -43,32 +50,45 @@ export interface Diagnosis {
 /** One file of a per-node run. */
 export interface NodeLog {
   readonly trace: Trace;
-  /** Reads the file, as often as needed. Null if `trace` holds the events. */
+  /** Opens the file for another pass. Null if `trace` already holds the events. */
   readonly open: (() => AsyncIterable<Uint8Array>) | null;
-  /** For a file that is not in memory: whether some event is one of `isUnknownVote`. */
+  /** For a file that is not in memory: true if some event satisfies `isUnknownVote`. */
   readonly hasUnknownVotes?: boolean;
 }
 
 /** Receives the events of a per-node run in the order that was found for them. */
 export interface OrderTaker {
-  /** Comes first. If it comes again, the earlier events are void. */
+  /** Called before the first event. A second call discards the events received so far. */
   readonly begin: (header: TraceHeader) => void;
   readonly event: (event: TraceEvent, place: Required<Place>) => void;
 }
 
 export interface CheckProfile {
   readonly unit: ProgressUnit;
-  /** True if the monitor keeps few events, so that a trace may be longer than memory. */
+  /** True if the monitor keeps few events, so that a trace may be larger than memory. */
   readonly isStreaming: boolean;
+  /**
+   * True if the analysis relabels values to reduce a run to one decision. Some violations exist only
+   * in the relabelled trace, so `shrink` minimizes that trace instead of the logged one.
+   */
+  readonly relabelsValues: boolean;
+  /** Returns every finding of a totally ordered trace, ignoring blind spots and safety impact. */
+  findViolations(trace: Trace): readonly Finding[];
   createMonitor(context: CheckContext, options: MonitorOptions): Monitor;
   /** Orders and checks per-node traces that are in memory. Throws TraceError if they do not fit together. */
   analyzeParts(traces: readonly Trace[], context: CheckContext): Analysis;
-  /** Returns the events of an analysis from `analyzeParts` as they were logged, in the order found. */
+  /**
+   * Returns the events of an `analyzeNodeTraces` result as they were logged, in the order that was
+   * found.
+   */
   orderOf(analysis: Analysis): Trace;
-  /** Replaces both where per-node logs are merged while they are read. */
+  /**
+   * Replaces `analyzeNodeTraces` and `orderedTraceOf` for families that merge per-node logs while
+   * reading them.
+   */
   readonly analyzeNodeLogs?: (
     logs: readonly NodeLog[],
     context: CheckContext,
-    taker?: OrderTaker,
+    orderConsumer?: OrderTaker,
   ) => Promise<Analysis>;
 }

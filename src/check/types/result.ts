@@ -1,4 +1,4 @@
-/** What a check comes to. */
+/** The public result and option types of a trace check. */
 import type { Evidence } from '../evidence/types.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import { RULES, isOfSafety } from '../../../model/rules/rules.js';
@@ -11,66 +11,97 @@ import type { Finding } from '../rules/finding.js';
 import type { Linearized } from '../ordering/linearize.js';
 
 export interface CheckResult {
-  /** Its events may have been left out; `events` counts them. */
+  /** The checked trace. Its events may be omitted to save memory; `events` counts them. */
   readonly trace: Trace;
   readonly events: number;
   readonly verdict: Verdict;
   /** What was read and assumed, what could not be checked, and why. */
   readonly evidence?: Evidence;
-  /** The first line that breaks a rule that matters for safety, others that do not follow from it, deviations before it, and where consensus broke. By line. */
+  /**
+   * The findings, sorted by line: the first safety violation, later ones that do not follow from
+   * it, earlier deviations, and any consensus violation.
+   */
   readonly findings: readonly Finding[];
   /** The finding that decides the verdict, if there is one. */
   readonly first: Finding | undefined;
-  /** What the serious findings can cost, the worst of them; undefined if there is none. */
+  /** The worst safety impact among the serious findings, or undefined if there is none. */
   readonly consequence:
     { readonly finding: Finding; readonly consequence: Consequence } | undefined;
-  /** False if no rule that matters was exercised: then nothing is claimed. */
+  /** False if no safety rule was exercised. The result then claims nothing. */
   readonly tested: boolean;
-  /** How often each rule was exercised, rules never exercised included. */
+  /** How often each rule was exercised, including rules with a count of 0. */
   readonly exercised: Readonly<Record<string, number>>;
   readonly notTested: readonly string[];
-  /** Of these, what the log would have put to the test if it were complete in these kinds of event. */
+  /**
+   * The untested rules that the trace would have exercised if the given event kinds were complete.
+   */
   readonly lacking: readonly { readonly rule: string; readonly kinds: readonly string[] }[];
-  /** Lines that the log says are missing. */
+  /** The number of lines that the trace reports as lost or unreadable. */
   readonly lost: number;
-  /** Kinds of which lines may be missing, so that only decisions were judged: of logs with fast ballots. */
+  /**
+   * Fast Paxos only: the event kinds that may be incomplete, so that only decisions were checked.
+   */
   readonly unseen?: readonly string[];
-  /** Kinds that the header calls complete and of which there is no line. */
+  /** The event kinds that the header declares complete but that never occur. */
   readonly unlogged: readonly string[];
-  /** Of these, the kinds that could hold a missing prerequisite, if there is no definite violation. */
+  /**
+   * The `unlogged` kinds that could hold a missing prerequisite. Set only if there is no definite
+   * violation.
+   */
   readonly missed?: readonly string[];
-  /** Of replicated logs with an open start: the first slot after those that it excuses. */
+  /** For a replicated log whose trace starts mid-run: the first slot after the excused ones. */
   readonly since?: number;
   /** @deprecated Never set. `evidence` says which slots were checked. */
   readonly apart?: Pick<CheckResult, 'verdict' | 'exercised'>;
   /** @deprecated Never set. `evidence` says which slots were excused. */
   readonly begun?: CheckResult;
-  /** Of logs in one order that contradicts itself, where another explains them: then they are judged in that. */
+  /**
+   * Set if the logged total order is impossible but another order is valid. The trace was then
+   * checked in that order.
+   */
   readonly clocks?: ClocksOff;
-  /** It is a register, judged as one decision for each of its updates; and the ballot whose update is or can be lost. */
+  /**
+   * True if the trace was checked as a register. `update` names the ballot whose update is or can
+   * be lost.
+   */
   readonly register?: true;
   readonly update?: string;
-  /** There was no time left to find out whether the operations of its clients are linearizable. */
+  /** True if the linearizability check ran out of budget. */
   readonly spentOnClients?: true;
-  /** Logged as one decision, and its value changed after it was decided: judged as a register, nothing is wrong. The report then suggests that profile. */
+  /**
+   * True if a single-decree trace changes its decided value but is valid as a register. The report
+   * then suggests that profile.
+   */
   readonly changes?: true;
-  /** Values are known by their size only: two of one size may differ, and nothing is claimed of agreement. */
+  /**
+   * True if values are identified only by their size. Values of equal size may differ, so agreement
+   * is not claimed.
+   */
   readonly bySize?: boolean;
-  /** Lines that tell something only in part. `supposes`: of some ballot no line says what it proposed, and nothing is claimed of values. */
+  /**
+   * Counts the partially logged events. `supposes` is true if the value of some ballot is never
+   * logged, so that nothing is claimed about values.
+   */
   readonly untold?: { readonly lines: number; readonly supposes: boolean };
-  /** Of logs without an order between nodes: lines that no order explains, and why. */
+  /** For per-node traces: the events that no interleaving makes valid, and what each waits for. */
   readonly unexplained: Linearized['unexplained'];
-  /** Of logs that leave kinds of event out, and in which no line by itself is wrong: whether some run explains them. */
+  /**
+   * For traces that omit event kinds and have no invalid single event: whether some run explains
+   * them.
+   */
   readonly explanation?: Explanation;
-  /** Of logs of many decisions. */
+  /** Slot counts, for Multi-Paxos traces only. */
   readonly log?: LogCounts;
-  /** Of the same: the lines of slots in which something is wrong, each as a trace of one decision. */
+  /** Multi-Paxos only: the events of each examined slot, as a single-decree trace. */
   readonly slots?: ReadonlyMap<number, Trace>;
-  /** Of logs that are adopted as a whole, in place of `consequence`: the worst that a wrong line can cost. */
+  /** Replaces `consequence` for the whole-log profile: the worst safety impact of a violation. */
   readonly whole?: { readonly finding: Finding; readonly cost: WholeCost };
 }
 
-/** What a wrong line can cost in logs that are adopted as a whole. `none`: whatever follows, chosen logs agree. */
+/**
+ * The safety impact of a violation in a whole-log protocol. `none` means that chosen logs agree in
+ * every continuation.
+ */
 export type WholeCost =
   | { readonly kind: 'none' }
   | {
@@ -81,67 +112,89 @@ export type WholeCost =
     }
   | { readonly kind: 'unknown'; readonly reason: string };
 
-/** Clocks that put lines into an order which cannot be. */
+/** Describes clock skew that put events into an impossible order. */
 export interface ClocksOff {
-  /** Uses a message so many lines before it is sent. */
+  /** The line that uses a message `lines` lines before the message is sent. */
   readonly line: number;
   readonly lines: number;
-  /** One, if all that comes too early or too late is its; else those among which it is. */
+  /** The node whose clock is off, or the candidates if no single node explains the skew. */
   readonly nodes: readonly string[];
 }
 
 export interface Explanation {
-  /** A run was found; there is none; the budget was spent. */
+  /**
+   * `found`: a run explains the trace. `none`: no run does. `spent`: the search budget was
+   * exhausted.
+   */
   readonly outcome: 'found' | 'none' | 'spent';
-  /** What was looked at. */
+  /** The number of search steps used. */
   readonly steps: number;
-  /** The kinds that may be missing from the log. */
+  /** The event kinds that may be missing from the trace. */
   readonly hidden: readonly string[];
-  /** If the budget was spent: the lines up to this one have an explanation. */
+  /** If the budget was exhausted: the last line up to which the trace is explained. */
   readonly line?: number | undefined;
-  /** Of logs of many decisions: the slot for which there is no run, or the budget was spent. */
+  /** Multi-Paxos only: the slot that no run explains, or in which the budget was exhausted. */
   readonly slot?: number;
 }
 
 export interface LogCounts {
-  /** The slots of which something was said. */
+  /** The number of slots that some event names. */
   readonly slots: number;
-  /** Those in which something is wrong; `unexplored`: so many of them were not looked into. */
+  /** The number of slots with a violation. `unexplored` counts those that were not examined. */
   readonly wrongSlots: number;
   readonly unexplored: number;
-  /** Those that may leave steps out which are inferred line by line only: no run was searched for that explains them. */
+  /**
+   * The number of slots whose unlogged events were only inferred line by line, without a search for
+   * a run that explains them.
+   */
   readonly unsearched: number;
-  /** Events about slots that everybody had trimmed before: they were not judged. */
+  /**
+   * The number of events that were not checked because every node had already trimmed their slot.
+   */
   readonly notJudged: number;
-  /** Slots that began before the log did, as its header says: their lines were not judged. Absent if there are none. */
+  /**
+   * The number of slots that were not checked because they began before the trace did. Absent if
+   * there are none.
+   */
   readonly begunBefore?: number;
 }
 
 export interface CheckOptions {
-  /** How many errors that do not follow from each other are told; default 10. */
+  /** The maximum number of independent violations to report. Defaults to 10. */
   readonly maxErrors?: number;
-  /** How much is looked at for a run that explains what the log leaves out; default 500,000. */
+  /** The step budget of the search for a run that explains unlogged events. Defaults to 500,000. */
   readonly maxSteps?: number;
-  /** How many wrong lines are still followed to what they can cost, in all traces that share this; default 5 for each trace. */
+  /**
+   * The budget of safety impact searches, shared by all traces that receive this object. Defaults
+   * to 5 per trace.
+   */
   readonly explorations?: Explorations;
 }
 
-/** Counts down. With none left, what further lines can cost is not known. */
+/**
+ * A countdown of safety impact searches. Once `left` is 0, the impact of further violations is
+ * unknown.
+ */
 export interface Explorations extends CostLimits {
   left: number;
 }
 
 export const MAX_ERRORS = 10;
 
-/** Steps and orders of steps that are looked at for an explanation: seconds. */
+/**
+ * The default step budget of the search for unlogged events, which takes a few seconds to exhaust.
+ */
 export const MAX_STEPS = 500_000;
 
-/** So many serious findings are followed to their consequence; with more of them harmless, the outcome is not known. */
+/**
+ * The number of serious findings whose safety impact is searched. If these are harmless and more
+ * remain, the impact is unknown.
+ */
 export const MAX_CONSEQUENCES = 5;
 
 export const newExplorations = (): Explorations => ({ left: MAX_CONSEQUENCES });
 
-/** A rule that matters was put to the test. */
+/** Returns true if some safety rule other than `quorums-intersect` was exercised. */
 export const isTested = (exercised: CheckResult['exercised']): boolean =>
   RULES.some(
     ({ id, severity }) => isOfSafety(severity) && id !== 'quorums-intersect' && exercised[id]! > 0,

@@ -18,10 +18,13 @@ import type { Terms } from '../../rules/terms.js';
 import type { Detector } from '../multi/decision-monitor.js';
 import { Ranks } from '../multi/slots/ranks.js';
 
-/** The value that a leader proposes to let clients propose. */
-const ANY: Value = 0;
+/** The Fast Paxos "any" value, which a leader proposes to let clients propose directly. */
+const ANY_VALUE: Value = 0;
 
-/** Each signal costs an analysis of the whole trace, and a result lists only the first findings anyway. */
+/**
+ * Bounds the signals, because each one triggers an analysis of the full trace and a result lists
+ * only the first findings.
+ */
 const MAX_SIGNALS_PER_SEVERITY = 50;
 
 export function fastDetector(header: TraceHeader): Detector {
@@ -29,53 +32,59 @@ export function fastDetector(header: TraceHeader): Detector {
   const ranks = new Ranks(header);
   const values = new Map<string, Value>();
   const fastBallots: Ballot[] = [];
-  let lowest = Infinity;
+  let lowestBallot = Infinity;
   let hasProposal = false;
   const valueOf = (value: unknown): Value => {
-    if (value === undefined) return ANY;
+    if (value === undefined) return ANY_VALUE;
     const key = canonicalJson(value);
     if (!values.has(key)) values.set(key, values.size + 1);
     return values.get(key)!;
   };
-  const terms: Terms = {
+  const symbols: Terms = {
     header,
     acceptors,
     quorums: fastQuorumsOf(header, acceptors, fastBallots),
     names: PLAIN_NAMES,
     values: 0,
-    fast: { any: ANY, leader: lenientFastLeader },
+    fast: { any: ANY_VALUE, leader: lenientFastLeader },
     rankOf: (token) => ranks.of(token),
     valueOf,
     isComplete: (kind) => header.complete.includes(kind),
     isInOrder: true,
     proposed: (value) =>
       header.noop !== undefined && value === valueOf(header.noop) ? [value] : [],
-    needsPhase1: (ballot) => ballot > lowest,
+    needsPhase1: (ballot) => ballot > lowestBallot,
   };
 
-  const signals = new Map<string, number>();
-  let isSuspect = false;
+  const signalCounts = new Map<string, number>();
+  let mayHaveViolation = false;
   const signal = (severity: string): void => {
-    signals.set(severity, (signals.get(severity) ?? 0) + 1);
-    isSuspect ||= signals.get(severity)! <= MAX_SIGNALS_PER_SEVERITY;
+    signalCounts.set(severity, (signalCounts.get(severity) ?? 0) + 1);
+    mayHaveViolation ||= signalCounts.get(severity)! <= MAX_SIGNALS_PER_SEVERITY;
   };
-  const bench = { ...benchFor(terms), suspect: (rule: string) => signal(ruleNamed(rule).severity) };
+  const checkerContext = {
+    ...benchFor(symbols),
+    suspect: (rule: string) => signal(ruleNamed(rule).severity),
+  };
 
   return (event, line) => {
-    isSuspect = false;
-    const lowestHere = Math.min(...ballotsIn(event).map(terms.rankOf));
+    mayHaveViolation = false;
+    const lowestInEvent = Math.min(...ballotsIn(event).map(symbols.rankOf));
     // The ballot that was the lowest so far needed a phase 1 after all.
-    if (lowestHere < lowest && hasProposal) signal('safety');
-    lowest = Math.min(lowest, lowestHere);
+    if (lowestInEvent < lowestBallot && hasProposal) signal('safety');
+    lowestBallot = Math.min(lowestBallot, lowestInEvent);
     hasProposal ||= event.kind === 'accept';
-    if ('any' in event && !fastBallots.includes(terms.rankOf(event.ballot)))
-      fastBallots.push(terms.rankOf(event.ballot));
-    // Only the analysis fills in omitted values.
+    if ('any' in event && !fastBallots.includes(symbols.rankOf(event.ballot)))
+      fastBallots.push(symbols.rankOf(event.ballot));
+    // Omitted values are inferred only by the full analysis, so trigger it.
     if (isUntold(event) && !(event.kind === 'promise' && event.votes === undefined))
       signal('omitted');
-    judge(bench, event, line);
-    if ((event.kind === 'accept' || event.kind === 'accepted') && madeUpValues(bench).length > 0)
+    judge(checkerContext, event, line);
+    if (
+      (event.kind === 'accept' || event.kind === 'accepted') &&
+      madeUpValues(checkerContext).length > 0
+    )
       signal('safety');
-    return isSuspect;
+    return mayHaveViolation;
   };
 }

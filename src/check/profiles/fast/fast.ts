@@ -12,22 +12,25 @@ import { lackingIn } from '../../rules/unlogged.js';
 import type { Detector } from '../multi/decision-monitor.js';
 import { decisionMonitor } from '../multi/decision-monitor.js';
 import { fastDetector } from './detector.js';
+import { findSingleDecreeViolations } from '../synod/findings.js';
 
-/** Unless all of these are complete, only decisions can be compared. */
+/** Unless all of these event kinds are complete, the checker only compares decisions. */
 const NEEDED_KINDS = ['promise', 'accept', 'accepted'] as const;
 
 const incompleteKinds = ({ complete }: TraceHeader): string[] =>
   NEEDED_KINDS.filter((kind) => !complete.includes(kind));
 
-const nothingComplete = (header: TraceHeader): TraceHeader => ({ ...header, complete: [] });
+const withoutCompleteKinds = (header: TraceHeader): TraceHeader => ({ ...header, complete: [] });
 
 export const fastProfile: CheckProfile = {
   unit: 'none',
   isStreaming: false,
+  relabelsValues: false,
+  findViolations: findSingleDecreeViolations,
   createMonitor: (context, { isLive }) =>
     decisionMonitor(
       (trace) => analyzeTrace(trace, context),
-      isLive === true ? detectorFor(context.header) : undefined,
+      isLive === true ? createDetector(context.header) : undefined,
     ),
   analyzeParts(traces, context) {
     const parts = joinParts(traces);
@@ -36,10 +39,10 @@ export const fastProfile: CheckProfile = {
       [...parts.byNode].map(([node, events]) => [node, onlyDecisions(events)]),
     );
     const analysis = analyzeUnordered(
-      { ...parts, header: nothingComplete(parts.header), byNode },
+      { ...parts, header: withoutCompleteKinds(parts.header), byNode },
       context,
     );
-    return asPartial(analysis, context, [...parts.byNode.values()].flat().length);
+    return markDecisionsOnly(analysis, context, [...parts.byNode.values()].flat().length);
   },
   orderOf: ({ trace }) => asLogged(trace),
 };
@@ -49,26 +52,30 @@ function analyzeTrace(trace: Trace, context: CheckContext): Analysis {
     return withClockSkew(analyzeInOrder(trace, context), context);
   const decisions = {
     ...trace,
-    header: nothingComplete(trace.header),
+    header: withoutCompleteKinds(trace.header),
     events: onlyDecisions(trace.events),
   };
-  return asPartial(analyzeInOrder(decisions, context), context, trace.events.length);
+  return markDecisionsOnly(analyzeInOrder(decisions, context), context, trace.events.length);
 }
 
-function asPartial(analysis: Analysis, { header, spots }: CheckContext, events: number): Analysis {
-  const unseen = incompleteKinds(header);
+function markDecisionsOnly(
+  analysis: Analysis,
+  { header, spots }: CheckContext,
+  events: number,
+): Analysis {
+  const missingKinds = incompleteKinds(header);
   return {
     ...analysis,
     events,
-    unseen,
+    unseen: missingKinds,
     lacking: lackingIn(header, spots.survey.kinds, analysis.notTested),
-    gaps: [{ kind: 'decisions-only', eventKinds: unseen }, ...analysis.gaps],
+    gaps: [{ kind: 'decisions-only', eventKinds: missingKinds }, ...analysis.gaps],
   };
 }
 
-function detectorFor(header: TraceHeader): Detector {
+function createDetector(header: TraceHeader): Detector {
   if (incompleteKinds(header).length === 0) return fastDetector(header);
-  const detect = fastDetector(nothingComplete(header));
+  const detect = fastDetector(withoutCompleteKinds(header));
   return (event, line) =>
     onlyDecisions([{ event }]).some((decision) => detect(decision.event, line));
 }

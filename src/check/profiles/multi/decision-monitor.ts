@@ -1,4 +1,4 @@
-/** The monitor of a single decision. It keeps all events, and analyses them on request. */
+/** The monitor for single-decree traces. It keeps all events and analyses them on request. */
 import type { Trace, TracedEvent } from '../../../trace/trace.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import type { Analysis } from '../../types/analysis.js';
@@ -7,10 +7,13 @@ import { KnownShapes } from './slots/known-shapes.js';
 import type { Shape } from './slots/slot-states.js';
 import { LogChecker } from './stream/log.js';
 
-/** Tells in constant time whether an event may have introduced a violation. */
+/** Returns true if an event may have introduced a violation, without analysing the full trace. */
 export type Detector = (event: TraceEvent, line: number) => boolean;
 
-/** Without a detector, all work is left to `analyze`. */
+/**
+ * Creates a monitor that runs `analyze` on request. Without a detector, `push` always returns
+ * false.
+ */
 export function decisionMonitor(
   analyze: (trace: Trace) => Analysis,
   detect: Detector | undefined,
@@ -21,30 +24,35 @@ export function decisionMonitor(
       events.push({ event, line });
       return detect?.(event, line) ?? false;
     },
-    diagnose: (about) => ({ finish: () => analyze({ events, ...about }) }),
+    diagnose: (traceInfo) => ({ finish: () => analyze({ events, ...traceInfo }) }),
   };
 }
 
-/** The states that earlier runs of a series have reached, with the outcome of each event in them. */
-const statesBySeries = new WeakMap<object, KnownShapes<Shape>>();
+/** Caches the states and transitions that earlier runs of a series have reached. */
+const cacheBySeries = new WeakMap<object, KnownShapes<Shape>>();
 
-function statesOf(series: object): KnownShapes<Shape> {
-  const known = statesBySeries.get(series);
-  const states =
-    known === undefined || known.isFull || known.isBiased ? new KnownShapes<Shape>() : known;
-  statesBySeries.set(series, states);
-  return states;
+function stateCacheFor(series: object): KnownShapes<Shape> {
+  const existingCache = cacheBySeries.get(series);
+  const cache =
+    existingCache === undefined || existingCache.isFull || existingCache.isBiased
+      ? new KnownShapes<Shape>()
+      : existingCache;
+  cacheBySeries.set(series, cache);
+  return cache;
 }
 
-/** Treats the decision as a replicated log with one slot, whose checker caches state transitions. */
+/**
+ * Creates a detector that treats the decision as a one-slot replicated log, whose checker caches
+ * state transitions.
+ */
 export function classicDetector(
   { header, spots }: CheckContext,
   { series }: MonitorOptions,
 ): Detector {
-  const log = new LogChecker(header, {
+  const checker = new LogChecker(header, {
     eager: true,
     spots,
-    ...(series && { shared: statesOf(series) }),
+    ...(series && { shared: stateCacheFor(series) }),
   });
-  return (event, line) => log.feed(event, line);
+  return (event, line) => checker.feed(event, line);
 }

@@ -1,4 +1,7 @@
-/** The monitor of a replicated log in total order. It keeps a state for each slot, and the events only of a short log. */
+/**
+ * The monitor for totally ordered Multi-Paxos traces. It keeps one state per slot, and keeps the
+ * events only of short traces.
+ */
 import type { Trace, TracedEvent } from '../../../trace/trace.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import type { CheckContext, Monitor, MonitorOptions } from '../../types/profile.js';
@@ -15,51 +18,61 @@ import type { LogPass } from './stream/selection.js';
 import { endPass } from './stream/selection.js';
 import { isOfSlot, placed } from './stream/slot-analyses.js';
 
-/** A file may hold many short, valid logs, and is not read again to search each for hidden events. */
-const MAX_HELD_EVENTS = 20_000;
+/**
+ * Traces up to this length stay in memory, so that a file of many short traces is not read again to
+ * search each for unlogged events.
+ */
+const MAX_BUFFERED_EVENTS = 20_000;
 
-/** The fast path for similar lines does not pay in shorter logs. */
-const FEW_EVENTS = 500;
+/** The fast path for repetitive lines does not pay off in shorter traces. */
+const MIN_FAST_PATH_EVENTS = 500;
 
-const projectorFor = ({ log, looked }: LogPass): LogProjector =>
+const createProjector = ({ log, looked }: LogPass): LogProjector =>
   new LogProjector(log.terms.header, looked, (slot) => log.configurations.headerIn(slot));
 
-/** `logOptions` turn off optimisations, for the tests that compare them with the plain algorithm. */
+/**
+ * Creates the monitor. `logOptions` disables optimisations, for tests that compare them with the
+ * simple algorithm.
+ */
 export function createLogMonitor(
   context: CheckContext,
   { isLive = false }: MonitorOptions,
   logOptions: LogOptions = {},
 ): Monitor {
   const { header, spots } = context;
-  const log = new LogChecker(header, { eager: isLive, spots, ...logOptions });
-  let held: TracedEvent[] | null = [];
-  let alike: AlikeEvents | null = null;
-  const hold = (event: TraceEvent, line: number): void => {
-    if (held !== null && held.length < MAX_HELD_EVENTS) held.push({ event, line });
-    else held = null;
-    if (held === null && alike !== null) alike.tell = null;
+  const checker = new LogChecker(header, { eager: isLive, spots, ...logOptions });
+  let bufferedEvents: TracedEvent[] | null = [];
+  let fastPath: AlikeEvents | null = null;
+  const bufferEvent = (event: TraceEvent, line: number): void => {
+    if (bufferedEvents !== null && bufferedEvents.length < MAX_BUFFERED_EVENTS)
+      bufferedEvents.push({ event, line });
+    else bufferedEvents = null;
+    if (bufferedEvents === null && fastPath !== null) fastPath.tell = null;
   };
   return {
     push(event, line) {
-      const isSuspect = log.feed(event, line);
-      if (log.events === FEW_EVENTS && !isLive) alike = new AlikeEvents(log, hold);
-      alike?.learn(event, line);
-      hold(event, line);
-      return isSuspect;
+      const mayHaveViolation = checker.feed(event, line);
+      if (checker.events === MIN_FAST_PATH_EVENTS && !isLive)
+        fastPath = new AlikeEvents(checker, bufferEvent);
+      fastPath?.learn(event, line);
+      bufferEvent(event, line);
+      return mayHaveViolation;
     },
-    skip: (bytes, start, line) => alike?.skip(bytes, start, line) ?? null,
-    diagnose(about) {
-      const pass = endPass(log, spots);
-      const projector = projectorFor(pass);
+    skip: (bytes, start, line) => fastPath?.skip(bytes, start, line) ?? null,
+    diagnose(traceInfo) {
+      const pass = endPass(checker, spots);
+      const projector = createProjector(pass);
       const replay = (event: TraceEvent, line: number): void => projector.feed(event, line);
-      const known =
-        pass.looked.length === 0 ? [] : (about.events ?? (pass.wrong.length === 0 ? held : null));
-      for (const { event, line } of known ?? []) replay(event, line);
+      const availableEvents =
+        pass.looked.length === 0
+          ? []
+          : (traceInfo.events ?? (pass.wrong.length === 0 ? bufferedEvents : null));
+      for (const { event, line } of availableEvents ?? []) replay(event, line);
       return {
-        ...(known === null && { replay }),
+        ...(availableEvents === null && { replay }),
         finish: () =>
           withClockSkew(
-            analyzeLog(pass, about, { slots: projector.traces(about, spots) }, context),
+            analyzeLog(pass, traceInfo, { slots: projector.traces(traceInfo, spots) }, context),
             context,
           ),
       };
@@ -67,18 +80,18 @@ export function createLogMonitor(
   };
 }
 
-/** Returns every finding of a log that is taken to have no blind spots. Impacts are not searched for. */
+/** Returns every finding of a Multi-Paxos trace, ignoring blind spots and safety impact. */
 export function findingsOfLog(trace: Trace): Finding[] {
-  const log = new LogChecker(trace.header);
-  for (const { event, line } of trace.events) log.feed(event, line);
-  const pass = endPass(log);
-  const projector = projectorFor(pass);
+  const checker = new LogChecker(trace.header);
+  for (const { event, line } of trace.events) checker.feed(event, line);
+  const pass = endPass(checker);
+  const projector = createProjector(pass);
   if (pass.looked.length > 0)
     for (const { event, line } of trace.events) projector.feed(event, line);
-  const ofSlots = projector.traces(trace).flatMap(({ slot, trace: single, unnamed }) =>
-    findingsIn(compile(single), single.events)
+  const slotFindings = projector.traces(trace).flatMap(({ slot, trace: slotTrace, unnamed }) =>
+    findingsIn(compile(slotTrace), slotTrace.events)
       .filter(isOfSlot)
       .map((finding) => placed(finding, slot, unnamed)),
   );
-  return distinct([...log.findings, ...ofSlots]);
+  return distinct([...checker.findings, ...slotFindings]);
 }

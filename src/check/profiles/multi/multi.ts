@@ -1,13 +1,15 @@
-/** Multi-Paxos: a replicated log with one decision in each slot. */
+/** The check profile for Multi-Paxos: a replicated log with one decision per slot. */
 import { traceError } from '../../../trace/parse/errors.js';
 import { show } from '../../../trace/parse/show.js';
 import type { CheckProfile } from '../../types/profile.js';
-import { createLogMonitor } from './monitor.js';
+import { createLogMonitor, findingsOfLog } from './monitor.js';
 import { analyzeNodeLogs } from './nodes/nodes.js';
 
 export const multiProfile: CheckProfile = {
   unit: 'slot',
   isStreaming: true,
+  relabelsValues: false,
+  findViolations: findingsOfLog,
   createMonitor: createLogMonitor,
   analyzeParts([first]) {
     const { file, headerLine: line, header } = first!;

@@ -17,68 +17,88 @@ const CLIENT_KINDS: ReadonlySet<string> = new Set(['propose', 'returned', 'unkno
 
 export const isClientEvent = ({ kind }: TraceEvent): boolean => CLIENT_KINDS.has(kind);
 
-/** Operations can be checked only in real order, and only if every request is logged. */
+/**
+ * Adds the linearizability check to the analysis. It requires a trace in real-time order in which
+ * every request is logged.
+ */
 export function withClients(
   analysis: Analysis,
-  [trace, ...others]: readonly Trace[],
-  spots: BlindSpots,
+  [trace, ...otherTraces]: readonly Trace[],
+  blindSpots: BlindSpots,
 ): Analysis {
   const { header, events } = trace!;
-  const isRealOrder = others.length === 0 && header.order === 'total' && header.linearized !== true;
+  const isRealOrder =
+    otherTraces.length === 0 && header.order === 'total' && header.linearized !== true;
   if (!isRealOrder || !header.complete.includes('propose')) return analysis;
   const { operations, isLinearizable, line, because = [] } = whatClientsSaw(events, header.initial);
   if (operations === 0) return analysis;
   const exercised = { ...analysis.exercised, [CLIENTS_AGREE.id]: operations };
-  const checked = { ...analysis, exercised, tested: true, trace: withOperations(analysis.trace) };
-  if (isLinearizable === true) return checked;
+  const checkedAnalysis = {
+    ...analysis,
+    exercised,
+    tested: true,
+    trace: restoreClientEvents(analysis.trace),
+  };
+  if (isLinearizable === true) return checkedAnalysis;
   if (isLinearizable === null || line === undefined)
     return {
-      ...checked,
+      ...checkedAnalysis,
       spentOnClients: true,
-      gaps: [...checked.gaps, { kind: 'linearizability-limit' }],
+      gaps: [...checkedAnalysis.gaps, { kind: 'linearizability-limit' }],
     };
 
-  const answer = events.find((each) => each.line === line)!;
+  const response = events.find((traced) => traced.line === line)!;
   const finding: Finding = {
     line,
     rule: CLIENTS_AGREE.id,
     severity: CLIENTS_AGREE.severity,
-    at: answer.event.at,
+    at: response.event.at,
     blocked: [],
     because,
     expected: 'what some order of the operations explains',
-    got: describeReturn(answer.event),
+    got: describeReturn(response.event),
   };
-  const resolution = missingWrite(answer, trace!, spots);
+  const resolution = resolveMissingWrite(response, trace!, blindSpots);
   if (resolution !== undefined)
-    return { ...checked, unresolved: [...checked.unresolved, { finding, resolution, count: 1 }] };
-  const findings = [...checked.findings, finding].sort((one, other) => one.line - other.line);
-  return { ...checked, impact: 'counterexample', findings, first: findings.find(isSerious) };
+    return {
+      ...checkedAnalysis,
+      unresolved: [...checkedAnalysis.unresolved, { finding, resolution, count: 1 }],
+    };
+  const findings = [...checkedAnalysis.findings, finding].sort((a, b) => a.line - b.line);
+  return {
+    ...checkedAnalysis,
+    impact: 'counterexample',
+    findings,
+    first: findings.find(isSerious),
+  };
 }
 
-/** A write in a gap explains any answer. One before the start explains a value that no logged write has. */
-function missingWrite(
-  answer: TracedEvent,
+/**
+ * Looks for a blind spot that could hold a write explaining the response. A write in a gap explains
+ * any response; a write before the trace starts explains a value that no logged write has.
+ */
+function resolveMissingWrite(
+  response: TracedEvent,
   { header, events }: Trace,
-  spots: BlindSpots,
+  blindSpots: BlindSpots,
 ): Resolution | undefined {
-  const found = 'value' in answer.event ? canonicalJson(answer.event.value) : undefined;
+  const returnedValue = 'value' in response.event ? canonicalJson(response.event.value) : undefined;
   const isWritten = events.some(
-    ({ event }) => event.kind === 'propose' && canonicalJson(event.value) === found,
+    ({ event }) => event.kind === 'propose' && canonicalJson(event.value) === returnedValue,
   );
   const candidates = header.nodes
     .filter(
       ({ id, roles }) =>
-        (roles.includes('client') || roles.includes('leader')) && !spots.isAbsent(id),
+        (roles.includes('client') || roles.includes('leader')) && !blindSpots.isAbsent(id),
     )
     .map(({ id }) => ({
       node: id,
-      fitsBeforeStart: found !== undefined && !isWritten,
+      fitsBeforeStart: returnedValue !== undefined && !isWritten,
       fitsAfterEnd: false,
     }));
   return resolve(
-    [{ kind: 'propose', candidates, before: answer, suffices: (nodes) => nodes.length > 0 }],
-    spots,
+    [{ kind: 'propose', candidates, before: response, suffices: (nodes) => nodes.length > 0 }],
+    blindSpots,
   );
 }
 
@@ -93,11 +113,11 @@ const describeReturn = (event: TraceEvent): string =>
           ? 'done'
           : `the value ${shorten(canonicalJson(event.value))}`;
 
-/** Restores the clients' events as they were logged. */
-const withOperations = (trace: Trace): Trace => ({
+/** Replaces relabelled client events with the events as they were logged. */
+const restoreClientEvents = (trace: Trace): Trace => ({
   ...trace,
   events: trace.events.map(({ event, line }) => {
-    const logged = unlabelledEvent(event);
-    return { event: isClientEvent(logged) ? logged : event, line };
+    const loggedEvent = unlabelledEvent(event);
+    return { event: isClientEvent(loggedEvent) ? loggedEvent : event, line };
   }),
 });

@@ -1,4 +1,4 @@
-/** Relabels the values of a register's events, so that the rules of one decision apply to them. */
+/** Relabels the values in a register's events so that the single-decree rules apply to them. */
 import type { Trace } from '../../../trace/trace.js';
 import { ballotOrder } from '../../../trace/wire/ballots.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
@@ -11,17 +11,20 @@ import type {
 import { votesOf } from '../../single-decree/untold.js';
 import { asLogged } from '../../single-decree/whole.js';
 
-/** The same lines with another value for each ballot; null: as if nothing had happened in it. `isFirst`: false for a second value in the same ballot. */
+/**
+ * Returns the replacement value for a ballot, or null to drop the ballot's proposals and votes.
+ * `isFirst` is false for a second value in the same ballot.
+ */
 export type Label = (ballot: BallotToken, isFirst: boolean) => string | null;
 
-const ITS_OWN = 'the value of its ballot';
-const NOT_ITS_OWN = 'another value in the same ballot';
-const OF_NO_BALLOT = 'a value of no ballot';
+const BALLOT_VALUE_LABEL = 'the value of its ballot';
+const SECOND_VALUE_LABEL = 'another value in the same ballot';
+const UNPROPOSED_VALUE_LABEL = 'a value of no ballot';
 
-/** All that a ballot says of its value is that it is its own. */
-export const byBallot: Label = (_, isFirst) => (isFirst ? ITS_OWN : NOT_ITS_OWN);
+/** Gives all ballots the same value, so that only a second value within one ballot differs. */
+export const byBallot: Label = (_, isFirst) => (isFirst ? BALLOT_VALUE_LABEL : SECOND_VALUE_LABEL);
 
-/** The same, event by event, for whoever checks them as they come. */
+/** Applies `uniformLabel` to one event at a time, for incremental checking. */
 export class ByBallots {
   readonly header: TraceHeader;
   private readonly values: BallotValues;
@@ -37,37 +40,41 @@ export class ByBallots {
   }
 }
 
-/** The events that were given other values, as they were before. */
-const unlabelled = new WeakMap<TraceEvent, TraceEvent>();
+/** Maps each relabelled event to the original event. */
+const originalEvents = new WeakMap<TraceEvent, TraceEvent>();
 
-/** The same lines as they were logged, in the order of these. */
+/** Restores the original register events of a relabelled trace, keeping its order. */
 export const asRegisterAgain = (trace: Trace): Trace => {
   const { events, header, ...rest } = asLogged(trace);
   return {
     ...rest,
     header: { ...header, profile: 'register' },
-    events: events.map(({ event, line }) => ({ event: unlabelled.get(event) ?? event, line })),
+    events: events.map(({ event, line }) => ({ event: originalEvents.get(event) ?? event, line })),
   };
 };
 
 /** Returns the event as it was logged, before its values were relabelled. */
-export const unlabelledEvent = (event: TraceEvent): TraceEvent => unlabelled.get(event) ?? event;
+export const unlabelledEvent = (event: TraceEvent): TraceEvent =>
+  originalEvents.get(event) ?? event;
 
-/** What clients want of a register is not what it decides. */
+/**
+ * Returns the header of the relabelled trace. `propose` is no longer complete, because a register's
+ * clients request operations, not the values that are chosen.
+ */
 export const oneDecision = (header: TraceHeader): TraceHeader => ({
   ...header,
   profile: 'synod',
   complete: header.complete.filter((kind) => kind !== 'propose'),
 });
 
-/** What each ballot proposed, as far as the log tells it. */
+/** Records the value that each ballot proposed, as far as the trace shows it. */
 export class BallotValues {
   private readonly keyOf: (token: BallotToken) => string;
   private readonly first = new Map<string, string>();
-  /** The ballots that proposed a value, by the value; null if there are several. */
+  /** Maps a value to the ballot that proposed it, or to null if several ballots did. */
   private readonly ballotOf = new Map<string, BallotToken | null>();
   private readonly isWhole: boolean;
-  /** Decisions whose value may come from a ballot in a blind spot. They are left out. */
+  /** Decisions whose value may come from a ballot in a blind spot. Relabelling drops them. */
   readonly unplaced = new Set<TraceEvent>();
 
   constructor(header: TraceHeader, events: readonly TraceEvent[]) {
@@ -84,33 +91,38 @@ export class BallotValues {
       if (value === undefined) continue;
       const [key, text] = [this.keyOf(ballot), canonicalJson(value)];
       if (!this.first.has(key)) this.first.set(key, text);
-      const known = this.ballotOf.get(text);
+      const knownBallot = this.ballotOf.get(text);
       this.ballotOf.set(
         text,
-        known === undefined || (known !== null && this.keyOf(known) === key) ? ballot : null,
+        knownBallot === undefined || (knownBallot !== null && this.keyOf(knownBallot) === key)
+          ? ballot
+          : null,
       );
     }
   }
 
-  /** True for a decision whose value no ballot has, although all proposals or all votes are logged. */
+  /**
+   * Returns true for a decision whose value no ballot proposed, although all proposals or all votes
+   * are logged.
+   */
   isOfNoBallot(event: TraceEvent): boolean {
     if ((event.kind !== 'chosen' && event.kind !== 'decided') || event.ballot !== undefined)
       return false;
     return this.isWhole && !this.ballotOf.has(canonicalJson(event.value));
   }
 
-  /** It is known that both proposed this value. */
-  areSame(one: BallotToken, other: BallotToken): boolean {
-    const value = this.first.get(this.keyOf(one));
-    return value !== undefined && value === this.first.get(this.keyOf(other));
+  /** Returns true if both ballots are known to have proposed the same value. */
+  areSame(a: BallotToken, b: BallotToken): boolean {
+    const value = this.first.get(this.keyOf(a));
+    return value !== undefined && value === this.first.get(this.keyOf(b));
   }
 
-  /** As the trace of one decision. */
+  /** Returns the relabelled single-decree trace. */
   traceWith(trace: Trace, label: Label): Trace {
     const events = trace.events.map(({ event, line }) => {
-      const given = this.labelled(event, label);
-      if (given !== event) unlabelled.set(given, event);
-      return { event: given, line };
+      const relabelled = this.labelled(event, label);
+      if (relabelled !== event) originalEvents.set(relabelled, event);
+      return { event: relabelled, line };
     });
     return { ...trace, header: oneDecision(trace.header), events };
   }
@@ -127,45 +139,45 @@ export class BallotValues {
         ballot,
         value === undefined || this.first.get(this.keyOf(ballot)) === canonicalJson(value),
       );
-    const votesFor = (votes: readonly ReportedVote[]): ReportedVote[] =>
+    const relabelVotes = (votes: readonly ReportedVote[]): ReportedVote[] =>
       votes.flatMap((vote) => (labelOf(vote) === null ? [] : [{ ...vote, value: labelOf(vote) }]));
     switch (event.kind) {
       case 'accept':
       case 'accepted': {
         const value = labelOf(event);
-        return value === null ? silent(event) : { ...event, value };
+        return value === null ? toPlaceholder(event) : { ...event, value };
       }
       case 'promise':
-        return event.votes === undefined ? event : { ...event, votes: votesFor(event.votes) };
+        return event.votes === undefined ? event : { ...event, votes: relabelVotes(event.votes) };
       case 'restart':
-        return event.votes === undefined ? event : { ...event, votes: votesFor(event.votes) };
+        return event.votes === undefined ? event : { ...event, votes: relabelVotes(event.votes) };
       case 'state': {
         const { decided: _, ...rest } = event;
-        return rest.votes === undefined ? rest : { ...rest, votes: votesFor(rest.votes) };
+        return rest.votes === undefined ? rest : { ...rest, votes: relabelVotes(rest.votes) };
       }
       case 'chosen':
       case 'decided': {
         const ballot = event.ballot ?? this.ballotOf.get(canonicalJson(event.value));
         if (ballot == null)
           return this.isOfNoBallot(event) && !this.unplaced.has(event)
-            ? { ...event, value: OF_NO_BALLOT }
-            : silent(event);
+            ? { ...event, value: UNPROPOSED_VALUE_LABEL }
+            : toPlaceholder(event);
         const value = labelOf({ ...event, ballot });
-        return value === null ? silent(event) : { ...event, ballot, value };
+        return value === null ? toPlaceholder(event) : { ...event, ballot, value };
       }
       case 'propose':
       case 'returned':
       case 'unknown':
       case 'failed':
-        return silent(event);
+        return toPlaceholder(event);
       default:
         return event;
     }
   }
 }
 
-/** It keeps its place, and says nothing. */
-const silent = ({ at, i, incarnation, cause, loc }: TraceEvent): TraceEvent => ({
+/** Returns an empty `state` event that keeps the original event's position in its node's order. */
+const toPlaceholder = ({ at, i, incarnation, cause, loc }: TraceEvent): TraceEvent => ({
   at,
   kind: 'state',
   ...(i !== undefined && { i }),

@@ -5,22 +5,28 @@ import type { Detector } from '../multi/decision-monitor.js';
 import { classicDetector, decisionMonitor } from '../multi/decision-monitor.js';
 import { asRegisterAgain, ByBallots } from './labels.js';
 import { analyzeRegister } from './register.js';
+import { findSingleDecreeViolations } from '../synod/findings.js';
 
 export const registerProfile: CheckProfile = {
   unit: 'ballot',
   isStreaming: false,
+  relabelsValues: true,
+  findViolations: findSingleDecreeViolations,
   createMonitor: (context, options) =>
     decisionMonitor(
       (trace) => withClockSkew(analyzeRegister([trace], context), context),
-      options.isLive === true ? registerDetector(context, options) : undefined,
+      options.isLive === true ? createRegisterDetector(context, options) : undefined,
     ),
   analyzeParts: analyzeRegister,
   orderOf: ({ trace }) => asRegisterAgain(trace),
 };
 
-/** Detects violations by acceptors and leaders. Only the analysis looks at what clients were told. */
-function registerDetector(context: CheckContext, options: MonitorOptions): Detector {
-  const labels = new ByBallots(context.header);
-  const detect = classicDetector({ ...context, header: labels.header }, options);
-  return (event, line) => detect(labels.take(event), line);
+/**
+ * Detects violations by acceptors and leaders. Only the full analysis checks the responses to
+ * clients.
+ */
+function createRegisterDetector(context: CheckContext, options: MonitorOptions): Detector {
+  const relabeller = new ByBallots(context.header);
+  const detect = classicDetector({ ...context, header: relabeller.header }, options);
+  return (event, line) => detect(relabeller.take(event), line);
 }

@@ -1,7 +1,10 @@
 /**
- * A register: one value that changes. It is judged as single decisions, for that is what it is for each update once it is chosen: all values
- * that are chosen later contain it. First all ballots are taken to have the same value, which puts to the test what acceptors and leaders do,
- * whatever the values are. Then, where something is wrong, there are two: one with a certain update, and one without.
+ * Checks a register by reducing it to single-decree Paxos. Once an update is chosen, every value
+ * chosen later must contain it, which is agreement on a two-valued decision.
+ *
+ * The first analysis gives all ballots the same value, and so checks acceptors and leaders
+ * regardless of values. If it finds a violation or a lost update, further analyses each use two
+ * values: "with" and "without" one particular update.
  */
 import type { Ballot } from '../../../../model/words.js';
 import { joinParts } from '../../../trace/parts.js';
@@ -23,31 +26,31 @@ import { BallotValues, byBallot, oneDecision } from './labels.js';
 import { unloggedDecision, unplacedDecisions, withUnplaced } from './unlogged.js';
 import { Updates } from './updates.js';
 
-/** The number of updates before a violation that are searched for one that can be lost. */
-const MAX_FOLLOWED = 6;
+/** The number of updates before a violation that are tested for being lost. */
+const MAX_TRACKED_UPDATES = 6;
 
-/** Takes one trace in total order, or the per-node traces of one run. */
+/** Analyses a register run, given as one totally ordered trace or as its per-node traces. */
 export function analyzeRegister(traces: readonly Trace[], context: CheckContext): Analysis {
   const hasOnlyClients =
     traces.length === 1 && traces[0]!.events.every(({ event }) => isClientEvent(event));
   const analysis = hasOnlyClients
-    ? withoutNodes(traces[0]!, context)
+    ? analyzeClientOnlyTrace(traces[0]!, context)
     : new RegisterRun(traces, context).analyze();
   return withClients(analysis, traces, context.spots);
 }
 
-const analyzeLabelled = (traces: readonly Trace[], context: CheckContext): Analysis =>
+const analyzeRelabelled = (traces: readonly Trace[], context: CheckContext): Analysis =>
   traces[0]!.header.order === 'total'
     ? analyzeInOrder(traces[0]!, context)
     : analyzeUnordered(joinParts(traces), context);
 
-function withoutNodes(trace: Trace, context: CheckContext): Analysis {
-  const analysis = analyzeLabelled(
+function analyzeClientOnlyTrace(trace: Trace, context: CheckContext): Analysis {
+  const analysis = analyzeRelabelled(
     [{ ...trace, header: oneDecision(trace.header), events: [] }],
     context,
   );
   const { events } = trace;
-  return asRegister(
+  return withRegisterCoverage(
     { ...analysis, events: events.length, trace: { ...analysis.trace, events }, inferredKinds: [] },
     0,
   );
@@ -66,8 +69,7 @@ class RegisterRun {
   ) {
     const { header } = traces[0]!;
     const traced = traces.flatMap((trace) => trace.events);
-    if (header.order !== 'total')
-      traced.sort((one, other) => Number(one.event.i) - Number(other.event.i));
+    if (header.order !== 'total') traced.sort((a, b) => Number(a.event.i) - Number(b.event.i));
     const events = traced.map(({ event }) => event);
     this.values = new BallotValues(header, events);
     this.unplaced = unplacedDecisions(traced, this.values, context.spots);
@@ -80,8 +82,8 @@ class RegisterRun {
     const tokens = new Map(
       events.flatMap(votesOf).map(({ ballot }) => [this.compiled.rankOf(ballot), ballot]),
     );
-    const haveSameValue = (one: Ballot, other: Ballot): boolean =>
-      this.values.areSame(tokens.get(one)!, tokens.get(other)!);
+    const haveSameValue = (a: Ballot, b: Ballot): boolean =>
+      this.values.areSame(tokens.get(a)!, tokens.get(b)!);
     this.updates = new Updates(this.compiled, events, haveSameValue);
   }
 
@@ -90,67 +92,80 @@ class RegisterRun {
   }
 
   analyze(): Analysis {
-    const plain = withUnplaced(analyzeLabelled(this.plain, this.context), this.unplaced);
-    const { lost, unresolved } = this.lostUpdates(plain);
-    const analysis = this.withImpact({ ...plain, unresolved }, lost);
-    return { ...asRegister(analysis, this.updates.chosen.length), extent: this.extentOf(analysis) };
+    const uniformAnalysis = withUnplaced(
+      analyzeRelabelled(this.plain, this.context),
+      this.unplaced,
+    );
+    const { lost, unresolved } = this.lostUpdates(uniformAnalysis);
+    const analysis = this.withImpact({ ...uniformAnalysis, unresolved }, lost);
+    return {
+      ...withRegisterCoverage(analysis, this.updates.chosen.length),
+      extent: this.extentOf(analysis),
+    };
   }
 
-  private withImpact(plain: Analysis, lost: readonly Ballot[]): Analysis {
-    const violation = plain.findings.find(isSerious);
-    if (lost.length === 0 && (plain.impact === 'counterexample' || violation === undefined))
-      return plain;
+  private withImpact(uniformAnalysis: Analysis, lost: readonly Ballot[]): Analysis {
+    const violation = uniformAnalysis.findings.find(isSerious);
+    if (
+      lost.length === 0 &&
+      (uniformAnalysis.impact === 'counterexample' || violation === undefined)
+    )
+      return uniformAnalysis;
     let isUnknown = lost.length > 0;
-    for (const update of lost.length > 0 ? lost : this.updatesAtRisk(plain)) {
-      const followed = this.follow(update);
-      if (followed.impact === 'counterexample')
-        return { ...followed, update: this.compiled.names.ballot(update) };
-      // A leader that can have heard of the update may as well have used other promises.
+    for (const update of lost.length > 0 ? lost : this.updatesAtRisk(uniformAnalysis)) {
+      const updateAnalysis = this.follow(update);
+      if (updateAnalysis.impact === 'counterexample')
+        return { ...updateAnalysis, update: this.compiled.names.ballot(update) };
+      // A leader that could have learned of the update may equally have used other promises.
       isUnknown ||=
-        followed.impact === 'unknown' || this.follow(update, true).impact === 'counterexample';
+        updateAnalysis.impact === 'unknown' ||
+        this.follow(update, true).impact === 'counterexample';
     }
-    return isUnknown ? { ...plain, impact: 'unknown' } : plain;
+    return isUnknown ? { ...uniformAnalysis, impact: 'unknown' } : uniformAnalysis;
   }
 
-  /** Returns the first update that is lost, if any. None is known to be lost while events are missing between its ballot and the next chosen one. */
-  private lostUpdates({ trace, unresolved: known }: Analysis): {
+  /**
+   * Returns the first lost update, if any. An update does not count as lost while events are
+   * missing between its ballot and the next chosen ballot.
+   */
+  private lostUpdates({ trace, unresolved: earlierUnresolved }: Analysis): {
     lost: Ballot[];
     unresolved: Unresolved[];
   } {
     const { chosen, finishes } = this.updates;
-    const lines = new Set(known.map(({ finding }) => finding.line));
-    const doubtful = trace.events
+    const lines = new Set(earlierUnresolved.map(({ finding }) => finding.line));
+    const uncertainBallots = trace.events
       .filter(({ line }) => lines.has(line))
       .flatMap(({ event }) => this.ranksIn(event));
-    const unresolved = [...known];
+    const unresolved = [...earlierUnresolved];
     for (const update of this.updates.lost) {
       const next = chosen[chosen.indexOf(update) + 1]!;
-      if (doubtful.some((ballot) => ballot >= update && ballot <= next)) continue;
-      const unlogged = finishes
+      if (uncertainBallots.some((ballot) => ballot >= update && ballot <= next)) continue;
+      const unloggedFinding = finishes
         ? unloggedDecision([update, next], trace, this.compiled, this.context.spots)
         : undefined;
-      if (unlogged === undefined) return { lost: [update], unresolved };
-      unresolved.push(unlogged);
+      if (unloggedFinding === undefined) return { lost: [update], unresolved };
+      unresolved.push(unloggedFinding);
     }
     return { lost: [], unresolved };
   }
 
-  /** Returns the last updates before each violation, the latest first. */
+  /** Returns the last updates before each violation, latest first. */
   private updatesAtRisk({ trace, findings }: Analysis): Ballot[] {
-    const before = ({ line }: Finding): Ballot[] => {
+    const updatesBefore = ({ line }: Finding): Ballot[] => {
       const highest = trace.events
-        .filter((each) => each.line <= line)
+        .filter((traced) => traced.line <= line)
         .reduce((ballot, { event }) => Math.max(ballot, ...this.ranksIn(event)), 0);
       return this.updates.proposed
         .filter((ballot) => ballot <= highest)
-        .slice(-MAX_FOLLOWED)
+        .slice(-MAX_TRACKED_UPDATES)
         .reverse();
     };
-    const atRisk = findings.filter(isSerious).flatMap(before);
+    const atRisk = findings.filter(isSerious).flatMap(updatesBefore);
     return [
       ...new Set([
-        ...atRisk.slice(0, 2 * MAX_FOLLOWED),
-        ...this.updates.proposed.slice(-MAX_FOLLOWED).reverse(),
+        ...atRisk.slice(0, 2 * MAX_TRACKED_UPDATES),
+        ...this.updates.proposed.slice(-MAX_TRACKED_UPDATES).reverse(),
       ]),
     ];
   }
@@ -159,68 +174,78 @@ class RegisterRun {
     return ballotsIn(event).map(this.compiled.rankOf);
   }
 
-  /** Analyses the run as one decision between the values with this update and those without it. */
-  private follow(update: Ballot, surely = false): Analysis {
-    const having = this.updates.containing(update, Infinity, surely);
+  /** Analyses the run as one decision between values with this update and values without it. */
+  private follow(update: Ballot, requireCertainty = false): Analysis {
+    const ballotsWithUpdate = this.updates.containing(update, Infinity, requireCertainty);
     const name = this.compiled.names.ballot(update);
     const label = (token: BallotToken, isFirst: boolean): string | null => {
       const ballot = this.compiled.rankOf(token);
       if (ballot < update) return null;
-      const hasUpdate = having.has(ballot) && (isFirst || ballot !== update);
+      const hasUpdate = ballotsWithUpdate.has(ballot) && (isFirst || ballot !== update);
       return `${hasUpdate ? 'with' : 'without'} the update of ${name}`;
     };
-    return analyzeLabelled(this.labelled(label), this.context);
+    return analyzeRelabelled(this.labelled(label), this.context);
   }
 
   private extentOf({ unresolved }: Analysis): NonNullable<Analysis['extent']> {
     const { proposed } = this.updates;
     const { latestBallot } = this.context.spots;
     const hasExcused = unresolved.some(({ resolution }) => resolution.excuse === 'early-slot');
-    const early = hasExcused
+    const excusedBallots = hasExcused
       ? proposed.filter((ballot) => ballot <= this.compiled.rankOf(latestBallot!))
       : [];
     return {
-      excused: Math.max(early.length, Number(hasExcused)),
+      excused: Math.max(excusedBallots.length, Number(hasExcused)),
       total: Math.max(proposed.length, Number(hasExcused)),
     };
   }
 }
 
-/** Values are not checked: a leader may derive any new value from the old one. */
-function asRegister(analysis: Analysis, chosen: number): Analysis {
+/**
+ * Adjusts rule coverage for a register. The rules about values do not apply, because a leader may
+ * derive any new value from the old one.
+ */
+function withRegisterCoverage(analysis: Analysis, chosenCount: number): Analysis {
   const isViolated = (rule: string): boolean =>
     analysis.findings.some((finding) => finding.rule === rule);
-  const asked = { 'accept-takes-highest-vote': 0, validity: 0, agreement: Math.max(0, chosen - 1) };
+  const overriddenCounts = {
+    'accept-takes-highest-vote': 0,
+    validity: 0,
+    agreement: Math.max(0, chosenCount - 1),
+  };
   const exercised = {
     ...analysis.exercised,
-    ...Object.fromEntries(Object.entries(asked).filter(([rule]) => !isViolated(rule))),
+    ...Object.fromEntries(Object.entries(overriddenCounts).filter(([rule]) => !isViolated(rule))),
   };
   return {
     ...analysis,
     exercised,
     notTested: notTestedOf(exercised),
-    lacking: analysis.lacking.filter(({ rule }) => !(rule in asked)),
+    lacking: analysis.lacking.filter(({ rule }) => !(rule in overriddenCounts)),
     tested: isTested(exercised),
     register: true,
   };
 }
 
-/** Three values were decided, one after the other; or a node proposed another value than the one that it knew to be decided. Whoever keeps to one decision does neither. */
+/**
+ * Returns true if the events look like a register's: three different values were decided, or a node
+ * proposed a value other than the one it knew to be decided.
+ */
 export function changesKnowingly(events: Trace['events']): boolean {
-  const known = new Map<string, Set<string>>();
+  const decidedByNode = new Map<string, Set<string>>();
   const decided = new Set<string>();
   for (const { event } of events) {
     if (
       event.kind === 'accept' &&
       event.value !== undefined &&
-      known.get(event.at)?.has(canonicalJson(event.value)) === false
+      decidedByNode.get(event.at)?.has(canonicalJson(event.value)) === false
     )
       return true;
     if ((event.kind !== 'decided' && event.kind !== 'chosen') || event.value === undefined)
       continue;
     const value = canonicalJson(event.value);
     decided.add(value);
-    known.set(event.at, (known.get(event.at) ?? new Set()).add(value));
+    decidedByNode.set(event.at, (decidedByNode.get(event.at) ?? new Set()).add(value));
   }
   return decided.size > 2;
 }

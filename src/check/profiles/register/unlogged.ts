@@ -1,4 +1,7 @@
-/** The findings of a register that its relabelled trace does not show as missing prerequisites. */
+/**
+ * Finds the unresolved findings of a register that do not appear as missing prerequisites in its
+ * relabelled trace.
+ */
 import { ruleNamed } from '../../../../model/rules/rules.js';
 import { shorten } from '../../../trace/parse/show.js';
 import type { TracedEvent } from '../../../trace/trace.js';
@@ -14,59 +17,66 @@ import type { Ballot } from '../../../../model/words.js';
 import type { Trace } from '../../../trace/trace.js';
 import type { Compiled } from '../../rules/compile.js';
 
-/** Returns the decisions that name no ballot, whose value no logged ballot has, and whose ballot may be in a blind spot. `events`: each node's in its order. */
+/**
+ * Returns the decisions that name no ballot and whose value may have been proposed in a blind spot.
+ * Each node's `events` must be in that node's order.
+ */
 export function unplacedDecisions(
   events: readonly TracedEvent[],
   values: BallotValues,
-  spots: BlindSpots,
+  blindSpots: BlindSpots,
 ): Map<TraceEvent, Resolution> {
-  const leaders = spots.header.nodes.filter(({ roles }) => roles.includes('leader'));
+  const leaders = blindSpots.header.nodes.filter(({ roles }) => roles.includes('leader'));
   const candidates = leaders.map(({ id }) => ({
     node: id,
     fitsBeforeStart: true,
     fitsAfterEnd: true,
   }));
   const lastBallots = new Map<string, BallotToken>();
-  const unplaced = new Map<TraceEvent, Resolution>();
+  const unattributed = new Map<TraceEvent, Resolution>();
   for (const traced of events) {
     const { event } = traced;
     if ('ballot' in event) lastBallots.set(event.at, event.ballot);
     if (!values.isOfNoBallot(event)) continue;
-    // The node's own progress stands in for the ballot, which is not known.
-    const ballot = lastBallots.get(event.at) ?? spots.latestBallot;
+    // The decision's ballot is unknown, so the node's latest ballot approximates it.
+    const ballot = lastBallots.get(event.at) ?? blindSpots.latestBallot;
     const suffices = (nodes: readonly string[], withUnknown: boolean): boolean =>
       nodes.length > 0 || withUnknown;
     const resolution = resolve(
       [{ kind: 'accept', ballot, candidates, before: traced, suffices }],
-      spots,
+      blindSpots,
     );
-    if (resolution !== undefined) unplaced.set(event, resolution);
+    if (resolution !== undefined) unattributed.set(event, resolution);
   }
-  return unplaced;
+  return unattributed;
 }
 
-/** Adds those decisions to the analysis of the relabelled trace, as unresolved findings. */
+/**
+ * Adds the unattributed decisions to the analysis of the relabelled trace, as unresolved findings.
+ */
 export function withUnplaced(
   analysis: Analysis,
-  unplaced: ReadonlyMap<TraceEvent, Resolution>,
+  unattributed: ReadonlyMap<TraceEvent, Resolution>,
 ): Analysis {
-  if (unplaced.size === 0) return analysis;
+  if (unattributed.size === 0) return analysis;
   const { id: rule, severity } = ruleNamed('decision-has-quorum');
-  const added = analysis.trace.events.flatMap(({ event: labelled, line }): Unresolved[] => {
-    const event = unlabelledEvent(labelled);
-    const resolution = unplaced.get(event);
-    if (resolution === undefined || !('value' in event)) return [];
-    const got = `${event.kind}: ${shorten(canonicalJson(event.value))}`;
-    const expected = 'a ballot that proposed this value before it';
-    return [
-      {
-        finding: { line, rule, severity, at: event.at, blocked: [], because: [], expected, got },
-        resolution,
-        count: 1,
-      },
-    ];
-  });
-  return { ...analysis, unresolved: [...analysis.unresolved, ...added] };
+  const addedFindings = analysis.trace.events.flatMap(
+    ({ event: relabelled, line }): Unresolved[] => {
+      const event = unlabelledEvent(relabelled);
+      const resolution = unattributed.get(event);
+      if (resolution === undefined || !('value' in event)) return [];
+      const got = `${event.kind}: ${shorten(canonicalJson(event.value))}`;
+      const expected = 'a ballot that proposed this value before it';
+      return [
+        {
+          finding: { line, rule, severity, at: event.at, blocked: [], because: [], expected, got },
+          resolution,
+          count: 1,
+        },
+      ];
+    },
+  );
+  return { ...analysis, unresolved: [...analysis.unresolved, ...addedFindings] };
 }
 
 /**
@@ -77,27 +87,27 @@ export function unloggedDecision(
   [update, next]: readonly [Ballot, Ballot],
   { events }: Trace,
   compiled: Compiled,
-  spots: BlindSpots,
+  blindSpots: BlindSpots,
 ): Unresolved | undefined {
   const rankOf = ({ event }: TracedEvent): Ballot | undefined =>
     'ballot' in event ? compiled.rankOf(event.ballot) : undefined;
   const promises = events.filter(
-    (each) => each.event.kind === 'promise' && rankOf(each)! <= update,
+    (traced) => traced.event.kind === 'promise' && rankOf(traced)! <= update,
   );
   const before = events.find(
-    (each) =>
-      each.event.kind !== 'prepare' && each.event.kind !== 'promise' && rankOf(each) === next,
+    (traced) =>
+      traced.event.kind !== 'prepare' && traced.event.kind !== 'promise' && rankOf(traced) === next,
   )!;
   const candidates = compiled.acceptors.map((node) => ({
     node,
     fitsBeforeStart: !promises.some(({ event }) => event.at === node),
     fitsAfterEnd: false,
   }));
-  const after = promises.find((each) => rankOf(each) === update);
+  const after = promises.find((traced) => rankOf(traced) === update);
   const suffices = (nodes: readonly string[]): boolean => nodes.length > 0;
   const resolution = resolve(
     [{ kind: 'decided', ballot: compiled.tokenOf(update), candidates, after, before, suffices }],
-    spots,
+    blindSpots,
   );
   if (resolution === undefined) return undefined;
   const { id: rule, severity } = ruleNamed('agreement');

@@ -1,7 +1,9 @@
 /**
- * Which updates a register has lost, as far as its log tells. A value contains the update of a ballot if it was made from that ballot's, directly
- * or by way of others; a correct leader makes it from the highest vote that a quorum reports. So a ballot can contain another's update only if some
- * acceptor can have reported a vote that does. What a log leaves open is taken to be so.
+ * Finds the updates that a register has lost. A value contains a ballot's update if it was derived,
+ * directly or indirectly, from that ballot's value. A correct leader derives its value from the
+ * highest vote that a quorum reports, so a ballot can contain an update only if some acceptor could
+ * have reported a vote that contains it. Where the trace leaves this open, the update is assumed to
+ * be kept.
  */
 import { distinct } from '../../../../model/learner.js';
 import type { AcceptorSet } from '../../../../model/quorum.js';
@@ -11,36 +13,42 @@ import { NO_BALLOT } from '../../../../model/words.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import type { Compiled } from '../../rules/compile.js';
 
-interface Cast {
-  /** The highest ballot in which the acceptor had taken part before: a promise of it, or of one below, came before the vote. */
+interface CastVote {
+  /**
+   * The highest ballot that the acceptor had taken part in before this vote. Promises up to that
+   * ballot precede the vote.
+   */
   readonly after: Ballot;
-  /** The place of its line among all. */
+  /** The index of the vote among all events. */
   readonly at: number;
 }
 
-/** What an acceptor has told of itself. */
-interface Told {
-  readonly cast: Map<Ballot, Cast>;
-  /** For ballots that it promised the highest ballot that it made known to them; undefined where nobody knows. */
+/** The logged history of one acceptor. */
+interface AcceptorRecord {
+  readonly cast: Map<Ballot, CastVote>;
+  /**
+   * Maps each promised ballot to the highest ballot that the promise reported, or to undefined if
+   * that is unknown.
+   */
   readonly reports: Map<Ballot, Ballot | undefined>;
-  /** The highest ballots in which it took part, in which it voted, and that it knows to be decided. */
+  /** The highest ballots that the acceptor took part in, voted in, and knows to be decided. */
   past: Ballot;
   voted: Ballot;
   decided: Ballot;
 }
 
-/** The highest vote below this ballot. */
-const lastBelow = ({ cast, voted }: Told, ballot: Ballot): Ballot =>
+/** Returns the ballot of the acceptor's highest vote below `ballot`. */
+const lastBelow = ({ cast, voted }: AcceptorRecord, ballot: Ballot): Ballot =>
   voted < ballot
     ? voted
     : [...cast.keys()].reduce(
-        (highest, each) => (each < ballot ? Math.max(highest, each) : highest),
+        (highest, votedBallot) => (votedBallot < ballot ? Math.max(highest, votedBallot) : highest),
         NO_BALLOT,
       );
 
 export class Updates {
-  private readonly acceptors: readonly Told[];
-  /** Where each ballot is first seen to have proposed something. */
+  private readonly acceptors: readonly AcceptorRecord[];
+  /** Maps each ballot to the index of the first event that shows a proposal in it. */
   private readonly proposedAt = new Map<Ballot, number>();
   private readonly usedBy = new Map<Ballot, AcceptorSet>();
   private readonly voters = new Map<Ballot, AcceptorSet>();
@@ -50,17 +58,20 @@ export class Updates {
     readonly promises: boolean;
     readonly order: boolean;
   };
-  /** New values are made from what is decided; what is not is proposed again first. */
+  /**
+   * True if leaders derive new values only from decided ones, and first propose an undecided value
+   * again.
+   */
   readonly finishes: boolean;
-  /** Ballots in which something was proposed, ascending; and the place of each. */
+  /** The ballots that proposed a value, in ascending order. */
   readonly proposed: readonly Ballot[];
   private readonly places: ReadonlyMap<Ballot, number>;
 
-  /** Events of each node in its own order; of a log with an order between nodes, in that. */
+  /** `events` must respect each node's order, and the total order if the trace has one. */
   constructor(
     private readonly compiled: Compiled,
     events: readonly TraceEvent[],
-    private readonly haveSameValue: (one: Ballot, other: Ballot) => boolean,
+    private readonly haveSameValue: (a: Ballot, b: Ballot) => boolean,
   ) {
     this.acceptors = compiled.acceptors.map(() => ({
       cast: new Map(),
@@ -81,29 +92,29 @@ export class Updates {
     this.places = new Map(this.proposed.map((ballot, at) => [ballot, at]));
   }
 
-  private see(event: TraceEvent, at: number): void {
+  private see(event: TraceEvent, index: number): void {
     const { rankOf, acceptors, quorums } = this.compiled;
     const acceptor = acceptors.indexOf(event.at);
 
     if (event.kind === 'promise') {
       const ballot = rankOf(event.ballot);
-      const told = this.acceptors[acceptor]!;
-      // Whoever has proposed does not go by what comes later.
-      if (this.knows.order && this.proposedAt.has(ballot) && !told.reports.has(ballot))
-        told.reports.set(ballot, Infinity);
-      const supposed = this.finishes
-        ? told.decided
+      const record = this.acceptors[acceptor]!;
+      // A leader cannot have used a promise that was sent after its proposal.
+      if (this.knows.order && this.proposedAt.has(ballot) && !record.reports.has(ballot))
+        record.reports.set(ballot, Infinity);
+      const inferredReport = this.finishes
+        ? record.decided
         : this.knows.votes
-          ? lastBelow(told, ballot)
+          ? lastBelow(record, ballot)
           : undefined;
-      if (!told.reports.has(ballot))
-        told.reports.set(
+      if (!record.reports.has(ballot))
+        record.reports.set(
           ballot,
           event.votes === undefined || this.finishes
-            ? supposed
+            ? inferredReport
             : Math.max(NO_BALLOT, ...event.votes.map((vote) => rankOf(vote.ballot))),
         );
-      told.past = Math.max(told.past, ballot);
+      record.past = Math.max(record.past, ballot);
     }
     if (
       (event.kind !== 'accept' &&
@@ -114,7 +125,7 @@ export class Updates {
     )
       return;
     const ballot = rankOf(event.ballot);
-    if (!this.proposedAt.has(ballot)) this.proposedAt.set(ballot, at);
+    if (!this.proposedAt.has(ballot)) this.proposedAt.set(ballot, index);
     if (event.kind === 'accept' && event.quorum !== undefined)
       this.usedBy.set(
         ballot,
@@ -122,42 +133,46 @@ export class Updates {
       );
     if (event.kind === 'decided' || event.kind === 'chosen') {
       this.decided.add(ballot);
-      const told = this.acceptors[acceptor];
-      if (told !== undefined) told.decided = Math.max(told.decided, ballot);
+      const record = this.acceptors[acceptor];
+      if (record !== undefined) record.decided = Math.max(record.decided, ballot);
     }
     if (event.kind !== 'accepted') return;
-    const told = this.acceptors[acceptor]!;
-    if (!told.cast.has(ballot)) told.cast.set(ballot, { at, after: told.past });
-    [told.past, told.voted] = [Math.max(told.past, ballot), Math.max(told.voted, ballot)];
+    const record = this.acceptors[acceptor]!;
+    if (!record.cast.has(ballot)) record.cast.set(ballot, { at: index, after: record.past });
+    [record.past, record.voted] = [Math.max(record.past, ballot), Math.max(record.voted, ballot)];
     const voters = (this.voters.get(ballot) ?? 0) | (1 << acceptor);
     this.voters.set(ballot, voters);
     if (includesQuorum(quorums.phase2, voters)) this.decided.add(ballot);
   }
 
-  /** Ballots that were chosen, or that somebody took for chosen; ascending. */
+  /** The ballots that were chosen or that some node considered chosen, in ascending order. */
   get chosen(): Ballot[] {
     return distinct(this.decided);
   }
 
-  /** The ballots whose values can contain the update of this one, up to another one; `surely`: those that cannot be without it. */
-  containing(update: Ballot, upTo = Infinity, surely = false): ReadonlySet<Ballot> {
-    const found = new Set([update]);
-    const others = new Set([NO_BALLOT]);
+  /**
+   * Returns the ballots up to `upTo` whose values can contain `update`. With `requireCertainty`,
+   * returns only those that must contain it.
+   */
+  containing(update: Ballot, upTo = Infinity, requireCertainty = false): ReadonlySet<Ballot> {
+    const withUpdate = new Set([update]);
+    const withoutUpdate = new Set([NO_BALLOT]);
     for (
-      let at = this.places.get(update)! + 1;
-      at < this.proposed.length && this.proposed[at]! <= upTo;
-      at++
+      let index = this.places.get(update)! + 1;
+      index < this.proposed.length && this.proposed[index]! <= upTo;
+      index++
     ) {
-      const ballot = this.proposed[at]!;
-      (this.canBeMadeFrom(ballot, found) && !(surely && this.canBeMadeFrom(ballot, others))
-        ? found
-        : others
+      const ballot = this.proposed[index]!;
+      (this.canBeMadeFrom(ballot, withUpdate) &&
+      !(requireCertainty && this.canBeMadeFrom(ballot, withoutUpdate))
+        ? withUpdate
+        : withoutUpdate
       ).add(ballot);
     }
-    return found;
+    return withUpdate;
   }
 
-  /** Chosen ballots whose update is in the value of none that was chosen next. */
+  /** The chosen ballots whose update cannot be in the next chosen value. */
   get lost(): Ballot[] {
     const { chosen } = this;
     return chosen.filter(
@@ -167,22 +182,25 @@ export class Updates {
     );
   }
 
-  /** True if one of these can be the highest ballot that a quorum reported to this one; 0: none was reported. */
+  /**
+   * Returns true if one of `origins` can be the highest ballot that a quorum reported to `ballot`.
+   * Origin 0 means that no vote was reported.
+   */
   private canBeMadeFrom(ballot: Ballot, origins: ReadonlySet<Ballot>): boolean {
-    const used = this.usedBy.get(ballot) ?? -1;
+    const quorum = this.usedBy.get(ballot) ?? -1;
     for (const origin of origins) {
       if (origin >= ballot) continue;
       if (this.finishes && origin !== NO_BALLOT && this.haveSameValue(origin, ballot)) return true;
-      let [quiet, reporters] = [0, 0];
-      for (const [acceptor, told] of this.acceptors.entries()) {
-        if (((used >>> acceptor) & 1) === 0) continue;
-        const report = told.reports.get(ballot);
+      let [notAboveOrigin, reporters] = [0, 0];
+      for (const [acceptor, record] of this.acceptors.entries()) {
+        if (((quorum >>> acceptor) & 1) === 0) continue;
+        const report = record.reports.get(ballot);
         if (report !== undefined) {
-          if (report <= origin) quiet |= 1 << acceptor;
+          if (report <= origin) notAboveOrigin |= 1 << acceptor;
           if (report === origin) reporters |= 1 << acceptor;
-        } else if (told.reports.has(ballot) || !this.knows.promises) {
-          quiet |= 1 << acceptor;
-          const vote = told.cast.get(origin);
+        } else if (record.reports.has(ballot) || !this.knows.promises) {
+          notAboveOrigin |= 1 << acceptor;
+          const vote = record.cast.get(origin);
           if (
             origin === NO_BALLOT ||
             !this.knows.votes ||
@@ -191,14 +209,20 @@ export class Updates {
             reporters |= 1 << acceptor;
         }
       }
-      if (includesQuorum(this.compiled.quorums.phase1, quiet) && (quiet & reporters) !== 0)
+      if (
+        includesQuorum(this.compiled.quorums.phase1, notAboveOrigin) &&
+        (notAboveOrigin & reporters) !== 0
+      )
         return true;
     }
     return false;
   }
 
-  /** A promise that is not in the log can have come after the vote, and before the ballot proposed anything. */
-  private isBefore({ after, at }: Cast, ballot: Ballot): boolean {
+  /**
+   * Returns true if an unlogged promise for `ballot` could lie after the vote and before the
+   * ballot's proposal.
+   */
+  private isBefore({ after, at }: CastVote, ballot: Ballot): boolean {
     return after < ballot && (!this.knows.order || at < this.proposedAt.get(ballot)!);
   }
 }

@@ -1,4 +1,4 @@
-/** Single-decree Paxos. */
+/** The check profile for single-decree Paxos. */
 import { joinParts } from '../../../trace/parts.js';
 import type { Trace } from '../../../trace/trace.js';
 import type { Analysis } from '../../types/analysis.js';
@@ -10,10 +10,13 @@ import { asLogged } from '../../single-decree/whole.js';
 import { isSerious } from '../../rules/finding.js';
 import { classicDetector, decisionMonitor } from '../multi/decision-monitor.js';
 import { analyzeRegister, changesKnowingly } from '../register/register.js';
+import { findSingleDecreeViolations } from './findings.js';
 
 export const synodProfile: CheckProfile = {
   unit: 'none',
   isStreaming: false,
+  relabelsValues: false,
+  findViolations: findSingleDecreeViolations,
   createMonitor: (context, options) =>
     decisionMonitor(
       (trace) => withClockSkew(withRegisterHint(analyzeInOrder(trace, context), context), context),
@@ -25,22 +28,28 @@ export const synodProfile: CheckProfile = {
 };
 
 /** The rules that hold only for a value that never changes. */
-const OF_ONE_VALUE: ReadonlySet<string> = new Set([
+const FIXED_VALUE_RULES: ReadonlySet<string> = new Set([
   'agreement',
   'accept-takes-highest-vote',
   'decision-stable',
 ]);
 
-/** A register that declares the wrong profile seems to choose several values, so the report suggests the right one. `drive` makes this test itself. */
+/**
+ * Flags a trace that would pass as a register, so that the report can suggest that profile: a
+ * register declared as single-decree appears to choose several values. `drive` runs its own version
+ * of this test.
+ */
 function withRegisterHint(analysis: Analysis, context: CheckContext): Analysis {
   const { trace, impact, findings } = analysis;
   if (impact !== 'counterexample' || context.spots.trust === 'harness') return analysis;
   if (
-    !findings.filter(isSerious).every(({ rule }) => OF_ONE_VALUE.has(rule)) ||
+    !findings.filter(isSerious).every(({ rule }) => FIXED_VALUE_RULES.has(rule)) ||
     !changesKnowingly(trace.events)
   )
     return analysis;
-  const register: Trace = { ...trace, header: { ...trace.header, profile: 'register' } };
-  const asRegister = analyzeRegister([register], { ...context, options: {} });
-  return isClean(asRegister) && asRegister.tested ? { ...analysis, changes: true } : analysis;
+  const registerTrace: Trace = { ...trace, header: { ...trace.header, profile: 'register' } };
+  const registerAnalysis = analyzeRegister([registerTrace], { ...context, options: {} });
+  return isClean(registerAnalysis) && registerAnalysis.tested
+    ? { ...analysis, changes: true }
+    : analysis;
 }

@@ -10,10 +10,13 @@ import type { CheckProfile } from '../../types/profile.js';
 import { WholeChecker } from './checker.js';
 import { WholeMonitor } from './monitor.js';
 import { inOrder } from './order.js';
+import { findingsOfWhole } from './core.js';
 
 export const wholeLogProfile: CheckProfile = {
   unit: 'slot',
   isStreaming: true,
+  relabelsValues: false,
+  findViolations: ({ header, events }) => findingsOfWhole(header, events),
   createMonitor: (context) => new WholeMonitor(context),
   analyzeParts(traces, context) {
     const trace = inOrder(joinParts(traces), context.spots);

@@ -19,9 +19,9 @@ import { slotsNamed } from '../slots/slots.js';
 import { shrink } from '../../../shrink.js';
 
 const RUNS = process.env.PAXCHECK_SLOW === 'all' ? 2_000 : process.env.PAXCHECK_SLOW ? 50 : 20;
-const KINDS = configuredHeader('').complete;
+const EVENT_KINDS = configuredHeader('').complete;
 
-interface Case {
+interface TestCase {
   readonly seed: number;
   readonly steps: number;
   readonly slots: number;
@@ -29,12 +29,12 @@ interface Case {
   readonly bug?: ConfigurationBug | undefined;
 }
 
-function runOf({ seed, steps, slots, hidden, bug }: Case): {
+function generateRun({ seed, steps, slots, hidden, bug }: TestCase): {
   readonly header: TraceHeader;
   readonly events: readonly TraceEvent[];
 } {
-  const next = randomNumbers(seed, 2);
-  const random = (): number => next() / 2 ** 32;
+  const nextRandom = randomNumbers(seed, 2);
+  const random = (): number => nextRandom() / 2 ** 32;
   const events = logRun({
     steps,
     slots,
@@ -42,20 +42,27 @@ function runOf({ seed, steps, slots, hidden, bug }: Case): {
     isConfigured: true,
     ...(bug !== undefined && { bug }),
   });
-  // A configuration that no line tells of is not supposed: of these all stay, and come late if they are said to be hidden.
-  const kept = events.filter(
+  // The checker never infers a configuration, so "hidden" `configure` events are moved to the end
+  // instead of dropped.
+  const untrimmedRun = events.filter(
     ({ kind }) => !hidden.includes(kind) || kind === 'configure' || random() < 0.5,
   );
-  const isLate = ({ kind }: TraceEvent): boolean =>
+  const isDeferred = ({ kind }: TraceEvent): boolean =>
     kind === 'configure' && hidden.includes('configure');
   const header = configuredHeader(
     'a run',
-    KINDS.filter((kind) => !hidden.includes(kind)),
+    EVENT_KINDS.filter((kind) => !hidden.includes(kind)),
   );
-  return { header, events: [...kept.filter((event) => !isLate(event)), ...kept.filter(isLate)] };
+  return {
+    header,
+    events: [
+      ...untrimmedRun.filter((event) => !isDeferred(event)),
+      ...untrimmedRun.filter(isDeferred),
+    ],
+  };
 }
 
-const traceOf = ({ header, events }: ReturnType<typeof runOf>): Trace => ({
+const toTrace = ({ header, events }: ReturnType<typeof generateRun>): Trace => ({
   file: 'run',
   header,
   headerLine: 1,
@@ -67,15 +74,21 @@ const cases = fc.record({
   seed: fc.integer(),
   steps: fc.integer({ min: 50, max: 250 }),
   slots: fc.integer({ min: 2, max: 6 }),
-  hidden: fc.oneof(fc.constant([]), fc.subarray(KINDS.filter((kind) => kind !== 'restart'))),
+  hidden: fc.oneof(fc.constant([]), fc.subarray(EVENT_KINDS.filter((kind) => kind !== 'restart'))),
   bug: fc.option(fc.constantFrom(...CONFIGURATION_BUGS), { nil: undefined }),
 });
-const correct = cases.map((data): Case => ({ ...data, bug: undefined }));
+const correctCases = cases.map((testCase): TestCase => ({ ...testCase, bug: undefined }));
 
-/** What is in force in a slot, found by the rule itself from all lines of the log, the first of each epoch. */
-function headerIn({ header, events }: ReturnType<typeof runOf>, slot: number): TraceHeader {
+/**
+ * Returns the header in force in a slot, computed by the model's definition from the first event of
+ * each epoch.
+ */
+function expectedHeaderForSlot(
+  { header, events }: ReturnType<typeof generateRun>,
+  slot: number,
+): TraceHeader {
   const acceptors = acceptorsOf(header);
-  const all = events
+  const configurations = events
     .filter((event) => event.kind === 'configure')
     .map((event) => ({
       epoch: Number(event.epoch),
@@ -84,79 +97,84 @@ function headerIn({ header, events }: ReturnType<typeof runOf>, slot: number): T
       members: 0,
       quorums: quorumsOf(ruleOf(event, acceptors), acceptors),
     }));
-  const told = all.filter(
-    ({ epoch }, at) => all.findIndex((other) => other.epoch === epoch) === at,
+  const firstPerEpoch = configurations.filter(
+    ({ epoch }, at) => configurations.findIndex((other) => other.epoch === epoch) === at,
   );
-  return { ...header, quorums: configurationOf(slot, told)?.rule ?? header.quorums };
+  return { ...header, quorums: configurationOf(slot, firstPerEpoch)?.rule ?? header.quorums };
 }
 
-/** Every slot by itself, under the configuration that is in force there by the rule: slow and obvious. */
-function wrongSlots(run: ReturnType<typeof runOf>): number[] {
+/**
+ * The reference implementation: checks each slot separately under its configuration, and returns
+ * the violating slots.
+ */
+function findViolatingSlots(run: ReturnType<typeof generateRun>): number[] {
   const slots = [...new Set(run.events.flatMap((event) => slotsNamed(event)))];
-  const trace = traceOf(run);
+  const trace = toTrace(run);
   return slots.filter((slot) => {
-    const projector = new LogProjector(run.header, [slot], () => headerIn(run, slot));
+    const projector = new LogProjector(run.header, [slot], () => expectedHeaderForSlot(run, slot));
     for (const { event, line } of trace.events) projector.feed(event, line);
-    const { trace: single } = projector.traces(trace)[0]!;
-    return findingsIn(compile(single), single.events).some(({ severity }) => isOfSafety(severity));
+    const { trace: slotTrace } = projector.traces(trace)[0]!;
+    return findingsIn(compile(slotTrace), slotTrace.events).some(({ severity }) =>
+      isOfSafety(severity),
+    );
   });
 }
 
-describe('logs in which configurations change', () => {
-  it(`of correct clusters break no rule, whatever is hidden (${RUNS} runs)`, () => {
-    let conforming = 0;
+describe('Multi-Paxos traces with reconfiguration', () => {
+  it(`finds no safety violation in correct clusters, whichever event kinds are hidden (${RUNS} runs)`, () => {
+    let conformingCount = 0;
     fc.assert(
-      fc.property(correct, (data) => {
-        const result = checkLog(traceOf(runOf(data)));
+      fc.property(correctCases, (testCase) => {
+        const result = checkLog(toTrace(generateRun(testCase)));
         expect(result.findings.filter(({ severity }) => isOfSafety(severity))).toEqual([]);
         if (result.verdict === 'conforms' && result.exercised['configuration-of-slot']! > 0)
-          conforming++;
+          conformingCount++;
       }),
       { numRuns: RUNS },
     );
-    expect(conforming).toBeGreaterThan(RUNS / 4);
+    expect(conformingCount).toBeGreaterThan(RUNS / 4);
   });
 
-  it(`are wrong in the slots that are wrong by themselves under their configuration, and in no others (${RUNS} runs, with and without bugs)`, () => {
-    let wrong = 0;
+  it(`reports only slots that violate a rule under their own configuration (${RUNS} runs, with and without bugs)`, () => {
+    let violations = 0;
     fc.assert(
-      fc.property(cases, (data) => {
-        const run = runOf({
-          ...data,
-          hidden: [...data.hidden].filter((kind) => kind !== 'propose'),
+      fc.property(cases, (testCase) => {
+        const run = generateRun({
+          ...testCase,
+          hidden: [...testCase.hidden].filter((kind) => kind !== 'propose'),
         });
-        // What everybody has trimmed is not judged any more; here it is.
-        const kept = { ...run, events: run.events.filter(({ kind }) => kind !== 'trim') };
-        const expected = wrongSlots(kept);
-        const { findings } = checkLog(traceOf(kept), {
+        // Drop `trim` events, because the checker skips trimmed slots and the reference does not.
+        const untrimmedRun = { ...run, events: run.events.filter(({ kind }) => kind !== 'trim') };
+        const expected = findViolatingSlots(untrimmedRun);
+        const { findings } = checkLog(toTrace(untrimmedRun), {
           explorations: { left: 0 },
           maxErrors: Infinity,
         });
-        const found = new Set(
+        const reportedSlots = new Set(
           findings
             .filter(({ severity, slot }) => slot !== undefined && isOfSafety(severity))
             .map(({ slot }) => slot),
         );
-        expect(found.size > 0).toBe(expected.length > 0);
-        for (const slot of found) expect(expected).toContain(slot);
-        wrong += expected.length;
+        expect(reportedSlots.size > 0).toBe(expected.length > 0);
+        for (const slot of reportedSlots) expect(expected).toContain(slot);
+        violations += expected.length;
       }),
       { numRuns: RUNS },
     );
-    expect(wrong).toBeGreaterThan(RUNS / 20);
+    expect(violations).toBeGreaterThan(RUNS / 20);
   });
 
-  it(`are judged the same whether what events make of a decision is remembered or not (${RUNS} runs)`, () => {
+  it(`gives the same result with and without the transition cache (${RUNS} runs)`, () => {
     fc.assert(
-      fc.property(cases, (data) => {
+      fc.property(cases, (testCase) => {
         const [one, other] = [true, false].map((remember) => {
-          const trace = traceOf(runOf(data));
-          const log = new LogChecker(trace.header, { remember });
-          for (const { event, line } of trace.events) log.feed(event, line);
+          const trace = toTrace(generateRun(testCase));
+          const checker = new LogChecker(trace.header, { remember });
+          for (const { event, line } of trace.events) checker.feed(event, line);
           return {
-            exercised: log.end(),
-            suspicions: [...log.suspicions.values()],
-            findings: log.findings,
+            exercised: checker.end(),
+            suspicions: [...checker.suspicions.values()],
+            findings: checker.findings,
           };
         }) as [object, object];
         expect(one).toEqual(other);
@@ -165,20 +183,20 @@ describe('logs in which configurations change', () => {
     );
   });
 
-  it(`and were written node by node break no rule if their cluster was correct (${RUNS} runs)`, async () => {
-    let conforming = 0;
+  it(`finds no safety violation in per-node traces of correct clusters (${RUNS} runs)`, async () => {
+    let conformingCount = 0;
     await fc.assert(
-      fc.asyncProperty(correct, async (data) => {
-        const result = await checkNodes(data);
+      fc.asyncProperty(correctCases, async (testCase) => {
+        const result = await checkNodes(testCase);
         expect(result.findings.filter(({ severity }) => isOfSafety(severity))).toEqual([]);
-        if (result.verdict === 'conforms') conforming++;
+        if (result.verdict === 'conforms') conformingCount++;
       }),
       { numRuns: RUNS },
     );
-    expect(conforming).toBeGreaterThan(RUNS / 5);
+    expect(conformingCount).toBeGreaterThan(RUNS / 5);
   });
 
-  const dataOf = (seed: number, bug: ConfigurationBug): Case => ({
+  const caseWithBug = (seed: number, bug: ConfigurationBug): TestCase => ({
     seed,
     steps: 300,
     slots: 6,
@@ -188,12 +206,16 @@ describe('logs in which configurations change', () => {
   const seeds = Array.from({ length: 100 }, (_, seed) => seed);
 
   it.each(CONFIGURATION_BUGS)(
-    '"%s" is found in one of 100 runs at most, and can cost agreement',
+    'finds the bug "%s" within 100 runs and shows that it can violate agreement',
     (bug) => {
       const seed =
-        seeds.find((each) => checkLog(traceOf(runOf(dataOf(each, bug)))).verdict === 'unsafe') ??
-        -1;
-      const { first, consequence, findings } = checkLog(traceOf(runOf(dataOf(seed, bug))));
+        seeds.find(
+          (candidateSeed) =>
+            checkLog(toTrace(generateRun(caseWithBug(candidateSeed, bug)))).verdict === 'unsafe',
+        ) ?? -1;
+      const { first, consequence, findings } = checkLog(
+        toTrace(generateRun(caseWithBug(seed, bug))),
+      );
       expect([first?.rule === 'configuration-of-slot', consequence?.consequence.kind]).toEqual([
         bug !== CONFIGURATION_BUGS[0],
         'disagreement',
@@ -203,16 +225,17 @@ describe('logs in which configurations change', () => {
   );
 
   it.each(CONFIGURATION_BUGS)(
-    '"%s" is found in the lines of single nodes, too, in one of 100 runs at most',
+    'finds the bug "%s" in per-node traces within 100 runs',
     async (bug) => {
       for (const seed of seeds) {
-        const { findings, consequence } = await checkNodes(dataOf(seed, bug), 0);
-        const wrong = findings.filter(({ severity }) => isOfSafety(severity));
-        if (wrong.length === 0) continue;
-        expect([wrong[0]!.rule === 'configuration-of-slot', wrong[0]!.slot === undefined]).toEqual(
-          Array.from({ length: 2 }, () => bug !== CONFIGURATION_BUGS[0]),
-        );
-        // Told where it is found, or it is not told that it costs anything.
+        const { findings, consequence } = await checkNodes(caseWithBug(seed, bug), 0);
+        const violations = findings.filter(({ severity }) => isOfSafety(severity));
+        if (violations.length === 0) continue;
+        expect([
+          violations[0]!.rule === 'configuration-of-slot',
+          violations[0]!.slot === undefined,
+        ]).toEqual(Array.from({ length: 2 }, () => bug !== CONFIGURATION_BUGS[0]));
+        // A reported safety impact must belong to a reported finding.
         if (consequence !== undefined) expect(findings).toContain(consequence.finding);
         return;
       }
@@ -221,19 +244,25 @@ describe('logs in which configurations change', () => {
   );
 });
 
-/** The same run as each of its nodes would have logged it, all in one file. */
-async function checkNodes(data: Case, left?: number): ReturnType<typeof checkLogParts> {
-  const run = runOf({ ...data, hidden: data.hidden.filter((kind) => kind !== 'configure') });
+/** Checks the run as per-node traces that share one file. */
+async function checkNodes(
+  testCase: TestCase,
+  impactSearches?: number,
+): ReturnType<typeof checkLogParts> {
+  const run = generateRun({
+    ...testCase,
+    hidden: testCase.hidden.filter((kind) => kind !== 'configure'),
+  });
   const header: TraceHeader = { ...run.header, order: 'per-node' };
   const counts = new Map<string, number>();
-  const numbered = run.events
+  const indexedEvents = run.events
     .filter(({ kind }) => kind !== 'trim')
     .map((event): TraceEvent => {
       const i = counts.get(event.at) ?? 0;
       counts.set(event.at, i + 1);
       return { ...event, i };
     });
-  const lines = header.nodes.flatMap(({ id }) => numbered.filter(({ at }) => at === id));
+  const lines = header.nodes.flatMap(({ id }) => indexedEvents.filter(({ at }) => at === id));
   const open = async function* () {
     yield Buffer.from(writeTrace(header, lines));
   };
@@ -244,7 +273,7 @@ async function checkNodes(data: Case, left?: number): ReturnType<typeof checkLog
         open,
       },
     ],
-    left === undefined ? {} : { explorations: { left } },
+    impactSearches === undefined ? {} : { explorations: { left: impactSearches } },
   );
 }
 
@@ -283,13 +312,13 @@ const phase2 = (
   })),
   { at: 'l1', kind: 'decided', slot, value },
 ];
-const checked = (events: readonly TraceEvent[], complete = KINDS) =>
-  checkLog(traceOf({ header: configuredHeader('by hand', complete), events }));
-const OLD = ['a1', 'a2', 'a3'];
-const NEW = ['a3', 'a4', 'a5'];
+const checkEvents = (events: readonly TraceEvent[], complete = EVENT_KINDS) =>
+  checkLog(toTrace({ header: configuredHeader('by hand', complete), events }));
+const OLD_MEMBERS = ['a1', 'a2', 'a3'];
+const NEW_MEMBERS = ['a3', 'a4', 'a5'];
 
 describe('configurations', () => {
-  it('are in force as the rule says, in whatever order epochs are told (100 lists of epochs)', () => {
+  it('selects the configuration that the model defines, in any order of epochs (100 lists of epochs)', () => {
     const lists = fc.array(fc.record({ epoch: fc.nat(8), from: fc.nat(9), first: fc.nat(4) }), {
       maxLength: 8,
     });
@@ -307,7 +336,7 @@ describe('configurations', () => {
         for (const event of events) configurations.learn(event);
         for (let slot = 0; slot < 10; slot++)
           expect(configurations.headerIn(slot).quorums).toEqual(
-            headerIn({ header: configuredHeader(''), events }, slot).quorums,
+            expectedHeaderForSlot({ header: configuredHeader(''), events }, slot).quorums,
           );
       }),
       { numRuns: 100 },
@@ -323,172 +352,184 @@ describe('configurations', () => {
       [0b00100],
     ],
     ['sets', { kind: 'sets', phase1: [['a3', 'a4']], phase2: [['a3', 'a4']] }, [0b01100]],
-  ] as const)('of kind %s are those of the members alone', (_kind, quorums, expected) => {
+  ] as const)('builds quorums of kind %s from members only', (_kind, quorums, expected) => {
     const rule = ruleOf(
-      { members: NEW, quorums: structuredClone(quorums) as ConfigureEvent['quorums'] },
+      { members: NEW_MEMBERS, quorums: structuredClone(quorums) as ConfigureEvent['quorums'] },
       ACCEPTORS,
     );
-    const { phase1: one, phase2: two } = quorumsOf(rule, ACCEPTORS);
-    expect([[...one].sort((x, y) => x - y), [...two].sort((x, y) => x - y)]).toEqual([
+    const { phase1: one, phase2: phase2Quorums } = quorumsOf(rule, ACCEPTORS);
+    expect([[...one].sort((x, y) => x - y), [...phase2Quorums].sort((x, y) => x - y)]).toEqual([
       expected,
       expected,
     ]);
   });
 
-  it('are those of slots, not of lines: a promise crosses them, and those who are no members count for nothing', () => {
+  it('applies configurations per slot: a promise spans them, and non-members count in no quorum', () => {
     const events = [
       ...phase1(1, ACCEPTORS),
-      configure('p1', 1, 3, NEW),
+      configure('p1', 1, 3, NEW_MEMBERS),
       ...phase2(2, 1, 'x', ['a1', 'a2', 'a5']),
       ...phase2(3, 1, 'y', ['a1', 'a3', 'a4']),
     ];
-    expect(checked(events)).toMatchObject({ verdict: 'conforms', findings: [] });
-    const wrong = [
+    expect(checkEvents(events)).toMatchObject({ verdict: 'conforms', findings: [] });
+    const violations = [
       ...phase1(1, ACCEPTORS),
-      configure('p1', 1, 3, NEW),
+      configure('p1', 1, 3, NEW_MEMBERS),
       ...phase2(3, 1, 'y', ['a1', 'a2', 'a3']),
     ];
-    expect(checked(wrong)).toMatchObject({
+    expect(checkEvents(violations)).toMatchObject({
       verdict: 'unsafe',
       first: { rule: 'decision-has-quorum', slot: 3 },
     });
   });
 
-  it('hold for a quorum that is named', () => {
-    const named = (quorum: readonly string[]): TraceEvent[] => [
+  it("checks a named quorum against the slot's configuration", () => {
+    const withNamedQuorum = (quorum: readonly string[]): TraceEvent[] => [
       ...phase1(1, ACCEPTORS),
       ...phase1(2, ACCEPTORS),
-      configure('p1', 1, 3, NEW),
+      configure('p1', 1, 3, NEW_MEMBERS),
       { at: 'p1', kind: 'propose', value: 'y' },
       { at: 'p1', kind: 'accept', ballot: 2, slot: 3, value: 'y', quorum: [...quorum] },
     ];
-    expect(checked(named(['a4', 'a5'])).findings).toEqual([]);
-    expect(checked(named(['a1', 'a2'])).first).toMatchObject({
+    expect(checkEvents(withNamedQuorum(['a4', 'a5'])).findings).toEqual([]);
+    expect(checkEvents(withNamedQuorum(['a1', 'a2'])).first).toMatchObject({
       rule: 'accept-has-quorum',
       slot: 3,
       blocked: [{ numbers: '2 of 5 acceptors promised ballot 2; needed: any 2 of a3, a4, a5' }],
     });
   });
 
-  it('whose own quorums do not meet are told where they are adopted', () => {
+  it('reports non-intersecting quorums at the line that adopts them', () => {
     const events = [
       ...phase1(1, ACCEPTORS),
-      configure('p1', 1, 3, NEW, { kind: 'flexible', phase1: 1, phase2: 2 }),
+      configure('p1', 1, 3, NEW_MEMBERS, { kind: 'flexible', phase1: 1, phase2: 2 }),
     ];
-    expect(checked(events)).toMatchObject({
+    expect(checkEvents(events)).toMatchObject({
       verdict: 'unsafe',
       first: { rule: 'quorums-intersect', line: 8, at: 'p1' },
     });
   });
 
-  it('may be that of the header, as epoch 0, if they say the same', () => {
-    const events = [configure('p1', 0, 1, OLD), ...phase1(1, OLD), ...phase2(1, 1, 'x', OLD)];
-    expect(checked(events).verdict).toBe('conforms');
-    expect(checked([configure('p1', 0, 1, NEW), ...events.slice(1)])).toMatchObject({
+  it('accepts a configure event for epoch 0 only if it matches the header', () => {
+    const events = [
+      configure('p1', 0, 1, OLD_MEMBERS),
+      ...phase1(1, OLD_MEMBERS),
+      ...phase2(1, 1, 'x', OLD_MEMBERS),
+    ];
+    expect(checkEvents(events).verdict).toBe('conforms');
+    expect(checkEvents([configure('p1', 0, 1, NEW_MEMBERS), ...events.slice(1)])).toMatchObject({
       verdict: 'unsafe',
       first: { rule: 'configuration-of-slot', line: 2 },
     });
   });
 
-  it('of a node that neither leads nor learns cost nothing, if nobody else holds them', () => {
+  it('treats a conflicting configuration as harmless unless a leader or learner holds it', () => {
     const events = [
       ...phase1(1, ACCEPTORS),
-      configure('p1', 1, 3, NEW),
-      configure('a1', 1, 3, OLD),
+      configure('p1', 1, 3, NEW_MEMBERS),
+      configure('a1', 1, 3, OLD_MEMBERS),
     ];
-    expect(checked(events)).toMatchObject({
+    expect(checkEvents(events)).toMatchObject({
       verdict: 'deviates',
       first: { rule: 'configuration-of-slot', at: 'a1' },
     });
-    expect(checked([...events, configure('l1', 1, 3, OLD)]).verdict).toBe('unsafe');
+    expect(checkEvents([...events, configure('l1', 1, 3, OLD_MEMBERS)]).verdict).toBe('unsafe');
   });
 
-  it('that are told out of order are found', () => {
+  it('reports epochs that start out of order', () => {
     const events = [
       ...phase1(1, ACCEPTORS),
-      configure('p1', 2, 3, NEW),
-      configure('p1', 1, 5, OLD),
+      configure('p1', 2, 3, NEW_MEMBERS),
+      configure('p1', 1, 5, OLD_MEMBERS),
     ];
-    expect(checked(events)).toMatchObject({
+    expect(checkEvents(events)).toMatchObject({
       verdict: 'unsafe',
       first: { rule: 'configuration-of-slot', line: 9, blocked: [{ conjunct: 'epochs-in-order' }] },
     });
   });
 
-  it('that come to light late are judged as they are: of other quorums, by other votes, and not known in time only where all of them are logged', () => {
-    const late = (voters: readonly string[]): TraceEvent[] => [
+  it('rechecks slots under a late configuration, and reports the delay only if configure events are complete', () => {
+    const withLateConfiguration = (voters: readonly string[]): TraceEvent[] => [
       ...phase1(1, ACCEPTORS),
       ...phase2(3, 1, 'y', voters),
-      configure('l1', 1, 3, NEW),
+      configure('l1', 1, 3, NEW_MEMBERS),
     ];
-    const partial = KINDS.filter((kind) => kind !== 'configure');
-    expect(checked(late(['a4', 'a5']), partial).verdict).toBe('conforms');
-    expect(checked(late(['a1', 'a2']), partial)).toMatchObject({
+    const kindsWithoutConfigure = EVENT_KINDS.filter((kind) => kind !== 'configure');
+    expect(checkEvents(withLateConfiguration(['a4', 'a5']), kindsWithoutConfigure).verdict).toBe(
+      'conforms',
+    );
+    expect(checkEvents(withLateConfiguration(['a1', 'a2']), kindsWithoutConfigure)).toMatchObject({
       verdict: 'unsafe',
       first: { rule: 'decision-has-quorum', slot: 3 },
     });
-    expect(checked(late(['a3', 'a4']))).toMatchObject({
+    expect(checkEvents(withLateConfiguration(['a3', 'a4']))).toMatchObject({
       verdict: 'unsafe',
       first: { rule: 'configuration-of-slot', at: 'l1', because: [9] },
     });
-    // A majority of four meets one of three of them.
+    // Every majority of the four acceptors intersects every majority of the original three.
     expect(
-      checked([...late(['a1', 'a2', 'a3']).slice(0, -1), configure('l1', 1, 3, [...OLD, 'a4'])]),
+      checkEvents([
+        ...withLateConfiguration(['a1', 'a2', 'a3']).slice(0, -1),
+        configure('l1', 1, 3, [...OLD_MEMBERS, 'a4']),
+      ]),
     ).toMatchObject({ verdict: 'deviates', consequence: undefined });
   });
 
-  it('that come to light after more slots than are looked into leave it open', () => {
+  it('is inconclusive if a late configuration affects more slots than are examined', () => {
     const slots = Array.from({ length: 60 }, (_, slot) => slot);
     const events = [
       ...phase1(1, ACCEPTORS),
       ...slots.flatMap((slot) => phase2(slot, 1, `v${slot}`, ['a3', 'a4', 'a5', 'a1', 'a2'])),
-      configure('l1', 1, 0, NEW),
+      configure('l1', 1, 0, NEW_MEMBERS),
     ];
     expect(
-      checked(
+      checkEvents(
         events,
-        KINDS.filter((kind) => kind !== 'configure'),
+        EVENT_KINDS.filter((kind) => kind !== 'configure'),
       ),
     ).toMatchObject({ verdict: 'inconclusive', log: { unexplored: 10 } });
   });
 
-  it('of slots that everybody had trimmed leave it open', () => {
+  it('is inconclusive if a late configuration affects slots that every node has trimmed', () => {
     const events = [
       ...phase1(1, ACCEPTORS),
-      ...phase2(0, 1, 'x', OLD),
+      ...phase2(0, 1, 'x', OLD_MEMBERS),
       ...ACCEPTORS.map((at): TraceEvent => ({ at, kind: 'trim', upto: 0 })),
-      configure('l1', 1, 0, NEW),
+      configure('l1', 1, 0, NEW_MEMBERS),
     ];
     expect(
-      checked(
+      checkEvents(
         events,
-        KINDS.filter((kind) => kind !== 'configure'),
+        EVENT_KINDS.filter((kind) => kind !== 'configure'),
       ),
     ).toMatchObject({ verdict: 'inconclusive', log: { notJudged: 1 } });
   });
 
-  it('may be 10,000 and no more', () => {
-    const log = new LogChecker(configuredHeader(''));
+  it('accepts 10,000 configurations and rejects the next', () => {
+    const checker = new LogChecker(configuredHeader(''));
     const adopt = (epoch: number): boolean =>
-      log.feed(configure('p1', epoch, epoch, epoch % 2 === 0 ? OLD : NEW), epoch);
+      checker.feed(
+        configure('p1', epoch, epoch, epoch % 2 === 0 ? OLD_MEMBERS : NEW_MEMBERS),
+        epoch,
+      );
     for (let epoch = 1; epoch <= 10_000; epoch++) adopt(epoch);
     expect(() => adopt(10_001)).toThrow('more than 10000 configurations');
   });
 
-  it('stay with what is left of a log that is shrunk', () => {
+  it('keeps the configure event when a trace is minimized', () => {
     const events: TraceEvent[] = [
       ...phase1(1, ACCEPTORS),
-      ...phase2(0, 1, 'x', OLD),
-      configure('p1', 1, 3, NEW),
-      ...phase2(3, 1, 'y', NEW),
+      ...phase2(0, 1, 'x', OLD_MEMBERS),
+      configure('p1', 1, 3, NEW_MEMBERS),
+      ...phase2(3, 1, 'y', NEW_MEMBERS),
       { at: 'l2', kind: 'decided', slot: 3, value: 'z' },
     ];
-    const trace = traceOf({
+    const trace = toTrace({
       header: configuredHeader('by hand', []),
       events: events.filter(({ at }) => at !== 'l1'),
     });
-    const small = shrink(trace)!;
-    expect([small.finding.rule, small.events.map(({ kind }) => kind)]).toEqual([
+    const minimized = shrink(trace)!;
+    expect([minimized.finding.rule, minimized.events.map(({ kind }) => kind)]).toEqual([
       'agreement',
       ['configure', 'accepted', 'accepted', 'decided'],
     ]);

@@ -1,4 +1,7 @@
-/** Configurations of a log: whose quorums are in force in which slots, and whether the nodes agree about that. */
+/**
+ * Tracks reconfigurations of a replicated log: which quorums are in force in which slots, and
+ * whether the nodes agree on that.
+ */
 import { quorumsIntersect } from '../../../../../model/rules/cluster-rules.js';
 import { allows } from '../../../../../model/guard.js';
 import type { Configuration } from '../../../../../model/configuration.js';
@@ -17,37 +20,37 @@ import { CUT_HINT, LOG_LIMITS } from '../slots/limits.js';
 import type { Use } from './used-slots.js';
 import { LogUses } from './used-slots.js';
 
-/** An epoch as it was told first. */
-interface Known extends Configuration {
-  /** Where it was told; undefined for that of the header. */
+/** An epoch's configuration as it was first logged. */
+interface EpochRecord extends Configuration {
+  /** The node and line that first logged the epoch. Undefined for the header's configuration. */
   readonly by: { readonly at: string; readonly line: number } | undefined;
-  /** Null: the sets can be listed again. */
+  /** Null if the quorums are explicit sets, which can be rebuilt from `quorums`. */
   readonly rule: QuorumRule | null;
-  /** How many epochs were known before. */
+  /** The number of epochs that were known before this one. */
   readonly order: number;
   readonly held: Held[];
   readonly adopters: Set<string>;
-  /** It was told already that a slot was used without it. */
+  /** True once a use of a slot before this epoch's adoption has been reported. */
   isLate: boolean;
 }
 
 export class Configurations {
   readonly uses: LogUses;
-  /** What was found, and what it may cost. The first 100. */
+  /** The first 100 configuration conflicts, each with the quorums that decide its safety impact. */
   readonly disputes: Dispute[] = [];
-  /** Findings beyond these. */
+  /** The number of further conflicts that were not recorded. */
   untold = 0;
-  /** Some node has adopted a configuration. */
+  /** True once some node has adopted a new epoch. */
   isChanging = false;
   private readonly acceptors: readonly string[];
-  /** By epoch. */
-  private readonly epochs: Known[];
-  /** Those in force somewhere, by where they begin. */
-  private readonly stairs: Known[];
-  /** Each once, by its sets. */
+  /** All known epochs, sorted by epoch number. */
+  private readonly epochs: EpochRecord[];
+  /** The epochs that are in force in some slot, sorted by their first slot. */
+  private readonly stairs: EpochRecord[];
+  /** Interns quorum systems by their sets. */
   private readonly quorums = new Map<string, Quorums>();
   private listed = 0;
-  /** Those of which it was told whether they meet. */
+  /** The quorum systems that were already checked for intersection. */
   private readonly judged = new Set<Quorums>();
 
   constructor(
@@ -56,9 +59,9 @@ export class Configurations {
   ) {
     this.acceptors = acceptorsOf(header);
     this.uses = new LogUses(header);
-    this.quorums.set(textOf(initial), initial);
+    this.quorums.set(quorumsKey(initial), initial);
     this.judged.add(initial);
-    const members = [...initial.phase1, ...initial.phase2].reduce((all, set) => all | set, 0);
+    const members = [...initial.phase1, ...initial.phase2].reduce((union, set) => union | set, 0);
     const first: Configuration = { epoch: 0, from: 0, members, quorums: initial };
     this.epochs = [
       {
@@ -74,24 +77,27 @@ export class Configurations {
     this.stairs = [...this.epochs];
   }
 
-  /** How many epochs are known, that of the header included. */
+  /** The number of known epochs, including the header's. */
   get size(): number {
     return this.epochs.length;
   }
 
-  /** The configuration in force: as `configurationOf` of model/configuration.ts has it, and quicker; a test says that they agree. */
-  inForce(slot: number): Configuration & Pick<Known, 'by' | 'order'> {
+  /**
+   * Returns the configuration in force in a slot, by binary search. configurations.test.ts compares
+   * it with the definition in model/configuration.ts.
+   */
+  inForce(slot: number): Configuration & Pick<EpochRecord, 'by' | 'order'> {
     return this.knownAt(slot);
   }
 
-  /** The header as it holds in this slot. */
+  /** Returns the header with the quorums that are in force in a slot. */
   headerIn(slot: number): TraceHeader {
     if (!this.isChanging) return this.header;
     const { rule, quorums } = this.knownAt(slot);
     return { ...this.header, quorums: rule ?? setsRule(quorums, this.acceptors) };
   }
 
-  private knownAt(slot: number): Known {
+  private knownAt(slot: number): EpochRecord {
     let [low, high] = [0, this.stairs.length - 1];
     while (low < high) {
       const middle = (low + high + 1) >> 1;
@@ -101,127 +107,167 @@ export class Configurations {
     return this.stairs[low]!;
   }
 
-  /** What is in force, for those who do not judge. Throws LimitError. */
+  /** Records a configuration without checking any rule. Throws LimitError if there are too many. */
   learn(event: ConfigureEvent): void {
-    const said = this.saidBy(event);
-    const place = placeIn(this.epochs, said.epoch);
-    if (this.epochs[place]?.epoch !== said.epoch) this.add(place, said, event, 0);
+    const configuration = this.saidBy(event);
+    const index = indexOfEpoch(this.epochs, configuration.epoch);
+    if (this.epochs[index]?.epoch !== configuration.epoch) this.add(index, configuration, event, 0);
   }
 
-  /** A node adopts a configuration; true if nobody did before. Throws LimitError if there is too much to keep. */
-  adopt(bench: Bench, event: ConfigureEvent, line: number): boolean {
-    const said = this.saidBy(event);
-    const place = placeIn(this.epochs, said.epoch);
-    const first = this.epochs[place]?.epoch === said.epoch ? this.epochs[place] : undefined;
-    const known = first ?? this.add(place, said, event, line);
-    const others =
+  /**
+   * Checks a node's adoption of a configuration, and returns true if the epoch is new. Throws
+   * LimitError if there are too many configurations.
+   */
+  adopt(checkerContext: Bench, event: ConfigureEvent, line: number): boolean {
+    const configuration = this.saidBy(event);
+    const index = indexOfEpoch(this.epochs, configuration.epoch);
+    const first =
+      this.epochs[index]?.epoch === configuration.epoch ? this.epochs[index] : undefined;
+    const epochRecord = first ?? this.add(index, configuration, event, line);
+    const neighbors =
       first === undefined
-        ? [this.epochs[place - 1], this.epochs[place + 1]].filter((each) => each !== undefined)
+        ? [this.epochs[index - 1], this.epochs[index + 1]].filter(
+            (neighbor) => neighbor !== undefined,
+          )
         : [];
-    const isOther =
-      hold(known.held, said, event.at, this.disputes.length < MAX_DISPUTES) &&
+    const isConflicting =
+      hold(epochRecord.held, configuration, event.at, this.disputes.length < MAX_CONFLICTS) &&
       first !== undefined &&
-      !sameConfiguration(first, said);
-    const used = this.usedBefore(bench, known, event.at, first === undefined);
+      !sameConfiguration(first, configuration);
+    const earlyUse = this.usedBefore(checkerContext, epochRecord, event.at, first === undefined);
     this.judge(
-      bench,
-      { said, first: isOther ? first : undefined, others, used: used?.slot },
+      checkerContext,
+      {
+        said: configuration,
+        first: isConflicting ? first : undefined,
+        others: neighbors,
+        used: earlyUse?.slot,
+      },
       event.at,
       line,
-      [isOther ? first.by?.line : undefined, used?.line],
+      [isConflicting ? first.by?.line : undefined, earlyUse?.line],
       () => [
-        ...(isOther ? mixturesOf(known.held, this.before(known), this.header) : []),
-        ...others
+        ...(isConflicting
+          ? mixturesOf(epochRecord.held, this.before(epochRecord), this.header)
+          : []),
+        ...neighbors
           .filter(
-            (each) => each.epoch < said.epoch === each.from > said.from && each.from !== said.from,
+            (neighbor) =>
+              neighbor.epoch < configuration.epoch === neighbor.from > configuration.from &&
+              neighbor.from !== configuration.from,
           )
-          .map((each) => mixed(each.quorums, said.quorums)),
-        ...(used === undefined ? [] : [mixed(this.before(known), known.quorums)]),
+          .map((neighbor) => mixed(neighbor.quorums, configuration.quorums)),
+        ...(earlyUse === undefined ? [] : [mixed(this.before(epochRecord), epochRecord.quorums)]),
       ],
     );
-    if (first === undefined) this.judgeQuorums(bench, known, event.at, line);
+    if (first === undefined) this.judgeQuorums(checkerContext, epochRecord, event.at, line);
     return first === undefined;
   }
 
-  /** A slot that was used as long as another configuration was in force there. */
-  late(bench: Bench, slot: number): void {
-    const known = this.knownAt(slot);
+  /** Reports a slot that was used before the configuration in force there was adopted. */
+  late(checkerContext: Bench, slot: number): void {
+    const epochRecord = this.knownAt(slot);
     if (
-      known.by === undefined ||
-      known.isLate ||
-      !bench.compiled.isInOrder ||
-      !isComplete(bench, 'configure')
+      epochRecord.by === undefined ||
+      epochRecord.isLate ||
+      !checkerContext.compiled.isInOrder ||
+      !isComplete(checkerContext, 'configure')
     )
       return;
-    known.isLate = true;
+    epochRecord.isLate = true;
     this.judge(
-      bench,
-      { said: known, first: undefined, others: [], used: slot },
-      known.by.at,
-      known.by.line,
+      checkerContext,
+      { said: epochRecord, first: undefined, others: [], used: slot },
+      epochRecord.by.at,
+      epochRecord.by.line,
       [],
-      () => [mixed(this.before(known), known.quorums)],
+      () => [mixed(this.before(epochRecord), epochRecord.quorums)],
     );
   }
 
-  /** Where everybody says which configuration is in force: what was used before this node said so. */
-  private usedBefore(bench: Bench, known: Known, at: string, isNew: boolean): Use | undefined {
-    const isFirst = !known.adopters.has(at);
-    known.adopters.add(at);
-    if (!isFirst || known.epoch === 0 || !isComplete(bench, 'configure')) return undefined;
-    // By others, in the order of time; by itself, in its own order.
+  /**
+   * Returns a use of one of the epoch's slots that precedes this node's adoption of it. This
+   * applies only if `configure` events are complete.
+   */
+  private usedBefore(
+    checkerContext: Bench,
+    epochRecord: EpochRecord,
+    at: string,
+    isNew: boolean,
+  ): Use | undefined {
+    const isFirst = !epochRecord.adopters.has(at);
+    epochRecord.adopters.add(at);
+    if (!isFirst || epochRecord.epoch === 0 || !isComplete(checkerContext, 'configure'))
+      return undefined;
+    // Uses by other nodes count only in real-time order; the node's own proposals always count.
     const uses = [
-      isNew && bench.compiled.isInOrder ? this.uses.last : undefined,
+      isNew && checkerContext.compiled.isInOrder ? this.uses.last : undefined,
       this.uses.proposedBy(at),
     ];
-    const used = uses.find((use) => use !== undefined && this.knownAt(use.slot) === known);
-    known.isLate ||= used !== undefined;
-    return used;
+    const earlyUse = uses.find(
+      (use) => use !== undefined && this.knownAt(use.slot) === epochRecord,
+    );
+    epochRecord.isLate ||= earlyUse !== undefined;
+    return earlyUse;
   }
 
   private judge(
-    bench: Bench,
+    checkerContext: Bench,
     context: ConfigureContext,
     at: string,
     line: number,
     because: readonly (number | undefined)[],
-    mixtures: () => readonly Mixture[],
+    quorumMixes: () => readonly Mixture[],
   ): void {
-    const { said, first, used } = context;
-    if (this.disputes.length >= MAX_DISPUTES) {
+    const { said: configuration, first, used: earlyUse } = context;
+    if (this.disputes.length >= MAX_CONFLICTS) {
       if (!allows(configurationOfSlot, context)) this.untold += 1;
       return;
     }
-    const before = bench.findings.length;
-    checkRule(bench, 'configuration-of-slot', configurationOfSlot, context, true, line, () => ({
-      at,
-      got: `configure: epoch ${said.epoch} from slot ${said.from}`,
-      because,
-      expected:
-        first !== undefined
-          ? 'what was said of this epoch before'
-          : used !== undefined
-            ? `this line before any use of slot ${used}`
-            : 'epochs that begin in their order',
-    }));
-    for (const finding of bench.findings.slice(before)) this.disputes.push({ finding, mixtures });
+    const findingCount = checkerContext.findings.length;
+    checkRule(
+      checkerContext,
+      'configuration-of-slot',
+      configurationOfSlot,
+      context,
+      true,
+      line,
+      () => ({
+        at,
+        got: `configure: epoch ${configuration.epoch} from slot ${configuration.from}`,
+        because,
+        expected:
+          first !== undefined
+            ? 'what was said of this epoch before'
+            : earlyUse !== undefined
+              ? `this line before any use of slot ${earlyUse}`
+              : 'epochs that begin in their order',
+      }),
+    );
+    for (const finding of checkerContext.findings.slice(findingCount))
+      this.disputes.push({ finding, mixtures: quorumMixes });
   }
 
-  private judgeQuorums(bench: Bench, { quorums }: Known, at: string, line: number): void {
-    if (this.judged.has(quorums) || this.disputes.length >= MAX_DISPUTES) return;
+  private judgeQuorums(
+    checkerContext: Bench,
+    { quorums }: EpochRecord,
+    at: string,
+    line: number,
+  ): void {
+    if (this.judged.has(quorums) || this.disputes.length >= MAX_CONFLICTS) return;
     this.judged.add(quorums);
-    const before = bench.findings.length;
-    checkRule(bench, 'quorums-intersect', quorumsIntersect, quorums, true, line, () => ({
+    const findingCount = checkerContext.findings.length;
+    checkRule(checkerContext, 'quorums-intersect', quorumsIntersect, quorums, true, line, () => ({
       at,
       got: quorums.name,
       expected: 'quorums of phase 1 and phase 2 that have an acceptor in common',
     }));
-    for (const finding of bench.findings.slice(before))
+    for (const finding of checkerContext.findings.slice(findingCount))
       this.disputes.push({ finding, mixtures: () => [quorums] });
   }
 
-  /** The quorums in force where this epoch begins, but for itself. */
-  private before({ from, epoch, quorums }: Known): Quorums {
+  /** Returns the quorums that would be in force at this epoch's first slot without this epoch. */
+  private before({ from, epoch, quorums }: EpochRecord): Quorums {
     return (
       this.epochs.filter((other) => other.from <= from && other.epoch < epoch).at(-1)?.quorums ??
       quorums
@@ -230,7 +276,7 @@ export class Configurations {
 
   private saidBy(event: ConfigureEvent): Configuration {
     const epoch = Number(event.epoch);
-    // That of the header begins where the log does.
+    // Epoch 0 is the header's configuration and always starts at slot 0.
     return {
       epoch,
       from: epoch === 0 ? 0 : Number(event.from),
@@ -240,22 +286,27 @@ export class Configurations {
   }
 
   private quorumsOf(event: ConfigureEvent): Quorums {
-    const made = quorumsOf(ruleOf(event, this.acceptors), this.acceptors);
-    const text = textOf(made);
-    const known = this.quorums.get(text);
-    if (known !== undefined) return known;
-    this.listed += made.phase1.length + made.phase2.length;
+    const quorums = quorumsOf(ruleOf(event, this.acceptors), this.acceptors);
+    const key = quorumsKey(quorums);
+    const epochRecord = this.quorums.get(key);
+    if (epochRecord !== undefined) return epochRecord;
+    this.listed += quorums.phase1.length + quorums.phase2.length;
     if (this.listed > LOG_LIMITS.quorums)
       throw new LimitError(
         'TOO_MANY_QUORUMS',
         `configurations with more than ${LOG_LIMITS.quorums} different quorums`,
         CUT_HINT,
       );
-    this.quorums.set(text, made);
-    return made;
+    this.quorums.set(key, quorums);
+    return quorums;
   }
 
-  private add(place: number, said: Configuration, event: ConfigureEvent, line: number): Known {
+  private add(
+    index: number,
+    configuration: Configuration,
+    event: ConfigureEvent,
+    line: number,
+  ): EpochRecord {
     if (this.epochs.length > LOG_LIMITS.epochs)
       throw new LimitError(
         'TOO_MANY_EPOCHS',
@@ -263,8 +314,8 @@ export class Configurations {
         CUT_HINT,
       );
     const rule = event.quorums.kind === 'sets' ? null : ruleOf(event, this.acceptors);
-    const known: Known = {
-      ...said,
+    const epochRecord: EpochRecord = {
+      ...configuration,
       by: { at: event.at, line },
       rule,
       order: this.epochs.length,
@@ -272,30 +323,33 @@ export class Configurations {
       adopters: new Set(),
       isLate: false,
     };
-    this.epochs.splice(place, 0, known);
+    this.epochs.splice(index, 0, epochRecord);
     this.isChanging = true;
-    this.enforce(known);
-    return known;
+    this.enforce(epochRecord);
+    return epochRecord;
   }
 
-  /** An epoch that begins no earlier than a higher one is in force nowhere. */
-  private enforce(known: Known): void {
+  /**
+   * Inserts an epoch into `activeEpochs`. An epoch that starts no earlier than a higher one is in
+   * force nowhere.
+   */
+  private enforce(epochRecord: EpochRecord): void {
     const { stairs } = this;
-    const place = placeIn(stairs, known.epoch);
-    if (place < stairs.length && stairs[place]!.from <= known.from) return;
-    let first = place;
-    while (first > 0 && stairs[first - 1]!.from >= known.from) first -= 1;
-    stairs.splice(first, place - first, known);
+    const index = indexOfEpoch(stairs, epochRecord.epoch);
+    if (index < stairs.length && stairs[index]!.from <= epochRecord.from) return;
+    let first = index;
+    while (first > 0 && stairs[first - 1]!.from >= epochRecord.from) first -= 1;
+    stairs.splice(first, index - first, epochRecord);
   }
 }
 
-const MAX_DISPUTES = 100;
+const MAX_CONFLICTS = 100;
 
-const textOf = ({ phase1, phase2 }: Quorums): string =>
-  [phase1, phase2].map((sets) => [...sets].sort((one, other) => one - other).join()).join(' ');
+const quorumsKey = ({ phase1, phase2 }: Quorums): string =>
+  [phase1, phase2].map((sets) => [...sets].sort((a, b) => a - b).join()).join(' ');
 
-/** Where the epoch is among these, or would be. */
-function placeIn(epochs: readonly Known[], epoch: number): number {
+/** Returns the index of an epoch in a sorted list, or its insertion point. */
+function indexOfEpoch(epochs: readonly EpochRecord[], epoch: number): number {
   let [low, high] = [0, epochs.length];
   while (low < high) {
     const middle = (low + high) >> 1;
@@ -305,23 +359,26 @@ function placeIn(epochs: readonly Known[], epoch: number): number {
   return low;
 }
 
-/** The quorums of one configuration as quorums of all acceptors that a header declares: those that are no members are in none. */
+/**
+ * Expresses a configuration's quorums over all acceptors that the header declares. Non-members
+ * belong to no quorum.
+ */
 export function ruleOf(
   { members, quorums }: Pick<ConfigureEvent, 'members' | 'quorums'>,
   acceptors: readonly string[],
 ): QuorumRule {
-  const weights = (of: (id: string) => number): Record<string, number> =>
-    Object.fromEntries(acceptors.map((id) => [id, members.includes(id) ? of(id) : 0]));
-  const isWhole = members.length === acceptors.length;
+  const weights = (weightOf: (id: string) => number): Record<string, number> =>
+    Object.fromEntries(acceptors.map((id) => [id, members.includes(id) ? weightOf(id) : 0]));
+  const includesAllAcceptors = members.length === acceptors.length;
   switch (quorums.kind) {
     case 'majority': {
-      const most = Math.floor(members.length / 2) + 1;
-      return isWhole
+      const majority = Math.floor(members.length / 2) + 1;
+      return includesAllAcceptors
         ? quorums
-        : { kind: 'weighted', weights: weights(() => 1), phase1: most, phase2: most };
+        : { kind: 'weighted', weights: weights(() => 1), phase1: majority, phase2: majority };
     }
     case 'flexible':
-      return isWhole
+      return includesAllAcceptors
         ? quorums
         : {
             kind: 'weighted',
@@ -330,7 +387,9 @@ export function ruleOf(
             phase2: quorums.phase2,
           };
     case 'weighted':
-      return isWhole ? quorums : { ...quorums, weights: weights((id) => quorums.weights[id] ?? 0) };
+      return includesAllAcceptors
+        ? quorums
+        : { ...quorums, weights: weights((id) => quorums.weights[id] ?? 0) };
     case 'sets':
       return quorums;
   }

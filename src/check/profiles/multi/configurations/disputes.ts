@@ -1,4 +1,7 @@
-/** What it can cost that nodes do not go by the same configuration: two of them may go by quorums that do not meet. */
+/**
+ * Determines the safety impact of configuration conflicts: nodes that disagree may use quorums that
+ * do not intersect.
+ */
 import type { Configuration } from '../../../../../model/configuration.js';
 import { sameConfiguration } from '../../../../../model/rules/log-rules.js';
 import type { AcceptorSet, Quorums } from '../../../../../model/quorum.js';
@@ -6,86 +9,117 @@ import { disjointQuorums, membersOf, sizeOf } from '../../../../../model/quorum.
 import type { QuorumRule, Role, TraceHeader } from '../../../../trace/wire/wire.js';
 import type { Finding } from '../../../rules/finding.js';
 
-/** Quorums that leaders may promise themselves in one slot, and those that leaders and learners may count votes by. */
+/**
+ * The phase 1 quorums that leaders may use in one slot, and the phase 2 quorums that leaders and
+ * learners may use there.
+ */
 export type Mixture = Pick<Quorums, 'phase1' | 'phase2'>;
 
-/** A finding about configurations, and by which quorums nodes may go in one slot because of it. */
+/**
+ * A configuration conflict: the finding, and the quorums that nodes may mix in one slot because of
+ * it.
+ */
 export interface Dispute {
   readonly finding: Finding;
   readonly mixtures: () => readonly Mixture[];
 }
 
-/** What was said of an epoch, and by whom. */
+/** One version of an epoch's configuration, and the nodes that logged it. */
 export interface Held {
   readonly said: Configuration;
   readonly holders: Set<string>;
 }
 
-/** Notes it; true if it had not been said before. */
-export function hold(held: Held[], said: Configuration, node: string, hasRoom: boolean): boolean {
-  const known = held.find((each) => sameConfiguration(each.said, said));
-  known?.holders.add(node);
-  if (known === undefined && hasRoom) held.push({ said, holders: new Set([node]) });
-  return known === undefined;
+/** Records a node's version of an epoch, and returns true if that version is new. */
+export function hold(
+  claims: Held[],
+  configuration: Configuration,
+  node: string,
+  canStore: boolean,
+): boolean {
+  const existingClaim = claims.find((claim) => sameConfiguration(claim.said, configuration));
+  existingClaim?.holders.add(node);
+  if (existingClaim === undefined && canStore)
+    claims.push({ said: configuration, holders: new Set([node]) });
+  return existingClaim === undefined;
 }
 
-/** Any node may go by any of these. */
-export const mixed = (...all: readonly Mixture[]): Mixture => ({
-  phase1: [...new Set(all.flatMap(({ phase1 }) => phase1))],
-  phase2: [...new Set(all.flatMap(({ phase2 }) => phase2))],
+/** Returns the union of several quorum systems. */
+export const mixed = (...mixes: readonly Mixture[]): Mixture => ({
+  phase1: [...new Set(mixes.flatMap(({ phase1 }) => phase1))],
+  phase2: [...new Set(mixes.flatMap(({ phase2 }) => phase2))],
 });
 
-/** They count votes. */
-const COUNTING: readonly Role[] = ['leader', 'learner'];
+/** The roles that count votes. */
+const VOTE_COUNTING_ROLES: readonly Role[] = ['leader', 'learner'];
 
 /**
- * Nodes that hold different things of an epoch: slot by slot, from where the first of them takes it to begin; until then each goes by
- * what was in force `before`. Only leaders open ballots and propose; acceptors need not know who counts. Nodes that say nothing
- * hold what the header, or else a leader or learner, said first.
+ * Returns the quorums in use when nodes disagree on an epoch, once for each slot at which some
+ * version starts. Until its version starts, a node uses `previousQuorums`.
+ *
+ * Only leaders and learners matter, because acceptors need not know the configuration. Nodes that
+ * logged nothing are assumed to use the header's version, or else the first that a leader or
+ * learner logged.
  */
 export function mixturesOf(
-  held: readonly Held[],
-  before: Quorums,
+  claims: readonly Held[],
+  previousQuorums: Quorums,
   { nodes }: Pick<TraceHeader, 'nodes'>,
 ): Mixture[] {
   const isHolder = ({ holders }: Held, roles: readonly Role[]): boolean =>
     nodes.some((node) => holders.has(node.id) && node.roles.some((role) => roles.includes(role)));
-  const silent = nodes.filter(({ id }) => held.every(({ holders }) => !holders.has(id)));
-  // What the header says nobody else need say.
-  const usual = held.find((each) => each.holders.size === 0 || isHolder(each, COUNTING)) ?? held[0];
-  const hasRole = (each: Held, roles: readonly Role[]): boolean =>
-    isHolder(each, roles) ||
-    (each === usual && silent.some((node) => node.roles.some((role) => roles.includes(role))));
-  const begins = [...new Set(held.map(({ said }) => said.from))].sort((one, other) => one - other);
-  return begins.map((slot) => {
-    const quorumsOf = ({ said }: Held): Quorums => (said.from <= slot ? said.quorums : before);
+  const silentNodes = nodes.filter(({ id }) => claims.every(({ holders }) => !holders.has(id)));
+  // The header's version has no holders, because no node needs to log it.
+  const defaultClaim =
+    claims.find((claim) => claim.holders.size === 0 || isHolder(claim, VOTE_COUNTING_ROLES)) ??
+    claims[0];
+  const hasRole = (claim: Held, roles: readonly Role[]): boolean =>
+    isHolder(claim, roles) ||
+    (claim === defaultClaim &&
+      silentNodes.some((node) => node.roles.some((role) => roles.includes(role))));
+  const startSlots = [...new Set(claims.map(({ said }) => said.from))].sort((a, b) => a - b);
+  return startSlots.map((slot) => {
+    const quorumsOf = ({ said }: Held): Quorums =>
+      said.from <= slot ? said.quorums : previousQuorums;
     return {
-      phase1: mixed(...held.filter((each) => hasRole(each, ['leader'])).map(quorumsOf)).phase1,
-      phase2: mixed(...held.filter((each) => hasRole(each, COUNTING)).map(quorumsOf)).phase2,
+      phase1: mixed(...claims.filter((claim) => hasRole(claim, ['leader'])).map(quorumsOf)).phase1,
+      phase2: mixed(...claims.filter((claim) => hasRole(claim, VOTE_COUNTING_ROLES)).map(quorumsOf))
+        .phase2,
     };
   });
 }
 
 export const setsRule = ({ phase1, phase2 }: Mixture, acceptors: readonly string[]): QuorumRule => {
-  const named = (sets: readonly AcceptorSet[]): string[][] =>
+  const toNodeIds = (sets: readonly AcceptorSet[]): string[][] =>
     sets.map((set) => membersOf(set).map((member) => acceptors[member]!));
-  return { kind: 'sets', phase1: named(phase1), phase2: named(phase2) };
+  return { kind: 'sets', phase1: toNodeIds(phase1), phase2: toNodeIds(phase2) };
 };
 
-/** A few of these quorums that do not all meet, as few as show it; null if all meet. */
+/**
+ * Returns a small quorum rule that contains two disjoint quorums of one mix, or null if all quorums
+ * intersect.
+ */
 export function apart(
-  mixtures: readonly Mixture[],
+  quorumMixes: readonly Mixture[],
   acceptors: readonly string[],
 ): QuorumRule | null {
-  for (const { phase1, phase2 } of mixtures) {
-    const found = disjointQuorums({ phase1, phase2 });
-    if (found === null) continue;
-    const [one, two] = found;
-    const nearest = (sets: readonly AcceptorSet[]): AcceptorSet =>
+  for (const { phase1, phase2 } of quorumMixes) {
+    const disjointPair = disjointQuorums({ phase1, phase2 });
+    if (disjointPair === null) continue;
+    const [phase1Quorum, phase2Quorum] = disjointPair;
+    const closestQuorum = (sets: readonly AcceptorSet[]): AcceptorSet =>
       sets.reduce((best, set) =>
-        sizeOf(set & ~(one | two)) < sizeOf(best & ~(one | two)) ? set : best,
+        sizeOf(set & ~(phase1Quorum | phase2Quorum)) < sizeOf(best & ~(phase1Quorum | phase2Quorum))
+          ? set
+          : best,
       );
-    return setsRule({ phase1: [one, nearest(phase1)], phase2: [two, nearest(phase2)] }, acceptors);
+    return setsRule(
+      {
+        phase1: [phase1Quorum, closestQuorum(phase1)],
+        phase2: [phase2Quorum, closestQuorum(phase2)],
+      },
+      acceptors,
+    );
   }
   return null;
 }

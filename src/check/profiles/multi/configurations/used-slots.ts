@@ -1,26 +1,32 @@
-/** Which slots were used so far: somebody proposed, voted or decided there. */
+/** Tracks which slots have been used, meaning that some node proposed, voted or decided in them. */
 import { SLOT_KINDS } from '../../../../trace/wire/slots.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 
-/** A slot that was used, and in which line. */
+/** A used slot and the line that used it. */
 export interface Use {
   readonly slot: number;
   readonly line: number;
 }
 
 export class LogUses {
-  /** The highest slot that was used. */
+  /** The highest used slot, or -1. */
   highest = -1;
   private line = 0;
   private readonly proposals = new Map<string, Use>();
-  /** Only where every node says which configuration it adopts does it matter when it does. */
+  /**
+   * True if `configure` events are complete. Only then does it matter when a node adopts a
+   * configuration.
+   */
   readonly areAsked: boolean;
 
   constructor({ complete }: Pick<TraceHeader, 'complete'>) {
     this.areAsked = complete.includes('configure');
   }
 
-  /** An event in a slot: if nothing is asked of uses, only those above the highest so far matter. */
+  /**
+   * Records an event in a slot. Unless `tracksProposals` is set, only slots above the highest so
+   * far matter.
+   */
   see(slot: number, event: TraceEvent, line: number): void {
     if (
       this.areAsked &&
@@ -42,7 +48,7 @@ export class LogUses {
     return this.highest < 0 ? undefined : { slot: this.highest, line: this.line };
   }
 
-  /** The highest slot in which the node proposed. */
+  /** Returns the node's proposal in the highest slot. */
   proposedBy(node: string): Use | undefined {
     return this.proposals.get(node);
   }

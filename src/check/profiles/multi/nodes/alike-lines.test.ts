@@ -13,39 +13,41 @@ import type { NodeLog } from '../../../types/profile.js';
 
 const RUNS = process.env.PAXCHECK_SLOW === undefined ? 6 : 100;
 const SLOTS = 400;
-/** What it can cost does not matter here, and takes long. */
-const FOUND = { explorations: { left: 0 } };
+/** Skips the safety impact search, which is slow and irrelevant here. */
+const NO_IMPACT_SEARCH = { explorations: { left: 0 } };
 
-/** As programs write them: the index comes last, after the name of the node, or in the order of the alphabet. */
-const STYLES: readonly ((event: TraceEvent, i: number) => TraceEvent)[] = [
+/**
+ * Field orders that real programs write: the index last, the index after the node, or alphabetical.
+ */
+const FIELD_ORDERS: readonly ((event: TraceEvent, i: number) => TraceEvent)[] = [
   (event, i) => ({ ...event, i }),
   ({ at, ...rest }, i) => ({ at, i, ...rest }),
   (event, i) =>
     Object.fromEntries(
-      Object.entries({ ...event, i }).sort(([one], [other]) => (one < other ? -1 : 1)),
+      Object.entries({ ...event, i }).sort(([a], [b]) => (a < b ? -1 : 1)),
     ) as unknown as TraceEvent,
 ];
 
-/** A file for each node. */
-function partsOf(
+/** Writes one log per node. */
+function writeNodeLogs(
   events: readonly TraceEvent[],
   header: TraceHeader,
-  style: number,
-  piece: number,
+  fieldOrder: number,
+  chunkBytes: number,
 ): NodeLog[] {
   const byNode = new Map<string, TraceEvent[]>();
   for (const event of events) {
-    const own = byNode.get(event.at) ?? [];
-    byNode.set(event.at, own);
-    own.push(STYLES[style]!(event, own.length));
+    const nodeEvents = byNode.get(event.at) ?? [];
+    byNode.set(event.at, nodeEvents);
+    nodeEvents.push(FIELD_ORDERS[fieldOrder]!(event, nodeEvents.length));
   }
-  return [...byNode].map(([node, own]): NodeLog => {
+  return [...byNode].map(([node, nodeEvents]): NodeLog => {
     const text = Buffer.from(
-      `${writeTrace(header, [])}${own.map((event) => `${JSON.stringify(event)}\n`).join('')}`,
+      `${writeTrace(header, [])}${nodeEvents.map((event) => `${JSON.stringify(event)}\n`).join('')}`,
     );
     const open = async function* () {
-      for (let start = 0; start < text.length; start += piece)
-        yield text.subarray(start, start + piece);
+      for (let start = 0; start < text.length; start += chunkBytes)
+        yield text.subarray(start, start + chunkBytes);
     };
     return {
       trace: { file: node, header, headerLine: 1, events: [], warnings: [] },
@@ -54,7 +56,7 @@ function partsOf(
   });
 }
 
-const asTold = ({ verdict, findings, exercised, log, unexplained }: CheckResult): unknown => ({
+const summarize = ({ verdict, findings, exercised, log, unexplained }: CheckResult): unknown => ({
   verdict,
   findings: findings.map(({ rule, slot }) => [rule, slot]),
   exercised,
@@ -67,37 +69,56 @@ const cases = fc.record({
   odd: fc.constantFrom(0, 0, 0.001),
   arePairs: fc.boolean(),
   values: fc.constantFrom<unknown[]>(['x', 'y'], [{ put: 1, i: 5 }, { i: 7 }]),
-  style: fc.nat(STYLES.length - 1),
+  style: fc.nat(FIELD_ORDERS.length - 1),
   piece: fc.constantFrom(1_000, 1_000_000),
 });
 
-it(`lines of single nodes that are like others mean what they say (${RUNS} logs of three styles, some of them wrong)`, async () => {
-  const feed = vi.spyOn(LogChecker.prototype, 'feed');
-  let [read, all] = [0, 0];
+it(`gives the same result with and without the fast path (${RUNS} per-node runs, three field orders, some buggy)`, async () => {
+  const feedSpy = vi.spyOn(LogChecker.prototype, 'feed');
+  let [fedCount, totalCount] = [0, 0];
   await fc.assert(
-    fc.asyncProperty(cases, async ({ seed, odd, arePairs, values, style, piece }) => {
-      const next = randomNumbers(seed, 0);
-      const events = regularRun(SLOTS, odd, values, () => next() / 2 ** 32).filter(
-        ({ kind }) => kind !== 'lost' && kind !== 'configure',
-      );
-      const header: TraceHeader = {
-        ...logHeader('a run', logHeader('').complete),
-        order: 'per-node',
-        ...(arePairs && { ballots: { kind: 'pair' } }),
-      };
-      const parts = partsOf(arePairs ? withPairs(events) : events, header, style, piece);
-      feed.mockClear();
-      const quick = asTold(await checkLogParts(parts, FOUND));
-      read += feed.mock.calls.length;
-      all += events.length;
-      // Who is told of the order is told of each line.
-      const slow = asTold(
-        await checkLogParts(parts, FOUND, { begin: () => undefined, event: () => undefined }),
-      );
-      if (!isDeepStrictEqual(quick, slow)) expect(quick).toEqual(slow);
-    }),
+    fc.asyncProperty(
+      cases,
+      async ({
+        seed,
+        odd: anomalyRate,
+        arePairs,
+        values,
+        style: fieldOrder,
+        piece: chunkBytes,
+      }) => {
+        const nextRandom = randomNumbers(seed, 0);
+        const events = regularRun(SLOTS, anomalyRate, values, () => nextRandom() / 2 ** 32).filter(
+          ({ kind }) => kind !== 'lost' && kind !== 'configure',
+        );
+        const header: TraceHeader = {
+          ...logHeader('a run', logHeader('').complete),
+          order: 'per-node',
+          ...(arePairs && { ballots: { kind: 'pair' } }),
+        };
+        const parts = writeNodeLogs(
+          arePairs ? withPairs(events) : events,
+          header,
+          fieldOrder,
+          chunkBytes,
+        );
+        feedSpy.mockClear();
+        const withFastPath = summarize(await checkLogParts(parts, NO_IMPACT_SEARCH));
+        fedCount += feedSpy.mock.calls.length;
+        totalCount += events.length;
+        // An order consumer disables the fast path.
+        const withoutFastPath = summarize(
+          await checkLogParts(parts, NO_IMPACT_SEARCH, {
+            begin: () => undefined,
+            event: () => undefined,
+          }),
+        );
+        if (!isDeepStrictEqual(withFastPath, withoutFastPath))
+          expect(withFastPath).toEqual(withoutFastPath);
+      },
+    ),
     { numRuns: RUNS },
   );
-  feed.mockRestore();
-  expect(read).toBeLessThan(all * 0.9);
+  feedSpy.mockRestore();
+  expect(fedCount).toBeLessThan(totalCount * 0.9);
 }, 600_000);

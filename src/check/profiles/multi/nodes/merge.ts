@@ -1,6 +1,15 @@
 /**
- * Reads the logs of single nodes side by side, in an order in which every message comes before it is used. Messages that were sent
- * stay sent, so there is no need to search: what may come may come at once (linearize.ts does the same for one decision).
+ * Merges per-node Multi-Paxos logs, while reading them, into one order in which every message is
+ * sent before it is used.
+ *
+ * The merge is greedy. A sent message stays sent, so an event that is ready stays ready and can be
+ * taken at once, without backtracking (ordering/linearize.ts does the same for one decision). The
+ * invariant is that each node's events are taken in index order. If no node is ready, the merge
+ * reads ahead, then lowers the readiness level, and finally forces the event that the other nodes
+ * wait for.
+ *
+ * Each event is taken once, and memory is bounded by `MAX_BUFFERED_EVENTS`. nodes.test.ts compares
+ * the outcome with ordering each slot separately in memory.
  */
 import { LimitError } from '../../../../base/base.js';
 import { traceError } from '../../../../trace/parse/errors.js';
@@ -12,51 +21,66 @@ import type { Demand } from '../stream/enabled.js';
 
 import { LOOKAHEAD_EVENTS, needsEvent, rootCauses } from '../../../ordering/root-causes.js';
 
-/** What is done with the events in their order. */
+/** The callbacks that decide whether an event is ready, and that receive the merged events. */
 export interface MergeTaker {
-  readonly isReady: (event: TraceEvent, demand: Demand) => boolean;
+  readonly isReady: (event: TraceEvent, level: Demand) => boolean;
   readonly feed: (line: PartLine, part: number) => void;
-  /** What comes next in no order that explains it, and what its `cause` waits for, if that is so. */
+  /**
+   * Called before an event is taken although it is not ready. `cause` says what its `cause` field
+   * still waits for.
+   */
   readonly force?: (line: PartLine, part: number, cause: Awaited) => void;
-  /** The ballots of proposals matter for the order, for what their leaders heard of was not logged: low ballots first. */
+  /** Set if promises are not logged. Ready events are then taken in ballot order, lowest first. */
   readonly rankOf: ((event: TraceEvent) => number) | null;
   /** Orders the next events of blocked nodes: the one that likely happened first comes first. */
-  readonly compare: (one: TraceEvent, other: TraceEvent) => number;
-  /** To be kept, as far as that can be; lines are as `lineOf` says. */
+  readonly compare: (a: TraceEvent, other: TraceEvent) => number;
+  /**
+   * Ordering constraints to respect where possible. They refer to lines as `lineOf` numbers them.
+   */
   readonly cuts?: Cuts;
   readonly lineOf: (part: number, line: number) => number;
 }
 
-/** Its cause has not come: `next` is what comes before it, or itself; undefined if there is no more of that node. Null: it waits for something else. */
+/**
+ * Describes an event whose `cause` has not been taken. `next` is the next event of the cause's
+ * node, or undefined if that node has no more, and `isNext` is true if it is the cause itself. Null
+ * if the event waits for something else.
+ */
 export type Awaited = {
   readonly next: { readonly line: PartLine; readonly part: number } | undefined;
   readonly isNext: boolean;
 } | null;
 
-/** Events that may be held because lines that come before them are still to be read. */
-const MAX_HELD = 1_000_000;
-/** When each file has shown one node only, a node that none has shown within this many events is taken to have no log. */
-const MAX_HELD_FOR_UNSEEN = 200_000;
+/** The maximum number of events buffered while earlier events are still unread. */
+const MAX_BUFFERED_EVENTS = 1_000_000;
+/**
+ * When each file has shown one node only, a node that none has shown within this many events is
+ * assumed to have no log.
+ */
+const UNSEEN_NODE_LOOKAHEAD_EVENTS = 200_000;
 
-/** A node whose events may come goes on for so many, then another one. */
-const TURN = 4096;
+/** The number of events taken from one node before another node gets a turn. */
+const EVENTS_PER_TURN = 4096;
 
-/** A node, and where its next event is. */
-interface Source {
+/** A node's read position in the merge. */
+interface NodeCursor {
   readonly node: string;
-  /** To acceptors, to learners, or to nobody: 2, 1 or 0. */
+  /** The node's position in the message flow: 2 for leaders, 1 for acceptors, 0 for all others. */
   readonly speaks: number;
-  /** How many of its events have come. */
+  /** The index of the node's next event. */
   next: number;
-  /** The part that had its last event: most often the next one is there, too. */
+  /** The log that held the node's last event, and most likely holds the next. */
   part: number;
 }
 
 export class LogMerge {
-  private readonly sources: readonly Source[];
-  private readonly byNode: ReadonlyMap<string, Source>;
-  /** Who hears before who speaks: so nodes stay close to each other. */
-  private readonly turns: Source[];
+  private readonly sources: readonly NodeCursor[];
+  private readonly byNode: ReadonlyMap<string, NodeCursor>;
+  /**
+   * The order in which nodes get a turn. Receivers come before senders, which keeps the nodes close
+   * together.
+   */
+  private readonly turns: NodeCursor[];
 
   constructor(
     private readonly parts: readonly HeldPart[],
@@ -69,51 +93,55 @@ export class LogMerge {
       part: 0,
       speaks: roles.includes('leader') ? 2 : Number(roles.includes('acceptor')),
     }));
-    this.turns = [...this.sources].sort((one, other) => one.speaks - other.speaks);
-    this.byNode = new Map(this.sources.map((source) => [source.node, source]));
+    this.turns = [...this.sources].sort((a, other) => a.speaks - other.speaks);
+    this.byNode = new Map(this.sources.map((cursor) => [cursor.node, cursor]));
   }
 
-  /** Throws TraceError for what is wrong in a file, INDEX_TWICE and INDEX_GAP; LimitError if too much must be held. */
+  /**
+   * Merges all events. Throws TraceError for a malformed file or a duplicate or missing index, and
+   * LimitError if too many events must be buffered.
+   */
   async run(): Promise<void> {
-    // To know whose events are where.
+    // Read one event from each log to learn which nodes it contains.
     for (const part of this.parts) while (!part.isEnded && !part.read()) await part.load();
     for (;;) {
       await this.fill();
       if (this.advance('all')) continue;
       if (await this.readOn()) continue;
       if (this.advance('most')) continue;
-      const open = this.sources.filter((source) => this.head(source) !== undefined);
-      if (open.length === 0) break;
-      this.force(open);
+      const blocked = this.sources.filter((cursor) => this.head(cursor) !== undefined);
+      if (blocked.length === 0) break;
+      this.force(blocked);
     }
-    for (const source of this.sources) this.refuseLeft(source);
+    for (const cursor of this.sources) this.refuseLeft(cursor);
   }
 
-  /** The next event of the node, if it has been read. */
-  private head(source: Source): PartLine | undefined {
-    const here = this.parts[source.part]!.head(source.node);
-    if (here !== undefined && Number(here.event.i) === source.next) return here;
+  /** Returns the node's next event, if it has been read. */
+  private head(cursor: NodeCursor): PartLine | undefined {
+    const lastPartHead = this.parts[cursor.part]!.head(cursor.node);
+    if (lastPartHead !== undefined && Number(lastPartHead.event.i) === cursor.next)
+      return lastPartHead;
     for (let part = 0; part < this.parts.length; part++) {
-      const traced = this.parts[part]!.head(source.node);
+      const traced = this.parts[part]!.head(cursor.node);
       if (traced === undefined) continue;
       const index = Number(traced.event.i);
-      if (index < source.next) throw this.twice(source, part, traced);
-      if (index !== source.next) continue;
-      source.part = part;
+      if (index < cursor.next) throw this.twice(cursor, part, traced);
+      if (index !== cursor.next) continue;
+      cursor.part = part;
       return traced;
     }
     return undefined;
   }
 
-  /** Reads on where the next event of a node is likely to be: in the parts that had its events before. */
+  /** Reads each node's next event from the logs that held its earlier events. */
   private async fill(): Promise<void> {
-    for (const source of this.sources) {
-      while (this.head(source) === undefined) {
+    for (const cursor of this.sources) {
+      while (this.head(cursor) === undefined) {
         const part = this.parts.find(
           (reader) =>
             !reader.isEnded &&
-            reader.queues.has(source.node) &&
-            reader.size < MAX_HELD / this.parts.length,
+            reader.queues.has(cursor.node) &&
+            reader.size < MAX_BUFFERED_EVENTS / this.parts.length,
         );
         if (part === undefined) break;
         if (!part.read()) await part.load();
@@ -121,89 +149,98 @@ export class LogMerge {
     }
   }
 
-  /** Reads on as far as is needed to know that no event may come; false if that is known. */
+  /**
+   * Reads further in case a ready event is still unread. Returns false if reading further cannot
+   * help.
+   */
   private async readOn(): Promise<boolean> {
-    const unread = this.parts.filter(({ isEnded }) => !isEnded);
+    const unreadParts = this.parts.filter(({ isEnded }) => !isEnded);
     const mayHideHead = this.sources.some(
-      (source) => this.head(source) === undefined && this.mayBeUnread(source, unread),
+      (cursor) => this.head(cursor) === undefined && this.mayBeUnread(cursor, unreadParts),
     );
-    const open = mayHideHead
-      ? unread
-      : unread.filter(({ size }) => size < LOOKAHEAD_EVENTS * this.sources.length);
-    if (open.length === 0) return false;
-    if (this.parts.reduce((sum, { size }) => sum + size, 0) > MAX_HELD)
+    const partsToRead = mayHideHead
+      ? unreadParts
+      : unreadParts.filter(({ size }) => size < LOOKAHEAD_EVENTS * this.sources.length);
+    if (partsToRead.length === 0) return false;
+    if (this.parts.reduce((sum, { size }) => sum + size, 0) > MAX_BUFFERED_EVENTS)
       throw new LimitError(
         'TOO_MUCH_HELD',
-        `more than ${MAX_HELD} events that wait for others`,
+        `more than ${MAX_BUFFERED_EVENTS} events that wait for others`,
         'write the events of each node in the order of their indices, and each node into a file of its own',
       );
-    for (const part of open) await part.pull();
+    for (const part of partsToRead) await part.pull();
     return true;
   }
 
-  /** True if the next event of the node may be further down in one of these parts. */
-  private mayBeUnread({ node }: Source, unread: readonly HeldPart[]): boolean {
+  /** Returns true if the node's next event may be further down in one of the unread logs. */
+  private mayBeUnread({ node }: NodeCursor, unreadParts: readonly HeldPart[]): boolean {
     const isOneFileEach =
       this.parts.length > 1 && this.parts.every(({ queues }) => queues.size <= 1);
-    if (!isOneFileEach || unread.some(({ queues }) => queues.has(node))) return true;
+    if (!isOneFileEach || unreadParts.some(({ queues }) => queues.has(node))) return true;
     const isUnseen = !this.parts.some(({ queues }) => queues.has(node));
-    return isUnseen && unread.reduce((sum, { size }) => sum + size, 0) < MAX_HELD_FOR_UNSEEN;
+    return (
+      isUnseen &&
+      unreadParts.reduce((sum, { size }) => sum + size, 0) < UNSEEN_NODE_LOOKAHEAD_EVENTS
+    );
   }
 
-  /** Takes events that may come; false if there are none. */
-  private advance(demand: Demand): boolean {
+  /** Takes some ready events, and returns false if there are none. */
+  private advance(level: Demand): boolean {
     if (this.taker.rankOf !== null) {
-      const ready = this.sources.filter((source) => this.isReady(source, demand));
-      if (ready.length === 0) return false;
-      this.take(this.lowest(ready));
+      const readyCursors = this.sources.filter((cursor) => this.isReady(cursor, level));
+      if (readyCursors.length === 0) return false;
+      this.take(this.lowest(readyCursors));
       return true;
     }
     const { turns } = this;
-    const isNext = (each: Source): boolean => this.runNode(each, demand);
-    // What a leader says without the promises for it explains more than what is said without its proposal.
-    const source = (demand === 'all' ? turns : [...turns].reverse()).find(isNext);
-    if (source === undefined) return false;
-    // The others that are like it come first the next time.
-    turns.splice(turns.indexOf(source), 1);
-    const after = turns.findIndex(({ speaks }) => speaks > source.speaks);
-    turns.splice(after < 0 ? turns.length : after, 0, source);
+    const tryNode = (candidate: NodeCursor): boolean => this.runNode(candidate, level);
+    // Try leaders first: a proposal without its promises unblocks more events than a vote without
+    // its proposal.
+    const cursor = (level === 'all' ? turns : [...turns].reverse()).find(tryNode);
+    if (cursor === undefined) return false;
+    // Move the node behind its peers, so that they go first next time.
+    turns.splice(turns.indexOf(cursor), 1);
+    const insertionIndex = turns.findIndex(({ speaks }) => speaks > cursor.speaks);
+    turns.splice(insertionIndex < 0 ? turns.length : insertionIndex, 0, cursor);
     return true;
   }
 
-  /** Takes the events of one node as far as they may come, and have been read. */
-  private runNode(source: Source, demand: Demand): boolean {
-    const { next } = source;
-    while (source.next < next + TURN) {
-      if (this.isReady(source, demand)) this.take(source);
-      else if (this.head(source) !== undefined || !this.parts[source.part]!.read()) break;
+  /**
+   * Takes one node's events while they are ready and can be read, and returns true if it took any.
+   */
+  private runNode(cursor: NodeCursor, level: Demand): boolean {
+    const { next } = cursor;
+    while (cursor.next < next + EVENTS_PER_TURN) {
+      if (this.isReady(cursor, level)) this.take(cursor);
+      else if (this.head(cursor) !== undefined || !this.parts[cursor.part]!.read()) break;
     }
-    return source.next > next;
+    return cursor.next > next;
   }
 
-  /** True if this is the index of the next event of the node. */
+  /** Returns true if `index` is the index of the node's next event. */
   isNext(node: string, index: number): boolean {
     return this.byNode.get(node)!.next === index;
   }
 
-  /** The next event of the node was taken elsewhere. */
+  /** Advances past the node's next event, which the fast path has consumed. */
   pass(node: string): void {
     this.byNode.get(node)!.next += 1;
   }
 
-  /** The index of the last event of each node. */
+  /** Returns the index of each node's last event. */
   last(): Map<string, string> {
     return new Map(
       this.sources.filter(({ next }) => next > 0).map(({ node, next }) => [node, String(next - 1)]),
     );
   }
 
-  private isReady(source: Source, demand: Demand): boolean {
-    const line = this.head(source);
+  private isReady(cursor: NodeCursor, level: Demand): boolean {
+    const line = this.head(cursor);
     if (line === undefined || !this.isCaused(line)) return false;
     const { cuts } = this.taker;
     return (
-      (cuts === undefined || cuts.mayCome(this.numberOf(source, line))) &&
-      this.taker.isReady(line.event, demand)
+      (cuts === undefined || cuts.mayCome(this.numberOf(cursor, line))) &&
+      this.taker.isReady(line.event, level)
     );
   }
 
@@ -211,45 +248,47 @@ export class LogMerge {
     return cause === undefined || Number(cause.i) < this.byNode.get(cause.at)!.next;
   }
 
-  private numberOf({ part }: Source, { line }: PartLine): number {
+  private numberOf({ part }: NodeCursor, { line }: PartLine): number {
     return this.taker.lineOf(part, line);
   }
 
-  /** No event may come, so one comes anyway. */
-  private force(open: readonly Source[]): void {
+  /**
+   * Breaks a deadlock by taking an event that is not ready, or by dropping an ordering constraint.
+   */
+  private force(blocked: readonly NodeCursor[]): void {
     const { cuts } = this.taker;
-    const roots = cuts === undefined ? this.roots(open) : open;
-    const harmless = roots.find((source) => this.isReady(source, 'safety'));
-    if (harmless !== undefined) {
-      this.take(harmless);
+    const roots = cuts === undefined ? this.roots(blocked) : blocked;
+    const safeCursor = roots.find((cursor) => this.isReady(cursor, 'safety'));
+    if (safeCursor !== undefined) {
+      this.take(safeCursor);
       return;
     }
-    const lines = open.map((each) => this.numberOf(each, this.head(each)!));
+    const lines = blocked.map((candidate) => this.numberOf(candidate, this.head(candidate)!));
     const turn = cuts?.turnOf(lines);
     if (turn === undefined && cuts?.relax() === true) return;
-    const source =
+    const cursor =
       turn === undefined
-        ? (cuts === undefined ? roots : this.roots(open))[0]!
-        : open[lines.indexOf(turn)]!;
-    const line = this.head(source)!;
-    this.taker.force?.(line, source.part, this.isCaused(line) ? null : this.awaited(line));
-    this.take(source);
+        ? (cuts === undefined ? roots : this.roots(blocked))[0]!
+        : blocked[lines.indexOf(turn)]!;
+    const line = this.head(cursor)!;
+    this.taker.force?.(line, cursor.part, this.isCaused(line) ? null : this.awaited(line));
+    this.take(cursor);
   }
 
   /** Returns the blocked nodes that are not merely waiting for another, the likeliest cause first. */
-  private roots(open: readonly Source[]): Source[] {
-    const eventOf = (source: Source): TraceEvent => this.head(source)!.event;
-    const waitsFor = (waiting: Source, other: Source): boolean => {
+  private roots(blocked: readonly NodeCursor[]): NodeCursor[] {
+    const eventOf = (cursor: NodeCursor): TraceEvent => this.head(cursor)!.event;
+    const waitsFor = (waiting: NodeCursor, other: NodeCursor): boolean => {
       const event = eventOf(waiting);
       return this.parts[other.part]!.someAhead(other.node, LOOKAHEAD_EVENTS, (later) =>
         needsEvent(event, later),
       );
     };
-    const sorted = [...open].sort((one, other) => this.taker.compare(eventOf(one), eventOf(other)));
-    const alone = sorted.find(
-      (source) => !sorted.some((other) => other !== source && waitsFor(source, other)),
+    const sorted = [...blocked].sort((a, other) => this.taker.compare(eventOf(a), eventOf(other)));
+    const independentCursor = sorted.find(
+      (cursor) => !sorted.some((other) => other !== cursor && waitsFor(cursor, other)),
     );
-    return alone === undefined ? rootCauses(sorted, waitsFor) : [alone];
+    return independentCursor === undefined ? rootCauses(sorted, waitsFor) : [independentCursor];
   }
 
   private awaited({ event: { cause } }: PartLine): Awaited {
@@ -258,21 +297,21 @@ export class LogMerge {
     return { next: line && { line, part: owner.part }, isNext: Number(cause!.i) === owner.next };
   }
 
-  private lowest(open: readonly Source[]): Source {
+  private lowest(candidates: readonly NodeCursor[]): NodeCursor {
     const rankOf = this.taker.rankOf ?? (() => 0);
-    const rank = (source: Source): number => rankOf(this.head(source)!.event);
-    return open.reduce((lowest, source) => (rank(source) < rank(lowest) ? source : lowest));
+    const rank = (cursor: NodeCursor): number => rankOf(this.head(cursor)!.event);
+    return candidates.reduce((lowest, cursor) => (rank(cursor) < rank(lowest) ? cursor : lowest));
   }
 
-  private take(source: Source): void {
-    const line = this.head(source)!;
-    this.parts[source.part]!.take(source.node);
-    source.next += 1;
-    this.taker.cuts?.take(this.numberOf(source, line));
-    this.taker.feed(line, source.part);
+  private take(cursor: NodeCursor): void {
+    const line = this.head(cursor)!;
+    this.parts[cursor.part]!.take(cursor.node);
+    cursor.next += 1;
+    this.taker.cuts?.take(this.numberOf(cursor, line));
+    this.taker.feed(line, cursor.part);
   }
 
-  private twice({ node, next }: Source, part: number, { event, line }: PartLine): Error {
+  private twice({ node, next }: NodeCursor, part: number, { event, line }: PartLine): Error {
     return traceError(
       'INDEX_TWICE',
       { file: this.parts[part]!.file, line, field: 'i' },
@@ -284,16 +323,16 @@ export class LogMerge {
     );
   }
 
-  private refuseLeft({ node, next }: Source): void {
+  private refuseLeft({ node, next }: NodeCursor): void {
     for (const reader of this.parts) {
-      const left = reader.head(node);
-      if (left === undefined) continue;
+      const leftover = reader.head(node);
+      if (leftover === undefined) continue;
       throw traceError(
         'INDEX_GAP',
-        { file: reader.file, line: left.line, field: 'i' },
+        { file: reader.file, line: leftover.line, field: 'i' },
         {
           expected: `the event ${next} of ${show(node)}`,
-          got: `event ${show(left.event.i)}`,
+          got: `event ${show(leftover.event.i)}`,
           hint: 'count the events of each node from 0 without gaps; if a file of this node was not given, give it; if lines are lost, write an event of the kind "lost"',
         },
       );

@@ -23,31 +23,39 @@ import { eventIn, slotsNamed } from '../slots/slots.js';
 import { MAX_STEPS } from '../../../types/result.js';
 
 const RUNS = process.env.PAXCHECK_SLOW === 'all' ? 2_000 : process.env.PAXCHECK_SLOW ? 40 : 15;
-/** What a wrong line can cost takes a second each. */
-const ASKING = process.env.PAXCHECK_SLOW === 'all' ? 300 : process.env.PAXCHECK_SLOW ? 40 : 15;
-const KINDS = logHeader('').complete;
+/** Fewer runs than `RUNS`, because each safety impact search takes about a second. */
+const IMPACT_RUNS = process.env.PAXCHECK_SLOW === 'all' ? 300 : process.env.PAXCHECK_SLOW ? 40 : 15;
+const EVENT_KINDS = logHeader('').complete;
 
-interface Case {
+interface TestCase {
   readonly seed: number;
   readonly steps: number;
   readonly slots: number;
   readonly hidden: readonly string[];
   readonly bug?: LogBug | undefined;
   readonly files: number;
-  /** So many lines are changed or left out. */
+  /** The number of events to corrupt or drop. */
   readonly changes?: number;
 }
 
-interface Logs {
+interface NodeLogSet {
   readonly header: TraceHeader;
   readonly byNode: ReadonlyMap<string, readonly TraceEvent[]>;
   readonly parts: readonly NodeLog[];
 }
 
-/** A run as its nodes would have logged it, each node in one of the files. */
-function logsOf({ seed, steps, slots, hidden, bug, files, changes = 0 }: Case): Logs {
-  const next = randomNumbers(seed, 1);
-  const random = (): number => next() / 2 ** 32;
+/** Generates a random run as per-node logs, with each node in one of the files. */
+function generateNodeLogs({
+  seed,
+  steps,
+  slots,
+  hidden,
+  bug,
+  files,
+  changes = 0,
+}: TestCase): NodeLogSet {
+  const nextRandom = randomNumbers(seed, 1);
+  const random = (): number => nextRandom() / 2 ** 32;
   const events = logRun({ steps, slots, random, ...(bug !== undefined && { bug }) }).filter(
     ({ kind }) => !hidden.includes(kind) || random() < 0.5,
   );
@@ -56,19 +64,21 @@ function logsOf({ seed, steps, slots, hidden, bug, files, changes = 0 }: Case): 
   const header: TraceHeader = {
     ...logHeader(
       'a run',
-      KINDS.filter((kind) => !hidden.includes(kind)),
+      EVENT_KINDS.filter((kind) => !hidden.includes(kind)),
     ),
     order: 'per-node',
   };
   const byNode = new Map<string, TraceEvent[]>();
   for (const event of events) {
-    const own = byNode.get(event.at) ?? [];
-    byNode.set(event.at, [...own, { ...event, i: own.length }]);
+    const nodeEvents = byNode.get(event.at) ?? [];
+    byNode.set(event.at, [...nodeEvents, { ...event, i: nodeEvents.length }]);
   }
-  const places = [...byNode.keys()].map((node, index) => [node, index % files] as const);
+  const fileByNode = [...byNode.keys()].map((node, index) => [node, index % files] as const);
   const parts = Array.from({ length: files }, (_, file): NodeLog => {
-    const own = places.filter(([, at]) => at === file).flatMap(([node]) => byNode.get(node)!);
-    const text = Buffer.from(writeTrace(header, own));
+    const nodeEvents = fileByNode
+      .filter(([, at]) => at === file)
+      .flatMap(([node]) => byNode.get(node)!);
+    const text = Buffer.from(writeTrace(header, nodeEvents));
     const open = async function* () {
       for (let start = 0; start < text.length; start += 500)
         yield text.subarray(start, start + 500);
@@ -81,32 +91,37 @@ function logsOf({ seed, steps, slots, hidden, bug, files, changes = 0 }: Case): 
   return { header, byNode, parts };
 }
 
-/** Leaves a line out, or gives it another ballot, value or slot. */
+/** Drops a random event, or changes its ballot, value or slot. */
 function mutate(events: TraceEvent[], random: () => number, slots: number): void {
-  const at = Math.floor(random() * events.length);
-  const event = events[at]!;
-  const what = random();
-  const below = (most: number): number => Math.floor(random() * most);
-  if (what < 0.3) events.splice(at, 1);
-  else if (what < 0.6 && 'ballot' in event) events[at] = { ...event, ballot: 1 + below(4) };
-  else if (what < 0.8 && 'value' in event) events[at] = { ...event, value: `v${1 + below(3)}` };
-  else if ('slot' in event) events[at] = { ...event, slot: below(slots) };
+  const index = Math.floor(random() * events.length);
+  const event = events[index]!;
+  const roll = random();
+  const randomBelow = (bound: number): number => Math.floor(random() * bound);
+  if (roll < 0.3) events.splice(index, 1);
+  else if (roll < 0.6 && 'ballot' in event)
+    events[index] = { ...event, ballot: 1 + randomBelow(4) };
+  else if (roll < 0.8 && 'value' in event)
+    events[index] = { ...event, value: `v${1 + randomBelow(3)}` };
+  else if ('slot' in event) events[index] = { ...event, slot: randomBelow(slots) };
 }
 
-/** Slot by slot, each as the logs of a single decision: is there one in which a rule that matters is broken in every order? */
-function isWrong({ header, byNode }: Logs): boolean {
-  const all = [...byNode.values()].flat();
-  // What a promise from some slot on says is forgotten in that slot, too, where nothing else names it.
+/**
+ * The reference implementation: orders each slot separately, and returns true if one violates a
+ * safety rule in every order.
+ */
+function hasViolation({ header, byNode }: NodeLogSet): boolean {
+  const allEvents = [...byNode.values()].flat();
+  // Include the first slot of each promise, even if no other event names it.
   const slots = new Set([
     0,
-    ...all.flatMap((event) => [
+    ...allEvents.flatMap((event) => [
       ...slotsNamed(event),
       ...(event.kind === 'promise' && event.from !== undefined ? [Number(event.from)] : []),
     ]),
   ]);
-  const searchedFrom = Math.max(
+  const firstSearchedSlot = Math.max(
     0,
-    ...all.map((event) =>
+    ...allEvents.map((event) =>
       event.kind === 'trim'
         ? Number(event.upto) + 1
         : event.kind === 'promise'
@@ -115,24 +130,26 @@ function isWrong({ header, byNode }: Logs): boolean {
     ),
   );
   return [...slots].some((slot) => {
-    const seen = [...byNode].map(([node, events]): [string, PartEvent[]] => [
+    const slotEventsByNode = [...byNode].map(([node, events]): [string, PartEvent[]] => [
       node,
       events.flatMap((event, index) => {
-        const own = eventIn(event, slot);
-        return own === null ? [] : [{ event: own, file: node, line: index + 2 }];
+        const nodeEvents = eventIn(event, slot);
+        return nodeEvents === null ? [] : [{ event: nodeEvents, file: node, line: index + 2 }];
       }),
     ]);
     const { trace } = linearize({
       header: { ...header, order: 'total' },
       first: { file: 'x', line: 1 },
-      byNode: new Map(seen.filter(([, events]) => events.length > 0)),
-      lastOf: new Map(seen.map(([node]) => [node, String(byNode.get(node)!.length - 1)])),
+      byNode: new Map(slotEventsByNode.filter(([, events]) => events.length > 0)),
+      lastOf: new Map(
+        slotEventsByNode.map(([node]) => [node, String(byNode.get(node)!.length - 1)]),
+      ),
       warnings: [],
     });
     const compiled = compile(trace);
     return (
       findingsIn(compiled, trace.events).some(({ severity }) => isOfSafety(severity)) ||
-      (slot >= searchedFrom && isContradiction(compiled, trace.events, { left: MAX_STEPS }))
+      (slot >= firstSearchedSlot && isContradiction(compiled, trace.events, { left: MAX_STEPS }))
     );
   });
 }
@@ -143,83 +160,84 @@ const cases = fc.record({
   slots: fc.integer({ min: 1, max: 5 }),
   hidden: fc.oneof(
     fc.constant([]),
-    fc.subarray([...KINDS], { maxLength: 2 }),
-    fc.subarray([...KINDS]),
+    fc.subarray([...EVENT_KINDS], { maxLength: 2 }),
+    fc.subarray([...EVENT_KINDS]),
   ),
   bug: fc.option(fc.constantFrom(...LOG_BUGS), { nil: undefined }),
   files: fc.integer({ min: 1, max: 4 }),
 });
 
-describe('logs of many decisions, node by node', () => {
-  it(`of correct clusters break no rule that matters, whatever is hidden, in however many files (${RUNS} runs)`, async () => {
-    let conforming = 0;
+describe('per-node Multi-Paxos logs', () => {
+  it(`finds no safety violation in correct clusters, for any hidden kinds and number of files (${RUNS} runs)`, async () => {
+    let conformingCount = 0;
     await fc.assert(
-      fc.asyncProperty(cases, async (data) => {
-        const result = await checkLogParts(logsOf({ ...data, bug: undefined }).parts);
+      fc.asyncProperty(cases, async (testCase) => {
+        const result = await checkLogParts(generateNodeLogs({ ...testCase, bug: undefined }).parts);
         expect(result.findings.filter(({ severity }) => isOfSafety(severity))).toEqual([]);
-        // Some order explains them: only where nothing that matters was put to the test, or not all was searched, nothing is claimed.
+        // A valid order exists, so `inconclusive` is allowed only if nothing was exercised or a
+        // slot was not searched.
         expect([
           result.verdict === 'inconclusive' && result.tested && result.log?.unsearched === 0,
           result.log?.wrongSlots,
         ]).toEqual([false, 0]);
-        if (result.verdict === 'conforms') conforming++;
+        if (result.verdict === 'conforms') conformingCount++;
       }),
       { numRuns: RUNS },
     );
-    expect(conforming).toBeGreaterThan(RUNS / 5);
+    expect(conformingCount).toBeGreaterThan(RUNS / 5);
   }, 600_000);
 
-  it(`are wrong if one of their slots is wrong by itself (${RUNS} runs, with and without bugs)`, async () => {
+  it(`reports a violation exactly if some slot has one on its own (${RUNS} runs, with and without bugs)`, async () => {
     const counts = { wrong: 0, right: 0 };
     await fc.assert(
-      fc.asyncProperty(cases, async (data) => {
-        const logs = logsOf(data);
+      fc.asyncProperty(cases, async (testCase) => {
+        const logs = generateNodeLogs(testCase);
         const { findings } = await checkLogParts(logs.parts, { explorations: { left: 0 } });
-        const found = findings.some(
+        const hasSlotViolation = findings.some(
           ({ severity, slot }) => slot !== undefined && isOfSafety(severity),
         );
-        expect(found).toBe(isWrong(logs));
-        counts[found ? 'wrong' : 'right']++;
+        expect(hasSlotViolation).toBe(hasViolation(logs));
+        counts[hasSlotViolation ? 'wrong' : 'right']++;
       }),
       { numRuns: RUNS },
     );
     expect(Math.min(counts.wrong, counts.right)).toBeGreaterThan(RUNS / 25);
   }, 600_000);
 
-  it(`have in the order that was found the verdict that they had; where no order explains all lines it may be graver (${ASKING} runs, with and without bugs, lines changed and left out)`, async () => {
+  it(`keeps a conforms or unsafe verdict when the merged trace is rechecked (${IMPACT_RUNS} runs, buggy and corrupted)`, async () => {
     const counts = { same: 0, graver: 0 };
     const verdicts = new Map<string, number>();
     await fc.assert(
-      fc.asyncProperty(cases, fc.integer({ min: 0, max: 2 }), async (data, changes) => {
-        const logs = logsOf({ ...data, changes });
-        const { lines, taker } = collector();
-        // The slow tests ask what it can cost.
+      fc.asyncProperty(cases, fc.integer({ min: 0, max: 2 }), async (testCase, changes) => {
+        const logs = generateNodeLogs({ ...testCase, changes });
+        const { lines, taker: orderConsumer } = createOrderCollector();
+        // Only the slowest test mode searches for the safety impact.
         const options = (): CheckOptions =>
           process.env.PAXCHECK_SLOW === 'all' ? {} : { explorations: { left: 0 } };
-        const { verdict } = await checkLogParts(logs.parts, options(), taker);
+        const { verdict } = await checkLogParts(logs.parts, options(), orderConsumer);
         const [header, ...events] = lines as [TraceHeader, ...TraceEvent[]];
-        for (const [node, own] of logs.byNode)
-          expect(events.filter(({ at }) => at === node)).toEqual(own);
+        for (const [node, nodeEvents] of logs.byNode)
+          expect(events.filter(({ at }) => at === node)).toEqual(nodeEvents);
         expect(events).toHaveLength([...logs.byNode.values()].flat().length);
-        const again = check(traceIn(writeTrace(header, events)), options());
-        expect(again.log?.notJudged).toBe(0);
-        if (verdict === 'conforms' || verdict === 'unsafe') expect(again.verdict).toBe(verdict);
-        counts[again.verdict === verdict ? 'same' : 'graver']++;
+        const rechecked = check(traceIn(writeTrace(header, events)), options());
+        expect(rechecked.log?.notJudged).toBe(0);
+        if (verdict === 'conforms' || verdict === 'unsafe') expect(rechecked.verdict).toBe(verdict);
+        counts[rechecked.verdict === verdict ? 'same' : 'graver']++;
         verdicts.set(verdict, (verdicts.get(verdict) ?? 0) + 1);
       }),
-      { numRuns: ASKING },
+      { numRuns: IMPACT_RUNS },
     );
-    expect(counts.graver).toBeLessThan(ASKING / 25);
+    expect(counts.graver).toBeLessThan(IMPACT_RUNS / 25);
     expect(
       Math.min(...['conforms', 'inconclusive'].map((verdict) => verdicts.get(verdict) ?? 0)),
-    ).toBeGreaterThan(ASKING / 10);
+    ).toBeGreaterThan(IMPACT_RUNS / 10);
   }, 600_000);
 
-  it('that no order explains are written so that the same lines are wrong, and nothing else in their slots', async () => {
-    const { lines, taker } = collector();
+  it('merges logs that have no valid order into a trace with the same violations', async () => {
+    const { lines, taker: orderConsumer } = createOrderCollector();
     const options = (): CheckOptions => ({ explorations: { left: 0 } });
     const { findings } = await checkLogParts(
-      logsOf({
+      generateNodeLogs({
         seed: 1_911_347_226,
         steps: 97,
         slots: 3,
@@ -229,7 +247,7 @@ describe('logs of many decisions, node by node', () => {
         changes: 1,
       }).parts,
       options(),
-      taker,
+      orderConsumer,
     );
     const [header, ...events] = lines as [TraceHeader, ...TraceEvent[]];
     const rules = findings.map(({ rule }) => rule);
@@ -241,27 +259,31 @@ describe('logs of many decisions, node by node', () => {
     ).toEqual(rules.sort());
   });
 
-  it(`that hide nothing have an order that could be the real one, but for votes that a crash swallowed (${2 * RUNS} runs of correct clusters)`, async () => {
+  it(`merges complete logs into a valid real-time order, except for votes unlogged in a crash (${2 * RUNS} runs)`, async () => {
     const counts = { kept: 0, swallowed: 0 };
     await fc.assert(
-      fc.asyncProperty(cases, async (data) => {
-        const { lines, taker } = collector();
+      fc.asyncProperty(cases, async (testCase) => {
+        const { lines, taker: orderConsumer } = createOrderCollector();
         const { verdict } = await checkLogParts(
-          logsOf({ ...data, bug: undefined, hidden: [] }).parts,
+          generateNodeLogs({ ...testCase, bug: undefined, hidden: [] }).parts,
           {},
-          taker,
+          orderConsumer,
         );
         const [{ linearized, ...header }, ...events] = lines as [TraceHeader, ...TraceEvent[]];
-        const asReal = check(traceIn(writeTrace(header, events)), { explorations: { left: 0 } });
-        // Whether these had been proposed by then only the real order can tell.
-        const isSwallowed =
-          asReal.findings[0]?.rule === 'promise-reports-highest-vote' &&
+        const realTimeResult = check(traceIn(writeTrace(header, events)), {
+          explorations: { left: 0 },
+        });
+        // Only the real order shows whether such a vote had been proposed before the crash.
+        const hasUnloggedVote =
+          realTimeResult.findings[0]?.rule === 'promise-reports-highest-vote' &&
           events.some(({ kind }) => kind === 'crash');
-        expect([linearized, isSwallowed ? [] : asReal.findings]).toEqual([true, []]);
-        // Lines about slots that all acceptors had trimmed by then are not judged.
-        if (!isSwallowed)
-          expect(asReal.verdict).toBe(asReal.log!.notJudged > 0 ? 'inconclusive' : verdict);
-        counts[isSwallowed ? 'swallowed' : 'kept']++;
+        expect([linearized, hasUnloggedVote ? [] : realTimeResult.findings]).toEqual([true, []]);
+        // Events in slots that every acceptor had trimmed are not checked.
+        if (!hasUnloggedVote)
+          expect(realTimeResult.verdict).toBe(
+            realTimeResult.log!.notJudged > 0 ? 'inconclusive' : verdict,
+          );
+        counts[hasUnloggedVote ? 'swallowed' : 'kept']++;
       }),
       { numRuns: 2 * RUNS },
     );
@@ -269,8 +291,8 @@ describe('logs of many decisions, node by node', () => {
   }, 600_000);
 });
 
-/** Keeps what is given in order, the header first. */
-function collector(): { lines: (TraceHeader | TraceEvent)[]; taker: OrderTaker } {
+/** Returns a consumer that collects the header and then the merged events. */
+function createOrderCollector(): { lines: (TraceHeader | TraceEvent)[]; taker: OrderTaker } {
   const lines: (TraceHeader | TraceEvent)[] = [];
   return {
     lines,
@@ -281,12 +303,12 @@ function collector(): { lines: (TraceHeader | TraceEvent)[]; taker: OrderTaker }
   };
 }
 
-describe('an order of the lines of a log', () => {
+describe('the merged order of per-node logs', () => {
   const nodes = ['a1', 'a2', 'a3', 'p1', 'p2', 'l1', 'l2'];
-  /** Each node in a file of its own; lines by node. */
-  const partsOf = (
+  /** Builds one log per node from each node's events. */
+  const buildNodeLogs = (
     byNode: Readonly<Record<string, readonly object[]>>,
-    complete: readonly string[] = KINDS,
+    complete: readonly string[] = EVENT_KINDS,
   ): NodeLog[] =>
     nodes.flatMap((at): NodeLog[] => {
       const events = (byNode[at] ?? []).map((event, i) => ({
@@ -308,18 +330,18 @@ describe('an order of the lines of a log', () => {
             },
           ];
     });
-  const orderOf = async (
+  const mergeLogs = async (
     parts: readonly NodeLog[],
   ): Promise<{ verdict: string; order: string[] }> => {
-    const { lines, taker } = collector();
-    const { verdict } = await checkLogParts(parts, {}, taker);
+    const { lines, taker: orderConsumer } = createOrderCollector();
+    const { verdict } = await checkLogParts(parts, {}, orderConsumer);
     return {
       verdict,
       order: (lines.slice(1) as TraceEvent[]).map(({ at, kind }) => `${at} ${kind}`),
     };
   };
 
-  it('a promise for later slots waits for its prepare, though nothing was said of these slots', async () => {
+  it('puts a promise for later slots after its prepare, although no event names those slots', async () => {
     const logs = {
       a1: [
         { kind: 'promise', ballot: 1, votes: [] },
@@ -328,7 +350,7 @@ describe('an order of the lines of a log', () => {
       p1: [{ kind: 'prepare', ballot: 1 }],
       p2: [{ kind: 'prepare', ballot: 2, from: 3, cause: { at: 'a1', i: 0 } }],
     };
-    expect((await orderOf(partsOf(logs))).order).toEqual([
+    expect((await mergeLogs(buildNodeLogs(logs))).order).toEqual([
       'p1 prepare',
       'a1 promise',
       'p2 prepare',
@@ -336,7 +358,7 @@ describe('an order of the lines of a log', () => {
     ]);
   });
 
-  it('a vote that a crash swallowed waits for its proposal, where a promise reports it', async () => {
+  it("puts a promise that reports a vote unlogged in a crash after that vote's proposal", async () => {
     const logs = {
       a1: [
         { kind: 'promise', ballot: 1, votes: [] },
@@ -352,26 +374,26 @@ describe('an order of the lines of a log', () => {
       ],
       p2: [{ kind: 'prepare', ballot: 2 }],
     };
-    const { verdict, order } = await orderOf(partsOf(logs));
+    const { verdict, order } = await mergeLogs(buildNodeLogs(logs));
     expect([verdict, order.indexOf('p1 accept') < order.lastIndexOf('a1 promise')]).toEqual([
       'conforms',
       true,
     ]);
   });
 
-  it('a promise with a floor waits for what is chosen below it', async () => {
-    const voted = (at: string): object[] => [
+  it('puts a promise with a floor after the votes that chose the slots below it', async () => {
+    const votingEvents = (at: string): object[] => [
       { kind: 'promise', ballot: 1, votes: [] },
       ...(at === 'a3' ? [] : [{ kind: 'accepted', slot: 0, ballot: 1, value: 'x' }]),
     ];
     const logs = {
       a1: [
-        ...voted('a1'),
+        ...votingEvents('a1'),
         { kind: 'trim', upto: 0 },
         { kind: 'promise', ballot: 2, floor: 1, votes: [] },
       ],
-      a2: voted('a2'),
-      a3: voted('a3'),
+      a2: votingEvents('a2'),
+      a3: votingEvents('a3'),
       p1: [
         { kind: 'prepare', ballot: 1 },
         { kind: 'propose', value: 'x' },
@@ -379,15 +401,15 @@ describe('an order of the lines of a log', () => {
       ],
       p2: [{ kind: 'prepare', ballot: 2 }],
     };
-    const { verdict, order } = await orderOf(partsOf(logs));
+    const { verdict, order } = await mergeLogs(buildNodeLogs(logs));
     expect([verdict, order.indexOf('a2 accepted') < order.lastIndexOf('a1 promise')]).toEqual([
       'conforms',
       true,
     ]);
   });
 
-  it('a promise with a floor waits for nothing above it', async () => {
-    const voted = [
+  it('does not delay a promise with a floor for slots above the floor', async () => {
+    const votingEvents = [
       { kind: 'promise', ballot: 1, votes: [] },
       { kind: 'accepted', slot: 0, ballot: 1, value: 'x' },
     ];
@@ -397,12 +419,12 @@ describe('an order of the lines of a log', () => {
         { kind: 'accepted', slot: 1, ballot: 2, value: 'y' },
       ],
       a2: [
-        ...voted,
+        ...votingEvents,
         { kind: 'accepted', slot: 1, ballot: 1, value: 'y' },
         { kind: 'trim', upto: 0 },
         { kind: 'promise', ballot: 2, floor: 1, votes: [{ slot: 1, ballot: 1, value: 'y' }] },
       ],
-      a3: voted,
+      a3: votingEvents,
       p1: [
         { kind: 'prepare', ballot: 1 },
         { kind: 'propose', value: 'x' },
@@ -415,7 +437,7 @@ describe('an order of the lines of a log', () => {
         { kind: 'accept', slot: 1, ballot: 2, value: 'y' },
       ],
     };
-    const { verdict, order } = await orderOf(partsOf(logs));
+    const { verdict, order } = await mergeLogs(buildNodeLogs(logs));
     expect([
       verdict,
       order.lastIndexOf('a2 promise') < order.indexOf('p2 accept'),
@@ -423,7 +445,7 @@ describe('an order of the lines of a log', () => {
     ]).toEqual(['conforms', true, 'a1 accepted']);
   });
 
-  it('what is chosen waits for who proposed it, in whichever file', async () => {
+  it("puts votes after the client's proposal of their value, whichever file holds it", async () => {
     const logs = {
       a1: [
         { kind: 'promise', ballot: 1, votes: [] },
@@ -440,8 +462,8 @@ describe('an order of the lines of a log', () => {
       p2: [{ kind: 'propose', value: 'x', cause: { at: 'l1', i: 0 } }],
       l1: [{ kind: 'crash', cause: { at: 'a2', i: 0 } }],
     };
-    for (const complete of [KINDS, KINDS.filter((kind) => kind !== 'accept')]) {
-      const { verdict, order } = await orderOf(partsOf(logs, complete));
+    for (const complete of [EVENT_KINDS, EVENT_KINDS.filter((kind) => kind !== 'accept')]) {
+      const { verdict, order } = await mergeLogs(buildNodeLogs(logs, complete));
       expect([verdict, order.indexOf('p2 propose') < order.indexOf('a1 accepted')]).toEqual([
         'conforms',
         true,
@@ -449,10 +471,10 @@ describe('an order of the lines of a log', () => {
     }
   });
 
-  it('votes with "upto" are for what was proposed by then, which nobody knows of a ballot that did not propose slot after slot', async () => {
+  it('treats a vote with "upto" as unknown if its ballot did not propose in slot order', async () => {
     const vote = (slot: number): object => ({ slot, ballot: 1, value: `v${slot}` });
     const logs = (...slots: number[]): NodeLog[] =>
-      partsOf({
+      buildNodeLogs({
         a1: [
           { kind: 'promise', ballot: 1, votes: [] },
           { kind: 'accepted', ballot: 1, upto: 1 },
@@ -467,7 +489,7 @@ describe('an order of the lines of a log', () => {
         ],
         p2: [{ kind: 'prepare', ballot: 2 }],
       });
-    // It may have voted before slot 0 was proposed; not if that was first.
+    // The acceptor may have voted before slot 0 was proposed, unless slot 0 was proposed first.
     expect(await checkLogParts(logs(1, 0))).toMatchObject({
       verdict: 'inconclusive',
       findings: [],
@@ -478,22 +500,24 @@ describe('an order of the lines of a log', () => {
     });
   });
 
-  it('that only looks at a slot puts no rule to the test', async () => {
+  it('does not count a readiness test of a slot as exercising a rule', async () => {
     const logs = {
       a1: [{ kind: 'promise', ballot: 1, votes: [] }],
       p1: [{ kind: 'accept', slot: 2, ballot: 1, value: 'noop' }],
     };
-    expect((await orderOf(partsOf(logs, ['applied', 'propose']))).verdict).toBe('inconclusive');
+    expect((await mergeLogs(buildNodeLogs(logs, ['applied', 'propose']))).verdict).toBe(
+      'inconclusive',
+    );
   });
 
-  it('with causes that come after what they cause: nothing is claimed, and it is told which', async () => {
+  it('is inconclusive for cyclic causes, and names the event that cannot be ordered', async () => {
     const promise = (ballot: number, cause?: object): object => ({
       kind: 'promise',
       ballot,
       votes: [],
       ...(cause !== undefined && { cause }),
     });
-    const rest = {
+    const leaderLogs = {
       p1: [
         { kind: 'prepare', ballot: 1 },
         { kind: 'propose', value: 'x' },
@@ -501,22 +525,22 @@ describe('an order of the lines of a log', () => {
       ],
       p2: [{ kind: 'prepare', ballot: 2 }],
     };
-    const straight = {
+    const acyclicLogs = {
       a1: [promise(1), promise(2)],
       a2: [promise(1, { at: 'a1', i: 1 })],
-      ...rest,
+      ...leaderLogs,
     };
-    const round = { ...straight, a1: [promise(1, { at: 'a2', i: 0 }), promise(2)] };
-    expect((await checkLogParts(partsOf(straight))).verdict).toBe('conforms');
-    const result = await checkLogParts(partsOf(round));
+    const cyclicLogs = { ...acyclicLogs, a1: [promise(1, { at: 'a2', i: 0 }), promise(2)] };
+    expect((await checkLogParts(buildNodeLogs(acyclicLogs))).verdict).toBe('conforms');
+    const result = await checkLogParts(buildNodeLogs(cyclicLogs));
     expect(result).toMatchObject({ verdict: 'inconclusive', findings: [] });
     expect(describeCheck(result)[0]).toContain(
       'a1.ndjson:2: no interleaving of these traces makes this event valid: it needs a2.ndjson:2 (promise)',
     );
   });
 
-  it('passes over lines of unknown kinds, which are no event of their node', async () => {
-    const [a1, ...others] = partsOf({
+  it('skips lines of unknown kinds, which still use up an index of their node', async () => {
+    const [a1, ...otherLogs] = buildNodeLogs({
       a1: [{ kind: 'crash' }, { kind: 'restart' }, { kind: 'promise', ballot: 1, votes: [] }],
       p1: [{ kind: 'prepare', ballot: 1 }],
     }) as [NodeLog, ...NodeLog[]];
@@ -530,8 +554,8 @@ describe('an order of the lines of a log', () => {
       ],
       ignored: [{ at: 'a1', i: 1, line: 3 }],
     };
-    const { lines, taker } = collector();
-    const { findings } = await checkLogParts([{ ...a1, trace }, ...others], {}, taker);
+    const { lines, taker: orderConsumer } = createOrderCollector();
+    const { findings } = await checkLogParts([{ ...a1, trace }, ...otherLogs], {}, orderConsumer);
     expect([findings, lines.slice(1).map((line) => (line as TraceEvent).kind)]).toEqual([
       [],
       ['crash', 'restart', 'prepare', 'promise'],
@@ -542,36 +566,36 @@ describe('an order of the lines of a log', () => {
     [false, 'conforms', undefined],
     [true, 'inconclusive', 'vote-has-proposal'],
   ])(
-    'with hidden promises and an election for each of 150 slots are searched, wrong: %s -> %s',
-    async (isWrong, verdict, rule) => {
+    'searches 150 slots with hidden promises and one election each (violation: %s -> %s)',
+    async (hasViolation, verdict, rule) => {
       const header: TraceHeader = {
         ...logHeader('a run', ['prepare', 'accept', 'accepted', 'decided']),
         order: 'per-node',
       };
       const byNode = new Map<string, TraceEvent[]>();
-      const say = (at: string, event: object): void => {
-        const own = byNode.get(at) ?? [];
-        byNode.set(at, own);
-        own.push({ at, ...event, i: own.length } as TraceEvent);
+      const logEvent = (at: string, event: object): void => {
+        const nodeEvents = byNode.get(at) ?? [];
+        byNode.set(at, nodeEvents);
+        nodeEvents.push({ at, ...event, i: nodeEvents.length } as TraceEvent);
       };
       for (let slot = 0; slot < 150; slot++) {
         const [ballot, value] = [slot + 1, `v${slot}`];
-        say('p1', { kind: 'prepare', ballot, from: slot - (slot % 50) });
-        say('p1', { kind: 'accept', ballot, slot, value });
+        logEvent('p1', { kind: 'prepare', ballot, from: slot - (slot % 50) });
+        logEvent('p1', { kind: 'accept', ballot, slot, value });
         for (const at of ['a1', 'a2', 'a3'])
-          say(at, {
+          logEvent(at, {
             kind: 'accepted',
             ballot,
             slot,
-            value: isWrong && slot === 140 && at === 'a2' ? 'wrong' : value,
+            value: hasViolation && slot === 140 && at === 'a2' ? 'wrong' : value,
           });
       }
-      const parts = [...byNode].map(([at, own]): NodeLog => ({
+      const parts = [...byNode].map(([at, nodeEvents]): NodeLog => ({
         trace: {
           file: at,
           header,
           headerLine: 1,
-          events: own.map((event, index) => ({ event, line: index + 2 })),
+          events: nodeEvents.map((event, index) => ({ event, line: index + 2 })),
           warnings: [],
         },
         open: null,

@@ -1,4 +1,8 @@
-/** Logs of many decisions that were written node by node, without a common clock, and may be longer than memory. */
+/**
+ * Analyses per-node Multi-Paxos logs, which have no common clock and may be larger than memory. The
+ * first pass checks them in one merged order. Each slot selected for examination is then ordered
+ * and analysed separately.
+ */
 import type { Place } from '../../../../trace/parse/errors.js';
 import { TraceError } from '../../../../trace/parse/errors.js';
 import type { PartEvent } from '../../../../trace/parts.js';
@@ -26,41 +30,49 @@ import { CausalHorizon } from '../../../evidence/horizon.js';
 import { unknownVotes } from '../../../rules/hidden-votes.js';
 import type { VotesUpTo } from '../slots/votes-up-to.js';
 
-/** Throws TraceError if the logs do not fit together. `taker` is given all lines in the order in which they were checked. */
+/**
+ * Analyses the logs of one run, and gives `orderConsumer` all events in the order in which they
+ * were checked. Throws TraceError if the logs do not belong to one run.
+ */
 export async function analyzeNodeLogs(
   parts: readonly NodeLog[],
   context: CheckContext,
-  taker?: OrderTaker,
+  orderConsumer?: OrderTaker,
 ): Promise<Analysis> {
-  const { spots } = context;
+  const { spots: blindSpots } = context;
   const [first] = parts as [NodeLog, ...NodeLog[]];
   for (const { trace } of parts) sameRun(first.trace, trace);
   const header = headerInOrder(parts);
-  const numbers = new LineNumbers(parts.map(({ trace }) => trace.file));
-  const { log, last, tooEarly } = await merged(parts, header, numbers, spots, taker);
-  const pass = endPass(log, spots);
+  const lineNumbers = new LineNumbers(parts.map(({ trace }) => trace.file));
+  const {
+    log: checker,
+    last,
+    tooEarly,
+  } = await merged(parts, header, lineNumbers, blindSpots, orderConsumer);
+  const pass = endPass(checker, blindSpots);
   const unnamedEvents = new Set<TraceEvent>();
-  const horizon = spots.mayExist && pass.wrong.length > 0 ? new CausalHorizon(header) : undefined;
-  const eventsIn = await eventsOf(parts, pass.looked, header, {
+  const horizon =
+    blindSpots.mayExist && pass.wrong.length > 0 ? new CausalHorizon(header) : undefined;
+  const eventsInSlot = await collectSlotEvents(parts, pass.looked, header, {
     unnamed: unnamedEvents,
-    upto: log.upto,
+    upto: checker.upto,
     horizon,
   });
   if (horizon !== undefined)
-    for (const part of parts) await eachEvent(part, ({ event }) => horizon.seeMessage(event));
+    for (const part of parts) await forEachEvent(part, ({ event }) => horizon.seeMessage(event));
 
   const places: Required<Place>[] = [{ file: first.trace.file, line: first.trace.headerLine }];
   const slots = pass.looked.map((slot): SlotTrace => {
-    const inSlot = log.configurations.headerIn(slot);
+    const slotHeader = checker.configurations.headerIn(slot);
     const { trace, unexplained } = linearizeWhole(
       {
-        header: inSlot,
+        header: slotHeader,
         first: places[0]!,
-        byNode: eventsIn(slot, inSlot),
+        byNode: eventsInSlot(slot, slotHeader),
         lastOf: last,
         warnings: [],
       },
-      { spots, slot, horizon },
+      { spots: blindSpots, slot, horizon },
     );
     const offset = places.length - 1;
     places.push(...trace.places!.slice(1));
@@ -74,37 +86,52 @@ export async function analyzeNodeLogs(
       trace: { ...trace, events, places },
     };
   });
-  const early = new Map(
-    [...tooEarly].map(([line, wait]) => [places.push(numbers.placeOf(line)) - 1, wait]),
+  const prematureEvents = new Map(
+    [...tooEarly].map(([line, wait]) => [places.push(lineNumbers.placeOf(line)) - 1, wait]),
   );
-  placeFindings(log, numbers, places);
-  const warnings = parts.flatMap(({ trace: { file, warnings: own } }) =>
-    own.map((warning) => ({ ...warning, file })),
+  relocateFindings(checker, lineNumbers, places);
+  const warnings = parts.flatMap(({ trace: { file, warnings: fileWarnings } }) =>
+    fileWarnings.map((warning) => ({ ...warning, file })),
   );
-  const about = { file: first.trace.file, header, headerLine: 0, warnings, places };
-  const analysis = analyzeLog(pass, about, { slots, horizon, tooEarly: early }, context);
-  if (taker !== undefined && (pass.wrong.length > 0 || analysis.findings.length > 0))
-    await mergedAsJudged(parts, header, numbers, spots, taker, cutsOf(slots, analysis, numbers));
+  const traceInfo = { file: first.trace.file, header, headerLine: 0, warnings, places };
+  const analysis = analyzeLog(
+    pass,
+    traceInfo,
+    { slots, horizon, tooEarly: prematureEvents },
+    context,
+  );
+  if (orderConsumer !== undefined && (pass.wrong.length > 0 || analysis.findings.length > 0))
+    await mergeInReportedOrder(
+      parts,
+      header,
+      lineNumbers,
+      blindSpots,
+      orderConsumer,
+      buildOrderConstraints(slots, analysis, lineNumbers),
+    );
   return analysis;
 }
 
-/** In so many slots the same lines come before the wrong one. */
-const MAX_CUTS = 10;
+/** The number of violating slots whose own event order the merged order preserves. */
+const MAX_CONSTRAINED_SLOTS = 10;
 
-/** Where the wrong slots are wrong; first that which decides the verdict. */
-function cutsOf(
+/**
+ * Returns the ordering constraints of the violating slots, starting with the slot that decides the
+ * verdict.
+ */
+function buildOrderConstraints(
   slots: readonly SlotTrace[],
   { consequence, findings }: Analysis,
-  numbers: LineNumbers,
+  lineNumbers: LineNumbers,
 ): Cuts {
-  const wrong = consequence === undefined ? findings : [consequence.finding, ...findings];
-  const inSlots = [
-    ...new Map([...wrong].reverse().map((finding) => [finding.slot, finding])).values(),
+  const orderedFindings = consequence === undefined ? findings : [consequence.finding, ...findings];
+  const firstPerSlot = [
+    ...new Map([...orderedFindings].reverse().map((finding) => [finding.slot, finding])).values(),
   ].reverse();
   return new Cuts(
-    inSlots.slice(0, MAX_CUTS).flatMap(({ slot, line }) => {
-      const trace = slots.find((each) => each.slot === slot)?.trace;
-      const numberOf = (at: number): number => numbers.ofPlace(trace!.places![at]!);
+    firstPerSlot.slice(0, MAX_CONSTRAINED_SLOTS).flatMap(({ slot, line }) => {
+      const trace = slots.find((entry) => entry.slot === slot)?.trace;
+      const numberOf = (at: number): number => lineNumbers.ofPlace(trace!.places![at]!);
       return trace === undefined
         ? []
         : [{ lines: trace.events.map((traced) => numberOf(traced.line)), wrong: numberOf(line) }];
@@ -112,141 +139,156 @@ function cutsOf(
   );
 }
 
-/** Gives all lines once more, in an order in which the wrong ones are wrong for the reasons that were told. */
-async function mergedAsJudged(
+/**
+ * Merges all events again, in an order in which the violations have the causes that were reported.
+ */
+async function mergeInReportedOrder(
   parts: readonly NodeLog[],
   header: TraceHeader,
-  numbers: LineNumbers,
+  lineNumbers: LineNumbers,
   { trust, unit }: BlindSpots,
-  taker: OrderTaker,
-  cuts: Cuts,
+  orderConsumer: OrderTaker,
+  constraints: Cuts,
 ): Promise<Merged> {
-  // The events have been surveyed once already.
-  const newSpots = (): BlindSpots => new BlindSpots(header, trust, unit);
+  // Use fresh blind spots, because the events have been surveyed once already.
+  const createBlindSpots = (): BlindSpots => new BlindSpots(header, trust, unit);
   try {
-    return await merged(parts, header, numbers, newSpots(), taker, cuts);
+    return await merged(parts, header, lineNumbers, createBlindSpots(), orderConsumer, constraints);
   } catch (error) {
-    // What waits for its place must be held, and that may be too much. Then any order must do.
+    // The constraints may require buffering too many events. Fall back to an unconstrained order.
     if (!(error instanceof TraceError) || error.code !== 'LIMIT') throw error;
-    return await merged(parts, header, numbers, newSpots(), taker);
+    return await merged(parts, header, lineNumbers, createBlindSpots(), orderConsumer);
   }
 }
 
-type Events = Map<string, PartEvent[]>;
+type EventsByNode = Map<string, PartEvent[]>;
 
-/** `unnamed` is told of promises for many slots that do not name the one. */
-interface Known {
+/** `unnamed` collects the multi-slot promises that do not name the projected slot. */
+interface ProjectionInputs {
   readonly unnamed: Set<TraceEvent>;
   readonly upto: VotesUpTo;
   readonly horizon: CausalHorizon | undefined;
 }
 
-/** What each of these slots sees of each node, in its own order. */
-async function eventsOf(
+/**
+ * Reads the logs again, and returns a function that gives each node's events as one slot sees them.
+ */
+async function collectSlotEvents(
   parts: readonly NodeLog[],
   slots: readonly number[],
   header: TraceHeader,
-  { unnamed, upto, horizon }: Known,
-): Promise<(slot: number, inSlot: TraceHeader) => Events> {
-  const found = new Map(slots.map((slot): [number, Heard<Required<Place>>[]] => [slot, []]));
+  { unnamed, upto, horizon }: ProjectionInputs,
+): Promise<(slot: number, slotHeader: TraceHeader) => EventsByNode> {
+  const eventsBySlot = new Map(slots.map((slot): [number, Heard<Required<Place>>[]] => [slot, []]));
   const elections = new Elections<Required<Place>>(header);
   const nodes = new Set<string>();
-  const take = (event: TraceEvent, place: Required<Place>): void => {
+  const collect = (event: TraceEvent, place: Required<Place>): void => {
     nodes.add(event.at);
     horizon?.seeAnswer(event);
-    const moment = { time: event.at, order: Number(event.i) };
+    const position = { time: event.at, order: Number(event.i) };
     const isNamed = onlySlotOf(event) !== undefined || isOfElection(event);
     for (const slot of isNamed ? slotsNamed(event) : slots) {
-      const isUpto =
+      const isCumulativeVote =
         event.kind === 'accepted' && event.upto !== undefined && Number(event.upto) >= slot;
-      const seen = isUpto ? event : eventIn(event, slot);
-      if (seen !== null) found.get(slot)?.push({ event: seen, place, ...moment });
+      const projected = isCumulativeVote ? event : eventIn(event, slot);
+      if (projected !== null)
+        eventsBySlot.get(slot)?.push({ event: projected, place, ...position });
     }
-    if (isOfElection(event)) elections.add(event, place, moment);
+    if (isOfElection(event)) elections.add(event, place, position);
   };
   if (slots.length > 0)
     for (const part of parts)
-      await eachEvent(part, ({ event, line }) => take(event, { file: part.trace.file, line }));
-  return (slot, inSlot) => {
-    const own = found.get(slot)!;
-    const heard = elections.heardIn(slot, inSlot, own);
-    for (const { event } of heard) if (event.kind === 'promise') unnamed.add(event);
-    const byNode: Events = new Map([...nodes].map((node) => [node, []]));
-    for (const { event, place, time } of [...own, ...heard].sort(
-      (one, other) => one.order - other.order,
+      await forEachEvent(part, ({ event, line }) =>
+        collect(event, { file: part.trace.file, line }),
+      );
+  return (slot, slotHeader) => {
+    const slotEvents = eventsBySlot.get(slot)!;
+    const electionEvents = elections.heardIn(slot, slotHeader, slotEvents);
+    for (const { event } of electionEvents) if (event.kind === 'promise') unnamed.add(event);
+    const byNode: EventsByNode = new Map([...nodes].map((node) => [node, []]));
+    for (const { event, place, time } of [...slotEvents, ...electionEvents].sort(
+      (a, b) => a.order - b.order,
     ))
       byNode.get(time)!.push({ event, ...place });
     for (const [node, events] of byNode) if (events.length === 0) byNode.delete(node);
-    votedUpto(byNode, new Ranks(header), upto);
+    expandCumulativeVotes(byNode, new Ranks(header), upto);
     return byNode;
   };
 }
 
-async function eachEvent(
+async function forEachEvent(
   { trace, open }: NodeLog,
-  take: (traced: TracedEvent) => void,
+  onEvent: (traced: TracedEvent) => void,
 ): Promise<void> {
   if (open === null) {
-    trace.events.forEach(take);
+    trace.events.forEach(onEvent);
     return;
   }
-  const own = {
-    event: (event: TraceEvent, line: number) => take({ event, line }),
+  const traceConsumer = {
+    event: (event: TraceEvent, line: number) => onEvent({ event, line }),
     end: () => undefined,
   };
-  const nothing = { event: () => undefined, end: () => undefined };
+  const ignoringConsumer = { event: () => undefined, end: () => undefined };
   for await (const _ of readEach(open(), trace.file, (_context, { line }) =>
-    line === trace.headerLine ? own : nothing,
+    line === trace.headerLine ? traceConsumer : ignoringConsumer,
   ));
 }
 
 /**
- * Votes for all that a ballot proposed up to some slot: for what it proposed in this one, the first time. If it did not propose slot after
- * slot, nobody knows whether this one was among them by then.
+ * Replaces each node's first cumulative vote (`upto`) in a ballot by votes for that ballot's
+ * proposals in this slot. If the ballot did not propose in slot order, the slot may not have been
+ * proposed yet, so the vote is unknown.
  */
-function votedUpto(events: Events, ranks: Ranks, upto: VotesUpTo): void {
+function expandCumulativeVotes(events: EventsByNode, ranks: Ranks, upto: VotesUpTo): void {
   const proposals = [...events.values()]
     .flat()
     .flatMap(({ event }) => (event.kind === 'accept' ? [event] : []));
-  const isOf = (ballot: BallotToken) => (proposal: { readonly ballot: BallotToken }) =>
+  const hasBallot = (ballot: BallotToken) => (proposal: { readonly ballot: BallotToken }) =>
     ranks.of(proposal.ballot) === ranks.of(ballot);
-  for (const [node, own] of events) {
-    const voted = new Set<number>();
+  for (const [node, nodeEvents] of events) {
+    const votedBallots = new Set<number>();
     events.set(
       node,
-      own.flatMap((each) => {
-        const { event } = each;
-        if (event.kind !== 'accepted' || event.upto === undefined) return [each];
-        if (voted.has(ranks.of(event.ballot))) return [];
-        voted.add(ranks.of(event.ballot));
-        const meant = proposals
-          .filter(isOf(event.ballot))
+      nodeEvents.flatMap((entry) => {
+        const { event } = entry;
+        if (event.kind !== 'accepted' || event.upto === undefined) return [entry];
+        if (votedBallots.has(ranks.of(event.ballot))) return [];
+        votedBallots.add(ranks.of(event.ballot));
+        const impliedVotes = proposals
+          .filter(hasBallot(event.ballot))
           .map(({ value }) =>
             upto.isAscending(ranks.of(event.ballot)) ? voteIn(event, value) : unknownVotes(event),
           );
-        return meant.map((seen) => ({
-          ...each,
-          event: { ...seen, ...(event.i !== undefined && { i: event.i }) },
+        return impliedVotes.map((projected) => ({
+          ...entry,
+          event: { ...projected, ...(event.i !== undefined && { i: event.i }) },
         }));
       }),
     );
   }
 }
 
-/** Findings of the log as a whole name lines as the first reading did; here they become places. */
-function placeFindings(log: LogChecker, numbers: LineNumbers, places: Required<Place>[]): void {
-  const placeOf = (line: number): number => places.push(numbers.placeOf(line)) - 1;
-  const placed = new Map(
-    log.findings.map((finding) => [
+/**
+ * Rewrites the findings about nodes and configurations from the merge's line numbers to indices
+ * into `places`.
+ */
+function relocateFindings(
+  checker: LogChecker,
+  lineNumbers: LineNumbers,
+  places: Required<Place>[],
+): void {
+  const placeOf = (line: number): number => places.push(lineNumbers.placeOf(line)) - 1;
+  const relocated = new Map(
+    checker.findings.map((finding) => [
       finding,
       { ...finding, because: finding.because.map(placeOf), line: placeOf(finding.line) },
     ]),
   );
-  log.findings.splice(0, placed.size, ...placed.values());
-  const { disputes } = log.configurations;
+  checker.findings.splice(0, relocated.size, ...relocated.values());
+  const { disputes } = checker.configurations;
   disputes.splice(
     0,
     disputes.length,
-    ...disputes.map((dispute) => ({ ...dispute, finding: placed.get(dispute.finding)! })),
+    ...disputes.map((dispute) => ({ ...dispute, finding: relocated.get(dispute.finding)! })),
   );
 }

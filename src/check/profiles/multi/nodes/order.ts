@@ -1,4 +1,7 @@
-/** Logs of many decisions that were written node by node, read once, in an order that explains them. */
+/**
+ * The first pass over per-node Multi-Paxos logs: merges them and feeds the events to the streaming
+ * checker.
+ */
 import { LimitError } from '../../../../base/base.js';
 import type { Place } from '../../../../trace/parse/errors.js';
 import { traceError } from '../../../../trace/parse/errors.js';
@@ -16,10 +19,10 @@ import type { Awaited } from './merge.js';
 import { LogMerge } from './merge.js';
 import { Ranks } from '../slots/ranks.js';
 
-/** Lines of different parts as one number. */
-const PART = 2 ** 40;
+/** The multiplier that packs a file index and a line number into one number. */
+const LINES_PER_FILE = 2 ** 40;
 
-/** The numbers of lines; lines of one file have the same whichever of its traces they are of. */
+/** Numbers lines across files. Traces that share a file share its numbering. */
 export class LineNumbers {
   private readonly fileOf: readonly number[];
 
@@ -27,18 +30,21 @@ export class LineNumbers {
     this.fileOf = files.map((file) => files.indexOf(file));
   }
 
-  readonly of = (part: number, line: number): number => this.fileOf[part]! * PART + line;
+  readonly of = (part: number, line: number): number => this.fileOf[part]! * LINES_PER_FILE + line;
 
   readonly ofPlace = ({ file, line }: Required<Place>): number =>
-    this.files.indexOf(file) * PART + line;
+    this.files.indexOf(file) * LINES_PER_FILE + line;
 
   readonly placeOf = (number: number): Required<Place> => ({
-    file: this.files[Math.floor(number / PART)]!,
-    line: number % PART,
+    file: this.files[Math.floor(number / LINES_PER_FILE)]!,
+    line: number % LINES_PER_FILE,
   });
 }
 
-/** True for a vote with `upto` where proposals are not logged: it is not known which values it is for. */
+/**
+ * Returns true for a cumulative vote (`upto`) in a trace without complete proposals, where its
+ * values are unknown.
+ */
 export const isUnknownVote = (event: TraceEvent, { complete }: TraceHeader): boolean =>
   event.kind === 'accepted' && event.upto !== undefined && !complete.includes('accept');
 
@@ -55,74 +61,76 @@ export function headerInOrder(parts: readonly NodeLog[]): TraceHeader {
 
 export interface Merged {
   readonly log: LogChecker;
-  /** The index of each node's last line. */
+  /** The index of each node's last event. */
   readonly last: ReadonlyMap<string, string>;
-  /** Lines that came before what they name as their cause, by number, the first of them. */
+  /** The first events that were taken before their `cause`, by line number. */
   readonly tooEarly: ReadonlyMap<number, Wait>;
 }
 
-/** It does not pay to look for lines that are like others in shorter logs. */
-const FEW_EVENTS = 500;
-/** So many lines that came too early are told. */
-const MAX_TOLD = 50;
+/** The fast path for repetitive lines does not pay off in shorter traces. */
+const MIN_FAST_PATH_EVENTS = 500;
+/** The maximum number of events that are reported as preceding their cause. */
+const MAX_REPORTED_EARLY_EVENTS = 50;
 
-/** Reads all parts once. Throws TraceError. */
+/** Reads, merges and checks all logs in one pass. Throws TraceError. */
 export async function merged(
   parts: readonly NodeLog[],
   header: TraceHeader,
-  numbers: LineNumbers,
-  spots: BlindSpots,
-  taker?: OrderTaker,
-  cuts?: Cuts,
+  lineNumbers: LineNumbers,
+  blindSpots: BlindSpots,
+  orderConsumer?: OrderTaker,
+  constraints?: Cuts,
 ): Promise<Merged> {
-  const log = new LogChecker(header, { spots });
+  const checker = new LogChecker(header, { spots: blindSpots });
   const ranks = new Ranks(header);
   const tooEarly = new Map<number, Wait>();
 
-  taker?.begin(header);
+  orderConsumer?.begin(header);
   const files = parts.map(({ trace }) => trace.file);
   const rankOf = header.complete.includes('promise')
     ? null
     : (event: TraceEvent & { readonly ballot?: BallotToken }) =>
         event.ballot === undefined ? 0 : ranks.of(event.ballot);
-  // Who wants to know the order wants to know each line.
-  const alike =
-    rankOf === null && taker === undefined && cuts === undefined
-      ? new AlikeEvents(log, null, {
-          isNext: (at, index) => merge.isNext(at, index),
-          pass: (at) => merge.pass(at),
+  // The fast path skips events, so it cannot be used when the caller needs the order.
+  const fastPath =
+    rankOf === null && orderConsumer === undefined && constraints === undefined
+      ? new AlikeEvents(checker, null, {
+          isNext: (at, index) => merger.isNext(at, index),
+          pass: (at) => merger.pass(at),
         })
       : null;
   const readers = parts.map(({ trace, open }, part) => {
     if (open === null) return new HeldPart(trace.file, trace);
-    // Events that are announced are counted, each.
+    // The reader must see every event if the header declares an event count.
     const skip: Skip | undefined =
-      trace.header.events === undefined && alike !== null
+      trace.header.events === undefined && fastPath !== null
         ? (bytes, start, line) =>
-            log.events < FEW_EVENTS ? null : alike.skip(bytes, start, numbers.of(part, line))
+            checker.events < MIN_FAST_PATH_EVENTS
+              ? null
+              : fastPath.skip(bytes, start, lineNumbers.of(part, line))
         : undefined;
     return new PartReader(trace.file, trace.headerLine, open(), skip);
   });
-  const merge: LogMerge = new LogMerge(readers, header.nodes, {
-    isReady: (event, demand) => log.isReady(event, demand),
+  const merger: LogMerge = new LogMerge(readers, header.nodes, {
+    isReady: (event, level) => checker.isReady(event, level),
     feed: ({ event, line, isIgnored }, part) => {
       if (isIgnored) return;
-      taker?.event(event, { file: files[part]!, line });
-      spots.survey.see(event, numbers.of(part, line));
-      log.feed(event, numbers.of(part, line));
-      alike?.learn(event, numbers.of(part, line));
+      orderConsumer?.event(event, { file: files[part]!, line });
+      blindSpots.survey.see(event, lineNumbers.of(part, line));
+      checker.feed(event, lineNumbers.of(part, line));
+      fastPath?.learn(event, lineNumbers.of(part, line));
     },
     force: ({ line }, part, cause) => {
-      if (cause !== null && tooEarly.size < MAX_TOLD)
-        tooEarly.set(numbers.of(part, line), waitFor(cause, files));
+      if (cause !== null && tooEarly.size < MAX_REPORTED_EARLY_EVENTS)
+        tooEarly.set(lineNumbers.of(part, line), describeWait(cause, files));
     },
     rankOf,
-    compare: (one, other) => earlierFirst(ranks, one, other),
-    lineOf: numbers.of,
-    ...(cuts !== undefined && { cuts }),
+    compare: (a, b) => compareByBallotAndSlot(ranks, a, b),
+    lineOf: lineNumbers.of,
+    ...(constraints !== undefined && { cuts: constraints }),
   });
   try {
-    await merge.run();
+    await merger.run();
   } catch (error) {
     if (!(error instanceof LimitError)) throw error;
     throw traceError(
@@ -132,25 +140,25 @@ export async function merged(
     );
   }
   for (const [part, { trace }] of parts.entries())
-    spots.addPart(trace, [...readers[part]!.queues.keys()]);
-  return { log, last: merge.last(), tooEarly };
+    blindSpots.addPart(trace, [...readers[part]!.queues.keys()]);
+  return { log: checker, last: merger.last(), tooEarly };
 }
 
-type Numbered = TraceEvent & { readonly ballot?: BallotToken; readonly slot?: number | string };
+type SortableEvent = TraceEvent & {
+  readonly ballot?: BallotToken;
+  readonly slot?: number | string;
+};
 
-/** Compares by ballot, then by slot, as far as both events have them. */
-function earlierFirst(ranks: Ranks, one: Numbered, other: Numbered): number {
+/** Compares two events by ballot, then by slot, where both have these fields. */
+function compareByBallotAndSlot(ranks: Ranks, a: SortableEvent, b: SortableEvent): number {
   const byBallot =
-    one.ballot === undefined || other.ballot === undefined
-      ? 0
-      : ranks.of(one.ballot) - ranks.of(other.ballot);
+    a.ballot === undefined || b.ballot === undefined ? 0 : ranks.of(a.ballot) - ranks.of(b.ballot);
   return (
-    byBallot ||
-    (one.slot === undefined || other.slot === undefined ? 0 : Number(one.slot) - Number(other.slot))
+    byBallot || (a.slot === undefined || b.slot === undefined ? 0 : Number(a.slot) - Number(b.slot))
   );
 }
 
-function waitFor(cause: Exclude<Awaited, null>, files: readonly string[]): Wait {
+function describeWait(cause: Exclude<Awaited, null>, files: readonly string[]): Wait {
   if (cause.next === undefined) return [];
   const {
     line: { event, line },

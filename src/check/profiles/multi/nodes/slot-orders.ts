@@ -1,39 +1,41 @@
 /**
- * What a wrong line is worth depends on the lines of its slot that came before it. Slots that are wrong were put in an order each by
- * itself; in an order of all lines the same lines come before the wrong one of each, and the others after it in their order, as far as that can be.
+ * Constrains the merged order so that it reproduces the reported violations. A violation's impact
+ * depends on the events of its slot that precede it, and each violating slot was ordered
+ * separately. Where possible, the merged order keeps the same events before each violation, and the
+ * others after it in their slot order.
  */
 
-/** One slot, up to its wrong line and from there on. */
-interface Cut {
+/** One slot's lines, split at its violation. */
+interface SlotConstraint {
   readonly wrong: number;
-  /** Those that have not come. */
+  /** The lines that must precede the violation and have not been taken yet. */
   readonly before: Set<number>;
-  /** The same, in their order. */
+  /** The lines that must follow the violation and have not been taken yet, in order. */
   readonly after: Set<number>;
-  /** The wrong line has come. */
+  /** True once the violating line has been taken. */
   isPast: boolean;
 }
 
-/** The lines of a slot as numbers, in its order. */
+/** A slot's line numbers in the order found for it, and its violating line. */
 export interface SlotOrder {
   readonly lines: readonly number[];
   readonly wrong: number;
 }
 
 export class Cuts {
-  private readonly cuts: Cut[];
+  private readonly cuts: SlotConstraint[];
 
-  /** The slot that matters most comes first. */
+  /** `slots` must be sorted by importance, highest first. */
   constructor(slots: readonly SlotOrder[]) {
     this.cuts = slots.map(({ lines, wrong }) => {
-      const place = lines.indexOf(wrong);
-      const before = new Set(lines.slice(0, place).filter((line) => line !== wrong));
+      const violationIndex = lines.indexOf(wrong);
+      const before = new Set(lines.slice(0, violationIndex).filter((line) => line !== wrong));
       return {
         wrong,
         before,
         isPast: false,
         after: new Set(
-          lines.slice(place + 1).filter((line) => line !== wrong && !before.has(line)),
+          lines.slice(violationIndex + 1).filter((line) => line !== wrong && !before.has(line)),
         ),
       };
     });
@@ -50,22 +52,27 @@ export class Cuts {
   }
 
   take(line: number): void {
-    for (const cut of this.cuts) {
-      cut.before.delete(line);
-      cut.after.delete(line);
-      cut.isPast ||= cut.wrong === line;
+    for (const constraint of this.cuts) {
+      constraint.before.delete(line);
+      constraint.after.delete(line);
+      constraint.isPast ||= constraint.wrong === line;
     }
   }
 
-  /** Nothing may come: of these one whose turn it is in the order of its slot, whatever it needs. */
+  /**
+   * Breaks a deadlock: returns the one of `lines` that is next in its slot's order, whether or not
+   * it is ready.
+   */
   turnOf(lines: readonly number[]): number | undefined {
-    const turns = this.cuts.map(({ wrong, before, after, isPast }) =>
+    const nextLines = this.cuts.map(({ wrong, before, after, isPast }) =>
       isPast ? firstOf(after) : before.size > 0 ? firstOf(before) : wrong,
     );
-    return turns.find((line) => line !== undefined && lines.includes(line) && this.mayCome(line));
+    return nextLines.find(
+      (line) => line !== undefined && lines.includes(line) && this.mayCome(line),
+    );
   }
 
-  /** Lets go of the slot that matters least; false if there is none. */
+  /** Drops the constraint of the least important slot. Returns false if none is left. */
   relax(): boolean {
     return this.cuts.pop() !== undefined;
   }

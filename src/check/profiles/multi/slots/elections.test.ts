@@ -11,19 +11,22 @@ import type { SlotTrace } from './slot-traces.js';
 import { LogProjector } from './slot-traces.js';
 
 const RUNS = process.env.PAXCHECK_SLOW === undefined ? 150 : 5_000;
-const KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
+const EVENT_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
 const ACCEPTORS = ['a1', 'a2', 'a3'];
 
-/** Many elections, in some of which something is proposed in slot 0; now and then a line that should not be there, or is not. */
+/**
+ * Generates many elections, some of which propose in slot 0, with occasional invalid or missing
+ * events.
+ */
 function elections(seed: number, count: number): TraceEvent[] {
-  const next = randomNumbers(seed, 0);
-  const chance = (odds: number): boolean => next() / 2 ** 32 < odds;
+  const nextRandom = randomNumbers(seed, 0);
+  const chance = (probability: number): boolean => nextRandom() / 2 ** 32 < probability;
   const votes = new Map<string, { ballot: number; value: string; slot: number }>();
   const events: object[] = [];
   for (let ballot = 1; ballot <= count; ballot++) {
     if (!chance(0.01)) events.push({ at: chance(0.5) ? 'p1' : 'p2', kind: 'prepare', ballot });
-    const promised = ACCEPTORS.filter(() => chance(0.8));
-    for (const at of promised) {
+    const promisers = ACCEPTORS.filter(() => chance(0.8));
+    for (const at of promisers) {
       const vote = chance(0.01) ? undefined : votes.get(at);
       events.push({
         at,
@@ -32,10 +35,12 @@ function elections(seed: number, count: number): TraceEvent[] {
         votes: vote === undefined ? [] : [vote],
       });
     }
-    if (!chance(0.15) || (promised.length < 2 && !chance(0.1))) continue;
-    const highest = promised
+    if (!chance(0.15) || (promisers.length < 2 && !chance(0.1))) continue;
+    const highest = promisers
       .flatMap((at) => votes.get(at) ?? [])
-      .sort((one, other) => other.ballot - one.ballot)[0];
+      .sort(
+        (filteredResult, unfilteredResult) => unfilteredResult.ballot - filteredResult.ballot,
+      )[0];
     const value = highest?.value ?? `v${ballot}`;
     events.push({ at: 'p1', kind: 'accept', ballot, slot: 0, value });
     for (const at of ACCEPTORS) {
@@ -52,44 +57,54 @@ function elections(seed: number, count: number): TraceEvent[] {
   return events as TraceEvent[];
 }
 
-function lookedAt(events: readonly TraceEvent[], few: number): SlotTrace {
-  const header = logHeader('elections', KINDS);
-  const projector = new LogProjector(header, [0], () => header, few);
+function projectSlotZero(events: readonly TraceEvent[], maxUnfiltered: number): SlotTrace {
+  const header = logHeader('elections', EVENT_KINDS);
+  const projector = new LogProjector(header, [0], () => header, maxUnfiltered);
   for (const [at, event] of events.entries()) projector.feed(event, at + 2);
   return projector.traces({ file: 'run', headerLine: 1 })[0]!;
 }
 
-describe('a slot that many ballots pass by', () => {
-  it(`is judged as if all of them were looked at (A=3, ${RUNS} runs of up to 40 elections)`, () => {
-    let [left, wrong] = [0, 0];
+describe('a slot that sees many elections', () => {
+  it(`has the same first violation with and without election filtering (A=3, ${RUNS} runs of up to 40 elections)`, () => {
+    let [omittedCount, violationCount] = [0, 0];
     fc.assert(
       fc.property(fc.integer(), fc.integer({ min: 5, max: 40 }), (seed, count) => {
         const events = elections(seed, count);
-        const [some, all] = [lookedAt(events, 0), lookedAt(events, Infinity)];
-        const [one, other] = [some, all].map(({ trace }) =>
+        const [filtered, unfiltered] = [
+          projectSlotZero(events, 0),
+          projectSlotZero(events, Infinity),
+        ];
+        const [filteredResult, unfilteredResult] = [filtered, unfiltered].map(({ trace }) =>
           readDecision(trace, { explorations: { left: 0 } }),
         );
-        const [first, found] = [other, one].map((result) => result!.findings.find(isSerious));
-        expect([one!.impact, found?.line, found?.rule, found?.got]).toEqual([
-          other!.impact,
-          first?.line,
-          first?.rule,
-          first?.got,
+        const [expectedFinding, actualFinding] = [unfilteredResult, filteredResult].map((result) =>
+          result!.findings.find(isSerious),
+        );
+        expect([
+          filteredResult!.impact,
+          actualFinding?.line,
+          actualFinding?.rule,
+          actualFinding?.got,
+        ]).toEqual([
+          unfilteredResult!.impact,
+          expectedFinding?.line,
+          expectedFinding?.rule,
+          expectedFinding?.got,
         ]);
-        left += all.trace.events.length - some.trace.events.length;
-        wrong += Number(first !== undefined);
+        omittedCount += unfiltered.trace.events.length - filtered.trace.events.length;
+        violationCount += Number(expectedFinding !== undefined);
       }),
       { numRuns: RUNS },
     );
-    expect(left).toBeGreaterThan(4 * RUNS);
-    expect(wrong).toBeGreaterThan(RUNS / 10);
-    expect(wrong).toBeLessThan((9 * RUNS) / 10);
+    expect(omittedCount).toBeGreaterThan(4 * RUNS);
+    expect(violationCount).toBeGreaterThan(RUNS / 10);
+    expect(violationCount).toBeLessThan((9 * RUNS) / 10);
   });
 
   it.runIf(process.env.PAXCHECK_SLOW)(
-    'is looked at however many they are (A=3, 100,001 elections) [vote-has-proposal]',
+    'is checked however many elections there are (A=3, 100,001 elections) [vote-has-proposal]',
     () => {
-      const header = logHeader('elections', KINDS);
+      const header = logHeader('elections', EVENT_KINDS);
       const projector = new LogProjector(header, [0]);
       let line = 1;
       const feed = (event: object): void => projector.feed(event as TraceEvent, ++line);

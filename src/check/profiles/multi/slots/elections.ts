@@ -1,8 +1,12 @@
 /**
- * What a log says of many slots at once, in prepares and promises that name none: each slot hears of every election. In most of them nothing was
- * proposed there: its acceptors promised, and had nothing to report. Of elections that went the same way, with nothing else between them that is of
- * the slot, it is told of the first and the last: the last promise of an acceptor forbids all that those before it forbade, and what is wrong with one
- * is wrong with the first. So what it costs to look at a slot does not grow with the elections; elections.test.ts compares that with telling all.
+ * Selects the multi-slot prepares and promises that a slot's trace needs.
+ *
+ * Every slot sees every election, but in most of them nothing is proposed in that slot. Of a run of
+ * identical elections with none of the slot's own events between them, only the first and the last
+ * are kept: an acceptor's last promise forbids everything that its earlier ones did, and a
+ * violation in any of them also occurs in the first. The size of a slot's trace therefore does not
+ * grow with the number of such elections. elections.test.ts compares this with keeping every
+ * election.
  */
 import type {
   PrepareEvent,
@@ -16,37 +20,40 @@ import type { ReachFields } from './slots.js';
 import { eventIn, slotBeyond, slotsNamed } from './slots.js';
 import { isUnknownVotes } from '../../../rules/hidden-votes.js';
 
-/** Of so few all is told. */
-const FEW_ELECTIONS = 100;
+/** Up to this many elections, all are kept. */
+const MAX_UNFILTERED_ELECTIONS = 100;
 
-/** Where an event stands: `order` is ascending on each line of time, of which a log without an order between nodes has one for each. */
-interface Moment {
+/**
+ * The position of an event. `order` ascends within each `timeline`; per-node traces have one
+ * timeline per node.
+ */
+interface EventPosition {
   readonly time: string;
   readonly order: number;
 }
 
-/** What a slot hears; `place`: of the line. */
-export interface Heard<Place> extends Moment {
+/** An event as one slot sees it, with the location of its line. */
+export interface Heard<Place> extends EventPosition {
   readonly event: TraceEvent;
   readonly place: Place;
 }
 
-interface Said<Place> extends Heard<Place> {
+interface ElectionEvent<Place> extends Heard<Place> {
   readonly given: TraceEvent;
   readonly from: number;
   readonly floor: number;
-  /** The slots that hear something else of it. */
+  /** The slots that the event names. They see a different projection of it. */
   readonly named: readonly number[];
 }
 
 interface Election<Place> {
   readonly ballot: number;
-  readonly said: Said<Place>[];
-  /** Who said what, in which order. */
+  readonly said: ElectionEvent<Place>[];
+  /** The sequence of senders and event kinds. It is equal for elections that went the same way. */
   course: string;
 }
 
-/** True for events of which all slots that they do not name hear the same. */
+/** Returns true for a multi-slot prepare or promise. */
 export const isOfElection = (event: TraceEvent): event is PrepareEvent | PromiseEvent =>
   (event.kind === 'prepare' || event.kind === 'promise') && event.slot === undefined;
 
@@ -54,26 +61,31 @@ export class Elections<Place> {
   private readonly byBallot = new Map<number, Election<Place>>();
   private readonly ranks: Ranks;
   private readonly promised = new Map<string, number>();
-  /** Elections with a promise that came out of turn, or before such a one. */
+  /**
+   * The ballots of out-of-order promises, and of the promises that they follow. Their elections are
+   * always kept.
+   */
   private readonly odd = new Set<number>();
   private runs: readonly (readonly Election<Place>[])[] | undefined;
 
   constructor(
     header: TraceHeader,
-    private readonly few = FEW_ELECTIONS,
+    private readonly few = MAX_UNFILTERED_ELECTIONS,
   ) {
     this.ranks = new Ranks(header);
   }
 
-  /** Takes an event that `isOfElection`; events of a node come in its order. */
-  add(event: PrepareEvent | PromiseEvent, place: Place, moment: Moment): void {
+  /**
+   * Records a multi-slot prepare or promise. Each node's events must arrive in that node's order.
+   */
+  add(event: PrepareEvent | PromiseEvent, place: Place, position: EventPosition): void {
     const ballot = this.ranks.of(event.ballot);
     const { from = 0, floor = 0 } = event as ReachFields;
     let election = this.byBallot.get(ballot);
     if (election === undefined)
       this.byBallot.set(ballot, (election = { ballot, said: [], course: '' }));
     election.said.push({
-      ...moment,
+      ...position,
       given: event,
       event: eventIn(event, slotBeyond(event, 0))!,
       place,
@@ -92,85 +104,98 @@ export class Elections<Place> {
     this.promised.set(event.at, Math.max(ballot, highest));
   }
 
-  /** What this slot is told, besides its own events; `header`: as it is for the slot. */
-  heardIn(slot: number, { complete }: TraceHeader, own: readonly Heard<Place>[]): Heard<Place>[] {
-    // Otherwise there may have been votes in any ballot.
+  /**
+   * Returns the election events that a slot needs besides its own events. The header must be the
+   * one in force in the slot.
+   */
+  heardIn(
+    slot: number,
+    { complete }: TraceHeader,
+    slotEvents: readonly Heard<Place>[],
+  ): Heard<Place>[] {
+    // With incomplete proposals or votes, any ballot may hold an unlogged vote.
     const areAllNeeded =
       this.byBallot.size <= this.few ||
       !complete.includes('accept') ||
       !complete.includes('accepted') ||
-      own.some(({ event }) => isUnknownVotes(event));
-    const told = areAllNeeded ? this.byBallot.values() : this.toldIn(slot, own);
-    const heard: Heard<Place>[] = [];
-    for (const { said } of told) {
-      for (const each of said) {
-        if (slot < each.from || each.named.includes(slot)) continue;
-        heard.push(slot < each.floor ? { ...each, event: eventIn(each.given, slot)! } : each);
+      slotEvents.some(({ event }) => isUnknownVotes(event));
+    const selected = areAllNeeded ? this.byBallot.values() : this.toldIn(slot, slotEvents);
+    const electionEvents: Heard<Place>[] = [];
+    for (const { said } of selected) {
+      for (const entry of said) {
+        if (slot < entry.from || entry.named.includes(slot)) continue;
+        electionEvents.push(
+          slot < entry.floor ? { ...entry, event: eventIn(entry.given, slot)! } : entry,
+        );
       }
     }
-    return heard;
+    return electionEvents;
   }
 
-  private toldIn(slot: number, own: readonly Heard<Place>[]): ReadonlySet<Election<Place>> {
-    const told = new Set<Election<Place>>();
-    const tell = (ballot: number): void => {
+  private toldIn(slot: number, slotEvents: readonly Heard<Place>[]): ReadonlySet<Election<Place>> {
+    const selected = new Set<Election<Place>>();
+    const select = (ballot: number): void => {
       const election = this.byBallot.get(ballot);
-      if (election !== undefined) told.add(election);
+      if (election !== undefined) selected.add(election);
     };
-    this.odd.forEach(tell);
-    for (const { event } of own) for (const token of ballotsIn(event)) tell(this.ranks.of(token));
-    this.runs ??= runsOf([...this.byBallot.values()]);
+    this.odd.forEach(select);
+    for (const { event } of slotEvents)
+      for (const token of ballotsIn(event)) select(this.ranks.of(token));
+    this.runs ??= groupIntoRuns([...this.byBallot.values()]);
     for (const run of this.runs) {
-      const cuts = new Set([run.length]);
-      for (const at of run[0]!.said.keys()) {
-        cuts
-          .add(firstIn(run, ({ said }) => said[at]!.from > slot))
-          .add(firstIn(run, ({ said }) => said[at]!.floor > slot));
-        for (const { time, order } of own)
-          if (time === run[0]!.said[at]!.time)
-            cuts.add(firstIn(run, ({ said }) => said[at]!.order > order));
+      const boundaries = new Set([run.length]);
+      for (const index of run[0]!.said.keys()) {
+        boundaries
+          .add(findFirstIndex(run, ({ said }) => said[index]!.from > slot))
+          .add(findFirstIndex(run, ({ said }) => said[index]!.floor > slot));
+        for (const { time, order } of slotEvents)
+          if (time === run[0]!.said[index]!.time)
+            boundaries.add(findFirstIndex(run, ({ said }) => said[index]!.order > order));
       }
       let first = 0;
-      for (const cut of [...cuts].sort((one, other) => one - other)) {
-        if (cut > first) told.add(run[first]!).add(run[cut - 1]!);
-        first = cut;
+      for (const boundary of [...boundaries].sort((a, b) => a - b)) {
+        if (boundary > first) selected.add(run[first]!).add(run[boundary - 1]!);
+        first = boundary;
       }
     }
-    return told;
+    return selected;
   }
 }
 
-/** Elections that went the same way, each after the one before wherever it was told, and of no lower slots. */
-function runsOf<Place>(elections: readonly Election<Place>[]): Election<Place>[][] {
+/**
+ * Groups identical elections into runs in which positions ascend and the first slot and floor never
+ * decrease.
+ */
+function groupIntoRuns<Place>(elections: readonly Election<Place>[]): Election<Place>[][] {
   const runs: Election<Place>[][] = [];
-  const open = new Map<string, Election<Place>[]>();
-  for (const election of [...elections].sort((one, other) => one.ballot - other.ballot)) {
-    const run = open.get(election.course);
+  const openRuns = new Map<string, Election<Place>[]>();
+  for (const election of [...elections].sort((a, b) => a.ballot - b.ballot)) {
+    const run = openRuns.get(election.course);
     const last = run?.at(-1);
     if (
       last?.said.every(
-        ({ order, from, floor }, at) =>
-          order < election.said[at]!.order &&
-          from <= election.said[at]!.from &&
-          floor <= election.said[at]!.floor,
+        ({ order, from, floor }, index) =>
+          order < election.said[index]!.order &&
+          from <= election.said[index]!.from &&
+          floor <= election.said[index]!.floor,
       ) === true
     )
       run!.push(election);
     else {
-      const begun = [election];
-      open.set(election.course, begun);
-      runs.push(begun);
+      const newRun = [election];
+      openRuns.set(election.course, newRun);
+      runs.push(newRun);
     }
   }
   return runs;
 }
 
-/** The place of the first for which it holds, as it does for all after that. */
-function firstIn<Item>(items: readonly Item[], holds: (item: Item) => boolean): number {
+/** Returns the index of the first item that satisfies a monotone predicate, or `items.length`. */
+function findFirstIndex<Item>(items: readonly Item[], predicate: (item: Item) => boolean): number {
   let [low, high] = [0, items.length];
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (holds(items[middle]!)) high = middle;
+    if (predicate(items[middle]!)) high = middle;
     else low = middle + 1;
   }
   return low;

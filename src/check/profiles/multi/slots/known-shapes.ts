@@ -1,22 +1,28 @@
-/** What a log has met, where others may go on with it. */
+/** The storage of the slot state cache, which consecutive runs may share. */
 import { ListIds } from './list-ids.js';
 
-/** The states that were met. Runs of the same nodes, each with a log of one decision, can have one in common if they follow each other. */
-export class KnownShapes<Shape> {
-  readonly byId: (Shape | undefined)[] = [];
-  readonly byIdentity = new Map<string, Shape>();
+/**
+ * Holds the canonical states seen so far. Consecutive single-decree runs of the same cluster can
+ * share one store.
+ */
+export class KnownShapes<State> {
+  readonly byId: (State | undefined)[] = [];
+  readonly byIdentity = new Map<string, State>();
   readonly lists = new ListIds();
   weight = 0;
-  /** Who reads the log that is read now. */
+  /** The cache that currently uses this store. */
   reader: object | undefined;
-  /** What events make of states was found in a log in which other kinds of event are complete, and holds there only. */
+  /**
+   * True if the cached transitions were computed after the set of complete event kinds changed, so
+   * that other runs cannot reuse them.
+   */
   isBiased = false;
 
   get isFull(): boolean {
-    return this.byIdentity.size > MOST_SHARED || this.weight > LIGHT;
+    return this.byIdentity.size > MAX_SHARED_STATES || this.weight > LIGHT;
   }
 }
 
-const MOST_SHARED = 100_000;
-/** Items of lists: a hundred megabytes, if no two states share any. */
+const MAX_SHARED_STATES = 100_000;
+/** The limit on list items across all states: about 100 MB if no two states share a list. */
 export const LIGHT = 12_000_000;

@@ -1,26 +1,31 @@
-/** What is told of a log, and what may be asked for. */
+/** The options, memory limits and candidate violations of the streaming Multi-Paxos checker. */
 import type { KnownShapes } from './known-shapes.js';
 import type { Shape } from './slot-states.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
 
-/** A slot in which a rule may be broken, where and which. */
+/** A slot in which a rule may be violated, with the line and the rule. */
 export interface Suspicion {
   readonly slot: number;
   readonly line: number;
   readonly rule: string;
-  /** The rule matters for safety. */
+  /** True if the rule is a safety rule. */
   readonly isSerious: boolean;
-  /** No blind spot can explain the slot's events, so it was not monitored any further. */
+  /**
+   * True if no blind spot can explain the slot's events. Such a slot is not monitored any further.
+   */
   readonly isViolation: boolean;
-  /** Equal for slots that had the same findings in the same states; 0 if no finding can be unresolved. */
+  /**
+   * Equal for slots that had the same findings in the same states; 0 if no finding can be
+   * unresolved.
+   */
   readonly history: number;
-  /** False if it may turn out to be nothing. */
+  /** False if the second pass may find no violation after all. */
   readonly isCertain: boolean;
-  /** How many epochs were known by then. */
+  /** The number of epochs that were known when the candidate was recorded. */
   readonly epochs: number;
 }
 
-/** Bounds of what is kept in memory. */
+/** Limits on what the checker keeps in memory. */
 export const LOG_LIMITS = {
   slots: 10_000_000,
   shapes: 1_000_000,
@@ -31,21 +36,27 @@ export const LOG_LIMITS = {
   quorums: 500_000,
 } as const;
 
-/** What to do with a log of which too much must be kept. */
+/** The hint shown when a trace exceeds one of these limits. */
 export const CUT_HINT =
   'cut the log, and let "since" in the header of the second part say from which slot on it is whole: spec/evidence.md, "Cutting a long log"';
 
 export interface LogOptions {
-  /** Without them, the log is taken to have none. */
+  /** The trace's blind spots. If omitted, it is assumed to have none. */
   readonly spots?: BlindSpots | undefined;
-  /** False: judges every event anew, which is slow. For tests. */
+  /** False disables the transition cache, which is slow. For tests. */
   readonly remember?: boolean;
-  /** False: tells each slot of every event that is of many, which is slow. For tests. */
+  /** False applies every multi-slot event to every slot, which is slow. For tests. */
   readonly quiet?: boolean;
-  /** So many idle ballots are kept at hand in each state; Infinity: all, which is slow. For tests. */
+  /**
+   * The number of ballots that a state holds before idle ones are archived. Tests pass Infinity to
+   * disable archiving.
+   */
   readonly ballots?: number;
-  /** True: what is wrong is known at once (at-once.ts), not only at the end. */
+  /**
+   * True reports candidate violations as events arrive (eager-slots.ts), instead of only at the
+   * end.
+   */
   readonly eager?: boolean;
-  /** Of logs of one decision by the same nodes, read one after the other: the states that were met before. */
+  /** A state store shared by consecutive single-decree runs of the same cluster. */
   readonly shared?: KnownShapes<Shape>;
 }

@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ListIds } from './list-ids.js';
 
-describe('numbers for lists', () => {
-  it('are equal exactly for equal lists, however they grew (100 runs)', () => {
+describe('ListIds', () => {
+  it('gives equal ids exactly to equal lists, however they were built (100 runs)', () => {
     const item = fc.oneof(
       fc.integer({ min: 0, max: 3 }),
       fc.record({ ballot: fc.integer({ min: 0, max: 2 }) }),
@@ -22,20 +22,20 @@ describe('numbers for lists', () => {
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const ids = new ListIds();
         const lists: (readonly unknown[])[] = [[]];
-        for (const { from, item: more, how } of steps) {
+        for (const { from, item: newItem, how: operation } of steps) {
           const base = lists[from % lists.length]!;
-          const made = {
-            longer: () => base.concat([more]),
+          const derivedList = {
+            longer: () => base.concat([newItem]),
             copied: () => JSON.parse(JSON.stringify(base)) as unknown[],
             shorter: () => base.slice(0, -1),
-            changed: () => [...base.slice(0, -1), more],
-          }[how]();
-          ids.of(made);
-          lists.push(made);
+            changed: () => [...base.slice(0, -1), newItem],
+          }[operation]();
+          ids.of(derivedList);
+          lists.push(derivedList);
         }
-        const byText = new Map(lists.map((list) => [JSON.stringify(list), ids.of(list)]));
-        for (const list of lists) expect(ids.of(list)).toBe(byText.get(JSON.stringify(list)));
-        expect(new Set(byText.values()).size).toBe(byText.size);
+        const idByJson = new Map(lists.map((list) => [JSON.stringify(list), ids.of(list)]));
+        for (const list of lists) expect(ids.of(list)).toBe(idByJson.get(JSON.stringify(list)));
+        expect(new Set(idByJson.values()).size).toBe(idByJson.size);
       }),
     );
   });

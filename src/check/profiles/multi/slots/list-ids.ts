@@ -1,35 +1,42 @@
-/** Numbers for lists, equal for equal lists. Lists that begin alike share what is kept of them: most of them grow out of others. */
+/**
+ * Interns lists as numeric ids, so that equal lists get equal ids. The ids form a trie, because
+ * most lists extend an earlier one.
+ */
 export class ListIds {
-  /** By the number of all but the last item, and that item. */
+  /** Maps the id of a list's prefix and its last item to the list's id. */
   private readonly ids = new Map<string, number>();
   private readonly known = new WeakMap<readonly unknown[], number>();
   private readonly texts = new WeakMap<object, string>();
-  /** The lists that were asked for last: the next one most often goes on where one of them ended. */
+  /** The most recently interned lists. The next list usually extends one of them. */
   private readonly recent: (readonly unknown[])[] = [];
 
-  /** Of a list that is never changed. */
+  /** Returns the id of a list, which must never be mutated. */
   readonly of = (list: readonly unknown[]): number => {
-    const known = this.known.get(list);
-    if (known !== undefined) return known;
-    const beginning = this.beginningOf(list);
-    let id = beginning === undefined ? 0 : this.known.get(beginning)!;
-    for (let at = beginning?.length ?? 0; at < list.length; at++) {
-      const key = `${id} ${this.textOf(list[at])}`;
-      let next = this.ids.get(key);
-      if (next === undefined) this.ids.set(key, (next = this.ids.size + 1));
-      id = next;
+    const cachedId = this.known.get(list);
+    if (cachedId !== undefined) return cachedId;
+    const prefix = this.beginningOf(list);
+    let id = prefix === undefined ? 0 : this.known.get(prefix)!;
+    for (let index = prefix?.length ?? 0; index < list.length; index++) {
+      const key = `${id} ${this.textOf(list[index])}`;
+      let childId = this.ids.get(key);
+      if (childId === undefined) this.ids.set(key, (childId = this.ids.size + 1));
+      id = childId;
     }
     this.known.set(list, id);
     this.recent.unshift(list);
-    if (this.recent.length > RECENT) this.recent.pop();
+    if (this.recent.length > MAX_RECENT_LISTS) this.recent.pop();
     return id;
   };
 
-  /** The longest of the recent lists that this one begins with. To compare is quicker than to look up. */
+  /**
+   * Returns the longest recent list that is a prefix of this one. Comparing is faster than walking
+   * the trie.
+   */
   private beginningOf(list: readonly unknown[]): readonly unknown[] | undefined {
     let longest: readonly unknown[] | undefined;
-    for (const other of this.recent)
-      if (other.length > (longest?.length ?? 0) && beginsWith(list, other)) longest = other;
+    for (const candidate of this.recent)
+      if (candidate.length > (longest?.length ?? 0) && beginsWith(list, candidate))
+        longest = candidate;
     return longest;
   }
 
@@ -41,11 +48,13 @@ export class ListIds {
   }
 }
 
-const RECENT = 16;
+const MAX_RECENT_LISTS = 16;
 
-/** Items are the same objects; others may be equal, and are not looked at. */
-function beginsWith(list: readonly unknown[], other: readonly unknown[]): boolean {
-  if (other.length > list.length || other.at(-1) !== list[other.length - 1]) return false;
-  for (let at = 0; at < other.length; at++) if (other[at] !== list[at]) return false;
+/** Tests for a prefix by object identity. Items that are merely equal do not match. */
+function beginsWith(list: readonly unknown[], candidate: readonly unknown[]): boolean {
+  if (candidate.length > list.length || candidate.at(-1) !== list[candidate.length - 1])
+    return false;
+  for (let index = 0; index < candidate.length; index++)
+    if (candidate[index] !== list[index]) return false;
   return true;
 }

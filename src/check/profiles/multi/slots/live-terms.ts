@@ -1,4 +1,7 @@
-/** The words of the model for a log that is read as it comes: of one slot at a time, and without knowing what else it will say. */
+/**
+ * The symbol table for streaming checks. It describes one slot at a time, without knowing the
+ * events still to come.
+ */
 import type { Quorums } from '../../../../../model/quorum.js';
 import type { Ballot, Names, Value } from '../../../../../model/words.js';
 import { PLAIN_NAMES } from '../../../../../model/words.js';
@@ -9,24 +12,32 @@ import { numberIn } from './own-ballots.js';
 import { Ranks } from './ranks.js';
 import type { Terms } from '../../../rules/terms.js';
 
-/** Begins the keys of values that are no plain strings. */
-const OTHER = '\0';
+/** The prefix of keys for values that are not plain strings. */
+const JSON_KEY_PREFIX = '\0';
 
-/** Equal for equal values, and for these only. Most values are plain strings, and keys of themselves. */
+/**
+ * Returns a key that is equal exactly for equal values. Most values are plain strings, which are
+ * their own keys.
+ */
 export const keyOfValue = (value: unknown): string =>
-  typeof value === 'string' && !value.startsWith(OTHER) ? value : OTHER + canonicalJson(value);
+  typeof value === 'string' && !value.startsWith(JSON_KEY_PREFIX)
+    ? value
+    : JSON_KEY_PREFIX + canonicalJson(value);
 
-/** The value with this key. */
+/** The inverse of `keyOfValue`. */
 export const valueOfKey = (key: string): unknown =>
-  key.startsWith(OTHER) ? (JSON.parse(key.slice(1)) as unknown) : key;
+  key.startsWith(JSON_KEY_PREFIX) ? (JSON.parse(key.slice(1)) as unknown) : key;
 
-const NO_BALLOT: readonly Ballot[] = [];
+const EMPTY_BALLOTS: readonly Ballot[] = [];
 
 export class LiveTerms implements Terms {
   readonly acceptors: readonly string[];
   readonly quorums: Quorums;
   readonly names: Names;
-  /** Of the slot that is judged: its values, its ballots (see OwnBallots), the lowest ballot that was mentioned (Infinity: none), and the highest that was held for the lowest (0: none). */
+  /**
+   * The slot being checked: its value keys, its ballots (see `SlotBallots`), its lowest ballot
+   * (Infinity if none), and the highest ballot that was assumed to be the lowest (0 if none).
+   */
   keys: string[] = [];
   ballots: readonly Ballot[] = [];
   lowest: Ballot = Infinity;
@@ -36,10 +47,10 @@ export class LiveTerms implements Terms {
   private readonly complete: ReadonlySet<string>;
   private last: { readonly ballot: BallotToken | undefined; readonly ranks: readonly Ballot[] } = {
     ballot: undefined,
-    ranks: NO_BALLOT,
+    ranks: EMPTY_BALLOTS,
   };
 
-  /** `wasProposed`: whether a value with this key was proposed for whichever slot. */
+  /** `wasProposed` returns true if a client proposed the value with this key for any slot. */
   constructor(
     readonly header: TraceHeader,
     private readonly wasProposed: (key: string) => boolean,
@@ -52,18 +63,19 @@ export class LiveTerms implements Terms {
     this.complete = new Set(header.complete);
   }
 
-  /** The ballots that an event names, as the log orders them. */
+  /** Returns the ranks of the ballots that an event names. */
   ballotsOf(event: TraceEvent): readonly Ballot[] {
     const { ballot, promised, votes } = event as {
       readonly ballot?: BallotToken;
       readonly promised?: unknown;
       readonly votes?: readonly unknown[];
     };
-    const isPlain = promised === undefined && (votes === undefined || votes.length === 0);
-    if (isPlain && ballot === undefined) return NO_BALLOT;
-    // Line after line is about the same ballot.
-    if (isPlain && ballot === this.last.ballot) return this.last.ranks;
-    if (isPlain) {
+    const hasOneBallotAtMost =
+      promised === undefined && (votes === undefined || votes.length === 0);
+    if (hasOneBallotAtMost && ballot === undefined) return EMPTY_BALLOTS;
+    // Consecutive events usually have the same ballot.
+    if (hasOneBallotAtMost && ballot === this.last.ballot) return this.last.ranks;
+    if (hasOneBallotAtMost) {
       this.last = { ballot, ranks: [this.ranks.of(ballot!)] };
       return this.last.ranks;
     }
@@ -82,8 +94,8 @@ export class LiveTerms implements Terms {
 
   readonly valueOf = (value: unknown): Value => {
     const key = keyOfValue(value);
-    const known = this.keys.indexOf(key);
-    return known >= 0 ? known : this.keys.push(key) - 1;
+    const index = this.keys.indexOf(key);
+    return index >= 0 ? index : this.keys.push(key) - 1;
   };
 
   readonly proposed = (value: Value): readonly Value[] =>
@@ -91,7 +103,10 @@ export class LiveTerms implements Terms {
 
   readonly isComplete = (kind: TraceEvent['kind']): boolean => this.complete.has(kind);
 
-  /** False: the lowest ballot so far is taken for the lowest of all, which may turn out to be wrong. */
+  /**
+   * If false, the lowest ballot so far is assumed to be the lowest overall and needs no phase 1. A
+   * later event may refute that.
+   */
   isStrict = true;
 
   readonly needsPhase1 = (ballot: Ballot): boolean => {

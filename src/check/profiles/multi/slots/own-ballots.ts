@@ -1,37 +1,49 @@
-/** The ballots that a slot has heard of. Its state has numbers for them, from 1 on and in their order: so slots in which the same happened in other ballots share one. */
+/**
+ * The ballots that one slot has seen. The slot's state numbers them from 1 in ascending order, so
+ * slots with the same history in different ballots share a state.
+ */
 import type { Ballot } from '../../../../../model/words.js';
 import type { Aside } from './idle-ballots.js';
 
 export interface OwnBallots {
-  /** Those that the state speaks of, ascending. */
+  /** The ballots that the state refers to, in ascending order. */
   readonly known: readonly Ballot[];
   readonly aside: Aside | null;
 }
 
 export const NO_BALLOTS: OwnBallots = { known: [], aside: null };
 
-/** The number of one that is known; 0 and Infinity, which are none, stay what they are. */
-export function numberIn(known: readonly Ballot[], ballot: Ballot): Ballot {
+/**
+ * Returns the slot-local number of a ballot in the list. 0 and Infinity mean "no ballot" and are
+ * returned unchanged.
+ */
+export function numberIn(slotBallots: readonly Ballot[], ballot: Ballot): Ballot {
   if (ballot === 0 || ballot === Infinity) return ballot;
-  let at = known.length;
-  while (at > 0 && known[at - 1] !== ballot) at--;
-  return at;
+  let position = slotBallots.length;
+  while (position > 0 && slotBallots[position - 1] !== ballot) position--;
+  return position;
 }
 
-export const ballotOf = (known: readonly Ballot[], number: Ballot): Ballot =>
-  number === 0 || number === Infinity ? number : known[number - 1]!;
+export const ballotOf = (slotBallots: readonly Ballot[], localNumber: Ballot): Ballot =>
+  localNumber === 0 || localNumber === Infinity ? localNumber : slotBallots[localNumber - 1]!;
 
-/** Equal for ballots that are in the same place: even for one that is known, odd for one between two of them. */
-export function placeAmong(known: readonly Ballot[], ballot: Ballot): number {
-  let at = known.length;
-  while (at > 0 && known[at - 1]! > ballot) at--;
-  return known[at - 1] === ballot ? 2 * at : 2 * at + 1;
+/**
+ * Encodes a ballot's position in the list: even if it is in the list, odd if it falls between
+ * entries.
+ */
+export function placeAmong(slotBallots: readonly Ballot[], ballot: Ballot): number {
+  let position = slotBallots.length;
+  while (position > 0 && slotBallots[position - 1]! > ballot) position--;
+  return slotBallots[position - 1] === ballot ? 2 * position : 2 * position + 1;
 }
 
-/** With these ballots, too; the same list if it has them. */
-export function including(known: readonly Ballot[], ballots: readonly Ballot[]): readonly Ballot[] {
-  const more = ballots.filter((ballot) => !known.includes(ballot));
-  return more.length === 0
-    ? known
-    : [...new Set([...known, ...more])].sort((one, other) => one - other);
+/** Returns the sorted list extended by `ballots`, or the same array if it already contains them. */
+export function including(
+  slotBallots: readonly Ballot[],
+  ballots: readonly Ballot[],
+): readonly Ballot[] {
+  const newBallots = ballots.filter((ballot) => !slotBallots.includes(ballot));
+  return newBallots.length === 0
+    ? slotBallots
+    : [...new Set([...slotBallots, ...newBallots])].sort((a, b) => a - b);
 }

@@ -10,7 +10,7 @@ const nodes: TraceHeader['nodes'] = [
   { id: 'p3', roles: ['leader'] },
 ];
 
-/** Numbers, the same as strings, and such as need strings: around the border of both. */
+/** Counters as numbers and as strings, around the 31-bit limit and far above it. */
 const counter = fc.oneof(
   fc.nat(9),
   fc.integer({ min: 2147483640, max: 2147483647 }),
@@ -29,20 +29,20 @@ it.each<[string, TraceHeader['ballots'], fc.Arbitrary<BallotToken>]>([
     fc.tuple(counter, owner),
   ],
   ['names', { kind: 'list', order: ['z', 'b', 'a'] }, fc.constantFrom('a', 'b', 'z')],
-])('are ordered as %s are, in whatever order these come', (_, ballots, token) => {
+])('ranks %s in ballot order, whatever order they arrive in', (_, ballots, token) => {
   const order = ballotOrder({ ballots, nodes });
   fc.assert(
     fc.property(fc.array(token, { maxLength: 12 }), (tokens) => {
       const ranks = new Ranks({ ballots, nodes });
-      const given = tokens.map((each) => ranks.of(each));
-      for (const [index, one] of tokens.entries())
-        for (const [place, other] of tokens.entries()) {
+      const assignedRanks = tokens.map((ballot) => ranks.of(ballot));
+      for (const [index, a] of tokens.entries())
+        for (const [otherIndex, b] of tokens.entries()) {
           expect(
-            Math.sign(given[index]! - given[place]!),
-            `${JSON.stringify(one)} and ${JSON.stringify(other)}`,
-          ).toBe(Math.sign(order.compare(one, other)));
+            Math.sign(assignedRanks[index]! - assignedRanks[otherIndex]!),
+            `${JSON.stringify(a)} and ${JSON.stringify(b)}`,
+          ).toBe(Math.sign(order.compare(a, b)));
         }
-      expect(tokens.map((each) => ranks.of(each))).toEqual(given);
+      expect(tokens.map((ballot) => ranks.of(ballot))).toEqual(assignedRanks);
     }),
   );
 });

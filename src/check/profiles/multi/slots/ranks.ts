@@ -1,20 +1,21 @@
-/** Ranks for ballots that come one after the other, when it is not known yet which others will come. */
+/** Assigns ranks to ballots incrementally, without knowing which ballots are still to come. */
 import type { Ballot } from '../../../../../model/words.js';
 import { ballotOrder } from '../../../../trace/wire/ballots.js';
 import { LimitError } from '../../../../base/base.js';
 import type { BallotToken, TraceHeader } from '../../../../trace/wire/wire.js';
 
-/** The distance between ranks that are given out, so that others fit between them, and the first of them. */
-const GAP = 2 ** 30;
-const FIRST = 2 ** 52;
+/** The spacing between ranks of large ballots, which leaves room for later ones in between. */
+const RANK_SPACING = 2 ** 30;
+const FIRST_LARGE_RANK = 2 ** 52;
 
 /**
- * A number for each ballot, so that they are ordered as the ballots are; equal for the same ballot. Small integers and pairs
- * with small counters have theirs at once; others are put between those known. Throws LimitError if there is no room left.
+ * Maps ballots to numbers with the same order. Small integers and pairs with small counters map
+ * directly; large ballots are inserted between the known ones. Throws LimitError if no rank is left
+ * between two neighbours.
  */
 export class Ranks {
   private readonly order;
-  /** The large ones, ascending, each with its rank. */
+  /** The large ballots with their ranks, in ascending order. */
   private readonly large: {
     readonly token: BallotToken;
     readonly key: string;
@@ -32,8 +33,8 @@ export class Ranks {
 
   private ofLarge(token: BallotToken): Ballot {
     const key = this.order.key(token);
-    const known = this.known.get(key);
-    if (known !== undefined) return known;
+    const cachedRank = this.known.get(key);
+    if (cachedRank !== undefined) return cachedRank;
     let [low, high] = [0, this.large.length];
     while (low < high) {
       const middle = (low + high) >> 1;
@@ -55,6 +56,6 @@ export class Ranks {
 }
 
 function rankBetween(below: Ballot | undefined, above: Ballot | undefined): Ballot {
-  if (below === undefined) return above === undefined ? FIRST : above - GAP;
-  return above === undefined ? below + GAP : Math.floor((below + above) / 2);
+  if (below === undefined) return above === undefined ? FIRST_LARGE_RANK : above - RANK_SPACING;
+  return above === undefined ? below + RANK_SPACING : Math.floor((below + above) / 2);
 }

@@ -1,36 +1,38 @@
-/** What is kept of each slot of a log, in little space: a number that stands for its state, and the values that it is about. */
+/**
+ * Compact paged storage for per-slot data: the id of each slot's state, its values and its ballots.
+ */
 
 import type { OwnBallots } from './own-ballots.js';
 import { NO_BALLOTS } from './own-ballots.js';
 
-/** Slots of a page: few, for slots may be far apart. */
+/** Pages are small because slot numbers may be sparse. */
 export const SIZE = 32;
 
 interface Page {
-  /** The number of the slot's state; 0: nothing is known of it. */
+  /** Each slot's state id plus one. 0 means that no event has named the slot. */
   readonly states: Int32Array;
-  /** How many of the events that are of many slots it has seen. */
+  /** The number of multi-slot events applied to each slot. */
   readonly seen: Int32Array;
   readonly first: (string | undefined)[];
   readonly ballots: OwnBallots[];
 }
 
-const NONE: readonly string[] = [];
+const NO_VALUE_KEYS: readonly string[] = [];
 
 export class SlotPages {
   private readonly pages = new Map<number, Page>();
-  /** Of slots with more than one value: the others. */
+  /** The values after the first, for slots that have several. */
   private readonly others = new Map<number, readonly string[]>();
   private highest = -1;
   private last = -1;
   private page: Page | undefined;
 
-  /** That of this slot, whose place in it is the rest of a division by SIZE. */
+  /** Returns the page of a slot. The slot's offset in it is `slot % SLOTS_PER_PAGE`. */
   pageOf(slot: number): Page | undefined {
-    const number = Math.floor(slot / SIZE);
-    if (number !== this.last) {
-      this.page = this.pages.get(number);
-      this.last = number;
+    const pageNumber = Math.floor(slot / SIZE);
+    if (pageNumber !== this.last) {
+      this.page = this.pages.get(pageNumber);
+      this.last = pageNumber;
     }
     return this.page;
   }
@@ -47,7 +49,7 @@ export class SlotPages {
     return this.pageOf(slot)?.ballots[slot % SIZE] ?? NO_BALLOTS;
   }
 
-  set(slot: number, state: number, seen: number, ballots: OwnBallots): void {
+  set(slot: number, state: number, appliedCount: number, ballots: OwnBallots): void {
     let page = this.pageOf(slot);
     if (page === undefined) {
       page = this.page = {
@@ -60,80 +62,89 @@ export class SlotPages {
       this.highest = Math.max(this.highest, this.last);
     }
     page.states[slot % SIZE] = state;
-    page.seen[slot % SIZE] = seen;
+    page.seen[slot % SIZE] = appliedCount;
     page.ballots[slot % SIZE] = ballots;
   }
 
-  /** The place of this value among those of the slot, which is one more than there are if it is new: then it is kept. */
+  /** Returns the index of a value among the slot's values, adding it if it is new. */
   placeOf(slot: number, key: string): number {
     const page = this.pageOf(slot)!;
-    const first = page.first[slot % SIZE];
-    if (first === key) return 0;
-    if (first === undefined) {
+    const firstValue = page.first[slot % SIZE];
+    if (firstValue === key) return 0;
+    if (firstValue === undefined) {
       page.first[slot % SIZE] = key;
       return 0;
     }
-    const others = this.others.get(slot) ?? NONE;
-    const place = others.indexOf(key);
-    if (place >= 0) return place + 1;
-    this.others.set(slot, [...others, key]);
-    return others.length + 1;
+    const extraValues = this.others.get(slot) ?? NO_VALUE_KEYS;
+    const index = extraValues.indexOf(key);
+    if (index >= 0) return index + 1;
+    this.others.set(slot, [...extraValues, key]);
+    return extraValues.length + 1;
   }
 
   valuesOf(slot: number): string[] {
-    const first = this.pageOf(slot)?.first[slot % SIZE];
-    return first === undefined ? [] : [first, ...(this.others.get(slot) ?? NONE)];
+    const firstValue = this.pageOf(slot)?.first[slot % SIZE];
+    return firstValue === undefined
+      ? []
+      : [firstValue, ...(this.others.get(slot) ?? NO_VALUE_KEYS)];
   }
 
-  /** All slots up to this one of which something is known, page by page. */
+  /** Yields all used slots up to `upto`, page by page. */
   *slots(upto = Infinity): Generator<number> {
-    for (const [number, page] of this.pages) {
-      const first = number * SIZE;
-      for (let index = 0; index < SIZE && first + index <= upto; index++)
-        if (page.states[index] !== 0) yield first + index;
+    for (const [pageNumber, page] of this.pages) {
+      const firstSlot = pageNumber * SIZE;
+      for (let index = 0; index < SIZE && firstSlot + index <= upto; index++)
+        if (page.states[index] !== 0) yield firstSlot + index;
     }
   }
 
-  /** Those from the first to the one before the second, ascending; it takes no time for the others. */
+  /** Yields the used slots in [from, end) in ascending order, without visiting the others. */
   *between(from: number, end: number): Generator<number> {
-    for (const number of this.numbers(
+    for (const pageNumber of this.numbers(
       Math.floor(from / SIZE),
       Math.min(this.highest, Math.floor((end - 1) / SIZE)),
     )) {
-      const first = number * SIZE;
-      const states = this.pages.get(number)?.states;
-      for (let index = Math.max(0, from - first); index < SIZE && first + index < end; index++)
-        if ((states?.[index] ?? 0) !== 0) yield first + index;
+      const firstSlot = pageNumber * SIZE;
+      const states = this.pages.get(pageNumber)?.states;
+      for (
+        let index = Math.max(0, from - firstSlot);
+        index < SIZE && firstSlot + index < end;
+        index++
+      )
+        if ((states?.[index] ?? 0) !== 0) yield firstSlot + index;
     }
   }
 
-  /** Pages that there may be: slots may be far apart. */
+  /**
+   * Returns the page numbers in the range that may exist. For a sparse range, it scans the existing
+   * pages instead.
+   */
   private numbers(first: number, last: number): Iterable<number> {
     if (last - first > 2 * this.pages.size)
       return [...this.pages.keys()]
-        .filter((number) => number >= first && number <= last)
-        .sort((one, other) => one - other);
+        .filter((pageNumber) => pageNumber >= first && pageNumber <= last)
+        .sort((a, b) => a - b);
     return Array.from({ length: Math.max(0, last - first + 1) }, (_, index) => first + index);
   }
 
-  /** Forgets the slots up to this one; how many that were. */
+  /** Drops the slots up to `upto`, and returns how many of them were used. */
   forget(upto: number): number {
-    let forgotten = 0;
-    for (const [number, page] of this.pages) {
-      const first = number * SIZE;
-      if (first > upto) continue;
-      const size = Math.min(SIZE, upto + 1 - first);
+    let droppedCount = 0;
+    for (const [pageNumber, page] of this.pages) {
+      const firstSlot = pageNumber * SIZE;
+      if (firstSlot > upto) continue;
+      const size = Math.min(SIZE, upto + 1 - firstSlot);
       for (let index = 0; index < size; index++) {
-        if (page.states[index] !== 0) forgotten += 1;
+        if (page.states[index] !== 0) droppedCount += 1;
         page.states[index] = 0;
         page.first[index] = undefined;
         page.ballots[index] = NO_BALLOTS;
-        this.others.delete(first + index);
+        this.others.delete(firstSlot + index);
       }
-      if (size === SIZE) this.pages.delete(number);
+      if (size === SIZE) this.pages.delete(pageNumber);
     }
     this.last = -1;
     this.page = undefined;
-    return forgotten;
+    return droppedCount;
   }
 }

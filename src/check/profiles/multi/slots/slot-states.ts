@@ -1,7 +1,15 @@
 /**
- * The states of single decisions in a log, each kept once: in most slots the same happens, only for other values and in other ballots. What an event
- * makes of a state is found by judging it, and remembered. That is quicker than to judge it again, and nothing else:
- * log.test.ts compares both.
+ * Caches the states of slots and the transitions between them.
+ *
+ * Most slots have the same history apart from their values and ballots. A slot's values are
+ * therefore numbered by first use and its ballots by order, and the resulting canonical state is
+ * interned (hash consing). Events are reduced to keys in the same way (transition-keys.ts). The
+ * rules run once per pair of state and key, and the result is memoized, so the cache is a lazily
+ * built automaton and a typical event costs one map lookup.
+ *
+ * The invariant is that a state and a key determine everything the rules read; the transitions are
+ * cleared when a trace-wide fact changes. streaming-checker.test.ts compares the results with and
+ * without the cache.
  */
 import { isOfSafety, ruleNamed } from '../../../../../model/rules/rules.js';
 import type { Quorums } from '../../../../../model/quorum.js';
@@ -31,48 +39,56 @@ import type { Told } from './told-values.js';
 import { toldIn } from './told-values.js';
 import type { CheckState } from '../../../rules/state.js';
 
-/** The state of a decision, up to the names of its values and ballots. */
+/**
+ * The canonical state of a slot, shared by all slots that differ only in their values and ballots.
+ */
 export interface Shape {
   readonly id: number;
-  /** Without what is put aside. */
+  /** The state without its archived ballots. */
   readonly state: CheckState;
-  /** The ballots that it has something at hand of. */
+  /** The ballots for which the state holds a prepare, an owner or a promise. */
   readonly atHand: ReadonlySet<Ballot>;
-  /** See LiveTerms. */
+  /** The slot's lowest ballot, as in `StreamingSymbols`. */
   readonly lowest: Ballot;
   readonly assumed: Ballot;
   readonly steps: Map<number, Step>;
   readonly others: Map<string, Step>;
-  /** Of logs without an order: whether an event may come, by how much is asked for and what it is. */
+  /** For per-node traces: caches whether an event is ready, by event key and readiness level. */
   readonly ready: Map<StepKey, boolean>;
-  /** The same under other quorums. */
+  /** The same state under other quorums. */
   readonly under: Map<Quorums, Shape>;
 }
 
-/** What an event makes of a state. */
+/** The cached effect of an event on a canonical state. */
 export interface Step {
   readonly to: Shape;
   readonly exercised: readonly (readonly [rule: string, times: number])[];
-  /** The rules that it may break; the first of them that matters for safety comes first. */
+  /** The rules that the event may violate, safety rules first. */
   readonly suspects: readonly string[];
-  /** False if only a ballot turned out not to be the lowest, whose leader may have heard enough later. */
+  /**
+   * False if the only problem is that a ballot turned out not to be the lowest. Its leader may
+   * still have had a quorum.
+   */
   readonly isCertain: boolean;
-  /** Which of the ballots of the state and the event the new state speaks of, by their numbers; null: the same as before, and nothing is put aside. */
+  /**
+   * The local numbers of the old state's and the event's ballots that the new state keeps. Null if
+   * the ballots are unchanged and none is archived.
+   */
   readonly kept: readonly Ballot[] | null;
   readonly idle: readonly Facts[];
-  /** How often it was taken since `exercised` was last added up. */
+  /** How often the transition was taken since the coverage was last summed. */
   times: number;
 }
 
-/** The state of one slot, with the names of its ballots. */
+/** The state of one slot: its canonical state and its actual ballots. */
 export interface Standing {
   readonly shape: Shape;
   readonly own: OwnBallots;
 }
 
-/** The values of a slot. */
+/** Gives access to the values of one slot. */
 export interface OwnValues {
-  /** The place of a value among those of the slot; it is kept if it is new. */
+  /** Returns the index of a value among the slot's values, adding it if it is new. */
   readonly placeOf: (value: unknown) => number;
   readonly all: () => string[];
 }
@@ -80,23 +96,27 @@ export interface OwnValues {
 export class Shapes {
   private readonly known: KnownShapes<Shape>;
   private readonly isShared: boolean;
-  /** So many that are not used may be kept, and of so much weight. */
-  private most = FEW;
+  /** The number of states and of list items above which unused states are evicted. */
+  private most = MIN_STATES_BEFORE_EVICTION;
   private heaviest = LIGHT;
   private steps: Step[] = [];
   private readonly exercised = noneExercised();
 
-  /** `remember`: false judges every event anew. `ballots`: so many are kept at hand; Infinity: all. `shared`: with those of earlier logs; then it is not counted how often rules are exercised. */
+  /**
+   * `cachesTransitions`: false runs the rules for every event. `maxActiveBallots`: the number of
+   * ballots that a state holds before idle ones are archived. `sharedStore`: the states of earlier
+   * runs; rule coverage is not counted with it.
+   */
   constructor(
     private readonly terms: LiveTerms,
     private readonly keys: StepKeys,
     private readonly initial: CheckState,
     private readonly remember: boolean,
-    private readonly ballots = AT_HAND,
-    shared?: KnownShapes<Shape>,
+    private readonly ballots = DEFAULT_MAX_ACTIVE_BALLOTS,
+    sharedStore?: KnownShapes<Shape>,
   ) {
-    this.known = shared ?? new KnownShapes();
-    this.isShared = shared !== undefined;
+    this.known = sharedStore ?? new KnownShapes();
+    this.isShared = sharedStore !== undefined;
     this.known.reader = this;
   }
 
@@ -108,12 +128,12 @@ export class Shapes {
     return this.known.byIdentity.size;
   }
 
-  /** There are many; perhaps most of them are not used any more. */
+  /** True if the cache is large enough that unused states should be evicted. */
   get isFull(): boolean {
     return !this.isShared && (this.size > this.most || this.known.weight > this.heaviest);
   }
 
-  /** Forgets those that are not used. */
+  /** Evicts the states that no slot uses. */
   sweep(isUsed: (id: number) => boolean): void {
     this.forget();
     const { known } = this;
@@ -123,96 +143,105 @@ export class Shapes {
       known.byId[id] = undefined;
       known.weight -= state.weight;
     }
-    this.most = Math.max(FEW, 2 * this.size);
+    this.most = Math.max(MIN_STATES_BEFORE_EVICTION, 2 * this.size);
     this.heaviest = Math.max(LIGHT, 2 * known.weight);
   }
 
-  /** The state before the first event; its id is 0. */
+  /** The state before the first event. Its id is 0. */
   get start(): Shape {
     return this.known.byId[0] ?? this.intern(this.initial, Infinity, 0);
   }
 
-  private intern(state: CheckState, lowest: Ballot, assumed: Ballot): Shape {
+  private intern(state: CheckState, lowest: Ballot, assumedLowest: Ballot): Shape {
     const { known } = this;
-    const identity = `${lowest} ${assumed} ${state.identity(known.lists.of)}`;
-    const before = known.byIdentity.get(identity);
-    if (before !== undefined) return before;
-    const shape: Shape = {
+    const identity = `${lowest} ${assumedLowest} ${state.identity(known.lists.of)}`;
+    const existing = known.byIdentity.get(identity);
+    if (existing !== undefined) return existing;
+    const canonical: Shape = {
       id: known.byId.length,
       state,
       atHand: atHand(state),
       lowest,
-      assumed,
+      assumed: assumedLowest,
       steps: new Map(),
       others: new Map(),
       ready: new Map(),
       under: new Map(),
     };
-    known.byId.push(shape);
+    known.byId.push(canonical);
     known.weight += state.weight;
-    known.byIdentity.set(identity, shape);
-    return shape;
+    known.byIdentity.set(identity, canonical);
+    return canonical;
   }
 
-  /** The same state where other quorums are in force: one that is not used. */
-  under(shape: Shape, quorums: Quorums): Shape {
-    const known = shape.under.get(quorums);
-    if (known !== undefined) return known;
-    const found = this.intern(shape.state.copy(quorums), shape.lowest, shape.assumed);
-    shape.under.set(quorums, found);
-    return found;
+  /** Returns the same state under other quorums. The slot must not have been used yet. */
+  under(canonical: Shape, quorums: Quorums): Shape {
+    const cached = canonical.under.get(quorums);
+    if (cached !== undefined) return cached;
+    const variant = this.intern(canonical.state.copy(quorums), canonical.lowest, canonical.assumed);
+    canonical.under.set(quorums, variant);
+    return variant;
   }
 
-  /** What the event makes of a decision: the step, and the names of its ballots after it. `seen`: the event as the decision sees it. */
+  /**
+   * Returns an event's transition and the slot's ballots after it. `projectEvent` returns the event
+   * as the slot sees it, and is called only on a cache miss.
+   */
   next(
     before: Standing,
     event: TraceEvent,
     values: OwnValues,
-    seen: () => TraceEvent,
+    projectEvent: () => TraceEvent,
   ): { readonly step: Step; readonly own: OwnBallots } {
     if (this.known.reader !== this) throw new Error('another log has begun');
     const ballots = this.terms.ballotsOf(event);
     const { shape, own } = this.recalled(before, ballots);
     const step = this.step(shape, this.keys.of(event, own.known, ballots, values.placeOf), () =>
-      this.judged({ shape, own }, seen(), ballots, values.all()),
+      this.judged({ shape, own }, projectEvent(), ballots, values.all()),
     );
     return { step, own: after(step, own, ballots) };
   }
 
-  private step(from: Shape, key: StepKey, judged: () => Step): Step {
-    const known = typeof key === 'number' ? from.steps.get(key) : from.others.get(key);
-    if (known !== undefined) {
-      known.times += 1;
-      return known;
+  private step(from: Shape, key: StepKey, compute: () => Step): Step {
+    const cached = typeof key === 'number' ? from.steps.get(key) : from.others.get(key);
+    if (cached !== undefined) {
+      cached.times += 1;
+      return cached;
     }
-    const step = judged();
-    if (!this.isShared) this.steps.push(step);
+    const transition = compute();
+    if (!this.isShared) this.steps.push(transition);
     if (!this.remember) {
-      if (this.steps.length > MAX_KEPT) this.addUp();
-    } else if (typeof key === 'number') from.steps.set(key, step);
-    else from.others.set(key, step);
-    return step;
+      if (this.steps.length > MAX_UNSUMMED_TRANSITIONS) this.addUp();
+    } else if (typeof key === 'number') from.steps.set(key, transition);
+    else from.others.set(key, transition);
+    return transition;
   }
 
-  /** Whether the event may come, as `ask` finds with the state and the terms of the decision; asked once for each `demand`. */
+  /**
+   * Returns whether an event is ready in this state. `computeReadiness` runs once per state, event
+   * key and level.
+   */
   isReady(
     before: Standing,
     event: TraceEvent,
     values: OwnValues,
-    demand: number,
-    ask: (state: CheckState) => boolean,
+    level: number,
+    computeReadiness: (state: CheckState) => boolean,
   ): boolean {
     const ballots = this.terms.ballotsOf(event);
-    const here = this.recalled(before, ballots);
-    const step = this.keys.of(event, here.own.known, ballots, values.placeOf);
-    const key = typeof step === 'number' ? readyKey(step, demand) : `${demand} ${step}`;
-    let isKnown = here.shape.ready.get(key);
-    if (isKnown === undefined)
-      here.shape.ready.set(key, (isKnown = ask(this.enter(here, ballots, values.all()))));
-    return isKnown;
+    const restored = this.recalled(before, ballots);
+    const eventKey = this.keys.of(event, restored.own.known, ballots, values.placeOf);
+    const key = typeof eventKey === 'number' ? readyKey(eventKey, level) : `${level} ${eventKey}`;
+    let isReady = restored.shape.ready.get(key);
+    if (isReady === undefined)
+      restored.shape.ready.set(
+        key,
+        (isReady = computeReadiness(this.enter(restored, ballots, values.all()))),
+      );
+    return isReady;
   }
 
-  /** The event with what it leaves untold, as far as the decision knows it. */
+  /** Fills in the values that an event omits, as far as the slot's state determines them. */
   told(before: Standing, event: TraceEvent, values: OwnValues): Told {
     if (!isUntold(event)) return { event, supposes: false };
     const { terms } = this;
@@ -228,75 +257,94 @@ export class Shapes {
     );
   }
 
-  /** The same decision, but that its state speaks of all that the event may ask for. */
+  /** Returns the slot's state with any archived records of `ballots` restored. */
   private recalled(before: Standing, ballots: readonly Ballot[]): Standing {
     const { shape, own } = before;
     if (own.aside === null) return before;
-    const asked = ballots
+    const neededRecords = ballots
       .filter((ballot) => !shape.atHand.has(numberIn(own.known, ballot)))
       .flatMap((ballot) => factsAside(own.aside, ballot) ?? []);
-    if (asked.length === 0) return before;
-    const known = including(own.known, asked.flatMap(ballotsOfFacts));
-    const state = this.enter(before, known, []);
-    for (const facts of asked)
+    if (neededRecords.length === 0) return before;
+    const allBallots = including(own.known, neededRecords.flatMap(ballotsOfFacts));
+    const state = this.enter(before, allBallots, []);
+    for (const record of neededRecords)
       takeBack(
         state,
-        renamedFacts(facts, (ballot) => numberIn(known, ballot)),
+        renamedFacts(record, (ballot) => numberIn(allBallots, ballot)),
       );
     const { to, kept } = this.settled(state, true);
     return {
       shape: to,
-      own: { known: kept.map((number) => known[number - 1]!), aside: own.aside },
+      own: { known: kept.map((localNumber) => allBallots[localNumber - 1]!), aside: own.aside },
     };
   }
 
-  /** Lets the terms speak of this decision; its state, for those who are going to change it, with numbers for these ballots, too. */
+  /**
+   * Points the symbol table at this slot, and returns a mutable copy of its state that also has
+   * numbers for `ballots`.
+   */
   private enter(
     { shape, own }: Standing,
     ballots: readonly Ballot[],
     values: string[],
   ): CheckState {
     const { terms } = this;
-    const known = including(own.known, ballots);
-    const to = (number: Ballot): Ballot => numberIn(known, ballotOf(own.known, number));
+    const slotBallots = including(own.known, ballots);
+    const renumber = (localNumber: Ballot): Ballot =>
+      numberIn(slotBallots, ballotOf(own.known, localNumber));
     terms.keys = [...values];
-    terms.ballots = known;
-    terms.lowest = to(shape.lowest);
-    terms.assumed = to(shape.assumed);
+    terms.ballots = slotBallots;
+    terms.lowest = renumber(shape.lowest);
+    terms.assumed = renumber(shape.assumed);
     const { state } = shape;
-    // Most ballots that are new are higher than those before.
-    return own.known.every((ballot, at) => known[at] === ballot)
+    // New ballots are usually the highest, so the existing numbers stay valid.
+    return own.known.every((ballot, index) => slotBallots[index] === ballot)
       ? state.copy(state.quorums, this.initial.nodes)
-      : state.renamed(to, this.initial.nodes);
+      : state.renamed(renumber, this.initial.nodes);
   }
 
-  /** The shape of this state, of which the terms speak and which nobody changes any more, and the ballots that it knows, by their numbers there. `isRecast`: what it has of some ballots was put aside, or taken back. */
+  /**
+   * Renumbers and interns a state, which must match the symbol table and must not change
+   * afterwards. Also returns the old numbers of the ballots that it keeps. `hasArchiveChanged` is
+   * true if ballots were archived or restored.
+   */
   private settled(
     state: CheckState,
-    isRecast: boolean,
-    assumed = this.terms.assumed,
+    hasArchiveChanged: boolean,
+    assumedLowest = this.terms.assumed,
   ): { readonly to: Shape; readonly kept: readonly Ballot[] } {
     const { lowest } = this.terms;
-    const known = new Set([lowest, assumed, ...mentionedIn(state)]);
-    const kept = [...known]
-      .filter((number) => number !== 0 && number !== Infinity)
-      .sort((one, other) => one - other);
-    const to = (number: Ballot): Ballot => numberIn(kept, number);
-    const isSame = !isRecast && kept.every((number, at) => number === at + 1);
-    return { to: this.intern(isSame ? state : state.renamed(to), to(lowest), to(assumed)), kept };
+    const mentioned = new Set([lowest, assumedLowest, ...mentionedIn(state)]);
+    const keptBallots = [...mentioned]
+      .filter((localNumber) => localNumber !== 0 && localNumber !== Infinity)
+      .sort((a, b) => a - b);
+    const renumber = (localNumber: Ballot): Ballot => numberIn(keptBallots, localNumber);
+    const isUnchanged =
+      !hasArchiveChanged && keptBallots.every((localNumber, index) => localNumber === index + 1);
+    return {
+      to: this.intern(
+        isUnchanged ? state : state.renamed(renumber),
+        renumber(lowest),
+        renumber(assumedLowest),
+      ),
+      kept: keptBallots,
+    };
   }
 
-  /** A leader that has heard enough has heard enough in any ballot; one that has not must be the lowest, as far as is known. */
+  /**
+   * Runs the rules with phase 1 required. Only if that fails is the ballot assumed to be the
+   * lowest, which needs no phase 1.
+   */
   private judged(
     from: Standing,
     event: TraceEvent,
     ballots: readonly Ballot[],
     values: string[],
   ): Step {
-    const step = this.judgedOnce(from, event, ballots, values, true);
-    return step.suspects.some((rule) => PHASE_1.has(rule))
+    const transition = this.judgedOnce(from, event, ballots, values, true);
+    return transition.suspects.some((rule) => PHASE_1_RULES.has(rule))
       ? this.judgedOnce(from, event, ballots, values, false)
-      : step;
+      : transition;
   }
 
   private judgedOnce(
@@ -304,91 +352,112 @@ export class Shapes {
     event: TraceEvent,
     ballots: readonly Ballot[],
     values: string[],
-    isStrict: boolean,
+    alwaysNeedsPhase1: boolean,
   ): Step {
     const { terms } = this;
     const state = this.enter(from, ballots, values);
-    terms.isStrict = isStrict;
+    terms.isStrict = alwaysNeedsPhase1;
     const exercised = noneExercised();
-    const suspects = new Set<string>();
+    const suspectedRules = new Set<string>();
     judgeDecision(
-      { compiled: terms, state, findings: [], exercised, suspect: (rule) => suspects.add(rule) },
+      {
+        compiled: terms,
+        state,
+        findings: [],
+        exercised,
+        suspect: (rule) => suspectedRules.add(rule),
+      },
       event,
       0,
     );
-    const isCertain = suspects.size > 0;
-    const wasWrong = terms.lowest < terms.assumed;
-    if (wasWrong) suspects.add('accept-has-quorum');
-    const idle = takeIdle(state, this.ballots);
-    const { to, kept } = this.settled(state, idle.length > 0, wasWrong ? 0 : terms.assumed);
-    const isSame =
-      idle.length === 0 && terms.ballots === from.own.known && kept.length === terms.ballots.length;
+    const isCertain = suspectedRules.size > 0;
+    const isAssumptionRefuted = terms.lowest < terms.assumed;
+    if (isAssumptionRefuted) suspectedRules.add('accept-has-quorum');
+    const archivedRecords = takeIdle(state, this.ballots);
+    const { to, kept } = this.settled(
+      state,
+      archivedRecords.length > 0,
+      isAssumptionRefuted ? 0 : terms.assumed,
+    );
+    const isUnchanged =
+      archivedRecords.length === 0 &&
+      terms.ballots === from.own.known &&
+      kept.length === terms.ballots.length;
     return {
       to,
-      idle,
-      kept: isSame ? null : kept,
+      idle: archivedRecords,
+      kept: isUnchanged ? null : kept,
       exercised: Object.entries(exercised).filter(([, times]) => times > 0),
-      suspects: [...suspects].sort(
-        (one, other) =>
-          Number(isOfSafety(ruleNamed(other).severity)) -
-          Number(isOfSafety(ruleNamed(one).severity)),
+      suspects: [...suspectedRules].sort(
+        (a, b) =>
+          Number(isOfSafety(ruleNamed(b).severity)) - Number(isOfSafety(ruleNamed(a).severity)),
       ),
       isCertain,
       times: 1,
     };
   }
 
-  /** Forgets what events make of states: what is known of the log as a whole has changed. */
+  /**
+   * Clears the cached transitions, because a trace-wide fact has changed or states are being
+   * evicted.
+   */
   forget(): void {
     this.addUp();
     this.known.isBiased = true;
-    for (const shape of this.known.byIdentity.values()) {
-      shape.steps.clear();
-      shape.others.clear();
-      shape.ready.clear();
-      shape.under.clear();
+    for (const canonical of this.known.byIdentity.values()) {
+      canonical.steps.clear();
+      canonical.others.clear();
+      canonical.ready.clear();
+      canonical.under.clear();
     }
     this.steps = [];
   }
 
-  /** How often each rule was exercised so far. */
+  /** Returns how often each rule was exercised so far. */
   addUp(): Exercised {
-    for (const step of this.steps) {
-      for (const [rule, times] of step.exercised) this.exercised[rule]! += times * step.times;
-      step.times = 0;
+    for (const transition of this.steps) {
+      for (const [rule, times] of transition.exercised)
+        this.exercised[rule]! += times * transition.times;
+      transition.times = 0;
     }
     if (!this.remember) this.steps = [];
     return { ...this.exercised };
   }
 }
 
-/** Of a frequent event: where it is remembered whether it may come. `demand`: one of DEMANDS, by its place. */
-export const readyKey = (step: number, demand: number): number => step * 4 + demand;
+/**
+ * Returns the readiness cache key of a numeric transition key. `level` is an index into
+ * `READINESS_LEVELS`.
+ */
+export const readyKey = (eventKey: number, level: number): number => eventKey * 4 + level;
 
-/** Of slots of which no event has spoken by name. */
+/** The values of slots that no event has named. */
 export const NO_VALUES: OwnValues = { placeOf: () => 0, all: () => [] };
 
-/** The names of the ballots of a decision after a step that an event with these ballots took. */
+/** Returns a slot's ballots after a transition whose event names `ballots`. */
 export function after(
   { kept, idle }: Step,
-  own: OwnBallots,
+  slotBallots: OwnBallots,
   ballots: readonly Ballot[],
 ): OwnBallots {
-  if (kept === null) return own;
-  const known = including(own.known, ballots);
-  const nameOf = (number: Ballot): Ballot => ballotOf(known, number);
+  if (kept === null) return slotBallots;
+  const allBallots = including(slotBallots.known, ballots);
+  const toBallot = (localNumber: Ballot): Ballot => ballotOf(allBallots, localNumber);
   return {
-    known: kept.map(nameOf),
-    aside: idle.reduce((aside, facts) => withFacts(aside, renamedFacts(facts, nameOf)), own.aside),
+    known: kept.map(toBallot),
+    aside: idle.reduce(
+      (archive, record) => withFacts(archive, renamedFacts(record, toBallot)),
+      slotBallots.aside,
+    ),
   };
 }
 
-/** So many ballots in which nothing happens any more are kept with a state. */
-const AT_HAND = 8;
-const MAX_KEPT = 10_000;
-const FEW = 10_000;
-/** What is asked of a leader unless its ballot is the lowest. */
-const PHASE_1: ReadonlySet<string> = new Set([
+/** The default number of ballots that a state holds before idle ones are archived. */
+const DEFAULT_MAX_ACTIVE_BALLOTS = 8;
+const MAX_UNSUMMED_TRANSITIONS = 10_000;
+const MIN_STATES_BEFORE_EVICTION = 10_000;
+/** The rules that apply to a leader unless its ballot is the lowest. */
+const PHASE_1_RULES: ReadonlySet<string> = new Set([
   'ballot-opened',
   'accept-has-quorum',
   'accept-takes-highest-vote',

@@ -1,4 +1,4 @@
-/** The lines of some slots of a log, each as the trace of a single decision. */
+/** Projects a Multi-Paxos trace onto selected slots, giving one single-decree trace per slot. */
 import type { Trace } from '../../../../trace/trace.js';
 import type { BallotToken, TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import { eventIn, onlySlotOf, slotsNamed, voteIn } from './slots.js';
@@ -10,21 +10,23 @@ import { unknownVotes } from '../../../rules/hidden-votes.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
 import type { Linearized } from '../../../ordering/linearize.js';
 
-/** A slot with its lines. */
+/** A slot and its single-decree trace. */
 export interface SlotTrace {
   readonly slot: number;
   readonly trace: Trace;
-  /** Lines of promises for many slots that do not name this one. */
+  /** The lines of multi-slot promises that do not name this slot. */
   readonly unnamed: ReadonlySet<number>;
-  /** Of per-node logs: the events that no order of this slot explains. */
+  /** For per-node logs: the events that no order of this slot makes valid. */
   readonly unexplained?: Linearized['unexplained'];
 }
 
-interface Collected {
+interface CollectedSlot {
   readonly slot: number;
-  /** Besides elections. */
+  /** The slot's events, except for elections. */
   readonly events: Heard<number>[];
-  /** What was proposed in which ballot, and who has voted for it by voting for all. */
+  /**
+   * The slot's proposals, each with the acceptors whose cumulative vote (`upto`) has covered it.
+   */
   readonly proposals: {
     readonly rank: number;
     readonly value: unknown;
@@ -33,22 +35,25 @@ interface Collected {
 }
 
 export class LogProjector {
-  private readonly slots: readonly Collected[];
-  private readonly byNumber: ReadonlyMap<number, Collected>;
+  private readonly slots: readonly CollectedSlot[];
+  private readonly byNumber: ReadonlyMap<number, CollectedSlot>;
   private readonly elections: Elections<number>;
   private readonly ranks: Ranks;
   private order = 0;
 
-  /** `headerIn`: the header with the quorums of the slot. `few`: see Elections; Infinity: all lines are looked at, which is slow. */
+  /**
+   * `headerForSlot` returns the header with a slot's quorums. `maxUnfiltered` is passed to
+   * `Elections`; Infinity keeps every election, which is slow.
+   */
   constructor(
     private readonly header: TraceHeader,
     slots: readonly number[],
     private readonly headerIn: (slot: number) => TraceHeader = () => header,
-    few?: number,
+    maxUnfiltered?: number,
   ) {
     this.slots = slots.map((slot) => ({ slot, events: [], proposals: [] }));
     this.byNumber = new Map(this.slots.map((collected) => [collected.slot, collected]));
-    this.elections = new Elections(header, few);
+    this.elections = new Elections(header, maxUnfiltered);
     this.ranks = new Ranks(header);
   }
 
@@ -56,30 +61,31 @@ export class LogProjector {
     this.order += 1;
     const slot = onlySlotOf(event);
     if (slot !== undefined || isOfElection(event)) {
-      for (const named of slotsNamed(event)) this.add(this.byNumber.get(named), event, line);
+      for (const namedSlot of slotsNamed(event))
+        this.add(this.byNumber.get(namedSlot), event, line);
       if (isOfElection(event)) this.elections.add(event, line, { time: '', order: this.order });
     } else if (event.kind === 'accepted')
       for (const collected of this.slots) this.voteUpto(collected, event, line);
     else for (const collected of this.slots) this.add(collected, event, line);
   }
 
-  private push({ events }: Collected, event: TraceEvent, line: number): void {
+  private push({ events }: CollectedSlot, event: TraceEvent, line: number): void {
     events.push({ event, place: line, time: '', order: this.order });
   }
 
-  private add(collected: Collected | undefined, event: TraceEvent, line: number): void {
-    const seen = collected && eventIn(event, collected.slot);
-    if (seen == null) return;
-    this.push(collected!, seen, line);
+  private add(collected: CollectedSlot | undefined, event: TraceEvent, line: number): void {
+    const projected = collected && eventIn(event, collected.slot);
+    if (projected == null) return;
+    this.push(collected!, projected, line);
     if (event.kind === 'accept') this.proposed(collected!, event.ballot, event.value);
   }
 
-  private proposed({ proposals }: Collected, ballot: BallotToken, value: unknown): void {
+  private proposed({ proposals }: CollectedSlot, ballot: BallotToken, value: unknown): void {
     proposals.push({ rank: this.ranks.of(ballot), value, voters: new Set() });
   }
 
   private voteUpto(
-    collected: Collected,
+    collected: CollectedSlot,
     event: TraceEvent & { kind: 'accepted' },
     line: number,
   ): void {
@@ -93,27 +99,27 @@ export class LogProjector {
     }
   }
 
-  /** `file`, `headerLine`: where the log is. */
+  /** Returns the trace of each slot. `file` and `headerLine` locate the original trace. */
   traces(
     { file, headerLine }: Pick<Trace, 'file' | 'headerLine'>,
-    spots?: BlindSpots,
+    blindSpots?: BlindSpots,
   ): SlotTrace[] {
-    return this.slots.map(({ slot, events: own }) => {
+    return this.slots.map(({ slot, events: slotEvents }) => {
       const header = this.headerIn(slot);
-      const heard = this.elections.heardIn(slot, header, own);
-      const events = [...own, ...heard]
-        .sort((one, other) => one.order - other.order)
+      const electionEvents = this.elections.heardIn(slot, header, slotEvents);
+      const events = [...slotEvents, ...electionEvents]
+        .sort((a, b) => a.order - b.order)
         .map(({ event, place: line }) => ({ event, line }));
-      const unnamed = new Set(
-        heard.flatMap(({ event, place }) => (event.kind === 'promise' ? [place] : [])),
+      const implicitPromiseLines = new Set(
+        electionEvents.flatMap(({ event, place }) => (event.kind === 'promise' ? [place] : [])),
       );
       return {
         slot,
-        unnamed,
+        unnamed: implicitPromiseLines,
 
         trace: wholeTrace(
           { file, header, headerLine, events, warnings: [] },
-          spots && { spots, slot },
+          blindSpots && { spots: blindSpots, slot },
         ),
       };
     });

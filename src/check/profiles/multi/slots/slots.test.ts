@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import { check } from '../../../testing/harness.js';
 
-test('a vote for all that its ballot proposed keeps the place in the source that logged it', () => {
+test("keeps the source location of a cumulative vote in the slot's trace", () => {
   const header: TraceHeader = {
     format: 'paxos-trace',
     version: '1.0',
@@ -26,7 +26,7 @@ test('a vote for all that its ballot proposed keeps the place in the source that
     header,
     headerLine: 1,
     warnings: [],
-    events: events.map((event, at) => ({ event, line: at + 2 })),
+    events: events.map((event, index) => ({ event, line: index + 2 })),
   });
   expect(slots?.get(7)?.events.map(({ event }) => event)).toContainEqual({
     at: 'b',

@@ -1,6 +1,7 @@
 /**
- * A log of many decisions, seen from one slot: an event with a slot is of that slot alone, one without is of all slots, or of those
- * from `from` on. So each slot is judged as the single decision that it is.
+ * Projects Multi-Paxos events onto one slot, so that each slot can be checked as a single decision.
+ * An event with `slot` belongs to that slot only. An event without it belongs to all slots, or to
+ * those from `from` on.
  */
 import type {
   AcceptedEvent,
@@ -11,7 +12,7 @@ import type {
   TraceEvent,
 } from '../../../../trace/wire/wire.js';
 
-/** The fields that name slots; an event of any kind has some of them at most. */
+/** The fields that name slots. Each event kind has only some of them. */
 interface SlotFields {
   readonly slot?: Index;
   readonly from?: Index;
@@ -19,28 +20,33 @@ interface SlotFields {
   readonly upto?: Index;
 }
 
-/** What the event says of this slot; null if nothing. A vote with `upto` is of the slots that its ballot proposed in: see votesUpto. */
+/**
+ * Returns the event as one slot sees it, or null if it does not affect the slot. Cumulative votes
+ * (`upto`) return null, because their slots depend on the ballot's proposals; see
+ * `CumulativeVotes`.
+ */
 export function eventIn(event: TraceEvent, slot: number): TraceEvent | null {
-  const { slot: own, from } = event as SlotFields;
-  // The node came back for all slots; what came back with it is told of one.
-  if (event.kind === 'restart' && own !== undefined)
-    return Number(own) === slot ? without(event) : withoutClaims(event);
-  if (own !== undefined) return Number(own) === slot ? without(event) : null;
+  const { slot: eventSlot, from } = event as SlotFields;
+  // A restart affects all slots, but the recovered state that it reports applies only to the named
+  // slot.
+  if (event.kind === 'restart' && eventSlot !== undefined)
+    return Number(eventSlot) === slot ? withoutSlotFields(event) : withoutRecoveredState(event);
+  if (eventSlot !== undefined) return Number(eventSlot) === slot ? withoutSlotFields(event) : null;
   switch (event.kind) {
     case 'prepare':
-      return Number(from ?? 0) <= slot ? without(event) : null;
+      return Number(from ?? 0) <= slot ? withoutSlotFields(event) : null;
     case 'promise':
-      return promiseIn(event, slot);
+      return projectPromise(event, slot);
     case 'restart':
       return {
-        ...without(event),
-        ...(event.votes !== undefined && { votes: votesThen(event.votes, slot) }),
+        ...withoutSlotFields(event),
+        ...(event.votes !== undefined && { votes: projectRecoveredVotes(event.votes, slot) }),
       } as TraceEvent;
     case 'state':
       return {
-        ...without(event),
-        ...(event.votes !== undefined && { votes: votesThen(event.votes, slot) }),
-        decided: votesOf(event.decided ?? [], slot),
+        ...withoutSlotFields(event),
+        ...(event.votes !== undefined && { votes: projectRecoveredVotes(event.votes, slot) }),
+        decided: votesInSlot(event.decided ?? [], slot),
       } as TraceEvent;
     case 'crash':
     case 'lost':
@@ -51,48 +57,54 @@ export function eventIn(event: TraceEvent, slot: number): TraceEvent | null {
   }
 }
 
-/** Slots below the floor are trimmed: what was voted there is not reported, and nobody may go by it. Then the floor stays. */
-function promiseIn(event: PromiseEvent, slot: number): TraceEvent | null {
+/**
+ * Projects a promise. Slots below its floor are trimmed and report no vote, so their projection
+ * keeps `floor` to show that leaders may not rely on it.
+ */
+function projectPromise(event: PromiseEvent, slot: number): TraceEvent | null {
   const { from = 0, floor = 0 } = event;
   if (Number(from) > slot) return null;
-  const votes = event.votes && votesOf(event.votes, slot);
+  const votes = event.votes && votesInSlot(event.votes, slot);
   return {
-    ...without(event),
+    ...withoutSlotFields(event),
     ...(votes !== undefined && { votes }),
     ...((votes ?? []).length === 0 && Number(floor) > slot && { floor }),
   };
 }
 
-const votesOf = <T extends { readonly slot?: Index }>(
+const votesInSlot = <T extends { readonly slot?: Index }>(
   votes: readonly T[],
   slot: number,
 ): Omit<T, 'slot'>[] =>
   votes.filter((vote) => Number(vote.slot) === slot).map(({ slot: _, ...vote }) => vote);
 
-/** An empty list says that nothing came back; another one speaks of its own slots only. */
-function votesThen(
+/**
+ * Projects the votes of a restart or state event. An empty list claims that no slot has a vote; any
+ * other list says nothing about slots that it does not name.
+ */
+function projectRecoveredVotes(
   votes: readonly ReportedVote[],
   slot: number,
 ): readonly Omit<ReportedVote, 'slot'>[] | undefined {
-  const here = votesOf(votes, slot);
-  return here.length > 0 || votes.length === 0 ? here : undefined;
+  const slotVotes = votesInSlot(votes, slot);
+  return slotVotes.length > 0 || votes.length === 0 ? slotVotes : undefined;
 }
 
-function withoutClaims(event: RestartEvent): TraceEvent {
+function withoutRecoveredState(event: RestartEvent): TraceEvent {
   const { promised: _, votes: __, slot: ___, ...rest } = event;
   return rest;
 }
 
-/** The slot that the event is of alone, if it is of one. */
+/** Returns the event's slot if it affects exactly one. */
 export const onlySlotOf = (event: TraceEvent & SlotFields): Index | undefined =>
   event.kind === 'restart' ? undefined : event.slot;
 
-function without(event: TraceEvent): TraceEvent {
+function withoutSlotFields(event: TraceEvent): TraceEvent {
   const { slot: _, from: __, floor: ___, upto: ____, ...rest } = event as TraceEvent & SlotFields;
   return rest as TraceEvent;
 }
 
-/** The slots that an event names: those of which it says something that it does not say of others. */
+/** Returns the slots that an event names explicitly, in `slot`, `votes` or `decided`. */
 export function slotsNamed(event: TraceEvent & SlotFields): readonly number[] {
   if (event.slot !== undefined) return [Number(event.slot)];
   const { votes = [], decided = [] } = event as {
@@ -102,34 +114,40 @@ export function slotsNamed(event: TraceEvent & SlotFields): readonly number[] {
   return [...new Set([...votes, ...decided].map(({ slot }) => Number(slot)))];
 }
 
-/** A vote in one slot, of an acceptor that voted for all that its ballot proposed up to some slot. */
-export const voteIn = ({ at, ballot, loc }: AcceptedEvent, value: unknown): TraceEvent => ({
-  at,
+/** Returns the single-slot vote that a cumulative vote (`upto`) implies. */
+export const voteIn = ({ at: index, ballot, loc }: AcceptedEvent, value: unknown): TraceEvent => ({
+  at: index,
   kind: 'accepted',
   ballot,
   value,
   ...(loc !== undefined && { loc }),
 });
 
-/** An event that is of many slots, and how far it reaches. */
+/** An event that affects many slots, with its slot range. */
 export interface Broad {
-  /** As a slot sees it that it does not name, and that is not below its floor. */
+  /** The event as it appears to a slot that it does not name and that is not below its floor. */
   readonly event: TraceEvent;
   readonly line: number;
-  /** It says nothing of slots below `from`; of those below `floor` something else than of the others. */
+  /** The event does not affect slots below `from`. Slots below `floor` see it as trimmed. */
   readonly from: number;
   readonly floor: number;
-  /** Of a prepare: what it asks about the owner of its ballot; 'open' if that depends on the slot. */
+  /**
+   * For a prepare: `new` if its ballot has no owner to check, `owned` if the ownership is valid in
+   * all slots, and `open` if that depends on the slot.
+   */
   readonly opening?: 'new' | 'owned' | 'open' | undefined;
 }
 
-/** How far an event reaches, as far as it says. */
+/** The optional fields that bound the slot range of an event. */
 export interface ReachFields {
   readonly from?: Index;
   readonly floor?: Index;
 }
 
-/** A slot from `start` on that the event is of, and does not name; all slots after it are the same to it. */
+/**
+ * Returns the first slot from `start` on beyond everything that the event names. All later slots
+ * see the event identically.
+ */
 export const slotBeyond = (event: TraceEvent & ReachFields, start: number): number =>
   Math.max(
     start,
@@ -138,10 +156,10 @@ export const slotBeyond = (event: TraceEvent & ReachFields, start: number): numb
     ...slotsNamed(event).map((slot) => slot + 1),
   );
 
-/** For each of these the lowest slot that it or a later one is of. */
-export function reachOf(broad: readonly Broad[]): number[] {
-  const reach: number[] = [];
-  for (let at = broad.length - 1, lowest = Infinity; at >= 0; at--)
-    reach[at] = lowest = Math.min(lowest, broad[at]!.from);
-  return reach;
+/** Returns, for each event, the lowest slot that it or any later event affects. */
+export function reachOf(events: readonly Broad[]): number[] {
+  const lowestSlots: number[] = [];
+  for (let index = events.length - 1, lowest = Infinity; index >= 0; index--)
+    lowestSlots[index] = lowest = Math.min(lowest, events[index]!.from);
+  return lowestSlots;
 }

@@ -1,4 +1,7 @@
-/** What an event is, up to the names of its values: a number or a text, equal for events that mean the same to a decision. */
+/**
+ * Computes the keys of the transition cache. Two events get the same key if they have the same
+ * effect on a canonical slot state.
+ */
 import type {
   AcceptEvent,
   BallotToken,
@@ -14,10 +17,12 @@ import { including, numberIn, placeAmong } from './own-ballots.js';
 import { isNone } from '../../../rules/terms.js';
 import { keyOfValue } from './live-terms.js';
 
-/** What says which event it is, up to the names of its values and ballots: a number if it is a frequent one. */
+/**
+ * Identifies an event up to its values and ballots: a number for common events, otherwise a string.
+ */
 export type StepKey = number | string;
 
-/** Kinds of event about one decision that are frequent. */
+/** The numeric codes of the common event kinds. */
 export const FREQUENT: Readonly<Record<string, number>> = {
   prepare: 0,
   promise: 1,
@@ -29,13 +34,13 @@ export const FREQUENT: Readonly<Record<string, number>> = {
   applied: 7,
 };
 
-/** Events of others are not plain. */
+/** Events of nodes with a higher index get string keys. */
 export const NODES = 64;
-const VALUES = 7;
-const MAX_PLACE = 2 ** 36;
+const MAX_PACKED_VALUES = 7;
+const MAX_PACKED_BALLOT_POSITION = 2 ** 36;
 
-/** All fields that an event of some kind may have. */
-interface AnyFields {
+/** The union of the fields of all event kinds. */
+interface AnyEventFields {
   readonly ballot?: BallotToken;
   readonly value?: unknown;
   readonly votes?: readonly ReportedVote[];
@@ -46,16 +51,20 @@ interface AnyFields {
   readonly decided?: readonly { readonly value: unknown }[];
 }
 
-/** Of an event that has nothing but these: the place of its ballot among those of the slot, and one more than that of its value; 0 for what it lacks. */
+/**
+ * Packs a simple event into a number. `ballot` is the ballot's relative position in the slot and
+ * `value` is the value's index plus one; each is 0 if absent.
+ */
 export const plainKey = (
   kind: number,
   node: number,
   ballot: number,
   value: number,
   isProposed: number,
-): number => (((ballot * NODES + node) * (VALUES + 1) + value) * 2 + isProposed) * 8 + kind;
+): number =>
+  (((ballot * NODES + node) * (MAX_PACKED_VALUES + 1) + value) * 2 + isProposed) * 8 + kind;
 
-const isLeaders = (event: TraceEvent): event is PrepareEvent | AcceptEvent =>
+const isLeaderEvent = (event: TraceEvent): event is PrepareEvent | AcceptEvent =>
   event.kind === 'prepare' || event.kind === 'accept';
 
 export class StepKeys {
@@ -71,82 +80,91 @@ export class StepKeys {
     this.nodes = new Map(terms.header.nodes.map(({ id }, index) => [id, index]));
   }
 
-  /** `known`: the ballots that the state speaks of; `ballots`: those of the event. `placeOf`: the place of a value among those of the slot; it is kept if it is new. */
+  /**
+   * Returns the key of an event. `stateBallots` are the ballots of the slot's state, and `ballots`
+   * those of the event. `indexOfValue` interns a value in the slot.
+   */
   of(
     event: TraceEvent,
-    known: readonly Ballot[],
+    stateBallots: readonly Ballot[],
     ballots: readonly Ballot[],
-    placeOf: (value: unknown) => number,
+    indexOfValue: (value: unknown) => number,
   ): StepKey {
-    const fields = event as AnyFields;
+    const fields = event as AnyEventFields;
     const kind = FREQUENT[event.kind];
-    const value = fields.value === undefined ? 0 : placeOf(fields.value) + 1;
-    const place = fields.ballot === undefined ? 0 : placeAmong(known, ballots[0]!);
+    const value = fields.value === undefined ? 0 : indexOfValue(fields.value) + 1;
+    const ballotPosition = fields.ballot === undefined ? 0 : placeAmong(stateBallots, ballots[0]!);
     const node = this.nodes.get(event.at)!;
-    const isPlain =
+    const isPackable =
       kind !== undefined &&
-      value <= VALUES &&
-      place < MAX_PLACE &&
+      value <= MAX_PACKED_VALUES &&
+      ballotPosition < MAX_PACKED_BALLOT_POSITION &&
       node < NODES &&
       (fields.votes === undefined ? event.kind !== 'promise' : fields.votes.length === 0) &&
       fields.quorum === undefined &&
       fields.promised === undefined &&
       fields.of !== 'accept' &&
       fields.floor === undefined &&
-      (!isLeaders(event) ||
+      (!isLeaderEvent(event) ||
         (this.leaderOf(event) === event.at && this.declaredIn(event) === event.at));
-    // Whether its value was proposed is known to the log, not to the slot.
+    // Client proposals are tracked for the whole trace rather than in the slot's state, so the key
+    // must include them.
     const isProposed = fields.value === undefined ? 0 : this.isProposed(fields.value);
-    if (isPlain) return plainKey(kind, node, place, value, isProposed);
-    return this.text(event, fields, value, isProposed, known, ballots, placeOf);
+    if (isPackable) return plainKey(kind, node, ballotPosition, value, isProposed);
+    return this.text(event, fields, value, isProposed, stateBallots, ballots, indexOfValue);
   }
 
   private isProposed(value: unknown): 0 | 1 {
     return this.asksForProposals && this.wasProposed(keyOfValue(value)) ? 1 : 0;
   }
 
-  /** Whose the ballot is by its name. */
+  /** Returns the owner that a pair ballot names, or else the sender. */
   private declaredIn({ at, ballot }: PrepareEvent | AcceptEvent): string {
     return Array.isArray(ballot) ? ballot[1] : at;
   }
 
-  /** A leader that came back is another one. */
+  /** Returns the leader's identity, which changes when the node restarts. */
   private leaderOf(event: TraceEvent & ToldLater): string {
     return event.leader ?? this.facts.nameOf(event.at);
   }
 
   private text(
     event: TraceEvent,
-    fields: AnyFields,
+    fields: AnyEventFields,
     value: number,
     isProposed: number,
-    known: readonly Ballot[],
+    stateBallots: readonly Ballot[],
     ballots: readonly Ballot[],
-    placeOf: (value: unknown) => number,
+    indexOfValue: (value: unknown) => number,
   ): string {
     const { votes, promised, quorum, of, decided, floor } = fields;
-    const all = including(known, ballots);
-    // With them the numbers of the ballots say between which of the others each is.
-    const unknown =
-      all === known ? 0 : all.flatMap((ballot, at) => (known.includes(ballot) ? [] : [at]));
-    const reported = votes?.map((vote) => [placeOf(vote.value), this.isProposed(vote.value)]);
-    const who = isLeaders(event)
+    const allBallots = including(stateBallots, ballots);
+    // The positions of the new ballots fix their order relative to the state's ballots.
+    const newBallotPositions =
+      allBallots === stateBallots
+        ? 0
+        : allBallots.flatMap((ballot, index) => (stateBallots.includes(ballot) ? [] : [index]));
+    const reportedValues = votes?.map((vote) => [
+      indexOfValue(vote.value),
+      this.isProposed(vote.value),
+    ]);
+    const sender = isLeaderEvent(event)
       ? [this.leaderOf(event), event.at, this.declaredIn(event)]
       : event.at;
     return JSON.stringify([
       event.kind,
-      who,
+      sender,
       value,
       isProposed,
-      unknown,
-      ballots.map((ballot) => numberIn(all, ballot)),
-      reported,
+      newBallotPositions,
+      ballots.map((ballot) => numberIn(allBallots, ballot)),
+      reportedValues,
       promised === undefined ? 0 : isNone(promised) ? 1 : 2,
       fields.ballot === undefined,
       quorum,
       of,
       floor !== undefined,
-      decided?.map((decision) => [placeOf(decision.value), this.isProposed(decision.value)]),
+      decided?.map((decision) => [indexOfValue(decision.value), this.isProposed(decision.value)]),
     ]);
   }
 }

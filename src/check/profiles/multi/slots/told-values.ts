@@ -1,50 +1,63 @@
-/** What an event leaves untold of a slot, told as far as the slot knows by now: it is read once, and the rest may come later. */
+/**
+ * Fills in the values that an event omits, from what the slot's state shows so far. Later events
+ * are not available in a single pass.
+ */
 import type { Ballot } from '../../../../../model/words.js';
 import type { BallotToken, TraceEvent } from '../../../../trace/wire/wire.js';
 import { NOT_LOGGED, withValues } from '../../../single-decree/untold.js';
 import type { CheckState } from '../../../rules/state.js';
 import { valueOfKey } from './live-terms.js';
 
-/** A slot as it stands: its values by their keys. */
-interface Known {
+/** A slot's current state and the keys of its values. */
+interface SlotView {
   readonly state: CheckState;
   readonly values: readonly string[];
   readonly rankOf: (token: BallotToken) => Ballot;
 }
 
-/** `supposes`: of some ballot it is not known what it proposed, and a correct leader's choice is taken for it. */
+/**
+ * An event with its values filled in. `hasAssumedValue` is true if a ballot's proposal was unknown
+ * and a correct leader's choice was assumed.
+ */
 export interface Told {
   readonly event: TraceEvent;
   readonly supposes: boolean;
 }
 
-/** Promises without votes stay as they are: the judge knows what had to be reported. */
-export function toldIn(known: Known, event: TraceEvent): Told {
-  let supposes = false;
-  const told = withValues(event, (token) => {
-    const ballot = known.rankOf(token);
-    const value = proposedBy(known.state, ballot);
-    supposes ||= value === undefined;
-    const place = value ?? likely(known.state, ballot);
-    return place === undefined ? NOT_LOGGED : valueOfKey(known.values[place]!);
+/**
+ * Fills in omitted values. Promises without `votes` stay unchanged, because the rules infer their
+ * report.
+ */
+export function toldIn(slot: SlotView, event: TraceEvent): Told {
+  let hasAssumedValue = false;
+  const completed = withValues(event, (token) => {
+    const ballot = slot.rankOf(token);
+    const value = valueProposedIn(slot.state, ballot);
+    hasAssumedValue ||= value === undefined;
+    const valueIndex = value ?? expectedValueOf(slot.state, ballot);
+    return valueIndex === undefined ? NOT_LOGGED : valueOfKey(slot.values[valueIndex]!);
   });
-  return { event: told, supposes };
+  return { event: completed, supposes: hasAssumedValue };
 }
 
-const proposedBy = ({ accepts, tallies }: CheckState, ballot: Ballot): number | undefined =>
+const valueProposedIn = ({ accepts, tallies }: CheckState, ballot: Ballot): number | undefined =>
   (
     accepts.find((vote) => vote.ballot === ballot) ??
     tallies.find(({ vote }) => vote.ballot === ballot)?.vote
   )?.value;
 
-/** The value of the highest vote that was reported to the ballot; where none was, that of the highest ballot below. */
-function likely({ acceptors, accepts }: CheckState, ballot: Ballot): number | undefined {
-  const reported = acceptors.flatMap(({ history }) =>
+/**
+ * Returns the value of the highest vote reported to the ballot, or else that of the highest earlier
+ * proposal.
+ */
+function expectedValueOf({ acceptors, accepts }: CheckState, ballot: Ballot): number | undefined {
+  const reportedVotes = acceptors.flatMap(({ history }) =>
     history.promises.flatMap((promise) =>
       promise.ballot === ballot && promise.vote !== null ? [promise.vote] : [],
     ),
   );
-  const votes = reported.length > 0 ? reported : accepts.filter((vote) => vote.ballot < ballot);
+  const votes =
+    reportedVotes.length > 0 ? reportedVotes : accepts.filter((vote) => vote.ballot < ballot);
   return votes.length === 0
     ? undefined
     : votes.reduce((highest, vote) => (vote.ballot > highest.ballot ? vote : highest)).value;

@@ -1,12 +1,15 @@
-/** Slots of which no event has spoken by name: between two boundaries all of them have heard the same. */
+/**
+ * Tracks the slots that no event has named. All such slots between two boundaries have seen the
+ * same events, so they share one state.
+ */
 import { NO_BALLOTS } from './own-ballots.js';
 import type { OwnBallots } from './own-ballots.js';
 import type { Shape, Standing, Step } from './slot-states.js';
 
-/** The slots from this one on, up to the next stretch. */
+/** The unnamed slots from `from` up to the start of the next range. */
 export interface Stretch extends Standing {
   readonly from: number;
-  /** The state of a slot that has heard the first `seen` of the events that are of many. */
+  /** The state of a slot after the first `appliedCount` multi-slot events. */
   shape: Shape;
   own: OwnBallots;
   seen: number;
@@ -15,11 +18,11 @@ export interface Stretch extends Standing {
 export class UnnamedSlots {
   private readonly all: Stretch[];
 
-  constructor(start: Shape) {
-    this.all = [{ from: 0, shape: start, own: NO_BALLOTS, seen: 0 }];
+  constructor(initialState: Shape) {
+    this.all = [{ from: 0, shape: initialState, own: NO_BALLOTS, seen: 0 }];
   }
 
-  /** The one without an end. */
+  /** The last range, which has no end. */
   get last(): Stretch {
     return this.all.at(-1)!;
   }
@@ -28,31 +31,35 @@ export class UnnamedSlots {
     return this.all[this.placeOf(slot)]!;
   }
 
-  /** That of this slot, when it has heard so many events; but what is wrong in its slots each finds for itself. `heard`: undefined for an event that is of others. */
+  /**
+   * Returns the slot's range after applying up to `eventCount` multi-slot events. It stops before a
+   * candidate violation, which each slot must find for itself. `applyEvent` returns undefined for
+   * an event that does not affect the range.
+   */
   upToDate(
     slot: number,
-    events: number,
-    heard: (
-      stretch: Stretch,
-      at: number,
+    eventCount: number,
+    applyEvent: (
+      range: Stretch,
+      eventIndex: number,
     ) => { readonly step: Step; readonly own: OwnBallots } | undefined,
   ): Stretch {
-    const stretch = this.of(slot);
-    for (; stretch.seen < events; stretch.seen++) {
-      const next = heard(stretch, stretch.seen);
-      if (next === undefined) continue;
-      if (next.step.suspects.length > 0) break;
-      stretch.shape = next.step.to;
-      stretch.own = next.own;
+    const range = this.of(slot);
+    for (; range.seen < eventCount; range.seen++) {
+      const outcome = applyEvent(range, range.seen);
+      if (outcome === undefined) continue;
+      if (outcome.step.suspects.length > 0) break;
+      range.shape = outcome.step.to;
+      range.own = outcome.own;
     }
-    return stretch;
+    return range;
   }
 
-  /** Lets one begin here: what comes next is not of both sides, or not the same to them. */
-  cut(at: number): void {
-    const place = this.placeOf(at);
-    const { from, shape, own, seen } = this.all[place]!;
-    if (from !== at) this.all.splice(place + 1, 0, { from: at, shape, own, seen });
+  /** Starts a new range at this slot, because the next event affects the two sides differently. */
+  cut(slot: number): void {
+    const index = this.placeOf(slot);
+    const { from, shape, own, seen } = this.all[index]!;
+    if (from !== slot) this.all.splice(index + 1, 0, { from: slot, shape, own, seen });
   }
 
   *shapes(): Generator<Shape> {

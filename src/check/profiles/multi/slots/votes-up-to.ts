@@ -1,93 +1,102 @@
-/** Votes for all that a ballot proposed up to some slot: which slots are meant, that were not before. */
+/** Resolves cumulative votes (`accepted` with `upto`) into the slots that each one newly covers. */
 import type { Ballot } from '../../../../../model/words.js';
 
-/** Consecutive slots, both ends included. */
-interface Stretch {
+/** Consecutive slots, with both ends included. */
+interface ProposedRange {
   first: number;
   last: number;
 }
 
-interface Proposals {
-  /** In the order in which they were proposed; neighbours are joined. */
-  readonly stretches: Stretch[];
-  /** Each stretch is beyond the one before: so it is unless slots were proposed in another order than theirs. */
+interface BallotProposals {
+  /** The proposed slots in proposal order. Adjacent slots are merged into ranges. */
+  readonly stretches: ProposedRange[];
+  /** True while the ballot has proposed in slot order, so that the ranges ascend. */
   isAscending: boolean;
-  /** For each acceptor, up to where it voted. */
+  /** The highest `upto` of each acceptor. */
   readonly voted: Map<string, number>;
-  /** For each acceptor, slots proposed afterwards that are not beyond that. */
+  /**
+   * For each acceptor, the slots at or below its highest `upto` that were proposed after that vote.
+   */
   readonly late: Map<string, number[]>;
 }
 
 export class VotesUpTo {
-  private readonly byBallot = new Map<Ballot, Proposals>();
+  private readonly byBallot = new Map<Ballot, BallotProposals>();
 
-  /** The ballot proposed a value in this slot. */
+  /** Records that the ballot proposed a value in this slot. */
   propose(ballot: Ballot, slot: number): void {
-    let known = this.byBallot.get(ballot);
-    if (known === undefined)
+    let proposals = this.byBallot.get(ballot);
+    if (proposals === undefined)
       this.byBallot.set(
         ballot,
-        (known = { stretches: [], isAscending: true, voted: new Map(), late: new Map() }),
+        (proposals = { stretches: [], isAscending: true, voted: new Map(), late: new Map() }),
       );
-    const last = known.stretches.at(-1);
+    const last = proposals.stretches.at(-1);
     if (last !== undefined && slot >= last.first && slot <= last.last + 1)
       last.last = Math.max(last.last, slot);
     else {
-      if (last !== undefined && slot < last.first) known.isAscending = false;
-      known.stretches.push({ first: slot, last: slot });
+      if (last !== undefined && slot < last.first) proposals.isAscending = false;
+      proposals.stretches.push({ first: slot, last: slot });
     }
-    for (const [acceptor, voted] of known.voted)
-      if (slot <= voted) known.late.set(acceptor, [...(known.late.get(acceptor) ?? []), slot]);
+    for (const [acceptor, votedUpTo] of proposals.voted)
+      if (slot <= votedUpTo)
+        proposals.late.set(acceptor, [...(proposals.late.get(acceptor) ?? []), slot]);
   }
 
-  /** True if the ballot has proposed something in this slot, or in a later one. */
+  /** Returns true if the ballot has proposed in this slot or a later one. */
   reaches(ballot: Ballot, slot: number): boolean {
     return this.byBallot.get(ballot)?.stretches.some(({ last }) => last >= slot) ?? false;
   }
 
-  /** True if the ballot proposed slot after slot, as far as is known: then what it proposed up to a slot does not depend on when that is asked. */
+  /**
+   * Returns true if the ballot has proposed in slot order so far. The slots that a cumulative vote
+   * covers then do not depend on its timing.
+   */
   isAscending(ballot: Ballot): boolean {
     return this.byBallot.get(ballot)?.isAscending ?? true;
   }
 
-  /** The slots that the acceptor votes in by voting up to this one. */
+  /** Yields the slots that an acceptor's cumulative vote newly covers. */
   *vote(acceptor: string, ballot: Ballot, upto: number): Generator<number> {
-    const known = this.byBallot.get(ballot);
-    if (known === undefined) return;
-    const before = known.voted.get(acceptor) ?? -1;
-    const late = known.late.get(acceptor) ?? [];
-    known.voted.set(acceptor, Math.max(before, upto));
-    known.late.set(
+    const proposals = this.byBallot.get(ballot);
+    if (proposals === undefined) return;
+    const previousUpto = proposals.voted.get(acceptor) ?? -1;
+    const lateSlots = proposals.late.get(acceptor) ?? [];
+    proposals.voted.set(acceptor, Math.max(previousUpto, upto));
+    proposals.late.set(
       acceptor,
-      late.filter((slot) => slot > upto),
+      lateSlots.filter((slot) => slot > upto),
     );
-    yield* late.filter((slot) => slot <= upto);
+    yield* lateSlots.filter((slot) => slot <= upto);
     for (
-      let at = known.isAscending ? firstBeyond(known.stretches, before) : 0;
-      at < known.stretches.length;
-      at++
+      let index = proposals.isAscending
+        ? firstRangeEndingAfter(proposals.stretches, previousUpto)
+        : 0;
+      index < proposals.stretches.length;
+      index++
     ) {
-      const { first, last } = known.stretches[at]!;
-      if (known.isAscending && first > upto) return;
-      for (let slot = Math.max(first, before + 1); slot <= Math.min(last, upto); slot++) yield slot;
+      const { first, last } = proposals.stretches[index]!;
+      if (proposals.isAscending && first > upto) return;
+      for (let slot = Math.max(first, previousUpto + 1); slot <= Math.min(last, upto); slot++)
+        yield slot;
     }
   }
 
-  /** Nobody is going to vote in slots up to this one. */
+  /** Drops the ranges that end at or below `upto`, in which no further votes are checked. */
   forget(upto: number): void {
-    for (const known of this.byBallot.values()) {
-      const left = known.stretches.filter(({ last }) => last > upto);
-      known.stretches.splice(0, known.stretches.length, ...left);
+    for (const proposals of this.byBallot.values()) {
+      const remainingRanges = proposals.stretches.filter(({ last }) => last > upto);
+      proposals.stretches.splice(0, proposals.stretches.length, ...remainingRanges);
     }
   }
 }
 
-/** The place of the first of these, which ascend, that ends beyond this slot. */
-function firstBeyond(stretches: readonly Stretch[], slot: number): number {
-  let [low, high] = [0, stretches.length];
+/** Returns the index of the first sorted range ending after `slot`, or `ranges.length`. */
+function firstRangeEndingAfter(ranges: readonly ProposedRange[], slot: number): number {
+  let [low, high] = [0, ranges.length];
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (stretches[middle]!.last <= slot) low = middle + 1;
+    if (ranges[middle]!.last <= slot) low = middle + 1;
     else high = middle;
   }
   return low;

@@ -14,9 +14,9 @@ import { endPass } from './selection.js';
 
 const RUNS = process.env.PAXCHECK_SLOW === 'all' ? 5_000 : process.env.PAXCHECK_SLOW ? 200 : 50;
 
-/** All that is known of a log after its last line. */
-function standing(log: LogChecker): unknown {
-  const { exercised, looked, wrong } = endPass(log);
+/** Returns the checker's observable state after the last event. */
+function snapshotOf(checker: LogChecker): unknown {
+  const { exercised, looked, wrong } = endPass(checker);
   const {
     events,
 
@@ -29,12 +29,12 @@ function standing(log: LogChecker): unknown {
     excluded,
     configurations: { uses, disputes },
     slots: { pages },
-  } = log;
+  } = checker;
   const slots = [...pages.slots()].map((slot) => [
     slot,
     pages.valuesOf(slot),
     pages.ballotsOf(slot).known,
-    log.slots.settledIn(slot),
+    checker.slots.settledIn(slot),
   ]);
   return {
     exercised,
@@ -52,29 +52,32 @@ function standing(log: LogChecker): unknown {
     uses,
     disputes: disputes.length,
     slots,
-    upto: log.upto,
-    applied: log.applied.lowest,
+    upto: checker.upto,
+    applied: checker.applied.lowest,
   };
 }
 
-/** Reads the log piece by piece; what was told of its events, and how it stands then. */
-function read(
+/** Reads the trace in chunks, and returns the events seen and the checker's final state. */
+function readInChunks(
   text: string,
-  piece: number,
+  chunkBytes: number,
   options: LogOptions,
-  takerFor: (log: LogChecker, held: TracedEvent[]) => Pick<TraceTaker, 'event' | 'skip'>,
+  createConsumer: (
+    checker: LogChecker,
+    seenEvents: TracedEvent[],
+  ) => Pick<TraceTaker, 'event' | 'skip'>,
 ): unknown {
   const bytes = Buffer.from(text);
-  const held: TracedEvent[] = [];
-  let log: LogChecker | undefined;
+  const seenEvents: TracedEvent[] = [];
+  let checker: LogChecker | undefined;
   const reader = new TraceReader('log', ({ header }) => ({
-    ...takerFor((log = new LogChecker(header, options)), held),
+    ...createConsumer((checker = new LogChecker(header, options)), seenEvents),
     end: () => undefined,
   }));
-  for (let start = 0; start < bytes.length; start += piece)
-    reader.push(bytes.subarray(start, start + piece));
+  for (let start = 0; start < bytes.length; start += chunkBytes)
+    reader.push(bytes.subarray(start, start + chunkBytes));
   reader.end();
-  return { held, standing: standing(log!) };
+  return { held: seenEvents, standing: snapshotOf(checker!) };
 }
 
 const hidden = fc.subarray<string>([...logHeader('').complete, 'configure']);
@@ -99,20 +102,31 @@ const cases = fc.record({
   piece: fc.constantFrom(500, 5_000, 1_000_000),
 });
 
-it(`lines that are like others mean to the checker what they say (${RUNS} logs, with what is rare, wrong and hidden)`, () => {
-  let [taken, all] = [0, 0];
+it(`reaches the same state with and without the fast path (${RUNS} traces with rare, invalid and hidden events)`, () => {
+  let [fastPathLines, totalLines] = [0, 0];
   fc.assert(
     fc.property(
       cases,
-      ({ seed, slots, odd, arePairs, values, hidden: left, shown, ballots, since, piece }) => {
-        const next = randomNumbers(seed, 0);
-        const random = (): number => next() / 2 ** 32;
-        const events = regularRun(slots, odd, values, random);
+      ({
+        seed,
+        slots,
+        odd: anomalyRate,
+        arePairs,
+        values,
+        hidden: hiddenKinds,
+        shown: keepRate,
+        ballots,
+        since,
+        piece: chunkBytes,
+      }) => {
+        const nextRandom = randomNumbers(seed, 0);
+        const random = (): number => nextRandom() / 2 ** 32;
+        const events = regularRun(slots, anomalyRate, values, random);
         const run = (arePairs ? withPairs(events) : events).filter(
-          ({ kind }) => !left.includes(kind) || random() < shown,
+          ({ kind }) => !hiddenKinds.includes(kind) || random() < keepRate,
         );
         const complete = [...logHeader('').complete, 'configure'].filter(
-          (kind) => !left.includes(kind),
+          (kind) => !hiddenKinds.includes(kind),
         );
         const text = writeTrace(
           {
@@ -122,33 +136,42 @@ it(`lines that are like others mean to the checker what they say (${RUNS} logs, 
           },
           run,
         );
-        const slow = read(text, piece, { ballots }, (log, held) => ({
-          event: (event, line) => {
-            log.feed(event, line);
-            held.push({ event, line });
-          },
-        }));
-        const quick = read(text, piece, { ballots }, (log, held) => {
-          const alike = new AlikeEvents(log, (event, line) => void held.push({ event, line }));
+        const withoutFastPath = readInChunks(
+          text,
+          chunkBytes,
+          { ballots },
+          (checker, seenEvents) => ({
+            event: (event, line) => {
+              checker.feed(event, line);
+              seenEvents.push({ event, line });
+            },
+          }),
+        );
+        const withFastPath = readInChunks(text, chunkBytes, { ballots }, (checker, seenEvents) => {
+          const fastPath = new AlikeEvents(
+            checker,
+            (event, line) => void seenEvents.push({ event, line }),
+          );
           return {
             event: (event, line) => {
-              log.feed(event, line);
-              alike.learn(event, line);
-              held.push({ event, line });
+              checker.feed(event, line);
+              fastPath.learn(event, line);
+              seenEvents.push({ event, line });
             },
             skip: (bytes, start, line) => {
-              const skipped = alike.skip(bytes, start, line);
-              taken += skipped?.lines ?? 0;
+              const skipped = fastPath.skip(bytes, start, line);
+              fastPathLines += skipped?.lines ?? 0;
               return skipped;
             },
           };
         });
-        all += run.length;
-        // To look for differences takes long.
-        if (!isDeepStrictEqual(quick, slow)) expect(quick).toEqual(slow);
+        totalLines += run.length;
+        // `toEqual` is slow, so it runs only to print a difference.
+        if (!isDeepStrictEqual(withFastPath, withoutFastPath))
+          expect(withFastPath).toEqual(withoutFastPath);
       },
     ),
     { numRuns: RUNS },
   );
-  expect(taken).toBeGreaterThan(all / 10);
+  expect(fastPathLines).toBeGreaterThan(totalLines / 10);
 }, 600_000);

@@ -1,7 +1,9 @@
 /**
- * Takes lines of a long log that are made of known parts (alike-lines.ts): most say of a slot what was said of many, and change nothing but its state, in a way that is
- * known (slot-states.ts). All else that an event does was done by those that it is like. Whatever is not as usual is left to LogChecker.feed;
- * alike-events.test.ts compares both.
+ * The fast path for repetitive lines in long Multi-Paxos traces. Most lines repeat an earlier event
+ * for another slot and value, and only move that slot along a cached transition (state-cache.ts).
+ * Such lines are matched as bytes and applied without building an event; their trace-wide effects
+ * already happened with the earlier event. Every other line goes to `StreamingChecker.feed`.
+ * fast-path.test.ts compares both paths.
  */
 import type { Ballot } from '../../../../../model/words.js';
 import { AlikeLines } from '../../../../trace/alike-lines.js';
@@ -17,45 +19,58 @@ import type { Step } from '../slots/slot-states.js';
 import { FREQUENT, NODES, plainKey } from '../slots/step-keys.js';
 import type { LogChecker } from './log.js';
 
-/** Of lines with the same first part: an event, and what it says whatever the slot. */
-interface Said {
+/** The slot-independent part of an event, shared by lines with the same prefix. */
+interface EventTemplate {
   readonly event: TraceEvent;
   readonly node: number;
-  /** As in the keys of steps. */
+  /** The event kind's code in transition keys. */
   readonly kind: number;
-  /** One, or none. */
+  /** The event's ballot, if it has one. */
   readonly ballots: readonly Ballot[];
-  /** The last step that gave a slot other names for its ballots: slot after slot begins alike, and then they share them. */
+  /**
+   * Caches the last change of a slot's ballots. Consecutive slots start identically and can then
+   * share one object.
+   */
   renaming: { readonly step: Step; readonly own: OwnBallots; readonly names: OwnBallots } | null;
 }
 
-const KINDS: ReadonlySet<string> = new Set(['accept', 'accepted', 'chosen', 'decided', 'applied']);
+const FAST_PATH_KINDS: ReadonlySet<string> = new Set([
+  'accept',
+  'accepted',
+  'chosen',
+  'decided',
+  'applied',
+]);
 
-/** Of logs of single nodes: what comes next of each. */
+/** Tracks the next event index of each node when per-node logs are merged. */
 export interface Turns {
   readonly isNext: (at: string, index: number) => boolean;
   readonly pass: (at: string) => void;
 }
 
 export class AlikeEvents {
-  /** The line that is looked at, or was left: the checker is given its event next. */
+  /** The line being matched, or the unmatched line whose event the checker receives next. */
   line = 0;
-  private readonly lines: AlikeLines<Said> | CountedLines<Said>;
+  private readonly lines: AlikeLines<EventTemplate> | CountedLines<EventTemplate>;
   private bytes: Uint8Array = new Uint8Array(0);
   private start = 0;
 
-  /** `tell`: is given the events that are taken, as if they had been read. `turns`: of a log without an order between nodes, whose events are taken if they may come now. */
+  /**
+   * `onEvent` receives each event that the fast path consumes. With `nodeTurns`, for per-node logs,
+   * an event is consumed only if it is next and ready.
+   */
   constructor(
     private readonly log: LogChecker,
     public tell: ((event: TraceEvent, line: number) => void) | null,
     private readonly turns: Turns | null = null,
   ) {
-    this.lines = turns === null ? new AlikeLines<Said>() : new CountedLines<Said>();
+    this.lines =
+      turns === null ? new AlikeLines<EventTemplate>() : new CountedLines<EventTemplate>();
   }
 
-  /** Takes the lines from here on that are like others. Throws what LogChecker.feed throws. */
+  /** Consumes consecutive matching lines. Throws the same errors as `StreamingChecker.feed`. */
   readonly skip: Skip = (bytes, start, line) => {
-    // It was left, and is asked for once more.
+    // This line has already failed to match.
     if (this.line === line) return null;
     let next = start;
     for (this.line = line; this.takes(bytes, next); this.line++) next = this.lines.next;
@@ -65,7 +80,9 @@ export class AlikeEvents {
     return lines === 0 ? null : { lines, next };
   };
 
-  /** Told of each event that the checker has taken: from now on those that are like it are taken here. */
+  /**
+   * Registers an event that the checker has processed, so that similar lines take the fast path.
+   */
   learn(event: TraceEvent, line: number): void {
     const {
       terms: { header, ranks },
@@ -75,13 +92,13 @@ export class AlikeEvents {
     const { at, kind, ballot } = event as TraceEvent & { readonly ballot?: BallotToken };
     if (
       this.line !== line ||
-      !KINDS.has(kind) ||
+      !FAST_PATH_KINDS.has(kind) ||
       excluded.end > 0 ||
       spots?.survey.areValuesSizes === true
     )
       return;
     const node = header.nodes.findIndex(({ id }) => id === at);
-    // A leader that goes on with the ballot of another one is asked about it.
+    // A proposal in another leader's ballot needs the full ownership check.
     if (node >= NODES || (kind === 'accept' && Array.isArray(ballot) && ballot[1] !== at)) return;
     this.lines.learn(this.bytes, this.start, event, () => ({
       event,
@@ -94,13 +111,13 @@ export class AlikeEvents {
 
   private takes(bytes: Uint8Array, start: number): boolean {
     const { lines, log, turns } = this;
-    const said = lines.read(bytes, start);
-    if (said === undefined || !this.isUsual(said)) return false;
+    const template = lines.read(bytes, start);
+    if (template === undefined || !this.isUsual(template)) return false;
     const { slot } = lines;
     if (
       turns !== null &&
-      (!turns.isNext(said.event.at, (lines as CountedLines<Said>).index) ||
-        log.isGone(said.event.at, slot))
+      (!turns.isNext(template.event.at, (lines as CountedLines<EventTemplate>).index) ||
+        log.isGone(template.event.at, slot))
     )
       return false;
     const {
@@ -109,24 +126,27 @@ export class AlikeEvents {
     } = log;
     if (pages.stateOf(slot) === 0 && !this.begins(slot)) return false;
     const page = pages.pageOf(slot)!;
-    const place = slot % SIZE;
-    // It may have been told nothing yet of events that are of many slots.
+    const offset = slot % SIZE;
+    // The slot may still have pending multi-slot events.
     if (
-      page.seen[place] !== broad.length &&
+      page.seen[offset] !== broad.length &&
       (configurations.isChanging || log.slots.upToDate(slot) === undefined)
     )
       return false;
-    if (page.states[place]! < 0) return false;
-    const shape = shapes.of(page.states[place]! - 1);
-    if (configurations.isChanging && configurations.inForce(slot).quorums !== shape.state.quorums)
-      return false;
-    const own = page.ballots[place]!;
-    const [ballot] = said.ballots;
-    // What was put aside may be about this ballot.
+    if (page.states[offset]! < 0) return false;
+    const canonical = shapes.of(page.states[offset]! - 1);
     if (
-      own.aside !== null &&
+      configurations.isChanging &&
+      configurations.inForce(slot).quorums !== canonical.state.quorums
+    )
+      return false;
+    const slotBallots = page.ballots[offset]!;
+    const [ballot] = template.ballots;
+    // The ballot may be archived, which only the slow path handles.
+    if (
+      slotBallots.aside !== null &&
       ballot !== undefined &&
-      !shape.atHand.has(numberIn(own.known, ballot))
+      !canonical.atHand.has(numberIn(slotBallots.known, ballot))
     )
       return false;
     if (!lines.isKnown) {
@@ -134,33 +154,34 @@ export class AlikeEvents {
       lines.keep();
     }
     const isProposed =
-      log.terms.isComplete('propose') && log.values.wasProposed(page.first[place]!);
+      log.terms.isComplete('propose') && log.values.wasProposed(page.first[offset]!);
     const key = plainKey(
-      said.kind,
-      said.node,
-      ballot === undefined ? 0 : placeAmong(own.known, ballot),
+      template.kind,
+      template.node,
+      ballot === undefined ? 0 : placeAmong(slotBallots.known, ballot),
       1,
       Number(isProposed),
     );
-    const step = shape.steps.get(key);
-    if (step === undefined || step.suspects.length > 0) return false;
+    const transition = canonical.steps.get(key);
+    if (transition === undefined || transition.suspects.length > 0) return false;
     if (turns !== null) {
-      if (shape.ready.get(readyKey(key, 0)) !== true) return false;
-      turns.pass(said.event.at);
+      if (canonical.ready.get(readyKey(key, 0)) !== true) return false;
+      turns.pass(template.event.at);
     }
-    step.times += 1;
-    page.states[place] = step.to.id + 1;
-    if (step.kept !== null) page.ballots[place] = namesAfter(step, own, said);
-    this.note(slot, said);
+    transition.times += 1;
+    page.states[offset] = transition.to.id + 1;
+    if (transition.kept !== null)
+      page.ballots[offset] = cachedBallotsAfter(transition, slotBallots, template);
+    this.note(slot, template);
     return true;
   }
 
-  private isUsual({ event: { at, kind } }: Said): boolean {
+  private isUsual({ event: { at, kind } }: EventTemplate): boolean {
     const { downSince, restarts } = this.log.nodes;
     return (downSince.size === 0 || !downSince.has(at)) && (kind !== 'accept' || !restarts.has(at));
   }
 
-  /** Something is said of this slot for the first time; false if it was forgotten. */
+  /** Initializes a slot on its first event. Returns false if the slot was trimmed. */
   private begins(slot: number): boolean {
     const { slots, forgotten } = this.log;
     if (slot <= forgotten) return false;
@@ -169,8 +190,8 @@ export class AlikeEvents {
     return true;
   }
 
-  /** What the event does besides. */
-  private note(slot: number, { event, ballots }: Said): void {
+  /** Applies the event's effects outside the slot's state. */
+  private note(slot: number, { event, ballots }: EventTemplate): void {
     const {
       log,
       line,
@@ -185,8 +206,16 @@ export class AlikeEvents {
   }
 }
 
-function namesAfter(step: Step, own: OwnBallots, said: Said): OwnBallots {
-  if (said.renaming?.step !== step || said.renaming.own !== own)
-    said.renaming = { step, own, names: after(step, own, said.ballots) };
-  return said.renaming.names;
+function cachedBallotsAfter(
+  transition: Step,
+  slotBallots: OwnBallots,
+  template: EventTemplate,
+): OwnBallots {
+  if (template.renaming?.step !== transition || template.renaming.own !== slotBallots)
+    template.renaming = {
+      step: transition,
+      own: slotBallots,
+      names: after(transition, slotBallots, template.ballots),
+    };
+  return template.renaming.names;
 }

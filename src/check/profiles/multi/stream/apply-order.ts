@@ -1,32 +1,38 @@
-/** In which order the nodes of a log apply its slots. */
+/** Checks that each node applies the slots of the replicated log in order. */
 import { appliedInOrder } from '../../../../../model/rules/log-rules.js';
 import type { Applied } from '../../../../../model/rules/log-rules.js';
 import type { Bench } from '../../../rules/context.js';
 import { isComplete, checkRule } from '../../../rules/context.js';
 
-const NOTHING: Known = { next: undefined, mayRepeat: false };
+const INITIAL_POSITION: ApplyPosition = { next: undefined, mayRepeat: false };
 
-interface Known extends Applied {
-  /** The line in which it applied its last slot, or loaded a snapshot. */
+interface ApplyPosition extends Applied {
+  /** The line at which the node last applied a slot or loaded a snapshot. */
   readonly line?: number;
 }
 
 export class ApplyOrder {
-  private readonly byNode = new Map<string, Known>();
-  /** For findings about skipped slots that may be no-ops, because no value is known to be chosen there: the first such slot. By position among the findings. */
+  private readonly byNode = new Map<string, ApplyPosition>();
+  /**
+   * Maps the index of a finding about skipped slots to the first skipped slot, if those slots may
+   * be no-ops whose votes were not logged.
+   */
   readonly unsettledSkips = new Map<number, number>();
 
-  /** `isNothing`: what is decided in the slots from the first to the one before the second is to do nothing. */
+  /** `areNoOps` returns true if every slot in [from, to) decided a no-op. */
   constructor(
     private readonly bench: Bench,
     private readonly isNothing: (from: number, to: number, knowsVotes: boolean) => boolean,
   ) {}
 
-  /** What was not logged without exception may have happened in between: a snapshot, a restart. */
+  /**
+   * Checks that a node applies this slot next. Snapshots and restarts that are not logged
+   * completely may have happened in between.
+   */
   apply(at: string, slot: number, line: number): void {
     const { bench } = this;
-    const known = this.byNode.get(at) ?? NOTHING;
-    const { next } = known;
+    const previous = this.byNode.get(at) ?? INITIAL_POSITION;
+    const { next } = previous;
     const mayPass =
       next !== undefined &&
       slot > next &&
@@ -36,12 +42,12 @@ export class ApplyOrder {
     const applied = {
       next,
       mayRepeat:
-        known.mayRepeat || (next !== undefined && slot < next && !isComplete(bench, 'restart')),
+        previous.mayRepeat || (next !== undefined && slot < next && !isComplete(bench, 'restart')),
     };
-    // A gap proves nothing where a snapshot may have filled it.
-    const isAsked =
+    // A gap proves nothing if an unlogged event may have filled it.
+    const isExercised =
       next !== undefined && isComplete(bench, 'applied') && isComplete(bench, 'snapshot');
-    const position = bench.findings.length;
+    const findingIndex = bench.findings.length;
     checkRule(
       bench,
       'applied-in-order',
@@ -51,34 +57,34 @@ export class ApplyOrder {
         slot,
         mayPass,
       },
-      isAsked,
+      isExercised,
       line,
       () => ({
         at,
         got: `applied: slot ${slot}`,
         expected: `slot ${next ?? 0}`,
-        because: [known.line],
+        because: [previous.line],
       }),
     );
-    if (bench.findings.length > position && slot > next! && this.isNothing(next!, slot, false))
-      this.unsettledSkips.set(position, next!);
+    if (bench.findings.length > findingIndex && slot > next! && this.isNothing(next!, slot, false))
+      this.unsettledSkips.set(findingIndex, next!);
     const isAhead = applied.mayRepeat || slot >= (next ?? 0);
-    this.byNode.set(at, isAhead ? { next: slot + 1, mayRepeat: false, line } : known);
+    this.byNode.set(at, isAhead ? { next: slot + 1, mayRepeat: false, line } : previous);
   }
 
-  /** The node may have applied any slots in a gap of its log. */
+  /** Resets a node's position after lost lines, in which it may have applied any slots. */
   skipGap(at: string): void {
-    if (this.byNode.has(at)) this.byNode.set(at, NOTHING);
+    if (this.byNode.has(at)) this.byNode.set(at, INITIAL_POSITION);
   }
 
-  /** The state machine may begin anew. */
+  /** Records a restart, after which the state machine may start over. */
   restart(at: string): void {
-    this.byNode.set(at, { ...(this.byNode.get(at) ?? NOTHING), mayRepeat: true });
+    this.byNode.set(at, { ...(this.byNode.get(at) ?? INITIAL_POSITION), mayRepeat: true });
   }
 
-  /** The state machine goes on from what a snapshot holds. */
+  /** Records that the state machine continues from a snapshot. */
   load(at: string, upto: number, line: number): void {
-    const { next = 0, mayRepeat } = this.byNode.get(at) ?? NOTHING;
+    const { next = 0, mayRepeat } = this.byNode.get(at) ?? INITIAL_POSITION;
     this.byNode.set(at, {
       next: mayRepeat ? upto + 1 : Math.max(next, upto + 1),
       mayRepeat: false,
@@ -86,7 +92,9 @@ export class ApplyOrder {
     });
   }
 
-  /** The lowest slot that a node that applies has yet to apply; Infinity if none does. */
+  /**
+   * The lowest slot that some applying node has yet to apply, or Infinity if no node applies slots.
+   */
   get lowest(): number {
     return Math.min(Infinity, ...[...this.byNode.values()].map(({ next = 0 }) => next));
   }

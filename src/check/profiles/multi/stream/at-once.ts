@@ -1,6 +1,7 @@
 /**
- * Who wants to know at once what is wrong need not have all slots told of each election: in most of them nothing can be wrong by it. What is passed over
- * here a slot hears before anything else is said of it, or at the end. at-once.test.ts compares that with telling all slots.
+ * Selects the slots in which a multi-slot event can cause a violation, so that eager checking need
+ * not apply each election to every slot. A skipped slot catches up before its next own event, or at
+ * the end. eager-slots.test.ts compares this with applying every event to every slot.
  */
 import type { Ballot } from '../../../../../model/words.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
@@ -12,7 +13,7 @@ import type { Broad } from '../slots/slots.js';
 export class AtOnce {
   /** The highest ballot of all events so far. */
   private highest: Ballot = 0;
-  /** In all slots below something is chosen, or nothing was said of them. */
+  /** Every used slot below this one has a chosen value. */
   private settled = 0;
 
   constructor(
@@ -21,25 +22,26 @@ export class AtOnce {
     private readonly shapes: Shapes,
   ) {}
 
-  /** Comes after everything else that is done with the event. */
+  /** Records the event's ballots. Call it after the event has been checked. */
   see(event: TraceEvent): void {
     for (const ballot of this.terms.ballotsOf(event))
       if (ballot > this.highest) this.highest = ballot;
   }
 
-  /** Something is said of this slot for the first time. */
+  /** Records the first event of a slot. */
   begin(slot: number): void {
     this.settled = Math.min(this.settled, slot);
   }
 
-  /** The slots in which something may be wrong by this event. */
-  *slots(broad: Broad): Generator<number> {
-    const from = this.lowest(broad);
-    if (broad.event.kind === 'promise' && from > broad.from) yield* this.open(broad.from, from);
+  /** Yields the slots in which this event may cause a violation. */
+  *slots(multiSlotEvent: Broad): Generator<number> {
+    const from = this.lowest(multiSlotEvent);
+    if (multiSlotEvent.event.kind === 'promise' && from > multiSlotEvent.from)
+      yield* this.open(multiSlotEvent.from, from);
     yield* this.pages.between(from, Infinity);
   }
 
-  /** From here on it may be wrong in any slot. */
+  /** Returns the slot from which on the event may cause a violation in any slot, or Infinity. */
   private lowest({ event, from, floor, opening }: Broad): number {
     const ballots = this.terms.ballotsOf(event);
     switch (event.kind) {
@@ -51,7 +53,7 @@ export class AtOnce {
         return ballots[0]! >= this.highest ? Math.max(from, floor) : from;
       case 'restart':
       case 'state':
-        // Nobody can have promised more than that.
+        // No acceptor can have promised more than the highest ballot so far.
         return event.votes === undefined &&
           !(event.kind === 'restart' && this.terms.header.durable === 'none') &&
           (event.promised === undefined || (ballots.length > 0 && ballots[0]! >= this.highest))
@@ -62,16 +64,19 @@ export class AtOnce {
     }
   }
 
-  /** Slots in which nothing is chosen: nobody may have trimmed them. */
+  /**
+   * Yields the used slots in [from, end) that have no chosen value, and so must not have been
+   * trimmed.
+   */
   private *open(from: number, end: number): Generator<number> {
-    let areSettled = from <= this.settled;
+    let areAllDecided = from <= this.settled;
     for (const slot of this.pages.between(Math.max(from, this.settled), end)) {
-      const id = this.pages.stateOf(slot);
-      if (id <= 0 || this.shapes.of(id - 1).state.chosen.length > 0) continue;
-      if (areSettled) this.settled = slot;
-      areSettled = false;
+      const stateId = this.pages.stateOf(slot);
+      if (stateId <= 0 || this.shapes.of(stateId - 1).state.chosen.length > 0) continue;
+      if (areAllDecided) this.settled = slot;
+      areAllDecided = false;
       yield slot;
     }
-    if (areSettled) this.settled = Math.max(this.settled, end);
+    if (areAllDecided) this.settled = Math.max(this.settled, end);
   }
 }

@@ -1,4 +1,7 @@
-/** Whether an event of a log without an order between nodes may come now, slot by slot. */
+/**
+ * Decides whether an event of a per-node Multi-Paxos log is ready to be merged, by testing it in
+ * each slot that it affects.
+ */
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
 import { noneExercised } from '../../../rules/context.js';
 import type { Floors } from '../../../ordering/trimmed-slots.js';
@@ -12,86 +15,95 @@ import type { CheckState } from '../../../rules/state.js';
 import type { Stretch } from '../slots/unnamed-slots.js';
 import type { VotesUpTo } from '../slots/votes-up-to.js';
 
-/** How much is asked for: what every rule asks for, of the lowest ballot too; not of the lowest ballot known; what matters for safety. */
+/**
+ * The readiness levels, strictest first. `all` requires every rule, `most` exempts the lowest known
+ * ballot from phase 1, and `safety` also requires only the safety rules.
+ */
 export const DEMANDS = ['all', 'most', 'safety'] as const;
 export type Demand = (typeof DEMANDS)[number];
 
-/** The terms speak of the decision that has this state. */
-function isReadyIn(
-  terms: LiveTerms,
+/** Tests readiness in one state. The symbol table must describe that state's slot. */
+function isReadyInState(
+  symbols: LiveTerms,
   state: CheckState,
   event: TraceEvent,
-  demand: Demand,
+  level: Demand,
 ): boolean {
-  terms.assumed = 0;
-  terms.isStrict = demand === 'all';
-  // What is chosen must have been proposed, and it is not known what will be.
+  symbols.assumed = 0;
+  symbols.isStrict = level === 'all';
+  // Wait for the client's proposal, because a chosen value must have one and any value may be
+  // chosen later.
   if (
-    demand === 'all' &&
+    level === 'all' &&
     (event.kind === 'accept' || event.kind === 'accepted') &&
-    !isProposed(terms, state, event.value)
+    !isProposed(symbols, state, event.value)
   )
     return false;
   return isReady(
-    { compiled: terms, state, findings: [], exercised: noneExercised() },
+    { compiled: symbols, state, findings: [], exercised: noneExercised() },
     event,
-    demand === 'safety' ? rulesOfSafety : everyRule,
+    level === 'safety' ? rulesOfSafety : everyRule,
   );
 }
 
-function isProposed(terms: LiveTerms, state: CheckState, value: unknown): boolean {
-  if (!terms.isComplete('propose')) return true;
-  const known = terms.valueOf(value);
-  return state.proposed.includes(known) || terms.proposed(known).length > 0;
+function isProposed(symbols: LiveTerms, state: CheckState, value: unknown): boolean {
+  if (!symbols.isComplete('propose')) return true;
+  const valueIndex = symbols.valueOf(value);
+  return state.proposed.includes(valueIndex) || symbols.proposed(valueIndex).length > 0;
 }
 
-/** A log as it stands. */
-interface LogStanding {
+/** The parts of the streaming checker's state that readiness depends on. */
+interface CheckerView {
   readonly terms: LiveTerms;
   readonly upto: VotesUpTo;
   readonly pages: SlotPages;
   readonly valuesOf: (slot: number) => OwnValues;
   readonly floors: Floors;
-  /** The slots of which nothing was said, from the last on that was named. */
+  /** The open-ended range of slots beyond all that were named. */
   readonly last: Stretch;
   readonly shapes: Shapes;
-  /** Undefined for a slot that is not judged any further. */
+  /** Returns a slot's current state, or undefined if the slot is no longer monitored. */
   readonly shapeOf: (slot: number) => Shape | undefined;
 }
 
-export function isReadyInLog(log: LogStanding, event: TraceEvent, demand: Demand): boolean {
-  const { terms, upto, shapes, last } = log;
+export function isReadyInLog(view: CheckerView, event: TraceEvent, level: Demand): boolean {
+  const { terms, upto, shapes, last } = view;
   const slot = onlySlotOf(event);
-  if (slot !== undefined) return isReadyAt(log, Number(slot), event, demand);
+  if (slot !== undefined) return isReadyInSlot(view, Number(slot), event, level);
   if (event.kind === 'accepted')
-    return demand !== 'all' || upto.reaches(terms.ranks.of(event.ballot), Number(event.upto));
+    return level !== 'all' || upto.reaches(terms.ranks.of(event.ballot), Number(event.upto));
   if (event.kind !== 'promise' && event.kind !== 'restart' && event.kind !== 'state') return true;
-  if (event.kind === 'promise' && terms.isComplete('accepted') && !log.floors.isReady(event))
+  if (event.kind === 'promise' && terms.isComplete('accepted') && !view.floors.isReady(event))
     return false;
-  const named = slotsNamed(event).every((each) =>
-    isReadyAt(log, each, { ...eventIn(event, each), slot: each } as TraceEvent, demand),
+  const isReadyInNamedSlots = slotsNamed(event).every((namedSlot) =>
+    isReadyInSlot(
+      view,
+      namedSlot,
+      { ...eventIn(event, namedSlot), slot: namedSlot } as TraceEvent,
+      level,
+    ),
   );
-  if (!named) return false;
-  const beyond = eventIn(event, slotBeyond(event, last.from))!;
-  return shapes.isReady(last, beyond, NO_VALUES, DEMANDS.indexOf(demand), (state) =>
-    isReadyIn(terms, state, beyond, demand),
+  if (!isReadyInNamedSlots) return false;
+  const unnamedSlotEvent = eventIn(event, slotBeyond(event, last.from))!;
+  return shapes.isReady(last, unnamedSlotEvent, NO_VALUES, DEMANDS.indexOf(level), (state) =>
+    isReadyInState(terms, state, unnamedSlotEvent, level),
   );
 }
 
-function isReadyAt(
-  { terms, pages, shapes, shapeOf, valuesOf }: LogStanding,
+function isReadyInSlot(
+  { terms, pages, shapes, shapeOf, valuesOf }: CheckerView,
   slot: number,
   event: TraceEvent,
-  demand: Demand,
+  level: Demand,
 ): boolean {
-  const shape = shapeOf(slot);
-  if (shape === undefined) return true;
-  const before = { shape, own: pages.ballotsOf(slot) };
-  const { event: told, supposes } = shapes.told(before, event, valuesOf(slot));
-  // What its ballot proposes may be said by a line of another node.
-  if (supposes && (terms.isComplete('accept') || demand === 'all') && event.kind !== 'accept')
+  const canonical = shapeOf(slot);
+  if (canonical === undefined) return true;
+  const slotState = { shape: canonical, own: pages.ballotsOf(slot) };
+  const { event: completed, supposes } = shapes.told(slotState, event, valuesOf(slot));
+  // Another node's event may still reveal the value of this ballot.
+  if (supposes && (terms.isComplete('accept') || level === 'all') && event.kind !== 'accept')
     return false;
-  return shapes.isReady(before, told, valuesOf(slot), DEMANDS.indexOf(demand), (state) =>
-    isReadyIn(terms, state, eventIn(told, slot)!, demand),
+  return shapes.isReady(slotState, completed, valuesOf(slot), DEMANDS.indexOf(level), (state) =>
+    isReadyInState(terms, state, eventIn(completed, slot)!, level),
   );
 }

@@ -19,9 +19,9 @@ import { LogProjector } from '../slots/slot-traces.js';
 import { MAX_STEPS } from '../../../types/result.js';
 import { shrink } from '../../../shrink.js';
 
-const KINDS = logHeader('').complete;
+const EVENT_KINDS = logHeader('').complete;
 
-const traceOf = (events: readonly TraceEvent[], complete: readonly string[] = []): Trace => ({
+const toTrace = (events: readonly TraceEvent[], complete: readonly string[] = []): Trace => ({
   file: 'log.ndjson',
   header: logHeader('', complete),
   headerLine: 1,
@@ -29,28 +29,35 @@ const traceOf = (events: readonly TraceEvent[], complete: readonly string[] = []
   events: events.map((event, at): TracedEvent => ({ event, line: at + 2 })),
 });
 
-/** The log of a run, of which kinds are hidden, all lines of them or some. Crashes are not: who crashes unseen looks forgetful. */
-function logOf(seed: number, hasBug: boolean): Trace {
-  const next = randomNumbers(seed, 1);
-  const random = (): number => next() / 2 ** 32;
-  const below = (most: number): number => Math.floor(random() * most);
-  const hidden = KINDS.filter((kind) => kind !== 'crash' && kind !== 'restart' && below(2) === 0);
-  const rate = random();
-  const bug = hasBug ? LOG_BUGS[below(LOG_BUGS.length)]! : undefined;
+/**
+ * Generates a trace in which some event kinds are partly hidden. Crashes stay, because an unlogged
+ * crash looks like lost state.
+ */
+function generateTrace(seed: number, hasBug: boolean): Trace {
+  const nextRandom = randomNumbers(seed, 1);
+  const random = (): number => nextRandom() / 2 ** 32;
+  const randomBelow = (bound: number): number => Math.floor(random() * bound);
+  const hidden = EVENT_KINDS.filter(
+    (kind) => kind !== 'crash' && kind !== 'restart' && randomBelow(2) === 0,
+  );
+  const keepRate = random();
+  const bug = hasBug ? LOG_BUGS[randomBelow(LOG_BUGS.length)]! : undefined;
   const events = logRun({
-    steps: 20 + below(300),
-    slots: 1 + below(5),
+    steps: 20 + randomBelow(300),
+    slots: 1 + randomBelow(5),
     random,
     ...(bug !== undefined && { bug }),
   });
-  return traceOf(
-    events.filter(({ kind }) => !hidden.includes(kind) || random() < rate),
-    KINDS.filter((kind) => !hidden.includes(kind)),
+  return toTrace(
+    events.filter(({ kind }) => !hidden.includes(kind) || random() < keepRate),
+    EVENT_KINDS.filter((kind) => !hidden.includes(kind)),
   );
 }
 
-/** Slot by slot, each as the log of a single decision. */
-function inEachSlot(trace: Trace): string {
+/**
+ * The reference implementation: checks and searches each slot as a separate single-decree trace.
+ */
+function classifySlotBySlot(trace: Trace): string {
   const projector = new LogProjector(trace.header, [0, 1, 2, 3, 4, 5]);
   for (const { event, line } of trace.events) projector.feed(event, line);
   const slots = projector.traces(trace).map((slot) => compile(slot.trace));
@@ -65,14 +72,14 @@ function inEachSlot(trace: Trace): string {
     : 'right';
 }
 
-describe('hidden steps in the slots of a log', () => {
+describe('the search for unlogged events in Multi-Paxos slots', () => {
   const runs = process.env.PAXCHECK_SLOW === 'all' ? 5_000 : process.env.PAXCHECK_SLOW ? 250 : 80;
-  const bugs = process.env.PAXCHECK_SLOW === 'all' ? 500 : 60;
+  const buggyRuns = process.env.PAXCHECK_SLOW === 'all' ? 500 : 60;
 
-  it(`of correct clusters there is a run that explains them, whatever is hidden (${runs} logs)`, () => {
+  it(`explains the traces of correct clusters, whichever event kinds are hidden (${runs} traces)`, () => {
     const outcomes: Record<string, number> = { found: 0, spent: 0 };
     for (let seed = 1; seed <= runs; seed++) {
-      const { findings, explanation } = check(logOf(seed, false));
+      const { findings, explanation } = check(generateTrace(seed, false));
       expect([
         seed,
         findings.filter(({ severity }) => isOfSafety(severity)),
@@ -84,23 +91,23 @@ describe('hidden steps in the slots of a log', () => {
     expect(outcomes.spent).toBeLessThanOrEqual(runs / 1000);
   }, 600_000);
 
-  it(`are found to be contradictory exactly if one of the slots is by itself (${bugs} logs of clusters with bugs)`, () => {
+  it(`finds a contradiction exactly if some slot has one on its own (${buggyRuns} traces of buggy clusters)`, () => {
     const counts: Record<string, number> = {};
-    for (let seed = 1; seed <= bugs; seed++) {
-      const trace = logOf(seed + 10_000, true);
+    for (let seed = 1; seed <= buggyRuns; seed++) {
+      const trace = generateTrace(seed + 10_000, true);
       if (trace.events.some(({ event }) => event.kind === 'trim')) continue;
       const { findings, explanation, verdict } = check(trace, { explorations: { left: 0 } });
       const isSerious = findings.some(({ severity }) => isOfSafety(severity));
-      const got = explanation?.outcome === 'none' ? 'none' : isSerious ? 'judged' : 'right';
-      expect([seed, got]).toEqual([seed, inEachSlot(trace)]);
-      if (got === 'none') expect(verdict).toBe('inconclusive');
-      counts[got] = (counts[got] ?? 0) + 1;
+      const actual = explanation?.outcome === 'none' ? 'none' : isSerious ? 'judged' : 'right';
+      expect([seed, actual]).toEqual([seed, classifySlotBySlot(trace)]);
+      if (actual === 'none') expect(verdict).toBe('inconclusive');
+      counts[actual] = (counts[actual] ?? 0) + 1;
     }
-    expect(Math.min(counts.judged ?? 0, counts.right ?? 0)).toBeGreaterThan(bugs / 20);
+    expect(Math.min(counts.judged ?? 0, counts.right ?? 0)).toBeGreaterThan(buggyRuns / 20);
     expect(counts.none).toBeGreaterThan(0);
   }, 600_000);
 
-  const contradiction = (slot: number): TraceEvent[] =>
+  const contradictingEvents = (slot: number): TraceEvent[] =>
     [
       { at: 'a2', kind: 'promise', slot, ballot: 2, votes: [{ ballot: 1, value: 'y' }] },
       { at: 'a3', kind: 'promise', slot, ballot: 2, votes: [{ ballot: 1, value: 'y' }] },
@@ -121,8 +128,8 @@ describe('hidden steps in the slots of a log', () => {
     value: 'z',
   });
 
-  it('a slot that no run explains is wrong: told with its number, and shrunk to the lines that contradict each other', () => {
-    const trace = traceOf([vote(0), ...contradiction(3), vote(1)]);
+  it('reports the slot that no run explains, and minimizes the trace to the contradicting events', () => {
+    const trace = toTrace([vote(0), ...contradictingEvents(3), vote(1)]);
     const result = check(trace);
     expect(result).toMatchObject({
       verdict: 'unsafe',
@@ -131,13 +138,13 @@ describe('hidden steps in the slots of a log', () => {
     });
     expect(result.notTested).not.toContain('accept-takes-highest-vote');
     expect(shrink(trace)).toMatchObject({
-      events: contradiction(3),
+      events: contradictingEvents(3),
       finding: { rule: 'accept-takes-highest-vote', slot: 3 },
     });
   });
 
-  it('of a file with many short logs are searched in what was read, and not in the file once more', async () => {
-    const logs = [traceOf([vote(0), ...contradiction(3)]), traceOf([vote(0), vote(1)])];
+  it('searches a file of short traces without reading it a second time', async () => {
+    const logs = [toTrace([vote(0), ...contradictingEvents(3)]), toTrace([vote(0), vote(1)])];
     const text = Buffer.from(
       logs
         .map(({ header, events }) =>
@@ -161,13 +168,13 @@ describe('hidden steps in the slots of a log', () => {
     ]);
   });
 
-  it('a spent budget is said to be, and never conforms', () => {
-    const logs = Array.from({ length: 20 }, (_, seed) => logOf(seed + 1, false));
-    const spent = logs
+  it('reports an exhausted search budget as inconclusive', () => {
+    const logs = Array.from({ length: 20 }, (_, seed) => generateTrace(seed + 1, false));
+    const exhaustedResults = logs
       .map((trace) => check(trace, { maxSteps: 50 }))
       .filter(({ explanation }) => explanation?.outcome === 'spent');
-    expect(spent.length).toBeGreaterThan(3);
-    for (const result of spent) {
+    expect(exhaustedResults.length).toBeGreaterThan(3);
+    for (const result of exhaustedResults) {
       expect(result.verdict).toBe('inconclusive');
       expect(describeCheck(result).join(' ').replaceAll(/\s+/g, ' ')).toContain(
         `the search for unlogged events in slot ${result.explanation!.slot} reached its limit`,
@@ -175,8 +182,8 @@ describe('hidden steps in the slots of a log', () => {
     }
   });
 
-  it('are not searched in what was trimmed, under configurations that change, nor in logs of many slots or lines', () => {
-    const lines = contradiction(3);
+  it('skips the search for trimmed slots, reconfigurations, and traces with too many slots or events', () => {
+    const lines = contradictingEvents(3);
     const configure = {
       at: 'p1',
       kind: 'configure',
@@ -185,47 +192,58 @@ describe('hidden steps in the slots of a log', () => {
       members: ['a1', 'a2', 'a3'],
       quorums: { kind: 'majority' },
     } as TraceEvent;
-    const trimmed = { at: 'a1', kind: 'trim', upto: 3 } as TraceEvent;
-    const floor = { at: 'a2', kind: 'promise', ballot: 5, floor: 4, votes: [] } as TraceEvent;
+    const trimEvent = { at: 'a1', kind: 'trim', upto: 3 } as TraceEvent;
+    const promiseWithFloor = {
+      at: 'a2',
+      kind: 'promise',
+      ballot: 5,
+      floor: 4,
+      votes: [],
+    } as TraceEvent;
     const { hidden, stopped } = SEARCHED_LOGS;
-    const outcome = (...more: readonly TraceEvent[]): unknown[] => {
-      const { explanation, verdict, log } = check(traceOf([...lines, ...more]), {
+    const outcome = (...extraEvents: readonly TraceEvent[]): unknown[] => {
+      const { explanation, verdict, log } = check(toTrace([...lines, ...extraEvents]), {
         explorations: { left: 0 },
       });
       return [explanation?.outcome, verdict, log!.unsearched];
     };
-    const [found, not] = [
+    const [whenSearched, whenSkipped] = [
       ['none', 'inconclusive', 0],
       [undefined, 'inconclusive'],
     ];
-    expect([outcome(), outcome(configure), outcome(floor)]).toEqual([
-      found,
-      [...not, 1],
-      [...not, 1],
+    expect([outcome(), outcome(configure), outcome(promiseWithFloor)]).toEqual([
+      whenSearched,
+      [...whenSkipped, 1],
+      [...whenSkipped, 1],
     ]);
-    expect(outcome(trimmed).slice(0, 2)).toEqual(not);
-    const searched = (complete: readonly string[], slots: number, events: number): number => {
+    expect(outcome(trimEvent).slice(0, 2)).toEqual(whenSkipped);
+    const countSearchedSlots = (
+      complete: readonly string[],
+      slots: number,
+      events: number,
+    ): number => {
       const log = new HiddenSlots(logHeader('', complete), () => Array(slots).keys());
       log.see({ at: 'a1', kind: 'crash' });
       return log.slotsAmong(events).length;
     };
     for (const [{ slots, events }, complete] of [
       [hidden, []],
-      [stopped, KINDS],
+      [stopped, EVENT_KINDS],
     ] as const) {
       expect([
-        searched(complete, slots, events),
-        searched(complete, slots + 1, 1),
-        searched(complete, 1, events + 1),
+        countSearchedSlots(complete, slots, events),
+        countSearchedSlots(complete, slots + 1, 1),
+        countSearchedSlots(complete, 1, events + 1),
       ]).toEqual([slots, 0, 0]);
     }
-    // A stop that may have swallowed a vote is no reason to doubt all of a long log, and is said.
-    const whole = (count: number): unknown => {
+    // A crash that may hide a vote does not make a long trace inconclusive, but the report mentions
+    // it.
+    const checkWithCrash = (count: number): unknown => {
       const log: TraceEvent[] = [
         ...Array.from({ length: count }, (_, slot) => [accept(slot), vote(slot)]).flat(),
         { at: 'a1', kind: 'crash' },
       ];
-      const result = check(traceOf(log, ['promise', 'accept', 'accepted', 'crash', 'restart']));
+      const result = check(toTrace(log, ['promise', 'accept', 'accepted', 'crash', 'restart']));
       return [
         result.verdict,
         result.log!.unsearched,
@@ -235,7 +253,7 @@ describe('hidden steps in the slots of a log', () => {
           .includes('unlogged events were inferred line by line'),
       ];
     };
-    expect([whole(stopped.slots), whole(stopped.slots + 1)]).toEqual([
+    expect([checkWithCrash(stopped.slots), checkWithCrash(stopped.slots + 1)]).toEqual([
       ['conforms', 0, false],
       ['conforms', stopped.slots + 1, true],
     ]);

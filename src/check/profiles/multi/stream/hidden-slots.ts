@@ -1,25 +1,35 @@
 /**
- * The slots of a log in which hidden steps are searched for, as in logs of one decision (explain.ts): each slot by itself, for a run of
- * the log is a run in each of its slots.
+ * Selects the slots of a Multi-Paxos trace that are searched for unlogged events.
+ *
+ * Any run of the replicated log projects to a run of each slot. So each slot is searched separately
+ * with the single-decree search (diagnosis/explain/), and a slot that no run explains refutes the
+ * whole trace. The converse is not checked: explanations of different slots may be incompatible.
+ * Slots that were trimmed or may be reconfigured are left out.
+ *
+ * The slots share one step budget, and traces beyond `SEARCH_LIMITS` are not searched at all.
+ * hidden-slots.test.ts compares the outcome with searching every slot's own trace.
  */
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 
-/** In logs of more events, or more slots, none is searched: `hidden` where the log leaves kinds of event out, `stopped` where only a stop may have swallowed a vote. */
+/**
+ * No slot is searched in traces with more events or slots than this. `hidden` applies if event
+ * kinds are missing, and `stopped` if only a crash may have left a vote unlogged.
+ */
 export const SEARCHED_LOGS = {
   hidden: { events: 200_000, slots: 20_000 },
   stopped: { events: 20_000, slots: 50 },
 };
 
 export class HiddenSlots {
-  /** What the log leaves out is more than its lines show: no judge of single lines sees all of it (`isVague` in explain.ts). */
+  /** True if the trace omits events that checking line by line cannot fully infer. */
   leavesOut: boolean;
 
   private hasStops = false;
   private readonly hidesPromises: boolean;
-  /** Slots below were trimmed by somebody: what was promised in them is not known. */
+  /** Some node has trimmed the slots below this one, so their promises are unknown. */
   private below = 0;
 
-  /** `known`: the slots of which something is known. */
+  /** `usedSlots` lists the slots that have events. */
   constructor(
     { complete, order, linearized, since = 0 }: TraceHeader,
     private readonly known: () => Iterable<number>,
@@ -47,7 +57,7 @@ export class HiddenSlots {
         this.below = Math.max(this.below, Number(event.floor ?? 0));
         break;
       case 'configure':
-        // Which quorums count in a slot may come to light after it was used.
+        // A slot's quorums may become known only after the slot was used, so no slot is searched.
         this.below = Infinity;
         break;
       default:
@@ -63,19 +73,21 @@ export class HiddenSlots {
     return this.leavesOut ? SEARCHED_LOGS.hidden : SEARCHED_LOGS.stopped;
   }
 
-  /** Of so many slots of the log, how many may leave steps out, and are not among those that are searched. */
-  besides(searched: number, slots: number): number {
-    return this.mayHide ? slots - searched : 0;
+  /** Returns the number of slots that may have unlogged events and were not searched. */
+  besides(searchedCount: number, slotCount: number): number {
+    return this.mayHide ? slotCount - searchedCount : 0;
   }
 
-  /** Of a log of so many events; none if they are too many. */
-  slotsAmong(events: number): readonly number[] {
-    if (!this.mayHide || events > this.limits.events) return [];
-    const found: number[] = [];
+  /**
+   * Returns the slots to search in a trace with this many events, or none if it exceeds the limits.
+   */
+  slotsAmong(eventCount: number): readonly number[] {
+    if (!this.mayHide || eventCount > this.limits.events) return [];
+    const selectedSlots: number[] = [];
     for (const slot of this.known()) {
       if (slot < this.below) continue;
-      if (found.push(slot) > this.limits.slots) return [];
+      if (selectedSlots.push(slot) > this.limits.slots) return [];
     }
-    return found;
+    return selectedSlots;
   }
 }

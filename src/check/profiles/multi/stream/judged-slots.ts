@@ -1,6 +1,7 @@
 /**
- * The slots of a log, each with what is known of it: a state that it shares with others in which the same happened, its values and its ballots. What is
- * said of many slots is kept once, and told to a slot when something else is said of it.
+ * Holds the state of every slot of a replicated log: a shared canonical state, plus the slot's
+ * values and ballots. Multi-slot events are stored once, and applied to a slot lazily before its
+ * next own event.
  */
 import { LimitError } from '../../../../base/base.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
@@ -22,18 +23,21 @@ import { LaterEvents } from './quiet-slots.js';
 import { Suspicions } from './suspicions.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
 
-/** So many events that are of many slots. */
-const SOON = 16;
+/**
+ * The size of the first batch of multi-slot events in a catch-up, and the factor by which later
+ * batches grow.
+ */
+const CATCH_UP_BATCH = 16;
 
-/** The state of slots that are not judged any further. */
+/** The state id of slots that are no longer monitored. */
 export const WRONG = -1;
 
-interface SlotOptions {
-  /** The slot from which on the log is whole. */
+interface SlotTableOptions {
+  /** The first slot that the trace covers completely. */
   readonly begin: number;
-  /** There is one decision only, and all events are about it. */
+  /** True for a single-decree trace, in which all events belong to slot 0. */
   readonly isSingle: boolean;
-  /** False: each slot is told of every event; see quiet-slots.ts. */
+  /** False applies every multi-slot event to every slot; see finished-slots.ts. */
   readonly skips: boolean;
   readonly spots: BlindSpots | undefined;
 }
@@ -43,23 +47,23 @@ export class JudgedSlots {
   readonly broad: Broad[] = [];
   readonly stretches: UnnamedSlots;
   readonly suspected: Suspicions;
-  /** Slots with ballots of which it was not known what they proposed. */
+  /** The slots in which some ballot's value was not logged and had to be assumed. */
   readonly supposed = new Set<number>();
-  /** Of those, the ones with a decision and proposals in several ballots. */
+  /** The slots with assumed values that have a decision and proposals in several ballots. */
   private readonly withSeveralBallots = new Set<number>();
-  /** The slots of which something was said; of these, so many are forgotten. */
+  /** The number of slots that have events, including the `trimmedCount` that were dropped. */
   count = 0;
   private trimmed = 0;
   private readonly begin: number;
   private readonly isSingle: boolean;
   private readonly skips: boolean;
 
-  /** `begun`: told of each slot of which something is said for the first time. */
+  /** `onNewSlot` is called on the first event of each slot. */
   constructor(
     private readonly bench: Bench<LiveTerms>,
     readonly shapes: Shapes,
     private readonly configurations: Configurations,
-    { begin, isSingle, skips, spots }: SlotOptions,
+    { begin, isSingle, skips, spots }: SlotTableOptions,
     private readonly begun: (slot: number) => void,
   ) {
     [this.begin, this.isSingle, this.skips] = [begin, isSingle, skips];
@@ -68,18 +72,18 @@ export class JudgedSlots {
     this.suspected = new Suspicions(configurations, spots);
   }
 
-  /** The event as this slot sees it: the slot may have been told nothing yet of events that are of many. */
+  /** Applies an event to a slot, after the multi-slot events that the slot has not seen yet. */
   touch(slot: number, event: TraceEvent, line: number): void {
     const { uses } = this.configurations;
     if (slot > uses.highest || uses.areAsked) uses.see(slot, event, line);
-    const shape = this.upToDate(slot);
-    if (shape === undefined) return;
-    const before = { shape, own: this.pages.ballotsOf(slot) };
+    const canonical = this.upToDate(slot);
+    if (canonical === undefined) return;
+    const slotState = { shape: canonical, own: this.pages.ballotsOf(slot) };
     const values = this.valuesOf(slot);
-    const { event: told, supposes } = this.shapes.told(before, event, values);
+    const { event: completed, supposes } = this.shapes.told(slotState, event, values);
     if (supposes) this.supposed.add(slot);
-    const { step, own } = this.shapes.next(before, told, values, () =>
-      this.isSingle ? told : eventIn(told, slot)!,
+    const { step, own } = this.shapes.next(slotState, completed, values, () =>
+      this.isSingle ? completed : eventIn(completed, slot)!,
     );
     if (step.suspects.length > 0 && this.suspected.add(slot, line, step, own.known))
       this.giveUp(slot);
@@ -88,15 +92,17 @@ export class JudgedSlots {
   }
 
   private noteBallots(slot: number): void {
-    const id = this.pages.stateOf(slot);
-    if (id <= 0) return;
-    const { accepts, tallies, settled } = this.shapes.of(id - 1).state;
+    const stateId = this.pages.stateOf(slot);
+    if (stateId <= 0) return;
+    const { accepts, tallies, settled } = this.shapes.of(stateId - 1).state;
     const votes = [...accepts, ...tallies.map(({ vote }) => vote)];
     if (settled.length > 0 && votes.some(({ ballot }) => ballot !== votes[0]!.ballot))
       this.withSeveralBallots.add(slot);
   }
 
-  /** Returns the slots that lack a value, and may have been proposed again after they were chosen. */
+  /**
+   * Returns the slots that lack a value and may have been proposed again after they were chosen.
+   */
   reproposed(): number[] {
     for (const slot of this.supposed) this.noteBallots(slot);
     return [...this.withSeveralBallots];
@@ -111,11 +117,14 @@ export class JudgedSlots {
     all: () => this.pages.valuesOf(slot),
   });
 
-  /** The state of the slot under the configuration in force; undefined if it was used under another one: then its lines must be looked at again. */
-  private configured(slot: number, shape: Shape): Shape | undefined {
+  /**
+   * Returns the slot's state under the configuration in force. If the slot was used under another
+   * configuration, marks it for the second pass and returns undefined.
+   */
+  private configured(slot: number, canonical: Shape): Shape | undefined {
     const { quorums, by } = this.configurations.inForce(slot);
-    if (shape.state.quorums === quorums) return shape;
-    if (shape.state.isUsed) {
+    if (canonical.state.quorums === quorums) return canonical;
+    if (canonical.state.isUsed) {
       this.configurations.late(this.bench, slot);
       this.suspected.add(slot, by?.line ?? 0, {
         suspects: ['configuration-of-slot'],
@@ -124,36 +133,44 @@ export class JudgedSlots {
       this.giveUp(slot);
       return undefined;
     }
-    const under = this.shapes.under(shape, quorums);
-    this.pages.set(slot, under.id + 1, this.pages.seenBy(slot), this.pages.ballotsOf(slot));
-    return under;
+    const reconfigured = this.shapes.under(canonical, quorums);
+    this.pages.set(slot, reconfigured.id + 1, this.pages.seenBy(slot), this.pages.ballotsOf(slot));
+    return reconfigured;
   }
 
-  /** The state of the slot after all events so far that are of many; undefined if it is not judged any further. */
+  /**
+   * Applies pending multi-slot events up to index `end` and returns the slot's state, or undefined
+   * if the slot is no longer monitored.
+   */
   upToDate(slot: number, end = this.broad.length): Shape | undefined {
-    const known = this.pages.stateOf(slot);
-    if (known === WRONG || slot < this.begin) return undefined;
-    if (known === 0) this.beginWith(slot);
-    let seen = this.pages.seenBy(slot);
+    const stateId = this.pages.stateOf(slot);
+    if (stateId === WRONG || slot < this.begin) return undefined;
+    if (stateId === 0) this.beginWith(slot);
+    let appliedCount = this.pages.seenBy(slot);
     const state = this.shapes.of(this.pages.stateOf(slot) - 1);
-    let shape = this.configurations.isChanging ? this.configured(slot, state) : state;
-    if (shape === undefined) return undefined;
-    let own = this.pages.ballotsOf(slot);
-    for (; seen < end; seen++) {
-      const next = this.broadStep(slot, { shape, own }, seen, this.valuesOf(slot));
-      if (next === undefined) continue;
-      const { step } = next;
-      ({ own } = next);
-      shape = step.to;
+    let canonical = this.configurations.isChanging ? this.configured(slot, state) : state;
+    if (canonical === undefined) return undefined;
+    let slotBallots = this.pages.ballotsOf(slot);
+    for (; appliedCount < end; appliedCount++) {
+      const outcome = this.broadStep(
+        slot,
+        { shape: canonical, own: slotBallots },
+        appliedCount,
+        this.valuesOf(slot),
+      );
+      if (outcome === undefined) continue;
+      const { step } = outcome;
+      ({ own: slotBallots } = outcome);
+      canonical = step.to;
       if (
         step.suspects.length > 0 &&
-        this.suspected.add(slot, this.broad[seen]!.line, step, own.known)
+        this.suspected.add(slot, this.broad[appliedCount]!.line, step, slotBallots.known)
       ) {
         this.giveUp(slot);
         return undefined;
       }
     }
-    this.pages.set(slot, shape.id + 1, seen, own);
+    this.pages.set(slot, canonical.id + 1, appliedCount, slotBallots);
     this.sweepIfFull();
     if (this.shapes.size > LOG_LIMITS.shapes)
       throw new LimitError(
@@ -161,10 +178,10 @@ export class JudgedSlots {
         `decisions that went in more than ${LOG_LIMITS.shapes} different ways`,
         CUT_HINT,
       );
-    return shape;
+    return canonical;
   }
 
-  /** Something is said of this slot for the first time: it has heard what all have that nobody named. */
+  /** Initializes a slot on its first event, with the state of its range of unnamed slots. */
   beginWith(slot: number): void {
     this.begun(slot);
     if (++this.count - this.trimmed > LOG_LIMITS.slots)
@@ -173,79 +190,99 @@ export class JudgedSlots {
         `more than ${LOG_LIMITS.slots} slots that were not trimmed`,
         `log what is trimmed, if the log has an order; or ${CUT_HINT}`,
       );
-    const { shape, own, seen } = this.stretches.upToDate(slot, this.broad.length, (stretch, at) =>
-      this.broadStep(slot, stretch, at, NO_VALUES),
+    const {
+      shape: canonical,
+      own,
+      seen,
+    } = this.stretches.upToDate(slot, this.broad.length, (range, eventIndex) =>
+      this.broadStep(slot, range, eventIndex, NO_VALUES),
     );
-    this.pages.set(slot, shape.id + 1, seen, own);
+    this.pages.set(slot, canonical.id + 1, seen, own);
   }
 
-  /** Forgets states that no slot has any more. */
+  /** Evicts the states that no slot uses, if the cache is full. */
   sweepIfFull(): void {
     if (!this.shapes.isFull) return;
-    const used = new Set(Array.from(this.stretches.shapes(), ({ id }) => id));
-    for (const slot of this.pages.slots()) used.add(this.pages.stateOf(slot) - 1);
-    this.shapes.sweep((id) => used.has(id));
+    const usedIds = new Set(Array.from(this.stretches.shapes(), ({ id: stateId }) => stateId));
+    for (const slot of this.pages.slots()) usedIds.add(this.pages.stateOf(slot) - 1);
+    this.shapes.sweep((stateId) => usedIds.has(stateId));
   }
 
-  /** What an event that is of many slots, and does not name this one, says of it. */
+  /**
+   * Applies one multi-slot event to a slot that it does not name. Returns undefined if the event
+   * does not affect the slot.
+   */
   broadStep(
     slot: number,
-    before: Standing,
-    at: number,
+    slotState: Standing,
+    eventIndex: number,
     values: OwnValues,
   ): { readonly step: Step; readonly own: OwnBallots } | undefined {
-    const { event, from, floor } = this.broad[at]!;
+    const { event, from, floor } = this.broad[eventIndex]!;
     if (slot < from) return undefined;
-    const seen = slot < floor ? { ...event, floor } : event;
-    return this.shapes.next(before, seen, values, () => seen);
+    const projected = slot < floor ? { ...event, floor } : event;
+    return this.shapes.next(slotState, projected, values, () => projected);
   }
 
-  /** Tells every slot, up to this one, what it was not told yet; but where nothing can be wrong by that, it is only counted, if nothing comes after it. */
+  /**
+   * Applies pending multi-slot events to the slots up to `upto`. Slots in which they cannot cause a
+   * violation are skipped; with `isLast`, their rule coverage is still counted.
+   */
   catchUp(upto = Infinity, isLast = false): void {
-    const reach = upto === Infinity ? reachOf(this.broad) : [];
-    let late: number[] = [];
+    const lowestAffected = upto === Infinity ? reachOf(this.broad) : [];
+    let laggingSlots: number[] = [];
     for (const slot of this.pages.slots(upto)) {
       if (this.pages.stateOf(slot) === WRONG) continue;
-      const seen = this.pages.seenBy(slot);
-      if (this.configurations.isChanging) this.upToDate(slot, seen);
-      if (seen < this.broad.length && (reach[seen] ?? 0) <= slot) late.push(slot);
+      const appliedCount = this.pages.seenBy(slot);
+      if (this.configurations.isChanging) this.upToDate(slot, appliedCount);
+      if (appliedCount < this.broad.length && (lowestAffected[appliedCount] ?? 0) <= slot)
+        laggingSlots.push(slot);
     }
-    // What is said soon after a decision may be about it; what comes long after that is not.
-    for (let more = SOON; this.skips && late.length > 0; more *= SOON) {
-      late = this.notQuiet(late, isLast);
-      for (const slot of late)
-        this.upToDate(slot, Math.min(this.broad.length, this.pages.seenBy(slot) + more));
+    // Events soon after a decision may concern it and much later ones do not, so apply growing
+    // batches until the rest can be skipped.
+    for (
+      let batchSize = CATCH_UP_BATCH;
+      this.skips && laggingSlots.length > 0;
+      batchSize *= CATCH_UP_BATCH
+    ) {
+      laggingSlots = this.notQuiet(laggingSlots, isLast);
+      for (const slot of laggingSlots)
+        this.upToDate(slot, Math.min(this.broad.length, this.pages.seenBy(slot) + batchSize));
     }
-    for (const slot of late) this.upToDate(slot);
+    for (const slot of laggingSlots) this.upToDate(slot);
   }
 
-  /** Of these slots those in which something may be wrong by what they were not told. */
+  /** Returns the slots in which pending multi-slot events may cause a violation. */
   private notQuiet(slots: readonly number[], isLast: boolean): number[] {
-    const late = slots
+    const laggingSlots = slots
       .filter(
         (slot) => this.pages.stateOf(slot) !== WRONG && this.pages.seenBy(slot) < this.broad.length,
       )
-      .sort((one, other) => this.pages.seenBy(other) - this.pages.seenBy(one));
-    if (late.length === 0) return [];
-    const later = new LaterEvents(
+      .sort((a, b) => this.pages.seenBy(b) - this.pages.seenBy(a));
+    if (laggingSlots.length === 0) return [];
+    const summary = new LaterEvents(
       this.bench.compiled,
       isComplete(this.bench, 'accepted'),
       isLast,
-      this.broad.slice(this.pages.seenBy(late.at(-1)!)),
+      this.broad.slice(this.pages.seenBy(laggingSlots.at(-1)!)),
     );
-    let at = this.broad.length;
-    return late.filter((slot) => {
-      while (at > this.pages.seenBy(slot)) later.add(this.broad[--at]!);
-      const tests = later.testsIn(slot, {
+    let eventIndex = this.broad.length;
+    return laggingSlots.filter((slot) => {
+      while (eventIndex > this.pages.seenBy(slot)) summary.add(this.broad[--eventIndex]!);
+      const coverage = summary.testsIn(slot, {
         shape: this.shapes.of(this.pages.stateOf(slot) - 1),
         own: this.pages.ballotsOf(slot),
       });
-      for (const [rule, times] of isLast ? (tests ?? []) : []) this.bench.exercised[rule]! += times;
-      return tests === null;
+      for (const [rule, times] of isLast ? (coverage ?? []) : [])
+        this.bench.exercised[rule]! += times;
+      return coverage === null;
     });
   }
 
-  /** What is settled in this slot, as far as it is judged. */
+  /**
+   * Returns the keys of the values that are chosen or decided in a slot, or null if they are
+   * unknown.
+   */
   settledIn(slot: number): readonly string[] | null {
     const state = this.pages.stateOf(slot);
     if (state === WRONG || this.supposed.has(slot)) return null;
@@ -254,7 +291,7 @@ export class JudgedSlots {
       : this.shapes.of(state - 1).state.settled.map((value) => this.pages.valuesOf(slot)[value]!);
   }
 
-  /** What is known of the slots up to this one, of which nobody is going to speak. */
+  /** Finishes and drops the slots up to `upto`, which every node has trimmed. */
   forget(upto: number): void {
     this.catchUp(upto, true);
     this.trimmed += this.pages.forget(upto);

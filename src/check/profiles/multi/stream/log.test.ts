@@ -10,74 +10,82 @@ import { compile } from '../../../rules/compile.js';
 import { findingsIn } from '../../../diagnosis/contradiction.js';
 import { checkLog } from '../../../testing/harness.js';
 import { LogChecker } from './log.js';
+import type { LogOptions } from '../slots/limits.js';
 import { LogProjector } from '../slots/slot-traces.js';
 import { slotsNamed } from '../slots/slots.js';
 
 const RUNS = process.env.PAXCHECK_SLOW === 'all' ? 2_000 : process.env.PAXCHECK_SLOW ? 75 : 45;
 
-const KINDS = logHeader('').complete;
+const EVENT_KINDS = logHeader('').complete;
 
-/** Numbers from 0 to below 1, of their own for each seed. */
-function numbers(seed: number): () => number {
-  const next = randomNumbers(seed, 0);
-  return () => next() / 2 ** 32;
+/** Returns a seeded generator of numbers in [0, 1). */
+function seededRandom(seed: number): () => number {
+  const nextRandom = randomNumbers(seed, 0);
+  return () => nextRandom() / 2 ** 32;
 }
 
-/** The log with some kinds hidden: of these each line is left out with this chance. */
-function traceOf(
+/** Builds a trace in which each event of a hidden kind is dropped with probability `dropRate`. */
+function toTrace(
   events: readonly TraceEvent[],
   hidden: readonly string[] = [],
-  chance = 0.5,
+  dropRate = 0.5,
   random: () => number = () => 0,
 ): Trace {
-  const kept = events.filter(({ kind }) => !hidden.includes(kind) || random() >= chance);
+  const keptEvents = events.filter(({ kind }) => !hidden.includes(kind) || random() >= dropRate);
   return {
     file: 'run',
     header: logHeader(
       'a run',
-      KINDS.filter((kind) => !hidden.includes(kind)),
+      EVENT_KINDS.filter((kind) => !hidden.includes(kind)),
     ),
     headerLine: 1,
-    events: kept.map((event, at) => ({ event, line: at + 2 })),
+    events: keptEvents.map((event, at) => ({ event, line: at + 2 })),
     warnings: [],
   };
 }
 
-/** Every slot by itself, its lines picked one by one: slow and obvious. The first wrong line of each that has one. */
-function wrongLines(trace: Trace, slots: readonly number[]): Map<number, number> {
+/**
+ * The reference implementation: checks each slot's trace separately, and returns the first
+ * violating line of each.
+ */
+function firstViolatingLines(trace: Trace, slots: readonly number[]): Map<number, number> {
   const projector = new LogProjector(trace.header, slots);
   for (const { event, line } of trace.events) projector.feed(event, line);
   return new Map(
-    projector.traces(trace).flatMap(({ slot, trace: single }): [number, number][] => {
-      const wrong = findingsIn(compile(single), single.events).find(({ severity }) =>
+    projector.traces(trace).flatMap(({ slot, trace: slotTrace }): [number, number][] => {
+      const violationCount = findingsIn(compile(slotTrace), slotTrace.events).find(({ severity }) =>
         isOfSafety(severity),
       );
-      return wrong === undefined ? [] : [[slot, wrong.line]];
+      return violationCount === undefined ? [] : [[slot, violationCount.line]];
     }),
   );
 }
 
-function pass(
+function runFirstPass(
   trace: Trace,
-  remember: boolean,
+  cachesTransitions: boolean,
   ballots?: number,
 ): { readonly log: LogChecker; readonly exercised: Record<string, number> } {
-  const log = new LogChecker(trace.header, { remember, ...(ballots !== undefined && { ballots }) });
+  const log = new LogChecker(trace.header, {
+    remember: cachesTransitions,
+    ...(ballots !== undefined && { ballots }),
+  });
   for (const { event, line } of trace.events) log.feed(event, line);
   return { log, exercised: log.end() };
 }
 
-// A crash that is nowhere in the log swallows nothing.
-const hidings = fc.subarray(KINDS.filter((kind) => kind !== 'restart'));
-const arbitrary = fc.record({
+// Restarts are never hidden, because the checker allows unlogged votes only around a logged crash
+// or restart.
+const hiddenKinds = fc.subarray(EVENT_KINDS.filter((kind) => kind !== 'restart'));
+const cases = fc.record({
   seed: fc.integer(),
   steps: fc.integer({ min: 20, max: 200 }),
   slots: fc.integer({ min: 1, max: 6 }),
-  hidden: hidings,
+  hidden: hiddenKinds,
   bug: fc.option(fc.constantFrom(...LOG_BUGS), { nil: undefined }),
 });
 
-interface Case {
+interface TestCase {
   readonly seed: number;
   readonly steps: number;
   readonly slots: number;
@@ -85,9 +93,9 @@ interface Case {
   readonly bug?: LogBug | undefined;
 }
 
-function traceFor({ seed, steps, slots, hidden, bug }: Case): Trace {
-  const random = numbers(seed);
-  return traceOf(
+function generateTrace({ seed, steps, slots, hidden, bug }: TestCase): Trace {
+  const random = seededRandom(seed);
+  return toTrace(
     logRun({ steps, slots, random, ...(bug !== undefined && { bug }) }),
     hidden,
     0.5,
@@ -95,86 +103,96 @@ function traceFor({ seed, steps, slots, hidden, bug }: Case): Trace {
   );
 }
 
-describe('logs of many decisions', () => {
-  it(`of correct clusters break no rule that matters, whatever is hidden (${RUNS} runs)`, () => {
-    let conforming = 0;
+describe('the streaming Multi-Paxos checker', () => {
+  it(`finds no safety violation in correct clusters, whichever event kinds are hidden (${RUNS} runs)`, () => {
+    let conformingCount = 0;
     fc.assert(
-      fc.property(arbitrary, (data) => {
-        const result = checkLog(traceFor({ ...data, bug: undefined }));
+      fc.property(cases, (testCase) => {
+        const result = checkLog(generateTrace({ ...testCase, bug: undefined }));
         expect(result.findings.filter(({ severity }) => isOfSafety(severity))).toEqual([]);
         expect(['conforms', 'deviates', 'inconclusive']).toContain(result.verdict);
-        if (result.verdict === 'conforms') conforming++;
+        if (result.verdict === 'conforms') conformingCount++;
       }),
       { numRuns: RUNS },
     );
-    expect(conforming).toBeGreaterThan(RUNS / 4);
+    expect(conformingCount).toBeGreaterThan(RUNS / 4);
   });
 
-  it(`are wrong in the slots that are wrong by themselves, and in no others (${RUNS} runs, with and without bugs, kinds hidden)`, () => {
-    let wrong = 0;
-    let inVain = 0;
+  it(`flags the slots that violate a rule on their own (${RUNS} runs, with and without bugs, kinds hidden)`, () => {
+    let violationCount = 0;
+    let falseAlarms = 0;
     fc.assert(
-      fc.property(arbitrary, (data) => {
-        const trace = traceFor({
-          ...data,
-          hidden: data.hidden.filter((kind) => kind !== 'propose'),
+      fc.property(cases, (testCase) => {
+        const trace = generateTrace({
+          ...testCase,
+          hidden: testCase.hidden.filter((kind) => kind !== 'propose'),
         });
-        // What everybody has trimmed is not judged any more; here it is.
+        // Drop `trim` events, because the checker skips trimmed slots and the reference does not.
         const events = trace.events.filter(({ event }) => event.kind !== 'trim');
-        const { log } = pass({ ...trace, events }, true);
-        const named = new Set(events.flatMap(({ event }) => slotsNamed(event)));
-        const suspected = new Map(
+        const { log } = runFirstPass({ ...trace, events }, true);
+        const namedSlots = new Set(events.flatMap(({ event }) => slotsNamed(event)));
+        const flaggedLineBySlot = new Map(
           [...log.suspicions.values()]
             .filter(({ isSerious }) => isSerious)
             .map(({ slot, line }) => [slot, line]),
         );
-        const expected = wrongLines({ ...trace, events }, [
-          ...new Set([...named, ...suspected.keys()]),
+        const expected = firstViolatingLines({ ...trace, events }, [
+          ...new Set([...namedSlots, ...flaggedLineBySlot.keys()]),
         ]);
-        // What was wrong in all slots before they were named is told of one of them.
-        const told = new Set(suspected.values());
+        // A violation that affects all unnamed slots is reported for only one of them.
+        const flaggedLines = new Set(flaggedLineBySlot.values());
         for (const [slot, line] of expected)
-          expect([slot, suspected.has(slot) || told.has(line)]).toEqual([slot, true]);
-        for (const [slot, line] of suspected)
+          expect([slot, flaggedLineBySlot.has(slot) || flaggedLines.has(line)]).toEqual([
+            slot,
+            true,
+          ]);
+        for (const [slot, line] of flaggedLineBySlot)
           expect([slot, (expected.get(slot) ?? 0) <= line]).toEqual([slot, true]);
-        // A ballot that was not the lowest after all is looked into, and may turn out to be right.
-        inVain += [...suspected.keys()].filter((slot) => !expected.has(slot)).length;
-        wrong += expected.size;
+        // A ballot that was not the lowest after all is flagged, and may turn out to be valid.
+        falseAlarms += [...flaggedLineBySlot.keys()].filter((slot) => !expected.has(slot)).length;
+        violationCount += expected.size;
       }),
       { numRuns: RUNS },
     );
-    expect(wrong).toBeGreaterThan(RUNS / 30);
-    expect(inVain).toBeLessThan(RUNS / 10);
+    expect(violationCount).toBeGreaterThan(RUNS / 30);
+    expect(falseAlarms).toBeLessThan(RUNS / 10);
   });
 
-  it(`are judged the same whether what events make of a decision is remembered or not (${RUNS} runs)`, () => {
+  it(`gives the same result with and without the transition cache (${RUNS} runs)`, () => {
     fc.assert(
-      fc.property(arbitrary, (data) => {
-        const trace = traceFor(data);
-        const [one, other] = [pass(trace, true), pass(trace, false)];
-        expect(one.exercised).toEqual(other.exercised);
-        expect([...one.log.suspicions.values()]).toEqual([...other.log.suspicions.values()]);
-        expect(one.log.findings).toEqual(other.log.findings);
+      fc.property(cases, (testCase) => {
+        const trace = generateTrace(testCase);
+        const [optimized, reference] = [runFirstPass(trace, true), runFirstPass(trace, false)];
+        expect(optimized.exercised).toEqual(reference.exercised);
+        expect([...optimized.log.suspicions.values()]).toEqual([
+          ...reference.log.suspicions.values(),
+        ]);
+        expect(optimized.log.findings).toEqual(reference.log.findings);
       }),
       { numRuns: RUNS },
     );
   });
 
-  it(`are judged the same whether idle ballots are put aside or not (${RUNS} runs)`, () => {
+  it(`gives the same result with and without archiving idle ballots (${RUNS} runs)`, () => {
     fc.assert(
-      fc.property(arbitrary, fc.constantFrom(0, 1, 3, 8), (data, ballots) => {
-        const trace = traceFor(data);
-        const [one, other] = [pass(trace, true, ballots), pass(trace, true, Infinity)];
-        expect(one.exercised).toEqual(other.exercised);
-        expect([...one.log.suspicions.values()]).toEqual([...other.log.suspicions.values()]);
-        expect(one.log.findings).toEqual(other.log.findings);
+      fc.property(cases, fc.constantFrom(0, 1, 3, 8), (testCase, ballots) => {
+        const trace = generateTrace(testCase);
+        const [optimized, reference] = [
+          runFirstPass(trace, true, ballots),
+          runFirstPass(trace, true, Infinity),
+        ];
+        expect(optimized.exercised).toEqual(reference.exercised);
+        expect([...optimized.log.suspicions.values()]).toEqual([
+          ...reference.log.suspicions.values(),
+        ]);
+        expect(optimized.log.findings).toEqual(reference.log.findings);
       }),
       { numRuns: RUNS },
     );
   });
 
   it(
-    'take a time in proportion to their elections (A=3, 20,000 elections)',
+    'takes time linear in the number of elections (A=3, 20,000 elections)',
     { timeout: 10_000 },
     () => {
       const log = new LogChecker(
@@ -196,26 +214,27 @@ describe('logs of many decisions', () => {
     },
   );
 
-  it('tell a ballot that bears the name of another leader from those before it [ballot-owned]', () => {
-    const prepared = (count: number, owner: string): TraceEvent => ({
+  it('distinguishes a ballot that names another leader from earlier, similar ballots [ballot-owned]', () => {
+    const prepareEvent = (count: number, owner: string): TraceEvent => ({
       at: 'p1',
       kind: 'prepare',
       ballot: [count, owner],
       slot: count,
     });
-    const events = [1, 2, 3, 4].map((count) => prepared(count, count === 3 ? 'p2' : 'p1'));
-    const trace = traceOf(events);
+    const events = [1, 2, 3, 4].map((count) => prepareEvent(count, count === 3 ? 'p2' : 'p1'));
+    const trace = toTrace(events);
     const result = checkLog({ ...trace, header: { ...trace.header, ballots: { kind: 'pair' } } });
     expect(result.findings.map(({ slot, line, rule }) => [slot, line, rule])).toEqual([
       [3, 4, 'ballot-owned'],
     ]);
   });
 
-  it(`are judged the same whether slots that are over are told of what comes later or not (${RUNS} runs)`, () => {
+  it(`gives the same result whether or not finished slots skip later events (${RUNS} runs)`, () => {
     fc.assert(
-      fc.property(arbitrary, (data) => {
-        const trace = traceFor(data);
-        const [one, other] = [{}, { quiet: false }].map((options) => {
+      fc.property(cases, (testCase) => {
+        const trace = generateTrace(testCase);
+        const variants: LogOptions[] = [{}, { quiet: false }];
+        const [optimized, reference] = variants.map((options) => {
           const log = new LogChecker(trace.header, options);
           for (const { event, line } of trace.events) log.feed(event, line);
           const exercised = log.end();
@@ -227,14 +246,14 @@ describe('logs of many decisions', () => {
             ),
           };
         });
-        expect(one).toEqual(other);
+        expect(optimized).toEqual(reference);
       }),
       { numRuns: 4 * RUNS },
     );
   });
 
   it(
-    'take a time in proportion to the lines that were lost (A=3, 5,000 slots)',
+    'takes time linear in the number of lost lines (A=3, 5,000 slots)',
     { timeout: 10_000 },
     () => {
       const log = new LogChecker(logHeader('', ['prepare', 'promise', 'accept', 'accepted']));
@@ -251,60 +270,65 @@ describe('logs of many decisions', () => {
     },
   );
 
-  it('end, though what comes last names a ballot of an earlier slot, and is of later ones', () => {
-    const of = (at: string, kind: string, fields: object): TraceEvent =>
+  it('terminates when the last event covers later slots but names a ballot of an earlier one', () => {
+    const buildEvent = (at: string, kind: string, fields: object): TraceEvent =>
       ({ at, kind, ...fields }) as TraceEvent;
     const events = [
-      of('p1', 'prepare', { ballot: 1 }),
-      of('p1', 'accept', { slot: 0, ballot: 1, value: 'x' }),
-      of('a1', 'restart', {}),
-      of('p1', 'prepare', { ballot: 1, from: 5 }),
+      buildEvent('p1', 'prepare', { ballot: 1 }),
+      buildEvent('p1', 'accept', { slot: 0, ballot: 1, value: 'x' }),
+      buildEvent('a1', 'restart', {}),
+      buildEvent('p1', 'prepare', { ballot: 1, from: 5 }),
     ];
-    expect(pass(traceOf(events), true).log.suspicions.size).toBe(1);
+    expect(runFirstPass(toTrace(events), true).log.suspicions.size).toBe(1);
   });
 
-  it('may report a vote that a crash swallowed in the slots where it was proposed before, and in no others', () => {
-    const of = (at: string, kind: string, fields: object): TraceEvent =>
+  it('allows a vote unlogged in a crash only in slots that were proposed before the crash', () => {
+    const buildEvent = (at: string, kind: string, fields: object): TraceEvent =>
       ({ at, kind, ...fields }) as TraceEvent;
-    const reported = [1, 2].map((slot) => ({ slot, ballot: 1, value: 'x' }));
+    const reportedVotes = [1, 2].map((slot) => ({ slot, ballot: 1, value: 'x' }));
     const events = [
-      of('p1', 'accept', { slot: 1, ballot: 1, value: 'x' }),
-      of('a1', 'crash', {}),
-      of('p1', 'accept', { slot: 2, ballot: 1, value: 'x' }),
-      of('a1', 'restart', {}),
-      of('a1', 'promise', { ballot: 2, votes: reported }),
+      buildEvent('p1', 'accept', { slot: 1, ballot: 1, value: 'x' }),
+      buildEvent('a1', 'crash', {}),
+      buildEvent('p1', 'accept', { slot: 2, ballot: 1, value: 'x' }),
+      buildEvent('a1', 'restart', {}),
+      buildEvent('a1', 'promise', { ballot: 2, votes: reportedVotes }),
     ];
-    const trace = traceOf(events, ['prepare', 'propose'], 0);
+    const trace = toTrace(events, ['prepare', 'propose'], 0);
     expect(checkLog(trace).findings.map(({ slot, line, rule }) => [slot, line, rule])).toEqual([
       [2, 6, 'promise-reports-highest-vote'],
     ]);
   });
 
-  it('test whether promises cover slots only at acceptors that voted, in whatever order the lines are read', () => {
-    const of = (at: string, kind: string, fields: object): TraceEvent =>
+  it('exercises promise-covers-slots only at acceptors that have voted, in any event order', () => {
+    const buildEvent = (at: string, kind: string, fields: object): TraceEvent =>
       ({ at, kind, ...fields }) as TraceEvent;
-    const promise = of('a1', 'promise', { ballot: 2, votes: [] });
-    const elsewhere = [
-      of('a2', 'nack', { of: 'accept', ballot: 1, slot: 1 }),
-      of('a2', 'accepted', { ballot: 1, slot: 1, value: 'x' }),
+    const promise = buildEvent('a1', 'promise', { ballot: 2, votes: [] });
+    const otherAcceptorEvents = [
+      buildEvent('a2', 'nack', { of: 'accept', ballot: 1, slot: 1 }),
+      buildEvent('a2', 'accepted', { ballot: 1, slot: 1, value: 'x' }),
     ];
-    const times = (...events: TraceEvent[]): number =>
-      pass(traceOf(events), true).exercised['promise-covers-slots']!;
-    expect([times(promise, ...elsewhere), times(...elsewhere, promise)]).toEqual([0, 0]);
-    const voted = [
-      of('a1', 'accepted', { ballot: 1, slot: 1, value: 'x' }),
-      of('a1', 'promise', { ballot: 3, votes: [{ slot: 1, ballot: 1, value: 'x' }] }),
-      of('a1', 'restart', { votes: [{ slot: 1, ballot: 1, value: 'x' }] }),
+    const timesExercised = (...events: TraceEvent[]): number =>
+      runFirstPass(toTrace(events), true).exercised['promise-covers-slots']!;
+    expect([
+      timesExercised(promise, ...otherAcceptorEvents),
+      timesExercised(...otherAcceptorEvents, promise),
+    ]).toEqual([0, 0]);
+    const votingEvents = [
+      buildEvent('a1', 'accepted', { ballot: 1, slot: 1, value: 'x' }),
+      buildEvent('a1', 'promise', { ballot: 3, votes: [{ slot: 1, ballot: 1, value: 'x' }] }),
+      buildEvent('a1', 'restart', { votes: [{ slot: 1, ballot: 1, value: 'x' }] }),
     ];
-    expect(voted.map((event) => times(event, promise) - times(event))).toEqual([1, 1, 1]);
+    expect(
+      votingEvents.map((event) => timesExercised(event, promise) - timesExercised(event)),
+    ).toEqual([1, 1, 1]);
   });
 
-  it.each(LOG_BUGS)('"%s" is found in one of 300 runs at most, and told (A=3, 4 slots)', (bug) => {
+  it.each(LOG_BUGS)('finds and reports the bug "%s" within 300 runs (A=3, 4 slots)', (bug) => {
     const seeds = Array.from({ length: 300 }, (_, seed) => seed);
     const traceOfSeed = (seed: number): Trace =>
-      traceFor({ seed, steps: 300, slots: 4, hidden: [], bug });
-    const seed = seeds.find((each) => {
-      const { log } = pass(traceOfSeed(each), true);
+      generateTrace({ seed, steps: 300, slots: 4, hidden: [], bug });
+    const seed = seeds.find((candidateSeed) => {
+      const { log } = runFirstPass(traceOfSeed(candidateSeed), true);
       return (
         log.findings.length > 0 || [...log.suspicions.values()].some(({ isSerious }) => isSerious)
       );

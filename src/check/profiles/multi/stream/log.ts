@@ -1,7 +1,8 @@
 /**
- * Checks a log of many decisions as it comes, event by event: in which slots is a rule broken? Each slot is judged as the single
- * decision that it is (judged-slots.ts), by the same judges as any other (judge.ts). It keeps little of each slot, and no lines: why
- * a slot is wrong is found by looking at its lines again.
+ * The first pass over a Multi-Paxos trace: finds, event by event, the slots in which a rule may be
+ * violated. Each slot is checked as a single decision (slot-table.ts) with the ordinary
+ * single-decree rules. The checker keeps a small state per slot and not the slot's events; a second
+ * pass reads them again to explain a violation.
  */
 import { LimitError } from '../../../../base/base.js';
 import type {
@@ -11,6 +12,7 @@ import type {
   TraceEvent,
   TraceHeader,
 } from '../../../../trace/wire/wire.js';
+import { isLog } from '../../../../trace/wire/profiles.js';
 import { ApplyOrder } from './apply-order.js';
 import { AtOnce } from './at-once.js';
 import { ExcludedSlots } from './since.js';
@@ -44,51 +46,54 @@ import { Untold } from '../../../single-decree/untold.js';
 import { StepKeys } from '../slots/step-keys.js';
 import { VotesUpTo } from '../slots/votes-up-to.js';
 
-/** The kinds of event that the rules about nodes depend on. Those rules cannot be checked in a lossy log. */
-const NODE_KINDS = ['restart', 'applied', 'snapshot', 'configure'];
+/**
+ * The event kinds that the rules about nodes depend on. Those rules cannot be checked in a lossy
+ * trace.
+ */
+const NODE_RULE_KINDS = ['restart', 'applied', 'snapshot', 'configure'];
 
 export class LogChecker {
-  /** What is wrong with nodes, or with the order in which they apply; complete as it is. */
+  /** The findings about nodes, configurations, reads and apply order. They need no second pass. */
   readonly findings: Finding[] = [];
   readonly configurations: Configurations;
   events = 0;
 
-  notJudged = 0; // events about slots that had been forgotten
+  notJudged = 0; // events in slots that were already dropped
   readonly excluded: ExcludedSlots;
   readonly spots: BlindSpots | undefined;
   readonly terms: LiveTerms;
   readonly values: LogValues;
-  private readonly isSingle: boolean; // there is one decision only, and all events are about it
+  private readonly isSingle: boolean; // all events belong to slot 0
   private readonly atOnce: AtOnce | undefined;
   private readonly skips: boolean;
   private readonly openings = new Openings();
-  forgotten = -1; // slots up to this one
+  forgotten = -1; // the highest dropped slot
   readonly slots: JudgedSlots;
   readonly nodes = new NodeFacts();
   readonly bench: Bench<LiveTerms>;
   readonly applied: ApplyOrder;
   private readonly reads: Reads;
   readonly upto = new VotesUpTo();
-  /** The slots in which something may be wrong. */
+  /** The slots in which a rule may be violated. */
   readonly suspicions: ReadonlyMap<number, Suspicion>;
   private readonly trims: Trims;
   private readonly floors: Floors;
   readonly hidden: HiddenSlots;
   private readonly exercised = noneExercised();
   readonly untold = new Untold();
-  /** Promises are left out that may have reported votes which are not in the log. */
+  /** True if promises were ignored because they may have reported unlogged votes. */
   hidesPromises = false;
-  private readonly voters = new Set<string>(); // nodes that told of a vote: their promises can leave one out
+  private readonly voters = new Set<string>(); // nodes that logged a vote, which a promise could omit
 
   constructor(
     header: TraceHeader,
     { remember = true, eager = false, quiet = true, ballots, shared, spots }: LogOptions = {},
   ) {
     this.skips = quiet;
-    this.isSingle = header.profile !== 'multi';
+    this.isSingle = !isLog(header);
     this.excluded = new ExcludedSlots(header);
     this.spots = spots;
-    if (spots?.isLossy === true) for (const kind of NODE_KINDS) this.nodes.lostKinds.add(kind);
+    if (spots?.isLossy === true) for (const kind of NODE_RULE_KINDS) this.nodes.lostKinds.add(kind);
     this.values = new LogValues(header);
     const { wasProposed } = this.values;
     this.terms = new LiveTerms(header, wasProposed);
@@ -131,22 +136,25 @@ export class LogChecker {
     this.suspicions = slots.suspected.bySlot;
   }
 
-  /** Slots with ballots of which it was not known what they proposed. */
+  /** The slots in which some ballot's value was not logged and had to be assumed. */
   get supposed(): ReadonlySet<number> {
     return this.slots.supposed;
   }
 
-  /** The slots of which something was said. */
+  /** The number of slots that have events. */
   get slotCount(): number {
     return this.slots.count;
   }
 
-  /** Returns true if the event may have introduced a violation. Throws LimitError if too much must be kept. */
+  /**
+   * Checks an event, and returns true if it may have introduced a violation. Throws LimitError if a
+   * memory limit is exceeded.
+   */
   feed(event: TraceEvent, line: number): boolean {
-    const before = this.findings.length + this.slots.suspected.changes;
+    const countBefore = this.findings.length + this.slots.suspected.changes;
     this.take(event, line);
     this.atOnce?.see(event);
-    return this.findings.length + this.slots.suspected.changes > before;
+    return this.findings.length + this.slots.suspected.changes > countBefore;
   }
 
   private take(event: TraceEvent, line: number): void {
@@ -170,16 +178,16 @@ export class LogChecker {
     if (event.kind === 'promise' && this.hidesReport(event)) return;
     const slot = onlySlotOf(event);
     if (slot !== undefined) {
-      const number = Number(slot);
-      if (number <= this.forgotten || this.isGone(event.at, number)) {
+      const slotNumber = Number(slot);
+      if (slotNumber <= this.forgotten || this.isGone(event.at, slotNumber)) {
         this.notJudged += 1;
         return;
       }
-      if (event.kind === 'applied') this.applied.apply(event.at, number, line);
+      if (event.kind === 'applied') this.applied.apply(event.at, slotNumber, line);
       else if (event.kind === 'accept')
-        this.upto.propose(this.terms.ranks.of(event.ballot), number);
+        this.upto.propose(this.terms.ranks.of(event.ballot), slotNumber);
       else if (event.kind === 'prepare') this.openings.inSlot(this.terms.ranks.of(event.ballot));
-      this.slots.touch(number, event, line);
+      this.slots.touch(slotNumber, event, line);
       return;
     }
     switch (event.kind) {
@@ -223,27 +231,30 @@ export class LogChecker {
 
   private configure(event: ConfigureEvent, line: number): void {
     if (!this.configurations.adopt(this.bench, event, line)) return;
-    // Slots that were judged under another one, and can not be judged again.
+    // The epoch covers dropped slots, which cannot be checked again under it.
     if (Number(event.from) <= this.forgotten) this.notJudged += 1;
     if (this.atOnce !== undefined) this.slots.catchUp();
   }
 
-  /** After votes for unknown values, votes are inferred. Earlier events are checked first, while votes are still complete. */
+  /**
+   * Handles lost lines. After votes for unknown values, votes are inferred, so pending events are
+   * checked first while votes still count as complete.
+   */
   private lose(event: TraceEvent, line: number): void {
-    const isChange = isUnknownVotes(event) && !this.nodes.lostKinds.has('accepted');
+    const makesVotesIncomplete = isUnknownVotes(event) && !this.nodes.lostKinds.has('accepted');
     if (!isUnknownVotes(event)) this.applied.skipGap(event.at);
-    if (isChange) this.slots.catchUp();
+    if (makesVotesIncomplete) this.slots.catchUp();
     judgeNode(this.bench, event, line);
-    if (isChange) this.slots.shapes.forget();
+    if (makesVotesIncomplete) this.slots.shapes.forget();
   }
 
-  /** Of a log without an order between nodes: the node speaks of a slot that all have dropped, itself too. */
+  /** For per-node logs: returns true if this node and all acceptors have trimmed the slot. */
   isGone(at: string, slot: number): boolean {
     return this.trims.isGone(at, slot);
   }
 
-  /** True if the messages that the event goes by have come; of a log without an order between nodes. */
-  isReady(event: TraceEvent, demand: Demand): boolean {
+  /** For per-node logs: returns true if the messages that the event depends on have been merged. */
+  isReady(event: TraceEvent, level: Demand): boolean {
     const {
       terms,
       upto,
@@ -255,32 +266,43 @@ export class LogChecker {
         stretches: { last },
       },
     } = this;
-    const shapeOf = (slot: number): Shape | undefined => this.slots.upToDate(slot);
+    const canonicalStateOf = (slot: number): Shape | undefined => this.slots.upToDate(slot);
     return (
       ('slot' in event && this.isGone(event.at, Number(event.slot))) ||
-      isReadyInLog({ terms, upto, pages, valuesOf, floors, last, shapes, shapeOf }, event, demand)
+      isReadyInLog(
+        { terms, upto, pages, valuesOf, floors, last, shapes, shapeOf: canonicalStateOf },
+        event,
+        level,
+      )
     );
   }
 
-  /** After the last event so far. How often each rule was exercised, in all slots together. */
+  /**
+   * Completes the checks for the events so far, and returns the rule coverage of all slots. More
+   * events may follow.
+   */
   end(): Exercised {
-    const before = { ...this.exercised };
+    const savedCoverage = { ...this.exercised };
     this.slots.catchUp(Infinity, true);
     for (const slot of isComplete(this.bench, 'propose')
       ? madeUpIn(this.slots.pages, this.slots.shapes, this.values)
       : [])
       this.slots.suspected.add(slot, 0, { suspects: ['validity'], isCertain: true });
     this.slots.suspected.review();
-    const inSlots = this.slots.shapes.addUp();
-    const all = Object.fromEntries(
-      Object.keys(inSlots).map((rule) => [rule, inSlots[rule]! + this.exercised[rule]!]),
+    const slotCoverage = this.slots.shapes.addUp();
+    const totalCoverage = Object.fromEntries(
+      Object.keys(slotCoverage).map((rule) => [rule, slotCoverage[rule]! + this.exercised[rule]!]),
     );
-    // What was only counted is told to its slots if the log goes on.
-    Object.assign(this.exercised, before);
-    return all;
+    // Undo the coverage counted for skipped slots, which would be counted again if the trace
+    // continues.
+    Object.assign(this.exercised, savedCoverage);
+    return totalCoverage;
   }
 
-  /** True if the promise may have reported votes that are not in the log: then any leader may have gone by them. */
+  /**
+   * Returns true if the promise may have reported unlogged votes, which any leader may then have
+   * used. Promises count as incomplete from then on.
+   */
   private hidesReport({ votes, floor }: PromiseEvent): boolean {
     if (votes !== undefined || floor !== undefined || isComplete(this.bench, 'accepted'))
       return false;
@@ -296,7 +318,8 @@ export class LogChecker {
   private ofMany(event: TraceEvent, line: number): void {
     const { slots } = this;
     const { from = 0, floor = 0 } = event as ReachFields;
-    // Slots that it names hear all that it says of them; it comes after what others said.
+    // Named slots get their own projection now, after their pending events, and skip the generic
+    // one.
     for (const slot of slotsNamed(event)) {
       if (slot < Math.max(Number(from), this.excluded.end) || slot <= this.forgotten) continue;
       slots.touch(slot, { ...eventIn(event, slot), slot } as TraceEvent, line);
@@ -326,15 +349,15 @@ export class LogChecker {
     slots.stretches.cut(Number(from));
     slots.stretches.cut(Number(floor));
     const { last } = slots.stretches;
-    const beyond = slotBeyond(event, last.from);
-    const next = slots.broadStep(beyond, last, slots.broad.length - 1, NO_VALUES);
+    const firstUnnamed = slotBeyond(event, last.from);
+    const outcome = slots.broadStep(firstUnnamed, last, slots.broad.length - 1, NO_VALUES);
     last.seen = slots.broad.length;
-    if (next !== undefined) {
-      const { step, own } = next;
+    if (outcome !== undefined) {
+      const { step, own } = outcome;
       last.shape = step.to;
       last.own = own;
-      // What is wrong in slots of which nothing was said yet is told of the first of them.
-      if (step.suspects.length > 0) slots.suspected.add(beyond, line, step);
+      // A violation in all unnamed slots is reported for the first of them.
+      if (step.suspects.length > 0) slots.suspected.add(firstUnnamed, line, step);
     }
     slots.sweepIfFull();
     if (this.atOnce === undefined) return;
@@ -343,16 +366,17 @@ export class LogChecker {
   }
 
   private voteUpto(event: AcceptedEvent, line: number): void {
-    // It is not known what for: as if its lines were lost, but for how many.
+    // Without complete proposals the vote's values are unknown, so votes count as incomplete from
+    // here on.
     if (!isComplete(this.bench, 'accept') && isComplete(this.bench, 'accepted'))
       this.lose(unknownVotes(event), line);
-    const voted = this.terms.ranks.of(event.ballot);
-    for (const slot of this.upto.vote(event.at, voted, Number(event.upto))) {
-      const shape = this.slots.upToDate(slot);
-      if (shape === undefined) continue;
-      const number = numberIn(this.slots.pages.ballotsOf(slot).known, voted);
-      for (const { ballot, value } of shape.state.accepts) {
-        if (ballot === number)
+    const votedBallot = this.terms.ranks.of(event.ballot);
+    for (const slot of this.upto.vote(event.at, votedBallot, Number(event.upto))) {
+      const canonical = this.slots.upToDate(slot);
+      if (canonical === undefined) continue;
+      const localNumber = numberIn(this.slots.pages.ballotsOf(slot).known, votedBallot);
+      for (const { ballot, value } of canonical.state.accepts) {
+        if (ballot === localNumber)
           this.slots.touch(
             slot,
             {
@@ -365,13 +389,16 @@ export class LogChecker {
     }
   }
 
-  /** What all acceptors have dropped nobody is going to speak of. */
+  /**
+   * Records a trim, and drops the slots that all acceptors have trimmed and all applying nodes have
+   * passed.
+   */
   private trim(at: string, upto: number): void {
-    const all = Math.min(this.trims.trim(at, upto), this.applied.lowest - 1);
-    if (!this.terms.isInOrder) this.trims.goneUpTo = all;
-    if (!this.terms.isInOrder || all <= this.forgotten) return;
-    this.slots.forget(all);
-    this.upto.forget(all);
-    this.forgotten = all;
+    const trimmedByAll = Math.min(this.trims.trim(at, upto), this.applied.lowest - 1);
+    if (!this.terms.isInOrder) this.trims.goneUpTo = trimmedByAll;
+    if (!this.terms.isInOrder || trimmedByAll <= this.forgotten) return;
+    this.slots.forget(trimmedByAll);
+    this.upto.forget(trimmedByAll);
+    this.forgotten = trimmedByAll;
   }
 }

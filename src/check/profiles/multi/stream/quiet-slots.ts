@@ -1,6 +1,8 @@
 /**
- * Most slots are over when events come that are of many slots: prepares, promises that begin later, restarts. What they can put to the test there is
- * known of all of them together, so that a slot need not be told of each. log.test.ts compares that with telling them all.
+ * Lets finished slots skip later multi-slot events: prepares, promises for later slots, and
+ * restarts. These events are summarized once, and the summary shows for each slot whether they can
+ * cause a violation and which rules they exercise. streaming-checker.test.ts compares this with
+ * applying every event to every slot.
  */
 import type { Ballot } from '../../../../../model/words.js';
 import type { PrepareEvent, TraceEvent } from '../../../../trace/wire/wire.js';
@@ -11,10 +13,10 @@ import { ballotOf } from '../slots/own-ballots.js';
 import type { Broad } from '../slots/slots.js';
 import type { Standing } from '../slots/slot-states.js';
 
-/** Who opened which ballot. */
+/** Records which leader opened each ballot. */
 export class Openings {
   private readonly first = new Map<Ballot, { readonly leader: string; readonly from: number }>();
-  /** Ballots that were opened in single slots. */
+  /** The ballots that were opened for a single slot. */
   private readonly inSlots = new Set<Ballot>();
 
   inSlot(ballot: Ballot): void {
@@ -26,17 +28,17 @@ export class Openings {
     ballot: Ballot,
     from: number,
   ): Broad['opening'] {
-    const hasName = Array.isArray(token);
-    const known = this.first.get(ballot);
-    if (known === undefined) this.first.set(ballot, { leader, from });
-    if (this.inSlots.has(ballot) || (hasName && token[1] !== at)) return 'open';
-    if (known === undefined) return hasName ? 'owned' : 'new';
-    return known.leader === leader && known.from <= from ? 'owned' : 'open';
+    const namesOwner = Array.isArray(token);
+    const firstPrepare = this.first.get(ballot);
+    if (firstPrepare === undefined) this.first.set(ballot, { leader, from });
+    if (this.inSlots.has(ballot) || (namesOwner && token[1] !== at)) return 'open';
+    if (firstPrepare === undefined) return namesOwner ? 'owned' : 'new';
+    return firstPrepare.leader === leader && firstPrepare.from <= from ? 'owned' : 'open';
   }
 }
 
-/** How many of these begin at or before a slot. */
-class Counts {
+/** A Fenwick tree that counts the events whose slot range starts at or before a slot. */
+class RangeStartCounts {
   private readonly sums: Int32Array;
 
   constructor(private readonly begins: readonly number[]) {
@@ -44,16 +46,18 @@ class Counts {
   }
 
   add(from: number): void {
-    for (let at = this.placeOf(from); at < this.sums.length; at += at & -at) this.sums[at]! += 1;
+    for (let index = this.placeOf(from); index < this.sums.length; index += index & -index)
+      this.sums[index]! += 1;
   }
 
   upTo(slot: number): number {
     let sum = 0;
-    for (let at = this.placeOf(slot); at > 0; at -= at & -at) sum += this.sums[at]!;
+    for (let index = this.placeOf(slot); index > 0; index -= index & -index)
+      sum += this.sums[index]!;
     return sum;
   }
 
-  /** How many begin no later than here. */
+  /** Returns the number of range starts at or before `slot`. */
   private placeOf(slot: number): number {
     let [low, high] = [0, this.begins.length];
     while (low < high) {
@@ -65,39 +69,46 @@ class Counts {
   }
 }
 
-/** What an acceptor said of all slots. */
-interface Said {
-  /** Promises that leave slots out. */
-  readonly promises: Counts;
-  /** How often it said what it had promised, and the lowest of that. */
+/** A summary of one acceptor's multi-slot events. */
+interface AcceptorSummary {
+  /** The promises whose floor leaves out some slots. */
+  readonly promises: RangeStartCounts;
+  /**
+   * How many restart and state events reported a promised ballot, and the lowest ballot that they
+   * reported.
+   */
   claims: number;
   lowest: Ballot;
 }
 
 export type Tests = readonly (readonly [rule: string, times: number])[];
 
-/** The events from some place on that are of many slots: they are added from the last one back. */
+/** Summarizes a suffix of the multi-slot events. Events are added from the last one backwards. */
 export class LaterEvents {
-  private readonly owned: Counts;
-  private readonly said: ReadonlyMap<string, Said>;
+  private readonly owned: RangeStartCounts;
+  private readonly said: ReadonlyMap<string, AcceptorSummary>;
   private readonly opened = new Set<Ballot>();
   private lowest: Ballot = Infinity;
-  /** From this slot on they say something that must be looked at. */
+  /** Slots from this one on cannot skip the events. */
   private open = Infinity;
 
-  /** `events`: those that may be added. `isLast`: the slots are not told of them afterwards; else what a stop may swallow is judged by what was complete then. */
+  /**
+   * `events` are all events that may be added. `isLast` is true if the slots will not receive them
+   * later. Otherwise crashes and restarts cannot be skipped, because the votes that they may hide
+   * depend on what was complete at the time.
+   */
   constructor(
     private readonly terms: LiveTerms,
     private readonly knowsVotes: boolean,
     private readonly isLast: boolean,
     events: readonly Broad[],
   ) {
-    const begins = [...new Set(events.map(({ from }) => from))].sort((one, other) => one - other);
-    this.owned = new Counts(begins);
+    const startSlots = [...new Set(events.map(({ from }) => from))].sort((a, b) => a - b);
+    this.owned = new RangeStartCounts(startSlots);
     this.said = new Map(
       terms.acceptors.map((id) => [
         id,
-        { promises: new Counts(begins), claims: 0, lowest: Infinity },
+        { promises: new RangeStartCounts(startSlots), claims: 0, lowest: Infinity },
       ]),
     );
   }
@@ -132,16 +143,19 @@ export class LaterEvents {
     event: TraceEvent & { readonly kind: 'restart' | 'state' },
     ballots: readonly Ballot[],
   ): void {
-    const said = this.said.get(event.at);
-    if (said === undefined) return;
-    const isForgetful = event.kind === 'restart' && this.terms.header.durable === 'none';
-    if (event.votes !== undefined || isForgetful) this.open = 0;
+    const summary = this.said.get(event.at);
+    if (summary === undefined) return;
+    const losesState = event.kind === 'restart' && this.terms.header.durable === 'none';
+    if (event.votes !== undefined || losesState) this.open = 0;
     if (event.promised === undefined) return;
-    said.claims += 1;
-    said.lowest = Math.min(said.lowest, isNone(event.promised) ? 0 : ballots[0]!);
+    summary.claims += 1;
+    summary.lowest = Math.min(summary.lowest, isNone(event.promised) ? 0 : ballots[0]!);
   }
 
-  /** How often they put rules to the test in this slot, which none of them names; null if something may be wrong. */
+  /**
+   * Returns the rule coverage that the events add in a slot that they do not name, or null if they
+   * may cause a violation there.
+   */
   testsIn(slot: number, { shape: { state, assumed }, own: { known } }: Standing): Tests | null {
     if (
       slot >= this.open ||
@@ -149,29 +163,29 @@ export class LaterEvents {
       this.lowest < ballotOf(known, assumed)
     )
       return null;
-    let [covered, remembered] = [0, 0];
+    let [coversSlotsCount, restartCount] = [0, 0];
     for (const [
       acceptor,
       {
         history: { promises, votes },
       },
     ] of state.acceptors.entries()) {
-      const said = this.said.get(this.terms.acceptors[acceptor]!)!;
+      const summary = this.said.get(this.terms.acceptors[acceptor]!)!;
       const hasVoted = votes.length > 0;
-      if (hasVoted && this.knowsVotes) covered += said.promises.upTo(slot);
-      if (said.claims === 0) continue;
-      const needed =
+      if (hasVoted && this.knowsVotes) coversSlotsCount += summary.promises.upTo(slot);
+      if (summary.claims === 0) continue;
+      const requiredBallot =
         state.foundations.length > 0
           ? known.at(-1)!
           : ballotOf(known, promises.at(-1)?.ballot ?? 0);
-      if (said.lowest < needed) return null;
-      if (hasVoted || promises.length > 0) remembered += said.claims;
+      if (summary.lowest < requiredBallot) return null;
+      if (hasVoted || promises.length > 0) restartCount += summary.claims;
     }
-    if (covered > 0 && state.chosen.length === 0) return null;
+    if (coversSlotsCount > 0 && state.chosen.length === 0) return null;
     return [
       ['ballot-owned', this.owned.upTo(slot)],
-      ['promise-covers-slots', covered],
-      ['restart-remembers', remembered],
+      ['promise-covers-slots', coversSlotsCount],
+      ['restart-remembers', restartCount],
     ];
   }
 }

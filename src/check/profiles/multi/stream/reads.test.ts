@@ -10,15 +10,15 @@ const returned = (at: string, slot: number): TraceEvent => ({
   slot,
   value: 'x',
 });
-const begins = (at: string, op?: string): TraceEvent => ({
+const readStart = (at: string, op?: string): TraceEvent => ({
   at,
   kind: 'read',
   ...(op !== undefined && { op }),
 });
-const finds = (at: string, upto: number, op?: string): TraceEvent =>
-  ({ ...begins(at, op), upto }) as TraceEvent;
+const readEnd = (at: string, upto: number, op?: string): TraceEvent =>
+  ({ ...readStart(at, op), upto }) as TraceEvent;
 
-function staleIn(
+function findStaleReads(
   events: readonly TraceEvent[],
   isInOrder = true,
 ): { line: number; because: readonly number[] }[] {
@@ -34,43 +34,49 @@ function staleIn(
     .map(({ line, because }) => ({ line, because }));
 }
 
-describe('reads from the state of a node [read-is-fresh]', () => {
-  it('are stale without a slot of which a client had been told before', () => {
-    expect(staleIn([returned('p1', 7), begins('l1'), finds('l1', 6)])).toEqual([
+describe('local reads [read-is-fresh]', () => {
+  it('reports a read that misses a slot which a client observed before it began', () => {
+    expect(findStaleReads([returned('p1', 7), readStart('l1'), readEnd('l1', 6)])).toEqual([
       { line: 4, because: [2, 3] },
     ]);
-    expect(staleIn([returned('p1', 7), begins('l1'), finds('l1', 7)])).toEqual([]);
+    expect(findStaleReads([returned('p1', 7), readStart('l1'), readEnd('l1', 7)])).toEqual([]);
   });
 
-  it('may lack what was told after they began, or only decided', () => {
-    expect(staleIn([begins('l1'), returned('p1', 7), finds('l1', 6)])).toEqual([]);
+  it('allows a read to miss slots that were observed after it began, or only decided', () => {
+    expect(findStaleReads([readStart('l1'), returned('p1', 7), readEnd('l1', 6)])).toEqual([]);
     expect(
-      staleIn([{ at: 'l2', kind: 'decided', slot: 7, value: 'x' }, begins('l1'), finds('l1', 6)]),
+      findStaleReads([
+        { at: 'l2', kind: 'decided', slot: 7, value: 'x' },
+        readStart('l1'),
+        readEnd('l1', 6),
+      ]),
     ).toEqual([]);
   });
 
-  it('may not find less than a read before them', () => {
-    expect(staleIn([begins('l1'), finds('l1', 7), begins('l2'), finds('l2', 6)])).toEqual([
-      { line: 5, because: [3, 4] },
-    ]);
+  it('reports a read that returns an older state than an earlier read', () => {
+    expect(
+      findStaleReads([readStart('l1'), readEnd('l1', 7), readStart('l2'), readEnd('l2', 6)]),
+    ).toEqual([{ line: 5, because: [3, 4] }]);
   });
 
-  it('are told apart by their names, and begin where a client or a node says so', () => {
+  it('matches the start and end of a read by operation id, and skips reads without a start', () => {
     expect(
-      staleIn([
-        begins('l1', 'a'),
+      findStaleReads([
+        readStart('l1', 'a'),
         returned('p1', 7),
-        begins('p2', 'b'),
-        finds('l1', 6, 'a'),
-        finds('l1', 6, 'b'),
+        readStart('p2', 'b'),
+        readEnd('l1', 6, 'a'),
+        readEnd('l1', 6, 'b'),
       ]),
     ).toEqual([{ line: 6, because: [3, 4] }]);
-    expect(staleIn([returned('p1', 7), finds('l1', 6)])).toEqual([]);
+    expect(findStaleReads([returned('p1', 7), readEnd('l1', 6)])).toEqual([]);
   });
 
-  it('are held against what their own node had told, where there is no order between nodes', () => {
-    expect(staleIn([returned('p1', 7), begins('l1'), finds('l1', 6)], false)).toEqual([]);
-    expect(staleIn([returned('p1', 7), begins('p1'), finds('p1', 6)], false)).toEqual([
+  it("compares a read only with its own node's responses in per-node traces", () => {
+    expect(findStaleReads([returned('p1', 7), readStart('l1'), readEnd('l1', 6)], false)).toEqual(
+      [],
+    );
+    expect(findStaleReads([returned('p1', 7), readStart('p1'), readEnd('p1', 6)], false)).toEqual([
       { line: 4, because: [2, 3] },
     ]);
   });

@@ -1,23 +1,29 @@
-/** Reads that nodes answer from their own state: a log says up to which slot it went, and what clients had been told of when the read began. */
+/**
+ * Checks local reads for staleness. A read must include every slot that a client had observed
+ * before the read began.
+ */
 import { readIsFresh } from '../../../../../model/rules/log-rules.js';
 import type { ReadEvent, ReturnedEvent } from '../../../../trace/wire/wire.js';
 import type { Bench } from '../../../rules/context.js';
 import { checkRule } from '../../../rules/context.js';
 
-/** The highest slot of which a client was told, and the line that says so. */
-interface Told {
+/** The highest slot that a client has observed, and the line that shows it. */
+interface ObservedSlot {
   readonly slot: number;
   readonly line: number;
 }
 
-const NOTHING: Told = { slot: -1, line: 0 };
+const NOTHING_OBSERVED: ObservedSlot = { slot: -1, line: 0 };
 
 export class Reads {
-  /** By node where only its own lines have an order; otherwise of all. */
-  private readonly told = new Map<string, Told>();
-  private readonly begun = new Map<string, { readonly line: number; readonly told: Told }>();
+  /** Keyed by node in per-node traces, and by the empty string in totally ordered ones. */
+  private readonly told = new Map<string, ObservedSlot>();
+  private readonly begun = new Map<
+    string,
+    { readonly line: number; readonly told: ObservedSlot }
+  >();
 
-  /** `isInOrder`: lines of different nodes are in real order. */
+  /** `isInOrder` is true if events of different nodes are in real-time order. */
   constructor(
     private readonly bench: Bench,
     private readonly isInOrder: boolean,
@@ -25,21 +31,21 @@ export class Reads {
 
   see(event: ReadEvent | ReturnedEvent, line: number): void {
     const { at, kind, op } = event;
-    const where = this.isInOrder ? '' : at;
+    const scope = this.isInOrder ? '' : at;
     if (kind === 'returned') {
-      if (event.slot !== undefined) this.tell(where, { slot: Number(event.slot), line });
+      if (event.slot !== undefined) this.tell(scope, { slot: Number(event.slot), line });
       return;
     }
-    const read = op === undefined ? `at ${at}` : `op ${op} ${where}`;
+    const readKey = op === undefined ? `at ${at}` : `op ${op} ${scope}`;
     if (event.upto === undefined) {
-      this.begun.set(read, { line, told: this.told.get(where) ?? NOTHING });
+      this.begun.set(readKey, { line, told: this.told.get(scope) ?? NOTHING_OBSERVED });
       return;
     }
     const upto = Number(event.upto);
-    const begun = this.begun.get(read);
-    this.begun.delete(read);
-    if (begun !== undefined) {
-      const { slot } = begun.told;
+    const pendingRead = this.begun.get(readKey);
+    this.begun.delete(readKey);
+    if (pendingRead !== undefined) {
+      const { slot } = pendingRead.told;
       checkRule(
         this.bench,
         'read-is-fresh',
@@ -51,15 +57,16 @@ export class Reads {
           at,
           got: `read: the state after slot ${upto}`,
           expected: `slot ${slot} as well`,
-          because: [begun.told.line, begun.line],
+          because: [pendingRead.told.line, pendingRead.line],
         }),
       );
     }
-    // Whoever reads after this one may not find less.
-    this.tell(where, { slot: upto, line });
+    // Later reads must not return an older state than this one.
+    this.tell(scope, { slot: upto, line });
   }
 
-  private tell(where: string, told: Told): void {
-    if (told.slot > (this.told.get(where) ?? NOTHING).slot) this.told.set(where, told);
+  private tell(scope: string, observed: ObservedSlot): void {
+    if (observed.slot > (this.told.get(scope) ?? NOTHING_OBSERVED).slot)
+      this.told.set(scope, observed);
   }
 }

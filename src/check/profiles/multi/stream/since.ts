@@ -1,4 +1,6 @@
-/** The slots that a header's `since` excludes: they began before the log did, and are not checked. */
+/**
+ * The slots that a header's `since` excludes. They began before the trace did, and are not checked.
+ */
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import { NO_BALLOTS } from '../slots/own-ballots.js';
 import { SlotPages } from '../slots/slot-pages.js';

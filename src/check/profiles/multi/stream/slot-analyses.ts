@@ -14,14 +14,20 @@ export interface SlotAnalysis extends Analysis {
 
 export interface SlotAnalyses {
   readonly analyses: readonly SlotAnalysis[];
-  /** The outcome of the search for hidden events: that of the last searched slot, with the steps of all. */
+  /**
+   * The outcome of the search for unlogged events in the last searched slot, with the total steps
+   * of all slots.
+   */
   readonly explanation: Explanation | undefined;
 }
 
-/** The slots share one budget for the impact search and one for the search for hidden events. */
+/**
+ * Analyses each slot. The slots share one budget for the impact search and one for the search for
+ * unlogged events.
+ */
 export function analyzeSlots(
   slots: readonly SlotTrace[],
-  searched: ReadonlySet<number>,
+  searchedSlots: ReadonlySet<number>,
   visibility: Visibility,
   options: DecisionOptions & { readonly explorations: Explorations },
 ): SlotAnalyses {
@@ -31,55 +37,68 @@ export function analyzeSlots(
     const analysis = analyzeDecision(trace, {
       ...options,
       visibility: { ...visibility, slot },
-      searches: searched.has(slot) && outcome === 'found',
+      searches: searchedSlots.has(slot) && outcome === 'found',
       maxSteps: (options.maxSteps ?? MAX_STEPS) - steps,
       ...(unexplained !== undefined && { unexplained }),
     });
     // One counterexample settles the verdict.
     if (analysis.impact === 'counterexample') options.explorations.left = 0;
-    const own = analysis.explanation;
-    if (own !== undefined)
+    const slotExplanation = analysis.explanation;
+    if (slotExplanation !== undefined)
       explanation = {
-        ...own,
-        steps: steps + own.steps,
-        hidden: [...new Set([...hidden, ...own.hidden])],
-        ...(own.outcome !== 'found' && { slot }),
+        ...slotExplanation,
+        steps: steps + slotExplanation.steps,
+        hidden: [...new Set([...hidden, ...slotExplanation.hidden])],
+        ...(slotExplanation.outcome !== 'found' && { slot }),
       };
-    return inSlot(analysis, slot, unnamed);
+    return toSlotAnalysis(analysis, slot, unnamed);
   });
   return { analyses, explanation };
 }
 
-function inSlot(analysis: Analysis, slot: number, unnamed: ReadonlySet<number>): SlotAnalysis {
+function toSlotAnalysis(
+  analysis: Analysis,
+  slot: number,
+  implicitPromiseLines: ReadonlySet<number>,
+): SlotAnalysis {
   const { findings, first, consequence, unresolved } = analysis;
-  const here = new Map(
-    findings.filter(isOfSlot).map((finding) => [finding, placed(finding, slot, unnamed)]),
+  const slotFindings = new Map(
+    findings
+      .filter(isOfSlot)
+      .map((finding) => [finding, placed(finding, slot, implicitPromiseLines)]),
   );
   return {
     ...analysis,
     slot,
-    findings: [...here.values()],
-    first: first && here.get(first),
+    findings: [...slotFindings.values()],
+    first: first && slotFindings.get(first),
     consequence: consequence && {
       ...consequence,
-      finding: here.get(consequence.finding) ?? consequence.finding,
+      finding: slotFindings.get(consequence.finding) ?? consequence.finding,
     },
     unresolved: unresolved
       .filter(({ finding }) => isOfSlot(finding))
-      .map((each) => ({ ...each, finding: placed(each.finding, slot, unnamed) })),
+      .map((entry) => ({ ...entry, finding: placed(entry.finding, slot, implicitPromiseLines) })),
   };
 }
 
-/** These are checked for the log as a whole: for its nodes, its header and its configurations. */
+/** Returns false for the rules that are checked once for the whole trace rather than per slot. */
 export const isOfSlot = ({ rule }: Finding): boolean =>
   rule !== 'down-is-silent' && rule !== 'quorums-intersect';
 
-/** A promise for many slots that does not name this one reports no vote in it. */
-export const placed = (finding: Finding, slot: number, unnamed: ReadonlySet<number>): Finding => ({
+/**
+ * Attaches the slot to a finding. If a multi-slot promise omits the slot's vote, the violated rule
+ * is `promise-covers-slots`.
+ */
+export const placed = (
+  finding: Finding,
+  slot: number,
+  implicitPromiseLines: ReadonlySet<number>,
+): Finding => ({
   ...finding,
   slot,
   rule:
-    finding.rule === 'promise-reports-highest-vote' && unnamed.has(finding.line)
+    finding.rule === 'promise-reports-highest-vote' && implicitPromiseLines.has(finding.line)
       ? 'promise-covers-slots'
       : finding.rule,
 });

@@ -1,4 +1,7 @@
-/** Values that a log knows of without a slot: what was proposed for whichever, and what does nothing. */
+/**
+ * Tracks trace-wide facts of a replicated log: values proposed without a slot, the no-op value, and
+ * trimmed slots.
+ */
 import { LimitError } from '../../../../base/base.js';
 import type { TraceHeader } from '../../../../trace/wire/wire.js';
 import { keyOfValue } from '../slots/live-terms.js';
@@ -6,11 +9,11 @@ import { CUT_HINT, LOG_LIMITS } from '../slots/limits.js';
 import type { SlotPages } from '../slots/slot-pages.js';
 import type { Shapes } from '../slots/slot-states.js';
 
-/** Slots of which nothing may be known. */
-const MAX_LOOKED = 100_000;
+/** Bounds the scan of a gap in which slots may have no events. */
+const MAX_SCANNED_SLOTS = 100_000;
 
 export class LogValues {
-  /** The key of the value that does nothing, if there is one. */
+  /** The key of the no-op value, if the header names one. */
   readonly noop: string | undefined;
   private readonly proposed = new Set<string>();
 
@@ -18,32 +21,34 @@ export class LogValues {
     this.noop = noop === undefined ? undefined : keyOfValue(noop);
   }
 
-  /** Somebody proposed it, or nobody has to. */
+  /**
+   * Returns true if a client proposed the value, or if it is the no-op, which needs no proposal.
+   */
   readonly wasProposed = (key: string): boolean => key === this.noop || this.proposed.has(key);
 
   /**
-   * True if what is decided in all these slots is to do nothing, or may be: not all that is chosen need be in the log. Slots up to
-   * `forgotten` are passed over, and those of which nothing can be told (null).
+   * Returns true if every slot in [from, to) decided a no-op or, unless `areVotesComplete`, may
+   * have. Dropped slots and slots with unknown values are skipped.
    */
   isNothing(
     from: number,
     to: number,
-    forgotten: number,
-    knowsAll: boolean,
-    settledIn: (slot: number) => readonly string[] | null,
+    droppedUpTo: number,
+    areVotesComplete: boolean,
+    settledValuesIn: (slot: number) => readonly string[] | null,
   ): boolean {
     const { noop } = this;
     if (noop === undefined) return false;
-    const end = knowsAll ? to : Math.min(to, from + MAX_LOOKED);
-    for (let slot = Math.max(from, forgotten + 1); slot < end; slot++) {
-      const settled = settledIn(slot);
-      if (settled !== null && (settled.length === 0 ? knowsAll : !settled.includes(noop)))
+    const end = areVotesComplete ? to : Math.min(to, from + MAX_SCANNED_SLOTS);
+    for (let slot = Math.max(from, droppedUpTo + 1); slot < end; slot++) {
+      const settled = settledValuesIn(slot);
+      if (settled !== null && (settled.length === 0 ? areVotesComplete : !settled.includes(noop)))
         return false;
     }
     return true;
   }
 
-  /** Throws LimitError if there are too many. */
+  /** Records a client's proposal. Throws LimitError if there are too many. */
   propose(value: unknown): void {
     this.proposed.add(keyOfValue(value));
     if (this.proposed.size > LOG_LIMITS.proposed)
@@ -55,16 +60,19 @@ export class LogValues {
   }
 }
 
-/** The slots in which something was proposed that nobody put forward, and is not settled: when it was, that was judged. */
+/**
+ * Yields the slots in which a leader proposed a value that no client did. Chosen and decided values
+ * are skipped, because they were checked at that time.
+ */
 export function* madeUpIn(
   pages: SlotPages,
-  shapes: Shapes,
+  stateCache: Shapes,
   { wasProposed }: LogValues,
 ): Generator<number> {
   for (const slot of pages.slots()) {
-    const id = pages.stateOf(slot);
-    if (id <= 0) continue;
-    const { accepts, settled, proposed } = shapes.of(id - 1).state;
+    const stateId = pages.stateOf(slot);
+    if (stateId <= 0) continue;
+    const { accepts, settled, proposed } = stateCache.of(stateId - 1).state;
     if (
       !accepts.every(
         ({ value }) =>
@@ -77,21 +85,27 @@ export function* madeUpIn(
   }
 }
 
-/** How far the acceptors have trimmed. */
+/** Tracks how far each acceptor has trimmed its log. */
 export class Trims {
   private readonly byNode = new Map<string, number>();
 
-  /** Where the order between nodes is one of several: up to this slot all of them have dropped what they had. */
+  /** For per-node logs: the highest slot that all acceptors have trimmed. */
   goneUpTo = -1;
 
   constructor(private readonly acceptors: readonly string[]) {}
 
-  /** What the node says of the slot it says after all had dropped it, in some order that the log allows. */
+  /**
+   * Returns true if, in some valid order, the node's event comes after all acceptors have trimmed
+   * the slot.
+   */
   isGone(at: string, slot: number): boolean {
     return slot <= this.goneUpTo && slot <= (this.byNode.get(at) ?? -1);
   }
 
-  /** The last slot that all of them have dropped, now that this one dropped all up to `upto`; -1 if there is none. */
+  /**
+   * Records an acceptor's trim, and returns the highest slot that all acceptors have trimmed, or
+   * -1.
+   */
   trim(at: string, upto: number): number {
     this.byNode.set(at, Math.max(upto, this.byNode.get(at) ?? -1));
     return Math.min(...this.acceptors.map((acceptor) => this.byNode.get(acceptor) ?? -1));

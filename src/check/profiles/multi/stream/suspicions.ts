@@ -7,8 +7,8 @@ import type { Suspicion } from '../slots/limits.js';
 import { LOG_LIMITS } from '../slots/limits.js';
 import type { Step } from '../slots/slot-states.js';
 
-/** Rules whose violation lies in the logged events themselves, whatever else is missing. */
-const CONTRADICTIONS: ReadonlySet<string> = new Set([
+/** The rules whose violation lies in the logged events themselves, whatever else is missing. */
+const CONTRADICTION_RULES: ReadonlySet<string> = new Set([
   'agreement',
   'decision-stable',
   'one-value-per-ballot',
@@ -17,12 +17,12 @@ const CONTRADICTIONS: ReadonlySet<string> = new Set([
   'configuration-of-slot',
 ]);
 
-type Suspects = Pick<Step, 'suspects' | 'isCertain'> & Partial<Pick<Step, 'to'>>;
+type SuspectTransition = Pick<Step, 'suspects' | 'isCertain'> & Partial<Pick<Step, 'to'>>;
 
 export class Suspicions {
-  /** For each slot, the first line and rule of those that matter most. */
+  /** Each slot's first candidate for a safety rule, or else its first candidate. */
   readonly bySlot = new Map<number, Suspicion>();
-  /** Increases whenever a slot becomes suspicious, or suspicious in a new way. */
+  /** Increases whenever a slot gets its first candidate or a further one for a safety rule. */
   changes = 0;
   private readonly histories = new Map<string, number>();
 
@@ -32,36 +32,38 @@ export class Suspicions {
   ) {}
 
   /**
-   * Returns true if the slot needs no further monitoring. A missing prerequisite may be in a blind
-   * spot, so such a slot is still monitored for contradictions. `ballots`: those of the slot.
+   * Records a candidate, and returns true if the slot needs no further monitoring. If a missing
+   * prerequisite may be in a blind spot, the slot is still monitored for contradictions. `ballots`
+   * are the slot's ballots.
    */
   add(
     slot: number,
     line: number,
-    { suspects, isCertain, to }: Suspects,
+    { suspects, isCertain, to }: SuspectTransition,
     ballots: readonly Ballot[] = [],
   ): boolean {
     const rule = suspects[0]!;
     const isSerious = isOfSafety(ruleNamed(rule).severity);
-    const known = this.bySlot.get(slot);
-    if (known === undefined && this.bySlot.size >= LOG_LIMITS.suspicions && !isSerious)
+    const previous = this.bySlot.get(slot);
+    if (previous === undefined && this.bySlot.size >= LOG_LIMITS.suspicions && !isSerious)
       return false;
     const mayBeUnresolved =
-      this.spots?.mayExist === true && !suspects.some((each) => CONTRADICTIONS.has(each));
+      this.spots?.mayExist === true &&
+      !suspects.some((suspectedRule) => CONTRADICTION_RULES.has(suspectedRule));
     const isViolation = isSerious && !mayBeUnresolved;
     const history = mayBeUnresolved
-      ? this.historyId(`${known?.history} ${to?.id} ${suspects.join()} ${ballots.join()}`)
+      ? this.historyId(`${previous?.history} ${to?.id} ${suspects.join()} ${ballots.join()}`)
       : 0;
-    const replaces = known === undefined || (isSerious && !known.isSerious);
-    const first = replaces
+    const replacesPrevious = previous === undefined || (isSerious && !previous.isSerious);
+    const first = replacesPrevious
       ? { slot, line, rule, isSerious, isCertain, epochs: this.configurations.size }
-      : known;
+      : previous;
     this.bySlot.set(slot, {
       ...first,
-      isViolation: isViolation || known?.isViolation === true,
+      isViolation: isViolation || previous?.isViolation === true,
       history,
     });
-    if (replaces || isSerious) this.changes += 1;
+    if (replacesPrevious || isSerious) this.changes += 1;
     return isViolation;
   }
 
@@ -70,12 +72,15 @@ export class Suspicions {
     return this.histories.get(text)!;
   }
 
-  /** A finding under another configuration than the one in force may turn out to be nothing. */
+  /**
+   * Marks candidates as uncertain if the slot's configuration became known only after they were
+   * recorded.
+   */
   review(): void {
     if (!this.configurations.isChanging) return;
-    for (const [slot, suspicion] of this.bySlot) {
-      if (suspicion.isCertain && this.configurations.inForce(slot).order >= suspicion.epochs)
-        this.bySlot.set(slot, { ...suspicion, isCertain: false });
+    for (const [slot, candidate] of this.bySlot) {
+      if (candidate.isCertain && this.configurations.inForce(slot).order >= candidate.epochs)
+        this.bySlot.set(slot, { ...candidate, isCertain: false });
     }
   }
 }

@@ -21,8 +21,8 @@ const header: TraceHeader = {
   source: { implementation: 'by hand' },
 };
 
-/** p1 has x chosen in slot 1, by a1 and a2; then p2 opens ballot 2. */
-const beginning: readonly TraceEvent[] = [
+/** A prefix in which the votes of a1 and a2 choose p1's value x in slot 1. */
+const prefix: readonly TraceEvent[] = [
   { at: 'p1', kind: 'prepare', ballot: 1 },
   { at: 'p1', kind: 'propose', value: 'x' },
   { at: 'p1', kind: 'accept', slot: 1, ballot: 1, value: 'x' },
@@ -34,7 +34,7 @@ const beginning: readonly TraceEvent[] = [
     value: 'x',
   })),
 ];
-const trimmed = (at: string): TraceEvent => ({
+const promiseWithFloor = (at: string): TraceEvent => ({
   at,
   kind: 'promise',
   ballot: 2,
@@ -48,31 +48,31 @@ const propose = (value: string): TraceEvent => ({
   ballot: 2,
   value,
 });
-const learns = (value: string): TraceEvent => ({ at: 'p2', kind: 'chosen', slot: 1, value });
+const chosenEvent = (value: string): TraceEvent => ({ at: 'p2', kind: 'chosen', slot: 1, value });
 
-const judged = (...events: readonly TraceEvent[]): CheckResult =>
+const checkAfterPrefix = (...events: readonly TraceEvent[]): CheckResult =>
   check({
     file: 'log',
     header,
     headerLine: 1,
     warnings: [],
-    events: [...beginning, ...events].map((event, at) => ({ event, line: at + 2 })),
+    events: [...prefix, ...events].map((event, at) => ({ event, line: at + 2 })),
   });
-const outcome = ({ verdict, findings }: CheckResult): string[] => [
+const summarize = ({ verdict, findings }: CheckResult): string[] => [
   verdict,
   ...findings.map(({ rule, slot }) => `${rule} in slot ${slot}`),
 ];
 
-describe('what a leader proposes in a slot that acceptors have trimmed', () => {
-  const [open, silent, telling]: readonly TraceEvent[] = [
+describe('proposals in a slot that acceptors have trimmed', () => {
+  const [prepare, trimmedPromise, fullPromise]: readonly TraceEvent[] = [
     { at: 'p2', kind: 'prepare', ballot: 2 },
-    trimmed('a1'),
+    promiseWithFloor('a1'),
     { at: 'a3', kind: 'promise', ballot: 2, votes: [] },
   ] as const;
 
-  it('a promise with a floor above the slot counts for none, and what that costs needs no vote of whoever has trimmed it [accept-has-quorum]', () => {
-    const result = judged(open, silent, telling, propose('nothing'));
-    expect(outcome(result)).toEqual(['unsafe', 'accept-has-quorum in slot 1']);
+  it("ignores a promise whose floor is above the slot, and avoids that acceptor's vote [accept-has-quorum]", () => {
+    const result = checkAfterPrefix(prepare, trimmedPromise, fullPromise, propose('nothing'));
+    expect(summarize(result)).toEqual(['unsafe', 'accept-has-quorum in slot 1']);
     const consequence = result.consequence?.consequence;
     const voters =
       consequence?.kind === 'disagreement'
@@ -83,27 +83,44 @@ describe('what a leader proposes in a slot that acceptors have trimmed', () => {
     expect(voters.sort()).toEqual(['a2', 'a3']);
   });
 
-  it('where only those could vote, their votes are supposed: nobody forbids them', () => {
-    expect(outcome(judged(open, silent, trimmed('a2'), propose('nothing')))).toEqual([
-      'unsafe',
-      'accept-has-quorum in slot 1',
-    ]);
+  it('uses votes of acceptors that trimmed the slot if the counterexample needs them', () => {
+    expect(
+      summarize(
+        checkAfterPrefix(prepare, trimmedPromise, promiseWithFloor('a2'), propose('nothing')),
+      ),
+    ).toEqual(['unsafe', 'accept-has-quorum in slot 1']);
   });
 
-  it('the value that was chosen is harmless, and no error of a leader that had said that it is chosen', () => {
-    expect(outcome(judged(open, silent, telling, propose('x')))).toEqual([
-      'deviates',
-      'accept-has-quorum in slot 1',
-    ]);
-    expect(outcome(judged(learns('x'), open, silent, telling, propose('x')))).toEqual(['conforms']);
-    expect(outcome(judged(learns('x'), open, silent, telling, propose('nothing')))).toEqual([
-      'unsafe',
-      'accept-has-quorum in slot 1',
-    ]);
+  it('treats proposing the chosen value as harmless, and as valid if the leader logged it as chosen', () => {
+    expect(summarize(checkAfterPrefix(prepare, trimmedPromise, fullPromise, propose('x')))).toEqual(
+      ['deviates', 'accept-has-quorum in slot 1'],
+    );
+    expect(
+      summarize(
+        checkAfterPrefix(chosenEvent('x'), prepare, trimmedPromise, fullPromise, propose('x')),
+      ),
+    ).toEqual(['conforms']);
+    expect(
+      summarize(
+        checkAfterPrefix(
+          chosenEvent('x'),
+          prepare,
+          trimmedPromise,
+          fullPromise,
+          propose('nothing'),
+        ),
+      ),
+    ).toEqual(['unsafe', 'accept-has-quorum in slot 1']);
   });
 
-  it('whoever says so without a quorum of votes knows nothing', () => {
-    const result = judged(learns('y'), open, silent, telling, propose('y'));
+  it('reports a leader that logs a value as chosen without a quorum of votes', () => {
+    const result = checkAfterPrefix(
+      chosenEvent('y'),
+      prepare,
+      trimmedPromise,
+      fullPromise,
+      propose('y'),
+    );
     expect(result.verdict).toBe('unsafe');
     expect(result.findings.map(({ rule }) => rule)).toContain('decision-has-quorum');
   });
