@@ -1,4 +1,4 @@
-/** What acceptors do. */
+/** Checks the events of acceptors in whole-log protocols: promises, votes and restarts. */
 import {
   begins,
   inCommon,
@@ -18,127 +18,143 @@ import { count } from './learners.js';
 import type { Reign } from './reigns.js';
 import { cut, endIn, parting } from './shared-log.js';
 
-export function onPromise(bench: WholeBench, event: PromiseEvent): void {
-  const { stamp, rankOf, endOf } = bench.terms;
-  const node = bench.node(event.at);
+export function onPromise(checkerState: WholeBench, event: PromiseEvent): void {
+  const { stamp, rankOf, endOf } = checkerState.terms;
+  const node = checkerState.node(event.at);
   const ballot = rankOf(event.ballot);
   const end = endIn(node.log, stamp);
   // An empty log is reported as [0, 0], whatever its ballot.
-  const reported =
+  const reportedEnd =
     event.last === undefined || (Number(event.last[1]) === 0 && end.length === 0)
       ? end
       : endOf(event.last);
   const to = event.to ?? '';
-  const got = (): string => `a promise of ${bench.ballot(ballot)}`;
-  const before = node.gave.ballot === ballot && node.gave.to !== '' ? node.gave.to : undefined;
-  const isNew = node.log.length === 0 && node.promised === bench.born;
-  bench.require(promiseIsHighest, { ballot, promised: node.promised }, event, () => ({
+  const describePromise = (): string => `a promise of ${checkerState.ballot(ballot)}`;
+  const previousLeader =
+    node.gave.ballot === ballot && node.gave.to !== '' ? node.gave.to : undefined;
+  const isNew = node.log.length === 0 && node.promised === checkerState.born;
+  checkerState.require(promiseIsHighest, { ballot, promised: node.promised }, event, () => ({
     expected: 'no promise below an earlier one',
-    got: got(),
+    got: describePromise(),
   }));
   if (to !== '')
-    bench.require(onePromisePerBallot, { to, before }, event, () => ({
-      expected: `a promise to ${before ?? 'one leader'}, or none`,
-      got: `${got()} to ${to}`,
+    checkerState.require(onePromisePerBallot, { to, before: previousLeader }, event, () => ({
+      expected: `a promise to ${previousLeader ?? 'one leader'}, or none`,
+      got: `${describePromise()} to ${to}`,
     }));
   if (event.last !== undefined) {
-    const isTrue = bench.require(promiseReportsLog, { reported, end }, event, () => ({
-      expected: isNew
-        ? 'the end of its log (if it had one before this log began, a restart that says so comes first)'
-        : 'the end of its log',
-      got: `${got()} with another one`,
-    }));
-    // Where the node's votes may be unlogged, its report is all that is known of its log.
-    if (!isTrue && (bench.wasUnresolved || !bench.kinds.has('accepted')))
-      node.log = bench.logNamed(reported, node.log);
+    const isAccurate = checkerState.require(
+      promiseReportsLog,
+      { reported: reportedEnd, end },
+      event,
+      () => ({
+        expected: isNew
+          ? 'the end of its log (if it had one before this log began, a restart that says so comes first)'
+          : 'the end of its log',
+        got: `${describePromise()} with another one`,
+      }),
+    );
+    // If the node's votes may be unlogged, its report is all that is known about its log.
+    if (!isAccurate && (checkerState.wasUnresolved || !checkerState.kinds.has('accepted')))
+      node.log = checkerState.logNamed(reportedEnd, node.log);
   }
   if (ballot >= node.promised)
-    Object.assign(node, { promised: ballot, gave: { ballot, to: before ?? to } });
-  bench.reigns.of(ballot).promises.set(`${event.at} ${to}`, {
+    Object.assign(node, { promised: ballot, gave: { ballot, to: previousLeader ?? to } });
+  checkerState.reigns.of(ballot).promises.set(`${event.at} ${to}`, {
     node: event.at,
     to,
-    last: reported,
-    log: bench.logNamed(reported, node.log),
+    last: reportedEnd,
+    log: checkerState.logNamed(reportedEnd, node.log),
   });
 }
 
-export function onAccepted(bench: WholeBench, event: AcceptedEvent): void {
-  const { stamp, rankOf } = bench.terms;
-  const node = bench.node(event.at);
-  const reign = bench.reigns.of(rankOf(event.ballot));
-  const [upto, { ballot }] = [Number(event.upto), reign];
-  const vote = (): string => `a vote in ${bench.ballot(ballot)} for ${upto} entries`;
-  bench.require(voteKeepsPromise, { ballot, promised: node.promised }, event, () => ({
-    expected: `no vote below ${bench.ballot(node.promised)}`,
-    got: vote(),
+export function onAccepted(checkerState: WholeBench, event: AcceptedEvent): void {
+  const { stamp, rankOf } = checkerState.terms;
+  const node = checkerState.node(event.at);
+  const ballotState = checkerState.reigns.of(rankOf(event.ballot));
+  const [upto, { ballot }] = [Number(event.upto), ballotState];
+  const describeVote = (): string => `a vote in ${checkerState.ballot(ballot)} for ${upto} entries`;
+  checkerState.require(voteKeepsPromise, { ballot, promised: node.promised }, event, () => ({
+    expected: `no vote below ${checkerState.ballot(node.promised)}`,
+    got: describeVote(),
   }));
   node.promised = Math.max(node.promised, ballot);
-  if (!bench.kinds.has('accept')) suppose(bench, reign, upto);
+  if (!checkerState.kinds.has('accept')) suppose(checkerState, ballotState, upto);
   if (
-    !bench.require(
+    !checkerState.require(
       voteHasAccept,
-      { upto, log: reign.log && { runs: [], length: reign.log.length } },
+      { upto, log: ballotState.log && { runs: [], length: ballotState.log.length } },
       event,
-      () => ({ expected: 'a vote for what the leader has', got: vote() }),
+      () => ({ expected: 'a vote for what the leader has', got: describeVote() }),
     )
   ) {
-    if (!bench.wasUnresolved) {
-      takeUnknown(bench, event, reign);
+    if (!checkerState.wasUnresolved) {
+      recordUnknownEntries(checkerState, event, ballotState);
       return;
     }
-    suppose(bench, reign, upto);
+    suppose(checkerState, ballotState, upto);
   }
-  const leaders = cut(reign.log!, upto);
-  // In Raft a follower keeps what is longer and the same; the others keep only what they have of this very ballot.
-  const keeps =
-    begins(...parting(leaders, node.log)) && (stamp === 'entry' || node.follows === ballot);
-  const log = keeps ? node.log : leaders;
+  const leaderPrefix = cut(ballotState.log!, upto);
+  // A Raft follower keeps a longer log that matches the leader's. In the other protocols it does so
+  // only within the same ballot.
+  const keepsOwnLog =
+    begins(...parting(leaderPrefix, node.log)) && (stamp === 'entry' || node.follows === ballot);
+  const log = keepsOwnLog ? node.log : leaderPrefix;
   const length = event.last === undefined ? log.length : Number(event.last);
-  const kept = keeps
+  const requiredLength = keepsOwnLog
     ? log.length
     : stamp === 'entry'
       ? 0
-      : inCommon(...parting(node.log, reign.log!));
-  bench.require(voteKeepsLog, { length, kept }, event, () => ({
-    expected: `a log of at least ${kept} entries`,
-    got: `${vote()}, with a log of ${length}`,
-    because: [bench.chosen.line],
+      : inCommon(...parting(node.log, ballotState.log!));
+  checkerState.require(voteKeepsLog, { length, kept: requiredLength }, event, () => ({
+    expected: `a log of at least ${requiredLength} entries`,
+    got: `${describeVote()}, with a log of ${length}`,
+    because: [checkerState.chosen.line],
   }));
   node.log = cut(log, length);
   node.follows = ballot;
-  node.voted = keeps && node.voted.length > upto ? cut(node.voted, length) : cut(leaders, length);
-  // What a log of an older ballot has is a copy, and no vote.
-  if (endIn(leaders, stamp).ballot === ballot) count(bench, event, reign, upto);
+  node.voted =
+    keepsOwnLog && node.voted.length > upto ? cut(node.voted, length) : cut(leaderPrefix, length);
+  // A log that still ends in an older ballot holds copies of the entries, which do not count as
+  // votes.
+  if (endIn(leaderPrefix, stamp).ballot === ballot) count(checkerState, event, ballotState, upto);
 }
 
-/** It has what its leader has not: nobody knows what that is. */
-function takeUnknown(bench: WholeBench, event: AcceptedEvent, reign: Reign): void {
-  const node = bench.node(event.at);
+/**
+ * Handles a vote for entries that the leader does not have, by giving the node a log that matches
+ * no other.
+ */
+function recordUnknownEntries(
+  checkerState: WholeBench,
+  event: AcceptedEvent,
+  ballotState: Reign,
+): void {
+  const node = checkerState.node(event.at);
   const upto = Number(event.upto);
   node.log = {
-    ...bench.logs.ledBy(reign.ballot, cut(reign.log ?? node.log, upto), 2),
+    ...checkerState.logs.ledBy(ballotState.ballot, cut(ballotState.log ?? node.log, upto), 2),
     length: upto,
   };
-  node.follows = reign.ballot;
-  if (reign.log !== undefined) count(bench, event, reign, upto);
+  node.follows = ballotState.ballot;
+  if (ballotState.log !== undefined) count(checkerState, event, ballotState, upto);
 }
 
-export function onRestart(bench: WholeBench, event: RestartEvent): void {
-  const { terms, logs } = bench;
-  const told = event.log && logs.of(event.log.map(terms.endOf));
-  const node = bench.node(event.at, told);
-  const log = told ?? node.log;
+export function onRestart(checkerState: WholeBench, event: RestartEvent): void {
+  const { terms, logs } = checkerState;
+  const reportedLog = event.log && logs.of(event.log.map(terms.endOf));
+  const node = checkerState.node(event.at, reportedLog);
+  const log = reportedLog ?? node.log;
   const promised =
     event.promised === undefined
       ? node.promised
       : Array.isArray(event.promised) && event.promised.length === 0
         ? NO_BALLOT
         : terms.rankOf(event.promised);
-  const [voted, back] = parting(node.voted, log);
-  bench.require(
+  const [voted, recovered] = parting(node.voted, log);
+  checkerState.require(
     restartRemembersLog,
     {
-      log: back,
+      log: recovered,
       voted,
       end: endIn(log, terms.stamp),
       votedEnd: endIn(node.voted, terms.stamp),
@@ -152,5 +168,5 @@ export function onRestart(bench: WholeBench, event: RestartEvent): void {
       isDefinite: promised < node.promised,
     }),
   );
-  Object.assign(node, { log, voted: cut(node.voted, inCommon(voted, back)), promised });
+  Object.assign(node, { log, voted: cut(node.voted, inCommon(voted, recovered)), promised });
 }

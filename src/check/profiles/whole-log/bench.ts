@@ -1,4 +1,8 @@
-/** What is known at a line of a log, and what was found: acceptors.ts, leaders.ts and learners.ts judge by it, and tell it what happened, right or wrong. */
+/**
+ * The checker state of a whole-log trace at the current line, with the findings so far.
+ * acceptors.ts, leaders.ts and learners.ts check each event against it and then apply the event,
+ * valid or not.
+ */
 import type { Guard } from '../../../../model/guard.js';
 import { allows, blockedBy } from '../../../../model/guard.js';
 import type { AcceptorSet } from '../../../../model/quorum.js';
@@ -19,24 +23,30 @@ import { NEEDS, WholeTerms } from './terms.js';
 
 export interface Node {
   promised: Ballot;
-  /** Whom it gave its last promise; empty: anybody. */
+  /** The node's last promise and the leader that received it. An empty `to` means any leader. */
   gave: { readonly ballot: Ballot; readonly to: string };
   log: SharedLog;
-  /** As much of it as others may have counted. */
+  /** The prefix of the node's log that other nodes may have counted as votes. */
   voted: SharedLog;
-  /** The ballot whose leader it took over last. */
+  /** The ballot whose leader's log the node adopted last. */
   follows: Ballot;
-  /** What it had before its first line. Whether that was decided is not in this trace. */
+  /**
+   * The node's log before its first event. The trace does not show whether those entries were
+   * decided.
+   */
   readonly begun: SharedLog;
 }
 
-/** `lacks`: kinds of which there had been no line yet. If none ever comes, the rule was not put to the test. */
+/**
+ * A whole-log finding. `missingKinds` are the event kinds that the rule needs and that had not
+ * occurred yet; if none ever occurs, the finding is dropped.
+ */
 export type WholeFinding = Finding & { readonly lacks: readonly string[] };
 
-/** What is told of a broken rule. */
-type Told = Pick<Finding, 'expected' | 'got'> & {
+/** The details of a rule violation. */
+type ViolationDetails = Pick<Finding, 'expected' | 'got'> & {
   readonly because?: readonly number[];
-  /** Of a rule that asks for a quorum: the acceptors that do count. */
+  /** For a rule that requires a quorum: the acceptors that do count. */
   readonly counted?: AcceptorSet;
   /** True if the finding follows from logged fields alone, so that no missing event can explain it. */
   readonly isDefinite?: boolean;
@@ -49,8 +59,8 @@ export interface LoggedLength {
   readonly line: number;
 }
 
-/** So many findings are kept, and the first where agreement is lost. */
-const MOST_FINDINGS = 100;
+/** The number of findings that are kept, besides the first agreement violation. */
+const MAX_FINDINGS = 100;
 
 export class WholeBench {
   readonly terms: WholeTerms;
@@ -62,34 +72,48 @@ export class WholeBench {
   readonly logs = new SharedLogs();
   readonly reigns = new Reigns();
   readonly nodes = new Map<string, Node>();
-  /** The longest log that is chosen, and the longest that somebody took for chosen. */
+  /** The longest log that votes have chosen, and the longest that some node considers chosen. */
   chosen: Known = { log: this.logs.empty, line: 0 };
   said: Known = this.chosen;
-  /** See lengths.ts. */
+  /** The logged lengths that lengths.ts compares. */
   longestChosen: LoggedLength | undefined;
   latestLeader: LoggedLength | undefined;
   /** The findings that follow from logged fields alone. */
   readonly definite = new WeakSet<WholeFinding>();
   line = 0;
-  /** The lowest ballot that somebody prepared, promised or led. */
+  /** The lowest ballot that some node prepared, promised or led. */
   lowest = Infinity;
-  /** The ballot in which everybody is from the beginning. */
+  /**
+   * The ballot that all nodes start in without promising it, such as view 0 of Viewstamped
+   * Replication.
+   */
   born = NO_BALLOT;
   /** Returns true for a finding that a blind spot may explain. Such a finding is not kept here. */
   isUnresolved: (finding: WholeFinding, event: TraceEvent, counted: AcceptorSet) => boolean = () =>
     false;
-  /** Whether the last finding was unresolved. Its missing events are then assumed. */
+  /**
+   * True if the last finding was unresolved. Its missing events are then assumed to have happened.
+   */
   wasUnresolved = false;
-  /** True for a node that may have entries of which no event has told. */
+  /** Returns true for a node that may have entries which no event has revealed. */
   isLogUnknown: (node: string) => boolean = () => false;
-  /** False if some node's log may start after the first ballot. */
+  /** Returns false if some node's log file may start after the first ballot. */
   startsAtFirstBallot: () => boolean = () => true;
 
   constructor(header: TraceHeader) {
     this.terms = new WholeTerms(header);
   }
 
-  require<C>(guard: Guard<C>, context: C, event: TraceEvent, told: () => Told): boolean {
+  /**
+   * Checks one rule, counts it as exercised, and records a finding if it is violated. Returns true
+   * if the rule holds.
+   */
+  require<C>(
+    guard: Guard<C>,
+    context: C,
+    event: TraceEvent,
+    describeViolation: () => ViolationDetails,
+  ): boolean {
     const [rule] = Object.keys(guard) as [string];
     const holds = allows(guard, context);
     if (holds) {
@@ -97,9 +121,11 @@ export class WholeBench {
       return true;
     }
     const { severity } = ruleNamed(rule);
-    const { expected, got, because = [], counted = 0, isDefinite = false } = told();
-    const lacks = isDefinite ? [] : (NEEDS[rule] ?? []).filter((kind) => !this.kinds.has(kind));
-    if (lacks.length === 0) this.exercised[rule]! += 1;
+    const { expected, got, because = [], counted = 0, isDefinite = false } = describeViolation();
+    const missingKinds = isDefinite
+      ? []
+      : (NEEDS[rule] ?? []).filter((kind) => !this.kinds.has(kind));
+    if (missingKinds.length === 0) this.exercised[rule]! += 1;
     const finding = {
       line: this.line,
       rule,
@@ -109,28 +135,29 @@ export class WholeBench {
       expected,
       got,
       because: [...new Set(because)].filter((line) => line > 0 && line < this.line),
-      lacks,
+      lacks: missingKinds,
     };
     if (isDefinite) this.definite.add(finding);
     this.wasUnresolved = !isDefinite && this.isUnresolved(finding, event, counted);
     const isFirstDisagreement =
-      severity === 'consensus' && !this.findings.some((other) => other.severity === 'consensus');
-    if (!this.wasUnresolved && (this.findings.length < MOST_FINDINGS || isFirstDisagreement))
+      severity === 'consensus' &&
+      !this.findings.some((earlier) => earlier.severity === 'consensus');
+    if (!this.wasUnresolved && (this.findings.length < MAX_FINDINGS || isFirstDisagreement))
       this.findings.push(finding);
     return false;
   }
 
-  node(id: string, begun = this.logs.empty): Node {
-    const known = this.nodes.get(id) ?? {
+  node(id: string, initialLog = this.logs.empty): Node {
+    const nodeState = this.nodes.get(id) ?? {
       promised: this.born,
       gave: { ballot: NO_BALLOT, to: '' },
-      log: begun,
+      log: initialLog,
       voted: this.logs.empty,
       follows: NO_BALLOT,
-      begun,
+      begun: initialLog,
     };
-    this.nodes.set(id, known);
-    return known;
+    this.nodes.set(id, nodeState);
+    return nodeState;
   }
 
   setOf(ids: Iterable<string>): AcceptorSet {
@@ -145,17 +172,25 @@ export class WholeBench {
 
   readonly ballot = (ballot: Ballot): string => `ballot ${this.terms.names.ballot(ballot)}`;
 
-  /** The log that ends there, for a ballot and a length name it. If nobody leads the ballot, no more is known of it. */
-  logNamed(end: LogEnd, own: SharedLog): SharedLog {
-    if (compareEnds(end, endIn(own, this.terms.stamp)) === 0) return own;
-    if (end.ballot === NO_BALLOT) return cut(own, end.length);
-    const led = this.reigns.of(end.ballot).log;
-    if (led !== undefined) return cut(led, end.length);
-    const before = this.reigns.chosenBelow(end.ballot)?.log ?? this.logs.empty;
-    return { ...this.logs.ledBy(end.ballot, cut(before, end.length)), length: end.length };
+  /**
+   * Returns the log that ends at `end`; a ballot and a length identify a log. If the ballot has no
+   * known leader, the log is assumed to extend the longest log chosen before it.
+   */
+  logNamed(end: LogEnd, nodeLog: SharedLog): SharedLog {
+    if (compareEnds(end, endIn(nodeLog, this.terms.stamp)) === 0) return nodeLog;
+    if (end.ballot === NO_BALLOT) return cut(nodeLog, end.length);
+    const leaderLog = this.reigns.of(end.ballot).log;
+    if (leaderLog !== undefined) return cut(leaderLog, end.length);
+    const chosenBefore = this.reigns.chosenBelow(end.ballot)?.log ?? this.logs.empty;
+    return { ...this.logs.ledBy(end.ballot, cut(chosenBefore, end.length)), length: end.length };
   }
 }
 
-/** Without what only seemed wrong, because the log has no such lines. */
+/**
+ * Returns the findings, except those that depend on an event kind that the trace never contains.
+ */
 export const foundBy = ({ findings, kinds }: WholeBench): WholeFinding[] =>
-  findings.filter(({ lacks }) => lacks.length === 0 || lacks.some((kind) => kinds.has(kind)));
+  findings.filter(
+    ({ lacks: missingKinds }) =>
+      missingKinds.length === 0 || missingKinds.some((kind) => kinds.has(kind)),
+  );

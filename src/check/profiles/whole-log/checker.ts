@@ -1,4 +1,4 @@
-/** Checks the events of a whole log as they arrive, and keeps none of them. */
+/** Checks the events of a whole-log trace as they arrive, without keeping them. */
 import type { Trace } from '../../../trace/trace.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import type { Explorations, WholeCost } from '../../types/result.js';
@@ -16,24 +16,24 @@ import type { CheckContext } from '../../types/profile.js';
 import { AMNESIA } from '../../diagnosis/amnesia.js';
 import { WholeClassifier } from './classify.js';
 
-const GRAVITY: Readonly<Record<WholeCost['kind'], number>> = {
+const IMPACT_RANK: Readonly<Record<WholeCost['kind'], number>> = {
   none: 0,
   unknown: 1,
   disagreement: 2,
 };
 
-interface Costly {
+interface FindingImpact {
   readonly finding: WholeFinding;
   readonly cost: WholeCost;
 }
 
-const BELOW_PROMISE: ReadonlySet<string> = new Set([
+const PROMISE_RULES: ReadonlySet<string> = new Set([
   'promise-is-highest',
   'one-promise-per-ballot',
   'vote-keeps-promise',
 ]);
 
-const DOUBTFUL: WholeCost = {
+const IMPACT_WITH_UNKNOWN_LOGS: WholeCost = {
   kind: 'unknown',
   reason: 'earlier events may be missing, so the logs of the nodes are not known',
 };
@@ -43,13 +43,13 @@ export class WholeChecker {
   private readonly bench: WholeBench;
   private readonly classifier: WholeClassifier;
   private readonly explorations: Explorations;
-  private readonly costs: Costly[] = [];
+  private readonly costs: FindingImpact[] = [];
   private followed = 0;
   /** For nodes that restarted without logging their recovered promise: the ballot that they had promised. */
   private readonly blindRestarts = new Map<string, number>();
   private longest = 0;
 
-  /** `lastLines`: each node's last line, if the whole trace is known in advance. */
+  /** `lastLines` gives each node's last line, if the full trace is known in advance. */
   constructor(
     private readonly context: CheckContext,
     lastLines?: ReadonlyMap<string, number>,
@@ -64,7 +64,10 @@ export class WholeChecker {
     bench.startsAtFirstBallot = () => spots.latestSlot < 0;
   }
 
-  /** Returns true if the event has a finding, or confirms one that waited for its kind to occur. */
+  /**
+   * Returns true if the event has a finding, or confirms one that was waiting for this event kind
+   * to occur.
+   */
   feed(event: TraceEvent, line: number): boolean {
     const { bench } = this;
     this.events++;
@@ -88,54 +91,67 @@ export class WholeChecker {
   }
 
   private costOf({ rule }: WholeFinding, event: TraceEvent): WholeCost {
-    if (this.classifier.hasDoubts) return DOUBTFUL;
+    if (this.classifier.hasDoubts) return IMPACT_WITH_UNKNOWN_LOGS;
     const cost = costAt(this.bench, event, this.explorations);
     const mayHaveForgotten =
-      BELOW_PROMISE.has(rule) &&
+      PROMISE_RULES.has(rule) &&
       this.blindRestarts.get(event.at) === this.bench.node(event.at).promised;
     return cost.kind === 'none' && mayHaveForgotten ? AMNESIA : cost;
   }
 
-  /** `trace` has every event up to the line `complete`, so the causes of a finding up to there can be minimised. */
-  analyze(trace: Trace, complete = Infinity): Analysis {
-    const { kinds, exercised: asked } = this.bench;
+  /**
+   * Returns the analysis. `trace` has every event up to the line `completeUpTo`, so the causes of
+   * findings up to there can be minimized.
+   */
+  analyze(trace: Trace, completeUpTo = Infinity): Analysis {
+    const { kinds, exercised: exercisedSoFar } = this.bench;
     const { definite: findings, unresolved } = this.classifier.finish(foundBy(this.bench));
-    const exercised = { ...asked };
+    const exercised = { ...exercisedSoFar };
     for (const { rule, lacks } of findings) if (lacks.length > 0) exercised[rule]! += 1;
     const tested = Object.values(exercised).some((times) => times > 0);
     const notTested = Object.keys(exercised).filter((id) => exercised[id] === 0);
     const worst = this.costs
       .filter(({ finding }) => findings.includes(finding))
-      .reduce<Costly | undefined>(
-        (one, other) =>
-          one !== undefined && GRAVITY[one.cost.kind] >= GRAVITY[other.cost.kind] ? one : other,
+      .reduce<FindingImpact | undefined>(
+        (worstSoFar, candidate) =>
+          worstSoFar !== undefined &&
+          IMPACT_RANK[worstSoFar.cost.kind] >= IMPACT_RANK[candidate.cost.kind]
+            ? worstSoFar
+            : candidate,
         undefined,
       );
-    const broken = findings.find(({ severity }) => severity === 'consensus');
-    // What comes after the first wrong line mostly follows from it.
-    const told = new Map<WholeFinding, Finding>(
+    const consensusViolation = findings.find(({ severity }) => severity === 'consensus');
+    // Later findings mostly follow from the first violating line, so only the decisive ones are
+    // reported.
+    const reportedFindings = new Map<WholeFinding, Finding>(
       findings
         .filter(
           (finding) =>
-            finding.line === findings[0]!.line || finding === broken || finding === worst?.finding,
+            finding.line === findings[0]!.line ||
+            finding === consensusViolation ||
+            finding === worst?.finding,
         )
-        .map(({ lacks: _, ...finding }, at, all) => [
-          all[at]!,
-          finding.line <= complete ? withCore(trace, finding) : finding,
+        .map(({ lacks: _, ...finding }, index, selectedFindings) => [
+          selectedFindings[index]!,
+          finding.line <= completeUpTo ? withCore(trace, finding) : finding,
         ]),
     );
     return {
       trace,
       events: this.events,
-      findings: [...told.values()],
-      first: told.get(findings[0]!),
+      findings: [...reportedFindings.values()],
+      first: reportedFindings.get(findings[0]!),
       consequence: undefined,
       tested,
       exercised,
       notTested,
 
-      impact: broken === undefined ? impactOfSearch(worst?.cost.kind) : 'counterexample',
-      unresolved: unresolved.map((each) => ({ ...each, finding: withoutLacks(each.finding) })),
+      impact:
+        consensusViolation === undefined ? impactOfSearch(worst?.cost.kind) : 'counterexample',
+      unresolved: unresolved.map((entry) => ({
+        ...entry,
+        finding: toPublicFinding(entry.finding),
+      })),
       extent: this.extentOf(unresolved),
       gaps: [],
       inferredKinds: ['promise', 'accept', 'accepted'].filter((kind) => !kinds.has(kind)),
@@ -146,11 +162,11 @@ export class WholeChecker {
             ? NEEDS[rule]!.filter((kind) => !kinds.has(kind))
             : [],
         }))
-        .filter((each) => each.kinds.length > 0),
+        .filter((entry) => entry.kinds.length > 0),
 
       unexplained: new Map(),
       ...(worst !== undefined && {
-        whole: { finding: told.get(worst.finding)!, cost: worst.cost },
+        whole: { finding: reportedFindings.get(worst.finding)!, cost: worst.cost },
       }),
     };
   }
@@ -158,17 +174,17 @@ export class WholeChecker {
   /** Counts log entries, from the shortest log that any node starts with. */
   private extentOf(unresolved: Analysis['unresolved']): NonNullable<Analysis['extent']> {
     const { survey, latestSlot } = this.context.spots;
-    const first = Math.min(
+    const firstEntry = Math.min(
       latestSlot,
       ...[...survey.nodes.values()].map(({ start }) => start.firstSlot ?? Infinity),
     );
     const hasExcused = unresolved.some(({ resolution }) => resolution.excuse === 'early-slot');
-    const total = Math.max(this.longest, latestSlot) - first + 1;
-    return { excused: hasExcused ? latestSlot - first + 1 : 0, total };
+    const total = Math.max(this.longest, latestSlot) - firstEntry + 1;
+    return { excused: hasExcused ? latestSlot - firstEntry + 1 : 0, total };
   }
 }
 
-function withoutLacks(finding: Finding): Finding {
+function toPublicFinding(finding: Finding): Finding {
   const { lacks: _, ...rest } = finding as WholeFinding;
   return rest;
 }

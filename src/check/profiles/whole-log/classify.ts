@@ -19,8 +19,8 @@ import { missingFor, VoteProgress } from './missing.js';
 import type { Reign } from './reigns.js';
 import { parting } from './shared-log.js';
 
-/** Rules that ask for earlier events of other nodes. */
-const OF_PREREQUISITES: ReadonlySet<string> = new Set([
+/** The rules that require earlier events of other nodes. */
+const PREREQUISITE_RULES: ReadonlySet<string> = new Set([
   'leader-has-quorum',
   'adopts-most-up-to-date',
   'vote-has-accept',
@@ -28,8 +28,8 @@ const OF_PREREQUISITES: ReadonlySet<string> = new Set([
   'decided-is-chosen',
 ]);
 
-/** Rules that compare derived logs. */
-const OF_CONTENTS: ReadonlySet<string> = new Set([
+/** The rules that compare derived logs. */
+const LOG_CONTENT_RULES: ReadonlySet<string> = new Set([
   'promise-reports-log',
   'adopts-most-up-to-date',
   'leader-has-chosen',
@@ -41,19 +41,25 @@ const OF_CONTENTS: ReadonlySet<string> = new Set([
   'agreement',
 ]);
 
-/** Until a trace has ended, a silent node, kind or log may yet turn up. */
-const PROVISIONAL: ReadonlySet<BlindSpot['kind']> = new Set([
+/**
+ * Blind spots that may disappear before the trace ends, because a silent node or event kind may
+ * still appear.
+ */
+const PROVISIONAL_BLIND_SPOTS: ReadonlySet<BlindSpot['kind']> = new Set([
   'absent-member',
   'never-logged',
   'open-end',
 ]);
 
-type WholeUnresolved = Unresolved & { readonly finding: WholeFinding };
+type UnresolvedWholeLogFinding = Unresolved & { readonly finding: WholeFinding };
 
 export class WholeClassifier {
-  /** The first unresolved finding of each sort. */
-  private readonly groups = new Map<string, WholeUnresolved>();
-  /** For each finding that is definite so far: its classification against the final blind spots. */
+  /** The first unresolved finding of each rule and resolution. */
+  private readonly groups = new Map<string, UnresolvedWholeLogFinding>();
+  /**
+   * For each finding that is definite so far, a function that classifies it against the final blind
+   * spots.
+   */
   private readonly retries = new Map<WholeFinding, () => Resolution | undefined>();
   /** The blind spots, other than open starts, that may have held events since the logs were last fixed. */
   private readonly passed = new Map<string, BlindSpot>();
@@ -64,22 +70,24 @@ export class WholeClassifier {
   private readonly firstAccepts = new Map<Reign, TracedEvent>();
   private readonly prepares = new Map<Reign, TracedEvent>();
 
-  /** `lastLines`: each node's last line, if the whole trace is known in advance. */
+  /** `lastLines` gives each node's last line, if the full trace is known in advance. */
   constructor(
     private readonly bench: WholeBench,
     private readonly spots: BlindSpots,
     private readonly lastLines: ReadonlyMap<string, number> | undefined,
   ) {}
 
-  /** Returns true if the finding is unresolved, and then keeps it. */
+  /** Returns true and records the finding if it is unresolved. */
   take(finding: WholeFinding, traced: TracedEvent, counted: AcceptorSet): boolean {
     if (!this.spots.mayExist) return false;
     const retry = this.prerequisiteTest(finding, traced, counted);
-    const direct = retry();
+    const prerequisiteResolution = retry();
     const isProvisional =
       this.lastLines === undefined &&
-      direct?.blindSpots.some(({ kind }) => PROVISIONAL.has(kind)) === true;
-    const resolution = (isProvisional ? undefined : direct) ?? this.ofContents(finding, traced);
+      prerequisiteResolution?.blindSpots.some(({ kind }) => PROVISIONAL_BLIND_SPOTS.has(kind)) ===
+        true;
+    const resolution =
+      (isProvisional ? undefined : prerequisiteResolution) ?? this.ofContents(finding, traced);
     if (resolution === undefined) {
       if (this.retries.size <= this.bench.findings.length) this.retries.set(finding, retry);
       return false;
@@ -100,30 +108,30 @@ export class WholeClassifier {
     traced: TracedEvent,
     counted: AcceptorSet,
   ): () => Resolution | undefined {
-    if (!OF_PREREQUISITES.has(rule)) return () => undefined;
+    if (!PREREQUISITE_RULES.has(rule)) return () => undefined;
     const { bench, spots } = this;
-    const reign = this.reignOf(traced);
+    const ballotState = this.reignOf(traced);
     const { kind } = traced.event;
-    const isPromisedHigher = new Set(
+    const nodesWithHigherPromise = new Set(
       [...bench.nodes]
-        .filter(([, node]) => node.promised > (reign?.ballot ?? Infinity))
+        .filter(([, node]) => node.promised > (ballotState?.ballot ?? Infinity))
         .map(([id]) => id),
     );
     const hasEnded = (node: string): boolean =>
       (this.lastLines?.get(node) ?? spots.survey.nodes.get(node)?.lastLine ?? 0) < traced.line;
     const situation = {
       counted,
-      leader: reign?.leader,
+      leader: ballotState?.leader,
       promised: new Set(
-        [...(reign?.promises.values() ?? [])]
+        [...(ballotState?.promises.values() ?? [])]
           .filter(({ to }) => to === '' || to === traced.event.at)
           .map(({ node }) => node),
       ),
       caughtUp: this.progress.caughtUp(),
-      hasLed: reign !== undefined && this.firstAccepts.has(reign),
-      after: kind === 'accept' ? this.prepares.get(reign!) : undefined,
+      hasLed: ballotState !== undefined && this.firstAccepts.has(ballotState),
+      after: kind === 'accept' ? this.prepares.get(ballotState!) : undefined,
       fitsAfterEnd: (node: string) =>
-        hasEnded(node) && (kind === 'accepted' || !isPromisedHigher.has(node)),
+        hasEnded(node) && (kind === 'accepted' || !nodesWithHigherPromise.has(node)),
     };
     return () => resolve(missingFor(traced, bench.terms, situation), spots);
   }
@@ -135,16 +143,16 @@ export class WholeClassifier {
   }
 
   private ofContents({ rule }: WholeFinding, { event }: TracedEvent): Resolution | undefined {
-    if (!OF_CONTENTS.has(rule)) return undefined;
+    if (!LOG_CONTENT_RULES.has(rule)) return undefined;
     const needs = ['accepted'];
-    // The node's first word about its log is taken as it is.
+    // A node's first report of its log is taken on trust.
     if (rule === 'promise-reports-log' && this.isLogUnknown(event.at))
       return { needs, blindSpots: [this.spots.describeOpenStart(event.at)], excuse: 'early-slot' };
     const blindSpots = this.doubts();
     return blindSpots.length === 0 ? undefined : { needs, blindSpots };
   }
 
-  /** True for a node with an open start, until an event tells of its log. */
+  /** Returns true for a node with an open start, until an event reveals its log. */
   isLogUnknown(node: string): boolean {
     return this.hasUnknownStart(node) && this.bench.node(node).log.length === 0;
   }
@@ -154,11 +162,16 @@ export class WholeClassifier {
     return !this.wereLogsFixed && !isDeclared && this.spots.openStartOf(node) !== undefined;
   }
 
-  /** Returns the blind spots because of which the derived logs may be wrong. */
+  /** Returns the blind spots that may have made the derived logs wrong. */
   private doubts(): BlindSpot[] {
     if (this.spots.isLossy) return [{ kind: 'lossy' }];
-    const starts = this.bench.terms.acceptors.filter((node) => this.hasUnknownStart(node));
-    return [...starts.map((node) => this.spots.describeOpenStart(node)), ...this.passed.values()];
+    const nodesWithUnknownStart = this.bench.terms.acceptors.filter((node) =>
+      this.hasUnknownStart(node),
+    );
+    return [
+      ...nodesWithUnknownStart.map((node) => this.spots.describeOpenStart(node)),
+      ...this.passed.values(),
+    ];
   }
 
   get hasDoubts(): boolean {
@@ -172,7 +185,7 @@ export class WholeClassifier {
     }
   }
 
-  /** Call after each event has been checked. */
+  /** Updates the classifier's state. Call it after each event has been checked. */
   after(traced: TracedEvent): void {
     const { event } = traced;
     this.progress.see(event);
@@ -185,19 +198,19 @@ export class WholeClassifier {
     if (event.kind === 'accept' && !this.firstAccepts.has(this.reignOf(traced)!))
       this.begin(this.reignOf(traced)!, traced);
     if (event.kind !== 'accepted' || (this.wereLogsFixed && this.passed.size === 0)) return;
-    const reign = this.reignOf(traced)!;
-    if (Number(event.upto) >= (reign.log?.length ?? 0)) this.interrupted.delete(event.at);
-    if (!this.fixesLogs(reign)) return;
+    const ballotState = this.reignOf(traced)!;
+    if (Number(event.upto) >= (ballotState.log?.length ?? 0)) this.interrupted.delete(event.at);
+    if (!this.fixesLogs(ballotState)) return;
     this.wereLogsFixed = true;
     this.passed.clear();
   }
 
-  private begin(reign: Reign, traced: TracedEvent): void {
-    this.firstAccepts.set(reign, traced);
+  private begin(ballotState: Reign, traced: TracedEvent): void {
+    this.firstAccepts.set(ballotState, traced);
     const { terms } = this.bench;
     if (terms.stamp === 'entry' || 'last' in traced.event || !this.spots.mayExist) return;
     // The leader does not say which log it adopted, and an unlogged promise may have reported a better one.
-    const promised = new Set([...reign.promises.values()].map(({ node }) => node));
+    const promised = new Set([...ballotState.promises.values()].map(({ node }) => node));
     const hasEnded = (node: string): boolean =>
       (this.lastLines?.get(node) ?? Infinity) < traced.line;
     for (const node of terms.acceptors.filter(
@@ -210,21 +223,21 @@ export class WholeClassifier {
     }
   }
 
-  private fixesLogs(reign: Reign): boolean {
+  private fixesLogs(ballotState: Reign): boolean {
     const { terms, nodes, chosen, said } = this.bench;
-    const first = this.firstAccepts.get(reign)?.event;
-    if (first?.kind !== 'accept' || reign.log === undefined) return false;
+    const first = this.firstAccepts.get(ballotState)?.event;
+    if (first?.kind !== 'accept' || ballotState.log === undefined) return false;
     const hasNewEntries = (id: string): boolean =>
       !this.interrupted.has(id) &&
-      nodes.get(id)?.follows === reign.ballot &&
-      (reign.votes.get(id) ?? 0) > Number(first.upto);
+      nodes.get(id)?.follows === ballotState.ballot &&
+      (ballotState.votes.get(id) ?? 0) > Number(first.upto);
     return (
       terms.acceptors.every(hasNewEntries) &&
-      [chosen, said].every(({ log }) => begins(...parting(log, reign.log!)))
+      [chosen, said].every(({ log }) => begins(...parting(log, ballotState.log!)))
     );
   }
 
-  /** Splits the findings that were definite when they arose by the final blind spots. */
+  /** Classifies the findings that were definite when they arose against the final blind spots. */
   finish(findings: readonly WholeFinding[]): {
     definite: WholeFinding[];
     unresolved: Unresolved[];
@@ -234,14 +247,16 @@ export class WholeClassifier {
       ({ finding: { lacks } }) => lacks.length === 0 || lacks.some((kind) => kinds.has(kind)),
     );
     const definite: WholeFinding[] = [];
-    let doubt: Resolution | undefined;
+    let inheritedResolution: Resolution | undefined;
     for (const finding of findings) {
-      const isOfContents = OF_CONTENTS.has(finding.rule) && !this.bench.definite.has(finding);
-      const resolution = this.retries.get(finding)?.() ?? (isOfContents ? doubt : undefined);
+      const comparesContents =
+        LOG_CONTENT_RULES.has(finding.rule) && !this.bench.definite.has(finding);
+      const resolution =
+        this.retries.get(finding)?.() ?? (comparesContents ? inheritedResolution : undefined);
       if (resolution === undefined) definite.push(finding);
       else unresolved.push({ finding, resolution, count: 1 });
       if (resolution !== undefined)
-        doubt ??= { needs: resolution.needs, blindSpots: resolution.blindSpots };
+        inheritedResolution ??= { needs: resolution.needs, blindSpots: resolution.blindSpots };
     }
     return { definite, unresolved };
   }

@@ -1,4 +1,7 @@
-/** The lines before a finding that it needs: without any of them the same line would not break the same rule. */
+/**
+ * Finds the minimal set of earlier events that a whole-log finding needs: without any one of them,
+ * the same line would not violate the same rule.
+ */
 import { minimal } from '../../../base/minimal.js';
 import type { Trace, TracedEvent } from '../../../trace/trace.js';
 import type { TraceHeader } from '../../../trace/wire/wire.js';
@@ -7,30 +10,34 @@ import type { WholeFinding } from './bench.js';
 import { foundBy, WholeBench } from './bench.js';
 import { judge } from './judge.js';
 
-/** All that is wrong in these lines, as if there were no others; what it can cost is not looked for. */
+/** Returns every finding of these events, ignoring blind spots and safety impact. */
 export function findingsOfWhole(
   header: TraceHeader,
   events: readonly TracedEvent[],
 ): readonly WholeFinding[] {
-  const bench = new WholeBench(header);
-  for (const { event, line } of events) judge(bench, event, line);
-  return foundBy(bench);
+  const checkerState = new WholeBench(header);
+  for (const { event, line } of events) judge(checkerState, event, line);
+  return foundBy(checkerState);
 }
 
-/** Lines looked at to find a core: a second or so. */
-const BUDGET = 300_000;
+/** The number of events that minimization may check, which takes about a second. */
+const MINIMIZE_BUDGET_EVENTS = 300_000;
 
 export function withCore({ header, events }: Trace, finding: Finding): Finding {
-  const upTo = events.filter(({ line }) => line <= finding.line);
-  const last = upTo.pop();
-  if (last?.line !== finding.line || upTo.length * 10 > BUDGET) return finding;
-  const enough = (rest: readonly TracedEvent[]): readonly TracedEvent[] | null =>
-    findingsOfWhole(header, [...rest, last]).some(
+  const earlierEvents = events.filter(({ line }) => line <= finding.line);
+  const violatingEvent = earlierEvents.pop();
+  if (violatingEvent?.line !== finding.line || earlierEvents.length * 10 > MINIMIZE_BUDGET_EVENTS)
+    return finding;
+  const reproduces = (subset: readonly TracedEvent[]): readonly TracedEvent[] | null =>
+    findingsOfWhole(header, [...subset, violatingEvent]).some(
       ({ line, rule }) => line === finding.line && rule === finding.rule,
     )
-      ? rest
+      ? subset
       : null;
-  return enough(upTo) === null
+  return reproduces(earlierEvents) === null
     ? finding
-    : { ...finding, because: minimal(upTo, enough, BUDGET).map(({ line }) => line) };
+    : {
+        ...finding,
+        because: minimal(earlierEvents, reproduces, MINIMIZE_BUDGET_EVENTS).map(({ line }) => line),
+      };
 }

@@ -35,7 +35,10 @@ const accept = (at: string, ballot: number, upto: number) => ({ at, kind: 'accep
 const vote = (at: string, ballot: number, upto: number) => ({ at, kind: 'accepted', ballot, upto });
 const chosen = (at: string, ballot: number, upto: number) => ({ at, kind: 'chosen', ballot, upto });
 
-/** The leader appends and commits the entries `from` to `to`, one at a time. */
+/**
+ * Returns the events in which the leader appends and commits the entries `from` to `to`, one at a
+ * time.
+ */
 const commits = (
   leader: string,
   ballot: number,
@@ -78,7 +81,7 @@ describe('a leader whose log is shorter than a chosen one', () => {
   });
 });
 
-it('an open start does not excuse a stale leader whose promises are all logged', () => {
+it('does not let an open start excuse a stale leader whose promises are all logged', () => {
   const events = [
     promise('a', 5, 'a', [3, 9]),
     promise('b', 5, 'a', [4, 12]),
@@ -89,7 +92,7 @@ it('an open start does not excuse a stale leader whose promises are all logged',
   expect(check(events).verdict).not.toBe('conforms');
 });
 
-it('a gap can hold a vote, although the other nodes vote after it', () => {
+it('allows a gap to hide a vote, although the other nodes vote after it', () => {
   const events = [
     ...election,
     ...commits('a', 1, 1, 2),
@@ -101,13 +104,13 @@ it('a gap can hold a vote, although the other nodes vote after it', () => {
   expect(check(events)).toMatchObject({ verdict: 'inconclusive', findings: [] });
 });
 
-it('a gap does not excuse a restart with a lower promise', () => {
+it('does not let a gap excuse a restart with a lower promise', () => {
   const restart = { at: 'b', kind: 'restart', promised: [], log: [] };
   const { first } = check([...election, ...gaps, { at: 'b', kind: 'crash' }, restart]);
   expect(first).toMatchObject({ at: 'b', rule: 'restart-remembers' });
 });
 
-it('without logged votes, a deposed leader may have followed its successor', () => {
+it('assumes that a deposed leader followed its successor if votes are not logged', () => {
   const events = [
     ...election,
     ...commits('a', 1, 1, 2, []),

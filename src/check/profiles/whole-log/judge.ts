@@ -1,33 +1,33 @@
-/** A line of a log that is adopted as a whole, against the rules of model/whole-log/whole.ts. */
+/** Checks one event of a whole-log trace against the rules in model/whole-log/. */
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import { onAccepted, onPromise, onRestart } from './acceptors.js';
 import type { WholeBench } from './bench.js';
 import { onAccept } from './leaders.js';
 import { onChosen, onDecided } from './learners.js';
 
-export function judge(bench: WholeBench, event: TraceEvent, line: number): void {
-  bench.line = line;
-  bench.kinds.add(event.kind);
+export function judge(checkerState: WholeBench, event: TraceEvent, line: number): void {
+  checkerState.line = line;
+  checkerState.kinds.add(event.kind);
   if (event.kind === 'prepare' || event.kind === 'promise' || event.kind === 'accept')
-    bench.lowest = Math.min(bench.lowest, bench.terms.rankOf(event.ballot));
+    checkerState.lowest = Math.min(checkerState.lowest, checkerState.terms.rankOf(event.ballot));
   switch (event.kind) {
     case 'promise':
-      onPromise(bench, event);
+      onPromise(checkerState, event);
       break;
     case 'accept':
-      onAccept(bench, event);
+      onAccept(checkerState, event);
       break;
     case 'accepted':
-      onAccepted(bench, event);
+      onAccepted(checkerState, event);
       break;
     case 'chosen':
-      onChosen(bench, event);
+      onChosen(checkerState, event);
       break;
     case 'decided':
-      onDecided(bench, event);
+      onDecided(checkerState, event);
       break;
     case 'restart':
-      onRestart(bench, event);
+      onRestart(checkerState, event);
       break;
     default:
   }

@@ -1,4 +1,7 @@
-/** What is chosen, and what leaders and learners take for chosen. */
+/**
+ * Tracks which logs are chosen, and checks the `chosen` and `decided` events of whole-log
+ * protocols.
+ */
 import { allows } from '../../../../model/guard.js';
 import type { AcceptorSet } from '../../../../model/quorum.js';
 import {
@@ -15,93 +18,113 @@ import type { SharedLog } from './shared-log.js';
 import { cut, endIn, parting } from './shared-log.js';
 import { checkChosenLength } from './lengths.js';
 
-const votersOf = (bench: WholeBench, { votes }: Reign, upto: number): AcceptorSet =>
-  bench.setOf([...votes].filter(([, length]) => length >= upto).map(([id]) => id));
+const votersOf = (checkerState: WholeBench, { votes }: Reign, upto: number): AcceptorSet =>
+  checkerState.setOf([...votes].filter(([, length]) => length >= upto).map(([id]) => id));
 
-/** A vote in a ballot, and what is chosen by it. */
-export function count(bench: WholeBench, event: TraceEvent, reign: Reign, upto: number): void {
-  const { reigns, terms, line } = bench;
-  if (!bench.isAcceptor(event.at) || upto <= (reign.votes.get(event.at) ?? 0)) return;
-  reign.votes.set(event.at, upto);
-  if (upto <= reign.chosen) return;
+/** Records a vote, and checks agreement if it makes further entries chosen. */
+export function count(
+  checkerState: WholeBench,
+  event: TraceEvent,
+  ballotState: Reign,
+  upto: number,
+): void {
+  const { reigns, terms, line } = checkerState;
+  if (!checkerState.isAcceptor(event.at) || upto <= (ballotState.votes.get(event.at) ?? 0)) return;
+  ballotState.votes.set(event.at, upto);
+  if (upto <= ballotState.chosen) return;
   const isChosen = (length: number): boolean =>
     allows(chosenHasVotes, {
       quorums: terms.quorums.phase2,
-      voters: votersOf(bench, reign, length),
+      voters: votersOf(checkerState, ballotState, length),
       copies: 0,
     });
   const length =
-    [...new Set(reign.votes.values())].sort((one, other) => other - one).find(isChosen) ?? 0;
-  if (length <= reign.chosen) return;
-  const log = reigns.choose(reign, length, line);
-  const got = `${length} entries chosen in ${bench.ballot(reign.ballot)}`;
-  const [one, other] = parting(log, bench.chosen.log);
-  bench.require(logsAgree, { one, other }, event, () => ({
+    [...new Set(ballotState.votes.values())].sort((one, other) => other - one).find(isChosen) ?? 0;
+  if (length <= ballotState.chosen) return;
+  const log = reigns.choose(ballotState, length, line);
+  const got = `${length} entries chosen in ${checkerState.ballot(ballotState.ballot)}`;
+  const [one, other] = parting(log, checkerState.chosen.log);
+  checkerState.require(logsAgree, { one, other }, event, () => ({
     expected: 'at most one log chosen',
     got,
-    because: [bench.chosen.line],
+    because: [checkerState.chosen.line],
   }));
-  const lacking = reigns.lackingLater(reign);
-  if (lacking !== undefined) {
-    const [chosen, later] = parting(log, lacking);
-    bench.require(leaderHasChosen, { log: later, chosen }, event, () => ({
+  const lackingLeaderLog = reigns.lackingLater(ballotState);
+  if (lackingLeaderLog !== undefined) {
+    const [chosen, leaderLog] = parting(log, lackingLeaderLog);
+    checkerState.require(leaderHasChosen, { log: leaderLog, chosen }, event, () => ({
       expected: 'nothing chosen that a later leader lacks',
       got,
     }));
   }
-  if (length > bench.chosen.log.length) bench.chosen = { log, line };
+  if (length > checkerState.chosen.log.length) checkerState.chosen = { log, line };
 }
 
-/** Who has these entries, whatever the ballot: only to tell it. */
-const copiesOf = (bench: WholeBench, log: SharedLog): AcceptorSet =>
-  bench.setOf(
-    [...bench.nodes].filter(([, node]) => begins(...parting(log, node.log))).map(([id]) => id),
+/** Returns the nodes that have these entries in any ballot. Used only to explain a violation. */
+const copiesOf = (checkerState: WholeBench, log: SharedLog): AcceptorSet =>
+  checkerState.setOf(
+    [...checkerState.nodes]
+      .filter(([, node]) => begins(...parting(log, node.log)))
+      .map(([id]) => id),
   );
 
-/** Whoever counts its own vote has cast it, logged or not. */
-function countLeader(bench: WholeBench, event: ChosenEvent, reign: Reign): void {
-  const node = bench.node(event.at);
+/**
+ * Records a leader's vote for its own entries, which its `chosen` event implies whether or not the
+ * vote is logged.
+ */
+function recordLeaderVote(checkerState: WholeBench, event: ChosenEvent, ballotState: Reign): void {
+  const node = checkerState.node(event.at);
   const upto = Number(event.upto);
-  const has =
-    event.at === reign.leader &&
-    node.promised <= reign.ballot &&
-    upto <= reign.log!.length &&
+  const canHaveVoted =
+    event.at === ballotState.leader &&
+    node.promised <= ballotState.ballot &&
+    upto <= ballotState.log!.length &&
     event.quorum?.includes(event.at) !== false;
-  if (!has || endIn(cut(reign.log!, upto), bench.terms.stamp).ballot !== reign.ballot) return;
-  if (node.voted.length < upto) node.voted = cut(reign.log!, upto);
-  count(bench, event, reign, upto);
+  if (
+    !canHaveVoted ||
+    endIn(cut(ballotState.log!, upto), checkerState.terms.stamp).ballot !== ballotState.ballot
+  )
+    return;
+  if (node.voted.length < upto) node.voted = cut(ballotState.log!, upto);
+  count(checkerState, event, ballotState, upto);
 }
 
-/** A leader counted. */
-export function onChosen(bench: WholeBench, event: ChosenEvent): void {
+/** Checks a leader's claim that a quorum has voted for its entries. */
+export function onChosen(checkerState: WholeBench, event: ChosenEvent): void {
   const upto = Number(event.upto);
-  const reign =
-    event.ballot === undefined ? undefined : bench.reigns.of(bench.terms.rankOf(event.ballot));
-  const log = cut(reign?.log ?? bench.node(event.at).log, upto);
-  if (reign !== undefined) {
-    countLeader(bench, event, reign);
-    const counted = event.quorum === undefined ? -1 : bench.setOf(event.quorum);
+  const ballotState =
+    event.ballot === undefined
+      ? undefined
+      : checkerState.reigns.of(checkerState.terms.rankOf(event.ballot));
+  const log = cut(ballotState?.log ?? checkerState.node(event.at).log, upto);
+  if (ballotState !== undefined) {
+    recordLeaderVote(checkerState, event, ballotState);
+    const counted = event.quorum === undefined ? -1 : checkerState.setOf(event.quorum);
     const context = {
-      quorums: bench.terms.quorums.phase2,
-      voters: votersOf(bench, reign, upto) & counted,
+      quorums: checkerState.terms.quorums.phase2,
+      voters: votersOf(checkerState, ballotState, upto) & counted,
       get copies() {
-        return copiesOf(bench, log);
+        return copiesOf(checkerState, log);
       },
     };
-    const hasVotes = bench.require(chosenHasVotes, context, event, () => ({
+    const hasVotes = checkerState.require(chosenHasVotes, context, event, () => ({
       expected: 'votes of a quorum before it',
       // A leader has voted for its own entries, whether or not that is logged.
       counted:
-        (context.voters | (reign.leader === undefined ? bench.setOf([event.at]) : 0)) & counted,
-      got: `${upto} entries taken for chosen in ${bench.ballot(reign.ballot)}`,
+        (context.voters | (ballotState.leader === undefined ? checkerState.setOf([event.at]) : 0)) &
+        counted,
+      got: `${upto} entries taken for chosen in ${checkerState.ballot(ballotState.ballot)}`,
     }));
-    if (hasVotes || bench.wasUnresolved || !bench.kinds.has('accepted'))
-      checkChosenLength(bench, event, reign.ballot);
+    if (hasVotes || checkerState.wasUnresolved || !checkerState.kinds.has('accepted'))
+      checkChosenLength(checkerState, event, ballotState.ballot);
   }
-  believe(bench, event, log);
+  recordBelievedChosen(checkerState, event, log);
 }
 
-/** Where votes are not logged, a node that decides a later leader's entries may have voted for them. */
+/**
+ * If votes are not logged, assumes that a node which decides a later leader's entries has voted for
+ * them.
+ */
 function inferVote({ terms }: WholeBench, node: Node, decided: SharedLog): void {
   const { ballot } = endIn(decided, terms.stamp);
   if (ballot <= node.follows || begins(...parting(decided, node.log))) return;
@@ -109,32 +132,41 @@ function inferVote({ terms }: WholeBench, node: Node, decided: SharedLog): void 
   node.follows = ballot;
 }
 
-export function onDecided(bench: WholeBench, event: DecidedEvent): void {
+export function onDecided(checkerState: WholeBench, event: DecidedEvent): void {
   const upto = Number(event.upto);
-  const { chosen, said } = bench;
-  // Without votes there is only what leaders say.
-  const known = bench.kinds.has('accepted') ? chosen.log : said.log;
-  const node = bench.node(event.at);
-  if (!bench.kinds.has('accepted') && known.length >= upto)
-    inferVote(bench, node, cut(known, upto));
-  const own = cut(node.log, upto);
-  if (own.length === upto && begins(...parting(own, node.begun))) return;
-  // It may have learned more than it voted for.
-  const log = own.length < upto && begins(...parting(own, known)) ? cut(known, upto) : own;
-  const [one, other] = parting(log, known);
-  bench.require(decidedIsChosen, { log: { ...one, length: upto }, chosen: other }, event, () => ({
-    expected: 'what is chosen',
-    got: `${upto} entries taken for decided`,
-  }));
-  believe(bench, event, log);
+  const { chosen, said } = checkerState;
+  // Without logged votes, only the claims of leaders show what is chosen.
+  const knownChosen = checkerState.kinds.has('accepted') ? chosen.log : said.log;
+  const node = checkerState.node(event.at);
+  if (!checkerState.kinds.has('accepted') && knownChosen.length >= upto)
+    inferVote(checkerState, node, cut(knownChosen, upto));
+  const nodePrefix = cut(node.log, upto);
+  if (nodePrefix.length === upto && begins(...parting(nodePrefix, node.begun))) return;
+  // A node may have learned more entries than it voted for.
+  const log =
+    nodePrefix.length < upto && begins(...parting(nodePrefix, knownChosen))
+      ? cut(knownChosen, upto)
+      : nodePrefix;
+  const [one, other] = parting(log, knownChosen);
+  checkerState.require(
+    decidedIsChosen,
+    { log: { ...one, length: upto }, chosen: other },
+    event,
+    () => ({
+      expected: 'what is chosen',
+      got: `${upto} entries taken for decided`,
+    }),
+  );
+  recordBelievedChosen(checkerState, event, log);
 }
 
-function believe(bench: WholeBench, event: TraceEvent, log: SharedLog): void {
-  const [one, other] = parting(log, bench.said.log);
-  bench.require(logsAgree, { one, other }, event, () => ({
+function recordBelievedChosen(checkerState: WholeBench, event: TraceEvent, log: SharedLog): void {
+  const [one, other] = parting(log, checkerState.said.log);
+  checkerState.require(logsAgree, { one, other }, event, () => ({
     expected: 'what others took for decided',
     got: `${log.length} entries of another log`,
-    because: [bench.said.line],
+    because: [checkerState.said.line],
   }));
-  if (log.length > bench.said.log.length) bench.said = { log, line: bench.line };
+  if (log.length > checkerState.said.log.length)
+    checkerState.said = { log, line: checkerState.line };
 }

@@ -6,23 +6,34 @@ import { leaderHasChosen } from '../../../../model/whole-log/whole.js';
 import type { AcceptEvent, ChosenEvent } from '../../../trace/wire/wire.js';
 import type { LoggedLength, WholeBench } from './bench.js';
 
-/** Call for a leader's first `accept`. */
-export function checkLeaderLength(bench: WholeBench, event: AcceptEvent): void {
-  const ballot = bench.terms.rankOf(event.ballot);
-  const leader = { ballot, length: Number(event.upto), line: bench.line };
-  if (ballot > (bench.latestLeader?.ballot ?? -Infinity)) bench.latestLeader = leader;
-  compare(bench, event, bench.longestChosen, leader);
+/**
+ * Compares a new leader's log length with the longest chosen log. Call it for the leader's first
+ * `accept`.
+ */
+export function checkLeaderLength(checkerState: WholeBench, event: AcceptEvent): void {
+  const ballot = checkerState.terms.rankOf(event.ballot);
+  const leader = { ballot, length: Number(event.upto), line: checkerState.line };
+  if (ballot > (checkerState.latestLeader?.ballot ?? -Infinity)) checkerState.latestLeader = leader;
+  compareLengths(checkerState, event, checkerState.longestChosen, leader);
 }
 
-/** Call for a `chosen` that is not itself a violation. */
-export function checkChosenLength(bench: WholeBench, event: ChosenEvent, ballot: number): void {
-  const chosen = { ballot, length: Number(event.upto), line: bench.line };
-  if (chosen.length > (bench.longestChosen?.length ?? 0)) bench.longestChosen = chosen;
-  compare(bench, event, chosen, bench.latestLeader);
+/**
+ * Compares a chosen length with the latest leader's log. Call it for a `chosen` event that is
+ * itself valid.
+ */
+export function checkChosenLength(
+  checkerState: WholeBench,
+  event: ChosenEvent,
+  ballot: number,
+): void {
+  const chosen = { ballot, length: Number(event.upto), line: checkerState.line };
+  if (chosen.length > (checkerState.longestChosen?.length ?? 0))
+    checkerState.longestChosen = chosen;
+  compareLengths(checkerState, event, chosen, checkerState.latestLeader);
 }
 
-function compare(
-  bench: WholeBench,
+function compareLengths(
+  checkerState: WholeBench,
   event: AcceptEvent | ChosenEvent,
   chosen: LoggedLength | undefined,
   leader: LoggedLength | undefined,
@@ -30,20 +41,20 @@ function compare(
   if (chosen === undefined || leader === undefined) return;
   if (chosen.ballot >= leader.ballot || chosen.length <= leader.length) return;
   // The comparison of derived logs may have reported the same violation.
-  const reported = bench.findings.find(
+  const existingFinding = checkerState.findings.find(
     ({ rule, line }) => rule === 'leader-has-chosen' && line >= Math.min(chosen.line, leader.line),
   );
-  if (reported !== undefined) {
-    bench.definite.add(reported);
+  if (existingFinding !== undefined) {
+    checkerState.definite.add(existingFinding);
     return;
   }
   const context = {
     log: { runs: [], length: leader.length },
     chosen: { runs: [], length: chosen.length },
   };
-  bench.require(leaderHasChosen, context, event, () => ({
-    expected: `a log with the ${chosen.length} entries chosen in ${bench.ballot(chosen.ballot)}`,
-    got: `a log of ${leader.length} entries in ${bench.ballot(leader.ballot)}`,
+  checkerState.require(leaderHasChosen, context, event, () => ({
+    expected: `a log with the ${chosen.length} entries chosen in ${checkerState.ballot(chosen.ballot)}`,
+    got: `a log of ${leader.length} entries in ${checkerState.ballot(leader.ballot)}`,
     because: [chosen.line, leader.line],
     isDefinite: true,
   }));

@@ -1,4 +1,4 @@
-/** Describes the events that a whole log's event depends on, for comparison with the blind spots. */
+/** Describes the events that a whole-log event depends on, for comparison with the blind spots. */
 import type { AcceptorSet } from '../../../../model/quorum.js';
 import { includesQuorum, majorities, setOf } from '../../../../model/quorum.js';
 import type { TracedEvent } from '../../../trace/trace.js';
@@ -33,7 +33,7 @@ export class VoteProgress {
   }
 }
 
-/** What is known when the event arrives. */
+/** The checker's knowledge at the time when an event arrives. */
 export interface Situation {
   /** The acceptors whose promises or votes already count. */
   readonly counted: AcceptorSet;
@@ -42,33 +42,41 @@ export interface Situation {
   readonly hasLed: boolean;
   /** The nodes whose promise for the event's ballot is logged. */
   readonly promised: ReadonlySet<string>;
-  /** See VoteProgress. */
+  /**
+   * The nodes that cannot have a relevant vote before their log file starts; see `VoteProgress`.
+   */
   readonly caughtUp: ReadonlySet<string>;
-  /** The event that the missing ones follow, if it is logged. */
+  /** The event that the missing events must follow, if it is logged. */
   readonly after?: TracedEvent | undefined;
-  /** Whether the node's log ends before the event, without a promise that forbids the missing one. */
+  /**
+   * Returns true if the node's log file ends before the event, without a promise that forbids the
+   * missing event.
+   */
   readonly fitsAfterEnd: (node: string) => boolean;
 }
 
-const anyNode: MissingEvents['suffices'] = (nodes, withUnknownMember) =>
+const anyNodeSuffices: MissingEvents['suffices'] = (nodes, withUnknownMember) =>
   nodes.length > 0 || withUnknownMember;
 
-/** Returns the promises of an `accept`, the proposal of a vote, or the votes of a decision. */
+/**
+ * Returns the events that may be missing: the promises for an `accept`, the proposal for a vote, or
+ * the votes for a decision.
+ */
 export function missingFor(
   before: TracedEvent,
-  terms: WholeTerms,
+  symbols: WholeTerms,
   situation: Situation,
 ): MissingEvents[] {
-  const { acceptors, header } = terms;
+  const { acceptors, header } = symbols;
   const { counted, promised, leader, hasLed, caughtUp, after, fitsAfterEnd } = situation;
   const { ballot, upto, quorum } = before.event as {
     ballot?: BallotToken;
     upto?: number | string;
     quorum?: string[];
   };
-  const common = { ballot, slot: Number(upto), before, after };
+  const sharedFields = { ballot, slot: Number(upto), before, after };
   const needsVotes = before.event.kind === 'chosen' || before.event.kind === 'decided';
-  const at = (nodes: readonly string[], mayPrecedeStart = true): Candidate[] =>
+  const candidatesAt = (nodes: readonly string[], mayPrecedeStart = true): Candidate[] =>
     nodes.map((node) => ({
       node,
       fitsBeforeStart: mayPrecedeStart && !(needsVotes && caughtUp.has(node)),
@@ -76,9 +84,9 @@ export function missingFor(
     }));
   const everyNode = header.nodes.map(({ id }) => id);
   const restOfQuorum = (kind: string, phase: 'phase1' | 'phase2'): MissingEvents => ({
-    ...common,
+    ...sharedFields,
     kind,
-    candidates: at(
+    candidates: candidatesAt(
       acceptors.filter(
         (id, index) =>
           ((counted >> index) & 1) === 0 &&
@@ -87,11 +95,11 @@ export function missingFor(
       ),
     ),
     suffices(nodes, withUnknownMember) {
-      const known = counted | setOf(nodes.map((node) => acceptors.indexOf(node)));
-      if (!withUnknownMember) return includesQuorum(terms.quorums[phase], known);
+      const supporters = counted | setOf(nodes.map((node) => acceptors.indexOf(node)));
+      if (!withUnknownMember) return includesQuorum(symbols.quorums[phase], supporters);
       return includesQuorum(
         majorities(acceptors.length + 1)[phase],
-        known | (1 << acceptors.length),
+        supporters | (1 << acceptors.length),
       );
     },
   });
@@ -100,19 +108,33 @@ export function missingFor(
       return [restOfQuorum('promise', 'phase1')];
     case 'accepted':
       return leader === undefined
-        ? [{ ...common, kind: 'accept', candidates: at(everyNode), suffices: anyNode }]
+        ? [
+            {
+              ...sharedFields,
+              kind: 'accept',
+              candidates: candidatesAt(everyNode),
+              suffices: anyNodeSuffices,
+            },
+          ]
         : [
             {
-              ...common,
+              ...sharedFields,
               kind: 'accept',
-              candidates: at([leader], !hasLed),
+              candidates: candidatesAt([leader], !hasLed),
               suffices: (nodes) => nodes.length > 0,
             },
           ];
     case 'chosen':
       return [restOfQuorum('accepted', 'phase2')];
     case 'decided':
-      return [{ ...common, kind: 'accepted', candidates: at(everyNode), suffices: anyNode }];
+      return [
+        {
+          ...sharedFields,
+          kind: 'accepted',
+          candidates: candidatesAt(everyNode),
+          suffices: anyNodeSuffices,
+        },
+      ];
     default:
       return [];
   }

@@ -1,11 +1,12 @@
 /**
- * A log at some line as a small cluster of the model: who has what, and who may still lead. Ballots that are over are left out, for nothing more can be
- * chosen there, and what was chosen is in the longest chosen log.
+ * Builds a small model state from the checker's state at one line: each node's log, and the ballots
+ * that may still get a leader. Finished ballots are left out, because nothing more can be chosen in
+ * them and the longest chosen log contains what they chose.
  */
 import type { AcceptorSet } from '../../../../model/quorum.js';
 import { includesQuorum, setOf } from '../../../../model/quorum.js';
 import type {
-  Reign as PlainReign,
+  Reign as ModelLeader,
   WholeRules,
   WholeState,
 } from '../../../../model/whole-log/cluster.js';
@@ -22,204 +23,250 @@ import { atDepth, common } from './shared-log.js';
 export interface Moment {
   readonly rules: WholeRules;
   readonly state: WholeState;
-  /** In which somebody may still begin to lead. */
+  /** The ballots in which a node may still become leader. */
   readonly open: readonly Ballot[];
   readonly names: Names;
 }
 
-/** More ballots are not looked at together. */
+/** The maximum number of active ballots in a snapshot. */
 export const MOST_BALLOTS = 12;
 
-/** The acceptors that promised nothing above, or nothing up to there. */
+/** Returns the acceptors whose promise is below `ballot`. */
 const promisedBelow = ({ terms, nodes }: WholeBench, ballot: Ballot): AcceptorSet =>
   setOf(
-    terms.acceptors.flatMap((id, at) =>
-      (nodes.get(id)?.promised ?? NO_BALLOT) < ballot ? [at] : [],
+    terms.acceptors.flatMap((id, index) =>
+      (nodes.get(id)?.promised ?? NO_BALLOT) < ballot ? [index] : [],
     ),
   );
 
-/** A quorum may still vote for more than is chosen there; or elect somebody there, and vote. */
-function isUnderWay(bench: WholeBench, { ballot, log, promises, votes, chosen }: Reign): boolean {
-  const { acceptors, quorums } = bench.terms;
-  const may = promisedBelow(bench, ballot + 1);
-  if (log === undefined) return promises.size > 0 && includesQuorum(quorums.phase2, may);
+/**
+ * Returns true if a quorum may still choose further entries in the ballot, or elect a leader in it
+ * and vote.
+ */
+function isBallotActive(
+  checkerState: WholeBench,
+  { ballot, log, promises, votes, chosen }: Reign,
+): boolean {
+  const { acceptors, quorums } = checkerState.terms;
+  const possibleVoters = promisedBelow(checkerState, ballot + 1);
+  if (log === undefined) return promises.size > 0 && includesQuorum(quorums.phase2, possibleVoters);
   return (
     mostOf(
       quorums.phase2,
-      acceptors.map((id, at) => ((may >> at) & 1 ? Infinity : (votes.get(id) ?? 0))),
+      acceptors.map((id, index) =>
+        (possibleVoters >> index) & 1 ? Infinity : (votes.get(id) ?? 0),
+      ),
     ) > chosen
   );
 }
 
-/** Ballots that are not over, and that of the longest chosen log; `now`: that of the line. */
-function reignsUnderWay(bench: WholeBench, now: Ballot | undefined): Reign[] {
-  const known = [...bench.reigns.all];
-  const led = known.filter(({ log }) => log !== undefined);
-  const lowest = led
-    .filter((reign) => isUnderWay(bench, reign))
-    .reduce((least, { ballot }) => Math.min(least, ballot), Infinity);
-  const chosen = bench.chosen.log.last.ballot;
-  const isKept = (reign: Reign): boolean =>
-    reign.ballot === now ||
-    reign.ballot === chosen ||
-    (reign.log === undefined ? isUnderWay(bench, reign) : reign.ballot >= lowest);
-  return known
-    .filter((reign) => (reign.log !== undefined || reign.promises.size > 0) && isKept(reign))
-    .sort((one, other) => one.ballot - other.ballot);
+/**
+ * Returns the active ballots, the ballot of the longest chosen log, and that of the current event.
+ */
+function selectActiveBallots(checkerState: WholeBench, currentBallot: Ballot | undefined): Reign[] {
+  const ballotStates = [...checkerState.reigns.all];
+  const leaderLogs = ballotStates.filter(({ log }) => log !== undefined);
+  const lowest = leaderLogs
+    .filter((ballotState) => isBallotActive(checkerState, ballotState))
+    .reduce((minimum, { ballot }) => Math.min(minimum, ballot), Infinity);
+  const chosen = checkerState.chosen.log.last.ballot;
+  const isKept = (ballotState: Reign): boolean =>
+    ballotState.ballot === currentBallot ||
+    ballotState.ballot === chosen ||
+    (ballotState.log === undefined
+      ? isBallotActive(checkerState, ballotState)
+      : ballotState.ballot >= lowest);
+  return ballotStates
+    .filter(
+      (ballotState) =>
+        (ballotState.log !== undefined || ballotState.promises.size > 0) && isKept(ballotState),
+    )
+    .sort((a, b) => a.ballot - b.ballot);
 }
 
-/** Who asked for a ballot in vain so far, with what was reported to it. */
-interface Candidate {
+/** A node that has received promises for a ballot without leading it. */
+interface LeaderCandidate {
   readonly reign: Reign;
-  /** Empty: not known, or of no matter. */
+  /** The node's id, or the empty string if it is unknown or irrelevant. */
   readonly name: string;
   readonly heard: readonly Heard[];
 }
 
-function candidatesIn(reign: Reign): Candidate[] {
-  const heard = [...reign.promises.values()];
-  const names = new Set(heard.map(({ to }) => to).filter((to) => to !== '' && to !== reign.leader));
-  // Given to anybody.
-  if (names.size === 0 && reign.log === undefined) names.add('');
+function candidatesIn(ballotState: Reign): LeaderCandidate[] {
+  const promises = [...ballotState.promises.values()];
+  const names = new Set(
+    promises.map(({ to }) => to).filter((to) => to !== '' && to !== ballotState.leader),
+  );
+  // The promises name no leader, so any node may use them.
+  if (names.size === 0 && ballotState.log === undefined) names.add('');
   return [...names].map((name) => ({
-    reign,
-    name: names.size > 1 || reign.log !== undefined ? name : '',
-    heard: heard.filter(({ to }) => to === '' || to === name),
+    reign: ballotState,
+    name: names.size > 1 || ballotState.log !== undefined ? name : '',
+    heard: promises.filter(({ to }) => to === '' || to === name),
   }));
 }
 
-/** Logs with the leaders that tell them apart, and no others. */
-function plainLogs(logs: readonly SharedLog[]): {
+/** Converts shared logs to model logs that keep only the segments which distinguish them. */
+function simplifyLogs(logs: readonly SharedLog[]): {
   readonly ballots: readonly Ballot[];
-  readonly plain: (log: SharedLog, nameOf: (chapter: Chapter) => Ballot) => WholeLog;
+  readonly plain: (log: SharedLog, nameOf: (segment: Chapter) => Ballot) => WholeLog;
 } {
-  const chapters = new Set(logs.flatMap(({ last }) => [last, last.below]));
-  const tops = [...new Set(logs.map(({ last }) => last))];
-  for (const [at, one] of tops.entries()) {
-    for (const other of tops.slice(at + 1)) {
-      const last = common(one, other);
-      for (const top of [one, other])
-        chapters.add(last).add(top === last ? last : atDepth(top, last.depth + 1));
+  const segments = new Set(logs.flatMap(({ last }) => [last, last.below]));
+  const lastSegments = [...new Set(logs.map(({ last }) => last))];
+  for (const [index, a] of lastSegments.entries()) {
+    for (const b of lastSegments.slice(index + 1)) {
+      const last = common(a, b);
+      for (const top of [a, b])
+        segments.add(last).add(top === last ? last : atDepth(top, last.depth + 1));
     }
   }
-  const kept = [...chapters]
+  const keptSegments = [...segments]
     .filter(({ depth }) => depth > 0)
-    .sort((one, other) => one.depth - other.depth);
+    .sort((a, b) => a.depth - b.depth);
   return {
-    ballots: kept.map(({ ballot }) => ballot),
+    ballots: keptSegments.map(({ ballot }) => ballot),
     plain: ({ last, length }, nameOf) => ({
-      runs: kept
+      runs: keptSegments
         .filter(
-          (chapter) => chapter.depth <= last.depth && atDepth(last, chapter.depth) === chapter,
+          (segment) => segment.depth <= last.depth && atDepth(last, segment.depth) === segment,
         )
-        .map((chapter) => ({ ballot: nameOf(chapter), start: chapter.start })),
+        .map((segment) => ({ ballot: nameOf(segment), start: segment.start })),
       length,
     }),
   };
 }
 
-/** Null where too much is under way at once. `now`: the ballot of the line. */
-export function momentOf(bench: WholeBench, now: Ballot | undefined): Moment | null {
-  const { terms, said } = bench;
-  const reigns = reignsUnderWay(bench, now);
-  if (reigns.length > MOST_BALLOTS) return null;
-  const nodes = terms.acceptors.map((id) => bench.node(id));
-  const led = reigns.flatMap(({ log }) => log ?? []);
-  const twins = reigns.flatMap(({ twin }) => twin ?? []);
-  const candidates = reigns.flatMap(candidatesIn);
-  const { ballots, plain } = plainLogs([
-    ...led,
-    ...twins,
+/**
+ * Returns the snapshot, or null if too many ballots are active. `currentBallot` is the ballot of
+ * the current event.
+ */
+export function momentOf(
+  checkerState: WholeBench,
+  currentBallot: Ballot | undefined,
+): Moment | null {
+  const { terms, said } = checkerState;
+  const activeBallots = selectActiveBallots(checkerState, currentBallot);
+  if (activeBallots.length > MOST_BALLOTS) return null;
+  const nodes = terms.acceptors.map((id) => checkerState.node(id));
+  const leaderLogs = activeBallots.flatMap(({ log }) => log ?? []);
+  const rivalLogs = activeBallots.flatMap(({ twin }) => twin ?? []);
+  const candidates = activeBallots.flatMap(candidatesIn);
+  const { ballots, plain } = simplifyLogs([
+    ...leaderLogs,
+    ...rivalLogs,
     said.log,
     ...nodes.map(({ log }) => log),
-    ...candidates.flatMap(({ heard }) => heard.map(({ log }) => log)),
+    ...candidates.flatMap(({ heard: promises }) => promises.map(({ log }) => log)),
   ]);
-  const all = [
+  const allBallots = [
     ...new Set([
       ...ballots,
-      ...reigns.map(({ ballot }) => ballot),
+      ...activeBallots.map(({ ballot }) => ballot),
       ...nodes.map(({ promised }) => promised),
     ]),
   ]
     .filter((ballot) => ballot !== NO_BALLOT)
-    .sort((one, other) => one - other);
-  // Every other number is left for ballots that the log does not name.
-  const numberOf = (ballot: Ballot): Ballot => 2 * (all.indexOf(ballot) + 1);
-  const numbered = (log: SharedLog): WholeLog =>
+    .sort((one, b) => one - b);
+  // Odd numbers are left free for ballots that the trace does not name.
+  const numberOf = (ballot: Ballot): Ballot => 2 * (allBallots.indexOf(ballot) + 1);
+  const toNumberedLog = (log: SharedLog): WholeLog =>
     plain(log, ({ ballot, twin }) => numberOf(ballot) + twin / 16);
-  // Leaders of one ballot are told apart by a fraction (model/whole-log/cluster.ts).
-  const asked = candidates.map((candidate, at) => ({
+  // Several leaders of one ballot are distinguished by a fraction, as in
+  // model/whole-log/cluster.ts.
+  const numberedCandidates = candidates.map((candidate, index) => ({
     ...candidate,
-    leader: numberOf(candidate.reign.ballot) + (at + 3) / 64,
+    leader: numberOf(candidate.reign.ballot) + (index + 3) / 64,
   }));
-  const acceptors = nodes.map(({ promised, log, follows }, at) => ({
+  const acceptors = nodes.map(({ promised, log, follows }, index) => ({
     promised: numberOf(promised),
-    log: numbered(log),
-    follows: terms.stamp === 'entry' || !all.includes(follows) ? NO_BALLOT : numberOf(follows),
-    reports: asked.flatMap(({ leader, heard }): PlainReign[] =>
-      heard
-        .filter(({ node }) => node === terms.acceptors[at])
+    log: toNumberedLog(log),
+    follows:
+      terms.stamp === 'entry' || !allBallots.includes(follows) ? NO_BALLOT : numberOf(follows),
+    reports: numberedCandidates.flatMap(({ leader, heard: promises }): ModelLeader[] =>
+      promises
+        .filter(({ node }) => node === terms.acceptors[index])
         .slice(-1)
-        .map((one) => ({ ballot: leader, log: numbered(one.log) })),
+        .map((one) => ({ ballot: leader, log: toNumberedLog(one.log) })),
     ),
-    votes: reigns.flatMap(({ ballot, votes }) =>
-      (votes.get(terms.acceptors[at]!) ?? 0) > 0
-        ? [{ ballot: numberOf(ballot), upto: votes.get(terms.acceptors[at]!)! }]
+    votes: activeBallots.flatMap(({ ballot, votes }) =>
+      (votes.get(terms.acceptors[index]!) ?? 0) > 0
+        ? [{ ballot: numberOf(ballot), upto: votes.get(terms.acceptors[index]!)! }]
         : [],
     ),
   }));
-  const leaders = reigns.flatMap(({ ballot, log, twin }): PlainReign[] => [
-    ...(log === undefined ? [] : [{ ballot: numberOf(ballot), log: numbered(log) }]),
-    ...(twin === undefined ? [] : [{ ballot: numberOf(ballot) + 1 / 16, log: numbered(twin) }]),
+  const leaders = activeBallots.flatMap(({ ballot, log, twin }): ModelLeader[] => [
+    ...(log === undefined ? [] : [{ ballot: numberOf(ballot), log: toNumberedLog(log) }]),
+    ...(twin === undefined
+      ? []
+      : [{ ballot: numberOf(ballot) + 1 / 16, log: toNumberedLog(twin) }]),
   ]);
   return {
     rules: { stamp: terms.stamp, quorums: terms.quorums },
-    state: { acceptors, leaders, believed: [numbered(said.log)] },
+    state: { acceptors, leaders, believed: [toNumberedLog(said.log)] },
     open: [
-      ...asked.map(({ leader }) => leader),
-      ...unnamed(bench, all, reigns).map((at) => 2 * at + 1),
-      2 * all.length + 2,
+      ...numberedCandidates.map(({ leader }) => leader),
+      ...findUnnamedBallotGaps(checkerState, allBallots, activeBallots).map(
+        (index) => 2 * index + 1,
+      ),
+      2 * allBallots.length + 2,
     ],
     names: namesOf(
-      bench,
-      all,
+      checkerState,
+      allBallots,
       new Map([
-        ...reigns.flatMap(({ ballot, leader }) =>
+        ...activeBallots.flatMap(({ ballot, leader }) =>
           leader === undefined ? [] : [[numberOf(ballot), leader] as const],
         ),
-        ...asked.map(({ leader, name }) => [leader, name] as const),
+        ...numberedCandidates.map(({ leader, name }) => [leader, name] as const),
       ]),
     ),
   };
 }
 
-/** Below which ballots of the log there is room for one that it does not name, and a quorum to elect its leader. In Raft that is another leader of the same one. */
-function unnamed(bench: WholeBench, all: readonly Ballot[], reigns: readonly Reign[]): number[] {
-  const { header, quorums, stamp, tokenOf } = bench.terms;
-  const isOpen = (ballot: Ballot, at: number): boolean =>
-    reigns.some((reign) => reign.ballot === ballot && reign.log !== undefined) &&
-    (stamp === 'entry' || hasRoom(header, tokenOf(all[at - 1] ?? NO_BALLOT), tokenOf(ballot)));
-  return all.flatMap((ballot, at) =>
-    isOpen(ballot, at) && includesQuorum(quorums.phase1, promisedBelow(bench, ballot)) ? [at] : [],
+/**
+ * Returns the indices of the ballots below which an unnamed ballot fits and a quorum could elect
+ * its leader. In Raft this can be a second leader of an existing term.
+ */
+function findUnnamedBallotGaps(
+  checkerState: WholeBench,
+  allBallots: readonly Ballot[],
+  activeBallots: readonly Reign[],
+): number[] {
+  const { header, quorums, stamp, tokenOf } = checkerState.terms;
+  const isOpen = (ballot: Ballot, index: number): boolean =>
+    activeBallots.some(
+      (ballotState) => ballotState.ballot === ballot && ballotState.log !== undefined,
+    ) &&
+    (stamp === 'entry' ||
+      hasRoom(header, tokenOf(allBallots[index - 1] ?? NO_BALLOT), tokenOf(ballot)));
+  return allBallots.flatMap((ballot, index) =>
+    isOpen(ballot, index) && includesQuorum(quorums.phase1, promisedBelow(checkerState, ballot))
+      ? [index]
+      : [],
   );
 }
 
-/** `leaders`: who they are, where a ballot has several. */
+/**
+ * Returns display names for the snapshot's ballot numbers. `leaders` names the leaders of ballots
+ * that have several.
+ */
 function namesOf(
   { terms: { names, header, tokenOf } }: WholeBench,
-  all: readonly Ballot[],
+  allBallots: readonly Ballot[],
   leaders: ReadonlyMap<Ballot, string>,
 ): Names {
-  const top = tokenOf(all.at(-1) ?? NO_BALLOT);
+  const top = tokenOf(allBallots.at(-1) ?? NO_BALLOT);
   const isNumber = header.ballots.kind === 'integer' && String(top ?? 0).length < 30;
   const ballot = (number: Ballot): string => {
-    const place = ballotOf(number) / 2 - 1;
-    if (place >= all.length)
-      return isNumber ? String(BigInt(String(top ?? 0)) + BigInt(place - all.length + 1)) : 'new';
-    const isTwin = number !== ballotOf(number);
-    if (Number.isInteger(place))
-      return `${names.ballot(all[place]!)}${isTwin && leaders.get(number) !== '' ? ` (${leaders.get(number) ?? 'another leader'})` : ''}`;
-    const [below, above] = [all[Math.floor(place)], all[Math.ceil(place)]!];
+    const position = ballotOf(number) / 2 - 1;
+    if (position >= allBallots.length)
+      return isNumber
+        ? String(BigInt(String(top ?? 0)) + BigInt(position - allBallots.length + 1))
+        : 'new';
+    const isRival = number !== ballotOf(number);
+    if (Number.isInteger(position))
+      return `${names.ballot(allBallots[position]!)}${isRival && leaders.get(number) !== '' ? ` (${leaders.get(number) ?? 'another leader'})` : ''}`;
+    const [below, above] = [allBallots[Math.floor(position)], allBallots[Math.ceil(position)]!];
     return hasRoom(header, tokenOf(below ?? NO_BALLOT), tokenOf(above))
       ? `new, below ${names.ballot(above)}`
       : `${names.ballot(above)} (another leader)`;

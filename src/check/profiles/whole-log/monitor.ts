@@ -1,21 +1,27 @@
-/** A log of any length, judged while it is read. What is kept of it are its lines, if they are not many, or else those around what is wrong. */
+/**
+ * The monitor for whole-log traces of any length. It keeps all events of a short trace, and only
+ * those before each violation of a long one.
+ */
 import type { TracedEvent } from '../../../trace/trace.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import type { CheckContext, Diagnosis, Monitor, TraceInfo } from '../../types/profile.js';
 import { WholeChecker } from './checker.js';
 
-/** So many lines are kept of every log, and of a longer one so many before each that is wrong. */
-const HELD = 20_000;
-const AROUND = 100;
-const MOST_WRONG = 20;
+/**
+ * Traces up to this length are kept in full. Of longer ones, at least `CONTEXT_EVENTS` events
+ * before each violation are kept.
+ */
+const MAX_KEPT_EVENTS = 20_000;
+const CONTEXT_EVENTS = 100;
+const MAX_VIOLATIONS_WITH_CONTEXT = 20;
 
 export class WholeMonitor implements Monitor {
-  /** Lines that are wrong. */
+  /** The number of events with a finding. */
   private wrong = 0;
   private readonly checker: WholeChecker;
   private held: TracedEvent[] = [];
   private recent: TracedEvent[] = [];
-  /** Up to this line none is missing among them. */
+  /** The last line up to which `keptEvents` has no gaps. */
   private complete = Infinity;
 
   constructor(context: CheckContext) {
@@ -23,28 +29,31 @@ export class WholeMonitor implements Monitor {
   }
 
   push(event: TraceEvent, line: number): boolean {
-    const isWrong = this.checker.feed(event, line);
-    if (isWrong) this.wrong++;
-    this.hold(event, line, isWrong);
-    return isWrong;
+    const hasFinding = this.checker.feed(event, line);
+    if (hasFinding) this.wrong++;
+    this.hold(event, line, hasFinding);
+    return hasFinding;
   }
 
-  private hold(event: TraceEvent, line: number, isWrong: boolean): void {
-    if (this.checker.events <= HELD) {
+  private hold(event: TraceEvent, line: number, hasFinding: boolean): void {
+    if (this.checker.events <= MAX_KEPT_EVENTS) {
       this.held.push({ event, line });
       return;
     }
-    if (this.checker.events === HELD + 1) {
+    if (this.checker.events === MAX_KEPT_EVENTS + 1) {
       this.complete = this.wrong === 0 ? 0 : this.held.at(-1)!.line;
-      if (this.wrong === 0) this.recent = this.held.splice(0).slice(-AROUND);
+      if (this.wrong === 0) this.recent = this.held.splice(0).slice(-CONTEXT_EVENTS);
     }
     this.recent.push({ event, line });
-    if (isWrong && this.wrong <= MOST_WRONG) this.held.push(...this.recent.splice(0));
-    if (this.recent.length >= 2 * AROUND) this.recent.splice(0, AROUND);
+    if (hasFinding && this.wrong <= MAX_VIOLATIONS_WITH_CONTEXT)
+      this.held.push(...this.recent.splice(0));
+    if (this.recent.length >= 2 * CONTEXT_EVENTS) this.recent.splice(0, CONTEXT_EVENTS);
   }
 
-  diagnose(about: TraceInfo): Diagnosis {
-    const complete = about.events === undefined ? this.complete : Infinity;
-    return { finish: () => this.checker.analyze({ events: this.held, ...about }, complete) };
+  diagnose(traceInfo: TraceInfo): Diagnosis {
+    const completeUpTo = traceInfo.events === undefined ? this.complete : Infinity;
+    return {
+      finish: () => this.checker.analyze({ events: this.held, ...traceInfo }, completeUpTo),
+    };
   }
 }

@@ -1,7 +1,7 @@
 /**
- * Merges per-node whole logs into one order. No search is needed, because a message that was sent
- * stays sent: an event waits for the messages that it uses, and may come as soon as they are there.
- * If every node is blocked, `forced` picks the event that comes anyway.
+ * Merges the per-node traces of a whole-log protocol into one order. No search is needed, because a
+ * sent message stays sent: an event waits for the messages that it uses, and is taken as soon as
+ * they exist. If every node is blocked, `pickForcedQueue` chooses the event that is taken anyway.
  */
 import type { AcceptorSet } from '../../../../model/quorum.js';
 import { includesQuorum, setOf } from '../../../../model/quorum.js';
@@ -17,7 +17,7 @@ import type { LogEnd } from '../../../../model/whole-log/whole.js';
 import { compareEnds } from '../../../../model/whole-log/whole.js';
 
 /** The messages that a set of events has sent. */
-class Messages {
+class SentMessages {
   readonly kinds = new Set<string>();
   readonly prepared = new Set<string>();
   readonly promises = new Map<Ballot, PromiseEvent[]>();
@@ -43,7 +43,7 @@ class Messages {
     );
   }
 
-  add({ event, ballot = 0, upto }: Queued): void {
+  add({ event, ballot = 0, upto }: QueuedEvent): void {
     this.kinds.add(event.kind);
     if (ballot > 0) this.lowestBallot = Math.min(this.lowestBallot, ballot);
     if (event.kind === 'prepare') this.prepared.add(`${ballot} ${event.at}`);
@@ -65,32 +65,32 @@ class Messages {
   }
 }
 
-interface Queued extends PartEvent {
+interface QueuedEvent extends PartEvent {
   readonly ballot: Ballot | undefined;
   readonly upto: number;
 }
 
-interface Queue {
-  readonly events: readonly Queued[];
+interface NodeQueue {
+  readonly events: readonly QueuedEvent[];
   next: number;
 }
 
-const headOf = ({ events, next }: Queue): Queued => events[next]!;
+const headOf = ({ events, next }: NodeQueue): QueuedEvent => events[next]!;
 
-/** Within one ballot and log length, each of these comes after the ones before it. */
-const STAGES = ['prepare', 'promise', 'accept', 'accepted', 'chosen', 'decided'];
+/** The causal order of event kinds within one ballot and log length. */
+const KIND_ORDER = ['prepare', 'promise', 'accept', 'accepted', 'chosen', 'decided'];
 
 /** Orders events by their likely causal order. */
-const earlierFirst = (one: Queued, other: Queued): number =>
-  (one.ballot !== undefined && other.ballot !== undefined ? one.ballot - other.ballot : 0) ||
-  one.upto - other.upto ||
-  STAGES.indexOf(one.event.kind) - STAGES.indexOf(other.event.kind);
+const compareCausally = (a: QueuedEvent, b: QueuedEvent): number =>
+  (a.ballot !== undefined && b.ballot !== undefined ? a.ballot - b.ballot : 0) ||
+  a.upto - b.upto ||
+  KIND_ORDER.indexOf(a.event.kind) - KIND_ORDER.indexOf(b.event.kind);
 
-class Merge {
+class WholeLogMerger {
   private readonly terms: WholeTerms;
-  private readonly queues: Queue[];
-  private readonly sent: Messages;
-  private readonly all: Messages;
+  private readonly queues: NodeQueue[];
+  private readonly sent: SentMessages;
+  private readonly all: SentMessages;
   private readonly progress = new VoteProgress();
 
   constructor(
@@ -98,7 +98,7 @@ class Merge {
     private readonly spots: BlindSpots,
   ) {
     const terms = (this.terms = new WholeTerms(header));
-    const queued = (part: PartEvent): Queued => {
+    const toQueuedEvent = (part: PartEvent): QueuedEvent => {
       const { ballot, upto = 0 } = part.event as { ballot?: BallotToken; upto?: number | string };
       return {
         event: part.event,
@@ -108,19 +108,24 @@ class Merge {
         upto: Number(upto),
       };
     };
-    this.queues = [...byNode.values()].map((events) => ({ events: events.map(queued), next: 0 }));
-    this.sent = new Messages(terms);
-    this.all = new Messages(terms);
-    for (const { events } of this.queues) for (const each of events) this.all.add(each);
+    this.queues = [...byNode.values()].map((events) => ({
+      events: events.map(toQueuedEvent),
+      next: 0,
+    }));
+    this.sent = new SentMessages(terms);
+    this.all = new SentMessages(terms);
+    for (const { events } of this.queues) for (const entry of events) this.all.add(entry);
   }
 
   *events(): Generator<PartEvent> {
     for (;;) {
-      const open = this.queues.filter(({ events, next }) => next < events.length);
-      if (open.length === 0) return;
-      // Low ballots first: a leader without logged promises must not overtake earlier ballots.
-      open.sort((one, other) => (headOf(one).ballot ?? 0) - (headOf(other).ballot ?? 0));
-      const queue = open.find((each) => this.isReady(headOf(each))) ?? this.forced(open);
+      const pendingQueues = this.queues.filter(({ events, next }) => next < events.length);
+      if (pendingQueues.length === 0) return;
+      // Take low ballots first, so that a leader without logged promises does not overtake earlier
+      // ballots.
+      pendingQueues.sort((a, b) => (headOf(a).ballot ?? 0) - (headOf(b).ballot ?? 0));
+      const queue =
+        pendingQueues.find((entry) => this.isReady(headOf(entry))) ?? this.forced(pendingQueues);
       const head = headOf(queue);
       queue.next += 1;
       this.sent.add(head);
@@ -129,18 +134,21 @@ class Merge {
     }
   }
 
-  /** The acceptors whose promises or votes the event can count. A leader counts itself. */
-  private counted({ event, ballot = 0, upto }: Queued, messages: Messages): AcceptorSet {
-    const others =
+  /** Returns the acceptors whose promises or votes the event can count. A leader counts itself. */
+  private counted({ event, ballot = 0, upto }: QueuedEvent, messages: SentMessages): AcceptorSet {
+    const supporters =
       event.kind === 'accept'
         ? this.supporters(event, ballot, messages)
         : messages.votersOf(ballot, upto);
-    const named = 'quorum' in event ? messages.setOf(event.quorum) : -1;
-    return (others | messages.setOf([event.at])) & named;
+    const namedQuorum = 'quorum' in event ? messages.setOf(event.quorum) : -1;
+    return (supporters | messages.setOf([event.at])) & namedQuorum;
   }
 
-  /** Returns the acceptors that promised this leader, and did not report a better log than it adopted. */
-  private supporters(accept: AcceptEvent, ballot: Ballot, messages: Messages): AcceptorSet {
+  /**
+   * Returns the acceptors that promised this leader and did not report a better log than it
+   * adopted.
+   */
+  private supporters(accept: AcceptEvent, ballot: Ballot, messages: SentMessages): AcceptorSet {
     const adopted = this.adoptedBy(accept, ballot);
     const isAhead = ({ last }: PromiseEvent): boolean =>
       adopted !== undefined &&
@@ -152,15 +160,21 @@ class Merge {
     return messages.setOf(promises.map(({ at }) => at));
   }
 
-  /** Returns the end of the log that the leader goes on from, if an event states it. In Raft that is the leader's own. */
+  /**
+   * Returns the end of the log that the leader adopted, if an event states it. In Raft that is the
+   * leader's own log.
+   */
   private adoptedBy({ at, last }: AcceptEvent, ballot: Ballot): LogEnd | undefined {
-    const own = this.all.promises.get(ballot)?.find((promise) => promise.at === at)?.last;
-    const end = last ?? (this.terms.stamp === 'entry' ? own : undefined);
+    const ownReport = this.all.promises.get(ballot)?.find((promise) => promise.at === at)?.last;
+    const end = last ?? (this.terms.stamp === 'entry' ? ownReport : undefined);
     return end && this.terms.endOf(end);
   }
 
-  /** True if the event needs no more messages than these. Kinds that never occur are inferred. */
-  private isSatisfied(head: Queued, messages: Messages): boolean {
+  /**
+   * Returns true if `messages` contain everything that the event needs. Event kinds that never
+   * occur are inferred.
+   */
+  private isSatisfied(head: QueuedEvent, messages: SentMessages): boolean {
     const { event, ballot = 0, upto } = head;
     const { all, terms } = this;
     switch (event.kind) {
@@ -193,12 +207,15 @@ class Merge {
     }
   }
 
-  private isReady(head: Queued): boolean {
+  private isReady(head: QueuedEvent): boolean {
     return this.isSatisfied(head, this.sent) && !this.awaitsPromise(head);
   }
 
-  /** True if a leader has a quorum, but further promises may be the ones that it used. */
-  private awaitsPromise(head: Queued): boolean {
+  /**
+   * Returns true if a leader has a quorum but may have used further promises that are not merged
+   * yet.
+   */
+  private awaitsPromise(head: QueuedEvent): boolean {
     const { event, ballot = 0 } = head;
     if (event.kind !== 'accept' || this.sent.lengths.has(ballot)) return false;
     const isAmbiguous = this.terms.stamp === 'entry' && this.adoptedBy(event, ballot) === undefined;
@@ -209,23 +226,25 @@ class Merge {
   }
 
   /**
-   * An event that a blind spot may explain comes before one that gets the blame, because it may let
-   * other logs run to their ends. On a cycle, the event that is furthest ahead of its time is to blame.
+   * Picks the blocked event to take anyway. An event that a blind spot may explain goes before one
+   * that would be blamed, because it may unblock the other nodes. On a cycle, the event with the
+   * longest log is blamed.
    */
-  private forced(open: readonly Queue[]): Queue {
-    const sorted = [...open].sort((one, other) => earlierFirst(headOf(one), headOf(other)));
-    const hopeless = sorted.filter((queue) => !this.isSatisfied(headOf(queue), this.all));
-    const isUnresolved = (queue: Queue): boolean => this.isUnresolved(headOf(queue), open);
-    const isVote = (queue: Queue): boolean => headOf(queue).event.kind === 'accepted';
-    // No node can answer a message before it is sent.
+  private forced(pendingQueues: readonly NodeQueue[]): NodeQueue {
+    const sorted = [...pendingQueues].sort((a, b) => compareCausally(headOf(a), headOf(b)));
+    const neverSatisfied = sorted.filter((queue) => !this.isSatisfied(headOf(queue), this.all));
+    const isUnresolved = (queue: NodeQueue): boolean =>
+      this.isUnresolved(headOf(queue), pendingQueues);
+    const isVote = (queue: NodeQueue): boolean => headOf(queue).event.kind === 'accepted';
+    // Promises and votes are replies, so they are blamed only if nothing else is blocked.
     const suspects = sorted.filter(
       (queue) => !isVote(queue) && headOf(queue).event.kind !== 'promise',
     );
     return (
-      hopeless.find(isUnresolved) ??
+      neverSatisfied.find(isUnresolved) ??
       sorted.find((queue) => this.isSatisfied(headOf(queue), this.sent)) ??
       sorted.find((queue) => !isVote(queue) && isUnresolved(queue)) ??
-      hopeless[0] ??
+      neverSatisfied[0] ??
       sorted.find(isUnresolved) ??
       (suspects.length > 0 ? suspects : sorted).reduce((furthest, queue) =>
         headOf(queue).upto > headOf(furthest).upto ? queue : furthest,
@@ -233,7 +252,7 @@ class Merge {
     );
   }
 
-  private isUnresolved(head: Queued, open: readonly Queue[]): boolean {
+  private isUnresolved(head: QueuedEvent, pendingQueues: readonly NodeQueue[]): boolean {
     const { ballot = 0 } = head;
     const missing = missingFor(head, this.terms, {
       counted: this.counted(head, this.sent),
@@ -245,15 +264,15 @@ class Merge {
       leader: this.all.leaders.get(ballot),
       hasLed: this.sent.lengths.has(ballot),
       caughtUp: this.progress.caughtUp(),
-      fitsAfterEnd: (node) => !open.some((queue) => headOf(queue).event.at === node),
+      fitsAfterEnd: (node) => !pendingQueues.some((queue) => headOf(queue).event.at === node),
     });
     return resolve(missing, this.spots) !== undefined;
   }
 }
 
-export function inOrder(parts: Parts, spots: BlindSpots): Trace {
+export function inOrder(parts: Parts, blindSpots: BlindSpots): Trace {
   const { header, first, warnings } = parts;
-  const ordered = [...new Merge(parts, spots).events()];
+  const ordered = [...new WholeLogMerger(parts, blindSpots).events()];
   return {
     file: first.file,
     header: { ...header, order: 'total', linearized: true },

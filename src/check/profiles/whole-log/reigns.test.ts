@@ -5,9 +5,12 @@ import { Reigns } from './reigns.js';
 import type { SharedLog } from './shared-log.js';
 import { cut, parting, SharedLogs } from './shared-log.js';
 
-const has = (log: SharedLog, beginning: SharedLog): boolean => begins(...parting(beginning, log));
+const hasPrefix = (log: SharedLog, prefix: SharedLog): boolean => begins(...parting(prefix, log));
 
-/** Leaders begin in any order of ballots, and some of their entries are chosen later. */
+/**
+ * Random steps in which leaders start in any ballot order and some of their entries are chosen
+ * later.
+ */
 const steps = fc.array(
   fc.oneof(
     fc.record({ ballot: fc.integer({ min: 1, max: 12 }), from: fc.nat(), writes: fc.nat(3) }),
@@ -16,31 +19,38 @@ const steps = fc.array(
   { maxLength: 40 },
 );
 
-it('the longest log chosen below, and the later leader that lacks one, are found as by looking at all ballots', () => {
+it('finds the longest chosen log and the leaders that lack it, as a scan of all ballots does', () => {
   fc.assert(
-    fc.property(steps, (all) => {
-      const [logs, reigns] = [new SharedLogs(), new Reigns()];
-      const led = () => [...reigns.all].filter(({ log }) => log !== undefined);
-      for (const [index, step] of all.entries()) {
+    fc.property(steps, (stepList) => {
+      const [logs, ballotStates] = [new SharedLogs(), new Reigns()];
+      const ledBallots = () => [...ballotStates.all].filter(({ log }) => log !== undefined);
+      for (const [index, step] of stepList.entries()) {
         if ('ballot' in step) {
-          const reign = reigns.of(step.ballot);
-          if (reign.log !== undefined) continue;
-          const below = led().filter(({ ballot }) => ballot < step.ballot);
-          const lengths = below.map(({ chosen }) => chosen);
-          expect(reigns.chosenBelow(step.ballot)?.log.length ?? 0).toBe(Math.max(0, ...lengths));
-          const log = logs.ledBy(step.ballot, below[step.from % below.length]?.log ?? logs.empty);
-          reigns.begin(reign, 'n1', { ...log, length: log.length + step.writes });
+          const ballotState = ballotStates.of(step.ballot);
+          if (ballotState.log !== undefined) continue;
+          const lowerBallots = ledBallots().filter(({ ballot }) => ballot < step.ballot);
+          const lengths = lowerBallots.map(({ chosen }) => chosen);
+          expect(ballotStates.chosenBelow(step.ballot)?.log.length ?? 0).toBe(
+            Math.max(0, ...lengths),
+          );
+          const log = logs.ledBy(
+            step.ballot,
+            lowerBallots[step.from % lowerBallots.length]?.log ?? logs.empty,
+          );
+          ballotStates.begin(ballotState, 'n1', { ...log, length: log.length + step.writes });
         } else {
-          const reign = led()[step.choose % led().length];
-          if (reign === undefined || reign.log!.length <= reign.chosen) continue;
-          const log = reigns.choose(
-            reign,
-            Math.min(reign.log!.length, reign.chosen + step.more),
+          const ballotState = ledBallots()[step.choose % ledBallots().length];
+          if (ballotState === undefined || ballotState.log!.length <= ballotState.chosen) continue;
+          const log = ballotStates.choose(
+            ballotState,
+            Math.min(ballotState.log!.length, ballotState.chosen + step.more),
             index,
           );
-          expect(log).toEqual(cut(reign.log!, reign.chosen));
-          expect(reigns.lackingLater(reign) !== undefined).toBe(
-            led().some((later) => later.ballot > reign.ballot && !has(later.log!, log)),
+          expect(log).toEqual(cut(ballotState.log!, ballotState.chosen));
+          expect(ballotStates.lackingLater(ballotState) !== undefined).toBe(
+            ledBallots().some(
+              (later) => later.ballot > ballotState.ballot && !hasPrefix(later.log!, log),
+            ),
           );
         }
       }

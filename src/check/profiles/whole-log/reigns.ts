@@ -1,4 +1,4 @@
-/** What happened in each ballot of logs that are adopted as a whole, and what is chosen. */
+/** Tracks the state of each ballot of a whole-log protocol, and the longest chosen logs. */
 import type { LogEnd } from '../../../../model/whole-log/whole.js';
 import { inCommon } from '../../../../model/whole-log/whole.js';
 import type { Ballot } from '../../../../model/words.js';
@@ -6,10 +6,10 @@ import { NO_BALLOT } from '../../../../model/words.js';
 import type { SharedLog } from './shared-log.js';
 import { cut, parting } from './shared-log.js';
 
-/** A promise, with what it reported. */
+/** A promise with the log that it reported. */
 export interface Heard {
   readonly node: string;
-  /** The leader that it was given to; empty: any. */
+  /** The leader that received the promise. The empty string means any leader. */
   readonly to: string;
   readonly last: LogEnd;
   readonly log: SharedLog;
@@ -17,38 +17,41 @@ export interface Heard {
 
 export interface Reign {
   readonly ballot: Ballot;
-  /** The last one of each node to each leader. */
+  /** The last promise of each node to each leader. */
   readonly promises: Map<string, Heard>;
   leader?: string;
   log?: SharedLog;
   readonly votes: Map<string, number>;
-  /** So many entries a quorum voted for. */
+  /** The number of entries that a quorum has voted for. */
   chosen: number;
-  /** Another log that somebody leads in this ballot: there is one only where a rule is broken. */
+  /** A second log that is led in this ballot. It exists only after a violation. */
   twin?: SharedLog;
-  /** So many leaders were compared with this one, and all of them have so much of its log. */
+  /**
+   * The number of leaders compared with this one so far. All higher ones share `commonPrefixLength`
+   * entries with its log, and `mostDivergentLog` shares the fewest.
+   */
   compared: number;
   room: number;
   narrowest?: SharedLog;
 }
 
-/** Something that is known to be chosen, or is said to be, and by which line. */
+/** A log that is chosen or claimed to be, and the line that shows it. */
 export interface Known {
   readonly log: SharedLog;
   readonly line: number;
 }
 
 export class Reigns {
-  /** The highest ballot that somebody leads. */
+  /** The highest ballot that has a leader. */
   highest = NO_BALLOT;
   private readonly known = new Map<Ballot, Reign>();
-  /** In the order in which they began. */
+  /** The ballots that have a leader, in the order of their first `accept`. */
   private readonly led: Reign[] = [];
-  /** The longest chosen logs, by ballot: each is longer than those of all lower ones. */
+  /** The longest chosen logs, sorted by ballot. Each is longer than those of all lower ballots. */
   private readonly longest: (Known & { readonly ballot: Ballot })[] = [];
 
   of(ballot: Ballot): Reign {
-    const known = this.known.get(ballot) ?? {
+    const ballotState = this.known.get(ballot) ?? {
       ballot,
       promises: new Map<string, Heard>(),
       votes: new Map<string, number>(),
@@ -56,32 +59,33 @@ export class Reigns {
       compared: 0,
       room: Infinity,
     };
-    this.known.set(ballot, known);
-    return known;
+    this.known.set(ballot, ballotState);
+    return ballotState;
   }
 
   get all(): IterableIterator<Reign> {
     return this.known.values();
   }
 
-  /** `leader`: undefined if that is not known. */
-  begin(reign: Reign, leader: string | undefined, log: SharedLog): void {
-    Object.assign(reign, { log, ...(leader !== undefined && { leader }) });
-    this.led.push(reign);
-    // Those that began before it are lower, but for a leader that is late.
-    if (reign.ballot > this.highest) reign.compared = this.led.length;
-    this.highest = Math.max(this.highest, reign.ballot);
+  /** Records a ballot's leader and initial log. `leader` is undefined if it is unknown. */
+  begin(ballotState: Reign, leader: string | undefined, log: SharedLog): void {
+    Object.assign(ballotState, { log, ...(leader !== undefined && { leader }) });
+    this.led.push(ballotState);
+    // If this is the highest ballot, all earlier leaders are lower and need no comparison.
+    if (ballotState.ballot > this.highest) ballotState.compared = this.led.length;
+    this.highest = Math.max(this.highest, ballotState.ballot);
   }
 
   /**
-   * The longest log chosen below this ballot. Where chosen logs agree it has all others, so that a leader need not be compared with each of them; where they do
-   * not, that has been told.
+   * Returns the longest log chosen below a ballot. If chosen logs agree, it contains all the
+   * others, so a new leader needs only this one comparison. If they disagree, that has already been
+   * reported.
    */
   chosenBelow(ballot: Ballot): Known | undefined {
     return this.longest[this.placeOf(ballot) - 1];
   }
 
-  /** How many of the longest are of lower ballots. */
+  /** Returns the number of entries in `longestChosen` with a lower ballot. */
   private placeOf(ballot: Ballot): number {
     let [low, high] = [0, this.longest.length];
     while (low < high) {
@@ -92,26 +96,31 @@ export class Reigns {
     return low;
   }
 
-  choose(reign: Reign, length: number, line: number): SharedLog {
-    reign.chosen = length;
-    const log = cut(reign.log!, length);
-    const place = this.placeOf(reign.ballot);
-    if ((this.longest[place - 1]?.log.length ?? 0) >= length) return log;
-    let end = place;
+  choose(ballotState: Reign, length: number, line: number): SharedLog {
+    ballotState.chosen = length;
+    const log = cut(ballotState.log!, length);
+    const index = this.placeOf(ballotState.ballot);
+    if ((this.longest[index - 1]?.log.length ?? 0) >= length) return log;
+    let end = index;
     while (end < this.longest.length && this.longest[end]!.log.length <= length) end++;
-    this.longest.splice(place, end - place, { ballot: reign.ballot, log, line });
+    this.longest.splice(index, end - index, { ballot: ballotState.ballot, log, line });
     return log;
   }
 
-  /** The log of a higher leader that lacks some of what is chosen in this ballot. Each is looked at once, so that late votes cost no more than others. */
-  lackingLater(reign: Reign): SharedLog | undefined {
-    if (reign.ballot >= this.highest) return undefined;
-    const own = { last: reign.log!.last, length: Infinity };
-    for (; reign.compared < this.led.length; reign.compared++) {
-      const { ballot, log } = this.led[reign.compared]!;
-      const room = ballot > reign.ballot ? inCommon(...parting(own, log!)) : Infinity;
-      if (room < reign.room) Object.assign(reign, { room, narrowest: log });
+  /**
+   * Returns the log of a higher leader that lacks entries chosen in this ballot. Each leader is
+   * compared once, so late votes cost no more than others.
+   */
+  lackingLater(ballotState: Reign): SharedLog | undefined {
+    if (ballotState.ballot >= this.highest) return undefined;
+    const unboundedLog = { last: ballotState.log!.last, length: Infinity };
+    for (; ballotState.compared < this.led.length; ballotState.compared++) {
+      const { ballot, log } = this.led[ballotState.compared]!;
+      const commonPrefixLength =
+        ballot > ballotState.ballot ? inCommon(...parting(unboundedLog, log!)) : Infinity;
+      if (commonPrefixLength < ballotState.room)
+        Object.assign(ballotState, { room: commonPrefixLength, narrowest: log });
     }
-    return reign.chosen > reign.room ? reign.narrowest : undefined;
+    return ballotState.chosen > ballotState.room ? ballotState.narrowest : undefined;
   }
 }

@@ -1,6 +1,13 @@
 /**
- * Looks for a way to lose agreement if everybody keeps the rules from some state on. It takes whole strides: a quorum elects a leader, or votes for
- * all that a leader has. So it finds what there is in few strides, and each step of them is one of the model.
+ * Searches for a run that violates agreement from a given state, with all nodes behaving correctly
+ * from then on.
+ *
+ * The search is breadth-first over macro steps: a quorum elects a leader, or a quorum or single
+ * acceptor votes for a leader's full log. Each macro step is a sequence of ordinary model steps, so
+ * every counterexample is a run of the model. States that satisfy the inductive invariant
+ * `isSecure` are pruned, and symmetric states are visited once. The search is incomplete: it skips
+ * partial votes and stops after a fixed number of states, so finding nothing proves nothing.
+ * whole-log.test.ts checks the resulting verdict for each rule.
  */
 import { membersOf } from '../../../../model/quorum.js';
 import type { Ballot } from '../../../../model/words.js';
@@ -28,8 +35,8 @@ export type WholeRun = ProtocolRun<WholeState, WholeAction>;
 export const disagrees = ({ quorums }: WholeRules, state: WholeState): boolean =>
   !logsOfOneLine([...chosenLogs(state, quorums.phase2), ...(state.believed ?? [])]);
 
-/** Takes steps one after the other; null if one of them is forbidden. */
-class Stride {
+/** Collects consecutive model steps into one macro step. */
+class MacroStep {
   readonly steps: WholeStep[] = [];
 
   constructor(private readonly start: WholeState) {}
@@ -43,54 +50,73 @@ class Stride {
     return step !== null;
   }
 
-  /** It has an entry of its own, that others cannot have, or one more. */
-  leaderOf(ballot: Ballot, writes: boolean): Reign {
-    const find = (): Reign => this.state.leaders.find((leader) => leader.ballot === ballot)!;
-    const { log } = find();
-    if (writes || log.runs.at(-1)!.start === log.length) this.take(append(this.state, find()));
-    return find();
+  /**
+   * Returns the ballot's leader, after appending an entry if `appends` is set or if it has no entry
+   * of its own ballot yet.
+   */
+  leaderOf(ballot: Ballot, appends: boolean): Reign {
+    const findLeader = (): Reign => this.state.leaders.find((leader) => leader.ballot === ballot)!;
+    const { log } = findLeader();
+    if (appends || log.runs.at(-1)!.start === log.length)
+      this.take(append(this.state, findLeader()));
+    return findLeader();
   }
 }
 
-/** These acceptors promise the ballot, and its leader goes on from the highest log that they report. */
-function elect(
+/**
+ * Returns the steps by which a quorum promises the ballot and its leader adopts the best reported
+ * log, or null if a rule forbids one.
+ */
+function electLeader(
   rules: WholeRules,
   start: WholeState,
   ballot: Ballot,
   quorum: readonly number[],
 ): WholeStep[] | null {
-  const stride = new Stride(start);
-  const isHeard = (at: number): boolean =>
-    stride.state.acceptors[at]!.reports.some((report) => report.ballot === ballot);
-  if (!quorum.every((at) => isHeard(at) || stride.take(promise(stride.state, at, ballot))))
+  const macroStep = new MacroStep(start);
+  const hasPromised = (index: number): boolean =>
+    macroStep.state.acceptors[index]!.reports.some((report) => report.ballot === ballot);
+  if (
+    !quorum.every(
+      (index) => hasPromised(index) || macroStep.take(promise(macroStep.state, index, ballot)),
+    )
+  )
     return null;
-  if (!quorum.some((from) => stride.take(lead(rules, stride.state, ballot, quorum, from))))
+  if (!quorum.some((from) => macroStep.take(lead(rules, macroStep.state, ballot, quorum, from))))
     return null;
-  stride.leaderOf(ballot, false);
-  return stride.steps;
+  macroStep.leaderOf(ballot, false);
+  return macroStep.steps;
 }
 
-/** These acceptors vote for all that the leader has, or writes. */
-function choose(
+/**
+ * Returns the steps by which the voters accept the leader's full log, or null if a rule forbids
+ * one.
+ */
+function voteForLeader(
   rules: WholeRules,
   start: WholeState,
   ballot: Ballot,
   voters: readonly number[],
-  writes: boolean,
+  appends: boolean,
 ): WholeStep[] | null {
-  const stride = new Stride(start);
-  const leader = stride.leaderOf(ballot, writes);
-  const isDone = (at: number): boolean =>
-    votedIn(stride.state.acceptors[at]!, ballot) >= leader.log.length;
+  const macroStep = new MacroStep(start);
+  const leader = macroStep.leaderOf(ballot, appends);
+  const hasVoted = (index: number): boolean =>
+    votedIn(macroStep.state.acceptors[index]!, ballot) >= leader.log.length;
   return voters.every(
-    (at) => isDone(at) || stride.take(vote(rules, stride.state, at, leader, leader.log.length)),
+    (index) =>
+      hasVoted(index) ||
+      macroStep.take(vote(rules, macroStep.state, index, leader, leader.log.length)),
   )
-    ? stride.steps
+    ? macroStep.steps
     : null;
 }
 
-/** `ballots`: in which somebody may still begin to lead. */
-function stridesFrom(
+/**
+ * Returns all macro steps from a state. `ballots` are those in which a node may still become
+ * leader.
+ */
+function macroStepsFrom(
   rules: WholeRules,
   state: WholeState,
   ballots: readonly Ballot[],
@@ -100,50 +126,56 @@ function stridesFrom(
   const elections = ballots
     .filter((ballot) => !isLed(ballot))
     .flatMap((ballot) =>
-      rules.quorums.phase1.map((quorum) => elect(rules, state, ballot, membersOf(quorum))),
+      rules.quorums.phase1.map((quorum) => electLeader(rules, state, ballot, membersOf(quorum))),
     );
-  const chosen = state.leaders.flatMap(({ ballot }) =>
-    [...rules.quorums.phase2.map(membersOf), ...state.acceptors.map((_, at) => [at])].flatMap(
+  const voteSteps = state.leaders.flatMap(({ ballot }) =>
+    [...rules.quorums.phase2.map(membersOf), ...state.acceptors.map((_, index) => [index])].flatMap(
       (voters) => [
-        choose(rules, state, ballot, voters, false),
-        choose(rules, state, ballot, voters, true),
+        voteForLeader(rules, state, ballot, voters, false),
+        voteForLeader(rules, state, ballot, voters, true),
       ],
     ),
   );
-  return [...chosen, ...elections].filter(
+  return [...voteSteps, ...elections].filter(
     (steps) => steps !== null && steps.length > 0,
   ) as WholeStep[][];
 }
 
-/** Equal for states that differ in the names of acceptors only, where quorums do not tell them apart. */
-function keyOf({ acceptors, leaders }: WholeState, isSymmetric: boolean): string {
-  const each = acceptors.map((acceptor) => JSON.stringify(acceptor));
-  return `${(isSymmetric ? each.sort() : each).join()} ${JSON.stringify(leaders)}`;
+/**
+ * Returns a key for a state. With symmetric quorums it is equal for states that differ only by a
+ * permutation of acceptors.
+ */
+function stateKey({ acceptors, leaders }: WholeState, isSymmetric: boolean): string {
+  const acceptorKeys = acceptors.map((acceptor) => JSON.stringify(acceptor));
+  return `${(isSymmetric ? acceptorKeys.sort() : acceptorKeys).join()} ${JSON.stringify(leaders)}`;
 }
 
-/** A run to two chosen logs, if there is one in few strides; undefined: none was found. `most`: so many strides are looked at. */
+/**
+ * Returns a run that ends with two conflicting chosen logs, or undefined if none is found within
+ * `maxMacroSteps`.
+ */
 export function findDisagreement(
   rules: WholeRules,
   start: WholeState,
   ballots: readonly Ballot[],
-  most: number,
-  isLate: () => boolean = () => false,
+  maxMacroSteps: number,
+  isPastDeadline: () => boolean = () => false,
 ): WholeRun | undefined {
   const isSymmetric = rules.quorums.symmetric;
-  const seen = new Set([keyOf(start, isSymmetric)]);
-  const open: WholeRun[] = [{ start, transitions: [] }];
-  let strides = 0;
-  for (const { transitions } of open) {
-    for (const steps of stridesFrom(rules, transitions.at(-1)?.next ?? start, ballots)) {
+  const visited = new Set([stateKey(start, isSymmetric)]);
+  const frontier: WholeRun[] = [{ start, transitions: [] }];
+  let macroStepCount = 0;
+  for (const { transitions } of frontier) {
+    for (const steps of macroStepsFrom(rules, transitions.at(-1)?.next ?? start, ballots)) {
       const { next } = steps.at(-1)!;
-      const key = keyOf(next, isSymmetric);
-      if (seen.has(key)) continue;
-      seen.add(key);
+      const key = stateKey(next, isSymmetric);
+      if (visited.has(key)) continue;
+      visited.add(key);
       const run = { start, transitions: [...transitions, ...steps] };
       if (disagrees(rules, next)) return run;
-      if (++strides >= most || isLate()) return undefined;
-      // From there nothing can go wrong.
-      if (!isSecure(rules, next)) open.push(run);
+      if (++macroStepCount >= maxMacroSteps || isPastDeadline()) return undefined;
+      // No correct step leads from a secure state to a violation.
+      if (!isSecure(rules, next)) frontier.push(run);
     }
   }
   return undefined;

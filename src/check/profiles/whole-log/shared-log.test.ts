@@ -1,17 +1,23 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Stamp, WholeLog } from '../../../../model/whole-log/whole.js';
-import { beginningOf, begins, EMPTY_LOG, endOf, inCommon } from '../../../../model/whole-log/whole.js';
+import {
+  beginningOf,
+  begins,
+  EMPTY_LOG,
+  endOf,
+  inCommon,
+} from '../../../../model/whole-log/whole.js';
 import type { SharedLog } from './shared-log.js';
 import { cut, endIn, parting, SharedLogs } from './shared-log.js';
 
-/** Leaders in turn go on from some earlier log, cut somewhere, and write some entries. */
+/** Random leaders, each of which truncates an earlier log and appends some entries. */
 const elections = fc.array(fc.record({ from: fc.nat(), drop: fc.nat(3), writes: fc.nat(3) }), {
   minLength: 2,
   maxLength: 40,
 });
 
-it('shared logs end and part as the plain ones of the model do, wherever they are cut', () => {
+it("gives shared logs the same ends and common prefixes as the model's plain logs, wherever they are cut", () => {
   fc.assert(
     fc.property(
       elections,
@@ -19,35 +25,44 @@ it('shared logs end and part as the plain ones of the model do, wherever they ar
       fc.nat(),
       fc.nat(60),
       fc.constantFrom<Stamp>('entry', 'history'),
-      (leaders, left, right, upto, stamp) => {
+      (leaders, firstIndex, secondIndex, upto, stamp) => {
         const logs = new SharedLogs();
-        const all: { readonly log: SharedLog; readonly plain: WholeLog }[] = [
+        const logPairs: { readonly log: SharedLog; readonly plain: WholeLog }[] = [
           { log: logs.empty, plain: EMPTY_LOG },
         ];
         for (const [index, { from, drop, writes }] of leaders.entries()) {
-          const old = all[from % all.length]!;
-          const keeps = Math.max(0, old.log.length - drop);
-          const [led, { runs }] = [
-            logs.ledBy(index + 1, cut(old.log, keeps)),
-            beginningOf(old.plain, keeps),
+          const adopted = logPairs[from % logPairs.length]!;
+          const keptLength = Math.max(0, adopted.log.length - drop);
+          const [leaderLog, { runs }] = [
+            logs.ledBy(index + 1, cut(adopted.log, keptLength)),
+            beginningOf(adopted.plain, keptLength),
           ];
-          all.push({
-            log: { ...led, length: keeps + writes },
-            plain: { runs: [...runs, { ballot: index + 1, start: keeps }], length: keeps + writes },
+          logPairs.push({
+            log: { ...leaderLog, length: keptLength + writes },
+            plain: {
+              runs: [...runs, { ballot: index + 1, start: keptLength }],
+              length: keptLength + writes,
+            },
           });
         }
-        const [one, other] = [all[left % all.length]!, all[right % all.length]!];
-        const short = { log: cut(one.log, upto), plain: beginningOf(one.plain, upto) };
-        expect([endIn(one.log, stamp), endIn(short.log, stamp)]).toEqual([
-          endOf(one.plain, stamp),
-          endOf(short.plain, stamp),
+        const [firstPair, secondPair] = [
+          logPairs[firstIndex % logPairs.length]!,
+          logPairs[secondIndex % logPairs.length]!,
+        ];
+        const truncated = {
+          log: cut(firstPair.log, upto),
+          plain: beginningOf(firstPair.plain, upto),
+        };
+        expect([endIn(firstPair.log, stamp), endIn(truncated.log, stamp)]).toEqual([
+          endOf(firstPair.plain, stamp),
+          endOf(truncated.plain, stamp),
         ]);
-        for (const each of [one, short]) {
-          const [a, b] = parting(each.log, other.log);
+        for (const pair of [firstPair, truncated]) {
+          const [a, b] = parting(pair.log, secondPair.log);
           expect([inCommon(a, b), begins(a, b), begins(b, a)]).toEqual([
-            inCommon(each.plain, other.plain),
-            begins(each.plain, other.plain),
-            begins(other.plain, each.plain),
+            inCommon(pair.plain, secondPair.plain),
+            begins(pair.plain, secondPair.plain),
+            begins(secondPair.plain, pair.plain),
           ]);
           expect(a.runs.length).toBeLessThanOrEqual(2);
         }
@@ -57,7 +72,7 @@ it('shared logs end and part as the plain ones of the model do, wherever they ar
   );
 });
 
-it('a log that came back is the one that was written', () => {
+it('interns a recovered log as the same segments that were written', () => {
   const logs = new SharedLogs();
   const first = { ...logs.ledBy(1, logs.empty), length: 3 };
   const second = { ...logs.ledBy(4, first), length: 5 };

@@ -1,22 +1,27 @@
 /**
- * Logs that share what they have in common. A log is the leader that wrote in it last, which knows the one before, and a length: so a long log costs
- * no more than a short one, and neither does comparing two of them. shared-log.test.ts compares this with the plain logs of model/whole-log/whole.ts.
+ * Represents logs as paths in a persistent tree, so that they share common prefixes. A log is its
+ * last segment, which points to the segment before it, plus a length. Its size is independent of
+ * its length, and comparing two logs takes time logarithmic in the number of segments.
+ * shared-log.test.ts compares this with the model's plain logs.
  */
 import type { LogEnd, Stamp, WholeLog } from '../../../../model/whole-log/whole.js';
 import type { Ballot } from '../../../../model/words.js';
 import { NO_BALLOT } from '../../../../model/words.js';
 
-/** A leader's part of the logs that have it. */
+/** The entries that one leader appended. */
 export interface Chapter {
   readonly id: number;
   readonly ballot: Ballot;
-  /** Another leader of the same ballot has another number; there is one only where a rule is broken. */
+  /** Distinguishes several logs led in the same ballot. It is nonzero only after a violation. */
   readonly twin: number;
-  /** The length that the log had when it began. */
+  /** The length of the log before this segment. */
   readonly start: number;
   readonly below: Chapter;
   readonly depth: number;
-  /** Some way down, so that any place is reached in few steps (Myers 1983, An applicative random-access stack). */
+  /**
+   * A jump pointer that reaches any ancestor in logarithmic time (Myers 1983, "An applicative
+   * random-access stack").
+   */
   readonly jump: Chapter;
 }
 
@@ -25,56 +30,59 @@ export interface SharedLog {
   readonly length: number;
 }
 
-/** The first entries of a log. */
+/** Returns the first `upto` entries of a log. */
 export function cut({ last, length }: SharedLog, upto: number): SharedLog {
   if (upto >= length) return { last, length };
-  let chapter = last;
-  while (chapter.start > upto) chapter = chapter.jump.start > upto ? chapter.jump : chapter.below;
-  return { last: chapter, length: upto };
+  let segment = last;
+  while (segment.start > upto) segment = segment.jump.start > upto ? segment.jump : segment.below;
+  return { last: segment, length: upto };
 }
 
-/** How up to date it is, as `endOf` of the model has it. */
+/** Returns the ballot and length by which logs are ranked, as the model does for plain logs. */
 export function endIn({ last, length }: SharedLog, stamp: Stamp): LogEnd {
   const isEmpty = stamp === 'entry' && last.start === length;
   return { ballot: (isEmpty ? last.below : last).ballot, length };
 }
 
-/** Whose part it was at this depth. */
+/** Returns the ancestor segment at this depth. */
 export function atDepth(from: Chapter, depth: number): Chapter {
-  let chapter = from;
-  while (chapter.depth > depth)
-    chapter = chapter.jump.depth >= depth ? chapter.jump : chapter.below;
-  return chapter;
+  let segment = from;
+  while (segment.depth > depth)
+    segment = segment.jump.depth >= depth ? segment.jump : segment.below;
+  return segment;
 }
 
-/** The last leader whose part both have, before they part. */
-export function common(one: Chapter, other: Chapter): Chapter {
-  const depth = Math.min(one.depth, other.depth);
-  let [left, right] = [atDepth(one, depth), atDepth(other, depth)];
+/** Returns the last segment that both logs share: their lowest common ancestor. */
+export function common(a: Chapter, b: Chapter): Chapter {
+  const depth = Math.min(a.depth, b.depth);
+  let [left, right] = [atDepth(a, depth), atDepth(b, depth)];
   while (left !== right)
     [left, right] = left.jump === right.jump ? [left.below, right.below] : [left.jump, right.jump];
   return left;
 }
 
-/** Twins as ballots of their own, a little higher: only to compare logs. */
-const plainBallot = ({ ballot, twin }: Chapter): Ballot => ballot + twin / 16;
+/** Gives rival logs a slightly higher ballot of their own, for comparing logs only. */
+const comparisonBallot = ({ ballot, twin }: Chapter): Ballot => ballot + twin / 16;
 
-/** Both logs as the model has them, where they part: what comes before that is the same, and what comes after it does not matter. */
-export function parting(one: SharedLog, other: SharedLog): readonly [WholeLog, WholeLog] {
-  const last = common(one.last, other.last);
-  const plain = ({ last: top, length }: SharedLog): WholeLog => {
-    const chapters = top === last ? [last] : [last, atDepth(top, last.depth + 1)];
+/**
+ * Converts two logs to model logs that contain only the segments at which they diverge. Earlier
+ * segments are equal, and later ones do not affect a comparison.
+ */
+export function parting(a: SharedLog, b: SharedLog): readonly [WholeLog, WholeLog] {
+  const last = common(a.last, b.last);
+  const toModelLog = ({ last: top, length }: SharedLog): WholeLog => {
+    const segments = top === last ? [last] : [last, atDepth(top, last.depth + 1)];
     return {
-      runs: chapters
+      runs: segments
         .filter(({ depth }) => depth > 0)
-        .map((chapter) => ({ ballot: plainBallot(chapter), start: chapter.start })),
+        .map((segment) => ({ ballot: comparisonBallot(segment), start: segment.start })),
       length,
     };
   };
-  return [plain(one), plain(other)];
+  return [toModelLog(a), toModelLog(b)];
 }
 
-/** Makes logs, so that equal ones have the same leader last. */
+/** Interns segments, so that equal logs have the same last segment. */
 export class SharedLogs {
   readonly empty: SharedLog;
   private readonly known = new Map<string, Chapter>();
@@ -88,13 +96,13 @@ export class SharedLogs {
     this.empty = { last: root, length: 0 };
   }
 
-  /** What a leader has that goes on from this log. */
+  /** Returns the initial log of a leader that adopts the given log. */
   ledBy(ballot: Ballot, { last, length }: SharedLog, twin = 0): SharedLog {
-    // Whoever wrote nothing leaves no trace.
+    // Drop the last segment if its leader appended nothing.
     const below = last.depth > 0 && last.start === length ? last.below : last;
     const key = `${below.id} ${ballot} ${twin} ${length}`;
     const { jump } = below;
-    const chapter = this.known.get(key) ?? {
+    const segment = this.known.get(key) ?? {
       id: this.known.size + 1,
       ballot,
       twin,
@@ -103,11 +111,11 @@ export class SharedLogs {
       depth: below.depth + 1,
       jump: below.depth - jump.depth === jump.depth - jump.jump.depth ? jump.jump : below,
     };
-    this.known.set(key, chapter);
-    return { last: chapter, length };
+    this.known.set(key, segment);
+    return { last: segment, length };
   }
 
-  /** The log in which each of these ballots ends where it says. */
+  /** Builds the log in which each ballot's entries end at the given length. */
   of(ends: readonly LogEnd[]): SharedLog {
     return ends.reduce(
       (log, { ballot, length }) => ({ ...this.ledBy(ballot, log), length }),

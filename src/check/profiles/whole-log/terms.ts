@@ -1,4 +1,7 @@
-/** The words of the model for a log that is read as it comes: ballots as ranks, acceptors as numbers. */
+/**
+ * The symbol table for whole-log traces, which maps ballots to ranks and acceptors to indices as
+ * events arrive.
+ */
 import type { Quorums } from '../../../../model/quorum.js';
 import type { LogEnd, Stamp } from '../../../../model/whole-log/whole.js';
 import type { Ballot, Names } from '../../../../model/words.js';
@@ -22,20 +25,20 @@ export class WholeTerms {
     this.acceptors = acceptorsOf(header);
     this.quorums = quorumsOf(header.quorums, this.acceptors);
     this.ranks = new Ranks(header);
-    const ballot = (rank: Ballot): string => {
+    const formatBallot = (rank: Ballot): string => {
       const token = this.tokenOf(rank);
       return token === undefined
         ? 'none'
         : shorten(typeof token === 'object' ? canonicalJson(token) : String(token));
     };
     this.names = {
-      ballot,
+      ballot: formatBallot,
       value: String,
       acceptor: (index) => this.acceptors[index] ?? `acceptor ${index}`,
     };
   }
 
-  /** As the log has it. */
+  /** Returns the ballot as the trace writes it. */
   readonly tokenOf = (rank: Ballot): BallotToken | undefined => this.tokens.get(Math.floor(rank));
 
   readonly rankOf = (token: BallotToken): Ballot => {
@@ -44,10 +47,15 @@ export class WholeTerms {
     return rank;
   };
 
-  /** An empty log ends in no ballot: [0, 0], whatever ballots look like. */
-  readonly endOf = ([ballot, length]: WireEnd): LogEnd => ({
+  /**
+   * Parses a logged end of a log. An empty log is always written as [0, 0], whatever the ballot
+   * format.
+   */
+  readonly endOf = ([formatBallot, length]: WireEnd): LogEnd => ({
     ballot:
-      (ballot === 0 || ballot === '0') && Number(length) === 0 ? NO_BALLOT : this.rankOf(ballot),
+      (formatBallot === 0 || formatBallot === '0') && Number(length) === 0
+        ? NO_BALLOT
+        : this.rankOf(formatBallot),
     length: Number(length),
   });
 
@@ -55,7 +63,7 @@ export class WholeTerms {
     (this.header.complete as readonly string[]).includes(kind);
 }
 
-/** Without a line of these kinds nothing is known of what the rule needs. */
+/** The event kinds that each rule needs. It cannot be checked in a trace that has none of them. */
 export const NEEDS: Readonly<Record<string, readonly string[]>> = {
   'leader-has-quorum': ['promise'],
   'adopts-most-up-to-date': ['promise'],
@@ -66,7 +74,7 @@ export const NEEDS: Readonly<Record<string, readonly string[]>> = {
   'decided-is-chosen': ['accepted'],
 };
 
-/** Which kinds put a rule to the test, if what it needs is there. */
+/** The event kind that exercises each rule. */
 export const ASKED_BY: Readonly<Record<string, string>> = {
   'leader-has-quorum': 'accept',
   'adopts-most-up-to-date': 'accept',

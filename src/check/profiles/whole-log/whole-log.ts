@@ -1,9 +1,11 @@
 /**
- * Protocols that adopt a log as a whole, such as Raft and Viewstamped Replication.
+ * The check profile for protocols that adopt a log as a whole, such as Raft and Viewstamped
+ * Replication.
  *
- * judge.ts checks each event against the rules, with the state in bench.ts. classify.ts tells definite
- * violations from unresolved ones. cost.ts searches for the impact of a violation, from the small
- * cluster that moment.ts builds. order.ts merges per-node logs.
+ * check-event.ts checks each event against the rules, with the state in state.ts. classify.ts
+ * separates definite violations from unresolved ones. impact.ts searches for the safety impact of a
+ * violation, starting from the small cluster that snapshot.ts builds. order.ts merges per-node
+ * logs.
  */
 import { joinParts } from '../../../trace/parts.js';
 import type { CheckProfile } from '../../types/profile.js';

@@ -7,9 +7,9 @@ import { readTraces } from '../../../index.js';
 import type { Trace } from '../../../trace/trace.js';
 
 type Line = Readonly<Record<string, unknown>>;
-type End = readonly [ballot: number, length: number];
+type LogEnd = readonly [ballot: number, length: number];
 
-const header = (stamp: Stamp, more: Line = {}): Line => ({
+const header = (stamp: Stamp, overrides: Line = {}): Line => ({
   format: 'paxos-trace',
   version: '1.2',
   profile: 'whole-log',
@@ -18,9 +18,9 @@ const header = (stamp: Stamp, more: Line = {}): Line => ({
   quorums: { kind: 'majority' },
   ballots: { kind: 'integer' },
   nodes: ['n1', 'n2', 'n3'].map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
-  ...more,
+  ...overrides,
 });
-const promise = (ballot: number, to: string, reports: Readonly<Record<string, End>>): Line[] =>
+const promise = (ballot: number, to: string, reports: Readonly<Record<string, LogEnd>>): Line[] =>
   Object.entries(reports).map(([at, last]) => ({ at, kind: 'promise', ballot, to, last }));
 const accept = (at: string, ballot: number, upto: number): Line => ({
   at,
@@ -37,23 +37,23 @@ const chosen = (at: string, ballot: number, upto: number): Line => ({
   upto,
 });
 
-async function traceOf(lines: readonly Line[], name = 'log'): Promise<Trace> {
+async function parseTrace(lines: readonly Line[], name = 'log'): Promise<Trace> {
   for await (const trace of readTraces(lines.map((line) => JSON.stringify(line)).join('\n'), name))
     return trace;
   throw new Error('no trace');
 }
 
-const judged = async (stamp: Stamp, events: readonly Line[]) => {
-  const { verdict, findings } = check(await traceOf([header(stamp), ...events]));
+const verdictAndFirstFinding = async (stamp: Stamp, events: readonly Line[]) => {
+  const { verdict, findings } = check(await parseTrace([header(stamp), ...events]));
   return [verdict, findings[0] === undefined ? null : `${findings[0].rule} ${findings[0].line}`];
 };
 
-/** Each node's lines by themselves. */
-async function nodeByNode(stamp: Stamp, events: readonly Line[]): Promise<Trace[]> {
+/** Splits the events into one trace per node. */
+async function toPerNodeTraces(stamp: Stamp, events: readonly Line[]): Promise<Trace[]> {
   const ids = ['n3', 'n1', 'n2'];
   return Promise.all(
     ids.map((id) =>
-      traceOf(
+      parseTrace(
         [
           header(stamp, { order: 'per-node' }),
           ...events.filter(({ at }) => at === id).map((event, i) => ({ ...event, i })),
@@ -64,8 +64,8 @@ async function nodeByNode(stamp: Stamp, events: readonly Line[]): Promise<Trace[
   );
 }
 
-/** n1 leads ballot 1, and two entries are chosen. */
-const FIRST = [
+/** A run in which n1 leads ballot 1 and two entries are chosen. */
+const FIRST_BALLOT = [
   ...promise(1, 'n1', { n1: [0, 0], n2: [0, 0] }),
   accept('n1', 1, 0),
   accept('n1', 1, 2),
@@ -73,10 +73,13 @@ const FIRST = [
   chosen('n1', 1, 2),
 ];
 
-/** n2 goes on from them; in Raft an entry of its own must follow. */
-const NEXT: Readonly<Record<Stamp, readonly Line[]>> = {
+/**
+ * A correct change of leader after `FIRST_BALLOT`. In Raft, the new leader must append an entry of
+ * its own.
+ */
+const LEADER_CHANGE: Readonly<Record<Stamp, readonly Line[]>> = {
   entry: [
-    ...FIRST,
+    ...FIRST_BALLOT,
     ...promise(2, 'n2', { n2: [1, 2], n3: [0, 0] }),
     accept('n2', 2, 2),
     accept('n2', 2, 3),
@@ -85,7 +88,7 @@ const NEXT: Readonly<Record<Stamp, readonly Line[]>> = {
     { at: 'n3', kind: 'decided', upto: 3 },
   ],
   history: [
-    ...FIRST,
+    ...FIRST_BALLOT,
     ...promise(2, 'n3', { n2: [1, 2], n3: [0, 0] }),
     accept('n3', 2, 2),
     ...votes(2, 2, 'n3', 'n2'),
@@ -94,11 +97,11 @@ const NEXT: Readonly<Record<Stamp, readonly Line[]>> = {
   ],
 };
 
-/** What costs nothing by itself: the others had promised no more, or had chosen without it. */
-const HARMLESS = ['promise-is-highest', 'vote-keeps-promise'];
+/** The rules whose violation in `VIOLATIONS` cannot lead to disagreement. */
+const HARMLESS_RULES = ['promise-is-highest', 'vote-keeps-promise'];
 
-/** Where each mistake is, by the number of its line. */
-const WRONG: readonly (readonly [
+/** One violating run per rule, with the line of the violation. */
+const VIOLATIONS: readonly (readonly [
   rule: string,
   line: number,
   stamp: Stamp,
@@ -125,7 +128,7 @@ const WRONG: readonly (readonly [
     10,
     'history',
     [
-      ...FIRST,
+      ...FIRST_BALLOT,
       { at: 'n3', kind: 'promise', ballot: 2, to: 'n3', last: [0, 0] },
       ...promise(2, 'n3', { n2: [0, 0] }),
     ],
@@ -135,7 +138,7 @@ const WRONG: readonly (readonly [
     'adopts-most-up-to-date',
     11,
     'entry',
-    [...FIRST, ...promise(2, 'n3', { n3: [0, 0], n2: [1, 2] }), accept('n3', 2, 0)],
+    [...FIRST_BALLOT, ...promise(2, 'n3', { n3: [0, 0], n2: [1, 2] }), accept('n3', 2, 0)],
   ],
   [
     'one-leader-per-ballot',
@@ -143,117 +146,121 @@ const WRONG: readonly (readonly [
     'entry',
     [...promise(1, 'n1', { n1: [0, 0], n2: [0, 0] }), accept('n1', 1, 0), accept('n3', 1, 0)],
   ],
-  ['leader-only-appends', 9, 'entry', [...FIRST, accept('n1', 1, 1)]],
+  ['leader-only-appends', 9, 'entry', [...FIRST_BALLOT, accept('n1', 1, 1)]],
   [
     'vote-keeps-promise',
     11,
     'entry',
-    [...FIRST, ...promise(2, 'n2', { n2: [1, 2], n3: [0, 0] }), ...votes(1, 2, 'n3')],
+    [...FIRST_BALLOT, ...promise(2, 'n2', { n2: [1, 2], n3: [0, 0] }), ...votes(1, 2, 'n3')],
   ],
-  ['vote-has-accept', 9, 'entry', [...FIRST, ...votes(1, 3, 'n3')]],
+  ['vote-has-accept', 9, 'entry', [...FIRST_BALLOT, ...votes(1, 3, 'n3')]],
   [
     'vote-keeps-log',
     9,
     'entry',
-    [...FIRST, { at: 'n2', kind: 'accepted', ballot: 1, upto: 1, last: 1 }],
+    [...FIRST_BALLOT, { at: 'n2', kind: 'accepted', ballot: 1, upto: 1, last: 1 }],
   ],
-  ['chosen-has-votes', 7, 'history', [...FIRST.slice(0, 5), chosen('n1', 1, 2)]],
+  ['chosen-has-votes', 7, 'history', [...FIRST_BALLOT.slice(0, 5), chosen('n1', 1, 2)]],
   [
     'decided-is-chosen',
     7,
     'history',
-    [...FIRST.slice(0, 5), { at: 'n1', kind: 'decided', upto: 2 }],
+    [...FIRST_BALLOT.slice(0, 5), { at: 'n1', kind: 'decided', upto: 2 }],
   ],
   [
     'restart-remembers',
     9,
     'entry',
-    [...FIRST, { at: 'n2', kind: 'restart', promised: 1, log: [[1, 1]] }],
+    [...FIRST_BALLOT, { at: 'n2', kind: 'restart', promised: 1, log: [[1, 1]] }],
   ],
 ];
 
-describe('logs that are adopted as a whole', () => {
+describe('whole-log traces', () => {
   it.each(['entry', 'history'] as const)(
-    'a right run conforms, in one log and node by node (%s)',
+    'accepts a correct run, both totally ordered and per node (%s)',
     async (stamp) => {
-      expect(await judged(stamp, NEXT[stamp])).toEqual(['conforms', null]);
-      expect(checkParts(await nodeByNode(stamp, NEXT[stamp])).verdict).toBe('conforms');
+      expect(await verdictAndFirstFinding(stamp, LEADER_CHANGE[stamp])).toEqual(['conforms', null]);
+      expect(checkParts(await toPerNodeTraces(stamp, LEADER_CHANGE[stamp])).verdict).toBe(
+        'conforms',
+      );
     },
   );
 
-  it.each(WRONG)(
-    '%s is broken in line %i (%s), and by the same line node by node',
+  it.each(VIOLATIONS)(
+    'reports %s at line %i (%s), and the same event in per-node traces',
     async (rule, line, stamp, events) => {
-      expect(await judged(stamp, events)).toEqual([
-        HARMLESS.includes(rule) ? 'deviates' : 'unsafe',
+      expect(await verdictAndFirstFinding(stamp, events)).toEqual([
+        HARMLESS_RULES.includes(rule) ? 'deviates' : 'unsafe',
         `${rule} ${line}`,
       ]);
-      // Another order may show by another rule that it is wrong.
-      const { first, trace } = checkParts(await nodeByNode(stamp, events));
-      const { i: _, ...event } = trace.events.find((each) => each.line === first!.line)!.event;
+      // The merged order may reveal the same invalid event through another rule.
+      const { first, trace } = checkParts(await toPerNodeTraces(stamp, events));
+      const { i: _, ...event } = trace.events.find((traced) => traced.line === first!.line)!.event;
       expect(event).toEqual(events[line - 2]);
     },
   );
 
-  it.each(WRONG)(
-    'the lines that %s needs are enough to break it in line %i (%s), and none of them can go',
+  it.each(VIOLATIONS)(
+    'minimizes a violation of %s at line %i (%s) to events that are all necessary',
     async (rule, line, stamp, events) => {
-      const small = shrink(
-        await traceOf([{ ...header(stamp), events: events.length }, ...events]),
+      const minimized = shrink(
+        await parseTrace([{ ...header(stamp), events: events.length }, ...events]),
       )!;
-      expect([small.finding.rule, small.finding.line]).toEqual([rule, line]);
-      const { events: _, ...first } = { ...small.header };
+      expect([minimized.finding.rule, minimized.finding.line]).toEqual([rule, line]);
+      const { events: _, ...first } = { ...minimized.header };
       const rulesOf = async (lines: readonly unknown[]) =>
-        check(await traceOf([first as unknown as Line, ...(lines as Line[])])).findings.map(
+        check(await parseTrace([first as unknown as Line, ...(lines as Line[])])).findings.map(
           (finding) => finding.rule,
         );
-      expect(await rulesOf(small.events)).toContain(rule);
-      for (const at of small.events.slice(0, -1).keys())
-        expect(await rulesOf(small.events.filter((__, other) => other !== at))).not.toContain(rule);
+      expect(await rulesOf(minimized.events)).toContain(rule);
+      for (const at of minimized.events.slice(0, -1).keys())
+        expect(
+          await rulesOf(minimized.events.filter((__, position) => position !== at)),
+        ).not.toContain(rule);
     },
   );
 
-  it('every rule has a run that breaks it', () => {
-    expect([...WRONG.map(([rule]) => rule), 'leader-has-chosen'].sort()).toEqual(
+  it('has a violating run for every rule', () => {
+    expect([...VIOLATIONS.map(([rule]) => rule), 'leader-has-chosen'].sort()).toEqual(
       OF_WHOLE_LOGS.map(({ id }) => id)
         .concat('restart-remembers')
         .sort(),
     );
   });
 
-  it('what a node had before its first line may have been decided then; nothing else [decided-is-chosen]', async () => {
-    const begins = ['n1', 'n2', 'n3'].map((at) => ({
+  it('allows deciding entries that a node had before its first event, and no others [decided-is-chosen]', async () => {
+    const initialRestarts = ['n1', 'n2', 'n3'].map((at) => ({
       at,
       kind: 'restart',
       promised: 1,
       log: [[1, 3]],
     }));
-    const leads = [
+    const election = [
       ...promise(2, 'n1', { n1: [1, 3], n2: [1, 3] }),
       accept('n1', 2, 3),
       accept('n1', 2, 4),
     ];
     expect(
-      await judged('entry', [
-        ...begins,
+      await verdictAndFirstFinding('entry', [
+        ...initialRestarts,
         { at: 'n2', kind: 'decided', upto: 3 },
-        ...leads,
+        ...election,
         ...votes(2, 4, 'n1', 'n2'),
         { at: 'n2', kind: 'decided', upto: 4 },
       ]),
     ).toEqual(['conforms', null]);
     expect(
-      await judged('entry', [
-        ...begins,
-        ...leads,
+      await verdictAndFirstFinding('entry', [
+        ...initialRestarts,
+        ...election,
         ...votes(2, 4, 'n1'),
         { at: 'n1', kind: 'decided', upto: 4 },
       ]),
     ).toEqual(['unsafe', 'decided-is-chosen 10']);
   });
 
-  it('copies of an older entry are no votes: figure 8 of the Raft paper loses agreement [chosen-has-votes]', async () => {
-    const five = ['n1', 'n2', 'n3', 'n4', 'n5'].map((id) => ({
+  it('does not count copies of an older entry as votes: figure 8 of the Raft paper [chosen-has-votes]', async () => {
+    const fiveNodes = ['n1', 'n2', 'n3', 'n4', 'n5'].map((id) => ({
       id,
       roles: ['acceptor', 'leader', 'learner'],
     }));
@@ -277,7 +284,7 @@ describe('logs that are adopted as a whole', () => {
       chosen('n5', 5, 2),
     ];
     const { verdict, findings } = check(
-      await traceOf([header('entry', { nodes: five }), ...events]),
+      await parseTrace([header('entry', { nodes: fiveNodes }), ...events]),
     );
     expect([verdict, findings.map(({ rule, line }) => `${rule} ${line}`)]).toEqual([
       'unsafe',
@@ -305,8 +312,8 @@ describe('logs that are adopted as a whole', () => {
       { at: 'n1', kind: 'promise', ballot: 1, to: 'n1', last: [0, 0] },
       'NOT_IN_PROFILE',
     ],
-  ])('a log %s is refused, and told what it looks like', async (_, first, event, code) => {
-    await expect(traceOf([first, event])).rejects.toMatchObject({
+  ])('rejects a trace %s, with a hint about the profile', async (_, first, event, code) => {
+    await expect(parseTrace([first, event])).rejects.toMatchObject({
       code,
       hint: expect.stringMatching(/"whole-log"|Raft|"upto"/) as unknown,
     });
