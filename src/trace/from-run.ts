@@ -1,5 +1,6 @@
 /** Converts a run of the model to the trace that its nodes would have logged. */
 import { chosenValues } from '../../model/learner.js';
+import { modelProfileOf } from '../../model/profiles.js';
 import type { Quorums } from '../../model/quorum.js';
 import { membersOf, quorumsIn, setsOfSize } from '../../model/quorum.js';
 import { slotOf, valuesInSlot } from '../../model/slots.js';
@@ -52,9 +53,9 @@ const slotVoteEncoder =
   });
 
 const voteEncoderFor = (protocol: Synod): VoteEncoder =>
-  protocol.profile === 'register'
+  modelProfileOf(protocol).hasDerivedValues
     ? encodeRegisterVote
-    : protocol.profile === 'fast'
+    : modelProfileOf(protocol).hasFastBallots
       ? fastVoteEncoder(protocol)
       : protocol.slots === undefined
         ? encodeVoteWithValue
@@ -175,7 +176,8 @@ function newDecidedEvents(protocol: Synod, before: Cluster, after: Cluster): Tra
       ...protocol.learner(saidIn(protocol, cluster)),
     ]),
   ];
-  if (protocol.profile === 'register') return newRegisterDecidedEvents(protocol, before, after);
+  if (modelProfileOf(protocol).hasDerivedValues)
+    return newRegisterDecidedEvents(protocol, before, after);
   const alreadyDecided = decidedValues(before);
   return decidedValues(after)
     .filter((value) => !alreadyDecided.includes(value))
@@ -228,9 +230,9 @@ export function traceOfRun(
  * register.
  */
 const learnerCount = (protocol: Synod): number =>
-  protocol.profile === 'register'
+  modelProfileOf(protocol).hasDerivedValues
     ? 1
-    : protocol.profile === 'fast'
+    : modelProfileOf(protocol).hasFastBallots
       ? anyOf(protocol)
       : valuesInSlot(protocol);
 
@@ -243,7 +245,7 @@ function headerFor(protocol: Synod, events: number, options: RunTraceOptions): T
     version: protocol.quorums.fast === undefined ? '1.0' : '1.3',
     ...(options.id !== undefined && { id: options.id }),
     ...(options.title !== undefined && { title: options.title }),
-    profile: protocol.profile === 'bit' ? 'register' : (protocol.profile ?? 'synod'),
+    profile: modelProfileOf(protocol).traceProfile,
     nodes: [
       ...nodes(range(protocol.machines.length).map(acceptorId), 'acceptor'),
       ...nodes(['p1', 'p2'], 'leader'),

@@ -1,30 +1,30 @@
-/** Looks at how an input begins, and gives it back whole. */
+/** Peeks at the first bytes of a stream without consuming them. */
 
 export interface Begun {
-  /** So many bytes at least, if there are as many. */
+  /** At least the requested number of bytes, unless the input is shorter. */
   readonly beginning: Uint8Array;
   readonly whole: AsyncGenerator<Uint8Array>;
 }
 
-export async function begun(input: AsyncIterable<Uint8Array>, bytes: number): Promise<Begun> {
+export async function begun(input: AsyncIterable<Uint8Array>, minBytes: number): Promise<Begun> {
   const chunks = input[Symbol.asyncIterator]();
   let beginning: Uint8Array = new Uint8Array(0);
-  while (beginning.length < bytes) {
+  while (beginning.length < minBytes) {
     const next = await chunks.next();
     if (next.done === true) break;
-    beginning = beginning.length === 0 ? next.value : joined(beginning, next.value);
+    beginning = beginning.length === 0 ? next.value : concatBytes(beginning, next.value);
   }
-  return { beginning, whole: after(beginning, { [Symbol.asyncIterator]: () => chunks }) };
+  return { beginning, whole: prepend(beginning, { [Symbol.asyncIterator]: () => chunks }) };
 }
 
-function joined(one: Uint8Array, other: Uint8Array): Uint8Array {
-  const both = new Uint8Array(one.length + other.length);
-  both.set(one);
-  both.set(other, one.length);
-  return both;
+function concatBytes(first: Uint8Array, second: Uint8Array): Uint8Array {
+  const result = new Uint8Array(first.length + second.length);
+  result.set(first);
+  result.set(second, first.length);
+  return result;
 }
 
-async function* after(
+async function* prepend(
   beginning: Uint8Array,
   rest: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array> {

@@ -7,16 +7,16 @@ import { asUtf8, readText } from './encoding.js';
 import { openTrace } from './files.js';
 
 const TEXT = '{"value":"Müller \u{1f600}"}\r\n{"value":"次"}\n';
-const little = (text: string): Buffer => Buffer.from(text, 'utf16le');
+const utf16le = (text: string): Buffer => Buffer.from(text, 'utf16le');
 
-/** As programs save it. */
-const SAVED: Readonly<Record<string, Buffer>> = {
+/** The same text in each supported encoding. */
+const ENCODED_TEXTS: Readonly<Record<string, Buffer>> = {
   'UTF-8': Buffer.from(TEXT),
   'UTF-8 with a mark': Buffer.from(`\ufeff${TEXT}`),
-  'UTF-16, as PowerShell writes it': little(`\ufeff${TEXT}`),
-  'UTF-16 without a mark': little(TEXT),
-  'UTF-16, the higher byte first': little(`\ufeff${TEXT}`).swap16(),
-  'the same without a mark': little(TEXT).swap16(),
+  'UTF-16, as PowerShell writes it': utf16le(`\ufeff${TEXT}`),
+  'UTF-16 without a mark': utf16le(TEXT),
+  'UTF-16, the higher byte first': utf16le(`\ufeff${TEXT}`).swap16(),
+  'the same without a mark': utf16le(TEXT).swap16(),
 };
 
 async function textOf(input: AsyncIterable<Uint8Array>): Promise<string> {
@@ -28,16 +28,16 @@ async function textOf(input: AsyncIterable<Uint8Array>): Promise<string> {
 }
 
 async function* inChunks(bytes: Uint8Array, size: number): AsyncGenerator<Uint8Array> {
-  for (let at = 0; at < bytes.length; at += size)
-    yield await Promise.resolve(bytes.subarray(at, at + size));
+  for (let offset = 0; offset < bytes.length; offset += size)
+    yield await Promise.resolve(bytes.subarray(offset, offset + size));
 }
 
 let folder = '';
 beforeAll(() => void (folder = mkdtempSync(join(tmpdir(), 'encoding-test-'))));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-describe.each(Object.entries(SAVED))('%s', (_, bytes) => {
-  it('is read as a stream, in chunks of any size, and compressed', async () => {
+describe.each(Object.entries(ENCODED_TEXTS))('%s', (_, bytes) => {
+  it('is decoded from a stream in chunks of any size, and from a compressed file', async () => {
     for (const size of [1, 3, 1000])
       expect(await textOf(asUtf8(inChunks(bytes, size), 'log'))).toBe(TEXT);
     const file = join(folder, 'log.gz');
@@ -45,7 +45,7 @@ describe.each(Object.entries(SAVED))('%s', (_, bytes) => {
     expect(await textOf(openTrace(file).input)).toBe(TEXT);
   });
 
-  it('is read as a small file', () => {
+  it('is decoded by readTextFile, which enforces its size limit', () => {
     const file = join(folder, 'file.json');
     writeFileSync(file, bytes);
     expect(readText(file, bytes.length)).toBe(TEXT);
@@ -56,20 +56,22 @@ describe.each(Object.entries(SAVED))('%s', (_, bytes) => {
 });
 
 it.each(['2026-12-18 listening\n', '\n{}', 'x', 'format: paxcheck-map\n'])(
-  'UTF-16 without a mark is known by characters of ASCII: %j',
+  'recognizes UTF-16 without a byte order mark by its ASCII characters: %j',
   async (text) => {
-    for (const bytes of [little(text), little(text).swap16()])
+    for (const bytes of [utf16le(text), utf16le(text).swap16()])
       expect(await textOf(asUtf8(inChunks(bytes, 1), 'log'))).toBe(text);
-    for (const other of ['\0\0\0\0{}', '\n\0\0\0{}', text])
-      expect(await textOf(asUtf8(inChunks(Buffer.from(other), 1), 'log'))).toBe(other);
+    for (const nonUtf16Text of ['\0\0\0\0{}', '\n\0\0\0{}', text])
+      expect(await textOf(asUtf8(inChunks(Buffer.from(nonUtf16Text), 1), 'log'))).toBe(
+        nonUtf16Text,
+      );
   },
 );
 
-it('what is neither is refused, and not read as something else', async () => {
+it('rejects text that is neither valid UTF-8 nor valid UTF-16', async () => {
   const file = join(folder, 'latin1.json');
   writeFileSync(file, Buffer.from('{"value":"Müller"}', 'latin1'));
   expect(() => readText(file, 1000)).toThrow('neither UTF-8 nor UTF-16');
   await expect(
-    textOf(asUtf8(inChunks(little('\ufeff{}').subarray(0, -1), 100), 'log')),
+    textOf(asUtf8(inChunks(utf16le('\ufeff{}').subarray(0, -1), 100), 'log')),
   ).rejects.toMatchObject({ code: 'INVALID_UTF8' });
 });

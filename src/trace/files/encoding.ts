@@ -1,29 +1,36 @@
-/** Text as people's programs save it: UTF-8, or UTF-16 where Windows does. Needs Node. */
+/** Detects and decodes UTF-8 and UTF-16, which Windows tools often write. Requires Node. */
 import { readFileSync, statSync } from 'node:fs';
 import { traceError } from '../parse/errors.js';
 import { begun } from './beginning.js';
 
-/** A byte order mark; without one, two characters of ASCII, or the only one that there is: a log begins with a date, a map with a word. */
-const BEGINNINGS = [
+/**
+ * Recognizes UTF-16 by its byte order mark or by leading ASCII characters, since logs and maps
+ * start with ASCII.
+ */
+const UTF16_SIGNATURES = [
   [/^\xff\xfe/, 'utf-16le'],
   [/^\xfe\xff/, 'utf-16be'],
   [/^[\t\n\r -~]\0(?:[\t\n\r -~]\0|$)/, 'utf-16le'],
   [/^\0[\t\n\r -~](?:\0[\t\n\r -~]|$)/, 'utf-16be'],
 ] as const;
-const TELLING_BYTES = 4;
+const SIGNATURE_BYTES = 4;
 
-/** Of a file that begins with these bytes. */
+/** Returns the encoding of a file that starts with these bytes. */
 export function encodingOf(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
-  const beginning = Buffer.from(bytes.subarray(0, TELLING_BYTES)).toString('latin1');
-  return BEGINNINGS.find(([begins]) => begins.test(beginning))?.[1] ?? 'utf-8';
+  const beginning = Buffer.from(bytes.subarray(0, SIGNATURE_BYTES)).toString('latin1');
+  return UTF16_SIGNATURES.find(([signature]) => signature.test(beginning))?.[1] ?? 'utf-8';
 }
 
-/** The input in UTF-8; what is no UTF-16 as it is, with its mark. Throws TraceSyntaxError INVALID_UTF8 for UTF-16 that is cut or damaged, and whatever the input throws. */
+/**
+ * Converts UTF-16 input to UTF-8 and passes other input through unchanged, including any byte order
+ * mark. Throws TraceSyntaxError INVALID_UTF8 for truncated or corrupt UTF-16, and rethrows errors
+ * of the input.
+ */
 export async function* asUtf8(
   input: AsyncIterable<Uint8Array>,
   file: string,
 ): AsyncGenerator<Uint8Array> {
-  const { beginning, whole } = await begun(input, TELLING_BYTES);
+  const { beginning, whole } = await begun(input, SIGNATURE_BYTES);
   const encoding = encodingOf(beginning);
   if (encoding === 'utf-8') {
     yield* whole;
@@ -49,7 +56,11 @@ export async function* asUtf8(
   yield decode();
 }
 
-/** The text of a small file, without a byte order mark. Throws what reading throws, RangeError if it has more bytes, and TypeError if it is neither UTF-8 nor UTF-16; their messages are for people. */
+/**
+ * Reads a small text file and drops its byte order mark. Throws file system errors, RangeError if
+ * the file exceeds `maxBytes`, and TypeError if it is neither UTF-8 nor UTF-16. The messages are
+ * meant for users.
+ */
 export function readText(file: string, maxBytes: number): string {
   if (statSync(file).size > maxBytes) throw new RangeError(`it has more than ${maxBytes} bytes`);
   const bytes = readFileSync(file);

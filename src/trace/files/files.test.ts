@@ -56,27 +56,27 @@ async function contentsOf(
   path: string,
   stdin?: AsyncIterable<Uint8Array>,
 ): Promise<[string, string][]> {
-  const found: [string, string][] = [];
+  const entries: [string, string][] = [];
   for await (const { file, input } of openTraces(path, { ...(stdin && { stdin }) }))
-    found.push([file, await textOf(input)]);
-  return found;
+    entries.push([file, await textOf(input)]);
+  return entries;
 }
 
-describe('files', () => {
-  test('how a file begins is known whatever programs save it as', () => {
+describe('opening input files', () => {
+  test('peeks at the start of a file in UTF-8 or UTF-16', () => {
     const file = join(folder, 'console.txt');
     const text = 'Error: Invariant Müller is violated\n';
-    for (const saved of [
+    for (const encodedText of [
       text,
       Buffer.from(text, 'utf16le'),
       Buffer.from(`\ufeff${text}`, 'utf16le').swap16(),
     ]) {
-      writeFileSync(file, saved);
+      writeFileSync(file, encodedText);
       expect(textAt(file)).toBe(text);
     }
   });
 
-  test('a run of a model checker is given as it is, though it quotes a trace', async () => {
+  test("passes a model checker's run through unchanged although it quotes a trace", async () => {
     const run =
       '{"#meta":{"paxos-trace":{"format":"paxos-trace","version":"1.0"}},\n"states":[{"event":{"at":"a1","kind":"crash"}}]}\n';
     writeFileSync(join(folder, 'run.itf.json'), run);
@@ -89,7 +89,7 @@ describe('files', () => {
     }
   });
 
-  test('a folder gives its *.ndjson at any depth, sorted; links in it are not followed', async () => {
+  test("lists a folder's *.ndjson files recursively and sorted, without following links", async () => {
     const expected = ['logs/a.ndjson', 'logs/b.ndjson', 'logs/b/deep/c.ndjson'].map((path) => [
       join(folder, path),
       path,
@@ -97,11 +97,11 @@ describe('files', () => {
     expect(await contentsOf(join(folder, 'logs'))).toEqual(expected);
   });
 
-  test('traces are found by how they begin, whatever they are called; of each other file it is said why it is not read', async () => {
+  test('finds traces by content regardless of name, and gives a reason for each skipped file', async () => {
     const header = '{"format":"paxos-trace"}\n';
-    const [read, other] = [join(folder, 'names/read'), join(folder, 'names/other')];
-    for (const path of [read, other]) mkdirSync(path, { recursive: true });
-    const wanted = {
+    const [traceFolder, otherFolder] = [join(folder, 'names/read'), join(folder, 'names/other')];
+    for (const path of [traceFolder, otherFolder]) mkdirSync(path, { recursive: true });
+    const traceFiles = {
       'A.NDJSON': '',
       'b.jsonl': header,
       'c.log': `\n \n${header}`,
@@ -111,28 +111,30 @@ describe('files', () => {
       'g.1.gz': gzipSync(header),
       h: Buffer.from(`\ufeff${header}`, 'utf16le'),
     };
-    for (const [name, text] of Object.entries(wanted)) writeFileSync(join(read, name), text);
-    const unwanted = {
+    for (const [name, text] of Object.entries(traceFiles))
+      writeFileSync(join(traceFolder, name), text);
+    const otherFiles = {
       'i.json': '{"format":"paxcheck-corpus"}',
       'j.md': `An example:\n${header}`,
       'k.log': 'listening',
       'l.gz': gzipSync('text'),
       m: '',
     };
-    for (const [name, text] of Object.entries(unwanted)) writeFileSync(join(other, name), text);
-    symlinkSync(join(folder, 'elsewhere/d.ndjson'), join(other, 'n.ndjson'));
-    symlinkSync(join(read, 'b.jsonl'), join(other, 'o.jsonl'));
+    for (const [name, text] of Object.entries(otherFiles))
+      writeFileSync(join(otherFolder, name), text);
+    symlinkSync(join(folder, 'elsewhere/d.ndjson'), join(otherFolder, 'n.ndjson'));
+    symlinkSync(join(traceFolder, 'b.jsonl'), join(otherFolder, 'o.jsonl'));
     const files: string[] = [];
-    const leftOut: LeftOut[] = [];
+    const skippedFiles: LeftOut[] = [];
     for await (const { file } of openTraces(join(folder, 'names'), {
-      leftOut: (found) => leftOut.push(...found),
+      leftOut: (entries) => skippedFiles.push(...entries),
     }))
       files.push(file);
-    expect(files).toEqual(Object.keys(wanted).map((name) => join(read, name)));
-    expect(leftOut.map(({ file }) => file)).toEqual(
-      [...Object.keys(unwanted), 'n.ndjson'].map((name) => join(other, name)),
+    expect(files).toEqual(Object.keys(traceFiles).map((name) => join(traceFolder, name)));
+    expect(skippedFiles.map(({ file }) => file)).toEqual(
+      [...Object.keys(otherFiles), 'n.ndjson'].map((name) => join(otherFolder, name)),
     );
-    expect(new Set(leftOut.map(({ why }) => why))).toEqual(
+    expect(new Set(skippedFiles.map(({ why }) => why))).toEqual(
       new Set([
         'it does not begin like a trace',
         'a link to another folder: name it to have it read',
@@ -140,7 +142,7 @@ describe('files', () => {
     );
   });
 
-  test('a file that is named is opened, whatever its name, through a link too', async () => {
+  test('opens an explicitly named file regardless of its name, even through a link', async () => {
     expect(await contentsOf(join(folder, 'logs/notes.txt'))).toEqual([
       [join(folder, 'logs/notes.txt'), 'logs/notes.txt'],
     ]);
@@ -149,28 +151,25 @@ describe('files', () => {
     ]);
   });
 
-  test('"-" is standard input', async () => {
+  test('reads standard input for "-"', async () => {
     expect(await contentsOf('-', bytesOf('from stdin'))).toEqual([['-', 'from stdin']]);
   });
 
-  test.skipIf(process.platform === 'win32')(
-    'a named pipe, which gives its bytes once, can be read again',
-    async () => {
-      const pipe = join(folder, 'pipe');
-      execFileSync('sh', ['-c', 'mkfifo "$0"', pipe]);
-      const writer = writeFile(pipe, 'from a pipe');
-      const texts: string[] = [];
-      for await (const { input, again } of openTraces(pipe))
-        texts.push(await textOf(input), await textOf(again()), await textOf(again()));
-      await writer;
-      expect(texts).toEqual(['from a pipe', 'from a pipe', 'from a pipe']);
-    },
-  );
+  test.skipIf(process.platform === 'win32')('can read a named pipe a second time', async () => {
+    const pipe = join(folder, 'pipe');
+    execFileSync('sh', ['-c', 'mkfifo "$0"', pipe]);
+    const writer = writeFile(pipe, 'from a pipe');
+    const texts: string[] = [];
+    for await (const { input, again } of openTraces(pipe))
+      texts.push(await textOf(input), await textOf(again()), await textOf(again()));
+    await writer;
+    expect(texts).toEqual(['from a pipe', 'from a pipe', 'from a pipe']);
+  });
 
   test.skipIf(process.platform === 'win32')(
-    'what is copied from standard input has no name that could be left behind',
+    'leaves no temporary file behind when copying standard input',
     async () => {
-      const before = process.env.TMPDIR;
+      const originalTmpdir = process.env.TMPDIR;
       process.env.TMPDIR = mkdtempSync(join(folder, 'tmp-'));
       try {
         for await (const { input, again } of openTraces('-', { stdin: bytesOf('from stdin') })) {
@@ -179,13 +178,13 @@ describe('files', () => {
           expect(await textOf(again())).toBe('from stdin');
         }
       } finally {
-        if (before === undefined) delete process.env.TMPDIR;
-        else process.env.TMPDIR = before;
+        if (originalTmpdir === undefined) delete process.env.TMPDIR;
+        else process.env.TMPDIR = originalTmpdir;
       }
     },
   );
 
-  test('a missing file is FILE_NOT_READABLE', async () => {
+  test('reports a missing file as FILE_NOT_READABLE', async () => {
     const file = join(folder, 'no.ndjson');
     await expect(contentsOf(file)).rejects.toMatchObject({
       name: 'TraceError',
@@ -195,7 +194,7 @@ describe('files', () => {
     });
   });
 
-  test('a file that disappears before it is read is FILE_NOT_READABLE, and ends nothing else', async () => {
+  test('reports a file deleted before reading as FILE_NOT_READABLE without crashing', async () => {
     const file = join(folder, 'gone.ndjson');
     writeFileSync(file, '');
     for await (const { input } of openTraces(file)) {
@@ -209,7 +208,7 @@ describe('files', () => {
   });
 
   test.skipIf(process.getuid?.() === 0)(
-    'a file without permission is FILE_NOT_READABLE',
+    'reports a file without read permission as FILE_NOT_READABLE',
     async () => {
       const file = join(folder, 'secret.ndjson');
       writeFileSync(file, '');
@@ -221,7 +220,7 @@ describe('files', () => {
     },
   );
 
-  test('a folder without traces is NO_FILES', async () => {
+  test('reports a folder without traces as NO_FILES', async () => {
     await expect(contentsOf(join(folder, 'logs/empty'))).rejects.toMatchObject({
       name: 'TraceError',
       code: 'NO_FILES',

@@ -1,4 +1,7 @@
-/** Opens what a command line names: files, folders, standard input; compressed or not. Needs Node. */
+/**
+ * Opens the files, folders or standard input named on the command line, decompressing them if
+ * needed. Requires Node.
+ */
 import { createReadStream, statSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { TraceError, traceError } from '../parse/errors.js';
@@ -11,40 +14,50 @@ import { unpack } from './unpack.js';
 import { unwrapped } from './wrapped.js';
 
 export interface TraceSourceFile {
-  /** The name for messages; `-` for standard input. */
+  /** The name to use in messages; `-` for standard input. */
   readonly file: string;
   readonly input: AsyncIterable<Uint8Array>;
-  /** The same once more. Of a pipe: what has been read of it so far. */
+  /** Reads the input again from the start. For a pipe, it replays only the bytes read so far. */
   readonly again: () => AsyncIterable<Uint8Array>;
-  /** Of a log with a trace in it, when `input` has ended: how many of its lines are none of the trace. */
+  /**
+   * For a trace embedded in a log file, returns the number of non-trace lines. Valid once `input`
+   * has ended.
+   */
   readonly passedOver?: () => number;
-  /** Nobody else can open it. */
+  /** Set if the source cannot be reopened by its file name, for example by a worker thread. */
   readonly isPipe?: true;
-  /** Though nobody else can, `again` gives all of it whenever it is asked, also when other inputs have been read. */
+  /**
+   * Set if `reopen` returns the whole input at any time although `isPipe` is set, even after other
+   * inputs have been read.
+   */
   readonly isKept?: true;
 }
 
-/** Large chunks: a third fewer awaits than with the default of 64 KiB. */
+/** Chunks this large need a third fewer awaits than the default of 64 KiB. */
 const CHUNK_BYTES = 256 * 1024;
 const PAGE_BYTES = 4096;
 
-/** Small for small files: with many of them, most of the time would go into giving back what was hardly used. */
-const chunkFor = (file: string): number => {
+/**
+ * Returns a smaller chunk size for small files. With many files, freeing mostly unused buffers
+ * would dominate the time.
+ */
+const chunkSizeFor = (file: string): number => {
   const { size } = statSync(file);
   return size === 0 ? CHUNK_BYTES : Math.min(CHUNK_BYTES, Math.max(PAGE_BYTES, size));
 };
 
 export interface OpenOptions {
   readonly stdin?: AsyncIterable<Uint8Array>;
-  /** What to look for in a folder; traces, unless told. */
+  /** The kind of file to look for in a folder. Defaults to traces. */
   readonly wanted?: Wanted;
-  /** Takes the files of a folder that are not read, if there are any. */
+  /** Receives the files of a folder that are skipped. It is not called if there are none. */
   readonly leftOut?: (files: readonly LeftOut[]) => void;
 }
 
 /**
- * The files of a path: itself, standard input for `-`, or all that are wanted within a folder, sorted by path: see folder.ts.
- * Throws TraceError FILE_NOT_READABLE, also while the input is read, and NO_FILES for a folder without traces.
+ * Yields the sources for a path: the file itself, standard input for `-`, or the matching files in
+ * a folder, sorted by path (see folder.ts). Throws TraceError FILE_NOT_READABLE, possibly during
+ * reading, and NO_FILES for a folder without matching files.
  */
 export async function* openTraces(
   path: string,
@@ -52,99 +65,106 @@ export async function* openTraces(
 ): AsyncGenerator<TraceSourceFile> {
   const open = path === '-' ? () => stdin : isPipe(path) ? () => createReadStream(path) : null;
   if (open !== null) {
-    const copy = new Spool();
+    const spool = new Spool();
     try {
-      let lines = 0;
-      const passedOver =
-        wanted.isWithin === true ? (passed: number) => void (lines = passed) : null;
+      let skippedLines = 0;
+      const onSkippedLines =
+        wanted.isWithin === true ? (count: number) => void (skippedLines = count) : null;
       yield {
         file: path,
-        input: copy.through(readable(open, path, passedOver)),
-        passedOver: () => lines,
-        again: () => readable(() => copy.read(), path, passedOver),
+        input: spool.through(openDecoded(open, path, onSkippedLines)),
+        passedOver: () => skippedLines,
+        again: () => openDecoded(() => spool.read(), path, onSkippedLines),
         isPipe: true,
       };
     } finally {
-      copy.remove();
+      spool.remove();
     }
     return;
   }
-  for (const file of await filesAt(path, wanted, leftOut))
+  for (const file of await resolveFiles(path, wanted, leftOut))
     yield wanted.isWithin === true ? openTrace(file) : openLog(file);
 }
 
-/** What gives its bytes once: a named pipe, what a shell puts in place of `<(command)`. */
+/** Returns true if the path can be read only once, like a named pipe or a shell's `<(command)`. */
 function isPipe(path: string): boolean {
   const stats = statSync(path, { throwIfNoEntry: false });
   return stats !== undefined && !stats.isFile() && !stats.isDirectory();
 }
 
-const streamOf = (file: string) => (): AsyncIterable<Uint8Array> =>
-  createReadStream(file, { highWaterMark: chunkFor(file) });
+const fileOpener = (file: string) => (): AsyncIterable<Uint8Array> =>
+  createReadStream(file, { highWaterMark: chunkSizeFor(file) });
 
-/** One file; throws when it is read. `header`: that of an older file whose trace this one may continue. */
+/**
+ * Opens a trace file lazily, so errors surface during reading. `header` is the header of an older
+ * rotated file whose trace this file may continue.
+ */
 export function openTrace(file: string, header?: string): TraceSourceFile {
-  let lines = 0;
-  const open = streamOf(file);
+  let skippedLines = 0;
+  const open = fileOpener(file);
   return {
     file,
-    input: readable(open, file, (passed) => void (lines = passed), header),
-    again: () => readable(open, file, undefined, header),
-    passedOver: () => lines,
+    input: openDecoded(open, file, (count) => void (skippedLines = count), header),
+    again: () => openDecoded(open, file, undefined, header),
+    passedOver: () => skippedLines,
   };
 }
 
-/** The text of one file as it is, even if there is a trace in it; throws when it is read. */
+/** Opens a log file lazily as plain text, without extracting an embedded trace. */
 export function openLog(file: string): TraceSourceFile {
-  const open = (): AsyncIterable<Uint8Array> => readable(streamOf(file), file, null);
+  const open = (): AsyncIterable<Uint8Array> => openDecoded(fileOpener(file), file, null);
   return { file, input: open(), again: open };
 }
 
-async function filesAt(
+async function resolveFiles(
   path: string,
-  wanted: Wanted,
-  tell: OpenOptions['leftOut'],
+  fileKind: Wanted,
+  onSkippedFiles: OpenOptions['leftOut'],
 ): Promise<readonly string[]> {
-  let found: Awaited<ReturnType<typeof filesIn>>;
+  let listing: Awaited<ReturnType<typeof filesIn>>;
   try {
     if (!(await stat(path)).isDirectory()) return [path];
-    found = await filesIn(path, wanted, (file) => openTrace(file).input);
+    listing = await filesIn(path, fileKind, (file) => openTrace(file).input);
   } catch (error) {
     throw notReadable(path, error);
   }
-  const { files, leftOut } = found;
-  if (leftOut.length > 0) tell?.(leftOut);
+  const { files, leftOut } = listing;
+  if (leftOut.length > 0) onSkippedFiles?.(leftOut);
   if (files.length > 0) return files;
   throw noFiles(path, leftOut.length);
 }
 
-export const noFiles = (folder: string, otherFiles: number): TraceError =>
+export const noFiles = (folder: string, skippedFileCount: number): TraceError =>
   traceError(
     'NO_FILES',
     { file: folder },
     {
       expected: 'a folder with files to read',
-      got: otherFiles === 0 ? 'an empty one' : `${otherFiles} others`,
+      got: skippedFileCount === 0 ? 'an empty one' : `${skippedFileCount} others`,
       hint: 'name the file itself: then there is a message that says what is wrong with it',
     },
   );
 
-/** Opens when it is read: a stream that fails while nobody listens would end the process. `passedOver`: see unwrapped; null for the text as it is. */
-async function* readable(
+/**
+ * Opens, decompresses and decodes the input on the first read, because a stream that fails without
+ * a listener would crash the process. `onSkippedLines` is passed to `extractEmbeddedTrace`; null
+ * disables the extraction.
+ */
+async function* openDecoded(
   open: () => AsyncIterable<Uint8Array>,
   file: string,
-  passedOver: ((lines: number) => void) | null = () => undefined,
+  onSkippedLines: ((skippedLines: number) => void) | null = () => undefined,
   header?: string,
 ): AsyncGenerator<Uint8Array> {
   try {
     const text = asUtf8(unpack(open(), file), file);
-    yield* passedOver === null ? text : unwrapped(text, file, passedOver, false, header);
+    yield* onSkippedLines === null ? text : unwrapped(text, file, onSkippedLines, false, header);
   } catch (error) {
     throw error instanceof TraceError ? error : notReadable(file, error);
   }
 }
 
-const HINTS: Readonly<Record<string, string>> = {
+const HINTS_BY_ERROR_CODE: Readonly<Record<string, string>> = {
   ENOENT: 'check the path; it is relative to the current folder',
   EACCES: 'give yourself the right to read it',
   EPERM: 'give yourself the right to read it',
@@ -152,7 +172,8 @@ const HINTS: Readonly<Record<string, string>> = {
 
 export function notReadable(file: string, error: unknown): TraceError {
   const { code = '', message } = error as NodeJS.ErrnoException;
-  const hint = HINTS[code] ?? 'check that it is a file or a folder on a disk that works';
+  const hint =
+    HINTS_BY_ERROR_CODE[code] ?? 'check that it is a file or a folder on a disk that works';
   return traceError(
     'FILE_NOT_READABLE',
     { file },

@@ -1,46 +1,50 @@
-/** The files of a folder that hold what is looked for, whatever they are called. Needs Node. */
+/** Finds the files of a given kind in a folder, mainly by their content. Requires Node. */
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { readdir, realpath } from 'node:fs/promises';
 import { basename, join, sep } from 'node:path';
 import { encodingOf } from './encoding.js';
 
-/** What is looked for, and how a file begins that holds it. */
+/** A kind of input file, with a test that recognizes it from its first characters. */
 export interface Wanted {
   readonly what: string;
   readonly begins: (text: string) => boolean;
-  /** Its lines may stand among those of a log. */
+  /** Set if the content may be embedded among the lines of an ordinary log file. */
   readonly isWithin?: true;
 }
 
-/** A file that is not read, and why. */
+/** A skipped file and the reason for skipping it. */
 export interface LeftOut {
   readonly file: string;
   readonly why: string;
 }
 
-/** What is called so is read in any case: then there is a message if it is something else. */
-const NAMED = /\.ndjson(\.gz|\.zst)?$/i;
+/** Files with such names are always read, so that wrong content produces an error. */
+const TRACE_FILE_NAME = /\.ndjson(\.gz|\.zst)?$/i;
 
-/** There may be a trace in it, after whatever else was logged: `n1.log.2.gz`, `app-log.old`, `messages-20261218`, `stdout`. Documents and sources only show one. */
-const LOG =
+/**
+ * Names of log files, which may have a trace after other output: `n1.log.2.gz`, `app-log.old`,
+ * `messages-20261218`, `stdout`. Documents and source files are excluded because they only quote
+ * traces.
+ */
+const LOG_FILE_NAME =
   /(?:^|[._-])(?:log|out|err|txt)(?:[._-]|$)|^[^.]+(?:$|\.(?:gz|zst)$)|\.\d[\d.-]*(?:$|\.(?:gz|zst)$)/i;
 
-export const isNamedAsTrace = (file: string): boolean => NAMED.test(file);
-export const isNamedAsLog = (file: string): boolean => LOG.test(basename(file));
+export const isNamedAsTrace = (file: string): boolean => TRACE_FILE_NAME.test(file);
+export const isNamedAsLog = (file: string): boolean => LOG_FILE_NAME.test(basename(file));
 
-/** Both lists are sorted by path. */
-interface Found {
+/** The files to read and the skipped files of a folder, each sorted by path. */
+interface FolderListing {
   readonly files: string[];
   readonly leftOut: LeftOut[];
 }
 
-const byPath = (one: LeftOut, other: LeftOut): number => (one.file < other.file ? -1 : 1);
+const byPath = (a: LeftOut, b: LeftOut): number => (a.file < b.file ? -1 : 1);
 
 /**
- * The regular files below a folder. Symbolic links are not followed: a target within the folder is
- * found anyway, and other links are left out. Throws what reading a folder throws.
+ * Lists the regular files below a folder. Symbolic links are not followed: a target within the
+ * folder is found anyway, and other links are reported as skipped. Throws file system errors.
  */
-export async function listFolder(folder: string): Promise<Found> {
+export async function listFolder(folder: string): Promise<FolderListing> {
   const files: string[] = [];
   const leftOut: LeftOut[] = [];
   const root = `${await realpath(folder)}${sep}`;
@@ -62,21 +66,22 @@ export async function listFolder(folder: string): Promise<Found> {
   return { files: files.sort(), leftOut: leftOut.sort(byPath) };
 }
 
-/** The files below a folder that hold what is wanted. `textOf`: opens a file, unpacked. */
+/** Returns the files of the given kind below a folder. `openText` opens and decompresses a file. */
 export async function filesIn(
   folder: string,
-  wanted: Wanted,
-  textOf: (file: string) => AsyncIterable<Uint8Array>,
-): Promise<Found> {
-  const { files: all, leftOut } = await listFolder(folder);
+  fileKind: Wanted,
+  openText: (file: string) => AsyncIterable<Uint8Array>,
+): Promise<FolderListing> {
+  const { files: allFiles, leftOut } = await listFolder(folder);
   const files: string[] = [];
-  for (const file of all) {
+  for (const file of allFiles) {
     try {
-      const isWanted =
+      const isMatch =
         isNamedAsTrace(file) ||
-        ((isNamedAsLog(file) || mayBeJson(file)) && wanted.begins(await beginningOf(textOf(file))));
-      if (isWanted) files.push(file);
-      else leftOut.push({ file, why: `it does not begin like ${wanted.what}` });
+        ((isNamedAsLog(file) || mayBeJson(file)) &&
+          fileKind.begins(await readSample(openText(file))));
+      if (isMatch) files.push(file);
+      else leftOut.push({ file, why: `it does not begin like ${fileKind.what}` });
     } catch (error) {
       leftOut.push({ file, why: (error as Error).message });
     }
@@ -84,68 +89,82 @@ export async function filesIn(
   return { files, leftOut: leftOut.sort(byPath) };
 }
 
-const buffer = Buffer.alloc(2 ** 16);
+const peekBuffer = Buffer.alloc(2 ** 16);
 
-/** `text`: decoded as a trace is, whatever programs save it as. */
-function peek(file: string, bytes: number, as: 'latin1' | 'text'): string {
+/**
+ * Reads the first bytes of a file. With `text`, it detects the encoding as the trace reader does.
+ */
+function peek(file: string, bytes: number, decoding: 'latin1' | 'text'): string {
   const descriptor = openSync(file, 'r');
   try {
-    const beginning = buffer.subarray(0, readSync(descriptor, buffer, 0, bytes, 0));
-    return as === 'text'
+    const beginning = peekBuffer.subarray(0, readSync(descriptor, peekBuffer, 0, bytes, 0));
+    return decoding === 'text'
       ? new TextDecoder(encodingOf(beginning)).decode(beginning)
-      : beginning.toString(as);
+      : beginning.toString(decoding);
   } finally {
     closeSync(descriptor);
   }
 }
 
-/** gzip, zstd, and what zstd leaves out. */
+/** The magic numbers of gzip, zstd and zstd's skippable frames. */
 // eslint-disable-next-line no-control-regex -- they are bytes
-const COMPRESSED = /^(?:\x1f\x8b|\x28\xb5\x2f\xfd|[\x50-\x5f]\x2a\x4d\x18)/;
-const OBJECT = /^(?:\xef\xbb\xbf|\xff\xfe|\xfe\xff)?[\s\0]*(?:\{|$)/;
+const COMPRESSED_MAGIC = /^(?:\x1f\x8b|\x28\xb5\x2f\xfd|[\x50-\x5f]\x2a\x4d\x18)/;
+const JSON_OBJECT_START = /^(?:\xef\xbb\xbf|\xff\xfe|\xfe\xff)?[\s\0]*(?:\{|$)/;
 
-/** An object, in any encoding, or something compressed. Most files of a folder are neither, and there may be many. */
+/**
+ * Cheaply tests whether a file is compressed or starts with a JSON object in any encoding. Most
+ * files in a large folder fail this test.
+ */
 function mayBeJson(file: string): boolean {
   const text = peek(file, 512, 'latin1');
-  return text !== '' && (COMPRESSED.test(text) || OBJECT.test(text));
+  return text !== '' && (COMPRESSED_MAGIC.test(text) || JSON_OBJECT_START.test(text));
 }
 
-/** Whether a file of a folder is a log, as far as a short look tells: for who would write over it. */
+/** Returns true if a file's name or first bytes suggest a trace. Used to avoid overwriting one. */
 export const mayBeTrace = (file: string): boolean =>
-  NAMED.test(file) ||
-  COMPRESSED.test(peek(file, 4, 'latin1')) ||
-  TRACES.begins(peek(file, buffer.length, 'text').trimStart());
+  TRACE_FILE_NAME.test(file) ||
+  COMPRESSED_MAGIC.test(peek(file, 4, 'latin1')) ||
+  TRACES.begins(peek(file, peekBuffer.length, 'text').trimStart());
 
-/** How a file begins that is neither compressed nor a pipe; empty for others. */
-export const textAt = (file: string, bytes = buffer.length): string =>
+/**
+ * Returns the start of a file's text, or an empty string if it is compressed or not a regular file.
+ */
+export const textAt = (file: string, bytes = peekBuffer.length): string =>
   statSync(file, { throwIfNoEntry: false })?.isFile() === true &&
-  !COMPRESSED.test(peek(file, 4, 'latin1'))
+  !COMPRESSED_MAGIC.test(peek(file, 4, 'latin1'))
     ? peek(file, bytes, 'text').trimStart()
     : '';
 
-const ENOUGH = 2 ** 16;
-const MOST = 2 ** 20;
+const MIN_SAMPLE_LENGTH = 2 ** 16;
+const MAX_SAMPLE_LENGTH = 2 ** 20;
 
-/** The first line that is not blank, and some of what follows. */
-async function beginningOf(input: AsyncIterable<Uint8Array>): Promise<string> {
+/** Reads the first non-blank line and some of the text after it. */
+async function readSample(input: AsyncIterable<Uint8Array>): Promise<string> {
   const decoder = new TextDecoder();
   let text = '';
   for await (const chunk of input) {
     text = (text + decoder.decode(chunk, { stream: true })).trimStart();
-    if (text.length >= MOST || (text.length >= ENOUGH && text.includes('\n'))) break;
+    if (
+      text.length >= MAX_SAMPLE_LENGTH ||
+      (text.length >= MIN_SAMPLE_LENGTH && text.includes('\n'))
+    )
+      break;
   }
   return text;
 }
 
-/** Whether the first line is an object that passes; one that is spread over lines, or cut, has this format at the beginning of a line. */
-function beginsWith(
+/**
+ * Returns true if the first line is a JSON object that passes `isMatch`. If that line is not
+ * complete JSON, it looks for a line that starts by declaring one of `formats`.
+ */
+function startsWithDocument(
   text: string,
   formats: readonly string[],
-  passes: (data: Readonly<Record<string, unknown>>) => boolean,
+  isMatch: (data: Readonly<Record<string, unknown>>) => boolean,
 ): boolean {
   try {
     const data: unknown = JSON.parse(text.split('\n', 1)[0]!);
-    return typeof data === 'object' && data !== null && passes(data as Record<string, unknown>);
+    return typeof data === 'object' && data !== null && isMatch(data as Record<string, unknown>);
   } catch {
     return formats.some((format) =>
       new RegExp(`^[\\s{]*"format"\\s*:\\s*"${format}"`, 'm').test(text),
@@ -153,12 +172,15 @@ function beginsWith(
   }
 }
 
-/** A trace; also the rest of one, whose header is in another file: whoever reads it must be told. */
+/**
+ * Matches a trace, and also events without a header, so that a continuation file is not silently
+ * skipped.
+ */
 export const TRACES: Wanted = {
   what: 'a trace',
   isWithin: true,
   begins: (text) =>
-    beginsWith(
+    startsWithDocument(
       text,
       ['paxos-trace'],
       ({ format, kind, at }) =>
@@ -167,13 +189,15 @@ export const TRACES: Wanted = {
     ),
 };
 
-const OF_VERDICTS = ['paxcheck-verdict', 'paxcheck-summary'];
+const VERDICT_FORMATS = ['paxcheck-verdict', 'paxcheck-summary'];
 
 export const VERDICTS: Wanted = {
   what: 'what "paxcheck check --json" writes',
   begins: (text) =>
-    beginsWith(text, OF_VERDICTS, ({ format }) => OF_VERDICTS.includes(format as string)),
+    startsWithDocument(text, VERDICT_FORMATS, ({ format }) =>
+      VERDICT_FORMATS.includes(format as string),
+    ),
 };
 
-/** What a model checker writes. It may quote a trace, and is none. */
+/** The output of another model checker. It may quote a trace, which must not be extracted. */
 export const FOREIGN_RUNS: Wanted = { what: 'a run of a model checker', begins: () => false };

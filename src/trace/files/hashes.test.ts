@@ -6,28 +6,28 @@ import { Contents, hashOfParts } from './hashes.js';
 
 const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
 
-async function contentsOf(
+async function hashChunks(
   ...chunks: readonly Uint8Array[]
 ): Promise<{ ended: readonly Content[]; passed: Buffer }> {
-  const contents = new Contents();
+  const hasher = new Contents();
   const passed: Uint8Array[] = [];
-  for await (const chunk of contents.through(
+  for await (const chunk of hasher.through(
     (async function* () {
       yield* chunks;
     })(),
   ))
     passed.push(chunk);
-  return { ended: contents.ended, passed: Buffer.concat(passed) };
+  return { ended: hasher.ended, passed: Buffer.concat(passed) };
 }
 
-const contentsOfText = async (text: string): Promise<readonly Content[]> =>
-  (await contentsOf(Buffer.from(text))).ended;
+const fingerprintsOf = async (text: string): Promise<readonly Content[]> =>
+  (await hashChunks(Buffer.from(text))).ended;
 
 const HEADER = '{"format":"paxos-trace","order":"total","id":"one"}\n';
-const PART = '{"order":"per-node","format":"paxos-trace"}\r\n';
+const PER_NODE_HEADER = '{"order":"per-node","format":"paxos-trace"}\r\n';
 const EVENTS = '{"at":"a1","value":"\\"format\\""}\n\n{"at":"a1","x-deep":{"format":1}}\n';
 
-describe('contents', () => {
+describe('trace fingerprints', () => {
   test.each([
     ['lines that end', `${HEADER}${EVENTS}`],
     ['a last line that does not', `${HEADER}${EVENTS}`.slice(0, -1)],
@@ -35,29 +35,31 @@ describe('contents', () => {
     ['a byte order mark before the header', `\ufeff${HEADER}${EVENTS}`],
     ['a key that is written with escapes', `{"\\u0066ormat":"paxos-trace"}\n${EVENTS}`],
     ['a header alone, which does not end', HEADER.trim()],
-  ])('of a file with one trace it is the hash of the file: %s', async (_name, text) => {
-    expect((await contentsOfText(text)).map((content) => content.sha256)).toEqual([sha256(text)]);
+  ])("a file's only trace has the hash of the whole file: %s", async (_name, text) => {
+    expect((await fingerprintsOf(text)).map((fingerprint) => fingerprint.sha256)).toEqual([
+      sha256(text),
+    ]);
   });
 
-  test('traces share out the bytes of a file, each from its header on; an event that mentions "format" is none', async () => {
-    const traces = [`\n${HEADER}${EVENTS}`, `${PART}${EVENTS}`, HEADER];
-    const whole = traces.join('');
-    expect(await contentsOfText(whole)).toEqual([
+  test('splits a file\'s bytes at headers, but not at an event that mentions "format"', async () => {
+    const traces = [`\n${HEADER}${EVENTS}`, `${PER_NODE_HEADER}${EVENTS}`, HEADER];
+    const fileText = traces.join('');
+    expect(await fingerprintsOf(fileText)).toEqual([
       {
         header: HEADER.trim(),
         line: 2,
         sha256: sha256(traces[0]!),
         isPart: false,
         id: 'one',
-        until: traces[0]!.length + PART.length,
+        until: traces[0]!.length + PER_NODE_HEADER.length,
       },
       {
-        header: PART.trim(),
+        header: PER_NODE_HEADER.trim(),
         line: 6,
         sha256: sha256(traces[1]!),
         isPart: true,
         id: undefined,
-        until: whole.length,
+        until: fileText.length,
       },
       {
         header: HEADER.trim(),
@@ -65,20 +67,20 @@ describe('contents', () => {
         sha256: sha256(traces[2]!),
         isPart: false,
         id: 'one',
-        until: whole.length,
+        until: fileText.length,
       },
     ]);
   });
 
-  test('what is no trace has no hash', async () => {
+  test('gives no fingerprint for input without a header', async () => {
     for (const text of ['', '\n\n', EVENTS, '[{"format":1}]\n', '{"format":\n'])
-      expect(await contentsOfText(text)).toEqual([]);
+      expect(await fingerprintsOf(text)).toEqual([]);
   });
 
-  test('nothing depends on where chunks end, and the input passes as it is', async () => {
+  test('does not depend on chunk boundaries, and passes the input through unchanged', async () => {
     const line = fc.constantFrom(
       HEADER,
-      PART,
+      PER_NODE_HEADER,
       '\n',
       '{"at":"a1","value":"\\u0066"}\n',
       '{"at":"é","format "  :1}\n',
@@ -91,40 +93,40 @@ describe('contents', () => {
         async (lines, cuts) => {
           const bytes = Buffer.from(lines.join(''));
           const ends = [
-            ...cuts.map((cut) => Math.min(cut, bytes.length)).sort((one, other) => one - other),
+            ...cuts.map((cut) => Math.min(cut, bytes.length)).sort((a, b) => a - b),
             bytes.length,
           ];
           const chunks = ends.map((end, index) => bytes.subarray(ends[index - 1] ?? 0, end));
-          const { ended, passed } = await contentsOf(...chunks);
+          const { ended, passed } = await hashChunks(...chunks);
           expect(passed.equals(bytes)).toBe(true);
-          expect(ended).toEqual((await contentsOf(bytes)).ended);
+          expect(ended).toEqual((await hashChunks(bytes)).ended);
         },
       ),
     );
   });
 
-  test('a hundred thousand lines with marks in one chunk take no more than their share of time', async () => {
+  test('hashes 100,000 lines with markers in one chunk in under ten seconds', async () => {
     const events = '{"at":"a1","value":"\\u0066"}\n'.repeat(100_000);
-    const begin = performance.now();
-    expect(await contentsOfText(`${HEADER}${events}`)).toHaveLength(1);
-    // Looking again for what is not there would take minutes.
-    expect(performance.now() - begin).toBeLessThan(10_000);
+    const startTime = performance.now();
+    expect(await fingerprintsOf(`${HEADER}${events}`)).toHaveLength(1);
+    // Searching again for an absent marker on every line would take minutes.
+    expect(performance.now() - startTime).toBeLessThan(10_000);
   });
 });
 
-test('several parts have the hash of the list of their hashes, in whatever order they come; one has its own', () => {
-  const [one, other] = ['1', '2'].map((text) => ({ sha256: sha256(text) })) as [
+test('hashes several parts regardless of their order, and keeps the hash of a single part', () => {
+  const [a, b] = ['1', '2'].map((text) => ({ sha256: sha256(text) })) as [
     { sha256: string },
     { sha256: string },
   ];
-  const list = [one, other]
+  const hashList = [a, b]
     .map((part) => part.sha256)
     .sort()
     .map((hash) => `${hash}\n`)
     .join('');
-  expect([hashOfParts([one, other]), hashOfParts([other, one]), hashOfParts([one])]).toEqual([
-    sha256(list),
-    sha256(list),
-    one.sha256,
+  expect([hashOfParts([a, b]), hashOfParts([b, a]), hashOfParts([a])]).toEqual([
+    sha256(hashList),
+    sha256(hashList),
+    a.sha256,
   ]);
 });

@@ -1,47 +1,64 @@
-/** What each trace of an input is, whatever its file is called: the SHA-256 of its bytes, taken while they are read. Needs Node. */
+/**
+ * Identifies each trace in an input by the SHA-256 of its bytes, computed while the input is read.
+ * Requires Node.
+ */
 import { createHash } from 'node:crypto';
 import { Marks, newlinesIn } from './marks.js';
 
-/** A trace as bytes. The first begins where the input begins, each other with its header; so they share out all of the input. */
+/**
+ * The fingerprint of one trace. The first trace starts at the start of the input and each later one
+ * at its header, so every byte belongs to exactly one trace.
+ */
 export interface Content {
-  /** Of the header. */
+  /** The line number of the header. */
   readonly line: number;
-  /** In hexadecimal digits. */
+  /** The hash in hexadecimal. */
   readonly sha256: string;
-  /** As it is written. */
+  /** The header line, verbatim. */
   readonly header: string;
-  /** Whether it is a part of a run that was logged node by node. */
+  /** True if the trace is one part of a per-node trace. */
   readonly isPart: boolean;
-  /** As in the header. */
+  /** The `id` field of the header. */
   readonly id: string | undefined;
-  /** Where the header stands that this one repeats: the one before it, with the same `id`, or with none and the same in all else. Not said of parts. */
+  /**
+   * The line of the preceding header, if this one repeats it: both have the same `id`, or no `id`
+   * and the same text. Never set for per-node parts.
+   */
   readonly repeats?: number;
-  /** A reader of so many bytes of the input knows that the trace has ended: up to and with the next header. */
+  /**
+   * The number of input bytes after which a reader knows that the trace has ended. It includes the
+   * next header.
+   */
   readonly until: number;
 }
 
 const NEWLINE = 0x0a;
 
-/** No header is without one of these: a key may be written with escapes. */
-const MARKS = ['"format"', '\\u'];
+/**
+ * Every header contains one of these strings, because its `format` key may be written with escapes.
+ */
+const HEADER_MARKERS = ['"format"', '\\u'];
 
-type Header = Pick<Content, 'isPart' | 'id' | 'repeats'>;
+type HeaderSummary = Pick<Content, 'isPart' | 'id' | 'repeats'>;
 
-/** Hashes an input that passes through. It must be one that `readTraces` takes: what a header is, it takes on trust. */
+/**
+ * Hashes the traces of an input that streams through it. Headers are not validated, so the input
+ * must be one that `readTraces` accepts.
+ */
 export class Contents {
-  /** Traces that have ended, in the order of the input. Whoever is done with one may remove it. */
+  /** The fingerprints of the finished traces, in input order. Callers may remove entries. */
   readonly ended: Content[] = [];
   private hash = createHash('sha256');
-  private open: (Header & { readonly line: number }) | undefined;
-  /** The header of the trace that is open, as it is written. */
+  private open: (HeaderSummary & { readonly line: number }) | undefined;
+  /** The header line of the current trace, verbatim. */
   private header = '';
-  /** The beginning of a line that goes on in the next chunk. */
+  /** The start of a line that continues in the next chunk. */
   private carry: Uint8Array[] = [];
   private line = 1;
   private lineStart = 0;
-  private readonly marks = new Marks(MARKS);
+  private readonly marks = new Marks(HEADER_MARKERS);
 
-  /** The input as it is; when it ends, all of its traces have ended. */
+  /** Yields the input unchanged. When it ends, every trace has a fingerprint. */
   async *through(input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     for await (const chunk of input) {
       this.add(Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length));
@@ -52,15 +69,15 @@ export class Contents {
   }
 
   private add(chunk: Buffer): void {
-    const first = chunk.indexOf(NEWLINE);
+    const firstNewline = chunk.indexOf(NEWLINE);
     let start = 0;
-    if (this.carry.length > 0 && first >= 0) {
-      start = first + 1;
+    if (this.carry.length > 0 && firstNewline >= 0) {
+      start = firstNewline + 1;
       this.takeLine(Buffer.concat([...this.carry, chunk.subarray(0, start)]));
       this.line += 1;
       this.carry = [];
     }
-    const end = first < 0 ? 0 : chunk.lastIndexOf(NEWLINE) + 1;
+    const end = firstNewline < 0 ? 0 : chunk.lastIndexOf(NEWLINE) + 1;
     const lines = chunk.subarray(start, end);
     if (this.isMarked(lines, 0, lines.length)) this.addLines(lines);
     else {
@@ -68,26 +85,26 @@ export class Contents {
       this.line += newlinesIn(lines);
       this.lineStart += lines.length;
     }
-    // A copy: a whole chunk must not stay in memory for the sake of its last bytes.
+    // Copy the tail, so that it does not keep the whole chunk in memory.
     if (end < chunk.length) this.carry.push(Uint8Array.from(chunk.subarray(end)));
   }
 
-  /** Whole lines, among which there may be a header. */
+  /** Hashes complete lines that may include a header. */
   private addLines(chunk: Buffer): void {
     let start = 0;
-    let hashed = 0;
+    let hashedUpTo = 0;
     for (let end = chunk.indexOf(NEWLINE); end >= 0; end = chunk.indexOf(NEWLINE, start)) {
-      const next = end + 1;
+      const nextLineStart = end + 1;
       if (this.isMarked(chunk, start, end)) {
-        this.hash.update(chunk.subarray(hashed, start));
-        hashed = start;
-        this.takeHeader(chunk.subarray(start, next));
+        this.hash.update(chunk.subarray(hashedUpTo, start));
+        hashedUpTo = start;
+        this.takeHeader(chunk.subarray(start, nextLineStart));
       }
-      this.lineStart += next - start;
+      this.lineStart += nextLineStart - start;
       this.line += 1;
-      start = next;
+      start = nextLineStart;
     }
-    this.hash.update(chunk.subarray(hashed, start));
+    this.hash.update(chunk.subarray(hashedUpTo, start));
   }
 
   private isMarked(bytes: Buffer, start: number, end: number): boolean {
@@ -100,22 +117,22 @@ export class Contents {
     this.lineStart += line.length;
   }
 
-  /** Begins a trace, if that is a header. */
+  /** Starts a new trace if the line is a header. */
   private takeHeader(line: Buffer): void {
     const text = (
       this.line === 1 ? line.toString().replace(/^\ufeff/, '') : line.toString()
     ).trimEnd();
-    const header = headerIn(text);
+    const header = parseHeaderSummary(text);
     if (header === null) return;
-    const before = this.open;
-    const isAgain =
-      before !== undefined &&
+    const previous = this.open;
+    const isRepeat =
+      previous !== undefined &&
       !header.isPart &&
-      !before.isPart &&
-      header.id === before.id &&
+      !previous.isPart &&
+      header.id === previous.id &&
       (header.id !== undefined || text === this.header);
     this.end(this.lineStart + line.length);
-    this.open = { ...header, line: this.line, ...(isAgain && { repeats: before.line }) };
+    this.open = { ...header, line: this.line, ...(isRepeat && { repeats: previous.line }) };
     this.header = text;
   }
 
@@ -127,7 +144,7 @@ export class Contents {
   }
 }
 
-function headerIn(line: string): Header | null {
+function parseHeaderSummary(line: string): HeaderSummary | null {
   try {
     const data: unknown = JSON.parse(line);
     if (typeof data !== 'object' || data === null || !('format' in data)) return null;
@@ -138,7 +155,7 @@ function headerIn(line: string): Header | null {
   }
 }
 
-/** Of several parts: of the list of their hashes, sorted, a line each; of one its own. */
+/** Returns the hash of the parts' sorted hashes, one per line. A single part keeps its own hash. */
 export function hashOfParts(parts: readonly Pick<Content, 'sha256'>[]): string {
   const hashes = parts.map(({ sha256 }) => sha256).sort();
   return hashes.length === 1
@@ -148,7 +165,9 @@ export function hashOfParts(parts: readonly Pick<Content, 'sha256'>[]): string {
         .digest('hex');
 }
 
-/** Of many traces, in whatever order they came: the sum of their hashes, without what is beyond 256 bits. */
+/**
+ * Adds a hash to a sum modulo 2^256, which identifies a set of traces regardless of their order.
+ */
 export const addHash = (sum: bigint, sha256: string): bigint =>
   BigInt.asUintN(256, sum + BigInt(`0x${sha256}`));
 

@@ -16,8 +16,12 @@ const header = (fields: object): object => ({
 const event = (at: string, i?: number): object => ({ at, kind: 'crash', i });
 const joinGap = (at: string): object => ({ at, kind: 'lost', count: 0, 'x-gap': 'join' });
 
-/** The lines that the reader inserts between two files. */
-async function inserted(older: object[], newer: object[], isMissing = false): Promise<unknown[]> {
+/** Returns the lines that the reader inserts between two files. */
+async function insertedLines(
+  older: object[],
+  newer: object[],
+  isMissing = false,
+): Promise<unknown[]> {
   const files = [older, newer].map((lines, index) => {
     const file = join(folder, String(index));
     writeFileSync(file, lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
@@ -31,11 +35,13 @@ async function inserted(older: object[], newer: object[], isMissing = false): Pr
 }
 
 it('marks a join without indexes as a gap of every node', async () => {
-  expect(await inserted([header({}), event('a')], [event('a')])).toEqual(['a', 'b'].map(joinGap));
+  expect(await insertedLines([header({}), event('a')], [event('a')])).toEqual(
+    ['a', 'b'].map(joinGap),
+  );
 });
 
 it('marks a missing file as lost lines of every node', async () => {
-  expect(await inserted([header({}), event('a')], [event('a')], true)).toEqual([
+  expect(await insertedLines([header({}), event('a')], [event('a')], true)).toEqual([
     { at: 'a', kind: 'lost' },
     { at: 'b', kind: 'lost' },
   ]);
@@ -43,19 +49,19 @@ it('marks a missing file as lost lines of every node', async () => {
 
 it('marks only the nodes whose indexes do not continue', async () => {
   const older = [header({}), event('a', 0), event('b', 0)];
-  expect(await inserted(older, [event('a', 1), event('b', 1)])).toEqual([]);
-  expect(await inserted(older, [event('a', 1), event('b', 1)], true)).toEqual([]);
-  expect(await inserted(older, [event('a', 1), event('b', 0)])).toEqual([joinGap('b')]);
+  expect(await insertedLines(older, [event('a', 1), event('b', 1)])).toEqual([]);
+  expect(await insertedLines(older, [event('a', 1), event('b', 1)], true)).toEqual([]);
+  expect(await insertedLines(older, [event('a', 1), event('b', 0)])).toEqual([joinGap('b')]);
 });
 
 it('marks nothing if the header announces the number of events', async () => {
-  expect(await inserted([header({ events: 2 }), event('a')], [event('a')])).toEqual([]);
+  expect(await insertedLines([header({ events: 2 }), event('a')], [event('a')])).toEqual([]);
 });
 
 it('accounts for every missing index in per-node order', async () => {
   const older = [header({ order: 'per-node' }), event('a', 0)];
-  expect(await inserted(older, [event('a', 1)])).toEqual([]);
-  expect(await inserted(older, [event('a', 3)])).toEqual([
+  expect(await insertedLines(older, [event('a', 1)])).toEqual([]);
+  expect(await insertedLines(older, [event('a', 3)])).toEqual([
     { at: 'a', i: 1, kind: 'lost', count: 2 },
     { at: 'a', i: 2, kind: 'x-lost' },
   ]);

@@ -1,6 +1,6 @@
 /**
- * Reads the files of a rotated trace as one stream. The header carries across each join, and
- * `lost` events mark the joins at which lines may be missing. Needs Node.
+ * Reads the files of a rotated trace as one stream. The header carries across each join, and `lost`
+ * events mark the joins at which lines may be missing. Requires Node.
  */
 import { Buffer } from 'node:buffer';
 import { createHash } from 'node:crypto';
@@ -16,10 +16,13 @@ import { newlinesIn } from './marks.js';
 import type { RotatedFile } from './rotation.js';
 import { skipLines } from './skip.js';
 
-/** Several files as one source, which has the name of the oldest. Its lines are numbered throughout. */
+/**
+ * Several rotated files as one source, named after the oldest file. Line numbers run through all
+ * files.
+ */
 export interface JoinedSource extends TraceSourceFile {
   readonly segments: readonly Segment[];
-  /** Oldest first. `passedOver` counts the lines that hold no event. */
+  /** The files, oldest first. `passedOver` counts the lines that hold no event. */
   readonly files: readonly { readonly file: string; readonly passedOver: number }[];
 }
 
@@ -34,17 +37,19 @@ interface Header {
 /** The events that follow one header, or that precede the first, within one file. */
 interface Section {
   readonly header: Header | undefined;
-  /** Counted exactly only if the header announces a number. */
+  /** The number of events. It is exact only if the header announces a number. */
   events: number;
   /** The lowest and highest `i` of each node; empty if the events have none. */
   readonly indexes: Map<string, { first: number; last: number }>;
 }
 
-/** What a first reading of a file found. It is not validated: errors surface in the second reading. */
-interface Scan extends RotatedFile {
+/**
+ * The result of a first pass over a file. Nothing is validated: errors surface in the second pass.
+ */
+interface FileScan extends RotatedFile {
   /** The header in force at the end of the previous file. */
   readonly carried: Header | undefined;
-  /** There is at least one. */
+  /** The file's sections, of which there is at least one. */
   readonly sections: readonly Section[];
   readonly newlines: number;
   readonly endsWithNewline: boolean;
@@ -53,54 +58,59 @@ interface Scan extends RotatedFile {
 }
 
 /** A file in a joined stream. */
-interface Piece extends Scan {
+interface ChainedFile extends FileScan {
   /** Whether its first section continues the trace of the previous file. */
   readonly continues: boolean;
 }
 
 /**
- * The sources in the files of one rotated log, which are given oldest first. A file that starts an
- * unrelated trace starts a new source.
+ * Returns the sources for the files of one rotated log, which are given oldest first. A file that
+ * starts an unrelated trace starts a new source.
  */
 export async function joinRotated(
   files: readonly RotatedFile[],
 ): Promise<(TraceSourceFile | JoinedSource)[]> {
   if (files.length === 1) return [openTrace(files[0]!.file)];
-  const chains: Piece[][] = [];
+  const chains: ChainedFile[][] = [];
   let header: Header | undefined;
-  let events = 0;
+  let eventCount = 0;
   for (const file of files) {
-    const scanned = await scan(file, header);
+    const fileScan = await scanFile(file, header);
     const chain = chains.at(-1);
     const isCopy =
-      scanned.sections[0]!.header !== undefined && chain?.at(-1)?.sha256 === scanned.sha256;
-    const relation = isCopy ? 'unrelated' : relationOf(header, events, scanned.sections[0]!.header);
+      fileScan.sections[0]!.header !== undefined && chain?.at(-1)?.sha256 === fileScan.sha256;
+    const relation = isCopy
+      ? 'unrelated'
+      : relationOf(header, eventCount, fileScan.sections[0]!.header);
     const continues = relation === 'continues';
-    if (relation === 'unrelated') chains.push([{ ...scanned, carried: undefined, continues }]);
-    else chain!.push({ ...scanned, continues });
-    const last = scanned.sections.at(-1)!;
-    if (continues && scanned.sections.length === 1) events += last.events;
-    else [header, events] = [last.header, last.events];
+    if (relation === 'unrelated') chains.push([{ ...fileScan, carried: undefined, continues }]);
+    else chain!.push({ ...fileScan, continues });
+    const lastSection = fileScan.sections.at(-1)!;
+    if (continues && fileScan.sections.length === 1) eventCount += lastSection.events;
+    else [header, eventCount] = [lastSection.header, lastSection.events];
   }
-  return chains.map((chain) => (chain.length === 1 ? openTrace(chain[0]!.file) : sourceOf(chain)));
+  return chains.map((chain) =>
+    chain.length === 1 ? openTrace(chain[0]!.file) : createJoinedSource(chain),
+  );
 }
 
 /**
- * How a file that starts with the header `next`, or with none, relates to the open trace, which
- * has `events` events so far. `repeats`: the file starts a new trace that claims to be the same
- * run. It stays in the stream, so that it is treated like a repeated header within one file.
+ * Classifies how a file that starts with the header `next`, or with none, relates to the open
+ * trace, which has `eventCount` events so far. `repeats` means that the file starts a new trace
+ * that claims to be the same run. It stays in the stream, so that it is treated like a repeated
+ * header within one file.
  */
 function relationOf(
   open: Header | undefined,
-  events: number,
+  eventCount: number,
   next: Header | undefined,
 ): 'continues' | 'repeats' | 'unrelated' {
   if (open === undefined) return 'unrelated';
   if (next === undefined) return 'continues';
-  const { id, order, events: announced } = open.fields;
+  const { id, order, events: announcedEvents } = open.fields;
   const isSame = identityOf(open) === identityOf(next);
-  const isComplete = typeof announced === 'number' && events >= announced;
-  if (isSame && announced === next.fields.events && !isComplete) return 'continues';
+  const isComplete = typeof announcedEvents === 'number' && eventCount >= announcedEvents;
+  if (isSame && announcedEvents === next.fields.events && !isComplete) return 'continues';
   const claimsSameRun = id === undefined ? isSame : id === next.fields.id;
   return claimsSameRun && order === 'total' ? 'repeats' : 'unrelated';
 }
@@ -114,7 +124,7 @@ const identityOf = ({ fields }: Header): string =>
 
 const NEWLINE = 0x0a;
 
-async function scan(rotated: RotatedFile, carried: Header | undefined): Promise<Scan> {
+async function scanFile(rotated: RotatedFile, carried: Header | undefined): Promise<FileScan> {
   const { input, passedOver } = openTrace(rotated.file, carried?.text);
   const sections: Section[] = [];
   const skipUnindexed = skipLines(['"i"']);
@@ -148,7 +158,7 @@ async function scan(rotated: RotatedFile, carried: Header | undefined): Promise<
   return {
     ...rotated,
     carried,
-    sections: sections.length > 0 ? sections : [sectionAfter(undefined)],
+    sections: sections.length > 0 ? sections : [emptySection(undefined)],
     newlines,
     endsWithNewline,
     passedOver: passedOver?.() ?? 0,
@@ -156,19 +166,19 @@ async function scan(rotated: RotatedFile, carried: Header | undefined): Promise<
   };
 }
 
-const sectionAfter = (header: Header | undefined): Section => ({
+const emptySection = (header: Header | undefined): Section => ({
   header,
   events: 0,
   indexes: new Map(),
 });
 
 function scanLine(text: string, line: number, sections: Section[]): void {
-  const fields = text.includes('"i"') || text.includes('"format"') ? fieldsOf(text) : {};
+  const fields = text.includes('"i"') || text.includes('"format"') ? parseFields(text) : {};
   if ('format' in fields) {
-    sections.push(sectionAfter({ line, text, fields }));
+    sections.push(emptySection({ line, text, fields }));
     return;
   }
-  if (sections.length === 0) sections.push(sectionAfter(undefined));
+  if (sections.length === 0) sections.push(emptySection(undefined));
   const section = sections.at(-1)!;
   section.events++;
   const { at } = fields;
@@ -178,7 +188,7 @@ function scanLine(text: string, line: number, sections: Section[]): void {
   section.indexes.set(at, { first: Math.min(first, index), last: Math.max(last, index) });
 }
 
-function fieldsOf(text: string): Fields {
+function parseFields(text: string): Fields {
   try {
     const data: unknown = JSON.parse(text);
     return typeof data === 'object' && data !== null ? (data as Fields) : {};
@@ -196,21 +206,24 @@ interface Gap {
 /** A larger jump in `i` is left for the reader to reject as INDEX_GAP. */
 const MAX_FILLERS = 10_000_000;
 
-/** The gaps before each file of the chain. */
-function gapsIn(chain: readonly Piece[]): Gap[][] {
+/** Returns the gaps before each file of the chain. */
+function findGaps(chain: readonly ChainedFile[]): Gap[][] {
   let expected = new Map<string, number>();
-  return chain.map((piece, position) => {
-    const gaps = piece.continues ? gapsBefore(piece, nextIndexes(chain, position), expected) : [];
+  return chain.map((chainedFile, position) => {
+    const gaps = chainedFile.continues
+      ? gapsBefore(chainedFile, nextIndexes(chain, position), expected)
+      : [];
     for (const { event, fillers } of gaps)
       if (event.i !== undefined) expected.set(event.at, event.i + fillers + 1);
-    if (!piece.continues || piece.sections.length > 1) expected = new Map();
-    for (const [node, range] of piece.sections.at(-1)!.indexes) expected.set(node, range.last + 1);
+    if (!chainedFile.continues || chainedFile.sections.length > 1) expected = new Map();
+    for (const [node, range] of chainedFile.sections.at(-1)!.indexes)
+      expected.set(node, range.last + 1);
     return gaps;
   });
 }
 
-/** The first `i` that each node logs in the same trace, from this file on. */
-function nextIndexes(chain: readonly Piece[], position: number): Map<string, number> {
+/** Returns the first `i` that each node logs in the same trace, from this file on. */
+function nextIndexes(chain: readonly ChainedFile[], position: number): Map<string, number> {
   const next = new Map<string, number>();
   for (const { continues, sections } of chain.slice(position)) {
     if (!continues) break;
@@ -221,9 +234,12 @@ function nextIndexes(chain: readonly Piece[], position: number): Map<string, num
   return next;
 }
 
-/** `expected`: for each node that has logged an `i`, the one that continues it. */
+/**
+ * Returns the gaps before one file. `expected` maps each node that has logged an `i` to the index
+ * that should come next.
+ */
 function gapsBefore(
-  { carried, followsMissingFile }: Piece,
+  { carried, followsMissingFile }: ChainedFile,
   next: ReadonlyMap<string, number>,
   expected: ReadonlyMap<string, number>,
 ): Gap[] {
@@ -232,8 +248,10 @@ function gapsBefore(
   if (events !== undefined) return [];
   if (order === 'per-node') {
     // The first events of a node that is new here are in the missing file, or else in another log.
-    const known = followsMissingFile ? [...expected.keys(), ...next.keys()] : expected.keys();
-    return [...new Set(known)].flatMap((at): Gap[] => {
+    const affectedNodes = followsMissingFile
+      ? [...expected.keys(), ...next.keys()]
+      : expected.keys();
+    return [...new Set(affectedNodes)].flatMap((at): Gap[] => {
       const i = expected.get(at) ?? 0;
       if (!next.has(at))
         return followsMissingFile ? [{ event: { at, i, kind: 'lost' }, fillers: 0 }] : [];
@@ -256,29 +274,31 @@ const idsOf = (nodes: unknown): string[] =>
     .map((node) => node?.id)
     .filter((id) => typeof id === 'string');
 
-/** The lines at the start of a file that end with its repeated header. */
-const droppedLines = ({ continues, sections }: Piece): number =>
+/**
+ * Returns the number of leading lines to drop from a file, up to and including its repeated header.
+ */
+const droppedLineCount = ({ continues, sections }: ChainedFile): number =>
   continues ? (sections[0]!.header?.line ?? 0) : 0;
 
-function sourceOf(chain: readonly Piece[]): JoinedSource {
-  const gaps = gapsIn(chain);
+function createJoinedSource(chain: readonly ChainedFile[]): JoinedSource {
+  const gaps = findGaps(chain);
   const segments: Segment[] = [];
   let start = 1;
-  chain.forEach((piece, position) => {
-    const { file, newlines, endsWithNewline } = piece;
-    const inserted = gaps[position]!.reduce((sum, { fillers }) => sum + 1 + fillers, 0);
-    if (inserted > 0) segments.push({ start, file, line: 1, isInserted: true });
-    start += inserted;
-    segments.push({ start, file, line: droppedLines(piece) + 1 });
-    start += newlines + Number(!endsWithNewline) - droppedLines(piece);
+  chain.forEach((chainedFile, position) => {
+    const { file, newlines, endsWithNewline } = chainedFile;
+    const insertedLines = gaps[position]!.reduce((sum, { fillers }) => sum + 1 + fillers, 0);
+    if (insertedLines > 0) segments.push({ start, file, line: 1, isInserted: true });
+    start += insertedLines;
+    segments.push({ start, file, line: droppedLineCount(chainedFile) + 1 });
+    start += newlines + Number(!endsWithNewline) - droppedLineCount(chainedFile);
   });
   async function* read(): AsyncGenerator<Uint8Array> {
-    for (const [position, piece] of chain.entries()) {
-      for (const gap of gaps[position]!) yield* linesOf(gap);
-      const { input } = openTrace(piece.file, piece.carried?.text);
-      yield* withoutFirstLines(withoutByteOrderMark(input), droppedLines(piece));
-      const isHeaderOnly = droppedLines(piece) > piece.newlines;
-      if (!piece.endsWithNewline && !isHeaderOnly && position < chain.length - 1)
+    for (const [position, chainedFile] of chain.entries()) {
+      for (const gap of gaps[position]!) yield* gapLines(gap);
+      const { input } = openTrace(chainedFile.file, chainedFile.carried?.text);
+      yield* withoutFirstLines(withoutByteOrderMark(input), droppedLineCount(chainedFile));
+      const isHeaderOnly = droppedLineCount(chainedFile) > chainedFile.newlines;
+      if (!chainedFile.endsWithNewline && !isHeaderOnly && position < chain.length - 1)
         yield Uint8Array.of(NEWLINE);
     }
   }
@@ -296,7 +316,7 @@ function sourceOf(chain: readonly Piece[]): JoinedSource {
 
 const FILLERS_PER_CHUNK = 4096;
 
-function* linesOf({ event, fillers }: Gap): Generator<Uint8Array> {
+function* gapLines({ event, fillers }: Gap): Generator<Uint8Array> {
   let text = `${JSON.stringify(event)}\n`;
   for (let number = 1; number <= fillers; number++) {
     text += `${JSON.stringify({ at: event.at, i: event.i! + number, kind: 'x-lost' })}\n`;
@@ -322,13 +342,13 @@ async function* withoutFirstLines(
   input: AsyncIterable<Uint8Array>,
   lines: number,
 ): AsyncGenerator<Uint8Array> {
-  let left = lines;
+  let remainingLines = lines;
   for await (const chunk of input) {
     let start = 0;
-    while (left > 0 && start < chunk.length) {
+    while (remainingLines > 0 && start < chunk.length) {
       const newline = chunk.indexOf(NEWLINE, start);
       start = newline < 0 ? chunk.length : newline + 1;
-      if (newline >= 0) left--;
+      if (newline >= 0) remainingLines--;
     }
     if (start < chunk.length) yield chunk.subarray(start);
   }

@@ -15,26 +15,29 @@ let folder = '';
 beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'live-file-test-'))));
 afterEach(() => rmSync(folder, { recursive: true }));
 
-/** What is read of a file to which something happens once all of it was read; at the second time it ends. */
-async function readWhile(happens: (file: string) => void): Promise<string> {
+/**
+ * Follows a file, applies `changeFile` when its end is first reached, and returns the text read by
+ * the second time.
+ */
+async function followWithChange(changeFile: (file: string) => void): Promise<string> {
   const file = join(folder, 'log');
   writeFileSync(file, 'one\n');
   const stop = new AbortController();
-  let idles = 0;
-  const idle = (): Promise<void> => {
-    idles++;
-    if (idles === 1) happens(file);
+  let idleCount = 0;
+  const onIdle = (): Promise<void> => {
+    idleCount++;
+    if (idleCount === 1) changeFile(file);
     else stop.abort();
     return Promise.resolve();
   };
   let text = '';
-  for await (const chunk of readLive(file, stop.signal, idle, 1))
+  for await (const chunk of readLive(file, stop.signal, onIdle, 1))
     text += Buffer.from(chunk).toString();
   return text;
 }
 
-it('what is added is read', async () => {
-  expect(await readWhile((file) => appendFileSync(file, 'two\n'))).toBe('one\ntwo\n');
+it('reads appended data', async () => {
+  expect(await followWithChange((file) => appendFileSync(file, 'two\n'))).toBe('one\ntwo\n');
 });
 
 it.each([
@@ -52,6 +55,9 @@ it.each([
     (file: string) => renameSync(file, `${file}.1`),
     'another file of that name, or none',
   ],
-])('a file that %s is not followed any more', async (_name, happens, got) => {
-  await expect(readWhile(happens)).rejects.toMatchObject({ code: 'FILE_NOT_READABLE', got });
+])('stops with an error when the file %s', async (_name, changeFile, got) => {
+  await expect(followWithChange(changeFile)).rejects.toMatchObject({
+    code: 'FILE_NOT_READABLE',
+    got,
+  });
 });

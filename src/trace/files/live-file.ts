@@ -1,4 +1,4 @@
-/** A file that somebody else is still writing. Needs Node. */
+/** Follows a file that another process is still writing. Requires Node. */
 import type { FileHandle } from 'node:fs/promises';
 import { open, stat } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -8,59 +8,60 @@ import { showText } from '../parse/show.js';
 const CHUNK_BYTES = 256 * 1024;
 
 /**
- * What is in the file and what is added to it, until the signal comes; `idle` is called whenever all of it has been read. Looks again every so many milliseconds.
- * Throws TraceError FILE_NOT_READABLE, also if the file becomes shorter, or its name is another file's or nobody's.
+ * Yields the file's contents and any appended bytes until `stop` is aborted. Calls `onIdle`
+ * whenever it reaches the end, then waits `pollIntervalMs`. Throws TraceError FILE_NOT_READABLE,
+ * including when the file is truncated, replaced or removed.
  */
 export async function* readLive(
   file: string,
   stop: AbortSignal,
-  idle: () => Promise<void>,
-  milliseconds = 200,
+  onIdle: () => Promise<void>,
+  pollIntervalMs = 200,
 ): AsyncGenerator<Uint8Array> {
-  const handle = await opened(file);
+  const handle = await openFile(file);
   try {
-    for (let at = 0; !stop.aborted;) {
+    for (let offset = 0; !stop.aborted;) {
       const buffer = new Uint8Array(CHUNK_BYTES);
-      const { bytesRead } = await handle.read(buffer, 0, CHUNK_BYTES, at);
+      const { bytesRead } = await handle.read(buffer, 0, CHUNK_BYTES, offset);
       if (bytesRead > 0) {
-        at += bytesRead;
+        offset += bytesRead;
         yield buffer.subarray(0, bytesRead);
         continue;
       }
-      if ((await handle.stat()).size < at)
-        throw unreadable(
+      if ((await handle.stat()).size < offset)
+        throw unreadableError(
           file,
           'it became shorter',
           'follow a file that is only added to; start again if it was written anew',
         );
-      if (!(await isStill(file, handle)))
-        throw unreadable(
+      if (!(await isSameFile(file, handle)))
+        throw unreadableError(
           file,
           'another file of that name, or none',
           'what was followed was moved away, as logs are that are rotated: check it where it is now, and follow the new file',
         );
-      await idle();
-      await sleep(milliseconds, undefined, { signal: stop }).catch(() => undefined);
+      await onIdle();
+      await sleep(pollIntervalMs, undefined, { signal: stop }).catch(() => undefined);
     }
   } finally {
     await handle.close();
   }
 }
 
-/** Whether the name is that of the file that is read. */
-async function isStill(file: string, handle: FileHandle): Promise<boolean> {
-  const [named, read] = await Promise.all([
+/** Returns true if the path still names the open file. */
+async function isSameFile(file: string, handle: FileHandle): Promise<boolean> {
+  const [pathStats, handleStats] = await Promise.all([
     stat(file, { bigint: true }).catch(() => null),
     handle.stat({ bigint: true }),
   ]);
-  return named?.ino === read.ino && named.dev === read.dev;
+  return pathStats?.ino === handleStats.ino && pathStats.dev === handleStats.dev;
 }
 
-async function opened(file: string): Promise<FileHandle> {
+async function openFile(file: string): Promise<FileHandle> {
   try {
     return await open(file);
   } catch (error) {
-    throw unreadable(
+    throw unreadableError(
       file,
       showText((error as Error).message),
       'check the path; the file must be there before it is followed',
@@ -68,7 +69,7 @@ async function opened(file: string): Promise<FileHandle> {
   }
 }
 
-const unreadable = (file: string, got: string, hint: string): Error =>
+const unreadableError = (file: string, got: string, hint: string): Error =>
   traceError(
     'FILE_NOT_READABLE',
     { file },

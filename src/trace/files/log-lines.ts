@@ -1,4 +1,4 @@
-/** The lines of a log as those of the trace that is in it. Needs Node. */
+/** Converts the lines of a log file to the lines of the trace embedded in it. Requires Node. */
 import { Buffer } from 'node:buffer';
 import { traceError } from '../parse/errors.js';
 import { LineSplitter, MAX_LINE_BYTES } from '../parse/lines.js';
@@ -6,7 +6,9 @@ import type { Line } from '../parse/lines.js';
 import { OwnLines } from './own-line.js';
 import { Pieces } from './pieces.js';
 
-/** Text within text within text is longer than the line of the trace. */
+/**
+ * The line limit for log files. Nested escaping makes a log line longer than the trace line in it.
+ */
 const MAX_WRAPPED_BYTES = 4 * MAX_LINE_BYTES;
 
 /** What logging systems write in place of records that they dropped. Those may have been events. */
@@ -32,19 +34,28 @@ const DROPPED_RECORDS = [
     hint: 'turn off rate limiting in rsyslog and record again; if the notice concerns another program, remove the line',
   },
 ];
-const ANY_DROPPED = new RegExp(DROPPED_RECORDS.map(({ pattern }) => pattern.source).join('|'));
+const ANY_DROPPED_RECORD = new RegExp(
+  DROPPED_RECORDS.map(({ pattern }) => pattern.source).join('|'),
+);
 
-/** Each line becomes what it has in it of a trace, or a blank one. Throws TraceSyntaxError for lines that are too long, are not UTF-8, or replace dropped records. */
+/**
+ * Replaces each log line with the trace line it contains, or with a blank line. Throws
+ * TraceSyntaxError for lines that are too long, are not UTF-8, or stand for dropped records.
+ */
 export class LogLines {
   passedOver = 0;
   private readonly own = new OwnLines();
   private readonly pieces = new Pieces(MAX_WRAPPED_BYTES);
   private readonly splitter: LineSplitter;
   private text = '';
-  /** Of what was read last. */
+  /** The number of the last line read. */
   private last: number;
 
-  /** `line`: the number of the first, and then of what is written next. `header`: one that came before. `isPlain`: false if events are expected within a logger's lines. */
+  /**
+   * `line` is the number of the first input line, and later that of the next output line. `header`
+   * is a header that was read earlier. `isPlain` is false if events are expected inside a logger's
+   * lines.
+   */
   constructor(
     private readonly file: string,
     private line = 1,
@@ -54,7 +65,11 @@ export class LogLines {
     this.last = line;
     this.own.continueAfter(header, isPlain);
     this.splitter = new LineSplitter(
-      { quick: () => 0, line: (each) => this.add(each), passes: (bytes) => this.passes(bytes) },
+      {
+        quick: () => 0,
+        line: (logLine) => this.add(logLine),
+        passes: (bytes) => this.passes(bytes),
+      },
       file,
       MAX_WRAPPED_BYTES,
       line,
@@ -77,7 +92,7 @@ export class LogLines {
     return this.take();
   }
 
-  /** What the lines so far have become. */
+  /** Returns and clears the output produced so far. */
   take(): Uint8Array {
     const { text } = this;
     this.text = '';
@@ -86,11 +101,14 @@ export class LogLines {
 
   private add({ number, text, terminated }: Line): void {
     this.last = number;
-    const whole = this.pieces.join(text);
-    if (whole !== null) this.write({ number, text: whole, terminated });
+    const fullLine = this.pieces.join(text);
+    if (fullLine !== null) this.write({ number, text: fullLine, terminated });
   }
 
-  /** Other programs write what they like: only our own lines must be text. */
+  /**
+   * Returns true if a line that is not UTF-8 can be skipped, which is the case unless it contains a
+   * trace line.
+   */
   private passes(bytes: Uint8Array): boolean {
     if (this.own.of(Buffer.from(bytes).toString('latin1')) !== null) return false;
     this.passedOver++;
@@ -107,13 +125,13 @@ export class LogLines {
   }
 
   private write({ number, text, terminated }: Line): void {
-    const own = this.own.of(text);
-    if (own === null) {
-      if (this.hasHeader && ANY_DROPPED.test(text)) this.refuseDropped(text, number);
+    const traceLine = this.own.of(text);
+    if (traceLine === null) {
+      if (this.hasHeader && ANY_DROPPED_RECORD.test(text)) this.refuseDropped(text, number);
       this.passedOver++;
       return;
     }
-    this.text += '\n'.repeat(number - this.line) + own + (terminated ? '\n' : '');
+    this.text += '\n'.repeat(number - this.line) + traceLine + (terminated ? '\n' : '');
     this.line = terminated ? number + 1 : number;
   }
 }

@@ -1,9 +1,12 @@
-/** Finds lines by what is written in them, many bytes at a time. Needs Node. */
+/** Searches bytes in bulk for marker strings and newlines. Requires Node. */
 import { Buffer } from 'node:buffer';
 
 const NEWLINE = 0x0a;
 
-/** The next place of any of some texts. Each is looked for once in the same bytes if places are asked for in ascending order, so that the time is linear. */
+/**
+ * Finds the next occurrence of any of several strings. It remembers each string's next position, so
+ * queries at ascending offsets take linear time in total.
+ */
 export class Marks {
   private readonly texts: readonly Buffer[];
   private bytes: Uint8Array | undefined;
@@ -14,7 +17,9 @@ export class Marks {
     this.texts = texts.map((text) => Buffer.from(text));
   }
 
-  /** From here on; the length of the bytes if there is none. */
+  /**
+   * Returns the offset of the first marker at or after `start`, or `bytes.length` if there is none.
+   */
   next(bytes: Uint8Array, start: number): number {
     if (bytes !== this.bytes) {
       this.bytes = bytes;
@@ -23,34 +28,36 @@ export class Marks {
     }
     for (let index = 0; index < this.texts.length; index++) {
       if (this.places[index]! >= start) continue;
-      const place = this.buffer.indexOf(this.texts[index]!, start);
-      this.places[index] = place < 0 ? bytes.length : place;
+      const offset = this.buffer.indexOf(this.texts[index]!, start);
+      this.places[index] = offset < 0 ? bytes.length : offset;
     }
     return Math.min(...this.places);
   }
 }
 
-const [ALL, ONES, TOPS] = [0x0a0a0a0a, 0x01010101, 0x80808080];
+const [NEWLINE_IN_EACH_BYTE, ONE_IN_EACH_BYTE, HIGH_BIT_IN_EACH_BYTE] = [
+  0x0a0a0a0a, 0x01010101, 0x80808080,
+];
 
-/** How many newlines there are from `start` up to, not including, `end`: four bytes at a time, for most have none. */
+/** Counts the newlines from `start` up to but excluding `end`, testing four bytes at a time. */
 export function newlinesIn(bytes: Uint8Array, start = 0, end = bytes.length): number {
-  const aligned = Math.min(end, start + ((4 - ((bytes.byteOffset + start) & 3)) & 3));
+  const alignedStart = Math.min(end, start + ((4 - ((bytes.byteOffset + start) & 3)) & 3));
   const words = new Int32Array(
     bytes.buffer,
-    aligned < end ? bytes.byteOffset + aligned : 0,
-    (end - aligned) >> 2,
+    alignedStart < end ? bytes.byteOffset + alignedStart : 0,
+    (end - alignedStart) >> 2,
   );
-  let found = newlinesOneByOne(bytes, start, aligned);
+  let count = countNewlinesBytewise(bytes, start, alignedStart);
   for (let index = 0; index < words.length; index++) {
-    const zeroed = words[index]! ^ ALL;
-    if (((zeroed - ONES) & ~zeroed & TOPS) !== 0)
-      found += newlinesOneByOne(bytes, aligned + 4 * index, aligned + 4 * index + 4);
+    const newlinesAsZeros = words[index]! ^ NEWLINE_IN_EACH_BYTE;
+    if (((newlinesAsZeros - ONE_IN_EACH_BYTE) & ~newlinesAsZeros & HIGH_BIT_IN_EACH_BYTE) !== 0)
+      count += countNewlinesBytewise(bytes, alignedStart + 4 * index, alignedStart + 4 * index + 4);
   }
-  return found + newlinesOneByOne(bytes, aligned + 4 * words.length, end);
+  return count + countNewlinesBytewise(bytes, alignedStart + 4 * words.length, end);
 }
 
-function newlinesOneByOne(bytes: Uint8Array, start: number, end: number): number {
-  let found = 0;
-  for (let at = start; at < end; at++) if (bytes[at] === NEWLINE) found += 1;
-  return found;
+function countNewlinesBytewise(bytes: Uint8Array, start: number, end: number): number {
+  let count = 0;
+  for (let offset = start; offset < end; offset++) if (bytes[offset] === NEWLINE) count += 1;
+  return count;
 }

@@ -1,4 +1,7 @@
-/** Finds the line of a trace in the line of a log that has it in it: with fields of the logger beside ours, within one of them, as text within text, after a prefix. */
+/**
+ * Extracts a trace line from a log line. The trace line may follow a prefix, be merged with the
+ * logger's fields, be nested in one of them, or be escaped inside a string.
+ */
 import { FORMAT } from '../wire/validate.js';
 import { EVENT_FIELDS, HEADER_FIELDS, REQUIRED_FIELDS } from '../wire/fields.js';
 import { isExtension, isLikeKind } from '../wire/kinds.js';
@@ -6,8 +9,11 @@ import type { Member } from '../parse/members.js';
 import { membersAt, stringEnd, textOf } from '../parse/members.js';
 import { nearest } from '../parse/nearest.js';
 
-/** What loggers add to every line. An object without any of these is nobody's but ours, and is left as it is, mistakes included. */
-const OF_LOGGERS = new Set([
+/**
+ * The fields that loggers add. An object with none of them is passed on unchanged, including any
+ * mistakes.
+ */
+const LOGGER_FIELDS = new Set([
   'level',
   'lvl',
   'severity',
@@ -48,78 +54,103 @@ const OF_LOGGERS = new Set([
   '__REALTIME_TIMESTAMP',
 ]);
 
-export const isOfLogger = ({ name }: Member): boolean => OF_LOGGERS.has(name);
+export const isOfLogger = ({ name }: Member): boolean => LOGGER_FIELDS.has(name);
 
-const ALL_FIELDS = new Set([...EVENT_FIELDS.values()].flat());
-/** Words of ours that are other people's, too. Where the kind of event has no such field, it is not ours. */
-const COMMON_WORDS = new Set(['op', 'count', 'from', 'of']);
-const TELLING = ['ballot', 'votes', 'promised', 'slot', 'upto', 'quorum', 'value'];
-/** Fields that change no verdict: a word that is nearly one of them is more likely another. */
-const REMARKS = ['id', 'title', 'note', 'loc', 'i', 'op'];
+const ALL_EVENT_FIELDS = new Set([...EVENT_FIELDS.values()].flat());
+/**
+ * Trace field names that applications also use. They are kept only if the event's kind has such a
+ * field.
+ */
+const AMBIGUOUS_FIELDS = new Set(['op', 'count', 'from', 'of']);
+const PAXOS_FIELDS = ['ballot', 'votes', 'promised', 'slot', 'upto', 'quorum', 'value'];
+/**
+ * Fields that affect no verdict. A similar name is assumed to be an unrelated field and not a
+ * misspelling.
+ */
+const ANNOTATION_FIELDS = ['id', 'title', 'note', 'loc', 'i', 'op'];
 
-/** Within each other: an event in a message in a field of what collects logs. */
+/** The maximum nesting depth, as of an event inside a message inside a log collector's record. */
 const MAX_DEPTH = 6;
-/** Braces that begin no object are tried so often: each may take as long as the line. */
-const MAX_TRIES = 8;
+/**
+ * The number of braces per line that may fail to start an object. Each attempt can scan the whole
+ * line.
+ */
+const MAX_FAILED_BRACES = 8;
 
-/** What is left of one of our lines, where there is no whole object. */
-const TORN = new RegExp(
+/** Matches a fragment of a trace line that is not a complete object. */
+const TRACE_LINE_FRAGMENT = new RegExp(
   `"(?:at|ballot|votes|promised)\\\\*"\\s*:|"kind\\\\*"\\s*:\\s*\\\\*"[a-z]|"format\\\\*"\\s*:\\s*\\\\*"${FORMAT}`,
 );
 
-/** What a disk has lost comes back as zeros: nobody knows what was there. A single one is the end of somebody's string. */
-const LOST = '\0'.repeat(4);
+/** Data that a disk lost reads back as zeros. A single zero may just be a string terminator. */
+const ZEROED_BYTES = '\0'.repeat(4);
 
-/** The end of an object without its beginning. */
-const TAIL = /^[^{]*["\]\d]\}$/;
+/** Matches the end of an object whose start is missing. */
+const OBJECT_TAIL = /^[^{]*["\]\d]\}$/;
 
 export class OwnLines {
-  /** Whether a header was among the lines. */
+  /** True once a header has been seen. */
   hasHeader = false;
   private nodes: ReadonlySet<string> = new Set();
-  /** The header was a line by itself, so events are, too. */
+  /** True if the header was on a line of its own, in which case events are expected to be too. */
   private isPlain = false;
 
-  /** Takes a header that was read elsewhere. `isPlain`: events are expected on lines of their own. */
+  /**
+   * Registers a header that was read elsewhere. `isPlain` is true if events are expected on lines
+   * of their own.
+   */
   continueAfter(header: string, isPlain: boolean): void {
     this.of(header);
     this.isPlain &&= isPlain;
   }
 
-  /** As a trace has it; null if the line is none of ours. What looks like ours and cannot be understood is given as it is, for a reader to refuse. */
+  /**
+   * Returns the trace line in a log line, or null if there is none. A damaged trace line is
+   * returned unchanged so that the reader rejects it.
+   */
   of(line: string): string | null {
     const hadHeader = this.hasHeader;
-    const found = line.includes(LOST) || TAIL.test(line) ? [line] : this.inText(line, 0);
-    if (!hadHeader && this.hasHeader) this.isPlain = found[0] === line;
-    if (found.length === 0 && this.isPlain && line.startsWith('{') && this.isInOtherWords(line))
+    const traceLines =
+      line.includes(ZEROED_BYTES) || OBJECT_TAIL.test(line) ? [line] : this.inText(line, 0);
+    if (!hadHeader && this.hasHeader) this.isPlain = traceLines[0] === line;
+    if (
+      traceLines.length === 0 &&
+      this.isPlain &&
+      line.startsWith('{') &&
+      this.isInOtherWords(line)
+    )
       return line;
-    // Two of them are no line of a trace: the reader says so, and why if they are lines to another system.
-    return found.length === 0
+    // Two events on one line are invalid. A lone carriage return is kept so that the reader's hint
+    // can name it.
+    return traceLines.length === 0
       ? null
-      : [...new Set(found)].join(/\r[^\r]/.test(line) ? '\r' : ' ').replace(/\n/g, ' ');
+      : [...new Set(traceLines)].join(/\r[^\r]/.test(line) ? '\r' : ' ').replace(/\n/g, ' ');
   }
 
   private inText(text: string, depth: number): string[] {
-    const found: string[] = [];
-    let rest = '';
-    let at = 0;
+    const traceLines: string[] = [];
+    let textOutsideObjects = '';
+    let offset = 0;
     for (
-      let tries = 0, start = text.indexOf('{');
-      start >= 0 && tries < MAX_TRIES;
-      start = text.indexOf('{', at)
+      let failedBraces = 0, start = text.indexOf('{');
+      start >= 0 && failedBraces < MAX_FAILED_BRACES;
+      start = text.indexOf('{', offset)
     ) {
-      const quoted =
+      const quotedEnd =
         text[start - 1] === '"' && text[start + 1] === '\\' ? stringEnd(text, start - 1) : -1;
-      const object = quoted < 0 ? membersAt(text, start) : null;
-      const end = object?.end ?? quoted;
-      rest += text.slice(at, end < 0 ? start + 1 : start);
-      at = end < 0 ? start + 1 : end;
+      const object = quotedEnd < 0 ? membersAt(text, start) : null;
+      const end = object?.end ?? quotedEnd;
+      textOutsideObjects += text.slice(offset, end < 0 ? start + 1 : start);
+      offset = end < 0 ? start + 1 : end;
       if (object !== null)
-        found.push(...this.inObject(text.slice(start, end), object.members, depth));
-      else if (quoted >= 0) found.push(...this.inValue(text.slice(start - 1, end), depth));
-      else tries++;
+        traceLines.push(...this.inObject(text.slice(start, end), object.members, depth));
+      else if (quotedEnd >= 0) traceLines.push(...this.inValue(text.slice(start - 1, end), depth));
+      else failedBraces++;
     }
-    return found.length === 0 && TORN.test(rest + text.slice(at)) ? [text] : found;
+    return traceLines.length === 0 &&
+      TRACE_LINE_FRAGMENT.test(textOutsideObjects + text.slice(offset))
+      ? [text]
+      : traceLines;
   }
 
   private inObject(text: string, members: readonly Member[], depth: number): string[] {
@@ -127,20 +158,20 @@ export class OwnLines {
     const format = textOf(fields.get('format'));
     if (format !== undefined && nearest(format, [FORMAT]) !== undefined) {
       this.hasHeader = true;
-      this.nodes = nodesIn(fields.get('nodes'));
-      return [members.some(isOfLogger) ? written(headerMembers(members)) : text];
+      this.nodes = parseNodeIds(fields.get('nodes'));
+      return [members.some(isOfLogger) ? serializeMembers(headerMembers(members)) : text];
     }
-    // Another document of ours, which may speak of traces.
+    // Other paxcheck documents may quote traces and are ignored.
     if (format?.startsWith('paxcheck-') === true) return [];
     if (this.isEvent(fields, members))
       return [
         members.some(isOfLogger)
-          ? written(eventMembers(members, textOf(fields.get('kind'))))
+          ? serializeMembers(eventMembers(members, textOf(fields.get('kind'))))
           : text,
       ];
     return depth === MAX_DEPTH
       ? []
-      : members.flatMap((member) => this.inValue(rawOf(member), depth));
+      : members.flatMap((member) => this.inValue(rawValueOf(member), depth));
   }
 
   private inValue(raw: string, depth: number): string[] {
@@ -151,23 +182,30 @@ export class OwnLines {
       : [];
   }
 
-  /** Also one with a mistake in it: the reader tells of that. */
+  /**
+   * Returns true if the object looks like an event, even an invalid one, which the reader then
+   * reports.
+   */
   private isEvent(fields: ReadonlyMap<string, string>, members: readonly Member[]): boolean {
     const [at, kind] = [textOf(fields.get('at')), textOf(fields.get('kind'))];
-    const isOurNode = at !== undefined && this.nodes.has(at);
-    const isTelling = TELLING.some((name) => fields.has(name));
+    const isTraceNode = at !== undefined && this.nodes.has(at);
+    const hasPaxosField = PAXOS_FIELDS.some((name) => fields.has(name));
     if (kind !== undefined)
       return (
-        isOurNode || ((isLikeKind(kind) || isExtension(kind)) && (at !== undefined || isTelling))
+        isTraceNode ||
+        ((isLikeKind(kind) || isExtension(kind)) && (at !== undefined || hasPaxosField))
       );
     return (
-      isOurNode &&
+      isTraceNode &&
       (members.some(({ name }) => nearest(name, ['kind'], 1) !== undefined) ||
-        (isTelling && !members.some(isOfLogger)))
+        (hasPaxosField && !members.some(isOfLogger)))
     );
   }
 
-  /** An object that no logger wrote, and that names one of our nodes: if it were passed over, nobody would judge what that did. */
+  /**
+   * Returns true for an object without logger fields that names a node of the trace. Skipping it
+   * could leave that node's action unchecked.
+   */
   private isInOtherWords(line: string): boolean {
     const members = membersAt(line, 0)?.members ?? [];
     return (
@@ -176,16 +214,19 @@ export class OwnLines {
   }
 }
 
-/** journald writes a message with control characters, such as colour codes, as an array of bytes. */
-const rawOf = ({ name, raw }: Member): string =>
+/**
+ * Returns a member's raw value. journald writes a message with control characters, such as colour
+ * codes, as a byte array, which is converted to a string.
+ */
+const rawValueOf = ({ name, raw }: Member): string =>
   name === 'MESSAGE' && /^\[[\d\s,]+\]$/.test(raw)
     ? JSON.stringify(new TextDecoder().decode(Uint8Array.from(raw.slice(1, -1).split(','), Number)))
     : raw;
 
-const written = (members: readonly Member[]): string =>
+const serializeMembers = (members: readonly Member[]): string =>
   `{${members.map(({ name, raw }) => `${JSON.stringify(name)}:${raw}`).join(',')}}`;
 
-function nodesIn(raw = ''): ReadonlySet<string> {
+function parseNodeIds(raw = ''): ReadonlySet<string> {
   try {
     return new Set((JSON.parse(raw) as { id: string }[]).map(({ id }) => id));
   } catch {
@@ -193,38 +234,46 @@ function nodesIn(raw = ''): ReadonlySet<string> {
   }
 }
 
-/** Go's slog has a field `source`, too: the place in the program. */
+/**
+ * Returns the members that belong to the header. Go's slog adds its own `source` field, a code
+ * location, which is dropped.
+ */
 function headerMembers(members: readonly Member[]): Member[] {
   const sources = members.filter(({ name }) => name === 'source');
-  const isPlace = ({ name, raw }: Member): boolean =>
+  const isCodeLocation = ({ name, raw }: Member): boolean =>
     name === 'source' && sources.length > 1 && !raw.includes('"implementation"');
-  return ours(members, (name) => HEADER_FIELDS.includes(name), [
+  return keepTraceMembers(members, (name) => HEADER_FIELDS.includes(name), [
     'linearized',
     'events',
     'noop',
-  ]).filter((member) => !isPlace(member));
+  ]).filter((member) => !isCodeLocation(member));
 }
 
 function eventMembers(members: readonly Member[], kind = ''): Member[] {
-  const fields = EVENT_FIELDS.get(kind) ?? [...ALL_FIELDS];
+  const fields = EVENT_FIELDS.get(kind) ?? [...ALL_EVENT_FIELDS];
   const required = REQUIRED_FIELDS.get(kind) ?? [];
-  return ours(
+  return keepTraceMembers(
     members,
-    (name) => fields.includes(name) || (ALL_FIELDS.has(name) && !COMMON_WORDS.has(name)),
-    fields.filter((name) => !required.includes(name) && !REMARKS.includes(name)),
+    (name) => fields.includes(name) || (ALL_EVENT_FIELDS.has(name) && !AMBIGUOUS_FIELDS.has(name)),
+    fields.filter((name) => !required.includes(name) && !ANNOTATION_FIELDS.includes(name)),
   );
 }
 
-/** Without those of the logger and of the program. A field that may be missing is kept if it is misspelled: nobody else would notice. */
-function ours(
+/**
+ * Drops the members of the logger and the application. A likely misspelling of an absent optional
+ * field is kept, so that the reader reports it.
+ */
+function keepTraceMembers(
   members: readonly Member[],
-  isOurs: (name: string) => boolean,
-  optional: readonly string[],
+  isTraceField: (name: string) => boolean,
+  optionalFields: readonly string[],
 ): Member[] {
-  const missing = optional.filter((field) => !members.some(({ name }) => name === field));
+  const absentFields = optionalFields.filter(
+    (field) => !members.some(({ name }) => name === field),
+  );
   return members.filter(
     (member) =>
-      isOurs(member.name) ||
-      (!isOfLogger(member) && nearest(member.name, missing, 1) !== undefined),
+      isTraceField(member.name) ||
+      (!isOfLogger(member) && nearest(member.name, absentFields, 1) !== undefined),
   );
 }

@@ -1,13 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { firstTimestamp, rotatedLogs } from './rotation.js';
 
-/** Each file is a name, or a name and its first line. A `!` marks a file after a missing one. */
+/**
+ * Groups files, each given as a name or as a name and its first line. In the result, `!` marks a
+ * file after a missing one.
+ */
 const logsOf = (...files: (string | [string, string])[]): string[][] =>
   rotatedLogs(
-    files.map((each) =>
-      typeof each === 'string'
-        ? { file: each }
-        : { file: each[0], timestamp: firstTimestamp(each[1]) },
+    files.map((entry) =>
+      typeof entry === 'string'
+        ? { file: entry }
+        : { file: entry[0], timestamp: firstTimestamp(entry[1]) },
     ),
   ).map((log) => log.map(({ file, followsMissingFile }) => (followsMissingFile ? '!' : '') + file));
 
@@ -111,7 +114,7 @@ describe('firstTimestamp', () => {
     '{"at":"n1","kind":"propose","value":"2026-03-01T10:00:00Z"}',
     '{"at":"n1","kind":"propose","value":{"time":1772359200}}',
     'node=n1 propose cmd="2026-03-01 10:00:00"',
-  ])('does not take data for a timestamp: %s', (text) => {
+  ])('does not mistake data for a timestamp: %s', (text) => {
     expect(firstTimestamp(text)).toBeUndefined();
   });
 });

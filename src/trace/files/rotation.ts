@@ -9,11 +9,14 @@ export interface Timestamp {
 
 export interface LogFile {
   readonly file: string;
-  /** See `firstTimestamp`. */
+  /** The file's first timestamp, as `firstTimestamp` returns it. */
   readonly timestamp?: Timestamp | undefined;
 }
 
-/** `followsMissingFile`: a suffix number is missing between the previous file and this one. */
+/**
+ * A log file in rotation order. `followsMissingFile` is true if a suffix number is missing between
+ * the previous file and this one.
+ */
 export type RotatedFile<File extends LogFile = LogFile> = File & {
   readonly followsMissingFile: boolean;
 };
@@ -24,7 +27,7 @@ type Suffix =
   | { readonly kind: 'old' }
   | { readonly kind: 'none' };
 
-interface Member<File> {
+interface SuffixedFile<File> {
   readonly entry: File;
   readonly suffix: Suffix;
 }
@@ -35,7 +38,7 @@ interface Member<File> {
  */
 export function rotatedLogs<File extends LogFile>(files: readonly File[]): RotatedFile<File>[][] {
   return groupByName(files).map((members) => {
-    members.sort((one, other) => compareSuffixes(one.suffix, other.suffix));
+    members.sort((a, b) => compareSuffixes(a.suffix, b.suffix));
     return markMissingFiles(sortByTimestamp(members));
   });
 }
@@ -43,21 +46,25 @@ export function rotatedLogs<File extends LogFile>(files: readonly File[]): Rotat
 const COMPRESSION = /\.(?:gz|zst)$/i;
 const LOG_EXTENSION = /\.(?:log|out|err|txt|trace|json|jsonl|ndjson|csv|edn)$/i;
 const DATE = String.raw`(?:19|20)\d\d[-_.]?(?:0[1-9]|1[0-2])[-_.]?(?:0[1-9]|[12]\d|3[01])(?:[-_.T]?\d[\d._:T-]*)?Z?`;
-/** `n1.log-20261218`, `node.2026-12-18`, `n1-2026-12-18.log` */
-const DATED = new RegExp(String.raw`^(|.*?[._-])(${DATE})(\.[a-z]+)?$`, 'i');
-/** `n1.log.2`, `n1.log.old`, and with Unix time, `n1.log.1797552000` */
-const NUMBERED = /^(.+)[.-](\d+|old)$/i;
-/** `app.2.log`, as Logback and Log4j write it */
-const NUMBERED_WITHIN = /^(.+)\.(\d{1,5})(\.log)$/i;
+/** Matches dated names such as `n1.log-20261218`, `node.2026-12-18` and `n1-2026-12-18.log`. */
+const DATED_NAME = new RegExp(String.raw`^(|.*?[._-])(${DATE})(\.[a-z]+)?$`, 'i');
+/**
+ * Matches numbered names such as `n1.log.2`, `n1.log.old` and, with Unix time, `n1.log.1797552000`.
+ */
+const NUMBERED_NAME = /^(.+)[.-](\d+|old)$/i;
+/** Matches names such as `app.2.log`, which Logback and Log4j write. */
+const INFIX_NUMBERED_NAME = /^(.+)\.(\d{1,5})(\.log)$/i;
 const MAX_SEQUENCE_DIGITS = 5;
 
-function groupByName<File extends LogFile>(files: readonly File[]): Member<File>[][] {
+function groupByName<File extends LogFile>(files: readonly File[]): SuffixedFile<File>[][] {
   const paths = files.map(({ file }) => resolve(file).replace(COMPRESSION, ''));
-  const given = new Set(paths);
-  const groups = new Map<string, Member<File>[]>();
+  const givenPaths = new Set(paths);
+  const groups = new Map<string, SuffixedFile<File>[]>();
   paths.forEach((path, index) => {
     const folder = dirname(path);
-    const { name, suffix } = splitName(basename(path), (each) => given.has(resolve(folder, each)));
+    const { name, suffix } = splitName(basename(path), (candidate) =>
+      givenPaths.has(resolve(folder, candidate)),
+    );
     const key = `${folder}\0${name}`;
     const members = groups.get(key) ?? [];
     members.push({ entry: files[index]!, suffix });
@@ -67,23 +74,24 @@ function groupByName<File extends LogFile>(files: readonly File[]): Member<File>
 }
 
 /**
- * A number may also identify a node, as in `node.1` and `node.2`. It is a rotation suffix only if
- * it follows a log file's extension or if the unsuffixed file is given too.
+ * Splits a file name into its base name and rotation suffix. A number may also identify a node, as
+ * in `node.1` and `node.2`, so it is a suffix only if it follows a log file's extension or if the
+ * unsuffixed file is given too.
  */
 function splitName(
   name: string,
   isGiven: (name: string) => boolean,
 ): { name: string; suffix: Suffix } {
-  const [, start = '', date, extension = ''] = DATED.exec(name) ?? [];
+  const [, start = '', date, extension = ''] = DATED_NAME.exec(name) ?? [];
   if (date !== undefined)
     return {
       name: start.slice(0, -1) + extension,
       suffix: { kind: 'date', digits: date.replace(/\D/g, '') },
     };
-  const [, stem = '', ending] = NUMBERED.exec(name) ?? [];
+  const [, stem = '', ending] = NUMBERED_NAME.exec(name) ?? [];
   if (ending !== undefined && (LOG_EXTENSION.test(stem) || isGiven(stem)))
     return { name: stem, suffix: suffixOf(ending) };
-  const [, before = '', number, after = ''] = NUMBERED_WITHIN.exec(name) ?? [];
+  const [, before = '', number, after = ''] = INFIX_NUMBERED_NAME.exec(name) ?? [];
   if (number !== undefined && isGiven(before + after))
     return { name: before + after, suffix: suffixOf(number) };
   return { name, suffix: { kind: 'none' } };
@@ -98,34 +106,43 @@ function suffixOf(text: string): Suffix {
 
 const OLDEST_FIRST: readonly Suffix['kind'][] = ['date', 'number', 'old', 'none'];
 
-function compareSuffixes(one: Suffix, other: Suffix): number {
-  if (one.kind === 'number' && other.kind === 'number') return other.number - one.number;
-  if (one.kind === 'date' && other.kind === 'date')
-    return Number(one.digits > other.digits) - Number(one.digits < other.digits);
-  return OLDEST_FIRST.indexOf(one.kind) - OLDEST_FIRST.indexOf(other.kind);
+function compareSuffixes(a: Suffix, b: Suffix): number {
+  if (a.kind === 'number' && b.kind === 'number') return b.number - a.number;
+  if (a.kind === 'date' && b.kind === 'date')
+    return Number(a.digits > b.digits) - Number(a.digits < b.digits);
+  return OLDEST_FIRST.indexOf(a.kind) - OLDEST_FIRST.indexOf(b.kind);
 }
 
-const YEAR = 366 * 24 * 3600 * 1000;
+const YEAR_MS = 366 * 24 * 3600 * 1000;
 
-/** A stable sort. Files without a timestamp, such as empty ones, keep their positions. */
-function sortByTimestamp<File extends LogFile>(members: Member<File>[]): Member<File>[] {
-  const timed = members.flatMap((member) => {
+/**
+ * Sorts stably by timestamp. Files without a timestamp, such as empty ones, keep their positions.
+ */
+function sortByTimestamp<File extends LogFile>(
+  members: SuffixedFile<File>[],
+): SuffixedFile<File>[] {
+  const timestamped = members.flatMap((member) => {
     const { timestamp } = member.entry;
     return timestamp === undefined ? [] : [{ member, ...timestamp }];
   });
-  if (timed.some(({ hasYear }) => hasYear !== timed[0]!.hasYear)) return members;
-  const latest = timed.reduce((most, { milliseconds }) => Math.max(most, milliseconds), -Infinity);
+  if (timestamped.some(({ hasYear }) => hasYear !== timestamped[0]!.hasYear)) return members;
+  const latest = timestamped.reduce(
+    (maximum, { milliseconds }) => Math.max(maximum, milliseconds),
+    -Infinity,
+  );
   // Without years, January follows December if the two are more than half a year apart.
   const timeOf = ({ milliseconds, hasYear }: Timestamp): number =>
-    !hasYear && latest - milliseconds > YEAR / 2 ? milliseconds + YEAR : milliseconds;
-  timed.sort((one, other) => timeOf(one) - timeOf(other));
+    !hasYear && latest - milliseconds > YEAR_MS / 2 ? milliseconds + YEAR_MS : milliseconds;
+  timestamped.sort((a, b) => timeOf(a) - timeOf(b));
   let next = 0;
   return members.map((member) =>
-    member.entry.timestamp === undefined ? member : timed[next++]!.member,
+    member.entry.timestamp === undefined ? member : timestamped[next++]!.member,
   );
 }
 
-function markMissingFiles<File extends LogFile>(members: Member<File>[]): RotatedFile<File>[] {
+function markMissingFiles<File extends LogFile>(
+  members: SuffixedFile<File>[],
+): RotatedFile<File>[] {
   const numbers = members.flatMap(({ suffix }) => (suffix.kind === 'number' ? suffix.number : []));
   // Where numbers count down, the unsuffixed file is number 0. Where they count up, it has none.
   const countsUp = numbers.length > 1 && numbers[0]! < numbers.at(-1)!;
@@ -134,35 +151,40 @@ function markMissingFiles<File extends LogFile>(members: Member<File>[]): Rotate
     return suffix?.kind === 'none' && !countsUp ? 0 : undefined;
   };
   return members.map(({ entry, suffix }, index) => {
-    const [previous, own] = [numberOf(members[index - 1]?.suffix), numberOf(suffix)];
-    if (previous === undefined || own === undefined) return { ...entry, followsMissingFile: false };
-    const [low, high] = [Math.min(previous, own), Math.max(previous, own)];
-    const present = new Set(numbers.filter((number) => low < number && number < high));
-    return { ...entry, followsMissingFile: present.size < high - low - 1 };
+    const [previous, current] = [numberOf(members[index - 1]?.suffix), numberOf(suffix)];
+    if (previous === undefined || current === undefined)
+      return { ...entry, followsMissingFile: false };
+    const [low, high] = [Math.min(previous, current), Math.max(previous, current)];
+    const presentNumbers = new Set(numbers.filter((number) => low < number && number < high));
+    return { ...entry, followsMissingFile: presentNumbers.size < high - low - 1 };
   });
 }
 
-const MAX_LINES = 100;
+const MAX_SEARCHED_LINES = 100;
 const MONTHS = 'JanFebMarAprMayJunJulAugSepOctNovDec';
 /** A leap year, so that 29 February is valid in timestamps without a year. */
-const ANY_YEAR = 2000;
+const DEFAULT_YEAR = 2000;
 const TIME_FIELDS = ['__REALTIME_TIMESTAMP', '@timestamp', 'timestamp', 'time', 'ts', 'x-time'];
-const CLOCK = String.raw`(?<hour>\d\d):(?<minute>\d\d):(?<second>\d\d)(?:[.,](?<fraction>\d+))?`;
+const TIME_OF_DAY = String.raw`(?<hour>\d\d):(?<minute>\d\d):(?<second>\d\d)(?:[.,](?<fraction>\d+))?`;
 /** A timestamp counts only near the start of a line and before any quoted text, which may be data. */
 const PREFIX = String.raw`^(?:[^"'{]{0,60}?|.*?\b(?:time|ts|timestamp)="?)`;
-const FORMATS = [
-  // ISO 8601 and its variants: Ceph, Logback, Go, Kubernetes, RFC 5424
-  String.raw`${PREFIX}(?<year>\d{4})[-/](?<month>\d\d)[-/](?<day>\d\d)[T _-]${CLOCK}(?: ?(?<zone>[+-]\d\d):?(?<zoneMinutes>\d\d))?`,
-  // Classic syslog
-  String.raw`^(?:<\d+>)?(?<monthName>${MONTHS.replace(/\B(?=[A-Z])/g, '|')}) +(?<day>\d\d?) ${CLOCK}`,
-  // glog
-  String.raw`^[IWEF](?<year>\d{4})?(?<month>\d\d)(?<day>\d\d) ${CLOCK}`,
+const TIMESTAMP_FORMATS = [
+  // Timestamps in ISO 8601 and its variants, as written by Ceph, Logback, Go, Kubernetes and RFC
+  // 5424 syslog.
+  String.raw`${PREFIX}(?<year>\d{4})[-/](?<month>\d\d)[-/](?<day>\d\d)[T _-]${TIME_OF_DAY}(?: ?(?<zone>[+-]\d\d):?(?<zoneMinutes>\d\d))?`,
+  // Timestamps of classic syslog, such as `Mar  1 10:00:00`.
+  String.raw`^(?:<\d+>)?(?<monthName>${MONTHS.replace(/\B(?=[A-Z])/g, '|')}) +(?<day>\d\d?) ${TIME_OF_DAY}`,
+  // Timestamps of glog, such as `I0301 10:00:00.000000`.
+  String.raw`^[IWEF](?<year>\d{4})?(?<month>\d\d)(?<day>\d\d) ${TIME_OF_DAY}`,
 ].map((source) => new RegExp(source));
 const UNIX_TIME = /^\[?(1\d{9}(?:\d{3}){0,3}(?:\.\d+)?)\b/;
 
-/** The first timestamp in the beginning of a log file, or undefined if its first lines have none. */
+/**
+ * Returns the first timestamp at the start of a log file, or undefined if its first lines have
+ * none.
+ */
 export function firstTimestamp(beginning: string): Timestamp | undefined {
-  for (const line of beginning.split('\n', MAX_LINES)) {
+  for (const line of beginning.split('\n', MAX_SEARCHED_LINES)) {
     const text = line.trimStart();
     const timestamp = text.startsWith('{') ? timestampInJson(text) : timestampInText(text);
     if (timestamp !== undefined) return timestamp;
@@ -177,7 +199,9 @@ function timestampInJson(line: string): Timestamp | undefined {
   } catch {
     return undefined;
   }
-  const value = TIME_FIELDS.map((field) => record[field]).find((each) => each !== undefined);
+  const value = TIME_FIELDS.map((field) => record[field]).find(
+    (candidate) => candidate !== undefined,
+  );
   return typeof value === 'string' || typeof value === 'number'
     ? timestampInText(String(value))
     : undefined;
@@ -190,18 +214,18 @@ function timestampInText(line: string): Timestamp | undefined {
     const digits = unixTime.split('.', 1)[0]!.length;
     return { milliseconds: Number(`${unixTime}e${13 - digits}`), hasYear: true };
   }
-  const fields = FORMATS.map((format) => format.exec(line)?.groups).find(Boolean);
+  const fields = TIMESTAMP_FORMATS.map((format) => format.exec(line)?.groups).find(Boolean);
   if (fields === undefined) return undefined;
   const { year, month, monthName, day, hour, minute, second } = fields;
   const { fraction = '0', zone = '+00', zoneMinutes = '00' } = fields;
   const offset = Number(zone) * 60 + Number(zone[0]! + zoneMinutes);
-  const whole = Date.UTC(
-    Number(year ?? ANY_YEAR),
+  const wholeSecondsMs = Date.UTC(
+    Number(year ?? DEFAULT_YEAR),
     monthName === undefined ? Number(month) - 1 : MONTHS.indexOf(monthName) / 3,
     Number(day),
     Number(hour),
     Number(minute) - offset,
     Number(second),
   );
-  return { milliseconds: whole + Number(`0.${fraction}e3`), hasYear: year !== undefined };
+  return { milliseconds: wholeSecondsMs + Number(`0.${fraction}e3`), hasYear: year !== undefined };
 }

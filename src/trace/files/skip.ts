@@ -1,20 +1,26 @@
-/** Passes over lines that nobody has to look at, many at a time. Needs Node. */
+/** Skips irrelevant lines in bulk, without parsing them. Requires Node. */
 import type { Skip } from '../parse/lines.js';
 import { Marks, newlinesIn } from './marks.js';
 
 const NEWLINE = 0x0a;
 
-/** A header has the first of these in it, and whatever is written with escapes the second. */
-const ALWAYS = ['format', '\\u'];
+/**
+ * Lines with these strings are never skipped: `format` marks a header, and an escape could hide any
+ * marker.
+ */
+const BUILT_IN_MARKERS = ['format', '\\u'];
 
-/** A function that passes over all lines from a place on that have none of these texts in them; null if the first has one, or does not end. */
-export function skipLines(texts: readonly string[]): Skip {
-  const marks = new Marks([...ALWAYS, ...texts]);
+/**
+ * Returns a function that skips all consecutive lines that contain none of `markers`. That function
+ * returns null if the first line contains one or is unterminated.
+ */
+export function skipLines(markers: readonly string[]): Skip {
+  const finder = new Marks([...BUILT_IN_MARKERS, ...markers]);
   return (bytes, start) => {
-    const end = marks.next(bytes, start);
-    if (end <= start) return null;
-    const last = bytes.lastIndexOf(NEWLINE, end - 1);
-    if (last < start) return null;
-    return { lines: newlinesIn(bytes, start, last + 1), next: last + 1 };
+    const markerOffset = finder.next(bytes, start);
+    if (markerOffset <= start) return null;
+    const lastNewline = bytes.lastIndexOf(NEWLINE, markerOffset - 1);
+    if (lastNewline < start) return null;
+    return { lines: newlinesIn(bytes, start, lastNewline + 1), next: lastNewline + 1 };
   };
 }

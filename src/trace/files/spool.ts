@@ -1,4 +1,7 @@
-/** What has to be read again and is nowhere else, such as what comes from a pipe: put aside on disk. Needs Node. */
+/**
+ * Buffers data in a temporary file so that it can be read again, for example the input from a pipe.
+ * Requires Node.
+ */
 import { Buffer } from 'node:buffer';
 import {
   closeSync,
@@ -13,13 +16,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { writingBelow } from '../../base/temp-error.js';
 
-/** Throws TempFolderError if there is no room for it. */
+/** An append-only temporary file. Its methods throw TempFolderError if it cannot be written. */
 export class Spool {
   private descriptor: number | undefined;
   private folder = '';
   private size = 0;
 
-  /** The input as it is. */
+  /** Yields the input unchanged while copying it to the file. */
   async *through(input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     for await (const chunk of input) {
       this.add(chunk);
@@ -27,29 +30,36 @@ export class Spool {
     }
   }
 
-  /** Where these bytes begin among all. */
+  /** Appends bytes and returns the offset at which they start. */
   add(bytes: Uint8Array): number {
     const descriptor = (this.descriptor ??= this.open());
     writingBelow(tmpdir(), () => {
-      for (let done = 0; done < bytes.length;) done += writeSync(descriptor, bytes, done);
+      for (let doneBytes = 0; doneBytes < bytes.length;)
+        doneBytes += writeSync(descriptor, bytes, doneBytes);
     });
     this.size += bytes.length;
     return this.size - bytes.length;
   }
 
-  /** So many bytes from a place on. */
-  piece(from: number, length: number): Buffer {
+  /** Reads `length` bytes starting at `offset`. */
+  piece(offset: number, length: number): Buffer {
     const bytes = Buffer.allocUnsafe(length);
-    let done = 0;
-    while (done < length) {
-      const read = readSync(this.descriptor!, bytes, done, length - done, from + done);
-      if (read === 0) throw new Error('a temporary file became shorter');
-      done += read;
+    let doneBytes = 0;
+    while (doneBytes < length) {
+      const bytesRead = readSync(
+        this.descriptor!,
+        bytes,
+        doneBytes,
+        length - doneBytes,
+        offset + doneBytes,
+      );
+      if (bytesRead === 0) throw new Error('a temporary file became shorter');
+      doneBytes += bytesRead;
     }
     return bytes;
   }
 
-  /** What has come so far. */
+  /** Streams everything written so far. */
   read(): AsyncIterable<Uint8Array> {
     this.descriptor ??= this.open();
     return createReadStream('', { fd: this.descriptor, start: 0, autoClose: false });
@@ -60,7 +70,8 @@ export class Spool {
     const descriptor = writingBelow(tmpdir(), () =>
       openSync(join(this.folder, 'input'), 'wx+', 0o600),
     );
-    // It has no name any more, and is gone when this process is, however it ends. Where that cannot be, it is gone when it is done with.
+    // Unlink the open file so that it disappears however the process ends. If the platform forbids
+    // that, `remove` deletes it.
     this.erase();
     return descriptor;
   }
@@ -69,11 +80,11 @@ export class Spool {
     try {
       rmSync(this.folder, { recursive: true, force: true });
     } catch {
-      // It is removed later.
+      // `remove` tries again later.
     }
   }
 
-  /** After that there is no copy any more. */
+  /** Closes and deletes the temporary file. */
   remove(): void {
     if (this.descriptor === undefined) return;
     closeSync(this.descriptor);

@@ -1,34 +1,46 @@
-/** Finds the first line of a trace that is none of a trace. Needs Node. */
+/** Finds the first line in a trace file that is not a trace line. Requires Node. */
 import { Buffer } from 'node:buffer';
 
 const [NEWLINE, BRACE, QUOTE] = [0x0a, 0x7b, 0x22];
-const BLANK = new Set(Buffer.from(' \t\r'));
-/** What lines of a trace begin with. One that begins with another field may be one, too: whoever reads logs finds out. */
+const BLANK_BYTES = new Set(Buffer.from(' \t\r'));
+/**
+ * The usual first keys of a trace line. A line with another first key may still be one; the
+ * embedded-trace filter decides that.
+ */
 const FIRST_KEYS = new Set(['at', 'kind', 'ballot', 'slot', 'i', 'format']);
-/** A line is known by its first bytes: such a key, and what is around it. */
-const TELLING_BYTES = 10;
+/**
+ * The number of leading bytes needed to classify a line: its first key and the punctuation around
+ * it.
+ */
+const CLASSIFIED_BYTES = 10;
 
-const NOTHING = new Uint8Array(0);
+const NO_BYTES = new Uint8Array(0);
 
-/** Goes through the lines of a trace as they come, and looks at nothing but how they begin: it must cost next to nothing. */
+/**
+ * Scans a stream for stray lines. It inspects only the start of each line, so that it adds almost
+ * no cost.
+ */
 export class TraceLines {
-  /** Of the line that was looked at last. */
+  /** The number of the last line inspected. */
   number = 1;
   private isBegun = true;
-  /** The beginning of a line of which too little is known. */
-  private rest: Uint8Array = NOTHING;
-  /** How a line began that was one of a trace: most others begin like it. */
-  private usual: Uint8Array = NOTHING;
+  /** The start of a line that was too short to classify. */
+  private rest: Uint8Array = NO_BYTES;
+  /** The start of the last recognized trace line. Most lines start with the same bytes. */
+  private usual: Uint8Array = NO_BYTES;
 
   add(chunk: Uint8Array): Buffer {
     const { rest } = this;
-    this.rest = NOTHING;
+    this.rest = NO_BYTES;
     return rest.length > 0
       ? Buffer.concat([rest, chunk])
       : Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length);
   }
 
-  /** Where the first line begins that is none of a trace; -1 if there is none. `isLast`: no more bytes will come. */
+  /**
+   * Returns the offset of the first stray line in the chunk, or -1 if there is none. `isLast` marks
+   * the final chunk.
+   */
   strayIn(chunk: Buffer, isLast = false): number {
     let start = 0;
     if (this.isBegun) {
@@ -37,9 +49,9 @@ export class TraceLines {
       this.number++;
     }
     this.isBegun = true;
-    const end = chunk.length - (isLast ? 1 : TELLING_BYTES);
+    const end = chunk.length - (isLast ? 1 : CLASSIFIED_BYTES);
     while (start <= end) {
-      // A few kilobytes may unpack to billions of these.
+      // Skip blank lines quickly: a few compressed kilobytes can expand to billions of them.
       if (chunk[start] === NEWLINE) {
         start++;
         this.number++;
@@ -55,21 +67,22 @@ export class TraceLines {
     return -1;
   }
 
-  /** Without what is kept for the next chunk. */
+  /** Returns the chunk without the bytes that are held back for the next one. */
   whole(chunk: Buffer): Buffer {
     return this.isBegun ? chunk : chunk.subarray(0, chunk.length - this.rest.length);
   }
 
   private isUsual(chunk: Buffer, start: number): boolean {
     const { usual } = this;
-    for (let at = 0; at < usual.length; at++) if (chunk[start + at] !== usual[at]) return false;
+    for (let offset = 0; offset < usual.length; offset++)
+      if (chunk[start + offset] !== usual[offset]) return false;
     return usual.length > 0;
   }
 
   private isStray(chunk: Buffer, start: number): boolean {
-    if (chunk[start] !== BRACE) return !BLANK.has(chunk[start]!);
+    if (chunk[start] !== BRACE) return !BLANK_BYTES.has(chunk[start]!);
     if (chunk[start + 1] !== QUOTE) return false;
-    const key = chunk.toString('latin1', start + 2, start + TELLING_BYTES).split('"', 1)[0]!;
+    const key = chunk.toString('latin1', start + 2, start + CLASSIFIED_BYTES).split('"', 1)[0]!;
     if (!FIRST_KEYS.has(key) && !key.startsWith('x-')) return true;
     this.usual = Uint8Array.from(chunk.subarray(start, start + key.length + 3));
     return false;

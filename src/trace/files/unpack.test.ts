@@ -5,18 +5,21 @@ import { TraceError } from '../parse/errors.js';
 import { unpack } from './unpack.js';
 import { isZstdRead } from './zstd-command.js';
 
-const SLOW = process.env.PAXCHECK_SLOW !== undefined;
+const IS_SLOW = process.env.PAXCHECK_SLOW !== undefined;
 const TEXT = Array.from({ length: 500 }, (_, index) => `{"line":${index}}\n`).join('');
 
-/** What `zstd -3 --check` and `zstd -19 --check --stream-size` make of TEXT; 300,000 line feeds. */
-const FAST = Buffer.from(
+/**
+ * TEXT as compressed by `zstd -3 --check`. The next two constants are TEXT compressed by `zstd -19
+ * --check --stream-size`, and 300,000 line feeds.
+ */
+const ZSTD_LEVEL_3 = Buffer.from(
   'KLUv/QRYRQ0A5iFDE8AXhgM5reV/MZKklCmlxON9nyFBADoAPADbtk1EREREIiIiIiLk////r6qqqqoiIiIiIpqZmZmZsW3bttu2bVuSJEly27ZtExEREZEXjcuJMAiAIYBAYGAoCLbbtm1bkiRJctu2bRMRERER' +
     'icVisVgsFovF/v///6qqqqoqIiIiIqKZmZmZGdu2bbtt27YlSZIktwVERERENDMzMzNj27Ztt23btiRJkuS2bdsmIiIiIhIMBoPBYDAYDP7///9VVVVVVUREREREMzMzMzO2bTvC4P///39VVVVVFRERERHRzMzM' +
     'zIxt27bdtm3bkiRJktu2bZuIiIiISDQajUaj0Wg0+v///1dVVVVVUYHzqCHs7hvRl0prEZwQIEB+DFj9////////WdGrqqqqqup9/////////6zoqqpqVVV1v////////39WdFVVVVXVut////////97UUG9fakq' +
     'oiKiOkQlRDWIKiCqHyo+VD1UkgeySq2qsqpW1VZVq1Wrqq2qVa1V1WrVSu6/+m/+i//ev+3f+pf+jeZfDq7ruq7WdWXXzABVBUhtEWQ=',
   'base64',
 );
-const SMALL = Buffer.from(
+const ZSTD_LEVEL_19 = Buffer.from(
   'KLUv/WT2F1UWAIpXtAkTwBeGAzmt5X8xIqWUKaXEo3g9IZkAkgCUAOWRN5549+zVozcvvOqom066d+7asVsXXXHEDSfcOXPlyI0LrjbaZpPtm7du3LbFVjGKTUxijznWGGOLRayKakrq5WqxVlFFRENCJ1OJNAqq' +
     'oZmR+Xg6nE1MCcmIyMVSoUxC6vS5/Pd7fo+XyWPxbdf0HK5Sp9LXbdk1WiQOhadZkmOwRpvJPq/jtljRyF1OGATAEEAgMDAUBMILLayQwglDWCedc8r502dPnjvjLJPMMcW8abMmzZlhVknllFK+dNmS5cooiyRy' +
     'SCFPmixJcmSQNdI4o4wfPXbkuDHGClJwghJ80MEGGVwwglWj2tSk9pprrbG2WtSKRrShCe0000ojbbSg1YxmM5PZZ551xtlmMSsZyUYmssssq4yyyUJWH33zyffPXz9+++ILJXXUoNaUpjOV6aeedsrppjEtKUlH' +
@@ -26,50 +29,58 @@ const SMALL = Buffer.from(
     'CBj4q0htEWQ=',
   'base64',
 );
-const ALIKE = Buffer.from('KLUv/QRYVAAAEAoKAQD7/znAAgIAEAoDnwQKAFHqSQ==', 'base64');
-/** Frames that decoders leave out begin so. */
-const NOTE = Buffer.concat([
+const ZSTD_NEWLINES = Buffer.from('KLUv/QRYVAAAEAoKAQD7/znAAgIAEAoDnwQKAFHqSQ==', 'base64');
+/** A skippable frame, which decoders ignore. */
+const SKIPPABLE_FRAME = Buffer.concat([
   Uint8Array.of(0x5a, 0x2a, 0x4d, 0x18, 4, 0, 0, 0),
   Buffer.from('note'),
 ]);
-/** A window of 4 TB. */
-const GREEDY = Uint8Array.of(0x28, 0xb5, 0x2f, 0xfd, 0x00, 0xff, 1, 0, 0);
+/** A frame that declares a 4 TB window. */
+const HUGE_WINDOW_FRAME = Uint8Array.of(0x28, 0xb5, 0x2f, 0xfd, 0x00, 0xff, 1, 0, 0);
 
 async function* chunks(bytes: Uint8Array, size: number): AsyncGenerator<Uint8Array> {
-  for (let at = 0; at < bytes.length; at += size)
-    yield await Promise.resolve(bytes.subarray(at, at + size));
+  for (let offset = 0; offset < bytes.length; offset += size)
+    yield await Promise.resolve(bytes.subarray(offset, offset + size));
 }
 
 async function textOf(bytes: Uint8Array, size = 1000): Promise<string> {
-  const all: Uint8Array[] = [];
-  for await (const chunk of unpack(chunks(bytes, size), 'log')) all.push(chunk);
-  return Buffer.concat(all).toString();
+  const outputChunks: Uint8Array[] = [];
+  for await (const chunk of unpack(chunks(bytes, size), 'log')) outputChunks.push(chunk);
+  return Buffer.concat(outputChunks).toString();
 }
 
-/** Reads the beginning of what is there, of an input that then throws. */
+/** Decompresses an input that throws after its first 100 bytes. */
 async function readUntilItFails(bytes: Uint8Array): Promise<void> {
-  async function* failing(): AsyncGenerator<Uint8Array> {
+  async function* failingInput(): AsyncGenerator<Uint8Array> {
     yield await Promise.resolve(bytes.subarray(0, 100));
     throw new Error('the disk is gone');
   }
-  for await (const chunk of unpack(failing(), 'log')) expect(chunk.length).toBeGreaterThan(0);
+  for await (const chunk of unpack(failingInput(), 'log')) expect(chunk.length).toBeGreaterThan(0);
 }
 
 describe('compressed input', () => {
-  it('gzip comes out as it was, in chunks of any size, and in several members', async () => {
+  it('decompresses gzip in chunks of any size and with several members', async () => {
     for (const size of [1, 3, 4, 100, 1e6]) expect(await textOf(gzipSync(TEXT), size)).toBe(TEXT);
     expect(await textOf(Buffer.concat([gzipSync(TEXT), gzipSync(TEXT)]))).toBe(TEXT + TEXT);
   });
 
-  it('what is not compressed stays as it is, however short', async () => {
+  it('passes uncompressed input through, however short', async () => {
     for (const text of ['', 'a', '{}\n', TEXT])
       expect(await textOf(Buffer.from(text), 2)).toBe(text);
   });
 
-  it('cut anywhere it is refused', async () => {
-    const whole = gzipSync(TEXT);
-    for (const end of [4, 10, 11, 40, whole.length >> 1, whole.length - 8, whole.length - 1]) {
-      await expect(textOf(whole.subarray(0, end)), `cut at ${end}`).rejects.toMatchObject({
+  it('rejects truncated gzip', async () => {
+    const archive = gzipSync(TEXT);
+    for (const end of [
+      4,
+      10,
+      11,
+      40,
+      archive.length >> 1,
+      archive.length - 8,
+      archive.length - 1,
+    ]) {
+      await expect(textOf(archive.subarray(0, end)), `cut at ${end}`).rejects.toMatchObject({
         name: 'TraceSyntaxError',
         code: 'DAMAGED_ARCHIVE',
         location: { file: 'log' },
@@ -77,151 +88,162 @@ describe('compressed input', () => {
     }
   });
 
-  it('with any byte changed it is refused or comes out as it was: never something else (300 changes)', async () => {
-    const whole = gzipSync(TEXT);
-    let refused = 0;
+  it('either rejects gzip with a corrupted byte or returns the original text (300 corruptions)', async () => {
+    const archive = gzipSync(TEXT);
+    let rejectedCount = 0;
     await fc.assert(
       fc.asyncProperty(
-        fc.integer({ min: 2, max: whole.length - 1 }),
+        fc.integer({ min: 2, max: archive.length - 1 }),
         fc.integer({ min: 1, max: 255 }),
-        async (at, change) => {
-          const bytes = Uint8Array.from(whole);
-          bytes[at]! ^= change;
+        async (offset, xorMask) => {
+          const bytes = Uint8Array.from(archive);
+          bytes[offset]! ^= xorMask;
           try {
             expect(await textOf(bytes)).toBe(TEXT);
           } catch (error) {
             if (!(error instanceof TraceError)) throw error;
-            refused++;
+            rejectedCount++;
           }
         },
       ),
       { numRuns: 300 },
     );
-    expect(refused).toBeGreaterThan(100);
+    expect(rejectedCount).toBeGreaterThan(100);
   });
 
-  it('with a member that was wiped out in part it is refused; zeros at its end are padding', async () => {
-    const [one, other] = [gzipSync(TEXT), gzipSync(TEXT)];
-    const wiped = Buffer.concat([Buffer.alloc(4), other.subarray(4)]);
-    for (const size of [1, 7, one.length, 1e6]) {
+  it('rejects a partly zeroed gzip member but accepts trailing zeros as padding', async () => {
+    const [firstMember, secondMember] = [gzipSync(TEXT), gzipSync(TEXT)];
+    const zeroedMember = Buffer.concat([Buffer.alloc(4), secondMember.subarray(4)]);
+    for (const size of [1, 7, firstMember.length, 1e6]) {
       await expect(
-        textOf(Buffer.concat([one, wiped]), size),
+        textOf(Buffer.concat([firstMember, zeroedMember]), size),
         `chunks of ${size}`,
       ).rejects.toMatchObject({ code: 'DAMAGED_ARCHIVE' });
-      expect(await textOf(Buffer.concat([one, other, Buffer.alloc(512)]), size)).toBe(TEXT + TEXT);
+      expect(
+        await textOf(Buffer.concat([firstMember, secondMember, Buffer.alloc(512)]), size),
+      ).toBe(TEXT + TEXT);
     }
     await expect(
-      textOf(Buffer.concat([one, Buffer.alloc(1e6), other]), 4096),
+      textOf(Buffer.concat([firstMember, Buffer.alloc(1e6), secondMember]), 4096),
       'a hole of many chunks',
     ).rejects.toMatchObject({ code: 'DAMAGED_ARCHIVE' });
   });
 
   it.each(['\n', '{"line":500}\n', '\x1f', '\0\0{}\n'])(
-    'with %j after it it is refused',
-    async (rest) => {
-      const whole = gzipSync(TEXT);
-      for (const size of [1, whole.length, 1e6])
-        await expect(textOf(Buffer.concat([whole, Buffer.from(rest)]), size)).rejects.toMatchObject(
-          { code: 'DAMAGED_ARCHIVE' },
-        );
+    'rejects gzip followed by %j',
+    async (trailingText) => {
+      const archive = gzipSync(TEXT);
+      for (const size of [1, archive.length, 1e6])
+        await expect(
+          textOf(Buffer.concat([archive, Buffer.from(trailingText)]), size),
+        ).rejects.toMatchObject({ code: 'DAMAGED_ARCHIVE' });
     },
   );
 
-  it('an input that fails says so itself', async () => {
+  it('rethrows an error of the underlying input', async () => {
     await expect(readUntilItFails(gzipSync(TEXT))).rejects.toThrow('the disk is gone');
   });
 });
 
-describe.skipIf(!isZstdRead)(
-  'input compressed with zstd (needs the program zstd, or Node 22.15)',
-  () => {
-    it('comes out as it was, in chunks of any size', async () => {
-      for (const size of [1, 3, 4, 100, 1e6]) {
-        expect(await textOf(FAST, size)).toBe(TEXT);
-        expect(await textOf(SMALL, size)).toBe(TEXT);
-      }
-      expect(await textOf(ALIKE)).toBe('\n'.repeat(300_000));
-    });
+describe.skipIf(!isZstdRead)('zstd input (needs the zstd program or Node 22.15)', () => {
+  it('is decompressed in chunks of any size', async () => {
+    for (const size of [1, 3, 4, 100, 1e6]) {
+      expect(await textOf(ZSTD_LEVEL_3, size)).toBe(TEXT);
+      expect(await textOf(ZSTD_LEVEL_19, size)).toBe(TEXT);
+    }
+    expect(await textOf(ZSTD_NEWLINES)).toBe('\n'.repeat(300_000));
+  });
 
-    it('may have several frames, and some to leave out wherever they stand', async () => {
-      for (const size of [1, 7, FAST.length, 1e6]) {
-        expect(await textOf(Buffer.concat([FAST, SMALL]), size)).toBe(TEXT + TEXT);
-        expect(await textOf(Buffer.concat([NOTE, FAST, NOTE, NOTE, SMALL, NOTE]), size)).toBe(
-          TEXT + TEXT,
-        );
-        expect(await textOf(NOTE, size)).toBe('');
-      }
-    });
-
-    it('cut anywhere it is refused', async () => {
-      for (const whole of SLOW ? [FAST, SMALL, Buffer.concat([ALIKE, FAST])] : [FAST]) {
-        for (const end of [
-          5,
-          6,
-          7,
-          10,
-          40,
-          whole.length >> 1,
-          whole.length - 4,
-          whole.length - 1,
-        ]) {
-          await expect(textOf(whole.subarray(0, end)), `cut at ${end}`).rejects.toMatchObject({
-            name: 'TraceSyntaxError',
-            code: 'DAMAGED_ARCHIVE',
-            location: { file: 'log' },
-          });
-        }
-      }
-    });
-
-    it('with any byte changed it is refused or comes out as it was: never something else (400 changes with the slow tests, otherwise 15)', async () => {
-      const numRuns = SLOW ? 400 : 15;
-      let refused = 0;
-      await fc.assert(
-        fc.asyncProperty(
-          fc.constantFrom(FAST, SMALL, ALIKE),
-          fc.nat(),
-          fc.integer({ min: 1, max: 255 }),
-          async (whole, place, change) => {
-            const bytes = Uint8Array.from(whole);
-            bytes[4 + (place % (whole.length - 4))]! ^= change;
-            try {
-              expect([TEXT, '\n'.repeat(300_000)]).toContain(await textOf(bytes));
-            } catch (error) {
-              if (!(error instanceof TraceError)) throw error;
-              refused++;
-            }
-          },
+  it('may have several frames, with skippable frames in any position', async () => {
+    for (const size of [1, 7, ZSTD_LEVEL_3.length, 1e6]) {
+      expect(await textOf(Buffer.concat([ZSTD_LEVEL_3, ZSTD_LEVEL_19]), size)).toBe(TEXT + TEXT);
+      expect(
+        await textOf(
+          Buffer.concat([
+            SKIPPABLE_FRAME,
+            ZSTD_LEVEL_3,
+            SKIPPABLE_FRAME,
+            SKIPPABLE_FRAME,
+            ZSTD_LEVEL_19,
+            SKIPPABLE_FRAME,
+          ]),
+          size,
         ),
-        { numRuns },
-      );
-      expect(refused).toBeGreaterThan(numRuns * 0.7);
-    }, 600_000);
+      ).toBe(TEXT + TEXT);
+      expect(await textOf(SKIPPABLE_FRAME, size)).toBe('');
+    }
+  });
 
-    it.each([
-      ['bytes after it', Buffer.concat([FAST, Uint8Array.of(1, 2, 3, 4)])],
-      ['a line after it', Buffer.concat([FAST, Buffer.from('{"line":500}\n')])],
-      ['a window of more memory than is given', GREEDY],
-    ])('with %s it is refused, with what to do', async (_, bytes) => {
-      await expect(textOf(bytes)).rejects.toMatchObject({
-        code: 'DAMAGED_ARCHIVE',
-        hint: expect.stringContaining('zstd -t') as string,
-      });
-    });
-
-    it('an input that fails says so itself', async () => {
-      await expect(readUntilItFails(FAST)).rejects.toThrow('the disk is gone');
-    });
-
-    it('whoever stops to read leaves no process', async () => {
-      async function* endless(): AsyncGenerator<Uint8Array> {
-        for (;;) yield await Promise.resolve(FAST);
+  it('is rejected if truncated', async () => {
+    for (const archive of IS_SLOW
+      ? [ZSTD_LEVEL_3, ZSTD_LEVEL_19, Buffer.concat([ZSTD_NEWLINES, ZSTD_LEVEL_3])]
+      : [ZSTD_LEVEL_3]) {
+      for (const end of [
+        5,
+        6,
+        7,
+        10,
+        40,
+        archive.length >> 1,
+        archive.length - 4,
+        archive.length - 1,
+      ]) {
+        await expect(textOf(archive.subarray(0, end)), `cut at ${end}`).rejects.toMatchObject({
+          name: 'TraceSyntaxError',
+          code: 'DAMAGED_ARCHIVE',
+          location: { file: 'log' },
+        });
       }
-      for await (const chunk of unpack(endless(), 'log')) {
-        expect(chunk.length).toBeGreaterThan(0);
-        break;
-      }
-      await expect.poll(() => process.getActiveResourcesInfo()).not.toContain('ProcessWrap');
+    }
+  });
+
+  it('with a corrupted byte is rejected or yields the original text (400 corruptions if slow, otherwise 15)', async () => {
+    const numRuns = IS_SLOW ? 400 : 15;
+    let rejectedCount = 0;
+    await fc.assert(
+      fc.asyncProperty(
+        fc.constantFrom(ZSTD_LEVEL_3, ZSTD_LEVEL_19, ZSTD_NEWLINES),
+        fc.nat(),
+        fc.integer({ min: 1, max: 255 }),
+        async (archive, offset, xorMask) => {
+          const bytes = Uint8Array.from(archive);
+          bytes[4 + (offset % (archive.length - 4))]! ^= xorMask;
+          try {
+            expect([TEXT, '\n'.repeat(300_000)]).toContain(await textOf(bytes));
+          } catch (error) {
+            if (!(error instanceof TraceError)) throw error;
+            rejectedCount++;
+          }
+        },
+      ),
+      { numRuns },
+    );
+    expect(rejectedCount).toBeGreaterThan(numRuns * 0.7);
+  }, 600_000);
+
+  it.each([
+    ['bytes after it', Buffer.concat([ZSTD_LEVEL_3, Uint8Array.of(1, 2, 3, 4)])],
+    ['a line after it', Buffer.concat([ZSTD_LEVEL_3, Buffer.from('{"line":500}\n')])],
+    ['a window of more memory than is given', HUGE_WINDOW_FRAME],
+  ])('is rejected with a hint if it has %s', async (_, bytes) => {
+    await expect(textOf(bytes)).rejects.toMatchObject({
+      code: 'DAMAGED_ARCHIVE',
+      hint: expect.stringContaining('zstd -t') as string,
     });
-  },
-);
+  });
+
+  it('rethrows an error of the underlying input', async () => {
+    await expect(readUntilItFails(ZSTD_LEVEL_3)).rejects.toThrow('the disk is gone');
+  });
+
+  it('leaves no child process behind when the reader stops early', async () => {
+    async function* endlessInput(): AsyncGenerator<Uint8Array> {
+      for (;;) yield await Promise.resolve(ZSTD_LEVEL_3);
+    }
+    for await (const chunk of unpack(endlessInput(), 'log')) {
+      expect(chunk.length).toBeGreaterThan(0);
+      break;
+    }
+    await expect.poll(() => process.getActiveResourcesInfo()).not.toContain('ProcessWrap');
+  });
+});

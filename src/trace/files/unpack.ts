@@ -1,4 +1,7 @@
-/** Compressed input, recognised by its first bytes, whatever the name of the file. Needs Node. */
+/**
+ * Decompresses input. The format is recognized by the first bytes, not by the file name. Requires
+ * Node.
+ */
 import { spawn } from 'node:child_process';
 import type { ChildProcessByStdio } from 'node:child_process';
 import { once } from 'node:events';
@@ -11,105 +14,119 @@ import { showText } from '../parse/show.js';
 import { begun } from './beginning.js';
 import { isZstd, wholeFrames } from './zstd-frames.js';
 
-const GZIP = [0x1f, 0x8b];
+const GZIP_MAGIC = [0x1f, 0x8b];
 const MAGIC_BYTES = 4;
 
-/** Node knows zstd from 22.15 on. */
+/** Node supports zstd from version 22.15. */
 const { createZstdDecompress } = zlib as { createZstdDecompress?: () => Transform };
 
 /**
- * The input as it was before it was compressed with gzip or zstd; other input as it is. zstd is left to Node, or to the program of that name where Node does not know it.
- * Throws TraceSyntaxError DAMAGED_ARCHIVE where the compressed data are cut or wrong, INVALID_UTF8 where nothing here reads zstd, and whatever the input throws.
+ * Decompresses gzip and zstd input and passes other input through. It uses the `zstd` program if
+ * Node lacks zstd support. Throws TraceSyntaxError DAMAGED_ARCHIVE for truncated or corrupt data
+ * and INVALID_UTF8 if no zstd decoder is available, and rethrows errors of the input.
  */
 export async function* unpack(
   input: AsyncIterable<Uint8Array>,
   file: string,
 ): AsyncGenerator<Uint8Array> {
   const { beginning, whole } = await begun(input, MAGIC_BYTES);
-  if (GZIP.every((byte, at) => beginning[at] === byte)) yield* gunzip(whole, file);
+  if (GZIP_MAGIC.every((byte, index) => beginning[index] === byte)) yield* gunzip(whole, file);
   else if (isZstd(beginning)) yield* unzstd(whole, file);
   else yield* whole;
 }
 
-/** Passes the input on, but zeros only when it is known what follows them; tells before each chunk where the bytes end that are not zero. */
-async function* watched(
+/**
+ * Yields the input but holds back trailing zeros until more data or the end arrives. Before each
+ * chunk, it reports the offset after the last non-zero byte.
+ */
+async function* trackNonZeroEnd(
   input: AsyncIterable<Uint8Array>,
-  tell: (end: number) => void,
+  onNonZeroEnd: (end: number) => void,
 ): AsyncGenerator<Uint8Array> {
-  let [before, zeros] = [0, 0];
+  let [nonZeroEnd, pendingZeros] = [0, 0];
   for await (const chunk of input) {
     let length = chunk.length;
     while (length > 0 && chunk[length - 1] === 0) length--;
     if (length > 0) {
-      before += zeros + length;
-      tell(before);
-      yield* zeroBytes(zeros);
+      nonZeroEnd += pendingZeros + length;
+      onNonZeroEnd(nonZeroEnd);
+      yield* zeroBytes(pendingZeros);
       yield chunk.subarray(0, length);
-      zeros = 0;
+      pendingZeros = 0;
     }
-    zeros += chunk.length - length;
+    pendingZeros += chunk.length - length;
   }
-  yield* zeroBytes(zeros);
+  yield* zeroBytes(pendingZeros);
 }
 
 function* zeroBytes(count: number): Generator<Uint8Array> {
-  const some = new Uint8Array(Math.min(count, 65_536));
-  for (let left = count; left > 0; left -= some.length) yield some.subarray(0, left);
+  const zeroChunk = new Uint8Array(Math.min(count, 65_536));
+  for (let remaining = count; remaining > 0; remaining -= zeroChunk.length)
+    yield zeroChunk.subarray(0, remaining);
 }
 
-/** Writes the input to what decompresses it, chunk by chunk as they are; that says itself what it does not take. Returns why the input failed, if it did. */
-function pour(input: AsyncIterable<Uint8Array>, into: Writable): () => Error | undefined {
-  let cause: Error | undefined;
-  const source = Readable.from(input).once('error', (error: Error) => (cause = error));
-  pipeline(source, into, () => {
-    // Errors come out of the stream that is read.
+/**
+ * Pipes the input into a decompressor, which reports its own errors. Returns a function that gives
+ * the input's error, if it failed.
+ */
+function pipeInto(
+  input: AsyncIterable<Uint8Array>,
+  destination: Writable,
+): () => Error | undefined {
+  let inputError: Error | undefined;
+  const source = Readable.from(input).once('error', (error: Error) => (inputError = error));
+  pipeline(source, destination, () => {
+    // Errors surface on the decompressor's output stream.
   });
-  return () => cause;
+  return () => inputError;
 }
 
-async function* through(
-  decompress: Transform,
-  kind: string,
+async function* decompressWith(
+  decompressor: Transform,
+  format: string,
   input: AsyncIterable<Uint8Array>,
   file: string,
 ): AsyncGenerator<Uint8Array> {
-  const cause = pour(input, decompress);
+  const getInputError = pipeInto(input, decompressor);
   try {
-    yield* decompress as AsyncIterable<Uint8Array>;
+    yield* decompressor as AsyncIterable<Uint8Array>;
   } catch (error) {
-    throw cause() ?? damaged(kind, file, (error as Error).message);
+    throw getInputError() ?? damagedArchiveError(format, file, (error as Error).message);
   }
 }
 
 async function* gunzip(input: AsyncIterable<Uint8Array>, file: string): AsyncGenerator<Uint8Array> {
-  const decompress = zlib.createGunzip();
+  const decompressor = zlib.createGunzip();
   let end = 0;
-  yield* through(
-    decompress,
+  yield* decompressWith(
+    decompressor,
     'gzip',
-    watched(input, (place) => (end = place)),
+    trackNonZeroEnd(input, (offset) => (end = offset)),
     file,
   );
-  // Node takes a zero after a member for padding, and leaves out whatever follows.
-  if (decompress.bytesWritten < end)
-    throw damaged('gzip', file, 'bytes that do not belong to it after its end');
+  // Node treats a zero byte after a gzip member as padding and silently drops everything after it.
+  if (decompressor.bytesWritten < end)
+    throw damagedArchiveError('gzip', file, 'bytes that do not belong to it after its end');
 }
 
 async function* unzstd(input: AsyncIterable<Uint8Array>, file: string): AsyncGenerator<Uint8Array> {
-  const frames = wholeFrames(input, (reason) => damaged('zstd', file, reason));
+  const frames = wholeFrames(input, (reason) => damagedArchiveError('zstd', file, reason));
   if (createZstdDecompress !== undefined) {
-    yield* through(createZstdDecompress(), 'zstd', frames, file);
+    yield* decompressWith(createZstdDecompress(), 'zstd', frames, file);
     return;
   }
-  const program = await zstdProgram();
-  if (program === null) throw noZstd(file);
-  yield* throughProgram(program, frames, file);
+  const program = await spawnZstd();
+  if (program === null) throw zstdUnavailableError(file);
+  yield* decompressWithProgram(program, frames, file);
 }
 
-type Program = ChildProcessByStdio<Writable, Output, Output>;
+type ZstdProcess = ChildProcessByStdio<Writable, Output, Output>;
 
-/** It refuses what needs more than 128 MB of memory. Null if it is not installed. */
-async function zstdProgram(): Promise<Program | null> {
+/**
+ * Starts the `zstd` program, or returns null if it is not installed. The program rejects data that
+ * needs more than 128 MB of memory.
+ */
+async function spawnZstd(): Promise<ZstdProcess | null> {
   const program = spawn('zstd', ['--decompress', '--stdout', '--quiet'], {
     stdio: ['pipe', 'pipe', 'pipe'],
   });
@@ -121,45 +138,49 @@ async function zstdProgram(): Promise<Program | null> {
   }
 }
 
-const MAX_COMPLAINT = 500;
+const MAX_STDERR_LENGTH = 500;
 
-async function* throughProgram(
-  program: Program,
+async function* decompressWithProgram(
+  program: ZstdProcess,
   input: AsyncIterable<Uint8Array>,
   file: string,
 ): AsyncGenerator<Uint8Array> {
   const closed = once(program, 'close') as Promise<[code: number | null]>;
-  let complaint = '';
+  let stderrText = '';
   program.stderr
     .setEncoding('utf8')
-    .on('data', (text: string) => (complaint = (complaint + text).slice(0, MAX_COMPLAINT)));
-  const cause = pour(input, program.stdin);
+    .on('data', (text: string) => (stderrText = (stderrText + text).slice(0, MAX_STDERR_LENGTH)));
+  const getInputError = pipeInto(input, program.stdin);
   try {
     yield* program.stdout as AsyncIterable<Uint8Array>;
     const [code] = await closed;
-    const failed = cause();
-    if (failed !== undefined) throw failed;
+    const inputError = getInputError();
+    if (inputError !== undefined) throw inputError;
     if (code !== 0)
-      throw damaged('zstd', file, complaint.trim() || `the program ended with ${code}`);
+      throw damagedArchiveError(
+        'zstd',
+        file,
+        stderrText.trim() || `the program ended with ${code}`,
+      );
   } finally {
     program.kill('SIGKILL');
   }
 }
 
-function damaged(kind: string, file: string, got: string): TraceError {
-  const finding = {
-    expected: `a whole file compressed with ${kind}`,
+function damagedArchiveError(format: string, file: string, got: string): TraceError {
+  const details = {
+    expected: `a whole file compressed with ${format}`,
     got: showText(got),
-    hint: `copy the file again; ${kind} -t says whether it is whole, and ${kind} -dc gives what is there of it`,
+    hint: `copy the file again; ${format} -t says whether it is whole, and ${format} -dc gives what is there of it`,
   };
-  return traceError('DAMAGED_ARCHIVE', { file }, finding);
+  return traceError('DAMAGED_ARCHIVE', { file }, details);
 }
 
-function noZstd(file: string): TraceError {
-  const finding = {
+function zstdUnavailableError(file: string): TraceError {
+  const details = {
     expected: 'text, or Node 22.15 or the program zstd to read what is compressed with zstd',
     got: 'neither of them',
     hint: 'install zstd, or decompress the file elsewhere',
   };
-  return traceError('INVALID_UTF8', { file }, finding);
+  return traceError('INVALID_UTF8', { file }, details);
 }

@@ -6,50 +6,50 @@ import { readTraces } from '../trace.js';
 import { unwrapped } from './wrapped.js';
 
 type Wrap = (line: string) => string;
-const within = (before: object, line: string, after: object = {}): string =>
+const mergeFields = (before: object, line: string, after: object = {}): string =>
   `{${[before, JSON.parse(line), after]
     .map((part) => JSON.stringify(part).slice(1, -1))
     .filter((part) => part !== '')
     .join(',')}}`;
-const sorted = (line: string): string =>
+const sortKeys = (line: string): string =>
   JSON.stringify(
     Object.fromEntries(
-      Object.entries(JSON.parse(line) as object).sort(([one], [other]) => (one < other ? -1 : 1)),
+      Object.entries(JSON.parse(line) as object).sort(([a], [b]) => (a < b ? -1 : 1)),
     ),
   );
-const json =
+const jsonLogger =
   (record: (line: string) => object): Wrap =>
   (line) =>
     JSON.stringify(record(line));
 
-/** A line as each of them writes it. */
+/** For each logging system, a function that wraps a trace line as that system would. */
 const LOGGERS: Readonly<Record<string, Wrap>> = {
-  pino: (line) => within({ level: 30, time: 1734500000000, pid: 42, hostname: 'n1' }, line),
+  pino: (line) => mergeFields({ level: 30, time: 1734500000000, pid: 42, hostname: 'n1' }, line),
   'pino, of a child, with times in nanoseconds': (line) =>
-    within({ level: 30, time: 1, pid: 42, hostname: 'n1', module: 'acceptor' }, line, {
+    mergeFields({ level: 30, time: 1, pid: 42, hostname: 'n1', module: 'acceptor' }, line, {
       module: 'votes',
       msg: 'paxos',
     }).replace('"time":1,', '"time":1734500000000000001,'),
   bunyan: (line) =>
-    within({ name: 'node', hostname: 'n1', pid: 42, level: 30 }, line, {
+    mergeFields({ name: 'node', hostname: 'n1', pid: 42, level: 30 }, line, {
       msg: '',
       time: '2026-12-18T01:00:00.000Z',
       v: 0,
     }),
   winston: (line) =>
-    sorted(
-      within({ level: 'info', message: 'paxos', timestamp: '2026-12-18T01:00:00.000Z' }, line),
+    sortKeys(
+      mergeFields({ level: 'info', message: 'paxos', timestamp: '2026-12-18T01:00:00.000Z' }, line),
     ),
-  'winston, the event as the message': json((line) => ({
+  'winston, the event as the message': jsonLogger((line) => ({
     level: 'info',
     message: JSON.parse(line) as unknown,
   })),
-  slog: (line) => within({ time: '2026-12-18T01:00:00Z', level: 'INFO', msg: 'paxos' }, line),
+  slog: (line) => mergeFields({ time: '2026-12-18T01:00:00Z', level: 'INFO', msg: 'paxos' }, line),
   'slog with the place in the source': (line) =>
     `{"time":"2026-12-18T01:00:00Z","level":"INFO","source":{"function":"main.vote","file":"a.go","line":7},"msg":"paxos",${line.slice(1)}`,
   'slog as text': (line) =>
     `time=2026-12-18T01:00:00Z level=INFO msg=paxos event=${JSON.stringify(line)}`,
-  zap: json((line) => ({
+  zap: jsonLogger((line) => ({
     level: 'info',
     ts: 1734500000.1,
     caller: 'paxos/acceptor.go:41',
@@ -59,7 +59,7 @@ const LOGGERS: Readonly<Record<string, Wrap>> = {
   'zap for people': (line) =>
     `2026-12-18T01:00:00.000Z\tINFO\tpaxos/acceptor.go:41\tpaxos\t{"event": ${line}}`,
   logback: (line) => `01:00:00.000 [main] INFO  o.e.Acceptor -- ${line}`,
-  'logback for Logstash': json((line) => ({
+  'logback for Logstash': jsonLogger((line) => ({
     '@timestamp': '2026-12-18T01:00:00Z',
     '@version': '1',
     message: line,
@@ -68,7 +68,7 @@ const LOGGERS: Readonly<Record<string, Wrap>> = {
     level: 'INFO',
     level_value: 20000,
   })),
-  'systemd, as JSON': json((line) => ({
+  'systemd, as JSON': jsonLogger((line) => ({
     __REALTIME_TIMESTAMP: '1734500000000000',
     _PID: '42',
     PRIORITY: '6',
@@ -76,9 +76,13 @@ const LOGGERS: Readonly<Record<string, Wrap>> = {
   })),
   systemd: (line) => `Dec 18 01:00:00 n1 paxosd[42]: ${line}`,
   syslog: (line) => `<14>1 2026-12-18T01:00:00Z n1 paxosd 42 - - ${line}`,
-  Docker: json((line) => ({ log: `${line}\n`, stream: 'stdout', time: '2026-12-18T01:00:00Z' })),
-  'Docker, of pino': json((line) => ({
-    log: `${within({ level: 30, time: 1, pid: 42, hostname: 'n1' }, line)}\n`,
+  Docker: jsonLogger((line) => ({
+    log: `${line}\n`,
+    stream: 'stdout',
+    time: '2026-12-18T01:00:00Z',
+  })),
+  'Docker, of pino': jsonLogger((line) => ({
+    log: `${mergeFields({ level: 30, time: 1, pid: 42, hostname: 'n1' }, line)}\n`,
     stream: 'stdout',
     time: '2026-12-18T01:00:00Z',
   })),
@@ -92,11 +96,11 @@ async function* inChunks(
   encoding?: BufferEncoding,
 ): AsyncGenerator<Uint8Array> {
   const bytes = Buffer.from(text, encoding);
-  for (let at = 0; at < bytes.length; at += size)
-    yield await Promise.resolve(bytes.subarray(at, at + size));
+  for (let position = 0; position < bytes.length; position += size)
+    yield await Promise.resolve(bytes.subarray(position, position + size));
 }
 
-async function read(
+async function readEmbedded(
   text: string,
   {
     size = 1000,
@@ -118,12 +122,12 @@ const linesOf = (id: string): string[] =>
   ruleEntries()
     .find((entry) => entry.id === id)!
     .lines.map((line) => JSON.stringify(line));
-const [wrong, right] = [
+const [violatingLines, conformingLines] = [
   'promise-reports-highest-vote-broken',
   'promise-reports-highest-vote-kept',
 ].map((rule) => linesOf(`rule-${rule}`)) as [string[], string[]];
-const HEADER = wrong[0]!;
-const NOISE = [
+const HEADER = violatingLines[0]!;
+const UNRELATED_LINES = [
   'listening on :8080',
   '{"level":30,"msg":"listening"}',
   '',
@@ -132,31 +136,38 @@ const NOISE = [
 ];
 
 describe.each(Object.entries(LOGGERS))('%s', (_, wrap) => {
-  it('a trace in such a log is the same trace, in the same lines, and so is what is wrong with it', async () => {
-    for (const lines of [wrong, right]) {
+  it('yields the same trace, line numbers and violation as the plain trace', async () => {
+    for (const lines of [violatingLines, conformingLines]) {
       const {
-        traces: [plain],
-      } = await read(lines.join('\n'));
+        traces: [plainTrace],
+      } = await readEmbedded(lines.join('\n'));
       const {
-        traces: [found],
+        traces: [extractedTrace],
         passed,
-      } = await read(`${lines.map(wrap).join('\n')}\n`);
-      expect(found).toEqual(plain);
+      } = await readEmbedded(`${lines.map(wrap).join('\n')}\n`);
+      expect(extractedTrace).toEqual(plainTrace);
       expect(passed).toBe(0);
     }
-    const { traces } = await read(wrong.map(wrap).join('\n'));
+    const { traces } = await readEmbedded(violatingLines.map(wrap).join('\n'));
     expect(check(traces[0]!).first?.rule).toBe('promise-reports-highest-vote');
   });
 
-  it('between lines that have none, which are counted; in chunks of any size, and while it is written', async () => {
-    const text = wrong.flatMap((line, at) => [NOISE[at % NOISE.length]!, wrap(line)]).join('\n');
-    const blank = wrong.filter((__, at) => NOISE[at % NOISE.length] === '').length;
-    for (const how of [{ size: 7 }, { size: 1e6 }, { size: 50, isLive: true }]) {
-      const { traces, passed } = await read(text, how);
+  it('skips and counts unrelated lines, in chunks of any size and in live mode', async () => {
+    const text = violatingLines
+      .flatMap((line, position) => [
+        UNRELATED_LINES[position % UNRELATED_LINES.length]!,
+        wrap(line),
+      ])
+      .join('\n');
+    const blankLines = violatingLines.filter(
+      (__, position) => UNRELATED_LINES[position % UNRELATED_LINES.length] === '',
+    ).length;
+    for (const readOptions of [{ size: 7 }, { size: 1e6 }, { size: 50, isLive: true }]) {
+      const { traces, passed } = await readEmbedded(text, readOptions);
       expect(
         traces.map(({ headerLine, events }) => [headerLine, events.map(({ line }) => line)]),
-      ).toEqual([[2, wrong.slice(1).map((__, at) => 2 * at + 4)]]);
-      expect(passed).toBe(wrong.length - blank);
+      ).toEqual([[2, violatingLines.slice(1).map((__, position) => 2 * position + 4)]]);
+      expect(passed).toBe(violatingLines.length - blankLines);
     }
   });
 
@@ -183,9 +194,9 @@ describe.each(Object.entries(LOGGERS))('%s', (_, wrap) => {
     ],
     ['a missing field', '{"at":"a1","kind":"accepted","value":"x"}', 'MISSING_FIELD'],
     ['a node that is none', '{"at":"a9","kind":"accepted","ballot":1,"value":"x"}', 'UNKNOWN_NODE'],
-  ])('%s is told with its line, not passed over', async (__, event, code) => {
+  ])('reports %s with its line instead of skipping it', async (__, event, code) => {
     await expect(
-      read([HEADER, event, ...wrong.slice(1)].map(wrap).join('\n')),
+      readEmbedded([HEADER, event, ...violatingLines.slice(1)].map(wrap).join('\n')),
     ).rejects.toMatchObject({ code, location: { line: 2 } });
   });
 });
@@ -213,65 +224,77 @@ it.each([
     JSON.stringify({ log: '{"at":"a1","kind":"acc\n', stream: 'stdout' }),
     'INVALID_JSON',
   ],
-])('%s is told with its line', async (_, line, code) => {
+])('reports %s with its line', async (_, line, code) => {
   await expect(
-    read(['starting', HEADER, 'started', line, ...wrong.slice(1)].join('\n')),
+    readEmbedded(['starting', HEADER, 'started', line, ...violatingLines.slice(1)].join('\n')),
   ).rejects.toMatchObject({ code, location: { line: 4 } });
 });
 
-it('lines that end with a carriage return alone are told as that', async () => {
+it('explains that lines end with a lone carriage return', async () => {
   for (const wrap of [LOGGERS.slog!, LOGGERS.Docker!])
-    await expect(read(wrong.map(wrap).join('\r'))).rejects.toMatchObject({
+    await expect(readEmbedded(violatingLines.map(wrap).join('\r'))).rejects.toMatchObject({
       code: 'INVALID_JSON',
       hint: expect.stringContaining('carriage return') as unknown,
     });
 });
 
-it('lines that were cut into pieces are put together, each stream by itself, and stand where they end', async () => {
+it('reassembles split lines per stream and numbers each by its last fragment', async () => {
   const docker = (log: string, stream = 'stdout'): string =>
     JSON.stringify({ log, stream, time: '2026-12-18T01:00:00Z' });
   const kubernetes = (log: string, stream = 'stdout'): string =>
     `2026-12-18T01:00:00.0Z ${stream} ${log.endsWith('\n') ? 'F' : 'P'} ${log.trimEnd()}`;
   for (const wrap of [docker, kubernetes]) {
-    const text = wrong
+    const text = violatingLines
       .flatMap((line) => [
         wrap(line.slice(0, 30)),
         wrap('a warning\n', 'stderr'),
         wrap(`${line.slice(30)}\n`),
       ])
       .join('\n');
-    const { traces } = await read(text);
+    const { traces } = await readEmbedded(text);
     expect(traces[0]!.events.map(({ line }) => line)).toEqual(
-      wrong.slice(1).map((_, at) => 3 * at + 6),
+      violatingLines.slice(1).map((_, position) => 3 * position + 6),
     );
   }
-  // Programs that ended without a newline.
-  for (const last of [wrong.length - 1, 4]) {
-    const { traces } = await read(
-      wrong.map((line, at) => docker(at === last ? line : `${line}\n`)).join('\n'),
+  // A program may exit without writing a final newline.
+  for (const unterminatedIndex of [violatingLines.length - 1, 4]) {
+    const { traces } = await readEmbedded(
+      violatingLines
+        .map((line, position) => docker(position === unterminatedIndex ? line : `${line}\n`))
+        .join('\n'),
     );
     expect(traces[0]!.events.map(({ line }) => line)).toEqual(
-      wrong.slice(1).map((_, at) => at + 2),
+      violatingLines.slice(1).map((_, position) => position + 2),
     );
   }
 });
 
-it('a trace becomes a log with its first line that is none, wherever that is and however it is read', async () => {
-  const events = wrong.slice(1);
-  for (const noise of [
+it('switches from plain trace to log file at the first stray line, at any position and chunk size', async () => {
+  const events = violatingLines.slice(1);
+  for (const unrelatedLine of [
     'panic: oops',
     '{"level":30,"msg":"listening"}',
     '{"component":"db","free":7}',
     'x',
   ]) {
-    for (let at = 0; at <= events.length; at++) {
-      const text = [HEADER, ...events.slice(0, at), noise, '', ...events.slice(at), 'end'].join(
-        '\n',
-      );
-      for (const how of [{ size: 1 }, { size: 64 }, { size: 1e6 }, { size: 41, isLive: true }]) {
-        const { traces, passed } = await read(text, how);
+    for (let position = 0; position <= events.length; position++) {
+      const text = [
+        HEADER,
+        ...events.slice(0, position),
+        unrelatedLine,
+        '',
+        ...events.slice(position),
+        'end',
+      ].join('\n');
+      for (const readOptions of [
+        { size: 1 },
+        { size: 64 },
+        { size: 1e6 },
+        { size: 41, isLive: true },
+      ]) {
+        const { traces, passed } = await readEmbedded(text, readOptions);
         expect(traces[0]!.events.map(({ line }) => line)).toEqual(
-          events.map((_, index) => index + (index < at ? 2 : 4)),
+          events.map((_, index) => index + (index < position ? 2 : 4)),
         );
         expect(passed).toBe(2);
       }
@@ -279,35 +302,41 @@ it('a trace becomes a log with its first line that is none, wherever that is and
   }
 });
 
-it('what others wrote need not be UTF-8; what is ours must be', async () => {
-  const bytes = [...wrong.slice(0, 4), 'Datei nicht gefunden: M\xfcller', ...wrong.slice(4)].join(
-    '\n',
-  );
+it('requires UTF-8 in trace lines but not in other lines', async () => {
+  const bytes = [
+    ...violatingLines.slice(0, 4),
+    'Datei nicht gefunden: M\xfcller',
+    ...violatingLines.slice(4),
+  ].join('\n');
   for (const before of ['', 'M\xfcller\n'])
-    expect((await read(before + bytes, { encoding: 'latin1' })).passed).toBe(before === '' ? 1 : 2);
+    expect((await readEmbedded(before + bytes, { encoding: 'latin1' })).passed).toBe(
+      before === '' ? 1 : 2,
+    );
   await expect(
-    read(`M\xfcller\n${bytes.replace('"accepted"', '"accepted","loc":"\xfc"')}`, {
+    readEmbedded(`M\xfcller\n${bytes.replace('"accepted"', '"accepted","loc":"\xfc"')}`, {
       encoding: 'latin1',
     }),
   ).rejects.toMatchObject({ code: 'INVALID_UTF8' });
 });
 
-it('a plain trace: what a node did in other words than ours is told, not passed over', async () => {
+it('reports a nonstandard event of a known node in a plain trace instead of skipping it', async () => {
   for (const before of ['', 'starting\n']) {
     await expect(
-      read(
+      readEmbedded(
         before +
-          [...wrong.slice(0, 4), '{"node":"a1","type":"vote","round":1}', ...wrong.slice(4)].join(
-            '\n',
-          ),
+          [
+            ...violatingLines.slice(0, 4),
+            '{"node":"a1","type":"vote","round":1}',
+            ...violatingLines.slice(4),
+          ].join('\n'),
       ),
     ).rejects.toMatchObject({ code: 'MISSING_FIELD' });
     expect(
       (
-        await read(
+        await readEmbedded(
           before +
             [
-              ...wrong,
+              ...violatingLines,
               '{"level":30,"peer":"a1","msg":"connected"}',
               'connected {"peer":"a1"}',
             ].join('\n'),
@@ -321,28 +350,28 @@ it.each([
   ['zeros, where a disk lost something', '\0'.repeat(40)],
   ['the end of an event', 'lue":"x"}'],
   ['half an event', '{"at":"a1","kind":"accepted","bal'],
-])('%s in a trace is told with its line', async (_, damage) => {
+])('reports %s in a trace with its line', async (_, damage) => {
   await expect(
-    read([...wrong.slice(0, 4), damage, ...wrong.slice(4)].join('\n')),
+    readEmbedded([...violatingLines.slice(0, 4), damage, ...violatingLines.slice(4)].join('\n')),
   ).rejects.toMatchObject({ code: 'INVALID_JSON', location: { line: 5 } });
 });
 
-it('a trace is given as it is, and so is what has none in it', async () => {
+it('passes through plain traces and input that contains no trace', async () => {
   for (const text of [
-    wrong.join('\n'),
-    `\ufeff\n${wrong.join('\r\n')}`,
+    violatingLines.join('\n'),
+    `\ufeff\n${violatingLines.join('\r\n')}`,
     `${HEADER}\n{"at":"a1","kind":"accepted","foo":1}`,
-    wrong.slice(1).join('\n'),
+    violatingLines.slice(1).join('\n'),
     'a log of others\n{"level":30}\n',
     JSON.stringify(JSON.parse(HEADER), null, 2),
     '{"format":"paxcheck-verdict","note":{"format":"paxos-trace"}}',
     '',
   ]) {
-    let given = '';
+    let output = '';
     for await (const chunk of unwrapped(inChunks(text, 10), 'log', () =>
       expect.fail('it was taken for a log with a trace'),
     ))
-      given += Buffer.from(chunk).toString('latin1');
-    expect(Buffer.from(given, 'latin1').toString()).toBe(text);
+      output += Buffer.from(chunk).toString('latin1');
+    expect(Buffer.from(output, 'latin1').toString()).toBe(text);
   }
 });

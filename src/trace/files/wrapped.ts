@@ -1,6 +1,7 @@
 /**
- * Traces within logs: each line of a log becomes the line of the trace that it has in it, or a blank one, so that line numbers
- * are those of the log. Which line is which, own-line.ts says. Needs Node.
+ * Extracts a trace that is embedded in a log file. Each log line becomes the trace line it
+ * contains, or a blank line, so that line numbers stay those of the log file.
+ * trace-line-extractor.ts handles single lines. Requires Node.
  */
 import { Buffer } from 'node:buffer';
 import { TraceError } from '../parse/errors.js';
@@ -12,49 +13,64 @@ import { LogLines } from './log-lines.js';
 import { isOfLogger } from './own-line.js';
 import { TraceLines } from './stray.js';
 
-/** So much tells a trace from a log. It is waited for, so that a pipe is read alike however it is written. */
-const LOOKED_AT_BYTES = 2 ** 16;
-/** A header is looked for in so much of a log. */
-const MOST_BEFORE_HEADER = 2 ** 24;
+/**
+ * The number of bytes used to tell a trace from a log file. The reader waits for all of them, so
+ * that the result does not depend on a pipe's chunk sizes.
+ */
+const SAMPLE_BYTES = 2 ** 16;
+/** The search for a header in a log file stops after this many bytes. */
+const MAX_BYTES_BEFORE_HEADER = 2 ** 24;
 
-/** The input itself if it is a trace, or has none in it. `passedOver` is told, at the end of a log, how many of its lines were none of the trace. `isLive`: more may come at any time, and what is there is not kept waiting. `header`: that of an older file whose trace this one may continue. Throws what the input throws, and TraceSyntaxError for lines that are too long or no UTF-8. */
+/**
+ * Yields the trace embedded in the input. Input that is a plain trace, or contains no trace, passes
+ * through unchanged. Rethrows errors of the input, and throws TraceSyntaxError for lines that are
+ * too long or not UTF-8.
+ *
+ * `onSkippedLines` receives the number of non-trace lines at the end of a log file. With `isLive`,
+ * available bytes are processed without waiting for more. `header` is the header of an older
+ * rotated file whose trace this file may continue.
+ */
 export async function* unwrapped(
   input: AsyncIterable<Uint8Array>,
   file: string,
-  passedOver: (lines: number) => void,
+  onSkippedLines: (lines: number) => void,
   isLive = false,
   header?: string,
 ): AsyncGenerator<Uint8Array> {
-  const { beginning, whole } = await begun(input, isLive ? 1 : LOOKED_AT_BYTES);
+  const { beginning, whole } = await begun(input, isLive ? 1 : SAMPLE_BYTES);
   const lines = firstLines(
-    Buffer.from(
-      beginning.buffer,
-      beginning.byteOffset,
-      Math.min(beginning.length, LOOKED_AT_BYTES),
-    ),
+    Buffer.from(beginning.buffer, beginning.byteOffset, Math.min(beginning.length, SAMPLE_BYTES)),
   );
-  const what = kindOf(lines);
-  if (header !== undefined && what === 'log') {
-    yield* within(new LogLines(file, 1, header, false), whole, passedOver);
+  const inputKind = classifyInput(lines);
+  if (header !== undefined && inputKind === 'log') {
+    yield* filterLog(new LogLines(file, 1, header, false), whole, onSkippedLines);
     return;
   }
-  if (what === 'other')
+  if (inputKind === 'other')
     yield* header === undefined
       ? whole
-      : untilLog(whole, (first) => new LogLines(file, first, header), passedOver);
-  if (what === 'trace')
-    yield* untilLog(whole, (first) => new LogLines(file, first, lines[0]), passedOver);
-  if (what !== 'log') return;
-  const { chunks, hasHeader } = await upToHeader(whole, file);
+      : passUntilStrayLine(
+          whole,
+          (firstLineNumber) => new LogLines(file, firstLineNumber, header),
+          onSkippedLines,
+        );
+  if (inputKind === 'trace')
+    yield* passUntilStrayLine(
+      whole,
+      (firstLineNumber) => new LogLines(file, firstLineNumber, lines[0]),
+      onSkippedLines,
+    );
+  if (inputKind !== 'log') return;
+  const { chunks, hasHeader } = await readUntilHeader(whole, file);
   if (!hasHeader) {
     yield* chunks;
     yield* whole;
     return;
   }
-  yield* within(new LogLines(file), joined(chunks, whole), passedOver);
+  yield* filterLog(new LogLines(file), concatChunks(chunks, whole), onSkippedLines);
 }
 
-async function* joined(
+async function* concatChunks(
   chunks: Iterable<Uint8Array>,
   rest: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array> {
@@ -62,69 +78,76 @@ async function* joined(
   yield* rest;
 }
 
-async function* within(
-  log: LogLines,
+async function* filterLog(
+  filter: LogLines,
   input: AsyncIterable<Uint8Array>,
-  passedOver: (lines: number) => void,
+  onSkippedLines: (lines: number) => void,
 ): AsyncGenerator<Uint8Array> {
   try {
-    for await (const chunk of input) yield log.push(chunk);
-    yield log.end();
+    for await (const chunk of input) yield filter.push(chunk);
+    yield filter.end();
   } catch (error) {
-    // What came before the mistake is still a trace.
-    yield log.take();
+    // The lines before the error still form a trace.
+    yield filter.take();
     throw error;
   } finally {
-    passedOver(log.passedOver);
+    onSkippedLines(filter.passedOver);
   }
 }
 
-/** A trace as it is, up to the first line that is not one of a trace: from there on it is a log. */
-async function* untilLog(
+/** Passes a plain trace through until its first stray line, and filters the rest as a log file. */
+async function* passUntilStrayLine(
   input: AsyncGenerator<Uint8Array>,
-  logFrom: (line: number) => LogLines,
-  passedOver: (lines: number) => void,
+  createFilter: (line: number) => LogLines,
+  onSkippedLines: (detector: number) => void,
 ): AsyncGenerator<Uint8Array> {
-  const lines = new TraceLines();
+  const detector = new TraceLines();
   for (let isLast = false; !isLast;) {
     const next = await input.next();
     isLast = next.done === true;
-    const chunk = lines.add(next.done === true ? new Uint8Array(0) : next.value);
-    const stray = lines.strayIn(chunk, isLast);
-    if (stray < 0) {
-      yield isLast ? chunk : lines.whole(chunk);
+    const chunk = detector.add(next.done === true ? new Uint8Array(0) : next.value);
+    const strayOffset = detector.strayIn(chunk, isLast);
+    if (strayOffset < 0) {
+      yield isLast ? chunk : detector.whole(chunk);
       continue;
     }
-    if (stray > 0) yield chunk.subarray(0, stray);
-    yield* within(logFrom(lines.number), joined([chunk.subarray(stray)], input), passedOver);
+    if (strayOffset > 0) yield chunk.subarray(0, strayOffset);
+    yield* filterLog(
+      createFilter(detector.number),
+      concatChunks([chunk.subarray(strayOffset)], input),
+      onSkippedLines,
+    );
     return;
   }
 }
 
 const NEWLINE = 0x0a;
 
-/** Two that are not blank, if there are. */
+/** Returns up to two leading non-blank lines. */
 function firstLines(beginning: Buffer): string[] {
-  const found: string[] = [];
-  for (let start = 0; start < beginning.length && found.length < 2;) {
+  const nonBlankLines: string[] = [];
+  for (let start = 0; start < beginning.length && nonBlankLines.length < 2;) {
     const newline = beginning.indexOf(NEWLINE, start);
     const end = newline < 0 ? beginning.length : newline;
     const line = beginning
       .toString('utf8', start, end)
       .replace(/^\ufeff/, '')
       .trim();
-    if (line !== '') found.push(line);
+    if (line !== '') nonBlankLines.push(line);
     start = end + 1;
   }
-  return found;
+  return nonBlankLines;
 }
 
-/** A trace has no logger's fields in its header, nor in the line after it. Other documents of ours, and events without a header, are for their readers to judge. */
-function kindOf(lines: readonly string[]): 'trace' | 'log' | 'other' {
-  const [members = [], next = []] = lines.map((line): readonly Member[] =>
+/**
+ * Classifies an input by its first two lines. A plain trace has no logger fields in either. Other
+ * paxcheck documents and events without a header count as `other` and are left to their readers.
+ */
+function classifyInput(lines: readonly string[]): 'trace' | 'log' | 'other' {
+  const [members = [], secondLineMembers = []] = lines.map((line): readonly Member[] =>
     line.startsWith('{') ? (membersAt(line, 0)?.members ?? []) : [],
   );
-  if (members.some(isOfLogger) || next.some(isOfLogger)) return 'log';
+  if (members.some(isOfLogger) || secondLineMembers.some(isOfLogger)) return 'log';
   const format = textOf(members.find(({ name }) => name === 'format')?.raw);
   if (format?.startsWith('pax') === true) return format.startsWith('paxcheck-') ? 'other' : 'trace';
   return ['at', 'kind'].every((field) => members.some(({ name }) => name === field))
@@ -132,32 +155,37 @@ function kindOf(lines: readonly string[]): 'trace' | 'log' | 'other' {
     : 'log';
 }
 
-/** Reads until there is a header in a line; what was read is given back. */
-async function upToHeader(
+/**
+ * Reads until a line contains a header, and returns the chunks read so that they can be replayed.
+ */
+async function readUntilHeader(
   input: AsyncGenerator<Uint8Array>,
   file: string,
 ): Promise<{ readonly chunks: readonly Uint8Array[]; readonly hasHeader: boolean }> {
   const chunks: Uint8Array[] = [];
-  const log = new LogLines(file);
-  let tried = 0;
-  let isNamed = false;
+  const filter = new LogLines(file);
+  let parsedChunks = 0;
+  let hasFormatName = false;
   try {
-    for (let bytes = 0, last = Buffer.alloc(0); bytes < MOST_BEFORE_HEADER && !log.hasHeader;) {
+    for (
+      let bytes = 0, previousTail = Buffer.alloc(0);
+      bytes < MAX_BYTES_BEFORE_HEADER && !filter.hasHeader;
+    ) {
       const next = await input.next();
       if (next.done === true) {
-        if (isNamed) log.end();
+        if (hasFormatName) filter.end();
         break;
       }
       chunks.push(next.value);
       bytes += next.value.length;
-      // Most logs have none: they are not taken apart for it.
-      isNamed ||= Buffer.concat([last, next.value]).includes(FORMAT);
-      last = Buffer.from(next.value.subarray(-FORMAT.length));
-      while (isNamed && tried < chunks.length) log.push(chunks[tried++]!);
+      // Most log files have no trace, so lines are parsed only once the format name has appeared.
+      hasFormatName ||= Buffer.concat([previousTail, next.value]).includes(FORMAT);
+      previousTail = Buffer.from(next.value.subarray(-FORMAT.length));
+      while (hasFormatName && parsedChunks < chunks.length) filter.push(chunks[parsedChunks++]!);
     }
   } catch (error) {
-    // Lines that cannot be read are no reason to refuse a log without a trace.
+    // Unreadable lines are no reason to reject a log file that has no trace.
     if (!(error instanceof TraceError)) throw error;
   }
-  return { chunks, hasHeader: log.hasHeader };
+  return { chunks, hasHeader: filter.hasHeader };
 }

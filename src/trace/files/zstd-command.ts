@@ -1,13 +1,13 @@
-/** For tests: the command that compresses, and what Node can by itself. */
+/** Test helpers that detect zstd support and compress data with the `zstd` program. */
 import { spawnSync } from 'node:child_process';
 import * as zlib from 'node:zlib';
 
 export const hasZstdCommand = spawnSync('zstd', ['--version']).status === 0;
 
-/** Where Node does not know zstd, the command reads it. */
+/** True if either Node or the `zstd` program can decompress zstd. */
 export const isZstdRead = hasZstdCommand || 'createZstdDecompress' in zlib;
 
-/** Such data as `zstd` makes them, with a checksum. */
+/** Compresses data with the `zstd` program, which adds a checksum by default. */
 export const zstd = (data: Uint8Array, ...options: readonly string[]): Uint8Array =>
   spawnSync('zstd', ['--quiet', '--stdout', ...options], { input: data, maxBuffer: 2 ** 30 })
     .stdout;

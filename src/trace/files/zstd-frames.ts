@@ -1,23 +1,30 @@
-/** The frames of data compressed with zstd (RFC 8878, section 3.1): where each begins and ends, without decompressing it. */
+/** Finds the frame boundaries in zstd data without decompressing it (RFC 8878, section 3.1). */
 
-const FRAME = 0xfd2fb528;
-/** Frames to leave out; the last four bits are free. */
-const SKIPPABLE = 0x184d2a5;
+const FRAME_MAGIC = 0xfd2fb528;
+/** The magic number of skippable frames, without its last four bits, which may have any value. */
+const SKIPPABLE_MAGIC_PREFIX = 0x184d2a5;
 const DICTIONARY_BYTES = [0, 1, 2, 4];
 const SIZE_BYTES = [0, 2, 4, 8];
-/** A block of one byte that is repeated; its size is that of what comes out. */
-const REPEATED = 1;
+/**
+ * The type of a run-length block. It stores one byte, and its size field gives the decompressed
+ * size.
+ */
+const RLE_BLOCK_TYPE = 1;
 const MAGIC_BYTES = 4;
 
-const beginsFrame = (magic: number): boolean => magic === FRAME || magic >>> 4 === SKIPPABLE;
+const isFrameMagic = (magic: number): boolean =>
+  magic === FRAME_MAGIC || magic >>> 4 === SKIPPABLE_MAGIC_PREFIX;
 
-/** Whether data begin as those of zstd do. Those of `pzstd` begin with a frame to leave out. */
+/**
+ * Returns true if the bytes start with a zstd frame. The output of `pzstd` starts with a skippable
+ * frame.
+ */
 export const isZstd = (beginning: Uint8Array): boolean =>
   beginning.length >= MAGIC_BYTES &&
-  beginsFrame(new DataView(beginning.buffer, beginning.byteOffset).getUint32(0, true));
+  isFrameMagic(new DataView(beginning.buffer, beginning.byteOffset).getUint32(0, true));
 
-/** Reads across chunks: its generators yield when they need the next one. */
-class Reader {
+/** Reads across chunk boundaries. Its generator methods yield when they need the next chunk. */
+class ChunkReader {
   chunk: Uint8Array = new Uint8Array(0);
   at = 0;
 
@@ -31,71 +38,74 @@ class Reader {
   }
 
   *pass(bytes: number): Generator<undefined, void> {
-    for (let left = bytes; ;) {
-      const here = Math.min(left, this.chunk.length - this.at);
-      this.at += here;
-      left -= here;
-      if (left === 0) return;
+    for (let remaining = bytes; ;) {
+      const available = Math.min(remaining, this.chunk.length - this.at);
+      this.at += available;
+      remaining -= available;
+      if (remaining === 0) return;
       yield;
     }
   }
 }
 
-/** Reads one frame to its end. Returns whether it is one. */
-function* frame(reader: Reader): Generator<undefined, boolean> {
+/** Reads one frame to its end. Returns false if the bytes do not start a frame. */
+function* readFrame(reader: ChunkReader): Generator<undefined, boolean> {
   const magic = yield* reader.number(MAGIC_BYTES);
-  if (magic === FRAME) yield* content(reader);
-  else if (beginsFrame(magic)) yield* reader.pass(yield* reader.number(4));
+  if (magic === FRAME_MAGIC) yield* skipFrameBody(reader);
+  else if (isFrameMagic(magic)) yield* reader.pass(yield* reader.number(4));
   else return false;
   return true;
 }
 
-function* content(reader: Reader): Generator<undefined, void> {
+function* skipFrameBody(reader: ChunkReader): Generator<undefined, void> {
   const flags = yield* reader.number(1);
   const sizeBytes = SIZE_BYTES[flags >> 6]!;
   const isSingleSegment = (flags & 0x20) !== 0;
-  // One that is no single segment says how large its window is; one that is says at least its size.
+  // A single-segment frame has at least one size byte. Any other frame has a window descriptor
+  // byte.
   yield* reader.pass(
     (isSingleSegment ? Math.max(1, sizeBytes) : 1 + sizeBytes) + DICTIONARY_BYTES[flags & 3]!,
   );
   for (let isLast = false; !isLast;) {
-    const block = yield* reader.number(3);
-    isLast = (block & 1) !== 0;
-    yield* reader.pass(((block >> 1) & 3) === REPEATED ? 1 : block >> 3);
+    const blockHeader = yield* reader.number(3);
+    isLast = (blockHeader & 1) !== 0;
+    yield* reader.pass(((blockHeader >> 1) & 3) === RLE_BLOCK_TYPE ? 1 : blockHeader >> 3);
   }
   const checksumBytes = flags & 4;
   yield* reader.pass(checksumBytes);
 }
 
 /**
- * The input as it is, in chunks that end where a frame does: some versions of Node leave out what follows a frame in the same chunk, and say nothing of a frame that is cut.
- * Throws what `damaged` makes of the reason where the input is anything but whole frames.
+ * Yields the input in chunks that never extend past the end of a frame. Some Node versions drop
+ * bytes that follow a frame in the same chunk, and ignore truncated frames. Throws the result of
+ * `createError` unless the input consists of complete frames.
  */
 export async function* wholeFrames(
   input: AsyncIterable<Uint8Array>,
-  damaged: (reason: string) => Error,
+  createError: (reason: string) => Error,
 ): AsyncGenerator<Uint8Array> {
-  const reader = new Reader();
-  let current: Generator<undefined, boolean> | null = null;
-  let [before, begin] = [0, 0];
+  const reader = new ChunkReader();
+  let currentFrame: Generator<undefined, boolean> | null = null;
+  let [chunkOffset, frameStart] = [0, 0];
   for await (const chunk of input) {
     reader.chunk = chunk;
     reader.at = 0;
     while (reader.at < chunk.length) {
       const start = reader.at;
-      if (current === null) begin = before + start;
-      current ??= frame(reader);
-      const { done, value } = current.next();
-      if (value === false) throw damaged(`bytes that belong to no frame, from byte ${begin} on`);
+      if (currentFrame === null) frameStart = chunkOffset + start;
+      currentFrame ??= readFrame(reader);
+      const { done, value } = currentFrame.next();
+      if (value === false)
+        throw createError(`bytes that belong to no frame, from byte ${frameStart} on`);
       yield chunk.subarray(start, reader.at);
-      if (done === true) current = null;
+      if (done === true) currentFrame = null;
     }
-    before += chunk.length;
+    chunkOffset += chunk.length;
   }
-  if (current !== null)
-    throw damaged(
-      before - begin < MAGIC_BYTES
-        ? `bytes that belong to no frame, from byte ${begin} on`
-        : `only a part of the frame that begins at byte ${begin}`,
+  if (currentFrame !== null)
+    throw createError(
+      chunkOffset - frameStart < MAGIC_BYTES
+        ? `bytes that belong to no frame, from byte ${frameStart} on`
+        : `only a part of the frame that begins at byte ${frameStart}`,
     );
 }

@@ -8,17 +8,18 @@ test.each([
   ['letters of another script', 'xop', '\u0445\u043e\u0440', 'x\u043ep', 'x\u03bfp'],
   ['hyphens', 'a-b', 'a\u2011b', 'a\u2013b', 'a\u2212b'],
   ['a ligature', 'file', '\ufb01le'],
-])('told apart: %s', (_, ...texts) => {
-  const [plain, ...others] = texts.map((text) => printable(`got ${JSON.stringify(text)}`));
-  expect(plain).toBe(`got "${texts[0]}"`);
-  for (const other of others) expect(other).toMatch(/^got "[\w\u00e9 ]*(\\u[0-9a-f]{4})+[\w\\]*"$/);
-  expect(new Set([plain, ...others]).size).toBe(texts.length);
+])('prints confusable texts differently: %s', (_, ...texts) => {
+  const [baseline, ...lookalikes] = texts.map((text) => printable(`got ${JSON.stringify(text)}`));
+  expect(baseline).toBe(`got "${texts[0]}"`);
+  for (const other of lookalikes)
+    expect(other).toMatch(/^got "[\w\u00e9 ]*(\\u[0-9a-f]{4})+[\w\\]*"$/);
+  expect(new Set([baseline, ...lookalikes]).size).toBe(texts.length);
 });
 
-test('long values that begin alike are told apart', () => {
-  const [one, other] = ['a', 'b'].map((end) => shorten('k'.repeat(100) + end));
-  expect(one).toMatch(/^k{32}…#[0-9a-f]{6}$/);
-  expect(one).not.toBe(other);
+test('shortens long values with the same start to different strings', () => {
+  const [first, other] = ['a', 'b'].map((end) => shorten('k'.repeat(100) + end));
+  expect(first).toMatch(/^k{32}…#[0-9a-f]{6}$/);
+  expect(first).not.toBe(other);
   expect(shorten('k'.repeat(40))).toBe('k'.repeat(40));
 });
 
@@ -34,6 +35,6 @@ test.each([
   'עברית',
   '\u{1f600}',
   '… ⇒',
-])('as it is: %s', (text) => {
+])('leaves ordinary non-ASCII text unchanged: %s', (text) => {
   expect(printable(text.normalize('NFC'))).toBe(text);
 });

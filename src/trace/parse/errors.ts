@@ -1,6 +1,6 @@
 /**
- * What can be wrong with a trace as a file. What is wrong with the run that it records is a finding, never one of these.
- * The codes are part of the format: spec/trace-format.md has a table of all of them.
+ * Errors in the format of a trace file. A violation in the recorded run is a finding, never one of
+ * these errors. The codes are part of the format and are listed in spec/trace-format.md.
  */
 import { showText } from './show.js';
 
@@ -49,7 +49,10 @@ export const TRACE_ERROR_CODES = {
 type ErrorName = keyof typeof TRACE_ERROR_CODES;
 export type TraceErrorCode = (typeof TRACE_ERROR_CODES)[ErrorName][number];
 
-/** Where in the input: lines and columns count from 1, columns in UTF-16 units. No line: the file as a whole. */
+/**
+ * A position in the input. Lines and columns count from 1, and columns are in UTF-16 code units.
+ * Without a line, it means the whole file.
+ */
 export interface Place {
   readonly file: string;
   readonly line?: number;
@@ -61,15 +64,15 @@ export interface TraceLocation extends Place {
   readonly field?: string;
 }
 
-/** The parts of a message. What stems from the input must have gone through show.ts. */
+/** The parts of an error message. Any text from the input must have been sanitized by show.ts. */
 export interface Finding {
   readonly expected: string;
   readonly got: string;
-  /** What to do next. */
+  /** Tells the user how to fix the error. */
   readonly hint: string;
 }
 
-/** The base of all errors about trace files; `expected`, `got` and `hint` are fit to print. */
+/** The base class of errors about trace files. `expected`, `got` and `hint` are safe to print. */
 export class TraceError extends Error {
   override readonly name: ErrorName = 'TraceError';
   readonly expected: string;
@@ -90,38 +93,46 @@ export class TraceError extends Error {
   }
 }
 
-/** Not even lines of JSON. */
+/** The input is not well-formed lines of JSON. */
 export class TraceSyntaxError extends TraceError {
   override readonly name = 'TraceSyntaxError';
 }
 
-/** JSON, but not a trace. */
+/** The input is JSON but not a valid trace. */
 export class TraceSchemaError extends TraceError {
   override readonly name = 'TraceSchemaError';
 }
 
-/** A trace that this version of paxcheck cannot read. */
+/** The input is a trace that this version of paxcheck cannot read. */
 export class TraceVersionError extends TraceError {
   override readonly name = 'TraceVersionError';
 }
 
-const CLASSES = { TraceError, TraceSyntaxError, TraceSchemaError, TraceVersionError } as const;
+const ERROR_CLASSES = {
+  TraceError,
+  TraceSyntaxError,
+  TraceSchemaError,
+  TraceVersionError,
+} as const;
 
-/** An error of the class that the code belongs to. */
+/** Creates an error of the class that the code belongs to. */
 export function traceError(
   code: TraceErrorCode,
   location: TraceLocation,
-  finding: Finding,
+  details: Finding,
 ): TraceError {
-  const name = (Object.keys(CLASSES) as ErrorName[]).find((candidate) =>
+  const name = (Object.keys(ERROR_CLASSES) as ErrorName[]).find((candidate) =>
     (TRACE_ERROR_CODES[candidate] as readonly string[]).includes(code),
   )!;
-  return new CLASSES[name](code, location, finding);
+  return new ERROR_CLASSES[name](code, location, details);
 }
 
-/** Two lines for a person: `log.ndjson:17: TraceSchemaError BALLOT_NOT_ALLOWED: field "ballot": expected ..., got ...` and the hint. */
+/**
+ * Formats an error as two lines: `log.ndjson:17: TraceSchemaError BALLOT_NOT_ALLOWED: field
+ * "ballot": expected ..., got ...`, then the hint.
+ */
 export function describeError(error: TraceError): string {
   const { file, line, column } = error.location;
-  const place = [showText(file), line, column].filter((part) => part !== undefined).join(':');
-  return `${place}: ${error.name} ${error.code}: ${error.message}\n  hint: ${error.hint}`;
+  const position = [showText(file), line, column].filter((part) => part !== undefined).join(':');
+  return `${position}: ${error.name} ${error.code}: ${error.message}\n  hint: ${error.hint}`;
 }

@@ -27,8 +27,8 @@ async function linesOf(
 const textsOf = async (input: AsyncIterable<Uint8Array>): Promise<string[]> =>
   (await linesOf(input)).map(({ text }) => text);
 
-describe('lines', () => {
-  test('blank lines are ignored and counted; the last line may lack its newline', async () => {
+describe('line splitter', () => {
+  test('skips but counts blank lines, and accepts a last line without a newline', async () => {
     expect(await linesOf(stream('a\n\n \t\r\nb\r\nc'))).toEqual([
       { number: 1, text: 'a', terminated: true },
       { number: 4, text: 'b\r', terminated: true },
@@ -36,32 +36,32 @@ describe('lines', () => {
     ]);
   });
 
-  test('a byte order mark is dropped on line 1, and only there', async () => {
+  test('drops a byte order mark on line 1 only', async () => {
     expect(await textsOf(stream('\ufeffa\n\ufeffb\n'))).toEqual(['a', '\ufeffb']);
   });
 
-  test('nothing depends on where chunks end (texts of up to 60 bytes, cut anywhere)', async () => {
+  test('does not depend on chunk boundaries (texts of up to 60 bytes, split anywhere)', async () => {
     const text = fc.string({
       unit: fc.constantFrom('a', 'é', '€', '𝄞', '\n', '\r\n', ' '),
       maxLength: 15,
     });
     await fc.assert(
-      fc.asyncProperty(text, fc.array(fc.nat(60)), async (whole, cuts) => {
-        const bytes = utf8(whole);
+      fc.asyncProperty(text, fc.array(fc.nat(60)), async (fullText, cuts) => {
+        const bytes = utf8(fullText);
         const ends = [
-          ...cuts.map((cut) => Math.min(cut, bytes.length)).sort((one, other) => one - other),
+          ...cuts.map((cut) => Math.min(cut, bytes.length)).sort((a, b) => a - b),
           bytes.length,
         ];
         const chunks = ends.map((end, index) => bytes.subarray(ends[index - 1] ?? 0, end));
-        expect(await linesOf(stream(...chunks))).toEqual(await linesOf(stream(whole)));
+        expect(await linesOf(stream(...chunks))).toEqual(await linesOf(stream(fullText)));
         expect(await textsOf(stream(...chunks))).toEqual(
-          whole.split('\n').filter((line) => !/^[ \r]*$/.test(line)),
+          fullText.split('\n').filter((line) => !/^[ \r]*$/.test(line)),
         );
       }),
     );
   });
 
-  test('a line of exactly the limit passes, one byte more does not, in one chunk or in several (limit 8)', async () => {
+  test('accepts a line at the limit and rejects one byte more, in one chunk or several (limit 8)', async () => {
     expect(await linesOf(stream('12345678\n'), 8)).toHaveLength(1);
     expect(await linesOf(stream('1234', '5678'), 8)).toHaveLength(1);
     for (const chunks of [['123456789\n'], ['1234', '56789'], ['1234', '56789\n']]) {
@@ -72,28 +72,29 @@ describe('lines', () => {
     }
   });
 
-  test('a line of 200 MB is refused after 1 MiB: nothing more is read (chunks of 64 KiB)', async () => {
-    let read = 0;
-    async function* endless(): AsyncGenerator<Uint8Array> {
+  test('rejects a 200 MB line after reading only 1 MiB (chunks of 64 KiB)', async () => {
+    let bytesRead = 0;
+    async function* hugeLine(): AsyncGenerator<Uint8Array> {
       yield utf8('short\n');
-      for (; read < 200 * 2 ** 20; read += 2 ** 16) yield new Uint8Array(2 ** 16).fill(0x61);
+      for (; bytesRead < 200 * 2 ** 20; bytesRead += 2 ** 16)
+        yield new Uint8Array(2 ** 16).fill(0x61);
     }
-    await expect(linesOf(endless())).rejects.toMatchObject({
+    await expect(linesOf(hugeLine())).rejects.toMatchObject({
       code: 'LINE_TOO_LONG',
       location: { line: 2 },
     });
-    expect(read).toBeLessThanOrEqual(MAX_LINE_BYTES + 2 ** 16);
+    expect(bytesRead).toBeLessThanOrEqual(MAX_LINE_BYTES + 2 ** 16);
   });
 
-  test('what is kept of a chunk is a copy: a producer may use its buffer again', async () => {
-    async function* reusing(): AsyncGenerator<Uint8Array> {
+  test('copies unfinished lines, so that a producer may reuse its buffer', async () => {
+    async function* reusedBufferStream(): AsyncGenerator<Uint8Array> {
       const buffer = new Uint8Array(2);
       for (const part of ['ab', 'cd', 'e\n']) {
         buffer.set(utf8(part));
         yield buffer;
       }
     }
-    expect(await textsOf(reusing())).toEqual(['abcde']);
+    expect(await textsOf(reusedBufferStream())).toEqual(['abcde']);
   });
 
   test.each([
@@ -109,7 +110,7 @@ describe('lines', () => {
       [0x61, 0xe2, 0x82, 0x0a],
       'a line that ends inside a character',
     ],
-  ])('invalid UTF-8 is named with its line and byte: %s', async (_name, bytes, got) => {
+  ])('reports invalid UTF-8 with its line and byte offset: %s', async (_name, bytes, got) => {
     await expect(linesOf(stream('a\n', Uint8Array.from(bytes)))).rejects.toMatchObject({
       name: 'TraceSyntaxError',
       code: 'INVALID_UTF8',
@@ -118,7 +119,7 @@ describe('lines', () => {
     });
   });
 
-  test('a file that ends inside a character was cut', async () => {
+  test('reports a file that ends inside a character as truncated', async () => {
     await expect(linesOf(stream('a\n', Uint8Array.from([0x22, 0xe2, 0x82])))).rejects.toMatchObject(
       { code: 'TRACE_CUT', location: { line: 2 } },
     );
@@ -130,7 +131,7 @@ describe('lines', () => {
     ['UTF-16, little endian', [0xff, 0xfe, 0x7b, 0x00], 'UTF-16'],
     ['UTF-16, big endian', [0xfe, 0xff, 0x00, 0x7b], 'UTF-16'],
     ['UTF-16 without a mark', [0x7b, 0x00, 0x22, 0x00], 'UTF-16'],
-  ])('a file in %s is recognised, however long its first line is', async (_name, bytes, hint) => {
+  ])('recognizes a file in %s, however long its first line is', async (_name, bytes, hint) => {
     const expected = {
       code: 'INVALID_UTF8',
       location: { line: 1 },

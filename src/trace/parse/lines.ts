@@ -1,49 +1,64 @@
-/** Splits a stream of bytes into lines of text, in memory bounded by one chunk and one line. */
+/** Splits a byte stream into lines of text, holding at most one chunk and one line in memory. */
 import type { Place, TraceError } from './errors.js';
 import { traceError } from './errors.js';
 import { decodeLine, refuseForeign } from './utf8.js';
 
 export interface Line {
-  /** Counts from 1, blank lines included. */
+  /** The line number, counted from 1 and including blank lines. */
   readonly number: number;
   readonly text: string;
-  /** False for a last line without a newline: it may have been cut. */
+  /** False for a last line without a newline, which may have been truncated. */
   readonly terminated: boolean;
 }
 
-/** 1 MiB, without the newline. */
+/** The maximum line length: 1 MiB, excluding the newline. */
 export const MAX_LINE_BYTES = 2 ** 20;
 
 const NEWLINE = 0x0a;
 
-/** How many whole lines from here on nobody has to look at any more, and where the next one begins; null if none. */
+/**
+ * Skips complete lines from `start`. Returns their number and the offset of the next line, or null
+ * if it skips none.
+ */
 export type Skip = (
   bytes: Uint8Array,
   start: number,
   number: number,
 ) => { readonly lines: number; readonly next: number } | null;
 
-/** What is made of lines: their bytes, which end with a whole one, may be looked at only while it is called. */
+/**
+ * Receives the lines of a `LineSplitter`. Byte arrays end with a complete line and are valid only
+ * during the call.
+ */
 export interface LineTaker {
-  /** The line that begins here, if it is of a simple kind: where the next one begins; 0 otherwise. */
+  /**
+   * Tries to consume the line at `start` without decoding it. Returns the offset of the next line,
+   * or 0 if it declines.
+   */
   readonly quick: (bytes: Uint8Array, start: number, number: number) => number;
   readonly skip?: (...line: Parameters<Skip>) => ReturnType<Skip> | undefined;
-  /** Any other line that is not blank. */
+  /** Receives every non-blank line that was neither skipped nor consumed by the fast path. */
   readonly line: (line: Line) => void;
-  /** True after the last line that is wanted for now. */
+  /** Returns true to pause splitting after the current line. */
   readonly hasEnough?: () => boolean;
-  /** Whether a line that is no UTF-8 may be passed over; without this none may. */
+  /**
+   * Returns true if a line that is not UTF-8 may be skipped. By default, such a line is an error.
+   */
   readonly passes?: (bytes: Uint8Array) => boolean;
 }
 
 /**
- * Splits bytes into lines as they come. Lines that are not blank are handed on, without newlines and without a byte order mark on
- * line 1. A carriage return before a newline stays: to JSON it is white space.
+ * Splits bytes into lines incrementally. It passes on non-blank lines without their newline, and
+ * line 1 without a byte order mark. A carriage return before a newline is kept, since JSON treats
+ * it as white space.
  */
 export class LineSplitter {
-  private readonly carry: Carry = { buffer: new Uint8Array(0), length: 0 };
+  private readonly carry: PartialLine = { buffer: new Uint8Array(0), length: 0 };
 
-  /** `number`: of the first line, if others came before. */
+  /**
+   * The last parameter is the number of the first line, for input that starts in the middle of a
+   * file.
+   */
   constructor(
     private readonly taker: LineTaker,
     private readonly file: string,
@@ -51,44 +66,49 @@ export class LineSplitter {
     private number = 1,
   ) {}
 
-  /** How many bytes were taken: all, if the taker does not have enough before. Throws TraceSyntaxError: INVALID_UTF8; LINE_TOO_LONG as soon as that is certain, without reading on. */
+  /**
+   * Returns the number of bytes consumed, which is the whole chunk unless the consumer pauses.
+   * Throws TraceSyntaxError INVALID_UTF8, or LINE_TOO_LONG as soon as a line exceeds the limit.
+   */
   push(chunk: Uint8Array): number {
     let start = 0;
     const lines = chunk.subarray(0, chunk.lastIndexOf(NEWLINE) + 1);
     while (start < lines.length) {
       if (this.taker.hasEnough?.() === true) return start;
-      // A few kilobytes may unpack to billions of these.
+      // Skip blank lines quickly: a few compressed kilobytes can expand to billions of them.
       if (lines[start] === NEWLINE && this.carry.length === 0) {
         start += 1;
         this.number += 1;
         continue;
       }
-      const isHere = this.carry.length === 0 && this.number > 1;
-      const skipped = isHere && this.taker.skip?.(lines, start, this.number);
+      const isWholeLineInChunk = this.carry.length === 0 && this.number > 1;
+      const skipped = isWholeLineInChunk && this.taker.skip?.(lines, start, this.number);
       if (skipped) {
         this.number += skipped.lines;
         start = skipped.next;
         continue;
       }
-      const next = isHere && this.taker.quick(lines, start, this.number);
-      if (next) {
+      const nextLineStart = isWholeLineInChunk && this.taker.quick(lines, start, this.number);
+      if (nextLineStart) {
         this.number += 1;
-        start = next;
+        start = nextLineStart;
         continue;
       }
       const end = lines.indexOf(NEWLINE, start);
-      const bytes = take(this.carry, lines.subarray(start, end), this.maxBytes, this.place);
+      const bytes = completeLine(this.carry, lines.subarray(start, end), this.maxBytes, this.place);
       this.decoded(bytes, true);
       this.number += 1;
       start = end + 1;
     }
-    keep(this.carry, chunk.subarray(start), this.maxBytes, this.place);
+    appendToLine(this.carry, chunk.subarray(start), this.maxBytes, this.place);
     return chunk.length;
   }
 
-  /** No more bytes. Throws TraceSyntaxError TRACE_CUT if they end inside a character. */
+  /**
+   * Signals the end of the input. Throws TraceSyntaxError TRACE_CUT if it ends inside a character.
+   */
   end(): void {
-    this.decoded(contents(this.carry), false);
+    this.decoded(bytesOf(this.carry), false);
   }
 
   private get place(): Required<Place> {
@@ -109,54 +129,62 @@ export class LineSplitter {
 
 const isBlank = (text: string): boolean => /^[ \t\r]*$/.test(text);
 
-/** The beginning of a line, copied: a whole chunk must not stay in memory for the sake of its last bytes. */
-interface Carry {
+/** A copy of the start of an unfinished line. Copying avoids keeping the whole chunk in memory. */
+interface PartialLine {
   buffer: Uint8Array;
   length: number;
 }
 
-const contents = ({ buffer, length }: Carry): Uint8Array => buffer.subarray(0, length);
+const bytesOf = ({ buffer, length }: PartialLine): Uint8Array => buffer.subarray(0, length);
 
-/** Adds a piece to the line; the buffer doubles when it is full. */
-function keep(carry: Carry, piece: Uint8Array, maxBytes: number, place: Required<Place>): void {
-  const length = carry.length + piece.length;
-  if (length > maxBytes) throw tooLong(carry, piece, maxBytes, place);
-  if (length > carry.buffer.length) {
-    const larger = new Uint8Array(Math.max(length, 2 * carry.buffer.length));
-    larger.set(contents(carry));
-    carry.buffer = larger;
+/** Appends bytes to the unfinished line, doubling its buffer when it is full. */
+function appendToLine(
+  partialLine: PartialLine,
+  bytes: Uint8Array,
+  maxBytes: number,
+  position: Required<Place>,
+): void {
+  const length = partialLine.length + bytes.length;
+  if (length > maxBytes) throw lineTooLongError(partialLine, bytes, maxBytes, position);
+  if (length > partialLine.buffer.length) {
+    const largerBuffer = new Uint8Array(Math.max(length, 2 * partialLine.buffer.length));
+    largerBuffer.set(bytesOf(partialLine));
+    partialLine.buffer = largerBuffer;
   }
-  carry.buffer.set(piece, carry.length);
-  carry.length = length;
+  partialLine.buffer.set(bytes, partialLine.length);
+  partialLine.length = length;
 }
 
-/** The line that ends with this piece; the carry is empty after that, and its buffer is used again. */
-function take(
-  carry: Carry,
-  piece: Uint8Array,
+/**
+ * Returns the line that `bytes` completes, and empties the partial line so that its buffer can be
+ * reused.
+ */
+function completeLine(
+  partialLine: PartialLine,
+  bytes: Uint8Array,
   maxBytes: number,
-  place: Required<Place>,
+  position: Required<Place>,
 ): Uint8Array {
-  if (carry.length === 0 && piece.length <= maxBytes) return piece;
-  keep(carry, piece, maxBytes, place);
-  const bytes = contents(carry);
-  carry.length = 0;
-  return bytes;
+  if (partialLine.length === 0 && bytes.length <= maxBytes) return bytes;
+  appendToLine(partialLine, bytes, maxBytes, position);
+  const lineBytes = bytesOf(partialLine);
+  partialLine.length = 0;
+  return lineBytes;
 }
 
-function tooLong(
-  carry: Carry,
-  piece: Uint8Array,
+function lineTooLongError(
+  partialLine: PartialLine,
+  bytes: Uint8Array,
   maxBytes: number,
-  place: Required<Place>,
+  position: Required<Place>,
 ): TraceError {
-  // A compressed file often has no early newline either.
-  if (place.line === 1)
+  // A compressed file also tends to lack an early newline, so report that cause first.
+  if (position.line === 1)
     refuseForeign(
-      Uint8Array.from([...contents(carry).subarray(0, 4), ...piece.subarray(0, 4)]),
-      place,
+      Uint8Array.from([...bytesOf(partialLine).subarray(0, 4), ...bytes.subarray(0, 4)]),
+      position,
     );
-  return traceError('LINE_TOO_LONG', place, {
+  return traceError('LINE_TOO_LONG', position, {
     expected: `at most ${maxBytes} bytes in a line`,
     got: 'more',
     hint: 'write one event per line, and large values as a digest',

@@ -1,38 +1,46 @@
-/** The fields of an object as they are written, whatever they hold: what a value says is for others to read, and to refuse. */
+/** One member of a JSON object, split out of the text without validating its value. */
 
 export interface Member {
   readonly name: string;
-  /** Its value, not decoded: what two parsers read differently must not be lost here. */
+  /**
+   * The undecoded value. Decoding it could hide errors such as duplicate keys or rounded numbers.
+   */
   readonly raw: string;
 }
 
 export interface Written {
   readonly members: readonly Member[];
-  /** What comes after the object begins here. */
+  /** The offset just after the object's closing brace. */
   readonly end: number;
 }
 
-/** The object that begins with the brace at this place; null if there is none, or it does not end. Takes time linear in its length. */
+/**
+ * Splits the object whose opening brace is at `start` into members, in linear time. Returns null if
+ * it is malformed or unterminated.
+ */
 export function membersAt(text: string, start: number): Written | null {
   const members: Member[] = [];
-  let at = afterSpace(text, start + 1);
-  if (text[at] === '}') return { members, end: at + 1 };
+  let offset = skipWhiteSpace(text, start + 1);
+  if (text[offset] === '}') return { members, end: offset + 1 };
   for (;;) {
-    const name = text[at] === '"' ? stringEnd(text, at) : -1;
-    const colon = name < 0 ? -1 : afterSpace(text, name);
+    const nameEnd = text[offset] === '"' ? stringEnd(text, offset) : -1;
+    const colon = nameEnd < 0 ? -1 : skipWhiteSpace(text, nameEnd);
     if (text[colon] !== ':') return null;
-    const value = afterSpace(text, colon + 1);
-    const end = valueEnd(text, value);
-    if (end <= value) return null;
-    members.push({ name: textOf(text.slice(at, name)) ?? '', raw: text.slice(value, end) });
-    at = afterSpace(text, end);
-    if (text[at] === '}') return { members, end: at + 1 };
-    if (text[at] !== ',') return null;
-    at = afterSpace(text, at + 1);
+    const valueStart = skipWhiteSpace(text, colon + 1);
+    const end = valueEnd(text, valueStart);
+    if (end <= valueStart) return null;
+    members.push({
+      name: textOf(text.slice(offset, nameEnd)) ?? '',
+      raw: text.slice(valueStart, end),
+    });
+    offset = skipWhiteSpace(text, end);
+    if (text[offset] === '}') return { members, end: offset + 1 };
+    if (text[offset] !== ',') return null;
+    offset = skipWhiteSpace(text, offset + 1);
   }
 }
 
-/** What a string of JSON says; undefined for anything else. */
+/** Decodes a JSON string literal. Returns undefined for anything else. */
 export function textOf(raw: string | undefined): string | undefined {
   if (raw?.[0] !== '"') return undefined;
   if (!raw.includes('\\')) return raw.slice(1, -1);
@@ -43,21 +51,23 @@ export function textOf(raw: string | undefined): string | undefined {
   }
 }
 
-/** After the closing quote of the string that begins here; -1 if there is none on the line. */
+/**
+ * Returns the offset after the closing quote of the string at `start`, or -1 if the line has none.
+ */
 export function stringEnd(text: string, start: number): number {
-  for (let at = start + 1; at < text.length; at++) {
-    const code = text.charCodeAt(at);
-    if (code === 0x22) return at + 1;
-    if (code === 0x5c) at++;
+  for (let offset = start + 1; offset < text.length; offset++) {
+    const code = text.charCodeAt(offset);
+    if (code === 0x22) return offset + 1;
+    if (code === 0x5c) offset++;
     else if (code < 0x20) return -1;
   }
   return -1;
 }
 
-function afterSpace(text: string, start: number): number {
-  let at = start;
-  while (at < text.length && ' \t\r\n'.includes(text[at]!)) at++;
-  return at;
+function skipWhiteSpace(text: string, start: number): number {
+  let offset = start;
+  while (offset < text.length && ' \t\r\n'.includes(text[offset]!)) offset++;
+  return offset;
 }
 
 const SCALAR = /[^\s,{}[\]"]*/y;
@@ -70,16 +80,19 @@ function valueEnd(text: string, start: number): number {
   return SCALAR.lastIndex;
 }
 
-/** After the bracket that closes this one, of whatever kind it is. */
+/**
+ * Returns the offset after the bracket that closes the one at `start`, or -1. Bracket types are not
+ * matched.
+ */
 function nestedEnd(text: string, start: number): number {
   let depth = 0;
-  for (let at = start; at < text.length; at++) {
-    const character = text[at]!;
+  for (let offset = start; offset < text.length; offset++) {
+    const character = text[offset]!;
     if (character === '"') {
-      at = stringEnd(text, at) - 1;
-      if (at < 0) return -1;
+      offset = stringEnd(text, offset) - 1;
+      if (offset < 0) return -1;
     } else if (character === '{' || character === '[') depth++;
-    else if ((character === '}' || character === ']') && --depth === 0) return at + 1;
+    else if ((character === '}' || character === ']') && --depth === 0) return offset + 1;
   }
   return -1;
 }

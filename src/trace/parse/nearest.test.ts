@@ -11,11 +11,11 @@ test.each([
   ['completely different', undefined],
   ['xyz', undefined],
   ['', undefined],
-])('nearest: %j means %j', (word, meant) => {
-  expect(nearest(word, ['at', 'ballot', 'value'])).toBe(meant);
+])('the closest word to %j is %j', (word, suggestion) => {
+  expect(nearest(word, ['at', 'ballot', 'value'])).toBe(suggestion);
 });
 
-test('nearest: a word of 1 MB is no work', () => {
+test('handles a 1 MB word and a non-string without suggesting anything', () => {
   expect(nearest('x'.repeat(1e6), ['at', 'ballot'])).toBeUndefined();
   expect(didYouMean(7, ['at'], 'otherwise')).toBe('otherwise');
 });

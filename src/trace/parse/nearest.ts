@@ -1,43 +1,50 @@
-/** Finds what somebody meant to write. */
+/** Suggests corrections for misspelled words. */
 
-/** The candidate that is at most so many characters away, or undefined. Default: a third of the word's, at least one. */
+/**
+ * Returns the closest candidate within `maxDistance` edits, or undefined. The default is a third of
+ * the word's length, between 1 and 3.
+ */
 export function nearest(
   word: string,
   candidates: Iterable<string>,
-  most = Math.max(1, Math.min(3, Math.floor(word.length / 3))),
+  maxDistance = Math.max(1, Math.min(3, Math.floor(word.length / 3))),
 ): string | undefined {
   let best: string | undefined;
-  let least = most + 1;
+  let bestDistance = maxDistance + 1;
   for (const candidate of candidates) {
-    // A distance is at least the difference in length; the words of a log can be long.
-    if (Math.abs(candidate.length - word.length) >= least) continue;
-    const away = distance(word.toLowerCase(), candidate.toLowerCase());
-    if (away < least) [best, least] = [candidate, away];
+    // The distance is at least the difference in length. Testing that first keeps very long words
+    // cheap.
+    if (Math.abs(candidate.length - word.length) >= bestDistance) continue;
+    const candidateDistance = editDistance(word.toLowerCase(), candidate.toLowerCase());
+    if (candidateDistance < bestDistance) [best, bestDistance] = [candidate, candidateDistance];
   }
   return best;
 }
 
-/** `did you mean "ballot"?`, or the alternative if nothing is near. */
-export function didYouMean(word: unknown, candidates: Iterable<string>, otherwise: string): string {
-  const meant = typeof word === 'string' ? nearest(word, candidates) : undefined;
-  return meant === undefined ? otherwise : `did you mean ${JSON.stringify(meant)}?`;
+/** Returns a hint such as `did you mean "ballot"?`, or `fallback` if no candidate is close. */
+export function didYouMean(word: unknown, candidates: Iterable<string>, fallback: string): string {
+  const suggestion = typeof word === 'string' ? nearest(word, candidates) : undefined;
+  return suggestion === undefined ? fallback : `did you mean ${JSON.stringify(suggestion)}?`;
 }
 
-/** Insertions, deletions, replacements and exchanges of neighbours that lead from one to the other (optimal string alignment). */
-function distance(one: string, other: string): number {
-  let beforeLast: number[] = [];
-  let last = Array.from({ length: other.length + 1 }, (_, j) => j);
-  for (let i = 1; i <= one.length; i += 1) {
+/**
+ * Returns the optimal string alignment distance: the number of insertions, deletions, substitutions
+ * and adjacent transpositions between two strings.
+ */
+function editDistance(a: string, b: string): number {
+  let rowBeforePrevious: number[] = [];
+  let previousRow = Array.from({ length: b.length + 1 }, (_, j) => j);
+  for (let i = 1; i <= a.length; i += 1) {
     const row = [i];
-    for (let j = 1; j <= other.length; j += 1) {
-      const replaced = last[j - 1]! + (one[i - 1] === other[j - 1] ? 0 : 1);
-      const exchanged =
-        i > 1 && j > 1 && one[i - 1] === other[j - 2] && one[i - 2] === other[j - 1]
-          ? beforeLast[j - 2]! + 1
+    for (let j = 1; j <= b.length; j += 1) {
+      const substitutionCost = previousRow[j - 1]! + (a[i - 1] === b[j - 1] ? 0 : 1);
+      const transpositionCost =
+        i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1]
+          ? rowBeforePrevious[j - 2]! + 1
           : Infinity;
-      row.push(Math.min(replaced, exchanged, last[j]! + 1, row[j - 1]! + 1));
+      row.push(Math.min(substitutionCost, transpositionCost, previousRow[j]! + 1, row[j - 1]! + 1));
     }
-    [beforeLast, last] = [last, row];
+    [rowBeforePrevious, previousRow] = [previousRow, row];
   }
-  return last[other.length]!;
+  return previousRow[b.length]!;
 }

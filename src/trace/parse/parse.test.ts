@@ -7,7 +7,7 @@ import { MAX_DEPTH } from './scan.js';
 const parse = (text: string, terminated = true): unknown =>
   parseLine({ number: 7, text, terminated }, 'log.ndjson');
 
-function refusal(text: string, terminated = true): TraceError {
+function parseErrorOf(text: string, terminated = true): TraceError {
   try {
     parse(text, terminated);
   } catch (error) {
@@ -17,7 +17,7 @@ function refusal(text: string, terminated = true): TraceError {
   throw new Error(`was not refused: ${text}`);
 }
 
-const nested = (depth: number, open = '[', close = ']'): string =>
+const nestedBrackets = (depth: number, open = '[', close = ']'): string =>
   open.repeat(depth) + close.repeat(depth);
 
 const isJson = (text: string): boolean => {
@@ -29,7 +29,7 @@ const isJson = (text: string): boolean => {
   }
 };
 
-const codeOf = (text: string): string | undefined => {
+const scanErrorCodeOf = (text: string): string | undefined => {
   try {
     parse(text);
     return undefined;
@@ -38,8 +38,8 @@ const codeOf = (text: string): string | undefined => {
   }
 };
 
-/** Objects with neither forbidden keys nor large numbers. */
-const json = fc
+/** Generates JSON objects that have neither forbidden keys nor large numbers. */
+const safeJsonObject = fc
   .dictionary(fc.string(), fc.jsonValue({ maxDepth: 4 }), { minKeys: 1 })
   .map((value) =>
     JSON.stringify(value, (_key, part: unknown) =>
@@ -48,29 +48,30 @@ const json = fc
   )
   .filter((text) => !/__proto__|constructor|prototype/.test(text));
 
-describe('parse', () => {
-  test('apart from what is refused on purpose, exactly what JSON.parse accepts is accepted (400 texts, 2000 mutations)', () => {
+describe('parseLine', () => {
+  test('accepts exactly what JSON.parse accepts, except for deliberate rejections (400 texts, 2000 mutations)', () => {
     const alphabet = fc.constantFrom(
       ...Array.from('{}[]:,"\\/ \t\n-+.0123456789eEtrufalsnd\u0000\u001f\u00e9\ufeff\u2028'),
     );
-    const accepts = (text: string): void => {
+    const expectAccepted = (text: string): void => {
       expect(parse(text)).toEqual(JSON.parse(text));
     };
-    fc.assert(fc.property(json, accepts), { numRuns: 400 });
+    fc.assert(fc.property(safeJsonObject, expectAccepted), { numRuns: 400 });
     fc.assert(
       fc.property(
-        json,
+        safeJsonObject,
         fc.nat(),
         fc.option(alphabet),
         fc.boolean(),
-        (text, where, character, replace) => {
-          const at = where % (text.length + 1);
-          const mutated = text.slice(0, at) + (character ?? '') + text.slice(at + Number(replace));
-          const code = codeOf(mutated);
-          // A mutation can make two keys equal, and append digits to a number.
+        (text, rawOffset, character, isReplacement) => {
+          const offset = rawOffset % (text.length + 1);
+          const mutated =
+            text.slice(0, offset) + (character ?? '') + text.slice(offset + Number(isReplacement));
+          const code = scanErrorCodeOf(mutated);
+          // A mutation can make two keys equal or append digits to a number.
           if (code !== 'DUPLICATE_KEY' && code !== 'NUMBER_TOO_LARGE')
             expect(code === undefined).toBe(isJson(mutated));
-          if (code === undefined) accepts(mutated);
+          if (code === undefined) expectAccepted(mutated);
         },
       ),
       { numRuns: 2000 },
@@ -82,12 +83,12 @@ describe('parse', () => {
     ['{"a":1}\r', undefined],
     ['{"a":"\0\0"}', 'zero bytes'],
     ['{"a":1,}', 'no trailing commas'],
-  ])('the hint names what only the whole line tells: %j', (text, hint) => {
+  ])('bases its hint on the whole line: %j', (text, hint) => {
     if (hint === undefined) parse(text);
-    else expect(refusal(text).hint).toContain(hint);
+    else expect(parseErrorOf(text).hint).toContain(hint);
   });
 
-  it('text where a trace should begin may be the log of another program', () => {
+  it('suggests a map when the first line is plain text', () => {
     expect(() =>
       parseLine({ number: 1, text: '12:00 accepted 5 in 3', terminated: true }, 'node.log'),
     ).toThrow(expect.objectContaining({ hint: expect.stringContaining('paxcheck map new FILE') }));
@@ -112,34 +113,34 @@ describe('parse', () => {
     ['{"a":"', 7],
     ['{', 2],
     ['\ufeff{}', 1],
-  ])('INVALID_JSON names the column: %j at column %i', (text, column) => {
-    expect(refusal(text)).toMatchObject({
+  ])('reports the column of INVALID_JSON: %j at column %i', (text, column) => {
+    expect(parseErrorOf(text)).toMatchObject({
       name: 'TraceSyntaxError',
       code: 'INVALID_JSON',
       location: { file: 'log.ndjson', line: 7, column },
     });
   });
 
-  test('every proper beginning of a last line without a newline is TRACE_CUT (a line with all kinds of JSON)', () => {
+  test('reports every truncation of an unterminated last line as TRACE_CUT', () => {
     const line = '{"a":[true,false,null,-1.5e+3,"\\u00e9\\n"],"b":{}}';
     expect(parse(line, false)).toEqual(JSON.parse(line));
     for (let end = 1; end < line.length; end += 1)
-      expect(refusal(line.slice(0, end), false).code).toBe('TRACE_CUT');
-    expect(refusal('{"a":1', true).code).toBe('INVALID_JSON');
-    expect(refusal('some text', false).code).toBe('INVALID_JSON');
+      expect(parseErrorOf(line.slice(0, end), false).code).toBe('TRACE_CUT');
+    expect(parseErrorOf('{"a":1', true).code).toBe('INVALID_JSON');
+    expect(parseErrorOf('some text', false).code).toBe('INVALID_JSON');
   });
 
-  test(`nesting: ${MAX_DEPTH} passes, ${MAX_DEPTH + 1} and 10,000 do not`, () => {
-    expect(parse(`{"v":${nested(MAX_DEPTH - 1)}}`)).toEqual({
-      v: JSON.parse(nested(MAX_DEPTH - 1)),
+  test(`accepts nesting depth ${MAX_DEPTH} and rejects ${MAX_DEPTH + 1} and 10,000`, () => {
+    expect(parse(`{"v":${nestedBrackets(MAX_DEPTH - 1)}}`)).toEqual({
+      v: JSON.parse(nestedBrackets(MAX_DEPTH - 1)),
     });
     for (const text of [
-      `{"v":${nested(MAX_DEPTH)}}`,
-      `{"v":${nested(10_000)}}`,
+      `{"v":${nestedBrackets(MAX_DEPTH)}}`,
+      `{"v":${nestedBrackets(10_000)}}`,
       '{"a":'.repeat(10_000),
       '['.repeat(10_000),
     ]) {
-      expect(refusal(text)).toMatchObject({ code: 'TOO_DEEP', location: { line: 7 } });
+      expect(parseErrorOf(text)).toMatchObject({ code: 'TOO_DEEP', location: { line: 7 } });
     }
   });
 
@@ -151,12 +152,12 @@ describe('parse', () => {
     '{"constructor":1}',
     '{"v":{"prototype":1}}',
     '{"v":{"\\u0063onstructor":1}}',
-  ])('a key that reaches a prototype is refused, however spelled and wherever: %s', (text) => {
-    expect(refusal(text)).toMatchObject({ code: 'FORBIDDEN_KEY', location: { line: 7 } });
+  ])('rejects a prototype-related key in any spelling and position: %s', (text) => {
+    expect(parseErrorOf(text)).toMatchObject({ code: 'FORBIDDEN_KEY', location: { line: 7 } });
     expect(({} as Record<string, unknown>).polluted).toBeUndefined();
   });
 
-  test('such a word as a value, or within a key, is nothing special', () => {
+  test('accepts prototype-related words as values or as parts of keys', () => {
     expect(parse('{"v":"__proto__","my constructor":1}')).toEqual({
       v: '__proto__',
       'my constructor': 1,
@@ -167,8 +168,8 @@ describe('parse', () => {
     ['{"a":1,"a":1}', 8],
     ['{"a":1,"\\u0061":2}', 8],
     ['{"v":{"b":{},"b":[]}}', 14],
-  ])('a key given twice is refused: %s', (text, column) => {
-    expect(refusal(text)).toMatchObject({ code: 'DUPLICATE_KEY', location: { column } });
+  ])('rejects a duplicate key: %s', (text, column) => {
+    expect(parseErrorOf(text)).toMatchObject({ code: 'DUPLICATE_KEY', location: { column } });
     expect(parse('{"a":{"a":[{"a":1},{"a":1}]}}')).toBeDefined();
   });
 
@@ -180,24 +181,24 @@ describe('parse', () => {
     '1e400',
     '-1e400',
     '4e99999999',
-  ])('a number that a double does not hold is refused: %s', (number) => {
-    expect(refusal(`{"v":[${number}]}`)).toMatchObject({
+  ])('rejects a number beyond the safe integer range: %s', (number) => {
+    expect(parseErrorOf(`{"v":[${number}]}`)).toMatchObject({
       code: 'NUMBER_TOO_LARGE',
       location: { line: 7, column: 7 },
       hint: expect.stringContaining('as a string'),
     });
   });
 
-  test('numbers up to 2^53 - 1 and fractions pass', () => {
+  test('accepts fractions and numbers up to 2^53 - 1', () => {
     expect(parse('{"v":[9007199254740991,-9007199254740991,0.1,1e-400,-0]}')).toEqual({
       v: [9007199254740991, -9007199254740991, 0.1, 0, -0],
     });
   });
 
   test.each(['[]', '"a"', '1', 'null', 'true', '[{"at":"a1"}]'])(
-    'JSON that is no object is refused: %s',
+    'rejects JSON that is not an object: %s',
     (text) => {
-      expect(refusal(text)).toMatchObject({
+      expect(parseErrorOf(text)).toMatchObject({
         code: 'NOT_AN_OBJECT',
         location: { line: 7 },
         got: text,
@@ -205,12 +206,12 @@ describe('parse', () => {
     },
   );
 
-  test('the scan takes long strings, numbers and arrays (1 MiB each)', () => {
-    const long = 2 ** 20;
-    expect(parse(`{"v":"${'\\n'.repeat(long / 2)}"}`)).toBeDefined();
-    expect(parse(`{"v":0.${'1'.repeat(long)}}`)).toBeDefined();
-    expect(parse(`{"v":[${'0,'.repeat(long / 2)}0]}`)).toBeDefined();
-    expect(refusal(`{"v":${'1'.repeat(long)}}`).code).toBe('NUMBER_TOO_LARGE');
-    expect(refusal(`{"v":${'a'.repeat(long)}}`).got.length).toBeLessThan(100);
+  test('scans long strings, numbers and arrays (1 MiB each)', () => {
+    const length = 2 ** 20;
+    expect(parse(`{"v":"${'\\n'.repeat(length / 2)}"}`)).toBeDefined();
+    expect(parse(`{"v":0.${'1'.repeat(length)}}`)).toBeDefined();
+    expect(parse(`{"v":[${'0,'.repeat(length / 2)}0]}`)).toBeDefined();
+    expect(parseErrorOf(`{"v":${'1'.repeat(length)}}`).code).toBe('NUMBER_TOO_LARGE');
+    expect(parseErrorOf(`{"v":${'a'.repeat(length)}}`).got.length).toBeLessThan(100);
   });
 });

@@ -1,4 +1,4 @@
-/** One line of a trace as plain data. */
+/** Parses one line of a trace into a JSON object. */
 import type { Finding } from './errors.js';
 import { traceError } from './errors.js';
 import type { Line } from './lines.js';
@@ -18,17 +18,17 @@ const HINTS: Readonly<Record<ScanCode, string>> = {
   NUMBER_TOO_LARGE: 'write it as a string, "9007199254740993": a double cannot hold it',
 };
 
-/** What reads the runs of specifications. */
+/** The hint for input that looks like a model checker's run. */
 export const CONVERT_HINT =
   'if this is a run of Apalache, Quint or TLC: paxcheck convert --to paxos-trace FILE | paxcheck check -';
 
-/** What reads the logs that a system writes anyway. */
+/** The hint for input that looks like a system's ordinary log file. */
 export const MAP_HINT =
   'for a log in other words, "paxcheck map new FILE" begins a map that says which lines are which events';
 
-const SPREAD_HINT = `write each object on one line, without brackets or commas around it: jq -c ".[]" FILE does that to an array; ${CONVERT_HINT}`;
+const MULTILINE_JSON_HINT = `write each object on one line, without brackets or commas around it: jq -c ".[]" FILE does that to an array; ${CONVERT_HINT}`;
 
-/** What a whole line tells of a mistake that the place alone does not. */
+/** Returns the hint for a scan error, using the whole line to recognize common causes. */
 function hintFor({ number, text }: Line, code: ScanCode): string {
   if (code === 'INVALID_JSON' && text.includes('\0'))
     return 'the line has zero bytes in it, as a disk leaves them where it lost data: remove the line, and say in the header which kinds are no longer complete';
@@ -40,21 +40,25 @@ function hintFor({ number, text }: Line, code: ScanCode): string {
 }
 
 /**
- * The object on the line, safe to use: no key that JSON.parse would drop or that reaches a prototype, no number that
- * it would round to another integer, nesting of at most 64.
- * Throws TraceSyntaxError: the codes of scan.ts; TRACE_CUT for JSON that ends with a file without a last newline; NOT_AN_OBJECT.
+ * Parses a line as a JSON object that is safe to use: it has no duplicate or prototype-polluting
+ * keys, no numbers beyond the safe integer range, and at most 64 levels of nesting. Throws
+ * TraceSyntaxError with a code of scan.ts, TRACE_CUT for a truncated last line, or NOT_AN_OBJECT.
  */
 export function parseLine(line: Line, file: string): JsonObject {
   const { number, text, terminated } = line;
-  const isSpread = number === 1 && /^\s*[{[]\s*$/.test(text);
-  scan(text, (code, at, expected, end) => {
-    const cut = code === 'INVALID_JSON' && at === text.length && !terminated;
-    const finding: Finding = {
+  const isMultilineJson = number === 1 && /^\s*[{[]\s*$/.test(text);
+  scan(text, (code, offset, expected, end) => {
+    const isTruncated = code === 'INVALID_JSON' && offset === text.length && !terminated;
+    const details: Finding = {
       expected,
-      got: at === text.length ? 'the end of the line' : showText(text.slice(at, end)),
-      hint: isSpread ? SPREAD_HINT : cut ? CUT_HINT : hintFor(line, code),
+      got: offset === text.length ? 'the end of the line' : showText(text.slice(offset, end)),
+      hint: isMultilineJson ? MULTILINE_JSON_HINT : isTruncated ? CUT_HINT : hintFor(line, code),
     };
-    return traceError(cut ? 'TRACE_CUT' : code, { file, line: number, column: at + 1 }, finding);
+    return traceError(
+      isTruncated ? 'TRACE_CUT' : code,
+      { file, line: number, column: offset + 1 },
+      details,
+    );
   });
   const data: unknown = JSON.parse(text);
   if (typeof data === 'object' && data !== null && !Array.isArray(data)) return data as JsonObject;

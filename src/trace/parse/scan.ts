@@ -1,19 +1,23 @@
 /**
- * Reads a line of JSON without building anything, and refuses what JSON.parse would take without a word: deep nesting,
- * a key given twice, keys that name an object's machinery, numbers that a double cannot hold.
- * parse.test.ts proves that apart from these it accepts exactly what JSON.parse accepts.
+ * The errors of the JSON scanner. The scanner validates a line without building values, and also
+ * rejects what JSON.parse silently accepts: deep nesting, duplicate keys, prototype-related keys
+ * and numbers beyond the safe integer range. parse.test.ts checks that it otherwise accepts exactly
+ * what JSON.parse accepts.
  */
 
 export type ScanCode =
   'INVALID_JSON' | 'TOO_DEEP' | 'FORBIDDEN_KEY' | 'DUPLICATE_KEY' | 'NUMBER_TOO_LARGE';
 
-/** Makes the error to throw. What is wrong is text[at..end), or all after `at`; `at` is the text's length if the text ends too early. */
-export type Problem = (code: ScanCode, at: number, expected: string, end?: number) => Error;
+/**
+ * Creates the error for the text from `offset` up to `end`, or to the end of the line. `offset`
+ * equals the text's length if the text ends too early.
+ */
+export type Problem = (code: ScanCode, offset: number, expected: string, end?: number) => Error;
 
-/** Objects and arrays within each other. */
+/** The maximum nesting depth of objects and arrays. */
 export const MAX_DEPTH = 64;
 
-const FORBIDDEN = new Set(['__proto__', 'constructor', 'prototype']);
+const FORBIDDEN_KEYS = new Set(['__proto__', 'constructor', 'prototype']);
 
 interface Cursor {
   readonly text: string;
@@ -21,75 +25,81 @@ interface Cursor {
   at: number;
 }
 
-/** Throws what `problem` makes of the first thing that is wrong. Takes time linear in the length of the text. */
-export function scan(text: string, problem: Problem): void {
-  const cursor: Cursor = { text, problem, at: 0 };
-  value(cursor, 0);
+/**
+ * Validates a line of JSON in linear time, and throws the result of `createError` at the first
+ * error.
+ */
+export function scan(text: string, createError: Problem): void {
+  const cursor: Cursor = { text, problem: createError, at: 0 };
+  scanValue(cursor, 0);
   if (skipSpace(cursor) !== undefined)
-    throw problem('INVALID_JSON', cursor.at, 'the end of the line');
+    throw createError('INVALID_JSON', cursor.at, 'the end of the line');
 }
 
-function value(cursor: Cursor, depth: number): void {
-  const next = skipSpace(cursor);
-  if (next === '{' || next === '[') {
+function scanValue(cursor: Cursor, depth: number): void {
+  const nextCharacter = skipSpace(cursor);
+  if (nextCharacter === '{' || nextCharacter === '[') {
     if (depth === MAX_DEPTH)
       throw cursor.problem(
         'TOO_DEEP',
         cursor.at,
         `at most ${MAX_DEPTH} objects and arrays within each other`,
       );
-    if (next === '{') object(cursor, depth + 1);
-    else array(cursor, depth + 1);
-  } else if (next === '"') string(cursor);
-  else word(cursor);
+    if (nextCharacter === '{') scanObject(cursor, depth + 1);
+    else scanArray(cursor, depth + 1);
+  } else if (nextCharacter === '"') scanString(cursor);
+  else scanScalar(cursor);
 }
 
-function object(cursor: Cursor, depth: number): void {
+function scanObject(cursor: Cursor, depth: number): void {
   const keys = new Set<string>();
-  if (isEmpty(cursor, '}')) return;
+  if (scanEmptyBrackets(cursor, '}')) return;
   do {
-    key(cursor, keys);
-    expect(cursor, ':', '":"');
-    value(cursor, depth);
-  } while (another(cursor, '}'));
+    scanKey(cursor, keys);
+    expectCharacter(cursor, ':', '":"');
+    scanValue(cursor, depth);
+  } while (scanSeparator(cursor, '}'));
 }
 
-function array(cursor: Cursor, depth: number): void {
-  if (isEmpty(cursor, ']')) return;
-  do value(cursor, depth);
-  while (another(cursor, ']'));
+function scanArray(cursor: Cursor, depth: number): void {
+  if (scanEmptyBrackets(cursor, ']')) return;
+  do scanValue(cursor, depth);
+  while (scanSeparator(cursor, ']'));
 }
 
-/** Steps over the opening bracket, and over the closing one if it follows at once. */
-function isEmpty(cursor: Cursor, close: string): boolean {
+/**
+ * Consumes the opening bracket. Returns true, and consumes the closing bracket too, if that follows
+ * directly.
+ */
+function scanEmptyBrackets(cursor: Cursor, closingBracket: string): boolean {
   cursor.at += 1;
-  const empty = skipSpace(cursor) === close;
+  const empty = skipSpace(cursor) === closingBracket;
   if (empty) cursor.at += 1;
   return empty;
 }
 
-/** Steps over a comma (true) or the closing bracket (false). */
-function another(cursor: Cursor, close: string): boolean {
+/** Consumes a comma and returns true, or consumes the closing bracket and returns false. */
+function scanSeparator(cursor: Cursor, closingBracket: string): boolean {
   if (skipSpace(cursor) !== ',') {
-    expect(cursor, close, `"," or "${close}"`);
+    expectCharacter(cursor, closingBracket, `"," or "${closingBracket}"`);
     return false;
   }
   cursor.at += 1;
   return true;
 }
 
-function key(cursor: Cursor, keys: Set<string>): void {
+function scanKey(cursor: Cursor, keys: Set<string>): void {
   if (skipSpace(cursor) !== '"')
     throw cursor.problem('INVALID_JSON', cursor.at, 'a key in double quotes');
   const start = cursor.at;
-  string(cursor);
+  scanString(cursor);
   const raw = cursor.text.slice(start, cursor.at);
   const name = raw.includes('\\') ? (JSON.parse(raw) as string) : raw.slice(1, -1);
-  if (FORBIDDEN.has(name))
+  if (FORBIDDEN_KEYS.has(name))
     throw cursor.problem(
       'FORBIDDEN_KEY',
       start,
-      `a key other than ${[...FORBIDDEN].join(', ')}`,
+      `a key other than ${[...FORBIDDEN_KEYS].join(', ')}`,
       cursor.at,
     );
   if (keys.has(name))
@@ -98,9 +108,9 @@ function key(cursor: Cursor, keys: Set<string>): void {
 }
 
 const ESCAPE = /\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4})/y;
-const CUT_ESCAPE = /^\\(?:u[0-9a-fA-F]{0,3})?$/;
+const TRUNCATED_ESCAPE = /^\\(?:u[0-9a-fA-F]{0,3})?$/;
 
-function string(cursor: Cursor): void {
+function scanString(cursor: Cursor): void {
   const { text } = cursor;
   for (cursor.at += 1; cursor.at < text.length; cursor.at += 1) {
     const character = text[cursor.at]!;
@@ -114,40 +124,40 @@ function string(cursor: Cursor): void {
         cursor.at,
         'control characters in a string as \\u and four digits',
       );
-    if (character === '\\') escape(cursor);
+    if (character === '\\') scanEscape(cursor);
   }
   throw cursor.problem('INVALID_JSON', text.length, 'the closing quote of a string');
 }
 
-/** Steps to the last character of the escape. */
-function escape(cursor: Cursor): void {
+/** Validates an escape sequence and moves the cursor to its last character. */
+function scanEscape(cursor: Cursor): void {
   ESCAPE.lastIndex = cursor.at;
   if (!ESCAPE.test(cursor.text)) {
-    const cut = CUT_ESCAPE.test(cursor.text.slice(cursor.at, cursor.at + 6));
+    const isTruncated = TRUNCATED_ESCAPE.test(cursor.text.slice(cursor.at, cursor.at + 6));
     throw cursor.problem(
       'INVALID_JSON',
-      cut ? cursor.text.length : cursor.at,
+      isTruncated ? cursor.text.length : cursor.at,
       'after a backslash one of "\\/bfnrt or u and four digits',
     );
   }
   cursor.at = ESCAPE.lastIndex - 1;
 }
 
-const WORD = /[-+.\w]*/y;
+const SCALAR_TOKEN = /[-+.\w]*/y;
 const LITERALS = ['true', 'false', 'null'];
 const NUMBER = /^-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE][-+]?[0-9]+)?$/;
-const CUT_NUMBER =
+const TRUNCATED_NUMBER =
   /^-?(?:(?:0|[1-9][0-9]*)(?:\.[0-9]*)?)?$|^-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?[eE][-+]?$/;
 
-/** A number, true, false or null. */
-function word(cursor: Cursor): void {
+/** Scans a number, `true`, `false` or `null`. */
+function scanScalar(cursor: Cursor): void {
   const start = cursor.at;
-  WORD.lastIndex = start;
-  WORD.test(cursor.text);
-  const end = WORD.lastIndex;
-  const found = cursor.text.slice(start, end);
-  if (NUMBER.test(found)) {
-    const isSafe = Math.abs(Number(found)) <= Number.MAX_SAFE_INTEGER;
+  SCALAR_TOKEN.lastIndex = start;
+  SCALAR_TOKEN.test(cursor.text);
+  const end = SCALAR_TOKEN.lastIndex;
+  const token = cursor.text.slice(start, end);
+  if (NUMBER.test(token)) {
+    const isSafe = Math.abs(Number(token)) <= Number.MAX_SAFE_INTEGER;
     if (!isSafe)
       throw cursor.problem(
         'NUMBER_TOO_LARGE',
@@ -155,25 +165,25 @@ function word(cursor: Cursor): void {
         'a number of at most 9007199254740991 (2^53 - 1)',
         end,
       );
-  } else if (!LITERALS.includes(found)) {
-    const cut =
+  } else if (!LITERALS.includes(token)) {
+    const isTruncated =
       end === cursor.text.length &&
-      (CUT_NUMBER.test(found) || LITERALS.some((literal) => literal.startsWith(found)));
+      (TRUNCATED_NUMBER.test(token) || LITERALS.some((literal) => literal.startsWith(token)));
     throw cursor.problem(
       'INVALID_JSON',
-      cut ? end : start,
+      isTruncated ? end : start,
       'a value: an object, an array, a string, a number, true, false or null',
     );
   }
   cursor.at = end;
 }
 
-function expect(cursor: Cursor, character: string, expected: string): void {
+function expectCharacter(cursor: Cursor, character: string, expected: string): void {
   if (skipSpace(cursor) !== character) throw cursor.problem('INVALID_JSON', cursor.at, expected);
   cursor.at += 1;
 }
 
-/** Steps over white space; the character after it, undefined at the end. */
+/** Skips white space and returns the next character, or undefined at the end of the text. */
 function skipSpace(cursor: Cursor): string | undefined {
   while (' \t\r\n'.includes(cursor.text[cursor.at] ?? '.')) cursor.at += 1;
   return cursor.text[cursor.at];

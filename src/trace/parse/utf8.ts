@@ -1,35 +1,39 @@
-/** Decodes a line, and says what is wrong with bytes that are no UTF-8. */
+/** Decodes a line as UTF-8, with precise errors for invalid bytes. */
 import type { Finding, Place, TraceError } from './errors.js';
 import { traceError } from './errors.js';
 
-// Made once: it keeps nothing from one complete input to the next.
+// One decoder can be shared, because it keeps no state between complete inputs.
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 export const CUT_HINT =
   'the file seems to be cut in the middle of a line: copy it again, or remove its last line';
 
 /**
- * The text of a line, on line 1 without a byte order mark. A line that is not terminated may have been cut.
- * Throws TraceSyntaxError INVALID_UTF8; TRACE_CUT if a line that is not terminated ends inside a character.
+ * Decodes a line and strips the byte order mark from line 1. Throws TraceSyntaxError INVALID_UTF8,
+ * or TRACE_CUT if an unterminated line ends inside a character.
  */
-export function decodeLine(bytes: Uint8Array, terminated: boolean, place: Required<Place>): string {
-  if (place.line === 1) refuseForeign(bytes, place);
+export function decodeLine(
+  bytes: Uint8Array,
+  isTerminated: boolean,
+  position: Required<Place>,
+): string {
+  if (position.line === 1) refuseForeign(bytes, position);
   try {
     const text = decoder.decode(bytes);
-    return place.line === 1 && text.startsWith('\ufeff') ? text.slice(1) : text;
+    return position.line === 1 && text.startsWith('\ufeff') ? text.slice(1) : text;
   } catch {
-    throw notUtf8(bytes, terminated, place);
+    throw invalidUtf8Error(bytes, isTerminated, position);
   }
 }
 
-function notUtf8(bytes: Uint8Array, terminated: boolean, place: Place): TraceError {
-  const valid = validPrefix(bytes);
+function invalidUtf8Error(bytes: Uint8Array, isTerminated: boolean, position: Place): TraceError {
+  const validLength = validPrefixLength(bytes);
   const got =
-    valid === bytes.length
+    validLength === bytes.length
       ? 'a line that ends inside a character'
-      : `byte 0x${hex(bytes[valid]!)} at byte ${valid + 1} of the line`;
-  if (valid === bytes.length && !terminated) {
-    return traceError('TRACE_CUT', place, {
+      : `byte 0x${hex(bytes[validLength]!)} at byte ${validLength + 1} of the line`;
+  if (validLength === bytes.length && !isTerminated) {
+    return traceError('TRACE_CUT', position, {
       expected: 'a complete last line',
       got,
       hint: CUT_HINT,
@@ -37,21 +41,24 @@ function notUtf8(bytes: Uint8Array, terminated: boolean, place: Place): TraceErr
   }
   const hint =
     'write the log as UTF-8; bytes that are not text go into a value as base64 or hexadecimal digits';
-  return traceError('INVALID_UTF8', place, { expected: 'UTF-8', got, hint });
+  return traceError('INVALID_UTF8', position, { expected: 'UTF-8', got, hint });
 }
 
 const hex = (byte: number): string => byte.toString(16).padStart(2, '0');
 
-/** The length of the longest beginning that is UTF-8 but for a last character that is cut. Binary search: beginnings of UTF-8 are UTF-8. */
-function validPrefix(bytes: Uint8Array): number {
-  let valid = 0;
-  let beyond = bytes.length + 1;
-  while (beyond - valid > 1) {
-    const middle = (valid + beyond) >> 1;
-    if (isUtf8(bytes.subarray(0, middle))) valid = middle;
-    else beyond = middle;
+/**
+ * Returns the length of the longest prefix that is valid UTF-8, allowing a truncated last
+ * character. Binary search works because every prefix of such a prefix is valid too.
+ */
+function validPrefixLength(bytes: Uint8Array): number {
+  let validLength = 0;
+  let invalidLength = bytes.length + 1;
+  while (invalidLength - validLength > 1) {
+    const middle = (validLength + invalidLength) >> 1;
+    if (isUtf8(bytes.subarray(0, middle))) validLength = middle;
+    else invalidLength = middle;
   }
-  return valid;
+  return validLength;
 }
 
 function isUtf8(bytes: Uint8Array): boolean {
@@ -63,8 +70,11 @@ function isUtf8(bytes: Uint8Array): boolean {
   }
 }
 
-/** What is fed by mistake. UTF-16 also without a mark: a trace starts with an ASCII character. */
-const foreignFormats: readonly {
+/**
+ * The file formats that users pass by mistake. UTF-16 is recognizable even without a byte order
+ * mark, because a trace starts with `{`.
+ */
+const UNSUPPORTED_FORMATS: readonly {
   readonly magic: readonly number[];
   readonly got: string;
   readonly hint: string;
@@ -91,12 +101,15 @@ const foreignFormats: readonly {
   })),
 ];
 
-/** Throws TraceSyntaxError INVALID_UTF8 if a file with this beginning (4 bytes suffice) is of a format that needs to be converted. */
-export function refuseForeign(beginning: Uint8Array, place: Place): void {
-  const found = foreignFormats.find(({ magic }) =>
-    magic.every((byte, index) => beginning[index] === byte),
+/**
+ * Throws TraceSyntaxError INVALID_UTF8 if a file's first bytes (four suffice) show a format that
+ * must be converted first.
+ */
+export function refuseForeign(firstBytes: Uint8Array, position: Place): void {
+  const format = UNSUPPORTED_FORMATS.find(({ magic }) =>
+    magic.every((byte, index) => firstBytes[index] === byte),
   );
-  if (found === undefined) return;
-  const finding: Finding = { expected: 'UTF-8 text', got: found.got, hint: found.hint };
-  throw traceError('INVALID_UTF8', place, finding);
+  if (format === undefined) return;
+  const details: Finding = { expected: 'UTF-8 text', got: format.got, hint: format.hint };
+  throw traceError('INVALID_UTF8', position, details);
 }
