@@ -1,4 +1,7 @@
-/** What reports show beside the lines of a log: findings, what keeps a trace from a verdict, and what --strict refuses. */
+/**
+ * Lists the problems that annotation formats attach to source lines: findings, reasons for an
+ * inconclusive verdict, and warnings that `--strict` turns into errors.
+ */
 import type { Gravity } from '../../../model/rules/rules.js';
 import { gravityOf } from '../../../model/rules/rules.js';
 import type { CheckResult } from '../../check/pipeline.js';
@@ -12,20 +15,26 @@ import { linesOf } from './neighbours.js';
 import { headerPlace, inputPlace } from './places.js';
 
 export interface Problem {
-  /** The rule, or why there is no verdict: `no-order`, `inconclusive`. */
+  /**
+   * The ID of the violated rule, or the reason for an inconclusive verdict (`no-order` or
+   * `inconclusive`).
+   */
   readonly id: string;
   readonly gravity: Gravity;
   readonly line: number;
   readonly text: string;
-  /** Earlier lines that this one contradicts. */
+  /** The earlier trace lines that the problem's line contradicts. */
   readonly because: readonly number[];
-  /** Where these lines are. */
+  /** The trace that contains `line` and the lines in `because`. */
   readonly trace: Trace;
 }
 
-/** All problems of the trace, by line. Whoever looks for problems only must not take an inconclusive trace for one that conforms. */
+/**
+ * Returns all problems of a trace, sorted by line. An inconclusive trace always has at least one,
+ * so tools that show only problems do not present it as a pass.
+ */
 export function problemsOf(result: CheckResult): Problem[] {
-  const found = result.findings.map((finding): Problem => ({
+  const findingProblems = result.findings.map((finding): Problem => ({
     id: finding.rule,
     gravity: finding.unresolved === true ? 1 : gravityOf(finding.severity),
     line: finding.line,
@@ -33,7 +42,7 @@ export function problemsOf(result: CheckResult): Problem[] {
     because: finding.because,
     trace: linesOf(result, finding),
   }));
-  return [...found, ...noVerdict(result)].sort((one, other) => one.line - other.line);
+  return [...findingProblems, ...inconclusiveProblems(result)].sort((a, b) => a.line - b.line);
 }
 
 /** Returns the place in the user's files at which to show the problem. */
@@ -49,7 +58,10 @@ const headerProblem = ({ trace }: CheckResult, text: string): Problem => ({
   trace,
 });
 
-/** Locates a gap at the event that it concerns, or else at the header. */
+/**
+ * Converts an evidence gap to a problem located at the event that it concerns, or else at the
+ * header.
+ */
 function gapProblem(gap: EvidenceGap, result: CheckResult): Problem {
   const { explanation, unexplained, clocks } = result;
   const text = noteText(describeGap(gap, result));
@@ -67,7 +79,7 @@ function gapProblem(gap: EvidenceGap, result: CheckResult): Problem {
 }
 
 /** Returns the reasons for an `inconclusive` verdict that are not findings. */
-function noVerdict(result: CheckResult): Problem[] {
+function inconclusiveProblems(result: CheckResult): Problem[] {
   const { verdict, first, evidence } = result;
   if (verdict !== 'inconclusive') return [];
   const gaps = evidence?.gaps ?? [];
@@ -75,14 +87,14 @@ function noVerdict(result: CheckResult): Problem[] {
   return gaps.slice(0, MAX_ROWS).map((gap) => gapProblem(gap, result));
 }
 
-/** A warning of a trace as an error. */
+/** A trace warning that `--strict` has turned into an error. */
 export interface Refusal {
   readonly place: Required<Place>;
   readonly code: string;
   readonly message: string;
 }
 
-/** Why --strict refuses the trace. */
+/** Returns one `--strict` error for each warning of the trace. */
 export const refusalsOf = ({ file, warnings }: Trace): Refusal[] =>
   warnings.map((warning) => ({
     place: { file: warning.file ?? file, line: warning.line },
@@ -90,7 +102,7 @@ export const refusalsOf = ({ file, warnings }: Trace): Refusal[] =>
     message: `${warning.message} (an error under --strict)`,
   }));
 
-/** The same as JSON: one object for the trace, where the first of them is. */
+/** Returns the JSON verdict for a trace that `--strict` rejects, located at its first warning. */
 export function refusalJson(trace: Trace): object {
   const [{ place, code, message }] = refusalsOf(trace) as [Refusal, ...Refusal[]];
   return {

@@ -5,8 +5,8 @@ import { ruleEntries } from '../../corpus/rule-entries.js';
 import type { Trace } from '../../trace/trace.js';
 import { checkJson, describeCheck } from './check.js';
 
-/** The log of a rule's example, with a place in the source on every line. */
-function logged(
+/** Returns a rule's example trace with a source location (`loc`) on every event. */
+function traceWithLocations(
   id: string,
   locOf: (line: number) => string = (line) => `acceptor.go:${line + 100}`,
 ): Trace {
@@ -16,60 +16,67 @@ function logged(
     header,
     headerLine: 1,
     warnings: [],
-    events: events.map((event, at) => ({ line: at + 2, event: { ...event, loc: locOf(at + 2) } })),
+    events: events.map((event, index) => ({
+      line: index + 2,
+      event: { ...event, loc: locOf(index + 2) },
+    })),
   };
 }
 
-const forgetful = check(logged('rule-promise-reports-highest-vote-broken'));
-// What a2 said: a promise in line 4, a vote in line 7, and in line 9 a promise that does not know of it.
-const text = describeCheck(forgetful);
+const forgottenVoteResult = check(traceWithLocations('rule-promise-reports-highest-vote-broken'));
+// Acceptor a2 promises in line 4, votes in line 7, and omits that vote from its promise in line 9.
+const reportLines = describeCheck(forgottenVoteResult);
 
-describe('the text of a finding', () => {
-  it('says what the lines that it contradicts say, and which places in the source logged them', () => {
-    expect(text).toContain('    see       line 7: a2 accepted 1 "x" (acceptor.go:107)');
-    expect(text).toContain('    logged    acceptor.go:109');
+describe('text report of a finding', () => {
+  it('shows the contradicted events and the source locations that logged them', () => {
+    expect(reportLines).toContain('    see       line 7: a2 accepted 1 "x" (acceptor.go:107)');
+    expect(reportLines).toContain('    logged    acceptor.go:109');
   });
 
-  it('says what the node did before, each line once', () => {
-    expect(text).toContain('    before    line 4: a2 promise 1, no vote (acceptor.go:104)');
-    expect(text.filter((line) => line.includes('line 7: '))).toHaveLength(1);
+  it("shows the node's preceding events without repeating a line", () => {
+    expect(reportLines).toContain('    before    line 4: a2 promise 1, no vote (acceptor.go:104)');
+    expect(reportLines.filter((line) => line.includes('line 7: '))).toHaveLength(1);
   });
 
-  it('says nothing of lines that were not kept', () => {
-    const { trace } = forgetful;
-    const lines = describeCheck({ ...forgetful, trace: { ...trace, events: [] } });
+  it('shows only the line number of an event that was not retained', () => {
+    const { trace } = forgottenVoteResult;
+    const lines = describeCheck({ ...forgottenVoteResult, trace: { ...trace, events: [] } });
     expect(lines).toContain('    see       line 7');
     expect(lines.join('\n')).not.toContain('before');
   });
 
-  it('lists twelve lines, and how many more there are', () => {
-    const [finding] = forgetful.findings;
-    const many: CheckResult = {
-      ...forgetful,
-      findings: [{ ...finding!, because: Array.from({ length: 40 }, (_, at) => at + 100) }],
+  it('lists 12 related lines and counts the rest', () => {
+    const [finding] = forgottenVoteResult.findings;
+    const manyRelatedLines: CheckResult = {
+      ...forgottenVoteResult,
+      findings: [{ ...finding!, because: Array.from({ length: 40 }, (_, index) => index + 100) }],
     };
-    expect(describeCheck(many).filter((line) => line.startsWith('    see '))).toHaveLength(13);
-    expect(describeCheck(many)).toContain('    see       28 more lines, up to line 139');
-  });
-
-  it('is narrow where it must be, but for the first lines', () => {
-    const narrow = describeCheck(forgetful, { width: 50 });
-    expect(narrow.slice(0, 2)).toEqual(text.slice(0, 2));
-    for (const line of narrow.slice(2)) expect(line.length).toBeLessThanOrEqual(50);
-    expect(narrow.slice(2).join(' ').replace(/ +/g, ' ')).toBe(
-      text.slice(2).join(' ').replace(/ +/g, ' '),
+    expect(
+      describeCheck(manyRelatedLines).filter((line) => line.startsWith('    see ')),
+    ).toHaveLength(13);
+    expect(describeCheck(manyRelatedLines)).toContain(
+      '    see       28 more lines, up to line 139',
     );
   });
 
-  it('has nothing that a terminal would obey, whatever is in the log', () => {
-    const evil = '\u001b[2J\u202e';
-    const trace = logged('rule-promise-kept-broken', () => evil);
-    const renamed = JSON.parse(
+  it('wraps to the given width, except for heading lines', () => {
+    const wrappedLines = describeCheck(forgottenVoteResult, { width: 50 });
+    expect(wrappedLines.slice(0, 2)).toEqual(reportLines.slice(0, 2));
+    for (const line of wrappedLines.slice(2)) expect(line.length).toBeLessThanOrEqual(50);
+    expect(wrappedLines.slice(2).join(' ').replace(/ +/g, ' ')).toBe(
+      reportLines.slice(2).join(' ').replace(/ +/g, ' '),
+    );
+  });
+
+  it('escapes terminal control characters that come from the trace', () => {
+    const controlCharacters = '\u001b[2J\u202e';
+    const trace = traceWithLocations('rule-promise-kept-broken', () => controlCharacters);
+    const hostileTrace = JSON.parse(
       JSON.stringify(trace)
-        .replaceAll('"a2"', JSON.stringify(`a2${evil}`))
-        .replaceAll('"x"', JSON.stringify(`x${evil}`)),
+        .replaceAll('"a2"', JSON.stringify(`a2${controlCharacters}`))
+        .replaceAll('"x"', JSON.stringify(`x${controlCharacters}`)),
     ) as Trace;
-    const lines = describeCheck(check({ ...renamed, file: `${evil}.ndjson` }));
+    const lines = describeCheck(check({ ...hostileTrace, file: `${controlCharacters}.ndjson` }));
     expect(lines.length).toBeGreaterThan(8);
     expect(lines.join('')).toContain('\\u001b');
     // eslint-disable-next-line no-control-regex -- these are what must not get through
@@ -77,8 +84,8 @@ describe('the text of a finding', () => {
   });
 });
 
-describe('JSON of a finding', () => {
-  const { findings } = checkJson(forgetful) as {
+describe('JSON report of a finding', () => {
+  const { findings } = checkJson(forgottenVoteResult) as {
     findings: {
       line: number;
       loc?: string;
@@ -87,7 +94,7 @@ describe('JSON of a finding', () => {
     }[];
   };
 
-  it('has its place in the source, and for each line that it contradicts what it says and its place', () => {
+  it('includes its source location, and the text and source location of each contradicted line', () => {
     expect(findings[0]).toMatchObject({
       line: 9,
       loc: 'acceptor.go:109',
@@ -96,12 +103,14 @@ describe('JSON of a finding', () => {
     });
   });
 
-  it('has none where none was logged', () => {
-    const { trace } = forgetful;
-    const without = trace.events.map(({ line, event: { loc: _, ...event } }) => ({
+  it('omits `loc` if the trace has no source locations', () => {
+    const { trace } = forgottenVoteResult;
+    const eventsWithoutLoc = trace.events.map(({ line, event: { loc: _, ...event } }) => ({
       line,
       event: event,
     }));
-    expect(JSON.stringify(checkJson(check({ ...trace, events: without })))).not.toContain('"loc"');
+    expect(JSON.stringify(checkJson(check({ ...trace, events: eventsWithoutLoc })))).not.toContain(
+      '"loc"',
+    );
   });
 });

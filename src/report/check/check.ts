@@ -1,6 +1,5 @@
 /**
- * What a check says: as text for people, and in the stable JSON shape (see spec/json.md). What stands beside a verdict is in
- * check-problems.ts; what leads to a finding is chosen in scene.ts, with the lines around it (neighbours.ts) and what nodes had then (moments.ts).
+ * Formats the result of checking a trace, as text and in the stable JSON format of spec/json.md.
  */
 import { gravityOf, ruleNamed } from '../../../model/rules/rules.js';
 import type { CheckResult } from '../../check/pipeline.js';
@@ -19,15 +18,15 @@ import { describeEvidence } from './evidence-text.js';
 import { lineText, shownPlace, waitText } from './places.js';
 import { defuseCommands, wrap } from '../text/text.js';
 
-/** Where the trace is, and its id. */
+/** Returns the title of a trace's report: its location, the number of further files, and its ID. */
 export function titleOf({ trace, evidence }: CheckResult): string {
-  const others = Math.max(filesOf(trace), evidence?.files.length ?? 0) - 1;
-  const files = others > 0 ? ` and ${plural(others, 'more file')}` : '';
+  const otherFileCount = Math.max(countFiles(trace), evidence?.files.length ?? 0) - 1;
+  const files = otherFileCount > 0 ? ` and ${plural(otherFileCount, 'more file')}` : '';
   const id = trace.header.id === undefined ? '' : ` (${trace.header.id})`;
   return `${shownPlace(trace, trace.headerLine)}${files}${id}`;
 }
 
-const filesOf = ({ places = [] }: CheckResult['trace']): number =>
+const countFiles = ({ places = [] }: CheckResult['trace']): number =>
   new Set(places.map(({ file }) => file)).size;
 
 /** Returns the sentence that follows the verdict on a report's first line. */
@@ -44,119 +43,138 @@ export function statementOf(result: CheckResult): string {
       ? 'the trace exercises no safety rule, so nothing was checked'
       : describeGap(gap, result).text;
   }
-  const where = violationText(result, first);
-  const costly = costlyIn(result);
+  const firstViolation = describeViolation(result, first);
+  const impactFinding = costlyIn(result);
   switch (verdict) {
     case 'unsafe':
       if (result.changes === true)
-        return `${hasConsensusFinding(result) ? brokenText(result) : where}. ${LOOKS_LIKE_REGISTER}`;
-      if (hasConsensusFinding(result)) return brokenText(result);
-      return costly === undefined || costly.line === first.line
-        ? `${where}, and ${costText(result)}`
-        : `${where}; ${lineText(linesOf(result, costly), costly.line)} breaks ${costly.rule}, and ${costText(result)}`;
+        return `${hasConsensusFinding(result) ? describeConsensusViolation(result) : firstViolation}. ${REGISTER_HINT}`;
+      if (hasConsensusFinding(result)) return describeConsensusViolation(result);
+      return impactFinding === undefined || impactFinding.line === first.line
+        ? `${firstViolation}, and ${costText(result)}`
+        : `${firstViolation}; ${lineText(linesOf(result, impactFinding), impactFinding.line)} breaks ${impactFinding.rule}, and ${costText(result)}`;
     case 'deviates':
-      if (result.whole !== undefined) return `${where}; no run breaks agreement because of it`;
-      return `${where}; no run within the stated bounds ${result.register === true ? 'loses an update' : 'breaks agreement'} because of it`;
+      if (result.whole !== undefined)
+        return `${firstViolation}; no run breaks agreement because of it`;
+      return `${firstViolation}; no run within the stated bounds ${result.register === true ? 'loses an update' : 'breaks agreement'} because of it`;
     case 'inconclusive':
       return isImpactUnknown(result) || (result.evidence?.gaps.length ?? 0) === 0
-        ? `${where}; whether that can cost agreement is not known`
-        : `${where}, and the evidence is insufficient to rule out other violations`;
+        ? `${firstViolation}; whether that can cost agreement is not known`
+        : `${firstViolation}, and the evidence is insufficient to rule out other violations`;
   }
 }
 
-const LOOKS_LIKE_REGISTER =
+const REGISTER_HINT =
   'The trace would be valid for a register, whose value may change: if it is one, declare "profile": "register" in the header';
 
 const isImpactUnknown = ({ consequence, whole }: CheckResult): boolean =>
   (consequence?.consequence ?? whole?.cost)?.kind === 'unknown';
 
-function violationText(result: CheckResult, finding: Finding): string {
+function describeViolation(result: CheckResult, finding: Finding): string {
   const { line, rule, slot, unresolved } = finding;
   const verb = unresolved === true ? 'probably breaks' : 'breaks';
   return `${lineText(linesOf(result, finding), line)} ${verb} ${rule}${slot === undefined ? '' : ` in slot ${slot}`}`;
 }
 
-/** The worst comes first, and what led to it after it. */
-function brokenText(result: CheckResult): string {
+/**
+ * Describes a consensus violation (agreement, if there is one), followed by the first violation if
+ * that is on another line.
+ */
+function describeConsensusViolation(result: CheckResult): string {
   const { findings, first } = result;
-  const broken = findings.filter(({ severity }) => severity === 'consensus');
-  const worst = broken.find(({ rule }) => rule === 'agreement') ?? broken[0]!;
-  const isFirst = first === undefined || first.line === worst.line;
-  return `${violationText(result, worst)}; ${lossText(result, worst.rule)} in this very log${isFirst ? '' : `, and ${violationText(result, first)} before`}`;
+  const consensusFindings = findings.filter(({ severity }) => severity === 'consensus');
+  const mainFinding =
+    consensusFindings.find(({ rule }) => rule === 'agreement') ?? consensusFindings[0]!;
+  const isFirst = first === undefined || first.line === mainFinding.line;
+  return `${describeViolation(result, mainFinding)}; ${lossText(result, mainFinding.rule)} in this very log${isFirst ? '' : `, and ${describeViolation(result, first)} before`}`;
 }
 
 const hasConsensusFinding = ({ findings }: CheckResult): boolean =>
   findings.some(({ severity }) => severity === 'consensus');
 
-const GRAVITIES = ['wrong', 'deviation', 'warning'] as const;
+const SEVERITY_LABELS = ['wrong', 'deviation', 'warning'] as const;
 
-/** The word that introduces a finding. */
+/** Returns the severity label that introduces a finding, such as "deviation". */
 export const labelOf = ({ severity, unresolved }: Finding): string =>
-  unresolved === true ? 'probable cause' : GRAVITIES[gravityOf(severity)];
+  unresolved === true ? 'probable cause' : SEVERITY_LABELS[gravityOf(severity)];
 
 export const UNRESOLVED =
   'the events that it needs may be in a part of the run that was not logged';
 
-/** The rule that is broken, at which node, in which slot. */
+/** Names the violated rule with its node and slot, as in "promise-kept at a1 in slot 3". */
 export const subjectOf = ({ rule, at, slot }: Finding): string =>
   `${rule}${at === undefined ? '' : ` at ${at}`}${slot === undefined ? '' : ` in slot ${slot}`}`;
 
-/** One finding, several lines: where, which rule, expected and got, which lines it contradicts. */
+/**
+ * Returns the report lines of one finding: its location, the rule, the expected and actual
+ * behaviour, and the related trace lines.
+ */
 export function describeFinding(result: CheckResult, finding: Finding): string[] {
   const trace = linesOf(result, finding);
   const { line, blocked, expected, got, because, later = [] } = finding;
-  const wait = result.unexplained.get(line);
+  const waitChain = result.unexplained.get(line);
   const event = eventAt(trace, line);
-  const logged = lineOfLog(event) ?? (event?.loc === undefined ? undefined : showText(event.loc));
+  const logLine = lineOfLog(event) ?? (event?.loc === undefined ? undefined : showText(event.loc));
   return [
     `${shownPlace(trace, line)}: ${labelOf(finding)}: ${subjectOf(finding)}`,
     `    rule      ${ruleNamed(finding.rule).sentence}`,
     ...blocked.map(({ formula, numbers }) => `    false     ${formula}   [${numbers}]`),
     `    expected  ${expected}`,
     `    got       ${got}`,
-    ...(logged === undefined ? [] : [`    logged    ${logged}`]),
-    ...because.slice(0, MAX_SEEN).map((earlier) => `    see       ${saidIn(trace, earlier)}`),
-    ...(because.length > MAX_SEEN
+    ...(logLine === undefined ? [] : [`    logged    ${logLine}`]),
+    ...because
+      .slice(0, MAX_RELATED_LINES)
+      .map((earlierEntry) => `    see       ${describeTraceLine(trace, earlierEntry)}`),
+    ...(because.length > MAX_RELATED_LINES
       ? [
-          `    see       ${plural(because.length - MAX_SEEN, 'more line')}, up to ${lineText(trace, because.at(-1)!)}`,
+          `    see       ${plural(because.length - MAX_RELATED_LINES, 'more line')}, up to ${lineText(trace, because.at(-1)!)}`,
         ]
       : []),
-    ...later.slice(0, MAX_SEEN).map((after) => `    too late  ${saidIn(trace, after)}`),
-    ...contextOf(trace, finding, MAX_CONTEXT).map(
-      (earlier) => `    before    ${saidIn(trace, earlier.line)}`,
+    ...later
+      .slice(0, MAX_RELATED_LINES)
+      .map((laterLine) => `    too late  ${describeTraceLine(trace, laterLine)}`),
+    ...contextOf(trace, finding, MAX_CONTEXT_EVENTS).map(
+      (earlierEntry) => `    before    ${describeTraceLine(trace, earlierEntry.line)}`,
     ),
-    ...(wait === undefined ? [] : [`    order     ${waitText(wait)}`]),
+    ...(waitChain === undefined ? [] : [`    order     ${waitText(waitChain)}`]),
     ...(finding.unresolved === true ? [`    unproven  ${UNRESOLVED}`] : []),
   ].map(printable);
 }
 
-/** The same without the place, for those who show it themselves. */
+/**
+ * Returns a finding's details without the heading line, for formats that show the location
+ * separately.
+ */
 export const explanationOf = (result: CheckResult, finding: Finding): string =>
   describeFinding(result, finding)
     .slice(1)
     .map((line) => line.trim())
     .join('\n');
 
-/** Lines that a finding contradicts, and what its node did before it: so many are told. */
-const MAX_SEEN = 12;
-const MAX_CONTEXT = 3;
+/** The maximum number of contradicted trace lines that a finding lists. */
+const MAX_RELATED_LINES = 12;
+/** The maximum number of the node's preceding events that a finding lists. */
+const MAX_CONTEXT_EVENTS = 3;
 
-/** A line, and what it says. */
-function saidIn(trace: CheckResult['trace'], line: number): string {
+/** Returns the location of a trace line, followed by its event if the event was retained. */
+function describeTraceLine(trace: CheckResult['trace'], line: number): string {
   const event = eventAt(trace, line);
-  const logged = lineOfLog(event);
-  return `${lineText(trace, line)}${event === undefined ? '' : `: ${logged === undefined ? describeLogged(event) : `${describeEvent(event)}, from: ${logged}`}`}`;
+  const logLine = lineOfLog(event);
+  return `${lineText(trace, line)}${event === undefined ? '' : `: ${logLine === undefined ? describeLogged(event) : `${describeEvent(event)}, from: ${logLine}`}`}`;
 }
 
 export interface CheckTextOptions {
-  /** List rules that were not exercised, even where the verdict is `conforms`. */
+  /** Lists the rules that were not exercised, even if the verdict is `conforms`. */
   readonly verbose?: boolean;
   readonly paint?: (verdict: CheckResult['verdict']) => string;
-  /** Columns for what is below the first line of a trace or finding; these stay whole, for programs. Default: no limit. */
+  /**
+   * The column at which indented lines wrap; unlimited by default. Heading lines never wrap, so
+   * that tools can parse them.
+   */
   readonly width?: number;
 }
 
-/** The whole report of one trace, as lines. */
+/** Returns the complete text report of one trace, as lines. */
 export function describeCheck(result: CheckResult, options: CheckTextOptions = {}): string[] {
   const { verdict, findings } = result;
   const paint = options.paint ?? ((text: string): string => text);
@@ -177,12 +195,18 @@ export function describeCheck(result: CheckResult, options: CheckTextOptions = {
   ].map(defuseCommands);
 }
 
-/** Lines alone name places in a file; where there are several files, both. */
+/**
+ * Returns a line's location for JSON output. The file is included only if the trace has per-line
+ * locations.
+ */
 const lineJson = (trace: CheckResult['trace'], line: number): { line: number; file?: string } =>
   trace.places === undefined ? { line } : placeIn(trace, line);
 
-/** What a line says, and which place in the source logged it. */
-function loggedJson(trace: CheckResult['trace'], line: number): object {
+/**
+ * Returns a trace line for JSON output: its location, its event, and the source location that
+ * logged it.
+ */
+function traceLineJson(trace: CheckResult['trace'], line: number): object {
   const event = eventAt(trace, line);
   return {
     ...lineJson(trace, line),
@@ -193,7 +217,7 @@ function loggedJson(trace: CheckResult['trace'], line: number): object {
 
 function findingJson(result: CheckResult, finding: Finding): object {
   const trace = linesOf(result, finding);
-  const wait = result.unexplained.get(finding.line);
+  const waitChain = result.unexplained.get(finding.line);
   const loc = eventAt(trace, finding.line)?.loc;
   return {
     ...finding,
@@ -207,16 +231,18 @@ function findingJson(result: CheckResult, finding: Finding): object {
         trace.places === undefined ? line : placeIn(trace, line),
       ),
     }),
-    see: finding.because.map((line) => loggedJson(trace, line)),
-    ...(wait && { waits: wait }),
+    see: finding.because.map((line) => traceLineJson(trace, line)),
+    ...(waitChain && { waits: waitChain }),
   };
 }
 
-/** Which trace, whatever its file is called, and who judged it. */
+/**
+ * Identifies a checked trace by content hash, together with the checker that produced the verdict.
+ */
 export interface Identity {
   readonly checker: string;
   readonly sha256: string;
-  /** Of logs of single nodes: the traces that were put together, by hash. */
+  /** The per-node traces that were merged into this trace, each with its hash. */
   readonly parts?: readonly {
     readonly file: string;
     readonly line: number;
@@ -226,13 +252,13 @@ export interface Identity {
 
 export function checkJson(result: CheckResult, identity?: Identity): object {
   const { trace, verdict, first, findings, exercised, notTested, lost } = result;
-  const told = costlyIn(result);
+  const impactFinding = costlyIn(result);
   return {
     format: 'paxcheck-verdict',
     version: 1,
     ...identity,
     ...placeIn(trace, trace.headerLine),
-    ...(filesOf(trace) > 1 && {
+    ...(countFiles(trace) > 1 && {
       files: [...new Set(trace.places!.map(({ file }) => file))].sort(),
     }),
     ...(trace.header.id !== undefined && { id: trace.header.id }),
@@ -242,8 +268,12 @@ export function checkJson(result: CheckResult, identity?: Identity): object {
     events: result.events,
     ...(first !== undefined && { first: { ...lineJson(trace, first.line), rule: first.rule } }),
     findings: findings.map((finding) => findingJson(result, finding)),
-    ...(told !== undefined && {
-      consequence: { ...lineJson(trace, told.line), rule: told.rule, ...costJson(result) },
+    ...(impactFinding !== undefined && {
+      consequence: {
+        ...lineJson(trace, impactFinding.line),
+        rule: impactFinding.rule,
+        ...costJson(result),
+      },
     }),
     exercised,
     notTested,

@@ -1,4 +1,4 @@
-/** What a broken rule can cost, in words and as JSON. */
+/** Formats the safety impact of a rule violation, as text and as JSON. */
 import type { CheckResult } from '../../check/pipeline.js';
 import type { Consequence } from '../../check/diagnosis/cost.js';
 import type { Finding } from '../../check/rules/finding.js';
@@ -17,17 +17,20 @@ export const boundsOf = ({
 }): string =>
   `${plural(acceptors, 'acceptor')}, ${plural(ballots, 'ballot')}, ${plural(values, 'value')}`;
 
-/** The finding whose cost is told. */
+/** Returns the finding whose safety impact was analysed, if any. */
 export const costlyIn = ({ consequence, whole }: CheckResult): Finding | undefined =>
   (consequence ?? whole)?.finding;
 
-/** The lines below a finding, if it is the one whose cost is told. */
+/**
+ * Returns the safety impact lines to print below a finding, or none if the impact belongs to
+ * another finding.
+ */
 export function describeCost({ consequence, whole }: CheckResult, finding: Finding): string[] {
-  if (finding === consequence?.finding) return describeConsequence(consequence.consequence);
+  if (finding === consequence?.finding) return describeSingleDecreeImpact(consequence.consequence);
   return finding === whole?.finding ? describeWholeCost(whole.cost) : [];
 }
 
-function describeConsequence(consequence: Consequence): string[] {
+function describeSingleDecreeImpact(consequence: Consequence): string[] {
   switch (consequence.kind) {
     case 'none':
       return [
@@ -37,11 +40,11 @@ function describeConsequence(consequence: Consequence): string[] {
       return [`    cost      not known: ${consequence.reason}`];
     case 'disagreement': {
       const { breaks, run, protocol, names, bounds } = consequence;
-      const end = breaks === 'agreement' ? 'two values' : 'a value that nobody put forward';
+      const outcome = breaks === 'agreement' ? 'two values' : 'a value that nobody put forward';
       if (run.transitions.length === 0)
         return ['    cost      two values are chosen or decided already'];
       return [
-        `    cost      ${breaks}: with everybody correct from here on, ${plural(run.transitions.length, 'more action')} ${run.transitions.length === 1 ? 'chooses' : 'choose'} ${end} (${boundsOf(bounds)}):`,
+        `    cost      ${breaks}: with everybody correct from here on, ${plural(run.transitions.length, 'more action')} ${run.transitions.length === 1 ? 'chooses' : 'choose'} ${outcome} (${boundsOf(bounds)}):`,
         ...describeRun(protocol, run, names).map((line) => `      ${line}`),
       ];
     }
@@ -50,12 +53,12 @@ function describeConsequence(consequence: Consequence): string[] {
 
 export const costJson = ({ consequence, whole }: CheckResult): object =>
   consequence !== undefined
-    ? consequenceJson(consequence.consequence)
+    ? singleDecreeImpactJson(consequence.consequence)
     : whole === undefined
       ? {}
       : wholeCostJson(whole.cost);
 
-function consequenceJson(consequence: Consequence): object {
+function singleDecreeImpactJson(consequence: Consequence): object {
   if (consequence.kind !== 'disagreement') return consequence;
   const { kind, breaks, bounds, run, protocol, names } = consequence;
   return {

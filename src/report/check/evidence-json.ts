@@ -5,16 +5,16 @@ import { coverageText, describeAssumption, describeBlindSpots, describeGap } fro
 import { linesOf } from './neighbours.js';
 import { inputPlace } from './places.js';
 
-const blindSpotJson = (spot: BlindSpot, result: CheckResult): object => ({
-  ...spot,
-  ...describeBlindSpots([spot], result),
+const blindSpotJson = (blindSpot: BlindSpot, result: CheckResult): object => ({
+  ...blindSpot,
+  ...describeBlindSpots([blindSpot], result),
 });
 
 const gapJson = (gap: EvidenceGap, result: CheckResult): object => ({
   ...gap,
   ...(gap.kind === 'unresolved' && {
     ...inputPlace(linesOf(result, gap), gap.line),
-    blindSpots: gap.blindSpots.map((spot) => blindSpotJson(spot, result)),
+    blindSpots: gap.blindSpots.map((blindSpot) => blindSpotJson(blindSpot, result)),
   }),
   ...describeGap(gap, result),
 });
@@ -22,7 +22,7 @@ const gapJson = (gap: EvidenceGap, result: CheckResult): object => ({
 export const evidenceJson = (evidence: Evidence, result: CheckResult): object => ({
   ...evidence,
   checked: coverageText(result),
-  blindSpots: evidence.blindSpots.map((spot) => blindSpotJson(spot, result)),
+  blindSpots: evidence.blindSpots.map((blindSpot) => blindSpotJson(blindSpot, result)),
   assumptions: evidence.assumptions.map((assumption) => ({
     ...assumption,
     ...describeAssumption(assumption, result),

@@ -12,31 +12,40 @@ import {
 } from './evidence.js';
 
 export interface EvidenceRow extends Note {
-  /** `gap`: prevents a pass. `unseen`: a blind spot, which only limits what a pass means. */
+  /**
+   * The row's heading. A `gap` prevents a pass, whereas `unseen` marks a blind spot that only
+   * limits what a pass means.
+   */
   readonly label:
     'read' | 'checked' | 'gap' | 'assumed' | 'unseen' | 'untested' | 'skipped' | 'note';
 }
 
-/** The most files, gaps or assumptions that a report lists. JSON output has all of them. */
+/**
+ * The maximum number of files, gaps or assumptions that a report lists. JSON output has all of
+ * them.
+ */
 export const MAX_ROWS = 20;
 
 /** Labels the notes, and replaces those beyond `MAX_ROWS` with their count. */
 export function labelled(label: EvidenceRow['label'], notes: readonly Note[]): EvidenceRow[] {
-  const omitted = notes.length - MAX_ROWS;
+  const omittedCount = notes.length - MAX_ROWS;
   return [
     ...notes.slice(0, MAX_ROWS).map((note) => ({ label, ...note })),
-    ...(omitted > 0 ? [{ label, text: `${omitted} more; --format json lists all` }] : []),
+    ...(omittedCount > 0 ? [{ label, text: `${omittedCount} more; --format json lists all` }] : []),
   ];
 }
 
 export const filesText = (files: readonly string[]): string =>
   `${plural(files.length, 'file')}${files.length === 0 ? '' : `: ${listText(files, MAX_ROWS)}`}`;
 
-/** Returns the gaps, assumptions and blind spots. A remedy appears only with the first that it closes. */
+/**
+ * Returns rows for the gaps, assumptions and blind spots. A remedy that several rows share appears
+ * only in the first.
+ */
 export function limitRows(result: CheckResult): EvidenceRow[] {
   const { gaps = [], assumptions = [], blindSpots = [] } = result.evidence ?? {};
   const gapNotes = gaps.map((gap) => describeGap(gap, result));
-  const unseen = blindSpotNotes(blindSpots, result).filter(
+  const blindSpotRows = blindSpotNotes(blindSpots, result).filter(
     ({ text }) => !gapNotes.some((gap) => gap.text.includes(text)),
   );
   const rows = [
@@ -45,7 +54,7 @@ export function limitRows(result: CheckResult): EvidenceRow[] {
       'assumed',
       assumptions.map((assumption) => describeAssumption(assumption, result)),
     ),
-    ...labelled('unseen', unseen),
+    ...labelled('unseen', blindSpotRows),
   ];
   return rows.map((row, index) =>
     rows.findIndex(({ remedy }) => remedy === row.remedy) === index
@@ -54,23 +63,23 @@ export function limitRows(result: CheckResult): EvidenceRow[] {
   );
 }
 
-/** Returns the files that were read and how much of them was checked. */
+/** Returns rows that name the files that were read and the rule coverage. */
 export function scopeRows(result: CheckResult): EvidenceRow[] {
   const { files = [result.trace.file], map } = result.evidence ?? {};
-  const through = map === undefined ? '' : ` (map "${map}")`;
+  const mapSuffix = map === undefined ? '' : ` (map "${map}")`;
   return [
-    { label: 'read', text: `${filesText(files)}${through}` },
+    { label: 'read', text: `${filesText(files)}${mapSuffix}` },
     { label: 'checked', text: coverageText(result) },
   ];
 }
 
-/** Returns all the evidence, for the formats that have room for it. */
+/** Returns all evidence rows of a result, for formats that do not need to be brief. */
 export function evidenceRows(result: CheckResult): EvidenceRow[] {
-  const untested = result.notTested.map((rule) => untestedRuleText(rule, result));
+  const untestedRules = result.notTested.map((rule) => untestedRuleText(rule, result));
   return [
     ...scopeRows(result),
     ...limitRows(result),
-    ...labelled('untested', untested.length === 0 ? [] : [{ text: untested.join(', ') }]),
+    ...labelled('untested', untestedRules.length === 0 ? [] : [{ text: untestedRules.join(', ') }]),
   ];
 }
 

@@ -5,32 +5,42 @@ import { untestedRuleText } from './evidence.js';
 import type { EvidenceRow } from './evidence-rows.js';
 import { limitRows, scopeRows } from './evidence-rows.js';
 
-const line = (label: string, text: string): string => printable(`    ${label.padEnd(10)}${text}`);
+const formatLabelledLine = (label: string, text: string): string =>
+  printable(`    ${label.padEnd(10)}${text}`);
 
 export const rowLines = ({ label, text, remedy }: EvidenceRow): string[] => [
-  line(label, text),
-  ...(remedy === undefined ? [] : [line('fix', remedy)]),
+  formatLabelledLine(label, text),
+  ...(remedy === undefined ? [] : [formatLabelledLine('fix', remedy)]),
 ];
 
-/** Omits what the report's first line already says: a single file's name, and a pass's coverage. */
-function shownScope(result: CheckResult, verbose: boolean): EvidenceRow[] {
+/**
+ * Returns the scope rows, except those that the report's first line covers: a single file's name,
+ * and the coverage of a pass.
+ */
+function visibleScopeRows(result: CheckResult, verbose: boolean): EvidenceRow[] {
   const { evidence, verdict } = result;
   if (evidence === undefined || evidence.trust === 'harness') return [];
-  const isNamed = evidence.files.length < 2 && evidence.map === undefined;
+  const isFileInTitle = evidence.files.length < 2 && evidence.map === undefined;
   return scopeRows(result).filter(({ label }) =>
-    label === 'read' ? verbose || !isNamed : verdict !== 'conforms',
+    label === 'read' ? verbose || !isFileInTitle : verdict !== 'conforms',
   );
 }
 
-/** A harness sees the whole run, so only what qualifies its verdict is worth a line. */
-function shownLimits(result: CheckResult): EvidenceRow[] {
+/**
+ * Returns the limitation rows. A test harness observes the whole run, so its traces get only the
+ * rows that qualify the verdict.
+ */
+function visibleLimitationRows(result: CheckResult): EvidenceRow[] {
   const rows = limitRows(result);
   if (result.evidence?.trust !== 'harness') return rows;
   if (result.verdict === 'conforms') return rows.filter(({ label }) => label === 'assumed');
   return result.verdict === 'inconclusive' ? rows.filter(({ label }) => label === 'gap') : [];
 }
 
-/** A pass always lists the rules that a fuller log would have exercised; `verbose` lists all. */
+/**
+ * Lists unexercised rules: all of them if `verbose`, and otherwise, for a pass, those that more
+ * logging would have exercised.
+ */
 function untestedLines(result: CheckResult, verbose: boolean): string[] {
   const { verdict, notTested, lacking } = result;
   const rules = verbose ? notTested : verdict === 'conforms' ? lacking.map(({ rule }) => rule) : [];
@@ -45,8 +55,10 @@ export function describeEvidence(
   verbose: boolean,
 ): string[] {
   const lines = [
-    ...shownLimits(result).flatMap((row) => rowLines(row).slice(row.text === statement ? 1 : 0)),
-    ...shownScope(result, verbose).flatMap(rowLines),
+    ...visibleLimitationRows(result).flatMap((row) =>
+      rowLines(row).slice(row.text === statement ? 1 : 0),
+    ),
+    ...visibleScopeRows(result, verbose).flatMap(rowLines),
   ];
   // Without a heading, the lines would appear to belong to the last finding.
   const needsHeading =

@@ -14,7 +14,7 @@ import type { InputSummary } from '../formats/inputs.js';
 import { checkJson, describeCheck, statementOf } from './check.js';
 import { describeAssumption, describeBlindSpots, describeGap } from './evidence.js';
 
-function resultOf(id: string): CheckResult {
+function checkExample(id: string): CheckResult {
   const [header, ...events] = ruleEntries().find((entry) => entry.id === id)!.lines;
   return check({
     file: 'run.ndjson',
@@ -25,8 +25,8 @@ function resultOf(id: string): CheckResult {
   });
 }
 
-const pass: CheckResult = { ...resultOf('rule-promise-kept-kept'), lacking: [] };
-const unsafe = resultOf('rule-promise-reports-highest-vote-broken');
+const passingResult: CheckResult = { ...checkExample('rule-promise-kept-kept'), lacking: [] };
+const unsafeResult = checkExample('rule-promise-reports-highest-vote-broken');
 
 const withEvidence = (result: CheckResult, evidence: Partial<Evidence>): CheckResult => ({
   ...result,
@@ -40,10 +40,10 @@ const withEvidence = (result: CheckResult, evidence: Partial<Evidence>): CheckRe
   },
 });
 
-const inconclusive = (evidence: Partial<Evidence>): CheckResult =>
-  withEvidence({ ...pass, verdict: 'inconclusive' }, evidence);
+const inconclusiveResult = (evidence: Partial<Evidence>): CheckResult =>
+  withEvidence({ ...passingResult, verdict: 'inconclusive' }, evidence);
 
-const unresolved = (...blindSpots: BlindSpot[]): EvidenceGap => ({
+const unresolvedGap = (...blindSpots: BlindSpot[]): EvidenceGap => ({
   kind: 'unresolved',
   rule: 'vote-has-proposal',
   line: 7,
@@ -57,12 +57,12 @@ const unresolved = (...blindSpots: BlindSpot[]): EvidenceGap => ({
 
 /** An example of every kind. The types make a missing kind a compile error. */
 type Examples<Item extends { kind: string }> = Record<Item['kind'], Item>;
-const absent: BlindSpot = { kind: 'absent-member', node: 'n1' };
+const absentMember: BlindSpot = { kind: 'absent-member', node: 'n1' };
 const BLIND_SPOTS = Object.values({
   'open-start': { kind: 'open-start', node: 'n2', beginning: '40' },
   'open-end': { kind: 'open-end', node: 'n2' },
   gap: { kind: 'gap', node: 'n2', cause: 'join', count: 2 },
-  'absent-member': absent,
+  'absent-member': absentMember,
   'unknown-member': { kind: 'unknown-member' },
   'never-logged': { kind: 'never-logged', eventKind: 'chosen' },
   lossy: { kind: 'lossy' },
@@ -78,7 +78,7 @@ const ASSUMPTIONS = Object.values({
   'map-limit': { kind: 'map-limit', text: 'reports are not logged' },
 } satisfies Examples<Assumption>);
 const GAPS = Object.values({
-  unresolved: unresolved(absent),
+  unresolved: unresolvedGap(absentMember),
   'lost-events': { kind: 'lost-events', count: 3 },
   'unreadable-records': { kind: 'unreadable-records', count: 1, reasons: ['it is truncated'] },
   'never-logged': { kind: 'never-logged', eventKinds: ['chosen'] },
@@ -95,7 +95,7 @@ const GAPS = Object.values({
   'linearizability-limit': { kind: 'linearizability-limit' },
 } satisfies Examples<EvidenceGap>);
 
-const everything = inconclusive({
+const resultWithAllEvidence = inconclusiveResult({
   files: ['n2.log', 'n3.log'],
   map: 'ceph',
   blindSpots: BLIND_SPOTS,
@@ -115,39 +115,42 @@ const INPUTS: InputSummary = {
   notes: [{ file: 'app.log', line: 9, message: 'repeated header', hint: 'give each run an id' }],
 };
 
-function reportsOf(result: CheckResult, inputs = INPUTS, width = Infinity) {
-  const run = (reporter: CheckReporter): string => {
+function renderAllFormats(result: CheckResult, inputs = INPUTS, width = Infinity) {
+  const render = (reporter: CheckReporter): string => {
     reporter.result(result);
     reporter.inputs!(inputs);
     return reporter.end();
   };
-  const printed: string[] = [];
-  run(textReporter({ quiet: false, verbose: true, width }, (text) => printed.push(text)));
+  const printedText: string[] = [];
+  render(textReporter({ quiet: false, verbose: true, width }, (text) => printedText.push(text)));
   const github = githubReporter();
   return {
-    text: printed.join('\n'),
-    junit: run(junitReporter(false)),
-    sarif: run(sarifReporter('1.2.3')),
-    annotations: run(github),
+    text: printedText.join('\n'),
+    junit: render(junitReporter(false)),
+    sarif: render(sarifReporter('1.2.3')),
+    annotations: render(github),
     summary: github.summary(),
-    html: run(htmlReporter('1.2.3')),
+    html: render(htmlReporter('1.2.3')),
   };
 }
 
-describe('the wording', () => {
+describe('evidence wording', () => {
   it('gives every kind a sentence, and every gap and blind spot a remedy', () => {
     const notes = [
-      ...GAPS.map((gap) => describeGap(gap, pass)),
-      ...BLIND_SPOTS.map((spot) => describeBlindSpots([spot], pass)),
+      ...GAPS.map((gap) => describeGap(gap, passingResult)),
+      ...BLIND_SPOTS.map((blindSpot) => describeBlindSpots([blindSpot], passingResult)),
     ];
     expect(notes.filter(({ remedy }) => remedy === undefined)).toEqual([]);
-    const all = [...notes, ...ASSUMPTIONS.map((each) => describeAssumption(each, pass))];
-    expect(JSON.stringify(all)).not.toMatch(/undefined|NaN|\[object| {2}/);
+    const allNotes = [
+      ...notes,
+      ...ASSUMPTIONS.map((assumption) => describeAssumption(assumption, passingResult)),
+    ];
+    expect(JSON.stringify(allNotes)).not.toMatch(/undefined|NaN|\[object| {2}/);
   });
 
   it('asks for an absent log and never advises editing "complete"', () => {
     const lacking = [{ rule: 'accept-has-quorum', kinds: ['promise'] }];
-    for (const report of Object.values(reportsOf({ ...everything, lacking }))) {
+    for (const report of Object.values(renderAllFormats({ ...resultWithAllEvidence, lacking }))) {
       expect(report).toContain('supply the log of n1');
       expect(report).not.toMatch(/("|&quot;)complete/);
     }
@@ -156,10 +159,10 @@ describe('the wording', () => {
 
 describe('the text report', () => {
   it('has one line for a pass with nothing assumed, and names the files if there are several', () => {
-    expect(describeCheck(withEvidence(pass, {}))).toEqual([
+    expect(describeCheck(withEvidence(passingResult, {}))).toEqual([
       'run.ndjson:1 (rule-promise-kept-kept): conforms: no violations; 7 of 25 rules exercised (9 events)',
     ]);
-    expect(describeCheck(withEvidence(pass, { files: ['a', 'b'] })).slice(1)).toEqual([
+    expect(describeCheck(withEvidence(passingResult, { files: ['a', 'b'] })).slice(1)).toEqual([
       '    read      2 files: a and b',
     ]);
   });
@@ -169,14 +172,17 @@ describe('the text report', () => {
       kind: 'open-end',
       node: `n${index}`,
     }));
-    expect(describeCheck(withEvidence(pass, { blindSpots })).slice(1)).toEqual([
+    expect(describeCheck(withEvidence(passingResult, { blindSpots })).slice(1)).toEqual([
       '    unseen    the logs of n0, n1, n2, n3, n4, n5, n6, n7 and 2 more may end early',
       expect.stringMatching(/^ {4}fix {7}copy the logs after the cluster is quiet/),
     ]);
   });
 
   it('opens an inconclusive report with the first gap, and does not repeat it', () => {
-    const result = inconclusive({ gaps: [unresolved(absent)], blindSpots: [absent] });
+    const result = inconclusiveResult({
+      gaps: [unresolvedGap(absentMember)],
+      blindSpots: [absentMember],
+    });
     expect(statementOf(result)).toBe(
       'cannot check vote-has-proposal at line 7 (and 2 more like it), because the accept events that it needs may be missing: the input has no events from n1',
     );
@@ -188,63 +194,75 @@ describe('the text report', () => {
 
   it('adds nothing to a violation that a harness recorded', () => {
     const evidence = { blindSpots: BLIND_SPOTS, assumptions: ASSUMPTIONS };
-    expect(describeCheck(withEvidence(unsafe, { ...evidence, trust: 'harness' }))).toEqual(
-      describeCheck(withEvidence(unsafe, { trust: 'harness' })),
+    expect(describeCheck(withEvidence(unsafeResult, { ...evidence, trust: 'harness' }))).toEqual(
+      describeCheck(withEvidence(unsafeResult, { trust: 'harness' })),
     );
-    expect(describeCheck(withEvidence(unsafe, evidence))).toContain('evidence:');
+    expect(describeCheck(withEvidence(unsafeResult, evidence))).toContain('evidence:');
   });
 });
 
-describe('every format', () => {
-  it.each(Object.entries(reportsOf(everything)))('%s shows all the evidence', (_, report) => {
-    for (const phrase of [
-      '2 files: n2.log and n3.log',
-      '7 of 25 rules exercised',
-      'cannot check vote-has-proposal at line 7',
-      'values of equal size are equal',
-      'the log of n2 may end early',
-      'copy the logs after the cluster is quiet',
-      'one-vote-per-ballot',
-      'n2.log (continues n2.log.1)',
-      'notes.txt: not a trace',
-      'n4.log: no header; it contains events',
-      'app.log: 12 lines without an event',
-      'app.log:9: repeated header',
-    ])
-      expect(report).toContain(phrase);
-  });
+describe('evidence in every report format', () => {
+  it.each(Object.entries(renderAllFormats(resultWithAllEvidence)))(
+    '%s shows all the evidence',
+    (_, report) => {
+      for (const phrase of [
+        '2 files: n2.log and n3.log',
+        '7 of 25 rules exercised',
+        'cannot check vote-has-proposal at line 7',
+        'values of equal size are equal',
+        'the log of n2 may end early',
+        'copy the logs after the cluster is quiet',
+        'one-vote-per-ballot',
+        'n2.log (continues n2.log.1)',
+        'notes.txt: not a trace',
+        'n4.log: no header; it contains events',
+        'app.log: 12 lines without an event',
+        'app.log:9: repeated header',
+      ])
+        expect(report).toContain(phrase);
+    },
+  );
 
   it('shows the assumptions of a pass', () => {
-    const result = withEvidence(pass, { assumptions: [{ kind: 'equal-sizes' }] });
-    for (const report of Object.values(reportsOf(result)))
+    const result = withEvidence(passingResult, { assumptions: [{ kind: 'equal-sizes' }] });
+    for (const report of Object.values(renderAllFormats(result)))
       expect(report).toContain('values of equal size are equal');
   });
 
   it('labels an unresolved finding as a probable cause', () => {
-    const findings = unsafe.findings.map((finding) => ({ ...finding, unresolved: true as const }));
-    const { summary, ...reports } = reportsOf({ ...unsafe, findings, first: findings[0] });
+    const findings = unsafeResult.findings.map((finding) => ({
+      ...finding,
+      unresolved: true as const,
+    }));
+    const { summary, ...reports } = renderAllFormats({
+      ...unsafeResult,
+      findings,
+      first: findings[0],
+    });
     for (const report of Object.values(reports)) expect(report).toContain('probable cause');
     expect(summary).toContain('line 9 probably breaks');
   });
 
   it('raises an alert for each gap and for a skipped file with events', () => {
-    const { annotations, sarif, junit } = reportsOf(inconclusive({ gaps: [unresolved(absent)] }));
+    const { annotations, sarif, junit } = renderAllFormats(
+      inconclusiveResult({ gaps: [unresolvedGap(absentMember)] }),
+    );
     expect(annotations.split('\n').map((line) => line.split('::')[1])).toEqual([
       'warning file=run.ndjson,line=7,title=inconclusive',
       'warning file=n4.log,title=inconclusive',
       'notice title=paxcheck',
     ]);
-    const at = (uri: string, startLine: number): object => ({
+    const locatedAt = (uri: string, startLine: number): object => ({
       locations: [{ physicalLocation: { artifactLocation: { uri }, region: { startLine } } }],
     });
     expect(JSON.parse(sarif)).toMatchObject({
       runs: [
         {
-          results: [at('run.ndjson', 7), at('n4.log', 1)],
+          results: [locatedAt('run.ndjson', 7), locatedAt('n4.log', 1)],
           invocations: [
             {
               executionSuccessful: true,
-              toolExecutionNotifications: [{ level: 'note' }, at('run.ndjson', 1)],
+              toolExecutionNotifications: [{ level: 'note' }, locatedAt('run.ndjson', 1)],
             },
           ],
         },
@@ -253,21 +271,21 @@ describe('every format', () => {
     expect(junit).toContain('tests="2" failures="0" errors="0" skipped="2"');
   });
 
-  it("keeps the user's text inert", () => {
-    const odd = '<b>&amp; [x](y) |\u001b[2J\n::error::x ::error::y ##[error]z';
-    const result = inconclusive({
-      files: [odd, 'b'],
-      map: odd,
-      gaps: [unresolved({ kind: 'absent-member', node: odd })],
-      assumptions: [{ kind: 'map-limit', text: odd }],
+  it('escapes markup, control characters and workflow commands in user-supplied text', () => {
+    const hostileText = '<b>&amp; [x](y) |\u001b[2J\n::error::x ::error::y ##[error]z';
+    const result = inconclusiveResult({
+      files: [hostileText, 'b'],
+      map: hostileText,
+      gaps: [unresolvedGap({ kind: 'absent-member', node: hostileText })],
+      assumptions: [{ kind: 'map-limit', text: hostileText }],
     });
     const inputs: InputSummary = {
-      read: [{ file: odd, as: 'mapped', map: odd }],
-      skipped: [{ file: 'n4.log', reason: odd, hasEvents: true }],
-      notes: [{ file: odd, message: odd, hint: odd }],
+      read: [{ file: hostileText, as: 'mapped', map: hostileText }],
+      skipped: [{ file: 'n4.log', reason: hostileText, hasEvents: true }],
+      notes: [{ file: hostileText, message: hostileText, hint: hostileText }],
     };
     // The narrow width moves each word to the start of a line.
-    const reports = reportsOf(result, inputs, 20);
+    const reports = renderAllFormats(result, inputs, 20);
     for (const report of Object.values(reports)) expect(report).not.toContain('\u001b');
     expect(reports.text).not.toMatch(/^\s*::|##\[/m);
     expect(reports.annotations.split('\n')).toHaveLength(3);
@@ -277,9 +295,9 @@ describe('every format', () => {
   });
 });
 
-describe('JSON', () => {
+describe('evidence in JSON output', () => {
   it('has the structured evidence with its sentences', () => {
-    const { evidence } = checkJson(everything) as { evidence: Evidence };
+    const { evidence } = checkJson(resultWithAllEvidence) as { evidence: Evidence };
     expect(evidence).toMatchObject({
       trust: 'log',
       files: ['n2.log', 'n3.log'],
@@ -291,14 +309,14 @@ describe('JSON', () => {
     expect(evidence.gaps[0]).toMatchObject({
       file: 'run.ndjson',
       line: 7,
-      text: statementOf(everything),
+      text: statementOf(resultWithAllEvidence),
       remedy: 'supply the log of n1',
     });
   });
 
   it('locates a gap of mapped input in the original log file', () => {
-    const { trace } = everything;
-    const mapped = {
+    const { trace } = resultWithAllEvidence;
+    const mappedTrace = {
       ...trace,
       header: { ...trace.header, 'x-mapped': true },
       events: trace.events.map(({ line, event }) => ({
@@ -306,7 +324,9 @@ describe('JSON', () => {
         event: { ...event, loc: `n2.log:${line * 100}` },
       })),
     };
-    const { evidence } = checkJson({ ...everything, trace: mapped }) as { evidence: Evidence };
+    const { evidence } = checkJson({ ...resultWithAllEvidence, trace: mappedTrace }) as {
+      evidence: Evidence;
+    };
     expect(evidence.gaps[0]).toMatchObject({ file: 'n2.log', line: 700 });
   });
 });

@@ -1,4 +1,6 @@
-/** What the nodes had just before and after some lines of a trace, replayed by the judge itself. */
+/**
+ * Replays a trace through the checker to capture the node states before and after selected lines.
+ */
 import { showVote } from '../../../model/words.js';
 import type { Bench } from '../../check/rules/context.js';
 import { benchFor } from '../../check/rules/context.js';
@@ -8,7 +10,7 @@ import type { Trace } from '../../trace/trace.js';
 import { isWhole } from '../../trace/wire/whole.js';
 import { eventAt } from './neighbours.js';
 
-/** In words: by node what it has, and what is chosen. */
+/** A snapshot of the cluster as display text: the state of each node, and the chosen values. */
 export interface Moment {
   readonly nodes: ReadonlyMap<string, string>;
   readonly chosen: string;
@@ -19,27 +21,30 @@ export interface Change {
   readonly after: Moment;
 }
 
-/** By line; lines that are not of an event, or were not kept, are not there. */
+/**
+ * Returns the state change caused by each of the given lines. Lines without a retained event are
+ * omitted.
+ */
 export function changesAt(trace: Trace, lines: readonly number[]): ReadonlyMap<number, Change> {
-  const wanted = new Set(lines.filter((line) => eventAt(trace, line) !== undefined));
+  const eventLines = new Set(lines.filter((line) => eventAt(trace, line) !== undefined));
   const changes = new Map<number, Change>();
-  // The judge of one decision knows no logs that are adopted as a whole.
-  if (wanted.size === 0 || isWhole(trace.header)) return changes;
-  const bench = benchFor(compile(trace));
+  // The single-decree checker cannot replay whole-log traces.
+  if (eventLines.size === 0 || isWhole(trace.header)) return changes;
+  const context = benchFor(compile(trace));
   for (const { event, line } of trace.events) {
-    const before = wanted.has(line) ? momentOf(bench) : null;
-    judge(bench, event, line);
-    if (before !== null) changes.set(line, { before, after: momentOf(bench) });
-    if (changes.size === wanted.size) break;
+    const before = eventLines.has(line) ? takeSnapshot(context) : null;
+    judge(context, event, line);
+    if (before !== null) changes.set(line, { before, after: takeSnapshot(context) });
+    if (changes.size === eventLines.size) break;
   }
   return changes;
 }
 
-function momentOf({ compiled, state }: Bench): Moment {
+function takeSnapshot({ compiled, state }: Bench): Moment {
   const { names, acceptors, header } = compiled;
-  const has = (node: string): string[] => {
+  const describeNode = (node: string): string[] => {
     const acceptor = state.acceptors[acceptors.indexOf(node)];
-    const decided = state.decisionOf(node);
+    const decidedValue = state.decisionOf(node);
     return [
       ...(acceptor === undefined
         ? []
@@ -49,12 +54,12 @@ function momentOf({ compiled, state }: Bench): Moment {
               : `promised ballot ${names.ballot(acceptor.state.promised)}`,
             showVote(acceptor.state.vote, names),
           ]),
-      ...(decided === undefined ? [] : [`decided ${names.value(decided)}`]),
+      ...(decidedValue === undefined ? [] : [`decided ${names.value(decidedValue)}`]),
       ...(state.nodes.downSince.has(node) ? ['down'] : []),
     ];
   };
   const nodes = header.nodes
-    .map(({ id }) => [id, has(id).join(', ')] as const)
+    .map(({ id }) => [id, describeNode(id).join(', ')] as const)
     .filter(([, text]) => text !== '');
   return {
     nodes: new Map(nodes),

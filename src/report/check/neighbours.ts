@@ -1,15 +1,24 @@
-/** The lines of a trace around a finding. Of a log of many decisions only those of wrong slots are kept. */
+/**
+ * Looks up the trace events around a finding. For a replicated log, the checker retains only the
+ * events of slots that have findings.
+ */
 import type { CheckResult } from '../../check/pipeline.js';
 import type { Finding } from '../../check/rules/finding.js';
 import type { Trace, TracedEvent } from '../../trace/trace.js';
 
-/** The trace that has the lines of the finding: its slot's, if it is about one. */
+/**
+ * Returns the trace that contains a finding's lines: the trace of its slot, or else the whole
+ * trace.
+ */
 export const linesOf = (
   { trace, slots }: Pick<CheckResult, 'trace' | 'slots'>,
   { slot }: Pick<Finding, 'slot'>,
 ): Trace => (slot === undefined ? trace : (slots?.get(slot) ?? trace));
 
-/** The index of the first event whose line is not below this one. */
+/**
+ * Returns the index of the first event at or after `line`, or the number of events if there is
+ * none.
+ */
 export function indexOfLine({ events }: Pick<Trace, 'events'>, line: number): number {
   let [low, high] = [0, events.length];
   while (low < high) {
@@ -20,39 +29,47 @@ export function indexOfLine({ events }: Pick<Trace, 'events'>, line: number): nu
   return low;
 }
 
-/** The event of this line; undefined for a header, or where the lines were not kept. */
+/**
+ * Returns the event on a line, or undefined if the line is a header or its event was not retained.
+ */
 export function eventAt(
   trace: Pick<Trace, 'events'>,
   line: number,
 ): TracedEvent['event'] | undefined {
-  const found = trace.events[indexOfLine(trace, line)];
-  return found?.line === line ? found.event : undefined;
+  const entry = trace.events[indexOfLine(trace, line)];
+  return entry?.line === line ? entry.event : undefined;
 }
 
-/** Lines looked at to find what a node did last. */
-const MAX_LOOKED_AT = 20_000;
+/** Limits how far a backward search for a node's latest events goes. */
+const MAX_SCANNED_EVENTS = 20_000;
 
-/** The last events of the node before the line, at most so many, in their order. */
+/** Returns up to `limit` of the node's latest events before `line`, in trace order. */
 export function lastOf(
   trace: Pick<Trace, 'events'>,
   node: string,
   line: number,
-  most: number,
+  limit: number,
 ): TracedEvent[] {
-  const found: TracedEvent[] = [];
+  const nodeEvents: TracedEvent[] = [];
   const end = indexOfLine(trace, line);
-  for (let at = end - 1; at >= 0 && at > end - MAX_LOOKED_AT && found.length < most; at--) {
-    if (trace.events[at]!.event.at === node) found.unshift(trace.events[at]!);
+  for (
+    let index = end - 1;
+    index >= 0 && index > end - MAX_SCANNED_EVENTS && nodeEvents.length < limit;
+    index--
+  ) {
+    if (trace.events[index]!.event.at === node) nodeEvents.unshift(trace.events[index]!);
   }
-  return found;
+  return nodeEvents;
 }
 
-/** What the node of the finding did just before it, besides the lines that the finding names. */
+/**
+ * Returns the latest events of the finding's node, without those that the finding already cites.
+ */
 export const contextOf = (
   trace: Pick<Trace, 'events'>,
   { at, line, because }: Finding,
-  most: number,
+  limit: number,
 ): TracedEvent[] =>
   at === undefined
     ? []
-    : lastOf(trace, at, line, most).filter((event) => !because.includes(event.line));
+    : lastOf(trace, at, line, limit).filter((event) => !because.includes(event.line));

@@ -22,13 +22,16 @@ export const lineText = (trace: Trace, line: number): string =>
 
 /** Returns the file and line that the user should open: for mapped input, in the original log file. */
 export function inputPlace(trace: Trace, line: number): Required<Place> {
-  const original = isMapped(trace) ? /^(.+):(\d+)$/s.exec(eventAt(trace, line)?.loc ?? '') : null;
-  return original === null
+  const locMatch = isMapped(trace) ? /^(.+):(\d+)$/s.exec(eventAt(trace, line)?.loc ?? '') : null;
+  return locMatch === null
     ? placeIn(trace, line)
-    : { file: original[1]!, line: Number(original[2]) };
+    : { file: locMatch[1]!, line: Number(locMatch[2]) };
 }
 
-/** Returns the place that stands for the whole trace. Mapped input has no header, so its first file does. */
+/**
+ * Returns the location that represents the whole trace: its header, or the first file for mapped
+ * input, which has no header.
+ */
 export function headerPlace({ trace, evidence }: CheckResult): Required<Place> {
   const file = isMapped(trace) ? evidence?.files[0] : undefined;
   return file === undefined ? placeIn(trace, trace.headerLine) : { file, line: 1 };

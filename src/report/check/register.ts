@@ -1,10 +1,13 @@
-/** What is said of registers, where one decision would lose agreement. */
+/**
+ * Wording and JSON fields for safety violations that differ between registers and single-decree
+ * consensus.
+ */
 import type { CheckResult } from '../../check/pipeline.js';
 
-/** Of a log of one decision that looks like one. */
+/** The hint for a single-decree trace that would be valid as a register trace. */
 export const LOOKS_LIKE_REGISTER = 'this looks like a register: its value changed after a decision';
 
-/** What a broken rule can cost. */
+/** Describes the safety failure that a rule violation can lead to. */
 export function costText({ consequence, update }: CheckResult): string {
   if (update !== undefined) return `the update of ballot ${update} can be lost`;
   return consequence?.consequence.kind === 'disagreement' &&
@@ -13,7 +16,7 @@ export function costText({ consequence, update }: CheckResult): string {
     : 'this can cost agreement';
 }
 
-/** What has happened. */
+/** Describes a safety failure that the trace itself contains. */
 export const lossText = ({ register, update }: CheckResult, rule: string): string =>
   rule === 'linearizable'
     ? 'clients saw what no register does'

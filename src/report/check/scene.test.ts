@@ -6,12 +6,15 @@ import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { sceneOf } from './scene.js';
 
 const [header] = ruleEntries()[0]!.lines;
-const traceOf = (events: readonly TraceEvent[], more: Partial<TraceHeader> = {}): Trace => ({
+const traceOf = (
+  events: readonly TraceEvent[],
+  headerFields: Partial<TraceHeader> = {},
+): Trace => ({
   file: 'test.ndjson',
-  header: { ...header, ...more },
+  header: { ...header, ...headerFields },
   headerLine: 1,
   warnings: [],
-  events: events.map((event, at) => ({ line: at + 2, event })),
+  events: events.map((event, index) => ({ line: index + 2, event })),
 });
 const findingAt = (line: number, because: readonly number[] = []): Finding => ({
   line,
@@ -24,14 +27,14 @@ const findingAt = (line: number, because: readonly number[] = []): Finding => ({
   got: '',
 });
 
-/** Line -> the lines that it answers, of the lines shown. */
-function answersIn(trace: Trace, finding: Finding): [line: number, answers: number[]][] {
+/** Returns each line of the finding's chart with the lines that it answers. */
+function answeredLines(trace: Trace, finding: Finding): [line: number, answers: number[]][] {
   const { rows } = sceneOf(trace, finding)!;
-  return rows.map(({ line, answers }) => [line, answers.map((above) => rows[above]!.line)]);
+  return rows.map(({ line, answers }) => [line, answers.map((rowIndex) => rows[rowIndex]!.line)]);
 }
 
-describe('the scene of a finding', () => {
-  it('an accept answers the promises of its ballot; with a quorum, only theirs', () => {
+describe('the chart of a finding', () => {
+  it('links an accept to the promises of its ballot, or only to those of its logged quorum', () => {
     const promises = [
       'p1 prepare 2',
       'a1 promise 1',
@@ -40,13 +43,18 @@ describe('the scene of a finding', () => {
       'a3 promise 2',
     ].map(eventOf);
     const accept: TraceEvent = { at: 'p1', kind: 'accept', ballot: 2, value: 'x' };
-    expect(answersIn(traceOf([...promises, accept]), findingAt(7)).at(-1)).toEqual([7, [4, 5, 6]]);
+    expect(answeredLines(traceOf([...promises, accept]), findingAt(7)).at(-1)).toEqual([
+      7,
+      [4, 5, 6],
+    ]);
     expect(
-      answersIn(traceOf([...promises, { ...accept, quorum: ['a1', 'a3'] }]), findingAt(7)).at(-1),
+      answeredLines(traceOf([...promises, { ...accept, quorum: ['a1', 'a3'] }]), findingAt(7)).at(
+        -1,
+      ),
     ).toEqual([7, [4, 6]]);
   });
 
-  it('a vote answers the last accept of its ballot and value, a decision the votes for its value', () => {
+  it('links a vote to the latest accept of its ballot and value, and a decision to the votes for its value', () => {
     const events = [
       'p1 accept 1 x',
       'p2 accept 1 y',
@@ -56,7 +64,7 @@ describe('the scene of a finding', () => {
       'a3 accepted 1 x',
       'l1 decided x',
     ].map(eventOf);
-    expect(answersIn(traceOf(events), findingAt(8, [5, 7]))).toEqual([
+    expect(answeredLines(traceOf(events), findingAt(8, [5, 7]))).toEqual([
       [2, []],
       [5, [2]],
       [7, [2]],
@@ -64,43 +72,43 @@ describe('the scene of a finding', () => {
     ]);
   });
 
-  it('equal ballots are equal however they are written, and those of other owners are others', () => {
+  it('matches equal ballots in different notations, but not ballots of different owners', () => {
     const events: TraceEvent[] = [
       { at: 'p2', kind: 'prepare', ballot: [7, 'p2'] },
       { at: 'p1', kind: 'prepare', ballot: ['7', 'p1'] },
       { at: 'p2', kind: 'prepare', ballot: [7, 'p2'] },
       { at: 'a1', kind: 'promise', ballot: [7, 'p1'], votes: [] },
     ];
-    expect(answersIn(traceOf(events, { ballots: { kind: 'pair' } }), findingAt(5))).toEqual([
+    expect(answeredLines(traceOf(events, { ballots: { kind: 'pair' } }), findingAt(5))).toEqual([
       [3, []],
       [5, [3]],
     ]);
   });
 
-  it('goes by the cause where it was logged', () => {
+  it('follows the `cause` field if the event has one', () => {
     const events: TraceEvent[] = [
       { at: 'p1', kind: 'prepare', ballot: 1, i: 0 },
       { at: 'p1', kind: 'prepare', ballot: 1, i: '1' },
       { at: 'p1', kind: 'prepare', ballot: 1, i: 2 },
       { at: 'a1', kind: 'promise', ballot: 1, votes: [], cause: { at: 'p1', i: 1 } },
     ];
-    expect(answersIn(traceOf(events), findingAt(5)).at(-1)).toEqual([5, [3]]);
+    expect(answeredLines(traceOf(events), findingAt(5)).at(-1)).toEqual([5, [3]]);
   });
 
-  it('is small, however many lines contradict each other, and says how many it has left out', () => {
+  it('limits the number of rows and counts the contradicted lines that it omits', () => {
     const votes = Array.from({ length: 500 }, () => eventOf('a1 accepted 1 x'));
     const { rows, leftOut } = sceneOf(
       traceOf(votes),
       findingAt(
         501,
-        votes.slice(1).map((_, at) => at + 2),
+        votes.slice(1).map((_, index) => index + 2),
       ),
     )!;
     expect(rows.length).toBeLessThanOrEqual(40);
     expect(leftOut).toBe(499 - rows.filter(({ part }) => part === 'core').length);
   });
 
-  it('of a line that is not of an event there is none', () => {
+  it('is null for a line that holds no event', () => {
     expect(sceneOf(traceOf([eventOf('p1 prepare 1')]), findingAt(1))).toBeNull();
     expect(sceneOf(traceOf([]), findingAt(2))).toBeNull();
   });

@@ -1,4 +1,7 @@
-/** What a chart of a finding shows: the lines that contradict each other, what led to them, and what their nodes did last. */
+/**
+ * Selects the events for a finding's sequence chart: the violating event, the events that it
+ * contradicts, the messages that they answer, and the latest events of their nodes.
+ */
 import type { Finding } from '../../check/rules/finding.js';
 import { ballotOrder } from '../../trace/wire/ballots.js';
 import type { Trace, TracedEvent } from '../../trace/trace.js';
@@ -8,118 +11,141 @@ import { indexOfLine, lastOf } from './neighbours.js';
 
 export interface SceneRow extends TracedEvent {
   readonly part: 'wrong' | 'core' | 'context';
-  /** Lines between this row and the one above that are not shown. */
+  /** The number of events omitted between the previous row and this one. */
   readonly hidden: number;
-  /** Rows above that this one answers. */
+  /** The indexes of the earlier rows whose messages this event answers. */
   readonly answers: readonly number[];
 }
 
 export interface Scene {
   readonly lanes: readonly string[];
   readonly rows: readonly SceneRow[];
-  /** Lines of the core that had no room. */
+  /** The number of contradicted lines that the chart does not show. */
   readonly leftOut: number;
 }
 
-const MAX_CORE = 24;
+const MAX_RELATED_LINES = 24;
 const MAX_ROWS = 40;
-/** Of each node concerned. */
-const MAX_CONTEXT = 2;
-/** Lines looked at for the message that a line answers. */
-const MAX_LOOKED_AT = 20_000;
+/** The maximum number of preceding events shown for each node involved. */
+const MAX_CONTEXT_EVENTS = 2;
+/** Limits how far a backward search for the message that an event answers goes. */
+const MAX_SCANNED_EVENTS = 20_000;
 
-/** Null where the line is not one of an event, or the lines were not kept. */
+/** Returns the chart of a finding, or null if its line is not an event or was not retained. */
 export function sceneOf(trace: Trace, { line, because }: Finding): Scene | null {
-  const [wrong, ...core] = [line, ...because.slice(-MAX_CORE)].flatMap(
-    (each) => eventIn(trace, each) ?? [],
+  const [violatingEvent, ...relatedEvents] = [line, ...because.slice(-MAX_RELATED_LINES)].flatMap(
+    (entry) => tracedEventAt(trace, entry) ?? [],
   );
-  if (wrong?.line !== line) return null;
-  const parts = new Map<number, SceneRow['part']>([
-    ...core.map((each) => [each.line, 'core'] as const),
+  if (violatingEvent?.line !== line) return null;
+  const roleByLine = new Map<number, SceneRow['part']>([
+    ...relatedEvents.map((entry) => [entry.line, 'core'] as const),
     [line, 'wrong'],
   ]);
-  const concerned = [...new Set([wrong, ...core].map(({ event }) => event.at))];
-  const isAnswerTo = answersIn(trace.header);
-  const sent = [wrong, ...core].flatMap((each) => answeredBy(trace, each, isAnswerTo));
-  const recent = concerned.flatMap((node) => lastOf(trace, node, line, MAX_CONTEXT));
-  const shown = new Map(
-    [wrong, ...core, ...sent, ...recent].slice(0, MAX_ROWS).map((each) => [each.line, each]),
+  const involvedNodes = [
+    ...new Set([violatingEvent, ...relatedEvents].map(({ event }) => event.at)),
+  ];
+  const isAnswerTo = createAnswerMatcher(trace.header);
+  const answeredMessages = [violatingEvent, ...relatedEvents].flatMap((entry) =>
+    findAnsweredMessages(trace, entry, isAnswerTo),
   );
-  const rows = [...shown.values()].sort((one, other) => one.line - other.line);
-  const drawn = rows.map((row, at): SceneRow => ({
+  const recentEvents = involvedNodes.flatMap((node) =>
+    lastOf(trace, node, line, MAX_CONTEXT_EVENTS),
+  );
+  const eventsByLine = new Map(
+    [violatingEvent, ...relatedEvents, ...answeredMessages, ...recentEvents]
+      .slice(0, MAX_ROWS)
+      .map((entry) => [entry.line, entry]),
+  );
+  const rows = [...eventsByLine.values()].sort((a, b) => a.line - b.line);
+  const chartRows = rows.map((row, index): SceneRow => ({
     ...row,
-    part: parts.get(row.line) ?? 'context',
-    hidden: hiddenBefore(trace, rows, at),
-    answers: answersOf(rows, at, isAnswerTo),
+    part: roleByLine.get(row.line) ?? 'context',
+    hidden: countOmittedBefore(trace, rows, index),
+    answers: findAnsweredRows(rows, index, isAnswerTo),
   }));
   const nodes = new Set(rows.map(({ event }) => event.at));
   return {
     lanes: trace.header.nodes.map(({ id }) => id).filter((id) => nodes.has(id)),
-    rows: drawn,
-    leftOut: because.length - core.length,
+    rows: chartRows,
+    leftOut: because.length - relatedEvents.length,
   };
 }
 
-function eventIn(trace: Trace, line: number): TracedEvent | undefined {
-  const found = trace.events[indexOfLine(trace, line)];
-  return found?.line === line ? found : undefined;
+function tracedEventAt(trace: Trace, line: number): TracedEvent | undefined {
+  const entry = trace.events[indexOfLine(trace, line)];
+  return entry?.line === line ? entry : undefined;
 }
 
-function hiddenBefore(trace: Trace, rows: readonly TracedEvent[], at: number): number {
-  const above = at === 0 ? -1 : indexOfLine(trace, rows[at - 1]!.line);
-  return indexOfLine(trace, rows[at]!.line) - above - 1;
+function countOmittedBefore(trace: Trace, rows: readonly TracedEvent[], index: number): number {
+  const previousIndex = index === 0 ? -1 : indexOfLine(trace, rows[index - 1]!.line);
+  return indexOfLine(trace, rows[index]!.line) - previousIndex - 1;
 }
 
-/** The messages that this line answers, the last one of each node. */
-function answeredBy(
+/**
+ * Returns the messages that an event answers: the latest from each node for a quorum event, and
+ * otherwise only the latest.
+ */
+function findAnsweredMessages(
   trace: Trace,
   { line, event }: TracedEvent,
-  isAnswerTo: IsAnswerTo,
+  isAnswerTo: AnswerMatcher,
 ): TracedEvent[] {
-  const found = new Map<string, TracedEvent>();
+  const latestByNode = new Map<string, TracedEvent>();
   const end = indexOfLine(trace, line);
-  for (let at = end - 1; at >= 0 && at > end - MAX_LOOKED_AT; at--) {
-    const earlier = trace.events[at]!;
-    if (found.has(earlier.event.at) || !isAnswerTo(event, earlier.event)) continue;
-    found.set(earlier.event.at, earlier);
-    if (!isCounting(event)) break;
+  for (let index = end - 1; index >= 0 && index > end - MAX_SCANNED_EVENTS; index--) {
+    const earlier = trace.events[index]!;
+    if (latestByNode.has(earlier.event.at) || !isAnswerTo(event, earlier.event)) continue;
+    latestByNode.set(earlier.event.at, earlier);
+    if (!isQuorumEvent(event)) break;
   }
-  return [...found.values()];
+  return [...latestByNode.values()];
 }
 
-function answersOf(rows: readonly TracedEvent[], at: number, isAnswerTo: IsAnswerTo): number[] {
-  const { event } = rows[at]!;
-  const found = rows
-    .slice(0, at)
+function findAnsweredRows(
+  rows: readonly TracedEvent[],
+  index: number,
+  isAnswerTo: AnswerMatcher,
+): number[] {
+  const { event } = rows[index]!;
+  const matchingRows = rows
+    .slice(0, index)
     .flatMap((earlier, row) => (isAnswerTo(event, earlier.event) ? [row] : []));
-  return isCounting(event) ? found : found.slice(-1);
+  return isQuorumEvent(event) ? matchingRows : matchingRows.slice(-1);
 }
 
-/** It answers messages of many nodes, not of one. */
-const isCounting = ({ kind }: TraceEvent): boolean =>
+/**
+ * Returns true if the event responds to messages from a quorum of nodes rather than from one node.
+ */
+const isQuorumEvent = ({ kind }: TraceEvent): boolean =>
   kind === 'accept' || kind === 'chosen' || kind === 'decided';
 
-/** What events of many kinds name. */
-interface Named {
+/** The optional fields that several event kinds share. */
+interface CommonEventFields {
   readonly ballot?: BallotToken;
   readonly value?: unknown;
   readonly slot?: Index;
   readonly quorum?: readonly string[];
 }
 
-/** The earlier event sent what the event answers, as far as the log tells: only for the eye, nothing is judged by it. */
-type IsAnswerTo = (event: TraceEvent & Named, earlier: TraceEvent & Named) => boolean;
+/**
+ * Tests whether `event` appears to answer the message sent by `earlier`. This heuristic only draws
+ * arrows and never affects a verdict.
+ */
+type AnswerMatcher = (
+  event: TraceEvent & CommonEventFields,
+  earlier: TraceEvent & CommonEventFields,
+) => boolean;
 
-function answersIn(header: TraceHeader): IsAnswerTo {
+function createAnswerMatcher(header: TraceHeader): AnswerMatcher {
   const { key } = ballotOrder(header);
-  const isOfBallot = (event: Named, earlier: Named): boolean =>
+  const hasSameBallot = (event: CommonEventFields, earlier: CommonEventFields): boolean =>
     event.ballot === undefined ||
     (earlier.ballot !== undefined && key(event.ballot) === key(earlier.ballot));
-  const isOfSlot = (event: Named, earlier: Named): boolean =>
+  const hasSameSlot = (event: CommonEventFields, earlier: CommonEventFields): boolean =>
     event.slot === undefined ||
     earlier.slot === undefined ||
     String(event.slot) === String(earlier.slot);
-  const isOfValue = (event: Named, earlier: Named): boolean =>
+  const hasSameValue = (event: CommonEventFields, earlier: CommonEventFields): boolean =>
     canonicalJson(event.value ?? null) === canonicalJson(earlier.value ?? null);
   return (event, earlier) => {
     if (event.cause !== undefined)
@@ -129,20 +155,20 @@ function answersIn(header: TraceHeader): IsAnswerTo {
         String(event.cause.i) === String(earlier.i)
       );
     if (
-      earlier.kind !== messageFor(event) ||
-      !isOfBallot(event, earlier) ||
-      !isOfSlot(event, earlier)
+      earlier.kind !== answeredMessageKind(event) ||
+      !hasSameBallot(event, earlier) ||
+      !hasSameSlot(event, earlier)
     )
       return false;
     return (
-      (event.kind === 'accept' || isOfValue(event, earlier)) &&
+      (event.kind === 'accept' || hasSameValue(event, earlier)) &&
       (event.quorum?.includes(earlier.at) ?? true)
     );
   };
 }
 
-/** The kind of message that such an event answers. */
-function messageFor(event: TraceEvent): TraceEvent['kind'] | undefined {
+/** Returns the kind of message that an event answers, if any. */
+function answeredMessageKind(event: TraceEvent): TraceEvent['kind'] | undefined {
   switch (event.kind) {
     case 'promise':
       return 'prepare';

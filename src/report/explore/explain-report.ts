@@ -1,4 +1,7 @@
-/** Why an invariant holds: the step of the paper or the property, the rules it rests on, what happens without each, and which checks support it. */
+/**
+ * Builds the output of `paxcheck explain`: why an invariant holds, which rules it depends on, what
+ * fails without each rule, and which checks support it.
+ */
 import { CONSENSUS_INVARIANTS } from '../../../model/refinement/consensus.js';
 import { DERIVATION, LEVELS, RULES_BEHIND } from '../../../model/properties/derivation.js';
 import type { Step } from '../../../model/properties/derivation.js';
@@ -14,11 +17,14 @@ import { plural } from '../../base/base.js';
 import { obligationsOf } from '../../prove/obligations.js';
 import { systemNamed } from '../../prove/system/variants.js';
 
-/** A rule, and what the shortest run without it costs. */
+/** A rule that an invariant depends on. */
 export interface RuleBehind {
   readonly id: string;
   readonly sentence: string;
-  /** The mutant without the rule that loses agreement or validity soonest, with the length. */
+  /**
+   * The mutant that drops this rule and has the shortest known agreement or validity
+   * counterexample.
+   */
   readonly without?: { readonly mutant: Mutant; readonly run: KnownLength };
 }
 
@@ -26,11 +32,11 @@ export interface Explained extends Described {
   readonly kind: 'step' | 'property' | 'level';
   readonly implies?: string;
   readonly rules: readonly RuleBehind[];
-  /** Ids of obligations of `paxcheck prove`. */
+  /** The IDs of the supporting proof obligations of `paxcheck prove`. */
   readonly obligations: readonly string[];
-  /** Properties that `paxcheck explore` looks at. */
+  /** The names of the supporting properties that `paxcheck explore` checks. */
   readonly explored: readonly string[];
-  /** Of a level: its own invariants. */
+  /** The invariants of a refinement level; empty for steps and properties. */
   readonly invariants: readonly Described[];
 }
 
@@ -39,19 +45,26 @@ const INVARIANTS_OF_LEVEL: Readonly<Record<string, readonly Described[]>> = {
   Voting: VOTING_INVARIANTS,
 };
 
-/** The bounds in which all properties of the reference were seen to hold. */
-const explored = KNOWN_LENGTHS.find(({ id }) => id === 'H9');
+/** The bounds within which the model checker verified all properties of the reference protocol. */
+const VERIFIED_BOUNDS = KNOWN_LENGTHS.find(({ id }) => id === 'H9');
 
-function ruleBehind(id: string): RuleBehind {
+function supportingRule(id: string): RuleBehind {
   const runs = MUTANTS.filter(({ rule }) => rule === id).flatMap((mutant) => {
     const run = knownRun(mutant.id);
     return run === undefined ? [] : [{ mutant, run }];
   });
-  const [without] = runs.sort((one, other) => one.run.length! - other.run.length!);
-  return { id, sentence: ruleNamed(id).sentence, ...(without !== undefined && { without }) };
+  const [shortestMutant] = runs.sort((candidate, b) => candidate.run.length! - b.run.length!);
+  return {
+    id,
+    sentence: ruleNamed(id).sentence,
+    ...(shortestMutant !== undefined && { without: shortestMutant }),
+  };
 }
 
-/** Obligations whose clause is one of these properties, or part of it. P2c is what a leader's move must establish. */
+/**
+ * Returns the IDs of the obligations whose clause belongs to one of the properties. P2c maps to the
+ * `SafeAt` clause of the leader's accept move.
+ */
 function obligationsFor(properties: readonly string[], name: string): string[] {
   return obligationsOf(systemNamed(undefined, 'majority'))
     .filter(
@@ -64,28 +77,31 @@ function obligationsFor(properties: readonly string[], name: string): string[] {
     .map(({ id }) => id);
 }
 
-const ofStep = (step: Step): Explained => ({
+const explainStep = (step: Step): Explained => ({
   ...step,
   kind: 'step',
-  rules: step.needs.map(ruleBehind),
+  rules: step.needs.map(supportingRule),
   obligations: obligationsFor([step.name], step.name),
   explored: step.properties,
   invariants: [],
 });
 
-const ofProperty = (property: Described): Explained => ({
+const explainProperty = (property: Described): Explained => ({
   name: property.name,
   formula: property.formula,
   sentence: property.sentence,
   source: property.source,
   kind: 'property',
-  rules: RULES_BEHIND[property.name]!.map(ruleBehind),
+  rules: RULES_BEHIND[property.name]!.map(supportingRule),
   obligations: obligationsFor([property.name], property.name),
   explored: [property.name],
   invariants: [],
 });
 
-/** That the level refines the one above; of the highest, that its own step keeps what it says. */
+/**
+ * Returns the IDs of the obligations that a level refines the level above. The top level has
+ * consecution obligations instead.
+ */
 const obligationsOfLevel = (level: string): string[] =>
   obligationsOf(systemNamed(undefined, 'majority'))
     .filter(
@@ -95,7 +111,7 @@ const obligationsOfLevel = (level: string): string[] =>
     )
     .map(({ id }) => id);
 
-const ofLevel = (level: Described): Explained => ({
+const explainLevel = (level: Described): Explained => ({
   ...level,
   kind: 'level',
   rules: [],
@@ -104,90 +120,110 @@ const ofLevel = (level: Described): Explained => ({
   invariants: INVARIANTS_OF_LEVEL[level.name] ?? PROPERTIES,
 });
 
-/** Everything that can be explained: the levels, the steps of the paper, the properties. */
+/**
+ * Lists all topics of `paxcheck explain`: the refinement levels, the derivation steps of "Paxos
+ * Made Simple", and the properties.
+ */
 export const explainable = (): readonly (Described & { readonly kind: Explained['kind'] })[] => [
   ...LEVELS.map((level) => ({ ...level, kind: 'level' as const })),
   ...DERIVATION.map((step) => ({ ...step, kind: 'step' as const })),
   ...PROPERTIES.map((property) => ({ ...property, kind: 'property' as const })),
 ];
 
-/** Undefined if there is nothing of that name. Upper and lower case are the same. */
+/** Returns the explanation of a topic, ignoring case, or undefined for an unknown name. */
 export function explained(name: string): Explained | undefined {
-  const isIt = (one: Described): boolean => one.name.toLowerCase() === name.toLowerCase();
-  const [step, property, level] = [DERIVATION.find(isIt), PROPERTIES.find(isIt), LEVELS.find(isIt)];
-  return step ? ofStep(step) : property ? ofProperty(property) : level ? ofLevel(level) : undefined;
+  const hasName = (candidate: Described): boolean =>
+    candidate.name.toLowerCase() === name.toLowerCase();
+  const [step, property, level] = [
+    DERIVATION.find(hasName),
+    PROPERTIES.find(hasName),
+    LEVELS.find(hasName),
+  ];
+  return step
+    ? explainStep(step)
+    : property
+      ? explainProperty(property)
+      : level
+        ? explainLevel(level)
+        : undefined;
 }
 
 function ruleLines({ id, sentence, without }: RuleBehind): string[] {
-  const cost =
+  const impact =
     without === undefined
       ? 'no mutant of the catalogue breaks agreement for want of it alone'
       : `without it (${without.mutant.id}: ${without.mutant.title}) ${without.run.property ?? 'Agreement'} is lost after ${plural(without.run.length!, 'action')}, in ${plural(without.run.acceptors, 'acceptor')} and ${plural(without.run.ballots, 'ballot')}`;
-  return [`  ${id}: ${sentence}`, `    ${cost}`];
+  return [`  ${id}: ${sentence}`, `    ${impact}`];
 }
 
 function supportLines({ obligations, explored: properties, name, kind }: Explained): string[] {
   const isInvariant = properties.some(
-    (property) => PROPERTIES.find((one) => one.name === property)?.kind !== 'possibility',
+    (property) =>
+      PROPERTIES.find((candidate) => candidate.name === property)?.kind !== 'possibility',
   );
   return [
     ...(obligations.length === 0
       ? []
       : [
           `  paxcheck prove    ${plural(obligations.length, 'obligation')}, for any number of acceptors, ballots and values:`,
-          ...shorten(obligations).map((id) => `    ${id}`),
+          ...truncateList(obligations).map((id) => `    ${id}`),
         ]),
     ...(kind === 'level' && name !== 'Consensus'
       ? ['  npm run tla       the same by TLC, in small clusters: spec/results.md']
       : []),
-    ...(explored === undefined || properties.length === 0
+    ...(VERIFIED_BOUNDS === undefined || properties.length === 0
       ? []
       : [
-          `  paxcheck explore  ${properties.join(', ')}${isInvariant ? ' in all states' : ''} of ${plural(explored.acceptors, 'acceptor')}, ${plural(explored.ballots, 'ballot')} and ${plural(explored.values, 'value')}${name === 'P2c' ? ', as what follows from it' : ''}`,
+          `  paxcheck explore  ${properties.join(', ')}${isInvariant ? ' in all states' : ''} of ${plural(VERIFIED_BOUNDS.acceptors, 'acceptor')}, ${plural(VERIFIED_BOUNDS.ballots, 'ballot')} and ${plural(VERIFIED_BOUNDS.values, 'value')}${name === 'P2c' ? ', as what follows from it' : ''}`,
         ]),
   ];
 }
 
-const MANY = 8;
+const MAX_LISTED_OBLIGATIONS = 8;
 
-const shorten = (ids: readonly string[]): string[] =>
-  ids.length <= MANY
+const truncateList = (ids: readonly string[]): string[] =>
+  ids.length <= MAX_LISTED_OBLIGATIONS
     ? [...ids]
-    : [...ids.slice(0, MANY), `and ${ids.length - MANY} more (--json lists all)`];
+    : [
+        ...ids.slice(0, MAX_LISTED_OBLIGATIONS),
+        `and ${ids.length - MAX_LISTED_OBLIGATIONS} more (--json lists all)`,
+      ];
 
-/** The explanation as lines. */
-export function describeExplained(it: Explained): string[] {
+/** Formats an explanation as lines of text. */
+export function describeExplained(explanation: Explained): string[] {
   return [
-    `${it.name}: ${it.sentence}`,
+    `${explanation.name}: ${explanation.sentence}`,
     '',
-    `  formula  ${it.formula}`,
-    `  source   ${it.source}`,
-    ...(it.implies === undefined ? [] : [`  implies  ${it.implies}`]),
-    ...(it.invariants.length === 0
+    `  formula  ${explanation.formula}`,
+    `  source   ${explanation.source}`,
+    ...(explanation.implies === undefined ? [] : [`  implies  ${explanation.implies}`]),
+    ...(explanation.invariants.length === 0
       ? []
       : [
           '',
           'Its invariants:',
-          ...it.invariants.map(({ name, sentence }) => `  ${name}: ${sentence}`),
+          ...explanation.invariants.map(({ name, sentence }) => `  ${name}: ${sentence}`),
         ]),
-    ...(it.rules.length === 0 ? [] : ['', 'Rests on:', ...it.rules.flatMap(ruleLines)]),
-    ...(it.obligations.length + it.explored.length === 0
+    ...(explanation.rules.length === 0
       ? []
-      : ['', 'Supported by:', ...supportLines(it)]),
+      : ['', 'Rests on:', ...explanation.rules.flatMap(ruleLines)]),
+    ...(explanation.obligations.length + explanation.explored.length === 0
+      ? []
+      : ['', 'Supported by:', ...supportLines(explanation)]),
   ];
 }
 
-/** One JSON object. */
-export const explainedJson = (it: Explained): object => ({
+/** Returns an explanation in the `paxcheck-explanation` JSON format. */
+export const explainedJson = (explanation: Explained): object => ({
   format: 'paxcheck-explanation',
   version: 1,
-  name: it.name,
-  kind: it.kind,
-  formula: it.formula,
-  sentence: it.sentence,
-  source: it.source,
-  ...(it.implies !== undefined && { implies: it.implies }),
-  rules: it.rules.map(({ id, sentence, without }) => ({
+  name: explanation.name,
+  kind: explanation.kind,
+  formula: explanation.formula,
+  sentence: explanation.sentence,
+  source: explanation.source,
+  ...(explanation.implies !== undefined && { implies: explanation.implies }),
+  rules: explanation.rules.map(({ id, sentence, without }) => ({
     id,
     sentence,
     ...(without && {
@@ -198,7 +234,7 @@ export const explainedJson = (it: Explained): object => ({
       values: without.run.values,
     }),
   })),
-  obligations: it.obligations,
-  explored: it.explored,
-  invariants: it.invariants.map(({ name }) => name),
+  obligations: explanation.obligations,
+  explored: explanation.explored,
+  invariants: explanation.invariants.map(({ name }) => name),
 });

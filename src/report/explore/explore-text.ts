@@ -1,4 +1,4 @@
-/** What an exploration says, for people. */
+/** Formats the result of `paxcheck explore` as text. */
 import { propertyNamed } from '../../../model/properties/invariants.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import type { Exploration, PropertyResult } from '../../engine/engine.js';
@@ -19,11 +19,11 @@ import { describeRun } from '../text/run.js';
 
 export interface ExploreTextOptions {
   readonly paint?: (verdict: Verdict) => string;
-  /** The invariants asked for; undefined: all. */
+  /** The invariants that the user selected, or undefined for all. */
   readonly wanted?: readonly string[];
 }
 
-function outcome(
+function describePropertyResult(
   { name, holds, run, kind }: PropertyResult,
   { exploredLength, reduced, complete }: Exploration,
 ): string {
@@ -38,14 +38,14 @@ function outcome(
     : `broken after ${plural(run.transitions.length, 'action')}`;
 }
 
-const actionsText = (actions: ActionCounts): string =>
+const formatActionCounts = (actions: ActionCounts): string =>
   Object.entries(actions)
-    .filter(([, times]) => times > 0)
-    .map(([kind, times]) => `${kind} ${count(times)}`)
+    .filter(([, actionCount]) => actionCount > 0)
+    .map(([kind, actionCount]) => `${kind} ${count(actionCount)}`)
     .join(', ') || 'none';
 
-function reducedText({ prepares, steps }: Reduced): string {
-  const left = [
+function describeReductions({ prepares, steps }: Reduced): string {
+  const reductions = [
     ...(prepares ? ['all prepares are sent first'] : []),
     ...(steps
       ? [
@@ -54,12 +54,12 @@ function reducedText({ prepares, steps }: Reduced): string {
         ]
       : []),
   ];
-  return left.length === 0
+  return reductions.length === 0
     ? 'nothing, for nothing could be proved to be needless'
-    : `${left.join('; ')}: states and steps are counted in what remains`;
+    : `${reductions.join('; ')}: states and steps are counted in what remains`;
 }
 
-function mergedText({ exploration: { merged } }: ExploreReport): string {
+function describeSymmetry({ exploration: { merged } }: ExploreReport): string {
   const kinds = [...(merged.acceptors ? ['acceptors'] : []), ...(merged.values ? ['values'] : [])];
   return kinds.length === 0
     ? 'states counted one by one'
@@ -74,7 +74,7 @@ export function describeExploration(
   const paint = options.paint ?? ((verdict: Verdict): string => verdict);
   const subject = mutant === undefined ? 'the reference' : `${mutant.id}: ${mutant.title}`;
   const violation = violationOf(exploration, options.wanted);
-  const never = neverTaken(exploration);
+  const untakenActions = neverTaken(exploration);
   const degree = outDegree(exploration);
   const width = Math.max(...exploration.properties.map(({ name }) => name.length));
   return [
@@ -83,9 +83,11 @@ export function describeExploration(
     `  subject  ${subject}`,
     `  cluster  ${boundsText(protocol)}; quorums: ${protocol.quorums.name}`,
     ...(protocol.profile === 'register' ? [`  values   ${NAMES_OF_REGISTERS}`] : []),
-    `  states   ${count(exploration.distinct)} distinct, depth ${exploration.depth}, ${count(exploration.transitions)} transitions, ${seconds.toFixed(2)} s; ${mergedText(report)}`,
-    ...(exploration.reduced === null ? [] : [`  reduced  ${reducedText(exploration.reduced)}`]),
-    `  steps    ${actionsText(exploration.actions)}; out of a state ${degree.least} to ${degree.most}, ${degree.mean} on average`,
+    `  states   ${count(exploration.distinct)} distinct, depth ${exploration.depth}, ${count(exploration.transitions)} transitions, ${seconds.toFixed(2)} s; ${describeSymmetry(report)}`,
+    ...(exploration.reduced === null
+      ? []
+      : [`  reduced  ${describeReductions(exploration.reduced)}`]),
+    `  steps    ${formatActionCounts(exploration.actions)}; out of a state ${degree.least} to ${degree.most}, ${degree.mean} on average`,
     `  memory   ${(exploration.bytes / 2 ** 20).toFixed(1)} MB for states, which are counted exactly; ${plural(report.threads ?? 1, 'thread')}`,
     ...(exploration.frontier > 0
       ? [
@@ -97,18 +99,21 @@ export function describeExploration(
           `  besides  ${count(exploration.glimpsed)} states were met out of order until then: what broke in them is told, but they are not counted here; with --max-seconds all is in order`,
         ]
       : []),
-    ...(never.length > 0
-      ? [`  warning  never taken: ${never.join(', ')}; what was never exercised proves nothing`]
+    ...(untakenActions.length > 0
+      ? [
+          `  warning  never taken: ${untakenActions.join(', ')}; what was never exercised proves nothing`,
+        ]
       : []),
     '',
     ...exploration.properties.map(
-      (property) => `  ${property.name.padEnd(width)}  ${outcome(property, exploration)}`,
+      (property) =>
+        `  ${property.name.padEnd(width)}  ${describePropertyResult(property, exploration)}`,
     ),
     ...(violation?.run === undefined ? [] : ['', ...describeViolation(report, violation)]),
   ];
 }
 
-function lengthText(length: number, exploration: Exploration | undefined): string {
+function describeMinimality(length: number, exploration: Exploration | undefined): string {
   if (exploration?.reduced) return 'run (without --reduce there may be a shorter one)';
   const isShortest =
     exploration === undefined || exploration.limit === null || length <= exploration.exploredLength;
@@ -117,7 +122,7 @@ function lengthText(length: number, exploration: Exploration | undefined): strin
     : 'run (the exploration did not come to its end: there may be a shorter one)';
 }
 
-/** The shortest run that breaks the property, and what is wrong at its end. */
+/** Describes a violated property and lists the steps of its counterexample. */
 export function describeViolation(
   {
     protocol,
@@ -126,14 +131,14 @@ export function describeViolation(
   violation: PropertyResult,
 ): string[] {
   const run = violation.run!;
-  const meaning = propertyNamed(violation.name)?.sentence ?? '';
+  const definition = propertyNamed(violation.name)?.sentence ?? '';
   const length = run.transitions.length;
   return [
     `${violation.name} is broken: ${violation.because ?? ''}`,
-    `  ${violation.name}: ${meaning}`,
+    `  ${violation.name}: ${definition}`,
     length === 0
       ? '  in the initial state'
-      : `  a ${lengthText(length, exploration)}, ${plural(length, 'action')}:`,
+      : `  a ${describeMinimality(length, exploration)}, ${plural(length, 'action')}:`,
     ...describeRun(protocol, run).map((line) => `  ${line}`),
   ];
 }

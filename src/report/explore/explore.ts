@@ -1,7 +1,6 @@
 /**
- * What an exploration says: the stable JSON shape (see spec/json.md), and the statement of what was covered; explore-text.ts has it
- * for people. Beside it stands what the other questions to the model come to: random runs (walk-report.ts), runs without a decision
- * (live-report.ts), proofs (prove-report.ts), reasons (explain-report.ts), and whole graphs of states (`graph-*.ts`).
+ * Summarizes the result of `paxcheck explore` and formats it as JSON (see spec/json.md). The text
+ * format is in explore-text.ts.
  */
 import type { Exploration, PropertyResult } from '../../engine/engine.js';
 import type { Limit } from '../../engine/bfs/search.js';
@@ -16,56 +15,60 @@ export interface ExploreReport {
   readonly mutant: Mutant | undefined;
   readonly exploration: Exploration;
   readonly seconds: number;
-  /** Default: one. */
+  /** The number of threads used; 1 by default. */
   readonly threads?: number;
 }
 
-/** What clients can ask for, in a log in each slot. */
-const valuesOf = ({ values, slots = 1, profile }: Synod): number =>
+/** Returns the number of values that clients can propose, per slot in a replicated log. */
+const countClientValues = ({ values, slots = 1, profile }: Synod): number =>
   profile === 'fast' ? values - 1 : values / slots;
 
 export function boundsText(protocol: Synod): string {
   const { machines, ballots, slots, profile } = protocol;
-  const values = plural(valuesOf(protocol), 'value');
-  const said =
+  const values = plural(countClientValues(protocol), 'value');
+  const valueBounds =
     profile === 'register'
       ? []
       : slots === undefined
         ? [values]
         : [plural(slots, 'slot'), `${values} in each`];
-  return [plural(machines.length, 'acceptor'), plural(ballots, 'ballot'), ...said].join(', ');
+  return [plural(machines.length, 'acceptor'), plural(ballots, 'ballot'), ...valueBounds].join(
+    ', ',
+  );
 }
 
-/** The bounds as every JSON report has them. In a register each ballot has a value of its own. */
+/**
+ * Returns the `bounds` field of a JSON report. A register has no `values` bound, because each
+ * ballot has its own value.
+ */
 export const boundsJson = (protocol: Synod): object => ({
   acceptors: protocol.machines.length,
   ballots: protocol.ballots,
   ...(protocol.slots !== undefined && { slots: protocol.slots }),
-  ...(protocol.profile !== 'register' && { values: valuesOf(protocol) }),
+  ...(protocol.profile !== 'register' && { values: countClientValues(protocol) }),
   quorums: protocol.quorums.name,
 });
 
-/** The protocol, where it is not that of one decision. */
+/** Returns the `protocol` field of a JSON report, which is omitted for single-decree Paxos. */
 export const protocolJson = ({ profile, quorums }: Synod): object =>
   profile === undefined || profile === 'synod'
     ? {}
     : { protocol: quorums.inForce === undefined ? profile : 'reconfiguration' };
 
-/** What a report of a register begins its names with. */
 export const NAMES_OF_REGISTERS =
   'f(v1) is the change of a ballot, applied to the value of ballot 1; v0 is the initial value';
 
-/** What an unsafe run does, and what is said where there is none. */
-export const harmText = ({ profile }: Synod, broken?: string): string =>
+/** Describes the safety failure of a counterexample that violates the named property. */
+export const harmText = ({ profile }: Synod, violatedProperty?: string): string =>
   profile !== 'register'
     ? 'breaks consensus'
-    : broken === 'AppliedOnce'
+    : violatedProperty === 'AppliedOnce'
       ? 'applies a change twice'
       : 'loses an update';
 export const safetyText = ({ profile }: Synod): string =>
   profile === 'register' ? 'no update is lost' : 'agreement holds';
 
-/** The sentence that goes with the verdict: what is claimed, and within which bounds. */
+/** Returns the sentence that follows the verdict, stating the claim and its bounds. */
 export function statementOf({ exploration, protocol }: ExploreReport): string {
   const bounds = boundsText(protocol);
   const violation = violationOf(exploration);
@@ -77,11 +80,11 @@ export function statementOf({ exploration, protocol }: ExploreReport): string {
     case 'unsafe':
       return `a run of ${violation?.run?.transitions.length ?? '?'} actions ${harmText(protocol, violation?.name)} within those bounds: ${bounds}`;
     case 'inconclusive':
-      return `${ENDED[exploration.limit ?? 'interrupt']}: every run of at most ${exploration.exploredLength} actions${exploration.reduced?.prepares ? ' after the prepares' : ''} within ${bounds} was seen, longer ones were not`;
+      return `${LIMIT_DESCRIPTIONS[exploration.limit ?? 'interrupt']}: every run of at most ${exploration.exploredLength} actions${exploration.reduced?.prepares ? ' after the prepares' : ''} within ${bounds} was seen, longer ones were not`;
   }
 }
 
-const ENDED: Readonly<Record<Limit, string>> = {
+const LIMIT_DESCRIPTIONS: Readonly<Record<Limit, string>> = {
   states: 'the limit on states ended the search',
   memory: 'the limit on memory ended the search',
   time: 'the limit on time ended the search',
@@ -89,53 +92,68 @@ const ENDED: Readonly<Record<Limit, string>> = {
   levels: 'runs of more than 254 actions are not explored',
 };
 
-/** How many steps lead out of a state: the least, the mean, the most; 95 of 100 states have at most `percentile95`. */
+/**
+ * Returns statistics on the number of transitions that leave a state. `least` and `most` are the
+ * minimum and maximum.
+ */
 export function outDegree({ degrees, transitions }: Exploration): {
   least: number;
   mean: number;
   most: number;
   percentile95: number;
 } {
-  const total = degrees.reduce((sum, states) => sum + states, 0);
-  let [seen, percentile95] = [0, 0];
-  while (seen + degrees[percentile95]! < total * 0.95) seen += degrees[percentile95++]!;
+  const totalStates = degrees.reduce((sum, states) => sum + states, 0);
+  let [cumulativeStates, percentile95] = [0, 0];
+  while (cumulativeStates + degrees[percentile95]! < totalStates * 0.95)
+    cumulativeStates += degrees[percentile95++]!;
   return {
     least: Math.max(
       0,
       degrees.findIndex((states) => states > 0),
     ),
-    mean: total === 0 ? 0 : Math.round((transitions / total) * 100) / 100,
+    mean: totalStates === 0 ? 0 : Math.round((transitions / totalStates) * 100) / 100,
     most: degrees.reduce((most, states, degree) => (states > 0 ? degree : most), 0),
-    percentile95: total === 0 ? 0 : percentile95,
+    percentile95: totalStates === 0 ? 0 : percentile95,
   };
 }
 
-const DECISIVE: readonly string[] = [...CONSENSUS, ...promisesOf({ profile: 'register' })];
+const CORE_SAFETY_PROPERTIES: readonly string[] = [
+  ...CONSENSUS,
+  ...promisesOf({ profile: 'register' }),
+];
 
-/** The violation that decides: of what the protocol promises if there is one, otherwise the shortest; of those asked for, if any were. */
+/**
+ * Selects the violation to report among the selected invariants: the shortest violation of a core
+ * safety property, or else the shortest of all.
+ */
 export function violationAmong<P extends PropertyResult>(
   properties: readonly P[],
-  wanted?: readonly string[],
+  selectedInvariants?: readonly string[],
 ): P | undefined {
-  const broken = properties.filter(
+  const violations = properties.filter(
     ({ holds, run, name }) =>
-      holds === false && run !== undefined && (wanted === undefined || wanted.includes(name)),
+      holds === false &&
+      run !== undefined &&
+      (selectedInvariants === undefined || selectedInvariants.includes(name)),
   );
-  const byLength = [...broken].sort(
-    (one, other) => one.run!.transitions.length - other.run!.transitions.length,
+  const byLength = [...violations].sort(
+    (a, b) => a.run!.transitions.length - b.run!.transitions.length,
   );
-  return byLength.find(({ name }) => DECISIVE.includes(name)) ?? byLength[0];
+  return byLength.find(({ name }) => CORE_SAFETY_PROPERTIES.includes(name)) ?? byLength[0];
 }
 
 export const violationOf = (
   { properties }: Exploration,
-  wanted?: readonly string[],
-): PropertyResult | undefined => violationAmong(properties, wanted);
+  selectedInvariants?: readonly string[],
+): PropertyResult | undefined => violationAmong(properties, selectedInvariants);
 
-/** Actions that no run took: what was never exercised proves nothing. */
+/**
+ * Returns the action kinds that no run took, because the result says nothing about them. Optional
+ * actions and prepares removed by reduction do not count.
+ */
 export const neverTaken = ({ actions, reduced }: Exploration): string[] =>
-  Object.entries(actions).flatMap(([kind, times]) =>
-    times === 0 &&
+  Object.entries(actions).flatMap(([kind, actionCount]) =>
+    actionCount === 0 &&
     kind !== 'crash' &&
     kind !== 'act' &&
     kind !== 'learn' &&
@@ -144,9 +162,9 @@ export const neverTaken = ({ actions, reduced }: Exploration): string[] =>
       : [],
   );
 
-export function exploreJson(report: ExploreReport, wanted?: readonly string[]): object {
+export function exploreJson(report: ExploreReport, selectedInvariants?: readonly string[]): object {
   const { exploration, protocol, mutant, seconds } = report;
-  const violation = violationOf(exploration, wanted);
+  const violation = violationOf(exploration, selectedInvariants);
   return {
     format: 'paxcheck-exploration',
     version: 1,
@@ -193,4 +211,4 @@ export const violationId = (
   { mutant, protocol }: Pick<ExploreReport, 'mutant' | 'protocol'>,
   { name }: Pick<PropertyResult, 'name'>,
 ): string =>
-  `${mutant?.id ?? 'reference'}-${name}-${protocol.machines.length}x${protocol.ballots}${protocol.profile === 'register' ? '-register' : protocol.slots === undefined ? `x${valuesOf(protocol)}` : `x${protocol.slots}x${valuesOf(protocol)}`}`;
+  `${mutant?.id ?? 'reference'}-${name}-${protocol.machines.length}x${protocol.ballots}${protocol.profile === 'register' ? '-register' : protocol.slots === undefined ? `x${countClientValues(protocol)}` : `x${protocol.slots}x${countClientValues(protocol)}`}`;

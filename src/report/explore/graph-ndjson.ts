@@ -1,26 +1,34 @@
-/** A state graph as NDJSON: a header, then a line per state, then a line per edge. Stable: see the header's format and version. */
+/**
+ * Exports a state graph as NDJSON: a header with the format version, one line per state, and one
+ * line per edge.
+ */
 import type { Graph } from '../../engine/state-graph.js';
 import { boundsJson, protocolJson } from './explore.js';
 
-/** What is said of the subject besides the graph. */
+/** Describes the protocol whose graph is exported. */
 export interface GraphAbout {
-  /** The id of the mutant; undefined: the reference. */
+  /** The mutant's ID, or undefined for the reference protocol. */
   readonly mutant?: string | undefined;
 }
 
-const NUMBERING =
+const NUMBERING_NOTE =
   'acceptors and values are numbered from 0, ballots from 1; state 0 is the first; level is the length of a shortest run to the state';
-const MERGED =
+const SYMMETRY_NOTE =
   'states that differ only in names are one state: an action bears the names of the state in "from", and "to" is what it leads to, up to renaming';
 
-/** What a reader has to know to make sense of the numbers. */
+/**
+ * Returns the note that explains the numbering and any symmetry reduction to readers of the export.
+ */
 export const graphNote = ({ merged }: Pick<Graph, 'merged'>): string =>
-  merged.acceptors || merged.values ? `${NUMBERING}; ${MERGED}` : NUMBERING;
+  merged.acceptors || merged.values ? `${NUMBERING_NOTE}; ${SYMMETRY_NOTE}` : NUMBERING_NOTE;
 
-/** The lines, each with its end. A state has `broken` only where some invariant does not hold in it. */
+/**
+ * Yields the newline-terminated lines of the export. A state has a `broken` field only if it
+ * violates an invariant.
+ */
 export function* graphNdjson(graph: Graph, { mutant }: GraphAbout = {}): Generator<string> {
   const { protocol, merged, states, edges } = graph;
-  yield line({
+  yield jsonLine({
     format: 'paxcheck-graph',
     version: 1,
     ...protocolJson(protocol),
@@ -32,8 +40,8 @@ export function* graphNdjson(graph: Graph, { mutant }: GraphAbout = {}): Generat
     note: graphNote(graph),
   });
   for (const { id, level, cluster, broken } of states)
-    yield line({ state: id, level, cluster, ...(broken.length > 0 && { broken }) });
-  for (const { from, to, action } of edges) yield line({ from, to, action });
+    yield jsonLine({ state: id, level, cluster, ...(broken.length > 0 && { broken }) });
+  for (const { from, to, action } of edges) yield jsonLine({ from, to, action });
 }
 
-const line = (value: object): string => `${JSON.stringify(value)}\n`;
+const jsonLine = (value: object): string => `${JSON.stringify(value)}\n`;

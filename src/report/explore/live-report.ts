@@ -1,4 +1,4 @@
-/** What "paxcheck live" found, for people and for machines. */
+/** Formats the result of `paxcheck live`, as text and as JSON. */
 import type { Duel, DuelAction } from '../../../model/duel.js';
 import { membersOf } from '../../../model/quorum.js';
 import { PLAIN_NAMES } from '../../../model/words.js';
@@ -9,7 +9,7 @@ import { wrap } from '../text/text.js';
 
 export interface LiveReport {
   readonly liveness: Liveness;
-  /** The id of the mutant; undefined: the reference. */
+  /** The mutant's ID, or undefined for the reference protocol. */
   readonly mutant: string | undefined;
 }
 
@@ -17,9 +17,10 @@ export const isLive = ({ hopeless, stuck }: Liveness): boolean =>
   hopeless === null && stuck === null;
 
 const leaderName = (leader: number): string => `p${leader + 1}`;
-const nodes = (set: number): string => `{${membersOf(set).map(PLAIN_NAMES.acceptor).join(', ')}}`;
+const formatAcceptorSet = (acceptorSet: number): string =>
+  `{${membersOf(acceptorSet).map(PLAIN_NAMES.acceptor).join(', ')}}`;
 
-/** A step, in one line. Ballots are ranks: 1 is the lowest that still matters. */
+/** Describes one step of the liveness model in one line. */
 export function stepText(
   action: DuelAction,
   { value }: Pick<typeof PLAIN_NAMES, 'value'> = PLAIN_NAMES,
@@ -38,9 +39,9 @@ export function stepText(
   }
 }
 
-const numbered = (steps: readonly DuelEdge[], from = 1): string[] =>
+const numberSteps = (steps: readonly DuelEdge[], firstNumber = 1): string[] =>
   steps.map(
-    ({ action }, index) => `      ${String(index + from).padStart(3)}. ${stepText(action)}`,
+    ({ action }, index) => `      ${String(index + firstNumber).padStart(3)}. ${stepText(action)}`,
   );
 
 export function describeLiveness(
@@ -49,68 +50,71 @@ export function describeLiveness(
   width: number,
 ): string[] {
   const { duel, states, situations, hopeless, stuck, neededAtFirst, fewest, endless } = liveness;
-  const n = duel.quorums.acceptors;
-  const said = (label: string, text: string): string[] =>
+  const acceptorCount = duel.quorums.acceptors;
+  const labelledLines = (label: string, text: string): string[] =>
     wrap(text, width - 8).map(
       (line, index) => `${index === 0 ? label.padEnd(8) : ' '.repeat(8)}${line}`,
     );
   return [
     ...wrap(
-      `${n} acceptors, ${duel.leaders} leaders, ${duel.quorums.name}${mutant === undefined ? '' : `, mutant ${mutant}`}; ballots without end, of which only the order matters: ${count(states)} states up to renaming`,
+      `${acceptorCount} acceptors, ${duel.leaders} leaders, ${duel.quorums.name}${mutant === undefined ? '' : `, mutant ${mutant}`}; ballots without end, of which only the order matters: ${count(states)} states up to renaming`,
       width,
     ),
     '',
     ...(hopeless === null
-      ? said(
+      ? labelledLines(
           paint('holds', true),
           `A decision stays possible: from every state, messages lost and acceptors crashed and back, some run decides.`,
         )
       : [
-          ...said(
+          ...labelledLines(
             paint('broken', false),
             `A decision does not stay possible: ${hopeless.steps.length === 0 ? 'from the start no run decides.' : 'after these steps no run decides.'}`,
           ),
-          ...numbered(hopeless.steps),
+          ...numberSteps(hopeless.steps),
         ]),
     ...(stuck === null
-      ? said(
+      ? labelledLines(
           paint('holds', true),
           `From every state, if one leader is left alone and all it needs is a quorum of each phase that answers, every run decides, whatever the order (${count(situations)} situations). Partitions that heal and acceptors that come back are among them.`,
         )
       : [
-          ...said(
+          ...labelledLines(
             paint('broken', false),
-            `${leaderName(stuck.leader)} left alone with ${nodes(stuck.alive)}, which are enough, ${stuck.outcome === 'never' ? 'never decides' : 'does not always decide'}${stuck.steps.length === 0 ? ', from the start.' : ', after:'}`,
+            `${leaderName(stuck.leader)} left alone with ${formatAcceptorSet(stuck.alive)}, which are enough, ${stuck.outcome === 'never' ? 'never decides' : 'does not always decide'}${stuck.steps.length === 0 ? ', from the start.' : ', after:'}`,
           ),
-          ...numbered(stuck.steps),
+          ...numberSteps(stuck.steps),
         ]),
-    ...said(
+    ...labelledLines(
       'needed',
       Number.isFinite(neededAtFirst)
-        ? `From the start, nothing is decided while fewer than ${neededAtFirst} of ${n} acceptors answer.`
+        ? `From the start, nothing is decided while fewer than ${neededAtFirst} of ${acceptorCount} acceptors answer.`
         : 'No number of acceptors is enough to decide anything.',
     ),
     ...(fewest === null || membersOf(fewest.alive).length >= neededAtFirst
       ? []
       : [
-          ...said(
+          ...labelledLines(
             '',
-            `Later fewer may be enough: ${plural(membersOf(fewest.alive).length, 'acceptor')}, ${nodes(fewest.alive)}, after:`,
+            `Later fewer may be enough: ${plural(membersOf(fewest.alive).length, 'acceptor')}, ${formatAcceptorSet(fewest.alive)}, after:`,
           ),
-          ...numbered(fewest.steps),
+          ...numberSteps(fewest.steps),
         ]),
     ...(endless === null
-      ? said('endless', `No run goes on for ever: leaders stop before they decide, or decide.`)
+      ? labelledLines(
+          'endless',
+          `No run goes on for ever: leaders stop before they decide, or decide.`,
+        )
       : [
-          ...said(
+          ...labelledLines(
             'endless',
             `No promise that something is ever decided, ${endless.leaders === 1 ? 'by one leader alone' : 'while leaders compete'}: no message is lost, nobody crashes, a leader opens a ballot only when it was refused, and these ${plural(endless.lasso.cycle.length, 'step')} come round for ever, in ever higher ballots:`,
           ),
           ...(endless.lasso.stem.length === 0
             ? []
-            : ['        first', ...numbered(endless.lasso.stem)]),
+            : ['        first', ...numberSteps(endless.lasso.stem)]),
           '        then, again and again',
-          ...numbered(endless.lasso.cycle, endless.lasso.stem.length + 1),
+          ...numberSteps(endless.lasso.cycle, endless.lasso.stem.length + 1),
         ]),
     '',
     ...wrap(
@@ -122,13 +126,13 @@ export function describeLiveness(
   ];
 }
 
-const wayJson = (steps: readonly DuelEdge[]): object[] => steps.map(({ action }) => action);
+const stepsJson = (steps: readonly DuelEdge[]): object[] => steps.map(({ action }) => action);
 
-/** `format` and `version` are stable. */
+/** Returns the liveness result in the versioned `paxcheck-live` JSON format. */
 export function liveJson({ liveness, mutant }: LiveReport): object {
   const { duel, states, steps, situations, hopeless, stuck, neededAtFirst, fewest, endless } =
     liveness;
-  const rules: Pick<Duel, 'retry' | 'leaders' | 'values'> = {
+  const leaderSettings: Pick<Duel, 'retry' | 'leaders' | 'values'> = {
     leaders: duel.leaders,
     values: duel.values,
     retry: duel.retry,
@@ -138,18 +142,18 @@ export function liveJson({ liveness, mutant }: LiveReport): object {
     version: 1,
     verdict: isLive(liveness) ? 'live' : 'stuck',
     ...(mutant !== undefined && { mutant }),
-    bounds: { acceptors: duel.quorums.acceptors, quorums: duel.quorums.name, ...rules },
+    bounds: { acceptors: duel.quorums.acceptors, quorums: duel.quorums.name, ...leaderSettings },
     states,
     steps,
     situations,
-    possible: { holds: hopeless === null, ...(hopeless && { after: wayJson(hopeless.steps) }) },
+    possible: { holds: hopeless === null, ...(hopeless && { after: stepsJson(hopeless.steps) }) },
     alone: {
       holds: stuck === null,
       ...(stuck && {
         leader: stuck.leader,
         alive: membersOf(stuck.alive),
         outcome: stuck.outcome,
-        after: wayJson(stuck.steps),
+        after: stepsJson(stuck.steps),
       }),
     },
     needed: {
@@ -158,13 +162,13 @@ export function liveJson({ liveness, mutant }: LiveReport): object {
         fewest: membersOf(fewest.alive).length,
         alive: membersOf(fewest.alive),
         leader: fewest.leader,
-        after: wayJson(fewest.steps),
+        after: stepsJson(fewest.steps),
       }),
     },
     endless: endless && {
       leaders: endless.leaders,
-      stem: wayJson(endless.lasso.stem),
-      cycle: wayJson(endless.lasso.cycle),
+      stem: stepsJson(endless.lasso.stem),
+      cycle: stepsJson(endless.lasso.cycle),
     },
   };
 }

@@ -1,4 +1,4 @@
-/** What a proof says, for people and for machines. */
+/** Formats the result of `paxcheck prove`, as text and as JSON. */
 import { knownRun } from '../../../model/mutants/known-lengths.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { mutantNamed } from '../../../model/mutants/mutants.js';
@@ -34,58 +34,64 @@ const PROVED = {
 const mutantOf = ({ id, profile }: System): Mutant | undefined =>
   profile === 'register' ? REGISTER_MUTANTS.find((mutant) => mutant.id === id) : mutantNamed(id);
 
-const subjectOf = ({ system }: Proof): string => {
+const describeSubject = ({ system }: Proof): string => {
   const mutant = mutantOf(system);
   return `${system.profile === undefined ? '' : SUBJECTS[system.profile]}${mutant === undefined ? 'the reference' : `${mutant.id}: ${mutant.title}`}`;
 };
 
-const failing = ({ judged }: Proof): Judged[] =>
+const failedObligations = ({ judged }: Proof): Judged[] =>
   judged.filter(({ outcome }) => outcome === 'fails');
 
-function statementOf(proof: Proof): string {
+function describeVerdict(proof: Proof): string {
   const { system, judged, verdict } = proof;
   if (verdict === 'proved') return PROVED[system.profile ?? 'synod'];
-  if (verdict === 'fails') return `${failing(proof).length} of ${judged.length} obligations fail`;
-  const unknown = judged.filter(({ outcome }) => outcome === 'unknown').length;
-  return unknown > 0
-    ? `${unknown} of ${judged.length} obligations are not decided`
+  if (verdict === 'fails')
+    return `${failedObligations(proof).length} of ${judged.length} obligations fail`;
+  const unknownCount = judged.filter(({ outcome }) => outcome === 'unknown').length;
+  return unknownCount > 0
+    ? `${unknownCount} of ${judged.length} obligations are not decided`
     : `all obligations hold, of some of its steps: ${system.partial ?? ''}`;
 }
 
-const WORD = { holds: 'holds', fails: 'FAILS', unknown: 'unknown' } as const;
+const OUTCOME_LABELS = { holds: 'holds', fails: 'FAILS', unknown: 'unknown' } as const;
 
 export const judgedLine = ({ obligation, answer, outcome, milliseconds, reason }: Judged): string =>
-  `${WORD[outcome].padEnd(7)} ${answer.padEnd(7)} ${milliseconds.toFixed(0).padStart(6)} ms  ${obligation.id}${reason === undefined ? '' : ` (${reason})`}`;
+  `${OUTCOME_LABELS[outcome].padEnd(7)} ${answer.padEnd(7)} ${milliseconds.toFixed(0).padStart(6)} ms  ${obligation.id}${reason === undefined ? '' : ` (${reason})`}`;
 
-/** The verdict first, then every obligation, then the counterexamples. */
+/**
+ * Returns the text report of a proof: the verdict, every obligation, and then the counterexamples.
+ */
 export function describeProof(proof: Proof, options: ProveTextOptions = {}): string[] {
   const { judged, rule, solver, system, verdict } = proof;
   const paint = options.paint ?? ((word: Proof['verdict']): string => word);
-  const total = judged.reduce((sum, { milliseconds }) => sum + milliseconds, 0);
+  const totalMs = judged.reduce((sum, { milliseconds }) => sum + milliseconds, 0);
   return [
-    `${paint(verdict)}: ${statementOf(proof)}`,
+    `${paint(verdict)}: ${describeVerdict(proof)}`,
     '',
-    `  subject      ${subjectOf(proof)}`,
+    `  subject      ${describeSubject(proof)}`,
     `  quorums      ${QUORUMS_OF_RULE[rule]}`,
-    `  obligations  ${count(judged.length)}: ${system.clauses.length} clauses, ${system.moves.length} moves${system.refines === undefined ? '' : ', and the levels above'}; ${(total / 1000).toFixed(1)} s, ${solver}`,
+    `  obligations  ${count(judged.length)}: ${system.clauses.length} clauses, ${system.moves.length} moves${system.refines === undefined ? '' : ', and the levels above'}; ${(totalMs / 1000).toFixed(1)} s, ${solver}`,
     ...(system.partial === undefined
       ? []
       : [`  left out     ${system.partial}: what fails is real, what holds proves nothing`]),
     '',
-    ...judged.map((one) => `  ${judgedLine(one)}`),
-    ...failing(proof).flatMap((one) => [
+    ...judged.map((result) => `  ${judgedLine(result)}`),
+    ...failedObligations(proof).flatMap((result) => [
       '',
-      `${one.obligation.id} fails`,
-      ...(one.counterexample === undefined
+      `${result.obligation.id} fails`,
+      ...(result.counterexample === undefined
         ? []
-        : describeCounterexample(system, one).map((line) => `  ${line}`)),
+        : describeCounterexample(system, result).map((line) => `  ${line}`)),
     ]),
-    ...runHint(proof),
+    ...counterexampleHint(proof),
   ];
 }
 
-/** A state that no clause rules out need not be reachable; where the catalogue knows a run, the explorer has it. */
-function runHint({ system, verdict }: Proof): string[] {
+/**
+ * Suggests an `explore` command that finds a real counterexample, if one is known. A counterexample
+ * to induction may be an unreachable state.
+ */
+function counterexampleHint({ system, verdict }: Proof): string[] {
   if (verdict !== 'fails') return [];
   const mutant = mutantOf(system);
   if (system.profile === 'register' && mutant !== undefined)
@@ -102,7 +108,10 @@ function runHint({ system, verdict }: Proof): string[] {
   ];
 }
 
-/** One JSON object; states of counterexamples as the model has them. */
+/**
+ * Returns a proof in the `paxcheck-proof` JSON format, with counterexample states in the model's
+ * representation.
+ */
 export function proofJson(proof: Proof): object {
   const { judged, rule, solver, system, verdict } = proof;
   return {

@@ -1,4 +1,7 @@
-/** A counterexample to an obligation in the model's words: the cluster before the move, the move, and what is broken after it. */
+/**
+ * Describes a counterexample to a proof obligation in terms of the model: the state before the
+ * move, the move, and the violated clause.
+ */
 import type { AcceptorState } from '../../../model/acceptor.js';
 import type { Acceptor, Cluster } from '../../../model/synod.js';
 import { membersOf } from '../../../model/quorum.js';
@@ -14,9 +17,12 @@ import type { Judged } from '../../prove/prove.js';
 import { atomsOf, clusterOf, inFront } from '../../prove/system/structure.js';
 import type { Move, System } from '../../prove/system/system.js';
 
-const { acceptor: nameOf, value: valueName } = PLAIN_NAMES;
+const { acceptor: acceptorName, value: valueName } = PLAIN_NAMES;
 
-/** An element as people call it; in formulas of a register, values are the ballots that they were made from. */
+/**
+ * Returns the display name of an element of a sort. In register formulas, a value is identified by
+ * the ballot that produced it.
+ */
 export const nameOfElement = (
   sort: Sort,
   element: number,
@@ -25,36 +31,36 @@ export const nameOfElement = (
 ): string => {
   switch (sort === 'value' && system.profile === 'register' ? 'ballot' : sort) {
     case 'acceptor':
-      return nameOf(element);
+      return acceptorName(element);
     case 'ballot':
       return element === 0 ? 'none' : String(element);
     case 'value':
       return valueName(element);
     default:
       return `{${membersOf((sort === 'quorum1' ? scope.phase1 : scope.phase2)[element]!)
-        .map(nameOf)
+        .map(acceptorName)
         .join(', ')}}`;
   }
 };
 
-const messagesOf = ({ prepares, accepts }: Cluster, names: Names): string =>
+const formatSentMessages = ({ prepares, accepts }: Cluster, names: Names): string =>
   [
     ...prepares.map((ballot) => `prepare(${ballot})`),
     ...accepts.map(({ ballot, value }) => `accept(${ballot}, ${names.value(value)})`),
   ].join(', ') || 'nothing';
 
-function acceptorText({ state, history }: Acceptor, names: Names): string {
+function describeAcceptor({ state, history }: Acceptor, names: Names): string {
   const { promised, vote } = state as AcceptorState;
-  const said = [
+  const replies = [
     ...history.promises.map(
       (promise) => `promised ${promise.ballot}, reporting ${showVote(promise.vote, names)}`,
     ),
-    ...history.votes.map((cast) => `voted for ${showVote(cast, names)}`),
+    ...history.votes.map((castVote) => `voted for ${showVote(castVote, names)}`),
   ];
-  return `stores promise ${promised === 0 ? 'of no ballot' : promised} and ${showVote(vote, names)}; said: ${said.join('; ') || 'nothing'}`;
+  return `stores promise ${promised === 0 ? 'of no ballot' : promised} and ${showVote(vote, names)}; said: ${replies.join('; ') || 'nothing'}`;
 }
 
-const IN_CLUSTER = new Set([
+const CLUSTER_RELATIONS = new Set([
   'prepared',
   'promised',
   'quiet',
@@ -68,12 +74,12 @@ const IN_CLUSTER = new Set([
   'contains',
 ]);
 
-/** What a variant's acceptors keep besides the reference's variables. */
-function extrasOf(system: System, { scope, before }: Counterexample): string[] {
-  const extra = [...atomsOf(system, scope)].filter(
-    ({ relation, args }) => !IN_CLUSTER.has(relation) && before(relation, args),
+/** Lists the true relations of a variant that the reference cluster state does not represent. */
+function extraRelations(system: System, { scope, before }: Counterexample): string[] {
+  const trueAtoms = [...atomsOf(system, scope)].filter(
+    ({ relation, args }) => !CLUSTER_RELATIONS.has(relation) && before(relation, args),
   );
-  return extra.map(
+  return trueAtoms.map(
     ({ relation, args }) =>
       `${relation}(${args.map((arg, index) => nameOfElement(system.relations[relation]!.sorts[index]!, arg, { scope }, system)).join(', ')})`,
   );
@@ -84,24 +90,24 @@ export const describeMove = (
   { name, parameters }: Move,
   counterexample: Counterexample,
 ): string =>
-  `${name}: ${parameters.map((one) => `${one.name} = ${nameOfElement(one.sort, counterexample.given[one.name]!, counterexample, system)}`).join(', ')}`;
+  `${name}: ${parameters.map((parameter) => `${parameter.name} = ${nameOfElement(parameter.sort, counterexample.given[parameter.name]!, counterexample, system)}`).join(', ')}`;
 
 const clusterLines = (cluster: Cluster, names: Names): string[] => [
-  `sent  ${messagesOf(cluster, names)}`,
+  `sent  ${formatSentMessages(cluster, names)}`,
   ...cluster.acceptors.map(
-    (one, index) => `${nameOf(index).padEnd(5)} ${acceptorText(one, names)}`,
+    (acceptor, index) => `${acceptorName(index).padEnd(5)} ${describeAcceptor(acceptor, names)}`,
   ),
 ];
 
-/** What is different after the move. */
-function changes(before: Cluster, after: Cluster, names: Names): string[] {
-  const now = clusterLines(after, names);
+/** Returns the lines of the cluster description that the move changed. */
+function changedLines(before: Cluster, after: Cluster, names: Names): string[] {
+  const clusterAfter = clusterLines(after, names);
   return clusterLines(before, names).flatMap((line, index) =>
-    line === now[index] ? [] : [now[index]!],
+    line === clusterAfter[index] ? [] : [clusterAfter[index]!],
   );
 }
 
-/** The counterexample as lines, without indentation. */
+/** Describes the counterexample to an obligation as unindented lines. */
 export function describeCounterexample(
   system: System,
   { obligation: { clause, move }, counterexample }: Judged,
@@ -111,34 +117,34 @@ export function describeCounterexample(
       'no state of a cluster of up to 3 acceptors, 4 ballots and 2 values shows it: the one that Z3 has is larger, or its relations fit together in no cluster',
     ];
   const { scope, quorums, before, after, broken } = counterexample;
-  const [old, now] = [clusterOf(scope, before), clusterOf(scope, after)];
+  const [clusterBefore, clusterAfter] = [clusterOf(scope, before), clusterOf(scope, after)];
   const names = namesOf(system);
-  const extras = extrasOf(system, counterexample);
-  const clauseInFront = clause && inFront(clause.formula);
+  const extras = extraRelations(system, counterexample);
+  const quantifiedClause = clause && inFront(clause.formula);
   const witness =
     broken === null
       ? ''
-      : (clauseInFront?.variables ?? [])
+      : (quantifiedClause?.variables ?? [])
           .map(
-            (one) =>
-              `${one.name} = ${nameOfElement(one.sort, broken[one.name]!, counterexample, system)}`,
+            (variable) =>
+              `${variable.name} = ${nameOfElement(variable.sort, broken[variable.name]!, counterexample, system)}`,
           )
           .join(', ');
   return [
     `a state of ${plural(elementsOf(scope, 'acceptor').length, 'acceptor')} (quorums: ${quorums.name}) that ${move === null ? 'the invariant allows' : 'satisfies every clause'}:`,
-    ...clusterLines(old, names).map((line) => `  ${line}`),
+    ...clusterLines(clusterBefore, names).map((line) => `  ${line}`),
     ...(extras.length > 0 ? [`  also  ${extras.join(', ')}`] : []),
     ...(move === null
       ? []
       : [
           `move ${describeMove(system, move, counterexample)}`,
-          ...changes(old, now, names).map((line) => `  ${line}`),
+          ...changedLines(clusterBefore, clusterAfter, names).map((line) => `  ${line}`),
         ]),
-    ...(clauseInFront === null
+    ...(quantifiedClause === null
       ? []
       : [
           `breaks ${clause!.name}: ${clause!.sentence}`,
-          `  ${show(clauseInFront.of)}${witness && `   [${witness}]`}`,
+          `  ${show(quantifiedClause.of)}${witness && `   [${witness}]`}`,
         ]),
   ];
 }

@@ -1,4 +1,7 @@
-/** What an exploration of nodes that execute a log says, in words and as JSON (spec/json.md). */
+/**
+ * Formats the result of exploring replicas that execute a log, as text and as JSON (see
+ * spec/json.md).
+ */
 import type { ProtocolStep } from '../../../model/protocol.js';
 import type { ReplicaMutant } from '../../../model/replica/mutants.js';
 import type { ReplicaAction, Replicas } from '../../../model/replica/replica.js';
@@ -15,9 +18,9 @@ export interface ReplicaReport {
   readonly seconds: number;
 }
 
-const ORDER = 'ExecutedInOrder';
+const ORDER_INVARIANT = 'ExecutedInOrder';
 
-function stepText({ action, next }: ProtocolStep<Replicas, ReplicaAction>): string {
+function describeStep({ action, next }: ProtocolStep<Replicas, ReplicaAction>): string {
   if (action.kind === 'choose') return `a value is chosen in slot ${action.slot}`;
   const { machine, snapshot } = next.nodes[action.node]!;
   const node = `n${action.node + 1}`;
@@ -36,36 +39,41 @@ function stepText({ action, next }: ProtocolStep<Replicas, ReplicaAction>): stri
   }
 }
 
-const stepsOf = ({ exploration }: ReplicaReport): string[] | undefined =>
-  exploration.properties.find(({ name }) => name === ORDER)!.run?.transitions.map(stepText);
+const counterexampleSteps = ({ exploration }: ReplicaReport): string[] | undefined =>
+  exploration.properties
+    .find(({ name }) => name === ORDER_INVARIANT)!
+    .run?.transitions.map(describeStep);
 
-function statementOf(report: ReplicaReport): string {
+function describeVerdict(report: ReplicaReport): string {
   const {
     bounds: { nodes, slots },
     exploration: { complete, distinct },
   } = report;
-  const [within, steps] = [`${plural(nodes, 'node')}, ${plural(slots, 'slot')}`, stepsOf(report)];
+  const [boundsText, steps] = [
+    `${plural(nodes, 'node')}, ${plural(slots, 'slot')}`,
+    counterexampleSteps(report),
+  ];
   if (steps !== undefined)
-    return `in a run of ${plural(steps.length, 'step')} a node executes out of order, within those bounds: ${within}`;
+    return `in a run of ${plural(steps.length, 'step')} a node executes out of order, within those bounds: ${boundsText}`;
   if (!complete)
-    return `--max-states ended the search: ${count(distinct)} states within ${within} were seen, others were not`;
-  return `nodes execute each slot once, in order, within those bounds: ${within}; every reachable state was seen, nothing is claimed beyond them`;
+    return `--max-states ended the search: ${count(distinct)} states within ${boundsText} were seen, others were not`;
+  return `nodes execute each slot once, in order, within those bounds: ${boundsText}; every reachable state was seen, nothing is claimed beyond them`;
 }
 
 export function replicaJson(report: ReplicaReport): object {
   const { bounds, mutant, exploration, seconds } = report;
-  const steps = stepsOf(report);
+  const steps = counterexampleSteps(report);
   return {
     format: 'paxcheck-exploration',
     version: 1,
     verdict: exploration.verdict,
-    statement: statementOf(report),
+    statement: describeVerdict(report),
     protocol: 'execution',
     bounds,
     ...(mutant && { mutant: mutant.id }),
     merged: { acceptors: false, values: false },
     ...countsJson(exploration, seconds),
-    ...(steps && { violation: { invariant: ORDER, length: steps.length, steps } }),
+    ...(steps && { violation: { invariant: ORDER_INVARIANT, length: steps.length, steps } }),
   };
 }
 
@@ -78,14 +86,14 @@ export function describeReplicas(
     exploration: { verdict, distinct, depth, transitions },
     seconds,
   } = report;
-  const steps = stepsOf(report);
+  const steps = counterexampleSteps(report);
   return [
-    `${paint(verdict)}: ${statementOf(report)}`,
+    `${paint(verdict)}: ${describeVerdict(report)}`,
     '',
     `  subject  ${mutant === undefined ? 'the reference' : `${mutant.id}: ${mutant.title}`}`,
     `  states   ${count(distinct)} distinct, depth ${depth}, ${count(transitions)} transitions, ${seconds.toFixed(2)} s`,
     ...(steps === undefined
       ? []
-      : ['', `${ORDER} is broken. A shortest run:`, ...indent(numbered(steps))]),
+      : ['', `${ORDER_INVARIANT} is broken. A shortest run:`, ...indent(numbered(steps))]),
   ];
 }

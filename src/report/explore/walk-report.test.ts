@@ -14,15 +14,20 @@ function reportOf(id: string | undefined, options: WalkReport['options']): WalkR
 
 const OPTIONS = { runs: 500, depth: 30, seed: 9 };
 
-describe('reports of random runs', () => {
+describe('reports of random walks', () => {
   it.each([undefined, 'A7', 'A25'])(
-    'text and JSON say that they are not exhaustive, the bounds, the seed, and how to run it again (%s A=3 B=2 V=2)',
+    'text and JSON give the bounds, seed and rerun command, and say "not exhaustive" (%s A=3 B=2 V=2)',
     (id) => {
       const report = reportOf(id, OPTIONS);
-      const again = `paxcheck explore ${id === undefined ? '' : `--mutant ${id} `}--acceptors 3 --ballots 2 --values 2 --random 500 --depth 30 --seed 9`;
+      const rerunCommand = `paxcheck explore ${id === undefined ? '' : `--mutant ${id} `}--acceptors 3 --ballots 2 --values 2 --random 500 --depth 30 --seed 9`;
       for (const text of [describeWalk(report).join('\n'), JSON.stringify(walkJson(report))]) {
-        for (const part of ['not exhaustive', again, '3 acceptors, 2 ballots, 2 values', id ?? ''])
-          expect(text).toContain(part);
+        for (const phrase of [
+          'not exhaustive',
+          rerunCommand,
+          '3 acceptors, 2 ballots, 2 values',
+          id ?? '',
+        ])
+          expect(text).toContain(phrase);
       }
       expect(describeWalk(report)[0]).toMatch(/not exhaustive/);
       expect(walkJson(report)).toMatchObject({
@@ -34,7 +39,7 @@ describe('reports of random runs', () => {
     },
   );
 
-  it('nothing broken is no proof: inconclusive, every invariant open', () => {
+  it('walks without a violation are inconclusive and leave every invariant undecided', () => {
     const json = walkJson(reportOf(undefined, OPTIONS));
     expect(json).toMatchObject({ verdict: 'inconclusive', runs: 500 });
     expect(json).not.toHaveProperty('violation');
@@ -44,7 +49,7 @@ describe('reports of random runs', () => {
     );
   });
 
-  it('a violation has the number of its run, both lengths, and the run as a trace (A7 A=3 B=2 V=2)', () => {
+  it('a violation includes its walk number, both lengths and its trace (A7 A=3 B=2 V=2)', () => {
     const report = reportOf('A7', OPTIONS);
     const agreement = report.result.properties.find(({ name }) => name === 'Agreement')!;
     const length = agreement.run!.transitions.length;
@@ -66,7 +71,7 @@ describe('reports of random runs', () => {
     expect(text).toContain(`${length}. `);
   });
 
-  it('shows what was asked for, and names what was never taken', () => {
+  it('shows the selected invariant and lists the actions that were never taken', () => {
     const report = reportOf('A7', { ...OPTIONS, exhaust: true });
     expect(describeWalk(report, { wanted: ['VotesSafe'] }).join('\n')).toContain(
       'VotesSafe is broken: ',

@@ -1,4 +1,7 @@
-/** What random runs say: the stable JSON shape, and lines for people. Both say that nothing was proved, and how to run it again. */
+/**
+ * Formats the result of random walks, as text and as JSON. Both state that the search was not
+ * exhaustive and how to reproduce it.
+ */
 import { propertyNamed } from '../../../model/properties/invariants.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import type { Verdict } from '../../../model/rules/rules.js';
@@ -22,19 +25,19 @@ import { actionText } from './graph-dot.js';
 import { describeRun } from '../text/run.js';
 
 export interface WalkReport {
-  /** Of a reconfiguration, as it was asked for. */
+  /** The `--window` option of a reconfiguration protocol. */
   readonly window?: number | undefined;
   readonly protocol: Synod;
   readonly mutant: Mutant | undefined;
-  /** What was asked for. */
+  /** The walk options that the user requested. */
   readonly options: Pick<WalkOptions, 'runs' | 'depth' | 'seed' | 'exhaust'>;
   readonly result: WalkResult;
   readonly seconds: number;
-  /** --quorums as it was given; undefined: the default. */
+  /** The `--quorums` option as the user wrote it, or undefined for the default. */
   readonly quorums?: string | undefined;
 }
 
-/** The command that makes the same runs again. */
+/** Returns the command line that reproduces the same random walks. */
 export function againText({
   protocol,
   mutant,
@@ -48,32 +51,38 @@ export function againText({
   return `paxcheck explore ${subject} --random ${runs} --depth ${depth} --seed ${seed}${exhaust === true ? ' --exhaust' : ''}`;
 }
 
-/** The sentence that goes with the verdict: what was seen, in how many runs, and that it is not exhaustive. */
+/**
+ * Returns the sentence that follows the verdict, with the number of walks and a reminder that the
+ * search was not exhaustive.
+ */
 export function walkStatement({ protocol, options, result }: WalkReport): string {
-  const where = `${plural(result.walks, 'random run')} of at most ${plural(options.depth, 'action')}, ${boundsText(protocol)}`;
+  const scope = `${plural(result.walks, 'random run')} of at most ${plural(options.depth, 'action')}, ${boundsText(protocol)}`;
   const violation = walkViolationOf(result);
   if (result.verdict === 'unsafe') {
-    return `random run ${violation?.walk ?? '?'} ${harmText(protocol, violation?.name)}; shortened, it has ${plural(violation?.run?.transitions.length ?? 0, 'action')} (${where}; not exhaustive)`;
+    return `random run ${violation?.walk ?? '?'} ${harmText(protocol, violation?.name)}; shortened, it has ${plural(violation?.run?.transitions.length ?? 0, 'action')} (${scope}; not exhaustive)`;
   }
-  const seen =
+  const outcomeText =
     violation === undefined
       ? 'nothing was broken'
       : protocol.profile === 'register'
         ? `properties are broken, and ${safetyText(protocol)}`
         : 'properties are broken, agreement was not';
-  return `${seen}; not exhaustive, so nothing is proved (${where})`;
+  return `${outcomeText}; not exhaustive, so nothing is proved (${scope})`;
 }
 
-/** The violation to show. */
+/** Selects the violation that the report of random walks shows. */
 export const walkViolationOf = (
   { properties }: WalkResult,
-  wanted?: readonly string[],
-): WalkProperty | undefined => violationAmong(properties, wanted);
+  selectedInvariants?: readonly string[],
+): WalkProperty | undefined => violationAmong(properties, selectedInvariants);
 
-/** The JSON of random runs. But for `seconds` the same seed gives the same object. */
-export function walkJson(report: WalkReport, wanted?: readonly string[]): object {
+/**
+ * Returns the JSON report of random walks. The same seed gives the same report, except for
+ * `seconds`.
+ */
+export function walkJson(report: WalkReport, selectedInvariants?: readonly string[]): object {
   const { protocol, mutant, options, result, seconds } = report;
-  const violation = walkViolationOf(result, wanted);
+  const violation = walkViolationOf(result, selectedInvariants);
   return {
     format: 'paxcheck-random',
     version: 1,
@@ -113,7 +122,10 @@ const propertyJson = (property: WalkProperty): object => ({
   ...findingJson(property),
 });
 
-/** Where it was seen: the number of the run, its length up to there, and its length when shortened. */
+/**
+ * Returns the number of the walk that found a violation, and the counterexample's length before and
+ * after shrinking.
+ */
 const findingJson = ({ run, walk, foundLength, because }: WalkProperty): object => ({
   ...(run && { length: run.transitions.length }),
   ...(walk !== undefined && { run: walk, foundLength }),
@@ -122,22 +134,22 @@ const findingJson = ({ run, walk, foundLength, because }: WalkProperty): object 
 
 export interface WalkTextOptions {
   readonly paint?: (verdict: Verdict) => string;
-  /** The invariants asked for; undefined: all. */
+  /** The invariants that the user selected, or undefined for all. */
   readonly wanted?: readonly string[];
 }
 
-function outcome({ holds, kind, run, walk, foundLength }: WalkProperty): string {
+function describePropertyResult({ holds, kind, run, walk, foundLength }: WalkProperty): string {
   if (holds === null)
     return kind === 'possibility' ? 'not seen in these runs' : 'not broken in these runs';
   if (holds) return `possible: seen in run ${walk ?? '?'}`;
   return `broken in run ${walk ?? '?'} after ${plural(foundLength ?? 0, 'action')}; shortened to ${run?.transitions.length ?? '?'}`;
 }
 
-const SHOWN = 5;
+const MAX_LISTED_ACTIONS = 5;
 
-function warnings({ protocol, result: { never, kinds, limit } }: WalkReport): string[] {
+function warningLines({ protocol, result: { never, kinds, limit } }: WalkReport): string[] {
   const names = never
-    .slice(0, SHOWN)
+    .slice(0, MAX_LISTED_ACTIONS)
     .map((action) => actionText(action, namesOf(protocol)))
     .join(', ');
   return [
@@ -145,19 +157,19 @@ function warnings({ protocol, result: { never, kinds, limit } }: WalkReport): st
     ...(never.length === 0
       ? []
       : [
-          `  warning  never taken: ${never.length} of ${kinds} actions (${names}${never.length > SHOWN ? ', ...' : ''}); what was never exercised proves nothing`,
+          `  warning  never taken: ${never.length} of ${kinds} actions (${names}${never.length > MAX_LISTED_ACTIONS ? ', ...' : ''}); what was never exercised proves nothing`,
         ]),
   ];
 }
 
-/** The report as lines. */
+/** Returns the text report of random walks, as lines. */
 export function describeWalk(
   report: WalkReport,
   { paint = (verdict) => verdict, wanted }: WalkTextOptions = {},
 ): string[] {
   const { protocol, mutant, options, result, seconds } = report;
   const width = Math.max(...result.properties.map(({ name }) => name.length));
-  const taken = Object.entries(result.actions).filter(([, times]) => times > 0);
+  const takenActions = Object.entries(result.actions).filter(([, actionCount]) => actionCount > 0);
   const violation = walkViolationOf(result, wanted);
   return [
     `${paint(result.verdict)}: ${walkStatement(report)}`,
@@ -167,18 +179,18 @@ export function describeWalk(
     ...(protocol.profile === 'register' ? [`  values   ${NAMES_OF_REGISTERS}`] : []),
     `  runs     ${count(result.walks)} of ${count(options.runs)}, at most ${plural(options.depth, 'action')} each, seed ${options.seed}; ${seconds.toFixed(2)} s; not exhaustive`,
     `  states   ${result.distinct.exact ? '' : 'at least '}${count(result.distinct.count)} distinct, ${plural(result.steps, 'step')}, longest run ${plural(result.longest, 'action')}`,
-    `  actions  ${taken.map(([kind, times]) => `${kind} ${count(times)}`).join(', ') || 'none'}`,
-    ...warnings(report),
+    `  actions  ${takenActions.map(([kind, actionCount]) => `${kind} ${count(actionCount)}`).join(', ') || 'none'}`,
+    ...warningLines(report),
     `  again    ${againText(report)}`,
     '',
     ...result.properties.map(
-      (property) => `  ${property.name.padEnd(width)}  ${outcome(property)}`,
+      (property) => `  ${property.name.padEnd(width)}  ${describePropertyResult(property)}`,
     ),
-    ...(violation === undefined ? [] : ['', ...describeFinding(protocol, violation)]),
+    ...(violation === undefined ? [] : ['', ...describeViolation(protocol, violation)]),
   ];
 }
 
-function describeFinding(
+function describeViolation(
   protocol: Synod,
   { name, because, run, walk, foundLength }: WalkProperty,
 ): string[] {

@@ -1,4 +1,6 @@
-/** What an exploration of logs that are adopted as a whole says, in words and as JSON (spec/json.md). */
+/**
+ * Formats the result of exploring the whole-log protocol, as text and as JSON (see spec/json.md).
+ */
 import { majorities } from '../../../model/quorum.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import type { WholeMutant } from '../../../model/whole-log/mutants.js';
@@ -17,35 +19,37 @@ export interface WholeReport {
   readonly seconds: number;
 }
 
-const boundsText = ({ acceptors, ballots, length }: WholeBounds): string =>
+const formatBounds = ({ acceptors, ballots, length }: WholeBounds): string =>
   `${plural(acceptors, 'acceptor')}, ${plural(ballots, 'ballot')}, logs of ${entries(length)}`;
 
-const lossOf = ({ exploration }: WholeReport): ProtocolRun<WholeState, WholeAction> | undefined =>
+const agreementCounterexample = ({
+  exploration,
+}: WholeReport): ProtocolRun<WholeState, WholeAction> | undefined =>
   exploration.properties.find(({ name }) => name === 'Agreement')!.run;
 
-function statementOf(report: WholeReport): string {
+function describeVerdict(report: WholeReport): string {
   const {
     exploration: { complete, distinct },
     bounds,
   } = report;
-  const loss = lossOf(report);
-  if (loss !== undefined)
-    return `a run of ${plural(loss.transitions.length, 'step')} chooses two logs that differ, within those bounds: ${boundsText(bounds)}`;
+  const counterexample = agreementCounterexample(report);
+  if (counterexample !== undefined)
+    return `a run of ${plural(counterexample.transitions.length, 'step')} chooses two logs that differ, within those bounds: ${formatBounds(bounds)}`;
   if (!complete)
-    return `the limit on states ended the search: ${count(distinct)} states within ${boundsText(bounds)} were seen, others were not`;
-  return `chosen logs agree within those bounds: ${boundsText(bounds)}; every reachable state was seen, nothing is claimed beyond them`;
+    return `the limit on states ended the search: ${count(distinct)} states within ${formatBounds(bounds)} were seen, others were not`;
+  return `chosen logs agree within those bounds: ${formatBounds(bounds)}; every reachable state was seen, nothing is claimed beyond them`;
 }
 
-/** The run to two logs that differ, as the lines of a trace; undefined if there is none. */
+/** Returns the agreement counterexample as trace lines, or undefined if there is none. */
 export function wholeTraceOf(report: WholeReport): readonly object[] | undefined {
-  const loss = lossOf(report);
+  const counterexample = agreementCounterexample(report);
   const {
     bounds: { stamp, acceptors },
     mutant,
   } = report;
   return (
-    loss &&
-    traceOfWholeRun(loss, {
+    counterexample &&
+    traceOfWholeRun(counterexample, {
       stamp,
       quorums: majorities(acceptors),
       id: `whole-log-${mutant?.id ?? 'reference'}`,
@@ -53,7 +57,7 @@ export function wholeTraceOf(report: WholeReport): readonly object[] | undefined
   );
 }
 
-/** What is the same for every protocol. */
+/** Returns the JSON fields that the reports of all generic protocol explorations share. */
 export const countsJson = (
   { distinct, depth, transitions, complete, properties }: ProtocolExploration<unknown, unknown>,
   seconds: number,
@@ -79,21 +83,21 @@ export function wholeJson(report: WholeReport): object {
     exploration,
     seconds,
   } = report;
-  const loss = lossOf(report);
+  const counterexample = agreementCounterexample(report);
   return {
     format: 'paxcheck-exploration',
     version: 1,
     verdict: exploration.verdict,
-    statement: statementOf(report),
+    statement: describeVerdict(report),
     protocol: 'whole-log',
     bounds: { acceptors, ballots, entries: length, stamp, quorums: 'majorities' },
     ...(mutant && { mutant: mutant.id }),
     merged: { acceptors: true, values: false },
     ...countsJson(exploration, seconds),
-    ...(loss && {
+    ...(counterexample && {
       violation: {
         invariant: 'Agreement',
-        length: loss.transitions.length,
+        length: counterexample.transitions.length,
         trace: wholeTraceOf(report),
       },
     }),
@@ -106,8 +110,8 @@ export function describeWhole(
 ): string[] {
   const { bounds, mutant, exploration, seconds } = report;
   const { verdict, distinct, depth, transitions, properties } = exploration;
-  const loss = lossOf(report);
-  const outcome = (holds: boolean | null, kind: string): string =>
+  const counterexample = agreementCounterexample(report);
+  const describePropertyResult = (holds: boolean | null, kind: string): string =>
     holds === null
       ? 'not known'
       : kind === 'possibility'
@@ -118,29 +122,31 @@ export function describeWhole(
           ? 'holds'
           : 'broken';
   const steps =
-    loss === undefined
+    counterexample === undefined
       ? []
       : numberedSteps(
           stepsOfCost({
-            run: loss,
+            run: counterexample,
             rules: { ...bounds, quorums: majorities(bounds.acceptors) },
             names: PLAIN_NAMES,
           }),
         );
   return [
-    `${paint(verdict)}: ${statementOf(report)}`,
+    `${paint(verdict)}: ${describeVerdict(report)}`,
     '',
     `  subject  ${mutant === undefined ? 'the reference' : `without ${mutant.id}: ${mutant.title}`}`,
-    `  cluster  ${boundsText(bounds)}; quorums: majorities`,
+    `  cluster  ${formatBounds(bounds)}; quorums: majorities`,
     `  logs     ${bounds.stamp === 'entry' ? 'are of a ballot once they have an entry of it, as in Raft' : 'are of a ballot once they have all that its leader began with, as in Viewstamped Replication'}`,
     `  states   ${count(distinct)} distinct, depth ${depth}, ${count(transitions)} transitions, ${seconds.toFixed(2)} s; states counted up to renaming of acceptors`,
     '',
-    ...properties.map(({ name, kind, holds }) => `  ${name.padEnd(9)}  ${outcome(holds, kind)}`),
-    ...(loss === undefined
+    ...properties.map(
+      ({ name, kind, holds }) => `  ${name.padEnd(9)}  ${describePropertyResult(holds, kind)}`,
+    ),
+    ...(counterexample === undefined
       ? []
       : [
           '',
-          `Two logs are chosen that differ. A shortest run, ${plural(loss.transitions.length, 'step')}:`,
+          `Two logs are chosen that differ. A shortest run, ${plural(counterexample.transitions.length, 'step')}:`,
           ...steps.map((line) => `  ${line}`),
         ]),
   ];

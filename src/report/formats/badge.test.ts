@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { SubjectReport } from './subject-report.js';
 import { badgeFormat } from './badge.js';
 
-const reportOf = (more: Partial<SubjectReport>): SubjectReport => ({
+const reportOf = (overrides: Partial<SubjectReport>): SubjectReport => ({
   name: 'mine',
   role: 'acceptor',
   verdict: 'conforms',
@@ -12,26 +12,24 @@ const reportOf = (more: Partial<SubjectReport>): SubjectReport => ({
   findings: [],
   rules: [],
   whole: [],
-  ...more,
+  ...overrides,
 });
-const json = (more: Partial<SubjectReport>): unknown =>
-  JSON.parse(badgeFormat('badge-json').report(reportOf(more)));
+const badgeJson = (overrides: Partial<SubjectReport>): unknown =>
+  JSON.parse(badgeFormat('badge-json').report(reportOf(overrides)));
 
-/** Relative luminance of sRGB, as WCAG defines it. */
+/** Returns the WCAG contrast ratio between an sRGB colour and white. */
 function contrastWithWhite(colour: string): number {
   const [r, g, b] = [1, 3, 5]
-    .map((at) => parseInt(colour.slice(at, at + 2), 16) / 255)
-    .map((part) => (part <= 0.04045 ? part / 12.92 : ((part + 0.055) / 1.055) ** 2.4)) as [
-    number,
-    number,
-    number,
-  ];
+    .map((offset) => parseInt(colour.slice(offset, offset + 2), 16) / 255)
+    .map((channel) =>
+      channel <= 0.04045 ? channel / 12.92 : ((channel + 0.055) / 1.055) ** 2.4,
+    ) as [number, number, number];
   return 1.05 / (0.2126 * r + 0.7152 * g + 0.0722 * b + 0.05);
 }
 
-describe('a badge', () => {
-  it('says what was judged, and within which bounds', () => {
-    expect(json({})).toMatchObject({
+describe('badge', () => {
+  it('shows the role, the verdict and the bounds', () => {
+    expect(badgeJson({})).toMatchObject({
       schemaVersion: 1,
       label: 'Paxos acceptor',
       message: 'conforms: 3 ballots, 2 values',
@@ -41,20 +39,21 @@ describe('a badge', () => {
     );
   });
 
-  it('is green for nothing but what was tested and conforms', () => {
-    const colourOf = (more: Partial<SubjectReport>): string =>
-      (json(more) as { color: string }).color;
+  it('is green only for a tested, conforming implementation, and always has enough contrast', () => {
+    const colourOf = (overrides: Partial<SubjectReport>): string =>
+      (badgeJson(overrides) as { color: string }).color;
     const green = colourOf({});
-    const others = [
+    const otherColours = [
       colourOf({ tested: false }),
       ...(['deviates', 'unsafe', 'inconclusive'] as const).map((verdict) => colourOf({ verdict })),
     ];
-    expect(others).not.toContain(green);
-    for (const colour of [green, ...others]) expect(contrastWithWhite(colour)).toBeGreaterThan(4.5);
+    expect(otherColours).not.toContain(green);
+    for (const colour of [green, ...otherColours])
+      expect(contrastWithWhite(colour)).toBeGreaterThan(4.5);
   });
 
-  it('says so when nothing was tested, or the adapter failed', () => {
-    expect(json({ tested: false })).toMatchObject({ message: 'nothing was tested' });
+  it('says that nothing was tested or that the adapter failed', () => {
+    expect(badgeJson({ tested: false })).toMatchObject({ message: 'nothing was tested' });
     expect(
       JSON.parse(
         badgeFormat('badge-json').failure({
@@ -68,7 +67,7 @@ describe('a badge', () => {
     ).toMatchObject({ message: 'the adapter failed' });
   });
 
-  it('keeps text text', () => {
+  it('escapes markup in its text', () => {
     expect(badgeFormat('badge').report(reportOf({ within: '<script>&' }))).toContain(
       '&lt;script&gt;&amp;',
     );

@@ -1,10 +1,13 @@
-/** What was judged, small enough for the first lines of a README: as a picture, and as the JSON that badge services draw one from. */
+/** Renders a `drive` verdict as a README badge, either as SVG or as JSON for a badge service. */
 import type { Verdict } from '../../../model/rules/rules.js';
 import type { SubjectFormat } from './subject-formats.js';
 import type { SubjectReport } from './subject-report.js';
 import { xmlText } from './xml.js';
 
-/** Dark enough for white text (WCAG AA). Green is for what was tested and conforms, and for nothing else. */
+/**
+ * Badge colours, all dark enough for white text (WCAG AA). Only a tested, conforming implementation
+ * gets green.
+ */
 const COLOURS: Readonly<Record<Verdict, string>> = {
   conforms: '#2a7a2a',
   deviates: '#8a6100',
@@ -31,23 +34,26 @@ function badgeOf({
     : { label, message: 'nothing was tested', colour: GREY };
 }
 
-const HEIGHT = 20;
-const PAD = 6;
-/** Of a letter, on average, in what most readers have for 11 px sans-serif; the text is fitted to it. */
-const LETTER = 6.2;
+const HEIGHT_PX = 20;
+const PADDING_PX = 6;
+/**
+ * The average width of a character in an 11 px sans-serif font. The SVG stretches the text to fit
+ * this estimate.
+ */
+const CHARACTER_WIDTH_PX = 6.2;
 
-function svgOf({ label, message, colour }: Badge): string {
-  const [left, right] = [label, message].map(
-    (text) => Math.ceil(text.length * LETTER) + 2 * PAD,
+function renderSvg({ label, message, colour }: Badge): string {
+  const [labelWidth, messageWidth] = [label, message].map(
+    (text) => Math.ceil(text.length * CHARACTER_WIDTH_PX) + 2 * PADDING_PX,
   ) as [number, number];
-  const part = (text: string, x: number, width: number, fill: string): string =>
-    `<rect x="${x}" width="${width}" height="${HEIGHT}" fill="${fill}"/><text x="${x + PAD}" y="14" textLength="${width - 2 * PAD}">${xmlText(text)}</text>`;
-  const whole = xmlText(`${label}: ${message}`);
-  return `<svg xmlns="http://www.w3.org/2000/svg" width="${left + right}" height="${HEIGHT}" role="img"><title>${whole}</title><g fill="#fff" font-family="Verdana,DejaVu Sans,sans-serif" font-size="11">${part(label, 0, left, '#3c4043')}${part(message, left, right, colour)}</g></svg>`;
+  const renderSegment = (text: string, x: number, width: number, fill: string): string =>
+    `<rect x="${x}" width="${width}" height="${HEIGHT_PX}" fill="${fill}"/><text x="${x + PADDING_PX}" y="14" textLength="${width - 2 * PADDING_PX}">${xmlText(text)}</text>`;
+  const title = xmlText(`${label}: ${message}`);
+  return `<svg xmlns="http://www.w3.org/2000/svg" width="${labelWidth + messageWidth}" height="${HEIGHT_PX}" role="img"><title>${title}</title><g fill="#fff" font-family="Verdana,DejaVu Sans,sans-serif" font-size="11">${renderSegment(label, 0, labelWidth, '#3c4043')}${renderSegment(message, labelWidth, messageWidth, colour)}</g></svg>`;
 }
 
-/** The schema of badge services for a badge from an address. */
-const jsonOf = ({ label, message, colour }: Badge): string =>
+/** Renders a badge in the endpoint JSON schema of badge services. */
+const renderJson = ({ label, message, colour }: Badge): string =>
   JSON.stringify({
     schemaVersion: 1,
     label,
@@ -56,12 +62,12 @@ const jsonOf = ({ label, message, colour }: Badge): string =>
     ...(colour === COLOURS.unsafe && { isError: true }),
   });
 
-/** `as`: `badge` for the picture. */
-export function badgeFormat(as: 'badge' | 'badge-json'): SubjectFormat {
-  const write = as === 'badge' ? svgOf : jsonOf;
+/** Creates the badge format: `badge` writes SVG and `badge-json` writes JSON. */
+export function badgeFormat(format: 'badge' | 'badge-json'): SubjectFormat {
+  const render = format === 'badge' ? renderSvg : renderJson;
   return {
-    report: (report) => write(badgeOf(report)),
+    report: (report) => render(badgeOf(report)),
     failure: ({ role }) =>
-      write({ label: `Paxos ${role}`, message: 'the adapter failed', colour: GREY }),
+      render({ label: `Paxos ${role}`, message: 'the adapter failed', colour: GREY }),
   };
 }

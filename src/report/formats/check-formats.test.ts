@@ -9,57 +9,57 @@ import type { CheckReporter } from './formats.js';
 import { elements, unescaped } from './elements.js';
 import { sarifReporter } from './check-sarif.js';
 
-const wrong = storedCorpus()
+const violatingTraces = storedCorpus()
   .map(([, trace]) => trace)
   .filter(({ file, header }) => file.startsWith('rejected/rule-') && header.order === 'total')
   .slice(0, 14);
-const results = wrong.map((trace) => check(trace));
-const nasty = 'a,b:c%"<&]]>\u0007\n.ndjson';
-const refusal = traceError(
+const results = violatingTraces.map((trace) => check(trace));
+const hostileFileName = 'a,b:c%"<&]]>\u0007\n.ndjson';
+const parseError = traceError(
   'INVALID_JSON',
-  { file: nasty, line: 3 },
+  { file: hostileFileName, line: 3 },
   { expected: 'JSON', got: '<nothing> & more', hint: 'look at it' },
 );
 
-function reportOf(reporter: CheckReporter): string {
+function renderReport(reporter: CheckReporter): string {
   for (const result of results) reporter.pieces!.add(structuredClone(reporter.pieces!.of(result)));
-  reporter.result({ ...results[0]!, trace: { ...results[0]!.trace, file: nasty } });
-  reporter.error(refusal);
+  reporter.result({ ...results[0]!, trace: { ...results[0]!.trace, file: hostileFileName } });
+  reporter.error(parseError);
   return reporter.end();
 }
 
-describe('junit', () => {
-  const all = elements(reportOf(junitReporter(true)));
+describe('JUnit reporter', () => {
+  const xmlElements = elements(renderReport(junitReporter(true)));
 
-  it('has a test case for each trace and each file not understood, and counts them', () => {
-    const [suite] = all.filter(({ name }) => name === 'testsuite');
-    const failures = all.filter(({ name }) => name === 'failure').length;
-    expect(all.filter(({ name }) => name === 'testcase').length).toBe(results.length + 2);
+  it('emits and counts a test case for each trace and each unparsable file', () => {
+    const [suite] = xmlElements.filter(({ name }) => name === 'testsuite');
+    const failureCount = xmlElements.filter(({ name }) => name === 'failure').length;
+    expect(xmlElements.filter(({ name }) => name === 'testcase').length).toBe(results.length + 2);
     expect(suite!.attributes).toContain(
-      `tests="${results.length + 2}" failures="${failures}" errors="1"`,
+      `tests="${results.length + 2}" failures="${failureCount}" errors="1"`,
     );
-    expect(failures).toBe(
+    expect(failureCount).toBe(
       results.filter(({ verdict }) => verdict === 'unsafe' || verdict === 'deviates').length + 1,
     );
   });
 
-  it('has the whole diagnosis in the failure', () => {
-    expect(unescaped(all.find(({ name }) => name === 'failure')!.text)).toBe(
+  it('includes the full diagnosis in a failure', () => {
+    expect(unescaped(xmlElements.find(({ name }) => name === 'failure')!.text)).toBe(
       describeCheck(results[0]!, { verbose: true }).join('\n'),
     );
   });
 
-  it('a deviation fails under --strict only', () => {
-    const deviating = results.filter(({ verdict }) => verdict === 'deviates').length;
-    expect(deviating).toBeGreaterThan(0);
+  it('treats a deviation as a failure only with --strict', () => {
+    const deviationCount = results.filter(({ verdict }) => verdict === 'deviates').length;
+    expect(deviationCount).toBeGreaterThan(0);
     expect(
-      elements(reportOf(junitReporter(false))).filter(({ name }) => name === 'failure').length,
-    ).toBe(all.filter(({ name }) => name === 'failure').length - deviating);
+      elements(renderReport(junitReporter(false))).filter(({ name }) => name === 'failure').length,
+    ).toBe(xmlElements.filter(({ name }) => name === 'failure').length - deviationCount);
   });
 });
 
-it('sarif: a result for each finding, with its rule, place and the lines that it contradicts', () => {
-  const { version, runs } = JSON.parse(reportOf(sarifReporter('1.2.3'))) as {
+it('SARIF has a result for each finding, with its rule, location and contradicted lines', () => {
+  const { version, runs } = JSON.parse(renderReport(sarifReporter('1.2.3'))) as {
     version: string;
     runs: {
       tool: { driver: { version: string; rules: { id: string }[] } };
@@ -91,13 +91,13 @@ it('sarif: a result for each finding, with its rule, place and the lines that it
   const rules = new Set(run!.tool.driver.rules.map(({ id }) => id));
   expect(findings.every(({ rule }) => rules.has(rule))).toBe(true);
   expect(run!.results.at(-1)!.locations[0]!.physicalLocation.artifactLocation.uri).toBe(
-    encodeURI(nasty).replace(':', '%3A'),
+    encodeURI(hostileFileName).replace(':', '%3A'),
   );
 });
 
-it('github: nine annotations, the worst first, one line each, and all in the summary', () => {
+it('GitHub output has nine one-line annotations, most severe first, and every trace in the summary', () => {
   const reporter = githubReporter();
-  const lines = reportOf(reporter).split('\n');
+  const lines = renderReport(reporter).split('\n');
   expect(lines.length).toBe(10);
   for (const line of lines) expect(line).toMatch(/^::(error|warning|notice) /);
   const levels = lines
@@ -110,9 +110,9 @@ it('github: nine annotations, the worst first, one line each, and all in the sum
       .split('\n')
       .filter((line) => line.startsWith('| ')).length,
   ).toBe(results.length + 2 + 1);
-  const only = githubReporter();
-  only.error(refusal);
-  expect(only.end()).toBe(
+  const errorOnlyReporter = githubReporter();
+  errorOnlyReporter.error(parseError);
+  expect(errorOnlyReporter.end()).toBe(
     '::error file=a%2Cb%3Ac%25"<&]]>\u0007%0A.ndjson,line=3,title=INVALID_JSON::expected JSON, got <nothing> & more%0Alook at it',
   );
 });

@@ -1,4 +1,4 @@
-/** Findings as annotations of a GitHub workflow. */
+/** Reports `check` findings as GitHub Actions annotations and a step summary. */
 import type { Verdict } from '../../../model/rules/rules.js';
 import { VERDICTS } from '../../../model/rules/rules.js';
 import { plural } from '../../base/base.js';
@@ -14,35 +14,42 @@ import { headerPlace } from '../check/places.js';
 import type { Annotation, Row } from './workflow.js';
 import { annotation, cell, shownAnnotations, summaryTable } from './workflow.js';
 
-interface Notes {
+interface TraceFragment {
   readonly annotations: readonly Annotation[];
   readonly row: Row;
   /** The trace's verdict and evidence, for the closing notice. */
   readonly evidence: string;
 }
 
-const rowOf = (file: string, verdict: Verdict | 'not understood', ...lines: string[]): Row => ({
+const summaryRow = (
+  file: string,
+  verdict: Verdict | 'not understood',
+  ...lines: string[]
+): Row => ({
   weight: (VERDICTS as readonly string[]).indexOf(verdict),
   text: `| ${cell(printable(file))} | ${verdict} | ${lines.map((line) => cell(printable(line))).join('<br>')} |`,
 });
 
-/** The most traces whose evidence the closing notice holds. The step summary has the others. */
-const MAX_IN_NOTICE = 5;
+/**
+ * The maximum number of traces whose evidence the closing notice holds. The step summary has the
+ * others.
+ */
+const MAX_TRACES_IN_NOTICE = 5;
 
-/** The summary is Markdown, for the page of the run. */
+/** A reporter that also produces the Markdown step summary for the workflow run's page. */
 export interface GithubReporter extends CheckReporter {
-  readonly summary: (mostBytes?: number) => string;
+  readonly summary: (maxBytes?: number) => string;
 }
 
 export function githubReporter(): GithubReporter {
   const annotations: Annotation[] = [];
   const rows: Row[] = [];
-  const gravest: Notes[] = [];
-  let traces = 0;
-  let inputs: readonly string[] = [];
-  const addRow = (file: string, statement: string): void =>
-    void rows.push(rowOf(file, 'not understood', statement));
-  const pieces: Pieces<Notes> = {
+  const mostSevereTraces: TraceFragment[] = [];
+  let traceCount = 0;
+  let inputLines: readonly string[] = [];
+  const addErrorRow = (file: string, statement: string): void =>
+    void rows.push(summaryRow(file, 'not understood', statement));
+  const fragments: Pieces<TraceFragment> = {
     of: (result) => {
       const { verdict } = result;
       const { file, line } = headerPlace(result);
@@ -56,30 +63,30 @@ export function githubReporter(): GithubReporter {
             problem.text.split('\n').map(printable).join('\n'),
           ),
         ),
-        row: rowOf(`${file}:${line}`, verdict, statementOf(result), ...evidence),
+        row: summaryRow(`${file}:${line}`, verdict, statementOf(result), ...evidence),
         evidence: [`${titleOf(result)}: ${verdict}`, ...evidence].map(printable).join('\n  '),
       };
     },
-    add: (notes) => {
-      for (const each of notes.annotations) annotations.push(each);
-      rows.push(notes.row);
-      traces++;
-      gravest.push(notes);
-      gravest.sort((one, other) => one.row.weight - other.row.weight).splice(MAX_IN_NOTICE);
+    add: (fragment) => {
+      for (const item of fragment.annotations) annotations.push(item);
+      rows.push(fragment.row);
+      traceCount++;
+      mostSevereTraces.push(fragment);
+      mostSevereTraces.sort((a, b) => a.row.weight - b.row.weight).splice(MAX_TRACES_IN_NOTICE);
     },
   };
   return {
-    ...inPieces(pieces),
+    ...inPieces(fragments),
     error: (error: TraceError) => {
       annotations.push(
         annotation(0, error.location, error.code, `${error.message}\n${error.hint}`),
       );
-      addRow(error.location.file, error.message);
+      addErrorRow(error.location.file, error.message);
     },
     refused: (trace) => {
       for (const { place, code, message } of refusalsOf(trace))
         annotations.push(annotation(0, place, code, message));
-      addRow(
+      addErrorRow(
         `${trace.file}:${trace.headerLine}`,
         refusalsOf(trace)
           .map(({ message }) => message)
@@ -87,22 +94,24 @@ export function githubReporter(): GithubReporter {
       );
     },
     inputs: (summary) => {
-      inputs = inputRows(summary).map(rowText).map(printable);
-      if (inputs.length > 0)
-        rows.push({ weight: -1, text: `| input files | | ${inputs.map(cell).join('<br>')} |` });
-      for (const skipped of skippedWithEvents(summary)) {
-        const message = printable(`skipped ${noteText(skippedNote(skipped))}`);
-        annotations.push(annotation(1, skipped, 'inconclusive', message));
+      inputLines = inputRows(summary).map(rowText).map(printable);
+      if (inputLines.length > 0)
+        rows.push({ weight: -1, text: `| input files | | ${inputLines.map(cell).join('<br>')} |` });
+      for (const skippedFile of skippedWithEvents(summary)) {
+        const message = printable(`skipped ${noteText(skippedNote(skippedFile))}`);
+        annotations.push(annotation(1, skippedFile, 'inconclusive', message));
       }
     },
     end: () => {
-      const more = traces - gravest.length;
+      const omittedCount = traceCount - mostSevereTraces.length;
       return shownAnnotations(annotations, [
-        ...gravest.map(({ evidence }) => evidence),
-        ...(more > 0 ? [`The summary has the evidence of ${plural(more, 'more trace')}.`] : []),
-        ...inputs,
+        ...mostSevereTraces.map(({ evidence }) => evidence),
+        ...(omittedCount > 0
+          ? [`The summary has the evidence of ${plural(omittedCount, 'more trace')}.`]
+          : []),
+        ...inputLines,
       ]).join('\n');
     },
-    summary: (most) => summaryTable('trace', rows, most),
+    summary: (maxBytes) => summaryTable('trace', rows, maxBytes),
   };
 }

@@ -14,11 +14,11 @@ import { describeCheck, statementOf } from '../check/check.js';
 interface Element {
   readonly name: string;
   readonly attributes: Readonly<Record<string, string>>;
-  /** With that of the elements inside. */
+  /** The element's text, including that of its descendants. */
   text: string;
 }
 
-const unescaped = (text: string): string =>
+const unescapeHtml = (text: string): string =>
   text
     .replaceAll('&lt;', '<')
     .replaceAll('&gt;', '>')
@@ -26,59 +26,71 @@ const unescaped = (text: string): string =>
     .replaceAll('&#39;', "'")
     .replaceAll('&amp;', '&');
 
-/** The elements of a page in the order of their ends. Throws unless tags match, attributes are quoted and all text is escaped. */
-function elements(page: string): Element[] {
-  const found: Element[] = [];
-  const open: Element[] = [];
-  let at = 0;
+/**
+ * Returns a page's elements in the order in which they close. Fails unless tags match, attributes
+ * are quoted and all text is escaped.
+ */
+function parseElements(page: string): Element[] {
+  const closedElements: Element[] = [];
+  const openElements: Element[] = [];
+  let index = 0;
   for (const match of page
     .replace(/^<!DOCTYPE html>/, '')
     .matchAll(/<(\/?)([A-Za-z][\w-]*)((?: [\w:-]+="[^"<>]*")*)(\/?)>|([^<>]+)|(.)/gs)) {
-    const [whole, close, name = '', attributes = '', empty, text, stray] = match;
-    expect(stray, page.slice(at, at + 80)).toBeUndefined();
-    at += whole.length;
-    const bare = (text ?? attributes).replace(/&(?:amp|lt|gt|quot|#39);/g, '');
-    expect(bare).not.toContain('&');
-    if (text !== undefined) for (const element of open) element.text += unescaped(text);
-    else if (close === '/') {
-      expect(open.at(-1)?.name).toBe(name);
-      found.push(open.pop()!);
+    const [
+      token,
+      closingSlash,
+      name = '',
+      attributes = '',
+      selfClosingSlash,
+      text,
+      strayCharacter,
+    ] = match;
+    expect(strayCharacter, page.slice(index, index + 80)).toBeUndefined();
+    index += token.length;
+    const withoutEntities = (text ?? attributes).replace(/&(?:amp|lt|gt|quot|#39);/g, '');
+    expect(withoutEntities).not.toContain('&');
+    if (text !== undefined) for (const element of openElements) element.text += unescapeHtml(text);
+    else if (closingSlash === '/') {
+      expect(openElements.at(-1)?.name).toBe(name);
+      closedElements.push(openElements.pop()!);
     } else {
       const element = {
         name,
         attributes: Object.fromEntries(
           [...attributes.matchAll(/ ([\w:-]+)="([^"]*)"/g)].map(([, key, value]) => [
             key!,
-            unescaped(value!),
+            unescapeHtml(value!),
           ]),
         ),
         text: '',
       };
-      if (empty === '/') found.push(element);
-      else open.push(element);
+      if (selfClosingSlash === '/') closedElements.push(element);
+      else openElements.push(element);
     }
   }
-  expect(open).toEqual([]);
-  return found;
+  expect(openElements).toEqual([]);
+  return closedElements;
 }
 
 const results = storedCorpus().map(([, trace]) => check(trace));
-const pageOf = (tell: (reporter: ReturnType<typeof htmlReporter>) => void): string => {
+const renderPage = (feedReporter: (reporter: ReturnType<typeof htmlReporter>) => void): string => {
   const reporter = htmlReporter('1.2.3');
-  tell(reporter);
+  feedReporter(reporter);
   return reporter.end();
 };
-const pageOfResults = (...told: readonly CheckResult[]): string =>
-  pageOf((reporter) => told.forEach((result) => reporter.result(result)));
-const resultOf = (id: string): CheckResult => results.find(({ trace }) => trace.header.id === id)!;
-const named = (all: readonly Element[], name: string): Element[] =>
-  all.filter((element) => element.name === name);
+const pageOfResults = (...checkResults: readonly CheckResult[]): string =>
+  renderPage((reporter) => checkResults.forEach((result) => reporter.result(result)));
+const resultById = (id: string): CheckResult =>
+  results.find(({ trace }) => trace.header.id === id)!;
+const elementsNamed = (pageElements: readonly Element[], name: string): Element[] =>
+  pageElements.filter((element) => element.name === name);
 
-const forgetful = resultOf('rule-promise-reports-highest-vote-broken');
-const [forgetfulFinding] = forgetful.findings;
+const forgottenVoteResult = resultById('rule-promise-reports-highest-vote-broken');
+const [forgottenVoteFinding] = forgottenVoteResult.findings;
 
-describe('the page', () => {
-  const page = pageOf((reporter) => {
+describe('HTML report', () => {
+  const page = renderPage((reporter) => {
     results.forEach((result) => reporter.result(result));
     reporter.error(
       traceError(
@@ -88,18 +100,18 @@ describe('the page', () => {
       ),
     );
     reporter.refused({
-      ...forgetful.trace,
+      ...forgottenVoteResult.trace,
       file: 'new.ndjson',
       warnings: [{ line: 5, code: 'UNKNOWN_KIND', message: 'ignored: "vote"' }],
     });
   });
-  const all = elements(page);
+  const pageElements = parseElements(page);
 
-  it('needs nothing else, and may do nothing else: its policy allows its own style only', () => {
-    const policy = named(all, 'meta').find(
+  it('is self-contained, and its content security policy allows only its own style sheet', () => {
+    const policy = elementsNamed(pageElements, 'meta').find(
       ({ attributes }) => attributes['http-equiv'] === 'Content-Security-Policy',
     )!.attributes.content!;
-    const [style] = named(all, 'style');
+    const [style] = elementsNamed(pageElements, 'style');
     expect(policy.split('; ')).toEqual([
       "default-src 'none'",
       `style-src 'sha256-${createHash('sha256')
@@ -121,16 +133,16 @@ describe('the page', () => {
       'image',
       'foreignObject',
     ])
-      expect(named(all, name), name).toEqual([]);
-    for (const { attributes } of all)
+      expect(elementsNamed(pageElements, name), name).toEqual([]);
+    for (const { attributes } of pageElements)
       for (const [name, value] of Object.entries(attributes)) {
         expect(name).not.toMatch(/^on|^style$|^src|^data$/);
         if (name === 'href') expect(value).toMatch(/^#t\d+[\w-]*$/);
       }
   });
 
-  it('has a row for each trace and each file, with its verdict and statement', () => {
-    const cells = named(all, 'td').map(({ text }) => text);
+  it('has a row with the verdict and statement for each trace and each unparsable file', () => {
+    const cells = elementsNamed(pageElements, 'td').map(({ text }) => text);
     for (const result of results)
       expect(cells.some((text) => text.startsWith(statementOf(result)))).toBe(true);
     const verdicts = cells.filter((text) =>
@@ -143,37 +155,44 @@ describe('the page', () => {
     ]);
   });
 
-  it('links lead to elements of the page, and no id is there twice', () => {
-    const ids = all.flatMap(({ attributes }) => attributes.id ?? []);
+  it('has unique IDs, and every link points to one of them', () => {
+    const ids = pageElements.flatMap(({ attributes }) => attributes.id ?? []);
     expect(new Set(ids).size).toBe(ids.length);
-    const known = new Set(ids);
-    expect(named(all, 'a').length).toBeGreaterThan(100);
-    for (const { attributes } of named(all, 'a'))
-      expect(known.has(attributes.href!.slice(1)), attributes.href).toBe(true);
-    for (const { attributes } of all)
+    const knownIds = new Set(ids);
+    expect(elementsNamed(pageElements, 'a').length).toBeGreaterThan(100);
+    for (const { attributes } of elementsNamed(pageElements, 'a'))
+      expect(knownIds.has(attributes.href!.slice(1)), attributes.href).toBe(true);
+    for (const { attributes } of pageElements)
       for (const id of attributes['aria-labelledby']?.split(' ') ?? [])
-        expect(known.has(id), id).toBe(true);
+        expect(knownIds.has(id), id).toBe(true);
   });
 
-  it('can be read without eyes: language, one h1, no level left out, captions, scopes, titles and descriptions', () => {
-    expect(named(all, 'html')[0]!.attributes.lang).toBe('en');
+  it('is accessible: language, heading levels, table captions and scopes, chart titles and descriptions', () => {
+    expect(elementsNamed(pageElements, 'html')[0]!.attributes.lang).toBe('en');
     const levels = [...page.matchAll(/<h([1-6])[ >]/g)].map(([, level]) => Number(level));
     expect(levels.filter((level) => level === 1)).toEqual([1]);
-    levels.forEach((level, at) => expect(level - (levels[at - 1] ?? 0)).toBeLessThanOrEqual(1));
-    expect(named(all, 'caption').length).toBe(named(all, 'table').length);
-    for (const { attributes } of named(all, 'th')) expect(attributes.scope).toMatch(/^(col|row)$/);
-    expect(named(all, 'desc').length).toBe(named(all, 'svg').length);
+    levels.forEach((level, index) =>
+      expect(level - (levels[index - 1] ?? 0)).toBeLessThanOrEqual(1),
+    );
+    expect(elementsNamed(pageElements, 'caption').length).toBe(
+      elementsNamed(pageElements, 'table').length,
+    );
+    for (const { attributes } of elementsNamed(pageElements, 'th'))
+      expect(attributes.scope).toMatch(/^(col|row)$/);
+    expect(elementsNamed(pageElements, 'desc').length).toBe(
+      elementsNamed(pageElements, 'svg').length,
+    );
     for (const match of page.matchAll(/<svg [^>]*>\n<(\w+)/g)) expect(match[1]).toBe('title');
   });
 });
 
-describe('a finding', () => {
-  const page = pageOfResults(forgetful);
-  const all = elements(page);
-  const text = all.at(-1)!.text;
+describe('a finding in the HTML report', () => {
+  const page = pageOfResults(forgottenVoteResult);
+  const pageElements = parseElements(page);
+  const text = pageElements.at(-1)!.text;
 
-  it('has rule, sentence, the false conjunct with its numbers, expected and got', () => {
-    const { blocked, expected, got } = forgetfulFinding!;
+  it('shows the rule, the false conjunct with its numbers, and the expected and actual behaviour', () => {
+    const { blocked, expected, got } = forgottenVoteFinding!;
     for (const part of [
       'A promise reports the highest vote that its acceptor cast.',
       blocked[0]!.formula,
@@ -184,9 +203,10 @@ describe('a finding', () => {
       expect(text).toContain(part);
   });
 
-  // Line 7 is the vote that line 9 hides; the accept of line 5 asked for it, and line 9 answers the prepare of line 8.
-  it('has a row for each line of the core and what it answers, and arrows between lanes', () => {
-    const parts = named(all, 'g')
+  // The promise in line 9 omits the vote in line 7. That vote answers the accept in line 5, and the
+  // promise answers the prepare in line 8.
+  it('charts the contradicted lines and the messages that they answer, with arrows between lanes', () => {
+    const parts = elementsNamed(pageElements, 'g')
       .filter(({ attributes }) => attributes.id !== undefined)
       .map(({ attributes }) => [attributes.id, attributes.class]);
     expect(parts).toEqual([
@@ -197,25 +217,25 @@ describe('a finding', () => {
       ['t1-f1-l9', 'wrong'],
     ]);
     expect(
-      named(all, 'g')
+      elementsNamed(pageElements, 'g')
         .filter(({ attributes }) => attributes.class === 'lane')
         .map((lane) => lane.text.slice(0, 2)),
     ).toEqual(['a2', 'p1', 'p2']);
     expect(
-      named(all, 'path').filter(({ attributes }) => attributes.class === 'arrow'),
+      elementsNamed(pageElements, 'path').filter(({ attributes }) => attributes.class === 'arrow'),
     ).toHaveLength(3);
-    expect(named(all, 'desc')[0]!.text).toContain(
+    expect(elementsNamed(pageElements, 'desc')[0]!.text).toContain(
       'Line 9 (the wrong line): a2 promise 2, no vote, an answer to line 8.',
     );
   });
 
-  it('links the rule with the wrong line, in both directions, and with the lines contradicted', () => {
-    const links = named(all, 'a').map(({ attributes }) => attributes.href);
+  it('links from the rule to the violating and contradicted lines, and back', () => {
+    const links = elementsNamed(pageElements, 'a').map(({ attributes }) => attributes.href);
     expect(links).toEqual(expect.arrayContaining(['#t1-f1-l9', '#t1-f1-l7', '#t1-f1-rule']));
   });
 
-  it('has what the nodes had before and after it', () => {
-    const rows = named(all, 'tr').map((row) => row.text);
+  it('shows the node states before and after the violating line', () => {
+    const rows = elementsNamed(pageElements, 'tr').map((row) => row.text);
     expect(rows).toContain(
       'a2promised ballot 1, "x" in ballot 1promised ballot 2, no vote (changed)',
     );
@@ -223,121 +243,130 @@ describe('a finding', () => {
     expect(rows).toContain('chosen"x""x"');
   });
 
-  it('has the run that it can cost, step by step, and what comes of it', () => {
-    const steps = named(all, 'li')
+  it('lists the steps of the safety impact counterexample and its outcome', () => {
+    const steps = elementsNamed(pageElements, 'li')
       .map((step) => step.text)
       .filter((step) => step.includes('another value'));
     expect(steps).toHaveLength(3);
     expect(steps.at(-1)).toMatch(/⇒ "another value" is chosen in ballot 2$/);
   });
 
-  it('of a header has no chart; of lines that were not kept says so', () => {
-    expect(pageOfResults(resultOf('rule-quorums-intersect-broken'))).not.toContain('<svg');
-    const gone = pageOfResults({ ...forgetful, trace: { ...forgetful.trace, events: [] } });
-    elements(gone);
-    expect(gone).not.toContain('<svg');
-    expect(gone).toContain('The lines of this log were not kept');
+  it('has no chart for a header finding, and explains a missing chart if events were not retained', () => {
+    expect(pageOfResults(resultById('rule-quorums-intersect-broken'))).not.toContain('<svg');
+    const pageWithoutEvents = pageOfResults({
+      ...forgottenVoteResult,
+      trace: { ...forgottenVoteResult.trace, events: [] },
+    });
+    parseElements(pageWithoutEvents);
+    expect(pageWithoutEvents).not.toContain('<svg');
+    expect(pageWithoutEvents).toContain('The lines of this log were not kept');
   });
 });
 
-it('of a log of many decisions, the slot of a finding has its chart and its states', () => {
-  const { header, events } = forgetful.trace;
-  const inSlot = (slot: number, first: number): Trace['events'] =>
+it('a finding in a replicated log shows the chart and node states of its slot', () => {
+  const { header, events } = forgottenVoteResult.trace;
+  const eventsInSlot = (slot: number, firstLine: number): Trace['events'] =>
     events
       .filter(({ event }) => event.kind !== 'decided')
-      .map(({ event }, at) => ({ line: first + at, event: { ...event, slot } as TraceEvent }));
-  const before = inSlot(3, 2).slice(0, 5);
-  const log: Trace = {
-    ...forgetful.trace,
+      .map(({ event }, index) => ({
+        line: firstLine + index,
+        event: { ...event, slot } as TraceEvent,
+      }));
+  const earlierSlotEvents = eventsInSlot(3, 2).slice(0, 5);
+  const multiTrace: Trace = {
+    ...forgottenVoteResult.trace,
     header: { ...header, profile: 'multi' },
-    events: [...before, ...inSlot(4, 7)],
+    events: [...earlierSlotEvents, ...eventsInSlot(4, 7)],
   };
-  const result = checkLog(log);
+  const result = checkLog(multiTrace);
   expect(result).toMatchObject({
     verdict: 'unsafe',
     trace: { events: [] },
     first: { rule: 'promise-reports-highest-vote', slot: 4, line: 14, because: [12] },
   });
   expect(describeCheck(result)).toContain('    see       line 12: a2 accepted 1 "x"');
-  const all = elements(pageOfResults(result));
-  expect(named(all, 'h3').map(({ text }) => text)).toContain(
+  const pageElements = parseElements(pageOfResults(result));
+  expect(elementsNamed(pageElements, 'h3').map(({ text }) => text)).toContain(
     'line 14: wrong: promise-reports-highest-vote at a2 in slot 4',
   );
   expect(
-    named(all, 'g').flatMap(({ attributes }) =>
+    elementsNamed(pageElements, 'g').flatMap(({ attributes }) =>
       attributes.id === undefined ? [] : [attributes.id],
     ),
   ).toEqual(expect.arrayContaining(['t1-f1-l12', 't1-f1-l14']));
-  expect(named(all, 'tr').map(({ text }) => text)).toContain(
+  expect(elementsNamed(pageElements, 'tr').map(({ text }) => text)).toContain(
     'a2promised ballot 1, "x" in ballot 1promised ballot 2, no vote (changed)',
   );
 });
 
-it('a trace of several files names lines by file', () => {
-  const { header, events } = forgetful.trace;
+it('a trace from several files identifies each line by file and line number', () => {
+  const { header, events } = forgottenVoteResult.trace;
   const nodes = [...new Set(events.map(({ event }) => event.at))];
   const parts = nodes.map((node): Trace => {
-    const own = events.filter(({ event }) => event.at === node);
+    const nodeEvents = events.filter(({ event }) => event.at === node);
     return {
       file: `${node}.ndjson`,
       header: { ...header, order: 'per-node' },
       headerLine: 1,
       warnings: [],
-      events: own.map(({ event }, i) => ({ line: i + 2, event: { ...event, i } })),
+      events: nodeEvents.map(({ event }, i) => ({ line: i + 2, event: { ...event, i } })),
     };
   });
-  const all = elements(pageOfResults(checkParts(parts)));
-  expect(named(all, 'h3').map(({ text }) => text)).toContain(
+  const pageElements = parseElements(pageOfResults(checkParts(parts)));
+  expect(elementsNamed(pageElements, 'h3').map(({ text }) => text)).toContain(
     'a2.ndjson:4: wrong: promise-reports-highest-vote at a2',
   );
   expect(
-    named(all, 'text')
+    elementsNamed(pageElements, 'text')
       .map(({ text }) => text)
       .join('\n'),
   ).toMatch(/● +a2\.ndjson:3 {2}a2 accepted 1 "x"/);
 });
 
 describe('hostile input', () => {
-  const evil = `"'><script>alert(1)</script><img src=x onerror=alert(1)>&lt;&#0;]]>-->\u0000\u001b\u202e\ud800`;
+  const hostileText = `"'><script>alert(1)</script><img src=x onerror=alert(1)>&lt;&#0;]]>-->\u0000\u001b\u202e\ud800`;
 
-  it('stays text, in values, ids, ballots, file names, titles, places and messages', () => {
-    const { trace } = forgetful;
-    const renamed = JSON.parse(
+  it('is escaped in values, IDs, ballots, file names, titles, source locations and messages', () => {
+    const { trace } = forgottenVoteResult;
+    const hostileTrace = JSON.parse(
       JSON.stringify({ header: trace.header, events: trace.events }),
       (_, part: unknown) =>
-        part === 'a2' || part === 'p2' || part === 'x' ? `${part}${evil}` : part,
+        part === 'a2' || part === 'p2' || part === 'x' ? `${part}${hostileText}` : part,
     ) as Pick<Trace, 'header' | 'events'>;
-    const ballots = JSON.parse(JSON.stringify(renamed.events), (key, part: unknown) =>
-      key === 'ballot' ? `${String(part)}${evil}` : part,
+    const hostileEvents = JSON.parse(JSON.stringify(hostileTrace.events), (key, part: unknown) =>
+      key === 'ballot' ? `${String(part)}${hostileText}` : part,
     ) as Trace['events'];
     const header: Trace['header'] = {
-      ...renamed.header,
-      id: evil,
-      title: evil,
-      ballots: { kind: 'list', order: [`1${evil}`, `2${evil}`] },
+      ...hostileTrace.header,
+      id: hostileText,
+      title: hostileText,
+      ballots: { kind: 'list', order: [`1${hostileText}`, `2${hostileText}`] },
     };
     const result = check({
       ...trace,
       header,
-      file: evil,
-      warnings: [{ line: 2, code: 'UNKNOWN_KIND', message: evil }],
-      events: ballots.map(({ line, event }) => ({ line, event: { ...event, loc: evil } })),
+      file: hostileText,
+      warnings: [{ line: 2, code: 'UNKNOWN_KIND', message: hostileText }],
+      events: hostileEvents.map(({ line, event }) => ({
+        line,
+        event: { ...event, loc: hostileText },
+      })),
     });
     expect(result.first?.rule).toBe('promise-reports-highest-vote');
-    const page = pageOf((reporter) => {
+    const page = renderPage((reporter) => {
       reporter.result(result);
       reporter.refused(result.trace);
       reporter.error(
         traceError(
           'INVALID_JSON',
-          { file: evil, line: 3, field: evil },
-          { expected: evil, got: evil, hint: evil },
+          { file: hostileText, line: 3, field: hostileText },
+          { expected: hostileText, got: hostileText, hint: hostileText },
         ),
       );
     });
-    const all = elements(page);
+    const pageElements = parseElements(page);
     expect(
-      all.filter(
+      pageElements.filter(
         ({ name, attributes }) => name === 'script' || name === 'img' || 'onerror' in attributes,
       ),
     ).toEqual([]);
@@ -347,71 +376,80 @@ describe('hostile input', () => {
   });
 });
 
-describe('bounded, whatever was checked', () => {
-  it('of a long trace only the neighbourhood of the finding', () => {
+describe('HTML report size limits', () => {
+  it('shows only the events around the finding of a long trace', () => {
     const [header, ...events] = ruleEntries().find(
       ({ id }) => id === 'rule-promise-reports-highest-vote-broken',
     )!.lines;
-    const idle = Array.from({ length: 20_000 }, (_, at): TraceEvent => ({
+    const fillerEvents = Array.from({ length: 20_000 }, (_, index): TraceEvent => ({
       at: 'c1',
       kind: 'propose',
-      value: `idle ${at}`,
+      value: `idle ${index}`,
     }));
-    const long = [...events.slice(0, 6), ...idle, ...events.slice(6)].map((event, at) => ({
-      line: at + 2,
-      event,
-    }));
+    const longEvents = [...events.slice(0, 6), ...fillerEvents, ...events.slice(6)].map(
+      (event, index) => ({
+        line: index + 2,
+        event,
+      }),
+    );
     const result = check({
-      ...forgetful.trace,
-      header: { ...header, events: long.length },
-      events: long,
+      ...forgottenVoteResult.trace,
+      header: { ...header, events: longEvents.length },
+      events: longEvents,
     });
     expect(result.first).toMatchObject({ line: 20_009, because: [7] });
     const page = pageOfResults(result);
-    expect(page.length).toBeLessThan(2 * pageOfResults(forgetful).length);
+    expect(page.length).toBeLessThan(2 * pageOfResults(forgottenVoteResult).length);
     expect(page).toContain('<title>20,000 lines left out</title>');
   });
 
   it.runIf(process.env.PAXCHECK_SLOW)(
-    'of many traces the gravest are told, and it says how many are not',
+    'details only the most severe of many traces and counts the rest',
     () => {
-      const harmless = resultOf('rule-promise-monotone-broken');
-      const [deviating, conforming] = [
-        Array.from({ length: 1500 }, () => harmless),
-        Array.from({ length: 1500 }, () => resultOf('run-01')),
+      const deviationResult = resultById('rule-promise-monotone-broken');
+      const [deviatingResults, conformingResults] = [
+        Array.from({ length: 1500 }, () => deviationResult),
+        Array.from({ length: 1500 }, () => resultById('run-01')),
       ];
-      expect([harmless.verdict, resultOf('run-01').verdict]).toEqual(['deviates', 'conforms']);
-      const page = pageOfResults(...deviating, ...conforming, forgetful);
-      const all = elements(page);
-      expect(named(all, 'h2')).toHaveLength(40);
-      expect(named(all, 'h2').filter(({ text }) => text.startsWith('unsafe'))).toHaveLength(1);
-      expect(named(all, 'tr').filter(({ text }) => text.includes('.ndjson'))).toHaveLength(2001);
+      expect([deviationResult.verdict, resultById('run-01').verdict]).toEqual([
+        'deviates',
+        'conforms',
+      ]);
+      const page = pageOfResults(...deviatingResults, ...conformingResults, forgottenVoteResult);
+      const pageElements = parseElements(page);
+      expect(elementsNamed(pageElements, 'h2')).toHaveLength(40);
+      expect(
+        elementsNamed(pageElements, 'h2').filter(({ text }) => text.startsWith('unsafe')),
+      ).toHaveLength(1);
+      expect(
+        elementsNamed(pageElements, 'tr').filter(({ text }) => text.includes('.ndjson')),
+      ).toHaveLength(2001);
       expect(page).toContain('3,001 traces: 1 unsafe, 1500 deviates, 1500 conforms');
       expect(page).toContain('1,000 more traces have no room here');
       expect(page).toContain('Of 1,501 traces that do not conform, 40 are told in full');
     },
   );
 
-  it('of a huge value, title or list of findings, so much', () => {
-    const huge = 'v'.repeat(100_000);
+  it('truncates huge values, titles and lists of findings', () => {
+    const hugeText = 'v'.repeat(100_000);
     const trace = {
-      ...forgetful.trace,
-      header: { ...forgetful.trace.header, title: huge },
+      ...forgottenVoteResult.trace,
+      header: { ...forgottenVoteResult.trace.header, title: hugeText },
       warnings: Array.from({ length: 5000 }, () => ({
         line: 2,
         code: 'UNKNOWN_KIND' as const,
-        message: huge,
+        message: hugeText,
       })),
     };
     const page = pageOfResults({
-      ...forgetful,
+      ...forgottenVoteResult,
       trace,
       findings: [
-        ...forgetful.findings,
-        ...Array.from({ length: 5000 }, () => ({ ...forgetfulFinding!, got: huge })),
+        ...forgottenVoteResult.findings,
+        ...Array.from({ length: 5000 }, () => ({ ...forgottenVoteFinding!, got: hugeText })),
       ],
     });
-    elements(page);
+    parseElements(page);
     expect(page.length).toBeLessThan(150_000);
     expect(page).toContain('4,995 more findings left out here');
     expect(page).toContain('4,990 more warnings left out here');

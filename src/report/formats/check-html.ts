@@ -1,6 +1,6 @@
 /**
- * Verdicts as one HTML page that needs nothing else: no network, no scripts. Its size is bounded, whatever was checked:
- * the gravest traces are told in full, the others have a row each, as far as there is room.
+ * Reports `check` verdicts as one self-contained HTML page without scripts. The page size is
+ * bounded: the most severe traces get a full section, and the others get a table row up to a limit.
  */
 import { plural } from '../../base/base.js';
 import type { CheckResult } from '../../check/pipeline.js';
@@ -16,44 +16,52 @@ import { errorSection, refusalSection, traceSection } from '../html/html-trace.j
 import type { Html } from '../html/html.js';
 import { html, NOTHING } from '../html/html.js';
 
-const MAX_DETAILED = 40;
-/** Of those that conform, and of the others. */
+const MAX_DETAILED_TRACES = 40;
+/** The row limit of the summary table, applied separately to conforming and to other traces. */
 const MAX_ROWS = 1000;
 
-const WORDS = ['unsafe', 'not understood', 'deviates', 'inconclusive', 'conforms'] as const;
-type Word = (typeof WORDS)[number];
+const STATUSES_BY_SEVERITY = [
+  'unsafe',
+  'not understood',
+  'deviates',
+  'inconclusive',
+  'conforms',
+] as const;
+type TraceStatus = (typeof STATUSES_BY_SEVERITY)[number];
 
 interface Row {
   readonly id: string;
-  readonly word: Word;
+  readonly word: TraceStatus;
   readonly title: string;
   readonly statement: string;
   /** Shown in the row if the trace has no section of its own. */
   readonly evidence: Html;
 }
 
-/** `version`: of paxcheck. */
+/** Creates the HTML reporter. `version` is the paxcheck version that the page names. */
 export function htmlReporter(version: string): CheckReporter {
   const rows: Row[] = [];
-  const counts = new Map<Word, number>();
-  const details = new Map<string, { readonly word: Word; readonly section: Html }>();
-  let seen = 0;
+  const counts = new Map<TraceStatus, number>();
+  const details = new Map<string, { readonly word: TraceStatus; readonly section: Html }>();
+  let traceCount = 0;
   let inputs = NOTHING;
   const add = (
-    word: Word,
+    word: TraceStatus,
     title: string,
     statement: string,
-    sectionOf: (id: string) => Html,
-    evidenceOf = (): Html => NOTHING,
+    renderSection: (id: string) => Html,
+    renderEvidence = (): Html => NOTHING,
   ): void => {
-    const id = `t${++seen}`;
-    const before =
-      word === 'conforms' ? (counts.get(word) ?? 0) : seen - 1 - (counts.get('conforms') ?? 0);
+    const id = `t${++traceCount}`;
+    const earlierRowCount =
+      word === 'conforms'
+        ? (counts.get(word) ?? 0)
+        : traceCount - 1 - (counts.get('conforms') ?? 0);
     counts.set(word, (counts.get(word) ?? 0) + 1);
-    const isDetailed = word !== 'conforms' && makeRoom(details, word);
-    if (isDetailed) details.set(id, { word, section: sectionOf(id) });
-    if (isDetailed || before < MAX_ROWS)
-      rows.push({ id, word, title, statement, evidence: evidenceOf() });
+    const isDetailed = word !== 'conforms' && reserveSection(details, word);
+    if (isDetailed) details.set(id, { word, section: renderSection(id) });
+    if (isDetailed || earlierRowCount < MAX_ROWS)
+      rows.push({ id, word, title, statement, evidence: renderEvidence() });
   };
   return {
     pieces: null,
@@ -80,15 +88,18 @@ export function htmlReporter(version: string): CheckReporter {
         (id) => refusalSection(trace, id),
       ),
     inputs: (summary) => {
-      const listed = inputRows(summary);
-      if (listed.length > 0)
-        inputs = html`<section aria-labelledby="inputs"><h2 id="inputs">Input files</h2>${evidenceList(listed)}</section>`;
+      const fileRows = inputRows(summary);
+      if (fileRows.length > 0)
+        inputs = html`<section aria-labelledby="inputs"><h2 id="inputs">Input files</h2>${evidenceList(fileRows)}</section>`;
     },
-    end: () => page(version, rows, counts, details, inputs).text.trimEnd(),
+    end: () => renderPage(version, rows, counts, details, inputs).text.trimEnd(),
   };
 }
 
-/** The summary counts the limits, so that a reader sees them without opening every row. */
+/**
+ * Renders a trace's evidence collapsed. The visible summary counts the gaps, assumptions and blind
+ * spots, so readers need not open every row.
+ */
 function collapsedEvidence(result: CheckResult): Html {
   const rows = evidenceRows(result);
   const counts = Object.entries({
@@ -102,37 +113,46 @@ function collapsedEvidence(result: CheckResult): Html {
   return html`<details><summary>Evidence${counts.length === 0 ? '' : `: ${counts.join(', ')}`}</summary>${evidenceList(rows)}</details>`;
 }
 
-/** True if there is room for one more of this kind, for which a less grave one may have to go. */
-function makeRoom(details: Map<string, { readonly word: Word }>, word: Word): boolean {
-  if (details.size < MAX_DETAILED) return true;
-  const [id, least] = [...details].reduce((one, other) =>
-    WORDS.indexOf(other[1].word) >= WORDS.indexOf(one[1].word) ? other : one,
+/**
+ * Returns true if a trace with this status can get a full section, evicting a less severe section
+ * if the limit is reached.
+ */
+function reserveSection(
+  details: Map<string, { readonly word: TraceStatus }>,
+  word: TraceStatus,
+): boolean {
+  if (details.size < MAX_DETAILED_TRACES) return true;
+  const [id, leastSevere] = [...details].reduce((a, b) =>
+    STATUSES_BY_SEVERITY.indexOf(b[1].word) >= STATUSES_BY_SEVERITY.indexOf(a[1].word) ? b : a,
   );
-  if (WORDS.indexOf(least.word) <= WORDS.indexOf(word)) return false;
+  if (STATUSES_BY_SEVERITY.indexOf(leastSevere.word) <= STATUSES_BY_SEVERITY.indexOf(word))
+    return false;
   return details.delete(id);
 }
 
-const classOf = (word: Word): string => word.replace(' ', '-');
+const cssClassOf = (word: TraceStatus): string => word.replace(' ', '-');
 
-function page(
+function renderPage(
   version: string,
   rows: readonly Row[],
-  counts: ReadonlyMap<Word, number>,
+  counts: ReadonlyMap<TraceStatus, number>,
   details: ReadonlyMap<string, { readonly section: Html }>,
   inputs: Html,
 ): Html {
-  const traces = [...counts.values()].reduce((sum, times) => sum + times, 0);
-  const found = WORDS.flatMap((word) => (counts.has(word) ? [`${counts.get(word)!} ${word}`] : []));
-  const problems = traces - (counts.get('conforms') ?? 0);
+  const traces = [...counts.values()].reduce((sum, statusCount) => sum + statusCount, 0);
+  const statusCounts = STATUSES_BY_SEVERITY.flatMap((word) =>
+    counts.has(word) ? [`${counts.get(word)!} ${word}`] : [],
+  );
+  const problemCount = traces - (counts.get('conforms') ?? 0);
   return pageOf({
     version,
-    title: `paxcheck: ${found.join(', ') || 'no trace'}`,
+    title: `paxcheck: ${statusCounts.join(', ') || 'no trace'}`,
     heading: 'paxcheck: what the logs show',
-    about: `${plural(traces, 'trace')}: ${found.join(', ') || 'nothing was checked'}. A log proves something about its own run, and nothing about others.`,
+    about: `${plural(traces, 'trace')}: ${statusCounts.join(', ') || 'nothing was checked'}. A log proves something about its own run, and nothing about others.`,
     main: html`${summaryTable(rows, traces, details)}
 ${inputs}
 ${[...details.values()].map(({ section }) => section)}
-${problems > details.size ? html`<p class="left-out">Of ${plural(problems, 'trace')} that do not conform, ${details.size} are told in full, the gravest; check the others by themselves, or use --format json.</p>` : NOTHING}`,
+${problemCount > details.size ? html`<p class="left-out">Of ${plural(problemCount, 'trace')} that do not conform, ${details.size} are told in full, the gravest; check the others by themselves, or use --format json.</p>` : NOTHING}`,
   });
 }
 
@@ -147,7 +167,7 @@ function summaryTable(
     title,
     statement,
     evidence,
-  }: Row): Html => html`<tr><th scope="row">${details.has(id) ? html`<a href="#${id}">${title}</a>` : title}</th><td class="${classOf(word)}">${word}</td><td>${statement}${details.has(id) ? NOTHING : evidence}</td></tr>
+  }: Row): Html => html`<tr><th scope="row">${details.has(id) ? html`<a href="#${id}">${title}</a>` : title}</th><td class="${cssClassOf(word)}">${word}</td><td>${statement}${details.has(id) ? NOTHING : evidence}</td></tr>
 `;
   return html`<table><caption>What was checked, in the order of the files</caption>
 <thead><tr><th scope="col">trace</th><th scope="col">verdict</th><th scope="col">because</th></tr></thead>

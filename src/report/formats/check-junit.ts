@@ -1,4 +1,7 @@
-/** Verdicts for whatever shows test results: a test case for each trace, the whole diagnosis in the text of a failure. */
+/**
+ * Reports `check` verdicts as JUnit XML, with one test case per trace and the full diagnosis in
+ * each failure.
+ */
 import type { TraceError } from '../../trace/parse/errors.js';
 import { describeError } from '../../trace/parse/errors.js';
 import { printable } from '../../trace/parse/show.js';
@@ -12,65 +15,73 @@ import { noteText, rowText } from '../check/evidence-rows.js';
 import { inputRows, skippedNote, skippedWithEvents } from './input-rows.js';
 import { secondsText, xmlAttribute, xmlText } from './xml.js';
 
-const nameOf = (trace: Trace): string =>
+const testCaseName = (trace: Trace): string =>
   `${trace.header.id ?? 'trace'} (line ${placeIn(trace, trace.headerLine).line})`;
 
-interface Case {
+interface TestCase {
   readonly milliseconds: number;
   readonly outcome: 'failures' | 'skipped' | 'passed';
   readonly xml: string;
 }
 
-const caseOf = (file: string, name: string, milliseconds: number, content: string): string =>
+const testCaseXml = (file: string, name: string, milliseconds: number, content: string): string =>
   `  <testcase classname="${xmlAttribute(file)}" name="${xmlAttribute(name)}" time="${secondsText(milliseconds)}">${content}</testcase>`;
 
-/** `strict`: deviations are failures, too. */
+/** Creates the JUnit reporter. With `strict`, deviations count as failures. */
 export function junitReporter(strict: boolean): CheckReporter {
   const cases: string[] = [];
   const counts = { failures: 0, errors: 0, skipped: 0, passed: 0 };
   let inputs = '';
-  let total = 0;
-  let last = performance.now();
-  /** Since the trace before this one was told, in the same thread: what it took to read and judge this one. */
-  const elapsed = (): number => {
-    const before = last;
-    last = performance.now();
-    return last - before;
+  let totalMs = 0;
+  let lastReportTime = performance.now();
+  /**
+   * Returns the milliseconds since this thread reported the previous trace, which is the time spent
+   * reading and checking the current one.
+   */
+  const takeElapsedMs = (): number => {
+    const previousTime = lastReportTime;
+    lastReportTime = performance.now();
+    return lastReportTime - previousTime;
   };
-  const add = (file: string, name: string, content: string): void => {
-    const milliseconds = elapsed();
-    total += milliseconds;
-    cases.push(caseOf(file, name, milliseconds, content));
+  const addTestCase = (file: string, name: string, content: string): void => {
+    const milliseconds = takeElapsedMs();
+    totalMs += milliseconds;
+    cases.push(testCaseXml(file, name, milliseconds, content));
   };
-  const pieces: Pieces<Case> = {
+  const fragments: Pieces<TestCase> = {
     of: (result) => {
       const { verdict, trace } = result;
-      const whole = xmlText(describeCheck(result, { verbose: true }).join('\n'));
+      const fullText = xmlText(describeCheck(result, { verbose: true }).join('\n'));
       const message = `message="${xmlAttribute(`${verdict}: ${statementOf(result)}`)}"`;
-      const fails = verdict === 'unsafe' || (verdict === 'deviates' && strict);
-      const content = fails
-        ? `<failure type="${verdict}" ${message}>${whole}</failure>`
+      const isFailure = verdict === 'unsafe' || (verdict === 'deviates' && strict);
+      const content = isFailure
+        ? `<failure type="${verdict}" ${message}>${fullText}</failure>`
         : verdict === 'inconclusive'
-          ? `<skipped ${message}/><system-out>${whole}</system-out>`
-          : `<system-out>${whole}</system-out>`;
-      const milliseconds = elapsed();
+          ? `<skipped ${message}/><system-out>${fullText}</system-out>`
+          : `<system-out>${fullText}</system-out>`;
+      const milliseconds = takeElapsedMs();
       return {
         milliseconds,
-        outcome: fails ? 'failures' : verdict === 'inconclusive' ? 'skipped' : 'passed',
-        xml: caseOf(placeIn(trace, trace.headerLine).file, nameOf(trace), milliseconds, content),
+        outcome: isFailure ? 'failures' : verdict === 'inconclusive' ? 'skipped' : 'passed',
+        xml: testCaseXml(
+          placeIn(trace, trace.headerLine).file,
+          testCaseName(trace),
+          milliseconds,
+          content,
+        ),
       };
     },
     add: ({ outcome, milliseconds, xml }) => {
       counts[outcome]++;
-      total += milliseconds;
+      totalMs += milliseconds;
       cases.push(xml);
     },
   };
   return {
-    ...inPieces(pieces),
+    ...inPieces(fragments),
     error: (error: TraceError) => {
       counts.errors++;
-      add(
+      addTestCase(
         error.location.file,
         'file',
         `<error type="${error.name} ${error.code}" message="${xmlAttribute(error.message)}">${xmlText(describeError(error))}</error>`,
@@ -78,28 +89,28 @@ export function junitReporter(strict: boolean): CheckReporter {
     },
     refused: (trace) => {
       counts.errors++;
-      const refusals = refusalsOf(trace);
-      const whole = refusals
+      const strictErrors = refusalsOf(trace);
+      const fullText = strictErrors
         .map(({ place, code, message }) => `${place.file}:${place.line}: ${code}: ${message}`)
         .join('\n');
-      add(
+      addTestCase(
         trace.file,
-        nameOf(trace),
-        `<error type="${refusals[0]!.code}" message="${xmlAttribute(refusals[0]!.message)}">${xmlText(whole)}</error>`,
+        testCaseName(trace),
+        `<error type="${strictErrors[0]!.code}" message="${xmlAttribute(strictErrors[0]!.message)}">${xmlText(fullText)}</error>`,
       );
     },
     inputs: (summary) => {
       inputs = inputRows(summary).map(rowText).map(printable).join('\n');
-      for (const skipped of skippedWithEvents(summary)) {
+      for (const skippedFile of skippedWithEvents(summary)) {
         counts.skipped++;
-        const message = printable(`inconclusive: skipped ${noteText(skippedNote(skipped))}`);
-        add(skipped.file, 'file', `<skipped message="${xmlAttribute(message)}"/>`);
+        const message = printable(`inconclusive: skipped ${noteText(skippedNote(skippedFile))}`);
+        addTestCase(skippedFile.file, 'file', `<skipped message="${xmlAttribute(message)}"/>`);
       }
     },
     end: () =>
       [
         '<?xml version="1.0" encoding="UTF-8"?>',
-        `<testsuite name="paxcheck" tests="${cases.length}" failures="${counts.failures}" errors="${counts.errors}" skipped="${counts.skipped}" time="${secondsText(total)}">`,
+        `<testsuite name="paxcheck" tests="${cases.length}" failures="${counts.failures}" errors="${counts.errors}" skipped="${counts.skipped}" time="${secondsText(totalMs)}">`,
         ...cases,
         ...(inputs === '' ? [] : [`  <system-out>${xmlText(inputs)}</system-out>`]),
         '</testsuite>',

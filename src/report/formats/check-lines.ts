@@ -1,4 +1,7 @@
-/** Verdicts told one by one, as soon as they are known: for people, and as lines of JSON. */
+/**
+ * Streaming reporters for `check`, which print each verdict as soon as it is known, as text or as a
+ * JSON line.
+ */
 import type { TraceError } from '../../trace/parse/errors.js';
 import { refusalJson } from '../check/check-problems.js';
 import type { CheckTextOptions } from '../check/check.js';
@@ -12,19 +15,19 @@ import { inPieces } from './formats.js';
 export type Print = (text: string) => void;
 
 export interface LineOptions extends CheckTextOptions {
-  /** Only what does not conform. */
+  /** Omits the reports of conforming traces. */
   readonly quiet: boolean;
 }
 
-/** Errors are told elsewhere. */
+/** Creates the text reporter. It ignores errors, because the caller prints them. */
 export const textReporter = (options: LineOptions, print: Print): CheckReporter => ({
   ...inPieces<string | null>({
     of: (result) =>
       options.quiet && result.verdict === 'conforms'
         ? null
         : describeCheck(result, options).join('\n'),
-    add: (piece) => {
-      if (piece !== null) print(piece);
+    add: (text) => {
+      if (text !== null) print(text);
     },
   }),
   error: () => undefined,

@@ -13,13 +13,13 @@ const [header] = ruleEntries()[0]!.lines;
 const traceOf = (
   events: readonly object[],
   file = 'test.ndjson',
-  more: Partial<TraceHeader> = {},
+  headerFields: Partial<TraceHeader> = {},
 ): Trace => ({
   file,
-  header: { ...header, ...more },
+  header: { ...header, ...headerFields },
   headerLine: 1,
   warnings: [],
-  events: events.map((event, at) => ({ line: at + 2, event: event as TraceEvent })),
+  events: events.map((event, locatedAt) => ({ line: locatedAt + 2, event: event as TraceEvent })),
 });
 
 interface Sarif {
@@ -35,26 +35,29 @@ interface Sarif {
     },
   ];
 }
-const sarifOf = (tell: (reporter: ReturnType<typeof sarifReporter>) => void) => {
+const sarifResults = (feedReporter: (reporter: ReturnType<typeof sarifReporter>) => void) => {
   const reporter = sarifReporter('1.2.3');
-  tell(reporter);
+  feedReporter(reporter);
   return (JSON.parse(reporter.end()) as Sarif).runs[0].results;
 };
-const githubOf = (
-  tell: (reporter: ReturnType<typeof githubReporter>) => void,
+const githubOutput = (
+  feedReporter: (reporter: ReturnType<typeof githubReporter>) => void,
 ): [string[], string] => {
   const reporter = githubReporter();
-  tell(reporter);
+  feedReporter(reporter);
   const isProblem = (line: string): boolean => line.includes(' file=');
   return [reporter.end().split('\n').filter(isProblem), reporter.summary()];
 };
-const at = (file: string, line: number): object => ({
+const locatedAt = (file: string, line: number): object => ({
   physicalLocation: { artifactLocation: { uri: file }, region: { startLine: line } },
 });
 
-/** Two nodes that each answer the other's later line: no order explains it, and no rule is broken. */
-function contradiction(): CheckResult {
-  const parts: Record<string, object[]> = {
+/**
+ * Checks per-node traces in which two nodes cite each other's later events as causes. No
+ * interleaving is valid, yet no rule is violated.
+ */
+function checkCyclicCauses(): CheckResult {
+  const eventsByNode: Record<string, object[]> = {
     a1: [
       { kind: 'promise', ballot: 1, votes: [], cause: { at: 'a2', i: 0 } },
       { kind: 'promise', ballot: 2, votes: [] },
@@ -64,7 +67,7 @@ function contradiction(): CheckResult {
     p2: [{ kind: 'prepare', ballot: 2 }],
   };
   return checkParts(
-    Object.entries(parts).map(([node, events]) =>
+    Object.entries(eventsByNode).map(([node, events]) =>
       traceOf(
         events.map((event, i) => ({ at: node, i, ...event })),
         `${node}.ndjson`,
@@ -74,19 +77,19 @@ function contradiction(): CheckResult {
   );
 }
 
-describe('a trace without a verdict is no trace without problems', () => {
-  it('a log that no order explains: an error at the line that has no place, and what it waits for', () => {
-    const result = contradiction();
+describe('problems of an inconclusive trace', () => {
+  it('a trace without a valid interleaving gets an error at the blocked event, naming its prerequisite', () => {
+    const result = checkCyclicCauses();
     expect([result.verdict, result.findings]).toEqual(['inconclusive', []]);
-    expect(sarifOf((reporter) => reporter.result(result))).toMatchObject([
+    expect(sarifResults((reporter) => reporter.result(result))).toMatchObject([
       {
         ruleId: 'no-order',
         level: 'error',
-        locations: [at('a1.ndjson', 2)],
+        locations: [locatedAt('a1.ndjson', 2)],
         message: { text: expect.stringContaining('it needs a2.ndjson:2 (promise)') as string },
       },
     ]);
-    const [lines] = githubOf((reporter) => reporter.result(result));
+    const [lines] = githubOutput((reporter) => reporter.result(result));
     expect(lines).toEqual([
       expect.stringMatching(
         /^::error file=a1\.ndjson,line=2,title=no-order::.*it needs a2\.ndjson:2 \(promise\)/,
@@ -94,21 +97,21 @@ describe('a trace without a verdict is no trace without problems', () => {
     ]);
   });
 
-  it('a log that tests nothing, or has lost lines: a warning at its header', () => {
+  it('a trace that exercises no rule or has lost lines gets a warning at its header', () => {
     for (const result of [
       check(traceOf([eventOf('p1 prepare 1')])),
       check(traceOf([{ at: 'a1', kind: 'lost', count: 3 }])),
     ]) {
-      expect(sarifOf((reporter) => reporter.result(result))).toMatchObject([
-        { ruleId: 'inconclusive', level: 'warning', locations: [at('test.ndjson', 1)] },
+      expect(sarifResults((reporter) => reporter.result(result))).toMatchObject([
+        { ruleId: 'inconclusive', level: 'warning', locations: [locatedAt('test.ndjson', 1)] },
       ]);
-      expect(githubOf((reporter) => reporter.result(result))[0]).toEqual([
+      expect(githubOutput((reporter) => reporter.result(result))[0]).toEqual([
         expect.stringMatching(/^::warning file=test\.ndjson,line=1,title=inconclusive::/),
       ]);
     }
   });
 
-  it('a log that conforms has none', () => {
+  it('a conforming trace has no problems', () => {
     const result = check(
       traceOf(
         ruleEntries()
@@ -118,13 +121,13 @@ describe('a trace without a verdict is no trace without problems', () => {
     );
     expect([
       result.verdict,
-      sarifOf((reporter) => reporter.result(result)),
-      githubOf((reporter) => reporter.result(result))[0],
+      sarifResults((reporter) => reporter.result(result)),
+      githubOutput((reporter) => reporter.result(result))[0],
     ]).toEqual(['conforms', [], []]);
   });
 });
 
-describe('what --strict refuses is an error of its trace in every report', () => {
+describe('warnings under --strict are errors in every format', () => {
   const trace: Trace = {
     ...traceOf([]),
     warnings: [
@@ -133,17 +136,17 @@ describe('what --strict refuses is an error of its trace in every report', () =>
     ],
   };
 
-  it('sarif and github: one for each warning, where it is', () => {
-    expect(sarifOf((reporter) => reporter.refused(trace))).toMatchObject([
+  it('SARIF and GitHub report one error at the location of each warning', () => {
+    expect(sarifResults((reporter) => reporter.refused(trace))).toMatchObject([
       {
         ruleId: 'UNKNOWN_KIND',
         level: 'error',
-        locations: [at('test.ndjson', 3)],
+        locations: [locatedAt('test.ndjson', 3)],
         message: { text: 'ignored: "vote" & <more> (an error under --strict)' },
       },
-      { ruleId: 'UNKNOWN_KIND', level: 'error', locations: [at('other.ndjson', 4)] },
+      { ruleId: 'UNKNOWN_KIND', level: 'error', locations: [locatedAt('other.ndjson', 4)] },
     ]);
-    const [lines, summary] = githubOf((reporter) => reporter.refused(trace));
+    const [lines, summary] = githubOutput((reporter) => reporter.refused(trace));
     expect(lines).toEqual([
       expect.stringMatching(/^::error file=test\.ndjson,line=3,title=UNKNOWN_KIND::ignored/),
       expect.stringMatching(/^::error file=other\.ndjson,line=4,/),
@@ -151,7 +154,7 @@ describe('what --strict refuses is an error of its trace in every report', () =>
     expect(summary).toContain('| test.ndjson:1 | not understood |');
   });
 
-  it('junit: one test case with an error, counted', () => {
+  it('JUnit reports and counts one test case with an error', () => {
     const reporter = junitReporter(true);
     reporter.refused(trace);
     const xml = reporter.end().replace(/ time="\d+\.\d{3}"/g, '');
@@ -162,7 +165,7 @@ describe('what --strict refuses is an error of its trace in every report', () =>
     expect(xml).toContain('other.ndjson:4: UNKNOWN_KIND');
   });
 
-  it('json: one object, at the first warning, with all of them', () => {
+  it('JSON reports one object, located at the first warning, that lists all warnings', () => {
     expect(refusalJson(trace)).toMatchObject({
       format: 'paxcheck-verdict',
       file: 'test.ndjson',
@@ -178,24 +181,29 @@ describe('what --strict refuses is an error of its trace in every report', () =>
   });
 });
 
-describe('places in the source', () => {
+describe('source locations', () => {
   const { lines } = ruleEntries().find(
     ({ id }) => id === 'rule-promise-reports-highest-vote-broken',
   )!;
-  const logged = (locOf: (line: number) => string): CheckResult =>
+  const checkWithLocations = (locOf: (line: number) => string): CheckResult =>
     check(traceOf(lines.slice(1).map((event, index) => ({ ...event, loc: locOf(index + 2) }))));
 
-  // The wrong line is 9; it contradicts line 7.
-  it('sarif: files and lines are related locations, of the line and of those that it contradicts', () => {
-    const [result] = sarifOf((reporter) =>
+  // Line 9 violates the rule by contradicting line 7.
+  it('SARIF lists the source locations of the violating and contradicted lines as related locations', () => {
+    const [result] = sarifResults((reporter) =>
       reporter.result(
-        logged((line) => (line === 9 ? 'src/acceptor.go:88:5' : 'C:\\paxos\\vote.go:7')),
+        checkWithLocations((line) =>
+          line === 9 ? 'src/acceptor.go:88:5' : 'C:\\paxos\\vote.go:7',
+        ),
       ),
     );
     expect(result!.relatedLocations).toEqual([
-      { ...at('src/acceptor.go', 88), message: { text: 'logged here' } },
-      { ...at('test.ndjson', 7), message: { text: 'contradicts it: a2 accepted 1 "x"' } },
-      { ...at('file:///C:/paxos/vote.go', 7), message: { text: 'logged here: a2 accepted 1 "x"' } },
+      { ...locatedAt('src/acceptor.go', 88), message: { text: 'logged here' } },
+      { ...locatedAt('test.ndjson', 7), message: { text: 'contradicts it: a2 accepted 1 "x"' } },
+      {
+        ...locatedAt('file:///C:/paxos/vote.go', 7),
+        message: { text: 'logged here: a2 accepted 1 "x"' },
+      },
     ]);
   });
 
@@ -205,16 +213,16 @@ describe('places in the source', () => {
     'acceptor.go',
     'acceptor.go:0',
     'http://example.com:80',
-  ])('sarif: %s is in the message, and no location', (loc) => {
-    const [result] = sarifOf((reporter) => reporter.result(logged(() => loc)));
+  ])('SARIF puts %s in the message but not in a location', (loc) => {
+    const [result] = sarifResults((reporter) => reporter.result(checkWithLocations(() => loc)));
     expect(result!.relatedLocations).toHaveLength(1);
     expect(result!.message.text).toContain(`logged    ${loc}`);
     expect(result!.message.text).toContain(`see       line 7: a2 accepted 1 "x" (${loc})`);
   });
 
-  it('github and junit: in the text', () => {
-    const result = logged((line) => `acceptor.go:${line}`);
-    expect(githubOf((reporter) => reporter.result(result))[0][0]).toContain(
+  it('GitHub and JUnit include the source location in the message text', () => {
+    const result = checkWithLocations((line) => `acceptor.go:${line}`);
+    expect(githubOutput((reporter) => reporter.result(result))[0][0]).toContain(
       'logged    acceptor.go:9%0A',
     );
     const reporter = junitReporter(false);

@@ -1,4 +1,4 @@
-/** Findings for tools that show them beside the code: SARIF 2.1.0. */
+/** Reports `check` findings as SARIF 2.1.0, for code scanning tools. */
 import { plural } from '../../base/base.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { Place, TraceError } from '../../trace/parse/errors.js';
@@ -14,30 +14,33 @@ import { headerPlace, inputPlace } from '../check/places.js';
 import type { SarifNotification, SarifResult } from './sarif.js';
 import { LEVELS, locationOf, MAX_PLACES, sarifText, sourcePlace } from './sarif.js';
 
-/** Lines contradicted, and where they and the line itself were logged; a place that is no file and line is in the message. */
-function relatedTo({ trace, line, because }: Problem): object[] {
-  const related = (place: Place, text: string): object => ({
+/**
+ * Returns a problem's related locations: the contradicted lines and the source lines that logged
+ * the events. A `loc` that is not `file:line` is skipped.
+ */
+function relatedLocations({ trace, line, because }: Problem): object[] {
+  const relatedLocation = (place: Place, text: string): object => ({
     ...locationOf(place),
     message: { text },
   });
-  const logged = (of: number, text: string): object[] => {
-    const place = sourcePlace(eventAt(trace, of)?.loc ?? '');
-    return place === undefined ? [] : [related(place, text)];
+  const sourceLocations = (traceLine: number, text: string): object[] => {
+    const place = sourcePlace(eventAt(trace, traceLine)?.loc ?? '');
+    return place === undefined ? [] : [relatedLocation(place, text)];
   };
   return [
-    ...logged(line, 'logged here'),
-    ...because.flatMap((earlier) => {
-      const event = eventAt(trace, earlier);
-      const said = event === undefined ? '' : `: ${describeEvent(event)}`;
+    ...sourceLocations(line, 'logged here'),
+    ...because.flatMap((earlierLine) => {
+      const event = eventAt(trace, earlierLine);
+      const eventSuffix = event === undefined ? '' : `: ${describeEvent(event)}`;
       return [
-        related(inputPlace(trace, earlier), `contradicts it${said}`),
-        ...logged(earlier, `logged here${said}`),
+        relatedLocation(inputPlace(trace, earlierLine), `contradicts it${eventSuffix}`),
+        ...sourceLocations(earlierLine, `logged here${eventSuffix}`),
       ];
     }),
   ];
 }
 
-function resultOf(
+function problemResult(
   result: CheckResult,
   problem: Problem,
 ): SarifResult & { readonly relatedLocations: readonly object[]; readonly properties: object } {
@@ -46,71 +49,79 @@ function resultOf(
     level: LEVELS[problem.gravity],
     message: { text: problem.text },
     locations: [locationOf(placeOfProblem(result, problem))],
-    relatedLocations: relatedTo(problem).slice(0, MAX_PLACES),
+    relatedLocations: relatedLocations(problem).slice(0, MAX_PLACES),
     properties: { verdict: result.verdict },
   };
 }
 
-const failure = (place: Place, ruleId: string, text: string): SarifResult => ({
+const errorResult = (place: Place, ruleId: string, text: string): SarifResult => ({
   ruleId,
   level: LEVELS[0],
   message: { text },
   locations: [locationOf(place)],
 });
 
-const evidenceOf = (result: CheckResult): SarifNotification => ({
+const evidenceNotification = (result: CheckResult): SarifNotification => ({
   level: LEVELS[2],
   message: { text: [result.verdict, ...evidenceRows(result).map(rowText)].join('\n') },
   locations: [locationOf(headerPlace(result))],
 });
 
-/** Bounds the report's size: the most passing traces, and the most others, whose evidence it holds. */
+/**
+ * The maximum number of traces whose evidence the report holds, applied separately to passing and
+ * to other traces.
+ */
 const MAX_NOTIFICATIONS = 1000;
 
-interface Piece {
+interface TraceFragment {
   readonly results: readonly SarifResult[];
   readonly evidence: SarifNotification;
   readonly outcome: 'passed' | 'other';
 }
 
-/** `version`: of paxcheck. */
+/** Creates the SARIF reporter. `version` is the paxcheck version that the report names. */
 export function sarifReporter(version: string): CheckReporter {
   const results: SarifResult[] = [];
   const notifications: SarifNotification[] = [];
-  const traces = { passed: 0, other: 0 };
-  let omitted = 0;
+  const traceCounts = { passed: 0, other: 0 };
+  let omittedCount = 0;
   return {
-    ...inPieces<Piece>({
+    ...inPieces<TraceFragment>({
       of: (result) => ({
-        results: problemsOf(result).map((problem) => resultOf(result, problem)),
-        evidence: evidenceOf(result),
+        results: problemsOf(result).map((problem) => problemResult(result, problem)),
+        evidence: evidenceNotification(result),
         outcome: result.verdict === 'conforms' ? 'passed' : 'other',
       }),
-      add: (piece) => {
-        for (const result of piece.results) results.push(result);
-        if (traces[piece.outcome]++ < MAX_NOTIFICATIONS) notifications.push(piece.evidence);
-        else omitted++;
+      add: (fragment) => {
+        for (const result of fragment.results) results.push(result);
+        if (traceCounts[fragment.outcome]++ < MAX_NOTIFICATIONS)
+          notifications.push(fragment.evidence);
+        else omittedCount++;
       },
     }),
     error: (error: TraceError) =>
-      void results.push(failure(error.location, error.code, `${error.message}\n${error.hint}`)),
+      void results.push(errorResult(error.location, error.code, `${error.message}\n${error.hint}`)),
     refused: (trace) =>
       void results.push(
-        ...refusalsOf(trace).map(({ place, code, message }) => failure(place, code, message)),
+        ...refusalsOf(trace).map(({ place, code, message }) => errorResult(place, code, message)),
       ),
     inputs: (summary) => {
       const text = inputRows(summary).map(rowText).join('\n');
       if (text !== '') notifications.unshift({ level: LEVELS[2], message: { text } });
-      for (const skipped of skippedWithEvents(summary))
+      for (const skippedFile of skippedWithEvents(summary))
         results.push({
-          ...failure(skipped, 'inconclusive', `skipped ${noteText(skippedNote(skipped))}`),
+          ...errorResult(
+            skippedFile,
+            'inconclusive',
+            `skipped ${noteText(skippedNote(skippedFile))}`,
+          ),
           level: LEVELS[1],
         });
     },
     end: () => {
-      const text = `The evidence of ${plural(omitted, 'more trace')} is omitted; --format json has all.`;
-      const rest = omitted === 0 ? [] : [{ level: LEVELS[2], message: { text } }];
-      return sarifText(version, results, [...notifications, ...rest]);
+      const text = `The evidence of ${plural(omittedCount, 'more trace')} is omitted; --format json has all.`;
+      const omissionNotices = omittedCount === 0 ? [] : [{ level: LEVELS[2], message: { text } }];
+      return sarifText(version, results, [...notifications, ...omissionNotices]);
     },
   };
 }

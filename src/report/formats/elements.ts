@@ -1,4 +1,4 @@
-/** Reads XML as strictly as the reports need it: for tests. */
+/** An XML element, as parsed by the strict test-only reader below. */
 
 export interface Element {
   readonly name: string;
@@ -6,27 +6,31 @@ export interface Element {
   text: string;
 }
 
-/** The elements of the text, each with what is between its tags. Throws if tags do not match or a character is not escaped. */
+/**
+ * Returns the elements of an XML text in the order in which they close. Throws if tags do not match
+ * or a character is not escaped.
+ */
 export function elements(xml: string): Element[] {
-  const found: Element[] = [];
-  const open: Element[] = [];
-  for (const [, close, name, attributes, empty, text] of xml
+  const closedElements: Element[] = [];
+  const openElements: Element[] = [];
+  for (const [, closingSlash, name, attributes, selfClosingSlash, text] of xml
     .replace(/^<\?xml [^>]*\?>/, '')
     .matchAll(/<(\/?)([a-z-]+)((?: [a-z]+="[^"<]*")*)(\/?)>|([^<]+)/g)) {
     if (text !== undefined) {
       // eslint-disable-next-line no-control-regex
       if (/&(?!(amp|lt|gt|quot|#\d+);)|[\u0000-\u0008]/.test(text))
         throw new Error(`not escaped: ${text}`);
-      if (open.length > 0) open.at(-1)!.text += text;
-    } else if (close === '/') {
-      const element = open.pop();
+      if (openElements.length > 0) openElements.at(-1)!.text += text;
+    } else if (closingSlash === '/') {
+      const element = openElements.pop();
       if (element?.name !== name) throw new Error(`</${name}> ends <${element?.name}>`);
-      found.push(element!);
-    } else if (empty === '/') found.push({ name: name!, attributes: attributes!, text: '' });
-    else open.push({ name: name!, attributes: attributes!, text: '' });
+      closedElements.push(element!);
+    } else if (selfClosingSlash === '/')
+      closedElements.push({ name: name!, attributes: attributes!, text: '' });
+    else openElements.push({ name: name!, attributes: attributes!, text: '' });
   }
-  if (open.length > 0) throw new Error(`<${open.at(-1)!.name}> does not end`);
-  return found;
+  if (openElements.length > 0) throw new Error(`<${openElements.at(-1)!.name}> does not end`);
+  return closedElements;
 }
 
 export const unescaped = (text: string): string =>

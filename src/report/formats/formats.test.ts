@@ -9,14 +9,14 @@ import type { SarifResult } from './sarif.js';
 import { uriOf } from './uri.js';
 import { MAX_SUMMARY, summaryTable } from './workflow.js';
 
-const misread = (file: string, line?: number) =>
+const emptyFileError = (file: string, line?: number) =>
   traceError(
     'EMPTY_FILE',
     { file, ...(line !== undefined && { line }) },
     { expected: 'a header', got: 'nothing', hint: 'write one' },
   );
 
-interface Run {
+interface SarifRun {
   readonly tool: {
     readonly driver: {
       readonly rules: readonly {
@@ -35,9 +35,10 @@ interface Run {
     }[];
   })[];
 }
-const runIn = (text: string): Run => (JSON.parse(text) as { runs: [Run] }).runs[0];
+const parseSarifRun = (text: string): SarifRun =>
+  (JSON.parse(text) as { runs: [SarifRun] }).runs[0];
 
-describe('a path as a URI', () => {
+describe('converting a path to a URI', () => {
   it.each([
     ['logs/run.ndjson', 'logs/run.ndjson'],
     ['localhost:8081.ndjson', 'localhost%3A8081.ndjson'],
@@ -49,24 +50,24 @@ describe('a path as a URI', () => {
     ['\\\\host\\logs\\run.ndjson', 'file://host/logs/run.ndjson'],
     ['../caf\u00e9.ndjson', '../caf%C3%A9.ndjson'],
     ['half\ud83d.ndjson', 'half%EF%BF%BD.ndjson'],
-  ])('%j', (path, uri) => {
+  ])('converts %j', (path, uri) => {
     expect(uriOf(path)).toBe(uri);
-    // It names the same file wherever it is resolved, and nothing else.
+    // The URI must resolve to a plain file path, with no other scheme, query or fragment.
     expect(new URL(uri, 'file:///checkout/of/it/').protocol).toBe('file:');
     expect(new URL(uri, 'file:///checkout/of/it/')).toMatchObject({ search: '', hash: '' });
   });
 });
 
-describe('sarif as code scanning takes it', () => {
-  it('each rule says what it is, in full and as help; so does what is no rule', () => {
+describe('SARIF requirements of GitHub code scanning', () => {
+  it('every rule and error code has a full description and a help text', () => {
     const reporter = sarifReporter('1');
-    reporter.error(misread('a.ndjson'));
+    reporter.error(emptyFileError('a.ndjson'));
     const {
       tool: {
         driver: { rules },
       },
       results,
-    } = runIn(reporter.end());
+    } = parseSarifRun(reporter.end());
     expect(rules.map(({ id }) => id)).toEqual([...RULES.map(({ id }) => id), 'EMPTY_FILE']);
     for (const { fullDescription, help } of rules)
       expect([fullDescription.text, help.text]).toEqual([
@@ -76,26 +77,28 @@ describe('sarif as code scanning takes it', () => {
     expect(results[0]!.locations[0]!.physicalLocation.region).toEqual({ startLine: 1 });
   });
 
-  it('at most 25,000 results, the gravest; how many there are besides is said', () => {
-    const result = (level: string): SarifResult => ({
+  it('keeps the 25,000 most severe results and counts the rest', () => {
+    const resultWithLevel = (level: string): SarifResult => ({
       ruleId: 'promise-kept',
       level,
       message: { text: '' },
       locations: [],
     });
-    const many = [
-      ...Array.from({ length: MAX_RESULTS }, () => result(LEVELS[1])),
-      result(LEVELS[0]),
+    const tooManyResults = [
+      ...Array.from({ length: MAX_RESULTS }, () => resultWithLevel(LEVELS[1])),
+      resultWithLevel(LEVELS[0]),
     ];
-    const { results, invocations } = runIn(sarifText('1', many));
+    const { results, invocations } = parseSarifRun(sarifText('1', tooManyResults));
     expect([results.length, results[0]!.level]).toEqual([25_000, 'error']);
     expect(invocations![0]!.toolExecutionNotifications[0]!.message.text).toContain(
       '1 more results',
     );
-    expect(runIn(sarifText('1', many.slice(1)))).not.toHaveProperty('invocations');
+    expect(parseSarifRun(sarifText('1', tooManyResults.slice(1)))).not.toHaveProperty(
+      'invocations',
+    );
   });
 
-  it('half a character is no text', () => {
+  it('replaces lone surrogates', () => {
     const text = sarifText('1', [
       {
         ruleId: 'promise-kept',
@@ -104,36 +107,36 @@ describe('sarif as code scanning takes it', () => {
         locations: [],
       },
     ]);
-    expect(runIn(text).results[0]!.message.text).toBe('a \ufffd b \\ud83d \u{1f600}');
+    expect(parseSarifRun(text).results[0]!.message.text).toBe('a \ufffd b \\ud83d \u{1f600}');
   });
 });
 
-describe('the summary of a GitHub step', () => {
-  it('has room for what matters most, and says how much is missing', () => {
-    const rows = Array.from({ length: 20_000 }, (_, at) => ({
-      weight: at === 19_999 ? 0 : 3,
-      text: `| ${at} ${'é'.repeat(50)} |`,
+describe('GitHub step summary', () => {
+  it('keeps the most important rows within the size limit and counts the omitted ones', () => {
+    const rows = Array.from({ length: 20_000 }, (_, index) => ({
+      weight: index === 19_999 ? 0 : 3,
+      text: `| ${index} ${'é'.repeat(50)} |`,
     }));
     const text = summaryTable('trace', rows);
     expect(Buffer.byteLength(text)).toBeLessThanOrEqual(MAX_SUMMARY);
     expect(Buffer.byteLength(text)).toBeGreaterThan(MAX_SUMMARY * 0.99);
-    const shown = text.split('\n').filter((line) => /^\| \d/.test(line));
-    expect(shown.at(-1)).toBe(rows.at(-1)!.text);
-    expect(text).toContain(`${(20_000 - shown.length).toLocaleString('en')} more rows`);
+    const shownRows = text.split('\n').filter((line) => /^\| \d/.test(line));
+    expect(shownRows.at(-1)).toBe(rows.at(-1)!.text);
+    expect(text).toContain(`${(20_000 - shownRows.length).toLocaleString('en')} more rows`);
     expect(summaryTable('trace', rows, 100)).toBe('');
   });
 
-  it('an unsafe trace weighs more than one that was not understood, and that more than nothing', () => {
+  it('lists unparsable files, and omits the later ones if the size limit is reached', () => {
     const reporter = githubReporter();
-    for (let at = 0; at < 10; at++) reporter.error(misread(`${at}.ndjson`));
+    for (let index = 0; index < 10; index++) reporter.error(emptyFileError(`${index}.ndjson`));
     expect(reporter.summary()).toContain('9.ndjson');
     expect(reporter.summary(400)).toMatch(/0\.ndjson[^]* more rows/);
   });
 });
 
-it('junit: each test case and the suite say how long they took', () => {
+it('JUnit output gives the duration of the suite and of each test case', () => {
   const reporter = junitReporter(true);
-  reporter.error(misread('a.ndjson', 1));
+  reporter.error(emptyFileError('a.ndjson', 1));
   const xml = reporter.end();
   expect(xml.match(/<(testsuite|testcase) [^>]*time="\d+\.\d{3}"/g)).toHaveLength(2);
 });

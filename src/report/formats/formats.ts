@@ -1,7 +1,7 @@
 /**
- * Reports for programs and for pages. Here is what makes one of the verdicts of many traces, told one after the other; `check-*.ts` do it
- * in each format. An implementation that was driven is one thing to tell: subject-report.ts says what, subject-formats.ts how. Both
- * write the formats alike: sarif.ts, workflow.ts (GitHub), xml.ts (JUnit).
+ * The interface of the reporters for `paxcheck check`, which receive the verdicts of many traces in
+ * sequence. The `check-*.ts` files implement it for each output format. The formats of `paxcheck
+ * drive` are in subject-formats.ts.
  */
 import type { CheckResult } from '../../check/pipeline.js';
 import type { TraceError } from '../../trace/parse/errors.js';
@@ -9,29 +9,38 @@ import type { Trace } from '../../trace/trace.js';
 import type { Identity } from '../check/check.js';
 import type { InputSummary } from './inputs.js';
 
-/** What a report says of one trace, as plain data, for another thread may have made it. */
-export interface Pieces<Piece = unknown> {
-  /** Needs nothing of what was added. */
-  of(result: CheckResult, identity?: Identity): Piece;
-  add(piece: Piece): void;
+/**
+ * Splits reporting into two steps, so that a worker thread can render a trace's fragment as plain
+ * data and the main thread can add it.
+ */
+export interface Pieces<Fragment = unknown> {
+  /** Renders the fragment for one trace. It must not depend on the fragments added so far. */
+  of(result: CheckResult, identity?: Identity): Fragment;
+  add(fragment: Fragment): void;
 }
 
 export interface CheckReporter {
   readonly result: (result: CheckResult, identity?: Identity) => void;
-  /** The same in two steps. Null where what is said of a trace depends on those before it: then one thread has to do it all. */
+  /**
+   * The two-step form of `result`. It is null if a trace's output depends on earlier traces, which
+   * forces single-threaded checking.
+   */
   readonly pieces: Pieces | null;
-  /** A file that was not understood. */
+  /** Reports a file that could not be parsed. */
   readonly error: (error: TraceError) => void;
-  /** A trace with warnings, which --strict takes for errors. */
+  /** Reports a trace whose warnings `--strict` treats as errors. */
   readonly refused: (trace: Trace) => void;
-  /** Which files were read or skipped. Called once, before `end`. */
+  /** Reports which files were read or skipped. Called once, before `end`. */
   readonly inputs?: (summary: InputSummary) => void;
-  /** The rest of the report, without a newline at its end; empty if all was told trace by trace. */
+  /**
+   * Returns the rest of the report without a final newline. Streaming reporters return an empty
+   * string.
+   */
   readonly end: () => string;
 }
 
-export const inPieces = <Piece>(
-  pieces: Pieces<Piece>,
+export const inPieces = <Fragment>(
+  pieces: Pieces<Fragment>,
 ): Pick<CheckReporter, 'result' | 'pieces'> => ({
   result: (result, identity) => pieces.add(pieces.of(result, identity)),
   pieces,

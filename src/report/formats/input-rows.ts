@@ -1,11 +1,11 @@
-/** The wording of the files that a whole `check` run read or skipped. */
+/** Describes the files that a `check` run read or skipped, as evidence rows. */
 import { plural } from '../../base/base.js';
 import type { InputSummary, ReadFile, SkippedFile } from './inputs.js';
 import type { Note } from '../check/evidence.js';
 import type { EvidenceRow } from '../check/evidence-rows.js';
 import { filesText, labelled } from '../check/evidence-rows.js';
 
-function readingText(file: ReadFile): string {
+function describeReadMode(file: ReadFile): string {
   switch (file.as) {
     case 'trace':
       return 'as traces';
@@ -21,15 +21,16 @@ function readingText(file: ReadFile): string {
 /** Returns one row for each way in which files were read. */
 export function readRows({ read }: InputSummary): EvidenceRow[] {
   const groups = new Map<string, string[]>();
-  for (const each of read) {
-    const reading = readingText(each);
-    const continues = each.continues === undefined ? '' : ` (continues ${each.continues})`;
-    if (!groups.has(reading)) groups.set(reading, []);
-    groups.get(reading)!.push(`${each.file}${continues}`);
+  for (const readFile of read) {
+    const readMode = describeReadMode(readFile);
+    const continuationSuffix =
+      readFile.continues === undefined ? '' : ` (continues ${readFile.continues})`;
+    if (!groups.has(readMode)) groups.set(readMode, []);
+    groups.get(readMode)!.push(`${readFile.file}${continuationSuffix}`);
   }
   return labelled(
     'read',
-    [...groups].map(([reading, files]) => ({ text: `${reading}, ${filesText(files)}` })),
+    [...groups].map(([readMode, files]) => ({ text: `${readMode}, ${filesText(files)}` })),
   );
 }
 
@@ -41,7 +42,7 @@ export const skippedNote = ({ file, reason, hasEvents }: SkippedFile): Note =>
       }
     : { text: `${file}: ${reason}` };
 
-/** The skipped files that make the run inconclusive. */
+/** Returns the skipped files that contain events, which make the run inconclusive. */
 export const skippedWithEvents = ({ skipped }: InputSummary): SkippedFile[] =>
   skipped.filter(({ hasEvents }) => hasEvents);
 
@@ -51,9 +52,9 @@ export function omissionRows(summary: InputSummary): EvidenceRow[] {
     ...skippedWithEvents(summary),
     ...summary.skipped.filter(({ hasEvents }) => !hasEvents),
   ].map(skippedNote);
-  const lines = summary.read.flatMap((each) =>
-    each.as === 'wrapped-trace' && each.passedOver > 0
-      ? { text: `${each.file}: ${plural(each.passedOver, 'line')} without an event` }
+  const lines = summary.read.flatMap((readFile) =>
+    readFile.as === 'wrapped-trace' && readFile.passedOver > 0
+      ? { text: `${readFile.file}: ${plural(readFile.passedOver, 'line')} without an event` }
       : [],
   );
   const notes = summary.notes.map(({ file, line, message, hint }) => ({

@@ -1,4 +1,7 @@
-/** Which files a check read or skipped. Every report format shows this, and the JSON summary line has it as `inputs`. */
+/**
+ * Records which files a check read or skipped. Every report format shows this, and the JSON summary
+ * line has it as `inputs`.
+ */
 
 /** How a file was interpreted. */
 export type Reading =

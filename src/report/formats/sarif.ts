@@ -1,4 +1,7 @@
-/** What every SARIF 2.1.0 report of ours has, whatever was checked: as the standard wants it, and as the code scanning of GitHub does. */
+/**
+ * Builds SARIF 2.1.0 reports that satisfy both the standard and the stricter requirements of GitHub
+ * code scanning.
+ */
 import { PROPERTIES } from '../../../model/properties/invariants.js';
 import { CLIENTS_AGREE, gravityOf, RULES } from '../../../model/rules/rules.js';
 import type { Gravity, Severity } from '../../../model/rules/rules.js';
@@ -8,13 +11,17 @@ import { uriOf } from './uri.js';
 
 export const LEVELS: Readonly<Record<Gravity, string>> = ['error', 'warning', 'note'];
 
-/** Code scanning refuses a result without a region; of a file as a whole it is the first line. */
+/**
+ * Returns a SARIF location. GitHub code scanning requires a region, so a whole file is located at
+ * line 1.
+ */
 export const locationOf = ({ file, line = 1 }: Place): object => ({
   physicalLocation: { artifactLocation: { uri: uriOf(file) }, region: { startLine: line } },
 });
 
-/** Code scanning refuses a run with more of them, and a result with more places. */
+/** GitHub code scanning rejects a run with more results than this. */
 export const MAX_RESULTS = 25_000;
+/** GitHub code scanning rejects a result with more locations than this. */
 export const MAX_PLACES = 1000;
 
 export interface SarifResult {
@@ -24,7 +31,7 @@ export interface SarifResult {
   readonly locations: readonly object[];
 }
 
-const COSTS: Readonly<Record<Severity, string>> = {
+const IMPACT_BY_SEVERITY: Readonly<Record<Severity, string>> = {
   consensus: 'Where it is broken two values were chosen, or something like it happened.',
   safety:
     'Where it is broken agreement may be lost; the message says whether it can be in this case.',
@@ -32,7 +39,7 @@ const COSTS: Readonly<Record<Severity, string>> = {
   warning: 'To break it is allowed, and worth a look.',
 };
 
-const descriptor = (id: string, sentence: string, help: string, level: string): object => ({
+const ruleDescriptor = (id: string, sentence: string, help: string, level: string): object => ({
   id,
   shortDescription: { text: sentence },
   fullDescription: { text: sentence },
@@ -40,24 +47,27 @@ const descriptor = (id: string, sentence: string, help: string, level: string): 
   defaultConfiguration: { level },
 });
 
-const OF_RULES = new Map(
+const RULE_DESCRIPTORS = new Map(
   RULES.map(({ id, sentence, severity }) => [
     id,
-    descriptor(
+    ruleDescriptor(
       id,
       sentence,
-      `${sentence} ${COSTS[severity]} spec/synod.md, which comes with paxcheck, has the rule in full.`,
+      `${sentence} ${IMPACT_BY_SEVERITY[severity]} spec/synod.md, which comes with paxcheck, has the rule in full.`,
       LEVELS[gravityOf(severity)],
     ),
   ]),
 );
 
-/** Of what is no rule: a property of a whole cluster, a file that is not understood, an adapter that failed. */
-function described({ ruleId, level }: SarifResult): object {
+/**
+ * Returns a rule descriptor for a result that is not a rule violation, such as a violated property,
+ * a parse error or an adapter failure.
+ */
+function fallbackDescriptor({ ruleId, level }: SarifResult): object {
   const sentence =
     (ruleId === CLIENTS_AGREE.id ? CLIENTS_AGREE : PROPERTIES.find(({ name }) => name === ruleId))
       ?.sentence ?? `${ruleId}: nothing can be said of the subject before this is mended.`;
-  return descriptor(
+  return ruleDescriptor(
     ruleId,
     sentence,
     `${sentence} The message says what was expected, and what was found.`,
@@ -65,8 +75,10 @@ function described({ ruleId, level }: SarifResult): object {
   );
 }
 
-/** The gravest, in their order. */
-function fitting<Result extends SarifResult>(results: readonly Result[]): readonly Result[] {
+/** Truncates the results to `MAX_RESULTS`, keeping the most severe ones. */
+function truncateResults<Result extends SarifResult>(
+  results: readonly Result[],
+): readonly Result[] {
   if (results.length <= MAX_RESULTS) return results;
   return LEVELS_IN_ORDER.flatMap((level) =>
     results.filter((result) => result.level === level),
@@ -75,37 +87,45 @@ function fitting<Result extends SarifResult>(results: readonly Result[]): readon
 
 const LEVELS_IN_ORDER = Object.values(LEVELS);
 
-/** A message about the run itself. Unlike a result, it raises no alert in code scanning. */
+/**
+ * A message about the paxcheck run itself. Unlike a result, it raises no alert in code scanning.
+ */
 export interface SarifNotification {
   readonly level: string;
   readonly message: { readonly text: string };
   readonly locations?: readonly object[];
 }
 
-const omittedResults = (more: number): SarifNotification => ({
+const omittedResultsNotice = (omittedCount: number): SarifNotification => ({
   level: 'warning',
   message: {
-    text: `${count(more)} more results are left out, the least grave first: code scanning takes ${count(MAX_RESULTS)}. All are in the other formats.`,
+    text: `${count(omittedCount)} more results are left out, the least grave first: code scanning takes ${count(MAX_RESULTS)}. All are in the other formats.`,
   },
 });
 
-/** Half a character is no text; JSON.stringify writes it as an escape. */
-const wholeCharacters = (json: string): string =>
+/**
+ * Replaces the lone surrogates that `JSON.stringify` wrote as escapes, because they are not valid
+ * Unicode text.
+ */
+const replaceEscapedSurrogates = (json: string): string =>
   json.replace(/(?<!\\)((?:\\\\)*)\\ud[89a-f][0-9a-f]{2}/g, '$1\ufffd');
 
-/** `version`: of paxcheck. */
+/** Serializes a SARIF report. `version` is the paxcheck version that the report names. */
 export function sarifText(
   version: string,
   results: readonly SarifResult[],
   notes: readonly SarifNotification[] = [],
 ): string {
-  const rules = new Map(OF_RULES);
+  const rules = new Map(RULE_DESCRIPTORS);
   for (const result of results)
-    if (!rules.has(result.ruleId)) rules.set(result.ruleId, described(result));
-  const shown = fitting(results);
-  const more = results.length - shown.length;
-  const notifications = [...(more > 0 ? [omittedResults(more)] : []), ...notes];
-  return wholeCharacters(
+    if (!rules.has(result.ruleId)) rules.set(result.ruleId, fallbackDescriptor(result));
+  const shownResults = truncateResults(results);
+  const omittedCount = results.length - shownResults.length;
+  const notifications = [
+    ...(omittedCount > 0 ? [omittedResultsNotice(omittedCount)] : []),
+    ...notes,
+  ];
+  return replaceEscapedSurrogates(
     JSON.stringify({
       $schema: 'https://json.schemastore.org/sarif-2.1.0.json',
       version: '2.1.0',
@@ -115,7 +135,7 @@ export function sarifText(
           ...(notifications.length > 0 && {
             invocations: [{ executionSuccessful: true, toolExecutionNotifications: notifications }],
           }),
-          results: shown,
+          results: shownResults,
         },
       ],
     }),
@@ -124,7 +144,10 @@ export function sarifText(
 
 const FILE_AND_LINE = /^((?:[A-Za-z]:)?[^\s:]+):([1-9]\d{0,8})(?::\d+)?$/;
 
-/** `acceptor.go:88` or `acceptor.go:88:5` as file and line; undefined for anything else. */
+/**
+ * Parses a source location such as `acceptor.go:88` or `acceptor.go:88:5`. Returns undefined for
+ * any other form.
+ */
 export function sourcePlace(loc: string): Required<Place> | undefined {
   const match = FILE_AND_LINE.exec(loc);
   return match === null ? undefined : { file: match[1]!, line: Number(match[2]) };

@@ -1,4 +1,4 @@
-/** An implementation that was driven, for what shows test results, findings or annotations, and as a page for people. */
+/** Formats the result of `paxcheck drive` as JUnit XML, SARIF, GitHub annotations or HTML. */
 import type { Gravity } from '../../../model/rules/rules.js';
 import { pageOf } from '../html/html-page.js';
 import type { Html } from '../html/html.js';
@@ -11,18 +11,26 @@ import type { Row } from './workflow.js';
 import { annotation, cell, shownAnnotations, summaryTable } from './workflow.js';
 import { secondsText, xmlAttribute, xmlText } from './xml.js';
 
-/** Each takes the version of paxcheck where the format has a place for it. */
+/**
+ * An output format of `paxcheck drive`, which renders either a completed run or an adapter failure.
+ */
 export interface SubjectFormat {
   readonly report: (report: SubjectReport) => string;
   readonly failure: (failure: SubjectFailure) => string;
 }
 
-/** Not told as failures: what is known, and what is no failure unless one is strict. */
-const fails = ({ gravity, issue }: SubjectFinding, strict: boolean): boolean =>
+/**
+ * Returns true if a finding fails the test. Known issues never fail, and deviations fail only with
+ * `strict`.
+ */
+const isFailingFinding = ({ gravity, issue }: SubjectFinding, strict: boolean): boolean =>
   issue === undefined && (gravity === 0 || (gravity === 1 && strict));
 
-/** A test case; all of the time is that of the first, for all come from the same run. */
-const testCase = (
+/**
+ * Renders a JUnit test case. All cases come from one run, so callers assign its whole duration to
+ * the first.
+ */
+const testCaseXml = (
   subject: string,
   role: string,
   name: string,
@@ -31,63 +39,72 @@ const testCase = (
 ): string =>
   `  <testcase classname="${xmlAttribute(`${subject} (${role})`)}" name="${xmlAttribute(name)}" time="${secondsText(milliseconds)}">${content}</testcase>`;
 
-const suite = (
+const testSuiteXml = (
   name: string,
   role: string,
-  tests: number,
+  testCount: number,
   counts: Readonly<Record<'failures' | 'errors' | 'skipped', number>>,
   cases: readonly string[],
 ): string =>
   [
     '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuite name="${xmlAttribute(`paxcheck drive: ${name} (${role})`)}" tests="${tests}" failures="${counts.failures}" errors="${counts.errors}" skipped="${counts.skipped}" time="${secondsText(performance.now())}">`,
+    `<testsuite name="${xmlAttribute(`paxcheck drive: ${name} (${role})`)}" tests="${testCount}" failures="${counts.failures}" errors="${counts.errors}" skipped="${counts.skipped}" time="${secondsText(performance.now())}">`,
     ...cases,
     '</testsuite>',
   ].join('\n');
 
-/** A test case for the verdict, one for each rule, and one for everything else that was found. */
+/**
+ * Creates the JUnit format, with test cases for the verdict, for each rule and for each other
+ * finding.
+ */
 export function junitFormat(strict: boolean): SubjectFormat {
   return {
     report({ name, role, verdict, summary, findings, rules, whole }) {
-      const caseOf = (id: string, content: string, milliseconds = 0): string =>
-        testCase(name, role, id, milliseconds, content);
-      const failure = (type: string, message: string, text: string): string =>
+      const namedCase = (id: string, content: string, milliseconds = 0): string =>
+        testCaseXml(name, role, id, milliseconds, content);
+      const failureXml = (type: string, message: string, text: string): string =>
         `<failure type="${xmlAttribute(type)}" message="${xmlAttribute(message)}">${xmlText(text)}</failure>`;
       const counts = { failures: 0, errors: 0, skipped: 0 };
-      const foundOf = (id: string): string | undefined => {
-        const own = findings.filter((finding) => finding.id === id);
-        if (own.length === 0) return undefined;
-        const text = own.map(findingText).join('\n');
-        if (!own.some((finding) => fails(finding, strict)))
+      const findingsXml = (id: string): string | undefined => {
+        const matchingFindings = findings.filter((finding) => finding.id === id);
+        if (matchingFindings.length === 0) return undefined;
+        const text = matchingFindings.map(findingText).join('\n');
+        if (!matchingFindings.some((finding) => isFailingFinding(finding, strict)))
           return `<system-out>${xmlText(text)}</system-out>`;
         counts.failures++;
-        return failure(id, own[0]!.title, text);
+        return failureXml(id, matchingFindings[0]!.title, text);
       };
-      const skipped = (message: string): string => {
+      const skippedXml = (message: string): string => {
         counts.skipped++;
         return `<skipped message="${xmlAttribute(message)}"/>`;
       };
-      const isKnown = findings.length > 0 && !findings.some((finding) => fails(finding, true));
-      const isFailure = !isKnown && (verdict === 'unsafe' || (verdict === 'deviates' && strict));
+      const hasOnlyToleratedFindings =
+        findings.length > 0 && !findings.some((finding) => isFailingFinding(finding, true));
+      const isFailure =
+        !hasOnlyToleratedFindings && (verdict === 'unsafe' || (verdict === 'deviates' && strict));
       if (isFailure) counts.failures++;
-      const told = `<system-out>${xmlText(whole.join('\n'))}</system-out>`;
-      const first = isFailure
-        ? failure(verdict, `${verdict}: ${summary}`, whole.join('\n'))
+      const outputXml = `<system-out>${xmlText(whole.join('\n'))}</system-out>`;
+      const verdictXml = isFailure
+        ? failureXml(verdict, `${verdict}: ${summary}`, whole.join('\n'))
         : verdict === 'inconclusive'
-          ? skipped(`${verdict}: ${summary}`) + told
-          : told;
-      const ofRules = rules.map(({ id, result }) =>
-        caseOf(id, foundOf(id) ?? (result === 'not tested' ? skipped('not tested') : '')),
+          ? skippedXml(`${verdict}: ${summary}`) + outputXml
+          : outputXml;
+      const ruleCases = rules.map(({ id, result }) =>
+        namedCase(id, findingsXml(id) ?? (result === 'not tested' ? skippedXml('not tested') : '')),
       );
-      const others = [...new Set(findings.map(({ id }) => id))]
+      const otherCases = [...new Set(findings.map(({ id }) => id))]
         .filter((id) => !rules.some((rule) => rule.id === id))
-        .map((id) => caseOf(id, foundOf(id)!));
-      const cases = [caseOf('verdict', first, performance.now()), ...ofRules, ...others];
-      return suite(name, role, cases.length, counts, cases);
+        .map((id) => namedCase(id, findingsXml(id)!));
+      const cases = [
+        namedCase('verdict', verdictXml, performance.now()),
+        ...ruleCases,
+        ...otherCases,
+      ];
+      return testSuiteXml(name, role, cases.length, counts, cases);
     },
     failure: ({ name, role, code, message, lines }) =>
-      suite(name, role, 1, { failures: 0, errors: 1, skipped: 0 }, [
-        testCase(
+      testSuiteXml(name, role, 1, { failures: 0, errors: 1, skipped: 0 }, [
+        testCaseXml(
           name,
           role,
           'adapter',
@@ -98,25 +115,28 @@ export function junitFormat(strict: boolean): SubjectFormat {
   };
 }
 
-/** `file`: of the adapter. There is no line to point at, and code scanning takes no result without a file. */
+/**
+ * Creates the SARIF format. Code scanning requires a location, so every result points at line 1 of
+ * the adapter's `file`.
+ */
 export function sarifFormat(version: string, file: string): SubjectFormat {
-  const result = (
+  const sarifResult = (
     ruleId: string,
     gravity: Gravity,
     text: string,
     name: string,
-    more: object,
+    extraFields: object,
   ): SarifResult => ({
     ruleId,
     level: LEVELS[gravity],
     message: { text },
     locations: [{ ...locationOf({ file, line: 1 }), logicalLocations: [{ name, kind: 'module' }] }],
-    ...more,
+    ...extraFields,
   });
   return {
     report: ({ name, role, verdict, summary, findings }) => {
-      const found = findings.map((finding) =>
-        result(finding.id, finding.gravity, findingText(finding), name, {
+      const findingResults = findings.map((finding) =>
+        sarifResult(finding.id, finding.gravity, findingText(finding), name, {
           properties: { verdict, role },
           ...(finding.issue !== undefined && {
             suppressions: [{ kind: 'external', justification: finding.issue }],
@@ -125,36 +145,36 @@ export function sarifFormat(version: string, file: string): SubjectFormat {
       );
       return sarifText(
         version,
-        found.length > 0 || verdict === 'conforms'
-          ? found
-          : [result(verdict, 1, summary, name, { properties: { verdict, role } })],
+        findingResults.length > 0 || verdict === 'conforms'
+          ? findingResults
+          : [sarifResult(verdict, 1, summary, name, { properties: { verdict, role } })],
       );
     },
     failure: ({ name, role, code, message, lines }) =>
       sarifText(version, [
-        result(code, 0, [message, ...lines].join('\n'), name, { properties: { role } }),
+        sarifResult(code, 0, [message, ...lines].join('\n'), name, { properties: { role } }),
       ]),
   };
 }
 
 export interface SubjectGithub extends SubjectFormat {
-  /** Markdown, for the page of the run. */
-  readonly summary: (mostBytes?: number) => string;
+  /** Returns the Markdown step summary for the workflow run's page. */
+  readonly summary: (maxBytes?: number) => string;
 }
 
 export function githubFormat(): SubjectGithub {
   const rows: Row[] = [];
   return {
     report({ name, role, verdict, summary, findings }) {
-      const texts = [
+      const rowTexts = [
         `| ${cell(name)} (${role}) | ${verdict} | ${cell(summary)} |`,
         ...findings.map(
           ({ id, title, issue }) =>
             `| | ${cell(id)} | ${cell(title)}${issue === undefined ? '' : `; known: ${cell(issue)}`} |`,
         ),
       ];
-      for (const text of texts) rows.push({ weight: 0, text });
-      const notes = findings.map((finding) =>
+      for (const text of rowTexts) rows.push({ weight: 0, text });
+      const findingAnnotations = findings.map((finding) =>
         annotation(
           finding.issue === undefined ? finding.gravity : 2,
           null,
@@ -162,11 +182,11 @@ export function githubFormat(): SubjectGithub {
           findingText(finding),
         ),
       );
-      const whole =
-        notes.length > 0 || verdict === 'conforms'
-          ? notes
+      const annotations =
+        findingAnnotations.length > 0 || verdict === 'conforms'
+          ? findingAnnotations
           : [annotation(1, null, `${verdict}: ${name}`, summary)];
-      return shownAnnotations(whole).join('\n');
+      return shownAnnotations(annotations).join('\n');
     },
     failure({ name, role, code, message, lines }) {
       rows.push({
@@ -175,12 +195,12 @@ export function githubFormat(): SubjectGithub {
       });
       return annotation(0, null, code, [message, ...lines].join('\n')).text;
     },
-    summary: (most) => summaryTable('driven', rows, most),
+    summary: (maxBytes) => summaryTable('driven', rows, maxBytes),
   };
 }
 
 export function htmlFormat(version: string): SubjectFormat {
-  const page = (name: string, role: string, about: string, main: Html): string =>
+  const renderPage = (name: string, role: string, about: string, main: Html): string =>
     pageOf({
       version,
       title: `paxcheck: ${name}: ${about}`,
@@ -190,19 +210,19 @@ export function htmlFormat(version: string): SubjectFormat {
     }).text.trimEnd();
   return {
     report: (report) =>
-      page(
+      renderPage(
         report.name,
         report.role,
         `${report.verdict}: ${report.summary}`,
         html`${rulesTable(report)}
-${report.findings.map((finding, at) => findingSection(finding, `f${at + 1}`))}
+${report.findings.map((finding, index) => findingSection(finding, `f${index + 1}`))}
 <section aria-labelledby="whole"><h2 id="whole">Everything</h2><pre class="scroll" tabindex="0">${report.whole.map(
           (line) => html`${line}
 `,
         )}</pre></section>`,
       ),
     failure: ({ name, role, code, message, lines }) =>
-      page(
+      renderPage(
         name,
         role,
         `the adapter failed: ${message}`,
@@ -215,9 +235,11 @@ ${report.findings.map((finding, at) => findingSection(finding, `f${at + 1}`))}
 }
 
 function rulesTable({ verdict, summary, rules, findings }: SubjectReport): Html {
-  const link = (id: string): Html => {
-    const at = findings.findIndex((finding) => finding.id === id);
-    return at < 0 ? html`<code>${id}</code>` : html`<a href="#f${at + 1}"><code>${id}</code></a>`;
+  const ruleLink = (id: string): Html => {
+    const index = findings.findIndex((finding) => finding.id === id);
+    return index < 0
+      ? html`<code>${id}</code>`
+      : html`<a href="#f${index + 1}"><code>${id}</code></a>`;
   };
   return html`<p><span class="${verdict}">${verdict}</span>: ${summary}.</p>
 <table><caption>The rules</caption>
@@ -228,7 +250,7 @@ ${rules.map(
     id,
     sentence,
     result,
-  }) => html`<tr><th scope="row">${link(id)}</th><td${result === 'broken' ? html` class="wrong-word"` : NOTHING}>${result}</td><td>${sentence}</td></tr>
+  }) => html`<tr><th scope="row">${ruleLink(id)}</th><td${result === 'broken' ? html` class="wrong-word"` : NOTHING}>${result}</td><td>${sentence}</td></tr>
 `,
 )}</tbody></table>`;
 }

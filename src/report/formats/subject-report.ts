@@ -1,16 +1,16 @@
-/** What reports say of an implementation that was driven, whatever its role. */
+/** The format-independent report on an implementation under test, for any role. */
 import type { Gravity, Verdict } from '../../../model/rules/rules.js';
 
-/** A rule or property that it broke, as it was seen. */
+/** An observed violation of a rule or property by the implementation. */
 export interface SubjectFinding {
-  /** The rule or property. */
+  /** The ID of the violated rule or property. */
   readonly id: string;
   readonly gravity: Gravity;
   readonly title: string;
-  /** What was done, line by line. */
+  /** The steps that led to the violation, one per line. */
   readonly lines: readonly string[];
   readonly facts: readonly (readonly [term: string, text: string])[];
-  /** Where it is known, and not mended yet. */
+  /** The issue that tracks this violation, if it is a known, unfixed bug. */
   readonly issue?: string;
 }
 
@@ -24,19 +24,19 @@ export interface SubjectReport {
   readonly name: string;
   readonly role: string;
   readonly verdict: Verdict;
-  /** Whether anything was put to the test. */
+  /** True if the run exercised the implementation at all. */
   readonly tested: boolean;
-  /** What the verdict is about, in a few words: `3 ballots, 2 values`. */
+  /** The bounds of the verdict as short text, such as `3 ballots, 2 values`. */
   readonly within: string;
   readonly summary: string;
-  /** The gravest first. */
+  /** The findings, most severe first. */
   readonly findings: readonly SubjectFinding[];
   readonly rules: readonly SubjectRule[];
-  /** All there is to say, for people. */
+  /** The complete text report, as lines. */
   readonly whole: readonly string[];
 }
 
-/** The adapter failed: nothing follows for what is behind it. */
+/** An adapter failure, which allows no conclusion about the implementation behind the adapter. */
 export interface SubjectFailure {
   readonly name: string;
   readonly role: string;

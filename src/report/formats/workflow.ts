@@ -1,9 +1,9 @@
-/** Annotations of a GitHub workflow, and Markdown for the page of its run. */
+/** Builds GitHub Actions annotations and the Markdown step summary. */
 import type { Gravity } from '../../../model/rules/rules.js';
 import { count } from '../../base/base.js';
 import type { Place } from '../../trace/parse/errors.js';
 
-/** GitHub shows ten annotations of a step: these, and how many more there are. */
+/** GitHub shows ten annotations per step, and one is reserved for the closing notice. */
 export const MAX_ANNOTATIONS = 9;
 
 const LEVELS = ['error', 'warning', 'notice'] as const;
@@ -18,14 +18,14 @@ export interface Annotation {
   readonly text: string;
 }
 
-/** `place`: null if it is about no file. */
+/** Builds an annotation command. `place` is null if the annotation concerns no file. */
 export function annotation(
   gravity: Gravity,
   place: Place | null,
   title: string,
   message: string,
 ): Annotation {
-  const where =
+  const locationProperties =
     place === null
       ? []
       : [
@@ -34,22 +34,28 @@ export function annotation(
         ];
   return {
     gravity,
-    text: `::${LEVELS[gravity]} ${[...where, `title=${escapeProperty(title)}`].join(',')}::${escapeData(message)}`,
+    text: `::${LEVELS[gravity]} ${[...locationProperties, `title=${escapeProperty(title)}`].join(',')}::${escapeData(message)}`,
   };
 }
 
-/** Returns the gravest annotations, then one notice that counts the others and holds the `closing` lines. */
+/**
+ * Returns the most severe annotations, then one notice that counts the others and holds the
+ * `closing` lines.
+ */
 export function shownAnnotations(
   annotations: readonly Annotation[],
   closing: readonly string[] = [],
 ): string[] {
   const sorted = annotations
-    .map((each, at) => ({ ...each, at }))
-    .sort((one, other) => one.gravity - other.gravity || one.at - other.at);
-  const more = sorted.length - MAX_ANNOTATIONS;
-  const notice = [...(more > 0 ? [`${more} more in the summary of this run`] : []), ...closing];
+    .map((item, at) => ({ ...item, at }))
+    .sort((a, b) => a.gravity - b.gravity || a.at - b.at);
+  const omittedCount = sorted.length - MAX_ANNOTATIONS;
+  const notice = [
+    ...(omittedCount > 0 ? [`${omittedCount} more in the summary of this run`] : []),
+    ...closing,
+  ];
   return [
-    ...sorted.slice(0, MAX_ANNOTATIONS).map((each) => each.text),
+    ...sorted.slice(0, MAX_ANNOTATIONS).map((item) => item.text),
     ...(notice.length > 0 ? [annotation(2, null, 'paxcheck', notice.join('\n')).text] : []),
   ];
 }
@@ -61,38 +67,48 @@ export const cell = (raw: string): string =>
     .replaceAll('<', '&lt;')
     .replace(/[\r\n]/g, ' ');
 
-/** The runner drops the summary of a step that has more bytes than this. */
+/** The GitHub Actions runner drops a step summary that exceeds this size. */
 export const MAX_SUMMARY = 2 ** 20;
 
-/** A row of the summary, in Markdown; the lightest matter most. */
+/**
+ * A Markdown row of the step summary. Rows with a lower `weight` are kept first when the summary is
+ * too large.
+ */
 export interface Row {
   readonly weight: number;
   readonly text: string;
 }
 
-/** A table; with a last line for what it has no room for, the rows that matter least. Empty if there is no room at all. */
-export function summaryTable(what: string, rows: readonly Row[], mostBytes = MAX_SUMMARY): string {
-  const head = ['## paxcheck', '', `| ${what} | verdict | |`, '|---|---|---|'];
-  const whole = [...head, ...rows.map(({ text }) => text), ''].join('\n');
-  if (bytesOf(whole) <= mostBytes) return whole;
-  let left = mostBytes - bytesOf(head.join('\n')) - ROOM_FOR_REST;
-  if (left < 0) return '';
-  const kept = new Set<Row>();
-  for (const row of [...rows].sort((one, other) => one.weight - other.weight)) {
-    left -= bytesOf(row.text) + 1;
-    if (left < 0) break;
-    kept.add(row);
+/**
+ * Renders the summary table within `maxBytes`, dropping and counting the least important rows.
+ * Returns an empty string if even the heading does not fit.
+ */
+export function summaryTable(
+  firstColumn: string,
+  rows: readonly Row[],
+  maxBytes = MAX_SUMMARY,
+): string {
+  const headingLines = ['## paxcheck', '', `| ${firstColumn} | verdict | |`, '|---|---|---|'];
+  const fullTable = [...headingLines, ...rows.map(({ text }) => text), ''].join('\n');
+  if (byteLength(fullTable) <= maxBytes) return fullTable;
+  let remainingBytes = maxBytes - byteLength(headingLines.join('\n')) - FOOTER_RESERVE_BYTES;
+  if (remainingBytes < 0) return '';
+  const keptRows = new Set<Row>();
+  for (const row of [...rows].sort((a, b) => a.weight - b.weight)) {
+    remainingBytes -= byteLength(row.text) + 1;
+    if (remainingBytes < 0) break;
+    keptRows.add(row);
   }
   return [
-    ...head,
-    ...rows.filter((row) => kept.has(row)).map(({ text }) => text),
+    ...headingLines,
+    ...rows.filter((row) => keptRows.has(row)).map(({ text }) => text),
     '',
-    `${count(rows.length - kept.size)} more rows have no room here: the log of this step, or another format, has all.`,
+    `${count(rows.length - keptRows.size)} more rows have no room here: the log of this step, or another format, has all.`,
     '',
   ].join('\n');
 }
 
-const ROOM_FOR_REST = 200;
+const FOOTER_RESERVE_BYTES = 200;
 
 const encoder = new TextEncoder();
-const bytesOf = (text: string): number => encoder.encode(text).length;
+const byteLength = (text: string): number => encoder.encode(text).length;

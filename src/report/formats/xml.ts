@@ -1,4 +1,7 @@
-/** Text for XML, which has no place for most control characters, not even escaped. */
+/**
+ * Escapes text for XML. Most control characters and lone surrogates are illegal even when escaped,
+ * so they become U+FFFD.
+ */
 
 export const xmlText = (raw: string): string =>
   raw
@@ -11,10 +14,13 @@ export const xmlText = (raw: string): string =>
     .replaceAll('<', '&lt;')
     .replaceAll('>', '&gt;');
 
-/** Seconds, for the attribute `time`: viewers of test results reckon with it, and show nonsense where there is none. */
+/**
+ * Formats a duration for the JUnit `time` attribute, which test result viewers need to show correct
+ * totals.
+ */
 export const secondsText = (milliseconds: number): string => (milliseconds / 1000).toFixed(3);
 
-/** To be put in double quotes. */
+/** Escapes text for a double-quoted XML attribute. */
 export const xmlAttribute = (raw: string): string =>
   xmlText(raw)
     .replaceAll('"', '&quot;')

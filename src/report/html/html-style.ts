@@ -1,7 +1,7 @@
-/** The style of the HTML report: light and dark, for screens, phones and paper. */
+/** The style sheet of the HTML report, for light and dark screens, phones and print. */
 import { PALETTE } from './palette.js';
 
-/** Of the sections about a trace, which the teaching page has, too. */
+/** The styles of the trace sections, which the teaching page also uses. */
 export const PARTS = `.changed td { font-weight: bold; }
 .unsafe, .wrong-word, .not-understood { color: var(--bad); font-weight: bold; }
 .deviates, .inconclusive { color: var(--odd); font-weight: bold; }

@@ -1,4 +1,4 @@
-/** What the HTML report says of one trace that does not conform, or was not understood. */
+/** Renders the HTML report's section for a trace that does not conform or could not be parsed. */
 import type { CheckResult } from '../../check/pipeline.js';
 import type { Finding } from '../../check/rules/finding.js';
 import { plural } from '../../base/base.js';
@@ -18,7 +18,7 @@ import { changesAt } from '../check/moments.js';
 import { linesOf } from '../check/neighbours.js';
 
 const MAX_FINDINGS = 6;
-const MAX_LISTED = 10;
+const MAX_LISTED_ITEMS = 10;
 
 const section = (
   id: string,
@@ -29,70 +29,76 @@ ${content}
 </section>
 `;
 
-const leftOut = (number: number, noun: string): Html =>
-  number > 0
-    ? html`<p class="left-out">${plural(number, noun)} left out here; --format json has all.</p>`
+const omissionNote = (omittedCount: number, noun: string): Html =>
+  omittedCount > 0
+    ? html`<p class="left-out">${plural(omittedCount, noun)} left out here; --format json has all.</p>`
     : NOTHING;
 
-/** `id` begins all ids in it. */
+/** Renders the section of one checked trace. `id` is the prefix of all element IDs in it. */
 export function traceSection(result: CheckResult, id: string): Html {
   const { trace, verdict, findings } = result;
-  const costly = costlyIn(result);
-  // What decides the verdict comes in any case.
-  const decides = (finding: Finding): boolean => finding === result.first || finding === costly;
-  const gravest = [
-    ...findings.filter(decides),
-    ...findings.filter((finding) => !decides(finding)),
+  const impactFinding = costlyIn(result);
+  // The findings that determine the verdict are always shown.
+  const isDecisive = (finding: Finding): boolean =>
+    finding === result.first || finding === impactFinding;
+  const selectedFindings = [
+    ...findings.filter(isDecisive),
+    ...findings.filter((finding) => !isDecisive(finding)),
   ].slice(0, MAX_FINDINGS);
-  const told = findings.filter((finding) => gravest.includes(finding));
-  const changes = changesOf(result, told);
+  const shownFindings = findings.filter((finding) => selectedFindings.includes(finding));
+  const changes = stateChangesByFinding(result, shownFindings);
   return section(
     id,
     html`<span class="${verdict}">${verdict}</span>: ${titleOf(result)}`,
     html`<p>${statementOf(result)}.</p>
 ${trace.header.title === undefined ? NOTHING : html`<p>${trace.header.title}</p>`}
-${warningsOf(trace)}
-${unexplainedOf(result)}
-${told.map((finding, at) => findingSection(result, finding, changes.get(finding), `${id}-f${at + 1}`))}
-${leftOut(findings.length - told.length, 'more finding')}
+${renderWarnings(trace)}
+${renderUnexplainedEvents(result)}
+${shownFindings.map((finding, index) => findingSection(result, finding, changes.get(finding), `${id}-f${index + 1}`))}
+${omissionNote(findings.length - shownFindings.length, 'more finding')}
 <h3>Evidence</h3>${evidenceList(evidenceRows(result))}`,
   );
 }
 
-/** Each trace is replayed once: of a log, that of the slot. */
-function changesOf(
+/**
+ * Returns the state change at each finding's line. It replays each trace, or each slot of a
+ * replicated log, only once.
+ */
+function stateChangesByFinding(
   result: CheckResult,
   findings: readonly Finding[],
 ): ReadonlyMap<Finding, Change> {
   const traces = new Set(findings.map((finding) => linesOf(result, finding)));
   const changes = [...traces].flatMap((trace) => {
-    const own = findings.filter((finding) => linesOf(result, finding) === trace);
-    const at = changesAt(
+    const traceFindings = findings.filter((finding) => linesOf(result, finding) === trace);
+    const index = changesAt(
       trace,
-      own.map(({ line }) => line),
+      traceFindings.map(({ line }) => line),
     );
-    return own.flatMap((finding) =>
-      at.has(finding.line) ? [[finding, at.get(finding.line)!] as const] : [],
+    return traceFindings.flatMap((finding) =>
+      index.has(finding.line) ? [[finding, index.get(finding.line)!] as const] : [],
     );
   });
   return new Map(changes);
 }
 
-function warningsOf({ file, warnings }: Trace): Html {
+function renderWarnings({ file, warnings }: Trace): Html {
   if (warnings.length === 0) return NOTHING;
-  return html`<h3>Warnings</h3><ul>${warnings.slice(0, MAX_LISTED).map((warning) => html`<li>${warning.file ?? file}:${warning.line}: ${warning.message}</li>`)}</ul>${leftOut(warnings.length - MAX_LISTED, 'more warning')}`;
+  return html`<h3>Warnings</h3><ul>${warnings.slice(0, MAX_LISTED_ITEMS).map((warning) => html`<li>${warning.file ?? file}:${warning.line}: ${warning.message}</li>`)}</ul>${omissionNote(warnings.length - MAX_LISTED_ITEMS, 'more warning')}`;
 }
 
-/** Lines that no order explains, but for those that a finding speaks of. */
-function unexplainedOf({ trace, unexplained, findings }: CheckResult): Html {
+/**
+ * Lists the events that no interleaving makes valid, except those that a finding already covers.
+ */
+function renderUnexplainedEvents({ trace, unexplained, findings }: CheckResult): Html {
   const lines = [...unexplained].filter(
     ([line]) => !findings.some((finding) => finding.line === line),
   );
   if (lines.length === 0) return NOTHING;
-  return html`<h3>Lines without a place</h3><ul>${lines.slice(0, MAX_LISTED).map(([line, wait]) => html`<li>${lineText(trace, line)}: ${waitText(wait)}</li>`)}</ul>${leftOut(lines.length - MAX_LISTED, 'more line')}`;
+  return html`<h3>Lines without a place</h3><ul>${lines.slice(0, MAX_LISTED_ITEMS).map(([line, wait]) => html`<li>${lineText(trace, line)}: ${waitText(wait)}</li>`)}</ul>${omissionNote(lines.length - MAX_LISTED_ITEMS, 'more line')}`;
 }
 
-/** Of a file that is not a trace. */
+/** Renders the section for a file that could not be parsed as a trace. */
 export const errorSection = (
   { location: { file, line, column }, name, code, expected, got, hint, message }: TraceError,
   id: string,
@@ -104,16 +110,16 @@ export const errorSection = (
 <dl><dt>error</dt><dd><code>${name} ${code}</code></dd><dt>expected</dt><dd>${expected}</dd><dt>got</dt><dd>${got}</dd><dt>hint</dt><dd>${hint}</dd></dl>`,
   );
 
-/** Of a trace that --strict refuses. */
+/** Renders the section for a trace that `--strict` rejects. */
 export const refusalSection = (trace: Trace, id: string): Html =>
   section(
     id,
     html`<span class="not-understood">not understood</span>: ${trace.file}:${trace.headerLine}`,
     html`<ul>${refusalsOf(trace)
-      .slice(0, MAX_LISTED)
+      .slice(0, MAX_LISTED_ITEMS)
       .map(
         ({ place, code, message }) =>
           html`<li>${place.file}:${place.line}: <code>${code}</code>: ${message}</li>`,
       )}</ul>
-${leftOut(trace.warnings.length - MAX_LISTED, 'more error')}`,
+${omissionNote(trace.warnings.length - MAX_LISTED_ITEMS, 'more error')}`,
   );

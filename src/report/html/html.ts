@@ -1,4 +1,7 @@
-/** HTML that is safe by construction: whatever is put into a template is escaped, unless it comes from a template itself. */
+/**
+ * A template tag that builds HTML safely: every interpolated value is escaped unless it came from
+ * the tag itself.
+ */
 import { printable } from '../../trace/parse/show.js';
 
 class Markup {
@@ -16,35 +19,40 @@ const ENTITIES: Readonly<Record<string, string>> = {
   "'": '&#39;',
 };
 
-/** Halves of characters have no place in UTF-8. */
-const HALF = /[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[\udc00-\udfff]/g;
+/** Matches lone surrogates, which UTF-8 cannot encode. */
+const LONE_SURROGATE = /[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[\udc00-\udfff]/g;
 
-/** No text of a log is longer on the page. */
-const MAX_TEXT = 2000;
+/** Interpolated text is truncated to this length. */
+const MAX_TEXT_CHARS = 2000;
 
-const cut = (text: string): string =>
-  text.length <= MAX_TEXT
+const truncate = (text: string): string =>
+  text.length <= MAX_TEXT_CHARS
     ? text
-    : `${text.slice(0, MAX_TEXT)}… (${text.length - MAX_TEXT} more characters)`;
+    : `${text.slice(0, MAX_TEXT_CHARS)}… (${text.length - MAX_TEXT_CHARS} more characters)`;
 
 const escape = (text: string): string =>
-  printable(cut(text))
-    .replace(HALF, '\ufffd')
+  printable(truncate(text))
+    .replace(LONE_SURROGATE, '\ufffd')
     .replace(/[&<>"']/g, (character) => ENTITIES[character]!);
 
-function textOf(content: Content): string {
+function renderContent(content: Content): string {
   if (content instanceof Markup) return content.text;
-  if (typeof content === 'object') return content.map(textOf).join('');
+  if (typeof content === 'object') return content.map(renderContent).join('');
   return escape(String(content));
 }
 
-/** The template with its parts escaped, and cut where they are too long; lists are joined. Attributes must be in double quotes. */
+/**
+ * Builds HTML from a template, escaping and truncating its values and joining arrays. Attribute
+ * values must be in double quotes.
+ */
 export const html = (strings: TemplateStringsArray, ...parts: readonly Content[]): Html =>
   new Markup(
-    strings.map((text, at) => text + (at < parts.length ? textOf(parts[at]!) : '')).join(''),
+    strings
+      .map((text, index) => text + (index < parts.length ? renderContent(parts[index]!) : ''))
+      .join(''),
   );
 
-/** Text of ours, as it is. */
+/** Marks trusted text as HTML without escaping it. */
 export const verbatim = (text: string): Html => new Markup(text);
 
 export const NOTHING = html``;

@@ -1,4 +1,7 @@
-/** The colours of the HTML report and of the teaching page: light, dark and on paper. All text has a contrast of 4.5 and more. */
+/**
+ * The light, dark and print colours of the HTML report and the teaching page. All text has a
+ * contrast ratio of at least 4.5.
+ */
 
 export const PALETTE = `
 :root { color-scheme: light dark; --paper: #fff; --ink: #1b1b1f; --dim: #5c5f66; --line: #c9ccd1; --soft: #f3f4f6; --bad: #b3141d; --bad-soft: #fde8e8; --odd: #7a5200; --odd-soft: #fdf3d8; --good: #14692f; --link: #0b57d0; }

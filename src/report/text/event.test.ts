@@ -3,7 +3,7 @@ import { EVENT_KINDS } from '../../trace/wire/fields.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import { describeEvent, describeLogged } from './event.js';
 
-describe('an event in a few words', () => {
+describe('describing an event', () => {
   it.each<[string, TraceEvent]>([
     ['p1 prepare 2', { at: 'p1', kind: 'prepare', ballot: 2 }],
     ['p1 prepare [2,"p1"]', { at: 'p1', kind: 'prepare', ballot: [2, 'p1'] }],
@@ -69,11 +69,11 @@ describe('an event in a few words', () => {
     ['l1 state, decided "x"', { at: 'l1', kind: 'state', decided: [{ value: 'x' }] }],
     ['a1 lost 3 lines', { at: 'a1', kind: 'lost', count: 3 }],
     ['c1 propose "x"', { at: 'c1', kind: 'propose', value: 'x' }],
-  ])('%s', (text, event) => {
+  ])('prints %s', (text, event) => {
     expect(describeEvent(event)).toBe(text);
   });
 
-  it('has its node and kind, whatever the kind', () => {
+  it('starts with the node and the kind, for every kind', () => {
     const fields = {
       ballot: 1,
       value: 'x',
@@ -91,14 +91,14 @@ describe('an event in a few words', () => {
       );
   });
 
-  it('has the place in the source, if it was logged', () => {
+  it('appends the source location if it was logged', () => {
     expect(describeLogged({ at: 'p1', kind: 'prepare', ballot: 2, loc: 'leader.go:7' })).toBe(
       'p1 prepare 2 (leader.go:7)',
     );
     expect(describeLogged({ at: 'p1', kind: 'prepare', ballot: 2 })).toBe('p1 prepare 2');
   });
 
-  it('is short, whatever the values and however many votes', () => {
+  it('stays short for long values and many votes', () => {
     const votes = Array.from({ length: 1000 }, (_, slot) => ({
       ballot: 1,
       value: 'v'.repeat(1000),

@@ -1,4 +1,4 @@
-/** An event of a log in a few words, as it was logged: `a1 promise 2, no vote`. */
+/** Describes a trace event in a few words, as in `a1 promise 2, no vote`. */
 import { shorten, showText } from '../../trace/parse/show.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type {
@@ -11,123 +11,127 @@ import type {
   TraceEvent,
 } from '../../trace/wire/wire.js';
 
-/** Acceptors or votes that are named one by one. */
-const MAX_LISTED = 5;
+/** The maximum number of acceptors or votes that a description lists individually. */
+const MAX_LISTED_ITEMS = 5;
 
-const ballotText = (token: BallotToken | []): string =>
+const formatBallot = (token: BallotToken | []): string =>
   Array.isArray(token) ? JSON.stringify(token) : String(token);
 
-const valueText = (value: unknown): string => shorten(canonicalJson(value));
+const formatValue = (value: unknown): string => shorten(canonicalJson(value));
 
-function listed<T>(items: readonly T[], textOf: (item: T) => string): string {
-  const more = items.length - MAX_LISTED;
-  return [...items.slice(0, MAX_LISTED).map(textOf), ...(more > 0 ? [`${more} more`] : [])].join(
-    ', ',
-  );
+function formatList<T>(items: readonly T[], formatItem: (item: T) => string): string {
+  const omittedCount = items.length - MAX_LISTED_ITEMS;
+  return [
+    ...items.slice(0, MAX_LISTED_ITEMS).map(formatItem),
+    ...(omittedCount > 0 ? [`${omittedCount} more`] : []),
+  ].join(', ');
 }
 
-const voteText = ({
+const formatVote = ({
   ballot,
   value,
   slot,
 }: Partial<Pick<ReportedVote, 'value' | 'slot'>> & Pick<ReportedVote, 'ballot'>): string =>
-  `${ballotText(ballot)}${value === undefined ? '' : ` ${valueText(value)}`}${slotText(slot)}`;
-const votesText = (votes: readonly ReportedVote[]): string =>
+  `${formatBallot(ballot)}${value === undefined ? '' : ` ${formatValue(value)}`}${slotSuffix(slot)}`;
+const formatVotes = (votes: readonly ReportedVote[]): string =>
   votes.length === 0
     ? 'no vote'
-    : `${votes.length === 1 ? 'vote' : 'votes'} ${listed(votes, voteText)}`;
-const slotText = (slot: Index | undefined): string =>
+    : `${votes.length === 1 ? 'vote' : 'votes'} ${formatList(votes, formatVote)}`;
+const slotSuffix = (slot: Index | undefined): string =>
   slot === undefined ? '' : ` in slot ${slot}`;
-const fromText = (from: Index | undefined): string =>
+const fromSlotSuffix = (from: Index | undefined): string =>
   from === undefined ? '' : ` from slot ${from}`;
-const uptoText = (upto: Index | undefined): string =>
+const uptoSlotSuffix = (upto: Index | undefined): string =>
   upto === undefined ? '' : ` up to slot ${upto}`;
-/** Of logs that are adopted as a whole. */
-const lengthText = (upto: Index | undefined): string =>
+/** Formats the log length of a whole-log event. */
+const uptoEntrySuffix = (upto: Index | undefined): string =>
   upto === undefined ? '' : ` up to entry ${upto}`;
-const endText = ([ballot, length]: LogEnd): string =>
+const formatLogEnd = ([ballot, length]: LogEnd): string =>
   Number(length) === 0
     ? 'no entry'
-    : `${length} ${Number(length) === 1 ? 'entry' : 'entries'}, the last of ballot ${ballotText(ballot)}`;
-const ofText = (quorum: readonly string[] | undefined): string =>
-  quorum === undefined ? '' : ` of ${listed(quorum, String)}`;
-const inText = (ballot: BallotToken | undefined): string =>
-  ballot === undefined ? '' : ` in ${ballotText(ballot)}`;
-const promisedText = (promised: PromisedBallot): string =>
+    : `${length} ${Number(length) === 1 ? 'entry' : 'entries'}, the last of ballot ${formatBallot(ballot)}`;
+const quorumSuffix = (quorum: readonly string[] | undefined): string =>
+  quorum === undefined ? '' : ` of ${formatList(quorum, String)}`;
+const ballotSuffix = (ballot: BallotToken | undefined): string =>
+  ballot === undefined ? '' : ` in ${formatBallot(ballot)}`;
+const formatPromised = (promised: PromisedBallot): string =>
   Array.isArray(promised) && promised.length === 0
     ? 'nothing promised'
-    : `promised ${ballotText(promised)}`;
+    : `promised ${formatBallot(promised)}`;
 
-/** What a node has, as far as it was logged, each part with a comma before it. */
-function stateText({
+/** Formats the logged promise and votes of a node, each preceded by a comma. */
+function stateSuffix({
   promised,
   votes,
 }: {
   readonly promised?: PromisedBallot;
   readonly votes?: readonly ReportedVote[];
 }): string {
-  return `${promised === undefined ? '' : `, ${promisedText(promised)}`}${votes === undefined ? '' : `, ${votesText(votes)}`}`;
+  return `${promised === undefined ? '' : `, ${formatPromised(promised)}`}${votes === undefined ? '' : `, ${formatVotes(votes)}`}`;
 }
 
-/** What a client asks for. */
-function operationText({
+/** Describes the operation that a client requests. */
+function describeOperation({
   does,
   value,
   expected,
 }: Pick<ProposeEvent, 'does' | 'value' | 'expected'>): string {
   if (does === 'read') return 'read';
   return does === 'compare-and-set'
-    ? `compare-and-set ${valueText(value)} in place of ${valueText(expected ?? null)}`
-    : `propose ${valueText(value)}`;
+    ? `compare-and-set ${formatValue(value)} in place of ${formatValue(expected ?? null)}`
+    : `propose ${formatValue(value)}`;
 }
 
-/** What happened, without the node. */
-function actText(event: TraceEvent): string {
+/** Describes an event without naming its node. */
+function describeAction(event: TraceEvent): string {
   switch (event.kind) {
     case 'prepare':
-      return `prepare ${ballotText(event.ballot)}${fromText(event.from)}${slotText(event.slot)}`;
+      return `prepare ${formatBallot(event.ballot)}${fromSlotSuffix(event.from)}${slotSuffix(event.slot)}`;
     case 'promise':
       if (event.last !== undefined)
-        return `promise ${ballotText(event.ballot)}${event.to === undefined ? '' : ` to ${event.to}`}, its log has ${endText(event.last)}`;
-      return `promise ${ballotText(event.ballot)}${fromText(event.from)}${slotText(event.slot)}, ${event.votes === undefined ? 'votes not logged' : votesText(event.votes)}`;
+        return `promise ${formatBallot(event.ballot)}${event.to === undefined ? '' : ` to ${event.to}`}, its log has ${formatLogEnd(event.last)}`;
+      return `promise ${formatBallot(event.ballot)}${fromSlotSuffix(event.from)}${slotSuffix(event.slot)}, ${event.votes === undefined ? 'votes not logged' : formatVotes(event.votes)}`;
     case 'trim':
     case 'snapshot':
     case 'read':
-      return `${event.kind}${uptoText(event.upto)}`;
+      return `${event.kind}${uptoSlotSuffix(event.upto)}`;
     case 'configure':
-      return `configure epoch ${event.epoch}: ${listed(event.members, String)}${fromText(event.from)}`;
+      return `configure epoch ${event.epoch}: ${formatList(event.members, String)}${fromSlotSuffix(event.from)}`;
     case 'accept':
-      return `accept ${voteText(event)}${event.any === undefined ? '' : ' any'}${lengthText(event.upto)}${event.quorum === undefined ? '' : `, promises${ofText(event.quorum)}`}`;
+      return `accept ${formatVote(event)}${event.any === undefined ? '' : ' any'}${uptoEntrySuffix(event.upto)}${event.quorum === undefined ? '' : `, promises${quorumSuffix(event.quorum)}`}`;
     case 'accepted':
-      return `accepted ${voteText(event)}${uptoText(event.upto)}`;
+      return `accepted ${formatVote(event)}${uptoSlotSuffix(event.upto)}`;
     case 'nack':
-      return `nack of ${event.of} ${ballotText(event.ballot)}${stateText(event)}`;
+      return `nack of ${event.of} ${formatBallot(event.ballot)}${stateSuffix(event)}`;
     case 'chosen':
     case 'decided':
-      return `${event.kind}${event.value === undefined ? '' : ` ${valueText(event.value)}`}${lengthText(event.upto)}${inText(event.ballot)}${slotText(event.slot)}${event.quorum === undefined ? '' : `, votes${ofText(event.quorum)}`}`;
+      return `${event.kind}${event.value === undefined ? '' : ` ${formatValue(event.value)}`}${uptoEntrySuffix(event.upto)}${ballotSuffix(event.ballot)}${slotSuffix(event.slot)}${event.quorum === undefined ? '' : `, votes${quorumSuffix(event.quorum)}`}`;
     case 'restart':
-      return `restart${stateText(event)}${slotText(event.slot)}`;
+      return `restart${stateSuffix(event)}${slotSuffix(event.slot)}`;
     case 'state':
-      return `state${stateText(event)}${event.decided === undefined ? '' : `, decided ${listed(event.decided, ({ value, slot }) => `${valueText(value)}${slotText(slot)}`)}`}`;
+      return `state${stateSuffix(event)}${event.decided === undefined ? '' : `, decided ${formatList(event.decided, ({ value, slot }) => `${formatValue(value)}${slotSuffix(slot)}`)}`}`;
     case 'lost':
       return event.count === 0 ? 'may have lost lines' : `lost ${event.count ?? 'some'} lines`;
     case 'propose':
-      return `${operationText(event)}${slotText(event.slot)}`;
+      return `${describeOperation(event)}${slotSuffix(event.slot)}`;
     case 'returned':
-      return `returned${event.value === undefined ? '' : ` ${valueText(event.value)}`}${event.applied === false ? ', not applied' : ''}${slotText(event.slot)}`;
+      return `returned${event.value === undefined ? '' : ` ${formatValue(event.value)}`}${event.applied === false ? ', not applied' : ''}${slotSuffix(event.slot)}`;
     default:
-      return `${event.kind}${'value' in event ? ` ${valueText(event.value)}` : ''}${'slot' in event ? slotText(event.slot) : ''}`;
+      return `${event.kind}${'value' in event ? ` ${formatValue(event.value)}` : ''}${'slot' in event ? slotSuffix(event.slot) : ''}`;
   }
 }
 
-/** Node and event, without the place in the source. */
+/** Describes an event and its node, without the source location. */
 export const describeEvent = (event: TraceEvent): string =>
-  `${event.at} ${actText(event)}${'x-in-part' in event ? ', which the log tells only in part' : ''}`;
+  `${event.at} ${describeAction(event)}${'x-in-part' in event ? ', which the log tells only in part' : ''}`;
 
-/** The line of a log in other words than ours that the event was made of; undefined for events that a trace had. */
+/**
+ * Returns the original log line from which a map produced the event, or undefined for a native
+ * trace event.
+ */
 export const lineOfLog = (event: TraceEvent | undefined): string | undefined =>
   (event as { readonly 'x-line'?: string } | undefined)?.['x-line'];
 
-/** The same with the place in the source that logged it, where it is known. */
+/** Describes an event, followed by the source location that logged it, if known. */
 export const describeLogged = (event: TraceEvent): string =>
   `${describeEvent(event)}${event.loc === undefined ? '' : ` (${showText(event.loc)})`}`;

@@ -1,4 +1,4 @@
-/** What reports for people are made of: titles with lists under them, steps with numbers, texts cut at a length. */
+/** Small helpers for text reports: indentation, numbered and bulleted lists, and truncation. */
 import type { HelloAnswer } from '../../trace/wire/wire.js';
 
 export const indent = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
@@ -6,11 +6,11 @@ export const indent = (lines: readonly string[]): string[] => lines.map((line) =
 export const numbered = (steps: readonly string[]): string[] =>
   steps.map((step, index) => `${index + 1}. ${step}`);
 
-/** A blank line, the title, and a point for each line; nothing if there is none. */
+/** Returns a blank line, the title and one bullet per line, or nothing if there are no lines. */
 export const list = (title: string, lines: readonly string[]): string[] =>
   lines.length === 0 ? [] : ['', title, ...indent(lines.map((line) => `- ${line}`))];
 
-/** `my-paxos 1.2 (Rust)`. */
+/** Formats an implementation's name, version and language, as in `my-paxos 1.2 (Rust)`. */
 export const implementationText = ({
   name,
   version,
@@ -22,6 +22,6 @@ export const implementationText = ({
     ...(language === undefined ? [] : [`(${language})`]),
   ].join(' ');
 
-/** The text, or its beginning and an ellipsis: at most so many characters. */
-export const shortened = (text: string, most: number): string =>
-  text.length <= most ? text : `${text.slice(0, most - 1)}…`;
+/** Truncates text to `maxLength` characters, including a final ellipsis. */
+export const shortened = (text: string, maxLength: number): string =>
+  text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;

@@ -1,4 +1,4 @@
-/** A run of the model in words, one line an action, for a terminal of 80 columns. */
+/** Describes a run of the model, with one line per action, for an 80-column terminal. */
 import type { Run } from '../../engine/counterexample/run.js';
 import { chosenValues, chosenVotes } from '../../../model/learner.js';
 import { namesOf } from '../../../model/names.js';
@@ -7,16 +7,19 @@ import { saidIn } from '../../../model/synod.js';
 import type { Names, Reply } from '../../../model/words.js';
 import { PLAIN_NAMES, showVote } from '../../../model/words.js';
 
-/** What the acceptor says. In a log it says in one promise what it voted for in each slot. */
-function answersText(replies: readonly Reply[], names: Names): string {
+/**
+ * Describes an acceptor's replies. In a replicated log, the votes reported for several slots are
+ * shown as one promise.
+ */
+function describeReplies(replies: readonly Reply[], names: Names): string {
   const votes = replies.flatMap((reply) =>
     reply.kind === 'promise' && reply.vote !== null ? [showVote(reply.vote, names)] : [],
   );
-  if (votes.length < 2) return replies.map((reply) => answer(reply, names)).join('; ');
+  if (votes.length < 2) return replies.map((reply) => describeReply(reply, names)).join('; ');
   return `promises ballot ${names.ballot(replies[0]!.ballot)}, reports its votes ${votes.join(' and ')}`;
 }
 
-function answer(reply: Reply, names: Names): string {
+function describeReply(reply: Reply, names: Names): string {
   switch (reply.kind) {
     case 'promise': {
       const report =
@@ -30,45 +33,48 @@ function answer(reply: Reply, names: Names): string {
   }
 }
 
-/** What one action does, as a sentence without its number. */
+/** Describes one action as an unnumbered sentence. */
 export function describeStep({ action, replies }: Transition, names: Names = PLAIN_NAMES): string {
   const { acceptor, ballot, value } = names;
-  const answers = answersText(replies, names);
+  const repliesText = describeReplies(replies, names);
   switch (action.kind) {
     case 'prepare':
       return `the leader of ballot ${ballot(action.ballot)} sends prepare(${ballot(action.ballot)})`;
     case 'accept':
       return `the leader of ballot ${ballot(action.ballot)} sends accept(${ballot(action.ballot)}, ${value(action.value)})`;
     case 'promise':
-      return `prepare(${ballot(action.ballot)}) -> ${acceptor(action.acceptor)}: ${answers || 'no answer'}`;
+      return `prepare(${ballot(action.ballot)}) -> ${acceptor(action.acceptor)}: ${repliesText || 'no answer'}`;
     case 'vote':
-      return `accept(${ballot(action.ballot)}, ${value(action.value)}) -> ${acceptor(action.acceptor)}: ${answers || 'no answer'}`;
+      return `accept(${ballot(action.ballot)}, ${value(action.value)}) -> ${acceptor(action.acceptor)}: ${repliesText || 'no answer'}`;
     case 'crash':
       return `${acceptor(action.acceptor)} crashes and restarts`;
     case 'act':
-      return `${acceptor(action.acceptor)} goes on by itself${answers && `: ${answers}`}`;
+      return `${acceptor(action.acceptor)} goes on by itself${repliesText && `: ${repliesText}`}`;
     case 'learn':
       return `${acceptor(action.acceptor)} learns that ${action.value === undefined ? 'its vote' : value(action.value)} was chosen`;
   }
 }
 
-/** What a step does, and what it made chosen, or made learners decide. */
+/**
+ * The description of a step, with the values that became chosen or were wrongly decided as a
+ * result.
+ */
 export interface StepText {
   readonly text: string;
   readonly news: readonly string[];
 }
 
-/** The run step by step. */
+/** Describes each step of a run. */
 export function stepsOf(protocol: Synod, run: Run, names: Names = namesOf(protocol)): StepText[] {
   let before: Cluster = run.start;
   return run.transitions.map((transition) => {
-    const news = newsOf(protocol, before, transition.next, names);
+    const news = describeOutcomes(protocol, before, transition.next, names);
     before = transition.next;
     return { text: describeStep(transition, names), news };
   });
 }
 
-/** The run as numbered lines; a line below a step says what came of it. */
+/** Formats a run as numbered lines, with each step's outcomes on the lines below it. */
 export const describeRun = (
   protocol: Synod,
   run: Run,
@@ -84,20 +90,30 @@ export function numberedSteps(steps: readonly StepText[]): string[] {
   ]);
 }
 
-function newsOf(protocol: Synod, before: Cluster, after: Cluster, names: Names): string[] {
-  const [old, now] = [saidIn(protocol, before), saidIn(protocol, after)];
-  const known = new Set(chosenVotes(old).map((vote) => showVote(vote)));
-  const chosen = chosenVotes(now).filter((vote) => !known.has(showVote(vote)));
+function describeOutcomes(
+  protocol: Synod,
+  before: Cluster,
+  after: Cluster,
+  names: Names,
+): string[] {
+  const [historyBefore, historyAfter] = [saidIn(protocol, before), saidIn(protocol, after)];
+  const chosenBefore = new Set(chosenVotes(historyBefore).map((vote) => showVote(vote)));
+  const newlyChosen = chosenVotes(historyAfter).filter((vote) => !chosenBefore.has(showVote(vote)));
   const isRegister = protocol.profile === 'register';
-  const right = isRegister ? chosenVotes(now).map(({ ballot }) => ballot) : chosenValues(now);
-  const believed = protocol
-    .learner(now)
-    .filter((value) => !protocol.learner(old).includes(value) && !right.includes(value));
+  const validDecisions = isRegister
+    ? chosenVotes(historyAfter).map(({ ballot }) => ballot)
+    : chosenValues(historyAfter);
+  const wrongDecisions = protocol
+    .learner(historyAfter)
+    .filter(
+      (value) =>
+        !protocol.learner(historyBefore).includes(value) && !validDecisions.includes(value),
+    );
   return [
-    ...chosen.map(
+    ...newlyChosen.map(
       (vote) => `${names.value(vote.value)} is chosen in ballot ${names.ballot(vote.ballot)}`,
     ),
-    ...believed.map(
+    ...wrongDecisions.map(
       (value) =>
         (isRegister
           ? `a client can be given the value of ballot ${names.ballot(value)}`

@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { wrap } from './text.js';
 
-describe('wrapping', () => {
-  it('leaves lines that fit as they are, whatever spaces are in them', () => {
+describe('wrapping a line', () => {
+  it('leaves a line that fits unchanged, including repeated spaces', () => {
     expect(wrap('    false     a  b   [1 >= 2]', 29)).toEqual(['    false     a  b   [1 >= 2]']);
     expect(wrap('x '.repeat(500), Infinity)).toHaveLength(1);
   });
@@ -34,11 +34,11 @@ describe('wrapping', () => {
       '    unfortunately  one two three four',
       ['    unfortunately  one two', '              three four'],
     ],
-  ])('goes on below the text after %s', (_, line, pieces) => {
-    expect(wrap(line, 28)).toEqual(pieces);
+  ])('indents continuation lines after a prefix of %s', (_, line, wrappedLines) => {
+    expect(wrap(line, 28)).toEqual(wrappedLines);
   });
 
-  it('keeps a word that is too long whole', () => {
+  it('does not split a word that is too long', () => {
     expect(wrap(`    got       ${'w'.repeat(60)} after`, 40)).toEqual([
       `    got       ${'w'.repeat(60)}`,
       '              after',
@@ -46,19 +46,20 @@ describe('wrapping', () => {
     expect(wrap('w'.repeat(60), 40)).toEqual(['w'.repeat(60)]);
   });
 
-  it('loses no word, and breaks no line that a space would have let fit', () => {
+  it('preserves every word and keeps every line within the width', () => {
     const words = fc.array(fc.stringMatching(/^[a-z]{1,12}$/), { minLength: 1, maxLength: 30 });
     fc.assert(
       fc.property(
         words,
         fc.integer({ min: 40, max: 100 }),
         fc.constantFrom('', '    rule      ', '      3. '),
-        (list, width, head) => {
-          const pieces = wrap(head + list.join(' '), width);
-          expect(pieces.join(' ').split(/ +/).filter(Boolean)).toEqual(
-            (head + list.join(' ')).split(/ +/).filter(Boolean),
+        (wordList, width, prefix) => {
+          const wrappedLines = wrap(prefix + wordList.join(' '), width);
+          expect(wrappedLines.join(' ').split(/ +/).filter(Boolean)).toEqual(
+            (prefix + wordList.join(' ')).split(/ +/).filter(Boolean),
           );
-          for (const piece of pieces) expect(piece.length).toBeLessThanOrEqual(width);
+          for (const wrappedLine of wrappedLines)
+            expect(wrappedLine.length).toBeLessThanOrEqual(width);
         },
       ),
     );

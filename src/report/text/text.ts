@@ -1,25 +1,36 @@
 /**
- * Events (event.ts) and runs of the model (run.ts) in words, as every report has them. Here is what fits them into a terminal: long
- * lines for narrow places.
+ * Prepares report lines for a terminal or CI log, by wrapping them and escaping workflow commands.
  */
 
-/** What stands before the text of a line: its indentation, and a label, a number or an arrow. */
-const HEAD = /^ *(?:[a-z]+ {2,}|\d+\. |=> )?/;
+/** Matches the prefix of a line: its indentation and an optional label, number or arrow. */
+const LINE_PREFIX = /^ *(?:[a-z]+ {2,}|\d+\. |=> )?/;
 
-/** The line in pieces of at most this width, broken at spaces; what follows begins below the text of the line. A longer word stays whole. */
+/**
+ * Wraps a line at spaces to at most `width` columns, indenting continuation lines past the line's
+ * prefix. Longer words are not split.
+ */
 export function wrap(line: string, width: number): string[] {
-  const head = HEAD.exec(line)![0];
-  const hang = Math.min(head.trim() === '' ? head.length + 2 : head.length, width >> 1);
-  const pieces: string[] = [];
-  let [rest, start] = [line, head.length];
-  while (rest.length > width) {
-    const fitting = rest.lastIndexOf(' ', width);
-    const end = fitting > start ? fitting : rest.indexOf(' ', Math.max(width, start));
-    if (end < 0) break;
-    pieces.push(rest.slice(0, end).trimEnd());
-    [rest, start] = [' '.repeat(hang) + rest.slice(end).trimStart(), hang];
+  const prefix = LINE_PREFIX.exec(line)![0];
+  const hangingIndent = Math.min(
+    prefix.trim() === '' ? prefix.length + 2 : prefix.length,
+    width >> 1,
+  );
+  const wrappedLines: string[] = [];
+  let [remainingText, textStart] = [line, prefix.length];
+  while (remainingText.length > width) {
+    const lastFittingSpace = remainingText.lastIndexOf(' ', width);
+    const breakIndex =
+      lastFittingSpace > textStart
+        ? lastFittingSpace
+        : remainingText.indexOf(' ', Math.max(width, textStart));
+    if (breakIndex < 0) break;
+    wrappedLines.push(remainingText.slice(0, breakIndex).trimEnd());
+    [remainingText, textStart] = [
+      ' '.repeat(hangingIndent) + remainingText.slice(breakIndex).trimStart(),
+      hangingIndent,
+    ];
   }
-  return [...pieces, rest];
+  return [...wrappedLines, remainingText];
 }
 
 /**

@@ -1,4 +1,4 @@
-/** A run of logs that are adopted as a whole in words, one line a step. */
+/** Describes a run of the whole-log model, with one line per step. */
 import type { WholeAction, WholeRules, WholeState } from '../../../model/whole-log/cluster.js';
 import { chosenIn, chosenLogs } from '../../../model/whole-log/cluster.js';
 import type { WholeLog } from '../../../model/whole-log/whole.js';
@@ -8,7 +8,7 @@ import { count } from '../../base/base.js';
 import type { ProtocolRun } from '../../engine/protocol.js';
 import type { StepText } from './run.js';
 
-interface Run {
+interface WholeLogRun {
   readonly run: ProtocolRun<WholeState, WholeAction>;
   readonly rules: WholeRules;
   readonly names: Names;
@@ -17,20 +17,24 @@ interface Run {
 export const entries = (length: number): string =>
   length === 1 ? '1 entry' : `${count(length)} entries`;
 
-/** What each step does, and what it makes chosen. */
-export function stepsOfCost({ run: { start, transitions }, rules, names }: Run): StepText[] {
-  const last = ({ runs, length }: WholeLog): string =>
+/** Describes each step of a whole-log run, with the entries that become chosen as a result. */
+export function stepsOfCost({
+  run: { start, transitions },
+  rules,
+  names,
+}: WholeLogRun): StepText[] {
+  const describeLogEnd = ({ runs, length }: WholeLog): string =>
     length === 0
       ? 'is empty'
       : `has ${showEnd({ ballot: ballotOfEntry({ runs, length }, length), length }, names)}`;
-  return transitions.map(({ action, next }, at) => {
-    const before = transitions[at - 1]?.next ?? start;
+  return transitions.map(({ action, next }, index) => {
+    const before = transitions[index - 1]?.next ?? start;
     const ballot = names.ballot(action.ballot);
-    const leader = next.leaders.find((each) => each.ballot === action.ballot);
+    const leader = next.leaders.find((candidate) => candidate.ballot === action.ballot);
     switch (action.kind) {
       case 'promise':
         return {
-          text: `${names.acceptor(action.acceptor)} promises ballot ${ballot}, its log ${last(before.acceptors[action.acceptor]!.log)}`,
+          text: `${names.acceptor(action.acceptor)} promises ballot ${ballot}, its log ${describeLogEnd(before.acceptors[action.acceptor]!.log)}`,
           news: [],
         };
       case 'lead':
@@ -44,21 +48,21 @@ export function stepsOfCost({ run: { start, transitions }, rules, names }: Run):
           news: [],
         };
       case 'vote': {
-        const [old, now] = [before, next].map((state) =>
+        const [chosenBefore, chosenAfter] = [before, next].map((state) =>
           chosenIn(state, action.ballot, rules.quorums.phase2),
         ) as [WholeLog, WholeLog];
-        const others = [...chosenLogs(next, rules.quorums.phase2), ...(next.believed ?? [])];
-        const other = others.find((each) => !agree(each, now));
-        const differs =
-          other === undefined
+        const decidedLogs = [...chosenLogs(next, rules.quorums.phase2), ...(next.believed ?? [])];
+        const conflictingLog = decidedLogs.find((candidate) => !agree(candidate, chosenAfter));
+        const conflictSuffix =
+          conflictingLog === undefined
             ? ''
-            : `, and entry ${inCommon(other, now) + 1} was chosen before with another content`;
+            : `, and entry ${inCommon(conflictingLog, chosenAfter) + 1} was chosen before with another content`;
         return {
           text: `${names.acceptor(action.acceptor)} votes in ballot ${ballot} for ${entries(action.upto)}`,
           news:
-            now.length > old.length
+            chosenAfter.length > chosenBefore.length
               ? [
-                  `${entries(now.length)} ${now.length === 1 ? 'is' : 'are'} chosen in ballot ${ballot}${differs}`,
+                  `${entries(chosenAfter.length)} ${chosenAfter.length === 1 ? 'is' : 'are'} chosen in ballot ${ballot}${conflictSuffix}`,
                 ]
               : [],
         };
