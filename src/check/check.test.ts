@@ -16,7 +16,7 @@ import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import { check } from './testing/harness.js';
 import { MAX_BALLOTS } from './rules/compile.js';
 
-const traceOf = ([header, ...events]: readonly [TraceHeader, ...TraceEvent[]]): Trace => ({
+const toTrace = ([header, ...events]: readonly [TraceHeader, ...TraceEvent[]]): Trace => ({
   file: 'test.ndjson',
   header,
   headerLine: 1,
@@ -24,21 +24,28 @@ const traceOf = ([header, ...events]: readonly [TraceHeader, ...TraceEvent[]]): 
   events: events.map((event, index) => ({ event, line: index + 2 })),
 });
 
-describe('the corpus is judged as its manifest says', () => {
-  it.each(storedTraces())('$id: $verdict, line $line, $rule', (stored) => {
-    const { verdict, first, trace } = check(traceIn(bytesOf(stored), stored.file));
-    expect({ verdict, line: first && placeIn(trace, first.line).line, rule: first?.rule }).toEqual({
-      verdict: stored.verdict,
-      line: stored.line,
-      rule: stored.rule,
-    });
-  });
+describe('the trace corpus', () => {
+  it.each(storedTraces())(
+    'gives $id the verdict $verdict at line $line for $rule, as the manifest says',
+    (stored) => {
+      const { verdict, first, trace } = check(traceIn(bytesOf(stored), stored.file));
+      expect({
+        verdict,
+        line: first && placeIn(trace, first.line).line,
+        rule: first?.rule,
+      }).toEqual({
+        verdict: stored.verdict,
+        line: stored.line,
+        rule: stored.rule,
+      });
+    },
+  );
 
-  it.each(storedTraces())('$id is the file that the manifest means (sha256)', (stored) => {
+  it.each(storedTraces())('stores $id with the SHA-256 hash in the manifest', (stored) => {
     expect(createHash('sha256').update(bytesOf(stored)).digest('hex')).toBe(stored.sha256);
   });
 
-  it('has a log that keeps and a log that breaks every rule', () => {
+  it('has a satisfying and a violating trace for every rule', () => {
     const examples = new Set(ruleEntries().map(({ id }) => id));
     for (const { id } of RULES)
       expect(
@@ -47,62 +54,76 @@ describe('the corpus is judged as its manifest says', () => {
       ).toEqual([true, true]);
   });
 
-  it('exercises every rule in the log that is said to keep it', () => {
+  it('exercises each rule in its satisfying trace', () => {
     for (const { id } of RULES) {
-      const kept = ruleEntries().find((entry) => entry.id === `rule-${id}-kept`);
-      expect(kept && check(traceOf(kept.lines)).exercised[id], id).toBeGreaterThan(0);
+      const satisfyingEntry = ruleEntries().find((entry) => entry.id === `rule-${id}-kept`);
+      expect(
+        satisfyingEntry && check(toTrace(satisfyingEntry.lines)).exercised[id],
+        id,
+      ).toBeGreaterThan(0);
     }
   });
 
-  // Nine states: nothing; promised 1 or 2 without a vote; voted x or y in 1, promised 1 or 2; voted x or y in 2. Each meets
-  // both prepares (18). accept(1, v): both values where no vote in 1 was cast (5 states, 10), else the value voted for (4).
-  // accept(2, v): both values in the 7 states without a vote in 2 (14), else the value voted for (2).
-  it('takes every action of every acceptor state (A=3 B=2 V=2): 48 pairs of state and message', () => {
+  // An acceptor has nine states: initial; promised 1 or 2 without a vote; voted x or y in 1 and
+  // promised 1 or 2; voted x or y in 2. Each receives both prepares (18 pairs). accept(1, v) has
+  // both values in the 5 states without a vote in 1 (10), and otherwise the voted value (4).
+  // accept(2, v) has both values in the 7 states without a vote in 2 (14), and otherwise the voted
+  // value (2).
+  it('covers every action of every acceptor state (A=3 B=2 V=2): 48 pairs of state and message', () => {
     const protocol = synod(3, 2, 2);
-    const met = new Set<string>();
+    const coveredPairs = new Set<string>();
     for (const run of coveringRuns(protocol)) {
       let before = initialCluster(protocol);
       for (const { action, next } of run) {
         if (action.kind === 'promise' || action.kind === 'vote')
-          met.add(
+          coveredPairs.add(
             JSON.stringify([before.acceptors[action.acceptor]!.state, { ...action, acceptor: 0 }]),
           );
         before = next;
       }
       expect(chosenValues(saidIn(protocol, before)).length).toBe(1);
     }
-    expect(met.size).toBe(48);
+    expect(coveredPairs.size).toBe(48);
   });
 
-  it('lists every mutant that breaks a rule, each with its rule', () => {
-    const listed = storedTraces().filter(({ id }) => id.startsWith('mutant-'));
-    const all: readonly Mutant[] = [...MUTANTS, ...FAST_MUTANTS];
-    const expected = all
+  it("has a trace for every rule-violating mutant, each with the mutant's rule", () => {
+    const mutantTraces = storedTraces().filter(({ id }) => id.startsWith('mutant-'));
+    const allMutants: readonly Mutant[] = [...MUTANTS, ...FAST_MUTANTS];
+    const expected = allMutants
       .filter(
         ({ breaks }) => breaks === 'agreement' || breaks === 'validity' || breaks === 'invariant',
       )
       .map(({ id }) => `mutant-${id}`);
-    expect(listed.map(({ id }) => id).sort()).toEqual(expected.sort());
-    expect(listed.filter(({ rule }) => rule === undefined)).toEqual([]);
-    for (const { id, rule } of listed) {
-      const known = all.find((mutant) => `mutant-${mutant.id}` === id)!.rule;
-      expect([id, rule]).toEqual([id, known]);
+    expect(mutantTraces.map(({ id }) => id).sort()).toEqual(expected.sort());
+    expect(mutantTraces.filter(({ rule }) => rule === undefined)).toEqual([]);
+    for (const { id, rule } of mutantTraces) {
+      const expectedRule = allMutants.find((mutant) => `mutant-${mutant.id}` === id)!.rule;
+      expect([id, rule]).toEqual([id, expectedRule]);
     }
   });
 });
 
-const header = (complete: readonly string[], more: Partial<TraceHeader> = {}): TraceHeader => ({
+const header = (complete: readonly string[], extra: Partial<TraceHeader> = {}): TraceHeader => ({
   ...ruleEntries()[0]!.lines[0],
   complete: [...complete],
-  ...more,
+  ...extra,
 });
-const ALL = ['prepare', 'promise', 'accept', 'accepted', 'nack', 'decided', 'crash', 'restart'];
-const verdictOf = (complete: readonly string[], ...texts: string[]) =>
-  check(traceOf([header(complete), ...texts.map(eventOf)]));
+const ALL_KINDS = [
+  'prepare',
+  'promise',
+  'accept',
+  'accepted',
+  'nack',
+  'decided',
+  'crash',
+  'restart',
+];
+const checkEvents = (complete: readonly string[], ...eventTexts: string[]) =>
+  check(toTrace([header(complete), ...eventTexts.map(eventOf)]));
 
-describe('what a log may leave out', () => {
-  it('votes alone conform, and say what was not tested', () => {
-    const result = verdictOf(['accepted'], 'a1 accepted 1 x', 'a2 accepted 1 x');
+describe('incomplete traces', () => {
+  it('accepts a trace of votes only, and lists the untested rules', () => {
+    const result = checkEvents(['accepted'], 'a1 accepted 1 x', 'a2 accepted 1 x');
     expect(result.verdict).toBe('conforms');
     expect(result.notTested).toEqual(
       expect.arrayContaining([
@@ -113,8 +134,8 @@ describe('what a log may leave out', () => {
     );
   });
 
-  it('votes alone are enough to see two chosen values', () => {
-    const result = verdictOf(
+  it('detects two chosen values from votes alone', () => {
+    const result = checkEvents(
       [],
       'a1 accepted 1 x',
       'a2 accepted 1 x',
@@ -125,32 +146,34 @@ describe('what a log may leave out', () => {
     expect(result.first).toMatchObject({ rule: 'agreement', line: 5 });
   });
 
-  it('a vote without its proposal is wrong only where proposals are said to be complete', () => {
+  it('reports a vote without a proposal only if proposals are declared complete', () => {
     expect(
-      verdictOf(['prepare', 'promise', 'accepted'], 'a1 accepted 1 x', 'a1 accepted 1 x').verdict,
+      checkEvents(['prepare', 'promise', 'accepted'], 'a1 accepted 1 x', 'a1 accepted 1 x').verdict,
     ).toBe('conforms');
-    expect(verdictOf(ALL, 'a1 accepted 1 x').first).toMatchObject({ rule: 'vote-has-proposal' });
+    expect(checkEvents(ALL_KINDS, 'a1 accepted 1 x').first).toMatchObject({
+      rule: 'vote-has-proposal',
+    });
   });
 
-  it('two values in one ballot contradict each other, logged proposals or not', () => {
-    expect(verdictOf([], 'a1 accepted 1 x', 'a2 accepted 1 y').first).toMatchObject({
+  it('reports two values in one ballot, whether or not proposals are logged', () => {
+    expect(checkEvents([], 'a1 accepted 1 x', 'a2 accepted 1 y').first).toMatchObject({
       rule: 'one-value-per-ballot',
       line: 3,
     });
   });
 
-  it('a promise that reports an unlogged vote is believed where votes may be missing, and kept to', () => {
-    expect(verdictOf(['promise'], 'p1 prepare 2', 'a1 promise 2 1:x').verdict).toBe('conforms');
+  it('accepts a reported vote if votes are incomplete, and requires later promises to report it too', () => {
+    expect(checkEvents(['promise'], 'p1 prepare 2', 'a1 promise 2 1:x').verdict).toBe('conforms');
     expect(
-      verdictOf(['promise'], 'p1 prepare 2', 'a1 promise 2 1:x', 'a1 promise 3').first,
+      checkEvents(['promise'], 'p1 prepare 2', 'a1 promise 2 1:x', 'a1 promise 3').first,
     ).toMatchObject({ rule: 'promise-reports-highest-vote', line: 4 });
   });
 
-  it('a log with more ballots about one decision than can be held against each other is refused at once, and says what to do', () => {
-    const refusal = (got: string): Error =>
+  it('rejects a single-decree trace with too many ballots, and suggests the multi profile', () => {
+    const limitError = (expectedText: string): Error =>
       expect.objectContaining({
         code: 'LIMIT',
-        message: expect.stringContaining(got) as string,
+        message: expect.stringContaining(expectedText) as string,
         hint: expect.stringContaining('"profile": "multi"') as string,
       }) as Error;
     const prepares = Array.from({ length: MAX_BALLOTS.all + 1 }, (_, ballot): TraceEvent => ({
@@ -158,8 +181,8 @@ describe('what a log may leave out', () => {
       kind: 'prepare',
       ballot,
     }));
-    expect(() => check(traceOf([header(ALL), ...prepares]))).toThrow(
-      refusal(String(MAX_BALLOTS.all + 1)),
+    expect(() => check(toTrace([header(ALL_KINDS), ...prepares]))).toThrow(
+      limitError(String(MAX_BALLOTS.all + 1)),
     );
     const votes = Array.from({ length: MAX_BALLOTS.voted + 1 }, (_, ballot): TraceEvent => ({
       at: 'a1',
@@ -167,19 +190,22 @@ describe('what a log may leave out', () => {
       ballot,
       value: 'x',
     }));
-    expect(() => check(traceOf([header(ALL), ...votes]))).toThrow(
-      refusal(`${MAX_BALLOTS.voted + 1} with votes`),
+    expect(() => check(toTrace([header(ALL_KINDS), ...votes]))).toThrow(
+      limitError(`${MAX_BALLOTS.voted + 1} with votes`),
     );
   });
 
-  it('a log that puts nothing to the test is never a pass', () => {
-    for (const texts of [
+  it('is inconclusive if no safety rule is exercised', () => {
+    for (const eventTexts of [
       [],
       ['p1 prepare 1'],
       ['p1 prepare 1', 'a1 promise 1'],
       ['p1 accept 1 x'],
     ]) {
-      expect(verdictOf(ALL, ...texts)).toMatchObject({ verdict: 'inconclusive', tested: false });
+      expect(checkEvents(ALL_KINDS, ...eventTexts)).toMatchObject({
+        verdict: 'inconclusive',
+        tested: false,
+      });
     }
   });
 
@@ -202,16 +228,16 @@ describe('what a log may leave out', () => {
       ['a1 promise 3', 'a1 promise 4 1:x'],
     ],
     ['the same after a restart', 'promise-kept', ['a1 promise 3', 'a1 crash', 'a1 restart 3 2:x']],
-  ])('votes that only reports bring to light are judged: %s [%s]', (_, rule, texts) => {
-    const result = verdictOf(['promise'], ...texts);
+  ])('checks votes that are known only from reports: %s [%s]', (_, rule, eventTexts) => {
+    const result = checkEvents(['promise'], ...eventTexts);
     expect(result.verdict).not.toBe('conforms');
     expect(result.findings.map((finding) => finding.rule)).toContain(rule);
   });
 
-  it('proposals that only votes bring to light are judged: value and quorum', () => {
+  it('checks the value and quorum of proposals that are known only from votes', () => {
     const chosen = ['a1 promise 1', 'a2 promise 1', 'a1 accepted 1 x', 'a2 accepted 1 x'];
     expect(
-      verdictOf(
+      checkEvents(
         ['promise', 'accepted'],
         ...chosen,
         'a1 promise 2 1:x',
@@ -219,15 +245,15 @@ describe('what a log may leave out', () => {
         'a3 accepted 2 y',
       ).first,
     ).toMatchObject({ rule: 'accept-takes-highest-vote', line: 8 });
-    expect(verdictOf(['promise', 'accepted'], ...chosen, 'a3 accepted 2 y').first).toMatchObject({
+    expect(checkEvents(['promise', 'accepted'], ...chosen, 'a3 accepted 2 y').first).toMatchObject({
       rule: 'accept-has-quorum',
       line: 6,
     });
   });
 
-  it('a proposal that no hidden promises could allow is wrong', () => {
+  it('reports a proposal that no unlogged promises could justify', () => {
     expect(
-      verdictOf(
+      checkEvents(
         ['accept', 'accepted'],
         'p1 accept 1 x',
         'a1 accepted 1 x',
@@ -236,7 +262,7 @@ describe('what a log may leave out', () => {
       ).first,
     ).toMatchObject({ rule: 'accept-takes-highest-vote', line: 5 });
     expect(
-      verdictOf(
+      checkEvents(
         ['accept', 'accepted'],
         'p1 accept 1 x',
         'a1 accepted 1 x',
@@ -246,35 +272,41 @@ describe('what a log may leave out', () => {
     ).toBe('conforms');
   });
 
-  it('what a learner gives as its reason must be true', () => {
+  it('checks the ballot and quorum that a learner names for its decision', () => {
     const chosen = ['p1 accept 1 x', 'a1 accepted 1 x', 'a2 accepted 1 x'].map(eventOf);
-    const decided = (more: object) =>
-      check(traceOf([header(ALL), ...chosen, { at: 'l1', kind: 'decided', value: 'x', ...more }]));
+    const decided = (extra: object) =>
+      check(
+        toTrace([
+          header(ALL_KINDS),
+          ...chosen,
+          { at: 'l1', kind: 'decided', value: 'x', ...extra },
+        ]),
+      );
     expect(decided({ ballot: 1, quorum: ['a1', 'a2'] }).verdict).toBe('conforms');
-    for (const wrong of [{ ballot: 2 }, { quorum: ['a3'] }, { quorum: ['a1'] }])
-      expect(decided(wrong).findings.map(({ rule }) => rule)).toContain('decision-has-quorum');
+    for (const badFields of [{ ballot: 2 }, { quorum: ['a3'] }, { quorum: ['a1'] }])
+      expect(decided(badFields).findings.map(({ rule }) => rule)).toContain('decision-has-quorum');
   });
 
-  it('what is chosen must have been proposed, decided or not, and before', () => {
+  it('requires a client to propose a value before it is chosen, even if no node decides it', () => {
     const votes = ['a1 accepted 1 y', 'a2 accepted 1 y'];
     const complete = ['propose', 'accepted'];
-    expect(verdictOf(complete, 'c1 propose x', ...votes).first).toMatchObject({
+    expect(checkEvents(complete, 'c1 propose x', ...votes).first).toMatchObject({
       rule: 'validity',
       line: 4,
     });
-    expect(verdictOf(complete, ...votes, 'c1 propose y').first).toMatchObject({
+    expect(checkEvents(complete, ...votes, 'c1 propose y').first).toMatchObject({
       rule: 'validity',
       line: 3,
     });
-    expect(verdictOf(complete, 'c1 propose y', ...votes).verdict).toBe('conforms');
+    expect(checkEvents(complete, 'c1 propose y', ...votes).verdict).toBe('conforms');
     expect(
-      verdictOf(['propose'], 'c1 propose x', 'a1 promise 2 1:y', 'a2 promise 2 1:y').first,
+      checkEvents(['propose'], 'c1 propose x', 'a1 promise 2 1:y', 'a2 promise 2 1:y').first,
     ).toMatchObject({ rule: 'validity', line: 4 });
   });
 
-  it('a vote that an acceptor makes up is no harmless deviation, for a correct leader may take its value from it', () => {
-    const told = (complete: readonly string[], vote: string, ...more: string[]) =>
-      verdictOf(
+  it('treats a fabricated vote in a promise as unsafe, because a correct leader may adopt its value', () => {
+    const checkWithReport = (complete: readonly string[], vote: string, ...extra: string[]) =>
+      checkEvents(
         complete,
         'c1 propose x',
         'p1 prepare 1',
@@ -283,26 +315,32 @@ describe('what a log may leave out', () => {
         'a2 promise 2',
         'a3 promise 2',
         `a1 promise 2 ${vote}`,
-        ...more,
+        ...extra,
       );
-    const made = (vote: string, ...more: string[]) => told([...ALL, 'propose'], vote, ...more);
-    expect(made('1:y')).toMatchObject({
+    const checkWithProposals = (vote: string, ...extra: string[]) =>
+      checkWithReport([...ALL_KINDS, 'propose'], vote, ...extra);
+    expect(checkWithProposals('1:y')).toMatchObject({
       verdict: 'unsafe',
       first: { rule: 'promise-reports-highest-vote', line: 8 },
       consequence: { consequence: { kind: 'disagreement', breaks: 'validity' } },
     });
-    expect(made('1:y', 'p2 accept 2 y', 'a1 accepted 2 y', 'a2 accepted 2 y')).toMatchObject({
+    expect(
+      checkWithProposals('1:y', 'p2 accept 2 y', 'a1 accepted 2 y', 'a2 accepted 2 y'),
+    ).toMatchObject({
       verdict: 'unsafe',
       findings: [{ line: 8 }, { rule: 'validity', line: 11 }],
     });
-    // Where clients are not logged, nobody proposed what no leader did.
-    expect([made('1:x').verdict, told(ALL, '1:y').verdict]).toEqual(['deviates', 'unsafe']);
+    // If client proposals are not logged, a value that no leader proposed counts as never proposed.
+    expect([checkWithProposals('1:x').verdict, checkWithReport(ALL_KINDS, '1:y').verdict]).toEqual([
+      'deviates',
+      'unsafe',
+    ]);
   });
 
-  it('what is chosen must have been proposed by somebody, where nobody knows when', () => {
-    const of = (proposal: string) =>
+  it('requires some client proposal for a chosen value in per-node traces', () => {
+    const checkWithProposal = (proposal: string) =>
       check(
-        traceOf([
+        toTrace([
           header(['propose', 'accepted'], { order: 'per-node' }),
           ...[proposal, 'a1 accepted 1 y', 'a2 accepted 1 y'].map((text): TraceEvent => ({
             ...eventOf(text),
@@ -310,19 +348,19 @@ describe('what a log may leave out', () => {
           })),
         ]),
       );
-    expect([of('c1 propose x').first?.rule, of('c1 propose y').verdict]).toEqual([
-      'validity',
-      'conforms',
-    ]);
+    expect([
+      checkWithProposal('c1 propose x').first?.rule,
+      checkWithProposal('c1 propose y').verdict,
+    ]).toEqual(['validity', 'conforms']);
   });
 
-  it('lost lines explain what is missing after them', () => {
+  it('is inconclusive if lost lines may hold a missing prerequisite', () => {
     const lost = { at: 'p1', kind: 'lost', count: 1 } as const;
-    const events = (more: TraceEvent[]) =>
+    const events = (extra: TraceEvent[]) =>
       check(
-        traceOf([
-          header(ALL),
-          ...more,
+        toTrace([
+          header(ALL_KINDS),
+          ...extra,
           ...['a1 accepted 1 x', 'a2 accepted 1 x', 'l1 decided x'].map(eventOf),
         ]),
       );
@@ -330,7 +368,7 @@ describe('what a log may leave out', () => {
     expect(events([lost]).verdict).toBe('inconclusive');
   });
 
-  it('a later break is found behind an earlier one that costs nothing', () => {
+  it('finds an unsafe violation after an earlier harmless one', () => {
     const before = [
       'p1 prepare 1',
       'a1 promise 1',
@@ -342,7 +380,7 @@ describe('what a log may leave out', () => {
       'a2 promise 2 1:x',
       'a3 promise 2',
     ].map(eventOf);
-    const harmless: TraceEvent = {
+    const harmlessAccept: TraceEvent = {
       at: 'p2',
       kind: 'accept',
       ballot: 2,
@@ -350,7 +388,13 @@ describe('what a log may leave out', () => {
       quorum: ['a2'],
     };
     const result = check(
-      traceOf([header(ALL), ...before, harmless, eventOf('p1 prepare 3'), eventOf('a1 promise 3')]),
+      toTrace([
+        header(ALL_KINDS),
+        ...before,
+        harmlessAccept,
+        eventOf('p1 prepare 3'),
+        eventOf('a1 promise 3'),
+      ]),
     );
     expect(result).toMatchObject({
       verdict: 'unsafe',
@@ -359,24 +403,25 @@ describe('what a log may leave out', () => {
     });
   });
 
-  it('a cost is looked for in ballots below and between those of the log, too', () => {
-    // Leader 5 holds two empty promises; a1 and a2 forgot theirs, so that a lower ballot may choose x and leader 5 then y.
-    const forgotten = [
+  it('searches for counterexamples in ballots below and between those of the trace', () => {
+    // The leader of ballot 5 holds two empty promises, and a2 forgets its own. A lower ballot can
+    // then choose x before ballot 5 chooses y.
+    const lostPromiseEvents = [
       'p1 prepare 5',
       'a1 promise 5',
       'a2 promise 5',
       'a2 crash',
       'a2 restart none',
     ];
-    expect(verdictOf(ALL, ...forgotten)).toMatchObject({
+    expect(checkEvents(ALL_KINDS, ...lostPromiseEvents)).toMatchObject({
       verdict: 'unsafe',
       consequence: { consequence: { kind: 'disagreement' } },
     });
   });
 
-  it('ballots and values that a cost needs beyond those of the log have names of their own', () => {
+  it('gives distinct names to the ballots and values that a counterexample adds to the trace', () => {
     const result = check(
-      traceOf(ruleEntries().find(({ id }) => id === 'rule-quorums-intersect-broken')!.lines),
+      toTrace(ruleEntries().find(({ id }) => id === 'rule-quorums-intersect-broken')!.lines),
     );
     const text = describeCheck(result).join('\n');
     const opened = [...text.matchAll(/sends prepare\((.*)\)/g)].map(([, ballot]) => ballot);
@@ -386,7 +431,7 @@ describe('what a log may leave out', () => {
     expect(new Set(chosen)).toEqual(new Set(['"a value"', '"another value"']));
   });
 
-  it('a repeated old vote or a truthful lower promise takes nothing back from its acceptor', () => {
+  it("does not weaken an acceptor's state after a repeated old vote or a truthful lower promise", () => {
     const ballots = [
       'p1 prepare 1',
       'a1 promise 1',
@@ -400,24 +445,24 @@ describe('what a log may leave out', () => {
       'a2 accepted 2 y',
       'a1 accepted 2 y',
     ];
-    const fewPromises: TraceEvent = {
+    const acceptWithoutQuorum: TraceEvent = {
       at: 'p1',
       kind: 'accept',
       ballot: 3,
       value: 'y',
       quorum: ['a2'],
     };
-    const rest = ['p1 prepare 3', 'a2 promise 3 2:y', 'a3 promise 3'];
+    const thirdBallotEvents = ['p1 prepare 3', 'a2 promise 3 2:y', 'a3 promise 3'];
     expect(
       check(
-        traceOf([
-          header(ALL),
-          ...[...ballots, 'a1 accepted 1 x', ...rest].map(eventOf),
-          fewPromises,
+        toTrace([
+          header(ALL_KINDS),
+          ...[...ballots, 'a1 accepted 1 x', ...thirdBallotEvents].map(eventOf),
+          acceptWithoutQuorum,
         ]),
       ).verdict,
     ).toBe('deviates');
-    const lower = [
+    const lowerPromiseEvents = [
       'p1 prepare 1',
       'p2 prepare 2',
       'p1 prepare 3',
@@ -428,34 +473,34 @@ describe('what a log may leave out', () => {
     ];
     expect(
       check(
-        traceOf([
-          header(ALL),
-          ...lower.map(eventOf),
+        toTrace([
+          header(ALL_KINDS),
+          ...lowerPromiseEvents.map(eventOf),
           { at: 'p1', kind: 'accept', ballot: 3, value: 'y', quorum: ['a1'] },
         ]),
       ).verdict,
     ).toBe('deviates');
   });
 
-  it('missing lines are never a pass', () => {
+  it('never passes a trace with lost lines', () => {
     const result = check(
-      traceOf([header(ALL), { at: 'a1', kind: 'lost', count: 3 }, eventOf('p1 prepare 1')]),
+      toTrace([header(ALL_KINDS), { at: 'a1', kind: 'lost', count: 3 }, eventOf('p1 prepare 1')]),
     );
     expect(result).toMatchObject({ verdict: 'inconclusive', lost: 3 });
   });
 
-  it('the lowest ballot may do without phase 1, a higher one may not', () => {
-    expect(verdictOf(ALL, 'p1 accept 1 x', 'a1 accepted 1 x', 'a2 accepted 1 x').verdict).toBe(
-      'conforms',
-    );
-    expect(verdictOf(ALL, 'p1 accept 1 x', 'p2 accept 2 y').first).toMatchObject({
+  it('lets only the lowest ballot skip phase 1', () => {
+    expect(
+      checkEvents(ALL_KINDS, 'p1 accept 1 x', 'a1 accepted 1 x', 'a2 accepted 1 x').verdict,
+    ).toBe('conforms');
+    expect(checkEvents(ALL_KINDS, 'p1 accept 1 x', 'p2 accept 2 y').first).toMatchObject({
       rule: 'accept-has-quorum',
       line: 3,
     });
   });
 });
 
-describe('legitimate differences conform', () => {
+describe('legitimate implementation variants', () => {
   it.each([
     [
       'promises again',
@@ -514,15 +559,15 @@ describe('legitimate differences conform', () => {
         'a1 promise 3 2:x',
       ],
     ],
-  ])('%s', (_, events) => {
-    expect(verdictOf(ALL, ...events).verdict).toBe('conforms');
+  ])('accepts an acceptor that %s', (_, events) => {
+    expect(checkEvents(ALL_KINDS, ...events).verdict).toBe('conforms');
   });
 });
 
-describe('reports', () => {
-  it('name line, rule, the false conjunct with its numbers, expected and got, the lines contradicted, and the cost', () => {
+describe('violation reports', () => {
+  it('shows the line, rule, failed condition, expected and actual behaviour, related lines and safety impact', () => {
     const entry = ruleEntries().find(({ id }) => id === 'rule-promise-kept-broken')!;
-    const text = describeCheck(check(traceOf(entry.lines))).join('\n');
+    const text = describeCheck(check(toTrace(entry.lines))).join('\n');
     expect(text).toContain('test.ndjson:9: wrong: promise-kept at a2');
     expect(text).toContain('[1 >= 2]');
     expect(text).toContain('expected  no new vote below ballot 2');
@@ -532,8 +577,8 @@ describe('reports', () => {
   });
 });
 
-describe('several errors', () => {
-  // a1 and a2 each vote below their promise, which has nothing to do with each other; what a1 reports then is wrong only because of that vote.
+describe('several violations in one trace', () => {
+  // A prefix after which a1 and a2 can each vote below their promise, as independent violations.
   const opened = [
     'p1 prepare 1',
     'p2 prepare 2',
@@ -544,10 +589,10 @@ describe('several errors', () => {
     'a2 promise 2',
     'a3 promise 2',
   ];
-  const texts = [...opened, 'a1 accepted 1 x', 'a2 accepted 1 x'];
+  const eventTexts = [...opened, 'a1 accepted 1 x', 'a2 accepted 1 x'];
 
-  it('that do not follow from each other are all told, each with its own lines', () => {
-    const { findings } = verdictOf(ALL, ...texts);
+  it('reports each independent violation with its own causes', () => {
+    const { findings } = checkEvents(ALL_KINDS, ...eventTexts);
     expect(
       findings
         .filter(({ rule }) => rule === 'promise-kept')
@@ -558,20 +603,22 @@ describe('several errors', () => {
     ]);
   });
 
-  it('are told up to a number, and the one that costs agreement in any case', () => {
-    const kept = (maxErrors: number): number[] =>
-      check(traceOf([header(ALL), ...[...texts, 'a3 accepted 1 x'].map(eventOf)]), { maxErrors })
+  it('reports at most `maxErrors` violations, including the first', () => {
+    const satisfyingEntry = (maxErrors: number): number[] =>
+      check(toTrace([header(ALL_KINDS), ...[...eventTexts, 'a3 accepted 1 x'].map(eventOf)]), {
+        maxErrors,
+      })
         .findings.filter(({ rule }) => rule === 'promise-kept')
         .map(({ line }) => line);
-    expect(kept(3)).toEqual([10, 11, 12]);
-    expect(kept(1)).toContain(10);
-    expect(kept(1)).not.toContain(12);
+    expect(satisfyingEntry(3)).toEqual([10, 11, 12]);
+    expect(satisfyingEntry(1)).toContain(10);
+    expect(satisfyingEntry(1)).not.toContain(12);
   });
 
-  it('of which one follows from another are one', () => {
-    // The leader of ballot 3 goes by a promise that hides a vote: the promise is wrong, what comes of it is not told.
-    const { findings } = verdictOf(
-      ALL,
+  it('omits violations that follow from an earlier one', () => {
+    // The last promise misreports a1's vote. Only that violation is reported, not its consequences.
+    const { findings } = checkEvents(
+      ALL_KINDS,
       'p1 prepare 1',
       'a1 promise 1',
       'a2 promise 1',
@@ -587,50 +634,56 @@ describe('several errors', () => {
   });
 });
 
-describe('what is released before it is durable [released-after-durable]', () => {
-  const lines = (durable: 'before-send' | 'none', ...texts: readonly string[]): Trace =>
-    traceOf([{ ...ruleEntries()[0]!.lines[0], durable }, ...texts.map(eventOf)]);
-  const promised = ['p1 prepare 2', 'a1 promise 2', 'a1 crash'];
-  const silent: TraceEvent = { at: 'a1', kind: 'restart' };
-  const withRestart = (trace: Trace, ...texts: readonly string[]): Trace => ({
+describe('messages sent before their state is durable [released-after-durable]', () => {
+  const lines = (durable: 'before-send' | 'none', ...eventTexts: readonly string[]): Trace =>
+    toTrace([{ ...ruleEntries()[0]!.lines[0], durable }, ...eventTexts.map(eventOf)]);
+  const promiseThenCrash = ['p1 prepare 2', 'a1 promise 2', 'a1 crash'];
+  const restartWithoutState: TraceEvent = { at: 'a1', kind: 'restart' };
+  const withRestart = (trace: Trace, ...eventTexts: readonly string[]): Trace => ({
     ...trace,
-    events: [...trace.events, silent, ...texts.map(eventOf)].map((each, at) =>
-      'event' in each ? each : { event: each, line: at + 2 },
+    events: [...trace.events, restartWithoutState, ...eventTexts.map(eventOf)].map((entry, at) =>
+      'event' in entry ? entry : { event: entry, line: at + 2 },
     ),
   });
 
-  it('shows when its acceptor comes back without it, as restart-remembers', () => {
-    expect(check(lines('before-send', ...promised, 'a1 restart 2')).findings).toEqual([]);
-    expect(check(lines('before-send', ...promised, 'a1 restart none')).first).toMatchObject({
-      rule: 'restart-remembers',
-      line: 5,
-    });
+  it('reports restart-remembers if the acceptor restarts without its promise', () => {
+    expect(check(lines('before-send', ...promiseThenCrash, 'a1 restart 2')).findings).toEqual([]);
+    expect(check(lines('before-send', ...promiseThenCrash, 'a1 restart none')).first).toMatchObject(
+      {
+        rule: 'restart-remembers',
+        line: 5,
+      },
+    );
   });
 
-  it('shows by what its acceptor does later, where the log does not say what came back', () => {
-    const later = [
+  it('detects the loss from later events if the restart does not log the recovered state', () => {
+    const laterEvents = [
       'p2 prepare 1',
       'a3 promise 1',
       'a2 promise 1',
       'p2 accept 1 x',
       'a1 accepted 1 x',
     ];
-    expect(check(withRestart(lines('before-send', ...promised))).findings).toEqual([]);
-    expect(check(withRestart(lines('before-send', ...promised), ...later)).first).toMatchObject({
+    expect(check(withRestart(lines('before-send', ...promiseThenCrash))).findings).toEqual([]);
+    expect(
+      check(withRestart(lines('before-send', ...promiseThenCrash), ...laterEvents)).first,
+    ).toMatchObject({
       rule: 'promise-kept',
       line: 10,
     });
   });
 
-  it('is what nothing durable comes to: any restart of an acceptor that has said something', () => {
-    expect(check(withRestart(lines('none', ...promised))).first).toMatchObject({
+  it('reports any restart of an acceptor that has sent a message if nothing is durable', () => {
+    expect(check(withRestart(lines('none', ...promiseThenCrash))).first).toMatchObject({
       rule: 'restart-remembers',
       line: 5,
     });
     expect(check(withRestart(lines('none', 'a1 crash'))).findings).toEqual([]);
   });
 
-  it('is not tested without a restart', () => {
-    expect(check(lines('before-send', ...promised)).notTested).toContain('restart-remembers');
+  it('lists restart-remembers as untested if no node restarts', () => {
+    expect(check(lines('before-send', ...promiseThenCrash)).notTested).toContain(
+      'restart-remembers',
+    );
   });
 });

@@ -11,10 +11,12 @@ import type { Finding } from './rules/finding.js';
 const corpus = storedCorpus()
   .map(([{ id }, trace]) => [id, trace] as const)
   .filter(([, { header }]) => header.order === 'total');
-/** Some of the logs; those of the rules are all judged as a whole in check.test.ts. */
-const SLOW = process.env.PAXCHECK_SLOW !== undefined;
-const asked = corpus.filter(([id], at) => SLOW || (at % 5 === 0 && id !== 'mutant-F1'));
-const RUNS = SLOW ? 300 : 75;
+/** The fast mode checks a sample of the corpus. check.test.ts checks every trace in full. */
+const IS_SLOW_RUN = process.env.PAXCHECK_SLOW !== undefined;
+const sampledTraces = corpus.filter(
+  ([id], at) => IS_SLOW_RUN || (at % 5 === 0 && id !== 'mutant-F1'),
+);
+const RUNS = IS_SLOW_RUN ? 300 : 75;
 const header = {
   nodes: ['a1', 'a2', 'a3', 'p1', 'l1'].map((id) => ({
     id,
@@ -29,43 +31,44 @@ const header = {
   complete: ['promise', 'accept', 'accepted'],
 };
 
-describe('events one by one', () => {
-  it.each(asked)(
-    '%s: come to the verdict of the whole trace, and its first wrong line is told when it comes',
+describe('the in-process checker', () => {
+  it.each(sampledTraces)(
+    'gives %s the verdict of the full trace, and reports its first violation when it occurs',
     (_id, { header: { order: _, events: __, ...rest }, events }) => {
       const checker = createChecker(rest);
-      const told: { finding: Finding; at: number }[] = [];
+      const reported: { finding: Finding; at: number }[] = [];
       events.forEach(({ event }, index) =>
-        told.push(...checker.add(event).map((finding) => ({ finding, at: index + 1 }))),
+        reported.push(...checker.add(event).map((finding) => ({ finding, at: index + 1 }))),
       );
-      const whole = check({
+      const fullResult = check({
         file: 'log',
         header: { ...rest, order: 'total' },
         headerLine: 0,
         events: events.map(({ event }, index) => ({ event, line: index + 1 })),
         warnings: [],
       });
-      expect(checker.result().verdict).toBe(whole.verdict);
-      // A ballot that is the lowest so far needs no promises: that a lower one comes shows later only.
-      const expected = whole.first;
-      // What only all lines together contradict is looked for at the end.
+      expect(checker.result().verdict).toBe(fullResult.verdict);
+      // The lowest ballot so far needs no promises, so `accept-has-quorum` may be reported only
+      // when a lower ballot appears.
+      const expected = fullResult.first;
+      // Violations that only the full trace reveals are found by `result`, not by `add`.
       if (
         expected === undefined ||
         expected.line === 0 ||
         expected.rule === 'linearizable' ||
-        whole.explanation?.outcome === 'none'
+        fullResult.explanation?.outcome === 'none'
       )
         return;
-      const found = told.find(
+      const matchingReport = reported.find(
         ({ finding }) => finding.line === expected.line && finding.rule === expected.rule,
       );
-      expect(found).toBeDefined();
-      if (expected.rule !== 'accept-has-quorum') expect(found!.at).toBe(expected.line);
+      expect(matchingReport).toBeDefined();
+      if (expected.rule !== 'accept-has-quorum') expect(matchingReport!.at).toBe(expected.line);
     },
   );
 
-  it('that are none are refused, with the number and the field', () => {
-    const refused = (event: unknown): TraceError => {
+  it('rejects a malformed event with its number and field', () => {
+    const errorFor = (event: unknown): TraceError => {
       const checker = createChecker(header);
       checker.add({ at: 'p1', kind: 'prepare', ballot: 1 });
       try {
@@ -76,19 +79,19 @@ describe('events one by one', () => {
       }
       throw new Error('was not refused');
     };
-    expect(refused({ at: 'a9', kind: 'promise', ballot: 1, votes: [] })).toMatchObject({
+    expect(errorFor({ at: 'a9', kind: 'promise', ballot: 1, votes: [] })).toMatchObject({
       code: 'UNKNOWN_NODE',
       location: { line: 2, field: 'at' },
     });
-    expect(refused({ at: 'a1', kind: 'promise', votes: [] })).toMatchObject({
+    expect(errorFor({ at: 'a1', kind: 'promise', votes: [] })).toMatchObject({
       code: 'MISSING_FIELD',
       location: { line: 2, field: 'ballot' },
     });
-    for (const nothing of [undefined, null, 7, 'promise', []])
-      expect(refused(nothing).location.line).toBe(2);
+    for (const nonEvent of [undefined, null, 7, 'promise', []])
+      expect(errorFor(nonEvent).location.line).toBe(2);
   });
 
-  it(`by checkers that remember what earlier ones found: the same findings, event by event, whatever came before (${RUNS} runs)`, () => {
+  it(`gives the same findings with a cache shared between runs as without it (${RUNS} runs)`, () => {
     const nodes = ['a1', 'a2', 'a3'].map((id) => ({
       id,
       roles: ['acceptor', 'leader', 'learner'] as const,
@@ -118,7 +121,7 @@ describe('events one by one', () => {
         arbitrary: fc.record({ at, kind: fc.constantFrom('crash' as const, 'restart' as const) }),
       },
     );
-    // Lost lines change what holds of all others.
+    // A `lost` event changes how all later events are checked.
     const run = fc
       .tuple(
         fc.array(event, { maxLength: 12 }),
@@ -129,37 +132,41 @@ describe('events one by one', () => {
         ([before, lost, after]) =>
           [...before, ...(lost === null ? [] : [lost]), ...after] as TraceEvent[],
       );
-    const all = {
+    const completeHeader = {
       nodes,
       complete: ['propose', 'prepare', 'promise', 'accept', 'accepted', 'crash', 'restart'],
     } as unknown as CheckerHeader;
-    const next = checkersFor(all);
+    const createNextChecker = checkersFor(completeHeader);
     fc.assert(
       fc.property(run, (events) => {
         const options = () => ({ explorations: { left: 0 } });
-        const [remembering, alone] = [next(options()), createChecker(all, options())];
-        for (const each of events) expect(remembering.add(each)).toEqual(alone.add(each));
+        const [withSharedCache, standalone] = [
+          createNextChecker(options()),
+          createChecker(completeHeader, options()),
+        ];
+        for (const nextEvent of events)
+          expect(withSharedCache.add(nextEvent)).toEqual(standalone.add(nextEvent));
       }),
       { numRuns: RUNS },
     );
   });
 
-  it('by the last checker of those that remember only', () => {
-    const next = checkersFor(header);
-    const first = next({});
-    next({});
+  it('refuses events for a checker once its factory has created the next one', () => {
+    const createNextChecker = checkersFor(header);
+    const first = createNextChecker({});
+    createNextChecker({});
     expect(() => first.add({ at: 'p1', kind: 'prepare', ballot: 1 })).toThrow(
       'another log has begun',
     );
   });
 
-  it('a header that is none is refused', () => {
+  it('rejects an invalid header', () => {
     expect(() => createChecker({ nodes: [] })).toThrow(TraceError);
   });
 });
 
 describe('add', () => {
-  const fast = {
+  const fastHeader = {
     ...header,
     profile: 'fast' as const,
     version: '1.3' as const,
@@ -172,7 +179,7 @@ describe('add', () => {
     value,
   });
 
-  it('does not analyse a trace with fast ballots again for valid events, and still reports a later violation at once', () => {
+  it('does not reanalyse a Fast Paxos trace for valid events, and still reports a later violation at once', () => {
     // Every analysis reads the options, so this counts the analyses.
     let analyses = 0;
     const options = {
@@ -181,7 +188,7 @@ describe('add', () => {
         return 10;
       },
     };
-    const checker = createChecker(fast, options);
+    const checker = createChecker(fastHeader, options);
     checker.add({ at: 'p1', kind: 'accept', ballot: 1, any: true });
     for (let times = 0; times < 500; times++) expect(checker.add(vote('a1', 'x'))).toEqual([]);
     expect(analyses).toBe(0);
@@ -191,7 +198,7 @@ describe('add', () => {
     expect(analyses).toBeGreaterThan(0);
   });
 
-  it('reports a violation in a whole log at its event', () => {
+  it('reports a whole-log violation at the event that causes it', () => {
     const checker = createChecker({
       nodes: header.nodes,
       profile: 'whole-log',

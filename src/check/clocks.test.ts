@@ -16,7 +16,7 @@ const header: TraceHeader = {
   source: { implementation: 'by hand' },
 };
 
-const inLog = (events: readonly TraceEvent[]): CheckResult =>
+const checkAsMultiPaxos = (events: readonly TraceEvent[]): CheckResult =>
   checkAsLog({
     file: 'log',
     header,
@@ -24,7 +24,7 @@ const inLog = (events: readonly TraceEvent[]): CheckResult =>
     warnings: [],
     events: events.map((event, at) => ({ event, line: at + 2 })),
   });
-const alone = (events: readonly TraceEvent[]): CheckResult =>
+const checkAsSingleDecree = (events: readonly TraceEvent[]): CheckResult =>
   checkAsLog({
     file: 'log',
     header: { ...header, profile: 'synod' },
@@ -53,29 +53,35 @@ const vote = (at: string, value = 'x', ballot = 1): TraceEvent => ({
 const chosen: TraceEvent = { at: 'a', kind: 'chosen', slot: 3, ballot: 1, value: 'x' };
 
 describe.each([
-  ['a log', inLog],
-  ['a single decision', alone],
-])('%s merged by clocks that disagree', (_, judged) => {
-  test('is judged in an order in which each node keeps its own, and the clock is named', () => {
-    expect(judged([vote('c'), vote('b'), accept('a'), vote('a'), chosen])).toMatchObject({
+  ['a log', checkAsMultiPaxos],
+  ['a single decision', checkAsSingleDecree],
+])('%s ordered by skewed clocks', (_, checkEvents) => {
+  test("checks the trace in an order that keeps each node's sequence, and names the skewed node", () => {
+    expect(checkEvents([vote('c'), vote('b'), accept('a'), vote('a'), chosen])).toMatchObject({
       verdict: 'conforms',
       clocks: { line: 2, lines: 2, nodes: ['a'] },
     });
-    expect(judged([vote('c'), accept('a'), vote('a'), vote('b'), chosen])).toMatchObject({
+    expect(checkEvents([vote('c'), accept('a'), vote('a'), vote('b'), chosen])).toMatchObject({
       verdict: 'conforms',
       clocks: { line: 2, lines: 1, nodes: ['c', 'a'] },
     });
   });
 
-  test('is not judged where a line would have to be further off than any clock is for certain', () => {
-    const late = [
+  test('is inconclusive if a valid order needs more skew than the trace proves', () => {
+    const laterBallotEvents = [
       accept('b', 'x', 2),
       vote('b', 'x', 2),
       vote('c', 'x', 2),
       { ...chosen, at: 'b', ballot: 2 },
     ] as TraceEvent[];
     expect(
-      judged([vote('c'), accept('a'), { ...chosen, at: 'b' }, ...late, vote('a')]),
+      checkEvents([
+        vote('c'),
+        accept('a'),
+        { ...chosen, at: 'b' },
+        ...laterBallotEvents,
+        vote('a'),
+      ]),
     ).toMatchObject({ verdict: 'inconclusive', clocks: { lines: 1 } });
   });
 
@@ -104,6 +110,6 @@ describe.each([
       ],
     ],
   ])('is unsafe if %s', (__, events) => {
-    expect(judged(events)).toMatchObject({ verdict: 'unsafe' });
+    expect(checkEvents(events)).toMatchObject({ verdict: 'unsafe' });
   });
 });

@@ -11,20 +11,20 @@ import { hasZstdCommand, zstd } from '../trace/files/zstd-command.js';
 import { hasExplanation } from './testing/brute-force.js';
 import { check } from './testing/harness.js';
 
-const FORMS: Readonly<Record<string, (data: Uint8Array) => Uint8Array>> = {
+const ENCODINGS: Readonly<Record<string, (data: Uint8Array) => Uint8Array>> = {
   plain: (data) => data,
   gzip: (data) => gzipSync(data),
   zstd: (data) => zstd(data),
 };
-/** zstd is another process for each file. */
+/** The number of runs per format. zstd gets fewer because it starts a process for each file. */
 const RUNS: Readonly<Record<string, readonly [quick: number, slow: number]>> = {
   plain: [200, 3000],
   gzip: [200, 3000],
   zstd: [15, 400],
 };
 
-/** Those at the end leave most lines well formed. */
-const KINDS = [
+/** The kinds of corruption. The last three leave most lines well formed. */
+const CORRUPTION_KINDS = [
   'flip',
   'set',
   'borrow',
@@ -39,39 +39,42 @@ const KINDS = [
   'lines',
 ] as const;
 
-const change = fc.record({
-  kind: fc.constantFrom(...KINDS),
+const corruption = fc.record({
+  kind: fc.constantFrom(...CORRUPTION_KINDS),
   at: fc.nat(),
   other: fc.nat(),
   length: fc.integer({ min: 1, max: 40 }),
   bit: fc.nat(7),
   byte: fc.nat(255),
 });
-type Change = typeof change extends fc.Arbitrary<infer T> ? T : never;
+type Corruption = typeof corruption extends fc.Arbitrary<infer T> ? T : never;
 
-/** What disks, networks and editors do to bytes. */
-function corrupt(bytes: Uint8Array, { kind, at, other, length, bit, byte }: Change): Uint8Array {
+/** Applies one corruption of the kind that disks, networks and editors cause. */
+function corrupt(
+  bytes: Uint8Array,
+  { kind, at, other, length, bit, byte }: Corruption,
+): Uint8Array {
   if (bytes.length === 0) return bytes;
-  const [index, another] = [at % bytes.length, other % bytes.length];
-  const [first, second] = [Math.min(index, another), Math.max(index, another)];
+  const [index, otherIndex] = [at % bytes.length, other % bytes.length];
+  const [first, second] = [Math.min(index, otherIndex), Math.max(index, otherIndex)];
   const range = bytes.slice(index, index + length);
   const join = (...parts: readonly Uint8Array[]): Uint8Array => Buffer.concat(parts);
-  const set = (value: number): Uint8Array =>
+  const replaceByte = (value: number): Uint8Array =>
     join(bytes.subarray(0, index), Uint8Array.of(value), bytes.subarray(index + 1));
   switch (kind) {
     case 'flip':
-      return set(bytes[index]! ^ (1 << bit));
+      return replaceByte(bytes[index]! ^ (1 << bit));
     case 'set':
-      return set(byte);
-    // A byte that occurs elsewhere: often a line of JSON that says something else.
+      return replaceByte(byte);
+    // Copying a byte from elsewhere often leaves valid JSON with another meaning.
     case 'borrow':
-      return set(bytes[another]!);
+      return replaceByte(bytes[otherIndex]!);
     case 'cut':
       return bytes.subarray(0, index);
     case 'insert':
       return join(bytes.subarray(0, index), Uint8Array.of(byte), bytes.subarray(index));
     case 'duplicate':
-      return join(bytes.subarray(0, another), range, bytes.subarray(another));
+      return join(bytes.subarray(0, otherIndex), range, bytes.subarray(otherIndex));
     case 'swap':
       return join(
         bytes.subarray(0, first),
@@ -88,22 +91,24 @@ function corrupt(bytes: Uint8Array, { kind, at, other, length, bit, byte }: Chan
       );
     case 'digit':
     case 'value': {
-      const [among, by] = kind === 'digit' ? ['0123456789', '0123'] : ['xyz', 'xyz'];
-      const place = bytes.findIndex(
-        (each, here) => here >= index && among.includes(String.fromCharCode(each)),
+      const [targetCharacters, replacements] =
+        kind === 'digit' ? ['0123456789', '0123'] : ['xyz', 'xyz'];
+      const targetIndex = bytes.findIndex(
+        (code, position) =>
+          position >= index && targetCharacters.includes(String.fromCharCode(code)),
       );
-      return place < 0
+      return targetIndex < 0
         ? bytes
         : join(
-            bytes.subarray(0, place),
-            Buffer.from(by[byte % by.length]!),
-            bytes.subarray(place + 1),
+            bytes.subarray(0, targetIndex),
+            Buffer.from(replacements[byte % replacements.length]!),
+            bytes.subarray(targetIndex + 1),
           );
     }
     case 'lines': {
       const lines = Buffer.from(bytes).toString('latin1').split('\n');
-      const [one, two] = [at % lines.length, other % lines.length];
-      [lines[one], lines[two]] = [lines[two]!, lines[one]!];
+      const [firstLine, secondLine] = [at % lines.length, other % lines.length];
+      [lines[firstLine], lines[secondLine]] = [lines[secondLine]!, lines[firstLine]!];
       return Buffer.from(lines.join('\n'), 'latin1');
     }
     case 'remove':
@@ -111,13 +116,16 @@ function corrupt(bytes: Uint8Array, { kind, at, other, length, bit, byte }: Chan
   }
 }
 
-interface Outcome {
+interface ReadOutcome {
   readonly traces: readonly Trace[];
   readonly error: unknown;
 }
 
-/** As `paxcheck check` reads a file: the traces that are complete, and the error that ended it. */
-async function read(bytes: Uint8Array): Promise<Outcome> {
+/**
+ * Reads a file as `paxcheck check` does, and returns the complete traces and the error that stopped
+ * it.
+ */
+async function readFile(bytes: Uint8Array): Promise<ReadOutcome> {
   async function* chunks(): AsyncGenerator<Uint8Array> {
     for (let at = 0; at < bytes.length; at += 1000)
       yield await Promise.resolve(bytes.subarray(at, at + 1000));
@@ -132,11 +140,16 @@ async function read(bytes: Uint8Array): Promise<Outcome> {
   }
 }
 
-/** What is not for people: of two traces of which this is equal the same is true. */
-const meaning = ({ header, events }: Trace): string => {
-  const { id: _, title: __, note: ___, source: ____, ...said } = header;
+/**
+ * Returns a trace's content without descriptive fields. Traces with equal content must get the same
+ * verdict.
+ */
+const contentOf = ({ header, events }: Trace): string => {
+  const { id: _, title: __, note: ___, source: ____, ...headerFields } = header;
   return canonicalJson(
-    [said, events.map(({ event: { loc: _____, ...done } }) => done)].map(withoutExtensions),
+    [headerFields, events.map(({ event: { loc: _____, ...eventFields } }) => eventFields)].map(
+      withoutExtensions,
+    ),
   );
 };
 
@@ -150,22 +163,24 @@ function withoutExtensions(data: unknown): unknown {
   );
 }
 
-function expectHelp(error: unknown): void {
+function expectHelpfulError(error: unknown): void {
   if (!(error instanceof TraceError)) throw error;
   expect((TRACE_ERROR_CODES[error.name] as readonly string[]).includes(error.code)).toBe(true);
   expect(error.location.file).toBe('log.ndjson');
   expect(error.location.line !== undefined || error.code === 'DAMAGED_ARCHIVE').toBe(true);
   expect(error.hint.length).toBeGreaterThan(10);
-  // Whatever was in the file, it can be printed.
+  // The message must be printable, whatever the file contained.
   expect(describeError(error)).not.toMatch(/[^\P{Cc}\n]/u);
 }
 
-/** Logs of single nodes are refused only when they are put together. */
+/**
+ * Returns the verdict, or "refused": errors in per-node traces surface only when they are merged.
+ */
 function verdictOf(trace: Trace): string {
   try {
     return check(trace).verdict;
   } catch (error) {
-    expectHelp(error);
+    expectHelpfulError(error);
     return 'refused';
   }
 }
@@ -173,37 +188,43 @@ function verdictOf(trace: Trace): string {
 const corpus = await Promise.all(
   storedTraces().map(async ({ file, ...stored }) => {
     const bytes = bytesOf({ file, ...stored });
-    return { bytes, verdict: stored.verdict, meaning: (await read(bytes)).traces.map(meaning) };
+    return {
+      bytes,
+      verdict: stored.verdict,
+      meaning: (await readFile(bytes)).traces.map(contentOf),
+    };
   }),
 );
 
-const SECONDS = 20;
-const MEGABYTES = 512;
+const MAX_SECONDS_PER_FILE = 20;
+const MAX_MEMORY_GROWTH_MB = 512;
 
 describe('corrupted files', () => {
-  it.for(Object.keys(FORMS))(
-    '(%s) are refused with a code, a place and a hint, or conform only if what is left does (3,000 files, of zstd 400, with the slow tests, otherwise 200 and 15)',
+  it.for(Object.keys(ENCODINGS))(
+    'rejects a corrupt %s file with a code, location and hint, or passes it only if its content is valid',
     { timeout: 600_000 },
-    async (form, { skip }) => {
-      if (form === 'zstd')
+    async (encoding, { skip }) => {
+      if (encoding === 'zstd')
         skip(!hasZstdCommand, 'no program zstd; on Debian: apt-get install zstd');
       const counts = { refused: 0, judged: 0, same: 0, otherwise: 0 };
-      const before = process.memoryUsage().rss;
+      const initialRss = process.memoryUsage().rss;
       const property = fc.asyncProperty(
         fc.nat(corpus.length - 1),
-        fc.array(change, { minLength: 1, maxLength: 3 }),
-        async (which, changes) => {
-          const started = performance.now();
-          const stored = corpus[which]!;
-          const { traces, error } = await read(changes.reduce(corrupt, FORMS[form]!(stored.bytes)));
+        fc.array(corruption, { minLength: 1, maxLength: 3 }),
+        async (corpusIndex, changes) => {
+          const startTime = performance.now();
+          const stored = corpus[corpusIndex]!;
+          const { traces, error } = await readFile(
+            changes.reduce(corrupt, ENCODINGS[encoding]!(stored.bytes)),
+          );
           if (error !== undefined) {
-            expectHelp(error);
+            expectHelpfulError(error);
             counts.refused++;
           }
           for (const trace of traces) {
             counts.judged++;
             const verdict = verdictOf(trace);
-            const isSame = stored.meaning.includes(meaning(trace));
+            const isSame = stored.meaning.includes(contentOf(trace));
             if (isSame) expect(verdict).toBe(stored.verdict);
             else if (verdict === 'conforms')
               expect({
@@ -212,14 +233,14 @@ describe('corrupted files', () => {
               }).not.toMatchObject({ explained: false });
             counts[isSame ? 'same' : 'otherwise']++;
           }
-          expect(performance.now() - started).toBeLessThan(SECONDS * 1000);
+          expect(performance.now() - startTime).toBeLessThan(MAX_SECONDS_PER_FILE * 1000);
         },
       );
-      const numRuns = RUNS[form]![process.env.PAXCHECK_SLOW === undefined ? 0 : 1];
+      const numRuns = RUNS[encoding]![process.env.PAXCHECK_SLOW === undefined ? 0 : 1];
       await fc.assert(property, { numRuns });
       expect(counts.refused).toBeGreaterThan(numRuns / 2);
-      expect((process.memoryUsage().rss - before) / 2 ** 20).toBeLessThan(MEGABYTES);
-      if (form === 'plain')
+      expect((process.memoryUsage().rss - initialRss) / 2 ** 20).toBeLessThan(MAX_MEMORY_GROWTH_MB);
+      if (encoding === 'plain')
         expect(Math.min(counts.same, counts.otherwise)).toBeGreaterThan(numRuns / 100);
     },
   );

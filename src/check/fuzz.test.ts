@@ -16,8 +16,10 @@ import { highestOf, votesIn } from './rules/terms.js';
 import { check } from './testing/harness.js';
 import { compile } from './rules/compile.js';
 
-/** Null: refused with one of the errors that are meant for it. */
-function verdictOfText(bytes: Uint8Array): { trace: Trace; verdict: string }[] | null {
+/**
+ * Returns the verdict of each trace in a file, or null if the file is rejected with a TraceError.
+ */
+function checkBytes(bytes: Uint8Array): { trace: Trace; verdict: string }[] | null {
   try {
     return tracesIn(bytes).map((trace) => ({ trace, verdict: check(trace).verdict }));
   } catch (error) {
@@ -27,10 +29,11 @@ function verdictOfText(bytes: Uint8Array): { trace: Trace; verdict: string }[] |
 }
 
 /**
- * The judge: takes every line for a fact and asks the invariants of the model, state by state and step by step. It
- * knows nothing of the checker's rules for leaders, inference or bookkeeping. Only for complete logs.
+ * The reference check for complete traces: replays each event as a fact and returns the model
+ * invariants that fail in some state or step. It shares none of the checker's rules, inference or
+ * bookkeeping.
  */
-function brokenInvariants(trace: Trace): string[] {
+function violatedInvariants(trace: Trace): string[] {
   const compiled = compile(trace);
   const protocol = synod(
     compiled.acceptors.length,
@@ -39,7 +42,7 @@ function brokenInvariants(trace: Trace): string[] {
     { quorums: compiled.quorums },
   );
   let decided: number[] = [];
-  const withDecisions = { ...protocol, learner: () => decided };
+  const protocolWithDecisions = { ...protocol, learner: () => decided };
   let cluster: Cluster = {
     prepares: [],
     accepts: [],
@@ -48,17 +51,19 @@ function brokenInvariants(trace: Trace): string[] {
       history: EMPTY_HISTORY,
     })),
   };
-  const broken = new Set<string>();
+  const violated = new Set<string>();
   const properties = PROPERTIES.filter(
     ({ name }) => !['CanChoose', 'FreshBallotDecides', 'TypeOK'].includes(name),
   );
   for (const { event } of trace.events) {
     const before = cluster;
     let transition: Transition | undefined;
-    const speak = (reply: Reply): void => {
+    const sendReply = (reply: Reply): void => {
       const acceptor = compiled.acceptors.indexOf((event as { at: string }).at);
-      const acceptors = cluster.acceptors.map((each, index) =>
-        index === acceptor ? { ...each, history: say(each.history, reply) } : each,
+      const acceptors = cluster.acceptors.map((acceptorState, index) =>
+        index === acceptor
+          ? { ...acceptorState, history: say(acceptorState.history, reply) }
+          : acceptorState,
       );
       cluster = { ...cluster, acceptors };
       transition = {
@@ -83,23 +88,23 @@ function brokenInvariants(trace: Trace): string[] {
         break;
       }
       case 'promise':
-        speak({
+        sendReply({
           kind: 'promise',
           ballot: compiled.rankOf(event.ballot),
           vote: highestOf(votesIn(compiled, event.votes ?? [])),
         });
         break;
       case 'accepted':
-        speak({
+        sendReply({
           kind: 'accepted',
           ballot: compiled.rankOf(event.ballot),
           value: compiled.valueOf(event.value),
         });
         break;
-      // What is on its disk it has voted for, though the crash may have come before it said so.
+      // A recovered vote was cast, even if the crash came before it was logged.
       case 'restart':
         for (const vote of event.votes ?? [])
-          speak({
+          sendReply({
             kind: 'accepted',
             ballot: compiled.rankOf(vote.ballot),
             value: compiled.valueOf(vote.value),
@@ -114,29 +119,29 @@ function brokenInvariants(trace: Trace): string[] {
         break;
     }
     for (const property of properties) {
-      if (property.kind === 'state' && !property.holds(withDecisions, cluster))
-        broken.add(property.name);
+      if (property.kind === 'state' && !property.holds(protocolWithDecisions, cluster))
+        violated.add(property.name);
       if (
         property.kind === 'step' &&
         transition !== undefined &&
         !property.holds(before, transition)
       )
-        broken.add(property.name);
+        violated.add(property.name);
     }
   }
-  return [...broken];
+  return [...violated];
 }
 
-const COMPLETE = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
-/** What the model can follow step by step. */
+const REQUIRED_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
+/** Returns true if the trace has every event that the model needs to replay it. */
 const isComplete = ({ header }: Trace): boolean =>
   header.profile === 'synod' &&
   header.order === 'total' &&
-  COMPLETE.every((kind) => header.complete.includes(kind));
+  REQUIRED_KINDS.every((kind) => header.complete.includes(kind));
 const corpus = storedCorpus().map(([, trace]) => trace);
-const complete = corpus.filter(isComplete);
+const completeTraces = corpus.filter(isComplete);
 
-/** A change of one event, as a buggy or lying implementation would make it. */
+/** A change to one event, such as a buggy implementation might make. */
 const mutation = fc.record({
   what: fc.constantFrom('drop', 'repeat', 'swap', 'ballot', 'value', 'votes', 'node'),
   at: fc.nat(),
@@ -189,26 +194,26 @@ function mutate(
 }
 
 describe('mutated corpus traces', () => {
-  it('never pass unless the model agrees: "conforms" only where no invariant is broken (60 traces, 800 and 2,000 with the slow tests, up to 3 mutations of events)', () => {
-    let [passed, failed] = [0, 0];
+  it('passes a trace with up to 3 mutated events only if it satisfies every model invariant', () => {
+    let [passedCount, failedCount] = [0, 0];
     fc.assert(
       fc.property(
-        fc.nat(complete.length - 1),
+        fc.nat(completeTraces.length - 1),
         fc.array(mutation, { maxLength: 3 }),
-        (which, mutations) => {
-          const { header, events: original } = complete[which]!;
+        (corpusIndex, mutations) => {
+          const { header, events: original } = completeTraces[corpusIndex]!;
           const events = mutations.reduce<TraceEvent[]>(
             mutate,
             original.map(({ event }) => event),
           );
-          const results = verdictOfText(
+          const results = checkBytes(
             new TextEncoder().encode(writeTrace({ ...header, events: events.length }, events)),
           );
           for (const { trace, verdict } of results ?? []) {
             if (verdict === 'conforms') {
-              passed++;
-              expect(brokenInvariants(trace)).toEqual([]);
-            } else failed++;
+              passedCount++;
+              expect(violatedInvariants(trace)).toEqual([]);
+            } else failedCount++;
           }
         },
       ),
@@ -216,10 +221,10 @@ describe('mutated corpus traces', () => {
         numRuns: process.env.PAXCHECK_SLOW === 'all' ? 2000 : process.env.PAXCHECK_SLOW ? 800 : 60,
       },
     );
-    expect(Math.min(passed, failed)).toBeGreaterThan(9);
+    expect(Math.min(passedCount, failedCount)).toBeGreaterThan(9);
   });
 
-  it('never crash, whatever bytes change: a verdict or a TraceError (2,000 files, up to 4 bytes)', () => {
+  it('returns a verdict or a TraceError for any changed bytes (2,000 files, up to 4 changes)', () => {
     fc.assert(
       fc.property(
         fc.nat(corpus.length - 1),
@@ -231,8 +236,8 @@ describe('mutated corpus traces', () => {
           }),
           { minLength: 1, maxLength: 4 },
         ),
-        (which, changes) => {
-          const { header, events } = corpus[which]!;
+        (corpusIndex, changes) => {
+          const { header, events } = corpus[corpusIndex]!;
           let bytes = new TextEncoder().encode(
             writeTrace(
               header,
@@ -250,9 +255,9 @@ describe('mutated corpus traces', () => {
                 ...bytes.slice(kind === 'insert' ? index : index + 1),
               ]);
           }
-          for (const { trace, verdict } of verdictOfText(bytes) ?? []) {
+          for (const { trace, verdict } of checkBytes(bytes) ?? []) {
             if (verdict === 'conforms' && isComplete(trace))
-              expect(brokenInvariants(trace)).toEqual([]);
+              expect(violatedInvariants(trace)).toEqual([]);
           }
         },
       ),

@@ -19,25 +19,32 @@ import { findingOf, firstContradiction } from './single-decree/hidden-events.js'
 import { linearize } from './ordering/linearize.js';
 import { MAX_STEPS } from './types/result.js';
 
-const CORRECT: Readonly<Record<string, Synod>> = {
+const CORRECT_PROTOCOLS: Readonly<Record<string, Synod>> = {
   A3B3: synod(3, 3, 2),
   A3B2: synod(3, 2, 2),
   A2B2: synod(2, 2, 2),
   'all, one': synod(3, 2, 2, { quorums: flexible(3, 3, 1) }),
   'one, all': synod(3, 3, 2, { quorums: flexible(3, 1, 3) }),
 };
-const WRONG = Object.fromEntries(
+const MUTANT_PROTOCOLS = Object.fromEntries(
   MUTANTS.filter(({ role }) => role !== 'quorum').flatMap((mutant) =>
     [2, 3].map((ballots) => [`${mutant.id} B${ballots}`, synodWith(mutant, 3, ballots, 2)]),
   ),
 );
-const PROTOCOLS: Readonly<Record<string, Synod>> = { ...WRONG, ...CORRECT };
-const KINDS = ['prepare', 'promise', 'accept', 'accepted', 'nack'];
-const LENGTH = 12;
+const PROTOCOLS: Readonly<Record<string, Synod>> = { ...MUTANT_PROTOCOLS, ...CORRECT_PROTOCOLS };
+const EVENT_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'nack'];
+const MAX_EVENTS = 12;
 
-/** Logs to look at. Brute force takes a tenth of a second for each, or seconds: the most are for `npm run test:slow -- --all`. */
-const logs = (quick: number, slow: number, all: number): number =>
-  process.env.PAXCHECK_SLOW === 'all' ? all : process.env.PAXCHECK_SLOW ? slow : quick;
+/**
+ * Returns the number of traces for the test mode. Brute force takes from 0.1 s to several seconds
+ * per trace.
+ */
+const traceCount = (fastCount: number, slowCount: number, allEvents: number): number =>
+  process.env.PAXCHECK_SLOW === 'all'
+    ? allEvents
+    : process.env.PAXCHECK_SLOW
+      ? slowCount
+      : fastCount;
 
 const mutation = fc.record({
   what: fc.constantFrom(
@@ -52,19 +59,19 @@ const mutation = fc.record({
     'crash',
     'swallow',
   ),
-  at: fc.nat(LENGTH - 1),
+  at: fc.nat(MAX_EVENTS - 1),
   other: fc.nat(59),
 });
 const QUORUMS = [['a1', 'a2'], ['a1', 'a3'], ['a2', 'a3'], ['a1', 'a2', 'a3'], ['a2']];
 
-/** A change of one event, as a buggy or lying implementation would make it. */
+/** Changes one event, as a buggy implementation might. */
 function mutate(
   events: readonly TraceEvent[],
   { what, at, other }: { what: string; at: number; other: number },
 ): TraceEvent[] {
   const result = [...events];
   if (result.length === 0) return result;
-  const [index, another] = [at % result.length, other % result.length];
+  const [index, otherIndex] = [at % result.length, other % result.length];
   const event = result[index]!;
   const change = (kinds: readonly string[], fields: object): void => {
     if (kinds.includes(event.kind)) result[index] = { ...event, ...fields };
@@ -75,13 +82,13 @@ function mutate(
       result.splice(index, 1);
       break;
     case 'repeat':
-      result.splice(another, 0, event);
+      result.splice(otherIndex, 0, event);
       break;
     case 'swap':
-      [result[index], result[another]] = [result[another]!, event];
+      [result[index], result[otherIndex]] = [result[otherIndex]!, event];
       break;
     case 'ballot':
-      change(KINDS, { ballot });
+      change(EVENT_KINDS, { ballot });
       break;
     case 'value':
       change(['accept', 'accepted', 'decided'], { value });
@@ -94,7 +101,7 @@ function mutate(
       break;
     case 'crash':
       result.splice(index, 0, { at: `a${ballot}`, kind: 'crash' });
-      result.splice(another + 1, 0, {
+      result.splice(otherIndex + 1, 0, {
         at: `a${ballot}`,
         kind: 'restart',
         ...(other > 40 && { votes: [{ ballot, value }] }),
@@ -114,8 +121,8 @@ function mutate(
   return result;
 }
 
-/** The events as they are logged, with the indices that logs without an order between nodes need. */
-function traceOf(header: TraceHeader, events: readonly TraceEvent[]): Trace {
+/** Builds a trace, adding the event indices that per-node traces need. */
+function toTrace(header: TraceHeader, events: readonly TraceEvent[]): Trace {
   const counts = new Map<string, number>();
   const indexOf = (at: string): number => counts.set(at, (counts.get(at) ?? -1) + 1).get(at)!;
   const lines = events.map((event, index) => ({
@@ -125,53 +132,60 @@ function traceOf(header: TraceHeader, events: readonly TraceEvent[]): Trace {
   return { file: 'log.ndjson', header, headerLine: 1, events: lines, warnings: [] };
 }
 
-/** A run of which some kinds of event are hidden, all lines of them or some, before lines are changed. */
-interface Logged {
-  /** A name in PROTOCOLS. */
+/** Describes a model run and which of its events are hidden, before any mutation. */
+interface HiddenRun {
+  /** A key of `PROTOCOLS`. */
   readonly protocol: string;
   readonly choices: readonly number[];
   readonly hidden: readonly string[];
-  /** Of the kinds that are hidden those of which some lines are in the log all the same. */
+  /** The hidden kinds of which some events are logged anyway. */
   readonly partly: readonly string[];
   readonly drops: number;
   readonly order: TraceHeader['order'];
 }
 
-const loggedFrom = (protocols: Readonly<Record<string, Synod>>): fc.Arbitrary<Logged> =>
+const hiddenRunsOf = (protocols: Readonly<Record<string, Synod>>): fc.Arbitrary<HiddenRun> =>
   fc.record({
     protocol: fc.constantFrom(...Object.keys(protocols)),
     choices: fc.array(fc.nat(1000), { minLength: 4, maxLength: 30 }),
-    hidden: fc.subarray(KINDS),
-    partly: fc.subarray(KINDS),
+    hidden: fc.subarray(EVENT_KINDS),
+    partly: fc.subarray(EVENT_KINDS),
     drops: fc.nat(4095),
     order: fc.constantFrom('total', 'per-node'),
   });
 
-function logOf(
-  { protocol, choices, hidden, partly, drops, order }: Logged,
+function buildTrace(
+  { protocol, choices, hidden, partly, drops, order }: HiddenRun,
   mutations: readonly Parameters<typeof mutate>[1][] = [],
 ): Trace {
-  const [{ events: _, ...header }, ...all] = chosenRun(PROTOCOLS[protocol]!, choices);
+  const [{ events: _, ...header }, ...allEvents] = chosenRun(PROTOCOLS[protocol]!, choices);
   const isLogged = ({ kind }: TraceEvent, index: number): boolean =>
-    !hidden.includes(kind) || (partly.includes(kind) && ((drops >> (index % LENGTH)) & 1) === 0);
-  const events = mutations.reduce<TraceEvent[]>(mutate, all.filter(isLogged).slice(0, LENGTH));
+    !hidden.includes(kind) ||
+    (partly.includes(kind) && ((drops >> (index % MAX_EVENTS)) & 1) === 0);
+  const events = mutations.reduce<TraceEvent[]>(
+    mutate,
+    allEvents.filter(isLogged).slice(0, MAX_EVENTS),
+  );
   const nodes = new Set(header.nodes.map(({ id }) => id));
-  const isKnown = (event: TraceEvent): boolean =>
+  const namesKnownNodes = (event: TraceEvent): boolean =>
     nodes.has(event.at) && (!('quorum' in event) || event.quorum.every((id) => nodes.has(id)));
-  return traceOf(
+  return toTrace(
     { ...header, order, complete: header.complete.filter((kind) => !hidden.includes(kind)) },
-    events.filter(isKnown).slice(0, LENGTH),
+    events.filter(namesKnownNodes).slice(0, MAX_EVENTS),
   );
 }
 
-/** Rules of safety that the checker finds broken, by a line or by all of them together; what that can cost is not asked. Undefined if the search gave up. */
-function wrongIn(trace: Trace): string[] | undefined {
+/**
+ * Returns the safety violations that the checker finds, line by line or by search, without their
+ * impact. Returns undefined if the search exhausted its budget.
+ */
+function findViolations(trace: Trace): string[] | undefined {
   const ordered = trace.header.order === 'total' ? trace : linearize(joinParts([trace])).trace;
   const compiled = compile(ordered);
-  const wrong = findingsIn(compiled, ordered.events)
+  const violations = findingsIn(compiled, ordered.events)
     .filter(({ severity }) => severity === 'safety' || severity === 'consensus')
     .map(({ rule, line }) => `${rule} ${line}`);
-  if (wrong.length > 0 || !isVague(factsOf(compiled, ordered.events))) return wrong;
+  if (violations.length > 0 || !isVague(factsOf(compiled, ordered.events))) return violations;
   const { kind } = explain(compiled, ordered.events, { left: MAX_STEPS });
   return kind === 'spent'
     ? undefined
@@ -182,41 +196,48 @@ function wrongIn(trace: Trace): string[] | undefined {
         ];
 }
 
-/** For messages: the log as it is read. */
-const shown = ({ header: { order, complete, quorums }, events }: Trace): string =>
+/** Formats a trace for failure messages. */
+const formatTrace = ({ header: { order, complete, quorums }, events }: Trace): string =>
   [{ order, complete, quorums }, ...events.map(({ event }) => event)]
     .map((line) => JSON.stringify(line))
     .join('\n');
 
-interface Counts {
+interface ComparisonCounts {
   explained: number;
   not: number;
   unknown: number;
   spent: number;
 }
 
-/** With more ballots than one that the log does not mention. That takes long: where the checker, too, finds none, a short look must do, and only the slow tests take it. */
-const hasExplanationAtAll = (trace: Trace, isWrong: boolean): boolean | undefined =>
-  isWrong
+/**
+ * Runs the brute force with every ballot that the trace does not mention. This is slow, so if the
+ * checker found a violation, only the slow tests run it, with a small budget.
+ */
+const hasExplanationWithAllBallots = (trace: Trace, hasViolation: boolean): boolean | undefined =>
+  hasViolation
     ? process.env.PAXCHECK_SLOW !== undefined && hasExplanation(trace, 'all', 5000) === true
     : hasExplanation(trace, 'all', 3_000_000);
 
-/** Holds the checker against brute force, where both know. */
-function compare(trace: Trace, counts: Counts): void {
-  const wrong = wrongIn(trace);
-  if (wrong === undefined) {
+/** Compares the checker with the brute force wherever both give an answer. */
+function compareWithBruteForce(trace: Trace, counts: ComparisonCounts): void {
+  const violations = findViolations(trace);
+  if (violations === undefined) {
     counts.spent++;
     return;
   }
-  // A third of the usual steps: three of four logs that it leaves open stay so with all of them.
-  const simply = hasExplanation(trace, 'one', 20_000);
-  const explained = simply === false ? hasExplanationAtAll(trace, wrong.length > 0) : simply;
+  // Use a third of the default budget: three in four traces that it leaves undecided stay so with
+  // the full budget.
+  const withOneExtraBallot = hasExplanation(trace, 'one', 20_000);
+  const explained =
+    withOneExtraBallot === false
+      ? hasExplanationWithAllBallots(trace, violations.length > 0)
+      : withOneExtraBallot;
   counts[explained === undefined ? 'unknown' : explained ? 'explained' : 'not']++;
-  if (explained === true) expect(wrong, shown(trace)).toEqual([]);
-  if (explained === false) expect(wrong, shown(trace)).not.toEqual([]);
+  if (explained === true) expect(violations, formatTrace(trace)).toEqual([]);
+  if (explained === false) expect(violations, formatTrace(trace)).not.toEqual([]);
 }
 
-const anyLine = fc.record({
+const arbitraryEvent = fc.record({
   kind: fc.constantFrom(
     'promise',
     'promise',
@@ -235,37 +256,43 @@ const anyLine = fc.record({
   named: fc.boolean(),
   value: fc.constantFrom('x', 'y'),
 });
-const anyValue = fc.constantFrom('x', 'y');
+const arbitraryValue = fc.constantFrom('x', 'y');
 
-/** Lines of any kind that no protocol said, with one value for each ballot. */
-const anyLog: fc.Arbitrary<Trace> = fc
+/** Arbitrary events that no protocol generated, with one value per ballot. */
+const arbitraryTrace: fc.Arbitrary<Trace> = fc
   .record({
-    lines: fc.array(anyLine, { minLength: 2, maxLength: 8 }),
-    values: fc.tuple(anyValue, anyValue, anyValue),
+    lines: fc.array(arbitraryEvent, { minLength: 2, maxLength: 8 }),
+    values: fc.tuple(arbitraryValue, arbitraryValue, arbitraryValue),
     complete: fc.subarray(['promise', 'accept', 'accepted', 'restart']),
     order: fc.constantFrom('total' as const, 'per-node' as const),
     crashes: fc.boolean(),
     protocol: fc.constantFrom('A3B3', 'all, one', 'one, all'),
   })
   .map(({ lines, values, complete, order, crashes, protocol }) => {
-    const [{ events: _, ...header }] = chosenRun(CORRECT[protocol]!, []);
+    const [{ events: _, ...header }] = chosenRun(CORRECT_PROTOCOLS[protocol]!, []);
     const events = lines
       .filter(({ kind }) => crashes || (kind !== 'crash' && kind !== 'restart'))
       .map(({ kind, at, ballot, report, quorum, named, value }): TraceEvent => {
         const votes = report === 0 ? [] : [{ ballot: report, value: values[report - 1]! }];
-        const own = values[ballot - 1]!;
+        const ballotValue = values[ballot - 1]!;
         switch (kind) {
           case 'promise':
             return { at, kind, ballot, votes };
           case 'accept':
-            return { at: `p${ballot}`, kind, ballot, value: own, ...(quorum && { quorum }) };
+            return {
+              at: `p${ballot}`,
+              kind,
+              ballot,
+              value: ballotValue,
+              ...(quorum && { quorum }),
+            };
           case 'accepted':
-            return { at, kind, ballot, value: own };
+            return { at, kind, ballot, value: ballotValue };
           case 'decided':
             return {
               at: 'l1',
               kind,
-              value: named ? own : value,
+              value: named ? ballotValue : value,
               ...(named && { ballot }),
               ...(quorum && { quorum }),
             };
@@ -275,76 +302,76 @@ const anyLog: fc.Arbitrary<Trace> = fc
             return { at, kind: 'restart', ...(named && { votes, promised: ballot }) };
         }
       });
-    return traceOf(
+    return toTrace(
       { ...header, order, complete: [...complete, 'crash', 'prepare', 'decided'] },
       events,
     );
   });
 
-describe('logs that leave kinds of event out, beside all runs that could have left them (brute force, up to 12 events, A=3 B=3 V=2)', () => {
-  it('of correct clusters are never wrong, and have an explanation (40 logs, 400 and 1,000 with the slow tests)', () => {
-    let known = 0;
-    const property = fc.property(loggedFrom(CORRECT), (logged) => {
-      const trace = logOf(logged);
+describe('traces with hidden event kinds, compared with brute force (up to 12 events, A=3 B=3 V=2)', () => {
+  it('finds an explanation and no violation for correct clusters (40 traces; 400 or 1,000 when slow)', () => {
+    let decidedCount = 0;
+    const property = fc.property(hiddenRunsOf(CORRECT_PROTOCOLS), (hiddenRun) => {
+      const trace = buildTrace(hiddenRun);
       const explained = hasExplanation(trace);
-      if (explained !== undefined) known++;
-      expect({ wrong: wrongIn(trace), explained }, shown(trace)).toEqual({
+      if (explained !== undefined) decidedCount++;
+      expect({ wrong: findViolations(trace), explained }, formatTrace(trace)).toEqual({
         wrong: [],
         explained: explained && true,
       });
     });
-    const numRuns = logs(40, 400, 1000);
+    const numRuns = traceCount(40, 400, 1000);
     fc.assert(property, { numRuns });
-    expect(known).toBeGreaterThan(numRuns * 0.9);
+    expect(decidedCount).toBeGreaterThan(numRuns * 0.9);
   });
 
-  it('in which crashes swallow votes are wrong exactly if no run explains them (15 logs, 250 and 1,000 with the slow tests)', () => {
+  it('reports a violation exactly if no run explains a trace with votes lost in crashes (15, 250 or 1,000 traces)', () => {
     const counts = { explained: 0, not: 0, unknown: 0, spent: 0 };
-    const swallow = fc.record({
+    const voteLostInCrash = fc.record({
       what: fc.constant('swallow'),
-      at: fc.nat(LENGTH - 1),
+      at: fc.nat(MAX_EVENTS - 1),
       other: fc.constant(0),
     });
     const property = fc.property(
-      loggedFrom(CORRECT),
-      fc.array(swallow, { minLength: 1, maxLength: 6 }),
-      (logged, mutations) =>
-        compare(
-          logOf(
-            { ...logged, hidden: logged.hidden.filter((kind) => kind !== 'accepted') },
+      hiddenRunsOf(CORRECT_PROTOCOLS),
+      fc.array(voteLostInCrash, { minLength: 1, maxLength: 6 }),
+      (hiddenRun, mutations) =>
+        compareWithBruteForce(
+          buildTrace(
+            { ...hiddenRun, hidden: hiddenRun.hidden.filter((kind) => kind !== 'accepted') },
             mutations,
           ),
           counts,
         ),
     );
-    const numRuns = logs(15, 250, 1000);
+    const numRuns = traceCount(15, 250, 1000);
     fc.assert(property, { numRuns });
     expect(counts.explained).toBeGreaterThan(numRuns / 2);
     expect(counts.unknown + counts.spent).toBeLessThan(numRuns / 10);
   }, 600_000);
 
-  it('are wrong exactly if no run explains them (mutants and mutated lines: 30 logs, 500 and 2,000 with the slow tests)', () => {
+  it('reports a violation exactly if no run explains a buggy or mutated trace (30, 500 or 2,000 traces)', () => {
     const counts = { explained: 0, not: 0, unknown: 0, spent: 0 };
     const property = fc.property(
-      loggedFrom(PROTOCOLS),
+      hiddenRunsOf(PROTOCOLS),
       fc.array(mutation, { maxLength: 3 }),
-      (logged, mutations) => {
-        const trace = logOf(logged, mutations);
-        compare(trace, counts);
+      (hiddenRun, mutations) => {
+        const trace = buildTrace(hiddenRun, mutations);
+        compareWithBruteForce(trace, counts);
       },
     );
-    const numRuns = logs(30, 500, 2000);
+    const numRuns = traceCount(30, 500, 2000);
     fc.assert(property, { numRuns });
     expect(Math.min(counts.explained, counts.not)).toBeGreaterThan(numRuns / 20);
     expect(counts.unknown + counts.spent).toBeLessThan(numRuns / 20);
     expect(counts.spent).toBeLessThan(numRuns / 200);
   }, 600_000);
 
-  it('that nobody ran are wrong exactly if no run explains them (2 to 8 lines of any kind: 20 logs, 250 and 1,200 with the slow tests)', () => {
+  it('reports a violation exactly if no run explains 2 to 8 arbitrary events (20, 250 or 1,200 traces)', () => {
     const counts = { explained: 0, not: 0, unknown: 0, spent: 0 };
-    const numRuns = logs(20, 250, 1200);
+    const numRuns = traceCount(20, 250, 1200);
     fc.assert(
-      fc.property(anyLog, (trace) => compare(trace, counts)),
+      fc.property(arbitraryTrace, (trace) => compareWithBruteForce(trace, counts)),
       { numRuns },
     );
     expect(Math.min(counts.explained, counts.not)).toBeGreaterThan(numRuns / 50);
@@ -353,11 +380,11 @@ describe('logs that leave kinds of event out, beside all runs that could have le
   }, 600_000);
 });
 
-describe('the brute force', () => {
-  const header: TraceHeader = { ...chosenRun(CORRECT.A3B3!, [])[0], order: 'total' };
-  const of = (complete: readonly string[], ...texts: readonly string[]): Trace =>
-    traceOf({ ...header, complete: [...complete] }, texts.map(eventFrom));
-  /** A restart that says nothing of what came back, too. */
+describe('the brute-force reference', () => {
+  const header: TraceHeader = { ...chosenRun(CORRECT_PROTOCOLS.A3B3!, [])[0], order: 'total' };
+  const traceFromTexts = (complete: readonly string[], ...texts: readonly string[]): Trace =>
+    toTrace({ ...header, complete: [...complete] }, texts.map(eventFrom));
+  /** Parses an event, also accepting a restart without recovered state. */
   const eventFrom = (line: string): TraceEvent =>
     line.endsWith(' restart') ? { at: line.split(' ')[0]!, kind: 'restart' } : eventOf(line);
 
@@ -379,7 +406,7 @@ describe('the brute force', () => {
     ['a decision without votes', ['accepted'], ['a1 accepted 1 x', 'l1 decided x']],
     ['a restart without the promise', ['accept'], ['a1 promise 2', 'a1 crash', 'a1 restart 1']],
   ])('finds no run for %s', (_, complete, texts) => {
-    expect(hasExplanation(of(complete, ...texts))).toBe(false);
+    expect(hasExplanation(traceFromTexts(complete, ...texts))).toBe(false);
   });
 
   it.each([
@@ -527,7 +554,8 @@ describe('the brute force', () => {
       ],
       [],
     ],
-    // Leader 2 needs a promise of a2 or a3, which votes for y in 1 afterwards. Of those that must have voted for x leader 3 must have heard one.
+    // The leader of ballot 2 needs a promise from a2 or a3, and both report a vote for y, so it
+    // cannot have proposed x.
     [
       'promises that a proposal needs, and that report another value',
       [],
@@ -552,16 +580,22 @@ describe('the brute force', () => {
       ['a1 promise 3', 'a2 promise 3', 'a1 accepted 3 y', 'a2 accepted 3 y', 'l1 decided x'],
       ['agreement 6'],
     ],
-  ])('has a run exactly if the checker finds nothing wrong: %s', (_, complete, texts, wrong) => {
-    const log = of(complete, ...texts);
-    expect([hasExplanation(log), wrongIn(log)]).toEqual([wrong.length === 0, wrong]);
-  });
+  ])(
+    'finds a run exactly if the checker finds no violation: %s',
+    (_, complete, texts, violations) => {
+      const trace = traceFromTexts(complete, ...texts);
+      expect([hasExplanation(trace), findViolations(trace)]).toEqual([
+        violations.length === 0,
+        violations,
+      ]);
+    },
+  );
 
   it.runIf(process.env.PAXCHECK_SLOW)(
-    'finds a run in which two ballots are needed that the log does not mention, if it is asked to',
+    'finds a run that needs two unmentioned ballots only when allowed to use all of them',
     () => {
-      const log = of([], 'a3 restart 3 3:x', 'a2 promise 3 1:x', 'l1 decided y');
-      expect([wrongIn(log), hasExplanation(log), hasExplanation(log, 'all')]).toEqual([
+      const trace = traceFromTexts([], 'a3 restart 3 3:x', 'a2 promise 3 1:x', 'l1 decided y');
+      expect([findViolations(trace), hasExplanation(trace), hasExplanation(trace, 'all')]).toEqual([
         [],
         false,
         true,
@@ -588,12 +622,15 @@ describe('the brute force', () => {
       ['a2 restart', 'a2 promise 3 1:x', 'p1 accept 1 x', 'p2 accept 2 x', 'a2 accepted 1 x'],
       [],
     ],
-  ])('so, too, without an order between nodes: %s', (_, complete, texts, wrong) => {
-    const { header: total, events } = of(complete, ...texts);
-    const log = traceOf(
+  ])('agrees with the checker on per-node traces: %s', (_, complete, texts, violations) => {
+    const { header: total, events } = traceFromTexts(complete, ...texts);
+    const trace = toTrace(
       { ...total, order: 'per-node' },
       events.map(({ event }) => event),
     );
-    expect([hasExplanation(log), wrongIn(log)]).toEqual([wrong.length === 0, wrong]);
+    expect([hasExplanation(trace), findViolations(trace)]).toEqual([
+      violations.length === 0,
+      violations,
+    ]);
   });
 });

@@ -5,11 +5,11 @@ import type { TraceEvent } from '../trace/wire/wire.js';
 import type { CheckResult } from './pipeline.js';
 import { check } from './testing/harness.js';
 
-const single = storedCorpus()
+const singleDecreeTraces = storedCorpus()
   .map(([{ id }, trace]) => [id, trace] as const)
   .filter(([, { header }]) => header.order === 'total' && header.profile === 'synod');
 
-function inSlot(event: TraceEvent, slot: number): TraceEvent {
+function toSingleSlotEvent(event: TraceEvent, slot: number): TraceEvent {
   if (event.kind === 'crash' || event.kind === 'lost') return event;
   if (event.kind === 'restart')
     return {
@@ -19,15 +19,17 @@ function inSlot(event: TraceEvent, slot: number): TraceEvent {
   return { ...event, slot } as TraceEvent;
 }
 
-/** As the leader and the acceptors of a log say it: for all slots. */
-function forAll(event: TraceEvent, slot: number): TraceEvent {
+/**
+ * Converts an event as Multi-Paxos would log it, with prepares and promises that cover all slots.
+ */
+function toMultiSlotEvent(event: TraceEvent, slot: number): TraceEvent {
   if (event.kind === 'prepare') return event;
   return event.kind === 'promise'
     ? { ...event, votes: (event.votes ?? []).map((vote) => ({ ...vote, slot })) }
-    : inSlot(event, slot);
+    : toSingleSlotEvent(event, slot);
 }
 
-const asLog = (trace: Trace, events: readonly TraceEvent[]): Trace => ({
+const toMultiPaxosTrace = (trace: Trace, events: readonly TraceEvent[]): Trace => ({
   ...trace,
   header: { ...trace.header, profile: 'multi' },
   events: events.map((event, index): TracedEvent => ({ event, line: trace.events[index]!.line })),
@@ -35,25 +37,25 @@ const asLog = (trace: Trace, events: readonly TraceEvent[]): Trace => ({
 
 const isContradicted = ({ explanation }: CheckResult): boolean => explanation?.outcome === 'none';
 
-describe('a decision as the only slot of a log', () => {
-  it.each(single)('%s: is judged as it is by itself', (_id, trace) => {
-    const whole = check(trace);
-    for (const form of [inSlot, forAll]) {
+describe('a single-decree trace as the only slot of a replicated log', () => {
+  it.each(singleDecreeTraces)('gives %s the same verdict as a slot as on its own', (_id, trace) => {
+    const originalResult = check(trace);
+    for (const convert of [toSingleSlotEvent, toMultiSlotEvent]) {
       const result = check(
-        asLog(
+        toMultiPaxosTrace(
           trace,
-          trace.events.map(({ event }) => form(event, 7)),
+          trace.events.map(({ event }) => convert(event, 7)),
         ),
       );
       expect([result.verdict, result.first?.line, isContradicted(result)]).toEqual([
-        whole.verdict,
-        whole.first?.line,
-        isContradicted(whole),
+        originalResult.verdict,
+        originalResult.first?.line,
+        isContradicted(originalResult),
       ]);
-      const [rule, expected] = [result.first?.rule, whole.first?.rule];
-      // A promise for all slots that leaves this one out is called by its own name.
+      const [rule, expected] = [result.first?.rule, originalResult.first?.rule];
+      // A multi-slot promise that omits this slot's vote is reported under its own rule.
       if (!(
-        form === forAll &&
+        convert === toMultiSlotEvent &&
         expected === 'promise-reports-highest-vote' &&
         rule === 'promise-covers-slots'
       ))

@@ -12,7 +12,7 @@ import { shrink } from './shrink.js';
 
 const ACCEPTORS = ['a1', 'a2', 'a3'];
 
-const traceOf = (rest: Partial<TraceHeader>, events: readonly object[]): Trace => ({
+const toTrace = (headerOverrides: Partial<TraceHeader>, events: readonly object[]): Trace => ({
   file: 'log',
   headerLine: 1,
   warnings: [],
@@ -32,32 +32,32 @@ const traceOf = (rest: Partial<TraceHeader>, events: readonly object[]): Trace =
       { id: 'p1', roles: ['leader' as const] },
       { id: 'c1', roles: ['client' as const] },
     ],
-    ...rest,
+    ...headerOverrides,
   },
 });
 
-const votes = (slot: number, value: unknown, by: readonly string[] = ACCEPTORS): object[] =>
-  by.map((at) => ({ at, kind: 'accepted', ballot: 1, value, slot }));
-const proposes = (value: unknown): object => ({ at: 'c1', kind: 'propose', value });
-const alone = (events: readonly object[]): object[] =>
+const votes = (slot: number, value: unknown, voters: readonly string[] = ACCEPTORS): object[] =>
+  voters.map((at) => ({ at, kind: 'accepted', ballot: 1, value, slot }));
+const clientProposal = (value: unknown): object => ({ at: 'c1', kind: 'propose', value });
+const withoutSlots = (events: readonly object[]): object[] =>
   events.map((event) =>
     Object.fromEntries(Object.entries(event).filter(([name]) => name !== 'slot')),
   );
-const inBoth = (
+const checkInBothProfiles = (
   complete: TraceHeader['complete'],
   events: readonly object[],
-  rest: Partial<TraceHeader> = {},
+  headerOverrides: Partial<TraceHeader> = {},
   checkWith = check,
 ): CheckResult[] => [
-  checkWith(traceOf({ complete, profile: 'synod', ...rest }, alone(events))),
-  checkWith(traceOf({ complete, ...rest }, events)),
+  checkWith(toTrace({ complete, profile: 'synod', ...headerOverrides }, withoutSlots(events))),
+  checkWith(toTrace({ complete, ...headerOverrides }, events)),
 ];
 
-describe('a value that nobody put forward [validity]', () => {
-  it('is voted for, and not chosen yet: it can be', () => {
-    for (const result of inBoth(
+describe('a value that no client proposed [validity]', () => {
+  it('is unsafe once it has a vote, because it can still be chosen', () => {
+    for (const result of checkInBothProfiles(
       ['propose', 'accepted'],
-      [proposes('x'), ...votes(1, 'y', ['a1'])],
+      [clientProposal('x'), ...votes(1, 'y', ['a1'])],
     )) {
       expect(result).toMatchObject({
         verdict: 'unsafe',
@@ -67,32 +67,32 @@ describe('a value that nobody put forward [validity]', () => {
     }
   });
 
-  it('is proposed by a leader: the same', () => {
+  it('is unsafe once a leader proposes it', () => {
     const events = [
-      proposes('x'),
+      clientProposal('x'),
       { at: 'p1', kind: 'accept', ballot: 1, value: 'y', slot: 1 },
       ...votes(1, 'y', ['a1']),
     ];
-    for (const result of inBoth(['propose', 'accept', 'accepted'], events))
+    for (const result of checkInBothProfiles(['propose', 'accept', 'accepted'], events))
       expect(result).toMatchObject({ verdict: 'unsafe', first: { rule: 'validity', line: 3 } });
   });
 
-  it('is one that does nothing, or was put forward a line too late: nothing is wrong', () => {
-    for (const result of inBoth(
+  it("is not a violation if it is the no-op, or if the client's proposal comes one line late", () => {
+    for (const result of checkInBothProfiles(
       ['propose', 'accepted'],
-      [proposes('x'), ...votes(1, null, ['a1'])],
+      [clientProposal('x'), ...votes(1, null, ['a1'])],
       { noop: null },
     ))
       expect(result.findings).toEqual([]);
-    for (const result of inBoth(
+    for (const result of checkInBothProfiles(
       ['propose', 'accepted'],
-      [...votes(1, 'x', ['a1']), proposes('x'), ...votes(1, 'x', ['a2'])],
+      [...votes(1, 'x', ['a1']), clientProposal('x'), ...votes(1, 'x', ['a2'])],
     ))
       expect(result.findings).toEqual([]);
   });
 });
 
-describe('a kind that the header calls complete, and of which there is no line', () => {
+describe('an event kind that is declared complete but never occurs', () => {
   const decided = { at: 'a1', kind: 'decided', value: 'x', slot: 1 };
 
   it.each([
@@ -104,15 +104,15 @@ describe('a kind that the header calls complete, and of which there is no line',
       ['prepare', 'promise'],
       [{ at: 'a1', kind: 'promise', ballot: 1, votes: [], slot: 1 }],
     ],
-  ] as const)('%s: is told, and nothing is called broken', (kind, complete, events) => {
-    for (const result of inBoth([...complete], events, {}, checkAsLog)) {
+  ] as const)('is reported for %s, without a violation', (kind, complete, events) => {
+    for (const result of checkInBothProfiles([...complete], events, {}, checkAsLog)) {
       expect(result).toMatchObject({ verdict: 'inconclusive', findings: [], missed: [kind] });
       expect(describeCheck(result)[0]).toContain(`the input has no ${kind} events`);
     }
   });
 
-  it('does not excuse what is wrong without it', () => {
-    for (const result of inBoth(
+  it('does not excuse a violation that is independent of it', () => {
+    for (const result of checkInBothProfiles(
       ['propose', 'accepted'],
       [...votes(1, 'x'), ...votes(1, 'y')],
       {},
@@ -121,10 +121,10 @@ describe('a kind that the header calls complete, and of which there is no line',
       expect(result.verdict).toBe('unsafe');
   });
 
-  it('is called broken where there are such lines', () => {
-    for (const result of inBoth(
+  it('no longer excuses a violation once the kind occurs', () => {
+    for (const result of checkInBothProfiles(
       ['propose', 'accepted'],
-      [proposes('y'), ...votes(1, 'x')],
+      [clientProposal('y'), ...votes(1, 'x')],
       { events: 3 },
       checkAsLog,
     ))
@@ -132,7 +132,7 @@ describe('a kind that the header calls complete, and of which there is no line',
   });
 });
 
-describe('a rule that was not put to the test for lack of a kind', () => {
+describe('a rule that is untested because an event kind is incomplete', () => {
   const applied = (slot: number): object => ({
     at: 'a1',
     kind: 'applied',
@@ -143,23 +143,23 @@ describe('a rule that was not put to the test for lack of a kind', () => {
     .flatMap((slot) => votes(slot, `v${slot}`))
     .concat([applied(1), applied(3)]);
 
-  it('is listed with the kind, in a pass too', () => {
-    const result = check(traceOf({ complete: ['accepted', 'applied'] }, events));
+  it('is listed with the missing kind, even in a passing report', () => {
+    const result = check(toTrace({ complete: ['accepted', 'applied'] }, events));
     expect(result.lacking).toContainEqual({ rule: 'applied-in-order', kinds: ['snapshot'] });
     expect(describeCheck(result).join('\n')).toContain(
       'applied-in-order (needs snapshot in "complete")',
     );
   });
 
-  it('is broken where the kind is complete', () => {
-    expect(check(traceOf({ complete: ['accepted', 'applied', 'snapshot'] }, events))).toMatchObject(
+  it('is violated once the kind is declared complete', () => {
+    expect(check(toTrace({ complete: ['accepted', 'applied', 'snapshot'] }, events))).toMatchObject(
       { verdict: 'unsafe', first: { rule: 'applied-in-order' } },
     );
   });
 });
 
-describe('slots that were trimmed', () => {
-  const late = [
+describe('trimmed slots', () => {
+  const eventsAfterTrim = [
     ...ACCEPTORS.map((at) => ({ at, kind: 'trim', upto: 4 })),
     ...votes(4, 'x', ['a3']),
     { at: 'a3', kind: 'decided', slot: 4, value: 'x' },
@@ -168,36 +168,37 @@ describe('slots that were trimmed', () => {
   ];
   const complete: TraceHeader['complete'] = ['accepted', 'decided'];
 
-  it('are not judged any more, in logs of single nodes as in others', async () => {
-    const counted = late.map((event, at) => ({
+  it('skips later events in them, in both per-node and totally ordered traces', async () => {
+    const indexedEvents = eventsAfterTrim.map((event, at) => ({
       ...event,
-      i: late
+      i: eventsAfterTrim
         .slice(0, at)
-        .filter((other) => (other as { at: string }).at === (event as { at: string }).at).length,
+        .filter((earlier) => (earlier as { at: string }).at === (event as { at: string }).at)
+        .length,
     }));
-    const apart = await checkLogParts([
-      { trace: traceOf({ complete, order: 'per-node' }, counted), open: null },
+    const perNodeResult = await checkLogParts([
+      { trace: toTrace({ complete, order: 'per-node' }, indexedEvents), open: null },
     ]);
-    const whole = check(traceOf({ complete }, late));
-    expect([apart.verdict, apart.findings, whole.verdict]).toEqual([
+    const totalOrderResult = check(toTrace({ complete }, eventsAfterTrim));
+    expect([perNodeResult.verdict, perNodeResult.findings, totalOrderResult.verdict]).toEqual([
       'inconclusive',
       [],
       'inconclusive',
     ]);
   });
 
-  it('are counted', () => {
+  it('includes them in the slot count', () => {
     const events = [1, 2, 3]
       .flatMap((slot) => votes(slot, 'x'))
       .concat(ACCEPTORS.map((at) => ({ at, kind: 'trim', upto: 2 })));
-    expect(check(traceOf({}, events)).log?.slots).toBe(3);
+    expect(check(toTrace({}, events)).log?.slots).toBe(3);
   });
 });
 
-describe('the headline', () => {
-  it('names the worst, and then what came first', () => {
+describe("the report's headline", () => {
+  it('names the worst violation, then the first', () => {
     const result = check(
-      traceOf({ complete: ['accepted', 'promise'] }, [...votes(1, 'x'), ...votes(1, 'y')]),
+      toTrace({ complete: ['accepted', 'promise'] }, [...votes(1, 'x'), ...votes(1, 'y')]),
     );
     expect(describeCheck(result)[0]).toContain(
       'line 6 breaks agreement in slot 1; consensus is broken in this very log, and line 5 breaks',
@@ -205,13 +206,13 @@ describe('the headline', () => {
   });
 });
 
-describe('what is missed', () => {
-  it('is named if it comes later: too late, or in another order than things happened', () => {
+describe('a missing prerequisite', () => {
+  it('is pointed out if it occurs later in the trace', () => {
     const votedLate = [
       { at: 'a1', kind: 'decided', value: 'x', slot: 1 },
       ...votes(1, 'x', ['a1', 'a2']),
     ];
-    for (const result of inBoth(['accepted', 'decided'], votedLate)) {
+    for (const result of checkInBothProfiles(['accepted', 'decided'], votedLate)) {
       expect(result.findings[0]).toMatchObject({
         line: 2,
         rule: 'decision-has-quorum',
@@ -219,11 +220,11 @@ describe('what is missed', () => {
       });
       expect(describeCheck(result).join('\n')).toContain('too late  line 3: a1 accepted 1 "x"');
     }
-    for (const result of inBoth(['accepted', 'decided'], votedLate.slice(0, 2)))
+    for (const result of checkInBothProfiles(['accepted', 'decided'], votedLate.slice(0, 2)))
       expect(result.findings[0]).not.toHaveProperty('later');
   });
 
-  it('is a promise that says nothing of the slot: it is named, and shrinking keeps it', () => {
+  it('is explained by a promise that has trimmed the slot, which minimization keeps', () => {
     const promise = (at: string, floor: number): object => ({
       at,
       kind: 'promise',
@@ -231,7 +232,7 @@ describe('what is missed', () => {
       votes: [],
       floor,
     });
-    const trace = traceOf({ complete: ['promise', 'accept', 'accepted'] }, [
+    const trace = toTrace({ complete: ['promise', 'accept', 'accepted'] }, [
       ...[1, 2].map((ballot) => ({ at: 'p1', kind: 'prepare', ballot })),
       { at: 'p1', kind: 'accept', ballot: 1, value: 'x', slot: 1 },
       ...votes(1, 'x', ['a1', 'a2']),
@@ -249,19 +250,19 @@ describe('what is missed', () => {
   });
 });
 
-describe('what a client gets', () => {
+describe('responses to clients', () => {
   const decided = [{ at: 'c1', kind: 'propose', value: 'x' }, ...votes(1, 'x')];
   const returned = (value: unknown): object => ({ at: 'c1', kind: 'returned', value, slot: 1 });
 
-  it('is nothing where it reads null, which nobody put forward', () => {
-    for (const result of inBoth(['propose', 'accepted'], [...decided, returned(null)]))
+  it('treats null as an empty read if no client proposed null', () => {
+    for (const result of checkInBothProfiles(['propose', 'accepted'], [...decided, returned(null)]))
       expect(result.verdict).toBe('conforms');
   });
 
-  it('is a decision otherwise, null included', () => {
-    for (const result of inBoth(['propose', 'accepted'], [...decided, returned('y')]))
+  it('treats any other response as a decision, including a proposed null', () => {
+    for (const result of checkInBothProfiles(['propose', 'accepted'], [...decided, returned('y')]))
       expect(result.verdict).toBe('unsafe');
-    for (const result of inBoth(
+    for (const result of checkInBothProfiles(
       ['propose', 'accepted'],
       [{ at: 'c1', kind: 'propose', value: null }, ...decided, returned(null)],
     ))
@@ -269,23 +270,24 @@ describe('what a client gets', () => {
   });
 });
 
-describe('the corpus', () => {
+describe('the trace corpus', () => {
   const folder = new URL('../../traces/', import.meta.url);
   const { traces } = JSON.parse(readFileSync(new URL('manifest.json', folder), 'utf8')) as {
     traces: { file: string; verdict: string }[];
   };
 
   it.runIf(process.env.PAXCHECK_SLOW)(
-    'is believed: what the rejected traces lack is no excuse for what is wrong in them',
+    'gives rejected traces the same verdict when blind spots are taken into account',
     async () => {
-      const different: string[] = [];
+      const mismatches: string[] = [];
       for (const { file, verdict } of traces.filter(({ file }) => file.startsWith('rejected/'))) {
         for await (const trace of readTraces(createReadStream(new URL(file, folder)), file)) {
-          const found = checkAsLog(trace).verdict;
-          if (found !== verdict) different.push(`${file}: ${found}, not ${verdict}`);
+          const actualVerdict = checkAsLog(trace).verdict;
+          if (actualVerdict !== verdict)
+            mismatches.push(`${file}: ${actualVerdict}, not ${verdict}`);
         }
       }
-      expect(different).toEqual([]);
+      expect(mismatches).toEqual([]);
     },
   );
 });

@@ -8,17 +8,17 @@ import { keepChecked } from './read.js';
 import { finishAll } from './testing/harness.js';
 import { readEach } from '../trace/trace.js';
 
-const KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
+const EVENT_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
 const ACCEPTORS = ['a1', 'a2', 'a3'];
 
-const headerOf = (rest: object = {}): TraceHeader =>
+const createHeader = (overrides: object = {}): TraceHeader =>
   ({
     format: 'paxos-trace',
     version: '1.0',
     profile: 'multi',
     order: 'total',
     durable: 'before-send',
-    complete: KINDS,
+    complete: EVENT_KINDS,
     source: { implementation: 'by hand' },
     nodes: [
       ...ACCEPTORS.map((id) => ({ id, roles: ['acceptor'] })),
@@ -27,10 +27,10 @@ const headerOf = (rest: object = {}): TraceHeader =>
     ],
     quorums: { kind: 'majority' },
     ballots: { kind: 'integer' },
-    ...rest,
+    ...overrides,
   }) as TraceHeader;
 
-const traceOf = (header: TraceHeader, events: readonly object[]): Trace => ({
+const toTrace = (header: TraceHeader, events: readonly object[]): Trace => ({
   file: 'log',
   header,
   headerLine: 1,
@@ -59,13 +59,13 @@ const applied = (slot: number, value: unknown): object => ({
   slot,
 });
 
-/** The same for a decision by itself. */
-const single = (events: readonly object[]): object[] =>
+/** Removes the slots, which gives the events of a single decision. */
+const withoutSlots = (events: readonly object[]): object[] =>
   events.map((event) =>
     Object.fromEntries(Object.entries(event).filter(([name]) => name !== 'slot')),
   );
 
-describe('a leader that restarted', () => {
+describe('a restarted leader', () => {
   const events = [
     { at: 'p1', kind: 'propose', value: 'x', slot: 0 },
     ...phase1(1),
@@ -74,35 +74,38 @@ describe('a leader that restarted', () => {
     decided(0, 'x'),
   ];
 
-  it('proposes in a ballot that it may have used before: found though the slot is told of the prepare after the restart', () => {
-    const complete = KINDS.filter((kind) => kind !== 'accept');
-    const alone = check(traceOf(headerOf({ profile: 'synod', complete }), single(events)));
-    expect(alone.first).toMatchObject({ rule: 'ballot-owned', line: 8 });
-    expect(check(traceOf(headerOf({ complete }), events))).toMatchObject({
-      verdict: alone.verdict,
+  it('violates ballot-owned by reusing a ballot, although the slot sees the prepare only after the restart', () => {
+    const complete = EVENT_KINDS.filter((kind) => kind !== 'accept');
+    const singleDecreeResult = check(
+      toTrace(createHeader({ profile: 'synod', complete }), withoutSlots(events)),
+    );
+    expect(singleDecreeResult.first).toMatchObject({ rule: 'ballot-owned', line: 8 });
+    expect(check(toTrace(createHeader({ complete }), events))).toMatchObject({
+      verdict: singleDecreeResult.verdict,
       first: { rule: 'ballot-owned', line: 8 },
     });
   });
 
-  it('proposes in a ballot in which it had proposed nothing, as the log says: harmless', () => {
+  it('may reuse a ballot in which the trace shows no earlier proposal', () => {
     for (const profile of ['synod', 'multi'])
       expect(
-        check(traceOf(headerOf({ profile }), profile === 'synod' ? single(events) : events))
-          .verdict,
+        check(
+          toTrace(createHeader({ profile }), profile === 'synod' ? withoutSlots(events) : events),
+        ).verdict,
       ).toBe('conforms');
   });
 
-  it('is not held for another because the slot is told of the prepare after the restart', () => {
+  it('is not mistaken for another leader when the slot sees the prepare only after the restart', () => {
     const events = [
       { at: 'p1', kind: 'prepare', ballot: 1, slot: 0 },
       ...phase1(1),
       ...phase2(5, 1, 'x'),
       { at: 'p1', kind: 'restart' },
     ];
-    expect(check(traceOf(headerOf(), events)).verdict).toBe('conforms');
+    expect(check(toTrace(createHeader(), events)).verdict).toBe('conforms');
   });
 
-  it('may open a new ballot that bears its name', () => {
+  it('may open a new ballot that contains its name', () => {
     const ballots: BallotRule = { kind: 'pair' };
     const events = [
       ...phase1([1, 'p1']),
@@ -111,51 +114,52 @@ describe('a leader that restarted', () => {
       ...phase1([2, 'p1'], [{ ballot: [1, 'p1'], value: 'x', slot: 0 }]),
       ...phase2(0, [2, 'p1'], 'x'),
     ];
-    expect(check(traceOf(headerOf({ ballots }), events)).verdict).toBe('conforms');
+    expect(check(toTrace(createHeader({ ballots }), events)).verdict).toBe('conforms');
   });
 });
 
-describe('what nobody voted for', () => {
-  // Three acceptors have voted for nothing: the leader of ballot 2 hears so, and may choose another value.
-  it.each(['synod', 'multi'])(
-    'is decided: that can cost agreement, whatever was proposed (%s)',
-    (profile) => {
-      const events = [
-        ...phase1(1),
-        { at: 'p1', kind: 'accept', ballot: 1, value: 'x', slot: 0 },
-        decided(0, 'x'),
-      ];
-      const result = check(
-        traceOf(headerOf({ profile }), profile === 'synod' ? single(events) : events),
-      );
-      expect(result).toMatchObject({
-        verdict: 'unsafe',
-        first: { rule: 'decision-has-quorum' },
-        consequence: { consequence: { kind: 'disagreement' } },
-      });
-    },
-  );
+describe('a decision without votes', () => {
+  // No acceptor has voted, so the leader of ballot 2 gets empty reports and may choose another
+  // value.
+  it.each(['synod', 'multi'])('is unsafe, whatever was proposed (%s)', (profile) => {
+    const events = [
+      ...phase1(1),
+      { at: 'p1', kind: 'accept', ballot: 1, value: 'x', slot: 0 },
+      decided(0, 'x'),
+    ];
+    const result = check(
+      toTrace(createHeader({ profile }), profile === 'synod' ? withoutSlots(events) : events),
+    );
+    expect(result).toMatchObject({
+      verdict: 'unsafe',
+      first: { rule: 'decision-has-quorum' },
+      consequence: { consequence: { kind: 'disagreement' } },
+    });
+  });
 });
 
-describe('slots that are passed over', () => {
-  const header = headerOf({ noop: null, complete: ['applied', 'snapshot', 'restart'] });
+describe('slots that a node skips when applying', () => {
+  const header = createHeader({ noop: null, complete: ['applied', 'snapshot', 'restart'] });
 
-  it('may hold what does nothing, if votes are not logged', () => {
-    expect(check(traceOf(header, [applied(0, 'x'), applied(2, 'z')])).findings).toEqual([]);
+  it('allows a skipped slot to hold a no-op if votes are not logged', () => {
+    expect(check(toTrace(header, [applied(0, 'x'), applied(2, 'z')])).findings).toEqual([]);
   });
 
-  it('are missing if something else was decided there', () => {
+  it('reports a skipped slot in which another value was decided', () => {
     const events = [applied(0, 'x'), decided(1, 'y'), applied(2, 'z')];
-    expect(check(traceOf(header, events))).toMatchObject({
+    expect(check(toTrace(header, events))).toMatchObject({
       verdict: 'unsafe',
       first: { rule: 'applied-in-order', line: 4 },
     });
   });
 
-  it.runIf(process.env.PAXCHECK_SLOW)('may be as many as there are', () => {
-    const last = 100_002;
-    const whole = headerOf({ noop: null, complete: [...KINDS, 'applied', 'snapshot', 'restart'] });
-    const accepts = Array.from({ length: last }, (_, slot) => ({
+  it.runIf(process.env.PAXCHECK_SLOW)('allows any number of no-op slots to be skipped', () => {
+    const lastSlot = 100_002;
+    const completeHeader = createHeader({
+      noop: null,
+      complete: [...EVENT_KINDS, 'applied', 'snapshot', 'restart'],
+    });
+    const accepts = Array.from({ length: lastSlot }, (_, slot) => ({
       at: 'p1',
       kind: 'accept',
       ballot: 1,
@@ -165,45 +169,51 @@ describe('slots that are passed over', () => {
     const events = [
       ...phase1(1),
       ...accepts,
-      ...ACCEPTORS.map((at) => ({ at, kind: 'accepted', ballot: 1, upto: last })),
-      ...phase2(last, 1, 'z'),
+      ...ACCEPTORS.map((at) => ({ at, kind: 'accepted', ballot: 1, upto: lastSlot })),
+      ...phase2(lastSlot, 1, 'z'),
       applied(0, 'x'),
-      applied(last, 'z'),
+      applied(lastSlot, 'z'),
     ];
-    expect(check(traceOf(whole, events)).verdict).toBe('conforms');
+    expect(check(toTrace(completeHeader, events)).verdict).toBe('conforms');
   });
 });
 
-describe('a log that is another one when it is read again', () => {
+describe('a file that changes between the two passes', () => {
   async function* bytes(...lines: readonly object[]): AsyncGenerator<Uint8Array> {
     yield Buffer.from(lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
   }
 
-  it('is no pass, though nothing wrong is found in it any more', async () => {
-    const wrong = [headerOf(), ...phase1(1), ...phase2(0, 1, 'x'), ...phase2(0, 1, 'y')];
-    const reads: ReadTrace[] = [];
-    for await (const read of readEach(bytes(...wrong), 'log', keepChecked('log'))) reads.push(read);
-    const moved = async function* (): AsyncGenerator<Uint8Array> {
+  it('is inconclusive, although the second pass finds no violation', async () => {
+    const violatingLines = [
+      createHeader(),
+      ...phase1(1),
+      ...phase2(0, 1, 'x'),
+      ...phase2(0, 1, 'y'),
+    ];
+    const firstPasses: ReadTrace[] = [];
+    for await (const firstPass of readEach(bytes(...violatingLines), 'log', keepChecked('log')))
+      firstPasses.push(firstPass);
+    const shiftedFile = async function* (): AsyncGenerator<Uint8Array> {
       yield Buffer.from('\n');
-      yield* bytes(...wrong);
+      yield* bytes(...violatingLines);
     };
-    expect((await finishAll(reads, moved))[0]!.verdict).toBe('inconclusive');
+    expect((await finishAll(firstPasses, shiftedFile))[0]!.verdict).toBe('inconclusive');
   });
 });
 
-describe('votes for all that a ballot proposed up to some slot', () => {
-  /** Every second slot, as of a leader that shares them with another. */
+describe('cumulative votes (`upto`)', () => {
+  /** Returns a proposal and cumulative votes for each of the given slots. */
   const votes = (slots: readonly number[]): object[] =>
     slots.flatMap((slot) => [
       { at: 'p1', kind: 'accept', ballot: 1, value: `v${slot}`, slot },
       ...ACCEPTORS.map((at) => ({ at, kind: 'accepted', ballot: 1, upto: slot })),
     ]);
 
-  it('leave gaps, and take a time in proportion to the slots', { timeout: 5_000 }, () => {
+  it('handles gaps between slots in time linear in the number of slots', { timeout: 5_000 }, () => {
     const slots = Array.from({ length: 20_000 }, (_, index) => 2 * index);
     expect(
       check(
-        traceOf(headerOf(), [
+        toTrace(createHeader(), [
           ...phase1(1),
           ...votes(slots),
           ...slots.map((slot) => decided(slot, `v${slot}`)),
@@ -212,24 +222,24 @@ describe('votes for all that a ballot proposed up to some slot', () => {
     ).toBe('conforms');
   });
 
-  it('are of slots that were proposed in another order, too', () => {
+  it('covers slots that were proposed out of order', () => {
     const events = [
       ...phase1(1),
       ...votes([8, 2, 4]),
       ...ACCEPTORS.map((at) => ({ at, kind: 'accepted', ballot: 1, upto: 9 })),
       ...[2, 4, 8].map((slot) => decided(slot, `v${slot}`)),
     ];
-    expect(check(traceOf(headerOf(), events)).verdict).toBe('conforms');
+    expect(check(toTrace(createHeader(), events)).verdict).toBe('conforms');
   });
 
-  it('are none for what is proposed afterwards', () => {
+  it('does not cover a slot that is proposed after the vote', () => {
     const events = [
       ...phase1(1),
       ...votes([8]),
       { at: 'p1', kind: 'accept', ballot: 1, value: 'v2', slot: 2 },
       decided(2, 'v2'),
     ];
-    expect(check(traceOf(headerOf(), events))).toMatchObject({
+    expect(check(toTrace(createHeader(), events))).toMatchObject({
       verdict: 'unsafe',
       first: { rule: 'decision-has-quorum', slot: 2 },
     });

@@ -10,7 +10,7 @@ import { keepChecked } from './read.js';
 import { finishAll } from './testing/harness.js';
 import type { CheckResult } from './types/result.js';
 
-const KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
+const EVENT_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
 
 const phase1: TraceEvent[] = [
   { at: 'p1', kind: 'prepare', ballot: 1 },
@@ -30,52 +30,57 @@ const decided = (slot: number, value: string): TraceEvent => ({
   value,
 });
 
-const keepComplete = keepChecked('strict');
+const strictConsumer = keepChecked('strict');
 
-/** Of the logs that come before what is wrong with the file, if something is. */
-async function resultsOf(
+/** Returns the results of the traces that precede the file's first error, if it has one. */
+async function checkFile(
   text: string,
-  keep = keepChecked('log'),
-  chunk = 2 ** 16,
+  consumer = keepChecked('log'),
+  chunkBytes = 2 ** 16,
 ): Promise<CheckResult[]> {
   const bytes = Buffer.from(text);
-  const again = async function* (): AsyncGenerator<Uint8Array> {
-    for (let start = 0; start < bytes.length; start += chunk)
-      yield bytes.subarray(start, start + chunk);
+  const openFile = async function* (): AsyncGenerator<Uint8Array> {
+    for (let start = 0; start < bytes.length; start += chunkBytes)
+      yield bytes.subarray(start, start + chunkBytes);
   };
-  const reads: ReadTrace[] = [];
+  const firstPasses: ReadTrace[] = [];
   try {
-    for await (const read of readEach(again(), 'log', keep)) reads.push(read);
+    for await (const firstPass of readEach(openFile(), 'log', consumer))
+      firstPasses.push(firstPass);
   } catch {
-    // What is told of it elsewhere.
+    // Other tests cover how the error is reported.
   }
-  expect(reads.map(({ replay }) => replay !== undefined)).toContain(true);
-  return finishAll(reads, again);
+  expect(firstPasses.map(({ replay }) => replay !== undefined)).toContain(true);
+  return finishAll(firstPasses, openFile);
 }
 
-const textOf = (header: TraceHeader, events: readonly TraceEvent[]): string =>
+const serialize = (header: TraceHeader, events: readonly TraceEvent[]): string =>
   writeTrace({ ...header, events: events.length }, events);
 
-describe('a file that is read again', () => {
-  const header = logHeader('', KINDS);
-  const wrong = textOf(header, [...phase1, accept(0, 'x'), accept(0, 'y')]);
-  const whole = textOf(header, [...phase1, accept(0, 'x')]);
+describe('the second pass over a file', () => {
+  const header = logHeader('', EVENT_KINDS);
+  const violatingTrace = serialize(header, [...phase1, accept(0, 'x'), accept(0, 'y')]);
+  const reference = serialize(header, [...phase1, accept(0, 'x')]);
 
   it.each([
     ['a line that is no JSON', 'nonsense\n'],
     ['a header that is none', '{"format":"paxos-trace"}\n'],
     [
       'a log with a line that is none',
-      `${textOf(header, phase1).replace(/,"events":\d+/, '')}{"at":"nobody","kind":"crash"}\n`,
+      `${serialize(header, phase1).replace(/,"events":\d+/, '')}{"at":"nobody","kind":"crash"}\n`,
     ],
     ['a cut end', '{"format"'],
     [
       'fewer events than announced',
-      textOf({ ...header, events: 9 }, phase1).replace('"events":3', '"events":9'),
+      serialize({ ...header, events: 9 }, phase1).replace('"events":3', '"events":9'),
     ],
-  ])('is judged as far as it was understood, before %s', async (_name, rest) => {
-    for (const chunk of [2 ** 16, 100]) {
-      const results = await resultsOf(`${wrong}${whole}${wrong}${rest}`, keepChecked('log'), chunk);
+  ])('checks the traces that precede %s', async (_name, malformedTail) => {
+    for (const chunkBytes of [2 ** 16, 100]) {
+      const results = await checkFile(
+        `${violatingTrace}${reference}${violatingTrace}${malformedTail}`,
+        keepChecked('log'),
+        chunkBytes,
+      );
       expect(results.map(({ first }) => first?.rule).slice(0, 2)).toEqual([
         'one-value-per-ballot',
         undefined,
@@ -84,26 +89,26 @@ describe('a file that is read again', () => {
     }
   });
 
-  it('is read no further than to the last log that is looked into', async () => {
-    const reads: ReadTrace[] = [];
-    const text = Buffer.from(wrong);
-    for await (const read of readEach(
+  it('stops after the last trace that needs it', async () => {
+    const firstPasses: ReadTrace[] = [];
+    const text = Buffer.from(violatingTrace);
+    for await (const firstPass of readEach(
       (async function* () {
         yield text;
       })(),
       'log',
       keepChecked('log'),
     ))
-      reads.push(read);
-    const [result] = await finishAll(reads, async function* () {
+      firstPasses.push(firstPass);
+    const [result] = await finishAll(firstPasses, async function* () {
       yield text;
       expect.unreachable();
     });
     expect(result!.verdict).toBe('unsafe');
   });
 
-  it('is read as it was the first time, where more is taken for complete than it says', async () => {
-    // Nobody voted in slot 0, for it was proposed after the votes for all slots so far.
+  it('uses the same strict header as the first pass', async () => {
+    // Slot 0 has no votes, because it was proposed after the cumulative votes.
     const events: TraceEvent[] = [
       ...phase1,
       accept(1, 'z'),
@@ -111,19 +116,19 @@ describe('a file that is read again', () => {
       accept(0, 'x'),
       decided(0, 'x'),
     ];
-    const partial = logHeader('', ['prepare', 'promise']);
-    const [result] = await resultsOf(textOf(partial, events), keepComplete);
-    const whole = checkLog({
+    const partialHeader = logHeader('', ['prepare', 'promise']);
+    const [result] = await checkFile(serialize(partialHeader, events), strictConsumer);
+    const reference = checkLog({
       file: 'log',
-      header: asComplete(partial),
+      header: asComplete(partialHeader),
       headerLine: 1,
       warnings: [],
       events: events.map((event, at) => ({ event, line: at + 2 })),
     });
-    expect(whole).toMatchObject({
+    expect(reference).toMatchObject({
       verdict: 'unsafe',
       first: { rule: 'decision-has-quorum', slot: 0 },
     });
-    expect([result!.verdict, result!.findings]).toEqual([whole.verdict, whole.findings]);
+    expect([result!.verdict, result!.findings]).toEqual([reference.verdict, reference.findings]);
   });
 });

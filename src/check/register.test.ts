@@ -19,7 +19,7 @@ import { statementOf } from '../report/check/check.js';
 const noLostUpdate = propertyNamed('NoLostUpdate') as StateInvariant;
 const read = (text: string): Trace[] => tracesIn(new TextEncoder().encode(text));
 
-/** A random run, each step among those that change something. */
+/** Returns a run in which `choices` pick among the steps that change the state. */
 function randomRun(
   protocol: Synod,
   choices: readonly number[],
@@ -28,37 +28,37 @@ function randomRun(
   const transitions: Transition[] = [];
   for (const choice of choices) {
     const cluster = transitions.at(-1)?.next ?? start;
-    const possible = successors(protocol, cluster).filter(
+    const enabled = successors(protocol, cluster).filter(
       ({ next }) => JSON.stringify(next) !== JSON.stringify(cluster),
     );
-    if (possible.length === 0) break;
-    transitions.push(possible[choice % possible.length]!);
+    if (enabled.length === 0) break;
+    transitions.push(enabled[choice % enabled.length]!);
   }
   return { start, transitions };
 }
 
-const inParts = ([header, ...events]: [TraceHeader, ...TraceEvent[]]): Trace[] => {
+const toPerNodeTraces = ([header, ...events]: [TraceHeader, ...TraceEvent[]]): Trace[] => {
   const nodes = new Map<string, TraceEvent[]>();
   for (const event of events)
     nodes.set(event.at, [
       ...(nodes.get(event.at) ?? []),
       { ...event, i: nodes.get(event.at)?.length ?? 0 },
     ]);
-  return [...nodes.values()].flatMap((own) =>
-    read(writeTrace({ ...header, order: 'per-node', events: own.length }, own)),
+  return [...nodes.values()].flatMap((nodeEvents) =>
+    read(writeTrace({ ...header, order: 'per-node', events: nodeEvents.length }, nodeEvents)),
   );
 };
 
-const many = process.env.PAXCHECK_SLOW === undefined ? 1 : 10;
+const RUN_MULTIPLIER = process.env.PAXCHECK_SLOW === undefined ? 1 : 10;
 const choices = fc.array(fc.nat(1000), { minLength: 20, maxLength: 30 });
 
-describe('logs of registers: correct runs', () => {
+describe('register traces: correct runs', () => {
   it.each([
     ['register', 3],
     ['H11', 3],
     ['H1', 3],
   ] as const)(
-    '%s: none is called wrong, in one order or node by node (A=3 B=%i)',
+    'finds no safety violation in runs of %s, totally ordered or per node (A=3 B=%i)',
     (id, ballots) => {
       const protocol =
         id === 'register'
@@ -68,16 +68,16 @@ describe('logs of registers: correct runs', () => {
               3,
               ballots,
             );
-      let changed = 0;
+      let valueChanges = 0;
       fc.assert(
-        fc.property(choices, (some) => {
-          const trace = traceOfRun(protocol, randomRun(protocol, some));
-          const [whole] = read(writeTrace(trace[0], trace.slice(1) as TraceEvent[]));
+        fc.property(choices, (stepChoices) => {
+          const trace = traceOfRun(protocol, randomRun(protocol, stepChoices));
+          const [totalOrderTrace] = read(writeTrace(trace[0], trace.slice(1) as TraceEvent[]));
           const results = [
-            check(whole!),
-            ...(trace.length > 1 ? [checkParts(inParts(trace))] : []),
+            check(totalOrderTrace!),
+            ...(trace.length > 1 ? [checkParts(toPerNodeTraces(trace))] : []),
           ];
-          changed += results[0]!.exercised.agreement!;
+          valueChanges += results[0]!.exercised.agreement!;
           expect(
             results
               .map(({ first }) => first && [first.rule, first.severity])
@@ -90,17 +90,18 @@ describe('logs of registers: correct runs', () => {
               ...(id === 'register' ? [] : ['deviates']),
             ]).toContain(verdict);
         }),
-        { numRuns: 15 * many },
+        { numRuns: 15 * RUN_MULTIPLIER },
       );
-      expect(changed).toBeGreaterThan(0);
+      expect(valueChanges).toBeGreaterThan(0);
     },
   );
 });
 
-describe('logs of registers: lost updates', () => {
-  // Where more promised than a quorum, nobody knows by which of them the leader went: then it is not known whether the update is lost.
+describe('register traces: lost updates', () => {
+  // If more than a quorum promised, the trace does not show which promises the leader used, so a
+  // lost update may be inconclusive.
   it.each(['A2', 'A7', 'D3', 'C3'])(
-    '%s: what the model calls lost never passes, and most of it is unsafe (A=3 B=2)',
+    'never passes a run of %s in which the model loses an update, and reports most as unsafe (A=3 B=2)',
     (id) => {
       const protocol = registerWith(
         REGISTER_MUTANTS.find((mutant) => mutant.id === id)!,
@@ -109,15 +110,15 @@ describe('logs of registers: lost updates', () => {
       );
       const verdicts: string[] = [];
       fc.assert(
-        fc.property(choices, (some) => {
-          const run = randomRun(protocol, some);
-          const end = run.transitions.at(-1)!.next;
+        fc.property(choices, (stepChoices) => {
+          const run = randomRun(protocol, stepChoices);
+          const finalState = run.transitions.at(-1)!.next;
           const [header, ...events] = traceOfRun(protocol, run);
-          if (noLostUpdate.holds(protocol, end)) return;
+          if (noLostUpdate.holds(protocol, finalState)) return;
           verdicts.push(check(read(writeTrace(header, events))[0]!).verdict);
           expect(['unsafe', 'inconclusive']).toContain(verdicts.at(-1));
         }),
-        { numRuns: 30 * many },
+        { numRuns: 30 * RUN_MULTIPLIER },
       );
       expect(verdicts.filter((verdict) => verdict === 'unsafe').length).toBeGreaterThan(
         verdicts.length / 2,
@@ -138,18 +139,18 @@ const header = {
   durable: 'before-send',
   source: { implementation: 'by hand' },
 };
-const logOf = (...events: object[]): Trace =>
+const toTrace = (...events: object[]): Trace =>
   read([header, ...events].map((line) => JSON.stringify(line)).join('\n'))[0]!;
 const promises = (ballot: number, votes?: object[]): object[] =>
   ['a', 'b'].map((at) => ({ at, kind: 'promise', ballot, ...(votes && { votes }) }));
 const votes = (ballot: number, value?: unknown, nodes = ['a', 'b']): object[] =>
   nodes.map((at) => ({ at, kind: 'accepted', ballot, ...(value !== undefined && { value }) }));
 
-describe('logs of registers: by ballots alone, or with values', () => {
-  it('a value that changes twice conforms, whether values are logged or not', () => {
+describe('register traces: with and without values', () => {
+  it('accepts a value that changes twice, whether or not values are logged', () => {
     expect(
       check(
-        logOf(
+        toTrace(
           ...promises(1, []),
           ...votes(1, 'x'),
           ...promises(2, [{ ballot: 1, value: 'x' }]),
@@ -161,7 +162,7 @@ describe('logs of registers: by ballots alone, or with values', () => {
     ).toBe('conforms');
     expect(
       check(
-        logOf(
+        toTrace(
           ...promises(1),
           ...votes(1),
           ...promises(2),
@@ -173,8 +174,8 @@ describe('logs of registers: by ballots alone, or with values', () => {
     ).toBe('conforms');
   });
 
-  it('an older ballot that gets in after a newer one is unsafe, with the line [promise-kept]', () => {
-    const result = check(logOf(...promises(1), ...promises(2), ...votes(2), ...votes(1)));
+  it('reports a vote in an older ballot after a newer one as unsafe, with its line [promise-kept]', () => {
+    const result = check(toTrace(...promises(1), ...promises(2), ...votes(2), ...votes(1)));
     expect([result.verdict, result.first?.rule, result.first?.line, result.update]).toEqual([
       'unsafe',
       'promise-kept',
@@ -183,39 +184,48 @@ describe('logs of registers: by ballots alone, or with values', () => {
     ]);
   });
 
-  it('two values in one ballot are none that a register may have', () => {
+  it('reports two values in one ballot', () => {
     expect(
-      check(logOf(...promises(1, []), ...votes(1, 'x', ['a']), ...votes(1, 'y', ['b']))).first
+      check(toTrace(...promises(1, []), ...votes(1, 'x', ['a']), ...votes(1, 'y', ['b']))).first
         ?.rule,
     ).toBe('one-value-per-ballot');
   });
 });
 
-describe('logs of registers: what clients saw', () => {
+describe('register traces: client operations', () => {
   const write = { at: 'a', kind: 'propose', value: 7 };
-  const change = { at: 'a', kind: 'propose', does: 'compare-and-set', value: 6, expected: 7 };
+  const compareAndSet = {
+    at: 'a',
+    kind: 'propose',
+    does: 'compare-and-set',
+    value: 6,
+    expected: 7,
+  };
   const read = (value: unknown): object[] => [
     { at: 'b', kind: 'propose', does: 'read', value: null },
     { at: 'b', kind: 'returned', value },
   ];
-  const log = (found: unknown, complete = ['promise', 'accepted', 'propose']): Trace => {
-    const trace = logOf(
+  const traceWithRead = (
+    readValue: unknown,
+    complete = ['promise', 'accepted', 'propose'],
+  ): Trace => {
+    const trace = toTrace(
       write,
       ...promises(1),
       ...votes(1),
       { at: 'a', kind: 'returned' },
-      change,
+      compareAndSet,
       ...promises(2),
       ...votes(2),
       { at: 'a', kind: 'returned', applied: true },
-      ...read(found),
+      ...read(readValue),
     );
     return { ...trace, header: { ...trace.header, complete } };
   };
 
-  it('a read finds what was put there before it began, and its line is named if it does not [linearizable]', () => {
-    expect(check(log(6)).verdict).toBe('conforms');
-    const { verdict, first } = check(log(7));
+  it('reports a read that misses a write which finished before it began [linearizable]', () => {
+    expect(check(traceWithRead(6)).verdict).toBe('conforms');
+    const { verdict, first } = check(traceWithRead(7));
     expect([verdict, first?.rule, first?.line, first?.because]).toEqual([
       'unsafe',
       'linearizable',
@@ -224,26 +234,26 @@ describe('logs of registers: what clients saw', () => {
     ]);
   });
 
-  it('nothing is claimed where writes may be missing from the log', () => {
-    expect(check(log(7, ['promise', 'accepted'])).verdict).toBe('conforms');
+  it('skips the linearizability check if writes may be unlogged', () => {
+    expect(check(traceWithRead(7, ['promise', 'accepted'])).verdict).toBe('conforms');
   });
 });
 
-describe('registers that are logged as one decision', () => {
-  const asOne = ({ header: given, ...trace }: Trace): Trace => ({
+describe('a register declared as single-decree', () => {
+  const asSingleDecree = ({ header: registerHeader, ...trace }: Trace): Trace => ({
     ...trace,
-    header: { ...given, profile: 'synod' },
+    header: { ...registerHeader, profile: 'synod' },
   });
-  const round = (ballot: number, value: string, ...before: object[]): object[] => [
-    ...promises(ballot, before),
+  const round = (ballot: number, value: string, ...reportedVotes: object[]): object[] => [
+    ...promises(ballot, reportedVotes),
     { at: 'a', kind: 'accept', ballot, value },
     ...votes(ballot, value),
     { at: 'a', kind: 'decided', ballot, value },
   ];
 
-  it('are unsafe, with a hint at the profile, where a leader changed a value that it knew to be decided', () => {
+  it('is unsafe with a hint about the profile if a leader changes a value that it knew to be decided', () => {
     const result = checkAsLog(
-      asOne(logOf(...round(1, 'x'), ...round(2, 'y', { ballot: 1, value: 'x' }))),
+      asSingleDecree(toTrace(...round(1, 'x'), ...round(2, 'y', { ballot: 1, value: 'x' }))),
     );
     expect(result).toMatchObject({
       verdict: 'unsafe',
@@ -253,25 +263,25 @@ describe('registers that are logged as one decision', () => {
     expect(statementOf(result)).toContain('declare "profile": "register"');
   });
 
-  it('get no hint where nobody knew, or where a register would be wrong as well', () => {
-    const unknowing = [
+  it('gets no hint if no node knew the decision, or if the trace is invalid as a register too', () => {
+    const withoutDecisions = [
       ...promises(1, []),
       ...votes(1, 'x'),
       ...promises(2, [{ ballot: 1, value: 'x' }]),
       ...votes(2, 'y'),
     ];
-    const losing = [...round(1, 'x'), ...round(2, 'y')];
-    for (const events of [unknowing, losing]) {
-      const { verdict, changes } = checkAsLog(asOne(logOf(...events)));
+    const withLostUpdate = [...round(1, 'x'), ...round(2, 'y')];
+    for (const events of [withoutDecisions, withLostUpdate]) {
+      const { verdict, changes } = checkAsLog(asSingleDecree(toTrace(...events)));
       expect([verdict, changes]).toEqual(['unsafe', undefined]);
     }
   });
 });
 
-it('a wrong register shrinks to what loses the update, a right one to nothing', () => {
-  const [right, wrong] = [
-    logOf(...promises(1), ...votes(1), ...promises(2), ...votes(2)),
-    logOf(...promises(1), ...promises(2), ...votes(2), ...votes(1)),
+it('minimizes a violating register trace to the lost update, and returns null for a correct one', () => {
+  const [correctTrace, violatingTrace] = [
+    toTrace(...promises(1), ...votes(1), ...promises(2), ...votes(2)),
+    toTrace(...promises(1), ...promises(2), ...votes(2), ...votes(1)),
   ];
-  expect([shrink(right), shrink(wrong)?.events.length]).toEqual([null, 2]);
+  expect([shrink(correctTrace), shrink(violatingTrace)?.events.length]).toEqual([null, 2]);
 });

@@ -10,8 +10,8 @@ import { check } from './testing/harness.js';
 import { inOneOrder } from './run-in-order.js';
 import { shrink } from './shrink.js';
 
-/** Each node in a file of its own, with a count that closes its ends. */
-function split(header: TraceHeader, events: readonly TraceEvent[]): [Trace, ...Trace[]] {
+/** Splits events into one trace per node, each with an event count so that it has no open ends. */
+function splitByNode(header: TraceHeader, events: readonly TraceEvent[]): [Trace, ...Trace[]] {
   const { events: _, ...rest } = header;
   const nodes = [...new Set(events.map(({ at }) => at))];
   return nodes.map((node): Trace => ({
@@ -25,17 +25,20 @@ function split(header: TraceHeader, events: readonly TraceEvent[]): [Trace, ...T
   })) as [Trace, ...Trace[]];
 }
 
-/** Quorums are wrong in the header, not in a line. */
-const logs = storedCorpus().filter(
+/**
+ * The Multi-Paxos corpus without `quorums-intersect`, which the header violates rather than an
+ * event.
+ */
+const multiPaxosTraces = storedCorpus().filter(
   ([{ rule }, { header }]) =>
     header.profile === 'multi' && header.order === 'total' && rule !== 'quorums-intersect',
 );
 
-describe('logs of many decisions, node by node, in one order', () => {
-  it.each(logs.map(([stored, trace]) => [stored.file, stored.rule, trace] as const))(
-    '%s: the same rule is broken, and shrinks to few lines in which it is',
+describe('merging per-node Multi-Paxos traces into a total order', () => {
+  it.each(multiPaxosTraces.map(([stored, trace]) => [stored.file, stored.rule, trace] as const))(
+    'keeps the violated rule of %s, also after minimization',
     async (_file, rule, { header, events }) => {
-      const parts = split(
+      const parts = splitByNode(
         header,
         events.map(({ event }) => event),
       );
@@ -44,50 +47,58 @@ describe('logs of many decisions, node by node, in one order', () => {
         expect(
           parts
             .find(({ file }) => file === placeIn(trace, line).file)!
-            .events.find((each) => each.line === placeIn(trace, line).line)!.event,
+            .events.find((traced) => traced.line === placeIn(trace, line).line)!.event,
         ).toEqual(event);
-      const small = shrink(trace);
-      // Of a trace that only deviates the manifest names no rule.
-      if (rule !== undefined) expect(small?.finding.rule).toBe(rule);
-      if (small === null) {
+      const minimized = shrink(trace);
+      // The manifest names no rule for a trace that only deviates.
+      if (rule !== undefined) expect(minimized?.finding.rule).toBe(rule);
+      if (minimized === null) {
         expect(isExplained).toBe(true);
         return;
       }
-      expect(small.events.length).toBeLessThan(events.length);
-      const again = shrink(traceIn(writeTrace(small.header, small.events)))!;
-      expect([again.finding.rule, again.events]).toEqual([small.finding.rule, small.events]);
+      expect(minimized.events.length).toBeLessThan(events.length);
+      const minimizedAgain = shrink(traceIn(writeTrace(minimized.header, minimized.events)))!;
+      expect([minimizedAgain.finding.rule, minimizedAgain.events]).toEqual([
+        minimized.finding.rule,
+        minimized.events,
+      ]);
     },
   );
 
-  it('of clusters with bugs: what is left is read again with the same rule broken in its last line (10 bugs, a run each, and four with the slow tests)', async () => {
-    let wrong = 0;
+  it('minimizes buggy runs to a readable trace that violates the same rule in its last line (10 bugs)', async () => {
+    let violatingRuns = 0;
     for (const [index, bug] of (process.env.PAXCHECK_SLOW
       ? [...LOG_BUGS, ...LOG_BUGS, ...LOG_BUGS, ...LOG_BUGS]
       : LOG_BUGS
     ).entries()) {
-      const next = randomNumbers(index + 77, 1);
-      const run = logRun({ steps: 200, slots: 4, bug, random: () => next() / 2 ** 32 });
-      const { trace } = await inOneOrder(split(logHeader('a run'), run));
-      const small = shrink(trace);
-      if (small === null) continue;
-      wrong++;
-      const read = traceIn(writeTrace(small.header, small.events));
-      const again = shrink(read)!;
-      expect([bug, again.finding.rule, again.finding.line, again.events.length]).toEqual([
+      const nextRandom = randomNumbers(index + 77, 1);
+      const run = logRun({ steps: 200, slots: 4, bug, random: () => nextRandom() / 2 ** 32 });
+      const { trace } = await inOneOrder(splitByNode(logHeader('a run'), run));
+      const minimized = shrink(trace);
+      if (minimized === null) continue;
+      violatingRuns++;
+      const reparsed = traceIn(writeTrace(minimized.header, minimized.events));
+      const minimizedAgain = shrink(reparsed)!;
+      expect([
         bug,
-        small.finding.rule,
-        small.events.length + 1,
-        small.events.length,
+        minimizedAgain.finding.rule,
+        minimizedAgain.finding.line,
+        minimizedAgain.events.length,
+      ]).toEqual([
+        bug,
+        minimized.finding.rule,
+        minimized.events.length + 1,
+        minimized.events.length,
       ]);
       expect(
-        check(read, { explorations: { left: 0 } }).findings.map((finding) => finding.rule),
-      ).toContain(small.finding.rule);
+        check(reparsed, { explorations: { left: 0 } }).findings.map((finding) => finding.rule),
+      ).toContain(minimized.finding.rule);
     }
-    expect(wrong).toBeGreaterThan(process.env.PAXCHECK_SLOW ? 8 : 2);
+    expect(violatingRuns).toBeGreaterThan(process.env.PAXCHECK_SLOW ? 8 : 2);
   });
 
-  it('stay as they are if they have one', async () => {
-    const [, trace] = logs[0]!;
+  it('returns a totally ordered trace unchanged', async () => {
+    const [, trace] = multiPaxosTraces[0]!;
     expect(await inOneOrder([trace])).toEqual({ trace, isExplained: true });
   });
 });

@@ -15,12 +15,15 @@ const SEED = Number(process.env.PAXCHECK_SEED ?? 1) || 1;
 type Profile = 'synod' | 'multi';
 type Order = 'total' | 'per-node';
 
-/** The verdict of these events in either profile and order. */
-async function judged(header: TraceHeader, events: readonly TraceEvent[]): Promise<CheckResult> {
-  const next = new Map<string, number>();
+/** Checks the events with the entry point for the header's profile and order. */
+async function checkEvents(
+  header: TraceHeader,
+  events: readonly TraceEvent[],
+): Promise<CheckResult> {
+  const nextIndexByNode = new Map<string, number>();
   const indexed = events.map((event): TraceEvent => {
-    const i = next.get(event.at) ?? 0;
-    next.set(event.at, i + 1);
+    const i = nextIndexByNode.get(event.at) ?? 0;
+    nextIndexByNode.set(event.at, i + 1);
     return header.order === 'total' ? event : { ...event, i };
   });
   const trace = {
@@ -35,30 +38,30 @@ async function judged(header: TraceHeader, events: readonly TraceEvent[]): Promi
     : check(trace);
 }
 
-const OF_LOGS = ['applied', 'trim', 'snapshot'];
+const MULTI_ONLY_KINDS = ['applied', 'trim', 'snapshot'];
 
-/** The same about its first slot alone. */
-const alone = (events: readonly TraceEvent[]): TraceEvent[] =>
+/** Projects the events onto slot 0, as a single-decree trace. */
+const projectOntoFirstSlot = (events: readonly TraceEvent[]): TraceEvent[] =>
   events
-    .flatMap((event) => (OF_LOGS.includes(event.kind) ? [] : (eventIn(event, 0) ?? [])))
+    .flatMap((event) => (MULTI_ONLY_KINDS.includes(event.kind) ? [] : (eventIn(event, 0) ?? [])))
     .filter((event) => !('floor' in event));
 
-/** Leaves out some values, and what some promises reported. */
-function blanked(event: TraceEvent, isLeftOut: () => boolean): TraceEvent {
+/** Randomly omits an event's values and a promise's reported votes. */
+function omitFields(event: TraceEvent, shouldOmit: () => boolean): TraceEvent {
   const { value, votes, ...rest } = event as TraceEvent & {
     value?: unknown;
     votes?: readonly { value?: unknown }[];
   };
   const hasValue =
-    value !== undefined && !(['accept', 'accepted'].includes(event.kind) && isLeftOut());
-  const reported = votes?.map(({ value: voted, ...vote }) =>
-    isLeftOut() ? vote : { ...vote, value: voted },
+    value !== undefined && !(['accept', 'accepted'].includes(event.kind) && shouldOmit());
+  const reported = votes?.map(({ value: votedValue, ...vote }) =>
+    shouldOmit() ? vote : { ...vote, value: votedValue },
   );
   return {
     ...rest,
     ...(hasValue && { value }),
     ...(reported !== undefined &&
-      !(event.kind === 'promise' && isLeftOut()) && { votes: reported }),
+      !(event.kind === 'promise' && shouldOmit()) && { votes: reported }),
   } as TraceEvent;
 }
 
@@ -67,14 +70,14 @@ describe.each<readonly [Profile, Order]>([
   ['synod', 'per-node'],
   ['multi', 'total'],
   ['multi', 'per-node'],
-])('a log that tells some things only in part: %s, %s', (profile, order) => {
-  test('is never worse than the whole one, and conforms only if it does not claim what is wrong in that', async () => {
+])('a trace with omitted fields: %s, %s', (profile, order) => {
+  test('never gets a worse verdict than the full trace, and passes an unsafe one only with the rule untested', async () => {
     for (let run = 0; run < RUNS / 4; run++) {
-      const numbers = randomNumbers(SEED, run);
-      const random = (): number => numbers() / 2 ** 32;
+      const nextRandom = randomNumbers(SEED, run);
+      const random = (): number => nextRandom() / 2 ** 32;
       const bug = random() < 0.3 ? undefined : LOG_BUGS[Math.floor(random() * LOG_BUGS.length)]!;
       const complete = logHeader('').complete.filter(
-        (kind) => random() < 0.9 && !(profile === 'synod' && OF_LOGS.includes(kind)),
+        (kind) => random() < 0.9 && !(profile === 'synod' && MULTI_ONLY_KINDS.includes(kind)),
       );
       const events = logRun({
         steps: 60,
@@ -83,20 +86,22 @@ describe.each<readonly [Profile, Order]>([
         ...(bug !== undefined && { bug }),
       }).filter(({ kind }) => complete.includes(kind) || kind === 'trim');
       const header: TraceHeader = { ...logHeader('a run', complete), profile, order };
-      const whole = profile === 'synod' ? alone(events) : events;
-      const share = random();
-      const [full, partly] = [
-        await judged(header, whole),
-        await judged(
+      const fullEvents = profile === 'synod' ? projectOntoFirstSlot(events) : events;
+      const omissionRate = random();
+      const [fullResult, partialResult] = [
+        await checkEvents(header, fullEvents),
+        await checkEvents(
           header,
-          whole.map((event) => blanked(event, () => random() < share)),
+          fullEvents.map((event) => omitFields(event, () => random() < omissionRate)),
         ),
       ];
-      const where = `run ${run} of seed ${SEED}: ${full.verdict}, ${full.first?.rule}; in part ${partly.verdict}, ${partly.first?.rule}`;
-      if (full.verdict !== 'unsafe') expect(partly.verdict, where).not.toBe('unsafe');
-      if (full.verdict === 'conforms') expect(partly.verdict, where).not.toBe('deviates');
-      if (full.verdict === 'unsafe' && partly.verdict === 'conforms')
-        expect(partly.notTested, where).toContain(full.first!.rule);
+      const description = `run ${run} of seed ${SEED}: ${fullResult.verdict}, ${fullResult.first?.rule}; in part ${partialResult.verdict}, ${partialResult.first?.rule}`;
+      if (fullResult.verdict !== 'unsafe')
+        expect(partialResult.verdict, description).not.toBe('unsafe');
+      if (fullResult.verdict === 'conforms')
+        expect(partialResult.verdict, description).not.toBe('deviates');
+      if (fullResult.verdict === 'unsafe' && partialResult.verdict === 'conforms')
+        expect(partialResult.notTested, description).toContain(fullResult.first!.rule);
     }
   });
 
@@ -131,7 +136,7 @@ describe.each<readonly [Profile, Order]>([
   const reported = { votes: [{ ballot: 1, ...slot }] };
 
   test('is inconclusive without values if a chosen slot is proposed again', async () => {
-    const result = await judged(header, run(reported, [{}, {}]));
+    const result = await checkEvents(header, run(reported, [{}, {}]));
     expect(result).toMatchObject({
       verdict: 'inconclusive',
       untold: { supposes: true },
@@ -141,31 +146,39 @@ describe.each<readonly [Profile, Order]>([
       expect.arrayContaining(['agreement', 'accept-takes-highest-vote', 'vote-has-proposal']),
     );
     expect(describeCheck(result).join('\n')).toContain('do not show whether the values are equal');
-    expect((await judged(header, run(reported, [{}, {}]).slice(0, 9))).verdict).toBe('conforms');
+    expect((await checkEvents(header, run(reported, [{}, {}]).slice(0, 9))).verdict).toBe(
+      'conforms',
+    );
   });
 
-  test('is unsafe if a promise leaves a vote out, whatever that was for', async () => {
-    expect(await judged(header, run({ votes: [] }, [{}, {}]))).toMatchObject({
+  test('is unsafe if a promise omits a vote, even without values', async () => {
+    expect(await checkEvents(header, run({ votes: [] }, [{}, {}]))).toMatchObject({
       verdict: 'unsafe',
       first: { at: 'b' },
     });
   });
 
-  test('has votes for what their ballots proposed, and promises that reported them', async () => {
+  test("infers a vote's value from its ballot's proposal, and a promise's report from earlier votes", async () => {
     for (const votes of [reported, {}]) {
-      expect(await judged(header, run(votes, [{ value: 'x' }, { value: 'x' }]))).toMatchObject({
-        verdict: 'conforms',
-        untold: { supposes: false },
-      });
-      expect(await judged(header, run(votes, [{ value: 'x' }, { value: 'y' }]))).toMatchObject({
-        verdict: 'unsafe',
-        first: { rule: 'accept-takes-highest-vote' },
-      });
-      expect((await judged(header, run(votes, [{}, { value: 'y' }]))).verdict).toBe('inconclusive');
+      expect(await checkEvents(header, run(votes, [{ value: 'x' }, { value: 'x' }]))).toMatchObject(
+        {
+          verdict: 'conforms',
+          untold: { supposes: false },
+        },
+      );
+      expect(await checkEvents(header, run(votes, [{ value: 'x' }, { value: 'y' }]))).toMatchObject(
+        {
+          verdict: 'unsafe',
+          first: { rule: 'accept-takes-highest-vote' },
+        },
+      );
+      expect((await checkEvents(header, run(votes, [{}, { value: 'y' }]))).verdict).toBe(
+        'inconclusive',
+      );
     }
   });
 
-  test('is put in an order with its lines as they are', async () => {
+  test('is merged into a total order with its events unchanged', async () => {
     const counts = new Map<string, number>();
     const events = run({}, [{ value: 'x' }, {}]).map((event, at) => {
       const i = counts.get(event.at) ?? 0;
@@ -181,17 +194,20 @@ describe.each<readonly [Profile, Order]>([
     );
   });
 
-  test('has promises that may have reported votes which are not in the log', async () => {
-    const hidden = run({}, [{ value: 'x' }, { value: 'x' }]).filter(
+  test('allows promises to have reported unlogged votes', async () => {
+    const eventsWithoutVotes = run({}, [{ value: 'x' }, { value: 'x' }]).filter(
       ({ kind }) => kind !== 'accepted',
     );
-    const result = await judged({ ...header, complete: ['prepare', 'promise', 'accept'] }, hidden);
+    const result = await checkEvents(
+      { ...header, complete: ['prepare', 'promise', 'accept'] },
+      eventsWithoutVotes,
+    );
     expect(result.verdict).not.toBe('unsafe');
     expect(result.notTested).toContain('promise-reports-highest-vote');
   });
 });
 
-describe('what came back in one slot', () => {
+describe('a restart that reports one slot', () => {
   const header: TraceHeader = {
     format: 'paxos-trace',
     version: '1.1',
@@ -207,16 +223,18 @@ describe('what came back in one slot', () => {
   const votes: TraceEvent[] = [7, 8].flatMap((slot) =>
     ['a', 'b'].map((at): TraceEvent => ({ at, kind: 'accepted', slot, ballot: 1, value: 'x' })),
   );
-  const after = (restart: object): Promise<CheckResult> =>
-    judged(header, [...votes, { at: 'a', kind: 'restart', ...restart }]);
+  const checkWithRestart = (restart: object): Promise<CheckResult> =>
+    checkEvents(header, [...votes, { at: 'a', kind: 'restart', ...restart }]);
 
-  test('says nothing of others', async () => {
-    expect((await after({ slot: 9, votes: [] })).findings).toEqual([]);
-    expect((await after({ slot: 7, votes: [{ ballot: 1, value: 'x' }] })).findings).toEqual([]);
+  test('claims nothing about other slots', async () => {
+    expect((await checkWithRestart({ slot: 9, votes: [] })).findings).toEqual([]);
+    expect(
+      (await checkWithRestart({ slot: 7, votes: [{ ballot: 1, value: 'x' }] })).findings,
+    ).toEqual([]);
   });
 
-  test('must be what was there', async () => {
-    expect(await after({ slot: 7, votes: [] })).toMatchObject({
+  test('must report the vote that the node cast in that slot', async () => {
+    expect(await checkWithRestart({ slot: 7, votes: [] })).toMatchObject({
       verdict: 'unsafe',
       first: { rule: 'restart-remembers', slot: 7 },
     });

@@ -1,12 +1,15 @@
-/** Where a completion may add events to a log. Written from the specification, not from the checker. */
+/**
+ * Says where the oracle may add unlogged events to a log. It follows the specification and shares
+ * no code with the checker.
+ */
 import type { Kind, Log, LogEvent, NodeId } from './log.js';
 import { NODES, positionOf } from './log.js';
 
-/** How many events of each sequence have happened. */
+/** The number of events consumed from each sequence. */
 export type Progress = readonly number[];
 
 export class BlindSpots {
-  /** The sequences whose order is known: the whole log, or each node's events. */
+  /** The event sequences whose order is known: the full log, or each node's events. */
   readonly sequences: readonly (readonly LogEvent[])[];
   private readonly loggedNodes: ReadonlySet<NodeId>;
   private readonly loggedKinds: ReadonlySet<string>;
@@ -23,7 +26,7 @@ export class BlindSpots {
     this.hasOpenStart = this.sequences.map((sequence) => this.startsLate(sequence));
   }
 
-  /** Whether the node may have taken a step of this kind now, without logging it. */
+  /** Returns true if the node may take a step of this kind at this point without logging it. */
   canHide(node: NodeId, kind: Kind, progress: Progress): boolean {
     if (this.hidesEverywhere(kind)) return true;
     const { hasEventCount, order } = this.log;
@@ -40,7 +43,7 @@ export class BlindSpots {
     return this.log.isLossy || !this.loggedKinds.has(kind);
   }
 
-  /** Whether the node's next event shows that a crash may interrupt it now. */
+  /** Returns true if the node's next event shows that a crash may interrupt it at this point. */
   isAboutToCrash(node: NodeId, progress: Progress): boolean {
     const index = this.sequenceOf(node);
     const next = this.sequences[index]!.find(

@@ -1,7 +1,8 @@
 /**
- * The slow twin of the checker: is there any run of Paxos that could have left this log? It tries all orders that the log
- * leaves open and all steps that it may have left out, and asks the rules of spec/synod.md as they are written there, over
- * plain sets. It shares nothing with the checker. For logs of a few lines, with integers for ballots.
+ * The reference implementation of the checker: decides by brute force whether some run of Paxos
+ * could have produced a trace. It tries every order that the trace leaves open and every step that
+ * it may omit, and applies the rules of spec/synod.md literally, over plain sets. It shares no code
+ * with the checker, and handles only short traces with integer ballots.
  */
 import type { Trace } from '../../trace/trace.js';
 import type {
@@ -13,90 +14,98 @@ import type {
   TraceEvent,
 } from '../../trace/wire/wire.js';
 
-/** By ballot: the value. Not more than one for each ballot, as S6 and S11 have it. */
+/** Maps a ballot to its value. Rules S6 and S11 allow at most one per ballot. */
 type Votes = Readonly<Record<number, string>>;
 type Report = readonly [ballot: number, value: string] | null;
 
 interface Acceptor {
   readonly votes: Votes;
-  /** Those of them that are in the log by now: in a line of their own, or reported. */
+  /** The votes that the trace has shown so far, as events or in reports. */
   readonly said: Votes;
-  /** Those that it may speak of: no others are cast and not announced but at a crash, if all announcements are in the log. */
+  /**
+   * The votes that the acceptor may mention. If all votes are logged, only a crash can leave a vote
+   * unannounced.
+   */
   readonly open: Votes;
-  /** The highest ballot of its promises, in the log or not. */
+  /** The highest promised ballot, logged or not. */
   readonly promised: number;
-  /** Its promises that are in the log. One that is not can be given again for every use, so none is kept. */
+  /** The logged promises. An unlogged promise can be repeated for each use, so it is not stored. */
   readonly promises: readonly { readonly ballot: number; readonly report: Report }[];
   readonly isDown: boolean;
 }
 
-interface World {
-  /** Of each list of events how many have happened. */
+interface SearchState {
+  /** The number of events consumed from each sequence. */
   readonly next: readonly number[];
   readonly accepts: Votes;
   readonly acceptors: readonly Acceptor[];
 }
 
-/** What stays the same for all runs that are tried. */
-interface Log {
+/** The inputs that are constant during one search. */
+interface SearchInput {
   readonly lists: readonly (readonly TraceEvent[])[];
   readonly ids: readonly string[];
   readonly quorums: { readonly phase1: readonly number[][]; readonly phase2: readonly number[][] };
   readonly hides: (kind: string) => boolean;
   /** All ballots that a run may use. */
   readonly ballots: readonly number[];
-  /** What may have been proposed in this ballot: if the log names a value there, that one. */
+  /**
+   * Returns the values that may have been proposed in a ballot. If the trace names one, that is the
+   * only one.
+   */
   readonly valuesIn: (ballot: number) => readonly string[];
   readonly decided: readonly string[];
 }
 
-const text = (value: unknown): string => JSON.stringify(value);
-const rank = (ballot: unknown): number => Number(ballot);
+const toJson = (value: unknown): string => JSON.stringify(value);
+const toNumber = (ballot: unknown): number => Number(ballot);
 const unique = <T>(items: readonly T[]): T[] => [...new Set(items)];
 
-/** Steps that are looked at in a search, then the answer is not known: a second or so. */
+/** The number of steps after which a search gives up, which takes about a second. */
 const MAX_STEPS = 60_000;
 
 /**
- * Whether some run that keeps all rules of safety could have left this log; undefined where that takes too long to find out.
- * `unseen`: how many ballots that the log does not mention a run may have used: one, or all that there is room for, where one is known not to help.
+ * Returns whether some run that satisfies all safety rules could have produced this trace, or
+ * undefined if the search exceeds `maxSteps`. `extraBallots` says how many ballots that the trace
+ * does not mention a run may use: one, or, once that is known not to suffice, all that fit.
  */
 export function hasExplanation(
   trace: Trace,
-  unseen: 'one' | 'all' = 'one',
+  extraBallots: 'one' | 'all' = 'one',
   maxSteps = MAX_STEPS,
 ): boolean | undefined {
   const events = trace.events.map(({ event }) => event);
   if (!oneLeaderPerBallot(events) || decidedIn(events).length > 1) return false;
-  const named = events.flatMap(valuesNamed);
+  const namedValues = events.flatMap(votesNamedBy);
   if (
-    named.some((one) =>
-      named.some((other) => one.ballot === other.ballot && one.value !== other.value),
-    )
+    namedValues.some((x) => namedValues.some((y) => x.ballot === y.ballot && x.value !== y.value))
   )
     return false;
-  let isKnown = true;
-  for (const ballots of universes(trace, unseen)) {
-    const answer = search(logOf(trace, ballots), maxSteps);
+  let isExhaustive = true;
+  for (const ballots of candidateBallotSets(trace, extraBallots)) {
+    const answer = search(buildSearchInput(trace, ballots), maxSteps);
     if (answer === true) return true;
-    if (answer === undefined) isKnown = false;
+    if (answer === undefined) isExhaustive = false;
   }
-  return isKnown ? false : undefined;
+  return isExhaustive ? false : undefined;
 }
 
-/** S10. Leaders do not restart in these logs. */
+/** Checks rule S10. Leaders do not restart in these traces. */
 const oneLeaderPerBallot = (events: readonly TraceEvent[]): boolean => {
   const messages = events.filter((event) => event.kind === 'prepare' || event.kind === 'accept');
-  return messages.every((one) =>
-    messages.every((other) => rank(one.ballot) !== rank(other.ballot) || one.at === other.at),
+  return messages.every((x) =>
+    messages.every((y) => toNumber(x.ballot) !== toNumber(y.ballot) || x.at === y.at),
   );
 };
 
 const decidedIn = (events: readonly TraceEvent[]): string[] =>
-  unique(events.filter((event) => event.kind === 'decided').map(({ value }) => text(value)));
+  unique(events.filter((event) => event.kind === 'decided').map(({ value }) => toJson(value)));
 
-/** Each ballot with a value that the event names was proposed if the event keeps the rules. */
-function valuesNamed(event: TraceEvent): { readonly ballot: number; readonly value: string }[] {
+/**
+ * Returns the ballot and value pairs that an event names. Each must have been proposed if the event
+ * is valid.
+ */
+function votesNamedBy(event: TraceEvent): { readonly ballot: number; readonly value: string }[] {
   const {
     ballot,
     value,
@@ -105,7 +114,7 @@ function valuesNamed(event: TraceEvent): { readonly ballot: number; readonly val
   return [
     ...(ballot === undefined || value === undefined ? [] : [{ ballot, value }]),
     ...votes,
-  ].map((vote) => ({ ballot: rank(vote.ballot), value: text(vote.value) }));
+  ].map((vote) => ({ ballot: toNumber(vote.ballot), value: toJson(vote.value) }));
 }
 
 function ballotsIn(event: TraceEvent): number[] {
@@ -114,73 +123,81 @@ function ballotsIn(event: TraceEvent): number[] {
     promised = [],
     votes = [],
   } = event as { ballot?: number; promised?: number | []; votes?: readonly ReportedVote[] };
-  return [ballot ?? [], promised, votes.map((vote) => vote.ballot)].flat(2).map(rank);
+  return [ballot ?? [], promised, votes.map((vote) => vote.ballot)].flat(2).map(toNumber);
 }
 
-/** The ballots of the log; where it may leave out a whole ballot, also with one that is not in it, below, between or above, or with all of these. */
-function* universes({ header, events }: Trace, unseen: 'one' | 'all'): Generator<number[]> {
-  const known = unique(events.flatMap(({ event }) => ballotsIn(event))).sort(
-    (one, other) => one - other,
+/**
+ * Yields the ballot sets to search: the trace's own and, if a ballot may be entirely unlogged,
+ * these plus one or all unmentioned ballots.
+ */
+function* candidateBallotSets(
+  { header, events }: Trace,
+  extraBallots: 'one' | 'all',
+): Generator<number[]> {
+  const traceBallots = unique(events.flatMap(({ event }) => ballotsIn(event))).sort(
+    (x, y) => x - y,
   );
-  if (unseen === 'one') yield known.length === 0 ? [1] : known;
+  if (extraBallots === 'one') yield traceBallots.length === 0 ? [1] : traceBallots;
   const isVoteLeftOut =
     !header.complete.includes('accepted') ||
     events.some(({ event: { kind } }) => kind === 'crash' || kind === 'restart');
-  if (known.length === 0 || header.complete.includes('accept') || !isVoteLeftOut) return;
-  const [lowest, highest] = [known[0]!, known.at(-1)!];
-  const more = Array.from(
+  if (traceBallots.length === 0 || header.complete.includes('accept') || !isVoteLeftOut) return;
+  const [lowest, highest] = [traceBallots[0]!, traceBallots.at(-1)!];
+  const unmentioned = Array.from(
     { length: highest - lowest + 3 },
     (_, index) => lowest - 1 + index,
-  ).filter((ballot) => ballot >= 0 && !known.includes(ballot));
-  if (unseen === 'all') yield [...known, ...more];
-  else for (const ballot of more) yield [...known, ballot];
+  ).filter((ballot) => ballot >= 0 && !traceBallots.includes(ballot));
+  if (extraBallots === 'all') yield [...traceBallots, ...unmentioned];
+  else for (const ballot of unmentioned) yield [...traceBallots, ballot];
 }
 
-function logOf({ header, events }: Trace, ballots: readonly number[]): Log {
-  // Rules of safety do not ask for prepare messages, and to refuse or to propose changes nothing.
-  const all = events
+function buildSearchInput({ header, events }: Trace, ballots: readonly number[]): SearchInput {
+  // Safety rules do not depend on prepares, and nacks and client proposals change no state.
+  const relevantEvents = events
     .map(({ event }) => event)
     .filter(({ kind }) => !['prepare', 'nack', 'propose'].includes(kind));
   const ids = header.nodes.filter(({ roles }) => roles.includes('acceptor')).map(({ id }) => id);
-  const needed =
+  const quorumSizes =
     header.quorums.kind === 'flexible'
       ? header.quorums
       : { phase1: (ids.length >> 1) + 1, phase2: (ids.length >> 1) + 1 };
   const ofSize = (size: number): number[][] =>
     subsets(ids.map((_, index) => index)).filter((set) => set.length === size);
-  const nodes = unique(all.map(({ at }) => at));
+  const nodes = unique(relevantEvents.map(({ at }) => at));
   const values = unique([
     '"x"',
     '"y"',
-    ...decidedIn(all),
-    ...all.flatMap(valuesNamed).map(({ value }) => value),
+    ...decidedIn(relevantEvents),
+    ...relevantEvents.flatMap(votesNamedBy).map(({ value }) => value),
   ]);
-  const named = new Map(all.flatMap(valuesNamed).map(({ ballot, value }) => [ballot, [value]]));
+  const namedValues = new Map(
+    relevantEvents.flatMap(votesNamedBy).map(({ ballot, value }) => [ballot, [value]]),
+  );
   return {
     lists:
       header.order === 'total'
-        ? [all]
+        ? [relevantEvents]
         : nodes.map((node) =>
-            all
+            relevantEvents
               .filter(({ at }) => at === node)
-              .sort((one, other) => Number(one.i) - Number(other.i)),
+              .sort((x, y) => Number(x.i) - Number(y.i)),
           ),
     ids,
-    quorums: { phase1: ofSize(needed.phase1), phase2: ofSize(needed.phase2) },
+    quorums: { phase1: ofSize(quorumSizes.phase1), phase2: ofSize(quorumSizes.phase2) },
     hides: (kind) => !header.complete.includes(kind),
     ballots,
-    valuesIn: (ballot) => named.get(ballot) ?? values,
-    decided: decidedIn(all),
+    valuesIn: (ballot) => namedValues.get(ballot) ?? values,
+    decided: decidedIn(relevantEvents),
   };
 }
 
 const subsets = (items: readonly number[]): number[][] =>
   items.reduce<number[][]>((sets, item) => [...sets, ...sets.map((set) => [...set, item])], [[]]);
 
-/** Depth first over all runs; a world that led nowhere is not entered again. */
-function search(log: Log, maxSteps: number): boolean | undefined {
-  const seen = new Set<string>();
-  const keyOf = keys(log);
+/** Searches all runs depth-first, visiting each state once. */
+function search(input: SearchInput, maxSteps: number): boolean | undefined {
+  const visited = new Set<string>();
+  const keyOf = createKeyFunction(input);
   let steps = 0;
   const acceptor: Acceptor = {
     votes: {},
@@ -190,100 +207,122 @@ function search(log: Log, maxSteps: number): boolean | undefined {
     promises: [],
     isDown: false,
   };
-  const stack: World[] = [
-    { next: log.lists.map(() => 0), accepts: {}, acceptors: log.ids.map(() => acceptor) },
+  const stack: SearchState[] = [
+    { next: input.lists.map(() => 0), accepts: {}, acceptors: input.ids.map(() => acceptor) },
   ];
-  for (let world = stack.pop(); world !== undefined; world = stack.pop()) {
-    if (world.next.every((count, list) => count === log.lists[list]!.length)) return true;
-    for (const following of [...hiddenSteps(log, world), ...loggedSteps(log, world)]) {
+  for (let state = stack.pop(); state !== undefined; state = stack.pop()) {
+    if (state.next.every((count, list) => count === input.lists[list]!.length)) return true;
+    for (const successor of [...hiddenSteps(input, state), ...loggedSteps(input, state)]) {
       if (steps++ === maxSteps) return undefined;
-      const key = keyOf(following);
-      if (seen.has(key) || !agrees(log, following)) continue;
-      seen.add(key);
-      stack.push(following);
+      const key = keyOf(successor);
+      if (visited.has(key) || !satisfiesAgreement(input, successor)) continue;
+      visited.add(key);
+      stack.push(successor);
     }
   }
   return false;
 }
 
-/** What tells worlds apart. Most steps change one acceptor: what is said of the others is kept. */
-function keys(log: Log): (world: World) => string {
-  const kept = new WeakMap<object, string>();
-  const once = <T extends object>(item: T, say: (item: T) => unknown): string => {
-    const said = kept.get(item) ?? text(say(item));
-    kept.set(item, said);
-    return said;
+/**
+ * Returns a function that computes a state's key. Most steps change one acceptor, so the others'
+ * keys are cached.
+ */
+function createKeyFunction(input: SearchInput): (state: SearchState) => string {
+  const keyCache = new WeakMap<object, string>();
+  const cachedKey = <T extends object>(item: T, announceVotes: (item: T) => unknown): string => {
+    const key = keyCache.get(item) ?? toJson(announceVotes(item));
+    keyCache.set(item, key);
+    return key;
   };
-  const ofAcceptor = ({ votes, said, open, promised, isDown }: Acceptor): unknown => [
+  const describeAcceptor = ({ votes, said, open, promised, isDown }: Acceptor): unknown => [
     votes,
-    log.hides('accepted') || [said, open],
+    input.hides('accepted') || [said, open],
     promised,
     isDown,
   ];
   return ({ next, accepts, acceptors }) =>
-    `${next.join()} ${once(accepts, (proposed) => proposed)} ${acceptors.map((acceptor) => once(acceptor, ofAcceptor)).join(' ')}`;
+    `${next.join()} ${cachedKey(accepts, (proposed) => proposed)} ${acceptors.map((acceptor) => cachedKey(acceptor, describeAcceptor)).join(' ')}`;
 }
 
-/** S15, for what is decided later as well: it will not have been another value. */
-function agrees(log: Log, world: World): boolean {
-  const chosen = log.ballots
-    .filter((ballot) => isChosen(log, world, world.accepts[ballot], ballot))
-    .map((ballot) => world.accepts[ballot]);
-  return unique([...chosen, ...log.decided]).length <= 1;
+/** Checks rule S15, including against values that are decided later in the trace. */
+function satisfiesAgreement(input: SearchInput, state: SearchState): boolean {
+  const chosen = input.ballots
+    .filter((ballot) => isChosen(input, state, state.accepts[ballot], ballot))
+    .map((ballot) => state.accepts[ballot]);
+  return unique([...chosen, ...input.decided]).length <= 1;
 }
 
 const isChosen = (
-  { quorums }: Log,
-  { acceptors }: World,
+  { quorums }: SearchInput,
+  { acceptors }: SearchState,
   value: string | undefined,
   ballot: number,
 ): boolean =>
   value !== undefined &&
-  quorums.phase2.some((quorum) => quorum.every((a) => acceptors[a]!.votes[ballot] === value));
+  quorums.phase2.some((quorum) =>
+    quorum.every((acceptorIndex) => acceptors[acceptorIndex]!.votes[ballot] === value),
+  );
 
-function* loggedSteps(log: Log, world: World): Generator<World> {
-  for (const [list, count] of world.next.entries()) {
-    const event = log.lists[list]![count];
+function* loggedSteps(input: SearchInput, state: SearchState): Generator<SearchState> {
+  for (const [list, count] of state.next.entries()) {
+    const event = input.lists[list]![count];
     if (event === undefined) continue;
-    const after = {
-      ...world,
-      next: world.next.map((other, index) => (index === list ? count + 1 : other)),
+    const nextState = {
+      ...state,
+      next: state.next.map((y, index) => (index === list ? count + 1 : y)),
     };
-    yield* outcomes(log, after, event);
+    yield* applyEvent(input, nextState, event);
   }
 }
 
-/** The worlds in which this event can have happened next; none if it breaks a rule in all of them. */
-function outcomes(log: Log, world: World, event: TraceEvent): Iterable<World> {
-  const a = log.ids.indexOf(event.at);
+/** Returns the states that can result from the event; none if it always violates a rule. */
+function applyEvent(
+  input: SearchInput,
+  state: SearchState,
+  event: TraceEvent,
+): Iterable<SearchState> {
+  const acceptorIndex = input.ids.indexOf(event.at);
   switch (event.kind) {
     case 'promise':
-      return promised(log, world, a, event);
+      return promised(input, state, acceptorIndex, event);
     case 'accept':
-      return accepted(
-        log,
-        world,
-        { ...event, ballot: rank(event.ballot), value: text(event.value) },
+      return applyProposal(
+        input,
+        state,
+        { ...event, ballot: toNumber(event.ballot), value: toJson(event.value) },
         event.quorum,
       );
     case 'accepted': {
-      const [ballot, value] = [rank(event.ballot), text(event.value)];
-      const { votes, open } = world.acceptors[a]!;
-      if (!log.hides('accepted') && votes[ballot] === value && open[ballot] === undefined)
+      const [ballot, value] = [toNumber(event.ballot), toJson(event.value)];
+      const { votes, open } = state.acceptors[acceptorIndex]!;
+      if (!input.hides('accepted') && votes[ballot] === value && open[ballot] === undefined)
         return [];
-      const cast = votes[ballot] === value ? [world] : voted(log, world, a, { ballot, value });
-      return cast.map((each) => say(each, a, [[ballot, value]]));
+      const votedStates =
+        votes[ballot] === value
+          ? [state]
+          : applyVote(input, state, acceptorIndex, { ballot, value });
+      return votedStates.map((votedState) =>
+        announceVotes(votedState, acceptorIndex, [[ballot, value]]),
+      );
     }
     case 'decided':
-      return isFounded(log, world, event) ? [world] : [];
+      return hasVoteQuorum(input, state, event) ? [state] : [];
     case 'crash':
-      return [change(world, a, { isDown: true, open: world.acceptors[a]!.votes })];
+      return [
+        updateAcceptor(state, acceptorIndex, {
+          isDown: true,
+          open: state.acceptors[acceptorIndex]!.votes,
+        }),
+      ];
     case 'restart':
-      return remembers(world.acceptors[a]!, event)
+      return recoversState(state.acceptors[acceptorIndex]!, event)
         ? [
-            say(
-              change(world, a, { isDown: false, open: world.acceptors[a]!.votes }),
-              a,
+            announceVotes(
+              updateAcceptor(state, acceptorIndex, {
+                isDown: false,
+                open: state.acceptors[acceptorIndex]!.votes,
+              }),
+              acceptorIndex,
               votesOf(event.votes ?? []),
             ),
           ]
@@ -293,35 +332,47 @@ function outcomes(log: Log, world: World, event: TraceEvent): Iterable<World> {
   }
 }
 
-const change = (world: World, a: number, changes: Partial<Acceptor>): World => ({
-  ...world,
-  acceptors: world.acceptors.map((acceptor, index) =>
-    index === a ? { ...acceptor, ...changes } : acceptor,
+const updateAcceptor = (
+  state: SearchState,
+  acceptorIndex: number,
+  changes: Partial<Acceptor>,
+): SearchState => ({
+  ...state,
+  acceptors: state.acceptors.map((acceptor, index) =>
+    index === acceptorIndex ? { ...acceptor, ...changes } : acceptor,
   ),
 });
 
 const votesOf = (votes: readonly ReportedVote[]): (readonly [ballot: number, value: string])[] =>
-  votes.map(({ ballot, value }) => [rank(ballot), text(value)]);
-const say = (
-  world: World,
-  a: number,
+  votes.map(({ ballot, value }) => [toNumber(ballot), toJson(value)]);
+const announceVotes = (
+  state: SearchState,
+  acceptorIndex: number,
   votes: readonly (readonly [ballot: number, value: string])[],
-): World => {
-  const { said, open } = world.acceptors[a]!;
-  return change(world, a, {
+): SearchState => {
+  const { said, open } = state.acceptors[acceptorIndex]!;
+  return updateAcceptor(state, acceptorIndex, {
     said: { ...said, ...Object.fromEntries(votes) },
     open: { ...open, ...Object.fromEntries(votes) },
   });
 };
 
-/** S2, for each of the votes reported: it was cast, and none of those below the ballot is above the highest of them. */
-function promised(log: Log, world: World, a: number, event: PromiseEvent): World[] {
-  const acceptor = world.acceptors[a]!;
+/**
+ * Applies a promise under rule S2: each reported vote was cast, and no vote below the ballot is
+ * above the highest reported one.
+ */
+function promised(
+  input: SearchInput,
+  state: SearchState,
+  acceptorIndex: number,
+  event: PromiseEvent,
+): SearchState[] {
+  const acceptor = state.acceptors[acceptorIndex]!;
   const votes = votesOf(event.votes ?? []);
   if (
     !votes.every(
       ([ballot, value]) =>
-        (log.hides('accepted') ? acceptor.votes : acceptor.open)[ballot] === value,
+        (input.hides('accepted') ? acceptor.votes : acceptor.open)[ballot] === value,
     )
   )
     return [];
@@ -329,10 +380,10 @@ function promised(log: Log, world: World, a: number, event: PromiseEvent): World
     (highest, vote) => (highest === null || vote[0] > highest[0] ? vote : highest),
     null,
   );
-  const ballot = rank(event.ballot);
-  if (!saysEnough(acceptor, ballot, report)) return [];
+  const ballot = toNumber(event.ballot);
+  if (!isReportComplete(acceptor, ballot, report)) return [];
   return [
-    change(say(world, a, votes), a, {
+    updateAcceptor(announceVotes(state, acceptorIndex, votes), acceptorIndex, {
       promised: Math.max(acceptor.promised, ballot),
       promises: [...acceptor.promises, { ballot, report }],
     }),
@@ -340,144 +391,211 @@ function promised(log: Log, world: World, a: number, event: PromiseEvent): World
 }
 
 const ballotsOf = (votes: Votes): number[] => Object.keys(votes).map(Number);
-const saysEnough = ({ votes }: Acceptor, ballot: number, report: Report): boolean =>
-  ballotsOf(votes).every((cast) => cast >= ballot || (report !== null && cast <= report[0]));
+const isReportComplete = ({ votes }: Acceptor, ballot: number, report: Report): boolean =>
+  ballotsOf(votes).every(
+    (votedStates) => votedStates >= ballot || (report !== null && votedStates <= report[0]),
+  );
 
-/** S1, S5 and S6 for a new vote. Its proposal may be hidden: it is made when it is first voted for, as any earlier it would only forbid more. */
-function voted(
-  log: Log,
-  world: World,
-  a: number,
+/**
+ * Applies a new vote under rules S1, S5 and S6. An unlogged proposal is made at its first vote,
+ * because an earlier one would only forbid more.
+ */
+function applyVote(
+  input: SearchInput,
+  state: SearchState,
+  acceptorIndex: number,
   { ballot, value }: { readonly ballot: number; readonly value: string },
-): World[] {
-  const acceptor = world.acceptors[a]!;
+): SearchState[] {
+  const acceptor = state.acceptors[acceptorIndex]!;
   if (ballot < acceptor.promised || acceptor.votes[ballot] !== undefined) return [];
   const proposed =
-    world.accepts[ballot] === value
-      ? [world]
-      : log.hides('accept')
-        ? [...accepted(log, world, { ballot, value })]
+    state.accepts[ballot] === value
+      ? [state]
+      : input.hides('accept')
+        ? [...applyProposal(input, state, { ballot, value })]
         : [];
   return proposed
-    .filter(({ acceptors }) => acceptors[a]!.promised <= ballot)
-    .map((after) => change(after, a, { votes: { ...acceptor.votes, [ballot]: value } }));
+    .filter(({ acceptors }) => acceptors[acceptorIndex]!.promised <= ballot)
+    .map((nextState) =>
+      updateAcceptor(nextState, acceptorIndex, { votes: { ...acceptor.votes, [ballot]: value } }),
+    );
 }
 
-/** Any new vote of this acceptor. */
-const anyVote = (log: Log, world: World, a: number): World[] =>
-  log.ballots.flatMap((ballot) =>
-    log.valuesIn(ballot).flatMap((value) => voted(log, world, a, { ballot, value })),
+/** Returns the states after any new vote of this acceptor. */
+const applyAnyVote = (
+  input: SearchInput,
+  state: SearchState,
+  acceptorIndex: number,
+): SearchState[] =>
+  input.ballots.flatMap((ballot) =>
+    input
+      .valuesIn(ballot)
+      .flatMap((value) => applyVote(input, state, acceptorIndex, { ballot, value })),
   );
 
-/** S7. */
-function remembers({ votes, promised: highest }: Acceptor, back: RestartEvent): boolean {
-  if (back.promised !== undefined && Math.max(-1, ...[back.promised].flat().map(rank)) < highest)
+/** Returns true if a restart recovers the acceptor's promise and highest vote (rule S7). */
+function recoversState({ votes, promised: highest }: Acceptor, restart: RestartEvent): boolean {
+  if (
+    restart.promised !== undefined &&
+    Math.max(-1, ...[restart.promised].flat().map(toNumber)) < highest
+  )
     return false;
-  if (back.votes === undefined) return true;
-  const came = votesOf(back.votes);
+  if (restart.votes === undefined) return true;
+  const recoveredVotes = votesOf(restart.votes);
   return (
-    came.every(([ballot, value]) => votes[ballot] === value) &&
-    Math.max(-1, ...came.map(([ballot]) => ballot)) === Math.max(-1, ...ballotsOf(votes))
+    recoveredVotes.every(([ballot, value]) => votes[ballot] === value) &&
+    Math.max(-1, ...recoveredVotes.map(([ballot]) => ballot)) === Math.max(-1, ...ballotsOf(votes))
   );
 }
 
-/** S11, S12, S13: one value, and for some quorum a promise from each that allow it; some of the promises may be hidden. */
-function* accepted(
-  log: Log,
-  world: World,
+/**
+ * Applies a proposal under rules S11 to S13: one value per ballot, which the promises of some
+ * quorum allow. Some promises may be unlogged.
+ */
+function* applyProposal(
+  input: SearchInput,
+  state: SearchState,
   { ballot, value }: { readonly ballot: number; readonly value: string },
-  used?: AcceptEvent['quorum'],
-): Generator<World> {
-  if ((world.accepts[ballot] ?? value) !== value) return;
-  const after = { ...world, accepts: { ...world.accepts, [ballot]: value } };
-  if (ballot === Math.min(...log.ballots)) yield after;
-  for (const quorum of log.quorums.phase1) {
-    if (used !== undefined && !quorum.every((a) => used.includes(log.ids[a]!))) continue;
-    for (const ways of waysToHear(log, after, ballot, quorum))
-      if (isAllowed(value, ways.reports)) yield ways.world;
+  namedQuorum?: AcceptEvent['quorum'],
+): Generator<SearchState> {
+  if ((state.accepts[ballot] ?? value) !== value) return;
+  const nextState = { ...state, accepts: { ...state.accepts, [ballot]: value } };
+  if (ballot === Math.min(...input.ballots)) yield nextState;
+  for (const quorum of input.quorums.phase1) {
+    if (
+      namedQuorum !== undefined &&
+      !quorum.every((acceptorIndex) => namedQuorum.includes(input.ids[acceptorIndex]!))
+    )
+      continue;
+    for (const collected of collectPromises(input, nextState, ballot, quorum))
+      if (isAllowed(value, collected.reports)) yield collected.world;
   }
 }
 
-interface Heard {
-  readonly world: World;
+interface CollectedPromises {
+  readonly world: SearchState;
   readonly reports: readonly Report[];
 }
 
-/** One promise of the ballot from each of these acceptors, in all ways: one of the log, or one that is hidden, and binds from now on. */
-const waysToHear = (log: Log, world: World, ballot: number, quorum: readonly number[]): Heard[] =>
-  quorum.reduce<Heard[]>(
-    (ways, a) =>
-      ways.flatMap((way) => {
-        const acceptor = way.world.acceptors[a]!;
+/**
+ * Returns every way to collect one promise from each acceptor of a quorum. An unlogged promise
+ * binds its acceptor from then on.
+ */
+const collectPromises = (
+  input: SearchInput,
+  state: SearchState,
+  ballot: number,
+  quorum: readonly number[],
+): CollectedPromises[] =>
+  quorum.reduce<CollectedPromises[]>(
+    (collected, acceptorIndex) =>
+      collected.flatMap((partial) => {
+        const acceptor = partial.world.acceptors[acceptorIndex]!;
         const logged = acceptor.promises
           .filter((promise) => promise.ballot === ballot)
-          .map(({ report }) => ({ world: way.world, reports: [...way.reports, report] }));
-        if (!log.hides('promise')) return logged;
+          .map(({ report }) => ({ world: partial.world, reports: [...partial.reports, report] }));
+        if (!input.hides('promise')) return logged;
         const reports = [
           null,
-          ...ballotsOf(acceptor.votes).map((cast) => [cast, acceptor.votes[cast]!] as const),
-        ].filter((report) => saysEnough(acceptor, ballot, report));
-        const bound = change(way.world, a, { promised: Math.max(acceptor.promised, ballot) });
+          ...ballotsOf(acceptor.votes).map(
+            (votedStates) => [votedStates, acceptor.votes[votedStates]!] as const,
+          ),
+        ].filter((report) => isReportComplete(acceptor, ballot, report));
+        const boundState = updateAcceptor(partial.world, acceptorIndex, {
+          promised: Math.max(acceptor.promised, ballot),
+        });
         return [
           ...logged,
-          ...reports.map((report) => ({ world: bound, reports: [...way.reports, report] })),
+          ...reports.map((report) => ({
+            world: boundState,
+            reports: [...partial.reports, report],
+          })),
         ];
       }),
-    [{ world, reports: [] }],
+    [{ world: state, reports: [] }],
   );
 
-/** They report no vote, or the value is that of the highest vote that they report. */
+/** Returns true if no vote is reported, or the value is that of the highest reported vote. */
 function isAllowed(value: string, reports: readonly Report[]): boolean {
   const votes = reports.filter((report) => report !== null);
   const highest = Math.max(...votes.map(([ballot]) => ballot));
   return votes.length === 0 || votes.some((vote) => vote[0] === highest && vote[1] === value);
 }
 
-/** S14, in the ballot and with the acceptors that are named, if they are. What a crash swallowed was never said to anybody. */
-function isFounded(log: Log, world: World, { value, ballot, quorum }: DecidedEvent): boolean {
-  const counted = quorum?.map((id) => log.ids.indexOf(id));
-  const acceptors = world.acceptors.map((acceptor) =>
-    log.hides('accepted') ? acceptor : { ...acceptor, votes: acceptor.said },
+/**
+ * Checks a decision under rule S14, with its ballot and quorum if it names them. Votes unlogged
+ * because of a crash were never sent and do not count.
+ */
+function hasVoteQuorum(
+  input: SearchInput,
+  state: SearchState,
+  { value, ballot, quorum }: DecidedEvent,
+): boolean {
+  const namedVoters = quorum?.map((id) => input.ids.indexOf(id));
+  const acceptors = state.acceptors.map((acceptor) =>
+    input.hides('accepted') ? acceptor : { ...acceptor, votes: acceptor.said },
   );
-  const has = (ballotOfVotes: number): boolean =>
-    (counted ?? []).every((a) => acceptors[a]!.votes[ballotOfVotes] === text(value)) &&
-    isChosen(log, { ...world, acceptors }, text(value), ballotOfVotes);
+  const hasVotesIn = (ballotOfVotes: number): boolean =>
+    (namedVoters ?? []).every(
+      (acceptorIndex) => acceptors[acceptorIndex]!.votes[ballotOfVotes] === toJson(value),
+    ) && isChosen(input, { ...state, acceptors }, toJson(value), ballotOfVotes);
   const isQuorum =
-    counted === undefined ||
-    log.quorums.phase2.some((set) => set.every((a) => counted.includes(a)));
+    namedVoters === undefined ||
+    input.quorums.phase2.some((set) =>
+      set.every((acceptorIndex) => namedVoters.includes(acceptorIndex)),
+    );
   return (
     isQuorum &&
-    log.ballots.some(
-      (candidate) => (ballot === undefined || rank(ballot) === candidate) && has(candidate),
+    input.ballots.some(
+      (candidate) =>
+        (ballot === undefined || toNumber(ballot) === candidate) && hasVotesIn(candidate),
     )
   );
 }
 
-/** What may have happened next and is not in the log. Hidden promises are given when they are used: any earlier they would only forbid more. */
-function* hiddenSteps(log: Log, world: World): Generator<World> {
-  for (const a of log.ids.keys())
-    if ((log.hides('accepted') || isSwallowed(log, world, a)) && isTimeToVote(log, world, a))
-      yield* anyVote(log, world, a);
+/**
+ * Yields the states after one unlogged vote. Unlogged promises are made when they are used, because
+ * earlier ones would only forbid more.
+ */
+function* hiddenSteps(input: SearchInput, state: SearchState): Generator<SearchState> {
+  for (const acceptorIndex of input.ids.keys())
+    if (
+      (input.hides('accepted') || mayCrashBeforeLogging(input, state, acceptorIndex)) &&
+      mustVoteNow(input, state, acceptorIndex)
+    )
+      yield* applyAnyVote(input, state, acceptorIndex);
 }
 
-/** A vote that was recorded now may not be announced before a crash, or before a restart whose crash is not in the log. */
-const isSwallowed = ({ lists, ids }: Log, { next, acceptors }: World, a: number): boolean =>
-  !acceptors[a]!.isDown &&
+/**
+ * Returns true if a vote cast now may stay unannounced because a crash or restart of the acceptor
+ * follows.
+ */
+const mayCrashBeforeLogging = (
+  { lists, ids }: SearchInput,
+  { next, acceptors }: SearchState,
+  acceptorIndex: number,
+): boolean =>
+  !acceptors[acceptorIndex]!.isDown &&
   lists.some((list, index) =>
     list
       .slice(next[index])
-      .some(({ at, kind }) => at === ids[a] && (kind === 'crash' || kind === 'restart')),
+      .some(
+        ({ at, kind }) => at === ids[acceptorIndex] && (kind === 'crash' || kind === 'restart'),
+      ),
   );
 
-/** A hidden vote can wait for the next line of its acceptor, for a decision, and for hidden promises, which it may come too late for. */
-function isTimeToVote(log: Log, { next }: World, a: number): boolean {
-  return log.lists.some((list, index) => {
+/**
+ * Returns true if an unlogged vote cannot be postponed: the next event is its acceptor's, a
+ * decision, or one that may need unlogged promises.
+ */
+function mustVoteNow(input: SearchInput, { next }: SearchState, acceptorIndex: number): boolean {
+  return input.lists.some((list, index) => {
     const event = list[next[index]!];
     return (
       event !== undefined &&
-      (event.at === log.ids[a] ||
+      (event.at === input.ids[acceptorIndex] ||
         event.kind === 'decided' ||
-        (log.hides('promise') && (event.kind === 'accept' || log.hides('accept'))))
+        (input.hides('promise') && (event.kind === 'accept' || input.hides('accept'))))
     );
   });
 }

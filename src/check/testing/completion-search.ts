@@ -2,30 +2,33 @@
 import type { BlindSpots, Progress } from './blind-spots.js';
 import type { LogEvent } from './log.js';
 
-/** Whether a correct completion exists; `unknown` if the search reached its limit. */
+/** Says whether a correct completion exists. `unknown` means that the search reached its limit. */
 export type Answer = 'exists' | 'none' | 'unknown';
 
 /** The rules of a profile as a state machine. States are compared as JSON. */
 export interface Rules<State> {
   readonly initial: State;
-  /** The states in which the logged event can result; none if it violates a rule. */
+  /** Returns the states that can result from a logged event; none if it violates a rule. */
   logged(state: State, event: LogEvent): State[];
-  /** The states in which one event in a blind spot can result. */
+  /** Returns the states that can result from one event in a blind spot. */
   hidden(state: State, progress: Progress): State[];
 }
 
-/** Best first, by the number of hidden events used plus the number of logged events left. */
+/**
+ * Searches best-first, ordered by the number of unlogged events used plus the number of logged
+ * events left.
+ */
 export function searchCompletions<State>(
   { sequences }: BlindSpots,
   rules: Rules<State>,
   maxStates: number,
 ): Answer {
   const byCost: [State, Progress][][] = [];
-  const seen = new Set<string>();
+  const visited = new Set<string>();
   const visit = (state: State, progress: Progress, cost: number): void => {
     const key = JSON.stringify([progress, state]);
-    if (seen.has(key)) return;
-    seen.add(key);
+    if (visited.has(key)) return;
+    visited.add(key);
     while (byCost.length <= cost) byCost.push([]);
     byCost[cost]!.push([state, progress]);
   };
@@ -34,7 +37,7 @@ export function searchCompletions<State>(
 
   const start = sequences.map(() => 0);
   visit(rules.initial, start, eventsLeft(start));
-  while (seen.size < maxStates) {
+  while (visited.size < maxStates) {
     const cost = byCost.findIndex(({ length }) => length > 0);
     if (cost < 0) return 'none';
     const [state, progress] = byCost[cost]!.pop()!;
@@ -42,7 +45,7 @@ export function searchCompletions<State>(
     for (const [index, sequence] of sequences.entries()) {
       const event = sequence[progress[index]!];
       if (event === undefined) continue;
-      const advanced = progress.map((count, other) => (other === index ? count + 1 : count));
+      const advanced = progress.map((count, position) => (position === index ? count + 1 : count));
       for (const next of rules.logged(state, event)) visit(next, advanced, cost - 1);
     }
     for (const next of rules.hidden(state, progress)) visit(next, progress, cost + 1);

@@ -9,33 +9,36 @@ const somePair = ({ events, profile }: Run, test: PairTest): boolean =>
     events.slice(index + 1).some((later) => test(earlier, later, profile)),
   );
 
-const valuesDiffer = (one: LogEvent, other: LogEvent): boolean =>
-  one.slot === other.slot &&
-  one.value !== undefined &&
-  other.value !== undefined &&
-  one.value !== other.value;
+const valuesDiffer = (a: LogEvent, b: LogEvent): boolean =>
+  a.slot === b.slot && a.value !== undefined && b.value !== undefined && a.value !== b.value;
 
-/** The highest ballot that a promise or restart reports for the slot; undefined if not logged. */
+/**
+ * Returns the highest ballot that a promise or restart reports for the slot, or undefined if its
+ * report is not logged.
+ */
 function reportedBallot({ votes }: LogEvent, slot: number | undefined): number | undefined {
   if (votes === undefined) return undefined;
   return Math.max(0, ...votes.filter((vote) => vote.slot === slot).map(({ ballot }) => ballot));
 }
 
-const decisionsDiffer: PairTest = (one, other, profile) =>
-  isDecision(one) &&
-  isDecision(other) &&
-  valuesDiffer(one, other) &&
-  (profile !== 'register' || one.ballot === other.ballot);
+const decisionsDiffer: PairTest = (a, b, profile) =>
+  isDecision(a) &&
+  isDecision(b) &&
+  valuesDiffer(a, b) &&
+  (profile !== 'register' || a.ballot === b.ballot);
 
 /** Different acceptors may vote for different values in a fast ballot. */
-const twoValuesInBallot: PairTest = (one, other, profile) =>
-  one.ballot !== undefined &&
-  one.ballot === other.ballot &&
-  valuesDiffer(one, other) &&
-  (profile !== 'fast' || one.kind === 'accept' || other.kind === 'accept');
+const twoValuesInBallot: PairTest = (a, b, profile) =>
+  a.ballot !== undefined &&
+  a.ballot === b.ballot &&
+  valuesDiffer(a, b) &&
+  (profile !== 'fast' || a.kind === 'accept' || b.kind === 'accept');
 
-/** Outside whole logs a vote may be repeated, so the promise must show that this one is new. */
-const voteBreaksPromise: PairTest = (promise, vote, profile) =>
+/**
+ * Except in whole-log protocols a vote may be repeated, so the promise must show that this one is
+ * new.
+ */
+const voteViolatesPromise: PairTest = (promise, vote, profile) =>
   promise.kind === 'promise' &&
   vote.kind === 'accepted' &&
   promise.at === vote.at &&
@@ -65,19 +68,22 @@ const leaderLacksChosen = (chosen: LogEvent, accept: LogEvent): boolean =>
   accept.ballot! > chosen.ballot! &&
   accept.upto! < chosen.upto!;
 
-const wholeLogLosesEntries: PairTest = (one, other, profile) =>
-  profile === 'whole-log' && (leaderLacksChosen(one, other) || leaderLacksChosen(other, one));
+const wholeLogLosesEntries: PairTest = (a, b, profile) =>
+  profile === 'whole-log' && (leaderLacksChosen(a, b) || leaderLacksChosen(b, a));
 
 const CONTRADICTIONS = [
   decisionsDiffer,
   twoValuesInBallot,
-  voteBreaksPromise,
+  voteViolatesPromise,
   promiseOmitsVote,
   restartForgetsPromise,
   wholeLogLosesEntries,
 ];
 
-/** None of these contradictions depends on the order between nodes. */
+/**
+ * Returns true if the run contains a contradictory pair. None of the tests depends on the order
+ * between nodes.
+ */
 export const isContradictory = (run: Run): boolean =>
   CONTRADICTIONS.some((test) => somePair(run, test));
 

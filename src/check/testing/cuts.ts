@@ -3,7 +3,10 @@ import fc from 'fast-check';
 import type { Kind, Log, LogEvent, NodeId, Order, Profile, Run } from './log.js';
 import { KINDS, NODES, positionOf } from './log.js';
 
-/** In total order all nodes share one start and one end, so `node` has no effect on those cuts. */
+/**
+ * A way to remove events. In total order all nodes share one start and one end, so `node` does not
+ * affect prefixes and suffixes.
+ */
 export type Cut =
   /** Removes the last `percent` of a log. */
   | { readonly type: 'suffix'; readonly node: NodeId; readonly percent: number }
@@ -11,12 +14,17 @@ export type Cut =
   | { readonly type: 'prefix'; readonly node: NodeId; readonly percent: number }
   | { readonly type: 'node'; readonly node: NodeId }
   | { readonly type: 'kind'; readonly kind: Kind }
-  /** Removes values. With `reports`, also what promises report and restarts recover. */
+  /**
+   * Removes values and, with `reports`, also the state that promises report and restarts recover.
+   */
   | { readonly type: 'values'; readonly reports: boolean }
   /** Removes the line `percent` into the run, and leaves a `lost` event or declares the log lossy. */
   | { readonly type: 'lost' | 'lossy'; readonly percent: number };
 
-/** The log that remains of a run. It has no `events` count, even if `cuts` is empty. */
+/**
+ * Returns the log that remains of a run after the cuts. It has no `events` count, even if `cuts` is
+ * empty.
+ */
 export function cutLog(run: Run, order: Order, cuts: readonly Cut[]): Log {
   const removed = new Set(cuts.flatMap((cut) => removedBy(cut, run, order)));
   const lost = new Set(
@@ -39,10 +47,10 @@ export function cutLog(run: Run, order: Order, cuts: readonly Cut[]): Log {
   };
 }
 
-const share = (length: number, percent: number): number => Math.floor((length * percent) / 100);
+const percentOf = (length: number, percent: number): number => Math.floor((length * percent) / 100);
 
 const lineAt = ({ events }: Run, percent: number): LogEvent[] =>
-  events.filter((_, index) => index === share(events.length, percent));
+  events.filter((_, index) => index === percentOf(events.length, percent));
 
 function removedBy(cut: Cut, run: Run, order: Order): readonly LogEvent[] {
   const logOf = (node: NodeId): readonly LogEvent[] =>
@@ -50,13 +58,13 @@ function removedBy(cut: Cut, run: Run, order: Order): readonly LogEvent[] {
   switch (cut.type) {
     case 'suffix': {
       const events = logOf(cut.node);
-      return events.slice(share(events.length, 100 - cut.percent));
+      return events.slice(percentOf(events.length, 100 - cut.percent));
     }
     case 'prefix': {
       const events = logOf(cut.node);
       const isEarly = events.map((event) => (positionOf(run.profile, event) ?? Infinity) <= 1);
       const start = isEarly.lastIndexOf(true) + 1;
-      return events.slice(0, start + share(events.length - start, cut.percent));
+      return events.slice(0, start + percentOf(events.length - start, cut.percent));
     }
     case 'node':
       return run.events.filter(({ at }) => at === cut.node);
@@ -75,19 +83,19 @@ function withoutValues(event: LogEvent, removesReports: boolean): LogEvent {
   if (event.kind === 'decided' && event.ballot === undefined) return event;
   const { value: _value, ...rest } = event;
   if (removesReports) {
-    const { votes: _votes, last: _last, log: _log, promised: _promised, ...bare } = rest;
-    return bare;
+    const { votes: _votes, last: _last, log: _log, promised: _promised, ...withoutReports } = rest;
+    return withoutReports;
   }
   const votes = rest.votes?.map(({ value: _reported, ...vote }) => vote);
   return { ...rest, ...(votes && { votes }) };
 }
 
-/** Up to three cuts that are valid for the profile. */
+/** Generates up to three cuts that are valid for the profile. */
 export function cutsFor(profile: Profile): fc.Arbitrary<Cut[]> {
   const node = fc.constantFrom(...NODES);
   const percent = (max: number) => fc.noBias(fc.nat({ max }));
   // Restarts stay: an unlogged vote is allowed only where a crash or a restart is logged.
-  const kind = fc.constantFrom(...KINDS.filter((each) => each !== 'restart'));
+  const kind = fc.constantFrom(...KINDS.filter((eventKind) => eventKind !== 'restart'));
   const choices: fc.Arbitrary<Cut>[] = [
     fc.record({ type: fc.constant('suffix'), node, percent: percent(90) }),
     fc.record({ type: fc.constant('node'), node }),

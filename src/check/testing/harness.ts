@@ -1,4 +1,7 @@
-/** The pipeline with harness trust, for tests of the rules on runs that are known to be complete. */
+/**
+ * Runs the pipeline with harness trust, for tests of the rules on runs that are known to be
+ * complete.
+ */
 import type { Trace } from '../../trace/trace.js';
 import type { NodeLog, OrderTaker } from '../types/profile.js';
 import { BlindSpots } from '../evidence/blind-spots.js';
@@ -21,29 +24,33 @@ export const checkParts = (traces: readonly Trace[], options?: CheckOptions): Ch
 export const checkLogParts = (
   logs: readonly NodeLog[],
   options?: CheckOptions,
-  taker?: OrderTaker,
-): Promise<CheckResult> => pipeline.checkNodeLogs(logs, 'harness', options, taker);
+  orderConsumer?: OrderTaker,
+): Promise<CheckResult> => pipeline.checkNodeLogs(logs, 'harness', options, orderConsumer);
 
-/** Checks a replicated log in total order, with some optimisations turned off if `options` say so. */
+/** Checks a totally ordered Multi-Paxos trace. `options` may disable optimisations. */
 export function checkLog(trace: Trace, options: CheckOptions & LogOptions = {}): CheckResult {
-  const spots = new BlindSpots(trace.header, 'harness', 'slot');
-  const monitor = createLogMonitor({ header: trace.header, spots, options }, {}, options);
+  const blindSpots = new BlindSpots(trace.header, 'harness', 'slot');
+  const monitor = createLogMonitor(
+    { header: trace.header, spots: blindSpots, options },
+    {},
+    options,
+  );
   for (const { event, line } of trace.events) {
-    spots.survey.see(event, line);
+    blindSpots.survey.see(event, line);
     monitor.push(event, line);
   }
-  return decide(monitor.diagnose(trace).finish(), spots);
+  return decide(monitor.diagnose(trace).finish(), blindSpots);
 }
 
 /** Checks a trace as `paxcheck check` does, with its blind spots. */
 export const checkAsLog = (trace: Trace, options?: CheckOptions): CheckResult =>
   pipeline.checkTrace(trace, 'log', options);
 
-/** Finishes traces that `keepChecked` has read. `again` supplies their file a second time. */
+/** Finishes traces after their first pass. `reopen` supplies their file a second time. */
 export async function finishAll(
-  reads: readonly ReadTrace[],
-  again: () => AsyncIterable<Uint8Array>,
+  firstPasses: readonly ReadTrace[],
+  reopen: () => AsyncIterable<Uint8Array>,
 ): Promise<CheckResult[]> {
-  await replayAll(reads, again);
-  return reads.map((read) => read.finish());
+  await replayAll(firstPasses, reopen);
+  return firstPasses.map((firstPass) => firstPass.finish());
 }

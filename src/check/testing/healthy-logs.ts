@@ -4,13 +4,13 @@ import type { LogEnd, LogEvent, NodeId, Run, Vote } from './log.js';
 import { NODES } from './log.js';
 import { Random } from './random.js';
 
-/** The leader, then one or both of the other nodes. */
+/** Returns a random quorum: the leader, then one or both of the other nodes. */
 function quorumWith(leader: NodeId, random: Random): NodeId[] {
   const absent = random.percent(33) ? random.pick(NODES) : undefined;
   return [leader, ...NODES.filter((node) => node !== leader && node !== absent)];
 }
 
-function* multi(random: Random, electionChance: number): Generator<LogEvent> {
+function* multiPaxosEvents(random: Random, electionChance: number): Generator<LogEvent> {
   let ballot = 0;
   let leader: NodeId = 'n1';
   for (let slot = 1; slot <= 200; slot++) {
@@ -28,8 +28,8 @@ function* multi(random: Random, electionChance: number): Generator<LogEvent> {
   }
 }
 
-function* wholeLog(random: Random, electionChance: number): Generator<LogEvent> {
-  const last: Record<NodeId, LogEnd> = { n1: [0, 0], n2: [0, 0], n3: [0, 0] };
+function* wholeLogEvents(random: Random, electionChance: number): Generator<LogEvent> {
+  const logEnds: Record<NodeId, LogEnd> = { n1: [0, 0], n2: [0, 0], n3: [0, 0] };
   let ballot = 0;
   let leader: NodeId = 'n1';
   let upto = 0;
@@ -37,15 +37,18 @@ function* wholeLog(random: Random, electionChance: number): Generator<LogEvent> 
     if (step === 0 || random.percent(electionChance)) {
       ballot++;
       const electors = quorumWith(random.pick(NODES), random);
-      leader = electors.reduce((best, node) => (isAhead(last[node], last[best]) ? node : best));
-      upto = last[leader][1];
-      for (const at of electors) yield { at, kind: 'promise', ballot, to: leader, last: last[at] };
+      leader = electors.reduce((best, node) =>
+        isAhead(logEnds[node], logEnds[best]) ? node : best,
+      );
+      upto = logEnds[leader][1];
+      for (const at of electors)
+        yield { at, kind: 'promise', ballot, to: leader, last: logEnds[at] };
       yield { at: leader, kind: 'accept', ballot, upto };
     }
     yield { at: leader, kind: 'accept', ballot, upto: ++upto };
     const voters = random.percent(15) ? [leader] : quorumWith(leader, random);
     for (const at of voters) {
-      last[at] = [ballot, upto];
+      logEnds[at] = [ballot, upto];
       yield { at, kind: 'accepted', ballot, upto };
     }
     if (voters[1] === undefined) continue;
@@ -54,7 +57,7 @@ function* wholeLog(random: Random, electionChance: number): Generator<LogEvent> 
   }
 }
 
-function* register(random: Random): Generator<LogEvent> {
+function* registerEvents(random: Random): Generator<LogEvent> {
   const votes: Record<NodeId, Vote[]> = { n1: [], n2: [], n3: [] };
   for (let ballot = 1; ballot <= 30; ballot++) {
     const leader = random.pick(NODES);
@@ -70,9 +73,16 @@ function* register(random: Random): Generator<LogEvent> {
   }
 }
 
-const GENERATORS = { multi, 'whole-log': wholeLog, register };
+const GENERATORS = {
+  multi: multiPaxosEvents,
+  'whole-log': wholeLogEvents,
+  register: registerEvents,
+};
 
-/** 200 slots or entries, or 30 register ballots. Some runs keep one leader, others change often. */
+/**
+ * Generates a run of 200 slots or entries, or 30 register ballots. Some runs keep one leader, and
+ * others change it often.
+ */
 export function healthyRun(profile: keyof typeof GENERATORS, seed: number): Run {
   const random = new Random(seed);
   const events = [...GENERATORS[profile](random, random.pick([0, 2, 10]))];

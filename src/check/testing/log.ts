@@ -14,7 +14,7 @@ export const MAJORITY = 2;
 
 export const BALLOTS = [1, 2, 3] as const;
 
-/** The kinds of event that the simulators log. */
+/** The event kinds that the simulators log. */
 export const KINDS = [
   'prepare',
   'promise',
@@ -33,7 +33,7 @@ export interface Vote {
   readonly value?: string;
 }
 
-/** The ballot of an entry in a whole log, and the entry's position. */
+/** The end of a log in a whole-log protocol: the last entry's ballot and position. */
 export type LogEnd = readonly [ballot: number, length: number];
 
 export interface LogEvent {
@@ -53,21 +53,21 @@ export interface LogEvent {
   readonly log?: readonly LogEnd[];
 }
 
-/** Everything that happened, in real order. */
+/** All events of a simulated run, in real-time order. */
 export interface Run {
   readonly profile: Profile;
   readonly complete: readonly Kind[];
   readonly events: readonly LogEvent[];
 }
 
-/** What the checker is given of a run. */
+/** The part of a run that the checker receives. */
 export interface Log extends Run {
-  /** Tells runs apart when several are checked together. */
+  /** Distinguishes runs when several are checked together. */
   readonly id?: string;
   readonly order: Order;
-  /** Whether the header has `events`, which closes both ends of the log. */
+  /** True if the header has `events`, which closes both ends of the log. */
   readonly hasEventCount: boolean;
-  /** Whether the log claims to come from a map that declares `lossy: true`. */
+  /** True if the log claims to come from a map that declares `lossy: true`. */
   readonly isLossy: boolean;
 }
 
@@ -80,16 +80,18 @@ export const uncutLog = (run: Run, order: Order): Log => ({
 
 export const isDecision = ({ kind }: LogEvent): boolean => kind === 'chosen' || kind === 'decided';
 
-/** The ballot that a `restart` recovered: 0 for none, undefined if it is not logged. */
+/** Returns the ballot that a `restart` recovered: 0 for none, undefined if it is not logged. */
 export const recoveredPromise = ({ promised }: LogEvent): number | undefined =>
   typeof promised === 'object' ? 0 : promised;
 
-/** Whether a `prepare` or `promise` applies to the slot. Single-decree events have no slot. */
+/**
+ * Returns true if a `prepare` or `promise` applies to the slot. Single-decree events have no slot.
+ */
 export const coversSlot = ({ from = 0 }: LogEvent, slot = 0): boolean => from <= slot;
 
 /**
- * The slot, register ballot or log length that an event is about. The first such position in a
- * node's log tells whether the log has an open start.
+ * Returns the slot, register ballot or log length that an event is about. The first such position
+ * in a node's log shows whether the log has an open start.
  */
 export function positionOf(profile: Profile, event: LogEvent): number | undefined {
   if (profile === 'register') return event.ballot;

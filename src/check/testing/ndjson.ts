@@ -31,23 +31,26 @@ const lossyProvenance = ({ complete, events }: Log): Record<string, unknown> => 
   unreadable: [],
 });
 
-/** The events of each node that has any, numbered with `i`. */
+/** Returns the events of each node that has any, numbered with `i`. */
 export const eventsByNode = ({ events }: Log): LogEvent[][] =>
   NODES.map((node) =>
     events.filter(({ at }) => at === node).map((event, i) => ({ ...event, i })),
-  ).filter((own) => own.length > 0);
+  ).filter((nodeEvents) => nodeEvents.length > 0);
 
-/** A file with the log's header and these events. */
+/** Returns a trace file with the log's header and these events. */
 export function traceFile(log: Log, events: readonly LogEvent[]): string {
   const header = { ...headerOf(log), ...(log.hasEventCount && { events: events.length }) };
   return [header, ...events].map((line) => `${JSON.stringify(line)}\n`).join('');
 }
 
-/** The log as one trace. Per-node events are grouped by node, which hides their real order. */
+/**
+ * Returns the log as one trace file. Per-node events are grouped by node, which hides their real
+ * order.
+ */
 export const singleFile = (log: Log): string =>
   traceFile(log, log.order === 'total' ? log.events : eventsByNode(log).flat());
 
-/** One trace for each node of a per-node log; otherwise a single trace. */
+/** Returns one trace file per node for a per-node log, and otherwise a single file. */
 export const separateFiles = (log: Log): string[] =>
   log.order === 'total' || log.events.length === 0
     ? [singleFile(log)]

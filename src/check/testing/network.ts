@@ -53,10 +53,11 @@ export class Network {
     this.inFlight.push({ to, receive });
   }
 
-  /** Often loses one copy, so that quorums differ from each other. */
+  /** Sends a message to all recipients. One copy is often dropped, so that quorums differ. */
   broadcast(receive: (node: NodeId) => void, recipients: readonly NodeId[] = NODES): void {
-    const missed = this.random.percent(40) ? this.random.pick(NODES) : undefined;
-    for (const node of recipients) if (node !== missed) this.send(node, () => receive(node));
+    const droppedRecipient = this.random.percent(40) ? this.random.pick(NODES) : undefined;
+    for (const node of recipients)
+      if (node !== droppedRecipient) this.send(node, () => receive(node));
   }
 
   crash(node: NodeId): void {

@@ -34,7 +34,9 @@ function slotsOf({ profile, events }: Log): (number | undefined)[] {
   return [...new Set(slots)].filter((slot) => slot !== undefined);
 }
 
-/** Runs all slots in one interleaving. A hidden event concerns a single slot. */
+/**
+ * Combines the rules of all slots into one interleaving. An unlogged event affects a single slot.
+ */
 function allSlots(slots: readonly SlotRules[]): Rules<SlotState[]> {
   return {
     initial: slots.map(({ initial }) => initial),
@@ -50,7 +52,7 @@ function allSlots(slots: readonly SlotRules[]): Rules<SlotState[]> {
       slots.flatMap((rules, index) =>
         rules
           .hidden(states[index]!, progress)
-          .map((next) => states.map((state, other) => (other === index ? next : state))),
+          .map((next) => states.map((state, position) => (position === index ? next : state))),
       ),
   };
 }

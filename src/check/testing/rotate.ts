@@ -8,7 +8,7 @@ export interface LogFile {
   readonly text: string;
 }
 
-/** One file for each node, or a single file in total order. */
+/** Returns one file per node, or a single file for a totally ordered log. */
 export const unrotatedFiles = (log: Log): LogFile[] =>
   log.order === 'total'
     ? [{ name: 'cluster.ndjson', text: traceFile(log, log.events) }]
@@ -24,7 +24,7 @@ export const unrotatedFiles = (log: Log): LogFile[] =>
 export function rotate({ name, text }: LogFile, random: Random): LogFile[] {
   const [header, ...lines] = text.split(/(?<=\n)/);
   const starts = [...new Set([0, random.below(lines.length), random.below(lines.length)])];
-  starts.sort((one, other) => one - other);
+  starts.sort((a, b) => a - b);
   const usesDates = random.percent(50);
   const repeatsHeader = random.percent(50);
   return starts.map((start, index) => {

@@ -18,7 +18,7 @@ interface NodeState {
   promised: number;
   /** The latest vote in each slot. */
   readonly votes: Map<number, Vote>;
-  /** Decided slots, or in a register decided ballots. */
+  /** The decided slots, or the decided ballots of a register. */
   readonly decided: Set<number>;
   leadership: Leadership | undefined;
 }
@@ -65,8 +65,8 @@ export class SlotProtocol implements Protocol {
 
   propose(node: NodeId): void {
     const { leadership } = this.nodes[node];
-    const needed = this.options.mutant === 'leader-skips-quorum' ? 1 : MAJORITY;
-    if (leadership === undefined || leadership.reports.size < needed) return;
+    const quorumSize = this.options.mutant === 'leader-skips-quorum' ? 1 : MAJORITY;
+    if (leadership === undefined || leadership.reports.size < quorumSize) return;
     if (leadership.nextSlot >= this.endSlot) return;
     const { ballot } = leadership;
     const slot = leadership.nextSlot++;
@@ -124,7 +124,7 @@ export class SlotProtocol implements Protocol {
       return undefined;
     const votes = [...reports.values()].flat().filter((vote) => (vote.slot ?? 0) === slot);
     // After a collision in a fast ballot nothing is chosen, so either reported value is safe.
-    return votes.sort((one, other) => other.ballot - one.ballot)[0]?.value;
+    return votes.sort((a, b) => b.ballot - a.ballot)[0]?.value;
   }
 
   private openFastBallot(leadership: Leadership): void {
@@ -172,8 +172,8 @@ export class SlotProtocol implements Protocol {
       const instance = this.profile === 'register' ? ballot : slot;
       if (decided.has(instance)) return;
       decided.add(instance);
-      const named = this.decisionsNameBallot && { ballot };
-      this.network.log({ at: node, kind: 'decided', ...named, ...decision });
+      const ballotField = this.decisionsNameBallot && { ballot };
+      this.network.log({ at: node, kind: 'decided', ...ballotField, ...decision });
     });
   }
 }

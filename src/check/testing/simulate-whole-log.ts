@@ -86,8 +86,8 @@ export class WholeLogProtocol implements Protocol {
     this.network.log({ at: node, kind: 'promise', ballot, to: leadership.node, last });
     this.network.send(leadership.node, () => {
       if (!this.isLeading(leadership) || leadership.isElected) return;
-      const own = endOf(this.nodes[leadership.node].entries);
-      if (!isAhead(last, own) || mutant === 'leader-ignores-reports') supporters.add(node);
+      const leaderLogEnd = endOf(this.nodes[leadership.node].entries);
+      if (!isAhead(last, leaderLogEnd) || mutant === 'leader-ignores-reports') supporters.add(node);
       if (supporters.size < MAJORITY && mutant !== 'leader-skips-quorum') return;
       leadership.isElected = true;
       this.replicate(leadership);
@@ -123,9 +123,9 @@ export class WholeLogProtocol implements Protocol {
     if (!this.isLeading(leadership)) return;
     acknowledged.set(voter, Math.max(upto, acknowledged.get(voter) ?? 0));
     const votes = [...acknowledged.values()].filter((length) => length >= upto).length;
-    const needed = this.options.mutant === 'decides-on-one-vote' ? 1 : MAJORITY;
+    const quorumSize = this.options.mutant === 'decides-on-one-vote' ? 1 : MAJORITY;
     // A leader counts votes only for entries of its own ballot (figure 8 of the Raft paper).
-    if (votes < needed || upto <= leadership.chosen || entries.at(-1) !== ballot) return;
+    if (votes < quorumSize || upto <= leadership.chosen || entries.at(-1) !== ballot) return;
     leadership.chosen = upto;
     this.network.log({ at: leadership.node, kind: 'chosen', ballot, upto });
     this.network.broadcast((node) => {

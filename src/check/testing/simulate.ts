@@ -19,15 +19,18 @@ export function simulate(profile: Profile, options: RunOptions): Run {
   return { profile, complete: KINDS, events: network.events };
 }
 
-/** Most random runs never trigger their mutant's bug, so this tries the following seeds too. */
+/**
+ * Tries up to 100 consecutive seeds until a run satisfies the predicate, because most random runs
+ * never trigger their mutant's bug.
+ */
 export function simulateUntil(
   profile: Profile,
   options: RunOptions,
-  isWanted: (run: Run) => boolean,
+  predicate: (run: Run) => boolean,
 ): Run {
   for (let attempt = 1; ; attempt++) {
     const run = simulate(profile, { ...options, seed: options.seed + attempt });
-    if (attempt === 100 || isWanted(run)) return run;
+    if (attempt === 100 || predicate(run)) return run;
   }
 }
 

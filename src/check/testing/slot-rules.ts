@@ -5,9 +5,9 @@ import type { Log, LogEvent, NodeId, Vote } from './log.js';
 import { BALLOTS, coversSlot, MAJORITY, NODES, recoveredPromise } from './log.js';
 
 /** The proposal that opens a fast ballot. */
-const ANY = '(any)';
+const ANY_VALUE = '(any)';
 /** Stands for every value that the log does not name. */
-const UNNAMED = '(unnamed)';
+const UNNAMED_VALUE = '(unnamed)';
 
 type ByBallot<T> = Readonly<Partial<Record<number, T>>>;
 
@@ -27,8 +27,11 @@ export interface SlotState {
 
 const NEW_ACCEPTOR: Acceptor = { votes: {}, unannounced: 0, promises: {} };
 
-const highest = (items: ByBallot<unknown>): number =>
-  BALLOTS.reduce<number>((found, ballot) => (items[ballot] === undefined ? found : ballot), 0);
+const highestBallotIn = (items: ByBallot<unknown>): number =>
+  BALLOTS.reduce<number>(
+    (highestSoFar, ballot) => (items[ballot] === undefined ? highestSoFar : ballot),
+    0,
+  );
 
 const withAcceptor = (state: SlotState, node: NodeId, changes: Partial<Acceptor>): SlotState => ({
   ...state,
@@ -49,7 +52,10 @@ export class SlotRules implements Rules<SlotState> {
   private readonly events: readonly LogEvent[];
   /** The events and reported votes of this slot. */
   private readonly mentions: readonly Partial<Vote>[];
-  /** The lowest ballot needs no phase 1, so no completion gains from a lower one. */
+  /**
+   * The ballots from the lowest mentioned one up. The lowest ballot needs no phase 1, so a lower
+   * one cannot help.
+   */
   private readonly ballots: readonly number[];
   private readonly values: Partial<Record<number, readonly string[]>> = {};
 
@@ -60,15 +66,17 @@ export class SlotRules implements Rules<SlotState> {
   ) {
     this.events = log.events.filter((event) => this.concerns(event));
     this.mentions = this.events.flatMap((event) => [event, ...this.reportedVotes(event)]);
-    const mentioned = BALLOTS.find((each) => this.mentions.some(({ ballot }) => ballot === each));
-    this.ballots = BALLOTS.filter((ballot) => ballot >= (mentioned ?? 0));
+    const lowestMentioned = BALLOTS.find((candidate) =>
+      this.mentions.some(({ ballot }) => ballot === candidate),
+    );
+    this.ballots = BALLOTS.filter((ballot) => ballot >= (lowestMentioned ?? 0));
   }
 
   logged(state: SlotState, event: LogEvent): SlotState[] {
     if (!this.concerns(event)) return [state];
     const { at, ballot = 0 } = event;
-    const named = event.any ? ANY : event.value;
-    const values = named === undefined ? this.valuesFor(ballot) : [named];
+    const loggedValue = event.any ? ANY_VALUE : event.value;
+    const values = loggedValue === undefined ? this.valuesFor(ballot) : [loggedValue];
     switch (event.kind) {
       case 'prepare':
         return this.lead(state, at, ballot);
@@ -101,7 +109,10 @@ export class SlotRules implements Rules<SlotState> {
     return states;
   }
 
-  /** A logged event other than a vote is a first occurrence, so no hidden event repeats it. */
+  /**
+   * Yields a node's possible unlogged steps. A logged event other than a vote is a first
+   * occurrence, so no unlogged event repeats it.
+   */
   private *hiddenSteps(
     state: SlotState,
     progress: Progress,
@@ -122,7 +133,7 @@ export class SlotRules implements Rules<SlotState> {
 
     const values = this.valuesFor(ballot);
     if (state.proposals[ballot] === undefined && canHide('accept'))
-      for (const value of this.log.profile === 'fast' ? [...values, ANY] : values)
+      for (const value of this.log.profile === 'fast' ? [...values, ANY_VALUE] : values)
         yield this.propose(state, node, ballot, value);
 
     const votes = (): SlotState[] =>
@@ -147,7 +158,7 @@ export class SlotRules implements Rules<SlotState> {
     return (this.values[ballot] ??= this.candidateValues(ballot));
   }
 
-  /** The values worth trying where the log leaves a ballot's value open. */
+  /** Returns the values worth trying where the log leaves a ballot's value open. */
   private candidateValues(ballot: number): string[] {
     const valuesOf = (mentions: readonly Partial<Vote>[]): string[] => [
       ...new Set(mentions.flatMap(({ value }) => value ?? [])),
@@ -155,36 +166,39 @@ export class SlotRules implements Rules<SlotState> {
     const inBallot = valuesOf(this.mentions.filter((mention) => mention.ballot === ballot));
     if (inBallot.length > 0 && this.log.profile !== 'fast') return inBallot;
     const inSlot = this.log.profile === 'register' ? [] : valuesOf(this.mentions);
-    return inSlot.length > 0 ? inSlot : [UNNAMED];
+    return inSlot.length > 0 ? inSlot : [UNNAMED_VALUE];
   }
 
   private needsPhase1(ballot: number): boolean {
     return ballot !== this.ballots[0];
   }
 
-  /** S9 and S20: the ballot was prepared. */
+  /** Returns true if the ballot was prepared (rules S9 and S20). */
   private isOpen({ leaders }: SlotState, ballot: number): boolean {
     return leaders[ballot] !== undefined || this.blindSpots.hidesEverywhere('prepare');
   }
 
-  /** S10. */
+  /** Makes the node the ballot's leader, unless it has another (rule S10). */
   private lead(state: SlotState, node: NodeId, ballot: number): SlotState[] {
     if ((state.leaders[ballot] ?? node) !== node) return [];
     return [{ ...state, leaders: { ...state.leaders, [ballot]: node } }];
   }
 
-  /** S3 and S9. The promise reports the acceptor's last vote. */
+  /** Applies a promise, which reports the acceptor's last vote (rules S3 and S9). */
   private promise(state: SlotState, node: NodeId, ballot: number): SlotState[] {
     const { promises, votes } = state.acceptors[node];
     if (!this.isOpen(state, ballot)) return [];
-    if (ballot < highest(promises) && promises[ballot] === undefined) return [];
+    if (ballot < highestBallotIn(promises) && promises[ballot] === undefined) return [];
     const promised = withAcceptor(state, node, {
-      promises: { ...promises, [ballot]: highest(votes) },
+      promises: { ...promises, [ballot]: highestBallotIn(votes) },
     });
-    return [announce(promised, node, highest(votes))];
+    return [announce(promised, node, highestBallotIn(votes))];
   }
 
-  /** S2 and S7. The simulator reports at most one vote in a slot. */
+  /**
+   * Returns true if the event reports the last vote (rules S2 and S7). The simulator reports at
+   * most one vote per slot.
+   */
   private reportsLastVote(state: SlotState, event: LogEvent): boolean {
     const { votes } = state.acceptors[event.at];
     const [reported] = this.reportedVotes(event);
@@ -196,19 +210,19 @@ export class SlotRules implements Rules<SlotState> {
       return event.votes === undefined || isSilent || !hasVoted;
     }
     const value = votes[reported.ballot];
-    return reported.ballot === highest(votes) && (reported.value ?? value) === value;
+    return reported.ballot === highestBallotIn(votes) && (reported.value ?? value) === value;
   }
 
-  /** S7. */
+  /** Applies a restart, which must recover the promise and the last vote (rule S7). */
   private restart(state: SlotState, event: LogEvent): SlotState[] {
     const { promises, unannounced } = state.acceptors[event.at];
     const [reported] = this.reportedVotes(event);
-    const keepsPromise = (recoveredPromise(event) ?? Infinity) >= highest(promises);
+    const keepsPromise = (recoveredPromise(event) ?? Infinity) >= highestBallotIn(promises);
     if (!keepsPromise || !this.reportsLastVote(state, event)) return [];
     return [reported?.ballot === unannounced ? announce(state, event.at, unannounced) : state];
   }
 
-  /** S10 to S13 and S20. */
+  /** Applies a proposal (rules S10 to S13 and S20). */
   private propose(state: SlotState, node: NodeId, ballot: number, value: string): SlotState[] {
     if ((state.proposals[ballot] ?? value) !== value) return [];
     if (this.needsPhase1(ballot)) {
@@ -230,7 +244,7 @@ export class SlotRules implements Rules<SlotState> {
     if (reports.length < quorum.length) return false;
     const reported = Math.max(...reports);
     if (reported === 0 || this.log.profile === 'register') return true;
-    if (proposals[reported] !== ANY) return proposals[reported] === value;
+    if (proposals[reported] !== ANY_VALUE) return proposals[reported] === value;
     // A fast ballot needs every vote, so it binds the leader only if the whole quorum agrees.
     const [first, second] = quorum.map((node, index) =>
       reports[index] === reported ? acceptors[node].votes[reported] : undefined,
@@ -238,23 +252,26 @@ export class SlotRules implements Rules<SlotState> {
     return first !== second || first === value;
   }
 
-  /** S1 and S4 to S6, for a new vote. */
+  /** Applies a new vote (rules S1 and S4 to S6). */
   private vote(state: SlotState, node: NodeId, ballot: number, value: string): SlotState[] {
     const { promises, votes } = state.acceptors[node];
     const proposal = state.proposals[ballot];
-    if (ballot < highest(promises) || ballot <= highest(votes)) return [];
-    if (proposal !== value && proposal !== ANY) return [];
+    if (ballot < highestBallotIn(promises) || ballot <= highestBallotIn(votes)) return [];
+    if (proposal !== value && proposal !== ANY_VALUE) return [];
     return [withAcceptor(state, node, { votes: { ...votes, [ballot]: value } })];
   }
 
-  /** S14. Agreement follows from the other rules. */
+  /**
+   * Returns true if a quorum has voted for the decision (rule S14). Agreement follows from the
+   * other rules.
+   */
   private isChosen({ acceptors, proposals }: SlotState, decision: LogEvent): boolean {
     return (decision.ballot === undefined ? this.ballots : [decision.ballot]).some((ballot) => {
-      const value = decision.value ?? proposals[ballot] ?? UNNAMED;
+      const value = decision.value ?? proposals[ballot] ?? UNNAMED_VALUE;
       const voters = Object.values(acceptors).filter(
         ({ votes, unannounced }) => votes[ballot] === value && unannounced !== ballot,
       );
-      return voters.length >= (proposals[ballot] === ANY ? NODES.length : MAJORITY);
+      return voters.length >= (proposals[ballot] === ANY_VALUE ? NODES.length : MAJORITY);
     });
   }
 }

@@ -36,28 +36,28 @@ const isAbsentOrEqual = (logged: unknown, actual: unknown): boolean =>
 function promise(state: State, node: NodeId, ballot: number, to: NodeId): State[] {
   const { promised, promises, entries } = state.nodes[node];
   if (ballot < promised || (promises[ballot]?.to ?? to) !== to) return [];
-  const given = { ...promises, [ballot]: { to, last: endOf(entries) } };
-  return [withNode(state, node, { promised: ballot, promises: given })];
+  const sentPromise = { ...promises, [ballot]: { to, last: endOf(entries) } };
+  return [withNode(state, node, { promised: ballot, promises: sentPromise })];
 }
 
 function isElected({ nodes }: State, leader: NodeId, ballot: number): boolean {
   const supporters = Object.values(nodes).filter(({ promises }) => {
-    const given = promises[ballot];
-    return given?.to === leader && !isAhead(given.last, endOf(nodes[leader].entries));
+    const sentPromise = promises[ballot];
+    return sentPromise?.to === leader && !isAhead(sentPromise.last, endOf(nodes[leader].entries));
   });
   return supporters.length >= MAJORITY;
 }
 
 function vote(state: State, node: NodeId, ballot: number, upto: number): State[] {
-  const own = state.nodes[node];
+  const nodeState = state.nodes[node];
   const proposed = state.leaders[ballot]?.entries.slice(0, upto);
-  if (ballot < own.promised || proposed?.length !== upto) return [];
-  const counts = proposed.at(-1) === ballot && upto > (own.votes[ballot] ?? 0);
+  if (ballot < nodeState.promised || proposed?.length !== upto) return [];
+  const countsAsVote = proposed.at(-1) === ballot && upto > (nodeState.votes[ballot] ?? 0);
   return [
     withNode(state, node, {
       promised: ballot,
-      entries: isPrefix(proposed, own.entries) ? own.entries : proposed,
-      votes: counts ? { ...own.votes, [ballot]: upto } : own.votes,
+      entries: isPrefix(proposed, nodeState.entries) ? nodeState.entries : proposed,
+      votes: countsAsVote ? { ...nodeState.votes, [ballot]: upto } : nodeState.votes,
     }),
   ];
 }
@@ -74,7 +74,7 @@ const isDecidable = (state: State, node: NodeId, upto: number): boolean =>
 
 export class WholeLogRules implements Rules<State> {
   readonly initial: State = { leaders: {}, nodes: { n1: NEW_NODE, n2: NEW_NODE, n3: NEW_NODE } };
-  /** From 0 to the longest log that any event mentions. */
+  /** All lengths from 0 to that of the longest log that an event mentions. */
   private readonly lengths: readonly number[];
 
   constructor(
@@ -90,10 +90,10 @@ export class WholeLogRules implements Rules<State> {
 
   logged(state: State, event: LogEvent): State[] {
     const { at, ballot = 0, upto = 0 } = event;
-    const own = state.nodes[at];
+    const nodeState = state.nodes[at];
     switch (event.kind) {
       case 'promise':
-        return isAbsentOrEqual(event.last, endOf(own.entries))
+        return isAbsentOrEqual(event.last, endOf(nodeState.entries))
           ? promise(state, at, ballot, event.to!)
           : [];
       case 'accept':
@@ -108,9 +108,11 @@ export class WholeLogRules implements Rules<State> {
       case 'decided':
         return isDecidable(state, at, upto) ? [state] : [];
       case 'restart': {
-        const promised = recoveredPromise(event) ?? own.promised;
-        const keepsLog = isAbsentOrEqual(event.log, ballotEnds(own.entries));
-        return keepsLog && promised >= own.promised ? [withNode(state, at, { promised })] : [];
+        const promised = recoveredPromise(event) ?? nodeState.promised;
+        const keepsLog = isAbsentOrEqual(event.log, ballotEnds(nodeState.entries));
+        return keepsLog && promised >= nodeState.promised
+          ? [withNode(state, at, { promised })]
+          : [];
       }
       case 'prepare':
       case 'crash':
@@ -125,7 +127,10 @@ export class WholeLogRules implements Rules<State> {
     );
   }
 
-  /** A logged event other than a vote is a first occurrence, so no hidden event repeats it. */
+  /**
+   * Yields a node's possible unlogged steps. A logged event other than a vote is a first
+   * occurrence, so no unlogged event repeats it.
+   */
   private *hiddenSteps(
     state: State,
     progress: Progress,
@@ -135,7 +140,7 @@ export class WholeLogRules implements Rules<State> {
     const { blindSpots } = this;
     const logged = this.log.events.filter((event) => event.ballot === ballot);
     const accepts = logged.filter(({ kind }) => kind === 'accept');
-    const candidates = NODES.filter((each) => accepts.every(({ at }) => at === each));
+    const candidates = NODES.filter((candidate) => accepts.every(({ at }) => at === candidate));
     const hasPromised = logged.some(({ kind, at }) => kind === 'promise' && at === node);
 
     const isElectionOpen = state.leaders[ballot] === undefined;
@@ -151,15 +156,15 @@ export class WholeLogRules implements Rules<State> {
 
   private propose(state: State, node: NodeId, ballot: number, upto: number): State[] {
     const leader = state.leaders[ballot];
-    const own = state.nodes[node].entries;
-    if ((leader?.node ?? node) !== node || upto < own.length) return [];
+    const nodeState = state.nodes[node].entries;
+    if ((leader?.node ?? node) !== node || upto < nodeState.length) return [];
     if (ballot < state.nodes[node].promised) return [];
     // A leader's first `accept` counts as its own promise.
     const elected =
       leader === undefined
         ? promise(state, node, ballot, node).filter((next) => isElected(next, node, ballot))
         : [state];
-    const entries = [...own, ...Array<number>(upto - own.length).fill(ballot)];
+    const entries = [...nodeState, ...Array<number>(upto - nodeState.length).fill(ballot)];
     return elected.map((next) => ({
       ...withNode(next, node, { entries }),
       leaders: { ...next.leaders, [ballot]: { node, entries } },
