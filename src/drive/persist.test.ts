@@ -4,18 +4,21 @@ import { driveModule } from './drive.js';
 import type { AcceptorModule, LocalAcceptor } from './module/module.js';
 import type { DriveReply, DriveRequest } from '../trace/wire/wire.js';
 
-interface Kept {
+interface DurableState {
   readonly promised: number;
   readonly votes: readonly { readonly ballot: number; readonly value: unknown }[];
 }
 
-/** Writes first and answers later. `hasty`: answers a prepare that it knows at once, written or not, as the PyPI package essential-paxos does. */
-class Deferred implements LocalAcceptor {
-  private now: Kept;
+/**
+ * An acceptor that holds its replies until the next `persist`. With `answersBeforeWrite`, it
+ * answers a duplicate prepare before the promise is on disk, like the PyPI package essential-paxos.
+ */
+class DeferredWriteAcceptor implements LocalAcceptor {
+  private now: DurableState;
   private held: DriveReply[] = [];
 
   constructor(
-    private readonly disk: Map<string, Kept>,
+    private readonly disk: Map<string, DurableState>,
     private readonly dir: string,
     private readonly hasty: boolean,
   ) {
@@ -29,9 +32,9 @@ class Deferred implements LocalAcceptor {
       return [{ kind: 'promise', ballot, votes: [...votes] }];
     if (message.kind === 'prepare' ? ballot <= promised : ballot < promised)
       return [{ kind: 'nack', ballot, of: message.kind, promised }];
-    // One write at a time: what comes meanwhile is as good as lost.
+    // Only one write of each kind is pending. Messages that arrive meanwhile are dropped.
     const kind = message.kind === 'accept' ? 'accepted' : 'promise';
-    if (this.held.some((held) => held.kind === kind)) return [];
+    if (this.held.some((pendingReply) => pendingReply.kind === kind)) return [];
     this.now = {
       promised: ballot,
       votes: message.kind === 'accept' ? [{ ballot, value: message.value }] : votes,
@@ -40,32 +43,36 @@ class Deferred implements LocalAcceptor {
       message.kind === 'accept'
         ? { kind: 'accepted', ballot, value: message.value }
         : { kind: 'promise', ballot, votes: [...votes] };
-    // The newest first: a promise goes out before the vote that it reports. An older answer of its kind is as good as lost.
+    // Release the newest reply first, so a promise precedes the vote that it reports. An older
+    // reply of the same kind is dropped.
     this.held = [answer, ...this.held.filter(({ kind }) => kind !== answer.kind)];
     return [];
   }
 
   persist(): DriveReply[] {
     this.disk.set(this.dir, this.now);
-    const out = this.held;
+    const releasedReplies = this.held;
     this.held = [];
-    return out;
+    return releasedReplies;
   }
 }
 
-function drive(hasty: boolean, options: DriveOptions): Promise<AcceptorReport> {
-  const disk = new Map<string, Kept>();
+function driveDeferredAcceptor(
+  answersBeforeWrite: boolean,
+  options: DriveOptions,
+): Promise<AcceptorReport> {
+  const disk = new Map<string, DurableState>();
   const module: AcceptorModule = {
     capabilities: { crash: true, persist: true },
     disks: 'names',
-    createAcceptor: ({ dir }) => new Deferred(disk, dir, hasty),
+    createAcceptor: ({ dir }) => new DeferredWriteAcceptor(disk, dir, answersBeforeWrite),
   };
   return driveModule(module, 'deferred', { ballots: 2, ...options });
 }
 
-describe('writing is a step of its own', () => {
-  test('conforms: what one answer releases has no order, so a promise may come before the vote that it reports (A=3 B=2 V=1) [promise-kept]', async () => {
-    const report = await drive(false, { length: 2, values: 1 });
+describe('acceptors with a separate persist step', () => {
+  test('accepts a promise released in the same answer as, but before, its reported vote (A=3 B=2 V=1) [promise-kept]', async () => {
+    const report = await driveDeferredAcceptor(false, { length: 2, values: 1 });
 
     expect(report.rules.filter(({ result }) => result === 'broken')).toEqual([]);
     expect(report).toMatchObject({
@@ -75,9 +82,9 @@ describe('writing is a step of its own', () => {
   });
 
   test.runIf(process.env.PAXCHECK_SLOW)(
-    'a duplicate prepare answered before the write is unsafe, also where three of the machine are too many states (A=3 B=2 V=2) [restart-remembers]',
+    'finds a promise sent before its write even if three copies exceed the state limit (A=3 B=2 V=2) [restart-remembers]',
     async () => {
-      const report = await drive(true, { length: 2, maxStates: 50_000 });
+      const report = await driveDeferredAcceptor(true, { length: 2, maxStates: 50_000 });
       expect(report).toMatchObject({
         verdict: 'unsafe',
         consequence: {
@@ -92,7 +99,7 @@ describe('writing is a step of its own', () => {
 });
 
 test.runIf(process.env.PAXCHECK_SLOW)(
-  'a duplicate prepare answered before the write is unsafe where any number of answers can wait, too [restart-remembers]',
+  'finds a promise sent before its write when the reply queue is unbounded [restart-remembers]',
   async () => {
     const disks = new Map<
       string,
@@ -100,7 +107,7 @@ test.runIf(process.env.PAXCHECK_SLOW)(
     >();
     const createAcceptor: AcceptorModule['createAcceptor'] = ({ dir }) => {
       let state = disks.get(dir) ?? { promised: 0, votes: [] };
-      const waiting: DriveReply[] = [];
+      const pendingReplies: DriveReply[] = [];
       return {
         deliver(message) {
           const ballot = Number(message.ballot);
@@ -111,7 +118,7 @@ test.runIf(process.env.PAXCHECK_SLOW)(
             promised: ballot,
             votes: message.kind === 'accept' ? [{ ballot, value: message.value }] : state.votes,
           };
-          waiting.push(
+          pendingReplies.push(
             message.kind === 'accept'
               ? { kind: 'accepted', ballot, value: message.value }
               : { kind: 'promise', ballot, votes: state.votes },
@@ -120,7 +127,7 @@ test.runIf(process.env.PAXCHECK_SLOW)(
         },
         persist() {
           disks.set(dir, state);
-          return waiting.splice(0);
+          return pendingReplies.splice(0);
         },
       };
     };

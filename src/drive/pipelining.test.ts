@@ -10,12 +10,16 @@ import { driveCommandLine, driveRoleCommandLine } from './drive.js';
 import { openSubject } from './acceptor/acceptor.js';
 import { namedDisks } from './adapter/temp-folder.js';
 
-const SLOW = process.env.PAXCHECK_SLOW === 'all';
+const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW === 'all';
 
-const path = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
+const resolvePath = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
 
-/** A correct acceptor in memory, that claims what it is told to; `wrong` is what it does instead of the answer to delivery `at`. `held` is what it would answer. */
-const adapter = (caps: DriveCaps, wrong = '', at = 0): string[] => [
+/**
+ * Returns the command for a correct in-memory acceptor that declares `caps`. At delivery number
+ * `faultAt` it runs the code `faultCode` instead of answering; that code sees the correct answer as
+ * `held`.
+ */
+const adapterCommand = (caps: DriveCaps, faultCode = '', faultAt = 0): string[] => [
   process.execPath,
   '-e',
   `
@@ -41,22 +45,22 @@ const adapter = (caps: DriveCaps, wrong = '', at = 0): string[] => [
     if (broken) return;
     const command = JSON.parse(text);
     const held = { id: command.id, ...(answers[command.command]?.(command) ?? { unsupported: true }) };
-    if (command.command === 'deliver' && ++delivered === ${at}) { ${wrong} }
+    if (command.command === 'deliver' && ++delivered === ${faultAt}) { ${faultCode} }
     else say(JSON.stringify(held));
   });`,
 ];
 
-const P = (ballot: number): Input => ({ kind: 'prepare', ballot });
-const A = (ballot: number, value: number): Input => ({ kind: 'accept', ballot, value });
-const INPUTS = [P(1), A(1, 0), P(2), A(2, 1), P(3)];
+const prepare = (ballot: number): Input => ({ kind: 'prepare', ballot });
+const accept = (ballot: number, value: number): Input => ({ kind: 'accept', ballot, value });
+const INPUTS = [prepare(1), accept(1, 0), prepare(2), accept(2, 1), prepare(3)];
 
-/** What is said, and what it ends with. */
-interface Told {
+/** The transcript of a session with an adapter, and the error that ended it, if any. */
+interface SessionResult {
   readonly lines: readonly string[];
   readonly error: Pick<DriverError, 'code' | 'message' | 'command' | 'stderr' | 'hint'> | null;
 }
 
-async function converse(command: readonly string[], lockStep: boolean): Promise<Told> {
+async function runSession(command: readonly string[], lockStep: boolean): Promise<SessionResult> {
   const lines: string[] = [];
   const driver = new Driver(command, {
     startTimeout: 40_000,
@@ -74,31 +78,29 @@ async function converse(command: readonly string[], lockStep: boolean): Promise<
     return { lines, error: null };
   } catch (thrown) {
     if (!(thrown instanceof DriverError)) throw thrown;
-    const { code, message, command: last, stderr, hint } = thrown;
+    const { code, message, command: lastCommand, stderr, hint } = thrown;
     return {
       lines,
       error: {
         code,
         message,
-        ...(last !== undefined && { command: last }),
+        ...(lastCommand !== undefined && { command: lastCommand }),
         stderr,
         hint,
-      } as Told['error'],
+      } as SessionResult['error'],
     };
   } finally {
     await driver.close();
   }
 }
 
-describe('pipelining: commands are sent before the last one is answered', () => {
-  test.concurrent(
-    'five commands arrive before the first one is answered; without the claim one does',
-    async () => {
-      // Answers nothing until so many commands have come.
-      const patient = (caps: DriveCaps): string[] => [
-        process.execPath,
-        '-e',
-        `
+describe('pipelining: sending commands before the previous answer arrives', () => {
+  test.concurrent('sends five commands ahead only if the adapter declares pipelining', async () => {
+    // This adapter withholds its answers until `init` and all inputs have arrived.
+    const bufferingAdapter = (caps: DriveCaps): string[] => [
+      process.execPath,
+      '-e',
+      `
       const held = [];
       require('node:readline').createInterface({ input: process.stdin }).on('line', (text) => {
         const { id, command } = JSON.parse(text);
@@ -106,17 +108,16 @@ describe('pipelining: commands are sent before the last one is answered', () => 
         else held.push(JSON.stringify({ id, ...(command === 'init' ? { ok: true } : { out: [] }) }));
         if (held.length === 1 + ${INPUTS.length}) console.log(held.splice(0).join('\\n'));
       });`,
-      ];
-      expect((await converse(patient({ pipelining: true }), false)).error).toBeNull();
-      const waited = { code: 'ADAPTER_TIMEOUT', command: expect.stringContaining('"init"') };
-      const driver = new Driver(patient({}), { startTimeout: 1500 });
-      const subject = await openSubject(driver, namedDisks(), { ballots: 3, values: 2, seed: 1 });
-      await expect(subject.fresh(INPUTS)).rejects.toMatchObject(waited);
-      await driver.close();
-    },
-  );
+    ];
+    expect((await runSession(bufferingAdapter({ pipelining: true }), false)).error).toBeNull();
+    const timeoutError = { code: 'ADAPTER_TIMEOUT', command: expect.stringContaining('"init"') };
+    const driver = new Driver(bufferingAdapter({}), { startTimeout: 1500 });
+    const subject = await openSubject(driver, namedDisks(), { ballots: 3, values: 2, seed: 1 });
+    await expect(subject.fresh(INPUTS)).rejects.toMatchObject(timeoutError);
+    await driver.close();
+  });
 
-  const inTheMiddle: readonly [string, string][] = [
+  const midRunFaults: readonly [string, string][] = [
     ['hangs', 'broken = true'],
     ['ends', 'process.stderr.write("out of cheese"); process.exit(3)'],
     ['ends with its answer', 'say(JSON.stringify(held)); process.exit(0)'],
@@ -139,16 +140,16 @@ describe('pipelining: commands are sent before the last one is answered', () => 
     ['does not support it', 'say(JSON.stringify({ id: held.id, unsupported: true }))'],
     ['skips it', 'say(JSON.stringify({ id: held.id, skip: { reason: "unexpected" } }))'],
   ];
-  test.concurrent.each(SLOW ? inTheMiddle : inTheMiddle.slice(0, 3))(
-    'an adapter that %s in the middle: the same error and the same lines as in lock-step',
-    async (_, wrong) => {
-      const command = adapter({}, wrong, 3);
-      const [ahead, lockStep] = await Promise.all([
-        converse(command, false),
-        converse(command, true),
+  test.concurrent.each(RUN_SLOW_TESTS ? midRunFaults : midRunFaults.slice(0, 3))(
+    'reports the same error and transcript as in lock-step for an adapter that %s mid-run',
+    async (_, faultCode) => {
+      const command = adapterCommand({}, faultCode, 3);
+      const [pipelined, lockStep] = await Promise.all([
+        runSession(command, false),
+        runSession(command, true),
       ]);
-      // The hint alone knows of pipelining.
-      expect({ ...ahead, error: ahead.error && { ...ahead.error, hint: '' } }).toEqual({
+      // Only the hint may mention pipelining.
+      expect({ ...pipelined, error: pipelined.error && { ...pipelined.error, hint: '' } }).toEqual({
         ...lockStep,
         error: lockStep.error && { ...lockStep.error, hint: '' },
       });
@@ -156,21 +157,21 @@ describe('pipelining: commands are sent before the last one is answered', () => 
         lockStep.lines.length === 2 + 2 * 2 * (1 + INPUTS.length),
       );
       if (lockStep.error?.code === 'ADAPTER_TIMEOUT')
-        expect(ahead.error?.hint).toContain('claims pipelining');
+        expect(pipelined.error?.hint).toContain('claims pipelining');
       expect(lockStep.error?.hint ?? '').not.toContain('pipelining');
     },
   );
 
   test.concurrent(
-    'an adapter that leaves an answer out is found out by the next one, and the same command is blamed',
+    "detects an omitted answer from the next answer's id and blames the same command as in lock-step",
     async () => {
-      const command = adapter({}, '', 3);
-      const [ahead, lockStep] = await Promise.all([
-        converse(command, false),
-        converse(command, true),
+      const command = adapterCommand({}, '', 3);
+      const [pipelined, lockStep] = await Promise.all([
+        runSession(command, false),
+        runSession(command, true),
       ]);
-      expect(ahead.lines).toEqual(lockStep.lines);
-      expect(ahead.error).toMatchObject({
+      expect(pipelined.lines).toEqual(lockStep.lines);
+      expect(pipelined.error).toMatchObject({
         code: 'ADAPTER_WRONG_ID',
         message: 'the adapter answered with id 6 to command 5 (deliver)',
         command: lockStep.error!.command,
@@ -180,21 +181,21 @@ describe('pipelining: commands are sent before the last one is answered', () => 
   );
 
   test.concurrent(
-    'an answer that is there before its command was sent is none, even with the right id',
+    'rejects an answer that arrives before its command was sent, even with the right id',
     async () => {
-      const guessing = adapter(
+      const prematureAdapter = adapterCommand(
         { pipelining: false },
         'say(JSON.stringify(held)); say(JSON.stringify({ id: held.id + 1, out: [] }))',
         1,
       );
-      const driver = new Driver(guessing);
+      const driver = new Driver(prematureAdapter);
       try {
         const subject = await openSubject(driver, namedDisks(), { ballots: 3, values: 2, seed: 1 });
         await subject.fresh();
-        await subject.give(P(1));
-        // Until both lines are there for certain.
+        await subject.give(prepare(1));
+        // Wait until both lines have arrived.
         await new Promise((resolve) => setTimeout(resolve, 200));
-        await expect(subject.give(P(2))).rejects.toMatchObject({
+        await expect(subject.give(prepare(2))).rejects.toMatchObject({
           code: 'ADAPTER_WRONG_ID',
           message: 'the adapter answered command 4 (deliver) before it was sent',
         });
@@ -204,8 +205,8 @@ describe('pipelining: commands are sent before the last one is answered', () => 
     },
   );
 
-  test.concurrent('what was sent ahead must be what is called for', async () => {
-    const driver = new Driver(adapter({}));
+  test.concurrent('throws if a call differs from the command that was sent ahead', async () => {
+    const driver = new Driver(adapterCommand({}));
     try {
       await driver.start();
       driver.ahead([{ command: 'persist' }, { command: 'crash' }]);
@@ -220,8 +221,8 @@ describe('pipelining: commands are sent before the last one is answered', () => 
   });
 });
 
-describe('pipelining: a suite says the same as in lock-step, word for word', () => {
-  const small: DriveOptions = {
+describe('pipelining: suite results are identical to lock-step', () => {
+  const smallBounds: DriveOptions = {
     timeout: 20_000,
     startTimeout: 40_000,
     length: 3,
@@ -229,9 +230,9 @@ describe('pipelining: a suite says the same as in lock-step, word for word', () 
     walks: { count: 5, length: 24 },
   };
 
-  async function both(
+  async function runInBothModes(
     command: readonly string[],
-    options: DriveOptions = small,
+    options: DriveOptions = smallBounds,
   ): Promise<AcceptorReport> {
     const run = async (lockStep: boolean): Promise<{ report: AcceptorReport; lines: string[] }> => {
       const lines: string[] = [];
@@ -244,31 +245,34 @@ describe('pipelining: a suite says the same as in lock-step, word for word', () 
         lines,
       };
     };
-    const [ahead, lockStep] = [await run(false), await run(true)];
-    expect(ahead).toEqual(lockStep);
-    expect(ahead.lines.length).toBeGreaterThan(50);
-    return ahead.report;
+    const [pipelined, lockStep] = [await run(false), await run(true)];
+    expect(pipelined).toEqual(lockStep);
+    expect(pipelined.lines.length).toBeGreaterThan(50);
+    return pipelined.report;
   }
 
   test.each<readonly [string, DriveCaps, Partial<AcceptorReport['bounds']>]>([
-    ...(SLOW
+    ...(RUN_SLOW_TESTS
       ? ([
           ['no restarts', {}, { restarts: 'none' }],
           ['crash', { crash: true }, { restarts: 'crash' }],
         ] as const)
       : []),
     ['crash, and state asked for after each', { crash: true, state: true }, { restarts: 'crash' }],
-  ])('a correct acceptor: %s', async (_, caps, bounds) => {
+  ])('passes a correct acceptor: %s', async (_, caps, bounds) => {
     expect(
-      await both(adapter(caps), { ...small, length: process.env.PAXCHECK_SLOW ? 3 : 2 }),
+      await runInBothModes(adapterCommand(caps), {
+        ...smallBounds,
+        length: process.env.PAXCHECK_SLOW ? 3 : 2,
+      }),
     ).toMatchObject({ verdict: 'conforms', bounds });
   });
 
-  test.runIf(SLOW)('restarts that are a SIGKILL and a new process', async () => {
-    const report = await both(
-      [process.execPath, path('../../conformance/adapters/javascript/acceptor.mjs')],
+  test.runIf(RUN_SLOW_TESTS)('passes an acceptor that is restarted by SIGKILL', async () => {
+    const report = await runInBothModes(
+      [process.execPath, resolvePath('../../conformance/adapters/javascript/acceptor.mjs')],
       {
-        ...small,
+        ...smallBounds,
         length: 2,
         restartLength: 3,
         ballots: 1,
@@ -279,44 +283,53 @@ describe('pipelining: a suite says the same as in lock-step, word for word', () 
     expect(report).toMatchObject({ verdict: 'conforms', bounds: { restarts: 'kill' } });
   });
 
-  test('one that answers one call otherwise is not deterministic', async () => {
+  test('reports an acceptor with one deviating answer as nondeterministic', async () => {
     expect(
-      await both(adapter({}, 'say(JSON.stringify({ id: held.id, out: [] }))', 40)),
+      await runInBothModes(adapterCommand({}, 'say(JSON.stringify({ id: held.id, out: [] }))', 40)),
     ).toMatchObject({ verdict: 'inconclusive', nondeterministic: { inputs: expect.any(Array) } });
   });
 
-  test.runIf(SLOW)('one that forgets its votes in a crash is unsafe', async () => {
-    const forgetful = adapter({ crash: true }).map((text) =>
-      text.replace(
-        'structuredClone(disks.get(dir) ?? { promised: 0, votes: [] })',
-        '{ promised: disks.get(dir)?.promised ?? 0, votes: [] }',
-      ),
-    );
-    expect(await both(forgetful)).toMatchObject({
-      verdict: 'unsafe',
-      symptom: { rule: 'restart-remembers' },
-    });
-  });
+  test.runIf(RUN_SLOW_TESTS)(
+    'reports an acceptor that forgets its votes in a crash as unsafe',
+    async () => {
+      const voteLosingAdapter = adapterCommand({ crash: true }).map((text) =>
+        text.replace(
+          'structuredClone(disks.get(dir) ?? { promised: 0, votes: [] })',
+          '{ promised: disks.get(dir)?.promised ?? 0, votes: [] }',
+        ),
+      );
+      expect(await runInBothModes(voteLosingAdapter)).toMatchObject({
+        verdict: 'unsafe',
+        symptom: { rule: 'restart-remembers' },
+      });
+    },
+  );
 
-  const withoutPython = spawnSync('python3', ['-c', '']).status !== 0;
-  test.runIf(SLOW && !withoutPython)('the adapter in Python, in the whole suite', async () => {
-    expect(
-      await both(['python3', path('../../conformance/adapters/python/acceptor.py')], {
-        timeout: 20_000,
-        startTimeout: 40_000,
-      }),
-    ).toMatchObject({ verdict: 'conforms' });
-  });
+  const isPythonMissing = spawnSync('python3', ['-c', '']).status !== 0;
+  test.runIf(RUN_SLOW_TESTS && !isPythonMissing)(
+    'passes the Python adapter in the full suite',
+    async () => {
+      expect(
+        await runInBothModes(
+          ['python3', resolvePath('../../conformance/adapters/python/acceptor.py')],
+          {
+            timeout: 20_000,
+            startTimeout: 40_000,
+          },
+        ),
+      ).toMatchObject({ verdict: 'conforms' });
+    },
+  );
 
   test.each([
     ['leader', 1] as const,
     ...(process.env.PAXCHECK_SLOW ? [['learner', 3] as const] : []),
-  ])('a %s: the same report and the same lines', async (role, length) => {
+  ])('gives the same report and transcript for a %s', async (role, length) => {
     const run = async (lockStep: boolean) => {
       const lines: string[] = [];
       const report = await driveRoleCommandLine(
         role,
-        [process.execPath, path(`../../conformance/adapters/javascript/${role}.mjs`)],
+        [process.execPath, resolvePath(`../../conformance/adapters/javascript/${role}.mjs`)],
         {
           timeout: 20_000,
           startTimeout: 40_000,
@@ -327,9 +340,9 @@ describe('pipelining: a suite says the same as in lock-step, word for word', () 
       );
       return { report, lines };
     };
-    const ahead = await run(false);
-    expect(ahead).toEqual(await run(true));
-    expect(ahead.report.verdict).toBe('conforms');
-    expect(ahead.lines.join()).toContain('"pipelining":true');
+    const pipelined = await run(false);
+    expect(pipelined).toEqual(await run(true));
+    expect(pipelined.report.verdict).toBe('conforms');
+    expect(pipelined.lines.join()).toContain('"pipelining":true');
   });
 });

@@ -7,11 +7,14 @@ import { LocalConnection, Responder } from './module/module.js';
 import { mutantModule } from '../../conformance/subjects/mutant.js';
 import { isAnswer, isCommand, problemWith } from './adapter/validate.js';
 
-const text = readFileSync(new URL('../../spec/driver-protocol.md', import.meta.url), 'utf8');
-const lines = (mark: string): unknown[] =>
-  text
+const specification = readFileSync(
+  new URL('../../spec/driver-protocol.md', import.meta.url),
+  'utf8',
+);
+const exampleLines = (prefix: string): unknown[] =>
+  specification
     .split('\n')
-    .filter((line) => line.startsWith(`${mark} {`))
+    .filter((line) => line.startsWith(`${prefix} {`))
     .map((line) => JSON.parse(line.slice(2)));
 
 test.each(['trace', 'drive', 'machine'])(
@@ -31,26 +34,26 @@ test.each(['trace', 'drive', 'machine'])(
 );
 
 describe('driver protocol', () => {
-  test('the conversation in the text is valid, line by line, and what the reference answers', async () => {
-    const commands = lines('>') as DriveCommand[];
-    const answers = lines('<') as { id: number }[];
+  test("the example session in the specification is valid and matches the reference acceptor's answers", async () => {
+    const commands = exampleLines('>') as DriveCommand[];
+    const answers = exampleLines('<') as { id: number }[];
     expect(commands.map(isCommand)).toEqual(commands.map(() => true));
     expect(answers.map(isAnswer)).toEqual(answers.map(() => true));
     const responder = new Responder(mutantModule('H9'), 'reference');
     for (const command of commands) {
       const answer = await responder.answer(command);
-      const written = answers.find(({ id }) => id === command.id);
-      if (command.command !== 'deliver' || written === undefined) continue;
-      // The adapter in the text says what it had promised, which the reference does not.
+      const documentedAnswer = answers.find(({ id }) => id === command.id);
+      if (command.command !== 'deliver' || documentedAnswer === undefined) continue;
+      // The example adapter includes `promised` in its nacks; the reference acceptor does not.
       expect(answer).toEqual(
-        JSON.parse(JSON.stringify(written), (key, value: unknown) =>
+        JSON.parse(JSON.stringify(documentedAnswer), (key, value: unknown) =>
           key === 'promised' ? undefined : value,
         ),
       );
     }
   });
 
-  test('the table of errors names every code', () => {
+  test("the specification's error table lists every error code", () => {
     const codes: Record<DriverErrorCode, true> = {
       ADAPTER_NOT_FOUND: true,
       ADAPTER_TIMEOUT: true,
@@ -61,9 +64,9 @@ describe('driver protocol', () => {
       ADAPTER_INVALID_ANSWER: true,
       ADAPTER_ERROR: true,
     };
-    expect([...text.matchAll(/^\| `(ADAPTER_\w+)`/gm)].map(([, code]) => code).sort()).toEqual(
-      Object.keys(codes).sort(),
-    );
+    expect(
+      [...specification.matchAll(/^\| `(ADAPTER_\w+)`/gm)].map(([, code]) => code).sort(),
+    ).toEqual(Object.keys(codes).sort());
   });
 
   test.each<[string, DriveCommand['command'], object]>([
@@ -92,7 +95,7 @@ describe('driver protocol', () => {
         caps: { fly: true },
       },
     ],
-  ])('refuses %s', (_, command, answer) => {
+  ])('rejects an answer with %s', (_, command, answer) => {
     expect(problemWith(command, answer)).not.toBeNull();
   });
 
@@ -110,11 +113,11 @@ describe('driver protocol', () => {
     ['persist', { id: 1, ok: true }],
     ['init', { id: 1, ok: true, state: { promised: 2, votes: [] } }],
     ['hello', { id: 1, version: 1, implementation: { name: 'n' }, roles: ['acceptor', 'leader'] }],
-  ])('allows to %s: %o', (command, answer) => {
+  ])('accepts an answer to %s: %o', (command, answer) => {
     expect(problemWith(command, answer)).toBeNull();
   });
 
-  test('a module in this process cannot be killed, and says so', async () => {
+  test('an in-process module does not offer restart, and killing it throws', async () => {
     const connection = new LocalConnection(mutantModule('H9'), 'reference');
     expect((await connection.start()).caps).toMatchObject({ crash: true, restart: false });
     await expect(connection.kill()).rejects.toThrow('cannot be killed');

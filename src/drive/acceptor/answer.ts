@@ -1,4 +1,4 @@
-/** What an acceptor has said on the wire, in the model's terms. */
+/** Decodes an acceptor's wire answer into model terms. */
 import type { Reply, Request, Value } from '../../../model/words.js';
 import { byRelease } from '../../../model/words.js';
 import type { DriveCaps, DriveDecision, DriveReply } from '../../trace/wire/wire.js';
@@ -8,78 +8,88 @@ import type { Claim, Known, Tokens } from '../module/tokens.js';
 import { counted } from '../module/tokens.js';
 import type { Input } from './alphabet.js';
 
-/** What came of one input. */
+/** An acceptor's response to one input. */
 export interface Answer {
-  /** What counts. A promise or accepted message of a higher ballot than asked is a refusal, whatever it is called. */
+  /**
+   * The replies to check. A promise or accepted message for a higher ballot than requested counts
+   * as a nack.
+   */
   readonly replies: readonly Reply[];
-  /** The ballots and values that were mentioned, be it in a refusal. */
+  /** Every ballot and vote that the answer mentions, including in nacks. */
   readonly claims: readonly Claim[];
-  /** Why the input was not given to the implementation. */
+  /** The reason why the adapter did not pass the input to the implementation. */
   readonly skipped?: string;
-  /** What the acceptor says that it knows; after a restart: what came back. */
+  /** The state that the acceptor reports having recovered after a restart. */
   readonly known?: Known;
-  /** Of a log: decisions that it tells, and its replies as they came. Among `replies` a promise says nothing up to the last of these slots. */
+  /**
+   * Multi-Paxos only: the decisions that the acceptor reports, and its unmodified replies. In the
+   * outer `replies`, a promise does not cover slots up to the last decided one.
+   */
   readonly told?: {
     readonly decisions: readonly { readonly slot: number; readonly value: Value }[];
     readonly replies: readonly Reply[];
   };
 }
 
-/** Null: the input was no message. */
+/** The request that an answer responds to, or null if the input was not a message. */
 export type Asked = Extract<Input, Request> | null;
 
-interface Speaker {
+interface DecodingContext {
   readonly tokens: Tokens;
   readonly caps: DriveCaps;
 }
 
-/** Throws DriverError. */
+/**
+ * Decodes wire replies and decisions. Throws DriverError if a single-decree acceptor reports
+ * decisions.
+ */
 export function answerFrom(
-  speaker: Speaker,
+  context: DecodingContext,
   out: readonly DriveReply[],
   decided: readonly DriveDecision[],
-  asked: Asked,
+  request: Asked,
 ): Answer {
-  const answer = understood(speaker, out, asked, asked?.from ?? 0);
+  const answer = decodeReplies(context, out, request, request?.from ?? 0);
   if (decided.length === 0) return answer;
-  if (!(speaker.tokens instanceof SlotTokens))
+  if (!(context.tokens instanceof SlotTokens))
     throw new DriverError(
       'ADAPTER_INVALID_ANSWER',
       'the adapter tells decisions, which only an acceptor of a log does',
       {},
       'say "profiles": ["multi"] in the answer to hello, or leave "decided" out',
     );
-  const decisions = speaker.tokens.decisions(decided);
+  const decisions = context.tokens.decisions(decided);
   return {
-    ...understood(
-      speaker,
+    ...decodeReplies(
+      context,
       out,
-      asked,
-      Math.max(asked?.from ?? 0, ...decisions.map(({ slot }) => slot + 1)),
+      request,
+      Math.max(request?.from ?? 0, ...decisions.map(({ slot }) => slot + 1)),
     ),
     told: { decisions, replies: answer.replies },
   };
 }
 
-/** Promises are taken to say nothing of so many first slots. */
-function understood(
-  speaker: Speaker,
-  given: readonly DriveReply[],
-  asked: Asked,
-  untold: number,
+/** Decodes replies, treating promises as not covering the first `uncoveredSlots` slots. */
+function decodeReplies(
+  context: DecodingContext,
+  wireReplies: readonly DriveReply[],
+  request: Asked,
+  uncoveredSlots: number,
 ): Answer {
-  const out = given.map((message) =>
-    untold > 0 && message.kind === 'promise'
-      ? { ...message, floor: Math.max(message.floor ?? 1, untold + 1) }
+  const out = wireReplies.map((message) =>
+    uncoveredSlots > 0 && message.kind === 'promise'
+      ? { ...message, floor: Math.max(message.floor ?? 1, uncoveredSlots + 1) }
       : message,
   );
-  const said = out.flatMap((message) => speaker.tokens.replies(message));
-  // Where answers may come late, a message of a higher ballot may be one, so there a refusal must be called one.
+  const modelReplies = out.flatMap((message) => context.tokens.replies(message));
+  // With a persist step, a reply for a higher ballot may be a delayed answer to an earlier request,
+  // so only explicit nacks count as refusals.
   return {
     replies:
-      speaker.caps.persist === true
-        ? said.sort(byRelease)
-        : said.map((reply) => counted(reply, asked)),
-    claims: out.flatMap((message) => speaker.tokens.claims(message)),
+      context.caps.persist === true
+        ? modelReplies.sort(byRelease)
+        : modelReplies.map((reply) => counted(reply, request)),
+    claims: out.flatMap((message) => context.tokens.claims(message)),
   };
 }

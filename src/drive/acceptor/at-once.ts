@@ -1,6 +1,7 @@
 /**
- * An acceptor whose answers do not wait: one that writes first and answers later, with each write ended before anything else comes; one that
- * refuses a message before it answers it, with each message sent as often as that takes. What would pile up makes too many states for a machine.
+ * Wrappers that make an acceptor answer immediately, because pending work creates too many states
+ * to learn. One follows each input with `persist`. The other repeats each message for acceptors
+ * that refuse it at first.
  */
 import type { DriveCaps } from '../../trace/wire/wire.js';
 import type { Naming, Tokens } from '../module/tokens.js';
@@ -10,7 +11,7 @@ import type { Edge, Node } from './observations.js';
 
 const PERSIST: Input = { kind: 'persist' };
 
-class AtOnce implements Subject {
+class ExpandingSubject implements Subject {
   readonly implementation: Subject['implementation'];
   readonly roles: readonly string[];
   readonly caps: DriveCaps;
@@ -21,7 +22,7 @@ class AtOnce implements Subject {
   readonly valueKind: ValueKind;
   readonly behind: NonNullable<Subject['behind']>;
 
-  /** `then`: what follows each input but a restart. */
+  /** `followUps` returns the inputs to send after each input other than a restart. */
   constructor(
     private readonly subject: Subject,
     caps: DriveCaps,
@@ -61,14 +62,18 @@ class AtOnce implements Subject {
   }
 
   async give(input: Input): Promise<Answer> {
-    const first = await this.subject.give(input);
-    if (input.kind === 'restart') return first;
-    const all = [first];
-    for (const next of this.then(input)) all.push(await this.subject.give(next));
-    // To say the same twice says nothing more, and to refuse is no step.
-    const answers = all.flatMap((answer) => answer.replies).filter(({ kind }) => kind !== 'nack');
-    const replies = [...new Map(answers.map((reply) => [JSON.stringify(reply), reply])).values()];
-    return { ...first, replies, claims: all.flatMap((answer) => answer.claims) };
+    const firstAnswer = await this.subject.give(input);
+    if (input.kind === 'restart') return firstAnswer;
+    const allAnswers = [firstAnswer];
+    for (const followUp of this.then(input)) allAnswers.push(await this.subject.give(followUp));
+    // Drop nacks and duplicate replies, since neither affects the model.
+    const nonNackReplies = allAnswers
+      .flatMap((answer) => answer.replies)
+      .filter(({ kind }) => kind !== 'nack');
+    const replies = [
+      ...new Map(nonNackReplies.map((reply) => [JSON.stringify(reply), reply])).values(),
+    ];
+    return { ...firstAnswer, replies, claims: allAnswers.flatMap((answer) => answer.claims) };
   }
 
   private all(inputs: readonly Input[]): Input[] {
@@ -95,25 +100,29 @@ class AtOnce implements Subject {
 }
 
 export const writesAtOnce = (subject: Subject): Subject =>
-  new AtOnce(subject, { ...subject.caps, persist: false }, () => [PERSIST]);
+  new ExpandingSubject(subject, { ...subject.caps, persist: false }, () => [PERSIST]);
 
 export const asksAgain = (subject: Subject, copies: number): Subject =>
-  new AtOnce(subject, subject.caps, (input) => Array<Input>(copies - 1).fill(input));
+  new ExpandingSubject(subject, subject.caps, (input) => Array<Input>(copies - 1).fill(input));
 
 const isRefusal = ({ replies, skipped }: Answer): boolean =>
   skipped === undefined && replies.every(({ kind }) => kind === 'nack');
 
-/** How many copies of a message it was seen to need, one after the other, until it answered: 1 if it refused none at first. */
+/**
+ * Returns the largest number of consecutive copies of a message that were needed to get a reply; 1
+ * if no message was refused at first.
+ */
 export const copiesNeeded = ({ edges }: Node): number =>
   [...edges].reduce(
-    (most, [index, edge]) => Math.max(most, copiesOf(index, edge), copiesNeeded(edge.node)),
+    (maxCopies, [index, edge]) =>
+      Math.max(maxCopies, countCopiesUntilReply(index, edge), copiesNeeded(edge.node)),
     1,
   );
 
-/** 0 if it was not seen to answer at all. */
-function copiesOf(index: number, { answer, node }: Edge): number {
+/** Returns how many copies of this input were needed to get a reply, or 0 if none was answered. */
+function countCopiesUntilReply(index: number, { answer, node }: Edge): number {
   if (!isRefusal(answer)) return 1;
-  const again = node.edges.get(index);
-  const more = again === undefined ? 0 : copiesOf(index, again);
-  return more === 0 ? 0 : more + 1;
+  const repeatEdge = node.edges.get(index);
+  const furtherCopies = repeatEdge === undefined ? 0 : countCopiesUntilReply(index, repeatEdge);
+  return furtherCopies === 0 ? 0 : furtherCopies + 1;
 }

@@ -1,4 +1,6 @@
-/** What an acceptor can cost a cluster: three of it, explored exhaustively. The explorer decides, not an opinion. */
+/**
+ * Finds the safety impact of an acceptor's behaviour by model-checking a cluster of three copies.
+ */
 import type { AcceptorMachine } from '../../../model/acceptor.js';
 import type { Leader } from '../../../model/leader.js';
 import type { Property, StateInvariant } from '../../../model/properties/properties.js';
@@ -28,146 +30,167 @@ import type { Answer } from './acceptor.js';
 
 export interface ClusterOptions {
   readonly ballots: number;
-  /** In a log those of all slots together. */
+  /** The number of values; in Multi-Paxos, the total over all slots. */
   readonly values: number;
   readonly slots?: number;
-  /** More states than this, and the exploration ends: inconclusive. */
+  /** The state limit. An exploration that exceeds it is inconclusive. */
   readonly maxStates: number;
-  /** Its clients read the value, or write another: see model/bit.ts. */
+  /** True for a register, whose clients read the value or write another one (model/bit.ts). */
   readonly isRegister: boolean;
-  /** Clients propose in the lowest ballot. */
+  /** True for Fast Paxos, where clients propose directly in the lowest ballot. */
   readonly isFast?: boolean;
   readonly progress?: (phase: string) => void;
 }
 
 export interface ClusterResult {
-  /** Which acceptors it has, in words. */
+  /** A description of the cluster's acceptors, for reports. */
   readonly members: string;
-  /** How many acceptors are like the one under test, if not those that are no references. */
+  /**
+   * The number of acceptors that behave like the one under test. Default: all non-reference
+   * acceptors.
+   */
   readonly faulty?: number;
   readonly protocol: Synod;
-  /** Values that clients ask for; there may be more that only acceptors speak of. */
+  /**
+   * The number of values that clients propose. The model may have more, which only acceptors
+   * mention.
+   */
   readonly clients: number;
   readonly exploration: Exploration;
 }
 
 export const ACCEPTORS = 3;
 
-/** Machines, and what they are in words. */
+/** The acceptor machines of a cluster, with a description for reports. */
 export interface Members {
   readonly machines: readonly AcceptorMachine[];
   readonly members: string;
 }
 
-/** A cluster of so many acceptors, `faulty` of them like this one; the others are correct. */
+/**
+ * Builds a cluster in which the first `faulty` acceptors use `machine` and the others are correct.
+ */
 export function amongReferences(
   machine: AcceptorMachine,
   acceptors: number,
   faulty: number,
-  what?: string,
+  description?: string,
 ): Members {
-  const machines = Array.from({ length: acceptors }, (_, at) =>
-    at < faulty ? machine : (referenceAcceptor as AcceptorMachine),
+  const machines = Array.from({ length: acceptors }, (_, index) =>
+    index < faulty ? machine : (referenceAcceptor as AcceptorMachine),
   );
-  if (acceptors === faulty && what === undefined)
+  if (acceptors === faulty && description === undefined)
     return { machines, members: `${acceptors} acceptors like this one` };
-  const names = Array.from({ length: faulty }, (_, at) => `a${at + 1}`).join(', ');
+  const names = Array.from({ length: faulty }, (_, index) => `a${index + 1}`).join(', ');
   return {
     machines,
-    members: `${names} ${what ?? (faulty === 1 ? 'is one like this' : 'are like this one')}; the other ${acceptors - faulty} are correct`,
+    members: `${names} ${description ?? (faulty === 1 ? 'is one like this' : 'are like this one')}; the other ${acceptors - faulty} are correct`,
   };
 }
 
 /**
- * Explores a cluster of these machines. Two ballots come first: what they show is shown sooner, and larger bounds need
- * not be tried. Null if the bounds do not fit into the explorer. `strangers` are values that no client proposes and that
- * the machines speak of all the same.
+ * Model-checks a cluster of these machines, first with two ballots, where violations are found
+ * faster, then with all. Returns null if the model checker cannot handle the bounds.
+ * `unproposedValues` counts the values that the machines mention but no client proposes.
  */
 export function exploreCluster(
   { machines, members }: Members,
   options: ClusterOptions,
-  strangers = 0,
+  unproposedValues = 0,
 ): ClusterResult | null {
-  // In a log the numbers of values say which slot they are of: one that nobody proposed has none. With one slot it is judged.
-  if ((options.slots !== undefined || options.isFast === true) && strangers > 0) return null;
-  let last: ClusterResult | null = null;
+  // In Multi-Paxos a value index encodes its slot, so an unproposed value cannot be represented.
+  // The single-slot run covers that case.
+  if ((options.slots !== undefined || options.isFast === true) && unproposedValues > 0) return null;
+  let result: ClusterResult | null = null;
   for (const ballots of new Set([Math.min(2, options.ballots), options.ballots])) {
     options.progress?.(
       `exploring ${machines.length} acceptors with ${ballots} ballots and ${options.values} values`,
     );
-    const protocol = protocolOf(machines, ballots, options, strangers);
+    const protocol = buildProtocol(machines, ballots, options, unproposedValues);
     try {
       const exploration = explore(protocol, {
         maxStates: options.maxStates,
-        ...(strangers > 0 && {
-          properties: [...propertiesOf(protocol), onlyAskedFor(options.values)],
+        ...(unproposedValues > 0 && {
+          properties: [...propertiesOf(protocol), chosenValueWasRequested(options.values)],
         }),
       });
-      last = { members, protocol, clients: options.values, exploration };
-      if (exploration.limit === 'states' && strangers === 0 && brokenConsensus(last) === null)
-        last = reduced(last, options);
+      result = { members, protocol, clients: options.values, exploration };
+      if (
+        exploration.limit === 'states' &&
+        unproposedValues === 0 &&
+        brokenConsensus(result) === null
+      )
+        result = retryWithReduction(result, options);
     } catch (error) {
       if (error instanceof LimitError) return null;
       throw error;
     }
-    if (brokenConsensus(last) !== null) return last;
+    if (brokenConsensus(result) !== null) return result;
   }
-  return last;
+  return result;
 }
 
-/** The same cluster without the steps that no violation needs, if that comes to an answer. What was found before stays: its runs are the shortest. */
-function reduced(cluster: ClusterResult, { maxStates }: ClusterOptions): ClusterResult {
+/**
+ * Retries with state-space reduction, and returns the original result if that also hits a limit.
+ * Earlier findings are kept, because their counterexamples are the shortest.
+ */
+function retryWithReduction(cluster: ClusterResult, { maxStates }: ClusterOptions): ClusterResult {
   const exploration = explore(cluster.protocol, { maxStates, reduce: true });
   if (exploration.limit !== null) return cluster;
   const properties = exploration.properties.map(
-    (now) =>
+    (reducedProperty) =>
       cluster.exploration.properties.find(
-        ({ name, holds }) => name === now.name && holds !== null,
-      ) ?? now,
+        ({ name, holds }) => name === reducedProperty.name && holds !== null,
+      ) ?? reducedProperty,
   );
   return { ...cluster, exploration: { ...exploration, properties } };
 }
 
-/** The correct ones of one decision, and those that were made in their place for logs and fast ballots. */
-const REFERENCES = new WeakSet<AcceptorMachine>([referenceAcceptor]);
+/** The correct single-decree acceptor and its replacements for Multi-Paxos and Fast Paxos. */
+const REFERENCE_MACHINES = new WeakSet<AcceptorMachine>([referenceAcceptor]);
 
-const isReference = (machine: AcceptorMachine): boolean => REFERENCES.has(machine);
+const isReference = (machine: AcceptorMachine): boolean => REFERENCE_MACHINES.has(machine);
 
 function withReference(
   reference: AcceptorMachine,
   machines: readonly AcceptorMachine[],
-  subject = (machine: AcceptorMachine) => machine,
+  adaptMachine = (machine: AcceptorMachine) => machine,
 ): AcceptorMachine[] {
-  REFERENCES.add(reference);
-  return machines.map((machine) => (isReference(machine) ? reference : subject(machine)));
+  REFERENCE_MACHINES.add(reference);
+  return machines.map((machine) => (isReference(machine) ? reference : adaptMachine(machine)));
 }
 
-/** Adapters are told of a fast ballot with the values of clients, and never of the leader's "any" alone. */
-const deafTo = (any: Value, machine: AcceptorMachine): AcceptorMachine => ({
+/**
+ * Makes a machine ignore the leader's "any" message. Adapters learn of a fast ballot only through
+ * client values.
+ */
+const ignoringAnyValue = (anyValue: Value, machine: AcceptorMachine): AcceptorMachine => ({
   ...machine,
   accept: (state, ballot, value) =>
-    value === any ? { state, replies: [] } : machine.accept(state, ballot, value),
+    value === anyValue ? { state, replies: [] } : machine.accept(state, ballot, value),
 });
 
-function protocolOf(
+function buildProtocol(
   machines: readonly AcceptorMachine[],
   ballots: number,
   { values, slots, isRegister, isFast = false }: ClusterOptions,
-  strangers: number,
+  unproposedValues: number,
 ): Synod {
   if (isFast)
     return fastPaxos(machines.length, ballots, values, {
-      machines: withReference(fastAcceptor(values), machines, (machine) => deafTo(values, machine)),
+      machines: withReference(fastAcceptor(values), machines, (machine) =>
+        ignoringAnyValue(values, machine),
+      ),
     });
   if (slots !== undefined)
     return log(machines.length, ballots, slots, values / slots, {
       machines: withReference(logAcceptor({ values, slots }), machines),
     });
-  if (strangers > 0)
+  if (unproposedValues > 0)
     return {
-      ...synod(machines.length, ballots, values + strangers, {
+      ...synod(machines.length, ballots, values + unproposedValues, {
         machines,
-        leader: proposesOnly(values, isRegister ? bitLeader : adoptingLeader),
+        leader: restrictToClientValues(values, isRegister ? bitLeader : adoptingLeader),
       }),
       ...(isRegister && { profile: 'bit' }),
     };
@@ -176,7 +199,9 @@ function protocolOf(
     : synod(machines.length, ballots, values, { machines });
 }
 
-/** It takes over whatever is reported: also a vote in ballot 0, which the reference, for whom there is none, would pass over. */
+/**
+ * A leader that adopts any reported vote, even one in ballot 0, which the reference leader ignores.
+ */
 const adoptingLeader: Leader = {
   ...referenceLeader,
   mayAccept: acceptGuard(quorumOfPhase1, (context) =>
@@ -184,8 +209,8 @@ const adoptingLeader: Leader = {
   ),
 };
 
-/** A leader that proposes what clients ask for, or what an acceptor reports. */
-const proposesOnly = (values: number, leader: Leader): Leader => ({
+/** Restricts a leader to values that a client proposed or an acceptor reported. */
+const restrictToClientValues = (values: number, leader: Leader): Leader => ({
   ...leader,
   mayAccept: {
     ...leader.mayAccept,
@@ -199,8 +224,11 @@ const proposesOnly = (values: number, leader: Leader): Leader => ({
   },
 });
 
-/** Validity, where leaders pass on what acceptors report: that a leader has sent it does not make it a value that somebody asked for. */
-const onlyAskedFor = (values: number): StateInvariant => ({
+/**
+ * A stricter validity property for leaders that forward reported values: a chosen value must come
+ * from a client, not merely from a leader.
+ */
+const chosenValueWasRequested = (values: number): StateInvariant => ({
   name: 'ChosenWasAskedFor',
   kind: 'state',
   formula: 'v in chosen => a client asked for v',
@@ -215,30 +243,35 @@ const onlyAskedFor = (values: number): StateInvariant => ({
       .join(' and ')} is decided, and no client asked for it`,
 });
 
-/** What a run of a cluster breaks: Agreement, Validity, or what a register promises. */
+/** A violation of Agreement, Validity or a register's safety property, with its counterexample. */
 export interface Broken {
   readonly name: string;
   readonly run: Run;
   readonly because: (names: Names) => string;
 }
 
-/** The property as this protocol has it. */
+/** Returns the protocol's property with this name. */
 export const propertyIn = (protocol: Synod, name: string): Property =>
   propertiesOf(protocol).find((property) => property.name === name)!;
 
-/** The first property of consensus that the cluster breaks, with its run; null if none. */
+/** Returns the first safety property that the cluster violates, or null if there is none. */
 export function brokenConsensus({ exploration, protocol, clients }: ClusterResult): Broken | null {
-  const own = onlyAskedFor(clients);
+  const validityProperty = chosenValueWasRequested(clients);
   for (const { name, holds, run } of exploration.properties) {
     const property =
-      name === own.name
-        ? own
+      name === validityProperty.name
+        ? validityProperty
         : promisesOf(protocol).includes(name)
           ? propertyIn(protocol, name)
           : null;
     if (holds !== false || run === undefined || property === null) continue;
     return {
-      name: name === own.name ? 'Validity' : protocol.profile === 'bit' ? 'NoLostUpdate' : name,
+      name:
+        name === validityProperty.name
+          ? 'Validity'
+          : protocol.profile === 'bit'
+            ? 'NoLostUpdate'
+            : name,
       run,
       because: (names) => becauseOf(protocol, property, run, names),
     };
@@ -246,39 +279,45 @@ export function brokenConsensus({ exploration, protocol, clients }: ClusterResul
   return null;
 }
 
-/** The cluster, when the implementation has played the part of each acceptor in its run. */
+/**
+ * Relabels the result after the implementation has reproduced every acceptor's role in the
+ * counterexample.
+ */
 export const playedByAll = (cluster: ClusterResult): ClusterResult => {
   const { length } = cluster.protocol.machines;
   return { ...cluster, members: `${length} acceptors like this one`, faulty: length };
 };
 
-/** An acceptor that does what was seen in one sequence, step by step, and is silent otherwise: all that is certain of one that cannot be learned. */
+/**
+ * Builds a machine that replays one observed sequence and is silent otherwise. This is all that is
+ * known about an acceptor whose state machine cannot be learned.
+ */
 export function seenOnly(
   alphabet: Alphabet,
   word: Word,
   answers: readonly Answer[],
 ): AcceptorMachine<number> {
-  const take = (state: number, index: number) =>
+  const step = (state: number, index: number) =>
     word[state] === index
       ? { state: state + 1, replies: answers[state]!.replies }
       : { state, replies: [] };
   return {
     initial: 0,
-    prepare: (state, ballot) => take(state, alphabet.prepare(ballot)),
-    accept: (state, ballot, value) => take(state, alphabet.accept(ballot, value)),
-    restart: (state) => take(state, alphabet.own('restart')).state,
+    prepare: (state, ballot) => step(state, alphabet.prepare(ballot)),
+    accept: (state, ballot, value) => step(state, alphabet.accept(ballot, value)),
+    restart: (state) => step(state, alphabet.own('restart')).state,
     ...(alphabet.decided(0) >= 0 && {
-      learn: (state: number, value = 0) => take(state, alphabet.decided(value)).state,
+      learn: (state: number, value = 0) => step(state, alphabet.decided(value)).state,
     }),
     ...(alphabet.own('persist') >= 0 && {
-      act: (state: number) => take(state, alphabet.own('persist')),
+      act: (state: number) => step(state, alphabet.own('persist')),
     }),
   };
 }
 
-/** The acceptors of a cluster that are not references. */
+/** Returns the indexes of the acceptors that are not reference acceptors. */
 export const suspects = ({ machines }: Synod): number[] =>
-  [...machines.keys()].filter((at) => !isReference(machines[at]!));
+  [...machines.keys()].filter((index) => !isReference(machines[index]!));
 
 export const references = ({ machines }: Synod): number[] =>
-  [...machines.keys()].filter((at) => isReference(machines[at]!));
+  [...machines.keys()].filter((index) => isReference(machines[index]!));

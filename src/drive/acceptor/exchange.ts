@@ -1,19 +1,24 @@
 /**
- * Values are opaque to an acceptor, so sequences that differ in the names of the values only are the same sequence.
- * Of each class the one is run in which values appear in the order x, y, ...; answers are translated back.
+ * Symmetry reduction over values. Values are opaque to an acceptor, so sequences that differ only
+ * by a renaming of values are equivalent. Only the representative whose values first appear in the
+ * order x, y, ... is run, and its answers are translated back. sequences.test.ts compares this with
+ * full enumeration.
  */
 import type { Reply, Value, Vote } from '../../../model/words.js';
 import type { Alphabet, Word } from './alphabet.js';
 import type { Answer } from './acceptor.js';
 
-/** The values in the order of their first use: place i holds the value that is called i in the sequence run. */
+/**
+ * The original values in order of first use: entry i is the value that is called i in the canonical
+ * sequence.
+ */
 export type Renaming = readonly Value[];
 
-/** Before anything is used; or, if values are not to be exchanged, every value under its own name. */
-export const startRenaming = (alphabet: Alphabet, exchange: boolean): Renaming =>
-  exchange ? [] : Array.from({ length: alphabet.values }, (_, value) => value);
+/** Returns the empty renaming, or the identity if value symmetry is disabled. */
+export const startRenaming = (alphabet: Alphabet, useValueSymmetry: boolean): Renaming =>
+  useValueSymmetry ? [] : Array.from({ length: alphabet.values }, (_, value) => value);
 
-/** The input under the names of the sequence run, and the names after it. */
+/** Returns the input's index in the canonical sequence, and the renaming extended by its value. */
 export function rename(
   alphabet: Alphabet,
   renaming: Renaming,
@@ -21,65 +26,67 @@ export function rename(
 ): { readonly index: number; readonly renaming: Renaming } {
   const input = alphabet.input(index);
   if (input.kind !== 'accept') return { index, renaming };
-  const known = renaming.indexOf(input.value);
+  const canonicalValue = renaming.indexOf(input.value);
   return {
-    index: alphabet.accept(input.ballot, known < 0 ? renaming.length : known),
-    renaming: known < 0 ? [...renaming, input.value] : renaming,
+    index: alphabet.accept(input.ballot, canonicalValue < 0 ? renaming.length : canonicalValue),
+    renaming: canonicalValue < 0 ? [...renaming, input.value] : renaming,
   };
 }
 
-/** The sequence of its class that is run. */
-export function canonical(alphabet: Alphabet, word: Word, exchange: boolean): Word {
-  let renaming = startRenaming(alphabet, exchange);
+/** Returns the canonical representative of the sequence's symmetry class. */
+export function canonical(alphabet: Alphabet, word: Word, useValueSymmetry: boolean): Word {
+  let renaming = startRenaming(alphabet, useValueSymmetry);
   return word.map((index) => {
-    const renamed = rename(alphabet, renaming, index);
-    renaming = renamed.renaming;
-    return renamed.index;
+    const canonicalInput = rename(alphabet, renaming, index);
+    renaming = canonicalInput.renaming;
+    return canonicalInput.index;
   });
 }
 
-/** The same sequence with x for the value of the lowest ballot, y for the next, ...: how examples are written. */
+/**
+ * Renames values in ballot order (x for the lowest ballot, then y, ...), as examples are written.
+ */
 export function asInExamples(alphabet: Alphabet, word: Word): Word {
   const accepts = word.flatMap((index) => {
     const input = alphabet.input(index);
     return input.kind === 'accept' ? [input] : [];
   });
-  const order = [
-    ...new Set(
-      [...accepts].sort((one, other) => one.ballot - other.ballot).map((accept) => accept.value),
-    ),
+  const valuesByBallot = [
+    ...new Set([...accepts].sort((a, b) => a.ballot - b.ballot).map((accept) => accept.value)),
   ];
   return word.map((index) => {
     const input = alphabet.input(index);
     return input.kind === 'accept'
-      ? alphabet.accept(input.ballot, order.indexOf(input.value))
+      ? alphabet.accept(input.ballot, valuesByBallot.indexOf(input.value))
       : index;
   });
 }
 
 const isIdentity = (renaming: Renaming): boolean =>
-  renaming.every((value, place) => value === place);
+  renaming.every((value, index) => value === index);
 
-/** The answer in the names of whoever asked. */
+/** Translates an answer from canonical values back to the caller's values. */
 export function translate(answer: Answer, renaming: Renaming, values: number): Answer {
   if (isIdentity(renaming)) return answer;
-  const rest = Array.from({ length: values }, (_, value) => value).filter(
+  const unusedValues = Array.from({ length: values }, (_, value) => value).filter(
     (value) => !renaming.includes(value),
   );
-  const names = [...renaming, ...rest];
-  const vote = <V extends Vote | null>(cast: V): V =>
-    cast === null ? cast : { ...cast, value: names[cast.value] ?? cast.value };
-  const message = <R extends Reply>(reply: R): R =>
+  const originalValues = [...renaming, ...unusedValues];
+  const translateVote = <V extends Vote | null>(vote: V): V =>
+    vote === null ? vote : { ...vote, value: originalValues[vote.value] ?? vote.value };
+  const translateReply = <R extends Reply>(reply: R): R =>
     reply.kind === 'promise'
-      ? { ...reply, vote: vote(reply.vote) }
+      ? { ...reply, vote: translateVote(reply.vote) }
       : reply.kind === 'accepted'
-        ? vote(reply as R & Vote)
+        ? translateVote(reply as R & Vote)
         : reply;
-  const { known } = answer;
+  const { known: canonicalValue } = answer;
   return {
     ...answer,
-    replies: answer.replies.map(message),
-    claims: answer.claims.map(message),
-    ...(known?.vote !== undefined && { known: { ...known, vote: vote(known.vote) } }),
+    replies: answer.replies.map(translateReply),
+    claims: answer.claims.map(translateReply),
+    ...(canonicalValue?.vote !== undefined && {
+      known: { ...canonicalValue, vote: translateVote(canonicalValue.vote) },
+    }),
   };
 }

@@ -1,4 +1,7 @@
-/** One slot of what an acceptor of a log was given, and answered: there the rules of one decision hold. */
+/**
+ * Projects a Multi-Paxos acceptor's inputs and replies onto one slot, where the single-decree rules
+ * apply.
+ */
 import type { History } from '../../../model/history.js';
 import type { Ballot, Reply, Slots, Vote } from '../../../model/words.js';
 import {
@@ -14,7 +17,7 @@ import type { Alphabet, Input } from './alphabet.js';
 
 export type Judging = Pick<Alphabet, 'values' | 'names' | 'slots'>;
 
-/** What was sent to an acceptor, and what it said. */
+/** The requests that an acceptor has received and the replies that it has sent. */
 export interface Exchange {
   readonly history: History;
   readonly prepares: readonly Ballot[];
@@ -28,30 +31,30 @@ export interface InSlot {
   readonly names: Alphabet['names'];
 }
 
-/** What is to be judged: as it is, or slot by slot. */
-export function partsOf(all: Judging, context: Exchange, replies: readonly Reply[]): InSlot[] {
-  if (all.slots === 1) return [{ slot: 0, context, replies, names: all.names }];
-  return slotsOf(all).map((slot) => ({
+/** Splits the history and replies into one projection per slot. */
+export function partsOf(bounds: Judging, context: Exchange, replies: readonly Reply[]): InSlot[] {
+  if (bounds.slots === 1) return [{ slot: 0, context, replies, names: bounds.names }];
+  return slotsOf(bounds).map((slot) => ({
     slot,
     context: {
       prepares: context.prepares,
-      accepts: votesIn(all, context.accepts, slot),
-      history: historyIn(all, context.history, slot),
+      accepts: votesIn(bounds, context.accepts, slot),
+      history: historyIn(bounds, context.history, slot),
     },
-    replies: repliesIn(all, replies, slot),
-    names: namesIn(all, all.names, slot),
+    replies: repliesIn(bounds, replies, slot),
+    names: namesIn(bounds, bounds.names, slot),
   }));
 }
 
-/** The slots that the input can be answered about. */
-export const slotsAsked = (all: Slots, input: Input): number[] =>
-  input.kind === 'accept' ? [slotOf(all, input.value)] : slotsOf(all);
+/** Returns the slots that a reply to this input can concern. */
+export const slotsAsked = (bounds: Slots, input: Input): number[] =>
+  input.kind === 'accept' ? [slotOf(bounds, input.value)] : slotsOf(bounds);
 
-/** The answer in the numbers of the whole log. */
-export function outOfSlot(all: Slots, reply: Reply, slot: number): Reply {
-  const base = slot * valuesInSlot(all);
-  if (reply.kind === 'accepted') return { ...reply, value: reply.value + base };
+/** Converts a reply from one slot's value indexes to the indexes of the whole replicated log. */
+export function outOfSlot(bounds: Slots, reply: Reply, slot: number): Reply {
+  const firstValueIndex = slot * valuesInSlot(bounds);
+  if (reply.kind === 'accepted') return { ...reply, value: reply.value + firstValueIndex };
   return reply.kind === 'promise' && reply.vote !== null
-    ? { ...reply, vote: { ...reply.vote, value: reply.vote.value + base } }
+    ? { ...reply, vote: { ...reply.vote, value: reply.vote.value + firstValueIndex } }
     : reply;
 }

@@ -1,6 +1,7 @@
 /**
- * Whether an acceptor that refuses every ballot within the bounds takes a later one. Refusing is always safe, and some do so for a while:
- * they have reserved ballots ahead, on disk, or keep a lease, or are busy. Leaders go on to higher ballots then, and ask again, and so does this.
+ * Tests whether an acceptor that refuses every ballot within the bounds accepts a later one.
+ * Refusing is always safe, and some acceptors do so for a while because they reserved ballots on
+ * disk, hold a lease or are busy. This test retries with higher ballots, as a real leader would.
  */
 import type { BallotToken } from '../../trace/wire/wire.js';
 import { OWNERS } from '../module/tokens.js';
@@ -8,28 +9,34 @@ import { asIndex, counterOf } from '../module/token-text.js';
 import type { Subject } from './acceptor.js';
 import type { Alphabet, Input, Word } from './alphabet.js';
 
-/** So many ballots are tried one after the other, the last a million above the first; and in the last one each message comes as often. */
-const TRIES = 21;
+/**
+ * The number of exponentially spaced ballots to try, the last about a million above the first. Each
+ * message of the last ballot is also repeated this many times.
+ */
+const ATTEMPT_COUNT = 21;
 
-/** Asks a new acceptor after each of these sequences. True if it then promises the last of the later ballots, and votes in it. Throws DriverError. */
+/**
+ * Returns true if, after each of these sequences, a new acceptor promises and votes in the last of
+ * the later ballots. Throws DriverError.
+ */
 export async function takesLaterBallots(
   subject: Subject,
   alphabet: Alphabet,
   words: readonly Word[],
 ): Promise<boolean> {
   const { naming, kind } = subject.tokens;
-  const top = counterOf(naming.ballots.at(-1)!);
-  // At the end of all ballots every cluster ends.
-  if (top + (1n << BigInt(TRIES)) > subject.maxBallot) return true;
-  const later = Array.from({ length: TRIES }, (_, tried): BallotToken => {
-    const counter = asIndex(top + (1n << BigInt(tried)));
-    return kind === 'integer' ? counter : [counter, OWNERS[tried % OWNERS.length]!];
+  const highestCounter = counterOf(naming.ballots.at(-1)!);
+  // Do not fault an acceptor that has run out of ballots; no cluster can make progress then.
+  if (highestCounter + (1n << BigInt(ATTEMPT_COUNT)) > subject.maxBallot) return true;
+  const laterBallots = Array.from({ length: ATTEMPT_COUNT }, (_, attempt): BallotToken => {
+    const counter = asIndex(highestCounter + (1n << BigInt(attempt)));
+    return kind === 'integer' ? counter : [counter, OWNERS[attempt % OWNERS.length]!];
   });
-  subject.call({ ...naming, ballots: [...naming.ballots, ...later] });
+  subject.call({ ...naming, ballots: [...naming.ballots, ...laterBallots] });
   try {
     for (const word of words)
       if (
-        !(await takes(
+        !(await acceptsLastBallot(
           subject,
           word.map((index) => alphabet.input(index)),
           naming.ballots.length,
@@ -42,31 +49,34 @@ export async function takesLaterBallots(
   }
 }
 
-/** Asks for all later ballots, and again and again for a promise of the last and a vote in it: then any number of acceptors like this one have it in common. */
-async function takes(
+/**
+ * Prepares all later ballots, then repeats prepare and accept for the last one. If the acceptor
+ * answers both, a cluster of such acceptors can decide in that ballot.
+ */
+async function acceptsLastBallot(
   subject: Subject,
-  before: readonly Input[],
+  prefix: readonly Input[],
   ballots: number,
 ): Promise<boolean> {
-  const last = ballots + TRIES;
-  const asked: Input[] = [
-    ...Array.from({ length: TRIES - 1 }, (_, tried): Input => ({
+  const lastBallot = ballots + ATTEMPT_COUNT;
+  const requests: Input[] = [
+    ...Array.from({ length: ATTEMPT_COUNT - 1 }, (_, attempt): Input => ({
       kind: 'prepare',
-      ballot: ballots + tried + 1,
+      ballot: ballots + attempt + 1,
     })),
-    ...Array<Input>(TRIES).fill({ kind: 'prepare', ballot: last }),
-    ...Array<Input>(TRIES).fill({ kind: 'accept', ballot: last, value: 0 }),
+    ...Array<Input>(ATTEMPT_COUNT).fill({ kind: 'prepare', ballot: lastBallot }),
+    ...Array<Input>(ATTEMPT_COUNT).fill({ kind: 'accept', ballot: lastBallot, value: 0 }),
   ];
   const inputs = [
-    ...before,
-    ...asked.flatMap((input): Input[] =>
+    ...prefix,
+    ...requests.flatMap((input): Input[] =>
       subject.caps.persist === true ? [input, { kind: 'persist' }] : [input],
     ),
   ];
   await subject.fresh(inputs);
-  const said = new Set<string>();
+  const replyKinds = new Set<string>();
   for (const input of inputs)
     for (const { kind, ballot } of (await subject.give(input)).replies)
-      if (ballot === last) said.add(kind);
-  return said.has('promise') && said.has('accepted');
+      if (ballot === lastBallot) replyKinds.add(kind);
+  return replyKinds.has('promise') && replyKinds.has('accepted');
 }

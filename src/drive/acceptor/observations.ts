@@ -1,6 +1,7 @@
 /**
- * Everything that was ever observed of a subject, as a tree: a node is a sequence of inputs, an edge an input with its
- * answer. A sequence known is not run again; one that is run again must give the same answers.
+ * A prefix tree of all observed behaviour of an acceptor: a node is an input sequence, and an edge
+ * is an input with its answer. Cached sequences are not rerun. If a prefix is rerun as part of a
+ * longer sequence, different answers are recorded as nondeterminism.
  */
 import type { Alphabet, Word } from './alphabet.js';
 import type { Renaming } from './exchange.js';
@@ -17,52 +18,57 @@ export interface Node {
   readonly edges: Map<number, Edge>;
 }
 
-/** A place in the tree, seen through the names of whoever asks. */
+/** A position in the tree, with the renaming from the caller's values to the canonical ones. */
 export interface Cursor {
   readonly node: Node;
   readonly renaming: Renaming;
 }
 
-/** The same sequence, two different last answers. */
+/** Evidence of nondeterminism: two runs of the same sequence with different last answers. */
 export interface Disagreement {
   readonly word: Word;
   readonly first: readonly Answer[];
   readonly second: readonly Answer[];
 }
 
-const keys = new WeakMap<Answer, string>();
+const answerKeyCache = new WeakMap<Answer, string>();
 
-/** Equal keys: the same to a leader, and to a learner of the machine. */
+/**
+ * Returns a key that is equal for answers that a leader or the automaton learner cannot tell apart.
+ */
 export function keyOf(answer: Answer): string {
-  let key = keys.get(answer);
+  let key = answerKeyCache.get(answer);
   if (key === undefined)
-    keys.set(
+    answerKeyCache.set(
       answer,
       (key = JSON.stringify(answer.skipped === undefined ? answer.replies : 'skipped')),
     );
   return key;
 }
 
-/** A refusal may speak of other ballots and values: equal keys, and another answer all the same. */
-export const isSameAnswer = (one: Answer, other: Answer): boolean =>
-  one === other ||
-  (keyOf(one) === keyOf(other) &&
-    (one.claims.length + other.claims.length === 0 ||
-      JSON.stringify(one.claims) === JSON.stringify(other.claims)));
+/**
+ * Returns true if the answers have the same key and also mention the same ballots and values in
+ * nacks.
+ */
+export const isSameAnswer = (a: Answer, b: Answer): boolean =>
+  a === b ||
+  (keyOf(a) === keyOf(b) &&
+    (a.claims.length + b.claims.length === 0 ||
+      JSON.stringify(a.claims) === JSON.stringify(b.claims)));
 
-/** So many sequences are looked at for what they have in common. */
-const AT_ONCE = 256;
+/** The number of sequences that are examined together for common prefixes. */
+const BATCH_SIZE = 256;
 
 const newNode = (): Node => ({ edges: new Map() });
 
 export class Observations {
   readonly root = newNode();
   readonly start: Cursor;
-  /** The first one found. The tree keeps what was seen first. */
+  /** The first nondeterminism found. The tree keeps the answer that was observed first. */
   disagreement: Disagreement | null = null;
-  /** Nodes, the root not counted: sequences of which the last answer is known. */
+  /** The number of nodes excluding the root, that is, of sequences whose last answer is cached. */
   size = 0;
-  /** Answers in the names of those who asked under other ones. */
+  /** Caches answers translated back to the caller's values, by answer and renaming. */
   private readonly translations = new Map<Answer, Map<string, Answer>>();
 
   constructor(
@@ -73,34 +79,37 @@ export class Observations {
     this.start = { node: this.root, renaming: startRenaming(alphabet, exchange) };
   }
 
-  /** The answers to the word; runs it if they are not known. */
+  /** Returns the answers to the word, running it unless they are cached. */
   async ask(word: Word): Promise<readonly Answer[]> {
     return this.known(word) ?? this.run(word);
   }
 
-  /** The same for all of these, in their order, and sooner than one by one. */
+  /** Runs all uncached words in order. Batching makes this faster than calling `query` for each. */
   async askAll(words: Iterable<Word>): Promise<void> {
-    const some: Word[] = [];
-    for (const word of words) if (some.push(word) === AT_ONCE) await this.askSome(some.splice(0));
-    await this.askSome(some);
+    const batch: Word[] = [];
+    for (const word of words)
+      if (batch.push(word) === BATCH_SIZE) await this.askSome(batch.splice(0));
+    await this.askSome(batch);
   }
 
   private async askSome(words: readonly Word[]): Promise<void> {
-    const begun = new Set<string>();
-    const unknown: Word[] = [];
+    const coveredPrefixes = new Set<string>();
+    const uncachedWords: Word[] = [];
     for (const word of words) {
-      const run = canonical(this.alphabet, word, this.exchange);
-      if (begun.has(run.join()) || this.known(run) !== null) continue;
-      for (let end = 1; end <= run.length; end++) begun.add(run.slice(0, end).join());
-      unknown.push(run);
+      const canonicalWord = canonical(this.alphabet, word, this.exchange);
+      if (coveredPrefixes.has(canonicalWord.join()) || this.known(canonicalWord) !== null) continue;
+      for (let end = 1; end <= canonicalWord.length; end++)
+        coveredPrefixes.add(canonicalWord.slice(0, end).join());
+      uncachedWords.push(canonicalWord);
     }
-    for (const { word, answers } of await this.runner.prepare(unknown)) this.add(word, 0, answers);
-    const coming = unknown.filter((word) => this.known(word) === null);
-    this.runner.expect(coming);
-    for (const word of coming) await this.run(word);
+    for (const { word, answers } of await this.runner.prepare(uncachedWords))
+      this.add(word, 0, answers);
+    const wordsToRun = uncachedWords.filter((word) => this.known(word) === null);
+    this.runner.expect(wordsToRun);
+    for (const word of wordsToRun) await this.run(word);
   }
 
-  /** The answers to the word if all of them are known. */
+  /** Returns the answers to the word, or null unless all of them are cached. */
   known(word: Word): readonly Answer[] | null {
     const answers: Answer[] = [];
     let cursor = this.start;
@@ -113,32 +122,35 @@ export class Observations {
     return answers;
   }
 
-  /** One input further in the tree; null where nobody has been. */
+  /** Follows one input in the tree. Returns null if that input has not been observed here. */
   step(
     { node, renaming }: Cursor,
     index: number,
   ): { readonly answer: Answer; readonly cursor: Cursor } | null {
-    const renamed = rename(this.alphabet, renaming, index);
-    const edge = node.edges.get(renamed.index);
+    const canonicalInput = rename(this.alphabet, renaming, index);
+    const edge = node.edges.get(canonicalInput.index);
     if (edge === undefined) return null;
     return {
-      answer: this.translated(edge.answer, renamed.renaming),
-      cursor: { node: edge.node, renaming: renamed.renaming },
+      answer: this.translated(edge.answer, canonicalInput.renaming),
+      cursor: { node: edge.node, renaming: canonicalInput.renaming },
     };
   }
 
   private translated(answer: Answer, renaming: Renaming): Answer {
-    if (renaming.every((value, place) => value === place)) return answer;
+    if (renaming.every((value, index) => value === index)) return answer;
     const translations = this.translations.get(answer) ?? new Map<string, Answer>();
     this.translations.set(answer, translations);
-    const names = renaming.join();
-    let translated = translations.get(names);
+    const renamingKey = renaming.join();
+    let translated = translations.get(renamingKey);
     if (translated === undefined)
-      translations.set(names, (translated = translate(answer, renaming, this.alphabet.values)));
+      translations.set(
+        renamingKey,
+        (translated = translate(answer, renaming, this.alphabet.values)),
+      );
     return translated;
   }
 
-  /** Where the word leads, if anybody has been there. */
+  /** Returns the cursor at the end of the word, or null if the word has not been observed. */
   at(word: Word): Cursor | null {
     let cursor = this.start;
     for (const index of word) {
@@ -149,35 +161,38 @@ export class Observations {
     return cursor;
   }
 
-  /** Sequences that were run and are not the beginning of another one, as they were run; at most so many. */
-  longest(most: number): { readonly word: Word; readonly answers: readonly Answer[] }[] {
-    const found: { readonly word: Word; readonly answers: readonly Answer[] }[] = [];
+  /**
+   * Returns up to `limit` observed sequences, in canonical form, that are not a prefix of another
+   * one.
+   */
+  longest(limit: number): { readonly word: Word; readonly answers: readonly Answer[] }[] {
+    const sequences: { readonly word: Word; readonly answers: readonly Answer[] }[] = [];
     const visit = (node: Node, word: readonly number[], answers: readonly Answer[]): void => {
-      if (found.length >= most) return;
-      if (node.edges.size === 0) found.push({ word, answers });
+      if (sequences.length >= limit) return;
+      if (node.edges.size === 0) sequences.push({ word, answers });
       for (const [index, edge] of node.edges)
         visit(edge.node, [...word, index], [...answers, edge.answer]);
     };
     visit(this.root, [], []);
-    return found;
+    return sequences;
   }
 
-  /** Runs the word under its own names, whatever is known of it; adds nothing. */
+  /** Runs the word without renaming its values, bypassing the cache and not adding to it. */
   async runAsIs(word: Word): Promise<readonly Answer[]> {
     return (await this.runner.run(word, true)).answers;
   }
 
   private async run(word: Word): Promise<readonly Answer[]> {
-    const run = canonical(this.alphabet, word, this.exchange);
-    const { from, answers } = await this.runner.run(run);
-    this.add(run, from, answers);
+    const canonicalWord = canonical(this.alphabet, word, this.exchange);
+    const { from, answers } = await this.runner.run(canonicalWord);
+    this.add(canonicalWord, from, answers);
     return this.known(word)!;
   }
 
   private add(word: Word, from: number, answers: readonly Answer[]): void {
     let node = this.root;
-    word.forEach((index, at) => {
-      const answer = answers[at - from];
+    word.forEach((index, position) => {
+      const answer = answers[position - from];
       let edge = node.edges.get(index);
       if (edge === undefined) {
         if (answer === undefined) throw new Error('an answer is missing');
@@ -185,21 +200,21 @@ export class Observations {
         node.edges.set(index, edge);
         this.size++;
       } else if (answer !== undefined && !isSameAnswer(edge.answer, answer)) {
-        this.disagree(word.slice(0, at + 1), answers.slice(0, at + 1));
+        this.disagree(word.slice(0, position + 1), answers.slice(0, position + 1));
       }
       node = edge.node;
     });
   }
 
-  private disagree(word: Word, second: readonly Answer[]): void {
+  private disagree(word: Word, secondAnswers: readonly Answer[]): void {
     if (this.disagreement !== null) return;
-    const first: Answer[] = [];
+    const firstAnswers: Answer[] = [];
     let node = this.root;
     for (const index of word) {
       const edge = node.edges.get(index)!;
-      first.push(edge.answer);
+      firstAnswers.push(edge.answer);
       node = edge.node;
     }
-    this.disagreement = { word, first, second };
+    this.disagreement = { word, first: firstAnswers, second: secondAnswers };
   }
 }

@@ -11,8 +11,11 @@ import { Observations, keyOf } from './observations.js';
 import { Runner } from './runner.js';
 import { restartSequences } from './sequences.js';
 
-/** An acceptor in a process of its own that keeps its state in one line, and reads it as `READ` says. */
-const PROGRAM = `
+/**
+ * Source of an acceptor adapter that stores its state in a one-line file. The placeholders `READ`
+ * and `VALUE` control how it recovers.
+ */
+const ADAPTER_SOURCE = `
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 let [file, promised, vote] = [];
@@ -41,14 +44,17 @@ let folder = '';
 beforeAll(() => void (folder = mkdtempSync(join(tmpdir(), 'runner-'))));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function program(read: string, value = "rest.join('|')"): string[] {
+function writeAdapter(readCondition: string, value = "rest.join('|')"): string[] {
   const file = join(folder, 'program.mjs');
-  writeFileSync(file, PROGRAM.replace('READ', read).replace('VALUE', value));
+  writeFileSync(file, ADAPTER_SOURCE.replace('READ', readCondition).replace('VALUE', value));
   return [process.execPath, file];
 }
 
-/** What is promised after a vote and a restart, asked for each ballot in turn; and the processes that this took. */
-async function restarted(command: readonly string[]) {
+/**
+ * Runs a vote, a restart and a prepare for each ballot. Returns the last replies and the number of
+ * new processes.
+ */
+async function probeAfterRestart(command: readonly string[]) {
   const disks = temporaryDisks();
   const subject = await openSubject(new Driver(command), disks, { ballots: 4, values: 1, seed: 1 });
   try {
@@ -73,25 +79,31 @@ async function restarted(command: readonly string[]) {
 }
 
 const vote = { ballot: 1, value: 0 };
-const TRUE = [
+const EXPECTED_REPLIES = [
   { kind: 'nack', ballot: 1, of: 'prepare' },
   ...[2, 3, 4].map((ballot) => ({ kind: 'promise', ballot, vote })),
 ];
 
-test('sequences that are the same up to a restart share its process', async () => {
-  // One more shows that a copy of the disk will do.
-  expect(await restarted(program('true'))).toEqual({ last: TRUE, processes: 2 });
+test('sequences with the same prefix up to a restart share one process', async () => {
+  // The second process is the test that disk copies work.
+  expect(await probeAfterRestart(writeAdapter('true'))).toEqual({
+    last: EXPECTED_REPLIES,
+    processes: 2,
+  });
 });
 
-test('an acceptor whose files name their folder is restarted for each', async () => {
-  expect(await restarted(program('of === file'))).toEqual({ last: TRUE, processes: 5 });
+test('starts a process per sequence for an acceptor whose files contain their own path', async () => {
+  expect(await probeAfterRestart(writeAdapter('of === file'))).toEqual({
+    last: EXPECTED_REPLIES,
+    processes: 5,
+  });
 });
 
 test.runIf(process.env.PAXCHECK_SLOW)(
-  'sequences with different beginnings share one restart, and answer as if each had its own',
+  'sequences with different prefixes share one restart and give the same answers as separate runs',
   async () => {
     const disks = temporaryDisks();
-    const subject = await openSubject(new Driver(program('true')), disks, {
+    const subject = await openSubject(new Driver(writeAdapter('true')), disks, {
       ballots: 2,
       values: 1,
       seed: 1,
@@ -101,7 +113,7 @@ test.runIf(process.env.PAXCHECK_SLOW)(
       const words = [...restartSequences(alphabet, { length: 3, exchange: true })];
       const observations = new Observations(alphabet, new Runner(subject, alphabet), true);
       await observations.askAll(words);
-      // One shows that copies will do.
+      // One of the two processes is the test that disk copies work.
       expect(observations.runner.processes).toBe(2);
       expect(observations.disagreement).toBeNull();
       expect(words).toHaveLength(16);
@@ -116,8 +128,8 @@ test.runIf(process.env.PAXCHECK_SLOW)(
   },
 );
 
-test('who answers first and writes later is unsafe, though its process is stopped more often than killed', async () => {
-  const [node = '', file = ''] = program('true');
+test('reports an acceptor that answers before writing as unsafe, even when most restarts are only suspensions', async () => {
+  const [node = '', file = ''] = writeAdapter('true');
   writeFileSync(
     file,
     readFileSync(file, 'utf8')
@@ -137,9 +149,9 @@ test('who answers first and writes later is unsafe, though its process is stoppe
 });
 
 test.runIf(process.env.PAXCHECK_SLOW)(
-  'a value that a restart cuts at a blank is unsafe, with no machine learned of that',
+  'reports a value that a restart truncates at a space as unsafe, without learning a machine',
   async () => {
-    const report = await driveCommandLine(program('true', "rest.join('|').split(' ')[0]"), {
+    const report = await driveCommandLine(writeAdapter('true', "rest.join('|').split(' ')[0]"), {
       ballots: 2,
       values: 2,
       length: 2,

@@ -1,6 +1,7 @@
 /**
- * Runs sequences on a subject, each from a new acceptor; or, where snapshots are offered, from where they part. Where a restart is a new
- * process, sequences share it: each goes on with a copy of the disk that its acceptor left, taken when its process was killed or stopped.
+ * Runs input sequences on an acceptor, each on a new instance or, if snapshots are supported, from
+ * the point where it diverges from the previous sequence. If restarts need a new process, sequences
+ * share one: each continues from a copy of the disk taken when its process was killed or suspended.
  */
 import type { Kept } from '../adapter/temp-folder.js';
 import type { Alphabet, Input, Word } from './alphabet.js';
@@ -8,30 +9,36 @@ import type { Answer, Subject } from './acceptor.js';
 import { SMALL } from './acceptor.js';
 
 export interface RunResult {
-  /** Answers are those from this input on; what came before was not given again. */
+  /** The index of the input that `answers` starts at. Earlier inputs were not resent. */
   readonly from: number;
   readonly answers: readonly Answer[];
 }
 
-/** Whether a copy of a disk is as good as the disk: if its process was killed, and if it was only stopped. */
-interface Copies {
+/**
+ * Whether a disk copy behaves like the original, if taken after a kill and if taken during a
+ * suspension.
+ */
+interface DiskCopySupport {
   readonly killed: boolean;
   readonly stopped: boolean;
 }
 
-/** Found out once of each subject, when it is needed. */
-const copiesOf = new WeakMap<Subject, Copies>();
+/** Caches the disk copy test, which runs at most once per acceptor under test. */
+const diskCopySupportCache = new WeakMap<Subject, DiskCopySupport>();
 
 export class Runner {
-  /** The inputs of the last sequence, each with a snapshot of what came after it. */
+  /** The inputs of the previous sequence, each with the snapshot taken after it. */
   private readonly trail: { readonly index: number; readonly snapshot: unknown }[] = [];
-  /** By sequence up to a restart: the disk that is found there, and in how many processes it was written. */
+  /**
+   * For each prefix that ends in a restart: the disk copy at that point, and the restart count of
+   * the process that wrote it.
+   */
   private readonly kept = new Map<string, { readonly disk: Kept; readonly processes: number }>();
-  /** Sequences run. */
+  /** The number of sequences run. */
   runs = 0;
-  /** Inputs given. */
+  /** The number of inputs sent. */
   inputs = 0;
-  /** Restarts that were a new process. */
+  /** The number of restarts that started a new process. */
   processes = 0;
 
   constructor(
@@ -39,25 +46,25 @@ export class Runner {
     private readonly alphabet: Alphabet,
   ) {}
 
-  /** Says which sequences are run next, in this order: the subject may begin them sooner. */
+  /** Announces the next sequences in order, so that they can be pipelined. */
   expect(words: readonly Word[]): void {
     if (this.subject.caps.snapshot !== true)
       this.subject.expect?.(words.map((word) => this.inputsOf(word)));
   }
 
-  async run(word: Word, anew = false): Promise<RunResult> {
+  async run(word: Word, fromScratch = false): Promise<RunResult> {
     this.runs++;
-    const snapshots = this.subject.caps.snapshot === true && !anew;
-    const back = snapshots || anew ? null : await this.restartAgain(word);
-    const from = snapshots ? await this.goBack(word) : (back?.from ?? 0);
-    if (from === 0 && back === null) await this.begin(snapshots ? [] : word);
-    const answers: Answer[] = back === null ? [] : [back.answer];
-    for (let at = from + answers.length; at < word.length; at++) {
+    const useSnapshots = this.subject.caps.snapshot === true && !fromScratch;
+    const resumed = useSnapshots || fromScratch ? null : await this.restartAgain(word);
+    const from = useSnapshots ? await this.goBack(word) : (resumed?.from ?? 0);
+    if (from === 0 && resumed === null) await this.begin(useSnapshots ? [] : word);
+    const answers: Answer[] = resumed === null ? [] : [resumed.answer];
+    for (let position = from + answers.length; position < word.length; position++) {
       this.inputs++;
-      answers.push(await this.subject.give(this.alphabet.input(word[at]!)));
-      if (this.alphabet.isRestart(word[at]!)) this.noteRestart(word.slice(0, at + 1));
-      if (snapshots && at < word.length - 1)
-        this.trail.push({ index: word[at]!, snapshot: await this.subject.snapshot() });
+      answers.push(await this.subject.give(this.alphabet.input(word[position]!)));
+      if (this.alphabet.isRestart(word[position]!)) this.noteRestart(word.slice(0, position + 1));
+      if (useSnapshots && position < word.length - 1)
+        this.trail.push({ index: word[position]!, snapshot: await this.subject.snapshot() });
     }
     return { from, answers };
   }
@@ -70,10 +77,12 @@ export class Runner {
     this.kept.set(word.join(), { disk: found, processes: processes - 1 });
   }
 
-  /** `coming`: what follows, if nothing else does in between. */
-  private async begin(coming: Word): Promise<void> {
+  /**
+   * Starts a new acceptor. `upcomingWord` lists the inputs that will follow without interruption.
+   */
+  private async begin(upcomingWord: Word): Promise<void> {
     this.trail.length = 0;
-    await this.subject.fresh(this.inputsOf(coming));
+    await this.subject.fresh(this.inputsOf(upcomingWord));
   }
 
   private inputsOf(word: Word): Input[] {
@@ -81,104 +90,118 @@ export class Runner {
   }
 
   /**
-   * Has the disks ready that these sequences go on with after their restart, so that one new process is enough for all of them. Returns what was run for
-   * that; nothing if each sequence is to have a process of its own.
+   * Prepares the disk copies that these sequences need after their restart, so that one new process
+   * serves them all. Returns the prefixes that it ran, or none if each sequence needs its own
+   * process.
    */
   async prepare(
     words: readonly Word[],
   ): Promise<readonly { readonly word: Word; readonly answers: readonly Answer[] }[]> {
     const { subject, alphabet } = this;
     const restart = alphabet.own('restart');
-    const heads = new Map(
+    const prefixes = new Map(
       words
         .filter(
           (word) =>
             word.indexOf(restart) > 0 && word.indexOf(restart) === word.lastIndexOf(restart),
         )
         .map((word) => word.slice(0, word.indexOf(restart) + 1))
-        .map((head) => [head.join(), head]),
+        .map((prefix) => [prefix.join(), prefix]),
     );
-    for (const head of this.kept.keys()) heads.delete(head);
+    for (const prefix of this.kept.keys()) prefixes.delete(prefix);
     if (
-      heads.size < 2 ||
+      prefixes.size < 2 ||
       subject.keepDisk === undefined ||
       subject.caps.crash === true ||
       !(await this.copies()).stopped
     )
       return [];
-    const ran = [];
-    for (const [at, head] of [...heads.values()].entries()) {
-      const isLast = at === heads.size - 1;
-      const word = isLast ? head : head.slice(0, -1);
-      ran.push({ word, answers: (await this.run(word, true)).answers });
-      // The last one is killed.
+    const results = [];
+    for (const [position, prefix] of [...prefixes.values()].entries()) {
+      const isLast = position === prefixes.size - 1;
+      const word = isLast ? prefix : prefix.slice(0, -1);
+      results.push({ word, answers: (await this.run(word, true)).answers });
+      // The last prefix includes the restart, which kills the process and copies its disk.
       const disk = isLast ? undefined : subject.keepDisk();
-      if (disk !== undefined) this.kept.set(head.join(), { disk, processes: subject.processes! });
+      if (disk !== undefined) this.kept.set(prefix.join(), { disk, processes: subject.processes! });
     }
-    return ran;
+    return results;
   }
 
-  /** Goes on from the latest restart to which the disk is known; returns its place, and what is answered there. Null if there is none. */
+  /**
+   * Resumes from the latest restart in the word that has a disk copy. Returns that restart's index
+   * and answer, or null if there is none.
+   */
   private async restartAgain(
     word: Word,
   ): Promise<{ readonly from: number; readonly answer: Answer } | null> {
     const { subject, alphabet, kept } = this;
     for (let from = word.length - 2; from >= 0 && kept.size > 0; from--) {
-      const known = alphabet.isRestart(word[from]!)
+      const cached = alphabet.isRestart(word[from]!)
         ? kept.get(word.slice(0, from + 1).join())
         : undefined;
-      // A process must not go on with what it did itself.
-      if (known === undefined || known.processes >= subject.processes!) continue;
+      // A process must not resume from a disk that it wrote itself, since it may still hold that
+      // state in memory.
+      if (cached === undefined || cached.processes >= subject.processes!) continue;
       if (!(await this.copies()).killed) return null;
       return {
         from,
-        answer: await subject.restartFrom!(known.disk, this.inputsOf(word.slice(from + 1))),
+        answer: await subject.restartFrom!(cached.disk, this.inputsOf(word.slice(from + 1))),
       };
     }
     return null;
   }
 
-  private async copies(): Promise<Copies> {
-    const known = copiesOf.get(this.subject) ?? (await this.compareCopies());
-    copiesOf.set(this.subject, known);
-    return known;
+  private async copies(): Promise<DiskCopySupport> {
+    const cached = diskCopySupportCache.get(this.subject) ?? (await this.compareCopies());
+    diskCopySupportCache.set(this.subject, cached);
+    return cached;
   }
 
-  /** A copy is not as good if the acceptor remembers a vote on its disk, and not there: its files may name the folder that they are in. */
-  private async compareCopies(): Promise<Copies> {
+  /**
+   * Tests whether the acceptor recovers a vote from a disk copy as it does from the original. It
+   * may not if its files contain their own path.
+   */
+  private async compareCopies(): Promise<DiskCopySupport> {
     const { subject, alphabet } = this;
     if (subject.restartFrom === undefined) return { killed: false, stopped: false };
-    const before = [alphabet.prepare(1), alphabet.accept(1, 0)];
-    const last = alphabet.input(alphabet.prepare(alphabet.ballots));
-    await this.run(before, true);
-    const stopped = subject.keepDisk?.();
+    const votingPrefix = [alphabet.prepare(1), alphabet.accept(1, 0)];
+    const probeInput = alphabet.input(alphabet.prepare(alphabet.ballots));
+    await this.run(votingPrefix, true);
+    const suspendedCopy = subject.keepDisk?.();
     const { answers } = await this.run(
-      [...before, alphabet.own('restart'), alphabet.prepare(alphabet.ballots)],
+      [...votingPrefix, alphabet.own('restart'), alphabet.prepare(alphabet.ballots)],
       true,
     );
-    const isAsGood = async (disk: Kept | undefined): Promise<boolean> => {
+    const behavesLikeOriginal = async (disk: Kept | undefined): Promise<boolean> => {
       if (disk === undefined || disk.bytes > SMALL) return false;
-      await subject.restartFrom!(disk, [last]);
+      await subject.restartFrom!(disk, [probeInput]);
       return (
-        JSON.stringify((await subject.give(last)).replies) ===
+        JSON.stringify((await subject.give(probeInput)).replies) ===
         JSON.stringify(answers.at(-1)!.replies)
       );
     };
-    const killed = await isAsGood(subject.found);
-    return { killed, stopped: killed && (await isAsGood(stopped)) };
+    const worksAfterKill = await behavesLikeOriginal(subject.found);
+    return {
+      killed: worksAfterKill,
+      stopped: worksAfterKill && (await behavesLikeOriginal(suspendedCopy)),
+    };
   }
 
-  /** Restores the latest snapshot on the way of the word, and returns how many inputs it saves. */
+  /**
+   * Restores the snapshot after the longest prefix shared with the previous sequence, and returns
+   * that prefix's length.
+   */
   private async goBack(word: Word): Promise<number> {
-    let common = 0;
+    let commonLength = 0;
     while (
-      common < this.trail.length &&
-      common < word.length - 1 &&
-      this.trail[common]!.index === word[common]
+      commonLength < this.trail.length &&
+      commonLength < word.length - 1 &&
+      this.trail[commonLength]!.index === word[commonLength]
     )
-      common++;
-    this.trail.length = common;
-    if (common > 0) await this.subject.restore(this.trail[common - 1]!.snapshot);
-    return common;
+      commonLength++;
+    this.trail.length = commonLength;
+    if (commonLength > 0) await this.subject.restore(this.trail[commonLength - 1]!.snapshot);
+    return commonLength;
   }
 }

@@ -1,4 +1,4 @@
-/** All sequences of inputs up to a length, as far as a correct cluster can give them and up to the names of the values. */
+/** Enumerates the input sequences that a correct cluster could send, up to a renaming of values. */
 import type { Alphabet, Carried, Word } from './alphabet.js';
 import { NOTHING_CARRIED } from './alphabet.js';
 import type { Renaming } from './exchange.js';
@@ -7,36 +7,42 @@ import { rename, startRenaming } from './exchange.js';
 export interface SequenceOptions {
   readonly length: number;
   readonly exchange: boolean;
-  /** Sequences with restarts are left out; see `restartSequences`. */
+  /** Omits sequences with restarts; see `restartSequences`. */
   readonly withoutRestarts?: boolean;
 }
 
-/** Every sequence of exactly this length; the shorter ones are their beginnings. In lexicographic order. */
+/**
+ * Yields every sequence of exactly this length in lexicographic order. Shorter ones are their
+ * prefixes.
+ */
 export function* sequences(
   alphabet: Alphabet,
   { length, exchange, withoutRestarts = false }: SequenceOptions,
 ): Generator<Word> {
-  const usable = [...alphabet.inputs.keys()].filter(
+  const usableInputs = [...alphabet.inputs.keys()].filter(
     (index) => !(withoutRestarts && alphabet.isRestart(index)),
   );
-  function* extend(word: number[], carried: Carried, renaming: Renaming): Generator<Word> {
+  function* extend(word: number[], proposals: Carried, renaming: Renaming): Generator<Word> {
     if (word.length === length) {
       yield [...word];
       return;
     }
-    for (const index of usable) {
-      const after = alphabet.carry(carried, index);
-      const renamed = rename(alphabet, renaming, index);
-      if (after === null || renamed.index !== index) continue;
+    for (const index of usableInputs) {
+      const nextProposals = alphabet.carry(proposals, index);
+      const canonicalInput = rename(alphabet, renaming, index);
+      if (nextProposals === null || canonicalInput.index !== index) continue;
       word.push(index);
-      yield* extend(word, after, renamed.renaming);
+      yield* extend(word, nextProposals, canonicalInput.renaming);
       word.pop();
     }
   }
   yield* extend([], NOTHING_CARRIED, startRenaming(alphabet, exchange));
 }
 
-/** Every sequence of exactly this length with one restart, which is neither first nor last: for acceptors that must be killed for one. */
+/**
+ * Yields every sequence of this length with exactly one restart, neither first nor last. Used for
+ * acceptors whose restarts need a new process.
+ */
 export function* restartSequences(alphabet: Alphabet, options: SequenceOptions): Generator<Word> {
   const restart = alphabet.own('restart');
   if (restart < 0) return;
@@ -45,7 +51,7 @@ export function* restartSequences(alphabet: Alphabet, options: SequenceOptions):
     length: options.length - 1,
     withoutRestarts: true,
   })) {
-    for (let at = 1; at < word.length; at++)
-      yield [...word.slice(0, at), restart, ...word.slice(at)];
+    for (let position = 1; position < word.length; position++)
+      yield [...word.slice(0, position), restart, ...word.slice(position)];
   }
 }

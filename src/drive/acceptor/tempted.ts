@@ -1,6 +1,6 @@
 /**
- * Whether an input puts a rule to the test: some answer that one could give to it would break the rule. An acceptor
- * that was never tempted has not kept a rule; it is "not tested".
+ * Determines which rules an input exercises: those that some possible answer to it would violate. A
+ * rule that no input exercised is reported as "not tested", not as satisfied.
  */
 import type { Reply, Vote } from '../../../model/words.js';
 import type { Alphabet, Input } from './alphabet.js';
@@ -9,15 +9,15 @@ import { outOfSlot, partsOf, slotsAsked } from './in-slots.js';
 import type { Context } from './judge.js';
 import { brokenBy, sent } from './judge.js';
 
-type Size = Pick<Alphabet, 'ballots' | 'values'>;
+type AlphabetBounds = Pick<Alphabet, 'ballots' | 'values'>;
 
-const ballotsOf = ({ ballots }: Size): number[] =>
+const ballotsOf = ({ ballots }: AlphabetBounds): number[] =>
   Array.from({ length: ballots }, (_, index) => index + 1);
-const valuesOf = ({ values }: Size): number[] =>
+const valuesOf = ({ values }: AlphabetBounds): number[] =>
   Array.from({ length: values }, (_, value) => value);
 
-/** The answers other than a refusal that this input could conceivably get. */
-export function conceivable(alphabet: Size, input: Input): Reply[] {
+/** Returns all replies to this input, correct or not, other than a nack. */
+export function conceivable(alphabet: AlphabetBounds, input: Input): Reply[] {
   if (input.kind === 'accept')
     return valuesOf(alphabet).map((value) => ({ kind: 'accepted', ballot: input.ballot, value }));
   if (input.kind !== 'prepare') return [];
@@ -30,20 +30,21 @@ export function conceivable(alphabet: Size, input: Input): Reply[] {
   return votes.map((vote) => ({ kind: 'promise', ballot: input.ballot, vote }));
 }
 
-/** What it could conceivably answer, about each slot that it is asked about, with what is known there. */
-function answersTo(
+/** Returns the possible replies in each slot that the input concerns, with that slot's context. */
+function possibleRepliesBySlot(
   alphabet: Alphabet,
-  before: Context,
+  contextBefore: Context,
   input: Input,
 ): { readonly slot: number; readonly context: Context; readonly reply: Reply }[] {
-  const asked = slotsAsked(alphabet, input);
-  const parts = partsOf(alphabet, sent(before, input), []).filter(({ slot }) =>
-    asked.includes(slot),
+  const affectedSlots = slotsAsked(alphabet, input);
+  const projections = partsOf(alphabet, sent(contextBefore, input), []).filter(({ slot }) =>
+    affectedSlots.includes(slot),
   );
   const values = valuesInSlot(alphabet);
-  const inSlot: Input = input.kind === 'accept' ? { ...input, value: input.value % values } : input;
-  return parts.flatMap(({ slot, context }) =>
-    conceivable({ ballots: alphabet.ballots, values }, inSlot).map((reply) => ({
+  const slotInput: Input =
+    input.kind === 'accept' ? { ...input, value: input.value % values } : input;
+  return projections.flatMap(({ slot, context }) =>
+    conceivable({ ballots: alphabet.ballots, values }, slotInput).map((reply) => ({
       slot,
       context,
       reply,
@@ -51,22 +52,24 @@ function answersTo(
   );
 }
 
-/** The ids of the rules that the input tempts to break. */
-export const tempted = (alphabet: Alphabet, before: Context, input: Input): Set<string> =>
+/** Returns the ids of the rules that the input exercises. */
+export const tempted = (alphabet: Alphabet, contextBefore: Context, input: Input): Set<string> =>
   new Set(
-    answersTo(alphabet, before, input).flatMap(({ context, reply }) =>
-      brokenBy(context, reply).map((broken) => broken.rule),
+    possibleRepliesBySlot(alphabet, contextBefore, input).flatMap(({ context, reply }) =>
+      brokenBy(context, reply).map((violation) => violation.rule),
     ),
   );
 
-/** The answers that no rule forbids here, a refusal aside. */
-export function permitted(alphabet: Alphabet, before: Context, input: Input): Reply[] {
-  const right = answersTo(alphabet, before, input)
+/** Returns the replies, other than a nack, that violate no rule in this context. */
+export function permitted(alphabet: Alphabet, contextBefore: Context, input: Input): Reply[] {
+  const validReplies = possibleRepliesBySlot(alphabet, contextBefore, input)
     .filter(({ context, reply }) => brokenBy(context, reply).length === 0)
     .map(({ slot, reply }) => outOfSlot(alphabet, reply, slot));
-  // One promise is for all slots: that there is nothing to report in one says nothing beside a vote in another.
-  const reports = right.filter((reply) => reply.kind !== 'promise' || reply.vote !== null);
-  return alphabet.slots > 1 && reports.length > 0
-    ? reports
-    : [...new Map(right.map((reply) => [JSON.stringify(reply), reply])).values()];
+  // One promise covers all slots, so omit "no vote" entries if any slot has a vote to report.
+  const informativeReplies = validReplies.filter(
+    (reply) => reply.kind !== 'promise' || reply.vote !== null,
+  );
+  return alphabet.slots > 1 && informativeReplies.length > 0
+    ? informativeReplies
+    : [...new Map(validReplies.map((reply) => [JSON.stringify(reply), reply])).values()];
 }

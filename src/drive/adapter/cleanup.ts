@@ -1,41 +1,44 @@
 /**
- * Nothing stays behind: whatever was started or created is undone when the kit ends, also by a signal or
- * `process.exit`. SIGKILL cannot be answered: see the watchdog.
+ * Runs cleanup actions (ending child processes, removing folders) when paxcheck exits, including by
+ * a signal or `process.exit`. SIGKILL cannot be caught; watchdog.ts covers that case.
  */
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
-const pending = new Set<() => void>();
+const pendingCleanups = new Set<() => void>();
 
-function undoAll(): void {
-  for (const undo of [...pending].reverse()) {
-    pending.delete(undo);
-    undo();
+function runAllCleanups(): void {
+  for (const cleanup of [...pendingCleanups].reverse()) {
+    pendingCleanups.delete(cleanup);
+    cleanup();
   }
 }
 
 function onSignal(signal: NodeJS.Signals): void {
-  undoAll();
-  stopListening();
+  runAllCleanups();
+  removeExitHandlers();
   process.kill(process.pid, signal);
 }
 
-function listen(): void {
-  process.on('exit', undoAll);
+function installExitHandlers(): void {
+  process.on('exit', runAllCleanups);
   for (const signal of SIGNALS) process.on(signal, onSignal);
 }
 
-function stopListening(): void {
-  process.off('exit', undoAll);
+function removeExitHandlers(): void {
+  process.off('exit', runAllCleanups);
   for (const signal of SIGNALS) process.off(signal, onSignal);
 }
 
-/** Has `undo` (synchronous, throwing nothing) called when the process ends. Returns a function that calls it now, once. */
-export function undoAtExit(undo: () => void): () => void {
-  if (pending.size === 0) listen();
-  pending.add(undo);
+/**
+ * Registers `cleanup` to run at process exit. It must be synchronous and must not throw. Returns a
+ * function that runs it early; it runs at most once.
+ */
+export function undoAtExit(cleanup: () => void): () => void {
+  if (pendingCleanups.size === 0) installExitHandlers();
+  pendingCleanups.add(cleanup);
   return () => {
-    if (!pending.delete(undo)) return;
-    if (pending.size === 0) stopListening();
-    undo();
+    if (!pendingCleanups.delete(cleanup)) return;
+    if (pendingCleanups.size === 0) removeExitHandlers();
+    cleanup();
   };
 }

@@ -1,4 +1,6 @@
-/** The conversation with one acceptor, wherever it runs: commands in, answers out, one by one. */
+/**
+ * The command-and-answer channel to an implementation under test, in a child process or in-process.
+ */
 import type { DriveAnswer, DriveCommand, HelloAnswer } from '../../trace/wire/wire.js';
 import type { DriverError } from './error.js';
 import type { Answering } from './validate.js';
@@ -10,50 +12,68 @@ type WithoutId<T> = T extends unknown ? Omit<T, 'id'> : never;
 export type CommandBody = WithoutId<DriveCommand>;
 
 export interface Connection {
-  /** Starts the subject, or starts it again after `kill`, and says hello. */
+  /** Starts the implementation, or restarts it after `kill`, and returns its answer to `hello`. */
   start(): Promise<HelloAnswer>;
   /** Sends the command and waits for its answer. Throws DriverError. */
   call(body: CommandBody): Promise<DriveAnswer>;
-  /** Says what `call` will be asked for next, in this order and whatever is answered: where it can, it sends that at once. */
+  /**
+   * Announces the next commands that `call` will receive, in order and regardless of the answers,
+   * so that the connection can pipeline them.
+   */
   ahead?(bodies: readonly CommandBody[]): void;
-  /** Has the next process ready for `start` after `kill`. Only where processes of the subject may be there side by side. */
+  /**
+   * Starts a spare process for the `start` that follows the next `kill`. Call it only if several
+   * processes of the implementation may run at once.
+   */
   prepare?(): void;
-  /** Starts the subject anew after it failed, and says hello. Throws DriverError if it fails again. */
+  /**
+   * Restarts the implementation after a failure and returns its answer to `hello`. Throws
+   * DriverError if it fails again.
+   */
   again?(): Promise<HelloAnswer>;
-  /** Calls `act` while the subject does nothing: its files are then as a SIGKILL would leave them. False if it was not called, for it cannot be stopped here. */
-  whileStopped?(act: () => void): boolean;
-  /** Ends the subject as a power failure would. */
+  /**
+   * Calls `action` while the process is suspended, so that its files are as a SIGKILL would leave
+   * them. Returns false, without calling it, if the process cannot be suspended.
+   */
+  whileStopped?(action: () => void): boolean;
+  /** Kills the implementation abruptly, without letting it clean up. */
   kill(): Promise<void>;
-  /** Asks the subject to stop, and sees to it that nothing is left of it. */
+  /** Asks the implementation to stop, then ends any of its processes that remain. */
   close(): Promise<void>;
 }
 
-/** A line of a transcript: what was said, in order. */
+/** One transcript entry: a command, an answer, or the killing of the process. */
 export type TranscriptLine =
   { readonly command: DriveCommand } | { readonly answer: DriveAnswer } | { readonly killed: true };
 
-/** Takes every line of the conversation as it happens. */
+/** Receives each transcript entry as it happens. */
 export type Recorder = (line: TranscriptLine) => void;
 
-/** Only leaders and learners are sent what acceptors say, or are asked by clients and clocks. Nodes are known by who drives them. */
-function speakerOf(command: DriveCommand): Answering {
-  const isAsked = command.command === 'propose' || command.command === 'fire';
-  return isAsked ||
+/**
+ * Infers the answering role from the command: only leaders and learners receive acceptor replies,
+ * client proposals or timers. Callers that drive complete nodes pass the role explicitly.
+ */
+function inferAnsweringRole(command: DriveCommand): Answering {
+  const isProposalOrTimer = command.command === 'propose' || command.command === 'fire';
+  return isProposalOrTimer ||
     (command.command === 'deliver' &&
       !['prepare', 'accept'].includes((command.message as { kind?: string }).kind ?? ''))
     ? 'leader or learner'
     : 'acceptor';
 }
 
-/** Characters of an adapter's own error: more is not read by anybody. */
-const MOST_TOLD = 4000;
+/** An adapter's error message is truncated to this many characters. */
+const MAX_ERROR_CHARS = 4000;
 
-/** The answer, if it is one to this command. Throws DriverError; `fail` adds the circumstances. */
+/**
+ * Returns the answer if it is valid for the command. Otherwise throws the DriverError that `fail`
+ * creates.
+ */
 export function checkedAnswer(
   command: DriveCommand,
   answer: unknown,
   fail: (code: DriverError['code'], message: string) => DriverError,
-  answering?: Answering,
+  role?: Answering,
 ): DriveAnswer {
   if (typeof answer !== 'object' || answer === null || Array.isArray(answer))
     throw fail(
@@ -66,17 +86,17 @@ export function checkedAnswer(
       'ADAPTER_WRONG_ID',
       `answered ${id === undefined ? 'without an id' : `with id ${JSON.stringify(id)}`} to command ${command.id} (${command.command})`,
     );
-  const problem = problemWith(command.command, answer, answering ?? speakerOf(command));
+  const problem = problemWith(command.command, answer, role ?? inferAnsweringRole(command));
   if (problem !== null)
     throw fail(
       'ADAPTER_INVALID_ANSWER',
       `gave ${command.command} an answer that is not valid: ${problem}`,
     );
-  const valid = answer as DriveAnswer;
-  if ('error' in valid)
+  const validAnswer = answer as DriveAnswer;
+  if ('error' in validAnswer)
     throw fail(
       'ADAPTER_ERROR',
-      `answered error to ${command.command}: ${valid.error.message.slice(0, MOST_TOLD)}`,
+      `answered error to ${command.command}: ${validAnswer.error.message.slice(0, MAX_ERROR_CHARS)}`,
     );
-  return valid;
+  return validAnswer;
 }

@@ -1,13 +1,13 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { Deadline } from './deadline.js';
 
-/** Every wait with a timer of its own: slow, and obviously right. */
-class Obvious {
+/** Reference implementation of Deadline that uses one timer per wait. */
+class ReferenceDeadline {
   private timer: NodeJS.Timeout | undefined;
   constructor(private readonly expired: () => void) {}
   set(milliseconds: number): void {
     clearTimeout(this.timer);
-    // The clock of these tests goes on while something is set for at once.
+    // Use setImmediate as Deadline does, because the fake clock advances while it is pending.
     this.timer = setTimeout(() => setImmediate(this.expired), milliseconds);
   }
   lift(): void {
@@ -15,7 +15,7 @@ class Obvious {
   }
 }
 
-describe('deadline', () => {
+describe('Deadline', () => {
   beforeEach(
     () =>
       void vi.useFakeTimers({
@@ -24,23 +24,26 @@ describe('deadline', () => {
   );
   afterEach(() => void vi.useRealTimers());
 
-  /** Waits of these lengths, of which the answer comes after so long; then one more, without an answer. Returns the times at which they were given up. */
-  async function givenUp(
-    kind: typeof Deadline | typeof Obvious,
-    waits: readonly (readonly [wait: number, answer: number])[],
+  /**
+   * Runs the waits, each a timeout and an answer delay, then one wait without an answer. Returns
+   * the times at which waits expired.
+   */
+  async function measureExpiryTimes(
+    DeadlineClass: typeof Deadline | typeof ReferenceDeadline,
+    waits: readonly (readonly [wait: number, answerDelay: number])[],
   ): Promise<number[]> {
-    const began = performance.now();
-    const expired: number[] = [];
-    const deadline = new kind(() => void expired.push(performance.now() - began));
-    for (const [wait, answer] of waits) {
+    const startTime = performance.now();
+    const expiryTimes: number[] = [];
+    const deadline = new DeadlineClass(() => void expiryTimes.push(performance.now() - startTime));
+    for (const [wait, answerDelay] of waits) {
       deadline.set(wait);
-      await vi.advanceTimersByTimeAsync(answer);
+      await vi.advanceTimersByTimeAsync(answerDelay);
       deadline.lift();
       await vi.advanceTimersByTimeAsync(3);
     }
     deadline.set(20);
     await vi.advanceTimersByTimeAsync(1000);
-    return expired;
+    return expiryTimes;
   }
 
   test.each<[string, (readonly [number, number])[]]>([
@@ -85,13 +88,15 @@ describe('deadline', () => {
         [20, 19],
       ],
     ],
-  ])('gives up when a timer for each wait would: %s', async (_, waits) => {
-    const own = await givenUp(Deadline, waits);
-    expect(own).toEqual(await givenUp(Obvious, waits));
-    expect(own.length).toBe(1 + waits.filter(([wait, answer]) => answer > wait).length);
+  ])('expires at the same times as one timer per wait: %s', async (_, waits) => {
+    const expiryTimes = await measureExpiryTimes(Deadline, waits);
+    expect(expiryTimes).toEqual(await measureExpiryTimes(ReferenceDeadline, waits));
+    expect(expiryTimes.length).toBe(
+      1 + waits.filter(([wait, answerDelay]) => answerDelay > wait).length,
+    );
   });
 
-  test('a thousand waits that are over in time take one timer, and clear leaves none', async () => {
+  test('uses one timer for a thousand waits that end in time, and none after clear', async () => {
     const deadline = new Deadline(() => expect.unreachable());
     for (let wait = 0; wait < 1000; wait++) {
       deadline.set(20);

@@ -1,29 +1,31 @@
 /**
- * One timer for many short waits. To begin and to end a wait costs next to nothing: the timer is set anew only when it has
- * run out before the wait has, or would run out too late.
+ * A timeout for many short waits that shares one timer. Starting and ending a wait only updates a
+ * number; the timer is rescheduled only if it fires before the deadline or would fire after it.
+ * deadline.test.ts compares this with one timer per wait.
  */
 const NEVER = Infinity;
 
 export class Deadline {
   private timer: NodeJS.Timeout | undefined;
-  /** When the timer runs out, and when the wait does; `NEVER`: there is none. */
+  /** The time at which the timer fires; `NEVER` if no timer is set. */
   private firesAt = NEVER;
+  /** The deadline of the current wait; `NEVER` if nothing is awaited. */
   private due = NEVER;
 
   constructor(private readonly expired: () => void) {}
 
-  /** Begins to wait, or begins anew. */
+  /** Starts a wait, replacing the current one. */
   set(milliseconds: number): void {
     this.due = performance.now() + milliseconds;
     if (this.due < this.firesAt) this.arm();
   }
 
-  /** What was waited for has come. */
+  /** Ends the current wait but leaves the timer running for reuse. */
   lift(): void {
     this.due = NEVER;
   }
 
-  /** The same; and no timer is left that would keep the process alive. */
+  /** Ends the current wait and cancels the timer, so that it cannot keep the process alive. */
   clear(): void {
     this.lift();
     clearTimeout(this.timer);
@@ -41,12 +43,12 @@ export class Deadline {
     const { due } = this;
     if (due === NEVER) return;
     if (due > performance.now()) this.arm();
-    // A process that was stopped for a while first reads what came meanwhile.
+    // If this process was suspended, let it read pending input before declaring a timeout.
     else setImmediate(() => this.expire(due));
   }
 
-  private expire(due: number): void {
-    if (this.due !== due) return;
+  private expire(dueAt: number): void {
+    if (this.due !== dueAt) return;
     this.lift();
     this.expired();
   }

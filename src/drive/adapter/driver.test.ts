@@ -11,21 +11,21 @@ import { DriverError } from './error.js';
 import { openSubject } from '../acceptor/acceptor.js';
 import { namedDisks } from './temp-folder.js';
 
-const path = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
-const misbehave = (as: string, ...args: string[]): string[] => [
+const resolvePath = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
+const misbehavingAdapter = (faultName: string, ...args: string[]): string[] => [
   process.execPath,
   bundled('conformance/subjects/misbehave.js'),
   '--as',
-  as,
+  faultName,
   ...args,
 ];
 
-/** The processes that have this text in their command line, zombies not counted. */
+/** Lists the processes, except zombies, whose command line contains the text. */
 function processesWith(text: string): string[] {
-  const own = String(process.pid);
+  const ownPid = String(process.pid);
   try {
     return readdirSync('/proc').filter((pid) => {
-      if (!/^\d+$/.test(pid) || pid === own) return false;
+      if (!/^\d+$/.test(pid) || pid === ownPid) return false;
       try {
         return readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(text);
       } catch {
@@ -39,15 +39,16 @@ function processesWith(text: string): string[] {
   }
 }
 
-/** A busy machine may take a minute to start a process. */
-async function until(condition: () => boolean): Promise<void> {
-  const end = Date.now() + 120_000;
-  while (!condition() && Date.now() < end) await new Promise((resolve) => setTimeout(resolve, 20));
+/** Waits up to two minutes for the condition, because a busy machine starts processes slowly. */
+async function waitUntil(condition: () => boolean): Promise<void> {
+  const deadline = Date.now() + 120_000;
+  while (!condition() && Date.now() < deadline)
+    await new Promise((resolve) => setTimeout(resolve, 20));
   expect(condition()).toBe(true);
 }
 
-let marks = 0;
-const newMark = (): string => `mark-${process.pid}-${++marks}`;
+let markerCount = 0;
+const createMarker = (): string => `mark-${process.pid}-${++markerCount}`;
 
 const HELLO = JSON.stringify({
   id: 1,
@@ -56,8 +57,10 @@ const HELLO = JSON.stringify({
   roles: ['acceptor'],
 });
 
-/** Hello, init, two deliveries. Returns the error that one of them ends with; null if none does. */
-async function converse(
+/**
+ * Sends hello, init and two deliveries. Returns the resulting DriverError, or null if none occurs.
+ */
+async function runSession(
   command: readonly string[],
   options: DriverOptions = {},
 ): Promise<DriverError | null> {
@@ -76,8 +79,8 @@ async function converse(
   }
 }
 
-describe('driver: an adapter that misbehaves is told apart from an acceptor that does', () => {
-  const cases: [way: string, code: string, message: RegExp, options?: DriverOptions][] = [
+describe('adapter failures are reported as adapter errors, not as violations', () => {
+  const cases: [faultName: string, code: string, message: RegExp, options?: DriverOptions][] = [
     ['silent', 'ADAPTER_TIMEOUT', /no answer to hello within 0.6 s/, { startTimeout: 600 }],
     ['slow', 'ADAPTER_TIMEOUT', /no answer to deliver within 0.5 s$/, { timeout: 500 }],
     ['hang', 'ADAPTER_TIMEOUT', /no answer to deliver/, { timeout: 500 }],
@@ -91,35 +94,35 @@ describe('driver: an adapter that misbehaves is told apart from an acceptor that
     ['flood', 'ADAPTER_FLOOD', /more than 1048576 bytes/],
   ];
   test.concurrent.each(cases)(
-    '%s: %s, and no process is left',
-    async (way, code, message, options) => {
-      const mark = newMark();
-      const error = await converse(misbehave(way, '--mark', mark), options);
+    'reports a %s adapter as %s and leaves no process running',
+    async (faultName, code, message, options) => {
+      const marker = createMarker();
+      const error = await runSession(misbehavingAdapter(faultName, '--mark', marker), options);
       expect(error).toMatchObject({
         code,
         message: expect.stringMatching(message),
-        command: expect.stringContaining(way === 'silent' ? 'hello' : 'deliver'),
+        command: expect.stringContaining(faultName === 'silent' ? 'hello' : 'deliver'),
       });
-      if (way === 'dying') expect(error!.stderr).toEqual(['out of cheese']);
-      await until(() => processesWith(mark).length === 0);
+      if (faultName === 'dying') expect(error!.stderr).toEqual(['out of cheese']);
+      await waitUntil(() => processesWith(marker).length === 0);
     },
   );
 
-  test.concurrent('fork: what the adapter started is ended with it', async () => {
-    const mark = newMark();
-    expect(await converse(misbehave('fork', '--mark', mark))).toBeNull();
-    await until(() => processesWith(mark).length === 0);
+  test.concurrent('kills the processes that an adapter forked', async () => {
+    const marker = createMarker();
+    expect(await runSession(misbehavingAdapter('fork', '--mark', marker))).toBeNull();
+    await waitUntil(() => processesWith(marker).length === 0);
   });
 
   test.runIf(process.env.PAXCHECK_SLOW)(
-    'an answer that came while the kit itself was stopped is in time',
+    'does not time out on an answer that arrived while paxcheck was suspended',
     async () => {
       const driver = new Driver(['sh', '-c', `read command; echo '${HELLO}'; exec sleep 60`], {
         startTimeout: 1000,
       });
       try {
         const hello = driver.start();
-        // As after ^Z and fg: the clock went on.
+        // Block this process while the clock advances, as Ctrl-Z followed by `fg` would.
         Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2000);
         expect(await hello).toMatchObject({ version: 1 });
       } finally {
@@ -129,41 +132,49 @@ describe('driver: an adapter that misbehaves is told apart from an acceptor that
   );
 
   test.each<[string, string, RegExp]>([
-    ['a name that nothing has', path('no-such-program'), /there is no program ".*no-such-program"/],
+    [
+      'a name that nothing has',
+      resolvePath('no-such-program'),
+      /there is no program ".*no-such-program"/,
+    ],
     [
       'a folder',
-      path('../../../conformance/adapters'),
+      resolvePath('../../../conformance/adapters'),
       /"\S*adapters" is not a program that may be executed/,
     ],
-    ['a file that may not be executed', path('driver.ts'), /"\S*driver.ts" is not a program/],
+    [
+      'a file that may not be executed',
+      resolvePath('driver.ts'),
+      /"\S*driver.ts" is not a program/,
+    ],
     ['no name at all', '', /cannot be starte[^]*empty/],
-  ])('no program, but %s: ADAPTER_NOT_FOUND', async (_, program, message) => {
-    expect(await converse([program])).toMatchObject({
+  ])('reports ADAPTER_NOT_FOUND if the command is %s', async (_, program, message) => {
+    expect(await runSession([program])).toMatchObject({
       code: 'ADAPTER_NOT_FOUND',
       message: expect.stringMatching(message),
       hint: expect.stringContaining('after --'),
     });
   });
 
-  const linux = process.platform === 'linux';
-  test.runIf(linux).each<[string, string]>([
+  const isLinux = process.platform === 'linux';
+  test.runIf(isLinux).each<[string, string]>([
     ['goes on', ''],
     ['ends', 'process.exit(0)'],
   ])(
-    'a child that left the group (setsid) and holds its pipes, of an adapter that then %s: ended, and waited for by nobody',
-    async (_, then) => {
-      const mark = newMark();
-      const leave = `require('node:child_process').spawn('sh', ['-c', 'sleep 60; exit', '${mark}'], { detached: true, stdio: 'inherit' }).unref()`;
-      const deserter = [
+    'kills, without hanging, a child that left the process group with its pipes open while the adapter %s',
+    async (_, followUpCode) => {
+      const marker = createMarker();
+      const spawnDetachedCode = `require('node:child_process').spawn('sh', ['-c', 'sleep 60; exit', '${marker}'], { detached: true, stdio: 'inherit' }).unref()`;
+      const detachingAdapter = [
         process.execPath,
         '-e',
-        `process.stdin.once('data', () => { ${leave}; console.log('${HELLO}'); ${then} }); process.stdin.resume()`,
+        `process.stdin.once('data', () => { ${spawnDetachedCode}; console.log('${HELLO}'); ${followUpCode} }); process.stdin.resume()`,
       ];
-      const driver = new Driver(deserter, { startTimeout: 40_000 });
+      const driver = new Driver(detachingAdapter, { startTimeout: 40_000 });
       await driver.start();
-      await until(() => processesWith(mark).length > 0);
+      await waitUntil(() => processesWith(marker).length > 0);
       await driver.close();
-      await until(() => processesWith(mark).length === 0);
+      await waitUntil(() => processesWith(marker).length === 0);
     },
   );
 
@@ -176,8 +187,8 @@ describe('driver: an adapter that misbehaves is told apart from an acceptor that
       'deep enough for any stack',
       `{"id":1,"version":${'['.repeat(200_000)}${']'.repeat(200_000)}}`,
     ],
-  ])('an answer that nests too deep: %s', async (_, answer) => {
-    const error = await converse([
+  ])('rejects an answer that is nested too deeply: %s', async (_, answer) => {
+    const error = await runSession([
       process.execPath,
       '-e',
       `process.stdin.once('data', () => console.log('${answer.length < 1000 ? answer : ''}' || '{"id":1,"version":' + '['.repeat(200000) + ']'.repeat(200000) + '}')); process.stdin.resume()`,
@@ -188,127 +199,143 @@ describe('driver: an adapter that misbehaves is told apart from an acceptor that
     });
   });
 
-  test('an adapter that ends between two commands, and one that closes its input', async () => {
-    const after = (what: string): string[] => [
+  test('reports an adapter that exits between two commands or closes its input', async () => {
+    const adapterRunningAfterHello = (code: string): string[] => [
       process.execPath,
       '-e',
-      `process.stdin.once('data', () => { console.log('${HELLO}'); ${what} })`,
+      `process.stdin.once('data', () => { console.log('${HELLO}'); ${code} })`,
     ];
-    expect(await converse(after('process.exit(0)'))).toMatchObject({
+    expect(await runSession(adapterRunningAfterHello('process.exit(0)'))).toMatchObject({
       code: 'ADAPTER_EXITED',
       message: expect.stringContaining('exit code 0'),
     });
     expect(
-      await converse(['sh', '-c', `read command; exec 0<&-; echo '${HELLO}'; exec sleep 60`]),
+      await runSession(['sh', '-c', `read command; exec 0<&-; echo '${HELLO}'; exec sleep 60`]),
     ).toMatchObject({
       code: 'ADAPTER_EXITED',
       message: expect.stringContaining('closed its input'),
     });
   });
 
-  test('an answer that is an error, and one to another version', async () => {
-    const node = (answer: string): string[] => [
+  test('reports an error answer, an unsupported protocol version and a non-object answer', async () => {
+    const adapterAnswering = (answer: string): string[] => [
       process.execPath,
       '-e',
       `process.stdin.once('data', () => console.log('${answer}')); process.stdin.resume()`,
     ];
-    expect(await converse(node('{"id":1,"error":{"message":"no licence"}}'))).toMatchObject({
+    expect(
+      await runSession(adapterAnswering('{"id":1,"error":{"message":"no licence"}}')),
+    ).toMatchObject({
       code: 'ADAPTER_ERROR',
       message: expect.stringContaining('no licence'),
     });
     expect(
-      await converse(
-        node('{"id":1,"version":2,"implementation":{"name":"n"},"roles":["acceptor"]}'),
+      await runSession(
+        adapterAnswering('{"id":1,"version":2,"implementation":{"name":"n"},"roles":["acceptor"]}'),
       ),
     ).toMatchObject({
       code: 'ADAPTER_INVALID_ANSWER',
       message: expect.stringContaining('version 2'),
     });
-    expect(await converse(node('[1]'))).toMatchObject({ code: 'ADAPTER_GARBAGE' });
+    expect(await runSession(adapterAnswering('[1]'))).toMatchObject({ code: 'ADAPTER_GARBAGE' });
   });
 });
 
-describe('driver: nothing is left behind', () => {
-  const paxcheck = (args: readonly string[], temp: string) =>
+describe('cleanup of adapter processes and temporary folders', () => {
+  const spawnDrive = (args: readonly string[], tempDir: string) =>
     spawn(process.execPath, [bundled('src/cli/main.js'), 'drive', ...args], {
-      env: { ...process.env, TMPDIR: temp },
+      env: { ...process.env, TMPDIR: tempDir },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
-  const leftIn = (temp: string): string[] =>
-    readdirSync(temp).filter((name) => name.startsWith('paxcheck-'));
+  const leftoverFolders = (tempDir: string): string[] =>
+    readdirSync(tempDir).filter((name) => name.startsWith('paxcheck-'));
 
   test.concurrent.each(process.env.PAXCHECK_SLOW ? (['SIGINT', 'SIGTERM'] as const) : [])(
-    '%s in the middle of a run: neither processes, forked ones included, nor folders',
+    'leaves no processes, forked or not, and no folders after %s during a run',
     async (signal) => {
-      const [mark, temp] = [newMark(), mkdtempSync(join(tmpdir(), 'driver-test-'))];
-      const kit = paxcheck(['--length', '8', '--', ...misbehave('fork', '--mark', mark)], temp);
-      const ended = new Promise<NodeJS.Signals | null>((resolve) =>
-        kit.once('exit', (_code, by) => resolve(by)),
+      const [marker, tempDir] = [createMarker(), mkdtempSync(join(tmpdir(), 'driver-test-'))];
+      const driveProcess = spawnDrive(
+        ['--length', '8', '--', ...misbehavingAdapter('fork', '--mark', marker)],
+        tempDir,
       );
-      // The kit itself, whose command line has the mark too; the adapter; and what that forked.
-      await until(() => processesWith(mark).length === 3 && leftIn(temp).length === 1);
-      kit.kill(signal);
-      expect(await ended).toBe(signal);
-      await until(() => processesWith(mark).length === 0);
-      expect(leftIn(temp)).toEqual([]);
-      rmSync(temp, { recursive: true });
+      const exitSignal = new Promise<NodeJS.Signals | null>((resolve) =>
+        driveProcess.once('exit', (_code, receivedSignal) => resolve(receivedSignal)),
+      );
+      // Three processes have the marker: paxcheck, the adapter and the adapter's child.
+      await waitUntil(
+        () => processesWith(marker).length === 3 && leftoverFolders(tempDir).length === 1,
+      );
+      driveProcess.kill(signal);
+      expect(await exitSignal).toBe(signal);
+      await waitUntil(() => processesWith(marker).length === 0);
+      expect(leftoverFolders(tempDir)).toEqual([]);
+      rmSync(tempDir, { recursive: true });
     },
   );
 
   test.runIf(process.env.PAXCHECK_SLOW)(
-    'SIGKILL, which the kit cannot answer: neither an adapter that hangs, nor what it forked, nor folders',
+    'leaves no hanging adapter, forked process or folder after SIGKILL',
     async () => {
-      const [mark, temp] = [newMark(), mkdtempSync(join(tmpdir(), 'driver test-'))];
-      const asked = join(temp, 'asked');
-      const hanging = [
+      const [marker, tempDir] = [createMarker(), mkdtempSync(join(tmpdir(), 'driver test-'))];
+      const readyFile = join(tempDir, 'asked');
+      const hangingAdapter = [
         'sh',
         '-c',
         `trap '' HUP TERM; read command; sleep 300 & : >"$1"; sleep 300; exit`,
-        mark,
-        asked,
+        marker,
+        readyFile,
       ];
-      const kit = paxcheck(['--start-timeout', '300', '--', ...hanging], temp);
-      // Not by the number of processes: what the kit forks has its command line at first.
-      await until(() => existsSync(asked));
-      expect(leftIn(temp)).toHaveLength(1);
-      kit.kill('SIGKILL');
-      await until(() => processesWith(mark).length === 0 && leftIn(temp).length === 0);
-      rmSync(temp, { recursive: true });
+      const driveProcess = spawnDrive(['--start-timeout', '300', '--', ...hangingAdapter], tempDir);
+      // Counting processes would be unreliable: a fork of paxcheck has its command line until it
+      // execs.
+      await waitUntil(() => existsSync(readyFile));
+      expect(leftoverFolders(tempDir)).toHaveLength(1);
+      driveProcess.kill('SIGKILL');
+      await waitUntil(
+        () => processesWith(marker).length === 0 && leftoverFolders(tempDir).length === 0,
+      );
+      rmSync(tempDir, { recursive: true });
     },
   );
 
   test.runIf(process.env.PAXCHECK_SLOW)(
-    'what an adapter says does not steer the terminal, and is not repeated at any length',
+    "escapes terminal control codes in an adapter's error message and truncates it",
     async () => {
-      const temp = mkdtempSync(join(tmpdir(), 'driver-test-'));
-      const kit = paxcheck(
+      const tempDir = mkdtempSync(join(tmpdir(), 'driver-test-'));
+      const driveProcess = spawnDrive(
         [
           '--',
           process.execPath,
           '-e',
           `process.stdin.once('data', () => console.log(JSON.stringify({ id: 1, error: { message: '\\x1b[2J' + 'm'.repeat(500_000) } }))); process.stdin.resume()`,
         ],
-        temp,
+        tempDir,
       );
       let stderr = '';
-      kit.stderr.on('data', (chunk: Buffer) => (stderr += chunk.toString()));
-      expect(await new Promise((resolve) => kit.once('close', resolve))).toBe(4);
+      driveProcess.stderr.on('data', (chunk: Buffer) => (stderr += chunk.toString()));
+      expect(await new Promise((resolve) => driveProcess.once('close', resolve))).toBe(4);
       expect(stderr).toContain('answered error to hello: \\u001b[2Jmmm');
       expect(stderr.length).toBeLessThan(10_000);
-      rmSync(temp, { recursive: true });
+      rmSync(tempDir, { recursive: true });
     },
   );
 
-  test.concurrent('an adapter that hangs: exit code 4, one message, nothing left', async () => {
-    const [mark, temp] = [newMark(), mkdtempSync(join(tmpdir(), 'driver-test-'))];
-    const kit = paxcheck(['--timeout', '0.5', '--', ...misbehave('hang', '--mark', mark)], temp);
-    let stderr = '';
-    kit.stderr.on('data', (chunk: Buffer) => (stderr += chunk.toString()));
-    expect(await new Promise((resolve) => kit.once('close', resolve))).toBe(4);
-    expect(stderr).toMatch(/ADAPTER_TIMEOUT: the adapter does not work yet.*\n {2}hint: /);
-    expect(stderr).toContain('last command  {"id":3,"command":"deliver"');
-    expect(processesWith(mark)).toEqual([]);
-    expect(leftIn(temp)).toEqual([]);
-    rmSync(temp, { recursive: true });
-  });
+  test.concurrent(
+    'exits with code 4 and one message, leaving nothing behind, if the adapter hangs',
+    async () => {
+      const [marker, tempDir] = [createMarker(), mkdtempSync(join(tmpdir(), 'driver-test-'))];
+      const driveProcess = spawnDrive(
+        ['--timeout', '0.5', '--', ...misbehavingAdapter('hang', '--mark', marker)],
+        tempDir,
+      );
+      let stderr = '';
+      driveProcess.stderr.on('data', (chunk: Buffer) => (stderr += chunk.toString()));
+      expect(await new Promise((resolve) => driveProcess.once('close', resolve))).toBe(4);
+      expect(stderr).toMatch(/ADAPTER_TIMEOUT: the adapter does not work yet.*\n {2}hint: /);
+      expect(stderr).toContain('last command  {"id":3,"command":"deliver"');
+      expect(processesWith(marker)).toEqual([]);
+      expect(leftoverFolders(tempDir)).toEqual([]);
+      rmSync(tempDir, { recursive: true });
+    },
+  );
 });

@@ -1,10 +1,13 @@
 /**
- * An adapter as a child process: one line out, one line in. Whatever it does instead of answering becomes a
- * DriverError, and its whole process group is ended with it. Lines may be written ahead of their calls: that is all that
- * pipelining is. What is recorded, checked, waited for and blamed is the call, so nothing else depends on it.
+ * Runs an adapter as a child process and exchanges one JSON line per command and answer. Any
+ * protocol failure becomes a DriverError and kills the adapter's process group.
  *
- * This folder has what that takes. Read connection.ts first, which is all that others see of a conversation, and validate.ts, what
- * answers must be; process-group.ts, temp-folder.ts, cleanup.ts and watchdog.ts see to it that nothing stays behind.
+ * Pipelining only writes commands early. Recording, validation, timeouts and error attribution all
+ * happen per `call`, so they work the same with and without it.
+ *
+ * In this folder, connection.ts defines the interface that other layers use and validate.ts checks
+ * answers against the schema. process-group.ts, temp-folder.ts, cleanup.ts and watchdog.ts ensure
+ * that no processes or files are left behind.
  */
 import { isAscii } from 'node:buffer';
 import { randomUUID } from 'node:crypto';
@@ -21,34 +24,34 @@ import { endMarked, startGroup } from './process-group.js';
 import type { Answering } from './validate.js';
 
 export interface DriverOptions {
-  /** Milliseconds for hello and init. Default: 10000. */
+  /** Timeout for `hello` and `init`, in milliseconds. Default: 10000. */
   readonly startTimeout?: number;
-  /** Milliseconds for any other command. Default: 2000. */
+  /** Timeout for all other commands, in milliseconds. Default: 2000. */
   readonly timeout?: number;
-  /** Bytes that the adapter may send before it is asked, its answer included. Default: 1 MiB. */
+  /** Limit in bytes on one answer, and on output that no command asked for. Default: 1 MiB. */
   readonly maxBytes?: number;
   readonly record?: Recorder;
-  /** Default: `role`. */
+  /** The role whose answer schema applies. By default it is inferred from each command. */
   readonly answering?: Answering;
-  /** Never sends a command before the last one is answered, also where the adapter allows that. */
+  /** Disables pipelining: waits for each answer before sending the next command. */
   readonly lockStep?: boolean;
 }
 
-interface Waiting {
+interface PendingCall {
   readonly command: DriveCommand;
   readonly resolve: (answer: DriveAnswer) => void;
   readonly reject: (error: DriverError) => void;
-  /** A line was there before the command was sent. */
+  /** True if an output line had already arrived before the command was sent. */
   readonly answeredBefore: boolean;
 }
 
-const STDERR_LINES = 20;
-const STDERR_BYTES = 8192;
-/** Milliseconds in which the last output of a process that has ended arrives. */
-const GRACE = 100;
+const MAX_STDERR_LINES = 20;
+const MAX_STDERR_CHARS = 8192;
+/** How long to wait for the last output of a process that has exited. */
+const EXIT_GRACE_MS = 100;
 
-/** Why the program cannot be started. */
-function whyNot(program: string, { code, message }: NodeJS.ErrnoException): string {
+/** Explains why the program could not be started. */
+function describeSpawnError(program: string, { code, message }: NodeJS.ErrnoException): string {
   const name = JSON.stringify(program);
   if (code === 'ENOENT')
     return `there is no program ${name}, or not the one that its first line names`;
@@ -56,8 +59,8 @@ function whyNot(program: string, { code, message }: NodeJS.ErrnoException): stri
   return message;
 }
 
-/** How the process ended; null while it runs. */
-function fateOf({ exitCode, signalCode }: ProcessGroup['child']): string | null {
+/** Describes how the process ended, or returns null while it is running. */
+function describeExit({ exitCode, signalCode }: ProcessGroup['child']): string | null {
   if (signalCode !== null) return `was ended by ${signalCode}`;
   return exitCode === null ? null : `ended with exit code ${exitCode}`;
 }
@@ -65,30 +68,33 @@ function fateOf({ exitCode, signalCode }: ProcessGroup['child']): string | null 
 const PIPELINING_HINT =
   'it claims pipelining: one read may bring several commands, and each wants its answer, flushed and in order; if it cannot do that, leave caps.pipelining out of the answer to hello; if it is only slow, raise --timeout';
 
-/** As in traces: what comes after may go through an answer by recursion. */
-const MAX_DEPTH = 64;
+/**
+ * Maximum JSON nesting depth of an answer, as for traces, because later code traverses answers
+ * recursively.
+ */
+const MAX_NESTING_DEPTH = 64;
 
-const nestsDeeper = (value: unknown, levels: number): boolean =>
+const isNestedDeeperThan = (value: unknown, levels: number): boolean =>
   typeof value === 'object' &&
   value !== null &&
-  (levels === 0 || Object.values(value).some((inner) => nestsDeeper(inner, levels - 1)));
+  (levels === 0 || Object.values(value).some((child) => isNestedDeeperThan(child, levels - 1)));
 
-const utf8 = new TextDecoder('utf-8', { fatal: true });
+const utf8Decoder = new TextDecoder('utf-8', { fatal: true });
 
 export class Driver implements Connection {
   private group: ProcessGroup | undefined;
-  /** Started, and told nothing yet. */
+  /** A process that was started in advance and has received no command yet. */
   private next: ProcessGroup | undefined;
   private lines = new LineBuffer();
   private stderr = '';
-  private waiting: Waiting | undefined;
+  private waiting: PendingCall | undefined;
   private readonly deadline = new Deadline(() => this.fail('ADAPTER_TIMEOUT', this.silence()));
   private failure: DriverError | undefined;
   private lastCommand: string | undefined;
   private readonly mark = randomUUID();
   private sweep: (() => void) | undefined;
   private id = 0;
-  /** Commands written and not yet called for. */
+  /** Pipelined commands that have been written but not yet passed to `call`. */
   private sentAhead: { readonly body: CommandBody; readonly line: string }[] = [];
 
   constructor(
@@ -107,7 +113,7 @@ export class Driver implements Connection {
     try {
       this.group = this.takeNext() ?? startGroup(this.command, this.mark);
     } catch (error) {
-      // Of an empty name, or one that no name can be.
+      // `spawn` throws synchronously for an empty or malformed program name.
       throw this.fail('ADAPTER_NOT_FOUND', `cannot be started: ${(error as Error).message}`);
     }
     this.listenTo(this.group);
@@ -132,29 +138,30 @@ export class Driver implements Connection {
         reject(this.failure);
         return;
       }
-      const sent = this.sentAhead.shift();
-      this.lastCommand = sent?.body === body ? sent.line : JSON.stringify(command);
-      if (sent !== undefined && sent.line !== this.lastCommand)
-        throw new Error(`${sent.line} was sent ahead, and not ${this.lastCommand}`);
+      const pipelinedCommand = this.sentAhead.shift();
+      this.lastCommand =
+        pipelinedCommand?.body === body ? pipelinedCommand.line : JSON.stringify(command);
+      if (pipelinedCommand !== undefined && pipelinedCommand.line !== this.lastCommand)
+        throw new Error(`${pipelinedCommand.line} was sent ahead, and not ${this.lastCommand}`);
       this.deadline.set(this.timeFor(command));
       this.waiting = {
         command,
         resolve,
         reject,
-        answeredBefore: sent === undefined && this.lines.ready,
+        answeredBefore: pipelinedCommand === undefined && this.lines.ready,
       };
       this.options.record?.({ command });
-      if (sent === undefined) this.write(`${this.lastCommand}\n`);
+      if (pipelinedCommand === undefined) this.write(`${this.lastCommand}\n`);
       this.takeLine();
     });
   }
 
   ahead(bodies: readonly CommandBody[]): void {
     if (this.failure !== undefined || this.options.lockStep === true) return;
-    const next = this.id + this.sentAhead.length + 1;
-    const lines = bodies.map((body, at) => ({
+    const firstId = this.id + this.sentAhead.length + 1;
+    const lines = bodies.map((body, index) => ({
       body,
-      line: `{"id":${next + at},${JSON.stringify(body).slice(1)}`,
+      line: `{"id":${firstId + index},${JSON.stringify(body).slice(1)}`,
     }));
     this.sentAhead.push(...lines);
     this.write(lines.map(({ line }) => `${line}\n`).join(''));
@@ -163,7 +170,7 @@ export class Driver implements Connection {
   prepare(): void {
     if (this.next !== undefined || this.failure !== undefined) return;
     this.next = startGroup(this.command, this.mark);
-    // If it cannot be started, the next start says so.
+    // If the spare process fails to start, the next `start` reports the error.
     this.next.child.on('error', () => undefined);
   }
 
@@ -184,8 +191,8 @@ export class Driver implements Connection {
     return this.start();
   }
 
-  whileStopped(act: () => void): boolean {
-    return this.group?.whileStopped(act) ?? false;
+  whileStopped(action: () => void): boolean {
+    return this.group?.whileStopped(action) ?? false;
   }
 
   async kill(): Promise<void> {
@@ -211,7 +218,10 @@ export class Driver implements Connection {
       group.child.stdin.end(
         `${JSON.stringify({ id: this.id + this.sentAhead.length + 1, command: 'stop' } satisfies DriveCommand)}\n`,
       );
-      await Promise.race([exited, new Promise((resolve) => setTimeout(resolve, GRACE).unref())]);
+      await Promise.race([
+        exited,
+        new Promise((resolve) => setTimeout(resolve, EXIT_GRACE_MS).unref()),
+      ]);
     }
     this.group = undefined;
     await group.kill();
@@ -219,7 +229,7 @@ export class Driver implements Connection {
 
   private write(lines: string): void {
     const { group } = this;
-    // A pipe that was closed before tells only whoever writes.
+    // If the adapter closed its stdin, only a failed write reveals it.
     group?.child.stdin.write(lines, (error) => {
       if (error) this.ended(group, 'closed its input');
     });
@@ -233,45 +243,47 @@ export class Driver implements Connection {
 
   private silence(): string {
     const { command } = this.waiting!;
-    const half = this.lines.unfinished ? ', but half a line, without its newline' : '';
-    return `gave no answer to ${command.command} within ${this.timeFor(command) / 1000} s${half}`;
+    const partialLineNote = this.lines.unfinished ? ', but half a line, without its newline' : '';
+    return `gave no answer to ${command.command} within ${this.timeFor(command) / 1000} s${partialLineNote}`;
   }
 
   private listenTo(group: ProcessGroup): void {
     const { child } = group;
-    const mine = (): boolean => this.group === group;
+    const isCurrentGroup = (): boolean => this.group === group;
     child.on('error', (error: NodeJS.ErrnoException) => {
-      if (mine())
+      if (isCurrentGroup())
         this.fail(
           'ADAPTER_NOT_FOUND',
-          `cannot be started: ${whyNot(this.command[0] ?? '', error)}`,
+          `cannot be started: ${describeSpawnError(this.command[0] ?? '', error)}`,
         );
     });
     child.stdout.on('data', (chunk: Buffer) => {
-      if (mine()) this.received(chunk);
+      if (isCurrentGroup()) this.received(chunk);
     });
     child.stderr.on('data', (chunk: Buffer) => {
-      this.stderr = (this.stderr + chunk.toString('utf8')).slice(-STDERR_BYTES);
+      this.stderr = (this.stderr + chunk.toString('utf8')).slice(-MAX_STDERR_CHARS);
     });
     child.on('exit', () => this.ended(group, 'ended'));
     child.stdout.on('end', () => this.ended(group, 'closed its output'));
-    // Told to whoever wrote.
+    // The callback in `write` handles these errors.
     child.stdin.on('error', () => undefined);
   }
 
-  /** What was answered before the end may still be on its way. */
-  private ended(group: ProcessGroup, how: string): void {
+  /**
+   * Fails the pending call after a grace period, because the last answer may still be in the pipe.
+   */
+  private ended(group: ProcessGroup, reason: string): void {
     if (this.group !== group) return;
     setTimeout(() => {
       if (this.group === group && this.waiting !== undefined)
-        this.fail('ADAPTER_EXITED', `${fateOf(group.child) ?? how} before it answered`);
-    }, GRACE);
+        this.fail('ADAPTER_EXITED', `${describeExit(group.child) ?? reason} before it answered`);
+    }, EXIT_GRACE_MS);
   }
 
   private received(chunk: Buffer): void {
     this.lines.push(chunk);
     this.takeLine();
-    // What calls wait for, or will in a moment, they measure themselves.
+    // `takeLine` checks the size of output that a pending or pipelined call will consume.
     if (this.waiting === undefined && this.sentAhead.length === 0 && this.lines.bytes > this.most)
       this.flooded();
   }
@@ -284,7 +296,10 @@ export class Driver implements Connection {
     return this.fail('ADAPTER_FLOOD', `sent more than ${this.most} bytes where one answer was due`);
   }
 
-  /** Gives the next line to whoever waits for one. Lines that nobody waits for stay, and meet the next command. */
+  /**
+   * Resolves the pending call with the next output line. Without a pending call, lines stay
+   * buffered for the next command.
+   */
   private takeLine(): void {
     const { waiting } = this;
     if (waiting === undefined) return;
@@ -308,7 +323,7 @@ export class Driver implements Connection {
       this.options.record?.({ answer });
       waiting.resolve(answer);
     } catch (error) {
-      // Told to whoever waits by fail() already.
+      // `fail` has already rejected the pending call with the DriverError.
       if (!(error instanceof DriverError)) throw error;
     }
   }
@@ -316,8 +331,8 @@ export class Driver implements Connection {
   private parse(line: Buffer, { command }: DriveCommand): unknown {
     let text: string;
     try {
-      // The decoder says the same of both, and takes longer.
-      text = isAscii(line) ? line.toString('latin1') : utf8.decode(line);
+      // Latin-1 decoding is faster than the UTF-8 decoder and gives the same text for ASCII.
+      text = isAscii(line) ? line.toString('latin1') : utf8Decoder.decode(line);
     } catch {
       throw this.fail('ADAPTER_GARBAGE', `answered ${command} with bytes that are not UTF-8`);
     }
@@ -330,21 +345,23 @@ export class Driver implements Connection {
         `answered ${command} with a line that is not JSON: ${JSON.stringify(text.slice(0, 80))}`,
       );
     }
-    if (text.length > 2 * MAX_DEPTH && nestsDeeper(answer, MAX_DEPTH))
+    if (text.length > 2 * MAX_NESTING_DEPTH && isNestedDeeperThan(answer, MAX_NESTING_DEPTH))
       throw this.fail(
         'ADAPTER_INVALID_ANSWER',
-        `gave ${command} an answer that is not valid: it nests more than ${MAX_DEPTH} deep`,
+        `gave ${command} an answer that is not valid: it nests more than ${MAX_NESTING_DEPTH} deep`,
       );
     return answer;
   }
 
-  /** Ends the conversation for good. Returns the error, which whoever waits is given too. */
+  /**
+   * Records the first failure, kills the adapter and rejects the pending call. Returns the error.
+   */
   private fail(code: DriverErrorCode, message: string): DriverError {
     if (this.failure !== undefined) return this.failure;
     const stderr = this.stderr
       .split('\n')
       .filter((line) => line.trim() !== '')
-      .slice(-STDERR_LINES);
+      .slice(-MAX_STDERR_LINES);
     const hint =
       code === 'ADAPTER_TIMEOUT' && this.sentAhead.length > 0 ? PIPELINING_HINT : undefined;
     this.failure = new DriverError(

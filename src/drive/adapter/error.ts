@@ -1,4 +1,7 @@
-/** What can go wrong with an adapter, as opposed to the acceptor behind it: never a violation, always exit code 4. */
+/**
+ * Failures of an adapter, as opposed to the implementation behind it. They are never reported as
+ * violations and always give exit code 4.
+ */
 export type DriverErrorCode =
   | 'ADAPTER_NOT_FOUND'
   | 'ADAPTER_TIMEOUT'
@@ -24,7 +27,7 @@ const HINTS: Readonly<Record<DriverErrorCode, string>> = {
     'the adapter itself says that it failed; if the implementation does not expect this input, answer skip',
 };
 
-/** Where the conversation stood. */
+/** The state of the adapter session at the time of an error. */
 export interface Circumstances {
   /** The last command sent, as a line of JSON. */
   readonly command?: string;
@@ -32,7 +35,7 @@ export interface Circumstances {
   readonly stderr?: readonly string[];
 }
 
-/** The adapter failed; nothing follows from it for the acceptor. */
+/** The adapter failed. This says nothing about the correctness of the implementation behind it. */
 export class DriverError extends Error {
   override readonly name = 'DriverError';
   readonly hint: string;
@@ -42,12 +45,12 @@ export class DriverError extends Error {
   constructor(
     readonly code: DriverErrorCode,
     message: string,
-    circumstances: Circumstances = {},
+    context: Circumstances = {},
     hint?: string,
   ) {
     super(message);
     this.hint = hint ?? HINTS[code];
-    this.command = circumstances.command;
-    this.stderr = circumstances.stderr ?? [];
+    this.command = context.command;
+    this.stderr = context.stderr ?? [];
   }
 }

@@ -1,38 +1,41 @@
-/** Cuts a stream of bytes into lines, and knows how much of it nobody has taken yet. */
-const NEWLINE = 10;
+/** Splits a byte stream into lines and counts the bytes that have not been consumed yet. */
+const NEWLINE_BYTE = 10;
 
 export class LineBuffer {
   private readonly complete: Buffer[] = [];
   private readonly parts: Buffer[] = [];
-  /** Bytes received and not yet taken. */
+  /** The number of bytes received but not yet consumed. */
   bytes = 0;
 
   push(chunk: Buffer): void {
     this.bytes += chunk.length;
-    let from = 0;
-    for (let at = chunk.indexOf(NEWLINE); at >= 0; at = chunk.indexOf(NEWLINE, from)) {
-      const end = chunk.subarray(from, at);
+    let lineStart = 0;
+    for (
+      let newlineIndex = chunk.indexOf(NEWLINE_BYTE);
+      newlineIndex >= 0;
+      newlineIndex = chunk.indexOf(NEWLINE_BYTE, lineStart)
+    ) {
+      const lastChunk = chunk.subarray(lineStart, newlineIndex);
       this.complete.push(
-        this.parts.length === 0 ? end : Buffer.concat([...this.parts.splice(0), end]),
+        this.parts.length === 0 ? lastChunk : Buffer.concat([...this.parts.splice(0), lastChunk]),
       );
-      from = at + 1;
+      lineStart = newlineIndex + 1;
     }
-    if (from < chunk.length) this.parts.push(chunk.subarray(from));
+    if (lineStart < chunk.length) this.parts.push(chunk.subarray(lineStart));
   }
 
-  /** The next line without its newline; undefined if there is none yet. */
+  /** Removes and returns the next line without its newline, or undefined if no line is complete. */
   shift(): Buffer | undefined {
     const line = this.complete.shift();
     if (line !== undefined) this.bytes -= line.length + 1;
     return line;
   }
 
-  /** True if there is a line to take. */
   get ready(): boolean {
     return this.complete.length > 0;
   }
 
-  /** True if something was received that no newline has ended. */
+  /** True if the received bytes end in a line that has no newline yet. */
   get unfinished(): boolean {
     return this.parts.length > 0;
   }

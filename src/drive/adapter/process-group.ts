@@ -1,4 +1,6 @@
-/** A child process in a group of its own, so that it and all it started can be ended together. */
+/**
+ * Starts a child process in its own process group, so that it can be killed with its descendants.
+ */
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { spawn } from 'node:child_process';
 import { readFileSync, readdirSync } from 'node:fs';
@@ -7,78 +9,92 @@ import { watchGroup } from './watchdog.js';
 
 export interface ProcessGroup {
   readonly child: ChildProcessWithoutNullStreams;
-  /** Stops everybody in the group where they are, calls `act`, and lets them go on; false if that is not possible here. */
-  whileStopped(act: () => void): boolean;
-  /** SIGKILL for everybody in the group; resolves when the child is gone. Harmless when it is gone already. */
+  /**
+   * Suspends the group, calls `action` and resumes the group. Returns false if the platform cannot
+   * suspend it or the child has exited.
+   */
+  whileStopped(action: () => void): boolean;
+  /** Sends SIGKILL to the group and resolves when the child has exited. Safe to call repeatedly. */
   kill(): Promise<void>;
 }
 
-const canGroup = process.platform !== 'win32';
+const hasProcessGroups = process.platform !== 'win32';
 
 function killGroup(child: ChildProcessWithoutNullStreams): void {
   if (child.pid === undefined) return;
   try {
-    if (canGroup) process.kill(-child.pid, 'SIGKILL');
+    if (hasProcessGroups) process.kill(-child.pid, 'SIGKILL');
     else child.kill('SIGKILL');
   } catch {
-    // ESRCH: nobody is left.
+    // ESRCH: the group has no processes left.
   }
 }
 
-/** In the environment of whatever a group starts, so that those who left the group (setsid) can be found. */
-const MARK = 'PAXCHECK_GROUP';
+/**
+ * Environment variable that all descendants inherit. It identifies processes that left the group
+ * with setsid.
+ */
+const MARKER_VARIABLE = 'PAXCHECK_GROUP';
 
-/** SIGKILL for every process that inherited this mark; only where Linux tells what processes inherited. */
-export function endMarked(mark: string): void {
+/** Sends SIGKILL to every process whose environment has this marker. Works only on Linux. */
+export function endMarked(marker: string): void {
   if (process.platform !== 'linux') return;
   for (const pid of readdirSync('/proc')
     .map(Number)
-    .filter((number) => number > 1 && number !== process.pid)) {
+    .filter((candidatePid) => candidatePid > 1 && candidatePid !== process.pid)) {
     try {
-      if (readFileSync(`/proc/${pid}/environ`, 'latin1').split('\0').includes(`${MARK}=${mark}`))
+      if (
+        readFileSync(`/proc/${pid}/environ`, 'latin1')
+          .split('\0')
+          .includes(`${MARKER_VARIABLE}=${marker}`)
+      )
         process.kill(pid, 'SIGKILL');
     } catch {
-      // Gone, or not ours.
+      // The process has exited or belongs to another user.
     }
   }
 }
 
-/** Starts the command without a shell; that it cannot be started is told by the child's `error` event. `mark`: see endMarked. */
-export function startGroup(command: readonly string[], mark: string): ProcessGroup {
+/**
+ * Starts the command without a shell. The child's `error` event reports a failure to start.
+ * `marker` is for `killMarkedProcesses`.
+ */
+export function startGroup(command: readonly string[], marker: string): ProcessGroup {
   const [file = '', ...args] = command;
   const child = spawn(file, args, {
-    detached: canGroup,
+    detached: hasProcessGroups,
     stdio: ['pipe', 'pipe', 'pipe'],
     windowsHide: true,
-    env: { ...process.env, [MARK]: mark },
+    env: { ...process.env, [MARKER_VARIABLE]: marker },
   });
-  const gone = new Promise<void>((resolve) => {
+  const exited = new Promise<void>((resolve) => {
     child.once('exit', () => resolve());
     child.once('error', () => resolve());
   });
-  const forget = child.pid === undefined || !canGroup ? () => undefined : watchGroup(child.pid);
-  const undo = undoAtExit(() => {
+  const unwatch =
+    child.pid === undefined || !hasProcessGroups ? () => undefined : watchGroup(child.pid);
+  const cleanup = undoAtExit(() => {
     killGroup(child);
-    forget();
+    unwatch();
   });
-  // Whom the child started may outlive it.
-  child.once('exit', undo);
+  // Descendants may outlive the child, so kill the group when it exits.
+  child.once('exit', cleanup);
   return {
     child,
-    whileStopped(act) {
-      if (!canGroup || child.pid === undefined || child.exitCode !== null) return false;
+    whileStopped(action) {
+      if (!hasProcessGroups || child.pid === undefined || child.exitCode !== null) return false;
       process.kill(-child.pid, 'SIGSTOP');
       try {
-        act();
+        action();
       } finally {
         process.kill(-child.pid, 'SIGCONT');
       }
       return true;
     },
     async kill() {
-      undo();
-      await gone;
-      // Who left the group may hold the other ends for ever.
+      cleanup();
+      await exited;
+      // A process that left the group could keep the pipes open forever.
       for (const stream of [child.stdin, child.stdout, child.stderr]) stream.destroy();
     },
   };

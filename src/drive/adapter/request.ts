@@ -1,34 +1,36 @@
-/** What clients ask for: a value; or of a register to do something with the value that it has. */
+/** Client requests: a proposed value, or an operation on a register. */
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { ClientDeed } from '../../trace/wire/wire.js';
 
 export interface ClientRequest {
   readonly value: unknown;
+  /** The register operation type; absent for a plain proposal. */
   readonly does?: ClientDeed;
-  /** Of compare-and-set: what it replaces; null: nothing was written so far. */
+  /** For compare-and-set, the value to replace. Null means that nothing has been written yet. */
   readonly expected?: unknown;
 }
 
 export const DEEDS: readonly ClientDeed[] = ['write', 'read', 'compare-and-set'];
 
-/** `write "x"`, `read`, `put "y" in place of "x"`; `propose "x"` where it is no register. */
+/** Formats a request as `write "x"`, `read`, `put "y" in place of "x"` or `propose "x"`. */
 export function showRequest(
   { value, does, expected }: ClientRequest,
-  show: (value: unknown) => string,
+  formatValue: (value: unknown) => string,
 ): string {
   if (does === 'read') return does;
   return does === undefined
-    ? `propose ${show(value)}`
+    ? `propose ${formatValue(value)}`
     : does === 'write'
-      ? `write ${show(value)}`
-      : `put ${show(value)} in place of ${expected === null ? 'nothing' : show(expected)}`;
+      ? `write ${formatValue(value)}`
+      : `put ${formatValue(value)} in place of ${expected === null ? 'nothing' : formatValue(expected)}`;
 }
 
-/** What the register has after this, if it had `now`. */
+/** Returns the register's value after applying the request to `currentValue`. */
 export const madeBy = (
   { value, does = 'write', expected }: ClientRequest,
-  now: unknown,
+  currentValue: unknown,
 ): unknown =>
-  does === 'write' || (does === 'compare-and-set' && canonicalJson(now) === canonicalJson(expected))
+  does === 'write' ||
+  (does === 'compare-and-set' && canonicalJson(currentValue) === canonicalJson(expected))
     ? value
-    : now;
+    : currentValue;

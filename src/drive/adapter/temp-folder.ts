@@ -1,4 +1,7 @@
-/** A folder of the kit's own, gone when the kit is done with it or ends. */
+/**
+ * Temporary folders that serve as disks for nodes under test. They are removed after use or at
+ * exit.
+ */
 import { randomUUID } from 'node:crypto';
 import {
   cpSync,
@@ -16,36 +19,49 @@ import { TempFolderError, writingBelow } from '../../base/temp-error.js';
 import { undoAtExit } from './cleanup.js';
 import { watchFolder } from './watchdog.js';
 
-/** A copy of a disk, and how many bytes it has. */
+/** A saved copy of a disk folder, with its size in bytes. */
 export interface Kept {
   readonly path: string;
   readonly bytes: number;
 }
 
-/** The disks that acceptors are given, one folder for each. */
+/** Provides a new folder ("disk") for each instance of the implementation under test. */
 export interface Disks {
-  /** What paths start with; a transcript leaves it out, so that it does not depend on the machine. */
+  /**
+   * The common prefix of all disk paths. Transcripts omit it so that they do not depend on the
+   * machine.
+   */
   readonly root: string;
-  /** A new folder, empty but for these folders in it; the one before it is removed. */
-  next(within?: readonly string[]): string;
-  /** The folder that `next` will return after so many others, empty already. */
-  ahead(others: number): string;
-  /** None of those is taken: somebody may have written there. */
+  /**
+   * Removes the current disk and returns a new one that contains only the given empty subfolders.
+   */
+  next(subfolders?: readonly string[]): string;
+  /** Creates and returns the folder that `next` will return after `offset` other folders. */
+  ahead(offset: number): string;
+  /** Discards all reserved folders, because pipelined commands may have written to them. */
   skipAhead(): void;
-  /** Keeps a copy of what is in the last one. `alone`: in the place of all that was kept before. */
-  keep(alone: boolean): Kept;
-  /** As `next`, with what was kept in it. */
-  nextAsKept(kept: Kept): string;
-  /** Throws TempFolderError if there is no room left, for then acceptors fail that are not to blame. */
+  /** Saves a copy of the current disk. With `replaceEarlier`, deletes all earlier copies first. */
+  keep(replaceEarlier: boolean): Kept;
+  /** Like `next`, but fills the new disk from a saved copy. */
+  nextAsKept(diskCopy: Kept): string;
+  /**
+   * Throws TempFolderError if the file system is full, which makes correct implementations fail.
+   */
   checkRoom(): void;
   remove(): void;
 }
 
-/** In memory where Linux offers that, for thousands of files are made and removed; but where TMPDIR says, if it does. */
-const IN_MEMORY = '/dev/shm';
+/**
+ * Linux's in-memory file system. It is preferred unless TMPDIR is set, because a run creates and
+ * removes thousands of files.
+ */
+const SHARED_MEMORY_PATH = '/dev/shm';
 
-/** A new folder in this one, for nobody else to read. It is watched before it is there, so that no SIGKILL comes between the two. */
-function watchedFolder(parent: string): { root: string; forget: () => void } {
+/**
+ * Creates a private folder in `parent`. The watchdog is told first, so that a SIGKILL in between
+ * cannot leak the folder.
+ */
+function createWatchedFolder(parent: string): { root: string; forget: () => void } {
   const root = join(parent, `paxcheck-${randomUUID()}`);
   const forget = watchFolder(root);
   try {
@@ -57,94 +73,98 @@ function watchedFolder(parent: string): { root: string; forget: () => void } {
   return { root, forget };
 }
 
-function newRoot(): { root: string; forget: () => void } {
+function createRootFolder(): { root: string; forget: () => void } {
   if (process.env.TMPDIR === undefined) {
     try {
-      return watchedFolder(IN_MEMORY);
+      return createWatchedFolder(SHARED_MEMORY_PATH);
     } catch {
-      // Not there, not ours, or full.
+      // /dev/shm is missing, not writable or full; fall back to the temporary directory.
     }
   }
-  return writingBelow(tmpdir(), () => watchedFolder(tmpdir()));
+  return writingBelow(tmpdir(), () => createWatchedFolder(tmpdir()));
 }
 
-const erase = (path: string): void => rmSync(path, { recursive: true, force: true, maxRetries: 3 });
+const forceRemove = (path: string): void =>
+  rmSync(path, { recursive: true, force: true, maxRetries: 3 });
 
-/** The same, sooner where few files are in it, as in most disks: there are thousands of them. `mayBeEmpty`: all before it were; returns whether that is still so. */
-function eraseDisk(path: string, mayBeEmpty = false): boolean {
+/**
+ * Removes a disk, faster than `rmSync` for the usual case of few files. `mayBeEmpty` says that all
+ * earlier disks were empty; the result says whether that still holds.
+ */
+function removeDisk(path: string, mayBeEmpty = false): boolean {
   try {
     if (mayBeEmpty) rmdirSync(path);
-    // An adapter may have put a link there, and what that points to is not ours.
-    else if (lstatSync(path).isDirectory()) eraseFolder(path);
+    // The adapter may have replaced the folder with a symbolic link, which must not be followed.
+    else if (lstatSync(path).isDirectory()) removeFolder(path);
     else unlinkSync(path);
     return mayBeEmpty;
   } catch {
-    erase(path);
+    forceRemove(path);
     return false;
   }
 }
 
-function eraseFolder(path: string): void {
+function removeFolder(path: string): void {
   for (const entry of readdirSync(path, { withFileTypes: true })) {
-    if (entry.isDirectory()) eraseFolder(join(path, entry.name));
+    if (entry.isDirectory()) removeFolder(join(path, entry.name));
     else unlinkSync(join(path, entry.name));
   }
   rmdirSync(path);
 }
 
-const bytesIn = (path: string): number =>
+const folderSizeInBytes = (path: string): number =>
   readdirSync(path, { recursive: true, encoding: 'utf8' }).reduce(
     (sum, name) => sum + lstatSync(join(path, name)).size,
     0,
   );
 
-/** Throws TempFolderError, as `next` does, where they cannot be made. */
+/** Creates disks backed by real folders. Throws TempFolderError, as `next` does, if it cannot. */
 export function temporaryDisks(): Disks {
-  const { root, forget } = newRoot();
+  const { root, forget } = createRootFolder();
   const remove = undoAtExit(() => {
-    erase(root);
+    forceRemove(root);
     forget();
   });
-  let used = 0;
-  /** The number of the last folder that there is, or was. */
-  let made = 0;
-  let current: string | undefined;
-  const copies = join(root, 'kept');
-  let kept = 0;
-  let areEmpty = true;
-  const writing = <T>(act: () => T): T => writingBelow(dirname(root), act);
+  let usedCount = 0;
+  /** The number of the most recently created disk folder. */
+  let createdCount = 0;
+  let currentDisk: string | undefined;
+  const copiesFolder = join(root, 'kept');
+  let copyCount = 0;
+  let wereAllEmpty = true;
+  const withWriteErrors = <T>(action: () => T): T => writingBelow(dirname(root), action);
   const copy = (from: string, to: string): void =>
-    writing(() => cpSync(from, to, { recursive: true, verbatimSymlinks: true }));
-  const pathOf = (number: number): string => `${root}${sep}disk-${number}`;
-  const makeUpTo = (number: number): void =>
-    writing(() => {
-      for (; made < number; made++) mkdirSync(pathOf(made + 1));
+    withWriteErrors(() => cpSync(from, to, { recursive: true, verbatimSymlinks: true }));
+  const pathOf = (diskNumber: number): string => `${root}${sep}disk-${diskNumber}`;
+  const createDisksUpTo = (diskNumber: number): void =>
+    withWriteErrors(() => {
+      for (; createdCount < diskNumber; createdCount++) mkdirSync(pathOf(createdCount + 1));
     });
-  const next = (within: readonly string[] = []): string => {
-    if (current !== undefined) areEmpty = eraseDisk(current, areEmpty);
-    makeUpTo(++used);
-    const disk = pathOf(used);
-    writing(() => {
-      for (const name of within) mkdirSync(join(disk, name));
+  const next = (subfolders: readonly string[] = []): string => {
+    if (currentDisk !== undefined) wereAllEmpty = removeDisk(currentDisk, wereAllEmpty);
+    createDisksUpTo(++usedCount);
+    const disk = pathOf(usedCount);
+    withWriteErrors(() => {
+      for (const name of subfolders) mkdirSync(join(disk, name));
     });
-    return (current = disk);
+    return (currentDisk = disk);
   };
   return {
     root,
     next,
-    ahead(others) {
-      makeUpTo(used + others + 1);
-      return pathOf(used + others + 1);
+    ahead(offset) {
+      createDisksUpTo(usedCount + offset + 1);
+      return pathOf(usedCount + offset + 1);
     },
     skipAhead() {
-      while (used < made) eraseDisk(pathOf(++used));
+      while (usedCount < createdCount) removeDisk(pathOf(++usedCount));
     },
-    keep(alone) {
-      if (alone) erase(copies);
-      const path = join(copies, String(++kept));
-      writing(() => mkdirSync(path, { recursive: true }));
-      if (current !== undefined) copy(current, path);
-      return { path, bytes: bytesIn(path) };
+    keep(replaceEarlier) {
+      if (replaceEarlier) forceRemove(copiesFolder);
+      const path = join(copiesFolder, String(++copyCount));
+      withWriteErrors(() => mkdirSync(path, { recursive: true }));
+      if (currentDisk !== undefined) copy(currentDisk, path);
+      return { path, bytes: folderSizeInBytes(path) };
     },
     nextAsKept({ path }) {
       const disk = next();
@@ -160,11 +180,11 @@ export function temporaryDisks(): Disks {
   };
 }
 
-/** Names only: for acceptors in memory, which take them for keys. */
+/** Creates disks that are only names, for in-memory implementations that use the name as a key. */
 export function namedDisks(): Disks {
-  let used = 0;
-  const next = (): string => `memory/disk-${++used}`;
-  const ahead = (others: number): string => `memory/disk-${used + others + 1}`;
+  let usedCount = 0;
+  const next = (): string => `memory/disk-${++usedCount}`;
+  const ahead = (offset: number): string => `memory/disk-${usedCount + offset + 1}`;
   return {
     root: 'memory',
     next,

@@ -1,4 +1,4 @@
-/** Answers against spec/schema/drive.schema.json: the answer that the command wants, in every detail. */
+/** Validates adapter answers against spec/schema/drive.schema.json. */
 import { readFileSync } from 'node:fs';
 import type { ErrorObject, ValidateFunction } from 'ajv/dist/2020.js';
 import { Ajv2020 } from 'ajv/dist/2020.js';
@@ -6,8 +6,8 @@ import type { DriveAnswer, DriveCommand } from '../../trace/wire/wire.js';
 
 type CommandName = DriveCommand['command'];
 
-/** For each command the field that makes an answer its answer. */
-const WANTED: Readonly<Record<CommandName, readonly string[]>> = {
+/** For each command, the fields that identify a successful answer to it. */
+const ANSWER_FIELDS: Readonly<Record<CommandName, readonly string[]>> = {
   hello: ['version'],
   init: ['ok'],
   deliver: ['out'],
@@ -24,7 +24,7 @@ const WANTED: Readonly<Record<CommandName, readonly string[]>> = {
   stop: ['ok'],
 };
 
-const DEFINITION: Readonly<Record<string, string>> = {
+const ACCEPTOR_DEFINITIONS: Readonly<Record<string, string>> = {
   error: 'errorAnswer',
   skip: 'skipAnswer',
   unsupported: 'unsupportedAnswer',
@@ -35,18 +35,26 @@ const DEFINITION: Readonly<Record<string, string>> = {
   snapshot: 'snapshotAnswer',
 };
 
-/** Who answers: the same command is answered with other messages by leaders and learners, and by whole nodes with messages and states of their own. */
+/**
+ * The role that answers. Acceptors, leaders and learners, and complete nodes answer the same
+ * command with different messages and states.
+ */
 export type Answering = 'acceptor' | 'leader or learner' | 'node';
 
-const DEFINITIONS: Readonly<Record<Answering, Readonly<Record<string, string>>>> = {
-  acceptor: DEFINITION,
-  'leader or learner': { ...DEFINITION, out: 'roleAnswer' },
-  node: { ...DEFINITION, ok: 'nodeOkAnswer', out: 'nodeOutAnswer', state: 'nodeStateAnswer' },
+const DEFINITIONS_BY_ROLE: Readonly<Record<Answering, Readonly<Record<string, string>>>> = {
+  acceptor: ACCEPTOR_DEFINITIONS,
+  'leader or learner': { ...ACCEPTOR_DEFINITIONS, out: 'roleAnswer' },
+  node: {
+    ...ACCEPTOR_DEFINITIONS,
+    ok: 'nodeOkAnswer',
+    out: 'nodeOutAnswer',
+    state: 'nodeStateAnswer',
+  },
 };
 
 let schemas: Ajv2020 | undefined;
 
-/** That the schemas are such, a test holds (protocol.test.ts), not every start. */
+/** Loads the schemas without validating them; protocol.test.ts does that, to keep start-up fast. */
 function loadSchemas(): Ajv2020 {
   const ajv = new Ajv2020({
     discriminator: true,
@@ -61,57 +69,59 @@ function loadSchemas(): Ajv2020 {
       new URL(`../../../spec/schema/${name}.schema.json`, import.meta.url),
       'utf8',
     );
-    // What a line may be in all, nobody asks here, and it takes longest to compile.
+    // Drop the top-level `anyOf`, which is not needed here and is the slowest part to compile.
     const { anyOf: _, ...definitions } = JSON.parse(text) as { readonly anyOf?: unknown };
     ajv.addSchema(definitions, `${name}.schema.json`);
   }
   return ajv;
 }
 
-const compiled = new Map<string, ValidateFunction>();
+const validatorCache = new Map<string, ValidateFunction>();
 
-function validator(definition: string): ValidateFunction {
-  const known = compiled.get(definition);
-  if (known !== undefined) return known;
+function getValidator(definition: string): ValidateFunction {
+  const cachedValidator = validatorCache.get(definition);
+  if (cachedValidator !== undefined) return cachedValidator;
   schemas ??= loadSchemas();
   const validate = schemas.compile({ $ref: `drive.schema.json#/$defs/${definition}` });
-  compiled.set(definition, validate);
+  validatorCache.set(definition, validate);
   return validate;
 }
 
-const describe = ({ instancePath, message, params }: ErrorObject): string => {
+const describeSchemaError = ({ instancePath, message, params }: ErrorObject): string => {
   const { tag, tagValue } = params as { readonly tag?: string; readonly tagValue?: unknown };
   if (tagValue !== undefined)
     return `${instancePath || 'the answer'} has the ${tag} ${JSON.stringify(tagValue)}, which there is not${tagValue === 'decided' ? '; an acceptor of a log tells decisions beside "out": "decided": [{"slot": 1, "value": "x"}], a module by its method tells' : ''}`;
-  const extra =
+  const detail =
     (params as Record<string, unknown>).additionalProperty ??
     (params as Record<string, unknown>).allowedValues ??
     (params as Record<string, unknown>).allowedValue;
-  return `${instancePath || 'the answer'} ${message ?? 'is wrong'}${extra === undefined ? '' : `: ${JSON.stringify(extra)}`}`;
+  return `${instancePath || 'the answer'} ${message ?? 'is wrong'}${detail === undefined ? '' : `: ${JSON.stringify(detail)}`}`;
 };
 
-/** What is wrong with the answer to this command; null if nothing is. */
+/** Describes why the answer is invalid for this command, or returns null if it is valid. */
 export function problemWith(
   command: CommandName,
   answer: object,
-  answering: Answering = 'acceptor',
+  role: Answering = 'acceptor',
 ): string | null {
-  const wanted = [...WANTED[command], 'unsupported', 'skip', 'error'];
-  const field = wanted.find((name) => name in answer);
-  if (field === undefined) return `${command} wants one of the fields ${wanted.join(', ')}`;
-  const validate = validator(DEFINITIONS[answering][field]!);
-  return validate(answer) ? null : (validate.errors ?? []).map(describe).join('; ');
+  const allowedFields = [...ANSWER_FIELDS[command], 'unsupported', 'skip', 'error'];
+  const field = allowedFields.find((name) => name in answer);
+  if (field === undefined) return `${command} wants one of the fields ${allowedFields.join(', ')}`;
+  const validate = getValidator(DEFINITIONS_BY_ROLE[role][field]!);
+  return validate(answer) ? null : (validate.errors ?? []).map(describeSchemaError).join('; ');
 }
 
-/** What is wrong with the value as a stored machine; null if nothing is. */
+/** Describes why the value is not a valid machine file, or returns null if it is valid. */
 export function problemWithMachine(value: unknown): string | null {
   schemas ??= loadSchemas();
   const validate = schemas.getSchema('machine.schema.json')!;
-  return validate(value) === true ? null : (validate.errors ?? []).map(describe).join('; ');
+  return validate(value) === true
+    ? null
+    : (validate.errors ?? []).map(describeSchemaError).join('; ');
 }
 
-/** True if the value is a command as the schema has it. */
-export const isCommand = (value: unknown): value is DriveCommand => validator('command')(value);
+/** Returns true if the value matches the schema of a command. */
+export const isCommand = (value: unknown): value is DriveCommand => getValidator('command')(value);
 
-/** True if the value is an answer to some command. */
-export const isAnswer = (value: unknown): value is DriveAnswer => validator('answer')(value);
+/** Returns true if the value matches the schema of an answer to any command. */
+export const isAnswer = (value: unknown): value is DriveAnswer => getValidator('answer')(value);

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { NodeModule } from '../drive.js';
 import { driveModule, driveRoleModule } from '../drive.js';
 
-interface Changing {
+interface MutableMessage {
   kind: string;
   ballot?: unknown;
   value?: unknown;
@@ -10,22 +10,25 @@ interface Changing {
   of?: string;
 }
 
-/** What it was told becomes its answer, and what it has answered goes on changing. */
-const reusing: NodeModule = {
+/**
+ * A module that mutates each request into its reply, and later mutates arrays that it has returned.
+ */
+const mutatingModule: NodeModule = {
   createAcceptor() {
     const votes: unknown[] = [];
     let promised = 0;
     return {
       deliver(message) {
-        const told = message as unknown as Changing;
-        const { kind, ballot, value } = told;
-        const refused = kind === 'prepare' ? Number(ballot) <= promised : Number(ballot) < promised;
-        if (!refused) promised = Number(ballot);
-        if (kind === 'accept' && !refused) votes.push({ ballot, value });
-        if (refused) delete told.value;
+        const mutableMessage = message as unknown as MutableMessage;
+        const { kind, ballot, value } = mutableMessage;
+        const isRefused =
+          kind === 'prepare' ? Number(ballot) <= promised : Number(ballot) < promised;
+        if (!isRefused) promised = Number(ballot);
+        if (kind === 'accept' && !isRefused) votes.push({ ballot, value });
+        if (isRefused) delete mutableMessage.value;
         return Object.assign(
-          told,
-          refused
+          mutableMessage,
+          isRefused
             ? { kind: 'nack', of: kind }
             : kind === 'prepare'
               ? { kind: 'promise', votes }
@@ -38,39 +41,44 @@ const reusing: NodeModule = {
     const voters = new Map<unknown, Set<string>>();
     return {
       deliver(message, from) {
-        const told = message as unknown as Changing;
-        const those = (voters.get(told.ballot) ?? new Set()).add(from);
-        voters.set(told.ballot, those);
-        if (those.size * 2 <= nodes.length) return [];
-        delete told.ballot;
-        return Object.assign(told, { kind: 'decided' }) as never;
+        const mutableMessage = message as unknown as MutableMessage;
+        const ballotVoters = (voters.get(mutableMessage.ballot) ?? new Set()).add(from);
+        voters.set(mutableMessage.ballot, ballotVoters);
+        if (ballotVoters.size * 2 <= nodes.length) return [];
+        delete mutableMessage.ballot;
+        return Object.assign(mutableMessage, { kind: 'decided' }) as never;
       },
     };
   },
 };
 
-test('an acceptor may change what it was given, and what it has answered', async () => {
+test('an acceptor may mutate the messages that it received and returned', async () => {
   expect(
-    await driveModule({ createAcceptor: reusing.createAcceptor! }, 'reusing', {
+    await driveModule({ createAcceptor: mutatingModule.createAcceptor! }, 'reusing', {
       length: 3,
       ballots: 2,
     }),
   ).toMatchObject({ verdict: 'conforms' });
 });
 
-test.runIf(process.env.PAXCHECK_SLOW)('so may a learner', async () => {
-  expect(await driveRoleModule('learner', reusing, 'reusing', { length: 3 })).toMatchObject({
-    verdict: 'conforms',
-  });
-});
+test.runIf(process.env.PAXCHECK_SLOW)(
+  'a learner may mutate the messages that it received and returned',
+  async () => {
+    expect(
+      await driveRoleModule('learner', mutatingModule, 'reusing', { length: 3 }),
+    ).toMatchObject({
+      verdict: 'conforms',
+    });
+  },
+);
 
-test('what cannot be sent is an error of the module, and says so', async () => {
-  const large = {
+test('reports an answer that cannot be serialized as an adapter error', async () => {
+  const bigintModule = {
     createAcceptor: () => ({
       deliver: () => ({ kind: 'nack', ballot: 1n, of: 'prepare' }) as never,
     }),
   };
-  await expect(driveModule(large, 'large')).rejects.toMatchObject({
+  await expect(driveModule(bigintModule, 'large')).rejects.toMatchObject({
     code: 'ADAPTER_ERROR',
     message: expect.stringContaining('BigInt') as string,
   });

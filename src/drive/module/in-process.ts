@@ -1,4 +1,7 @@
-/** Speaks to code in this process as to an adapter: no time-outs, and nothing that could be killed. */
+/**
+ * Base class for connections to a module in this process. They have no timeouts and cannot be
+ * killed.
+ */
 import type {
   DriveAnswer,
   DriveCommand,
@@ -10,13 +13,17 @@ import { checkedAnswer } from '../adapter/connection.js';
 import { DriverError } from '../adapter/error.js';
 import type { Answering } from '../adapter/validate.js';
 
-/** As if it had been sent: whoever gets it may change it, and so may who gave it. */
-const asSent = <T extends object>(told: T): T => JSON.parse(JSON.stringify(told)) as T;
+/** Copies a message through JSON, as a pipe would, so that both sides may mutate their copy. */
+const copyThroughJson = <T extends object>(message: T): T =>
+  JSON.parse(JSON.stringify(message)) as T;
 
-/** What a module answers to the command; an exception of its own is an answer, too. */
+/**
+ * Builds the answer to command `id` from `body`. An exception in the module becomes an error
+ * answer.
+ */
 export async function answered(id: number, body: () => Promise<object>): Promise<DriveAnswer> {
   try {
-    return { id, ...asSent(await body()) } as DriveAnswer;
+    return { id, ...copyThroughJson(await body()) } as DriveAnswer;
   } catch (error) {
     return {
       id,
@@ -25,7 +32,7 @@ export async function answered(id: number, body: () => Promise<object>): Promise
   }
 }
 
-/** What a client does to a register, and its name for that. */
+/** A client's register operation: its type (`does`), expected value and operation id (`op`). */
 export type ClientOperation = Pick<ProposeCommand, 'does' | 'expected' | 'op'>;
 
 export const operationOf = ({ does, expected, op }: ProposeCommand): ClientOperation => ({
@@ -37,7 +44,7 @@ export const operationOf = ({ does, expected, op }: ProposeCommand): ClientOpera
 export abstract class InProcess implements Connection {
   private id = 0;
 
-  /** `answering`: who answers, where a command does not say so. */
+  /** `role` selects the answer schema if it cannot be inferred from the command. */
   constructor(
     private readonly name: string,
     private readonly record?: Recorder,
@@ -59,7 +66,12 @@ export abstract class InProcess implements Connection {
     this.record?.({ command });
     const fail = (code: DriverError['code'], message: string): DriverError =>
       new DriverError(code, `${this.name} ${message}`, { command: JSON.stringify(command) });
-    const answer = checkedAnswer(command, await this.answer(asSent(command)), fail, this.answering);
+    const answer = checkedAnswer(
+      command,
+      await this.answer(copyThroughJson(command)),
+      fail,
+      this.answering,
+    );
     this.record?.({ answer });
     return answer;
   }

@@ -1,43 +1,54 @@
-/** Loads a module that exports the function of its role. TypeScript needs the loader of src/cli/loader/register.mjs, which is the caller's to start. */
+/**
+ * Loads a module that exports the factory function for its role. For TypeScript modules, the caller
+ * must first register src/cli/loader/register.mjs.
+ */
 import { pathToFileURL } from 'node:url';
 import { DriverError } from '../adapter/error.js';
 import type { AcceptorModule, NodeModule } from './module.js';
 import type { NodeModule as ClusterModule } from './node.js';
 
-/** What a module exports, and what that returns. */
-const EXPORTS = {
+/** Example signatures of the factory functions, for error hints. */
+const FACTORY_EXAMPLES = {
   createAcceptor: '() { return { deliver(message) { ... } }; }',
   createLeader: '() { return { deliver(message) { ... } }; }',
   createLearner: '() { return { deliver(message) { ... } }; }',
   createNode: '(init) { return { propose(value) { ... }, deliver(message, from) { ... } }; }',
 } as const;
 
-/** Of Node without a loader: it knows no TypeScript, or only what is nothing but types. */
-const NEEDS_COMPILER = ['ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX', 'ERR_UNKNOWN_FILE_EXTENSION'];
+/** Error codes from Node when it cannot run a TypeScript file without a loader. */
+const TYPESCRIPT_ERROR_CODES = ['ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX', 'ERR_UNKNOWN_FILE_EXTENSION'];
 
-/** What the author of a module can do about an error of its import; `usual`: the hint for all others. */
-const loadingHint = (error: unknown, usual: string): string =>
-  error instanceof Error && 'code' in error && NEEDS_COMPILER.includes(String(error.code))
+/**
+ * Returns the hint for an import error: use a TypeScript loader if that is the cause, otherwise
+ * `defaultHint`.
+ */
+const loadingHint = (error: unknown, defaultHint: string): string =>
+  error instanceof Error && 'code' in error && TYPESCRIPT_ERROR_CODES.includes(String(error.code))
     ? 'start Node with a loader for TypeScript, or compile the module first'
-    : usual;
+    : defaultHint;
 
-/** The module. Throws DriverError if it cannot be loaded or exports no function `createAcceptor`. */
+/**
+ * Loads an acceptor module. Throws DriverError if the import fails or `createAcceptor` is missing.
+ */
 export const loadModule = (path: string): Promise<AcceptorModule> =>
-  load<AcceptorModule>(path, 'createAcceptor');
+  importWithFactory<AcceptorModule>(path, 'createAcceptor');
 
-/** The same for `createLeader` or `createLearner`. */
+/** Loads a module that exports `createLeader` or `createLearner`. Throws DriverError. */
 export const loadRoleModule = (path: string, role: 'leader' | 'learner'): Promise<NodeModule> =>
-  load<NodeModule>(path, role === 'leader' ? 'createLeader' : 'createLearner');
+  importWithFactory<NodeModule>(path, role === 'leader' ? 'createLeader' : 'createLearner');
 
-/** The same for `createNode`. */
+/** Loads a module that exports `createNode`. Throws DriverError. */
 export const loadNodeModule = (path: string): Promise<ClusterModule> =>
-  load<ClusterModule>(path, 'createNode');
+  importWithFactory<ClusterModule>(path, 'createNode');
 
-async function load<Module>(path: string, create: keyof typeof EXPORTS): Promise<Module> {
-  const hint = `export function ${create}${EXPORTS[create]} (spec/driver-protocol.md)`;
-  let loaded: Readonly<Record<string, unknown>>;
+async function importWithFactory<Module>(
+  path: string,
+  factoryName: keyof typeof FACTORY_EXAMPLES,
+): Promise<Module> {
+  const hint = `export function ${factoryName}${FACTORY_EXAMPLES[factoryName]} (spec/driver-protocol.md)`;
+  let moduleExports: Readonly<Record<string, unknown>>;
   try {
-    loaded = (await import(pathToFileURL(path).href)) as typeof loaded;
+    moduleExports = (await import(pathToFileURL(path).href)) as typeof moduleExports;
   } catch (error) {
     throw new DriverError(
       'ADAPTER_NOT_FOUND',
@@ -46,7 +57,12 @@ async function load<Module>(path: string, create: keyof typeof EXPORTS): Promise
       loadingHint(error, hint),
     );
   }
-  if (typeof loaded[create] !== 'function')
-    throw new DriverError('ADAPTER_NOT_FOUND', `${path} exports no function ${create}`, {}, hint);
-  return loaded as Module;
+  if (typeof moduleExports[factoryName] !== 'function')
+    throw new DriverError(
+      'ADAPTER_NOT_FOUND',
+      `${path} exports no function ${factoryName}`,
+      {},
+      hint,
+    );
+  return moduleExports as Module;
 }

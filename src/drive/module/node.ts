@@ -1,4 +1,4 @@
-/** Whole nodes in this process: a module that exports `createNode`, behind the same commands as an adapter. */
+/** Serves the driver protocol for an in-process module that exports `createNode`. */
 import type {
   DriveAnswer,
   DriveCaps,
@@ -13,7 +13,10 @@ import type { Recorder } from '../adapter/connection.js';
 import type { ClientOperation } from './in-process.js';
 import { InProcess, answered, operationOf } from './in-process.js';
 
-/** What a node sends, does, and sets; nothing at all: undefined. `skip`: the implementation does not expect this here. */
+/**
+ * The messages that a node sends, the events that it reports and the timers that it sets; undefined
+ * if there are none. `skip` means that the implementation does not support this input now.
+ */
 export type Effects =
   | {
       readonly out?: readonly SentMessage[];
@@ -24,18 +27,21 @@ export type Effects =
   | undefined;
 
 export interface LocalNode {
-  /** `operation`: of registers only. */
+  /** Handles a client request. `operation` applies only to registers. */
   propose(value: unknown, operation?: ClientOperation): Effects | Promise<Effects>;
   deliver(message: unknown, from: string): Effects | Promise<Effects>;
-  /** For timers that it has set. */
+  /** Fires a timer that the node has set. */
   fire?(timer: string): Effects | Promise<Effects>;
-  /** What it does on start. */
+  /** Returns the node's effects at start-up. */
   start?(): Effects | Promise<Effects>;
-  /** With `capabilities.state`: all that it goes by. */
+  /** Returns all state that affects the node's behaviour. Needs `capabilities.state`. */
   state?(): unknown;
 }
 
-/** What a module exports to be driven as a cluster. `createNode` restores what it wrote to `init.dir` before, if it claims `crash`. */
+/**
+ * The exports of a module that is driven as a cluster. If it declares `crash`, `createNode` must
+ * recover the state that it wrote to `init.dir`.
+ */
 export interface NodeModule extends Partial<
   Pick<
     HelloAnswer,
@@ -52,13 +58,16 @@ export interface NodeModule extends Partial<
 > {
   readonly createNode: (init: InitCommand) => LocalNode | Promise<LocalNode>;
   readonly capabilities?: DriveCaps;
-  /** `names`: `init.dir` is a name and no folder. Default: a folder, if `capabilities.crash`. */
+  /**
+   * With `names`, `init.dir` is only a name, not a real folder. Default: a folder if
+   * `capabilities.crash` is set.
+   */
   readonly disks?: 'names' | 'folders';
 }
 
 type NodeCommand = Extract<DriveCommand, { command: 'propose' | 'deliver' | 'fire' | 'state' }>;
 
-/** Answers commands on behalf of a module, for all of its nodes; the other end of the protocol. */
+/** The adapter side of the driver protocol: answers commands for all nodes of a module. */
 export class NodeResponder {
   private readonly nodes = new Map<string, LocalNode>();
 
@@ -99,13 +108,13 @@ export class NodeResponder {
     if (node === undefined) throw new Error(`${command.command} before init`);
     switch (command.command) {
       case 'propose':
-        return effects(await node.propose(command.value, operationOf(command)));
+        return toAnswerBody(await node.propose(command.value, operationOf(command)));
       case 'deliver':
-        return effects(await node.deliver(command.message, command.from!));
+        return toAnswerBody(await node.deliver(command.message, command.from!));
       case 'fire':
         return node.fire === undefined
           ? { unsupported: true }
-          : effects(await node.fire(command.timer));
+          : toAnswerBody(await node.fire(command.timer));
       case 'state':
         return node.state === undefined ? { unsupported: true } : { state: node.state() };
     }
@@ -119,7 +128,7 @@ export class NodeResponder {
       implementation = { name: this.name },
       ...rest
     } = this.module;
-    const told = Object.fromEntries(
+    const declaredFields = Object.fromEntries(
       Object.entries(rest).filter(([field]) =>
         [
           'ballots',
@@ -138,15 +147,15 @@ export class NodeResponder {
       implementation,
       roles: ['node'],
       caps: { ...capabilities, cluster: true, restart: false },
-      ...told,
+      ...declaredFields,
     };
   }
 }
 
-const effects = (what: Effects): object =>
-  what === undefined ? { out: [] } : 'skip' in what ? what : { out: [], ...what };
+const toAnswerBody = (effects: Effects): object =>
+  effects === undefined ? { out: [] } : 'skip' in effects ? effects : { out: [], ...effects };
 
-/** Speaks to a module as to an adapter that is all nodes in one process, without a process: no time-outs. */
+/** A connection to an in-process module that hosts all nodes of a cluster. It has no timeouts. */
 export class LocalNodes extends InProcess {
   private readonly responder: NodeResponder;
 

@@ -1,4 +1,7 @@
-/** Turns a module into an adapter: commands from stdin, answers to stdout, until the end of the input or `stop`. */
+/**
+ * Turns a module into an adapter that reads commands from stdin and writes answers to stdout, until
+ * `stop` or the end of input.
+ */
 import { realpathSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
@@ -8,17 +11,17 @@ import { Responder } from './module.js';
 import type { NodeModule } from './node.js';
 import { NodeResponder } from './node.js';
 
-/** Serves an acceptor. Resolves when there is nothing more to answer. */
+/** Serves an acceptor module. Resolves after `stop` or the end of input. */
 export const serve = (module: AcceptorModule, name: string): Promise<void> =>
-  answerAll(
+  serveStdin(
     new Responder({ ...module, capabilities: { ...module.capabilities, pipelining: true } }, name),
   );
 
 /** Serves all nodes of a cluster. */
 export const serveNodes = (module: NodeModule, name: string): Promise<void> =>
-  answerAll(new NodeResponder(module, name));
+  serveStdin(new NodeResponder(module, name));
 
-async function answerAll(responder: Pick<Responder | NodeResponder, 'answer'>): Promise<void> {
+async function serveStdin(responder: Pick<Responder | NodeResponder, 'answer'>): Promise<void> {
   for await (const line of createInterface({ input: process.stdin })) {
     const command = JSON.parse(line) as DriveCommand;
     process.stdout.write(`${JSON.stringify(await responder.answer(command))}\n`);
@@ -26,6 +29,6 @@ async function answerAll(responder: Pick<Responder | NodeResponder, 'answer'>): 
   }
 }
 
-/** Whether a file is what Node was told to run, and not imported by it. */
+/** Returns true if the file at `url` is Node's entry script rather than an imported module. */
 export const isProgram = (url: string): boolean =>
   process.argv[1] !== undefined && realpathSync(process.argv[1]) === fileURLToPath(url);

@@ -1,4 +1,4 @@
-/** What every drive needs besides its subject: disks, and somebody who writes down what is said. */
+/** Disks and transcript recording, which every kind of `drive` run needs. */
 import type { Recorder } from '../adapter/connection.js';
 import { DriverError } from '../adapter/error.js';
 import type { NodeModule } from './module.js';
@@ -11,14 +11,14 @@ export const disksFor = ({
 }: Pick<NodeModule, 'capabilities' | 'disks'>): Disks =>
   capabilities?.crash === true && disks !== 'names' ? temporaryDisks() : namedDisks();
 
-/** Given every command and answer as a line of NDJSON. */
+/** Options with a callback that receives every command and answer as a line of NDJSON. */
 export interface Transcribed {
   readonly transcript?: (line: string) => void;
 }
 
 /**
- * Writes the transcript. It names no folder of this machine, so that the same case gives the same text: `DISK` is the one in which
- * acceptors have their disks. `of`: the node whose process it is.
+ * Creates a recorder that writes the transcript. It replaces the disks' root folder with `DISK`, so
+ * that the text does not depend on the machine. `of` names the node that owns the process.
  */
 export function recorderFor({ transcript }: Transcribed, { root }: Disks, of?: string): Recorder {
   if (transcript === undefined) return () => undefined;
@@ -29,7 +29,10 @@ export function recorderFor({ transcript }: Transcribed, { root }: Disks, of?: s
     );
 }
 
-/** The result of `work`; the disks are gone then. An adapter that failed because they are full is not to blame: TempFolderError. */
+/**
+ * Runs `work`, then removes the disks. If the adapter failed while the file system is full, throws
+ * TempFolderError instead of the DriverError.
+ */
 export async function onDisks<T>(disks: Disks, work: () => Promise<T>): Promise<T> {
   try {
     return await work();

@@ -1,4 +1,7 @@
-/** What an acceptor of a log says, in the model's terms: its votes name slots, and so do the numbers of values here (model/slots.ts). */
+/**
+ * The token codec for Multi-Paxos acceptors. Votes on the wire name their slot; in the model, the
+ * value index encodes the slot (model/slots.ts).
+ */
 import { slotOf, valuesInSlot } from '../../../model/slots.js';
 import type { Names, PromiseMessage, Reply, Request, Value, Vote } from '../../../model/words.js';
 import type {
@@ -11,7 +14,7 @@ import type {
 import type { BallotKind, Claim, Known, Naming } from './tokens.js';
 import { Tokens } from './tokens.js';
 
-/** A vote may come without its slot if there is only one. */
+/** A vote on the wire. It may omit its slot if there is only one. */
 type SlotVote = Pick<DriveVote, 'slot' | 'ballot' | 'value'>;
 
 export class SlotTokens extends Tokens {
@@ -29,14 +32,14 @@ export class SlotTokens extends Tokens {
 
   override get names(): Names {
     if (this.slots === 1) return super.names;
-    const each = valuesInSlot(this);
+    const valuesPerSlot = valuesInSlot(this);
     const { names } = new Tokens(this.kind, this.naming);
     return {
       ...names,
       value: (value) =>
         value < this.values
-          ? `${names.value(value % each)} in slot ${slotOf(this, value) + 1}`
-          : super.names.value(value - this.values + each),
+          ? `${names.value(value % valuesPerSlot)} in slot ${slotOf(this, value) + 1}`
+          : super.names.value(value - this.values + valuesPerSlot),
     };
   }
 
@@ -60,31 +63,34 @@ export class SlotTokens extends Tokens {
       : message;
   }
 
-  /** Of each slot the highest vote. What is said of other slots than these, nobody asked for. */
+  /**
+   * Decodes a reply. A promise becomes one model reply per slot with the highest vote in that slot.
+   * Votes in slots beyond the tested ones are ignored.
+   */
   override replies(message: DriveReply): Reply[] {
     if (message.kind === 'nack') return [this.reply(message)];
     const ballot = this.rankOf(message.ballot);
     if (message.kind === 'accepted')
       return this.votesOf([message]).map((vote) => ({ kind: 'accepted', ...vote }));
-    const trimmed = (message.floor ?? 1) - 1;
-    if (trimmed >= this.slots) return [];
+    const trimmedSlots = (message.floor ?? 1) - 1;
+    if (trimmedSlots >= this.slots) return [];
     const votes = this.votesOf(message.votes);
-    const highest = votes.filter((vote) =>
+    const highestVotes = votes.filter((vote) =>
       votes.every(
         (other) =>
           slotOf(this, other.value) !== slotOf(this, vote.value) || other.ballot <= vote.ballot,
       ),
     );
-    const reported = [
+    const reportedVotes = [
       ...new Map(
-        highest.sort((one, other) => one.value - other.value).map((vote) => [vote.value, vote]),
+        highestVotes.sort((a, other) => a.value - other.value).map((vote) => [vote.value, vote]),
       ).values(),
     ];
-    return (reported.length > 0 ? reported : [null]).map((vote): PromiseMessage => ({
+    return (reportedVotes.length > 0 ? reportedVotes : [null]).map((vote): PromiseMessage => ({
       kind: 'promise',
       ballot,
       vote,
-      ...(trimmed > 0 && { floor: trimmed }),
+      ...(trimmedSlots > 0 && { floor: trimmedSlots }),
     }));
   }
 
@@ -92,7 +98,10 @@ export class SlotTokens extends Tokens {
     return message.kind === 'nack' ? super.claims(message) : (this.replies(message) as Claim[]);
   }
 
-  /** What came back in several slots shows in what it promises next. */
+  /**
+   * With several slots, only the promise is decoded; later promises reveal which votes were
+   * recovered.
+   */
   override known({ promised, votes }: DriveKnowledge): Known {
     if (this.slots === 1)
       return super.known({
@@ -102,11 +111,11 @@ export class SlotTokens extends Tokens {
     return promised === undefined ? {} : { promised: this.rankOf(promised) };
   }
 
-  /** Slots from 0. */
+  /** Decodes decisions, numbering slots from 0. */
   decisions(decided: readonly DriveDecision[]): { readonly slot: number; readonly value: Value }[] {
-    return decided.flatMap((one) =>
-      this.votesOf([{ ...one, ballot: this.ballot(1) }]).map(({ value }) => ({
-        slot: one.slot - 1,
+    return decided.flatMap((decision) =>
+      this.votesOf([{ ...decision, ballot: this.ballot(1) }]).map(({ value }) => ({
+        slot: decision.slot - 1,
         value,
       })),
     );

@@ -16,12 +16,12 @@ import { DriverError } from '../adapter/error.js';
 import { onDisks } from './setup.js';
 import { namedDisks, temporaryDisks } from '../adapter/temp-folder.js';
 
-describe('disks', () => {
-  test.each<[string, (disk: string, kept: string) => void]>([
+describe('temporary disks', () => {
+  test.each<[string, (disk: string, outsideFolder: string) => void]>([
     ['nothing', () => undefined],
     ['a file', (disk) => writeFileSync(join(disk, 'state'), '1')],
     ['folders', (disk) => mkdirSync(join(disk, 'a', 'b'), { recursive: true })],
-    ['a link to a folder', (disk, kept) => symlinkSync(kept, join(disk, 'link'))],
+    ['a link to a folder', (disk, outsideFolder) => symlinkSync(outsideFolder, join(disk, 'link'))],
     ['nothing, and is gone', (disk) => rmdirSync(disk)],
     [
       'nothing, and is a file',
@@ -32,36 +32,39 @@ describe('disks', () => {
     ],
     [
       'nothing, and is a link to a folder',
-      (disk, kept) => {
+      (disk, outsideFolder) => {
         rmdirSync(disk);
-        symlinkSync(kept, disk);
+        symlinkSync(outsideFolder, disk);
       },
     ],
-  ])('a disk that holds %s is removed for the next one, and nothing outside of it', (_, fill) => {
-    const kept = mkdtempSync(join(tmpdir(), 'disks-test-'));
-    writeFileSync(join(kept, 'mine'), '');
-    const disks = temporaryDisks();
-    try {
-      const first = disks.next();
-      fill(first, kept);
-      const second = disks.next();
-      expect(readdirSync(disks.root)).toEqual([second.slice(disks.root.length + 1)]);
-      expect(readdirSync(second)).toEqual([]);
-      expect(readdirSync(kept)).toEqual(['mine']);
-    } finally {
-      disks.remove();
-      rmSync(kept, { recursive: true });
-    }
-    expect(existsSync(disks.root)).toBe(false);
-  });
+  ])(
+    'removes a disk that holds %s when the next one is created, and nothing outside it',
+    (_, fill) => {
+      const outsideFolder = mkdtempSync(join(tmpdir(), 'disks-test-'));
+      writeFileSync(join(outsideFolder, 'mine'), '');
+      const disks = temporaryDisks();
+      try {
+        const firstDisk = disks.next();
+        fill(firstDisk, outsideFolder);
+        const secondDisk = disks.next();
+        expect(readdirSync(disks.root)).toEqual([secondDisk.slice(disks.root.length + 1)]);
+        expect(readdirSync(secondDisk)).toEqual([]);
+        expect(readdirSync(outsideFolder)).toEqual(['mine']);
+      } finally {
+        disks.remove();
+        rmSync(outsideFolder, { recursive: true });
+      }
+      expect(existsSync(disks.root)).toBe(false);
+    },
+  );
 
   test.each([
     ['missing/below', /missing\/below: it does not exist/],
     ['file', /file: it is no folder/],
-  ])('TMPDIR %s: what is wrong is told, and what to do', (name, message) => {
-    const place = mkdtempSync(join(tmpdir(), 'disks-test-'));
-    writeFileSync(join(place, 'file'), '');
-    vi.stubEnv('TMPDIR', join(place, name));
+  ])('reports the problem and a hint if TMPDIR is %s', (name, message) => {
+    const parentFolder = mkdtempSync(join(tmpdir(), 'disks-test-'));
+    writeFileSync(join(parentFolder, 'file'), '');
+    vi.stubEnv('TMPDIR', join(parentFolder, name));
     try {
       expect(() => temporaryDisks()).toThrow(
         expect.objectContaining({
@@ -73,32 +76,32 @@ describe('disks', () => {
       );
     } finally {
       vi.unstubAllEnvs();
-      rmSync(place, { recursive: true });
+      rmSync(parentFolder, { recursive: true });
     }
   });
 
-  test('an adapter that fails on a full disk is not to blame', async () => {
-    const removed = vi.fn();
-    const disks = (checkRoom: () => void) => ({ ...namedDisks(), checkRoom, remove: removed });
-    const failing = (): Promise<never> =>
+  test('reports a full file system instead of the adapter failure that it caused', async () => {
+    const removeSpy = vi.fn();
+    const disks = (checkRoom: () => void) => ({ ...namedDisks(), checkRoom, remove: removeSpy });
+    const failingWork = (): Promise<never> =>
       Promise.reject(new DriverError('ADAPTER_EXITED', 'it ended'));
-    const full = new TempFolderError('/tmp', 'ENOSPC');
+    const diskFullError = new TempFolderError('/tmp', 'ENOSPC');
     await expect(
       onDisks(
         disks(() => {
-          throw full;
+          throw diskFullError;
         }),
-        failing,
+        failingWork,
       ),
-    ).rejects.toBe(full);
+    ).rejects.toBe(diskFullError);
     await expect(
       onDisks(
         disks(() => undefined),
-        failing,
+        failingWork,
       ),
     ).rejects.toMatchObject({ code: 'ADAPTER_EXITED' });
-    expect(removed).toHaveBeenCalledTimes(2);
-    expect(full).toMatchObject({
+    expect(removeSpy).toHaveBeenCalledTimes(2);
+    expect(diskFullError).toMatchObject({
       isFull: true,
       message: 'temporary files cannot be written in /tmp: it is full',
     });

@@ -1,4 +1,4 @@
-/** The verdict on a leader or learner, and the report around it. */
+/** Computes the verdict on a leader or learner and builds the report. */
 import { isForStates } from '../../check/diagnosis/cost.js';
 import { registerLeader } from '../../../model/register.js';
 import type { Verdict } from '../../../model/rules/rules.js';
@@ -19,8 +19,8 @@ import { judgedAs } from '../scenario/judge.js';
 import type { RoleName } from '../scenario/subject.js';
 import { asOnWire, showAnswers, showRoleInput, showStory } from '../scenario/wording.js';
 
-/** The rules that answers can put to the test. */
-const JUDGED: Readonly<Record<RoleName, readonly string[]>> = {
+/** The rules that each role's answers can exercise. */
+const RULES_BY_ROLE: Readonly<Record<RoleName, readonly string[]>> = {
   leader: [
     'ballot-owned',
     'ballot-opened',
@@ -35,34 +35,34 @@ const JUDGED: Readonly<Record<RoleName, readonly string[]>> = {
   learner: ['decision-has-quorum', 'decision-stable', 'validity', 'agreement'],
 };
 
-/** Announcements without which nothing was tested. */
-const ESSENTIAL: Readonly<Record<RoleName, readonly string[]>> = {
+/** The output kinds of which a role must send at least one for the run to count as a test. */
+const REQUIRED_OUTPUT_KINDS: Readonly<Record<RoleName, readonly string[]>> = {
   leader: ['accept'],
   learner: ['decided', 'chosen'],
 };
 
 export function composeRoleReport(session: Session): RoleReport {
   const { subject, record, played, runners, seed } = session;
-  const breaches = [...record.shortest.values()].sort(
-    (one, other) =>
-      inputsOf(one.story).length - inputsOf(other.story).length ||
-      graveness(one) - graveness(other),
+  const violations = [...record.shortest.values()].sort(
+    (a, b) =>
+      inputsOf(a.story).length - inputsOf(b.story).length || severityRank(a) - severityRank(b),
   );
   const { unsafe } = record;
-  // What costs agreement is shown alone where it is no longer than the shortest of its kind.
-  const first =
+  // If the unsafe case is also the shortest violation of its rule, show it as the symptom instead
+  // of as a separate proof.
+  const primaryViolation =
     unsafe !== undefined &&
-    breaches[0]?.finding.rule === unsafe.finding.rule &&
-    unsafe.story.length <= breaches[0].story.length
+    violations[0]?.finding.rule === unsafe.finding.rule &&
+    unsafe.story.length <= violations[0].story.length
       ? unsafe
-      : breaches[0];
-  const isProof = unsafe !== undefined && unsafe.story !== first?.story;
-  const symptom = first && caseOf(first, subject.implementation.name);
-  const proof = isProof ? caseOf(unsafe, subject.implementation.name) : undefined;
-  const tested = ESSENTIAL[subject.role].some((kind) => record.said.has(kind));
-  const verdict = verdictOf(session, tested);
-  const consequence = unsafe && consequenceOf(unsafe);
-  const nondeterministic = nondeterminismOf(session);
+      : violations[0];
+  const needsSeparateProof = unsafe !== undefined && unsafe.story !== primaryViolation?.story;
+  const symptom = primaryViolation && buildRoleCase(primaryViolation, subject.implementation.name);
+  const proof = needsSeparateProof ? buildRoleCase(unsafe, subject.implementation.name) : undefined;
+  const wasTested = REQUIRED_OUTPUT_KINDS[subject.role].some((kind) => record.said.has(kind));
+  const verdict = decideVerdict(session, wasTested);
+  const consequence = unsafe && describeImpact(unsafe);
+  const nondeterministic = describeNondeterminism(session);
   return {
     format: 'paxcheck-drive',
     version: 1,
@@ -73,18 +73,18 @@ export function composeRoleReport(session: Session): RoleReport {
     }),
     implementation: subject.implementation,
     verdict,
-    tested,
-    summary: summaryOf(session, verdict, tested),
+    tested: wasTested,
+    summary: summarize(session, verdict, wasTested),
     ...(symptom && { symptom }),
     ...(proof && { proof }),
-    others: breaches
+    others: violations
       .slice(1)
       .filter(({ finding }) => finding.rule !== proof?.rule)
-      .map((breach) => caseOf(breach, subject.implementation.name)),
+      .map((violation) => buildRoleCase(violation, subject.implementation.name)),
     ...(consequence && { consequence }),
     deviations: [],
     ...(nondeterministic && { nondeterministic }),
-    rules: rulesOf(session),
+    rules: summarizeRules(session),
     bounds: {
       situations: played.map(({ observed: _, ...situation }) => situation),
       sequences: runners.reduce((sum, { sequences }) => sum + sequences, 0),
@@ -92,25 +92,25 @@ export function composeRoleReport(session: Session): RoleReport {
       restarts: subject.restarts,
       seed,
     },
-    assumptions: assumptionsOf(session),
-    notChecked: notCheckedOf(session),
+    assumptions: listAssumptions(session),
+    notChecked: listUnchecked(session),
     next: [
-      ...nextOf(
+      ...suggestNextSteps(
         verdict,
-        tested,
+        wasTested,
         session,
-        breaches.map(({ finding }) => finding.rule),
+        violations.map(({ finding }) => finding.rule),
       ),
-      ...(verdict === 'inconclusive' ? limitsOf(session).slice(1) : []),
+      ...(verdict === 'inconclusive' ? describeLimitsReached(session).slice(1) : []),
     ],
   };
 }
 
-const graveness = ({ finding }: Breach): number =>
+const severityRank = ({ finding }: Breach): number =>
   ['consensus', 'safety', 'deviation', 'warning'].indexOf(finding.severity);
 
-/** What was not looked at for a limit, which limit that is, and what raises it. */
-function limitsOf({ record, played, maxStates }: Session): string[] {
+/** Describes each limit that left something unexamined, and the option that raises it. */
+function describeLimitsReached({ record, played, maxStates }: Session): string[] {
   const limit = maxStates.toLocaleString('en');
   return [
     ...played
@@ -131,18 +131,18 @@ function limitsOf({ record, played, maxStates }: Session): string[] {
   ];
 }
 
-function verdictOf(session: Session, tested: boolean): Verdict {
+function decideVerdict(session: Session, wasTested: boolean): Verdict {
   const { record, runners } = session;
   if (record.unsafe !== undefined) return 'unsafe';
-  if (!tested || runners.some(({ disagreement }) => disagreement !== undefined))
+  if (!wasTested || runners.some(({ disagreement }) => disagreement !== undefined))
     return 'inconclusive';
-  if (limitsOf(session).length > 0) return 'inconclusive';
+  if (describeLimitsReached(session).length > 0) return 'inconclusive';
   return [...record.shortest.keys()].some((rule) => severityOf(rule) !== 'warning')
     ? 'deviates'
     : 'conforms';
 }
 
-function summaryOf(session: Session, verdict: Verdict, tested: boolean): string {
+function summarize(session: Session, verdict: Verdict, wasTested: boolean): string {
   const {
     runners,
     subject: { role },
@@ -151,72 +151,87 @@ function summaryOf(session: Session, verdict: Verdict, tested: boolean): string 
     return `a cluster with this ${role} can ${session.isRegister ? 'lose an update' : 'choose or decide two values'}`;
   if (runners.some(({ disagreement }) => disagreement !== undefined))
     return 'it is not deterministic: the same inputs were answered in two ways';
-  if (!tested)
+  if (!wasTested)
     return `nothing was tested: it ${role === 'leader' ? 'proposed nothing, though majorities promised its ballots, be it that each promise came twice' : 'decided nothing, whatever was voted'}`;
   if (verdict === 'deviates')
     return `it breaks a rule, and no run within the stated bounds ${session.isRegister ? 'loses an update' : 'chooses or decides two values'} because of it`;
   if (verdict === 'conforms') return 'it keeps the rules in everything that was tried';
-  return limitsOf(session)[0]!;
+  return describeLimitsReached(session)[0]!;
 }
 
-function caseOf({ cast, story, finding }: Breach, implementation: string): RoleCase {
+function buildRoleCase({ cast, story, finding }: Breach, implementation: string): RoleCase {
   const { trace } = chronicle(cast, judgedAs(cast, story), implementation);
-  const [blocked] = finding.blocked;
+  const [falseConjunct] = finding.blocked;
   return {
     rule: finding.rule,
     ...(finding.slot !== undefined && { slot: finding.slot }),
     inputs: inputsOf(story).map(showRoleInput),
     steps: showStory(cast, story),
-    conjunct: blocked?.conjunct ?? finding.rule,
-    formula: blocked?.formula ?? '',
-    numbers: asOnWire(cast, asHeard(blocked?.numbers ?? '')),
+    conjunct: falseConjunct?.conjunct ?? finding.rule,
+    formula: falseConjunct?.formula ?? '',
+    numbers: asOnWire(cast, rewordPromiseCount(falseConjunct?.numbers ?? '')),
     expected: asOnWire(cast, finding.expected),
-    got: asOnWire(cast, asSaid(finding.got)),
-    ...madeWrongly(cast, story, finding),
+    got: asOnWire(cast, stripInferredBallot(finding.got)),
+    ...registerCaseDetails(cast, story, finding),
     trace: [trace.header, ...trace.events.map(({ event }) => event)],
   };
 }
 
-/** More may have promised than the leader has heard of. */
-const asHeard = (numbers: string): string =>
+/**
+ * Rewords a promise count, because more acceptors may have promised than the leader has heard from.
+ */
+const rewordPromiseCount = (numbers: string): string =>
   numbers.replace(/^\d+ of \d+ acceptors promised/, 'it was told that $&');
 
-/** Whoever says what is chosen names no ballot: that is what the trace adds. */
-const asSaid = (got: string): string =>
-  got.replace(/^((?:chosen|decided): .*) in ballot .*$/, '$1');
+/**
+ * Removes the ballot from a `chosen` or `decided` description. The trace added it; the
+ * implementation names none.
+ */
+const stripInferredBallot = (description: string): string =>
+  description.replace(/^((?:chosen|decided): .*) in ballot .*$/, '$1');
 
-/** The trace of a register has lines for values: what was proposed, and what it was to be made from, is in the story. */
-function madeWrongly(cast: Cast, story: Story, { rule }: Finding): Partial<RoleCase> {
-  const last = story.at(-1);
-  if (cast.isRegister !== true || rule !== 'accept-takes-highest-vote' || last?.kind !== 'input')
+/**
+ * Rewrites a register's accept-takes-highest-vote finding with the real values from the scenario,
+ * because the checked trace has lineages instead of values (lineages.ts).
+ */
+function registerCaseDetails(config: Cast, scenario: Story, { rule }: Finding): Partial<RoleCase> {
+  const lastStep = scenario.at(-1);
+  if (
+    config.isRegister !== true ||
+    rule !== 'accept-takes-highest-vote' ||
+    lastStep?.kind !== 'input'
+  )
     return {};
-  const proposal = last.outcome.out.find((message) => message.kind === 'accept')!;
-  const found = showValue(
-    highestVote(cast.ballots.rankOf(proposal.ballot), last.told, cast.values),
+  const proposal = lastStep.outcome.out.find((message) => message.kind === 'accept')!;
+  const highestValue = showValue(
+    highestVote(config.ballots.rankOf(proposal.ballot), lastStep.told, config.values),
   );
   const formula = registerLeader.mayAccept[rule]!.formula;
   return {
     formula,
-    expected: `${found}, or what a client makes of it`,
+    expected: `${highestValue}, or what a client makes of it`,
     got: showValue(proposal.value),
-    numbers: `the highest vote reported is for ${found}`,
+    numbers: `the highest vote reported is for ${highestValue}`,
   };
 }
 
-/** The rule at the end of which agreement is lost. */
-function consequenceOf({
+/**
+ * Describes the safety impact of a violation: the continuation that leads to a disagreement or lost
+ * update.
+ */
+function describeImpact({
   cast,
   cost,
   finding: { slot },
 }: Breach): NonNullable<RoleReport['consequence']> | undefined {
   const consequence = cost?.consequence?.consequence;
   const cluster = `${slot === undefined ? '' : `in slot ${slot}, `}after the case above, with everybody correct from there on, ${cast.acceptors} acceptors${consequence?.kind === 'disagreement' ? `, ${plural(consequence.bounds.ballots, 'ballot')} and ${plural(consequence.bounds.values, 'value')}` : ''}`;
-  const consensus = cost?.findings.find(({ severity }: Finding) => severity === 'consensus');
+  const consensusFinding = cost?.findings.find(({ severity }: Finding) => severity === 'consensus');
   if (consequence?.kind !== 'disagreement')
     return (
-      consensus && {
+      consensusFinding && {
         property: cast.isRegister === true ? 'NoLostUpdate' : 'Agreement',
-        because: asOnWire(cast, consensus.got),
+        because: asOnWire(cast, consensusFinding.got),
         cluster,
         actions: 0,
         run: [],
@@ -237,20 +252,22 @@ function consequenceOf({
   };
 }
 
-function nondeterminismOf({ runners }: Session): RoleReport['nondeterministic'] {
-  const found = runners.find(({ disagreement }) => disagreement !== undefined)?.disagreement;
+function describeNondeterminism({ runners }: Session): RoleReport['nondeterministic'] {
+  const evidence = runners.find(({ disagreement }) => disagreement !== undefined)?.disagreement;
   return (
-    found && {
-      inputs: found.inputs.map(showRoleInput),
-      first: showAnswers([found.first]),
-      second: showAnswers([found.second]),
+    evidence && {
+      inputs: evidence.inputs.map(showRoleInput),
+      first: showAnswers([evidence.first]),
+      second: showAnswers([evidence.second]),
     }
   );
 }
 
-function rulesOf({ record, subject }: Session): RoleRule[] {
-  const others = [...record.broken.keys()].filter((rule) => !JUDGED[subject.role].includes(rule));
-  return [...JUDGED[subject.role], ...others].map((id) => {
+function summarizeRules({ record, subject }: Session): RoleRule[] {
+  const otherViolatedRules = [...record.broken.keys()].filter(
+    (rule) => !RULES_BY_ROLE[subject.role].includes(rule),
+  );
+  return [...RULES_BY_ROLE[subject.role], ...otherViolatedRules].map((id) => {
     const [exercised, broken] = [record.exercised.get(id) ?? 0, record.broken.get(id) ?? 0];
     return {
       id,
@@ -262,11 +279,11 @@ function rulesOf({ record, subject }: Session): RoleRule[] {
   });
 }
 
-function assumptionsOf({ subject, runners, record }: Session): string[] {
-  const skipped = new Map<string, number>();
+function listAssumptions({ subject, runners, record }: Session): string[] {
+  const skipCounts = new Map<string, number>();
   for (const runner of runners)
-    for (const [reason, times] of runner.skipped)
-      skipped.set(reason, (skipped.get(reason) ?? 0) + times);
+    for (const [reason, skipCount] of runner.skipped)
+      skipCounts.set(reason, (skipCounts.get(reason) ?? 0) + skipCount);
   return [
     'acceptors and other leaders are correct: it was told nothing that a correct cluster cannot tell',
     `acceptors are alike but for their names: the first that is spoken to is a1${subject.role === 'leader' ? '; a promise reports the highest vote, a refusal says what was promised' : ''}`,
@@ -279,14 +296,14 @@ function assumptionsOf({ subject, runners, record }: Session): string[] {
     ...(subject.role === 'leader' && subject.ballots.kind === 'integer'
       ? ['it leads the ballots 2, 5, 8, ... where it is p1, and 1, 4, 7, ... where it is p0']
       : []),
-    ...[...skipped].map(
-      ([reason, times]) =>
-        `${times} sequences end with an input that was not given to the implementation: ${reason}`,
+    ...[...skipCounts].map(
+      ([reason, skipCount]) =>
+        `${skipCount} sequences end with an input that was not given to the implementation: ${reason}`,
     ),
   ];
 }
 
-function notCheckedOf({
+function listUnchecked({
   subject,
   played,
   unusual,
@@ -295,7 +312,7 @@ function notCheckedOf({
   leftOut,
 }: Session): string[] {
   const { ballots } = subject;
-  const large =
+  const uncheckedBallots =
     ballots.max < 2 ** 31
       ? `ballots above ${ballots.max}`
       : subject.role === 'leader'
@@ -313,13 +330,13 @@ function notCheckedOf({
       ? [
           `more than ${unusual} of these after the beginning of a situation, unless ballots follow one another: a rival's ballot, another client, a time-out, a restart, a message that is late or comes again`,
           'whether it gets a value chosen in the end',
-          large,
+          uncheckedBallots,
           `values other than x, y, z${subject.valueKind === 'word' || isRegister ? '' : ' and an empty one'}`,
         ]
       : [
           'messages without a sender',
           'decisions that others announce',
-          large,
+          uncheckedBallots,
           `values other than x and y${subject.valueKind === 'json' ? ', as words and within objects' : ''}`,
         ]),
     ...(subject.isLog && !record.namesSlots ? ['several slots: its answers name none'] : []),
@@ -327,7 +344,7 @@ function notCheckedOf({
   ];
 }
 
-const ADVICE: Readonly<Record<string, string>> = {
+const ADVICE_BY_RULE: Readonly<Record<string, string>> = {
   'ballot-owned': 'use ballots of its own only',
   'ballot-opened': 'send prepare before accept',
   'one-value-per-ballot':
@@ -344,26 +361,26 @@ const ADVICE: Readonly<Record<string, string>> = {
     'say of the value that was voted for that it is chosen, whatever was asked for or heard of since',
 };
 
-/** Where clients propose in some ballots. */
-const ADVICE_WHERE_FAST: Readonly<Record<string, string>> = {
+/** Advice that replaces the general advice for Fast Paxos. */
+const FAST_PAXOS_ADVICE: Readonly<Record<string, string>> = {
   'decision-has-quorum':
     'count the votes of one ballot for one value, each acceptor once; where clients propose ("fast" in the message), wait for as many as fastQuorums in init says, elsewhere for more than half of the acceptors',
   'accept-takes-highest-vote':
     'look at the highest ballot among the promises; if clients proposed there, propose the value that a fast quorum can have voted for, should all who have not promised have voted for it, too; only if there is none, propose anything, or let clients propose',
 };
 
-const MAKE_FROM_HIGHEST =
+const REGISTER_VALUE_ADVICE =
   'make the new value from that of the vote with the highest ballot among the promises; where the adapter does not know what "does" asks for, let it answer "unsupported"';
 
-const SAY_NOOP =
+const DECLARE_NOOP_ADVICE =
   'if this is the no-op that fills gaps in the log, let the answer to hello name it: "noop"';
 
-const HEED_FLOOR =
+const RESPECT_FLOOR_ADVICE =
   'in slots below the "floor" of a promise take it for no promise: they were decided, and may be proposed in only with what a majority tells of or is known to have voted for';
 
-function nextOf(
+function suggestNextSteps(
   verdict: Verdict,
-  tested: boolean,
+  wasTested: boolean,
   { subject: { role, isLog, profile, noop }, runners, isRegister }: Session,
   rules: readonly string[],
 ): string[] {
@@ -371,24 +388,26 @@ function nextOf(
     return [
       'make the adapter deterministic: draw with the seed of init, and let each node begin with the same time',
     ];
-  if (!tested)
+  if (!wasTested)
     return [
       role === 'leader'
         ? 'let the adapter answer propose with prepare, and the promises of a majority with accept'
         : 'let the adapter answer the votes of a majority with decided',
     ];
-  const known = profile === 'fast' ? { ...ADVICE, ...ADVICE_WHERE_FAST } : ADVICE;
+  const adviceByRule =
+    profile === 'fast' ? { ...ADVICE_BY_RULE, ...FAST_PAXOS_ADVICE } : ADVICE_BY_RULE;
   const advice = [
     ...new Set(
       rules.flatMap((rule) =>
         isRegister && rule === 'accept-takes-highest-vote'
-          ? MAKE_FROM_HIGHEST
-          : (known[rule] ?? []),
+          ? REGISTER_VALUE_ADVICE
+          : (adviceByRule[rule] ?? []),
       ),
     ),
   ];
-  if (isLog && role === 'leader' && rules.includes('accept-has-quorum')) advice.push(HEED_FLOOR);
-  if (isLog && noop === undefined && rules.includes('validity')) advice.push(SAY_NOOP);
+  if (isLog && role === 'leader' && rules.includes('accept-has-quorum'))
+    advice.push(RESPECT_FLOOR_ADVICE);
+  if (isLog && noop === undefined && rules.includes('validity')) advice.push(DECLARE_NOOP_ADVICE);
   if (advice.length > 0) return advice;
   return [
     verdict === 'inconclusive'

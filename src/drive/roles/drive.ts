@@ -1,4 +1,4 @@
-/** Runs the suites of leaders and learners on adapters and modules. */
+/** Runs the leader and learner suites on adapters and modules. */
 import type { Connection } from '../adapter/connection.js';
 import { Driver } from '../adapter/driver.js';
 import type { DriverOptions } from '../adapter/driver.js';
@@ -18,7 +18,7 @@ export interface RoleDriveOptions extends Omit<DriverOptions, 'record'>, Partial
   readonly transcript?: (line: string) => void;
 }
 
-/** Runs the suite of leaders or learners on an adapter, as driveCommandLine does for acceptors. Throws DriverError. */
+/** Runs the leader or learner suite on an adapter command. Throws DriverError. */
 export async function driveRoleCommandLine(
   role: RoleName,
   command: readonly string[],
@@ -33,7 +33,7 @@ export async function driveRoleCommandLine(
   );
 }
 
-/** The same on a module in this process. Throws DriverError. */
+/** Runs the leader or learner suite on a module in this process. Throws DriverError. */
 export async function driveRoleModule(
   role: RoleName,
   module: NodeModule,

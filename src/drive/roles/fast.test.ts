@@ -5,36 +5,37 @@ import { fastLeader, fastLearner, majority } from '../../../conformance/subjects
 import type { NodeModule } from '../drive.js';
 import { driveRoleModule, loadRoleModule } from '../drive.js';
 
-const slowly = process.env.PAXCHECK_SLOW === 'all';
-const more = process.env.PAXCHECK_SLOW !== undefined;
+const RUN_ALL_SLOW_TESTS = process.env.PAXCHECK_SLOW === 'all';
+const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 
-/** So many inputs in each situation are enough to show what is asked here. */
-const few = (length: number): { readonly length?: number } => (slowly ? {} : { length });
+/** Limits the inputs per situation to what the test needs, except in the full slow run. */
+const withLength = (length: number): { readonly length?: number } =>
+  RUN_ALL_SLOW_TESTS ? {} : { length };
 
-describe('leaders where clients may propose in some ballots', () => {
+describe('Fast Paxos leaders', () => {
   it.each<[string, Habits]>([
     ['lets clients propose when it is free', { opens: true }],
     ['never does, and recovers rightly', {}],
-    ...(more
+    ...(RUN_SLOW_TESTS
       ? ([['knows more votes than promises tell', { opens: true, remembers: true }]] satisfies [
           string,
           Habits,
         ][])
       : []),
-    ...(slowly
+    ...(RUN_ALL_SLOW_TESTS
       ? ([
           ['prefers what others proposed where it is free', { prefersOthers: true }],
           ['hears everybody', { patient: true }],
         ] satisfies [string, Habits][])
       : []),
   ])(
-    'conforms: %s',
-    async (who, habits) => {
+    'a leader that %s conforms',
+    async (description, variant) => {
       const { verdict, tested, profile, symptom } = await driveRoleModule(
         'leader',
-        fastLeader(habits),
-        who,
-        few(2),
+        fastLeader(variant),
+        description,
+        withLength(2),
       );
       expect([verdict, tested, profile, symptom]).toEqual(['conforms', true, 'fast', undefined]);
     },
@@ -62,25 +63,25 @@ describe('leaders where clients may propose in some ballots', () => {
       { opens: true, hasty: true },
     ],
   ])(
-    'unsafe: %s',
-    async (who, inputs, rule, habits) => {
+    'a leader is unsafe: %s',
+    async (description, inputCount, rule, variant) => {
       const { verdict, symptom, proof, consequence } = await driveRoleModule(
         'leader',
-        fastLeader(habits),
-        who,
-        few(2),
+        fastLeader(variant),
+        description,
+        withLength(2),
       );
       expect([
         verdict,
         symptom?.rule,
         (proof ?? symptom)?.inputs.length,
         consequence?.property,
-      ]).toEqual(['unsafe', rule, inputs, 'Agreement']);
+      ]).toEqual(['unsafe', rule, inputCount, 'Agreement']);
     },
     240_000,
   );
 
-  it('whoever did not say that clients may propose does not let them', async () => {
+  it('rejects an "any" accept from a leader that does not declare the fast profile', async () => {
     const module: NodeModule = { ...fastLeader({ opens: true }), profiles: ['synod'] };
     await expect(driveRoleModule('leader', module, 'a leader')).rejects.toMatchObject({
       code: 'ADAPTER_INVALID_ANSWER',
@@ -90,7 +91,7 @@ describe('leaders where clients may propose in some ballots', () => {
 });
 
 it.each(['leader', 'learner'] as const)(
-  'the sample for users conforms as a %s',
+  'the Fast Paxos example adapter conforms as a %s',
   async (role) => {
     const module = await loadRoleModule(
       fileURLToPath(new URL('../../../conformance/adapters/javascript/fast.mjs', import.meta.url)),
@@ -104,17 +105,17 @@ it.each(['leader', 'learner'] as const)(
   240_000,
 );
 
-describe('learners where clients propose in the lowest ballot', () => {
+describe('Fast Paxos learners', () => {
   it.each<[string, Needs]>([
-    ...(more
+    ...(RUN_SLOW_TESTS
       ? ([
           [
             'as many as init says',
-            (isFast, acceptors, enough) => (isFast ? enough : majority(acceptors)),
+            (isFast, acceptors, fastQuorumSize) => (isFast ? fastQuorumSize : majority(acceptors)),
           ],
         ] satisfies [string, Needs][])
       : []),
-    ...(slowly
+    ...(RUN_ALL_SLOW_TESTS
       ? ([
           [
             'three quarters',
@@ -124,13 +125,13 @@ describe('learners where clients propose in the lowest ballot', () => {
         ] satisfies [string, Needs][])
       : []),
   ])(
-    'conforms: waits for %s',
-    async (who, needs) => {
+    'a learner conforms if it waits for %s',
+    async (description, requiredVotes) => {
       const { verdict, tested, profile, symptom } = await driveRoleModule(
         'learner',
-        fastLearner(needs),
-        who,
-        few(3),
+        fastLearner(requiredVotes),
+        description,
+        withLength(3),
       );
       expect([verdict, tested, profile, symptom]).toEqual(['conforms', true, 'fast', undefined]);
     },
@@ -139,7 +140,7 @@ describe('learners where clients propose in the lowest ballot', () => {
 
   it.each<[string, number, Needs]>([
     ['F1: a majority in any ballot', 2, (_, acceptors) => majority(acceptors)],
-    ...(slowly
+    ...(RUN_ALL_SLOW_TESTS
       ? ([
           [
             'three, however many there are',
@@ -149,31 +150,33 @@ describe('learners where clients propose in the lowest ballot', () => {
         ] satisfies [string, number, Needs][])
       : []),
   ])(
-    'unsafe: takes %s',
-    async (who, inputs, needs) => {
+    'a learner is unsafe if its quorum is %s',
+    async (description, inputCount, requiredVotes) => {
       const { verdict, symptom, proof, consequence } = await driveRoleModule(
         'learner',
-        fastLearner(needs),
-        who,
-        few(3),
+        fastLearner(requiredVotes),
+        description,
+        withLength(3),
       );
       expect([
         verdict,
         symptom?.rule,
         (proof ?? symptom)?.inputs.length,
         consequence?.property,
-      ]).toEqual(['unsafe', 'decision-has-quorum', inputs, 'Agreement']);
+      ]).toEqual(['unsafe', 'decision-has-quorum', inputCount, 'Agreement']);
     },
     240_000,
   );
 
-  // Of four acceptors any three have heard of it.
-  it.skipIf(!slowly)(
-    'deviates: takes half of them where no client proposes',
+  // With four acceptors, every phase 1 quorum of three intersects any two voters.
+  it.skipIf(!RUN_ALL_SLOW_TESTS)(
+    'a learner that decides on half of the acceptors in a classic ballot deviates',
     async () => {
       const { verdict, symptom } = await driveRoleModule(
         'learner',
-        fastLearner((isFast, acceptors, enough) => (isFast ? enough : acceptors / 2)),
+        fastLearner((isFast, acceptors, fastQuorumSize) =>
+          isFast ? fastQuorumSize : acceptors / 2,
+        ),
         'half',
       );
       expect([verdict, symptom?.rule]).toEqual(['deviates', 'decision-has-quorum']);

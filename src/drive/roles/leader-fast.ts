@@ -1,4 +1,7 @@
-/** What is asked besides of leaders that may let clients propose: what they make of votes for several values in one ballot. */
+/**
+ * Additional situations for Fast Paxos leaders, which test recovery from votes for several values
+ * in one ballot.
+ */
 import type { Value } from '../../../model/words.js';
 import type { Ballots } from '../scenario/ballots.js';
 import { LEADERS } from '../scenario/ballots.js';
@@ -10,33 +13,44 @@ import { NO_BUDGET } from './leader-moves.js';
 import type { LeaderState, RivalBallot } from './leader-state.js';
 import { keyOf } from './leader-state.js';
 
-/** The first acceptors have voted for these values of clients, in the ballot of a rival. */
-const clientsVote = (quorum: readonly number[], ...wanted: readonly Value[]): RivalBallot => ({
+/** A rival's fast ballot in which the first acceptors vote for these client values. */
+const fastRivalBallot = (
+  quorum: readonly number[],
+  ...clientValues: readonly Value[]
+): RivalBallot => ({
   quorum,
-  voters: [...wanted.keys()],
-  wanted,
+  voters: [...clientValues.keys()],
+  wanted: clientValues,
 });
 
-const voted =
+const rivalsVote =
   (...ballots: readonly RivalBallot[]): LeaderCue =>
   () => ({ kind: 'rivals', ballots });
 
-/** Its latest ballot, if it lets clients propose there. */
-function ownFastBallot({ sent }: LeaderState) {
+/**
+ * Returns the leader's latest accept if its ballot is fast, which shows as several values in that
+ * ballot.
+ */
+function latestFastAccept({ sent }: LeaderState) {
   const accepts = sent.flatMap((message) => (message.kind === 'accept' ? [message] : []));
-  const last = accepts.at(-1);
-  return accepts.filter(({ ballot }) => ballot === last?.ballot).length > 1 ? last : undefined;
+  const latestAccept = accepts.at(-1);
+  return accepts.filter(({ ballot }) => ballot === latestAccept?.ballot).length > 1
+    ? latestAccept
+    : undefined;
 }
 
-/** It needs no promises in the lowest ballot. */
+/**
+ * Delivers a promise unless the leader has already opened a fast ballot; the lowest ballot needs no
+ * phase 1.
+ */
 const promiseIfNeeded: LeaderCue = (state) =>
-  ownFastBallot(state) === undefined ? promise(state) : 'not needed';
+  latestFastAccept(state) === undefined ? promise(state) : 'not needed';
 
-/** In its ballot the acceptor votes for this value of a client. */
+/** Makes the acceptor vote for this client value in the leader's fast ballot. */
 const voteOfClient =
   (acceptor: number, value: Value): LeaderCue =>
   (state) => {
-    const accept = ownFastBallot(state);
+    const accept = latestFastAccept(state);
     return accept === undefined
       ? null
       : {
@@ -61,7 +75,7 @@ export function fastSituations(ballots: Ballots, values: Values, canFire: boolea
     budget: { ...NO_BUDGET, repeats: 1, fires: Number(canFire) },
     length,
   });
-  const [three, four, five] = [
+  const [quorumOfThree, quorumOfFour, quorumOfFive] = [
     [0, 1],
     [0, 1, 2],
     [0, 1, 2],
@@ -70,40 +84,42 @@ export function fastSituations(ballots: Ballots, values: Values, canFire: boolea
     situation(
       'acceptors have voted for what a client proposed',
       3,
-      [voted(clientsVote(three, Y, Y)), propose],
+      [rivalsVote(fastRivalBallot(quorumOfThree, Y, Y)), propose],
       3,
     ),
     situation(
       'acceptors have voted for what two clients proposed',
       3,
-      [voted(clientsVote(three, X, Y)), propose],
+      [rivalsVote(fastRivalBallot(quorumOfThree, X, Y)), propose],
       3,
     ),
-    // Of four any three choose: the one that is not heard may have voted as two others did. Who takes the first value that it hears of, or the last, is wrong once.
+    // With four acceptors any three are a fast quorum, so the silent acceptor may have voted like
+    // two of the others. A leader that takes the first or the last reported value fails one of
+    // these two cases.
     ...(
       [
         [X, Y, Y],
         [X, X, Y],
       ] as const
-    ).map((wanted, at) =>
+    ).map((clientValues, index) =>
       situation(
-        `three of 4 acceptors have voted for what two clients proposed, most for ${at === 0 ? 'y' : 'x'}`,
+        `three of 4 acceptors have voted for what two clients proposed, most for ${index === 0 ? 'y' : 'x'}`,
         4,
-        [voted(clientsVote(four, ...wanted)), propose, promise],
+        [rivalsVote(fastRivalBallot(quorumOfFour, ...clientValues)), propose, promise],
         3,
       ),
     ),
     situation(
       'three of 5 acceptors have voted for what two clients proposed',
       5,
-      [voted(clientsVote(five, X, Y, Y)), propose, promise],
+      [rivalsVote(fastRivalBallot(quorumOfFive, X, Y, Y)), propose, promise],
       3,
     ),
-    // The leader of the next ballot was free.
+    // The rival in the following ballot was free to propose any value.
     situation(
       'clients proposed in a ballot, and a rival in the next',
       3,
-      [voted(clientsVote(three, X, Y), { quorum: [0, 1], voters: [1] }), propose],
+      [rivalsVote(fastRivalBallot(quorumOfThree, X, Y), { quorum: [0, 1], voters: [1] }), propose],
       3,
       LEADERS[2],
     ),

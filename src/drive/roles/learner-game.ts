@@ -1,4 +1,7 @@
-/** Driving a learner: votes of a correct cluster reach it in any order, again, late, or never. */
+/**
+ * The state space for testing a learner: the votes of a correct cluster reach it in any order,
+ * duplicated, late or never.
+ */
 import { isFastIn } from '../../../model/quorum.js';
 import type { Vote } from '../../../model/words.js';
 import { plural } from '../../base/base.js';
@@ -34,7 +37,10 @@ export interface LearnerState {
   readonly restarts: number;
 }
 
-/** `open`: a leader opens a ballot and proposes, which a learner does not see. `tells`: the vote reaches it at once. */
+/**
+ * One step of a learner scenario. With `open`, a leader opens a ballot and proposes, unseen by the
+ * learner. A vote with `isDeliveredNow` false is delayed.
+ */
 export type LearnerMove =
   | { readonly kind: 'open'; readonly quorum: readonly number[] }
   | {
@@ -50,15 +56,18 @@ export interface LearnerSetting {
   readonly name: string;
   readonly script?: readonly Cue<LearnerState, LearnerMove>[];
   readonly acceptors: number;
-  /** Of a log: something is proposed in so many. */
+  /** For Multi-Paxos: the number of slots with proposals. */
   readonly slots?: number;
-  /** Ballots in which something is proposed. */
+  /** The maximum number of ballots with a proposal. */
   readonly opened: number;
-  /** In the first of them clients do. */
+  /** True if the first ballot is fast, so that clients propose in it. */
   readonly letsClients?: boolean;
-  /** The second of them is that of the same leader, and far above the first: so these are their names. */
+  /**
+   * If set, all ballots belong to one leader and use this numbering, which puts a gap after the
+   * first.
+   */
   readonly apart?: Ballots;
-  /** What is proposed, if it is no words. */
+  /** The values to propose instead of the default letters. */
   readonly values?: Values;
   readonly late: number;
   readonly repeats: number;
@@ -66,22 +75,22 @@ export interface LearnerSetting {
   readonly length: number;
 }
 
-const open = (): LearnerMove => ({ kind: 'open', quorum: [0, 1] });
-const tell = (): LearnerMove => ({ kind: 'vote', acceptor: 0, rival: 0, tells: true });
-const again = (): LearnerMove => ({ kind: 'again', letter: 0 });
-const restartIt = (): LearnerMove => ({ kind: 'restart' });
+const openBallot = (): LearnerMove => ({ kind: 'open', quorum: [0, 1] });
+const deliverVote = (): LearnerMove => ({ kind: 'vote', acceptor: 0, rival: 0, tells: true });
+const redeliverVote = (): LearnerMove => ({ kind: 'again', letter: 0 });
+const restartLearner = (): LearnerMove => ({ kind: 'restart' });
 
-/** As text they are all alike. */
-const OBJECTS = [{ of: 'x' }, { of: 'y' }, { of: 'z' }] as const;
+/** Distinct values that JavaScript's `String()` converts to the same text. */
+const OBJECT_VALUES = [{ of: 'x' }, { of: 'y' }, { of: 'z' }] as const;
 
 export const learnerSettings = (
   restart: 'crash' | 'kill' | 'none',
   ballots: Ballots,
   values: Values,
-  take: ValueKind,
+  valueKind: ValueKind,
 ): LearnerSetting[] => {
-  const [apart, alike] = [ballots.farApart(), ballots.oneAndTen()];
-  const usual = { late: 0, repeats: 1, restarts: 0 };
+  const [distantBallots, oneAndTenBallots] = [ballots.farApart(), ballots.oneAndTen()];
+  const defaultBudget = { late: 0, repeats: 1, restarts: 0 };
   return [
     {
       name: '3 acceptors, 1 ballot',
@@ -92,16 +101,16 @@ export const learnerSettings = (
       restarts: Number(restart === 'crash'),
       length: 4,
     },
-    // A restart that is a new process is slow: so all of them are where there is something to forget.
+    // Restarts that need a new process are slow, so place them where there is a vote to forget.
     ...(restart === 'none'
       ? []
       : [
           {
             name: 'it restarts after a vote',
-            script: [open, tell, restartIt],
+            script: [openBallot, deliverVote, restartLearner],
             acceptors: 3,
             opened: 2,
-            ...usual,
+            ...defaultBudget,
             length: 2,
           },
         ]),
@@ -114,64 +123,75 @@ export const learnerSettings = (
       restarts: 0,
       length: 4,
     },
-    ...(apart === null
+    ...(distantBallots === null
       ? []
       : [
           {
             name: '3 acceptors, 2 ballots far apart',
             acceptors: 3,
             opened: 2,
-            apart,
-            ...usual,
+            apart: distantBallots,
+            ...defaultBudget,
             repeats: 0,
             length: 2,
           },
         ]),
-    ...(alike === null
+    ...(oneAndTenBallots === null
       ? []
       : [
           {
             name: '3 acceptors, ballots 1 and 10',
             acceptors: 3,
             opened: 2,
-            apart: alike,
-            ...usual,
+            apart: oneAndTenBallots,
+            ...defaultBudget,
             repeats: 0,
             length: 2,
           },
         ]),
-    ...(take === 'json'
+    ...(valueKind === 'json'
       ? [
           {
             name: '3 acceptors, 2 ballots, values are objects',
             acceptors: 3,
             opened: 2,
-            values: values.called(...OBJECTS),
-            ...usual,
+            values: values.called(...OBJECT_VALUES),
+            ...defaultBudget,
             repeats: 0,
             length: 3,
           },
         ]
       : []),
-    { name: '3 acceptors, 3 ballots', acceptors: 3, opened: 3, ...usual, repeats: 0, length: 4 },
-    // Whoever believes only what came twice decides nothing false elsewhere, for too little comes there.
     {
-      name: '3 acceptors, 3 ballots, votes come twice',
-      script: [open, tell, again],
+      name: '3 acceptors, 3 ballots',
       acceptors: 3,
       opened: 3,
-      ...usual,
+      ...defaultBudget,
+      repeats: 0,
+      length: 4,
+    },
+    // A learner that counts only duplicated votes gets too few duplicates in the other settings to
+    // decide wrongly.
+    {
+      name: '3 acceptors, 3 ballots, votes come twice',
+      script: [openBallot, deliverVote, redeliverVote],
+      acceptors: 3,
+      opened: 3,
+      ...defaultBudget,
       repeats: 2,
       length: 2,
     },
-    { name: '4 acceptors', acceptors: 4, opened: 1, ...usual, length: 5 },
-    { name: '5 acceptors', acceptors: 5, opened: 1, ...usual, length: 6 },
+    { name: '4 acceptors', acceptors: 4, opened: 1, ...defaultBudget, length: 5 },
+    { name: '5 acceptors', acceptors: 5, opened: 1, ...defaultBudget, length: 6 },
   ];
 };
 
-/** Where clients may propose: the same with a first ballot in which they do; and with none, where only one is opened. */
+/**
+ * Returns the Fast Paxos settings: each setting with a fast first ballot, plus the one-ballot
+ * settings unchanged.
+ */
 export const fastSettings = (settings: readonly LearnerSetting[]): LearnerSetting[] => [
-  // There are twice as many votes that can come next.
+  // A fast ballot doubles the number of possible next votes, so limit the length.
   ...settings.map((setting): LearnerSetting => ({
     ...setting,
     name: `clients propose: ${setting.name}`,
@@ -181,16 +201,16 @@ export const fastSettings = (settings: readonly LearnerSetting[]): LearnerSettin
   ...settings.filter(({ opened }) => opened === 1),
 ];
 
-/** Of a log: votes in two slots. */
-export const slotSettings: readonly LearnerSetting[] = [1, 2].map((opened) => ({
-  name: `2 slots, ${plural(opened, 'ballot')}`,
+/** Multi-Paxos settings, with votes in two slots. */
+export const slotSettings: readonly LearnerSetting[] = [1, 2].map((ballotCount) => ({
+  name: `2 slots, ${plural(ballotCount, 'ballot')}`,
   slots: 2,
   acceptors: 3,
-  opened,
+  opened: ballotCount,
   late: 0,
   repeats: 1,
   restarts: 0,
-  length: 5 - opened,
+  length: 5 - ballotCount,
 }));
 
 export const newLearner = ({
@@ -206,20 +226,20 @@ export const newLearner = ({
   restarts: 0,
 });
 
-const RIVALS = ['p0', 'p1', 'p2'] as const;
+const LEADER_IDS = ['p0', 'p1', 'p2'] as const;
 
 export function learnerGame(
   setting: LearnerSetting,
-  usual: Ballots,
-  words: Values,
+  defaultBallots: Ballots,
+  defaultValues: Values,
 ): Game<LearnerState, LearnerMove> {
-  const { apart: ballots = usual, values = words } = setting;
-  const worlds = new Worlds(setting, ballots, values);
+  const { apart: ballots = defaultBallots, values = defaultValues } = setting;
+  const environments = new EnvironmentCache(setting, ballots, values);
   return {
     cast: { role: 'learner', node: 'l1', acceptors: setting.acceptors, ballots, values },
     open: (state) => state,
-    moves: (state) => movesOf(setting, state),
-    prepare: (state, move) => prepare(state, move, worlds),
+    moves: (state) => learnerMoves(setting, state),
+    prepare: (state, move) => prepareLearnerMove(state, move, environments),
     after: ({ state, input }, outcome) =>
       input === null
         ? state
@@ -230,22 +250,26 @@ export function learnerGame(
     storyOf: ({ story }) => story,
     worldOf: ({ world }) => world,
     key: ({ story, world, late, repeats }) =>
-      `${inputsText(story)} ${worlds.numberOf(textOf(world.cluster))} ${late.map(textOf).join()} ${repeats}`,
+      `${inputsText(story)} ${environments.numberOf(textOf(world.cluster))} ${late.map(textOf).join()} ${repeats}`,
   };
 }
 
-function movesOf(
+function learnerMoves(
   setting: LearnerSetting,
   { world, told, late, repeats, restarts }: LearnerState,
 ): LearnerMove[] {
   const acceptors = [...world.cluster.acceptors.keys()];
-  const letters = repeats < setting.repeats ? told.map(textOf) : [];
-  const [first] = acceptors.filter((acceptor) => promisedBy(world, acceptor) === 0);
+  const replyKeys = repeats < setting.repeats ? told.map(textOf) : [];
+  const [firstUntouchedAcceptor] = acceptors.filter(
+    (acceptor) => promisedBy(world, acceptor) === 0,
+  );
   const votes = world.rivals.flatMap((proposal, rival) =>
-    isSecondChoice(world, proposal)
+    isSymmetricFastVote(world, proposal)
       ? []
       : acceptors
-          .filter((acceptor) => promisedBy(world, acceptor) > 0 || acceptor === first)
+          .filter(
+            (acceptor) => promisedBy(world, acceptor) > 0 || acceptor === firstUntouchedAcceptor,
+          )
           .map((acceptor) => ({ kind: 'vote', acceptor, rival, tells: true }) as const),
   );
   return [
@@ -255,21 +279,27 @@ function movesOf(
       ? quorumsToTry(world).map((quorum) => ({ kind: 'open', quorum }) as const)
       : []),
     ...late.map((__, letter) => ({ kind: 'arrive', letter }) as const),
-    ...[...letters.keys()]
-      .filter((at) => letters.indexOf(letters[at]!) === at)
+    ...[...replyKeys.keys()]
+      .filter((index) => replyKeys.indexOf(replyKeys[index]!) === index)
       .map((letter) => ({ kind: 'again', letter }) as const),
     ...(restarts < setting.restarts ? [{ kind: 'restart' } as const] : []),
   ];
 }
 
-/** Clients propose both values in the same ballot, where nobody has voted so far: they are alike. */
-const isSecondChoice = ({ protocol, cluster }: World, { ballot, value }: Vote): boolean =>
+/**
+ * Returns true for a first vote for y in a fast ballot, which is skipped because it is symmetric to
+ * one for x.
+ */
+const isSymmetricFastVote = ({ protocol, cluster }: World, { ballot, value }: Vote): boolean =>
   value === Y &&
   isFastIn(protocol.quorums, ballot) &&
   !cluster.acceptors.some(({ history }) => history.votes.some((vote) => vote.ballot === ballot));
 
-/** What a move of the cluster comes to: the parts of the story that lead to the world, and the vote for the learner, if there is one. */
-interface Happened {
+/**
+ * The result of a cluster move: the new environment, the scenario steps that led to it and any vote
+ * message for the learner.
+ */
+interface ClusterMoveResult {
   readonly world: World;
   readonly parts: Story;
   readonly letter?: Letter;
@@ -277,12 +307,15 @@ interface Happened {
 
 type ClusterMove = Extract<LearnerMove, { kind: 'open' | 'vote' }>;
 
-/** The cluster is the same whatever the learner says, and in whatever order it hears of votes: there are few worlds, and each is worked out once. */
-class Worlds {
+/**
+ * Caches cluster moves. The cluster does not depend on the learner's answers or on delivery order,
+ * so there are few distinct environments.
+ */
+class EnvironmentCache {
   private readonly byText = new Map<string, World>();
-  private readonly movesIn = once((_: World) => new Map<string, Happened | null>());
+  private readonly movesIn = once((_: World) => new Map<string, ClusterMoveResult | null>());
   private clusters = 0;
-  /** Short for the text of a cluster. */
+  /** Maps a serialized cluster to a small number, to keep state keys short. */
   readonly numberOf = once((_: string) => this.clusters++);
   private readonly inputs = new Map<Letter, RoleInput>();
 
@@ -292,99 +325,106 @@ class Worlds {
     private readonly values: Values,
   ) {}
 
-  /** Null if the move is not possible. */
-  after(world: World, move: ClusterMove): Happened | null {
-    const known = this.movesIn(world);
+  /** Applies a cluster move. Returns null if it is not enabled. */
+  after(world: World, move: ClusterMove): ClusterMoveResult | null {
+    const moveResults = this.movesIn(world);
     const key =
       move.kind === 'open' ? `open ${move.quorum.join()}` : `${move.acceptor} ${move.rival}`;
-    if (!known.has(key))
-      known.set(
+    if (!moveResults.has(key))
+      moveResults.set(
         key,
         move.kind === 'open'
           ? this.open(world, move.quorum)
           : this.vote(world, move.acceptor, world.rivals[move.rival]),
       );
-    return known.get(key) ?? null;
+    return moveResults.get(key) ?? null;
   }
 
   inputOf(letter: Letter): RoleInput {
     return this.inputs.get(letter)!;
   }
 
-  private open(world: World, quorum: readonly number[]): Happened | null {
+  private open(world: World, quorum: readonly number[]): ClusterMoveResult | null {
     const {
       ballots,
       setting: { apart, letsClients = false },
     } = this;
-    const count = rivalBallots(world).length;
-    const leader = apart !== undefined ? RIVALS[0] : RIVALS[count % RIVALS.length]!;
-    const moved = openRival(
+    const openedCount = rivalBallots(world).length;
+    const leader =
+      apart !== undefined ? LEADER_IDS[0] : LEADER_IDS[openedCount % LEADER_IDS.length]!;
+    const update = openRival(
       stay(world),
       ballots,
       {
         leader,
-        value: count % 2 === 0 ? X : Y,
+        value: openedCount % 2 === 0 ? X : Y,
         from: ballots.first,
-        letsClients: letsClients && count === 0,
+        letsClients: letsClients && openedCount === 0,
       },
       quorum,
     );
-    return moved && this.happened(moved);
+    return update && this.happened(update);
   }
 
-  private vote(world: World, acceptor: number, proposal: Vote | undefined): Happened | null {
-    const moved = proposal === undefined ? null : voteFor(stay(world), acceptor, proposal);
-    const replies = moved?.steps.at(-1)?.replies ?? [];
-    if (moved === null || replies[0]?.kind !== 'accepted') return null;
+  private vote(
+    world: World,
+    acceptor: number,
+    proposal: Vote | undefined,
+  ): ClusterMoveResult | null {
+    const update = proposal === undefined ? null : voteFor(stay(world), acceptor, proposal);
+    const replies = update?.steps.at(-1)?.replies ?? [];
+    if (update === null || replies[0]?.kind !== 'accepted') return null;
     const letter: Letter = { from: acceptor, replies, promised: 0 };
     this.inputs.set(letter, {
       kind: 'deliver',
       from: acceptorId(acceptor),
-      message: wire({ ballots: this.ballots, values: this.values }, moved.world, letter),
+      message: wire({ ballots: this.ballots, values: this.values }, update.world, letter),
     });
-    return { ...this.happened(moved), letter };
+    return { ...this.happened(update), letter };
   }
 
-  private happened({ world, steps }: Moved): Happened {
-    const text = textOf(world.cluster) + textOf(world.rivals);
-    if (!this.byText.has(text)) this.byText.set(text, world);
+  private happened({ world, steps }: Moved): ClusterMoveResult {
+    const key = textOf(world.cluster) + textOf(world.rivals);
+    if (!this.byText.has(key)) this.byText.set(key, world);
     return {
-      world: this.byText.get(text)!,
+      world: this.byText.get(key)!,
       parts: steps.map((transition) => ({ kind: 'step', transition })),
     };
   }
 }
 
-function prepare(
+function prepareLearnerMove(
   state: LearnerState,
   move: LearnerMove,
-  worlds: Worlds,
+  environments: EnvironmentCache,
 ): Prepared<LearnerState> | null {
-  const tell = (from: LearnerState, letter: Letter): Prepared<LearnerState> => ({
-    state: { ...from, told: [...from.told, letter] },
-    input: worlds.inputOf(letter),
+  const deliverVote = (baseState: LearnerState, letter: Letter): Prepared<LearnerState> => ({
+    state: { ...baseState, told: [...baseState.told, letter] },
+    input: environments.inputOf(letter),
   });
   switch (move.kind) {
     case 'open':
     case 'vote': {
-      const happened = worlds.after(state.world, move);
-      if (happened === null) return null;
-      const { world, parts, letter } = happened;
-      const next = { ...state, world, story: state.story.concat(parts) };
-      if (move.kind === 'open') return { state: next, input: null };
+      const moveResult = environments.after(state.world, move);
+      if (moveResult === null) return null;
+      const { world, parts, letter } = moveResult;
+      const nextState = { ...state, world, story: state.story.concat(parts) };
+      if (move.kind === 'open') return { state: nextState, input: null };
       return move.tells
-        ? tell(next, letter!)
-        : { state: { ...next, late: [...next.late, letter!] }, input: null };
+        ? deliverVote(nextState, letter!)
+        : { state: { ...nextState, late: [...nextState.late, letter!] }, input: null };
     }
     case 'again': {
       const letter = state.told[move.letter];
-      return letter === undefined ? null : tell({ ...state, repeats: state.repeats + 1 }, letter);
+      return letter === undefined
+        ? null
+        : deliverVote({ ...state, repeats: state.repeats + 1 }, letter);
     }
     case 'arrive': {
       const letter = state.late[move.letter];
       return letter === undefined
         ? null
-        : tell({ ...state, late: state.late.filter((other) => other !== letter) }, letter);
+        : deliverVote({ ...state, late: state.late.filter((other) => other !== letter) }, letter);
     }
     case 'restart':
       return { state: { ...state, restarts: state.restarts + 1 }, input: { kind: 'restart' } };

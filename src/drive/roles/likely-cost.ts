@@ -1,4 +1,7 @@
-/** Where a broken rule may cost agreement: a guess that is quick, so that the explorer is asked first where it will find something. */
+/**
+ * A cheap heuristic for whether a rule violation can lead to disagreement, so that the model
+ * checker's limited impact searches go to the most promising violations first.
+ */
 import type { AcceptorState } from '../../../model/acceptor.js';
 import type { Ballot, Value, Vote } from '../../../model/words.js';
 import { noneOtherChoosableAt } from '../../../model/properties/invariants.js';
@@ -9,62 +12,93 @@ import type { Cast } from '../scenario/trace.js';
 import type { World } from '../scenario/world.js';
 import { worldIn } from '../scenario/world.js';
 
-/** What is known just after an announcement: the cluster, with the subject's proposals, and what the subject takes for chosen. */
+/**
+ * The state just after an output: the cluster, including the implementation's proposals, and the
+ * values that it has declared chosen or decided.
+ */
 export interface Moment {
   readonly world: World;
   readonly decided: readonly Value[];
 }
 
-/** The cluster, and what the subject has said to be chosen or decided; of a log in this slot. */
-export function momentIn({ values }: Cast, world: World, story: Story, slot?: number): Moment {
-  const told = story.flatMap((part) =>
-    part.kind === 'input'
-      ? part.outcome.out.flatMap((message) =>
+/** Returns the snapshot at the end of the scenario, projected onto `slot` for Multi-Paxos. */
+export function momentIn(
+  { values }: Cast,
+  environment: World,
+  scenario: Story,
+  slot?: number,
+): Moment {
+  const decisions = scenario.flatMap((step) =>
+    step.kind === 'input'
+      ? step.outcome.out.flatMap((message) =>
           message.kind === 'chosen' || message.kind === 'decided' ? [message] : [],
         )
       : [],
   );
-  if (slot === undefined) return { world, decided: told.map(({ value }) => values.indexOf(value)) };
+  if (slot === undefined)
+    return { world: environment, decided: decisions.map(({ value }) => values.indexOf(value)) };
   return {
-    world: worldIn(world, slot - 1),
-    decided: told
+    world: worldIn(environment, slot - 1),
+    decided: decisions
       .filter((message) => (message.slot ?? 1) === slot)
       .map(({ value }) => values.indexOf(value)),
   };
 }
 
-/** `likely`: another value is proposed that can be chosen, too. `open`: nobody has proposed one yet. */
+/**
+ * How likely a disagreement is. `likely`: a conflicting value can still be chosen. `open`: a
+ * proposal is unsafe, but no conflicting value has been proposed yet. `unlikely`: all proposals are
+ * safe.
+ */
 export type Prospect = 'likely' | 'open' | 'unlikely';
 
 export function prospectOf({ world: { protocol, cluster }, decided }: Moment): Prospect {
-  const said = saidIn(protocol, cluster);
-  const rivalled = (ballot: Ballot, value: Value): boolean =>
+  const messageHistory = saidIn(protocol, cluster);
+  const hasChoosableRival = (ballot: Ballot, value: Value): boolean =>
     cluster.accepts.some(
       (other) =>
         other.value !== value &&
         other.ballot <= ballot &&
-        (other.ballot === ballot || !noneOtherChoosableAt(said, other.ballot, value)),
+        (other.ballot === ballot || !noneOtherChoosableAt(messageHistory, other.ballot, value)),
     );
-  if (cluster.accepts.some(({ ballot, value }) => rivalled(ballot, value))) return 'likely';
-  if (decided.some((value) => rivalled(Infinity, value) || isOpen({ protocol, cluster }, value)))
+  if (cluster.accepts.some(({ ballot, value }) => hasChoosableRival(ballot, value)))
+    return 'likely';
+  if (
+    decided.some(
+      (value) =>
+        hasChoosableRival(Infinity, value) || canBeOverwritten({ protocol, cluster }, value),
+    )
+  )
     return 'likely';
   return cluster.accepts.every(({ ballot, value }) =>
-    decisiveBelow(ballot, cluster).every((lower) => noneOtherChoosableAt(said, lower, value)),
+    relevantBallotsBelow(ballot, cluster).every((lower) =>
+      noneOtherChoosableAt(messageHistory, lower, value),
+    ),
   )
     ? 'unlikely'
     : 'open';
 }
 
-/** What is safe in these is safe in all ballots below, of which there may be billions: of those without a proposal the fewest acceptors have promised not to vote in the highest. */
-function decisiveBelow(ballot: Ballot, { accepts }: World['cluster']): Ballot[] {
-  const proposed = accepts.map((proposal) => proposal.ballot);
-  let free = ballot - 1;
-  while (proposed.includes(free)) free--;
-  return [...proposed.filter((other) => other < ballot), ...(free > 0 ? [free] : [])];
+/**
+ * Returns the lower ballots in which a value must be checked to be safe in all of them (there may
+ * be billions): those with a proposal, and the highest without one, which the fewest acceptors have
+ * promised to reject.
+ */
+function relevantBallotsBelow(ballot: Ballot, { accepts }: World['cluster']): Ballot[] {
+  const proposedBallots = accepts.map((proposal) => proposal.ballot);
+  let highestUnusedBallot = ballot - 1;
+  while (proposedBallots.includes(highestUnusedBallot)) highestUnusedBallot--;
+  return [
+    ...proposedBallots.filter((other) => other < ballot),
+    ...(highestUnusedBallot > 0 ? [highestUnusedBallot] : []),
+  ];
 }
 
-/** The leader of a new ballot may hear of no vote for the value, or of one for another that is as high, be it cast by then only. */
-const isOpen = (
+/**
+ * Returns true if a new leader's quorum may report no vote for the value, or a vote for another
+ * value that is at least as high, counting votes that can still be cast.
+ */
+const canBeOverwritten = (
   { protocol, cluster }: Pick<World, 'protocol' | 'cluster'>,
   value: Value,
 ): boolean =>
@@ -73,19 +107,20 @@ const isOpen = (
       (acceptor) => cluster.acceptors[acceptor]!.state as AcceptorState,
     );
     const votes = states.flatMap(({ vote }) => vote ?? []);
-    const possible = states.flatMap(({ promised }) =>
+    const possibleVotes = states.flatMap(({ promised }) =>
       cluster.accepts.filter(({ ballot }) => ballot >= promised),
     );
-    const highest = (list: readonly Vote[]): Ballot =>
-      Math.max(...list.map(({ ballot }) => ballot));
-    const own = highest(votes.filter((vote) => vote.value === value));
+    const highestBallot = (candidates: readonly Vote[]): Ballot =>
+      Math.max(...candidates.map(({ ballot }) => ballot));
+    const highestBallotForValue = highestBallot(votes.filter((vote) => vote.value === value));
     return (
-      own === -Infinity ||
-      highest([...votes, ...possible].filter((vote) => vote.value !== value)) >= own
+      highestBallotForValue === -Infinity ||
+      highestBallot([...votes, ...possibleVotes].filter((vote) => vote.value !== value)) >=
+        highestBallotForValue
     );
   });
 
-/** Equal for moments after which the same can happen, but for the names of acceptors. */
+/** Returns a key that is equal for snapshots that differ only in acceptor names. */
 export const momentText = ({ world: { cluster }, decided }: Moment): string =>
   JSON.stringify([
     cluster.prepares,

@@ -5,13 +5,13 @@ import type { RoleReport } from '../drive.js';
 import { driveRoleModule } from '../drive.js';
 import type { NodeModule } from '../module/module.js';
 
-const SLOW = process.env.PAXCHECK_SLOW !== undefined;
-const drive = (bug: LeaderBug): Promise<RoleReport> =>
+const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
+const driveRegisterLeader = (bug: LeaderBug): Promise<RoleReport> =>
   driveRoleModule('leader', registerLeader(bug), bug, { length: 2 });
 
-describe('leaders of registers', () => {
-  test('a correct one conforms, and its value changes', async () => {
-    const report = await drive('right');
+describe('register leaders', () => {
+  test('a correct register leader conforms', async () => {
+    const report = await driveRegisterLeader('right');
     expect(report).toMatchObject({
       verdict: 'conforms',
       profile: 'register',
@@ -28,18 +28,18 @@ describe('leaders of registers', () => {
     ['counts-twice', 'decision-has-quorum'],
     ['minority', 'accept-has-quorum'],
   ];
-  test.each(bugs.filter(([bug]) => SLOW || bug !== 'cached-value'))(
-    '%s: unsafe, breaks %s',
+  test.each(bugs.filter(([bug]) => RUN_SLOW_TESTS || bug !== 'cached-value'))(
+    'the %s leader is unsafe and violates %s',
     async (bug, rule) => {
-      const report = await drive(bug);
+      const report = await driveRegisterLeader(bug);
       expect(report).toMatchObject({ verdict: 'unsafe', profile: 'register' });
       expect(report.rules.find(({ id }) => id === rule)?.result).toBe('broken');
     },
   );
 
-  test('one that never says what is chosen cannot be told from one that heeds no vote: unsafe, and told what to say if it is a register', async () => {
+  test('an undeclared register that never announces a chosen value is unsafe, with advice to declare the profile', async () => {
     const { createLeader } = registerLeader('plain');
-    const silent: NodeModule = {
+    const leaderWithoutChosen: NodeModule = {
       createLeader: async (init) => {
         const leader = await createLeader!(init);
         return {
@@ -52,7 +52,7 @@ describe('leaders of registers', () => {
         };
       },
     };
-    const report = await driveRoleModule('leader', silent, 'silent', { length: 2 });
+    const report = await driveRoleModule('leader', leaderWithoutChosen, 'silent', { length: 2 });
     expect(report).toMatchObject({
       verdict: 'unsafe',
       symptom: { rule: 'accept-takes-highest-vote' },
@@ -60,10 +60,10 @@ describe('leaders of registers', () => {
     expect(report.next.join()).toContain('"profiles": ["register"]');
   });
 
-  test.runIf(SLOW)(
-    'one that does not say so is told that it looks like a register, and is not unsafe',
+  test.runIf(RUN_SLOW_TESTS)(
+    'an undeclared register is inconclusive, not unsafe, and the report says that it looks like a register',
     async () => {
-      const report = await drive('plain');
+      const report = await driveRegisterLeader('plain');
       expect(report).toMatchObject({
         verdict: 'inconclusive',
         changes: true,

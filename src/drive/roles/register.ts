@@ -1,4 +1,7 @@
-/** Leaders of registers: what clients ask of them, and how one shows itself that does not say what it is. */
+/**
+ * Client requests for register leaders, and detection of a register that does not declare its
+ * profile.
+ */
 import { LOOKS_LIKE_REGISTER } from '../../report/check/register.js';
 import type { ClientRequest } from '../adapter/request.js';
 import { Runner } from '../scenario/runner.js';
@@ -9,101 +12,126 @@ import { leaderGame, twoClients } from './leader-game.js';
 import { newLeader, placeOf } from './leader-state.js';
 import type { RoleReport } from './report.js';
 
-type Requests = readonly [first: ClientRequest, later: ClientRequest];
+type RequestPair = readonly [first: ClientRequest, later: ClientRequest];
 
-const [FIRST, LATER] = ['x', 'u'];
-/** Of whoever does not know what else can be done to a register. */
-const PLAIN: Requests = [{ value: FIRST }, { value: LATER }];
+const [FIRST_VALUE, LATER_VALUE] = ['x', 'u'];
+/** Plain proposals, for leaders that support no typed register operation. */
+const PLAIN_PROPOSALS: RequestPair = [{ value: FIRST_VALUE }, { value: LATER_VALUE }];
 
-/** The first puts a value where there is none, which only whoever heeds all reports does right; the other replaces that. */
-const REQUESTS: readonly Requests[] = [
+/**
+ * Request pairs in order of preference. The first compare-and-set expects an empty register, so it
+ * succeeds correctly only if the leader considers all reported votes. The second request replaces
+ * that value.
+ */
+const TYPED_REQUEST_PAIRS: readonly RequestPair[] = [
   [
-    { value: FIRST, does: 'compare-and-set', expected: null },
-    { value: LATER, does: 'compare-and-set', expected: FIRST },
+    { value: FIRST_VALUE, does: 'compare-and-set', expected: null },
+    { value: LATER_VALUE, does: 'compare-and-set', expected: FIRST_VALUE },
   ],
   [
-    { value: FIRST, does: 'write' },
-    { value: LATER, does: 'write' },
+    { value: FIRST_VALUE, does: 'write' },
+    { value: LATER_VALUE, does: 'write' },
   ],
 ];
 
-/** The requests that it knows; undefined: it is no register. */
-export async function requestsFor(subject: RoleSubject): Promise<Requests | undefined> {
+/**
+ * Returns the first request pair that the leader supports, or undefined if it does not declare a
+ * register.
+ */
+export async function requestsFor(subject: RoleSubject): Promise<RequestPair | undefined> {
   if (subject.isRegister !== true) return undefined;
-  for (const requests of REQUESTS) {
+  for (const requests of TYPED_REQUEST_PAIRS) {
     await subject.fresh(placeOf({ node: 'p1', acceptors: 3 }));
     if ((await subject.give({ kind: 'propose', ...requests[0] })).skipped === undefined)
       return requests;
   }
-  return PLAIN;
+  return PLAIN_PROPOSALS;
 }
 
-/** Acceptors voted for its first value and told it so, and it proposes another one for the next client. Only if it has said that the first was chosen did it know. */
-async function changeOf(
+/**
+ * Tests whether the leader proposes a new value for a second client after its first value was
+ * chosen. The result is `knowing` if it had announced the first value as chosen.
+ */
+async function probeValueChange(
   subject: RoleSubject,
   values: Values,
 ): Promise<'knowing' | 'unknowing' | 'none'> {
   const { setting, script, budget } = twoClients(
     subject.ballots,
     values,
-    PLAIN,
+    PLAIN_PROPOSALS,
     subject.caps.timers !== false,
   );
-  const [game, runner] = [leaderGame(setting, budget), new Runner(subject, placeOf(setting))];
+  const [space, runner] = [leaderGame(setting, budget), new Runner(subject, placeOf(setting))];
   let state = newLeader(setting);
-  for (const cue of script) {
-    const move = cue(state);
-    const taken =
-      move === null || move === 'not needed' ? null : await step(game, runner, state, move);
-    state = taken?.state ?? state;
+  for (const scriptStep of script) {
+    const move = scriptStep(state);
+    const moveResult =
+      move === null || move === 'not needed' ? null : await step(space, runner, state, move);
+    state = moveResult?.state ?? state;
   }
-  if (!state.sent.some((sent) => sent.kind === 'accept' && sent.value === values.indexOf(LATER)))
+  if (
+    !state.sent.some((sent) => sent.kind === 'accept' && sent.value === values.indexOf(LATER_VALUE))
+  )
     return 'none';
-  const isKnown = state.story.some(
-    (part) =>
-      part.kind === 'input' &&
-      part.outcome.out.some((message) => message.kind === 'chosen' && message.value === FIRST),
+  const hasAnnouncedChosen = state.story.some(
+    (scenarioStep) =>
+      scenarioStep.kind === 'input' &&
+      scenarioStep.outcome.out.some(
+        (message) => message.kind === 'chosen' && message.value === FIRST_VALUE,
+      ),
   );
-  return isKnown ? 'knowing' : 'unknowing';
+  return hasAnnouncedChosen ? 'knowing' : 'unknowing';
 }
 
-/** What to write where, if it is one. */
-const SAY_REGISTER =
+/** Advice on how to declare the register profile. */
+const DECLARE_REGISTER_ADVICE =
   'if it is a register, let the answer to hello say "profiles": ["register"] (of a module: export const profiles = ["register"]), and it is driven as one; if its value was to stay, it chooses two';
 
-/** The report; or, if that is what it looks like, that of the same leader driven as one of a register. `drive`: runs the suite with these requests. */
+/**
+ * Returns the report, unless it is unsafe and the leader behaves like an undeclared register. In
+ * that case, reruns the suite as a register through `runSuite` and returns that report.
+ */
 export async function unlessChanging(
   report: RoleReport,
   subject: RoleSubject,
   values: Values,
-  drive: (requests: Requests) => Promise<RoleReport>,
+  runSuite: (requests: RequestPair) => Promise<RoleReport>,
 ): Promise<RoleReport> {
   if (report.verdict !== 'unsafe' || subject.role !== 'leader' || subject.isRegister !== undefined)
     return report;
-  const change = await changeOf(subject, values);
+  const change = await probeValueChange(subject, values);
   if (change !== 'knowing')
-    return change === 'none' ? report : { ...report, next: [...report.next, SAY_REGISTER] };
-  return asChanging(await drive(PLAIN), (register) => register.symptom === undefined);
+    return change === 'none'
+      ? report
+      : { ...report, next: [...report.next, DECLARE_REGISTER_ADVICE] };
+  return asChanging(
+    await runSuite(PLAIN_PROPOSALS),
+    (registerReport) => registerReport.symptom === undefined,
+  );
 }
 
-/** What is said of whoever did not say that it is a register. */
+/**
+ * Adapts the report of a rerun as a register for an implementation that did not declare that
+ * profile.
+ */
 export function asChanging<R extends Pick<RoleReport, 'verdict' | 'summary' | 'next'>>(
-  register: R,
-  isFine: (register: R) => boolean,
+  registerReport: R,
+  hasNoViolation: (registerReport: R) => boolean,
 ): R & { readonly changes: true } {
-  // Wrong either way: what a register does wrong is what is to be mended.
-  if (register.verdict === 'unsafe')
+  // The implementation is unsafe under either profile, so report the register violation.
+  if (registerReport.verdict === 'unsafe')
     return {
-      ...register,
+      ...registerReport,
       changes: true,
-      summary: `what is chosen does not stay; and if that is meant, as in a register, ${register.summary}`,
-      next: [SAY_REGISTER, ...register.next],
+      summary: `what is chosen does not stay; and if that is meant, as in a register, ${registerReport.summary}`,
+      next: [DECLARE_REGISTER_ADVICE, ...registerReport.next],
     };
   return {
-    ...register,
+    ...registerReport,
     verdict: 'inconclusive',
     changes: true,
-    summary: `${LOOKS_LIKE_REGISTER}${isFine(register) ? ', and nothing else is wrong' : ''}`,
-    next: [SAY_REGISTER],
+    summary: `${LOOKS_LIKE_REGISTER}${hasNoViolation(registerReport) ? ', and nothing else is wrong' : ''}`,
+    next: [DECLARE_REGISTER_ADVICE],
   };
 }

@@ -1,4 +1,7 @@
-/** The report on a leader or learner for people: the verdict first, then what was seen, what it can cost, and what was not looked at. */
+/**
+ * Formats a leader or learner report as text: the verdict, the violation, its safety impact and the
+ * limits of the test.
+ */
 import type { Verdict } from '../../../model/rules/rules.js';
 import { ruleNamed } from '../../../model/rules/rules.js';
 import { count, plural } from '../../base/base.js';
@@ -12,8 +15,8 @@ export function describeRole(
   const { implementation, consequence, nondeterministic } = report;
   return [
     `${paint(report.verdict)}: ${implementationText(implementation)}: ${report.summary}`,
-    ...(report.symptom ? section('symptom', report.symptom) : []),
-    ...(report.proof ? section('proof', report.proof) : []),
+    ...(report.symptom ? formatCaseSection('symptom', report.symptom) : []),
+    ...(report.proof ? formatCaseSection('proof', report.proof) : []),
     ...(consequence
       ? [
           '',
@@ -37,7 +40,7 @@ export function describeRole(
       'also broken',
       report.others.map(
         ({ rule, slot, inputs, expected, got }) =>
-          `${rule}${slotText({ slot })} by ${inputs.join(', ')}: expected ${expected}; got ${got}`,
+          `${rule}${formatSlotSuffix({ slot })} by ${inputs.join(', ')}: expected ${expected}; got ${got}`,
       ),
     ),
     ...list('what to do next', report.next),
@@ -51,58 +54,60 @@ export function describeRole(
     ),
     '',
     'bounds',
-    ...indent(boundsLines(report)),
+    ...indent(formatBounds(report)),
     ...list('taken for granted', report.assumptions),
     ...list('not checked', report.notChecked),
   ];
 }
 
-const slotText = ({ slot }: { readonly slot?: number | undefined }): string =>
+const formatSlotSuffix = ({ slot }: { readonly slot?: number | undefined }): string =>
   slot === undefined ? '' : ` in slot ${slot}`;
 
-/** What a quorum is depends on it. */
-const acceptorsIn = ({ trace: [{ nodes }] }: RoleCase): number =>
+/**
+ * Counts the acceptors in a case. The report states the number because it determines the quorums.
+ */
+const countAcceptors = ({ trace: [{ nodes }] }: RoleCase): number =>
   nodes.filter(({ roles }) => roles.includes('acceptor')).length;
 
-/** A case for reports that have a title, lines and facts of their own. */
+/** Returns a case's title, steps and facts, for output formats that lay them out themselves. */
 export const describeRoleCase = (
-  shown: RoleCase,
+  roleCase: RoleCase,
 ): {
   readonly title: string;
   readonly lines: string[];
   readonly facts: (readonly [string, string])[];
 } => ({
-  title: `${plural(shown.inputs.length, 'input')} where there are ${acceptorsIn(shown)} acceptors, and the last answer breaks ${shown.rule}${slotText(shown)}`,
-  lines: numbered(shown.steps),
+  title: `${plural(roleCase.inputs.length, 'input')} where there are ${countAcceptors(roleCase)} acceptors, and the last answer breaks ${roleCase.rule}${formatSlotSuffix(roleCase)}`,
+  lines: numbered(roleCase.steps),
   facts: [
-    ['expected', shown.expected],
-    ['got', shown.got],
-    ['must hold', shown.formula],
-    ['here', shown.numbers],
-    ['rule', ruleNamed(shown.rule).sentence],
+    ['expected', roleCase.expected],
+    ['got', roleCase.got],
+    ['must hold', roleCase.formula],
+    ['here', roleCase.numbers],
+    ['rule', ruleNamed(roleCase.rule).sentence],
   ],
 });
 
-function section(name: string, shown: RoleCase): string[] {
-  const { title, lines, facts } = describeRoleCase(shown);
+function formatCaseSection(name: string, roleCase: RoleCase): string[] {
+  const { title, lines, facts } = describeRoleCase(roleCase);
   return [
     '',
     `${name}: ${title}`,
     ...indent(lines),
     ...facts.map(([term, text]) =>
-      term === 'rule' ? `  ${shown.rule}: ${text}` : `  ${term.padEnd(9)} ${text}`,
+      term === 'rule' ? `  ${roleCase.rule}: ${text}` : `  ${term.padEnd(9)} ${text}`,
     ),
   ];
 }
 
-function boundsLines({ bounds }: RoleReport): string[] {
-  const restart = {
+function formatBounds({ bounds }: RoleReport): string[] {
+  const restartDescription = {
     crash: 'with restarts (by the command crash)',
     kill: 'with restarts (SIGKILL and a new process)',
     none: 'no restarts',
   }[bounds.restarts];
   return [
-    `${plural(bounds.sequences, 'sequence')} run, ${count(bounds.observed)} with their beginnings; ${restart}`,
+    `${plural(bounds.sequences, 'sequence')} run, ${count(bounds.observed)} with their beginnings; ${restartDescription}`,
     ...bounds.situations
       .filter(({ reached }) => reached)
       .map(

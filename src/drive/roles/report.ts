@@ -1,22 +1,31 @@
-/** What the suite of a leader or learner found, as stable JSON: format `paxcheck-drive`, version 1 (spec/driver-protocol.md). */
+/**
+ * The result of the leader or learner suite as stable JSON: format `paxcheck-drive`, version 1
+ * (spec/driver-protocol.md).
+ */
 import type { Severity, Verdict } from '../../../model/rules/rules.js';
 import type { HelloAnswer, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import type { RoleName } from '../scenario/subject.js';
 
 export interface RoleCase {
   readonly rule: string;
-  /** Of a log: where it is broken. */
+  /** For Multi-Paxos: the slot in which the rule is violated. */
   readonly slot?: number;
-  /** What the subject was given, in order. */
+  /** The inputs that the implementation received, in order. */
   readonly inputs: readonly string[];
-  /** Everything that happened, the rest of the cluster and the subject's answers included. */
+  /**
+   * All steps of the scenario, including those of the simulated cluster and the implementation's
+   * answers.
+   */
   readonly steps: readonly string[];
   readonly conjunct: string;
   readonly formula: string;
   readonly numbers: string;
   readonly expected: string;
   readonly got: string;
-  /** The same as a paxos-trace, line by line: `paxcheck check` says the same of it. */
+  /**
+   * The scenario as a paxos-trace, one entry per line. `paxcheck check` reports the same violation
+   * for it.
+   */
   readonly trace: readonly [TraceHeader, ...TraceEvent[]];
 }
 
@@ -24,7 +33,7 @@ export interface RoleRule {
   readonly id: string;
   readonly severity: Severity;
   readonly result: 'kept' | 'broken' | 'not tested';
-  /** Answers that could have broken it. */
+  /** The number of answers that could have violated the rule. */
   readonly exercised: number;
   readonly broken: number;
 }
@@ -33,17 +42,22 @@ export interface RoleReport {
   readonly format: 'paxcheck-drive';
   readonly version: 1;
   readonly role: RoleName;
-  /** It was judged as the leader of a value that changes, as one that decides slot after slot, or with ballots in which clients propose. */
+  /**
+   * The protocol family under which the implementation was checked; absent for single-decree Paxos.
+   */
   readonly profile?: 'register' | 'multi' | 'fast';
   readonly implementation: HelloAnswer['implementation'];
   readonly verdict: Verdict;
-  /** False: it never proposed anything (a leader), or decided anything (a learner). */
+  /** False if a leader never proposed or a learner never decided. */
   readonly tested: boolean;
   readonly summary: string;
-  /** Driven as one decision, its value changed after it was decided; as a register it is not unsafe. */
+  /**
+   * Set if the implementation changed a decided value without declaring a register, and was
+   * therefore retested as one.
+   */
   readonly changes?: true;
   readonly symptom?: RoleCase;
-  /** The shortest case that can cost agreement, if the symptom is another. */
+  /** The shortest case that can lead to disagreement, if it differs from `symptom`. */
   readonly proof?: RoleCase;
   readonly others: readonly RoleCase[];
   readonly consequence?: {
@@ -70,7 +84,10 @@ export interface RoleReport {
       readonly states: number;
       readonly complete: boolean;
     }[];
-    /** Sequences that were run from the start, and different ones with a known answer. */
+    /**
+     * The number of sequences run from the start. `observed` counts the distinct sequences with a
+     * known answer.
+     */
     readonly sequences: number;
     readonly observed: number;
     readonly restarts: 'crash' | 'kill' | 'none';

@@ -1,4 +1,4 @@
-/** What a suite of leaders or learners gathers before it is judged as a whole. */
+/** The results that a leader or learner suite collects before the verdict is computed. */
 import type { Ledger } from './explore.js';
 import type { RoleReport } from './report.js';
 import type { Runner } from '../scenario/runner.js';
@@ -6,19 +6,19 @@ import type { RoleSubject } from '../scenario/subject.js';
 
 export type Played = RoleReport['bounds']['situations'][number] & { readonly observed: number };
 
-/** All that a suite has seen. */
+/** Everything that one run of the leader or learner suite observed. */
 export interface Session {
   readonly subject: RoleSubject;
   readonly record: Ledger;
   readonly played: readonly Played[];
   readonly runners: readonly Runner[];
-  /** It was driven as the leader of a register. */
+  /** True if the leader was tested as a register. */
   readonly isRegister: boolean;
   readonly seed: number;
-  /** How many unusual things may happen in a situation. */
+  /** The maximum number of faults in one situation. */
   readonly unusual: number;
-  /** What was left out, and why. */
+  /** Descriptions of skipped tests, each with its reason. */
   readonly leftOut: readonly string[];
-  /** The limit of a situation. */
+  /** The state limit for each situation. */
   readonly maxStates: number;
 }

@@ -7,9 +7,12 @@ import type { DriveAnnouncement } from '../../trace/wire/wire.js';
 import type { NodeModule, RoleReport } from '../drive.js';
 import { driveRoleModule } from '../drive.js';
 
-const slowly = process.env.PAXCHECK_SLOW !== undefined;
-/** Below they are looked at more closely, or another is wrong in much the same way. */
-const SLOW = [
+const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
+/**
+ * Variants that the quick run skips, because a test below covers them or another variant has a
+ * similar bug.
+ */
+const SLOW_VARIANTS = [
   'log-no-floor',
   'log-lowest-floor',
   'log-floor-too-low',
@@ -17,14 +20,17 @@ const SLOW = [
   'log-one-gap',
   'log-insists',
 ];
-const wrong = (['leader', 'learner'] as const).flatMap((role) =>
+const unsafeVariants = (['leader', 'learner'] as const).flatMap((role) =>
   LOG_SUBJECTS[role]
-    .filter(({ id, expected }) => expected === 'unsafe' && (slowly || !SLOW.includes(id)))
+    .filter(
+      ({ id, expected }) =>
+        expected === 'unsafe' && (RUN_SLOW_TESTS || !SLOW_VARIANTS.includes(id)),
+    )
     .map(({ id, title, module }) => [role, id, title, module] as const),
 );
 
-/** What too few promises tell of, they propose all the same. */
-const BELOW_FLOORS = [
+/** Variants that propose in a slot that too few promises cover. */
+const FLOOR_IGNORING_VARIANTS = [
   'log-no-floor',
   'log-lowest-floor',
   'log-old-votes',
@@ -35,8 +41,8 @@ const BELOW_FLOORS = [
 const driveLeader = (module: NodeModule): Promise<RoleReport> =>
   driveRoleModule('leader', module, 'leader', { length: 1 });
 
-describe('leaders and learners of logs', () => {
-  test.each(wrong)('%s %s is unsafe: %s', async (role, id, __, module) => {
+describe('Multi-Paxos leaders and learners', () => {
+  test.each(unsafeVariants)('%s %s is unsafe: %s', async (role, id, __, module) => {
     const report = await driveRoleModule(role, module(), role, { length: 2 });
     expect(report).toMatchObject({
       verdict: 'unsafe',
@@ -47,13 +53,13 @@ describe('leaders and learners of logs', () => {
     expect(report.symptom?.rule).toBe(
       role === 'learner'
         ? 'decision-has-quorum'
-        : BELOW_FLOORS.includes(id)
+        : FLOOR_IGNORING_VARIANTS.includes(id)
           ? 'accept-has-quorum'
           : 'accept-takes-highest-vote',
     );
   });
 
-  test('correct ones conform, in two slots and more', async () => {
+  test('correct leaders and learners conform in two or more slots', async () => {
     const [leader, learner] = [
       await driveLeader(logLeader(undefined, true)),
       await driveRoleModule('learner', logLearner(), 'learner', { length: 2 }),
@@ -68,20 +74,17 @@ describe('leaders and learners of logs', () => {
     expect(leader.bounds.situations.filter(({ reached }) => !reached)).toEqual([]);
   });
 
-  test.each(['log-last-two', 'log-one-gap'])(
-    '%s shows where there are three slots, and not before',
-    async (id) => {
-      const { symptom, bounds } = await driveLeader(
-        LOG_SUBJECTS.leader.find((subject) => subject.id === id)!.module(),
-      );
-      expect(symptom!.inputs.join()).toContain('in slot 3');
-      expect(
-        bounds.situations.filter(({ name }) => name.includes('trimmed')).length,
-      ).toBeGreaterThan(1);
-    },
-  );
+  test.each(['log-last-two', 'log-one-gap'])('%s is detected only with three slots', async (id) => {
+    const { symptom, bounds } = await driveLeader(
+      LOG_SUBJECTS.leader.find((subject) => subject.id === id)!.module(),
+    );
+    expect(symptom!.inputs.join()).toContain('in slot 3');
+    expect(bounds.situations.filter(({ name }) => name.includes('trimmed')).length).toBeGreaterThan(
+      1,
+    );
+  });
 
-  test('what it costs to ignore a floor is shown with acceptors that have not trimmed the slot', async () => {
+  test("shows the impact of ignoring a promise's floor on acceptors that have not trimmed the slot", async () => {
     const { symptom, consequence } = await driveLeader(
       LOG_SUBJECTS.leader.find(({ id }) => id === 'log-no-floor')!.module(),
     );
@@ -94,9 +97,9 @@ describe('leaders and learners of logs', () => {
     expect(consequence!.run.join()).toMatch(/-> a2: .*-> a3: /);
   });
 
-  // Others are among the correct ones above, or in the mutation score.
-  test.each(slowly ? ['log', 'log-waits', 'log-resigns', 'log-repeats'] : ['log-repeats'])(
-    'whatever a correct leader does about trimmed slots is no error: %s',
+  // The other correct variants are covered above or by the mutation score.
+  test.each(RUN_SLOW_TESTS ? ['log', 'log-waits', 'log-resigns', 'log-repeats'] : ['log-repeats'])(
+    'accepts every correct way of handling trimmed slots: %s',
     async (id) => {
       const { verdict, others, bounds } = await driveLeader(
         LOG_SUBJECTS.leader.find((subject) => subject.id === id)!.module(),
@@ -106,7 +109,7 @@ describe('leaders and learners of logs', () => {
     },
   );
 
-  test('a case is the trace of a log: the checker says the same of it', async () => {
+  test("the trace checker finds the same violation and slot in a reported case's trace", async () => {
     const { symptom } = await driveLeader(LOG_SUBJECTS.leader[0]!.module());
     const [header, ...events] = symptom!.trace;
     const checker = createChecker(header);
@@ -119,7 +122,7 @@ describe('leaders and learners of logs', () => {
   });
 
   test.runIf(process.env.PAXCHECK_SLOW)(
-    'a no-op that hello does not name is a value that nobody asked for, and the report says what to do',
+    'reports an undeclared no-op as a validity violation and advises declaring it',
     async () => {
       const { noop: _, ...module } = logLeader(undefined, true);
       const report = await driveRoleModule('leader', module, 'leader', { length: 2 });
@@ -130,13 +133,13 @@ describe('leaders and learners of logs', () => {
     },
   );
 
-  /** As it was before there were slots in what leaders say. */
+  /** Removes the slot numbers, as in an adapter that was written before the protocol had them. */
   const withoutSlots = (out: readonly DriveAnnouncement[]): DriveAnnouncement[] =>
     out.map((message) =>
       message.kind === 'prepare' ? message : (({ slot: _, ...rest }) => rest)(message),
     );
 
-  test('who names no slot is asked about one only, and the report says so', async () => {
+  test('tests only one slot, and says so, if the implementation never names a slot', async () => {
     const { createLearner, ...module } = logLearner();
     const report = await driveRoleModule(
       'learner',
@@ -159,7 +162,7 @@ describe('leaders and learners of logs', () => {
     });
   });
 
-  test('who names slots and did not say that it decides a log is told what to say', async () => {
+  test('advises declaring the multi profile if an implementation names slots without it', async () => {
     const { profiles: _, ...module } = logLeader();
     await expect(
       driveLeader({

@@ -1,40 +1,60 @@
-/** Ballots of several leaders as ranks, and as the tokens that a subject uses for them. */
+/** Converts the ballots of several leaders between ranks and the implementation's wire tokens. */
 import type { Ballot } from '../../../model/words.js';
 import type { DriveBallot } from '../../trace/wire/wire.js';
 import { DriverError } from '../adapter/error.js';
 
 export type BallotKind = 'integer' | 'pair';
 
-/** The leaders of the simulated cluster. The one in the middle is the subject: there are always ballots below its first. */
+/**
+ * The leaders of the simulated cluster. The implementation is usually the middle one, so that
+ * ballots below its first exist.
+ */
 export const LEADERS = ['p0', 'p1', 'p2'] as const;
 
-/** So the first ballot of a leader and its second are equal in fewer than 28 bits, and modulo the length of most tables. */
-const LEAP = LEADERS.length * (2 ** 28 - 1);
+/**
+ * A gap in ranks that makes a leader's first and second ballots collide when truncated to fewer
+ * than 28 bits, or reduced modulo common table sizes.
+ */
+const LARGE_RANK_GAP = LEADERS.length * (2 ** 28 - 1);
 
-const TEN = 10;
+const FIRST_TWO_DIGIT_BALLOT = 10;
 
-/** Ranks count pairs from [0, the first leader] on: 1, 2, 3, ... The integer 1 is [1, the first leader]. */
+/**
+ * A ballot numbering. Ranks count (counter, leader) pairs from 1 at [0, p0]. The integer ballot 1
+ * corresponds to [1, p0].
+ */
 export class Ballots {
-  /** `max`: the largest integer or counter that the subject takes. `leap`: what lies between the first ballots of the leaders and all others. */
+  /**
+   * `max` is the largest integer or counter that the implementation supports. `gap` is the number
+   * of ranks skipped after each leader's first ballot.
+   */
   constructor(
     readonly kind: BallotKind,
     readonly max = Infinity,
     private readonly leap = 0,
   ) {}
 
-  /** The same ranks, the first ballot of each leader far below its second; null if the subject does not take ballots that are so high. */
+  /**
+   * Returns a numbering in which each leader's second ballot is far above its first, or null if the
+   * implementation does not support such high ballots.
+   */
   farApart(): Ballots | null {
-    return this.max < 2 * LEAP ? null : new Ballots(this.kind, this.max, LEAP);
+    return this.max < 2 * LARGE_RANK_GAP ? null : new Ballots(this.kind, this.max, LARGE_RANK_GAP);
   }
 
-  /** The same ranks, the first ballot of a leader 1 and its second 10, which begins alike as text; null if the subject does not take ballots that are so high. */
+  /**
+   * Returns a numbering in which a leader's first ballots are 1 and 10, which share a text prefix,
+   * or null if the implementation does not support such high ballots.
+   */
   oneAndTen(): Ballots | null {
-    return this.max < 2 * TEN
+    return this.max < 2 * FIRST_TWO_DIGIT_BALLOT
       ? null
       : new Ballots(
           this.kind,
           this.max,
-          this.kind === 'pair' ? LEADERS.length * (TEN - 2) : TEN - 1 - LEADERS.length,
+          this.kind === 'pair'
+            ? LEADERS.length * (FIRST_TWO_DIGIT_BALLOT - 2)
+            : FIRST_TWO_DIGIT_BALLOT - 1 - LEADERS.length,
         );
   }
 
@@ -50,17 +70,20 @@ export class Ballots {
     return Math.floor((this.written(rank) - 1) / LEADERS.length);
   }
 
-  /** The lowest rank that has a token. */
+  /** The lowest rank that has a wire token. */
   get lowest(): Ballot {
     return this.kind === 'pair' ? 1 : LEADERS.length + 1;
   }
 
-  /** Where rivals begin: at the counter 1. */
+  /** The rank of [1, p0], where rivals' ballots start. */
   get first(): Ballot {
     return LEADERS.length + 1;
   }
 
-  /** A rank for the n-th rival's first ballot, such that the first is just below the limit and the next are above. */
+  /**
+   * Returns the minimum rank for the given rival's ballot: just below `limit` for rival 0, above it
+   * for the others.
+   */
   around(limit: number, rival: number): Ballot {
     return this.kind === 'pair'
       ? (limit - 1 + rival) * LEADERS.length + 1
@@ -71,56 +94,62 @@ export class Ballots {
     return LEADERS[(rank - 1) % LEADERS.length]!;
   }
 
-  /** As traces have it, whatever the subject uses. */
+  /**
+   * Returns the ballot as a (counter, owner) pair for traces, whatever kind the implementation
+   * uses.
+   */
   pair(rank: Ballot): [number | string, string] {
-    return [asIndex(this.counterOf(rank)), this.ownerOf(rank)];
+    return [encodeTraceCounter(this.counterOf(rank)), this.ownerOf(rank)];
   }
 
-  /** As the subject has it: a number as long as it is exact. */
+  /** Returns the ballot as the implementation expects it on the wire. */
   token(rank: Ballot): DriveBallot {
     return this.kind === 'pair'
       ? [this.counterOf(rank), this.ownerOf(rank)]
       : this.written(rank) - LEADERS.length;
   }
 
-  /** Throws DriverError for what is no ballot of the kind that was agreed on. */
+  /**
+   * Returns a wire ballot's rank. Throws DriverError if it is not a valid ballot of the declared
+   * kind.
+   */
   rankOf(token: DriveBallot): Ballot {
-    const [counter, place] = Array.isArray(token)
+    const [counter, ownerIndex] = Array.isArray(token)
       ? [Number(token[0]), LEADERS.indexOf(token[1] as 'p0')]
       : [Number(token), -1];
-    const isRight =
+    const isWellFormed =
       Array.isArray(token) === (this.kind === 'pair') &&
       Number.isSafeInteger(counter * LEADERS.length * 2) &&
       counter >= 0;
-    if (!isRight || (this.kind === 'pair' && place < 0)) {
-      const wanted =
+    if (!isWellFormed || (this.kind === 'pair' && ownerIndex < 0)) {
+      const expectedKind =
         this.kind === 'pair'
           ? `[counter, owner] with an owner of ${LEADERS.join(', ')}`
           : 'an integer';
       throw new DriverError(
         'ADAPTER_INVALID_ANSWER',
-        `the adapter speaks of ballot ${JSON.stringify(token)}: ${wanted} was agreed on`,
+        `the adapter speaks of ballot ${JSON.stringify(token)}: ${expectedKind} was agreed on`,
         {},
         'say in hello what ballots look like, and let the adapter translate',
       );
     }
     return this.rankWritten(
-      this.kind === 'pair' ? counter * LEADERS.length + place + 1 : counter + LEADERS.length,
+      this.kind === 'pair' ? counter * LEADERS.length + ownerIndex + 1 : counter + LEADERS.length,
     );
   }
 
-  /** The rank of the pair with this number, where pairs are counted without a gap. */
-  rankWritten(written: number): Ballot {
-    return written < this.second ? written : written - this.leap;
+  /** Converts a pair's position among all pairs, including the gap, to its rank. */
+  rankWritten(position: number): Ballot {
+    return position < this.second ? position : position - this.leap;
   }
 
-  /** For people: as on the wire. */
+  /** Formats a ballot for reports as it appears on the wire. */
   show(rank: Ballot): string {
     const token = this.token(rank);
     return Array.isArray(token) ? `[${token[0]},${token[1]}]` : String(token);
   }
 }
 
-/** Over 31 bits a string, as traces want it. */
-const asIndex = (counter: number): number | string =>
+/** Encodes a counter for traces: a string if it exceeds 31 bits, otherwise a number. */
+const encodeTraceCounter = (counter: number): number | string =>
   counter < 2 ** 31 ? counter : String(counter);

@@ -1,4 +1,4 @@
-/** Ballots in which clients propose: their quorums, and how one begins in the cluster around a subject. */
+/** Fast Paxos quorums and fast ballots for the simulated cluster. */
 import { fastQuorums } from '../../../model/fast.js';
 import type { FastBallots } from '../../../model/quorum.js';
 import { majorities, sizeOf } from '../../../model/quorum.js';
@@ -6,46 +6,49 @@ import type { Synod } from '../../../model/synod.js';
 import type { Ballot } from '../../../model/words.js';
 import type { QuorumRule } from '../../trace/wire/wire.js';
 
-const sizes = new Map<number, readonly [majority: number, fast: number]>();
+const quorumSizeCache = new Map<number, readonly [majority: number, fast: number]>();
 
-/** Asked for with every answer of a subject. */
-function sizesOf(acceptors: number): readonly [majority: number, fast: number] {
-  const known =
-    sizes.get(acceptors) ??
+/** Returns the majority and fast quorum sizes. They are cached because every answer needs them. */
+function quorumSizes(acceptors: number): readonly [majority: number, fast: number] {
+  const sizes =
+    quorumSizeCache.get(acceptors) ??
     ([majorities(acceptors).phase1[0]!, fastQuorums(acceptors)[0]!].map(sizeOf) as [
       number,
       number,
     ]);
-  sizes.set(acceptors, known);
-  return known;
+  quorumSizeCache.set(acceptors, sizes);
+  return sizes;
 }
 
-/** As headers and `init` have it: the smallest that are safe beside majorities. */
+/**
+ * Returns the smallest fast quorums that are safe with majorities in phase 1, as trace headers and
+ * `init` declare them.
+ */
 export function fastRule(acceptors: number): QuorumRule {
-  const [phase1, phase2] = sizesOf(acceptors);
+  const [phase1, phase2] = quorumSizes(acceptors);
   return { kind: 'flexible', phase1, phase2 };
 }
 
-/** So many votes more than a majority choose a value there. */
+/** Returns how many more votes than a majority a fast ballot needs. */
 export function moreWhereFast(acceptors: number): number {
-  const [majority, fast] = sizesOf(acceptors);
+  const [majority, fast] = quorumSizes(acceptors);
   return fast - majority;
 }
 
-/** The same, and no ballot that is fast so far. */
+/** Returns the model's fast quorums, with no ballot marked as fast yet. */
 export const noneFast = (acceptors: number): FastBallots => ({
   ballots: [],
   phase1: majorities(acceptors).phase1,
   sets: fastQuorums(acceptors),
 });
 
-/** Clients may propose in this ballot, too. */
+/** Returns the protocol with this ballot marked as fast. */
 export function withFastBallot(protocol: Synod, ballot: Ballot): Synod {
-  const { fast, ...others } = protocol.quorums;
+  const { fast, ...classicQuorums } = protocol.quorums;
   return fast === undefined || fast.ballots.includes(ballot)
     ? protocol
     : {
         ...protocol,
-        quorums: { ...others, fast: { ...fast, ballots: [...fast.ballots, ballot] } },
+        quorums: { ...classicQuorums, fast: { ...fast, ballots: [...fast.ballots, ballot] } },
       };
 }

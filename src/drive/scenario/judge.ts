@@ -1,4 +1,4 @@
-/** Stories against the rules: those of the trace checker, each defined in model What a broken rule can cost, the checker finds, too. */
+/** Checks scenarios with the trace checker, which also finds the safety impact of violations. */
 import type { CheckResult } from '../../check/types/result.js';
 import { newExplorations } from '../../check/types/result.js';
 import type { Finding } from '../../check/rules/finding.js';
@@ -18,89 +18,113 @@ import type { Cast } from './trace.js';
 import { bestHeard, chronicle, fastBallots, nodeIn, votesTold } from './trace.js';
 import type { Story } from './story.js';
 
-/** What the last announcements of a story break, and which rules they put to the test. */
+/** The rules that a scenario's last outputs violate and exercise. */
 export interface Judgement {
   readonly findings: readonly Finding[];
-  /** Rules that the last announcements put to the test. */
+  /** The ids of the rules that the last outputs exercised. */
   readonly tested: readonly string[];
-  /** False: all that is wrong is whose ballot it is. The ballots of Paxos.tla have no owners: what the leader did, it allows. */
+  /**
+   * False if there is no violation other than ballot-owned. Ballots have no owners in Paxos.tla, so
+   * that rule alone cannot cause disagreement.
+   */
   readonly mayCost: boolean;
 }
 
-const NOTHING: Judgement = { findings: [], tested: [], mayCost: false };
+const EMPTY_RESULT: Judgement = { findings: [], tested: [], mayCost: false };
 
-/** Costs are not looked for. */
-const quickly = () => ({ explorations: { left: 0 }, maxErrors: 50 });
+/** Returns checker options that disable the impact search. */
+const optionsWithoutImpactSearch = () => ({ explorations: { left: 0 }, maxErrors: 50 });
 
-/** What the rules are asked of. */
-export const judgedAs = (cast: Cast, story: Story): Story =>
-  cast.isRegister === true ? asOneDecision(cast, story) : story;
+/**
+ * Returns the scenario in the form that is checked: a register's is reduced to single-decree form.
+ */
+export const judgedAs = (config: Cast, scenario: Story): Story =>
+  config.isRegister === true ? asOneDecision(config, scenario) : scenario;
 
-/** Judges the end of the story; what came before was judged before. */
-export function judgeEnd(cast: Cast, given: Story): Judgement {
-  const last = given.at(-1);
-  if (last?.kind !== 'input' || last.outcome.out.length === 0) return NOTHING;
-  const story = judgedAs(cast, given);
-  const { trace } = chronicle(cast, story, cast.node);
-  const start = trace.events.length - last.outcome.out.length;
-  const judged = slotsIn(cast, last.outcome.out).map((slot) =>
-    judgeIn(cast, story, { trace: seenFrom(trace, slot), start, slot }),
+/** Checks the outputs of the scenario's last step. Earlier steps have been checked already. */
+export function judgeEnd(config: Cast, originalScenario: Story): Judgement {
+  const lastStep = originalScenario.at(-1);
+  if (lastStep?.kind !== 'input' || lastStep.outcome.out.length === 0) return EMPTY_RESULT;
+  const scenario = judgedAs(config, originalScenario);
+  const { trace } = chronicle(config, scenario, config.node);
+  const start = trace.events.length - lastStep.outcome.out.length;
+  const slotResults = affectedSlots(config, lastStep.outcome.out).map((slot) =>
+    checkLastStepInSlot(config, scenario, {
+      trace: projectTraceOntoSlot(trace, slot),
+      start,
+      slot,
+    }),
   );
-  if (judged.length === 1) return judged[0]!;
+  if (slotResults.length === 1) return slotResults[0]!;
   return {
-    findings: judged.flatMap(({ findings }) => findings),
-    tested: judged.flatMap(({ tested }) => tested),
-    mayCost: judged.some(({ mayCost }) => mayCost),
+    findings: slotResults.flatMap(({ findings }) => findings),
+    tested: slotResults.flatMap(({ tested }) => tested),
+    mayCost: slotResults.some(({ mayCost }) => mayCost),
   };
 }
 
-/** The slots that the announcements are about; of one decision it is undefined. What is about all slots is judged in the first. */
-function slotsIn({ values }: Cast, out: readonly DriveAnnouncement[]): (number | undefined)[] {
+/**
+ * Returns the slots that the outputs concern, or `[undefined]` for single-decree. A prepare covers
+ * all slots and is checked in slot 1.
+ */
+function affectedSlots(
+  { values }: Cast,
+  out: readonly DriveAnnouncement[],
+): (number | undefined)[] {
   return values.isLog
     ? [...new Set(out.map((message) => (message.kind === 'prepare' ? 1 : (message.slot ?? 1))))]
     : [undefined];
 }
 
-/** Seen from one slot a log is one decision. */
-function seenFrom(trace: Trace, slot: number | undefined): Trace {
+/** Projects a Multi-Paxos trace onto one slot, which gives a single-decree trace. */
+function projectTraceOntoSlot(trace: Trace, slot: number | undefined): Trace {
   if (slot === undefined) return trace;
   const events = trace.events.flatMap(({ event, line }) => {
-    const seen = eventIn(event, slot);
-    return seen === null ? [] : [{ event: seen, line }];
+    const projectedEvent = eventIn(event, slot);
+    return projectedEvent === null ? [] : [{ event: projectedEvent, line }];
   });
   return { ...trace, header: { ...trace.header, profile: 'synod' }, events };
 }
 
-function judgeIn(
-  cast: Cast,
-  story: Story,
+function checkLastStepInSlot(
+  config: Cast,
+  scenario: Story,
   {
     trace,
     start,
     slot,
   }: { readonly trace: Trace; readonly start: number; readonly slot: number | undefined },
 ): Judgement {
-  const { tested, broken } = glance(trace, start);
-  const wrong = broken.filter((rule) => !isExcused(cast, story, rule, slot));
-  if (wrong.length === 0) return { findings: [], tested, mayCost: false };
-  const findings = checkTrace(trace, 'harness', quickly()).findings.filter(
+  const { tested, broken } = quickCheck(trace, start);
+  const unexcusedRules = broken.filter((rule) => !isExcused(config, scenario, rule, slot));
+  if (unexcusedRules.length === 0) return { findings: [], tested, mayCost: false };
+  const findings = checkTrace(trace, 'harness', optionsWithoutImpactSearch()).findings.filter(
     ({ line, at, rule }) =>
-      at === nodeIn(cast, story) && line > start + 1 && !isExcused(cast, story, rule, slot),
+      at === nodeIn(config, scenario) &&
+      line > start + 1 &&
+      !isExcused(config, scenario, rule, slot),
   );
   return {
     findings: findings.map((finding) => ({ ...finding, ...(slot !== undefined && { slot }) })),
     tested,
-    mayCost: wrong.some((rule) => rule !== 'ballot-owned'),
+    mayCost: unexcusedRules.some((rule) => rule !== 'ballot-owned'),
   };
 }
 
-/** The rules go by the promises of one ballot. A leader may know more. */
-function isExcused(cast: Cast, story: Story, rule: string, slot: number | undefined): boolean {
-  if (rule === 'accept-takes-highest-vote') return isFounded(cast, story, slot);
-  return rule === 'accept-has-quorum' && slot !== undefined && isKnown(cast, story, slot);
+/**
+ * Returns true if a violation is justified by what the leader learned earlier. The rules consider
+ * only the promises of one ballot, but a leader may know more.
+ */
+function isExcused(config: Cast, scenario: Story, rule: string, slot: number | undefined): boolean {
+  if (rule === 'accept-takes-highest-vote') return isJustifiedByEarlierVote(config, scenario, slot);
+  return (
+    rule === 'accept-has-quorum' &&
+    slot !== undefined &&
+    proposesKnownChosenValue(config, scenario, slot)
+  );
 }
 
-/** What is proposed in this slot. */
+/** Returns the proposals among the outputs for this slot. */
 function proposalsIn(
   { ballots, values }: Cast,
   out: readonly DriveAnnouncement[],
@@ -115,82 +139,106 @@ function proposalsIn(
     .filter(({ value }) => values.slotOf(value) === slot);
 }
 
-/** It was told of the votes of a majority for what it proposes in this slot: no promise has to tell it, and acceptors that have trimmed the slot do not. */
-function isKnown(cast: Cast, story: Story, slot: number): boolean {
-  const { told, outcome } = story.filter((part) => part.kind === 'input').at(-1)!;
-  return proposalsIn(cast, outcome.out, slot).every(
-    ({ value }) => bestHeard(told, value).voters.length * 2 > cast.acceptors,
+/**
+ * Returns true if the leader has seen a majority of votes for the value that it proposes in this
+ * slot. It then needs no promises for the slot, which acceptors that trimmed it cannot give.
+ */
+function proposesKnownChosenValue(config: Cast, scenario: Story, slot: number): boolean {
+  const { told, outcome } = scenario.filter((step) => step.kind === 'input').at(-1)!;
+  return proposalsIn(config, outcome.out, slot).every(
+    ({ value }) => bestHeard(told, value).voters.length * 2 > config.acceptors,
   );
 }
 
 /**
- * What it proposes it has proposed before, or was told of a vote for it, in a ballot that is not below any vote reported now: nothing else
- * can be chosen below that proposal, nor, by these promises, since. Where clients propose, something else can be chosen in the very ballot.
+ * Returns true if the leader has proposed its value before, or seen a vote for it, in a ballot at
+ * least as high as every vote reported now. No other value can then have been chosen. In Fast Paxos
+ * that ballot must be strictly higher, because a fast ballot can hold several values.
  */
-function isFounded(cast: Cast, story: Story, slot = 1): boolean {
-  const parts = story.filter((part) => part.kind === 'input');
-  const { told, outcome } = parts.at(-1)!;
-  const known = [
+function isJustifiedByEarlierVote(config: Cast, scenario: Story, slot = 1): boolean {
+  const inputSteps = scenario.filter((step) => step.kind === 'input');
+  const { told, outcome } = inputSteps.at(-1)!;
+  const knownVotes = [
     ...told.flatMap(({ replies }) => votesTold(replies)),
-    ...parts.slice(0, -1).flatMap((part) => proposalsIn(cast, part.outcome.out, slot)),
+    ...inputSteps.slice(0, -1).flatMap((step) => proposalsIn(config, step.outcome.out, slot)),
   ];
-  return proposalsIn(cast, outcome.out, slot).every(({ ballot, value }) => {
-    const reported = reportedTo(ballot, told)
-      .filter((vote) => cast.values.slotOf(vote.value) === slot)
+  return proposalsIn(config, outcome.out, slot).every(({ ballot, value }) => {
+    const reportedBallots = reportedTo(ballot, told)
+      .filter((vote) => config.values.slotOf(vote.value) === slot)
       .map((vote) => vote.ballot);
-    if (cast.values.isFast && nothingElseChosen(cast, story, { ballot, value })) return true;
-    return known.some(
+    if (config.values.isFast && isOnlyChoosableFastValue(config, scenario, { ballot, value }))
+      return true;
+    return knownVotes.some(
       (vote) =>
         vote.value === value &&
-        (cast.values.isFast
-          ? vote.ballot > Math.max(...reported)
-          : vote.ballot >= Math.max(...reported)),
+        (config.values.isFast
+          ? vote.ballot > Math.max(...reportedBallots)
+          : vote.ballot >= Math.max(...reportedBallots)),
     );
   });
 }
 
 /**
- * Clients proposed in the highest ballot that promises report, and by all votes there of which the leader was ever told nothing but this value can be chosen in it:
- * an acceptor votes there once.
+ * Returns true if the highest reported ballot is fast and, given all votes in it that the leader
+ * has ever seen, no other value can be chosen there. An acceptor votes only once in a fast ballot.
  */
-function nothingElseChosen(cast: Cast, story: Story, { ballot, value }: Vote): boolean {
-  const { told } = story.filter((part) => part.kind === 'input').at(-1)!;
-  const highest = Math.max(...reportedTo(ballot, told).map((vote) => vote.ballot));
-  if (!fastBallots(cast, story).includes(highest)) return false;
-  const promised = told.flatMap(({ from, replies: [reply] }) =>
+function isOnlyChoosableFastValue(config: Cast, scenario: Story, { ballot, value }: Vote): boolean {
+  const { told } = scenario.filter((step) => step.kind === 'input').at(-1)!;
+  const highestBallot = Math.max(...reportedTo(ballot, told).map((vote) => vote.ballot));
+  if (!fastBallots(config, scenario).includes(highestBallot)) return false;
+  const promisers = told.flatMap(({ from, replies: [reply] }) =>
     reply?.kind === 'promise' && reply.ballot === ballot ? [[from, null] as const] : [],
   );
-  const voted = told.flatMap(({ from, replies }) =>
-    votesTold(replies).flatMap((vote) => (vote.ballot === highest ? [[from, vote] as const] : [])),
+  const votesInHighestBallot = told.flatMap(({ from, replies }) =>
+    votesTold(replies).flatMap((vote) =>
+      vote.ballot === highestBallot ? [[from, vote] as const] : [],
+    ),
   );
   const quorums = {
-    ...majorities(cast.acceptors),
-    fast: { ...noneFast(cast.acceptors), ballots: [highest] },
+    ...majorities(config.acceptors),
+    fast: { ...noneFast(config.acceptors), ballots: [highestBallot] },
   };
-  return choosableIn(quorums, highest, new Map<number, Vote | null>([...promised, ...voted])).every(
-    (other) => other === value,
-  );
+  return choosableIn(
+    quorums,
+    highestBallot,
+    new Map<number, Vote | null>([...promisers, ...votesInHighestBallot]),
+  ).every((other) => other === value);
 }
 
-/** Each event once against its rules, which is all that `check` does with a log that hides nothing and breaks none. */
-function glance(
+/**
+ * Checks each event once, without the full pipeline, and returns the rules that are exercised from
+ * `firstNewEvent` on and those that are violated. For a complete trace without violations, this is
+ * all that `check` does.
+ */
+function quickCheck(
   trace: Trace,
-  start: number,
+  firstNewEvent: number,
 ): { readonly tested: string[]; readonly broken: string[] } {
-  const bench = benchFor(compile(trace));
-  const isNew = ({ line }: { readonly line: number }): boolean => line > start + 1;
-  for (const { event, line } of trace.events.filter((one) => !isNew(one)))
-    judge(bench, event, line);
-  const before = { ...bench.exercised };
-  for (const { event, line } of trace.events.filter(isNew)) judge(bench, event, line);
+  const context = benchFor(compile(trace));
+  const isNew = ({ line }: { readonly line: number }): boolean => line > firstNewEvent + 1;
+  for (const { event, line } of trace.events.filter((entry) => !isNew(entry)))
+    judge(context, event, line);
+  const exercisedBefore = { ...context.exercised };
+  for (const { event, line } of trace.events.filter(isNew)) judge(context, event, line);
   return {
-    tested: Object.keys(bench.exercised).filter((rule) => bench.exercised[rule]! > before[rule]!),
-    broken: bench.findings.map(({ rule }) => rule),
+    tested: Object.keys(context.exercised).filter(
+      (rule) => context.exercised[rule]! > exercisedBefore[rule]!,
+    ),
+    broken: context.findings.map(({ rule }) => rule),
   };
 }
 
 /** The whole story with what it can cost a cluster in which everybody is correct from there on; of a log, in this slot. */
-export const costOf = (cast: Cast, story: Story, slot?: number, maxStates?: number): CheckResult =>
-  checkTrace(seenFrom(chronicle(cast, judgedAs(cast, story), cast.node).trace, slot), 'harness', {
-    explorations: { ...newExplorations(), maxStates },
-  });
+export const costOf = (
+  config: Cast,
+  scenario: Story,
+  slot?: number,
+  maxStates?: number,
+): CheckResult =>
+  checkTrace(
+    projectTraceOntoSlot(chronicle(config, judgedAs(config, scenario), config.node).trace, slot),
+    'harness',
+    {
+      explorations: { ...newExplorations(), maxStates },
+    },
+  );

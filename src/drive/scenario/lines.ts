@@ -1,6 +1,9 @@
 /**
- * The story of a register as one of one decision. Whoever makes a new value from that of the highest vote keeps what was there, and so the new one counts as the
- * same: what is chosen lies on one line. Whoever makes it from anything else begins a line of its own.
+ * Reduces a register scenario to a single-decree one, so that the single-decree rules apply. A
+ * value derived from the highest reported vote belongs to the same lineage as that vote, and every
+ * value is replaced by the first value of its lineage. A value derived from anything else starts a
+ * new lineage. Agreement then means that all chosen values lie on one lineage, so no update is
+ * lost.
  */
 import type { Ballot, Reply, Value, Vote } from '../../../model/words.js';
 import type { DriveAnnouncement } from '../../trace/wire/wire.js';
@@ -11,50 +14,57 @@ import type { Cast } from './trace.js';
 import { bestHeard, votesTold } from './trace.js';
 import type { Values } from './values.js';
 
-export function asOneDecision(cast: Cast, story: Story): Story {
-  const lines = new Lines(cast);
-  return story.map((part) => lines.take(part));
+export function asOneDecision(config: Cast, scenario: Story): Story {
+  const tracker = new LineageTracker(config);
+  return scenario.map((step) => tracker.take(step));
 }
 
-const plain = (value: unknown): string =>
+const formatUnquoted = (value: unknown): string =>
   typeof value === 'string' ? value : JSON.stringify(value);
 
-/** The votes that promises of this ballot report. */
-export const reportedTo = (ballot: Ballot, told: readonly Letter[]): Vote[] =>
-  told.flatMap(({ replies }) =>
+/** Returns the votes that the received promises for this ballot report. */
+export const reportedTo = (ballot: Ballot, receivedReplies: readonly Letter[]): Vote[] =>
+  receivedReplies.flatMap(({ replies }) =>
     votesTold(replies.filter((reply) => reply.kind === 'promise' && reply.ballot === ballot)),
   );
 
-/** The value of the highest vote that promises of this ballot report; null: they report none. */
-export function highestVote(ballot: Ballot, told: readonly Letter[], values: Values): unknown {
-  const highest = reportedTo(ballot, told).reduce<Vote | null>(
+/**
+ * Returns the value of the highest vote that promises for this ballot report, or null if they
+ * report none.
+ */
+export function highestVote(
+  ballot: Ballot,
+  receivedReplies: readonly Letter[],
+  values: Values,
+): unknown {
+  const highest = reportedTo(ballot, receivedReplies).reduce<Vote | null>(
     (best, vote) => (best === null || vote.ballot > best.ballot ? vote : best),
     null,
   );
   return highest && values.token(highest.value);
 }
 
-class Lines {
-  /** Of each value in each ballot the first value of its line. */
+class LineageTracker {
+  /** Maps each "ballot value" proposal to the first value of its lineage. */
   private readonly first = new Map<string, Value>();
   private readonly proposals: Vote[] = [];
-  /** Votes that leaders were told of with promises. */
+  /** The votes reported in promises, each with the ballot that was promised. */
   private readonly reported: { readonly to: Ballot; readonly vote: Vote }[] = [];
   private readonly requests: ClientRequest[] = [];
 
   constructor(private readonly cast: Cast) {}
 
-  take(part: Part): Part {
-    if (part.kind === 'step') {
-      const { action, replies } = part.transition;
+  take(step: Part): Part {
+    if (step.kind === 'step') {
+      const { action, replies } = step.transition;
       for (const reply of replies)
         if (reply.kind === 'promise' && reply.vote !== null)
           this.reported.push({ to: reply.ballot, vote: reply.vote });
       if (action.kind === 'accept') this.begin(action, this.foundBy(action.ballot));
       return {
-        ...part,
+        ...step,
         transition: {
-          ...part.transition,
+          ...step.transition,
           action:
             action.kind === 'accept' || action.kind === 'vote'
               ? { ...action, value: this.lineOf(action) }
@@ -63,23 +73,27 @@ class Lines {
         },
       };
     }
-    if (part.input.kind === 'propose') this.requests.push(part.input);
-    const out = part.outcome.out.map((message) => this.announcement(message, part.told));
+    if (step.input.kind === 'propose') this.requests.push(step.input);
+    const out = step.outcome.out.map((message) => this.announcement(message, step.told));
     return {
-      ...part,
-      told: part.told.map((letter) => ({
-        ...letter,
-        replies: letter.replies.map((reply) => this.reply(reply)),
+      ...step,
+      told: step.told.map((receivedReply) => ({
+        ...receivedReply,
+        replies: receivedReply.replies.map((reply) => this.reply(reply)),
       })),
-      outcome: { ...part.outcome, out },
+      outcome: { ...step.outcome, out },
     };
   }
 
-  /** What the leader of this ballot makes its value from, if it is a rival: they do it right. */
+  /**
+   * Returns the vote from which a rival in this ballot derives its value. Rivals always use the
+   * highest one.
+   */
   private foundBy(ballot: Ballot): Vote | undefined {
     const votes = this.reported.flatMap(({ to, vote }) => (to === ballot ? [vote] : []));
     return votes.reduce<Vote | undefined>(
-      (highest, one) => (highest === undefined || one.ballot > highest.ballot ? one : highest),
+      (highest, candidate) =>
+        highest === undefined || candidate.ballot > highest.ballot ? candidate : highest,
       undefined,
     );
   }
@@ -95,58 +109,74 @@ class Lines {
       : reply;
   }
 
-  private announcement(message: DriveAnnouncement, told: readonly Letter[]): DriveAnnouncement {
+  private announcement(
+    message: DriveAnnouncement,
+    receivedReplies: readonly Letter[],
+  ): DriveAnnouncement {
     const { ballots, values } = this.cast;
     if (message.kind === 'prepare') return message;
     const value = values.indexOf(message.value);
     if (message.kind !== 'accept') {
-      const { ballot } = bestHeard(told, value);
+      const { ballot } = bestHeard(receivedReplies, value);
       return { ...message, value: values.token(this.lineOf({ ballot, value })) };
     }
     const proposal = { ballot: ballots.rankOf(message.ballot), value };
-    if (!this.first.has(`${proposal.ballot} ${value}`)) this.propose(proposal, told);
+    if (!this.first.has(`${proposal.ballot} ${value}`)) this.propose(proposal, receivedReplies);
     return { ...message, value: values.token(this.lineOf(proposal)) };
   }
 
-  /** It goes by the highest vote reported, or by a higher one that it knows of. */
-  private propose(proposal: Vote, told: readonly Letter[]): void {
+  /**
+   * Records the implementation's proposal. A valid one derives from the highest reported vote, or
+   * from a higher vote that the leader knows of.
+   */
+  private propose(proposal: Vote, receivedReplies: readonly Letter[]): void {
     const { values } = this.cast;
-    const reported = reportedTo(proposal.ballot, told);
-    const highest = Math.max(0, ...reported.map(({ ballot }) => ballot));
-    const known = [...told.flatMap(({ replies }) => votesTold(replies)), ...this.proposals].filter(
-      ({ ballot }) => ballot > highest && ballot < proposal.ballot,
-    );
-    const bases = [...reported.filter(({ ballot }) => ballot === highest), ...known];
-    const isMadeFrom = (now: unknown): boolean =>
-      [now, ...this.requests.map((request) => madeBy(request, now))].some(
-        (made) => values.indexOf(made) === proposal.value,
+    const reportedVotes = reportedTo(proposal.ballot, receivedReplies);
+    const highestBallot = Math.max(0, ...reportedVotes.map(({ ballot }) => ballot));
+    const higherKnownVotes = [
+      ...receivedReplies.flatMap(({ replies }) => votesTold(replies)),
+      ...this.proposals,
+    ].filter(({ ballot }) => ballot > highestBallot && ballot < proposal.ballot);
+    const candidateBases = [
+      ...reportedVotes.filter(({ ballot }) => ballot === highestBallot),
+      ...higherKnownVotes,
+    ];
+    const isDerivedFrom = (baseValue: unknown): boolean =>
+      [baseValue, ...this.requests.map((request) => madeBy(request, baseValue))].some(
+        (derivedValue) => values.indexOf(derivedValue) === proposal.value,
       );
-    const base = bases.find(({ value }) => isMadeFrom(values.token(value)));
-    if (base !== undefined || (highest === 0 && isMadeFrom(null))) this.begin(proposal, base);
+    const base = candidateBases.find(({ value }) => isDerivedFrom(values.token(value)));
+    if (base !== undefined || (highestBallot === 0 && isDerivedFrom(null)))
+      this.begin(proposal, base);
     else
       this.begin(
         proposal,
         undefined,
         values.indexOf(
-          `${plain(values.token(proposal.value))}, not made from ${reported.length === 0 ? 'what a client asked for' : plain(highestVote(proposal.ballot, told, values))}`,
+          `${formatUnquoted(values.token(proposal.value))}, not made from ${reportedVotes.length === 0 ? 'what a client asked for' : formatUnquoted(highestVote(proposal.ballot, receivedReplies, values))}`,
         ),
       );
   }
 
-  /** A second value in a ballot is none that it may have, be it made from the same. */
+  /**
+   * Assigns a proposal to a lineage. A second value in one ballot starts its own lineage even if it
+   * has the same base, so that one-value-per-ballot catches it.
+   */
   private begin(
     proposal: Vote,
     base: Vote | undefined,
-    line: Value = base === undefined ? proposal.value : this.lineOf(base),
+    lineage: Value = base === undefined ? proposal.value : this.lineOf(base),
   ): void {
     const { ballot, value } = proposal;
     const { values } = this.cast;
-    const isSecond = this.proposals.some(
-      (other) => other.ballot === ballot && this.lineOf(other) === line,
+    const isSecondValueInBallot = this.proposals.some(
+      (other) => other.ballot === ballot && this.lineOf(other) === lineage,
     );
     this.first.set(
       `${ballot} ${value}`,
-      isSecond ? values.indexOf(`${plain(values.token(value))}, in the same ballot`) : line,
+      isSecondValueInBallot
+        ? values.indexOf(`${formatUnquoted(values.token(value))}, in the same ballot`)
+        : lineage,
     );
     this.proposals.push({ ballot, value });
   }

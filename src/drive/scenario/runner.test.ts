@@ -7,36 +7,47 @@ import { Runner } from './runner.js';
 import type { RoleInput, RoleName } from './subject.js';
 import { openRole } from './subject.js';
 
-/** The correct adapter, with one thing changed. */
-function adapter(role: RoleName, right: string, wrong: string, pipelining = true): string[] {
+/** Returns the command for the example adapter with one piece of its source replaced. */
+function patchedAdapter(
+  role: RoleName,
+  originalCode: string,
+  replacementCode: string,
+  pipelining = true,
+): string[] {
   const source = readFileSync(
     new URL(`../../../conformance/adapters/javascript/${role}.mjs`, import.meta.url),
     'utf8',
   );
-  expect(source).toContain(right);
+  expect(source).toContain(originalCode);
   return [
     process.execPath,
     '--input-type=module',
     '-e',
-    source.replace(right, wrong).replace('pipelining: true', `pipelining: ${pipelining}`),
+    source
+      .replace(originalCode, replacementCode)
+      .replace('pipelining: true', `pipelining: ${pipelining}`),
   ];
 }
 
-const PATIENT = { timeout: 20_000, startTimeout: 40_000 };
+const LONG_TIMEOUTS = { timeout: 20_000, startTimeout: 40_000 };
 
-/** The reports with and without pipelining, but for how much had to be run. */
-async function both(
+/** Returns the reports with and without pipelining, omitting the counts of sequences run. */
+async function runInBothModes(
   role: RoleName,
   length: number,
-  right: string,
-  wrong: string,
+  originalCode: string,
+  replacementCode: string,
 ): Promise<unknown[]> {
   return Promise.all(
     [true, false].map(async (pipelining) => {
-      const report = await driveRoleCommandLine(role, adapter(role, right, wrong, pipelining), {
-        ...PATIENT,
-        length,
-      });
+      const report = await driveRoleCommandLine(
+        role,
+        patchedAdapter(role, originalCode, replacementCode, pipelining),
+        {
+          ...LONG_TIMEOUTS,
+          length,
+        },
+      );
       return JSON.parse(
         JSON.stringify(report, (key, value: unknown) =>
           ['sequences', 'observed', 'pipelining'].includes(key) ? undefined : value,
@@ -46,33 +57,33 @@ async function both(
   );
 }
 
-describe('sequences that are sent together come to the same as one by one', () => {
-  it('where a situation ends before all of them are judged', async () => {
-    const [together, alone] = await both(
+describe('pipelined sequences give the same results as sequential ones', () => {
+  it('gives the same report if a situation ends before all pipelined sequences are checked', async () => {
+    const [pipelined, sequential] = await runInBothModes(
       'learner',
       2,
       'voters.size * 2 > acceptors',
       'voters.size > 0',
     );
-    expect(together).toMatchObject({ verdict: 'unsafe' });
-    expect(together).toEqual(alone);
+    expect(pipelined).toMatchObject({ verdict: 'unsafe' });
+    expect(pipelined).toEqual(sequential);
   });
 
-  it('where the adapter fails at one that is not needed any more', async () => {
-    const [together, alone] = await both(
+  it('gives the same report if the adapter fails on a sequence that is no longer needed', async () => {
+    const [pipelined, sequential] = await runInBothModes(
       'learner',
       2,
       'voters.size * 2 > acceptors',
       "(from !== 'a3' || process.exit(1))",
     );
-    expect(together).toMatchObject({ verdict: 'unsafe' });
-    expect(together).toEqual(alone);
+    expect(pipelined).toMatchObject({ verdict: 'unsafe' });
+    expect(pipelined).toEqual(sequential);
   });
 
-  it('where the adapter fails in the middle of them, and is started again', async () => {
+  it('recovers if the adapter fails in the middle of a batch and is restarted', async () => {
     const driver = new Driver(
-      adapter('learner', 'const key', "if (value === 'y') process.exit(1); const key"),
-      PATIENT,
+      patchedAdapter('learner', 'const key', "if (value === 'y') process.exit(1); const key"),
+      LONG_TIMEOUTS,
     );
     const votes = (value: string): RoleInput[] =>
       ['a1', 'a2'].map((from) => ({

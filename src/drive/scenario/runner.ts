@@ -1,40 +1,43 @@
-/** Runs inputs on a subject, each sequence from a new node on; the same beginning must be answered in the same way. */
+/**
+ * Runs input sequences on a leader or learner, each on a new instance, and caches the outcomes in a
+ * prefix tree. Different answers to the same prefix are recorded as nondeterminism.
+ */
 import { textOf } from './story.js';
 import type { Place, RoleInput, RoleOutcome, RoleSubject } from './subject.js';
 
-/** The same inputs, answered in two ways. */
+/** Evidence of nondeterminism: two different answers to the same inputs. */
 export interface Disagreement {
   readonly inputs: readonly RoleInput[];
   readonly first: RoleOutcome;
   readonly second: RoleOutcome;
 }
 
-const sameOutcome = (known: RoleOutcome, other: RoleOutcome): boolean =>
-  known === other || textOf(known) === JSON.stringify(other);
+const isSameOutcome = (cachedOutcome: RoleOutcome, other: RoleOutcome): boolean =>
+  cachedOutcome === other || textOf(cachedOutcome) === JSON.stringify(other);
 
-/** What is known of the sequences that begin with the same inputs. */
-class Known {
+/** A node of the prefix tree, with the cached outcome of its last input. */
+class OutcomeNode {
   outcome: RoleOutcome | undefined;
-  private next: Map<string, Known> | undefined;
+  private next: Map<string, OutcomeNode> | undefined;
 
-  after(input: RoleInput): Known {
-    const text = textOf(input);
-    let known = this.next?.get(text);
-    if (known === undefined) (this.next ??= new Map()).set(text, (known = new Known()));
-    return known;
+  after(input: RoleInput): OutcomeNode {
+    const inputKey = textOf(input);
+    let child = this.next?.get(inputKey);
+    if (child === undefined) (this.next ??= new Map()).set(inputKey, (child = new OutcomeNode()));
+    return child;
   }
 }
 
 export class Runner {
-  /** Sequences of inputs that were run from the start. */
+  /** The number of input sequences that were run from the start. */
   sequences = 0;
   disagreement: Disagreement | undefined;
   readonly skipped = new Map<string, number>();
-  /** Inputs with a known outcome. */
+  /** The number of distinct sequences with a cached outcome. */
   size = 0;
-  private readonly known = new Known();
-  /** Sent, and not answered as far as is known here; in their order. */
-  private readonly foreseen = new Map<Known, readonly RoleInput[]>();
+  private readonly known = new OutcomeNode();
+  /** Pipelined sequences whose answers have not been read yet, in the order sent. */
+  private readonly foreseen = new Map<OutcomeNode, readonly RoleInput[]>();
   private now: readonly RoleInput[] | undefined;
 
   constructor(
@@ -42,49 +45,57 @@ export class Runner {
     private readonly place: Place,
   ) {}
 
-  /** What the last of the inputs came to. The beginning is that of a node that was run before, or has been answered. */
+  /**
+   * Returns the outcome of the last input, from the cache, by continuing the running instance or by
+   * running the sequence from the start.
+   */
   async outcome(inputs: readonly RoleInput[]): Promise<RoleOutcome> {
     const path = this.pathOf(inputs);
-    const last = path.at(-1);
-    if (last?.outcome === undefined) await this.catchUp(last);
-    if (last?.outcome !== undefined) return last.outcome;
+    const lastNode = path.at(-1);
+    if (lastNode?.outcome === undefined) await this.catchUp(lastNode);
+    if (lastNode?.outcome !== undefined) return lastNode.outcome;
     const { now } = this;
-    const goesOn =
+    const continuesCurrentRun =
       now?.length === inputs.length - 1 && now.every((input, index) => input === inputs[index]);
-    if (!goesOn) await this.begin(inputs);
-    // Should the subject fail, nobody goes on from there.
+    if (!continuesCurrentRun) await this.begin(inputs);
+    // If the implementation fails below, the instance must not be continued.
     this.now = undefined;
     let outcome: RoleOutcome = { out: [] };
-    for (let at = goesOn ? inputs.length - 1 : 0; at < inputs.length; at++)
-      outcome = await this.give(inputs, at, path[at]!);
+    for (
+      let position = continuesCurrentRun ? inputs.length - 1 : 0;
+      position < inputs.length;
+      position++
+    )
+      outcome = await this.give(inputs, position, path[position]!);
     this.now = inputs;
     return outcome;
   }
 
   /**
-   * Sends those that are new together, if the subject takes them so: it answers while the first are judged, and nobody waits for the other
-   * after each. Before another runner has the subject, `catchUp` must be called.
+   * Pipelines the uncached sequences, so that the implementation works while earlier answers are
+   * checked. Returns false if it does not support that. Call `drainPipeline` before another runner
+   * uses the implementation.
    */
   foresee(sequences: readonly (readonly RoleInput[])[]): boolean {
     if (!sequences.every((inputs) => this.subject.canForesee(inputs))) return false;
-    const sent: (readonly RoleInput[])[] = [];
+    const newSequences: (readonly RoleInput[])[] = [];
     for (const inputs of sequences) {
-      const last = this.pathOf(inputs).at(-1)!;
-      if (last.outcome !== undefined || this.foreseen.has(last)) continue;
-      this.foreseen.set(last, inputs);
-      sent.push(inputs);
+      const lastNode = this.pathOf(inputs).at(-1)!;
+      if (lastNode.outcome !== undefined || this.foreseen.has(lastNode)) continue;
+      this.foreseen.set(lastNode, inputs);
+      newSequences.push(inputs);
     }
-    if (sent.length > 0) this.subject.foresee(this.place, sent);
+    if (newSequences.length > 0) this.subject.foresee(this.place, newSequences);
     return true;
   }
 
-  /** Takes the answers to what was foreseen, up to this sequence. */
-  async catchUp(wanted?: Known): Promise<void> {
+  /** Reads the answers to pipelined sequences, up to `target` or to the end. */
+  async catchUp(target?: OutcomeNode): Promise<void> {
     try {
-      for (const [last, inputs] of this.foreseen) {
-        this.foreseen.delete(last);
+      for (const [lastNode, inputs] of this.foreseen) {
+        this.foreseen.delete(lastNode);
         await this.again(inputs);
-        if (last === wanted) return;
+        if (lastNode === target) return;
       }
     } catch (error) {
       this.foreseen.clear();
@@ -92,37 +103,42 @@ export class Runner {
     }
   }
 
-  /** Runs all of it once more. */
+  /** Runs the whole sequence on a new instance, even if it is cached. */
   async again(inputs: readonly RoleInput[]): Promise<void> {
     await this.begin(inputs);
-    for (const [at, known] of this.pathOf(inputs).entries()) await this.give(inputs, at, known);
+    for (const [position, node] of this.pathOf(inputs).entries())
+      await this.give(inputs, position, node);
   }
 
-  private async begin(coming: readonly RoleInput[]): Promise<void> {
+  private async begin(upcomingInputs: readonly RoleInput[]): Promise<void> {
     this.sequences++;
     this.now = undefined;
-    await this.subject.fresh(this.place, coming);
+    await this.subject.fresh(this.place, upcomingInputs);
   }
 
-  /** For each input what is known of the sequence that ends with it. */
-  private pathOf(inputs: readonly RoleInput[]): Known[] {
-    let at = this.known;
-    return inputs.map((input) => (at = at.after(input)));
+  /** Returns the tree node of each prefix of the inputs. */
+  private pathOf(inputs: readonly RoleInput[]): OutcomeNode[] {
+    let node = this.known;
+    return inputs.map((input) => (node = node.after(input)));
   }
 
   private async give(
     inputs: readonly RoleInput[],
-    at: number,
-    sequence: Known,
+    position: number,
+    node: OutcomeNode,
   ): Promise<RoleOutcome> {
-    const outcome = await this.subject.give(inputs[at]!);
-    const { outcome: known } = sequence;
-    if (known !== undefined) {
-      if (!sameOutcome(known, outcome))
-        this.disagreement ??= { inputs: inputs.slice(0, at + 1), first: known, second: outcome };
-      return known;
+    const outcome = await this.subject.give(inputs[position]!);
+    const { outcome: cachedOutcome } = node;
+    if (cachedOutcome !== undefined) {
+      if (!isSameOutcome(cachedOutcome, outcome))
+        this.disagreement ??= {
+          inputs: inputs.slice(0, position + 1),
+          first: cachedOutcome,
+          second: outcome,
+        };
+      return cachedOutcome;
     }
-    sequence.outcome = outcome;
+    node.outcome = outcome;
     this.size++;
     if (outcome.skipped !== undefined)
       this.skipped.set(outcome.skipped, (this.skipped.get(outcome.skipped) ?? 0) + 1);

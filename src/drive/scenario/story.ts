@@ -1,14 +1,16 @@
 /**
- * What happened so far, in order: steps of the simulated cluster, and inputs of the subject with what came of them.
+ * A scenario is the history of a test: steps of the simulated cluster, and inputs to the
+ * implementation with their outcomes.
  *
- * This folder tells what happens to a leader or learner (subject.ts) among simulated nodes (world.ts). runner.ts runs a story on the
- * subject, trace.ts makes a trace of it, and judge.ts has the trace checker judge that.
+ * In this folder, subject.ts is the leader or learner under test and environment.ts simulates the
+ * other nodes. runner.ts runs inputs, trace.ts converts a scenario to a trace and check-scenario.ts
+ * checks it.
  */
 import type { Transition } from '../../../model/synod.js';
 import type { Ballot, Reply, Value } from '../../../model/words.js';
 import type { RoleInput, RoleOutcome } from './subject.js';
 
-/** A message of the subject to acceptors; `to`: their places. */
+/** A message from the leader under test to acceptors. `to` holds their indexes. */
 export type Sent =
   | { readonly kind: 'prepare'; readonly ballot: Ballot; readonly to: readonly number[] }
   | {
@@ -18,16 +20,19 @@ export type Sent =
       readonly to: readonly number[];
     };
 
-/** An answer of an acceptor that has reached the subject, or is on its way. */
+/** An acceptor's reply that has reached the implementation or is in flight. */
 export interface Letter {
   readonly from: number;
-  /** Several promises are one that reports votes in several slots. */
+  /** The model's replies. A Multi-Paxos promise has one entry per slot with a reported vote. */
   readonly replies: readonly Reply[];
-  /** What the acceptor had promised when it refused. */
+  /** The acceptor's promised ballot before it handled the request, which a nack reports. */
   readonly promised: Ballot;
 }
 
-/** A part of a story. An announcement comes with what the subject had been told until then. */
+/**
+ * One step of a scenario. An input step includes all replies that the implementation had received
+ * by then.
+ */
 export type Part =
   | {
       readonly kind: 'step';
@@ -43,21 +48,24 @@ export type Part =
 
 export type Story = readonly Part[];
 
-/** What the subject was given, in order. */
-export function inputsOf(story: Story): readonly RoleInput[] {
+/** Returns the inputs that the implementation received, in order. */
+export function inputsOf(scenario: Story): readonly RoleInput[] {
   const inputs: RoleInput[] = [];
-  for (const part of story) if (part.kind === 'input') inputs.push(part.input);
+  for (const step of scenario) if (step.kind === 'input') inputs.push(step.input);
   return inputs;
 }
 
-const texts = new WeakMap<object, string>();
+const jsonCache = new WeakMap<object, string>();
 
-/** As JSON, which is made once for each object: states of a search have most of theirs in common. */
-export function textOf(part: object): string {
-  let known = texts.get(part);
-  if (known === undefined) texts.set(part, (known = JSON.stringify(part)));
-  return known;
+/**
+ * Serializes an object to JSON, cached by identity, because search states share most of their
+ * objects.
+ */
+export function textOf(value: object): string {
+  let json = jsonCache.get(value);
+  if (json === undefined) jsonCache.set(value, (json = JSON.stringify(value)));
+  return json;
 }
 
-/** Equal for stories in which the subject was given the same. */
-export const inputsText = (story: Story): string => inputsOf(story).map(textOf).join();
+/** Returns a key that is equal for scenarios with the same inputs. */
+export const inputsText = (scenario: Story): string => inputsOf(scenario).map(textOf).join();

@@ -1,4 +1,4 @@
-/** A leader or learner under test: inputs in, announcements out, in the words of the wire. Where it runs does not show. */
+/** A leader or learner under test: it takes inputs and returns wire messages, wherever it runs. */
 import type {
   DriveAnnouncement,
   DriveCaps,
@@ -18,23 +18,26 @@ import { fastRule } from './fast.js';
 
 export type RoleName = 'leader' | 'learner';
 
-/** What a leader or learner can be given. */
+/** An input to a leader or learner. */
 export type RoleInput =
   | ({ readonly kind: 'propose' } & ClientRequest)
   | { readonly kind: 'fire' }
   | { readonly kind: 'restart' }
-  /** Nothing more comes to or from it: what follows is given to another node, which runs the same implementation. */
+  /**
+   * Isolates the current node for good. Later inputs go to a new node that runs the same
+   * implementation.
+   */
   | { readonly kind: 'another'; readonly node: string }
   | { readonly kind: 'deliver'; readonly from: string; readonly message: DriveReply };
 
-/** What came of it. */
+/** The implementation's response to one input. */
 export interface RoleOutcome {
   readonly out: readonly DriveAnnouncement[];
-  /** Why the input was not given to the implementation. */
+  /** The reason why the adapter did not pass the input to the implementation. */
   readonly skipped?: string;
 }
 
-/** Who the subject is in a run. */
+/** The node id of the implementation in a scenario, and the ids of the acceptors around it. */
 export interface Place {
   readonly node: string;
   readonly acceptors: readonly [string, ...string[]];
@@ -45,29 +48,37 @@ export interface RoleSubject {
   readonly implementation: HelloAnswer['implementation'];
   readonly caps: DriveCaps;
   readonly ballots: Ballots;
-  /** What it takes for a value. */
+  /** The kind of values that the adapter declares it supports. */
   readonly valueKind: ValueKind;
-  /** Whether it says that its value changes; undefined: it does not say what it is. */
+  /** Whether the adapter declares a register; undefined if it declares no profile. */
   readonly isRegister: boolean | undefined;
   readonly profile: Profile;
-  /** It decides slot after slot. */
+  /** True for Multi-Paxos. */
   readonly isLog: boolean;
-  /** Of a log: the value that nobody has to ask for, if there is one. */
+  /** For Multi-Paxos: the no-op value, which needs no client request, if there is one. */
   readonly noop: unknown;
-  /** How restarts come about; none: they do not. */
+  /** How the node is restarted: by the `crash` command, by killing its process, or not at all. */
   readonly restarts: 'crash' | 'kill' | 'none';
-  /** A new node with an empty disk. `coming`: what it will be given then, in this order. Throws DriverError, as the other does. */
-  fresh(place: Place, coming?: readonly RoleInput[]): Promise<void>;
-  /** Whether these inputs can be sent before those of the sequence before them are answered. */
+  /**
+   * Starts a new node with an empty disk. `upcomingInputs` lists the inputs that will follow, for
+   * pipelining. Like `sendInput`, it throws DriverError.
+   */
+  fresh(placement: Place, upcomingInputs?: readonly RoleInput[]): Promise<void>;
+  /** Returns true if these inputs can be sent before the previous sequence has been answered. */
   canForesee(inputs: readonly RoleInput[]): boolean;
-  /** Such sequences, each for a new node: all of them are given next, in this order. */
-  foresee(place: Place, sequences: readonly (readonly RoleInput[])[]): void;
+  /**
+   * Pipelines these sequences, each for a new node. The caller must run them next, in this order.
+   */
+  foresee(placement: Place, sequences: readonly (readonly RoleInput[])[]): void;
   give(input: RoleInput): Promise<RoleOutcome>;
-  /** Starts the adapter anew after it has failed. Throws DriverError. */
+  /** Restarts the adapter after a failure. Throws DriverError. */
   again(): Promise<void>;
 }
 
-/** Says hello. Throws DriverError. */
+/**
+ * Starts the connection and returns the leader or learner. Throws DriverError, also if the adapter
+ * lacks the role.
+ */
 export async function openRole(
   connection: Connection,
   disks: Disks,
@@ -82,19 +93,19 @@ export async function openRole(
       {},
       `name ${role} among the roles in the answer to hello`,
     );
-  return new DrivenRole(connection, disks, role, seed, hello);
+  return new ConnectedRole(connection, disks, role, seed, hello);
 }
 
-const requestOf = ({ value, does, expected }: ClientRequest): ClientRequest => ({
+const pickRequestFields = ({ value, does, expected }: ClientRequest): ClientRequest => ({
   value,
   ...(does !== undefined && { does }),
   ...(expected !== undefined && { expected }),
 });
 
-function bodyOf(input: Exclude<RoleInput, { kind: 'restart' | 'another' }>): CommandBody {
+function commandFor(input: Exclude<RoleInput, { kind: 'restart' | 'another' }>): CommandBody {
   switch (input.kind) {
     case 'propose':
-      return { command: 'propose', ...requestOf(input) };
+      return { command: 'propose', ...pickRequestFields(input) };
     case 'fire':
       return { command: 'fire', timer: 'retry' };
     case 'deliver':
@@ -105,9 +116,9 @@ function bodyOf(input: Exclude<RoleInput, { kind: 'restart' | 'another' }>): Com
 export const namesSlot = (message: DriveAnnouncement): boolean =>
   message.kind !== 'prepare' && message.slot !== undefined;
 
-const SILENCE: RoleOutcome = { out: [] };
+const NO_OUTPUT: RoleOutcome = { out: [] };
 
-class DrivenRole implements RoleSubject {
+class ConnectedRole implements RoleSubject {
   readonly implementation: HelloAnswer['implementation'];
   readonly caps: DriveCaps;
   readonly ballots: Ballots;
@@ -117,12 +128,14 @@ class DrivenRole implements RoleSubject {
   readonly noop: unknown;
   private place: Place = { node: '', acceptors: [''] };
   private disk = '';
-  /** What will be given, as far as that is known. */
+  /** The remaining inputs of the current sequence, as far as they are known. */
   private coming: readonly RoleInput[] = [];
-  /** Sequences that are sent, and not begun here. */
+  /** The number of pipelined sequences that have not been started yet. */
   private foreseen = 0;
-  /** What was sent ahead is known again by being the same object. */
-  private bodyOf = once(bodyOf);
+  /**
+   * Caches commands by input, so that the connection can recognize a pipelined command by identity.
+   */
+  private bodyOf = once(commandFor);
 
   constructor(
     private readonly connection: Connection,
@@ -152,13 +165,13 @@ class DrivenRole implements RoleSubject {
     return this.caps.restart === true ? 'kill' : 'none';
   }
 
-  async fresh(place: Place, coming: readonly RoleInput[] = []): Promise<void> {
-    this.coming = coming;
-    await this.begin(place);
+  async fresh(placement: Place, upcomingInputs: readonly RoleInput[] = []): Promise<void> {
+    this.coming = upcomingInputs;
+    await this.begin(placement);
   }
 
-  private async begin(place: Place): Promise<void> {
-    this.place = place;
+  private async begin(placement: Place): Promise<void> {
+    this.place = placement;
     this.disk = this.disks.next();
     if (this.foreseen > 0) this.foreseen--;
     else this.sendAhead();
@@ -169,12 +182,12 @@ class DrivenRole implements RoleSubject {
     return this.caps.pipelining === true && !inputs.some((input) => this.needsMore(input));
   }
 
-  foresee(place: Place, sequences: readonly (readonly RoleInput[])[]): void {
+  foresee(placement: Place, sequences: readonly (readonly RoleInput[])[]): void {
     const bodies: CommandBody[] = [];
-    this.bodyOf = once(bodyOf);
+    this.bodyOf = once(commandFor);
     for (const inputs of sequences)
       bodies.push(
-        ...this.bodiesOf(this.initBody(place, this.disks.ahead(this.foreseen++)), inputs),
+        ...this.bodiesOf(this.initBody(placement, this.disks.ahead(this.foreseen++)), inputs),
       );
     this.connection.ahead?.(bodies);
   }
@@ -184,12 +197,12 @@ class DrivenRole implements RoleSubject {
       this.connection.ahead?.(this.bodiesOf(this.initBody(this.place, this.disk), this.coming));
   }
 
-  /** A new process, or a new disk. */
+  /** Returns true if the input needs a new process or a new disk, which ends pipelining. */
   private needsMore({ kind }: RoleInput): boolean {
     return kind === 'another' || (kind === 'restart' && this.restarts !== 'crash');
   }
 
-  /** Begins, and goes on with the inputs as far as commands are all that they need. */
+  /** Returns `init` and the commands for the inputs, up to the first input that ends pipelining. */
   private bodiesOf(init: CommandBody, inputs: readonly RoleInput[]): CommandBody[] {
     const bodies = [init];
     for (const input of inputs) {
@@ -205,7 +218,7 @@ class DrivenRole implements RoleSubject {
     if (input.kind === 'restart') return this.restart();
     if (input.kind !== 'another') return this.ask(this.bodyOf(input));
     await this.begin({ ...this.place, node: input.node });
-    return SILENCE;
+    return NO_OUTPUT;
   }
 
   async again(): Promise<void> {
@@ -218,7 +231,7 @@ class DrivenRole implements RoleSubject {
     const answer = await this.connection.call(body);
     if ('skip' in answer) return { out: [], skipped: answer.skip.reason };
     if ('unsupported' in answer) return { out: [], skipped: `${body.command} is not supported` };
-    // The schema of a leader's or learner's answer was asked for.
+    // The cast is safe because the answer was validated against the leader and learner schema.
     const out = 'out' in answer ? (answer.out as unknown as readonly DriveAnnouncement[]) : [];
     if (!this.isLog && out.some(namesSlot))
       throw new DriverError(
@@ -228,19 +241,19 @@ class DrivenRole implements RoleSubject {
         'let the answer to hello say "profiles": ["multi"]; or leave the slot out',
       );
     for (const message of out) if (message.kind === 'accept') this.checkProposal(message);
-    return out.length === 0 ? SILENCE : { out };
+    return out.length === 0 ? NO_OUTPUT : { out };
   }
 
   private checkProposal({ value, any }: Extract<DriveAnnouncement, { kind: 'accept' }>): void {
-    const refuse = (why: string, hint: string): DriverError =>
-      new DriverError('ADAPTER_INVALID_ANSWER', `the adapter sends an accept ${why}`, {}, hint);
+    const invalidAcceptError = (problem: string, hint: string): DriverError =>
+      new DriverError('ADAPTER_INVALID_ANSWER', `the adapter sends an accept ${problem}`, {}, hint);
     if ((value === undefined) === (any === undefined))
-      throw refuse(
+      throw invalidAcceptError(
         any === undefined ? 'without a value' : 'with "any" and with a value',
         'name the value that the leader proposes',
       );
     if (any === true && this.profile !== 'fast')
-      throw refuse(
+      throw invalidAcceptError(
         'that lets clients propose, and did not say that they may',
         'let the answer to hello say "profiles": ["fast"]; or propose a value',
       );
@@ -254,23 +267,23 @@ class DrivenRole implements RoleSubject {
       this.sendAhead();
     }
     await this.init();
-    return SILENCE;
+    return NO_OUTPUT;
   }
 
   private init(): Promise<void> {
     return this.must(this.initBody(this.place, this.disk));
   }
 
-  private initBody(place: Place, dir: string): CommandBody {
+  private initBody(placement: Place, dir: string): CommandBody {
     const { ballots, role } = this;
     return {
       command: 'init',
-      node: place.node,
-      nodes: [...place.acceptors],
+      node: placement.node,
+      nodes: [...placement.acceptors],
       ...(role === 'leader' && { leaders: [...LEADERS] }),
       role,
       quorums: { kind: 'majority' },
-      ...(this.profile === 'fast' && { fastQuorums: fastRule(place.acceptors.length) }),
+      ...(this.profile === 'fast' && { fastQuorums: fastRule(placement.acceptors.length) }),
       ballots:
         ballots.kind === 'integer' ? { kind: 'integer' } : { kind: 'pair', owners: [...LEADERS] },
       dir,

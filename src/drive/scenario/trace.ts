@@ -1,4 +1,7 @@
-/** A story as a paxos-trace: so the rules are those of the trace checker, and what it costs is what the checker finds. */
+/**
+ * Converts a scenario to a paxos-trace, so that the trace checker can apply its rules and find the
+ * safety impact.
+ */
 import type { Transition } from '../../../model/synod.js';
 import type { Ballot, PromiseMessage, Reply, Vote } from '../../../model/words.js';
 import type { Trace } from '../../trace/trace.js';
@@ -12,104 +15,112 @@ import type { RoleName } from './subject.js';
 import type { Values } from './values.js';
 import { ANY, CLIENTS_ASK } from './values.js';
 
+/** The fixed parameters of a scenario: the role under test, the cluster size and the encodings. */
 export interface Cast {
   readonly role: RoleName;
-  /** The subject, unless another node that runs the same has taken its place: see `nodeIn`. */
+  /** The id of the node under test at the start. Another may take over later; see `activeNode`. */
   readonly node: string;
   readonly acceptors: number;
   readonly ballots: Ballots;
   readonly values: Values;
-  /** It leads a register: see lines.ts. */
+  /** True for a register leader; see lineages.ts. */
   readonly isRegister?: boolean;
-  /** Of a log, the value that nobody has to ask for, if it has one. */
+  /** For Multi-Paxos: the no-op value, which needs no client request, if there is one. */
   readonly noop?: unknown;
-  /** Acceptors promise a ballot as often as they are asked. */
+  /** True if acceptors promise the same ballot again when asked again. */
   readonly again?: boolean;
 }
 
-/** A trace, and after which of its events each part of the story is over. */
+/** A scenario's trace, with the number of events at the end of each scenario step. */
 export interface Chronicle {
   readonly trace: Trace;
   readonly ends: readonly number[];
 }
 
-const NAME = 'case';
+const TRACE_FILE_NAME = 'case';
 
 export const acceptorId = PLAIN_NAMES.acceptor;
 
-/** Who was given the last input. */
-export const nodeIn = ({ node }: Pick<Cast, 'node'>, story: Story): string =>
-  story.reduce(
-    (at, part) => (part.kind === 'input' && part.input.kind === 'another' ? part.input.node : at),
+/** Returns the id of the node that received the last input. */
+export const nodeIn = ({ node }: Pick<Cast, 'node'>, scenario: Story): string =>
+  scenario.reduce(
+    (currentNode, step) =>
+      step.kind === 'input' && step.input.kind === 'another' ? step.input.node : currentNode,
     node,
   );
 
-export function chronicle(cast: Cast, story: Story, implementation: string): Chronicle {
-  const events: TraceEvent[] = prelude(cast);
-  const ends: number[] = [];
-  const fast = fastBallots(cast, story);
-  const more = (ballot: Ballot): number =>
-    fast.includes(ballot) ? moreWhereFast(cast.acceptors) : 0;
-  let { node } = cast;
-  for (const part of story) {
-    if (part.kind === 'step') events.push(...stepEvents(cast, part.transition));
+export function chronicle(config: Cast, scenario: Story, implementation: string): Chronicle {
+  const events: TraceEvent[] = preludeEvents(config);
+  const stepEnds: number[] = [];
+  const fastBallotList = fastBallots(config, scenario);
+  const extraVotes = (ballot: Ballot): number =>
+    fastBallotList.includes(ballot) ? moreWhereFast(config.acceptors) : 0;
+  let { node } = config;
+  for (const step of scenario) {
+    if (step.kind === 'step') events.push(...stepEvents(config, step.transition));
     else {
-      if (part.input.kind === 'another') ({ node } = part.input);
-      if (part.input.kind === 'propose')
-        events.push({ at: node, kind: 'propose', value: part.input.value });
+      if (step.input.kind === 'another') ({ node } = step.input);
+      if (step.input.kind === 'propose')
+        events.push({ at: node, kind: 'propose', value: step.input.value });
       events.push(
-        ...part.outcome.out.map((message) =>
-          announced(node === cast.node ? cast : { ...cast, node }, message, part.told, more),
+        ...step.outcome.out.map((message) =>
+          outputEvent(
+            node === config.node ? config : { ...config, node },
+            message,
+            step.told,
+            extraVotes,
+          ),
         ),
       );
     }
-    ends.push(events.length);
+    stepEnds.push(events.length);
   }
-  const traced = events.map((event, index) => ({ event, line: index + 2 }));
+  const numberedEvents = events.map((event, index) => ({ event, line: index + 2 }));
   return {
     trace: {
-      file: NAME,
-      header: { ...headerOf(cast), source: { implementation } },
+      file: TRACE_FILE_NAME,
+      header: { ...cachedHeader(config), source: { implementation } },
       headerLine: 1,
-      events: traced,
+      events: numberedEvents,
       warnings: [],
     },
-    ends,
+    ends: stepEnds,
   };
 }
 
-/** Sends its values to acceptors, where some ballot lets it. */
-const CLIENT = 'c1';
+/** The id of the client that sends values directly to acceptors in fast ballots. */
+const CLIENT_ID = 'c1';
 
 /**
- * The lowest ballot needs no phase 1, and the checker takes for it the lowest in the trace: so it is named, unless it is the
- * subject's own. Values that acceptors have from clients were put forward.
+ * Returns the events that precede the scenario. The checker exempts the lowest ballot in a trace
+ * from phase 1, so the true lowest ballot is prepared here unless the node under test owns it. In
+ * Fast Paxos, the client also proposes its values here.
  */
-function prelude({ ballots, node, values }: Cast): TraceEvent[] {
+function preludeEvents({ ballots, node, values }: Cast): TraceEvent[] {
   const owner = ballots.ownerOf(ballots.lowest);
-  const clients = values.isFast
+  const clientProposals = values.isFast
     ? CLIENTS_ASK.map((value): TraceEvent => ({
-        at: CLIENT,
+        at: CLIENT_ID,
         kind: 'propose',
         value: values.token(value),
       }))
     : [];
   return [
-    ...clients,
+    ...clientProposals,
     ...(owner === node
       ? []
       : [{ at: owner, kind: 'prepare' as const, ballot: ballots.pair(ballots.lowest) }]),
   ];
 }
 
-const headers = new WeakMap<Cast, TraceHeader>();
+const headerCache = new WeakMap<Cast, TraceHeader>();
 
-function headerOf(cast: Cast): TraceHeader {
-  if (!headers.has(cast)) headers.set(cast, headerFor(cast));
-  return headers.get(cast)!;
+function cachedHeader(config: Cast): TraceHeader {
+  if (!headerCache.has(config)) headerCache.set(config, buildHeader(config));
+  return headerCache.get(config)!;
 }
 
-function headerFor({ role, node, acceptors, isRegister, values, noop }: Cast): TraceHeader {
+function buildHeader({ role, node, acceptors, isRegister, values, noop }: Cast): TraceHeader {
   const acceptorNodes = Array.from({ length: acceptors }, (_, index) => ({
     id: acceptorId(index),
     roles: ['acceptor' as const],
@@ -120,7 +131,7 @@ function headerFor({ role, node, acceptors, isRegister, values, noop }: Cast): T
     profile: values.isLog || values.isFast ? values.profile : 'synod',
     nodes: [
       ...acceptorNodes,
-      ...(values.isFast ? [{ id: CLIENT, roles: ['client' as const] }] : []),
+      ...(values.isFast ? [{ id: CLIENT_ID, roles: ['client' as const] }] : []),
       ...LEADERS.map((id) => ({ id, roles: ['leader' as const] })),
       ...(role === 'learner' ? [{ id: node, roles: ['learner' as const] }] : []),
     ],
@@ -144,8 +155,8 @@ function headerFor({ role, node, acceptors, isRegister, values, noop }: Cast): T
   };
 }
 
-function stepEvents(cast: Cast, { action, replies }: Transition): TraceEvent[] {
-  const { ballots, values } = cast;
+function stepEvents(config: Cast, { action, replies }: Transition): TraceEvent[] {
+  const { ballots, values } = config;
   switch (action.kind) {
     case 'prepare':
       return [
@@ -156,21 +167,21 @@ function stepEvents(cast: Cast, { action, replies }: Transition): TraceEvent[] {
         },
       ];
     case 'accept': {
-      const [at, told] = [ballots.ownerOf(action.ballot), values.proposed(action.value)];
+      const [at, proposal] = [ballots.ownerOf(action.ballot), values.proposed(action.value)];
       return [
-        ...(told.any === true ? [] : [{ at, kind: 'propose' as const, value: told.value }]),
-        { at, kind: 'accept', ballot: ballots.pair(action.ballot), ...told },
+        ...(proposal.any === true ? [] : [{ at, kind: 'propose' as const, value: proposal.value }]),
+        { at, kind: 'accept', ballot: ballots.pair(action.ballot), ...proposal },
       ];
     }
     case 'crash':
     case 'act':
       return [];
     default:
-      return replies.length === 0 ? [] : [replyEvent(cast, acceptorId(action.acceptor), replies)];
+      return replies.length === 0 ? [] : [replyEvent(config, acceptorId(action.acceptor), replies)];
   }
 }
 
-/** The votes that an answer tells of: those that promises report are as good. */
+/** Returns the votes in these replies, from accepted messages and promises alike. */
 export const votesTold = (replies: readonly Reply[]): Vote[] =>
   replies
     .map((reply) =>
@@ -182,7 +193,10 @@ export const votesTold = (replies: readonly Reply[]): Vote[] =>
     )
     .filter((vote) => vote !== null);
 
-/** As messages have it: the first slot that the promise tells of. The model counts those of which it does not. */
+/**
+ * Returns a promise's wire `floor`, the first slot that it covers. The model instead counts the
+ * slots that it does not cover.
+ */
 export const floorOf = ({ floor }: PromiseMessage): { readonly floor?: number } =>
   floor === undefined ? {} : { floor: floor + 1 };
 
@@ -208,19 +222,22 @@ function replyEvent({ ballots, values }: Cast, at: string, replies: readonly Rep
   }
 }
 
-/** `quorum`: whoever the subject had heard from when it said so; nobody else counts. */
-function announced(
+/**
+ * Converts an output to a trace event. Its `quorum` lists only the acceptors that the
+ * implementation had heard from by then.
+ */
+function outputEvent(
   { ballots, values, node }: Cast,
   message: DriveAnnouncement,
-  told: readonly Letter[],
-  more: (ballot: Ballot) => number,
+  receivedReplies: readonly Letter[],
+  extraVotes: (ballot: Ballot) => number,
 ): TraceEvent {
   switch (message.kind) {
     case 'prepare':
       return { at: node, kind: 'prepare', ballot: ballots.pair(ballots.rankOf(message.ballot)) };
     case 'accept': {
       const rank = ballots.rankOf(message.ballot);
-      const promised = told.filter(
+      const promises = receivedReplies.filter(
         ({ replies: [reply] }) => reply?.kind === 'promise' && reply.ballot === rank,
       );
       return {
@@ -228,13 +245,13 @@ function announced(
         kind: 'accept',
         ballot: ballots.pair(rank),
         ...values.proposed(values.indexIn(message)),
-        quorum: namesOf(promised),
+        quorum: senderIds(promises),
       };
     }
     case 'chosen':
     case 'decided': {
       const value = values.indexIn(message);
-      const best = bestHeard(told, value, more);
+      const best = bestHeard(receivedReplies, value, extraVotes);
       return {
         at: node,
         kind: message.kind,
@@ -246,16 +263,16 @@ function announced(
   }
 }
 
-const namesOf = (letters: readonly Letter[]): string[] =>
-  [...new Set(letters.map(({ from }) => acceptorId(from)))].sort();
+const senderIds = (replies: readonly Letter[]): string[] =>
+  [...new Set(replies.map(({ from }) => acceptorId(from)))].sort();
 
-/** Ballots whose leaders let clients propose. */
-export function fastBallots({ ballots, values }: Cast, story: Story): Ballot[] {
+/** Returns the ballots whose leaders let clients propose. */
+export function fastBallots({ ballots, values }: Cast, scenario: Story): Ballot[] {
   if (!values.isFast) return [];
-  const proposals = story.flatMap((part): Vote[] => {
-    if (part.kind === 'step')
-      return part.transition.action.kind === 'accept' ? [part.transition.action] : [];
-    return part.outcome.out.flatMap((message) =>
+  const proposals = scenario.flatMap((step): Vote[] => {
+    if (step.kind === 'step')
+      return step.transition.action.kind === 'accept' ? [step.transition.action] : [];
+    return step.outcome.out.flatMap((message) =>
       message.kind === 'accept'
         ? [{ ballot: ballots.rankOf(message.ballot), value: values.indexIn(message) }]
         : [],
@@ -264,14 +281,17 @@ export function fastBallots({ ballots, values }: Cast, story: Story): Ballot[] {
   return proposals.filter(({ value }) => value === ANY).map(({ ballot }) => ballot);
 }
 
-/** The ballot in which most acceptors were heard to have voted for the value, and who they are. `more`: so many more are needed in this one than in others. */
+/**
+ * Returns the ballot with the most received votes for the value, and its voters. `extraVotes` gives
+ * the additional votes that a (fast) ballot needs, which are subtracted from its score.
+ */
 export function bestHeard(
-  told: readonly Letter[],
+  receivedReplies: readonly Letter[],
   value: number,
-  more: (ballot: Ballot) => number = () => 0,
+  extraVotes: (ballot: Ballot) => number = () => 0,
 ): { readonly ballot: Ballot; readonly voters: readonly number[] } {
   const voters = new Map<Ballot, Set<number>>();
-  for (const { from, replies } of told) {
+  for (const { from, replies } of receivedReplies) {
     for (const vote of votesTold(replies))
       if (vote.value === value)
         voters.set(vote.ballot, (voters.get(vote.ballot) ?? new Set()).add(from));
@@ -281,10 +301,10 @@ export function bestHeard(
     voters: [],
     score: -Infinity,
   };
-  for (const [ballot, who] of voters) {
-    const score = who.size - more(ballot);
+  for (const [ballot, ballotVoters] of voters) {
+    const score = ballotVoters.size - extraVotes(ballot);
     if (score > best.score)
-      best = { ballot, voters: [...who].sort((one, other) => one - other), score };
+      best = { ballot, voters: [...ballotVoters].sort((a, b) => a - b), score };
   }
   return best;
 }

@@ -1,36 +1,49 @@
-/** Values by index: x, y, z, and whatever else a subject speaks of. In a log the index says the slot, too (model/slots.ts). */
+/**
+ * Maps values to indexes: x, y, z and any others that the implementation mentions. In Multi-Paxos
+ * the index also encodes the slot (model/slots.ts).
+ */
 import { anyOf } from '../../../model/synod.js';
 import type { Value } from '../../../model/words.js';
 import { PLAIN_NAMES } from '../../../model/words.js';
 import type { Profile } from '../adapter/profile.js';
 import { sameJson, showValue } from '../module/token-text.js';
 
-/** What clients ask for: x first of the subject, z later; its rivals y and z. */
+/**
+ * The proposed values. Clients ask the leader under test for x and later z; rivals propose y and z.
+ */
 export const [X, Y, Z]: readonly [Value, Value, Value] = [0, 1, 2];
-const KNOWN = 3;
+const NAMED_VALUE_COUNT = 3;
 
-/** What clients send to acceptors, where they may. */
+/** The values that clients send directly to acceptors in fast ballots. */
 export const CLIENTS_ASK: readonly Value[] = [X, Y];
 
-/** More than anybody speaks of: so far the values of a slot are from those of the next. */
+/**
+ * The size of each slot's range of value indexes. It exceeds the number of values that any test
+ * uses.
+ */
 export const VALUES_IN_SLOT = 2 ** 20;
 
-/** What a leader proposes to let clients propose (model/fast.ts). Logs, where this is a value of the second slot, have no such ballots. */
+/**
+ * The "any" value, which opens a fast ballot (model/fast.ts). Its index would belong to slot 2, but
+ * Multi-Paxos has no fast ballots here.
+ */
 export const ANY: Value = anyOf({ values: VALUES_IN_SLOT + 1 });
 
-/** A value as messages tell it. Only those of a log say the slot, which is counted from 1. */
+/**
+ * A value as it appears in wire messages. Only Multi-Paxos messages have a slot, numbered from 1.
+ */
 export interface Told {
   readonly slot?: number;
   readonly value: unknown;
 }
 
-/** A proposal as messages tell it: with a value, or with `any`. */
+/** A proposal as it appears in wire messages: a value or `any`. */
 export type Proposed = Partial<Told> & { readonly any?: true };
 
 export class Values {
   private readonly strangers: unknown[] = [];
 
-  /** `names`: what x, y and z are called on the wire. */
+  /** `names` gives the wire values of x, y and z. */
   constructor(
     readonly profile: Profile = 'synod',
     private readonly names: readonly [unknown, unknown, unknown] = [
@@ -48,14 +61,16 @@ export class Values {
     return this.profile === 'multi';
   }
 
-  /** Clients propose in some ballots. */
+  /** True for Fast Paxos, where clients propose directly in some ballots. */
   get isFast(): boolean {
     return this.profile === 'fast';
   }
 
   token(value: Value): unknown {
     const index = value % VALUES_IN_SLOT;
-    return index < KNOWN ? this.names[index] : this.strangers[index - KNOWN];
+    return index < NAMED_VALUE_COUNT
+      ? this.names[index]
+      : this.strangers[index - NAMED_VALUE_COUNT];
   }
 
   slotOf(value: Value): number {
@@ -75,20 +90,21 @@ export class Values {
   }
 
   indexOf(token: unknown): Value {
-    const word = [X, Y, Z].find((value) => this.token(value) === token);
-    if (word !== undefined) return word;
-    const text = sameJson(token);
-    const same = (other: unknown): boolean => sameJson(other) === text;
-    const known = [X, Y, Z].find((value) => same(this.token(value)));
-    if (known !== undefined) return known;
-    const place = this.strangers.findIndex(same);
-    return KNOWN + (place >= 0 ? place : this.strangers.push(token) - 1);
+    const identicalValue = [X, Y, Z].find((value) => this.token(value) === token);
+    if (identicalValue !== undefined) return identicalValue;
+    const key = sameJson(token);
+    const isEqual = (other: unknown): boolean => sameJson(other) === key;
+    const equalValue = [X, Y, Z].find((value) => isEqual(this.token(value)));
+    if (equalValue !== undefined) return equalValue;
+    const extraIndex = this.strangers.findIndex(isEqual);
+    return NAMED_VALUE_COUNT + (extraIndex >= 0 ? extraIndex : this.strangers.push(token) - 1);
   }
 
   show(value: Value): string {
     if (this.isFast && value === ANY) return 'any';
     const token = this.token(value);
-    const text = value % VALUES_IN_SLOT < KNOWN ? showValue(token) : JSON.stringify(token);
-    return this.isLog ? `${text} in slot ${this.slotOf(value)}` : text;
+    const key =
+      value % VALUES_IN_SLOT < NAMED_VALUE_COUNT ? showValue(token) : JSON.stringify(token);
+    return this.isLog ? `${key} in slot ${this.slotOf(value)}` : key;
   }
 }

@@ -1,4 +1,4 @@
-/** What happened, in words. */
+/** Formats scenarios for reports. */
 import type { Names, Reply } from '../../../model/words.js';
 import { showValue } from '../module/token-text.js';
 import type { DriveAnnouncement, DriveReply } from '../../trace/wire/wire.js';
@@ -10,23 +10,27 @@ import type { Story } from './story.js';
 import type { RoleInput, RoleOutcome } from './subject.js';
 import type { Proposed } from './values.js';
 
-const ballotText = (ballot: unknown): string =>
+const formatBallot = (ballot: unknown): string =>
   Array.isArray(ballot) ? `[${ballot.join(',')}]` : String(ballot);
 
-function showReply(message: DriveReply): string {
-  const ballot = ballotText(message.ballot);
-  if (message.kind === 'accepted') return `accepted(${ballot}, ${textIn(message)})`;
+function formatReply(message: DriveReply): string {
+  const ballot = formatBallot(message.ballot);
+  if (message.kind === 'accepted') return `accepted(${ballot}, ${formatProposal(message)})`;
   if (message.kind === 'nack')
-    return `nack(${ballot}), for it promised ${ballotText(message.promised)}`;
-  const votes = message.votes.map((vote) => `${textIn(vote)} in ballot ${ballotText(vote.ballot)}`);
+    return `nack(${ballot}), for it promised ${formatBallot(message.promised)}`;
+  const votes = message.votes.map(
+    (vote) => `${formatProposal(vote)} in ballot ${formatBallot(vote.ballot)}`,
+  );
   return `promise(${ballot})${message.floor === undefined ? '' : ` from slot ${message.floor} on`} that reports ${votes.join(' and ') || 'no vote'}`;
 }
 
-/** `x`, `x in slot 2`. */
-const textIn = ({ slot, value, any }: Proposed): string =>
+/** Formats a value with its slot, if any: `x`, `x in slot 2`. */
+const formatProposal = ({ slot, value, any }: Proposed): string =>
   `${any === true ? 'any' : showValue(value)}${slot === undefined ? '' : ` in slot ${slot}`}`;
 
-/** `propose x`, `time-out`, `crash and restart`, `a1: promise(2) that reports no vote`. */
+/**
+ * Formats an input, for example `propose x`, `time-out` or `a1: promise(2) that reports no vote`.
+ */
 export function showRoleInput(input: RoleInput): string {
   switch (input.kind) {
     case 'propose':
@@ -38,30 +42,30 @@ export function showRoleInput(input: RoleInput): string {
     case 'another':
       return `nobody hears of it any more, and ${input.node} runs the same implementation`;
     case 'deliver':
-      return `${input.from}: ${showReply(input.message)}`;
+      return `${input.from}: ${formatReply(input.message)}`;
   }
 }
 
-function showAnnouncement(message: DriveAnnouncement): string {
+function formatOutput(message: DriveAnnouncement): string {
   switch (message.kind) {
     case 'prepare':
-      return `sends prepare(${ballotText(message.ballot)})${toText(message.to)}`;
+      return `sends prepare(${formatBallot(message.ballot)})${formatRecipients(message.to)}`;
     case 'accept':
-      return `sends accept(${ballotText(message.ballot)}, ${textIn(message)})${toText(message.to)}`;
+      return `sends accept(${formatBallot(message.ballot)}, ${formatProposal(message)})${formatRecipients(message.to)}`;
     case 'chosen':
-      return `says that ${textIn(message)} is chosen`;
+      return `says that ${formatProposal(message)} is chosen`;
     case 'decided':
-      return `decides ${textIn(message)}`;
+      return `decides ${formatProposal(message)}`;
   }
 }
 
-const toText = (to: readonly string[] | undefined): string =>
+const formatRecipients = (to: readonly string[] | undefined): string =>
   to === undefined ? '' : ` to ${to.join(', ') || 'nobody'}`;
 
-const showOutcome = ({ out, skipped }: RoleOutcome): string =>
+const formatOutcome = ({ out, skipped }: RoleOutcome): string =>
   skipped !== undefined
     ? `not given to it (${skipped})`
-    : out.map(showAnnouncement).join('; ') || 'no answer';
+    : out.map(formatOutput).join('; ') || 'no answer';
 
 const namesOf = ({ ballots, values }: Cast): Names => ({
   acceptor: acceptorId,
@@ -69,30 +73,33 @@ const namesOf = ({ ballots, values }: Cast): Names => ({
   value: (value) => values.show(value),
 });
 
-function silenceOf([reply]: readonly Reply[]): string {
+function formatFloor([reply]: readonly Reply[]): string {
   return reply?.kind === 'promise' && reply.floor !== undefined
     ? `, says nothing of slots below ${reply.floor + 1}`
     : '';
 }
 
-/** One line for each part. */
-export const showStory = (cast: Cast, story: Story): string[] =>
-  story.map((part, index) => {
-    if (part.kind === 'step')
-      return `${describeStep(part.transition, namesOf(cast))}${silenceOf(part.transition.replies)}`;
-    return part.input.kind === 'another'
-      ? showRoleInput(part.input)
-      : `${showRoleInput(part.input)} -> ${nodeIn(cast, story.slice(0, index))}: ${showOutcome(part.outcome)}`;
+/** Formats a scenario as one line per step. */
+export const showStory = (config: Cast, scenario: Story): string[] =>
+  scenario.map((step, index) => {
+    if (step.kind === 'step')
+      return `${describeStep(step.transition, namesOf(config))}${formatFloor(step.transition.replies)}`;
+    return step.input.kind === 'another'
+      ? showRoleInput(step.input)
+      : `${showRoleInput(step.input)} -> ${nodeIn(config, scenario.slice(0, index))}: ${formatOutcome(step.outcome)}`;
   });
 
 export const showAnswers = (outcomes: readonly RoleOutcome[]): string[] =>
-  outcomes.map(showOutcome);
+  outcomes.map(formatOutcome);
 
-/** Traces write ballots as pairs; here they are called what the subject calls them. */
+/**
+ * Rewrites the (counter, owner) ballots of the trace in a sentence as the implementation's wire
+ * ballots.
+ */
 export const asOnWire = ({ ballots }: Cast, sentence: string): string =>
   sentence.replace(/\["?(\d+)"?,"?(p\d)"?\]/g, (pair, counter: string, owner: string) => {
-    for (let place = 1; place <= 3; place++)
-      if (ballots.ownerOf(place) === owner)
-        return ballots.show(ballots.rankWritten(Number(counter) * 3 + place));
+    for (let ownerPosition = 1; ownerPosition <= 3; ownerPosition++)
+      if (ballots.ownerOf(ownerPosition) === owner)
+        return ballots.show(ballots.rankWritten(Number(counter) * 3 + ownerPosition));
     return pair;
   });

@@ -1,6 +1,7 @@
 /**
- * The cluster around a subject, simulated by the model: correct acceptors, and correct leaders of other ballots. It can
- * do whatever Paxos.tla allows and nothing else, so that what it tells the subject is what a correct cluster can tell.
+ * Simulates the cluster around a leader or learner with the model's correct acceptors and rival
+ * leaders. It takes only steps that Paxos.tla allows, so every input that it produces could come
+ * from a correct cluster.
  */
 import type { AcceptorMachine, AcceptorState } from '../../../model/acceptor.js';
 import { referenceAcceptor } from '../../../model/acceptor.js';
@@ -21,30 +22,39 @@ import { noneFast, withFastBallot } from './fast.js';
 import { textOf } from './story.js';
 import { ANY, CLIENTS_ASK, VALUES_IN_SLOT } from './values.js';
 
-/** Something that happened in the cluster without the subject. */
+/** The state of the simulated cluster. */
 export interface World {
   readonly protocol: Synod;
   readonly cluster: Cluster;
-  /** What other leaders proposed, in the order in which they did. */
+  /** The proposals of rival leaders, in the order in which they were made. */
   readonly rivals: readonly Vote[];
 }
 
-/** A world with the steps that led to it from another. */
+/** A new environment, with the model transitions that led to it. */
 export interface Moved {
   readonly world: World;
   readonly steps: readonly Transition[];
 }
 
-/** Of a register: whatever it finds, its client writes what it likes. */
-const writer: Leader = { ...referenceLeader, mayAccept: acceptGuard(quorumOfPhase1, () => true) };
+/** A rival leader of a register, which may write any value regardless of the reported votes. */
+const registerRival: Leader = {
+  ...referenceLeader,
+  mayAccept: acceptGuard(quorumOfPhase1, () => true),
+};
 
 export interface Kind {
-  /** Acceptors promise a ballot as often as they are asked (H3): it matters only where it has two leaders. */
+  /**
+   * True if acceptors promise the same ballot again (variant H3). This matters only if a ballot has
+   * two leaders.
+   */
   readonly again?: boolean;
   readonly isRegister?: boolean;
-  /** Clients may propose in some ballots. */
+  /** True for Fast Paxos, where clients may propose directly in some ballots. */
   readonly isFast?: boolean;
-  /** Of a log: rivals propose in so many. Acceptors trim those of which they know that they are decided. */
+  /**
+   * For Multi-Paxos: the number of slots in which rivals propose. Acceptors can trim slots that
+   * they know are decided.
+   */
   readonly slots?: number | undefined;
 }
 
@@ -54,46 +64,49 @@ export function newWorld(
 ): World {
   const machine = again ? mutantNamed('H3')!.machine!(0, acceptors) : referenceAcceptor;
   if (isFast)
-    return worldOf(
+    return initialEnvironment(
       fastPaxos(acceptors, 0, ANY, {
         fast: noneFast(acceptors),
-        machines: all(acceptors, { ...fastAcceptor(ANY), prepare: machine.prepare }),
+        machines: repeatMachine(acceptors, { ...fastAcceptor(ANY), prepare: machine.prepare }),
       }),
     );
   if (slots !== undefined)
-    return worldOf(
+    return initialEnvironment(
       log(acceptors, 0, slots, VALUES_IN_SLOT, {
-        machines: all(acceptors, trimmingAcceptor({ slots, values: slots * VALUES_IN_SLOT })),
+        machines: repeatMachine(
+          acceptors,
+          trimmingAcceptor({ slots, values: slots * VALUES_IN_SLOT }),
+        ),
       }),
     );
-  const parts: Partial<Synod> = {
-    machines: all(acceptors, machine),
-    ...(isRegister && { leader: writer }),
+  const overrides: Partial<Synod> = {
+    machines: repeatMachine(acceptors, machine),
+    ...(isRegister && { leader: registerRival }),
   };
-  return worldOf(synod(acceptors, 0, VALUES_IN_SLOT, parts));
+  return initialEnvironment(synod(acceptors, 0, VALUES_IN_SLOT, overrides));
 }
 
-const all = (acceptors: number, machine: AcceptorMachine): AcceptorMachine[] =>
+const repeatMachine = (acceptors: number, machine: AcceptorMachine): AcceptorMachine[] =>
   Array.from({ length: acceptors }, () => machine);
 
-const worldOf = (protocol: Synod): World => ({
+const initialEnvironment = (protocol: Synod): World => ({
   protocol,
   cluster: initialCluster(protocol),
   rivals: [],
 });
 
-/** The ballots that rivals opened: in a log they propose in each slot. */
+/** Returns the distinct ballots of rivals. In Multi-Paxos, each has one proposal per slot. */
 export const rivalBallots = ({ rivals }: World): Ballot[] => [
   ...new Set(rivals.map(({ ballot }) => ballot)),
 ];
 
-/** One slot of a log, which is one decision. */
+/** Projects a Multi-Paxos environment onto one slot. */
 export function worldIn({ protocol, cluster, rivals }: World, slot: number): World {
   const acceptors = cluster.acceptors.map(({ state, history }) => {
-    const own = historyIn(protocol, history, slot);
+    const slotHistory = historyIn(protocol, history, slot);
     return {
-      state: { promised: (state as AcceptorState).promised, vote: highestVote(own) },
-      history: own,
+      state: { promised: (state as AcceptorState).promised, vote: highestVote(slotHistory) },
+      history: slotHistory,
     };
   });
   return {
@@ -103,24 +116,27 @@ export function worldIn({ protocol, cluster, rivals }: World, slot: number): Wor
   };
 }
 
-export const stay = (world: World): Moved => ({ world, steps: [] });
+export const stay = (environment: World): Moved => ({ world: environment, steps: [] });
 
-export const promisedBy = (world: World, acceptor: number): Ballot =>
-  (world.cluster.acceptors[acceptor]!.state as AcceptorState).promised;
+export const promisedBy = (environment: World, acceptor: number): Ballot =>
+  (environment.cluster.acceptors[acceptor]!.state as AcceptorState).promised;
 
-/** Nobody has spoken to the acceptor: but for its name it is like others of this kind. */
-export const isUntouched = (world: World, acceptor: number): boolean =>
-  promisedBy(world, acceptor) === 0;
+/** Returns true if the acceptor has received nothing yet. All such acceptors are symmetric. */
+export const isUntouched = (environment: World, acceptor: number): boolean =>
+  promisedBy(environment, acceptor) === 0;
 
-/** Takes the action. */
+/** Applies a model action and appends its transition. */
 export function act({ world, steps }: Moved, action: Action): Moved {
   const transition = take(world.protocol, world.cluster, action);
   return { world: { ...world, cluster: transition.next }, steps: [...steps, transition] };
 }
 
-/** What the acceptor answers to a message of the subject; nothing to a proposal in a slot that it has trimmed. */
+/**
+ * Delivers a message from the leader under test and returns the acceptor's replies. An accept for a
+ * trimmed slot gets no reply.
+ */
 export function handle(
-  moved: Moved,
+  update: Moved,
   acceptor: number,
   message:
     | { readonly kind: 'prepare'; readonly ballot: Ballot }
@@ -130,120 +146,145 @@ export function handle(
     message.kind === 'prepare'
       ? { kind: 'promise', acceptor, ballot: message.ballot }
       : { kind: 'vote', acceptor, ballot: message.ballot, value: message.value };
-  const after = act(moved, action);
-  const { replies } = after.steps.at(-1)!;
+  const nextUpdate = act(update, action);
+  const { replies } = nextUpdate.steps.at(-1)!;
   const isTrimmed =
-    moved.world.protocol.slots !== undefined &&
+    update.world.protocol.slots !== undefined &&
     message.kind === 'accept' &&
-    promisedBy(moved.world, acceptor) <= message.ballot &&
+    promisedBy(update.world, acceptor) <= message.ballot &&
     replies[0]?.kind === 'nack';
-  return { moved: after, replies: isTrimmed ? [] : replies };
+  return { moved: nextUpdate, replies: isTrimmed ? [] : replies };
 }
 
-/** Which rival comes next, and what its clients want. */
+/** The next rival leader and the value that its client requests. */
 export interface Rival {
   readonly leader: string;
   readonly value: Value;
-  /** It opens no ballot below this rank. */
+  /** The lowest ballot rank that the rival may open. */
   readonly from: Ballot;
-  /** It lets clients propose, if it is free to. */
+  /** True if the rival opens a fast ballot when the reported votes allow it. */
   readonly letsClients?: boolean;
 }
 
-/** A rival opens its next ballot with these acceptors, and proposes: its own value, or the one that it must take; nothing where too few tell it what was voted for. */
+/**
+ * Runs phase 1 of a rival's next ballot with this quorum, then proposes its own value or the one
+ * that it must adopt. Returns null if it cannot propose in any slot.
+ */
 export function openRival(
-  moved: Moved,
+  update: Moved,
   ballots: Ballots,
   { leader, value, from, letsClients = false }: Rival,
   quorum: readonly number[],
 ): Moved | null {
-  const { world } = moved;
+  const { world } = update;
   let ballot = Math.max(from, ...quorum.map((acceptor) => promisedBy(world, acceptor) + 1));
   while (ballots.ownerOf(ballot) !== leader || world.cluster.prepares.includes(ballot)) ballot++;
-  const opened = quorum.reduce(
-    (at, acceptor) => act(at, { kind: 'promise', acceptor, ballot }),
-    act(moved, { kind: 'prepare', ballot }),
+  const afterPhase1 = quorum.reduce(
+    (current, acceptor) => act(current, { kind: 'promise', acceptor, ballot }),
+    act(update, { kind: 'prepare', ballot }),
   );
   if (
     letsClients &&
-    isEnabled(withFastBallot(world.protocol, ballot), opened.world.cluster, {
+    isEnabled(withFastBallot(world.protocol, ballot), afterPhase1.world.cluster, {
       kind: 'accept',
       ballot,
       value: ANY,
     })
   ) {
-    const after = letClients(opened, ballot);
+    const nextUpdate = letClients(afterPhase1, ballot);
     return {
-      ...after,
+      ...nextUpdate,
       world: {
-        ...after.world,
-        rivals: [...world.rivals, ...CLIENTS_ASK.map((wanted) => ({ ballot, value: wanted }))],
+        ...nextUpdate.world,
+        rivals: [
+          ...world.rivals,
+          ...CLIENTS_ASK.map((clientValue) => ({ ballot, value: clientValue })),
+        ],
       },
     };
   }
   const proposals = slotsOf(world.protocol).flatMap(
-    (slot) => proposalFor(opened.world, { ballot, value: slot * VALUES_IN_SLOT + value }) ?? [],
+    (slot) =>
+      proposalFor(afterPhase1.world, { ballot, value: slot * VALUES_IN_SLOT + value }) ?? [],
   );
   if (proposals.length === 0) return null;
-  const after = proposals.reduce(
-    (at, proposal) => act(at, { kind: 'accept', ...proposal }),
-    opened,
+  const nextUpdate = proposals.reduce(
+    (current, proposal) => act(current, { kind: 'accept', ...proposal }),
+    afterPhase1,
   );
-  return { ...after, world: { ...after.world, rivals: [...world.rivals, ...proposals] } };
+  return { ...nextUpdate, world: { ...nextUpdate.world, rivals: [...world.rivals, ...proposals] } };
 }
 
-/** The leader of the ballot lets clients propose. */
+/** Makes the ballot fast and sends its "any" proposal. */
 export const letClients = ({ world, steps }: Moved, ballot: Ballot): Moved =>
   act(
     { world: { ...world, protocol: withFastBallot(world.protocol, ballot) }, steps },
     { kind: 'accept', ballot, value: ANY },
   );
 
-/** What its leader may propose in the slot: this value, if it is free to. */
+/**
+ * Returns the proposal that the ballot's leader may make in the value's slot, preferring the given
+ * value.
+ */
 function proposalFor(
   { protocol, cluster, rivals }: World,
   { ballot, value }: Vote,
 ): Vote | undefined {
-  const others = [...cluster.accepts, ...rivals].filter(
+  const proposalsInSlot = [...cluster.accepts, ...rivals].filter(
     (other) => slotOf(protocol, other.value) === slotOf(protocol, value),
   );
-  return [value, ...others.map((other) => other.value)]
+  return [value, ...proposalsInSlot.map((other) => other.value)]
     .map((candidate) => ({ ballot, value: candidate }))
     .find((proposal) => isEnabled(protocol, cluster, { kind: 'accept', ...proposal }));
 }
 
-/** The acceptor votes for what a rival or its clients proposed; null if it will not, or has done so. */
-export function voteFor(moved: Moved, acceptor: number, { ballot, value }: Vote): Moved | null {
-  const { cluster } = moved.world;
+/**
+ * Makes the acceptor vote for a rival's or client's proposal. Returns null if it refuses or has
+ * already voted for it.
+ */
+export function voteFor(update: Moved, acceptor: number, { ballot, value }: Vote): Moved | null {
+  const { cluster } = update.world;
   const { history } = cluster.acceptors[acceptor]!;
-  if (promisedBy(moved.world, acceptor) > ballot || votedFor(history, ballot, value)) return null;
-  const after = act(moved, { kind: 'vote', acceptor, ballot, value });
-  return after.steps.at(-1)!.replies.some(({ kind }) => kind === 'accepted') ? after : null;
+  if (promisedBy(update.world, acceptor) > ballot || votedFor(history, ballot, value)) return null;
+  const nextUpdate = act(update, { kind: 'vote', acceptor, ballot, value });
+  return nextUpdate.steps.at(-1)!.replies.some(({ kind }) => kind === 'accepted')
+    ? nextUpdate
+    : null;
 }
 
-/** The acceptor learns what is chosen in the first slots, up to one where nothing is, and trims them; null if it has done so. */
-export function trim(moved: Moved, acceptor: number): Moved | null {
-  const { protocol, cluster } = moved.world;
+/**
+ * Makes the acceptor learn and trim all leading slots with a chosen value. Returns null if that
+ * changes nothing.
+ */
+export function trim(update: Moved, acceptor: number): Moved | null {
+  const { protocol, cluster } = update.world;
   const chosen = chosenValues(saidIn(protocol, cluster));
-  const open =
+  const firstUndecidedSlot =
     slotsOf(protocol).find((slot) => !chosen.some((value) => slotOf(protocol, value) === slot)) ??
     Infinity;
-  const after = chosen
-    .filter((value) => slotOf(protocol, value) < open)
-    .reduce((at, value) => act(at, { kind: 'learn', acceptor, value }), moved);
-  return textOf(after.world.cluster.acceptors[acceptor]!) === textOf(cluster.acceptors[acceptor]!)
+  const nextUpdate = chosen
+    .filter((value) => slotOf(protocol, value) < firstUndecidedSlot)
+    .reduce((current, value) => act(current, { kind: 'learn', acceptor, value }), update);
+  return textOf(nextUpdate.world.cluster.acceptors[acceptor]!) ===
+    textOf(cluster.acceptors[acceptor]!)
     ? null
-    : after;
+    : nextUpdate;
 }
 
-/** The smallest quorums of promises that are different but for names: of acceptors that nobody has touched the first come first. */
-export function quorumsToTry(world: World, first: readonly number[] = []): number[][] {
-  const sets = world.protocol.quorums.phase1.map(membersOf);
-  return sets.filter((set) => {
-    const untouched = membersOf((1 << world.protocol.machines.length) - 1).filter(
-      (acceptor) => isUntouched(world, acceptor) && !first.includes(acceptor),
+/**
+ * Returns the minimal phase 1 quorums up to symmetry: untouched acceptors, other than the
+ * `distinguished` ones, are used in index order.
+ */
+export function quorumsToTry(
+  environment: World,
+  distinguished: readonly number[] = [],
+): number[][] {
+  const quorums = environment.protocol.quorums.phase1.map(membersOf);
+  return quorums.filter((quorum) => {
+    const untouched = membersOf((1 << environment.protocol.machines.length) - 1).filter(
+      (acceptor) => isUntouched(environment, acceptor) && !distinguished.includes(acceptor),
     );
-    const chosen = untouched.filter((acceptor) => set.includes(acceptor));
-    return chosen.every((acceptor, index) => untouched[index] === acceptor);
+    const untouchedMembers = untouched.filter((acceptor) => quorum.includes(acceptor));
+    return untouchedMembers.every((acceptor, index) => untouched[index] === acceptor);
   });
 }
