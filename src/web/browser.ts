@@ -1,4 +1,7 @@
-/** What the page has of the browser: its address, its keys, its clock, and files that are dropped on it. */
+/**
+ * Hooks that connect the page to the browser: the URL hash, the keyboard, dropped files,
+ * presentation mode and autoplay.
+ */
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { Flow } from './views/flow.js';
 import { linkOf } from './views/flow.js';
@@ -7,119 +10,135 @@ import type { KeyCommand } from './views/keys.js';
 import type { Command, PageState } from './views/page-state.js';
 import { lengthOf } from './views/page-state.js';
 
-/** `#present`, alone or with anything else: for a projector, or for a frame in somebody's page. `play` begins to play at once. */
+/**
+ * Tests for a flag in the URL hash. `present` selects presentation mode, for projectors and
+ * iframes, and `play` starts autoplay.
+ */
 export const isLinked = (flag: 'present' | 'play', hash = location.hash): boolean =>
   new URLSearchParams(hash.slice(1)).has(flag);
 
-/** Keeps the address the same as the state; `follow` is told of an address that somebody else set. */
+/**
+ * Keeps the URL hash in sync with the page state, and calls `onNavigate` when the user or an
+ * embedding page changes it.
+ */
 export function useAddress(
   state: PageState,
   flow: Flow,
   isPresenting: boolean,
-  follow: (hash: string) => void,
+  onNavigate: (hash: string) => void,
 ): void {
-  const words = linkOf(state, flow);
-  const link = words === null ? null : `${words}${isPresenting ? '&present' : ''}`;
+  const stateLink = linkOf(state, flow);
+  const link = stateLink === null ? null : `${stateLink}${isPresenting ? '&present' : ''}`;
   useEffect(() => {
     if (link !== null && location.hash.slice(1) !== link)
       history.replaceState(null, '', `#${link}`);
   }, [link]);
-  // By now the page may have written its own over it.
-  useListener('hashchange', ({ newURL }) => follow(new URL(newURL).hash));
+  // Read the event's URL, because the page may already have overwritten `location.hash`.
+  useListener('hashchange', ({ newURL }) => onNavigate(new URL(newURL).hash));
 }
 
-/** The newest handler is called, and the listener stays the same. */
+/** Registers one window listener that always calls the handler of the latest render. */
 function useListener<K extends keyof WindowEventMap>(
   kind: K,
-  handle: (event: WindowEventMap[K]) => void,
+  handler: (event: WindowEventMap[K]) => void,
 ): void {
-  const newest = useRef(handle);
-  newest.current = handle;
-  // At once: a key that comes before the first picture is lost otherwise.
+  const latestHandler = useRef(handler);
+  latestHandler.current = handler;
+  // A layout effect registers before the first paint, so early key presses are not lost.
   useLayoutEffect(() => {
-    const listener = (event: WindowEventMap[K]): void => newest.current(event);
+    const listener = (event: WindowEventMap[K]): void => latestHandler.current(event);
     addEventListener(kind, listener);
     return () => removeEventListener(kind, listener);
   }, []);
 }
 
-export function useKeys(handle: (command: KeyCommand, isHeld: boolean) => void): void {
+export function useKeys(handler: (command: KeyCommand, isKeyRepeat: boolean) => void): void {
   useListener('keydown', (event) => {
     const command = commandOf(event, (event.target as Element).tagName);
     if (command === null) return;
     event.preventDefault();
-    handle(command, event.repeat);
+    handler(command, event.repeat);
   });
 }
 
-/** Files may be dropped anywhere. */
-export function useDrop(take: (files: readonly File[]) => void): void {
+/** Accepts files that are dropped anywhere on the page. */
+export function useDrop(onFiles: (files: readonly File[]) => void): void {
   useListener('dragover', (event) => event.preventDefault());
   useListener('drop', (event) => {
     event.preventDefault();
-    take([...(event.dataTransfer?.files ?? [])]);
+    onFiles([...(event.dataTransfer?.files ?? [])]);
   });
 }
 
-/** Whether the page is presented: then the root has a class, by which the styles know, and the page the whole screen, if it may. */
+/**
+ * Returns the presentation mode flag and its setter. The mode sets the `present` class on the root
+ * element and requests full screen.
+ */
 export function usePresenting(): readonly [boolean, (isPresenting: boolean) => void] {
-  const [isPresenting, present] = useState(() => isLinked('present'));
+  const [isPresenting, setPresenting] = useState(() => isLinked('present'));
   useEffect(() => {
     document.documentElement.classList.toggle('present', isPresenting);
     document.documentElement.classList.remove('blank');
-    // The run is measured again.
+    // The resize event makes the timeline measure itself again.
     dispatchEvent(new Event('resize'));
   }, [isPresenting]);
   useEffect(() => {
-    // Escape ends the whole screen before the page hears of it.
-    const onChange = (): void => (document.fullscreenElement === null ? present(false) : undefined);
+    // The browser consumes the Escape key that leaves full screen, so watch `fullscreenchange`
+    // instead.
+    const onChange = (): void =>
+      document.fullscreenElement === null ? setPresenting(false) : undefined;
     document.addEventListener('fullscreenchange', onChange);
     return () => document.removeEventListener('fullscreenchange', onChange);
   }, []);
   return [
     isPresenting,
-    (next) => {
-      present(next);
-      // Only a person can ask for it; a frame may not have it, and nobody needs it.
-      if (next && navigator.userActivation.isActive)
+    (shouldPresent) => {
+      setPresenting(shouldPresent);
+      // Full screen needs a user gesture and may be denied in an iframe. Presentation mode works
+      // without it.
+      if (shouldPresent && navigator.userActivation.isActive)
         document.documentElement.requestFullscreen().catch(() => undefined);
-      else if (!next && document.fullscreenElement !== null) void document.exitFullscreen();
+      else if (!shouldPresent && document.fullscreenElement !== null)
+        void document.exitFullscreen();
     },
   ];
 }
 
-/** Hides the picture of a projector, so that all look at the lecturer, and shows it again. */
+/** Toggles a blank screen in presentation mode, so that the audience looks at the lecturer. */
 export const blank = (): unknown =>
   document.documentElement.classList.contains('present') &&
   document.documentElement.classList.toggle('blank');
 
-/** Between two steps that are played. */
-const PACE = 1700;
+/** The delay between two steps during autoplay. */
+const AUTOPLAY_STEP_MS = 1700;
 
-/** Plays the run. It stops at the question, so that there is time to think, and goes on when it is told to. */
+/**
+ * Returns the autoplay flag and its setter. Autoplay stops at a lesson's question and continues
+ * when it is restarted.
+ */
 export function usePlaying(
   state: PageState,
   { next }: Flow,
   dispatch: (command: Command) => void,
 ): readonly [boolean, (isPlaying: boolean) => void] {
-  const [isPlaying, play] = useState(() => isLinked('play'));
-  const hasBegun = useRef(false);
+  const [isPlaying, setPlaying] = useState(() => isLinked('play'));
+  const hasAdvanced = useRef(false);
   const { cursor } = state;
-  const isOver = cursor === lengthOf(state);
+  const isAtEnd = cursor === lengthOf(state);
   useEffect(() => {
     if (!isPlaying) {
-      hasBegun.current = false;
+      hasAdvanced.current = false;
       return undefined;
     }
-    if (isOver || (next?.isStop === true && hasBegun.current)) {
-      play(false);
+    if (isAtEnd || (next?.isStop === true && hasAdvanced.current)) {
+      setPlaying(false);
       return undefined;
     }
     const timer = setTimeout(() => {
-      hasBegun.current = true;
+      hasAdvanced.current = true;
       dispatch({ kind: 'move', by: 1 });
-    }, PACE);
+    }, AUTOPLAY_STEP_MS);
     return () => clearTimeout(timer);
-  }, [isPlaying, cursor, isOver, next?.isStop]);
-  return [isPlaying, play];
+  }, [isPlaying, cursor, isAtEnd, next?.isStop]);
+  return [isPlaying, setPlaying];
 }

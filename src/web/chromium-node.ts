@@ -1,13 +1,16 @@
-/** The built page in a real browser, for tests: `npm run test:page` says where both are. Every request that a page makes is written down. */
+/**
+ * Helpers for testing the built page in Chromium. `npm run test:page` supplies the page and the
+ * browser through environment variables.
+ */
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 
-/** The built page; without it the tests are skipped. */
+/** The path of the built page. The browser tests are skipped if it is not set. */
 export const PAGE = process.env.PAXCHECK_PAGE;
-/** Where the browser listens that all tests share. */
-const BROWSER = process.env.PAXCHECK_BROWSER;
+/** The endpoint of the browser server that all tests share. */
+const BROWSER_ENDPOINT = process.env.PAXCHECK_BROWSER;
 
-/** Where a picture of each view goes. */
+/** The folder that receives a screenshot of each view. */
 export const SCREENSHOTS = fileURLToPath(new URL('../../screenshots/', import.meta.url));
 
 export const address = (hash = ''): string =>
@@ -15,18 +18,21 @@ export const address = (hash = ''): string =>
 
 export async function findBrowser(): Promise<Browser> {
   const { chromium } = await import('playwright-core');
-  return chromium.connect(BROWSER!);
+  return chromium.connect(BROWSER_ENDPOINT!);
 }
 
 export interface Opened {
   readonly page: Page;
-  /** Addresses that were asked for. */
+  /** The URLs that the page requested. */
   readonly requests: readonly string[];
-  /** Errors that nobody caught, and what the console calls an error. */
+  /** The page's uncaught exceptions and console errors. */
   readonly errors: readonly string[];
 }
 
-/** `scripts` run before the page's own, where its policy does not reach them. */
+/**
+ * Opens the page in a new browser context and records its requests and errors. `scripts` run first
+ * and bypass the content security policy.
+ */
 export async function openPage(
   browser: Browser,
   hash = '',
@@ -50,18 +56,20 @@ export async function openPage(
   return { page, requests, errors };
 }
 
-/** Requests for anything but the page itself and its own worker. */
+/** Returns the requests for anything other than the page itself and its worker. */
 export const foreign = (requests: readonly string[]): string[] =>
   requests.filter((url) => url.split('#')[0] !== address() && !url.startsWith('blob:'));
 
-/** As somebody would who opens a file in the lab, or beside a log that is there already. */
+/**
+ * Uploads a trace file through the file input, first opening the Lab or Report drawer if necessary.
+ */
 export async function openTrace(
   page: Page,
   name: string,
   content: string | Uint8Array,
 ): Promise<void> {
-  const drawer = page.getByRole('button', { name: /^(Lab|Report)$/ });
-  if ((await page.locator('.drawer').count()) === 0) await drawer.click();
+  const drawerButton = page.getByRole('button', { name: /^(Lab|Report)$/ });
+  if ((await page.locator('.drawer').count()) === 0) await drawerButton.click();
   await page.setInputFiles('input[type=file]', {
     name,
     mimeType: 'application/x-ndjson',

@@ -23,38 +23,38 @@ import { storyOf } from './playback/run.js';
 import { tableOf } from './playback/table.js';
 import { verdictsOf } from './run/verdicts.js';
 
-/** What a page shows, as far as the model knows it. */
-interface Shown {
+/** The parts of the rendered page that can be compared with the model. */
+interface PageSnapshot {
   readonly cells: readonly string[];
   readonly promised: readonly string[];
   readonly chosen: readonly string[];
   readonly verdict: string;
-  /** The invariant that is named: what broke first. */
+  /** The name of the first violated invariant, if the page shows one. */
   readonly broken: string | null;
   readonly possible: readonly string[];
   readonly steps: readonly string[];
 }
 
-const read = (page: Page): Promise<Shown> =>
+const readPage = (page: Page): Promise<PageSnapshot> =>
   page.evaluate(() => {
     const texts = (selector: string): string[] =>
       [...document.querySelectorAll<HTMLElement>(selector)].map((element) =>
         element.innerText.replace(/\s+/g, ' ').trim(),
       );
-    const letters = (element: Element, selector: string): string =>
+    const valueLetters = (element: Element, selector: string): string =>
       [...element.querySelectorAll(selector)].map((value) => value.lastChild!.textContent).join('');
     return {
       cells: [...document.querySelectorAll('.ballots .cell')].map(
-        (cell) => letters(cell, '.value') || (cell.firstChild as Text).data,
+        (cell) => valueLetters(cell, '.value') || (cell.firstChild as Text).data,
       ),
       promised: texts('.ballots thead .at').slice(0, -1),
       chosen: [...document.querySelectorAll('.ballots tbody tr')].map((row) =>
-        letters(row, '.outlook.chosen .value'),
+        valueLetters(row, '.outlook.chosen .value'),
       ),
       verdict: texts('.verdict').join(),
       broken: document.querySelector('.rule .dim')?.textContent ?? null,
-      possible: texts('.now-list .choice.new > button:first-child').map((words) =>
-        words.replace(/^[1-9] /, ''),
+      possible: texts('.now-list .choice.new > button:first-child').map((label) =>
+        label.replace(/^[1-9] /, ''),
       ),
       steps: [...document.querySelectorAll('.step')].map(
         (step) =>
@@ -63,45 +63,50 @@ const read = (page: Page): Promise<Shown> =>
     };
   });
 
-/** Of a long run the rows in sight are there. */
-const isShown = async (page: Page, run: Run, cursor: number): Promise<void> => {
-  const shown = await read(page);
-  const expected = expectedOf(run, cursor);
-  expect(shown).toEqual({
+/**
+ * Asserts that the page shows the model's state at the cursor. A long run renders only its visible
+ * rows, so only those are compared.
+ */
+const expectPageShows = async (page: Page, run: Run, cursor: number): Promise<void> => {
+  const snapshot = await readPage(page);
+  const expected = expectedSnapshot(run, cursor);
+  expect(snapshot).toEqual({
     ...expected,
-    steps: expected.steps.filter((step) => shown.steps.includes(step)),
+    steps: expected.steps.filter((step) => snapshot.steps.includes(step)),
   });
-  expect(shown.steps.length).toBeGreaterThan(Math.min(9, run.acts.length));
+  expect(snapshot.steps.length).toBeGreaterThan(Math.min(9, run.acts.length));
 };
 
-/** After so many steps of so many. */
-const standsAt = (page: Page, cursor: number, length: number): Promise<void> =>
+/** Waits until the step counter reads `cursor/length`. */
+const waitForStep = (page: Page, cursor: number, length: number): Promise<void> =>
   page.locator('.count', { hasText: new RegExp(`^${cursor}/${length}$`) }).waitFor();
 
-/** The same, worked out from the model. */
-function expectedOf(run: Run, cursor: number): Shown {
-  const played = play(run);
-  const cluster = clusterAt(played, cursor);
+/** Computes from the model what the page should show at the cursor. */
+function expectedSnapshot(run: Run, cursor: number): PageSnapshot {
+  const execution = play(run);
+  const cluster = clusterAt(execution, cursor);
   const table = tableOf(
-    played.protocol,
-    Array.from({ length: cursor + 1 }, (_, at) => clusterAt(played, at)),
+    execution.protocol,
+    Array.from({ length: cursor + 1 }, (_, at) => clusterAt(execution, at)),
   );
-  const story = storyOf(run);
-  const letters = (values: readonly number[]): string => values.map(story.names.value).join('');
+  const playback = storyOf(run);
+  const valueLetters = (values: readonly number[]): string =>
+    values.map(playback.names.value).join('');
   const { chosen, lost } = table;
-  const broken = verdictsOf(played)
+  const violations = verdictsOf(execution)
     .filter(
-      ({ property, first }) => property.kind !== 'possibility' && first !== null && first <= cursor,
+      ({ property, first: firstViolation }) =>
+        property.kind !== 'possibility' && firstViolation !== null && firstViolation <= cursor,
     )
-    .sort((one, other) => one.first! - other.first!);
+    .sort((lessonRun, copiedPage) => lessonRun.first! - copiedPage.first!);
   return {
     cells: table.rows.flatMap(({ cells }) =>
-      cells.map(({ kind, values }) => (kind === 'voted' ? letters(values) : kind)),
+      cells.map(({ kind, values }) => (kind === 'voted' ? valueLetters(values) : kind)),
     ),
     promised: cluster.acceptors.map(({ history }) =>
       maxBal(history) > 0 ? `at ${PLAIN_NAMES.ballot(maxBal(history))}` : '',
     ),
-    chosen: table.rows.map(({ chosen }) => letters(chosen)),
+    chosen: table.rows.map(({ chosen }) => valueLetters(chosen)),
     verdict:
       chosen.length === 0
         ? 'Nothing is chosen yet.'
@@ -110,154 +115,158 @@ function expectedOf(run: Run, cursor: number): Shown {
             ? `✓ v${chosen.at(-1)} is chosen.`
             : `✗ The update of ballot ${lost} is lost.`
           : chosen.length === 1
-            ? `✓ ${letters(chosen)} is chosen.`
+            ? `✓ ${valueLetters(chosen)} is chosen.`
             : `✗ Two values are chosen: ${chosen.map(PLAIN_NAMES.value).join(' and ')}.`,
-    broken: broken[0]?.property.name ?? null,
-    possible: possibleIn(choicesIn(played.protocol, cluster, run.config, story.names)).map(
+    broken: violations[0]?.property.name ?? null,
+    possible: possibleIn(choicesIn(execution.protocol, cluster, run.config, playback.names)).map(
       ({ label }) => label,
     ),
-    steps: ['start', ...story.rows.map(({ head }) => head)].map((head, at) => `${at + 1} ${head}`),
+    steps: ['start', ...playback.rows.map(({ head }) => head)].map(
+      (head, at) => `${at + 1} ${head}`,
+    ),
   };
 }
 
-/** Numbers that draw the same run each time. */
-const numbersOf = (seed: number, count: number): number[] =>
+/** Returns a seeded sequence of random numbers in [0, 1). */
+const seededNumbers = (seed: number, count: number): number[] =>
   fc.sample(
-    fc.integer({ min: 0, max: 9999 }).map((number) => number / 10_000),
+    fc.integer({ min: 0, max: 9999 }).map((runNumber) => runNumber / 10_000),
     { seed, numRuns: count },
   );
 
 const currentStep = async (page: Page): Promise<number> =>
   Number((await page.locator('.count').innerText()).split('/')[0]);
 
-const fragment = (page: Page): string => new URL(page.url()).hash.slice(1);
+const urlFragment = (page: Page): string => new URL(page.url()).hash.slice(1);
 
 describe.skipIf(PAGE === undefined)('runs in Chromium (npm run test:page)', () => {
   let browser: Browser;
-  let opened: Opened;
+  let openedPage: Opened;
   let page: Page;
 
   beforeAll(async () => {
     browser = await findBrowser();
-    opened = await openPage(browser, '', { viewport: { width: 1280, height: 2400 } });
-    page = opened.page;
+    openedPage = await openPage(browser, '', { viewport: { width: 1280, height: 2400 } });
+    page = openedPage.page;
   });
   afterAll(async () => browser.close());
 
-  /** As it is when it is opened: with nothing of the run before. */
-  const afresh = async (hash: string): Promise<void> => {
+  /** Loads the page from scratch, discarding the state of the previous run. */
+  const loadFresh = async (hash: string): Promise<void> => {
     await page.goto('about:blank');
     await page.goto(address(hash));
   };
 
   it.each(OUTCOMES)(
-    'lesson %i, run %i, with one key: %i steps; what breaks (%s, at %i) is named after the answer',
-    async (lesson, number, steps, first, at) => {
-      const one = LESSONS[lesson - 1]!.runs[number - 1]!;
-      await afresh(number === 1 ? `lesson=${lesson}` : writeLink(runOfLesson(one), 0, lesson));
-      const forward = (): Promise<void> => page.keyboard.press('PageDown');
+    'lesson %i, run %i: one key plays its %i steps, and the violation (%s at step %i) appears after the answer',
+    async (lesson, runNumber, steps, firstViolation, at) => {
+      const lessonRun = LESSONS[lesson - 1]!.runs[runNumber - 1]!;
+      await loadFresh(
+        runNumber === 1 ? `lesson=${lesson}` : writeLink(runOfLesson(lessonRun), 0, lesson),
+      );
+      const pressForward = (): Promise<void> => page.keyboard.press('PageDown');
       for (let step = 1; step <= steps; step++) {
-        await forward();
-        await standsAt(page, step, steps);
+        await pressForward();
+        await waitForStep(page, step, steps);
         expect([step, await page.locator('.asking').count()]).toEqual([
           step,
-          step === one.ask ? 1 : 0,
+          step === lessonRun.ask ? 1 : 0,
         ]);
-        // What comes next is not on the page before its time, nor is a name of what breaks.
+        // Neither future steps nor the violated invariant may be shown before the answer.
         expect(await page.locator('.step.future, .rule').count()).toBe(0);
-        if (step === one.ask)
+        if (step === lessonRun.ask)
           expect(
             await page
               .locator('.outlook, .verdict:not(.answers), .note')
               .evaluateAll(
-                (all) =>
-                  all.filter((element) =>
+                (elements) =>
+                  elements.filter((element) =>
                     (element as HTMLElement).checkVisibility({ visibilityProperty: true }),
                   ).length,
               ),
           ).toBe(0);
       }
       expect(await page.locator('.told-answer').count()).toBe(0);
-      await forward();
+      await pressForward();
       await page.locator('.told-answer').waitFor();
-      expect((await read(page)).broken === null).toBe(first === null);
-      if (one.reveal.step !== steps)
-        await page.getByRole('button', { name: `See step ${one.reveal.step}` }).click();
+      expect((await readPage(page)).broken === null).toBe(firstViolation === null);
+      if (lessonRun.reveal.step !== steps)
+        await page.getByRole('button', { name: `See step ${lessonRun.reveal.step}` }).click();
       expect(await page.locator('.cell.mark-answer .mark').allInnerTexts()).toEqual(['☚ here']);
       expect(
         await page
           .locator('.ballots tbody tr')
-          .nth(one.reveal.ballot - 1)
+          .nth(lessonRun.reveal.ballot - 1)
           .locator('.cell')
-          .nth(one.reveal.acceptor)
+          .nth(lessonRun.reveal.acceptor)
           .getAttribute('class'),
       ).toContain('mark-answer');
-      if (first === null) return;
+      if (firstViolation === null) return;
       await page.keyboard.press('Home');
       await page.keyboard.press('n');
-      await standsAt(page, at === 0 ? await currentStep(page) : at, steps);
+      await waitForStep(page, at === 0 ? await currentStep(page) : at, steps);
       await page.getByRole('button', { name: 'Put the rule back' }).click();
       await page.getByRole('button', { name: 'Back to the lesson' }).waitFor();
       await page.keyboard.press('End');
-      const { broken, verdict } = await read(page);
+      const { broken, verdict } = await readPage(page);
       expect([broken, verdict.startsWith('✗')]).toEqual([null, false]);
     },
   );
 
-  it("goes from the first lesson to the next with one key, and leaves it by a step of one's own", async () => {
-    await afresh('');
+  it('advances to the next lesson with one key, and leaves the lesson when the user picks another step', async () => {
+    await loadFresh('');
     for (let presses = 0; presses < 8; presses++) await page.keyboard.press('ArrowRight');
     await page.getByRole('heading', { name: LESSONS[1]!.title }).waitFor();
     await page.getByRole('button', { name: 'Your turn' }).click();
-    // The first would be the step of the lesson.
+    // Choice 1 would be the lesson's own next step.
     await page.keyboard.press('2');
     await page.getByText('This run is your own now').waitFor();
     await page.getByRole('button', { name: 'Back to the lesson' }).first().click();
-    await standsAt(page, 0, 8);
+    await waitForStep(page, 0, 8);
     await page.getByRole('button', { name: 'Your turn' }).click();
   });
 
-  it('says what to do at the question, and nothing before that would answer it', async () => {
-    await afresh('lesson=1');
+  it('prompts the user at the question, and reveals nothing before it', async () => {
+    await loadFresh('lesson=1');
     expect(await page.locator('.note').innerText()).not.toContain('majority');
-    await afresh('lesson=1&at=4');
+    await loadFresh('lesson=1&at=4');
     expect(await page.locator('.now-line').innerText()).toBe(
       '4/6 Pick an answer, or see what happens.',
     );
-    await afresh('lesson=9&at=17');
+    await loadFresh('lesson=9&at=17');
     expect(await page.locator('.controls .main').innerText()).toBe('The answer ▶');
   });
 
-  it('takes one step for a double click, and none through a question while a key is held', async () => {
-    await afresh('lesson=9&at=8');
+  it('takes one step for a double click, and stops at a question while a key is held', async () => {
+    await loadFresh('lesson=9&at=8');
     await page.locator('.controls .main').dblclick();
-    await standsAt(page, 9, 17);
+    await waitForStep(page, 9, 17);
     await page.keyboard.down('ArrowRight');
-    for (let held = 0; held < 5; held++) await page.keyboard.down('ArrowRight');
+    for (let repeat = 0; repeat < 5; repeat++) await page.keyboard.down('ArrowRight');
     await page.keyboard.up('ArrowRight');
-    await standsAt(page, 10, 17);
+    await waitForStep(page, 10, 17);
   });
 
-  it('shows what the model says at every step of random walks', async () => {
-    let compared = 0;
+  it('matches the model at every step of random walks', async () => {
+    let comparedSteps = 0;
     for (let seed = 1; seed <= 8; seed++) {
-      const { config, acts } = randomRun(numbersOf(seed, 3));
-      await afresh(writeLink({ config, acts }, 0));
+      const { config, acts } = randomRun(seededNumbers(seed, 3));
+      await loadFresh(writeLink({ config, acts }, 0));
       let run: Run = { config, acts };
-      for (const pick of numbersOf(100 + seed, 14)) {
-        const played = play(run);
-        const possible = possibleIn(
+      for (const pick of seededNumbers(100 + seed, 14)) {
+        const execution = play(run);
+        const enabledChoices = possibleIn(
           choicesIn(
-            played.protocol,
-            clusterAt(played, run.acts.length),
+            execution.protocol,
+            clusterAt(execution, run.acts.length),
             config,
             storyOf(run).names,
           ),
         );
-        if (possible.length === 0) break;
-        const index = Math.floor(pick * possible.length);
-        run = { config, acts: [...run.acts, possible[index]!.action] };
-        // The whole state, of which the page shows a part.
+        if (enabledChoices.length === 0) break;
+        const index = Math.floor(pick * enabledChoices.length);
+        run = { config, acts: [...run.acts, enabledChoices[index]!.action] };
+        // The digest in the URL covers the whole state, of which the page shows only a part.
         const state = `state=${digestOf(clusterAt(play(run), run.acts.length))}`;
         await page.evaluate(
           async ([at, expected]) => {
@@ -265,54 +274,54 @@ describe.skipIf(PAGE === undefined)('runs in Chromium (npm run test:page)', () =
               '.now-list .choice.new > button:first-child',
             );
             buttons[at]!.click();
-            for (let tries = 0; tries < 500 && !location.hash.endsWith(expected); tries++)
-              await new Promise((done) => setTimeout(done, 10));
+            for (let attempt = 0; attempt < 500 && !location.hash.endsWith(expected); attempt++)
+              await new Promise((resolve) => setTimeout(resolve, 10));
           },
           [index, state] as const,
         );
-        expect(fragment(page)).toContain(state);
-        await isShown(page, run, run.acts.length);
-        compared++;
+        expect(urlFragment(page)).toContain(state);
+        await expectPageShows(page, run, run.acts.length);
+        comparedSteps++;
       }
     }
-    expect(compared).toBeGreaterThan(80);
+    expect(comparedSteps).toBeGreaterThan(80);
   });
 
-  it('comes back from every link to the same run, step and state (random runs)', async () => {
+  it('restores the same run, step and state from every link (random runs)', async () => {
     for (let seed = 1; seed <= 20; seed++) {
-      const run = randomRun(numbersOf(1000 + seed, 20));
+      const run = randomRun(seededNumbers(1000 + seed, 20));
       const cursor = seed % (run.acts.length + 1);
       const link = writeLink(run, cursor);
-      // Some are opened, others followed from a page that is open.
-      if (seed % 4 === 1) await afresh(link);
+      // Some links are loaded from scratch, and the others are followed from an open page.
+      if (seed % 4 === 1) await loadFresh(link);
       else await page.goto(address(link));
-      await standsAt(page, cursor, run.acts.length);
-      await isShown(page, run, cursor);
-      await expect.poll(() => fragment(page)).toBe(link);
+      await waitForStep(page, cursor, run.acts.length);
+      await expectPageShows(page, run, cursor);
+      await expect.poll(() => urlFragment(page)).toBe(link);
       expect(await page.locator('.notice').count()).toBe(0);
     }
   });
 
-  it('shows of a stale or corrupt link what is possible, and says why no more', async () => {
-    const good = 'cluster=3,2,3,2&run=prepare1,prepare1~a1,prepare1~a2,accept1x';
+  it('shows the valid prefix of a stale or corrupt link, and explains why it stops', async () => {
+    const validHash = 'cluster=3,2,3,2&run=prepare1,prepare1~a1,prepare1~a2,accept1x';
     const cases: readonly (readonly [hash: string, steps: number, notice: RegExp])[] = [
-      [`${good}&state=00000000`, 4, /ends in another state/],
-      [good.replace('prepare1~a2,', ''), 2, /step 3 cannot be taken/],
+      [`${validHash}&state=00000000`, 4, /ends in another state/],
+      [validHash.replace('prepare1~a2,', ''), 2, /step 3 cannot be taken/],
       [
-        good.replace('accept1x', '%3Cscript%3Ewindow.hit=1%3C/script%3E'),
+        validHash.replace('accept1x', '%3Cscript%3Ewindow.hit=1%3C/script%3E'),
         3,
         /cannot be read from step 4 on/,
       ],
-      [`${good},${'prepare1~a1,'.repeat(2000)}`, 400, /cannot be read from step 401 on/],
+      [`${validHash},${'prepare1~a1,'.repeat(2000)}`, 400, /cannot be read from step 401 on/],
       ['cluster=9,9,99999,-4&run=prepare7,prepare7~a9', 1, /no such ballot, value or acceptor/],
     ];
     for (const [hash, steps, notice] of cases) {
-      await afresh(hash);
+      await loadFresh(hash);
       expect(await page.getByRole('alert').innerText()).toMatch(notice);
       expect(await page.locator('.count').innerText()).toBe(`${steps}/${steps}`);
     }
     for (const hash of ['', '%%%', 'state=1', 'lesson=99', '\u0000\uffff']) {
-      await afresh(hash);
+      await loadFresh(hash);
       expect(await page.locator('.count').innerText()).toBe('0/6');
     }
     for (const hash of [
@@ -320,38 +329,38 @@ describe.skipIf(PAGE === undefined)('runs in Chromium (npm run test:page)', () =
       'cluster=&run=&at=NaN',
       '__proto__=1&cluster=1e9,1,1,1',
     ]) {
-      await afresh(hash);
+      await loadFresh(hash);
       expect(await page.locator('.count').innerText()).toBe('0/0');
     }
     expect(await page.evaluate(() => 'hit' in window)).toBe(false);
   });
 
-  it('opens the lesson and the step that a short link names, and writes it so', async () => {
+  it('opens the lesson and step of a short link, and keeps the URL in the short form', async () => {
     const run = runOfLesson(LESSONS[8]!.runs[0]);
-    await afresh('lesson=9&at=14');
-    await standsAt(page, 14, run.acts.length);
+    await loadFresh('lesson=9&at=14');
+    await waitForStep(page, 14, run.acts.length);
     await page.keyboard.press('ArrowLeft');
-    await expect.poll(() => fragment(page)).toBe('lesson=9&at=13');
-    await afresh(writeLink(run, 3, 9));
-    await standsAt(page, 3, run.acts.length);
-    await expect.poll(() => fragment(page)).toBe('lesson=9&at=3');
+    await expect.poll(() => urlFragment(page)).toBe('lesson=9&at=13');
+    await loadFresh(writeLink(run, 3, 9));
+    await waitForStep(page, 3, run.acts.length);
+    await expect.poll(() => urlFragment(page)).toBe('lesson=9&at=3');
   });
 
-  it('finds the shortest run to two values in its worker, and shows it', async () => {
-    await afresh('cluster=3,2,2,2&mutants=D2');
+  it('finds the shortest agreement counterexample in its worker and shows it', async () => {
+    await loadFresh('cluster=3,2,2,2&mutants=D2');
     await page.getByRole('button', { name: 'Lab' }).click();
     await page.getByRole('button', { name: 'Search', exact: true }).click();
     await page.getByRole('button', { name: 'Show the run' }).waitFor();
     expect(await page.locator('.outcome').innerText()).toContain('has 13 steps');
     await page.getByRole('button', { name: 'Show the run' }).click();
     await page.keyboard.press('End');
-    await standsAt(page, 13, 13);
+    await waitForStep(page, 13, 13);
     expect(await page.locator('.ballots tr.split').count()).toBe(2);
   });
 
-  it('gives the run as a figure that is whole by itself, and prints every step', async () => {
+  it('exports the run as a self-contained SVG figure, and prints every step', async () => {
     const run = runOfLesson(LESSONS[8]!.runs[0]);
-    await afresh(writeLink(run, run.acts.length));
+    await loadFresh(writeLink(run, run.acts.length));
     await page.getByRole('button', { name: 'Lab' }).click();
     const [file] = await Promise.all([
       page.waitForEvent('download'),
@@ -360,18 +369,18 @@ describe.skipIf(PAGE === undefined)('runs in Chromium (npm run test:page)', () =
     const svg = await text(await file.createReadStream());
     const figure = await page.evaluate((figureText) => {
       const parsed = new DOMParser().parseFromString(figureText, 'image/svg+xml');
-      const all = [...parsed.querySelectorAll('*')];
+      const elements = [...parsed.querySelectorAll('*')];
       return {
         root: parsed.documentElement.tagName,
         shapes: parsed.querySelectorAll('circle, rect').length,
         outside: parsed.querySelectorAll('script, image, use, a, style, [href], [class], [style]')
           .length,
-        variables: all.filter((element) =>
+        variables: elements.filter((element) =>
           [...element.attributes].some(({ value }) => value.includes('var(')),
         ).length,
       };
     }, svg);
-    // A sign for each step, and the paper.
+    // The 18 shapes are one glyph per step and the background.
     expect(figure).toEqual({ root: 'svg', shapes: 18, outside: 0, variables: 0 });
     expect(svg).toContain('✗ ');
     expect(svg).toContain('Two values are chosen: y in ballot 2, x in ballot 3.');
@@ -382,8 +391,8 @@ describe.skipIf(PAGE === undefined)('runs in Chromium (npm run test:page)', () =
     await page.emulateMedia({ media: null });
   });
 
-  it('gives itself as a file, which opens at any step, and the steps as text', async () => {
-    await afresh('lesson=9&at=10');
+  it('downloads itself as one file that opens at any step', async () => {
+    await loadFresh('lesson=9&at=10');
     await page.getByRole('button', { name: 'Lab' }).click();
     const [file] = await Promise.all([
       page.waitForEvent('download'),
@@ -391,46 +400,49 @@ describe.skipIf(PAGE === undefined)('runs in Chromium (npm run test:page)', () =
     ]);
     const copy = join(mkdtempSync(join(tmpdir(), 'paxcheck-copy-')), 'page.html');
     await file.saveAs(copy);
-    const other = await openPage(browser);
-    await other.page.goto(`${pathToFileURL(copy).href}#lesson=4&at=12&present`);
-    await other.page.getByText('What would you do as p1?').waitFor();
-    expect([await other.page.locator('header').isVisible(), other.errors]).toEqual([false, []]);
-    await other.page.context().close();
+    const copiedPage = await openPage(browser);
+    await copiedPage.page.goto(`${pathToFileURL(copy).href}#lesson=4&at=12&present`);
+    await copiedPage.page.getByText('What would you do as p1?').waitFor();
+    expect([await copiedPage.page.locator('header').isVisible(), copiedPage.errors]).toEqual([
+      false,
+      [],
+    ]);
+    await copiedPage.page.context().close();
     rmSync(dirname(copy), { recursive: true });
   });
 
-  it('presents: by its key, with the keys of a remote control, and stops playing at the question', async () => {
-    await afresh('lesson=12&at=3');
+  it('presentation mode follows remote control keys and stops autoplay at the question', async () => {
+    await loadFresh('lesson=12&at=3');
     await page.getByRole('button', { name: 'Present' }).click();
     await page.locator('header').waitFor({ state: 'hidden' });
     await page.keyboard.press('a');
     await page.locator('.answers').waitFor();
     await page.waitForTimeout(2500);
-    await standsAt(page, 4, 13);
+    await waitForStep(page, 4, 13);
     await page.keyboard.press('b');
     expect(await page.locator('.stage').isVisible()).toBe(false);
     await page.keyboard.press('.');
     await page.keyboard.press('PageDown');
-    await standsAt(page, 5, 13);
+    await waitForStep(page, 5, 13);
     await page.keyboard.press('p');
     await page.locator('header').waitFor();
   });
 
-  it('asks nobody for anything, and could not', async () => {
-    expect(foreign(opened.requests)).toEqual([]);
-    expect(opened.errors).toEqual([]);
-    expect(opened.requests.length).toBeGreaterThan(1);
-    const refused = await page.evaluate(async () => {
-      const told: string[] = [];
+  it('makes no network requests, and its content security policy blocks them', async () => {
+    expect(foreign(openedPage.requests)).toEqual([]);
+    expect(openedPage.errors).toEqual([]);
+    expect(openedPage.requests.length).toBeGreaterThan(1);
+    const blockedDirectives = await page.evaluate(async () => {
+      const directives: string[] = [];
       document.addEventListener('securitypolicyviolation', ({ effectiveDirective }) =>
-        told.push(effectiveDirective),
+        directives.push(effectiveDirective),
       );
       await fetch('http://127.0.0.1:9/').catch(() => undefined);
       const image = new Image();
       image.src = 'http://127.0.0.1:9/x.png';
-      await new Promise((done) => (image.onerror = done));
-      return told.sort();
+      await new Promise((resolve) => (image.onerror = resolve));
+      return directives.sort();
     });
-    expect(refused).toEqual(['connect-src', 'img-src']);
+    expect(blockedDirectives).toEqual(['connect-src', 'img-src']);
   });
 });

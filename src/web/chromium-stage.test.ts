@@ -6,8 +6,10 @@ import { runOfLesson } from './lessons/lesson.js';
 import { LESSONS } from './lessons/lessons.js';
 import { writeLink } from './run/link.js';
 
-/** Of lecture halls, laptops, one of them at a zoom of 150%, phones, and a frame in somebody's page. */
-const WINDOWS: readonly (readonly [width: number, height: number, flag: string])[] = [
+/**
+ * The tested window sizes: projectors, laptops (one at 150% zoom), phones and an embedded iframe.
+ */
+const VIEWPORTS: readonly (readonly [width: number, height: number, flag: string])[] = [
   [1280, 720, ''],
   [1366, 650, ''],
   [1920, 1080, ''],
@@ -21,133 +23,144 @@ const WINDOWS: readonly (readonly [width: number, height: number, flag: string])
   [390, 664, '&present'],
 ];
 
-const RUNS = LESSONS.flatMap(({ runs }, lesson) =>
-  runs.map((one, number) => ({
-    name: `${lesson + 1}.${number + 1}`,
-    steps: runOfLesson(one).acts.length,
-    answers: one.tries.length,
-    link: writeLink(runOfLesson(one), 0, lesson + 1),
+const LESSON_RUNS = LESSONS.flatMap(({ runs }, lesson) =>
+  runs.map((lessonRun, runIndex) => ({
+    name: `${lesson + 1}.${runIndex + 1}`,
+    steps: runOfLesson(lessonRun).acts.length,
+    answers: lessonRun.tries.length,
+    link: writeLink(runOfLesson(lessonRun), 0, lesson + 1),
   })),
 );
 
-interface Walk {
-  /** What was cut, missing, outside or moved, and where. */
+interface LayoutReport {
+  /**
+   * Describes each element that was clipped, missing, out of view or displaced, and at which step.
+   */
   readonly trouble: readonly string[];
   readonly states: number;
 }
 
-/** Opens each run, goes through it with the one key to the answer, tries all answers on the way, and goes back: at each step all that belongs together is in the window, whole, and nothing has moved. */
-const walk = (page: Page, flag: string): Promise<Walk> =>
+/**
+ * Steps through every lesson run to its answer, trying each answer on the way, and then steps back.
+ * At each step it checks that the main elements are fully visible and have not moved.
+ */
+const checkAllLessonLayouts = (page: Page, flag: string): Promise<LayoutReport> =>
   page.evaluate(
-    async ([runs, more]) => {
+    async ([runs, hashSuffix]) => {
       const trouble: string[] = [];
       let states = 0;
-      const settled = (): Promise<void> => new Promise((done) => setTimeout(done, 1));
+      const nextTick = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 1));
       const press = async (key: string): Promise<void> => {
         document.body.dispatchEvent(new KeyboardEvent('keydown', { key, bubbles: true }));
-        await settled();
+        await nextTick();
       };
-      const box = (selector: string): DOMRect | undefined =>
+      const boundingBox = (selector: string): DOMRect | undefined =>
         document.querySelector(selector)?.getBoundingClientRect();
-      const look = (where: string): string => {
+      const checkLayout = (location_: string): string => {
         states++;
-        const at = document.querySelector('.count')!.textContent;
-        const tell = (what: string): unknown => trouble.push(`${where} at ${at}: ${what}`);
-        const inside = (
+        const counterText = document.querySelector('.count')!.textContent;
+        const reportProblem = (problem: string): unknown =>
+          trouble.push(`${location_} at ${counterText}: ${problem}`);
+        const checkInside = (
           name: string,
           inner: DOMRect | undefined,
           outer: { top: number; bottom: number; left: number; right: number },
-          slack = 1.5,
+          tolerancePx = 1.5,
         ): void => {
-          if (inner === undefined || inner.height === 0) tell(`${name} is missing`);
+          if (inner === undefined || inner.height === 0) reportProblem(`${name} is missing`);
           else if (
-            inner.top < outer.top - slack ||
-            inner.bottom > outer.bottom + slack ||
-            inner.left < outer.left - slack ||
-            inner.right > outer.right + slack
+            inner.top < outer.top - tolerancePx ||
+            inner.bottom > outer.bottom + tolerancePx ||
+            inner.left < outer.left - tolerancePx ||
+            inner.right > outer.right + tolerancePx
           )
-            tell(`${name} is outside`);
+            reportProblem(`${name} is outside`);
         };
-        const view = { top: 0, left: 0, right: innerWidth, bottom: innerHeight };
-        inside('the large button', box('.controls .main'), view);
-        inside('the question', box('.words'), view);
-        inside('the step', box('.step.now'), box('.timeline')!);
-        inside('the table', box('.ballots'), box('.scene')!, 4);
-        inside('the verdict', box('.verdict'), box('.scene')!, 4);
+        const viewportBox = { top: 0, left: 0, right: innerWidth, bottom: innerHeight };
+        checkInside('the large button', boundingBox('.controls .main'), viewportBox);
+        checkInside('the question', boundingBox('.words'), viewportBox);
+        checkInside('the step', boundingBox('.step.now'), boundingBox('.timeline')!);
+        checkInside('the table', boundingBox('.ballots'), boundingBox('.scene')!, 4);
+        checkInside('the verdict', boundingBox('.verdict'), boundingBox('.scene')!, 4);
         for (const selector of ['.words', '.now-line']) {
           const { scrollHeight, clientHeight } = document.querySelector(selector)!;
-          if (scrollHeight > clientHeight + 3) tell(`${selector} is cut`);
+          if (scrollHeight > clientHeight + 3) reportProblem(`${selector} is cut`);
         }
         for (const element of document.querySelectorAll<HTMLElement>(
           '.step.now .what, .because, .cell .value',
         ))
           if (element.offsetWidth > 0 && element.scrollWidth > element.clientWidth + 1)
-            tell(`${element.textContent} is cut`);
+            reportProblem(`${element.textContent} is cut`);
         const { scrollHeight, scrollWidth } = document.documentElement;
         if (scrollHeight > innerHeight + 1 || scrollWidth > innerWidth + 1)
-          tell('the page scrolls');
-        return at;
+          reportProblem('the page scrolls');
+        return counterText;
       };
-      const places = (): string =>
+      const elementPositions = (): string =>
         ['.timeline', '.ballots', '.ballots tbody tr:last-child', '.controls .main']
-          .map((selector) => `${selector} ${Math.round(box(selector)!.top)}`)
+          .map((selector) => `${selector} ${Math.round(boundingBox(selector)!.top)}`)
           .join(', ');
       for (const { name, steps, link } of runs) {
-        location.hash = link + more;
+        location.hash = link + hashSuffix;
         for (
-          let tries = 0;
-          tries < 100 && document.querySelector('.count')!.textContent !== `0/${steps}`;
-          tries++
+          let attempt = 0;
+          attempt < 100 && document.querySelector('.count')!.textContent !== `0/${steps}`;
+          attempt++
         )
-          await settled();
-        await settled();
-        const before = places();
-        if (look(name) !== `0/${steps}`) trouble.push(`${name} does not open at its start`);
+          await nextTick();
+        await nextTick();
+        const initialPositions = elementPositions();
+        if (checkLayout(name) !== `0/${steps}`) trouble.push(`${name} does not open at its start`);
         for (let step = 1; step <= steps; step++) {
           await press('PageDown');
-          look(name);
-          if (places() !== before) trouble.push(`${name} at ${step}: ${places()} was ${before}`);
+          checkLayout(name);
+          if (elementPositions() !== initialPositions)
+            trouble.push(`${name} at ${step}: ${elementPositions()} was ${initialPositions}`);
           for (
             let answer = 0;
             answer < document.querySelectorAll('.answers button').length;
             answer++
           ) {
             document.querySelectorAll<HTMLElement>('.answers button')[answer]!.click();
-            await settled();
+            await nextTick();
             await press('End');
-            look(`${name}, answer ${answer + 1}`);
+            checkLayout(`${name}, answer ${answer + 1}`);
             if (document.querySelector('.controls .main')!.textContent.startsWith('Back'))
               await press('PageDown');
             else {
-              location.hash = `${link.replace(/&at=0/, '')}&at=${step}${more}`;
+              location.hash = `${link.replace(/&at=0/, '')}&at=${step}${hashSuffix}`;
               for (
-                let tries = 0;
-                tries < 100 && document.querySelector('.answers') === null;
-                tries++
+                let attempt = 0;
+                attempt < 100 && document.querySelector('.answers') === null;
+                attempt++
               )
-                await settled();
+                await nextTick();
             }
             if (document.querySelector('.answers') === null)
               trouble.push(`${name}: answer ${answer + 1} does not lead back to the question`);
           }
         }
         await press('PageDown');
-        for (let tries = 0; tries < 100 && document.querySelector('.answered') === null; tries++)
-          await settled();
+        for (
+          let attempt = 0;
+          attempt < 100 && document.querySelector('.answered') === null;
+          attempt++
+        )
+          await nextTick();
         if (document.querySelector('.answered') === null)
           trouble.push(`${name} does not end in an answer`);
-        look(name);
+        checkLayout(name);
         for (let step = 1; step <= steps; step++) {
           await press('PageUp');
-          look(name);
+          checkLayout(name);
         }
       }
       return { trouble, states };
     },
-    [RUNS, flag] as const,
+    [LESSON_RUNS, flag] as const,
   );
 
-describe.skipIf(PAGE === undefined)('the stage in Chromium (npm run test:page)', () => {
+describe.skipIf(PAGE === undefined)('page layout in Chromium (npm run test:page)', () => {
   let browser: Browser;
 
   beforeAll(async () => {
@@ -156,14 +169,14 @@ describe.skipIf(PAGE === undefined)('the stage in Chromium (npm run test:page)',
   });
   afterAll(async () => browser.close());
 
-  it.each(WINDOWS)(
-    'shows every step of every lesson whole, before and after the answer, in %i x %i %s',
+  it.each(VIEWPORTS)(
+    'every step of every lesson fits in the window, before and after the answer (%i x %i %s)',
     async (width, height, flag) => {
       const { page } = await openPage(browser, `lesson=1${flag}`, { viewport: { width, height } });
-      const { trouble, states } = await walk(page, flag);
+      const { trouble, states } = await checkAllLessonLayouts(page, flag);
       expect(trouble).toEqual([]);
       expect(states).toBe(
-        RUNS.reduce((sum, { steps, answers }) => sum + 2 * steps + 2 + answers, 0),
+        LESSON_RUNS.reduce((sum, { steps, answers }) => sum + 2 * steps + 2 + answers, 0),
       );
       await page.goto(page.url().replace(/#.*/, `#lesson=9&at=10${flag}`));
       await page.screenshot({

@@ -17,32 +17,35 @@ import { runOfLesson } from './lessons/lesson.js';
 import { LESSONS } from './lessons/lessons.js';
 import { writeLink } from './run/link.js';
 
-const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
-const trace = (file: string): string =>
+const AXE_SOURCE = readFileSync(
+  createRequire(import.meta.url).resolve('axe-core/axe.min.js'),
+  'utf8',
+);
+const readTrace = (file: string): string =>
   readFileSync(new URL(`../../traces/${file}`, import.meta.url), 'utf8');
 
-interface View {
+interface ViewCase {
   readonly name: string;
   readonly hash: string;
   readonly show: (page: Page) => Promise<void>;
 }
 
-const BROKEN =
+const MUTANT_RUN_HASH =
   'cluster=3,2,3,2&mutants=A1&run=prepare1,prepare1~a1,prepare1~a2,accept1x,crash~a3,lose:accept1x~a1,accept1x~a2';
 
-const VIEWS: readonly View[] = [
+const VIEWS: readonly ViewCase[] = [
   { name: 'start', hash: '', show: async () => undefined },
   ...LESSONS.flatMap(({ runs }, lesson) =>
-    runs.map((one, number): View => ({
-      name: `lesson-${String(lesson + 1).padStart(2, '0')}${runs.length > 1 ? `-${number + 1}` : ''}`,
-      hash: writeLink(runOfLesson(one), one.ask, lesson + 1),
+    runs.map((lessonRun, runIndex): ViewCase => ({
+      name: `lesson-${String(lesson + 1).padStart(2, '0')}${runs.length > 1 ? `-${runIndex + 1}` : ''}`,
+      hash: writeLink(runOfLesson(lessonRun), lessonRun.ask, lesson + 1),
       show: async (page) => {
-        await page.screenshot({ path: `${SCREENSHOTS}question-${lesson + 1}-${number + 1}.png` });
+        await page.screenshot({ path: `${SCREENSHOTS}question-${lesson + 1}-${runIndex + 1}.png` });
         await page.getByRole('button', { name: 'The answer', exact: true }).click();
       },
     })),
   ),
-  { name: 'own-run', hash: BROKEN, show: async () => undefined },
+  { name: 'own-run', hash: MUTANT_RUN_HASH, show: async () => undefined },
   {
     name: 'own-run-large',
     hash: 'cluster=5,4,8,4&run=prepare8,prepare8~a1',
@@ -72,7 +75,7 @@ const VIEWS: readonly View[] = [
   },
   {
     name: 'cluster',
-    hash: BROKEN,
+    hash: MUTANT_RUN_HASH,
     show: async (page) => {
       await page.getByRole('button', { name: 'Lab' }).click();
       await page.locator('.config summary').click();
@@ -80,11 +83,11 @@ const VIEWS: readonly View[] = [
   },
   {
     name: 'help',
-    hash: BROKEN,
+    hash: MUTANT_RUN_HASH,
     show: async (page) => {
-      const help = page.getByRole('heading', { name: 'Keys and signs' });
-      // A key that is pressed before the page listens is lost.
-      while (!(await help.isVisible())) {
+      const helpHeading = page.getByRole('heading', { name: 'Keys and signs' });
+      // A key press is lost if the page is not listening yet, so repeat it.
+      while (!(await helpHeading.isVisible())) {
         await page.keyboard.press('?');
         await page.waitForTimeout(200);
       }
@@ -92,7 +95,7 @@ const VIEWS: readonly View[] = [
   },
   {
     name: 'link-stale',
-    hash: BROKEN.replace('prepare1~a1,', ''),
+    hash: MUTANT_RUN_HASH.replace('prepare1~a1,', ''),
     show: async (page) => page.getByRole('alert').waitFor(),
   },
   {
@@ -108,7 +111,7 @@ const VIEWS: readonly View[] = [
     name: 'trace-wrong',
     hash: '',
     show: async (page) => {
-      await openTrace(page, 'mutant-A1.ndjson', trace('rejected/mutant-A1.ndjson'));
+      await openTrace(page, 'mutant-A1.ndjson', readTrace('rejected/mutant-A1.ndjson'));
       await page.getByRole('button', { name: 'Report', exact: true }).waitFor();
     },
   },
@@ -116,7 +119,7 @@ const VIEWS: readonly View[] = [
     name: 'trace-report',
     hash: '',
     show: async (page) => {
-      await openTrace(page, 'mutant-A1.ndjson', trace('rejected/mutant-A1.ndjson'));
+      await openTrace(page, 'mutant-A1.ndjson', readTrace('rejected/mutant-A1.ndjson'));
       await page.getByRole('button', { name: 'Report', exact: true }).click();
     },
   },
@@ -124,7 +127,7 @@ const VIEWS: readonly View[] = [
     name: 'trace-goes-on',
     hash: '',
     show: async (page) => {
-      await openTrace(page, 'mutant-A1.ndjson', trace('rejected/mutant-A1.ndjson'));
+      await openTrace(page, 'mutant-A1.ndjson', readTrace('rejected/mutant-A1.ndjson'));
       await page.getByRole('button', { name: 'Go on from here' }).click();
       await page.keyboard.press('1');
     },
@@ -133,7 +136,7 @@ const VIEWS: readonly View[] = [
     name: 'trace-right',
     hash: '',
     show: async (page) => {
-      await openTrace(page, 'run-01.ndjson', trace('accepted/run-01.ndjson'));
+      await openTrace(page, 'run-01.ndjson', readTrace('accepted/run-01.ndjson'));
       await page.getByRole('button', { name: 'Report', exact: true }).waitFor();
     },
   },
@@ -147,16 +150,20 @@ const VIEWS: readonly View[] = [
   },
 ];
 
-/** What runs off the side of the page, and where steps and their signs in the diagram are not level. */
-const misplaced = (page: Page): Promise<string[]> =>
+/**
+ * Lists layout problems: horizontal overflow, steps that are not level with their diagram glyphs,
+ * and overlapping labels.
+ */
+const findLayoutProblems = (page: Page): Promise<string[]> =>
   page.evaluate(() => {
-    const found: string[] = [];
+    const issues: string[] = [];
     const { scrollWidth, clientWidth } = document.documentElement;
-    if (scrollWidth > clientWidth) found.push(`the page is ${scrollWidth} wide, in ${clientWidth}`);
+    if (scrollWidth > clientWidth)
+      issues.push(`the page is ${scrollWidth} wide, in ${clientWidth}`);
     for (const cell of document.querySelectorAll('.ballots th, .ballots td'))
       if (cell.scrollWidth > cell.clientWidth + 1)
-        found.push(`${(cell as HTMLElement).innerText} is wider than its cell`);
-    const middle = (element: Element): number => {
+        issues.push(`${(cell as HTMLElement).innerText} is wider than its cell`);
+    const verticalCentre = (element: Element): number => {
       const { top, height } = element.getBoundingClientRect();
       return top + height / 2;
     };
@@ -164,55 +171,63 @@ const misplaced = (page: Page): Promise<string[]> =>
       (step) => step.getAttribute('aria-posinset') !== '1',
     );
     const glyphs = [...document.querySelectorAll('.timeline .glyph')].slice(-steps.length);
-    if (glyphs.length < steps.length) found.push(`${steps.length} steps, ${glyphs.length} signs`);
+    if (glyphs.length < steps.length) issues.push(`${steps.length} steps, ${glyphs.length} signs`);
     const shapes = glyphs.map((glyph) => glyph.firstElementChild!);
     if (steps.length === glyphs.length)
       steps.forEach(
-        (step, at) =>
-          Math.abs(middle(step) - middle(shapes[at]!)) > 1.5 &&
-          found.push(`step ${step.getAttribute('aria-posinset')} is not level with its sign`),
+        (step, index) =>
+          Math.abs(verticalCentre(step) - verticalCentre(shapes[index]!)) > 1.5 &&
+          issues.push(`step ${step.getAttribute('aria-posinset')} is not level with its sign`),
       );
     const boxes = [
       ...document.querySelectorAll('.step .what, .step .number, .step .flag, .lane-name'),
     ].map((element) => ({ element, box: element.getBoundingClientRect() }));
-    for (const [at, one] of boxes.entries()) {
-      for (const other of boxes.slice(at + 1)) {
+    for (const [index, lessonRun] of boxes.entries()) {
+      for (const other of boxes.slice(index + 1)) {
         if (
-          one.element.className.startsWith('lane-name') !==
+          lessonRun.element.className.startsWith('lane-name') !==
           other.element.className.startsWith('lane-name')
         )
           continue;
         const [width, height] = [
-          Math.min(one.box.right, other.box.right) - Math.max(one.box.left, other.box.left),
-          Math.min(one.box.bottom, other.box.bottom) - Math.max(one.box.top, other.box.top),
+          Math.min(lessonRun.box.right, other.box.right) -
+            Math.max(lessonRun.box.left, other.box.left),
+          Math.min(lessonRun.box.bottom, other.box.bottom) -
+            Math.max(lessonRun.box.top, other.box.top),
         ];
         if (width > 1 && height > 1)
-          found.push(`${one.element.textContent} lies on ${other.element.textContent}`);
+          issues.push(`${lessonRun.element.textContent} lies on ${other.element.textContent}`);
       }
     }
-    return found;
+    return issues;
   });
 
-/** All rules once; in other looks those that depend on colours, or on the width. */
-const RULES = {
+/**
+ * The axe-core rules to run for each width and colour scheme. An empty list runs all rules, and
+ * null runs none.
+ */
+const AXE_RULES = {
   '1280 light': [],
   '1280 dark': ['color-contrast', 'link-in-text-block'],
   '390 light': ['scrollable-region-focusable', 'target-size'],
   '390 dark': null,
 } as const;
 
-const violations = async (page: Page, runOnly: readonly string[]): Promise<string[]> => {
+const findAccessibilityViolations = async (
+  page: Page,
+  runOnly: readonly string[],
+): Promise<string[]> => {
   const options = { resultTypes: ['violations'], ...(runOnly.length > 0 && { runOnly }) };
-  const { violations: found } = await page.evaluate(
-    (given) =>
+  const { violations: issues } = await page.evaluate(
+    (axeOptions) =>
       (
         window as unknown as {
           axe: { run: (context: Document, options: object) => Promise<AxeResults> };
         }
-      ).axe.run(document, given),
+      ).axe.run(document, axeOptions),
     options,
   );
-  return found.flatMap(({ id, nodes }) =>
+  return issues.flatMap(({ id, nodes }) =>
     nodes
       .slice(0, 3)
       .map(({ target, failureSummary }) => `${id}: ${target.join(' ')}: ${failureSummary ?? ''}`),
@@ -220,55 +235,55 @@ const violations = async (page: Page, runOnly: readonly string[]): Promise<strin
 };
 
 const WIDTHS = [1280, 390] as const;
-const sizeOf = (width: number): { readonly width: number; readonly height: number } => ({
+const viewportFor = (width: number): { readonly width: number; readonly height: number } => ({
   width,
   height: width < 500 ? 664 : 720,
 });
 
 describe.skipIf(PAGE === undefined)('views in Chromium (npm run test:page)', () => {
   let browser: Browser;
-  let opened: Opened;
+  let openedPage: Opened;
   let page: Page;
 
   beforeAll(async () => {
     browser = await findBrowser();
-    opened = await openPage(browser, '', {}, [AXE]);
-    page = opened.page;
+    openedPage = await openPage(browser, '', {}, [AXE_SOURCE]);
+    page = openedPage.page;
     mkdirSync(SCREENSHOTS, { recursive: true });
   });
   afterAll(async () => browser.close());
 
   it.each(VIEWS)(
-    '$name: no violation that axe-core knows, nothing misplaced; its pictures are in screenshots/',
+    '$name has no accessibility violations or layout problems (pictures are saved in screenshots/)',
     async ({ name, hash, show }) => {
       await page.emulateMedia({ colorScheme: 'light' });
-      await page.setViewportSize(sizeOf(WIDTHS[0]));
+      await page.setViewportSize(viewportFor(WIDTHS[0]));
       await page.goto('about:blank');
       await page.goto(address(hash));
       await show(page);
-      const found: string[] = [];
+      const issues: string[] = [];
       for (const width of WIDTHS) {
-        await page.setViewportSize(sizeOf(width));
+        await page.setViewportSize(viewportFor(width));
         for (const colorScheme of ['light', 'dark'] as const) {
           await page.emulateMedia({ colorScheme });
-          const rules = RULES[`${width} ${colorScheme}`];
+          const rules = AXE_RULES[`${width} ${colorScheme}`];
           const problems = [
-            ...(rules === null ? [] : await violations(page, rules)),
-            ...(colorScheme === 'light' ? await misplaced(page) : []),
+            ...(rules === null ? [] : await findAccessibilityViolations(page, rules)),
+            ...(colorScheme === 'light' ? await findLayoutProblems(page) : []),
           ];
-          for (const problem of problems) found.push(`${width} wide, ${colorScheme}: ${problem}`);
+          for (const problem of problems) issues.push(`${width} wide, ${colorScheme}: ${problem}`);
           await page.screenshot({
             path: `${SCREENSHOTS}${name}-${width}-${colorScheme}.png`,
             fullPage: true,
           });
         }
       }
-      expect(found).toEqual([]);
+      expect(issues).toEqual([]);
     },
   );
 
-  it('asks nobody for anything, and has no errors', () => {
-    expect(foreign(opened.requests)).toEqual([]);
-    expect(opened.errors).toEqual([]);
+  it('makes no network requests and logs no errors', () => {
+    expect(foreign(openedPage.requests)).toEqual([]);
+    expect(openedPage.errors).toEqual([]);
   });
 });

@@ -1,10 +1,11 @@
 /**
- * The teaching page, `paxcheck web`: a picture of its state, and commands that make the next state. It runs the model, the engine and
- * the checker in the browser, and is built into one file.
+ * The root component of the teaching page (`paxcheck web`). It renders a `PageState` and dispatches
+ * commands that produce the next one. The model, the model checker and the trace checker all run in
+ * the browser, bundled into one HTML file.
  *
- * Below it, from the ground up: `run` (a run of the model, and what can be done next), `story` (a run or somebody's trace, told row by
- * row), `lessons`, `diagram` (the story as a picture), `views` (the stage) and `lab` (what has no place on it). main.tsx starts the page
- * and its worker; schema.ts and left-out.ts stand in for what is too large for it.
+ * The subfolders, from the lowest layer up: `run` (executing a run of the model), `playback` (a run
+ * or trace as rows for display), `lessons`, `diagram` (the sequence diagram and styles), `views`
+ * (the main screen) and `playground` (the Lab drawer).
  */
 import { useEffect, useReducer, useRef, useState } from 'preact/hooks';
 import {
@@ -29,69 +30,69 @@ import type { LogFile } from './playback/trace-file.js';
 import { loadLogs } from './playback/trace-file.js';
 import { TracePage } from './views/trace.js';
 
-/** Logs that came with the page. */
+/** The log files that `paxcheck web` embedded in the page. */
 export type Given = readonly LogFile[];
 
-const firstState = (given: Given | null) =>
-  given === null
+const initialState = (embeddedLogs: Given | null) =>
+  embeddedLogs === null
     ? (stateOfAddress(location.hash) ?? update(FIRST_STATE, openLesson(1)))
     : FIRST_STATE;
 
 export function Explorer({ given }: { readonly given: Given | null }) {
-  const [state, dispatch] = useReducer(update, given, firstState);
-  const [isPresenting, present] = usePresenting();
-  const [isLab, openLab] = useState(false);
-  const [isTrying, tryOut] = useState(false);
+  const [state, dispatch] = useReducer(update, given, initialState);
+  const [isPresenting, setPresenting] = usePresenting();
+  const [isLabOpen, setLabOpen] = useState(false);
+  const [isFreePlay, setFreePlay] = useState(false);
   const filterBox = useRef<HTMLInputElement>(null);
-  const keys = useRef<(key: number) => void>(() => undefined);
+  const digitKeyHandler = useRef<(key: number) => void>(() => undefined);
   const flow = flowOf(state);
-  const [isPlaying, play] = usePlaying(state, flow, dispatch);
-  const { reading, read } = useReading(given, (command) => {
+  const [isPlaying, setPlaying] = usePlaying(state, flow, dispatch);
+  const { reading: loadingLabel, read: readFiles } = useLogLoader(given, (command) => {
     dispatch(command);
-    openLab(false);
+    setLabOpen(false);
   });
-  const onKey = (command: KeyCommand, isHeld: boolean): void => {
-    if (typeof command === 'object') keys.current(command.take);
-    else if (command === 'forward') forward(flow, isHeld, dispatch);
-    else if (command === 'play') play(!isPlaying);
-    else if (command === 'present') present(!isPresenting);
-    else if (command === 'lab') openLab(!isLab);
-    else if (command === 'help') showHelp(openLab);
+  const onKey = (command: KeyCommand, isKeyRepeat: boolean): void => {
+    if (typeof command === 'object') digitKeyHandler.current(command.take);
+    else if (command === 'forward') advance(flow, isKeyRepeat, dispatch);
+    else if (command === 'play') setPlaying(!isPlaying);
+    else if (command === 'present') setPresenting(!isPresenting);
+    else if (command === 'lab') setLabOpen(!isLabOpen);
+    else if (command === 'help') showHelp(setLabOpen);
     else if (command === 'blank') blank();
-    else if (command === 'leave') (isLab ? openLab : present)(false);
+    else if (command === 'leave') (isLabOpen ? setLabOpen : setPresenting)(false);
     else if (command === 'filter') filterBox.current?.focus();
-    else dispatch(COMMANDS[command]);
+    else dispatch(COMMAND_BY_KEY[command]);
   };
   useAddress(state, flow, isPresenting, (hash) => {
-    const asked = stateOfAddress(hash);
-    present(isLinked('present', hash));
-    if (asked !== null)
+    const linkedState = stateOfAddress(hash);
+    setPresenting(isLinked('present', hash));
+    if (linkedState !== null)
       dispatch({
         kind: 'open',
-        run: runOf(asked),
-        cursor: asked.cursor,
-        lesson: asked.lesson,
-        notice: asked.notice,
+        run: runOf(linkedState),
+        cursor: linkedState.cursor,
+        lesson: linkedState.lesson,
+        notice: linkedState.notice,
       });
   });
   useKeys(onKey);
-  useDrop((files) => read(files));
-  const open = <OpenView read={read} />;
-  const step = {
-    forward: () => forward(flow, false, dispatch),
+  useDrop((files) => readFiles(files));
+  const openFilesView = <OpenView read={readFiles} />;
+  const stepControls = {
+    forward: () => advance(flow, false, dispatch),
     isPlaying,
-    play: () => play(!isPlaying),
+    play: () => setPlaying(!isPlaying),
   };
   return (
     <>
       <Header
         state={state}
         dispatch={dispatch}
-        isTrying={isTrying}
-        tryOut={tryOut}
-        present={() => present(true)}
-        isLab={isLab}
-        openLab={openLab}
+        isTrying={isFreePlay}
+        tryOut={setFreePlay}
+        present={() => setPresenting(true)}
+        isLab={isLabOpen}
+        openLab={setLabOpen}
       />
       <main class="stage">
         {state.trace === null ? (
@@ -99,10 +100,10 @@ export function Explorer({ given }: { readonly given: Given | null }) {
             state={state}
             dispatch={dispatch}
             flow={flow}
-            isTrying={isTrying}
-            step={step}
+            isTrying={isFreePlay}
+            step={stepControls}
             filterBox={filterBox}
-            keys={keys}
+            keys={digitKeyHandler}
           />
         ) : (
           <TracePage
@@ -110,26 +111,26 @@ export function Explorer({ given }: { readonly given: Given | null }) {
             trace={state.trace}
             cursor={state.cursor}
             dispatch={dispatch}
-            step={step}
+            step={stepControls}
             next={flow.next}
           >
-            {open}
+            {openFilesView}
           </TracePage>
         )}
       </main>
-      {isLab && state.trace === null && (
+      {isLabOpen && state.trace === null && (
         <Lab
           state={state}
           dispatch={dispatch}
           isHiding={flow.isHiding}
-          close={() => openLab(false)}
+          close={() => setLabOpen(false)}
         >
-          {open}
+          {openFilesView}
         </Lab>
       )}
-      {reading !== null && (
+      {loadingLabel !== null && (
         <p class="notice" role="status">
-          Reading and checking {reading} …
+          Reading and checking {loadingLabel} …
         </p>
       )}
       {state.notice !== null && !flow.isRestored && (
@@ -144,18 +145,21 @@ export function Explorer({ given }: { readonly given: Given | null }) {
   );
 }
 
-/** The keys are the last thing in the lab. */
-function showHelp(openLab: (isLab: boolean) => void): void {
-  openLab(true);
-  void painted().then(() => document.querySelector('.help')?.scrollIntoView());
+/** Opens the Lab drawer and scrolls to the keyboard help at its end. */
+function showHelp(setLabOpen: (isLabOpen: boolean) => void): void {
+  setLabOpen(true);
+  void afterNextPaint().then(() => document.querySelector('.help')?.scrollIntoView());
 }
 
-/** One way forward through everything: for a remote control, and for whoever wants to press one button. A key that is held down stops where there is something to think about. */
-function forward({ next }: Flow, isHeld: boolean, dispatch: (command: Command) => void): void {
-  if (next !== null && !(isHeld && next.isStop)) dispatch(next.command);
+/**
+ * Runs the flow's next command, so that one key or a remote control leads through all lessons. A
+ * held key stops at questions and answers.
+ */
+function advance({ next }: Flow, isKeyRepeat: boolean, dispatch: (command: Command) => void): void {
+  if (next !== null && !(isKeyRepeat && next.isStop)) dispatch(next.command);
 }
 
-const COMMANDS: Readonly<
+const COMMAND_BY_KEY: Readonly<
   Record<'back' | 'first' | 'last' | 'branchBefore' | 'branchAfter' | 'nextBreak', Command>
 > = {
   back: { kind: 'move', by: -1 },
@@ -166,39 +170,47 @@ const COMMANDS: Readonly<
   nextBreak: { kind: 'nextBreak' },
 } satisfies Partial<Record<Extract<KeyCommand, string>, Command>>;
 
-/** More would fill the memory of a browser tab. */
-const MAX_BYTES = 256 * 2 ** 20;
+/**
+ * The limit on the total size of opened files, which keeps a browser tab from running out of
+ * memory.
+ */
+const MAX_UPLOAD_BYTES = 256 * 2 ** 20;
 
-const namesOf = (files: readonly { readonly name: string }[]): string =>
+const describeFiles = (files: readonly { readonly name: string }[]): string =>
   files.length > 3 ? `${files.length} files` : files.map(({ name }) => name).join(', ');
 
-/** Files are read and checked after the page has said so: of a long log this takes a while, in which the page stands still. */
-function useReading(given: Given | null, done: (command: Command) => void) {
-  const [reading, setReading] = useState<string | null>(given && namesOf(given));
+/**
+ * Loads and checks log files. Checking a long log blocks the page, so the progress notice is
+ * painted first.
+ */
+function useLogLoader(embeddedLogs: Given | null, resolve: (command: Command) => void) {
+  const [loadingLabel, setLoadingLabel] = useState<string | null>(
+    embeddedLogs && describeFiles(embeddedLogs),
+  );
   const load = async (files: () => Promise<Given>): Promise<void> => {
-    await painted();
-    const loaded = await loadLogs(await files());
-    setReading(null);
-    done(
-      loaded.kind === 'loaded'
-        ? { kind: 'load', trace: loaded.trace }
-        : { kind: 'warn', notice: loaded.message },
+    await afterNextPaint();
+    const loadResult = await loadLogs(await files());
+    setLoadingLabel(null);
+    resolve(
+      loadResult.kind === 'loaded'
+        ? { kind: 'load', trace: loadResult.trace }
+        : { kind: 'warn', notice: loadResult.message },
     );
   };
   useEffect(() => {
-    if (given !== null) void load(() => Promise.resolve(given));
+    if (embeddedLogs !== null) void load(() => Promise.resolve(embeddedLogs));
   }, []);
-  const read = (files: readonly File[]): void => {
-    const bytes = files.reduce((sum, { size }) => sum + size, 0);
+  const readFiles = (files: readonly File[]): void => {
+    const totalBytes = files.reduce((sum, { size }) => sum + size, 0);
     if (files.length === 0) return;
-    if (bytes > MAX_BYTES) {
-      done({
+    if (totalBytes > MAX_UPLOAD_BYTES) {
+      resolve({
         kind: 'warn',
-        notice: `${namesOf(files)}: ${bytes} bytes; at most ${MAX_BYTES} fit here. paxcheck check reads logs of any length.`,
+        notice: `${describeFiles(files)}: ${totalBytes} bytes; at most ${MAX_UPLOAD_BYTES} fit here. paxcheck check reads logs of any length.`,
       });
       return;
     }
-    setReading(namesOf(files));
+    setLoadingLabel(describeFiles(files));
     void load(() =>
       Promise.all(
         files.map(async (file) => ({
@@ -208,8 +220,8 @@ function useReading(given: Given | null, done: (command: Command) => void) {
       ),
     );
   };
-  return { reading, read };
+  return { reading: loadingLabel, read: readFiles };
 }
 
-const painted = (): Promise<void> =>
-  new Promise((done) => requestAnimationFrame(() => setTimeout(done, 20)));
+const afterNextPaint = (): Promise<void> =>
+  new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve, 20)));

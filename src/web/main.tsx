@@ -1,4 +1,4 @@
-/** Where the page starts, and where its worker does: they share one script. */
+/** The entry point of both the page and its search worker, which share one script. */
 import { render } from 'preact';
 import type { Given } from './explorer.js';
 import { Explorer } from './explorer.js';
@@ -6,8 +6,8 @@ import type { Scope } from './run/search-worker.js';
 import { serveSearch } from './run/search-worker.js';
 import { STYLE } from './diagram/style.js';
 
-/** The logs that `paxcheck web` put into the page. */
-function givenLogs(): Given | null {
+/** Returns the log files that `paxcheck web` embedded in the page, or null if there are none. */
+function readEmbeddedLogs(): Given | null {
   const element = document.getElementById('given');
   if (element === null) return null;
   const files = JSON.parse(element.textContent) as readonly {
@@ -21,10 +21,10 @@ function givenLogs(): Given | null {
 }
 
 function startPage(): void {
-  const sheet = new CSSStyleSheet();
-  sheet.replaceSync(STYLE);
-  document.adoptedStyleSheets = [sheet];
-  render(<Explorer given={givenLogs()} />, document.getElementById('page')!);
+  const styleSheet = new CSSStyleSheet();
+  styleSheet.replaceSync(STYLE);
+  document.adoptedStyleSheets = [styleSheet];
+  render(<Explorer given={readEmbeddedLogs()} />, document.getElementById('page')!);
 }
 
 if (typeof document === 'undefined') serveSearch(globalThis as unknown as Scope);

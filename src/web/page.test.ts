@@ -26,32 +26,35 @@ import { tableOf } from './playback/table.js';
 import { nextBreak, verdictsOf } from './run/verdicts.js';
 import { scrollTo, shownOf } from './diagram/visible-rows.js';
 
-const picks = fc.noBias(
+const randomPicks = fc.noBias(
   fc.array(
     fc.integer({ min: 0, max: 9999 }).map((number) => number / 10_000),
     { minLength: 3, maxLength: 30, size: 'max' },
   ),
 );
-const runFrom = (text: string, mutants: readonly string[] = []): Run => ({
+const parseRun = (text: string, mutants: readonly string[] = []): Run => ({
   config: { ...DEFAULT_CONFIG, mutants },
-  acts: text.split(' ').map((word) => readAct(word)!),
+  acts: text.split(' ').map((stepText) => readAct(stepText)!),
 });
 
-/** The acceptor of the blog post. */
-const SEED = runFrom(
+/**
+ * The agreement counterexample of mutant A1, the acceptor from a blog post whose votes do not raise
+ * its promise.
+ */
+const BLOG_POST_RUN = parseRun(
   'prepare1 prepare1~a1 prepare1~a2 accept1x prepare2 prepare2~a1 prepare2~a3 accept2y accept2y~a2 accept2y~a1 accept1x~a2 prepare3 prepare3~a2 prepare3~a3 accept3x accept3x~a1 accept3x~a3',
   ['A1'],
 );
 const statesOf = (run: Run, cursor = run.acts.length) =>
-  Array.from({ length: cursor + 1 }, (_, at) => clusterAt(play(run), at));
+  Array.from({ length: cursor + 1 }, (_, index) => clusterAt(play(run), index));
 const tableAt = (run: Run, cursor?: number) =>
   tableOf(protocolOf(run.config), statesOf(run, cursor));
 
-describe('what next', () => {
-  it('offers exactly what the model enables, and says of the rest what the model says (random runs)', () => {
-    const seen = { new: 0, refused: 0, again: 0, blocked: 0 };
+describe('next-step choices', () => {
+  it('offers exactly the actions that the model enables, with its reasons for the others (random runs)', () => {
+    const kindCounts = { new: 0, refused: 0, again: 0, blocked: 0 };
     fc.assert(
-      fc.property(picks, (numbers) => {
+      fc.property(randomPicks, (numbers) => {
         const run = randomRun(numbers);
         const { protocol } = play(run);
         const cluster = statesOf(run).at(-1)!;
@@ -61,7 +64,7 @@ describe('what next', () => {
           run.config,
           PLAIN_NAMES,
         ).flatMap(({ choices }) => choices)) {
-          seen[kind]++;
+          kindCounts[kind]++;
           expect(kind !== 'blocked').toBe(isEnabled(protocol, cluster, action));
           if (kind === 'blocked') expect(why).toEqual(blockers(protocol, cluster, action));
           if (kind === 'again') expect(take(protocol, cluster, action).next).toEqual(cluster);
@@ -73,29 +76,29 @@ describe('what next', () => {
       }),
       { numRuns: 30 },
     );
-    expect(Object.values(seen).every((times) => times > 0)).toBe(true);
+    expect(Object.values(kindCounts).every((kindCount) => kindCount > 0)).toBe(true);
   });
 
-  it('says why with the numbers of the run, and gives keys to what changes something', () => {
-    const run = runFrom('prepare1 prepare2 prepare2~a1');
+  it("explains refusals with the run's numbers, and assigns keys to the actions that change the state", () => {
+    const run = parseRun('prepare1 prepare2 prepare2~a1');
     const groups = choicesIn(
       protocolOf(run.config),
       statesOf(run).at(-1)!,
       run.config,
       PLAIN_NAMES,
     );
-    const all = groups.flatMap(({ choices }) => choices);
-    expect(all.find(({ label }) => label === 'prepare(1) → a1')).toMatchObject({
+    const allChoices = groups.flatMap(({ choices }) => choices);
+    expect(allChoices.find(({ label }) => label === 'prepare(1) → a1')).toMatchObject({
       kind: 'refused',
       key: null,
     });
-    expect(all.find(({ label }) => label === 'prepare(1) → a1')!.why.map(whyText)).toEqual([
+    expect(allChoices.find(({ label }) => label === 'prepare(1) → a1')!.why.map(whyText)).toEqual([
       'b > promised[a]: 1 > 2 is false',
     ]);
-    expect(all.find(({ label }) => label === 'accept(2, x)')!.why.map(whyText)).toEqual([
+    expect(allChoices.find(({ label }) => label === 'accept(2, x)')!.why.map(whyText)).toEqual([
       'a quorum of phase 1 promised b: 1 of 3 acceptors promised ballot 2; needed: 2',
     ]);
-    expect(possibleIn(groups).map(({ key, label }) => `${key} ${label}`)).toEqual([
+    expect(possibleIn(groups).map(({ key: keyEvent, label }) => `${keyEvent} ${label}`)).toEqual([
       '1 prepare(3)',
       '2 prepare(1) → a2',
       '3 prepare(2) → a2',
@@ -110,10 +113,10 @@ describe('what next', () => {
 });
 
 describe('ballot table', () => {
-  it('reads voted, never or open as the model does (random runs)', () => {
+  it('marks each cell as voted, never or open in agreement with the model (random runs)', () => {
     const kinds = new Set<string>();
     fc.assert(
-      fc.property(picks, (numbers) => {
+      fc.property(randomPicks, (numbers) => {
         const run = randomRun(numbers);
         const cluster = statesOf(run).at(-1)!;
         for (const { ballot, cells } of tableAt(run).rows) {
@@ -131,8 +134,8 @@ describe('ballot table', () => {
     expect([...kinds].sort()).toEqual(['never', 'open', 'voted']);
   });
 
-  it('shows the acceptor of the blog post: a vote where the table read never, and two values chosen [A1]', () => {
-    const { rows, chosen } = tableAt(SEED);
+  it('shows a vote in a cell marked never, and two chosen values [A1]', () => {
+    const { rows, chosen } = tableAt(BLOG_POST_RUN);
     expect(
       rows.map(({ cells }) =>
         cells
@@ -145,18 +148,22 @@ describe('ballot table', () => {
     ).toEqual(['never x! never', 'y y never', 'x open x']);
     expect(rows.map((row) => row.chosen)).toEqual([[], [1], [0]]);
     expect(chosen).toEqual([0, 1]);
-    const open = (steps: number): number[][] =>
-      tableAt(SEED, steps).rows.map(({ outlooks }) =>
+    const choosableValuesAt = (steps: number): number[][] =>
+      tableAt(BLOG_POST_RUN, steps).rows.map(({ outlooks }) =>
         outlooks.flatMap(({ kind, value }) => (kind === 'out' ? [] : [value])),
       );
-    // y is chosen: nothing else can be, until a2 tells the leader of ballot 3 of x alone.
-    expect(open(10)).toEqual([[], [1], [1]]);
-    expect(open(13)).toEqual([[], [1], [0, 1]]);
+    // Once y is chosen, no other value can be, until a2 reports only x to the leader of ballot 3.
+    expect(choosableValuesAt(10)).toEqual([[], [1], [1]]);
+    expect(choosableValuesAt(13)).toEqual([[], [1], [0, 1]]);
   });
 
-  it('says what an accept rests on, and what a promise leaves out [A1]', () => {
+  it('explains which promises justify an accept, and which vote a promise omits [A1]', () => {
     const focusAt = (cursor: number) =>
-      focusOf(protocolOf(SEED.config), momentAt(storyOf(SEED), cursor)!, PLAIN_NAMES);
+      focusOf(
+        protocolOf(BLOG_POST_RUN.config),
+        momentAt(storyOf(BLOG_POST_RUN), cursor)!,
+        PLAIN_NAMES,
+      );
     expect(focusAt(13).note).toBe(
       'a2 reports x in ballot 1, but below ballot 3 its highest vote is y in ballot 2.',
     );
@@ -175,23 +182,23 @@ describe('ballot table', () => {
     expect(focusAt(8).note).toContain(
       'They report no vote: any value may be proposed. y is safe in ballot 2.',
     );
-    expect(momentAt(storyOf(SEED), 0)).toBeNull();
+    expect(momentAt(storyOf(BLOG_POST_RUN), 0)).toBeNull();
   });
 });
 
 describe('status', () => {
-  it('says from the start what is broken whatever is done: quorums that do not meet', () => {
+  it('reports quorums that do not intersect as a violation in the initial state', () => {
     const run = { config: { ...DEFAULT_CONFIG, quorums: [1, 1] as const }, acts: [] };
     expect(storyOf(run).brokenAtStart).toEqual(['QuorumsIntersect']);
-    expect(storyOf(SEED).brokenAtStart).toEqual([]);
+    expect(storyOf(BLOG_POST_RUN).brokenAtStart).toEqual([]);
   });
 });
 
 describe('registers', () => {
-  const lost = stateOfAddress('#lesson=14&at=13')!;
-  const run = runOf(lost);
+  const lostUpdateState = stateOfAddress('#lesson=14&at=13')!;
+  const run = runOf(lostUpdateState);
 
-  it('have a value for each ballot, and say which update is lost [C3]', () => {
+  it('have one value per ballot, and the table names the lost update [C3]', () => {
     const { rows, chosen, lost: update } = tableAt(run);
     expect(
       rows.map(({ cells }) =>
@@ -214,56 +221,57 @@ describe('registers', () => {
     });
   });
 
-  it('tell what can still get lost, steps before it is [C2]', () => {
-    const read = runOf(stateOfAddress('#lesson=13')!);
-    const loses = (cursor: number) =>
-      tableAt(read, cursor).rows.map(({ outlooks }) =>
+  it('show that an update can be lost several steps before it is [C2]', () => {
+    const readRun = runOf(stateOfAddress('#lesson=13')!);
+    const lostUpdatesAt = (cursor: number) =>
+      tableAt(readRun, cursor).rows.map(({ outlooks }) =>
         outlooks.map(({ kind, loses: update }) => (kind === 'second' ? update : kind)),
       );
-    expect(loses(7)).toEqual([
+    expect(lostUpdatesAt(7)).toEqual([
       ['possible'],
       ['possible', 'possible'],
       ['possible', 'possible', 'possible'],
     ]);
-    // p2 has told its client of v1, and a majority without a1 knows nothing of it.
-    expect(loses(8)).toEqual([['possible'], [1, 'possible'], [1, 'possible', 1]]);
-    expect(loses(12)).toEqual([['out'], ['out', 'out'], [1, 'out', 'out']]);
+    // p2 has returned v1 to its client, but a majority without a1 has never seen v1.
+    expect(lostUpdatesAt(8)).toEqual([['possible'], [1, 'possible'], [1, 'possible', 1]]);
+    expect(lostUpdatesAt(12)).toEqual([['out'], ['out', 'out'], [1, 'out', 'out']]);
   });
 
-  it('tell what an acceptor forgets by itself, and what a new value rests on', () => {
+  it('describe a promise that an acceptor drops, and the base of a new value', () => {
     const { rows } = storyOf(run);
     expect(rows[11]).toMatchObject({
       head: 'a2 learns',
       detail: 'goes on without its promise',
       sentence: 'a2 learns that its vote was chosen, goes on without its promise',
     });
-    const noteAt = (of: Run, cursor: number) =>
-      focusOf(protocolOf(of.config), momentAt(storyOf(of), cursor)!, REGISTER_NAMES).note;
+    const noteAt = (shownRun: Run, cursor: number) =>
+      focusOf(protocolOf(shownRun.config), momentAt(storyOf(shownRun), cursor)!, REGISTER_NAMES)
+        .note;
     expect(noteAt(run, 9)).toBe(
       'Counted: the promises of a1, a2. They report no vote: the new value is made from v0. f(v0) is safe in ballot 2.',
     );
-    const careless = {
+    const noQuorumRun = {
       config: withinLimits({ ...run.config, ballots: 2, mutants: ['P8'] }),
       acts: 'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 prepare2 accept2x'
         .split(' ')
         .map((text) => readAct(text)!),
     };
-    expect(noteAt(careless, 7)).toContain(
+    expect(noteAt(noQuorumRun, 7)).toContain(
       'f(v0) is not safe: in ballot 1 another value was chosen, or still can be.',
     );
   });
 
-  it('keep their rules when the acceptor remembers again, and have no values to choose from', () => {
-    const restored = update(
-      update(lost, { kind: 'reveal', reveal: { step: 13, acceptor: 1, ballot: 1 } }),
+  it('stay safe once the mutant is removed, and derive their number of values from the ballots', () => {
+    const restoredState = update(
+      update(lostUpdateState, { kind: 'reveal', reveal: { step: 13, acceptor: 1, ballot: 1 } }),
       { kind: 'configure', config: { ...run.config, mutants: [] } },
     );
-    expect([runOf(restored).acts.length, restored.notice, flowOf(restored).isRestored]).toEqual([
-      12,
-      null,
-      true,
-    ]);
-    expect(tableAt(runOf(restored)).lost).toBeUndefined();
+    expect([
+      runOf(restoredState).acts.length,
+      restoredState.notice,
+      flowOf(restoredState).isRestored,
+    ]).toEqual([12, null, true]);
+    expect(tableAt(runOf(restoredState)).lost).toBeUndefined();
     expect(
       withinLimits({
         ...DEFAULT_CONFIG,
@@ -278,14 +286,14 @@ describe('registers', () => {
 });
 
 describe('invariants', () => {
-  it('finds the first break of every property as a search through the run does (random runs)', () => {
+  it('finds the same first violation of each property as a direct scan of the run (random runs)', () => {
     fc.assert(
-      fc.property(picks, (numbers) => {
-        const played = play(randomRun(numbers));
-        const { protocol, steps } = played;
-        for (const { property, first } of verdictsOf(played)) {
-          const states = [played.start, ...steps.map(({ after }) => after)];
-          const broken =
+      fc.property(randomPicks, (numbers) => {
+        const execution = play(randomRun(numbers));
+        const { protocol, steps } = execution;
+        for (const { property, first: branchedState } of verdictsOf(execution)) {
+          const states = [execution.start, ...steps.map(({ after: stateAfter }) => stateAfter)];
+          const expectedStep =
             property.kind === 'step'
               ? steps.findIndex(
                   ({ before, transition }) =>
@@ -294,32 +302,35 @@ describe('invariants', () => {
               : states.findIndex(
                   (state) => property.holds(protocol, state) === (property.kind === 'possibility'),
                 );
-          expect(first ?? -1).toBe(broken);
+          expect(branchedState ?? -1).toBe(expectedStep);
         }
       }),
       { numRuns: 20 },
     );
   });
 
-  it('jumps from break to break, and round [A1]', () => {
-    const played = play(SEED);
+  it('jumps from one violation to the next and wraps around [A1]', () => {
+    const execution = play(BLOG_POST_RUN);
     expect(
-      verdictsOf(played)
-        .filter(({ property, first }) => first !== null && property.kind !== 'possibility')
-        .map(({ property, first }) => `${property.name} ${first}`),
+      verdictsOf(execution)
+        .filter(
+          ({ property, first: branchedState }) =>
+            branchedState !== null && property.kind !== 'possibility',
+        )
+        .map(({ property, first: branchedState }) => `${property.name} ${branchedState}`),
     ).toEqual(['PromiseReportsHighestVote 13', 'VotesSafe 16', 'SafeAt 15', 'Agreement 17']);
-    expect([0, 13, 15, 16, 17].map((after) => nextBreak(played, after))).toEqual([
+    expect([0, 13, 15, 16, 17].map((stateAfter) => nextBreak(execution, stateAfter))).toEqual([
       13, 15, 16, 17, 13,
     ]);
-    expect(nextBreak(play(runFrom('prepare1')), 0)).toBeNull();
+    expect(nextBreak(play(parseRun('prepare1')), 0)).toBeNull();
   });
 });
 
-describe('story', () => {
-  it('has a row for each step, with arrows from what was sent and from the quorum that answered', () => {
-    const { rows, lanes } = storyOf(SEED);
+describe('playback', () => {
+  it('has a row for each step, with arrows from the message it answers or the quorum it counts', () => {
+    const { rows, lanes } = storyOf(BLOG_POST_RUN);
     expect(lanes.map(({ id }) => id)).toEqual(['p1', 'p2', 'a1', 'a2', 'a3']);
-    expect(rows.map(({ from }) => from.map((at) => at + 1).join())).toEqual([
+    expect(rows.map(({ from }) => from.map((index) => index + 1).join())).toEqual([
       '',
       '1',
       '1',
@@ -355,16 +366,18 @@ describe('story', () => {
     ).toEqual(['12-13', '12-14', '4-11', '8-10', '8-9']);
   });
 
-  it('has a fence below each promise, which leads down to a vote that is behind it', () => {
+  it('draws a bar below each promise, with a line down to a vote that violates it', () => {
     const { rows } = storyOf(
-      runFrom(
+      parseRun(
         'prepare1 prepare1~a1 prepare1~a2 accept1x prepare2 prepare2~a1 accept1x~a2 accept1x~a1',
         ['A2'],
       ),
     );
     expect(rows[7]!.breaks).toContain('PromiseKept');
     const fences = fencesIn(rows, 0, rows.length, diagramOf(40));
-    expect(fences.map(({ at, wrong }) => [at + 1, wrong === null ? null : wrong + 1])).toEqual([
+    expect(
+      fences.map(({ at: index, wrong }) => [index + 1, wrong === null ? null : wrong + 1]),
+    ).toEqual([
       [2, null],
       [3, null],
       [6, 8],
@@ -372,9 +385,9 @@ describe('story', () => {
     expect(fencesIn(rows, 8, 8, diagramOf(40))).toEqual(fences.slice(2));
   });
 
-  it('tells a loss, a refusal, and what a crash takes', () => {
+  it('describes a lost message, a refusal, and the state that a crash loses', () => {
     const { rows } = storyOf(
-      runFrom('prepare1 prepare2 lose:prepare1~a1 prepare2~a2 prepare1~a2 crash~a2 crash~a1', [
+      parseRun('prepare1 prepare2 lose:prepare1~a1 prepare2~a2 prepare1~a2 crash~a2 crash~a1', [
         'D3',
       ]),
     );
@@ -398,7 +411,7 @@ describe('story', () => {
 });
 
 describe('configuration', () => {
-  it('switches every mutant on by itself, and several of different parts together', () => {
+  it('enables each mutant alone, and combines mutants of different components', () => {
     for (const mutant of MUTANTS) {
       const config = withMutant(DEFAULT_CONFIG, partOf(mutant), mutant.id);
       expect(config.mutants).toEqual([mutant.id]);
@@ -407,14 +420,14 @@ describe('configuration', () => {
       if (mutant.learner) expect(protocol.learner).toBe(mutant.learner);
       expect(changeOf(mutant)).not.toBe('');
     }
-    const both = withMutant(
+    const combinedConfig = withMutant(
       withMutant(withMutant(DEFAULT_CONFIG, 'acceptors', 'A1'), 'leaders', 'P1'),
       'acceptors',
       'D2',
     );
-    expect(both.mutants).toEqual(['P1', 'D2']);
-    expect(protocolOf(both).leader).toBe(mutantNamed('P1')!.leader);
-    expect(withMutant(both, 'leaders', null).mutants).toEqual(['D2']);
+    expect(combinedConfig.mutants).toEqual(['P1', 'D2']);
+    expect(protocolOf(combinedConfig).leader).toBe(mutantNamed('P1')!.leader);
+    expect(withMutant(combinedConfig, 'leaders', null).mutants).toEqual(['D2']);
     expect(KNOWN_LENGTHS.every(({ id }) => mutantNamed(id) !== undefined)).toBe(true);
   });
 
@@ -429,7 +442,7 @@ describe('configuration', () => {
     expect(changeOf(mutantNamed('A23')!)).toBe('Agreement holds, but the cluster can get stuck.');
   });
 
-  it('puts right what is out of range', () => {
+  it('clamps out-of-range settings and drops unknown or conflicting mutants', () => {
     expect(
       withinLimits({
         acceptors: 99,
@@ -451,61 +464,75 @@ describe('configuration', () => {
 });
 
 describe('page state', () => {
-  const act = (text: string) => ({ kind: 'take', act: readAct(text)! }) as const;
-  const after = (...commands: Parameters<typeof update>[1][]): PageState =>
+  const takeCommand = (text: string) => ({ kind: 'take', act: readAct(text)! }) as const;
+  const stateAfter = (...commands: Parameters<typeof update>[1][]): PageState =>
     commands.reduce(update, FIRST_STATE);
 
-  it('keeps a branch for each way that was tried, and finds it again', () => {
-    const first = after(
-      act('prepare1'),
-      act('prepare1~a1'),
-      act('prepare1~a2'),
+  it('keeps a branch for each alternative run and can switch back to it', () => {
+    const branchedState = stateAfter(
+      takeCommand('prepare1'),
+      takeCommand('prepare1~a1'),
+      takeCommand('prepare1~a2'),
       { kind: 'go', to: 1 },
-      act('prepare2'),
+      takeCommand('prepare2'),
     );
-    expect(first.branches.map(({ acts }) => acts.length)).toEqual([3, 2]);
-    expect([first.branch, first.cursor]).toEqual([1, 2]);
-    const back = update(first, { kind: 'branch', by: 1 });
-    expect([back.branch, back.cursor]).toEqual([0, 2]);
-    expect(update(update(back, { kind: 'go', to: 1 }), { kind: 'branch', by: -1 })).toMatchObject({
+    expect(branchedState.branches.map(({ acts }) => acts.length)).toEqual([3, 2]);
+    expect([branchedState.branch, branchedState.cursor]).toEqual([1, 2]);
+    const returnedState = update(branchedState, { kind: 'branch', by: 1 });
+    expect([returnedState.branch, returnedState.cursor]).toEqual([0, 2]);
+    expect(
+      update(update(returnedState, { kind: 'go', to: 1 }), { kind: 'branch', by: -1 }),
+    ).toMatchObject({
       branch: 1,
       cursor: 1,
     });
-    // The same step again is no new branch.
-    expect(update(update(first, { kind: 'go', to: 1 }), act('prepare1~a1'))).toMatchObject({
+    // Repeating an existing step does not create a branch.
+    expect(
+      update(update(branchedState, { kind: 'go', to: 1 }), takeCommand('prepare1~a1')),
+    ).toMatchObject({
       branch: 0,
       cursor: 2,
       branches: { length: 2 },
     });
-    expect(after({ kind: 'branch', by: 1 })).toBe(FIRST_STATE);
+    expect(stateAfter({ kind: 'branch', by: 1 })).toBe(FIRST_STATE);
   });
 
-  it('stays within the run, and keeps what is possible of it in another cluster', () => {
-    expect(after({ kind: 'move', by: -1 }).cursor).toBe(0);
-    expect(after(act('prepare1'), { kind: 'go', to: Infinity }).cursor).toBe(1);
-    const open = after({ kind: 'open', run: SEED, cursor: 17, lesson: 9, notice: null });
-    const correct = update(open, { kind: 'configure', config: DEFAULT_CONFIG });
-    expect(runOf(correct).acts).toHaveLength(14);
-    expect([
-      correct.cursor,
-      correct.notice?.startsWith('In this cluster step 15 of the run cannot be taken'),
-    ]).toEqual([14, true]);
-    expect(update(correct, { kind: 'warn', notice: null }).notice).toBeNull();
-    expect(update(open, { kind: 'nextBreak' }).cursor).toBe(13);
-    expect(runOf(update(open, { kind: 'clear' })).acts).toEqual([]);
-    const again = update(open, {
+  it("keeps the cursor within the run, and keeps the run's valid prefix when the cluster changes", () => {
+    expect(stateAfter({ kind: 'move', by: -1 }).cursor).toBe(0);
+    expect(stateAfter(takeCommand('prepare1'), { kind: 'go', to: Infinity }).cursor).toBe(1);
+    const choosableValuesAt = stateAfter({
       kind: 'open',
-      run: { ...SEED, config: { ...SEED.config } },
+      run: BLOG_POST_RUN,
+      cursor: 17,
+      lesson: 9,
+      notice: null,
+    });
+    const correctState = update(choosableValuesAt, { kind: 'configure', config: DEFAULT_CONFIG });
+    expect(runOf(correctState).acts).toHaveLength(14);
+    expect([
+      correctState.cursor,
+      correctState.notice?.startsWith('In this cluster step 15 of the run cannot be taken'),
+    ]).toEqual([14, true]);
+    expect(update(correctState, { kind: 'warn', notice: null }).notice).toBeNull();
+    expect(update(choosableValuesAt, { kind: 'nextBreak' }).cursor).toBe(13);
+    expect(runOf(update(choosableValuesAt, { kind: 'clear' })).acts).toEqual([]);
+    const reopenedState = update(choosableValuesAt, {
+      kind: 'open',
+      run: { ...BLOG_POST_RUN, config: { ...BLOG_POST_RUN.config } },
       cursor: 11,
       lesson: 9,
       notice: null,
       reveal: { step: 11, acceptor: 1, ballot: 1 },
     });
-    expect(again).toMatchObject({ branches: { length: 1 }, cursor: 11, reveal: { step: 11 } });
+    expect(reopenedState).toMatchObject({
+      branches: { length: 1 },
+      cursor: 11,
+      reveal: { step: 11 },
+    });
     expect(
-      update(again, {
+      update(reopenedState, {
         kind: 'open',
-        run: { ...SEED, acts: SEED.acts.slice(0, 3) },
+        run: { ...BLOG_POST_RUN, acts: BLOG_POST_RUN.acts.slice(0, 3) },
         cursor: 0,
         lesson: null,
         notice: null,
@@ -514,8 +541,8 @@ describe('page state', () => {
   });
 });
 
-describe('flow', () => {
-  it('leads with one command through every lesson: steps, the question, the answer, and the next', () => {
+describe('lesson flow', () => {
+  it('leads through the steps, question and answer of every lesson with the next command alone', () => {
     let state = update(FIRST_STATE, openLesson(1));
     const labels: string[] = [];
     for (
@@ -530,10 +557,10 @@ describe('flow', () => {
     }
     expect(
       ['See what happens', 'The answer', 'Next lesson'].map(
-        (label) => labels.filter((one) => one === label).length,
+        (label) => labels.filter((candidate) => candidate === label).length,
       ),
     ).toEqual([16, 16, 15]);
-    // At the end a rule is dropped, and it is the reader's turn.
+    // The last lesson leads to a challenge with one mutant enabled.
     expect([labels.at(-1), state.lesson, runOf(state).config.mutants.length]).toEqual([
       'Now you',
       null,
@@ -541,55 +568,65 @@ describe('flow', () => {
     ]);
   });
 
-  it('goes from the question to what comes of an answer, and back to it', () => {
-    const asked = stateOfAddress('#lesson=9&at=10')!;
-    const { lessonRun } = flowOf(asked);
-    const refused = update(asked, tryOut(9, lessonRun!, lessonRun!.tries[1]!));
-    expect([refused.cursor, flowOf(refused).attempt?.says, flowOf(refused).isHiding]).toEqual([
-      11,
-      'refuse',
+  it('plays the consequences of an answer and returns to the question', () => {
+    const questionState = stateOfAddress('#lesson=9&at=10')!;
+    const { lessonRun } = flowOf(questionState);
+    const refusedState = update(questionState, tryOut(9, lessonRun!, lessonRun!.tries[1]!));
+    expect([
+      refusedState.cursor,
+      flowOf(refusedState).attempt?.says,
+      flowOf(refusedState).isHiding,
+    ]).toEqual([11, 'refuse', true]);
+    const endState = update(refusedState, { kind: 'go', to: Infinity });
+    expect(flowOf(endState).next).toMatchObject({ label: 'Back to the question', isStop: true });
+    const returnedState = update(endState, flowOf(endState).next!.command);
+    expect([returnedState.cursor, flowOf(returnedState).isAsking, runOf(returnedState)]).toEqual([
+      10,
       true,
+      runOf(questionState),
     ]);
-    const end = update(refused, { kind: 'go', to: Infinity });
-    expect(flowOf(end).next).toMatchObject({ label: 'Back to the question', isStop: true });
-    const back = update(end, flowOf(end).next!.command);
-    expect([back.cursor, flowOf(back).isAsking, runOf(back)]).toEqual([10, true, runOf(asked)]);
-    // The other answer is what happens in the lesson.
-    expect(flowOf(update(asked, tryOut(9, lessonRun!, lessonRun!.tries[0]!)))).toMatchObject({
+    // The other answer continues the lesson's own run.
+    expect(
+      flowOf(update(questionState, tryOut(9, lessonRun!, lessonRun!.tries[0]!))),
+    ).toMatchObject({
       attempt: null,
       next: { label: 'Step' },
     });
-    expect(linkOf(refused, flowOf(refused))).toContain('lesson=9&cluster=');
-    expect(flowOf(stateOfAddress(`#${linkOf(refused, flowOf(refused))!}`)!).attempt?.says).toBe(
-      'refuse',
-    );
+    expect(linkOf(refusedState, flowOf(refusedState))).toContain('lesson=9&cluster=');
+    expect(
+      flowOf(stateOfAddress(`#${linkOf(refusedState, flowOf(refusedState))!}`)!).attempt?.says,
+    ).toBe('refuse');
   });
 
-  it('gives a link to every step of a lesson that leads back to it, and reads those that were given before', () => {
+  it('round-trips a link to any lesson step, and still reads the long link form', () => {
     for (const hash of ['#lesson=1', '#lesson=9&at=17', '#lesson=4&at=3&present']) {
       const state = stateOfAddress(hash)!;
       expect(`#${linkOf(state, flowOf(state))}`).toBe(hash.replace('&present', ''));
     }
-    const long = stateOfAddress(
+    const longLinkState = stateOfAddress(
       '#lesson=6&cluster=3,2,2,2&mutants=D1&run=prepare1,prepare1~a3&at=1',
     )!;
-    expect([long.lesson, long.cursor, flowOf(long).lessonRun?.label]).toEqual([6, 1, 'a crash']);
+    expect([
+      longLinkState.lesson,
+      longLinkState.cursor,
+      flowOf(longLinkState).lessonRun?.label,
+    ]).toEqual([6, 1, 'a crash']);
     expect(stateOfAddress('#lesson=17')).toBeNull();
     expect(stateOfAddress('#lesson=77&cluster=3,2,2,2')!.lesson).toBeNull();
   });
 
-  it('knows when the rule was put back, and when the run was left', () => {
-    const end = stateOfAddress('#lesson=9&at=17')!;
-    const restored = update(end, {
+  it("detects that the rule was restored, and that the user left the lesson's run", () => {
+    const endState = stateOfAddress('#lesson=9&at=17')!;
+    const restoredState = update(endState, {
       kind: 'configure',
-      config: { ...runOf(end).config, mutants: [] },
+      config: { ...runOf(endState).config, mutants: [] },
     });
-    expect(flowOf(restored)).toMatchObject({ isRestored: true, isAsking: false });
-    const left = update(update(end, { kind: 'go', to: 2 }), {
+    expect(flowOf(restoredState)).toMatchObject({ isRestored: true, isAsking: false });
+    const divergedState = update(update(endState, { kind: 'go', to: 2 }), {
       kind: 'take',
       act: readAct('prepare3')!,
     });
-    expect(flowOf(left)).toMatchObject({
+    expect(flowOf(divergedState)).toMatchObject({
       lessonRun: null,
       isHiding: false,
       next: { label: 'Back to the lesson' },
@@ -597,33 +634,33 @@ describe('flow', () => {
   });
 });
 
-describe('keys and rows', () => {
-  it('leaves keys with modifiers, and keys in fields, alone', () => {
-    const key = (name: string, ctrlKey = false) => ({
+describe('keyboard and scrolling', () => {
+  it('ignores keys with modifiers and keys typed in form fields', () => {
+    const keyEvent = (name: string, ctrlKey = false) => ({
       key: name,
       ctrlKey,
       altKey: false,
       metaKey: false,
     });
-    expect(commandOf(key('ArrowRight'), 'BODY')).toBe('forward');
-    expect(commandOf(key('3'), 'button')).toEqual({ take: 3 });
-    expect(commandOf(key('ArrowRight', true), 'BODY')).toBeNull();
+    expect(commandOf(keyEvent('ArrowRight'), 'BODY')).toBe('forward');
+    expect(commandOf(keyEvent('3'), 'button')).toEqual({ take: 3 });
+    expect(commandOf(keyEvent('ArrowRight', true), 'BODY')).toBeNull();
     for (const field of ['input', 'SELECT', 'textarea'])
-      expect(commandOf(key('n'), field)).toBeNull();
+      expect(commandOf(keyEvent('n'), field)).toBeNull();
     expect(
-      ['ArrowRight', 'ArrowDown', 'Home'].map((name) => commandOf(key(name), 'SELECT')),
+      ['ArrowRight', 'ArrowDown', 'Home'].map((name) => commandOf(keyEvent(name), 'SELECT')),
     ).toEqual(['forward', null, null]);
-    expect(commandOf(key('ArrowRight'), 'INPUT')).toBeNull();
-    expect(commandOf(key('0'), 'BODY')).toBeNull();
+    expect(commandOf(keyEvent('ArrowRight'), 'INPUT')).toBeNull();
+    expect(commandOf(keyEvent('0'), 'BODY')).toBeNull();
   });
 
-  it('draws the rows in sight, and scrolls no more than is needed', () => {
+  it('renders only the visible rows, and scrolls no further than necessary', () => {
     expect(shownOf(100_001, 40, 2_000_000, 400)).toEqual({ first: 49_992, end: 50_018 });
     expect(shownOf(3, 40, 0, 400)).toEqual({ first: 0, end: 3 });
     expect(scrollTo(5, 40, 0, 400)).toBe(0);
     expect(scrollTo(50_000, 40, 0, 400)).toBe(50_002 * 40 - 400);
     expect(scrollTo(10, 40, 4000, 400)).toBe(360);
-    // Where there is room for one row, that one.
+    // If only one row fits, it is the requested row.
     expect(scrollTo(10, 40, 0, 60)).toBe(400);
   });
 });

@@ -1,8 +1,6 @@
 /**
- * The steps as a list, and beside it, row by row, the space-time diagram. Only the rows in sight are drawn.
- *
- * In this folder geometry.ts says where everything stands, glyph.tsx draws a step; figure.tsx is the diagram alone, as a file. The
- * style of the page is here, too: style.ts.
+ * Renders the timeline: the list of steps and, beside it, the space-time diagram. Only the visible
+ * rows are rendered.
  */
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { Glyph } from './glyph.js';
@@ -10,78 +8,94 @@ import { ROW, arrowsIn, diagramOf, fencesIn } from './geometry.js';
 import type { Story } from '../playback/story.js';
 import { scrollTo, shownOf } from './visible-rows.js';
 
-/** `row`: the height of a row in the page's own unit of type; `lane`: the width of a lane, a row being forty. */
+/**
+ * The diagram's scale. `row` is the row height in rem, and `lane` is the lane width in diagram
+ * units (a row is 40 units high).
+ */
 interface Scale {
   readonly row: number;
   readonly lane: number;
 }
-const WIDE: Scale = { row: 2.75, lane: 39 };
-const NARROW: Scale = { row: 3, lane: 21 };
-/** What the lanes may take together, if they can; the more there are, the closer they stand. */
-const ROOM = 260;
-const CLOSER = 19;
-/** The height of the names of the lanes. */
-const LANES_REM = 2;
-/** The least that the text of a step gets; with many lanes the diagram is scrolled. */
-const TEXT_REM = 9;
+const WIDE_SCALE: Scale = { row: 2.75, lane: 39 };
+const NARROW_SCALE: Scale = { row: 3, lane: 21 };
+/**
+ * The preferred total width of all lanes, in diagram units. With more lanes, each becomes narrower.
+ */
+const LANES_TOTAL_WIDTH = 260;
+const LANE_WIDTH_REDUCTION = 19;
+/** The height of the header that holds the lane names. */
+const LANE_HEADER_HEIGHT_REM = 2;
+/**
+ * The minimum width of a step's text. If the lanes need more room, the timeline scrolls
+ * horizontally.
+ */
+const MIN_TEXT_WIDTH_REM = 9;
 
 export interface TimelineProps {
   readonly story: Story;
   readonly cursor: number;
-  readonly go: (to: number) => void;
+  readonly go: (targetStep: number) => void;
 }
 
-const pixelsOfRem = (): number =>
+const pixelsPerRem = (): number =>
   Number.parseFloat(getComputedStyle(document.documentElement).fontSize);
-const rem = (units: number, { row }: Scale): string => `${(units / ROW) * row}rem`;
-const isNarrowNow = (): boolean => matchMedia('(max-width: 47.99rem)').matches;
-/** Many lanes are closer to each other, so that the text has room. */
-function scaleFor(lanes: number, isNarrow: boolean): Scale {
-  const { row, lane } = isNarrow ? NARROW : WIDE;
-  return { row, lane: Math.min(lane, Math.max(NARROW.lane, Math.round(ROOM / lanes) - CLOSER)) };
+const toRem = (units: number, { row }: Scale): string => `${(units / ROW) * row}rem`;
+const isNarrowScreen = (): boolean => matchMedia('(max-width: 47.99rem)').matches;
+/** Returns the scale for a number of lanes, narrowing the lanes to leave room for the text. */
+function scaleFor(laneCount: number, isNarrow: boolean): Scale {
+  const { row, lane } = isNarrow ? NARROW_SCALE : WIDE_SCALE;
+  return {
+    row,
+    lane: Math.min(
+      lane,
+      Math.max(NARROW_SCALE.lane, Math.round(LANES_TOTAL_WIDTH / laneCount) - LANE_WIDTH_REDUCTION),
+    ),
+  };
 }
 
 export function Timeline({ story, cursor, go }: TimelineProps) {
-  const box = useRef<HTMLDivElement>(null);
-  const [view, setView] = useState({ top: 0, height: 600, isNarrow: isNarrowNow() });
-  const scale = scaleFor(story.lanes.length, view.isNarrow);
-  const count = story.rows.length + 1;
+  const container = useRef<HTMLDivElement>(null);
+  const [viewport, setViewport] = useState({ top: 0, height: 600, isNarrow: isNarrowScreen() });
+  const scale = scaleFor(story.lanes.length, viewport.isNarrow);
+  const rowCount = story.rows.length + 1;
   const measure = (): void => {
-    const { scrollTop, clientHeight } = box.current!;
-    const next = { top: scrollTop, height: clientHeight, isNarrow: isNarrowNow() };
-    setView((old) => (JSON.stringify(old) === JSON.stringify(next) ? old : next));
+    const { scrollTop, clientHeight } = container.current!;
+    const measured = { top: scrollTop, height: clientHeight, isNarrow: isNarrowScreen() };
+    setViewport((previous) =>
+      JSON.stringify(previous) === JSON.stringify(measured) ? previous : measured,
+    );
   };
   useLayoutEffect(() => {
     measure();
-    // On paper all rows are in sight.
-    const print = matchMedia('print');
-    const watcher = new ResizeObserver(measure);
-    watcher.observe(box.current!);
+    // Printing makes all rows visible, so it needs a new measurement.
+    const printQuery = matchMedia('print');
+    const resizeObserver = new ResizeObserver(measure);
+    resizeObserver.observe(container.current!);
     addEventListener('resize', measure);
-    print.addEventListener('change', measure);
+    printQuery.addEventListener('change', measure);
     return () => {
-      watcher.disconnect();
+      resizeObserver.disconnect();
       removeEventListener('resize', measure);
-      print.removeEventListener('change', measure);
+      printQuery.removeEventListener('change', measure);
     };
   }, []);
   useLayoutEffect(() => {
-    const { scrollTop, clientHeight } = box.current!;
-    box.current!.scrollTop = scrollTo(
+    const { scrollTop, clientHeight } = container.current!;
+    container.current!.scrollTop = scrollTo(
       cursor,
-      scale.row * pixelsOfRem(),
+      scale.row * pixelsPerRem(),
       scrollTop,
-      clientHeight - LANES_REM * pixelsOfRem(),
+      clientHeight - LANE_HEADER_HEIGHT_REM * pixelsPerRem(),
     );
     measure();
-  }, [cursor, story, scale.row, view.height]);
+  }, [cursor, story, scale.row, viewport.height]);
   const { lane } = scale;
-  const minWidth = `calc(${rem(lane * story.lanes.length, scale)} + ${TEXT_REM}rem)`;
-  const shown = shownOf(count, scale.row * pixelsOfRem(), view.top, view.height);
+  const minWidth = `calc(${toRem(lane * story.lanes.length, scale)} + ${MIN_TEXT_WIDTH_REM}rem)`;
+  const visibleRange = shownOf(rowCount, scale.row * pixelsPerRem(), viewport.top, viewport.height);
   return (
     <div
       class="timeline scroll"
-      ref={box}
+      ref={container}
       onScroll={measure}
       role="region"
       aria-label="Steps and diagram"
@@ -92,28 +106,34 @@ export function Timeline({ story, cursor, go }: TimelineProps) {
         {story.lanes.map(({ id, role }) => (
           <span
             class={`lane-name ${role}${id.length > 4 ? ' long' : ''}`}
-            style={{ width: rem(lane, scale) }}
+            style={{ width: toRem(lane, scale) }}
             title={id}
           >
             {id}
           </span>
         ))}
       </div>
-      <div class="rows" style={{ height: `${count * scale.row}rem`, minWidth }}>
-        <ol class="steps" style={{ right: rem(lane * story.lanes.length, scale) }}>
-          {Array.from({ length: shown.end - shown.first }, (_, index) => (
+      <div class="rows" style={{ height: `${rowCount * scale.row}rem`, minWidth }}>
+        <ol class="steps" style={{ right: toRem(lane * story.lanes.length, scale) }}>
+          {Array.from({ length: visibleRange.end - visibleRange.first }, (_, index) => (
             <StepRow
-              key={shown.first + index}
+              key={visibleRange.first + index}
               story={story}
-              at={shown.first + index}
+              at={visibleRange.first + index}
               cursor={cursor}
-              count={count}
+              count={rowCount}
               go={go}
               scale={scale}
             />
           ))}
         </ol>
-        <Drawing story={story} cursor={cursor} first={shown.first} end={shown.end} scale={scale} />
+        <SpaceTimeDiagram
+          story={story}
+          cursor={cursor}
+          first={visibleRange.first}
+          end={visibleRange.end}
+          scale={scale}
+        />
       </div>
     </div>
   );
@@ -128,11 +148,11 @@ function StepRow({
   scale,
 }: TimelineProps & { readonly at: number; readonly count: number; readonly scale: Scale }) {
   const row = at === 0 ? null : story.rows[at - 1]!;
-  const state = at === cursor ? 'now' : at < cursor ? 'past' : 'future';
-  const isWrong = row !== null && row.breaks.length > 0;
+  const tense = at === cursor ? 'now' : at < cursor ? 'past' : 'future';
+  const hasViolation = row !== null && row.breaks.length > 0;
   return (
     <li
-      class={`step ${state}${isWrong ? ' wrong' : ''}`}
+      class={`step ${tense}${hasViolation ? ' wrong' : ''}`}
       style={{ top: `${at * scale.row}rem`, height: `${scale.row}rem` }}
       aria-setsize={count}
       aria-posinset={at + 1}
@@ -148,9 +168,9 @@ function StepRow({
           <span class="head">{row === null ? 'start' : row.head}</span>
           <span class="detail">{row === null ? story.start : row.detail}</span>
         </span>
-        {row !== null && (row.news.length > 0 || isWrong) && (
+        {row !== null && (row.news.length > 0 || hasViolation) && (
           <span class="flag">
-            {isWrong ? '✗' : '✓'}
+            {hasViolation ? '✗' : '✓'}
             <span class="hidden">
               {[...row.news, ...row.breaks.map((name) => `breaks ${name}`)].join(', ')}
             </span>
@@ -161,7 +181,7 @@ function StepRow({
   );
 }
 
-interface DrawingProps {
+interface SpaceTimeDiagramProps {
   readonly story: Story;
   readonly cursor: number;
   readonly first: number;
@@ -169,12 +189,12 @@ interface DrawingProps {
   readonly scale: Scale;
 }
 
-function Drawing({ story, cursor, first, end, scale }: DrawingProps) {
+function SpaceTimeDiagram({ story, cursor, first, end, scale }: SpaceTimeDiagramProps) {
   const { lane } = scale;
   const { rows, lanes, names } = story;
-  const diagram = diagramOf(lane);
+  const layout = diagramOf(lane);
   const [width, height] = [lanes.length * lane, (end - first) * ROW];
-  const arrows = arrowsIn(rows, first, end - 1, diagram);
+  const arrows = arrowsIn(rows, first, end - 1, layout);
   return (
     <svg
       class="diagram"
@@ -182,8 +202,8 @@ function Drawing({ story, cursor, first, end, scale }: DrawingProps) {
       viewBox={`0 ${first * ROW} ${width} ${height}`}
       style={{
         top: `${first * scale.row}rem`,
-        width: rem(width, scale),
-        height: rem(height, scale),
+        width: toRem(width, scale),
+        height: toRem(height, scale),
       }}
     >
       {cursor >= first && cursor < end && (
@@ -192,31 +212,31 @@ function Drawing({ story, cursor, first, end, scale }: DrawingProps) {
       {lanes.map(({ role }, index) => (
         <line
           class={`lane ${role}`}
-          x1={diagram.x(index)}
-          x2={diagram.x(index)}
+          x1={layout.x(index)}
+          x2={layout.x(index)}
           y1={first * ROW}
           y2={end * ROW}
         />
       ))}
-      {fencesIn(rows, first, end - 1, diagram).map(({ at, wrong, path }) => (
+      {fencesIn(rows, first, end - 1, layout).map(({ at: rowIndex, wrong, path }) => (
         <path
-          key={`fence ${at} ${wrong}`}
-          class={`fence${at < cursor ? '' : ' future'}${wrong !== null && wrong < cursor ? ' wrong' : ''}`}
+          key={`fence ${rowIndex} ${wrong}`}
+          class={`fence${rowIndex < cursor ? '' : ' future'}${wrong !== null && wrong < cursor ? ' wrong' : ''}`}
           d={path}
         />
       ))}
-      {arrows.map(({ from, to, path }) => (
+      {arrows.map(({ from, to: targetStep, path }) => (
         <path
-          key={`${from} ${to}`}
-          class={`arrow${to < cursor ? '' : ' future'}${to === cursor - 1 ? ' here' : ''}`}
+          key={`${from} ${targetStep}`}
+          class={`arrow${targetStep < cursor ? '' : ' future'}${targetStep === cursor - 1 ? ' here' : ''}`}
           d={path}
         />
       ))}
       {rows.slice(Math.max(0, first - 1), Math.max(0, end - 1)).map((row, index) => {
-        const at = Math.max(0, first - 1) + index;
+        const rowIndex = Math.max(0, first - 1) + index;
         return (
-          <g key={at} class={at < cursor ? 'past' : 'future'}>
-            <Glyph row={row} x={diagram.x(row.lane)} y={diagram.y(at + 1)} names={names} />
+          <g key={rowIndex} class={rowIndex < cursor ? 'past' : 'future'}>
+            <Glyph row={row} x={layout.x(row.lane)} y={layout.y(rowIndex + 1)} names={names} />
           </g>
         );
       })}

@@ -1,121 +1,137 @@
-/** The measures of the diagram, in units of which a row is forty high. The page scales them with its type. */
+/**
+ * Computes the geometry of the space-time diagram, in units in which a row is 40 high. The page
+ * scales them with its font size.
+ */
 import { arrowPath } from '../../report/html/arrow.js';
 import { followersOf } from '../playback/story.js';
 import type { Row } from '../playback/story.js';
 
 export const ROW = 40;
-/** Half of what a glyph needs. */
-const GAP = 12;
+/** The clearance between a glyph's centre and the end of an arrow. */
+const GLYPH_CLEARANCE = 12;
 
 export interface Diagram {
   readonly lane: number;
   readonly x: (lane: number) => number;
-  /** Of the row; the one at 0 is the start, before the first step. */
+  /** Returns the vertical centre of a diagram row. Row 0 is the initial state. */
   readonly y: (row: number) => number;
 }
 
-export const diagramOf = (lane: number): Diagram => ({
-  lane,
-  x: (at) => at * lane + lane / 2,
+export const diagramOf = (laneWidth: number): Diagram => ({
+  lane: laneWidth,
+  x: (rowIndex) => rowIndex * laneWidth + laneWidth / 2,
   y: (row) => row * ROW + ROW / 2,
 });
 
 export interface Arrow {
-  /** Places of steps in the story. */
+  /** `from` and `to` are indexes into the playback's rows. */
   readonly from: number;
   readonly to: number;
   readonly path: string;
 }
 
-/** The arrows that can be seen where the rows from `first` to `last` are shown. Steps are rows from 1 on. */
+/**
+ * Returns the arrows that start or end in diagram rows `first` to `last`. Diagram row 1 is the
+ * first step.
+ */
 export function arrowsIn(
   rows: readonly Row[],
   first: number,
   last: number,
   { x, y }: Diagram,
 ): Arrow[] {
-  const pairs = new Map<string, readonly [number, number]>();
-  const followers = followersIn(rows);
-  for (let at = Math.max(0, first - 1); at < Math.min(rows.length, last); at++) {
-    for (const from of rows[at]!.from) pairs.set(`${from} ${at}`, [from, at]);
-    for (const to of followers[at]!) pairs.set(`${at} ${to}`, [at, to]);
+  const endpoints = new Map<string, readonly [number, number]>();
+  const followersCache = cachedFollowers(rows);
+  for (let rowIndex = Math.max(0, first - 1); rowIndex < Math.min(rows.length, last); rowIndex++) {
+    for (const from of rows[rowIndex]!.from) endpoints.set(`${from} ${rowIndex}`, [from, rowIndex]);
+    for (const to of followersCache[rowIndex]!) endpoints.set(`${rowIndex} ${to}`, [rowIndex, to]);
   }
-  return [...pairs.values()]
+  return [...endpoints.values()]
     .filter(([from, to]) => rows[from]!.lane !== rows[to]!.lane)
     .map(([from, to]) => {
       const [start, end] = [
         { x: x(rows[from]!.lane), y: y(from + 1) },
         { x: x(rows[to]!.lane), y: y(to + 1) },
       ];
-      return { from, to, path: arrowPath(start, end, GAP) };
+      return { from, to, path: arrowPath(start, end, GLYPH_CLEARANCE) };
     });
 }
 
 export interface Fence {
-  /** Place of the promise in the story. */
+  /** The index of the promise in the playback's rows. */
   readonly at: number;
-  /** Place of a vote that is behind the fence all the same; each has a fence of its own. Null if every vote respects it. */
+  /**
+   * The index of a vote that violates the promise, or null. Each violating vote gets its own bar.
+   */
   readonly wrong: number | null;
   readonly path: string;
 }
 
-/** Half of the width of a fence, and what it stands below its promise. */
-const [POST, BELOW] = [11, 15];
-/** The property of the model, and the rule of logs. */
-const KEEPS = ['PromiseKept', 'promise-kept'];
+/** Half the width of a promise bar, and its distance below the promise glyph. */
+const [BAR_HALF_WIDTH, BAR_OFFSET] = [11, 15];
+/** The names of a violated promise, as a model property and as a trace rule. */
+const PROMISE_KEPT_NAMES = ['PromiseKept', 'promise-kept'];
 
-/** Below each promise a fence across the lane of its acceptor, for votes in lower ballots. To a vote that is behind it a line leads down. */
+/**
+ * Returns the bars drawn below promises. A bar marks that the acceptor must reject lower ballots,
+ * and a line leads from it to any vote that violates the promise.
+ */
 export function fencesIn(
   rows: readonly Row[],
   first: number,
   last: number,
   { x, y }: Diagram,
 ): Fence[] {
-  const fence = (at: number, wrong: number | null): Fence => {
-    const [lane, top] = [x(rows[at]!.lane), y(at + 1) + BELOW];
+  const createBar = (rowIndex: number, violatingRow: number | null): Fence => {
+    const [lane, top] = [x(rows[rowIndex]!.lane), y(rowIndex + 1) + BAR_OFFSET];
     return {
-      at,
-      wrong,
-      path: `M${lane - POST} ${top}h${2 * POST}${wrong === null ? '' : `M${lane} ${top}V${y(wrong + 1) - GAP}`}`,
+      at: rowIndex,
+      wrong: violatingRow,
+      path: `M${lane - BAR_HALF_WIDTH} ${top}h${2 * BAR_HALF_WIDTH}${violatingRow === null ? '' : `M${lane} ${top}V${y(violatingRow + 1) - GLYPH_CLEARANCE}`}`,
     };
   };
-  const shown = rows
+  const visibleRows = rows
     .slice(Math.max(0, first - 1), last)
     .map((row, index) => ({ row, at: Math.max(0, first - 1) + index }));
-  const broken = shown
-    .flatMap(({ row, at }) =>
-      row.breaks.some((name) => KEEPS.includes(name)) ? [[fenceAbove(rows, at), at] as const] : [],
+  const violatedPromises = visibleRows
+    .flatMap(({ row, at: rowIndex }) =>
+      row.breaks.some((name) => PROMISE_KEPT_NAMES.includes(name))
+        ? [[findViolatedPromise(rows, rowIndex), rowIndex] as const]
+        : [],
     )
-    .filter(([at]) => at >= 0);
-  const kept = shown.filter(
-    ({ row, at }) => row.shape === 'promise' && !broken.some(([other]) => other === at),
+    .filter(([rowIndex]) => rowIndex >= 0);
+  const keptPromises = visibleRows.filter(
+    ({ row, at: rowIndex }) =>
+      row.shape === 'promise' && !violatedPromises.some(([promiseRow]) => promiseRow === rowIndex),
   );
   return [
-    ...kept.map(({ at }) => fence(at, null)),
-    ...broken.map(([at, wrong]) => fence(at, wrong)),
+    ...keptPromises.map(({ at: rowIndex }) => createBar(rowIndex, null)),
+    ...violatedPromises.map(([rowIndex, violatingRow]) => createBar(rowIndex, violatingRow)),
   ];
 }
 
-/** The last promise of the same acceptor of a higher ballot; -1 if there is none. */
-function fenceAbove(rows: readonly Row[], at: number): number {
-  const vote = rows[at]!;
-  let above = at - 1;
+/**
+ * Returns the index of the acceptor's latest earlier promise with a ballot above the vote's, or -1.
+ */
+function findViolatedPromise(rows: readonly Row[], rowIndex: number): number {
+  const vote = rows[rowIndex]!;
+  let candidateRow = rowIndex - 1;
   while (
-    above >= 0 &&
+    candidateRow >= 0 &&
     !(
-      rows[above]!.shape === 'promise' &&
-      rows[above]!.lane === vote.lane &&
-      rows[above]!.ballot! > vote.ballot!
+      rows[candidateRow]!.shape === 'promise' &&
+      rows[candidateRow]!.lane === vote.lane &&
+      rows[candidateRow]!.ballot! > vote.ballot!
     )
   )
-    above--;
-  return above;
+    candidateRow--;
+  return candidateRow;
 }
 
-const followers = new WeakMap<readonly Row[], number[][]>();
+const followersCache = new WeakMap<readonly Row[], number[][]>();
 
-function followersIn(rows: readonly Row[]): number[][] {
-  const known = followers.get(rows) ?? followersOf(rows);
-  followers.set(rows, known);
-  return known;
+function cachedFollowers(rows: readonly Row[]): number[][] {
+  const result = followersCache.get(rows) ?? followersOf(rows);
+  followersCache.set(rows, result);
+  return result;
 }

@@ -1,18 +1,24 @@
-/** The signs of the page. A value is always colour, sign and letter; a step is always shape and text. */
+/**
+ * Renders the symbols for values and steps. Colour is never the only cue: a value also has a symbol
+ * and a letter, and a step has a shape and text.
+ */
 import type { JSX } from 'preact';
 import { REGISTER_NAMES } from '../../../model/register.js';
 import type { Ballot, Names, Value } from '../../../model/words.js';
 import { LOG_NAMES } from '../run/config.js';
 import type { Row } from '../playback/story.js';
 
-const SIGNS = ['◆', '★', '▲', '✚'];
+const VALUE_SYMBOLS = ['◆', '★', '▲', '✚'];
 
-/** Of a register each ballot has a value of its own, whatever it was made from; of a log all commands have one sign, and all no-ops another. */
-const ownNumber = (value: Value, ballot: Ballot | null, names: Names): number =>
+/**
+ * Returns the index of a value's colour and symbol. A register uses one per ballot, and a
+ * replicated log uses one for commands and one for no-ops.
+ */
+const valueStyleIndex = (value: Value, ballot: Ballot | null, names: Names): number =>
   (names === REGISTER_NAMES && ballot !== null ? ballot - 1 : value) %
-  (names === LOG_NAMES ? 2 : SIGNS.length);
+  (names === LOG_NAMES ? 2 : VALUE_SYMBOLS.length);
 
-/** `◆ x` in the colour of the value. */
+/** Renders a value with its symbol and colour, as in `◆ x`. */
 export const ValueChip = ({
   value,
   ballot,
@@ -22,15 +28,15 @@ export const ValueChip = ({
   readonly ballot: Ballot;
   readonly names: Names;
 }) => (
-  <span class={`value v${ownNumber(value, ballot, names)}`}>
-    <span aria-hidden="true">{SIGNS[ownNumber(value, ballot, names)]} </span>
+  <span class={`value v${valueStyleIndex(value, ballot, names)}`}>
+    <span aria-hidden="true">{VALUE_SYMBOLS[valueStyleIndex(value, ballot, names)]} </span>
     {names.value(value)}
   </span>
 );
 
-const RADIUS = 11;
+const GLYPH_RADIUS = 11;
 
-/** What a step is in the diagram: what is in it is the ballot, or the letter of the value. */
+/** Renders a step's glyph in the diagram, labelled with its ballot or value. */
 export function Glyph({
   row,
   x,
@@ -43,13 +49,13 @@ export function Glyph({
   readonly names: Names;
 }) {
   const { shape, value, ballot } = row;
-  const colour = value === null ? '' : `v${ownNumber(value, ballot, names)}`;
-  const label = (text: string): JSX.Element => (
+  const colourClass = value === null ? '' : `v${valueStyleIndex(value, ballot, names)}`;
+  const renderLabel = (text: string): JSX.Element => (
     <text x={x} y={y + 4.5}>
       {text}
     </text>
   );
-  const inside =
+  const labelText =
     value === null
       ? ballot === null
         ? ''
@@ -63,33 +69,33 @@ export function Glyph({
     case 'promise':
       return (
         <g class={`glyph ring ${shape}`}>
-          <circle cx={x} cy={y} r={RADIUS} />
-          {label(short(inside))}
+          <circle cx={x} cy={y} r={GLYPH_RADIUS} />
+          {renderLabel(abbreviate(labelText))}
         </g>
       );
     case 'accept':
       return (
-        <g class={`glyph solid ${colour}`}>
-          <circle cx={x} cy={y} r={RADIUS} />
-          {label(short(inside))}
+        <g class={`glyph solid ${colourClass}`}>
+          <circle cx={x} cy={y} r={GLYPH_RADIUS} />
+          {renderLabel(abbreviate(labelText))}
         </g>
       );
     case 'vote':
       return (
-        <g class={`glyph solid ${colour}`}>
+        <g class={`glyph solid ${colourClass}`}>
           <rect
-            x={x - RADIUS + 1}
-            y={y - RADIUS + 1}
-            width={2 * RADIUS - 2}
-            height={2 * RADIUS - 2}
+            x={x - GLYPH_RADIUS + 1}
+            y={y - GLYPH_RADIUS + 1}
+            width={2 * GLYPH_RADIUS - 2}
+            height={2 * GLYPH_RADIUS - 2}
           />
-          {label(short(inside))}
+          {renderLabel(abbreviate(labelText))}
         </g>
       );
     case 'refusal':
       return (
         <g class="glyph refusal">
-          <circle cx={x} cy={y} r={RADIUS} />
+          <circle cx={x} cy={y} r={GLYPH_RADIUS} />
           <path d={`M${x - 7} ${y + 7}l14 -14`} />
         </g>
       );
@@ -103,7 +109,7 @@ export function Glyph({
     case 'loss':
       return (
         <g class="glyph loss">
-          <circle cx={x} cy={y} r={RADIUS} />
+          <circle cx={x} cy={y} r={GLYPH_RADIUS} />
           {cross}
         </g>
       );
@@ -116,6 +122,9 @@ export function Glyph({
   }
 }
 
-/** Of a value in quotes the first letter. */
-const short = (text: string): string =>
+/**
+ * Abbreviates a label of more than two characters to its first character, skipping an opening
+ * quote.
+ */
+const abbreviate = (text: string): string =>
   text.length <= 2 ? text : `${text.replace('"', '').slice(0, 1)}…`;

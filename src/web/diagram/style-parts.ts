@@ -1,4 +1,7 @@
-/** The parts of the page one by one. Nothing here moves when a step is taken: what may be empty has its place all the same. */
+/**
+ * The styles of the individual page components. Elements that may be empty reserve their space, so
+ * the layout does not shift between steps.
+ */
 import { DIAGRAM_STYLE } from './style-figure.js';
 
 export const PARTS_STYLE = `

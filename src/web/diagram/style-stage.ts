@@ -1,6 +1,7 @@
 /**
- * The stage: a grid that is as high as the window, with type that grows with it, so that every window shows the same picture. Only the run
- * scrolls, and by itself. Where the type would be too small to read, the page scrolls as well.
+ * The styles of the main screen. It is a grid as tall as the window whose font size scales with the
+ * window, so all windows show the same layout. Only the timeline scrolls, unless the font would
+ * become too small to read.
  */
 export const STAGE_STYLE = `
 html { font-size: clamp(10px, min(1.25vw, 2.22vh), 42px); }

@@ -1,4 +1,7 @@
-/** The style of the page: one language for light and dark, for a lecture hall and for a phone. */
+/**
+ * The complete style sheet of the teaching page, for light and dark themes and for screens from
+ * phones to projectors.
+ */
 import { PALETTE } from '../../report/html/palette.js';
 import { PARTS } from '../../report/html/html-style.js';
 import { COLOURS } from './style-figure.js';

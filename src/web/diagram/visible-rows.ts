@@ -1,37 +1,43 @@
-/** Which rows of a long list are to be drawn. */
+/** The range of rows to render in a virtualized list. */
 
 export interface Shown {
   readonly first: number;
-  /** The one after the last. */
+  /** The index after the last rendered row. */
   readonly end: number;
 }
 
-/** Rows beyond those that can be seen, so that a small scroll finds them there. */
-const MARGIN = 8;
+/**
+ * The number of extra rows rendered on each side of the viewport, so that short scrolls show no
+ * blank space.
+ */
+const OVERSCAN_ROWS = 8;
 
 export function shownOf(
-  count: number,
+  rowCount: number,
   rowHeight: number,
   scrollTop: number,
-  height: number,
+  viewportHeight: number,
 ): Shown {
-  const first = Math.max(0, Math.floor(scrollTop / rowHeight) - MARGIN);
+  const first = Math.max(0, Math.floor(scrollTop / rowHeight) - OVERSCAN_ROWS);
   return {
-    first: Math.min(first, count),
-    end: Math.min(count, Math.ceil((scrollTop + height) / rowHeight) + MARGIN),
+    first: Math.min(first, rowCount),
+    end: Math.min(rowCount, Math.ceil((scrollTop + viewportHeight) / rowHeight) + OVERSCAN_ROWS),
   };
 }
 
-/** Where to scroll so that the row is in sight, with one more on either side, and the topmost row is whole; the same if it is. */
+/**
+ * Returns the scroll offset that shows a row and its two neighbours, aligned to a row boundary.
+ * Returns `scrollTop` if they are already visible.
+ */
 export function scrollTo(
   row: number,
   rowHeight: number,
   scrollTop: number,
-  height: number,
+  viewportHeight: number,
 ): number {
   const [top, bottom] = [(row - 1) * rowHeight, (row + 2) * rowHeight];
   if (top < scrollTop) return Math.max(0, top);
-  return bottom > scrollTop + height
-    ? Math.min(row, Math.ceil((bottom - height) / rowHeight)) * rowHeight
+  return bottom > scrollTop + viewportHeight
+    ? Math.min(row, Math.ceil((bottom - viewportHeight) / rowHeight)) * rowHeight
     : scrollTop;
 }

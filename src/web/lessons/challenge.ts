@@ -1,4 +1,7 @@
-/** After the lessons: one rule is dropped. Whoever has understood them gets two values chosen, in as few steps as the shortest run. */
+/**
+ * The challenges that follow the lessons. Each drops one rule, and the user tries to get two values
+ * chosen in as few steps as the shortest counterexample.
+ */
 import { KNOWN_LENGTHS } from '../../../model/mutants/known-lengths.js';
 import type { Config } from '../run/config.js';
 import { DEFAULT_CONFIG } from '../run/config.js';
@@ -6,21 +9,24 @@ import type { Run } from '../run/run.js';
 import { play } from '../run/run.js';
 import { verdictsOf } from '../run/verdicts.js';
 
-/** Mutants, the easier ones first. */
+/** The mutant IDs of the challenges, easiest first. */
 export const CHALLENGES = ['P12', 'A2', 'P1', 'D2', 'A12', 'P3', 'A1'] as const;
 
-const known = (id: string) =>
+const knownCounterexample = (id: string) =>
   KNOWN_LENGTHS.find(
     (row) =>
       row.id === id && row.acceptors === DEFAULT_CONFIG.acceptors && row.property === undefined,
   );
 
 export function runOfChallenge(id: string): Run {
-  const { ballots, values } = known(id)!;
+  const { ballots, values } = knownCounterexample(id)!;
   return { config: { ...DEFAULT_CONFIG, ballots, values, mutants: [id] }, acts: [] };
 }
 
-/** The steps of the shortest run to two chosen values in this cluster; null if that was never asked, or there is none. */
+/**
+ * Returns the length of the shortest agreement counterexample for a configuration, or null if none
+ * is recorded.
+ */
 export function shortestIn({
   acceptors,
   ballots,
@@ -32,18 +38,21 @@ export function shortestIn({
 }: Config): number | null {
   const row =
     mutants.length === 1 && quorums === 'majority' && origin === undefined && !isRegister
-      ? known(mutants[0]!)
+      ? knownCounterexample(mutants[0]!)
       : undefined;
   return row?.acceptors === acceptors && row.ballots === ballots && row.values === values
     ? row.length
     : null;
 }
 
-/** After how many steps two values are chosen, without those that only lose a message; null if they are not yet. */
+/**
+ * Returns the number of steps after which two values were chosen, not counting lost messages, or
+ * null if that has not happened by the cursor.
+ */
 export function stepsToTwo(run: Run, cursor: number): number | null {
-  const first =
+  const violationStep =
     verdictsOf(play(run)).find(({ property }) => property.name === 'Agreement')?.first ?? null;
-  return first === null || first > cursor
+  return violationStep === null || violationStep > cursor
     ? null
-    : run.acts.slice(0, first).filter(({ kind }) => kind !== 'lose').length;
+    : run.acts.slice(0, violationStep).filter(({ kind }) => kind !== 'lose').length;
 }

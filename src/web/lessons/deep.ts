@@ -1,4 +1,7 @@
-/** Lessons 7 to 12: what must not be forgotten, what is easily got wrong, and what is safe and useless. */
+/**
+ * Lessons 7 to 12: durable votes, common implementation bugs, flexible quorums, and an acceptor
+ * that is safe but never makes progress.
+ */
 import type { Lesson } from './lesson.js';
 
 export const DEEP_LESSONS: readonly Lesson[] = [

@@ -1,53 +1,62 @@
-/** What a lesson is: a run, and the words that go with it. */
+/** Defines a lesson: one or more scripted runs, with a question and its answer. */
 import type { Act } from '../run/act.js';
 import { readAct } from '../run/act.js';
 import type { Config } from '../run/config.js';
 import { DEFAULT_CONFIG, withinLimits } from '../run/config.js';
 import type { Run } from '../run/run.js';
 
-/** The cell of the ballot table in which the answer can be seen, after so many steps. */
+/** The ballot table cell that shows a lesson's answer, and the step at which it does. */
 export interface Reveal {
   readonly step: number;
   readonly acceptor: number;
   readonly ballot: number;
 }
 
-/** An answer that one can give to the question, and see what comes of it in the same cluster. */
+/** A possible answer to a lesson's question, whose consequences the user can play through. */
 export interface Try {
-  /** As a button has it. */
+  /** The label of the answer's button. */
   readonly says: string;
-  /** What happens then, from the question on, with every rule kept; absent where it is what happens in the lesson. */
+  /**
+   * The steps that follow the question for this answer, played without mutants. It is omitted for
+   * the answer that the lesson's own run follows.
+   */
   readonly acts?: string;
-  /** What is to be seen at the end of it. */
+  /** The explanation shown after the last step of this answer. */
   readonly comes?: string;
 }
 
 export interface LessonRun {
-  /** Where a lesson has several runs: what this one is. */
+  /** The button label of this run, shown if the lesson has several. */
   readonly label: string;
   readonly config: Partial<Config>;
-  /** As in a link, with spaces in between. */
+  /** The run's steps in link notation, separated by spaces. */
   readonly acts: string;
-  /** After so many steps the question is asked. What comes later is not shown before. */
+  /**
+   * The number of steps after which the question is asked. Later steps stay hidden until the user
+   * reaches them.
+   */
   readonly ask: number;
   readonly tries: readonly Try[];
   readonly reveal: Reveal;
-  /** Where they are not those of the lesson. */
+  /** `scene`, `question` and `answer` override the lesson's texts for this run. */
   readonly scene?: string;
   readonly question?: string;
   readonly answer?: string;
-  /** The states after so many steps are the same, up to the names of ballots: what is in between can go on for ever. */
+  /**
+   * Two steps whose states are equal up to ballot renaming, so that the steps between them can
+   * repeat forever.
+   */
   readonly cycle?: readonly [from: number, to: number];
 }
 
 export interface Lesson {
   readonly title: string;
-  /** What is going on; it gives nothing away. */
+  /** Introduces the situation without revealing the answer. */
   readonly scene: string;
-  /** To be answered before the answer is shown. */
+  /** The question that the user considers before the answer is shown. */
   readonly question: string;
   readonly answer: string;
-  /** Where the rule comes from: a section of "Paxos Made Simple" (Lamport 2001), in our words. */
+  /** The section of "Paxos Made Simple" (Lamport 2001) that states the rule, with a paraphrase. */
   readonly source: { readonly section: string; readonly text: string };
   readonly runs: readonly [LessonRun, ...LessonRun[]];
 }
@@ -57,12 +66,15 @@ export const runOfLesson = ({ config, acts }: LessonRun): Run => ({
   acts: acts.split(' ').map((text): Act => readAct(text)!),
 });
 
-/** The run of the lesson up to the question, and what comes of the answer. */
-export function runOfTry(one: LessonRun, { acts }: Try): Run {
-  const run = runOfLesson(one);
+/** Returns the lesson's run up to the question, followed by the steps of the given answer. */
+export function runOfTry(lessonRun: LessonRun, { acts }: Try): Run {
+  const run = runOfLesson(lessonRun);
   if (acts === undefined) return run;
   return {
     config: { ...run.config, mutants: [] },
-    acts: [...run.acts.slice(0, one.ask), ...acts.split(' ').map((text): Act => readAct(text)!)],
+    acts: [
+      ...run.acts.slice(0, lessonRun.ask),
+      ...acts.split(' ').map((text): Act => readAct(text)!),
+    ],
   };
 }

@@ -23,13 +23,19 @@ import { writeAct } from '../run/act.js';
 import { isSplit, tableOf } from '../playback/table.js';
 import { verdictsOf } from '../run/verdicts.js';
 
-const of = (lesson: number, run: number) => LESSONS[lesson - 1]!.runs[run - 1]!;
+const lessonRunAt = (lesson: number, run: number) => LESSONS[lesson - 1]!.runs[run - 1]!;
 
-/** What must never happen: two values, or a lost update. */
-const worstOf = (protocol: Synod): string => promisesOf(protocol).at(-1)!;
+/**
+ * Returns the name of the protocol's main safety property, which forbids two chosen values or a
+ * lost update.
+ */
+const mainSafetyProperty = (protocol: Synod): string => promisesOf(protocol).at(-1)!;
 
-/** In lesson 13 ballot 2 only reads: it proposes nothing, and no other tells clients what was reported to it. */
-const onlyReads = (protocol: Synod): Synod => ({
+/**
+ * Restricts the protocol as in lesson 13: ballot 2 only reads and never proposes, and no other
+ * ballot returns reported values to clients.
+ */
+const withReadOnlyBallot = (protocol: Synod): Synod => ({
   ...protocol,
   leader: {
     ...protocol.leader,
@@ -42,10 +48,10 @@ const onlyReads = (protocol: Synod): Synod => ({
       },
     },
   },
-  learner: (said: Said) =>
+  learner: (messageHistory: Said) =>
     protocol.learner({
-      ...said,
-      histories: said.histories.map((history) => ({
+      ...messageHistory,
+      histories: messageHistory.histories.map((history) => ({
         ...history,
         promises: history.promises.filter(({ ballot }) => ballot === 2),
       })),
@@ -53,7 +59,7 @@ const onlyReads = (protocol: Synod): Synod => ({
 });
 
 describe('lessons', () => {
-  it('are sixteen, and each of their runs is here', () => {
+  it('there are 16, and the outcome table covers each of their runs', () => {
     expect(LESSONS).toHaveLength(16);
     expect(OUTCOMES.map(([lesson, run]) => `${lesson}.${run}`)).toEqual(
       LESSONS.flatMap(({ runs }, lesson) => runs.map((_, run) => `${lesson + 1}.${run + 1}`)),
@@ -61,32 +67,33 @@ describe('lessons', () => {
   });
 
   it.each(OUTCOMES)(
-    'lesson %i, run %i: %i steps, breaks %s first, at %i; two values or a lost update at %s',
-    (lesson, run, steps, first, at, lost) => {
-      const played = play(runOfLesson(of(lesson, run)));
-      expect(played.stopped).toBeNull();
-      expect(played.steps).toHaveLength(steps);
-      const broken = verdictsOf(played).filter(
-        ({ property, first: place }) => property.kind !== 'possibility' && place !== null,
+    'lesson %i, run %i: has %i steps, first violates %s at step %i, and loses safety at step %s',
+    (lesson, run, steps, firstViolation, violationStep, unsafeStep) => {
+      const execution = play(runOfLesson(lessonRunAt(lesson, run)));
+      expect(execution.stopped).toBeNull();
+      expect(execution.steps).toHaveLength(steps);
+      const violations = verdictsOf(execution).filter(
+        ({ property, first: step }) => property.kind !== 'possibility' && step !== null,
       );
-      const earliest = Math.min(...broken.map(({ first: place }) => place!));
+      const earliestStep = Math.min(...violations.map(({ first: step }) => step!));
       expect(
-        broken
-          .filter(({ first: place }) => place === earliest)
+        violations
+          .filter(({ first: step }) => step === earliestStep)
           .map(({ property }) => property.name),
-      ).toEqual(first === null ? [] : expect.arrayContaining([first]));
-      if (first !== null) expect(earliest).toBe(at);
+      ).toEqual(firstViolation === null ? [] : expect.arrayContaining([firstViolation]));
+      if (firstViolation !== null) expect(earliestStep).toBe(violationStep);
       expect(
-        broken.find(({ property }) => property.name === worstOf(played.protocol))?.first ?? null,
-      ).toBe(lost);
+        violations.find(({ property }) => property.name === mainSafetyProperty(execution.protocol))
+          ?.first ?? null,
+      ).toBe(unsafeStep);
     },
   );
 
-  it('show nothing longer than the shortest run to two values, or to a lost update (exhaustive search)', () => {
-    for (const [lesson, run, steps, , , lost] of OUTCOMES) {
-      if (lost === null) continue;
-      const { config } = runOfLesson(of(lesson, run));
-      // In spec/bugs.md: a log takes too long here.
+  it('each unsafe run is as short as the shortest counterexample (exhaustive search)', () => {
+    for (const [lesson, run, steps, , , unsafeStep] of OUTCOMES) {
+      if (unsafeStep === null) continue;
+      const { config } = runOfLesson(lessonRunAt(lesson, run));
+      // Exploring a replicated log is too slow here, so compare with the lengths in spec/bugs.md.
       if (config.slots !== undefined) {
         expect([config.mutants, steps]).toEqual(
           config.mutants[0] === 'M7' ? [['M7'], 14] : [['M8'], 13],
@@ -94,41 +101,44 @@ describe('lessons', () => {
         continue;
       }
       const protocol = protocolOf(config);
-      const known = KNOWN_LENGTHS.find(
+      const knownCounterexample = KNOWN_LENGTHS.find(
         (row) =>
           config.mutants.includes(row.id) &&
           row.acceptors === config.acceptors &&
           row.property === undefined,
       );
-      const shortest =
-        known?.length ??
-        explore(lesson === 13 ? onlyReads(protocol) : protocol, { properties: [] }).properties.find(
-          ({ name }) => name === worstOf(protocol),
-        )!.run!.transitions.length;
-      expect([lesson, shortest]).toEqual([lesson, steps]);
+      const shortestLength =
+        knownCounterexample?.length ??
+        explore(lesson === 13 ? withReadOnlyBallot(protocol) : protocol, {
+          properties: [],
+        }).properties.find(({ name }) => name === mainSafetyProperty(protocol))!.run!.transitions
+          .length;
+      expect([lesson, shortestLength]).toEqual([lesson, steps]);
     }
   });
 
-  it('keep agreement where they say so (exhaustive search)', () => {
+  it('the lessons that claim agreement satisfy it (exhaustive search)', () => {
     for (const [lesson, run] of [
       [1, 1],
       [11, 1],
       [12, 1],
     ] as const) {
-      const { config } = runOfLesson(of(lesson, run));
+      const { config } = runOfLesson(lessonRunAt(lesson, run));
       expect(
         explore(protocolOf(config), { properties: [propertyNamed('Agreement')!] }).verdict,
       ).toBe('conforms');
     }
   });
 
-  it('show the answer in a cell of the table, in a step of the run', () => {
+  it('each answer points to an existing table cell and a step of its run', () => {
     for (const { runs } of LESSONS) {
-      for (const one of runs) {
-        const run = runOfLesson(one);
-        const played = play(run);
-        const { step, acceptor, ballot } = one.reveal;
-        const states = Array.from({ length: step + 1 }, (_, cursor) => clusterAt(played, cursor));
+      for (const lessonRun of runs) {
+        const run = runOfLesson(lessonRun);
+        const execution = play(run);
+        const { step, acceptor, ballot } = lessonRun.reveal;
+        const states = Array.from({ length: step + 1 }, (_, cursor) =>
+          clusterAt(execution, cursor),
+        );
         expect(
           tableOf(protocolOf(run.config), states).rows[ballot - 1]!.cells[acceptor],
         ).toBeDefined();
@@ -137,12 +147,12 @@ describe('lessons', () => {
     }
   });
 
-  it('do not say before the question that a second value can be chosen: that would answer it', () => {
+  it('the table does not show before the question that a second value can be chosen', () => {
     for (const { title, runs } of LESSONS) {
-      for (const one of runs) {
-        const played = play(runOfLesson(one));
-        for (let cursor = 0; cursor < one.ask; cursor++) {
-          const kinds = tableOf(played.protocol, [clusterAt(played, cursor)]).rows.flatMap(
+      for (const lessonRun of runs) {
+        const execution = play(runOfLesson(lessonRun));
+        for (let cursor = 0; cursor < lessonRun.ask; cursor++) {
+          const kinds = tableOf(execution.protocol, [clusterAt(execution, cursor)]).rows.flatMap(
             ({ outlooks }) => outlooks.map(({ kind }) => kind),
           );
           expect([title, cursor, kinds]).toEqual([
@@ -155,13 +165,13 @@ describe('lessons', () => {
     }
   });
 
-  it('ask of the kept promise what is true in both of its runs: a1 voted behind it, in a cell that read never', () => {
-    for (const one of LESSONS[5]!.runs) {
-      const played = play(runOfLesson(one));
-      const table = tableOf(played.protocol, [clusterAt(played, one.reveal.step - 1)]);
+  it('in both runs of lesson 6, a1 votes against its promise in a cell marked never', () => {
+    for (const lessonRun of LESSONS[5]!.runs) {
+      const execution = play(runOfLesson(lessonRun));
+      const table = tableOf(execution.protocol, [clusterAt(execution, lessonRun.reveal.step - 1)]);
       const { cells, proposed } = table.rows[0]!;
       expect([cells[0]!.kind, proposed, table.rows[1]!.proposed]).toEqual(['never', [0], [1]]);
-      expect(played.steps[one.reveal.step - 1]!.act).toEqual({
+      expect(execution.steps[lessonRun.reveal.step - 1]!.act).toEqual({
         kind: 'vote',
         acceptor: 0,
         ballot: 1,
@@ -171,10 +181,10 @@ describe('lessons', () => {
   });
 
   it.runIf(process.env.PAXCHECK_SLOW)(
-    'show the duel as the cycle that paxcheck live finds, and then one leader left alone (A=3 L=2)',
+    'the duel is the cycle that `paxcheck live` finds, followed by one leader deciding (A=3 L=2)',
     () => {
-      const one = of(4, 1);
-      const { acts, config } = runOfLesson(one);
+      const lessonRun = lessonRunAt(4, 1);
+      const { acts, config } = runOfLesson(lessonRun);
       const { leader, machines, quorums } = protocolOf(config);
       const duel: Duel = {
         leaders: config.leaders,
@@ -190,13 +200,13 @@ describe('lessons', () => {
         false,
       );
       const lasso = lassoOf(graph)!;
-      expect(one.cycle).toEqual([lasso.stem.length, lasso.stem.length + lasso.cycle.length]);
-      // Throws unless the cycle leads back to the same state up to the names of ballots.
-      expect(acts.slice(0, one.cycle![1])).toEqual(replay(duel, graph, lasso, 1).actions);
+      expect(lessonRun.cycle).toEqual([lasso.stem.length, lasso.stem.length + lasso.cycle.length]);
+      // `replay` throws unless the cycle returns to the same state up to ballot renaming.
+      expect(acts.slice(0, lessonRun.cycle![1])).toEqual(replay(duel, graph, lasso, 1).actions);
       expect(replay(duel, graph, lasso, 2).actions).toHaveLength(
-        one.cycle![1] + lasso.cycle.length,
+        lessonRun.cycle![1] + lasso.cycle.length,
       );
-      expect(acts.slice(one.cycle![1]).map(writeAct)).toEqual([
+      expect(acts.slice(lessonRun.cycle![1]).map(writeAct)).toEqual([
         'accept3x',
         'accept3x~a1',
         'accept3x~a2',
@@ -204,93 +214,98 @@ describe('lessons', () => {
     },
   );
 
-  it('are what they say: the duel chooses nothing for 23 steps, and each rule that is put back stops the run or the harm', () => {
-    const duel = play(runOfLesson(of(4, 1)));
+  it("the duel chooses nothing for 23 steps, and removing a lesson's mutant removes its violations", () => {
+    const duel = play(runOfLesson(lessonRunAt(4, 1)));
     const chosenAt = (cursor: number) => tableOf(duel.protocol, [clusterAt(duel, cursor)]).chosen;
     expect([chosenAt(23), chosenAt(24)]).toEqual([[], [0]]);
     for (const { runs } of LESSONS) {
-      for (const one of runs) {
-        const run = runOfLesson(one);
+      for (const lessonRun of runs) {
+        const run = runOfLesson(lessonRun);
         if (mutantsOf(run.config).length === 0) continue;
-        const restored = play({ ...run, config: { ...run.config, mutants: [] } });
-        const isBroken = verdictsOf(restored).some(
-          ({ property, first }) => property.kind !== 'possibility' && first !== null,
+        const withoutMutant = play({ ...run, config: { ...run.config, mutants: [] } });
+        const hasViolation = verdictsOf(withoutMutant).some(
+          ({ property, first: firstViolation }) =>
+            property.kind !== 'possibility' && firstViolation !== null,
         );
-        expect(isBroken).toBe(false);
+        expect(hasViolation).toBe(false);
       }
     }
   });
 
-  it('show what comes of each answer: the lesson goes on, or with every rule kept one value is chosen, which is named', () => {
+  it('each alternative answer is a valid, safe run whose explanation names the chosen value', () => {
     for (const { title, runs } of LESSONS) {
-      for (const one of runs) {
-        const others = one.tries.filter(({ acts }) => acts !== undefined);
-        expect([title, others.length]).toEqual([title, one.tries.length - 1]);
-        for (const answer of others) {
-          const played = play(runOfTry(one, answer));
-          const text = played.steps.map(({ act }) => writeAct(act)).join(' ');
-          expect([answer.says, played.stopped, one.acts.startsWith(text)]).toEqual([
+      for (const lessonRun of runs) {
+        const alternativeAnswers = lessonRun.tries.filter(({ acts }) => acts !== undefined);
+        expect([title, alternativeAnswers.length]).toEqual([title, lessonRun.tries.length - 1]);
+        for (const answer of alternativeAnswers) {
+          const execution = play(runOfTry(lessonRun, answer));
+          const text = execution.steps.map(({ act }) => writeAct(act)).join(' ');
+          expect([answer.says, execution.stopped, lessonRun.acts.startsWith(text)]).toEqual([
             answer.says,
             null,
             false,
           ]);
-          const { chosen } = tableOf(played.protocol, [clusterAt(played, played.steps.length)]);
+          const { chosen } = tableOf(execution.protocol, [
+            clusterAt(execution, execution.steps.length),
+          ]);
           const names = chosen.map((value) =>
-            played.protocol.profile === 'register'
+            execution.protocol.profile === 'register'
               ? `v${value}`
-              : namesIn(one.config as Config).value(value),
+              : namesIn(lessonRun.config as Config).value(value),
           );
           expect([answer.comes, names]).toEqual([
             expect.stringMatching(new RegExp(`\\b${names[0]}\\b`)),
             expect.any(Array),
           ]);
-          expect(isSplit(tableOf(played.protocol, [clusterAt(played, played.steps.length)]))).toBe(
-            false,
+          expect(
+            isSplit(tableOf(execution.protocol, [clusterAt(execution, execution.steps.length)])),
+          ).toBe(false);
+          // The answer's run must share the lesson's steps up to the question.
+          expect(text.startsWith(lessonRun.acts.split(' ').slice(0, lessonRun.ask).join(' '))).toBe(
+            true,
           );
-          // What was there at the question is there still: nobody has done anything else.
-          expect(text.startsWith(one.acts.split(' ').slice(0, one.ask).join(' '))).toBe(true);
         }
       }
     }
   });
 
-  it('show a log slot by slot: two chosen values are two in one slot', () => {
-    const shown = (lesson: number, run: number, cursor: number) => {
-      const story = storyOf(runOfLesson(of(lesson, run)));
-      const table = tableOf(story.protocol, [story.clusterAt(cursor)]);
+  it('a replicated log is shown slot by slot, and only two values in one slot count as a conflict', () => {
+    const viewAt = (lesson: number, run: number, cursor: number) => {
+      const playback = storyOf(runOfLesson(lessonRunAt(lesson, run)));
+      const table = tableOf(playback.protocol, [playback.clusterAt(cursor)]);
       return {
         votes: table.rows.map(({ cells }) =>
-          cells.map(({ values }) => values.map(story.names.value).join()).join(' '),
+          cells.map(({ values }) => values.map(playback.names.value).join()).join(' '),
         ),
         isSplit: isSplit(table),
-        outcome: outcomeOf(story, cursor),
+        outcome: outcomeOf(playback, cursor),
       };
     };
-    expect(shown(15, 1, 13)).toEqual({
+    expect(viewAt(15, 1, 13)).toEqual({
       votes: ['x1 x1 ', '  ', 'x3 x3 '],
       isSplit: false,
       outcome: { isBad: false, text: 'Chosen: x1 in ballot 1, x3 in ballot 1.' },
     });
-    expect(shown(15, 2, 14)).toMatchObject({
+    expect(viewAt(15, 2, 14)).toMatchObject({
       votes: ['  ', 'x2 n2 n2', ' x3 '],
       isSplit: true,
       outcome: { isBad: true },
     });
-    const link = writeLink(runOfLesson(of(16, 1)), 13);
+    const link = writeLink(runOfLesson(lessonRunAt(16, 1)), 13);
     expect([link, readLink(link)]).toEqual([
       expect.stringContaining('learnx~a2'),
-      { run: runOfLesson(of(16, 1)), cursor: 13, problem: null },
+      { run: runOfLesson(lessonRunAt(16, 1)), cursor: 13, problem: null },
     ]);
   });
 
-  it('end in challenges: clusters whose shortest run to two values is known, and told apart from a longer one', () => {
+  it("each challenge has a known shortest counterexample, against which the user's run is measured", () => {
     for (const id of CHALLENGES) {
       const run = runOfChallenge(id);
       expect(shortestIn(run.config)).toBeGreaterThan(8);
       expect(stepsToTwo(run, 0)).toBeNull();
     }
-    const lesson = runOfLesson(of(9, 1));
-    const longer = {
+    const lesson = runOfLesson(lessonRunAt(9, 1));
+    const runWithLoss = {
       ...lesson,
       acts: [
         { kind: 'lose', delivery: { kind: 'promise', acceptor: 2, ballot: 1 } } as const,
@@ -304,13 +319,16 @@ describe('lessons', () => {
     ]);
     expect(
       stepsToTwo(
-        { ...longer, acts: [longer.acts[1]!, longer.acts[0]!, ...longer.acts.slice(2)] },
+        {
+          ...runWithLoss,
+          acts: [runWithLoss.acts[1]!, runWithLoss.acts[0]!, ...runWithLoss.acts.slice(2)],
+        },
         18,
       ),
     ).toBe(17);
     expect(
-      [{ ballots: 4 }, { mutants: [] }, { quorums: [3, 1] as const }].map((other) =>
-        shortestIn({ ...lesson.config, ...other }),
+      [{ ballots: 4 }, { mutants: [] }, { quorums: [3, 1] as const }].map((configChange) =>
+        shortestIn({ ...lesson.config, ...configChange }),
       ),
     ).toEqual([null, null, null]);
   });

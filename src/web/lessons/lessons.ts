@@ -1,7 +1,4 @@
-/**
- * The lessons, in the order in which they build on each other. lesson.ts says what a lesson is; the texts and runs are in basic.ts, deep.ts,
- * registers.ts and logs.ts.
- */
+/** Lists all lessons in teaching order. */
 import type { Lesson } from './lesson.js';
 import { BASIC_LESSONS } from './basic.js';
 import { DEEP_LESSONS } from './deep.js';

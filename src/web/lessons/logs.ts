@@ -1,4 +1,7 @@
-/** Lessons 15 and 16: a replicated log (Multi-Paxos), and what goes wrong between its slots. In acts x, z and u are the commands for slots 1 to 3, and y, w and v the no-ops. */
+/**
+ * Lessons 15 and 16: gaps and trimmed slots in a replicated log (Multi-Paxos). In the step
+ * notation, x, z and u are the commands for slots 1 to 3, and y, w and v are the no-ops.
+ */
 import type { Lesson } from './lesson.js';
 
 export const LOG_LESSONS: readonly Lesson[] = [

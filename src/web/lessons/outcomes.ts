@@ -1,4 +1,7 @@
-/** What each run of each lesson breaks first, and where it ends, for tests. Lengths as in spec/bugs.md. */
+/**
+ * The expected outcome of each lesson run: its length, its first violation, and the step at which
+ * safety fails. The lengths match spec/bugs.md.
+ */
 export const OUTCOMES: readonly (readonly [
   lesson: number,
   run: number,

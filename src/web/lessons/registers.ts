@@ -1,4 +1,7 @@
-/** Lessons 13 and 14: a value that changes, as lightweight transactions have it, and how an update gets lost. */
+/**
+ * Lessons 13 and 14: how a register whose value changes, as in lightweight transactions, can lose
+ * an update.
+ */
 import type { Lesson } from './lesson.js';
 
 export const REGISTER_LESSONS: readonly Lesson[] = [

@@ -1,4 +1,7 @@
-/** What of the ballot table the current step is about, and in a sentence why. */
+/**
+ * Determines which ballot table cells the current step concerns, and writes the note that explains
+ * the step.
+ */
 import { noneOtherChoosableAt } from '../../../model/properties/invariants.js';
 import { ballotsBetween, isPassedOver } from '../../../model/properties/register.js';
 import { cannotVoteAt, highestVoteBelow, maxBal } from '../../../model/history.js';
@@ -11,20 +14,25 @@ import { sameVote, showVote } from '../../../model/words.js';
 import type { Story } from './story.js';
 import { cellKey } from './table.js';
 
-/** `answer`: of a lesson. `here`: what the step changed. `counted`: of a promise that was counted. `deciding`: the highest vote reported. `wrong`: what contradicts it. */
+/**
+ * Why a cell is highlighted: it shows a lesson's `answer`, the step voted `here`, a `counted`
+ * promise covers it, it holds the `deciding` reported vote, or a `wrong` promise omitted its vote.
+ */
 export type CellMark = 'answer' | 'here' | 'counted' | 'deciding' | 'wrong';
 
 export interface Focus {
-  /** By cell, see cellKey. */
+  /** The highlighted cells, keyed by `cellKey`. */
   readonly cells: ReadonlyMap<string, CellMark>;
-  /** Ballots in which another value can still be chosen, or is, below an accept. */
+  /**
+   * For an accept step, the lower ballots in which another value is chosen or can still be chosen.
+   */
   readonly unsafe: ReadonlySet<number>;
   readonly note: string;
 }
 
 export const NO_FOCUS: Focus = { cells: new Map(), unsafe: new Set(), note: '' };
 
-/** The part of a step that this is about. */
+/** The details of a step that determine the highlighted cells. */
 export interface Moment {
   readonly kind: 'promise' | 'accept' | 'vote' | 'other';
   readonly acceptor: number | null;
@@ -34,7 +42,7 @@ export interface Moment {
   readonly after: Cluster;
 }
 
-/** The step before the cursor. */
+/** Returns the details of the step that led to the cursor, or null at the start. */
 export function momentAt({ rows, lanes, clusterAt }: Story, cursor: number): Moment | null {
   const row = rows[cursor - 1];
   if (row === undefined) return null;
@@ -52,109 +60,129 @@ export function momentAt({ rows, lanes, clusterAt }: Story, cursor: number): Mom
   };
 }
 
-export function focusOf(protocol: Synod, moment: Moment, names: Names): Focus {
-  const { kind, ballot, value, acceptor } = moment;
-  if (protocol.slots !== undefined) return ofLog(protocol, moment);
+export function focusOf(protocol: Synod, step: Moment, names: Names): Focus {
+  const { kind, ballot, value, acceptor } = step;
+  if (protocol.slots !== undefined) return focusInLog(protocol, step);
   if (kind === 'accept' && ballot !== null && value !== null)
-    return ofAccept(protocol, moment, { ballot, value }, names);
+    return focusOnAccept(protocol, step, { ballot, value }, names);
   if (acceptor === null || ballot === null) return NO_FOCUS;
-  if (kind === 'promise') return ofPromise(moment, acceptor, ballot, names);
+  if (kind === 'promise') return focusOnPromise(step, acceptor, ballot, names);
   if (kind === 'vote')
     return {
       ...NO_FOCUS,
       cells: new Map([[cellKey(acceptor, ballot), 'here']]),
-      note: noteOfVote(moment, acceptor, ballot, names),
+      note: explainVote(step, acceptor, ballot, names),
     };
   return NO_FOCUS;
 }
 
-/** In a log the cells are those of slots: of the vote, or of all votes that the promise reports. */
-function ofLog(protocol: Synod, { kind, acceptor, ballot, value, after }: Moment): Focus {
-  const cell = (voted: number): string => cellKey(acceptor!, slotOf(protocol, voted) + 1);
-  if (kind === 'vote') return { ...NO_FOCUS, cells: new Map([[cell(value!), 'here']]) };
+/**
+ * Highlights cells in a replicated log's table, whose rows are slots: the slot of a vote, or the
+ * slots of the votes that a promise reports.
+ */
+function focusInLog(protocol: Synod, { kind, acceptor, ballot, value, after }: Moment): Focus {
+  const cellOfValue = (votedValue: number): string =>
+    cellKey(acceptor!, slotOf(protocol, votedValue) + 1);
+  if (kind === 'vote') return { ...NO_FOCUS, cells: new Map([[cellOfValue(value!), 'here']]) };
   if (kind !== 'promise') return NO_FOCUS;
-  const reported = after.acceptors[acceptor!]!.history.promises.flatMap((promise) =>
+  const reportedValues = after.acceptors[acceptor!]!.history.promises.flatMap((promise) =>
     promise.ballot === ballot && promise.vote !== null ? [promise.vote.value] : [],
   );
-  return { ...NO_FOCUS, cells: new Map(reported.map((one) => [cell(one), 'deciding'])) };
+  return {
+    ...NO_FOCUS,
+    cells: new Map(reportedValues.map((reportedValue) => [cellOfValue(reportedValue), 'deciding'])),
+  };
 }
 
-/** Nothing, unless the cell read *never* before. */
-function noteOfVote({ before }: Moment, acceptor: number, ballot: number, names: Names): string {
+/** Explains a vote that violates a promise. Returns an empty string for any other vote. */
+function explainVote({ before }: Moment, acceptor: number, ballot: number, names: Names): string {
   const { history } = before.acceptors[acceptor]!;
   if (!cannotVoteAt(history, ballot)) return '';
   return `Before this vote the cell read never: ${names.acceptor(acceptor)} was at ballot ${names.ballot(maxBal(history))} already, and the leaders of higher ballots may rely on that.`;
 }
 
-function ofAccept(protocol: Synod, { before, after }: Moment, vote: Vote, names: Names): Focus {
+function focusOnAccept(
+  protocol: Synod,
+  { before, after }: Moment,
+  vote: Vote,
+  names: Names,
+): Focus {
   const { heard } = proposalContext(protocol, before, vote);
   const reports = heard.flatMap((promises, acceptor) =>
     promises.map((promise) => ({ acceptor, promise })),
   );
-  const highest = Math.max(0, ...reports.map(({ promise }) => promise.vote?.ballot ?? 0));
-  const said = saidIn(protocol, after);
-  const lower = Array.from({ length: vote.ballot - 1 }, (_, index) => index + 1);
+  const highestBallot = Math.max(0, ...reports.map(({ promise }) => promise.vote?.ballot ?? 0));
+  const messageHistory = saidIn(protocol, after);
+  const lowerBallots = Array.from({ length: vote.ballot - 1 }, (_, index) => index + 1);
   const cells = new Map<string, CellMark>();
   for (const { acceptor } of reports)
-    for (const ballot of lower) cells.set(cellKey(acceptor, ballot), 'counted');
+    for (const ballot of lowerBallots) cells.set(cellKey(acceptor, ballot), 'counted');
   for (const { acceptor, promise } of reports)
-    if (promise.vote !== null && promise.vote.ballot === highest)
-      cells.set(cellKey(acceptor, highest), 'deciding');
-  // Of a register what is not passed over must be in the new value, and so must be what that is made from.
-  const unsafe = new Set(
+    if (promise.vote !== null && promise.vote.ballot === highestBallot)
+      cells.set(cellKey(acceptor, highestBallot), 'deciding');
+  // In a register, a new value is unsafe if it skips a ballot whose update can still take effect.
+  const unsafeBallots = new Set(
     protocol.profile === 'register'
-      ? ballotsBetween(vote).filter((ballot) => !isPassedOver(said, ballot))
-      : lower.filter((ballot) => !noneOtherChoosableAt(said, ballot, vote.value)),
+      ? ballotsBetween(vote).filter((ballot) => !isPassedOver(messageHistory, ballot))
+      : lowerBallots.filter((ballot) => !noneOtherChoosableAt(messageHistory, ballot, vote.value)),
   );
-  return { cells, unsafe, note: noteOfAccept(reports, highest, vote, unsafe, names) };
+  return {
+    cells,
+    unsafe: unsafeBallots,
+    note: explainAccept(reports, highestBallot, vote, unsafeBallots, names),
+  };
 }
 
-function noteOfAccept(
+function explainAccept(
   reports: readonly { readonly acceptor: number; readonly promise: PromiseMessage }[],
-  highest: number,
+  highestBallot: number,
   vote: Vote,
-  unsafe: ReadonlySet<number>,
+  unsafeBallots: ReadonlySet<number>,
   names: Names,
 ): string {
-  const who = [...new Set(reports.map(({ acceptor }) => names.acceptor(acceptor)))].join(', ');
+  const promiserNames = [...new Set(reports.map(({ acceptor }) => names.acceptor(acceptor)))].join(
+    ', ',
+  );
   const value = names.value(vote.value);
-  const deciding =
-    reports.find(({ promise }) => promise.vote?.ballot === highest)?.promise.vote ?? null;
-  const heard =
-    who === ''
+  const highestVote =
+    reports.find(({ promise }) => promise.vote?.ballot === highestBallot)?.promise.vote ?? null;
+  const promisesSentence =
+    promiserNames === ''
       ? 'No promise was counted.'
-      : `Counted: the promises of ${who}. ${deciding === null ? `They report no vote: ${names === REGISTER_NAMES ? 'the new value is made from v0' : 'any value may be proposed'}.` : `The highest vote that they report is ${showVote(deciding, names)}.`}`;
-  const isSafe =
-    unsafe.size === 0
+      : `Counted: the promises of ${promiserNames}. ${highestVote === null ? `They report no vote: ${names === REGISTER_NAMES ? 'the new value is made from v0' : 'any value may be proposed'}.` : `The highest vote that they report is ${showVote(highestVote, names)}.`}`;
+  const safetySentence =
+    unsafeBallots.size === 0
       ? `${value} is safe in ballot ${names.ballot(vote.ballot)}.`
-      : `${value} is not safe: in ballot ${[...unsafe].map(names.ballot).join(', ')} another value was chosen, or still can be.`;
-  return `${heard} ${isSafe}`;
+      : `${value} is not safe: in ballot ${[...unsafeBallots].map(names.ballot).join(', ')} another value was chosen, or still can be.`;
+  return `${promisesSentence} ${safetySentence}`;
 }
 
-function ofPromise(
+function focusOnPromise(
   { before, after }: Moment,
   acceptor: number,
   ballot: number,
   names: Names,
 ): Focus {
   const history = before.acceptors[acceptor]!.history;
-  const said = after.acceptors[acceptor]!.history.promises.filter(
+  const sentPromises = after.acceptors[acceptor]!.history.promises.filter(
     (promise) => promise.ballot === ballot,
   );
-  const fresh =
-    said.find(
+  const newPromise =
+    sentPromises.find(
       (promise) =>
         !history.promises.some(
-          (known) => known.ballot === ballot && sameVote(known.vote, promise.vote),
+          (earlierPromise) =>
+            earlierPromise.ballot === ballot && sameVote(earlierPromise.vote, promise.vote),
         ),
-    ) ?? said.at(-1);
-  if (fresh === undefined) return NO_FOCUS;
-  const real = highestVoteBelow(history, ballot);
+    ) ?? sentPromises.at(-1);
+  if (newPromise === undefined) return NO_FOCUS;
+  const actualVote = highestVoteBelow(history, ballot);
   const cells = new Map<string, CellMark>();
-  if (fresh.vote !== null) cells.set(cellKey(acceptor, fresh.vote.ballot), 'deciding');
-  const isTrue = sameVote(real, fresh.vote);
-  if (!isTrue && real !== null) cells.set(cellKey(acceptor, real.ballot), 'wrong');
-  const truth = real === null ? 'it has no vote' : `its highest vote is ${showVote(real, names)}`;
-  const note = `${names.acceptor(acceptor)} ${isTrue ? 'says what the table shows:' : `reports ${showVote(fresh.vote, names)}, but`} below ballot ${names.ballot(ballot)} ${truth}.`;
+  if (newPromise.vote !== null) cells.set(cellKey(acceptor, newPromise.vote.ballot), 'deciding');
+  const isAccurate = sameVote(actualVote, newPromise.vote);
+  if (!isAccurate && actualVote !== null) cells.set(cellKey(acceptor, actualVote.ballot), 'wrong');
+  const actualVoteText =
+    actualVote === null ? 'it has no vote' : `its highest vote is ${showVote(actualVote, names)}`;
+  const note = `${names.acceptor(acceptor)} ${isAccurate ? 'says what the table shows:' : `reports ${showVote(newPromise.vote, names)}, but`} below ballot ${names.ballot(ballot)} ${actualVoteText}.`;
   return { cells, unsafe: new Set(), note };
 }

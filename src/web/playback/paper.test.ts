@@ -5,19 +5,19 @@ import { frameText, isOfThisMachine, linkText } from '../run/share.js';
 import { outcomeOf, paperText } from './paper.js';
 import { storyOf } from './run.js';
 
-const story = storyOf(runOfLesson(LESSONS[8]!.runs[0]));
+const playback = storyOf(runOfLesson(LESSONS[8]!.runs[0]));
 
-describe('a run for a paper', () => {
-  it('says what is chosen, and where it is two values', () => {
-    expect([9, 10, 17].map((cursor) => outcomeOf(story, cursor))).toEqual([
+describe('exporting a run as text', () => {
+  it('names the chosen values and flags a disagreement', () => {
+    expect([9, 10, 17].map((cursor) => outcomeOf(playback, cursor))).toEqual([
       { isBad: false, text: 'Nothing is chosen.' },
       { isBad: false, text: 'Chosen: y in ballot 2.' },
       { isBad: true, text: 'Two values are chosen: y in ballot 2, x in ballot 3.' },
     ]);
   });
 
-  it('is a table in Markdown, with a row for each step up to here', () => {
-    const lines = paperText(story, 10, 'Three acceptors.', 'Markdown').split('\n');
+  it('writes a Markdown table with one row per step up to the cursor', () => {
+    const lines = paperText(playback, 10, 'Three acceptors.', 'Markdown').split('\n');
     expect(lines.slice(0, 5)).toEqual([
       'Three acceptors.',
       '',
@@ -33,44 +33,44 @@ describe('a run for a paper', () => {
     ]);
   });
 
-  it('keeps the signs of a log from being markup', () => {
-    const odd = {
-      ...story,
-      rows: [{ ...story.rows[0]!, head: 'a_1 | 50% {x} \\y ~ $', detail: '<b>' }],
+  it('escapes Markdown and LaTeX special characters', () => {
+    const withSpecialCharacters = {
+      ...playback,
+      rows: [{ ...playback.rows[0]!, head: 'a_1 | 50% {x} \\y ~ $', detail: '<b>' }],
     };
-    expect(paperText(odd, 1, 'T', 'Markdown')).toContain(
+    expect(paperText(withSpecialCharacters, 1, 'T', 'Markdown')).toContain(
       '| 1 | a\\_1 \\| 50% {x} \\\\y ~ $ | \\<b\\> |',
     );
-    expect(paperText(odd, 1, 'T', 'LaTeX')).toContain(
+    expect(paperText(withSpecialCharacters, 1, 'T', 'LaTeX')).toContain(
       '  1 & a\\_1 $|$ 50\\% \\{x\\} \\textbackslash{}y \\textasciitilde{} \\$ & $<$b$>$ \\\\\n',
     );
   });
 });
 
-describe('links for others', () => {
-  const at = (href: string) => {
+describe('shared links', () => {
+  const locationOf = (href: string) => {
     const { protocol, hostname, hash } = new URL(href);
     return { protocol, hostname, hash, href };
   };
 
-  it('lead to the same step from wherever the page is', () => {
-    expect(linkText(at('https://example.org/a/learn.html#lesson=9&at=10&present'))).toBe(
+  it('point to the same step wherever the page is hosted', () => {
+    expect(linkText(locationOf('https://example.org/a/learn.html#lesson=9&at=10&present'))).toBe(
       'https://example.org/a/learn.html#lesson=9&at=10',
     );
-    expect(frameText(at('https://example.org/a/learn.html#lesson=9'))).toContain(
+    expect(frameText(locationOf('https://example.org/a/learn.html#lesson=9'))).toContain(
       'src="https://example.org/a/learn.html#lesson=9&amp;present"',
     );
   });
 
-  it('name the page alone where nobody else could open its place', () => {
+  it("use the relative name page.html if the page's URL is local", () => {
     for (const href of [
       'file:///home/me/page.html#lesson=9',
       'http://127.0.0.1:8080/#lesson=9',
       'http://localhost/#lesson=9',
     ]) {
-      expect(isOfThisMachine(at(href))).toBe(true);
-      expect(frameText(at(href))).toContain('src="page.html#lesson=9&amp;present"');
+      expect(isOfThisMachine(locationOf(href))).toBe(true);
+      expect(frameText(locationOf(href))).toContain('src="page.html#lesson=9&amp;present"');
     }
-    expect(isOfThisMachine(at('https://localhost.example.org/'))).toBe(false);
+    expect(isOfThisMachine(locationOf('https://localhost.example.org/'))).toBe(false);
   });
 });

@@ -1,4 +1,4 @@
-/** A run as text for a paper or a slide: a table of its steps, and what came of it. */
+/** Exports a run as a Markdown or LaTeX table of its steps, followed by its outcome. */
 import { chosenVotes, distinct } from '../../../model/learner.js';
 import { lostUpdate, toldBallots } from '../../../model/properties/register.js';
 import { slotOf } from '../../../model/slots.js';
@@ -6,46 +6,46 @@ import { saidIn } from '../../../model/synod.js';
 import type { Story } from './story.js';
 
 export interface Outcome {
-  /** Two values, or a lost update. */
+  /** True if two values are chosen or an update is lost. */
   readonly isBad: boolean;
   readonly text: string;
 }
 
-/** What is chosen after so many steps, in a line. */
+/** Summarizes in one sentence what is chosen at the cursor. */
 export function outcomeOf({ protocol, names, clusterAt }: Story, cursor: number): Outcome {
   const cluster = clusterAt(cursor);
   const votes = chosenVotes(saidIn(protocol, cluster));
-  const told = protocol.profile === 'register' ? toldBallots(protocol, cluster) : [];
-  const lost = lostUpdate(cluster.accepts, told, told);
-  if (lost !== null)
+  const acknowledgedBallots = protocol.profile === 'register' ? toldBallots(protocol, cluster) : [];
+  const lostUpdateBallots = lostUpdate(cluster.accepts, acknowledgedBallots, acknowledgedBallots);
+  if (lostUpdateBallots !== null)
     return {
       isBad: true,
-      text: `The update of ballot ${lost[0]} is lost: the value of ballot ${lost[1]} was made without it.`,
+      text: `The update of ballot ${lostUpdateBallots[0]} is lost: the value of ballot ${lostUpdateBallots[1]} was made without it.`,
     };
-  const isBad =
+  const isUnsafe =
     protocol.profile !== 'register' &&
     distinct(votes.map(({ value }) => value)).length >
       distinct(votes.map(({ value }) => slotOf(protocol, value))).length;
-  const list = votes
+  const chosenList = votes
     .map(({ value, ballot }) => `${names.value(value)} in ballot ${names.ballot(ballot)}`)
     .join(', ');
   return {
-    isBad,
+    isBad: isUnsafe,
     text:
       votes.length === 0
         ? 'Nothing is chosen.'
-        : isBad
-          ? `Two values are chosen: ${list}.`
-          : `Chosen: ${list}.`,
+        : isUnsafe
+          ? `Two values are chosen: ${chosenList}.`
+          : `Chosen: ${chosenList}.`,
   };
 }
 
-/** `Markdown`, and LaTeX without any package. */
+/** The supported export formats. The LaTeX output needs no packages. */
 export type Markup = 'Markdown' | 'LaTeX';
 
-const HEAD = ['step', 'message', 'what comes of it'];
+const COLUMN_TITLES = ['step', 'message', 'what comes of it'];
 
-const IN_LATEX: Readonly<Record<string, string>> = {
+const LATEX_ESCAPES: Readonly<Record<string, string>> = {
   '\\': '\\textbackslash{}',
   '~': '\\textasciitilde{}',
   '^': '\\textasciicircum{}',
@@ -55,33 +55,39 @@ const IN_LATEX: Readonly<Record<string, string>> = {
   '|': '$|$',
   '…': '\\dots{}',
 };
-const escaped: Readonly<Record<Markup, (text: string) => string>> = {
+const ESCAPE_BY_FORMAT: Readonly<Record<Markup, (text: string) => string>> = {
   Markdown: (text) => text.replace(/[\\`*_|<>[\]]/g, '\\$&'),
-  LaTeX: (text) => text.replace(/[\\~^→<>|…#$%&_{}]/g, (sign) => IN_LATEX[sign] ?? `\\${sign}`),
+  LaTeX: (text) =>
+    text.replace(
+      /[\\~^→<>|…#$%&_{}]/g,
+      (character) => LATEX_ESCAPES[character] ?? `\\${character}`,
+    ),
 };
 
-/** The steps up to here. `title` is a sentence on the cluster. */
-export function paperText(story: Story, cursor: number, title: string, markup: Markup): string {
-  const escape = escaped[markup];
-  const rows = story.rows
+/**
+ * Returns the steps up to the cursor as a table. `title` is a sentence that describes the cluster.
+ */
+export function paperText(playback: Story, cursor: number, title: string, markup: Markup): string {
+  const escape = ESCAPE_BY_FORMAT[markup];
+  const rows = playback.rows
     .slice(0, cursor)
-    .map(({ head, detail, news }, at) => [
-      String(at + 1),
+    .map(({ head, detail, news }, index) => [
+      String(index + 1),
       escape(head),
       escape([detail, ...news].join('; ')),
     ]);
-  const outcome = escape(outcomeOf(story, cursor).text);
+  const outcome = escape(outcomeOf(playback, cursor).text);
   if (markup === 'Markdown')
     return [
       escape(title),
       '',
-      ...[HEAD, ['--:', '---', '---'], ...rows].map((cells) => `| ${cells.join(' | ')} |`),
+      ...[COLUMN_TITLES, ['--:', '---', '---'], ...rows].map((cells) => `| ${cells.join(' | ')} |`),
       '',
       outcome,
       '',
     ].join('\n');
-  const lines = [HEAD, ...rows].map(
-    (cells, at) => `  ${cells.join(' & ')} \\\\${at === 0 ? ' \\hline' : ''}`,
+  const lines = [COLUMN_TITLES, ...rows].map(
+    (cells, index) => `  ${cells.join(' & ')} \\\\${index === 0 ? ' \\hline' : ''}`,
   );
   return [
     `% ${title.replace(/\s+/g, ' ')}`,

@@ -1,4 +1,4 @@
-/** The story of a run of the model. */
+/** Builds the playback of a run of the model. */
 import { includesQuorum, setOf } from '../../../model/quorum.js';
 import type { AcceptorSet } from '../../../model/quorum.js';
 import type { Synod, Transition } from '../../../model/synod.js';
@@ -16,40 +16,43 @@ import type { Lane, Row, Shape, Story } from './story.js';
 import { NOTHING_SAID } from './story.js';
 import { firstBreaks } from '../run/verdicts.js';
 
-const stories = new WeakMap<Run, Story>();
+const playbackCache = new WeakMap<Run, Story>();
 
-/** The same run is told once. */
+/** Returns the playback of a run, cached by the run object. */
 export function storyOf(run: Run): Story {
-  const known = stories.get(run);
-  if (known !== undefined) return known;
-  const played = play(run);
+  const cached = playbackCache.get(run);
+  if (cached !== undefined) return cached;
+  const execution = play(run);
   const names = namesIn(run.config);
-  const breaks = firstBreaks(played);
-  const senders = new Senders();
-  const rows = played.steps.map((step, at): Row => ({
-    ...rowOf(played, step, run.config, names),
-    from: senders.next(played.protocol, step, at),
-    breaks: breaks.get(at + 1) ?? [],
+  const violationsByStep = firstBreaks(execution);
+  const causeTracker = new CauseTracker();
+  const rows = execution.steps.map((step, stepIndex): Row => ({
+    ...rowOf(execution, step, run.config, names),
+    from: causeTracker.next(execution.protocol, step, stepIndex),
+    breaks: violationsByStep.get(stepIndex + 1) ?? [],
   }));
-  const story: Story = {
-    protocol: played.protocol,
+  const playback: Story = {
+    protocol: execution.protocol,
     names,
     lanes: lanesOf(run.config, names),
     rows,
     start: run.config.origin === undefined ? NOTHING_SAID : `as after ${run.config.origin.title}`,
-    brokenAtStart: [...(run.config.origin?.broken ?? []), ...(breaks.get(0) ?? [])],
-    clusterAt: (cursor) => clusterAt(played, cursor),
+    brokenAtStart: [...(run.config.origin?.broken ?? []), ...(violationsByStep.get(0) ?? [])],
+    clusterAt: (cursor) => clusterAt(execution, cursor),
   };
-  stories.set(run, story);
-  return story;
+  playbackCache.set(run, playback);
+  return playback;
 }
 
 function lanesOf(config: Config, names: Names): Lane[] {
-  const lanes = (count: number, role: Lane['role'], name: (index: number) => string): Lane[] =>
-    Array.from({ length: count }, (_, index) => ({ id: name(index), role }));
+  const createLanes = (
+    count: number,
+    role: Lane['role'],
+    name: (index: number) => string,
+  ): Lane[] => Array.from({ length: count }, (_, index) => ({ id: name(index), role }));
   return [
-    ...lanes(config.leaders, 'leader', (leader) => leaderName(config, leader)),
-    ...lanes(config.acceptors, 'acceptor', names.acceptor),
+    ...createLanes(config.leaders, 'leader', (leader) => leaderName(config, leader)),
+    ...createLanes(config.acceptors, 'acceptor', names.acceptor),
   ];
 }
 
@@ -61,10 +64,10 @@ function rowOf(
 ): Omit<Row, 'from' | 'breaks'> {
   const { act, transition, before } = step;
   const target = act.kind === 'lose' ? act.delivery : act;
-  const place =
+  const laneIndex =
     'acceptor' in target ? config.leaders + target.acceptor : leaderOf(config, target.ballot);
-  const known = {
-    lane: place,
+  const commonFields = {
+    lane: laneIndex,
     ballot: 'ballot' in target ? target.ballot : null,
     value: 'value' in target ? target.value : null,
     shape: shapeOf(act, transition),
@@ -72,62 +75,67 @@ function rowOf(
   if (transition === null) {
     const detail = 'is lost; it can be sent again';
     return {
-      ...known,
+      ...commonFields,
       head: showAct(target, names),
       detail,
       sentence: `${showAct(target, names)} ${detail}`,
       news: [],
     };
   }
-  const [told] = stepsOf(protocol, { start: before, transitions: [transition] }, names);
-  const more = ownStepText(step, names);
-  const detail = more === '' ? detailOf(transition, names) : more;
-  // In a log one promise can report more votes than there is room for.
+  const [description] = stepsOf(protocol, { start: before, transitions: [transition] }, names);
+  const stateLossText = describeStateLoss(step, names);
+  const detail = stateLossText === '' ? describeResult(transition, names) : stateLossText;
+  // In a replicated log, the full sentence for a promise with several votes would not fit, so use
+  // the short form.
   if (transition.replies.length > 1)
     return {
-      ...known,
+      ...commonFields,
       head: showAct(act, names),
       detail,
       sentence: `${showAct(act, names)}: ${detail}`,
-      news: told!.news,
+      news: description!.news,
     };
   return {
-    ...known,
+    ...commonFields,
     head: showAct(act, names),
     detail,
-    sentence: `${told!.text.replaceAll(' -> ', ' → ')}${more === '' ? '' : `, ${more}`}`,
-    news: told!.news,
+    sentence: `${description!.text.replaceAll(' -> ', ' → ')}${stateLossText === '' ? '' : `, ${stateLossText}`}`,
+    news: description!.news,
   };
 }
 
-/** What an acceptor has afterwards that did something by itself; empty if that says nothing. */
-function ownStepText({ act, before, after, transition }: Taken, names: Names): string {
+/**
+ * Describes the state that an acceptor lost in a crash or another local step. Returns an empty
+ * string for other steps, or if there is nothing to report.
+ */
+function describeStateLoss({ act, before, after, transition }: Taken, names: Names): string {
   if (
     (act.kind !== 'crash' && act.kind !== 'act' && act.kind !== 'learn') ||
     transition!.replies.length > 0
   )
     return '';
-  const [one, other] = [before, after].map(({ acceptors }) => acceptors[act.acceptor]!.state);
-  if (act.kind === 'crash') return restartText(one, other, names);
-  const lost = lostBy(one, other, names);
-  return lost ? `goes on ${lost}` : '';
+  const [a, b] = [before, after].map(({ acceptors }) => acceptors[act.acceptor]!.state);
+  if (act.kind === 'crash') return restartText(a, b, names);
+  const lossText = lostBy(a, b, names);
+  return lossText ? `goes on ${lossText}` : '';
 }
 
-/** What comes of a message. */
-function detailOf(transition: Transition, names: Names): string {
+/** Describes the result of a step in a few words. */
+function describeResult(transition: Transition, names: Names): string {
   const { action } = transition;
   if (action.kind === 'prepare') return 'opens the ballot';
   if (action.kind === 'accept') return `proposes ${names.value(action.value)}`;
   if (action.kind === 'learn') return 'knows that it is chosen';
-  // In a log one promise reports several votes.
-  const texts = transition.replies.map((reply, at) =>
-    answerText(reply, names).replace(at > 0 ? /^promises .*, had/ : '', ''),
+  // In a replicated log, one promise reports several votes, so only the first keeps the "promises"
+  // prefix.
+  const texts = transition.replies.map((reply, index) =>
+    describeReply(reply, names).replace(index > 0 ? /^promises .*, had/ : '', ''),
   );
-  // Of votes in one ballot it is said once: there is little room.
+  // To save space, consecutive votes from the same ballot name that ballot only once.
   return (
     texts
-      .map((text, at) =>
-        texts[at + 1]?.endsWith(/ in \S+$/.exec(text)?.[0] ?? '-') === true
+      .map((text, index) =>
+        texts[index + 1]?.endsWith(/ in \S+$/.exec(text)?.[0] ?? '-') === true
           ? text.replace(/ in \S+$/, '')
           : text,
       )
@@ -135,8 +143,8 @@ function detailOf(transition: Transition, names: Names): string {
   );
 }
 
-/** As short as a row of the list asks for; the sentence of the step says it in full. */
-function answerText(reply: Reply, { ballot, value }: Names): string {
+/** Describes an acceptor's reply briefly enough for a row of the step list. */
+function describeReply(reply: Reply, { ballot, value }: Names): string {
   switch (reply.kind) {
     case 'promise':
       return `promises ${ballot(reply.ballot)}, ${reply.vote === null ? 'no vote' : `had ${value(reply.vote.value)} in ${ballot(reply.vote.ballot)}`}`;
@@ -147,7 +155,7 @@ function answerText(reply: Reply, { ballot, value }: Names): string {
   }
 }
 
-const SHAPES: Readonly<Record<Exclude<Act['kind'], 'lose'>, Shape>> = {
+const SHAPE_BY_ACTION: Readonly<Record<Exclude<Act['kind'], 'lose'>, Shape>> = {
   prepare: 'prepare',
   promise: 'promise',
   accept: 'accept',
@@ -162,32 +170,32 @@ function shapeOf(act: Act, transition: Transition | null): Shape {
   if (transition!.replies.some((reply) => reply.kind === 'nack')) return 'refusal';
   if (act.kind === 'act' && transition!.replies.some((reply) => reply.kind === 'accepted'))
     return 'vote';
-  return SHAPES[act.kind];
+  return SHAPE_BY_ACTION[act.kind];
 }
 
-/** An answer of an acceptor that a leader may count. */
-interface Answer {
+/** An acceptor's promise or nack, which a leader may count towards a quorum. */
+interface Phase1Reply {
   readonly at: number;
   readonly acceptor: number;
   readonly ballot: number;
 }
 
-/** Where the messages were sent that a step follows from. */
-class Senders {
+/** Tracks sent messages, to find the earlier steps that caused each step. */
+class CauseTracker {
   private readonly sent = new Map<string, number>();
-  private readonly answers: Answer[] = [];
+  private readonly answers: Phase1Reply[] = [];
 
-  next(protocol: Synod, { act, before, transition }: Taken, at: number): number[] {
-    const from = this.causes(protocol, act, before);
+  next(protocol: Synod, { act, before, transition }: Taken, stepIndex: number): number[] {
+    const causeSteps = this.causes(protocol, act, before);
     if (act.kind === 'prepare' || act.kind === 'accept') {
       const key = showAct(act);
-      if (!this.sent.has(key)) this.sent.set(key, at);
+      if (!this.sent.has(key)) this.sent.set(key, stepIndex);
     }
     if ('acceptor' in act)
       for (const reply of transition!.replies)
         if (reply.kind !== 'accepted')
-          this.answers.push({ at, acceptor: act.acceptor, ballot: reply.ballot });
-    return from;
+          this.answers.push({ at: stepIndex, acceptor: act.acceptor, ballot: reply.ballot });
+    return causeSteps;
   }
 
   private causes(protocol: Synod, act: Act, before: Taken['before']): number[] {
@@ -198,29 +206,45 @@ class Senders {
       return this.where(showAct({ kind: 'accept', ballot: target.ballot, value: target.value }));
     if (target.kind !== 'accept') return [];
     const { heard } = proposalContext(protocol, before, target);
-    const counted = heard.flatMap((promises, acceptor) =>
+    const countedReplies = heard.flatMap((promises, acceptor) =>
       promises.length === 0 ? [] : (this.answerOf(acceptor, target.ballot) ?? []),
     );
-    return enough(counted, protocol.quorums.phase1);
+    return earliestQuorum(countedReplies, protocol.quorums.phase1);
   }
 
   private where(message: string): number[] {
-    const at = this.sent.get(message);
-    return at === undefined ? [] : [at];
+    const stepIndex = this.sent.get(message);
+    return stepIndex === undefined ? [] : [stepIndex];
   }
 
-  /** The acceptor's first answer in the ballot, or, for leaders that count others, its last in any. */
-  private answerOf(acceptor: number, ballot: number): Answer | undefined {
-    const all = this.answers.filter((answer) => answer.acceptor === acceptor);
-    return all.find((answer) => answer.ballot === ballot) ?? all.at(-1);
+  /**
+   * Returns the acceptor's first reply in the ballot. Falls back to its latest reply, for mutant
+   * leaders that count other ballots.
+   */
+  private answerOf(acceptor: number, ballot: number): Phase1Reply | undefined {
+    const acceptorReplies = this.answers.filter((candidate) => candidate.acceptor === acceptor);
+    return (
+      acceptorReplies.find((candidate) => candidate.ballot === ballot) ?? acceptorReplies.at(-1)
+    );
   }
 }
 
-/** Of the answers those that came first and are a quorum; all if they are none. */
-function enough(answers: readonly Answer[], quorums: readonly AcceptorSet[]): number[] {
-  const ordered = [...answers].sort((one, other) => one.at - other.at);
-  const size = ordered.findIndex((_, last) =>
-    includesQuorum(quorums, setOf(ordered.slice(0, last + 1).map(({ acceptor }) => acceptor))),
+/**
+ * Returns the steps of the earliest replies that form a quorum, or of all replies if they form
+ * none.
+ */
+function earliestQuorum(
+  replies: readonly Phase1Reply[],
+  quorums: readonly AcceptorSet[],
+): number[] {
+  const sortedReplies = [...replies].sort((a, b) => a.at - b.at);
+  const lastNeededIndex = sortedReplies.findIndex((_, last) =>
+    includesQuorum(
+      quorums,
+      setOf(sortedReplies.slice(0, last + 1).map(({ acceptor }) => acceptor)),
+    ),
   );
-  return (size < 0 ? ordered : ordered.slice(0, size + 1)).map(({ at }) => at);
+  return (lastNeededIndex < 0 ? sortedReplies : sortedReplies.slice(0, lastNeededIndex + 1)).map(
+    ({ at }) => at,
+  );
 }

@@ -1,14 +1,14 @@
 /**
- * What the page tells of a run, row by row: the list of steps and the diagram are two pictures of this.
- *
- * In this folder run.ts tells a run of the model so, and trace.ts somebody's trace (trace-file.ts). table.ts is the table
- * of ballots after a row, focus.ts what of it the row is about.
+ * Defines a playback: a run or trace as a sequence of display rows. The step list and the diagram
+ * both render it.
  */
 import { promisesOf } from '../../../model/properties/invariants.js';
 import type { Cluster, Synod } from '../../../model/synod.js';
 import type { Ballot, Names, Value } from '../../../model/words.js';
 
-/** Ring: prepare and promise; disc: accept; square: vote; the others have glyphs of their own. */
+/**
+ * The glyph of a step. Prepares and promises are rings, accepts are discs, and votes are squares.
+ */
 export type Shape =
   'prepare' | 'promise' | 'accept' | 'vote' | 'refusal' | 'crash' | 'act' | 'loss' | 'other';
 
@@ -18,47 +18,54 @@ export interface Lane {
 }
 
 export interface Row {
-  /** What happens: `prepare(2) → a1`. */
+  /** The action in short form, such as `prepare(2) → a1`. */
   readonly head: string;
-  /** What comes of it: `promises ballot 2, reports no vote`. */
+  /** The action's result in short form, such as `promises 2, no vote`. */
   readonly detail: string;
-  /** Both as a sentence, for the status line. */
+  /** The action and its result as one sentence, for the status line. */
   readonly sentence: string;
-  /** What is chosen or decided by it. */
+  /** Sentences about the values that this step makes chosen or decided. */
   readonly news: readonly string[];
   readonly shape: Shape;
   readonly lane: number;
   readonly ballot: Ballot | null;
   readonly value: Value | null;
-  /** Rows above that it follows from, by messages. */
+  /** The indexes of the earlier rows whose messages caused this step. */
   readonly from: readonly number[];
-  /** Properties, or rules, that it is the first to break. */
+  /**
+   * The properties that this step is the first to violate, or the rules that a trace event
+   * violates.
+   */
   readonly breaks: readonly string[];
 }
 
 export const NOTHING_SAID = 'nothing is said yet';
 
-/** The state after so many rows is `clusterAt(rows)`. */
+/** A run or trace prepared for display. `clusterAt(n)` returns the state after n rows. */
 export interface Story {
   readonly protocol: Synod;
   readonly names: Names;
   readonly lanes: readonly Lane[];
   readonly rows: readonly Row[];
-  /** What there is before the first row. */
+  /** The description of the initial state. */
   readonly start: string;
-  /** What is broken there already, whatever is done: quorums that do not meet, say. */
+  /**
+   * The violations that already exist in the initial state, such as quorums that do not intersect.
+   */
   readonly brokenAtStart: readonly string[];
   readonly clusterAt: (cursor: number) => Cluster;
 }
 
-/** For each row the rows below that follow from it. */
+/** Returns, for each row, the indexes of the later rows that it caused. */
 export function followersOf(rows: readonly Row[]): number[][] {
   const followers: number[][] = rows.map(() => []);
-  rows.forEach(({ from }, at) => from.forEach((cause) => followers[cause]!.push(at)));
+  rows.forEach(({ from }, rowIndex) => from.forEach((cause) => followers[cause]!.push(rowIndex)));
   return followers;
 }
 
-/** What is broken after so many rows, in the order in which it broke; at 0 from the start. */
+/**
+ * Returns the violations up to the cursor in order of occurrence. Step 0 means the initial state.
+ */
 export const brokenUpTo = (
   { brokenAtStart, rows }: Pick<Story, 'brokenAtStart' | 'rows'>,
   cursor: number,
@@ -66,18 +73,21 @@ export const brokenUpTo = (
   ...brokenAtStart.map((name) => ({ name, at: 0 })),
   ...rows
     .slice(0, cursor)
-    .flatMap(({ breaks }, at) => breaks.map((name) => ({ name, at: at + 1 }))),
+    .flatMap(({ breaks }, rowIndex) => breaks.map((name) => ({ name, at: rowIndex + 1 }))),
 ];
 
-/** The story as far as a lesson has told it: without the rows to come; of what breaks only that two values are chosen, or an update lost; and not what a learner wrongly believes. */
-export function toldUpTo(story: Story, seen: number): Story {
-  const isPlain = (news: string): boolean => news.includes(' is chosen');
-  const rows = story.rows.slice(0, seen).map((row) => ({
+/**
+ * Returns the part of a playback that a lesson shows before its answer. It omits unseen rows, wrong
+ * learner decisions, and every violation except a second chosen value or a lost update.
+ */
+export function toldUpTo(playback: Story, seenSteps: number): Story {
+  const isChosenOutcome = (outcome: string): boolean => outcome.includes(' is chosen');
+  const rows = playback.rows.slice(0, seenSteps).map((row) => ({
     ...row,
-    news: row.news.filter(isPlain),
-    breaks: row.news.some(isPlain)
-      ? row.breaks.filter((name) => name === promisesOf(story.protocol).at(-1))
+    news: row.news.filter(isChosenOutcome),
+    breaks: row.news.some(isChosenOutcome)
+      ? row.breaks.filter((name) => name === promisesOf(playback.protocol).at(-1))
       : [],
   }));
-  return { ...story, brokenAtStart: [], rows };
+  return { ...playback, brokenAtStart: [], rows };
 }

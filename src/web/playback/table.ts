@@ -1,4 +1,7 @@
-/** The ballot table: what each acceptor did, or can still do, in each ballot. Every word of it is a predicate of the model. */
+/**
+ * Computes the ballot table, which shows what each acceptor did or can still do in each ballot. All
+ * its entries come from predicates of the model.
+ */
 import { obstaclesIn } from '../../../model/rules/choosable.js';
 import type { Obstacle } from '../../../model/rules/choosable.js';
 import { losableBy } from '../../../model/rules/losable.js';
@@ -12,179 +15,204 @@ import { saidIn } from '../../../model/synod.js';
 import type { Ballot, Value } from '../../../model/words.js';
 
 export interface Cell {
-  /** Voted; past the ballot without a vote in it; or neither yet. */
+  /**
+   * Whether the acceptor `voted` in the ballot, passed it without voting (`never`), or can still
+   * vote (`open`).
+   */
   readonly kind: 'voted' | 'never' | 'open';
-  /** Of the votes: more than one where an acceptor is wrong. */
+  /** The values voted for. There are several only if a rule was violated. */
   readonly values: readonly Value[];
-  /** The vote was cast although the cell read *never* before. */
+  /** True if the acceptor voted after it had already passed the ballot. */
   readonly isLate: boolean;
-  /** In a log: the ballot of the vote. */
+  /** The ballot of the vote, given only for a replicated log. */
   readonly votedIn?: Ballot;
 }
 
 export interface BallotRow {
-  /** In a log the slot. */
+  /** The row's ballot, or its slot number in a replicated log. */
   readonly ballot: Ballot;
   readonly proposed: readonly Value[];
   readonly cells: readonly Cell[];
   readonly chosen: readonly Value[];
-  /** For each value what can become of it here, if everybody keeps the rules from here on. None where an acceptor is so far behind that it would take too long to tell. */
+  /**
+   * Whether each value can still be chosen in this row if all nodes obey the rules from now on. It
+   * is empty if the acceptors are too far apart to compute this quickly.
+   */
   readonly outlooks: readonly Outlook[];
 }
 
 export interface Outlook {
   readonly value: Value;
-  /** `second`: it can be chosen although another value is, somewhere, or although that loses an update. Somebody broke a rule. */
+  /**
+   * `second` means that choosing the value would conflict with a chosen value or lose an update.
+   * `out` means that it can no longer be chosen.
+   */
   readonly kind: 'chosen' | 'possible' | 'second' | 'out';
   readonly obstacle: Obstacle | null;
-  /** Of a register: the ballot whose update gets lost. */
+  /** In a register, the ballot whose update would be lost. */
   readonly loses?: Ballot | undefined;
 }
 
 export interface BallotTable {
   readonly rows: readonly BallotRow[];
-  /** For each acceptor the ballot that it is at: it takes part in none below. */
+  /** Each acceptor's highest ballot, below which it no longer takes part. */
   readonly at: readonly Ballot[];
-  /** All values that are chosen in some ballot; of a register the ballots. */
+  /** All chosen values, or the chosen ballots for a register. */
   readonly chosen: readonly Value[];
-  /** Of a register: the ballot whose update is lost. */
+  /** In a register, the ballot whose update is lost. */
   readonly lost: Ballot | undefined;
-  /** The rows are slots, not ballots. */
+  /** True if the rows are the slots of a replicated log instead of ballots. */
   readonly isLog?: boolean;
 }
 
-/** More rows are not shown at once. */
+/** The maximum number of ballots that the table shows at once. */
 const MAX_ROWS = 12;
-/** Ballots between the first and the last acceptor. */
-const MAX_BEHIND = 200;
-/** Of a log with more, the first that came up. */
+/** Outlooks are skipped if the acceptors' highest ballots differ by more than this. */
+const MAX_BALLOT_SPREAD = 200;
+/** The table shows outlooks only for this many values, in order of first appearance. */
 const MAX_VALUES = 4;
 
-/** `states`: those up to the one to show, which is the last. Of many ballots those up to the highest that anybody has taken part in. */
+/**
+ * Returns the ballot table for the last of `states`. If there are more than `MAX_ROWS` ballots, it
+ * shows those up to the highest one in use.
+ */
 export function tableOf(protocol: Synod, states: readonly Cluster[]): BallotTable {
-  if (protocol.slots !== undefined) return tableOfLog(protocol, states);
+  if (protocol.slots !== undefined) return buildSlotTable(protocol, states);
   const cluster = states.at(-1)!;
-  const said = saidIn(protocol, cluster);
-  const chosen = chosenVotes(said);
+  const messageHistory = saidIn(protocol, cluster);
+  const chosen = chosenVotes(messageHistory);
   const isRegister = protocol.profile === 'register';
-  const told = isRegister ? toldBallots(protocol, cluster) : [];
-  // What is new is made from something older.
-  const valuesIn = (ballot: Ballot): Value[] =>
+  const acknowledgedBallots = isRegister ? toldBallots(protocol, cluster) : [];
+  // A register value is identified by the lower ballot that it derives from, so ballot b has b
+  // candidates.
+  const candidateValues = (ballot: Ballot): Value[] =>
     Array.from(
       { length: Math.min(isRegister ? ballot : protocol.values, MAX_VALUES) },
       (_, value) => value,
     );
-  const late = lateVotes(states);
-  const obstacleOf = obstaclesIn(said, protocol);
+  const violatingCells = findPromiseViolations(states);
+  const obstacleOf = obstaclesIn(messageHistory, protocol);
   const outlookOf = (ballot: Ballot, value: Value): Outlook => {
     const obstacle = obstacleOf({ ballot, value });
     if (chosen.some((vote) => vote.ballot === ballot && vote.value === value))
       return { value, kind: 'chosen', obstacle };
     if (obstacle !== null) return { value, kind: 'out', obstacle };
-    const loses = losableBy(obstacleOf, told, { ballot, value });
-    const isSecond = isRegister ? loses !== undefined : chosen.some((vote) => vote.value !== value);
-    return { value, kind: isSecond ? 'second' : 'possible', obstacle, loses };
+    const losesUpdateOf = losableBy(obstacleOf, acknowledgedBallots, { ballot, value });
+    const isConflicting = isRegister
+      ? losesUpdateOf !== undefined
+      : chosen.some((vote) => vote.value !== value);
+    return { value, kind: isConflicting ? 'second' : 'possible', obstacle, loses: losesUpdateOf };
   };
-  // What can be proposed in a ballot hangs on all between, for whoever is behind.
-  const isFar =
-    Math.max(...said.histories.map(maxBal)) - Math.min(...said.histories.map(maxBal)) > MAX_BEHIND;
-  const top =
+  // An outlook depends on every ballot since the slowest acceptor's, so a large spread is
+  // expensive.
+  const isSpreadTooLarge =
+    Math.max(...messageHistory.histories.map(maxBal)) -
+      Math.min(...messageHistory.histories.map(maxBal)) >
+    MAX_BALLOT_SPREAD;
+  const lastBallot =
     protocol.ballots <= MAX_ROWS
       ? protocol.ballots
       : Math.min(
           protocol.ballots,
-          Math.max(MAX_ROWS, ...cluster.prepares, ...said.histories.map(maxBal)),
+          Math.max(MAX_ROWS, ...cluster.prepares, ...messageHistory.histories.map(maxBal)),
         );
-  const rows = Array.from({ length: Math.min(top, MAX_ROWS) }, (_, index): BallotRow => {
-    const ballot = top - Math.min(top, MAX_ROWS) + index + 1;
+  const rows = Array.from({ length: Math.min(lastBallot, MAX_ROWS) }, (_, index): BallotRow => {
+    const ballot = lastBallot - Math.min(lastBallot, MAX_ROWS) + index + 1;
     return {
       ballot,
       proposed: cluster.accepts
         .filter((proposal) => proposal.ballot === ballot)
         .map(({ value }) => value),
-      cells: said.histories.map((history, acceptor): Cell => {
+      cells: messageHistory.histories.map((history, acceptor): Cell => {
         const votes = history.votes
           .filter((vote) => vote.ballot === ballot)
           .map(({ value }) => value);
         return {
           kind: votes.length > 0 ? 'voted' : cannotVoteAt(history, ballot) ? 'never' : 'open',
           values: votes,
-          isLate: late.has(cellKey(acceptor, ballot)),
+          isLate: violatingCells.has(cellKey(acceptor, ballot)),
         };
       }),
       chosen: chosen.filter((vote) => vote.ballot === ballot).map(({ value }) => value),
-      outlooks: isFar ? [] : valuesIn(ballot).map((value) => outlookOf(ballot, value)),
+      outlooks: isSpreadTooLarge
+        ? []
+        : candidateValues(ballot).map((value) => outlookOf(ballot, value)),
     };
   });
   return {
     rows,
-    at: said.histories.map(maxBal),
+    at: messageHistory.histories.map(maxBal),
     chosen: distinct(chosen.map(({ ballot, value }) => (isRegister ? ballot : value))),
-    lost: lostUpdate(cluster.accepts, told, told)?.[0],
+    lost: lostUpdate(cluster.accepts, acknowledgedBallots, acknowledgedBallots)?.[0],
   };
 }
 
-/** A row for each slot: the last vote of each acceptor in it, and what can be chosen there in any ballot. Two chosen values are two in one slot. */
-function tableOfLog(protocol: Synod, states: readonly Cluster[]): BallotTable {
-  const tables = slotsOf(protocol).map((slot) =>
+/**
+ * Returns the table of a replicated log. Each row is a slot, with every acceptor's latest vote and
+ * the values that any ballot can still choose there.
+ */
+function buildSlotTable(protocol: Synod, states: readonly Cluster[]): BallotTable {
+  const slotTables = slotsOf(protocol).map((slot) =>
     tableOf(
       protocolIn(protocol, states.at(-1)!, slot),
       states.map((cluster) => clusterIn(protocol, cluster, slot)),
     ),
   );
-  const rows = tables.map(({ rows: ballots, at }, slot): BallotRow => {
-    const inLog = (value: Value): Value => slot * (protocol.values / protocol.slots!) + value;
+  const rows = slotTables.map(({ rows: ballots, at }, slot): BallotRow => {
+    const toLogValue = (value: Value): Value => slot * (protocol.values / protocol.slots!) + value;
     const outlooks = ballots[0]!.outlooks.map(({ value }) => {
-      const all = ballots.map((row) => row.outlooks[value]!);
-      const best = (['chosen', 'second', 'possible'] as const)
-        .map((kind) => all.find((outlook) => outlook.kind === kind))
+      const valueOutlooks = ballots.map((row) => row.outlooks[value]!);
+      const strongestOutlook = (['chosen', 'second', 'possible'] as const)
+        .map((kind) => valueOutlooks.find((outlook) => outlook.kind === kind))
         .find((outlook) => outlook !== undefined);
-      return { ...(best ?? all.at(-1)!), value: inLog(value) };
+      return { ...(strongestOutlook ?? valueOutlooks.at(-1)!), value: toLogValue(value) };
     });
     const cells = at.map((_, acceptor): Cell => {
-      const last = [...ballots].reverse().find((row) => row.cells[acceptor]!.kind === 'voted');
-      return last === undefined
+      const lastVotedRow = [...ballots]
+        .reverse()
+        .find((row) => row.cells[acceptor]!.kind === 'voted');
+      return lastVotedRow === undefined
         ? { kind: 'open', values: [], isLate: false }
         : {
-            ...last.cells[acceptor]!,
-            values: last.cells[acceptor]!.values.map(inLog),
-            votedIn: last.ballot,
+            ...lastVotedRow.cells[acceptor]!,
+            values: lastVotedRow.cells[acceptor]!.values.map(toLogValue),
+            votedIn: lastVotedRow.ballot,
           };
     });
     return {
       ballot: slot + 1,
       proposed: [],
       cells,
-      chosen: tables[slot]!.chosen.map(inLog),
+      chosen: slotTables[slot]!.chosen.map(toLogValue),
       outlooks,
     };
   });
-  const split = rows.find(({ chosen }) => chosen.length > 1);
+  const conflictingRow = rows.find(({ chosen }) => chosen.length > 1);
   return {
     rows,
-    at: tables[0]!.at,
-    chosen: split?.chosen ?? rows.flatMap(({ chosen }) => chosen),
+    at: slotTables[0]!.at,
+    chosen: conflictingRow?.chosen ?? rows.flatMap(({ chosen }) => chosen),
     lost: undefined,
     isLog: true,
   };
 }
 
-/** Two values are chosen where one may be. */
+/** Returns true if two values are chosen for the same decision. */
 export const isSplit = ({ chosen, isLog, rows }: BallotTable): boolean =>
   isLog === true ? rows.some((row) => row.chosen.length > 1) : chosen.length > 1;
 
 export const cellKey = (acceptor: number, ballot: Ballot): string => `${acceptor} ${ballot}`;
 
-/** The cells with a vote that was cast after they had read *never*. */
-function lateVotes(states: readonly Cluster[]): Set<string> {
-  const late = new Set<string>();
-  for (let at = 1; at < states.length; at++) {
-    states[at]!.acceptors.forEach(({ history }, acceptor) => {
-      const before = states[at - 1]!.acceptors[acceptor]!.history;
-      if (history === before) return;
+/** Returns the keys of the cells in which an acceptor voted after it had passed the ballot. */
+function findPromiseViolations(states: readonly Cluster[]): Set<string> {
+  const violatingCells = new Set<string>();
+  for (let index = 1; index < states.length; index++) {
+    states[index]!.acceptors.forEach(({ history }, acceptor) => {
+      const previousHistory = states[index - 1]!.acceptors[acceptor]!.history;
+      if (history === previousHistory) return;
       for (const { ballot } of history.votes)
-        if (cannotVoteAt(before, ballot)) late.add(cellKey(acceptor, ballot));
+        if (cannotVoteAt(previousHistory, ballot)) violatingCells.add(cellKey(acceptor, ballot));
     });
   }
-  return late;
+  return violatingCells;
 }

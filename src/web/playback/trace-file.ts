@@ -1,4 +1,4 @@
-/** Somebody's own logs: read and checked in the page, as `paxcheck check` does. */
+/** Reads and checks the user's log files in the browser, as `paxcheck check` does. */
 import { isLog } from '../../trace/wire/profiles.js';
 import { groupParts } from '../../trace/parts.js';
 import { titleOf } from '../../report/check/check.js';
@@ -17,20 +17,23 @@ export interface LogFile {
 
 export interface LoadedTrace {
   readonly result: CheckResult;
-  /** Of a log of many decisions: the one that is shown. */
+  /** The slot that is shown, for a replicated log. */
   readonly slot: number | undefined;
-  /** Null for a log of many decisions in which nothing is to be shown, and where the value changes. */
+  /** Null for a replicated log that has no retained slot to draw. */
   readonly story: TraceStory | null;
-  /** Steps after which the first wrong line was taken; null if none is wrong. */
+  /** The step number of the first violation, or null if there is none. */
   readonly wrongAt: number | null;
-  /** After how many steps this line was taken; null if it is not drawn. */
+  /** Returns the step number of a trace line, or null if the line is not drawn. */
   readonly placeOf: (line: number) => number | null;
-  /** All that the file has to show, and which of it this is. */
+  /**
+   * The traces and slots that the user can switch between. `selectedIndex` identifies the one
+   * shown.
+   */
   readonly choices: readonly Choice[];
   readonly chosen: number;
 }
 
-/** A trace of the file; of a log of many decisions, one slot. */
+/** An entry of the trace selector: one trace, or one slot of a replicated log. */
 export interface Choice {
   readonly title: string;
   readonly show: () => LoadedTrace;
@@ -40,100 +43,116 @@ export type Loaded =
   | { readonly kind: 'loaded'; readonly trace: LoadedTrace }
   | { readonly kind: 'error'; readonly message: string };
 
-/** Events that the page holds at once. */
+/** The maximum number of events per trace that the page keeps in memory. */
 const MAX_EVENTS = 300_000;
 
-/** The first trace in the files that does not conform, or else the first. What is wrong with a file is told with line and field. */
+/**
+ * Loads the files and selects the first trace that does not conform, or else the first trace. A
+ * parse error is returned with its line and field.
+ */
 export async function loadLogs(files: readonly LogFile[]): Promise<Loaded> {
   try {
-    const traces = files.flatMap(({ bytes, name }) => tracesIn(bytes, name));
-    refuseHeaderAgain(traces.filter(({ header }) => header.order === 'total'));
-    const results = await resultsOf(traces);
-    const choices = results.flatMap((result) => choicesIn(result, results.length > 1));
-    const all: readonly Choice[] = choices.map(({ title, result, slot }, chosen): Choice => ({
-      title,
-      show: () => ({ ...shown(result, slot), slot, choices: all, chosen }),
-    }));
-    const first = Math.max(
+    const traces = files.flatMap(({ bytes, name }) => parseTraces(bytes, name));
+    rejectRepeatedHeader(traces.filter(({ header }) => header.order === 'total'));
+    const results = await checkTraces(traces);
+    const choices = results.flatMap((result) => selectorEntries(result, results.length > 1));
+    const traceChoices: readonly Choice[] = choices.map(
+      ({ title, result, slot }, selectedIndex): Choice => ({
+        title,
+        show: () => ({
+          ...prepareForDisplay(result, slot),
+          slot,
+          choices: traceChoices,
+          chosen: selectedIndex,
+        }),
+      }),
+    );
+    const initialIndex = Math.max(
       0,
       choices.findIndex(({ isWrong }) => isWrong),
     );
-    return { kind: 'loaded', trace: all[first]!.show() };
+    return { kind: 'loaded', trace: traceChoices[initialIndex]!.show() };
   } catch (error) {
     if (error instanceof TraceError) return { kind: 'error', message: describeError(error) };
     throw error;
   }
 }
 
-/** What rotates a log makes each file begin with a header: nobody can tell whether they are one run, in which more may be wrong than in each. */
-function refuseHeaderAgain(traces: readonly Trace[]): void {
-  const textOf = ({ header: { events: _, ...header } }: Trace): string => JSON.stringify(header);
-  const known = new Map<string, Trace>();
+/**
+ * Rejects files that repeat the same header. They may be one rotated log, and checking them
+ * separately could miss violations that span files.
+ */
+function rejectRepeatedHeader(traces: readonly Trace[]): void {
+  const headerKey = ({ header: { events: _, ...header } }: Trace): string => JSON.stringify(header);
+  const traceByHeader = new Map<string, Trace>();
   for (const trace of traces) {
     const { file, headerLine: line, events } = trace;
-    const before = known.get(textOf(trace));
-    // The same file may be given twice.
+    const previousTrace = traceByHeader.get(headerKey(trace));
+    // A second copy of the same file is allowed.
     if (
-      before !== undefined &&
-      before.file !== file &&
-      JSON.stringify(before.events.at(-1)) !== JSON.stringify(events.at(-1))
+      previousTrace !== undefined &&
+      previousTrace.file !== file &&
+      JSON.stringify(previousTrace.events.at(-1)) !== JSON.stringify(events.at(-1))
     ) {
       throw traceError(
         'HEADER_AGAIN',
         { file, line },
         {
-          expected: `another header than that of ${before.file}`,
+          expected: `another header than that of ${previousTrace.file}`,
           got: 'the same',
           hint: 'if this is one log that was rotated, put its files into one, with the first header only; if these are several runs, give each an "id" of its own',
         },
       );
     }
-    known.set(textOf(trace), trace);
+    traceByHeader.set(headerKey(trace), trace);
   }
 }
 
-/** Logs of single nodes belong together, by the ids of their runs. */
-async function resultsOf(traces: readonly Trace[]): Promise<CheckResult[]> {
-  const whole = traces
+/** Checks each totally ordered trace alone, and merges per-node traces that share a run ID. */
+async function checkTraces(traces: readonly Trace[]): Promise<CheckResult[]> {
+  const totalOrderResults = traces
     .filter(({ header }) => header.order === 'total')
     .map((trace) => checkTrace(trace, 'log'));
   const runs = groupParts(traces.filter(({ header }) => header.order !== 'total'));
-  const joined = runs.map((run) => checkNodeLogs(heldLogs(run), 'log'));
-  return [...whole, ...(await Promise.all(joined))];
+  const perNodeResults = runs.map((run) => checkNodeLogs(heldLogs(run), 'log'));
+  return [...totalOrderResults, ...(await Promise.all(perNodeResults))];
 }
 
-interface Scene {
+interface SelectorEntry {
   readonly title: string;
   readonly result: CheckResult;
   readonly slot: number | undefined;
   readonly isWrong: boolean;
 }
 
-/** Slots in which something is wrong come first, the one with the first wrong line before others. */
-function choicesIn(result: CheckResult, isOneOfMany: boolean): Scene[] {
-  const trace = `${result.verdict}${isOneOfMany ? `: ${titleOf(result)}` : ''}`;
-  const wrong = new Set(
+/**
+ * Returns the selector entries for a result. Slots with violations come first, in the order of
+ * their findings.
+ */
+function selectorEntries(result: CheckResult, isOneOfMany: boolean): SelectorEntry[] {
+  const traceTitle = `${result.verdict}${isOneOfMany ? `: ${titleOf(result)}` : ''}`;
+  const violatingSlots = new Set(
     result.findings.flatMap(({ slot, severity }) =>
       slot === undefined || severity === 'warning' ? [] : [slot],
     ),
   );
-  const known = new Set([...wrong, ...(result.slots?.keys() ?? [])]);
-  const slots = [...known].filter((slot) => result.slots?.has(slot));
-  const isWrong = result.verdict !== 'conforms';
+  const candidateSlots = new Set([...violatingSlots, ...(result.slots?.keys() ?? [])]);
+  const slots = [...candidateSlots].filter((slot) => result.slots?.has(slot));
+  const hasProblem = result.verdict !== 'conforms';
   if (!isLog(result.trace.header) || slots.length === 0)
-    return [{ title: trace, result, slot: undefined, isWrong }];
+    return [{ title: traceTitle, result, slot: undefined, isWrong: hasProblem }];
   return slots.slice(0, MAX_SLOTS).map((slot) => ({
-    title: `slot ${slot}${wrong.has(slot) ? ' (wrong)' : ''}, ${trace}`,
+    title: `slot ${slot}${violatingSlots.has(slot) ? ' (wrong)' : ''}, ${traceTitle}`,
     result,
     slot,
-    isWrong,
+    isWrong: hasProblem,
   }));
 }
 
-/** To choose from. */
+/** The maximum number of slots that the selector offers for one trace. */
 const MAX_SLOTS = 200;
 
-function tracesIn(bytes: Uint8Array, name: string): Trace[] {
+function parseTraces(bytes: Uint8Array, name: string): Trace[] {
   const traces: Trace[] = [];
   const reader = new TraceReader(name, (context, place) =>
     collect(context, place, MAX_EVENTS, (trace) => traces.push(trace)),
@@ -143,30 +162,31 @@ function tracesIn(bytes: Uint8Array, name: string): Trace[] {
   return traces;
 }
 
-function shown(
+function prepareForDisplay(
   result: CheckResult,
   slot: number | undefined,
 ): Omit<LoadedTrace, 'slot' | 'choices' | 'chosen'> {
-  // Registers are drawn as the checker sees them.
+  // A register trace is drawn in the form in which the checker sees it.
   const trace = isLog(result.trace.header) ? result.slots?.get(slot ?? -1) : result.trace;
   if (trace === undefined) return { result, story: null, wrongAt: null, placeOf: () => null };
-  const placeOf = (wanted: number): number | null => {
-    const place = trace.events.findIndex((traced) => traced.line === wanted);
-    return place < 0 ? null : place + 1;
+  const stepOfLine = (traceLine: number): number | null => {
+    const eventIndex = trace.events.findIndex((traced) => traced.line === traceLine);
+    return eventIndex < 0 ? null : eventIndex + 1;
   };
-  // What is wrong with a node is so in each of its slots. A warning breaks nothing: a trace with some conforms.
-  const here = result.findings.filter(
+  // A finding without a slot applies to every slot. Warnings are not violations, so they are left
+  // out.
+  const relevantFindings = result.findings.filter(
     (finding) =>
       finding.severity !== 'warning' && (finding.slot === undefined || finding.slot === slot),
   );
   const line =
     slot === undefined
       ? result.first?.line
-      : here.find((finding) => placeOf(finding.line) !== null)?.line;
+      : relevantFindings.find((finding) => stepOfLine(finding.line) !== null)?.line;
   return {
     result,
-    story: traceStory(here, trace),
-    wrongAt: line === undefined ? null : placeOf(line),
-    placeOf,
+    story: traceStory(relevantFindings, trace),
+    wrongAt: line === undefined ? null : stepOfLine(line),
+    placeOf: stepOfLine,
   };
 }

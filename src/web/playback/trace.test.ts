@@ -20,22 +20,23 @@ import { tableOf } from './table.js';
 import type { LoadedTrace } from './trace-file.js';
 import { loadLogs } from './trace-file.js';
 
-/** Of the corpus one in so many, unless there is time. */
-const EVERY = process.env.PAXCHECK_SLOW === undefined ? 16 : 1;
+/** Tests every 16th trace of the corpus, or all of them in a slow run. */
+const CORPUS_STRIDE = process.env.PAXCHECK_SLOW === undefined ? 16 : 1;
 
-const corpus = new URL('../../../traces/', import.meta.url);
-const bytesOf = (file: string): Uint8Array => new Uint8Array(readFileSync(new URL(file, corpus)));
-const load = (text: string, name = 'own.ndjson') =>
+const corpusUrl = new URL('../../../traces/', import.meta.url);
+const bytesOf = (file: string): Uint8Array =>
+  new Uint8Array(readFileSync(new URL(file, corpusUrl)));
+const loadText = (text: string, name = 'own.ndjson') =>
   loadLogs([{ bytes: new TextEncoder().encode(text), name }]);
 
-async function loaded(file: string): Promise<LoadedTrace> {
+async function loadCorpusTrace(file: string): Promise<LoadedTrace> {
   const result = await loadLogs([{ bytes: bytesOf(file), name: file }]);
   if (result.kind === 'error') throw new Error(result.message);
   return result.trace;
 }
 
-describe('own trace', () => {
-  it('of which a second file begins with the same header is not taken for two runs that conform', async () => {
+describe("loading a user's trace", () => {
+  it('rejects two different files with the same header instead of passing them as two runs', async () => {
     const header = {
       format: 'paxos-trace',
       version: '1.0',
@@ -63,44 +64,44 @@ describe('own trace', () => {
     expect((await loadLogs([file('1.ndjson', 1), file('copy.ndjson', 1)])).kind).toBe('loaded');
   });
 
-  it('opens at its first wrong line, with the state that the checker had [A1]', async () => {
-    const trace = await loaded('rejected/mutant-A1.ndjson');
+  it("opens at the first violation, with the checker's state [A1]", async () => {
+    const trace = await loadCorpusTrace('rejected/mutant-A1.ndjson');
     expect(trace.wrongAt).toBe(14);
-    const story = trace.story!;
-    // Which acceptor it is depends on the run that the corpus has: they are alike.
-    expect(story.rows[13]).toMatchObject({
+    const playback = trace.story!;
+    // The acceptors are symmetric, so which one it is depends on the run stored in the corpus.
+    expect(playback.rows[13]).toMatchObject({
       head: expect.stringMatching(/^a\d promise 3, vote 1 "x"$/) as string,
       detail: 'line 15',
       shape: 'promise',
       breaks: ['promise-reports-highest-vote'],
     });
-    expect(story.lanes.map(({ id }) => id)).toEqual(['p1', 'p2', 'a1', 'a2', 'a3', 'l1', 'l2']);
+    expect(playback.lanes.map(({ id }) => id)).toEqual(['p1', 'p2', 'a1', 'a2', 'a3', 'l1', 'l2']);
     const state = update(FIRST_STATE, { kind: 'load', trace });
-    expect([state.cursor, lengthOf(state)]).toEqual([14, story.rows.length]);
+    expect([state.cursor, lengthOf(state)]).toEqual([14, playback.rows.length]);
     expect(update(update(state, { kind: 'move', by: -1 }), { kind: 'nextBreak' }).cursor).toBe(14);
-    // There is no choice in what has happened.
+    // A loaded trace is fixed, so the user cannot take steps in it.
     expect(update(state, { kind: 'take', act: readAct('prepare1')! })).toBe(state);
     expect(update(state, { kind: 'load', trace: null })).toMatchObject({ trace: null, cursor: 0 });
   });
 
-  it('of a log of many decisions shows the slots in which something is wrong, each by itself', async () => {
-    const trace = await loaded('rejected/rule-agreement-broken-multi.ndjson');
+  it('shows each violating slot of a replicated log separately', async () => {
+    const trace = await loadCorpusTrace('rejected/rule-agreement-broken-multi.ndjson');
     const { first } = trace.result;
     expect(trace.choices.map(({ title }) => title)[0]).toBe(`slot ${first!.slot} (wrong), unsafe`);
     expect(trace.chosen).toBe(0);
     expect(trace.wrongAt).toBe(trace.placeOf(first!.line));
     expect(trace.story!.rows[trace.wrongAt! - 1]!.breaks).toEqual(['agreement']);
-    // It happened in the log: there is nothing more to come of it.
+    // The trace already contains the disagreement, so there is no further impact to show.
     expect(runOfCost(trace.result.consequence!, 'line 8')).toBeNull();
   });
 
-  it('of a file with several traces shows the first that does not conform, and the others when they are asked for', async () => {
+  it('selects the first non-conforming trace of a file, and offers the others', async () => {
     const texts = [
       'accepted/rule-agreement-kept.ndjson',
       'rejected/mutant-A1.ndjson',
       'rejected/rule-agreement-broken.ndjson',
     ].map((file) => new TextDecoder().decode(bytesOf(file)));
-    const file = await load(texts.join(''));
+    const file = await loadText(texts.join(''));
     if (file.kind === 'error') throw new Error(file.message);
     const { choices, chosen, result } = file.trace;
     expect([choices.map(({ title }) => title), chosen, result.trace.header.id]).toEqual([
@@ -112,8 +113,8 @@ describe('own trace', () => {
       1,
       'mutant-A1',
     ]);
-    const other = choices[2]!.show();
-    expect([other.chosen, other.result.first!.rule, other.choices]).toEqual([
+    const otherTrace = choices[2]!.show();
+    expect([otherTrace.chosen, otherTrace.result.first!.rule, otherTrace.choices]).toEqual([
       2,
       'agreement',
       choices,
@@ -121,25 +122,25 @@ describe('own trace', () => {
     expect(choices[0]!.show()).toMatchObject({ chosen: 0, wrongAt: null });
   });
 
-  it('calls nothing broken for which there is only a warning, and a deviation by its name', async () => {
-    const broken = async (file: string): Promise<string[]> =>
-      (await loaded(file)).story!.rows.flatMap(({ breaks }) => breaks);
+  it('does not mark warnings as violations, and labels deviations as such', async () => {
+    const violationsIn = async (file: string): Promise<string[]> =>
+      (await loadCorpusTrace(file)).story!.rows.flatMap(({ breaks }) => breaks);
     expect(
-      (await loaded('accepted/rule-needless-refusal-broken.ndjson')).result.findings,
+      (await loadCorpusTrace('accepted/rule-needless-refusal-broken.ndjson')).result.findings,
     ).toMatchObject([{ severity: 'warning' }]);
-    expect(await broken('accepted/rule-needless-refusal-broken.ndjson')).toEqual([]);
+    expect(await violationsIn('accepted/rule-needless-refusal-broken.ndjson')).toEqual([]);
     expect(
-      (await loaded('accepted/rule-needless-refusal-broken-multi.ndjson')).choices
+      (await loadCorpusTrace('accepted/rule-needless-refusal-broken-multi.ndjson')).choices
         .map(({ title }) => title)
         .join(),
     ).not.toContain('wrong');
-    expect(await broken('rejected/rule-vote-monotone-broken.ndjson')).toEqual([
+    expect(await violationsIn('rejected/rule-vote-monotone-broken.ndjson')).toEqual([
       'vote-monotone (a deviation)',
     ]);
   });
 
-  it('writes the marks that reorder text as \\uXXXX', async () => {
-    const result = await load(
+  it('escapes bidirectional text controls as \\uXXXX', async () => {
+    const result = await loadText(
       new TextDecoder()
         .decode(bytesOf('rejected/mutant-A1.ndjson'))
         .replaceAll('"y"', '"\u202eevil"'),
@@ -149,56 +150,63 @@ describe('own trace', () => {
     expect(rows[10]!.news).toEqual(['l2 decided "\\u202eevil"']);
   });
 
-  it('shows the same state however it comes to a step', async () => {
-    const { story } = await loaded('rejected/mutant-A1.ndjson');
-    const forward = story!.rows.map((_, at) => story!.clusterAt(at + 1));
-    const { story: other } = await loaded('rejected/mutant-A1.ndjson');
-    const backward = story!.rows
-      .map((_, at) => other!.clusterAt(story!.rows.length - at))
+  it('shows the same state whether a step is reached forwards or backwards', async () => {
+    const { story: playback } = await loadCorpusTrace('rejected/mutant-A1.ndjson');
+    const statesForward = playback!.rows.map((_, at) => playback!.clusterAt(at + 1));
+    const { story: otherTrace } = await loadCorpusTrace('rejected/mutant-A1.ndjson');
+    const statesBackward = playback!.rows
+      .map((_, at) => otherTrace!.clusterAt(playback!.rows.length - at))
       .reverse();
-    expect(backward).toEqual(forward);
-    expect(tableOf(story!.protocol, [forward.at(-1)!]).chosen).toHaveLength(2);
+    expect(statesBackward).toEqual(statesForward);
+    expect(tableOf(playback!.protocol, [statesForward.at(-1)!]).chosen).toHaveLength(2);
   });
 
-  it('opens traces of the corpus, wrong ones where check says, with arrows that lead down', async () => {
-    let [drawn, wrong] = [0, 0];
+  it('opens corpus traces at the violation that `check` reports, with causes before their effects', async () => {
+    let [drawnCount, violatingCount] = [0, 0];
     for (const folder of ['accepted', 'rejected']) {
-      for (const file of readdirSync(new URL(folder, corpus)).filter(
-        (_, index) => index % EVERY === 0,
+      for (const file of readdirSync(new URL(folder, corpusUrl)).filter(
+        (_, index) => index % CORPUS_STRIDE === 0,
       )) {
-        const { story, result, wrongAt, placeOf } = await loaded(`${folder}/${file}`);
-        if (story === null) continue;
-        drawn++;
-        if (wrongAt !== null) wrong++;
+        const {
+          story: playback,
+          result,
+          wrongAt,
+          placeOf,
+        } = await loadCorpusTrace(`${folder}/${file}`);
+        if (playback === null) continue;
+        drawnCount++;
+        if (wrongAt !== null) violatingCount++;
         if (result.log === undefined)
           expect(wrongAt).toBe(result.first === undefined ? null : placeOf(result.first.line));
         else
-          expect(story.rows.findIndex(({ breaks }) => breaks.length > 0)).toBe((wrongAt ?? 0) - 1);
-        story.rows.forEach(({ from, lane }, at) => {
+          expect(playback.rows.findIndex(({ breaks }) => breaks.length > 0)).toBe(
+            (wrongAt ?? 0) - 1,
+          );
+        playback.rows.forEach(({ from, lane }, at) => {
           expect(from.every((cause) => cause < at)).toBe(true);
-          expect(story.lanes[lane]).toBeDefined();
+          expect(playback.lanes[lane]).toBeDefined();
         });
-        expect(followersOf(story.rows).flat()).toHaveLength(
-          story.rows.flatMap(({ from }) => from).length,
+        expect(followersOf(playback.rows).flat()).toHaveLength(
+          playback.rows.flatMap(({ from }) => from).length,
         );
-        if (story.rows.length > 0)
+        if (playback.rows.length > 0)
           expect(
-            tableOf(story.protocol, [story.clusterAt(story.rows.length)]).rows.length,
+            tableOf(playback.protocol, [playback.clusterAt(playback.rows.length)]).rows.length,
           ).toBeGreaterThanOrEqual(0);
       }
     }
-    expect(drawn).toBeGreaterThan(150 / EVERY);
-    expect(wrong).toBeGreaterThan(50 / EVERY);
+    expect(drawnCount).toBeGreaterThan(150 / CORPUS_STRIDE);
+    expect(violatingCount).toBeGreaterThan(50 / CORPUS_STRIDE);
   });
 
-  it('says with line and field what is wrong with a file, and never fails', async () => {
-    const good = new TextDecoder().decode(bytesOf('rejected/mutant-A1.ndjson'));
+  it('reports the line and field of a parse error instead of throwing', async () => {
+    const validTrace = new TextDecoder().decode(bytesOf('rejected/mutant-A1.ndjson'));
     const messages = [
-      await load(''),
-      await load('hello\n'),
-      await load('{"format":"paxos-trace"}\n'),
-      await load(good.replace('"ballot":2', '"ballot":null')),
-      await load(good.slice(0, -5)),
+      await loadText(''),
+      await loadText('hello\n'),
+      await loadText('{"format":"paxos-trace"}\n'),
+      await loadText(validTrace.replace('"ballot":2', '"ballot":null')),
+      await loadText(validTrace.slice(0, -5)),
       await loadLogs([{ bytes: Uint8Array.from([0x1f, 0x8b, 8, 0, 0]), name: 'run.ndjson.gz' }]),
       await loadLogs([{ bytes: Uint8Array.from([0xff, 0xfe, 0x0a]), name: 'bytes' }]),
     ].map((result) => (result.kind === 'error' ? result.message : 'none'));
@@ -211,7 +219,7 @@ describe('own trace', () => {
   });
 });
 
-describe('several logs', () => {
+describe('per-node log files', () => {
   const header = {
     format: 'paxos-trace',
     version: '1.0',
@@ -253,7 +261,7 @@ describe('several logs', () => {
   };
 
   it.each(['synod', 'multi'] as const)(
-    'are put together as paxcheck check does: the wrong line is found by its file (%s)',
+    'are merged as in `paxcheck check`, and the violation is located in its own file (%s)',
     async (profile) => {
       const result = await loadLogs(logsOf(profile));
       if (result.kind === 'error') throw new Error(result.message);
@@ -265,14 +273,14 @@ describe('several logs', () => {
       ]);
       expect(trace.story!.rows[trace.wrongAt! - 1]).toMatchObject({ detail: 'n2.ndjson:4' });
       expect(trace.story!.originAt(trace.wrongAt!)).toMatchObject({ title: 'line 4 of n2.ndjson' });
-      // In full, whatever the page shortens.
+      // `lineAt` returns the event without abbreviation.
       expect(trace.story!.lineAt(trace.wrongAt!)).toMatch(
         /^n2\.ndjson, line 4:\n\{"at":"n2","kind":"promise","ballot":2,"votes":\[\]/,
       );
     },
   );
 
-  it('are told apart by what is wrong with one of them', async () => {
+  it('a parse error names the file that has it', async () => {
     const result = await loadLogs([
       ...logsOf('synod').slice(0, 2),
       { name: 'n3.ndjson', bytes: new TextEncoder().encode('hello\n') },
@@ -284,7 +292,7 @@ describe('several logs', () => {
   });
 });
 
-describe('what is believed of a log', () => {
+describe('verdicts shown for a trace', () => {
   const header = {
     format: 'paxos-trace',
     version: '1.0',
@@ -299,20 +307,20 @@ describe('what is believed of a log', () => {
       { id: 'p1', roles: ['leader', 'learner'] },
     ],
   };
-  const textOf = (profile: string, events: readonly object[]): string =>
+  const traceTextOf = (profile: string, events: readonly object[]): string =>
     [{ ...header, profile }, ...events].map((line) => `${JSON.stringify(line)}\n`).join('');
-  const round = (ballot: number, value: string, votes: readonly object[]): object[] => [
+  const ballotEvents = (ballot: number, value: string, votes: readonly object[]): object[] => [
     { at: 'p1', kind: 'prepare', ballot },
     ...['a1', 'a2'].map((at) => ({ at, kind: 'promise', ballot, votes })),
     { at: 'p1', kind: 'accept', ballot, value },
     ...['a1', 'a2'].map((at) => ({ at, kind: 'accepted', ballot, value })),
   ];
 
-  it('calls nobody broken where a kind of line is missing altogether, as paxcheck check does not', async () => {
-    const result = await load(
-      textOf(
+  it('is inconclusive if a kind of event is entirely missing, as in `paxcheck check`', async () => {
+    const result = await loadText(
+      traceTextOf(
         'synod',
-        round(1, 'x', []).filter((event) => (event as { kind: string }).kind !== 'accept'),
+        ballotEvents(1, 'x', []).filter((event) => (event as { kind: string }).kind !== 'accept'),
       ),
     );
     expect(result).toMatchObject({
@@ -322,40 +330,51 @@ describe('what is believed of a log', () => {
   });
 
   it('accepts two values of a register, and suggests that profile for a single decision that changes', async () => {
-    const events = [...round(1, 'x', []), ...round(2, 'y', [{ ballot: 1, value: 'x' }])];
-    const result = await load(textOf('register', events));
+    const events = [
+      ...ballotEvents(1, 'x', []),
+      ...ballotEvents(2, 'y', [{ ballot: 1, value: 'x' }]),
+    ];
+    const result = await loadText(traceTextOf('register', events));
     if (result.kind === 'error') throw new Error(result.message);
-    const { story } = result.trace;
+    const { story: playback } = result.trace;
     expect([
       result.trace.result.verdict,
-      tableOf(story!.protocol, [story!.clusterAt(story!.rows.length)]).chosen.length,
+      tableOf(playback!.protocol, [playback!.clusterAt(playback!.rows.length)]).chosen.length,
     ]).toEqual(['conforms', 1]);
-    // The same, logged as one decision by somebody who knew what was decided.
+    // These are the same events with decisions added, declared as a single-decree trace.
     const decided = (value: string): object => ({ at: 'p1', kind: 'decided', value });
-    const changing = [...events.slice(0, 6), decided('x'), ...events.slice(6), decided('y')];
-    expect(await load(textOf('synod', changing))).toMatchObject({
+    const changingDecisions = [
+      ...events.slice(0, 6),
+      decided('x'),
+      ...events.slice(6),
+      decided('y'),
+    ];
+    expect(await loadText(traceTextOf('synod', changingDecisions))).toMatchObject({
       kind: 'loaded',
       trace: { result: { verdict: 'unsafe', changes: true } },
     });
   });
 });
 
-describe('going on from a trace', () => {
-  it('says what was broken before, and shows what it costs', async () => {
-    const trace = await loaded('rejected/mutant-A1.ndjson');
+describe('continuing from a trace', () => {
+  it('lists the earlier violations and plays their safety impact', async () => {
+    const trace = await loadCorpusTrace('rejected/mutant-A1.ndjson');
     const origin = trace.story!.originAt(trace.wrongAt!) as Origin;
     expect(origin.broken).toContain('promise-reports-highest-vote');
     expect(storyOf({ config: configFrom(origin), acts: [] }).brokenAtStart).toContain(
       'promise-reports-highest-vote',
     );
     expect((trace.story!.originAt(5) as Origin).broken).toEqual([]);
-    const cost = runOfCost(trace.result.consequence!, 'line 15')!;
-    const state = update(update(FIRST_STATE, { kind: 'load', trace }), { kind: 'goOn', ...cost });
-    const played = play(runOf(state));
+    const impactRun = runOfCost(trace.result.consequence!, 'line 15')!;
+    const state = update(update(FIRST_STATE, { kind: 'load', trace }), {
+      kind: 'goOn',
+      ...impactRun,
+    });
+    const execution = play(runOf(state));
     expect([
-      played.steps.length,
-      chosenValues(saidIn(played.protocol, clusterAt(played, played.steps.length))).length,
-    ]).toEqual([cost.acts.length, 2]);
+      execution.steps.length,
+      chosenValues(saidIn(execution.protocol, clusterAt(execution, execution.steps.length))).length,
+    ]).toEqual([impactRun.acts.length, 2]);
   });
 
   const originAt = (trace: LoadedTrace, cursor: number): Origin => {
@@ -365,11 +384,11 @@ describe('going on from a trace', () => {
   };
 
   it.each(['mutant-A1', 'mutant-A2', 'rule-promise-reports-highest-vote-broken'])(
-    'finds from the first wrong line the same cost as the checker (%s)',
+    "finds a counterexample from the first violation that is as short as the checker's (%s)",
     async (file) => {
-      const trace = await loaded(`rejected/${file}.ndjson`);
+      const trace = await loadCorpusTrace(`rejected/${file}.ndjson`);
       const { first, consequence } = trace.result;
-      // The checker tells what the first wrong line can cost where it costs anything.
+      // For these traces, the checker reports a disagreement as the impact of the first violation.
       expect([consequence!.finding.line, consequence!.consequence.kind]).toEqual([
         first!.line,
         'disagreement',
@@ -379,12 +398,12 @@ describe('going on from a trace', () => {
       let step = search.next();
       while (!step.done) step = search.next();
       const outcome = step.value;
-      const { run: worst } = consequence!.consequence as Extract<
+      const { run: checkerRun } = consequence!.consequence as Extract<
         Consequence,
         { kind: 'disagreement' }
       >;
       if (outcome.kind !== 'found') throw new Error(outcome.kind);
-      expect(outcome.acts).toHaveLength(worst.transitions.length);
+      expect(outcome.acts).toHaveLength(checkerRun.transitions.length);
       const after = play({ ...run, acts: outcome.acts.map((text) => readAct(text)!) });
       expect(
         chosenValues(saidIn(after.protocol, clusterAt(after, after.steps.length))),
@@ -392,8 +411,8 @@ describe('going on from a trace', () => {
     },
   );
 
-  it('starts with the votes and promises of the trace, under its names, and with a new ballot', async () => {
-    const trace = await loaded('rejected/mutant-A1.ndjson');
+  it("starts with the trace's votes, promises and names, and adds a fresh ballot", async () => {
+    const trace = await loadCorpusTrace('rejected/mutant-A1.ndjson');
     const origin = originAt(trace, 14);
     expect([origin.title, origin.leaders, origin.named]).toEqual([
       'line 15 of mutant-A1',
@@ -403,36 +422,40 @@ describe('going on from a trace', () => {
     expect(origin.start.acceptors.map(({ history }) => history.votes)).toEqual(
       trace.story!.clusterAt(14).acceptors.map(({ history }) => history.votes),
     );
-    const story = storyOf({ config: configFrom(origin), acts: [readAct('prepare4')!] });
-    expect([story.start, story.rows[0]!.head]).toEqual([
+    const playback = storyOf({ config: configFrom(origin), acts: [readAct('prepare4')!] });
+    expect([playback.start, playback.rows[0]!.head]).toEqual([
       'as after line 15 of mutant-A1',
       'prepare(4)',
     ]);
     expect(originAt(trace, 0).start.accepts).toEqual([]);
     const state = update(update(FIRST_STATE, { kind: 'load', trace }), { kind: 'goOn', origin });
     expect([state.trace, state.cursor, lengthOf(state)]).toEqual([null, 0, 0]);
-    const searched = update(state, {
+    const searchedState = update(state, {
       kind: 'open',
       run: { ...runOf(state), acts: [readAct('prepare4')!] },
       cursor: 1,
       lesson: null,
       notice: null,
     });
-    expect(update(searched, { kind: 'goBack' })).toMatchObject({ trace, cursor: 14, left: null });
+    expect(update(searchedState, { kind: 'goBack' })).toMatchObject({
+      trace,
+      cursor: 14,
+      left: null,
+    });
     expect(runOf(update(state, { kind: 'clear' })).config).toBe(DEFAULT_CONFIG);
   });
 
-  it('says why it cannot: lines that may be missing, or too much under way', async () => {
+  it('explains that it cannot continue if events may be missing or the state is too large', async () => {
     const text = new TextDecoder().decode(bytesOf('rejected/mutant-A1.ndjson'));
-    const originOf = async (changed: string) => {
-      const result = await load(changed);
+    const originOf = async (changedText: string) => {
+      const result = await loadText(changedText);
       return result.kind === 'error' ? result.message : result.trace.story!.originAt(14);
     };
     expect(
       await originOf(text.replace(/"complete":\[[^\]]*\]/, '"complete":["accept"]')),
     ).toContain('may leave out lines of the kind promise, accepted');
     const after = (kind: string): string => {
-      const many = Array.from({ length: 12 }, (_, at) =>
+      const extraEvents = Array.from({ length: 12 }, (_, at) =>
         JSON.stringify({
           at: 'p1',
           kind,
@@ -440,41 +463,46 @@ describe('going on from a trace', () => {
           ...(kind === 'accept' && { value: 'x' }),
         }),
       );
-      return text.replace(/,"events":\d+/, '').replace(/\n(?=\{"at")/, `\n${many.join('\n')}\n`);
+      return text
+        .replace(/,"events":\d+/, '')
+        .replace(/\n(?=\{"at")/, `\n${extraEvents.join('\n')}\n`);
     };
     expect(await originOf(after('accept'))).toContain('Too much is under way');
-    // Ballots that nobody answered can be done without.
+    // Ballots that no acceptor answered are dropped, so they do not count towards the limit.
     expect(await originOf(after('prepare'))).toMatchObject({ bounds: { acceptors: 3 } });
   });
 });
 
 describe('export', () => {
-  it('writes a trace of which check says what the page says (every lesson)', async () => {
+  it('writes a trace whose verdict from `check` matches the page (every lesson)', async () => {
     for (const { runs } of LESSONS) {
-      for (const one of runs) {
-        const run = runOfLesson(one);
-        const result = await load(traceText(run, 'a lesson'));
+      for (const lessonRun of runs) {
+        const run = runOfLesson(lessonRun);
+        const result = await loadText(traceText(run, 'a lesson'));
         if (result.kind === 'error') throw new Error(result.message);
-        const played = play(run);
-        const last = clusterAt(played, played.steps.length);
-        const { protocol } = played;
-        const chosen = new Set(chosenVotes(saidIn(protocol, last)).map(({ value }) => value));
+        const execution = play(run);
+        const finalCluster = clusterAt(execution, execution.steps.length);
+        const { protocol } = execution;
+        const chosen = new Set(
+          chosenVotes(saidIn(protocol, finalCluster)).map(({ value }) => value),
+        );
         const slots = new Set([...chosen].map((value) => slotOf(protocol, value)));
         if (chosen.size > slots.size) expect(result.trace.result.verdict).toBe('unsafe');
         if (run.config.mutants.length === 0 && run.config.quorums === 'majority')
           expect(result.trace.result.verdict).toBe('conforms');
-        // Of a log the page shows slot after slot.
+        // The page shows a replicated log one slot at a time, so the total votes cannot be
+        // compared.
         if (protocol.slots !== undefined) continue;
-        const { story } = result.trace;
-        const after = story!.clusterAt(story!.rows.length);
+        const { story: playback } = result.trace;
+        const after = playback!.clusterAt(playback!.rows.length);
         expect(after.acceptors.map(({ history }) => history.votes.length)).toEqual(
-          last.acceptors.map(({ history }) => history.votes.length),
+          finalCluster.acceptors.map(({ history }) => history.votes.length),
         );
       }
     }
   });
 
-  it('names what an acceptor was sent, as drive takes it', async () => {
+  it("lists an acceptor's inputs in the syntax of `drive --inputs`", async () => {
     const run = {
       config: DEFAULT_CONFIG,
       acts: 'prepare1 prepare1~a1 crash~a1 prepare2 lose:prepare2~a1 prepare2~a2 accept1x'

@@ -1,4 +1,4 @@
-/** The story of a trace: what somebody's nodes logged, drawn as a run of the model is. */
+/** Builds the playback of a trace, so that it can be drawn like a run of the model. */
 import { synod, initialCluster } from '../../../model/synod.js';
 import type { Cluster } from '../../../model/synod.js';
 import type { Names } from '../../../model/words.js';
@@ -20,10 +20,10 @@ import { originOf } from '../run/origin.js';
 import type { Lane, Row, Shape, Story } from './story.js';
 import { NOTHING_SAID, brokenUpTo } from './story.js';
 
-/** More of them have no room beside each other. */
+/** The maximum number of node lanes that fit in the diagram. */
 const MAX_LANES = 24;
 
-const SHAPES: Readonly<Partial<Record<TraceEvent['kind'], Shape>>> = {
+const SHAPE_BY_EVENT: Readonly<Partial<Record<TraceEvent['kind'], Shape>>> = {
   prepare: 'prepare',
   promise: 'promise',
   accept: 'accept',
@@ -34,30 +34,36 @@ const SHAPES: Readonly<Partial<Record<TraceEvent['kind'], Shape>>> = {
 };
 
 export interface TraceStory extends Story {
-  /** The line of so many rows, where it is and with all its fields in full: the page shortens what is long. */
+  /**
+   * Returns the location and full JSON of the event at the cursor, which the page otherwise
+   * abbreviates.
+   */
   readonly lineAt: (cursor: number) => string;
-  /** A cluster that goes on after so many rows; a string says why none can. */
+  /**
+   * Returns the starting point for a run that continues from the cursor, or a message that explains
+   * why there is none.
+   */
   readonly originAt: (cursor: number) => Origin | string;
 }
 
-/** `trace`: of one decision; `findings`: in it. */
+/** Builds the playback of a single-decree trace, marking the lines of the given findings. */
 export function traceStory(findings: CheckResult['findings'], trace: Trace): TraceStory {
   const compiled = compile(trace);
-  const names = namesOf(compiled);
+  const names = displayNames(compiled);
   const lanes = lanesOf(trace);
   const causes = causesOf(compiled);
-  const wrong = new Map<number, string[]>();
+  const violationsByLine = new Map<number, string[]>();
   for (const { line, rule, severity } of findings)
-    wrong.set(line, [
-      ...(wrong.get(line) ?? []),
+    violationsByLine.set(line, [
+      ...(violationsByLine.get(line) ?? []),
       severity === 'deviation' ? `${rule} (a deviation)` : rule,
     ]);
-  const laneOf = new Map(lanes.map(({ id }, index) => [id, index]));
-  const rows = trace.events.map((traced, place): Row => ({
+  const laneByNode = new Map(lanes.map(({ id }, index) => [id, index]));
+  const rows = trace.events.map((traced, eventIndex): Row => ({
     ...rowOf(traced, compiled, trace),
-    lane: laneOf.get(traced.event.at) ?? lanes.length - 1,
-    from: causes[place]!,
-    breaks: wrong.get(traced.line) ?? [],
+    lane: laneByNode.get(traced.event.at) ?? lanes.length - 1,
+    from: causes[eventIndex]!,
+    breaks: violationsByLine.get(traced.line) ?? [],
   }));
   const protocol = synod(
     compiled.acceptors.length,
@@ -65,56 +71,56 @@ export function traceStory(findings: CheckResult['findings'], trace: Trace): Tra
     Math.max(1, compiled.values),
     { quorums: compiled.quorums },
   );
-  const replay = new Replay(compiled, initialCluster(protocol));
-  const told = {
+  const replay = new TraceReplay(compiled, initialCluster(protocol));
+  const basePlayback = {
     protocol,
     names,
     lanes,
     rows,
     start: NOTHING_SAID,
-    brokenAtStart: wrong.get(trace.headerLine) ?? [],
+    brokenAtStart: violationsByLine.get(trace.headerLine) ?? [],
   };
   return {
-    ...told,
+    ...basePlayback,
     clusterAt: (cursor) => replay.at(cursor),
-    lineAt: (cursor) => fullText(trace, cursor),
+    lineAt: (cursor) => fullLineText(trace, cursor),
     originAt: (cursor) => {
       const origin = replay.originAt(cursor);
       return typeof origin === 'string'
         ? origin
-        : { ...origin, broken: brokenUpTo(told, cursor).map(({ name }) => name) };
+        : { ...origin, broken: brokenUpTo(basePlayback, cursor).map(({ name }) => name) };
     },
   };
 }
 
-/** `line 15 of run.ndjson`. */
+/** Names a trace line, as in `line 15 of run.ndjson`. */
 export function titleOfLine(trace: Trace, line: number = trace.headerLine): string {
   const place = placeIn(trace, line);
   return `line ${place.line} of ${trace.places === undefined ? (trace.header.id ?? place.file) : place.file}`;
 }
 
-function fullText(trace: Trace, cursor: number): string {
+function fullLineText(trace: Trace, cursor: number): string {
   const traced = trace.events[cursor - 1];
   const { file, line } = placeIn(trace, traced?.line ?? trace.headerLine);
   return `${file}, line ${line}:\n${printable(JSON.stringify(traced?.event ?? trace.header))}`;
 }
 
-/** Strings without their quotes, where no mistake is possible. */
-const namesOf = ({ names }: Compiled): Names => ({
+/** Returns the trace's display names, without the quotes around values that are a single word. */
+const displayNames = ({ names }: Compiled): Names => ({
   ...names,
   value: (value) => printable(names.value(value)).replace(/^"(\w+)"$/, '$1'),
 });
 
 function lanesOf({ header, events }: Trace): Lane[] {
-  const active = new Set(events.map(({ event }) => event.at));
+  const activeNodes = new Set(events.map(({ event }) => event.at));
   const roleOf = (roles: readonly string[]): Lane['role'] =>
     (['acceptor', 'leader', 'learner'] as const).find((role) => roles.includes(role)) ?? 'client';
-  const order = ['leader', 'acceptor', 'learner', 'client'];
+  const roleOrder = ['leader', 'acceptor', 'learner', 'client'];
   const nodes = header.nodes
     .map(({ id, roles }): Lane => ({ id, role: roleOf(roles) }))
-    .filter(({ id, role }) => role === 'acceptor' || active.has(id));
+    .filter(({ id, role }) => role === 'acceptor' || activeNodes.has(id));
   return nodes
-    .sort((one, other) => order.indexOf(one.role) - order.indexOf(other.role))
+    .sort((a, b) => roleOrder.indexOf(a.role) - roleOrder.indexOf(b.role))
     .slice(0, MAX_LANES);
 }
 
@@ -124,8 +130,8 @@ function rowOf(
   trace: Trace,
 ): Omit<Row, 'lane' | 'from' | 'breaks'> {
   const { ballot, value } = event as { readonly ballot?: BallotToken; readonly value?: unknown };
-  const shape = SHAPES[event.kind] ?? 'other';
-  const isOfValue = shape === 'accept' || shape === 'vote';
+  const shape = SHAPE_BY_EVENT[event.kind] ?? 'other';
+  const carriesValue = shape === 'accept' || shape === 'vote';
   return {
     head: printable(describeEvent(event)),
     detail: lineText(trace, line),
@@ -134,12 +140,15 @@ function rowOf(
       event.kind === 'chosen' || event.kind === 'decided' ? [printable(describeEvent(event))] : [],
     shape,
     ballot: ballot === undefined ? null : compiled.rankOf(ballot),
-    value: isOfValue && value !== undefined ? compiled.valueOf(value) : null,
+    value: carriesValue && value !== undefined ? compiled.valueOf(value) : null,
   };
 }
 
-/** The cluster after each event, as the checker sees it. To go on is quick; to go back is to begin again. */
-class Replay {
+/**
+ * Replays a trace through the checker to obtain the state after any event. Moving forward is
+ * incremental, and moving backward restarts from the first event.
+ */
+class TraceReplay {
   private bench: Bench<Compiled>;
   private place = 0;
   private readonly recent = new Map<number, Cluster>();
@@ -151,7 +160,10 @@ class Replay {
     this.bench = benchFor(compiled);
   }
 
-  /** For a run that goes on from here; a string says why there is none. */
+  /**
+   * Returns the starting point for a run that continues from the cursor, or a message that explains
+   * why there is none.
+   */
   originAt(cursor: number): Origin | string {
     this.goTo(cursor);
     return originOf(
@@ -162,11 +174,11 @@ class Replay {
 
   at(cursor: number): Cluster {
     if (cursor === 0) return this.start;
-    const known = this.recent.get(cursor);
-    if (known !== undefined) return known;
+    const cached = this.recent.get(cursor);
+    if (cached !== undefined) return cached;
     this.goTo(cursor);
     const { cluster } = this.bench.state;
-    if (this.recent.size >= RECENT) this.recent.clear();
+    if (this.recent.size >= MAX_CACHED_STATES) this.recent.clear();
     this.recent.set(cursor, cluster);
     return cluster;
   }
@@ -182,4 +194,4 @@ class Replay {
   }
 }
 
-const RECENT = 200;
+const MAX_CACHED_STATES = 200;

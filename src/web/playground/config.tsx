@@ -1,4 +1,6 @@
-/** The switches: how large the cluster is, its quorums, and which rule is broken. */
+/**
+ * The cluster settings panel: the protocol, the cluster size, the quorums and the enabled mutants.
+ */
 import { quorumsIntersect } from '../../../model/rules/cluster-rules.js';
 import { blockedBy } from '../../../model/guard.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
@@ -19,36 +21,39 @@ interface ConfigProps {
   readonly configure: (config: Config) => void;
 }
 
-const range = ([least, most]: readonly [number, number]): number[] =>
-  Array.from({ length: most - least + 1 }, (_, index) => least + index);
+const range = ([min, max]: readonly [number, number]): number[] =>
+  Array.from({ length: max - min + 1 }, (_, index) => min + index);
 
-const PARTS: readonly { readonly part: Part; readonly title: string; readonly correct: string }[] =
-  [
-    {
-      part: 'acceptors',
-      title: 'acceptors',
-      correct: 'keep every rule, and forget nothing in a crash',
-    },
-    { part: 'leaders', title: 'leaders', correct: 'keep every rule' },
-    { part: 'quorums', title: 'quorums', correct: 'as chosen above' },
-    { part: 'learners', title: 'learners', correct: 'decide what is chosen' },
-  ];
+const COMPONENTS: readonly {
+  readonly part: Part;
+  readonly title: string;
+  readonly correct: string;
+}[] = [
+  {
+    part: 'acceptors',
+    title: 'acceptors',
+    correct: 'keep every rule, and forget nothing in a crash',
+  },
+  { part: 'leaders', title: 'leaders', correct: 'keep every rule' },
+  { part: 'quorums', title: 'quorums', correct: 'as chosen above' },
+  { part: 'learners', title: 'learners', correct: 'decide what is chosen' },
+];
 
 export function ConfigView({ config, configure }: ConfigProps) {
   const { acceptors, quorums } = config;
-  const on = mutantsOf(config);
-  const broken =
-    on.length > 0
-      ? on.map(({ id, title }) => `${id}: ${title}`)
+  const enabledMutants = mutantsOf(config);
+  const ruleViolations =
+    enabledMutants.length > 0
+      ? enabledMutants.map(({ id, title }) => `${id}: ${title}`)
       : blockedBy(quorumsIntersect, quorumsFor(config)).map(({ numbers }) => numbers);
   return (
     <details class="panel config">
       <summary>
         <span class="summary-title">Cluster</span> {sizeText(config)}
-        {broken.length === 0 ? (
+        {ruleViolations.length === 0 ? (
           <span class="good-text"> ✓ every rule kept</span>
         ) : (
-          <span class="bad-text"> ✗ {broken.join('; ')}</span>
+          <span class="bad-text"> ✗ {ruleViolations.join('; ')}</span>
         )}
       </summary>
       <div class="fields">
@@ -73,13 +78,13 @@ export function ConfigView({ config, configure }: ConfigProps) {
             ))}
           </select>
         </label>
-        <Choose
+        <NumberSelect
           label="acceptors"
           value={acceptors}
           options={range([Math.min(3, acceptors), LIMITS.acceptors[1]])}
           choose={(count) => configure({ ...config, acceptors: count })}
         />
-        <Choose
+        <NumberSelect
           label="leaders"
           value={config.leaders}
           options={range(LIMITS.leaders)}
@@ -87,14 +92,14 @@ export function ConfigView({ config, configure }: ConfigProps) {
             configure({ ...config, leaders, ballots: Math.max(config.ballots, leaders) })
           }
         />
-        <Choose
+        <NumberSelect
           label="ballots"
           value={config.ballots}
           options={range(LIMITS.ballots)}
           choose={(ballots) => configure({ ...config, ballots })}
         />
         {!config.isRegister && config.slots === undefined && (
-          <Choose
+          <NumberSelect
             label="values"
             value={config.values}
             options={range(LIMITS.values)}
@@ -117,7 +122,7 @@ export function ConfigView({ config, configure }: ConfigProps) {
           </select>
         </label>
         {quorums !== 'majority' && (
-          <Choose
+          <NumberSelect
             label="for phase 1"
             value={quorums[0]}
             options={range([1, acceptors])}
@@ -125,7 +130,7 @@ export function ConfigView({ config, configure }: ConfigProps) {
           />
         )}
         {quorums !== 'majority' && (
-          <Choose
+          <NumberSelect
             label="for phase 2"
             value={quorums[1]}
             options={range([1, acceptors])}
@@ -134,12 +139,12 @@ export function ConfigView({ config, configure }: ConfigProps) {
         )}
       </div>
       <div class="fields mutants">
-        {PARTS.map(({ part, title, correct }) => (
-          <MutantChoice
+        {COMPONENTS.map(({ part, title, correct }) => (
+          <MutantSelect
             key={part}
             title={title}
             correct={correct}
-            on={on.find((mutant) => partOf(mutant) === part)}
+            on={enabledMutants.find((mutant) => partOf(mutant) === part)}
             all={catalogueOf(config).filter((mutant) => partOf(mutant) === part)}
             choose={(id) => configure(withMutant(config, part, id))}
           />
@@ -149,14 +154,14 @@ export function ConfigView({ config, configure }: ConfigProps) {
   );
 }
 
-interface ChooseProps {
+interface NumberSelectProps {
   readonly label: string;
   readonly value: number;
   readonly options: readonly number[];
   readonly choose: (value: number) => void;
 }
 
-const Choose = ({ label, value, options, choose }: ChooseProps) => (
+const NumberSelect = ({ label, value, options, choose }: NumberSelectProps) => (
   <label>
     {label}{' '}
     <select value={value} onChange={({ currentTarget }) => choose(Number(currentTarget.value))}>
@@ -169,7 +174,7 @@ const Choose = ({ label, value, options, choose }: ChooseProps) => (
   </label>
 );
 
-interface MutantProps {
+interface MutantSelectProps {
   readonly title: string;
   readonly correct: string;
   readonly on: Mutant | undefined;
@@ -177,11 +182,14 @@ interface MutantProps {
   readonly choose: (id: string | null) => void;
 }
 
-/** A switch for each part of the protocol, and below it what is changed in its rules. */
-function MutantChoice({ title, correct, on, all, choose }: MutantProps) {
-  const option = ({ id, title: what }: Mutant) => (
+/**
+ * Renders the mutant selector for one protocol component, and describes the selected mutant's
+ * change.
+ */
+function MutantSelect({ title, correct, on, all, choose }: MutantSelectProps) {
+  const renderOption = ({ id, title: mutantTitle }: Mutant) => (
     <option key={id} value={id}>
-      {id}: {what}
+      {id}: {mutantTitle}
     </option>
   );
   return (
@@ -196,17 +204,19 @@ function MutantChoice({ title, correct, on, all, choose }: MutantProps) {
         <option value="">{correct}</option>
         {all.some(({ role }) => role !== 'durability' && role !== 'legitimate') && (
           <optgroup label="a broken rule">
-            {all.filter(({ role }) => role !== 'durability' && role !== 'legitimate').map(option)}
+            {all
+              .filter(({ role }) => role !== 'durability' && role !== 'legitimate')
+              .map(renderOption)}
           </optgroup>
         )}
         {all.some(({ role }) => role === 'durability') && (
           <optgroup label="a crash with loss">
-            {all.filter(({ role }) => role === 'durability').map(option)}
+            {all.filter(({ role }) => role === 'durability').map(renderOption)}
           </optgroup>
         )}
         {all.some(({ role }) => role === 'legitimate') && (
           <optgroup label="different, and safe">
-            {all.filter(({ role }) => role === 'legitimate').map(option)}
+            {all.filter(({ role }) => role === 'legitimate').map(renderOption)}
           </optgroup>
         )}
       </select>

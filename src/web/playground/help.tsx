@@ -1,10 +1,10 @@
-/** What the keys do, and what the signs mean. */
+/** The help panel, which lists the keyboard shortcuts and explains the diagram's glyphs. */
 import { PLAIN_NAMES } from '../../../model/words.js';
 import { Glyph } from '../diagram/glyph.js';
 import { KEYS } from '../views/keys.js';
 import type { Shape } from '../playback/story.js';
 
-const SIGNS: readonly (readonly [shape: Shape, meaning: string])[] = [
+const GLYPH_LEGEND: readonly (readonly [shape: Shape, meaning: string])[] = [
   ['prepare', 'a leader sends prepare; in it the ballot'],
   [
     'promise',
@@ -17,7 +17,7 @@ const SIGNS: readonly (readonly [shape: Shape, meaning: string])[] = [
   ['crash', 'an acceptor crashes, and restarts'],
 ];
 
-const Sign = ({ shape }: { readonly shape: Shape }) => (
+const LegendGlyph = ({ shape }: { readonly shape: Shape }) => (
   <svg class="diagram" aria-hidden="true" viewBox="0 0 28 28">
     <Glyph
       row={{ shape, ballot: 2, value: shape === 'accept' || shape === 'vote' ? 0 : null }}
@@ -46,9 +46,9 @@ export const HelpView = () => (
         <dd>take the step with that number</dd>
       </dl>
       <dl class="signs">
-        {SIGNS.map(([shape, meaning]) => [
+        {GLYPH_LEGEND.map(([shape, meaning]) => [
           <dt>
-            <Sign shape={shape} />
+            <LegendGlyph shape={shape} />
           </dt>,
           <dd>{meaning}</dd>,
         ])}

@@ -1,38 +1,41 @@
-/** The invariants: each holds or is broken up to here; of the one that is picked, what it says. */
+/**
+ * The invariants panel, which shows whether each property holds at the cursor and explains the
+ * selected one.
+ */
 import { useState } from 'preact/hooks';
 import type { Verdict } from '../run/verdicts.js';
 
 interface InvariantsProps {
   readonly verdicts: readonly Verdict[];
   readonly cursor: number;
-  readonly go: (to: number) => void;
+  readonly go: (step: number) => void;
 }
 
-/** What there is to say after so many steps. */
-function standingOf(
+/** Returns the symbol, label and style for a property's status at the cursor. */
+function statusAt(
   { property, first }: Verdict,
   cursor: number,
 ): { readonly sign: string; readonly word: string; readonly kind: 'good' | 'bad' | 'open' } {
-  const isPast = first !== null && first <= cursor;
+  const hasOccurred = first !== null && first <= cursor;
   if (property.kind === 'possibility')
-    return isPast
+    return hasOccurred
       ? { sign: '✓', word: 'shown', kind: 'good' }
       : { sign: '…', word: 'not yet', kind: 'open' };
-  return isPast
+  return hasOccurred
     ? { sign: '✗', word: 'broken', kind: 'bad' }
     : { sign: '✓', word: 'holds', kind: 'good' };
 }
 
 export function InvariantsView({ verdicts, cursor, go }: InvariantsProps) {
-  const [picked, pick] = useState<string | null>(null);
-  const firstBroken = [...verdicts]
+  const [selectedName, selectProperty] = useState<string | null>(null);
+  const firstViolated = [...verdicts]
     .filter(
       ({ property, first }) => property.kind !== 'possibility' && first !== null && first <= cursor,
     )
-    .sort((one, other) => one.first! - other.first!)[0];
-  const shown =
-    verdicts.find(({ property }) => property.name === picked) ??
-    firstBroken ??
+    .sort((a, b) => a.first! - b.first!)[0];
+  const shownVerdict =
+    verdicts.find(({ property }) => property.name === selectedName) ??
+    firstViolated ??
     verdicts.find(({ property: { name } }) => name === 'Agreement' || name === 'NoLostUpdate')!;
   return (
     <section class="panel" aria-labelledby="invariants-title">
@@ -40,15 +43,15 @@ export function InvariantsView({ verdicts, cursor, go }: InvariantsProps) {
       <div class="halves">
         <ul class="invariants">
           {verdicts.map((verdict) => {
-            const { sign, word, kind } = standingOf(verdict, cursor);
+            const { sign, word, kind } = statusAt(verdict, cursor);
             const { name } = verdict.property;
             return (
               <li key={name}>
                 <button
                   type="button"
                   class={kind}
-                  aria-pressed={name === shown.property.name}
-                  onClick={() => pick(name)}
+                  aria-pressed={name === shownVerdict.property.name}
+                  onClick={() => selectProperty(name)}
                 >
                   <span aria-hidden="true">{sign}</span> {name} <span class="word">{word}</span>
                 </button>
@@ -56,28 +59,28 @@ export function InvariantsView({ verdicts, cursor, go }: InvariantsProps) {
             );
           })}
         </ul>
-        <Told verdict={shown} cursor={cursor} go={go} />
+        <PropertyDetails verdict={shownVerdict} cursor={cursor} go={go} />
       </div>
     </section>
   );
 }
 
-function Told({
+function PropertyDetails({
   verdict,
   cursor,
   go,
 }: {
   readonly verdict: Verdict;
   readonly cursor: number;
-  readonly go: (to: number) => void;
+  readonly go: (step: number) => void;
 }) {
   const { property, first, because } = verdict;
-  const isBroken = first !== null && property.kind !== 'possibility';
+  const isViolated = first !== null && property.kind !== 'possibility';
   return (
     <div class="told">
       <div class="told-head">
         <h3>{property.name}</h3>
-        {isBroken && first !== cursor && (
+        {isViolated && first !== cursor && (
           <button type="button" onClick={() => go(first)}>
             Go to step {first}, where it breaks
           </button>
@@ -89,12 +92,12 @@ function Told({
       <p>
         <code>{property.formula}</code>
       </p>
-      {isBroken && first <= cursor && (
+      {isViolated && first <= cursor && (
         <p class="bad-text">
           Broken at step {first}: {because}.
         </p>
       )}
-      {isBroken && first > cursor && (
+      {isViolated && first > cursor && (
         <p>Nothing is wrong up to here; a later step of this run breaks it.</p>
       )}
     </div>

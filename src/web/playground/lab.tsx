@@ -1,4 +1,7 @@
-/** The lab: all that an expert wants, in a drawer. */
+/**
+ * The Lab drawer, which holds the advanced tools: cluster settings, search, export, file loading
+ * and invariants.
+ */
 import type { ComponentChildren } from 'preact';
 import { readAct } from '../run/act.js';
 import { ConfigView } from './config.js';
@@ -14,33 +17,36 @@ import { SearchView } from './search.js';
 import { ShareView } from '../views/share.js';
 import { verdictsOf } from '../run/verdicts.js';
 
-interface LabProps {
+interface LabDrawerProps {
   readonly state: PageState;
   readonly dispatch: (command: Command) => void;
-  /** The question of a lesson is open: the rules of its cluster would answer it. */
+  /**
+   * True while a lesson is unanswered. The cluster settings and invariants would reveal the answer,
+   * so they are hidden.
+   */
   readonly isHiding: boolean;
   readonly close: () => void;
-  /** To open files. */
+  /** The panel for opening log files. */
   readonly children: ComponentChildren;
 }
 
-export function Lab({ state, dispatch, isHiding, close, children }: LabProps) {
+export function Lab({ state, dispatch, isHiding, close, children }: LabDrawerProps) {
   const { cursor } = state;
   const run = runOf(state);
-  const played = play(run);
-  const blocked = choicesIn(
-    played.protocol,
-    clusterAt(played, cursor),
+  const execution = play(run);
+  const blockedActions = choicesIn(
+    execution.protocol,
+    clusterAt(execution, cursor),
     run.config,
     storyOf(run).names,
   ).flatMap(({ choices }) =>
     choices.filter(({ kind }) => kind === 'blocked').map(({ action }) => action),
   );
-  const open = (acts: readonly string[], from: number): void => {
+  const showRun = (acts: readonly string[], startStep: number): void => {
     dispatch({
       kind: 'open',
       run: { config: run.config, acts: acts.map((text) => readAct(text)!) },
-      cursor: from,
+      cursor: startStep,
       lesson: null,
       notice: null,
     });
@@ -56,12 +62,12 @@ export function Lab({ state, dispatch, isHiding, close, children }: LabProps) {
           configure={(config) => dispatch({ kind: 'configure', config })}
         />
       )}
-      <SearchView run={run} cursor={cursor} blocked={blocked} open={open} />
+      <SearchView run={run} cursor={cursor} blocked={blockedActions} open={showRun} />
       <ShareView story={storyOf(run)} cursor={cursor} run={run} />
       {children}
       {!isHiding && (
         <InvariantsView
-          verdicts={verdictsOf(played)}
+          verdicts={verdictsOf(execution)}
           cursor={cursor}
           go={(to) => dispatch({ kind: 'go', to })}
         />

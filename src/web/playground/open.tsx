@@ -1,4 +1,4 @@
-/** One's own logs in: open, drop or paste. Nothing leaves the page. */
+/** The panel for opening or pasting the user's own log files, which never leave the browser. */
 import { useState } from 'preact/hooks';
 
 export function OpenView({ read }: { readonly read: (files: readonly File[]) => void }) {

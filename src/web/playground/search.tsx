@@ -1,4 +1,7 @@
-/** The shortest run to something: asked of a worker, so that the page stays alive. */
+/**
+ * The panel that searches for the shortest run to a goal. The search runs in a worker, so the page
+ * stays responsive.
+ */
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { propertiesOf } from '../../../model/properties/invariants.js';
 import type { Action } from '../../../model/synod.js';
@@ -14,39 +17,41 @@ import type { Outcome, Question } from '../run/shortest.js';
 interface SearchProps {
   readonly run: Run;
   readonly cursor: number;
-  /** What cannot happen now. */
+  /** The actions that are not enabled at the cursor, which are offered as search goals. */
   readonly blocked: readonly Action[];
   readonly open: (acts: readonly string[], from: number) => void;
 }
 
-type Standing =
+type SearchStatus =
   | { readonly kind: 'idle' }
   | { readonly kind: 'busy'; readonly states: number; readonly length: number }
   | { readonly kind: 'failed'; readonly message: string }
   | Outcome;
 
-/** The page's own script is the worker's, too: it sees that there is no document. */
+/**
+ * Starts a worker from the page's own script, which acts as the worker if it finds no `document`.
+ */
 function startWorker(): Worker {
   const code = new Blob([document.getElementById('code')!.textContent], {
     type: 'text/javascript',
   });
-  const address = URL.createObjectURL(code);
-  const worker = new Worker(address);
-  URL.revokeObjectURL(address);
+  const scriptUrl = URL.createObjectURL(code);
+  const worker = new Worker(scriptUrl);
+  URL.revokeObjectURL(scriptUrl);
   return worker;
 }
 
 export function SearchView({ run, cursor, blocked, open }: SearchProps) {
-  const [wanted, setWanted] = useState('disagreement');
+  const [goalKey, setGoalKey] = useState('disagreement');
   const [isFromHere, setFromHere] = useState(false);
-  const [asked, setAsked] = useState<Question | null>(null);
-  const [standing, setStanding] = useState<Standing>({ kind: 'idle' });
+  const [request, setRequest] = useState<Question | null>(null);
+  const [status, setStatus] = useState<SearchStatus>({ kind: 'idle' });
   const worker = useRef<Worker | null>(null);
-  const end = (): void => {
+  const stopWorker = (): void => {
     worker.current?.terminate();
     worker.current = null;
   };
-  useEffect(() => end, []);
+  useEffect(() => stopWorker, []);
   const goals: readonly Goal[] = [
     { kind: 'disagreement' },
     { kind: 'decision' },
@@ -56,32 +61,32 @@ export function SearchView({ run, cursor, blocked, open }: SearchProps) {
       .map(({ name }): Goal => ({ kind: 'property', name })),
     ...blocked.map((action): Goal => ({ kind: 'enabled', action })),
   ];
-  const goal = goals.find((one) => keyOf(one) === wanted) ?? goals[0]!;
-  const option = (one: Goal) => (
-    <option key={keyOf(one)} value={keyOf(one)}>
-      {goalText(one, namesIn(run.config))}
+  const goal = goals.find((candidate) => keyOfGoal(candidate) === goalKey) ?? goals[0]!;
+  const renderOption = (candidate: Goal) => (
+    <option key={keyOfGoal(candidate)} value={keyOfGoal(candidate)}>
+      {goalText(candidate, namesIn(run.config))}
     </option>
   );
-  const start = (): void => {
-    end();
-    const question: Question = { run, from: isFromHere ? cursor : 0, goal };
-    setAsked(question);
-    setStanding({ kind: 'busy', states: 0, length: 0 });
+  const startSearch = (): void => {
+    stopWorker();
+    const newRequest: Question = { run, from: isFromHere ? cursor : 0, goal };
+    setRequest(newRequest);
+    setStatus({ kind: 'busy', states: 0, length: 0 });
     worker.current = startWorker();
     worker.current.onmessage = ({ data }: MessageEvent<Told>) =>
-      setStanding(
+      setStatus(
         data.kind === 'done'
           ? data.outcome
           : data.kind === 'failed'
             ? data
             : { ...data, kind: 'busy' },
       );
-    worker.current.onerror = ({ message }) => setStanding({ kind: 'failed', message });
-    worker.current.postMessage(question);
+    worker.current.onerror = ({ message }) => setStatus({ kind: 'failed', message });
+    worker.current.postMessage(newRequest);
   };
   const cancel = (): void => {
-    end();
-    setStanding({ kind: 'idle' });
+    stopWorker();
+    setStatus({ kind: 'idle' });
   };
   return (
     <section class="panel half" aria-labelledby="search-title">
@@ -90,16 +95,16 @@ export function SearchView({ run, cursor, blocked, open }: SearchProps) {
         <label>
           goal{' '}
           <select
-            value={keyOf(goal)}
-            onChange={({ currentTarget }) => setWanted(currentTarget.value)}
+            value={keyOfGoal(goal)}
+            onChange={({ currentTarget }) => setGoalKey(currentTarget.value)}
           >
-            {goals.slice(0, 3).map(option)}
+            {goals.slice(0, 3).map(renderOption)}
             <optgroup label="this invariant broken">
-              {goals.filter(({ kind }) => kind === 'property').map(option)}
+              {goals.filter(({ kind }) => kind === 'property').map(renderOption)}
             </optgroup>
             {blocked.length > 0 && (
               <optgroup label="this event, which cannot happen now">
-                {goals.filter(({ kind }) => kind === 'enabled').map(option)}
+                {goals.filter(({ kind }) => kind === 'enabled').map(renderOption)}
               </optgroup>
             )}
           </select>
@@ -112,29 +117,29 @@ export function SearchView({ run, cursor, blocked, open }: SearchProps) {
           />{' '}
           from the step that is shown
         </label>
-        <button type="button" onClick={start} disabled={standing.kind === 'busy'}>
+        <button type="button" onClick={startSearch} disabled={status.kind === 'busy'}>
           Search
         </button>
-        <button type="button" onClick={cancel} disabled={standing.kind !== 'busy'}>
+        <button type="button" onClick={cancel} disabled={status.kind !== 'busy'}>
           Cancel
         </button>
       </div>
       <div class="outcome" role="status">
-        {asked === null ? (
+        {request === null ? (
           <p class="dim">
             All runs of this cluster are looked at, the short ones first: what is found is a
             shortest one, and “no run” means that there is none.
           </p>
         ) : (
-          <OutcomeText standing={standing} asked={asked} />
+          <OutcomeText standing={status} asked={request} />
         )}
-        {asked !== null && standing.kind === 'found' && (
+        {request !== null && status.kind === 'found' && (
           <button
             type="button"
             onClick={() =>
               open(
-                [...asked.run.acts.slice(0, asked.from).map(writeAct), ...standing.acts],
-                asked.from,
+                [...request.run.acts.slice(0, request.from).map(writeAct), ...status.acts],
+                request.from,
               )
             }
           >
@@ -146,7 +151,7 @@ export function SearchView({ run, cursor, blocked, open }: SearchProps) {
   );
 }
 
-const keyOf = (goal: Goal): string =>
+const keyOfGoal = (goal: Goal): string =>
   goal.kind === 'property'
     ? goal.name
     : goal.kind === 'enabled'
@@ -157,18 +162,18 @@ function OutcomeText({
   standing,
   asked,
 }: {
-  readonly standing: Standing;
+  readonly standing: SearchStatus;
   readonly asked: Question;
 }) {
-  const what = goalText(asked.goal, namesIn(asked.run.config));
+  const goalDescription = goalText(asked.goal, namesIn(asked.run.config));
   switch (standing.kind) {
     case 'idle':
       return <p class="dim">Cancelled.</p>;
     case 'busy':
       return (
         <p>
-          Looking for {what}: {plural(standing.states, 'state')} seen, runs of {standing.length}{' '}
-          steps.
+          Looking for {goalDescription}: {plural(standing.states, 'state')} seen, runs of{' '}
+          {standing.length} steps.
         </p>
       );
     case 'failed':
@@ -178,7 +183,7 @@ function OutcomeText({
     case 'never':
       return (
         <p class="good-text">
-          No run leads to {what}, within {sizeText(asked.run.config)}
+          No run leads to {goalDescription}, within {sizeText(asked.run.config)}
           {asked.from > 0 ? `, from step ${asked.from} on` : ''}. All{' '}
           {plural(standing.states, 'state')} were seen, up to names.
         </p>
@@ -187,15 +192,15 @@ function OutcomeText({
       return (
         <p>
           Not found within {plural(standing.states, 'state')}: no run of up to {standing.length}{' '}
-          steps leads to {what}; longer ones were not all seen.
+          steps leads to {goalDescription}; longer ones were not all seen.
         </p>
       );
     case 'found':
       return (
         <p>
           {standing.acts.length === 0
-            ? `${what}: it is so already.`
-            : `The shortest run to ${what} has ${standing.acts.length} steps${asked.from > 0 ? ` from step ${asked.from} on` : ''}.`}{' '}
+            ? `${goalDescription}: it is so already.`
+            : `The shortest run to ${goalDescription} has ${standing.acts.length} steps${asked.from > 0 ? ` from step ${asked.from} on` : ''}.`}{' '}
           {plural(standing.states, 'state')} seen, up to names.
         </p>
       );

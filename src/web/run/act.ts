@@ -1,12 +1,15 @@
-/** What can be done in a run: the actions of the model, and the loss of a message, which changes nothing but what is under way. */
+/**
+ * Defines the steps of a run on the page: the model's actions, plus message loss, which leaves the
+ * model state unchanged.
+ */
 import type { Action } from '../../../model/synod.js';
 import type { Names } from '../../../model/words.js';
 import { PLAIN_NAMES } from '../../../model/words.js';
 
-/** The delivery of a request. */
+/** An action that delivers a prepare or an accept to an acceptor. */
 export type Delivery = Extract<Action, { kind: 'promise' | 'vote' }>;
 
-/** The copy of a message that was on its way to an acceptor is lost. It can be sent again. */
+/** The loss of one copy of a message to an acceptor. The message can still be delivered later. */
 export interface Loss {
   readonly kind: 'lose';
   readonly delivery: Delivery;
@@ -14,59 +17,63 @@ export interface Loss {
 
 export type Act = Action | Loss;
 
-const { ballot: ballotText, value: valueText, acceptor: acceptorText } = PLAIN_NAMES;
+const { ballot: ballotName, value: valueName, acceptor: acceptorName } = PLAIN_NAMES;
 
-const requestText = (action: Delivery, { ballot, value }: Names): string =>
+const formatRequest = (action: Delivery, { ballot, value }: Names): string =>
   action.kind === 'promise'
     ? `prepare(${ballot(action.ballot)})`
     : `accept(${ballot(action.ballot)}, ${value(action.value)})`;
 
-/** An act in a few words: `prepare(2) → a1`. */
-export function showAct(act: Act, names: Names = PLAIN_NAMES): string {
-  switch (act.kind) {
+/** Formats a step for display, as in `prepare(2) → a1`. */
+export function showAct(runAction: Act, names: Names = PLAIN_NAMES): string {
+  switch (runAction.kind) {
     case 'prepare':
-      return `prepare(${names.ballot(act.ballot)})`;
+      return `prepare(${names.ballot(runAction.ballot)})`;
     case 'accept':
-      return `accept(${names.ballot(act.ballot)}, ${names.value(act.value)})`;
+      return `accept(${names.ballot(runAction.ballot)}, ${names.value(runAction.value)})`;
     case 'promise':
     case 'vote':
-      return `${requestText(act, names)} → ${names.acceptor(act.acceptor)}`;
+      return `${formatRequest(runAction, names)} → ${names.acceptor(runAction.acceptor)}`;
     case 'crash':
-      return `crash ${names.acceptor(act.acceptor)}`;
+      return `crash ${names.acceptor(runAction.acceptor)}`;
     case 'act':
-      return `${names.acceptor(act.acceptor)} goes on`;
+      return `${names.acceptor(runAction.acceptor)} goes on`;
     case 'learn':
-      return `${names.acceptor(act.acceptor)} learns${act.value === undefined ? '' : ` ${names.value(act.value)}`}`;
+      return `${names.acceptor(runAction.acceptor)} learns${runAction.value === undefined ? '' : ` ${names.value(runAction.value)}`}`;
     case 'lose':
-      return `lose ${showAct(act.delivery, names)}`;
+      return `lose ${showAct(runAction.delivery, names)}`;
   }
 }
 
-/** An act as the link has it: `prepare1`, `prepare1~a2`, `accept1x`, `accept1x~a2`, `crash~a1`, `act~a1`, `learnx~a1`, `lose:accept1x~a2`. */
-export function writeAct(act: Act): string {
-  switch (act.kind) {
+/**
+ * Formats a step in link notation: `prepare1`, `prepare1~a2`, `accept1x`, `accept1x~a2`,
+ * `crash~a1`, `act~a1`, `learnx~a1` or `lose:accept1x~a2`.
+ */
+export function writeAct(runAction: Act): string {
+  switch (runAction.kind) {
     case 'prepare':
-      return `prepare${ballotText(act.ballot)}`;
+      return `prepare${ballotName(runAction.ballot)}`;
     case 'accept':
-      return `accept${ballotText(act.ballot)}${valueText(act.value)}`;
+      return `accept${ballotName(runAction.ballot)}${valueName(runAction.value)}`;
     case 'promise':
-      return `prepare${ballotText(act.ballot)}~${acceptorText(act.acceptor)}`;
+      return `prepare${ballotName(runAction.ballot)}~${acceptorName(runAction.acceptor)}`;
     case 'vote':
-      return `accept${ballotText(act.ballot)}${valueText(act.value)}~${acceptorText(act.acceptor)}`;
+      return `accept${ballotName(runAction.ballot)}${valueName(runAction.value)}~${acceptorName(runAction.acceptor)}`;
     case 'crash':
     case 'act':
-      return `${act.kind}~${acceptorText(act.acceptor)}`;
+      return `${runAction.kind}~${acceptorName(runAction.acceptor)}`;
     case 'learn':
-      return `learn${act.value === undefined ? '' : valueText(act.value)}~${acceptorText(act.acceptor)}`;
+      return `learn${runAction.value === undefined ? '' : valueName(runAction.value)}~${acceptorName(runAction.acceptor)}`;
     case 'lose':
-      return `lose:${writeAct(act.delivery)}`;
+      return `lose:${writeAct(runAction.delivery)}`;
   }
 }
 
-const VALUES = Array.from({ length: 6 }, (_, value) => valueText(value));
-const WRITTEN = /^(?:(prepare|accept)([1-9])([a-z]?)|(crash|act|learn)([a-z]?))(?:~a([1-9]))?$/;
+const VALUE_LETTERS = Array.from({ length: 6 }, (_, value) => valueName(value));
+const ACTION_PATTERN =
+  /^(?:(prepare|accept)([1-9])([a-z]?)|(crash|act|learn)([a-z]?))(?:~a([1-9]))?$/;
 
-/** The act that this is the text of; null if there is none. */
+/** Parses a step in link notation. Returns null if the text is not a valid step. */
 export function readAct(text: string): Act | null {
   if (text.startsWith('lose:')) {
     const delivery = readAct(text.slice('lose:'.length));
@@ -74,19 +81,20 @@ export function readAct(text: string): Act | null {
       ? { kind: 'lose', delivery }
       : null;
   }
-  const [, request, number, letter, local, learned, place] = WRITTEN.exec(text) ?? [];
-  const acceptor = place === undefined ? null : Number(place) - 1;
-  if (local !== undefined && learned !== '')
-    return acceptor === null || local !== 'learn' || !VALUES.includes(learned!)
+  const [, request, ballotDigit, valueLetter, localAction, learnedLetter, acceptorDigit] =
+    ACTION_PATTERN.exec(text) ?? [];
+  const acceptor = acceptorDigit === undefined ? null : Number(acceptorDigit) - 1;
+  if (localAction !== undefined && learnedLetter !== '')
+    return acceptor === null || localAction !== 'learn' || !VALUE_LETTERS.includes(learnedLetter!)
       ? null
-      : { kind: local, acceptor, value: VALUES.indexOf(learned!) };
-  if (local !== undefined)
-    return acceptor === null ? null : { kind: local as 'crash' | 'act' | 'learn', acceptor };
+      : { kind: localAction, acceptor, value: VALUE_LETTERS.indexOf(learnedLetter!) };
+  if (localAction !== undefined)
+    return acceptor === null ? null : { kind: localAction as 'crash' | 'act' | 'learn', acceptor };
   if (request === undefined) return null;
-  const [ballot, value] = [Number(number), VALUES.indexOf(letter!)];
+  const [ballot, value] = [Number(ballotDigit), VALUE_LETTERS.indexOf(valueLetter!)];
   if ((request === 'accept') !== value >= 0) return null;
   if (request === 'prepare')
-    return letter !== ''
+    return valueLetter !== ''
       ? null
       : acceptor === null
         ? { kind: 'prepare', ballot }
@@ -96,4 +104,4 @@ export function readAct(text: string): Act | null {
     : { kind: 'vote', acceptor, ballot, value };
 }
 
-export const sameAct = (one: Act, other: Act): boolean => writeAct(one) === writeAct(other);
+export const sameAct = (a: Act, b: Act): boolean => writeAct(a) === writeAct(b);

@@ -1,4 +1,7 @@
-/** The cluster that the page shows, as plain data: what is in the link, and what the switches set. */
+/**
+ * The cluster configuration that the page shows, as plain data. Links store it, and the settings
+ * panel edits it.
+ */
 import { log, logAcceptor } from '../../../model/log.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { synodWith } from '../../../model/mutants/mutant.js';
@@ -15,23 +18,28 @@ import { PLAIN_NAMES } from '../../../model/words.js';
 import type { Origin } from './origin.js';
 import { namesFrom, protocolFrom } from './origin.js';
 
-/** `majority`, or the sizes of the quorums of phase 1 and of phase 2. */
+/** Majority quorums, or the quorum sizes for phase 1 and phase 2. */
 export type QuorumChoice = 'majority' | readonly [phase1: number, phase2: number];
 
 export interface Config {
   readonly acceptors: number;
   readonly leaders: number;
   readonly ballots: number;
-  /** Of a register as many as ballots: a new value is told by the one that it is made from. */
+  /**
+   * The number of values. For a register it equals the number of ballots, because a value is
+   * identified by the value that it derives from.
+   */
   readonly values: number;
   readonly quorums: QuorumChoice;
-  /** Ids of mutants, at most one for each part of the protocol. */
+  /** The IDs of the enabled mutants, at most one per protocol component. */
   readonly mutants: readonly string[];
-  /** One value that changes, in place of one decision. */
+  /** Selects a register, whose value can change, instead of single-decree Paxos. */
   readonly isRegister?: true | undefined;
-  /** A replicated log of so many slots: in each a command, or a no-op. */
+  /** Selects a replicated log with this many slots, each holding a command or a no-op. */
   readonly slots?: number | undefined;
-  /** Where it goes on from somebody's trace: the cluster is that one then, and correct. */
+  /**
+   * Set if the run continues from a trace. The cluster is then the trace's, with all nodes correct.
+   */
   readonly origin?: Origin;
 }
 
@@ -42,11 +50,13 @@ export const LIMITS = {
   values: [1, 4],
 } as const satisfies Partial<Record<keyof Config, readonly [number, number]>>;
 
-/** A link has six letters for values. */
-const MOST_OF_REGISTER = [1, 5] as const;
-const SLOTS = [2, 3] as const;
-/** A command, and a no-op. */
-const IN_SLOT = 2;
+/**
+ * The range of ballots for a register, limited because link notation has only six value letters.
+ */
+const REGISTER_BALLOT_RANGE = [1, 5] as const;
+const SLOT_RANGE = [2, 3] as const;
+/** Each slot has two possible values: a command and a no-op. */
+const VALUES_PER_SLOT = 2;
 
 export const DEFAULT_CONFIG: Config = {
   acceptors: 3,
@@ -57,7 +67,7 @@ export const DEFAULT_CONFIG: Config = {
   mutants: [],
 };
 
-/** What of the protocol a mutant replaces. Two mutants of the same part cannot be had at once. */
+/** The protocol component that a mutant replaces. Only one mutant per component can be enabled. */
 export type Part = 'acceptors' | 'leaders' | 'quorums' | 'learners';
 
 export const partOf = (mutant: Mutant): Part =>
@@ -75,7 +85,7 @@ export const catalogueOf = ({
 }: Pick<Config, 'isRegister' | 'slots'>): readonly Mutant[] =>
   isRegister ? REGISTER_MUTANTS : slots !== undefined ? LOG_MUTANTS : MUTANTS;
 
-/** The mutants that are switched on. */
+/** Returns the mutants that a configuration enables, ignoring unknown IDs. */
 export const mutantsOf = (config: Config): Mutant[] =>
   config.mutants.flatMap(
     (id) =>
@@ -84,12 +94,12 @@ export const mutantsOf = (config: Config): Mutant[] =>
         : mutantNamed(id)) ?? [],
   );
 
-/** The mutant switched on in place of any other of its part; null: that part is correct again. */
-export function withMutant(config: Config, part: Part, id: string | null): Config {
-  const others = mutantsOf(config)
-    .filter((mutant) => partOf(mutant) !== part)
+/** Replaces the mutant of one protocol component. A null ID makes the component correct again. */
+export function withMutant(config: Config, component: Part, id: string | null): Config {
+  const otherMutantIds = mutantsOf(config)
+    .filter((mutant) => partOf(mutant) !== component)
     .map((mutant) => mutant.id);
-  return { ...config, mutants: id === null ? others : [...others, id] };
+  return { ...config, mutants: id === null ? otherMutantIds : [...otherMutantIds, id] };
 }
 
 export function quorumsFor({ acceptors, quorums }: Pick<Config, 'acceptors' | 'quorums'>): Quorums {
@@ -98,80 +108,92 @@ export function quorumsFor({ acceptors, quorums }: Pick<Config, 'acceptors' | 'q
     : flexible(acceptors, quorums[0], quorums[1]);
 }
 
-/** The protocol, always the same object for the same configuration. */
+/** Returns the model protocol for a configuration, cached by the configuration object. */
 export function protocolOf(config: Config): Synod {
-  const known = protocols.get(config);
-  if (known !== undefined) return known;
+  const cached = protocolCache.get(config);
+  if (cached !== undefined) return cached;
   const { acceptors, ballots, values, origin, slots } = config;
   const mutants = mutantsOf(config);
-  const parts = { quorums: quorumsFor(config) };
-  // A mutant may make a value from any ballot.
-  const correct =
+  const overrides = { quorums: quorumsFor(config) };
+  // A register mutant may derive a value from any ballot, so it needs one more value.
+  const correctProtocol =
     origin !== undefined
       ? protocolFrom(origin)
       : config.isRegister
-        ? register(acceptors, ballots, { ...parts, values: ballots + Math.sign(mutants.length) })
-        : synod(acceptors, ballots, values, parts);
+        ? register(acceptors, ballots, {
+            ...overrides,
+            values: ballots + Math.sign(mutants.length),
+          })
+        : synod(acceptors, ballots, values, overrides);
   const protocol =
     slots !== undefined
-      ? logOf(config, slots)
-      : mutants.reduce((so, mutant) => synodWith(mutant, acceptors, ballots, values, so), correct);
-  protocols.set(config, protocol);
+      ? buildLogProtocol(config, slots)
+      : mutants.reduce(
+          (accumulated, mutant) => synodWith(mutant, acceptors, ballots, values, accumulated),
+          correctProtocol,
+        );
+  protocolCache.set(config, protocol);
   return protocol;
 }
 
-/** An acceptor may be told what was chosen; the correct one keeps its votes all the same. */
-function logOf({ acceptors, ballots, mutants, quorums }: Config, slots: number): Synod {
-  const all = { slots, values: slots * IN_SLOT };
-  const machine = { ...logAcceptor(all), learn: <State>(state: State): State => state };
-  const parts = LOG_MUTANTS.filter(({ id }) => mutants.includes(id)).map((mutant) =>
-    mutant.parts(all, acceptors),
+/**
+ * Builds a replicated log whose acceptors can learn chosen values. A correct acceptor keeps its
+ * votes when it does.
+ */
+function buildLogProtocol({ acceptors, ballots, mutants, quorums }: Config, slots: number): Synod {
+  const logBounds = { slots, values: slots * VALUES_PER_SLOT };
+  const machine = { ...logAcceptor(logBounds), learn: <State>(state: State): State => state };
+  const overrides = LOG_MUTANTS.filter(({ id }) => mutants.includes(id)).map((mutant) =>
+    mutant.parts(logBounds, acceptors),
   );
   return log(
     acceptors,
     ballots,
     slots,
-    IN_SLOT,
+    VALUES_PER_SLOT,
     Object.assign(
       {
         quorums: quorumsFor({ acceptors, quorums }),
         machines: Array.from({ length: acceptors }, () => machine),
       },
-      ...parts,
+      ...overrides,
     ) as Partial<Synod>,
   );
 }
 
-const protocols = new WeakMap<Config, Synod>();
+const protocolCache = new WeakMap<Config, Synod>();
 
-const within = (number: number, [least, most]: readonly [number, number]): number =>
-  Math.min(most, Math.max(least, Number.isInteger(number) ? number : least));
+const clamp = (number: number, [min, max]: readonly [number, number]): number =>
+  Math.min(max, Math.max(min, Number.isInteger(number) ? number : min));
 
-/** The same with what is out of range put right: quorums no larger than the cluster, no mutant that there is not. */
+/**
+ * Returns the configuration with all numbers clamped to their limits and unknown or conflicting
+ * mutants removed.
+ */
 export function withinLimits(config: Config): Config {
-  const acceptors = within(config.acceptors, LIMITS.acceptors);
-  const ballots = within(config.ballots, config.isRegister ? MOST_OF_REGISTER : LIMITS.ballots);
-  const size = (quorum: number): number => within(quorum, [1, acceptors]);
+  const acceptors = clamp(config.acceptors, LIMITS.acceptors);
+  const ballots = clamp(config.ballots, config.isRegister ? REGISTER_BALLOT_RANGE : LIMITS.ballots);
+  const clampQuorumSize = (quorum: number): number => clamp(quorum, [1, acceptors]);
   return {
     acceptors,
-    leaders: within(config.leaders, LIMITS.leaders),
+    leaders: clamp(config.leaders, LIMITS.leaders),
     ballots,
-    values: config.isRegister ? ballots : within(config.values, LIMITS.values),
+    values: config.isRegister ? ballots : clamp(config.values, LIMITS.values),
     quorums:
       config.quorums === 'majority'
         ? 'majority'
-        : [size(config.quorums[0]), size(config.quorums[1])],
+        : [clampQuorumSize(config.quorums[0]), clampQuorumSize(config.quorums[1])],
     mutants: mutantsOf(config).reduce<Config>(
-      (so, mutant) => withMutant(so, partOf(mutant), mutant.id),
+      (accumulated, mutant) => withMutant(accumulated, partOf(mutant), mutant.id),
       { ...config, mutants: [] },
     ).mutants,
     ...(config.isRegister
       ? { isRegister: true }
-      : config.slots !== undefined && { slots: within(config.slots, SLOTS) }),
+      : config.slots !== undefined && { slots: clamp(config.slots, SLOT_RANGE) }),
   };
 }
 
-/** The size of the cluster, in words. */
+/** Describes the cluster's size and quorums. */
 export const sizeText = ({
   acceptors,
   leaders,
@@ -183,17 +205,20 @@ export const sizeText = ({
 }: Config): string =>
   `${acceptors} acceptors, ${leaders} leaders, ${ballots} ballots, ${isRegister ? 'a register' : slots !== undefined ? `a log of ${slots} slots` : `${values} values`}, ${quorums === 'majority' ? 'majorities' : `any ${quorums[0]} for phase 1, any ${quorums[1]} for phase 2`}`;
 
-/** Leaders take turns. */
+/**
+ * Returns the leader that owns a ballot. Leaders alternate, unless the run continues from a trace
+ * that names the owner.
+ */
 export const leaderOf = ({ leaders, origin }: Config, ballot: number): number =>
   origin?.leads[ballot - 1] ?? (ballot - 1) % leaders;
 
 export const leaderName = ({ origin }: Config, leader: number): string =>
   origin?.leaders[leader] ?? `p${leader + 1}`;
 
-/** `x2` is the command for slot 2, and `n2` a no-op there. */
+/** Display names for a replicated log: `x2` is the command for slot 2, and `n2` is its no-op. */
 export const LOG_NAMES: Names = {
   ...PLAIN_NAMES,
-  value: (value) => `${'xn'[value % IN_SLOT]}${Math.floor(value / IN_SLOT) + 1}`,
+  value: (value) => `${'xn'[value % VALUES_PER_SLOT]}${Math.floor(value / VALUES_PER_SLOT) + 1}`,
 };
 
 export const namesIn = ({ origin, isRegister, slots }: Config): Names =>
@@ -205,7 +230,7 @@ export const namesIn = ({ origin, isRegister, slots }: Config): Names =>
         ? LOG_NAMES
         : PLAIN_NAMES;
 
-/** The cluster of a trace, as it goes on. */
+/** Returns the configuration of a run that continues from a trace. */
 export const configFrom = (origin: Origin): Config => ({
   ...DEFAULT_CONFIG,
   ...origin.bounds,

@@ -1,4 +1,6 @@
-/** What can be taken away from a run: a trace, and what one acceptor was sent as a case for an implementation. */
+/**
+ * Exports a run as a trace, or exports one acceptor's inputs as a test case for an implementation.
+ */
 import { PLAIN_NAMES } from '../../../model/words.js';
 import type { Transition } from '../../../model/synod.js';
 import { traceOfRun } from '../../trace/from-run.js';
@@ -6,7 +8,7 @@ import { writeTrace } from '../../trace/write.js';
 import type { Run } from './run.js';
 import { play } from './run.js';
 
-/** The run as NDJSON, for `paxcheck check`. */
+/** Serializes the run as an NDJSON trace for `paxcheck check`. */
 export function traceText(run: Run, title: string): string {
   const { protocol, start, steps } = play(run);
   const transitions = steps.flatMap(({ transition }): Transition[] =>
@@ -16,7 +18,10 @@ export function traceText(run: Run, title: string): string {
   return writeTrace(header, events);
 }
 
-/** What this acceptor was given up to here, as `paxcheck drive --inputs` takes it; null if it was given nothing, or has a log. */
+/**
+ * Returns an acceptor's inputs up to the cursor, in the syntax of `paxcheck drive --inputs`.
+ * Returns null if there are none or the run is a replicated log.
+ */
 export function inputsOf(run: Run, acceptor: number, cursor: number): string | null {
   if (run.config.slots !== undefined) return null;
   const inputs = play(run)
@@ -33,6 +38,6 @@ export function inputsOf(run: Run, acceptor: number, cursor: number): string | n
   return inputs.length === 0 ? null : inputs.join('; ');
 }
 
-/** The command that gives it to an implementation. */
+/** Returns the command line that sends these inputs to an implementation. */
 export const caseCommand = (inputs: string): string =>
   `paxcheck drive --inputs "${inputs}" -- ./my-adapter`;

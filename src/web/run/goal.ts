@@ -1,5 +1,8 @@
-/** What the shortest run is asked to. */
-import { promisesOf, propertiesOf as allOf } from '../../../model/properties/invariants.js';
+/** The goals that the search for a shortest run can target. */
+import {
+  promisesOf,
+  propertiesOf as protocolProperties,
+} from '../../../model/properties/invariants.js';
 import { CanChoose } from '../../../model/properties/possibility.js';
 import type { Possibility, Property } from '../../../model/properties/properties.js';
 import type { Action, Synod } from '../../../model/synod.js';
@@ -31,28 +34,31 @@ export const goalText = (goal: Goal, names?: Names): string => {
   }
 };
 
-/** The properties of which one is to be found: of a possibility that it holds, of any other that it is broken. */
+/**
+ * Returns the properties that end the search: it stops when a possibility holds or any other
+ * property is violated.
+ */
 export function propertiesOf(
   goal: Goal,
   protocol: Pick<Synod, 'profile'> = {},
 ): readonly Property[] {
-  const named = (wanted?: string): readonly Property[] =>
-    allOf(protocol).filter(({ name }) => name === wanted);
+  const propertiesNamed = (propertyName?: string): readonly Property[] =>
+    protocolProperties(protocol).filter(({ name }) => name === propertyName);
   switch (goal.kind) {
     case 'disagreement':
-      return named(promisesOf(protocol).at(-1));
+      return propertiesNamed(promisesOf(protocol).at(-1));
     case 'decision':
       return [CanChoose];
     case 'broken':
-      return allOf(protocol).filter(({ kind }) => kind !== 'possibility');
+      return protocolProperties(protocol).filter(({ kind }) => kind !== 'possibility');
     case 'property':
-      return named(goal.name);
+      return propertiesNamed(goal.name);
     case 'enabled':
-      return [isPossible(goal.action)];
+      return [enabledProperty(goal.action)];
   }
 }
 
-const isPossible = (action: Action): Possibility => ({
+const enabledProperty = (action: Action): Possibility => ({
   name: 'Enabled',
   kind: 'possibility',
   formula: `ENABLED ${showAct(action)}`,
@@ -61,7 +67,10 @@ const isPossible = (action: Action): Possibility => ({
   holds: (protocol, cluster) => isEnabled(protocol, cluster, action),
 });
 
-/** States may be merged that differ in names only if the goal does not name them. */
+/**
+ * Returns the symmetry reduction for a goal. Acceptors or values that the goal names must not be
+ * renamed.
+ */
 export function symmetryOf(goal: Goal): Symmetry {
   if (goal.kind !== 'enabled') return 'full';
   return 'acceptor' in goal.action ? 'none' : 'acceptors';

@@ -6,21 +6,21 @@ import { readLink, writeLink } from './link.js';
 import { randomRun } from './random.js';
 import { clusterAt, play } from './run.js';
 
-const picks = fc.noBias(
+const randomPicks = fc.noBias(
   fc.array(
     fc.integer({ min: 0, max: 9999 }).map((number) => number / 10_000),
     { minLength: 3, maxLength: 30, size: 'max' },
   ),
 );
 
-/** A link with this in place of what is there. */
-const changed = (link: string, from: RegExp | string, to: string): string => {
-  const other = link.replace(from, to);
-  expect(other).not.toBe(link);
-  return other;
+/** Replaces a part of a link, and asserts that the link changed. */
+const editLink = (link: string, from: RegExp | string, to: string): string => {
+  const restored = link.replace(from, to);
+  expect(restored).not.toBe(link);
+  return restored;
 };
 
-const SOME = writeLink(
+const SAMPLE_LINK = writeLink(
   {
     config: DEFAULT_CONFIG,
     acts: [
@@ -35,23 +35,25 @@ const SOME = writeLink(
   3,
 );
 
-describe('link', () => {
-  it('is readable', () => {
-    expect(SOME).toMatch(
+describe('run links', () => {
+  it('encodes the cluster, steps, cursor and checksum readably', () => {
+    expect(SAMPLE_LINK).toMatch(
       /^cluster=3,2,3,2&run=prepare1,prepare1~a1,prepare1~a2,accept1x,lose:accept1x~a1,accept1x~a2&at=3&state=[0-9a-f]{8}$/,
     );
   });
 
-  it('leads back to the same run, step and state, of every cluster and mutant (random runs)', () => {
+  it('round-trips the run, step and state for every cluster and mutant (random runs)', () => {
     fc.assert(
-      fc.property(picks, fc.nat(), (numbers, nat) => {
+      fc.property(randomPicks, fc.nat(), (numbers, cursorPick) => {
         const run = randomRun(numbers);
-        const cursor = nat % (run.acts.length + 1);
-        const linked = readLink(`#${writeLink(run, cursor)}`)!;
-        expect(linked).toEqual({ run, cursor, problem: null });
-        const [one, other] = [play(run), play(linked.run)];
-        expect(clusterAt(other, other.steps.length)).toEqual(clusterAt(one, one.steps.length));
-        // What the address bar makes of it is the same text.
+        const cursor = cursorPick % (run.acts.length + 1);
+        const parsedLink = readLink(`#${writeLink(run, cursor)}`)!;
+        expect(parsedLink).toEqual({ run, cursor, problem: null });
+        const [original, restored] = [play(run), play(parsedLink.run)];
+        expect(clusterAt(restored, restored.steps.length)).toEqual(
+          clusterAt(original, original.steps.length),
+        );
+        // URL normalization must leave the link unchanged.
         expect(new URL(`file:///page.html#${writeLink(run, cursor)}`).hash.slice(1)).toBe(
           writeLink(run, cursor),
         );
@@ -60,57 +62,57 @@ describe('link', () => {
     );
   });
 
-  it('shows the longest part that is possible, and says why no more', () => {
-    const linked = readLink(changed(SOME, 'prepare1~a2,', ''))!;
-    expect(linked.run.acts.map(writeAct)).toEqual(['prepare1', 'prepare1~a1']);
-    expect(linked.problem).toContain(
+  it('keeps the longest valid prefix of a run and explains why it stops', () => {
+    const parsedLink = readLink(editLink(SAMPLE_LINK, 'prepare1~a2,', ''))!;
+    expect(parsedLink.run.acts.map(writeAct)).toEqual(['prepare1', 'prepare1~a1']);
+    expect(parsedLink.problem).toContain(
       'step 3 cannot be taken (a quorum of phase 1 promised b: 1 of 3 acceptors promised ballot 1; needed: 2)',
     );
-    expect(linked.problem).toContain('Its first 2 steps are shown.');
+    expect(parsedLink.problem).toContain('Its first 2 steps are shown.');
   });
 
-  it('notices a step that cannot be read, one outside of the cluster, and another final state', () => {
-    expect(readLink(changed(SOME, 'accept1x,', 'acept1x,'))!.problem).toContain(
+  it('detects an unparsable step, a step outside the cluster, and a different final state', () => {
+    expect(readLink(editLink(SAMPLE_LINK, 'accept1x,', 'acept1x,'))!.problem).toContain(
       'cannot be read from step 4 on ("acept1x")',
     );
-    expect(readLink(changed(SOME, 'prepare1~a2', 'prepare1~a4'))!).toMatchObject({
+    expect(readLink(editLink(SAMPLE_LINK, 'prepare1~a2', 'prepare1~a4'))!).toMatchObject({
       cursor: 2,
       problem: expect.stringContaining('no such ballot, value or acceptor'),
     });
-    expect(readLink(changed(SOME, /state=......../, 'state=00000000'))!.problem).toContain(
+    expect(readLink(editLink(SAMPLE_LINK, /state=......../, 'state=00000000'))!.problem).toContain(
       'ends in another state',
     );
-    expect(readLink(changed(SOME, /&state=......../, ''))!.problem).toBeNull();
+    expect(readLink(editLink(SAMPLE_LINK, /&state=......../, ''))!.problem).toBeNull();
   });
 
-  it('makes a run of anything, or none, and never fails', () => {
+  it('parses arbitrary input to a valid run or null, without throwing', () => {
     expect(readLink('')).toBeNull();
     expect(readLink('#title')).toBeNull();
     fc.assert(
-      fc.property(fc.string(), fc.string(), fc.string(), (cluster, run, at) => {
-        const linked = readLink(
-          `cluster=${cluster}&run=${run}&at=${at}&quorums=${at}&mutants=${run}&lesson=${at}`,
+      fc.property(fc.string(), fc.string(), fc.string(), (cluster, run, cursorText) => {
+        const parsedLink = readLink(
+          `cluster=${cluster}&run=${run}&at=${cursorText}&quorums=${cursorText}&mutants=${run}&lesson=${cursorText}`,
         )!;
-        const { steps, stopped } = play(linked.run);
+        const { steps, stopped } = play(parsedLink.run);
         expect(stopped).toBeNull();
-        expect(linked.cursor).toBeLessThanOrEqual(steps.length);
+        expect(parsedLink.cursor).toBeLessThanOrEqual(steps.length);
       }),
     );
   });
 
-  it('does not follow a link that is too long', () => {
-    const linked = readLink(
+  it('truncates a link after 400 steps', () => {
+    const parsedLink = readLink(
       `cluster=3,2,3,2&run=${Array.from({ length: 500 }, () => 'crash~a1').join(',')}`,
     )!;
     expect([
-      linked.run.acts.length,
-      linked.problem?.startsWith('The link cannot be read from step 401 on'),
+      parsedLink.run.acts.length,
+      parsedLink.problem?.startsWith('The link cannot be read from step 401 on'),
     ]).toEqual([400, true]);
   });
 });
 
-describe('act', () => {
-  it('reads what it writes, and nothing else', () => {
+describe('step notation', () => {
+  it('round-trips valid steps and rejects invalid ones', () => {
     for (const text of [
       'prepare1',
       'prepare9~a5',

@@ -1,4 +1,7 @@
-/** A run in a link: readable, and checked. `#cluster=3,2,3,2&quorums=majority&mutants=A1&run=prepare1,prepare1~a1&at=2&state=0123abcd` */
+/**
+ * Encodes a run in a readable URL hash with a state checksum, as in
+ * `#cluster=3,2,3,2&mutants=A1&run=prepare1,prepare1~a1&at=1&state=0123abcd`.
+ */
 import type { Cluster } from '../../../model/synod.js';
 import type { Act } from './act.js';
 import { readAct, writeAct } from './act.js';
@@ -7,26 +10,30 @@ import { DEFAULT_CONFIG, withinLimits } from './config.js';
 import type { Run } from './run.js';
 import { clusterAt, play, validPrefix } from './run.js';
 
-/** What a link leads to. */
+/** The run and position that a link encodes. */
 export interface Linked {
   readonly run: Run;
   readonly cursor: number;
-  /** The lesson that it belongs to, by its number. */
+  /** The number of the lesson that the run belongs to. */
   readonly lesson?: number;
-  /** What was wrong with the link, if the run is not the one that it was made for. */
+  /** A message for the user if the link could not be reproduced exactly. */
   readonly problem: string | null;
 }
 
-/** A short digest of a state, so that a link made with another version of the model is noticed. Not for secrets: FNV-1a, 32 bits, in hexadecimal. */
+/**
+ * Returns a checksum of a state, which detects links made with another version of the model. It is
+ * 32-bit FNV-1a in hexadecimal and is not cryptographic.
+ */
 export function digestOf(cluster: Cluster): string {
   let hash = 0x811c9dc5;
   const text = JSON.stringify(cluster);
-  for (let at = 0; at < text.length; at++) hash = Math.imul(hash ^ text.charCodeAt(at), 0x01000193);
+  for (let index = 0; index < text.length; index++)
+    hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193);
   return (hash >>> 0).toString(16).padStart(8, '0');
 }
 
-/** No link is longer: a browser would cut it. */
-const MAX_ACTS = 400;
+/** The maximum number of steps read from a link, because browsers truncate long URLs. */
+const MAX_LINK_STEPS = 400;
 
 export function writeLink({ config, acts }: Run, cursor: number, lesson?: number): string {
   const { acceptors, leaders, ballots, values, quorums, mutants, isRegister, slots } = config;
@@ -44,11 +51,11 @@ export function writeLink({ config, acts }: Run, cursor: number, lesson?: number
   ].join('&');
 }
 
-const numbersIn = (text: string): number[] => text.split(',').map(Number);
+const parseNumbers = (text: string): number[] => text.split(',').map(Number);
 
-function configOf(fields: URLSearchParams): Config {
-  const [acceptors, leaders, ballots, values] = numbersIn(fields.get('cluster') ?? '');
-  const sizes = numbersIn(fields.get('quorums') ?? '');
+function parseConfig(fields: URLSearchParams): Config {
+  const [acceptors, leaders, ballots, values] = parseNumbers(fields.get('cluster') ?? '');
+  const sizes = parseNumbers(fields.get('quorums') ?? '');
   const quorums: QuorumChoice = sizes.length === 2 ? [sizes[0]!, sizes[1]!] : 'majority';
   const mutants = (fields.get('mutants') ?? '').split(',').filter((id) => id !== '');
   return withinLimits({
@@ -66,33 +73,39 @@ function configOf(fields: URLSearchParams): Config {
   });
 }
 
-/** Acts up to the first that cannot be read. */
-function actsOf(text: string): { readonly acts: Act[]; readonly unread: string | null } {
+/** Parses a link's steps up to the first invalid or excess one, which is returned as `unparsed`. */
+function parseSteps(text: string): { readonly acts: Act[]; readonly unread: string | null } {
   const acts: Act[] = [];
-  for (const word of text === '' ? [] : text.split(',')) {
-    const act = readAct(word);
-    if (act === null || acts.length === MAX_ACTS) return { acts, unread: word };
+  for (const token of text === '' ? [] : text.split(',')) {
+    const act = readAct(token);
+    if (act === null || acts.length === MAX_LINK_STEPS) return { acts, unread: token };
     acts.push(act);
   }
   return { acts, unread: null };
 }
 
-/** What the part of a link after `#` leads to: of a run that is not possible any more the longest part that is. Null if it is about no run. */
+/**
+ * Parses a URL hash, keeping the longest valid prefix of its run. Returns null if the hash encodes
+ * no run.
+ */
 export function readLink(hash: string): Linked | null {
   const fields = new URLSearchParams(hash.replace(/^#/, ''));
   if (!fields.has('cluster') && !fields.has('run')) return null;
-  const { acts, unread } = actsOf(fields.get('run') ?? '');
-  const asked = { config: configOf(fields), acts };
-  const { stopped, steps, start } = play(asked);
-  const run = validPrefix(asked);
-  const at = Number(fields.get('at') ?? run.acts.length);
-  const cursor = Number.isInteger(at) && at >= 0 && at <= run.acts.length ? at : run.acts.length;
+  const { acts, unread } = parseSteps(fields.get('run') ?? '');
+  const requestedRun = { config: parseConfig(fields), acts };
+  const { stopped, steps, start } = play(requestedRun);
+  const run = validPrefix(requestedRun);
+  const requestedCursor = Number(fields.get('at') ?? run.acts.length);
+  const cursor =
+    Number.isInteger(requestedCursor) && requestedCursor >= 0 && requestedCursor <= run.acts.length
+      ? requestedCursor
+      : run.acts.length;
   const lesson = Number(fields.get('lesson') ?? 'none');
   return {
     run,
     cursor,
     ...(Number.isInteger(lesson) && { lesson }),
-    problem: problemOf(
+    problem: describeLinkProblem(
       fields,
       run,
       unread,
@@ -102,23 +115,23 @@ export function readLink(hash: string): Linked | null {
   };
 }
 
-function problemOf(
+function describeLinkProblem(
   fields: URLSearchParams,
   { acts }: Run,
-  unread: string | null,
+  unparsed: string | null,
   stopped: ReturnType<typeof play>['stopped'],
-  digest: string,
+  checksum: string,
 ): string | null {
-  const shown =
+  const shownSentence =
     acts.length === 0
       ? 'None of its steps is shown.'
       : `Its first ${acts.length === 1 ? 'step is' : `${acts.length} steps are`} shown.`;
   if (stopped !== null)
-    return `The run in this link is not possible in this version: step ${stopped.at + 1} cannot be taken (${stopped.why}). ${shown}`;
-  if (unread !== null)
-    return `The link cannot be read from step ${acts.length + 1} on (${JSON.stringify(unread.slice(0, 40))}). ${shown}`;
-  const expected = fields.get('state');
-  if (expected !== null && expected !== digest)
+    return `The run in this link is not possible in this version: step ${stopped.at + 1} cannot be taken (${stopped.why}). ${shownSentence}`;
+  if (unparsed !== null)
+    return `The link cannot be read from step ${acts.length + 1} on (${JSON.stringify(unparsed.slice(0, 40))}). ${shownSentence}`;
+  const expectedChecksum = fields.get('state');
+  if (expectedChecksum !== null && expectedChecksum !== checksum)
     return 'The run in this link ends in another state than when the link was made. Its steps are possible, and are shown.';
   return null;
 }

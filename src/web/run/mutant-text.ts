@@ -1,4 +1,4 @@
-/** What a mutant changes, in the words of the rule book. */
+/** Describes how a mutant differs from the reference protocol. */
 import type { AcceptorMachine } from '../../../model/acceptor.js';
 import { referenceAcceptor } from '../../../model/acceptor.js';
 import { referenceLeader } from '../../../model/leader.js';
@@ -6,26 +6,33 @@ import type { Mutant } from '../../../model/mutants/mutant.js';
 import { ruleNamed } from '../../../model/rules/rules.js';
 import type { Request } from '../../../model/words.js';
 
-/** Which conjuncts it drops, the rule that it breaks, or what it costs. */
+/**
+ * Names the guard conjuncts that a mutant drops, and the rule that it violates or its effect on
+ * progress.
+ */
 export function changeOf({ machine, leader, rule, breaks }: Mutant): string {
-  const dropped = [
-    ...(machine === undefined ? [] : droppedBy(machine(0, 3))),
+  const droppedConjuncts = [
+    ...(machine === undefined ? [] : findDroppedConjuncts(machine(0, 3))),
     ...Object.keys(leader === undefined ? {} : referenceLeader.mayAccept).filter(
       (name) => !(name in leader!.mayAccept),
     ),
   ];
-  const what = dropped.length > 0 ? `Drops the conjunct ${dropped.join(', ')}. ` : '';
-  if (rule !== undefined) return `${what}Breaks ${rule}: ${ruleNamed(rule).sentence}`;
-  return `${what}${breaks === 'progress' ? 'Agreement holds, but the cluster can get stuck.' : 'Every invariant holds.'}`;
+  const droppedSentence =
+    droppedConjuncts.length > 0 ? `Drops the conjunct ${droppedConjuncts.join(', ')}. ` : '';
+  if (rule !== undefined) return `${droppedSentence}Breaks ${rule}: ${ruleNamed(rule).sentence}`;
+  return `${droppedSentence}${breaks === 'progress' ? 'Agreement holds, but the cluster can get stuck.' : 'Every invariant holds.'}`;
 }
 
-const SMALL = [0, 1, 2];
+const PROBE_BALLOTS = [0, 1, 2];
 
-/** The conjuncts for which the reference refuses something that this acceptor does not. */
-function droppedBy(machine: AcceptorMachine): string[] {
-  const dropped = new Set<string>();
-  for (const promised of SMALL) {
-    for (const ballot of SMALL.slice(1)) {
+/**
+ * Probes an acceptor with small ballots, and returns the conjuncts that make the reference refuse a
+ * request that this acceptor grants.
+ */
+function findDroppedConjuncts(machine: AcceptorMachine): string[] {
+  const droppedConjuncts = new Set<string>();
+  for (const promised of PROBE_BALLOTS) {
+    for (const ballot of PROBE_BALLOTS.slice(1)) {
       const state = { ...(machine.initial as object), promised, vote: null };
       const requests: Request[] = [
         { kind: 'prepare', ballot },
@@ -38,9 +45,9 @@ function droppedBy(machine: AcceptorMachine): string[] {
             : machine.accept(state, ballot, request.value);
         if (replies.some(({ kind }) => kind !== 'nack'))
           for (const { conjunct } of referenceAcceptor.refusal!({ promised, vote: null }, request))
-            dropped.add(conjunct);
+            droppedConjuncts.add(conjunct);
       }
     }
   }
-  return [...dropped];
+  return [...droppedConjuncts];
 }

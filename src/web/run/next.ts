@@ -1,4 +1,7 @@
-/** What can happen next, and what cannot, and why not: asked of the model, never worked out here. */
+/**
+ * Lists the actions that can be taken next, and the reasons why the others cannot. All answers come
+ * from the model.
+ */
 import type { Blocked } from '../../../model/guard.js';
 import type { Action, Cluster, Synod } from '../../../model/synod.js';
 import { actionsOf, blockers, take } from '../../../model/synod.js';
@@ -10,11 +13,14 @@ import { leaderName, leaderOf } from './config.js';
 export interface Choice {
   readonly action: Action;
   readonly label: string;
-  /** `new`: it changes the state. `refused`: the acceptor will say no. `again`: nothing changes. `blocked`: it cannot happen. */
+  /**
+   * Whether the action changes the state (`new`), gets a nack (`refused`), changes nothing
+   * (`again`), or is not enabled (`blocked`).
+   */
   readonly kind: 'new' | 'refused' | 'again' | 'blocked';
-  /** Of what is blocked or refused: the false conjuncts. */
+  /** The false guard conjuncts of a blocked or refused action. */
   readonly why: readonly Blocked[];
-  /** The key that takes it, from 1 to 9. */
+  /** The digit key from 1 to 9 that takes this action, if any. */
   readonly key: number | null;
 }
 
@@ -23,7 +29,7 @@ export interface Choices {
   readonly choices: readonly Choice[];
 }
 
-const RANK: Readonly<Record<Action['kind'], number>> = {
+const ACTION_ORDER: Readonly<Record<Action['kind'], number>> = {
   prepare: 0,
   accept: 1,
   promise: 2,
@@ -32,19 +38,20 @@ const RANK: Readonly<Record<Action['kind'], number>> = {
   learn: 3,
   crash: 4,
 };
-/** Leaders first, ballot by ballot; then what acceptors are sent; crashes last. */
-const byRank = (
-  { action: one }: Omit<Choice, 'key'>,
-  { action: other }: Omit<Choice, 'key'>,
+/**
+ * Orders choices: prepares and then accepts by ballot, then deliveries, then local steps, and
+ * crashes last.
+ */
+const compareChoices = (
+  { action: a }: Omit<Choice, 'key'>,
+  { action: b }: Omit<Choice, 'key'>,
 ): number =>
-  RANK[one.kind] - RANK[other.kind] ||
-  ((one.kind === 'prepare' || one.kind === 'accept') && 'ballot' in other
-    ? one.ballot - other.ballot
-    : 0);
+  ACTION_ORDER[a.kind] - ACTION_ORDER[b.kind] ||
+  ((a.kind === 'prepare' || a.kind === 'accept') && 'ballot' in b ? a.ballot - b.ballot : 0);
 
-const KEYS = Array.from({ length: 9 }, (_, index) => index + 1);
+const DIGIT_KEYS = Array.from({ length: 9 }, (_, index) => index + 1);
 
-/** The choices of each leader and each acceptor. */
+/** Returns the choices in a state, grouped by leader and acceptor. */
 export function choicesIn(
   protocol: Synod,
   cluster: Cluster,
@@ -59,41 +66,51 @@ export function choicesIn(
       'acceptor' in action
         ? names.acceptor(action.acceptor)
         : leaderName(config, leaderOf(config, action.ballot));
-    groups.set(actor, [...(groups.get(actor) ?? []), choiceOf(protocol, cluster, action, names)]);
+    groups.set(actor, [
+      ...(groups.get(actor) ?? []),
+      classifyAction(protocol, cluster, action, names),
+    ]);
   }
-  const possible = [...groups.values()]
+  const effectiveChoices = [...groups.values()]
     .flat()
     .filter(({ kind }) => kind === 'new')
-    .sort(byRank);
+    .sort(compareChoices);
   const keyOf = (choice: Omit<Choice, 'key'>): number | null =>
-    possible.indexOf(choice) in KEYS ? possible.indexOf(choice) + 1 : null;
+    effectiveChoices.indexOf(choice) in DIGIT_KEYS ? effectiveChoices.indexOf(choice) + 1 : null;
   return [...groups].map(([actor, choices]) => ({
     actor,
     choices: choices.map((choice) => ({ ...choice, key: keyOf(choice) })),
   }));
 }
 
-/** What changes something, in the order of its keys: crashes last. */
+/** Returns the choices that change the state, in the order of their digit keys. */
 export const possibleIn = (groups: readonly Choices[]): Choice[] =>
-  groups.flatMap(({ choices }) => choices.filter(({ kind }) => kind === 'new')).sort(byRank);
+  groups
+    .flatMap(({ choices }) => choices.filter(({ kind }) => kind === 'new'))
+    .sort(compareChoices);
 
-function choiceOf(
+function classifyAction(
   protocol: Synod,
   cluster: Cluster,
   action: Action,
   names: Names,
 ): Omit<Choice, 'key'> {
   const label = showAct(action, names);
-  const why = blockers(protocol, cluster, action);
-  if (why.length > 0) return { action, label, kind: 'blocked', why };
+  const falseConjuncts = blockers(protocol, cluster, action);
+  if (falseConjuncts.length > 0) return { action, label, kind: 'blocked', why: falseConjuncts };
   const { next, replies } = take(protocol, cluster, action);
   if (replies.some(({ kind }) => kind === 'nack'))
-    return { action, label, kind: 'refused', why: refusal(protocol, cluster, action, names) };
-  const isSame = next === cluster || JSON.stringify(next) === JSON.stringify(cluster);
-  return { action, label, kind: isSame && action.kind !== 'crash' ? 'again' : 'new', why: [] };
+    return {
+      action,
+      label,
+      kind: 'refused',
+      why: refusalReasons(protocol, cluster, action, names),
+    };
+  const isUnchanged = next === cluster || JSON.stringify(next) === JSON.stringify(cluster);
+  return { action, label, kind: isUnchanged && action.kind !== 'crash' ? 'again' : 'new', why: [] };
 }
 
-function refusal(
+function refusalReasons(
   protocol: Synod,
   cluster: Cluster,
   action: Action,
@@ -109,10 +126,15 @@ function refusal(
   return protocol.machines[action.acceptor]!.refusal?.(state, request, names) ?? [];
 }
 
-/** `b >= promised[a]: 0 >= 1 is false`; where the numbers are a sentence, that sentence. */
+/**
+ * Formats a false conjunct with its values, as in `b >= promised[a]: 0 >= 1 is false`. If the
+ * values form a sentence, "is false" is omitted.
+ */
 export const whyText = ({ formula, numbers }: Blocked): string =>
   `${formula}: ${numbers}${/ (<|<=|=|>=|>) /.test(numbers) ? ' is false' : ''}`;
 
-/** It waits for a message that nobody sent. */
-export const isUnsent = (why: readonly Blocked[]): boolean =>
-  why.some(({ conjunct }) => conjunct === 'message-was-sent' || conjunct === 'ballot-opened');
+/** Returns true if an action is blocked because the message that it needs was never sent. */
+export const isUnsent = (falseConjuncts: readonly Blocked[]): boolean =>
+  falseConjuncts.some(
+    ({ conjunct }) => conjunct === 'message-was-sent' || conjunct === 'ballot-opened',
+  );

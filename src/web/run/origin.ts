@@ -1,4 +1,7 @@
-/** Going on from somebody's trace: a cluster that starts in the state after one of its lines, with everybody correct from then on. */
+/**
+ * Converts the state after a trace line into the starting point of a model run, in which all nodes
+ * behave correctly from then on.
+ */
 import type { Quorums } from '../../../model/quorum.js';
 import type { Action, Cluster, Synod } from '../../../model/synod.js';
 import type { Names, Value } from '../../../model/words.js';
@@ -13,24 +16,30 @@ import { groundOf } from '../../check/diagnosis/cost.js';
 import { printable } from '../../trace/parse/show.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 
-/** Plain data, for the worker. */
+/**
+ * The starting point of a run that continues from a trace. It is plain data, so it can be sent to
+ * the worker.
+ */
 export interface Origin {
-  /** `line 15 of run.ndjson`. */
+  /** Names the trace line, as in `line 15 of run.ndjson`. */
   readonly title: string;
   readonly start: Cluster;
-  /** Rules that were broken before, in the trace: what they did is in the state, and can still cost agreement. */
+  /**
+   * The rules that the trace violated earlier. Their effects are part of the state and can still
+   * lead to disagreement.
+   */
   readonly broken?: readonly string[];
   readonly decided: readonly Value[];
   readonly bounds: Bounds;
   readonly quorums: Quorums;
-  /** The names of acceptors, of ballots from 1 on, and of values. */
+  /** The display names of the acceptors, the ballots (starting at ballot 1) and the values. */
   readonly named: {
     readonly acceptors: readonly string[];
     readonly ballots: readonly string[];
     readonly values: readonly string[];
   };
   readonly leaders: readonly string[];
-  /** For each ballot from 1 on the leader that it belongs to. */
+  /** The index of the leader that owns each ballot, starting at ballot 1. */
   readonly leads: readonly number[];
 }
 
@@ -42,31 +51,39 @@ export const namesFrom = ({ named }: Origin): Names => ({
   value: (value) => named.values[value]!,
 });
 
-/** Without these nobody knows what an acceptor had, or what was under way. A prepare can be sent again. */
-const NEEDED: readonly TraceEvent['kind'][] = ['promise', 'accept', 'accepted'];
+/**
+ * The event kinds needed to reconstruct the acceptors' states and the messages in flight. Prepares
+ * are not needed, because they can be resent.
+ */
+const REQUIRED_EVENT_KINDS: readonly TraceEvent['kind'][] = ['promise', 'accept', 'accepted'];
 
-/** Why no run can go on from here, whatever the state; null if one can. */
-function leftOut(bench: Bench<Compiled>): string | null {
-  const missing = NEEDED.filter((kind) => !isComplete(bench, kind));
-  if (missing.length === 0) return null;
-  return `The log may leave out lines of the kind ${missing.join(', ')}, so that nobody knows for certain what its nodes had at this line. If none is missing, say so in its header: "complete": ${JSON.stringify(NEEDED)}.`;
+/**
+ * Returns a message if the trace may omit events that are needed to continue from it, or else null.
+ */
+function describeMissingEvents(context: Bench<Compiled>): string | null {
+  const missingKinds = REQUIRED_EVENT_KINDS.filter((kind) => !isComplete(context, kind));
+  if (missingKinds.length === 0) return null;
+  return `The log may leave out lines of the kind ${missingKinds.join(', ')}, so that nobody knows for certain what its nodes had at this line. If none is missing, say so in its header: "complete": ${JSON.stringify(REQUIRED_EVENT_KINDS)}.`;
 }
 
-/** The state after the last line that the bench has seen, which `title` names; a string says why no run can go on from it. */
-export function originOf(bench: Bench<Compiled>, title: string): Origin | string {
-  const { compiled, state } = bench;
-  const why = leftOut(bench);
-  if (why !== null) return why;
-  const ground = groundOf(compiled, {
+/**
+ * Returns the starting point after the last event that the checker context has seen, or a message
+ * that explains why there is none.
+ */
+export function originOf(context: Bench<Compiled>, title: string): Origin | string {
+  const { compiled, state } = context;
+  const missingEventsMessage = describeMissingEvents(context);
+  if (missingEventsMessage !== null) return missingEventsMessage;
+  const searchStart = groundOf(compiled, {
     cluster: state.cluster,
     decided: [...state.chosen, ...state.decided],
   });
-  if (ground === null)
+  if (searchStart === null)
     return 'Too much is under way at this line: a run can go on with up to 5 acceptors, 6 ballots in which something can still happen, and 3 values.';
-  const { start, decided, bounds, quorums } = ground;
+  const { start, decided, bounds, quorums } = searchStart;
   const list = (count: number, name: (index: number) => string): string[] =>
     Array.from({ length: count }, (_, index) => name(index));
-  const value = (index: number): string => unquoted(ground.names.value(index));
+  const value = (index: number): string => stripQuotes(searchStart.names.value(index));
   return {
     title,
     start,
@@ -74,25 +91,28 @@ export function originOf(bench: Bench<Compiled>, title: string): Origin | string
     bounds,
     quorums,
     named: {
-      acceptors: list(bounds.acceptors, ground.names.acceptor),
-      ballots: list(bounds.ballots, (index) => ground.names.ballot(index + 1)),
+      acceptors: list(bounds.acceptors, searchStart.names.acceptor),
+      ballots: list(bounds.ballots, (index) => searchStart.names.ballot(index + 1)),
       values: list(bounds.values, value),
     },
-    ...leadersOf(bench, ground),
+    ...leadersOf(context, searchStart),
   };
 }
 
-/** The nodes that lead; those of ballots that nobody has begun take turns. */
+/**
+ * Returns the leader nodes and the owner of each ballot. Ballots without a known owner are assigned
+ * round-robin.
+ */
 function leadersOf(
   { compiled, state }: Bench<Compiled>,
   { ballots }: Ground,
 ): Pick<Origin, 'leaders' | 'leads'> {
   const owners = ballots.map((ballot) => state.owners.find((owner) => owner.ballot === ballot)?.at);
-  const known = compiled.header.nodes
+  const declaredLeaders = compiled.header.nodes
     .filter(({ roles }) => roles.includes('leader'))
     .map(({ id }) => id);
-  const all = [...new Set([...owners.flatMap((owner) => owner ?? []), ...known])];
-  const leaders = all.length === 0 ? ['leader'] : all;
+  const allLeaders = [...new Set([...owners.flatMap((owner) => owner ?? []), ...declaredLeaders])];
+  const leaders = allLeaders.length === 0 ? ['leader'] : allLeaders;
   return {
     leaders,
     leads: owners.map((owner, index) =>
@@ -101,10 +121,13 @@ function leadersOf(
   };
 }
 
-/** The run from the state after the wrong line to what it can cost, with everybody correct from there on; null if none was found, or if it came to that in the log itself. */
+/**
+ * Returns the safety impact counterexample as a run that starts after the violating line. Returns
+ * null if there is none or the trace already contains the disagreement.
+ */
 export function runOfCost(
   { finding, consequence }: NonNullable<CheckResult['consequence']>,
-  place: string,
+  title: string,
 ): { readonly origin: Origin; readonly acts: readonly Action[] } | null {
   if (consequence.kind !== 'disagreement' || consequence.run.transitions.length === 0) return null;
   const { run, protocol, names, bounds } = consequence;
@@ -113,10 +136,10 @@ export function runOfCost(
   const named = {
     acceptors: list(bounds.acceptors, names.acceptor),
     ballots: list(bounds.ballots, (index) => names.ballot(index + 1)),
-    values: list(bounds.values, (index) => unquoted(names.value(index))),
+    values: list(bounds.values, (index) => stripQuotes(names.value(index))),
   };
   const origin: Origin = {
-    title: place,
+    title,
     start: run.start,
     broken: [finding.rule],
     decided: [],
@@ -129,5 +152,5 @@ export function runOfCost(
   return { origin, acts: run.transitions.map(({ action }) => action) };
 }
 
-/** Strings without their quotes. */
-const unquoted = (text: string): string => printable(text).replace(/^"(.+)"$/, '$1');
+/** Removes the quotes around a string value. */
+const stripQuotes = (text: string): string => printable(text).replace(/^"(.+)"$/, '$1');

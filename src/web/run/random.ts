@@ -1,4 +1,7 @@
-/** Runs drawn at random, for tests: every act is possible when it is taken, or the loss of a message that could be delivered. */
+/**
+ * Generates random runs for tests. Every step is an enabled action or the loss of a deliverable
+ * message.
+ */
 import { actionsOf, isEnabled, take } from '../../../model/synod.js';
 import type { Act } from './act.js';
 import type { Config } from './config.js';
@@ -6,45 +9,60 @@ import { DEFAULT_CONFIG, catalogueOf, protocolOf, withinLimits } from './config.
 import type { Run } from './run.js';
 import { clusterAt, play } from './run.js';
 
-/** `picks`: numbers from 0 to 1, one for each step, and some for the cluster. */
+/**
+ * Builds a run from random numbers in [0, 1). The first three select the configuration, and each
+ * further number selects one step.
+ */
 export function randomRun(picks: readonly number[]): Run {
-  const [size = 0, quorum = 0, bug = 0, ...rest] = picks;
-  const config = randomConfig(size, quorum, bug);
+  const [sizePick = 0, quorumPick = 0, mutantPick = 0, ...stepPicks] = picks;
+  const config = randomConfig(sizePick, quorumPick, mutantPick);
   return {
     config,
-    acts: rest.reduce<Act[]>((acts, pick) => [...acts, ...randomAct({ config, acts }, pick)], []),
+    acts: stepPicks.reduce<Act[]>(
+      (acts, pick) => [...acts, ...randomStep({ config, acts }, pick)],
+      [],
+    ),
   };
 }
 
-function randomConfig(size: number, quorum: number, bug: number): Config {
-  const acceptors = 3 + Math.floor(size * 3);
-  const protocol = (bug * 100) % 1 < 0.3 ? { isRegister: true as const } : {};
+function randomConfig(sizePick: number, quorumPick: number, mutantPick: number): Config {
+  const acceptors = 3 + Math.floor(sizePick * 3);
+  const protocol = (mutantPick * 100) % 1 < 0.3 ? { isRegister: true as const } : {};
   const mutants = catalogueOf(protocol);
-  const mutant = bug < 0.5 ? [] : [mutants[Math.floor((bug - 0.5) * 2 * mutants.length)]!.id];
-  const sizes = [1 + Math.floor(quorum * acceptors), 1 + Math.floor(size * acceptors)] as const;
+  const mutantIds =
+    mutantPick < 0.5 ? [] : [mutants[Math.floor((mutantPick - 0.5) * 2 * mutants.length)]!.id];
+  const quorumSizes = [
+    1 + Math.floor(quorumPick * acceptors),
+    1 + Math.floor(sizePick * acceptors),
+  ] as const;
   return withinLimits({
     ...DEFAULT_CONFIG,
     ...protocol,
     acceptors,
-    leaders: 1 + Math.floor(quorum * 4),
-    ballots: 1 + Math.floor(size * 8),
-    mutants: mutant,
-    quorums: quorum < 0.5 ? 'majority' : sizes,
+    leaders: 1 + Math.floor(quorumPick * 4),
+    ballots: 1 + Math.floor(sizePick * 8),
+    mutants: mutantIds,
+    quorums: quorumPick < 0.5 ? 'majority' : quorumSizes,
   });
 }
 
-function randomAct(run: Run, pick: number): Act[] {
+function randomStep(run: Run, pick: number): Act[] {
   const protocol = protocolOf(run.config);
-  const played = play(run);
-  const cluster = clusterAt(played, played.steps.length);
-  const enabled = actionsOf(protocol).filter((action) => isEnabled(protocol, cluster, action));
-  const useful = enabled.filter(
+  const execution = play(run);
+  const cluster = clusterAt(execution, execution.steps.length);
+  const enabledActions = actionsOf(protocol).filter((action) =>
+    isEnabled(protocol, cluster, action),
+  );
+  const stateChangingActions = enabledActions.filter(
     (action) =>
       action.kind !== 'crash' &&
       JSON.stringify(take(protocol, cluster, action).next) !== JSON.stringify(cluster),
   );
-  const possible = useful.length > 0 && (pick * 100) % 1 < 0.8 ? useful : enabled;
-  const action = possible[Math.floor(pick * possible.length)]!;
+  const candidates =
+    stateChangingActions.length > 0 && (pick * 100) % 1 < 0.8
+      ? stateChangingActions
+      : enabledActions;
+  const action = candidates[Math.floor(pick * candidates.length)]!;
   const isLost = (pick * 1000) % 1 < 0.1 && (action.kind === 'promise' || action.kind === 'vote');
   return [isLost ? { kind: 'lose', delivery: action } : action];
 }

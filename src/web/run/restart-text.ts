@@ -1,27 +1,33 @@
-/** What a crash took from an acceptor, or what it forgot by itself. */
+/** Describes the state that an acceptor lost in a crash or discarded voluntarily. */
 import type { Names, Vote } from '../../../model/words.js';
 import { NO_BALLOT, showVote } from '../../../model/words.js';
 
-interface Variables {
+interface ReferenceVariables {
   readonly promised: number;
   readonly vote: Vote | null;
 }
 
-const hasVariables = (state: unknown): state is Variables =>
+const hasReferenceVariables = (state: unknown): state is ReferenceVariables =>
   typeof state === 'object' && state !== null && 'promised' in state && 'vote' in state;
 
-/** `state` is opaque; most acceptors have the variables of the reference. */
+/**
+ * Describes an acceptor after a restart. Its state is opaque, so details are given only if it has
+ * the reference acceptor's variables.
+ */
 export function restartText(before: unknown, after: unknown, names: Names): string {
   if (JSON.stringify(before) === JSON.stringify(after)) return 'back with all that it had';
-  const lost = lostBy(before, after, names);
-  return lost === null
+  const lossText = lostBy(before, after, names);
+  return lossText === null
     ? 'back with less than it had'
-    : `back ${lost || 'without what it had begun'}`;
+    : `back ${lossText || 'without what it had begun'}`;
 }
 
-/** Null if nobody knows; empty if it is neither promise nor vote. */
+/**
+ * Describes how the promise and vote changed. Returns an empty string if neither did, and null if
+ * the state lacks these variables.
+ */
 export function lostBy(before: unknown, after: unknown, names: Names): string | null {
-  if (!hasVariables(before) || !hasVariables(after)) return null;
+  if (!hasReferenceVariables(before) || !hasReferenceVariables(after)) return null;
   return [
     ...(before.promised === after.promised
       ? []

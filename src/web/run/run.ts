@@ -1,8 +1,6 @@
 /**
- * A run: a cluster, and what is done in it. Everything that the page shows is computed from it by the model.
- *
- * In this folder config.ts is the cluster and act.ts what can be done; next.ts says what can happen next, and why not; link.ts and
- * export.ts take a run elsewhere. shortest.ts looks for the shortest run to a goal (goal.ts), in a worker.
+ * Defines a run as a cluster configuration and a list of steps, and executes it on the model. The
+ * page derives everything that it shows from the result.
  */
 import type { Blocked } from '../../../model/guard.js';
 import type { Cluster, Synod, Transition } from '../../../model/synod.js';
@@ -17,83 +15,86 @@ export interface Run {
   readonly acts: readonly Act[];
 }
 
-/** A step that was taken. `replies` is empty and `next` the state before for the loss of a message. */
+/** One executed step. For a lost message, `after` equals `before`. */
 export interface Taken {
   readonly act: Act;
   readonly before: Cluster;
   readonly after: Cluster;
-  /** Null for the loss of a message, of which the model knows nothing. */
+  /** The model's transition, or null for a lost message, which the model does not represent. */
   readonly transition: Transition | null;
 }
 
-/** A run as far as the model can follow it. */
+/** The result of executing a run up to its first invalid step. */
 export interface Played {
   readonly protocol: Synod;
   readonly start: Cluster;
   readonly steps: readonly Taken[];
-  /** The first act that cannot be done, and why; null if all can. */
+  /** The first invalid step with its index and the reason, or null if all steps are valid. */
   readonly stopped: { readonly at: number; readonly act: Act; readonly why: string } | null;
 }
 
-const played = new WeakMap<Run, Played>();
+const executionCache = new WeakMap<Run, Played>();
 
-/** Plays the run from its first act on. The same run is played once. */
+/** Executes a run from its initial state. The result is cached by the run object. */
 export function play(run: Run): Played {
-  const known = played.get(run);
-  if (known !== undefined) return known;
+  const cached = executionCache.get(run);
+  if (cached !== undefined) return cached;
   const protocol = protocolOf(run.config);
   const start = run.config.origin?.start ?? initialCluster(protocol);
   const steps: Taken[] = [];
   let cluster = start;
   let stopped: Played['stopped'] = null;
-  for (const [at, act] of run.acts.entries()) {
-    const why = whyNot(protocol, cluster, act);
-    if (why !== null) {
-      stopped = { at, act, why };
+  for (const [stepIndex, act] of run.acts.entries()) {
+    const reason = findInvalidReason(protocol, cluster, act);
+    if (reason !== null) {
+      stopped = { at: stepIndex, act, why: reason };
       break;
     }
-    const step = stepOf(protocol, cluster, act);
+    const step = executeStep(protocol, cluster, act);
     steps.push(step);
     cluster = step.after;
   }
   const result = { protocol, start, steps, stopped };
-  played.set(run, result);
+  executionCache.set(run, result);
   return result;
 }
 
-/** The state after so many steps. */
+/** Returns the state after `cursor` steps. */
 export const clusterAt = (
   { start, steps }: Pick<Played, 'start' | 'steps'>,
   cursor: number,
 ): Cluster => (cursor === 0 ? start : steps[cursor - 1]!.after);
 
-function stepOf(protocol: Synod, before: Cluster, act: Act): Taken {
+function executeStep(protocol: Synod, before: Cluster, act: Act): Taken {
   if (act.kind === 'lose') return { act, before, after: before, transition: null };
   const transition = take(protocol, before, act);
   return { act, before, after: transition.next, transition };
 }
 
-const described = (blocked: readonly Blocked[]): string =>
+const formatFalseConjuncts = (blocked: readonly Blocked[]): string =>
   blocked.map(({ formula, numbers }) => `${formula}: ${numbers}`).join('; ');
 
-/** Why the act cannot be done in this state; null if it can. */
-function whyNot(protocol: Synod, cluster: Cluster, act: Act): string | null {
+/** Returns the reason why a step cannot be taken in a state, or null if it can. */
+function findInvalidReason(protocol: Synod, cluster: Cluster, act: Act): string | null {
   const action = act.kind === 'lose' ? act.delivery : act;
-  if (!isWithin(protocol, action))
+  if (!isWithinBounds(protocol, action))
     return 'there is no such ballot, value or acceptor in this cluster';
   const blocked = blockers(protocol, cluster, action);
-  return blocked.length === 0 ? null : described(blocked);
+  return blocked.length === 0 ? null : formatFalseConjuncts(blocked);
 }
 
-const within = new WeakMap<Synod, readonly Act[]>();
+const actionsCache = new WeakMap<Synod, readonly Act[]>();
 
-function isWithin(protocol: Synod, action: Act): boolean {
-  const all = within.get(protocol) ?? actionsOf(protocol);
-  within.set(protocol, all);
-  return all.some((possible) => sameAct(possible, action));
+function isWithinBounds(protocol: Synod, action: Act): boolean {
+  const allActions = actionsCache.get(protocol) ?? actionsOf(protocol);
+  actionsCache.set(protocol, allActions);
+  return allActions.some((candidate) => sameAct(candidate, action));
 }
 
-/** Without what no acceptor of this cluster does by itself: in the same run with other acceptors it did not happen. */
+/**
+ * Removes the local `act` and `learn` steps that the configured acceptors do not support, so that a
+ * run can be replayed with other acceptors.
+ */
 export const withoutOwnSteps = ({ config, acts }: Run): Run => {
   const [machine] = protocolOf(config).machines;
   return {
@@ -104,7 +105,7 @@ export const withoutOwnSteps = ({ config, acts }: Run): Run => {
   };
 };
 
-/** The part of a run that the model can follow. */
+/** Returns the run truncated before its first invalid step. */
 export const validPrefix = (run: Run): Run => {
   const { stopped } = play(run);
   return stopped === null ? run : { ...run, acts: run.acts.slice(0, stopped.at) };

@@ -1,4 +1,7 @@
-/** The worker: it is asked once, tells how far it is, and answers. To cancel it, end it. */
+/**
+ * The search worker. It receives one request, posts progress messages and then the result. The page
+ * cancels a search by terminating the worker.
+ */
 import type { Outcome, Question } from './shortest.js';
 import { shortestRun } from './shortest.js';
 
@@ -7,19 +10,22 @@ export type Told =
   | { readonly kind: 'done'; readonly outcome: Outcome }
   | { readonly kind: 'failed'; readonly message: string };
 
-/** Rounds of the search between two reports. */
-const ROUNDS = 16;
+/** The number of progress callbacks from the search for each message posted to the page. */
+const ROUNDS_PER_PROGRESS_MESSAGE = 16;
 
-/** What of a worker is needed here: the types of the page do not know one. */
+/**
+ * The part of the worker's global scope that is used here. The page compiles with DOM types, which
+ * do not include it.
+ */
 export interface Scope {
   onmessage: ((event: { readonly data: Question }) => void) | null;
-  postMessage(told: Told): void;
+  postMessage(message: Told): void;
 }
 
 export function serveSearch(scope: Scope): void {
   scope.onmessage = ({ data }) => {
     try {
-      scope.postMessage({ kind: 'done', outcome: answer(scope, data) });
+      scope.postMessage({ kind: 'done', outcome: runSearch(scope, data) });
     } catch (error) {
       scope.postMessage({
         kind: 'failed',
@@ -29,10 +35,11 @@ export function serveSearch(scope: Scope): void {
   };
 }
 
-function answer(scope: Scope, question: Question): Outcome {
+function runSearch(scope: Scope, request: Question): Outcome {
   let round = 0;
-  const search = shortestRun(question, (states, length) => {
-    if (round++ % ROUNDS === 0) scope.postMessage({ kind: 'progress', states, length });
+  const search = shortestRun(request, (states, length) => {
+    if (round++ % ROUNDS_PER_PROGRESS_MESSAGE === 0)
+      scope.postMessage({ kind: 'progress', states, length });
   });
   for (;;) {
     const { done, value } = search.next();

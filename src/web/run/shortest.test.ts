@@ -12,84 +12,90 @@ import type { Outcome, Question } from './shortest.js';
 import { shortestRun } from './shortest.js';
 import { verdictsOf } from './verdicts.js';
 
-function answerTo(question: Question): Outcome {
-  const search = shortestRun(question);
+function runSearch(request: Question): Outcome {
+  const search = shortestRun(request);
   for (;;) {
     const { done, value } = search.next();
     if (done) return value;
   }
 }
 
-const ask = (
+const searchFor = (
   config: Partial<Config>,
   goal: Goal,
   acts = '',
-  more: Partial<Question> = {},
+  overrides: Partial<Question> = {},
 ): Outcome => {
   const run = {
     config: { ...DEFAULT_CONFIG, ...config },
     acts: acts === '' ? [] : acts.split(' ').map((text) => readAct(text)!),
   };
-  return answerTo({ run, from: run.acts.length, goal, ...more });
+  return runSearch({ run, from: run.acts.length, goal, ...overrides });
 };
 
 const lengthOf = (outcome: Outcome): number | string =>
   outcome.kind === 'found' ? outcome.acts.length : outcome.kind;
 
-describe('shortest run', () => {
-  it('is as long as the toy says, for every goal (A=2 B=2 V=2)', () => {
+describe('searching for the shortest run', () => {
+  it('finds the same length as the reference model checker, for every goal (A=2 B=2 V=2)', () => {
     for (const mutants of [[], ['P1']]) {
       const config = { ...DEFAULT_CONFIG, acceptors: 2, ballots: 2, mutants };
-      const toy = explore(protocolOf(config), [
+      const referenceResult = explore(protocolOf(config), [
         ...propertiesOf({ kind: 'broken' }),
         ...propertiesOf({ kind: 'decision' }),
       ]);
-      expect(lengthOf(ask(config, { kind: 'disagreement' }))).toBe(
-        toy.shortest.get('Agreement') ?? 'never',
+      expect(lengthOf(searchFor(config, { kind: 'disagreement' }))).toBe(
+        referenceResult.shortest.get('Agreement') ?? 'never',
       );
-      expect(lengthOf(ask(config, { kind: 'decision' }))).toBe(toy.shortest.get('CanChoose'));
-      const broken = [...toy.shortest]
+      expect(lengthOf(searchFor(config, { kind: 'decision' }))).toBe(
+        referenceResult.shortest.get('CanChoose'),
+      );
+      const violationLengths = [...referenceResult.shortest]
         .filter(([name]) => name !== 'CanChoose')
         .map(([, length]) => length);
-      expect(lengthOf(ask(config, { kind: 'broken' }))).toBe(
-        broken.length === 0 ? 'never' : Math.min(...broken),
+      expect(lengthOf(searchFor(config, { kind: 'broken' }))).toBe(
+        violationLengths.length === 0 ? 'never' : Math.min(...violationLengths),
       );
-      expect(lengthOf(ask(config, { kind: 'property', name: 'SafeAt' }))).toBe(
-        toy.shortest.get('SafeAt') ?? 'never',
+      expect(lengthOf(searchFor(config, { kind: 'property', name: 'SafeAt' }))).toBe(
+        referenceResult.shortest.get('SafeAt') ?? 'never',
       );
     }
   });
 
-  it('is a run that breaks what it was asked to break, at its last step', () => {
-    const found = ask({ mutants: ['A1'] }, { kind: 'disagreement' });
+  it('returns a run that violates the target property in its last step', () => {
+    const searchResult = searchFor({ mutants: ['A1'] }, { kind: 'disagreement' });
     const run = {
       config: { ...DEFAULT_CONFIG, mutants: ['A1'] },
-      acts: found.kind === 'found' ? found.acts.map((text) => readAct(text)!) : [],
+      acts: searchResult.kind === 'found' ? searchResult.acts.map((text) => readAct(text)!) : [],
     };
     expect(verdictsOf(play(run)).find(({ property }) => property.name === 'Agreement')!.first).toBe(
       17,
     );
   });
 
-  it('makes an event possible, of this acceptor and this value, from where the page stands', () => {
+  it('finds a run from the cursor that enables an action with a specific acceptor and value', () => {
     const action = { kind: 'vote', acceptor: 2, ballot: 2, value: 1 } as const;
-    const found = ask({}, { kind: 'enabled', action }, 'prepare1 prepare1~a3 prepare2 prepare2~a1');
-    expect(found).toMatchObject({
+    const searchResult = searchFor(
+      {},
+      { kind: 'enabled', action },
+      'prepare1 prepare1~a3 prepare2 prepare2~a1',
+    );
+    expect(searchResult).toMatchObject({
       kind: 'found',
       acts: [expect.stringMatching(/^prepare2~a[23]$/), 'accept2y'],
     });
     const acts = [
       ...'prepare1 prepare1~a3 prepare2 prepare2~a1'.split(' '),
-      ...(found.kind === 'found' ? found.acts : []),
+      ...(searchResult.kind === 'found' ? searchResult.acts : []),
     ].map((text) => readAct(text)!);
-    const played = play({ config: DEFAULT_CONFIG, acts });
+    const execution = play({ config: DEFAULT_CONFIG, acts });
     expect([
-      isEnabled(played.protocol, clusterAt(played, 5), action),
-      isEnabled(played.protocol, clusterAt(played, 6), action),
+      isEnabled(execution.protocol, clusterAt(execution, 5), action),
+      isEnabled(execution.protocol, clusterAt(execution, 6), action),
     ]).toEqual([false, true]);
-    // x is chosen: no run proposes y any more.
+    // Once x is chosen, no run can propose y.
     expect(
-      ask(
+      searchFor(
         {},
         { kind: 'enabled', action: { kind: 'accept', ballot: 2, value: 1 } },
         'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 accept1x~a2',
@@ -98,14 +104,14 @@ describe('shortest run', () => {
     expect(goalText({ kind: 'enabled', action })).toBe('accept(2, y) → a3 possible');
   });
 
-  it('loses an update of a register, where it forgets a promise', () => {
-    const found = ask(
+  it('finds a lost update in a register whose acceptors forget their promises', () => {
+    const searchResult = searchFor(
       { isRegister: true, ballots: 2, values: 2, mutants: ['C3'] },
       { kind: 'disagreement' },
     );
     expect([
-      lengthOf(found),
-      lengthOf(ask({ isRegister: true, ballots: 2, values: 2 }, { kind: 'disagreement' })),
+      lengthOf(searchResult),
+      lengthOf(searchFor({ isRegister: true, ballots: 2, values: 2 }, { kind: 'disagreement' })),
     ]).toEqual([13, 'never']);
     expect([
       goalText({ kind: 'disagreement' }, REGISTER_NAMES),
@@ -113,16 +119,16 @@ describe('shortest run', () => {
     ]).toEqual(['a lost update', 'two chosen values']);
   });
 
-  it('tells what it looked at when it gives up, or cannot begin', () => {
-    const outcome = ask({}, { kind: 'disagreement' }, '', { maxStates: 5000 });
+  it('reports its progress at the state limit, an oversized cluster, and a goal that already holds', () => {
+    const outcome = searchFor({}, { kind: 'disagreement' }, '', { maxStates: 5000 });
     expect(outcome).toMatchObject({ kind: 'limit', length: expect.any(Number) });
     expect(outcome.kind === 'limit' && outcome.states > 5000 && outcome.length > 3).toBe(true);
-    expect(ask({ ballots: 8, values: 4 }, { kind: 'disagreement' })).toMatchObject({
+    expect(searchFor({ ballots: 8, values: 4 }, { kind: 'disagreement' })).toMatchObject({
       kind: 'impossible',
       why: expect.stringContaining(';'),
     });
     expect(
-      ask(
+      searchFor(
         { mutants: ['A1'] },
         { kind: 'decision' },
         'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 accept1x~a2',

@@ -1,4 +1,7 @@
-/** The shortest run to a goal, with the packed engine: of `paxcheck explore`, in a worker of the page. */
+/**
+ * Finds the shortest run to a goal, using the breadth-first search of `paxcheck explore`. It runs
+ * in the page's worker.
+ */
 import { PROPERTIES } from '../../../model/properties/invariants.js';
 import type { Cluster, Synod } from '../../../model/synod.js';
 import { LimitError } from '../../base/base.js';
@@ -12,38 +15,38 @@ import { propertiesOf, symmetryOf } from './goal.js';
 import type { Run } from './run.js';
 import { clusterAt, play } from './run.js';
 
-/** States that are looked at, at most: some seconds, and less than the memory of a phone. */
+/** The default state limit, which takes a few seconds to reach and fits in a phone's memory. */
 export const MAX_STATES = 3_000_000;
 
-/** All that a worker is told: plain data. */
+/** A search request, as plain data that can be sent to the worker. */
 export interface Question {
   readonly run: Run;
-  /** After how many steps of the run the search starts. */
+  /** The number of steps of `run` after which the search starts. */
   readonly from: number;
   readonly goal: Goal;
   readonly maxStates?: number;
 }
 
 export type Outcome =
-  /** Acts from where it started, as in a link. */
+  /** The goal was reached. `acts` holds the steps from the search's start, in link notation. */
   | { readonly kind: 'found'; readonly acts: readonly string[]; readonly states: number }
-  /** No run within the bounds of the cluster leads there. */
+  /** No run within the cluster's bounds reaches the goal. */
   | { readonly kind: 'never'; readonly states: number }
-  /** Not within so many states; every run of up to `length` steps was looked at. */
+  /** The state limit was reached after all runs of up to `length` steps had been explored. */
   | { readonly kind: 'limit'; readonly states: number; readonly length: number }
   | { readonly kind: 'impossible'; readonly why: string };
 
 export type Progress = (states: number, length: number) => void;
 
-/** Yields now and then; returns what came of it. */
+/** Searches for the shortest run to a goal, yielding periodically, and returns the outcome. */
 export function* shortestRun(
   { run, from, goal, maxStates = MAX_STATES }: Question,
   progress: Progress = () => undefined,
 ): Generator<undefined, Outcome> {
-  const played = play(run);
-  const start = clusterAt(played, from);
+  const execution = play(run);
+  const start = clusterAt(execution, from);
   try {
-    return yield* search(played.protocol, start, goal, maxStates, progress);
+    return yield* search(execution.protocol, start, goal, maxStates, progress);
   } catch (error) {
     if (error instanceof LimitError)
       return { kind: 'impossible', why: `${error.message}; ${error.hint}` };
@@ -59,26 +62,26 @@ function* search(
   progress: Progress,
 ): Generator<undefined, Outcome> {
   const properties = propertiesOf(goal, protocol);
-  const steps = PROPERTIES.filter((property) => property.kind === 'step');
-  const space = spaceOf(protocol, symmetryOf(goal), steps, start);
+  const stepProperties = PROPERTIES.filter((property) => property.kind === 'step');
+  const space = spaceOf(protocol, symmetryOf(goal), stepProperties, start);
   const engine = new Search({
     space,
     goal: { properties, stopAt: () => true },
     limits: { maxStates, progress: ({ states, length = 0 }) => progress(states, length) },
   });
   const result = yield* engine.run();
-  const [first] = [...result.findings].sort((one, other) => one.length - other.length);
-  if (first === undefined)
+  const [shortestFinding] = [...result.findings].sort((a, b) => a.length - b.length);
+  if (shortestFinding === undefined)
     return result.complete
       ? { kind: 'never', states: result.distinct }
       : { kind: 'limit', states: result.distinct, length: result.exploredLength };
-  const found = tidy(
+  const foundRun = tidy(
     protocol,
-    runTo(space, (keys, level) => engine.part.among(keys, level), first),
+    runTo(space, (keys, level) => engine.part.among(keys, level), shortestFinding),
   );
   return {
     kind: 'found',
-    acts: found.transitions.map(({ action }) => writeAct(action)),
+    acts: foundRun.transitions.map(({ action }) => writeAct(action)),
     states: result.distinct,
   };
 }

@@ -1,41 +1,48 @@
-/** Which properties a run keeps: where each was first broken, and why, in the words of the run. */
+/** Evaluates every property along a run, recording the step and reason of its first violation. */
 import { propertiesOf } from '../../../model/properties/invariants.js';
 import type { Property } from '../../../model/properties/properties.js';
 import type { Played, Taken } from './run.js';
 
 export interface Verdict {
   readonly property: Property;
-  /** After how many steps it was first broken; of a possibility, first shown. Null: not in this run. */
+  /**
+   * The number of steps after which the property was first violated or, for a possibility, first
+   * satisfied. It is null if that never happens.
+   */
   readonly first: number | null;
   readonly because: string;
 }
 
-const known = new WeakMap<Played, readonly Verdict[]>();
+const verdictCache = new WeakMap<Played, readonly Verdict[]>();
 
-/** All properties, in the order of the catalogue. */
-export function verdictsOf(played: Played): readonly Verdict[] {
+/** Returns the result of every property for a run, in catalogue order. The results are cached. */
+export function verdictsOf(execution: Played): readonly Verdict[] {
   const verdicts =
-    known.get(played) ??
-    propertiesOf(played.protocol).map((property) => verdictOf(played, property));
-  known.set(played, verdicts);
+    verdictCache.get(execution) ??
+    propertiesOf(execution.protocol).map((property) => evaluateProperty(execution, property));
+  verdictCache.set(execution, verdicts);
   return verdicts;
 }
 
-function verdictOf(played: Played, property: Property): Verdict {
-  const { protocol, start, steps } = played;
+function evaluateProperty(execution: Played, property: Property): Verdict {
+  const { protocol, start, steps } = execution;
   if (property.kind !== 'step') {
-    const isWanted = property.kind === 'possibility';
-    if (property.holds(protocol, start) === isWanted)
-      return { property, first: 0, because: isWanted ? '' : property.because(protocol, start) };
+    const isPossibility = property.kind === 'possibility';
+    if (property.holds(protocol, start) === isPossibility)
+      return {
+        property,
+        first: 0,
+        because: isPossibility ? '' : property.because(protocol, start),
+      };
   }
-  for (const [at, step] of steps.entries()) {
-    const because = brokenBy(played, property, step);
-    if (because !== null) return { property, first: at + 1, because };
+  for (const [index, step] of steps.entries()) {
+    const reason = checkStep(execution, property, step);
+    if (reason !== null) return { property, first: index + 1, because: reason };
   }
   return { property, first: null, because: '' };
 }
 
-function brokenBy(
+function checkStep(
   { protocol }: Played,
   property: Property,
   { before, after, transition }: Taken,
@@ -53,18 +60,23 @@ function brokenBy(
   }
 }
 
-/** The properties that a step is the first to break, by the number of steps after it. Possibilities are none. */
-export function firstBreaks(played: Played): ReadonlyMap<number, readonly string[]> {
-  const breaks = new Map<number, string[]>();
-  for (const { property, first } of verdictsOf(played)) {
+/**
+ * Maps each step number to the properties that it is the first to violate, ignoring possibilities.
+ */
+export function firstBreaks(execution: Played): ReadonlyMap<number, readonly string[]> {
+  const violations = new Map<number, string[]>();
+  for (const { property, first } of verdictsOf(execution)) {
     if (first === null || property.kind === 'possibility') continue;
-    breaks.set(first, [...(breaks.get(first) ?? []), property.name]);
+    violations.set(first, [...(violations.get(first) ?? []), property.name]);
   }
-  return breaks;
+  return violations;
 }
 
-/** Where a property is broken first, or later than this; null if it is nowhere. */
-export function nextBreak(played: Played, after: number): number | null {
-  const places = [...firstBreaks(played).keys()].sort((one, other) => one - other);
-  return places.find((place) => place > after) ?? places[0] ?? null;
+/**
+ * Returns the next step after `after` that first violates a property, wrapping around. Returns null
+ * if the run has no violation.
+ */
+export function nextBreak(execution: Played, after: number): number | null {
+  const violationSteps = [...firstBreaks(execution).keys()].sort((a, b) => a - b);
+  return violationSteps.find((step) => step > after) ?? violationSteps[0] ?? null;
 }

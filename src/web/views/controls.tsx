@@ -1,4 +1,4 @@
-/** The steps, always in the same place: one large button leads through a whole lesson. */
+/** The step controls at the bottom of the page, whose main button leads through a whole lesson. */
 import { useRef } from 'preact/hooks';
 import type { Story } from '../playback/story.js';
 import type { Next } from './flow.js';
@@ -11,17 +11,17 @@ export interface Playing {
 
 interface ControlsProps {
   readonly story: Story;
-  /** Of the whole run: more than the story may tell. */
+  /** The number of steps in the whole run, including those that a lesson still hides. */
   readonly last: number;
   readonly cursor: number;
-  /** What the large button does; null if there is nothing more. */
+  /** The action of the main button, or null if there is nothing left to do. */
   readonly next: Next | null;
   readonly step: Playing;
-  readonly go: (to: number) => void;
+  readonly go: (step: number) => void;
 }
 
-/** The second click of a double click comes sooner, in milliseconds; whoever clicks on and on is slower. */
-const DOUBLE = 200;
+/** Clicks closer together than this are one double click. Deliberate repeated clicks are slower. */
+const DOUBLE_CLICK_MS = 200;
 
 export function Controls({
   story,
@@ -38,13 +38,14 @@ export function Controls({
         ? 'Pick what happens first.'
         : 'Press Step, or the → key.'
       : `${row.sentence}.`;
-  // The line of a log that decides is its own news.
-  const news = next?.hint === undefined ? row?.news.filter((one) => !sentence.includes(one)) : [];
-  const clicked = useRef(-Infinity);
+  // The sentence of a trace's decision event already states its outcome, so do not repeat it.
+  const outcomes =
+    next?.hint === undefined ? row?.news.filter((outcome) => !sentence.includes(outcome)) : [];
+  const lastClickTime = useRef(-Infinity);
   const onClick = ({ timeStamp, detail }: MouseEvent): void => {
-    const isSecond = detail > 1 && timeStamp - clicked.current < DOUBLE;
-    clicked.current = timeStamp;
-    if (!isSecond) forward();
+    const isDoubleClick = detail > 1 && timeStamp - lastClickTime.current < DOUBLE_CLICK_MS;
+    lastClickTime.current = timeStamp;
+    if (!isDoubleClick) forward();
   };
   return (
     <div class="controls" role="group" aria-label="Steps">
@@ -56,8 +57,8 @@ export function Controls({
           {cursor}/{last}
         </span>{' '}
         {next?.hint ?? sentence}
-        {news?.map((one) => (
-          <strong key={one}> {one}.</strong>
+        {outcomes?.map((outcome) => (
+          <strong key={outcome}> {outcome}.</strong>
         ))}
       </p>
       <input

@@ -1,4 +1,7 @@
-/** A drawer over the stage, for what is not always in view. It takes the focus, and gives it back. */
+/**
+ * A drawer that overlays the main screen. It takes the keyboard focus when it opens and restores it
+ * when it closes.
+ */
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 
@@ -11,14 +14,14 @@ export function Drawer({
   readonly close: () => void;
   readonly children: ComponentChildren;
 }) {
-  const box = useRef<HTMLElement>(null);
+  const drawerElement = useRef<HTMLElement>(null);
   useEffect(() => {
-    const before = document.activeElement;
-    box.current!.focus();
-    return () => (before instanceof HTMLElement ? before.focus() : undefined);
+    const previouslyFocused = document.activeElement;
+    drawerElement.current!.focus();
+    return () => (previouslyFocused instanceof HTMLElement ? previouslyFocused.focus() : undefined);
   }, []);
   return (
-    <aside class="drawer" aria-label={title} ref={box} tabIndex={-1}>
+    <aside class="drawer" aria-label={title} ref={drawerElement} tabIndex={-1}>
       <div class="panel-head">
         <h2>{title}</h2>
         <button type="button" onClick={close}>

@@ -1,4 +1,7 @@
-/** Where the page stands in a lesson, and the one way forward from there. No DOM. */
+/**
+ * Derives the user's position in a lesson and the next command from the page state. It does not use
+ * the DOM.
+ */
 import { blockedBy } from '../../../model/guard.js';
 import { quorumsIntersect } from '../../../model/rules/cluster-rules.js';
 import type { LessonRun, Try } from '../lessons/lesson.js';
@@ -16,90 +19,104 @@ import { lengthOf, runOf, stateOf } from './page-state.js';
 export interface Next {
   readonly label: string;
   readonly command: Command;
-  /** There is something to think about first. */
+  /** True if autoplay and held keys must stop here to give the user time to think. */
   readonly isStop: boolean;
-  /** What to do now, where the button alone does not say it. */
+  /** An instruction for the user, if the button label is not enough. */
   readonly hint?: string | undefined;
 }
 
 export interface Flow {
-  /** The run of the lesson that is on the page, or the beginning of it. */
+  /** The lesson run that the current run equals or is a prefix of. */
   readonly lessonRun: LessonRun | null;
-  /** An answer that is tried, in place of what happens in the lesson. */
+  /** The alternative answer that the user is playing instead of the lesson's own run. */
   readonly attempt: Try | null;
-  /** This is the step with the question, and it is open: what the table concludes would answer it. */
+  /** True at the step of an unanswered question, where the table hides its conclusions. */
   readonly isAsking: boolean;
-  /** The steps to come, and the names of what breaks, are kept back. */
+  /** True until the answer is revealed. Future steps and the names of violations are hidden. */
   readonly isHiding: boolean;
-  /** The rule that the lesson breaks was put back. */
+  /** True if the user has restored the rule that the lesson violates. */
   readonly isRestored: boolean;
   readonly next: Next | null;
 }
 
-/** Of the cluster, whatever is done in it. */
+/** Returns true if a configuration has a mutant or quorums that do not intersect. */
 export const breaksRule = (config: Config): boolean =>
   config.mutants.length > 0 || blockedBy(quorumsIntersect, quorumsFor(config)).length > 0;
 
 export function flowOf(state: PageState): Flow {
   const { cursor, lesson, reveal, trace } = state;
   const run = runOf(state);
-  const place =
+  const position =
     lesson === null || trace !== null
       ? NO_LESSON
-      : placeIn(lesson, run.acts.map(writeAct).join(' '));
-  const { lessonRun } = place;
-  // After the answer the same run can be that of the lesson, with the rule kept.
-  const attempt = reveal === null ? place.attempt : null;
-  const isOpen = lessonRun !== null && reveal === null;
-  const isAsking = isOpen && cursor === lessonRun.ask;
-  const isRestored =
+      : findLessonPosition(lesson, run.acts.map(writeAct).join(' '));
+  const { lessonRun } = position;
+  // Once the answer is revealed, a run that matches an alternative answer counts as the lesson's
+  // run with the rule restored.
+  const triedAnswer = reveal === null ? position.attempt : null;
+  const isUnanswered = lessonRun !== null && reveal === null;
+  const isAtQuestion = isUnanswered && cursor === lessonRun.ask;
+  const isRuleRestored =
     lessonRun !== null &&
-    attempt === null &&
+    triedAnswer === null &&
     !breaksRule(run.config) &&
     breaksRule(runOfLesson(lessonRun).config);
-  const flow = { lessonRun, attempt, isAsking, isHiding: isOpen, isRestored };
-  return { ...flow, next: nextOf(state, flow) };
+  const flow = {
+    lessonRun,
+    attempt: triedAnswer,
+    isAsking: isAtQuestion,
+    isHiding: isUnanswered,
+    isRestored: isRuleRestored,
+  };
+  return { ...flow, next: nextActionOf(state, flow) };
 }
 
-type Place = Pick<Flow, 'lessonRun' | 'attempt'>;
-const NO_LESSON: Place = { lessonRun: null, attempt: null };
+type LessonPosition = Pick<Flow, 'lessonRun' | 'attempt'>;
+const NO_LESSON: LessonPosition = { lessonRun: null, attempt: null };
 
-/** Of a run that was cut short by a rule that is kept again, the beginning tells; what acceptors did by themselves may be missing in it. */
-function placeIn(lesson: number, acts: string): Place {
+/**
+ * Finds the lesson run and answer that match the given steps. Restoring a rule can truncate a run
+ * and remove local steps, so runs match by prefix, ignoring local steps.
+ */
+function findLessonPosition(lesson: number, acts: string): LessonPosition {
   const { runs } = LESSONS[lesson - 1]!;
   for (const lessonRun of runs) {
-    const attempt = lessonRun.tries.find(
+    const triedAnswer = lessonRun.tries.find(
       (one) =>
         one.acts !== undefined && runOfTry(lessonRun, one).acts.map(writeAct).join(' ') === acts,
     );
-    if (attempt !== undefined) return { lessonRun, attempt };
+    if (triedAnswer !== undefined) return { lessonRun, attempt: triedAnswer };
   }
-  const bare = (text: string): string => `${text} `.replace(/(act|learn.?)~a. /g, '').trimStart();
+  const withoutLocalSteps = (text: string): string =>
+    `${text} `.replace(/(act|learn.?)~a. /g, '').trimStart();
   return {
-    lessonRun: runs.find((one) => bare(one.acts).startsWith(bare(acts))) ?? null,
+    lessonRun:
+      runs.find((lessonRun) =>
+        withoutLocalSteps(lessonRun.acts).startsWith(withoutLocalSteps(acts)),
+      ) ?? null,
     attempt: null,
   };
 }
 
-function nextOf(
+function nextActionOf(
   state: PageState,
-  { lessonRun, attempt, isAsking }: Omit<Flow, 'next'>,
+  { lessonRun, attempt: triedAnswer, isAsking: isAtQuestion }: Omit<Flow, 'next'>,
 ): Next | null {
   const { cursor, lesson, reveal } = state;
   if (cursor < lengthOf(state))
     return {
-      label: isAsking ? 'See what happens' : 'Step',
+      label: isAtQuestion ? 'See what happens' : 'Step',
       command:
-        isAsking && attempt !== null
+        isAtQuestion && triedAnswer !== null
           ? openLesson(lesson!, lessonRun!, cursor + 1)
           : { kind: 'move', by: 1 },
-      isStop: isAsking,
-      hint: isAsking ? 'Pick an answer, or see what happens.' : undefined,
+      isStop: isAtQuestion,
+      hint: isAtQuestion ? 'Pick an answer, or see what happens.' : undefined,
     };
   if (lesson === null) return null;
   if (lessonRun === null)
     return { label: 'Back to the lesson', command: openLesson(lesson), isStop: true };
-  if (attempt !== null)
+  if (triedAnswer !== null)
     return {
       label: 'Back to the question',
       command: openLesson(lesson, lessonRun, lessonRun.ask),
@@ -116,23 +133,29 @@ function nextOf(
     : { label: 'Now you', command: openRun(runOfChallenge(CHALLENGES[0])), isStop: true };
 }
 
-/** What comes of an answer to the question: the first step of it is taken. */
-export const tryOut = (lesson: number, one: LessonRun, answer: Try): Command => ({
+/** Returns the command that opens an answer's run at its first step after the question. */
+export const tryOut = (lesson: number, lessonRun: LessonRun, answer: Try): Command => ({
   kind: 'open',
-  run: runOfTry(one, answer),
-  cursor: one.ask + 1,
+  run: runOfTry(lessonRun, answer),
+  cursor: lessonRun.ask + 1,
   lesson,
   notice: null,
 });
 
-/** The lesson, at its start or at this step. */
+/** Returns the command that opens a lesson at the given step. */
 export const openLesson = (
-  number: number,
-  one: LessonRun = LESSONS[number - 1]!.runs[0],
+  lessonNumber: number,
+  lessonRun: LessonRun = LESSONS[lessonNumber - 1]!.runs[0],
   cursor = 0,
-): Command => ({ kind: 'open', run: runOfLesson(one), cursor, lesson: number, notice: null });
+): Command => ({
+  kind: 'open',
+  run: runOfLesson(lessonRun),
+  cursor,
+  lesson: lessonNumber,
+  notice: null,
+});
 
-/** A run of one's own; without one the first that there is. */
+/** Returns the command that opens a run outside any lesson, by default an empty one. */
 export const openRun = (run: Run = { config: DEFAULT_CONFIG, acts: [] }): Command => ({
   kind: 'open',
   run,
@@ -141,38 +164,42 @@ export const openRun = (run: Run = { config: DEFAULT_CONFIG, acts: [] }): Comman
   notice: null,
 });
 
-/** The state that the address asks for; null if it asks for none. */
+/** Returns the page state that a URL hash encodes, or null if it encodes none. */
 export function stateOfAddress(hash: string): PageState | null {
-  const linked = readLink(hash);
-  if (linked !== null)
+  const parsedLink = readLink(hash);
+  if (parsedLink !== null)
     return stateOf({
-      ...linked,
-      lesson: LESSONS[(linked.lesson ?? 0) - 1] === undefined ? null : linked.lesson!,
+      ...parsedLink,
+      lesson: LESSONS[(parsedLink.lesson ?? 0) - 1] === undefined ? null : parsedLink.lesson!,
     });
-  // Short enough to be written by hand: `#lesson=3`, `#lesson=9&at=10&present`.
+  // The short form can be written by hand, as in `#lesson=3` or `#lesson=9&at=10&present`.
   const fields = new URLSearchParams(hash.replace(/^#/, ''));
-  const [number, at] = [Number(fields.get('lesson')), Number(fields.get('at'))];
-  const lesson = LESSONS[number - 1];
+  const [lessonNumber, requestedStep] = [Number(fields.get('lesson')), Number(fields.get('at'))];
+  const lesson = LESSONS[lessonNumber - 1];
   if (lesson === undefined) return null;
   const run = runOfLesson(lesson.runs[0]);
   return stateOf({
     run,
-    cursor: Number.isInteger(at) ? Math.min(run.acts.length, Math.max(0, at)) : 0,
-    lesson: number,
+    cursor: Number.isInteger(requestedStep)
+      ? Math.min(run.acts.length, Math.max(0, requestedStep))
+      : 0,
+    lesson: lessonNumber,
     problem: null,
   });
 }
 
-/** What leads back to this step of this run; null for a trace, and for what goes on from one. */
+/**
+ * Returns the URL hash for the current step, or null for a trace or a run that continues from one.
+ */
 export function linkOf(state: PageState, { lessonRun }: Flow): string | null {
   const { cursor, lesson, trace } = state;
   const run = runOf(state);
   if (trace !== null || run.config.origin !== undefined) return null;
-  const isWhole =
+  const isUnmodifiedLesson =
     lesson !== null &&
     lessonRun === LESSONS[lesson - 1]!.runs[0] &&
     JSON.stringify(run) === JSON.stringify(runOfLesson(lessonRun));
-  return isWhole
+  return isUnmodifiedLesson
     ? `lesson=${lesson}${cursor === 0 ? '' : `&at=${cursor}`}`
     : writeLink(run, cursor, lesson ?? undefined);
 }

@@ -1,4 +1,7 @@
-/** From one lesson to another, and to what is not always in view. */
+/**
+ * The page header, with the lesson navigation and the buttons for free play, presentation mode and
+ * the Lab drawer.
+ */
 import { LESSONS } from '../lessons/lessons.js';
 import { openLesson, openRun } from './flow.js';
 import type { Command, PageState } from './page-state.js';
@@ -6,12 +9,12 @@ import type { Command, PageState } from './page-state.js';
 interface HeaderProps {
   readonly state: PageState;
   readonly dispatch: (command: Command) => void;
-  /** Whether one's own next step can be picked in a lesson. */
+  /** True if the user may pick the next step freely during a lesson. */
   readonly isTrying: boolean;
-  readonly tryOut: (isTrying: boolean) => void;
+  readonly tryOut: (isFreePlay: boolean) => void;
   readonly present: () => void;
   readonly isLab: boolean;
-  readonly openLab: (isLab: boolean) => void;
+  readonly openLab: (isLabOpen: boolean) => void;
 }
 
 export function Header({
@@ -29,7 +32,7 @@ export function Header({
       <LessonPicker
         number={lesson}
         isOwn={lesson === null && trace === null}
-        open={(number) => dispatch(openLesson(number))}
+        open={(lessonNumber) => dispatch(openLesson(lessonNumber))}
         close={() => dispatch(openRun())}
       />
       <div class="head-buttons">
@@ -51,15 +54,15 @@ export function Header({
   );
 }
 
-interface PickerProps {
+interface LessonPickerProps {
   readonly number: number | null;
   readonly isOwn: boolean;
   readonly open: (number: number) => void;
   readonly close: () => void;
 }
 
-/** A number for each lesson; where there is no room for all of them, a list. */
-const LessonPicker = ({ number, isOwn, open, close }: PickerProps) => (
+/** Renders a button for each lesson on wide screens, and a drop-down list on narrow ones. */
+const LessonPicker = ({ number, isOwn, open, close }: LessonPickerProps) => (
   <>
     <nav class="numbers wide" aria-label="lessons">
       {LESSONS.map(({ title }, index) => (

@@ -1,4 +1,4 @@
-/** What the keys do. A key with Ctrl, Alt or Meta belongs to the browser, and a key in a field to the field. */
+/** The fields of a keyboard event that select a shortcut. */
 
 export interface Key {
   readonly key: string;
@@ -49,19 +49,26 @@ export const KEYS: readonly {
   { key: '?', does: 'these keys', command: 'help' },
 ];
 
-/** Fields in which keys write, or choose. Of a list the options are up and down: left and right would leave a lesson that was just picked. */
-const FIELDS = ['INPUT', 'TEXTAREA', 'SELECT'];
-const isOfField = (key: string, field: string): boolean =>
-  FIELDS.includes(field) && !(field === 'SELECT' && key.startsWith('Arrow'));
+/**
+ * The form fields that consume key presses. A `<select>` does not get the arrow keys that are
+ * shortcuts, because they would change the lesson that was just picked.
+ */
+const FORM_FIELD_TAGS = ['INPUT', 'TEXTAREA', 'SELECT'];
+const isHandledByField = (key: string, focusedTag: string): boolean =>
+  FORM_FIELD_TAGS.includes(focusedTag) && !(focusedTag === 'SELECT' && key.startsWith('Arrow'));
 
-/** `field`: the name of the element that has the focus. */
+/**
+ * Returns the command for a key press, or null if the key has a modifier, belongs to a form field
+ * or is unassigned. `focusedTag` is the tag name of the focused element.
+ */
 export function commandOf(
   { key, ctrlKey, altKey, metaKey }: Key,
-  field: string,
+  focusedTag: string,
 ): KeyCommand | null {
-  if (ctrlKey || altKey || metaKey || isOfField(key, field.toUpperCase())) return null;
-  // A button takes it for a click, and a region scrolls.
-  if (key === ' ' && field.toUpperCase() !== 'BODY') return null;
+  if (ctrlKey || altKey || metaKey || isHandledByField(key, focusedTag.toUpperCase())) return null;
+  // Space clicks a focused button or scrolls a focused region, so it is a shortcut only on the
+  // body.
+  if (key === ' ' && focusedTag.toUpperCase() !== 'BODY') return null;
   if (/^[1-9]$/.test(key)) return { take: Number(key) };
-  return KEYS.find((known) => known.key === key)?.command ?? null;
+  return KEYS.find((binding) => binding.key === key)?.command ?? null;
 }

@@ -1,4 +1,4 @@
-/** The words of a lesson: what is going on, then the question, then the answer, all in the same place. */
+/** The lesson panel, which shows the introduction, the question and the answer in turn. */
 import type { LessonRun, Try } from '../lessons/lesson.js';
 import { LESSONS } from '../lessons/lessons.js';
 import type { Flow } from './flow.js';
@@ -6,7 +6,7 @@ import { breaksRule, openLesson, tryOut } from './flow.js';
 import type { Command, PageState } from './page-state.js';
 import { lengthOf, runOf } from './page-state.js';
 
-const PURPOSE =
+const PAXOS_INTRODUCTION =
   'Paxos lets a group of computers agree on one value, and never on two, though messages get lost and computers crash.';
 
 interface LessonProps {
@@ -20,28 +20,28 @@ export function LessonView({ state, number, flow, dispatch }: LessonProps) {
   const { seen, reveal } = state;
   const { title, runs } = LESSONS[number - 1]!;
   const { lessonRun, attempt } = flow;
-  const isAsked = lessonRun !== null && seen >= lessonRun.ask;
+  const hasReachedQuestion = lessonRun !== null && seen >= lessonRun.ask;
   return (
     <section
-      class={`ask${reveal !== null ? ' answered' : isAsked ? ' asked' : ''}`}
+      class={`ask${reveal !== null ? ' answered' : hasReachedQuestion ? ' asked' : ''}`}
       aria-labelledby="lesson-title"
     >
       <h1 id="lesson-title">
         <span class="dim">{number}</span> {title}
       </h1>
       <div class="words" aria-live="polite">
-        <Words state={state} number={number} flow={flow} />
+        <LessonText state={state} number={number} flow={flow} />
       </div>
       <div class="runs">
         {runs.length > 1 &&
-          runs.map((one) => (
+          runs.map((candidateRun) => (
             <button
               type="button"
-              key={one.label}
-              aria-pressed={one === lessonRun}
-              onClick={() => dispatch(openLesson(number, one))}
+              key={candidateRun.label}
+              aria-pressed={candidateRun === lessonRun}
+              onClick={() => dispatch(openLesson(number, candidateRun))}
             >
-              {one.label}
+              {candidateRun.label}
             </button>
           ))}
         {attempt !== null ? (
@@ -56,9 +56,9 @@ export function LessonView({ state, number, flow, dispatch }: LessonProps) {
             Back to the lesson
           </button>
         ) : reveal !== null ? (
-          <AfterAnswer state={state} run={lessonRun} dispatch={dispatch} />
+          <AnswerFollowUpButtons state={state} run={lessonRun} dispatch={dispatch} />
         ) : (
-          isAsked && (
+          hasReachedQuestion && (
             <button
               type="button"
               class="wide"
@@ -73,7 +73,7 @@ export function LessonView({ state, number, flow, dispatch }: LessonProps) {
   );
 }
 
-function Words({
+function LessonText({
   state,
   number,
   flow: { lessonRun, attempt, isRestored },
@@ -96,19 +96,21 @@ function Words({
     );
   if (reveal !== null) return <p class="told-answer">{lessonRun.answer ?? lesson.answer}</p>;
   const texts = [
-    ...(number === 1 ? [PURPOSE] : []),
+    ...(number === 1 ? [PAXOS_INTRODUCTION] : []),
     lessonRun.scene ?? lesson.scene,
     lessonRun.question ?? lesson.question,
   ];
-  const told = seen >= lessonRun.ask ? texts.length - 1 : cursor === 0 ? 0 : texts.length - 2;
-  // All take their place, so that nothing moves when one follows another.
+  const visibleIndex =
+    seen >= lessonRun.ask ? texts.length - 1 : cursor === 0 ? 0 : texts.length - 2;
+  // All texts are rendered and only one is visible, so the layout does not shift when the text
+  // changes.
   return (
     <>
-      {texts.map((text, at) => (
+      {texts.map((text, index) => (
         <p
-          key={at}
-          class={at === texts.length - 1 ? 'question' : ''}
-          style={{ visibility: at === told ? 'visible' : 'hidden' }}
+          key={index}
+          class={index === texts.length - 1 ? 'question' : ''}
+          style={{ visibility: index === visibleIndex ? 'visible' : 'hidden' }}
         >
           {text}
         </p>
@@ -117,8 +119,11 @@ function Words({
   );
 }
 
-/** To where the answer can be seen, and to the same messages with the rule kept. */
-function AfterAnswer({
+/**
+ * Renders the buttons shown after the answer: repeat the cycle, jump to the answer's step, and
+ * restore the rule.
+ */
+function AnswerFollowUpButtons({
   state,
   run: { reveal, cycle },
   dispatch,
@@ -128,8 +133,8 @@ function AfterAnswer({
   readonly dispatch: (command: Command) => void;
 }) {
   const { config } = runOf(state);
-  const isBroken = breaksRule(config);
-  const restored = {
+  const isFaulty = breaksRule(config);
+  const correctConfig = {
     ...config,
     ...(config.mutants.length > 0 ? { mutants: [] } : { quorums: 'majority' as const }),
   };
@@ -145,8 +150,11 @@ function AfterAnswer({
           See step {reveal.step}
         </button>
       )}
-      {isBroken && (
-        <button type="button" onClick={() => dispatch({ kind: 'configure', config: restored })}>
+      {isFaulty && (
+        <button
+          type="button"
+          onClick={() => dispatch({ kind: 'configure', config: correctConfig })}
+        >
           Put the rule back
         </button>
       )}
@@ -154,29 +162,29 @@ function AfterAnswer({
   );
 }
 
-interface AnswersProps {
+interface AnswerButtonsProps {
   readonly number: number;
   readonly run: LessonRun;
   readonly dispatch: (command: Command) => void;
 }
 
-/** What one can say to the question, to see what comes of it before it is explained. */
-export function Answers({ number, run, dispatch }: AnswersProps) {
-  const say = (answer: Try): void => {
-    // The buttons go: who came here by keyboard goes on with the large one.
+/** Renders the answer buttons, each of which plays that answer's consequences. */
+export function Answers({ number, run, dispatch }: AnswerButtonsProps) {
+  const chooseAnswer = (answer: Try): void => {
+    // The answer buttons are about to disappear, so move the keyboard focus to the main button.
     document.querySelector<HTMLElement>('.controls .main')?.focus();
     dispatch(tryOut(number, run, answer));
   };
   return (
     <div class="verdict answers" role="group" aria-label="What do you say?">
-      {run.tries.map((answer, at) => (
+      {run.tries.map((answer, index) => (
         <button
           type="button"
           key={answer.says}
-          aria-keyshortcuts={String(at + 1)}
-          onClick={() => say(answer)}
+          aria-keyshortcuts={String(index + 1)}
+          onClick={() => chooseAnswer(answer)}
         >
-          <kbd class="wide">{at + 1}</kbd> {answer.says}
+          <kbd class="wide">{index + 1}</kbd> {answer.says}
         </button>
       ))}
     </div>

@@ -1,26 +1,29 @@
-/** What can happen next, as buttons; what cannot, with the false conjunct. */
+/**
+ * The "What next?" panel, which shows enabled actions as buttons and blocked actions with their
+ * false conjuncts.
+ */
 import type { RefObject } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Act } from '../run/act.js';
 import type { Choice, Choices } from '../run/next.js';
 import { isUnsent, possibleIn, whyText } from '../run/next.js';
 
-interface NextProps {
+interface NextStepPanelProps {
   readonly groups: readonly Choices[];
   readonly take: (act: Act) => void;
   readonly filterBox: RefObject<HTMLInputElement | null>;
 }
 
-const matches = (filter: string, actor: string, { label }: Choice): boolean =>
+const matchesFilter = (filter: string, actor: string, { label }: Choice): boolean =>
   `${actor} ${label}`.toLowerCase().includes(filter.trim().toLowerCase());
 
-export function NextView({ groups, take, filterBox }: NextProps) {
+export function NextView({ groups, take, filterBox }: NextStepPanelProps) {
   const [filter, setFilter] = useState('');
-  const shown = groups.map(({ actor, choices }) => ({
+  const filteredGroups = groups.map(({ actor, choices }) => ({
     actor,
-    choices: choices.filter((choice) => matches(filter, actor, choice)),
+    choices: choices.filter((choice) => matchesFilter(filter, actor, choice)),
   }));
-  const possible = possibleIn(shown);
+  const enabledChoices = possibleIn(filteredGroups);
   return (
     <section class="panel next-panel" aria-labelledby="next-title">
       <div class="panel-head">
@@ -37,13 +40,13 @@ export function NextView({ groups, take, filterBox }: NextProps) {
       </div>
       <div class="next scroll" role="region" aria-label="What can happen next" tabIndex={0}>
         <ul class="now-list">
-          {possible.map((choice) => (
-            <Possible key={choice.label} choice={choice} take={take} />
+          {enabledChoices.map((choice) => (
+            <EnabledChoice key={choice.label} choice={choice} take={take} />
           ))}
-          {possible.length === 0 && <li>Nothing can happen that changes anything.</li>}
+          {enabledChoices.length === 0 && <li>Nothing can happen that changes anything.</li>}
         </ul>
-        {shown.map(({ actor, choices }) => (
-          <Actor
+        {filteredGroups.map(({ actor, choices }) => (
+          <UnavailableChoices
             key={actor}
             actor={actor}
             choices={choices.filter(({ kind }) => kind !== 'new')}
@@ -55,7 +58,7 @@ export function NextView({ groups, take, filterBox }: NextProps) {
   );
 }
 
-function Possible({
+function EnabledChoice({
   choice: { action, label, key },
   take,
 }: {
@@ -81,18 +84,22 @@ function Possible({
   );
 }
 
-/** What would be refused, what would change nothing, and what cannot happen. */
-function Actor({ actor, choices, take }: Choices & { readonly take: (act: Act) => void }) {
-  const of = (kind: Choice['kind']): readonly Choice[] =>
+/** Lists a node's actions that would be refused, would change nothing, or are blocked. */
+function UnavailableChoices({
+  actor,
+  choices,
+  take,
+}: Choices & { readonly take: (act: Act) => void }) {
+  const choicesOfKind = (kind: Choice['kind']): readonly Choice[] =>
     choices.filter((choice) => choice.kind === kind);
-  const blocked = of('blocked').filter(({ why }) => !isUnsent(why));
-  const unsent = of('blocked').filter(({ why }) => isUnsent(why));
+  const blockedChoices = choicesOfKind('blocked').filter(({ why }) => !isUnsent(why));
+  const unsentChoices = choicesOfKind('blocked').filter(({ why }) => isUnsent(why));
   if (choices.length === 0) return null;
   return (
     <div class="actor">
       <h3>{actor}</h3>
       <ul>
-        {of('refused').map(({ action, label, why }) => (
+        {choicesOfKind('refused').map(({ action, label, why }) => (
           <li class="choice refused" key={label}>
             <button type="button" onClick={() => take(action)}>
               {label}
@@ -107,7 +114,7 @@ function Actor({ actor, choices, take }: Choices & { readonly take: (act: Act) =
             </span>
           </li>
         ))}
-        {blocked.map(({ label, why }) => (
+        {blockedChoices.map(({ label, why }) => (
           <li class="choice blocked" key={label}>
             <button type="button" disabled>
               {label}
@@ -117,10 +124,10 @@ function Actor({ actor, choices, take }: Choices & { readonly take: (act: Act) =
             </span>
           </li>
         ))}
-        {of('again').length > 0 && (
+        {choicesOfKind('again').length > 0 && (
           <li class="again">
             <span class="why">again (a duplicate changes nothing):</span>
-            {of('again').map(({ action, label }) => (
+            {choicesOfKind('again').map(({ action, label }) => (
               <button type="button" key={label} onClick={() => take(action)}>
                 {label}
               </button>
@@ -128,13 +135,16 @@ function Actor({ actor, choices, take }: Choices & { readonly take: (act: Act) =
           </li>
         )}
       </ul>
-      <Unsent choices={unsent} />
+      <UnsentChoices choices={unsentChoices} />
     </div>
   );
 }
 
-/** The messages that nobody sent all wait for the same, so that they share a line. */
-function Unsent({ choices }: { readonly choices: readonly Choice[] }) {
+/**
+ * Lists the actions that wait for an unsent message on one line, because they share the same
+ * reason.
+ */
+function UnsentChoices({ choices }: { readonly choices: readonly Choice[] }) {
   if (choices.length === 0) return null;
   const conjuncts = [
     ...new Set(choices.flatMap(({ why }) => why.slice(0, 1).map(({ formula }) => formula))),

@@ -1,4 +1,7 @@
-/** The words above a run of one's own: what there is to try, how far one got, and the way from one try to another. */
+/**
+ * The panel above a user's own run, with the challenge text, the mutant selector and the branch
+ * navigation.
+ */
 import { mutantNamed } from '../../../model/mutants/mutants.js';
 import { CHALLENGES, runOfChallenge, shortestIn, stepsToTwo } from '../lessons/challenge.js';
 import type { Run } from '../run/run.js';
@@ -19,14 +22,14 @@ export function OwnView({
     <section class="ask own" aria-labelledby="own-title">
       <h1 id="own-title">Your own run</h1>
       <div class="words" aria-live="polite">
-        <p>{wordsFor(run, state.cursor)}</p>
+        <p>{describeChallenge(run, state.cursor)}</p>
       </div>
       <div class="runs">
         {state.branches.length > 1 && (
-          <Branches
+          <BranchSwitcher
             branches={state.branches.length}
             branch={state.branch}
-            toBranch={(by) => dispatch({ kind: 'branch', by })}
+            toBranch={(offset) => dispatch({ kind: 'branch', by: offset })}
           />
         )}
         {origin !== undefined ? (
@@ -46,7 +49,7 @@ export function OwnView({
                 <option value="">{mutants.length === 0 ? 'drop a rule' : 'every rule kept'}</option>
                 {CHALLENGES.map((id) => (
                   <option key={id} value={id}>
-                    {titleOf(id)}
+                    {shortMutantTitle(id)}
                   </option>
                 ))}
               </select>
@@ -65,28 +68,28 @@ export function OwnView({
   );
 }
 
-const titleOf = (id: string): string => mutantNamed(id)!.title.replace(/:.*/, '');
+const shortMutantTitle = (id: string): string => mutantNamed(id)!.title.replace(/:.*/, '');
 
-function wordsFor(run: Run, cursor: number): string {
+function describeChallenge(run: Run, cursor: number): string {
   const { origin, mutants, isRegister } = run.config;
   if (origin !== undefined)
     return `This run goes on from ${origin.title}, with everybody correct from there on.${(origin.broken ?? []).length === 0 ? '' : ` Broken before: ${[...new Set(origin.broken)].join(', ')}.`}`;
-  const [steps, shortest] = [stepsToTwo(run, cursor), shortestIn(run.config)];
-  if (steps !== null && shortest !== null)
-    return `Two values are chosen, in ${steps} steps. ${steps <= shortest ? 'No run is shorter.' : `The shortest run has ${shortest}: can you find it?`}`;
-  if (shortest !== null)
-    return `One rule is dropped: ${titleOf(mutants[0]!)}. Can you get two values chosen? The shortest run has ${shortest} steps.`;
+  const [steps, shortestLength] = [stepsToTwo(run, cursor), shortestIn(run.config)];
+  if (steps !== null && shortestLength !== null)
+    return `Two values are chosen, in ${steps} steps. ${steps <= shortestLength ? 'No run is shorter.' : `The shortest run has ${shortestLength}: can you find it?`}`;
+  if (shortestLength !== null)
+    return `One rule is dropped: ${shortMutantTitle(mutants[0]!)}. Can you get two values chosen? The shortest run has ${shortestLength} steps.`;
   return `Pick what happens next. Messages may come late, twice or never: can you ${isRegister ? 'lose an update? If not, drop a rule in the lab' : 'get two values chosen? If not, drop a rule'}.`;
 }
 
-const Branches = ({
+const BranchSwitcher = ({
   branches,
   branch,
   toBranch,
 }: {
   readonly branches: number;
   readonly branch: number;
-  readonly toBranch: (by: number) => void;
+  readonly toBranch: (offset: number) => void;
 }) => (
   <span class="branches">
     <button type="button" onClick={() => toBranch(-1)} aria-label="the branch before">

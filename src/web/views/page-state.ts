@@ -1,4 +1,7 @@
-/** The whole state of the page, and what each command makes of it. No DOM, no time, no randomness. */
+/**
+ * The complete state of the page and its reducer. The reducer is pure: it uses no DOM, clock or
+ * randomness.
+ */
 import type { Act } from '../run/act.js';
 import { sameAct } from '../run/act.js';
 import type { Config } from '../run/config.js';
@@ -12,21 +15,26 @@ import type { LoadedTrace } from '../playback/trace-file.js';
 import { nextBreak } from '../run/verdicts.js';
 
 export interface PageState {
-  /** Runs of the same cluster that part from each other somewhere; the last acts of one are never lost. */
+  /**
+   * Alternative runs of the same cluster. Taking a different step adds a branch instead of
+   * discarding later steps.
+   */
   readonly branches: readonly Run[];
   readonly branch: number;
-  /** So many steps are taken. */
+  /** The number of steps taken in the current run or trace. */
   readonly cursor: number;
-  /** The furthest step of this run that was shown. In a lesson what comes after it is not shown before its time. */
+  /** The furthest step of this run that has been shown. A lesson hides the steps after it. */
   readonly seen: number;
   readonly lesson: number | null;
-  /** Where the answer to the question of the lesson is to be seen, once it is shown. */
+  /** The cell that shows the lesson's answer, or null until the answer is revealed. */
   readonly reveal: Reveal | null;
-  /** Somebody's trace, in place of the run. */
+  /** The loaded trace, which is shown instead of the run. */
   readonly trace: LoadedTrace | null;
-  /** The trace that the run goes on from, and the step at which. */
+  /**
+   * The trace and step that the current run continues from, so that the user can return to them.
+   */
   readonly left: { readonly trace: LoadedTrace; readonly cursor: number } | null;
-  /** What the page has to say about how it came here. */
+  /** A message for the user, such as a problem with a link or file. */
   readonly notice: string | null;
 }
 
@@ -46,7 +54,7 @@ export type Command =
       readonly reveal?: Reveal;
     }
   | { readonly kind: 'load'; readonly trace: LoadedTrace | null }
-  /** `acts`: what happens then, if that is known. */
+  /** Continues from a trace with a run of the model. `acts` optionally supplies its steps. */
   | { readonly kind: 'goOn'; readonly origin: Origin; readonly acts?: readonly Act[] }
   | { readonly kind: 'goBack' }
   | { readonly kind: 'warn'; readonly notice: string | null }
@@ -85,30 +93,32 @@ export const stateOf = ({
 });
 
 export function update(state: PageState, command: Command): PageState {
-  const next = after(state, command);
-  const isSame =
-    next.lesson === state.lesson && next.branch === state.branch && command.kind !== 'open';
-  const seen = Math.max(next.cursor, isSame ? state.seen : 0);
-  return next.seen === seen ? next : { ...next, seen };
+  const nextState = applyCommand(state, command);
+  const isSameRun =
+    nextState.lesson === state.lesson &&
+    nextState.branch === state.branch &&
+    command.kind !== 'open';
+  const furthestStep = Math.max(nextState.cursor, isSameRun ? state.seen : 0);
+  return nextState.seen === furthestStep ? nextState : { ...nextState, seen: furthestStep };
 }
 
-function after(state: PageState, command: Command): PageState {
+function applyCommand(state: PageState, command: Command): PageState {
   const run = runOf(state);
   switch (command.kind) {
     case 'go':
-      return { ...state, cursor: within(command.to, state) };
+      return { ...state, cursor: clampCursor(command.to, state) };
     case 'move':
-      return { ...state, cursor: within(state.cursor + command.by, state) };
+      return { ...state, cursor: clampCursor(state.cursor + command.by, state) };
     case 'take':
-      return take(state, command.act);
+      return takeStep(state, command.act);
     case 'branch':
-      return toBranch(state, command.by);
+      return switchBranch(state, command.by);
     case 'nextBreak':
-      return { ...state, cursor: breakAfter(state) ?? state.cursor };
+      return { ...state, cursor: nextViolation(state) ?? state.cursor };
     case 'configure':
       return configure(state, withinLimits(command.config));
     case 'open':
-      return open(state, command);
+      return openRun(state, command);
     case 'load':
       return {
         ...state,
@@ -140,46 +150,47 @@ function after(state: PageState, command: Command): PageState {
   }
 }
 
-/** The number of steps that can be gone to. */
+/** Returns the number of steps in the current run or trace. */
 export const lengthOf = (state: PageState): number =>
   state.trace === null ? runOf(state).acts.length : (state.trace.story?.rows.length ?? 0);
 
-const within = (cursor: number, state: PageState): number =>
+const clampCursor = (cursor: number, state: PageState): number =>
   Math.min(lengthOf(state), Math.max(0, cursor));
 
-/** The next step that breaks something, or the first; null if there is none. */
-function breakAfter(state: PageState): number | null {
+/** Returns the next step with a violation, wrapping around, or null if there is none. */
+function nextViolation(state: PageState): number | null {
   const { trace, cursor } = state;
   if (trace === null) return nextBreak(play(runOf(state)), cursor);
-  const places = (trace.story?.rows ?? []).flatMap(({ breaks }, at) =>
-    breaks.length > 0 ? [at + 1] : [],
+  const violationSteps = (trace.story?.rows ?? []).flatMap(({ breaks }, index) =>
+    breaks.length > 0 ? [index + 1] : [],
   );
-  return places.find((place) => place > cursor) ?? places[0] ?? null;
+  return violationSteps.find((step) => step > cursor) ?? violationSteps[0] ?? null;
 }
 
-/** Shows the run; the branches of the same cluster stay. */
-function open(
+/** Opens a run. If its configuration is unchanged, the existing branches are kept. */
+function openRun(
   state: PageState,
   { run, cursor, lesson, notice, reveal }: Extract<Command, { kind: 'open' }>,
 ): PageState {
-  const isSame = JSON.stringify(runOf(state).config) === JSON.stringify(run.config);
-  const kept = isSame
+  const isSameConfig = JSON.stringify(runOf(state).config) === JSON.stringify(run.config);
+  const keptBranches = isSameConfig
     ? state.branches
         .filter(
           ({ acts }) =>
             acts.length > 0 &&
             !(
-              acts.length === run.acts.length && sharedLength(run, { ...run, acts }) === acts.length
+              acts.length === run.acts.length &&
+              commonPrefixLength(run, { ...run, acts }) === acts.length
             ),
         )
         .slice(1 - MAX_BRANCHES)
     : [];
-  // The same object is played and told once.
-  const config = isSame ? runOf(state).config : run.config;
+  // Reuse the existing configuration object, because the protocol is cached by its identity.
+  const config = isSameConfig ? runOf(state).config : run.config;
   return {
     ...FIRST_STATE,
-    branches: [...kept, { ...run, config }],
-    branch: kept.length,
+    branches: [...keptBranches, { ...run, config }],
+    branch: keptBranches.length,
     cursor,
     lesson,
     reveal: reveal ?? null,
@@ -188,54 +199,71 @@ function open(
   };
 }
 
-const sharedLength = (one: Run, other: Run): number => {
-  const parts = one.acts.findIndex(
-    (act, at) => other.acts[at] === undefined || !sameAct(act, other.acts[at]),
+const commonPrefixLength = (a: Run, existingRun: Run): number => {
+  const firstDifference = a.acts.findIndex(
+    (act, index) => existingRun.acts[index] === undefined || !sameAct(act, existingRun.acts[index]),
   );
-  return parts < 0 ? one.acts.length : parts;
+  return firstDifference < 0 ? a.acts.length : firstDifference;
 };
 
-/** Takes an act at the cursor: goes on along a branch that does the same, or begins one. */
-function take(state: PageState, act: Act): PageState {
+/**
+ * Takes a step at the cursor. It follows a branch that has the same step, extends the current run,
+ * or starts a new branch.
+ */
+function takeStep(state: PageState, act: Act): PageState {
   if (state.trace !== null) return state;
   const { branches, branch, cursor } = state;
   const run = runOf(state);
   const acts = [...run.acts.slice(0, cursor), act];
   if (acts.length > MAX_STEPS)
     return { ...state, notice: `A run on this page has at most ${MAX_STEPS} steps.` };
-  const longer = { ...run, acts };
-  const order = [branch, ...branches.keys()];
-  const same = order.find((index) => sharedLength(longer, branches[index]!) === acts.length);
-  if (same !== undefined) return { ...state, branch: same, cursor: acts.length };
+  const extendedRun = { ...run, acts };
+  const searchOrder = [branch, ...branches.keys()];
+  const matchingBranch = searchOrder.find(
+    (index) => commonPrefixLength(extendedRun, branches[index]!) === acts.length,
+  );
+  if (matchingBranch !== undefined)
+    return { ...state, branch: matchingBranch, cursor: acts.length };
   if (cursor === run.acts.length)
     return {
       ...state,
-      branches: branches.map((other, index) => (index === branch ? longer : other)),
+      branches: branches.map((existingRun, index) =>
+        index === branch ? extendedRun : existingRun,
+      ),
       cursor: acts.length,
     };
-  const kept = branches.slice(-(MAX_BRANCHES - 1));
-  return { ...state, branches: [...kept, longer], branch: kept.length, cursor: acts.length };
-}
-
-/** To the next branch: at the same step if both have it, or else where they part. */
-function toBranch(state: PageState, by: number): PageState {
-  const { branches, branch, cursor } = state;
-  const next = (branch + by + branches.length) % branches.length;
-  if (next === branch) return state;
-  const shared = sharedLength(branches[branch]!, branches[next]!);
+  const keptBranches = branches.slice(-(MAX_BRANCHES - 1));
   return {
     ...state,
-    branch: next,
-    cursor: cursor <= shared ? cursor : Math.min(shared + 1, branches[next]!.acts.length),
+    branches: [...keptBranches, extendedRun],
+    branch: keptBranches.length,
+    cursor: acts.length,
   };
 }
 
-/** Another cluster: as much of the run as is possible in it is kept. */
+/**
+ * Switches to another branch. The cursor stays if it is within the shared prefix, and otherwise
+ * moves to the first step that differs.
+ */
+function switchBranch(state: PageState, offset: number): PageState {
+  const { branches, branch, cursor } = state;
+  const nextBranch = (branch + offset + branches.length) % branches.length;
+  if (nextBranch === branch) return state;
+  const sharedSteps = commonPrefixLength(branches[branch]!, branches[nextBranch]!);
+  return {
+    ...state,
+    branch: nextBranch,
+    cursor:
+      cursor <= sharedSteps ? cursor : Math.min(sharedSteps + 1, branches[nextBranch]!.acts.length),
+  };
+}
+
+/** Changes the cluster configuration, keeping the prefix of the run that is still valid. */
 function configure(state: PageState, config: Config): PageState {
-  const asked = withoutOwnSteps({ config, acts: runOf(state).acts });
-  const { acts } = asked;
-  const run = validPrefix(asked);
-  const { stopped } = play(asked);
+  const requestedRun = withoutOwnSteps({ config, acts: runOf(state).acts });
+  const { acts } = requestedRun;
+  const run = validPrefix(requestedRun);
+  const { stopped } = play(requestedRun);
   const notice =
     stopped === null
       ? null

@@ -1,21 +1,24 @@
-/** What the checker says of a trace: the sections of `check --format html`, which escape whatever comes from a log. */
+/**
+ * Shows the checker's report on a trace. It reuses the HTML of `check --format html`, which escapes
+ * all text from the trace.
+ */
 import { traceSection } from '../../report/html/html-trace.js';
 import type { LoadedTrace } from '../playback/trace-file.js';
 
 interface ReportProps {
   readonly trace: LoadedTrace;
-  /** To the step of this line. */
+  /** Moves the cursor to the step of a trace line. */
   readonly goToLine: (line: number) => void;
 }
 
 export function ReportView({ trace: { result, story }, goToLine }: ReportProps) {
-  const follow = (event: MouseEvent): void => {
-    const target = (event.target as Element).closest('a')?.getAttribute('href');
-    if (!target?.startsWith('#')) return;
-    // The address belongs to the run.
+  const handleLinkClick = (event: MouseEvent): void => {
+    const href = (event.target as Element).closest('a')?.getAttribute('href');
+    if (!href?.startsWith('#')) return;
+    // Following the link would overwrite the URL hash, which encodes the run.
     event.preventDefault();
-    const line = /-l(\d+)$/.exec(target)?.[1];
-    if (line === undefined) document.getElementById(target.slice(1))?.scrollIntoView();
+    const line = /-l(\d+)$/.exec(href)?.[1];
+    if (line === undefined) document.getElementById(href.slice(1))?.scrollIntoView();
     else goToLine(Number(line));
   };
   return (
@@ -27,7 +30,7 @@ export function ReportView({ trace: { result, story }, goToLine }: ReportProps) 
         </p>
       )}
       <div
-        onClick={follow}
+        onClick={handleLinkClick}
         dangerouslySetInnerHTML={{ __html: traceSection(result, 'checked').text }}
       />
     </section>

@@ -1,4 +1,7 @@
-/** The run, and beside it the table of ballots with a verdict: one picture for lessons, runs of one's own and logs. */
+/**
+ * Shows the timeline next to the ballot table and the verdict. Lessons, custom runs and traces all
+ * use this view.
+ */
 import type { ComponentChildren } from 'preact';
 import { propertyNamed } from '../../../model/properties/invariants.js';
 import { namesOf } from '../../../model/names.js';
@@ -14,19 +17,22 @@ import type { BallotTable } from '../playback/table.js';
 import { isSplit } from '../playback/table.js';
 import { BallotTableView } from './table.js';
 
-interface SceneProps {
+interface RunViewProps {
   readonly story: Story;
   readonly cursor: number;
-  readonly go: (to: number) => void;
+  readonly go: (step: number) => void;
   readonly table: BallotTable;
   readonly focus: Focus;
-  /** Whether the rule that was broken is told. */
+  /** Whether the verdict names the violated rule. */
   readonly isNaming: boolean;
-  /** What can be said to the question, while it is open: then nothing is concluded. */
+  /**
+   * The answer buttons of an open question. They replace the verdict and hide the table's
+   * conclusions.
+   */
   readonly answers?: ComponentChildren;
-  /** Where the answer that is shown comes from. */
+  /** The literature source of the revealed answer. */
   readonly source?: Lesson['source'] | null;
-  /** Below the table, in place of the signs; false where there is nothing. */
+  /** The content below the table, or false to show the source or the glyph legend there. */
   readonly children: ComponentChildren;
 }
 
@@ -40,7 +46,7 @@ export const Scene = ({
   answers = null,
   source,
   children,
-}: SceneProps) => (
+}: RunViewProps) => (
   <div class={answers !== null ? 'scene asking' : 'scene'}>
     <section class="figure" aria-label="The run">
       <Timeline story={story} cursor={cursor} go={go} />
@@ -48,7 +54,7 @@ export const Scene = ({
     <div class={children === false ? 'beside closed' : 'beside'}>
       <BallotTableView table={table} focus={focus} names={story.names} />
       {answers ?? (
-        <Verdict
+        <VerdictBox
           table={table}
           story={story}
           cursor={cursor}
@@ -63,36 +69,42 @@ export const Scene = ({
           Paxos Made Simple, {source.section}, in other words: {source.text}
         </p>
       ) : (
-        <Signs names={table.isLog ? story.names : namesOf(story.protocol)} />
+        <GlyphLegend names={table.isLog ? story.names : namesOf(story.protocol)} />
       )}
     </div>
   </div>
 );
 
-const FIRST_NOTE =
+const SINGLE_DECREE_NOTE =
   'A row for each ballot, a cell for each acceptor: open, as long as it can vote there.';
-const OF_LOG =
+const LOG_NOTE =
   'A row for each slot of the log, a cell for each acceptor: its last vote there. x2 is the command for slot 2, and n2 a no-op.';
-const OF_REGISTER =
+const REGISTER_NOTE =
   'v0 is the initial value, and f(v0) what a leader makes of it: each ballot changes the value in its own way.';
 
-/** Of a run an invariant, of a log a rule. What only deviates is told beside its line. */
-const ruleOf = (wanted: string) => propertyNamed(wanted) ?? RULES.find(({ id }) => id === wanted);
+/**
+ * Looks up a model property or trace rule by name. A deviation's name has a suffix, so it does not
+ * match and appears only beside its step.
+ */
+const findRule = (name: string) => propertyNamed(name) ?? RULES.find(({ id }) => id === name);
 
-/** One line on where the cluster stands. It is the result of a lecture, and so it is said in words. */
-function Verdict({
+/**
+ * Renders the verdict at the cursor as a sentence, followed by the violated rule and a note on the
+ * current step.
+ */
+function VerdictBox({
   table,
   story,
   cursor,
   note,
   isNaming,
-}: Pick<SceneProps, 'table' | 'story' | 'cursor' | 'isNaming'> & { readonly note: string }) {
+}: Pick<RunViewProps, 'table' | 'story' | 'cursor' | 'isNaming'> & { readonly note: string }) {
   const { chosen, lost } = table;
   const { value } = story.names;
-  const broken = isNaming
-    ? brokenUpTo(story, cursor).find(({ name }) => ruleOf(name) !== undefined)
+  const violation = isNaming
+    ? brokenUpTo(story, cursor).find(({ name }) => findRule(name) !== undefined)
     : undefined;
-  const rule = broken && ruleOf(broken.name);
+  const rule = violation && findRule(violation.name);
   const isRegister = story.protocol.profile === 'register';
   return (
     <div class="verdict-box">
@@ -120,12 +132,12 @@ function Verdict({
       {rule !== undefined && (
         <p class="rule">
           ✗{' '}
-          {broken!.at > 0
-            ? `A rule was broken at step ${broken!.at}`
+          {violation!.at > 0
+            ? `A rule was broken at step ${violation!.at}`
             : story.start === NOTHING_SAID
               ? 'A rule is broken from the start'
               : 'A rule was broken before this run began'}
-          : {rule.sentence} <span class="dim">{broken!.name}</span>
+          : {rule.sentence} <span class="dim">{violation!.name}</span>
         </p>
       )}
       <p class="note">
@@ -134,26 +146,26 @@ function Verdict({
           : cursor > 0
             ? ''
             : isRegister
-              ? OF_REGISTER
+              ? REGISTER_NOTE
               : table.isLog
-                ? OF_LOG
-                : FIRST_NOTE}
+                ? LOG_NOTE
+                : SINGLE_DECREE_NOTE}
       </p>
     </div>
   );
 }
 
-const SIGNS: readonly (readonly [shape: Shape, what: string, means: string])[] = [
+const LEGEND_ENTRIES: readonly (readonly [shape: Shape, messageName: string, meaning: string])[] = [
   ['prepare', 'prepare', 'a leader opens ballot 1'],
   ['promise', 'promise', 'an acceptor joins it, and tells its last vote'],
   ['accept', 'accept', 'the leader proposes '],
   ['vote', 'accepted', 'an acceptor says that it votes for '],
 ];
 
-/** The four kinds of message, for whoever sees them for the first time. */
-const Signs = ({ names }: { readonly names: Names }) => (
+/** Renders the legend of the four message kinds. */
+const GlyphLegend = ({ names }: { readonly names: Names }) => (
   <ul class="signs-line" aria-label="Signs">
-    {SIGNS.map(([shape, what, means]) => (
+    {LEGEND_ENTRIES.map(([shape, messageName, meaning]) => (
       <li key={shape}>
         <svg class="diagram" aria-hidden="true" viewBox="0 0 28 28">
           <Glyph
@@ -164,8 +176,8 @@ const Signs = ({ names }: { readonly names: Names }) => (
           />
         </svg>
         <span>
-          <strong>{what}</strong>: {means}
-          {means.endsWith(' ') && names.value(0)}
+          <strong>{messageName}</strong>: {meaning}
+          {meaning.endsWith(' ') && names.value(0)}
         </span>
       </li>
     ))}

@@ -1,4 +1,7 @@
-/** What can be taken away from what is on the page: links, the page itself, figures and text. */
+/**
+ * The export panel, which offers links, the page itself, an SVG figure, text tables and a trace
+ * file.
+ */
 import { useState } from 'preact/hooks';
 import { figureText } from '../diagram/figure.js';
 import { mutantsOf, sizeText } from '../run/config.js';
@@ -11,52 +14,52 @@ import type { Story } from '../playback/story.js';
 interface ShareProps {
   readonly story: Story;
   readonly cursor: number;
-  /** Null while somebody's log is shown. */
+  /** The run to export, or null while a trace is shown. */
   readonly run: Run | null;
 }
 
 function download(text: string, name: string, type: string): void {
-  const address = URL.createObjectURL(new Blob([text], { type }));
+  const blobUrl = URL.createObjectURL(new Blob([text], { type }));
   const link = document.createElement('a');
-  link.href = address;
+  link.href = blobUrl;
   link.download = name;
   link.click();
-  URL.revokeObjectURL(address);
+  URL.revokeObjectURL(blobUrl);
 }
 
 export function ShareView({ story, cursor, run }: ShareProps) {
-  const [said, say] = useState('');
-  const copy = async (words: string, what: string, more = ''): Promise<void> => {
+  const [statusText, setStatusText] = useState('');
+  const copy = async (text: string, label: string, statusSuffix = ''): Promise<void> => {
     try {
-      await navigator.clipboard.writeText(words);
-      say(`${what} copied.${more}`);
+      await navigator.clipboard.writeText(text);
+      setStatusText(`${label} copied.${statusSuffix}`);
     } catch {
-      say(words);
+      setStatusText(text);
     }
   };
-  const isWhole = run !== null && run.config.origin === undefined;
+  const isSelfContainedRun = run !== null && run.config.origin === undefined;
   const title =
     run === null
       ? 'A run of Paxos, from a log.'
       : `A run of Paxos with ${[sizeText(run.config), ...mutantsOf(run.config).map((mutant) => mutant.title)].join('; ')}.`;
-  const place = isOfThisMachine(location)
+  const localUrlWarning = isOfThisMachine(location)
     ? ' Only this machine can open this address. For others, put page.html (The page, one file) on any web server or beside your slides: what follows # works there, too.'
     : '';
   return (
     <section class="panel" aria-labelledby="share-title">
       <h2 id="share-title">Take it with you</h2>
-      {isWhole && (
+      {isSelfContainedRun && (
         <div class="fields">
           <button
             type="button"
-            onClick={() => void copy(linkText(location), 'The link to this step', place)}
+            onClick={() => void copy(linkText(location), 'The link to this step', localUrlWarning)}
           >
             Link to this step
           </button>
           <button
             type="button"
             onClick={() =>
-              void copy(frameText(location), 'A frame for slides, or for a page,', place)
+              void copy(frameText(location), 'A frame for slides, or for a page,', localUrlWarning)
             }
           >
             Frame for slides
@@ -89,7 +92,7 @@ export function ShareView({ story, cursor, run }: ShareProps) {
             Text ({markup})
           </button>
         ))}
-        {isWhole && (
+        {isSelfContainedRun && (
           <button
             type="button"
             disabled={run.acts.length === 0}
@@ -105,22 +108,22 @@ export function ShareView({ story, cursor, run }: ShareProps) {
           </button>
         )}
       </div>
-      {isWhole && (
-        <Case
+      {isSelfContainedRun && (
+        <DriveCommandExport
           run={run}
           cursor={cursor}
           copy={(inputs) => void copy(caseCommand(inputs), 'The command')}
         />
       )}
       <p class="said-line" role="status">
-        {said}
+        {statusText}
       </p>
     </section>
   );
 }
 
-/** What one acceptor was sent, for an implementation to be driven with. */
-function Case({
+/** Lets the user copy a `paxcheck drive` command that replays one acceptor's inputs. */
+function DriveCommandExport({
   run,
   cursor,
   copy,

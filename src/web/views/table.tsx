@@ -1,12 +1,12 @@
-/** The ballot table, with what the current step is about. */
+/** Renders the ballot table, highlighting the cells that the current step concerns. */
 import { REGISTER_NAMES } from '../../../model/register.js';
 import type { Names } from '../../../model/words.js';
 import type { Focus } from '../playback/focus.js';
 import { ValueChip } from '../diagram/glyph.js';
 import type { BallotRow, BallotTable, Cell, Outlook } from '../playback/table.js';
-import { cellKey, isSplit as isSplitIn } from '../playback/table.js';
+import { cellKey, isSplit as tableHasDisagreement } from '../playback/table.js';
 
-const MARK_WORDS = {
+const MARK_LABELS = {
   answer: '☚ here',
   here: 'now',
   counted: 'counted',
@@ -14,8 +14,8 @@ const MARK_WORDS = {
   wrong: 'left out',
 } as const;
 
-/** Ballots by values that have room with all their words. */
-const MOST = 8;
+/** The table switches to a compact style if the number of rows times values exceeds this. */
+const MAX_DETAILED_OUTLOOKS = 8;
 
 interface TableProps {
   readonly table: BallotTable;
@@ -24,22 +24,26 @@ interface TableProps {
 }
 
 export function BallotTableView({ table, focus, names }: TableProps) {
-  const isSplit = names === REGISTER_NAMES ? table.lost !== undefined : isSplitIn(table);
-  const isMany = table.rows.length * Math.max(2, table.rows[0]?.outlooks.length ?? 0) > MOST;
+  const isUnsafe =
+    names === REGISTER_NAMES ? table.lost !== undefined : tableHasDisagreement(table);
+  const isCompact =
+    table.rows.length * Math.max(2, table.rows[0]?.outlooks.length ?? 0) > MAX_DETAILED_OUTLOOKS;
   return (
     <section class="table-panel" aria-label="Ballot table" tabIndex={0}>
       <table
-        class={`ballots${isMany ? ' many' : ''}${table.isLog ? ' slots' : ''}${names === REGISTER_NAMES ? ' register' : ''}`}
+        class={`ballots${isCompact ? ' many' : ''}${table.isLog ? ' slots' : ''}${names === REGISTER_NAMES ? ' register' : ''}`}
       >
         <thead>
           <tr>
             <th scope="col" class="of-ballots">
               {table.isLog ? 'slot' : 'ballot'}
             </th>
-            {table.at.map((at, acceptor) => (
+            {table.at.map((highestBallot, acceptor) => (
               <th scope="col" key={acceptor}>
                 {names.acceptor(acceptor)}
-                <span class="at">{at === 0 ? '' : `at ${names.ballot(at)}`}</span>
+                <span class="at">
+                  {highestBallot === 0 ? '' : `at ${names.ballot(highestBallot)}`}
+                </span>
               </th>
             ))}
             <th scope="col" class="of-values">
@@ -49,13 +53,13 @@ export function BallotTableView({ table, focus, names }: TableProps) {
         </thead>
         <tbody>
           {table.rows.map((row) => (
-            <BallotLine
+            <BallotRowView
               key={row.ballot}
               row={row}
               table={table}
               focus={focus}
               names={names}
-              isSplit={isSplit && row.chosen.length > (table.isLog ? 1 : 0)}
+              isSplit={isUnsafe && row.chosen.length > (table.isLog ? 1 : 0)}
             />
           ))}
         </tbody>
@@ -64,7 +68,7 @@ export function BallotTableView({ table, focus, names }: TableProps) {
   );
 }
 
-function BallotLine({
+function BallotRowView({
   row,
   table,
   focus,
@@ -117,7 +121,7 @@ function BallotLine({
   );
 }
 
-/** A value, and in two or three words what can become of it in the ballot. */
+/** Renders a value with a few words on whether it can still be chosen in the row's ballot. */
 function OutlookView({
   outlook,
   row,
@@ -130,25 +134,26 @@ function OutlookView({
   readonly names: Names;
 }) {
   const { value, kind } = outlook;
-  const words = wordsFor(outlook, row, table, names);
-  // A long value leaves no room for a reason that names another.
-  const isLong =
-    [...row.proposed, value].some((one) => names.value(one).length > 4) &&
-    words.startsWith('no: ') &&
-    words !== TOO_LATE;
+  const outlookText = describeOutlook(outlook, row, table, names);
+  // With long value names, a reason that names another value does not fit, so it moves to the
+  // tooltip.
+  const isTooLong =
+    [...row.proposed, value].some((candidate) => names.value(candidate).length > 4) &&
+    outlookText.startsWith('no: ') &&
+    outlookText !== TOO_LATE_TEXT;
   return (
     <span class={`outlook ${kind}`}>
       <ValueChip value={value} ballot={row.ballot} names={names} />{' '}
-      <span class="because" {...(isLong && { title: words })}>
-        {isLong ? 'no' : words}
+      <span class="because" {...(isTooLong && { title: outlookText })}>
+        {isTooLong ? 'no' : outlookText}
       </span>
     </span>
   );
 }
 
-const TOO_LATE = 'no: too late';
+const TOO_LATE_TEXT = 'no: too late';
 
-function wordsFor(
+function describeOutlook(
   { value, kind, obstacle, loses }: Outlook,
   { proposed }: BallotRow,
   { chosen, isLog }: BallotTable,
@@ -156,37 +161,38 @@ function wordsFor(
 ): string {
   if (kind === 'chosen') return 'is chosen';
   if (kind === 'second') return loses === undefined ? 'can be, too!' : `loses v${loses}!`;
-  // In a slot each ballot has a reason of its own.
+  // In a replicated log, the reason differs from ballot to ballot, so none is given for the slot.
   if (isLog && obstacle !== null) return 'no';
-  const other = names === REGISTER_NAMES ? undefined : chosen.find((one) => one !== value);
+  const otherChosenValue =
+    names === REGISTER_NAMES ? undefined : chosen.find((candidate) => candidate !== value);
   switch (obstacle) {
     case null:
       return 'yes';
     case 'otherProposed':
       return `no: it is for ${proposed.map(names.value).join(', ')}`;
     case 'otherReported':
-      return other === undefined
+      return otherChosenValue === undefined
         ? 'no: another is reported'
-        : `no: ${names.value(other)} is chosen`;
+        : `no: ${names.value(otherChosenValue)} is chosen`;
     case 'tooFewVotes':
     case 'tooFewPromises':
-      return TOO_LATE;
+      return TOO_LATE_TEXT;
   }
 }
 
 interface CellProps {
   readonly cell: Cell;
   readonly ballot: number;
-  readonly mark: keyof typeof MARK_WORDS | undefined;
+  readonly mark: keyof typeof MARK_LABELS | undefined;
   readonly names: Names;
   readonly isMixed: boolean;
 }
 
 function CellView({ cell, ballot, mark, names, isMixed }: CellProps) {
-  const isWrong = cell.isLate || isMixed || cell.values.length > 1;
+  const hasViolation = cell.isLate || isMixed || cell.values.length > 1;
   return (
     <td
-      class={`cell ${cell.kind}${mark === undefined ? '' : ` mark-${mark}`}${isWrong ? ' odd' : ''}`}
+      class={`cell ${cell.kind}${mark === undefined ? '' : ` mark-${mark}`}${hasViolation ? ' odd' : ''}`}
     >
       {cell.kind === 'voted'
         ? cell.values.map((value) => (
@@ -195,7 +201,7 @@ function CellView({ cell, ballot, mark, names, isMixed }: CellProps) {
         : cell.kind}
       <span class="mark">
         {mark !== undefined
-          ? MARK_WORDS[mark]
+          ? MARK_LABELS[mark]
           : cell.isLate
             ? 'too late'
             : cell.votedIn !== undefined

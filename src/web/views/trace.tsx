@@ -1,4 +1,7 @@
-/** Somebody's logs on the same stage as a run: what is wrong first, why and what it costs, and the lines one by one. */
+/**
+ * The main screen for a loaded trace: its verdict, its first violation and safety impact, and its
+ * events step by step.
+ */
 import type { ComponentChildren } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { plural } from '../../base/base.js';
@@ -25,11 +28,11 @@ interface TracePageProps {
   readonly dispatch: (command: Command) => void;
   readonly step: Playing;
   readonly next: Next | null;
-  /** To open other files. */
+  /** The panel for opening other log files. */
   readonly children: ComponentChildren;
 }
 
-const KINDS = {
+const CSS_CLASS_BY_VERDICT = {
   conforms: 'answered',
   unsafe: 'broken',
   deviates: 'odd',
@@ -38,26 +41,27 @@ const KINDS = {
 
 export function TracePage({ trace, cursor, dispatch, step, next, children }: TracePageProps) {
   const { story, placeOf, result, slot, choices, chosen, wrongAt } = trace;
-  const [isTold, tell] = useState(story === null);
-  const go = (to: number): void => dispatch({ kind: 'go', to });
+  const [isReportOpen, setReportOpen] = useState(story === null);
+  const goToStep = (targetStep: number): void => dispatch({ kind: 'go', to: targetStep });
   const goToLine = (line: number): void => {
-    const place = placeOf(line);
-    if (place === null) return;
-    go(place);
-    tell(false);
+    const lineStep = placeOf(line);
+    if (lineStep === null) return;
+    goToStep(lineStep);
+    setReportOpen(false);
   };
   const close = (): void => dispatch({ kind: 'load', trace: null });
-  const show = (other: LoadedTrace): void => dispatch({ kind: 'load', trace: other });
+  const showTrace = (otherTrace: LoadedTrace): void =>
+    dispatch({ kind: 'load', trace: otherTrace });
   return (
     <>
-      <section class={`ask log ${KINDS[result.verdict]}`} aria-label="The log">
+      <section class={`ask log ${CSS_CLASS_BY_VERDICT[result.verdict]}`} aria-label="The log">
         <h1>
           {slot !== undefined && `Slot ${slot} `}
           <span class="dim">{result.trace.header.id ?? result.trace.file}</span> {result.verdict}
         </h1>
         <div class="words" role="region" aria-label="What is wrong" tabIndex={0}>
           <p>
-            <Reason trace={trace} />
+            <VerdictSummary trace={trace} />
           </p>
         </div>
         <div class="runs">
@@ -65,7 +69,9 @@ export function TracePage({ trace, cursor, dispatch, step, next, children }: Tra
             <select
               aria-label="what is shown"
               value={chosen}
-              onChange={({ currentTarget }) => show(choices[Number(currentTarget.value)]!.show())}
+              onChange={({ currentTarget }) =>
+                showTrace(choices[Number(currentTarget.value)]!.show())
+              }
             >
               {choices.map(({ title }, index) => (
                 <option key={index} value={index}>
@@ -75,11 +81,15 @@ export function TracePage({ trace, cursor, dispatch, step, next, children }: Tra
             </select>
           )}
           {wrongAt !== null && (
-            <button type="button" disabled={cursor === wrongAt} onClick={() => go(wrongAt)}>
+            <button type="button" disabled={cursor === wrongAt} onClick={() => goToStep(wrongAt)}>
               First wrong line
             </button>
           )}
-          <button type="button" aria-expanded={isTold} onClick={() => tell(!isTold)}>
+          <button
+            type="button"
+            aria-expanded={isReportOpen}
+            onClick={() => setReportOpen(!isReportOpen)}
+          >
             Report
           </button>
           <button type="button" onClick={close}>
@@ -90,7 +100,7 @@ export function TracePage({ trace, cursor, dispatch, step, next, children }: Tra
       {story === null ? (
         <div class="scene" />
       ) : (
-        <Drawn
+        <TraceSteps
           trace={trace}
           story={story}
           cursor={cursor}
@@ -99,8 +109,8 @@ export function TracePage({ trace, cursor, dispatch, step, next, children }: Tra
           dispatch={dispatch}
         />
       )}
-      {isTold && (
-        <Drawer title="Report" close={() => tell(false)}>
+      {isReportOpen && (
+        <Drawer title="Report" close={() => setReportOpen(false)}>
           <ReportView trace={trace} goToLine={goToLine} />
           {story !== null && <ShareView story={story} cursor={cursor} run={null} />}
           {children}
@@ -110,11 +120,14 @@ export function TracePage({ trace, cursor, dispatch, step, next, children }: Tra
   );
 }
 
-/** The line that decides it, what was expected there, and what comes of it. */
-function Reason({ trace: { result } }: { readonly trace: LoadedTrace }) {
+/**
+ * Renders the verdict sentence, the expected and actual behaviour at the first violation, and its
+ * safety impact.
+ */
+function VerdictSummary({ trace: { result } }: { readonly trace: LoadedTrace }) {
   const { first, consequence } = result;
   const statement = statementOf(result);
-  const cost =
+  const impactText =
     consequence?.consequence.kind === 'disagreement' &&
     consequence.consequence.run.transitions.length > 0
       ? `With everybody correct from there on, ${plural(consequence.consequence.run.transitions.length, 'more step')} ${consequence.consequence.breaks === 'agreement' ? 'choose two values' : 'choose a value that nobody put forward'}.`
@@ -122,32 +135,38 @@ function Reason({ trace: { result } }: { readonly trace: LoadedTrace }) {
   return (
     <>
       <strong>{statement.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase())}.</strong>
-      {first !== undefined && ` Expected: ${first.expected}. Got: ${first.got}. ${cost}`}
+      {first !== undefined && ` Expected: ${first.expected}. Got: ${first.got}. ${impactText}`}
     </>
   );
 }
 
-interface DrawnProps extends Omit<TracePageProps, 'children'> {
+interface TraceStepsProps extends Omit<TracePageProps, 'children'> {
   readonly story: TraceStory;
 }
 
-function Drawn({ trace, story, cursor, step, next, dispatch }: DrawnProps) {
-  const moment = momentAt(story, cursor);
+function TraceSteps({ trace, story, cursor, step, next, dispatch }: TraceStepsProps) {
+  const stepDetails = momentAt(story, cursor);
   const states =
     cursor === 0 ? [story.clusterAt(0)] : [story.clusterAt(cursor - 1), story.clusterAt(cursor)];
-  const focus = moment === null ? NO_FOCUS : focusOf(story.protocol, moment, story.names);
-  const go = (to: number): void => dispatch({ kind: 'go', to });
+  const focus = stepDetails === null ? NO_FOCUS : focusOf(story.protocol, stepDetails, story.names);
+  const goToStep = (targetStep: number): void => dispatch({ kind: 'go', to: targetStep });
   return (
     <>
       <Scene
         story={story}
         cursor={cursor}
-        go={go}
+        go={goToStep}
         table={tableOf(story.protocol, states)}
         focus={focus}
         isNaming
       >
-        <GoOn key={cursor} trace={trace} story={story} cursor={cursor} dispatch={dispatch} />
+        <ContinueButtons
+          key={cursor}
+          trace={trace}
+          story={story}
+          cursor={cursor}
+          dispatch={dispatch}
+        />
       </Scene>
       <Controls
         story={story}
@@ -155,22 +174,25 @@ function Drawn({ trace, story, cursor, step, next, dispatch }: DrawnProps) {
         cursor={cursor}
         next={next}
         step={step}
-        go={go}
+        go={goToStep}
       />
     </>
   );
 }
 
-/** What could have come after this line. Asked only when somebody wants to know: in a long log it takes a moment. */
-function GoOn({
+/**
+ * Renders the buttons for continuing from the current line. The starting state is computed on
+ * click, because that is slow in a long trace.
+ */
+function ContinueButtons({
   trace: { result },
   story,
   cursor,
   dispatch,
-}: Pick<DrawnProps, 'trace' | 'story' | 'cursor' | 'dispatch'>) {
-  const [why, tell] = useState('');
+}: Pick<TraceStepsProps, 'trace' | 'story' | 'cursor' | 'dispatch'>) {
+  const [errorMessage, setErrorMessage] = useState('');
   const { consequence } = result;
-  const cost = useMemo(
+  const impactRun = useMemo(
     () =>
       consequence === undefined
         ? null
@@ -180,22 +202,22 @@ function GoOn({
           ),
     [consequence],
   );
-  const start = (): void => {
+  const continueFromCursor = (): void => {
     const origin = story.originAt(cursor);
-    if (typeof origin === 'string') tell(origin);
+    if (typeof origin === 'string') setErrorMessage(origin);
     else dispatch({ kind: 'goOn', origin });
   };
   return (
     <section class="go-on" aria-label="From here">
-      {cost !== null && (
-        <button type="button" onClick={() => dispatch({ kind: 'goOn', ...cost })}>
+      {impactRun !== null && (
+        <button type="button" onClick={() => dispatch({ kind: 'goOn', ...impactRun })}>
           See what it costs
         </button>
       )}
       <button
         type="button"
-        disabled={why !== ''}
-        onClick={start}
+        disabled={errorMessage !== ''}
+        onClick={continueFromCursor}
         title="What could have happened after this line, with everybody correct?"
       >
         Go on from here
@@ -206,7 +228,7 @@ function GoOn({
       >
         The line in full
       </button>
-      <p role="status">{why}</p>
+      <p role="status">{errorMessage}</p>
     </section>
   );
 }

@@ -1,9 +1,7 @@
 /**
- * The stage of a run of the model: what is always in view together, whatever the window. From the top down the question, the run beside
- * the table of ballots, and the steps. trace.tsx is the same stage for somebody's trace.
- *
- * Each view has a file of its own in this folder. None has a state that others need: that is page-state.ts, the whole state of the page
- * and what each command makes of it; flow.ts says what comes next in a lesson. What has no place on the stage is in the room above, the lab.
+ * The main screen for a run of the model. From top to bottom it shows the lesson or challenge text,
+ * the timeline beside the ballot table, and the step controls. trace.tsx is the equivalent for a
+ * loaded trace.
  */
 import { useMemo } from 'preact/hooks';
 import type { RefObject } from 'preact';
@@ -28,52 +26,54 @@ import { storyOf } from '../playback/run.js';
 import { toldUpTo } from '../playback/story.js';
 import { cellKey, tableOf } from '../playback/table.js';
 
-interface StageProps {
+interface RunPageProps {
   readonly state: PageState;
   readonly dispatch: (command: Command) => void;
   readonly flow: Flow;
-  /** Whether one's own next step can be picked in a lesson, too. */
+  /** True if the user may pick the next step freely during a lesson. */
   readonly isTrying: boolean;
   readonly step: Playing;
   readonly filterBox: RefObject<HTMLInputElement | null>;
-  /** To be told which key takes what. */
+  /** A ref that this component sets to its handler for the digit keys. */
   readonly keys: { current: (key: number) => void };
 }
 
-export function Stage({ state, dispatch, flow, isTrying, step, filterBox, keys }: StageProps) {
+export function Stage({ state, dispatch, flow, isTrying, step, filterBox, keys }: RunPageProps) {
   const { cursor, lesson, reveal, seen } = state;
   const run = runOf(state);
-  const played = play(run);
-  const whole = storyOf(run);
-  const story = useMemo(
-    () => (flow.isHiding ? toldUpTo(whole, seen) : whole),
-    [whole, flow.isHiding, seen],
+  const execution = play(run);
+  const fullPlayback = storyOf(run);
+  const playback = useMemo(
+    () => (flow.isHiding ? toldUpTo(fullPlayback, seen) : fullPlayback),
+    [fullPlayback, flow.isHiding, seen],
   );
   const table = useMemo(
     () =>
       tableOf(
-        played.protocol,
-        Array.from({ length: cursor + 1 }, (_, at) => clusterAt(played, at)),
+        execution.protocol,
+        Array.from({ length: cursor + 1 }, (_, index) => clusterAt(execution, index)),
       ),
-    [played, cursor],
+    [execution, cursor],
   );
-  const moment = momentAt(story, cursor);
-  const focus = withAnswer(
-    moment === null ? NO_FOCUS : focusOf(played.protocol, moment, story.names),
+  const stepDetails = momentAt(playback, cursor);
+  const focus = withAnswerHighlight(
+    stepDetails === null ? NO_FOCUS : focusOf(execution.protocol, stepDetails, playback.names),
     reveal,
     cursor,
   );
-  const groups = useMemo(
-    () => choicesIn(played.protocol, clusterAt(played, cursor), run.config, story.names),
-    [played, cursor],
+  const choiceGroups = useMemo(
+    () => choicesIn(execution.protocol, clusterAt(execution, cursor), run.config, playback.names),
+    [execution, cursor],
   );
-  const isOpen = lesson === null || isTrying || flow.lessonRun === null;
-  const go = (to: number): void => dispatch({ kind: 'go', to });
-  const take = (act: Act): void => dispatch({ kind: 'take', act });
+  const canPickStep = lesson === null || isTrying || flow.lessonRun === null;
+  const goToStep = (targetStep: number): void => dispatch({ kind: 'go', to: targetStep });
+  const takeStep = (act: Act): void => dispatch({ kind: 'take', act });
   keys.current = (key) => {
-    const choice = isOpen ? possibleIn(groups).find((one) => one.key === key) : undefined;
-    const answer = !isOpen && flow.isAsking ? flow.lessonRun.tries[key - 1] : undefined;
-    if (choice !== undefined) take(choice.action);
+    const choice = canPickStep
+      ? possibleIn(choiceGroups).find((candidate) => candidate.key === key)
+      : undefined;
+    const answer = !canPickStep && flow.isAsking ? flow.lessonRun.tries[key - 1] : undefined;
+    if (choice !== undefined) takeStep(choice.action);
     if (answer !== undefined) dispatch(tryOut(lesson!, flow.lessonRun!, answer));
   };
   return (
@@ -84,9 +84,9 @@ export function Stage({ state, dispatch, flow, isTrying, step, filterBox, keys }
         <LessonView state={state} number={lesson} flow={flow} dispatch={dispatch} />
       )}
       <Scene
-        story={story}
+        story={playback}
         cursor={cursor}
-        go={go}
+        go={goToStep}
         table={table}
         focus={focus}
         isNaming={!flow.isHiding}
@@ -97,22 +97,22 @@ export function Stage({ state, dispatch, flow, isTrying, step, filterBox, keys }
         }
         source={lesson === null || reveal === null ? null : LESSONS[lesson - 1]!.source}
       >
-        {isOpen && <NextView groups={groups} take={take} filterBox={filterBox} />}
+        {canPickStep && <NextView groups={choiceGroups} take={takeStep} filterBox={filterBox} />}
       </Scene>
       <Controls
-        story={story}
+        story={playback}
         last={run.acts.length}
         cursor={cursor}
         next={flow.next}
         step={step}
-        go={go}
+        go={goToStep}
       />
     </>
   );
 }
 
-/** With the cell in which the answer of a lesson is to be seen. */
-function withAnswer(focus: Focus, reveal: Reveal | null, cursor: number): Focus {
+/** Adds the highlight for the lesson's answer cell if the cursor is at the answer's step. */
+function withAnswerHighlight(focus: Focus, reveal: Reveal | null, cursor: number): Focus {
   if (reveal?.step !== cursor) return focus;
   return {
     ...focus,
