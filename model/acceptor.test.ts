@@ -15,41 +15,41 @@ import {
 } from './rules/acceptor-rules.js';
 import type { Request } from './words.js';
 
-const at = (promised: number, vote: AcceptorState['vote'] = null): AcceptorState => ({
+const stateOf = (promised: number, vote: AcceptorState['vote'] = null): AcceptorState => ({
   promised,
   vote,
 });
 const { prepare, accept } = referenceAcceptor;
 
 describe('promise (A=1 B=3 V=2)', () => {
-  it('promises a ballot above its promise, and says so', () => {
-    expect(prepare(at(1), 2)).toEqual({
-      state: at(2),
+  it('promises a ballot above its current promise', () => {
+    expect(prepare(stateOf(1), 2)).toEqual({
+      state: stateOf(2),
       replies: [{ kind: 'promise', ballot: 2, vote: null }],
     });
   });
 
   it('refuses a ballot below its promise and changes nothing [promise-monotone]', () => {
-    expect(prepare(at(2), 1)).toEqual({
-      state: at(2),
+    expect(prepare(stateOf(2), 1)).toEqual({
+      state: stateOf(2),
       replies: [{ kind: 'nack', ballot: 1, of: 'prepare' }],
     });
   });
 
-  it('refuses the ballot that it promised: the reference answers a prepare once', () => {
-    expect(prepare(at(2), 2).replies).toEqual([{ kind: 'nack', ballot: 2, of: 'prepare' }]);
+  it('refuses a repeated prepare for the ballot it has promised', () => {
+    expect(prepare(stateOf(2), 2).replies).toEqual([{ kind: 'nack', ballot: 2, of: 'prepare' }]);
   });
 
-  it('says why it refuses, with the numbers', () => {
-    expect(blockedBy(mayPromise, { state: at(2), ballot: 1 })).toEqual([
+  it('explains a refusal with the actual ballots', () => {
+    expect(blockedBy(mayPromise, { state: stateOf(2), ballot: 1 })).toEqual([
       { conjunct: 'ballot-above-promise', formula: 'b > promised[a]', numbers: '1 > 2' },
     ]);
   });
 
   it('reports its vote and keeps it [promise-reports-highest-vote]', () => {
     const vote = { ballot: 1, value: 1 };
-    expect(prepare(at(1, vote), 3)).toEqual({
-      state: at(3, vote),
+    expect(prepare(stateOf(1, vote), 3)).toEqual({
+      state: stateOf(3, vote),
       replies: [{ kind: 'promise', ballot: 3, vote }],
     });
   });
@@ -57,46 +57,46 @@ describe('promise (A=1 B=3 V=2)', () => {
 
 describe('vote (A=1 B=3 V=2)', () => {
   it('votes in the ballot that it promised [promise-kept]', () => {
-    expect(accept(at(2), 2, 1)).toEqual({
-      state: at(2, { ballot: 2, value: 1 }),
+    expect(accept(stateOf(2), 2, 1)).toEqual({
+      state: stateOf(2, { ballot: 2, value: 1 }),
       replies: [{ kind: 'accepted', ballot: 2, value: 1 }],
     });
   });
 
   it('refuses a ballot below its promise and changes nothing [promise-kept]', () => {
-    expect(accept(at(2), 1, 0)).toEqual({
-      state: at(2),
+    expect(accept(stateOf(2), 1, 0)).toEqual({
+      state: stateOf(2),
       replies: [{ kind: 'nack', ballot: 1, of: 'accept' }],
     });
     expect(
-      blockedBy(mayVote, { state: at(2), ballot: 1, value: 0 }).map(({ numbers }) => numbers),
+      blockedBy(mayVote, { state: stateOf(2), ballot: 1, value: 0 }).map(({ numbers }) => numbers),
     ).toEqual(['1 >= 2']);
   });
 
-  it('a vote without a promise before it raises the promise, so that no lower vote can follow (what the acceptor of the blog post forgets)', () => {
-    const { state } = accept(at(1), 3, 0);
+  it('raises its promise when it votes in a higher ballot, so no lower vote can follow (unlike mutant A1)', () => {
+    const { state } = accept(stateOf(1), 3, 0);
     expect(state.promised).toBe(3);
     expect(accept(state, 2, 1).replies).toEqual([{ kind: 'nack', ballot: 2, of: 'accept' }]);
   });
 
   it('votes again for the same value: a duplicate accept is harmless', () => {
-    const once = accept(at(2), 2, 1);
-    expect(accept(once.state, 2, 1)).toEqual(once);
+    const firstStep = accept(stateOf(2), 2, 1);
+    expect(accept(firstStep.state, 2, 1)).toEqual(firstStep);
   });
 
-  it('votes for two values in one ballot if two are proposed there: it trusts the leader [one-value-per-ballot]', () => {
-    const twice = accept(accept(at(2), 2, 0).state, 2, 1);
-    expect(twice.replies).toEqual([{ kind: 'accepted', ballot: 2, value: 1 }]);
+  it('votes for two values in one ballot if the leader proposes both [one-value-per-ballot]', () => {
+    const secondStep = accept(accept(stateOf(2), 2, 0).state, 2, 1);
+    expect(secondStep.replies).toEqual([{ kind: 'accepted', ballot: 2, value: 1 }]);
   });
 
-  it('a crash loses nothing [restart-remembers]', () => {
-    const state = at(3, { ballot: 2, value: 1 });
+  it('keeps its whole state across a crash [restart-remembers]', () => {
+    const state = stateOf(3, { ballot: 2, value: 1 });
     expect(referenceAcceptor.restart(state)).toEqual(state);
   });
 });
 
-/** What can reach an acceptor when every ballot has one leader with one value: value v in ballots b with `values[b - 1] = v`. */
-const inputs: fc.Arbitrary<Request[]> = fc
+/** Random request sequences in which each ballot b proposes a single value, `values[b - 1]`. */
+const requestSequences: fc.Arbitrary<Request[]> = fc
   .array(fc.nat({ max: 1 }), { minLength: 4, maxLength: 4 })
   .chain((values) =>
     fc.array(
@@ -112,8 +112,11 @@ const inputs: fc.Arbitrary<Request[]> = fc
     ),
   );
 
-/** Calls `check` with the history before each reply. */
-function drive(
+/**
+ * Feeds the requests to the reference acceptor and calls `check` for each reply, with the history
+ * before that reply.
+ */
+function feedRequests(
   requests: readonly Request[],
   check: (
     history: History,
@@ -133,11 +136,11 @@ function drive(
   }
 }
 
-describe('the reference acceptor keeps every rule of an acceptor, whatever reaches it (B=4 V=2)', () => {
-  it('[promise-kept] [vote-monotone] [one-vote-per-ballot]', () => {
+describe('the reference acceptor satisfies every acceptor rule for any request sequence (B=4 V=2)', () => {
+  it('casts only valid votes [promise-kept] [vote-monotone] [one-vote-per-ballot]', () => {
     fc.assert(
-      fc.property(inputs, (requests) => {
-        drive(requests, (history, reply) => {
+      fc.property(requestSequences, (requests) => {
+        feedRequests(requests, (history, reply) => {
           if (reply.kind !== 'accepted') return;
           const vote = { ballot: reply.ballot, value: reply.value };
           for (const rule of [promiseKept, voteMonotone, oneVotePerBallot])
@@ -147,10 +150,10 @@ describe('the reference acceptor keeps every rule of an acceptor, whatever reach
     );
   });
 
-  it('[promise-reports-highest-vote] [promise-monotone]', () => {
+  it('sends only valid promises [promise-reports-highest-vote] [promise-monotone]', () => {
     fc.assert(
-      fc.property(inputs, (requests) => {
-        drive(requests, (history, reply) => {
+      fc.property(requestSequences, (requests) => {
+        feedRequests(requests, (history, reply) => {
           if (reply.kind !== 'promise') return;
           for (const rule of [promiseReportsHighestVote, promiseMonotone])
             expect(blockedBy(rule, { history, promise: reply })).toEqual([]);
@@ -159,10 +162,10 @@ describe('the reference acceptor keeps every rule of an acceptor, whatever reach
     );
   });
 
-  it('its two variables are functions of what it said, so that the rules need not see them [restart-remembers]', () => {
+  it('has a state that is determined by its message history [restart-remembers]', () => {
     fc.assert(
-      fc.property(inputs, (requests) => {
-        drive(requests, (before, reply, state) => {
+      fc.property(requestSequences, (requests) => {
+        feedRequests(requests, (before, reply, state) => {
           const history = say(before, reply);
           expect(state).toEqual({ promised: maxBal(history), vote: highestVote(history) });
           expect(allows(restartRemembers, { history, ...referenceAcceptor.restart(state) })).toBe(
@@ -174,8 +177,8 @@ describe('the reference acceptor keeps every rule of an acceptor, whatever reach
   });
 });
 
-describe('refusal', () => {
-  it('says which conjunct is false exactly where the reference refuses (B=3)', () => {
+describe('explaining a refusal', () => {
+  it('returns a false conjunct exactly when the reference acceptor sends a nack (B=3)', () => {
     for (const promised of [0, 1, 2, 3]) {
       for (const ballot of [1, 2, 3]) {
         const state = { promised, vote: null };
@@ -183,14 +186,14 @@ describe('refusal', () => {
           prepare: referenceAcceptor.prepare(state, ballot),
           accept: referenceAcceptor.accept(state, ballot, 0),
         };
-        const why = {
+        const falseConjuncts = {
           prepare: referenceAcceptor.refusal!(state, { kind: 'prepare', ballot }),
           accept: referenceAcceptor.refusal!(state, { kind: 'accept', ballot, value: 0 }),
         };
         for (const kind of ['prepare', 'accept'] as const)
-          expect(why[kind].length > 0).toBe(answers[kind].replies[0]!.kind === 'nack');
+          expect(falseConjuncts[kind].length > 0).toBe(answers[kind].replies[0]!.kind === 'nack');
         if (promised > ballot)
-          expect(why.accept[0]).toMatchObject({
+          expect(falseConjuncts.accept[0]).toMatchObject({
             conjunct: 'ballot-not-below-promise',
             numbers: `${ballot} >= ${promised}`,
           });

@@ -1,7 +1,8 @@
 /**
- * A register of one bit, which clients read or set. It shows every update that a register can lose: let the client of that ballot set the
- * bit, and all others read it. Its values are passed on by acceptors as they are, where those of register.ts are ballots: so it takes
- * acceptors that know two values and no more, such as those that were learned from an implementation.
+ * A one-bit register that clients read or set. One bit is enough to expose any lost update: the
+ * client of the lost ballot sets the bit, and all other clients read it. Unlike register.ts, whose
+ * values are ballots, this model needs only two values, so it can use acceptors learned from an
+ * implementation.
  */
 import type { Adopts, Leader } from './leader.js';
 import {
@@ -15,10 +16,13 @@ import type { Synod } from './synod.js';
 import { synod } from './synod.js';
 import type { Value } from './words.js';
 
-/** What the bit is at first, and what it is once somebody has set it. */
+/** The two values of the bit. It starts as `CLEAR`. */
 export const [CLEAR, SET]: readonly [Value, Value] = [0, 1];
 
-/** Whoever sets the bit need not know what it was; whoever reads it proposes what the highest vote says. */
+/**
+ * A write may propose `SET` whatever was reported; a read must propose the value of the highest
+ * reported vote.
+ */
 const readsOrSets: Adopts = (promises, value, ballot) =>
   value === SET || adoptsHighest(promises, value, ballot);
 
@@ -29,7 +33,7 @@ export const bitLeader: Leader = {
   ),
 };
 
-/** Defaults: the reference, majorities. */
+/** Creates a one-bit register, by default with the reference roles and majority quorums. */
 export const bitRegister = (
   acceptors: number,
   ballots: number,

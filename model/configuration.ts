@@ -1,26 +1,33 @@
 /**
- * Who counts in which slot of a log: one rule, for the model of reconfiguration (reconfiguration.ts) and for logs that are checked. Logs have thousands of
- * epochs and millions of slots, so `check` keeps the epochs in the order in which they take over, and searches there (src/check/configurations); a test
- * draws lists of epochs, and compares it with this rule. To build that order by asking the rule takes more code, which the teaching page would carry.
+ * Defines which configuration governs each slot, for both the reconfiguration model and the trace
+ * checker. Traces can have thousands of epochs and millions of slots, so the checker searches a
+ * sorted index of epochs instead (src/check/profiles/multi/configurations); a randomized test
+ * compares that index with this definition. The definition stays separate because the teaching page
+ * bundles it.
  */
 import type { AcceptorSet, Quorums } from './quorum.js';
 
-/** Which acceptors count from some slot on, until a later epoch takes over. */
+/** The members and quorums that apply from slot `from` until a later epoch takes over. */
 export interface Configuration {
   readonly epoch: number;
   readonly from: number;
   readonly members: AcceptorSet;
-  /** Of all acceptors there are: the others are in none of them. */
+  /** Quorums as sets over all known acceptors. Non-members appear in none of them. */
   readonly quorums: Quorums;
 }
 
-/** The configuration in force in a slot: that of the highest epoch that has begun by then; undefined if none has. */
+/**
+ * Returns the configuration with the highest epoch among those that start at or before `slot`, or
+ * undefined if there is none.
+ */
 export const configurationOf = <C extends Configuration>(
   slot: number,
-  all: readonly C[],
+  configurations: readonly C[],
 ): C | undefined =>
-  all.reduce<C | undefined>(
-    (found, each) =>
-      each.from <= slot && (found === undefined || each.epoch > found.epoch) ? each : found,
+  configurations.reduce<C | undefined>(
+    (latest, candidate) =>
+      candidate.from <= slot && (latest === undefined || candidate.epoch > latest.epoch)
+        ? candidate
+        : latest,
     undefined,
   );

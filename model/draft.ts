@@ -1,8 +1,9 @@
 /**
- * A draft is a mutant, an invariant or a rule that is being tried: `draft(...)` around it in its list. Whoever asks for it by its name
- * gets it, so that it can be explored, driven and checked at once; catalogue, texts and records speak of what is finished.
- * Without `draft` it is finished: tests then name what is missing, and the file to write it in.
+ * Marks a mutant, invariant or rule as work in progress. A draft can be looked up by name, so it
+ * can be explored, driven and checked at once, but catalogues, documentation and recorded results
+ * omit it. Once `draft(...)` is removed, finished.test.ts lists the files that still have to
+ * mention it.
  */
-export const draft = <T extends object>(one: T): T => ({ ...one, draft: true });
+export const draft = <T extends object>(entry: T): T => ({ ...entry, draft: true });
 
-export const isFinished = (one: object): boolean => !('draft' in one);
+export const isFinished = (entry: object): boolean => !('draft' in entry);

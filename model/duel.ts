@@ -1,8 +1,10 @@
 /**
- * Liveness needs ballots without end, and rules compare ballots with each other and with nothing else. So here the
- * state is what still matters of a run (what acceptors remember, and for each leader its last ballot and what was
- * answered to it), with ballots numbered anew by their order: as many states as there are orders, and a run that comes
- * back to one of them can go on like this for ever. Messages of ballots that their leader has left are taken for lost.
+ * A finite model of dueling leaders with unbounded ballots, for liveness checking.
+ *
+ * The rules only compare ballots with each other. A state therefore keeps just the acceptors'
+ * variables and each leader's latest ballot with its replies, and ballots are renumbered 1, 2, ...
+ * after every step. This leaves finitely many states, and a cycle among them represents an infinite
+ * run. Messages of a ballot that its leader has abandoned are treated as lost.
  */
 import type { AcceptorMachine, AcceptorState } from './acceptor.js';
 import { EMPTY_HISTORY } from './history.js';
@@ -13,39 +15,42 @@ import { includesQuorum, setOf } from './quorum.js';
 import type { AcceptorIndex, Ballot, PromiseMessage, Value } from './words.js';
 import { NO_BALLOT } from './words.js';
 
-/** How a leader goes on when its ballot is refused. */
+/** A leader's retry policy after its ballot is refused. */
 export interface Retry {
-  /** It opens another ballot at all. */
+  /** Whether the leader opens another ballot. */
   readonly again: boolean;
-  /** Its next ballot: above all that it can have seen, or only above its own. */
+  /** Whether the next ballot exceeds every ballot in use, or only the leader's previous ballot. */
   readonly above: 'all' | 'own';
 }
 
-/** By the names that `paxcheck live --retry` has for them. */
+/** The retry policies, keyed by the values of `paxcheck live --retry`. */
 export const RETRIES = {
   higher: { again: true, above: 'all' },
   own: { again: true, above: 'own' },
   never: { again: false, above: 'all' },
 } as const satisfies Readonly<Record<string, Retry>>;
 
-/** Leaders that compete, each with a value of its own, and the rules by which everybody goes. */
+/**
+ * The configuration of a liveness check: competing leaders, each with a preferred value, and the
+ * rules they follow.
+ */
 export interface Duel {
   readonly leaders: number;
   readonly values: number;
   readonly quorums: Quorums;
-  /** Rules that only compare ballots: none of them may know a ballot by its number. */
+  /** The acceptor. It may compare ballots but must not depend on their numeric values. */
   readonly machine: AcceptorMachine<AcceptorState>;
   readonly leader: Leader;
   readonly retry: Retry;
 }
 
-/** What an acceptor answered to the last message of a leader: nothing yet, no, or what it was asked for. */
+/** An acceptor's reply to a leader's latest request; null if it has not replied yet. */
 export type Answer = null | 'refused' | 'voted' | PromiseMessage;
 
 export interface Campaign {
-  /** 0 before the first. */
+  /** The leader's current ballot, or 0 before it opens the first. */
   readonly ballot: Ballot;
-  /** What was proposed in it; null in phase 1. */
+  /** The value proposed in the ballot; null during phase 1. */
   readonly value: Value | null;
   readonly answers: readonly Answer[];
 }
@@ -53,7 +58,7 @@ export interface Campaign {
 export interface DuelState {
   readonly acceptors: readonly AcceptorState[];
   readonly campaigns: readonly Campaign[];
-  /** A quorum voted in the ballot of one of the leaders. */
+  /** Whether a quorum has voted in some leader's current ballot. */
   readonly decided: boolean;
 }
 
@@ -82,25 +87,31 @@ export type DuelAction =
     }
   | { readonly kind: 'crash'; readonly acceptor: AcceptorIndex };
 
-/** Ballots in the action are those of the state before, and a new one among them; `next` has them numbered anew. */
+/**
+ * A transition. `action` uses the ballot numbers of the previous state, plus any new ballot; `next`
+ * is renumbered.
+ */
 export interface DuelStep {
   readonly action: DuelAction;
   readonly next: DuelState;
 }
 
-/** Who is there, and what may be lost. */
+/** The environment assumptions: which nodes are live and which faults can occur. */
 export interface Surroundings {
-  /** Leaders that act. */
+  /** The indices of the leaders that take steps. */
   readonly leaders: readonly number[];
-  /** Acceptors that messages reach. */
+  /** The acceptors that receive messages. */
   readonly alive: AcceptorSet;
-  /** A leader opens another ballot only when all that are alive have answered, and it cannot go on. Otherwise whenever it likes. */
+  /**
+   * If true, a leader retries only after every live acceptor has replied and it cannot proceed. If
+   * false, it may retry at any time.
+   */
   readonly patient: boolean;
-  /** Acceptors crash and come back, with what of their memory is durable. */
+  /** Whether acceptors may crash and restart with only their durable state. */
   readonly crashes: boolean;
 }
 
-const nobody = ({ quorums }: Duel): readonly Answer[] =>
+const noReplies = ({ quorums }: Duel): readonly Answer[] =>
   Array.from({ length: quorums.acceptors }, () => null);
 
 export const initialDuel = (duel: Duel): DuelState => ({
@@ -108,23 +119,23 @@ export const initialDuel = (duel: Duel): DuelState => ({
   campaigns: Array.from({ length: duel.leaders }, () => ({
     ballot: NO_BALLOT,
     value: null,
-    answers: nobody(duel),
+    answers: noReplies(duel),
   })),
   decided: false,
 });
 
-/** Everything that can happen next; nothing once a value is chosen. */
-export function duelSteps(duel: Duel, state: DuelState, around: Surroundings): DuelStep[] {
+/** Returns all enabled transitions, or none once a value is chosen. */
+export function duelSteps(duel: Duel, state: DuelState, environment: Surroundings): DuelStep[] {
   if (state.decided) return [];
-  const steps = around.leaders.flatMap((leader) => [
-    ...prepares(duel, state, leader, around),
-    ...deliveries(duel, state, leader, around),
-    ...proposals(duel, state, leader),
+  const steps = environment.leaders.flatMap((leader) => [
+    ...prepareSteps(duel, state, leader, environment),
+    ...deliverySteps(duel, state, leader, environment),
+    ...proposalSteps(duel, state, leader),
   ]);
-  return around.crashes ? [...steps, ...crashes(duel, state)] : steps;
+  return environment.crashes ? [...steps, ...crashSteps(duel, state)] : steps;
 }
 
-const crashes = ({ machine }: Duel, state: DuelState): DuelStep[] =>
+const crashSteps = ({ machine }: Duel, state: DuelState): DuelStep[] =>
   state.acceptors.map((before, acceptor) => ({
     action: { kind: 'crash', acceptor },
     next: renumbered({
@@ -135,38 +146,48 @@ const crashes = ({ machine }: Duel, state: DuelState): DuelStep[] =>
     }),
   }));
 
-const withCampaign = (state: DuelState, leader: number, campaign: Campaign): DuelState => ({
+const withAttempt = (state: DuelState, leader: number, attempt: Campaign): DuelState => ({
   ...state,
-  campaigns: state.campaigns.map((other, index) => (index === leader ? campaign : other)),
+  campaigns: state.campaigns.map((other, index) => (index === leader ? attempt : other)),
 });
 
-function prepares(duel: Duel, state: DuelState, leader: number, around: Surroundings): DuelStep[] {
-  const { ballot: own } = state.campaigns[leader]!;
+function prepareSteps(
+  duel: Duel,
+  state: DuelState,
+  leader: number,
+  environment: Surroundings,
+): DuelStep[] {
+  const { ballot: previousBallot } = state.campaigns[leader]!;
   if (
-    own !== NO_BALLOT &&
-    (!duel.retry.again || (around.patient && !isRefused(duel, state, leader, around)))
+    previousBallot !== NO_BALLOT &&
+    (!duel.retry.again || (environment.patient && !isRefused(duel, state, leader, environment)))
   )
     return [];
-  // A ballot just above its own, and below the next: ballots are numbered anew at once.
+  // Adding 0.5 places the ballot between the leader's previous one and the next higher one.
+  // Renumbering makes it an integer again.
   const ballot =
-    duel.retry.above === 'all' ? Math.max(...ballotsIn(state), NO_BALLOT) + 1 : own + 0.5;
-  const next = withCampaign(state, leader, { ballot, value: null, answers: nobody(duel) });
+    duel.retry.above === 'all'
+      ? Math.max(...ballotsIn(state), NO_BALLOT) + 1
+      : previousBallot + 0.5;
+  const next = withAttempt(state, leader, { ballot, value: null, answers: noReplies(duel) });
   return [{ action: { kind: 'prepare', leader, ballot }, next: renumbered(next) }];
 }
 
 /**
- * The same without campaigns of which nothing can come any more, whoever is reached by their messages: no acceptor does
- * anything but refuse them. For leaders that open another ballot whenever they like.
+ * Resets every leader attempt that all acceptors would refuse, because it can no longer affect the
+ * run. Only valid when leaders may retry at any time.
  */
 export function withoutDead(duel: Duel, state: DuelState): DuelState {
-  const dead = state.campaigns.map(
-    (campaign) => campaign.ballot !== NO_BALLOT && isDead(duel, state, campaign),
+  const isDeadByLeader = state.campaigns.map(
+    (attempt) => attempt.ballot !== NO_BALLOT && isDead(duel, state, attempt),
   );
-  if (state.decided || !dead.includes(true)) return state;
+  if (state.decided || !isDeadByLeader.includes(true)) return state;
   return renumbered({
     ...state,
-    campaigns: state.campaigns.map((campaign, leader) =>
-      dead[leader] ? { ballot: NO_BALLOT, value: null, answers: nobody(duel) } : campaign,
+    campaigns: state.campaigns.map((attempt, leader) =>
+      isDeadByLeader[leader]
+        ? { ballot: NO_BALLOT, value: null, answers: noReplies(duel) }
+        : attempt,
     ),
   });
 }
@@ -176,12 +197,13 @@ function isDead(
   { acceptors }: DuelState,
   { ballot, value, answers }: Campaign,
 ): boolean {
-  const asked = value === null ? Array.from({ length: values }, (_, any) => any) : [value];
+  const candidateValues =
+    value === null ? Array.from({ length: values }, (_, index) => index) : [value];
   return acceptors.every((acceptor, index) => {
     if (value !== null && answers[index] === 'voted') return true;
     const steps = [
       ...(value === null ? [machine.prepare(acceptor, ballot)] : []),
-      ...asked.map((one) => machine.accept(acceptor, ballot, one)),
+      ...candidateValues.map((a) => machine.accept(acceptor, ballot, a)),
     ];
     return steps.every(
       ({ state, replies }) =>
@@ -191,20 +213,23 @@ function isDead(
   });
 }
 
-/** All that are alive have answered, and the leader cannot go on. */
+/** Returns true if every live acceptor has replied and the leader cannot proceed. */
 function isRefused(duel: Duel, state: DuelState, leader: number, { alive }: Surroundings): boolean {
   const { value, answers } = state.campaigns[leader]!;
   return (
     answers.every((answer, acceptor) => answer !== null || ((alive >> acceptor) & 1) === 0) &&
-    (value !== null || valuesFor(duel, state, leader).length === 0)
+    (value !== null || proposableValues(duel, state, leader).length === 0)
   );
 }
 
 const promisesIn = (answers: readonly Answer[]): PromiseMessage[][] =>
   answers.map((answer) => (answer !== null && typeof answer === 'object' ? [answer] : []));
 
-/** The values that the leader may propose: its own, if that is among them. */
-function valuesFor(
+/**
+ * Returns the values that the leader may propose, narrowed to its preferred value if that is
+ * allowed.
+ */
+function proposableValues(
   { leader: rules, quorums, values }: Duel,
   { campaigns }: DuelState,
   leader: number,
@@ -213,21 +238,25 @@ function valuesFor(
   const heard = promisesIn(answers).map((promises) =>
     rules.hears({ ...EMPTY_HISTORY, promises }, ballot),
   );
-  const allowed = proposable(rules, { ballot, opened: true, proposed: [], heard, quorums }, values);
-  const own = leader % values;
-  return allowed.includes(own) ? [own] : allowed;
+  const allowedValues = proposable(
+    rules,
+    { ballot, opened: true, proposed: [], heard, quorums },
+    values,
+  );
+  const preferredValue = leader % values;
+  return allowedValues.includes(preferredValue) ? [preferredValue] : allowedValues;
 }
 
-function proposals(duel: Duel, state: DuelState, leader: number): DuelStep[] {
+function proposalSteps(duel: Duel, state: DuelState, leader: number): DuelStep[] {
   const { ballot, value: proposed } = state.campaigns[leader]!;
   if (ballot === NO_BALLOT || proposed !== null) return [];
-  return valuesFor(duel, state, leader).map((value) => ({
+  return proposableValues(duel, state, leader).map((value) => ({
     action: { kind: 'accept', leader, ballot, value },
-    next: renumbered(withCampaign(state, leader, { ballot, value, answers: nobody(duel) })),
+    next: renumbered(withAttempt(state, leader, { ballot, value, answers: noReplies(duel) })),
   }));
 }
 
-function deliveries(
+function deliverySteps(
   duel: Duel,
   state: DuelState,
   leader: number,
@@ -242,29 +271,29 @@ function deliveries(
       value === null
         ? duel.machine.prepare(before, ballot)
         : duel.machine.accept(before, ballot, value);
-    const given =
+    const firstReply =
       replies.map((reply): Answer =>
         reply.kind === 'promise' ? reply : reply.kind === 'accepted' ? 'voted' : 'refused',
       )[0] ?? 'refused';
-    const refused = given === 'refused';
+    const refused = firstReply === 'refused';
     const action: DuelAction =
       value === null
         ? { kind: 'promise', leader, acceptor, ballot, refused }
         : { kind: 'vote', leader, acceptor, ballot, value, refused };
-    const campaign = {
+    const attempt = {
       ballot,
       value,
-      answers: answers.map((other, index) => (index === acceptor ? given : other)),
+      answers: answers.map((other, index) => (index === acceptor ? firstReply : other)),
     };
-    const next = withCampaign(
+    const next = withAttempt(
       {
         ...state,
         acceptors: state.acceptors.map((other, index) => (index === acceptor ? after : other)),
       },
       leader,
-      campaign,
+      attempt,
     );
-    return [{ action, next: renumbered({ ...next, decided: isDecided(duel, campaign) }) }];
+    return [{ action, next: renumbered({ ...next, decided: isDecided(duel, attempt) }) }];
   });
 }
 
@@ -274,11 +303,14 @@ const isDecided = ({ quorums }: Duel, { answers }: Campaign): boolean =>
     setOf(answers.flatMap((answer, acceptor) => (answer === 'voted' ? [acceptor] : []))),
   );
 
-/** Each once, ascending. With loops: it is asked of every step. */
+/**
+ * Returns the distinct ballots in the state, ascending. Uses plain loops because it runs on every
+ * transition.
+ */
 function ballotsIn({ acceptors, campaigns }: DuelState): Ballot[] {
-  const found: Ballot[] = [];
+  const ballots: Ballot[] = [];
   const add = (ballot: Ballot): void => {
-    if (ballot !== NO_BALLOT && !found.includes(ballot)) found.push(ballot);
+    if (ballot !== NO_BALLOT && !ballots.includes(ballot)) ballots.push(ballot);
   };
   for (const { promised, vote } of acceptors) {
     add(promised);
@@ -290,10 +322,13 @@ function ballotsIn({ acceptors, campaigns }: DuelState): Ballot[] {
       if (answer !== null && typeof answer === 'object' && answer.vote !== null)
         add(answer.vote.ballot);
   }
-  return found.sort((one, other) => one - other);
+  return ballots.sort((a, b) => a - b);
 }
 
-/** The same state with its ballots numbered 1, 2, ... in their order. Rules that only compare ballots do the same in both. */
+/**
+ * Renumbers the state's ballots 1, 2, ... in order. Rules that only compare ballots behave
+ * identically in the result.
+ */
 export function renumbered(state: DuelState): DuelState {
   const sorted = ballotsIn(state);
   if (sorted.every((ballot, index) => ballot === index + 1)) return state;
@@ -302,25 +337,25 @@ export function renumbered(state: DuelState): DuelState {
   );
 }
 
-/** The same state with other ballots. */
+/** Returns the state with `rename` applied to every ballot. */
 export function renamed(
   { acceptors, campaigns, decided }: DuelState,
-  name: (ballot: Ballot) => Ballot,
+  rename: (ballot: Ballot) => Ballot,
 ): DuelState {
-  const vote = <V extends { readonly ballot: Ballot }>(cast: V | null): V | null =>
-    cast && { ...cast, ballot: name(cast.ballot) };
+  const renameVote = <V extends { readonly ballot: Ballot }>(original: V | null): V | null =>
+    original && { ...original, ballot: rename(original.ballot) };
   return {
     acceptors: acceptors.map((acceptor) => ({
       ...acceptor,
-      promised: name(acceptor.promised),
-      vote: vote(acceptor.vote),
+      promised: rename(acceptor.promised),
+      vote: renameVote(acceptor.vote),
     })),
     campaigns: campaigns.map(({ ballot, value, answers }) => ({
-      ballot: name(ballot),
+      ballot: rename(ballot),
       value,
       answers: answers.map((answer) =>
         answer !== null && typeof answer === 'object'
-          ? { ...answer, ballot: name(answer.ballot), vote: vote(answer.vote) }
+          ? { ...answer, ballot: rename(answer.ballot), vote: renameVote(answer.vote) }
           : answer,
       ),
     })),

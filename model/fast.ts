@@ -1,9 +1,11 @@
 /**
- * Fast ballots (Lamport, "Fast Paxos", 2006): a leader that is free to propose anything may let clients propose. Then an acceptor votes
- * for whichever value comes first, and the leader is no longer there to see to it that there is only one. So an acceptor must vote once,
- * and more of them must agree: any two quorums of a fast ballot and one of any other ballot have an acceptor in common.
+ * Fast Paxos (Lamport, 2006). A leader that is free to propose any value may let clients propose
+ * directly. Each acceptor then votes for the first value it receives, so a ballot can contain votes
+ * for different values. Safety needs two extra rules: an acceptor votes only once per ballot, and
+ * any two fast quorums and any phase 1 quorum share an acceptor.
  *
- * The last value stands for "any": it is what the leader sends in place of a value, and nobody votes for it.
+ * The highest value index represents "any". The leader sends it instead of a value, and no acceptor
+ * votes for it.
  */
 import type { AcceptorMachine, AcceptorState } from './acceptor.js';
 import { referenceAcceptor } from './acceptor.js';
@@ -27,37 +29,49 @@ import { anyOf, synod } from './synod.js';
 import type { Ballot, Names, Value, Vote } from './words.js';
 import { NO_BALLOT, PLAIN_NAMES } from './words.js';
 
-/** `votesAgain`: it does not mind that it has voted in this ballot for something else. */
-export const fastAcceptor = (any: Value, votesAgain = false): AcceptorMachine<AcceptorState> => ({
+/**
+ * Creates a Fast Paxos acceptor. With `votesAgain` (mutant F3), it may vote more than once in a
+ * ballot.
+ */
+export const fastAcceptor = (
+  anyValue: Value,
+  votesAgain = false,
+): AcceptorMachine<AcceptorState> => ({
   ...referenceAcceptor,
   accept: (state, ballot, value) =>
-    value === any || (!votesAgain && state.vote?.ballot === ballot)
+    value === anyValue || (!votesAgain && state.vote?.ballot === ballot)
       ? { state, replies: [] }
       : referenceAcceptor.accept(state, ballot, value),
 });
 
-/** The values that a quorum of this ballot can have chosen, by what these acceptors report; nothing is known of the others. */
+/**
+ * Returns the reported values that may have been chosen in `ballot`. Acceptors missing from `votes`
+ * may have voted for anything.
+ */
 export function choosableIn(
   quorums: Quorums,
   ballot: Ballot,
   votes: ReadonlyMap<number, Vote | null>,
 ): Value[] {
-  const reported = [...votes.values()].flatMap((vote) =>
+  const reportedValues = [...votes.values()].flatMap((vote) =>
     vote?.ballot === ballot ? [vote.value] : [],
   );
   const mayHaveVotedFor = (value: Value, acceptor: number): boolean => {
     const vote = votes.get(acceptor);
     return vote === undefined || (vote?.ballot === ballot && vote.value === value);
   };
-  return distinct(reported).filter((value) =>
+  return distinct(reportedValues).filter((value) =>
     quorumsIn(quorums, ballot).phase2.some((quorum) =>
       membersOf(quorum).every((acceptor) => mayHaveVotedFor(value, acceptor)),
     ),
   );
 }
 
-/** Of what these acceptors report in the highest ballot, the values of which the leader has to propose one; it is free if there is none. */
-type Binding = (
+/**
+ * A value selection rule: returns the values of the highest reported ballot from which the leader
+ * must pick, or none if it is free to propose anything.
+ */
+type SelectionRule = (
   quorums: Quorums,
   highest: Ballot,
   votes: ReadonlyMap<number, Vote | null>,
@@ -66,32 +80,45 @@ type Binding = (
 const reportedIn = (ballot: Ballot, votes: ReadonlyMap<number, Vote | null>): Value[] =>
   distinct([...votes.values()].flatMap((vote) => (vote?.ballot === ballot ? [vote.value] : [])));
 
-/** Figure 2 of the paper: the only value, or else the one that can have been chosen. */
-const onlyOrChoosable: Binding = (quorums, highest, votes) => {
-  const reported = reportedIn(highest, votes);
-  return reported.length === 1 ? reported : choosableIn(quorums, highest, votes);
+/**
+ * Figure 2 of "Fast Paxos": pick the only reported value or, if there are several, the one that may
+ * have been chosen.
+ */
+const onlyOrChoosable: SelectionRule = (quorums, highest, votes) => {
+  const reportedValues = reportedIn(highest, votes);
+  return reportedValues.length === 1 ? reportedValues : choosableIn(quorums, highest, votes);
 };
 
-/** Where clients proposed, nothing was chosen before: a value that cannot have been chosen there binds nobody, though it is the only one. */
-const onlyChoosable: Binding = (quorums, highest, votes) =>
+/**
+ * A weaker selection rule. If clients proposed in a ballot, nothing was chosen below it, so a value
+ * that cannot have been chosen there does not constrain the leader, even if it is the only one
+ * reported.
+ */
+const onlyChoosable: SelectionRule = (quorums, highest, votes) =>
   isFastIn(quorums, highest) ? choosableIn(quorums, highest, votes) : reportedIn(highest, votes);
 
-/** Null if the leader is free. */
+/**
+ * Returns whether the selection rule allows the proposed value, or null if the rule leaves the
+ * leader free.
+ */
 function allowedBy(
-  binding: Binding,
+  selectionRule: SelectionRule,
   { value, quorums }: ProposalContext,
   votes: ReadonlyMap<number, Vote | null>,
 ): boolean | null {
-  const bound = binding(
+  const requiredValues = selectionRule(
     quorums,
     Math.max(...[...votes.values()].map((vote) => vote?.ballot ?? NO_BALLOT)),
     votes,
   );
-  return bound.length === 0 ? null : bound.includes(value);
+  return requiredValues.length === 0 ? null : requiredValues.includes(value);
 }
 
-/** The leader goes by one quorum; if it is free, it lets clients propose in a fast ballot, and in no other. */
-const oneQuorumAllows = (context: ProposalContext, any: Value): boolean =>
+/**
+ * Returns true if the promises of some minimal quorum allow the proposal. An unconstrained leader
+ * must send "any" in a fast ballot and a real value in a classic one.
+ */
+const oneQuorumAllows = (context: ProposalContext, anyValue: Value): boolean =>
   quorumsIn(context.quorums, context.ballot).phase1.some((quorum) => {
     const members = membersOf(quorum);
     if (members.some((acceptor) => context.heard[acceptor]!.length === 0)) return false;
@@ -100,59 +127,70 @@ const oneQuorumAllows = (context: ProposalContext, any: Value): boolean =>
         onlyOrChoosable,
         context,
         new Map(members.map((acceptor) => [acceptor, context.heard[acceptor]![0]!.vote])),
-      ) ?? (context.value === any) === isFastIn(context.quorums, context.ballot)
+      ) ?? (context.value === anyValue) === isFastIn(context.quorums, context.ballot)
     );
   });
 
-const isHeard = (acceptors: readonly number[], { quorums, ballot }: ProposalContext): boolean =>
-  includesQuorum(quorumsIn(quorums, ballot).phase1, setOf(acceptors));
+const isPhase1Quorum = (
+  acceptors: readonly number[],
+  { quorums, ballot }: ProposalContext,
+): boolean => includesQuorum(quorumsIn(quorums, ballot).phase1, setOf(acceptors));
 
 const anyPromisesAllow = (context: ProposalContext): boolean =>
   someQuorum(
     context,
-    (acceptors) => isHeard(acceptors, context),
+    (acceptors) => isPhase1Quorum(acceptors, context),
     (acceptors, promises) =>
       allowedBy(
         onlyChoosable,
         context,
-        new Map(acceptors.map((acceptor, at) => [acceptor, promises[at]!.vote])),
+        new Map(acceptors.map((acceptor, index) => [acceptor, promises[index]!.vote])),
       ) ?? true,
   );
 
-function leaderBy(allows: (context: ProposalContext) => boolean): Leader {
+function createFastLeader(allows: (context: ProposalContext) => boolean): Leader {
   const {
     'accept-has-quorum': hasQuorum,
     'accept-takes-highest-vote': adopts,
-    ...others
+    ...otherConjuncts
   } = referenceLeader.mayAccept;
-  const hears = (context: ProposalContext): boolean => isHeard(acceptorsHeard(context), context);
+  const hasPromiseQuorum = (context: ProposalContext): boolean =>
+    isPhase1Quorum(acceptorsHeard(context), context);
   const formula =
     'for some quorum of promises of b: v is what can have been chosen in the highest ballot that they report; or nothing can, and the leader is free';
   const mayAccept = {
-    ...others,
-    'accept-has-quorum': { ...hasQuorum!, holds: hears },
+    ...otherConjuncts,
+    'accept-has-quorum': { ...hasQuorum!, holds: hasPromiseQuorum },
     'accept-takes-highest-vote': {
       ...adopts!,
       formula,
-      holds: (context: ProposalContext) => !hears(context) || allows(context),
+      holds: (context: ProposalContext) => !hasPromiseQuorum(context) || allows(context),
     },
   };
   return { ...referenceLeader, mayAccept };
 }
 
-export const fastLeader = (any: Value): Leader =>
-  leaderBy((context) => oneQuorumAllows(context, any));
+export const fastLeader = (anyValue: Value): Leader =>
+  createFastLeader((context) => oneQuorumAllows(context, anyValue));
 
-/** What a log is judged by, where a ballot is fast if its leader let clients propose: it may use more promises than a quorum, and is free as soon as that is safe. */
-export const lenientFastLeader: Leader = leaderBy(anyPromisesAllow);
+/**
+ * The leader used for trace checking, where a ballot is fast if its leader sent "any". It may use
+ * more promises than a quorum, and may propose any value whenever that is safe.
+ */
+export const lenientFastLeader: Leader = createFastLeader(anyPromisesAllow);
 
-/** The smallest sets of which any two have more acceptors in common than a majority leaves out. */
+/**
+ * Returns the smallest fast quorums: any two of them intersect every majority in a common acceptor.
+ */
 export function fastQuorums(acceptors: number): readonly AcceptorSet[] {
   const majority = Math.floor(acceptors / 2) + 1;
   return setsOfSize(acceptors, Math.floor((2 * acceptors - majority) / 2) + 1);
 }
 
-/** The lowest ballot is fast, unless `fast` says otherwise; `values`: those of clients. */
+/**
+ * Creates a Fast Paxos model. Only ballot 1 is fast unless `fast` says otherwise. `values` counts
+ * client values, excluding "any".
+ */
 export function fastPaxos(
   acceptors: number,
   ballots: number,
@@ -181,21 +219,22 @@ export const fastNames = (protocol: Pick<Synod, 'values'>): Names => ({
 });
 
 /**
- * A quorum of promises and two of votes in a fast ballot that have no acceptor in common, or null. Each of the two can have chosen a value of its
- * own then, for all that the leader hears.
+ * Returns a phase 1 quorum and two fast quorums with no acceptor common to all three, or null. A
+ * leader with that phase 1 quorum cannot tell which fast quorum chose a value.
  */
 export function doubtfulQuorums({
   phase1,
   fast,
 }: Pick<Quorums, 'phase1' | 'fast'>): readonly [AcceptorSet, AcceptorSet, AcceptorSet] | null {
   if (fast === undefined) return null;
-  const inCommon = new Map(
-    fast.sets.flatMap((one, at) =>
-      fast.sets.slice(at).map((two) => [one & two, [one, two]] as const),
+  const pairsByIntersection = new Map(
+    fast.sets.flatMap((first, index) =>
+      fast.sets.slice(index).map((second) => [first & second, [first, second]] as const),
     ),
   );
-  for (const heard of [...phase1, ...(fast.phase1 ?? fast.sets)])
-    for (const [both, [one, two]] of inCommon) if ((heard & both) === 0) return [heard, one, two];
+  for (const phase1Quorum of [...phase1, ...(fast.phase1 ?? fast.sets)])
+    for (const [intersection, [first, second]] of pairsByIntersection)
+      if ((phase1Quorum & intersection) === 0) return [phase1Quorum, first, second];
   return null;
 }
 
@@ -205,10 +244,10 @@ export const fastQuorumsIntersect: Guard<Quorums> = {
       'every quorum of phase 1 and any two quorums of a fast ballot have an acceptor in common',
     holds: (quorums) => doubtfulQuorums(quorums) === null,
     numbers: (quorums, names) => {
-      const [heard, one, two] = (doubtfulQuorums(quorums) ?? [0, 0, 0]).map(
+      const [phase1Quorum, first, second] = (doubtfulQuorums(quorums) ?? [0, 0, 0]).map(
         (set) => `{${membersOf(set).map(names.acceptor).join(', ')}}`,
       );
-      return `${heard ?? ''} (phase 1) leaves open which of ${one ?? ''} and ${two ?? ''} has chosen in a fast ballot`;
+      return `${phase1Quorum ?? ''} (phase 1) leaves open which of ${first ?? ''} and ${second ?? ''} has chosen in a fast ballot`;
     },
   },
 };

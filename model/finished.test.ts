@@ -1,3 +1,7 @@
+/**
+ * Checks that every mutant, property and rule that is not a draft is documented, proved and
+ * recorded, and names the file to edit if it is not.
+ */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { ruleEntries } from '../src/corpus/rule-entries.js';
@@ -14,36 +18,38 @@ import type { Property } from './properties/properties.js';
 import type { Rule } from './rules/rules.js';
 import { RULES } from './rules/rules.js';
 
-const read = (name: string): string =>
+const readSpec = (name: string): string =>
   readFileSync(new URL(`../spec/${name}`, import.meta.url), 'utf8');
-const [bugs, invariants, synod] = ['bugs.md', 'invariants.md', 'synod.md'].map(read) as [
+const [bugs, invariants, synod] = ['bugs.md', 'invariants.md', 'synod.md'].map(readSpec) as [
   string,
   string,
   string,
 ];
-const { proofs, searches } = JSON.parse(read('results.json')) as Record<
+const { proofs, searches } = JSON.parse(readSpec('results.json')) as Record<
   'proofs' | 'searches',
   { id?: string }[]
 >;
-const { rows: answers } = JSON.parse(read('tla/results.json')) as { rows: { name: string }[] };
+const { rows: tlcResults } = JSON.parse(readSpec('tla/results.json')) as {
+  rows: { name: string }[];
+};
 const [operators, examples, traces] = [
   replacedOperators(),
   new Set(ruleEntries().map(({ id }) => id)),
   new Set(storedTraces().map(({ id }) => id)),
 ];
 
-/** What must be there, and what to write where if it is not. */
-type Need = readonly [isThere: boolean, write: string];
+/** A requirement: whether it is met, and the instruction to show if it is not. */
+type Requirement = readonly [isMet: boolean, instruction: string];
 
 const ruleSection = (id: string): string =>
   synod
     .split(/^### /m)
     .find((section) => section.startsWith('S') && section.includes(`\`${id}\`\n`)) ?? '';
 
-function ofMutant({ id, title, role, rule, breaks, machine }: Mutant): Need[] {
-  const isWrong = role !== 'legitimate';
+function mutantRequirements({ id, title, role, rule, breaks, machine }: Mutant): Requirement[] {
+  const isBug = role !== 'legitimate';
   const hasModule = role !== 'quorum' && id !== 'H9';
-  const drive = machine !== undefined && isWrong ? ' `drive` |' : '';
+  const driveColumn = machine !== undefined && isBug ? ' `drive` |' : '';
   return [
     [
       smallestBounds(id) !== undefined,
@@ -51,14 +57,14 @@ function ofMutant({ id, title, role, rule, breaks, machine }: Mutant): Need[] {
     ],
     [
       bugs.includes(`\n| ${id} | ${title} |`),
-      `spec/bugs.md, in the table of its role: | ${id} | ${title} | ${rule === undefined ? '-' : `\`${rule}\``} |${drive}`,
+      `spec/bugs.md, in the table of its role: | ${id} | ${title} | ${rule === undefined ? '-' : `\`${rule}\``} |${driveColumn}`,
     ],
     [
       rule === undefined || new RegExp(`^- Mutants: .*\\b${id}\\b`, 'm').test(ruleSection(rule)),
       `spec/synod.md, under "Mutants" of ${rule}: ${id}`,
     ],
     [
-      !isWrong || new RegExp(`^- First to fail: .*\\b${id}\\b`, 'm').test(invariants),
+      !isBug || new RegExp(`^- First to fail: .*\\b${id}\\b`, 'm').test(invariants),
       `spec/invariants.md, under "First to fail" of the property that "npm start -- explore --mutant ${id}" finds broken first: ${id}`,
     ],
     [
@@ -78,13 +84,13 @@ function ofMutant({ id, title, role, rule, breaks, machine }: Mutant): Need[] {
       'spec/results.json: run "npm run results -- --record"',
     ],
     [
-      id === 'H9' || answers.some(({ name }) => name.startsWith(`${id} (`)),
+      id === 'H9' || tlcResults.some(({ name }) => name.startsWith(`${id} (`)),
       `spec/tla/results.json: run "npm run tla -- --tlc tla2tools.jar --only ${id} --record", then "npm run results"`,
     ],
   ];
 }
 
-const ofProperty = ({ name }: Property): Need[] => [
+const propertyRequirements = ({ name }: Property): Requirement[] => [
   [
     invariants.includes(`\n## ${name}\n`),
     `spec/invariants.md: a section "## ${name}" with its sentence, its formula, and the list that the others have; in the order of PROPERTIES`,
@@ -95,7 +101,7 @@ const ofProperty = ({ name }: Property): Need[] => [
   ],
 ];
 
-const ofRule = ({ id }: Rule): Need[] => [
+const ruleRequirements = ({ id }: Rule): Requirement[] => [
   [
     ruleSection(id) !== '',
     `spec/synod.md: a section "### S<next number> \`${id}\`" with its sentence, and the list that the others have`,
@@ -107,35 +113,43 @@ const ofRule = ({ id }: Rule): Need[] => [
   [traces.has(`rule-${id}-kept`), 'traces/: run "npm run traces"'],
 ];
 
-/** What is not there. */
-const missing = (needs: readonly Need[]): string[] =>
-  needs.filter(([isThere]) => !isThere).map(([, write]) => write);
+/** Returns the instructions for the unmet requirements. */
+const unmetInstructions = (requirements: readonly Requirement[]): string[] =>
+  requirements.filter(([isMet]) => !isMet).map(([, instruction]) => instruction);
 
-describe('what is finished lacks nothing (write what is named here, or put draft(...) around it)', () => {
-  it.each(MUTANTS.map((mutant) => [mutant.id, mutant] as const))('mutant %s', (_id, mutant) => {
-    expect(missing(ofMutant(mutant))).toEqual([]);
-  });
-
-  it.each(PROPERTIES.map((property) => [property.name, property] as const))(
-    'property %s',
-    (_name, property) => {
-      expect(missing(ofProperty(property))).toEqual([]);
+describe('every non-draft entry is fully documented (add what the failure names, or wrap the entry in draft(...))', () => {
+  it.each(MUTANTS.map((mutant) => [mutant.id, mutant] as const))(
+    'mutant %s is documented, proved and recorded',
+    (_id, mutant) => {
+      expect(unmetInstructions(mutantRequirements(mutant))).toEqual([]);
     },
   );
 
-  it.each(RULES.map((rule) => [rule.id, rule] as const))('rule %s', (_id, rule) => {
-    expect(missing(ofRule(rule))).toEqual([]);
-  });
+  it.each(PROPERTIES.map((property) => [property.name, property] as const))(
+    'property %s is documented and derived from rules',
+    (_name, property) => {
+      expect(unmetInstructions(propertyRequirements(property))).toEqual([]);
+    },
+  );
 
-  it('and whoever lacks something is told each file', () => {
-    const fresh: Mutant = draft({
+  it.each(RULES.map((rule) => [rule.id, rule] as const))(
+    'rule %s is documented and has example traces',
+    (_id, rule) => {
+      expect(unmetInstructions(ruleRequirements(rule))).toEqual([]);
+    },
+  );
+
+  it('lists every file to edit for a new mutant', () => {
+    const newMutant: Mutant = draft({
       id: 'A99',
       role: 'acceptor',
       title: 'new',
       breaks: 'agreement',
       rule: 'promise-kept',
     });
-    const files = missing(ofMutant(fresh)).map((write) => /^[\w./-]+/.exec(write)![0]);
+    const files = unmetInstructions(mutantRequirements(newMutant)).map(
+      (instruction) => /^[\w./-]+/.exec(instruction)![0],
+    );
     expect(files).toEqual([
       'model/mutants/known-lengths.ts',
       'spec/bugs.md',

@@ -5,52 +5,55 @@ import { blockedBy } from './guard.js';
 import { majorities } from './quorum.js';
 
 const quorums = majorities(3);
-const ALL = 0b111;
+const ALL_ACCEPTORS = 0b111;
 const [y, a1, a2] = [1, 0, 1];
 
-/** y proposed in ballot 3 by a leader that may have heard anybody: no votes, or the vote for y in 1. */
-const foundation: Foundation = {
+/**
+ * A proposal of y in ballot 3. Any acceptor may have promised, reporting either no vote or a vote
+ * for y in ballot 1.
+ */
+const justification: Foundation = {
   vote: { ballot: 3, value: y },
-  able: ALL,
+  able: ALL_ACCEPTORS,
   ways: [
-    { highest: 0, quiet: ALL, reporters: ALL },
-    { highest: 1, quiet: ALL, reporters: 0b100 },
+    { highest: 0, quiet: ALL_ACCEPTORS, reporters: ALL_ACCEPTORS },
+    { highest: 1, quiet: ALL_ACCEPTORS, reporters: 0b100 },
   ],
 };
-const broken = (left: Foundation): string[] =>
-  blockedBy(hasFoundation, { foundation: left, quorums }).map(({ conjunct }) => conjunct);
+const falseConjuncts = (narrowed: Foundation): string[] =>
+  blockedBy(hasFoundation, { foundation: narrowed, quorums }).map(({ conjunct }) => conjunct);
 
-describe('a proposal on promises that nobody saw (A=3)', () => {
-  it('has a foundation as long as a quorum can have promised its ballot', () => {
-    expect(broken(foundation)).toEqual([]);
-    expect(broken(withoutPromise(foundation, a1))).toEqual([]);
-    expect(broken(withoutPromise(withoutPromise(foundation, a1), a2))).toEqual([
+describe('a proposal whose promises were not logged (A=3)', () => {
+  it('is justified as long as a quorum may have promised its ballot', () => {
+    expect(falseConjuncts(justification)).toEqual([]);
+    expect(falseConjuncts(withoutPromise(justification, a1))).toEqual([]);
+    expect(falseConjuncts(withoutPromise(withoutPromise(justification, a1), a2))).toEqual([
       'accept-has-quorum',
     ]);
   });
 
-  it('has none if every quorum includes an acceptor that must have reported another vote', () => {
-    const other = { ballot: 2, value: 0 };
-    expect(broken(withVote(foundation, a1, other))).toEqual([]);
-    expect(broken(withVote(withVote(foundation, a1, other), a2, other))).toEqual([
-      'accept-takes-highest-vote',
-    ]);
+  it('is not justified if every quorum includes an acceptor that must have reported a vote for another value', () => {
+    const conflictingVote = { ballot: 2, value: 0 };
+    expect(falseConjuncts(withVote(justification, a1, conflictingVote))).toEqual([]);
+    expect(
+      falseConjuncts(withVote(withVote(justification, a1, conflictingVote), a2, conflictingVote)),
+    ).toEqual(['accept-takes-highest-vote']);
   });
 
-  it('may rest on the report of a vote for its value: lower votes do not count then, as long as its voter can be heard', () => {
-    const lower = { ballot: 1, value: y };
-    const reported = withVote(withVote(foundation, a1, lower), a2, lower);
-    expect(broken(reported)).toEqual([]);
-    expect(broken(withoutPromise(reported, 2))).toEqual(['accept-takes-highest-vote']);
+  it('is justified by a reported vote for its value as long as the reporter may have promised', () => {
+    const lowerVote = { ballot: 1, value: y };
+    const afterVotes = withVote(withVote(justification, a1, lowerVote), a2, lowerVote);
+    expect(falseConjuncts(afterVotes)).toEqual([]);
+    expect(falseConjuncts(withoutPromise(afterVotes, 2))).toEqual(['accept-takes-highest-vote']);
   });
 
-  it('loses nothing by votes in its own ballot or above', () => {
-    expect(withVote(foundation, a1, { ballot: 3, value: y })).toEqual(foundation);
+  it('is unaffected by votes in its own ballot or above', () => {
+    expect(withVote(justification, a1, { ballot: 3, value: y })).toEqual(justification);
   });
 
-  it('says who is left', () => {
+  it('names the acceptors that may still have promised', () => {
     const [blocked] = blockedBy(hasFoundation, {
-      foundation: withoutPromise(withoutPromise(foundation, a1), a2),
+      foundation: withoutPromise(withoutPromise(justification, a1), a2),
       quorums,
     });
     expect(blocked!.numbers).toBe(

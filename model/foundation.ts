@@ -1,6 +1,7 @@
 /**
- * What a proposal can have been founded on, where promises may be hidden: a promise that nobody saw is known by what it
- * forbids. The leader heard some quorum, so that not all of them can have done what their promises rule out.
+ * Tracks how a proposal can be justified when the leader's promises were not logged. The leader
+ * must have had a phase 1 quorum, so each logged event that contradicts an acceptor's promise
+ * removes that acceptor from the candidates. The proposal is invalid once no quorum remains.
  */
 import type { Guard } from './guard.js';
 import { allows } from './guard.js';
@@ -8,75 +9,90 @@ import type { AcceptorSet, Quorums } from './quorum.js';
 import { includesQuorum, membersOf } from './quorum.js';
 import type { Ballot, Names, Vote } from './words.js';
 
-/** A way to hear what allows v: no report above `highest`, and one of v in that ballot; 0 stands for no report at all. */
+/**
+ * One set of reports that would allow value v: no reported vote is above `highest`, and one is for
+ * v in that ballot. A `highest` of 0 means that no vote was reported.
+ */
 export interface Way {
   readonly highest: Ballot;
-  /** Acceptors that can have reported nothing higher. */
+  /** The acceptors that may have reported no vote above `highest`. */
   readonly quiet: AcceptorSet;
-  /** Acceptors that can have reported the highest vote. */
+  /** The acceptors that may have reported the vote for v in `highest`. */
   readonly reporters: AcceptorSet;
 }
 
 export interface Foundation {
-  /** What was proposed. */
+  /** The proposed ballot and value. */
   readonly vote: Vote;
-  /** Acceptors that can have promised its ballot before. */
+  /** The acceptors that may have promised the ballot before the proposal. */
   readonly able: AcceptorSet;
   readonly ways: readonly Way[];
 }
 
-/** The acceptor did not promise the ballot before the proposal. */
-export function withoutPromise(foundation: Foundation, acceptor: number): Foundation {
-  const others = ~(1 << acceptor);
+/** Records that the acceptor did not promise the ballot before the proposal. */
+export function withoutPromise(justification: Foundation, acceptor: number): Foundation {
+  const otherAcceptors = ~(1 << acceptor);
   return {
-    ...foundation,
-    able: foundation.able & others,
-    ways: foundation.ways.map((way) => ({ ...way, quiet: way.quiet & others })),
+    ...justification,
+    able: justification.able & otherAcceptors,
+    ways: justification.ways.map((adoptionCase) => ({
+      ...adoptionCase,
+      quiet: adoptionCase.quiet & otherAcceptors,
+    })),
   };
 }
 
-/** The acceptor voted below the ballot, before its promise if it gave one: then it reported that vote, or a higher one. */
-export function withVote(foundation: Foundation, acceptor: number, { ballot }: Vote): Foundation {
-  if (ballot >= foundation.vote.ballot) return foundation;
+/**
+ * Records a vote that precedes any promise of the proposal's ballot. If the vote is in a lower
+ * ballot, the promise must report it or a higher vote.
+ */
+export function withVote(
+  justification: Foundation,
+  acceptor: number,
+  { ballot }: Vote,
+): Foundation {
+  if (ballot >= justification.vote.ballot) return justification;
   return {
-    ...foundation,
-    ways: foundation.ways.map((way) =>
-      ballot <= way.highest ? way : { ...way, quiet: way.quiet & ~(1 << acceptor) },
+    ...justification,
+    ways: justification.ways.map((adoptionCase) =>
+      ballot <= adoptionCase.highest
+        ? adoptionCase
+        : { ...adoptionCase, quiet: adoptionCase.quiet & ~(1 << acceptor) },
     ),
   };
 }
 
-/** The acceptor cast this vote. `isAfter`: after the proposal. */
+/** Records a vote by the acceptor, cast either before or after the proposal. */
 export const afterVote = (
-  foundation: Foundation,
+  justification: Foundation,
   acceptor: number,
   vote: Vote,
-  isAfter: boolean,
+  isAfterProposal: boolean,
 ): Foundation =>
-  isAfter && vote.ballot < foundation.vote.ballot
-    ? withoutPromise(foundation, acceptor)
-    : withVote(foundation, acceptor, vote);
+  isAfterProposal && vote.ballot < justification.vote.ballot
+    ? withoutPromise(justification, acceptor)
+    : withVote(justification, acceptor, vote);
 
-/** True if all of these acceptors can have cast the vote. */
+/** Returns true if the proposal can still be justified after all `voters` cast the vote. */
 export const voteLeavesFoundation = (
-  foundation: Foundation,
+  justification: Foundation,
   voters: readonly number[],
   vote: Vote,
-  isAfter: boolean,
+  isAfterProposal: boolean,
   quorums: Quorums,
 ): boolean =>
   allows(hasFoundation, {
     foundation: voters.reduce(
-      (left, acceptor) => afterVote(left, acceptor, vote, isAfter),
-      foundation,
+      (narrowed, acceptor) => afterVote(narrowed, acceptor, vote, isAfterProposal),
+      justification,
     ),
     quorums,
   });
 
-const isOpen = ({ quiet, reporters }: Way, { phase1 }: Quorums): boolean =>
+const isFeasible = ({ quiet, reporters }: Way, { phase1 }: Quorums): boolean =>
   includesQuorum(phase1, quiet) && (quiet & reporters) !== 0;
 
-const namesIn = (set: AcceptorSet, names: Names): string =>
+const formatAcceptors = (set: AcceptorSet, names: Names): string =>
   `{${membersOf(set).map(names.acceptor).join(', ')}}`;
 
 export const hasFoundation: Guard<{ readonly foundation: Foundation; readonly quorums: Quorums }> =
@@ -84,21 +100,22 @@ export const hasFoundation: Guard<{ readonly foundation: Foundation; readonly qu
     'accept-has-quorum': {
       formula:
         'a quorum of phase 1 can have promised b before accept(b, v): it casts no vote below b afterwards, and does not forget the promise',
-      holds: ({ foundation, quorums }) => includesQuorum(quorums.phase1, foundation.able),
+      holds: ({ foundation: justification, quorums }) =>
+        includesQuorum(quorums.phase1, justification.able),
       numbers: ({ foundation: { vote, able } }, names) =>
-        `only ${namesIn(able, names)} can have promised ballot ${names.ballot(vote.ballot)} before ${names.value(vote.value)} was proposed in it`,
+        `only ${formatAcceptors(able, names)} can have promised ballot ${names.ballot(vote.ballot)} before ${names.value(vote.value)} was proposed in it`,
     },
     'accept-takes-highest-vote': {
       formula:
         'for some quorum of phase 1 that can have promised b: v can be the value of the highest vote that they reported, or they can have reported none',
-      holds: ({ foundation, quorums }) =>
-        !includesQuorum(quorums.phase1, foundation.able) ||
-        foundation.ways.some((way) => isOpen(way, quorums)),
+      holds: ({ foundation: justification, quorums }) =>
+        !includesQuorum(quorums.phase1, justification.able) ||
+        justification.ways.some((adoptionCase) => isFeasible(adoptionCase, quorums)),
       numbers: ({ foundation: { vote, ways } }, names) =>
         ways
           .map(
             ({ highest, quiet }) =>
-              `${highest === 0 ? 'no vote' : `none above ballot ${names.ballot(highest)}`} can have been reported by ${namesIn(quiet, names)} only, when ${names.value(vote.value)} was proposed in ballot ${names.ballot(vote.ballot)}`,
+              `${highest === 0 ? 'no vote' : `none above ballot ${names.ballot(highest)}`} can have been reported by ${formatAcceptors(quiet, names)} only, when ${names.value(vote.value)} was proposed in ballot ${names.ballot(vote.ballot)}`,
           )
           .join('; '),
     },

@@ -1,11 +1,14 @@
 /**
- * A guard is a conjunction whose conjuncts have names, so that a false guard can say why it is false.
- * Every rule of the protocol is written as one, here in `model/`, and nowhere else.
+ * A guard is a conjunction of named conditions, so a false guard can report which condition failed.
+ * Every protocol rule is defined once, as a guard in `model/`.
  */
 import type { Names } from './words.js';
 import { PLAIN_NAMES } from './words.js';
 
-/** One condition of a guard: a formula as in the paper, its truth, and the same formula with this run's numbers. */
+/**
+ * One condition of a guard: its formula as in the paper, its truth value, and (`numbers`) the
+ * formula with actual values substituted.
+ */
 export interface Conjunct<C> {
   readonly formula: string;
   readonly holds: (context: C) => boolean;
@@ -15,7 +18,7 @@ export interface Conjunct<C> {
 /** Named conjuncts; the guard is their conjunction. The empty guard is true. */
 export type Guard<C> = Readonly<Record<string, Conjunct<C>>>;
 
-/** A conjunct that is false, with its numbers filled in. */
+/** A false conjunct, with the actual values substituted into its formula. */
 export interface Blocked {
   readonly conjunct: string;
   readonly formula: string;
@@ -28,7 +31,9 @@ export function allows<C>(guard: Guard<C>, context: C): boolean {
   return true;
 }
 
-/** The false conjuncts, in the order in which the guard names them; empty if the guard allows the step. */
+/**
+ * Returns the false conjuncts in declaration order, or an empty list if the guard allows the step.
+ */
 export function blockedBy<C>(guard: Guard<C>, context: C, names: Names = PLAIN_NAMES): Blocked[] {
   return Object.entries(guard)
     .filter(([, conjunct]) => !conjunct.holds(context))
@@ -39,7 +44,7 @@ export function blockedBy<C>(guard: Guard<C>, context: C, names: Names = PLAIN_N
     }));
 }
 
-/** The same guard without the named conjunct: how a mutant forgets a rule. */
+/** Returns a copy of the guard without the named conjunct. Mutants use it to drop a rule. */
 export function without<C>(guard: Guard<C>, name: string): Guard<C> {
   if (!(name in guard)) throw new Error(`the guard has no conjunct ${name}`);
   return Object.fromEntries(Object.entries(guard).filter(([key]) => key !== name));

@@ -24,34 +24,37 @@ const replies: fc.Arbitrary<Reply> = fc.oneof(
     of: fc.constantFrom('prepare' as const, 'accept' as const),
   }),
 );
-const speeches = fc.array(replies, { maxLength: 12 });
-const historyOf = (spoken: readonly Reply[]) => spoken.reduce(say, EMPTY_HISTORY);
+const replySequences = fc.array(replies, { maxLength: 12 });
+const historyOf = (sentReplies: readonly Reply[]) => sentReplies.reduce(say, EMPTY_HISTORY);
 
 describe('history (B=4 V=3)', () => {
-  it('to say something again changes nothing, not even the object: duplication is harmless', () => {
+  it('returns the same object when a duplicate reply is added', () => {
     fc.assert(
-      fc.property(speeches, (spoken) => {
-        const history = historyOf(spoken);
-        for (const reply of spoken) expect(say(history, reply)).toBe(history);
+      fc.property(replySequences, (sentReplies) => {
+        const history = historyOf(sentReplies);
+        for (const reply of sentReplies) expect(say(history, reply)).toBe(history);
       }),
     );
   });
 
-  it('what was said does not depend on the order in which it was said, down to the JSON: states can be compared as text', () => {
-    const shuffled = speeches.chain((spoken) =>
-      fc.tuple(fc.constant(spoken), fc.shuffledSubarray(spoken, { minLength: spoken.length })),
+  it('serializes identically whatever the order of the replies', () => {
+    const shuffled = replySequences.chain((sentReplies) =>
+      fc.tuple(
+        fc.constant(sentReplies),
+        fc.shuffledSubarray(sentReplies, { minLength: sentReplies.length }),
+      ),
     );
     fc.assert(
-      fc.property(shuffled, ([one, other]) => {
-        expect(JSON.stringify(historyOf(one))).toBe(JSON.stringify(historyOf(other)));
+      fc.property(shuffled, ([original, reordered]) => {
+        expect(JSON.stringify(historyOf(original))).toBe(JSON.stringify(historyOf(reordered)));
       }),
     );
   });
 
-  it('a history only grows: nothing that was said is unsaid', () => {
+  it('keeps all earlier promises and votes when a reply is added', () => {
     fc.assert(
-      fc.property(speeches, replies, (spoken, reply) => {
-        const [before, after] = [historyOf(spoken), historyOf([...spoken, reply])];
+      fc.property(replySequences, replies, (sentReplies, reply) => {
+        const [before, after] = [historyOf(sentReplies), historyOf([...sentReplies, reply])];
         expect(after.promises).toEqual(expect.arrayContaining([...before.promises]));
         expect(after.votes).toEqual(expect.arrayContaining([...before.votes]));
         expect(maxBal(after)).toBeGreaterThanOrEqual(maxBal(before));
@@ -59,7 +62,7 @@ describe('history (B=4 V=3)', () => {
     );
   });
 
-  it('the empty history has no promise and no vote, and is at no ballot', () => {
+  it('has no promise, no vote and a maxBal of 0 when empty', () => {
     expect([
       highestPromise(EMPTY_HISTORY),
       highestVote(EMPTY_HISTORY),
@@ -67,10 +70,10 @@ describe('history (B=4 V=3)', () => {
     ]).toEqual([0, null, 0]);
   });
 
-  it('the highest vote was cast, and no vote cast is above it', () => {
+  it('highestVote returns a cast vote with the highest ballot', () => {
     fc.assert(
-      fc.property(speeches, (spoken) => {
-        const history = historyOf(spoken);
+      fc.property(replySequences, (sentReplies) => {
+        const history = historyOf(sentReplies);
         const highest = highestVote(history);
         if (highest !== null) expect(votedFor(history, highest.ballot, highest.value)).toBe(true);
         for (const vote of history.votes) expect(vote.ballot).toBeLessThanOrEqual(highest!.ballot);
@@ -78,7 +81,7 @@ describe('history (B=4 V=3)', () => {
     );
   });
 
-  it('the highest vote below a ballot ignores the votes in it and above', () => {
+  it('highestVoteBelow ignores votes in the given ballot and above', () => {
     const history = historyOf([1, 2, 3].map((ballot) => ({ kind: 'accepted', ballot, value: 0 })));
     expect([1, 2, 3, 4].map((ballot) => highestVoteBelow(history, ballot)?.ballot)).toEqual([
       undefined,
@@ -88,22 +91,22 @@ describe('history (B=4 V=3)', () => {
     ]);
   });
 
-  it('a vote takes an acceptor to its ballot as much as a promise does (maxBal of Paxos.tla)', () => {
+  it('both a vote and a promise raise maxBal', () => {
     expect(maxBal(historyOf([{ kind: 'accepted', ballot: 3, value: 0 }]))).toBe(3);
     expect(maxBal(historyOf([{ kind: 'promise', ballot: 3, vote: null }]))).toBe(3);
   });
 
-  it('a refusal takes an acceptor nowhere', () => {
+  it('a nack does not raise maxBal', () => {
     expect(maxBal(historyOf([{ kind: 'nack', ballot: 3, of: 'prepare' }]))).toBe(0);
   });
 
-  it('an acceptor cannot vote where it did not vote and went past, and only there', () => {
+  it('cannotVoteAt holds exactly for ballots that the acceptor passed without voting', () => {
     fc.assert(
-      fc.property(speeches, ballots, (spoken, ballot) => {
-        const history = historyOf(spoken);
+      fc.property(replySequences, ballots, (sentReplies, ballot) => {
+        const history = historyOf(sentReplies);
         expect(cannotVoteAt(history, ballot)).toBe(
           didNotVoteAt(history, ballot) &&
-            [...history.promises, ...history.votes].some((said) => said.ballot > ballot),
+            [...history.promises, ...history.votes].some((message) => message.ballot > ballot),
         );
       }),
     );

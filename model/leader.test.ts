@@ -22,9 +22,12 @@ const promise = (ballot: number, vote: Vote | null = null): PromiseMessage => ({
   ballot,
   vote,
 });
-const inBallot = (ballot: number, value: number): Vote => ({ ballot, value });
+const voteIn = (ballot: number, value: number): Vote => ({ ballot, value });
 
-/** A leader of ballot 3 with three acceptors that has opened its ballot; `heard` are the promises, by acceptor. */
+/**
+ * Builds the context of a leader that has opened ballot 3 among three acceptors. `heard` lists the
+ * promises by acceptor.
+ */
 const context = (
   heard: readonly (readonly PromiseMessage[])[],
   parts: Partial<ProposalContext> = {},
@@ -37,74 +40,78 @@ const context = (
   quorums: majorities(3),
   ...parts,
 });
-const blocked = (what: ProposalContext): string[] =>
-  blockedBy(referenceLeader.mayAccept, what).map(({ conjunct }) => conjunct);
-const values = (what: ProposalContext): number[] => proposable(referenceLeader, what, 2);
+const falseConjuncts = (proposal: ProposalContext): string[] =>
+  blockedBy(referenceLeader.mayAccept, proposal).map(({ conjunct }) => conjunct);
+const proposableValues = (proposal: ProposalContext): number[] =>
+  proposable(referenceLeader, proposal, 2);
 
 describe('the leader of ballot 3 (A=3 B=3 V=2)', () => {
   it('may propose anything if a quorum reports no vote [accept-takes-highest-vote]', () => {
-    expect(values(context([[promise(3)], [promise(3)], []]))).toEqual([x, y]);
+    expect(proposableValues(context([[promise(3)], [promise(3)], []]))).toEqual([x, y]);
   });
 
-  it('may propose nothing on the promises of less than a quorum [accept-has-quorum]', () => {
-    expect(blocked(context([[promise(3)], [], []]))).toEqual(['accept-has-quorum']);
+  it('may not propose without a quorum of promises [accept-has-quorum]', () => {
+    expect(falseConjuncts(context([[promise(3)], [], []]))).toEqual(['accept-has-quorum']);
   });
 
   it('two promises of the same acceptor are not a quorum [accept-has-quorum]', () => {
-    const twice = [promise(3), promise(3, inBallot(1, x))];
-    expect(blocked(context([twice, [], []]))).toEqual(['accept-has-quorum']);
+    const duplicatePromises = [promise(3), promise(3, voteIn(1, x))];
+    expect(falseConjuncts(context([duplicatePromises, [], []]))).toEqual(['accept-has-quorum']);
   });
 
   it('must take the value of the only vote reported [accept-takes-highest-vote]', () => {
-    expect(values(context([[promise(3, inBallot(1, y))], [promise(3)], []]))).toEqual([y]);
+    expect(proposableValues(context([[promise(3, voteIn(1, y))], [promise(3)], []]))).toEqual([y]);
   });
 
-  it('must take the highest vote reported, not the other one, whoever answers first [accept-takes-highest-vote]', () => {
-    const reports = [[promise(3, inBallot(1, x))], [promise(3, inBallot(2, y))], []];
-    expect(values(context(reports))).toEqual([y]);
-    expect(values(context([...reports].reverse()))).toEqual([y]);
+  it('must adopt the highest reported vote regardless of reply order [accept-takes-highest-vote]', () => {
+    const reports = [[promise(3, voteIn(1, x))], [promise(3, voteIn(2, y))], []];
+    expect(proposableValues(context(reports))).toEqual([y]);
+    expect(proposableValues(context([...reports].reverse()))).toEqual([y]);
   });
 
-  it('says which votes were reported when the value is not among the highest [accept-takes-highest-vote]', () => {
-    const [why] = blockedBy(
+  it('lists the reported votes when it proposes the wrong value [accept-takes-highest-vote]', () => {
+    const [failure] = blockedBy(
       referenceLeader.mayAccept,
-      context([[promise(3, inBallot(1, x))], [promise(3, inBallot(2, y))], []]),
+      context([[promise(3, voteIn(1, x))], [promise(3, voteIn(2, y))], []]),
     );
-    expect(why?.numbers).toBe('x is proposed, reported are: a1: x in ballot 1; a2: y in ballot 2');
+    expect(failure?.numbers).toBe(
+      'x is proposed, reported are: a1: x in ballot 1; a2: y in ballot 2',
+    );
   });
 
-  it('may go by any quorum of the promises that it has: a third promise takes no freedom away [accept-takes-highest-vote]', () => {
-    expect(values(context([[promise(3, inBallot(1, y))], [promise(3)], [promise(3)]]))).toEqual([
-      x,
-      y,
-    ]);
+  it('may use any quorum among its promises and ignore the rest [accept-takes-highest-vote]', () => {
+    expect(
+      proposableValues(context([[promise(3, voteIn(1, y))], [promise(3)], [promise(3)]])),
+    ).toEqual([x, y]);
   });
 
-  it('proposes one value in its ballot, and may propose that one again [one-value-per-ballot]', () => {
+  it('may repeat its proposal but not propose a second value [one-value-per-ballot]', () => {
     const heard = [[promise(3)], [promise(3)], []];
-    expect(values(context(heard, { proposed: [y] }))).toEqual([y]);
+    expect(proposableValues(context(heard, { proposed: [y] }))).toEqual([y]);
   });
 
   it('must have opened its ballot', () => {
-    expect(blocked(context([[promise(3)], [promise(3)], []], { opened: false }))).toEqual([
+    expect(falseConjuncts(context([[promise(3)], [promise(3)], []], { opened: false }))).toEqual([
       'ballot-opened',
     ]);
   });
 
-  it('needs a quorum of phase 1: the one of phase 2 may be larger or smaller [accept-has-quorum] [quorums-intersect]', () => {
-    expect(blocked(context([[promise(3)], [], []], { quorums: flexible(3, 1, 3) }))).toEqual([]);
+  it('needs a phase 1 quorum, whatever the size of phase 2 quorums [accept-has-quorum] [quorums-intersect]', () => {
+    expect(falseConjuncts(context([[promise(3)], [], []], { quorums: flexible(3, 1, 3) }))).toEqual(
+      [],
+    );
     expect(
-      blocked(context([[promise(3)], [promise(3)], []], { quorums: flexible(3, 3, 1) })),
+      falseConjuncts(context([[promise(3)], [promise(3)], []], { quorums: flexible(3, 3, 1) })),
     ).toEqual(['accept-has-quorum']);
   });
 
-  it('hears the promises of its own ballot and no other, lower or higher [accept-has-quorum]', () => {
-    const said = [promise(2), promise(3), promise(4)].reduce(say, EMPTY_HISTORY);
-    expect(hearsOwnBallot(said, 3)).toEqual([promise(3)]);
+  it('counts only promises for its own ballot [accept-has-quorum]', () => {
+    const history = [promise(2), promise(3), promise(4)].reduce(say, EMPTY_HISTORY);
+    expect(hearsOwnBallot(history, 3)).toEqual([promise(3)]);
   });
 });
 
-describe('adoption', () => {
+describe('the adoption rule', () => {
   const votes = fc.option(
     fc.record({ ballot: fc.integer({ min: 1, max: 4 }), value: fc.nat({ max: 2 }) }),
   );
@@ -113,19 +120,19 @@ describe('adoption', () => {
     { maxLength: 5 },
   );
 
-  it('allows a value exactly if no report forbids it: every reported vote is below some reported vote for the value (B=5 V=3) [accept-takes-highest-vote]', () => {
+  it('allows a value exactly if no reported vote outranks all votes for it (B=5 V=3) [accept-takes-highest-vote]', () => {
     fc.assert(
       fc.property(promises, fc.nat({ max: 2 }), (heard, value) => {
         const reported = heard.flatMap(({ vote }) => vote ?? []);
-        const supported = reported.every((vote) =>
+        const isSupported = reported.every((vote) =>
           reported.some((other) => other.value === value && other.ballot >= vote.ballot),
         );
-        expect(adoptsHighest(heard, value, 5)).toBe(supported);
+        expect(adoptsHighest(heard, value, 5)).toBe(isSupported);
       }),
     );
   });
 
-  it('some value may always be proposed: a leader with a quorum is never stuck (B=5 V=3)', () => {
+  it('always allows at least one value (B=5 V=3)', () => {
     fc.assert(
       fc.property(promises, (heard) => {
         expect([0, 1, 2].some((value) => adoptsHighest(heard, value, 5))).toBe(true);
@@ -142,8 +149,8 @@ describe('adoption', () => {
   });
 });
 
-describe('the quick way to find a quorum that adopts the value', () => {
-  it('equals trying every quorum with one promise of each (4 acceptors, majorities, sizes and a grid, random promises)', () => {
+describe('the fast search for a quorum that allows a value', () => {
+  it('agrees with trying every quorum (4 acceptors; majority, flexible and grid quorums; random promises)', () => {
     const vote = fc.option(
       fc.record({ ballot: fc.integer({ min: 1, max: 4 }), value: fc.nat(1) }),
       { nil: null },
@@ -161,13 +168,13 @@ describe('the quick way to find a quorum that adopts the value', () => {
         fc.constantFrom(majorities(4), flexible(4, 1, 4), flexible(4, 2, 3), grid(2, 2)),
         fc.nat(1),
         (messages, quorums, value) => {
-          const what = context(messages, { quorums, value });
-          expect(anyPromisesAdopt(what)).toBe(
-            someQuorumAdopts(what, quorumOfPhase1, adoptsHighest),
+          const proposal = context(messages, { quorums, value });
+          expect(anyPromisesAdopt(proposal)).toBe(
+            someQuorumAdopts(proposal, quorumOfPhase1, adoptsHighest),
           );
-          expect(oneQuorumAdopts(what)).toBe(
+          expect(oneQuorumAdopts(proposal)).toBe(
             someQuorumAdopts(
-              what,
+              proposal,
               (acceptors) => quorums.phase1.includes(setOf(acceptors)),
               adoptsHighest,
             ),

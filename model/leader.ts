@@ -1,6 +1,6 @@
 /**
- * The leader of one ballot ("proposer" in the paper): when it may send accept(b, v). It keeps no state of its own
- * beyond the messages, so its rule is a guard over what was sent.
+ * The leader of a ballot (the "proposer" of the paper). It has no state beyond the messages sent,
+ * so it is defined by a guard that says when it may send accept(b, v).
  */
 import type { Way } from './foundation.js';
 import type { Guard } from './guard.js';
@@ -15,14 +15,17 @@ import { NO_BALLOT, showVote } from './words.js';
 export interface ProposalContext {
   readonly ballot: Ballot;
   readonly value: Value;
-  /** prepare(ballot) was sent. */
+  /** Whether prepare(ballot) was sent. */
   readonly opened: boolean;
   /** The values already proposed in this ballot. */
   readonly proposed: readonly Value[];
-  /** For each acceptor, its promises that the leader counts for this ballot. */
+  /** The promises that the leader counts for this ballot, indexed by acceptor. */
   readonly heard: readonly (readonly PromiseMessage[])[];
   readonly quorums: Quorums;
-  /** In a log all else is about the slot of the value (slots.ts). This is what was heard of all slots. */
+  /**
+   * Multi-Paxos only: the proposals and promises of all slots. The other fields cover just the slot
+   * of `value` (see slots.ts).
+   */
   readonly log?: {
     readonly slot: number;
     readonly slots: Slots;
@@ -31,27 +34,39 @@ export interface ProposalContext {
   };
 }
 
-/** A leader: which messages it counts, and when it may propose. A mutant replaces one or the other. */
+/**
+ * A leader, defined by the promises it counts and the guard on its proposals. A mutant replaces one
+ * of the two.
+ */
 export interface Leader {
-  readonly hears: (said: History, ballot: Ballot) => readonly PromiseMessage[];
+  readonly hears: (history: History, ballot: Ballot) => readonly PromiseMessage[];
   readonly mayAccept: Guard<ProposalContext>;
-  /** It takes refusals for messages (only a mutant does), so they must be remembered as such. */
+  /** Whether the leader reacts to nacks, so that histories must record them. Only a mutant does. */
   readonly hearsNacks?: boolean;
-  /** Of a register: it applies the change of its client to a value that has it already (only a mutant does); others finish what they found. */
+  /**
+   * Registers only: whether the leader reapplies a client's change to a value that already contains
+   * it. Only a mutant does.
+   */
   readonly appliesAgain?: boolean;
 }
 
-/** A promise counts for the ballot that it names, and for no other. */
-export const hearsOwnBallot = (said: History, ballot: Ballot): readonly PromiseMessage[] =>
-  said.promises.filter((promise) => promise.ballot === ballot);
+/** Returns the acceptor's promises for exactly this ballot. */
+export const hearsOwnBallot = (history: History, ballot: Ballot): readonly PromiseMessage[] =>
+  history.promises.filter((promise) => promise.ballot === ballot);
 
-/** True if the value may be proposed on these promises, one from each acceptor of a quorum. */
+/**
+ * An adoption rule: returns true if these promises, one from each member of a quorum, allow the
+ * leader to propose `value`.
+ */
 export type Adopts = (promises: readonly PromiseMessage[], value: Value, ballot: Ballot) => boolean;
 
 export const reportedVotes = (promises: readonly PromiseMessage[]): Vote[] =>
   promises.flatMap((promise) => (promise.vote === null ? [] : [promise.vote]));
 
-/** Phase 2(a), which keeps P2c: the value of the highest vote among the promises, or any value if none of them reports a vote. */
+/**
+ * Phase 2a, which maintains P2c: propose the value of the highest reported vote, or any value if no
+ * vote is reported.
+ */
 export const adoptsHighest: Adopts = (promises, value) => {
   const votes = reportedVotes(promises);
   const highest = Math.max(...votes.map((vote) => vote.ballot));
@@ -60,41 +75,47 @@ export const adoptsHighest: Adopts = (promises, value) => {
   );
 };
 
-/** True if the acceptors in this list (each at most once) are enough to go on to phase 2. */
+/** Returns true if promises from these distinct acceptors are enough to start phase 2. */
 export type IsQuorum = (acceptors: readonly number[], quorums: Quorums) => boolean;
 
 export const quorumOfPhase1: IsQuorum = (acceptors, quorums) =>
   includesQuorum(quorums.phase1, setOf(acceptors));
 
-/** Those whose promises the leader has. */
+/** Returns the acceptors from which the leader has a promise. */
 export const acceptorsHeard = ({ heard }: ProposalContext): number[] =>
   heard.map((_, acceptor) => acceptor).filter((acceptor) => heard[acceptor]!.length > 0);
 
-/** All ways to take one promise from each of these acceptors. */
-function onePromiseEach(heard: readonly (readonly PromiseMessage[])[]): PromiseMessage[][] {
-  return heard.reduce<PromiseMessage[][]>(
-    (ways, promises) => ways.flatMap((way) => promises.map((promise) => [...way, promise])),
+/** Returns every combination of one promise per acceptor. */
+function promiseCombinations(
+  promisesByAcceptor: readonly (readonly PromiseMessage[])[],
+): PromiseMessage[][] {
+  return promisesByAcceptor.reduce<PromiseMessage[][]>(
+    (combinations, promises) =>
+      combinations.flatMap((combination) => promises.map((promise) => [...combination, promise])),
     [[]],
   );
 }
 
-/** True if some quorum among the acceptors heard, or more of them, with one promise from each, is all right. */
+/**
+ * Returns true if `isAcceptable` holds for some quorum (not necessarily minimal) of the acceptors
+ * that promised, taking one promise from each.
+ */
 export function someQuorum(
   context: ProposalContext,
   isQuorum: IsQuorum,
-  isRight: (acceptors: readonly number[], promises: readonly PromiseMessage[]) => boolean,
+  isAcceptable: (acceptors: readonly number[], promises: readonly PromiseMessage[]) => boolean,
 ): boolean {
   const acceptors = acceptorsHeard(context);
-  for (let choice = 1; choice < 1 << acceptors.length; choice++) {
-    const quorum = membersOf(choice).map((index) => acceptors[index]!);
+  for (let subset = 1; subset < 1 << acceptors.length; subset++) {
+    const quorum = membersOf(subset).map((index) => acceptors[index]!);
     if (!isQuorum(quorum, context.quorums)) continue;
-    const ways = onePromiseEach(quorum.map((acceptor) => context.heard[acceptor]!));
-    if (ways.some((way) => isRight(quorum, way))) return true;
+    const combinations = promiseCombinations(quorum.map((acceptor) => context.heard[acceptor]!));
+    if (combinations.some((combination) => isAcceptable(quorum, combination))) return true;
   }
   return false;
 }
 
-/** True if some quorum among the acceptors heard, with one promise from each, lets the leader propose the value. */
+/** Returns true if the promises of some quorum, one per acceptor, allow the proposed value. */
 export const someQuorumAdopts = (
   context: ProposalContext,
   isQuorum: IsQuorum,
@@ -102,28 +123,34 @@ export const someQuorumAdopts = (
 ): boolean =>
   someQuorum(context, isQuorum, (_, promises) => adopts(promises, context.value, context.ballot));
 
-/** The ballots at which the value may be the highest reported, 0 for "nothing was reported", each with those who can report nothing above it. */
+/**
+ * Yields each ballot in which the value could be the highest reported vote (0 for no report), with
+ * the acceptors that reported nothing higher.
+ */
 export function* waysToAdopt({ heard, value }: ProposalContext): Generator<Way> {
   const ballotOf = ({ vote }: PromiseMessage): Ballot => vote?.ballot ?? NO_BALLOT;
-  const whose = (matches: (promise: PromiseMessage) => boolean): AcceptorSet =>
+  const acceptorsWith = (matches: (promise: PromiseMessage) => boolean): AcceptorSet =>
     setOf(
       heard.map((_, acceptor) => acceptor).filter((acceptor) => heard[acceptor]!.some(matches)),
     );
   const reports = heard.flat().filter(({ vote }) => vote?.value === value);
   for (const highest of new Set([NO_BALLOT, ...reports.map(ballotOf)])) {
-    const quiet = whose((promise) => ballotOf(promise) <= highest);
+    const quiet = acceptorsWith((promise) => ballotOf(promise) <= highest);
     yield {
       highest,
       quiet,
       reporters:
         highest === NO_BALLOT
           ? quiet
-          : whose(({ vote }) => vote?.ballot === highest && vote.value === value),
+          : acceptorsWith(({ vote }) => vote?.ballot === highest && vote.value === value),
     };
   }
 }
 
-/** Paxos.tla: the leader goes by the promises of one quorum. The same as trying all of them with adoptsHighest, and quicker. */
+/**
+ * The adoption rule of Paxos.tla: the leader uses the promises of exactly one minimal quorum.
+ * Equivalent to trying `adoptsHighest` on every quorum, but faster (see leader.test.ts).
+ */
 export const oneQuorumAdopts = (context: ProposalContext): boolean =>
   [...waysToAdopt(context)].some(({ quiet, reporters }) =>
     context.quorums.phase1.some(
@@ -131,14 +158,17 @@ export const oneQuorumAdopts = (context: ProposalContext): boolean =>
     ),
   );
 
-/** Legitimate, too: it goes by any promises that include those of a quorum. With majorities that comes to the same. */
+/**
+ * An equally safe adoption rule: the leader uses any set of promises that contains a quorum. With
+ * majorities it is equivalent to `oneQuorumAdopts`.
+ */
 export const anyPromisesAdopt = (context: ProposalContext): boolean =>
   [...waysToAdopt(context)].some(
     ({ quiet, reporters }) =>
       includesQuorum(context.quorums.phase1, quiet) && (quiet & reporters) !== 0,
   );
 
-/** The guard of phase 2a for a way to count quorums and a way to choose the value. */
+/** Builds the phase 2a guard from a quorum test and an adoption rule. */
 export function acceptGuard(
   isQuorum: IsQuorum,
   adopts: (context: ProposalContext) => boolean,
@@ -151,7 +181,7 @@ export function acceptGuard(
     },
     'one-value-per-ballot': {
       formula: 'for every accept(b, w) sent: w = v',
-      holds: ({ proposed, value }) => proposed.every((other) => other === value),
+      holds: ({ proposed, value }) => proposed.every((earlierValue) => earlierValue === value),
       numbers: ({ proposed, value, ballot }, names) =>
         `in ballot ${names.ballot(ballot)}: ${proposed.map(names.value).join(', ')} = ${names.value(value)}`,
     },
@@ -159,26 +189,26 @@ export function acceptGuard(
       formula: 'a quorum of phase 1 promised b',
       holds: (context) => isQuorum(acceptorsHeard(context), context.quorums),
       numbers: (context, names) =>
-        `${acceptorsHeard(context).length} of ${context.heard.length} acceptors promised ballot ${names.ballot(context.ballot)}; needed: ${neededForPhase1(context)}`,
+        `${acceptorsHeard(context).length} of ${context.heard.length} acceptors promised ballot ${names.ballot(context.ballot)}; needed: ${describePhase1Quorum(context)}`,
     },
     'accept-takes-highest-vote': {
       formula:
         'for some quorum of promises of b: v is the value of the highest vote that they report, or they report none',
       holds: (context) => !isQuorum(acceptorsHeard(context), context.quorums) || adopts(context),
       numbers: (context, names) =>
-        `${names.value(context.value)} is proposed, reported are: ${showReports(context, names)}`,
+        `${names.value(context.value)} is proposed, reported are: ${formatReports(context, names)}`,
     },
   };
 }
 
-function neededForPhase1({ quorums, ballot }: ProposalContext): string {
+function describePhase1Quorum({ quorums, ballot }: ProposalContext): string {
   const sizes = new Set(
     quorumsIn(quorums, ballot).phase1.map((quorum) => membersOf(quorum).length),
   );
   return sizes.size === 1 && quorums.symmetric ? String([...sizes][0]) : quorums.name;
 }
 
-const showReports = ({ heard }: ProposalContext, names: Names): string =>
+const formatReports = ({ heard }: ProposalContext, names: Names): string =>
   heard
     .flatMap((promises, acceptor) =>
       promises.map(({ vote }) => `${names.acceptor(acceptor)}: ${showVote(vote, names)}`),
@@ -190,7 +220,7 @@ export const referenceLeader: Leader = {
   mayAccept: acceptGuard(quorumOfPhase1, oneQuorumAdopts),
 };
 
-/** What a log is judged by: a leader may use more promises than a quorum. */
+/** The leader used for trace checking, which may use more promises than a minimal quorum. */
 export const lenientLeader: Leader = {
   hears: hearsOwnBallot,
   mayAccept: acceptGuard(quorumOfPhase1, anyPromisesAdopt),

@@ -9,54 +9,68 @@ import { flexible, majorities } from './quorum.js';
 import type { Vote } from './words.js';
 
 const [x, y] = [0, 1];
-const inBallot = (ballot: number, value: number): Vote => ({ ballot, value });
-const voted = (...votes: readonly Vote[]): History =>
+const voteIn = (ballot: number, value: number): Vote => ({ ballot, value });
+const historyWith = (...votes: readonly Vote[]): History =>
   votes.reduce(
     (history: History, vote) => say(history, { kind: 'accepted', ...vote }),
     EMPTY_HISTORY,
   );
-const said = (
+const messagesOf = (
   histories: readonly History[],
   quorums: Quorums = majorities(histories.length),
 ): Said => ({ accepts: [], histories, quorums });
 
-describe('chosen (A=3 B=2 V=2)', () => {
+describe('chosen values (A=3 B=2 V=2)', () => {
   it('a value for which a quorum voted in one ballot is chosen [decision-has-quorum]', () => {
-    expect(chosenVotes(said([voted(inBallot(1, x)), voted(inBallot(1, x)), voted()]))).toEqual([
-      inBallot(1, x),
-    ]);
+    expect(
+      chosenVotes(
+        messagesOf([historyWith(voteIn(1, x)), historyWith(voteIn(1, x)), historyWith()]),
+      ),
+    ).toEqual([voteIn(1, x)]);
   });
 
   it('votes for the same value in different ballots do not add up [decision-has-quorum]', () => {
-    expect(chosenValues(said([voted(inBallot(1, x)), voted(inBallot(2, x)), voted()]))).toEqual([]);
+    expect(
+      chosenValues(
+        messagesOf([historyWith(voteIn(1, x)), historyWith(voteIn(2, x)), historyWith()]),
+      ),
+    ).toEqual([]);
   });
 
   it('votes for different values in the same ballot do not add up [decision-has-quorum]', () => {
-    expect(chosenValues(said([voted(inBallot(1, x)), voted(inBallot(1, y)), voted()]))).toEqual([]);
+    expect(
+      chosenValues(
+        messagesOf([historyWith(voteIn(1, x)), historyWith(voteIn(1, y)), historyWith()]),
+      ),
+    ).toEqual([]);
   });
 
   it('a vote that is announced twice counts once [decision-has-quorum]', () => {
-    expect(chosenValues(said([voted(inBallot(1, x), inBallot(1, x)), voted(), voted()]))).toEqual(
-      [],
-    );
-    expect(votersOf(said([voted(inBallot(1, x), inBallot(1, x))]), inBallot(1, x))).toEqual([0]);
+    expect(
+      chosenValues(
+        messagesOf([historyWith(voteIn(1, x), voteIn(1, x)), historyWith(), historyWith()]),
+      ),
+    ).toEqual([]);
+    expect(votersOf(messagesOf([historyWith(voteIn(1, x), voteIn(1, x))]), voteIn(1, x))).toEqual([
+      0,
+    ]);
   });
 
-  it('the same value may be chosen in several ballots, and is one value', () => {
-    const both = voted(inBallot(1, x), inBallot(2, x));
-    const what = said([both, both, voted()]);
-    expect([chosenVotes(what).length, chosenValues(what)]).toEqual([2, [x]]);
+  it('lists a value once even if it is chosen in several ballots', () => {
+    const twoVotes = historyWith(voteIn(1, x), voteIn(2, x));
+    const messages = messagesOf([twoVotes, twoVotes, historyWith()]);
+    expect([chosenVotes(messages).length, chosenValues(messages)]).toEqual([2, [x]]);
   });
 
-  it('two chosen values are both reported: nothing here assumes agreement [agreement]', () => {
-    const both = voted(inBallot(1, x), inBallot(2, y));
-    expect(chosenValues(said([both, both, voted()]))).toEqual([x, y]);
+  it('reports both values if two are chosen [agreement]', () => {
+    const twoVotes = historyWith(voteIn(1, x), voteIn(2, y));
+    expect(chosenValues(messagesOf([twoVotes, twoVotes, historyWith()]))).toEqual([x, y]);
   });
 
-  it('a quorum of phase 2 decides, not one of phase 1 [decision-has-quorum] [quorums-intersect]', () => {
-    const histories = [voted(inBallot(1, x)), voted(), voted()];
-    expect(chosenVotes(said(histories, flexible(3, 3, 1)))).toEqual([inBallot(1, x)]);
-    expect(chosenVotes(said(histories, flexible(3, 1, 3)))).toEqual([]);
+  it('uses phase 2 quorums, not phase 1 quorums [decision-has-quorum] [quorums-intersect]', () => {
+    const histories = [historyWith(voteIn(1, x)), historyWith(), historyWith()];
+    expect(chosenVotes(messagesOf(histories, flexible(3, 3, 1)))).toEqual([voteIn(1, x)]);
+    expect(chosenVotes(messagesOf(histories, flexible(3, 1, 3)))).toEqual([]);
   });
 });
 
@@ -64,25 +78,27 @@ describe('learners (A=3 B=3 V=2)', () => {
   const votes = fc.record({ ballot: fc.integer({ min: 1, max: 3 }), value: fc.nat({ max: 1 }) });
   const clusters = fc.array(fc.array(votes, { maxLength: 4 }), { minLength: 3, maxLength: 3 });
 
-  it('what is chosen stays chosen, whoever votes next [decision-stable]', () => {
+  it('a chosen value stays chosen after any further vote [decision-stable]', () => {
     fc.assert(
       fc.property(clusters, fc.nat({ max: 2 }), votes, (cluster, acceptor, vote) => {
-        const before = said(cluster.map((cast) => voted(...cast)));
-        const after = said(
-          cluster.map((cast, a) => voted(...cast, ...(a === acceptor ? [vote] : []))),
+        const before = messagesOf(cluster.map((castVotes) => historyWith(...castVotes)));
+        const after = messagesOf(
+          cluster.map((castVotes, a) =>
+            historyWith(...castVotes, ...(a === acceptor ? [vote] : [])),
+          ),
         );
         expect(chosenValues(after)).toEqual(expect.arrayContaining(chosenValues(before)));
       }),
     );
   });
 
-  it('the reference believes what is chosen, and only values that somebody voted for [decision-has-quorum] [validity]', () => {
+  it('the reference learner decides exactly the chosen values, all of them voted for [decision-has-quorum] [validity]', () => {
     fc.assert(
       fc.property(clusters, (cluster) => {
-        const what = said(cluster.map((cast) => voted(...cast)));
-        expect(referenceLearner(what)).toEqual(chosenValues(what));
-        for (const value of referenceLearner(what))
-          expect(votesCast(what).map((vote) => vote.value)).toContain(value);
+        const messages = messagesOf(cluster.map((castVotes) => historyWith(...castVotes)));
+        expect(referenceLearner(messages)).toEqual(chosenValues(messages));
+        for (const value of referenceLearner(messages))
+          expect(votesCast(messages).map((vote) => vote.value)).toContain(value);
       }),
     );
   });

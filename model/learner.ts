@@ -1,18 +1,23 @@
-/** Learners: what is chosen (a fact about votes) and what a learner takes for decided (its belief). Learning is no action; it is free. */
+/**
+ * Defines which values are chosen (a fact about votes) and which a learner considers decided (its
+ * belief). Learning is computed from the state and is not an action.
+ */
 import type { History } from './history.js';
 import { votedFor } from './history.js';
 import type { AcceptorSet, Known, Quorums } from './quorum.js';
 import { includesQuorum, quorumsIn } from './quorum.js';
 import type { Value, Vote } from './words.js';
 
-/** Everything that was ever said in the cluster. */
+/** All proposals and acceptor replies sent so far, with the quorums needed to interpret them. */
 export interface Said {
   readonly accepts: readonly Vote[];
   readonly histories: readonly History[];
   readonly quorums: Quorums;
 }
 
-/** More than anybody proposes: the numbers of ballots and values together stay exact. */
+/**
+ * An upper bound on value indices, used to pack a ballot and a value into one exact numeric key.
+ */
 const MAX_VALUES = 2 ** 22;
 
 /** A vote and the set of acceptors that cast it. */
@@ -21,23 +26,23 @@ export interface Tally {
   readonly voters: AcceptorSet;
 }
 
-/** All votes cast by anybody, each once, with its voters. */
+/** Returns each distinct vote with the set of acceptors that cast it. */
 export function tally({ histories }: Pick<Known, 'histories'>): Tally[] {
   const tallies = new Map<number, { readonly vote: Vote; voters: AcceptorSet }>();
   histories.forEach(({ votes }, acceptor) => {
     for (const vote of votes) {
       const key = vote.ballot * MAX_VALUES + vote.value;
-      const known = tallies.get(key);
-      if (known === undefined) tallies.set(key, { vote, voters: 1 << acceptor });
-      else known.voters |= 1 << acceptor;
+      const existing = tallies.get(key);
+      if (existing === undefined) tallies.set(key, { vote, voters: 1 << acceptor });
+      else existing.voters |= 1 << acceptor;
     }
   });
   return [...tallies.values()];
 }
 
-/** All votes cast by anybody, each once. */
-export const votesCast = (said: Pick<Said, 'histories'>): Vote[] =>
-  tally(said).map(({ vote }) => vote);
+/** Returns the distinct votes cast by any acceptor. */
+export const votesCast = (messages: Pick<Said, 'histories'>): Vote[] =>
+  tally(messages).map(({ vote }) => vote);
 
 /** The acceptors that cast this vote. */
 export const votersOf = (
@@ -46,25 +51,31 @@ export const votersOf = (
 ): number[] =>
   histories.flatMap((history, acceptor) => (votedFor(history, ballot, value) ? [acceptor] : []));
 
-/** ChosenAt(b, v) of Voting.tla: the votes that a quorum cast in one ballot. */
-export const chosenVotes = (said: Said): Vote[] =>
-  tally(said)
+/** ChosenAt(b, v) of Voting.tla: returns the votes cast by a phase 2 quorum. */
+export const chosenVotes = (messages: Said): Vote[] =>
+  tally(messages)
     .filter(({ vote, voters }) =>
       includesQuorum(
-        (said.quorums.inForce?.(said, vote.value) ?? quorumsIn(said.quorums, vote.ballot)).phase2,
+        (
+          messages.quorums.inForce?.(messages, vote.value) ??
+          quorumsIn(messages.quorums, vote.ballot)
+        ).phase2,
         voters,
       ),
     )
     .map(({ vote }) => vote);
 
 /** chosen of Voting.tla: the values chosen in some ballot, each once, ascending. */
-export const chosenValues = (said: Said): Value[] =>
-  distinct(chosenVotes(said).map((vote) => vote.value));
+export const chosenValues = (messages: Said): Value[] =>
+  distinct(chosenVotes(messages).map((vote) => vote.value));
 
-/** What some learner may believe to be decided. A correct learner believes what is chosen. */
-export type Learner = (said: Said) => readonly Value[];
+/**
+ * Returns the values that some learner may consider decided. A correct learner returns the chosen
+ * values.
+ */
+export type Learner = (messages: Said) => readonly Value[];
 
-export const referenceLearner: Learner = (said) => chosenValues(said);
+export const referenceLearner: Learner = (messages) => chosenValues(messages);
 
 export const distinct = (values: Iterable<Value>): Value[] =>
-  [...new Set(values)].sort((one, other) => one - other);
+  [...new Set(values)].sort((a, b) => a - b);

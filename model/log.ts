@@ -1,10 +1,12 @@
 /**
- * A replicated log (Multi-Paxos; "Paxos Made Simple", section 3): a decision in each slot, and one promise for all of them. So a leader
- * prepares once, and proposes in slot after slot. An acceptor reports its vote in each slot with its promise; a slot in which nobody
- * reports one is free, for a command or a no-op.
+ * Multi-Paxos ("Paxos Made Simple", section 3): one consensus instance per slot, with a single
+ * promise covering all slots. A leader prepares once and then proposes in successive slots. A
+ * promise reports the acceptor's vote in every slot; a slot without a reported vote is free for a
+ * command or a no-op.
  *
- * Seen from one slot, the log is one decision: leaders, learners, quorums and what must hold are those of synod.ts, asked in every slot
- * (slots.ts). Only what crosses slots is said here, and each mutant of a log replaces one of these decisions.
+ * Each slot on its own is single-decree Paxos, so the leaders, learners, quorums and properties of
+ * synod.ts are applied per slot (see slots.ts). This file defines only the behaviour that spans
+ * slots, which the Multi-Paxos mutants replace.
  */
 import type { AcceptorMachine } from './acceptor.js';
 import { mayPromise, mayVote } from './acceptor.js';
@@ -15,7 +17,7 @@ import { synod } from './synod.js';
 import type { Ballot, Names, Slots, Value, Vote } from './words.js';
 import { NO_BALLOT, PLAIN_NAMES } from './words.js';
 
-/** For each slot the highest vote in it. */
+/** The acceptor's highest vote in each slot. */
 export type VotesInSlots = readonly (Vote | null)[];
 
 export interface LogState {
@@ -23,13 +25,19 @@ export interface LogState {
   readonly votes: VotesInSlots;
 }
 
-/** The decisions of an acceptor that concern several slots. */
+/** The parts of an acceptor's behaviour that span slots. */
 export interface LogParts {
-  /** The promise that holds in a slot: the same in all. */
+  /**
+   * Returns the promise that applies in a slot. A correct acceptor has the same promise in all
+   * slots.
+   */
   readonly promisedIn: (state: LogState, slot: number) => Ballot;
-  /** The votes that a promise reports: those in all slots. */
+  /** Returns the votes that a promise reports. A correct acceptor reports every slot. */
   readonly report: (votes: VotesInSlots) => VotesInSlots;
-  /** What is left of the votes once the acceptor knows what was chosen in this slot. Absent: it keeps them, and need not know. */
+  /**
+   * Returns the votes that remain after the acceptor learns that `slot` is decided. If absent, the
+   * acceptor keeps all votes and has no learn action.
+   */
   readonly trim?: (votes: VotesInSlots, slot: number) => VotesInSlots;
 }
 
@@ -38,17 +46,20 @@ export const referenceLogParts: LogParts = {
   report: (votes) => votes,
 };
 
-export function logAcceptor(all: Slots, parts: Partial<LogParts> = {}): AcceptorMachine<LogState> {
+export function logAcceptor(
+  layout: Slots,
+  parts: Partial<LogParts> = {},
+): AcceptorMachine<LogState> {
   const { promisedIn, report, trim } = { ...referenceLogParts, ...parts };
   return {
-    initial: { promised: NO_BALLOT, votes: Array.from({ length: all.slots ?? 1 }, () => null) },
+    initial: { promised: NO_BALLOT, votes: Array.from({ length: layout.slots ?? 1 }, () => null) },
     prepare(state, ballot) {
       if (!allows(mayPromise, { state: { ...state, vote: null }, ballot }))
         return { state, replies: [{ kind: 'nack', ballot, of: 'prepare' }] };
-      const reported = report(state.votes).filter((vote) => vote !== null);
+      const reportedVotes = report(state.votes).filter((vote) => vote !== null);
       return {
         state: { ...state, promised: ballot },
-        replies: (reported.length > 0 ? reported : [null]).map((vote) => ({
+        replies: (reportedVotes.length > 0 ? reportedVotes : [null]).map((vote) => ({
           kind: 'promise',
           ballot,
           vote,
@@ -56,7 +67,7 @@ export function logAcceptor(all: Slots, parts: Partial<LogParts> = {}): Acceptor
       };
     },
     accept(state, ballot, value) {
-      const slot = slotOf(all, value);
+      const slot = slotOf(layout, value);
       if (
         !allows(mayVote, {
           state: { promised: promisedIn(state, slot), vote: null },
@@ -69,7 +80,7 @@ export function logAcceptor(all: Slots, parts: Partial<LogParts> = {}): Acceptor
       return {
         state: {
           promised: Math.max(state.promised, ballot),
-          votes: state.votes.map((old, other) => (other === slot ? vote : old)),
+          votes: state.votes.map((oldVote, index) => (index === slot ? vote : oldVote)),
         },
         replies: [{ kind: 'accepted', ...vote }],
       };
@@ -78,7 +89,7 @@ export function logAcceptor(all: Slots, parts: Partial<LogParts> = {}): Acceptor
     ...(trim && {
       learn: (state: LogState, value = 0) => ({
         ...state,
-        votes: trim(state.votes, slotOf(all, value)),
+        votes: trim(state.votes, slotOf(layout, value)),
       }),
     }),
   };
@@ -89,21 +100,25 @@ interface TrimmingState extends LogState {
 }
 
 /**
- * An acceptor that forgets slots once it knows that they are decided, from the first one on, and says so: a promise is silent about what is below its floor.
- * `acknowledges`: there it answers an accept as if it voted, and stores nothing.
+ * Creates an acceptor that compacts its log: it discards the prefix of slots it knows to be
+ * decided, and its promises carry the first remaining slot as `floor`. With `acknowledgesTrimmed`,
+ * it acknowledges an accept below the floor without storing a vote.
  */
-export function trimmingAcceptor(all: Slots, acknowledges = false): AcceptorMachine<TrimmingState> {
-  const keeping = logAcceptor(all);
+export function trimmingAcceptor(
+  layout: Slots,
+  acknowledgesTrimmed = false,
+): AcceptorMachine<TrimmingState> {
+  const baseAcceptor = logAcceptor(layout);
   const floorOf = ({ isDecided }: TrimmingState): number =>
     isDecided.includes(false) ? isDecided.indexOf(false) : isDecided.length;
-  const trimmed = (state: TrimmingState): TrimmingState => ({
+  const trimDecided = (state: TrimmingState): TrimmingState => ({
     ...state,
     votes: state.votes.map((vote, slot) => (slot < floorOf(state) ? null : vote)),
   });
   return {
-    initial: { ...keeping.initial, isDecided: keeping.initial.votes.map(() => false) },
+    initial: { ...baseAcceptor.initial, isDecided: baseAcceptor.initial.votes.map(() => false) },
     prepare(state, ballot) {
-      const { state: after, replies } = keeping.prepare(state, ballot);
+      const { state: after, replies } = baseAcceptor.prepare(state, ballot);
       return {
         state: { ...state, ...after },
         replies: replies.map((reply) =>
@@ -114,21 +129,26 @@ export function trimmingAcceptor(all: Slots, acknowledges = false): AcceptorMach
       };
     },
     accept(state, ballot, value) {
-      if (!acknowledges && slotOf(all, value) < floorOf(state))
+      if (!acknowledgesTrimmed && slotOf(layout, value) < floorOf(state))
         return { state, replies: [{ kind: 'nack', ballot, of: 'accept' }] };
-      const { state: after, replies } = keeping.accept(state, ballot, value);
-      return { state: trimmed({ ...state, ...after }), replies };
+      const { state: after, replies } = baseAcceptor.accept(state, ballot, value);
+      return { state: trimDecided({ ...state, ...after }), replies };
     },
     restart: (state) => state,
     learn: (state, value = 0) =>
-      trimmed({
+      trimDecided({
         ...state,
-        isDecided: state.isDecided.map((known, slot) => known || slot === slotOf(all, value)),
+        isDecided: state.isDecided.map(
+          (wasDecided, slot) => wasDecided || slot === slotOf(layout, value),
+        ),
       }),
   };
 }
 
-/** Defaults: the reference, majorities. `values` can be proposed in each slot. */
+/**
+ * Creates a Multi-Paxos model, by default with the reference roles and majority quorums. `values`
+ * is the number of values per slot.
+ */
 export function log(
   acceptors: number,
   ballots: number,
@@ -136,9 +156,9 @@ export function log(
   values: number,
   parts: Partial<Synod> = {},
 ): Synod {
-  const all = { slots, values: slots * values };
-  const machine = logAcceptor(all);
-  return synod(acceptors, ballots, all.values, {
+  const layout = { slots, values: slots * values };
+  const machine = logAcceptor(layout);
+  return synod(acceptors, ballots, layout.values, {
     profile: 'multi',
     slots,
     machines: Array.from({ length: acceptors }, () => machine),
@@ -146,9 +166,9 @@ export function log(
   });
 }
 
-/** `x in slot 1`: slots are counted from 1, as ballots and nodes are. */
-export const logNames = (all: Slots): Names => ({
+/** Returns display names such as `x in slot 1`. Slots are shown 1-based, like ballots and nodes. */
+export const logNames = (layout: Slots): Names => ({
   ...PLAIN_NAMES,
   value: (value: Value) =>
-    `${PLAIN_NAMES.value(value % valuesInSlot(all))} in slot ${slotOf(all, value) + 1}`,
+    `${PLAIN_NAMES.value(value % valuesInSlot(layout))} in slot ${slotOf(layout, value) + 1}`,
 });

@@ -1,20 +1,22 @@
-/** How reports call what a protocol is about. */
+/** Chooses the display names of ballots, values and acceptors for each protocol family. */
 import { fastNames } from './fast.js';
 import { logNames } from './log.js';
+import type { ModelProfileId } from './profiles.js';
 import { REGISTER_NAMES } from './register.js';
 import type { Synod } from './synod.js';
 import type { Names, Slots } from './words.js';
 import { PLAIN_NAMES } from './words.js';
 
+const NAMES_BY_PROFILE: Readonly<Record<ModelProfileId, (layout: Slots) => Names>> = {
+  synod: () => PLAIN_NAMES,
+  register: () => REGISTER_NAMES,
+  bit: () => PLAIN_NAMES,
+  multi: logNames,
+  fast: fastNames,
+};
+
 export const namesOf = ({
-  profile,
+  profile = 'synod',
   slots = 1,
   values = 1,
-}: Pick<Synod, 'profile'> & Partial<Slots>): Names =>
-  profile === 'register'
-    ? REGISTER_NAMES
-    : profile === 'multi'
-      ? logNames({ slots, values })
-      : profile === 'fast'
-        ? fastNames({ values })
-        : PLAIN_NAMES;
+}: Pick<Synod, 'profile'> & Partial<Slots>): Names => NAMES_BY_PROFILE[profile]({ slots, values });

@@ -1,16 +1,20 @@
 /**
- * What an explorer asks of a protocol, whichever it is: where it starts, what can happen, what must hold, and which names mean
- * nothing. Synod, Voting and Consensus have this form; a protocol of your own needs no more.
+ * The interface between a protocol and the generic model checker: an initial state, transitions,
+ * properties and symmetries. Synod, Voting and Consensus implement it, and a custom protocol needs
+ * nothing more.
  */
 export interface Protocol<S, A> {
-  /** Plain data: numbers, text, lists and objects. Sets are lists in a fixed order, so that equal states look alike. */
+  /**
+   * The initial state. States are plain data; represent sets as sorted lists so that equal states
+   * serialize identically.
+   */
   readonly initial: S;
-  /** Everything that can happen in this state. A step leaves the state as it is, and makes a new one. */
+  /** Returns all transitions enabled in `state`. It must not modify `state`. */
   readonly next: (state: S) => readonly ProtocolStep<S, A>[];
   readonly properties: readonly Claim<S, A>[];
   /**
-   * Each exchanges two names that the protocol does not tell apart, such as those of two acceptors. States that differ by such
-   * exchanges only are explored once. Default: none.
+   * Symmetry generators. Each swaps two interchangeable names, such as two acceptors. States that
+   * differ only by such swaps are explored once. Default: none.
    */
   readonly exchanges?: readonly ((state: S) => S)[];
 }
@@ -20,7 +24,10 @@ export interface ProtocolStep<S, A> {
   readonly next: S;
 }
 
-/** Of every state, of every step, or of at least one state: a protocol that does nothing keeps all the others. */
+/**
+ * A property of every state, of every step, or of at least one reachable state. The last kind
+ * catches protocols that are safe only because they do nothing.
+ */
 export type Claim<S, A> =
   | {
       readonly name: string;

@@ -16,7 +16,7 @@ const sizes = fc.integer({ min: 1, max: 7 });
 const sets = fc.nat({ max: 127 });
 
 describe('sets of acceptors (A=7)', () => {
-  it('a set and the list of its members say the same', () => {
+  it('setOf inverts membersOf', () => {
     fc.assert(
       fc.property(sets, (set) => {
         expect(setOf(membersOf(set))).toBe(set);
@@ -24,18 +24,18 @@ describe('sets of acceptors (A=7)', () => {
     );
   });
 
-  it('an acceptor counts once, however often it is named [decision-has-quorum]', () => {
+  it('counts a repeated acceptor once [decision-has-quorum]', () => {
     expect(sizeOf(setOf([2, 2, 2]))).toBe(1);
   });
 
-  it('there are as many sets of a size as the binomial coefficient says', () => {
+  it('setsOfSize returns a binomial number of sets', () => {
     const rows = [0, 1, 2, 3, 4, 5].map((size) => setsOfSize(5, size).length);
     expect(rows).toEqual([1, 5, 10, 10, 5, 1]);
   });
 });
 
 describe('quorums', () => {
-  it('any q1 for phase 1 and any q2 for phase 2 of n miss each other exactly if q1 + q2 <= n (n to 7) [quorums-intersect]', () => {
+  it('flexible quorums can be disjoint exactly if q1 + q2 <= n (n to 7) [quorums-intersect]', () => {
     for (let n = 1; n <= 7; n++) {
       for (let q1 = 1; q1 <= n; q1++)
         for (let q2 = 1; q2 <= n; q2++)
@@ -48,39 +48,39 @@ describe('quorums', () => {
     }
   });
 
-  it('the pair that is reported has no acceptor in common, and is a quorum of each phase [quorums-intersect]', () => {
+  it('disjointQuorums returns a disjoint pair with one quorum of each phase [quorums-intersect]', () => {
     const quorums = flexible(5, 2, 3);
-    const [one, two] = disjointQuorums(quorums)!;
-    expect(one & two).toBe(0);
-    expect([includesQuorum(quorums.phase1, one), includesQuorum(quorums.phase2, two)]).toEqual([
-      true,
-      true,
-    ]);
+    const [first, second] = disjointQuorums(quorums)!;
+    expect(first & second).toBe(0);
+    expect([includesQuorum(quorums.phase1, first), includesQuorum(quorums.phase2, second)]).toEqual(
+      [true, true],
+    );
   });
 
-  it('a majority is more than half, and nothing less is (n to 7)', () => {
+  it('a set is a majority exactly if it has more than half of the acceptors (n to 7)', () => {
     fc.assert(
-      fc.property(sizes, sets, (n, all) => {
-        const set = all & ((1 << n) - 1);
+      fc.property(sizes, sets, (n, bits) => {
+        const set = bits & ((1 << n) - 1);
         expect(includesQuorum(majorities(n).phase1, set)).toBe(2 * sizeOf(set) > n);
       }),
     );
   });
 
-  it('majorities meet, whatever the number of acceptors (n to 7) [quorums-intersect]', () => {
+  it('majorities always intersect (n to 7) [quorums-intersect]', () => {
     for (let n = 1; n <= 7; n++) expect(disjointQuorums(majorities(n))).toBeNull();
   });
 
-  it('whoever contains a quorum is one: more answers never hurt', () => {
+  it('a superset of a quorum is a quorum', () => {
     fc.assert(
-      fc.property(sizes, sets, sets, (n, set, more) => {
+      fc.property(sizes, sets, sets, (n, set, extraMembers) => {
         const { phase1 } = majorities(n);
-        if (includesQuorum(phase1, set)) expect(includesQuorum(phase1, set | more)).toBe(true);
+        if (includesQuorum(phase1, set))
+          expect(includesQuorum(phase1, set | extraMembers)).toBe(true);
       }),
     );
   });
 
-  it('a row and a column of a grid share exactly one acceptor, two rows none (to 3x4) [quorums-intersect]', () => {
+  it('the rows of a grid cover all acceptors, and each shares exactly one with each column (to 3x4) [quorums-intersect]', () => {
     for (const [rows, columns] of [
       [1, 1],
       [2, 2],
@@ -91,18 +91,18 @@ describe('quorums', () => {
       expect(disjointQuorums(quorums)).toBeNull();
       for (const row of quorums.phase1)
         for (const column of quorums.phase2) expect(sizeOf(row & column)).toBe(1);
-      expect(quorums.phase1.reduce((all, row) => all | row)).toBe((1 << (rows * columns)) - 1);
+      expect(quorums.phase1.reduce((bits, row) => bits | row)).toBe((1 << (rows * columns)) - 1);
     }
   });
 
-  it('the acceptors of a grid are not interchangeable, those of majorities are: it decides which states may be merged', () => {
-    const renamed = (set: number, one: number, other: number) =>
-      setOf(membersOf(set).map((a) => (a === one ? other : a === other ? one : a)));
+  it('majority and flexible quorums are marked symmetric, and grid quorums are not', () => {
+    const swapAcceptors = (set: number, first: number, second: number) =>
+      setOf(membersOf(set).map((a) => (a === first ? second : a === second ? first : a)));
     for (const quorums of [majorities(4), flexible(4, 3, 2), grid(2, 2)]) {
-      const same = [0, 1, 2].every((a) =>
-        quorums.phase1.every((set) => quorums.phase1.includes(renamed(set, a, a + 1))),
+      const isSymmetric = [0, 1, 2].every((a) =>
+        quorums.phase1.every((set) => quorums.phase1.includes(swapAcceptors(set, a, a + 1))),
       );
-      expect([quorums.name, quorums.symmetric]).toEqual([quorums.name, same]);
+      expect([quorums.name, quorums.symmetric]).toEqual([quorums.name, isSymmetric]);
     }
   });
 });

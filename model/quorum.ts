@@ -1,6 +1,7 @@
 /**
- * Quorums. Paxos needs one thing of them: a quorum of phase 1 (promises) and a quorum of phase 2 (votes) have an
- * acceptor in common. Majorities are the usual choice, not the only one (Howard, Malkhi, Spiegelman 2016).
+ * Quorum systems. Paxos requires only that every phase 1 quorum (promises) intersects every phase 2
+ * quorum (votes). Majorities are the usual choice but not the only one (Howard, Malkhi and
+ * Spiegelman, "Flexible Paxos", 2016).
  */
 import type { AcceptorIndex, Ballot, Value, Vote } from './words.js';
 
@@ -10,37 +11,43 @@ export type AcceptorSet = number;
 export interface Quorums {
   readonly name: string;
   readonly acceptors: number;
-  /** The smallest quorums of promises; every superset is a quorum as well. */
+  /** The minimal phase 1 quorums. Every superset is also a quorum. */
   readonly phase1: readonly AcceptorSet[];
-  /** The smallest quorums of votes. */
+  /** The minimal phase 2 quorums. */
   readonly phase2: readonly AcceptorSet[];
-  /** True if exchanging two acceptors changes nothing: only then may states be merged up to their names. */
+  /**
+   * Whether the quorums are unchanged by permuting acceptors. Symmetry reduction over acceptors
+   * requires this.
+   */
   readonly symmetric: boolean;
-  /** Absent: there are no fast ballots (fast.ts). */
+  /** The fast ballots and their quorums (see fast.ts). Absent if all ballots are classic. */
   readonly fast?: FastBallots;
-  /** In a log that decides about its members: those that count in the slot of this value (reconfiguration.ts). Absent: the same in all slots. */
-  readonly inForce?: (known: Known, value: Value) => Quorums;
+  /**
+   * With reconfiguration, returns the quorums for the slot of `value` (see reconfiguration.ts).
+   * Absent if all slots use the same quorums.
+   */
+  readonly inForce?: (observed: Known, value: Value) => Quorums;
 }
 
-/** What somebody knows of a log: what was proposed, and who voted for what. */
+/** The proposals and votes that a node has observed in a replicated log. */
 export interface Known {
   readonly accepts: readonly Vote[];
   readonly histories: readonly { readonly votes: readonly Vote[] }[];
 }
 
-/** Ballots in which clients propose. Their quorums are larger. */
+/** The ballots in which clients propose directly, with their larger quorums. */
 export interface FastBallots {
   readonly ballots: readonly Ballot[];
   readonly sets: readonly AcceptorSet[];
-  /** The quorums of promises; absent: the same. */
+  /** The phase 1 quorums of a fast ballot. Defaults to `sets`. */
   readonly phase1?: readonly AcceptorSet[];
 }
 
-/** Clients propose in this ballot. */
+/** Returns true if `ballot` is a fast ballot. */
 export const isFastIn = ({ fast }: Pick<Quorums, 'fast'>, ballot: Ballot): boolean =>
   fast?.ballots.includes(ballot) === true;
 
-/** The smallest quorums of this ballot. */
+/** Returns the minimal quorums that apply in `ballot`. */
 export const quorumsIn = (
   quorums: Pick<Quorums, 'phase1' | 'phase2' | 'fast'>,
   ballot: Ballot,
@@ -52,7 +59,7 @@ export const quorumsIn = (
 export const setOf = (members: Iterable<AcceptorIndex>): AcceptorSet =>
   [...members].reduce((set, member) => set | (1 << member), 0);
 
-/** Ascending. */
+/** Returns the acceptors in the set, in ascending order. */
 export function membersOf(set: AcceptorSet): AcceptorIndex[] {
   const members: AcceptorIndex[] = [];
   for (let rest = set; rest !== 0; rest &= rest - 1) members.push(31 - Math.clz32(rest & -rest));
@@ -70,13 +77,16 @@ export function setsOfSize(n: number, size: number): AcceptorSet[] {
   return Array.from({ length: 1 << n }, (_, set) => set).filter((set) => sizeOf(set) === size);
 }
 
-/** Any more than half of the acceptors. */
+/** Creates majority quorums for `n` acceptors. */
 export function majorities(n: number): Quorums {
   const sets = setsOfSize(n, Math.floor(n / 2) + 1);
   return { name: 'majorities', acceptors: n, phase1: sets, phase2: sets, symmetric: true };
 }
 
-/** Any `q1` acceptors for phase 1, any `q2` for phase 2; safe exactly if q1 + q2 > n. */
+/**
+ * Creates flexible quorums: any `q1` acceptors for phase 1 and any `q2` for phase 2. They are safe
+ * if and only if q1 + q2 > n.
+ */
 export function flexible(n: number, q1: number, q2: number): Quorums {
   return {
     name: `any ${q1} for phase 1, any ${q2} for phase 2`,
@@ -87,28 +97,35 @@ export function flexible(n: number, q1: number, q2: number): Quorums {
   };
 }
 
-/** Acceptors in a grid, row by row: a row is a quorum of phase 1, a column one of phase 2. */
+/**
+ * Creates grid quorums, with acceptors numbered row by row. Rows are the phase 1 quorums and
+ * columns the phase 2 quorums.
+ */
 export function grid(rows: number, columns: number): Quorums {
-  const row = Array.from({ length: rows }, (_, r) =>
+  const rowSets = Array.from({ length: rows }, (_, r) =>
     setOf(Array.from({ length: columns }, (_, c) => r * columns + c)),
   );
-  const column = Array.from({ length: columns }, (_, c) =>
+  const columnSets = Array.from({ length: columns }, (_, c) =>
     setOf(Array.from({ length: rows }, (_, r) => r * columns + c)),
   );
   return {
     name: `${rows}x${columns} grid`,
     acceptors: rows * columns,
-    phase1: row,
-    phase2: column,
+    phase1: rowSets,
+    phase2: columnSets,
     symmetric: false,
   };
 }
 
-/** The first pair of a phase-1 and a phase-2 quorum without a common acceptor, or null: the assumption behind every proof of Paxos. */
+/**
+ * Returns the first disjoint pair of a phase 1 and a phase 2 quorum, or null if the quorum
+ * intersection assumption holds.
+ */
 export function disjointQuorums(
   quorums: Pick<Quorums, 'phase1' | 'phase2'>,
 ): readonly [AcceptorSet, AcceptorSet] | null {
-  for (const one of quorums.phase1)
-    for (const two of quorums.phase2) if ((one & two) === 0) return [one, two];
+  for (const phase1Quorum of quorums.phase1)
+    for (const phase2Quorum of quorums.phase2)
+      if ((phase1Quorum & phase2Quorum) === 0) return [phase1Quorum, phase2Quorum];
   return null;
 }

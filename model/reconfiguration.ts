@@ -1,10 +1,11 @@
 /**
- * Reconfiguration: a log decides about its own members ("Paxos Made Simple", section 3; Lamport, Malkhi, Zhou, "Reconfiguring a State
- * Machine", 2010). A value chosen in slot i may be a configuration, and its members decide from slot i + window on. So nobody can
- * propose in a slot before all slots that have a say in it are decided, and then everybody goes by the same quorums there.
+ * Multi-Paxos with reconfiguration ("Paxos Made Simple", section 3; Lamport, Malkhi and Zhou,
+ * "Reconfiguring a State Machine", 2010). A configuration chosen in slot i governs the slots from i
+ * + window on. A leader cannot propose in a slot until every slot that could change its
+ * configuration is decided, so all nodes use the same quorums there.
  *
- * Acceptors are those of a log (log.ts): they need not know who is a member. Seen from one slot there is one decision, by the quorums
- * of its configuration. Who finds out which these are, and how, is said here, and each mutant replaces one of these decisions.
+ * The acceptors are those of log.ts and need not know the membership. This file defines how the
+ * quorums of each slot are determined; each mutant replaces one part of that.
  */
 import type { Configuration } from './configuration.js';
 import { configurationOf } from './configuration.js';
@@ -20,27 +21,35 @@ import type { Synod } from './synod.js';
 import type { PromiseMessage, Slots, Value } from './words.js';
 import { NO_BALLOT, PLAIN_NAMES } from './words.js';
 
-/** The members at first, and those that take over once a slot has decided so. */
+/** The initial members, and the members after a reconfiguration is chosen. */
 export interface Members {
   readonly old: AcceptorSet;
   readonly new: AcceptorSet;
 }
 
-/** The configurations that the slots with a say in this one have decided on, and the first; null as long as one of these slots is open. */
+/**
+ * Returns the initial configuration plus those chosen early enough to govern `slot`, or null while
+ * one of those earlier slots is undecided.
+ */
 export type DecidedBy = (slot: number) => readonly Configuration[] | null;
 
 export interface ReconfigurationParts {
-  /** Lamport's alpha: how many slots can be open at once. */
+  /** Lamport's alpha: the number of slots that may be undecided at once. */
   readonly window: number;
-  /** The configurations by which nodes go in a slot. More than one: not all go by the same. `all`: those that there can be. */
+  /**
+   * Returns the configurations that nodes use in a slot; more than one means that nodes disagree.
+   * `candidates` lists every possible configuration.
+   */
   readonly inForce: (
     slot: number,
     decidedBy: DecidedBy,
-    all: readonly Configuration[],
+    layout: readonly Configuration[],
   ) => readonly Configuration[];
-  /** What is taken for the decision of a slot, of what is chosen and what is proposed in it. */
+  /**
+   * Returns the values treated as decided in a slot, given the values chosen and proposed there.
+   */
   readonly decision: (chosen: readonly Value[], proposed: readonly Value[]) => readonly Value[];
-  /** The smallest sets whose votes choose, among so many acceptors. */
+  /** Returns the minimal phase 2 quorums for `members`, out of `acceptors` acceptors in total. */
   readonly choosing: (members: AcceptorSet, acceptors: number) => readonly AcceptorSet[];
   readonly leader: Leader;
 }
@@ -50,24 +59,27 @@ export const majoritiesOf = (members: AcceptorSet, acceptors: number): AcceptorS
     (set) => (set & members) === set,
   );
 
-/** The last value of a slot is the new configuration; the others are commands. */
-export const isConfiguration = (all: Slots, value: Value): boolean =>
-  value % valuesInSlot(all) === valuesInSlot(all) - 1;
+/** Returns true for the last value of a slot, which represents the reconfiguration command. */
+export const isConfiguration = (layout: Slots, value: Value): boolean =>
+  value % valuesInSlot(layout) === valuesInSlot(layout) - 1;
 
-/** The quorums of each slot, by what somebody knows of the slots before it. As long as its members are not known, it has none. */
+/**
+ * Builds quorums that depend on the decisions observed in earlier slots. A slot has no quorums
+ * until its configuration is known.
+ */
 function quorumsBySlot(
-  all: Slots,
+  layout: Slots,
   acceptors: number,
   members: Members,
   { window, inForce, decision, choosing }: ReconfigurationParts,
 ): Quorums {
-  const everybody = [(1 << acceptors) - 1];
-  const name = `majorities of ${showSet(members.old)}; of ${showSet(members.new)} ${window > 1 ? `from ${window} slots ` : ''}after a slot that chooses ${PLAIN_NAMES.value(valuesInSlot(all) - 1)}`;
+  const allAcceptors = [(1 << acceptors) - 1];
+  const name = `majorities of ${formatAcceptors(members.old)}; of ${formatAcceptors(members.new)} ${window > 1 ? `from ${window} slots ` : ''}after a slot that chooses ${PLAIN_NAMES.value(valuesInSlot(layout) - 1)}`;
   const quorums: Quorums = {
     name,
     acceptors,
-    phase1: everybody,
-    phase2: everybody,
+    phase1: allAcceptors,
+    phase2: allAcceptors,
     symmetric: false,
   };
   const quorumsOf = (set: AcceptorSet): Quorums => ({
@@ -75,69 +87,77 @@ function quorumsBySlot(
     phase1: majoritiesOf(set, acceptors),
     phase2: choosing(set, acceptors),
   });
-  const first: Configuration = {
+  const initialConfiguration: Configuration = {
     epoch: 0,
     from: 0,
     members: members.old,
     quorums: quorumsOf(members.old),
   };
-  const later = { members: members.new, quorums: quorumsOf(members.new) };
-  /** What each slot can decide on. */
-  const next = slotsOf(all).map((slot): Configuration => ({
-    ...later,
+  const newMembership = { members: members.new, quorums: quorumsOf(members.new) };
+  /** For each slot, the configuration that results if the slot chooses to reconfigure. */
+  const configurationBySlot = slotsOf(layout).map((slot): Configuration => ({
+    ...newMembership,
     epoch: slot + 1,
     from: slot + window,
   }));
 
-  /** Slot after slot, each by the quorums that the slots before it have put in force. */
-  const decidedBy = (known: Known, last: number): readonly Configuration[] | null => {
-    const decided = [first];
-    const votes = last < 0 ? [] : tally(known);
-    for (let slot = 0; slot <= last; slot++) {
+  /**
+   * Collects the configurations decided up to `lastSlot`, evaluating each slot with the quorums set
+   * by earlier slots.
+   */
+  const decidedBy = (observed: Known, lastSlot: number): readonly Configuration[] | null => {
+    const decided = [initialConfiguration];
+    const votes = lastSlot < 0 ? [] : tally(observed);
+    for (let slot = 0; slot <= lastSlot; slot++) {
       const { phase2 } = configurationOf(slot, decided)!.quorums;
-      const isHere = (value: Value): boolean => slotOf(all, value) === slot;
+      const isInSlot = (value: Value): boolean => slotOf(layout, value) === slot;
       const chosen = votes
-        .filter(({ vote, voters }) => isHere(vote.value) && includesQuorum(phase2, voters))
+        .filter(({ vote, voters }) => isInSlot(vote.value) && includesQuorum(phase2, voters))
         .map(({ vote }) => vote.value);
-      const values = decision(chosen, known.accepts.map(({ value }) => value).filter(isHere));
+      const values = decision(chosen, observed.accepts.map(({ value }) => value).filter(isInSlot));
       if (values.length === 0) return null;
-      if (values.some((value) => isConfiguration(all, value))) decided.push(next[slot]!);
+      if (values.some((value) => isConfiguration(layout, value)))
+        decided.push(configurationBySlot[slot]!);
     }
     return decided;
   };
   return {
     ...quorums,
-    inForce: (known, value) => {
-      const found = inForce(slotOf(all, value), (slot) => decidedBy(known, slot - window), [
-        first,
-        ...next,
-      ]);
-      return found.length === 1
-        ? found[0]!.quorums
+    inForce: (observed, value) => {
+      const activeConfigurations = inForce(
+        slotOf(layout, value),
+        (slot) => decidedBy(observed, slot - window),
+        [initialConfiguration, ...configurationBySlot],
+      );
+      return activeConfigurations.length === 1
+        ? activeConfigurations[0]!.quorums
         : {
             ...quorums,
-            phase1: found.flatMap((one) => one.quorums.phase1),
-            phase2: found.flatMap((one) => one.quorums.phase2),
+            phase1: activeConfigurations.flatMap((configuration) => configuration.quorums.phase1),
+            phase2: activeConfigurations.flatMap((configuration) => configuration.quorums.phase2),
           };
     },
   };
 }
 
-const showSet = (set: AcceptorSet): string =>
+const formatAcceptors = (set: AcceptorSet): string =>
   `{${membersOf(set).map(PLAIN_NAMES.acceptor).join(', ')}}`;
 
-/** A leader must know what is decided, so it hears votes as well. They promise nothing: they come as reports of no ballot. */
-const hears: Leader['hears'] = (said, ballot) => [
-  ...hearsOwnBallot(said, ballot),
-  ...said.votes.map((vote): PromiseMessage => ({ kind: 'promise', ballot: NO_BALLOT, vote })),
+/**
+ * A leader must know which slots are decided, so it also receives votes. They are encoded as
+ * promises of ballot 0, which count towards no quorum.
+ */
+const receivedMessages: Leader['hears'] = (history, ballot) => [
+  ...hearsOwnBallot(history, ballot),
+  ...history.votes.map((vote): PromiseMessage => ({ kind: 'promise', ballot: NO_BALLOT, vote })),
 ];
 
-/** The quorums of a slot, as far as the leader knows them. */
+/** Returns the quorums of a slot according to the votes that the leader has received. */
 export function quorumsKnown(
-  { ballot, quorums, log: all }: ProposalContext,
+  { ballot, quorums, log: layout }: ProposalContext,
   slot: number,
 ): Quorums {
-  const { slots, proposed, heard } = all!;
+  const { slots, proposed, heard } = layout!;
   const histories = heard.map((messages) => ({
     votes: messages.flatMap((message) =>
       message.ballot === NO_BALLOT && message.vote !== null ? [message.vote] : [],
@@ -149,8 +169,8 @@ export function quorumsKnown(
   );
 }
 
-/** What it would know if there was this slot only, with its quorums. */
-function inItsSlot(context: ProposalContext): ProposalContext {
+/** Returns the single-decree context for the proposal's slot, with that slot's quorums. */
+function slotContext(context: ProposalContext): ProposalContext {
   const { slot, slots, heard } = context.log!;
   const { ballot, value, opened, proposed } = context;
   const promises = heard.map((messages) =>
@@ -163,31 +183,36 @@ function inItsSlot(context: ProposalContext): ProposalContext {
   return { ballot, value, opened, proposed, heard: promises, quorums: quorumsKnown(context, slot) };
 }
 
-const asked = (conjunct: Conjunct<ProposalContext>): Conjunct<ProposalContext> => ({
+const evaluatedInSlot = (conjunct: Conjunct<ProposalContext>): Conjunct<ProposalContext> => ({
   ...conjunct,
-  holds: (context) => conjunct.holds(inItsSlot(context)),
-  numbers: (context, names) => conjunct.numbers(inItsSlot(context), names),
+  holds: (context) => conjunct.holds(slotContext(context)),
+  numbers: (context, names) => conjunct.numbers(slotContext(context), names),
 });
 
-/** It proposes as any other, by the quorums of the slot. */
+/**
+ * The reconfiguring leader reuses the reference conjuncts, evaluated with the quorums of the slot.
+ */
 const {
   'accept-has-quorum': hasQuorum,
   'accept-takes-highest-vote': adopts,
-  ...others
+  ...otherConjuncts
 } = referenceLeader.mayAccept;
 export const reconfiguringLeader: Leader = {
-  hears,
+  hears: receivedMessages,
   mayAccept: {
-    ...others,
-    'accept-has-quorum': asked(hasQuorum!),
-    'accept-takes-highest-vote': asked(adopts!),
+    ...otherConjuncts,
+    'accept-has-quorum': evaluatedInSlot(hasQuorum!),
+    'accept-takes-highest-vote': evaluatedInSlot(adopts!),
   },
 };
 
-/** As soon as all slots that have a say in it are decided, everybody goes by the same configuration. */
+/**
+ * Returns the one configuration that governs `slot`, or none while an earlier slot that could
+ * change it is undecided.
+ */
 export function inForceIn(slot: number, decidedBy: DecidedBy): readonly Configuration[] {
-  const found = configurationOf(slot, decidedBy(slot) ?? []);
-  return found === undefined ? [] : [found];
+  const activeConfigurations = configurationOf(slot, decidedBy(slot) ?? []);
+  return activeConfigurations === undefined ? [] : [activeConfigurations];
 }
 
 export const referenceReconfiguration: ReconfigurationParts = {
@@ -198,14 +223,19 @@ export const referenceReconfiguration: ReconfigurationParts = {
   leader: reconfiguringLeader,
 };
 
-/** The first half of the acceptors, and the last: {a1} and {a2}, {a1, a2, a3} and {a3, a4, a5}. */
+/**
+ * Uses the first half of the acceptors as the old members and the last half as the new: {a1} and
+ * {a2}, or {a1, a2, a3} and {a3, a4, a5}.
+ */
 export function halves(acceptors: number): Members {
   const size = Math.ceil(acceptors / 2);
-  const first = 2 ** size - 1;
-  return { old: first, new: first << (acceptors - size) };
+  const initialConfiguration = 2 ** size - 1;
+  return { old: initialConfiguration, new: initialConfiguration << (acceptors - size) };
 }
 
-/** A log as in log.ts, in which the last value of a slot is the new configuration. */
+/**
+ * Creates a Multi-Paxos model in which the last value of each slot is a reconfiguration command.
+ */
 export function reconfiguration(
   acceptors: number,
   ballots: number,
@@ -214,9 +244,9 @@ export function reconfiguration(
   parts: Partial<ReconfigurationParts> = {},
   members = halves(acceptors),
 ): Synod {
-  const all = { ...referenceReconfiguration, ...parts };
+  const layout = { ...referenceReconfiguration, ...parts };
   return log(acceptors, ballots, slots, values, {
-    leader: all.leader,
-    quorums: quorumsBySlot({ slots, values: slots * values }, acceptors, members, all),
+    leader: layout.leader,
+    quorums: quorumsBySlot({ slots, values: slots * values }, acceptors, members, layout),
   });
 }

@@ -1,9 +1,11 @@
 /**
- * A register: one value that changes, decided again and again (CASPaxos, lightweight transactions). Acceptors, promises, votes and
- * quorums are those of one decision; only the leader differs. It makes the next value from that of the highest vote reported.
+ * A replicated register (CASPaxos, lightweight transactions): a single value that is updated
+ * repeatedly. Acceptors and quorums are those of single-decree Paxos. Only the leader differs: it
+ * derives the next value from the highest reported vote.
  *
- * What the values are does not matter, only which was made from which. So the "value" that a ballot proposes is the ballot that its
- * own was made from: 2 in ballot 3 is the change of ballot 3, applied to the value of ballot 2. 0 stands for the initial value.
+ * Only the derivation order of values matters, so a proposal's "value" is its origin: the ballot
+ * whose value it was derived from. Value 2 in ballot 3 means ballot 3's change applied to ballot
+ * 2's value. Origin 0 is the initial value.
  */
 import type { Adopts, Leader } from './leader.js';
 import {
@@ -20,11 +22,14 @@ import { synod } from './synod.js';
 import type { Ballot, Names, Vote } from './words.js';
 import { NO_BALLOT, PLAIN_NAMES } from './words.js';
 
-/** P2c for a value that changes: the new one is made from that of the highest vote, or from the initial one if none is reported. */
+/**
+ * P2c for registers: the new value derives from the highest reported vote, or from the initial
+ * value if no vote is reported.
+ */
 export const madeFromHighest: Adopts = (promises, origin) =>
   origin === Math.max(NO_BALLOT, ...reportedVotes(promises).map(({ ballot }) => ballot));
 
-/** The leader of a register who makes the new value from one that `adopts` allows. */
+/** Creates a register leader that derives its value from an origin allowed by `adopts`. */
 export function registerLeaderWith(adopts: Adopts): Leader {
   const guard = acceptGuard(quorumOfPhase1, (context) =>
     someQuorumAdopts(context, quorumOfPhase1, adopts),
@@ -42,11 +47,17 @@ export function registerLeaderWith(adopts: Adopts): Leader {
 
 export const registerLeader: Leader = registerLeaderWith(madeFromHighest);
 
-/** Here learners tell ballots: those whose values clients may be given. Correct ones tell what is chosen. */
-export const registerLearner: Learner = (said) =>
-  distinct(chosenVotes(said).map(({ ballot }) => ballot));
+/**
+ * The correct register learner. It returns ballots instead of values: those whose value is chosen
+ * and may be returned to clients.
+ */
+export const registerLearner: Learner = (messages) =>
+  distinct(chosenVotes(messages).map(({ ballot }) => ballot));
 
-/** Defaults: the reference, majorities. A vote reported is below the ballot, so that no value is made from that of the last one. */
+/**
+ * Creates a register model, by default with the reference roles and majority quorums. Reported
+ * votes are below the promised ballot, so the highest ballot is never an origin.
+ */
 export const register = (acceptors: number, ballots: number, parts: Partial<Synod> = {}): Synod =>
   synod(acceptors, ballots, ballots, {
     profile: 'register',
@@ -55,17 +66,17 @@ export const register = (acceptors: number, ballots: number, parts: Partial<Syno
     ...parts,
   });
 
-/** The ballots whose changes are in the value of this one, its own first. */
+/** Returns the ballots whose changes are contained in the value of `ballot`, newest first. */
 export function lineOf(accepts: readonly Vote[], ballot: Ballot): Ballot[] {
-  const line: Ballot[] = [];
+  const lineage: Ballot[] = [];
   for (
-    let at = ballot;
-    at !== NO_BALLOT && !line.includes(at);
-    at = accepts.find((proposal) => proposal.ballot === at)?.value ?? NO_BALLOT
+    let ancestor = ballot;
+    ancestor !== NO_BALLOT && !lineage.includes(ancestor);
+    ancestor = accepts.find((proposal) => proposal.ballot === ancestor)?.value ?? NO_BALLOT
   )
-    line.push(at);
-  return line;
+    lineage.push(ancestor);
+  return lineage;
 }
 
-/** `f(v1)`: the change of a ballot, applied to the value of ballot 1. */
+/** Display names for registers: `f(v1)` is a ballot's change applied to the value of ballot 1. */
 export const REGISTER_NAMES: Names = { ...PLAIN_NAMES, value: (origin) => `f(v${origin})` };

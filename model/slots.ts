@@ -1,6 +1,7 @@
 /**
- * The slots of a log, as numbers. Value v of slot s is s * V + v, where each slot has V values of its own. So votes, promises and
- * histories are those of one decision, and whatever is said about a slot is found by its values.
+ * Encodes Multi-Paxos slots in value indices: with V values per slot, value v of slot s is s * V +
+ * v. Votes, promises and histories therefore keep their single-decree types, and the functions here
+ * project them onto one slot.
  */
 import type { History } from './history.js';
 import type { ProposalContext } from './leader.js';
@@ -8,88 +9,103 @@ import type { Names, PromiseMessage, Reply, Slots, Value, Vote } from './words.j
 import { byRelease } from './words.js';
 
 export const valuesInSlot = ({ values, slots = 1 }: Slots): number => values / slots;
-/** The slot of a value, from 0. */
-export const slotOf = (all: Slots, value: Value): number => Math.floor(value / valuesInSlot(all));
+/** Returns the 0-based slot of a value. */
+export const slotOf = (layout: Slots, value: Value): number =>
+  Math.floor(value / valuesInSlot(layout));
 export const slotsOf = ({ slots = 1 }: Slots): number[] =>
   Array.from({ length: slots }, (_, slot) => slot);
 
-/** The votes in the slot, with their values as numbers within it. */
-export const votesIn = (all: Slots, votes: readonly Vote[], slot: number): Vote[] =>
+/** Returns the votes in `slot`, with values renumbered relative to the slot. */
+export const votesIn = (layout: Slots, votes: readonly Vote[], slot: number): Vote[] =>
   votes
-    .filter(({ value }) => slotOf(all, value) === slot)
-    .map((vote) => ({ ...vote, value: vote.value % valuesInSlot(all) }));
+    .filter(({ value }) => slotOf(layout, value) === slot)
+    .map((vote) => ({ ...vote, value: vote.value % valuesInSlot(layout) }));
 
-/** What the promises of one acceptor say about the slot. A promise is for all slots; where it reports no vote, it says that there is none, unless the slot was trimmed. */
+/**
+ * Projects one acceptor's promises onto a slot. A promise covers all slots, so one that lists no
+ * vote for the slot reports "no vote" there, unless the slot was trimmed.
+ */
 export function promisesIn(
-  all: Slots,
+  layout: Slots,
   promises: readonly PromiseMessage[],
   slot: number,
 ): PromiseMessage[] {
-  const told: PromiseMessage[] = [];
+  const projected: PromiseMessage[] = [];
   for (const { ballot, floor = 0 } of promises) {
-    if (floor > slot || told.some((known) => known.ballot === ballot)) continue;
-    const before = told.length;
-    for (const { ballot: same, floor: from = 0, vote } of promises) {
-      if (same === ballot && from <= slot && vote !== null && slotOf(all, vote.value) === slot)
-        told.push({
+    if (floor > slot || projected.some((promise) => promise.ballot === ballot)) continue;
+    const countBefore = projected.length;
+    for (const { ballot: reportBallot, floor: reportFloor = 0, vote } of promises) {
+      if (
+        reportBallot === ballot &&
+        reportFloor <= slot &&
+        vote !== null &&
+        slotOf(layout, vote.value) === slot
+      )
+        projected.push({
           kind: 'promise',
           ballot,
-          vote: { ballot: vote.ballot, value: vote.value % valuesInSlot(all) },
+          vote: { ballot: vote.ballot, value: vote.value % valuesInSlot(layout) },
         });
     }
-    if (told.length === before) told.push({ kind: 'promise', ballot, vote: null });
+    if (projected.length === countBefore) projected.push({ kind: 'promise', ballot, vote: null });
   }
-  return told;
+  return projected;
 }
 
 export const historyIn = (
-  all: Slots,
+  layout: Slots,
   { promises, votes, nacks }: History,
   slot: number,
 ): History => ({
-  promises: promisesIn(all, promises, slot),
-  votes: votesIn(all, votes, slot),
+  promises: promisesIn(layout, promises, slot),
+  votes: votesIn(layout, votes, slot),
   nacks,
 });
 
-/** Of several promises of one step each reports a vote; together they are one promise for all slots. */
-export function repliesIn(all: Slots, replies: readonly Reply[], slot: number): Reply[] {
+/**
+ * Projects the replies of one step onto a slot. Several promise replies in a step, one per reported
+ * vote, form a single promise.
+ */
+export function repliesIn(layout: Slots, replies: readonly Reply[], slot: number): Reply[] {
   const promises = replies.filter((reply): reply is PromiseMessage => reply.kind === 'promise');
-  const inIt: Reply[] = promisesIn(all, promises, slot);
+  const slotReplies: Reply[] = promisesIn(layout, promises, slot);
   for (const reply of replies) {
-    if (reply.kind === 'nack') inIt.push(reply);
-    if (reply.kind === 'accepted' && slotOf(all, reply.value) === slot)
-      inIt.push({ ...reply, value: reply.value % valuesInSlot(all) });
+    if (reply.kind === 'nack') slotReplies.push(reply);
+    if (reply.kind === 'accepted' && slotOf(layout, reply.value) === slot)
+      slotReplies.push({ ...reply, value: reply.value % valuesInSlot(layout) });
   }
-  return inIt.sort(byRelease);
+  return slotReplies.sort(byRelease);
 }
 
-/** Names for the values of this slot. */
-export const namesIn = (all: Slots, names: Names, slot: number): Names => ({
+/** Returns display names for slot-relative values. */
+export const namesIn = (layout: Slots, names: Names, slot: number): Names => ({
   ...names,
-  value: (value) => names.value(slot * valuesInSlot(all) + value),
+  value: (value) => names.value(slot * valuesInSlot(layout) + value),
 });
 
-/** What the leader knows about the slot of its value: all that one of one decision would. The promises are looked at when it asks for them. */
-export function inSlot(all: Slots, context: ProposalContext): ProposalContext {
-  if (all.slots === undefined) return context;
-  const slot = slotOf(all, context.value);
-  const each = valuesInSlot(all);
+/**
+ * Projects a leader's context onto the slot of its proposed value. The promises are projected
+ * lazily.
+ */
+export function inSlot(layout: Slots, context: ProposalContext): ProposalContext {
+  if (layout.slots === undefined) return context;
+  const slot = slotOf(layout, context.value);
+  const valuesPerSlot = valuesInSlot(layout);
   const { ballot, opened, quorums } = context;
   let heard: ProposalContext['heard'] | undefined;
   return {
     ballot,
     opened,
     quorums,
-    value: context.value % each,
+    value: context.value % valuesPerSlot,
     proposed: context.proposed
-      .filter((value) => slotOf(all, value) === slot)
-      .map((value) => value % each),
+      .filter((value) => slotOf(layout, value) === slot)
+      .map((value) => value % valuesPerSlot),
     get heard() {
-      return (heard ??= context.heard.map((promises) => promisesIn(all, promises, slot)));
+      return (heard ??= context.heard.map((promises) => promisesIn(layout, promises, slot)));
     },
     get log() {
-      return { slot, slots: all, proposed: context.proposed, heard: context.heard };
+      return { slot, slots: layout, proposed: context.proposed, heard: context.heard };
     },
   };
 }

@@ -1,3 +1,4 @@
+/** Checks that the pages in spec/ match the model. */
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { CONSENSUS_INVARIANTS } from './refinement/consensus.js';
@@ -18,15 +19,15 @@ import { afterStep, localStep } from './synod.js';
 import { VOTING_INVARIANTS } from './refinement/voting.js';
 
 const root = new URL('..', import.meta.url);
-const read = (name: string): string => readFileSync(new URL(`spec/${name}`, root), 'utf8');
+const readSpec = (name: string): string => readFileSync(new URL(`spec/${name}`, root), 'utf8');
 const [vocabulary, synodText, invariantsText, bugsText] = [
   'vocabulary.md',
   'synod.md',
   'invariants.md',
   'bugs.md',
-].map(read) as [string, string, string, string];
+].map(readSpec) as [string, string, string, string];
 
-/** The cells of all table rows of the text. */
+/** Returns the cells of every Markdown table row in the text. */
 const rowsOf = (text: string): string[][] =>
   text
     .split('\n')
@@ -37,7 +38,7 @@ const rowsOf = (text: string): string[][] =>
         .split(' | ')
         .map((cell) => cell.trim()),
     );
-/** The text under each heading of this level. */
+/** Splits Markdown at the headings of one level and maps each heading to its text. */
 const sectionsOf = (text: string, level: string): Map<string, string> =>
   new Map(
     text
@@ -52,8 +53,8 @@ const paragraph = (section: string, index: number): string => section.split('\n\
 const field = (section: string, name: string): string =>
   new RegExp(`^- ${name}: ((?:.|\n(?!-|\n))*)`, 'm').exec(section)?.[1] ?? '';
 const namesIn = (list: string): string[] => (list === '-' ? [] : list.split(', '));
-/** The text on it. */
-function written<T>(name: string, text: T | undefined): T {
+/** Returns the documentation for `name`, or throws if it is missing. */
+function requireDocumented<T>(name: string, text: T | undefined): T {
   if (text === undefined)
     throw new Error(
       `${name} is not written up yet: model/finished.test.ts says what to write where`,
@@ -69,19 +70,21 @@ describe('spec/synod.md and the model', () => {
     id: /`(.*)`/.exec(heading)![1]!,
     text,
   }));
-  const withGuard = sections.filter(({ text }) => !field(text, 'Model').startsWith('no guard'));
+  const guardedSections = sections.filter(
+    ({ text }) => !field(text, 'Model').startsWith('no guard'),
+  );
 
-  it('have the same rules; those without a guard are said to have none', () => {
-    expect(withGuard.map(({ id }) => id).sort()).toEqual(RULES.map(({ id }) => id).sort());
+  it('list the same rules, apart from those documented as having no guard', () => {
+    expect(guardedSections.map(({ id }) => id).sort()).toEqual(RULES.map(({ id }) => id).sort());
     expect(sections.map(({ number }) => Number(number))).toEqual(
       sections.map((_, index) => index + 1),
     );
   });
 
   it.each(RULES.map(({ id, sentence, severity }) => [id, sentence, severity]))(
-    'say the same of %s',
+    'give the same sentence and severity for %s',
     (id, sentence, severity) => {
-      const { text } = written(
+      const { text } = requireDocumented(
         id,
         sections.find((section) => section.id === id),
       );
@@ -93,13 +96,13 @@ describe('spec/synod.md and the model', () => {
 
   const texts = sections.map(({ id, text }) => [id, text] as const);
 
-  it.each(texts)('%s: its mutants are those that the catalogue has under it', (id, text) => {
+  it.each(texts)('%s: lists the same mutants as the catalogue', (id, text) => {
     expect(namesIn(field(text, 'Mutants'))).toEqual(
       MUTANTS.filter(({ rule }) => rule === id).map((mutant) => mutant.id),
     );
   });
 
-  it.each(texts)('%s: is where the text says', async (_id, text) => {
+  it.each(texts)('%s: is exported from the files that the page names', async (_id, text) => {
     const model = field(text, 'Model');
     const files = [...model.matchAll(/`(model\/.*?\.ts)`/g)].map((match) => match[1]!);
     const modules = await Promise.all(
@@ -113,14 +116,17 @@ describe('spec/synod.md and the model', () => {
       expect([name, modules.some((module) => name in module)]).toEqual([name, true]);
   });
 
-  it('have the rules of a leader as conjuncts of one guard', () => {
+  it("both cover every conjunct of the leader's guard", () => {
     for (const id of Object.keys(referenceLeader.mayAccept))
       expect(sections.map((section) => section.id)).toContain(id);
   });
 });
 
-/** What breaks in each mutant with three acceptors, as spec/results.md shows it. */
-const { searches } = JSON.parse(read('results.json')) as {
+/**
+ * The recorded searches: which properties each mutant violates with three acceptors, as shown in
+ * spec/results.md.
+ */
+const { searches } = JSON.parse(readSpec('results.json')) as {
   searches: { protocol: string; id?: string; breaks: Record<string, number | null> }[];
 };
 
@@ -135,21 +141,21 @@ describe('spec/invariants.md and the model', () => {
   });
 
   it.each(PROPERTIES.map(({ name, sentence, formula }) => [name, sentence, formula]))(
-    'say the same of %s',
+    'give the same sentence and formula for %s',
     (name, sentence, formula) => {
-      const text = written(name, sections.get(name));
+      const text = requireDocumented(name, sections.get(name));
       expect([paragraph(text, 0), paragraph(text, 1)]).toEqual([sentence, formula]);
     },
   );
 
-  it('have the same properties of the levels above', () => {
+  it('list the same invariants for Voting and Consensus', () => {
     const rows = rowsOf(sections.get('The two levels above')!)
       .slice(1)
       .map(([level, name, formula, sentence]) => [level, name, formula, sentence]);
     const model = (
       level: string,
-      all: readonly { name: string; formula: string; sentence: string }[],
-    ) => all.map(({ name, formula, sentence }) => [level, name, `\`${formula}\``, sentence]);
+      invariants: readonly { name: string; formula: string; sentence: string }[],
+    ) => invariants.map(({ name, formula, sentence }) => [level, name, `\`${formula}\``, sentence]);
     expect(rows).toEqual([
       ...model('Voting', VOTING_INVARIANTS),
       ...model('Consensus', CONSENSUS_INVARIANTS),
@@ -157,7 +163,7 @@ describe('spec/invariants.md and the model', () => {
   });
 
   it.each(PROPERTIES.map(({ name }) => name))(
-    'say of which mutants %s is the first to fail',
+    'agree on the mutants for which %s fails first',
     (name) => {
       const first = searches.flatMap(({ protocol, id, breaks }) => {
         const lengths = Object.values(breaks).map((length) => length ?? 0);
@@ -179,7 +185,7 @@ describe('spec/bugs.md and the model', () => {
   const rows = rowsOf(bugsText.slice(0, bugsText.indexOf('## Not modelled')));
   const entries = rows.filter(([id]) => /^[A-Z]\d+$/.test(id!));
   const entryOf = ({ id }: Mutant): string[] =>
-    written(
+    requireDocumented(
       id,
       entries.find((entry) => entry[0] === id),
     );
@@ -195,12 +201,12 @@ describe('spec/bugs.md and the model', () => {
     ['bugs.md', '## In logs of many decisions', LOG_MUTANTS],
     ['bugs.md', '## In logs that decide about their members', RECONFIGURATION_MUTANTS],
     ['registers.md', '## Known bugs', REGISTER_MUTANTS],
-  ])('%s has each bug under its title: %s', (file, heading, mutants) => {
-    const text = read(file);
-    const listed = rowsOf(text.slice(text.indexOf(`\n${heading}\n`)).split('\n## ')[1]!).filter(
+  ])('%s lists each mutant with its title under %s', (file, heading, mutants) => {
+    const text = readSpec(file);
+    const listedRows = rowsOf(text.slice(text.indexOf(`\n${heading}\n`)).split('\n## ')[1]!).filter(
       (cells) => cells.length === 2 && /^[A-Z]\d+$/.test(cells[0]!),
     );
-    expect(listed.sort()).toEqual(
+    expect(listedRows.sort()).toEqual(
       mutants
         .filter(({ breaks }) => breaks === 'agreement')
         .map(({ id, title }) => [id, title])
@@ -216,15 +222,18 @@ describe('spec/bugs.md and the model', () => {
       ]);
   });
 
-  it('list nothing as not modelled that is modelled', () => {
-    const missing = rowsOf(sectionsOf(bugsText, '##').get('Not modelled yet')!)
+  it('agree on which bugs are not modelled', () => {
+    const unmodelledIds = rowsOf(sectionsOf(bugsText, '##').get('Not modelled yet')!)
       .slice(1)
       .flatMap(([ids]) => ids!.match(/[A-Z]\d+/g)!);
-    expect(missing.filter((id) => mutantNamed(id) !== undefined)).toEqual([]);
+    expect(unmodelledIds.filter((id) => mutantNamed(id) !== undefined)).toEqual([]);
   });
 });
 
-/** `P2` prepare(2), `A2b` accept(2, b), `X` crash and restart, `!` act. */
+/**
+ * Parses an acceptor input: `P2` is prepare(2), `A2b` is accept(2, b), `X` is crash and restart,
+ * and `!` is an internal step.
+ */
 function inputOf(text: string): Action {
   const [, kind, ballot, letter] = /^([PAX!])(\d?)([ab]?)$/.exec(text)!;
   if (kind === 'P') return { kind: 'promise', acceptor: 0, ballot: Number(ballot) };
@@ -233,8 +242,10 @@ function inputOf(text: string): Action {
   return { kind: kind === 'X' ? 'crash' : 'act', acceptor: 0 };
 }
 
-/** The number of the first input to which the acceptor answers against a rule of acceptors, or null. */
-function firstWrongAnswer(mutant: Mutant, inputs: readonly Action[]): number | null {
+/**
+ * Returns the 1-based position of the first input whose reply violates an acceptor rule, or null.
+ */
+function firstViolatingInput(mutant: Mutant, inputs: readonly Action[]): number | null {
   const machine = mutant.machine!(0, 1);
   let [state, history]: [unknown, typeof EMPTY_HISTORY] = [machine.initial, EMPTY_HISTORY];
   for (const [index, input] of inputs.entries()) {
@@ -246,14 +257,16 @@ function firstWrongAnswer(mutant: Mutant, inputs: readonly Action[]): number | n
       )
         return index + 1;
       if (reply.kind !== 'accepted') continue;
-      const asked = inputs
+      const wasRequested = inputs
         .slice(0, index + 1)
         .some(
-          (given) =>
-            given.kind === 'vote' && given.ballot === reply.ballot && given.value === reply.value,
+          (request) =>
+            request.kind === 'vote' &&
+            request.ballot === reply.ballot &&
+            request.value === reply.value,
         );
       if (
-        !asked ||
+        !wasRequested ||
         !allows(promiseKept, { history, vote: { ballot: reply.ballot, value: reply.value } })
       )
         return index + 1;
@@ -264,8 +277,11 @@ function firstWrongAnswer(mutant: Mutant, inputs: readonly Action[]): number | n
   return null;
 }
 
-/** All sequences of this many inputs in which every ballot carries one value (B=3 V=2). */
-function sequences(length: number, act: boolean): Action[][] {
+/**
+ * Returns all input sequences of the given length in which each ballot has a single value (B=3
+ * V=2).
+ */
+function sequences(length: number, hasInternalStep: boolean): Action[][] {
   const inputs = [
     'P1',
     'P2',
@@ -277,49 +293,51 @@ function sequences(length: number, act: boolean): Action[][] {
     'A3a',
     'A3b',
     'X',
-    ...(act ? ['!'] : []),
+    ...(hasInternalStep ? ['!'] : []),
   ].map(inputOf);
-  const clash = (one: Action, other: Action): boolean =>
-    one.kind === 'vote' &&
-    other.kind === 'vote' &&
-    one.ballot === other.ballot &&
-    one.value !== other.value;
+  const isConflicting = (first: Action, second: Action): boolean =>
+    first.kind === 'vote' &&
+    second.kind === 'vote' &&
+    first.ballot === second.ballot &&
+    first.value !== second.value;
   return Array.from({ length }).reduce<Action[][]>(
     (shorter) =>
       shorter.flatMap((start) =>
         inputs
-          .filter((input) => !start.some((earlier) => clash(earlier, input)))
+          .filter((input) => !start.some((earlier) => isConflicting(earlier, input)))
           .map((input) => [...start, input]),
       ),
     [[]],
   );
 }
 
-describe('the drives of spec/bugs.md (A=1 B=3 V=2)', () => {
-  const drives = new Map(
+describe('the input sequences in spec/bugs.md (A=1 B=3 V=2)', () => {
+  const inputSequences = new Map(
     rowsOf(bugsText).flatMap((row) =>
       /^`[PAX!]/.test(row.at(-1)!) ? [[row[0]!, row.at(-1)!.replaceAll('`', '')] as const] : [],
     ),
   );
-  const driven = MUTANTS.filter(
+  const acceptorMutants = MUTANTS.filter(
     ({ machine, role, rule }) =>
       machine !== undefined && role !== 'legitimate' && rule !== undefined,
   );
 
-  it.each(driven.map((mutant) => [mutant.id, mutant.rule!, mutant] as const))(
-    '%s: the last input of the drive gets an answer against the rules, and no shorter drive does [%s]',
+  it.each(acceptorMutants.map((mutant) => [mutant.id, mutant.rule!, mutant] as const))(
+    '%s: the last input causes a violation, and no shorter sequence does [%s]',
     (id, _rule, mutant) => {
-      const inputs = written(id, drives.get(id)).split(' ').map(inputOf);
-      expect(firstWrongAnswer(mutant, inputs)).toBe(inputs.length);
+      const inputs = requireDocumented(id, inputSequences.get(id)).split(' ').map(inputOf);
+      expect(firstViolatingInput(mutant, inputs)).toBe(inputs.length);
       const shorter = sequences(inputs.length - 1, mutant.machine!(0, 1).act !== undefined);
-      expect(shorter.filter((sequence) => firstWrongAnswer(mutant, sequence) !== null)).toEqual([]);
+      expect(shorter.filter((sequence) => firstViolatingInput(mutant, sequence) !== null)).toEqual(
+        [],
+      );
     },
   );
 
   it.each(['A23', 'A24'])(
-    '%s: the last input is refused, and the reference would not [needless-refusal]',
+    '%s: refuses the last input, which the reference accepts [needless-refusal]',
     (id) => {
-      const inputs = drives.get(id)!.split(' ').map(inputOf);
+      const inputs = inputSequences.get(id)!.split(' ').map(inputOf);
       const kindsOf = (mutant: Mutant): string[] => {
         const machine = mutant.machine!(0, 1);
         let state = machine.initial;
@@ -334,16 +352,16 @@ describe('the drives of spec/bugs.md (A=1 B=3 V=2)', () => {
     },
   );
 
-  it('every acceptor of the catalogue has one', () => {
+  it('cover every acceptor mutant', () => {
     const acceptors = MUTANTS.filter(
       ({ machine, role }) => machine !== undefined && role !== 'legitimate',
     ).map(({ id }) => id);
-    expect([...drives.keys()].sort()).toEqual(acceptors.sort());
+    expect([...inputSequences.keys()].sort()).toEqual(acceptors.sort());
   });
 });
 
-describe('the texts', () => {
-  it('define the words of the protocol, and each word once', () => {
+describe('the specification pages', () => {
+  it('define each protocol term exactly once', () => {
     const words = rowsOf(vocabulary).map(([word]) => word!);
     expect(words).toEqual(
       expect.arrayContaining(
@@ -367,11 +385,11 @@ describe('the texts', () => {
     expect(words).toEqual(
       expect.arrayContaining(['`unsafe`', '`deviates`', '`conforms`', '`inconclusive`']),
     );
-    const defined = words.filter((word) => word.startsWith('*'));
-    expect(new Set(defined).size).toBe(defined.length);
+    const definedTerms = words.filter((word) => word.startsWith('*'));
+    expect(new Set(definedTerms).size).toBe(definedTerms.length);
   });
 
-  it('point to each other and to files of the model that exist', () => {
+  it('link only to pages and model files that exist', () => {
     for (const text of [vocabulary, synodText, invariantsText, bugsText]) {
       for (const [, target] of text.matchAll(/\]\(([\w-]+\.md)\)/g))
         expect([target, existsSync(new URL(`spec/${target}`, root))]).toEqual([target, true]);

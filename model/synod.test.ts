@@ -15,8 +15,8 @@ import {
 import { chosenValues } from './learner.js';
 
 const protocol = synod(3, 2, 2);
-const run = (actions: readonly Action[], within: Synod = protocol): Cluster =>
-  actions.reduce((state, action) => take(within, state, action).next, initialCluster(within));
+const run = (actions: readonly Action[], model: Synod = protocol): Cluster =>
+  actions.reduce((state, action) => take(model, state, action).next, initialCluster(model));
 
 const prepare = (ballot: number): Action => ({ kind: 'prepare', ballot });
 const promise = (acceptor: number, ballot: number): Action => ({
@@ -32,16 +32,16 @@ const vote = (acceptor: number, ballot: number, value: number): Action => ({
   value,
 });
 
-/** A random walk: each number picks one of the enabled actions that change something. */
+/** Random walks, in which each number picks one of the enabled actions that change the state. */
 const walks = fc.array(fc.nat(), { maxLength: 25 });
 function walk(picks: readonly number[]): Cluster[] {
   const states = [initialCluster(protocol)];
   for (const pick of picks) {
-    const now = JSON.stringify(states.at(-1));
-    const possible = successors(protocol, states.at(-1)!).filter(
-      ({ next }) => JSON.stringify(next) !== now,
+    const currentJson = JSON.stringify(states.at(-1));
+    const changingSteps = successors(protocol, states.at(-1)!).filter(
+      ({ next }) => JSON.stringify(next) !== currentJson,
     );
-    if (possible.length > 0) states.push(possible[pick % possible.length]!.next);
+    if (changingSteps.length > 0) states.push(changingSteps[pick % changingSteps.length]!.next);
   }
   return states;
 }
@@ -59,7 +59,7 @@ describe('the Synod protocol (A=3 B=2 V=2)', () => {
     expect(chosenValues(saidIn(protocol, end))).toEqual([0]);
   });
 
-  it('messages are never unsent, and histories never shrink', () => {
+  it('never removes a sent message', () => {
     fc.assert(
       fc.property(walks, (picks) => {
         const states = walk(picks);
@@ -81,14 +81,14 @@ describe('the Synod protocol (A=3 B=2 V=2)', () => {
     );
   });
 
-  it('an action that is possible stays possible, until the leader has proposed: loss is "not yet delivered"', () => {
+  it('keeps every enabled action other than accept enabled forever', () => {
     fc.assert(
       fc.property(walks, (picks) => {
         const states = walk(picks);
         const end = states.at(-1)!;
-        const lasting = actionsOf(protocol).filter((action) => action.kind !== 'accept');
+        const persistentActions = actionsOf(protocol).filter((action) => action.kind !== 'accept');
         for (const state of states)
-          for (const action of lasting)
+          for (const action of persistentActions)
             if (isEnabled(protocol, state, action))
               expect(isEnabled(protocol, end, action)).toBe(true);
       }),
@@ -96,14 +96,14 @@ describe('the Synod protocol (A=3 B=2 V=2)', () => {
     );
   });
 
-  it('a second delivery of the same message changes nothing: duplication is harmless', () => {
+  it('is unaffected by a second delivery of the same message', () => {
     fc.assert(
       fc.property(walks, (picks) => {
         const state = walk(picks).at(-1)!;
         for (const action of actionsOf(protocol)) {
           if (!isEnabled(protocol, state, action)) continue;
-          const once = take(protocol, state, action).next;
-          expect(take(protocol, once, action).next).toEqual(once);
+          const afterFirstDelivery = take(protocol, state, action).next;
+          expect(take(protocol, afterFirstDelivery, action).next).toEqual(afterFirstDelivery);
         }
       }),
       { numRuns: 50 },
@@ -111,13 +111,13 @@ describe('the Synod protocol (A=3 B=2 V=2)', () => {
   });
 
   it('the order of steps of different acceptors does not matter', () => {
-    const opened = [prepare(1), prepare(2)];
-    expect(run([...opened, promise(0, 1), promise(1, 2)])).toEqual(
-      run([...opened, promise(1, 2), promise(0, 1)]),
+    const prepareActions = [prepare(1), prepare(2)];
+    expect(run([...prepareActions, promise(0, 1), promise(1, 2)])).toEqual(
+      run([...prepareActions, promise(1, 2), promise(0, 1)]),
     );
   });
 
-  it('says why an action is not possible: the message was not sent, or the leader may not', () => {
+  it("explains a disabled action by an unsent message or by the leader's guard", () => {
     const start = initialCluster(protocol);
     expect(blockers(protocol, start, promise(0, 1)).map(({ numbers }) => numbers)).toEqual([
       'prepare(1) was not sent',
@@ -129,7 +129,7 @@ describe('the Synod protocol (A=3 B=2 V=2)', () => {
     expect(blockers(protocol, run([prepare(1)]), promise(0, 1))).toEqual([]);
   });
 
-  it('a refusal is an answer and no obstacle: the action is possible and changes nothing', () => {
+  it('treats a refused delivery as an enabled action that changes nothing', () => {
     const state = run([prepare(1), prepare(2), promise(0, 2)]);
     const { next, replies } = take(protocol, state, promise(0, 1));
     expect([

@@ -1,6 +1,12 @@
-/** The words of the protocol: ballots, values, votes and messages, as plain data. See spec/vocabulary.md. */
+/**
+ * The basic data types of the protocol: ballots, values, votes and messages. See
+ * spec/vocabulary.md.
+ */
 
-/** The rank of a ballot: 1 is the lowest, 0 means "no ballot yet". Ballots are totally ordered and nothing else is known of them. */
+/**
+ * A ballot's rank: 1 is the lowest, and 0 means "no ballot". The protocol relies only on the order
+ * of ballots.
+ */
 export type Ballot = number;
 /** The index of a value that a client proposed: 0, 1, ... */
 export type Value = number;
@@ -9,73 +15,86 @@ export type AcceptorIndex = number;
 
 export const NO_BALLOT: Ballot = 0;
 
-/** How large a log is. `values`: of all slots together. Without `slots` there is one decision. */
+/**
+ * The size of a replicated log. `values` is the total over all slots; `slots` is absent for
+ * single-decree Paxos.
+ */
 export interface Slots {
   readonly values: number;
   readonly slots?: number;
 }
 
-/** What an acceptor casts: its consent to a value in a ballot. */
+/** An acceptor's vote for a value in a ballot. Proposals use the same shape. */
 export interface Vote {
   readonly ballot: Ballot;
   readonly value: Value;
 }
 
-/** "1b": I take part in no ballot below this one any more; my highest vote is this (null: I never voted). */
+/**
+ * A phase 1b message: the acceptor promises to reject lower ballots and reports its highest vote,
+ * or null if it has not voted.
+ */
 export interface PromiseMessage {
   readonly kind: 'promise';
   readonly ballot: Ballot;
   readonly vote: Vote | null;
-  /** In a log: it says nothing about so many first slots. They were decided, and trimmed. */
+  /**
+   * Multi-Paxos only: the number of leading slots that were decided and trimmed, and that this
+   * promise does not cover.
+   */
   readonly floor?: number;
 }
 
-/** "2b": I voted for this value in this ballot. */
+/** A phase 2b message: the acceptor voted for `value` in `ballot`. */
 export interface AcceptedMessage extends Vote {
   readonly kind: 'accepted';
 }
 
-/** A refusal of the prepare or accept message of this ballot. Optional in the protocol; safety never needs it. */
+/** A refusal of a prepare or accept request. Nacks are optional; safety never depends on them. */
 export interface NackMessage {
   readonly kind: 'nack';
   readonly ballot: Ballot;
   readonly of: 'prepare' | 'accept';
 }
 
-/** What an acceptor answers. */
+/** A message sent by an acceptor. */
 export type Reply = PromiseMessage | AcceptedMessage | NackMessage;
 
-/** "1a" and "2a": what a leader asks. */
+/** A message sent by a leader: phase 1a or phase 2a. */
 export type Request =
   | { readonly kind: 'prepare'; readonly ballot: Ballot }
   | { readonly kind: 'accept'; readonly ballot: Ballot; readonly value: Value };
 
-export const sameVote = (one: Vote | null, other: Vote | null): boolean =>
-  one === null || other === null
-    ? one === other
-    : one.ballot === other.ballot && one.value === other.value;
+export const sameVote = (a: Vote | null, b: Vote | null): boolean =>
+  a === null || b === null ? a === b : a.ballot === b.ballot && a.value === b.value;
 
-/** How a report calls things: by their ranks in the model, or by the tokens of somebody's log. */
+/**
+ * Functions that format ballots, values and acceptors for a report, using either model indices or
+ * the names from a trace.
+ */
 export interface Names {
   readonly ballot: (ballot: Ballot) => string;
   readonly value: (value: Value) => string;
   readonly acceptor: (acceptor: AcceptorIndex) => string;
 }
 
-const letters = 'xyzwuv';
+const VALUE_LETTERS = 'xyzwuv';
 
-/** As people write examples: ballots 1, 2, 3, values x, y, z, acceptors a1, a2, a3; "no ballot" is 0. */
+/**
+ * The default display names: ballots 1, 2, 3 (0 for none), values x, y, z, and acceptors a1, a2,
+ * a3.
+ */
 export const PLAIN_NAMES: Names = {
   ballot: String,
-  value: (value) => letters[value] ?? `v${value}`,
+  value: (value) => VALUE_LETTERS[value] ?? `v${value}`,
   acceptor: (acceptor) => `a${acceptor + 1}`,
 };
 
-/** A vote as people write it: `x in ballot 2`. */
+/** Formats a vote as `x in ballot 2`. */
 export const showVote = (vote: Vote | null, names: Names = PLAIN_NAMES): string =>
   vote === null ? 'no vote' : `${names.value(vote.value)} in ballot ${names.ballot(vote.ballot)}`;
 
-const turnOf = (reply: Reply): number =>
+const rankWithinBallot = (reply: Reply): number =>
   reply.kind === 'accepted'
     ? 1
     : reply.kind === 'promise' && reply.vote?.ballot === reply.ballot
@@ -83,8 +102,8 @@ const turnOf = (reply: Reply): number =>
       : 0;
 
 /**
- * What is released together has no order of its own. By ballot, and a promise before the vote of its ballot unless it reports that
- * vote: if any order breaks no rule, this one breaks none.
+ * Orders replies that were sent in the same step: by ballot, with a promise before the vote of its
+ * ballot unless it reports that vote. If any order satisfies the rules, this one does.
  */
-export const byRelease = (one: Reply, other: Reply): number =>
-  one.ballot - other.ballot || turnOf(one) - turnOf(other);
+export const byRelease = (a: Reply, b: Reply): number =>
+  a.ballot - b.ballot || rankWithinBallot(a) - rankWithinBallot(b);

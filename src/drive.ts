@@ -1,6 +1,7 @@
 /**
- * Driving an implementation, `paxcheck/drive`: an acceptor, leader, learner or whole node in this process, judged message by message (`driveAcceptor`),
- * and the types of the modules that `paxcheck drive --module` takes. Needs Node.
+ * The `paxcheck/drive` entry point: tests an in-process acceptor, leader, learner or complete node
+ * message by message (see `driveAcceptor`), and exports the module types for `paxcheck drive
+ * --module`. Requires Node.
  */
 export { ArgumentError } from './library/arguments.js';
 export {

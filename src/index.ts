@@ -1,6 +1,7 @@
 /**
- * The library, `paxcheck`: check what nodes did (`check`, `checkAll`, or `createChecker` in a test of your own), and explore what a cluster could do
- * (`explore`). The protocol itself is `paxcheck/model`; implementations are driven with `paxcheck/drive`.
+ * The `paxcheck` entry point: trace checking (`check`, `checkAll`, or `createChecker` inside your
+ * own tests) and model checking (`explore`). The protocol is defined in `paxcheck/model`, and
+ * implementations are tested with `paxcheck/drive`.
  */
 export type { Claim, Protocol, ProtocolStep } from '../model/protocol.js';
 export type { Verdict } from '../model/rules/rules.js';

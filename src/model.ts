@@ -1,4 +1,7 @@
-/** The protocol as a library, `paxcheck/model`: what acceptors, leaders and learners may do, what must hold, and the catalogue of mutants. Begin with `synod`. */
+/**
+ * The `paxcheck/model` entry point: the rules of acceptors, leaders and learners, the properties,
+ * and the mutant catalogue. Start with `synod`.
+ */
 export * from '../model/acceptor.js';
 export * from '../model/guard.js';
 export * from '../model/history.js';

@@ -11,14 +11,15 @@ const leases = (time: number, slots: number): Leases => ({
 });
 
 describe('reads under a lease', () => {
-  it('are fresh, whatever clocks do within their bound: two leases in a row, and decisions between them (term 3, drift 1, time 7, 2 slots)', () => {
+  it('are fresh under bounded drift, across two leases with decisions between them (term 3, drift 1, time 7, 2 slots)', () => {
     expect(exploreProtocol(leaseProtocol(leases(7, 2)))).toMatchObject({
       verdict: 'conforms',
       complete: true,
     });
   });
 
-  // Each lease takes ask, grant and hear, each stale read decide and read. While a grant of 3 ticks runs out by the faster clock, the holder's makes 2.
+  // Acquiring a lease takes ask, grant and hear; a stale read takes decide and read. A 3-tick grant
+  // can expire after 2 ticks of the holder's clock.
   it.each([
     ['a majority decides while the lease runs', ['ask', 'grant', 'hear', 'decide', 'read']],
     [
@@ -36,7 +37,7 @@ describe('reads under a lease', () => {
     expect(run.transitions.map(({ action }) => action.kind).sort()).toEqual([...kinds].sort());
   });
 
-  it('are fresh without heed of drift if clocks do not drift', () => {
+  it('are fresh without a drift margin if clocks do not drift', () => {
     expect(
       exploreProtocol(
         leaseProtocol({ ...leases(7, 1), drift: 0 }, LEASE_MUTANTS['drift is ignored']),

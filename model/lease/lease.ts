@@ -1,38 +1,52 @@
 /**
- * Reads under a lease. A node answers reads from its own state, and asks nobody, while it holds a lease: somebody has granted it that for
- * a time nothing is decided without it. Clocks measure that time, and clocks drift.
+ * A model of lease-based reads. While a node holds a lease, it serves reads from local state,
+ * because the granter has promised that nothing is decided without it for a fixed time. The clocks
+ * that measure this time may drift.
  *
- * One holder and one granter show it all: whoever has grants of a majority, its own among them, has one in every majority that could
- * decide without it. What makes it safe is `LeaseWithinGrant`: the holder stops reading before the granter lets others decide.
+ * One holder and one granter are enough: a node with grants from a majority, itself included, has a
+ * granter in every majority that could decide without it. Safety rests on `LeaseWithinGrant`: the
+ * holder stops reading before the granter lets others decide.
  */
 import type { Guard } from '../guard.js';
 import { allows } from '../guard.js';
 import type { Claim, Protocol, ProtocolStep } from '../protocol.js';
 
-/** What a clock shows, or a span of that. */
+/** A clock reading or a duration. */
 type Ticks = number;
 
 export interface Leases {
   /** How long a grant lasts, by the granter's clock. */
   readonly term: Ticks;
-  /** By how much two clocks may differ in what they measure of the same time. */
+  /** The maximum difference between two clocks' measurements of the same interval. */
   readonly drift: Ticks;
-  /** Where the exploration ends: the holder's clock, and how many slots others decide. */
+  /**
+   * The exploration bounds: the highest reading of the holder's clock, and the number of slots that
+   * other nodes may decide.
+   */
   readonly bounds: { readonly time: Ticks; readonly slots: number };
 }
 
 export interface LeaseState {
-  /** The holder's clock, and how far the granter's is ahead of it: 0 to `drift`. Nobody compares the two, so only its changes matter. */
+  /**
+   * `time` is the holder's clock; the granter's clock is `ahead` ticks ahead, from 0 to `drift`.
+   * Nodes never compare clocks, so only changes in the offset matter.
+   */
   readonly time: Ticks;
   readonly ahead: Ticks;
-  /** The last message of each, which may come late, twice, or never; those before it are taken for lost. `request`, `asked`: when the holder asked. */
+  /**
+   * The latest request and answer, each of which may be delayed, duplicated or lost; earlier ones
+   * count as lost. `request` and `asked` hold the time at which the holder sent the request.
+   */
   readonly request: Ticks | null;
   readonly answer: { readonly asked: Ticks; readonly upto: number } | null;
-  /** The holder reads before this time of its own clock. */
+  /** The holder may serve reads before this time on its own clock. */
   readonly readsUntil: Ticks;
   /** Nothing is decided without the holder before this time of the granter's clock. */
   readonly grantedUntil: Ticks;
-  /** How many slots were decided without the holder, and how many of them its state has. */
+  /**
+   * `decided` counts the slots decided without the holder, and `applied` counts those that the
+   * holder has applied.
+   */
   readonly decided: number;
   readonly applied: number;
 }
@@ -41,15 +55,18 @@ export type LeaseAction =
   | { readonly kind: 'ask' | 'grant' | 'hear' | 'read' | 'decide' | 'restart' }
   | { readonly kind: 'tick'; readonly ahead: Ticks };
 
-/** Each decision that the two take; a mutant takes one of them differently. */
+/** The rules of the holder and the granter. A mutant replaces one of them. */
 export interface LeaseRules {
-  /** The holder answers a read from its own state. */
+  /** When the holder may serve a read from local state. */
   readonly mayRead: Guard<LeaseState>;
-  /** The granter takes part in a majority that decides without the holder. */
+  /** When the granter may join a majority that decides without the holder. */
   readonly mayDecide: Guard<LeaseState>;
-  /** The end of the lease by the holder's clock, which asked for it then and hears the answer now. */
-  readonly readsUntil: (leases: Leases, asked: Ticks, now: Ticks) => Ticks;
-  /** The end of the grant by the granter's clock, for all that it knows after a restart. */
+  /**
+   * Returns the lease's expiry on the holder's clock, given when it sent the request and when it
+   * received the answer.
+   */
+  readonly readsUntil: (leases: Leases, requestedAt: Ticks, now: Ticks) => Ticks;
+  /** Returns the grant expiry that the granter assumes after a restart. */
   readonly afterRestart: (leases: Leases, now: Ticks) => Ticks;
 }
 
@@ -70,13 +87,13 @@ export const referenceLease: LeaseRules = {
       numbers: (state) => `${granterTime(state)} >= ${state.grantedUntil}`,
     },
   },
-  // The grant was given after it was asked for, and the granter's clock may be the faster one.
-  readsUntil: ({ term, drift }, asked) => asked + term - drift,
-  // What it had granted is forgotten; it was no later than now.
+  // The grant started no earlier than the request, and the granter's clock may run faster.
+  readsUntil: ({ term, drift }, requestedAt) => requestedAt + term - drift,
+  // The granter has forgotten its grant, so it assumes the latest possible start.
   afterRestart: ({ term }, now) => now + term,
 };
 
-/** Everything that can happen. */
+/** Returns all enabled transitions. */
 function stepsFrom(
   rules: LeaseRules,
   leases: Leases,
@@ -84,48 +101,50 @@ function stepsFrom(
 ): ProtocolStep<LeaseState, LeaseAction>[] {
   const { time, ahead, request, answer, decided, applied } = state;
   const steps: ProtocolStep<LeaseState, LeaseAction>[] = [];
-  const may = (action: LeaseAction, change: Partial<LeaseState>): number =>
+  const addStep = (action: LeaseAction, change: Partial<LeaseState>): number =>
     steps.push({ action, next: { ...state, ...change } });
-  may({ kind: 'ask' }, { request: time });
+  addStep({ kind: 'ask' }, { request: time });
   if (request !== null)
-    may(
+    addStep(
       { kind: 'grant' },
       { grantedUntil: granterTime(state) + leases.term, answer: { asked: request, upto: decided } },
     );
   if (answer !== null)
-    may(
+    addStep(
       { kind: 'hear' },
       {
         readsUntil: Math.max(state.readsUntil, rules.readsUntil(leases, answer.asked, time)),
         applied: Math.max(applied, answer.upto),
       },
     );
-  if (allows(rules.mayRead, state)) may({ kind: 'read' }, {});
+  if (allows(rules.mayRead, state)) addStep({ kind: 'read' }, {});
   if (decided < leases.bounds.slots && allows(rules.mayDecide, state))
-    may({ kind: 'decide' }, { decided: decided + 1 });
-  may({ kind: 'restart' }, { grantedUntil: rules.afterRestart(leases, granterTime(state)) });
-  // In a tick of the holder's clock the granter's makes none, one or two.
-  const drifted = [ahead - 1, ahead, ahead + 1].filter(
+    addStep({ kind: 'decide' }, { decided: decided + 1 });
+  addStep({ kind: 'restart' }, { grantedUntil: rules.afterRestart(leases, granterTime(state)) });
+  // During one tick of the holder's clock, the granter's clock advances by 0, 1 or 2.
+  const nextOffsets = [ahead - 1, ahead, ahead + 1].filter(
     (next) => time < leases.bounds.time && next >= 0 && next <= leases.drift,
   );
-  for (const next of drifted) may({ kind: 'tick', ahead: next }, { time: time + 1, ahead: next });
+  for (const next of nextOffsets)
+    addStep({ kind: 'tick', ahead: next }, { time: time + 1, ahead: next });
   return steps;
 }
 
-const claimsOf = ({ mayRead }: LeaseRules): readonly Claim<LeaseState, LeaseAction>[] => [
-  // A read finds all that was decided before it.
+const leaseProperties = ({ mayRead }: LeaseRules): readonly Claim<LeaseState, LeaseAction>[] => [
+  // A read sees every slot decided before it.
   {
     name: 'ReadsAreFresh',
     kind: 'step',
     holds: ({ applied, decided }, { action }) => action.kind !== 'read' || applied === decided,
   },
-  // As long as the holder may read, the granter knows of its grant.
+  // The grant is still in effect whenever the holder may read.
   {
     name: 'LeaseWithinGrant',
     kind: 'state',
     holds: (state) => !allows(mayRead, state) || granterTime(state) < state.grantedUntil,
   },
-  // Others can decide, and the holder can read afterwards: nobody is locked out for ever.
+  // Other nodes can decide and the holder can read afterwards, so neither side is locked out
+  // forever.
   {
     name: 'ReadsAgain',
     kind: 'possibility',
@@ -133,7 +152,7 @@ const claimsOf = ({ mayRead }: LeaseRules): readonly Claim<LeaseState, LeaseActi
   },
 ];
 
-/** Reads under a lease, for an explorer. Default: the reference. */
+/** Creates the lease model for the model checker. `parts` overrides the reference rules. */
 export function leaseProtocol(
   leases: Leases,
   parts: Partial<LeaseRules> = {},
@@ -149,5 +168,9 @@ export function leaseProtocol(
     decided: 0,
     applied: 0,
   };
-  return { initial, next: (state) => stepsFrom(rules, leases, state), properties: claimsOf(rules) };
+  return {
+    initial,
+    next: (state) => stepsFrom(rules, leases, state),
+    properties: leaseProperties(rules),
+  };
 }

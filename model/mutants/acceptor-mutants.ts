@@ -1,4 +1,7 @@
-/** Acceptors that go wrong, in memory (A..) and on disk (D..). Each is the reference with one decision replaced. */
+/**
+ * Acceptor mutants: logic bugs (ids A..) and durability bugs (ids D..). Each replaces one part of
+ * the reference acceptor.
+ */
 import type { AcceptContext, AcceptorMachine, AcceptorState, PrepareContext } from '../acceptor.js';
 import {
   acceptorMachine,
@@ -14,13 +17,13 @@ import { acceptorWith, isOwnBallot } from './mutant.js';
 import type { Ballot, Vote } from '../words.js';
 import { NO_BALLOT } from '../words.js';
 
-const votedIn = (state: AcceptorState): Ballot => state.vote?.ballot ?? NO_BALLOT;
+const lastVoteBallot = (state: AcceptorState): Ballot => state.vote?.ballot ?? NO_BALLOT;
 
 const aboveVote: Guard<PrepareContext<AcceptorState>> = {
   'ballot-above-vote': {
     formula: 'b > the ballot of the last vote',
-    holds: ({ state, ballot }) => ballot > votedIn(state),
-    numbers: ({ state, ballot }) => `${ballot} > ${votedIn(state)}`,
+    holds: ({ state, ballot }) => ballot > lastVoteBallot(state),
+    numbers: ({ state, ballot }) => `${ballot} > ${lastVoteBallot(state)}`,
   },
 };
 const strictlyAbovePromise: Guard<AcceptContext<AcceptorState>> = mayPromise;
@@ -32,12 +35,17 @@ const sameValueAgain: Guard<AcceptContext<AcceptorState>> = {
     numbers: ({ state, value }) => `${state.vote?.value ?? 'none'} = ${value}`,
   },
 };
-const oldValue = (state: AcceptorState, vote: Vote): Vote => ({
+const withOldValue = (state: AcceptorState, vote: Vote): Vote => ({
   ballot: vote.ballot,
   value: state.vote?.value ?? vote.value,
 });
 
-const A = (id: string, title: string, rule: string, machine: AcceptorMachine): Mutant => ({
+const acceptorMutant = (
+  id: string,
+  title: string,
+  rule: string,
+  machine: AcceptorMachine,
+): Mutant => ({
   id,
   role: 'acceptor',
   title,
@@ -46,7 +54,7 @@ const A = (id: string, title: string, rule: string, machine: AcceptorMachine): M
   machine: () => machine,
 });
 
-/** A18: says yes to every accept, stores only what it may. */
+/** A18: acknowledges every accept, but stores only the votes that its promise allows. */
 const acknowledgesRefused: AcceptorMachine<AcceptorState> = {
   ...referenceAcceptor,
   accept: (state, ballot, value) => ({
@@ -55,11 +63,14 @@ const acknowledgesRefused: AcceptorMachine<AcceptorState> = {
   }),
 };
 
-/** A21: checks an accept first, stores the vote later, and does not look again. */
-interface Racing extends AcceptorState {
+/**
+ * A21: checks an accept against its promise, then stores the vote in a later step without checking
+ * again.
+ */
+interface RacingState extends AcceptorState {
   readonly checked: Vote | null;
 }
-const checkThenAct: AcceptorMachine<Racing> = {
+const checkThenAct: AcceptorMachine<RacingState> = {
   initial: { ...referenceAcceptor.initial, checked: null },
   prepare(state, ballot) {
     const step = referenceAcceptor.prepare(state, ballot);
@@ -79,14 +90,14 @@ const checkThenAct: AcceptorMachine<Racing> = {
         },
 };
 
-/** A19, A20: the leader on the acceptor's own node takes a short cut. */
+/** A19 and A20: the acceptor skips a rule for ballots of the leader on its own node. */
 const trustsItself = (acceptor: number, acceptors: number): AcceptorMachine => {
-  const careless = acceptorWith({ mayVote: {} });
+  const uncheckedAcceptor = acceptorWith({ mayVote: {} });
   return {
     ...referenceAcceptor,
     accept: (state, ballot, value) =>
       (isOwnBallot(acceptor, acceptors, ballot)
-        ? careless
+        ? uncheckedAcceptor
         : (referenceAcceptor as AcceptorMachine)
       ).accept(state, ballot, value),
   };
@@ -98,82 +109,82 @@ const forgetsOwnPromise = (acceptor: number, acceptors: number): AcceptorMachine
   });
 
 export const ACCEPTOR_MUTANTS: readonly Mutant[] = [
-  A(
+  acceptorMutant(
     'A1',
     'an accept overwrites the vote and does not raise the promise: the acceptor of the blog post',
     'promise-reports-highest-vote',
     acceptorWith({ vote: (state, vote) => ({ ...state, vote }) }),
   ),
-  A('A2', 'accept ignores the promise', 'promise-kept', acceptorWith({ mayVote: {} })),
-  A(
+  acceptorMutant('A2', 'accept ignores the promise', 'promise-kept', acceptorWith({ mayVote: {} })),
+  acceptorMutant(
     'A3',
     'accept is compared with the ballot of the last vote',
     'promise-kept',
     acceptorWith({ mayVote: aboveVote }),
   ),
-  A(
+  acceptorMutant(
     'A4',
     'the promise is not recorded',
     'promise-kept',
     acceptorWith({ promise: (state) => state }),
   ),
-  A(
+  acceptorMutant(
     'A5',
     'prepare is not checked, so that the promise can fall',
     'promise-kept',
     acceptorWith({ mayPromise: {} }),
   ),
-  A(
+  acceptorMutant(
     'A6',
     'prepare is compared with the ballot of the last vote',
     'promise-kept',
     acceptorWith({ mayPromise: aboveVote }),
   ),
-  A(
+  acceptorMutant(
     'A7',
     'a promise omits the vote',
     'promise-reports-highest-vote',
     acceptorWith({ report: () => null }),
   ),
-  A(
+  acceptorMutant(
     'A8',
     'a promise carries a constant as the ballot of the vote',
     'promise-reports-highest-vote',
     acceptorWith({ report: ({ vote }) => vote && { ...vote, ballot: 1 } }),
   ),
-  A(
+  acceptorMutant(
     'A9',
     'a promise gives the promised ballot for the ballot of the vote',
     'promise-reports-highest-vote',
     acceptorWith({ report: ({ vote }, ballot) => vote && { ...vote, ballot } }),
   ),
-  A(
+  acceptorMutant(
     'A12',
     'a promise clears the vote',
     'promise-reports-highest-vote',
     acceptorWith({ promise: (_state, ballot) => ({ promised: ballot, vote: null }) }),
   ),
-  A(
+  acceptorMutant(
     'A13',
     'a vote resets the promise',
     'promise-kept',
     acceptorWith({ vote: (_state, vote) => ({ promised: NO_BALLOT, vote }) }),
   ),
-  A(
+  acceptorMutant(
     'A14',
     'the first vote is kept, later ones are acknowledged',
     'promise-reports-highest-vote',
     acceptorWith({ vote: (state, vote) => ({ promised: vote.ballot, vote: state.vote ?? vote }) }),
   ),
-  A(
+  acceptorMutant(
     'A15',
     'a vote updates the ballot and not the value',
     'promise-reports-highest-vote',
     acceptorWith({
-      vote: (state, vote) => ({ promised: vote.ballot, vote: oldValue(state, vote) }),
+      vote: (state, vote) => ({ promised: vote.ballot, vote: withOldValue(state, vote) }),
     }),
   ),
-  A('A18', 'a refused accept is acknowledged', 'promise-kept', acknowledgesRefused),
+  acceptorMutant('A18', 'a refused accept is acknowledged', 'promise-kept', acknowledgesRefused),
   {
     id: 'A19',
     role: 'acceptor',
@@ -190,7 +201,7 @@ export const ACCEPTOR_MUTANTS: readonly Mutant[] = [
     rule: 'promise-kept',
     machine: forgetsOwnPromise,
   },
-  A('A21', 'check-then-act race in accept', 'promise-kept', checkThenAct),
+  acceptorMutant('A21', 'check-then-act race in accept', 'promise-kept', checkThenAct),
   {
     id: 'A23',
     role: 'acceptor',
@@ -226,48 +237,54 @@ export const ACCEPTOR_MUTANTS: readonly Mutant[] = [
 const A23 = acceptorWith({ mayVote: strictlyAbovePromise });
 const A24 = acceptorWith({ mayVote: sameValueAgain });
 const A25 = acceptorWith({
-  announce: oldValue,
-  vote: (state, vote) => ({ promised: vote.ballot, vote: oldValue(state, vote) }),
+  announce: withOldValue,
+  vote: (state, vote) => ({ promised: vote.ballot, vote: withOldValue(state, vote) }),
 });
 
-/** The other one of the first two values. */
-const otherValue = (vote: Vote): Vote => ({ ballot: vote.ballot, value: vote.value === 0 ? 1 : 0 });
+/** Returns the vote with a different value: 1 instead of 0, and 0 instead of any other. */
+const withOtherValue = (vote: Vote): Vote => ({
+  ballot: vote.ballot,
+  value: vote.value === 0 ? 1 : 0,
+});
 const A26 = acceptorWith({
-  announce: (_state, vote) => otherValue(vote),
-  vote: (_state, vote) => ({ promised: vote.ballot, vote: otherValue(vote) }),
+  announce: (_state, vote) => withOtherValue(vote),
+  vote: (_state, vote) => ({ promised: vote.ballot, vote: withOtherValue(vote) }),
 });
 
-/** D4: answers first, writes later. */
-interface Buffered extends AcceptorState {
+/** D4: replies before its write is durable. */
+interface BufferedState extends AcceptorState {
   readonly durable: AcceptorState;
 }
-const onDisk = ({ promised, vote }: AcceptorState): AcceptorState => ({ promised, vote });
-const answersEarly: AcceptorMachine<Buffered> = {
+const baseStateOf = ({ promised, vote }: AcceptorState): AcceptorState => ({ promised, vote });
+const repliesBeforeSync: AcceptorMachine<BufferedState> = {
   initial: { ...referenceAcceptor.initial, durable: referenceAcceptor.initial },
   prepare(state, ballot) {
-    const step = referenceAcceptor.prepare(onDisk(state), ballot);
+    const step = referenceAcceptor.prepare(baseStateOf(state), ballot);
     return { ...step, state: { ...step.state, durable: state.durable } };
   },
   accept(state, ballot, value) {
-    const step = referenceAcceptor.accept(onDisk(state), ballot, value);
+    const step = referenceAcceptor.accept(baseStateOf(state), ballot, value);
     return { ...step, state: { ...step.state, durable: state.durable } };
   },
   restart: (state) => ({ ...state.durable, durable: state.durable }),
-  act: (state) => ({ state: { ...onDisk(state), durable: onDisk(state) }, replies: [] }),
+  act: (state) => ({ state: { ...baseStateOf(state), durable: baseStateOf(state) }, replies: [] }),
 };
 
-/** D6: two writes for a vote, and a crash between them: the new value beside the old ballot. */
-interface Torn extends AcceptorState {
+/**
+ * D6: stores a vote with two writes, so a crash between them leaves the new value with the old
+ * ballot.
+ */
+interface TornWriteState extends AcceptorState {
   readonly before: Ballot;
 }
-const tornWrite = acceptorMachine<Torn>({
+const tornWrite = acceptorMachine<TornWriteState>({
   ...referenceParts,
   initial: { ...referenceParts.initial, before: NO_BALLOT },
   promise: (state, ballot) => ({ ...state, promised: ballot }),
   vote: (state, vote) => ({
     promised: vote.ballot,
     vote,
-    before: votedIn(state) === vote.ballot ? state.before : votedIn(state),
+    before: lastVoteBallot(state) === vote.ballot ? state.before : lastVoteBallot(state),
   }),
   restart: (state) =>
     state.vote === null || state.before === NO_BALLOT
@@ -275,7 +292,7 @@ const tornWrite = acceptorMachine<Torn>({
       : { ...state, vote: { ...state.vote, ballot: state.before } },
 });
 
-const D = (id: string, title: string, machine: AcceptorMachine): Mutant => ({
+const durabilityMutant = (id: string, title: string, machine: AcceptorMachine): Mutant => ({
   id,
   role: 'durability',
   title,
@@ -285,24 +302,24 @@ const D = (id: string, title: string, machine: AcceptorMachine): Mutant => ({
 });
 
 export const DURABILITY_MUTANTS: readonly Mutant[] = [
-  D(
+  durabilityMutant(
     'D1',
     'a promise is not durable',
     acceptorWith({ restart: ({ vote }) => ({ promised: vote?.ballot ?? NO_BALLOT, vote }) }),
   ),
-  D(
+  durabilityMutant(
     'D2',
     'a vote is not durable',
     acceptorWith({ restart: ({ promised }) => ({ promised, vote: null }) }),
   ),
-  D(
+  durabilityMutant(
     'D3',
     'an acceptor with amnesia rejoins',
     acceptorWith({ restart: () => referenceParts.initial }),
   ),
-  D('D4', 'answers before the write is durable', answersEarly),
-  D('D6', 'torn write: the old ballot with the new value', tornWrite),
-  D(
+  durabilityMutant('D4', 'answers before the write is durable', repliesBeforeSync),
+  durabilityMutant('D6', 'torn write: the old ballot with the new value', tornWrite),
+  durabilityMutant(
     'D7',
     "the vote's ballot is lost, its value kept",
     acceptorWith({

@@ -1,4 +1,4 @@
-/** How fast ballots go wrong. Each needs a cluster of another size. */
+/** Fast Paxos mutants. They need clusters of different sizes to fail. */
 import { isFinished } from '../draft.js';
 import { fastAcceptor, fastLeader, fastPaxos, fastQuorums } from '../fast.js';
 import { distinct } from '../learner.js';
@@ -9,19 +9,26 @@ import type { Synod } from '../synod.js';
 import type { Mutant } from './mutant.js';
 
 export interface FastMutant extends Mutant {
-  /** The smallest cluster that shows it, with two ballots and two values. */
+  /** The smallest number of acceptors that exposes the bug, with two ballots and two values. */
   readonly acceptors: number;
-  /** What takes the place of the reference, where clients have so many values. */
+  /**
+   * Returns the parts that replace the reference, given the numbers of acceptors and client values.
+   */
   readonly parts: (acceptors: number, values: number) => Parameters<typeof fastPaxos>[3];
 }
 
-/** After a fast ballot without a winner any of its values will do, but where one can have been chosen. */
+/**
+ * F2: after a collision in a fast ballot, the leader adopts any reported value, even if another may
+ * have been chosen.
+ */
 function takesAnyReported(values: number): Partial<Synod> {
   const leader = fastLeader(values);
   const adoption = leader.mayAccept['accept-takes-highest-vote']!;
   const holds = (context: ProposalContext): boolean => {
-    const reported = distinct(reportedVotes(context.heard.flat()).map(({ value }) => value));
-    return reported.length > 1 ? reported.includes(context.value) : adoption.holds(context);
+    const reportedValues = distinct(reportedVotes(context.heard.flat()).map(({ value }) => value));
+    return reportedValues.length > 1
+      ? reportedValues.includes(context.value)
+      : adoption.holds(context);
   };
   return {
     leader: {
@@ -31,7 +38,7 @@ function takesAnyReported(values: number): Partial<Synod> {
   };
 }
 
-const F = (
+const fastMutant = (
   id: string,
   role: Mutant['role'],
   title: string,
@@ -40,8 +47,8 @@ const F = (
   parts: FastMutant['parts'],
 ): FastMutant => ({ id, role, title, breaks: 'agreement', rule, acceptors, parts });
 
-const ALL: readonly FastMutant[] = [
-  F(
+const ALL_WITH_DRAFTS: readonly FastMutant[] = [
+  fastMutant(
     'F1',
     'quorum',
     'a majority is enough in a fast ballot, too',
@@ -49,7 +56,7 @@ const ALL: readonly FastMutant[] = [
     3,
     (acceptors) => ({ fast: { ballots: [1], sets: majorities(acceptors).phase2 } }),
   ),
-  F(
+  fastMutant(
     'F2',
     'leader',
     'takes any value of a fast ballot, though one of them can have been chosen',
@@ -60,7 +67,7 @@ const ALL: readonly FastMutant[] = [
       ...takesAnyReported(values),
     }),
   ),
-  F(
+  fastMutant(
     'F3',
     'acceptor',
     'votes again in a fast ballot',
@@ -73,11 +80,11 @@ const ALL: readonly FastMutant[] = [
   ),
 ];
 
-export const FAST_MUTANTS: readonly FastMutant[] = ALL.filter(isFinished);
+export const FAST_MUTANTS: readonly FastMutant[] = ALL_WITH_DRAFTS.filter(isFinished);
 
 export const BALLOTS_OF_FAST_MUTANTS = 2;
 
-/** Fast ballots with the mutant's decision in place of the reference's. */
+/** Creates a Fast Paxos model with the mutant's parts. */
 export const fastWith = (
   mutant: FastMutant,
   acceptors: number,

@@ -1,16 +1,19 @@
 /**
- * The number of actions in the shortest run in which a mutant loses agreement, as found by exhaustive search in three
- * independent programs; and the shortest break of an invariant that comes before. Facts about the catalogue, kept
- * apart from it: the explorer is tested against them. See spec/bugs.md.
+ * The length of each mutant's shortest counterexample to agreement, as found by exhaustive search
+ * in three independent programs, and of the shortest violation of a weaker invariant. The model
+ * checker is tested against these numbers. See spec/bugs.md.
  */
 export interface KnownLength {
   readonly id: string;
   readonly acceptors: number;
   readonly ballots: number;
   readonly values: number;
-  /** Actions; null: nothing breaks within these bounds. */
+  /**
+   * The number of actions in the shortest counterexample, or null if there is none within these
+   * bounds.
+   */
   readonly length: number | null;
-  /** The property that breaks; default Agreement. */
+  /** The violated property. Defaults to Agreement. */
   readonly property?: string;
 }
 
@@ -23,7 +26,7 @@ type Row = readonly [
   property?: string,
 ];
 
-/** In the smallest cluster that shows it. */
+/** Counterexample lengths in the smallest cluster that exposes each mutant. */
 const SMALLEST: readonly Row[] = [
   ['A1', 3, 3, 2, 17],
   ['A2', 1, 2, 2, 8],
@@ -70,8 +73,11 @@ const SMALLEST: readonly Row[] = [
   ['D7', 3, 3, 2, 18],
 ];
 
-/** With three acceptors where that is not the smallest cluster; and with others than three. */
-const AT_THREE: readonly Row[] = [
+/**
+ * Counterexample lengths with three acceptors, where that is not the smallest cluster, and for Q3
+ * with two and four.
+ */
+const LARGER_CLUSTERS: readonly Row[] = [
   ['A2', 3, 2, 2, 12],
   ['A3', 3, 2, 2, 12],
   ['A4', 3, 2, 2, 12],
@@ -100,8 +106,8 @@ const AT_THREE: readonly Row[] = [
   ['Q3', 4, 2, 2, 12],
 ];
 
-/** What breaks although agreement holds, or before it does. */
-const INNER: readonly Row[] = [
+/** Violations of other properties, which occur before or without a loss of agreement. */
+const OTHER_PROPERTIES: readonly Row[] = [
   ['A23', 3, 2, 2, 0, 'FreshBallotDecides'],
   ['A24', 3, 3, 2, 10, 'FreshBallotDecides'],
   ['A25', 3, 2, 2, 11, 'OneValuePerBallot'],
@@ -113,7 +119,7 @@ const INNER: readonly Row[] = [
   ['D6', 3, 4, 2, 20, 'SafeAt'],
 ];
 
-/** The variants that are safe, with the bounds at which every property was seen to hold. */
+/** The safe variants, with the bounds at which every property was verified. */
 const SAFE: readonly Row[] = [
   ['H1', 3, 3, 2, null],
   ['H3', 3, 3, 2, null],
@@ -124,7 +130,7 @@ const SAFE: readonly Row[] = [
   ['H11', 3, 3, 2, null],
 ];
 
-const known = ([id, acceptors, ballots, values, length, property]: Row): KnownLength => ({
+const toKnownLength = ([id, acceptors, ballots, values, length, property]: Row): KnownLength => ({
   id,
   acceptors,
   ballots,
@@ -135,16 +141,16 @@ const known = ([id, acceptors, ballots, values, length, property]: Row): KnownLe
 
 export const KNOWN_LENGTHS: readonly KnownLength[] = [
   ...SMALLEST,
-  ...AT_THREE,
-  ...INNER,
+  ...LARGER_CLUSTERS,
+  ...OTHER_PROPERTIES,
   ...SAFE,
-].map(known);
+].map(toKnownLength);
 
-/** The smallest cluster that shows what is known of the mutant. */
+/** Returns the mutant's first row, which has the smallest cluster that exposes its behaviour. */
 export const smallestBounds = (id: string): KnownLength | undefined =>
   KNOWN_LENGTHS.find((row) => row.id === id);
 
-/** The shortest run in which the mutant loses agreement, or validity, if it does. */
+/** Returns the row for the mutant's shortest violation of agreement or validity, if it has one. */
 export const knownRun = (id: string): KnownLength | undefined =>
   KNOWN_LENGTHS.find(
     (row) =>

@@ -1,4 +1,4 @@
-/** Leaders (P..), quorums (Q..) and learners (L..) that go wrong. */
+/** Mutants of the leader (ids P..), the quorums (Q..) and the learner (L..). */
 import { without } from '../guard.js';
 import { highestVote } from '../history.js';
 import type { Adopts, IsQuorum, Leader } from '../leader.js';
@@ -17,7 +17,12 @@ import type { Mutant } from './mutant.js';
 import { flexible, includesQuorum, setOf } from '../quorum.js';
 import type { Ballot, PromiseMessage, Value } from '../words.js';
 
-const P = (id: string, title: string, rule: string, leader: Partial<Leader>): Mutant => ({
+const leaderMutant = (
+  id: string,
+  title: string,
+  rule: string,
+  leader: Partial<Leader>,
+): Mutant => ({
   id,
   role: 'leader',
   title,
@@ -26,41 +31,45 @@ const P = (id: string, title: string, rule: string, leader: Partial<Leader>): Mu
   leader: { ...referenceLeader, ...leader },
 });
 
-const adopting = (adopts: Adopts): Partial<Leader> => ({
+const leaderAdopting = (adopts: Adopts): Partial<Leader> => ({
   mayAccept: acceptGuard(quorumOfPhase1, (context) =>
     someQuorumAdopts(context, quorumOfPhase1, adopts),
   ),
 });
 
-const oneOfThem: Adopts = (promises, value) =>
+const adoptsFromOnePromise: Adopts = (promises, value) =>
   promises.some(({ vote }) => vote === null || vote.value === value);
 
-const anyReported: Adopts = (promises, value) => {
+const adoptsAnyReported: Adopts = (promises, value) => {
   const votes = reportedVotes(promises);
   return votes.length === 0 || votes.some((vote) => vote.value === value);
 };
 
-const mostFrequent: Adopts = (promises, value) => {
-  const count = (wanted: Value): number =>
-    reportedVotes(promises).filter((vote) => vote.value === wanted).length;
+const adoptsMostFrequent: Adopts = (promises, value) => {
+  const count = (candidate: Value): number =>
+    reportedVotes(promises).filter((vote) => vote.value === candidate).length;
   return reportedVotes(promises).every((vote) => count(vote.value) <= count(value));
 };
 
-/** Ballots 1, 2, 3, ... written as 9, 10, 11, ... and compared as strings: the lowest becomes the highest. */
+/**
+ * P6: writes ballots 1, 2, 3, ... as 9, 10, 11, ... and compares them as strings, so the lowest
+ * sorts highest.
+ */
 const highestAsString: Adopts = (promises, value) => {
   const votes = reportedVotes(promises);
-  const written = (ballot: Ballot): string => String(ballot + 8);
+  const ballotString = (ballot: Ballot): string => String(ballot + 8);
   const highest = votes.reduce(
-    (top, vote) => (written(vote.ballot) > top ? written(vote.ballot) : top),
+    (highestSoFar, vote) =>
+      ballotString(vote.ballot) > highestSoFar ? ballotString(vote.ballot) : highestSoFar,
     '',
   );
   return (
     votes.length === 0 ||
-    votes.some((vote) => written(vote.ballot) === highest && vote.value === value)
+    votes.some((vote) => ballotString(vote.ballot) === highest && vote.value === value)
   );
 };
 
-const hidesLowest: Adopts = (promises, value, ballot) =>
+const ignoresLowestBallot: Adopts = (promises, value, ballot) =>
   adoptsHighest(
     promises.map((promise) => (promise.vote?.ballot === 1 ? { ...promise, vote: null } : promise)),
     value,
@@ -73,9 +82,13 @@ const emptyPromise = (ballot: Ballot): PromiseMessage => ({ kind: 'promise', bal
 
 const withoutPhase1 = (skips: (ballot: Ballot) => boolean): Leader => {
   const reference = referenceLeader.mayAccept;
-  const optional = ['ballot-opened', 'accept-has-quorum', 'accept-takes-highest-vote'] as const;
-  const relaxed = Object.fromEntries(
-    optional.map((name) => [
+  const skippedConjuncts = [
+    'ballot-opened',
+    'accept-has-quorum',
+    'accept-takes-highest-vote',
+  ] as const;
+  const relaxedGuard = Object.fromEntries(
+    skippedConjuncts.map((name) => [
       name,
       {
         ...reference[name]!,
@@ -84,61 +97,66 @@ const withoutPhase1 = (skips: (ballot: Ballot) => boolean): Leader => {
       },
     ]),
   );
-  return { ...referenceLeader, mayAccept: { ...reference, ...relaxed } };
+  return { ...referenceLeader, mayAccept: { ...reference, ...relaxedGuard } };
 };
 
 export const LEADER_MUTANTS: readonly Mutant[] = [
-  P('P1', 'ignores the votes reported', 'accept-takes-highest-vote', {
+  leaderMutant('P1', 'ignores the votes reported', 'accept-takes-highest-vote', {
     mayAccept: without(referenceLeader.mayAccept, 'accept-takes-highest-vote'),
   }),
-  P(
+  leaderMutant(
     'P2',
     'looks at the first or the last promise only',
     'accept-takes-highest-vote',
-    adopting(oneOfThem),
+    leaderAdopting(adoptsFromOnePromise),
   ),
-  P('P3', 'takes any value reported', 'accept-takes-highest-vote', adopting(anyReported)),
-  P(
+  leaderMutant(
+    'P3',
+    'takes any value reported',
+    'accept-takes-highest-vote',
+    leaderAdopting(adoptsAnyReported),
+  ),
+  leaderMutant(
     'P4',
     'takes the value reported most often',
     'accept-takes-highest-vote',
-    adopting(mostFrequent),
+    leaderAdopting(adoptsMostFrequent),
   ),
-  P(
+  leaderMutant(
     'P6',
     'compares ballots in a wrong order ("10" < "9")',
     'accept-takes-highest-vote',
-    adopting(highestAsString),
+    leaderAdopting(highestAsString),
   ),
-  P('P8', 'counts promises of a lower ballot', 'accept-has-quorum', {
-    hears: (said, ballot) => said.promises.filter((promise) => promise.ballot <= ballot),
+  leaderMutant('P8', 'counts promises of a lower ballot', 'accept-has-quorum', {
+    hears: (messages, ballot) => messages.promises.filter((promise) => promise.ballot <= ballot),
   }),
-  P(
+  leaderMutant(
     'P9',
     'skips phase 1 on a ballot that is not the lowest',
     'accept-has-quorum',
     withoutPhase1(() => true),
   ),
-  P('P10', 'reuses a ballot after a restart', 'one-value-per-ballot', {
+  leaderMutant('P10', 'reuses a ballot after a restart', 'one-value-per-ballot', {
     mayAccept: without(referenceLeader.mayAccept, 'one-value-per-ballot'),
   }),
-  P('P11', 'counts a nack as an empty promise', 'accept-takes-highest-vote', {
+  leaderMutant('P11', 'counts a nack as an empty promise', 'accept-takes-highest-vote', {
     hearsNacks: true,
-    hears: (said, ballot) => [
-      ...hearsOwnBallot(said, ballot),
-      ...(said.nacks.includes(ballot) ? [emptyPromise(ballot)] : []),
+    hears: (messages, ballot) => [
+      ...hearsOwnBallot(messages, ballot),
+      ...(messages.nacks.includes(ballot) ? [emptyPromise(ballot)] : []),
     ],
   }),
-  P('P12', 'counts the same promise twice', 'accept-has-quorum', {
+  leaderMutant('P12', 'counts the same promise twice', 'accept-has-quorum', {
     mayAccept: acceptGuard(duplicatesCount, (context) =>
       someQuorumAdopts(context, duplicatesCount, adoptsHighest),
     ),
   }),
-  P(
+  leaderMutant(
     'P14',
     'a sentinel hides votes of the lowest ballot',
     'accept-takes-highest-vote',
-    adopting(hidesLowest),
+    leaderAdopting(ignoresLowestBallot),
   ),
 ];
 
@@ -163,7 +181,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   },
 ];
 
-const L = (id: string, title: string, learner: Learner): Mutant => ({
+const learnerMutant = (id: string, title: string, learner: Learner): Mutant => ({
   id,
   role: 'learner',
   title,
@@ -172,61 +190,80 @@ const L = (id: string, title: string, learner: Learner): Mutant => ({
   learner,
 });
 
-const oneVoteIsEnough: Learner = (said) => distinct(votesCast(said).map((vote) => vote.value));
+const oneVoteIsEnough: Learner = (messages) =>
+  distinct(votesCast(messages).map((vote) => vote.value));
 
-const acceptorsWho = (said: Said, does: (history: Said['histories'][number]) => boolean): boolean =>
+const holdsForQuorum = (
+  messages: Said,
+  predicate: (history: Said['histories'][number]) => boolean,
+): boolean =>
   includesQuorum(
-    said.quorums.phase2,
-    setOf(said.histories.flatMap((history, acceptor) => (does(history) ? [acceptor] : []))),
+    messages.quorums.phase2,
+    setOf(
+      messages.histories.flatMap((history, acceptor) => (predicate(history) ? [acceptor] : [])),
+    ),
   );
 
-const acrossBallots: Learner = (said) =>
-  oneVoteIsEnough(said).filter((value) =>
-    acceptorsWho(said, (history) => history.votes.some((vote) => vote.value === value)),
+const countsAcrossBallots: Learner = (messages) =>
+  oneVoteIsEnough(messages).filter((value) =>
+    holdsForQuorum(messages, (history) => history.votes.some((vote) => vote.value === value)),
   );
 
-/** Whoever finds the same value in a majority of the promises with which a leader went on to phase 2 takes it for decided. */
-const inPromises: Learner = (said) => {
-  const ballots = distinct(said.accepts.map((proposal) => proposal.ballot));
-  const reported = (value: Value): boolean =>
+/**
+ * L4: treats a value as decided if a quorum reports it in the promises of a ballot that reached
+ * phase 2.
+ */
+const decidesFromPromises: Learner = (messages) => {
+  const ballots = distinct(messages.accepts.map((proposal) => proposal.ballot));
+  const isReportedByQuorum = (value: Value): boolean =>
     ballots.some((ballot) =>
-      acceptorsWho(said, (history) =>
+      holdsForQuorum(messages, (history) =>
         history.promises.some(
           (promise) => promise.ballot === ballot && promise.vote?.value === value,
         ),
       ),
     );
-  return distinct([...chosenValues(said), ...oneVoteIsEnough(said).filter(reported)]);
+  return distinct([
+    ...chosenValues(messages),
+    ...oneVoteIsEnough(messages).filter(isReportedByQuorum),
+  ]);
 };
 
-/** The leader of a ballot takes any acknowledgement that has reached it, also those of ballots before its own. */
-const anyAcknowledgement: Learner = (said) =>
+/** L5: the leader also counts acknowledgements from lower ballots towards its own proposal. */
+const countsAnyAcknowledgement: Learner = (messages) =>
   distinct(
-    said.accepts
+    messages.accepts
       .filter((proposal) =>
-        acceptorsWho(said, (history) =>
+        holdsForQuorum(messages, (history) =>
           history.votes.some((vote) => vote.ballot <= proposal.ballot),
         ),
       )
       .map((proposal) => proposal.value),
   );
 
-/** "Ballot b is chosen": whoever hears it decides the value of its own last vote, of whatever ballot. */
-const staleValue: Learner = (said) =>
+/**
+ * L6: on hearing that a ballot is chosen, a node decides the value of its own last vote, whatever
+ * that vote's ballot.
+ */
+const decidesStaleValue: Learner = (messages) =>
   distinct([
-    ...chosenValues(said),
-    ...(chosenVotes(said).length > 0
-      ? said.histories.flatMap((history) => highestVote(history)?.value ?? [])
+    ...chosenValues(messages),
+    ...(chosenVotes(messages).length > 0
+      ? messages.histories.flatMap((history) => highestVote(history)?.value ?? [])
       : []),
   ]);
 
 export const LEARNER_MUTANTS: readonly Mutant[] = [
-  L('L1', 'one vote, or one vote counted twice, is a decision', oneVoteIsEnough),
-  L('L2', 'adds up votes for a value across ballots', acrossBallots),
-  L('L4', 'the same value in a majority of promises is a decision', inPromises),
-  L('L5', 'counts acknowledgements whatever their ballot', anyAcknowledgement),
-  L('L6', '"commit b" is applied to a stale local value', staleValue),
-  L('L7', 'decides on the accept, before the votes', (said) =>
-    distinct(said.accepts.map((proposal) => proposal.value)),
+  learnerMutant('L1', 'one vote, or one vote counted twice, is a decision', oneVoteIsEnough),
+  learnerMutant('L2', 'adds up votes for a value across ballots', countsAcrossBallots),
+  learnerMutant(
+    'L4',
+    'the same value in a majority of promises is a decision',
+    decidesFromPromises,
+  ),
+  learnerMutant('L5', 'counts acknowledgements whatever their ballot', countsAnyAcknowledgement),
+  learnerMutant('L6', '"commit b" is applied to a stale local value', decidesStaleValue),
+  learnerMutant('L7', 'decides on the accept, before the votes', (messages) =>
+    distinct(messages.accepts.map((proposal) => proposal.value)),
   ),
 ];

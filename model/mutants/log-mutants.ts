@@ -1,4 +1,7 @@
-/** How logs go wrong between their slots. M10, M11 and M14 are about what nodes execute (`model/replica`), M12 about members (reconfiguration-mutants.ts). */
+/**
+ * Multi-Paxos mutants, whose bugs span slots. M10, M11 and M14 concern execution and are in
+ * `model/replica`; M12 is in reconfiguration-mutants.ts.
+ */
 import { isFinished } from '../draft.js';
 import type { AcceptorMachine } from '../acceptor.js';
 import type { Leader, ProposalContext } from '../leader.js';
@@ -15,23 +18,25 @@ import { NO_BALLOT } from '../words.js';
 import type { Mutant } from './mutant.js';
 
 export interface LogMutant extends Mutant {
-  /** What takes the place of the reference, in a log with so many slots. */
-  readonly parts: (all: Slots, acceptors: number) => Partial<Synod>;
+  /**
+   * Returns the parts that replace the reference, given the log's size and the number of acceptors.
+   */
+  readonly parts: (layout: Slots, acceptors: number) => Partial<Synod>;
 }
 
-const inAll =
-  (make: (all: Slots) => AcceptorMachine): LogMutant['parts'] =>
-  (all, acceptors) => {
-    const machine = make(all);
+const withAcceptor =
+  (createMachine: (layout: Slots) => AcceptorMachine): LogMutant['parts'] =>
+  (layout, acceptors) => {
+    const machine = createMachine(layout);
     return { machines: Array.from({ length: acceptors }, () => machine) };
   };
-const inAcceptors = (parts: Partial<LogParts>): LogMutant['parts'] =>
-  inAll((all) => logAcceptor(all, parts));
+const withAcceptorParts = (parts: Partial<LogParts>): LogMutant['parts'] =>
+  withAcceptor((layout) => logAcceptor(layout, parts));
 
 const adoption = referenceLeader.mayAccept['accept-takes-highest-vote']!;
 
-/** A leader with another way to adopt what was reported. */
-const adopting = (holds: (context: ProposalContext) => boolean): LogMutant['parts'] => {
+/** Returns mutant parts whose leader uses `holds` as its adoption rule. */
+const withAdoptionRule = (holds: (context: ProposalContext) => boolean): LogMutant['parts'] => {
   const leader: Leader = {
     ...referenceLeader,
     mayAccept: {
@@ -42,29 +47,34 @@ const adopting = (holds: (context: ProposalContext) => boolean): LogMutant['part
   return () => ({ leader });
 };
 
-/** Takes one of the best logs for all that was reported: what others voted for is lost. */
-const takesOneLog = (rank: (votes: readonly Vote[], all: Slots) => number): LogMutant['parts'] =>
-  adopting((context) => {
+/**
+ * The leader adopts only the reported log that ranks highest, and loses the votes that other
+ * acceptors reported.
+ */
+const takesOneLog = (rank: (votes: readonly Vote[], layout: Slots) => number): LogMutant['parts'] =>
+  withAdoptionRule((context) => {
     const { heard, slots } = context.log!;
     const rankOf = (promises: readonly PromiseMessage[]): number =>
       promises.length === 0 ? -1 : rank(reportedVotes(promises), slots);
-    const best = Math.max(...heard.map(rankOf));
+    const bestRank = Math.max(...heard.map(rankOf));
     return heard.some(
       (promises, a) =>
-        rankOf(promises) === best &&
+        rankOf(promises) === bestRank &&
         adoption.holds({
           ...context,
-          heard: context.heard.map((others) => (others.length === 0 ? [] : context.heard[a]!)),
+          heard: context.heard.map((ownPromises) =>
+            ownPromises.length === 0 ? [] : context.heard[a]!,
+          ),
         }),
     );
   });
 
 const highestBallot = (votes: readonly Vote[]): number =>
   Math.max(NO_BALLOT, ...votes.map(({ ballot }) => ballot));
-const length = (votes: readonly Vote[], all: Slots): number =>
-  Math.max(0, ...votes.map(({ value }) => slotOf(all, value) + 1));
+const logLength = (votes: readonly Vote[], layout: Slots): number =>
+  Math.max(0, ...votes.map(({ value }) => slotOf(layout, value) + 1));
 
-/** The last value of a slot is the no-op. */
+/** M7: may propose a no-op (the slot's last value) in any slot below a reported vote. */
 const fillsGaps = (context: ProposalContext): boolean => {
   const { slot, slots, heard } = context.log!;
   const isNoop = context.value === valuesInSlot(slots) - 1;
@@ -74,14 +84,17 @@ const fillsGaps = (context: ProposalContext): boolean => {
   );
 };
 
-/** Counts the votes of a ballot for the slot that it waits for, or the one before it: they do not say which. */
-const countsForNext =
-  (all: Slots): Learner =>
+/**
+ * M13: votes do not name their slot, so the learner also counts a vote from the previous slot in
+ * the same ballot.
+ */
+const countsPreviousSlot =
+  (layout: Slots): Learner =>
   ({ accepts, histories, quorums }) => {
     const isCounted = (vote: Vote, proposal: Vote): boolean =>
       vote.ballot === proposal.ballot &&
       (vote.value === proposal.value ||
-        slotOf(all, vote.value) === slotOf(all, proposal.value) - 1);
+        slotOf(layout, vote.value) === slotOf(layout, proposal.value) - 1);
     const votersFor = (proposal: Vote): number =>
       setOf(
         histories.flatMap(({ votes }, a) =>
@@ -95,7 +108,7 @@ const countsForNext =
     );
   };
 
-const M = (
+const logMutant = (
   id: string,
   role: Mutant['role'],
   title: string,
@@ -103,109 +116,109 @@ const M = (
   parts: LogMutant['parts'],
 ): LogMutant => ({ id, role, title, breaks: 'agreement', rule, parts });
 
-const ALL: readonly LogMutant[] = [
-  M(
+const ALL_WITH_DRAFTS: readonly LogMutant[] = [
+  logMutant(
     'M1',
     'acceptor',
     'the promise is kept in the first slot only',
     'promise-kept',
-    inAcceptors({
+    withAcceptorParts({
       promisedIn: ({ promised, votes }, slot) =>
         slot === 0 ? promised : (votes[slot]?.ballot ?? NO_BALLOT),
     }),
   ),
-  M(
+  logMutant(
     'M2',
     'acceptor',
     'a promise reports the last slot only',
     'promise-covers-slots',
-    inAcceptors({
+    withAcceptorParts({
       report: (votes) =>
         votes.map((vote, slot) =>
-          votes.slice(slot + 1).some((later) => later !== null) ? null : vote,
+          votes.slice(slot + 1).some((laterVote) => laterVote !== null) ? null : vote,
         ),
     }),
   ),
-  M(
+  logMutant(
     'M3',
     'acceptor',
     'a promise reports up to the first gap',
     'promise-covers-slots',
-    inAcceptors({
+    withAcceptorParts({
       report: (votes) =>
         votes.map((vote, slot) => (votes.slice(0, slot).includes(null) ? null : vote)),
     }),
   ),
-  M(
+  logMutant(
     'M4',
     'leader',
     'adopts the log with the highest ballot, and no other',
     'accept-takes-highest-vote',
     takesOneLog(highestBallot),
   ),
-  M(
+  logMutant(
     'M5',
     'leader',
     'adopts the longest log, and no other',
     'accept-takes-highest-vote',
-    takesOneLog(length),
+    takesOneLog(logLength),
   ),
-  M(
+  logMutant(
     'M7',
     'leader',
     'fills a gap with a no-op although a vote is reported there',
     'accept-takes-highest-vote',
-    adopting(fillsGaps),
+    withAdoptionRule(fillsGaps),
   ),
-  M(
+  logMutant(
     'M8',
     'acceptor',
     'a slot that is known to be decided is left out of promises: trimmed, or executed',
     'promise-covers-slots',
-    inAcceptors({
-      trim: (votes, slot) => votes.map((vote, other) => (other === slot ? null : vote)),
+    withAcceptorParts({
+      trim: (votes, slot) => votes.map((vote, index) => (index === slot ? null : vote)),
     }),
   ),
-  M(
+  logMutant(
     'M9',
     'leader',
     'takes over what is reported in the first slot only',
     'accept-takes-highest-vote',
-    adopting((context) => context.log!.slot > 0 || adoption.holds(context)),
+    withAdoptionRule((context) => context.log!.slot > 0 || adoption.holds(context)),
   ),
-  M(
+  logMutant(
     'M13',
     'learner',
     'votes that do not say which slot they are for count for the next one',
     'decision-has-quorum',
-    (all) => ({ learner: countsForNext(all) }),
+    (layout) => ({ learner: countsPreviousSlot(layout) }),
   ),
   {
     id: 'H10',
     role: 'legitimate',
     title: 'acknowledges an accept in a slot that it has trimmed, and stores no vote',
     breaks: 'nothing',
-    parts: inAll((all) => trimmingAcceptor(all, true)),
+    parts: withAcceptor((layout) => trimmingAcceptor(layout, true)),
   },
   {
     id: 'H12',
     role: 'legitimate',
     title: 'trims slots that it knows to be decided, and says from which slot on its promise tells',
     breaks: 'nothing',
-    parts: inAll(trimmingAcceptor),
+    parts: withAcceptor(trimmingAcceptor),
   },
 ];
 
-export const LOG_MUTANTS: readonly LogMutant[] = ALL.filter(isFinished);
+export const LOG_MUTANTS: readonly LogMutant[] = ALL_WITH_DRAFTS.filter(isFinished);
 
-/** Enough to see what each does, in two slots. */
+/** The number of ballots that exposes every Multi-Paxos mutant, given two slots. */
 export const BALLOTS_OF_LOG_MUTANTS = 2;
 
-/** Drafts included. */
+/** Finds a Multi-Paxos mutant by id, including drafts. */
 export const logMutantNamed = (id: string): LogMutant | undefined =>
-  ALL.find((mutant) => mutant.id === id);
+  ALL_WITH_DRAFTS.find((mutant) => mutant.id === id);
 
-/** The log with the mutant's decision in place of the reference's. */
+/** Creates a Multi-Paxos model with the mutant's parts. */
 export const logWith = (
   mutant: LogMutant,
   acceptors: number,

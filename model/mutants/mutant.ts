@@ -1,4 +1,7 @@
-/** What a mutant is: the reference with one decision made differently, and what is known of it. */
+/**
+ * Defines a mutant: the reference protocol with one part replaced, together with its expected
+ * effect.
+ */
 import type { AcceptorMachine, AcceptorParts, AcceptorState } from '../acceptor.js';
 import { acceptorMachine, referenceParts } from '../acceptor.js';
 import type { Leader } from '../leader.js';
@@ -9,13 +12,16 @@ import type { Synod } from '../synod.js';
 import { synod } from '../synod.js';
 
 export interface Mutant {
-  /** As in spec/bugs.md; ids are never reused. */
+  /** The id used in spec/bugs.md. Ids are never reused. */
   readonly id: string;
   readonly role: 'acceptor' | 'leader' | 'quorum' | 'learner' | 'durability' | 'legitimate';
   readonly title: string;
-  /** Whether some cluster loses agreement or validity with it, only breaks an inner invariant or gets stuck, or it is harmless. */
+  /**
+   * The worst effect of the mutant: a violation of agreement or validity, a stall, a violation of a
+   * weaker invariant only, or nothing.
+   */
   readonly breaks: 'agreement' | 'validity' | 'progress' | 'invariant' | 'nothing';
-  /** The rule of an acceptor or leader that it breaks, as in spec/synod.md. */
+  /** The id of the rule in spec/synod.md that the mutant violates. */
   readonly rule?: string;
   readonly machine?: (acceptor: number, acceptors: number) => AcceptorMachine;
   readonly leader?: Leader;
@@ -23,30 +29,38 @@ export interface Mutant {
   readonly quorums?: (acceptors: number) => Quorums;
 }
 
-/** The reference acceptor with some of its decisions replaced. */
+/** Creates the reference acceptor with some parts replaced. */
 export const acceptorWith = (parts: Partial<AcceptorParts<AcceptorState>>): AcceptorMachine =>
   acceptorMachine({ ...referenceParts, ...parts });
 
-/** The ballot belongs to the leader on the same node as the acceptor: leaders take turns. */
+/**
+ * Returns true if the ballot belongs to the leader on the acceptor's node. Ballots are assigned to
+ * nodes round-robin.
+ */
 export const isOwnBallot = (acceptor: number, acceptors: number, ballot: Ballot): boolean =>
   (ballot - 1) % acceptors === acceptor;
 
-const machineOf = new WeakMap<Mutant, AcceptorMachine>();
+const sharedMachines = new WeakMap<Mutant, AcceptorMachine>();
 
-/** One machine for all acceptors unless the mutant depends on who they are, so that equal acceptors share an object. */
+/**
+ * Returns the mutant's acceptors. They share one machine object unless the mutant depends on the
+ * acceptor's index.
+ */
 function machinesOf(mutant: Mutant, acceptors: number): Partial<Synod> {
-  const make = mutant.machine;
-  if (make === undefined) return {};
-  if (make.length > 0)
+  const createMachine = mutant.machine;
+  if (createMachine === undefined) return {};
+  if (createMachine.length > 0)
     return {
-      machines: Array.from({ length: acceptors }, (_, acceptor) => make(acceptor, acceptors)),
+      machines: Array.from({ length: acceptors }, (_, acceptor) =>
+        createMachine(acceptor, acceptors),
+      ),
     };
-  const shared = machineOf.get(mutant) ?? make(0, acceptors);
-  machineOf.set(mutant, shared);
-  return { machines: Array.from({ length: acceptors }, () => shared) };
+  const sharedMachine = sharedMachines.get(mutant) ?? createMachine(0, acceptors);
+  sharedMachines.set(mutant, sharedMachine);
+  return { machines: Array.from({ length: acceptors }, () => sharedMachine) };
 }
 
-/** The protocol with the mutant's decision in place of the reference's. */
+/** Creates a single-decree model with the mutant's parts. */
 export const synodWith = (
   mutant: Mutant,
   acceptors: number,

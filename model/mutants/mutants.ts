@@ -1,4 +1,7 @@
-/** The catalogue: every mutant of spec/bugs.md that one decree can show, and the variants that must not be called unsafe. */
+/**
+ * The catalogue of single-decree mutants from spec/bugs.md, and of the safe variants that must
+ * never be reported as unsafe.
+ */
 import type { AcceptorState } from '../acceptor.js';
 import { mayPromise, referenceAcceptor } from '../acceptor.js';
 import { isFinished } from '../draft.js';
@@ -13,15 +16,15 @@ import {
 } from './leader-mutants.js';
 import { NO_BALLOT } from '../words.js';
 
-const takenPart = ({ promised, vote }: AcceptorState): number =>
+const highestBallotOf = ({ promised, vote }: AcceptorState): number =>
   Math.max(promised, vote?.ballot ?? NO_BALLOT);
 
 const H1 = acceptorWith({
   mayVote: {
     'ballot-not-below-both': {
       formula: 'b >= max(promised, voted)',
-      holds: ({ state, ballot }) => ballot >= takenPart(state),
-      numbers: ({ state, ballot }) => `${ballot} >= ${takenPart(state)}`,
+      holds: ({ state, ballot }) => ballot >= highestBallotOf(state),
+      numbers: ({ state, ballot }) => `${ballot} >= ${highestBallotOf(state)}`,
     },
   },
   vote: (state, vote) => ({ ...state, vote }),
@@ -59,7 +62,7 @@ const H11 = acceptorWith({
   }),
 });
 
-const H = (id: string, title: string, parts: Partial<Mutant>): Mutant => ({
+const safeVariant = (id: string, title: string, parts: Partial<Mutant>): Mutant => ({
   id,
   role: 'legitimate',
   title,
@@ -68,20 +71,24 @@ const H = (id: string, title: string, parts: Partial<Mutant>): Mutant => ({
 });
 
 export const LEGITIMATE_VARIANTS: readonly Mutant[] = [
-  H('H1', 'compares with max(promised, voted), never raises the promise on a vote', {
+  safeVariant('H1', 'compares with max(promised, voted), never raises the promise on a vote', {
     machine: () => H1,
   }),
-  H('H3', 'promises an equal ballot again; each ballot has one owner', { machine: () => H3 }),
-  H('H4', 'truthful promise to a lower ballot', { machine: () => H4 }),
-  H('H6', 'no phase 1 on the lowest ballot', { leader: LOWEST_BALLOT_WITHOUT_PHASE1 }),
-  H('H8', 'votes only when the ballot equals the promise', { machine: () => H8 }),
-  H('H9', 'the same value is chosen in several ballots', { machine: () => referenceAcceptor }),
-  H('H11', 'keeps its highest vote, votes below it, never raises the promise on a vote', {
+  safeVariant('H3', 'promises an equal ballot again; each ballot has one owner', {
+    machine: () => H3,
+  }),
+  safeVariant('H4', 'truthful promise to a lower ballot', { machine: () => H4 }),
+  safeVariant('H6', 'no phase 1 on the lowest ballot', { leader: LOWEST_BALLOT_WITHOUT_PHASE1 }),
+  safeVariant('H8', 'votes only when the ballot equals the promise', { machine: () => H8 }),
+  safeVariant('H9', 'the same value is chosen in several ballots', {
+    machine: () => referenceAcceptor,
+  }),
+  safeVariant('H11', 'keeps its highest vote, votes below it, never raises the promise on a vote', {
     machine: () => H11,
   }),
 ];
 
-const ALL: readonly Mutant[] = [
+const ALL_WITH_DRAFTS: readonly Mutant[] = [
   ...ACCEPTOR_MUTANTS,
   ...LEADER_MUTANTS,
   ...QUORUM_MUTANTS,
@@ -90,8 +97,8 @@ const ALL: readonly Mutant[] = [
   ...LEGITIMATE_VARIANTS,
 ];
 
-export const MUTANTS: readonly Mutant[] = ALL.filter(isFinished);
+export const MUTANTS: readonly Mutant[] = ALL_WITH_DRAFTS.filter(isFinished);
 
-/** Drafts included. */
+/** Finds a single-decree mutant by id, including drafts. */
 export const mutantNamed = (id: string): Mutant | undefined =>
-  ALL.find((mutant) => mutant.id === id);
+  ALL_WITH_DRAFTS.find((mutant) => mutant.id === id);

@@ -1,6 +1,7 @@
 /**
- * How registers go wrong. Their acceptors are those of one decision, and so are most bugs; C.. are their own. A value is known by its
- * ballot here (register.ts), so that acceptors are left out which tell it with the number of another ballot, but for A9.
+ * Register mutants. Most are single-decree mutants, because the acceptors are the same; ids C.. are
+ * specific to registers. The register model identifies a value by its ballot, so mutants that pair
+ * a value with the wrong ballot are omitted, except for A9.
  */
 import type { AcceptorMachine, AcceptorState } from '../acceptor.js';
 import { acceptorMachine, referenceAcceptor, referenceParts } from '../acceptor.js';
@@ -23,35 +24,41 @@ import type { Mutant } from './mutant.js';
 import { acceptorWith, synodWith } from './mutant.js';
 import { MUTANTS } from './mutants.js';
 
-const votedIn = ({ vote }: AcceptorState): Ballot => vote?.ballot ?? NO_BALLOT;
+const lastVoteBallot = ({ vote }: AcceptorState): Ballot => vote?.ballot ?? NO_BALLOT;
 
-/** The ballot promised before: that of the promise itself has no value yet. */
+/**
+ * A9 for registers reports the previously promised ballot, because the newly promised ballot has no
+ * value yet.
+ */
 const A9 = acceptorWith({ report: ({ promised, vote }) => vote && { ...vote, ballot: promised } });
 
-/** What a client is given that asked a quorum and did not finish what it found there. */
-const readsWhatIsReported: Learner = (said) => {
+/** C2: a read returns the highest vote that a quorum reports, without writing it back. */
+const readsWithoutWriteBack: Learner = (messages) => {
   const ballots = distinct(
-    said.histories.flatMap(({ promises }) => promises.map(({ ballot }) => ballot)),
+    messages.histories.flatMap(({ promises }) => promises.map(({ ballot }) => ballot)),
   );
-  const found = ballots.flatMap((ballot) =>
-    said.quorums.phase1.flatMap((quorum) => {
-      const heard = membersOf(quorum).map((member) =>
-        said.histories[member]!.promises.filter((promise) => promise.ballot === ballot),
+  const readBallots = ballots.flatMap((ballot) =>
+    messages.quorums.phase1.flatMap((quorum) => {
+      const quorumPromises = membersOf(quorum).map((member) =>
+        messages.histories[member]!.promises.filter((promise) => promise.ballot === ballot),
       );
-      return heard.every((promises) => promises.length > 0)
-        ? [Math.max(NO_BALLOT, ...reportedVotes(heard.flat()).map((vote) => vote.ballot))]
+      return quorumPromises.every((promises) => promises.length > 0)
+        ? [Math.max(NO_BALLOT, ...reportedVotes(quorumPromises.flat()).map((vote) => vote.ballot))]
         : [];
     }),
   );
-  return distinct([...registerLearner(said), ...found.filter((ballot) => ballot !== NO_BALLOT)]);
+  return distinct([
+    ...registerLearner(messages),
+    ...readBallots.filter((ballot) => ballot !== NO_BALLOT),
+  ]);
 };
 
-/** Keeps the value of its highest vote, whatever it votes for afterwards. */
+/** An acceptor that keeps its highest vote even after voting in a lower ballot. */
 const keepsHighest = acceptorMachine<AcceptorState>({
   ...referenceParts,
   vote: (state, vote) => ({
     promised: vote.ballot,
-    vote: vote.ballot > votedIn(state) ? vote : state.vote,
+    vote: vote.ballot > lastVoteBallot(state) ? vote : state.vote,
   }),
 });
 const forgetsPromise: AcceptorMachine<AcceptorState> = {
@@ -59,42 +66,48 @@ const forgetsPromise: AcceptorMachine<AcceptorState> = {
   learn: (state) => ({ ...state, promised: NO_BALLOT }),
 };
 
-/** `isCommitted`: it knows that its vote was chosen, so that the value is with the data, which does not expire. */
-interface Expiring extends AcceptorState {
+/**
+ * The state of C5, whose Paxos state expires. `isCommitted` means that its vote is known to be
+ * chosen, so the value is stored with the data and does not expire.
+ */
+interface ExpiringState extends AcceptorState {
   readonly isCommitted: boolean;
 }
-const committed = (state: AcceptorState, isCommitted: boolean): Expiring => ({
+const withCommitFlag = (state: AcceptorState, isCommitted: boolean): ExpiringState => ({
   ...state,
   isCommitted,
 });
-const expires: AcceptorMachine<Expiring> = {
-  initial: committed(referenceAcceptor.initial, false),
+const expiringAcceptor: AcceptorMachine<ExpiringState> = {
+  initial: withCommitFlag(referenceAcceptor.initial, false),
   prepare({ isCommitted, ...state }, ballot) {
     const step = referenceAcceptor.prepare(state, ballot);
-    return { ...step, state: committed(step.state, isCommitted) };
+    return { ...step, state: withCommitFlag(step.state, isCommitted) };
   },
   accept({ isCommitted, ...state }, ballot, value) {
     const step = referenceAcceptor.accept(state, ballot, value);
     return {
       ...step,
-      state: committed(step.state, isCommitted && votedIn(step.state) === votedIn(state)),
+      state: withCommitFlag(
+        step.state,
+        isCommitted && lastVoteBallot(step.state) === lastVoteBallot(state),
+      ),
     };
   },
   restart: (state) => state,
   learn: (state) => ({ ...state, isCommitted: true }),
   act: ({ isCommitted, vote }) => ({
     state: isCommitted
-      ? { promised: votedIn({ promised: NO_BALLOT, vote }), vote, isCommitted }
-      : committed(referenceAcceptor.initial, false),
+      ? { promised: lastVoteBallot({ promised: NO_BALLOT, vote }), vote, isCommitted }
+      : withCommitFlag(referenceAcceptor.initial, false),
     replies: [],
   }),
 };
 
-const anyReported: Adopts = (promises, origin, ballot) =>
+const derivesFromAnyReported: Adopts = (promises, origin, ballot) =>
   reportedVotes(promises).some((vote) => vote.ballot === origin) ||
   madeFromHighest(promises, origin, ballot);
 
-const OWN: readonly Mutant[] = [
+const REGISTER_ONLY_MUTANTS: readonly Mutant[] = [
   {
     id: 'C1',
     role: 'leader',
@@ -107,7 +120,7 @@ const OWN: readonly Mutant[] = [
     role: 'learner',
     title: 'a read returns the highest value reported, and does not write it back',
     breaks: 'agreement',
-    learner: readsWhatIsReported,
+    learner: readsWithoutWriteBack,
   },
   {
     id: 'C3',
@@ -123,7 +136,7 @@ const OWN: readonly Mutant[] = [
     title: 'the new value is made from any value reported',
     breaks: 'agreement',
     rule: 'accept-takes-highest-vote',
-    leader: registerLeaderWith(anyReported),
+    leader: registerLeaderWith(derivesFromAnyReported),
   },
   {
     id: 'C5',
@@ -131,34 +144,50 @@ const OWN: readonly Mutant[] = [
     title: 'promises and votes expire by the clock',
     breaks: 'agreement',
     rule: 'promise-reports-highest-vote',
-    machine: () => expires,
+    machine: () => expiringAcceptor,
   },
 ];
 
-/** Acceptors that compare values, or tell the value of one ballot with the number of another. */
-const MISNAMES = new Set(['A8', 'A15', 'A24', 'A25', 'A26', 'D6', 'D7']);
+/**
+ * Mutants that compare values or pair a value with another ballot, which the register model cannot
+ * express.
+ */
+const INEXPRESSIBLE_IDS = new Set(['A8', 'A15', 'A24', 'A25', 'A26', 'D6', 'D7']);
 
-/** The same bug in a register; none if it has no meaning there. */
-function inRegister(mutant: Mutant): Mutant[] {
+/**
+ * Returns the register version of a single-decree mutant, or nothing if the bug does not apply to
+ * registers.
+ */
+function toRegisterMutant(mutant: Mutant): Mutant[] {
   if (mutant.id === 'A9') return [{ ...mutant, machine: () => A9 }];
   if (mutant.machine !== undefined || mutant.quorums !== undefined)
-    return MISNAMES.has(mutant.id) ? [] : [mutant];
-  // It counts other promises, and goes by them as it should.
+    return INEXPRESSIBLE_IDS.has(mutant.id) ? [] : [mutant];
+  // A leader mutant carries over only if it changes which promises are counted and keeps the
+  // reference guard.
   return mutant.leader?.mayAccept === referenceLeader.mayAccept
     ? [{ ...mutant, leader: { ...mutant.leader, mayAccept: registerLeader.mayAccept } }]
     : [];
 }
 
-export const REGISTER_MUTANTS: readonly Mutant[] = [...MUTANTS.flatMap(inRegister), ...OWN];
+export const REGISTER_MUTANTS: readonly Mutant[] = [
+  ...MUTANTS.flatMap(toRegisterMutant),
+  ...REGISTER_ONLY_MUTANTS,
+];
 
-/** Needs a third ballot to lose an update. */
-const IN_THREE: ReadonlySet<string> = new Set(['A1', 'A9', 'A12', 'A14', 'C4']);
+/** The mutants that need three ballots to lose an update. */
+const THREE_BALLOT_IDS: ReadonlySet<string> = new Set(['A1', 'A9', 'A12', 'A14', 'C4']);
 
-/** Enough to see what the mutant does; with three some have more states than one waits for. */
+/**
+ * Returns enough ballots to expose the mutant. Two are used where possible, because three make some
+ * state spaces too large.
+ */
 export const ballotsFor = ({ id, breaks }: Mutant): number =>
-  IN_THREE.has(id) || (breaks === 'nothing' && id !== 'H3' && id !== 'H4') ? 3 : 2;
+  THREE_BALLOT_IDS.has(id) || (breaks === 'nothing' && id !== 'H3' && id !== 'H4') ? 3 : 2;
 
-/** The register with the mutant's decision in place of the reference's. Its promises may report votes in any ballot: a value can be made from each. */
+/**
+ * Creates a register model with the mutant's parts. It has one extra value, because a mutant may
+ * report a vote in any ballot and each can be an origin.
+ */
 export const registerWith = (
   mutant: Mutant,
   acceptors: number,

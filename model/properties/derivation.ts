@@ -1,19 +1,20 @@
 /**
- * Why Paxos is safe, as "Paxos Made Simple" (section 2.2) derives it: from what is wanted to what an acceptor and a leader
- * do, each step stronger than the one before. And which rules each property of `invariants.ts` rests on.
+ * The safety argument of "Paxos Made Simple" (section 2.2): a chain of ever stronger requirements
+ * from agreement down to the behaviour of acceptors and leaders. Also lists the rules on which each
+ * property in `invariants.ts` depends.
  */
 import type { Described } from './properties.js';
 
 export interface Step extends Described {
-  /** The step that it implies. */
+  /** The name of the weaker requirement that this one implies. */
   readonly implies?: string;
-  /** Rules of rules.ts. */
+  /** The ids of the rules (see rules.ts) that this requirement depends on. */
   readonly needs: readonly string[];
-  /** Properties of invariants.ts that say it, or part of it, of the states of a run. */
+  /** The properties in invariants.ts that express this requirement, or part of it. */
   readonly properties: readonly string[];
 }
 
-const SAFE_PROPOSAL = [
+const SAFE_PROPOSAL_RULES = [
   'promise-kept',
   'promise-reports-highest-vote',
   'restart-remembers',
@@ -21,7 +22,7 @@ const SAFE_PROPOSAL = [
   'accept-takes-highest-vote',
   'quorums-intersect',
 ] as const;
-const ONE_VALUE = ['one-value-per-ballot', 'vote-has-proposal'] as const;
+const ONE_VALUE_RULES = ['one-value-per-ballot', 'vote-has-proposal'] as const;
 
 export const DERIVATION: readonly Step[] = [
   {
@@ -48,7 +49,7 @@ export const DERIVATION: readonly Step[] = [
     sentence: 'Whatever is chosen in a higher ballot has the value that is chosen already.',
     source: 'PMS 2.2, P2',
     implies: 'Agreement',
-    needs: [...SAFE_PROPOSAL, ...ONE_VALUE],
+    needs: [...SAFE_PROPOSAL_RULES, ...ONE_VALUE_RULES],
     properties: ['Agreement'],
   },
   {
@@ -58,7 +59,7 @@ export const DERIVATION: readonly Step[] = [
       'Nobody votes for another value in a higher ballot than one in which a value is chosen.',
     source: 'PMS 2.2, P2a',
     implies: 'P2',
-    needs: [...SAFE_PROPOSAL, ...ONE_VALUE],
+    needs: [...SAFE_PROPOSAL_RULES, ...ONE_VALUE_RULES],
     properties: ['VotesSafe'],
   },
   {
@@ -68,7 +69,7 @@ export const DERIVATION: readonly Step[] = [
       'Nobody proposes another value in a higher ballot than one in which a value is chosen. An acceptor that hears of it first cannot see to that; leaders can.',
     source: 'PMS 2.2, P2b',
     implies: 'P2a',
-    needs: [...SAFE_PROPOSAL, 'vote-has-proposal', 'one-value-per-ballot'],
+    needs: [...SAFE_PROPOSAL_RULES, 'vote-has-proposal', 'one-value-per-ballot'],
     properties: ['VotesSafe', 'SafeAt'],
   },
   {
@@ -79,30 +80,30 @@ export const DERIVATION: readonly Step[] = [
       'A leader proposes what a quorum lets it: any value where the quorum voted for none below, otherwise that of the highest vote; and the quorum keeps to that.',
     source: 'PMS 2.2, P2c',
     implies: 'P2b',
-    needs: [...SAFE_PROPOSAL],
+    needs: [...SAFE_PROPOSAL_RULES],
     properties: ['SafeAt', 'PromiseReportsHighestVote', 'PromiseKept'],
   },
 ];
 
-/** The rules that each property rests on. */
+/** The ids of the rules that each property depends on. */
 export const RULES_BEHIND: Readonly<Record<string, readonly string[]>> = {
   TypeOK: [],
   QuorumsIntersect: ['quorums-intersect'],
   PromiseKept: ['promise-kept', 'restart-remembers'],
   PromiseReportsHighestVote: ['promise-reports-highest-vote', 'restart-remembers'],
   OneVotePerBallot: ['one-vote-per-ballot', 'one-value-per-ballot'],
-  OneValuePerBallot: [...ONE_VALUE],
+  OneValuePerBallot: [...ONE_VALUE_RULES],
   VoteHasProposal: ['vote-has-proposal'],
-  VotesSafe: [...SAFE_PROPOSAL, 'vote-has-proposal'],
-  SafeAt: [...SAFE_PROPOSAL],
+  VotesSafe: [...SAFE_PROPOSAL_RULES, 'vote-has-proposal'],
+  SafeAt: [...SAFE_PROPOSAL_RULES],
   DecidedIsChosen: ['decision-has-quorum'],
   Validity: ['vote-has-proposal', 'decision-has-quorum'],
-  Agreement: [...SAFE_PROPOSAL, ...ONE_VALUE, 'decision-has-quorum'],
+  Agreement: [...SAFE_PROPOSAL_RULES, ...ONE_VALUE_RULES, 'decision-has-quorum'],
   CanChoose: ['needless-refusal'],
   FreshBallotDecides: ['needless-refusal'],
 };
 
-/** The levels of refinement, the highest first: what a step of each is on the one above. */
+/** The refinement levels, most abstract first. Each entry describes the steps of its level. */
 export const LEVELS: readonly Described[] = [
   {
     name: 'Consensus',

@@ -19,20 +19,32 @@ const accepted = (ballot: number, value: number) => ({ kind: 'accepted' as const
 
 const protocol = synod(3, 3, 2);
 
-/** A cluster in which this was proposed and this was said by a1, a2, a3, whether or not any run leads to it. */
-const cluster = (accepts: readonly Vote[], ...said: readonly (readonly Reply[])[]): Cluster => ({
+/**
+ * Builds a cluster state from proposals and each acceptor's replies. The state need not be
+ * reachable.
+ */
+const cluster = (
+  accepts: readonly Vote[],
+  ...repliesByAcceptor: readonly (readonly Reply[])[]
+): Cluster => ({
   prepares: [1, 2, 3],
   accepts,
-  acceptors: said.map((replies) => ({ state: null, history: replies.reduce(say, EMPTY_HISTORY) })),
+  acceptors: repliesByAcceptor.map((replies) => ({
+    state: null,
+    history: replies.reduce(say, EMPTY_HISTORY),
+  })),
 });
 
 const stateInvariant = (name: string): StateInvariant => propertyNamed(name) as StateInvariant;
-/** What the property says is wrong with the state; empty if nothing is. */
-const complaint = (name: string, state: Cluster, within: Synod = protocol): string =>
-  stateInvariant(name).holds(within, state) ? '' : stateInvariant(name).because(within, state);
+/** Returns the invariant's explanation of a violation, or an empty string if it holds. */
+const explainState = (name: string, state: Cluster, model: Synod = protocol): string =>
+  stateInvariant(name).holds(model, state) ? '' : stateInvariant(name).because(model, state);
 
-/** A state that breaks the property, and what it says about it. */
-const broken: [string, string, Cluster, string, Synod?][] = [
+/**
+ * Test cases: a property, a description, a state that violates it, and text expected in the
+ * explanation.
+ */
+const violatingCases: [string, string, Cluster, string, Synod?][] = [
   ['TypeOK', 'a value that does not exist', cluster([vote(1, 7)], [], [], []), 'v7 in ballot 1'],
   [
     'TypeOK',
@@ -106,54 +118,59 @@ const broken: [string, string, Cluster, string, Synod?][] = [
 ];
 
 describe('state invariants (A=3 B=3 V=2)', () => {
-  it.each(broken)('%s: is broken by %s, and says so', (name, _what, state, words, within) => {
-    expect(complaint(name, state, within)).toContain(words);
-  });
+  it.each(violatingCases)(
+    '%s: detects and explains %s',
+    (name, _description, state, expectedText, model) => {
+      expect(explainState(name, state, model)).toContain(expectedText);
+    },
+  );
 
-  it('each of them, but for progress, has a state here that breaks it', () => {
+  it('each state invariant except FreshBallotDecides has a violating test case', () => {
     const states = PROPERTIES.filter(
       ({ kind, name }) => kind === 'state' && name !== 'FreshBallotDecides',
     ).map(({ name }) => name);
-    // Drafts may have theirs already.
+    // Extra cases are allowed, because drafts may already have one.
     expect(
-      states.filter((name) => !broken.some(([of]) => of === name)),
+      states.filter((name) => !violatingCases.some(([caseName]) => caseName === name)),
       'write a state that breaks it into the list above',
     ).toEqual([]);
   });
 
-  it('SafeAt: y is safe above a vote for x once a quorum can vote for x no more', () => {
-    const one = [vote(1, x), vote(2, y)];
-    expect(complaint('SafeAt', cluster(one, [accepted(1, x)], [promise(2)], [promise(2)]))).toBe(
+  it('SafeAt: y is safe above a vote for x once a quorum can no longer vote for x', () => {
+    const proposals = [vote(1, x), vote(2, y)];
+    expect(
+      explainState('SafeAt', cluster(proposals, [accepted(1, x)], [promise(2)], [promise(2)])),
+    ).toBe('');
+  });
+
+  it('SafeAt: x is safe above a vote for x as soon as a quorum voted for it or has gone past it', () => {
+    expect(explainState('SafeAt', cluster([vote(2, x)], [accepted(1, x)], [promise(2)], []))).toBe(
       '',
     );
   });
 
-  it('SafeAt: x is safe above a vote for x as soon as a quorum voted for it or has gone past it', () => {
-    expect(complaint('SafeAt', cluster([vote(2, x)], [accepted(1, x)], [promise(2)], []))).toBe('');
-  });
-
-  it('SafeAt speaks of quorums of phase 1: on a 2x2 grid one row is enough, and a column is not [quorums-intersect]', () => {
+  it('SafeAt uses phase 1 quorums: a row of a 2x2 grid is enough, but a column is not [quorums-intersect]', () => {
     const onGrid = synod(4, 2, 2, { quorums: grid(2, 2) });
-    const past = (...acceptors: number[]) =>
+    const promisedBy = (...acceptors: number[]) =>
       cluster(
         [vote(2, y)],
         ...[0, 1, 2, 3].map((a) => (acceptors.includes(a) ? [promise(2)] : [])),
       );
-    expect(complaint('SafeAt', past(0, 1), onGrid)).toBe('');
-    expect(complaint('SafeAt', past(0, 2), onGrid)).not.toBe('');
+    expect(explainState('SafeAt', promisedBy(0, 1), onGrid)).toBe('');
+    expect(explainState('SafeAt', promisedBy(0, 2), onGrid)).not.toBe('');
   });
 
-  it('Agreement and Validity decide between unsafe and deviates, and nothing else does', () => {
+  it('the properties that define consensus are two state invariants', () => {
     expect(CONSENSUS.map((name) => propertyNamed(name)?.kind)).toEqual(['state', 'state']);
   });
 });
 
-/** A step of a1 after it said `before`. */
+/** Builds a step in which a1 sends `reply` after having sent `before`. */
 function step(before: readonly Reply[], reply: Reply): [Cluster, Transition] {
   const state = cluster([], before, [], []);
   return [state, { action: { kind: 'act', acceptor: 0 }, replies: [reply], next: state }];
 }
-const complains = (name: string, [state, transition]: [Cluster, Transition]): string => {
+const explainStep = (name: string, [state, transition]: [Cluster, Transition]): string => {
   const property = propertyNamed(name) as StepInvariant;
   return property.holds(state, transition) ? '' : property.because(state, transition);
 };
@@ -184,26 +201,26 @@ describe('step invariants (A=3 B=3 V=2)', () => {
       step([accepted(1, x)], accepted(1, y)),
       'x = y',
     ],
-  ])('%s: is broken by %s, and says so', (name, _what, what, words) => {
-    expect(complains(name, what)).toContain(words);
+  ])('%s: detects and explains %s', (name, _description, violatingStep, expectedText) => {
+    expect(explainStep(name, violatingStep)).toContain(expectedText);
   });
 
-  it('what an acceptor said does not bind the others', () => {
+  it("one acceptor's promise does not constrain another acceptor", () => {
     const [state, transition] = step([promise(2)], accepted(1, x));
     expect(
-      complains('PromiseKept', [state, { ...transition, action: { kind: 'act', acceptor: 1 } }]),
+      explainStep('PromiseKept', [state, { ...transition, action: { kind: 'act', acceptor: 1 } }]),
     ).toBe('');
   });
 
-  it('a step of a leader breaks none of them', () => {
+  it("a leader's step violates no step invariant", () => {
     const state = cluster([], [promise(2)], [], []);
     const prepare = take(protocol, state, { kind: 'prepare', ballot: 1 });
     for (const { name, kind } of PROPERTIES)
-      if (kind === 'step') expect(complains(name, [state, prepare])).toBe('');
+      if (kind === 'step') expect(explainStep(name, [state, prepare])).toBe('');
   });
 });
 
-describe('possibilities', () => {
+describe('progress properties', () => {
   it('CanChoose holds once a value is chosen and not before', () => {
     const canChoose = propertyNamed('CanChoose') as Possibility;
     expect(canChoose.holds(protocol, cluster([], [accepted(1, x)], [], []))).toBe(false);
@@ -212,7 +229,7 @@ describe('possibilities', () => {
     );
   });
 
-  it('who must be alive: a majority; a row and a column of a grid; the larger of two flexible quorums', () => {
+  it('liveSets returns majorities, a row plus a column of a grid, or the larger flexible quorum', () => {
     expect(liveSets(synod(3, 1, 1)).sort()).toEqual([...majorities(3).phase1].sort());
     expect(liveSets(synod(4, 1, 1, { quorums: grid(2, 2) })).sort()).toEqual(
       [
@@ -227,42 +244,54 @@ describe('possibilities', () => {
     expect(liveSets(synod(4, 1, 1, { quorums: flexible(4, 3, 2) })).length).toBe(4);
   });
 
-  it('FreshBallotDecides: a quorum that was promised away still decides in the highest ballot, and is not asked once that is in use (A=3 B=2 V=2)', () => {
-    const two = synod(3, 2, 2);
-    const opened = take(two, initialCluster(two), { kind: 'prepare', ballot: 1 }).next;
-    const promised = take(two, opened, { kind: 'promise', acceptor: 0, ballot: 1 }).next;
-    expect(complaint('FreshBallotDecides', promised, two)).toBe('');
+  it('FreshBallotDecides: holds after an acceptor has promised a lower ballot (A=3 B=2 V=2)', () => {
+    const twoBallots = synod(3, 2, 2);
+    const opened = take(twoBallots, initialCluster(twoBallots), {
+      kind: 'prepare',
+      ballot: 1,
+    }).next;
+    const promised = take(twoBallots, opened, { kind: 'promise', acceptor: 0, ballot: 1 }).next;
+    expect(explainState('FreshBallotDecides', promised, twoBallots)).toBe('');
   });
 
   it('FreshBallotDecides: names the acceptors with whom a leader gets stuck [needless-refusal]', () => {
-    const mute = synod(3, 2, 2).machines[0]!;
-    const refuses = { ...mute, accept: (state: unknown) => ({ state, replies: [] }) };
-    const stuck = synod(3, 2, 2, { machines: [mute, refuses, mute] });
-    expect(complaint('FreshBallotDecides', initialCluster(stuck), stuck)).toContain('{a1, a2}');
+    const correctAcceptor = synod(3, 2, 2).machines[0]!;
+    const silentAcceptor = {
+      ...correctAcceptor,
+      accept: (state: unknown) => ({ state, replies: [] }),
+    };
+    const stuckProtocol = synod(3, 2, 2, {
+      machines: [correctAcceptor, silentAcceptor, correctAcceptor],
+    });
+    expect(
+      explainState('FreshBallotDecides', initialCluster(stuckProtocol), stuckProtocol),
+    ).toContain('{a1, a2}');
   });
 });
 
-describe('what the induction rests on (A=2 B=3 V=2, all 1501 reachable states)', () => {
-  const small = synod(2, 3, 2);
+describe('the lemma behind the induction (A=2 B=3 V=2, all 1501 reachable states)', () => {
+  const smallProtocol = synod(2, 3, 2);
   const proposals = [1, 2, 3].flatMap((ballot) => [vote(ballot, x), vote(ballot, y)]);
-  const safeIn = (state: Cluster): string[] =>
+  const safeProposals = (state: Cluster): string[] =>
     proposals
-      .filter((proposal) => safeAt(saidIn(small, state), proposal))
+      .filter((proposal) => safeAt(saidIn(smallProtocol, state), proposal))
       .map((proposal) => JSON.stringify(proposal));
 
-  it('what is safe stays safe, so that a leader may go by what it heard a while ago', () => {
-    const open = [initialCluster(small)];
-    const safe = new Map(open.map((state) => [JSON.stringify(state), safeIn(state)]));
-    for (let state = open.pop(); state !== undefined; state = open.pop()) {
-      const before = safe.get(JSON.stringify(state))!;
-      for (const { next } of successors(small, state)) {
+  it('a safe proposal stays safe, so a leader may rely on old promises', () => {
+    const pending = [initialCluster(smallProtocol)];
+    const safeByState = new Map(
+      pending.map((state) => [JSON.stringify(state), safeProposals(state)]),
+    );
+    for (let state = pending.pop(); state !== undefined; state = pending.pop()) {
+      const before = safeByState.get(JSON.stringify(state))!;
+      for (const { next } of successors(smallProtocol, state)) {
         const text = JSON.stringify(next);
-        const known = safe.get(text) ?? safeIn(next);
-        expect(before.filter((proposal) => !known.includes(proposal))).toEqual([]);
-        if (!safe.has(text)) open.push(next);
-        safe.set(text, known);
+        const safeAfter = safeByState.get(text) ?? safeProposals(next);
+        expect(before.filter((proposal) => !safeAfter.includes(proposal))).toEqual([]);
+        if (!safeByState.has(text)) pending.push(next);
+        safeByState.set(text, safeAfter);
       }
     }
-    expect(safe.size).toBe(1501);
+    expect(safeByState.size).toBe(1501);
   });
 });

@@ -1,4 +1,4 @@
-/** What must hold of one decision, asked of every slot of a log. */
+/** Lifts single-decree properties to Multi-Paxos by checking them in every slot. */
 import { referenceLearner } from '../learner.js';
 import { historyIn, namesIn, repliesIn, slotOf, slotsOf, valuesInSlot, votesIn } from '../slots.js';
 import type { Cluster, Synod, Transition } from '../synod.js';
@@ -7,26 +7,30 @@ import type { Slots } from '../words.js';
 import { PLAIN_NAMES } from '../words.js';
 import type { Property, StateInvariant, StepInvariant } from './properties.js';
 
-const acceptorsIn = (all: Slots, { acceptors }: Cluster, slot: number): Cluster['acceptors'] =>
-  acceptors.map(({ history }) => ({ state: null, history: historyIn(all, history, slot) }));
+const acceptorsInSlot = (
+  layout: Slots,
+  { acceptors }: Cluster,
+  slot: number,
+): Cluster['acceptors'] =>
+  acceptors.map(({ history }) => ({ state: null, history: historyIn(layout, history, slot) }));
 
-/** One slot of the cluster, as a cluster with one decision. */
-export const clusterIn = (all: Slots, cluster: Cluster, slot: number): Cluster => ({
+/** Projects the cluster onto one slot, giving a single-decree cluster. */
+export const clusterIn = (layout: Slots, cluster: Cluster, slot: number): Cluster => ({
   prepares: cluster.prepares,
-  accepts: votesIn(all, cluster.accepts, slot),
-  acceptors: acceptorsIn(all, cluster, slot),
+  accepts: votesIn(layout, cluster.accepts, slot),
+  acceptors: acceptorsInSlot(layout, cluster, slot),
 });
 
-/** Step invariants see nothing of a cluster but what acceptors have said. */
-const saidBefore = (all: Slots, cluster: Cluster, slot: number): Cluster => ({
+/** Projects only the acceptors' histories onto a slot, which is all that step invariants read. */
+const historiesInSlot = (layout: Slots, cluster: Cluster, slot: number): Cluster => ({
   prepares: [],
   accepts: [],
-  acceptors: acceptorsIn(all, cluster, slot),
+  acceptors: acceptorsInSlot(layout, cluster, slot),
 });
 
 export function protocolIn(protocol: Synod, cluster: Cluster, slot: number): Synod {
-  const { slots: _slots, profile: _profile, ...one } = protocol;
-  const decided = (): number[] =>
+  const { slots: _slots, profile: _profile, ...singleDecree } = protocol;
+  const slotLearner = (): number[] =>
     protocol
       .learner(saidIn(protocol, cluster))
       .filter((value) => slotOf(protocol, value) === slot)
@@ -35,20 +39,20 @@ export function protocolIn(protocol: Synod, cluster: Cluster, slot: number): Syn
     protocol.quorums.inForce?.(saidIn(protocol, cluster), slot * valuesInSlot(protocol)) ??
     protocol.quorums;
   return {
-    ...one,
+    ...singleDecree,
     quorums,
     values: valuesInSlot(protocol),
-    learner: protocol.learner === referenceLearner ? referenceLearner : decided,
+    learner: protocol.learner === referenceLearner ? referenceLearner : slotLearner,
   };
 }
 
-const stepIn = (all: Slots, transition: Transition, slot: number): Transition => ({
+const transitionInSlot = (layout: Slots, transition: Transition, slot: number): Transition => ({
   ...transition,
-  replies: repliesIn(all, transition.replies, slot),
+  replies: repliesIn(layout, transition.replies, slot),
 });
 
-function everyState(property: StateInvariant): StateInvariant {
-  const brokenIn = (protocol: Synod, cluster: Cluster): number | undefined =>
+function liftStateInvariant(property: StateInvariant): StateInvariant {
+  const findViolatingSlot = (protocol: Synod, cluster: Cluster): number | undefined =>
     slotsOf(protocol).find(
       (slot) =>
         !property.holds(protocolIn(protocol, cluster, slot), clusterIn(protocol, cluster, slot)),
@@ -56,9 +60,9 @@ function everyState(property: StateInvariant): StateInvariant {
   return {
     ...property,
     symmetric: true,
-    holds: (protocol, cluster) => brokenIn(protocol, cluster) === undefined,
+    holds: (protocol, cluster) => findViolatingSlot(protocol, cluster) === undefined,
     because: (protocol, cluster, names = PLAIN_NAMES) => {
-      const slot = brokenIn(protocol, cluster)!;
+      const slot = findViolatingSlot(protocol, cluster)!;
       return property.because(
         protocolIn(protocol, cluster, slot),
         clusterIn(protocol, cluster, slot),
@@ -68,32 +72,38 @@ function everyState(property: StateInvariant): StateInvariant {
   };
 }
 
-function everyStep(property: StepInvariant, all: Slots): StepInvariant {
-  const slots = slotsOf(all);
-  const brokenIn = (before: Cluster, transition: Transition): number | undefined =>
+function liftStepInvariant(property: StepInvariant, layout: Slots): StepInvariant {
+  const slots = slotsOf(layout);
+  const findViolatingSlot = (before: Cluster, transition: Transition): number | undefined =>
     slots.find(
-      (slot) => !property.holds(saidBefore(all, before, slot), stepIn(all, transition, slot)),
+      (slot) =>
+        !property.holds(
+          historiesInSlot(layout, before, slot),
+          transitionInSlot(layout, transition, slot),
+        ),
     );
   return {
     ...property,
     symmetric: true,
-    holds: (before, transition) => brokenIn(before, transition) === undefined,
+    holds: (before, transition) => findViolatingSlot(before, transition) === undefined,
     because: (before, transition, names = PLAIN_NAMES) => {
-      const slot = brokenIn(before, transition)!;
+      const slot = findViolatingSlot(before, transition)!;
       return property.because(
-        saidBefore(all, before, slot),
-        stepIn(all, transition, slot),
-        namesIn(all, names, slot),
+        historiesInSlot(layout, before, slot),
+        transitionInSlot(layout, transition, slot),
+        namesIn(layout, names, slot),
       );
     },
   };
 }
 
-/** These look at the whole cluster, and know of slots. */
-const OF_ALL_SLOTS = new Set(['QuorumsIntersect', 'FreshBallotDecides']);
+/** Properties that handle slots themselves and must see the whole cluster. */
+const SLOT_AWARE_PROPERTIES = new Set(['QuorumsIntersect', 'FreshBallotDecides']);
 
-/** The same property, of every slot of a log with so many slots and values. */
-export function inEverySlot(property: Property, all: Slots): Property {
-  if (property.kind === 'possibility' || OF_ALL_SLOTS.has(property.name)) return property;
-  return property.kind === 'state' ? everyState(property) : everyStep(property, all);
+/** Returns a property that holds if `property` holds in every slot. */
+export function inEverySlot(property: Property, layout: Slots): Property {
+  if (property.kind === 'possibility' || SLOT_AWARE_PROPERTIES.has(property.name)) return property;
+  return property.kind === 'state'
+    ? liftStateInvariant(property)
+    : liftStepInvariant(property, layout);
 }

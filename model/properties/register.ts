@@ -1,7 +1,8 @@
 /**
- * What must hold of a register in place of Agreement: no update is lost. It may well change after a decision, and not everything that
- * is chosen is made from what was chosen last: a ballot in between may have been made from it, and never be chosen itself.
- * As for one decision, the properties above the last one say why it holds, and break earlier.
+ * The properties of a register, where "no update is lost" replaces Agreement. A chosen value need
+ * not derive directly from the previous chosen value: it may derive from an intermediate ballot
+ * that was never chosen. As in single-decree Paxos, the weaker properties are lemmas for the last
+ * one and fail earlier.
  */
 import { cannotVoteAt } from '../history.js';
 import { SET } from '../bit.js';
@@ -15,10 +16,13 @@ import type { Ballot, Names, Vote } from '../words.js';
 import { NO_BALLOT, PLAIN_NAMES } from '../words.js';
 import type { StateInvariant } from './properties.js';
 
-const chosenBallots = (said: Said): Ballot[] =>
-  distinct(chosenVotes(said).map(({ ballot }) => ballot));
+const chosenBallots = (messages: Said): Ballot[] =>
+  distinct(chosenVotes(messages).map(({ ballot }) => ballot));
 
-/** Nothing was or can be chosen in this ballot: a quorum of phase 1 has gone past it without a vote there. */
+/**
+ * Returns true if nothing can be chosen in the ballot, because a phase 1 quorum has moved past it
+ * without voting in it.
+ */
 export const isPassedOver = ({ histories, quorums }: Said, ballot: Ballot): boolean =>
   includesQuorum(
     quorums.phase1,
@@ -27,38 +31,48 @@ export const isPassedOver = ({ histories, quorums }: Said, ballot: Ballot): bool
     ),
   );
 
-/** The ballots above the one that a value was made from, and below its own. */
+/** Returns the ballots strictly between a proposal's origin and its own ballot. */
 export const ballotsBetween = ({ ballot, value: origin }: Vote): Ballot[] =>
   Array.from({ length: Math.max(0, ballot - origin - 1) }, (_, index) => origin + 1 + index);
 
-/** The first of these ballots whose update is not in the value of a later one, with that one; null if there is none. */
+/**
+ * Returns the first ballot in `committed` whose update is missing from a higher ballot in
+ * `laterBallots`, paired with that ballot, or null.
+ */
 export function lostUpdate(
   accepts: readonly Vote[],
-  kept: readonly Ballot[],
-  later: readonly Ballot[],
+  committed: readonly Ballot[],
+  laterVote: readonly Ballot[],
 ): readonly [Ballot, Ballot] | null {
-  for (const one of kept)
-    for (const other of later)
-      if (one < other && !lineOf(accepts, other).includes(one)) return [one, other];
+  for (const earlierBallot of committed)
+    for (const laterBallot of laterVote)
+      if (earlierBallot < laterBallot && !lineOf(accepts, laterBallot).includes(earlierBallot))
+        return [earlierBallot, laterBallot];
   return null;
 }
 
-const lostText = (lost: readonly [Ballot, Ballot] | null, names: Names = PLAIN_NAMES): string =>
-  lost === null
+const describeLostUpdate = (
+  lostPair: readonly [Ballot, Ballot] | null,
+  names: Names = PLAIN_NAMES,
+): string =>
+  lostPair === null
     ? ''
-    : `the update of ballot ${names.ballot(lost[0])} is lost: the value of ballot ${names.ballot(lost[1])} was made without it`;
+    : `the update of ballot ${names.ballot(lostPair[0])} is lost: the value of ballot ${names.ballot(lostPair[1])} was made without it`;
 
 const proposedBallots = ({ accepts }: Cluster): Ballot[] =>
   distinct(accepts.map(({ ballot }) => ballot));
 
-/** What clients may have been given, or told that it was done. */
+/**
+ * Returns the ballots whose results clients may have observed: those chosen or returned by the
+ * learner.
+ */
 export const toldBallots = (protocol: Synod, cluster: Cluster): Ballot[] =>
   distinct([
     ...chosenBallots(saidIn(protocol, cluster)),
     ...protocol.learner(saidIn(protocol, cluster)),
   ]);
 
-const madeFromNothing = ({ accepts }: Cluster): Vote | undefined =>
+const findOrphanProposal = ({ accepts }: Cluster): Vote | undefined =>
   accepts.find(
     ({ value: origin }) => origin !== NO_BALLOT && accepts.every(({ ballot }) => ballot !== origin),
   );
@@ -70,9 +84,9 @@ const MadeFromProposal: StateInvariant = {
   formula: '2a(c, p) in msgs => p = 0 or something was proposed in p',
   sentence: 'A new value is made from one that there is.',
   source: 'CASPaxos.tla, Phase2a',
-  holds: (_protocol, cluster) => madeFromNothing(cluster) === undefined,
+  holds: (_protocol, cluster) => findOrphanProposal(cluster) === undefined,
   because: (_protocol, cluster, names = PLAIN_NAMES) => {
-    const { ballot, value: origin } = madeFromNothing(cluster)!;
+    const { ballot, value: origin } = findOrphanProposal(cluster)!;
     return `the value of ballot ${names.ballot(ballot)} was made from that of ballot ${names.ballot(origin)}, in which nothing was proposed`;
   },
 };
@@ -81,10 +95,10 @@ const choosableBetween = (
   protocol: Synod,
   cluster: Cluster,
 ): readonly [Vote, Ballot] | undefined => {
-  const said = saidIn(protocol, cluster);
+  const messages = saidIn(protocol, cluster);
   return cluster.accepts.flatMap((proposal) =>
-    ballotsBetween(proposal).flatMap((between) =>
-      isPassedOver(said, between) ? [] : [[proposal, between] as const],
+    ballotsBetween(proposal).flatMap((skippedBallot) =>
+      isPassedOver(messages, skippedBallot) ? [] : [[proposal, skippedBallot] as const],
     ),
   )[0];
 };
@@ -98,10 +112,10 @@ const SafeOrigin: StateInvariant = {
   source: 'Paxos.tla, MsgInv (2a), for one decision',
   holds: (protocol, cluster) => choosableBetween(protocol, cluster) === undefined,
   because: (protocol, cluster, names = PLAIN_NAMES) => {
-    const [{ ballot, value: origin }, between] = choosableBetween(protocol, cluster)!;
-    const from =
+    const [{ ballot, value: origin }, skippedBallot] = choosableBetween(protocol, cluster)!;
+    const originText =
       origin === NO_BALLOT ? 'the initial one' : `that of ballot ${names.ballot(origin)}`;
-    return `the value of ballot ${names.ballot(ballot)} was made from ${from}, and another was or can still be chosen in ballot ${names.ballot(between)}`;
+    return `the value of ballot ${names.ballot(ballot)} was made from ${originText}, and another was or can still be chosen in ballot ${names.ballot(skippedBallot)}`;
   },
 };
 
@@ -119,7 +133,7 @@ const ChosenIsKept: StateInvariant = {
       proposedBallots(cluster),
     ) === null,
   because: (protocol, cluster, names) =>
-    lostText(
+    describeLostUpdate(
       lostUpdate(
         cluster.accepts,
         chosenBallots(saidIn(protocol, cluster)),
@@ -129,9 +143,9 @@ const ChosenIsKept: StateInvariant = {
     ),
 };
 
-const onlyRead = (protocol: Synod, cluster: Cluster): Ballot | undefined => {
-  const said = saidIn(protocol, cluster);
-  return protocol.learner(said).find((ballot) => !chosenBallots(said).includes(ballot));
+const findUnchosenRead = (protocol: Synod, cluster: Cluster): Ballot | undefined => {
+  const messages = saidIn(protocol, cluster);
+  return protocol.learner(messages).find((ballot) => !chosenBallots(messages).includes(ballot));
 };
 
 const ReadIsChosen: StateInvariant = {
@@ -141,9 +155,9 @@ const ReadIsChosen: StateInvariant = {
   formula: 'a client is given the value of b => ChosenAt(b)',
   sentence: 'Clients are given nothing that is not chosen.',
   source: 'DecidedIsChosen, for one decision',
-  holds: (protocol, cluster) => onlyRead(protocol, cluster) === undefined,
+  holds: (protocol, cluster) => findUnchosenRead(protocol, cluster) === undefined,
   because: (protocol, cluster, names = PLAIN_NAMES) =>
-    `a client can be given the value of ballot ${names.ballot(onlyRead(protocol, cluster)!)}, which is not chosen`,
+    `a client can be given the value of ballot ${names.ballot(findUnchosenRead(protocol, cluster)!)}, which is not chosen`,
 };
 
 const NoLostUpdate: StateInvariant = {
@@ -157,26 +171,26 @@ const NoLostUpdate: StateInvariant = {
     lostUpdate(cluster.accepts, toldBallots(protocol, cluster), toldBallots(protocol, cluster)) ===
     null,
   because: (protocol, cluster, names) =>
-    lostText(
+    describeLostUpdate(
       lostUpdate(cluster.accepts, toldBallots(protocol, cluster), toldBallots(protocol, cluster)),
       names,
     ),
 };
 
 /**
- * The ballots whose changes were applied on the way to this value, if all of them tried the same one: no client need ever hear what became
- * of its change, and whoever does not know tries it again.
+ * Returns the ballots that applied a client's change on the way to this ballot's value, assuming
+ * that all of them retried the same change. A client that gets no reply always retries.
  */
 export function appliedIn(
   { leader }: Pick<Synod, 'leader'>,
   accepts: readonly Vote[],
   ballot: Ballot,
 ): Ballot[] {
-  const line = lineOf(accepts, ballot).reverse();
-  return leader.appliesAgain === true ? line : line.slice(0, 1);
+  const lineage = lineOf(accepts, ballot).reverse();
+  return leader.appliesAgain === true ? lineage : lineage.slice(0, 1);
 }
 
-const appliedTwice = (protocol: Synod, cluster: Cluster): Ballot | undefined =>
+const findDoubleApplication = (protocol: Synod, cluster: Cluster): Ballot | undefined =>
   toldBallots(protocol, cluster).find(
     (ballot) => appliedIn(protocol, cluster.accepts, ballot).length > 1,
   );
@@ -189,24 +203,24 @@ const AppliedOnce: StateInvariant = {
     'a client is told of c, and c descends from b and tried the change of b again => c did not apply it',
   sentence: 'Each change of a client is applied at most once.',
   source: 'RIFL (2015), exactly-once semantics',
-  holds: (protocol, cluster) => appliedTwice(protocol, cluster) === undefined,
+  holds: (protocol, cluster) => findDoubleApplication(protocol, cluster) === undefined,
   because: (protocol, cluster, names = PLAIN_NAMES) => {
-    const told = appliedTwice(protocol, cluster)!;
-    const [first, second] = appliedIn(protocol, cluster.accepts, told);
-    return `the value of ballot ${names.ballot(told)} has a change twice, if ballot ${names.ballot(second!)} tried that of ballot ${names.ballot(first!)} again`;
+    const observedBallot = findDoubleApplication(protocol, cluster)!;
+    const [first, second] = appliedIn(protocol, cluster.accepts, observedBallot);
+    return `the value of ballot ${names.ballot(observedBallot)} has a change twice, if ballot ${names.ballot(second!)} tried that of ballot ${names.ballot(first!)} again`;
   },
 };
 
-/** A vote that sets the bit, and one that was chosen later and does not; null if there is none. */
+/** Returns a chosen vote that sets the bit and a later chosen vote that does not, or null. */
 export function clearedAgain(chosen: readonly Vote[]): readonly [Vote, Vote] | null {
-  for (const set of chosen)
-    for (const later of chosen)
-      if (set.value === SET && set.ballot < later.ballot && later.value !== SET)
-        return [set, later];
+  for (const setVote of chosen)
+    for (const laterVote of chosen)
+      if (setVote.value === SET && setVote.ballot < laterVote.ballot && laterVote.value !== SET)
+        return [setVote, laterVote];
   return null;
 }
 
-/** The last of the above for a register of one bit (bit.ts), whose values say themselves what they were made from. */
+/** NoLostUpdate for the one-bit register: once the bit is set, it stays set. */
 export const SetIsKept: StateInvariant = {
   name: 'SetIsKept',
   kind: 'state',
@@ -216,12 +230,12 @@ export const SetIsKept: StateInvariant = {
   source: 'NoLostUpdate, for a register of one bit',
   holds: (protocol, cluster) => clearedAgain(chosenVotes(saidIn(protocol, cluster))) === null,
   because: (protocol, cluster, names = PLAIN_NAMES) => {
-    const [set, later] = clearedAgain(chosenVotes(saidIn(protocol, cluster)))!;
-    return `the update of ballot ${names.ballot(set.ballot)} is lost: it wrote ${names.value(set.value)}, and the value of ballot ${names.ballot(later.ballot)}, ${names.value(later.value)}, was made without it`;
+    const [setVote, laterVote] = clearedAgain(chosenVotes(saidIn(protocol, cluster)))!;
+    return `the update of ballot ${names.ballot(setVote.ballot)} is lost: it wrote ${names.value(setVote.value)}, and the value of ballot ${names.ballot(laterVote.ballot)}, ${names.value(laterVote.value)}, was made without it`;
   },
 };
 
-/** The weakest first. */
+/** The properties specific to registers, weakest first. */
 export const OF_REGISTERS: readonly StateInvariant[] = [
   MadeFromProposal,
   SafeOrigin,

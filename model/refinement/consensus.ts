@@ -1,6 +1,7 @@
 /**
- * Consensus (Consensus.tla), the top of three levels: a value is chosen, once, and that is all there is to see.
- * Voting.tla says how votes can do it, Paxos.tla how messages can; `refinement.ts` is the way from level to level.
+ * Consensus (Consensus.tla), the most abstract of the three refinement levels: a value is chosen,
+ * once. Voting.tla implements it with votes, and Paxos.tla with messages. `refinement.ts` maps each
+ * level to the one above.
  */
 import type { Guard } from '../guard.js';
 import { allows } from '../guard.js';
@@ -8,7 +9,7 @@ import type { Described } from '../properties/properties.js';
 import type { Protocol } from '../protocol.js';
 import type { Names, Value } from '../words.js';
 
-/** The one variable: the values chosen, ascending, without duplicates. */
+/** The state of Consensus: the chosen values, ascending and without duplicates. */
 export interface Consensus {
   readonly chosen: readonly Value[];
 }
@@ -25,21 +26,21 @@ interface ChoiceContext {
 
 export const initialConsensus: Consensus = { chosen: [] };
 
-const showSet = (values: readonly Value[], names: Names): string =>
+const formatValueSet = (values: readonly Value[], names: Names): string =>
   `{${values.map(names.value).join(', ')}}`;
 
-/** Next of Consensus.tla: only the empty set of chosen values may change. */
+/** The guard of Next in Consensus.tla: a value may be chosen only while none is. */
 export const mayChoose: Guard<ChoiceContext> = {
   'nothing-chosen-yet': {
     formula: 'chosen = {}',
     holds: ({ state }) => state.chosen.length === 0,
-    numbers: ({ state }, names) => `${showSet(state.chosen, names)} = {}`,
+    numbers: ({ state }, names) => `${formatValueSet(state.chosen, names)} = {}`,
   },
 };
 
 export const choose = (_state: Consensus, value: Value): Consensus => ({ chosen: [value] });
 
-/** Next of Consensus.tla: every value may become the one that is chosen. */
+/** Next of Consensus.tla: returns one transition per value, or none once a value is chosen. */
 export const consensusSuccessors = (
   values: number,
   state: Consensus,
@@ -60,7 +61,7 @@ export const CONSENSUS_INVARIANTS: readonly (Described & {
   },
 ];
 
-/** Consensus on one of so many values, for an explorer: the smallest protocol there is. */
+/** Creates the Consensus protocol for the model checker, with the given number of values. */
 export const consensusProtocol = (values: number): Protocol<Consensus, ConsensusAction> => ({
   initial: initialConsensus,
   next: (state) => consensusSuccessors(values, state),

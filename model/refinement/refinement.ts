@@ -1,7 +1,8 @@
 /**
- * From level to level: how a state of Synod looks as a state of Voting, a state of Voting as one of Consensus, and
- * whether a step below is a step above, changes nothing there, or is impossible there. A protocol all of whose steps
- * map is safe; the converse is false (a leader may skip phase 1 on the lowest ballot, and Voting has no such step).
+ * The refinement mappings from Synod to Voting and from Voting to Consensus. Each lower-level step
+ * maps to a step of the upper level, stutters, or is impossible there. A protocol whose steps all
+ * map is safe. The converse is false: a leader may safely skip phase 1 in the lowest ballot, but
+ * Voting has no such step.
  */
 import type { Consensus, ConsensusAction } from './consensus.js';
 import { mayChoose } from './consensus.js';
@@ -14,103 +15,115 @@ import { chosenByVotes, guardedVoting } from './voting.js';
 import type { AcceptorIndex, Vote } from '../words.js';
 import { sameVote } from '../words.js';
 
-/** What a step of the lower level is on the upper one. `why` names what is false of the only action that it could be. */
+/**
+ * The image of a step under a refinement mapping. For an impossible step, `why` lists the false
+ * conjuncts of the only action that could match.
+ */
 export type Mapped<A> =
   | { readonly kind: 'stutters' }
   | { readonly kind: 'step'; readonly action: A }
   | { readonly kind: 'impossible'; readonly action: A | null; readonly why: readonly Blocked[] };
 
-const impossible = <A>(action: A, ...why: readonly Blocked[]) =>
-  ({ kind: 'impossible', action, why }) as const;
+const impossible = <A>(action: A, ...failures: readonly Blocked[]) =>
+  ({ kind: 'impossible', action, why: failures }) as const;
 
-/** Bounds and quorums are the same on both levels. */
+/** Returns the Voting model with the same bounds and quorums. */
 export const votingOf = ({ ballots, values, quorums }: Synod): Voting => ({
   ballots,
   values,
   quorums,
 });
 
-/** Paxos.tla, votes and maxBal: the votes of the accepted messages, and the highest ballot promised or voted in. */
+/**
+ * The refinement mapping of Paxos.tla: `votes` are the accepted messages, and `maxBal` is the
+ * highest ballot promised or voted in.
+ */
 export const asVoting = ({ acceptors }: Cluster): VotingState => ({
   votes: acceptors.map(({ history }) => history.votes),
   maxBal: acceptors.map(({ history }) => maxBal(history)),
 });
 
-/** Voting.tla, chosen. */
+/** The refinement mapping of Voting.tla: the state of Consensus is the set of chosen values. */
 export const asConsensus = (voting: Voting, state: VotingState): Consensus => ({
   chosen: chosenByVotes(voting, state),
 });
 
-/** A step of Synod, seen from Voting. */
+/** Maps a step of Synod to Voting. */
 export const synodStep = (protocol: Synod, before: Cluster, after: Cluster): Mapped<VotingAction> =>
   votingStep(votingOf(protocol), asVoting(before), asVoting(after));
 
-/** Whether the two states of Voting are before and after one of its actions. */
+/** Identifies the Voting action that leads from `before` to `after`, if there is one. */
 export function votingStep(
   voting: Voting,
   before: VotingState,
   after: VotingState,
 ): Mapped<VotingAction> {
-  const changed = [...before.maxBal.keys()].filter((a) => column(before, a) !== column(after, a));
-  if (changed.length === 0) return { kind: 'stutters' };
-  if (changed.length > 1)
-    return impossible(null, differs('one acceptor changes', changed.length, 1));
-  const action = onlyAction(before, after, changed[0]!);
+  const changedAcceptors = [...before.maxBal.keys()].filter(
+    (a) => acceptorKey(before, a) !== acceptorKey(after, a),
+  );
+  if (changedAcceptors.length === 0) return { kind: 'stutters' };
+  if (changedAcceptors.length > 1)
+    return impossible(null, effectMismatch('one acceptor changes', changedAcceptors.length, 1));
+  const action = inferAction(before, after, changedAcceptors[0]!);
   if ('formula' in action) return impossible(null, action);
-  const why = guardedVoting(voting, before, action, blockedBy);
-  if (why.length > 0) return impossible(action, ...why);
+  const failures = guardedVoting(voting, before, action, blockedBy);
+  if (failures.length > 0) return impossible(action, ...failures);
   const [actual, expected] = [after.maxBal[action.acceptor]!, action.ballot];
   return actual === expected
     ? { kind: 'step', action }
-    : impossible(action, differs("maxBal'[a] = b", actual, expected));
+    : impossible(action, effectMismatch("maxBal'[a] = b", actual, expected));
 }
 
-const column = ({ votes, maxBal: ballots }: VotingState, a: AcceptorIndex): string =>
+const acceptorKey = ({ votes, maxBal: ballots }: VotingState, a: AcceptorIndex): string =>
   JSON.stringify([ballots[a], votes[a]]);
 
-/** The action that this change of one acceptor must be, or why there is none. */
-function onlyAction(
+/**
+ * Infers the only action that could explain one acceptor's change, or returns the reason why none
+ * can.
+ */
+function inferAction(
   before: VotingState,
   after: VotingState,
   acceptor: AcceptorIndex,
 ): VotingAction | Blocked {
-  const [lost, cast] = [
-    without(before.votes[acceptor]!, after.votes[acceptor]!),
-    without(after.votes[acceptor]!, before.votes[acceptor]!),
+  const [lostVotes, newVotes] = [
+    subtractVotes(before.votes[acceptor]!, after.votes[acceptor]!),
+    subtractVotes(after.votes[acceptor]!, before.votes[acceptor]!),
   ];
-  if (lost.length > 0) return differs('no vote is taken back', lost.length, 0);
-  if (cast.length > 1) return differs('one vote at a time', cast.length, 1);
-  const vote = cast[0];
+  if (lostVotes.length > 0) return effectMismatch('no vote is taken back', lostVotes.length, 0);
+  if (newVotes.length > 1) return effectMismatch('one vote at a time', newVotes.length, 1);
+  const vote = newVotes[0];
   return vote === undefined
     ? { kind: 'increaseMaxBal', acceptor, ballot: after.maxBal[acceptor]! }
     : { kind: 'voteFor', acceptor, ...vote };
 }
 
-const without = (votes: readonly Vote[], known: readonly Vote[]): Vote[] =>
-  votes.filter((vote) => !known.some((other) => sameVote(other, vote)));
+const subtractVotes = (votes: readonly Vote[], excluded: readonly Vote[]): Vote[] =>
+  votes.filter((vote) => !excluded.some((other) => sameVote(other, vote)));
 
-const differs = (formula: string, actual: number, expected: number): Blocked => ({
+const effectMismatch = (formula: string, actual: number, expected: number): Blocked => ({
   conjunct: 'effect',
   formula,
   numbers: `${actual} = ${expected}`,
 });
 
-/** A step of Voting, seen from Consensus. */
+/** Maps a step of Voting to Consensus. */
 export function consensusStep(
   voting: Voting,
   before: VotingState,
   after: VotingState,
 ): Mapped<ConsensusAction> {
-  const [old, now] = [asConsensus(voting, before), asConsensus(voting, after)];
-  const fresh = now.chosen.filter((value) => !old.chosen.includes(value));
-  if (now.chosen.length < old.chosen.length + fresh.length)
+  const [oldState, newState] = [asConsensus(voting, before), asConsensus(voting, after)];
+  const newlyChosen = newState.chosen.filter((value) => !oldState.chosen.includes(value));
+  if (newState.chosen.length < oldState.chosen.length + newlyChosen.length)
     return impossible(
       null,
-      differs('what is chosen stays chosen', now.chosen.length, old.chosen.length),
+      effectMismatch('what is chosen stays chosen', newState.chosen.length, oldState.chosen.length),
     );
-  if (fresh.length === 0) return { kind: 'stutters' };
-  if (fresh.length > 1) return impossible(null, differs('one value is chosen', fresh.length, 1));
-  const action: ConsensusAction = { kind: 'choose', value: fresh[0]! };
-  const why = blockedBy(mayChoose, { state: old, value: action.value });
-  return why.length === 0 ? { kind: 'step', action } : impossible(action, ...why);
+  if (newlyChosen.length === 0) return { kind: 'stutters' };
+  if (newlyChosen.length > 1)
+    return impossible(null, effectMismatch('one value is chosen', newlyChosen.length, 1));
+  const action: ConsensusAction = { kind: 'choose', value: newlyChosen[0]! };
+  const failures = blockedBy(mayChoose, { state: oldState, value: action.value });
+  return failures.length === 0 ? { kind: 'step', action } : impossible(action, ...failures);
 }

@@ -27,7 +27,10 @@ const votingOf = (acceptors: number, ballots: number, values: number): Voting =>
   values,
   quorums: majorities(acceptors),
 });
-const at = (maxBal: readonly number[], ...votes: readonly (readonly Vote[])[]): VotingState => ({
+const stateOf = (
+  maxBal: readonly number[],
+  ...votes: readonly (readonly Vote[])[]
+): VotingState => ({
   maxBal,
   votes,
 });
@@ -38,14 +41,14 @@ function reachable(voting: Voting): { states: VotingState[]; depth: number } {
   const states = [initialVoting(voting)];
   const seen = new Set(states.map((state) => JSON.stringify(state)));
   let depth = 0;
-  for (let first = 0; first < states.length; depth++) {
+  for (let levelStart = 0; levelStart < states.length; depth++) {
     const end = states.length;
-    for (const state of states.slice(first, end)) {
+    for (const state of states.slice(levelStart, end)) {
       for (const { next } of votingSuccessors(voting, state)) {
         if (seen.size < seen.add(JSON.stringify(next)).size) states.push(next);
       }
     }
-    first = end;
+    levelStart = end;
   }
   return { states, depth };
 }
@@ -60,7 +63,7 @@ describe('Consensus', () => {
     }
   });
 
-  it('says why it does not choose again', () => {
+  it('explains why it cannot choose a second value', () => {
     expect(
       blockedBy(mayChoose, { state: choose(initialConsensus, x), value: y }).map(
         ({ numbers }) => numbers,
@@ -79,17 +82,17 @@ describe('Voting', () => {
     "has TLC's number of states, and its invariants hold in all of them (A=%i B=%i V=%i: %i states, depth %i)",
     (acceptors, ballots, values, distinct, depth) => {
       const voting = votingOf(acceptors, ballots, values);
-      const found = reachable(voting);
-      expect([found.states.length, found.depth]).toEqual([distinct, depth]);
+      const stateSpace = reachable(voting);
+      expect([stateSpace.states.length, stateSpace.depth]).toEqual([distinct, depth]);
       for (const { name, holds } of VOTING_INVARIANTS)
-        expect([name, found.states.filter((state) => !holds(voting, state)).length]).toEqual([
+        expect([name, stateSpace.states.filter((state) => !holds(voting, state)).length]).toEqual([
           name,
           0,
         ]);
     },
   );
 
-  it('loses agreement if quorums do not meet: their meeting is an assumption (A=2 B=2 V=2) [quorums-intersect]', () => {
+  it('violates agreement if quorums do not intersect (A=2 B=2 V=2) [quorums-intersect]', () => {
     const voting = { ...votingOf(2, 2, 2), quorums: flexible(2, 1, 1) };
     expect(reachable(voting).states.some((state) => chosenByVotes(voting, state).length > 1)).toBe(
       true,
@@ -99,55 +102,68 @@ describe('Voting', () => {
 
 describe('IncreaseMaxBal and VoteFor (A=3 B=3 V=2)', () => {
   const voting = votingOf(3, 3, 2);
-  const blocked = (state: VotingState, acceptor: number, ballot: number, value: number): string[] =>
+  const falseConjuncts = (
+    state: VotingState,
+    acceptor: number,
+    ballot: number,
+    value: number,
+  ): string[] =>
     blockedBy(mayVoteFor, { voting, state, acceptor, ballot, value }).map(
       ({ conjunct }) => conjunct,
     );
 
-  it('an acceptor goes up, never down, and not where it is', () => {
-    const state = at([2, 0, 0], [], [], []);
+  it('an acceptor may only move to a strictly higher ballot', () => {
+    const state = stateOf([2, 0, 0], [], [], []);
     expect(
       [1, 2, 3].map((ballot) => allows(mayIncreaseMaxBal, { state, acceptor: 0, ballot })),
     ).toEqual([false, false, true]);
   });
 
   it('no vote below the ballot that an acceptor has reached [promise-kept]', () => {
-    expect(blocked(at([2, 1, 1], [], [], []), 0, 1, x)).toEqual(['ballot-not-below-max-ballot']);
+    expect(falseConjuncts(stateOf([2, 1, 1], [], [], []), 0, 1, x)).toEqual([
+      'ballot-not-below-max-ballot',
+    ]);
   });
 
-  it('one vote a ballot, not even the same again [one-vote-per-ballot]', () => {
-    expect(blocked(at([1, 1, 0], [vote(1, x)], [], []), 0, 1, x)).toEqual(['no-vote-in-ballot']);
+  it('no second vote in a ballot, even for the same value [one-vote-per-ballot]', () => {
+    expect(falseConjuncts(stateOf([1, 1, 0], [vote(1, x)], [], []), 0, 1, x)).toEqual([
+      'no-vote-in-ballot',
+    ]);
   });
 
   it('no second value in a ballot, whoever voted for the first [one-value-per-ballot]', () => {
-    expect(blocked(at([1, 1, 0], [vote(1, x)], [], []), 1, 1, y)).toEqual([
+    expect(falseConjuncts(stateOf([1, 1, 0], [vote(1, x)], [], []), 1, 1, y)).toEqual([
       'no-other-value-in-ballot',
     ]);
-    expect(blocked(at([1, 1, 0], [vote(1, x)], [], []), 1, 1, x)).toEqual([]);
+    expect(falseConjuncts(stateOf([1, 1, 0], [vote(1, x)], [], []), 1, 1, x)).toEqual([]);
   });
 
   it('no vote before a quorum has reached the ballot [accept-has-quorum]', () => {
-    expect(blocked(at([1, 0, 0], [], [], []), 0, 1, x)).toEqual(['some-quorum-shows-it-safe']);
+    expect(falseConjuncts(stateOf([1, 0, 0], [], [], []), 0, 1, x)).toEqual([
+      'some-quorum-shows-it-safe',
+    ]);
   });
 
-  it('the highest vote of the quorum decides, not the lower one [accept-takes-highest-vote]', () => {
-    const state = at([3, 3, 2], [vote(1, x)], [vote(2, y)], []);
-    expect([blocked(state, 0, 3, y), blocked(state, 0, 3, x)]).toEqual([
+  it("the quorum's highest vote determines the value [accept-takes-highest-vote]", () => {
+    const state = stateOf([3, 3, 2], [vote(1, x)], [vote(2, y)], []);
+    expect([falseConjuncts(state, 0, 3, y), falseConjuncts(state, 0, 3, x)]).toEqual([
       [],
       ['some-quorum-shows-it-safe'],
     ]);
   });
 
-  it('what a quorum shows to be safe is safe, and not only what it shows (all states, A=3 B=3 V=2)', () => {
-    let hidden = 0;
+  it('ShowsSafeAt implies SafeAt, but not the reverse (all states, A=3 B=3 V=2)', () => {
+    let safeButNotShownCount = 0;
     for (const state of reachable(voting).states) {
       for (const proposal of [1, 2, 3].flatMap((ballot) => [vote(ballot, x), vote(ballot, y)])) {
-        const shown = voting.quorums.phase1.some((quorum) => showsSafeAt(state, quorum, proposal));
-        const safe = isSafeAt(voting, state, proposal);
-        if (shown) expect(safe).toBe(true);
-        if (safe && !shown) hidden++;
+        const isShownSafe = voting.quorums.phase1.some((quorum) =>
+          showsSafeAt(state, quorum, proposal),
+        );
+        const isSafe = isSafeAt(voting, state, proposal);
+        if (isShownSafe) expect(isSafe).toBe(true);
+        if (isSafe && !isShownSafe) safeButNotShownCount++;
       }
     }
-    expect(hidden).toBeGreaterThan(0);
+    expect(safeButNotShownCount).toBeGreaterThan(0);
   });
 });

@@ -1,7 +1,8 @@
 /**
- * Voting (Voting.tla), the middle of three levels: acceptors vote in ballots, and everybody sees all votes and how far
- * each acceptor has gone. No messages and no leaders: the guard of a vote is why Paxos is safe, and what its messages
- * are for is to establish that guard. `voting.test.ts` holds the number of reachable states to TLC's.
+ * Voting (Voting.tla), the middle refinement level. There are no messages or leaders: every
+ * acceptor sees all votes and every maxBal. The guard of VoteFor is the reason Paxos is safe, and
+ * the messages of Paxos exist to establish it. `voting.test.ts` compares the number of reachable
+ * states with TLC's.
  */
 import type { Guard } from '../guard.js';
 import { allows } from '../guard.js';
@@ -15,11 +16,17 @@ import { NO_BALLOT, sameVote, showVote } from '../words.js';
 export interface Voting {
   readonly ballots: number;
   readonly values: number;
-  /** Lamport has one set of quorums: here those of phase 1 show what is safe, those of phase 2 choose. */
+  /**
+   * Voting.tla has a single quorum system. Here phase 1 quorums show that a value is safe, and
+   * phase 2 quorums choose it.
+   */
   readonly quorums: Quorums;
 }
 
-/** The two variables, by acceptor: the votes that it cast (sorted) and the ballot below which it votes no more. */
+/**
+ * The variables of Voting.tla, indexed by acceptor: its sorted votes, and the ballot below which it
+ * no longer votes.
+ */
 export interface VotingState {
   readonly votes: readonly (readonly Vote[])[];
   readonly maxBal: readonly Ballot[];
@@ -40,10 +47,10 @@ export const initialVoting = ({ quorums }: Voting): VotingState => ({
 });
 
 const VotedFor = ({ votes }: VotingState, a: AcceptorIndex, vote: Vote): boolean =>
-  votes[a]!.some((cast) => sameVote(cast, vote));
+  votes[a]!.some((existing) => sameVote(existing, vote));
 
 const DidNotVoteAt = ({ votes }: VotingState, a: AcceptorIndex, b: Ballot): boolean =>
-  votes[a]!.every((cast) => cast.ballot !== b);
+  votes[a]!.every((existing) => existing.ballot !== b);
 
 const CannotVoteAt = (state: VotingState, a: AcceptorIndex, b: Ballot): boolean =>
   state.maxBal[a]! > b && DidNotVoteAt(state, a, b);
@@ -57,13 +64,16 @@ const ChosenAt = (voting: Voting, state: VotingState, vote: Vote): boolean =>
     setOf(acceptorsOf(state).filter((a) => VotedFor(state, a, vote))),
   );
 
-/** chosen: the values chosen in some ballot, ascending. */
+/** chosen of Voting.tla: the values chosen in some ballot, ascending. */
 export const chosenByVotes = (voting: Voting, state: VotingState): Value[] =>
   valuesOf(voting).filter((value) =>
     ballotsOf(voting).some((ballot) => ChosenAt(voting, state, { ballot, value })),
   );
 
-/** NoneOtherChoosableAt(b, v): each of some quorum has voted for v in b, or cannot vote in b any more. */
+/**
+ * NoneOtherChoosableAt(b, v): every member of some quorum has voted for v in b or can no longer
+ * vote in b.
+ */
 const NoneOtherChoosableAt = (voting: Voting, state: VotingState, vote: Vote): boolean =>
   includesQuorum(
     voting.quorums.phase1,
@@ -79,8 +89,9 @@ export const isSafeAt = (voting: Voting, state: VotingState, { ballot, value }: 
   range(1, ballot - 1).every((c) => NoneOtherChoosableAt(voting, state, { ballot: c, value }));
 
 /**
- * ShowsSafeAt(Q, b, v): all of Q are at b or further, and for some c < b somebody in Q voted for v in c (c = 0: needless)
- * and nobody in Q voted between c and b. It is what a quorum of promises tells a leader.
+ * ShowsSafeAt(Q, b, v): every member of Q has reached b, and for some c < b a member voted for v in
+ * c (unless c = 0) and no member voted between c and b. A leader learns this from a quorum of
+ * promises.
  */
 export function showsSafeAt(
   state: VotingState,
@@ -104,7 +115,7 @@ interface IncreaseContext {
   readonly ballot: Ballot;
 }
 
-/** IncreaseMaxBal(a, b): an acceptor may go on to any higher ballot at any time. */
+/** IncreaseMaxBal(a, b): an acceptor may move to any higher ballot at any time. */
 export const mayIncreaseMaxBal: Guard<IncreaseContext> = {
   'ballot-above-max-ballot': {
     formula: 'b > maxBal[a]',
@@ -119,7 +130,10 @@ interface VoteForContext extends IncreaseContext {
   readonly value: Value;
 }
 
-/** VoteFor(a, b, v): one vote a ballot, the same value as everybody else's, and only where some quorum shows that it is safe. */
+/**
+ * VoteFor(a, b, v): an acceptor votes once per ballot, for the same value as all other voters, and
+ * only if some quorum shows that the value is safe.
+ */
 export const mayVoteFor: Guard<VoteForContext> = {
   'ballot-not-below-max-ballot': {
     formula: 'maxBal[a] <= b',
@@ -131,16 +145,16 @@ export const mayVoteFor: Guard<VoteForContext> = {
     formula: 'a did not vote in b',
     holds: ({ state, acceptor, ballot }) => DidNotVoteAt(state, acceptor, ballot),
     numbers: ({ state, acceptor, ballot }, names) =>
-      `${names.acceptor(acceptor)} voted for ${votesIn(state, [acceptor], ballot, names)}`,
+      `${names.acceptor(acceptor)} voted for ${formatVotes(state, [acceptor], ballot, names)}`,
   },
   'no-other-value-in-ballot': {
     formula: 'for every c /= a, w: VotedFor(c, b, w) => w = v',
     holds: ({ state, acceptor, ballot, value }) =>
-      others(state, acceptor).every((c) =>
-        state.votes[c]!.every((cast) => cast.ballot !== ballot || cast.value === value),
+      otherAcceptors(state, acceptor).every((c) =>
+        state.votes[c]!.every((existing) => existing.ballot !== ballot || existing.value === value),
       ),
     numbers: ({ state, acceptor, ballot, value }, names) =>
-      `${votesIn(state, others(state, acceptor), ballot, names)} = ${names.value(value)}`,
+      `${formatVotes(state, otherAcceptors(state, acceptor), ballot, names)} = ${names.value(value)}`,
   },
   'some-quorum-shows-it-safe': {
     formula: 'for some Q: ShowsSafeAt(Q, b, v)',
@@ -148,15 +162,15 @@ export const mayVoteFor: Guard<VoteForContext> = {
       voting.quorums.phase1.some((quorum) => showsSafeAt(state, quorum, { ballot, value })),
     numbers: ({ state, ballot, value }, names) =>
       `no quorum shows ${showVote({ ballot, value }, names)} safe: ${acceptorsOf(state)
-        .map((a) => showAcceptor(state, a, names))
+        .map((a) => formatAcceptor(state, a, names))
         .join('; ')}`,
   },
 };
 
-const others = (state: VotingState, acceptor: AcceptorIndex): AcceptorIndex[] =>
+const otherAcceptors = (state: VotingState, acceptor: AcceptorIndex): AcceptorIndex[] =>
   acceptorsOf(state).filter((c) => c !== acceptor);
 
-const votesIn = (
+const formatVotes = (
   { votes }: VotingState,
   acceptors: readonly AcceptorIndex[],
   ballot: Ballot,
@@ -168,40 +182,41 @@ const votesIn = (
     )
     .join(', ');
 
-const showAcceptor = ({ votes, maxBal }: VotingState, a: AcceptorIndex, names: Names): string =>
+const formatAcceptor = ({ votes, maxBal }: VotingState, a: AcceptorIndex, names: Names): string =>
   `${names.acceptor(a)} is at ballot ${names.ballot(maxBal[a]!)}, voted for ${votes[a]!.map((vote) => showVote(vote, names)).join(', ') || 'nothing'}`;
 
-/** The guard of the action, applied to `use` (allows or blockedBy). */
+/** Applies `evaluate` (`allows` or `blockedBy`) to the action's guard. */
 export const guardedVoting = <R>(
   voting: Voting,
   state: VotingState,
   action: VotingAction,
-  use: <C>(guard: Guard<C>, context: C) => R,
+  evaluate: <C>(guard: Guard<C>, context: C) => R,
 ): R =>
   action.kind === 'voteFor'
-    ? use(mayVoteFor, { voting, state, ...action })
-    : use(mayIncreaseMaxBal, { state, ...action });
+    ? evaluate(mayVoteFor, { voting, state, ...action })
+    : evaluate(mayIncreaseMaxBal, { state, ...action });
 
-/** The effect of an action: a vote also takes its acceptor to the ballot. */
+/** Applies an action. Voting in a ballot also raises the acceptor's maxBal to it. */
 export function takeVoting(state: VotingState, action: VotingAction): VotingState {
   const { acceptor, ballot } = action;
-  const maxBal = state.maxBal.map((old, a) => (a === acceptor ? ballot : old));
+  const maxBal = state.maxBal.map((oldBallot, a) => (a === acceptor ? ballot : oldBallot));
   if (action.kind === 'increaseMaxBal') return { ...state, maxBal };
   const vote = { ballot, value: action.value };
   return {
     maxBal,
-    votes: state.votes.map((cast, a) => (a === acceptor ? [...cast, vote].sort(byVote) : cast)),
+    votes: state.votes.map((existing, a) =>
+      a === acceptor ? [...existing, vote].sort(byVote) : existing,
+    ),
   };
 }
 
-const byVote = (one: Vote, other: Vote): number =>
-  one.ballot - other.ballot || one.value - other.value;
+const byVote = (a: Vote, b: Vote): number => a.ballot - b.ballot || a.value - b.value;
 const range = (from: number, to: number): number[] =>
   Array.from({ length: Math.max(0, to - from + 1) }, (_, index) => from + index);
 const ballotsOf = ({ ballots }: Voting): Ballot[] => range(1, ballots);
 const valuesOf = ({ values }: Voting): Value[] => range(0, values - 1);
 
-/** Next of Voting.tla. */
+/** Next of Voting.tla: returns all enabled transitions. */
 export const votingSuccessors = (
   voting: Voting,
   state: VotingState,
@@ -221,7 +236,7 @@ export const votingSuccessors = (
     .filter((action) => guardedVoting(voting, state, action, allows))
     .map((action) => ({ action, next: takeVoting(state, action) }));
 
-/** Inv of Voting.tla without its type, conjunct by conjunct, and what follows from it. */
+/** The conjuncts of Inv in Voting.tla, except TypeOK, and their consequence AtMostOneChosen. */
 export const VOTING_INVARIANTS: readonly (Described & {
   readonly holds: (voting: Voting, state: VotingState) => boolean;
 })[] = [
@@ -253,7 +268,7 @@ export const VOTING_INVARIANTS: readonly (Described & {
   },
 ];
 
-/** Voting, for an explorer. */
+/** Creates the Voting protocol for the model checker. */
 export const votingProtocol = (voting: Voting): Protocol<VotingState, VotingAction> => ({
   initial: initialVoting(voting),
   next: (state) => votingSuccessors(voting, state),

@@ -1,4 +1,4 @@
-/** How nodes go wrong that execute a log. */
+/** Mutants of a replica that executes a replicated log. */
 import type { ReplicaParts } from './replica.js';
 
 export interface ReplicaMutant {

@@ -7,7 +7,7 @@ it('nodes execute in order, through snapshots and restarts (2 nodes, 3 slots) [a
   expect(exploreProtocol(replicas(2, 3))).toMatchObject({ verdict: 'conforms', complete: true });
 });
 
-it('one node and one slot: open, chosen, learned, executed, in a snapshot', () => {
+it('one node and one slot have five states: undecided, chosen, learned, executed and snapshotted', () => {
   expect(exploreProtocol(replicas(1, 1)).distinct).toBe(5);
 });
 
@@ -15,7 +15,7 @@ it.each([
   ['M10', 'choose learn execute'],
   ['M11', 'choose learn execute restart execute'],
   ['M14', 'choose learn snapshot restart choose learn execute'],
-])('%s needs these steps, in some order: %s', (id, steps) => {
+])('the shortest counterexample for %s has these steps, in some order: %s', (id, steps) => {
   const {
     properties: [order],
   } = exploreProtocol(replicas(1, 2, REPLICA_MUTANTS.find((mutant) => mutant.id === id)!.parts));

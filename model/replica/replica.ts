@@ -1,19 +1,22 @@
 /**
- * What nodes make of a log: they learn decisions in any order, execute them in the order of the slots, take snapshots, and catch up by
- * those of others. That each slot decides one value is shown of log.ts, so here a slot is just chosen, and stands for its command.
+ * A model of replicas that execute a replicated log. They learn decisions in any order, execute
+ * them in slot order, take snapshots, and catch up from other replicas' snapshots. Agreement within
+ * a slot is checked by log.ts, so here a slot number stands for its chosen command.
  */
 import { allows } from '../guard.js';
 import type { Protocol, ProtocolStep } from '../protocol.js';
 import { appliedInOrder } from '../rules/log-rules.js';
 
-/** The slots whose commands have had their effect, in that order, and the slot that comes next. Slots count from 1. */
+/**
+ * The slots executed so far, in execution order, and the next slot to execute. Slots count from 1.
+ */
 export interface StateMachine {
   readonly effects: readonly number[];
   readonly next: number;
 }
 
 export interface Replica {
-  /** Decisions that it has learned, and not trimmed. */
+  /** The decided slots that the replica has learned and not trimmed. */
   readonly known: readonly number[];
   readonly machine: StateMachine;
   readonly snapshot: StateMachine;
@@ -30,12 +33,12 @@ export type ReplicaAction =
   | { readonly kind: 'snapshot' | 'restart'; readonly node: number }
   | { readonly kind: 'install'; readonly node: number; readonly from: number };
 
-/** Each mutant replaces one of these decisions. */
+/** The parts of a replica's behaviour. Each mutant replaces one of them. */
 export interface ReplicaParts {
   readonly mayExecute: (replica: Replica, slot: number) => boolean;
-  /** What it writes down; decisions below the next slot of that are trimmed. */
+  /** Returns the snapshot to store. Decisions below the snapshot's `next` slot are then trimmed. */
   readonly snapshotOf: (replica: Replica) => StateMachine;
-  /** What it comes back with after a crash. */
+  /** Returns the state machine after a crash and restart. */
   readonly restored: (replica: Replica) => StateMachine;
 }
 
@@ -46,10 +49,10 @@ export const referenceReplica: ReplicaParts = {
   restored: ({ snapshot }) => snapshot,
 };
 
-const EMPTY: StateMachine = { effects: [], next: 1 };
+const EMPTY_MACHINE: StateMachine = { effects: [], next: 1 };
 
-const including = (slots: readonly number[], slot: number): number[] =>
-  [...slots, slot].sort((one, other) => one - other);
+const insertSorted = (slots: readonly number[], slot: number): number[] =>
+  [...slots, slot].sort((a, peer) => a - peer);
 
 const withSnapshot = (replica: Replica, snapshot: StateMachine): Replica => ({
   ...replica,
@@ -69,7 +72,7 @@ function stepsOf(
     if (!known.includes(slot) && slot >= snapshot.next)
       steps.push([
         { kind: 'learn', node, slot },
-        { ...replica, known: including(known, slot) },
+        { ...replica, known: insertSorted(known, slot) },
       ]);
   for (const slot of known)
     if (parts.mayExecute(replica, slot))
@@ -77,11 +80,11 @@ function stepsOf(
         { kind: 'execute', node, slot },
         { ...replica, machine: { effects: [...machine.effects, slot], next: slot + 1 } },
       ]);
-  for (const [from, other] of nodes.entries())
-    if (from !== node && other.snapshot.next > machine.next)
+  for (const [from, peer] of nodes.entries())
+    if (from !== node && peer.snapshot.next > machine.next)
       steps.push([
         { kind: 'install', node, from },
-        { ...withSnapshot(replica, other.snapshot), machine: other.snapshot },
+        { ...withSnapshot(replica, peer.snapshot), machine: peer.snapshot },
       ]);
   return [
     ...steps,
@@ -93,37 +96,48 @@ function stepsOf(
   ];
 }
 
-/** So of any two nodes one has done all that the other has, in the same order. */
+/**
+ * Returns true if every replica has executed exactly slots 1, 2, ... in order, so that of any two
+ * executions one is a prefix of the other.
+ */
 const isInOrder = ({ nodes }: Replicas): boolean =>
-  nodes.every(({ machine }) => machine.effects.every((slot, at) => slot === at + 1));
+  nodes.every(({ machine }) => machine.effects.every((slot, index) => slot === index + 1));
 
 export function replicas(
   nodes: number,
   slots: number,
-  changed: Partial<ReplicaParts> = {},
+  overrides: Partial<ReplicaParts> = {},
 ): Protocol<Replicas, ReplicaAction> {
-  const parts = { ...referenceReplica, ...changed };
-  const all = Array.from({ length: slots }, (_, index) => index + 1);
+  const parts = { ...referenceReplica, ...overrides };
+  const allSlots = Array.from({ length: slots }, (_, index) => index + 1);
   const next = (state: Replicas): ProtocolStep<Replicas, ReplicaAction>[] => [
-    ...all
+    ...allSlots
       .filter((slot) => !state.chosen.includes(slot))
       .map((slot) => ({
         action: { kind: 'choose' as const, slot },
-        next: { ...state, chosen: including(state.chosen, slot) },
+        next: { ...state, chosen: insertSorted(state.chosen, slot) },
       })),
     ...state.nodes.flatMap((_, node) =>
       stepsOf(parts, state, node).map(([action, after]) => ({
         action,
-        next: { ...state, nodes: state.nodes.map((other, at) => (at === node ? after : other)) },
+        next: {
+          ...state,
+          nodes: state.nodes.map((peer, index) => (index === node ? after : peer)),
+        },
       })),
     ),
   ];
   return {
     initial: {
       chosen: [],
-      nodes: Array.from({ length: nodes }, () => ({ known: [], machine: EMPTY, snapshot: EMPTY })),
+      nodes: Array.from({ length: nodes }, () => ({
+        known: [],
+        machine: EMPTY_MACHINE,
+        snapshot: EMPTY_MACHINE,
+      })),
     },
-    // Whoever executes twice could do so for ever.
+    // Stop at a violation, because a replica that re-executes slots would make the state space
+    // infinite.
     next: (state) => (isInOrder(state) ? next(state) : []),
     properties: [
       { name: 'ExecutedInOrder', kind: 'state', holds: isInOrder },

@@ -31,95 +31,105 @@ const promise = (ballot: number, reported: Vote | null = null) => ({
   vote: reported,
 });
 const accepted = (ballot: number, value: number) => ({ kind: 'accepted' as const, ballot, value });
-const said = (...replies: readonly Reply[]): History => replies.reduce(say, EMPTY_HISTORY);
-const broken = <C>(guard: Guard<C>, context: C): string[] =>
+const historyOf = (...replies: readonly Reply[]): History => replies.reduce(say, EMPTY_HISTORY);
+const falseConjuncts = <C>(guard: Guard<C>, context: C): string[] =>
   blockedBy(guard, context).map(({ conjunct }) => conjunct);
 
 describe('rules of an acceptor (A=1 B=3 V=2)', () => {
-  it('a new vote below a promise breaks it, whatever was voted before [promise-kept]', () => {
-    expect(broken(promiseKept, { history: said(promise(2)), vote: vote(1, x) })).toEqual([
-      'promise-kept',
-    ]);
+  it('rejects a new vote below a promise, regardless of earlier votes [promise-kept]', () => {
     expect(
-      broken(promiseKept, { history: said(promise(2), accepted(3, x)), vote: vote(1, x) }),
+      falseConjuncts(promiseKept, { history: historyOf(promise(2)), vote: vote(1, x) }),
+    ).toEqual(['promise-kept']);
+    expect(
+      falseConjuncts(promiseKept, {
+        history: historyOf(promise(2), accepted(3, x)),
+        vote: vote(1, x),
+      }),
     ).toEqual(['promise-kept']);
   });
 
-  it('a vote may be announced again below a later promise, for it is no new vote [promise-kept]', () => {
+  it('allows an earlier vote to be announced again below a later promise [promise-kept]', () => {
     expect(
-      broken(promiseKept, {
-        history: said(accepted(1, x), promise(2, vote(1, x))),
+      falseConjuncts(promiseKept, {
+        history: historyOf(accepted(1, x), promise(2, vote(1, x))),
         vote: vote(1, x),
       }),
     ).toEqual([]);
   });
 
-  it('a vote below a vote breaks no promise: a vote is none [promise-kept] [vote-monotone]', () => {
-    const context = { history: said(accepted(2, x)), vote: vote(1, x) };
-    expect([broken(promiseKept, context), broken(voteMonotone, context)]).toEqual([
+  it('a vote below an earlier vote violates only monotonicity [promise-kept] [vote-monotone]', () => {
+    const context = { history: historyOf(accepted(2, x)), vote: vote(1, x) };
+    expect([falseConjuncts(promiseKept, context), falseConjuncts(voteMonotone, context)]).toEqual([
       [],
       ['vote-monotone'],
     ]);
   });
 
-  it('a promise that leaves out the vote, or reports an older one, hides it [promise-reports-highest-vote]', () => {
-    const history = said(accepted(1, x), accepted(2, y));
-    expect(broken(promiseReportsHighestVote, { history, promise: promise(3) })).toEqual([
+  it('rejects a promise that omits the highest vote or reports an older one [promise-reports-highest-vote]', () => {
+    const history = historyOf(accepted(1, x), accepted(2, y));
+    expect(falseConjuncts(promiseReportsHighestVote, { history, promise: promise(3) })).toEqual([
       'no-higher-vote-was-cast',
     ]);
-    expect(broken(promiseReportsHighestVote, { history, promise: promise(3, vote(1, x)) })).toEqual(
-      ['no-higher-vote-was-cast'],
-    );
-    expect(broken(promiseReportsHighestVote, { history, promise: promise(3, vote(2, y)) })).toEqual(
-      [],
-    );
+    expect(
+      falseConjuncts(promiseReportsHighestVote, { history, promise: promise(3, vote(1, x)) }),
+    ).toEqual(['no-higher-vote-was-cast']);
+    expect(
+      falseConjuncts(promiseReportsHighestVote, { history, promise: promise(3, vote(2, y)) }),
+    ).toEqual([]);
   });
 
-  it('a promise must not report a vote that was not cast: wrong value, wrong ballot, or none at all [promise-reports-highest-vote]', () => {
-    const history = said(accepted(1, x));
-    for (const lie of [vote(1, y), vote(2, x)])
-      expect(broken(promiseReportsHighestVote, { history, promise: promise(3, lie) })).toEqual([
-        'reported-vote-was-cast',
-      ]);
+  it('rejects a promise that reports a vote that was never cast [promise-reports-highest-vote]', () => {
+    const history = historyOf(accepted(1, x));
+    for (const falseReport of [vote(1, y), vote(2, x)])
+      expect(
+        falseConjuncts(promiseReportsHighestVote, { history, promise: promise(3, falseReport) }),
+      ).toEqual(['reported-vote-was-cast']);
     expect(
-      broken(promiseReportsHighestVote, {
+      falseConjuncts(promiseReportsHighestVote, {
         history: EMPTY_HISTORY,
         promise: promise(3, vote(1, x)),
       }),
     ).toEqual(['reported-vote-was-cast']);
   });
 
-  it('a promise of a lower ballot may report a vote above it: more than was asked, and true [promise-reports-highest-vote] [promise-monotone]', () => {
-    const context = { history: said(promise(3), accepted(3, x)), promise: promise(2, vote(3, x)) };
-    expect([broken(promiseReportsHighestVote, context), broken(promiseMonotone, context)]).toEqual([
-      [],
-      ['promise-monotone'],
-    ]);
+  it('a promise of a lower ballot may truthfully report a higher vote [promise-reports-highest-vote] [promise-monotone]', () => {
+    const context = {
+      history: historyOf(promise(3), accepted(3, x)),
+      promise: promise(2, vote(3, x)),
+    };
+    expect([
+      falseConjuncts(promiseReportsHighestVote, context),
+      falseConjuncts(promiseMonotone, context),
+    ]).toEqual([[], ['promise-monotone']]);
   });
 
-  it('a promise given before may be given again after a higher one, another lower one may not [promise-monotone]', () => {
-    const history = said(promise(2), promise(3));
+  it('allows repeating an old promise after a higher one, but not making a new lower one [promise-monotone]', () => {
+    const history = historyOf(promise(2), promise(3));
     expect(
-      [2, 1].map((ballot) => broken(promiseMonotone, { history, promise: promise(ballot) })),
+      [2, 1].map((ballot) =>
+        falseConjuncts(promiseMonotone, { history, promise: promise(ballot) }),
+      ),
     ).toEqual([[], ['promise-monotone']]);
   });
 
-  it('a promise given again may not leave out a vote, or name another [promise-reports-highest-vote]', () => {
-    const history = said(
+  it('a repeated promise must not omit or change its reported vote [promise-reports-highest-vote]', () => {
+    const history = historyOf(
       accepted(1, x),
       promise(2, { ballot: 1, value: x }),
       promise(3, { ballot: 1, value: x }),
     );
-    const again = [x, y, null].map((value) =>
+    const repeatedPromises = [x, y, null].map((value) =>
       promise(2, value === null ? null : { ballot: 1, value }),
     );
     expect(
-      again.map((next) => broken(promiseReportsHighestVote, { history, promise: next })),
+      repeatedPromises.map((next) =>
+        falseConjuncts(promiseReportsHighestVote, { history, promise: next }),
+      ),
     ).toEqual([[], ['reported-vote-was-cast'], ['no-higher-vote-was-cast']]);
   });
 
-  it('a second value in a ballot is a second vote, the same value again is not [one-vote-per-ballot]', () => {
-    const history = said(accepted(1, x), accepted(2, x));
+  it('allows repeating a vote, but not voting for a second value in the ballot [one-vote-per-ballot]', () => {
+    const history = historyOf(accepted(1, x), accepted(2, x));
     expect(
       [vote(2, x), vote(2, y), vote(3, y)].map((next) =>
         allows(oneVotePerBallot, { history, vote: next }),
@@ -127,7 +137,7 @@ describe('rules of an acceptor (A=1 B=3 V=2)', () => {
     ).toEqual([true, false, true]);
   });
 
-  it('a vote needs the proposal of its ballot and value, and the value of another ballot does not do [vote-has-proposal]', () => {
+  it('a vote needs a proposal with the same ballot and value [vote-has-proposal]', () => {
     const accepts = [vote(1, x), vote(2, y)];
     expect(
       [vote(2, y), vote(2, x), vote(3, x)].map((next) =>
@@ -139,22 +149,24 @@ describe('rules of an acceptor (A=1 B=3 V=2)', () => {
     );
   });
 
-  it('after a restart a promise or a vote that was released may not be missing [restart-remembers]', () => {
-    const history = said(accepted(1, x), promise(2, vote(1, x)));
-    expect(broken(restartRemembers, { history, promised: 2, vote: vote(1, x) })).toEqual([]);
-    expect(broken(restartRemembers, { history, promised: 1, vote: vote(1, x) })).toEqual([
+  it('a restart must not lose a promise or vote that was sent [restart-remembers]', () => {
+    const history = historyOf(accepted(1, x), promise(2, vote(1, x)));
+    expect(falseConjuncts(restartRemembers, { history, promised: 2, vote: vote(1, x) })).toEqual(
+      [],
+    );
+    expect(falseConjuncts(restartRemembers, { history, promised: 1, vote: vote(1, x) })).toEqual([
       'promise-came-back',
     ]);
-    for (const lost of [null, vote(1, y)])
-      expect(broken(restartRemembers, { history, promised: 2, vote: lost })).toEqual([
-        'vote-came-back',
-      ]);
+    for (const recoveredVote of [null, vote(1, y)])
+      expect(
+        falseConjuncts(restartRemembers, { history, promised: 2, vote: recoveredVote }),
+      ).toEqual(['vote-came-back']);
   });
 
-  it('what a log does not say about a restart is not held against it [restart-remembers]', () => {
+  it('accepts a restart whose recovered state is not logged [restart-remembers]', () => {
     expect(
-      broken(restartRemembers, {
-        history: said(accepted(1, x), promise(2)),
+      falseConjuncts(restartRemembers, {
+        history: historyOf(accepted(1, x), promise(2)),
         promised: undefined,
         vote: undefined,
       }),
@@ -162,8 +174,10 @@ describe('rules of an acceptor (A=1 B=3 V=2)', () => {
   });
 });
 
-/** The rules that a lax acceptor keeps: it does whatever they allow, and chooses freely. */
-type Kept = Readonly<
+/**
+ * The rules enforced on a lax acceptor, which nondeterministically sends any reply that they allow.
+ */
+type EnforcedRules = Readonly<
   Record<
     | 'promise-kept'
     | 'promise-reports-highest-vote'
@@ -173,7 +187,7 @@ type Kept = Readonly<
     boolean
   >
 >;
-const ALL: Kept = {
+const ALL_ENFORCED: EnforcedRules = {
   'promise-kept': true,
   'promise-reports-highest-vote': true,
   'vote-has-proposal': true,
@@ -181,104 +195,115 @@ const ALL: Kept = {
   'promise-has-prepare': true,
 };
 
-/** Everything that a lax acceptor may say. */
-function utterances(
+/** Returns every reply that a lax acceptor may send. */
+function allowedReplies(
   protocol: Synod,
   { prepares, accepts }: Cluster,
   history: History,
-  kept: Kept,
+  enforced: EnforcedRules,
 ): Reply[] {
   const ballots = Array.from({ length: protocol.ballots }, (_, index) => index + 1);
   const votes = ballots.flatMap((ballot) =>
     Array.from({ length: protocol.values }, (_, value) => vote(ballot, value)),
   );
   const promises = ballots
-    .filter((ballot) => !kept['promise-has-prepare'] || prepares.includes(ballot))
+    .filter((ballot) => !enforced['promise-has-prepare'] || prepares.includes(ballot))
     .flatMap((ballot) => [null, ...votes].map((reported) => promise(ballot, reported)))
     .filter(
-      (given) =>
-        !kept['promise-reports-highest-vote'] ||
-        allows(promiseReportsHighestVote, { history, promise: given }),
+      (candidate) =>
+        !enforced['promise-reports-highest-vote'] ||
+        allows(promiseReportsHighestVote, { history, promise: candidate }),
     );
-  const cast = votes
-    .filter((next) => !kept['promise-kept'] || allows(promiseKept, { history, vote: next }))
+  const newVote = votes
+    .filter((next) => !enforced['promise-kept'] || allows(promiseKept, { history, vote: next }))
     .filter(
-      (next) => !kept['one-vote-per-ballot'] || allows(oneVotePerBallot, { history, vote: next }),
+      (next) =>
+        !enforced['one-vote-per-ballot'] || allows(oneVotePerBallot, { history, vote: next }),
     )
     .filter(
-      (next) => !kept['vote-has-proposal'] || allows(voteHasProposal, { accepts, vote: next }),
+      (next) => !enforced['vote-has-proposal'] || allows(voteHasProposal, { accepts, vote: next }),
     );
-  return [...promises, ...cast.map(({ ballot, value }) => accepted(ballot, value))];
+  return [...promises, ...newVote.map(({ ballot, value }) => accepted(ballot, value))];
 }
 
-/** A lax acceptor: what it may have said next. It depends on its history and on what was sent, and is worked out once for each. */
+/**
+ * Creates a lax acceptor as a memoized function from the requests sent and its history to its
+ * possible next histories.
+ */
 function laxAcceptor(
   protocol: Synod,
-  kept: Kept,
+  enforced: EnforcedRules,
 ): (cluster: Cluster, history: History) => readonly History[] {
-  const known = new Map<string, readonly History[]>();
+  const cache = new Map<string, readonly History[]>();
   return (cluster, history) => {
-    const key = JSON.stringify([cluster.prepares, cluster.accepts]) + textOf(history);
+    const key = JSON.stringify([cluster.prepares, cluster.accepts]) + historyJson(history);
     const after =
-      known.get(key) ??
-      utterances(protocol, cluster, history, kept)
+      cache.get(key) ??
+      allowedReplies(protocol, cluster, history, enforced)
         .map((reply) => say(history, reply))
-        .filter((grown) => grown !== history);
-    known.set(key, after);
+        .filter((nextHistory) => nextHistory !== history);
+    cache.set(key, after);
     return after;
   };
 }
 
-const texts = new WeakMap<History, string>();
-function textOf(history: History): string {
-  const text = texts.get(history) ?? JSON.stringify(history);
-  texts.set(history, text);
+const historyJsonCache = new WeakMap<History, string>();
+function historyJson(history: History): string {
+  const text = historyJsonCache.get(history) ?? JSON.stringify(history);
+  historyJsonCache.set(history, text);
   return text;
 }
 
-/** The same cluster with its acceptors in the order of what they said: they differ in nothing else. */
-const sorted = (cluster: Cluster): Cluster => ({
+/** Canonicalizes a cluster by sorting its acceptors by history, which is their only state. */
+const canonicalize = (cluster: Cluster): Cluster => ({
   ...cluster,
-  acceptors: [...cluster.acceptors].sort((one, other) =>
-    textOf(one.history) < textOf(other.history) ? -1 : 1,
+  acceptors: [...cluster.acceptors].sort((a, flipValue) =>
+    historyJson(a.history) < historyJson(flipValue.history) ? -1 : 1,
   ),
 });
 const keyOf = ({ prepares, accepts, acceptors }: Cluster): string =>
-  JSON.stringify([prepares, accepts]) + acceptors.map(({ history }) => textOf(history)).join();
+  JSON.stringify([prepares, accepts]) + acceptors.map(({ history }) => historyJson(history)).join();
 
 const consensus = ['Validity', 'Agreement'].map((name) => propertyNamed(name) as StateInvariant);
 
-/** Explores a cluster of lax acceptors up to their names. The first violation of Agreement or Validity ends it. */
+/**
+ * Explores a cluster of lax acceptors up to symmetry, and stops at the first violation of Agreement
+ * or Validity.
+ */
 function exploreLax(
   protocol: Synod,
-  kept: Kept = ALL,
+  enforced: EnforcedRules = ALL_ENFORCED,
 ): { distinct: number; violation: string | null } {
-  const next = laxAcceptor(protocol, kept);
-  const leaders = actionsOf(protocol).filter(({ kind }) => kind === 'prepare' || kind === 'accept');
-  const open = [{ cluster: initialCluster(protocol), length: 0 }];
-  const seen = new Set(open.map(({ cluster }) => keyOf(cluster)));
-  for (const { cluster, length } of open) {
-    const sent = leaders
+  const next = laxAcceptor(protocol, enforced);
+  const leaderActions = actionsOf(protocol).filter(
+    ({ kind }) => kind === 'prepare' || kind === 'accept',
+  );
+  const pending = [{ cluster: initialCluster(protocol), length: 0 }];
+  const seen = new Set(pending.map(({ cluster }) => keyOf(cluster)));
+  for (const { cluster, length } of pending) {
+    const leaderSuccessors = leaderActions
       .filter((action) => isEnabled(protocol, cluster, action))
       .map((action) => take(protocol, cluster, action).next);
-    const spoken = cluster.acceptors.flatMap((acceptor, a) =>
+    const acceptorSuccessors = cluster.acceptors.flatMap((acceptor, a) =>
       next(cluster, acceptor.history).map((history) => ({
         ...cluster,
-        acceptors: cluster.acceptors.map((same, b) => (a === b ? { ...acceptor, history } : same)),
+        acceptors: cluster.acceptors.map((unchanged, b) =>
+          a === b ? { ...acceptor, history } : unchanged,
+        ),
       })),
     );
-    for (const after of [...sent, ...spoken].map(sorted)) {
+    for (const after of [...leaderSuccessors, ...acceptorSuccessors].map(canonicalize)) {
       if (seen.size === seen.add(keyOf(after)).size) continue;
       const violated = consensus.find((property) => !property.holds(protocol, after));
       if (violated !== undefined)
         return { distinct: seen.size, violation: `${violated.name} ${length + 1}` };
-      open.push({ cluster: after, length: length + 1 });
+      pending.push({ cluster: after, length: length + 1 });
     }
   }
   return { distinct: seen.size, violation: null };
 }
 
-const twoValuesABallot = {
+const twoValuesPerBallot = {
   leader: {
     ...referenceLeader,
     mayAccept: without(referenceLeader.mayAccept, 'one-value-per-ballot'),
@@ -304,36 +329,45 @@ describe('an acceptor that does whatever the rules allow', () => {
     ['promise-reports-highest-vote', 'Agreement 8'],
     ['vote-has-proposal', 'Validity 1'],
   ])('is unsafe without %s (A=1 B=2 V=2)', (rule, violation) => {
-    expect(exploreLax(synod(1, 2, 2), { ...ALL, [rule]: false }).violation).toBe(violation);
+    expect(exploreLax(synod(1, 2, 2), { ...ALL_ENFORCED, [rule]: false }).violation).toBe(
+      violation,
+    );
   });
 
-  it('may promise what nobody asked for (A=2 B=2 V=2) [promise-has-prepare]', () => {
-    expect(exploreLax(synod(2, 2, 2), { ...ALL, 'promise-has-prepare': false })).toEqual({
+  it('stays safe if it promises without a prepare (A=2 B=2 V=2) [promise-has-prepare]', () => {
+    expect(exploreLax(synod(2, 2, 2), { ...ALL_ENFORCED, 'promise-has-prepare': false })).toEqual({
       distinct: 640,
       violation: null,
     });
   });
 
   it('votes once in a ballot anyway if its leader proposes one value (A=2 B=2 V=2) [one-vote-per-ballot]', () => {
-    expect(exploreLax(synod(2, 2, 2), { ...ALL, 'one-vote-per-ballot': false })).toEqual(
+    expect(exploreLax(synod(2, 2, 2), { ...ALL_ENFORCED, 'one-vote-per-ballot': false })).toEqual(
       exploreLax(synod(2, 2, 2)),
     );
   });
 
-  it('is unsafe under a leader that proposes two values in a ballot; to vote for one of them only delays the harm [one-value-per-ballot]', () => {
+  it('is unsafe if a leader proposes two values in a ballot, even if acceptors vote only once [one-value-per-ballot]', () => {
     expect(
-      exploreLax(synod(1, 1, 2, twoValuesABallot), { ...ALL, 'one-vote-per-ballot': false })
-        .violation,
+      exploreLax(synod(1, 1, 2, twoValuesPerBallot), {
+        ...ALL_ENFORCED,
+        'one-vote-per-ballot': false,
+      }).violation,
     ).toBe('Agreement 6');
-    expect(exploreLax(synod(2, 2, 2, twoValuesABallot)).violation).toBeNull();
+    expect(exploreLax(synod(2, 2, 2, twoValuesPerBallot)).violation).toBeNull();
     expect(
-      agreementLength(synod(3, 2, 2, { ...twoValuesABallot, machines: [strict, strict, strict] })),
+      agreementLength(
+        synod(3, 2, 2, {
+          ...twoValuesPerBallot,
+          machines: [voteOnceAcceptor, voteOnceAcceptor, voteOnceAcceptor],
+        }),
+      ),
     ).toBe(14);
   });
 });
 
-/** The reference, but it votes once in a ballot, whatever is proposed there. */
-const strict = acceptorWith({
+/** The reference acceptor, restricted to one value per ballot even if several are proposed. */
+const voteOnceAcceptor = acceptorWith({
   mayVote: {
     ...mayVote,
     'one-vote-per-ballot': {
@@ -348,18 +382,18 @@ const strict = acceptorWith({
 const agreementLength = (protocol: Synod): number | undefined =>
   explore(protocol).properties.find(({ name }) => name === 'Agreement')?.run?.transitions.length;
 
-/** Variants that break one rule and no other, in the engine: what they cost is nothing. */
+/** This and the next two acceptors each violate exactly one rule, without any safety impact. */
 const keepsHighestVote = acceptorWith({
-  vote: (state, cast) => ({
+  vote: (state, newVote) => ({
     ...state,
-    vote: state.vote !== null && state.vote.ballot > cast.ballot ? state.vote : cast,
+    vote: state.vote !== null && state.vote.ballot > newVote.ballot ? state.vote : newVote,
   }),
 });
 const lowerPromise = acceptorWith({
   mayPromise: {},
   promise: (state, ballot) => ({ ...state, promised: Math.max(state.promised, ballot) }),
 });
-const unasked: AcceptorMachine<AcceptorState> = {
+const unsolicitedPromiser: AcceptorMachine<AcceptorState> = {
   ...referenceAcceptor,
   act: (state) =>
     state.promised === 3
@@ -370,34 +404,39 @@ const unasked: AcceptorMachine<AcceptorState> = {
         },
 };
 
-describe('rules that nothing depends on: breaking one of them alone conforms, in every run within the bounds', () => {
+describe('violating a single non-safety rule still conforms in every run within the bounds', () => {
   it.each<[string, number, AcceptorMachine, number]>([
     ['vote-monotone', 3, keepsHighestVote, 46229],
     ['promise-monotone', 2, lowerPromise, 12627],
-    ['promise-has-prepare', 3, unasked, 23974],
-  ])('[%s] (A=3 B=%i V=2)', (_rule, ballots, machine, distinct) => {
+    ['promise-has-prepare', 3, unsolicitedPromiser, 23974],
+  ])('for [%s] (A=3 B=%i V=2)', (_rule, ballots, machine, distinct) => {
     const result = explore(synod(3, ballots, 2, { machines: [machine, machine, machine] }));
     expect([result.verdict, result.distinct]).toEqual(['conforms', distinct]);
   });
 
-  it('[ballot-opened] on promises that nobody asked for (A=3 B=3 V=2)', () => {
+  it('for [ballot-opened], using unsolicited promises (A=3 B=3 V=2)', () => {
     const leader = {
       ...referenceLeader,
       mayAccept: without(referenceLeader.mayAccept, 'ballot-opened'),
     };
-    const result = explore(synod(3, 3, 2, { leader, machines: [unasked, unasked, unasked] }));
+    const result = explore(
+      synod(3, 3, 2, {
+        leader,
+        machines: [unsolicitedPromiser, unsolicitedPromiser, unsolicitedPromiser],
+      }),
+    );
     expect([result.verdict, result.distinct]).toEqual(['conforms', 83652]);
   });
 });
 
-describe('a vote for another value than was asked for [vote-has-proposal] [validity]', () => {
-  it('is chosen, and nobody proposed it (A=1 B=1 V=2)', () => {
-    const other = ({ ballot, value }: Vote): Vote => ({ ballot, value: 1 - value });
-    const contrary = acceptorWith({
-      announce: (_state, asked) => other(asked),
-      vote: (_state, asked) => ({ promised: asked.ballot, vote: other(asked) }),
+describe('a vote for a value other than the proposed one [vote-has-proposal] [validity]', () => {
+  it('lets a value be chosen that was never proposed (A=1 B=1 V=2)', () => {
+    const flipValue = ({ ballot, value }: Vote): Vote => ({ ballot, value: 1 - value });
+    const valueFlippingAcceptor = acceptorWith({
+      announce: (_state, proposal) => flipValue(proposal),
+      vote: (_state, proposal) => ({ promised: proposal.ballot, vote: flipValue(proposal) }),
     });
-    const { properties, verdict } = explore(synod(1, 1, 2, { machines: [contrary] }));
+    const { properties, verdict } = explore(synod(1, 1, 2, { machines: [valueFlippingAcceptor] }));
     expect([
       verdict,
       properties.find(({ name }) => name === 'Validity')?.run?.transitions.length,

@@ -1,8 +1,8 @@
 /**
- * The rules of an acceptor that matter to others, as guards over what it has said. Keeping those of safety
- * is enough for agreement, whatever variables an implementation has; those called monotone are what the reference does
- * beyond that.
- * The explorer, the trace checker and the driven suites all judge by these.
+ * The externally visible rules of an acceptor, as guards over its message history. The safety rules
+ * are sufficient for agreement, whatever variables an implementation has. The monotonicity rules
+ * describe extra behaviour of the reference. The model checker, the trace checker and the test
+ * suites all use these guards.
  */
 import type { Guard } from '../guard.js';
 import type { History } from '../history.js';
@@ -10,19 +10,22 @@ import { hasVote, highestPromise, highestVote, highestVoteBelow } from '../histo
 import type { Names, PromiseMessage, Value, Vote } from '../words.js';
 import { NO_BALLOT, sameVote, showVote } from '../words.js';
 
-/** A vote about to be added to what the acceptor has said. */
+/** A vote and the acceptor's history before it. */
 export interface VoteContext {
   readonly history: History;
   readonly vote: Vote;
 }
 
-/** A promise about to be added to what the acceptor has said. */
+/** A promise and the acceptor's history before it. */
 export interface PromiseContext {
   readonly history: History;
   readonly promise: PromiseMessage;
 }
 
-/** R1. A vote cast before may be announced again at any time; a new one must not be below a promise. */
+/**
+ * Rule S1: a new vote must not be below a promised ballot. An earlier vote may be announced again
+ * at any time.
+ */
 export const promiseKept: Guard<VoteContext> = {
   'promise-kept': {
     formula: 'b >= every ballot promised, or the vote was cast before',
@@ -32,13 +35,16 @@ export const promiseKept: Guard<VoteContext> = {
   },
 };
 
-/** A vote that comes to light and may have been cast at any time before. */
+/** A vote that is revealed now but may have been cast, unlogged, at any earlier time. */
 export interface HiddenVoteContext extends VoteContext {
-  /** When accept(b, v) was sent, the acceptor had promised a ballot above b. */
+  /** Whether the acceptor had already promised a ballot above b when accept(b, v) was sent. */
   readonly cameLate: boolean;
 }
 
-/** A vote that comes to light later than it was cast: no promise given before it came to light may rule it out. */
+/**
+ * A vote revealed after it was cast must be consistent with every promise that the acceptor made
+ * before it was revealed.
+ */
 export const hiddenVoteWasPossible: Guard<HiddenVoteContext> = {
   'promise-kept': {
     formula: 'every promise above b given before reports a vote not below b, or the vote is known',
@@ -59,13 +65,16 @@ export const hiddenVoteWasPossible: Guard<HiddenVoteContext> = {
   },
 };
 
-/** R2. What a promise reports was cast, and nothing higher was cast below the ballot promised. */
+/**
+ * Rule S2: the reported vote was really cast, and the acceptor cast no higher vote below the
+ * promised ballot.
+ */
 export const promiseReportsHighestVote: Guard<PromiseContext> = {
   'reported-vote-was-cast': {
     formula: 'the vote reported was cast by this acceptor',
     holds: ({ history, promise }) => promise.vote === null || hasVote(history, promise.vote),
     numbers: ({ history, promise }, names) =>
-      `${showVote(promise.vote, names)} is reported; cast: ${showVotes(history, names)}`,
+      `${showVote(promise.vote, names)} is reported; cast: ${formatVotes(history, names)}`,
   },
   'no-higher-vote-was-cast': {
     formula: 'no vote between the one reported and b was cast',
@@ -77,14 +86,20 @@ export const promiseReportsHighestVote: Guard<PromiseContext> = {
   },
 };
 
-const showVotes = ({ votes }: History, names: Names): string =>
+const formatVotes = ({ votes }: History, names: Names): string =>
   votes.length === 0 ? 'none' : votes.map((vote) => showVote(vote, names)).join(', ');
 
-/** This proposal allows the vote: it is for the same value, or lets clients propose (`any`). */
-export const isProposalOf = (proposal: Vote, vote: Vote, any?: Value): boolean =>
-  sameVote(proposal, vote) || (proposal.value === any && proposal.ballot === vote.ballot);
+/**
+ * Returns true if the proposal allows the vote: it has the same ballot, and either the same value
+ * or the Fast Paxos "any" value.
+ */
+export const isProposalOf = (proposal: Vote, vote: Vote, anyValue?: Value): boolean =>
+  sameVote(proposal, vote) || (proposal.value === anyValue && proposal.ballot === vote.ballot);
 
-/** An acceptor votes for what the leader of the ballot proposed, or a client if it may. */
+/**
+ * An acceptor votes only for a value proposed by the ballot's leader or, in a fast ballot, by a
+ * client.
+ */
 export const voteHasProposal: Guard<{
   readonly accepts: readonly Vote[];
   readonly vote: Vote;
@@ -104,16 +119,21 @@ export const oneVotePerBallot: Guard<VoteContext> = {
   'one-vote-per-ballot': {
     formula: 'for every vote cast in b for w: w = v',
     holds: ({ history, vote }) =>
-      history.votes.every((cast) => cast.ballot !== vote.ballot || cast.value === vote.value),
+      history.votes.every(
+        (castVote) => castVote.ballot !== vote.ballot || castVote.value === vote.value,
+      ),
     numbers: ({ history, vote }, names) =>
       `in ballot ${names.ballot(vote.ballot)}: ${history.votes
-        .filter((cast) => cast.ballot === vote.ballot)
-        .map((cast) => names.value(cast.value))
+        .filter((castVote) => castVote.ballot === vote.ballot)
+        .map((castVote) => names.value(castVote.value))
         .join(', ')} = ${names.value(vote.value)}`,
   },
 };
 
-/** The reference never promises a ballot below one that it promised; to do so truthfully is harmless. */
+/**
+ * The reference never promises a ballot below an earlier promise. Doing so is harmless if the
+ * report is truthful.
+ */
 export const promiseMonotone: Guard<PromiseContext> = {
   'promise-monotone': {
     formula: 'b >= every ballot promised, or b was promised before',
@@ -125,7 +145,10 @@ export const promiseMonotone: Guard<PromiseContext> = {
   },
 };
 
-/** The reference never votes below a vote that it cast; to do so is harmless as long as the highest vote is kept. */
+/**
+ * The reference never votes below an earlier vote. Doing so is harmless if the acceptor keeps its
+ * highest vote.
+ */
 export const voteMonotone: Guard<VoteContext> = {
   'vote-monotone': {
     formula: 'b >= the ballot of every vote cast, or the vote was cast before',
@@ -145,8 +168,9 @@ export interface RestartContext {
 }
 
 /**
- * What comes back after a restart covers everything released before it: otherwise a promise will be broken or a vote
- * left out of a report. Undefined means that the log does not say.
+ * The state after a restart must cover every promise and vote sent before the crash; otherwise the
+ * acceptor may violate a promise or omit a vote from a report. An undefined field means that the
+ * trace does not record it.
  */
 export const restartRemembers: Guard<RestartContext> = {
   'promise-came-back': {

@@ -7,9 +7,9 @@ import { initialCluster, saidIn, successors, synod } from '../synod.js';
 import { flexible } from '../quorum.js';
 import { register } from '../register.js';
 
-const SLOW = process.env.PAXCHECK_SLOW !== undefined;
+const RUNS_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 
-/** All states of a small cluster. */
+/** Returns all reachable states of a small cluster. */
 function reachable(protocol: Synod): Cluster[] {
   const seen = new Map([[JSON.stringify(initialCluster(protocol)), initialCluster(protocol)]]);
   for (const cluster of seen.values())
@@ -24,21 +24,21 @@ const votesOf = ({ ballots, values }: Synod) =>
   }));
 
 describe('choosableAt', () => {
-  it('begins true, and ends where a quorum of phase 1 has gone past the ballot or voted otherwise (A=2 B=2 V=2)', () => {
+  it('holds initially and for chosen values, and never where NoneOtherChoosableAt excludes the value (A=2 B=2 V=2)', () => {
     const protocol = synod(2, 2, 2, { quorums: flexible(2, 1, 2) });
     const states = reachable(protocol);
-    let [open, closed] = [0, 0];
+    let [choosableCount, unchoosableCount] = [0, 0];
     for (const cluster of states) {
-      const said = saidIn(protocol, cluster);
+      const messages = saidIn(protocol, cluster);
       for (const vote of votesOf(protocol)) {
-        const isChoosable = choosableAt(said, vote);
-        if (isChoosable) open++;
-        else closed++;
-        // Every quorum of phase 1 meets every one of phase 2.
+        const isChoosable = choosableAt(messages, vote);
+        if (isChoosable) choosableCount++;
+        else unchoosableCount++;
+        // This follows because every phase 1 quorum intersects every phase 2 quorum.
         if (isChoosable)
-          expect(noneOtherChoosableAt(said, vote.ballot, 1 - vote.value)).toBe(false);
+          expect(noneOtherChoosableAt(messages, vote.ballot, 1 - vote.value)).toBe(false);
         if (
-          chosenVotes(said).some(
+          chosenVotes(messages).some(
             ({ ballot, value }) => ballot === vote.ballot && value === vote.value,
           )
         )
@@ -50,83 +50,86 @@ describe('choosableAt', () => {
         choosableAt(saidIn(protocol, initialCluster(protocol)), vote),
       ),
     ).toBe(true);
-    expect([open > 0, closed > 0]).toEqual([true, true]);
+    expect([choosableCount > 0, unchoosableCount > 0]).toEqual([true, true]);
   });
 
-  it('never becomes true again (A=3 B=2 V=1)', () => {
+  it('never changes from false to true (A=3 B=2 V=1)', () => {
     const protocol = synod(3, 2, 1);
-    let fell = 0;
+    let becameFalseCount = 0;
     for (const cluster of reachable(protocol)) {
       const before = saidIn(protocol, cluster);
       for (const { next } of successors(protocol, cluster)) {
         const after = saidIn(protocol, next);
         for (const vote of votesOf(protocol)) {
           if (!choosableAt(before, vote)) expect(choosableAt(after, vote)).toBe(false);
-          else if (!choosableAt(after, vote)) fell++;
+          else if (!choosableAt(after, vote)) becameFalseCount++;
         }
       }
     }
-    expect(fell).toBeGreaterThan(0);
+    expect(becameFalseCount).toBeGreaterThan(0);
   });
 });
 
-/** All states of the cluster, each with what is chosen in some state that can be reached from it. */
-function futures(protocol: Synod) {
+/** Returns every reachable state with the votes that are chosen in it or in some later state. */
+function statesWithFutureChoices(protocol: Synod) {
   const states = reachable(protocol);
-  const placeOf = new Map(states.map((cluster, at) => [JSON.stringify(cluster), at]));
-  const before = states.map((): number[] => []);
-  states.forEach((cluster, at) =>
+  const indexByState = new Map(states.map((cluster, index) => [JSON.stringify(cluster), index]));
+  const predecessors = states.map((): number[] => []);
+  states.forEach((cluster, index) =>
     successors(protocol, cluster).forEach(({ next }) =>
-      before[placeOf.get(JSON.stringify(next))!]!.push(at),
+      predecessors[indexByState.get(JSON.stringify(next))!]!.push(index),
     ),
   );
   const reached = states.map(() => new Set<string>());
-  const spread = (from: number, vote: string): void => {
+  const propagateBackwards = (from: number, vote: string): void => {
     for (const todo = [from]; todo.length > 0;) {
-      const at = todo.pop()!;
-      if (reached[at]!.has(vote)) continue;
-      reached[at]!.add(vote);
-      todo.push(...before[at]!);
+      const index = todo.pop()!;
+      if (reached[index]!.has(vote)) continue;
+      reached[index]!.add(vote);
+      todo.push(...predecessors[index]!);
     }
   };
-  states.forEach((cluster, at) =>
+  states.forEach((cluster, index) =>
     chosenVotes(saidIn(protocol, cluster)).forEach(({ ballot, value }) =>
-      spread(at, `${ballot} ${value}`),
+      propagateBackwards(index, `${ballot} ${value}`),
     ),
   );
-  return states.map((cluster, at) => ({ said: saidIn(protocol, cluster), reached: reached[at]! }));
+  return states.map((cluster, index) => ({
+    said: saidIn(protocol, cluster),
+    reached: reached[index]!,
+  }));
 }
 
-describe('obstaclesIn', () => {
-  const quick: [string, Synod][] = [
+describe('createObstacleFinder', () => {
+  const fastCases: [string, Synod][] = [
     ['A=2 B=3 V=2', synod(2, 3, 2)],
     ['a register, A=2 B=3', register(2, 3)],
   ];
-  const slow: [string, Synod][] = [
+  const slowCases: [string, Synod][] = [
     ['A=3 B=2 V=2', synod(3, 2, 2)],
     ['A=3 B=2 V=2, quorums of 3 and 1', synod(3, 2, 2, { quorums: flexible(3, 3, 1) })],
     ['a register, A=3 B=2', register(3, 2)],
     ['a register, A=3 B=2, quorums of 3 and 1', register(3, 2, { quorums: flexible(3, 3, 1) })],
   ];
-  it.each(SLOW ? [...quick, ...slow] : quick)(
-    'sees no obstacle exactly where some run from here on chooses the value in the ballot (%s)',
+  it.each(RUNS_SLOW_TESTS ? [...fastCases, ...slowCases] : fastCases)(
+    'finds no obstacle exactly if some continuation chooses the value in the ballot (%s)',
     (_, protocol) => {
       const votes = votesOf(protocol);
       const nameOf = ({ ballot, value }: (typeof votes)[number]): string => `${ballot} ${value}`;
-      const wrong: string[] = [];
-      let tooMuch = 0;
-      for (const { said, reached } of futures(protocol)) {
-        const obstacleOf = obstaclesIn(said, protocol);
+      const mismatches: string[] = [];
+      let overApproximations = 0;
+      for (const { said: messages, reached } of statesWithFutureChoices(protocol)) {
+        const obstacleOf = obstaclesIn(messages, protocol);
         for (const vote of votes)
           if ((obstacleOf(vote) === null) !== reached.has(nameOf(vote)))
-            wrong.push(`${nameOf(vote)} after ${JSON.stringify(said.histories)}`);
-        tooMuch += votes.filter(
-          (vote) => choosableAt(said, vote) && obstacleOf(vote) !== null,
+            mismatches.push(`${nameOf(vote)} after ${JSON.stringify(messages.histories)}`);
+        overApproximations += votes.filter(
+          (vote) => choosableAt(messages, vote) && obstacleOf(vote) !== null,
         ).length;
       }
-      expect(wrong).toEqual([]);
-      // The votes alone leave more open than there is.
-      expect(tooMuch).toBeGreaterThan(0);
+      expect(mismatches).toEqual([]);
+      // `choosableAt` must over-approximate somewhere, or the test would not distinguish the two.
+      expect(overApproximations).toBeGreaterThan(0);
     },
   );
 });

@@ -1,4 +1,6 @@
-/** The rules that concern more than one acceptor: who leads a ballot, what is decided, which quorums are declared. */
+/**
+ * The rules that involve more than one node: ballot ownership, decisions and quorum intersection.
+ */
 import { fastQuorumsIntersect } from '../fast.js';
 import type { Guard } from '../guard.js';
 import type { Tally } from '../learner.js';
@@ -7,7 +9,7 @@ import type { AcceptorSet, Quorums } from '../quorum.js';
 import { disjointQuorums, includesQuorum, membersOf, quorumsIn } from '../quorum.js';
 import type { Ballot, Names, Value } from '../words.js';
 
-/** A ballot belongs to whoever opened it first; the node is any name. */
+/** A ballot belongs to the node that opened it first. Nodes are identified by arbitrary names. */
 export const ballotOwned: Guard<{
   readonly ballot: Ballot;
   readonly node: string;
@@ -37,12 +39,17 @@ interface Decision {
   readonly tallies: readonly Tally[];
   readonly quorums: Quorums;
   readonly value: Value;
-  /** What the learner gives as its reason, if it does: the ballot, and the acceptors whose votes it counted. */
+  /**
+   * The evidence that the learner cites, if any: the ballot and the acceptors whose votes it
+   * counted.
+   */
   readonly ballot?: Ballot | undefined;
   readonly counted?: AcceptorSet | undefined;
 }
 
-/** Votes of different ballots do not add up, nor does one acceptor count twice. */
+/**
+ * A decision needs a phase 2 quorum of distinct acceptors that voted for the value in one ballot.
+ */
 export const decisionHasQuorum: Guard<Decision> = {
   'decision-has-quorum': {
     formula:
@@ -67,10 +74,12 @@ export const decisionHasQuorum: Guard<Decision> = {
   },
 };
 
-const namesOf = (values: readonly Value[], names: Names): string =>
+const formatValues = (values: readonly Value[], names: Names): string =>
   values.map(names.value).join(' and ');
 
-/** What a learner counts must at least be a quorum, whatever was logged of the votes. */
+/**
+ * The acceptors that a learner counted must form a quorum, whether or not their votes were logged.
+ */
 export const countedIsQuorum: Guard<{ readonly counted: AcceptorSet; readonly quorums: Quorums }> =
   {
     'decision-has-quorum': {
@@ -81,7 +90,10 @@ export const countedIsQuorum: Guard<{ readonly counted: AcceptorSet; readonly qu
     },
   };
 
-/** Where votes may be missing from a log: those that a decision needs must have been possible. */
+/**
+ * For traces that may omit votes: a quorum must have been able to cast the votes that the decision
+ * needs.
+ */
 export const decisionWasPossible: Guard<{
   readonly value: Value;
   readonly able: readonly Tally[];
@@ -95,7 +107,7 @@ export const decisionWasPossible: Guard<{
   },
 };
 
-/** Between its crash and its restart a node does nothing: a log that says otherwise is wrong about one of the two. */
+/** A node logs no events between its crash and its restart. */
 export const downIsSilent: Guard<{ readonly downSince: number | undefined }> = {
   'down-is-silent': {
     formula: 'the node did not crash, or has restarted',
@@ -104,7 +116,7 @@ export const downIsSilent: Guard<{ readonly downSince: number | undefined }> = {
   },
 };
 
-/** Chosen is a fact about votes; decided is what learners have said. */
+/** At most one value is chosen (voted for by a quorum) or decided (announced by a learner). */
 export const agreement: Guard<{
   readonly chosen: readonly Value[];
   readonly decided: readonly Value[];
@@ -113,7 +125,7 @@ export const agreement: Guard<{
     formula: 'v, w in chosen or decided => v = w',
     holds: ({ chosen, decided }) => distinct([...chosen, ...decided]).length <= 1,
     numbers: ({ chosen, decided }, names) =>
-      `chosen: ${namesOf(distinct(chosen), names) || 'nothing'}; decided: ${namesOf(distinct(decided), names) || 'nothing'}`,
+      `chosen: ${formatValues(distinct(chosen), names) || 'nothing'}; decided: ${formatValues(distinct(decided), names) || 'nothing'}`,
   },
 };
 
@@ -132,7 +144,7 @@ export const validity: Guard<{ readonly value: Value; readonly proposed: readonl
     formula: 'somebody proposed v',
     holds: ({ value, proposed }) => proposed.includes(value),
     numbers: ({ value, proposed }, names) =>
-      `${names.value(value)} is not among what was proposed: ${namesOf(distinct(proposed), names) || 'nothing'}`,
+      `${names.value(value)} is not among what was proposed: ${formatValues(distinct(proposed), names) || 'nothing'}`,
   },
 };
 
@@ -141,10 +153,10 @@ export const quorumsIntersect: Guard<Quorums> = {
     formula: 'every quorum of phase 1 meets every quorum of phase 2',
     holds: (quorums) => disjointQuorums(quorums) === null,
     numbers: (quorums, names) => {
-      const [one, two] = (disjointQuorums(quorums) ?? [0, 0]).map(
+      const [phase1Quorum, phase2Quorum] = (disjointQuorums(quorums) ?? [0, 0]).map(
         (set) => `{${membersOf(set).map(names.acceptor).join(', ')}}`,
       );
-      return `${one ?? ''} (phase 1) and ${two ?? ''} (phase 2) have no acceptor in common`;
+      return `${phase1Quorum ?? ''} (phase 1) and ${phase2Quorum ?? ''} (phase 2) have no acceptor in common`;
     },
   },
   ...fastQuorumsIntersect,

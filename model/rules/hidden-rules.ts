@@ -1,6 +1,6 @@
 /**
- * What steps that are not in a log must respect, whenever they were taken: rules about what an acceptor said, as rules about
- * what it can have done before or after.
+ * Constraints on steps that are missing from a trace: what an acceptor's logged promises imply
+ * about votes it may have cast before or after them.
  */
 import type { Guard } from '../guard.js';
 import { allows } from '../guard.js';
@@ -8,7 +8,10 @@ import { EMPTY_HISTORY } from '../history.js';
 import { hiddenVoteWasPossible } from './acceptor-rules.js';
 import type { PromiseMessage, Vote } from '../words.js';
 
-/** S1 and S2: the promise leaves the vote out, and rules it out from then on; its acceptor never casts it. */
+/**
+ * Rules S1 and S2: returns true if the promise omits the vote and also forbids casting it later, so
+ * the acceptor never casts it.
+ */
 export const rulesOut = (promise: PromiseMessage, vote: Vote): boolean =>
   !allows(hiddenVoteWasPossible, {
     history: { ...EMPTY_HISTORY, promises: [promise] },
@@ -16,13 +19,16 @@ export const rulesOut = (promise: PromiseMessage, vote: Vote): boolean =>
     cameLate: false,
   });
 
-/** S1: the promise forbids the vote from then on. If the acceptor casts it at all, it does so before, and S2 asks for a report of it or a higher one. */
+/**
+ * Rule S1: returns true if the vote cannot be cast after the promise. If it was cast before, S2
+ * requires the promise to report it or a higher vote.
+ */
 export const forbids = (
   promise: Pick<PromiseMessage, 'ballot'>,
   vote: Pick<Vote, 'ballot'>,
 ): boolean => vote.ballot < promise.ballot;
 
-/** The rule that nothing keeps which could be before, between or after the lines of a log. */
+/** Creates a guard for `rule` that fails when no choice of unlogged steps makes the trace valid. */
 export const someRunExplains = (
   rule: string,
 ): Guard<{ readonly kinds: readonly string[]; readonly isExplained: boolean }> => ({

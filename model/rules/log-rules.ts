@@ -1,4 +1,4 @@
-/** The rules of a log: many decisions, one in each slot, and a state machine that goes by them in the order of the slots. */
+/** The rules of a replicated log: applying slots in order, trimming, reads and configurations. */
 import type { Configuration } from '../configuration.js';
 import type { Guard } from '../guard.js';
 import { distinct } from '../learner.js';
@@ -19,7 +19,10 @@ export const appliedIsDecided: Guard<{
   },
 };
 
-/** What an acceptor has dropped it cannot report: nothing may be left to report. */
+/**
+ * An acceptor may trim a slot in which it voted only after a value is chosen there, because it can
+ * no longer report the vote.
+ */
 export const trimmedIsChosen: Guard<{
   readonly voted: boolean;
   readonly chosen: readonly Value[];
@@ -31,18 +34,24 @@ export const trimmedIsChosen: Guard<{
   },
 };
 
-/** What a node has applied: the slots below `next`, from wherever it began. */
+/**
+ * A node's progress in applying the log: it has applied the slots from its starting point up to,
+ * but excluding, `next`.
+ */
 export interface Applied {
-  /** The slot that comes next; undefined before the first. */
+  /** The next slot to apply; undefined until the node applies its first. */
   readonly next: number | undefined;
-  /** After a restart the state machine may begin anew, from an older state. */
+  /** Whether slots may be applied again, because a restart may have restored an older state. */
   readonly mayRepeat: boolean;
 }
 
 export interface ApplyContext {
   readonly applied: Applied;
   readonly slot: number;
-  /** True if every slot from `next` to the one before this may be passed over: for nothing was to be applied there, or applied slots are not all logged. */
+  /**
+   * Whether the slots from `next` up to `slot` may be skipped, because they have nothing to apply
+   * or the trace omits some applied slots.
+   */
   readonly mayPass: boolean;
 }
 
@@ -62,7 +71,10 @@ export const appliedInOrder: Guard<ApplyContext> = {
   },
 };
 
-/** A node may answer a read from its own state, as under a lease, if that lacks nothing that somebody was told of before the read began. */
+/**
+ * A local read, such as one under a lease, must see every slot acknowledged to a client before the
+ * read began. `upto` is the last slot read, and `told` the last slot acknowledged.
+ */
 export const readIsFresh: Guard<{ readonly upto: number; readonly told: number }> = {
   'read-is-fresh': {
     formula:
@@ -73,40 +85,41 @@ export const readIsFresh: Guard<{ readonly upto: number; readonly told: number }
 };
 
 export interface ConfigureContext {
-  /** What a node says when it adopts a configuration. */
+  /** The configuration that the node announces it has adopted. */
   readonly said: Configuration;
-  /** What was said of the same epoch first. */
+  /** The first configuration announced for the same epoch. */
   readonly first: Configuration | undefined;
-  /** What is known of other epochs. */
+  /** The known configurations of other epochs. */
   readonly others: readonly Configuration[];
-  /** A slot that it governs and that was used already, without it; undefined if there is none. */
+  /** A slot governed by this configuration that was already used without it, if any. */
   readonly used: number | undefined;
 }
 
-const sameSets = (one: readonly AcceptorSet[], other: readonly AcceptorSet[]): boolean =>
-  one.length === other.length && one.every((set) => other.includes(set));
+const sameSets = (a: readonly AcceptorSet[], b: readonly AcceptorSet[]): boolean =>
+  a.length === b.length && a.every((set) => b.includes(set));
 
-/** They say the same: which acceptors, which quorums, from which slot on. */
-export const sameConfiguration = (one: Configuration, other: Configuration): boolean =>
-  one.from === other.from &&
-  one.members === other.members &&
-  (one.quorums === other.quorums ||
-    (sameSets(one.quorums.phase1, other.quorums.phase1) &&
-      sameSets(one.quorums.phase2, other.quorums.phase2)));
+/** Returns true if both configurations have the same first slot, members and quorums. */
+export const sameConfiguration = (a: Configuration, b: Configuration): boolean =>
+  a.from === b.from &&
+  a.members === b.members &&
+  (a.quorums === b.quorums ||
+    (sameSets(a.quorums.phase1, b.quorums.phase1) && sameSets(a.quorums.phase2, b.quorums.phase2)));
 
-const showConfiguration = (
+const formatConfiguration = (
   { epoch, from, members, quorums }: Configuration,
   names: Names,
 ): string =>
   `epoch ${epoch}: {${membersOf(members).map(names.acceptor).join(', ')}}, ${quorums.name}, from slot ${from}`;
 
-/** Nodes that go by different configurations in a slot may go by quorums that do not meet. */
+/**
+ * All nodes must use the same configuration in a slot; otherwise their quorums may not intersect.
+ */
 export const configurationOfSlot: Guard<ConfigureContext> = {
   'same-everywhere': {
     formula: 'whatever was said of the epoch before: the same members, quorums and first slot',
     holds: ({ said, first }) => first === undefined || sameConfiguration(said, first),
     numbers: ({ said, first }, names) =>
-      `${showConfiguration(said, names)}; said before: ${first === undefined ? 'nothing' : showConfiguration(first, names)}`,
+      `${formatConfiguration(said, names)}; said before: ${first === undefined ? 'nothing' : formatConfiguration(first, names)}`,
   },
   'epochs-in-order': {
     formula: 'a lower epoch begins in no later slot, a higher one in no earlier slot',
@@ -116,7 +129,7 @@ export const configurationOfSlot: Guard<ConfigureContext> = {
       ),
     numbers: ({ said, others }) =>
       [said, ...others]
-        .sort((one, other) => one.epoch - other.epoch)
+        .sort((a, b) => a.epoch - b.epoch)
         .map(({ epoch, from }) => `epoch ${epoch} from slot ${from}`)
         .join(', '),
   },

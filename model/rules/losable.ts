@@ -1,28 +1,39 @@
-/** Which update of a register can still get lost: the question beside choosable.ts, for a value that changes. */
+/**
+ * Determines which register updates can still be lost. It is the register counterpart of
+ * choosable.ts.
+ */
 import type { Ballot, Vote } from '../words.js';
 import type { Obstacle } from './choosable.js';
 
-/** A value can still be made so, or is, whether or not enough can vote for it. */
-const canBeMade = (obstacle: Obstacle | null): boolean =>
+/**
+ * Returns true if the value was or can still be proposed, whether or not a quorum can vote for it.
+ */
+const canBeProposed = (obstacle: Obstacle | null): boolean =>
   obstacle === null || obstacle === 'tooFewVotes';
 
 /**
- * Undefined if none of the `told` updates, those that are chosen or clients know of, can be missing where this value is chosen; otherwise one that
- * can, or the ballot of the value itself, if it is missing in one that is told already. `obstacleOf`: see obstaclesIn.
+ * Returns an update that could be lost if this value is chosen, or undefined. `observed` lists the
+ * ballots that are chosen or known to clients. The result is either an observed ballot that the
+ * value may lack, or the value's own ballot if a later observed value may lack it. `obstacleOf`
+ * comes from `createObstacleFinder`.
  */
 export function losableBy(
   obstacleOf: (vote: Vote) => Obstacle | null,
-  told: readonly Ballot[],
+  observed: readonly Ballot[],
   { ballot, value: origin }: Vote,
 ): Ballot | undefined {
-  const originsOf = (later: Ballot): Ballot[] =>
-    Array.from({ length: later }, (_, lower) => lower).filter((lower) =>
-      canBeMade(obstacleOf({ ballot: later, value: lower })),
+  const originsOf = (laterBallot: Ballot): Ballot[] =>
+    Array.from({ length: laterBallot }, (_, lowerBallot) => lowerBallot).filter((lowerBallot) =>
+      canBeProposed(obstacleOf({ ballot: laterBallot, value: lowerBallot })),
     );
-  const mayLack = (later: Ballot, update: Ballot): boolean =>
-    later < update || (later > update && originsOf(later).some((lower) => mayLack(lower, update)));
+  const mayLack = (laterBallot: Ballot, update: Ballot): boolean =>
+    laterBallot < update ||
+    (laterBallot > update &&
+      originsOf(laterBallot).some((lowerBallot) => mayLack(lowerBallot, update)));
   return (
-    told.find((update) => update < ballot && mayLack(origin, update)) ??
-    (told.some((later) => later > ballot && mayLack(later, ballot)) ? ballot : undefined)
+    observed.find((update) => update < ballot && mayLack(origin, update)) ??
+    (observed.some((laterBallot) => laterBallot > ballot && mayLack(laterBallot, ballot))
+      ? ballot
+      : undefined)
   );
 }

@@ -1,32 +1,36 @@
 /**
- * Every rule that a log or an acceptor is judged by, with what breaking it means. Ids are never reused.
- * The guards themselves are in acceptor-rules.ts (acceptors), `model/leader.ts` (leaders), cluster-rules.ts (decisions, ownership)
- * and log-rules.ts (slots, configurations); hidden-rules.ts has those for steps that a log leaves out.
- * The normative text is spec/synod.md.
+ * The catalogue of rules, with the severity of violating each. Ids are never reused, and
+ * spec/synod.md is normative. The guards are in acceptor-rules.ts, `model/leader.ts`,
+ * cluster-rules.ts, log-rules.ts and unlogged-step-rules.ts.
  */
 import { isFinished } from '../draft.js';
 import { OF_WHOLE_LOGS } from './whole-rules.js';
 
 /**
- * `consensus`: broken means that two values were chosen, or something like it: unsafe at once.
- * `safety`: may cost agreement; the explorer says whether it can in the case at hand.
- * `deviation`: the reference does not do it; harmless by itself. `warning`: allowed, but worth a look.
+ * The consequence of violating a rule.
+ * - `consensus`: the violation is itself unsafe, such as two chosen values.
+ * - `safety`: it may lead to disagreement; the model checker decides whether it can in each case.
+ * - `deviation`: it differs from the reference but is harmless alone.
+ * - `warning`: it is allowed but worth a look.
  */
 export type Severity = 'consensus' | 'safety' | 'deviation' | 'warning';
 
-/** How grave a finding is, the gravest first: a wrong line, a deviation, something worth a look. Each report has three words for them. */
+/**
+ * The rank of a severity: 0 for a violation, 1 for a deviation, and 2 for a warning. Each report
+ * format has its own labels for the three ranks.
+ */
 export type Gravity = 0 | 1 | 2;
 
-const GRAVITY: Readonly<Record<Severity, Gravity>> = {
+const SEVERITY_RANKS: Readonly<Record<Severity, Gravity>> = {
   consensus: 0,
   safety: 0,
   deviation: 1,
   warning: 2,
 };
 
-export const gravityOf = (severity: Severity): Gravity => GRAVITY[severity];
+export const gravityOf = (severity: Severity): Gravity => SEVERITY_RANKS[severity];
 
-/** To break such a rule is, or may lead to, a disagreement. */
+/** Returns true if violating a rule of this severity is, or may lead to, a disagreement. */
 export const isOfSafety = (severity: Severity): boolean => gravityOf(severity) === 0;
 
 export interface Rule {
@@ -41,7 +45,7 @@ const rule = (severity: Severity, id: string, sentence: string): Rule => ({
   sentence,
 });
 
-const ALL: readonly Rule[] = [
+const ALL_WITH_DRAFTS: readonly Rule[] = [
   rule('safety', 'promise-kept', 'An acceptor casts no new vote below a ballot that it promised.'),
   rule(
     'safety',
@@ -109,34 +113,40 @@ const ALL: readonly Rule[] = [
   rule('warning', 'needless-refusal', 'An acceptor refuses only what it must refuse.'),
 ];
 
-/** Of registers only: asked where a log tells what clients wanted, and what they were told. */
+/**
+ * The linearizability rule. It applies only to register traces that record client calls and
+ * results.
+ */
 export const CLIENTS_AGREE: Rule = rule(
   'consensus',
   'linearizable',
   'Operations of clients take effect one after the other, each between its beginning and its end, and find what the one before left.',
 );
 
-export const RULES: readonly Rule[] = ALL.filter(isFinished);
+export const RULES: readonly Rule[] = ALL_WITH_DRAFTS.filter(isFinished);
 
-/** What logs are judged by, drafts included. */
-export const JUDGED_RULES: readonly string[] = ALL.map(({ id }) => id);
+/** The ids of the rules that traces are checked against, including drafts. */
+export const JUDGED_RULES: readonly string[] = ALL_WITH_DRAFTS.map(({ id }) => id);
 
-/** Drafts included. Throws if there is none. */
+/** Finds a rule by id, including drafts. Throws if there is none. */
 export function ruleNamed(id: string): Rule {
-  const found = [...ALL, CLIENTS_AGREE, ...OF_WHOLE_LOGS].find((candidate) => candidate.id === id);
-  if (found === undefined) throw new Error(`no rule ${id}`);
-  return found;
+  const match = [...ALL_WITH_DRAFTS, CLIENTS_AGREE, ...OF_WHOLE_LOGS].find(
+    (candidate) => candidate.id === id,
+  );
+  if (match === undefined) throw new Error(`no rule ${id}`);
+  return match;
 }
 
 /**
- * What a finding says of a subject. `unsafe`: a cluster can choose two values with it. `deviates`: it does what the
- * reference does not, and no run within the stated bounds breaks agreement because of it. `inconclusive` is never a pass.
+ * The outcome of a check. `unsafe` means that a cluster can choose two values. `deviates` means
+ * that the implementation differs from the reference, but no run within the stated bounds violates
+ * agreement as a result. `inconclusive` is never a pass.
  */
 export type Verdict = 'conforms' | 'deviates' | 'unsafe' | 'inconclusive';
 
-/** The gravest first. */
+/** All verdicts, worst first. */
 export const VERDICTS: readonly Verdict[] = ['unsafe', 'inconclusive', 'deviates', 'conforms'];
 
-/** That of a whole, given those of its parts. */
+/** Returns the worst of the verdicts, or `conforms` if there are none. */
 export const gravestOf = (verdicts: readonly Verdict[]): Verdict =>
   VERDICTS.find((verdict) => verdicts.includes(verdict)) ?? 'conforms';

@@ -1,4 +1,7 @@
-/** The rules of logs that are adopted as a whole. Their guards are in whole-log/whole.ts; agreement and restart-remembers are asked there, too. */
+/**
+ * The rules of whole-log protocols. Their guards are in whole-log/whole-log.ts, along with
+ * whole-log versions of agreement and restart-remembers.
+ */
 
 const rule = (id: string, sentence: string) => ({ id, severity: 'safety' as const, sentence });
 

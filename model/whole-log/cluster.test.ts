@@ -3,23 +3,23 @@ import { exploreProtocol } from '../../src/engine/protocol.js';
 import type { WholeBounds } from './cluster.js';
 import { wholeCluster } from './cluster.js';
 
-const SMALL = { acceptors: 3, ballots: 2, length: 1 } as const;
-const all = process.env.PAXCHECK_SLOW === 'all';
+const SMALL_BOUNDS = { acceptors: 3, ballots: 2, length: 1 } as const;
+const runsAllSlowTests = process.env.PAXCHECK_SLOW === 'all';
 
 it.each<[WholeBounds['stamp'], number]>([
   ['entry', 159],
   ['history', 669],
 ])('chosen logs agree in every state (A=3 B=2, one entry, %s): %i states', (stamp, states) => {
-  expect(exploreProtocol(wholeCluster({ ...SMALL, stamp }))).toMatchObject({
+  expect(exploreProtocol(wholeCluster({ ...SMALL_BOUNDS, stamp }))).toMatchObject({
     verdict: 'conforms',
     distinct: states,
   });
 });
 
-const NEEDED: readonly (readonly [
+const REQUIRED_RULES: readonly (readonly [
   without: NonNullable<WholeBounds['without']>,
   length: number,
-  more: Partial<WholeBounds>,
+  extraBounds: Partial<WholeBounds>,
 ])[] = [
   ['leader-has-quorum', 10, {}],
   ['vote-keeps-promise', 12, {}],
@@ -28,11 +28,11 @@ const NEEDED: readonly (readonly [
   // Figure 8 of the Raft paper.
   ['chosen-has-votes', 20, { ballots: 4 }],
 ];
-it.each(NEEDED.filter(([without]) => all || without !== 'chosen-has-votes'))(
-  'without %s two logs are chosen after %i steps',
-  (without, length, more) => {
+it.each(REQUIRED_RULES.filter(([without]) => runsAllSlowTests || without !== 'chosen-has-votes'))(
+  'without %s, conflicting logs are chosen after %i steps',
+  (without, length, extraBounds) => {
     const { properties } = exploreProtocol(
-      wholeCluster({ ...SMALL, stamp: 'entry', ...more, without }),
+      wholeCluster({ ...SMALL_BOUNDS, stamp: 'entry', ...extraBounds, without }),
     );
     expect(properties.find(({ name }) => name === 'Agreement')!.run!.transitions.length).toBe(
       length,

@@ -1,6 +1,6 @@
 /**
- * A small cluster whose logs are adopted as a whole, to explore: every step that the rules of whole-log/whole.ts allow. What was said once may be
- * used at any later time.
+ * A small whole-log cluster for model checking. It takes every step that the rules in whole-log.ts
+ * allow, and any message may be delivered at any time after it is sent.
  */
 import type { Protocol, ProtocolStep } from '../protocol.js';
 import type { AcceptorSet, Quorums } from '../quorum.js';
@@ -13,9 +13,15 @@ import { agree, beginningOf, begins, compareEnds, EMPTY_LOG, endOf, inCommon } f
 export interface WholeAcceptor {
   readonly promised: Ballot;
   readonly log: WholeLog;
-  /** The ballot whose leader it took over last. */
+  /**
+   * The ballot whose leader's log the acceptor adopted most recently. Tracked only with the
+   * `history` stamp.
+   */
   readonly follows: Ballot;
-  /** What its promises reported, as long as nobody has used them; and how far it voted in each ballot. */
+  /**
+   * `reports` holds the log reported by each promise, until that ballot's leader starts. `votes`
+   * holds the longest prefix voted for in each ballot.
+   */
   readonly reports: readonly Reign[];
   readonly votes: readonly { readonly ballot: Ballot; readonly upto: number }[];
 }
@@ -28,7 +34,10 @@ export interface Reign {
 export interface WholeState {
   readonly acceptors: readonly WholeAcceptor[];
   readonly leaders: readonly Reign[];
-  /** What somebody took for chosen, right or wrong; absent where nobody is asked. */
+  /**
+   * The logs that some node considered chosen, correctly or not. Absent if no decisions are
+   * tracked.
+   */
   readonly believed?: readonly WholeLog[];
 }
 
@@ -52,9 +61,9 @@ export interface WholeBounds {
   readonly stamp: Stamp;
   readonly acceptors: number;
   readonly ballots: number;
-  /** Entries in a log. */
+  /** The maximum number of entries in a log. */
   readonly length: number;
-  /** A rule that nobody keeps. */
+  /** A rule to disable, which turns the model into a mutant. */
   readonly without?:
     | 'leader-has-quorum'
     | 'adopts-most-up-to-date'
@@ -65,12 +74,15 @@ export interface WholeBounds {
 
 export type WholeStep = ProtocolStep<WholeState, WholeAction>;
 
-/** What steps depend on besides the state. */
+/** The parameters of the transition rules. */
 export type WholeRules = Pick<WholeBounds, 'stamp' | 'without'> & {
   readonly quorums: Pick<Quorums, 'phase1' | 'phase2' | 'symmetric'>;
 };
 
-/** Two leaders of one ballot, which there are only where a rule was broken, are told apart by a fraction. */
+/**
+ * Returns the ballot of a leader id. If a rule violation gives a ballot two leaders, their ids
+ * differ by a fraction.
+ */
 export const ballotOf = (leader: Ballot): Ballot => Math.floor(leader);
 
 export function endFor(log: WholeLog, stamp: Stamp): LogEnd {
@@ -78,27 +90,34 @@ export function endFor(log: WholeLog, stamp: Stamp): LogEnd {
   return { ballot: ballotOf(ballot), length };
 }
 
-const with1 = <T>(list: readonly T[], at: number, item: T): T[] =>
-  list.map((old, index) => (index === at ? item : old));
-const inOrder = <T extends { readonly ballot: Ballot }>(list: readonly T[]): T[] =>
-  [...list].sort((one, other) => one.ballot - other.ballot);
+const replaceAt = <T>(list: readonly T[], acceptorIndex: number, item: T): T[] =>
+  list.map((oldItem, index) => (index === acceptorIndex ? item : oldItem));
+const sortByBallot = <T extends { readonly ballot: Ballot }>(list: readonly T[]): T[] =>
+  [...list].sort((a, b) => a.ballot - b.ballot);
 
-/** Each step is null where a rule forbids it. */
-export function promise(state: WholeState, at: number, ballot: Ballot): WholeStep | null {
-  const acceptor = state.acceptors[at]!;
+/** Returns the step in which an acceptor promises a ballot, or null if a rule forbids it. */
+export function promise(
+  state: WholeState,
+  acceptorIndex: number,
+  ballot: Ballot,
+): WholeStep | null {
+  const acceptor = state.acceptors[acceptorIndex]!;
   if (acceptor.promised >= ballotOf(ballot)) return null;
   const next = {
     ...acceptor,
     promised: ballotOf(ballot),
-    reports: inOrder([...acceptor.reports, { ballot, log: acceptor.log }]),
+    reports: sortByBallot([...acceptor.reports, { ballot, log: acceptor.log }]),
   };
   return {
-    action: { kind: 'promise', acceptor: at, ballot },
-    next: { ...state, acceptors: with1(state.acceptors, at, next) },
+    action: { kind: 'promise', acceptor: acceptorIndex, ballot },
+    next: { ...state, acceptors: replaceAt(state.acceptors, acceptorIndex, next) },
   };
 }
 
-/** A leader begins, with the log that this one of its quorum reported. */
+/**
+ * Returns the step in which a leader starts with the log reported by acceptor `from`, or null if a
+ * rule forbids it.
+ */
 export function lead(
   { stamp, without }: WholeRules,
   state: WholeState,
@@ -107,7 +126,8 @@ export function lead(
   from: number,
 ): WholeStep | null {
   const reports = quorum.map(
-    (at) => state.acceptors[at]!.reports.find((report) => report.ballot === ballot)?.log,
+    (acceptorIndex) =>
+      state.acceptors[acceptorIndex]!.reports.find((report) => report.ballot === ballot)?.log,
   );
   const log = reports[quorum.indexOf(from)];
   if (log === undefined || reports.includes(undefined)) return null;
@@ -125,7 +145,7 @@ export function lead(
     next: {
       ...state,
       acceptors,
-      leaders: inOrder([
+      leaders: sortByBallot([
         ...state.leaders,
         { ballot, log: { ...log, runs: [...log.runs, { ballot, start: log.length }] } },
       ]),
@@ -134,59 +154,73 @@ export function lead(
 }
 
 export function append(state: WholeState, leader: Reign): WholeStep {
-  const longer = { ...leader, log: { ...leader.log, length: leader.log.length + 1 } };
+  const extendedLeader = { ...leader, log: { ...leader.log, length: leader.log.length + 1 } };
   return {
     action: { kind: 'append', ballot: leader.ballot },
-    next: { ...state, leaders: state.leaders.map((each) => (each === leader ? longer : each)) },
+    next: {
+      ...state,
+      leaders: state.leaders.map((candidate) =>
+        candidate === leader ? extendedLeader : candidate,
+      ),
+    },
   };
 }
 
 export function vote(
   { stamp, without }: WholeRules,
   state: WholeState,
-  at: number,
-  { ballot, log: led }: Reign,
+  acceptorIndex: number,
+  { ballot, log: leaderLog }: Reign,
   upto: number,
 ): WholeStep | null {
-  const acceptor = state.acceptors[at]!;
+  const acceptor = state.acceptors[acceptorIndex]!;
   if (acceptor.promised > ballotOf(ballot) && without !== 'vote-keeps-promise') return null;
-  const taken = beginningOf(led, upto);
-  const keeps = begins(taken, acceptor.log) && (stamp === 'entry' || acceptor.follows === ballot);
+  const votedPrefix = beginningOf(leaderLog, upto);
+  const alreadyHasPrefix =
+    begins(votedPrefix, acceptor.log) && (stamp === 'entry' || acceptor.follows === ballot);
   if (
     without !== 'vote-keeps-log' &&
     stamp === 'history' &&
-    !keeps &&
-    upto < inCommon(acceptor.log, led)
+    !alreadyHasPrefix &&
+    upto < inCommon(acceptor.log, leaderLog)
   )
     return null;
-  const counts = without === 'chosen-has-votes' || endOf(taken, stamp).ballot === ballot;
+  const countsAsVote =
+    without === 'chosen-has-votes' || endOf(votedPrefix, stamp).ballot === ballot;
   const next = {
     ...acceptor,
     promised: Math.max(acceptor.promised, ballotOf(ballot)),
-    log: keeps && without !== 'vote-keeps-log' ? acceptor.log : taken,
+    log: alreadyHasPrefix && without !== 'vote-keeps-log' ? acceptor.log : votedPrefix,
     follows: stamp === 'entry' ? NO_BALLOT : ballot,
     votes:
-      counts && upto > votedIn(acceptor, ballot)
-        ? inOrder([
-            ...acceptor.votes.filter((earlier) => earlier.ballot !== ballot),
+      countsAsVote && upto > votedIn(acceptor, ballot)
+        ? sortByBallot([
+            ...acceptor.votes.filter((earlierVote) => earlierVote.ballot !== ballot),
             { ballot, upto },
           ])
         : acceptor.votes,
   };
   return {
-    action: { kind: 'vote', acceptor: at, ballot, upto },
-    next: { ...state, acceptors: with1(state.acceptors, at, next) },
+    action: { kind: 'vote', acceptor: acceptorIndex, ballot, upto },
+    next: { ...state, acceptors: replaceAt(state.acceptors, acceptorIndex, next) },
   };
 }
 
-/** How long a log a quorum has that can do so much: at least the least of its members. */
+/**
+ * Returns the greatest length that all members of some quorum reach, given each acceptor's length.
+ */
 export const mostOf = (quorums: readonly AcceptorSet[], lengths: readonly number[]): number =>
-  Math.max(0, ...quorums.map((quorum) => Math.min(...membersOf(quorum).map((at) => lengths[at]!))));
+  Math.max(
+    0,
+    ...quorums.map((quorum) =>
+      Math.min(...membersOf(quorum).map((acceptorIndex) => lengths[acceptorIndex]!)),
+    ),
+  );
 
 export const votedIn = ({ votes }: WholeAcceptor, ballot: Ballot): number =>
   votes.find((vote) => vote.ballot === ballot)?.upto ?? 0;
 
-/** What a quorum voted for in each ballot. */
+/** Returns, for each leader, the prefix of its log that a quorum has voted for. */
 export function chosenLogs(
   { acceptors, leaders }: WholeState,
   quorums = majorities(acceptors.length).phase2,
@@ -202,7 +236,7 @@ export function chosenLogs(
   );
 }
 
-/** What a quorum voted for in this one, which somebody leads. */
+/** Returns the prefix that a quorum has voted for in `ballot`, which must have a leader. */
 export const chosenIn = (
   state: WholeState,
   ballot: Ballot,
@@ -211,10 +245,12 @@ export const chosenIn = (
   chosenLogs(state, quorums)[state.leaders.findIndex((leader) => leader.ballot === ballot)]!;
 
 export const logsOfOneLine = (logs: readonly WholeLog[]): boolean =>
-  logs.every((one, at) => logs.slice(at + 1).every((other) => agree(one, other)));
+  logs.every((log, acceptorIndex) =>
+    logs.slice(acceptorIndex + 1).every((other) => agree(log, other)),
+  );
 
-/** All sets of members that elect a leader: with what they reported, nobody else is asked. */
-const electorates = (
+/** Returns the minimal sets of acceptors that can elect a leader. */
+const electionQuorums = (
   { quorums, without }: WholeRules,
   acceptors: number,
 ): readonly AcceptorSet[] =>
@@ -222,48 +258,55 @@ const electorates = (
     ? setsOfSize(acceptors, Math.floor(acceptors / 2))
     : quorums.phase1;
 
-function stepsIn(
+function stepsInBallot(
   rules: WholeRules,
   { length }: WholeBounds,
   state: WholeState,
   ballot: Ballot,
 ): (WholeStep | null)[] {
   const { acceptors, leaders } = state;
-  const led = leaders.find((leader) => leader.ballot === ballot);
-  if (led === undefined) {
-    const heard = setOf(
-      acceptors.flatMap(({ reports }, at) =>
-        reports.some((report) => report.ballot === ballot) ? [at] : [],
+  const leaderLog = leaders.find((leader) => leader.ballot === ballot);
+  if (leaderLog === undefined) {
+    const promisers = setOf(
+      acceptors.flatMap(({ reports }, acceptorIndex) =>
+        reports.some((report) => report.ballot === ballot) ? [acceptorIndex] : [],
       ),
     );
-    const elected = electorates(rules, acceptors.length)
-      .filter((set) => includesQuorum([set], heard))
+    const electingQuorums = electionQuorums(rules, acceptors.length)
+      .filter((set) => includesQuorum([set], promisers))
       .map(membersOf);
     return [
-      ...acceptors.map((_, at) => promise(state, at, ballot)),
-      ...elected.flatMap((quorum) =>
+      ...acceptors.map((_, acceptorIndex) => promise(state, acceptorIndex, ballot)),
+      ...electingQuorums.flatMap((quorum) =>
         quorum.map((from) => lead(rules, state, ballot, quorum, from)),
       ),
     ];
   }
-  const isFull = led.log.length >= length || led.log.runs.at(-1)!.start < led.log.length;
+  const isFull =
+    leaderLog.log.length >= length || leaderLog.log.runs.at(-1)!.start < leaderLog.log.length;
   return [
-    ...acceptors.flatMap((_, at) =>
-      Array.from({ length: led.log.length + 1 }, (__, upto) => vote(rules, state, at, led, upto)),
+    ...acceptors.flatMap((_, acceptorIndex) =>
+      Array.from({ length: leaderLog.log.length + 1 }, (__, upto) =>
+        vote(rules, state, acceptorIndex, leaderLog, upto),
+      ),
     ),
-    ...(isFull ? [] : [append(state, led)]),
+    ...(isFull ? [] : [append(state, leaderLog)]),
   ];
 }
 
 export function wholeCluster(bounds: WholeBounds): Protocol<WholeState, WholeAction> {
   const ballots = Array.from({ length: bounds.ballots }, (_, index) => index + 1);
   const rules = { ...bounds, quorums: majorities(bounds.acceptors) };
-  const exchange =
-    (one: number) =>
+  const swapWithNext =
+    (index: number) =>
     (state: WholeState): WholeState => ({
       ...state,
-      acceptors: state.acceptors.map((acceptor, at, all) =>
-        at === one ? all[one + 1]! : at === one + 1 ? all[one]! : acceptor,
+      acceptors: state.acceptors.map((acceptor, acceptorIndex, acceptors) =>
+        acceptorIndex === index
+          ? acceptors[index + 1]!
+          : acceptorIndex === index + 1
+            ? acceptors[index]!
+            : acceptor,
       ),
     });
   return {
@@ -279,7 +322,7 @@ export function wholeCluster(bounds: WholeBounds): Protocol<WholeState, WholeAct
     },
     next: (state) =>
       ballots.flatMap((ballot) =>
-        stepsIn(rules, bounds, state, ballot).flatMap((step) => step ?? []),
+        stepsInBallot(rules, bounds, state, ballot).flatMap((step) => step ?? []),
       ),
     properties: [
       { name: 'Agreement', kind: 'state', holds: (state) => logsOfOneLine(chosenLogs(state)) },
@@ -289,6 +332,8 @@ export function wholeCluster(bounds: WholeBounds): Protocol<WholeState, WholeAct
         holds: (state) => chosenLogs(state).some(({ length }) => length > 0),
       },
     ],
-    exchanges: Array.from({ length: bounds.acceptors - 1 }, (_, at) => exchange(at)),
+    exchanges: Array.from({ length: bounds.acceptors - 1 }, (_, acceptorIndex) =>
+      swapWithNext(acceptorIndex),
+    ),
   };
 }

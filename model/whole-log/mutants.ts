@@ -1,4 +1,4 @@
-/** How logs that are adopted as a whole go wrong: each is a rule that nobody keeps, and has its name. */
+/** Whole-log mutants. Each disables one rule and uses that rule's id as its own. */
 import type { WholeBounds } from './cluster.js';
 
 export type WholeMutantId = NonNullable<WholeBounds['without']>;
@@ -6,7 +6,7 @@ export type WholeMutantId = NonNullable<WholeBounds['without']>;
 export interface WholeMutant {
   readonly id: WholeMutantId;
   readonly title: string;
-  /** Where it is seen that the rule is needed, with three acceptors. */
+  /** The bounds (`ballots` and `length`) that expose the mutant with three acceptors. */
   readonly ballots: number;
   readonly length: number;
 }

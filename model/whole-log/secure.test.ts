@@ -8,14 +8,14 @@ import { isSecure } from './secure.js';
 const keyOf = ({ acceptors, leaders }: WholeState): string =>
   JSON.stringify([acceptors.map((acceptor) => JSON.stringify(acceptor)).sort(), leaders]);
 
-/** The first states that such a cluster reaches, breadth first. */
-function statesOf(bounds: WholeBounds, most: number): WholeState[] {
+/** Returns the first `maxStates` reachable states in breadth-first order. */
+function statesOf(bounds: WholeBounds, maxStates: number): WholeState[] {
   const { initial, next } = wholeCluster(bounds);
   const seen = new Set([keyOf(initial)]);
   const states = [initial];
   for (const state of states) {
     for (const step of next(state)) {
-      if (states.length >= most || seen.has(keyOf(step.next))) continue;
+      if (states.length >= maxStates || seen.has(keyOf(step.next))) continue;
       seen.add(keyOf(step.next));
       states.push(step.next);
     }
@@ -23,7 +23,7 @@ function statesOf(bounds: WholeBounds, most: number): WholeState[] {
   return states;
 }
 
-/** States that random runs go through: deeper than the first ones. */
+/** Returns the states visited by random walks, which reach deeper than the breadth-first sample. */
 function walkedStates(bounds: WholeBounds, runs: number): WholeState[] {
   const { initial, next } = wholeCluster(bounds);
   const random = randomSequence(5);
@@ -37,21 +37,22 @@ function walkedStates(bounds: WholeBounds, runs: number): WholeState[] {
   });
 }
 
-const SMALL = { acceptors: 3, ballots: 3, length: 2 } as const;
-const SLOW = process.env.PAXCHECK_SLOW;
-const [most, walks] = SLOW === 'all' ? [5000, 40] : SLOW ? [500, 40] : [200, 10];
+const SMALL_BOUNDS = { acceptors: 3, ballots: 3, length: 2 } as const;
+const SLOW_TEST_LEVEL = process.env.PAXCHECK_SLOW;
+const [maxStates, walks] =
+  SLOW_TEST_LEVEL === 'all' ? [5000, 40] : SLOW_TEST_LEVEL ? [500, 40] : [200, 10];
 
 it.each(['entry', 'history'] as const)(
-  'a correct cluster is secure in all of its states (%s)',
+  'the inductive invariant holds in the states of a correct cluster (%s)',
   (stamp) => {
     const rules = { stamp, quorums: majorities(3) };
-    expect(statesOf({ ...SMALL, stamp }, most).filter((state) => !isSecure(rules, state))).toEqual(
-      [],
-    );
+    expect(
+      statesOf({ ...SMALL_BOUNDS, stamp }, maxStates).filter((state) => !isSecure(rules, state)),
+    ).toEqual([]);
   },
 );
 
-const BROKEN = (
+const MUTANT_CASES = (
   [
     'leader-has-quorum',
     'adopts-most-up-to-date',
@@ -60,21 +61,21 @@ const BROKEN = (
     'chosen-has-votes',
   ] as const
 ).flatMap((without) => (['entry', 'history'] as const).map((stamp) => ({ without, stamp })));
-it.each(BROKEN)(
-  'whatever was broken before, from a secure state correct steps lead to secure ones, and there logs agree ($without, $stamp)',
+it.each(MUTANT_CASES)(
+  'after any violation, the invariant implies agreement and correct steps preserve it ($without, $stamp)',
   ({ without, stamp }) => {
     const rules = { stamp, quorums: majorities(3) };
-    const correct = wholeCluster({ ...SMALL, stamp });
-    const secure = [
-      ...statesOf({ ...SMALL, stamp, without }, most),
-      ...walkedStates({ ...SMALL, stamp, without }, walks),
+    const correctCluster = wholeCluster({ ...SMALL_BOUNDS, stamp });
+    const invariantStates = [
+      ...statesOf({ ...SMALL_BOUNDS, stamp, without }, maxStates),
+      ...walkedStates({ ...SMALL_BOUNDS, stamp, without }, walks),
     ].filter((state) => isSecure(rules, state));
-    expect(secure.length).toBeGreaterThan(100);
+    expect(invariantStates.length).toBeGreaterThan(100);
     expect(
-      secure.filter(
+      invariantStates.filter(
         (state) =>
           !logsOfOneLine(chosenLogs(state)) ||
-          correct.next(state).some((step) => !isSecure(rules, step.next)),
+          correctCluster.next(state).some((step) => !isSecure(rules, step.next)),
       ),
     ).toEqual([]);
   },

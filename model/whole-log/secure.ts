@@ -1,6 +1,7 @@
 /**
- * Whether chosen logs agree in all that can come of a state, if everybody keeps the rules from there on. It is an inductive invariant: a correct
- * cluster has it from the beginning, each step keeps it, and where it holds chosen logs agree (secure.test.ts asks all three).
+ * An inductive invariant for whole-log protocols. If it holds in a state, chosen logs agree in
+ * every rule-abiding continuation, whatever was violated earlier. inductive-invariant.test.ts
+ * checks that it holds initially, is preserved by every correct step, and implies agreement.
  */
 import type { AcceptorSet } from '../quorum.js';
 import { includesQuorum, membersOf, setOf } from '../quorum.js';
@@ -10,51 +11,64 @@ import { ballotOf, chosenLogs, endFor, logsOfOneLine, mostOf, votedIn } from './
 import type { WholeLog } from './whole.js';
 import { beginningOf, begins, compareEnds, endOf } from './whole.js';
 
-/** How far each acceptor voted in a ballot, or may still vote: then there is no end to it. */
-const reachIn = ({ acceptors }: WholeState, ballot: Ballot): number[] =>
+/**
+ * Returns the length that each acceptor voted for in `ballot`, or Infinity if it can still vote
+ * there.
+ */
+const maxVotableLengths = ({ acceptors }: WholeState, ballot: Ballot): number[] =>
   acceptors.map((acceptor) =>
     acceptor.promised <= ballotOf(ballot) ? Infinity : votedIn(acceptor, ballot),
   );
 
-/** All logs that a later leader may go on from: those of acceptors, and those that they reported. */
-const logsIn = ({ acceptors }: WholeState): WholeLog[] =>
+/**
+ * Returns every log that a later leader could adopt: the acceptors' current logs and their reported
+ * logs.
+ */
+const adoptableLogs = ({ acceptors }: WholeState): WholeLog[] =>
   acceptors.flatMap(({ log, reports }) => [log, ...reports.map((report) => report.log)]);
 
-/** Ballots ascend in a log, and it is one that its last leader had. */
-function isInOrder({ leaders }: WholeState, log: WholeLog): boolean {
-  const last = leaders.find(({ ballot }) => ballot === log.runs.at(-1)?.ballot);
+/** Returns true if the log's ballots ascend and it is a prefix of its last leader's log. */
+function isWellFormedLog({ leaders }: WholeState, log: WholeLog): boolean {
+  const lastLeader = leaders.find(({ ballot }) => ballot === log.runs.at(-1)?.ballot);
   return (
     log.runs.every(
-      ({ ballot }, at) => at === 0 || ballotOf(ballot) > ballotOf(log.runs[at - 1]!.ballot),
+      ({ ballot }, position) =>
+        position === 0 || ballotOf(ballot) > ballotOf(log.runs[position - 1]!.ballot),
     ) &&
-    (last === undefined || begins(log, last.log))
+    (lastLeader === undefined || begins(log, lastLeader.log))
   );
 }
 
-/** What may be chosen in this ballot all others have that are at least as high: leaders, and logs to go on from. */
-function isKeptByOthers(
+/**
+ * Returns true if every other leader's log and adoptable log of at least this ballot contains the
+ * prefix that may be chosen in this ballot.
+ */
+function isContainedInHigherLogs(
   { quorums, stamp }: WholeRules,
   state: WholeState,
   { ballot, log }: Reign,
 ): boolean {
-  const most = mostOf(quorums.phase2, reachIn(state, ballot));
-  if (most === 0) return true;
-  const others = [
+  const choosableLength = mostOf(quorums.phase2, maxVotableLengths(state, ballot));
+  if (choosableLength === 0) return true;
+  const higherLogs = [
     ...state.leaders
       .filter((other) => other.ballot !== ballot && ballotOf(other.ballot) >= ballotOf(ballot))
       .map((other) => other.log),
-    ...logsIn(state).filter(
+    ...adoptableLogs(state).filter(
       (other) =>
         endOf(other, stamp).ballot !== ballot && endFor(other, stamp).ballot >= ballotOf(ballot),
     ),
   ];
-  return most === Infinity
-    ? others.length === 0
-    : others.every((other) => begins(beginningOf(log, most), other));
+  return choosableLength === Infinity
+    ? higherLogs.length === 0
+    : higherLogs.every((other) => begins(beginningOf(log, choosableLength), other));
 }
 
-/** What an acceptor tells the leader of a ballot, or told it; undefined if it can no longer promise that. */
-function heardFrom(
+/**
+ * Returns the log that an acceptor reported or would report to a leader, or undefined if it can no
+ * longer promise that ballot.
+ */
+function reportedLog(
   { promised, reports, log }: WholeAcceptor,
   leader: Ballot,
 ): WholeLog | undefined {
@@ -64,88 +78,115 @@ function heardFrom(
   );
 }
 
-/** Whoever is elected later hears of what may be chosen by then, from somebody who keeps it: a log that is as high, and has it. */
-function isHeardLater(
+/**
+ * Returns true if every quorum that can elect a later leader reports a sufficiently up-to-date log
+ * containing the prefix that may be chosen in this ballot.
+ */
+function isReportedToLaterLeaders(
   { quorums, stamp }: WholeRules,
   state: WholeState,
   { ballot, log }: Reign,
 ): boolean {
   const { acceptors, leaders } = state;
-  const reach = reachIn(state, ballot);
-  const begun = acceptors
+  const maxLengths = maxVotableLengths(state, ballot);
+  const pendingBallots = acceptors
     .flatMap(({ reports }) => reports.map((report) => report.ballot))
     .filter(
-      (later) =>
-        ballotOf(later) > ballotOf(ballot) && !leaders.some((leader) => leader.ballot === later),
+      (laterBallot) =>
+        ballotOf(laterBallot) > ballotOf(ballot) &&
+        !leaders.some((leader) => leader.ballot === laterBallot),
     );
-  return [...new Set([...begun, Infinity])].every((later) =>
+  return [...new Set([...pendingBallots, Infinity])].every((laterBallot) =>
     quorums.phase1.every((quorum) => {
       const members = membersOf(quorum);
-      const heard = members.map((at) => heardFrom(acceptors[at]!, later));
-      // They cast no more votes below.
+      const reportedLogs = members.map((position) =>
+        reportedLog(acceptors[position]!, laterBallot),
+      );
+      // After promising the later ballot, the quorum's members cast no more votes in this one.
       const length = mostOf(
         quorums.phase2,
-        acceptors.map((acceptor, at) =>
-          members.includes(at) ? votedIn(acceptor, ballot) : reach[at]!,
+        acceptors.map((acceptor, position) =>
+          members.includes(position) ? votedIn(acceptor, ballot) : maxLengths[position]!,
         ),
       );
-      const hasIt = (each: WholeLog): boolean =>
-        begins(beginningOf(log, length), each) &&
-        compareEnds(endFor(each, stamp), { ballot: ballotOf(ballot), length }) >= 0;
+      const containsPrefix = (candidateLog: WholeLog): boolean =>
+        begins(beginningOf(log, length), candidateLog) &&
+        compareEnds(endFor(candidateLog, stamp), { ballot: ballotOf(ballot), length }) >= 0;
       return (
         length === 0 ||
-        heard.includes(undefined) ||
+        reportedLogs.includes(undefined) ||
         members.some(
-          (at, index) => acceptors[at]!.promised >= ballotOf(ballot) && hasIt(heard[index]!),
+          (position, index) =>
+            acceptors[position]!.promised >= ballotOf(ballot) &&
+            containsPrefix(reportedLogs[index]!),
         )
       );
     }),
   );
 }
 
-/** Below a leader nobody else can be voted for by a quorum. */
-const isLast = ({ quorums }: WholeRules, { acceptors }: WholeState, { ballot }: Reign): boolean =>
+/** Returns true if no phase 2 quorum can still vote in a ballot below this leader's. */
+const blocksLowerBallots = (
+  { quorums }: WholeRules,
+  { acceptors }: WholeState,
+  { ballot }: Reign,
+): boolean =>
   !includesQuorum(
     quorums.phase2,
-    setOf(acceptors.flatMap(({ promised }, at) => (promised < ballotOf(ballot) ? [at] : []))),
+    setOf(
+      acceptors.flatMap(({ promised }, position) =>
+        promised < ballotOf(ballot) ? [position] : [],
+      ),
+    ),
   );
 
-/** Who may promise a ballot to this leader, and who did. */
-interface Support {
+/**
+ * A candidate leader, whether it has started leading, and the acceptors that promised it its
+ * ballot.
+ */
+interface Candidacy {
   readonly leader: Ballot;
   readonly isLed: boolean;
   readonly promised: AcceptorSet;
 }
 
-/** No ballot gets two leaders: whoever may still promise it promises it once. */
-function hasOneLeaderEach({ quorums }: WholeRules, { acceptors, leaders }: WholeState): boolean {
+/**
+ * Returns true if no ballot can gain a second leader, given that each acceptor promises a ballot
+ * only once.
+ */
+function hasOneLeaderPerBallot(
+  { quorums }: WholeRules,
+  { acceptors, leaders }: WholeState,
+): boolean {
   const candidates = [
     ...new Set(
       [...leaders, ...acceptors.flatMap(({ reports }) => reports)].map(({ ballot }) => ballot),
     ),
   ];
-  const supports = candidates.map((leader): Support => ({
+  const candidacies = candidates.map((leader): Candidacy => ({
     leader,
     isLed: leaders.some(({ ballot }) => ballot === leader),
     promised: setOf(
-      acceptors.flatMap(({ reports }, at) =>
-        reports.some(({ ballot }) => ballot === leader) ? [at] : [],
+      acceptors.flatMap(({ reports }, position) =>
+        reports.some(({ ballot }) => ballot === leader) ? [position] : [],
       ),
     ),
   }));
-  return supports.every((one, at) =>
-    supports.slice(at + 1).every((other) => {
-      if (ballotOf(one.leader) !== ballotOf(other.leader) || (one.isLed && other.isLed))
+  return candidacies.every((candidacy, position) =>
+    candidacies.slice(position + 1).every((rival) => {
+      if (ballotOf(candidacy.leader) !== ballotOf(rival.leader) || (candidacy.isLed && rival.isLed))
         return true;
-      const free = setOf(
+      const unpromised = setOf(
         acceptors.flatMap(({ promised }, index) =>
-          promised < ballotOf(one.leader) ? [index] : [],
+          promised < ballotOf(candidacy.leader) ? [index] : [],
         ),
       );
-      const wins = ({ isLed, promised }: Support): readonly AcceptorSet[] =>
-        isLed ? [0] : quorums.phase1.filter((quorum) => includesQuorum([quorum], promised | free));
-      return !wins(one).some((quorum) =>
-        wins(other).some((second) => (quorum & second & free) === 0),
+      const winningQuorums = ({ isLed, promised }: Candidacy): readonly AcceptorSet[] =>
+        isLed
+          ? [0]
+          : quorums.phase1.filter((quorum) => includesQuorum([quorum], promised | unpromised));
+      return !winningQuorums(candidacy).some((quorum) =>
+        winningQuorums(rival).some((second) => (quorum & second & unpromised) === 0),
       );
     }),
   );
@@ -156,8 +197,10 @@ export function isSecure(rules: WholeRules, state: WholeState): boolean {
   const chosen = chosenLogs(state, rules.quorums.phase2);
   return (
     logsOfOneLine(chosen) &&
-    believed.every((log) => chosen.some((each) => begins(log, each))) &&
-    [...logsIn(state), ...leaders.map(({ log }) => log)].every((log) => isInOrder(state, log)) &&
+    believed.every((log) => chosen.some((candidateLog) => begins(log, candidateLog))) &&
+    [...adoptableLogs(state), ...leaders.map(({ log }) => log)].every((log) =>
+      isWellFormedLog(state, log),
+    ) &&
     acceptors.every(
       ({ promised, reports, follows, log }) =>
         reports.every(
@@ -168,10 +211,10 @@ export function isSecure(rules: WholeRules, state: WholeState): boolean {
     ) &&
     leaders.every(
       (leader) =>
-        isKeptByOthers(rules, state, leader) &&
-        isHeardLater(rules, state, leader) &&
-        isLast(rules, state, leader),
+        isContainedInHigherLogs(rules, state, leader) &&
+        isReportedToLaterLeaders(rules, state, leader) &&
+        blocksLowerBallots(rules, state, leader),
     ) &&
-    hasOneLeaderEach(rules, state)
+    hasOneLeaderPerBallot(rules, state)
   );
 }

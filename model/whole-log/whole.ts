@@ -1,8 +1,11 @@
 /**
- * Logs that are adopted as a whole: Sequence Paxos, Viewstamped Replication, Raft, Neon's safekeepers. It is one decision again, with a log for
- * the value, and "is a beginning of" for "equals". An acceptor has one vote, which is its whole log, in a ballot; within a ballot the log may grow.
+ * The rules of whole-log protocols, in which a leader adopts an entire log: Sequence Paxos,
+ * Viewstamped Replication, Raft and Neon's safekeepers. They are single-decree Paxos with a log as
+ * the value and "is a prefix of" in place of equality. An acceptor's single vote is its whole log,
+ * which may grow within a ballot.
  *
- * A ballot has one leader, and its log only grows. So a ballot and a length name a log, and no value is needed to compare two of them.
+ * Each ballot has one leader, whose log only grows. A ballot and a length therefore identify a log,
+ * and logs can be compared without their contents.
  */
 import type { Guard } from '../guard.js';
 import type { AcceptorSet } from '../quorum.js';
@@ -10,7 +13,10 @@ import { includesQuorum, membersOf } from '../quorum.js';
 import type { Ballot, Names } from '../words.js';
 import { NO_BALLOT } from '../words.js';
 
-/** Who led when: each ballot with the length that the log had when its leader began. */
+/**
+ * A log without its contents: its length, and for each ballot the length at which that ballot's
+ * leader started.
+ */
 export interface WholeLog {
   readonly runs: readonly { readonly ballot: Ballot; readonly start: number }[];
   readonly length: number;
@@ -18,15 +24,19 @@ export interface WholeLog {
 
 export const EMPTY_LOG: WholeLog = { runs: [], length: 0 };
 
-/** How up to date a log is: the ballot that it is of, then its length. Of all these protocols the higher one is adopted. */
+/**
+ * How up to date a log is, compared first by ballot and then by length. A leader adopts the
+ * highest.
+ */
 export interface LogEnd {
   readonly ballot: Ballot;
   readonly length: number;
 }
 
 /**
- * When a log is of a ballot: with its first `entry` there, as in Raft, or as soon as it has all that the leader began with, its `history`. That is the only
- * difference between "an entry must be written before older ones are chosen" and "older entries are voted for again".
+ * When a log counts as belonging to a ballot: with its first `entry` from that ballot, as in Raft,
+ * or as soon as it contains the leader's initial log (`history`). With `entry`, a new entry must be
+ * written before older ones can be chosen; with `history`, older entries are voted for again.
  */
 export type Stamp = 'entry' | 'history';
 
@@ -37,45 +47,49 @@ export const endOf = ({ runs, length }: WholeLog, stamp: Stamp): LogEnd => ({
   length,
 });
 
-export const compareEnds = (one: LogEnd, other: LogEnd): number =>
-  one.ballot - other.ballot || one.length - other.length;
+export const compareEnds = (first: LogEnd, second: LogEnd): number =>
+  first.ballot - second.ballot || first.length - second.length;
 
-/** The first entries of a log. */
+/** Returns the first `upto` entries of a log. */
 export const beginningOf = ({ runs, length }: WholeLog, upto: number): WholeLog => ({
   runs: runs.filter(({ start }) => start <= upto),
   length: Math.min(length, upto),
 });
 
-/** The ballot in which this entry was written; entries are counted from 1. */
+/** Returns the ballot in which an entry was written. Entries count from 1. */
 export const ballotOfEntry = ({ runs }: WholeLog, entry: number): Ballot =>
   runs.filter(({ start }) => start < entry).at(-1)?.ballot ?? NO_BALLOT;
 
-/** How many first entries two logs have in common. */
-export function inCommon(one: WholeLog, other: WholeLog): number {
-  const shorter = Math.min(one.length, other.length);
-  const changes = [...one.runs, ...other.runs]
+/** Returns the length of the common prefix of two logs. */
+export function inCommon(first: WholeLog, second: WholeLog): number {
+  const minLength = Math.min(first.length, second.length);
+  const boundaries = [...first.runs, ...second.runs]
     .map(({ start }) => start)
-    .filter((start) => start < shorter)
+    .filter((start) => start < minLength)
     .sort((a, b) => a - b);
   return (
-    changes.find((start) => ballotOfEntry(one, start + 1) !== ballotOfEntry(other, start + 1)) ??
-    shorter
+    boundaries.find(
+      (start) => ballotOfEntry(first, start + 1) !== ballotOfEntry(second, start + 1),
+    ) ?? minLength
   );
 }
 
-export const begins = (one: WholeLog, other: WholeLog): boolean =>
-  inCommon(one, other) === one.length;
+export const begins = (first: WholeLog, second: WholeLog): boolean =>
+  inCommon(first, second) === first.length;
 
-/** One of them is a beginning of the other: in place of "equals". */
-export const agree = (one: WholeLog, other: WholeLog): boolean =>
-  begins(one, other) || begins(other, one);
+/**
+ * Returns true if one log is a prefix of the other, which is the whole-log counterpart of equal
+ * values.
+ */
+export const agree = (first: WholeLog, second: WholeLog): boolean =>
+  begins(first, second) || begins(second, first);
 
 export const showEnd = ({ ballot, length }: LogEnd, names: Names): string =>
   length === 0
     ? `an empty log${ballot === NO_BALLOT ? '' : ` of ballot ${names.ballot(ballot)}`}`
     : `${length} ${length === 1 ? 'entry' : 'entries'}, the last ballot ${names.ballot(ballot)}`;
 
-const showSet = (set: AcceptorSet, names: Names): string =>
+const formatAcceptors = (set: AcceptorSet, names: Names): string =>
   membersOf(set).map(names.acceptor).join(', ') || 'nobody';
 
 export const promiseIsHighest: Guard<{ readonly ballot: Ballot; readonly promised: Ballot }> = {
@@ -87,7 +101,7 @@ export const promiseIsHighest: Guard<{ readonly ballot: Ballot; readonly promise
   },
 };
 
-/** Where ballots have no owner, this makes one leader. */
+/** In protocols whose ballots have no fixed owner, this rule ensures one leader per ballot. */
 export const onePromisePerBallot: Guard<{
   readonly to: string;
   readonly before: string | undefined;
@@ -99,7 +113,10 @@ export const onePromisePerBallot: Guard<{
   },
 };
 
-/** What it votes for between the report and the promise nobody would hear of. */
+/**
+ * A promise must report the acceptor's current log; otherwise the leader would miss votes cast
+ * between the report and the promise.
+ */
 export const promiseReportsLog: Guard<{ readonly reported: LogEnd; readonly end: LogEnd }> = {
   'promise-reports-log': {
     formula: 'the report is the end of its log',
@@ -111,7 +128,10 @@ export const promiseReportsLog: Guard<{ readonly reported: LogEnd; readonly end:
 
 interface Election {
   readonly quorums: readonly AcceptorSet[];
-  /** Who promised the ballot; and of these, who has no log that is more up to date than the one adopted. */
+  /**
+   * `promised` holds the acceptors that promised the ballot, and `notAhead` those among them whose
+   * log is no more up to date than the adopted one.
+   */
   readonly promised: AcceptorSet;
   readonly notAhead: AcceptorSet;
   readonly adopted: LogEnd;
@@ -121,18 +141,21 @@ export const leaderHasQuorum: Guard<Election> = {
   'leader-has-quorum': {
     formula: 'a quorum promised b',
     holds: ({ quorums, promised }) => includesQuorum(quorums, promised),
-    numbers: ({ promised }, names) => `promised by ${showSet(promised, names)}`,
+    numbers: ({ promised }, names) => `promised by ${formatAcceptors(promised, names)}`,
   },
 };
 
-/** Every quorum that chose something has an acceptor in this one, and the most up-to-date log has all that can be chosen. */
+/**
+ * The leader's quorum intersects every quorum that chose entries, so its most up-to-date log
+ * contains everything that can be chosen.
+ */
 export const adoptsMostUpToDate: Guard<Election> = {
   'adopts-most-up-to-date': {
     formula:
       'for some quorum of promises of b: the log is at least as up to date as each that they report',
     holds: ({ quorums, notAhead }) => includesQuorum(quorums, notAhead),
     numbers: ({ promised, notAhead, adopted }, names) =>
-      `it goes on from ${showEnd(adopted, names)}; ${showSet(promised & ~notAhead, names)} reported more`,
+      `it goes on from ${showEnd(adopted, names)}; ${formatAcceptors(promised & ~notAhead, names)} reported more`,
   },
 };
 
@@ -172,7 +195,10 @@ export const voteHasAccept: Guard<{ readonly upto: number; readonly log: WholeLo
   },
 };
 
-/** Others have counted what it had. */
+/**
+ * A vote must not drop entries that the leader's log also has, because they may already have been
+ * counted.
+ */
 export const voteKeepsLog: Guard<{ readonly length: number; readonly kept: number }> = {
   'vote-keeps-log': {
     formula: 'no entry is dropped that the log of b has, too',
@@ -181,7 +207,10 @@ export const voteKeepsLog: Guard<{ readonly length: number; readonly kept: numbe
   },
 };
 
-/** Copies in logs of older ballots are no votes: they can still lose against a log of a ballot between. */
+/**
+ * Entries are chosen by votes in one ballot. Copies in logs of older ballots do not count, because
+ * a log from an intermediate ballot can still replace them.
+ */
 export const chosenHasVotes: Guard<{
   readonly quorums: readonly AcceptorSet[];
   readonly voters: AcceptorSet;
@@ -191,7 +220,7 @@ export const chosenHasVotes: Guard<{
     formula: 'a quorum voted in b for a log as long',
     holds: ({ quorums, voters }) => includesQuorum(quorums, voters),
     numbers: ({ voters, copies }, names) =>
-      `voted in b: ${showSet(voters, names)}; copies, also of older ballots: ${showSet(copies, names)}`,
+      `voted in b: ${formatAcceptors(voters, names)}; copies, also of older ballots: ${formatAcceptors(copies, names)}`,
   },
 };
 
@@ -213,7 +242,8 @@ export const restartRemembersLog: Guard<{
 }> = {
   'restart-remembers': {
     formula: 'the promise and the log that it voted for are there',
-    // A log that is as long, and no longer of the ballot that it was voted for in, would be reported as less.
+    // The recovered log must also keep its ballot; otherwise the acceptor would report it as less
+    // up to date.
     holds: ({ log, voted, end, votedEnd, promised, before }) =>
       promised >= before &&
       begins(voted, log) &&
@@ -223,14 +253,16 @@ export const restartRemembersLog: Guard<{
   },
 };
 
-/** What the rules are for. */
+/**
+ * The safety property of whole-log protocols: of any two chosen logs, one is a prefix of the other.
+ */
 export const logsAgree: Guard<{ readonly one: WholeLog; readonly other: WholeLog }> = {
   agreement: {
     formula: 'of two chosen logs one is a beginning of the other',
-    holds: ({ one, other }) => agree(one, other),
-    numbers: ({ one, other }, names) => {
-      const entry = inCommon(one, other) + 1;
-      return `entry ${entry} is of ballot ${names.ballot(ballotOfEntry(one, entry))} in one, and of ballot ${names.ballot(ballotOfEntry(other, entry))} in the other`;
+    holds: ({ one: first, other: second }) => agree(first, second),
+    numbers: ({ one: first, other: second }, names) => {
+      const entry = inCommon(first, second) + 1;
+      return `entry ${entry} is of ballot ${names.ballot(ballotOfEntry(first, entry))} in one, and of ballot ${names.ballot(ballotOfEntry(second, entry))} in the other`;
     },
   },
 };

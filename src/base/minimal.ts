@@ -1,31 +1,41 @@
-/** What is left of a list when all that it can do without is left out. */
+/** List minimization by delta debugging. */
 
 /**
- * Leaves out ever smaller pieces, from the end on, as long as `enough` says that the rest suffices; at last single items, until
- * none of them can go. `enough` returns the rest, or what of it suffices; null if it does not. `budget`: so many items may be
- * looked at in all; when they are spent the result is right, and perhaps not minimal.
+ * Removes ever smaller chunks, working from the end, as long as the remainder still passes
+ * `reproduces`, and finishes when no single item can be removed.
+ *
+ * `reproduces` returns the candidate (or a smaller list that also works), or null to reject it.
+ * `budget` limits the total number of items passed to it; once that is exhausted, the result still
+ * reproduces but may not be minimal.
  */
 export function minimal<T>(
   items: readonly T[],
-  enough: (rest: readonly T[]) => readonly T[] | null,
+  reproduces: (reduced: readonly T[]) => readonly T[] | null,
   budget = Infinity,
 ): readonly T[] {
-  let left = items;
-  let spent = 0;
-  for (let size = Math.max(1, left.length >> 1); ; size = Math.max(1, size >> 1)) {
-    let dropped = false;
+  let remaining = items;
+  let itemsTested = 0;
+  for (
+    let chunkSize = Math.max(1, remaining.length >> 1);
+    ;
+    chunkSize = Math.max(1, chunkSize >> 1)
+  ) {
+    let hasRemoved = false;
     for (
-      let at = left.length - size;
-      at > -size && spent < budget;
-      at = Math.min(at, left.length) - size
+      let start = remaining.length - chunkSize;
+      start > -chunkSize && itemsTested < budget;
+      start = Math.min(start, remaining.length) - chunkSize
     ) {
-      const without = [...left.slice(0, Math.max(0, at)), ...left.slice(at + size)];
-      spent += without.length;
-      const rest = enough(without);
-      if (rest === null) continue;
-      left = rest;
-      dropped = true;
+      const candidate = [
+        ...remaining.slice(0, Math.max(0, start)),
+        ...remaining.slice(start + chunkSize),
+      ];
+      itemsTested += candidate.length;
+      const reduced = reproduces(candidate);
+      if (reduced === null) continue;
+      remaining = reduced;
+      hasRemoved = true;
     }
-    if (spent >= budget || (size === 1 && !dropped)) return left;
+    if (itemsTested >= budget || (chunkSize === 1 && !hasRemoved)) return remaining;
   }
 }

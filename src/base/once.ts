@@ -1,9 +1,9 @@
-/** The function, asked only once for each thing. */
-export function once<T, R>(ask: (thing: T) => R): (thing: T) => R {
-  const known = new Map<T, R>();
-  return (thing) => {
-    let answer = known.get(thing);
-    if (answer === undefined) known.set(thing, (answer = ask(thing)));
-    return answer;
+/** Memoizes a function of one argument. Undefined results are not cached. */
+export function once<T, R>(compute: (key: T) => R): (key: T) => R {
+  const cache = new Map<T, R>();
+  return (key) => {
+    let result = cache.get(key);
+    if (result === undefined) cache.set(key, (result = compute(key)));
+    return result;
   };
 }

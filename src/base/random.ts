@@ -1,10 +1,13 @@
 /**
- * Random numbers that can be had again: whole numbers below 2^32, the same for the same seed.
- * Users write seeds down (`explore --random`, schedules, learning): what a seed gave once it must always give, so neither sequence may change.
+ * A seeded generator of unsigned 32-bit integers. Users record seeds (`explore --random`,
+ * schedules, learning), so the sequences in this file must never change.
  */
 export type RandomNumbers = () => number;
 
-/** One of many sequences of a seed, each a stream of its own: sfc32, a small fast generator of good quality (Doty-Humphrey, PractRand). */
+/**
+ * Creates the generator for one of a seed's many independent streams. It uses sfc32 (Doty-Humphrey,
+ * PractRand).
+ */
 export function randomNumbers(seed: number, stream: number): RandomNumbers {
   let [a, b, c, counter] = [seed | 0, stream | 0, Math.floor(stream / 2 ** 32) | 0, 1];
   const next = (): number => {
@@ -12,12 +15,12 @@ export function randomNumbers(seed: number, stream: number): RandomNumbers {
     [a, b, c] = [b ^ (b >>> 9), (c + (c << 3)) | 0, (((c << 21) | (c >>> 11)) + result) | 0];
     return result >>> 0;
   };
-  // The first numbers of similar seeds are similar.
+  // Discard the first outputs, which are correlated for similar seeds.
   for (let i = 0; i < 15; i++) next();
   return next;
 }
 
-/** The only sequence of a seed: mulberry32, for whoever needs one and no more. */
+/** Creates a generator with a single stream per seed. It uses mulberry32. */
 export function randomSequence(seed: number): RandomNumbers {
   let state = seed | 0;
   return () => {
@@ -28,6 +31,6 @@ export function randomSequence(seed: number): RandomNumbers {
   };
 }
 
-/** The next number as one from 0 to `count`, without `count`. */
+/** Returns a random integer from 0 to `count - 1`. */
 export const below = (next: RandomNumbers, count: number): number =>
   Math.floor((next() / 2 ** 32) * count);

@@ -1,4 +1,4 @@
-/** Errors of the system, as they can be told. */
+/** Explanations of system error codes, for messages about the temporary folder. */
 const REASONS: Readonly<Record<string, string>> = {
   ENOENT: 'it does not exist',
   ENOTDIR: 'it is no folder',
@@ -9,14 +9,19 @@ const REASONS: Readonly<Record<string, string>> = {
   EDQUOT: 'it is full',
 };
 
-/** The place for temporary files cannot be used: a matter of the machine, and not of what is checked. */
+/**
+ * Thrown when the temporary folder is unusable. It indicates a problem with the machine, not with
+ * the checked input.
+ */
 export class TempFolderError extends Error {
   override readonly name = 'TempFolderError';
   readonly hint: string;
-  /** What was asked for does not fit; otherwise the place is wrong. */
+  /** True if the folder ran out of space; false if it is unusable for another reason. */
   readonly isFull: boolean;
 
-  /** `code`: of the system's error; `text` is told where the code is none that we know. */
+  /**
+   * `code` is the system error code. `text` is shown if the code has no explanation in `REASONS`.
+   */
   constructor(folder: string, code: string, text = code) {
     super(`temporary files cannot be written in ${folder}: ${REASONS[code] ?? text}`);
     this.isFull = code === 'ENOSPC' || code === 'EDQUOT';
@@ -26,7 +31,9 @@ export class TempFolderError extends Error {
   }
 }
 
-/** The result of `work`, which writes below the folder. What the system refuses is thrown as TempFolderError. */
+/**
+ * Runs `work`, which writes files under `folder`, and rethrows system errors as TempFolderError.
+ */
 export function writingBelow<T>(folder: string, work: () => T): T {
   try {
     return work();

@@ -1,6 +1,6 @@
 /**
- * Long runs of a correct cluster, with crashes, decisions and messages that come late or twice: what it does is chosen by numbers,
- * and allowed by the rules of the model.
+ * Generates long random runs of a correct single-decree cluster, with crashes, decisions, and late
+ * or duplicated messages. Every step obeys the model's guards.
  */
 import type { AcceptorState } from '../../model/acceptor.js';
 import { mayPromise, mayVote, referenceParts } from '../../model/acceptor.js';
@@ -14,14 +14,14 @@ import { includesQuorum, membersOf, setOf } from '../../model/quorum.js';
 import type { PromiseMessage, Vote } from '../../model/words.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
 
-interface Machine {
+interface SimulatedAcceptor {
   state: AcceptorState;
   history: History;
   isDown: boolean;
 }
 
-/** What a step of each kind is worth, among ten. */
-const KINDS = [
+/** The step kinds to draw from. A kind is repeated in proportion to its probability. */
+const STEP_KINDS = [
   'prepare',
   'promise',
   'promise',
@@ -36,35 +36,38 @@ const KINDS = [
   'crash',
 ] as const;
 
-/** Events of `ballots` leaders at most, in the order in which they happen. `next`: a number below the one given. */
+/**
+ * Generates up to `length` events in execution order, using at most `ballots` ballots.
+ * `randomBelow(n)` must return an integer from 0 to n - 1.
+ */
 export function busyRun(
   quorums: Quorums,
   ballots: number,
   values: number,
   length: number,
-  next: (below: number) => number,
+  randomBelow: (bound: number) => number,
 ): TraceEvent[] {
   const events: TraceEvent[] = [];
-  const machines = Array.from({ length: quorums.acceptors }, (): Machine => ({
+  const machines = Array.from({ length: quorums.acceptors }, (): SimulatedAcceptor => ({
     state: referenceParts.initial,
     history: EMPTY_HISTORY,
     isDown: false,
   }));
   const [prepares, accepts]: [number[], Vote[]] = [[], []];
   const histories = (): History[] => machines.map(({ history }) => history);
-  // Late messages are rarer than those of the last ballots.
-  const recent = <T>(list: readonly T[]): T =>
-    list[Math.max(0, list.length - 1 - next(next(4) === 0 ? list.length : 2))]!;
-  const steps: Record<(typeof KINDS)[number], (acceptor: number) => void> = {
+  // Prefer messages of the latest ballots, so that stale messages are rarer.
+  const pickRecent = <T>(list: readonly T[]): T =>
+    list[Math.max(0, list.length - 1 - randomBelow(randomBelow(4) === 0 ? list.length : 2))]!;
+  const steps: Record<(typeof STEP_KINDS)[number], (acceptor: number) => void> = {
     prepare: () => {
       const ballot = Math.min(ballots, Math.max(0, ...prepares) + 1);
-      if (next(3) > 0 && prepares.length > 0) return;
+      if (randomBelow(3) > 0 && prepares.length > 0) return;
       if (!prepares.includes(ballot)) prepares.push(ballot);
       events.push({ at: 'p1', kind: 'prepare', ballot });
     },
     promise: (acceptor) => {
       const machine = machines[acceptor]!;
-      const ballot = prepares.length === 0 ? 0 : recent(prepares);
+      const ballot = prepares.length === 0 ? 0 : pickRecent(prepares);
       if (machine.isDown || ballot === 0 || !allows(mayPromise, { state: machine.state, ballot }))
         return;
       const promise: PromiseMessage = { kind: 'promise', ballot, vote: machine.state.vote };
@@ -82,39 +85,39 @@ export function busyRun(
     },
     accept: () => {
       if (prepares.length === 0) return;
-      const ballot = recent(prepares);
-      const heard = histories().map((history) => lenientLeader.hears(history, ballot));
+      const ballot = pickRecent(prepares);
+      const promisesByAcceptor = histories().map((history) => lenientLeader.hears(history, ballot));
       const proposed = accepts.filter((vote) => vote.ballot === ballot).map(({ value }) => value);
-      const options = proposable(
+      const allowedValues = proposable(
         lenientLeader,
-        { ballot, opened: true, proposed, heard, quorums },
+        { ballot, opened: true, proposed, heard: promisesByAcceptor, quorums },
         values,
       );
-      if (options.length === 0) return;
-      const value = options[next(options.length)]!;
+      if (allowedValues.length === 0) return;
+      const value = allowedValues[randomBelow(allowedValues.length)]!;
       if (proposed.length === 0) accepts.push({ ballot, value });
       const promised = setOf(
-        heard.flatMap((promises, acceptor) => (promises.length > 0 ? [acceptor] : [])),
+        promisesByAcceptor.flatMap((promises, acceptor) => (promises.length > 0 ? [acceptor] : [])),
       );
-      const isNamed = next(3) === 0 && proposed.length === 0;
+      const mayListQuorum = randomBelow(3) === 0 && proposed.length === 0;
       events.push({
         at: 'p1',
         kind: 'accept',
         ballot,
         value: `v${value}`,
-        ...(isNamed && { quorum: membersOf(promised).map((a) => `a${a + 1}`) }),
+        ...(mayListQuorum && { quorum: membersOf(promised).map((a) => `a${a + 1}`) }),
       });
     },
     vote: (acceptor) => {
       const machine = machines[acceptor]!;
-      const vote = accepts.length === 0 ? null : recent(accepts);
+      const vote = accepts.length === 0 ? null : pickRecent(accepts);
       if (machine.isDown || vote === null || !allows(mayVote, { state: machine.state, ...vote }))
         return;
       machine.state = { promised: vote.ballot, vote };
-      // The crash may come before the vote is announced.
-      const isSwallowed = next(8) === 0;
+      // The acceptor may crash after storing the vote and before logging it.
+      const crashesBeforeLogging = randomBelow(8) === 0;
       machine.history = say(machine.history, { kind: 'accepted', ...vote });
-      if (isSwallowed) crash(acceptor);
+      if (crashesBeforeLogging) crash(acceptor);
       else
         events.push({
           at: `a${acceptor + 1}`,
@@ -126,11 +129,11 @@ export function busyRun(
     decide: () => {
       const [vote] = chosenVotes({
         accepts,
-        histories: announced(events, machines, values),
+        histories: loggedHistories(events, machines, values),
         quorums,
       });
-      if (vote === undefined || next(2) > 0) return;
-      const isNamed = next(3) === 0;
+      if (vote === undefined || randomBelow(2) > 0) return;
+      const mayListQuorum = randomBelow(3) === 0;
       const voters = setOf(
         machines.flatMap((_, a) =>
           events.some(
@@ -141,17 +144,20 @@ export function busyRun(
             : [],
         ),
       );
-      const names = includesQuorum(quorums.phase2, voters) && isNamed;
+      const listsQuorum = includesQuorum(quorums.phase2, voters) && mayListQuorum;
       events.push({
-        at: `l${1 + next(2)}`,
+        at: `l${1 + randomBelow(2)}`,
         kind: 'decided',
         value: `v${vote.value}`,
-        ...(names && { ballot: vote.ballot, quorum: membersOf(voters).map((a) => `a${a + 1}`) }),
+        ...(listsQuorum && {
+          ballot: vote.ballot,
+          quorum: membersOf(voters).map((a) => `a${a + 1}`),
+        }),
       });
     },
     crash: (acceptor) => {
       if (machines[acceptor]!.isDown) restart(acceptor);
-      else if (next(4) === 0) crash(acceptor);
+      else if (randomBelow(4) === 0) crash(acceptor);
     },
   };
   const crash = (acceptor: number): void => {
@@ -163,23 +169,26 @@ export function busyRun(
       state: { promised, vote },
     } = machines[acceptor]!;
     machines[acceptor]!.isDown = false;
-    const says = next(2) === 0;
+    const logsRecoveredState = randomBelow(2) === 0;
     events.push({
       at: `a${acceptor + 1}`,
       kind: 'restart',
-      ...(says && {
+      ...(logsRecoveredState && {
         promised: promised === 0 ? [] : promised,
         votes: vote === null ? [] : [{ ballot: vote.ballot, value: `v${vote.value}` }],
       }),
     });
   };
-  for (let tries = 0; events.length < length && tries < length * 20; tries++)
-    steps[KINDS[next(KINDS.length)]!](next(quorums.acceptors));
+  for (let attempts = 0; events.length < length && attempts < length * 20; attempts++)
+    steps[STEP_KINDS[randomBelow(STEP_KINDS.length)]!](randomBelow(quorums.acceptors));
   return events;
 }
 
-/** The votes that learners have heard of. */
-const announced = (
+/**
+ * Rebuilds each acceptor's history from its logged votes, which are the only ones that learners
+ * see.
+ */
+const loggedHistories = (
   events: readonly TraceEvent[],
   machines: readonly unknown[],
   values: number,

@@ -1,10 +1,15 @@
-/** Runs of the model that are chosen by numbers, such as random ones. */
+/**
+ * Builds traces from runs of the model that are selected by a list of numbers, such as random ones.
+ */
 import { initialCluster, successors } from '../../model/synod.js';
 import type { Synod, Transition } from '../../model/synod.js';
 import { traceOfRun } from '../trace/from-run.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 
-/** The run in which each step is chosen by a number, as its nodes would log it; steps that change nothing are none. */
+/**
+ * Returns the trace of the run in which each number in `choices` selects one of the enabled steps
+ * that change the state.
+ */
 export function chosenRun(
   protocol: Synod,
   choices: readonly number[],
@@ -13,11 +18,11 @@ export function chosenRun(
   const transitions: Transition[] = [];
   for (const choice of choices) {
     const before = transitions.at(-1)?.next ?? start;
-    const next = successors(protocol, before).filter(
+    const changingSteps = successors(protocol, before).filter(
       ({ next: after }) => JSON.stringify(after) !== JSON.stringify(before),
     );
-    if (next.length === 0) break;
-    transitions.push(next[choice % next.length]!);
+    if (changingSteps.length === 0) break;
+    transitions.push(changingSteps[choice % changingSteps.length]!);
   }
   return traceOfRun(protocol, { start, transitions });
 }

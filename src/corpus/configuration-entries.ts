@@ -1,16 +1,19 @@
-/** Logs in which configurations change, written by hand: what is right, and the ways to go wrong, each as it is and with a kind of event hidden. */
+/**
+ * Handwritten traces with reconfiguration, both correct and faulty. Each also has a variant with
+ * one event kind omitted.
+ */
 import type { TraceEvent } from '../trace/wire/wire.js';
 import type { CorpusEntry } from './corpus.js';
 import { configuredHeader } from './log-run.js';
 import { partialForm } from './rule-forms.js';
 
-const OLD = ['a1', 'a2', 'a3'];
-const MOVED = ['a3', 'a4', 'a5'];
-const ALL = [...OLD, 'a4', 'a5'];
+const OLD_MEMBERS = ['a1', 'a2', 'a3'];
+const NEW_MEMBERS = ['a3', 'a4', 'a5'];
+const ALL_ACCEPTORS = [...OLD_MEMBERS, 'a4', 'a5'];
 
-const OPEN: readonly TraceEvent[] = [
+const PHASE_1: readonly TraceEvent[] = [
   { at: 'p1', kind: 'prepare', ballot: 1 },
-  ...ALL.map((at): TraceEvent => ({ at, kind: 'promise', ballot: 1, votes: [] })),
+  ...ALL_ACCEPTORS.map((at): TraceEvent => ({ at, kind: 'promise', ballot: 1, votes: [] })),
 ];
 const adopt = (at: string, members: readonly string[]): TraceEvent => ({
   at,
@@ -39,11 +42,11 @@ const EXAMPLES: readonly Example[] = [
     about: `keeps ${rule}: three acceptors become five, and decide before and after`,
     expected: 'conforms',
     events: [
-      ...OPEN,
+      ...PHASE_1,
       ...decide(0, 'x', ['a1', 'a2']),
-      adopt('p1', ALL),
-      adopt('l1', ALL),
-      adopt('a4', ALL),
+      adopt('p1', ALL_ACCEPTORS),
+      adopt('l1', ALL_ACCEPTORS),
+      adopt('a4', ALL_ACCEPTORS),
       ...decide(1, 'y', ['a2', 'a3']),
       ...decide(2, 'z', ['a3', 'a4', 'a5']),
     ],
@@ -54,10 +57,10 @@ const EXAMPLES: readonly Example[] = [
     wrong: { line: 14, rule },
     about: `breaks ${rule}: p1 goes by a3, a4 and a5 from slot 2 on and p2 by a1, a2 and a3, so that one may choose with a4 and a5 and the other with a1 and a2`,
     events: [
-      ...OPEN,
+      ...PHASE_1,
       ...decide(0, 'x', ['a1', 'a2']),
-      adopt('p1', MOVED),
-      adopt('p2', OLD),
+      adopt('p1', NEW_MEMBERS),
+      adopt('p2', OLD_MEMBERS),
       ...decide(2, 'z', ['a4', 'a5']),
     ],
   },
@@ -67,10 +70,10 @@ const EXAMPLES: readonly Example[] = [
       'two of three acceptors are replaced; those that are no members promise and vote, and count for nothing',
     expected: 'conforms',
     events: [
-      ...OPEN,
+      ...PHASE_1,
       ...decide(0, 'x', ['a1', 'a4', 'a2']),
-      adopt('p1', MOVED),
-      adopt('p2', MOVED),
+      adopt('p1', NEW_MEMBERS),
+      adopt('p2', NEW_MEMBERS),
       ...decide(2, 'z', ['a1', 'a4', 'a5']),
     ],
   },
@@ -81,9 +84,9 @@ const EXAMPLES: readonly Example[] = [
     about:
       'slot 2 is decided by a1 and a2, who were a quorum before: a3 and a4, or a4 and a5, may choose another value there',
     events: [
-      ...OPEN,
+      ...PHASE_1,
       ...decide(0, 'x', ['a1', 'a2']),
-      adopt('p1', MOVED),
+      adopt('p1', NEW_MEMBERS),
       ...decide(2, 'z', ['a1', 'a2']),
     ],
   },
@@ -94,10 +97,10 @@ const EXAMPLES: readonly Example[] = [
     about:
       'p1 proposes in slot 2 before anybody knows who counts there: by the quorums of old another leader may choose another value with a1 and a2',
     events: [
-      ...OPEN,
+      ...PHASE_1,
       ...decide(0, 'x', ['a1', 'a2']),
       ...decide(2, 'z', ['a4', 'a5']),
-      adopt('p1', MOVED),
+      adopt('p1', NEW_MEMBERS),
     ],
   },
   {
@@ -107,10 +110,10 @@ const EXAMPLES: readonly Example[] = [
     about:
       'p1 proposes in slot 2 before it knows that a4 counts there, too: any two of three and any three of four have one in common',
     events: [
-      ...OPEN,
+      ...PHASE_1,
       ...decide(0, 'x', ['a1', 'a2']),
       ...decide(2, 'z', ['a1', 'a2', 'a3']),
-      adopt('p1', [...OLD, 'a4']),
+      adopt('p1', [...OLD_MEMBERS, 'a4']),
     ],
   },
 ];
@@ -132,8 +135,11 @@ function entryOf({ id, about, events, expected, wrong }: Example): CorpusEntry {
   };
 }
 
-/** Where not every node says which configuration it adopts, or when, a late line proves nothing. */
-function unsaidForm(entry: CorpusEntry): CorpusEntry {
+/**
+ * Returns the variant in which `configure` is not declared complete. A late `configure` event then
+ * proves no violation.
+ */
+function incompleteConfigureForm(entry: CorpusEntry): CorpusEntry {
   const {
     wrong,
     lines: [header, ...events],
@@ -165,6 +171,6 @@ export const configurationEntries = (): CorpusEntry[] =>
     entry,
     partialForm(entry, rule),
     ...(entry.id.startsWith('configuration-') && entry.id !== 'configuration-moves'
-      ? [unsaidForm(entry)]
+      ? [incompleteConfigureForm(entry)]
       : []),
   ]);

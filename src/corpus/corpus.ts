@@ -1,8 +1,10 @@
 /**
- * The traces in traces/, generated, and always the same. Here is what each of them is: a log with what is expected of it, and why; the reason
- * must not be our own checker's output. Written by hand are those of rules (rule-entries.ts, and the examples beside it), made from the
- * model are those of mutants (mutant-entries.ts) and of all that a correct acceptor does (coverage-entries.ts). stored-node.ts reads
- * them as they are committed; busy-run.ts and log-run.ts make long logs, for tests.
+ * The entry type of the trace corpus, which is generated deterministically into traces/. Each entry
+ * has a trace, an expected result, and a reason that must not rely on our own checker's output.
+ *
+ * The rule examples are handwritten (rule-entries.ts). The mutant counterexamples
+ * (mutant-entries.ts) and the correct runs (coverage-entries.ts) come from the model.
+ * stored-node.ts reads the committed files.
  */
 import type { Verdict } from '../../model/rules/rules.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
@@ -17,6 +19,9 @@ export interface CorpusEntry {
     readonly values: number;
   };
   readonly expected: Verdict;
-  /** The first wrong line (the header is line 1) and the rule that it breaks; absent if no line is wrong. */
+  /**
+   * The first violating line (the header is line 1) and the rule it violates. Absent if there is no
+   * violation.
+   */
   readonly wrong?: { readonly line: number; readonly rule: string };
 }

@@ -1,6 +1,6 @@
 /**
- * Complete runs of the correct model that together take every action of every acceptor state: for each local state
- * and each message that can reach it, some run delivers that message in that state. Each run goes on to a decision.
+ * Correct runs that together deliver every possible request in every reachable acceptor state. Each
+ * run continues until a value is chosen.
  */
 import type { Action, Cluster, Synod, Transition } from '../../model/synod.js';
 import { initialCluster, saidIn, successors, synod } from '../../model/synod.js';
@@ -10,73 +10,80 @@ import type { CorpusEntry } from './corpus.js';
 
 const BOUNDS = { acceptors: 3, ballots: 2, values: 2 } as const;
 
-interface Reached {
+interface SearchNode {
   readonly cluster: Cluster;
-  readonly parent: Reached | undefined;
+  readonly parent: SearchNode | undefined;
   readonly by: Transition | undefined;
 }
 
-const key = (cluster: Cluster): string => JSON.stringify(cluster);
+const stateKey = (cluster: Cluster): string => JSON.stringify(cluster);
 
-/** Breadth first from a state, every state with the way it was reached. */
-function* reachable(protocol: Synod, start: Cluster): Generator<Reached> {
-  const seen = new Set([key(start)]);
-  const queue: Reached[] = [{ cluster: start, parent: undefined, by: undefined }];
-  for (let at = 0; at < queue.length; at++) {
-    const reached = queue[at]!;
-    yield reached;
-    for (const transition of successors(protocol, reached.cluster)) {
-      if (seen.has(key(transition.next))) continue;
-      seen.add(key(transition.next));
-      queue.push({ cluster: transition.next, parent: reached, by: transition });
+/** Yields the reachable states in breadth-first order, each linked to its predecessor. */
+function* reachable(protocol: Synod, start: Cluster): Generator<SearchNode> {
+  const seen = new Set([stateKey(start)]);
+  const queue: SearchNode[] = [{ cluster: start, parent: undefined, by: undefined }];
+  for (let index = 0; index < queue.length; index++) {
+    const node = queue[index]!;
+    yield node;
+    for (const transition of successors(protocol, node.cluster)) {
+      if (seen.has(stateKey(transition.next))) continue;
+      seen.add(stateKey(transition.next));
+      queue.push({ cluster: transition.next, parent: node, by: transition });
     }
   }
 }
 
-function wayTo(reached: Reached): Transition[] {
-  const way: Transition[] = [];
-  for (let step: Reached | undefined = reached; step?.by !== undefined; step = step.parent)
-    way.unshift(step.by);
-  return way;
+function pathTo(node: SearchNode): Transition[] {
+  const path: Transition[] = [];
+  for (let step: SearchNode | undefined = node; step?.by !== undefined; step = step.parent)
+    path.unshift(step.by);
+  return path;
 }
 
-/** What a delivery covers: the acceptor's variables and the message; crashes change nothing in the reference. */
-function covers(before: Cluster, action: Action): string | undefined {
+/**
+ * Returns the coverage key of a delivery: the acceptor's state and the request. Other actions have
+ * no key; crashes do not affect the reference.
+ */
+function coverageKey(before: Cluster, action: Action): string | undefined {
   if (action.kind !== 'promise' && action.kind !== 'vote') return undefined;
   const { acceptor, ...message } = action;
   return JSON.stringify([before.acceptors[acceptor]!.state, message]);
 }
 
-function coveredBy(start: Cluster, run: readonly Transition[]): string[] {
+function coverageKeysOf(start: Cluster, run: readonly Transition[]): string[] {
   return run.flatMap(
     (transition, index) =>
-      covers(index === 0 ? start : run[index - 1]!.next, transition.action) ?? [],
+      coverageKey(index === 0 ? start : run[index - 1]!.next, transition.action) ?? [],
   );
 }
 
-/** The shortest way from here to a chosen value. */
-function toDecision(protocol: Synod, start: Cluster): Transition[] {
-  for (const reached of reachable(protocol, start))
-    if (chosenValues(saidIn(protocol, reached.cluster)).length > 0) return wayTo(reached);
+/** Returns a shortest run from `start` to a state with a chosen value. */
+function shortestPathToDecision(protocol: Synod, start: Cluster): Transition[] {
+  for (const node of reachable(protocol, start))
+    if (chosenValues(saidIn(protocol, node.cluster)).length > 0) return pathTo(node);
   throw new Error('no run from here chooses a value');
 }
 
-/** All runs: longer ones first, so that few are needed. */
+/**
+ * Returns runs that cover every key. The deepest keys are handled first, because their runs also
+ * cover many others.
+ */
 export function coveringRuns(protocol: Synod): Transition[][] {
   const start = initialCluster(protocol);
-  const wanted = new Map<string, { reached: Reached; delivery: Transition }>();
-  for (const reached of reachable(protocol, start)) {
-    for (const delivery of successors(protocol, reached.cluster)) {
-      const covered = covers(reached.cluster, delivery.action);
-      if (covered !== undefined && !wanted.has(covered)) wanted.set(covered, { reached, delivery });
+  const targets = new Map<string, { reached: SearchNode; delivery: Transition }>();
+  for (const node of reachable(protocol, start)) {
+    for (const delivery of successors(protocol, node.cluster)) {
+      const targetKey = coverageKey(node.cluster, delivery.action);
+      if (targetKey !== undefined && !targets.has(targetKey))
+        targets.set(targetKey, { reached: node, delivery });
     }
   }
-  const done = new Set<string>();
+  const coveredKeys = new Set<string>();
   const runs: Transition[][] = [];
-  for (const [covered, { reached, delivery }] of [...wanted].reverse()) {
-    if (done.has(covered)) continue;
-    const run = [...wayTo(reached), delivery, ...toDecision(protocol, delivery.next)];
-    for (const also of coveredBy(start, run)) done.add(also);
+  for (const [targetKey, { reached: node, delivery }] of [...targets].reverse()) {
+    if (coveredKeys.has(targetKey)) continue;
+    const run = [...pathTo(node), delivery, ...shortestPathToDecision(protocol, delivery.next)];
+    for (const coveredKey of coverageKeysOf(start, run)) coveredKeys.add(coveredKey);
     runs.push(run);
   }
   return runs;

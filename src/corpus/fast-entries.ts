@@ -1,6 +1,6 @@
 /**
- * Logs with ballots in which clients propose. By hand: for each rule that means something else there a log that keeps it and one that breaks it,
- * and what comes of votes that collide. From the model: a shortest run of each known bug.
+ * Fast Paxos traces. The handwritten ones cover collisions, and satisfy or violate each rule whose
+ * meaning differs in fast ballots. The generated ones are each mutant's shortest counterexample.
  */
 import { doubtfulQuorums, fastPaxos } from '../../model/fast.js';
 import type { FastMutant } from '../../model/mutants/fast-mutants.js';
@@ -18,7 +18,7 @@ import type { CorpusEntry } from './corpus.js';
 import { eventOf } from './rule-entries.js';
 import { perNodeForm } from './rule-forms.js';
 
-const KINDS = [
+const EVENT_KINDS = [
   'prepare',
   'promise',
   'accept',
@@ -31,27 +31,33 @@ const KINDS = [
   'restart',
 ];
 
-const any = (size: number): QuorumRule => ({ kind: 'flexible', phase1: size, phase2: size });
+const quorumsOfSize = (size: number): QuorumRule => ({
+  kind: 'flexible',
+  phase1: size,
+  phase2: size,
+});
 
 interface Example extends Omit<CorpusEntry, 'lines' | 'bounds'> {
   readonly events: readonly string[];
-  /** Default: 4, any 3 of which are a quorum of either kind. */
+  /**
+   * The number of acceptors. Defaults to 4, of which any 3 form both a classic and a fast quorum.
+   */
   readonly acceptors?: number;
   readonly fastQuorums?: QuorumRule;
   readonly complete?: readonly string[];
 }
 
-const OPEN = ['c1 propose x', 'c1 propose y', 'p1 accept 1 any'];
+const FAST_BALLOT_START = ['c1 propose x', 'c1 propose y', 'p1 accept 1 any'];
 const COLLISION = [
-  ...OPEN,
+  ...FAST_BALLOT_START,
   'a1 accepted 1 x',
   'a2 accepted 1 x',
   'a3 accepted 1 y',
   'a4 accepted 1 y',
 ];
-/** x has two votes of three that it needs, and a4 may have cast the third. */
-const DOUBT = [
-  ...OPEN,
+/** x has two of the three votes it needs, and a4 may have cast the third. */
+const POSSIBLY_CHOSEN_X = [
+  ...FAST_BALLOT_START,
   'a1 accepted 1 x',
   'a2 accepted 1 x',
   'a3 accepted 1 y',
@@ -68,7 +74,7 @@ const EXAMPLES: readonly Example[] = [
       'three of four acceptors vote for the same value of a client, and it is chosen without a leader in between',
     expected: 'conforms',
     events: [
-      ...OPEN,
+      ...FAST_BALLOT_START,
       'a1 accepted 1 x',
       'a2 accepted 1 x',
       'a4 accepted 1 x',
@@ -119,20 +125,26 @@ const EXAMPLES: readonly Example[] = [
     id: 'fast-accept-takes-highest-vote-kept',
     about: 'a4 may have voted for x: the leader of ballot 2 proposes it',
     expected: 'conforms',
-    events: [...DOUBT, 'p2 accept 2 x', 'a4 accepted 1 x', 'a1 accepted 2 x', 'l1 decided x'],
+    events: [
+      ...POSSIBLY_CHOSEN_X,
+      'p2 accept 2 x',
+      'a4 accepted 1 x',
+      'a1 accepted 2 x',
+      'l1 decided x',
+    ],
   },
   {
     id: 'fast-accept-takes-highest-vote-broken',
     about: 'the leader of ballot 2 proposes y, though a4 can still make x chosen in ballot 1',
     expected: 'unsafe',
     wrong: { line: 12, rule: 'accept-takes-highest-vote' },
-    events: [...DOUBT, 'p2 accept 2 y'],
+    events: [...POSSIBLY_CHOSEN_X, 'p2 accept 2 y'],
   },
   {
     id: 'fast-vote-has-proposal-kept',
     about: 'acceptors vote for what they get from clients once the leader lets them',
     expected: 'conforms',
-    events: [...OPEN, 'a1 accepted 1 y', 'a2 accepted 1 x'],
+    events: [...FAST_BALLOT_START, 'a1 accepted 1 y', 'a2 accepted 1 x'],
   },
   {
     id: 'fast-vote-has-proposal-broken',
@@ -156,23 +168,29 @@ const EXAMPLES: readonly Example[] = [
     id: 'fast-one-vote-per-ballot-kept',
     about: 'an acceptor that has voted refuses the value of another client',
     expected: 'conforms',
-    events: [...OPEN, 'a1 accepted 1 x', 'a1 nack 1 accept'],
+    events: [...FAST_BALLOT_START, 'a1 accepted 1 x', 'a1 nack 1 accept'],
   },
   {
     id: 'fast-one-vote-per-ballot-broken',
     about: 'a1 and a2 vote for both values in ballot 1, so that each of them gets three votes',
     expected: 'unsafe',
     wrong: { line: 7, rule: 'one-vote-per-ballot' },
-    events: [...OPEN, 'a1 accepted 1 x', 'a2 accepted 1 x', 'a1 accepted 1 y', 'a2 accepted 1 y'],
+    events: [
+      ...FAST_BALLOT_START,
+      'a1 accepted 1 x',
+      'a2 accepted 1 x',
+      'a1 accepted 1 y',
+      'a2 accepted 1 y',
+    ],
   },
   {
     id: 'fast-decision-has-quorum-kept',
     about: 'four of five acceptors have to vote for a value where clients propose',
     expected: 'conforms',
     acceptors: 5,
-    fastQuorums: any(4),
+    fastQuorums: quorumsOfSize(4),
     events: [
-      ...OPEN,
+      ...FAST_BALLOT_START,
       'a1 accepted 1 x',
       'a2 accepted 1 x',
       'a3 accepted 1 x',
@@ -185,20 +203,26 @@ const EXAMPLES: readonly Example[] = [
     expected: 'unsafe',
     wrong: { line: 8, rule: 'decision-has-quorum' },
     acceptors: 5,
-    fastQuorums: any(4),
+    fastQuorums: quorumsOfSize(4),
     about:
       'l1 takes x for decided after three votes of five: a4 and a5 may vote for y, and then the next leader is free',
-    events: [...OPEN, 'a1 accepted 1 x', 'a2 accepted 1 x', 'a3 accepted 1 x', 'l1 decided x'],
+    events: [
+      ...FAST_BALLOT_START,
+      'a1 accepted 1 x',
+      'a2 accepted 1 x',
+      'a3 accepted 1 x',
+      'l1 decided x',
+    ],
   },
   {
     id: 'fast-quorums-intersect-broken',
     expected: 'unsafe',
     wrong: { line: 1, rule: 'quorums-intersect' },
     acceptors: 3,
-    fastQuorums: any(2),
+    fastQuorums: quorumsOfSize(2),
     about:
       'a majority is enough where clients propose: of three acceptors two may report x and y, and the third has made one of them chosen',
-    events: [...OPEN, 'a1 accepted 1 x'],
+    events: [...FAST_BALLOT_START, 'a1 accepted 1 x'],
   },
   {
     id: 'fast-one-value-per-ballot-broken',
@@ -206,27 +230,27 @@ const EXAMPLES: readonly Example[] = [
     wrong: { line: 6, rule: 'one-value-per-ballot' },
     acceptors: 3,
     about: 'the leader lets clients propose, and then proposes x itself: as a client might have',
-    events: [...OPEN, 'a1 accepted 1 y', 'p1 accept 1 x'],
+    events: [...FAST_BALLOT_START, 'a1 accepted 1 y', 'p1 accept 1 x'],
   },
   {
     id: 'fast-votes-hidden',
     about: 'some votes may be missing, so that only decisions are judged',
     expected: 'inconclusive',
-    complete: KINDS.filter((kind) => kind !== 'accepted'),
-    events: [...OPEN, 'a1 accepted 1 x', 'l1 decided x'],
+    complete: EVENT_KINDS.filter((kind) => kind !== 'accepted'),
+    events: [...FAST_BALLOT_START, 'a1 accepted 1 x', 'l1 decided x'],
   },
   {
     id: 'fast-votes-hidden-broken',
     about: 'some votes may be missing, and two learners disagree',
     expected: 'unsafe',
     wrong: { line: 7, rule: 'agreement' },
-    complete: KINDS.filter((kind) => kind !== 'accepted'),
-    events: [...OPEN, 'a1 accepted 1 x', 'l1 decided x', 'l2 decided y'],
+    complete: EVENT_KINDS.filter((kind) => kind !== 'accepted'),
+    events: [...FAST_BALLOT_START, 'a1 accepted 1 x', 'l1 decided x', 'l2 decided y'],
   },
 ];
 
-/** In a fast ballot `any` stands for what clients may propose. */
-function lineOf(text: string): TraceEvent {
+/** Parses an event. In an `accept`, the value `any` becomes the Fast Paxos "any" flag. */
+function parseFastEvent(text: string): TraceEvent {
   const event = eventOf(text);
   if (event.kind !== 'accept' || event.value !== 'any') return event;
   const { value: _, ...rest } = event;
@@ -240,8 +264,8 @@ function entryOf({
   expected,
   wrong,
   acceptors = 4,
-  fastQuorums = any(3),
-  complete = KINDS,
+  fastQuorums = quorumsOfSize(3),
+  complete = EVENT_KINDS,
 }: Example): CorpusEntry {
   const header: TraceHeader = {
     format: 'paxos-trace',
@@ -270,15 +294,22 @@ function entryOf({
   return {
     id,
     about,
-    lines: [header, ...events.map(lineOf)],
+    lines: [header, ...events.map(parseFastEvent)],
     bounds: { acceptors, ballots: 2, values: 3 },
     expected,
     ...(wrong !== undefined && { wrong }),
   };
 }
 
-/** The step that the reference could not have taken: its leader would not propose, or its acceptor not vote again. */
-function isWrong(mutant: FastMutant, before: Cluster, { action, next }: Transition): boolean {
+/**
+ * Returns true for a step that the reference could not take: a forbidden proposal or a second vote
+ * in a ballot.
+ */
+function isViolatingStep(
+  mutant: FastMutant,
+  before: Cluster,
+  { action, next }: Transition,
+): boolean {
   if (action.kind === 'accept')
     return (
       blockers(fastPaxos(mutant.acceptors, BALLOTS_OF_FAST_MUTANTS, 2), before, action).length > 0
@@ -296,13 +327,14 @@ function mutantEntry(mutant: FastMutant): CorpusEntry {
     ({ name }) => name === 'Agreement',
   )!.run!;
   const id = `mutant-${mutant.id}`;
-  const steps = transitions.findIndex((transition, at) =>
-    isWrong(mutant, transitions[at - 1]?.next ?? start, transition),
+  const violatingIndex = transitions.findIndex((transition, index) =>
+    isViolatingStep(mutant, transitions[index - 1]?.next ?? start, transition),
   );
   const line =
     doubtfulQuorums(protocol.quorums) !== null
       ? 1
-      : traceOfRun(protocol, { start, transitions: transitions.slice(0, steps) }).length + 1;
+      : traceOfRun(protocol, { start, transitions: transitions.slice(0, violatingIndex) }).length +
+        1;
   return {
     id,
     about: `${mutant.title}; Agreement breaks after ${transitions.length} actions`,

@@ -1,4 +1,6 @@
-/** Logs that leave kinds of event out, and that no run can have left, whatever is not in them. Written by hand. */
+/**
+ * Handwritten traces that omit some event kinds and are invalid whatever the omitted events were.
+ */
 import type { Verdict } from '../../model/rules/rules.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
 

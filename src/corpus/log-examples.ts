@@ -1,4 +1,6 @@
-/** For each rule of logs of many decisions a log that keeps it and one that breaks it, written by hand. */
+/**
+ * Handwritten Multi-Paxos traces: for each rule, one that satisfies it and one that violates it.
+ */
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import type { CorpusEntry } from './corpus.js';
 import { logHeader } from './log-run.js';
@@ -7,9 +9,9 @@ interface LogExample {
   readonly rule: string;
   readonly keeps: readonly TraceEvent[];
   readonly breaks: readonly TraceEvent[];
-  /** The line of the broken log that is wrong; the header is line 1. */
+  /** The violating line in `breaks`. The header is line 1. */
   readonly line: number;
-  /** Why it must be unsafe. */
+  /** The reason why the violation is unsafe. */
   readonly because: string;
 }
 
@@ -18,7 +20,7 @@ const promises = (ballot: number, acceptors: readonly string[]): TraceEvent[] =>
 const votes = (slot: number, value: string, acceptors: readonly string[]): TraceEvent[] =>
   acceptors.map((at) => ({ at, kind: 'accepted', ballot: 1, slot, value }));
 
-const OPEN: readonly TraceEvent[] = [
+const PHASE_1: readonly TraceEvent[] = [
   { at: 'p1', kind: 'prepare', ballot: 1 },
   ...promises(1, ['a1', 'a2']),
 ];
@@ -28,13 +30,13 @@ const propose = (slot: number, value: string): TraceEvent[] => [
 ];
 /** Slot 0 chooses x, slot 1 chooses y. */
 const TWO_SLOTS: readonly TraceEvent[] = [
-  ...OPEN,
+  ...PHASE_1,
   ...propose(0, 'x'),
   ...propose(1, 'y'),
   ...votes(0, 'x', ['a1', 'a2']),
   ...votes(1, 'y', ['a1', 'a2']),
 ];
-const REPORTED = [
+const REPORTED_VOTES = [
   { slot: 0, ballot: 1, value: 'x' },
   { slot: 1, ballot: 1, value: 'y' },
 ];
@@ -46,13 +48,13 @@ const LOG_EXAMPLES: readonly LogExample[] = [
       ...TWO_SLOTS,
       { at: 'a1', kind: 'trim', upto: 0 },
       { at: 'p2', kind: 'prepare', ballot: 2 },
-      { at: 'a1', kind: 'promise', ballot: 2, floor: 1, votes: REPORTED.slice(1) },
-      { at: 'a2', kind: 'promise', ballot: 2, votes: REPORTED },
+      { at: 'a1', kind: 'promise', ballot: 2, floor: 1, votes: REPORTED_VOTES.slice(1) },
+      { at: 'a2', kind: 'promise', ballot: 2, votes: REPORTED_VOTES },
     ],
     breaks: [
       ...TWO_SLOTS,
       { at: 'p2', kind: 'prepare', ballot: 2 },
-      { at: 'a2', kind: 'promise', ballot: 2, votes: REPORTED.slice(0, 1) },
+      { at: 'a2', kind: 'promise', ballot: 2, votes: REPORTED_VOTES.slice(0, 1) },
       { at: 'a3', kind: 'promise', ballot: 2, votes: [] },
     ],
     line: 14,
@@ -67,7 +69,7 @@ const LOG_EXAMPLES: readonly LogExample[] = [
       { at: 'l1', kind: 'applied', slot: 0, value: 'x' },
     ],
     breaks: [
-      ...OPEN,
+      ...PHASE_1,
       ...propose(0, 'x'),
       ...votes(0, 'x', ['a1']),
       { at: 'l1', kind: 'applied', slot: 0, value: 'x' },
@@ -114,10 +116,13 @@ const LOG_EXAMPLES: readonly LogExample[] = [
   },
 ];
 
-function entryOf({ rule, keeps, breaks, line, because }: LogExample, isKept: boolean): CorpusEntry {
-  const id = `rule-${rule}-${isKept ? 'kept' : 'broken'}`;
-  const about = isKept ? `keeps ${rule}` : `breaks ${rule}: ${because}`;
-  const events = isKept ? keeps : breaks;
+function entryOf(
+  { rule, keeps, breaks, line, because }: LogExample,
+  satisfiesRule: boolean,
+): CorpusEntry {
+  const id = `rule-${rule}-${satisfiesRule ? 'kept' : 'broken'}`;
+  const about = satisfiesRule ? `keeps ${rule}` : `breaks ${rule}: ${because}`;
+  const events = satisfiesRule ? keeps : breaks;
   const version = events.some(({ kind }) => kind === 'read') ? '1.1' : '1.0';
   const header: TraceHeader = {
     ...logHeader(about),
@@ -131,8 +136,8 @@ function entryOf({ rule, keeps, breaks, line, because }: LogExample, isKept: boo
     about,
     lines: [header, ...events],
     bounds: { acceptors: 3, ballots: 2, values: 3 },
-    expected: isKept ? 'conforms' : 'unsafe',
-    ...(!isKept && { wrong: { line, rule } }),
+    expected: satisfiesRule ? 'conforms' : 'unsafe',
+    ...(!satisfiesRule && { wrong: { line, rule } }),
   };
 }
 

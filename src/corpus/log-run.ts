@@ -1,7 +1,10 @@
-/** Runs of Multi-Paxos, simulated with as little as it takes: what the nodes of a correct cluster, or of one with a bug, would log. */
+/**
+ * A minimal Multi-Paxos simulator that generates the trace of a correct cluster, or of one with an
+ * injected bug.
+ */
 import type { ReportedVote, TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 
-/** What is wrong with one acceptor (a1), or with all leaders, or with all learners. */
+/** The injectable bugs. Each affects acceptor a1, all leaders, or all learners. */
 export const LOG_BUGS = [
   'votes below its promise',
   'forgets its votes in promises',
@@ -16,7 +19,7 @@ export const LOG_BUGS = [
 ] as const;
 export type LogBug = (typeof LOG_BUGS)[number];
 
-/** The same where configurations change. */
+/** The injectable bugs of runs with reconfiguration. */
 export const CONFIGURATION_BUGS = [
   'goes by the configuration before',
   'adopts after it proposed',
@@ -29,16 +32,16 @@ export interface LogRunOptions {
   readonly steps: number;
   readonly slots: number;
   readonly bug?: LogBug | ConfigurationBug;
-  /** Configurations change; see configuredHeader. */
+  /** Whether the run includes reconfigurations. Use `configuredHeader` for such runs. */
   readonly isConfigured?: boolean;
-  /** Numbers from 0 to below 1. */
+  /** Returns a random number in [0, 1). */
   readonly random: () => number;
 }
 
 const ACCEPTORS = ['a1', 'a2', 'a3'];
 const LEADERS = ['p1', 'p2'];
 const LEARNERS = ['l1', 'l2'];
-const KINDS = [
+const COMPLETE_KINDS = [
   'prepare',
   'promise',
   'accept',
@@ -62,7 +65,7 @@ interface Acceptor {
   floor: number;
 }
 
-interface Promised {
+interface ReceivedPromise {
   readonly votes: ReadonlyMap<number, Vote>;
   readonly floor: number;
 }
@@ -70,11 +73,11 @@ interface Promised {
 interface Leader {
   ballot: number;
   from: number;
-  readonly promises: Map<string, Promised>;
+  readonly promises: Map<string, ReceivedPromise>;
   readonly proposed: Map<number, string>;
 }
 
-/** From a slot on, a majority of these. */
+/** A configuration with majority quorums over `members`, in force from slot `from`. */
 export interface RunConfiguration {
   readonly from: number;
   readonly members: readonly string[];
@@ -85,8 +88,11 @@ interface Learner {
   next: number;
 }
 
-/** The header that all runs have. */
-export const logHeader = (title: string, complete: readonly string[] = KINDS): TraceHeader => ({
+/** Returns the trace header for runs without reconfiguration. */
+export const logHeader = (
+  title: string,
+  complete: readonly string[] = COMPLETE_KINDS,
+): TraceHeader => ({
   format: 'paxos-trace',
   version: '1.0',
   title,
@@ -105,33 +111,38 @@ export const logHeader = (title: string, complete: readonly string[] = KINDS): T
   source: { implementation: 'paxcheck simulation' },
 });
 
-/** No configuration has a smaller quorum. */
-const FEWEST = 2;
+/** The smallest quorum size of any configuration. */
+const MIN_QUORUM_SIZE = 2;
 
-const MORE_ACCEPTORS = [...ACCEPTORS, 'a4', 'a5'];
+const RECONFIGURABLE_ACCEPTORS = [...ACCEPTORS, 'a4', 'a5'];
 
-/** The header of runs in which configurations change: five acceptors, of which the first three count at first. */
+/**
+ * Returns the trace header for runs with reconfiguration: five acceptors, of which the first three
+ * are the initial members.
+ */
 export const configuredHeader = (
   title: string,
-  complete: readonly string[] = [...KINDS, 'configure'],
+  complete: readonly string[] = [...COMPLETE_KINDS, 'configure'],
 ): TraceHeader => {
   const header = logHeader(title, complete);
   return {
     ...header,
     nodes: [
-      ...MORE_ACCEPTORS.map((id) => ({ id, roles: ['acceptor' as const] })),
+      ...RECONFIGURABLE_ACCEPTORS.map((id) => ({ id, roles: ['acceptor' as const] })),
       ...header.nodes.filter(({ roles }) => !roles.includes('acceptor')),
     ],
     quorums: {
       kind: 'weighted',
-      weights: Object.fromEntries(MORE_ACCEPTORS.map((id) => [id, ACCEPTORS.includes(id) ? 1 : 0])),
+      weights: Object.fromEntries(
+        RECONFIGURABLE_ACCEPTORS.map((id) => [id, ACCEPTORS.includes(id) ? 1 : 0]),
+      ),
       phase1: 2,
       phase2: 2,
     },
   };
 };
 
-class LogRun {
+class MultiPaxosSimulator {
   readonly events: TraceEvent[] = [];
   private readonly names: readonly string[];
   private readonly acceptors: Map<string, Acceptor>;
@@ -144,17 +155,17 @@ class LogRun {
   private readonly learners = new Map(
     LEARNERS.map((id): [string, Learner] => [id, { decided: new Map(), next: 0 }]),
   );
-  /** All votes ever cast: slot, ballot and value to acceptors. */
+  /** The voters of every logged vote, keyed by slot, ballot and value. */
   private readonly tallies = new Map<string, Set<string>>();
   private highest = 0;
   private fresh = 0;
-  /** The configurations so far; how many of them each node has adopted, and the highest slot that was used. */
+  /** The configurations created so far, indexed by epoch. */
   private readonly configurations: RunConfiguration[] = [{ from: 0, members: ACCEPTORS }];
   private readonly adopted = new Map<string, number>();
   private used = -1;
 
   constructor(private readonly options: LogRunOptions) {
-    this.names = options.isConfigured === true ? MORE_ACCEPTORS : ACCEPTORS;
+    this.names = options.isConfigured === true ? RECONFIGURABLE_ACCEPTORS : ACCEPTORS;
     this.acceptors = new Map(
       this.names.map((id) => [id, { promised: 0, votes: new Map(), floor: 0 }]),
     );
@@ -194,7 +205,10 @@ class LogRun {
     else choices[roll % choices.length]!();
   }
 
-  /** A new configuration, in slots that nobody used; or some node hears of one. */
+  /**
+   * Adds a configuration that starts at an unused slot, if there is room, and lets a random node
+   * catch up on configurations.
+   */
   private configure(): void {
     const from = Math.max(this.used + 1, this.configurations.at(-1)!.from) + this.below(2);
     if (this.configurations.length < 4 && from < this.options.slots)
@@ -202,7 +216,7 @@ class LogRun {
     this.adopt(this.pick([...this.names, ...LEADERS, ...LEARNERS]), this.options.slots);
   }
 
-  /** Two to four of the acceptors. */
+  /** Picks two to four acceptors at random. */
   private some(): string[] {
     const first = this.below(this.names.length);
     return Array.from(
@@ -211,13 +225,13 @@ class LogRun {
     ).sort();
   }
 
-  /** The node knows the configurations that are in force up to this slot. */
+  /** Logs the node's adoption of every new configuration that starts at or before `slot`. */
   private adopt(at: string, slot: number): void {
     for (let epoch = (this.adopted.get(at) ?? 0) + 1; epoch < this.configurations.length; epoch++) {
       const { from, members } = this.configurations[epoch]!;
       if (from > slot) break;
       this.adopted.set(at, epoch);
-      const others = MORE_ACCEPTORS.filter((id) => !members.includes(id));
+      const nonMembers = RECONFIGURABLE_ACCEPTORS.filter((id) => !members.includes(id));
       this.events.push({
         at,
         kind: 'configure',
@@ -225,16 +239,18 @@ class LogRun {
         quorums: { kind: 'majority' },
         from: this.has('one leader takes it to begin later') && at === 'p1' ? from + 1 : from,
         members:
-          this.has('one leader holds another configuration') && at === 'p1' ? others : [...members],
+          this.has('one leader holds another configuration') && at === 'p1'
+            ? nonMembers
+            : [...members],
       });
     }
   }
 
   private isQuorum(slot: number, acceptors: Iterable<string>): boolean {
-    const last = this.configurations.filter(({ from }) => from <= slot).length - 1;
+    const currentEpoch = this.configurations.filter(({ from }) => from <= slot).length - 1;
     const { members } =
       this.configurations[
-        this.has('goes by the configuration before') ? Math.max(0, last - 1) : last
+        this.has('goes by the configuration before') ? Math.max(0, currentEpoch - 1) : currentEpoch
       ]!;
     return [...acceptors].filter((id) => members.includes(id)).length > members.length / 2;
   }
@@ -260,14 +276,14 @@ class LogRun {
     if (!this.has('votes below its promise', at) || this.below(2) === 0) acceptor.promised = ballot;
     const reported = [...acceptor.votes]
       .filter(([slot]) => slot >= from && slot >= acceptor.floor)
-      .sort(([one], [other]) => one - other);
+      .sort(([a], [b]) => a - b);
     const votes = this.has('forgets its votes in promises', at)
       ? []
       : this.has('reports only its first vote', at)
         ? reported.slice(0, 1)
         : reported;
     promises.set(at, { votes: new Map(votes), floor: acceptor.floor });
-    const listed = votes.map(([slot, vote]): ReportedVote => ({
+    const reportedVotes = votes.map(([slot, vote]): ReportedVote => ({
       slot,
       ballot: vote.ballot,
       value: vote.value,
@@ -278,47 +294,52 @@ class LogRun {
       ballot,
       ...(from > 0 && { from }),
       ...(acceptor.floor > from && { floor: acceptor.floor }),
-      votes: listed,
+      votes: reportedVotes,
     });
   }
 
   private propose(): void {
     const at = this.pick(LEADERS);
     const { ballot, from, promises, proposed } = this.leaders.get(at)!;
-    if (ballot === 0 || (promises.size < FEWEST && !this.has('leader does not wait for promises')))
+    if (
+      ballot === 0 ||
+      (promises.size < MIN_QUORUM_SIZE && !this.has('leader does not wait for promises'))
+    )
       return;
     const floor = Math.max(0, ...[...promises.values()].map((promise) => promise.floor));
-    const lowest = this.has('leader uses promises of later slots') ? 0 : Math.max(from, floor);
-    const slot = lowest + this.below(Math.max(1, this.options.slots - lowest));
+    const lowestSlot = this.has('leader uses promises of later slots') ? 0 : Math.max(from, floor);
+    const slot = lowestSlot + this.below(Math.max(1, this.options.slots - lowestSlot));
     if (slot >= this.options.slots || proposed.has(slot)) return;
     if (!this.isQuorum(slot, promises.keys()) && !this.has('leader does not wait for promises'))
       return;
     if (!this.has('adopts after it proposed')) this.adopt(at, slot);
     const reported = [...promises.values()]
       .flatMap(({ votes }) => votes.get(slot) ?? [])
-      .sort((one, other) => other.ballot - one.ballot);
-    const own = this.below(5) === 0 ? 'noop' : `v${(this.fresh += 1)}`;
+      .sort((a, b) => b.ballot - a.ballot);
+    const ownValue = this.below(5) === 0 ? 'noop' : `v${(this.fresh += 1)}`;
     const value =
-      reported.length === 0 || this.has('leader takes its own value') ? own : reported[0]!.value;
-    if (value === own && own !== 'noop') this.events.push({ at, kind: 'propose', value });
+      reported.length === 0 || this.has('leader takes its own value')
+        ? ownValue
+        : reported[0]!.value;
+    if (value === ownValue && ownValue !== 'noop') this.events.push({ at, kind: 'propose', value });
     proposed.set(slot, value);
     this.events.push({ at, kind: 'accept', ballot, slot, value });
     this.adopt(at, slot);
     this.used = Math.max(this.used, slot);
   }
 
-  private vote(at = this.pick(this.names), isSwallowed = false): void {
+  private vote(at = this.pick(this.names), isUnlogged = false): void {
     const to = this.pick(LEADERS);
     const acceptor = this.acceptors.get(at)!;
     const { ballot, proposed } = this.leaders.get(to)!;
-    const open = [...proposed].filter(
+    const unvotedProposals = [...proposed].filter(
       ([slot]) => slot >= acceptor.floor && acceptor.votes.get(slot)?.ballot !== ballot,
     );
-    if (open.length === 0 || ballot < acceptor.promised) return;
-    const [slot, value] = this.pick(open);
+    if (unvotedProposals.length === 0 || ballot < acceptor.promised) return;
+    const [slot, value] = this.pick(unvotedProposals);
     acceptor.promised = ballot;
     acceptor.votes.set(slot, { ballot, value });
-    if (isSwallowed) return;
+    if (isUnlogged) return;
     const key = this.has('learner counts votes of different ballots')
       ? `${slot} ${value}`
       : `${slot} ${ballot} ${value}`;
@@ -331,9 +352,8 @@ class LogRun {
       this.isQuorum(Number(key.split(' ')[0]), voters),
     );
     if (chosen.length === 0) return;
-    const [slot, value] = ((words: string[]) => [Number(words[0]), words.at(-1)!] as const)(
-      this.pick(chosen)[0].split(' '),
-    );
+    const [slot, value] = ((keyParts: string[]) =>
+      [Number(keyParts[0]), keyParts.at(-1)!] as const)(this.pick(chosen)[0].split(' '));
     const at = this.pick(LEARNERS);
     const { decided } = this.learners.get(at)!;
     if (decided.has(slot)) return;
@@ -348,7 +368,7 @@ class LogRun {
     if (this.has('learner skips a slot') && this.below(3) === 0) learner.next += 1;
     const value = learner.decided.get(learner.next);
     if (value === undefined) return;
-    // To do nothing is not worth a line.
+    // Applying a no-op is not logged.
     if (value !== 'noop') this.events.push({ at, kind: 'applied', slot: learner.next, value });
     learner.next += 1;
   }
@@ -357,14 +377,14 @@ class LogRun {
     const at = this.pick(this.names);
     const acceptor = this.acceptors.get(at)!;
     if (this.has('loses its votes in a restart', at)) acceptor.votes = new Map();
-    const says = this.below(2) === 0;
+    const logsRecoveredState = this.below(2) === 0;
     if (this.below(2) === 0) this.vote(at, true);
     this.events.push(
       { at, kind: 'crash' },
       {
         at,
         kind: 'restart',
-        ...(says && { promised: acceptor.promised === 0 ? [] : acceptor.promised }),
+        ...(logsRecoveredState && { promised: acceptor.promised === 0 ? [] : acceptor.promised }),
       },
     );
   }
@@ -383,9 +403,9 @@ class LogRun {
   }
 }
 
-/** The events of a run, in their real order. */
+/** Simulates a run and returns its events in execution order. */
 export function logRun(options: LogRunOptions): TraceEvent[] {
-  const run = new LogRun(options);
+  const run = new MultiPaxosSimulator(options);
   for (let step = 0; step < options.steps; step++) run.step();
   return run.events;
 }

@@ -1,6 +1,6 @@
 /**
- * The counterexample of each mutant. The wrong line is found from the model, not by the checker: the first step that
- * the reference could not have taken, given what had been said before.
+ * Each mutant's counterexample as a trace. The violating line comes from the model, not from the
+ * checker: it is the first step that the reference could not have taken.
  */
 import { smallestBounds } from '../../model/mutants/known-lengths.js';
 import { chosenValues } from '../../model/learner.js';
@@ -19,8 +19,12 @@ import { violationOf } from '../report/explore/explore.js';
 import { traceOfRun } from '../trace/from-run.js';
 import type { CorpusEntry } from './corpus.js';
 
-/** A25 keeps agreement among its like; one of it among correct acceptors does not, and a log is judged with the others correct. */
-const VERDICT: Readonly<Record<Mutant['breaks'], Verdict>> = {
+/**
+ * The expected verdict for each kind of mutant. `invariant` (A25) is unsafe because a trace is
+ * checked assuming that the other acceptors are correct, and one A25 among correct acceptors can
+ * violate agreement.
+ */
+const EXPECTED_VERDICTS: Readonly<Record<Mutant['breaks'], Verdict>> = {
   agreement: 'unsafe',
   validity: 'unsafe',
   invariant: 'unsafe',
@@ -28,24 +32,32 @@ const VERDICT: Readonly<Record<Mutant['breaks'], Verdict>> = {
   nothing: 'conforms',
 };
 
-/** The step rules by the names of the invariants that say the same of a run. */
-const RULE_OF: Readonly<Record<string, string>> = {
+/** Maps invariant names to the ids of the equivalent rules. */
+const RULE_BY_INVARIANT: Readonly<Record<string, string>> = {
   PromiseKept: 'promise-kept',
   PromiseReportsHighestVote: 'promise-reports-highest-vote',
   OneVotePerBallot: 'one-vote-per-ballot',
   VoteHasProposal: 'vote-has-proposal',
 };
 
-/** The rule that the step breaks, if the reference could not have taken it; the lowest ballot may do without phase 1. */
-function brokenBy(protocol: Synod, before: Cluster, transition: Transition): string | undefined {
+/**
+ * Returns the rule that a step violates, or undefined if the reference could take it. The lowest
+ * ballot may skip phase 1.
+ */
+function violatedRuleOf(
+  protocol: Synod,
+  before: Cluster,
+  transition: Transition,
+): string | undefined {
   const { action, next } = transition;
   const reference = synod(protocol.machines.length, protocol.ballots, protocol.values, {
     quorums: protocol.quorums,
     leader: LOWEST_BALLOT_WITHOUT_PHASE1,
   });
   if (action.kind === 'accept') {
-    const blocked = blockers(reference, before, action).map(({ conjunct }) => conjunct);
-    if (blocked.length > 0) return blocked.find((rule) => rule !== 'ballot-opened') ?? blocked[0];
+    const falseConjuncts = blockers(reference, before, action).map(({ conjunct }) => conjunct);
+    if (falseConjuncts.length > 0)
+      return falseConjuncts.find((rule) => rule !== 'ballot-opened') ?? falseConjuncts[0];
   }
   if (
     action.kind === 'crash' &&
@@ -53,58 +65,65 @@ function brokenBy(protocol: Synod, before: Cluster, transition: Transition): str
       JSON.stringify(next.acceptors[action.acceptor]!.state)
   )
     return 'restart-remembers';
-  const property = PROPERTIES.find((each) =>
-    each.kind === 'step'
-      ? !each.holds(before, transition)
-      : each.name === 'VoteHasProposal' && each.kind === 'state' && !each.holds(protocol, next),
+  const property = PROPERTIES.find((candidate) =>
+    candidate.kind === 'step'
+      ? !candidate.holds(before, transition)
+      : candidate.name === 'VoteHasProposal' &&
+        candidate.kind === 'state' &&
+        !candidate.holds(protocol, next),
   );
-  if (property !== undefined) return RULE_OF[property.name];
-  const said = saidIn(protocol, next);
-  return protocol.learner(said).some((value) => !chosenValues(said).includes(value))
+  if (property !== undefined) return RULE_BY_INVARIANT[property.name];
+  const messages = saidIn(protocol, next);
+  return protocol.learner(messages).some((value) => !chosenValues(messages).includes(value))
     ? 'decision-has-quorum'
     : undefined;
 }
 
-/** Every prefix of the run gives a prefix of its trace, so the length of the prefix gives the line. */
-function firstWrong(protocol: Synod, run: Run): CorpusEntry['wrong'] {
+/**
+ * Finds the first violating line. A prefix of the run yields a prefix of its trace, so the length
+ * of that prefix gives the line number.
+ */
+function findFirstViolation(protocol: Synod, run: Run): CorpusEntry['wrong'] {
   if (disjointQuorums(protocol.quorums) !== null) return { line: 1, rule: 'quorums-intersect' };
   const linesAfter = (steps: number): number =>
     traceOfRun(protocol, { start: run.start, transitions: run.transitions.slice(0, steps) }).length;
   let before = run.start;
   for (const [index, transition] of run.transitions.entries()) {
-    const rule = brokenBy(protocol, before, transition);
-    const isLate = rule === 'decision-has-quorum' || rule === 'restart-remembers';
+    const rule = violatedRuleOf(protocol, before, transition);
+    const isLastLineOfStep = rule === 'decision-has-quorum' || rule === 'restart-remembers';
     if (rule !== undefined)
-      return { line: isLate ? linesAfter(index + 1) : linesAfter(index) + 1, rule };
+      return { line: isLastLineOfStep ? linesAfter(index + 1) : linesAfter(index) + 1, rule };
     before = transition.next;
   }
   return undefined;
 }
 
-/** Null for mutants that only fail to make progress: no log of theirs is wrong. */
+/** Returns the mutant's entry, or null if it is safe or only fails to make progress. */
 function entryFor(mutant: Mutant): CorpusEntry | null {
-  const known = smallestBounds(mutant.id);
-  if (known === undefined || mutant.breaks === 'nothing' || mutant.breaks === 'progress')
+  const knownLength = smallestBounds(mutant.id);
+  if (knownLength === undefined || mutant.breaks === 'nothing' || mutant.breaks === 'progress')
     return null;
-  const { acceptors, ballots, values } = known;
+  const { acceptors, ballots, values } = knownLength;
   const protocol = synodWith(mutant, acceptors, ballots, values);
   const violation = violationOf(
     explore(
       protocol,
-      known.length === null ? {} : { properties: [propertyNamed(known.property ?? 'Agreement')!] },
+      knownLength.length === null
+        ? {}
+        : { properties: [propertyNamed(knownLength.property ?? 'Agreement')!] },
     ),
-    known.property === undefined ? undefined : [known.property],
+    knownLength.property === undefined ? undefined : [knownLength.property],
   );
   if (violation?.run === undefined) return null;
   const id = `mutant-${mutant.id}`;
-  const wrong = firstWrong(protocol, violation.run);
+  const firstViolation = findFirstViolation(protocol, violation.run);
   return {
     id,
     about: `${mutant.title}; ${violation.name} breaks after ${violation.run.transitions.length} actions`,
     lines: traceOfRun(protocol, violation.run, { id, title: mutant.title }),
     bounds: { acceptors, ballots, values },
-    expected: known.length === null ? 'deviates' : VERDICT[mutant.breaks],
-    ...(wrong !== undefined && { wrong }),
+    expected: knownLength.length === null ? 'deviates' : EXPECTED_VERDICTS[mutant.breaks],
+    ...(firstViolation !== undefined && { wrong: firstViolation }),
   };
 }
 

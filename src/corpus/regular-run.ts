@@ -1,19 +1,25 @@
-/** Logs of many slots in which nearly always the same happens, as in most that people have. */
+/**
+ * Generates long Multi-Paxos traces in which almost every slot follows the same pattern, as in
+ * typical production logs.
+ */
 import type { TraceEvent } from '../trace/wire/wire.js';
 
-/** Slot after slot the same, but for what goes wrong, or otherwise, with this chance. */
+/**
+ * Generates the same events for each slot. Every kind of irregularity, harmless or faulty, occurs
+ * with probability `anomalyRate`.
+ */
 export function regularRun(
   slots: number,
-  odd: number,
+  anomalyRate: number,
   values: readonly unknown[],
   random: () => number,
 ): TraceEvent[] {
   const events: TraceEvent[] = [];
-  const is = (chance: number): boolean => random() < chance;
+  const happens = (chance: number): boolean => random() < chance;
   const pick = <T>(items: readonly T[]): T => items[Math.floor(random() * items.length)]!;
   let [ballot, leader] = [0, 'p1'];
   for (let slot = 0; slot < slots; slot++) {
-    if (slot === 0 || is(odd)) {
+    if (slot === 0 || happens(anomalyRate)) {
       ballot += 1;
       leader = pick(['p1', 'p2']);
       const from = slot === 0 ? {} : { from: Math.max(0, slot - pick([0, 0, 1])) };
@@ -28,34 +34,37 @@ export function regularRun(
         })),
       );
     }
-    const value = slot > slots / 2 && is(odd) ? 'something else' : pick(values);
-    if (odd < 0.05) events.push({ at: 'p1', kind: 'propose', value });
-    const said = (at: string, kind: string): void => {
-      if (is(odd)) return;
-      const other = is(odd)
+    const value = slot > slots / 2 && happens(anomalyRate) ? 'something else' : pick(values);
+    if (anomalyRate < 0.05) events.push({ at: 'p1', kind: 'propose', value });
+    const emit = (at: string, kind: string): void => {
+      if (happens(anomalyRate)) return;
+      const corruption = happens(anomalyRate)
         ? { value: 'another' }
-        : is(odd)
+        : happens(anomalyRate)
           ? { slot: Math.max(0, slot - pick([1, 6])) }
           : {};
       events.push({
         at,
         kind,
         ...((kind === 'accept' || kind === 'accepted') && {
-          ballot: is(odd) ? pick([1, ballot + 1]) : ballot,
+          ballot: happens(anomalyRate) ? pick([1, ballot + 1]) : ballot,
         }),
         value,
         slot,
-        ...other,
+        ...corruption,
       } as TraceEvent);
     };
-    said(is(odd) ? pick(['p1', 'p2']) : leader, 'accept');
-    for (const at of ['a1', 'a2', 'a3']) said(at, 'accepted');
-    for (const kind of ['decided', 'applied']) for (const at of ['l1', 'l2']) said(at, kind);
+    emit(happens(anomalyRate) ? pick(['p1', 'p2']) : leader, 'accept');
+    for (const at of ['a1', 'a2', 'a3']) emit(at, 'accepted');
+    for (const kind of ['decided', 'applied']) for (const at of ['l1', 'l2']) emit(at, kind);
     const at = pick(['a1', 'p1', 'p2', 'l1']);
-    if (is(odd))
-      events.push({ at, kind: 'crash' }, ...(is(0.8) ? [{ at, kind: 'restart' } as const] : []));
-    if (is(odd)) events.push({ at, kind: 'lost' });
-    if (is(odd))
+    if (happens(anomalyRate))
+      events.push(
+        { at, kind: 'crash' },
+        ...(happens(0.8) ? [{ at, kind: 'restart' } as const] : []),
+      );
+    if (happens(anomalyRate)) events.push({ at, kind: 'lost' });
+    if (happens(anomalyRate))
       events.push(
         ...['a1', 'a2', 'a3'].map((acceptor): TraceEvent => ({
           at: acceptor,
@@ -63,7 +72,7 @@ export function regularRun(
           upto: Math.max(0, slot - 3),
         })),
       );
-    if (is(odd / 4))
+    if (happens(anomalyRate / 4))
       events.push({
         at: 'p1',
         kind: 'configure',
@@ -79,7 +88,7 @@ export function regularRun(
   return events;
 }
 
-/** Ballots are pairs, and those of an event are of the leader that is due. */
+/** Replaces each integer ballot with a [number, leader] pair, alternating between p1 and p2. */
 export const withPairs = (events: readonly TraceEvent[]): TraceEvent[] =>
   events.map((event) =>
     'ballot' in event

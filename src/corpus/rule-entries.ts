@@ -1,6 +1,6 @@
 /**
- * For each rule a log that keeps it and one that breaks it, written by hand. Verdicts and lines follow from the reasons
- * given beside them, not from what the checker says.
+ * Corpus entries for each rule: one handwritten trace that satisfies it and one that violates it.
+ * The expected verdicts and lines follow from the stated reasons, not from the checker's output.
  */
 import type { QuorumRule, TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import { configurationEntries } from './configuration-entries.js';
@@ -12,13 +12,22 @@ import type { RuleExample } from './rule-examples.js';
 import { RULE_EXAMPLES } from './rule-examples.js';
 import { multiForm, partialForm, perNodeForm } from './rule-forms.js';
 
-const KINDS = ['prepare', 'promise', 'accept', 'accepted', 'nack', 'decided', 'crash', 'restart'];
+const COMPLETE_KINDS = [
+  'prepare',
+  'promise',
+  'accept',
+  'accepted',
+  'nack',
+  'decided',
+  'crash',
+  'restart',
+];
 
-/** `1:x` is a vote for x in ballot 1. */
-const votesIn = (words: readonly string[]) =>
+/** Parses votes such as `1:x`, a vote for x in ballot 1. */
+const parseVotes = (words: readonly string[]) =>
   words.map((word) => ({ ballot: Number(word.split(':')[0]), value: word.split(':')[1] ?? '' }));
 
-/** One line such as `a1 promise 2 1:x`: node, kind, then what the kind needs. */
+/** Parses an event such as `a1 promise 2 1:x`: the node, the kind, and the kind's arguments. */
 export function eventOf(text: string): TraceEvent {
   const [at = '', kind = '', ...rest] = text.split(' ');
   const ballot = Number(rest[0]);
@@ -26,7 +35,7 @@ export function eventOf(text: string): TraceEvent {
     case 'prepare':
       return { at, kind, ballot };
     case 'promise':
-      return { at, kind, ballot, votes: votesIn(rest.slice(1)) };
+      return { at, kind, ballot, votes: parseVotes(rest.slice(1)) };
     case 'accept':
     case 'accepted':
       return { at, kind, ballot, value: rest[1] };
@@ -42,7 +51,7 @@ export function eventOf(text: string): TraceEvent {
         at,
         kind,
         promised: rest[0] === 'none' ? [] : ballot,
-        votes: votesIn(rest.slice(1)),
+        votes: parseVotes(rest.slice(1)),
       };
     default:
       throw new Error(`the corpus does not know ${text}`);
@@ -57,7 +66,7 @@ function headerOf(
   complete: readonly string[],
 ): TraceHeader {
   const nodes = ['a1', 'a2', 'a3'].map((name) => ({ id: name, roles: ['acceptor' as const] }));
-  const others = [
+  const otherNodes = [
     { id: 'p1', roles: ['leader' as const] },
     { id: 'p2', roles: ['leader' as const] },
     { id: 'l1', roles: ['learner' as const] },
@@ -70,7 +79,7 @@ function headerOf(
     id,
     title,
     profile: 'synod',
-    nodes: [...nodes, ...others],
+    nodes: [...nodes, ...otherNodes],
     quorums,
     ballots: { kind: 'integer' },
     order: 'total',
@@ -83,13 +92,15 @@ function headerOf(
 
 const MAJORITY: QuorumRule = { kind: 'majority' };
 
-function entry(example: RuleExample, keeps: boolean): CorpusEntry {
-  const id = `rule-${example.rule}-${keeps ? 'kept' : 'broken'}`;
-  const texts = keeps ? example.keeps : example.breaks;
-  const about = keeps ? `keeps ${example.rule}` : `breaks ${example.rule}: ${example.because}`;
-  const quorums = (keeps ? example.quorums?.keeps : example.quorums?.breaks) ?? MAJORITY;
+function buildEntry(example: RuleExample, satisfiesRule: boolean): CorpusEntry {
+  const id = `rule-${example.rule}-${satisfiesRule ? 'kept' : 'broken'}`;
+  const texts = satisfiesRule ? example.keeps : example.breaks;
+  const about = satisfiesRule
+    ? `keeps ${example.rule}`
+    : `breaks ${example.rule}: ${example.because}`;
+  const quorums = (satisfiesRule ? example.quorums?.keeps : example.quorums?.breaks) ?? MAJORITY;
   const lines: [TraceHeader, ...TraceEvent[]] = [
-    headerOf(id, about, texts.length, quorums, example.complete ?? KINDS),
+    headerOf(id, about, texts.length, quorums, example.complete ?? COMPLETE_KINDS),
     ...texts.map(eventOf),
   ];
   return {
@@ -97,20 +108,20 @@ function entry(example: RuleExample, keeps: boolean): CorpusEntry {
     about,
     lines,
     bounds: { acceptors: 3, ballots: 3, values: 2 },
-    expected: keeps ? 'conforms' : example.verdict,
-    ...(!keeps &&
+    expected: satisfiesRule ? 'conforms' : example.verdict,
+    ...(!satisfiesRule &&
       example.verdict !== 'conforms' && { wrong: { line: example.line, rule: example.rule } }),
   };
 }
 
-/** An example as it is, and in its other forms. */
-function entriesOf(example: RuleExample, keeps: boolean): CorpusEntry[] {
-  const whole = entry(example, keeps);
-  const perNode = perNodeForm(whole, example.rule);
+/** Returns an example's entry with its Multi-Paxos, partial and per-node variants. */
+function entriesOf(example: RuleExample, satisfiesRule: boolean): CorpusEntry[] {
+  const baseEntry = buildEntry(example, satisfiesRule);
+  const perNode = perNodeForm(baseEntry, example.rule);
   return [
-    whole,
-    multiForm(whole),
-    partialForm(whole, example.rule),
+    baseEntry,
+    multiForm(baseEntry),
+    partialForm(baseEntry, example.rule),
     ...(perNode === null ? [] : [perNode]),
   ];
 }
@@ -124,7 +135,7 @@ export const ruleEntries = (): CorpusEntry[] => [
   ...configurationEntries(),
 ];
 
-/** Where there is no order between nodes, lines have the indices that they need. */
+/** Builds the entry for an example with unlogged steps. Per-node traces get sequence numbers. */
 export function hiddenEntry({
   id,
   rule,
@@ -136,18 +147,20 @@ export function hiddenEntry({
   because,
 }: HiddenExample): CorpusEntry {
   const about = `breaks ${rule}, by steps that are not in the log: ${because}`;
-  const events = lines.map((each) => (typeof each === 'string' ? eventOf(each) : each));
-  const numbered = events.map((event, at): TraceEvent =>
+  const events = lines.map((textOrEvent) =>
+    typeof textOrEvent === 'string' ? eventOf(textOrEvent) : textOrEvent,
+  );
+  const numberedEvents = events.map((event, index): TraceEvent =>
     order === undefined
       ? event
-      : { ...event, i: events.slice(0, at).filter((other) => other.at === event.at).length },
+      : { ...event, i: events.slice(0, index).filter((other) => other.at === event.at).length },
   );
   return {
     id,
     about,
     lines: [
       { ...headerOf(id, about, events.length, MAJORITY, complete), order: order ?? 'total' },
-      ...numbered,
+      ...numberedEvents,
     ],
     bounds: { acceptors: 3, ballots: 3, values: 2 },
     expected: verdict,

@@ -1,4 +1,7 @@
-/** The logs of rule-entries.ts, one event a line: node, kind, ballot, value; `1:x` is a vote for x in ballot 1. */
+/**
+ * The handwritten traces for rule-entries.ts. Each string is an event: node, kind, ballot and
+ * value. `1:x` is a vote for x in ballot 1.
+ */
 import type { Verdict } from '../../model/rules/rules.js';
 import type { QuorumRule } from '../trace/wire/wire.js';
 
@@ -6,19 +9,19 @@ export interface RuleExample {
   readonly rule: string;
   readonly keeps: readonly string[];
   readonly breaks: readonly string[];
-  /** The line of the broken log that is wrong; the header is line 1. */
+  /** The violating line in `breaks`. The header is line 1. */
   readonly line: number;
   readonly verdict: Verdict;
-  /** Why the verdict must be this one. */
+  /** The reason for the expected verdict. */
   readonly because: string;
   readonly quorums?: { readonly keeps: QuorumRule; readonly breaks: QuorumRule };
-  /** Kinds that the header declares complete; default all of the profile. */
+  /** The event kinds that the header declares complete. Defaults to all protocol events. */
   readonly complete?: readonly string[];
 }
 
 const OPEN_1 = ['p1 prepare 1', 'a1 promise 1', 'a2 promise 1', 'p1 accept 1 x'];
 const CHOSEN_1 = [...OPEN_1, 'a1 accepted 1 x', 'a2 accepted 1 x'];
-/** Ballot 2 is opened by a2 and a3 before any vote, so that its leader is free to propose y. */
+/** a2 and a3 promise ballot 2 before voting, so its leader is free to propose y. */
 const OPEN_2_FREE = ['p2 prepare 2', 'a2 promise 2', 'a3 promise 2'];
 
 export const RULE_EXAMPLES: readonly RuleExample[] = [

@@ -1,47 +1,54 @@
 /**
- * The logs of rule-entries.ts in other forms: as one slot of a log of many decisions, with a kind of event hidden, and without
- * an order between nodes. What is expected follows from the expectation for the log as it is, and the reason given here.
+ * Derives variants of a corpus entry: as one slot of a replicated log, with one event kind omitted,
+ * and without an order between nodes. Each function states why the original expectation still
+ * holds.
  */
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import type { CorpusEntry } from './corpus.js';
 
-type Lines = readonly TraceEvent[];
+type Events = readonly TraceEvent[];
 
-/** The entry with other lines; its wrong line, if any, is the one that has become of it. */
+/**
+ * Returns a variant of the entry with different events. `mapIndex` maps the index of the violating
+ * event to its new position.
+ */
 function withLines(
   entry: CorpusEntry,
   form: string,
-  how: string,
+  description: string,
   header: Partial<TraceHeader>,
-  lines: Lines,
-  wrongAt: (index: number) => number,
+  lines: Events,
+  mapIndex: (index: number) => number,
 ): CorpusEntry {
-  const [before] = entry.lines;
+  const [originalHeader] = entry.lines;
   const id = `${entry.id}-${form}`;
-  const about = `${entry.about} (${how})`;
-  // A header that is wrong stays the first line.
+  const about = `${entry.about} (${description})`;
+  // A violation in the header stays on line 1.
   const line =
     entry.wrong === undefined || entry.wrong.line === 1
       ? entry.wrong?.line
-      : wrongAt(entry.wrong.line - 2) + 2;
+      : mapIndex(entry.wrong.line - 2) + 2;
   return {
     ...entry,
     id,
     about,
-    lines: [{ ...before, ...header, id, title: about, events: lines.length }, ...lines],
+    lines: [{ ...originalHeader, ...header, id, title: about, events: lines.length }, ...lines],
     ...(entry.wrong !== undefined && { wrong: { ...entry.wrong, line: line! } }),
   };
 }
 
-/** Another slot, in which nothing is wrong, and which proves nothing about slot 1. */
-const OTHER_SLOT: Lines = [
+/** Valid events for slot 0, which have no bearing on slot 1. */
+const OTHER_SLOT: Events = [
   { at: 'p1', kind: 'prepare', ballot: 1, slot: 0 },
   { at: 'a3', kind: 'promise', ballot: 1, slot: 0, votes: [] },
 ];
 
-/** Slots share nothing, so that slot 1 is judged as the decision was that it is made of. */
+/**
+ * Moves the entry into slot 1 of a replicated log. Slots are independent, so the expected result is
+ * unchanged.
+ */
 export function multiForm(entry: CorpusEntry): CorpusEntry {
-  const lines = entry.lines.slice(1) as Lines;
+  const lines = entry.lines.slice(1) as Events;
   const inSlot = (event: TraceEvent): TraceEvent => {
     if (event.kind === 'crash') return event;
     if (event.kind === 'restart')
@@ -61,27 +68,41 @@ export function multiForm(entry: CorpusEntry): CorpusEntry {
   );
 }
 
-/** The rules that prepare lines are needed for, and what else the reason can do without. */
-const HIDES: Readonly<Record<string, TraceEvent['kind']>> = {
+/**
+ * The event kind to omit for each rule whose example depends on `prepare`, the kind omitted by
+ * default.
+ */
+const OMITTED_KIND_BY_RULE: Readonly<Record<string, TraceEvent['kind']>> = {
   'promise-has-prepare': 'accepted',
   'ballot-opened': 'accepted',
   'ballot-owned': 'promise',
   'quorums-intersect': 'promise',
 };
 
-/** The reason given for the verdict needs none of the lines hidden; to hide lines makes nothing wrong. */
+/**
+ * Omits one event kind. The expected result is unchanged, because its reason does not use those
+ * events and omitting events creates no violation.
+ */
 export function partialForm(entry: CorpusEntry, rule: string): CorpusEntry {
-  const hidden = HIDES[rule] ?? 'prepare';
-  const lines = entry.lines.slice(1) as Lines;
-  const complete = entry.lines[0].complete.filter((kind) => kind !== hidden);
-  const kept = lines.filter(({ kind }) => kind !== hidden);
-  return withLines(entry, 'partial', `${hidden} hidden`, { complete }, kept, (index) =>
-    kept.indexOf(lines[index]!),
+  const omittedKind = OMITTED_KIND_BY_RULE[rule] ?? 'prepare';
+  const lines = entry.lines.slice(1) as Events;
+  const complete = entry.lines[0].complete.filter((kind) => kind !== omittedKind);
+  const remainingEvents = lines.filter(({ kind }) => kind !== omittedKind);
+  return withLines(
+    entry,
+    'partial',
+    `${omittedKind} hidden`,
+    { complete },
+    remainingEvents,
+    (index) => remainingEvents.indexOf(lines[index]!),
   );
 }
 
-/** Rules that are broken within one node, or by something that is nowhere in the log: then every order has the same wrong line. */
-const ORDERLESS: ReadonlySet<string> = new Set([
+/**
+ * The rules whose violation lies within one node, or depends on an event that is absent altogether,
+ * so that it is on the same line in every interleaving.
+ */
+const ORDER_INDEPENDENT_RULES: ReadonlySet<string> = new Set([
   'promise-kept',
   'promise-reports-highest-vote',
   'promise-monotone',
@@ -96,17 +117,17 @@ const ORDERLESS: ReadonlySet<string> = new Set([
   'quorums-intersect',
 ]);
 
-/** The lines node by node. Null where another order would have nothing wrong, or something else. */
+/** Returns the per-node variant, or null if another interleaving could change the result. */
 export function perNodeForm(entry: CorpusEntry, rule: string): CorpusEntry | null {
-  return entry.wrong === undefined || ORDERLESS.has(rule) ? inNodeOrder(entry) : null;
+  return entry.wrong === undefined || ORDER_INDEPENDENT_RULES.has(rule) ? inNodeOrder(entry) : null;
 }
 
 /** Groups the events by node. The caller must know that the expected result holds in every interleaving. */
 export function inNodeOrder(entry: CorpusEntry): CorpusEntry {
-  const lines = entry.lines.slice(1) as Lines;
+  const lines = entry.lines.slice(1) as Events;
   const nodes = [...new Set(lines.map(({ at }) => at))];
   const sorted = nodes.flatMap((node) => lines.filter(({ at }) => at === node));
-  const numbered = sorted.map((event): TraceEvent => ({
+  const numberedEvents = sorted.map((event): TraceEvent => ({
     ...event,
     i: sorted.filter(({ at }) => at === event.at).indexOf(event),
   }));
@@ -115,7 +136,7 @@ export function inNodeOrder(entry: CorpusEntry): CorpusEntry {
     'per-node',
     'node by node, without a common clock',
     { order: 'per-node' },
-    numbered,
+    numberedEvents,
     (index) => sorted.indexOf(lines[index]!),
   );
 }

@@ -1,4 +1,7 @@
-/** The lines of the stored traces, and how any line is read: what quicker ways are compared with. */
+/**
+ * The lines of the stored traces and the general event parser, which tests compare with the fast
+ * paths.
+ */
 import { parseLine } from '../trace/parse/parse.js';
 import type { TraceContext } from '../trace/wire/validate.js';
 import { validateEvent, validateHeader } from '../trace/wire/validate.js';
@@ -10,9 +13,9 @@ export const storedLines = (): {
   readonly lines: readonly string[];
 }[] =>
   storedTraces().map((stored) => {
-    const [first, ...lines] = Buffer.from(bytesOf(stored)).toString().trim().split('\n');
+    const [headerLine, ...lines] = Buffer.from(bytesOf(stored)).toString().trim().split('\n');
     return {
-      context: validateHeader(JSON.parse(first!) as Record<string, unknown>, {
+      context: validateHeader(JSON.parse(headerLine!) as Record<string, unknown>, {
         file: 'log',
         line: 1,
       }),
@@ -20,7 +23,9 @@ export const storedLines = (): {
     };
   });
 
-/** Null if it is refused. */
+/**
+ * Parses and validates an event line with the general parser. Returns null if the line is rejected.
+ */
 export function readSlowly(text: string, context: TraceContext): TraceEvent | null {
   try {
     return validateEvent(parseLine({ number: 2, text, terminated: true }, 'log'), context, {

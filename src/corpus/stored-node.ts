@@ -1,4 +1,4 @@
-/** The corpus as it is committed in traces/: its manifest, and the bytes of each trace. */
+/** Reads the committed corpus in traces/: its manifest and the trace files. */
 import type { Verdict } from '../../model/rules/rules.js';
 import { readFileSync } from 'node:fs';
 import type { Trace } from '../trace/trace.js';
@@ -19,15 +19,21 @@ export interface StoredTrace {
   readonly sha256: string;
 }
 
-const folder = new URL('../../traces/', import.meta.url);
+const CORPUS_FOLDER = new URL('../../traces/', import.meta.url);
 
 export const storedTraces = (): StoredTrace[] =>
-  (JSON.parse(readFileSync(new URL('manifest.json', folder), 'utf8')) as { traces: StoredTrace[] })
-    .traces;
+  (
+    JSON.parse(readFileSync(new URL('manifest.json', CORPUS_FOLDER), 'utf8')) as {
+      traces: StoredTrace[];
+    }
+  ).traces;
 
-export const bytesOf = ({ file }: StoredTrace): Uint8Array => readFileSync(new URL(file, folder));
+export const bytesOf = ({ file }: StoredTrace): Uint8Array =>
+  readFileSync(new URL(file, CORPUS_FOLDER));
 
-/** The traces of a text or of bytes that are all there. Throws TraceError for the first line that is wrong. */
+/**
+ * Parses all traces in a complete text or byte array. Throws TraceError for the first invalid line.
+ */
 export function tracesIn(content: Uint8Array | string, file = 'log.ndjson'): Trace[] {
   const traces: Trace[] = [];
   const reader = new TraceReader(file, (context, place) =>
@@ -38,11 +44,11 @@ export function tracesIn(content: Uint8Array | string, file = 'log.ndjson'): Tra
   return traces;
 }
 
-/** The first of them. */
+/** Parses the first trace in `content`. */
 export const traceIn = (content: Uint8Array | string, file?: string): Trace =>
   tracesIn(content, file)[0]!;
 
-/** Each trace of the corpus; its file is that of the manifest. */
+/** Returns every corpus trace with its manifest entry. */
 export const storedCorpus = (): (readonly [stored: StoredTrace, trace: Trace])[] =>
   storedTraces().flatMap((stored) =>
     tracesIn(bytesOf(stored), stored.file).map((trace) => [stored, trace] as const),

@@ -26,10 +26,10 @@ const exploration = explore(cluster);
 const node = { id: 'a1', roles: ['acceptor'] } as const;
 const header = createChecker({ nodes: [node] as never }).result().trace.header;
 const trace: library.Trace = { file: 'mine', header, headerLine: 1, events: [], warnings: [] };
-const never = { name: 'Never', kind: 'state', holds: () => false } as const;
+const alwaysFalseProperty = { name: 'Never', kind: 'state', holds: () => false } as const;
 
-/** Calls as somebody without types may make them, and what is wrong with each. */
-const CALLS: readonly [call: () => unknown, message: string][] = [
+/** Invalid calls that untyped code could make, each with its expected error message. */
+const INVALID_CALLS: readonly [call: () => unknown, message: string][] = [
   [
     () => check('run.ndjson' as never),
     'check: trace: expected a trace, got "run.ndjson" (readTraces reads them)',
@@ -109,7 +109,7 @@ const CALLS: readonly [call: () => unknown, message: string][] = [
     'explore: options.symmetry: expected "none", "acceptors", "values" or "full", got "ful" (did you mean "full"?)',
   ],
   [
-    () => explore(cluster, { properties: [never], reduce: true }),
+    () => explore(cluster, { properties: [alwaysFalseProperty], reduce: true }),
     'explore: options.reduce: expected none with a property of your own, got true, and Never',
   ],
   [
@@ -162,40 +162,43 @@ const CALLS: readonly [call: () => unknown, message: string][] = [
   ],
 ];
 
-describe('arguments of the library', () => {
-  it.each(CALLS.map(([call, message]) => [message, call] as const))('%s', async (message, call) => {
-    const error: unknown = await (async () => call())().catch((thrown: unknown) => thrown);
-    expect(error).toBeInstanceOf(library.ArgumentError);
-    expect((error as Error).message).toContain(message);
-  });
+describe('argument validation', () => {
+  it.each(INVALID_CALLS.map(([call, message]) => [message, call] as const))(
+    'throws "%s"',
+    async (message, call) => {
+      const error: unknown = await (async () => call())().catch((thrown: unknown) => thrown);
+      expect(error).toBeInstanceOf(library.ArgumentError);
+      expect((error as Error).message).toContain(message);
+    },
+  );
 
-  it('every function says what is wrong with the first', () => {
-    const functions = new Set([...CALLS.map(([, message]) => message.split(':')[0])]);
-    const released = ['count', 'plural', 'writingBelow', 'describeStep'];
-    const own = [library, drive]
+  it('every public function has an invalid-call case', () => {
+    const functions = new Set([...INVALID_CALLS.map(([, message]) => message.split(':')[0])]);
+    const legacyHelpers = ['count', 'plural', 'writingBelow', 'describeStep'];
+    const publicFunctions = [library, drive]
       .flatMap((module) => Object.entries(module))
       .flatMap(([name, value]) =>
         typeof value === 'function' &&
         /^[a-z]/.test(name) &&
         !(name in model) &&
-        !released.includes(name)
+        !legacyHelpers.includes(name)
           ? [name]
           : [],
       );
-    expect([...functions].sort()).toEqual(own.sort());
+    expect([...functions].sort()).toEqual(publicFunctions.sort());
   });
 
-  it('options that are undefined have their defaults', () => {
+  it('undefined options fall back to their defaults', () => {
     expect(
       explore(cluster, { maxStates: undefined, properties: undefined } as never).distinct,
     ).toBe(exploration.distinct);
   });
 
-  it('properties of the model stay what they are, possibilities too', () => {
+  it('built-in properties keep their kind when mixed with custom ones', () => {
     expect(
-      explore(cluster, { properties: [propertyNamed('CanChoose')!, never] }).properties.map(
-        ({ name, holds }) => [name, holds],
-      ),
+      explore(cluster, {
+        properties: [propertyNamed('CanChoose')!, alwaysFalseProperty],
+      }).properties.map(({ name, holds }) => [name, holds]),
     ).toEqual([
       ['CanChoose', true],
       ['Never', false],
@@ -203,21 +206,21 @@ describe('arguments of the library', () => {
   });
 });
 
-describe('programs that were written before arguments were looked at', () => {
+describe('callers written before arguments were validated', () => {
   const result = check(trace);
-  const known = synod(2, 1, 1);
-  const [run] = explore(known, { properties: [never] }).properties.flatMap(
+  const protocol = synod(2, 1, 1);
+  const [run] = explore(protocol, { properties: [alwaysFalseProperty] }).properties.flatMap(
     (property) => property.run ?? [],
   );
 
-  it('hand functions to map, which gives them an index for options', () => {
+  it('may pass a function to map, which supplies an index as the options', () => {
     expect([trace, trace].map(check as never)).toEqual([result, result]);
     expect([result].flatMap(describeCheck as never)).toEqual(describeCheck(result));
-    expect([known].map(explore as never)).toMatchObject([{ distinct: exploration.distinct }]);
+    expect([protocol].map(explore as never)).toMatchObject([{ distinct: exploration.distinct }]);
   });
 
-  it('give an object that has more than the options', async () => {
-    const wide = {
+  it('may pass an options object with extra fields', async () => {
+    const optionsWithExtras = {
       ...header,
       json: true,
       maxSteps: 1000,
@@ -225,41 +228,45 @@ describe('programs that were written before arguments were looked at', () => {
       maxErrors: 1000,
       color: false,
     } as object;
-    expect(check(trace, wide)).toEqual(result);
-    expect(describeCheck(result, { ...wide, width: 80 })).toEqual(
+    expect(check(trace, optionsWithExtras)).toEqual(result);
+    expect(describeCheck(result, { ...optionsWithExtras, width: 80 })).toEqual(
       describeCheck(result, { width: 80 }),
     );
-    expect(explore(known, wide).distinct).toBe(exploration.distinct);
-    expect(createChecker({ nodes: [node] as never }, wide).result().verdict).toBe(result.verdict);
-    expect(traceOfRun(known, run!, { id: 'mine', found: true } as object)[0].id).toBe('mine');
-    expect((await readTraces(writeTrace(header, []), 'mine', wide).next()).done).toBe(false);
+    expect(explore(protocol, optionsWithExtras).distinct).toBe(exploration.distinct);
+    expect(createChecker({ nodes: [node] as never }, optionsWithExtras).result().verdict).toBe(
+      result.verdict,
+    );
+    expect(traceOfRun(protocol, run!, { id: 'mine', found: true } as object)[0].id).toBe('mine');
+    expect((await readTraces(writeTrace(header, []), 'mine', optionsWithExtras).next()).done).toBe(
+      false,
+    );
   });
 
-  it('set limits that are no whole numbers', () => {
-    for (const much of [Infinity, 1e9 / 3]) {
-      expect(explore(known, { maxStates: much, maxBytes: much }).distinct).toBe(
+  it('may set fractional or infinite limits', () => {
+    for (const limit of [Infinity, 1e9 / 3]) {
+      expect(explore(protocol, { maxStates: limit, maxBytes: limit }).distinct).toBe(
         exploration.distinct,
       );
-      expect(check(trace, { maxErrors: much, maxSteps: much })).toEqual(result);
+      expect(check(trace, { maxErrors: limit, maxSteps: limit })).toEqual(result);
     }
   });
 
-  it('catch what is wrong with a header as a TraceError', () => {
+  it('still get a TraceError for an invalid header', () => {
     expect(() => createChecker({ nodes: [] as never })).toThrow(library.TraceError);
   });
 });
 
-describe('traces that were put together by hand', () => {
+describe('traces built by hand', () => {
   const withEvent = (event: object): library.Trace => ({
     ...trace,
     events: [{ line: 2, event: event as library.TraceEvent }],
   });
 
-  it('are checked if they are traces', () => {
+  it('are checked if they are valid', () => {
     expect(check(withEvent({ at: 'a1', kind: 'promise', ballot: 1, votes: [] })).events).toBe(1);
   });
 
-  it('may have more than the format: what a program noted for itself', () => {
+  it('may have extra fields, but not misspelt ones', () => {
     expect(
       check(withEvent({ at: 'a1', kind: 'promise', ballot: 1, votes: [], seen: true })).events,
     ).toBe(1);
@@ -268,7 +275,7 @@ describe('traces that were put together by hand', () => {
     ).toThrow('incarnation');
   });
 
-  it('are refused by line and field if not: nobody takes what is not understood for correct', () => {
+  it('are rejected if an event kind or field is invalid', () => {
     expect(() => check(withEvent({ at: 'a1', kind: 'Accepted', ballot: 1, value: 'x' }))).toThrow(
       library.TraceError,
     );

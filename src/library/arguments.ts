@@ -1,15 +1,21 @@
 /**
- * The library: what `paxcheck` and `paxcheck/drive` export, each function with an example that a test runs. This file says what is wrong with an
- * argument; behind it nobody asks again.
+ * Argument validation for the public functions of `paxcheck` and `paxcheck/drive`. Arguments are
+ * validated once, at this boundary, and trusted afterwards.
  */
 import { didYouMean, nearest } from '../trace/parse/nearest.js';
 import { show, showChoice } from '../trace/parse/show.js';
 
-/** A function was given something that it cannot use: a mistake in the program that calls it. */
+/**
+ * Thrown when a library function receives an invalid argument, which is a bug in the calling
+ * program.
+ */
 export class ArgumentError extends TypeError {
   override readonly name = 'ArgumentError';
 
-  /** `argument`: its name, with the way to the part that is wrong, such as `options.maxStates`. */
+  /**
+   * `argument` is the argument's name with the path to the invalid part, such as
+   * `options.maxStates`.
+   */
   constructor(
     readonly argument: string,
     readonly expected: string,
@@ -20,184 +26,210 @@ export class ArgumentError extends TypeError {
   }
 }
 
-interface Fault {
-  /** From the argument on: `.quorums`, `[2].name`. */
+interface ArgumentProblem {
+  /** The path to the invalid part, relative to the argument: `.quorums`, `[2].name`. */
   readonly path: string;
   readonly expected: string;
   readonly got: string;
   readonly hint?: string | undefined;
 }
 
-/** What is wrong with a value; null if nothing is. */
-export type Want = (given: unknown) => Fault | null;
+/** A validator: returns the problem with a value, or null if the value is valid. */
+export type Want = (actual: unknown) => ArgumentProblem | null;
 
-/** A value in few words: what it is, if JSON has no word for it. */
-function shown(given: unknown): string {
-  if (typeof given === 'function') return 'a function';
-  if (typeof given === 'number' || typeof given === 'bigint' || typeof given === 'symbol')
-    return String(given);
-  if (given instanceof Promise) return 'a promise';
-  if (typeof given !== 'object' || given === null) return show(given);
-  return Array.isArray(given)
-    ? `a list of ${given.length}`
-    : `an object${Object.keys(given).length === 0 ? '' : ` with ${showChoice(Object.keys(given)).replace(/ or (?=[^ ]+$)/, ' and ')}`}`;
+/** Describes a value briefly for an error message. */
+function describeValue(actual: unknown): string {
+  if (typeof actual === 'function') return 'a function';
+  if (typeof actual === 'number' || typeof actual === 'bigint' || typeof actual === 'symbol')
+    return String(actual);
+  if (actual instanceof Promise) return 'a promise';
+  if (typeof actual !== 'object' || actual === null) return show(actual);
+  return Array.isArray(actual)
+    ? `a list of ${actual.length}`
+    : `an object${Object.keys(actual).length === 0 ? '' : ` with ${showChoice(Object.keys(actual)).replace(/ or (?=[^ ]+$)/, ' and ')}`}`;
 }
 
-const hintFor = (given: unknown): string | undefined =>
-  given instanceof Promise ? 'await it first' : undefined;
+const hintFor = (actual: unknown): string | undefined =>
+  actual instanceof Promise ? 'await it first' : undefined;
 
 export const want =
-  (expected: string, holds: (given: unknown) => boolean): Want =>
-  (given) =>
-    holds(given) ? null : { path: '', expected, got: shown(given), hint: hintFor(given) };
+  (expected: string, holds: (actual: unknown) => boolean): Want =>
+  (actual) =>
+    holds(actual)
+      ? null
+      : { path: '', expected, got: describeValue(actual), hint: hintFor(actual) };
 
-export const isObject = (given: unknown): given is Readonly<Record<string, unknown>> =>
-  typeof given === 'object' && given !== null && !Array.isArray(given);
+export const isObject = (actual: unknown): actual is Readonly<Record<string, unknown>> =>
+  typeof actual === 'object' && actual !== null && !Array.isArray(actual);
 
-export const aText = want('a string', (given) => typeof given === 'string');
-export const aFlag = want('true or false', (given) => typeof given === 'boolean');
-export const aFunction = want('a function', (given) => typeof given === 'function');
+export const aText = want('a string', (actual) => typeof actual === 'string');
+export const aFlag = want('true or false', (actual) => typeof actual === 'boolean');
+export const aFunction = want('a function', (actual) => typeof actual === 'function');
 export const anything: Want = () => null;
 
-export const wholeNumber = (least: number, most = Infinity): Want =>
+export const wholeNumber = (min: number, max = Infinity): Want =>
   want(
-    most === Infinity
-      ? `a whole number, ${least} or more`
-      : `a whole number from ${least} to ${most}`,
-    (given) =>
-      Number.isSafeInteger(given) && (given as number) >= least && (given as number) <= most,
+    max === Infinity ? `a whole number, ${min} or more` : `a whole number from ${min} to ${max}`,
+    (actual) =>
+      Number.isSafeInteger(actual) && (actual as number) >= min && (actual as number) <= max,
   );
 
-/** How much at most. It may be what came of a division, or Infinity. */
+/** Validates an upper limit, which may be fractional or Infinity. */
 export const aLimit = want(
   'a number, 0 or more',
-  (given) => typeof given === 'number' && given >= 0,
+  (actual) => typeof actual === 'number' && actual >= 0,
 );
 
 export const oneOf =
   (names: readonly string[]): Want =>
-  (given) =>
-    names.includes(given as string)
+  (actual) =>
+    names.includes(actual as string)
       ? null
       : {
           path: '',
           expected: showChoice(names),
-          got: shown(given),
-          hint: didYouMean(given, names, '') || undefined,
+          got: describeValue(actual),
+          hint: didYouMean(actual, names, '') || undefined,
         };
 
-const below = (step: string, fault: Fault | null): Fault | null =>
-  fault && { ...fault, path: `${step}${fault.path}` };
+const prefixPath = (step: string, problem: ArgumentProblem | null): ArgumentProblem | null =>
+  problem && { ...problem, path: `${step}${problem.path}` };
 
-/** The first that is wrong. */
-function firstOf(faults: Iterable<Fault | null>): Fault | null {
-  for (const fault of faults) if (fault !== null) return fault;
+/** Returns the first non-null problem. */
+function firstProblem(problems: Iterable<ArgumentProblem | null>): ArgumentProblem | null {
+  for (const problem of problems) if (problem !== null) return problem;
   return null;
 }
 
 export const listOf =
-  (item: Want, least = 0): Want =>
-  (given) => {
-    if (!Array.isArray(given) || given.length < least)
+  (item: Want, min = 0): Want =>
+  (actual) => {
+    if (!Array.isArray(actual) || actual.length < min)
       return {
         path: '',
-        expected: least === 0 ? 'a list' : `a list of at least ${least}`,
-        got: shown(given),
-        hint: hintFor(given),
+        expected: min === 0 ? 'a list' : `a list of at least ${min}`,
+        got: describeValue(actual),
+        hint: hintFor(actual),
       };
-    return firstOf((given as unknown[]).map((each, index) => below(`[${index}]`, item(each))));
-  };
-
-type Wants = Readonly<Record<string, Want>>;
-
-/** An object that has these fields, and perhaps others. `what` says what it is, `hint` where one comes from. */
-export const having =
-  (what: string, fields: Wants, hint?: string): Want =>
-  (given) => {
-    if (!isObject(given))
-      return { path: '', expected: what, got: shown(given), hint: hintFor(given) ?? hint };
-    return (
-      firstOf(
-        Object.entries(fields).map(([name, field]) => below(`.${name}`, field(given[name]))),
-      ) && { path: '', expected: what, got: shown(given), hint: hintFor(given) ?? hint }
+    return firstProblem(
+      (actual as unknown[]).map((element, index) => prefixPath(`[${index}]`, item(element))),
     );
   };
 
-/** The same, and what is wrong is a field, not the whole. */
+type FieldValidators = Readonly<Record<string, Want>>;
+
+/**
+ * Validates an object that has at least these fields, and reports a failure for the object as a
+ * whole. `description` names the expected object, and `hint` says how to obtain one.
+ */
+export const having =
+  (description: string, fields: FieldValidators, hint?: string): Want =>
+  (actual) => {
+    if (!isObject(actual))
+      return {
+        path: '',
+        expected: description,
+        got: describeValue(actual),
+        hint: hintFor(actual) ?? hint,
+      };
+    return (
+      firstProblem(
+        Object.entries(fields).map(([name, field]) => prefixPath(`.${name}`, field(actual[name]))),
+      ) && {
+        path: '',
+        expected: description,
+        got: describeValue(actual),
+        hint: hintFor(actual) ?? hint,
+      }
+    );
+  };
+
+/** Validates an object that has at least these fields, and reports the first invalid field. */
 export const withFields =
-  (fields: Wants): Want =>
-  (given) =>
-    isObject(given)
-      ? firstOf(
-          Object.entries(fields).map(([name, field]) => below(`.${name}`, field(given[name]))),
+  (fields: FieldValidators): Want =>
+  (actual) =>
+    isObject(actual)
+      ? firstProblem(
+          Object.entries(fields).map(([name, field]) =>
+            prefixPath(`.${name}`, field(actual[name])),
+          ),
         )
-      : { path: '', expected: 'an object', got: shown(given), hint: hintFor(given) };
+      : { path: '', expected: 'an object', got: describeValue(actual), hint: hintFor(actual) };
 
 export const orNothing =
-  (wanted: Want): Want =>
-  (given) =>
-    given === undefined ? null : wanted(given);
+  (validator: Want): Want =>
+  (actual) =>
+    actual === undefined ? null : validator(actual);
 
-/** Options: any of these, and no others. */
+/** Validates an options object: every field is optional, and unknown fields are rejected. */
 export const optionsOf =
-  (fields: Wants): Want =>
-  (given) => {
-    if (!isObject(given))
-      return { path: '', expected: 'an object with options', got: shown(given) };
+  (fields: FieldValidators): Want =>
+  (actual) => {
+    if (!isObject(actual))
+      return { path: '', expected: 'an object with options', got: describeValue(actual) };
     const names = Object.keys(fields);
-    const unknown = Object.keys(given).find((name) => !names.includes(name));
-    if (unknown !== undefined)
+    const unknownName = Object.keys(actual).find((name) => !names.includes(name));
+    if (unknownName !== undefined)
       return {
-        path: `.${unknown}`,
+        path: `.${unknownName}`,
         expected: 'no such option',
-        got: shown(given[unknown]),
+        got: describeValue(actual[unknownName]),
         hint: didYouMean(
-          unknown,
+          unknownName,
           names,
           `there ${names.length === 1 ? 'is' : 'are'} ${names.join(', ')}`,
         ),
       };
-    return firstOf(names.map((name) => below(`.${name}`, orNothing(fields[name]!)(given[name]))));
+    return firstProblem(
+      names.map((name) => prefixPath(`.${name}`, orNothing(fields[name]!)(actual[name]))),
+    );
   };
 
-/** Long, and a character away from a name that is known. Short words are often that by chance. */
+/**
+ * Returns true if a long name is one edit away from a known name. Short names are too often that
+ * close by chance.
+ */
 const isMisspelled = (name: string, names: readonly string[]): boolean =>
   name.length > 5 && !names.includes(name) && nearest(name, names, 1) !== undefined;
 
-/** Without the fields that are somebody else's; those that are misspelled stay, to be found. */
-export const ownFields = (given: object, names: readonly string[]): Record<string, unknown> =>
+/**
+ * Drops unrelated fields, but keeps likely misspellings of known fields so that validation reports
+ * them.
+ */
+export const ownFields = (actual: object, names: readonly string[]): Record<string, unknown> =>
   Object.fromEntries(
-    Object.entries(given).filter(([name]) => names.includes(name) || isMisspelled(name, names)),
+    Object.entries(actual).filter(([name]) => names.includes(name) || isMisspelled(name, names)),
   );
 
 /**
- * Options of a function that was released before anybody looked at them. Programs hand it an object that has more than its options, or
- * the function itself to `map`, which gives it an index for them.
+ * Validates options leniently, for functions that were released before validation existed. Existing
+ * callers pass objects with extra fields, or pass the function to `map`, which supplies an index as
+ * the options.
  */
 export const releasedOptionsOf =
-  (fields: Wants): Want =>
-  (given) => {
-    if (typeof given === 'number') return null;
-    return optionsOf(fields)(isObject(given) ? ownFields(given, Object.keys(fields)) : given);
+  (fields: FieldValidators): Want =>
+  (actual) => {
+    if (typeof actual === 'number') return null;
+    return optionsOf(fields)(isObject(actual) ? ownFields(actual, Object.keys(fields)) : actual);
   };
 
-/** Throws ArgumentError for the first argument that is not what the function wants. */
+/** Throws ArgumentError for the first invalid argument. */
 export function expectArguments(
-  ofFunction: string,
-  given: Readonly<Record<string, readonly [value: unknown, wanted: Want]>>,
+  functionName: string,
+  args: Readonly<Record<string, readonly [value: unknown, validator: Want]>>,
 ): void {
-  for (const [name, [value, wanted]] of Object.entries(given)) {
-    const fault = wanted(value);
-    if (fault !== null)
+  for (const [name, [value, validator]] of Object.entries(args)) {
+    const problem = validator(value);
+    if (problem !== null)
       throw new ArgumentError(
-        `${ofFunction}: ${name}${fault.path}`,
-        fault.expected,
-        fault.got,
-        fault.hint,
+        `${functionName}: ${name}${problem.path}`,
+        problem.expected,
+        problem.got,
+        problem.hint,
       );
   }
 }
 
-/** Options without those that are undefined: these have their defaults. */
+/** Removes undefined options so that their defaults apply. */
 export const given = <T extends object>(options: T): T =>
   Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) as T;

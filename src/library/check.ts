@@ -1,4 +1,4 @@
-/** What nodes did, judged: traces, the logs of several nodes, and events while they happen. */
+/** The public trace-checking API: complete traces, per-node traces, and incremental checking. */
 import type { Verdict } from '../../model/rules/rules.js';
 import type { Checker, CheckerHeader } from '../check/checker.js';
 import { createChecker as checkerFor } from '../check/checker.js';
@@ -28,12 +28,12 @@ import { asSound, aTrace, mustBeSound } from './wanted.js';
 import type { CheckOptions, CheckResult } from '../check/pipeline.js';
 import { checkNodeLogs, checkTrace, heldLogs } from '../check/pipeline.js';
 
-const someOptions = releasedOptionsOf({
+const checkOptionsValidator = releasedOptionsOf({
   maxErrors: aLimit,
   maxSteps: aLimit,
   explorations: withFields({ left: aLimit }),
 });
-const aResult = having(
+const resultValidator = having(
   'the result of a check',
   {
     trace: want('a trace', isObject),
@@ -43,13 +43,14 @@ const aResult = having(
   'check, checkAll and a checker give one',
 );
 
-function told(result: CheckResult): CheckResult {
+function markResultValidated(result: CheckResult): CheckResult {
   asSound(result.trace);
   return result;
 }
 
 /**
- * Checks one trace. A broken rule is a finding, never an exception. For logs of several nodes see `checkAll`.
+ * Checks one trace. Rule violations are returned as findings and never thrown. Use `checkAll` for
+ * per-node log files.
  *
  * ```ts
  * import { check, clusterOf, explore, readTraces, traceOfRun, writeTrace } from 'paxcheck';
@@ -63,14 +64,15 @@ function told(result: CheckResult): CheckResult {
  * ```
  */
 export function check(trace: Trace, options: CheckOptions = {}): CheckResult {
-  expectArguments('check', { trace: [trace, aTrace], options: [options, someOptions] });
+  expectArguments('check', { trace: [trace, aTrace], options: [options, checkOptionsValidator] });
   mustBeSound(trace);
-  return told(checkTrace(trace, 'log', given(options)));
+  return markResultValidated(checkTrace(trace, 'log', given(options)));
 }
 
 /**
- * Checks traces as `paxcheck check` does: those with an order each by itself, then logs of single nodes (`"order": "per-node"`) together,
- * one result for each run that they are of. Throws TraceError if they do not fit together.
+ * Checks traces as `paxcheck check` does. Totally ordered traces are checked separately. Per-node
+ * traces (`"order": "per-node"`) are then grouped by run, with one result per run. Throws
+ * TraceError if the traces of a run are incompatible.
  *
  * ```ts
  * import type { Trace, TraceHeader } from 'paxcheck';
@@ -83,7 +85,7 @@ export function check(trace: Trace, options: CheckOptions = {}): CheckResult {
  * };
  * const logs: Trace[] = [];
  * for (const at of ['a1', 'a2']) {
- *   // Each votes for a value of its own, in the same ballot.
+ *   // Each acceptor votes for a different value in the same ballot.
  *   const log = writeTrace(header, [{ at, i: 0, kind: 'promise', ballot: 1, votes: [] }, { at, i: 1, kind: 'accepted', ballot: 1, value: at }]);
  *   for await (const trace of readTraces(log, `${at}.ndjson`)) logs.push(trace);
  * }
@@ -97,22 +99,23 @@ export async function checkAll(
 ): Promise<CheckResult[]> {
   expectArguments('checkAll', {
     traces: [traces, listOf(aTrace)],
-    options: [options, someOptions],
+    options: [options, checkOptionsValidator],
   });
   traces.forEach(mustBeSound);
-  const isPart = ({ header }: Trace): boolean => header.order === 'per-node';
+  const isPerNode = ({ header }: Trace): boolean => header.order === 'per-node';
   const results = traces
-    .filter((trace) => !isPart(trace))
+    .filter((trace) => !isPerNode(trace))
     .map((trace) => checkTrace(trace, 'log', given(options)));
-  for (const run of groupParts(traces.filter(isPart))) {
+  for (const run of groupParts(traces.filter(isPerNode))) {
     results.push(await checkNodeLogs(heldLogs(run), 'log', given(options)));
   }
-  return results.map(told);
+  return results.map(markResultValidated);
 }
 
 /**
- * Checks events while they happen, for a test of your own implementation in the same process. What a header says has defaults: one decision, majorities,
- * integer ballots, everything durable, nothing complete.
+ * Creates an incremental checker for in-process tests of your implementation. The header defaults
+ * to single-decree Paxos, majority quorums, integer ballots, durable state, and no event kind
+ * declared complete.
  *
  * ```ts
  * import { createChecker } from 'paxcheck';
@@ -129,14 +132,15 @@ export function createChecker(header: CheckerHeader, options: CheckOptions = {})
       header,
       want('a header, such as { nodes: [{ id: "a1", roles: ["acceptor"] }] }', isObject),
     ],
-    options: [options, someOptions],
+    options: [options, checkOptionsValidator],
   });
   const { add, result } = checkerFor(given(header), given(options));
-  return { add, result: () => told(result()) };
+  return { add, result: () => markResultValidated(result()) };
 }
 
 /**
- * What came of a check, for people: the verdict, then for each broken rule where, what was expected, and what it can cost.
+ * Formats a check result as lines of text: the verdict, then the location, expected behaviour and
+ * safety impact of each violation.
  *
  * ```ts
  * import { createChecker, describeCheck } from 'paxcheck';
@@ -149,13 +153,13 @@ export function createChecker(header: CheckerHeader, options: CheckOptions = {})
  */
 export function describeCheck(result: CheckResult, options: CheckTextOptions = {}): string[] {
   expectArguments('describeCheck', {
-    result: [result, aResult],
+    result: [result, resultValidator],
     options: [options, releasedOptionsOf({ verbose: aFlag, paint: aFunction, width: aLimit })],
   });
   return reportLines(result, given(options));
 }
 
-/** The object that `paxcheck check --json` prints for each trace; spec/json.md, has all of its fields. */
+/** The object that `paxcheck check --json` prints for each trace. spec/json.md lists all fields. */
 export interface CheckJson {
   readonly format: 'paxcheck-verdict';
   readonly version: 1;
@@ -166,16 +170,16 @@ export interface CheckJson {
   readonly [field: string]: unknown;
 }
 
-/** What the command knows, and a result does not: `paxcheck merge` wants both. */
+/** Metadata that the CLI adds to a result. `paxcheck merge` requires both fields. */
 export interface CheckJsonAbout {
   /** The version of paxcheck. */
   readonly checker: string;
-  /** Of the bytes of the trace. */
+  /** The SHA-256 hash of the trace's bytes. */
   readonly sha256: string;
 }
 
 /**
- * What came of a check, for programs: as `paxcheck check --json` prints it.
+ * Converts a check result to the object that `paxcheck check --json` prints.
  *
  * ```ts
  * import { checkJson, createChecker } from 'paxcheck';
@@ -189,15 +193,15 @@ export interface CheckJsonAbout {
  */
 export function checkJson(result: CheckResult, about?: CheckJsonAbout): CheckJson {
   expectArguments('checkJson', {
-    result: [result, aResult],
+    result: [result, resultValidator],
     about: [about ?? { checker: '', sha256: '' }, withFields({ checker: aText, sha256: aText })],
   });
   return reportJson(result, about) as CheckJson;
 }
 
 /**
- * The few events of a run that are needed to break the same rule in the same line; null if no line breaks one. Takes a trace, or the logs of
- * all nodes of one run.
+ * Minimizes a trace to the events needed to reproduce the same rule violation at the same event.
+ * Takes one trace, or the per-node traces of one run. Returns null if no event violates a rule.
  *
  * ```ts
  * import { createChecker, shrink } from 'paxcheck';

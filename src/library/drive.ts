@@ -1,4 +1,7 @@
-/** An implementation in this process, driven message by message: what `paxcheck drive --module` and `paxcheck learn --module` do. */
+/**
+ * The public API for testing an in-process implementation, equivalent to `paxcheck drive --module`
+ * and `paxcheck learn --module`.
+ */
 import type { Verdict } from '../../model/rules/rules.js';
 import type {
   AcceptorModule,
@@ -40,28 +43,28 @@ import {
   withFields,
 } from './arguments.js';
 
-/** What a module exports whose leader is tested. */
+/** The exports of a module whose leader is tested. */
 export type LeaderModule = Omit<NodeModule, 'createLeader'> &
   Required<Pick<NodeModule, 'createLeader'>>;
-/** What a module exports whose learner is tested. */
+/** The exports of a module whose learner is tested. */
 export type LearnerModule = Omit<NodeModule, 'createLearner'> &
   Required<Pick<NodeModule, 'createLearner'>>;
 
-/** What there is about the subject, besides how far to go. */
-interface Named {
+/** Options that describe the implementation under test. */
+interface NameOption {
   /** The name in the report, if the module has no `implementation`. Default: "module". */
   readonly name?: string;
 }
 
-/** Processes have time-outs, and modules have none. */
+/** Removes the options that apply only to child processes, such as timeouts, and adds `name`. */
 type InProcess<T> = Omit<T, 'startTimeout' | 'timeout' | 'maxBytes' | 'answering' | 'lockStep'> &
-  Named;
+  NameOption;
 export type AcceptorOptions = InProcess<DriveOptions>;
 export type RoleOptions = InProcess<RoleDriveOptions>;
 export type NodeOptions = InProcess<DriveClusterOptions>;
 
-/** Options have the types of their defaults. */
-const like = (defaults: object): Record<string, Want> =>
+/** Derives a validator for each option from the type of its default value. */
+const validatorsFromDefaults = (defaults: object): Record<string, Want> =>
   Object.fromEntries(
     Object.entries(defaults).map(([name, value]) => [
       name,
@@ -69,55 +72,58 @@ const like = (defaults: object): Record<string, Want> =>
         ? wholeNumber(0)
         : typeof value === 'object'
           ? want('an object', isObject)
-          : want(`a ${typeof value}`, (own) => typeof own === typeof value),
+          : want(`a ${typeof value}`, (actual) => typeof actual === typeof value),
     ]),
   );
-const everywhere = { name: aText, progress: aFunction, transcript: aFunction };
-const acceptorOptions = optionsOf({ ...like(SUITE_DEFAULTS), ...everywhere });
+const commonOptions = { name: aText, progress: aFunction, transcript: aFunction };
+const acceptorOptions = optionsOf({ ...validatorsFromDefaults(SUITE_DEFAULTS), ...commonOptions });
 const roleOptions = optionsOf({
   length: wholeNumber(1),
   maxStates: wholeNumber(1),
   seed: wholeNumber(0),
-  ...everywhere,
+  ...commonOptions,
 });
 const nodeOptions = optionsOf({
-  ...like(CLUSTER_DEFAULTS),
+  ...validatorsFromDefaults(CLUSTER_DEFAULTS),
   replay: having(
     'a schedule',
     { actions: want('actions', Array.isArray) },
     'paxcheck drive --save writes one',
   ),
-  ...everywhere,
+  ...commonOptions,
 });
 
-const moduleWith = (create: string): Want =>
+const moduleValidator = (factoryName: string): Want =>
   withFields({
-    [create]: aFunction,
-    capabilities: (given) => (given === undefined ? null : want('an object', isObject)(given)),
+    [factoryName]: aFunction,
+    capabilities: (actual) => (actual === undefined ? null : want('an object', isObject)(actual)),
   });
 
-/** Checks the arguments, and splits off the name. */
-function prepared<T extends Named>(
-  of: string,
-  create: string,
+/** Validates the arguments and separates the name from the other options. */
+function validateAndSplitName<T extends NameOption>(
+  functionName: string,
+  factoryName: string,
   module: object,
   options: T,
-  wanted: Want,
+  validator: Want,
 ): [name: string, options: Omit<T, 'name'>] {
-  expectArguments(of, { module: [module, moduleWith(create)], options: [options, wanted] });
-  const { name = 'module', ...rest } = given(options);
-  return [name, rest];
+  expectArguments(functionName, {
+    module: [module, moduleValidator(factoryName)],
+    options: [options, validator],
+  });
+  const { name = 'module', ...driveOptions } = given(options);
+  return [name, driveOptions];
 }
 
 /**
- * Gives an acceptor all sequences of messages up to a length, judges each answer, and says what a cluster of such acceptors can do. Throws DriverError if the module
- * fails.
+ * Sends an acceptor every message sequence up to a given length, checks each reply, and reports
+ * whether a cluster of such acceptors is safe. Throws DriverError if the module fails.
  *
  * ```ts
  * import type { AcceptorModule } from 'paxcheck/drive';
  * import { driveAcceptor } from 'paxcheck/drive';
  *
- * // It keeps its promises, and never tells how it voted.
+ * // This acceptor keeps its promises but never reports its votes.
  * const silent: AcceptorModule = {
  *   createAcceptor() {
  *     let promised = 0;
@@ -140,23 +146,24 @@ export async function driveAcceptor(
   module: AcceptorModule,
   options: AcceptorOptions = {},
 ): Promise<AcceptorReport> {
-  const [name, rest] = prepared(
+  const [name, driveOptions] = validateAndSplitName(
     'driveAcceptor',
     'createAcceptor',
     module,
     options,
     acceptorOptions,
   );
-  return driveModule(module, name, rest);
+  return driveModule(module, name, driveOptions);
 }
 
 /**
- * The same, and the acceptor as a state machine: `report.machine`, how it differs from the reference, and a picture for Graphviz.
+ * Tests an acceptor like `driveAcceptor` and also returns its learned state machine
+ * (`report.machine`), its differences from the reference, and a Graphviz diagram.
  *
  * ```ts
  * import { learnAcceptor } from 'paxcheck/drive';
  *
- * // It promises, and never votes.
+ * // This acceptor promises but never votes.
  * const { report, dot } = await learnAcceptor({
  *   createAcceptor() {
  *     let promised = 0;
@@ -177,23 +184,24 @@ export async function learnAcceptor(
   module: AcceptorModule,
   options: AcceptorOptions = {},
 ): Promise<Learned> {
-  const [name, rest] = prepared(
+  const [name, driveOptions] = validateAndSplitName(
     'learnAcceptor',
     'createAcceptor',
     module,
     options,
     acceptorOptions,
   );
-  return learnModule(module, name, rest);
+  return learnModule(module, name, driveOptions);
 }
 
 /**
- * Puts a leader into situations in which others lead, too, and judges what it proposes. Throws DriverError if the module fails.
+ * Runs a leader through scenarios with competing leaders and checks its proposals. Throws
+ * DriverError if the module fails.
  *
  * ```ts
  * import { driveLeader } from 'paxcheck/drive';
  *
- * // It proposes what its client asked for, whatever was voted for before.
+ * // This leader proposes its client's value and ignores reported votes.
  * const report = await driveLeader({
  *   createLeader({ node, nodes, leaders = [node] }) {
  *     let [ballot, wanted, promises] = [leaders.indexOf(node) + 1 - leaders.length, null as unknown, new Set<string>()];
@@ -217,17 +225,24 @@ export async function driveLeader(
   module: LeaderModule,
   options: RoleOptions = {},
 ): Promise<RoleReport> {
-  const [name, rest] = prepared('driveLeader', 'createLeader', module, options, roleOptions);
-  return driveRoleModule('leader', module, name, rest);
+  const [name, driveOptions] = validateAndSplitName(
+    'driveLeader',
+    'createLeader',
+    module,
+    options,
+    roleOptions,
+  );
+  return driveRoleModule('leader', module, name, driveOptions);
 }
 
 /**
- * Tells a learner of votes, in every order, and judges what it takes for decided. Throws DriverError if the module fails.
+ * Delivers votes to a learner in every order and checks its decisions. Throws DriverError if the
+ * module fails.
  *
  * ```ts
  * import { driveLearner } from 'paxcheck/drive';
  *
- * // One vote is enough for it.
+ * // This learner decides after a single vote.
  * const report = await driveLearner({
  *   createLearner: () => ({ deliver: (message) => (message.kind === 'accepted' ? { kind: 'decided', value: message.value } : undefined) }),
  * });
@@ -238,18 +253,24 @@ export async function driveLearner(
   module: LearnerModule,
   options: RoleOptions = {},
 ): Promise<RoleReport> {
-  const [name, rest] = prepared('driveLearner', 'createLearner', module, options, roleOptions);
-  return driveRoleModule('learner', module, name, rest);
+  const [name, driveOptions] = validateAndSplitName(
+    'driveLearner',
+    'createLearner',
+    module,
+    options,
+    roleOptions,
+  );
+  return driveRoleModule('learner', module, name, driveOptions);
 }
 
 /**
- * Runs whole nodes as a cluster: delivers their messages, delays, drops and repeats them, crashes nodes, and judges what they say they did. Throws DriverError if the
- * module fails.
+ * Runs complete nodes as a cluster with fault injection (delayed, dropped and duplicated messages,
+ * and crashes) and checks the events that they report. Throws DriverError if the module fails.
  *
  * ```ts
  * import { driveCluster } from 'paxcheck/drive';
  *
- * // Everybody decides what the own client asked for.
+ * // Each node decides its own client's value.
  * const report = await driveCluster({
  *   createNode: () => ({ propose: (value) => ({ events: [{ kind: 'decided', value }] }), deliver: () => undefined }),
  * }, { runs: 10 });
@@ -260,14 +281,21 @@ export async function driveCluster(
   module: ClusterModule,
   options: NodeOptions = {},
 ): Promise<ClusterReport> {
-  const [name, rest] = prepared('driveCluster', 'createNode', module, options, nodeOptions);
-  return driveClusterModule(module, name, rest);
+  const [name, driveOptions] = validateAndSplitName(
+    'driveCluster',
+    'createNode',
+    module,
+    options,
+    nodeOptions,
+  );
+  return driveClusterModule(module, name, driveOptions);
 }
 
 export type AnyReport = AcceptorReport | LearnReport | RoleReport | ClusterReport;
 
 /**
- * Any of these reports as lines for people. The report itself is what `--json` prints.
+ * Formats a report from any of the drive functions as lines of text. The report object itself is
+ * what `--json` prints.
  *
  * ```ts
  * import { describeDrive, driveLearner } from 'paxcheck/drive';
@@ -282,13 +310,13 @@ export function describeDrive(
   report: AnyReport,
   options: { readonly paint?: (verdict: Verdict) => string } = {},
 ): string[] {
-  const aReport = having(
+  const reportValidator = having(
     'a report',
     { format: oneOf(['paxcheck-drive', 'paxcheck-learn']), role: aText },
     'the functions that drive something give one',
   );
   expectArguments('describeDrive', {
-    report: [report, aReport],
+    report: [report, reportValidator],
     options: [options, optionsOf({ paint: aFunction })],
   });
   if (report.format === 'paxcheck-learn') return describeLearned(report, given(options));

@@ -1,4 +1,4 @@
-/** The examples in the docstrings of the library do what they say: `expression; // => value`. */
+/** Runs the examples in the library's doc comments and checks each `expression; // => value`. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import ts from 'typescript';
@@ -14,60 +14,67 @@ const MODULES: Readonly<Record<string, object>> = {
 };
 const FILES = ['check', 'drive', 'explore', 'traces'];
 
-/** Runs the example with the sources in place of the package; returns how many values it was asked for. */
-async function run(example: string): Promise<number> {
-  let asked = 0;
-  const same = (got: unknown, expected: unknown): void => {
-    asked++;
-    expect(got).toEqual(expected);
+/**
+ * Runs an example against the sources instead of the package, and returns the number of assertions
+ * it made.
+ */
+async function runExample(example: string): Promise<number> {
+  let assertionCount = 0;
+  const assertEqual = (actual: unknown, expected: unknown): void => {
+    assertionCount++;
+    expect(actual).toEqual(expected);
   };
-  const asking = example.replaceAll(/^( *)(\S.*); \/\/ => (.*)$/gm, '$1__same($2, $3);');
-  const plain = ts.transpileModule(asking, {
+  const instrumentedSource = example.replaceAll(
+    /^( *)(\S.*); \/\/ => (.*)$/gm,
+    '$1__same($2, $3);',
+  );
+  const javascript = ts.transpileModule(instrumentedSource, {
     compilerOptions: { module: ts.ModuleKind.ESNext, target: ts.ScriptTarget.ES2022 },
   }).outputText;
-  const body = plain
+  const body = javascript
     .replaceAll(/^import (\{.*\}) from '(.*)';$/gm, 'const $1 = __modules["$2"];')
     .replaceAll(/^export /gm, '');
   const AsyncFunction = (async () => undefined).constructor as new (
     ...source: string[]
-  ) => (modules: object, same: object) => Promise<void>;
-  await new AsyncFunction('__modules', '__same', body)(MODULES, same);
-  return asked;
+  ) => (modules: object, assertEqual: object) => Promise<void>;
+  await new AsyncFunction('__modules', '__same', body)(MODULES, assertEqual);
+  return assertionCount;
 }
 
 const examples = FILES.flatMap((file) =>
   examplesIn(readFileSync(new URL(`${file}.ts`, import.meta.url), 'utf8')),
 );
 
-it.each(examples)('the example of $name', async ({ text }) => {
-  expect(await run(text)).toBeGreaterThan(0);
+it.each(examples)('the example for $name produces the documented values', async ({ text }) => {
+  expect(await runExample(text)).toBeGreaterThan(0);
 });
 
 const page = ['library', 'whole-logs']
   .map((name) => readFileSync(new URL(`../../spec/${name}.md`, import.meta.url), 'utf8'))
   .join('\n');
-const onPage = [...page.matchAll(/```ts\n(import [^]*?)```/g)].map(([, text]) => text!);
+const pageExamples = [...page.matchAll(/```ts\n(import [^]*?)```/g)].map(([, text]) => text!);
 
-it('the pages have examples', () => expect(onPage.length).toBeGreaterThan(2));
+it('the documentation pages contain examples', () =>
+  expect(pageExamples.length).toBeGreaterThan(2));
 
-it.each(onPage.map((text) => [/^(?:const|\/\/) .*/m.exec(text)![0], text] as const))(
-  'what the pages show is so: %s',
+it.each(pageExamples.map((text) => [/^(?:const|\/\/) .*/m.exec(text)![0], text] as const))(
+  'a documentation example produces the documented values: %s',
   async (_, text) => {
-    expect(await run(text)).toBeGreaterThan(0);
+    expect(await runExample(text)).toBeGreaterThan(0);
   },
 );
 
-it('every function of the library has one', () => {
+it('every public function has an example', () => {
   const functions = [index, drive]
     .flatMap((module) => Object.entries(module))
     .filter(
       ([name, value]) => typeof value === 'function' && !/^[A-Z]/.test(name) && !(name in model),
     );
-  const released = ['count', 'plural', 'writingBelow', 'describeStep'];
+  const legacyHelpers = ['count', 'plural', 'writingBelow', 'describeStep'];
   expect(
     functions
       .map(([name]) => name)
-      .filter((name) => !released.includes(name))
+      .filter((name) => !legacyHelpers.includes(name))
       .sort(),
   ).toEqual(examples.map(({ name }) => name).sort());
 });

@@ -1,4 +1,4 @@
-/** What a cluster could do: all of it, within bounds. */
+/** The public model-checking API. */
 import type { AcceptorMachine } from '../../model/acceptor.js';
 import type { Leader } from '../../model/leader.js';
 import { synodWith } from '../../model/mutants/mutant.js';
@@ -41,38 +41,42 @@ import {
 } from './arguments.js';
 import { aLeader, aMachine, aRun, isProtocol, someQuorums } from './wanted.js';
 
-/** What is to be explored. */
+/** The configuration of a cluster to model-check. */
 export interface ClusterParts {
-  /** Default: 3 acceptors, 3 ballots and 2 values. */
+  /** The bounds default to 3 acceptors, 3 ballots and 2 values. */
   readonly acceptors?: number;
   readonly ballots?: number;
   readonly values?: number;
-  /** Default: majorities. `flexible` and `grid` of `paxcheck/model` make others. */
+  /**
+   * Defaults to majorities. `flexible` and `grid` from `paxcheck/model` create other quorum
+   * systems.
+   */
   readonly quorums?: Quorums;
-  /** The id of a known bug, as `paxcheck mutants` lists them. */
+  /** The id of a known bug, as listed by `paxcheck mutants`. */
   readonly mutant?: string;
-  /** An acceptor of your own, for all of them. Its states are plain JSON. */
+  /** A custom acceptor, used for every node. Its states must be plain JSON. */
   readonly acceptor?: AcceptorMachine;
-  /** The rules of a leader of your own. */
+  /** A custom leader. */
   readonly leader?: Leader;
 }
 
-const aMutant = (id: unknown): ReturnType<typeof aText> =>
+const mutantValidator = (id: unknown): ReturnType<typeof aText> =>
   typeof id === 'string' && mutantNamed(id) !== undefined
     ? null
     : oneOf(MUTANTS.map((mutant) => mutant.id))(id);
-const someParts = optionsOf({
+const clusterPartsValidator = optionsOf({
   acceptors: wholeNumber(1),
   ballots: wholeNumber(1),
   values: wholeNumber(1),
   quorums: someQuorums,
-  mutant: aMutant,
+  mutant: mutantValidator,
   acceptor: aMachine,
   leader: aLeader,
 });
 
 /**
- * A cluster to explore: the protocol as it is in the paper, with a known bug, or with an acceptor or leader of your own.
+ * Creates a cluster for model checking: the reference protocol, a known mutant, or one with a
+ * custom acceptor or leader.
  *
  * ```ts
  * import { clusterOf, explore } from 'paxcheck';
@@ -85,7 +89,7 @@ const someParts = optionsOf({
  * ```
  */
 export function clusterOf(parts: ClusterParts = {}): Synod {
-  expectArguments('clusterOf', { parts: [parts, someParts] });
+  expectArguments('clusterOf', { parts: [parts, clusterPartsValidator] });
   const { acceptors = 3, ballots = 3, values = 2, mutant, acceptor, leader, quorums } = parts;
   if (mutant !== undefined && (acceptor ?? leader) !== undefined)
     throw new ArgumentError(
@@ -100,25 +104,25 @@ export function clusterOf(parts: ClusterParts = {}): Synod {
       `quorums of ${acceptors} acceptors`,
       `some of ${quorums.acceptors}`,
     );
-  const own = given({
+  const overrides = given({
     quorums,
     leader,
     machines: acceptor && Array.from({ length: acceptors }, () => acceptor),
   }) as Partial<Synod>;
   return mutant === undefined
-    ? synod(acceptors, ballots, values, own)
-    : synodWith(mutantNamed(mutant)!, acceptors, ballots, values, own);
+    ? synod(acceptors, ballots, values, overrides)
+    : synodWith(mutantNamed(mutant)!, acceptors, ballots, values, overrides);
 }
 
-const KINDS = ['state', 'step', 'possibility'];
-const aProperty = withFields({
+const PROPERTY_KINDS = ['state', 'step', 'possibility'];
+const propertyValidator = withFields({
   name: aText,
-  kind: oneOf(KINDS),
+  kind: oneOf(PROPERTY_KINDS),
   holds: aFunction,
   because: orNothing(aFunction),
 });
-const someOptions = releasedOptionsOf({
-  properties: listOf(aProperty),
+const exploreOptionsValidator = releasedOptionsOf({
+  properties: listOf(propertyValidator),
   symmetry: oneOf(['none', 'acceptors', 'values', 'full']),
   exhaust: aFlag,
   reduce: aFlag,
@@ -130,7 +134,7 @@ const someOptions = releasedOptionsOf({
   progress: aFunction,
 });
 
-/** A property of your own: of the texts that those of the model have only what you wish to give. */
+/** A custom property. Only `name`, `kind` and `holds` are required. */
 export type OwnProperty = Property extends infer P
   ? P extends Property
     ? Pick<P, 'name' | 'kind' | 'holds'> & Partial<P>
@@ -139,20 +143,23 @@ export type OwnProperty = Property extends infer P
 
 export interface ExploreOptions extends Omit<EngineOptions, 'properties'> {
   /**
-   * What to look at besides Agreement and Validity, which are always looked at: those of the model (`PROPERTIES` of `paxcheck/model`), and your own. A step
-   * invariant sees the acceptor that takes the step, and of it what it has said. Default: all of the model.
+   * The properties to check besides Agreement and Validity, which are always checked. They may be
+   * built in (`PROPERTIES` of `paxcheck/model`) or custom. A step invariant sees only the message
+   * history of the acceptor that takes the step. Defaults to all built-in properties.
    */
   readonly properties?: readonly OwnProperty[];
 }
 
-const OF_THE_MODEL: readonly OwnProperty[] = [...PROPERTIES, ...REGISTER_PROPERTIES];
-const isOwn = (property: OwnProperty): boolean => !OF_THE_MODEL.includes(property);
-const TEXTS = { formula: '', sentence: '', source: '', because: () => '' };
-const whole = (property: OwnProperty): Property =>
-  (isOwn(property) ? { ...TEXTS, ...property } : property) as Property;
+const BUILT_IN_PROPERTIES: readonly OwnProperty[] = [...PROPERTIES, ...REGISTER_PROPERTIES];
+const isCustomProperty = (property: OwnProperty): boolean =>
+  !BUILT_IN_PROPERTIES.includes(property);
+const EMPTY_DESCRIPTION = { formula: '', sentence: '', source: '', because: () => '' };
+const withDefaultDescription = (property: OwnProperty): Property =>
+  (isCustomProperty(property) ? { ...EMPTY_DESCRIPTION, ...property } : property) as Property;
 
 /**
- * Explores every state that the cluster can reach: what holds, what breaks, and a shortest run to it. Throws LimitError if the bounds are too large.
+ * Model-checks a cluster. Returns whether each property holds in all reachable states, with a
+ * shortest counterexample for each violation. Throws LimitError if the bounds are too large.
  *
  * ```ts
  * import { clusterOf, explore } from 'paxcheck';
@@ -165,27 +172,30 @@ const whole = (property: OwnProperty): Property =>
  * ```
  */
 export function explore(protocol: Synod, options: ExploreOptions = {}): Exploration {
-  expectArguments('explore', { protocol: [protocol, isProtocol], options: [options, someOptions] });
+  expectArguments('explore', {
+    protocol: [protocol, isProtocol],
+    options: [options, exploreOptionsValidator],
+  });
   const { properties, ...rest } = given(options);
-  const own = properties?.find(isOwn);
-  if (rest.reduce === true && own !== undefined)
+  const customProperty = properties?.find(isCustomProperty);
+  if (rest.reduce === true && customProperty !== undefined)
     throw new ArgumentError(
       'explore: options.reduce',
       'none with a property of your own',
-      `true, and ${own.name}`,
+      `true, and ${customProperty.name}`,
       'what it leaves out may be what that property asks for',
     );
-  return mindingFavourites(protocol, (minded) =>
+  return mindingFavourites(protocol, (preparedProtocol) =>
     exploreAll(
-      minded,
-      { ...rest, ...(properties && { properties: properties.map(whole) }) },
+      preparedProtocol,
+      { ...rest, ...(properties && { properties: properties.map(withDefaultDescription) }) },
       counting,
     ),
   );
 }
 
 /**
- * A run as numbered lines, with what came of each step.
+ * Formats a run as numbered lines that show each step and its outcome.
  *
  * ```ts
  * import { clusterOf, describeRun, explore } from 'paxcheck';
@@ -196,18 +206,18 @@ export function explore(protocol: Synod, options: ExploreOptions = {}): Explorat
  * ```
  */
 export function describeRun(protocol: Synod, run: Run, names?: Names): string[] {
-  const someNames = orNothing(
+  const namesValidator = orNothing(
     withFields({ acceptor: aFunction, ballot: aFunction, value: aFunction }),
   );
   expectArguments('describeRun', {
     protocol: [protocol, isProtocol],
     run: [run, aRun],
-    names: [names, someNames],
+    names: [names, namesValidator],
   });
   return runLines(protocol, run, names);
 }
 
-/** The object that `paxcheck explore --json` prints; spec/json.md, has all of its fields. */
+/** The object that `paxcheck explore --json` prints. spec/json.md lists all fields. */
 export interface ExploreJson {
   readonly format: 'paxcheck-exploration';
   readonly version: 1;
@@ -217,15 +227,16 @@ export interface ExploreJson {
   readonly [field: string]: unknown;
 }
 
-/** What an exploration does not know of itself. */
+/** Metadata for the JSON report that an exploration does not record itself. */
 export interface ExploreJsonAbout {
   readonly mutant?: string;
-  /** How long it took. */
+  /** The duration of the exploration. */
   readonly seconds?: number;
 }
 
 /**
- * What came of an exploration, for programs: as `paxcheck explore --json` prints it. `seconds` is null if you do not say it.
+ * Converts an exploration to the object that `paxcheck explore --json` prints. `seconds` is null
+ * unless you pass it in `about`.
  *
  * ```ts
  * import { clusterOf, explore, exploreJson } from 'paxcheck';
@@ -240,16 +251,19 @@ export function exploreJson(
   exploration: Exploration,
   about: ExploreJsonAbout = {},
 ): ExploreJson {
-  const anExploration = having(
+  const explorationValidator = having(
     'an exploration',
     { properties: listOf(want('a property', isObject)), verdict: aText },
     'explore gives one',
   );
-  const isTime = want('a number of seconds', (time) => typeof time === 'number' && time >= 0);
+  const secondsValidator = want(
+    'a number of seconds',
+    (time) => typeof time === 'number' && time >= 0,
+  );
   expectArguments('exploreJson', {
     protocol: [protocol, isProtocol],
-    exploration: [exploration, anExploration],
-    about: [about, optionsOf({ mutant: aMutant, seconds: isTime })],
+    exploration: [exploration, explorationValidator],
+    about: [about, optionsOf({ mutant: mutantValidator, seconds: secondsValidator })],
   });
   const { mutant, seconds } = about;
   const report = reportJson({
@@ -262,7 +276,7 @@ export function exploreJson(
 }
 
 /**
- * Explores a protocol of your own, whatever it is: its states are plain data. `explore` is for Paxos, and much faster.
+ * Model-checks any protocol whose states are plain data. For Paxos, `explore` is much faster.
  *
  * ```ts
  * import { exploreProtocol } from 'paxcheck';
@@ -280,7 +294,7 @@ export function exploreProtocol<S, A>(
   options: { readonly maxStates?: number } = {},
 ): ProtocolExploration<S, A> {
   expectArguments('exploreProtocol', {
-    protocol: [protocol, withFields({ next: aFunction, properties: listOf(aProperty) })],
+    protocol: [protocol, withFields({ next: aFunction, properties: listOf(propertyValidator) })],
     options: [options, optionsOf({ maxStates: aLimit })],
   });
   return exploreAny(protocol, given(options));

@@ -1,4 +1,4 @@
-/** Traces: read, written, made of runs of the model. */
+/** The public API for reading and writing traces, and for deriving them from runs of the model. */
 import type { Synod } from '../../model/synod.js';
 import { describeEvent as eventText } from '../report/text/event.js';
 import type { RunLike, RunTraceOptions } from '../trace/from-run.js';
@@ -23,7 +23,7 @@ import {
 } from './arguments.js';
 import { aRun, asSound, isProtocol } from './wanted.js';
 
-/** Text or bytes, whole or in pieces: a stream of Node, the body of a response. */
+/** Text or bytes, either complete or in chunks, such as a Node stream or a response body. */
 export type TraceInput =
   string | Uint8Array | Iterable<string | Uint8Array> | AsyncIterable<string | Uint8Array>;
 
@@ -32,30 +32,34 @@ const isIterable = (input: unknown): boolean =>
   (typeof input === 'object' &&
     input !== null &&
     (Symbol.iterator in input || Symbol.asyncIterator in input));
-const anInput = want('text, bytes, or a stream of them', isIterable);
+const inputValidator = want('text, bytes, or a stream of them', isIterable);
 
-async function* bytesOf(input: TraceInput): AsyncGenerator<Uint8Array> {
+async function* toByteChunks(input: TraceInput): AsyncGenerator<Uint8Array> {
   const encoder = new TextEncoder();
-  for await (const piece of typeof input === 'string' || input instanceof Uint8Array
+  for await (const chunk of typeof input === 'string' || input instanceof Uint8Array
     ? [input]
     : input) {
     expectArguments('readTraces', {
       'a piece of input': [
-        piece,
-        want('text or bytes', (each) => typeof each === 'string' || each instanceof Uint8Array),
+        chunk,
+        want(
+          'text or bytes',
+          (actual) => typeof actual === 'string' || actual instanceof Uint8Array,
+        ),
       ],
     });
-    yield typeof piece === 'string' ? encoder.encode(piece) : piece;
+    yield typeof chunk === 'string' ? encoder.encode(chunk) : chunk;
   }
 }
 
-async function* soundTraces(traces: AsyncIterable<Trace>): AsyncGenerator<Trace> {
+async function* markAllValidated(traces: AsyncIterable<Trace>): AsyncGenerator<Trace> {
   for await (const trace of traces) yield asSound(trace);
 }
 
 /**
- * The traces of a log, each as soon as it is complete; at least one. `file` is its name in messages: for the file itself give
- * `createReadStream(file)`. Throws TraceError for the first line that is wrong.
+ * Parses a log file and yields each of its traces (at least one) as soon as it is complete. `file`
+ * is only the name used in messages; to read from disk, pass `createReadStream(file)` as the input.
+ * Throws TraceError for the first invalid line.
  *
  * ```ts
  * import { readTraces } from 'paxcheck';
@@ -76,18 +80,18 @@ export function readTraces(
   limits: ReadLimits = {},
 ): AsyncGenerator<Trace> {
   expectArguments('readTraces', {
-    input: [input, anInput],
+    input: [input, inputValidator],
     file: [file, aText],
     limits: [limits, releasedOptionsOf({ lineBytes: aLimit, events: aLimit, live: aFlag })],
   });
-  return soundTraces(read(bytesOf(input), file, given(limits)));
+  return markAllValidated(read(toByteChunks(input), file, given(limits)));
 }
 
-const anEvent = withFields({ at: aText, kind: oneOf(EVENT_KINDS) });
+const eventValidator = withFields({ at: aText, kind: oneOf(EVENT_KINDS) });
 
 /**
- * A trace as text, a line for its header and one for each event; equal traces give equal text. It does not say whether the trace is a
- * valid one: `readTraces` does.
+ * Serializes a trace, with one line for the header and one per event. Equal traces produce
+ * identical text. It does not validate the trace; `readTraces` does.
  *
  * ```ts
  * import { clusterOf, explore, traceOfRun, writeTrace } from 'paxcheck';
@@ -106,14 +110,15 @@ export function writeTrace(header: TraceHeader, events: Iterable<TraceEvent>): s
       want('a list of events', (list) => isIterable(list) && typeof list !== 'string'),
     ],
   });
-  const all = [...events];
-  for (const [index, event] of all.entries())
-    expectArguments('writeTrace', { [`events[${index}]`]: [event, anEvent] });
-  return write(header, all);
+  const eventList = [...events];
+  for (const [index, event] of eventList.entries())
+    expectArguments('writeTrace', { [`events[${index}]`]: [event, eventValidator] });
+  return write(header, eventList);
 }
 
 /**
- * What the nodes would have logged of a run of the model: the header, then the events.
+ * Converts a run of the model to the trace that its nodes would have logged: the header followed by
+ * the events.
  *
  * ```ts
  * import { clusterOf, explore, traceOfRun } from 'paxcheck';
@@ -139,7 +144,7 @@ export function traceOfRun(
 }
 
 /**
- * An event in a few words.
+ * Formats an event as a short line of text.
  *
  * ```ts
  * import { describeEvent } from 'paxcheck';
@@ -148,6 +153,6 @@ export function traceOfRun(
  * ```
  */
 export function describeEvent(event: TraceEvent): string {
-  expectArguments('describeEvent', { event: [event, anEvent] });
+  expectArguments('describeEvent', { event: [event, eventValidator] });
   return eventText(event);
 }

@@ -1,4 +1,4 @@
-/** What several functions want: a protocol, a run of it, a trace. */
+/** Validators shared by several library functions, for protocols, runs and traces. */
 import type { JsonObject } from '../trace/parse/parse.js';
 import type { Trace } from '../trace/trace.js';
 import { EVENT_FIELDS, HEADER_FIELDS } from '../trace/wire/fields.js';
@@ -32,7 +32,7 @@ export const someQuorums = having(
   'majorities, flexible and grid of paxcheck/model make them',
 );
 
-const protocolParts = withFields({
+const protocolFieldsValidator = withFields({
   ballots: wholeNumber(1),
   values: wholeNumber(1),
   quorums: someQuorums,
@@ -41,13 +41,13 @@ const protocolParts = withFields({
   learner: aFunction,
 });
 
-/** If one of its parts is wrong, that one is named. */
-export const isProtocol: Want = (given) =>
+/** Validates a protocol, and names the invalid field if there is one. */
+export const isProtocol: Want = (actual) =>
   having(
     'a protocol',
     { machines: want('acceptors', Array.isArray) },
     'clusterOf makes one',
-  )(given) ?? protocolParts(given);
+  )(actual) ?? protocolFieldsValidator(actual);
 
 export const aRun = having(
   'a run',
@@ -65,26 +65,29 @@ export const aTrace = having(
   'readTraces reads them',
 );
 
-/** Traces that were read, or made here: they are as the format wants them. */
-const sound = new WeakSet<Trace>();
+/** The traces known to be valid, because the library parsed, built or already validated them. */
+const validatedTraces = new WeakSet<Trace>();
 
 export function asSound(trace: Trace): Trace {
-  sound.add(trace);
+  validatedTraces.add(trace);
   return trace;
 }
 
-/** Throws TraceError if the trace was put together by hand, and is none. */
+/** Validates a trace that the caller built by hand, and throws TraceError if it is invalid. */
 export function mustBeSound(trace: Trace): void {
-  if (sound.has(trace)) return;
-  const context = validateHeader(asData(trace.header, HEADER_FIELDS), {
+  if (validatedTraces.has(trace)) return;
+  const context = validateHeader(toJsonObject(trace.header, HEADER_FIELDS), {
     file: trace.file,
     line: trace.headerLine,
   });
   for (const { event, line } of trace.events)
-    validateEvent(asData(event, EVENT_FIELDS.get(event.kind)), context, { file: trace.file, line });
-  sound.add(trace);
+    validateEvent(toJsonObject(event, EVENT_FIELDS.get(event.kind)), context, {
+      file: trace.file,
+      line,
+    });
+  validatedTraces.add(trace);
 }
 
-/** What JSON has of it. Programs note things of their own beside what the format has. */
-const asData = (value: object, fields?: readonly string[]): JsonObject =>
+/** Returns a JSON copy of `value` without the unrelated fields that callers may attach. */
+const toJsonObject = (value: object, fields?: readonly string[]): JsonObject =>
   JSON.parse(JSON.stringify(fields === undefined ? value : ownFields(value, fields))) as JsonObject;

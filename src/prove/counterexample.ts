@@ -1,9 +1,11 @@
 /**
- * A counterexample to an obligation that is small and a state of an actual cluster: Z3's answer in a few acceptors, ballots
- * and values, with majorities (or whatever the mutant counts) as quorums. A state that no run may reach: it satisfies
- * the invariant, and the move leaves it.
+ * Finds a small, concrete counterexample to a proof obligation. The obligation is grounded for a
+ * few acceptors, ballots and values with concrete quorums, and solved as a propositional formula.
+ * The resulting state satisfies the invariant while its successor does not; it need not be
+ * reachable.
  */
 import { mutantNamed } from '../../model/mutants/mutants.js';
+import { modelProfileOf } from '../../model/profiles.js';
 import type { Quorums } from '../../model/quorum.js';
 import { flexible, majorities } from '../../model/quorum.js';
 import type { Cluster } from '../../model/synod.js';
@@ -31,15 +33,15 @@ export interface Counterexample {
   readonly scope: Scope;
   readonly quorums: Quorums;
   readonly before: Truth;
-  /** The same state where the obligation is about no move. */
+  /** The state after the move. Equals `before` if the obligation involves no move. */
   readonly after: Truth;
-  /** Parameters of the move. */
+  /** The values of the move's parameters. */
   readonly given: Readonly<Record<string, number>>;
-  /** What the clause is false of. */
+  /** The variable assignment for which the clause is false. */
   readonly broken: Readonly<Record<string, number>> | null;
 }
 
-/** Smallest first. */
+/** The bounds to try, as [acceptors, ballots, values], smallest first. */
 const BOUNDS = [
   [1, 2, 2],
   [2, 2, 2],
@@ -49,8 +51,8 @@ const BOUNDS = [
 ] as const;
 
 function quorumsOf(system: System, rule: QuorumRule, acceptors: number): Quorums {
-  const own = mutantNamed(system.id)?.quorums;
-  if (own !== undefined) return own(acceptors);
+  const mutantQuorums = mutantNamed(system.id)?.quorums;
+  if (mutantQuorums !== undefined) return mutantQuorums(acceptors);
   const half = Math.ceil(acceptors / 2);
   if (rule === 'any') return flexible(acceptors, half, Math.max(1, acceptors - half));
   return rule === 'majority'
@@ -58,41 +60,50 @@ function quorumsOf(system: System, rule: QuorumRule, acceptors: number): Quorums
     : flexible(acceptors, Math.floor(acceptors / 2) + 1, half);
 }
 
-/** Null if there is none within the bounds that are tried. */
+/**
+ * Searches for a counterexample to the obligation. Returns null if there is none within `BOUNDS`.
+ */
 export async function counterexampleTo(
   system: System,
   obligation: Obligation,
   rule: QuorumRule,
   solver: Solver,
-  milliseconds = 20_000,
+  timeoutMs = 20_000,
 ): Promise<Counterexample | null> {
-  for (const [acceptors, ballots, decrees] of BOUNDS) {
-    // Of a register, a value is a ballot, or none.
-    const values = system.profile === 'register' ? ballots + 1 : decrees;
+  for (const [acceptors, ballots, valueCount] of BOUNDS) {
+    // A register's values are its ballots, plus one for the initial value.
+    const values = modelProfileOf(system).hasDerivedValues ? ballots + 1 : valueCount;
     const quorums = quorumsOf(system, rule, acceptors);
     const scope = { acceptors, ballots, values, phase1: quorums.phase1, phase2: quorums.phase2 };
-    for (const shape of [and(wellFormed(system), TIDY), wellFormed(system)]) {
-      const found = await inScope(system, obligation, shape, scope, solver, milliseconds);
-      if (found !== null) return { ...found, quorums };
+    for (const stateConstraint of [and(wellFormed(system), TIDY), wellFormed(system)]) {
+      const counterexample = await solveInScope(
+        system,
+        obligation,
+        stateConstraint,
+        scope,
+        solver,
+        timeoutMs,
+      );
+      if (counterexample !== null) return { ...counterexample, quorums };
     }
   }
   return null;
 }
 
-async function inScope(
+async function solveInScope(
   system: System,
   obligation: Obligation,
-  shape: Formula,
+  stateConstraint: Formula,
   scope: Scope,
   solver: Solver,
-  milliseconds: number,
+  timeoutMs: number,
 ): Promise<Omit<Counterexample, 'quorums'> | null> {
-  const { choices, text } = groundProblem(system, obligation, shape, scope);
-  const { answer, truths } = await solver.solve(text, milliseconds);
+  const { choices, text } = groundProblem(system, obligation, stateConstraint, scope);
+  const { answer, truths } = await solver.solve(text, timeoutMs);
   if (answer !== 'sat') return null;
   const given = choices.find((_, index) => truths.has(`chosen!${index}`))!;
   const before: Truth = (relation, args) =>
-    fixedAtom(system, scope, relation, args) ?? truths.has(nameOf(relation, args));
+    fixedAtom(system, scope, relation, args) ?? truths.has(propositionName(relation, args));
   const after =
     obligation.move === null ? before : truthAfter(system, obligation.move, scope, before, given);
   return {
@@ -104,7 +115,8 @@ async function inScope(
   };
 }
 
-const nameOf = (relation: string, args: readonly number[]): string => [relation, ...args].join('!');
+const propositionName = (relation: string, args: readonly number[]): string =>
+  [relation, ...args].join('!');
 
 function fixedAtom(
   system: System,
@@ -125,44 +137,50 @@ function fixedAtom(
   return relation.of(cluster, args, undefined as never);
 }
 
-/** The obligation without sorts: a proposition for each atom, and one for each choice of the parameters. */
+/**
+ * Grounds the obligation to propositional logic, with one proposition per atom and one per choice
+ * of parameters.
+ */
 function groundProblem(
   system: System,
   { assertions, constants }: Obligation,
-  shape: Formula,
+  stateConstraint: Formula,
   scope: Scope,
 ): { choices: Record<string, number>[]; text: string } {
   const atoms = (relation: string, args: readonly number[]): Ground =>
-    fixedAtom(system, scope, relation, args) ?? nameOf(relation, args);
-  const isClosed = (comment: string): boolean =>
+    fixedAtom(system, scope, relation, args) ?? propositionName(relation, args);
+  const isInvariantClause = (comment: string): boolean =>
     system.clauses.some(({ name }) => name === comment);
-  const general = groundAnd(
+  const invariantFormula = groundAnd(
     [
-      shape,
-      ...assertions.filter(({ comment }) => isClosed(comment)).map(({ formula }) => formula),
+      stateConstraint,
+      ...assertions
+        .filter(({ comment }) => isInvariantClause(comment))
+        .map(({ formula }) => formula),
     ].map((formula) => ground(formula, scope, atoms, {})),
   );
-  const particular = and(
+  const moveFormula = and(
     ...assertions
       .filter(
-        ({ comment }) => !isClosed(comment) && !system.axioms.some(({ name }) => name === comment),
+        ({ comment }) =>
+          !isInvariantClause(comment) && !system.axioms.some(({ name }) => name === comment),
       )
       .map(({ formula }) => formula),
   );
   const choices = [...assignments(scope, constants)]
-    .map((given) => ({ given, formula: ground(particular, scope, atoms, given) }))
+    .map((given) => ({ given, formula: ground(moveFormula, scope, atoms, given) }))
     .filter(({ formula }) => formula !== false);
-  const picked = choices.map(({ formula }, index) =>
+  const choiceImplications = choices.map(({ formula }, index) =>
     groundOr([groundNot(`chosen!${index}`), formula]),
   );
-  const all = groundAnd([
-    general,
-    ...picked,
+  const problem = groundAnd([
+    invariantFormula,
+    ...choiceImplications,
     groundOr(choices.map((_, index) => `chosen!${index}`)),
   ]);
   const text = [
-    ...[...propositionsIn(all)].map((name) => `(declare-const ${name} Bool)`),
-    `(assert ${groundToSmt(all)})`,
+    ...[...propositionsIn(problem)].map((name) => `(declare-const ${name} Bool)`),
+    `(assert ${groundToSmt(problem)})`,
     '',
   ].join('\n');
   return { choices: choices.map(({ given }) => given), text };

@@ -1,4 +1,8 @@
-/** What has to be shown, one obligation at a time: for each, a problem that must have no solution. */
+/**
+ * Generates the proof obligations of a system. Except for `possible`, each is an SMT problem that
+ * must be unsatisfiable.
+ */
+import { modelProfileOf } from '../../model/profiles.js';
 import type { Formula, Term } from './formula/formula.js';
 import { and, not } from './formula/formula.js';
 import { alternations, cycleIn } from './formula/fragment.js';
@@ -10,15 +14,20 @@ import type { Clause, Conditions, Move, Refinement, System } from './system/syst
 import { afterMove, initially, signatureOf } from './system/system.js';
 
 /**
- * `initiation`: the first state satisfies the clause. `consecution`: the move keeps it. `implication`: the invariant implies
- * it. `refinement`: the move is one of the level above, or changes nothing there. `possible`: the one kind that must have a solution: assumptions that no state meets would prove everything.
+ * The kinds of obligation.
+ * - `initiation`: the initial state satisfies the clause.
+ * - `consecution`: the move preserves the clause.
+ * - `implication`: the invariant implies the goal.
+ * - `refinement`: the move is a move of the level above, or stutters there.
+ * - `possible`: the move is enabled in some state. It must be satisfiable, because contradictory
+ *   assumptions would prove anything.
  */
 export type ObligationKind =
   'initiation' | 'consecution' | 'implication' | 'refinement' | 'possible';
 
 export interface Obligation {
   readonly id: string;
-  /** What it is about: the system that is proved, or a level above it. */
+  /** The system that the obligation belongs to: the one being proved, or a level above it. */
   readonly system: System;
   readonly kind: ObligationKind;
   readonly clause: Clause | null;
@@ -28,15 +37,18 @@ export interface Obligation {
   readonly assertions: readonly { readonly comment: string; readonly formula: Formula }[];
 }
 
-const assume = (clauses: readonly Clause[]) =>
+const toAssumptions = (clauses: readonly Clause[]) =>
   clauses.map(({ name, formula }) => ({ comment: name, formula }));
-const named = (prefix: string, conditions: Conditions) =>
+const labelConditions = (prefix: string, conditions: Conditions) =>
   Object.entries(conditions).map(([name, formula]) => ({ comment: `${prefix}: ${name}`, formula }));
 
-/** All obligations of the system, in the order in which they are shown; then, if it refines another, those of that one. */
+/**
+ * Returns the system's obligations in report order, followed by those of the system it refines, if
+ * any.
+ */
 export function obligationsOf(system: System): Obligation[] {
   const { axioms, clauses, goals, moves, refines } = system;
-  const make = (
+  const createObligation = (
     kind: ObligationKind,
     clause: Clause | null,
     move: Move | null,
@@ -48,12 +60,15 @@ export function obligationsOf(system: System): Obligation[] {
     clause,
     move,
     constants: move?.parameters ?? [],
-    assertions: [...assume(axioms), ...assertions],
+    assertions: [...toAssumptions(axioms), ...assertions],
   });
-  const guarded = (move: Move) => [...assume(clauses), ...named(move.name, move.guard)];
+  const invariantAndGuard = (move: Move) => [
+    ...toAssumptions(clauses),
+    ...labelConditions(move.name, move.guard),
+  ];
   return [
     ...clauses.map((clause) =>
-      make('initiation', clause, null, [
+      createObligation('initiation', clause, null, [
         {
           comment: `broken in the first state: ${clause.name}`,
           formula: not(initially(clause.formula, system)),
@@ -62,8 +77,8 @@ export function obligationsOf(system: System): Obligation[] {
     ),
     ...moves.flatMap((move) =>
       clauses.map((clause) =>
-        make('consecution', clause, move, [
-          ...guarded(move),
+        createObligation('consecution', clause, move, [
+          ...invariantAndGuard(move),
           {
             comment: `broken after the move: ${clause.name}`,
             formula: not(afterMove(clause.formula, move)),
@@ -72,41 +87,44 @@ export function obligationsOf(system: System): Obligation[] {
       ),
     ),
     ...goals.map((goal) =>
-      make('implication', goal, null, [
-        ...assume(clauses),
+      createObligation('implication', goal, null, [
+        ...toAssumptions(clauses),
         { comment: `broken: ${goal.name}`, formula: not(goal.formula) },
       ]),
     ),
-    ...moves.map((move) => make('possible', null, move, guarded(move))),
+    ...moves.map((move) => createObligation('possible', null, move, invariantAndGuard(move))),
     ...(refines === undefined
       ? []
       : [
-          ...refinementOf(system, refines),
-          ...obligationsOf(refines.upper).map((above) =>
-            above.system === refines.upper
-              ? { ...above, id: `${refines.upper.id}: ${above.id}` }
-              : above,
+          ...refinementObligations(system, refines),
+          ...obligationsOf(refines.upper).map((upperObligation) =>
+            upperObligation.system === refines.upper
+              ? { ...upperObligation, id: `${refines.upper.id}: ${upperObligation.id}` }
+              : upperObligation,
           ),
         ]),
   ];
 }
 
-/** That each move is one of the level above. What is assumed is shown by the other obligations, and so it is true after the move, too. */
-const refinementOf = (system: System, refinement: Refinement): Obligation[] =>
+/**
+ * Returns the refinement obligations. They may assume the invariant both before and after the move,
+ * because the other obligations establish it.
+ */
+const refinementObligations = (system: System, refinement: Refinement): Obligation[] =>
   claimsOf(system, refinement).map(({ name, move, constants, assumed, formula }) => {
-    const invariant = assume(refinement.assumes ?? system.clauses);
-    const before =
+    const invariant = toAssumptions(refinement.assumes ?? system.clauses);
+    const premises =
       move === null
         ? []
         : [
             ...invariant,
-            ...named(move.name, move.guard),
-            ...invariant.map(({ comment, formula: of }) => ({
+            ...labelConditions(move.name, move.guard),
+            ...invariant.map(({ comment, formula: clauseFormula }) => ({
               comment: `after the move: ${comment}`,
-              formula: afterMove(of, move),
+              formula: afterMove(clauseFormula, move),
             })),
           ];
-    const broken = {
+    const negatedClaim = {
       comment: `broken: ${name}`,
       formula: not(move === null ? initially(formula, system) : formula),
     };
@@ -117,17 +135,22 @@ const refinementOf = (system: System, refinement: Refinement): Obligation[] =>
       clause: null,
       move,
       constants,
-      assertions: [...assume(system.axioms), ...before, ...named('assumed', assumed), broken],
+      assertions: [
+        ...toAssumptions(system.axioms),
+        ...premises,
+        ...labelConditions('assumed', assumed),
+        negatedClaim,
+      ],
     };
   });
 
-/** With majorities, quorums of both phases are of one kind; Q1 and Q3 are about others. */
-export function sortNamesFor(
-  rule: QuorumRule,
-  { profile }: Pick<System, 'profile'> = {},
-): SortNames {
+/**
+ * Returns the SMT sort names. With majorities, both phases share one quorum sort; in a register,
+ * values share the ballot sort.
+ */
+export function sortNamesFor(rule: QuorumRule, system: Pick<System, 'profile'> = {}): SortNames {
   const names = rule === 'majority' ? ONE_KIND : TWO_KINDS;
-  return profile === 'register' ? valuesAreBallots(names) : names;
+  return modelProfileOf(system).hasDerivedValues ? valuesAreBallots(names) : names;
 }
 
 /** The obligation as an SMT-LIB file. */
@@ -146,6 +169,9 @@ export function smtOf(obligation: Obligation, names: SortNames): string {
   });
 }
 
-/** The Skolem functions of the obligation lead from sorts to sorts: none if it is decidable, otherwise a sort on a cycle. */
+/**
+ * Returns a sort on a cycle of Skolem functions, or null if there is none and the obligation is
+ * decidable.
+ */
 export const undecidableSort = ({ assertions }: Obligation, names: SortNames): string | null =>
   cycleIn(alternations([and(...assertions.map(({ formula }) => formula))], names));

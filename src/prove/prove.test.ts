@@ -22,27 +22,30 @@ import { guardOf, signatureOf } from './system/system.js';
 import { registerNamed, ruleFor, systemNamed } from './system/variants.js';
 import { z3Solver } from './formula/z3-node.js';
 
-const SLOW = process.env.PAXCHECK_SLOW !== undefined;
+const RUNS_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 let solver: Solver;
 beforeAll(async () => {
   solver = remembering(await z3Solver());
 });
 afterAll(() => solver.close());
 
-const failed = ({ judged }: Proof): string[] =>
+const failedIds = ({ judged }: Proof): string[] =>
   judged.filter(({ outcome }) => outcome === 'fails').map(({ obligation }) => obligation.id);
 
-/** What a counterexample claims is true of the formulas, and of the model where the mutant has the reference's variables. */
+/**
+ * Checks a counterexample against the formulas and, if the mutant has the reference's variables,
+ * against the model.
+ */
 function checkCounterexample(
   { system }: Proof,
   { obligation: { move, clause }, counterexample }: Judged,
 ): void {
-  const { scope, quorums, before, after, given } = counterexample!;
+  const { scope, quorums, before, after, given: bindings } = counterexample!;
   for (const { name, formula } of system.clauses)
     expect(holds(formula, scope, before), `${name} before`).toBe(true);
   expect(holds(clause!.formula, scope, after), `${clause!.name} after`).toBe(false);
   if (move === null) return;
-  expect(holds(guardOf(move), scope, before, given)).toBe(true);
+  expect(holds(guardOf(move), scope, before, bindings)).toBe(true);
   const isRegister = system.profile === 'register';
   const mutant = (isRegister ? REGISTER_MUTANTS : MUTANTS).find(({ id }) => id === system.id);
   if (mutant === undefined || ['A21', 'D4', 'D6', 'P11', 'C5'].includes(system.id)) return;
@@ -54,17 +57,17 @@ function checkCounterexample(
   };
   const action = {
     kind: move.kind,
-    acceptor: given.a,
-    ballot: given.b,
-    value: given.v,
+    acceptor: bindings.a,
+    ballot: bindings.b,
+    value: bindings.v,
   } as unknown as Action;
   expect(isEnabled(protocol, clusterOf(scope, before), action), JSON.stringify(action)).toBe(true);
   expect(take(protocol, clusterOf(scope, before), action).next).toEqual(clusterOf(scope, after));
 }
 
 describe('the proof', () => {
-  // .ci/run asks for the first by the command line, too.
-  test.runIf(SLOW).each(['majority', 'flexible'] as const)(
+  // .ci/run also checks the majority case through the command line.
+  test.runIf(RUNS_SLOW_TESTS).each(['majority', 'flexible'] as const)(
     'reference: every obligation holds for any number of acceptors, ballots and values (%s)',
     async (rule) => {
       const proof = await prove(systemNamed(undefined, rule), rule, solver);
@@ -74,7 +77,8 @@ describe('the proof', () => {
           .map(({ obligation }) => obligation.id),
       ).toEqual([]);
       expect(proof.verdict).toBe('proved');
-      // Clauses, moves, implications; and the refinement of Voting, with Voting itself.
+      // This counts clauses, moves and implications. The refinement obligations and the upper
+      // levels are excluded.
       expect(
         proof.judged.filter(
           ({ obligation: { system, kind } }) => system.id === 'reference' && kind !== 'refinement',
@@ -86,11 +90,11 @@ describe('the proof', () => {
     },
   );
 
-  test.runIf(SLOW)(
-    'quorums that need not meet: SafeAt fails when a leader proposes, in a cluster with two such quorums',
+  test.runIf(RUNS_SLOW_TESTS)(
+    'with non-intersecting quorums, SafeAt fails on a proposal and a counterexample shows it',
     async () => {
       const proof = await prove(systemNamed(undefined, 'any'), 'any', solver);
-      expect(failed(proof)).toEqual([
+      expect(failedIds(proof)).toEqual([
         'consecution: accept, nothing reported: SafeAt',
         'consecution: accept, the highest vote reported: SafeAt',
         'Voting: consecution: voteFor: VotesSafe',
@@ -102,7 +106,7 @@ describe('the proof', () => {
     },
   );
 
-  test.runIf(SLOW).each(['majority', 'flexible'] as const)(
+  test.runIf(RUNS_SLOW_TESTS).each(['majority', 'flexible'] as const)(
     'register: every obligation holds for any number of acceptors and ballots (%s)',
     async (rule) => {
       const system = registerNamed(undefined, rule);
@@ -115,33 +119,33 @@ describe('the proof', () => {
     },
   );
 
-  const asked = (
+  const selectCases = (
     protocol: string,
-    of: typeof systemNamed,
+    createSystem: typeof systemNamed,
     mutants: readonly Mutant[],
-    quick: readonly string[],
+    fastIds: readonly string[],
   ) =>
     mutants
-      .filter(({ id }) => SLOW || quick.includes(id))
-      .map((mutant) => ({ ...mutant, protocol, of }));
+      .filter(({ id }) => RUNS_SLOW_TESTS || fastIds.includes(id))
+      .map((mutant) => ({ ...mutant, protocol, of: createSystem }));
 
   test.each([
-    ...asked('synod', systemNamed, MUTANTS, ['A7', 'H8']),
-    ...asked('register', registerNamed, REGISTER_MUTANTS, []),
+    ...selectCases('synod', systemNamed, MUTANTS, ['A7', 'H8']),
+    ...selectCases('register', registerNamed, REGISTER_MUTANTS, []),
   ])(
-    '$protocol $id: an obligation fails exactly if the catalogue says that it breaks something',
+    '$protocol $id: an obligation fails exactly if the catalogue lists a safety or invariant violation',
     { timeout: 300_000 },
-    async ({ id, breaks, of }) => {
+    async ({ id, breaks, of: createSystem }) => {
       const rule = ruleFor(id);
-      const proof = await prove(of(id, rule), rule, solver, { milliseconds: 5000 });
+      const proof = await prove(createSystem(id, rule), rule, solver, { milliseconds: 5000 });
       expect(proof.verdict).toBe(
         breaks === 'nothing' || breaks === 'progress' ? 'proved' : 'fails',
       );
       const failing = proof.judged.filter(({ outcome }) => outcome === 'fails');
-      // Where a state of the model cannot break the clause within the bounds that are tried, the report says so.
-      const shown = failing.filter(({ counterexample }) => counterexample);
-      for (const judged of shown) checkCounterexample(proof, judged);
-      expect(shown.length > 0).toBe(proof.verdict === 'fails');
+      // Some failed obligations have no counterexample within the search bounds.
+      const withCounterexample = failing.filter(({ counterexample }) => counterexample);
+      for (const judged of withCounterexample) checkCounterexample(proof, judged);
+      expect(withCounterexample.length > 0).toBe(proof.verdict === 'fails');
     },
   );
 
@@ -155,18 +159,19 @@ describe('the proof', () => {
 
   test.each(
     invariants.filter(
-      ({ name, system }) => SLOW || (name === 'NoVoteAboveReport' && system.profile === undefined),
+      ({ name, system }) =>
+        RUNS_SLOW_TESTS || (name === 'NoVoteAboveReport' && system.profile === undefined),
     ),
   )(
-    '$level: without the clause $name another obligation fails: none is redundant',
+    '$level: the clause $name is necessary, because an obligation fails without it',
     { timeout: 600_000 },
     async ({ name, system }) => {
-      const smaller = {
+      const weakenedSystem = {
         ...system,
         clauses: system.clauses.filter((clause) => clause.name !== name),
       };
-      const fails = async (): Promise<string | undefined> => {
-        for (const obligation of obligationsOf(smaller)) {
+      const findFailingObligation = async (): Promise<string | undefined> => {
+        for (const obligation of obligationsOf(weakenedSystem)) {
           if (
             obligation.kind !== 'possible' &&
             (await solver.solve(smtOf(obligation, sortNamesFor('majority', system)), 20_000))
@@ -176,25 +181,25 @@ describe('the proof', () => {
         }
         return undefined;
       };
-      expect(await fails()).toMatch(/^(consecution|implication|refinement): /);
+      expect(await findFailingObligation()).toMatch(/^(consecution|implication|refinement): /);
     },
   );
 
-  test('an answer that is unknown is no proof', async () => {
-    const silent: Solver = {
+  test('an unknown solver answer makes the proof inconclusive', async () => {
+    const undecidedSolver: Solver = {
       name: 'silent',
       close: () => undefined,
       solve: () => Promise.resolve({ answer: 'unknown', truths: new Set() }),
     };
-    const proof = await prove(systemNamed(undefined, 'majority'), 'majority', silent, {
+    const proof = await prove(systemNamed(undefined, 'majority'), 'majority', undecidedSolver, {
       counterexamples: 0,
     });
     expect(proof.verdict).toBe('inconclusive');
     expect(proof.judged.every(({ outcome }) => outcome === 'unknown')).toBe(true);
   });
 
-  test('what is proved of some steps of a mutant only is inconclusive', async () => {
-    const willing: Solver = {
+  test('a proof of a partially modelled mutant is inconclusive', async () => {
+    const agreeableSolver: Solver = {
       name: 'willing',
       close: () => undefined,
       solve: (text) =>
@@ -203,15 +208,15 @@ describe('the proof', () => {
           truths: new Set(),
         }),
     };
-    expect((await prove(systemNamed('P4', 'majority'), 'majority', willing)).verdict).toBe(
+    expect((await prove(systemNamed('P4', 'majority'), 'majority', agreeableSolver)).verdict).toBe(
       'inconclusive',
     );
-    expect((await prove(systemNamed('P3', 'majority'), 'majority', willing)).verdict).toBe(
+    expect((await prove(systemNamed('P3', 'majority'), 'majority', agreeableSolver)).verdict).toBe(
       'proved',
     );
   });
 
-  test('a text that Z3 cannot read is no answer', async () => {
+  test('the solver throws on input that Z3 cannot parse', async () => {
     await expect(solver.solve('(declare-const p Bool)\n(assert (and p\n', 1000)).rejects.toThrow(
       'Z3 read 0 of 1 assertions',
     );
@@ -220,7 +225,10 @@ describe('the proof', () => {
 
 const SCOPE: Scope = { acceptors: 2, ballots: 2, values: 2, phase1: [3], phase2: [3] };
 
-/** Elements as constants, nothing else in the sorts, and every atom as it is. */
+/**
+ * Encodes a finite structure in SMT-LIB, with one constant per element, closed sorts and fixed
+ * atoms, and asserts the formula in it.
+ */
 function structureAsSmt(formula: Formula, truth: (name: string) => boolean): string {
   const system = systemNamed(undefined, 'majority');
   const names = ONE_KIND;
@@ -239,13 +247,13 @@ function structureAsSmt(formula: Formula, truth: (name: string) => boolean): str
     constants,
     assertions: [{ comment: 'asked', formula }],
   }).replace('(check-sat)\n', '');
-  const closed = sorts.map(
+  const closureAxioms = sorts.map(
     (sort) =>
       `(assert (forall ((X ${names[sort]})) (or false ${elementsOf(SCOPE, sort)
         .map((element) => `(= X ${nameOf(sort, element)})`)
         .join(' ')})))`,
   );
-  const different = sorts
+  const distinctnessAxioms = sorts
     .map(
       (sort) =>
         `(assert (distinct ${elementsOf(SCOPE, sort)
@@ -264,50 +272,52 @@ function structureAsSmt(formula: Formula, truth: (name: string) => boolean): str
     head,
     '(assert (below none ballot!1))',
     '(assert (below ballot!1 ballot!2))',
-    ...closed,
-    ...different,
+    ...closureAxioms,
+    ...distinctnessAxioms,
     ...facts,
     ...members,
     '',
   ].join('\n');
 }
 
-describe('the evaluator and Z3 give a formula the same value', () => {
+describe('the evaluator and Z3 agree on the value of a formula', () => {
   test(
-    'every clause and goal, and guards of moves, in random structures (A=2 B=2 V=2)',
+    'for every clause and goal in random structures (A=2 B=2 V=2)',
     { timeout: 120_000 },
     async () => {
       const system = systemNamed(undefined, 'majority');
       const next = randomNumbers(7, 0);
       const random = (): number => next() / 2 ** 32;
-      const seen = new Map<boolean, number>([
+      const outcomeCounts = new Map<boolean, number>([
         [true, 0],
         [false, 0],
       ]);
-      for (let round = 0; round < (SLOW ? 12 : 2); round++) {
-        const share = [0.05, 0.3, 0.8][round % 3]!;
+      for (let round = 0; round < (RUNS_SLOW_TESTS ? 12 : 2); round++) {
+        const density = [0.05, 0.3, 0.8][round % 3]!;
         const facts = new Set(
           [...atomsOf(system, SCOPE)]
-            .filter(() => random() < share)
+            .filter(() => random() < density)
             .map(({ relation, args }) => [relation, ...args].join()),
         );
         for (const { name, formula } of [...system.clauses, ...system.goals]) {
-          const here = holds(formula, SCOPE, (relation, args) =>
+          const evaluatorResult = holds(formula, SCOPE, (relation, args) =>
             facts.has([relation, ...args].join()),
           );
-          const there = await solver.solve(
+          const solverResult = await solver.solve(
             structureAsSmt(formula, (atom) => facts.has(atom)),
             10_000,
           );
-          expect(there.answer, `${name} ${[...facts].join(' ')}`).toBe(here ? 'sat' : 'unsat');
-          seen.set(here, seen.get(here)! + 1);
+          expect(solverResult.answer, `${name} ${[...facts].join(' ')}`).toBe(
+            evaluatorResult ? 'sat' : 'unsat',
+          );
+          outcomeCounts.set(evaluatorResult, outcomeCounts.get(evaluatorResult)! + 1);
         }
       }
-      expect(Math.min(...seen.values())).toBeGreaterThan(5);
+      expect(Math.min(...outcomeCounts.values())).toBeGreaterThan(5);
     },
   );
 
-  test('the guard of every move, with its parameters (A=2 B=2 V=2)', async () => {
+  test('for the guard of every move, with fixed parameters (A=2 B=2 V=2)', async () => {
     const system = systemNamed(undefined, 'majority');
     const next = randomNumbers(11, 0);
     const random = (): number => next() / 2 ** 32;
@@ -317,42 +327,42 @@ describe('the evaluator and Z3 give a formula the same value', () => {
         .map(({ relation, args }) => [relation, ...args].join()),
     );
     for (const move of system.moves) {
-      const given = Object.fromEntries(
+      const bindings = Object.fromEntries(
         move.parameters.map(({ name, sort }) => [name, elementsOf(SCOPE, sort).at(-1)!]),
       );
-      const fixed = (formula: Formula): Formula =>
+      const withConstants = (formula: Formula): Formula =>
         mapFormula(formula, (part) =>
           rename(
             part,
-            move.parameters.map(({ name, sort }) => [name, `${sort}!${given[name]!}`]),
+            move.parameters.map(({ name, sort }) => [name, `${sort}!${bindings[name]!}`]),
           ),
         );
       const guard = guardOf(move);
-      const here = holds(
+      const evaluatorResult = holds(
         guard,
         SCOPE,
         (relation, args) => facts.has([relation, ...args].join()),
-        given,
+        bindings,
       );
-      const there = await solver.solve(
-        structureAsSmt(fixed(and(guard)), (atom) => facts.has(atom)),
+      const solverResult = await solver.solve(
+        structureAsSmt(withConstants(and(guard)), (atom) => facts.has(atom)),
         10_000,
       );
-      expect(there.answer, move.name).toBe(here ? 'sat' : 'unsat');
+      expect(solverResult.answer, move.name).toBe(evaluatorResult ? 'sat' : 'unsat');
     }
   });
 });
 
-/** The formula with constants in place of parameters. */
+/** Replaces parameters with constants in an atomic formula. */
 function rename(part: Formula, names: readonly (readonly [string, string])[]): Formula {
-  const of = new Map(names);
-  const to = <T extends { readonly name: string }>(term: T): T => ({
+  const createSystem = new Map(names);
+  const renameTerm = <T extends { readonly name: string }>(term: T): T => ({
     ...term,
-    name: of.get(term.name) ?? term.name,
+    name: createSystem.get(term.name) ?? term.name,
   });
-  if (part.op === 'atom') return { ...part, args: part.args.map(to) };
+  if (part.op === 'atom') return { ...part, args: part.args.map(renameTerm) };
   return part.op === 'below' || part.op === 'equal'
-    ? { ...part, left: to(part.left), right: to(part.right) }
+    ? { ...part, left: renameTerm(part.left), right: renameTerm(part.right) }
     : part;
 }
 

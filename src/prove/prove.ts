@@ -1,4 +1,7 @@
-/** Discharges the obligations of a system, and finds a small state for each that fails. */
+/**
+ * Discharges the proof obligations of a system, and searches for a small counterexample to each
+ * that fails.
+ */
 import type { Counterexample } from './counterexample.js';
 import { counterexampleTo } from './counterexample.js';
 import type { Obligation } from './obligations.js';
@@ -7,7 +10,9 @@ import type { QuorumRule } from './system/invariant.js';
 import type { Answer, Solved, Solver } from './formula/solver.js';
 import type { System } from './system/system.js';
 
-/** `holds`: shown. `fails`: there is a state that says no. `unknown` is never taken for the first. */
+/**
+ * Whether an obligation was proved, refuted, or left undecided. `unknown` never counts as proved.
+ */
 export type Outcome = 'holds' | 'fails' | 'unknown';
 
 export interface Judged {
@@ -16,7 +21,10 @@ export interface Judged {
   readonly outcome: Outcome;
   readonly milliseconds: number;
   readonly reason?: string;
-  /** Where it fails: a state of a small cluster, or null if none was found within the bounds that are tried. */
+  /**
+   * For a failed obligation, a state of a small cluster, or null if none was found within the
+   * search bounds.
+   */
   readonly counterexample?: Counterexample | null;
 }
 
@@ -25,22 +33,31 @@ export interface Proof {
   readonly rule: QuorumRule;
   readonly solver: string;
   readonly judged: readonly Judged[];
-  /** `inconclusive` also where everything holds of a system that leaves steps of its mutant out. */
+  /**
+   * Also `inconclusive` if every obligation holds but the system models only some of its mutant's
+   * steps.
+   */
   readonly verdict: 'proved' | 'fails' | 'inconclusive';
 }
 
 export interface ProveOptions {
-  /** For one obligation. */
+  /** The solver timeout for each obligation. */
   readonly milliseconds?: number;
   readonly now?: () => number;
   readonly onJudged?: (judged: Judged, done: number, total: number) => void;
-  /** States for so many of what fails, and for what would be unknown without one; default: for all. 0: for none. */
+  /**
+   * The maximum number of failed obligations to find counterexamples for; unlimited by default.
+   * Undecided obligations are always searched unless this is 0.
+   */
   readonly counterexamples?: number;
 }
 
-const DEFAULT_MILLISECONDS = 20_000;
+const DEFAULT_TIMEOUT_MS = 20_000;
 
-/** Everything that must hold of the system, with quorums of that rule. Throws if an obligation is not in the decidable fragment. */
+/**
+ * Checks all obligations of the system under the given quorum rule. Throws if one is outside the
+ * decidable fragment.
+ */
 export async function prove(
   system: System,
   rule: QuorumRule,
@@ -49,12 +66,19 @@ export async function prove(
 ): Promise<Proof> {
   const obligations = obligationsOf(system);
   const judged: Judged[] = [];
-  let left = options.counterexamples ?? Infinity;
+  let counterexamplesLeft = options.counterexamples ?? Infinity;
   for (const obligation of obligations) {
-    const one = await judge(system, obligation, rule, solver, options, left > 0);
-    if (one.counterexample) left--;
-    judged.push(one);
-    options.onJudged?.(one, judged.length, obligations.length);
+    const result = await checkObligation(
+      system,
+      obligation,
+      rule,
+      solver,
+      options,
+      counterexamplesLeft > 0,
+    );
+    if (result.counterexample) counterexamplesLeft--;
+    judged.push(result);
+    options.onJudged?.(result, judged.length, obligations.length);
   }
   const outcomes = new Set(judged.map(({ outcome }) => outcome));
   const verdict = outcomes.has('fails')
@@ -65,27 +89,27 @@ export async function prove(
   return { system, rule, solver: solver.name, judged, verdict };
 }
 
-async function judge(
+async function checkObligation(
   system: System,
   obligation: Obligation,
   rule: QuorumRule,
   solver: Solver,
   options: ProveOptions,
-  wantsState: boolean,
+  wantsCounterexample: boolean,
 ): Promise<Judged> {
-  const { milliseconds = DEFAULT_MILLISECONDS, now = () => performance.now() } = options;
+  const { milliseconds = DEFAULT_TIMEOUT_MS, now = () => performance.now() } = options;
   const names = sortNamesFor(rule, system);
   const cycle = undecidableSort(obligation, names);
   if (cycle !== null)
     throw new Error(
       `${system.id}: ${obligation.id} is not in the decidable fragment: Skolem functions lead from ${cycle} to ${cycle}`,
     );
-  const started = now();
+  const startTime = now();
   const { answer, reason } = await solver.solve(smtOf(obligation, names), milliseconds);
   const result = {
     obligation,
     answer,
-    milliseconds: now() - started,
+    milliseconds: now() - startTime,
     ...(reason !== undefined && { reason }),
   };
   if (obligation.kind === 'possible')
@@ -94,11 +118,11 @@ async function judge(
       outcome: answer === 'sat' ? 'holds' : answer === 'unsat' ? 'fails' : 'unknown',
     };
   if (answer === 'unsat') return { ...result, outcome: 'holds' };
-  // The levels above have no clusters to show.
+  // Refinement obligations and upper levels have no cluster states to show.
   const hasStates = obligation.system === system && obligation.kind !== 'refinement';
-  if (!hasStates || (!wantsState && (answer === 'sat' || options.counterexamples === 0)))
+  if (!hasStates || (!wantsCounterexample && (answer === 'sat' || options.counterexamples === 0)))
     return { ...result, outcome: answer === 'sat' ? 'fails' : 'unknown' };
-  // A state of a small cluster settles what was unknown, too.
+  // A counterexample also refutes an obligation that the solver left undecided.
   const counterexample = await counterexampleTo(system, obligation, rule, solver, milliseconds);
   return {
     ...result,
@@ -107,15 +131,17 @@ async function judge(
   };
 }
 
-/** The same solver with a memory: mutants share most of their obligations with the reference. */
+/**
+ * Wraps a solver with a cache, because mutants share most of their obligations with the reference.
+ */
 export function remembering(solver: Solver): Solver {
-  const known = new Map<string, Promise<Solved>>();
+  const cache = new Map<string, Promise<Solved>>();
   return {
     ...solver,
     solve: (text, milliseconds) => {
       const key = text.replace(/^;.*\n/gm, '');
-      const answer = known.get(key) ?? solver.solve(text, milliseconds);
-      known.set(key, answer);
+      const answer = cache.get(key) ?? solver.solve(text, milliseconds);
+      cache.set(key, answer);
       return answer;
     },
   };

@@ -1,6 +1,7 @@
 /**
- * First-order formulas over acceptors, ballots, values and quorums, as plain data. The same formula is printed for a
- * solver (`smt.ts`), evaluated in a finite structure (`ground.ts`) and examined for decidability (`fragment.ts`).
+ * First-order formulas over acceptors, ballots, values and quorums, as plain data. A formula can be
+ * printed for a solver (`smt.ts`), evaluated in a finite structure (`ground.ts`) and checked for
+ * decidability (`fragment.ts`).
  */
 export type Sort = 'acceptor' | 'ballot' | 'value' | 'quorum1' | 'quorum2';
 
@@ -17,10 +18,13 @@ export type Formula =
   | { readonly op: 'and' | 'or'; readonly of: readonly Formula[] }
   | { readonly op: 'all' | 'some'; readonly variables: readonly Term[]; readonly of: Formula };
 
-/** The signature of each relation. */
+/** The argument sorts of each relation. */
 export type Signature = Readonly<Record<string, readonly Sort[]>>;
 
-/** What replaces a relation in a step: true of these arguments afterwards. Without quantifiers. */
+/**
+ * The effect of a step on a relation: a quantifier-free formula over the old state that is true if
+ * the relation holds for `args` afterwards.
+ */
 export type Update = (...args: Term[]) => Formula;
 
 export const term = (name: string, sort: Sort): Term => ({ name, sort });
@@ -36,65 +40,74 @@ export const atom = (relation: string, ...args: Term[]): Formula => ({
 });
 export const below = (left: Term, right: Term): Formula => ({ op: 'below', left, right });
 export const equal = (left: Term, right: Term): Formula => ({ op: 'equal', left, right });
-export const not = (of: Formula): Formula => ({ op: 'not', of });
-export const and = (...of: Formula[]): Formula => ({ op: 'and', of });
-export const or = (...of: Formula[]): Formula => ({ op: 'or', of });
+export const not = (operand: Formula): Formula => ({ op: 'not', of: operand });
+export const and = (...operands: Formula[]): Formula => ({ op: 'and', of: operands });
+export const or = (...operands: Formula[]): Formula => ({ op: 'or', of: operands });
 export const implies = (left: Formula, right: Formula): Formula => or(not(left), right);
+export const iff = (left: Formula, right: Formula): Formula =>
+  and(implies(left, right), implies(right, left));
 export const notAbove = (left: Term, right: Term): Formula => not(below(right, left));
 export const TRUE: Formula = and();
 export const FALSE: Formula = or();
 
-export const all = (variables: readonly Term[], of: Formula): Formula => ({
+export const all = (variables: readonly Term[], body: Formula): Formula => ({
   op: 'all',
   variables,
-  of,
+  of: body,
 });
-export const some = (variables: readonly Term[], of: Formula): Formula => ({
+export const some = (variables: readonly Term[], body: Formula): Formula => ({
   op: 'some',
   variables,
-  of,
+  of: body,
 });
 
-/** The lowest ballot that is one. */
+/** States that `b` is the lowest ballot other than `none`. */
 export const isLowest = (b: Term): Formula => {
-  const other = ballot('Lowest');
-  return and(not(equal(b, NONE)), all([other], or(equal(other, NONE), notAbove(b, other))));
+  const otherBallot = ballot('Lowest');
+  return and(
+    not(equal(b, NONE)),
+    all([otherBallot], or(equal(otherBallot, NONE), notAbove(b, otherBallot))),
+  );
 };
 
-/** The formula with parts exchanged, from the leaves upward. */
-export function mapFormula(formula: Formula, change: (formula: Formula) => Formula): Formula {
+/** Applies `transform` to every subformula, bottom-up. */
+export function mapFormula(formula: Formula, transform: (formula: Formula) => Formula): Formula {
   switch (formula.op) {
     case 'not':
-      return change({ ...formula, of: mapFormula(formula.of, change) });
+      return transform({ ...formula, of: mapFormula(formula.of, transform) });
     case 'and':
     case 'or':
-      return change({ ...formula, of: formula.of.map((part) => mapFormula(part, change)) });
+      return transform({ ...formula, of: formula.of.map((part) => mapFormula(part, transform)) });
     case 'all':
     case 'some':
-      return change({ ...formula, of: mapFormula(formula.of, change) });
+      return transform({ ...formula, of: mapFormula(formula.of, transform) });
     default:
-      return change(formula);
+      return transform(formula);
   }
 }
 
-/** The formula of the state after a step, as one of the state before it: the weakest precondition. */
+/**
+ * Returns the weakest precondition: the formula over the old state that is true if `formula` holds
+ * after the updates.
+ */
 export const after = (formula: Formula, updates: Readonly<Record<string, Update>>): Formula =>
   mapFormula(formula, (part) =>
     part.op === 'atom' ? (updates[part.relation]?.(...part.args) ?? part) : part,
   );
 
-/** The formula with other terms in place of its free variables. */
+/** Substitutes the terms in `to` for the free variables in `from`. */
 export function renamed(formula: Formula, from: readonly Term[], to: readonly Term[]): Formula {
-  const other = (one: Term): Term => to[from.findIndex(({ name }) => name === one.name)] ?? one;
+  const otherBallot = (variable: Term): Term =>
+    to[from.findIndex(({ name }) => name === variable.name)] ?? variable;
   return mapFormula(formula, (part) => {
-    if (part.op === 'atom') return { ...part, args: part.args.map(other) };
+    if (part.op === 'atom') return { ...part, args: part.args.map(otherBallot) };
     return part.op === 'below' || part.op === 'equal'
-      ? { ...part, left: other(part.left), right: other(part.right) }
+      ? { ...part, left: otherBallot(part.left), right: otherBallot(part.right) }
       : part;
   });
 }
 
-/** As people write formulas, on one line. */
+/** Formats a formula as one readable line. */
 export function show(formula: Formula): string {
   switch (formula.op) {
     case 'atom':
@@ -104,32 +117,32 @@ export function show(formula: Formula): string {
     case 'equal':
       return `${formula.left.name} = ${formula.right.name}`;
     case 'not':
-      return showNot(formula.of);
+      return formatNegation(formula.of);
     case 'and':
-      return formula.of.length === 0 ? 'true' : formula.of.map(showPart).join(' and ');
+      return formula.of.length === 0 ? 'true' : formula.of.map(formatOperand).join(' and ');
     case 'or':
-      return showOr(formula.of);
+      return formatDisjunction(formula.of);
     default:
-      return `${formula.op === 'all' ? 'for all' : 'for some'} ${formula.variables.map(({ name }) => name).join(', ')}: ${showPart(formula.of)}`;
+      return `${formula.op === 'all' ? 'for all' : 'for some'} ${formula.variables.map(({ name }) => name).join(', ')}: ${formatOperand(formula.of)}`;
   }
 }
 
-function showNot(of: Formula): string {
-  if (of.op === 'below') return `${of.right.name} <= ${of.left.name}`;
-  if (of.op === 'equal') return `${of.left.name} /= ${of.right.name}`;
-  return `not ${showPart(of)}`;
+function formatNegation(operand: Formula): string {
+  if (operand.op === 'below') return `${operand.right.name} <= ${operand.left.name}`;
+  if (operand.op === 'equal') return `${operand.left.name} /= ${operand.right.name}`;
+  return `not ${formatOperand(operand)}`;
 }
 
-/** `not A or B` reads better as `A => B`. */
-function showOr(parts: readonly Formula[]): string {
+/** Formats a disjunction, writing `not A or B` as `A => B`. */
+function formatDisjunction(parts: readonly Formula[]): string {
   if (parts.length === 0) return 'false';
   const [first, ...others] = parts;
   if (first?.op === 'not' && others.length > 0)
-    return `${showPart(first.of)} => ${others.map(showPart).join(' or ')}`;
-  return parts.map(showPart).join(' or ');
+    return `${formatOperand(first.of)} => ${others.map(formatOperand).join(' or ')}`;
+  return parts.map(formatOperand).join(' or ');
 }
 
-const showPart = (formula: Formula): string =>
+const formatOperand = (formula: Formula): string =>
   ((formula.op === 'and' || formula.op === 'or') && formula.of.length > 1) ||
   formula.op === 'all' ||
   formula.op === 'some'

@@ -10,16 +10,16 @@ import { registerNamed, ruleFor, systemNamed } from '../system/variants.js';
 const [A, B] = [acceptor('A'), ballot('B')];
 
 describe('the decidable fragment', () => {
-  const asked = [
+  const cases = [
     ...MUTANTS.map(({ id }) => [id, 'synod', systemNamed] as const),
     ...REGISTER_MUTANTS.map(({ id }) => [id, 'register', registerNamed] as const),
   ];
 
-  test.each(asked.filter((_, at) => process.env.PAXCHECK_SLOW !== undefined || at % 4 === 0))(
-    '%s, %s: no Skolem function leads from a sort back to it, and no variable is bound twice',
-    (id, _protocol, of) => {
+  test.each(cases.filter((_, index) => process.env.PAXCHECK_SLOW !== undefined || index % 4 === 0))(
+    '%s, %s: the Skolem functions form no cycle, and no variable is shadowed',
+    (id, _protocol, createSystem) => {
       const rule = ruleFor(id);
-      const system = of(id, rule);
+      const system = createSystem(id, rule);
       const obligations = obligationsOf(system);
       expect(obligations.length).toBeGreaterThan(100);
       for (const { id: name, assertions } of obligations)
@@ -33,7 +33,7 @@ describe('the decidable fragment', () => {
   );
 
   test.each(['majority', 'flexible', 'any'] as const)(
-    '%s: everything leads to acceptors, and nothing from them',
+    '%s: every quantifier alternation leads to the acceptor sort',
     (rule) => {
       for (const system of [systemNamed(undefined, rule), registerNamed(undefined, rule)]) {
         const edges = new Set(
@@ -50,17 +50,20 @@ describe('the decidable fragment', () => {
   );
 
   test('finds a cycle: every acceptor has a ballot, and every ballot an acceptor', () => {
-    const both = [all([A], some([B], atom('r', A, B))), all([B], some([A], atom('r', A, B)))];
-    expect(cycleIn(alternations(both, TWO_KINDS))).toBe('Acceptor');
-    expect(cycleIn(alternations(both.slice(0, 1), TWO_KINDS))).toBeNull();
+    const cyclicFormulas = [
+      all([A], some([B], atom('r', A, B))),
+      all([B], some([A], atom('r', A, B))),
+    ];
+    expect(cycleIn(alternations(cyclicFormulas, TWO_KINDS))).toBe('Acceptor');
+    expect(cycleIn(alternations(cyclicFormulas.slice(0, 1), TWO_KINDS))).toBeNull();
   });
 
-  test('finds a variable that is bound inside of its own scope', () => {
+  test('finds a variable that is bound again within its own scope', () => {
     expect(boundTwice(all([A], and(atom('p', A), some([B, A], atom('p', A)))))).toBe('A');
     expect(boundTwice(and(all([A], atom('p', A)), some([A], atom('p', A))))).toBeNull();
   });
 
-  test('a `not` exchanges the two quantifiers', () => {
+  test('negation swaps universal and existential quantifiers', () => {
     expect([...alternations([not(some([A], all([B], atom('r', A, B))))], ONE_KIND)]).toEqual([
       'Acceptor -> Ballot',
     ]);

@@ -1,33 +1,37 @@
 /**
- * Whether a problem is in EPR with stratified sorts, and so decidable: after every `some` below an `all` has become a
- * Skolem function, the functions must not lead from a sort back to itself. Then terms are finitely many, and so is what
- * a solver has to instantiate.
+ * Checks that a problem lies in the decidable fragment of EPR with stratified sorts (Padon et al.,
+ * "Paxos Made EPR", 2017). Each existential quantifier under a universal one becomes a Skolem
+ * function. If these functions form no cycle among the sorts, there are finitely many ground terms
+ * for the solver to instantiate.
  */
 import type { Formula, Sort } from './formula.js';
 import type { SortNames } from './smt.js';
 
-/** An edge for each argument of a Skolem function to its result, as `Ballot -> Quorum`. */
+/**
+ * Returns the quantifier alternation graph: an edge such as `Ballot -> Quorum` from each argument
+ * sort of a Skolem function to its result sort.
+ */
 export function alternations(assertions: readonly Formula[], names: SortNames): Set<string> {
   const edges = new Set<string>();
-  const visit = (formula: Formula, positive: boolean, universal: readonly Sort[]): void => {
+  const visit = (formula: Formula, isPositive: boolean, universalSorts: readonly Sort[]): void => {
     switch (formula.op) {
       case 'not': {
-        visit(formula.of, !positive, universal);
+        visit(formula.of, !isPositive, universalSorts);
         return;
       }
       case 'and':
       case 'or': {
-        formula.of.forEach((part) => visit(part, positive, universal));
+        formula.of.forEach((part) => visit(part, isPositive, universalSorts));
         return;
       }
       case 'all':
       case 'some': {
-        const isUniversal = (formula.op === 'all') === positive;
+        const isUniversal = (formula.op === 'all') === isPositive;
         const sorts = formula.variables.map(({ sort }) => sort);
         if (!isUniversal)
-          for (const from of universal)
+          for (const from of universalSorts)
             for (const to of sorts) edges.add(`${names[from]} -> ${names[to]}`);
-        visit(formula.of, positive, isUniversal ? [...universal, ...sorts] : universal);
+        visit(formula.of, isPositive, isUniversal ? [...universalSorts, ...sorts] : universalSorts);
         return;
       }
       default:
@@ -37,21 +41,24 @@ export function alternations(assertions: readonly Formula[], names: SortNames): 
   return edges;
 }
 
-/** A sort from which the edges lead back to it, or null if there is none. */
+/** Returns a sort that lies on a cycle of the graph, or null if the graph is acyclic. */
 export function cycleIn(edges: ReadonlySet<string>): string | null {
-  const next = new Map<string, string[]>();
+  const successorsBySort = new Map<string, string[]>();
   for (const edge of edges) {
     const [from, to] = edge.split(' -> ') as [string, string];
-    next.set(from, [...(next.get(from) ?? []), to]);
+    successorsBySort.set(from, [...(successorsBySort.get(from) ?? []), to]);
   }
-  const reaches = (from: string, wanted: string, seen: Set<string>): boolean =>
-    (next.get(from) ?? []).some(
-      (to) => to === wanted || (!seen.has(to) && reaches(to, wanted, seen.add(to))),
+  const reaches = (from: string, target: string, seen: Set<string>): boolean =>
+    (successorsBySort.get(from) ?? []).some(
+      (to) => to === target || (!seen.has(to) && reaches(to, target, seen.add(to))),
     );
-  return [...next.keys()].find((sort) => reaches(sort, sort, new Set())) ?? null;
+  return [...successorsBySort.keys()].find((sort) => reaches(sort, sort, new Set())) ?? null;
 }
 
-/** A variable that is bound again inside of its own scope, or null: where formulas are put into others, it would be caught. */
+/**
+ * Returns a variable that is bound again within its own scope, or null. Substitution could capture
+ * such a variable.
+ */
 export function boundTwice(
   formula: Formula,
   bound: ReadonlySet<string> = new Set(),
@@ -61,7 +68,7 @@ export function boundTwice(
       return boundTwice(formula.of, bound);
     case 'and':
     case 'or':
-      return firstOf(formula.of, (part) => boundTwice(part, bound));
+      return firstNonNull(formula.of, (part) => boundTwice(part, bound));
     case 'all':
     case 'some':
       return (
@@ -73,10 +80,10 @@ export function boundTwice(
   }
 }
 
-function firstOf<T>(items: readonly T[], find: (item: T) => string | null): string | null {
+function firstNonNull<T>(items: readonly T[], find: (item: T) => string | null): string | null {
   for (const item of items) {
-    const found = find(item);
-    if (found !== null) return found;
+    const result = find(item);
+    if (result !== null) return result;
   }
   return null;
 }

@@ -1,6 +1,7 @@
 /**
- * Formulas in finite structures: acceptors 0..A-1, ballots 0..B in their order (0 is `none`), values 0..V-1, listed quorums.
- * Where the relations are known the answer is true or false; where they are left open, a formula of propositional logic.
+ * Evaluates formulas in finite structures with acceptors 0..A-1, ballots 0..B (0 is `none`), values
+ * 0..V-1 and explicit quorums. If all atoms are known, the result is a boolean; otherwise it is a
+ * propositional formula.
  */
 import type { AcceptorSet } from '../../../model/quorum.js';
 import type { Formula, Sort, Term } from './formula.js';
@@ -13,14 +14,14 @@ export interface Scope {
   readonly phase2: readonly AcceptorSet[];
 }
 
-/** True, false, or open; names of propositions stand for atoms. */
+/** A propositional formula. Strings are propositions that stand for atoms of unknown value. */
 export type Ground =
   | boolean
   | string
   | { readonly op: 'and' | 'or'; readonly of: readonly Ground[] }
   | { readonly op: 'not'; readonly of: Ground };
 
-/** What an atom is, of elements given by their numbers. */
+/** Interprets an atom, given its relation and the indices of its arguments. */
 export type Atoms = (relation: string, args: readonly number[]) => Ground;
 
 export const elementsOf = (scope: Scope, sort: Sort): number[] => {
@@ -34,7 +35,7 @@ export const elementsOf = (scope: Scope, sort: Sort): number[] => {
   return Array.from({ length: sizes[sort] }, (_, element) => element);
 };
 
-/** All ways to give elements to these variables. */
+/** Yields every assignment of elements to the variables. */
 export function* assignments(
   scope: Scope,
   variables: readonly Term[],
@@ -48,65 +49,74 @@ export function* assignments(
     for (const rest of assignments(scope, others)) yield { [first.name]: element, ...rest };
 }
 
-export const groundNot = (of: Ground): Ground =>
-  typeof of === 'boolean'
-    ? !of
-    : typeof of === 'object' && of.op === 'not'
-      ? of.of
-      : { op: 'not', of };
+export const groundNot = (operand: Ground): Ground =>
+  typeof operand === 'boolean'
+    ? !operand
+    : typeof operand === 'object' && operand.op === 'not'
+      ? operand.of
+      : { op: 'not', of: operand };
 
 function join(op: 'and' | 'or', parts: Iterable<Ground>): Ground {
-  const absorbs = op === 'or';
-  const open: Ground[] = [];
+  const absorbingValue = op === 'or';
+  const undecidedParts: Ground[] = [];
   for (const part of parts) {
-    if (part === absorbs) return absorbs;
-    if (typeof part !== 'boolean') open.push(part);
+    if (part === absorbingValue) return absorbingValue;
+    if (typeof part !== 'boolean') undecidedParts.push(part);
   }
-  return open.length === 0 ? !absorbs : open.length === 1 ? open[0]! : { op, of: open };
+  return undecidedParts.length === 0
+    ? !absorbingValue
+    : undecidedParts.length === 1
+      ? undecidedParts[0]!
+      : { op, of: undecidedParts };
 }
 
 export const groundAnd = (parts: Iterable<Ground>): Ground => join('and', parts);
 export const groundOr = (parts: Iterable<Ground>): Ground => join('or', parts);
 
-/** The formula in the scope, for these values of its free variables. */
+/** Grounds a formula in the scope, with `bindings` for its free variables. */
 export function ground(
   formula: Formula,
   scope: Scope,
   atoms: Atoms,
-  given: Readonly<Record<string, number>>,
+  bindings: Readonly<Record<string, number>>,
 ): Ground {
-  const at = ({ name }: Term): number => (name === 'none' ? 0 : given[name]!);
+  const elementOf = ({ name }: Term): number => (name === 'none' ? 0 : bindings[name]!);
   switch (formula.op) {
     case 'atom':
       return formula.relation === 'member1' || formula.relation === 'member2'
-        ? isMember(scope, formula.relation, at(formula.args[0]!), at(formula.args[1]!))
-        : atoms(formula.relation, formula.args.map(at));
+        ? isMember(
+            scope,
+            formula.relation,
+            elementOf(formula.args[0]!),
+            elementOf(formula.args[1]!),
+          )
+        : atoms(formula.relation, formula.args.map(elementOf));
     case 'below':
-      return at(formula.left) < at(formula.right);
+      return elementOf(formula.left) < elementOf(formula.right);
     case 'equal':
-      return at(formula.left) === at(formula.right);
+      return elementOf(formula.left) === elementOf(formula.right);
     case 'not':
-      return groundNot(ground(formula.of, scope, atoms, given));
+      return groundNot(ground(formula.of, scope, atoms, bindings));
     case 'and':
     case 'or':
       return join(
         formula.op,
-        lazily(formula.of, (part) => ground(part, scope, atoms, given)),
+        mapLazily(formula.of, (part) => ground(part, scope, atoms, bindings)),
       );
     default: {
-      const { of } = formula;
+      const { of: body } = formula;
       return join(
         formula.op === 'all' ? 'and' : 'or',
-        lazily(assignments(scope, formula.variables), (chosen) =>
-          ground(of, scope, atoms, { ...given, ...chosen }),
+        mapLazily(assignments(scope, formula.variables), (assignment) =>
+          ground(body, scope, atoms, { ...bindings, ...assignment }),
         ),
       );
     }
   }
 }
 
-function* lazily<T>(items: Iterable<T>, make: (item: T) => Ground): Generator<Ground> {
-  for (const item of items) yield make(item);
+function* mapLazily<T>(items: Iterable<T>, groundItem: (item: T) => Ground): Generator<Ground> {
+  for (const item of items) yield groundItem(item);
 }
 
 const isMember = (
@@ -117,14 +127,14 @@ const isMember = (
 ): boolean =>
   (((relation === 'member1' ? scope.phase1 : scope.phase2)[quorum]! >> acceptor) & 1) === 1;
 
-/** The value of a formula where every atom is known. */
+/** Evaluates a formula in a structure where every atom is known. */
 export function holds(
   formula: Formula,
   scope: Scope,
   atoms: (relation: string, args: readonly number[]) => boolean,
-  given: Readonly<Record<string, number>> = {},
+  bindings: Readonly<Record<string, number>> = {},
 ): boolean {
-  const result = ground(formula, scope, atoms, given);
+  const result = ground(formula, scope, atoms, bindings);
   if (typeof result !== 'boolean') throw new Error('an atom is open');
   return result;
 }
@@ -137,12 +147,12 @@ export function groundToSmt(formula: Ground): string {
     : `(${formula.op} ${formula.of.map(groundToSmt).join(' ')})`;
 }
 
-/** The propositions in it. */
-export function propositionsIn(formula: Ground, found = new Set<string>()): Set<string> {
-  if (typeof formula === 'string') found.add(formula);
+/** Collects the names of the propositions in a formula. */
+export function propositionsIn(formula: Ground, propositions = new Set<string>()): Set<string> {
+  if (typeof formula === 'string') propositions.add(formula);
   else if (typeof formula === 'object') {
-    if (formula.op === 'not') propositionsIn(formula.of, found);
-    else for (const part of formula.of) propositionsIn(part, found);
+    if (formula.op === 'not') propositionsIn(formula.of, propositions);
+    else for (const part of formula.of) propositionsIn(part, propositions);
   }
-  return found;
+  return propositions;
 }

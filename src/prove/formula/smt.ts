@@ -1,8 +1,11 @@
-/** Formulas as SMT-LIB 2.6, in the logic of uninterpreted sorts (UF). */
+/** Prints formulas as SMT-LIB 2.6 in the logic UF (uninterpreted sorts and functions). */
 import type { Formula, Signature, Sort, Term } from './formula.js';
 import { NONE } from './formula.js';
 
-/** What the sorts are called in the text: where all quorums are of one kind, both sorts of quorum have the same name. */
+/**
+ * The SMT name of each sort. If both phases use the same quorums, the two quorum sorts share a
+ * name.
+ */
 export type SortNames = Readonly<Record<Sort, string>>;
 
 export const TWO_KINDS: SortNames = {
@@ -14,16 +17,18 @@ export const TWO_KINDS: SortNames = {
 };
 export const ONE_KIND: SortNames = { ...TWO_KINDS, quorum1: 'Quorum', quorum2: 'Quorum' };
 
-/** Where values are ballots, too. */
+/** Merges the value sort into the ballot sort, as the register model requires. */
 export const valuesAreBallots = (names: SortNames): SortNames => ({
   ...names,
   value: names.ballot,
 });
 
-const isOneKind = ({ quorum1, quorum2 }: SortNames): boolean => quorum1 === quorum2;
+const hasSharedQuorumSort = ({ quorum1, quorum2 }: SortNames): boolean => quorum1 === quorum2;
 
 const relationName = (relation: string, names: SortNames): string =>
-  isOneKind(names) && (relation === 'member1' || relation === 'member2') ? 'member' : relation;
+  hasSharedQuorumSort(names) && (relation === 'member1' || relation === 'member2')
+    ? 'member'
+    : relation;
 
 const distinctNames = (names: SortNames): string[] => [...new Set(Object.values(names))];
 
@@ -57,21 +62,23 @@ export interface SmtProblem {
   readonly assertions: readonly { readonly comment: string; readonly formula: Formula }[];
 }
 
-const declared = (signature: Signature, names: SortNames) =>
+const declaredRelations = (signature: Signature, names: SortNames) =>
   Object.entries(signature).flatMap(([relation, sorts]) =>
-    isOneKind(names) && relation === 'member2'
+    hasSharedQuorumSort(names) && relation === 'member2'
       ? []
       : [[relationName(relation, names), sorts] as const],
   );
 
-/** A whole file: declarations, the order of ballots, the assertions, and the question. */
+/**
+ * Returns a complete SMT-LIB file: declarations, ballot order axioms, assertions and `(check-sat)`.
+ */
 export function smtFile({ comment, signature, names, constants, assertions }: SmtProblem): string {
   return [
     ...comment.map((line) => `; ${line}`),
     '(set-logic UF)',
     ...distinctNames(names).map((name) => `(declare-sort ${name} 0)`),
     '(declare-fun below (Ballot Ballot) Bool)',
-    ...declared(signature, names).map(
+    ...declaredRelations(signature, names).map(
       ([relation, sorts]) =>
         `(declare-fun ${relation} (${sorts.map((sort) => names[sort]).join(' ')}) Bool)`,
     ),
@@ -81,8 +88,8 @@ export function smtFile({ comment, signature, names, constants, assertions }: Sm
     '(assert (forall ((X Ballot) (Y Ballot) (Z Ballot)) (=> (and (below X Y) (below Y Z)) (below X Z))))',
     '(assert (forall ((X Ballot) (Y Ballot)) (or (below X Y) (= X Y) (below Y X))))',
     '(assert (forall ((X Ballot)) (or (= X none) (below none X))))',
-    ...assertions.flatMap(({ comment: why, formula }) => [
-      `; ${why}`,
+    ...assertions.flatMap(({ comment: label, formula }) => [
+      `; ${label}`,
       `(assert ${toSmt(formula, names)})`,
     ]),
     '(check-sat)',

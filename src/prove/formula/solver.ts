@@ -1,21 +1,21 @@
-/** A solver of SMT-LIB texts, wherever it runs. */
+/** An SMT solver's answer to `(check-sat)`. */
 export type Answer = 'sat' | 'unsat' | 'unknown';
 
 export interface Solved {
   readonly answer: Answer;
-  /** Why it is unknown. */
+  /** The solver's reason for an `unknown` answer. */
   readonly reason?: string;
-  /** Of a text without sorts that is satisfiable: the propositions that are true. */
+  /** For a satisfiable propositional problem, the propositions that are true in the model. */
   readonly truths: ReadonlySet<string>;
 }
 
 export interface Solver {
   readonly name: string;
-  /** The answer for the declarations and assertions in the text, in a context of its own. Throws if it cannot read all of them. */
-  readonly solve: (text: string, milliseconds: number) => Promise<Solved>;
+  /** Solves an SMT-LIB problem in a fresh context. Throws if any assertion cannot be parsed. */
+  readonly solve: (text: string, timeoutMs: number) => Promise<Solved>;
   readonly close: () => void;
 }
 
-/** How many assertions a text of ours has: one a line. */
+/** Counts the assertions in a generated problem, which has one per line. */
 export const assertionsIn = (text: string): number =>
   text.split('\n').filter((line) => line.startsWith('(assert ')).length;

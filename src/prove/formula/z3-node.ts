@@ -1,9 +1,12 @@
-/** Z3 as a package of npm (`z3-solver`): optional, for it is large and only the prover needs it. */
+/**
+ * Z3 through the npm package `z3-solver`, which is optional because it is large and only the prover
+ * needs it.
+ */
 import type { init as InitZ3 } from 'z3-solver';
 import type { Answer, Solved, Solver } from './solver.js';
 import { assertionsIn } from './solver.js';
 
-/** Thrown where the package is not installed. */
+/** Thrown if `z3-solver` is not installed. */
 export class SolverMissing extends Error {
   override readonly name = 'SolverMissing';
   readonly hint =
@@ -13,33 +16,36 @@ export class SolverMissing extends Error {
   }
 }
 
-type Api = Awaited<ReturnType<typeof InitZ3>>['Z3'];
+type Z3Api = Awaited<ReturnType<typeof InitZ3>>['Z3'];
 
-interface Module {
+interface EmscriptenModule {
   readonly PThread: { readonly terminateAllThreads: () => void };
 }
 
-/** Throws SolverMissing. Its threads keep the process alive until `close`. */
+/**
+ * Loads Z3, or throws SolverMissing. The solver's threads keep the process alive until `close` is
+ * called.
+ */
 export async function z3Solver(): Promise<Solver> {
   const { init } = await import('z3-solver').catch(() => {
     throw new SolverMissing();
   });
-  const loaded = await init();
-  const { Z3 } = loaded;
-  const em = loaded.em as Module;
+  const z3Package = await init();
+  const { Z3 } = z3Package;
+  const emscripten = z3Package.em as EmscriptenModule;
   const { major, minor, build_number: build } = Z3.get_version();
   return {
     name: `Z3 ${major}.${minor}.${build}`,
-    solve: (text, milliseconds) => solve(Z3, text, milliseconds),
-    close: () => em.PThread.terminateAllThreads(),
+    solve: (text, timeoutMs) => solve(Z3, text, timeoutMs),
+    close: () => emscripten.PThread.terminateAllThreads(),
   };
 }
 
 /**
- * Not with `eval_smtlib2_string`: that one hands its text to another thread and frees it meanwhile, so that now and then
- * Z3 reads something else. Here the text is read at once, and what was read is counted.
+ * Solves one problem. It avoids `eval_smtlib2_string`, which can free the text while another thread
+ * is still reading it. Instead it parses synchronously and verifies the number of assertions.
  */
-async function solve(Z3: Api, text: string, milliseconds: number): Promise<Solved> {
+async function solve(Z3: Z3Api, text: string, timeoutMs: number): Promise<Solved> {
   const config = Z3.mk_config();
   const context = Z3.mk_context(config);
   Z3.del_config(config);
@@ -48,15 +54,15 @@ async function solve(Z3: Api, text: string, milliseconds: number): Promise<Solve
     Z3.solver_inc_ref(context, solver);
     const params = Z3.mk_params(context);
     Z3.params_inc_ref(context, params);
-    Z3.params_set_uint(context, params, Z3.mk_string_symbol(context, 'timeout'), milliseconds);
+    Z3.params_set_uint(context, params, Z3.mk_string_symbol(context, 'timeout'), timeoutMs);
     Z3.solver_set_params(context, solver, params);
     Z3.solver_from_string(context, solver, text);
     const error = Z3.get_error_code(context);
-    const isRead: boolean = (error as number) === 0;
-    const read = Z3.ast_vector_size(context, Z3.solver_get_assertions(context, solver));
-    if (!isRead || read !== assertionsIn(text))
+    const isParsed: boolean = (error as number) === 0;
+    const parsedCount = Z3.ast_vector_size(context, Z3.solver_get_assertions(context, solver));
+    if (!isParsed || parsedCount !== assertionsIn(text))
       throw new Error(
-        `Z3 read ${read} of ${assertionsIn(text)} assertions: ${Z3.get_error_msg(context, error)}`,
+        `Z3 read ${parsedCount} of ${assertionsIn(text)} assertions: ${Z3.get_error_msg(context, error)}`,
       );
     const answer = answerOf(await Z3.solver_check(context, solver));
     if (answer === 'unknown')
@@ -65,7 +71,7 @@ async function solve(Z3: Api, text: string, milliseconds: number): Promise<Solve
       answer,
       truths:
         answer === 'sat'
-          ? truthsIn(Z3.model_to_string(context, Z3.solver_get_model(context, solver)))
+          ? parseTruePropositions(Z3.model_to_string(context, Z3.solver_get_model(context, solver)))
           : new Set(),
     };
   } finally {
@@ -73,9 +79,9 @@ async function solve(Z3: Api, text: string, milliseconds: number): Promise<Solve
   }
 }
 
-/** Z3_lbool. */
+/** Converts a Z3_lbool to an answer. */
 const answerOf = (code: number): Answer => (code === 1 ? 'sat' : code === -1 ? 'unsat' : 'unknown');
 
-/** Lines such as `voted!0!1!0 -> true`. */
-const truthsIn = (model: string): Set<string> =>
+/** Extracts the true propositions from model lines such as `voted!0!1!0 -> true`. */
+const parseTruePropositions = (model: string): Set<string> =>
   new Set([...model.matchAll(/^(\S+) -> true$/gm)].map(([, name]) => name!));

@@ -17,13 +17,13 @@ import { scopeOf, truthOf } from './structure.js';
 import { registerNamed, systemNamed } from './variants.js';
 import { LEARNERS } from './variants-leader.js';
 
-const SLOW = process.env.PAXCHECK_SLOW === 'all';
-/** Of the mutants `npm test` takes half. */
-const isAsked = (_: unknown, at: number): boolean =>
-  process.env.PAXCHECK_SLOW !== undefined || at % 2 === 0;
+const RUNS_ALL_SLOW_TESTS = process.env.PAXCHECK_SLOW === 'all';
+/** Selects every second mutant, or all of them when slow tests are enabled. */
+const isSampled = (_: unknown, index: number): boolean =>
+  process.env.PAXCHECK_SLOW !== undefined || index % 2 === 0;
 
-/** States of random runs, so that deep ones are among them. */
-function visited(protocol: Synod, runs: number, length: number, seed: number): Cluster[] {
+/** Returns the states visited by random runs, which include deep states. */
+function randomWalkStates(protocol: Synod, runs: number, length: number, seed: number): Cluster[] {
   const numbers = randomNumbers(seed, 0);
   const random = (): number => numbers() / 2 ** 32;
   const states = new Map<string, Cluster>();
@@ -31,8 +31,8 @@ function visited(protocol: Synod, runs: number, length: number, seed: number): C
     let state = initialCluster(protocol);
     for (let step = 0; step < length; step++) {
       const next = successors(protocol, state)
-        .map((one) => one.next)
-        .filter((one) => JSON.stringify(one) !== JSON.stringify(state));
+        .map((decidedValue) => decidedValue.next)
+        .filter((decidedValue) => JSON.stringify(decidedValue) !== JSON.stringify(state));
       if (next.length === 0) break;
       state = next[Math.floor(random() * next.length)]!;
       states.set(JSON.stringify(state), state);
@@ -42,15 +42,14 @@ function visited(protocol: Synod, runs: number, length: number, seed: number): C
 }
 
 const property = (name: string) =>
-  [...PROPERTIES, ...REGISTER_PROPERTIES].find((one) => one.name === name) as Extract<
-    (typeof PROPERTIES)[number],
-    { kind: 'state' }
-  >;
+  [...PROPERTIES, ...REGISTER_PROPERTIES].find(
+    (decidedValue) => decidedValue.name === name,
+  ) as Extract<(typeof PROPERTIES)[number], { kind: 'state' }>;
 
 describe('the invariant of the prover', () => {
-  const [one, other] = [value('one'), value('other')];
+  const [decidedValue, proposedValue] = [value('one'), value('other')];
 
-  test('conjuncts of guards have the names that they have in the model', () => {
+  test('guard conjuncts have the same names as in the model', () => {
     expect(Object.keys(REFERENCE.mayPromise)).toEqual(Object.keys(mayPromise));
     expect(Object.keys(REFERENCE.mayVote)).toEqual(Object.keys(mayVote));
     expect([...Object.keys(REFERENCE.mayAccept), 'accept-takes-highest-vote']).toEqual(
@@ -58,10 +57,10 @@ describe('the invariant of the prover', () => {
     );
   });
 
-  test('every clause holds in the states of the reference, as the invariants of the model do (A=3 B=3 V=2)', () => {
+  test('every clause and goal holds in sampled states of the reference (A=3 B=3 V=2)', () => {
     const protocol = synod(3, 3, 2);
     const system = systemNamed(undefined, 'majority');
-    const states = visited(protocol, SLOW ? 200 : 8, 30, 1);
+    const states = randomWalkStates(protocol, RUNS_ALL_SLOW_TESTS ? 200 : 8, 30, 1);
     expect(states.length).toBeGreaterThan(60);
     for (const state of states) {
       for (const { name, formula } of [...system.clauses, ...system.goals])
@@ -73,8 +72,8 @@ describe('the invariant of the prover', () => {
     }
   });
 
-  test.each(['L1', 'L2', 'L4', 'L5', 'L6', 'L7', 'P1', 'A26'].filter(isAsked))(
-    '%s: goals are false in the states in which the properties of the model are (A=3 B=2 V=2)',
+  test.each(['L1', 'L2', 'L4', 'L5', 'L6', 'L7', 'P1', 'A26'].filter(isSampled))(
+    "%s: each goal agrees with the model's property of the same name (A=3 B=2 V=2)",
     (id) => {
       const protocol = synodWith(
         MUTANTS.find((mutant) => mutant.id === id)!,
@@ -83,8 +82,8 @@ describe('the invariant of the prover', () => {
         2,
       );
       const system = systemNamed(id, 'majority');
-      let disagreements = 0;
-      for (const state of visited(protocol, SLOW ? 60 : 8, 40, 3)) {
+      let violationCount = 0;
+      for (const state of randomWalkStates(protocol, RUNS_ALL_SLOW_TESTS ? 60 : 8, 40, 3)) {
         for (const { name, formula } of system.goals.filter((goal) =>
           ['Agreement', 'Validity', 'DecidedIsChosen', 'OneValuePerBallot'].includes(goal.name),
         )) {
@@ -92,15 +91,15 @@ describe('the invariant of the prover', () => {
           expect(isTrue, `${name} ${JSON.stringify(state)}`).toBe(
             property(name).holds(protocol, state),
           );
-          if (!isTrue) disagreements++;
+          if (!isTrue) violationCount++;
         }
       }
-      if (['L1', 'L7', 'A26'].includes(id)) expect(disagreements).toBeGreaterThan(0);
+      if (['L1', 'L7', 'A26'].includes(id)) expect(violationCount).toBeGreaterThan(0);
     },
   );
 
-  test.each(Object.keys(LEARNERS).filter(isAsked))(
-    '%s: decides what its learner in the model does (A=3 B=2 V=2)',
+  test.each(Object.keys(LEARNERS).filter(isSampled))(
+    "%s: the formula decides the same values as the model's learner (A=3 B=2 V=2)",
     (id) => {
       const protocol = synodWith(
         MUTANTS.find((mutant) => mutant.id === id)!,
@@ -110,15 +109,15 @@ describe('the invariant of the prover', () => {
       );
       const system = systemNamed(id, 'majority');
       let decisions = 0;
-      for (const state of visited(protocol, SLOW ? 60 : 10, 40, 5)) {
+      for (const state of randomWalkStates(protocol, RUNS_ALL_SLOW_TESTS ? 60 : 10, 40, 5)) {
         const truth = truthOf(system, protocol, state);
         for (const v of [0, 1]) {
-          const decides = [LEARNERS[id]!(one), chosen(one)].some((formula) =>
+          const decides = [LEARNERS[id]!(decidedValue), chosen(decidedValue)].some((formula) =>
             holds(formula, scopeOf(protocol), truth, { one: v }),
           );
           expect(decides, `${v} in ${JSON.stringify(state)}`).toBe(
             [...protocol.learner(saidIn(protocol, state))].includes(v) ||
-              holds(chosen(one), scopeOf(protocol), truth, { one: v }),
+              holds(chosen(decidedValue), scopeOf(protocol), truth, { one: v }),
           );
           if (decides) decisions++;
         }
@@ -127,10 +126,10 @@ describe('the invariant of the prover', () => {
     },
   );
 
-  test('SafeAt: false of every value in 2 while ballot 1 is open, and true of the chosen one when it was left (A=1 B=2 V=2)', () => {
+  test('SafeAt in ballot 2 holds for no value before the promise, and only the chosen value after (A=1 B=2 V=2)', () => {
     const protocol = synod(1, 2, 2);
     const system = systemNamed(undefined, 'majority');
-    const go = (from: Cluster, kinds: readonly string[], ballot: number): Cluster =>
+    const takeSteps = (from: Cluster, kinds: readonly string[], ballot: number): Cluster =>
       kinds.reduce(
         (state, kind) =>
           successors(protocol, state).find(
@@ -140,14 +139,23 @@ describe('the invariant of the prover', () => {
       );
     const safeIn2 = (state: Cluster): boolean[] =>
       [0, 1].map((v) =>
-        holds(safeAt(ballot('b'), other), scopeOf(protocol), truthOf(system, protocol, state), {
-          b: 2,
-          other: v,
-        }),
+        holds(
+          safeAt(ballot('b'), proposedValue),
+          scopeOf(protocol),
+          truthOf(system, protocol, state),
+          {
+            b: 2,
+            other: v,
+          },
+        ),
       );
-    const open = go(initialCluster(protocol), ['prepare', 'promise', 'accept', 'vote'], 1);
-    expect(safeIn2(open)).toEqual([false, false]);
-    expect(safeIn2(go(open, ['prepare', 'promise'], 2))).toEqual([true, false]);
+    const afterBallot1 = takeSteps(
+      initialCluster(protocol),
+      ['prepare', 'promise', 'accept', 'vote'],
+      1,
+    );
+    expect(safeIn2(afterBallot1)).toEqual([false, false]);
+    expect(safeIn2(takeSteps(afterBallot1, ['prepare', 'promise'], 2))).toEqual([true, false]);
   });
 });
 
@@ -155,7 +163,7 @@ describe('the invariant of registers', () => {
   test('every clause and goal holds in the states of the reference (A=3 B=3)', () => {
     const protocol = { ...register(3, 3), values: 4 };
     const system = registerNamed(undefined, 'majority');
-    const states = visited(protocol, SLOW ? 200 : 8, 30, 1);
+    const states = randomWalkStates(protocol, RUNS_ALL_SLOW_TESTS ? 200 : 8, 30, 1);
     expect(states.length).toBeGreaterThan(60);
     for (const state of states)
       for (const { name, formula } of [...system.clauses, ...system.goals])
@@ -164,8 +172,8 @@ describe('the invariant of registers', () => {
         );
   });
 
-  test.each(SLOW ? ['C2', 'C4', 'Q1', 'A2', 'A9'] : ['C4', 'Q1'])(
-    '%s: goals are false in the states in which the properties of the model are (A=3 B=2 or 3)',
+  test.each(RUNS_ALL_SLOW_TESTS ? ['C2', 'C4', 'Q1', 'A2', 'A9'] : ['C4', 'Q1'])(
+    "%s: each goal agrees with the model's property of the same name (A=3 B=2 or 3)",
     (id) => {
       const protocol = registerWith(
         REGISTER_MUTANTS.find((mutant) => mutant.id === id)!,
@@ -173,8 +181,8 @@ describe('the invariant of registers', () => {
         id === 'A9' ? 3 : 2,
       );
       const system = registerNamed(id, 'majority');
-      const broken = new Set<string>();
-      for (const state of visited(protocol, SLOW ? 200 : 20, 40, 3)) {
+      const violatedGoals = new Set<string>();
+      for (const state of randomWalkStates(protocol, RUNS_ALL_SLOW_TESTS ? 200 : 20, 40, 3)) {
         for (const { name, formula } of system.goals.filter(
           (goal) => goal.name === goal.property,
         )) {
@@ -182,10 +190,10 @@ describe('the invariant of registers', () => {
           expect(isTrue, `${name} ${JSON.stringify(state)}`).toBe(
             property(name).holds(protocol, state),
           );
-          if (!isTrue) broken.add(name);
+          if (!isTrue) violatedGoals.add(name);
         }
       }
-      if (id === 'C2') expect(broken).toContain('ReadIsChosen');
+      if (id === 'C2') expect(violatedGoals).toContain('ReadIsChosen');
     },
   );
 });

@@ -1,6 +1,7 @@
 /**
- * The inductive invariant, clause by clause, and what it implies. The first eight clauses speak of messages and are the
- * proof of Paxos for any acceptor that keeps them; the last six say how the reference's variables see to that.
+ * The inductive invariant and the goals that it implies. The message clauses prove Paxos for any
+ * acceptor that satisfies them. The acceptor clauses show that the reference's variables maintain
+ * the message clauses.
  */
 import {
   acceptor,
@@ -40,8 +41,9 @@ const Q = term('Q', 'quorum1');
 const R = term('R', 'quorum2');
 
 /**
- * SafeAt(b, v): no other value can be chosen below b, for in every quorum of phase 2 somebody has left without a vote for it.
- * The model says the same of a quorum of phase 1 that shows it; that one leads from quorums to values and back: no EPR.
+ * SafeAt(b, v): no other value can be chosen below b, because every phase 2 quorum has a member
+ * that left the ballot without voting for it. The model states this with a phase 1 quorum instead,
+ * but that form has a cycle between quorums and values and is not in EPR.
  */
 export const safeAt = (b: Term, v: Term): Formula =>
   all(
@@ -107,7 +109,7 @@ export const CORE: readonly Clause[] = [
   },
 ];
 
-/** What links the reference's variables with what it said. */
+/** The clauses that relate the reference acceptor's variables to the messages it sent. */
 export const LOCAL: readonly Clause[] = [
   {
     name: 'PromiseStored',
@@ -154,10 +156,13 @@ export const INVARIANT: readonly Clause[] = [...CORE, ...LOCAL];
 export const chosenAt = (b: Term, v: Term): Formula =>
   some([R], all([A], implies(member2(A, R), voted(A, b, v))));
 
-/** chosen of Voting.tla. */
+/** chosen of Voting.tla: v is chosen in some ballot. */
 export const chosen = (v: Term): Formula => some([B], chosenAt(B, v));
 
-/** The paper's P2, P2a and P2b: if v is chosen in b, then what is chosen, voted for and proposed in a higher ballot has the value v. */
+/**
+ * Builds P2, P2a or P2b of the paper: if v is chosen in b, then any value chosen, voted for or
+ * proposed in a higher ballot is v.
+ */
 function higherHasValue(
   name: string,
   sentence: string,
@@ -174,7 +179,7 @@ function higherHasValue(
   };
 }
 
-const PAPER: readonly Clause[] = [
+const PAPER_GOALS: readonly Clause[] = [
   higherHasValue('P2', 'What is chosen in a higher ballot has the value that is chosen.', chosenAt),
   higherHasValue(
     'P2a',
@@ -188,9 +193,12 @@ const PAPER: readonly Clause[] = [
   ),
 ];
 
-/** What the clauses imply, for learners that decide what `decides` says. What is chosen counts as decided in any case. */
+/**
+ * Returns the goals of the proof, for a learner defined by `decides`. A chosen value always counts
+ * as decided.
+ */
 export function goalsFor(decides: (v: Term) => Formula): readonly Clause[] {
-  const settled = (v: Term): Formula => or(chosen(v), decides(v));
+  const isChosenOrDecided = (v: Term): Formula => or(chosen(v), decides(v));
   return [
     {
       name: 'OneValuePerBallot',
@@ -220,19 +228,19 @@ export function goalsFor(decides: (v: Term) => Formula): readonly Clause[] {
       name: 'Validity',
       property: 'Validity',
       sentence: 'What is chosen or decided was proposed.',
-      formula: all([V], implies(settled(V), some([B], proposed(B, V)))),
+      formula: all([V], implies(isChosenOrDecided(V), some([B], proposed(B, V)))),
     },
-    ...PAPER,
+    ...PAPER_GOALS,
     {
       name: 'Agreement',
       property: 'Agreement',
       sentence: 'No two different values are chosen or decided.',
-      formula: all([V, W], implies(and(settled(V), settled(W)), equal(V, W))),
+      formula: all([V, W], implies(and(isChosenOrDecided(V), isChosenOrDecided(W)), equal(V, W))),
     },
   ];
 }
 
-const QUORUMS_MEET: Clause = {
+const QUORUMS_INTERSECT: Clause = {
   name: 'QuorumsIntersect',
   property: 'QuorumsIntersect',
   sentence: 'Every quorum of phase 1 meets every quorum of phase 2.',
@@ -245,8 +253,11 @@ const QUORUMS_NOT_EMPTY: Clause = {
   formula: and(all([Q], some([A], member1(A, Q))), all([R], some([A], member2(A, R)))),
 };
 
-/** What is assumed of quorums: those of the two phases meet, or nothing but that they are not empty. */
+/**
+ * The assumption about quorums. With `majority` and `flexible`, quorums of the two phases
+ * intersect; with `any`, they are merely non-empty.
+ */
 export type QuorumRule = 'majority' | 'flexible' | 'any';
 
 export const quorumAxiom = (rule: QuorumRule): Clause =>
-  rule === 'any' ? QUORUMS_NOT_EMPTY : QUORUMS_MEET;
+  rule === 'any' ? QUORUMS_NOT_EMPTY : QUORUMS_INTERSECT;

@@ -15,26 +15,26 @@ import { atomsOf, isPossible, keyOfTruth, scopeOf, truthAfter, truthOf } from '.
 import { systemNamed } from './variants.js';
 import { z3Solver } from '../formula/z3-node.js';
 
-const SLOW = process.env.PAXCHECK_SLOW === '1';
+const RUNS_SLOW_TESTS = process.env.PAXCHECK_SLOW === '1';
 
 function reachable<T>(first: T, next: (state: T) => readonly T[]): T[] {
   const states = new Map([[JSON.stringify(first), first]]);
   for (const state of states.values())
-    for (const one of next(state))
-      states.set(JSON.stringify(one), states.get(JSON.stringify(one)) ?? one);
+    for (const candidate of next(state))
+      states.set(JSON.stringify(candidate), states.get(JSON.stringify(candidate)) ?? candidate);
   return [...states.values()];
 }
 
-/** A cluster whose acceptors have said what is true of them in Voting. */
+/** Builds a Synod cluster whose message histories map to the given Voting state. */
 const clusterOf = ({ votes, maxBal: ballots }: VotingState): Cluster => ({
   prepares: [],
   accepts: [],
-  acceptors: votes.map((cast, a) => ({
+  acceptors: votes.map((castVotes, a) => ({
     state: null,
     history: {
       ...EMPTY_HISTORY,
       promises: ballots[a] === 0 ? [] : [{ kind: 'promise', ballot: ballots[a]!, vote: null }],
-      votes: cast,
+      votes: castVotes,
     },
   })),
 });
@@ -42,14 +42,14 @@ const clusterOf = ({ votes, maxBal: ballots }: VotingState): Cluster => ({
 describe('Voting as formulas', () => {
   test.each([
     [2, 2, 2],
-    ...(SLOW
+    ...(RUNS_SLOW_TESTS
       ? [
           [3, 2, 2],
           [2, 3, 2],
         ]
       : []),
   ] as [number, number, number][])(
-    'allows exactly the steps of the model, and keeps its clauses (A=%i B=%i V=%i)',
+    'allows exactly the steps of the model, and satisfies its clauses (A=%i B=%i V=%i)',
     (acceptors, ballots, values) => {
       const voting: Voting = { ballots, values, quorums: majorities(acceptors) };
       const protocol = synod(acceptors, ballots, values);
@@ -60,27 +60,27 @@ describe('Voting as formulas', () => {
       for (const state of reachable(initialVoting(voting), (from) =>
         votingSuccessors(voting, from).map(({ next }) => next),
       )) {
-        const truth = truthOf(system, protocol, clusterOf(state));
+        const interpretation = truthOf(system, protocol, clusterOf(state));
         for (const { name, formula } of [...system.clauses, ...system.goals])
-          expect(holds(formula, scope, truth), name).toBe(true);
-        const formulas = system.moves.flatMap((move) =>
+          expect(holds(formula, scope, interpretation), name).toBe(true);
+        const formulaSteps = system.moves.flatMap((move) =>
           [...assignments(scope, move.parameters)]
-            .filter((given) => isPossible(move, scope, truth, given))
+            .filter((bindings) => isPossible(move, scope, interpretation, bindings))
             .map(
-              (given) =>
-                `${move.name} ${keyOfTruth(system, scope, truthAfter(system, move, scope, truth, given))}`,
+              (bindings) =>
+                `${move.name} ${keyOfTruth(system, scope, truthAfter(system, move, scope, interpretation, bindings))}`,
             ),
         );
-        const model = votingSuccessors(voting, state).map(
+        const modelSteps = votingSuccessors(voting, state).map(
           ({ action, next }) => `${action.kind} ${keyOf(next)}`,
         );
-        expect(new Set(formulas)).toEqual(new Set(model));
+        expect(new Set(formulaSteps)).toEqual(new Set(modelSteps));
       }
     },
   );
 });
 
-describe('Synod, seen from Voting', () => {
+describe('the refinement mapping from Synod to Voting', () => {
   const protocol = synod(2, 2, 2);
   const system = systemNamed(undefined, 'majority');
   const { as, upper, witness } = refinesVoting('majority');
@@ -89,11 +89,11 @@ describe('Synod, seen from Voting', () => {
   );
   const scope = scopeOf(protocol);
 
-  test('is what the model says that it is, in all states (A=2 B=2 V=2)', () => {
+  test("matches the model's mapping in all states (A=2 B=2 V=2)", () => {
     expect(states).toHaveLength(145);
     for (const state of states) {
-      const truth = truthOf(system, protocol, state);
-      const seen = truthOf(upper, protocol, clusterOf(asVoting(state)));
+      const interpretation = truthOf(system, protocol, state);
+      const upperInterpretation = truthOf(upper, protocol, clusterOf(asVoting(state)));
       for (const { relation, args } of atomsOf(upper, scope)) {
         const terms = args.map((_, index) => ({
           name: `x${index}`,
@@ -103,34 +103,34 @@ describe('Synod, seen from Voting', () => {
           holds(
             as[relation]!(...terms),
             scope,
-            truth,
+            interpretation,
             Object.fromEntries(args.map((arg, index) => [`x${index}`, arg])),
           ),
           relation,
-        ).toBe(seen(relation, args));
+        ).toBe(upperInterpretation(relation, args));
       }
       expect(state.acceptors.map(({ history }) => maxBal(history))).toEqual(asVoting(state).maxBal);
       const { isChosen } = upper.refines!.as;
       const chosen = [0, 1].filter((value) =>
-        holds(isChosen!({ name: 'x', sort: 'value' }), scope, truth, { x: value }),
+        holds(isChosen!({ name: 'x', sort: 'value' }), scope, interpretation, { x: value }),
       );
       expect(chosen).toEqual(asConsensus(votingOf(protocol), asVoting(state)).chosen);
     }
   });
 
-  test('some quorum has shown every proposal safe, in all states (A=2 B=2 V=2)', () => {
+  test('has a witness for every proposal in all states (A=2 B=2 V=2)', () => {
     for (const state of states) {
-      const truth = truthOf(system, protocol, state);
-      const shown = [...assignments(scope, witness!.parameters)].filter((given) =>
-        holds(witness!.formula, scope, truth, given),
+      const interpretation = truthOf(system, protocol, state);
+      const witnesses = [...assignments(scope, witness!.parameters)].filter((bindings) =>
+        holds(witness!.formula, scope, interpretation, bindings),
       );
       for (const { ballot, value } of state.accepts)
-        expect(shown.some(({ b, v }) => b === ballot && v === value)).toBe(true);
+        expect(witnesses.some(({ b, v }) => b === ballot && v === value)).toBe(true);
     }
   });
 });
 
-describe.runIf(SLOW)('what does not refine Voting', () => {
+describe.runIf(RUNS_SLOW_TESTS)('mutants that do not refine Voting', () => {
   let solver: Solver;
   beforeAll(async () => {
     solver = await z3Solver();
@@ -144,7 +144,7 @@ describe.runIf(SLOW)('what does not refine Voting', () => {
   ])('%s fails the obligation "%s"', async (id, name) => {
     const mutant = systemNamed(id, 'majority');
     const obligation = obligationsOf({ ...mutant, refines: refinesVoting('majority') }).find(
-      (one) => one.id === `refinement: ${name}`,
+      (candidate) => candidate.id === `refinement: ${name}`,
     )!;
     expect((await solver.solve(smtOf(obligation, ONE_KIND), 60_000)).answer).toBe('sat');
   });

@@ -1,6 +1,6 @@
 /**
- * The two levels above Synod, as systems of their own: `model/refinement/voting.ts` and `model/refinement/consensus.ts` for any number of
- * acceptors, ballots and values. And what a state of each level is on the one above, as `model/refinement/refinement.ts` has it.
+ * Voting and Consensus as first-order systems, for any number of acceptors, ballots and values,
+ * with the refinement mappings between the levels. They mirror the files in `model/refinement`.
  */
 import { hasVote, maxBal } from '../../../model/history.js';
 import { chosenValues } from '../../../model/learner.js';
@@ -42,10 +42,10 @@ const choose: Move = {
   updates: { isChosen: (x) => equal(x, v) },
 };
 
-const atMostOne = (of: (v: Term) => Formula): Clause => ({
+const atMostOne = (predicate: (v: Term) => Formula): Clause => ({
   name: 'AtMostOneChosen',
   sentence: 'Never is more than one value chosen.',
-  formula: all([V, W], implies(and(of(V), of(W)), equal(V, W))),
+  formula: all([V, W], implies(and(predicate(V), predicate(W)), equal(V, W))),
 });
 
 const CONSENSUS: System = {
@@ -63,14 +63,17 @@ const CONSENSUS: System = {
   goals: [],
 };
 
-/** b < maxBal[a]. */
+/** passed(a, b) means b < maxBal[a]. */
 const passed = relation('passed');
 
-/** Somebody voted for v in b. With the voter named, VotesSafe would lead from acceptors to acceptors. */
+/**
+ * someVoted(b, v) means that some acceptor voted for v in b. Naming the voter in VotesSafe would
+ * create a Skolem cycle on acceptors.
+ */
 const someVoted = relation('someVoted');
 
-/** maxBal[a] becomes b. */
-const goesOn = (x: Term, y: Term): Formula =>
+/** The update of `passed` that sets maxBal[a] to b. */
+const raiseMaxBal = (x: Term, y: Term): Formula =>
   or(and(equal(x, a), below(y, b)), and(not(equal(x, a)), passed(x, y)));
 
 const increaseMaxBal: Move = {
@@ -78,10 +81,10 @@ const increaseMaxBal: Move = {
   kind: 'increaseMaxBal',
   parameters: [a, b],
   guard: { 'ballot-above-max-ballot': some([E], and(below(E, b), not(passed(a, E)))) },
-  updates: { passed: goesOn },
+  updates: { passed: raiseMaxBal },
 };
 
-/** ShowsSafeAt(q, b, v), with the ballot c that is in it. */
+/** ShowsSafeAt(q, b, v), with its existential ballot c as a parameter. */
 const showsSafeAt = and(
   below(c, b),
   all([A, E], implies(and(member1(A, q), below(E, b)), passed(A, E))),
@@ -103,7 +106,7 @@ const voteFor: Move = {
     'some-quorum-shows-it-safe': showsSafeAt,
   },
   updates: {
-    passed: goesOn,
+    passed: raiseMaxBal,
     voted: (x, y, z) => or(voted(x, y, z), and(equal(x, a), equal(y, b), equal(z, v))),
     someVoted: (x, y) => or(someVoted(x, y), and(equal(x, b), equal(y, v))),
   },
@@ -142,7 +145,10 @@ const VOTING_CLAUSES: readonly Clause[] = [
 
 const AT_MOST_ONE_CHOSEN = atMostOne(chosen);
 
-/** Voting, which refines Consensus: a vote may complete a quorum. */
+/**
+ * Creates the Voting system, which refines Consensus: a vote that completes a quorum chooses a
+ * value.
+ */
 export const votingWith = (rule: QuorumRule): System => ({
   id: 'Voting',
   relations: {
@@ -172,8 +178,8 @@ export const votingWith = (rule: QuorumRule): System => ({
 });
 
 /**
- * Synod refines Voting: maxBal is the promise that an acceptor stores. What shows a vote safe is the quorum with which its
- * leader proposed, and the highest vote that was reported to it.
+ * The refinement of Voting by Synod, where maxBal is the stored promise. The witness that a vote is
+ * safe is the leader's quorum together with the highest vote it reported.
  */
 export const refinesVoting = (rule: QuorumRule): Refinement => ({
   upper: votingWith(rule),
@@ -190,7 +196,10 @@ export const refinesVoting = (rule: QuorumRule): Refinement => ({
   },
 });
 
-/** What only the refinement needs of the reference: variants that promise an equal or a lower ballot are safe, too. */
+/**
+ * A clause that only the refinement needs. Safety does not: variants that promise an equal or lower
+ * ballot violate it and are safe.
+ */
 export const REPORT_IS_LOWER: Clause = {
   name: 'ReportIsLower',
   sentence: 'The vote that a promise reports is of a lower ballot.',

@@ -1,6 +1,7 @@
 /**
- * A log, seen from one of its slots (`model/log.ts`): all is as in one decision, but that votes in other slots raise the promise, for there is one
- * for all. What holds in one slot, whatever happens in the others, holds in all of them, however many there are.
+ * Multi-Paxos as seen from one slot. It is single-decree Paxos, except that a vote in another slot
+ * raises the shared promise. A property that holds in one slot regardless of the others holds for
+ * any number of slots.
  */
 import { and, equal, NONE, not } from '../formula/formula.js';
 import type { QuorumRule } from './invariant.js';

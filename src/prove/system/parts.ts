@@ -1,6 +1,6 @@
 /**
- * The decisions that make up a cluster, as formulas: the same ones as `AcceptorParts` and `Leader` of the model, so that
- * a mutant replaces here what it replaces there. `systemOf` puts the moves together.
+ * The parts of a cluster as formulas. They mirror `AcceptorParts` and `Leader` in the model, so a
+ * mutant replaces the same part in both. `systemOf` assembles the moves.
  */
 import {
   acceptor,
@@ -40,7 +40,10 @@ import {
 import type { StoredVote } from './relations.js';
 import type { Clause, Conditions, Move, Relation, System, Updates } from './system.js';
 
-/** The parameters of actions: acceptor a, ballot b, value v, and a quorum q of phase 1; and what a case may meet besides. */
+/**
+ * The parameters of moves: acceptor a, ballot b, value v and phase 1 quorum q. Cases may also use
+ * the ballots c and d, values w and u, and acceptors r and s.
+ */
 export const a = acceptor('a');
 export const b = ballot('b');
 export const v = value('v');
@@ -54,7 +57,7 @@ export const s = acceptor('s');
 
 const [A, E, W] = [acceptor('A'), ballot('E'), value('W')];
 
-/** One of several ways in which a decision goes, by what the state is. `with` are further parameters. */
+/** One branch of an action, taken when `when` holds. `with` lists its additional parameters. */
 export interface Case {
   readonly label: string;
   readonly with: readonly Term[];
@@ -63,12 +66,12 @@ export interface Case {
 
 export interface ReportCase extends Case {
   readonly report: StoredVote | null;
-  /** In place of how the promise is recorded. */
+  /** Overrides how the promise is stored. */
   readonly promise?: Updates;
 }
 
 export interface StepCase extends Case {
-  /** Of the acceptor's variables. */
+  /** The updates to the acceptor's variables. */
   readonly updates: Updates;
   readonly announces: StoredVote | null;
 }
@@ -81,25 +84,25 @@ export interface Parts {
   readonly votes: readonly StepCase[];
   readonly crashes: readonly StepCase[];
   readonly acts: readonly StepCase[];
-  /** The conjuncts of `acceptGuard` that do not depend on the case, and the ways to choose the value. */
+  /** The conjuncts of `acceptGuard` that are common to all cases in `adopts`. */
   readonly mayAccept: Conditions;
   readonly adopts: readonly Case[];
-  /** What a proposal changes besides. */
+  /** Additional updates made by a proposal. */
   readonly proposes: Updates;
-  /** What a learner may decide. */
+  /** States that a learner may decide v. */
   readonly decides: (v: Term) => Formula;
-  /** Moves besides, put together from the others. */
+  /** Additional moves that are specific to a mutant. */
   readonly moves: readonly Move[];
   readonly relations: Readonly<Record<string, Relation>>;
   readonly axioms: readonly Clause[];
   readonly clauses: readonly Clause[];
-  /** What they imply, for what learners decide. */
+  /** Returns the goals that the clauses must imply, given the learner. */
   readonly goals: (decides: Parts['decides']) => readonly Clause[];
 }
 
 const isBallot: Conditions = { 'is-ballot': not(equal(b, NONE)) };
 
-/** All of the quorum promised b and reported nothing above c. */
+/** States that every member of q promised b and reported no vote above the given ballot. */
 export const quorumQuietAbove = (above: Term): Formula =>
   all([A], implies(member1(A, q), quiet(A, b, above)));
 
@@ -107,7 +110,7 @@ export const quorumPromised: Formula = all([A], implies(member1(A, q), promised(
 
 export const otherProposalsAgree: Formula = all([W], implies(proposed(b, W), equal(W, v)));
 
-/** b > promised[a]: some ballot below b is not barred. */
+/** b > promised[a], expressed as: some ballot below b is not barred. */
 export const abovePromise: Formula = some([E], and(below(E, b), not(barred(a, E))));
 
 export const reportsStored: readonly ReportCase[] = [
@@ -162,7 +165,7 @@ export const REFERENCE: Parts = {
   goals: goalsFor,
 };
 
-const titled = (name: string, { label }: Case): string =>
+const moveName = (name: string, { label }: Case): string =>
   label === '' ? name : `${name}, ${label}`;
 
 const caseGuard = ({ when }: Case, name = 'case'): Conditions =>
@@ -184,37 +187,37 @@ export const promiseMove = (
   promise: Updates,
   report: ReportCase,
 ): Move => ({
-  name: titled('promise', report),
+  name: moveName('promise', report),
   kind: 'promise',
   parameters: [a, b, ...report.with],
   guard: { ...wasPrepared, ...mayPromise, ...caseGuard(report) },
   updates: { ...saysPromise(a, b, report.report, NONE), ...(report.promise ?? promise) },
 });
 
-const says = ({ announces }: StepCase): Updates =>
+const announcementUpdates = ({ announces }: StepCase): Updates =>
   announces === null ? {} : saysVote(a, announces);
 
 export const voteMove = (mayVote: Conditions, step: StepCase): Move => ({
-  name: titled('vote', step),
+  name: moveName('vote', step),
   kind: 'vote',
   parameters: [a, b, v, ...step.with],
   guard: { ...wasProposed, ...mayVote, ...caseGuard(step) },
-  updates: { ...says(step), ...step.updates },
+  updates: { ...announcementUpdates(step), ...step.updates },
 });
 
 export const localMove = (kind: 'crash' | 'act' | 'learn', step: StepCase): Move => ({
-  name: titled(kind, step),
+  name: moveName(kind, step),
   kind,
   parameters: [a, ...step.with],
   guard: caseGuard(step),
-  updates: { ...says(step), ...step.updates },
+  updates: { ...announcementUpdates(step), ...step.updates },
 });
 
-const acceptMove = ({ mayAccept, proposes }: Parts, way: Case): Move => ({
-  name: titled('accept', way),
+const acceptMove = ({ mayAccept, proposes }: Parts, adoptionCase: Case): Move => ({
+  name: moveName('accept', adoptionCase),
   kind: 'accept',
-  parameters: [b, v, q, ...way.with],
-  guard: { ...isBallot, ...mayAccept, ...caseGuard(way, 'accept-takes-highest-vote') },
+  parameters: [b, v, q, ...adoptionCase.with],
+  guard: { ...isBallot, ...mayAccept, ...caseGuard(adoptionCase, 'accept-takes-highest-vote') },
   updates: {
     proposed: (x, y) => ({ op: 'or', of: [proposed(x, y), and(equal(x, b), equal(y, v))] }),
     ...proposes,
@@ -223,11 +226,11 @@ const acceptMove = ({ mayAccept, proposes }: Parts, way: Case): Move => ({
 
 export function systemOf(
   id: string,
-  changed: Partial<Parts> = {},
+  overrides: Partial<Parts> = {},
   rule: QuorumRule = 'majority',
   partial?: string,
 ): System {
-  const parts: Parts = { ...REFERENCE, ...changed };
+  const parts: Parts = { ...REFERENCE, ...overrides };
   return {
     id,
     relations: { ...RELATIONS, ...parts.relations },
@@ -235,7 +238,7 @@ export function systemOf(
     moves: [
       prepareMove,
       ...parts.reports.map((report) => promiseMove(parts.mayPromise, parts.promise, report)),
-      ...parts.adopts.map((way) => acceptMove(parts, way)),
+      ...parts.adopts.map((adoptionCase) => acceptMove(parts, adoptionCase)),
       ...parts.votes.map((step) => voteMove(parts.mayVote, step)),
       ...parts.crashes.map((step) => localMove('crash', step)),
       ...parts.acts.map((step) => localMove('act', step)),

@@ -1,13 +1,13 @@
 /**
- * That a system refines the level above: each of its moves is a move there, or changes nothing there. Moves of both
- * levels have their parameters in common, by name.
+ * Generates the claims that a system refines the level above: each move is a move there or
+ * stutters. Moves of the two levels share parameters by name.
  */
 import type { Formula, Term } from '../formula/formula.js';
-import { after, all, and, implies, NONE, not, renamed, term } from '../formula/formula.js';
+import { after, all, and, iff, NONE, not, renamed, term } from '../formula/formula.js';
 import type { Move, Refinement, System, Witness } from './system.js';
 import { afterMove } from './system.js';
 
-/** Something that must follow from the invariant, the guard of the move, and what is assumed besides. */
+/** A formula that must follow from the invariant, the move's guard and the `assumed` formulas. */
 export interface Claim {
   readonly name: string;
   readonly move: Move | null;
@@ -16,11 +16,8 @@ export interface Claim {
   readonly formula: Formula;
 }
 
-const iff = (one: Formula, other: Formula): Formula =>
-  and(implies(one, other), implies(other, one));
-
-/** The relations of the upper level, each with arguments that nothing else is called. */
-const atomsAbove = ({ upper }: Refinement): { name: string; args: Term[] }[] =>
+/** Returns each upper-level relation with fresh variables as its arguments. */
+const upperAtoms = ({ upper }: Refinement): { name: string; args: Term[] }[] =>
   Object.entries(upper.relations).map(([name, { sorts }]) => ({
     name,
     args: sorts.map((sort, index) => term(`X${index}`, sort)),
@@ -28,7 +25,7 @@ const atomsAbove = ({ upper }: Refinement): { name: string; args: Term[] }[] =>
 
 export function claimsOf(system: System, refinement: Refinement): Claim[] {
   const { upper, as, witness } = refinement;
-  const first = atomsAbove(refinement).map(({ name, args }) =>
+  const initialConditions = upperAtoms(refinement).map(({ name, args }) =>
     all(args, upper.relations[name]!.initially ? as[name]!(...args) : not(as[name]!(...args))),
   );
   return [
@@ -37,7 +34,7 @@ export function claimsOf(system: System, refinement: Refinement): Claim[] {
       move: null,
       constants: [],
       assumed: {},
-      formula: and(...first),
+      formula: and(...initialConditions),
     },
     ...(witness === undefined ? [] : system.moves.flatMap((move) => witnessClaims(move, witness))),
     ...system.moves.flatMap((move) => stepClaims(move, refinement)),
@@ -46,7 +43,7 @@ export function claimsOf(system: System, refinement: Refinement): Claim[] {
 
 function stepClaims(move: Move, refinement: Refinement): Claim[] {
   const { as, steps, witness } = refinement;
-  const atoms = atomsAbove(refinement).map(({ name, args }) => ({
+  const atoms = upperAtoms(refinement).map(({ name, args }) => ({
     name,
     args,
     now: afterMove(as[name]!(...args), move),
@@ -67,10 +64,14 @@ function stepClaims(move: Move, refinement: Refinement): Claim[] {
     ];
   const constants = [
     ...move.parameters,
-    ...step.parameters.filter(({ name }) => !move.parameters.some((one) => one.name === name)),
+    ...step.parameters.filter(
+      ({ name }) => !move.parameters.some((parameter) => parameter.name === name),
+    ),
   ];
   const isWitnessed =
-    witness?.parameters.every(({ name }) => constants.some((one) => one.name === name)) === true;
+    witness?.parameters.every(({ name }) =>
+      constants.some((parameter) => parameter.name === name),
+    ) === true;
   const assumed = {
     'something changes there': not(unchanged),
     ...(isWitnessed && { 'the value was shown safe': witness.formula }),
@@ -103,34 +104,40 @@ function stepClaims(move: Move, refinement: Refinement): Claim[] {
   }));
 }
 
-/** The witness is there when the move that needs it later is prepared, and no move takes it away. */
+/**
+ * Returns the claims that the `madeBy` move establishes the witness and that every move preserves
+ * it.
+ */
 function witnessClaims(move: Move, { parameters, madeBy, formula }: Witness): Claim[] {
-  const others = parameters.map(({ name, sort }) => term(`${name}0`, sort));
-  const old = renamed(formula, parameters, others);
-  const kept: Claim = {
+  const freshParameters = parameters.map(({ name, sort }) => term(`${name}0`, sort));
+  const earlierWitness = renamed(formula, parameters, freshParameters);
+  const preservationClaim: Claim = {
     name: `${move.name} keeps what was shown safe`,
     move,
-    constants: [...move.parameters, ...others],
-    assumed: { 'shown safe before': old },
-    formula: afterMove(old, move),
+    constants: [...move.parameters, ...freshParameters],
+    assumed: { 'shown safe before': earlierWitness },
+    formula: afterMove(earlierWitness, move),
   };
-  if (move.kind !== madeBy) return [kept];
-  // Without a vote reported there is no ballot of it.
-  const missing = parameters.filter(
-    ({ name }) => !move.parameters.some((one) => one.name === name),
+  if (move.kind !== madeBy) return [preservationClaim];
+  // If no vote was reported, the move has no parameter for its ballot, so `none` is used.
+  const missingParameters = parameters.filter(
+    ({ name }) => !move.parameters.some((parameter) => parameter.name === name),
   );
-  const given = parameters.map((one) =>
-    missing.includes(one) && one.sort === 'ballot' ? NONE : one,
+  const witnessArguments = parameters.map((parameter) =>
+    missingParameters.includes(parameter) && parameter.sort === 'ballot' ? NONE : parameter,
   );
-  const constants = [...move.parameters, ...missing.filter(({ sort }) => sort !== 'ballot')];
+  const constants = [
+    ...move.parameters,
+    ...missingParameters.filter(({ sort }) => sort !== 'ballot'),
+  ];
   return [
     {
       name: `${move.name} shows its value safe`,
       move,
       constants,
       assumed: {},
-      formula: afterMove(renamed(formula, parameters, given), move),
+      formula: afterMove(renamed(formula, parameters, witnessArguments), move),
     },
-    kept,
+    preservationClaim,
   ];
 }

@@ -1,6 +1,7 @@
 /**
- * A register as formulas: acceptors, messages and quorums are those of one decision, and so are the mutants of them. A value is the
- * ballot that it was made from (`model/register.ts`), and `contains` says whose updates are in it.
+ * The register as a first-order system. Acceptors, messages, quorums and their mutants are those of
+ * single-decree Paxos. A value is its origin ballot (see `model/register.ts`), and `contains`
+ * tracks which updates it includes.
  */
 import { appliedIn } from '../../../model/properties/register.js';
 import { lineOf } from '../../../model/register.js';
@@ -34,7 +35,10 @@ const [B, C] = [ballot('B'), ballot('C')];
 const [V, W, X] = [value('V'), value('W'), value('X')];
 const R = term('R', 'quorum2');
 
-/** The value proposed in a ballot contains the update of another, or its own. A ballot without a proposal contains nothing. */
+/**
+ * contains(b, c): the value proposed in b includes the update of ballot c, which may be b itself. A
+ * ballot without a proposal contains nothing.
+ */
 const contains = relation('contains');
 const CONTAINS: Relation = {
   sorts: ['ballot', 'ballot'],
@@ -45,8 +49,11 @@ const CONTAINS: Relation = {
     lineOf(accepts, x!).includes(y!),
 };
 
-/** What contains b contains now what b was made from, too: of correct leaders that is b alone. */
-const proposes: Parts['proposes'] = {
+/**
+ * After a proposal in b, every value that contains b also contains b's origin and its updates. With
+ * correct leaders, only b itself is affected.
+ */
+const lineageUpdates: Parts['proposes'] = {
   contains: (x, y) =>
     or(
       contains(x, y),
@@ -57,34 +64,46 @@ const proposes: Parts['proposes'] = {
     ),
 };
 
-/** The value proposed in a ballot has the change of a client twice, if all ballots tried the same one. */
+/**
+ * twice(b): the value proposed in b includes a client's change twice, assuming that all ballots
+ * retried the same change.
+ */
 const twice = relation('twice');
 const TWICE: Relation = {
   sorts: ['ballot'],
   initially: false,
   of: ({ accepts }, [x], protocol) =>
-    accepts.some(({ ballot: of }) => of === x) && appliedIn(protocol, accepts, x!).length > 1,
+    accepts.some(({ ballot: target }) => target === x) &&
+    appliedIn(protocol, accepts, x!).length > 1,
 };
-const inherits: Parts['proposes'] = { twice: (x) => or(twice(x), and(equal(x, b), twice(v))) };
-/** C1: whatever is not the initial value has the change already. */
+const inheritsDoubleApplication: Parts['proposes'] = {
+  twice: (x) => or(twice(x), and(equal(x, b), twice(v))),
+};
+/**
+ * C1: reapplies the change to any origin other than the initial value, which then includes it
+ * twice.
+ */
 export const appliesAgain: Parts['proposes'] = {
   twice: (x) => or(twice(x), and(equal(x, b), not(equal(v, NONE)))),
 };
 
-/** Nothing was or can be chosen in this ballot: in every quorum of phase 2 somebody has left it without a vote. */
-const passedOver = (ballotOf: Term): Formula =>
-  all([W, R], some([A], and(member2(A, R), left(A, ballotOf), not(voted(A, ballotOf, W)))));
+/**
+ * States that nothing can be chosen in the ballot: every phase 2 quorum has a member that left it
+ * without voting.
+ */
+const passedOver = (ballotTerm: Term): Formula =>
+  all([W, R], some([A], and(member2(A, R), left(A, ballotTerm), not(voted(A, ballotTerm, W)))));
 
-/** The initial value, or one that was proposed. */
-const isThere = (origin: Term): Formula => or(equal(origin, NONE), contains(origin, origin));
+/** States that `origin` is the initial value or a ballot with a proposal. */
+const originExists = (origin: Term): Formula => or(equal(origin, NONE), contains(origin, origin));
 
-/** In place of SafeAt. */
-const LINES: readonly Clause[] = [
+/** The clauses that replace SafeAt for registers. */
+const LINEAGE_CLAUSES: readonly Clause[] = [
   {
     name: 'ContainsItself',
     property: 'MadeFromProposal',
     sentence: 'A proposal contains its own update, and so does the one that it was made from.',
-    formula: all([B, V], implies(proposed(B, V), and(contains(B, B), isThere(V)))),
+    formula: all([B, V], implies(proposed(B, V), and(contains(B, B), originExists(V)))),
   },
   {
     name: 'SafeOrigin',
@@ -113,28 +132,36 @@ const APPLIED_ONCE: Clause = {
   formula: all([B], not(twice(B))),
 };
 
-const withLines = (clauses: readonly Clause[]): readonly Clause[] =>
-  clauses.flatMap((clause) => (clause.name === 'SafeAt' ? [...LINES, APPLIED_ONCE] : [clause]));
+const withLineageClauses = (clauses: readonly Clause[]): readonly Clause[] =>
+  clauses.flatMap((clause) =>
+    clause.name === 'SafeAt' ? [...LINEAGE_CLAUSES, APPLIED_ONCE] : [clause],
+  );
 
-/** What is reported in c makes c the ballot from which the new value is made, whatever value c had; nothing reported: the initial value. */
-function madeFrom({ label, with: parameters, when }: Case): Case {
+/**
+ * Adapts an adoption case to registers: the origin is the reported ballot c, or the initial value
+ * if nothing is reported.
+ */
+function toRegisterCase({ label, with: parameters, when }: Case): Case {
   const isReported = parameters.some(({ name }) => name === c.name);
   return isReported
     ? { label, with: [...parameters, w], when: and(equal(v, c), renamed(when, [v], [w])) }
     : { label, with: parameters, when: and(equal(v, NONE), when) };
 }
 
-/** What the clauses imply, for clients that are given the values of the ballots that `decides` says. What is chosen they may be told in any case. */
+/**
+ * Returns the goals for a register whose clients may observe the ballots given by `decides`. Chosen
+ * ballots can always be observed.
+ */
 function registerGoals(decides: (b: Term) => Formula): readonly Clause[] {
-  const isChosen = (of: Term): Formula => some([X], chosenAt(of, X));
-  const told = (of: Term): Formula => or(isChosen(of), decides(of));
+  const isChosen = (target: Term): Formula => some([X], chosenAt(target, X));
+  const isObserved = (target: Term): Formula => or(isChosen(target), decides(target));
   return [
     goalsFor(decides).find(({ name }) => name === 'OneValuePerBallot')!,
     {
       name: 'MadeFromProposal',
       property: 'MadeFromProposal',
       sentence: 'A new value is made from one that there is.',
-      formula: all([B, V], implies(proposed(B, V), isThere(V))),
+      formula: all([B, V], implies(proposed(B, V), originExists(V))),
     },
     {
       name: 'OriginIsLastChosen',
@@ -164,32 +191,32 @@ function registerGoals(decides: (b: Term) => Formula): readonly Clause[] {
       name: 'AppliedOnce',
       property: 'AppliedOnce',
       sentence: 'No client is told of a value that has its change twice.',
-      formula: all([B], implies(told(B), not(twice(B)))),
+      formula: all([B], implies(isObserved(B), not(twice(B)))),
     },
     {
       name: 'NoLostUpdate',
       property: 'NoLostUpdate',
       sentence: 'No update is lost: what is chosen was made from all that was chosen before it.',
-      formula: all([B, C], implies(and(told(B), told(C), below(B, C)), contains(C, B))),
+      formula: all([B, C], implies(and(isObserved(B), isObserved(C), below(B, C)), contains(C, B))),
     },
   ];
 }
 
-/** The register whose acceptors, leaders or learners are changed so. */
+/** Creates the register system with some parts replaced. */
 export const registerOf = (
   id: string,
-  changed: Partial<Parts>,
+  overrides: Partial<Parts>,
   rule: QuorumRule,
   partial?: string,
 ): System => ({
   ...systemOf(
     id,
     {
-      ...changed,
-      relations: { ...changed.relations, contains: CONTAINS, twice: TWICE },
-      adopts: (changed.adopts ?? REFERENCE.adopts).map(madeFrom),
-      clauses: withLines(changed.clauses ?? INVARIANT),
-      proposes: { ...proposes, ...inherits, ...changed.proposes },
+      ...overrides,
+      relations: { ...overrides.relations, contains: CONTAINS, twice: TWICE },
+      adopts: (overrides.adopts ?? REFERENCE.adopts).map(toRegisterCase),
+      clauses: withLineageClauses(overrides.clauses ?? INVARIANT),
+      proposes: { ...lineageUpdates, ...inheritsDoubleApplication, ...overrides.proposes },
       goals: registerGoals,
     },
     rule,

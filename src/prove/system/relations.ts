@@ -1,7 +1,7 @@
 /**
- * The state of Synod as relations, each with what it is in a state of the model. The first six are messages, and what
- * they come to; the last three are the variables of the acceptors. Relations in place of functions (`barred` for the
- * ballot promised) keep the problem decidable: see spec/proof.md.
+ * The state of Synod as first-order relations, each with its interpretation in a model state.
+ * `barred`, `never` and `stored` are acceptor variables; the others describe messages. Using
+ * relations instead of functions keeps the problem decidable (see spec/proof.md).
  */
 import type { AcceptorState } from '../../../model/acceptor.js';
 import { hasVote } from '../../../model/history.js';
@@ -25,7 +25,7 @@ export const stored = relation('stored');
 export const member1 = relation('member1');
 export const member2 = relation('member2');
 
-/** The reference's variables; a mutant's state has them, too. */
+/** Returns an acceptor's reference variables, which every mutant's state also has. */
 export const variablesOf = (cluster: Cluster, acceptor: number): AcceptorState =>
   cluster.acceptors[acceptor]!.state as AcceptorState;
 
@@ -33,19 +33,19 @@ const promisesOf = (cluster: Cluster, acceptor: number) =>
   cluster.acceptors[acceptor]!.history.promises;
 
 export const RELATIONS: Readonly<Record<string, Relation>> = {
-  /** prepare(b) was sent. */
+  /** prepared(b): prepare(b) was sent. */
   prepared: {
     sorts: ['ballot'],
     initially: false,
     of: ({ prepares }, [b]) => prepares.includes(b!),
   },
-  /** a promised b. */
+  /** promised(a, b): acceptor a promised ballot b. */
   promised: {
     sorts: ['acceptor', 'ballot'],
     initially: false,
     of: (cluster, [a, b]) => promisesOf(cluster, a!).some(({ ballot }) => ballot === b),
   },
-  /** a promised b and reported no vote above c. */
+  /** quiet(a, b, c): acceptor a promised b and reported no vote above c. */
   quiet: {
     sorts: ['acceptor', 'ballot', 'ballot'],
     initially: false,
@@ -54,7 +54,7 @@ export const RELATIONS: Readonly<Record<string, Relation>> = {
         ({ ballot, vote }) => ballot === b && (vote?.ballot ?? NO_BALLOT) <= c!,
       ),
   },
-  /** a promised b and reported a vote for v in c. */
+  /** reported(a, b, c, v): acceptor a promised b and reported a vote for v in c. */
   reported: {
     sorts: ['acceptor', 'ballot', 'ballot', 'value'],
     initially: false,
@@ -63,37 +63,37 @@ export const RELATIONS: Readonly<Record<string, Relation>> = {
         ({ ballot, vote }) => ballot === b && vote?.ballot === c && vote?.value === v,
       ),
   },
-  /** accept(b, v) was sent. */
+  /** proposed(b, v): accept(b, v) was sent. */
   proposed: {
     sorts: ['ballot', 'value'],
     initially: false,
     of: ({ accepts }, [b, v]) => accepts.some(({ ballot, value }) => ballot === b && value === v),
   },
-  /** a announced a vote for v in b. */
+  /** voted(a, b, v): acceptor a announced a vote for v in b. */
   voted: {
     sorts: ['acceptor', 'ballot', 'value'],
     initially: false,
     of: (cluster, [a, b, v]) => hasVote(cluster.acceptors[a!]!.history, { ballot: b!, value: v! }),
   },
-  /** a promised a ballot above b. */
+  /** left(a, b): acceptor a promised a ballot above b. */
   left: {
     sorts: ['acceptor', 'ballot'],
     initially: false,
     of: (cluster, [a, b]) => promisesOf(cluster, a!).some(({ ballot }) => ballot > b!),
   },
-  /** b < promised[a]. */
+  /** barred(a, b): b is below the promise that acceptor a stores. */
   barred: {
     sorts: ['acceptor', 'ballot'],
     initially: false,
     of: (cluster, [a, b]) => variablesOf(cluster, a!).promised > b!,
   },
-  /** a stores no vote. */
+  /** never(a): acceptor a stores no vote. */
   never: {
     sorts: ['acceptor'],
     initially: true,
     of: (cluster, [a]) => variablesOf(cluster, a!).vote === null,
   },
-  /** a stores a vote for v in b. */
+  /** stored(a, b, v): acceptor a stores a vote for v in b. */
   stored: {
     sorts: ['acceptor', 'ballot', 'value'],
     initially: false,
@@ -104,46 +104,47 @@ export const RELATIONS: Readonly<Record<string, Relation>> = {
   },
 };
 
-/** The terms that parameters of moves have: an acceptor, a ballot and a value of the action, and what they meet. */
+/** A vote whose ballot and value are terms, usually parameters of a move. */
 export interface StoredVote {
   readonly ballot: Term;
   readonly value: Term;
 }
 
-const at =
+const matchesPair =
   (a: Term, b: Term) =>
   (x: Term, y: Term): Formula =>
     and(equal(x, a), equal(y, b));
 
-/** The promise message of a for b, with its report (null: none). */
+/** Returns the updates for sending a's promise of b. `report` is null if no vote is reported. */
 export const saysPromise = (a: Term, b: Term, report: StoredVote | null, none: Term): Updates => ({
-  promised: (x, y) => or(promised(x, y), at(a, b)(x, y)),
-  quiet: (x, y, z) => or(quiet(x, y, z), and(at(a, b)(x, y), notAbove(report?.ballot ?? none, z))),
+  promised: (x, y) => or(promised(x, y), matchesPair(a, b)(x, y)),
+  quiet: (x, y, z) =>
+    or(quiet(x, y, z), and(matchesPair(a, b)(x, y), notAbove(report?.ballot ?? none, z))),
   ...(report && {
     reported: (x, y, z, u) =>
       or(
         reported(x, y, z, u),
-        and(at(a, b)(x, y), equal(z, report.ballot), equal(u, report.value)),
+        and(matchesPair(a, b)(x, y), equal(z, report.ballot), equal(u, report.value)),
       ),
   }),
   left: (x, y) => or(left(x, y), and(equal(x, a), below(y, b))),
 });
 
 export const saysVote = (a: Term, { ballot, value }: StoredVote): Updates => ({
-  voted: (x, y, z) => or(voted(x, y, z), and(at(a, ballot)(x, y), equal(z, value))),
+  voted: (x, y, z) => or(voted(x, y, z), and(matchesPair(a, ballot)(x, y), equal(z, value))),
 });
 
-/** promised[a] becomes b. */
+/** Returns the update that sets promised[a] to b. */
 export const promisesBallot = (a: Term, b: Term): Updates => ({
   barred: (x, y) => or(and(equal(x, a), below(y, b)), and(not(equal(x, a)), barred(x, y))),
 });
 
-/** promised[a] becomes "no ballot". */
+/** Returns the update that resets promised[a] to "no ballot". */
 export const forgetsPromise = (a: Term): Updates => ({
   barred: (x, y) => and(not(equal(x, a)), barred(x, y)),
 });
 
-/** The stored vote of a becomes this one. */
+/** Returns the updates that replace the stored vote of acceptor a. */
 export const storesVote = (a: Term, { ballot, value }: StoredVote): Updates => ({
   stored: (x, y, z) =>
     or(and(equal(x, a), equal(y, ballot), equal(z, value)), and(not(equal(x, a)), stored(x, y, z))),

@@ -16,12 +16,12 @@ import { logSystem } from './log.js';
 import type { Move, System } from './system.js';
 import { registerNamed, systemNamed } from './variants.js';
 
-const SLOW = process.env.PAXCHECK_SLOW === 'all';
-/** Of the mutants `npm test` takes a third. */
-const isAsked = (_: unknown, at: number): boolean =>
-  process.env.PAXCHECK_SLOW !== undefined || at % 3 === 0;
+const RUNS_ALL_SLOW_TESTS = process.env.PAXCHECK_SLOW === 'all';
+/** Selects every third mutant, or all of them when slow tests are enabled. */
+const isSampled = (_: unknown, index: number): boolean =>
+  process.env.PAXCHECK_SLOW !== undefined || index % 3 === 0;
 
-/** Every reachable state, from the model, up to a limit. */
+/** Returns the model's reachable states, stopping at about `limit` states. */
 function reachable(protocol: Synod, limit: number): Cluster[] {
   const states = new Map([[JSON.stringify(initialCluster(protocol)), initialCluster(protocol)]]);
   for (const state of states.values()) {
@@ -34,8 +34,8 @@ function reachable(protocol: Synod, limit: number): Cluster[] {
   return [...states.values()];
 }
 
-const keyOf = (kind: string, given: Readonly<Record<string, number | undefined>>): string =>
-  [kind, given.acceptor, given.ballot, given.value].join();
+const keyOf = (kind: string, bindings: Readonly<Record<string, number | undefined>>): string =>
+  [kind, bindings.acceptor, bindings.ballot, bindings.value].join();
 
 const keyOfAction = (action: Action): string =>
   keyOf(action.kind, {
@@ -44,26 +44,29 @@ const keyOfAction = (action: Action): string =>
     value: 'value' in action ? action.value : undefined,
   });
 
-const keyOfMove = ({ kind }: Move, given: Readonly<Record<string, number>>): string =>
+const keyOfMove = ({ kind }: Move, bindings: Readonly<Record<string, number>>): string =>
   keyOf(kind, {
-    acceptor: kind === 'accept' ? undefined : given.a,
-    ballot: given.b,
-    value: given.v,
+    acceptor: kind === 'accept' ? undefined : bindings.a,
+    ballot: bindings.b,
+    value: bindings.v,
   });
 
-/** Action and next state of every step that changes something, on either side. */
+/**
+ * Returns the state-changing steps that the model and the formulas allow, each encoded as action
+ * and next state.
+ */
 function stepsOf(
   system: System,
   protocol: Synod,
   cluster: Cluster,
 ): { model: Set<string>; formulas: Set<string> } {
   const scope = scopeOf(protocol);
-  const truth = truthOf(system, protocol, cluster);
-  const here = keyOfTruth(system, scope, truth);
+  const interpretation = truthOf(system, protocol, cluster);
+  const currentKey = keyOfTruth(system, scope, interpretation);
   const model = new Set<string>();
   for (const { action, next } of successors(protocol, cluster)) {
-    const there = keyOfTruth(system, scope, truthOf(system, protocol, next));
-    if (there !== here) model.add(`${keyOfAction(action)} ${there}`);
+    const nextKey = keyOfTruth(system, scope, truthOf(system, protocol, next));
+    if (nextKey !== currentKey) model.add(`${keyOfAction(action)} ${nextKey}`);
     else
       expect(JSON.stringify(next), `${keyOfAction(action)} changes what no relation shows`).toBe(
         JSON.stringify(cluster),
@@ -71,25 +74,32 @@ function stepsOf(
   }
   const formulas = new Set<string>();
   for (const move of system.moves) {
-    for (const given of assignments(scope, move.parameters)) {
-      if (!isPossible(move, scope, truth, given)) continue;
-      const there = keyOfTruth(system, scope, truthAfter(system, move, scope, truth, given));
-      if (there !== here) formulas.add(`${keyOfMove(move, given)} ${there}`);
+    for (const bindings of assignments(scope, move.parameters)) {
+      if (!isPossible(move, scope, interpretation, bindings)) continue;
+      const nextKey = keyOfTruth(
+        system,
+        scope,
+        truthAfter(system, move, scope, interpretation, bindings),
+      );
+      if (nextKey !== currentKey) formulas.add(`${keyOfMove(move, bindings)} ${nextKey}`);
     }
   }
   return { model, formulas };
 }
 
-/** How many states and steps were compared: those of at most so many states, evenly from all that are reached within the limit. */
-function compare(
+/**
+ * Compares the steps from an evenly spaced sample of the reachable states, and returns the numbers
+ * of states and steps compared.
+ */
+function compareSteps(
   system: System,
   protocol: Synod,
   limit: number,
   sample = Infinity,
 ): { states: number; steps: number } {
-  const all = reachable(protocol, limit);
-  const stride = Math.max(1, Math.ceil(all.length / sample));
-  const states = all.filter((_, index) => index % stride === 0);
+  const layout = reachable(protocol, limit);
+  const stride = Math.max(1, Math.ceil(layout.length / sample));
+  const states = layout.filter((_, index) => index % stride === 0);
   let steps = 0;
   for (const cluster of states) {
     const { model, formulas } = stepsOf(system, protocol, cluster);
@@ -109,28 +119,28 @@ describe('the formulas of the prover allow exactly the steps of the model', () =
 
   test('reference: same steps from all 145 states (A=2 B=2 V=2)', { timeout: 600_000 }, () => {
     const steps = explore(synod(2, 2, 2), []).transitions;
-    expect(compare(reference, synod(2, 2, 2), Infinity)).toEqual({ states: 145, steps });
+    expect(compareSteps(reference, synod(2, 2, 2), Infinity)).toEqual({ states: 145, steps });
   });
 
-  test.runIf(SLOW)(
+  test.runIf(RUNS_ALL_SLOW_TESTS)(
     'reference: same steps from all 3,921 states (A=3 B=2 V=2)',
     { timeout: 600_000 },
     () => {
-      expect(compare(reference, synod(3, 2, 2), Infinity).states).toBe(3921);
+      expect(compareSteps(reference, synod(3, 2, 2), Infinity).states).toBe(3921);
     },
   );
 
-  test.runIf(SLOW)(
+  test.runIf(RUNS_ALL_SLOW_TESTS)(
     'reference: same steps from all 1,501 states (A=2 B=3 V=2)',
     { timeout: 600_000 },
     () => {
-      expect(compare(reference, synod(2, 3, 2), Infinity).states).toBe(1501);
+      expect(compareSteps(reference, synod(2, 3, 2), Infinity).states).toBe(1501);
     },
   );
 
   test('flexible quorums: same steps (A=2 B=2 V=2, one acceptor for phase 2)', () => {
     expect(
-      compare(
+      compareSteps(
         systemNamed(undefined, 'flexible'),
         synod(2, 2, 2, { quorums: flexible(2, 2, 1) }),
         Infinity,
@@ -139,42 +149,42 @@ describe('the formulas of the prover allow exactly the steps of the model', () =
     ).toBe(29);
   });
 
-  test.each(MUTANTS.map(({ id }) => id).filter(isAsked))(
+  test.each(MUTANTS.map(({ id }) => id).filter(isSampled))(
     '%s: same steps (A=2 B=2 V=2, a sample of states)',
     { timeout: 600_000 },
     (id) => {
       const mutant = MUTANTS.find((one) => one.id === id)!;
-      const { steps } = compare(
+      const { steps } = compareSteps(
         systemNamed(id, 'majority'),
         synodWith(mutant, 2, 2, 2),
-        SLOW ? 2000 : 200,
-        SLOW ? 2000 : 6,
+        RUNS_ALL_SLOW_TESTS ? 2000 : 200,
+        RUNS_ALL_SLOW_TESTS ? 2000 : 6,
       );
-      expect(steps).toBeGreaterThan(SLOW ? 80 : 3);
+      expect(steps).toBeGreaterThan(RUNS_ALL_SLOW_TESTS ? 80 : 3);
     },
   );
 
-  test.runIf(SLOW).each(MUTANTS.map(({ id }) => id))(
+  test.runIf(RUNS_ALL_SLOW_TESTS).each(MUTANTS.map(({ id }) => id))(
     '%s: same steps (A=3 B=3 V=2, a sample of states)',
     { timeout: 600_000 },
     (id) => {
       const mutant = MUTANTS.find((one) => one.id === id)!;
       expect(
-        compare(systemNamed(id, 'majority'), synodWith(mutant, 3, 3, 2), 4000, 40).steps,
+        compareSteps(systemNamed(id, 'majority'), synodWith(mutant, 3, 3, 2), 4000, 40).steps,
       ).toBeGreaterThan(40);
     },
   );
 
-  test('a formula that lets an acceptor promise an equal ballot has another set of steps', () => {
-    expect(() => compare(systemNamed('H3', 'majority'), synod(2, 2, 2), Infinity)).toThrow();
+  test('the comparison detects a formula that lets an acceptor promise an equal ballot', () => {
+    expect(() => compareSteps(systemNamed('H3', 'majority'), synod(2, 2, 2), Infinity)).toThrow();
   });
 });
 
-describe('a log, seen from one of its slots', () => {
-  const all = { slots: 2, values: 2 };
-  const seenFrom = (slot: number, { prepares, accepts, acceptors }: Cluster): Cluster => ({
+describe('Multi-Paxos projected onto one slot', () => {
+  const layout = { slots: 2, values: 2 };
+  const projectOntoSlot = (slot: number, { prepares, accepts, acceptors }: Cluster): Cluster => ({
     prepares,
-    accepts: votesIn(all, accepts, slot),
+    accepts: votesIn(layout, accepts, slot),
     acceptors: acceptors.map(({ state, history }) => {
       const { promised, votes } = state as LogState;
       return {
@@ -182,61 +192,66 @@ describe('a log, seen from one of its slots', () => {
           promised,
           vote:
             votesIn(
-              all,
+              layout,
               votes.filter((vote) => vote !== null),
               slot,
             )[0] ?? null,
         },
-        history: historyIn(all, history, slot),
+        history: historyIn(layout, history, slot),
       };
     }),
   });
 
-  test.runIf(SLOW).each(['majority', 'flexible'] as const)(
-    'does nothing that the formulas do not allow (A=2 B=2, 2 slots, V=1, %s)',
+  test.runIf(RUNS_ALL_SLOW_TESTS).each(['majority', 'flexible'] as const)(
+    'takes only steps that the formulas allow (A=2 B=2, 2 slots, V=1, %s)',
     (rule) => {
       const [protocol, one, system] = [log(2, 2, 2, 1), synod(2, 2, 1), logSystem(rule)];
       const scope = scopeOf(one);
-      const allowed = new Map<string, Set<string>>();
-      const taken = new Set<string>();
+      const allowedByState = new Map<string, Set<string>>();
+      const observedSteps = new Set<string>();
       for (const cluster of reachable(protocol, Infinity)) {
         for (const slot of [0, 1]) {
-          const truth = truthOf(system, one, seenFrom(slot, cluster));
-          const here = keyOfTruth(system, scope, truth);
+          const interpretation = truthOf(system, one, projectOntoSlot(slot, cluster));
+          const currentKey = keyOfTruth(system, scope, interpretation);
           const next =
-            allowed.get(here) ??
+            allowedByState.get(currentKey) ??
             new Set([
-              here,
+              currentKey,
               ...system.moves.flatMap((move) =>
                 [...assignments(scope, move.parameters)]
-                  .filter((given) => isPossible(move, scope, truth, given))
-                  .map((given) =>
-                    keyOfTruth(system, scope, truthAfter(system, move, scope, truth, given)),
+                  .filter((bindings) => isPossible(move, scope, interpretation, bindings))
+                  .map((bindings) =>
+                    keyOfTruth(
+                      system,
+                      scope,
+                      truthAfter(system, move, scope, interpretation, bindings),
+                    ),
                   ),
               ),
             ]);
-          allowed.set(here, next);
+          allowedByState.set(currentKey, next);
           for (const step of successors(protocol, cluster)) {
-            const there = keyOfTruth(
+            const nextKey = keyOfTruth(
               system,
               scope,
-              truthOf(system, one, seenFrom(slot, step.next)),
+              truthOf(system, one, projectOntoSlot(slot, step.next)),
             );
-            expect(next.has(there), `${keyOfAction(step.action)} seen from slot ${slot}`).toBe(
+            expect(next.has(nextKey), `${keyOfAction(step.action)} seen from slot ${slot}`).toBe(
               true,
             );
-            taken.add(`${here} ${there}`);
+            observedSteps.add(`${currentKey} ${nextKey}`);
           }
         }
       }
-      // They allow more: a vote elsewhere needs no proposal there.
-      expect(taken.size).toBeGreaterThan(200);
+      // The formulas allow more steps than the model, because a vote in another slot needs no
+      // proposal.
+      expect(observedSteps.size).toBeGreaterThan(200);
     },
   );
 });
 
 describe('the formulas of a register allow exactly the steps of the model', () => {
-  // Values are ballots, so that there is one for none.
+  // Values are ballots, so one extra value is needed for `none`.
   const withNone = (acceptors: number, ballots: number): Synod => ({
     ...register(acceptors, ballots),
     values: ballots + 1,
@@ -244,42 +259,44 @@ describe('the formulas of a register allow exactly the steps of the model', () =
 
   test('reference: same steps from all states (A=2 B=2)', { timeout: 600_000 }, () => {
     const { distinct, transitions } = explore(withNone(2, 2), []);
-    expect(compare(registerNamed(undefined, 'majority'), withNone(2, 2), Infinity)).toEqual({
+    expect(compareSteps(registerNamed(undefined, 'majority'), withNone(2, 2), Infinity)).toEqual({
       states: distinct,
       steps: transitions,
     });
   });
 
-  test.runIf(SLOW)(
+  test.runIf(RUNS_ALL_SLOW_TESTS)(
     'reference: same steps from a sample of states (A=3 B=3)',
     { timeout: 600_000 },
     () => {
       expect(
-        compare(registerNamed(undefined, 'majority'), withNone(3, 3), 20_000, 400).steps,
+        compareSteps(registerNamed(undefined, 'majority'), withNone(3, 3), 20_000, 400).steps,
       ).toBeGreaterThan(1000);
     },
   );
 
-  test.each(REGISTER_MUTANTS.map((mutant) => [mutant.id, mutant] as const).filter(isAsked))(
+  test.each(REGISTER_MUTANTS.map((mutant) => [mutant.id, mutant] as const).filter(isSampled))(
     '%s: same steps (A=2 B=2, a sample of states)',
     { timeout: 600_000 },
     (id, mutant) => {
-      const { steps } = compare(
+      const { steps } = compareSteps(
         registerNamed(id, 'majority'),
         registerWith(mutant, 2, 2),
-        SLOW ? 2000 : 200,
-        SLOW ? 2000 : 6,
+        RUNS_ALL_SLOW_TESTS ? 2000 : 200,
+        RUNS_ALL_SLOW_TESTS ? 2000 : 6,
       );
-      expect(steps).toBeGreaterThan(SLOW ? 50 : 3);
+      expect(steps).toBeGreaterThan(RUNS_ALL_SLOW_TESTS ? 50 : 3);
     },
   );
 
-  test.runIf(SLOW).each(REGISTER_MUTANTS.map((mutant) => [mutant.id, mutant] as const))(
+  test
+    .runIf(RUNS_ALL_SLOW_TESTS)
+    .each(REGISTER_MUTANTS.map((mutant) => [mutant.id, mutant] as const))(
     '%s: same steps (A=3 B=3, a sample of states)',
     { timeout: 600_000 },
     (id, mutant) => {
       expect(
-        compare(registerNamed(id, 'majority'), registerWith(mutant, 3, 3), 4000, 40).steps,
+        compareSteps(registerNamed(id, 'majority'), registerWith(mutant, 3, 3), 4000, 40).steps,
       ).toBeGreaterThan(40);
     },
   );

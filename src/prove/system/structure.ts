@@ -1,4 +1,6 @@
-/** States as finite structures: from the model, after a move, and back to the model's words. */
+/**
+ * Converts between model states and finite first-order structures, and applies moves to structures.
+ */
 import type { Cluster, Synod } from '../../../model/synod.js';
 import type { PromiseMessage, Vote } from '../../../model/words.js';
 import type { AcceptorState } from '../../../model/acceptor.js';
@@ -10,7 +12,7 @@ import { assignments, elementsOf, holds } from '../formula/ground.js';
 import type { Move, System } from './system.js';
 import { guardOf } from './system.js';
 
-/** Which atoms are true. */
+/** An interpretation: returns whether a relation holds for the given elements. */
 export type Truth = (relation: string, args: readonly number[]) => boolean;
 
 export const scopeOf = ({ machines, ballots, values, quorums }: Synod): Scope => ({
@@ -21,7 +23,7 @@ export const scopeOf = ({ machines, ballots, values, quorums }: Synod): Scope =>
   phase2: quorums.phase2,
 });
 
-/** A state of the model, as the relations see it. */
+/** Returns the interpretation of the system's relations in a model state. */
 export const truthOf =
   (system: System, protocol: Synod, cluster: Cluster): Truth =>
   (name, args) =>
@@ -30,24 +32,24 @@ export const truthOf =
 export const isPossible = (
   move: Move,
   scope: Scope,
-  truth: Truth,
-  given: Readonly<Record<string, number>>,
-): boolean => holds(guardOf(move), scope, truth, given);
+  interpretation: Truth,
+  bindings: Readonly<Record<string, number>>,
+): boolean => holds(guardOf(move), scope, interpretation, bindings);
 
-/** The state after the move with these parameters. */
+/** Returns the interpretation after the move, with `bindings` for its parameters. */
 export function truthAfter(
   system: System,
   move: Move,
   scope: Scope,
-  truth: Truth,
-  given: Readonly<Record<string, number>>,
+  interpretation: Truth,
+  bindings: Readonly<Record<string, number>>,
 ): Truth {
   return (name, args) => {
     const update = move.updates[name];
-    if (update === undefined) return truth(name, args);
+    if (update === undefined) return interpretation(name, args);
     const terms = args.map((_, index) => term(`x${index}`, system.relations[name]!.sorts[index]!));
-    return holds(update(...terms), scope, truth, {
-      ...given,
+    return holds(update(...terms), scope, interpretation, {
+      ...bindings,
       ...Object.fromEntries(args.map((arg, index) => [`x${index}`, arg])),
     });
   };
@@ -70,36 +72,40 @@ function* tuples(scope: Scope, sorts: readonly Sort[]): Generator<number[]> {
       for (const rest of tuples(scope, others)) yield [element, ...rest];
 }
 
-/** The state as text, for comparison. */
-export const keyOfTruth = (system: System, scope: Scope, truth: Truth): string =>
+/** Encodes an interpretation as a bit string, for comparison. */
+export const keyOfTruth = (system: System, scope: Scope, interpretation: Truth): string =>
   [...atomsOf(system, scope)]
-    .map(({ relation, args }) => (truth(relation, args) ? '1' : '0'))
+    .map(({ relation, args }) => (interpretation(relation, args) ? '1' : '0'))
     .join('');
 
 const range = (from: number, to: number): number[] =>
   Array.from({ length: to - from + 1 }, (_, index) => from + index);
 
-/** The state as one of the model with the reference's variables. What else a mutant's acceptors keep is left out. */
-export function clusterOf(scope: Scope, truth: Truth): Cluster {
+/**
+ * Converts an interpretation to a model state with the reference's variables. A mutant's extra
+ * variables are omitted.
+ */
+export function clusterOf(scope: Scope, interpretation: Truth): Cluster {
   const ballots = range(1, scope.ballots);
   const votes = ballots.flatMap((ballot) =>
     range(0, scope.values - 1).map((value): Vote => ({ ballot, value })),
   );
-  const votesOf = (relation: string, ...first: number[]): Vote[] =>
-    votes.filter(({ ballot, value }) => truth(relation, [...first, ballot, value]));
+  const votesOf = (relation: string, ...leadingArgs: number[]): Vote[] =>
+    votes.filter(({ ballot, value }) => interpretation(relation, [...leadingArgs, ballot, value]));
   return {
-    prepares: ballots.filter((ballot) => truth('prepared', [ballot])),
+    prepares: ballots.filter((ballot) => interpretation('prepared', [ballot])),
     accepts: votesOf('proposed'),
     acceptors: range(0, scope.acceptors - 1).map((a) => ({
       state: {
-        promised: range(0, scope.ballots).find((ballot) => !truth('barred', [a, ballot])) ?? 0,
+        promised:
+          range(0, scope.ballots).find((ballot) => !interpretation('barred', [a, ballot])) ?? 0,
         vote: votesOf('stored', a)[0] ?? null,
       } satisfies AcceptorState,
       history: inOrder({
         ...EMPTY_HISTORY,
         promises: ballots.flatMap((ballot) =>
           [
-            ...(truth('quiet', [a, ballot, 0]) ? [null] : []),
+            ...(interpretation('quiet', [a, ballot, 0]) ? [null] : []),
             ...votesOf('reported', a, ballot),
           ].map((vote): PromiseMessage => ({ kind: 'promise', ballot, vote })),
         ),
@@ -110,7 +116,10 @@ export function clusterOf(scope: Scope, truth: Truth): Cluster {
   };
 }
 
-/** The same formula with all of its leading `all` in front, also those on the right of an implication. */
+/**
+ * Splits a formula into its leading universal variables and its body, including the quantifiers on
+ * the right of an implication.
+ */
 export function inFront(formula: Formula): {
   readonly variables: readonly Term[];
   readonly of: Formula;
@@ -128,14 +137,14 @@ export function inFront(formula: Formula): {
   };
 }
 
-/** The values of the variables of `inFront` for which the formula is false; null if there are none. */
+/** Returns an assignment of the leading universal variables that falsifies the formula, or null. */
 export function brokenInstance(
   formula: Formula,
   scope: Scope,
-  truth: Truth,
+  interpretation: Truth,
 ): Readonly<Record<string, number>> | null {
-  const { variables, of } = inFront(formula);
-  for (const given of assignments(scope, variables))
-    if (!holds(of, scope, truth, given)) return given;
+  const { variables, of: body } = inFront(formula);
+  for (const bindings of assignments(scope, variables))
+    if (!holds(body, scope, interpretation, bindings)) return bindings;
   return null;
 }

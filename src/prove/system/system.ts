@@ -1,13 +1,16 @@
-/** What is proved: a transition system over relations, with the clauses of an inductive invariant and what they are to imply. */
+/**
+ * Defines a system to prove: a first-order transition system, the clauses of its inductive
+ * invariant, and the goals they must imply.
+ */
 import type { Cluster, Synod } from '../../../model/synod.js';
 import type { Formula, Signature, Term, Update } from '../formula/formula.js';
 import { after, and, atom, FALSE, TRUE } from '../formula/formula.js';
 
 export type Updates = Readonly<Record<string, Update>>;
-/** Conjuncts of a guard; names as in `model/`, where the model has them. */
+/** The conjuncts of a guard, named as in `model/` where they have a counterpart. */
 export type Conditions = Readonly<Record<string, Formula>>;
 
-/** One way in which an action of the model can go: its parameters are some acceptors, ballots, values and quorums. */
+/** One case of a model action, as a parameterized guard and updates. */
 export interface Move {
   readonly name: string;
   readonly kind:
@@ -23,7 +26,7 @@ export interface Move {
     | 'choose';
   readonly parameters: readonly Term[];
   readonly guard: Conditions;
-  /** Relations that are not named stay as they are. */
+  /** The new value of each changed relation. Other relations are unchanged. */
   readonly updates: Updates;
 }
 
@@ -32,47 +35,61 @@ export interface Clause {
   readonly name: string;
   readonly sentence: string;
   readonly formula: Formula;
-  /** The property of `model/properties/invariants.ts` that it is, or is a part of. */
+  /**
+   * The property in `model/properties/invariants.ts` that this clause expresses, wholly or in part.
+   */
   readonly property?: string;
 }
 
-/** A relation that a state of the model gives a value to, and its value in the first state. */
+/**
+ * A state relation: its argument sorts, its initial value, and its interpretation in a model state.
+ */
 export interface Relation {
   readonly sorts: Signature[string];
   readonly initially: boolean;
   readonly of: (cluster: Cluster, args: readonly number[], protocol: Synod) => boolean;
-  /** A fact about the cluster, which no step changes. */
+  /** Set if the relation is a constant of the cluster that no move changes. */
   readonly fixed?: true;
 }
 
 export interface System {
   readonly id: string;
-  /** Of a register, values are ballots: each is the one that it was made from. Of a log, this is one of its slots. */
+  /**
+   * The protocol family. For `register`, values are origin ballots; for `multi`, the system
+   * describes one slot.
+   */
   readonly profile?: 'register' | 'multi';
   readonly relations: Readonly<Record<string, Relation>>;
   readonly axioms: readonly Clause[];
   readonly moves: readonly Move[];
   readonly clauses: readonly Clause[];
   readonly goals: readonly Clause[];
-  /** Set where only some of the steps of the mutant are here: what fails is real, what holds proves nothing. */
+  /**
+   * Describes the limitation if only some of the mutant's steps are modelled. Failures are then
+   * real, but success proves nothing.
+   */
   readonly partial?: string;
-  /** The level above, if the system is to refine one. */
+  /** The refinement to prove, if any. */
   readonly refines?: Refinement;
 }
 
-/** What a state is on the level above, and which of its moves are moves there; all others change nothing there. */
+/**
+ * A refinement mapping. `as` defines the upper level's relations, and `steps` maps move kinds to
+ * upper moves. All other moves must stutter.
+ */
 export interface Refinement {
   readonly upper: System;
   readonly as: Readonly<Record<string, Update>>;
   readonly steps: Readonly<Partial<Record<Move['kind'], Move>>>;
-  /** Goals of the system on which the refinement rests; default: its clauses. */
+  /** The formulas that the refinement may assume. Defaults to the system's clauses. */
   readonly assumes?: readonly Clause[];
   readonly witness?: Witness;
 }
 
 /**
- * What a step above asks for and an earlier move has found ("some quorum shows ..."), with parameters for what was found:
- * "for each ballot some ballot" is not decidable, and the same of ballots with names is.
+ * Evidence that an earlier move establishes and an upper-level guard needs, such as the quorum that
+ * shows a value safe. Its parts are explicit parameters, because "for every ballot there is a
+ * ballot" would be undecidable.
  */
 export interface Witness {
   readonly parameters: readonly Term[];
@@ -88,7 +105,7 @@ export const signatureOf = ({ relations }: System): Signature => ({
   ...Object.fromEntries(Object.entries(relations).map(([name, { sorts }]) => [name, sorts])),
 });
 
-/** The formula in the first state: facts about the cluster remain. */
+/** Returns the formula evaluated in the initial state. Fixed relations stay symbolic. */
 export const initially = (formula: Formula, { relations }: System): Formula =>
   after(
     formula,
@@ -99,10 +116,10 @@ export const initially = (formula: Formula, { relations }: System): Formula =>
     ),
   );
 
-/** The formula after the move. */
+/** Returns the weakest precondition of the formula for the move. */
 export const afterMove = (formula: Formula, { updates }: Move): Formula => after(formula, updates);
 
-/** Shorthand for a relation's atoms. */
+/** Returns a function that builds atoms of the named relation. */
 export const relation =
   (name: string) =>
   (...args: Term[]): Formula =>

@@ -1,4 +1,7 @@
-/** Acceptors of the catalogue (A.., D.., and the legitimate H..) as formulas: what each changes of the reference. */
+/**
+ * The acceptor mutants (ids A.. and D..) and safe variants (H..) as formulas. Each lists the parts
+ * in which it differs from the reference.
+ */
 import type { AcceptorState } from '../../../model/acceptor.js';
 import { isOwnBallot } from '../../../model/mutants/mutant.js';
 import type { Cluster } from '../../../model/synod.js';
@@ -53,31 +56,31 @@ import { relation } from './system.js';
 const [A, B, C, E] = [acceptor('A'), ballot('B'), ballot('C'), ballot('E')];
 const [V, W] = [value('V'), value('W')];
 
-const asked = { ballot: b, value: v };
-const vote = (updates: Updates, parts: Partial<StepCase> = {}): StepCase => ({
+const requestedVote = { ballot: b, value: v };
+const voteCase = (updates: Updates, parts: Partial<StepCase> = {}): StepCase => ({
   label: '',
   with: [],
   when: TRUE,
-  announces: asked,
+  announces: requestedVote,
   updates,
   ...parts,
 });
-const local = (updates: Updates, parts: Partial<StepCase> = {}): StepCase =>
-  vote(updates, { announces: null, ...parts });
-const promisesAndStores = (kept: { ballot: Term; value: Term }): Updates => ({
+const localCase = (updates: Updates, parts: Partial<StepCase> = {}): StepCase =>
+  voteCase(updates, { announces: null, ...parts });
+const promisesAndStores = (storedVote: { ballot: Term; value: Term }): Updates => ({
   ...promisesBallot(a, b),
-  ...storesVote(a, kept),
+  ...storesVote(a, storedVote),
 });
 
-/** A3, A6: in place of the promise the ballot of the last vote is looked at. */
+/** A3 and A6 compare with the ballot of the last vote instead of the promise. */
 const aboveVote = all([C, W], implies(stored(a, C, W), below(C, b)));
 const firstVote = { label: 'the first', with: [], when: never(a) };
 const laterVote = { label: 'a later one', with: [c, w], when: stored(a, c, w) };
 const oldValue = { ballot: b, value: w };
 
-/** A19, A20: the leader of the ballot shares its node with the acceptor. */
-const own = relation('own');
-const OWN: Partial<Parts> = {
+/** For A19 and A20: the leader of ballot b runs on the same node as acceptor a. */
+const ownsBallot = relation('own');
+const BALLOT_OWNERSHIP: Partial<Parts> = {
   relations: {
     own: {
       sorts: ['acceptor', 'ballot'],
@@ -92,27 +95,29 @@ const OWN: Partial<Parts> = {
       sentence: 'A ballot has one leader.',
       formula: all(
         [A, acceptor('E'), B],
-        implies(and(own(A, B), own(acceptor('E'), B)), equal(A, acceptor('E'))),
+        implies(and(ownsBallot(A, B), ownsBallot(acceptor('E'), B)), equal(A, acceptor('E'))),
       ),
     },
   ],
 };
 
-/** A21: the accept that was checked, and waits for its vote. */
-const checked = relation('checked');
-const CHECKED: Relation = {
+/** For A21: the accept that passed the check and is waiting to be stored. */
+const pendingVote = relation('checked');
+const PENDING_VOTE: Relation = {
   sorts: ['acceptor', 'ballot', 'value'],
   initially: false,
   of: (cluster, [x, y, z]) =>
     isVote((stateOf(cluster, x!) as { checked: Vote | null }).checked, y!, z!),
 };
 const stateOf = (cluster: Cluster, x: number): unknown => cluster.acceptors[x]!.state;
-const isVote = (one: Vote | null, y: number, z: number): boolean =>
-  one?.ballot === y && one.value === z;
-const setsChecked: Updates = {
-  checked: (x, y, z) => or(checked(x, y, z), and(equal(x, a), equal(y, b), equal(z, v))),
+const isVote = (candidate: Vote | null, y: number, z: number): boolean =>
+  candidate?.ballot === y && candidate.value === z;
+const setsPendingVote: Updates = {
+  checked: (x, y, z) => or(pendingVote(x, y, z), and(equal(x, a), equal(y, b), equal(z, v))),
 };
-const clearsChecked: Updates = { checked: (x, y, z) => and(not(equal(x, a)), checked(x, y, z)) };
+const clearsPendingVote: Updates = {
+  checked: (x, y, z) => and(not(equal(x, a)), pendingVote(x, y, z)),
+};
 
 const lowestReport = (label: string): readonly ReportCase[] => [
   reportsStored[0]!,
@@ -126,7 +131,7 @@ const lowestReport = (label: string): readonly ReportCase[] => [
 const votesAsStored = REFERENCE.votes[0]!;
 
 export const ACCEPTORS: Readonly<Record<string, Partial<Parts>>> = {
-  A1: { votes: [vote(storesVote(a, asked))] },
+  A1: { votes: [voteCase(storesVote(a, requestedVote))] },
   A2: { mayVote: {} },
   A3: { mayVote: { 'ballot-above-vote': aboveVote } },
   A4: { promise: {} },
@@ -146,53 +151,66 @@ export const ACCEPTORS: Readonly<Record<string, Partial<Parts>>> = {
     ],
   },
   A12: { promise: { ...promisesBallot(a, b), ...forgetsVote(a) } },
-  A13: { votes: [vote({ ...forgetsPromise(a), ...storesVote(a, asked) })] },
+  A13: { votes: [voteCase({ ...forgetsPromise(a), ...storesVote(a, requestedVote) })] },
   A14: {
-    votes: [vote(promisesAndStores(asked), firstVote), vote(promisesBallot(a, b), laterVote)],
+    votes: [
+      voteCase(promisesAndStores(requestedVote), firstVote),
+      voteCase(promisesBallot(a, b), laterVote),
+    ],
   },
   A15: {
     votes: [
-      vote(promisesAndStores(asked), firstVote),
-      vote(promisesAndStores(oldValue), laterVote),
+      voteCase(promisesAndStores(requestedVote), firstVote),
+      voteCase(promisesAndStores(oldValue), laterVote),
     ],
   },
   A18: {
     moves: [
-      voteMove({ 'is-refused': barred(a, b) }, vote({}, { label: 'acknowledged though refused' })),
+      voteMove(
+        { 'is-refused': barred(a, b) },
+        voteCase({}, { label: 'acknowledged though refused' }),
+      ),
     ],
   },
   A19: {
-    ...OWN,
+    ...BALLOT_OWNERSHIP,
     moves: [
       voteMove(
-        { 'is-own-ballot': own(a, b) },
+        { 'is-own-ballot': ownsBallot(a, b) },
         { ...votesAsStored, label: 'unchecked in its own ballot' },
       ),
     ],
   },
   A20: {
-    ...OWN,
-    mayPromise: { 'ballot-above-promise': abovePromise, 'is-not-own-ballot': not(own(a, b)) },
+    ...BALLOT_OWNERSHIP,
+    mayPromise: {
+      'ballot-above-promise': abovePromise,
+      'is-not-own-ballot': not(ownsBallot(a, b)),
+    },
     moves: reportsStored.map((report) =>
       promiseMove(
-        { 'ballot-above-promise': abovePromise, 'is-own-ballot': own(a, b) },
+        { 'ballot-above-promise': abovePromise, 'is-own-ballot': ownsBallot(a, b) },
         {},
         { ...report, label: `${report.label}, not recorded in its own ballot` },
       ),
     ),
   },
   A21: {
-    relations: { checked: CHECKED },
-    mayVote: { ...REFERENCE.mayVote, 'nothing-waits': all([C, W], not(checked(a, C, W))) },
-    votes: [local(setsChecked, { label: 'checked and put off' })],
-    crashes: [local(clearsChecked)],
+    relations: { checked: PENDING_VOTE },
+    mayVote: { ...REFERENCE.mayVote, 'nothing-waits': all([C, W], not(pendingVote(a, C, W))) },
+    votes: [localCase(setsPendingVote, { label: 'checked and put off' })],
+    crashes: [localCase(clearsPendingVote)],
     acts: [
-      vote(
-        { ...promisesBallot(a, c), ...storesVote(a, { ballot: c, value: w }), ...clearsChecked },
+      voteCase(
+        {
+          ...promisesBallot(a, c),
+          ...storesVote(a, { ballot: c, value: w }),
+          ...clearsPendingVote,
+        },
         {
           label: 'votes as it checked before',
           with: [c, w],
-          when: checked(a, c, w),
+          when: pendingVote(a, c, w),
           announces: { ballot: c, value: w },
         },
       ),
@@ -202,7 +220,7 @@ export const ACCEPTORS: Readonly<Record<string, Partial<Parts>>> = {
       {
         name: 'CheckedWasProposed',
         sentence: 'What waits for its vote was proposed.',
-        formula: all([A, B, V], implies(checked(A, B, V), proposed(B, V))),
+        formula: all([A, B, V], implies(pendingVote(A, B, V), proposed(B, V))),
       },
     ],
   },
@@ -215,13 +233,13 @@ export const ACCEPTORS: Readonly<Record<string, Partial<Parts>>> = {
   },
   A25: {
     votes: [
-      vote(promisesAndStores(asked), firstVote),
-      vote(promisesAndStores(oldValue), { ...laterVote, announces: oldValue }),
+      voteCase(promisesAndStores(requestedVote), firstVote),
+      voteCase(promisesAndStores(oldValue), { ...laterVote, announces: oldValue }),
     ],
   },
   A26: {
     votes: [
-      vote(promisesAndStores(oldValue), {
+      voteCase(promisesAndStores(oldValue), {
         label: 'for another value',
         with: [w],
         when: not(equal(w, v)),
@@ -231,80 +249,85 @@ export const ACCEPTORS: Readonly<Record<string, Partial<Parts>>> = {
   },
 };
 
-/** D4: what is on disk, behind what is in memory. */
+/** For D4: the acceptor's state on disk, which may lag behind its state in memory. */
 const [diskBarred, diskNever, diskStored] = [
   relation('diskBarred'),
   relation('diskNever'),
   relation('diskStored'),
 ];
-const disk = (cluster: Cluster, x: number): AcceptorState =>
+const diskStateOf = (cluster: Cluster, x: number): AcceptorState =>
   (stateOf(cluster, x) as { durable: AcceptorState }).durable;
 const DISK: Readonly<Record<string, Relation>> = {
   diskBarred: {
     sorts: ['acceptor', 'ballot'],
     initially: false,
-    of: (cluster, [x, y]) => disk(cluster, x!).promised > y!,
+    of: (cluster, [x, y]) => diskStateOf(cluster, x!).promised > y!,
   },
   diskNever: {
     sorts: ['acceptor'],
     initially: true,
-    of: (cluster, [x]) => disk(cluster, x!).vote === null,
+    of: (cluster, [x]) => diskStateOf(cluster, x!).vote === null,
   },
   diskStored: {
     sorts: ['acceptor', 'ballot', 'value'],
     initially: false,
-    of: (cluster, [x, y, z]) => isVote(disk(cluster, x!).vote, y!, z!),
+    of: (cluster, [x, y, z]) => isVote(diskStateOf(cluster, x!).vote, y!, z!),
   },
 };
-type OfTerms = ReturnType<typeof relation>;
-const copies = (to: OfTerms, from: OfTerms) => (x?: Term, y?: Term, z?: Term) => {
-  const args = [x, y, z].filter((one) => one !== undefined);
+type AtomBuilder = ReturnType<typeof relation>;
+const copyRelation = (to: AtomBuilder, from: AtomBuilder) => (x?: Term, y?: Term, z?: Term) => {
+  const args = [x, y, z].filter((candidate) => candidate !== undefined);
   return or(and(equal(x!, a), from(...args)), and(not(equal(x!, a)), to(...args)));
 };
 
-/** D6: the ballot of the vote before the last. */
-const before = relation('before');
-const BEFORE: Relation = {
+/** For D6: the ballot of the acceptor's previous vote. */
+const previousVoteBallot = relation('before');
+const PREVIOUS_VOTE_BALLOT: Relation = {
   sorts: ['acceptor', 'ballot'],
   initially: false,
   of: (cluster, [x, y]) => y! > 0 && (stateOf(cluster, x!) as { before: number }).before === y,
 };
-const remembersBefore: Updates = {
-  before: (x, y) => or(and(equal(x, a), equal(y, c)), and(not(equal(x, a)), before(x, y))),
+const storesPreviousBallot: Updates = {
+  before: (x, y) =>
+    or(and(equal(x, a), equal(y, c)), and(not(equal(x, a)), previousVoteBallot(x, y))),
 };
-const nothingBefore: Updates = { before: (x, y) => and(not(equal(x, a)), before(x, y)) };
+const clearsPreviousBallot: Updates = {
+  before: (x, y) => and(not(equal(x, a)), previousVoteBallot(x, y)),
+};
 
 export const DURABILITY: Readonly<Record<string, Partial<Parts>>> = {
   D1: {
     crashes: [
-      local(promisesBallot(a, c), {
+      localCase(promisesBallot(a, c), {
         label: 'its promise falls to its vote',
         with: [c, w],
         when: stored(a, c, w),
       }),
-      local(forgetsPromise(a), { label: 'its promise is lost', when: never(a) }),
+      localCase(forgetsPromise(a), { label: 'its promise is lost', when: never(a) }),
     ],
   },
-  D2: { crashes: [local(forgetsVote(a), { label: 'its vote is lost' })] },
-  D3: { crashes: [local({ ...forgetsVote(a), ...forgetsPromise(a) }, { label: 'all is lost' })] },
+  D2: { crashes: [localCase(forgetsVote(a), { label: 'its vote is lost' })] },
+  D3: {
+    crashes: [localCase({ ...forgetsVote(a), ...forgetsPromise(a) }, { label: 'all is lost' })],
+  },
   D4: {
     relations: DISK,
     crashes: [
-      local(
+      localCase(
         {
-          barred: copies(barred, diskBarred),
-          never: copies(never, diskNever),
-          stored: copies(stored, diskStored),
+          barred: copyRelation(barred, diskBarred),
+          never: copyRelation(never, diskNever),
+          stored: copyRelation(stored, diskStored),
         },
         { label: 'back to what is on disk' },
       ),
     ],
     acts: [
-      local(
+      localCase(
         {
-          diskBarred: copies(diskBarred, barred),
-          diskNever: copies(diskNever, never),
-          diskStored: copies(diskStored, stored),
+          diskBarred: copyRelation(diskBarred, barred),
+          diskNever: copyRelation(diskNever, never),
+          diskStored: copyRelation(diskStored, stored),
         },
         { label: 'writes to disk' },
       ),
@@ -329,34 +352,34 @@ export const DURABILITY: Readonly<Record<string, Partial<Parts>>> = {
     ],
   },
   D6: {
-    relations: { before: BEFORE },
+    relations: { before: PREVIOUS_VOTE_BALLOT },
     votes: [
-      vote({ ...promisesAndStores(asked), ...nothingBefore }, firstVote),
-      vote(
-        { ...promisesAndStores(asked), ...remembersBefore },
+      voteCase({ ...promisesAndStores(requestedVote), ...clearsPreviousBallot }, firstVote),
+      voteCase(
+        { ...promisesAndStores(requestedVote), ...storesPreviousBallot },
         {
           label: 'after one in another ballot',
           with: [c, w],
           when: and(stored(a, c, w), not(equal(c, b))),
         },
       ),
-      vote(promisesAndStores(asked), {
+      voteCase(promisesAndStores(requestedVote), {
         label: 'again in the same ballot',
         with: [u],
         when: stored(a, b, u),
       }),
     ],
     crashes: [
-      local(storesVote(a, { ballot: d, value: w }), {
+      localCase(storesVote(a, { ballot: d, value: w }), {
         label: 'the new value beside the old ballot',
         with: [c, w, d],
-        when: and(stored(a, c, w), before(a, d)),
+        when: and(stored(a, c, w), previousVoteBallot(a, d)),
       }),
     ],
   },
   D7: {
     crashes: [
-      local(storesVote(a, { ballot: d, value: w }), {
+      localCase(storesVote(a, { ballot: d, value: w }), {
         label: 'its vote comes back as one in the lowest ballot',
         with: [c, w, d],
         when: and(stored(a, c, w), isLowest(d)),
@@ -365,38 +388,41 @@ export const DURABILITY: Readonly<Record<string, Partial<Parts>>> = {
   },
 };
 
-/** H1, H11: the promise is not raised on a vote; what is below the stored vote is a relation of its own. */
-const under = relation('under');
-const UNDER: Relation = {
+/**
+ * For H1 and H11, whose votes do not raise the promise: b is below the ballot of acceptor a's
+ * stored vote.
+ */
+const belowStoredVote = relation('under');
+const BELOW_STORED_VOTE: Relation = {
   sorts: ['acceptor', 'ballot'],
   initially: false,
   of: (cluster, [x, y]) => (variablesOf(cluster, x!).vote?.ballot ?? 0) > y!,
 };
-const raisesUnder: Updates = {
-  under: (x, y) => or(and(equal(x, a), below(y, b)), and(not(equal(x, a)), under(x, y))),
+const raisesStoredVote: Updates = {
+  under: (x, y) => or(and(equal(x, a), below(y, b)), and(not(equal(x, a)), belowStoredVote(x, y))),
 };
-const UNDER_CLAUSES: readonly Clause[] = [
+const STORED_VOTE_CLAUSES: readonly Clause[] = [
   ...CORE,
   ...LOCAL.filter(({ name }) => name !== 'VoteRaisesPromise' && name !== 'StoredIsHighest'),
   {
     name: 'StoredNotBelowVotes',
     property: 'PromiseReportsHighestVote',
     sentence: 'The stored vote is not below a vote cast.',
-    formula: all([A, B, C, V], implies(and(voted(A, B, V), below(C, B)), under(A, C))),
+    formula: all([A, B, C, V], implies(and(voted(A, B, V), below(C, B)), belowStoredVote(A, C))),
   },
   {
     name: 'UnderIsBelowStored',
     sentence: 'What is under the stored vote is below its ballot.',
-    formula: all([A, B, C, V], implies(and(stored(A, B, V), under(A, C)), below(C, B))),
+    formula: all([A, B, C, V], implies(and(stored(A, B, V), belowStoredVote(A, C)), below(C, B))),
   },
 ];
 
 export const LEGITIMATE: Readonly<Record<string, Partial<Parts>>> = {
   H1: {
-    relations: { under: UNDER },
-    mayVote: { ...REFERENCE.mayVote, 'ballot-not-below-vote': not(under(a, b)) },
-    votes: [vote({ ...storesVote(a, asked), ...raisesUnder })],
-    clauses: UNDER_CLAUSES,
+    relations: { under: BELOW_STORED_VOTE },
+    mayVote: { ...REFERENCE.mayVote, 'ballot-not-below-vote': not(belowStoredVote(a, b)) },
+    votes: [voteCase({ ...storesVote(a, requestedVote), ...raisesStoredVote })],
+    clauses: STORED_VOTE_CLAUSES,
   },
   H3: { mayPromise: { 'ballot-not-below-promise': not(barred(a, b)) } },
   H4: {
@@ -410,14 +436,14 @@ export const LEGITIMATE: Readonly<Record<string, Partial<Parts>>> = {
   },
   H9: {},
   H11: {
-    relations: { under: UNDER },
+    relations: { under: BELOW_STORED_VOTE },
     votes: [
-      vote({ ...storesVote(a, asked), ...raisesUnder }, firstVote),
-      vote(
-        { ...storesVote(a, asked), ...raisesUnder },
+      voteCase({ ...storesVote(a, requestedVote), ...raisesStoredVote }, firstVote),
+      voteCase(
+        { ...storesVote(a, requestedVote), ...raisesStoredVote },
         { label: 'above its highest', with: [c, w], when: and(stored(a, c, w), below(c, b)) },
       ),
-      vote(
+      voteCase(
         {},
         {
           label: 'not above its highest',
@@ -426,6 +452,6 @@ export const LEGITIMATE: Readonly<Record<string, Partial<Parts>>> = {
         },
       ),
     ],
-    clauses: UNDER_CLAUSES,
+    clauses: STORED_VOTE_CLAUSES,
   },
 };

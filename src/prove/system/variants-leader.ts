@@ -1,4 +1,7 @@
-/** Leaders (P..), learners (L..) and the legitimate H6 as formulas: what each changes of the reference. */
+/**
+ * The leader mutants (ids P..), learner mutants (L..) and safe variant H6 as formulas. Each lists
+ * the parts in which it differs from the reference.
+ */
 import {
   acceptor,
   all,
@@ -54,36 +57,39 @@ import { relation } from './system.js';
 
 const [A, B, C, E] = [acceptor('A'), ballot('B'), ballot('C'), ballot('E')];
 
-const whoever = (label: string, parameters: readonly Term[], when: Formula): Case => ({
+const adoptionCase = (label: string, parameters: readonly Term[], when: Formula): Case => ({
   label,
   with: parameters,
   when,
 });
-const forAllOf = (condition: (who: Term) => Formula): Formula =>
+const forAllMembers = (condition: (member: Term) => Formula): Formula =>
   all([A], implies(member1(A, q), condition(A)));
-const { 'accept-has-quorum': hasQuorum, ...noQuorum } = REFERENCE.mayAccept;
+const { 'accept-has-quorum': hasQuorum, ...guardWithoutQuorum } = REFERENCE.mayAccept;
 const oneValue: Conditions = { 'one-value-per-ballot': otherProposalsAgree };
 const anyValue: readonly Case[] = [{ label: '', with: [], when: TRUE }];
 
-/** P6: ballots 1, 2, 3 are written "9", "10", "11" and compared as strings, so that the lowest is the highest. `d` is the lowest. */
+/**
+ * For P6: `quiet` under string comparison, where ballots 1, 2, 3 are written "9", "10", "11" and
+ * the lowest sorts highest. `d` is the lowest ballot.
+ */
 const quietAsString = relation('quietAsString');
 const QUIET_AS_STRING: Relation = {
   sorts: ['acceptor', 'ballot', 'ballot'],
   initially: false,
   of: (cluster, [x, y, z]) =>
     cluster.acceptors[x!]!.history.promises.some(
-      ({ ballot: of, vote }) =>
-        of === y &&
+      ({ ballot: promisedBallot, vote }) =>
+        promisedBallot === y &&
         (vote === null || z === 1 || (z! > 1 && vote.ballot !== 1 && vote.ballot <= z!)),
     ),
 };
-const saysAsString = (isQuiet: (z: Term) => Formula): Updates => ({
+const promiseWithStringOrder = (isQuiet: (z: Term) => Formula): Updates => ({
   ...REFERENCE.promise,
   quietAsString: (x, y, z) => or(quietAsString(x, y, z), and(equal(x, a), equal(y, b), isQuiet(z))),
 });
 const reportAsString = (z: Term): Formula => or(equal(z, d), and(not(equal(c, d)), notAbove(c, z)));
 
-/** P11: a refusal, taken for an empty promise. */
+/** For P11: acceptor a sent a nack for ballot b, which the leader counts as an empty promise. */
 const refused = relation('refused');
 const REFUSED: Relation = {
   sorts: ['acceptor', 'ballot'],
@@ -101,33 +107,41 @@ const refusal = (
   guard,
   updates: { refused: (x, y) => or(refused(x, y), and(equal(x, a), equal(y, b))) },
 });
-const orRefused = (formula: (who: Term) => Formula): Formula =>
-  forAllOf((who) => or(refused(who, b), formula(who)));
+const orRefused = (formula: (member: Term) => Formula): Formula =>
+  forAllMembers((member) => or(refused(member, b), formula(member)));
 
 export const LEADERS: Readonly<Record<string, Partial<Parts>>> = {
   P1: { adopts: anyValue },
   P2: {
     adopts: [
-      whoever('one promise looked at, reports no vote', [r], and(member1(r, q), quiet(r, b, NONE))),
-      whoever('one promise looked at, reports v', [c, r], and(member1(r, q), reported(r, b, c, v))),
+      adoptionCase(
+        'one promise looked at, reports no vote',
+        [r],
+        and(member1(r, q), quiet(r, b, NONE)),
+      ),
+      adoptionCase(
+        'one promise looked at, reports v',
+        [c, r],
+        and(member1(r, q), reported(r, b, c, v)),
+      ),
     ],
   },
   P3: {
     adopts: [
       nothingReported,
-      whoever('any vote reported', [c, r], and(member1(r, q), reported(r, b, c, v))),
+      adoptionCase('any vote reported', [c, r], and(member1(r, q), reported(r, b, c, v))),
     ],
   },
   P4: {
     adopts: [
       nothingReported,
-      whoever(
+      adoptionCase(
         'one of two votes reported',
         [c, r, s],
         and(
           member1(r, q),
           reported(r, b, c, v),
-          forAllOf((who) => or(equal(who, r), equal(who, s), quiet(who, b, NONE))),
+          forAllMembers((member) => or(equal(member, r), equal(member, s), quiet(member, b, NONE))),
         ),
       ),
     ],
@@ -135,50 +149,50 @@ export const LEADERS: Readonly<Record<string, Partial<Parts>>> = {
   P6: {
     relations: { quietAsString: QUIET_AS_STRING },
     reports: [
-      { ...reportsStored[0]!, promise: saysAsString(() => TRUE) },
+      { ...reportsStored[0]!, promise: promiseWithStringOrder(() => TRUE) },
       {
         ...reportsStored[1]!,
         with: [c, w, d],
         when: and(reportsStored[1]!.when, isLowest(d)),
-        promise: saysAsString(reportAsString),
+        promise: promiseWithStringOrder(reportAsString),
       },
     ],
     adopts: [
       nothingReported,
-      whoever(
+      adoptionCase(
         'the vote reported that is highest as a string',
         [c, r],
         and(
           member1(r, q),
           reported(r, b, c, v),
-          forAllOf((who) => quietAsString(who, b, c)),
+          forAllMembers((member) => quietAsString(member, b, c)),
         ),
       ),
     ],
   },
   P8: {
     mayAccept: {
-      ...noQuorum,
-      'accept-has-quorum': forAllOf((who) => or(promised(who, b), promised(who, d))),
+      ...guardWithoutQuorum,
+      'accept-has-quorum': forAllMembers((member) => or(promised(member, b), promised(member, d))),
     },
     adopts: [
-      whoever(
+      adoptionCase(
         'nothing reported in b or lower',
         [d],
         and(
           not(equal(d, NONE)),
           notAbove(d, b),
-          forAllOf((who) => or(quiet(who, b, NONE), quiet(who, d, NONE))),
+          forAllMembers((member) => or(quiet(member, b, NONE), quiet(member, d, NONE))),
         ),
       ),
-      whoever(
+      adoptionCase(
         'the highest vote reported in b or lower',
         [c, d, r],
         and(
           notAbove(d, b),
           member1(r, q),
           or(reported(r, b, c, v), reported(r, d, c, v)),
-          forAllOf((who) => or(quiet(who, b, c), quiet(who, d, c))),
+          forAllMembers((member) => or(quiet(member, b, c), quiet(member, d, c))),
         ),
       ),
     ],
@@ -187,20 +201,23 @@ export const LEADERS: Readonly<Record<string, Partial<Parts>>> = {
   P10: { mayAccept: { 'ballot-opened': prepared(b), 'accept-has-quorum': hasQuorum! } },
   P11: {
     relations: { refused: REFUSED },
-    mayAccept: { ...noQuorum, 'accept-has-quorum': orRefused((who) => promised(who, b)) },
+    mayAccept: {
+      ...guardWithoutQuorum,
+      'accept-has-quorum': orRefused((member) => promised(member, b)),
+    },
     adopts: [
-      whoever(
+      adoptionCase(
         'nothing reported, or refused',
         [],
-        orRefused((who) => quiet(who, b, NONE)),
+        orRefused((member) => quiet(member, b, NONE)),
       ),
-      whoever(
+      adoptionCase(
         'the highest vote reported, or refused',
         [c, r],
         and(
           member1(r, q),
           reported(r, b, c, v),
-          orRefused((who) => quiet(who, b, c)),
+          orRefused((member) => quiet(member, b, c)),
         ),
       ),
     ],
@@ -222,10 +239,10 @@ export const LEADERS: Readonly<Record<string, Partial<Parts>>> = {
     ],
   },
   P12: {
-    mayAccept: noQuorum,
+    mayAccept: guardWithoutQuorum,
     adopts: [
-      whoever('one promise is enough, reports no vote', [r], quiet(r, b, NONE)),
-      whoever(
+      adoptionCase('one promise is enough, reports no vote', [r], quiet(r, b, NONE)),
+      adoptionCase(
         'one promise is enough, reports v',
         [c, r],
         and(reported(r, b, c, v), quiet(r, b, c)),
@@ -234,7 +251,7 @@ export const LEADERS: Readonly<Record<string, Partial<Parts>>> = {
   },
   P14: {
     adopts: [
-      whoever(
+      adoptionCase(
         'nothing reported above the lowest ballot',
         [d],
         and(isLowest(d), quorumQuietAbove(d)),
@@ -256,12 +273,15 @@ export const LEADERS: Readonly<Record<string, Partial<Parts>>> = {
   },
 };
 
-/** Names of their own: the formulas are put into others, which must not bind what is free here. */
+/**
+ * These variables have unique names, so that the formulas that embed a learner's formula cannot
+ * capture them.
+ */
 const [AL, BL, CL, DL] = [acceptor('AL'), ballot('BL'), ballot('CL'), ballot('DL')];
 const [WL, UL] = [value('WL'), value('UL')];
 const RL = term('RL', 'quorum2');
 
-const votersInQuorum = (condition: (who: Term) => Formula): Formula =>
+const votersInQuorum = (condition: (member: Term) => Formula): Formula =>
   some([RL], all([AL], implies(member2(AL, RL), condition(AL))));
 
 export const LEARNERS: Readonly<Record<string, (v: Term) => Formula>> = {
@@ -269,14 +289,14 @@ export const LEARNERS: Readonly<Record<string, (v: Term) => Formula>> = {
   L2: (x) =>
     some(
       [BL, CL],
-      votersInQuorum((who) => or(voted(who, BL, x), voted(who, CL, x))),
+      votersInQuorum((member) => or(voted(member, BL, x), voted(member, CL, x))),
     ),
   L4: (x) =>
     some(
       [BL, CL, DL, WL],
       and(
         proposed(BL, WL),
-        votersInQuorum((who) => or(reported(who, BL, CL, x), reported(who, BL, DL, x))),
+        votersInQuorum((member) => or(reported(member, BL, CL, x), reported(member, BL, DL, x))),
       ),
     ),
   L5: (x) =>
@@ -286,7 +306,7 @@ export const LEARNERS: Readonly<Record<string, (v: Term) => Formula>> = {
         proposed(BL, x),
         notAbove(CL, BL),
         notAbove(DL, BL),
-        votersInQuorum((who) => or(voted(who, CL, WL), voted(who, DL, UL))),
+        votersInQuorum((member) => or(voted(member, CL, WL), voted(member, DL, UL))),
       ),
     ),
   L6: (x) =>

@@ -1,4 +1,7 @@
-/** Bugs that only registers have (C..), and those that are another one there, as formulas: what each changes of the reference. */
+/**
+ * The register mutants as formulas: those specific to registers (ids C..), and A9, which differs
+ * from its single-decree form.
+ */
 import type { Cluster } from '../../../model/synod.js';
 import {
   acceptor,
@@ -40,8 +43,8 @@ import { LEADERS } from './variants-leader.js';
 const [A, C, E, W] = [acceptor('A'), ballot('C'), ballot('E'), value('W')];
 const t = term('t', 'quorum2');
 
-const asked = { ballot: b, value: v };
-const vote = (
+const requestedVote = { ballot: b, value: v };
+const voteCase = (
   label: string,
   parameters: readonly Term[],
   when: Formula,
@@ -51,25 +54,25 @@ const vote = (
   with: parameters,
   when,
   updates: { ...promisesBallot(a, b), ...updates },
-  announces: asked,
+  announces: requestedVote,
 });
-const local = (
+const localCase = (
   label: string,
   parameters: readonly Term[],
   when: Formula,
   updates: Updates,
 ): StepCase => ({ label, with: parameters, when, updates, announces: null });
 
-/** It is told that its highest vote, the one in c, is chosen. */
+/** States that the highest vote of acceptor a, for w in c, is chosen. */
 const isChosen = and(
   voted(a, c, w),
   all([C, W], implies(voted(a, C, W), notAbove(C, c))),
   all([A], implies(member2(A, t), voted(A, c, w))),
 );
-const learns = (updates: Updates): Move =>
-  localMove('learn', local('', [c, w, t], isChosen, updates));
+const learnMove = (updates: Updates): Move =>
+  localMove('learn', localCase('', [c, w, t], isChosen, updates));
 
-/** C5: it knows that its vote is chosen. */
+/** For C5: the acceptor knows that its vote is chosen. */
 const committed = relation('committed');
 const COMMITTED: Relation = {
   sorts: ['acceptor'],
@@ -79,7 +82,10 @@ const COMMITTED: Relation = {
 };
 const notCommitted: Updates = { committed: (x) => and(not(equal(x, a)), committed(x)) };
 
-/** Names of their own: see LEARNERS. */
+/**
+ * These variables have unique names, so that the formulas that embed the learner's formula cannot
+ * capture them.
+ */
 const [AL, ML, BL, WL, QL] = [
   acceptor('AL'),
   acceptor('ML'),
@@ -114,33 +120,38 @@ export const IN_REGISTERS: Readonly<Record<string, Partial<Parts>>> = {
   },
   C3: {
     votes: [
-      vote('the first', [], never(a), storesVote(a, asked)),
-      vote('above its highest', [c, w], and(stored(a, c, w), below(c, b)), storesVote(a, asked)),
-      vote('not above its highest', [c, w], and(stored(a, c, w), notAbove(b, c)), {}),
+      voteCase('the first', [], never(a), storesVote(a, requestedVote)),
+      voteCase(
+        'above its highest',
+        [c, w],
+        and(stored(a, c, w), below(c, b)),
+        storesVote(a, requestedVote),
+      ),
+      voteCase('not above its highest', [c, w], and(stored(a, c, w), notAbove(b, c)), {}),
     ],
-    moves: [learns(forgetsPromise(a))],
+    moves: [learnMove(forgetsPromise(a))],
   },
   C4: { adopts: LEADERS.P3!.adopts! },
   C5: {
     relations: { committed: COMMITTED },
     votes: [
-      vote('the first', [], never(a), { ...storesVote(a, asked), ...notCommitted }),
-      vote('in another ballot', [c, w], and(stored(a, c, w), not(equal(c, b))), {
-        ...storesVote(a, asked),
+      voteCase('the first', [], never(a), { ...storesVote(a, requestedVote), ...notCommitted }),
+      voteCase('in another ballot', [c, w], and(stored(a, c, w), not(equal(c, b))), {
+        ...storesVote(a, requestedVote),
         ...notCommitted,
       }),
-      vote('again in the same ballot', [w], stored(a, b, w), storesVote(a, asked)),
+      voteCase('again in the same ballot', [w], stored(a, b, w), storesVote(a, requestedVote)),
     ],
     acts: [
-      local('all expires', [], not(committed(a)), { ...forgetsPromise(a), ...forgetsVote(a) }),
-      local(
+      localCase('all expires', [], not(committed(a)), { ...forgetsPromise(a), ...forgetsVote(a) }),
+      localCase(
         'its promise falls to its vote',
         [c, w],
         and(committed(a), stored(a, c, w)),
         promisesBallot(a, c),
       ),
-      local('its promise expires', [], and(committed(a), never(a)), forgetsPromise(a)),
+      localCase('its promise expires', [], and(committed(a), never(a)), forgetsPromise(a)),
     ],
-    moves: [learns({ committed: (x) => or(committed(x), equal(x, a)) })],
+    moves: [learnMove({ committed: (x) => or(committed(x), equal(x, a)) })],
   },
 };

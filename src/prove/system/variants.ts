@@ -1,4 +1,4 @@
-/** Every mutant of the catalogue as a system to prove, and what of it the formulas leave out. */
+/** Builds the first-order system for the reference and for each mutant in the catalogue. */
 import type { QuorumRule } from './invariant.js';
 import { INVARIANT } from './invariant.js';
 import { refinesVoting, REPORT_IS_LOWER } from './levels.js';
@@ -10,8 +10,11 @@ import { ACCEPTORS, DURABILITY, LEGITIMATE } from './variants-acceptor.js';
 import { LEADERS, LEARNERS } from './variants-leader.js';
 import { IN_REGISTERS } from './variants-register.js';
 
-/** Where first-order formulas of this kind cannot say all of it: the steps that they do say. */
-const PARTIAL: Readonly<Record<string, string>> = {
+/**
+ * The mutants that this logic cannot express fully, each with a description of the steps that are
+ * modelled.
+ */
+const PARTIAL_MODEL_NOTES: Readonly<Record<string, string>> = {
   P4: 'formulas do not count: only the case of at most two votes reported is here',
   P6: 'ballots written with two digits, of which there are 91',
   P8: 'promises of two ballots at a time',
@@ -20,49 +23,57 @@ const PARTIAL: Readonly<Record<string, string>> = {
   L5: 'acknowledgements of two ballots at a time',
 };
 
-const PARTS: Readonly<Record<string, Partial<Parts>>> = {
+const PARTS_BY_MUTANT: Readonly<Record<string, Partial<Parts>>> = {
   ...ACCEPTORS,
   ...DURABILITY,
   ...LEGITIMATE,
   ...LEADERS,
 };
 
-/** Mutants of quorums: nothing is assumed of them. */
-const ANY_QUORUMS = new Set(['Q1', 'Q3']);
+/** The quorum mutants, for which quorum intersection is not assumed. */
+const QUORUM_MUTANT_IDS = new Set(['Q1', 'Q3']);
 
-/** The rule that is asked for, unless the mutant is one of quorums. */
-export const ruleFor = (id: string | undefined, asked: QuorumRule = 'majority'): QuorumRule =>
-  id !== undefined && ANY_QUORUMS.has(id) ? 'any' : asked;
+/** Returns the requested quorum rule, or `any` for a quorum mutant. */
+export const ruleFor = (
+  id: string | undefined,
+  requestedRule: QuorumRule = 'majority',
+): QuorumRule => (id !== undefined && QUORUM_MUTANT_IDS.has(id) ? 'any' : requestedRule);
 
-/** False for a draft, which need not have any. */
+/** Returns true if the mutant has formulas. Only a draft may lack them. */
 export const hasFormulas = (id: string): boolean =>
-  ANY_QUORUMS.has(id) || id in LEARNERS || id in PARTS;
+  QUORUM_MUTANT_IDS.has(id) || id in LEARNERS || id in PARTS_BY_MUTANT;
 
-/** The system of the reference (no id), or of a mutant. Throws for one that has no formulas: a test holds what is finished to have them. */
+/**
+ * Returns the system for a mutant, or for the reference if `id` is undefined. Throws if the mutant
+ * has no formulas, which finished.test.ts allows only for drafts.
+ */
 export function systemNamed(id: string | undefined, rule: QuorumRule): System {
   if (id === undefined)
     return {
       ...systemOf('reference', { clauses: [...INVARIANT, REPORT_IS_LOWER] }, rule),
       refines: refinesVoting(rule),
     };
-  if (ANY_QUORUMS.has(id)) return systemOf(id, {}, 'any');
+  if (QUORUM_MUTANT_IDS.has(id)) return systemOf(id, {}, 'any');
   const decides = LEARNERS[id];
-  const parts = decides === undefined ? PARTS[id] : { decides };
+  const parts = decides === undefined ? PARTS_BY_MUTANT[id] : { decides };
   if (parts === undefined)
     throw new Error(
       `${id} has no formulas: write what it changes into src/prove/system/variants-acceptor.ts or variants-leader.ts`,
     );
-  return systemOf(id, parts, rule, PARTIAL[id]);
+  return systemOf(id, parts, rule, PARTIAL_MODEL_NOTES[id]);
 }
 
-/** The same of a register, for the ids of `REGISTER_MUTANTS`. */
+/**
+ * Returns the register system for an id in `REGISTER_MUTANTS`, or for the reference if `id` is
+ * undefined.
+ */
 export function registerNamed(id: string | undefined, rule: QuorumRule): System {
-  if (id === undefined || ANY_QUORUMS.has(id))
+  if (id === undefined || QUORUM_MUTANT_IDS.has(id))
     return registerOf(id ?? 'reference', {}, id === undefined ? rule : 'any');
-  const parts = IN_REGISTERS[id] ?? PARTS[id];
+  const parts = IN_REGISTERS[id] ?? PARTS_BY_MUTANT[id];
   if (parts === undefined)
     throw new Error(
       `${id} has no formulas for registers: write what it changes into src/prove/system/variants-register.ts`,
     );
-  return registerOf(id, parts, rule, PARTIAL[id]);
+  return registerOf(id, parts, rule, PARTIAL_MODEL_NOTES[id]);
 }

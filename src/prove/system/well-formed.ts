@@ -1,7 +1,7 @@
 /**
- * What relations say of each other where they are those of a state of the model: that `left` comes of promises, that at
- * most one vote is stored. Not part of the proof, and not decidable without bounds: the clauses leave it out and hold of
- * more. A counterexample that is to be shown is one of these states.
+ * Constraints that make a first-order structure correspond to a model state: for example, `left`
+ * follows from the promises, and at most one vote is stored. The proof does not use them, and they
+ * are undecidable without bounds. They restrict counterexamples to states that can be displayed.
  */
 import {
   acceptor,
@@ -10,6 +10,7 @@ import {
   ballot,
   below,
   equal,
+  iff,
   implies,
   NONE,
   not,
@@ -39,19 +40,16 @@ const A = acceptor('A');
 const [B, C, D] = [ballot('B'), ballot('C'), ballot('D')];
 const [V, W] = [value('V'), value('W')];
 
-const same = (one: Formula, other: Formula): Formula =>
-  and(implies(one, other), implies(other, one));
+type AtomBuilder = (...args: Term[]) => Formula;
 
-type Atoms = (...args: Term[]) => Formula;
-
-/** A number as the set of what is below it. */
-const isCut = (cut: Atoms): Formula =>
+/** States that the relation encodes one ballot per acceptor, as the set of ballots below it. */
+const encodesBallot = (isBelow: AtomBuilder): Formula =>
   and(
-    all([A, B, C], implies(and(cut(A, B), below(C, B)), cut(A, C))),
-    all([A], some([B], not(cut(A, B)))),
+    all([A, B, C], implies(and(isBelow(A, B), below(C, B)), isBelow(A, C))),
+    all([A], some([B], not(isBelow(A, B)))),
   );
 
-const isOneVote = (votes: Atoms): Formula =>
+const hasAtMostOneVote = (votes: AtomBuilder): Formula =>
   and(
     all([A, V], not(votes(A, NONE, V))),
     all(
@@ -60,37 +58,40 @@ const isOneVote = (votes: Atoms): Formula =>
     ),
   );
 
-const isStore = (votes: Atoms, none: Atoms): Formula =>
-  and(isOneVote(votes), all([A], same(none(A), all([B, V], not(votes(A, B, V))))));
+const encodesStoredVote = (votes: AtomBuilder, hasNoVote: AtomBuilder): Formula =>
+  and(hasAtMostOneVote(votes), all([A], iff(hasNoVote(A), all([B, V], not(votes(A, B, V))))));
 
-const MESSAGES: readonly Formula[] = [
+const MESSAGE_CONSTRAINTS: readonly Formula[] = [
   not(prepared(NONE)),
   all([V], not(proposed(NONE, V))),
   all([A, V], not(voted(A, NONE, V))),
   all([A, B, V], and(not(reported(A, NONE, B, V)), not(reported(A, B, NONE, V)))),
   not(some([A], quiet(A, NONE, NONE))),
-  all([A, B], same(promised(A, B), or(quiet(A, B, NONE), some([C, V], reported(A, B, C, V))))),
+  all([A, B], iff(promised(A, B), or(quiet(A, B, NONE), some([C, V], reported(A, B, C, V))))),
   all(
     [A, B, C],
-    same(
+    iff(
       quiet(A, B, C),
       or(quiet(A, B, NONE), some([D, V], and(notAbove(D, C), reported(A, B, D, V)))),
     ),
   ),
-  all([A, B], same(left(A, B), some([C], and(below(B, C), promised(A, C))))),
+  all([A, B], iff(left(A, B), some([C], and(below(B, C), promised(A, C))))),
   all([A, B], implies(promised(A, B), prepared(B))),
 ];
 
-const VARIABLES: readonly Formula[] = [isCut(barred), isStore(stored, never)];
+const VARIABLE_CONSTRAINTS: readonly Formula[] = [
+  encodesBallot(barred),
+  encodesStoredVote(stored, never),
+];
 
-const asString = (x: Term, z: Term, lowest: Term): Formula =>
+const notAboveAsString = (x: Term, z: Term, lowest: Term): Formula =>
   or(equal(z, lowest), and(not(equal(x, lowest)), not(equal(z, NONE)), notAbove(x, z)));
 
-/** The same of what only some variants have. */
-const EXTRA: Readonly<Record<string, Formula>> = {
-  checked: isOneVote(relation('checked')),
-  diskBarred: isCut(relation('diskBarred')),
-  diskStored: isStore(relation('diskStored'), relation('diskNever')),
+/** The constraints on relations that only some variants have. */
+const VARIANT_CONSTRAINTS: Readonly<Record<string, Formula>> = {
+  checked: hasAtMostOneVote(relation('checked')),
+  diskBarred: encodesBallot(relation('diskBarred')),
+  diskStored: encodesStoredVote(relation('diskStored'), relation('diskNever')),
   before: all(
     [A, B, C],
     and(
@@ -99,16 +100,13 @@ const EXTRA: Readonly<Record<string, Formula>> = {
       implies(and(relation('before')(A, B), relation('before')(A, C)), equal(B, C)),
     ),
   ),
-  under: all(
-    [A, B],
-    same(relation('under')(A, B), some([C, V], and(below(B, C), stored(A, C, V)))),
-  ),
-  // Made from lower ballots only: without that the formula is true of too much in a circle.
+  under: all([A, B], iff(relation('under')(A, B), some([C, V], and(below(B, C), stored(A, C, V))))),
+  // Origins must be lower ballots; otherwise the recursive definition would admit cyclic solutions.
   contains: and(
     all([B, V], implies(proposed(B, V), below(V, B))),
     all(
       [B, C],
-      same(
+      iff(
         relation('contains')(B, C),
         and(
           not(equal(C, NONE)),
@@ -129,13 +127,13 @@ const EXTRA: Readonly<Record<string, Formula>> = {
       all([B], or(equal(B, NONE), notAbove(D, B))),
       all(
         [A, B, C],
-        same(
+        iff(
           relation('quietAsString')(A, B, C),
           or(
             quiet(A, B, NONE),
             some(
               [ballot('E'), V],
-              and(asString(ballot('E'), C, D), reported(A, B, ballot('E'), V)),
+              and(notAboveAsString(ballot('E'), C, D), reported(A, B, ballot('E'), V)),
             ),
           ),
         ),
@@ -145,9 +143,16 @@ const EXTRA: Readonly<Record<string, Formula>> = {
 };
 
 export const wellFormed = ({ relations }: System): Formula =>
-  and(...MESSAGES, ...VARIABLES, ...Object.keys(relations).map((name) => EXTRA[name] ?? TRUE));
+  and(
+    ...MESSAGE_CONSTRAINTS,
+    ...VARIABLE_CONSTRAINTS,
+    ...Object.keys(relations).map((name) => VARIANT_CONSTRAINTS[name] ?? TRUE),
+  );
 
-/** What the reference does besides: counterexamples in which it holds are easier to read, and not all have it. */
+/**
+ * Extra facts about the reference that make counterexamples easier to read. The search tries them
+ * first, because not every failure has such a counterexample.
+ */
 export const TIDY: Formula = and(
   all([A, B, C, V], implies(reported(A, B, C, V), below(C, B))),
   all([B, V], implies(proposed(B, V), prepared(B))),
