@@ -223,11 +223,15 @@ describe('incomplete traces', () => {
     ],
     ['two votes in one report', 'one-vote-per-ballot', ['a1 promise 2 1:x 1:y']],
     [
-      'a vote that an earlier promise hid or broke',
+      'a vote that an earlier promise omits or forbids',
       'promise-kept',
       ['a1 promise 3', 'a1 promise 4 1:x'],
     ],
-    ['the same after a restart', 'promise-kept', ['a1 promise 3', 'a1 crash', 'a1 restart 3 2:x']],
+    [
+      'a recovered vote that an earlier promise forbids',
+      'promise-kept',
+      ['a1 promise 3', 'a1 crash', 'a1 restart 3 2:x'],
+    ],
   ])('checks votes that are known only from reports: %s [%s]', (_, rule, eventTexts) => {
     const result = checkEvents(['promise'], ...eventTexts);
     expect(result.verdict).not.toBe('conforms');
@@ -518,7 +522,7 @@ describe('legitimate implementation variants', () => {
       ['p1 accept 1 x', 'a1 accepted 1 x', 'p2 prepare 2', 'a1 promise 2 1:x', 'a1 accepted 1 x'],
     ],
     [
-      'votes without a promise of its own',
+      'votes without having promised',
       ['p1 prepare 1', 'a1 promise 1', 'a2 promise 1', 'p1 accept 1 x', 'a3 accepted 1 x'],
     ],
     [
@@ -534,7 +538,7 @@ describe('legitimate implementation variants', () => {
       ],
     ],
     [
-      'refuses without need',
+      'sends an unnecessary nack',
       [
         'p1 prepare 1',
         'a1 nack 1 prepare',
@@ -545,7 +549,7 @@ describe('legitimate implementation variants', () => {
       ],
     ],
     [
-      'votes below an earlier report, which it had cast before',
+      'repeats an old vote after a higher one',
       [
         'p1 accept 1 x',
         'a1 accepted 1 x',

@@ -53,8 +53,8 @@ const vote = (at: string, value = 'x', ballot = 1): TraceEvent => ({
 const chosen: TraceEvent = { at: 'a', kind: 'chosen', slot: 3, ballot: 1, value: 'x' };
 
 describe.each([
-  ['a log', checkAsMultiPaxos],
-  ['a single decision', checkAsSingleDecree],
+  ['a Multi-Paxos trace', checkAsMultiPaxos],
+  ['a single-decree trace', checkAsSingleDecree],
 ])('%s ordered by skewed clocks', (_, checkEvents) => {
   test("checks the trace in an order that keeps each node's sequence, and names the skewed node", () => {
     expect(checkEvents([vote('c'), vote('b'), accept('a'), vote('a'), chosen])).toMatchObject({
@@ -86,16 +86,13 @@ describe.each([
   });
 
   test.each<readonly [string, readonly TraceEvent[]]>([
+    ['a node votes before its own proposal', [vote('a'), accept('a'), vote('b'), chosen]],
     [
-      'a node votes before it proposes, by its own log',
-      [vote('a'), accept('a'), vote('b'), chosen],
-    ],
-    [
-      'a leader decides before it has the votes: no clock need be wrong for that',
+      'a leader decides before it has the votes, which needs no clock skew',
       [accept('a'), vote('a'), chosen, vote('b'), vote('c')],
     ],
     [
-      'something else is wrong in every order',
+      'another violation occurs in every order',
       [vote('c'), accept('a'), vote('a'), vote('b', 'y'), chosen],
     ],
     [

@@ -143,14 +143,14 @@ const completeTraces = corpus.filter(isComplete);
 
 /** A change to one event, such as a buggy implementation might make. */
 const mutation = fc.record({
-  what: fc.constantFrom('drop', 'repeat', 'swap', 'ballot', 'value', 'votes', 'node'),
+  mutationKind: fc.constantFrom('drop', 'repeat', 'swap', 'ballot', 'value', 'votes', 'node'),
   at: fc.nat(),
   other: fc.nat(),
 });
 
 function mutate(
   events: readonly TraceEvent[],
-  { what, at, other }: { what: string; at: number; other: number },
+  { mutationKind, at, other }: { mutationKind: string; at: number; other: number },
 ): TraceEvent[] {
   const result = [...events];
   if (result.length === 0) return result;
@@ -160,7 +160,7 @@ function mutate(
     value?: unknown;
     votes?: unknown;
   };
-  switch (what) {
+  switch (mutationKind) {
     case 'drop':
       result.splice(index, 1);
       break;

@@ -47,7 +47,7 @@ const traceCount = (fastCount: number, slowCount: number, allEvents: number): nu
       : fastCount;
 
 const mutation = fc.record({
-  what: fc.constantFrom(
+  mutationKind: fc.constantFrom(
     'drop',
     'repeat',
     'swap',
@@ -67,7 +67,7 @@ const QUORUMS = [['a1', 'a2'], ['a1', 'a3'], ['a2', 'a3'], ['a1', 'a2', 'a3'], [
 /** Changes one event, as a buggy implementation might. */
 function mutate(
   events: readonly TraceEvent[],
-  { what, at, other }: { what: string; at: number; other: number },
+  { mutationKind, at, other }: { mutationKind: string; at: number; other: number },
 ): TraceEvent[] {
   const result = [...events];
   if (result.length === 0) return result;
@@ -77,7 +77,7 @@ function mutate(
     if (kinds.includes(event.kind)) result[index] = { ...event, ...fields };
   };
   const [ballot, value] = [(other % 3) + 1, other % 2 === 0 ? 'x' : 'y'];
-  switch (what) {
+  switch (mutationKind) {
     case 'drop':
       result.splice(index, 1);
       break;
@@ -328,7 +328,7 @@ describe('traces with hidden event kinds, compared with brute force (up to 12 ev
   it('reports a violation exactly if no run explains a trace with votes lost in crashes (15, 250 or 1,000 traces)', () => {
     const counts = { explained: 0, not: 0, unknown: 0, spent: 0 };
     const voteLostInCrash = fc.record({
-      what: fc.constant('swallow'),
+      mutationKind: fc.constant('swallow'),
       at: fc.nat(MAX_EVENTS - 1),
       other: fc.constant(0),
     });
@@ -411,25 +411,25 @@ describe('the brute-force reference', () => {
 
   it.each([
     [
-      'an old vote announced again, that only now is in the log',
+      'an old vote that is first logged after a later promise',
       [],
       ['a1 promise 3 2:y', 'a1 accepted 1 x'],
       [],
     ],
     [
-      'the same, but proposed only after the promise that ruled it out',
+      'an old vote whose proposal follows the promise that rules it out',
       ['accept'],
       ['p2 accept 2 y', 'a1 promise 3 2:y', 'p1 accept 1 x', 'a1 accepted 1 x'],
       ['promise-kept 5'],
     ],
     [
-      'a vote swallowed by a crash, reported later',
+      'a vote unlogged in a crash and reported later',
       ['accept', 'accepted'],
       ['p1 accept 1 x', 'a1 crash', 'a1 restart', 'a1 promise 2 1:x'],
       [],
     ],
     [
-      'a vote swallowed by a crash, announced later',
+      'a vote unlogged in a crash and logged later',
       ['accept', 'accepted'],
       [
         'p1 accept 1 x',
@@ -443,43 +443,43 @@ describe('the brute-force reference', () => {
       [],
     ],
     [
-      'a vote swallowed by a crash that is not in the log',
+      'a vote unlogged in a crash that is itself not logged',
       ['accept', 'accepted'],
       ['p1 accept 1 x', 'a1 restart', 'a1 promise 2 1:x'],
       [],
     ],
     [
-      'a vote swallowed by a crash, and reported to a leader before in a promise that is not in the log',
+      'a vote unlogged in a crash and reported earlier in an unlogged promise',
       ['accepted', 'crash'],
       ['a1 accepted 2 x', 'a2 accepted 1 x', 'a3 restart', 'a3 promise 1 1:x'],
       [],
     ],
     [
-      'the same, and nothing that swallows a vote',
+      'a reported vote that is not logged, without any crash',
       ['accepted', 'crash', 'restart'],
       ['a1 accepted 2 x', 'a2 accepted 1 x', 'a3 promise 1 1:x'],
       ['promise-reports-highest-vote 4'],
     ],
     [
-      'a vote said to be swallowed, but proposed only after the crash',
+      'a reported vote that was proposed only after the crash',
       ['accept', 'accepted', 'restart'],
       ['a1 crash', 'p1 accept 1 x', 'a1 restart', 'a1 promise 2 1:x'],
       ['promise-reports-highest-vote 5'],
     ],
     [
-      'a vote said to be swallowed, but ruled out by a promise since',
+      'a reported vote that a promise after the crash rules out',
       ['accept', 'accepted'],
       ['p1 accept 1 x', 'a1 crash', 'a1 restart', 'a1 promise 2', 'a1 promise 3 1:x'],
       ['promise-kept 6'],
     ],
     [
-      'a vote that a restart did not bring back',
+      'a reported vote that the restart did not recover',
       ['accept', 'accepted'],
       ['p1 accept 1 x', 'a1 crash', 'a1 restart none', 'a1 promise 2 1:x'],
       ['promise-reports-highest-vote 5'],
     ],
     [
-      'a vote that came back, but was proposed only after the crash',
+      'a recovered vote that was proposed only after the crash',
       ['accept', 'accepted', 'restart'],
       ['a1 crash', 'p1 accept 1 x', 'a1 restart 1 1:x'],
       ['restart-remembers 4'],
@@ -491,27 +491,32 @@ describe('the brute-force reference', () => {
       ['a2 accepted 3 y', 'a3 accepted 2 y', 'a1 accepted 2 y'],
       ['accept-has-quorum 4'],
     ],
-    ['one vote that it leaves room for', ['accepted'], ['a2 accepted 3 y', 'a3 accepted 2 y'], []],
     [
-      'the same votes, that may have been cast before it',
+      'one vote that a hidden quorum of promises still allows',
+      ['accepted'],
+      ['a2 accepted 3 y', 'a3 accepted 2 y'],
+      [],
+    ],
+    [
+      'votes that may have been cast before the hidden promises',
       [],
       ['a2 accepted 3 y', 'a3 accepted 2 y', 'a1 accepted 2 y'],
       [],
     ],
     [
-      'votes for what was proposed after it',
+      'votes for a proposal made after a higher ballot had a quorum',
       ['accept'],
       ['p1 accept 3 y', 'p2 accept 2 y', 'a3 accepted 2 y', 'a1 accepted 2 y'],
       ['accept-has-quorum 5'],
     ],
     [
-      'votes for what was proposed before it',
+      'votes for a proposal made before a higher ballot had a quorum',
       ['accept'],
       ['p2 accept 2 y', 'p1 accept 3 y', 'a3 accepted 2 y', 'a1 accepted 2 y'],
       [],
     ],
     [
-      'a proposal that needs reports which leave out votes that come to light',
+      'a proposal that needs reports omitting votes which are revealed later',
       ['accept'],
       ['p1 accept 1 x', 'p2 accept 2 y', 'a1 promise 3 1:x', 'a2 promise 3 1:x'],
       ['accept-takes-highest-vote 5'],
@@ -529,7 +534,7 @@ describe('the brute-force reference', () => {
       ['decision-has-quorum 5'],
     ],
     [
-      'a decision for which they leave one',
+      'a decision for which the promises leave a quorum',
       ['promise', 'accept'],
       ['p2 accept 2 y', 'a1 promise 3 2:y', 'a3 promise 3', 'l1 decided y'],
       [],
@@ -541,7 +546,7 @@ describe('the brute-force reference', () => {
       ['decision-has-quorum 4'],
     ],
     [
-      'a vote below the one that came back',
+      'a vote below the recovered one',
       ['accept', 'accepted'],
       [
         'p1 accept 1 x',
@@ -569,7 +574,7 @@ describe('the brute-force reference', () => {
       ['accept-takes-highest-vote 4'],
     ],
     [
-      'the same, proposed before',
+      'a decision for the higher ballot, which proposed first',
       ['accept'],
       ['p2 accept 3 y', 'p1 accept 1 x', 'l1 decided y'],
       [],
@@ -605,19 +610,19 @@ describe('the brute-force reference', () => {
 
   it.each([
     [
-      'a vote swallowed by a restart, proposed before it in another file',
+      'a vote unlogged in a restart, whose proposal is in another file',
       ['accept', 'accepted'],
       ['a2 restart', 'p2 accept 2 x', 'a2 promise 3 2:x'],
       [],
     ],
     [
-      'by the first of two, as a promise between them shows',
+      'a vote that a promise between two restarts rules out',
       ['accept', 'accepted'],
       ['a2 restart', 'a2 promise 3', 'a2 restart', 'p2 accept 2 x', 'a2 promise 4 2:x'],
       ['promise-kept 5'],
     ],
     [
-      'one that is announced later, and could not be cast by then',
+      'a reported vote that is logged only after the promise',
       ['accept', 'accepted'],
       ['a2 restart', 'a2 promise 3 1:x', 'p1 accept 1 x', 'p2 accept 2 x', 'a2 accepted 1 x'],
       [],

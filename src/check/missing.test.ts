@@ -5,9 +5,7 @@ import type { Trace } from '../trace/trace.js';
 import { readTraces } from '../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import type { CheckResult } from './pipeline.js';
-import { check } from './testing/harness.js';
-import { checkAsLog } from './testing/harness.js';
-import { checkLogParts } from './testing/harness.js';
+import { check, checkAsLog, checkLogParts } from './testing/harness.js';
 import { shrink } from './shrink.js';
 
 const ACCEPTORS = ['a1', 'a2', 'a3'];

@@ -1,11 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { Trace } from '../trace/trace.js';
 import type { BallotRule, TraceEvent, TraceHeader } from '../trace/wire/wire.js';
-import { check } from './testing/harness.js';
+import { check, finishAll } from './testing/harness.js';
 
 import type { ReadTrace } from './read.js';
 import { keepChecked } from './read.js';
-import { finishAll } from './testing/harness.js';
 import { readEach } from '../trace/trace.js';
 
 const EVENT_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];

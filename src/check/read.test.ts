@@ -4,10 +4,9 @@ import { readEach } from '../trace/trace.js';
 import { asComplete } from '../trace/wire/fields.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import { writeTrace } from '../trace/write.js';
-import { checkLog } from './testing/harness.js';
+import { checkLog, finishAll } from './testing/harness.js';
 import type { ReadTrace } from './read.js';
 import { keepChecked } from './read.js';
-import { finishAll } from './testing/harness.js';
 import type { CheckResult } from './types/result.js';
 
 const EVENT_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
@@ -63,15 +62,15 @@ describe('the second pass over a file', () => {
   const reference = serialize(header, [...phase1, accept(0, 'x')]);
 
   it.each([
-    ['a line that is no JSON', 'nonsense\n'],
-    ['a header that is none', '{"format":"paxos-trace"}\n'],
+    ['a line that is not JSON', 'nonsense\n'],
+    ['an invalid header', '{"format":"paxos-trace"}\n'],
     [
-      'a log with a line that is none',
+      'a trace with an invalid event',
       `${serialize(header, phase1).replace(/,"events":\d+/, '')}{"at":"nobody","kind":"crash"}\n`,
     ],
-    ['a cut end', '{"format"'],
+    ['a truncated line', '{"format"'],
     [
-      'fewer events than announced',
+      'a trace with fewer events than declared',
       serialize({ ...header, events: 9 }, phase1).replace('"events":3', '"events":9'),
     ],
   ])('checks the traces that precede %s', async (_name, malformedTail) => {

@@ -11,8 +11,7 @@ import { traceOfRun } from '../trace/from-run.js';
 import type { Trace } from '../trace/trace.js';
 import { writeTrace } from '../trace/write.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
-import { checkAsLog } from './testing/harness.js';
-import { check, checkParts } from './testing/harness.js';
+import { check, checkAsLog, checkParts } from './testing/harness.js';
 import { shrink } from './shrink.js';
 import { statementOf } from '../report/check/check.js';
 

@@ -1,10 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { storedCorpus, traceIn } from '../corpus/stored-node.js';
 import { writeTrace } from '../trace/write.js';
-import { check } from './testing/harness.js';
+import { check, checkAsLog } from './testing/harness.js';
 import { compile } from './rules/compile.js';
 import { evidenceOf, findingsIn } from './diagnosis/contradiction.js';
-import { checkAsLog } from './testing/harness.js';
 import { inOneOrder } from './run-in-order.js';
 import { shrink } from './shrink.js';
 

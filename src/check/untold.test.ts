@@ -4,8 +4,7 @@ import { LOG_BUGS, logHeader, logRun } from '../corpus/log-run.js';
 import { describeCheck } from '../report/check/check.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import type { CheckResult } from './pipeline.js';
-import { check } from './testing/harness.js';
-import { checkLogParts } from './testing/harness.js';
+import { check, checkLogParts } from './testing/harness.js';
 import { inOneOrder } from './run-in-order.js';
 import { eventIn } from './profiles/multi/slots/slots.js';
 

@@ -4,7 +4,7 @@
  */
 import { ruleNamed } from '../../../../model/rules/rules.js';
 import { shorten } from '../../../trace/parse/show.js';
-import type { TracedEvent } from '../../../trace/trace.js';
+import type { Trace, TracedEvent } from '../../../trace/trace.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import type { BallotToken, TraceEvent } from '../../../trace/wire/wire.js';
 import type { Analysis, Unresolved } from '../../types/analysis.js';
@@ -14,7 +14,6 @@ import { resolve } from '../../evidence/resolution.js';
 import type { BallotValues } from './labels.js';
 import { unlabelledEvent } from './labels.js';
 import type { Ballot } from '../../../../model/words.js';
-import type { Trace } from '../../../trace/trace.js';
 import type { Compiled } from '../../rules/compile.js';
 
 /**

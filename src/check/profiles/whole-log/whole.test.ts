@@ -301,7 +301,7 @@ describe('whole-log traces', () => {
       'NOT_IN_PROFILE',
     ],
     [
-      'given as many decisions',
+      'declared as Multi-Paxos',
       {
         ...header('entry', { stamp: undefined }),
         profile: 'multi',

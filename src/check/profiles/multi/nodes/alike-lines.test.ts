@@ -66,11 +66,11 @@ const summarize = ({ verdict, findings, exercised, log, unexplained }: CheckResu
 
 const cases = fc.record({
   seed: fc.integer(),
-  odd: fc.constantFrom(0, 0, 0.001),
+  anomalyRate: fc.constantFrom(0, 0, 0.001),
   arePairs: fc.boolean(),
   values: fc.constantFrom<unknown[]>(['x', 'y'], [{ put: 1, i: 5 }, { i: 7 }]),
-  style: fc.nat(FIELD_ORDERS.length - 1),
-  piece: fc.constantFrom(1_000, 1_000_000),
+  fieldOrder: fc.nat(FIELD_ORDERS.length - 1),
+  chunkBytes: fc.constantFrom(1_000, 1_000_000),
 });
 
 it(`gives the same result with and without the fast path (${RUNS} per-node runs, three field orders, some buggy)`, async () => {
@@ -79,14 +79,7 @@ it(`gives the same result with and without the fast path (${RUNS} per-node runs,
   await fc.assert(
     fc.asyncProperty(
       cases,
-      async ({
-        seed,
-        odd: anomalyRate,
-        arePairs,
-        values,
-        style: fieldOrder,
-        piece: chunkBytes,
-      }) => {
+      async ({ seed, anomalyRate, arePairs, values, fieldOrder, chunkBytes }) => {
         const nextRandom = randomNumbers(seed, 0);
         const events = regularRun(SLOTS, anomalyRate, values, () => nextRandom() / 2 ** 32).filter(
           ({ kind }) => kind !== 'lost' && kind !== 'configure',

@@ -11,14 +11,12 @@ import type { TracedEvent } from '../../../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import { writeTrace } from '../../../../trace/write.js';
 import type { CheckOptions } from '../../../pipeline.js';
-import { check } from '../../../testing/harness.js';
+import { check, checkLogParts } from '../../../testing/harness.js';
 import { compile } from '../../../rules/compile.js';
 import { findingsIn } from '../../../diagnosis/contradiction.js';
 import { isContradiction } from '../../../single-decree/hidden-events.js';
 import { linearize } from '../../../ordering/linearize.js';
-import type { NodeLog } from '../../../types/profile.js';
-import type { OrderTaker } from '../../../types/profile.js';
-import { checkLogParts } from '../../../testing/harness.js';
+import type { NodeLog, OrderTaker } from '../../../types/profile.js';
 import { eventIn, slotsNamed } from '../slots/slots.js';
 import { MAX_STEPS } from '../../../types/result.js';
 

@@ -18,7 +18,7 @@ import { analyzeLog } from '../stream/log-check.js';
 import { endPass } from '../stream/selection.js';
 import type { Merged } from './order.js';
 import { headerInOrder, LineNumbers, merged } from './order.js';
-import type { Heard } from '../slots/elections.js';
+import type { EventPosition, Heard } from '../slots/elections.js';
 import { Elections, isOfElection } from '../slots/elections.js';
 import { eventIn, onlySlotOf, slotsNamed, voteIn } from '../slots/slots.js';
 import type { SlotTrace } from '../slots/slot-traces.js';
@@ -185,7 +185,7 @@ async function collectSlotEvents(
   const collect = (event: TraceEvent, place: Required<Place>): void => {
     nodes.add(event.at);
     horizon?.seeAnswer(event);
-    const position = { time: event.at, order: Number(event.i) };
+    const position: EventPosition = { time: event.at, order: Number(event.i) };
     const isNamed = onlySlotOf(event) !== undefined || isOfElection(event);
     for (const slot of isNamed ? slotsNamed(event) : slots) {
       const isCumulativeVote =

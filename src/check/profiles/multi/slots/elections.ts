@@ -27,7 +27,7 @@ const MAX_UNFILTERED_ELECTIONS = 100;
  * The position of an event. `order` ascends within each `timeline`; per-node traces have one
  * timeline per node.
  */
-interface EventPosition {
+export interface EventPosition {
   readonly time: string;
   readonly order: number;
 }

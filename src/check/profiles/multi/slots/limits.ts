@@ -1,29 +1,7 @@
-/** The options, memory limits and candidate violations of the streaming Multi-Paxos checker. */
+/** The memory limits and options of the streaming Multi-Paxos checker. */
 import type { KnownShapes } from './known-shapes.js';
 import type { Shape } from './slot-states.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
-
-/** A slot in which a rule may be violated, with the line and the rule. */
-export interface Suspicion {
-  readonly slot: number;
-  readonly line: number;
-  readonly rule: string;
-  /** True if the rule is a safety rule. */
-  readonly isSerious: boolean;
-  /**
-   * True if no blind spot can explain the slot's events. Such a slot is not monitored any further.
-   */
-  readonly isViolation: boolean;
-  /**
-   * Equal for slots that had the same findings in the same states; 0 if no finding can be
-   * unresolved.
-   */
-  readonly history: number;
-  /** False if the second pass may find no violation after all. */
-  readonly isCertain: boolean;
-  /** The number of epochs that were known when the candidate was recorded. */
-  readonly epochs: number;
-}
 
 /** Limits on what the checker keeps in memory. */
 export const LOG_LIMITS = {

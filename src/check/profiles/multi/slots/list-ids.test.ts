@@ -11,7 +11,7 @@ describe('ListIds', () => {
     const step = fc.record({
       from: fc.nat(),
       item,
-      how: fc.constantFrom(
+      operation: fc.constantFrom(
         'longer' as const,
         'copied' as const,
         'shorter' as const,
@@ -22,7 +22,7 @@ describe('ListIds', () => {
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const ids = new ListIds();
         const lists: (readonly unknown[])[] = [[]];
-        for (const { from, item: newItem, how: operation } of steps) {
+        for (const { from, item: newItem, operation } of steps) {
           const base = lists[from % lists.length]!;
           const derivedList = {
             longer: () => base.concat([newItem]),

@@ -86,6 +86,12 @@ export interface Standing {
   readonly own: OwnBallots;
 }
 
+/** The transition that an event takes in a slot, and the slot's ballots after it. */
+export interface TransitionOutcome {
+  readonly step: Step;
+  readonly own: OwnBallots;
+}
+
 /** Gives access to the values of one slot. */
 export interface OwnValues {
   /** Returns the index of a value among the slot's values, adding it if it is new. */
@@ -192,7 +198,7 @@ export class Shapes {
     event: TraceEvent,
     values: OwnValues,
     projectEvent: () => TraceEvent,
-  ): { readonly step: Step; readonly own: OwnBallots } {
+  ): TransitionOutcome {
     if (this.known.reader !== this) throw new Error('another log has begun');
     const ballots = this.terms.ballotsOf(event);
     const { shape, own } = this.recalled(before, ballots);

@@ -4,7 +4,7 @@
  */
 import { NO_BALLOTS } from './own-ballots.js';
 import type { OwnBallots } from './own-ballots.js';
-import type { Shape, Standing, Step } from './slot-states.js';
+import type { Shape, Standing, TransitionOutcome } from './slot-states.js';
 
 /** The unnamed slots from `from` up to the start of the next range. */
 export interface Stretch extends Standing {
@@ -39,10 +39,7 @@ export class UnnamedSlots {
   upToDate(
     slot: number,
     eventCount: number,
-    applyEvent: (
-      range: Stretch,
-      eventIndex: number,
-    ) => { readonly step: Step; readonly own: OwnBallots } | undefined,
+    applyEvent: (range: Stretch, eventIndex: number) => TransitionOutcome | undefined,
   ): Stretch {
     const range = this.of(slot);
     for (; range.seen < eventCount; range.seen++) {

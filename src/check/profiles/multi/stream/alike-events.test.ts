@@ -84,7 +84,7 @@ const hidden = fc.subarray<string>([...logHeader('').complete, 'configure']);
 const cases = fc.record({
   seed: fc.integer(),
   slots: fc.constantFrom(5, 40, 100),
-  odd: fc.constantFrom(0, 0.01, 0.05, 0.2),
+  anomalyRate: fc.constantFrom(0, 0.01, 0.05, 0.2),
   arePairs: fc.boolean(),
   values: fc.constantFrom<unknown[]>(
     ['x', 'a longer value', 'é'],
@@ -96,10 +96,10 @@ const cases = fc.record({
     fc.constant<string[]>(['prepare', 'promise', 'crash', 'restart']),
     hidden,
   ),
-  shown: fc.constantFrom(0, 0.5),
+  keepRate: fc.constantFrom(0, 0.5),
   ballots: fc.constantFrom(2, 8),
   since: fc.constantFrom(undefined, undefined, undefined, 2),
-  piece: fc.constantFrom(500, 5_000, 1_000_000),
+  chunkBytes: fc.constantFrom(500, 5_000, 1_000_000),
 });
 
 it(`reaches the same state with and without the fast path (${RUNS} traces with rare, invalid and hidden events)`, () => {
@@ -110,14 +110,14 @@ it(`reaches the same state with and without the fast path (${RUNS} traces with r
       ({
         seed,
         slots,
-        odd: anomalyRate,
+        anomalyRate,
         arePairs,
         values,
         hidden: hiddenKinds,
-        shown: keepRate,
+        keepRate,
         ballots,
         since,
-        piece: chunkBytes,
+        chunkBytes,
       }) => {
         const nextRandom = randomNumbers(seed, 0);
         const random = (): number => nextRandom() / 2 ** 32;

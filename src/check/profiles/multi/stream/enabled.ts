@@ -9,7 +9,7 @@ import type { LiveTerms } from '../slots/live-terms.js';
 import { eventIn, onlySlotOf, slotsNamed, slotBeyond } from '../slots/slots.js';
 import { everyRule, isReady, rulesOfSafety } from '../../../ordering/enabled.js';
 import { NO_VALUES } from '../slots/slot-states.js';
-import type { OwnValues, Shape, Shapes } from '../slots/slot-states.js';
+import type { OwnValues, Shape, Shapes, Standing } from '../slots/slot-states.js';
 import type { SlotPages } from '../slots/slot-pages.js';
 import type { CheckState } from '../../../rules/state.js';
 import type { Stretch } from '../slots/unnamed-slots.js';
@@ -98,7 +98,7 @@ function isReadyInSlot(
 ): boolean {
   const canonical = shapeOf(slot);
   if (canonical === undefined) return true;
-  const slotState = { shape: canonical, own: pages.ballotsOf(slot) };
+  const slotState: Standing = { shape: canonical, own: pages.ballotsOf(slot) };
   const { event: completed, supposes } = shapes.told(slotState, event, valuesOf(slot));
   // Another node's event may still reveal the value of this ballot.
   if (supposes && (terms.isComplete('accept') || level === 'all') && event.kind !== 'accept')

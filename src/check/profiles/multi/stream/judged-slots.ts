@@ -11,10 +11,15 @@ import { isComplete } from '../../../rules/context.js';
 import { CUT_HINT, LOG_LIMITS } from '../slots/limits.js';
 import type { LiveTerms } from '../slots/live-terms.js';
 import { keyOfValue } from '../slots/live-terms.js';
-import type { OwnBallots } from '../slots/own-ballots.js';
 import { NO_BALLOTS } from '../slots/own-ballots.js';
 import { SlotPages } from '../slots/slot-pages.js';
-import type { OwnValues, Shape, Shapes, Standing, Step } from '../slots/slot-states.js';
+import type {
+  OwnValues,
+  Shape,
+  Shapes,
+  Standing,
+  TransitionOutcome,
+} from '../slots/slot-states.js';
 import { NO_VALUES } from '../slots/slot-states.js';
 import type { Broad } from '../slots/slots.js';
 import { eventIn, reachOf } from '../slots/slots.js';
@@ -78,7 +83,7 @@ export class JudgedSlots {
     if (slot > uses.highest || uses.areAsked) uses.see(slot, event, line);
     const canonical = this.upToDate(slot);
     if (canonical === undefined) return;
-    const slotState = { shape: canonical, own: this.pages.ballotsOf(slot) };
+    const slotState: Standing = { shape: canonical, own: this.pages.ballotsOf(slot) };
     const values = this.valuesOf(slot);
     const { event: completed, supposes } = this.shapes.told(slotState, event, values);
     if (supposes) this.supposed.add(slot);
@@ -217,7 +222,7 @@ export class JudgedSlots {
     slotState: Standing,
     eventIndex: number,
     values: OwnValues,
-  ): { readonly step: Step; readonly own: OwnBallots } | undefined {
+  ): TransitionOutcome | undefined {
     const { event, from, floor } = this.broad[eventIndex]!;
     if (slot < from) return undefined;
     const projected = slot < floor ? { ...event, floor } : event;

@@ -12,7 +12,7 @@ import type {
   TraceEvent,
   TraceHeader,
 } from '../../../../trace/wire/wire.js';
-import { isLog } from '../../../../trace/wire/profiles.js';
+import { traceProfileOf } from '../../../../trace/wire/profiles.js';
 import { ApplyOrder } from './apply-order.js';
 import { AtOnce } from './at-once.js';
 import { ExcludedSlots } from './since.js';
@@ -30,11 +30,13 @@ import type { ToldLater } from '../../../rules/leader.js';
 import { LiveTerms, valueOfKey } from '../slots/live-terms.js';
 import type { Demand } from './enabled.js';
 import { isReadyInLog } from './enabled.js';
-import type { LogOptions, Suspicion } from '../slots/limits.js';
+import type { Suspicion } from './suspicions.js';
+import type { LogOptions } from '../slots/limits.js';
 import { CUT_HINT, LOG_LIMITS } from '../slots/limits.js';
 import { JudgedSlots, WRONG } from './judged-slots.js';
 import { Reads } from './reads.js';
-import { LogValues, madeUpIn, Trims } from './slotless-values.js';
+import { LogValues, madeUpIn } from './slotless-values.js';
+import { Trims } from './trim-tracker.js';
 import type { ReachFields } from '../slots/slots.js';
 import { eventIn, onlySlotOf, slotsNamed, voteIn, slotBeyond } from '../slots/slots.js';
 import type { Shape } from '../slots/slot-states.js';
@@ -90,7 +92,7 @@ export class LogChecker {
     { remember = true, eager = false, quiet = true, ballots, shared, spots }: LogOptions = {},
   ) {
     this.skips = quiet;
-    this.isSingle = !isLog(header);
+    this.isSingle = !traceProfileOf(header).hasSlots;
     this.excluded = new ExcludedSlots(header);
     this.spots = spots;
     if (spots?.isLossy === true) for (const kind of NODE_RULE_KINDS) this.nodes.lostKinds.add(kind);

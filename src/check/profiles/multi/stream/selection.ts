@@ -5,7 +5,7 @@
 import { ruleNamed } from '../../../../../model/rules/rules.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
 import type { Exercised } from '../../../rules/context.js';
-import type { Suspicion } from '../slots/limits.js';
+import type { Suspicion } from './suspicions.js';
 import type { LogChecker } from './log.js';
 
 export interface LogPass {

@@ -3,9 +3,30 @@ import { isOfSafety, ruleNamed } from '../../../../../model/rules/rules.js';
 import type { Ballot } from '../../../../../model/words.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
 import type { Configurations } from '../configurations/configurations.js';
-import type { Suspicion } from '../slots/limits.js';
 import { LOG_LIMITS } from '../slots/limits.js';
 import type { Step } from '../slots/slot-states.js';
+
+/** A slot in which a rule may be violated, with the line and the rule. */
+export interface Suspicion {
+  readonly slot: number;
+  readonly line: number;
+  readonly rule: string;
+  /** True if the rule is a safety rule. */
+  readonly isSerious: boolean;
+  /**
+   * True if no blind spot can explain the slot's events. Such a slot is not monitored any further.
+   */
+  readonly isViolation: boolean;
+  /**
+   * Equal for slots that had the same findings in the same states; 0 if no finding can be
+   * unresolved.
+   */
+  readonly history: number;
+  /** False if the second pass may find no violation after all. */
+  readonly isCertain: boolean;
+  /** The number of epochs that were known when the candidate was recorded. */
+  readonly epochs: number;
+}
 
 /** The rules whose violation lies in the logged events themselves, whatever else is missing. */
 const CONTRADICTION_RULES: ReadonlySet<string> = new Set([

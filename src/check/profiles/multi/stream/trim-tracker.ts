@@ -1,0 +1,26 @@
+/** Tracks how far each acceptor has trimmed its log. */
+export class Trims {
+  private readonly byNode = new Map<string, number>();
+
+  /** For per-node logs: the highest slot that all acceptors have trimmed. */
+  goneUpTo = -1;
+
+  constructor(private readonly acceptors: readonly string[]) {}
+
+  /**
+   * Returns true if, in some valid order, the node's event comes after all acceptors have trimmed
+   * the slot.
+   */
+  isGone(at: string, slot: number): boolean {
+    return slot <= this.goneUpTo && slot <= (this.byNode.get(at) ?? -1);
+  }
+
+  /**
+   * Records an acceptor's trim, and returns the highest slot that all acceptors have trimmed, or
+   * -1.
+   */
+  trim(at: string, upto: number): number {
+    this.byNode.set(at, Math.max(upto, this.byNode.get(at) ?? -1));
+    return Math.min(...this.acceptors.map((acceptor) => this.byNode.get(acceptor) ?? -1));
+  }
+}
