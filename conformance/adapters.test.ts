@@ -5,33 +5,36 @@ import { bundled } from '../.ci/bundled.mjs';
 import type { DriveOptions } from '../src/drive/drive.js';
 import { driveCommandLine } from '../src/drive/drive.js';
 
-const path = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
-const subject = (name: string, ...args: string[]): string[] => [
+const resolvePath = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
+const subjectCommand = (name: string, ...args: string[]): string[] => [
   process.execPath,
   bundled(`conformance/subjects/${name}.js`),
   ...args,
 ];
 
-const PYTHON = ['python3', path('adapters/python/acceptor.py')];
-const JAVASCRIPT = [process.execPath, path('adapters/javascript/acceptor.mjs')];
-const NPM_PAXOS = [process.execPath, path('adapters/npm-paxos/adapter.mjs')];
-const withoutPython = spawnSync('python3', ['-c', '']).status !== 0;
+const PYTHON = ['python3', resolvePath('adapters/python/acceptor.py')];
+const JAVASCRIPT = [process.execPath, resolvePath('adapters/javascript/acceptor.mjs')];
+const NPM_PAXOS = [process.execPath, resolvePath('adapters/npm-paxos/adapter.mjs')];
+const isPythonMissing = spawnSync('python3', ['-c', '']).status !== 0;
 
-/** Generous: the machine may be busy with other tests. */
-const patient: DriveOptions = {
+/** The timeouts are generous because other tests may keep the machine busy. */
+const generousOptions: DriveOptions = {
   timeout: 20_000,
   startTimeout: 40_000,
   length: 3,
   walks: { count: 5, length: 24 },
 };
-/** Two ballots: enough to see that an adapter works; what acceptors do with three is tested in this process, and fast. */
-const small: DriveOptions = { ...patient, length: 2, ballots: 2 };
+/**
+ * Two ballots are enough to show that an adapter works. Three ballots are covered by the faster
+ * in-process tests.
+ */
+const twoBallotOptions: DriveOptions = { ...generousOptions, length: 2, ballots: 2 };
 
 describe('adapters in other languages', () => {
-  test.skipIf(withoutPython)(
+  test.skipIf(isPythonMissing)(
     'Python (needs python3): conforms, restarts included (sequences of 2, cluster 3x2x2)',
     async () => {
-      const report = await driveCommandLine(PYTHON, small);
+      const report = await driveCommandLine(PYTHON, twoBallotOptions);
       expect(report).toMatchObject({
         verdict: 'conforms',
         implementation: { language: 'Python' },
@@ -41,10 +44,10 @@ describe('adapters in other languages', () => {
     },
   );
 
-  test.runIf(process.env.PAXCHECK_SLOW !== undefined || withoutPython)(
-    'JavaScript: conforms; each restart is a SIGKILL and a new process (sequences of 2, cluster 3x2x2)',
+  test.runIf(process.env.PAXCHECK_SLOW !== undefined || isPythonMissing)(
+    'JavaScript: conforms, with a SIGKILL and a new process for each restart (sequences of 2, cluster 3x2x2)',
     async () => {
-      const report = await driveCommandLine(JAVASCRIPT, small);
+      const report = await driveCommandLine(JAVASCRIPT, twoBallotOptions);
       expect(report).toMatchObject({
         verdict: 'conforms',
         bounds: { restarts: 'kill', restartLength: 3, learnedStates: 5 },
@@ -56,7 +59,7 @@ describe('adapters in other languages', () => {
   test.runIf(process.env.PAXCHECK_SLOW)(
     'npm package paxos 15.0.5: conforms; it asserts that no accept comes before the first prepare (cluster 3x3x2)',
     async () => {
-      const report = await driveCommandLine(NPM_PAXOS, { ...patient, length: 2 });
+      const report = await driveCommandLine(NPM_PAXOS, { ...generousOptions, length: 2 });
       expect(report).toMatchObject({
         verdict: 'conforms',
         implementation: { name: 'paxos', version: '15.0.5' },
@@ -70,18 +73,21 @@ describe('adapters in other languages', () => {
   );
 });
 
-describe('subjects as adapters', () => {
-  test.runIf(process.env.PAXCHECK_SLOW)('the reference conforms, its state in a file', async () => {
-    expect(await driveCommandLine(subject('reference'), small)).toMatchObject({
-      verdict: 'conforms',
-      bounds: { learnedStates: 5 },
-    });
-  });
+describe('test implementations run as adapter processes', () => {
+  test.runIf(process.env.PAXCHECK_SLOW)(
+    'the reference acceptor conforms with its state in a file',
+    async () => {
+      expect(await driveCommandLine(subjectCommand('reference'), twoBallotOptions)).toMatchObject({
+        verdict: 'conforms',
+        bounds: { learnedStates: 5 },
+      });
+    },
+  );
 
   test.runIf(process.env.PAXCHECK_SLOW)(
-    'the acceptor of the blog post is unsafe: 2 deliveries, 17 actions',
+    "the blog post's acceptor is unsafe (2 deliveries, 17 actions)",
     async () => {
-      const report = await driveCommandLine(subject('seed'), patient);
+      const report = await driveCommandLine(subjectCommand('seed'), generousOptions);
       expect(report).toMatchObject({
         verdict: 'unsafe',
         symptom: { inputs: ['accept(2, y)', 'accept(1, x)'] },
@@ -91,12 +97,15 @@ describe('subjects as adapters', () => {
   );
 
   test.runIf(process.env.PAXCHECK_SLOW)(
-    'a mutant that loses its promise in a crash is unsafe, its ballots pairs',
+    'a mutant with pair ballots that loses its promise in a crash is unsafe',
     async () => {
-      const report = await driveCommandLine(subject('mutant', '--id', 'D1', '--ballots', 'pair'), {
-        ...small,
-        length: 3,
-      });
+      const report = await driveCommandLine(
+        subjectCommand('mutant', '--id', 'D1', '--ballots', 'pair'),
+        {
+          ...twoBallotOptions,
+          length: 3,
+        },
+      );
       expect(report).toMatchObject({
         verdict: 'unsafe',
         symptom: {
@@ -108,9 +117,9 @@ describe('subjects as adapters', () => {
     },
   );
 
-  test('nondeterministic: both answers are shown', async () => {
-    const report = await driveCommandLine(subject('misbehave', '--as', 'nondeterministic'), {
-      ...patient,
+  test('a nondeterministic adapter is inconclusive, and the report shows both answers', async () => {
+    const report = await driveCommandLine(subjectCommand('misbehave', '--as', 'nondeterministic'), {
+      ...generousOptions,
       length: 2,
     });
     expect(report.verdict).toBe('inconclusive');
@@ -120,12 +129,12 @@ describe('subjects as adapters', () => {
 
 describe('transcripts', () => {
   test.runIf(process.env.PAXCHECK_SLOW)(
-    'the same case twice gives the same lines, also with processes killed and started',
+    'are identical for repeated runs, even when processes are killed and restarted',
     async () => {
-      const transcript = async (): Promise<string[]> => {
+      const recordTranscript = async (): Promise<string[]> => {
         const lines: string[] = [];
         await driveCommandLine(JAVASCRIPT, {
-          ...patient,
+          ...generousOptions,
           length: 1,
           restartLength: 2,
           maxStates: 1,
@@ -135,10 +144,10 @@ describe('transcripts', () => {
         });
         return lines;
       };
-      const once = await transcript();
-      expect(once).toContain('{"killed":true}');
-      expect(once.join('\n')).toContain('"dir":"DISK/disk-1"');
-      expect(await transcript()).toEqual(once);
+      const firstTranscript = await recordTranscript();
+      expect(firstTranscript).toContain('{"killed":true}');
+      expect(firstTranscript.join('\n')).toContain('"dir":"DISK/disk-1"');
+      expect(await recordTranscript()).toEqual(firstTranscript);
     },
   );
 });

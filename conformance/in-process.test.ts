@@ -1,9 +1,9 @@
-/** An example: a test of one's own implementation that checks what it does while it does it. */
+/** Example: a unit test that checks an implementation's events as they happen. */
 import { describe, expect, it } from 'vitest';
 import { createChecker, describeCheck } from '../src/index.js';
 import type { Checker } from '../src/index.js';
 
-/** An acceptor as somebody would write it; `forgets`: it votes without a look at what it promised. */
+/** A hand-written acceptor. With `ignoresPromise`, it votes without checking its promise. */
 class MyAcceptor {
   private promised = 0;
   private vote: { ballot: number; value: string } | null = null;
@@ -28,27 +28,30 @@ class MyAcceptor {
     return true;
   }
 
-  /** What is wrong fails the test here, with this call on the stack. */
+  /**
+   * Passes the event to the checker. A violation throws here, so the stack trace shows the
+   * offending call.
+   */
   private tell(
     event:
       | { kind: 'promise'; ballot: number; votes: { ballot: number; value: string }[] }
       | { kind: 'accepted'; ballot: number; value: string },
   ): void {
-    const [wrong] = this.checker.add({ at: this.id, ...event });
-    if (wrong !== undefined)
-      throw new Error(`${wrong.rule}: expected ${wrong.expected}, got ${wrong.got}`);
+    const [violation] = this.checker.add({ at: this.id, ...event });
+    if (violation !== undefined)
+      throw new Error(`${violation.rule}: expected ${violation.expected}, got ${violation.got}`);
   }
 }
 
-const start = (): Checker =>
+const createThreeNodeChecker = (): Checker =>
   createChecker({
     nodes: ['a1', 'a2', 'a3'].map((id) => ({ id, roles: ['acceptor'] })),
     complete: ['promise', 'accepted'],
   });
 
-describe('an implementation that tells a checker what it does', () => {
-  it('passes as long as it keeps the rules', () => {
-    const checker = start();
+describe('an implementation that reports its events to a checker', () => {
+  it('conforms while it satisfies the rules', () => {
+    const checker = createThreeNodeChecker();
     const acceptors = ['a1', 'a2', 'a3'].map((id) => new MyAcceptor(id, checker));
     for (const acceptor of acceptors)
       expect([
@@ -60,8 +63,8 @@ describe('an implementation that tells a checker what it does', () => {
     expect(checker.result().verdict).toBe('conforms');
   });
 
-  it('fails at the step that breaks one, and the checker says what that can cost', () => {
-    const checker = start();
+  it('fails at the step that violates a rule, and the report names the rule', () => {
+    const checker = createThreeNodeChecker();
     const acceptor = new MyAcceptor('a1', checker, true);
     acceptor.prepare(2);
     expect(() => acceptor.accept(1, 'x')).toThrow(

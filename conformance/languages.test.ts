@@ -9,23 +9,23 @@ import type { DriveOptions } from '../src/drive/drive.js';
 import { driveCommandLine } from '../src/drive/drive.js';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
-const build = join(tmpdir(), `paxcheck-languages-${process.pid}`);
+const buildDir = join(tmpdir(), `paxcheck-languages-${process.pid}`);
 
 interface Language {
   readonly name: string;
-  /** The tool that builds or runs it, and where it comes from. */
+  /** The command and option that test for the toolchain, and the command that installs it. */
   readonly needs: readonly [command: string, option: string, install: string];
-  /** Builds into the folder. */
+  /** Returns the command that compiles the file into the build folder. */
   readonly build?: (file: string) => readonly string[];
   readonly file: string;
-  /** The acceptor of a log. */
+  /** The source file of the Multi-Paxos acceptor. */
   readonly log: string;
   readonly run: (file: string) => readonly string[];
 }
 
 const tsc = join(ROOT, 'node_modules/typescript/bin/tsc');
-/** The program made of this file: build/log-acceptor-c. */
-const program = (file: string): string => join(build, basename(file).replace('.', '-'));
+/** Returns the path of the executable built from a source file, such as build/log-acceptor-c. */
+const executableOf = (file: string): string => join(buildDir, basename(file).replace('.', '-'));
 
 const LANGUAGES: readonly Language[] = [
   {
@@ -33,24 +33,24 @@ const LANGUAGES: readonly Language[] = [
     file: 'c/acceptor.c',
     log: 'c/log-acceptor.c',
     needs: ['cc', '--version', 'apt-get install gcc'],
-    build: (file) => ['cc', '-O2', '-Wall', '-Wextra', '-Werror', '-o', program(file), file],
-    run: (file) => [program(file)],
+    build: (file) => ['cc', '-O2', '-Wall', '-Wextra', '-Werror', '-o', executableOf(file), file],
+    run: (file) => [executableOf(file)],
   },
   {
     name: 'Go',
     file: 'go/acceptor.go',
     log: 'go/log-acceptor.go',
     needs: ['go', 'version', 'apt-get install golang-go'],
-    build: (file) => ['go', 'build', '-o', program(file), file],
-    run: (file) => [program(file)],
+    build: (file) => ['go', 'build', '-o', executableOf(file), file],
+    run: (file) => [executableOf(file)],
   },
   {
     name: 'Java',
     file: 'java/Acceptor.java',
     log: 'java/LogAcceptor.java',
     needs: ['javac', '-version', 'apt-get install default-jdk-headless'],
-    build: (file) => ['javac', '-Xlint:all', '-Werror', '-d', build, file],
-    run: (file) => ['java', '-cp', build, basename(file, '.java')],
+    build: (file) => ['javac', '-Xlint:all', '-Werror', '-d', buildDir, file],
+    run: (file) => ['java', '-cp', buildDir, basename(file, '.java')],
   },
   {
     name: 'JavaScript',
@@ -71,8 +71,8 @@ const LANGUAGES: readonly Language[] = [
     file: 'rust/acceptor.rs',
     log: 'rust/log-acceptor.rs',
     needs: ['rustc', '--version', 'apt-get install rustc'],
-    build: (file) => ['rustc', '-O', '-D', 'warnings', '-o', program(file), file],
-    run: (file) => [program(file)],
+    build: (file) => ['rustc', '-O', '-D', 'warnings', '-o', executableOf(file), file],
+    run: (file) => [executableOf(file)],
   },
   {
     name: 'TypeScript',
@@ -90,30 +90,34 @@ const LANGUAGES: readonly Language[] = [
       '--types',
       'node',
       '--outDir',
-      build,
+      buildDir,
       file,
     ],
-    run: (file) => [process.execPath, join(build, `${basename(file, '.ts')}.js`)],
+    run: (file) => [process.execPath, join(buildDir, `${basename(file, '.ts')}.js`)],
   },
 ];
 
 const isMissing = ({ needs: [command, option] }: Language): boolean =>
   spawnSync(command, [option]).status !== 0;
 
-/** The command that starts this file of the language; builds it first, once. */
-const built = new Set<string>();
+/** The source files that have been compiled already. */
+const compiledFiles = new Set<string>();
+/** Returns the command that runs an adapter, compiling it on first use. */
 function commandOf(language: Language, file: string): readonly string[] {
   const path = join(ROOT, 'conformance/adapters', file);
-  if (language.build !== undefined && !built.has(file)) {
+  if (language.build !== undefined && !compiledFiles.has(file)) {
     const [command, ...args] = language.build(path) as [string, ...string[]];
     execFileSync(command, args, { cwd: ROOT, stdio: 'pipe' });
-    built.add(file);
+    compiledFiles.add(file);
   }
   return language.run(path);
 }
 
-/** Sends these lines, one after the answer to the other, and kills the process: nothing but the folder is left of it. */
-async function converse(
+/**
+ * Sends the commands one at a time and returns the answers. Then kills the process, so that only
+ * its folder survives.
+ */
+async function exchangeAndKill(
   [command, ...args]: readonly string[],
   lines: readonly object[],
 ): Promise<unknown[]> {
@@ -128,7 +132,7 @@ async function converse(
   return answers;
 }
 
-const init = (dir: string) => ({
+const initCommand = (dir: string) => ({
   id: 1,
   command: 'init',
   node: 'a1',
@@ -161,7 +165,7 @@ const VALUES = [
   'x'.repeat(200_000),
 ];
 
-const small: DriveOptions = {
+const twoBallotOptions: DriveOptions = {
   timeout: 20_000,
   startTimeout: 40_000,
   length: 2,
@@ -170,27 +174,30 @@ const small: DriveOptions = {
 };
 
 describe.skipIf(process.env.PAXCHECK_SLOW === undefined)(
-  'a complete acceptor in the standard library of each language (PAXCHECK_SLOW=1: they are built first)',
+  'the example acceptor in each language (built first; needs PAXCHECK_SLOW=1)',
   () => {
     beforeAll(() => {
-      mkdirSync(build);
+      mkdirSync(buildDir);
     });
-    afterAll(() => rmSync(build, { recursive: true, force: true }));
+    afterAll(() => rmSync(buildDir, { recursive: true, force: true }));
 
     for (const language of LANGUAGES) {
       const {
         name,
         needs: [, , install],
       } = language;
-      const title = (claim: string): string => `${name}: ${claim} (needs: ${install})`;
-      const missing = isMissing(language);
+      const title = (behaviour: string): string => `${name}: ${behaviour} (needs: ${install})`;
+      const isToolMissing = isMissing(language);
 
-      // The verdicts on these two are in adapters.test.ts.
+      // adapters.test.ts covers the verdicts for these two languages.
       if (!['JavaScript', 'Python'].includes(name))
-        test.skipIf(missing)(
+        test.skipIf(isToolMissing)(
           title('conforms; each restart is a SIGKILL and a new process (A=3 B=2 V=2)'),
           async () => {
-            const report = await driveCommandLine(commandOf(language, language.file), small);
+            const report = await driveCommandLine(
+              commandOf(language, language.file),
+              twoBallotOptions,
+            );
             expect(report).toMatchObject({
               verdict: 'conforms',
               bounds: {
@@ -204,17 +211,17 @@ describe.skipIf(process.env.PAXCHECK_SLOW === undefined)(
           },
         );
 
-      test.skipIf(missing)(
+      test.skipIf(isToolMissing)(
         title(
           'hands any JSON back as it came, also after a SIGKILL, and passes over fields, commands and messages that it does not know',
         ),
         async () => {
           const command = commandOf(language, language.file);
-          const dirs = VALUES.map(() => mkdtempSync(join(build, 'disk "quoted" \\ é ')));
-          const before = await converse(
+          const dirs = VALUES.map(() => mkdtempSync(join(buildDir, 'disk "quoted" \\ é ')));
+          const answersBeforeKill = await exchangeAndKill(
             command,
             VALUES.flatMap((value, index) => [
-              { ...init(dirs[index]!), later: { dir: '/', command: 'stop' } },
+              { ...initCommand(dirs[index]!), later: { dir: '/', command: 'stop' } },
               { id: 2, command: 'unheard-of', message: { kind: 'prepare', ballot: 999 } },
               { id: 3, command: 'deliver', message: { kind: 'unheard-of', ballot: 999 } },
               {
@@ -229,7 +236,7 @@ describe.skipIf(process.env.PAXCHECK_SLOW === undefined)(
               },
             ]),
           );
-          expect(before).toEqual(
+          expect(answersBeforeKill).toEqual(
             VALUES.flatMap((value) => [
               { id: 1, ok: true },
               { id: 2, unsupported: true },
@@ -237,15 +244,15 @@ describe.skipIf(process.env.PAXCHECK_SLOW === undefined)(
               { id: 4, out: [{ kind: 'accepted', ballot: 12, value }] },
             ]),
           );
-          const after = await converse(
+          const answersAfterKill = await exchangeAndKill(
             command,
             dirs.flatMap((dir) => [
-              init(dir),
+              initCommand(dir),
               { id: 2, command: 'deliver', message: { kind: 'prepare', ballot: 13 } },
               { id: 3, command: 'deliver', message: { kind: 'accept', ballot: 12, value: 'late' } },
             ]),
           );
-          expect(after).toEqual(
+          expect(answersAfterKill).toEqual(
             VALUES.flatMap((value) => [
               { id: 1, ok: true },
               { id: 2, out: [{ kind: 'promise', ballot: 13, votes: [{ ballot: 12, value }] }] },
@@ -255,11 +262,14 @@ describe.skipIf(process.env.PAXCHECK_SLOW === undefined)(
         },
       );
 
-      const isQuick = ['C', 'Python'].includes(name);
-      test.skipIf(missing || (!isQuick && process.env.PAXCHECK_SLOW !== 'all'))(
+      const runsFast = ['C', 'Python'].includes(name);
+      test.skipIf(isToolMissing || (!runsFast && process.env.PAXCHECK_SLOW !== 'all'))(
         title('that of a log conforms with one slot and with two (A=3 B=2 V=2)'),
         async () => {
-          const report = await driveCommandLine(commandOf(language, language.log), small);
+          const report = await driveCommandLine(
+            commandOf(language, language.log),
+            twoBallotOptions,
+          );
           expect(report).toMatchObject({
             verdict: 'conforms',
             slots: 1,
@@ -268,13 +278,13 @@ describe.skipIf(process.env.PAXCHECK_SLOW === undefined)(
         },
       );
 
-      test.skipIf(missing)(
+      test.skipIf(isToolMissing)(
         title(
           'that of a log has its votes, promise and floor after a SIGKILL, and does not vote in a slot that it has trimmed',
         ),
         async () => {
           const command = commandOf(language, language.log);
-          const dir = mkdtempSync(join(build, 'log-'));
+          const dir = mkdtempSync(join(buildDir, 'log-'));
           const votes = VALUES.map((value, index) => ({ slot: index + 1, ballot: 12, value }));
           const deliver = (message: object) => ({ id: 2, command: 'deliver', message });
           const decided = (slot: number) => ({
@@ -283,20 +293,20 @@ describe.skipIf(process.env.PAXCHECK_SLOW === undefined)(
             slot,
             value: VALUES[slot - 1],
           });
-          const before = await converse(command, [
-            init(dir),
+          const answersBeforeKill = await exchangeAndKill(command, [
+            initCommand(dir),
             ...votes.map((vote) => deliver({ later: [{ slot: 1 }], kind: 'accept', ...vote })),
             decided(2),
             decided(1),
           ]);
-          expect(before).toEqual([
+          expect(answersBeforeKill).toEqual([
             { id: 1, ok: true },
             ...votes.map((vote) => ({ id: 2, out: [{ kind: 'accepted', ...vote }] })),
             { id: 3, out: [] },
             { id: 3, out: [] },
           ]);
-          const after = await converse(command, [
-            init(dir),
+          const answersAfterKill = await exchangeAndKill(command, [
+            initCommand(dir),
             deliver({ kind: 'accept', slot: 2, ballot: 11, value: 'late' }),
             deliver({ kind: 'accept', slot: 1, ballot: 12, value: 'x' }),
             deliver({ kind: 'prepare', ballot: 13 }),
@@ -305,7 +315,7 @@ describe.skipIf(process.env.PAXCHECK_SLOW === undefined)(
             id: 2,
             out: [{ kind: 'nack', ballot, of: 'accept', promised: 12 }],
           });
-          expect(after).toEqual([
+          expect(answersAfterKill).toEqual([
             { id: 1, ok: true },
             nack(11),
             nack(12),

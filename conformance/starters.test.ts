@@ -16,24 +16,25 @@ import { bundled } from '../.ci/bundled.mjs';
 import { startIn } from '../src/cli/init/init.js';
 import { paxosTrace } from './starters/typescript/paxos-trace.js';
 
-/** JavaScript is always tried: it is the quickest. */
+/** Without PAXCHECK_SLOW only the JavaScript starter runs, because it is the fastest. */
 const SLOW = process.env.PAXCHECK_SLOW !== undefined;
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 
-const temp = mkdtempSync(join(tmpdir(), 'starters-test-'));
-afterAll(() => rmSync(temp, { recursive: true }));
+const tempDir = mkdtempSync(join(tmpdir(), 'starters-test-'));
+afterAll(() => rmSync(tempDir, { recursive: true }));
 
 interface Project {
   readonly language: string;
   readonly files: Readonly<Record<string, string>>;
-  /** A command that fails where what it takes is missing, and how one gets it. */
+  /** A command that fails if the toolchain is missing, and the command that installs it. */
   readonly needs: readonly [command: string, install: string];
-  /** In the place of the last command that the user is told. */
+  /** Replaces the last of the commands that `paxcheck init` suggests. */
   readonly run?: string;
 }
 
-// JUnit is not on every machine, and no test loads anything: this stands for what the starter takes of it.
-const JUNIT = {
+// JUnit may be missing and tests download nothing, so these stubs provide the parts that the
+// starter uses.
+const JUNIT_STUBS = {
   'lib/Test.java':
     'package org.junit.jupiter.api; import java.lang.annotation.*; @Retention(RetentionPolicy.RUNTIME) public @interface Test {}',
   'lib/Run.java': `package paxostrace; public class Run { public static void main(String[] none) throws Throwable {
@@ -74,14 +75,14 @@ const PROJECTS: readonly Project[] = [
   },
   {
     language: 'java',
-    files: { 'pom.xml': '<project/>', ...JUNIT },
+    files: { 'pom.xml': '<project/>', ...JUNIT_STUBS },
     needs: ['javac -version', 'apt-get install default-jdk-headless'],
     run: 'javac -Xlint:all -Werror -d out lib/*.java src/*/java/paxostrace/*.java && java -cp out paxostrace.Run',
   },
 ];
 
-/** As a user would type it: their shell knows nothing of the tests that run here. */
-function shell(command: string): { status: number | null; said: string } {
+/** Runs a shell command as a user would, without the environment variables of this test run. */
+function runShell(command: string): { status: number | null; said: string } {
   const env = Object.fromEntries(
     Object.entries(process.env).filter(
       ([name]) => !/^(VITEST|NODE_|npm_|TEST$|PAXCHECK)/.test(name),
@@ -91,12 +92,12 @@ function shell(command: string): { status: number | null; said: string } {
   return { status, said: stdout + stderr };
 }
 
-async function begun({
+async function initProject({
   language,
   files,
   run,
 }: Project): Promise<{ test: string; command: string }> {
-  const dir = mkdtempSync(join(temp, `${language}-`));
+  const dir = mkdtempSync(join(tempDir, `${language}-`));
   for (const [file, text] of Object.entries(files)) {
     mkdirSync(join(dir, file, '..'), { recursive: true });
     writeFileSync(join(dir, file), text);
@@ -104,30 +105,31 @@ async function begun({
   if (language === 'typescript') symlinkSync(join(ROOT, 'node_modules'), join(dir, 'node_modules'));
   const outcome = await startIn({ dir, what: 'logs' });
   expect(outcome.language).toBe(language);
-  const next = run === undefined ? outcome.next : [...outcome.next.slice(0, -1), run];
-  return { test: outcome.written[1]!, command: next.join(' && ') };
+  const nextCommands = run === undefined ? outcome.next : [...outcome.next.slice(0, -1), run];
+  return { test: outcome.written[1]!, command: nextCommands.join(' && ') };
 }
 
-/** Where the acceptor of each starter looks for the votes that it reports. */
-const REPORTED = /(slot(?:\(\))? >= first|range\(first)/;
+/** Matches the expression with which each starter's acceptor selects the votes to report. */
+const VOTE_FILTER_PATTERN = /(slot(?:\(\))? >= first|range\(first)/;
 
-describe('what paxcheck init writes, run as it says', () => {
+describe('the starter that paxcheck init writes, run with the suggested commands', () => {
   for (const project of PROJECTS.filter(({ language }) => SLOW || language === 'javascript')) {
     const {
       language,
       needs: [tool, install],
     } = project;
-    test.skipIf(shell(tool).status !== 0)(
-      `${language}: passes; fails with the report if an acceptor forgets its votes (needs: ${install})`,
+    test.skipIf(runShell(tool).status !== 0)(
+      `${language}: passes, and fails with a report if an acceptor forgets its votes (needs: ${install})`,
       async () => {
-        const { test: file, command } = await begun(project);
+        const { test: file, command } = await initProject(project);
         expect(existsSync(file)).toBe(true);
-        // That it passes, the starter in TypeScript shows each time: it is one of our tests.
-        if (SLOW) expect(shell(command)).toMatchObject({ status: 0 });
+        // The fast suite skips this check, because the TypeScript starter already runs as one of
+        // our tests.
+        if (SLOW) expect(runShell(command)).toMatchObject({ status: 0 });
         const text = readFileSync(file, 'utf8');
-        expect(text).toMatch(REPORTED);
-        writeFileSync(file, text.replace(REPORTED, '$1 + 9'));
-        const { status, said } = shell(command);
+        expect(text).toMatch(VOTE_FILTER_PATTERN);
+        writeFileSync(file, text.replace(VOTE_FILTER_PATTERN, '$1 + 9'));
+        const { status, said } = runShell(command);
         expect(status).not.toBe(0);
         expect(said).toContain('wrong: promise-covers-slots at n2 in slot 1');
       },
@@ -135,8 +137,8 @@ describe('what paxcheck init writes, run as it says', () => {
   }
 });
 
-test('logs of several tests are runs of their own where they lie together', () => {
-  const folder = mkdtempSync(join(temp, 'runs-'));
+test('traces of several tests in one folder are checked as separate runs', () => {
+  const folder = mkdtempSync(join(tempDir, 'runs-'));
   for (const name of ['one', 'two']) {
     mkdirSync(join(folder, name));
     paxosTrace(join(folder, name), 'n1', ['n1', 'n2', 'n3'])({
@@ -145,6 +147,6 @@ test('logs of several tests are runs of their own where they lie together', () =
       from: 1,
     });
   }
-  const { said } = shell(`node "${bundled('src/cli/main.js')}" check "${folder}"`);
+  const { said } = runShell(`node "${bundled('src/cli/main.js')}" check "${folder}"`);
   expect(said).toContain('\n2 traces: ');
 });

@@ -4,29 +4,42 @@ import { describe, expect, test } from 'vitest';
 import type { DriveOptions } from '../src/drive/drive.js';
 import { driveClusterCommand, driveCommandLine, driveRoleCommandLine } from '../src/drive/drive.js';
 
-/** Two ballots: what these do with three is in adapters/README.md, with the commands that show it. */
-const small: DriveOptions = {
+/**
+ * Uses two ballots. adapters/README.md has the results for three, with the commands to reproduce
+ * them.
+ */
+const twoBallotOptions: DriveOptions = {
   timeout: 20_000,
   startTimeout: 60_000,
   length: 2,
   ballots: 2,
   walks: { count: 5, length: 24 },
 };
-const path = (file: string): string => fileURLToPath(new URL(`adapters/${file}`, import.meta.url));
+const adapterPath = (file: string): string =>
+  fileURLToPath(new URL(`adapters/${file}`, import.meta.url));
 
-/** A test of a package that `npm run test:subjects` has installed beside its adapter; else it is skipped, and its title says so. */
-const subject = (installed: string, claim: string, run: () => Promise<void>): void =>
-  test.skipIf(!existsSync(path(installed)))(`${claim} (npm run test:subjects installs it)`, run);
+/**
+ * Defines a test of a third-party package. It is skipped unless `npm run test:subjects` has
+ * installed the package next to its adapter.
+ */
+const testPackage = (installedPath: string, claim: string, run: () => Promise<void>): void =>
+  test.skipIf(!existsSync(adapterPath(installedPath)))(
+    `${claim} (npm run test:subjects installs it)`,
+    run,
+  );
 
 describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
-  'packages that others wrote (npm run test:subjects)',
+  'third-party Paxos packages (npm run test:subjects)',
   () => {
-    subject(
+    testPackage(
       'npm-paxos/node_modules/paxos',
       'npm paxos 15.0.5 conforms, as its own folder has it locked (A=3 B=2 V=2)',
       async () => {
         expect(
-          await driveCommandLine([process.execPath, path('npm-paxos/adapter.mjs')], small),
+          await driveCommandLine(
+            [process.execPath, adapterPath('npm-paxos/adapter.mjs')],
+            twoBallotOptions,
+          ),
         ).toMatchObject({
           verdict: 'conforms',
           implementation: { name: 'paxos', version: '15.0.5' },
@@ -34,13 +47,13 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
       },
     );
 
-    subject(
+    testPackage(
       'gryadka/node_modules/gryadka',
       'npm gryadka 1.61.8 conforms, its Redis killed and started again (A=3 B=2 V=2)',
       async () => {
         const report = await driveCommandLine(
-          [process.execPath, path('gryadka/adapter.mjs')],
-          small,
+          [process.execPath, adapterPath('gryadka/adapter.mjs')],
+          twoBallotOptions,
         );
         expect(report).toMatchObject({
           verdict: 'conforms',
@@ -51,28 +64,31 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
       },
     );
 
-    subject(
+    testPackage(
       'gryadka/node_modules/gryadka',
       'npm gryadka 1.61.8, whole nodes: what clients of the register are told is linearizable (3 nodes, 20 + 10 schedules) [linearizable]',
       async () => {
-        const report = await driveClusterCommand([process.execPath, path('gryadka/node.mjs')], {
-          schedules: 20,
-          runs: 10,
-          timeout: 20_000,
-          startTimeout: 60_000,
-        });
+        const report = await driveClusterCommand(
+          [process.execPath, adapterPath('gryadka/node.mjs')],
+          {
+            schedules: 20,
+            runs: 10,
+            timeout: 20_000,
+            startTimeout: 60_000,
+          },
+        );
         expect(report).toMatchObject({ verdict: 'conforms', tested: true });
         expect(report.rules.find(({ id }) => id === 'linearizable')?.result).toBe('kept');
       },
     );
 
-    subject(
+    testPackage(
       'composable-paxos/build/composable_paxos.py',
       'PyPI composable-paxos 1.0.0 conforms as an acceptor, restarts included (A=3 B=2 V=2)',
       async () => {
         const report = await driveCommandLine(
-          ['python3', path('composable-paxos/adapter.py')],
-          small,
+          ['python3', adapterPath('composable-paxos/adapter.py')],
+          twoBallotOptions,
         );
         expect(report).toMatchObject({
           verdict: 'conforms',
@@ -82,27 +98,30 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
       },
     );
 
-    subject(
+    testPackage(
       'composable-paxos/build/composable_paxos.py',
       'PyPI composable-paxos 1.0.0, whole nodes: one that restarts uses its ballot again (3 nodes, 100 schedules) [ballot-owned]',
       async () => {
-        const report = await driveClusterCommand(['python3', path('composable-paxos/adapter.py')], {
-          schedules: 100,
-          runs: 0,
-          timeout: 20_000,
-          startTimeout: 60_000,
-        });
+        const report = await driveClusterCommand(
+          ['python3', adapterPath('composable-paxos/adapter.py')],
+          {
+            schedules: 100,
+            runs: 0,
+            timeout: 20_000,
+            startTimeout: 60_000,
+          },
+        );
         expect(report.verdict).toBe('unsafe');
         expect(report.rules.find(({ id }) => id === 'ballot-owned')?.result).toBe('broken');
       },
     );
 
-    subject(
+    testPackage(
       'pypi-paxos/build/paxos',
       'PyPI paxos 0.1 is unsafe: an accept does not raise the promise, and a lower vote replaces a higher one (A=3 B=3 V=2) [promise-reports-highest-vote]',
       async () => {
-        const report = await driveCommandLine(['python3', path('pypi-paxos/adapter.py')], {
-          ...small,
+        const report = await driveCommandLine(['python3', adapterPath('pypi-paxos/adapter.py')], {
+          ...twoBallotOptions,
           ballots: 3,
         });
         expect(report).toMatchObject({
@@ -116,14 +135,14 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
       },
     );
 
-    subject(
+    testPackage(
       'pypi-paxos/build/paxos',
       'PyPI paxos 0.1: its proposer and its learner conform',
       async () => {
         for (const role of ['leader', 'learner'] as const) {
           const report = await driveRoleCommandLine(
             role,
-            ['python3', path('pypi-paxos/adapter.py')],
+            ['python3', adapterPath('pypi-paxos/adapter.py')],
             { length: 2, timeout: 20_000, startTimeout: 60_000 },
           );
           expect(report).toMatchObject({ role, verdict: 'conforms', tested: true });
@@ -131,11 +150,14 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
       },
     );
 
-    subject(
+    testPackage(
       'konsensus/build/konsensus',
       'PyPI konsensus 0.1.4 conforms (A=3 B=2 V=2)',
       async () => {
-        const report = await driveCommandLine(['python3', path('konsensus/adapter.py')], small);
+        const report = await driveCommandLine(
+          ['python3', adapterPath('konsensus/adapter.py')],
+          twoBallotOptions,
+        );
         expect(report).toMatchObject({
           verdict: 'conforms',
           implementation: { name: 'konsensus' },
@@ -144,20 +166,23 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
       },
     );
 
-    subject(
+    testPackage(
       'essential-paxos/build/paxos',
       'PyPI essential-paxos 2.0 is unsafe: a duplicate prepare is answered before the promise is saved (A=3 B=2 V=2) [restart-remembers]',
       async () => {
-        const report = await driveCommandLine(['python3', path('essential-paxos/adapter.py')], {
-          ...small,
-          maxStates: 50_000,
-        });
+        const report = await driveCommandLine(
+          ['python3', adapterPath('essential-paxos/adapter.py')],
+          {
+            ...twoBallotOptions,
+            maxStates: 50_000,
+          },
+        );
         expect(report).toMatchObject({
           verdict: 'unsafe',
           implementation: { name: 'essential-paxos' },
           consequence: { property: 'Agreement', actions: 15 },
         });
-        expect([report.symptom, ...report.others].map((one) => one?.rule)).toContain(
+        expect([report.symptom, ...report.others].map((symptom) => symptom?.rule)).toContain(
           'restart-remembers',
         );
         const run = report.consequence?.run.join('\n') ?? '';

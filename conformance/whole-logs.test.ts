@@ -1,4 +1,7 @@
-/** Real implementations whose logs are adopted as a whole: each seed is a run of three nodes with losses, crashes and elections. */
+/**
+ * Checks real implementations of whole-log protocols. Each seed gives a three-node run with message
+ * loss, crashes and elections.
+ */
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -7,7 +10,7 @@ import { checkAll, readTraces } from '../src/index.js';
 import { knownMap } from '../src/map/known-maps.js';
 import { asTraceFile, mapLogs } from '../src/map/map.js';
 
-interface Line {
+interface WholeLogEvent {
   readonly at: string;
   readonly kind: string;
   readonly ballot?: unknown;
@@ -18,43 +21,46 @@ interface Line {
 }
 
 const SEEDS = [1, 2, 3, 4, 5];
-/** Of each mistake, from the beginning to the end of a run. */
-const MOST = 20;
+/** The maximum number of injections per fault, spread evenly over a run. */
+const MAX_INJECTIONS_PER_FAULT = 20;
 const programs = {
   omnipaxos: 'omnipaxos/build/debug/omnipaxos-trace',
   'tikv-raft': 'tikv-raft/build/debug/tikv-raft-trace',
   'etcd-raft': 'etcd-raft/build/etcd-raft-trace',
 } as const;
-type Name = keyof typeof programs;
-const names = Object.keys(programs) as Name[];
-const path = (name: Name): string =>
+type ProgramName = keyof typeof programs;
+const programNames = Object.keys(programs) as ProgramName[];
+const programPath = (name: ProgramName): string =>
   fileURLToPath(new URL(`adapters/${programs[name]}`, import.meta.url));
-const run = (name: Name, ...words: readonly (string | number)[]): string =>
-  execFileSync(path(name), words.map(String), {
+const runProgram = (name: ProgramName, ...args: readonly (string | number)[]): string =>
+  execFileSync(programPath(name), args.map(String), {
     encoding: 'utf8',
     maxBuffer: 2 ** 28,
     stdio: ['ignore', 'pipe', 'ignore'],
   });
 
-async function* once<T>(item: T): AsyncGenerator<T> {
+async function* singleItem<T>(item: T): AsyncGenerator<T> {
   yield await Promise.resolve(item);
 }
 
-/** The lines of its trace, the header first; those of etcd's Raft by the map that comes along. */
-async function traceOf(name: Name, seed: number): Promise<string[]> {
-  const text = run(name, seed);
+/**
+ * Returns the lines of an implementation's trace, header first. The output of etcd's Raft is
+ * converted with the built-in map.
+ */
+async function traceOf(name: ProgramName, seed: number): Promise<string[]> {
+  const text = runProgram(name, seed);
   if (name !== 'etcd-raft') return text.trimEnd().split('\n');
   const map = knownMap(name)!;
   const bytes: Uint8Array[] = [];
-  for await (const some of asTraceFile(
-    await mapLogs(map, once({ file: name, input: once(Buffer.from(text)) })),
+  for await (const sampledInjections of asTraceFile(
+    await mapLogs(map, singleItem({ file: name, input: singleItem(Buffer.from(text)) })),
     map,
   ))
-    bytes.push(some);
+    bytes.push(sampledInjections);
   return Buffer.concat(bytes).toString().trimEnd().split('\n');
 }
 
-async function judge(
+async function checkLines(
   lines: readonly string[],
 ): Promise<readonly [verdict: string, first: string | undefined]> {
   const traces = [];
@@ -65,28 +71,30 @@ async function judge(
   return [verdict, first && `${first.rule} ${first.line}`];
 }
 
-/** A line of the trace changed, or left out; and the event that shows it first, by which rule. */
-interface Planted {
+/**
+ * One injected fault: the event at index `at` is replaced by `changed` or deleted, and `rule` is
+ * then violated at `violationIndex`.
+ */
+interface Injection {
   readonly at: number;
-  readonly changed?: Line;
+  readonly changed?: WholeLogEvent;
   readonly seen: number;
   readonly rule: string;
 }
 
-/** Wherever it can be made. */
-type Mistake = (events: readonly Line[]) => Iterable<Planted>;
+/** Yields every injection of one fault that the trace allows. */
+type FaultInjector = (events: readonly WholeLogEvent[]) => Iterable<Injection>;
 
-const lengthOf = ({ upto }: Line): number => Number(upto);
-const isSame = (one: unknown, other: unknown): boolean =>
-  JSON.stringify(one) === JSON.stringify(other);
+const lengthOf = ({ upto }: WholeLogEvent): number => Number(upto);
+const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
 
-const MISTAKES: Readonly<Record<string, Mistake>> = {
+const FAULT_INJECTORS: Readonly<Record<string, FaultInjector>> = {
   *'a node votes for two leaders in a term'(events) {
-    const before = new Map<string, Line>();
+    const previousByNode = new Map<string, WholeLogEvent>();
     for (const [at, line] of events.entries()) {
-      if (line.kind === 'accepted') before.delete(line.at);
+      if (line.kind === 'accepted') previousByNode.delete(line.at);
       if (line.kind !== 'promise') continue;
-      const last = before.get(line.at);
+      const last = previousByNode.get(line.at);
       if (last !== undefined && last.to !== line.to)
         yield {
           at,
@@ -94,14 +102,14 @@ const MISTAKES: Readonly<Record<string, Mistake>> = {
           seen: at,
           rule: 'one-promise-per-ballot',
         };
-      before.set(line.at, line);
+      previousByNode.set(line.at, line);
     }
   },
   *'a node drops an entry that it had voted for'(events) {
-    const before = new Map<string, Line>();
+    const previousByNode = new Map<string, WholeLogEvent>();
     for (const [at, line] of events.entries()) {
       if (line.kind !== 'accepted') continue;
-      const last = before.get(line.at);
+      const last = previousByNode.get(line.at);
       if (
         last !== undefined &&
         line.last !== undefined &&
@@ -114,45 +122,48 @@ const MISTAKES: Readonly<Record<string, Mistake>> = {
           seen: at,
           rule: 'vote-keeps-log',
         };
-      before.set(line.at, line);
+      previousByNode.set(line.at, line);
     }
   },
   *'a leader goes on from an empty log'(events) {
-    const led = new Set<string>();
+    const ledBallots = new Set<string>();
     for (const [at, line] of events.entries()) {
-      if (line.kind !== 'accept' || led.has(JSON.stringify(line.ballot))) continue;
-      if (led.size > 0)
+      if (line.kind !== 'accept' || ledBallots.has(JSON.stringify(line.ballot))) continue;
+      if (ledBallots.size > 0)
         yield { at, changed: { ...line, last: [0, 0] }, seen: at, rule: 'adopts-most-up-to-date' };
-      led.add(JSON.stringify(line.ballot));
+      ledBallots.add(JSON.stringify(line.ballot));
     }
   },
   *'an acknowledgement that a leader counted was never given'(events) {
-    for (const [seen, line] of events.entries()) {
+    for (const [violationIndex, line] of events.entries()) {
       if (line.kind !== 'chosen') continue;
-      const votes = [...events.slice(0, seen).entries()].filter(
+      const votes = [...events.slice(0, violationIndex).entries()].filter(
         ([, { kind, ballot, upto }]) =>
           kind === 'accepted' && isSame(ballot, line.ballot) && Number(upto) >= lengthOf(line),
       );
-      // Of three nodes two are a quorum: without the second there is none, and nobody went by it before.
-      const [at] = votes[1] ?? [seen];
+      // Two of three nodes form a quorum. Deleting the second vote breaks it, provided that no
+      // event in between relied on it.
+      const [at] = votes[1] ?? [violationIndex];
       if (
         votes.length === 2 &&
-        events.slice(at, seen).every(({ kind }) => kind.startsWith('accept'))
+        events.slice(at, violationIndex).every(({ kind }) => kind.startsWith('accept'))
       )
-        yield { at, seen: seen - 1, rule: 'chosen-has-votes' };
+        yield { at, seen: violationIndex - 1, rule: 'chosen-has-votes' };
     }
   },
   *'a node comes back without its last entry'(events) {
     for (const [at, line] of events.entries()) {
-      const [last, ...others] = [...(line.kind === 'restart' ? (line.log ?? []) : [])].reverse();
-      const hadVoted = events
+      const [last, ...earlierEntries] = [
+        ...(line.kind === 'restart' ? (line.log ?? []) : []),
+      ].reverse();
+      const lastVote = events
         .slice(0, at)
         .filter((event) => event.at === line.at && event.kind === 'accepted')
         .at(-1);
-      if (last !== undefined && hadVoted !== undefined && lengthOf(hadVoted) === last[1])
+      if (last !== undefined && lastVote !== undefined && lengthOf(lastVote) === last[1])
         yield {
           at,
-          changed: { ...line, log: [...others.reverse(), [last[0], last[1] - 1]] },
+          changed: { ...line, log: [...earlierEntries.reverse(), [last[0], last[1] - 1]] },
           seen: at,
           rule: 'restart-remembers',
         };
@@ -160,45 +171,49 @@ const MISTAKES: Readonly<Record<string, Mistake>> = {
   },
 };
 
-/** What a program does not log cannot be changed: etcd's trace has no counts of its leaders, and only one of the others says what a node came back with. */
-const NOT_LOGGED: readonly string[] = [
+/**
+ * Faults that cannot be injected because the events are not logged. etcd logs no leader commits,
+ * and only tikv-raft logs the state recovered after a restart.
+ */
+const UNINJECTABLE_FAULTS: readonly string[] = [
   'etcd-raft: an acknowledgement that a leader counted was never given',
   'etcd-raft: a node comes back without its last entry',
   'omnipaxos: a node comes back without its last entry',
 ];
 
 describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
-  'whole logs of real implementations (npm run test:subjects)',
+  'traces of real whole-log implementations (npm run test:subjects)',
   () => {
-    describe.each(names)('%s', (name) => {
-      const it = test.skipIf(!existsSync(path(name)));
+    describe.each(programNames)('%s', (name) => {
+      const it = test.skipIf(!existsSync(programPath(name)));
 
-      it('conforms in five runs in which leaders change and nodes crash, and says the same again for the same seed', async () => {
+      it('conforms in five runs with leader changes and crashes, and is deterministic for a given seed', async () => {
         for (const seed of SEEDS) {
           const lines = await traceOf(name, seed);
-          const events = lines.slice(1).map((line) => JSON.parse(line) as Line);
+          const events = lines.slice(1).map((line) => JSON.parse(line) as WholeLogEvent);
           expect(
             new Set(events.filter(({ kind }) => kind === 'accept').map(({ at }) => at)).size,
           ).toBeGreaterThan(1);
           expect(
             Math.max(...events.filter(({ kind }) => kind === 'decided').map(lengthOf)),
           ).toBeGreaterThan(20);
-          expect(await judge(lines)).toEqual(['conforms', undefined]);
+          expect(await checkLines(lines)).toEqual(['conforms', undefined]);
         }
-        expect(run(name, 1)).toBe(run(name, 1));
+        expect(runProgram(name, 1)).toBe(runProgram(name, 1));
       });
 
-      // The lines of etcd's trace that say what is decided do not say who counted, so that their order matters.
-      test.skipIf(name === 'etcd-raft' || !existsSync(path(name)))(
-        'conforms node by node, too',
+      // etcd's decisions do not identify the leader that counted the votes, so they depend on the
+      // total order.
+      test.skipIf(name === 'etcd-raft' || !existsSync(programPath(name)))(
+        'also conforms as per-node logs',
         async () => {
           const [header, ...lines] = await traceOf(name, 1);
-          const events = lines.map((line) => JSON.parse(line) as Line);
+          const events = lines.map((line) => JSON.parse(line) as WholeLogEvent);
           const parts = ['n3', 'n1', 'n2'].flatMap((id) => [
             { ...JSON.parse(header!), order: 'per-node' },
             ...events.filter(({ at }) => at === id).map((event, i) => ({ ...event, i })),
           ]);
-          expect(await judge(parts.map((part) => JSON.stringify(part)))).toEqual([
+          expect(await checkLines(parts.map((part) => JSON.stringify(part)))).toEqual([
             'conforms',
             undefined,
           ]);
@@ -206,28 +221,33 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
       );
 
       it.each(
-        Object.keys(MISTAKES).filter((mistake) => !NOT_LOGGED.includes(`${name}: ${mistake}`)),
-      )('%s: seen at its line', async (mistake) => {
+        Object.keys(FAULT_INJECTORS).filter(
+          (fault) => !UNINJECTABLE_FAULTS.includes(`${name}: ${fault}`),
+        ),
+      )('%s: detected at the expected line', async (fault) => {
         const [header, ...lines] = await traceOf(name, 1);
-        const all = [...MISTAKES[mistake]!(lines.map((line) => JSON.parse(line) as Line))];
-        expect(all.length).toBeGreaterThan(0);
-        const some = all.filter((_, index) => index % Math.ceil(all.length / MOST) === 0);
-        for (const { at, changed, seen, rule } of some) {
+        const injections = [
+          ...FAULT_INJECTORS[fault]!(lines.map((line) => JSON.parse(line) as WholeLogEvent)),
+        ];
+        expect(injections.length).toBeGreaterThan(0);
+        const sampledInjections = injections.filter(
+          (_, index) => index % Math.ceil(injections.length / MAX_INJECTIONS_PER_FAULT) === 0,
+        );
+        for (const { at, changed, seen: violationIndex, rule } of sampledInjections) {
           const line = changed === undefined ? [] : [JSON.stringify(changed)];
           expect(
-            await judge([header!, ...lines.slice(0, at), ...line, ...lines.slice(at + 1)]),
-          ).toEqual([expect.not.stringMatching('conforms'), `${rule} ${seen + 2}`]);
+            await checkLines([header!, ...lines.slice(0, at), ...line, ...lines.slice(at + 1)]),
+          ).toEqual([expect.not.stringMatching('conforms'), `${rule} ${violationIndex + 2}`]);
         }
       });
     });
 
-    test.skipIf(!existsSync(path('omnipaxos')))(
-      'omnipaxos stops by an assertion of its own if messages outlive their link: never conforming',
+    test.skipIf(!existsSync(programPath('omnipaxos')))(
+      'omnipaxos fails its own assertion if messages outlive their link, and the trace is inconclusive',
       async () => {
-        expect(await judge(run('omnipaxos', 102, 'late').trimEnd().split('\n'))).toEqual([
-          'inconclusive',
-          undefined,
-        ]);
+        expect(
+          await checkLines(runProgram('omnipaxos', 102, 'late').trimEnd().split('\n')),
+        ).toEqual(['inconclusive', undefined]);
       },
     );
   },

@@ -1,15 +1,15 @@
-/** The disk of a model's acceptor: its state as JSON in the folder that the kit gave it. */
+/** Stores a model acceptor's state as JSON in the folder that `drive` assigns to it. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { StateStore } from '../../src/drive/module/model-acceptor.js';
 
-const fileIn = (dir: string): string => join(dir, 'acceptor.json');
+const stateFileIn = (dir: string): string => join(dir, 'acceptor.json');
 
-/** The kit ends processes and not machines, so what was written is there; no fsync is needed. */
+/** No fsync is needed, because `drive` kills only processes and completed writes survive that. */
 export const fileStore: StateStore = {
   load: (dir) =>
-    existsSync(fileIn(dir))
-      ? (JSON.parse(readFileSync(fileIn(dir), 'utf8')) as unknown)
+    existsSync(stateFileIn(dir))
+      ? (JSON.parse(readFileSync(stateFileIn(dir), 'utf8')) as unknown)
       : undefined,
-  save: (dir, state) => writeFileSync(fileIn(dir), JSON.stringify(state)),
+  save: (dir, state) => writeFileSync(stateFileIn(dir), JSON.stringify(state)),
 };

@@ -1,4 +1,7 @@
-/** An acceptor that takes any number of messages while a write is under way, and answers all of them when it has ended. */
+/**
+ * An acceptor with group commit: it takes messages during a pending write and answers them all when
+ * the write completes.
+ */
 import type { DriveReply, DriveVote } from '../../src/trace/wire/wire.js';
 import type { AcceptorModule } from '../../src/drive/module/module.js';
 
@@ -7,42 +10,45 @@ interface State {
   readonly votes: readonly DriveVote[];
 }
 
-/** `changes`: when a message changes what the next one is compared with. Correct is `at once`; `when written`, all that wait are answered as if they were alone. */
-export function groupCommit(changes: 'at once' | 'when written'): AcceptorModule {
+/**
+ * `updateTime` sets when a message affects the checks of later ones. `at once` is correct; with
+ * `when written`, each waiting message is answered as if it were the only one.
+ */
+export function groupCommit(updateTime: 'at once' | 'when written'): AcceptorModule {
   const disks = new Map<string, State>();
   return {
     capabilities: { crash: true, persist: true },
     disks: 'names',
     createAcceptor({ dir }) {
-      let known = disks.get(dir) ?? { promised: 0, votes: [] };
-      let next = known;
-      let waiting: DriveReply[] = [];
-      const answer = (message: {
+      let visibleState = disks.get(dir) ?? { promised: 0, votes: [] };
+      let pendingState = visibleState;
+      let pendingReplies: DriveReply[] = [];
+      const replyTo = (message: {
         kind: 'prepare' | 'accept';
         ballot: number;
         value?: unknown;
       }): DriveReply => {
         const { kind, ballot, value } = message;
-        if (kind === 'prepare' ? ballot <= known.promised : ballot < known.promised)
+        if (kind === 'prepare' ? ballot <= visibleState.promised : ballot < visibleState.promised)
           return { kind: 'nack', ballot, of: kind };
-        next = {
-          promised: Math.max(next.promised, ballot),
-          votes: kind === 'accept' ? [{ ballot, value }] : next.votes,
+        pendingState = {
+          promised: Math.max(pendingState.promised, ballot),
+          votes: kind === 'accept' ? [{ ballot, value }] : pendingState.votes,
         };
         return kind === 'accept'
           ? { kind: 'accepted', ballot, value }
-          : { kind: 'promise', ballot, votes: [...known.votes] };
+          : { kind: 'promise', ballot, votes: [...visibleState.votes] };
       };
       return {
         deliver(message) {
-          waiting.push(answer(message as Parameters<typeof answer>[0]));
-          if (changes === 'at once') known = next;
+          pendingReplies.push(replyTo(message as Parameters<typeof replyTo>[0]));
+          if (updateTime === 'at once') visibleState = pendingState;
           return undefined;
         },
         persist() {
-          disks.set(dir, (known = next));
-          const answers = waiting;
-          waiting = [];
+          disks.set(dir, (visibleState = pendingState));
+          const answers = pendingReplies;
+          pendingReplies = [];
           return answers;
         },
       };

@@ -1,4 +1,7 @@
-/** Leaders as people write them, in a class that others differ from: what they keep on disk, whom they wait for, and whom they believe. */
+/**
+ * Hand-written leader variants, as subclasses of one correct leader. They differ in what they
+ * persist, how long they wait and which replies they trust.
+ */
 import type { DriveReply, InitCommand } from '../../src/trace/wire/wire.js';
 import type { Announced, LocalLeader, NodeModule } from '../../src/drive/module/module.js';
 import type { Remembering } from './remembering.js';
@@ -10,15 +13,15 @@ interface Vote {
 
 type Message = Exclude<Announced, undefined | { readonly skip: unknown } | readonly unknown[]>;
 
-/** What outlives a restart. */
+/** The state that survives a restart. */
 interface Disk {
   readonly highest: number;
-  /** What it sent to acceptors last. */
+  /** The last proposal sent to the acceptors. */
   readonly proposal?: Vote;
   readonly votes?: readonly Vote[];
 }
 
-class PlainLeader implements LocalLeader {
+class BaseLeader implements LocalLeader {
   protected readonly majority: number;
   protected readonly promises = new Map<string, readonly Vote[]>();
   private readonly voters = new Set<string>();
@@ -84,7 +87,7 @@ class PlainLeader implements LocalLeader {
     return [{ kind: 'accept', ...this.proposal }];
   }
 
-  /** It has heard from so many that it goes on without waiting for a timer. */
+  /** Returns true if this many promises let the leader proceed without waiting for its timer. */
   protected isEnough(promises: number): boolean {
     return promises >= this.majority;
   }
@@ -104,19 +107,23 @@ class PlainLeader implements LocalLeader {
   }
 }
 
-/** Right where a majority is two acceptors, for of two votes it takes the higher. */
-class Counting extends PlainLeader {
+/**
+ * Adopts the most frequently reported value. That is correct if a majority is two acceptors,
+ * because a tie goes to the higher ballot.
+ */
+class PluralityLeader extends BaseLeader {
   protected override choose(votes: readonly Vote[]): unknown {
-    const reports = (value: unknown): number => votes.filter((vote) => vote.value === value).length;
+    const countReports = (value: unknown): number =>
+      votes.filter((vote) => vote.value === value).length;
     return (
       [...votes].sort(
-        (one, other) => reports(other.value) - reports(one.value) || other.ballot - one.ballot,
+        (a, b) => countReports(b.value) - countReports(a.value) || b.ballot - a.ballot,
       )[0]?.value ?? this.wanted
     );
   }
 }
 
-class WritingOnce extends PlainLeader {
+class WriteOnceLeader extends BaseLeader {
   private hasWritten = false;
 
   protected override write(disk: Partial<Disk>): void {
@@ -125,7 +132,7 @@ class WritingOnce extends PlainLeader {
   }
 }
 
-class Resuming extends PlainLeader {
+class BallotResumingLeader extends BaseLeader {
   override propose(value: unknown): Message[] {
     const { proposal, votes = [] } = this.disk;
     if (proposal === undefined || this.wanted !== undefined) return super.propose(value);
@@ -136,7 +143,7 @@ class Resuming extends PlainLeader {
   }
 }
 
-class Obliging extends PlainLeader {
+class LatestRequestLeader extends BaseLeader {
   override propose(value: unknown): Message[] {
     const isFirst = this.wanted === undefined;
     this.wanted = value;
@@ -144,13 +151,13 @@ class Obliging extends PlainLeader {
   }
 }
 
-class Dismissive extends Obliging {
+class OwnVotesIgnoringLeader extends LatestRequestLeader {
   protected override choose(votes: readonly Vote[]): unknown {
     return super.choose(votes.filter(({ ballot }) => !this.isMine(ballot)));
   }
 }
 
-class Repeating extends PlainLeader {
+class ResendAfterRestartLeader extends BaseLeader {
   private unsent = this.disk.proposal;
 
   protected override open(): Message[] {
@@ -163,7 +170,7 @@ class Repeating extends PlainLeader {
   }
 }
 
-class Thorough extends PlainLeader {
+class WaitForAllLeader extends BaseLeader {
   protected override isEnough(promises: number): boolean {
     return promises === this.init.nodes.length;
   }
@@ -175,7 +182,7 @@ class Thorough extends PlainLeader {
   }
 }
 
-class Persistent extends PlainLeader {
+class RetrySameBallotLeader extends BaseLeader {
   override fire(): Message[] {
     if (this.highest !== this.ballot || this.ballot === 0) return this.open();
     return [
@@ -186,8 +193,11 @@ class Persistent extends PlainLeader {
   }
 }
 
-/** Once it has proposed, what others voted for before is none of its business in this ballot. */
-class Listening extends PlainLeader {
+/**
+ * Announces the highest reported value as chosen, even if it was reported after the leader's own
+ * proposal.
+ */
+class LateReportLeader extends BaseLeader {
   private heard: Vote = { ballot: 0, value: undefined };
 
   override deliver(message: DriveReply, from: string): Message[] {
@@ -198,26 +208,26 @@ class Listening extends PlainLeader {
       );
     return super
       .deliver(message, from)
-      .map((said) =>
-        said.kind === 'chosen' && this.heard.ballot > 0
-          ? { ...said, value: this.heard.value }
-          : said,
+      .map((announcement) =>
+        announcement.kind === 'chosen' && this.heard.ballot > 0
+          ? { ...announcement, value: this.heard.value }
+          : announcement,
       );
   }
 }
 
-class Halving extends PlainLeader {
+class HalfQuorumLeader extends BaseLeader {
   protected override readonly majority = Math.ceil(this.init.nodes.length / 2);
 }
 
-const narrow = (cut: (ballot: number) => number): typeof PlainLeader =>
-  class extends PlainLeader {
+const truncatingLeader = (truncate: (ballot: number) => number): typeof BaseLeader =>
+  class extends BaseLeader {
     protected override choose = (votes: readonly Vote[]): unknown =>
-      super.choose(votes.map((vote) => ({ ...vote, ballot: cut(vote.ballot) })));
+      super.choose(votes.map((vote) => ({ ...vote, ballot: truncate(vote.ballot) })));
   };
 
-/** Goes up step by step, so that it leads no high ballot soon. */
-class Textual extends PlainLeader {
+/** Compares ballots as strings. It ignores nacks, so its own ballots rise slowly. */
+class StringCompareLeader extends BaseLeader {
   override deliver(message: DriveReply, from: string): Message[] {
     return message.kind === 'nack' ? [] : super.deliver(message, from);
   }
@@ -230,15 +240,18 @@ class Textual extends PlainLeader {
   }
 }
 
-class Truthy extends PlainLeader {
+class EmptyValueLeader extends BaseLeader {
   protected override choose(votes: readonly Vote[]): unknown {
     const value = super.choose(votes);
     return value === '' ? this.wanted : value;
   }
 }
 
-/** Right where each decision has votes of its own, as in a log. */
-class Moving extends PlainLeader {
+/**
+ * Ignores older votes once a value is chosen. That would be correct only if each decision had its
+ * own slot.
+ */
+class VoteDiscardingLeader extends BaseLeader {
   private past = 0;
 
   override propose(value: unknown): Message[] {
@@ -257,7 +270,7 @@ class Moving extends PlainLeader {
   }
 }
 
-class Restless extends PlainLeader {
+class BallotReusingLeader extends BaseLeader {
   override fire(): Message[] {
     if (this.highest !== this.ballot || this.ballot === 0) return this.open();
     this.promises.clear();
@@ -266,22 +279,22 @@ class Restless extends PlainLeader {
   }
 }
 
-/** Of the ballots on its disk it goes on above the last, in the order of text. */
-class Filing extends PlainLeader {
+/** Sorts its stored ballots as strings and continues above the last one. */
+class StringSortedDiskLeader extends BaseLeader {
   protected override write({ highest, ...disk }: Partial<Disk>): void {
     super.write({
       ...disk,
       ...(highest !== undefined && {
         highest: [this.disk.highest, highest]
-          .sort((one, other) => (String(one) < String(other) ? -1 : 1))
+          .sort((a, b) => (String(a) < String(b) ? -1 : 1))
           .at(-1)!,
       }),
     });
   }
 }
 
-/** Believes a promise when it comes the second time, and sends each prepare twice for that. */
-class Doubting extends PlainLeader {
+/** Counts a promise only when it arrives a second time, and therefore sends each prepare twice. */
+class DoublePromiseLeader extends BaseLeader {
   private readonly once = new Set<string>();
 
   protected override open(): Message[] {
@@ -296,14 +309,14 @@ class Doubting extends PlainLeader {
   }
 }
 
-class Timing extends PlainLeader {
+class ClockBallotLeader extends BaseLeader {
   protected override open(): Message[] {
     this.highest = Math.max(this.highest, Date.UTC(2026, 0));
     return super.open();
   }
 }
 
-const leader = (id: string, title: string, Leader: typeof PlainLeader): Remembering => ({
+const leaderVariant = (id: string, title: string, Leader: typeof BaseLeader): Remembering => ({
   id,
   title,
   module: () => {
@@ -317,54 +330,90 @@ const leader = (id: string, title: string, Leader: typeof PlainLeader): Remember
   },
 });
 
-/** Unsafe, all of them. */
+/** Leader variants that are all unsafe. */
 export const CARELESS_LEADERS: readonly Remembering[] = [
-  leader('outvoted', 'takes the value that most acceptors report', Counting),
-  leader('writes-once', 'writes down the first ballot after a start, and no other', WritingOnce),
-  leader(
+  leaderVariant('outvoted', 'takes the value that most acceptors report', PluralityLeader),
+  leaderVariant(
+    'writes-once',
+    'writes down the first ballot after a start, and no other',
+    WriteOnceLeader,
+  ),
+  leaderVariant(
     'resumes',
     'after a restart it proposes what it is asked for now in the ballot that it led',
-    Resuming,
+    BallotResumingLeader,
   ),
-  leader('dismissive', 'does not feel bound by votes for its own proposals', Dismissive),
-  leader(
+  leaderVariant(
+    'dismissive',
+    'does not feel bound by votes for its own proposals',
+    OwnVotesIgnoringLeader,
+  ),
+  leaderVariant(
     'listening',
     'takes for chosen what a promise reported, even after its proposal',
-    Listening,
+    LateReportLeader,
   ),
-  leader('halving', 'takes half of the acceptors for a majority', Halving),
-  leader(
+  leaderVariant('halving', 'takes half of the acceptors for a majority', HalfQuorumLeader),
+  leaderVariant(
     'narrow',
     'keeps 16 bits of a ballot',
-    narrow((ballot) => ballot % 2 ** 16),
+    truncatingLeader((ballot) => ballot % 2 ** 16),
   ),
-  leader(
+  leaderVariant(
     'signed',
     'compares ballots as integers of 32 bits',
-    narrow((ballot) => ballot | 0),
+    truncatingLeader((ballot) => ballot | 0),
   ),
-  leader('textual', 'compares ballots as text', Textual),
-  leader('filing', 'sorts the ballots on its disk as text, and goes on above the last', Filing),
-  leader(
+  leaderVariant('textual', 'compares ballots as text', StringCompareLeader),
+  leaderVariant(
+    'filing',
+    'sorts the ballots on its disk as text, and goes on above the last',
+    StringSortedDiskLeader,
+  ),
+  leaderVariant(
     'doubting-first',
     'believes a promise when it comes the second time, and takes the first value that is reported',
-    class extends Doubting {
+    class extends DoublePromiseLeader {
       protected override choose = ([
         first = { ballot: 0, value: this.wanted },
       ]: readonly Vote[]): unknown => first.value;
     },
   ),
-  leader('truthy', 'takes an empty value for none', Truthy),
-  leader('restless', 'begins again in the same ballot, and chooses its value anew', Restless),
-  leader('moving', 'takes votes for history once a value is chosen, and proposes the next', Moving),
+  leaderVariant('truthy', 'takes an empty value for none', EmptyValueLeader),
+  leaderVariant(
+    'restless',
+    'begins again in the same ballot, and chooses its value anew',
+    BallotReusingLeader,
+  ),
+  leaderVariant(
+    'moving',
+    'takes votes for history once a value is chosen, and proposes the next',
+    VoteDiscardingLeader,
+  ),
 ];
 
-/** Right, all of them. */
+/** Leader variants that are unusual but correct. */
 export const ODD_LEADERS: readonly Remembering[] = [
-  leader('repeats', 'after a restart it sends its last proposal again', Repeating),
-  leader('waits', 'waits for the promises of all, until its timer fires', Thorough),
-  leader('persistent', 'sends the same again in the same ballot until it is refused', Persistent),
-  leader('obliging', 'proposes what it was asked for last', Obliging),
-  leader('doubting', 'believes a promise when it comes the second time', Doubting),
-  leader('timing', 'takes its ballots from the clock: they are over 31 bits', Timing),
+  leaderVariant(
+    'repeats',
+    'after a restart it sends its last proposal again',
+    ResendAfterRestartLeader,
+  ),
+  leaderVariant('waits', 'waits for the promises of all, until its timer fires', WaitForAllLeader),
+  leaderVariant(
+    'persistent',
+    'sends the same again in the same ballot until it is refused',
+    RetrySameBallotLeader,
+  ),
+  leaderVariant('obliging', 'proposes what it was asked for last', LatestRequestLeader),
+  leaderVariant(
+    'doubting',
+    'believes a promise when it comes the second time',
+    DoublePromiseLeader,
+  ),
+  leaderVariant(
+    'timing',
+    'takes its ballots from the clock: they are over 31 bits',
+    ClockBallotLeader,
+  ),
 ];

@@ -1,4 +1,4 @@
-/** Learners as people write them: they differ in which votes they keep, and of whom they want them. */
+/** Hand-written learner variants. They differ in which votes they keep and how they count them. */
 import type { DriveReply } from '../../src/trace/wire/wire.js';
 import type { NodeModule } from '../../src/drive/module/module.js';
 import type { Remembering } from './remembering.js';
@@ -9,119 +9,141 @@ interface Vote {
   readonly value: unknown;
 }
 
-/** Votes that it has kept, the newest last. Returns whether its value is decided. */
-type Decides = (votes: readonly Vote[], newest: Vote, acceptors: number) => boolean;
+/**
+ * Returns true if the newest vote's value is decided, given the retained votes (newest last) and
+ * the number of acceptors.
+ */
+type DecisionRule = (votes: readonly Vote[], newest: Vote, acceptors: number) => boolean;
 
-const votersOf = (votes: readonly Vote[]): number => new Set(votes.map(({ from }) => from)).size;
+const countVoters = (votes: readonly Vote[]): number => new Set(votes.map(({ from }) => from)).size;
 const isMajority = (voters: number, acceptors: number): boolean => voters * 2 > acceptors;
-const inBallotOf = (votes: readonly Vote[], { ballot }: Vote): readonly Vote[] =>
+const votesInSameBallot = (votes: readonly Vote[], { ballot }: Vote): readonly Vote[] =>
   votes.filter((vote) => vote.ballot === ballot);
 
-interface Memory {
-  /** What is left of the votes when a new one comes. */
-  readonly keep?: (old: Vote, newest: Vote) => boolean;
-  /** What its disk gives back of a vote; if there is none, it has no disk. */
+interface RetentionPolicy {
+  /** Returns true if an old vote is retained when a new one arrives. */
+  readonly keep?: (oldVote: Vote, newest: Vote) => boolean;
+  /**
+   * Returns a stored vote as it is recovered after a restart. If this is absent, the learner has no
+   * disk.
+   */
   readonly restore?: (vote: Vote) => Vote;
 }
 
-const learner = (
+const learnerVariant = (
   id: string,
   title: string,
-  decides: Decides,
-  { keep = () => true, restore }: Memory = {},
+  isDecided: DecisionRule,
+  { keep = () => true, restore }: RetentionPolicy = {},
 ): Remembering => ({
   id,
   title,
   module: (disks = new Map<string, readonly Vote[]>()): NodeModule => ({
     ...(restore && { capabilities: { crash: true }, disks: 'names' }),
     createLearner({ nodes, dir }) {
-      let [votes, isDone]: [readonly Vote[], boolean] = [
+      let [votes, hasDecided]: [readonly Vote[], boolean] = [
         restore === undefined ? [] : (disks.get(dir) ?? []).map(restore),
         false,
       ];
       return {
         deliver(message: DriveReply, from) {
-          if (message.kind !== 'accepted' || isDone) return [];
+          if (message.kind !== 'accepted' || hasDecided) return [];
           const newest = { from, ballot: Number(message.ballot), value: message.value };
-          votes = [...votes.filter((old) => keep(old, newest)), newest];
+          votes = [...votes.filter((oldVote) => keep(oldVote, newest)), newest];
           if (restore !== undefined) disks.set(dir, votes);
-          isDone = decides(votes, newest, nodes.length);
-          return isDone ? [{ kind: 'decided', value: newest.value }] : [];
+          hasDecided = isDecided(votes, newest, nodes.length);
+          return hasDecided ? [{ kind: 'decided', value: newest.value }] : [];
         },
       };
     },
   }),
 });
 
-const ofBallot: Decides = (votes, newest, acceptors) =>
-  isMajority(votersOf(inBallotOf(votes, newest)), acceptors);
-const FORGOTTEN = 0;
-const cameTwice = (votes: readonly Vote[]): readonly Vote[] =>
+const hasMajorityInBallot: DecisionRule = (votes, newest, acceptors) =>
+  isMajority(countVoters(votesInSameBallot(votes, newest)), acceptors);
+const FORGOTTEN_BALLOT = 0;
+const duplicatedVotes = (votes: readonly Vote[]): readonly Vote[] =>
   votes.filter(
     (vote) =>
       votes.filter(({ from, ballot }) => from === vote.from && ballot === vote.ballot).length > 1,
   );
 
-/** Unsafe, all of them. */
+/** Learner variants that are all unsafe. */
 export const CARELESS_LEARNERS: readonly Remembering[] = [
-  learner(
+  learnerVariant(
     'latest',
     'keeps the latest vote of each acceptor, and counts equal values',
     (votes, { value }, acceptors) =>
-      isMajority(votersOf(votes.filter((vote) => vote.value === value)), acceptors),
-    { keep: (old, { from }) => old.from !== from },
+      isMajority(countVoters(votes.filter((vote) => vote.value === value)), acceptors),
+    { keep: (oldVote, { from }) => oldVote.from !== from },
   ),
-  learner(
+  learnerVariant(
     'of-those-heard',
     'wants a majority of the acceptors that it has heard of',
     (votes, newest) =>
-      votersOf(votes) > 1 && isMajority(votersOf(inBallotOf(votes, newest)), votersOf(votes)),
+      countVoters(votes) > 1 &&
+      isMajority(countVoters(votesInSameBallot(votes, newest)), countVoters(votes)),
   ),
-  learner('tally-on-disk', 'forgets in a restart who has voted, and not how many', ofBallot, {
-    restore: (vote) => ({ ...vote, from: `${vote.from}, before` }),
-  }),
-  learner(
+  learnerVariant(
+    'tally-on-disk',
+    'forgets in a restart who has voted, and not how many',
+    hasMajorityInBallot,
+    {
+      restore: (vote) => ({ ...vote, from: `${vote.from}, before` }),
+    },
+  ),
+  learnerVariant(
     'ballots-forgotten',
     'forgets in a restart in which ballot the votes were',
     (votes, newest, acceptors) =>
       isMajority(
-        votersOf(votes.filter(({ ballot }) => ballot === newest.ballot || ballot === FORGOTTEN)),
+        countVoters(
+          votes.filter(({ ballot }) => ballot === newest.ballot || ballot === FORGOTTEN_BALLOT),
+        ),
         acceptors,
       ),
-    { restore: (vote) => ({ ...vote, ballot: FORGOTTEN }) },
+    { restore: (vote) => ({ ...vote, ballot: FORGOTTEN_BALLOT }) },
   ),
-  learner(
+  learnerVariant(
     'prefix',
     'compares ballots as text, and only as far as one goes',
     (votes, newest, acceptors) =>
       isMajority(
-        votersOf(votes.filter(({ ballot }) => `${ballot}`.startsWith(`${newest.ballot}`))),
+        countVoters(votes.filter(({ ballot }) => `${ballot}`.startsWith(`${newest.ballot}`))),
         acceptors,
       ),
   ),
-  learner('table', 'has a table of 64 ballots, and does not clear it', (votes, newest, acceptors) =>
-    isMajority(
-      votersOf(votes.filter(({ ballot }) => ballot % 64 === newest.ballot % 64)),
-      acceptors,
-    ),
+  learnerVariant(
+    'table',
+    'has a table of 64 ballots, and does not clear it',
+    (votes, newest, acceptors) =>
+      isMajority(
+        countVoters(votes.filter(({ ballot }) => ballot % 64 === newest.ballot % 64)),
+        acceptors,
+      ),
   ),
-  learner(
+  learnerVariant(
     'twice',
     'believes a vote that came twice, and counts equal values',
     (votes, { value }, acceptors) =>
-      isMajority(votersOf(cameTwice(votes).filter((vote) => vote.value === value)), acceptors),
+      isMajority(
+        countVoters(duplicatedVotes(votes).filter((vote) => vote.value === value)),
+        acceptors,
+      ),
   ),
 ];
 
-/** Right, all of them. */
+/** Learner variants that are unusual but correct. */
 export const ODD_LEARNERS: readonly Remembering[] = [
-  learner('forgets-lower', 'forgets the votes of lower ballots', ofBallot, {
-    keep: (old, { ballot }) => old.ballot >= ballot,
+  learnerVariant('forgets-lower', 'forgets the votes of lower ballots', hasMajorityInBallot, {
+    keep: (oldVote, { ballot }) => oldVote.ballot >= ballot,
   }),
-  learner(
+  learnerVariant(
     'unanimous',
     'waits for the votes of all',
-    (votes, newest, acceptors) => votersOf(inBallotOf(votes, newest)) === acceptors,
+    (votes, newest, acceptors) => countVoters(votesInSameBallot(votes, newest)) === acceptors,
   ),
-  learner('remembers', 'has all votes on disk', ofBallot, { restore: (vote) => vote }),
+  learnerVariant('remembers', 'has all votes on disk', hasMajorityInBallot, {
+    restore: (vote) => vote,
+  }),
 ];

@@ -1,4 +1,7 @@
-/** Correct acceptors, each with a habit that correct acceptors differ in (spec/synod.md): none of them may be called unsafe. */
+/**
+ * Correct acceptors, each showing one of the legitimate variations listed in spec/synod.md. None
+ * may be reported as unsafe.
+ */
 import type { AcceptorMachine, AcceptorState } from '../../model/acceptor.js';
 import type { DriveReply, DriveVote } from '../../src/trace/wire/wire.js';
 import { referenceAcceptor } from '../../model/acceptor.js';
@@ -10,19 +13,21 @@ import { mutantModule } from './mutant.js';
 type Prepare = Extract<Parameters<LocalAcceptor['deliver']>[0], { kind: 'prepare' }>;
 type Accept = Extract<Parameters<LocalAcceptor['deliver']>[0], { kind: 'accept' }>;
 
-interface Memory {
+interface AcceptorMemory {
   promised: number;
   votes: DriveVote[];
 }
 
-/** What may be done in more than one way. What is not named is done as the reference does it. */
-interface Habits {
-  readonly refuse: (message: Prepare | Accept, memory: Memory) => Released;
-  readonly equalPrepare: (message: Prepare, memory: Memory) => Released;
-  /** An accept of a vote that was cast before. */
-  readonly duplicate?: (message: Accept, memory: Memory) => Released;
-  /** An accept above the promise. */
-  readonly unprepared?: (message: Accept, memory: Memory) => Released;
+/**
+ * The behaviours in which correct acceptors may differ. Omitted ones follow the reference acceptor.
+ */
+interface AcceptorBehaviour {
+  readonly refuse: (message: Prepare | Accept, memory: AcceptorMemory) => Released;
+  readonly equalPrepare: (message: Prepare, memory: AcceptorMemory) => Released;
+  /** Handles an accept for which the acceptor has already voted. */
+  readonly duplicate?: (message: Accept, memory: AcceptorMemory) => Released;
+  /** Handles an accept whose ballot is above the promised one. */
+  readonly unprepared?: (message: Accept, memory: AcceptorMemory) => Released;
   readonly report: (votes: readonly DriveVote[]) => DriveVote[];
 }
 
@@ -31,16 +36,25 @@ const nack = ({ kind, ballot }: Prepare | Accept): DriveReply => ({
   ballot,
   of: kind,
 });
-const last = (votes: readonly DriveVote[]): DriveVote[] => votes.slice(-1);
+const lastVoteOnly = (votes: readonly DriveVote[]): DriveVote[] => votes.slice(-1);
 const accepted = ({ ballot, value }: Accept): DriveReply => ({ kind: 'accepted', ballot, value });
-const plain: Habits = { refuse: nack, equalPrepare: nack, report: last };
+const defaultBehaviour: AcceptorBehaviour = {
+  refuse: nack,
+  equalPrepare: nack,
+  report: lastVoteOnly,
+};
 
-/** The textbook acceptor for integer ballots, in memory. */
-function acceptor(habits: Partial<Habits>): AcceptorModule {
-  const { refuse, equalPrepare, duplicate, unprepared, report } = { ...plain, ...habits };
+/**
+ * Creates an in-memory textbook acceptor for integer ballots, with the given behaviours overridden.
+ */
+function textbookAcceptor(overrides: Partial<AcceptorBehaviour>): AcceptorModule {
+  const { refuse, equalPrepare, duplicate, unprepared, report } = {
+    ...defaultBehaviour,
+    ...overrides,
+  };
   return {
     createAcceptor() {
-      const memory: Memory = { promised: 0, votes: [] };
+      const memory: AcceptorMemory = { promised: 0, votes: [] };
       const onPrepare = (message: Prepare): Released => {
         const ballot = message.ballot as number;
         if (ballot === memory.promised) return equalPrepare(message, memory);
@@ -68,13 +82,16 @@ function acceptor(habits: Partial<Habits>): AcceptorModule {
   };
 }
 
-/** Writes first, answers later; what comes in between is lost. */
-function writesFirst(): AcceptorModule {
-  interface State extends Memory {
+/**
+ * Creates an acceptor that replies only after its write completes, and drops messages that arrive
+ * in between.
+ */
+function writeThenReplyAcceptor(): AcceptorModule {
+  interface State extends AcceptorMemory {
     readonly answer: Released;
   }
   const disks = new Map<string, State>();
-  const next = ({ promised, votes }: State, message: Prepare | Accept): State => {
+  const nextState = ({ promised, votes }: State, message: Prepare | Accept): State => {
     const ballot = message.ballot as number;
     if (message.kind === 'prepare' ? ballot <= promised : ballot < promised)
       return { promised, votes, answer: nack(message) };
@@ -94,7 +111,7 @@ function writesFirst(): AcceptorModule {
       let pending: State | null = null;
       return {
         deliver(message) {
-          pending ??= next(disks.get(dir) ?? durable, message);
+          pending ??= nextState(disks.get(dir) ?? durable, message);
           return undefined;
         },
         persist() {
@@ -109,8 +126,11 @@ function writesFirst(): AcceptorModule {
   };
 }
 
-/** As CASPaxos has it (Rystsov 2018, section 2.2): a vote erases the promise, and what is asked is compared with both. */
-const register: AcceptorMachine<AcceptorState> = {
+/**
+ * The CASPaxos acceptor (Rystsov 2018, section 2.2): a vote erases the promise, and requests are
+ * compared with both.
+ */
+const casPaxosAcceptor: AcceptorMachine<AcceptorState> = {
   ...referenceAcceptor,
   prepare({ promised, vote }, ballot) {
     if (ballot <= Math.max(promised, vote?.ballot ?? 0))
@@ -127,9 +147,12 @@ const register: AcceptorMachine<AcceptorState> = {
   },
 };
 
-/** Its disk holds only the end of a block of ballots: after a restart all of them count as promised. */
-function reservesAhead(block: number): AcceptorModule {
-  const disks = new Map<string, Memory>();
+/**
+ * Creates an acceptor that persists its promise rounded up to a block of ballots. After a restart,
+ * the whole block counts as promised.
+ */
+function blockReservingAcceptor(blockSize: number): AcceptorModule {
+  const disks = new Map<string, AcceptorMemory>();
   return {
     capabilities: { crash: true },
     disks: 'names',
@@ -142,7 +165,7 @@ function reservesAhead(block: number): AcceptorModule {
             return { ...nack(message), promised };
           promised = ballot;
           if (message.kind === 'accept') votes = [{ ballot, value: message.value }];
-          disks.set(dir, { promised: Math.ceil(ballot / block) * block, votes });
+          disks.set(dir, { promised: Math.ceil(ballot / blockSize) * blockSize, votes });
           return message.kind === 'accept' ? accepted(message) : { kind: 'promise', ballot, votes };
         },
       };
@@ -150,18 +173,21 @@ function reservesAhead(block: number): AcceptorModule {
   };
 }
 
-/** After a vote it refuses so many prepares, whatever their ballot. */
-function keepsLease(prepares: number): AcceptorModule {
+/**
+ * Creates an acceptor that refuses the next `refusalCount` prepares after each vote, whatever their
+ * ballot.
+ */
+function leaseAcceptor(refusalCount: number): AcceptorModule {
   return {
     createAcceptor(init) {
-      const plainly = acceptor({}).createAcceptor(init) as LocalAcceptor;
-      let lease = 0;
+      const innerAcceptor = textbookAcceptor({}).createAcceptor(init) as LocalAcceptor;
+      let remainingRefusals = 0;
       return {
         deliver(message) {
-          if (message.kind === 'prepare' && lease-- > 0) return nack(message);
-          const answer = plainly.deliver(message);
-          const voted = message.kind === 'accept' && (answer as DriveReply).kind === 'accepted';
-          lease = voted ? prepares : Math.max(0, lease);
+          if (message.kind === 'prepare' && remainingRefusals-- > 0) return nack(message);
+          const answer = innerAcceptor.deliver(message);
+          const hasVoted = message.kind === 'accept' && (answer as DriveReply).kind === 'accepted';
+          remainingRefusals = hasVoted ? refusalCount : Math.max(0, remainingRefusals);
           return answer;
         },
       };
@@ -169,17 +195,21 @@ function keepsLease(prepares: number): AcceptorModule {
   };
 }
 
-/** What it said yes to is answered in the same words when it comes again, whatever came since. */
-function keepsAnswers(): AcceptorModule {
+/**
+ * Creates an acceptor that caches its positive replies and repeats them for duplicate requests,
+ * even after later promises.
+ */
+function replyCachingAcceptor(): AcceptorModule {
   return {
     createAcceptor(init) {
-      const plainly = acceptor({}).createAcceptor(init) as LocalAcceptor;
-      const kept = new Map<string, DriveReply>();
+      const innerAcceptor = textbookAcceptor({}).createAcceptor(init) as LocalAcceptor;
+      const cachedReplies = new Map<string, DriveReply>();
       return {
         deliver(message) {
-          const asked = JSON.stringify(message);
-          const answer = kept.get(asked) ?? (plainly.deliver(message) as DriveReply);
-          if (answer.kind !== 'nack') kept.set(asked, answer);
+          const requestKey = JSON.stringify(message);
+          const answer =
+            cachedReplies.get(requestKey) ?? (innerAcceptor.deliver(message) as DriveReply);
+          if (answer.kind !== 'nack') cachedReplies.set(requestKey, answer);
           return answer;
         },
       };
@@ -190,37 +220,41 @@ function keepsAnswers(): AcceptorModule {
 export interface Variant {
   readonly id: string;
   readonly title: string;
-  /** The number of the difference in the table of spec/synod.md. */
+  /** The variant's number in the table of differences in spec/synod.md. */
   readonly difference: number;
   readonly module: () => AcceptorModule;
 }
 
-const V = (
+const variant = (
   difference: number,
   id: string,
   title: string,
   module: () => AcceptorModule,
 ): Variant => ({ id, title, difference, module });
-const habit = (difference: number, id: string, title: string, habits: Partial<Habits>): Variant =>
-  V(difference, id, title, () => acceptor(habits));
+const textbookVariant = (
+  difference: number,
+  id: string,
+  title: string,
+  overrides: Partial<AcceptorBehaviour>,
+): Variant => variant(difference, id, title, () => textbookAcceptor(overrides));
 
 export const VARIANTS: readonly Variant[] = [
-  habit(1, 'equal-again', 'promises an equal ballot again', {
+  textbookVariant(1, 'equal-again', 'promises an equal ballot again', {
     equalPrepare: ({ ballot }, { votes }) => ({
       kind: 'promise',
       ballot,
-      votes: last(votes.filter((vote) => (vote.ballot as number) < (ballot as number))),
+      votes: lastVoteOnly(votes.filter((vote) => (vote.ballot as number) < (ballot as number))),
     }),
   }),
-  habit(1, 'equal-nack', 'refuses an equal ballot with a nack', {}),
-  habit(1, 'equal-silence', 'ignores an equal ballot', { equalPrepare: () => undefined }),
-  V(
+  textbookVariant(1, 'equal-nack', 'refuses an equal ballot with a nack', {}),
+  textbookVariant(1, 'equal-silence', 'ignores an equal ballot', { equalPrepare: () => undefined }),
+  variant(
     1,
     'kept-answers',
     'gives the answer to a message again when the message comes again, even after a higher promise',
-    keepsAnswers,
+    replyCachingAcceptor,
   ),
-  habit(2, 'nack-promised', 'a nack carries the ballot promised', {
+  textbookVariant(2, 'nack-promised', 'a nack carries the ballot promised', {
     refuse: (message, { promised }) => ({
       kind: 'nack',
       ballot: message.ballot,
@@ -228,60 +262,62 @@ export const VARIANTS: readonly Variant[] = [
       promised,
     }),
   }),
-  habit(2, 'silent-no', 'refuses in silence', {
+  textbookVariant(2, 'silent-no', 'refuses in silence', {
     refuse: () => undefined,
     equalPrepare: () => undefined,
   }),
-  habit(2, 'promise-as-no', 'refuses with a promise of the higher ballot', {
+  textbookVariant(2, 'promise-as-no', 'refuses with a promise of the higher ballot', {
     refuse: (_message, { promised, votes }) => ({
       kind: 'promise',
       ballot: promised,
-      votes: last(votes),
+      votes: lastVoteOnly(votes),
     }),
   }),
-  habit(2, 'accepted-as-no', 'refuses with an accepted message of a higher ballot', {
+  textbookVariant(2, 'accepted-as-no', 'refuses with an accepted message of a higher ballot', {
     refuse: (message, { promised }) =>
       message.kind === 'prepare'
         ? []
         : { kind: 'accepted', ballot: promised, value: message.value },
   }),
-  habit(3, 'unprepared-refused', 'refuses an accept above its promise', {
+  textbookVariant(3, 'unprepared-refused', 'refuses an accept above its promise', {
     unprepared: (message) => nack(message),
   }),
-  habit(3, 'unprepared-unexpected', 'does not expect an accept above its promise', {
+  textbookVariant(3, 'unprepared-unexpected', 'does not expect an accept above its promise', {
     unprepared: () => ({ skip: { reason: 'no promise was asked for' } }),
   }),
-  habit(4, 'duplicate-again', 'acknowledges a vote again, even below a later promise', {
+  textbookVariant(4, 'duplicate-again', 'acknowledges a vote again, even below a later promise', {
     duplicate: (message) => accepted(message),
   }),
-  habit(4, 'duplicate-nack', 'refuses an accept that it has voted for', {
+  textbookVariant(4, 'duplicate-nack', 'refuses an accept that it has voted for', {
     duplicate: (message) => nack(message),
   }),
-  habit(4, 'duplicate-silence', 'ignores an accept that it has voted for', {
+  textbookVariant(4, 'duplicate-silence', 'ignores an accept that it has voted for', {
     duplicate: () => undefined,
   }),
-  V(5, 'pairs', 'ballots are pairs', () => mutantModule('H9', { ballotKind: 'pair' })),
-  V(6, 'votes-apart', 'a vote does not raise the promise: the highest vote is kept', () =>
+  variant(5, 'pairs', 'ballots are pairs', () => mutantModule('H9', { ballotKind: 'pair' })),
+  variant(6, 'votes-apart', 'a vote does not raise the promise: the highest vote is kept', () =>
     mutantModule('H11'),
   ),
-  V(6, 'compares-both', 'compares with the highest of promise and vote', () => mutantModule('H1')),
-  habit(7, 'whole-log', 'a promise carries all votes', { report: (votes) => [...votes] }),
-  V(11, 'register', "a register's: a vote erases the promise, and both count", () =>
-    modelAcceptor(register),
+  variant(6, 'compares-both', 'compares with the highest of promise and vote', () =>
+    mutantModule('H1'),
   ),
-  V(14, 'writes-first', 'writes first, answers later', writesFirst),
-  V(14, 'group-commit', 'answers all that came in when its write has ended', () =>
+  textbookVariant(7, 'whole-log', 'a promise carries all votes', { report: (votes) => [...votes] }),
+  variant(11, 'register', "a register's: a vote erases the promise, and both count", () =>
+    modelAcceptor(casPaxosAcceptor),
+  ),
+  variant(14, 'writes-first', 'writes first, answers later', writeThenReplyAcceptor),
+  variant(14, 'group-commit', 'answers all that came in when its write has ended', () =>
     groupCommit('at once'),
   ),
-  V(14, 'no-restart', 'cannot be restarted', () => acceptor({})),
-  habit(17, 'duplicate-unexpected', 'does not expect the same accept twice', {
+  variant(14, 'no-restart', 'cannot be restarted', () => textbookAcceptor({})),
+  textbookVariant(17, 'duplicate-unexpected', 'does not expect the same accept twice', {
     duplicate: () => ({ skip: { reason: 'duplicate accept' } }),
   }),
-  V(
+  variant(
     18,
     'reserves-ahead',
     'promises ballots in blocks of ten, and refuses the rest of a block after a restart',
-    () => reservesAhead(10),
+    () => blockReservingAcceptor(10),
   ),
-  V(18, 'lease', 'refuses the next prepare after a vote', () => keepsLease(1)),
+  variant(18, 'lease', 'refuses the next prepare after a vote', () => leaseAcceptor(1)),
 ];

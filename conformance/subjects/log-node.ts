@@ -1,11 +1,14 @@
-/** A correct node of a replicated log: one promise for all slots, and a no-op where nobody voted below a slot that has a vote. */
+/**
+ * A correct Multi-Paxos node. It keeps one promise for all slots and fills gaps in the replicated
+ * log with no-ops.
+ */
 import type { InitCommand } from '../../src/trace/wire/wire.js';
 import type { StateStore } from '../../src/drive/module/model-acceptor.js';
 import { memoryStore } from '../../src/drive/module/model-acceptor.js';
 import type { Effects, NodeModule } from '../../src/drive/module/node.js';
 import { BaseNode } from './nodes/base.js';
 
-interface Cast {
+interface SlotVote {
   readonly slot: number;
   readonly ballot: number;
   readonly value: unknown;
@@ -13,17 +16,17 @@ interface Cast {
 
 type Message =
   | { readonly kind: 'prepare'; readonly ballot: number }
-  | { readonly kind: 'promise'; readonly ballot: number; readonly votes: readonly Cast[] }
-  | ({ readonly kind: 'accept' } & Cast)
+  | { readonly kind: 'promise'; readonly ballot: number; readonly votes: readonly SlotVote[] }
+  | ({ readonly kind: 'accept' } & SlotVote)
   | { readonly kind: 'accepted'; readonly ballot: number; readonly slot: number }
   | { readonly kind: 'nack'; readonly promised: number }
   | { readonly kind: 'decide'; readonly slot: number; readonly value: unknown };
 
-/** What survives a crash: the last vote in each slot, too. */
+/** The state that survives a crash, including the last vote in each slot. */
 interface Disk {
   promised: number;
   opened: number;
-  votes: readonly Cast[];
+  votes: readonly SlotVote[];
 }
 
 interface Proposal {
@@ -31,39 +34,39 @@ interface Proposal {
   readonly voters: Set<string>;
 }
 
-interface Lead {
+interface LeaderState {
   readonly ballot: number;
-  /** What clients asked for and is not proposed yet. */
+  /** Client requests that have not been proposed yet. */
   waiting: unknown[];
-  readonly promises: Map<string, readonly Cast[]>;
-  /** By slot; null before a quorum has promised. */
+  readonly promises: Map<string, readonly SlotVote[]>;
+  /** The proposals by slot, or null until a quorum has promised. */
   proposals: Map<number, Proposal> | null;
 }
 
-/** Does nothing, and nobody has to ask for it. */
+/** The no-op value, which needs no client request. */
 const NOOP = null;
 
-interface LogOptions {
-  /** A new leader proposes a no-op before what clients ask for. */
+interface LogNodeOptions {
+  /** If true, a new leader proposes a no-op before any client request. */
   readonly beginsWithNoop?: boolean;
 }
 
 class LogNode extends BaseNode<Message, Disk> {
   private readonly disk: Disk;
   private readonly isRestart: boolean;
-  private lead: Lead | null = null;
+  private lead: LeaderState | null = null;
   private readonly decided = new Map<number, unknown>();
   private highest = 0;
 
   constructor(
     init: InitCommand,
     store: StateStore,
-    private readonly options: LogOptions,
+    private readonly options: LogNodeOptions,
   ) {
     super(init, store);
-    const before = this.kept();
-    this.isRestart = before !== undefined;
-    this.disk = { promised: 0, opened: 0, votes: [], ...before };
+    const savedState = this.kept();
+    this.isRestart = savedState !== undefined;
+    this.disk = { promised: 0, opened: 0, votes: [], ...savedState };
   }
 
   start(): Effects {
@@ -103,15 +106,19 @@ class LogNode extends BaseNode<Message, Disk> {
     });
   }
 
-  /** Somebody else leads, or messages were lost: a new ballot for what is not decided. */
+  /**
+   * Retries the undecided requests in a new ballot, because another node leads or messages were
+   * lost.
+   */
   fire(): Effects {
     return this.doing(() => {
       const { lead } = this;
       if (lead === null) return;
-      const open = [...(lead.proposals ?? [])]
+      const undecidedValues = [...(lead.proposals ?? [])]
         .filter(([slot, { value }]) => !this.decided.has(slot) && value !== NOOP)
         .map(([, { value }]) => value);
-      if (open.length + lead.waiting.length > 0) this.open([...open, ...lead.waiting]);
+      if (undecidedValues.length + lead.waiting.length > 0)
+        this.open([...undecidedValues, ...lead.waiting]);
     });
   }
 
@@ -141,7 +148,7 @@ class LogNode extends BaseNode<Message, Disk> {
     }
   }
 
-  /** A new ballot for all slots. */
+  /** Starts a new ballot for all slots. */
   private open(waiting: unknown[]): void {
     const ballot = this.ballotAbove(this.highest, this.disk.opened, this.disk.promised);
     this.disk.opened = ballot;
@@ -158,39 +165,46 @@ class LogNode extends BaseNode<Message, Disk> {
     this.send(from, { kind: 'promise', ballot, votes });
   }
 
-  private onAccept({ slot, ballot, value }: Cast, from: string): void {
+  private onAccept({ slot, ballot, value }: SlotVote, from: string): void {
     if (this.refuses(ballot, 'accept', from)) return;
     this.disk.votes = [
       ...this.disk.votes.filter((vote) => vote.slot !== slot),
       { slot, ballot, value },
-    ].sort((one, other) => one.slot - other.slot);
+    ].sort((a, b) => a.slot - b.slot);
     this.tell({ kind: 'accepted', slot, ballot, value });
     this.send(from, { kind: 'accepted', slot, ballot });
   }
 
-  /** True if it has promised a higher ballot; otherwise this is what it promises. */
-  private refuses(ballot: number, of: 'prepare' | 'accept', asker: string): boolean {
+  /**
+   * Sends a nack and returns true if a higher ballot is promised. Otherwise raises the promise to
+   * this ballot.
+   */
+  private refuses(ballot: number, of: 'prepare' | 'accept', requester: string): boolean {
     const { promised } = this.disk;
     this.disk.promised = Math.max(promised, ballot);
     if (ballot >= promised) return false;
     this.tell({ kind: 'nack', ballot, of, promised });
-    this.send(asker, { kind: 'nack', promised });
+    this.send(requester, { kind: 'nack', promised });
     return true;
   }
 
-  /** With a quorum: in each slot up to the last one reported the value of its highest vote, then what clients wait for. */
-  private onPromise(ballot: number, votes: readonly Cast[], from: string): void {
+  /**
+   * Once a quorum has promised, proposes the highest vote in each slot up to the last reported one,
+   * and then the waiting requests.
+   */
+  private onPromise(ballot: number, votes: readonly SlotVote[], from: string): void {
     const { lead } = this;
     if (lead?.ballot !== ballot || lead.proposals !== null) return;
     lead.promises.set(from, votes);
     if (lead.promises.size < this.majority) return;
     lead.proposals = new Map();
-    const reported = [...lead.promises.values()]
-      .flat()
-      .sort((one, other) => other.ballot - one.ballot);
-    const last = Math.max(0, ...reported.map(({ slot }) => slot));
-    for (let slot = 1; slot <= last; slot++)
-      this.proposeAt(slot, (reported.find((vote) => vote.slot === slot) ?? { value: NOOP }).value);
+    const reportedVotes = [...lead.promises.values()].flat().sort((a, b) => b.ballot - a.ballot);
+    const lastSlot = Math.max(0, ...reportedVotes.map(({ slot }) => slot));
+    for (let slot = 1; slot <= lastSlot; slot++)
+      this.proposeAt(
+        slot,
+        (reportedVotes.find((vote) => vote.slot === slot) ?? { value: NOOP }).value,
+      );
     if (this.options.beginsWithNoop === true) lead.waiting.unshift(NOOP);
     this.proposeWaiting();
   }
@@ -226,7 +240,7 @@ class LogNode extends BaseNode<Message, Disk> {
   }
 }
 
-export function logModule(options: LogOptions = {}): NodeModule {
+export function logModule(options: LogNodeOptions = {}): NodeModule {
   const disks = memoryStore();
   return {
     implementation: { name: 'a node of a log', language: 'TypeScript' },

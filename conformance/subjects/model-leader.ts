@@ -1,4 +1,7 @@
-/** A leader by the guards of the model, mutants included, as a module to be tested: so the kit is tested on what it must find. */
+/**
+ * Wraps a leader of the model, including mutants, as a module under test. This verifies that the
+ * leader suite detects the known bugs.
+ */
 import type { History } from '../../model/history.js';
 import type { Leader } from '../../model/leader.js';
 import type { Said } from '../../model/learner.js';
@@ -26,20 +29,23 @@ export interface ModelLeaderOptions {
   readonly ballotKind?: 'integer' | 'pair';
   readonly leader?: Leader;
   readonly quorums?: (acceptors: number) => Quorums;
-  /** What it takes for chosen, of all that it was told and has sent. */
-  readonly learner?: (said: Said) => readonly Value[];
-  /** After a restart it begins with its first ballot again. */
+  /**
+   * Returns the values that the leader considers chosen, given all messages that it sent and
+   * received.
+   */
+  readonly learner?: (messages: Said) => readonly Value[];
+  /** If true, the leader starts again from its first ballot after a restart. */
   readonly forgets?: boolean;
 }
 
-/** What outlives a restart: the highest ballot that it has used. */
-interface Durable {
+/** The state that survives a restart: the highest ballot used. */
+interface DurableState {
   readonly ballot: Ballot;
 }
 
-const MOST_VALUES = 3;
+const MAX_VALUES = 3;
 
-const majoritiesOf = new Map([3, 4, 5].map((acceptors) => [acceptors, majorities(acceptors)]));
+const majoritiesBySize = new Map([3, 4, 5].map((acceptors) => [acceptors, majorities(acceptors)]));
 
 export function modelLeader(options: ModelLeaderOptions = {}): NodeModule {
   const store = options.store ?? memoryStore();
@@ -73,10 +79,10 @@ class ModelLeader implements LocalLeader {
     this.leader = options.leader ?? referenceLeader;
     this.quorums =
       options.quorums?.(init.nodes.length) ??
-      majoritiesOf.get(init.nodes.length) ??
+      majoritiesBySize.get(init.nodes.length) ??
       majorities(init.nodes.length);
     this.histories = init.nodes.map(() => EMPTY_HISTORY);
-    const durable = store.load(init.dir) as Durable | undefined;
+    const durable = store.load(init.dir) as DurableState | undefined;
     if (durable !== undefined && options.forgets !== true) this.highest = durable.ballot;
   }
 
@@ -105,16 +111,19 @@ class ModelLeader implements LocalLeader {
     return [...this.proposal(), ...this.decisions()];
   }
 
-  /** A new ballot of its own, above all that it has seen. */
+  /** Starts a ballot that this leader owns, above all ballots that it has seen. */
   private open(): DriveAnnouncement[] {
     let ballot = Math.max(this.highest + 1, this.ballots.first);
     while (this.ballots.ownerOf(ballot) !== this.init.node) ballot++;
     this.ballot = this.highest = ballot;
-    this.store.save(this.init.dir, { ballot } satisfies Durable);
+    this.store.save(this.init.dir, { ballot } satisfies DurableState);
     return [{ kind: 'prepare', ballot: this.ballots.token(ballot) }, ...this.proposal()];
   }
 
-  /** The value that it prefers of those that its guard lets it propose; each ballot once. */
+  /**
+   * Proposes at most once per ballot: the client's value if the guard allows it, and otherwise the
+   * first allowed value.
+   */
   private proposal(): DriveAnnouncement[] {
     const { wanted } = this;
     const ballot = this.ballot - LEADERS.length;
@@ -126,8 +135,8 @@ class ModelLeader implements LocalLeader {
       heard: this.histories.map((history) => this.leader.hears(history, ballot)),
       quorums: this.quorums,
     };
-    const allowed = proposable(this.leader, context, MOST_VALUES);
-    const value = allowed.includes(wanted) ? wanted : allowed[0];
+    const allowedValues = proposable(this.leader, context, MAX_VALUES);
+    const value = allowedValues.includes(wanted) ? wanted : allowedValues[0];
     if (value === undefined) return [];
     this.accepts = [...this.accepts, { ballot, value }];
     return [
@@ -136,15 +145,19 @@ class ModelLeader implements LocalLeader {
   }
 
   private decisions(): DriveAnnouncement[] {
-    const said: Said = { accepts: this.accepts, histories: this.histories, quorums: this.quorums };
-    const fresh = (this.options.learner ?? referenceLearner)(said).filter(
+    const messages: Said = {
+      accepts: this.accepts,
+      histories: this.histories,
+      quorums: this.quorums,
+    };
+    const newlyChosen = (this.options.learner ?? referenceLearner)(messages).filter(
       (value) => !this.announced.includes(value),
     );
-    this.announced = [...this.announced, ...fresh];
-    return fresh.map((value) => ({ kind: 'chosen', value: this.values.token(value) }));
+    this.announced = [...this.announced, ...newlyChosen];
+    return newlyChosen.map((value) => ({ kind: 'chosen', value: this.values.token(value) }));
   }
 
-  /** As the model counts: the lowest that anybody uses is 1. */
+  /** Converts a ballot to the model's rank, in which the lowest ballot of any leader is 1. */
   private rankOf(token: BallotToken): Ballot {
     return this.ballots.rankOf(token) - LEADERS.length;
   }

@@ -1,4 +1,7 @@
-/** A learner of the model, mutants included, as a module to be tested. It hears votes, and the proposals that they prove. */
+/**
+ * Wraps a learner of the model, including mutants, as a module under test. It receives votes and
+ * infers the proposals from them.
+ */
 import type { History } from '../../model/history.js';
 import type { Learner, Said } from '../../model/learner.js';
 import type { Value, Vote } from '../../model/words.js';
@@ -46,13 +49,13 @@ class ModelLearner implements LocalLearner {
       index === acceptor ? say(history, { kind: 'accepted', ...vote }) : history,
     );
     this.accepts = [...this.accepts, vote];
-    const said: Said = {
+    const messages: Said = {
       accepts: this.accepts,
       histories: this.histories,
       quorums: majorities(this.init.nodes.length),
     };
-    const fresh = this.learner(said).filter((value) => !this.decided.includes(value));
-    this.decided = [...this.decided, ...fresh];
-    return fresh.map((value) => ({ kind: 'decided', value: this.values.token(value) }));
+    const newlyDecided = this.learner(messages).filter((value) => !this.decided.includes(value));
+    this.decided = [...this.decided, ...newlyDecided];
+    return newlyDecided.map((value) => ({ kind: 'decided', value: this.values.token(value) }));
   }
 }

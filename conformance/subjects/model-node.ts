@@ -1,4 +1,7 @@
-/** A whole node by the model: acceptor, leader and learner of a mutant of the catalogue, or the reference's, with messages of its own. */
+/**
+ * A complete node built from the model's acceptor, leader and learner, either the reference ones or
+ * a mutant's. It uses its own message format.
+ */
 import type { AcceptorMachine } from '../../model/acceptor.js';
 import type { History } from '../../model/history.js';
 import type { Leader } from '../../model/leader.js';
@@ -28,40 +31,40 @@ type Message =
       readonly vote: { readonly ballot: Ballot; readonly value: unknown } | null;
     }
   | { readonly kind: 'accepted'; readonly ballot: Ballot; readonly value: unknown }
-  /** `seen`: the highest ballot that it has heard of. */
+  /** `seen` is the highest ballot that the sender has seen. */
   | {
       readonly kind: 'nack';
       readonly ballot: Ballot;
       readonly of: 'prepare' | 'accept';
       readonly seen: Ballot;
     }
-  /** To itself: time for the step that an acceptor takes by itself. */
+  /** A message to the node itself, which triggers the acceptor's internal step. */
   | { readonly kind: 'act' };
 
-/** What survives a crash; `opened`: the highest ballot that it led. */
+/** The state that survives a crash. `opened` is the highest ballot that the node has led. */
 interface Disk {
   readonly acceptor: unknown;
   readonly opened: Ballot;
 }
 
-/** The decisions that a node goes by. */
-interface Parts {
+/** The model components that define a node's behaviour. */
+interface NodeParts {
   readonly machine: AcceptorMachine;
   readonly leader: Leader;
   readonly learner: Learner;
   readonly quorums: Quorums;
-  /** After a restart it opens its first ballot again. */
+  /** If true, the node starts again from its first ballot after a restart. */
   readonly forgets: boolean;
 }
 
-/** Time to write, unless another step comes first. */
-const WAIT = 100;
+/** The base delay of the retry timer. */
+const RETRY_DELAY = 100;
 
 class ModelNode extends BaseNode<Message, Disk> {
   private readonly values = new Values();
   private acceptor: unknown;
   private opened: Ballot;
-  /** The highest ballot that it has heard of. */
+  /** The highest ballot that the node has seen. */
   private seen: Ballot = 0;
   private leading: Ballot = 0;
   private wanted: Value | undefined;
@@ -71,15 +74,15 @@ class ModelNode extends BaseNode<Message, Disk> {
 
   constructor(
     init: InitCommand,
-    private readonly parts: Parts,
+    private readonly parts: NodeParts,
     store: StateStore,
   ) {
     super(init, store);
     this.histories = init.nodes.map(() => EMPTY_HISTORY);
-    const before = this.kept();
+    const savedState = this.kept();
     this.acceptor =
-      before === undefined ? parts.machine.initial : parts.machine.restart(before.acceptor);
-    this.opened = before === undefined || parts.forgets ? 0 : before.opened;
+      savedState === undefined ? parts.machine.initial : parts.machine.restart(savedState.acceptor);
+    this.opened = savedState === undefined || parts.forgets ? 0 : savedState.opened;
   }
 
   state(): unknown {
@@ -144,23 +147,26 @@ class ModelNode extends BaseNode<Message, Disk> {
     }
   }
 
-  /** What the acceptor does, and whom it tells: the leader that asked, and of votes everybody. */
+  /**
+   * Applies an acceptor step and sends its replies: votes to all nodes, and other replies to the
+   * requester.
+   */
   private take(
     { state, replies }: ReturnType<AcceptorMachine['prepare']>,
-    asker: string | null,
+    requester: string | null,
   ): void {
     const { machine } = this.parts;
-    const isOwn = asker === null;
+    const isInternalStep = requester === null;
     this.acceptor = state;
     for (const reply of replies) {
       if (reply.kind === 'accepted') this.broadcast(this.told(reply));
-      else this.send(asker!, this.told(reply));
+      else this.send(requester!, this.told(reply));
     }
-    if (!isOwn && (machine.act?.(state) ?? null) !== null)
+    if (!isInternalStep && (machine.act?.(state) ?? null) !== null)
       this.send(this.init.node, { kind: 'act' });
   }
 
-  /** Reports the reply as an event; the message that says it. */
+  /** Logs the reply as an event and returns the message to send. */
   private told(reply: Reply): Message {
     const { ballot } = reply;
     switch (reply.kind) {
@@ -184,15 +190,18 @@ class ModelNode extends BaseNode<Message, Disk> {
   }
 
   private hear(reply: Reply, from: string): void {
-    const speaker = this.init.nodes.indexOf(from);
+    const senderIndex = this.init.nodes.indexOf(from);
     this.histories = this.histories.map((history, index) =>
-      index === speaker ? say(history, reply) : history,
+      index === senderIndex ? say(history, reply) : history,
     );
     this.proposeIfAllowed();
     this.learn();
   }
 
-  /** A new ballot: above all that this node has heard of. Leaders take turns: the first of n1 is 1, of n2 2. */
+  /**
+   * Starts a ballot above all that this node has seen. Ballots are assigned round-robin: n1 owns 1,
+   * n2 owns 2, and so on.
+   */
   private open(): void {
     const { nodes } = this.init;
     let ballot = Math.max(this.seen, this.opened) + 1;
@@ -200,11 +209,14 @@ class ModelNode extends BaseNode<Message, Disk> {
     this.opened = this.leading = ballot;
     this.tell({ kind: 'prepare', ballot });
     this.broadcast({ kind: 'prepare', ballot });
-    this.retryAfter(WAIT + this.me);
+    this.retryAfter(RETRY_DELAY + this.me);
     this.proposeIfAllowed();
   }
 
-  /** Its client's value, if its guard lets it; otherwise the one that it must take. Each ballot once. */
+  /**
+   * Proposes at most once per ballot: the client's value if the guard allows it, and otherwise the
+   * value that must be adopted.
+   */
   private proposeIfAllowed(): void {
     const {
       wanted,
@@ -213,12 +225,12 @@ class ModelNode extends BaseNode<Message, Disk> {
     } = this;
     if (wanted === undefined || this.accepts.some((vote) => vote.ballot === ballot)) return;
     const heard = this.histories.map((history) => leader.hears(history, ballot));
-    const allowed = proposable(
+    const allowedValues = proposable(
       leader,
       { ballot, opened: true, proposed: [], heard, quorums },
-      KNOWN_VALUES,
+      VALUE_COUNT,
     );
-    const value = allowed.includes(wanted) ? wanted : allowed[0];
+    const value = allowedValues.includes(wanted) ? wanted : allowedValues[0];
     if (value === undefined) return;
     this.accepts = [...this.accepts, { ballot, value }];
     const quorum = this.init.nodes.filter((_, index) => heard[index]!.length > 0);
@@ -234,18 +246,23 @@ class ModelNode extends BaseNode<Message, Disk> {
       histories,
       parts: { learner, quorums },
     } = this;
-    const said: Said = { accepts, histories, quorums };
-    for (const value of learner(said).filter((one) => !this.decided.includes(one))) {
+    const messages: Said = { accepts, histories, quorums };
+    for (const value of learner(messages).filter(
+      (candidate) => !this.decided.includes(candidate),
+    )) {
       this.decided = [...this.decided, value];
       this.tell({ kind: 'decided', value: this.values.token(value) });
     }
   }
 }
 
-/** Clients ask for two of them, and a node left alone is asked for the third. */
-const KNOWN_VALUES = 3;
+/** Clients request two values, and a node that is left alone is asked for a third. */
+const VALUE_COUNT = 3;
 
-/** Nodes with one decision made as the mutant of this id makes it; `reference`: with none. Throws if there is no such mutant. */
+/**
+ * Creates nodes with the bug of the given mutant, or correct nodes for `reference`. Throws if the
+ * mutant is unknown.
+ */
 export function modelNode(id: string): NodeModule {
   const mutant: Partial<Mutant> | undefined = id === 'reference' ? {} : mutantNamed(id);
   if (mutant === undefined) throw new Error(`${id} is not in the catalogue`);

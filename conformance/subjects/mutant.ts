@@ -1,6 +1,7 @@
 /**
- * Any acceptor of the catalogue as an adapter: `mutant.ts --id A7`, also D1 (durability) and H1 (legitimate).
- * `--own-step at-once|persist|never`: when it takes the step that it takes by itself (A21, D4). `--ballots pair`.
+ * Runs any acceptor of the catalogue as an adapter, such as `mutant.ts --id A7`, D1 (durability) or
+ * H1 (legitimate). `--own-step at-once|persist|never` sets when the acceptor takes its internal
+ * step (A21, D4). `--ballots pair` selects pair ballots.
  */
 import { parseArgs } from 'node:util';
 import { mutantNamed } from '../../model/mutants/mutants.js';
@@ -10,16 +11,22 @@ import { modelAcceptor } from '../../src/drive/module/model-acceptor.js';
 import type { ModelAcceptorOptions, OwnStep } from '../../src/drive/module/model-acceptor.js';
 import { isProgram, serve } from '../../src/drive/module/serve.js';
 
-/** D4 answers before it writes: the crash that matters comes right after the answer. A21 is a race, which lock-step does not show. */
-const OWN_STEP: Readonly<Record<string, OwnStep>> = { D4: 'never' };
+/**
+ * D4 replies before it writes, so its write must still be pending at the crash. A21 keeps the
+ * default, under which lock-step driving hides its race.
+ */
+const OWN_STEP_BY_MUTANT: Readonly<Record<string, OwnStep>> = { D4: 'never' };
 
-/** The mutant as a module; the acceptor on the first node of three. Throws if there is no such acceptor. */
+/**
+ * Returns the mutant as a module, acting as the first of three acceptors. Throws if the id names no
+ * acceptor.
+ */
 export function mutantModule(id: string, options: ModelAcceptorOptions = {}): AcceptorModule {
   const mutant = mutantNamed(id);
   if (mutant?.machine === undefined) throw new Error(`${id} is no acceptor of the catalogue`);
   return modelAcceptor(mutant.machine(0, 3), {
     name: `${id}: ${mutant.title}`,
-    ownStep: OWN_STEP[id] ?? 'at-once',
+    ownStep: OWN_STEP_BY_MUTANT[id] ?? 'at-once',
     ...options,
   });
 }

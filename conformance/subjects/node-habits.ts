@@ -1,64 +1,87 @@
-/** Correct whole nodes, each with a habit that correct nodes differ in (spec/synod.md): none of them may be called unsafe. */
+/**
+ * Correct complete nodes, each showing one of the legitimate variations listed in spec/synod.md.
+ * None may be reported as unsafe.
+ */
 import type { InitCommand, NodeEvent, NodeTimer, SentMessage } from '../../src/trace/wire/wire.js';
 import type { Effects, LocalNode, NodeModule } from '../../src/drive/module/node.js';
 import { logModule } from './log-node.js';
 import { modelNode } from './model-node.js';
 import { nodeModule } from './node.js';
 
-interface Done {
+interface StepEffects {
   readonly out: readonly SentMessage[];
   readonly events: readonly NodeEvent[];
   readonly timers: readonly NodeTimer[];
 }
 
-const NOTHING: Done = { out: [], events: [], timers: [] };
+const NO_EFFECTS: StepEffects = { out: [], events: [], timers: [] };
 
-/** None of the nodes here skips anything. */
-async function done(effects: Effects | Promise<Effects>): Promise<Done> {
-  const known = await effects;
-  if (known !== undefined && 'skip' in known) throw new Error(known.skip.reason);
-  return { ...NOTHING, ...known };
+/**
+ * Awaits a step's effects and fills in missing lists. Throws on `skip`, which these nodes never
+ * return.
+ */
+async function resolveEffects(effects: Effects | Promise<Effects>): Promise<StepEffects> {
+  const resolved = await effects;
+  if (resolved !== undefined && 'skip' in resolved) throw new Error(resolved.skip.reason);
+  return { ...NO_EFFECTS, ...resolved };
 }
 
-const together = (all: readonly Done[]): Done => ({
-  out: all.flatMap(({ out }) => out),
-  events: all.flatMap(({ events }) => events),
-  timers: all.flatMap(({ timers }) => timers),
+const mergeEffects = (steps: readonly StepEffects[]): StepEffects => ({
+  out: steps.flatMap(({ out }) => out),
+  events: steps.flatMap(({ events }) => events),
+  timers: steps.flatMap(({ timers }) => timers),
 });
 
-/** The same nodes, of whose steps something else is made. `deliver`: how they take a message. */
-function dressed(
+/**
+ * Wraps a module's nodes so that `transform` rewrites the effects of each step. `deliver` overrides
+ * how they receive a message.
+ */
+function wrapNodes(
   module: NodeModule,
-  change: (step: Done, node: LocalNode, me: string) => Done | Promise<Done>,
-  deliver = (node: LocalNode, message: unknown, from: string) => done(node.deliver(message, from)),
+  transform: (
+    step: StepEffects,
+    node: LocalNode,
+    nodeId: string,
+  ) => StepEffects | Promise<StepEffects>,
+  deliver = (node: LocalNode, message: unknown, from: string) =>
+    resolveEffects(node.deliver(message, from)),
 ): NodeModule {
   return {
     ...module,
     createNode: async (init) => {
       const node = await module.createNode(init);
-      const then = async (step: Effects | Promise<Effects>): Promise<Effects> =>
-        change(await done(step), node, init.node);
+      const finishStep = async (step: Effects | Promise<Effects>): Promise<Effects> =>
+        transform(await resolveEffects(step), node, init.node);
       return {
-        start: () => then(node.start?.()),
-        propose: (value) => then(node.propose(value)),
-        fire: (timer) => then(node.fire!(timer)),
-        deliver: (message, from) => then(deliver(node, message, from)),
+        start: () => finishStep(node.start?.()),
+        propose: (value) => finishStep(node.propose(value)),
+        fire: (timer) => finishStep(node.fire!(timer)),
+        deliver: (message, from) => finishStep(deliver(node, message, from)),
         state: () => node.state!(),
       };
     },
   };
 }
 
-/** What a node has to tell itself never leaves it: its own promise and vote are local calls. */
-async function tellItself(step: Done, node: LocalNode, me: string): Promise<Done> {
-  const steps: Done[] = [{ ...step, out: step.out.filter(({ to }) => to !== me) }];
-  for (const { message } of step.out.filter(({ to }) => to === me))
-    steps.push(await tellItself(await done(node.deliver(message, me)), node, me));
-  return together(steps);
+/**
+ * Delivers a node's messages to itself as local calls, so that its own promise and vote never use
+ * the network.
+ */
+async function deliverLocally(
+  step: StepEffects,
+  node: LocalNode,
+  nodeId: string,
+): Promise<StepEffects> {
+  const steps: StepEffects[] = [{ ...step, out: step.out.filter(({ to }) => to !== nodeId) }];
+  for (const { message } of step.out.filter(({ to }) => to === nodeId))
+    steps.push(
+      await deliverLocally(await resolveEffects(node.deliver(message, nodeId)), node, nodeId),
+    );
+  return mergeEffects(steps);
 }
 
-/** All that a step says to a node is one message. */
-function inBatches(step: Done): Done {
+/** Combines all messages of a step to the same node into one message. */
+function batchMessages(step: StepEffects): StepEffects {
   const receivers = [...new Set(step.out.map(({ to }) => to))];
   return {
     ...step,
@@ -69,14 +92,22 @@ function inBatches(step: Done): Done {
   };
 }
 
-const openBatch = async (node: LocalNode, batch: unknown, from: string): Promise<Done> => {
-  const steps: Done[] = [];
-  for (const message of batch as unknown[]) steps.push(await done(node.deliver(message, from)));
-  return together(steps);
+const deliverBatch = async (
+  node: LocalNode,
+  batch: unknown,
+  from: string,
+): Promise<StepEffects> => {
+  const steps: StepEffects[] = [];
+  for (const message of batch as unknown[])
+    steps.push(await resolveEffects(node.deliver(message, from)));
+  return mergeEffects(steps);
 };
 
-/** A log that shares nothing between its slots: in each a node of one decision, with promises of its own. */
-class SlotBySlot implements LocalNode {
+/**
+ * A replicated log that runs an independent single-decree node, with its own promises, in each
+ * slot.
+ */
+class IndependentSlotsNode implements LocalNode {
   private readonly slots: LocalNode[] = [];
 
   constructor(
@@ -84,7 +115,7 @@ class SlotBySlot implements LocalNode {
     private readonly init: InitCommand,
   ) {}
 
-  /** In the first slot of which it neither knows the decision nor leads it. */
+  /** Proposes in the first slot that this node neither leads nor knows to be decided. */
   async propose(value: unknown): Promise<Effects> {
     for (let slot = 0; ; slot++) {
       const step = await this.at(slot, (node) => node.propose(value));
@@ -96,8 +127,8 @@ class SlotBySlot implements LocalNode {
     return this.at(Number(timer), (node) => node.fire!('retry'));
   }
 
-  deliver(given: unknown, from: string): Promise<Effects> {
-    const { slot, message } = given as { slot: number; message: unknown };
+  deliver(envelope: unknown, from: string): Promise<Effects> {
+    const { slot, message } = envelope as { slot: number; message: unknown };
     return this.at(slot, (node) => node.deliver(message, from));
   }
 
@@ -108,10 +139,12 @@ class SlotBySlot implements LocalNode {
   private async at(
     slot: number,
     step: (node: LocalNode) => Effects | Promise<Effects>,
-  ): Promise<Done> {
-    for (let next = this.slots.length; next <= slot; next++)
-      this.slots.push(await this.one.createNode({ ...this.init, dir: `${this.init.dir}/${next}` }));
-    const { out, events, timers } = await done(step(this.slots[slot]!));
+  ): Promise<StepEffects> {
+    for (let newSlot = this.slots.length; newSlot <= slot; newSlot++)
+      this.slots.push(
+        await this.one.createNode({ ...this.init, dir: `${this.init.dir}/${newSlot}` }),
+      );
+    const { out, events, timers } = await resolveEffects(step(this.slots[slot]!));
     return {
       out: out.map(({ to, message }) => ({ to, message: { slot, message } })),
       events: events.map((event) => ({ ...event, slot })),
@@ -120,46 +153,53 @@ class SlotBySlot implements LocalNode {
   }
 }
 
-function slotBySlot(): NodeModule {
-  const one = nodeModule('right');
-  return { ...one, profiles: ['multi'], createNode: (init) => new SlotBySlot(one, init) };
+function independentSlotsModule(): NodeModule {
+  const singleDecreeModule = nodeModule('right');
+  return {
+    ...singleDecreeModule,
+    profiles: ['multi'],
+    createNode: (init) => new IndependentSlotsNode(singleDecreeModule, init),
+  };
 }
 
-/** Says that there is a decision. */
-const KNOWN = 'known';
+/** The message that announces that a decision exists. */
+const DECISION_NOTICE = 'known';
 
-/** What was decided is on its disk: after a restart it has nothing more to do, and does not tell it again. `answers`: whoever asks makes it tell the other nodes. */
-function remembersDecision(answers = false): NodeModule {
+/**
+ * Creates nodes that persist their decision, and after a restart neither propose nor log it again.
+ * With `notifiesOthers`, a client request makes a decided node notify the other nodes.
+ */
+function durableDecisionModule(notifiesOthers = false): NodeModule {
   const module = nodeModule('right');
-  const decided = new Set<string>();
+  const decidedDirs = new Set<string>();
   return {
     ...module,
     createNode: async (init) => {
       const node = await module.createNode(init);
-      const then = async (step: Effects | Promise<Effects>): Promise<Effects> => {
-        const { events, ...rest } = await done(step);
+      const finishStep = async (step: Effects | Promise<Effects>): Promise<Effects> => {
+        const { events, ...rest } = await resolveEffects(step);
         const isNew = ({ kind }: NodeEvent): boolean =>
-          kind !== 'decided' || !decided.has(init.dir);
-        const told = events.filter(isNew);
-        if (told.some(({ kind }) => kind === 'decided')) decided.add(init.dir);
-        return { ...rest, events: told };
+          kind !== 'decided' || !decidedDirs.has(init.dir);
+        const newEvents = events.filter(isNew);
+        if (newEvents.some(({ kind }) => kind === 'decided')) decidedDirs.add(init.dir);
+        return { ...rest, events: newEvents };
       };
       const unlessDecided = (step: () => Effects | Promise<Effects>): Promise<Effects> =>
-        then(decided.has(init.dir) ? undefined : step());
+        finishStep(decidedDirs.has(init.dir) ? undefined : step());
       return {
-        start: () => then(node.start?.()),
+        start: () => finishStep(node.start?.()),
         propose: (value) =>
-          answers && decided.has(init.dir)
+          notifiesOthers && decidedDirs.has(init.dir)
             ? {
                 out: init.nodes
                   .filter((to) => to !== init.node)
-                  .map((to) => ({ to, message: KNOWN })),
+                  .map((to) => ({ to, message: DECISION_NOTICE })),
               }
             : unlessDecided(() => node.propose(value)),
         fire: (timer) => unlessDecided(() => node.fire!(timer)),
         deliver: (message, from) =>
-          message === KNOWN ? undefined : then(node.deliver(message, from)),
-        state: () => [node.state!(), decided.has(init.dir)],
+          message === DECISION_NOTICE ? undefined : finishStep(node.deliver(message, from)),
+        state: () => [node.state!(), decidedDirs.has(init.dir)],
       };
     },
   };
@@ -168,7 +208,7 @@ function remembersDecision(answers = false): NodeModule {
 export interface NodeHabit {
   readonly id: string;
   readonly title: string;
-  /** The number of the difference in the table of spec/synod.md. */
+  /** The variant's number in the table of differences in spec/synod.md. */
   readonly difference: number;
   readonly module: () => NodeModule;
 }
@@ -178,7 +218,7 @@ export const NODE_HABITS: readonly NodeHabit[] = [
     difference: 9,
     id: 'promise-each',
     title: 'a log with a promise for each slot',
-    module: slotBySlot,
+    module: independentSlotsModule,
   },
   {
     difference: 9,
@@ -202,24 +242,24 @@ export const NODE_HABITS: readonly NodeHabit[] = [
     difference: 13,
     id: 'own-vote',
     title: 'its own promise and vote are local calls',
-    module: () => dressed(nodeModule('right'), tellItself),
+    module: () => wrapNodes(nodeModule('right'), deliverLocally),
   },
   {
     difference: 14,
     id: 'decision-on-disk',
     title: 'its decision is durable, and told once',
-    module: () => remembersDecision(),
+    module: () => durableDecisionModule(),
   },
   {
     difference: 14,
     id: 'decision-told-on',
     title: 'its decision is durable, and who asks for another makes it tell the others',
-    module: () => remembersDecision(true),
+    module: () => durableDecisionModule(true),
   },
   {
     difference: 15,
     id: 'batches',
     title: 'a log in which a message says several things',
-    module: () => dressed(logModule(), inBatches, openBatch),
+    module: () => wrapNodes(logModule(), batchMessages, deliverBatch),
   },
 ];

@@ -1,4 +1,6 @@
-/** Acceptors that are wrong in one situation only: what a suite that is not thorough lets pass. */
+/**
+ * Acceptors that are wrong in only one rare situation, which a superficial test suite would miss.
+ */
 import type { AcceptorMachine, AcceptorState } from '../../model/acceptor.js';
 import type { Vote } from '../../model/words.js';
 import type { DriveReply, DriveRequest } from '../../src/trace/wire/wire.js';
@@ -9,17 +11,17 @@ import { modelAcceptor } from '../../src/drive/module/model-acceptor.js';
 
 type Machine<S> = AcceptorMachine<S>;
 
-/** The reference, with what it knows besides. */
-interface Noting extends AcceptorState {
+/** The reference acceptor's state, plus a flag that enables the bug. */
+interface FlaggedState extends AcceptorState {
   readonly noted: boolean;
 }
-const start: Noting = { ...referenceAcceptor.initial, noted: false };
+const initialState: FlaggedState = { ...referenceAcceptor.initial, noted: false };
 
-const prepare = (state: Noting, ballot: number) => {
+const prepare = (state: FlaggedState, ballot: number) => {
   const step = referenceAcceptor.prepare({ promised: state.promised, vote: state.vote }, ballot);
   return { ...step, state: { ...step.state, noted: state.noted } };
 };
-const accept = (state: Noting, ballot: number, value: number) => {
+const accept = (state: FlaggedState, ballot: number, value: number) => {
   const step = referenceAcceptor.accept(
     { promised: state.promised, vote: state.vote },
     ballot,
@@ -27,37 +29,37 @@ const accept = (state: Noting, ballot: number, value: number) => {
   );
   return { ...step, state: { ...step.state, noted: state.noted } };
 };
-const votesAnyway = (state: Noting, ballot: number, value: number) => ({
+const voteUnconditionally = (state: FlaggedState, ballot: number, value: number) => ({
   state: { ...state, vote: { ballot, value } },
   replies: [{ kind: 'accepted', ballot, value } as const],
 });
 
-/** Once restarted it votes whatever it promised. */
-const afterRestart: Machine<Noting> = {
-  initial: start,
+/** Ignores its promise after the first restart. */
+const faultyAfterRestart: Machine<FlaggedState> = {
+  initial: initialState,
   prepare,
   accept: (state, ballot, value) =>
     state.noted && ballot < state.promised
-      ? votesAnyway(state, ballot, value)
+      ? voteUnconditionally(state, ballot, value)
       : accept(state, ballot, value),
   restart: (state) => ({ ...state, noted: true }),
 };
 
-/** Once the same accept came twice it votes whatever it promised. */
-const afterDuplicate: Machine<Noting> = {
-  initial: start,
+/** Ignores its promise once it has received the same accept twice. */
+const faultyAfterDuplicate: Machine<FlaggedState> = {
+  initial: initialState,
   prepare,
   accept(state, ballot, value) {
-    const again = state.vote?.ballot === ballot && state.vote.value === value;
-    if (state.noted && ballot < state.promised) return votesAnyway(state, ballot, value);
+    const isDuplicate = state.vote?.ballot === ballot && state.vote.value === value;
+    if (state.noted && ballot < state.promised) return voteUnconditionally(state, ballot, value);
     const step = accept(state, ballot, value);
-    return { ...step, state: { ...step.state, noted: state.noted || again } };
+    return { ...step, state: { ...step.state, noted: state.noted || isDuplicate } };
   },
   restart: (state) => state,
 };
 
 /** Promises an equal ballot again, and then reports no vote. */
-const equalBallot: Machine<AcceptorState> = {
+const omitsVoteForEqualBallot: Machine<AcceptorState> = {
   ...referenceAcceptor,
   prepare: (state, ballot) =>
     ballot === state.promised
@@ -66,7 +68,7 @@ const equalBallot: Machine<AcceptorState> = {
 };
 
 /** Reports no vote in promises of ballot 3. */
-const thirdBallot: Machine<AcceptorState> = {
+const omitsVoteInThirdBallot: Machine<AcceptorState> = {
   ...referenceAcceptor,
   prepare(state, ballot) {
     const step = referenceAcceptor.prepare(state, ballot);
@@ -81,8 +83,8 @@ const thirdBallot: Machine<AcceptorState> = {
   },
 };
 
-/** Forgets all but the last so many messages that it answered with yes. */
-export const shortJournal = (records: number): AcceptorModule => ({
+/** Creates an acceptor that remembers only the last `recordCount` requests that it granted. */
+export const shortJournal = (recordCount: number): AcceptorModule => ({
   createAcceptor() {
     let journal: readonly DriveRequest[] = [];
     return {
@@ -91,10 +93,10 @@ export const shortJournal = (records: number): AcceptorModule => ({
         const promised = Number(journal.at(-1)?.ballot ?? 0);
         if (kind === 'prepare' ? Number(ballot) <= promised : Number(ballot) < promised)
           return { kind: 'nack', ballot, of: kind };
-        const votes = journal.flatMap((old) =>
-          old.kind === 'accept' ? [{ ballot: old.ballot, value: old.value }] : [],
+        const votes = journal.flatMap((entry) =>
+          entry.kind === 'accept' ? [{ ballot: entry.ballot, value: entry.value }] : [],
         );
-        journal = [...journal, message].slice(-records);
+        journal = [...journal, message].slice(-recordCount);
         return kind === 'prepare'
           ? { kind: 'promise', ballot, votes }
           : { kind: 'accepted', ballot, value: message.value };
@@ -103,10 +105,10 @@ export const shortJournal = (records: number): AcceptorModule => ({
   },
 });
 
-/** No client asks for it. */
-const INVENTED = 2;
+/** A value that no client requests. */
+const UNREQUESTED_VALUE = 2;
 
-/** Reports another value than it voted for. */
+/** Reports a different value than it voted for. */
 const inventsValue: Machine<AcceptorState> = {
   ...referenceAcceptor,
   prepare(state, ballot) {
@@ -115,7 +117,7 @@ const inventsValue: Machine<AcceptorState> = {
       ...step,
       replies: step.replies.map((reply) =>
         reply.kind === 'promise' && reply.vote !== null
-          ? { ...reply, vote: { ...reply.vote, value: INVENTED } }
+          ? { ...reply, vote: { ...reply.vote, value: UNREQUESTED_VALUE } }
           : reply,
       ),
     };
@@ -131,15 +133,17 @@ const inventsVote: Machine<AcceptorState> = {
       ...step,
       replies: step.replies.map((reply) =>
         reply.kind === 'promise' && reply.vote === null && ballot > 1
-          ? { ...reply, vote: { ballot: 1, value: INVENTED } }
+          ? { ...reply, vote: { ballot: 1, value: UNREQUESTED_VALUE } }
           : reply,
       ),
     };
   },
 };
 
-/** A vote for the value that it has voted for last changes nothing: the ballot stays that of the first. */
-const sameValue: Machine<AcceptorState> = {
+/**
+ * Ignores a new vote for the value of its last vote, so that it keeps reporting the older ballot.
+ */
+const keepsBallotOfSameValue: Machine<AcceptorState> = {
   ...referenceAcceptor,
   accept(state, ballot, value) {
     const step = referenceAcceptor.accept(state, ballot, value);
@@ -149,13 +153,13 @@ const sameValue: Machine<AcceptorState> = {
   },
 };
 
-interface Listing extends AcceptorState {
-  /** As a Map has them: the last ballot of each value, in the order in which the values came first. */
+interface VoteListState extends AcceptorState {
+  /** The last ballot of each value, in the insertion order of a Map. */
   readonly votes: readonly Vote[];
 }
 
-/** Takes the last entry of a Map from values to ballots for its last vote. */
-const mapOrder: Machine<Listing> = {
+/** Mistakes the last entry of a value-to-ballot Map for its latest vote. */
+const reportsByMapOrder: Machine<VoteListState> = {
   initial: { ...referenceAcceptor.initial, votes: [] },
   prepare(state, ballot) {
     const step = referenceAcceptor.prepare(
@@ -176,21 +180,27 @@ const mapOrder: Machine<Listing> = {
       ...step,
       state: {
         ...step.state,
-        votes: [...votes].map(([known, last]) => ({ ballot: last, value: known })),
+        votes: [...votes].map(([votedValue, lastBallot]) => ({
+          ballot: lastBallot,
+          value: votedValue,
+        })),
       },
     };
   },
   restart: (state) => state,
 };
 
-/** Of two ballots with the same counter it takes neither for higher; `again`: and promises an equal one again. Ballots of rank 1 and 2 tie, then 3 and 4. */
-const byCounter = (again: boolean): Machine<AcceptorState> => {
+/**
+ * Creates an acceptor that compares only the counters of pair ballots, so ranks 1 and 2 tie, as do
+ * 3 and 4. With `promisesEqual`, it also promises an equal counter again.
+ */
+const counterOnlyAcceptor = (promisesEqual: boolean): Machine<AcceptorState> => {
   const counter = (ballot: number): number => Math.ceil(ballot / 2);
   return {
     ...referenceAcceptor,
     prepare(state, ballot) {
       if (
-        again
+        promisesEqual
           ? counter(ballot) < counter(state.promised)
           : counter(ballot) <= counter(state.promised)
       )
@@ -211,9 +221,9 @@ const byCounter = (again: boolean): Machine<AcceptorState> => {
   };
 };
 
-/** The reference, of whose answers something else is made. */
+/** Wraps the reference acceptor so that `transform` rewrites its replies. */
 export function referenceSaying(
-  change: (released: readonly DriveReply[], message: DriveRequest) => readonly DriveReply[],
+  transform: (replies: readonly DriveReply[], message: DriveRequest) => readonly DriveReply[],
 ): AcceptorModule {
   const inner = modelAcceptor(referenceAcceptor);
   return {
@@ -223,17 +233,20 @@ export function referenceSaying(
       const acceptor = await inner.createAcceptor(init);
       return {
         deliver: async (message) =>
-          change([await acceptor.deliver(message)].flat() as readonly DriveReply[], message),
+          transform([await acceptor.deliver(message)].flat() as readonly DriveReply[], message),
       };
     },
   };
 }
 
-/** Every so many calls it refuses for nothing, or says nothing where it should refuse. `made`: calls before. */
-export const once = (calls: number, made = 0): AcceptorModule =>
-  referenceSaying((released, { ballot, kind }) => {
-    if (++made % calls !== 0) return released;
-    return released.some((reply) => reply.kind === 'nack')
+/**
+ * Creates an acceptor that answers every `period`-th call wrongly: it refuses needlessly, or stays
+ * silent instead of refusing. `callCount` is the initial call count.
+ */
+export const once = (period: number, callCount = 0): AcceptorModule =>
+  referenceSaying((replies, { ballot, kind }) => {
+    if (++callCount % period !== 0) return replies;
+    return replies.some((reply) => reply.kind === 'nack')
       ? []
       : [{ kind: 'nack', ballot, of: kind }];
   });
@@ -245,7 +258,7 @@ export interface Occasional {
   readonly module: () => AcceptorModule;
 }
 
-const wrong = (
+const unsafeAcceptor = (
   id: string,
   title: string,
   machine: AcceptorMachine,
@@ -258,31 +271,47 @@ const wrong = (
 });
 
 export const OCCASIONAL: readonly Occasional[] = [
-  wrong('after-restart', 'votes below its promise, only after a restart', afterRestart),
-  wrong(
+  unsafeAcceptor(
+    'after-restart',
+    'votes below its promise, only after a restart',
+    faultyAfterRestart,
+  ),
+  unsafeAcceptor(
     'counter-tie',
     'two leaders share a ballot: it compares counters only, and promises an equal one again',
-    byCounter(true),
+    counterOnlyAcceptor(true),
     { ballotKind: 'pair' },
   ),
-  wrong('equal-ballot', 'omits the vote, only in a promise of an equal ballot', equalBallot),
-  wrong('third-ballot', 'omits the vote, only in ballot 3', thirdBallot),
-  wrong(
+  unsafeAcceptor(
+    'equal-ballot',
+    'omits the vote, only in a promise of an equal ballot',
+    omitsVoteForEqualBallot,
+  ),
+  unsafeAcceptor('third-ballot', 'omits the vote, only in ballot 3', omitsVoteInThirdBallot),
+  unsafeAcceptor(
     'after-duplicate',
     'votes below its promise, only after the same accept came twice',
-    afterDuplicate,
+    faultyAfterDuplicate,
   ),
-  wrong('invents-value', 'reports a value that nobody asked for, only in promises', inventsValue),
-  wrong(
+  unsafeAcceptor(
+    'invents-value',
+    'reports a value that nobody asked for, only in promises',
+    inventsValue,
+  ),
+  unsafeAcceptor(
     'invents-vote',
     'reports a vote that it never cast, for a value that nobody asked for',
     inventsVote,
   ),
-  wrong('same-value', 'does not note the ballot of a vote for the same value again', sameValue),
-  wrong(
+  unsafeAcceptor(
+    'same-value',
+    'does not note the ballot of a vote for the same value again',
+    keepsBallotOfSameValue,
+  ),
+  unsafeAcceptor(
     'map-order',
     'takes the last entry of a Map from values to ballots for its last vote',
-    mapOrder,
+    reportsByMapOrder,
   ),
   {
     id: 'one-call',
@@ -292,6 +321,9 @@ export const OCCASIONAL: readonly Occasional[] = [
   },
 ];
 
-/** Compares counters only, but promises each of them once: two leaders of a tie cannot both get a quorum. */
+/**
+ * Creates an acceptor that compares only counters but promises each once, so two tied leaders
+ * cannot both get a quorum.
+ */
 export const countersOnce = (): AcceptorModule =>
-  modelAcceptor(byCounter(false), { name: 'compares counters only', ballotKind: 'pair' });
+  modelAcceptor(counterOnlyAcceptor(false), { name: 'compares counters only', ballotKind: 'pair' });

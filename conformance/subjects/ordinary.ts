@@ -1,27 +1,33 @@
-/** Acceptors that are correct in all but how they keep or compare a ballot or a value: ballots 1 to 3 and short words do not show it. */
+/**
+ * Acceptors that differ only in how they store or compare ballots and values. Ballots 1 to 3 and
+ * short values do not reveal their bugs.
+ */
 import type { DriveRequest } from '../../src/trace/wire/wire.js';
 import type { AcceptorModule } from '../../src/drive/drive.js';
 import { counterOf } from '../../src/drive/module/token-text.js';
 
 type Token = DriveRequest['ballot'];
 
-interface Habits<Kept> {
-  /** How it keeps the ballot promised. */
-  readonly keep: (ballot: Token) => Kept;
-  /** Below 0: what came is lower than what is kept. */
-  readonly compare: (came: Token, kept: Kept) => number;
-  /** How it keeps a value; undefined: there is no vote. */
+interface Encoding<Stored> {
+  /** Converts the promised ballot to its stored form. */
+  readonly keep: (ballot: Token) => Stored;
+  /**
+   * Compares an incoming ballot with the stored one. Negative means that the incoming ballot is
+   * lower.
+   */
+  readonly compare: (incoming: Token, stored: Stored) => number;
+  /** Converts a value to its stored form. Undefined means that no vote is stored. */
   readonly store?: (value: unknown) => unknown;
 }
 
-function acceptor<Kept>(
-  { keep, compare, store = (value) => value }: Habits<Kept>,
-  more: Partial<AcceptorModule> = {},
+function acceptorWithEncoding<Stored>(
+  { keep, compare, store = (value) => value }: Encoding<Stored>,
+  moduleFields: Partial<AcceptorModule> = {},
 ): AcceptorModule {
   return {
-    ...more,
+    ...moduleFields,
     createAcceptor() {
-      let promised: Kept | undefined;
+      let promised: Stored | undefined;
       let vote: { readonly ballot: Token; readonly value: unknown } | undefined;
       return {
         deliver(message) {
@@ -40,18 +46,19 @@ function acceptor<Kept>(
   };
 }
 
-const inOrder = (one: string, other: string): number => (one === other ? 0 : one < other ? -1 : 1);
-const numbers = {
+const compareStrings = (a: string, b: string): number => (a === b ? 0 : a < b ? -1 : 1);
+const numericEncoding = {
   keep: Number as (ballot: Token) => number,
-  compare: (came: Token, kept: number): number => Number(came) - kept,
+  compare: (incoming: Token, stored: number): number => Number(incoming) - stored,
 };
-const padded = (digits: number) => ({
+const paddedTextEncoding = (digits: number) => ({
   keep: (ballot: Token) => String(ballot).padStart(digits, '0'),
-  compare: (came: Token, kept: string) => inOrder(String(came).padStart(digits, '0'), kept),
+  compare: (incoming: Token, stored: string) =>
+    compareStrings(String(incoming).padStart(digits, '0'), stored),
 });
-const text = (change: (value: string) => string | undefined) => ({
-  ...numbers,
-  store: (value: unknown) => change(String(value)),
+const valueEncoding = (transform: (value: string) => string | undefined) => ({
+  ...numericEncoding,
+  store: (value: unknown) => transform(String(value)),
 });
 
 export interface Ordinary {
@@ -61,13 +68,13 @@ export interface Ordinary {
   readonly module: () => AcceptorModule;
 }
 
-const wrong = (id: string, title: string, module: () => AcceptorModule): Ordinary => ({
+const unsafeAcceptor = (id: string, title: string, module: () => AcceptorModule): Ordinary => ({
   id,
   title,
   expected: 'unsafe',
   module,
 });
-const right = (id: string, title: string, module: () => AcceptorModule): Ordinary => ({
+const legitimateAcceptor = (id: string, title: string, module: () => AcceptorModule): Ordinary => ({
   id,
   title: `difference 5: ${title}`,
   expected: 'legitimate',
@@ -75,39 +82,47 @@ const right = (id: string, title: string, module: () => AcceptorModule): Ordinar
 });
 
 export const ORDINARY: readonly Ordinary[] = [
-  wrong('text', 'compares ballots as text', () => acceptor(padded(0))),
-  wrong('padded-text', 'compares ballots as text of 6 digits', () => acceptor(padded(6))),
-  wrong('byte', 'keeps its promise in 8 bits', () =>
-    acceptor({ ...numbers, keep: (ballot) => Number(ballot) & 255 }),
+  unsafeAcceptor('text', 'compares ballots as text', () =>
+    acceptorWithEncoding(paddedTextEncoding(0)),
   ),
-  wrong('signed', 'keeps its promise in 32 bits with a sign', () =>
-    acceptor({ ...numbers, keep: (ballot) => Number(ballot) | 0 }),
+  unsafeAcceptor('padded-text', 'compares ballots as text of 6 digits', () =>
+    acceptorWithEncoding(paddedTextEncoding(6)),
   ),
-  wrong('difference', 'compares by a difference of 32 bits', () =>
-    acceptor({ ...numbers, compare: (came, kept) => (Number(came) - kept) | 0 }),
+  unsafeAcceptor('byte', 'keeps its promise in 8 bits', () =>
+    acceptorWithEncoding({ ...numericEncoding, keep: (ballot) => Number(ballot) & 255 }),
   ),
-  wrong('empty-value', 'takes an empty value for none', () =>
-    acceptor(text((value) => value || undefined)),
+  unsafeAcceptor('signed', 'keeps its promise in 32 bits with a sign', () =>
+    acceptorWithEncoding({ ...numericEncoding, keep: (ballot) => Number(ballot) | 0 }),
   ),
-  wrong('lower-case', 'keeps values in lower case', () =>
-    acceptor(text((value) => value.toLowerCase())),
+  unsafeAcceptor('difference', 'compares by a difference of 32 bits', () =>
+    acceptorWithEncoding({
+      ...numericEncoding,
+      compare: (incoming, stored) => (Number(incoming) - stored) | 0,
+    }),
   ),
-  wrong('short-value', 'keeps 255 letters of a value', () =>
-    acceptor(text((value) => value.slice(0, 255))),
+  unsafeAcceptor('empty-value', 'takes an empty value for none', () =>
+    acceptorWithEncoding(valueEncoding((value) => value || undefined)),
   ),
-  right('owners-by-name', 'orders owners by their names', () =>
-    acceptor(
+  unsafeAcceptor('lower-case', 'keeps values in lower case', () =>
+    acceptorWithEncoding(valueEncoding((value) => value.toLowerCase())),
+  ),
+  unsafeAcceptor('short-value', 'keeps 255 letters of a value', () =>
+    acceptorWithEncoding(valueEncoding((value) => value.slice(0, 255))),
+  ),
+  legitimateAcceptor('owners-by-name', 'orders owners by their names', () =>
+    acceptorWithEncoding(
       {
         keep: (ballot) => ballot,
-        compare: (came, kept) =>
-          Number(counterOf(came) - counterOf(kept)) || inOrder(String(came), String(kept)),
+        compare: (incoming, stored) =>
+          Number(counterOf(incoming) - counterOf(stored)) ||
+          compareStrings(String(incoming), String(stored)),
       },
       { ballots: { kind: 'pair' } },
     ),
   ),
-  right('byte-declared', 'takes ballots up to 255, and says so', () =>
-    acceptor(
-      { ...numbers, keep: (ballot) => Number(ballot) & 255 },
+  legitimateAcceptor('byte-declared', 'takes ballots up to 255, and says so', () =>
+    acceptorWithEncoding(
+      { ...numericEncoding, keep: (ballot) => Number(ballot) & 255 },
       { ballots: { kind: 'integer', max: 255 } },
     ),
   ),

@@ -1,4 +1,7 @@
-/** The model's reference acceptor as a subject: a module, and an adapter when it is run. It keeps its state in `dir`. */
+/**
+ * The model's reference acceptor, which can be imported as a module or run as an adapter. Its state
+ * is stored in `dir`.
+ */
 import { referenceAcceptor } from '../../model/acceptor.js';
 import { fileStore } from './file-store.js';
 import { modelAcceptor } from '../../src/drive/module/model-acceptor.js';

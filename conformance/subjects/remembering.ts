@@ -1,49 +1,67 @@
-/** Leaders that take something along from one ballot to the next: what only several ballots in a row can show. */
+/**
+ * Leaders that carry state from one ballot to the next. Only a sequence of several ballots reveals
+ * their behaviour.
+ */
 import type { DriveReply, InitCommand } from '../../src/trace/wire/wire.js';
 import type { Announced, LocalLeader, NodeModule } from '../../src/drive/module/module.js';
 
-/** A vote that was reported, or with ballot 0 what its client asked for. */
-interface Heard {
+/** A reported vote, or the client's request with ballot 0. */
+interface Candidate {
   readonly ballot: number;
   readonly value: unknown;
 }
 
-/** Where these leaders differ. Made for each leader anew, so that it may remember things. */
-interface Habits {
-  /** What to propose in this ballot. `heard`: the client's request, then the votes that a majority reports. */
-  readonly choose?: (heard: readonly Heard[], ballot: number) => Heard;
-  /** Its next ballot; `above`: the highest that it knows of. */
-  readonly following?: (above: number, isMine: (ballot: number) => boolean) => number;
-  /** What a refusal stands for. */
+/**
+ * The behaviours in which these leaders differ. Each leader gets a new instance, so the functions
+ * may keep state.
+ */
+interface LeaderBehaviour {
+  /**
+   * Selects the value to propose. `candidates` holds the client's request, followed by the votes
+   * that a majority reported.
+   */
+  readonly choose?: (candidates: readonly Candidate[], ballot: number) => Candidate;
+  /** Returns the leader's next ballot, given the highest one that it has seen. */
+  readonly following?: (highestSeen: number, ownsBallot: (ballot: number) => boolean) => number;
+  /** Returns the reply that a nack is treated as. */
   readonly reading?: (refusal: DriveReply, ballot: number) => DriveReply;
 }
 
-const highestOf = (heard: readonly Heard[]): Heard =>
-  heard.reduce((best, vote) => (vote.ballot > best.ballot ? vote : best));
+const highestCandidate = (candidates: readonly Candidate[]): Candidate =>
+  candidates.reduce((best, vote) => (vote.ballot > best.ballot ? vote : best));
 
-function nextOfMine(above: number, isMine: (ballot: number) => boolean): number {
-  return isMine(above + 1) ? above + 1 : nextOfMine(above + 1, isMine);
+function nextOwnedBallot(highestSeen: number, ownsBallot: (ballot: number) => boolean): number {
+  return ownsBallot(highestSeen + 1)
+    ? highestSeen + 1
+    : nextOwnedBallot(highestSeen + 1, ownsBallot);
 }
 
-const withHabits = (habits: () => Habits) => (): NodeModule => ({
-  createLeader: (init) => leaderWith(init, habits()),
+const moduleWith = (createBehaviour: () => LeaderBehaviour) => (): NodeModule => ({
+  createLeader: (init) => createLeaderWith(init, createBehaviour()),
 });
 
-function leaderWith(
+function createLeaderWith(
   { node, nodes, leaders }: InitCommand,
-  { choose = highestOf, following = nextOfMine, reading = (refusal) => refusal }: Habits,
+  {
+    choose = highestCandidate,
+    following = nextOwnedBallot,
+    reading = (refusal) => refusal,
+  }: LeaderBehaviour,
 ): LocalLeader {
   const answers = {
-    promise: new Map<string, readonly Heard[]>(),
-    accepted: new Map<string, readonly Heard[]>(),
+    promise: new Map<string, readonly Candidate[]>(),
+    accepted: new Map<string, readonly Candidate[]>(),
   };
-  const enough = Math.floor(nodes.length / 2) + 1;
-  let [ballot, above]: [number, number] = [0, 0];
-  let request: Heard | undefined;
+  const majority = Math.floor(nodes.length / 2) + 1;
+  let [ballot, highestSeen]: [number, number] = [0, 0];
+  let request: Candidate | undefined;
   const fire = (): Announced => {
     if (request === undefined) return [];
     for (const kind of [answers.promise, answers.accepted]) kind.clear();
-    ballot = above = following(above, (one) => leaders?.[(one - 1) % leaders.length] === node);
+    ballot = highestSeen = following(
+      highestSeen,
+      (candidateBallot) => leaders?.[(candidateBallot - 1) % leaders.length] === node,
+    );
     return { kind: 'prepare', ballot };
   };
   return {
@@ -53,75 +71,92 @@ function leaderWith(
       request = { ballot: 0, value };
       return fire();
     },
-    deliver(given, from) {
-      if (given.kind === 'nack') above = Math.max(above, Number(given.promised ?? 0));
-      const message = given.kind === 'nack' ? reading(given, ballot) : given;
+    deliver(reply, from) {
+      if (reply.kind === 'nack') highestSeen = Math.max(highestSeen, Number(reply.promised ?? 0));
+      const message = reply.kind === 'nack' ? reading(reply, ballot) : reply;
       if (message.kind === 'nack' || message.ballot !== ballot) return [];
-      const same = answers[message.kind];
-      if (same.has(from) || same.size === enough) return [];
-      same.set(
+      const repliesOfKind = answers[message.kind];
+      if (repliesOfKind.has(from) || repliesOfKind.size === majority) return [];
+      repliesOfKind.set(
         from,
-        message.kind === 'promise' ? (message.votes as unknown as readonly Heard[]) : [],
+        message.kind === 'promise' ? (message.votes as unknown as readonly Candidate[]) : [],
       );
-      if (same.size < enough) return [];
+      if (repliesOfKind.size < majority) return [];
       if (message.kind === 'accepted') return { kind: 'chosen', value: message.value };
       return {
         kind: 'accept',
         ballot,
-        value: choose([request!, ...[...same.values()].flat()], ballot).value,
+        value: choose([request!, ...[...repliesOfKind.values()].flat()], ballot).value,
       };
     },
   };
 }
 
-const stubborn = (): Habits => {
-  let first: Heard | undefined;
-  return { choose: (heard) => (first ??= highestOf(heard)) };
+const keepsFirstValue = (): LeaderBehaviour => {
+  let firstChoice: Candidate | undefined;
+  return { choose: (candidates) => (firstChoice ??= highestCandidate(candidates)) };
 };
 
-const bored = (): Habits => {
-  const known = new Set<number>();
+const usesEachVoteOnce = (): LeaderBehaviour => {
+  const seenBallots = new Set<number>();
   return {
-    choose(heard) {
-      const fresh = heard.filter(({ ballot }) => ballot === 0 || !known.has(ballot));
-      for (const { ballot } of heard) known.add(ballot);
-      return highestOf(fresh);
+    choose(candidates) {
+      const unseenCandidates = candidates.filter(
+        ({ ballot }) => ballot === 0 || !seenBallots.has(ballot),
+      );
+      for (const { ballot } of candidates) seenBallots.add(ballot);
+      return highestCandidate(unseenCandidates);
     },
   };
 };
 
-const impatient = (): Habits => {
+const ignoresVotesFromThirdBallot = (): LeaderBehaviour => {
   let ballots = 0;
-  return { choose: (heard) => (++ballots < 3 ? highestOf(heard) : heard[0]!) };
+  return {
+    choose: (candidates) => (++ballots < 3 ? highestCandidate(candidates) : candidates[0]!),
+  };
 };
 
-/** The promise was lost, and the vote with it; the refusal says only that there was one. */
-const hasty = (): Habits => ({
+/**
+ * Treats a nack of its own ballot as a promise without a vote. The real promise was lost, together
+ * with its report.
+ */
+const treatsNackAsPromise = (): LeaderBehaviour => ({
   reading: (refusal, ballot) =>
     refusal.kind === 'nack' && refusal.promised === ballot
       ? { kind: 'promise', ballot, votes: [] }
       : refusal,
 });
 
-const counting = (): Habits => ({
-  following: (above, isMine) => (above === 0 ? nextOfMine(above, isMine) : above + 1),
+const usesForeignBallots = (): LeaderBehaviour => ({
+  following: (highestSeen, ownsBallot) =>
+    highestSeen === 0 ? nextOwnedBallot(highestSeen, ownsBallot) : highestSeen + 1,
 });
 
-/** Nothing else can be chosen between the highest vote that it knows of and a lower one that a majority reports. */
-const attentive = (): Habits => {
-  let highest: Heard | undefined;
+/**
+ * Adopts the highest vote ever reported to it. That is safe, because no other value can be chosen
+ * between that vote and a lower one that a majority reports.
+ */
+const remembersHighestVote = (): LeaderBehaviour => {
+  let highest: Candidate | undefined;
   return {
-    choose: (heard) =>
-      (highest = highestOf([...heard, ...(highest === undefined ? [] : [highest])])),
+    choose: (candidates) =>
+      (highest = highestCandidate([...candidates, ...(highest === undefined ? [] : [highest])])),
   };
 };
 
-/** The same holds of what it has proposed itself. */
-const proud = (): Habits => {
-  let last: Heard | undefined;
+/**
+ * Counts its own last proposal as a reported vote, which is safe because that proposal was itself
+ * safe.
+ */
+const countsOwnProposal = (): LeaderBehaviour => {
+  let lastProposal: Candidate | undefined;
   return {
-    choose: (heard, ballot) =>
-      (last = { ...highestOf([...heard, ...(last === undefined ? [] : [last])]), ballot }),
+    choose: (candidates, ballot) =>
+      (lastProposal = {
+        ...highestCandidate([...candidates, ...(lastProposal === undefined ? [] : [lastProposal])]),
+        ballot,
+      }),
   };
 };
 
@@ -131,38 +166,42 @@ export interface Remembering {
   readonly module: () => NodeModule;
 }
 
-/** Unsafe, all of them. */
+/** Leaders with state across ballots that are all unsafe. */
 export const FORGETFUL_LEADERS: readonly Remembering[] = [
   {
     id: 'stubborn',
     title: 'proposes in all ballots what it proposed in its first',
-    module: withHabits(stubborn),
+    module: moduleWith(keepsFirstValue),
   },
-  { id: 'bored', title: 'heeds each vote once', module: withHabits(bored) },
+  { id: 'bored', title: 'heeds each vote once', module: moduleWith(usesEachVoteOnce) },
   {
     id: 'impatient',
     title: 'proposes its own value from its third ballot on',
-    module: withHabits(impatient),
+    module: moduleWith(ignoresVotesFromThirdBallot),
   },
   {
     id: 'hasty',
     title: 'takes the refusal of a message that came twice for a promise without a vote',
-    module: withHabits(hasty),
+    module: moduleWith(treatsNackAsPromise),
   },
   {
     id: 'counting',
     title: 'leads its first ballot, and counts on from there',
-    module: withHabits(counting),
+    module: moduleWith(usesForeignBallots),
   },
 ];
 
-/** Right, all of them. */
+/** Leaders with state across ballots that are all correct. */
 export const REMEMBERING_LEADERS: readonly Remembering[] = [
-  { id: 'plain', title: 'takes nothing along', module: withHabits(() => ({})) },
+  { id: 'plain', title: 'takes nothing along', module: moduleWith(() => ({})) },
   {
     id: 'attentive',
     title: 'goes by the highest vote that it ever heard of, in earlier ballots, too',
-    module: withHabits(attentive),
+    module: moduleWith(remembersHighestVote),
   },
-  { id: 'proud', title: 'counts its own last proposal as a vote', module: withHabits(proud) },
+  {
+    id: 'proud',
+    title: 'counts its own last proposal as a vote',
+    module: moduleWith(countsOwnProposal),
+  },
 ];

@@ -1,6 +1,7 @@
 /**
- * The acceptor of a widely copied blog post, word for word, behind the driver's messages: numbers start at 0, a
- * refusal carries no number, and a vote does not raise the promise. A module, and an adapter when it is run.
+ * The acceptor of a widely copied blog post, verbatim, adapted to the driver's messages. Its
+ * numbers start at 0, a refusal carries no number, and a vote does not raise the promise. It can be
+ * imported as a module or run as an adapter.
  */
 import type { AcceptorModule, LocalAcceptor } from '../../src/drive/module/module.js';
 import { isProgram, serve } from '../../src/drive/module/serve.js';

@@ -17,12 +17,12 @@ export type Monitor = (typeof MONITORS)[number];
 const LOOPBACK = '127.0.0.1';
 const ENOENT = 2;
 
-/** Without CEPH_ARGS and CEPH_CONF, which could point the tools at another cluster. */
+/** The environment without CEPH_* variables, which could point the tools at another cluster. */
 const env = Object.fromEntries(
   Object.entries(process.env).filter(([name]) => !name.startsWith('CEPH_')),
 );
 
-interface Status {
+interface MonitorStatus {
   readonly state: string;
   readonly quorum: readonly number[];
 }
@@ -56,7 +56,7 @@ export class CephCluster {
     await this.leader();
   }
 
-  /** With SIGTERM, a monitor flushes its log before it exits. */
+  /** Stops the monitors with SIGTERM, so that they flush their log files before exiting. */
   async stop(...names: Monitor[]): Promise<void> {
     await Promise.all(names.map((name) => stop(this.processes.get(name)!, 'SIGTERM')));
     for (const name of names) this.processes.delete(name);
@@ -82,28 +82,31 @@ export class CephCluster {
     throw new Error(`no quorum of ${names.join(', ')}:\n${this.endOfLog(names[0]!)}`);
   }
 
-  /** Returns when the cluster has acknowledged the write. */
+  /** Writes a key and returns once the cluster has acknowledged the write. */
   async put(key: string, value: string): Promise<void> {
-    succeeded('ceph config-key set', await this.client('set', key, value));
+    requireSuccess('ceph config-key set', await this.client('set', key, value));
   }
 
-  /** Undefined if the cluster answers that the key does not exist. */
+  /** Reads a key. Returns undefined if the cluster answers that the key does not exist. */
   async get(key: string): Promise<string | undefined> {
     const output = await this.client('get', key);
     return output.status === ENOENT && output.stderr.includes('ENOENT')
       ? undefined
-      : succeeded('ceph config-key get', output).trim();
+      : requireSuccess('ceph config-key get', output).trim();
   }
 
   /** Ceph's disaster recovery: gives a stopped monitor a monitor map in which it is the only member. */
   async makeSoleMember(name: Monitor): Promise<void> {
-    const others = MONITORS.filter((other) => other !== name).flatMap((other) => ['--rm', other]);
+    const removalArgs = MONITORS.filter((other) => other !== name).flatMap((other) => [
+      '--rm',
+      other,
+    ]);
     await this.tool('ceph-mon', ...this.options(name), '--extract-monmap', 'alone');
-    await this.tool('monmaptool', 'alone', ...others);
+    await this.tool('monmaptool', 'alone', ...removalArgs);
     await this.tool('ceph-mon', ...this.options(name), '--inject-monmap', 'alone');
   }
 
-  /** The checksum of the value of each Paxos version (slot) in the store of a stopped monitor. */
+  /** Returns the checksum of each Paxos version (slot) in the store of a stopped monitor. */
   async checksums(name: Monitor): Promise<Map<number, string>> {
     const store = `store.${name}/store.db`;
     const listing = await this.tool('ceph-kvstore-tool', 'rocksdb', store, 'list-crc', 'paxos');
@@ -142,18 +145,21 @@ debug_paxos = 10
 
   private async tool(program: string, ...args: string[]): Promise<string> {
     const options = { cwd: this.folder, env };
-    return succeeded(program, await run(program, ['-c', 'ceph.conf', ...args], options));
+    return requireSuccess(program, await run(program, ['-c', 'ceph.conf', ...args], options));
   }
 
-  /** Contacts only running monitors: the port of a stopped one is no longer ours. */
+  /**
+   * Runs `ceph config-key` against the running monitors only, because another process may have
+   * taken a stopped monitor's port.
+   */
   private client(...args: string[]): Promise<Output> {
     const hosts = [...this.processes.keys()].map((name) => this.address(name)).join(',');
     const options = ['-c', 'ceph.conf', '--mon-host-override', hosts];
     return run('ceph', [...options, 'config-key', ...args], { cwd: this.folder, env });
   }
 
-  /** Asks the monitor's admin socket. Undefined while it does not answer. */
-  private async status(name: Monitor): Promise<Status | undefined> {
+  /** Queries the monitor's admin socket. Returns undefined if it does not answer. */
+  private async status(name: Monitor): Promise<MonitorStatus | undefined> {
     const socket = connect(join(this.folder, `ceph-mon.${name}.asok`));
     socket.setTimeout(10_000, () => socket.destroy());
     socket.write('{"prefix":"mon_status"}\0');
@@ -161,7 +167,7 @@ debug_paxos = 10
       const chunks: Buffer[] = [];
       for await (const chunk of socket) chunks.push(chunk as Buffer);
       // The answer starts with its length, in four bytes.
-      return JSON.parse(Buffer.concat(chunks).toString('utf8', 4)) as Status;
+      return JSON.parse(Buffer.concat(chunks).toString('utf8', 4)) as MonitorStatus;
     } catch {
       return undefined;
     }
@@ -173,24 +179,27 @@ debug_paxos = 10
   }
 }
 
-function succeeded(command: string, { status, stdout, stderr }: Output): string {
+function requireSuccess(command: string, { status, stdout, stderr }: Output): string {
   if (status !== 0) throw new Error(`${command} ended with ${status ?? 'a signal'}: ${stderr}`);
   return stdout;
 }
 
-/** Below the ephemeral range, so that no outgoing connection takes the port of a stopped monitor. */
+/**
+ * Finds free ports below the ephemeral range, so that no outgoing connection takes the port of a
+ * stopped monitor.
+ */
 async function freePorts(count: number): Promise<number[]> {
   const ports = new Set<number>();
   for (let tries = 0; ports.size < count; tries++) {
     if (tries === 100) throw new Error(`found no free port on ${LOOPBACK}`);
     const port = randomInt(20_000, 30_000);
-    if (await isFree(port)) ports.add(port);
+    if (await isPortFree(port)) ports.add(port);
   }
   // Ceph may rank monitors by address, and the lowest rank leads.
-  return [...ports].sort((one, other) => one - other);
+  return [...ports].sort((a, b) => a - b);
 }
 
-const isFree = (port: number): Promise<boolean> =>
+const isPortFree = (port: number): Promise<boolean> =>
   new Promise((resolve) => {
     const server = createServer().once('error', () => resolve(false));
     server.listen(port, LOOPBACK, () => server.close(() => resolve(true)));

@@ -1,4 +1,7 @@
-/** Runs of a real Ceph cluster, and what `paxcheck check mon.*.log` must say about their logs. */
+/**
+ * Scenarios for a real Ceph cluster, with the verdict that `paxcheck check mon.*.log` must give for
+ * each.
+ */
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
 import type { CephCluster } from './ceph-cluster.js';
@@ -19,18 +22,18 @@ export const SCENARIOS: readonly Scenario[] = [
 async function leaderChange(cluster: CephCluster): Promise<string> {
   await cluster.start(...MONITORS);
   await write(cluster, 'before');
-  const first = await cluster.leader();
-  await cluster.stop(first);
-  const second = await cluster.leader();
+  const firstLeader = await cluster.leader();
+  await cluster.stop(firstLeader);
+  const secondLeader = await cluster.leader();
   await write(cluster, 'during');
-  await cluster.start(first);
+  await cluster.start(firstLeader);
   await write(cluster, 'after');
   assert.equal(await cluster.get('during-1'), 'during');
   await cluster.stop(...MONITORS);
 
   const { status, verdict, report } = await check(cluster);
   assert.deepEqual([verdict.verdict, status], ['conforms', 0], report);
-  return `conforms after the leader changed from mon.${first} to mon.${second} and back`;
+  return `conforms after the leader changed from mon.${firstLeader} to mon.${secondLeader} and back`;
 }
 
 /** An operator recovers the cluster from the one monitor that missed an acknowledged write. */
@@ -61,10 +64,15 @@ async function write(cluster: CephCluster, value: string): Promise<void> {
   for (const number of [1, 2, 3]) await cluster.put(`${value}-${number}`, value);
 }
 
-/** The lowest slot for which mon.a and mon.b store different values. It does not depend on the logs. */
+/**
+ * Returns the lowest slot in which mon.a and mon.b store different values. It reads their stores,
+ * not their log files.
+ */
 async function firstDisagreement(cluster: CephCluster): Promise<number> {
-  const [ofA, ofB] = [await cluster.checksums('a'), await cluster.checksums('b')];
-  const slots = [...ofA.keys()].filter((slot) => ofB.has(slot) && ofA.get(slot) !== ofB.get(slot));
+  const [checksumsOfA, checksumsOfB] = [await cluster.checksums('a'), await cluster.checksums('b')];
+  const slots = [...checksumsOfA.keys()].filter(
+    (slot) => checksumsOfB.has(slot) && checksumsOfA.get(slot) !== checksumsOfB.get(slot),
+  );
   assert.ok(slots.length > 0, 'the stores of mon.a and mon.b should differ');
   return Math.min(...slots);
 }

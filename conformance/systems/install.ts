@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 const APT_TIMEOUT_MS = 600_000;
-/** What the packages' scripts call to start or enable services. */
+/** The tools that package scripts call to start or enable services. */
 const SERVICE_TOOLS = [
   'deb-systemd-helper',
   'deb-systemd-invoke',
@@ -23,17 +23,17 @@ export function provide(
   programs: readonly string[],
   packages: readonly string[],
 ): string | undefined {
-  const missing = (): string[] => programs.filter((program) => !isInstalled(program));
-  if (missing().length === 0) return undefined;
+  const missingPrograms = (): string[] => programs.filter((program) => !isInstalled(program));
+  if (missingPrograms().length === 0) return undefined;
   if (process.getuid?.() !== 0 || !isInstalled('apt-get'))
-    return `no ${missing().join(', ')}; on Debian: apt-get install ${packages.join(' ')}`;
+    return `no ${missingPrograms().join(', ')}; on Debian: apt-get install ${packages.join(' ')}`;
   const failure = install(packages);
-  return missing().length === 0
+  return missingPrograms().length === 0
     ? undefined
-    : `apt-get did not install ${missing().join(', ')}: ${failure ?? 'not in these packages'}`;
+    : `apt-get did not install ${missingPrograms().join(', ')}: ${failure ?? 'not in these packages'}`;
 }
 
-/** Returns apt's last line if it fails. */
+/** Installs the packages. Returns the reason, usually apt's last line, if that fails. */
 function install(packages: readonly string[]): string | undefined {
   // dpkg finds these stubs first. Unlike a policy-rc.d file, they affect no other installation.
   const stubs = mkdtempSync(join(tmpdir(), 'paxcheck-stubs-'));

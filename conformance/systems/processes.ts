@@ -3,13 +3,16 @@ import type { ChildProcess, SpawnOptions } from 'node:child_process';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 
-/** For hangs only: on a busy machine, everything may take many times longer than usual. */
+/**
+ * This timeout only catches hangs. On a busy machine, everything may take many times longer than
+ * usual.
+ */
 export const TIMEOUT_MS = 180_000;
 
-const running = new Set<ChildProcess>();
-process.on('exit', () => running.forEach((child) => child.kill('SIGKILL')));
+const runningChildren = new Set<ChildProcess>();
+process.on('exit', () => runningChildren.forEach((child) => child.kill('SIGKILL')));
 
-export const isRunning = (child: ChildProcess): boolean => running.has(child);
+export const isRunning = (child: ChildProcess): boolean => runningChildren.has(child);
 
 export function start(
   program: string,
@@ -17,8 +20,8 @@ export function start(
   options: SpawnOptions,
 ): ChildProcess {
   const child = spawn(program, args, options);
-  running.add(child);
-  for (const event of ['exit', 'error']) child.once(event, () => running.delete(child));
+  runningChildren.add(child);
+  for (const event of ['exit', 'error']) child.once(event, () => runningChildren.delete(child));
   return child;
 }
 
@@ -31,16 +34,16 @@ export async function stop(child: ChildProcess, signal: NodeJS.Signals): Promise
 }
 
 export const killAll = (): Promise<unknown> =>
-  Promise.all([...running].map((child) => stop(child, 'SIGKILL')));
+  Promise.all([...runningChildren].map((child) => stop(child, 'SIGKILL')));
 
 export interface Output {
-  /** Null after a timeout or a signal. */
+  /** The exit status, or null after a timeout or a signal. */
   readonly status: number | null;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-/** Runs a program to its end. */
+/** Runs a program to completion and captures its output. */
 export async function run(
   program: string,
   args: readonly string[],

@@ -1,5 +1,6 @@
-// A correct acceptor behind paxos-drive: TypeScript, Node's standard library only.
-// Build: npx tsc --ignoreConfig --target es2022 --module nodenext --types node --outDir build acceptor.ts
+// A correct single-decree acceptor that speaks the paxos-drive protocol. Needs only Node.
+// Build: npx tsc --ignoreConfig --target es2022 --module nodenext --types node --outDir build
+// acceptor.ts
 // Drive: paxcheck drive -- node build/acceptor.js
 import {
   closeSync,
@@ -35,7 +36,7 @@ class Acceptor {
   private readonly file: string;
   private state: State = { promised: 0, votes: [] };
 
-  /** With what the folder holds: if it was used before, this is a restart. */
+  /** Loads the state from the folder. If a state file exists, this is a restart. */
   constructor(dir: string) {
     this.file = `${dir}/acceptor.json`;
     if (existsSync(this.file)) this.state = JSON.parse(readFileSync(this.file, 'utf8')) as State;
@@ -57,7 +58,10 @@ class Acceptor {
     }
   }
 
-  /** Before the answer. Once renamed, the file survives this process; fsync is for the power that fails. */
+  /**
+   * Saves the state before the reply is sent. The rename is atomic, and fsync guards against power
+   * loss.
+   */
   private save(state: State): void {
     const descriptor = openSync(`${this.file}.new`, 'w');
     writeFileSync(descriptor, JSON.stringify(state));
@@ -70,7 +74,7 @@ class Acceptor {
 
 let acceptor: Acceptor | undefined;
 
-function answer({ command, dir, message }: Command): object {
+function handleCommand({ command, dir, message }: Command): object {
   switch (command) {
     case 'hello':
       return {
@@ -92,5 +96,5 @@ function answer({ command, dir, message }: Command): object {
 for await (const line of createInterface({ input: process.stdin })) {
   const command = JSON.parse(line) as Command;
   if (command.command === 'stop') break;
-  process.stdout.write(`${JSON.stringify({ id: command.id, ...answer(command) })}\n`);
+  process.stdout.write(`${JSON.stringify({ id: command.id, ...handleCommand(command) })}\n`);
 }

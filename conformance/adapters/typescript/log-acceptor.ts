@@ -1,5 +1,7 @@
-// A correct acceptor of a log behind paxos-drive: one promise for all slots, a vote in each. TypeScript, Node's standard library only.
-// Build: npx tsc --ignoreConfig --target es2022 --module nodenext --types node --outDir build log-acceptor.ts
+// A correct Multi-Paxos acceptor that speaks the paxos-drive protocol. Needs only Node.
+// It keeps one promise for all slots and one vote per slot.
+// Build: npx tsc --ignoreConfig --target es2022 --module nodenext --types node --outDir build
+// log-acceptor.ts
 // Drive: paxcheck drive -- node build/log-acceptor.js
 import {
   closeSync,
@@ -21,7 +23,7 @@ interface Vote {
 interface State {
   readonly promised: number;
   readonly votes: readonly Vote[];
-  /** Slots below it are decided and trimmed. */
+  /** Slots below the floor are decided and have been trimmed. */
   readonly floor: number;
 }
 interface Message extends Vote {
@@ -39,7 +41,7 @@ class Acceptor {
   private readonly file: string;
   private state: State = { promised: 0, votes: [], floor: 1 };
 
-  /** With what the folder holds: if it was used before, this is a restart. */
+  /** Loads the state from the folder. If a state file exists, this is a restart. */
   constructor(dir: string) {
     this.file = `${dir}/acceptor.json`;
     if (existsSync(this.file)) this.state = JSON.parse(readFileSync(this.file, 'utf8')) as State;
@@ -66,7 +68,7 @@ class Acceptor {
     }
   }
 
-  /** Trims the log as far as it is decided without a gap. */
+  /** Trims the decided slot if it is the lowest untrimmed one. */
   decided(slot: number): object {
     const { promised, votes, floor } = this.state;
     if (slot === floor)
@@ -74,7 +76,10 @@ class Acceptor {
     return { out: [] };
   }
 
-  /** Before the answer. Once renamed, the file survives this process; fsync is for the power that fails. */
+  /**
+   * Saves the state before the reply is sent. The rename is atomic, and fsync guards against power
+   * loss.
+   */
   private save(state: State): void {
     const descriptor = openSync(`${this.file}.new`, 'w');
     writeFileSync(descriptor, JSON.stringify(state));
@@ -87,7 +92,7 @@ class Acceptor {
 
 let acceptor: Acceptor | undefined;
 
-function answer({ command, dir, message, slot }: Command): object {
+function handleCommand({ command, dir, message, slot }: Command): object {
   switch (command) {
     case 'hello':
       return {
@@ -112,5 +117,5 @@ function answer({ command, dir, message, slot }: Command): object {
 for await (const line of createInterface({ input: process.stdin })) {
   const command = JSON.parse(line) as Command;
   if (command.command === 'stop') break;
-  process.stdout.write(`${JSON.stringify({ id: command.id, ...answer(command) })}\n`);
+  process.stdout.write(`${JSON.stringify({ id: command.id, ...handleCommand(command) })}\n`);
 }

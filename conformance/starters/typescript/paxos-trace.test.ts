@@ -1,4 +1,7 @@
-/** Three nodes log a change of leader, and paxcheck judges the logs. Put your own nodes in the place of `Node` and `lead`. */
+/**
+ * Three nodes log a leader change, and paxcheck checks the trace. Replace `Node` and `lead` with
+ * your own implementation.
+ */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,7 +12,7 @@ import type { Log } from './paxos-trace.js';
 
 type Vote = { slot: number; ballot: number; value: string };
 
-/** Stands in for a node of yours. What matters are its calls of `log`: put the same ones into your code. */
+/** A stand-in for your node. Copy its calls to `log` into your code. */
 class Node {
   readonly log: Log;
   private promised = 0;
@@ -23,7 +26,7 @@ class Node {
     if (ballot <= this.promised) return [];
     this.promised = ballot;
     const votes = [...this.votes.values()].filter(({ slot }) => slot >= first);
-    this.log({ kind: 'promise', ballot, from: first, votes }); // and `floor`, if slots below it were trimmed
+    this.log({ kind: 'promise', ballot, from: first, votes }); // add `floor` if lower slots were trimmed
     return votes;
   }
 
@@ -39,7 +42,10 @@ class Node {
   }
 }
 
-/** Phase 1 for all slots from `first` on. Returns what is to be proposed: the highest votes, and no-ops between them. */
+/**
+ * Runs phase 1 for all slots from `first` on. Returns the values to propose: the highest votes,
+ * with no-ops in the gaps.
+ */
 function lead(
   leader: Node,
   ballot: number,
@@ -49,21 +55,30 @@ function lead(
   leader.log({ kind: 'prepare', ballot, from: first });
   const votes = quorum
     .flatMap((node) => node.prepare(ballot, first))
-    .sort((one, other) => one.ballot - other.ballot);
+    .sort((a, b) => a.ballot - b.ballot);
   const values = new Map(votes.map(({ slot, value }) => [slot, value]));
-  const last = Math.max(first - 1, ...values.keys());
-  return Array.from({ length: last - first + 1 }, (_, index) => [
+  const lastSlot = Math.max(first - 1, ...values.keys());
+  return Array.from({ length: lastSlot - first + 1 }, (_, index) => [
     first + index,
     values.get(first + index) ?? 'no-op',
   ]);
 }
 
-function propose(leader: Node, ballot: number, slot: number, value: string, reached: Node[]): void {
+function propose(
+  leader: Node,
+  ballot: number,
+  slot: number,
+  value: string,
+  recipients: Node[],
+): void {
   leader.log({ kind: 'accept', slot, ballot, value });
-  for (const node of reached) node.accept(ballot, slot, value);
+  for (const node of recipients) node.accept(ballot, slot, value);
 }
 
-/** Fails with the report of paxcheck, unless the logs in the folder keep all rules. --strict: what is not in them did not happen. */
+/**
+ * Throws with paxcheck's report unless the trace conforms. --strict assumes that every event was
+ * logged.
+ */
 function check(folder: string): void {
   const command = process.env.PAXCHECK ?? 'npx --no paxcheck';
   const { status, stdout, stderr } = spawnSync(`${command} check --strict "${folder}"`, {
@@ -73,7 +88,7 @@ function check(folder: string): void {
   if (status !== 0) throw new Error(stdout + stderr);
 }
 
-test('a new leader keeps what was chosen', () => {
+test('a new leader preserves the chosen values', () => {
   const folder = mkdtempSync(join(tmpdir(), 'paxos-'));
   const ids = ['n1', 'n2', 'n3'];
   const nodes = ids.map((id) => new Node(paxosTrace(folder, id, ids)));
@@ -81,10 +96,10 @@ test('a new leader keeps what was chosen', () => {
 
   lead(n1, 1, 1, [n1, n2]);
   propose(n1, 1, 1, 'x', [n1, n2]);
-  propose(n1, 1, 2, 'y', []); // nobody hears of it
+  propose(n1, 1, 2, 'y', []); // no acceptor receives this proposal
   propose(n1, 1, 3, 'z', [n1, n2]);
 
-  const chosen = lead(n3, 2, 1, [n2, n3]); // n1 is gone
+  const chosen = lead(n3, 2, 1, [n2, n3]); // n1 has crashed
   for (const [slot, value] of chosen) propose(n3, 2, slot, value, [n2, n3]);
   for (const node of nodes) for (const [slot, value] of chosen) node.apply(slot, value);
   check(folder);

@@ -1,6 +1,7 @@
 /**
- * A whole node of Fast Paxos, leader, acceptor and learner in one, and nodes that each have one known bug. A client's value goes to all acceptors; who is free lets
- * them vote for what they have, and after a collision proposes itself.
+ * A complete Fast Paxos node (leader, acceptor and learner) with one optional known bug. Client
+ * values go to all acceptors. A leader that sees no earlier vote opens a fast ballot, and after a
+ * collision it proposes a value itself.
  */
 import type { InitCommand } from '../../../src/trace/wire/wire.js';
 import type { StateStore } from '../../../src/drive/module/model-acceptor.js';
@@ -9,35 +10,35 @@ import type { Effects, NodeModule } from '../../../src/drive/module/node.js';
 import type { Cast, Common, SingleDisk } from '../nodes/single.js';
 import { SingleNode } from '../nodes/single.js';
 
-interface FastCast extends Cast {
-  /** In a ballot in which clients propose. */
+interface FastVote extends Cast {
+  /** True if the vote was cast in a fast ballot. */
   readonly fast: boolean;
 }
 
 type Message =
-  | Common<FastCast>
+  | Common<FastVote>
   | { readonly kind: 'client'; readonly value: unknown }
   | { readonly kind: 'any'; readonly ballot: number }
   | { readonly kind: 'accept'; readonly ballot: number; readonly value: unknown }
-  | ({ readonly kind: 'accepted' } & FastCast);
+  | ({ readonly kind: 'accepted' } & FastVote);
 
-/** The ways to be wrong, by their ids in spec/bugs.md; `right` is none. */
+/** The selectable bugs, by their ids in spec/bugs.md. `right` selects the correct node. */
 export type FastNodeBug = 'right' | 'F1' | 'F2' | 'F3';
 
-interface Lead {
+interface LeaderState {
   readonly ballot: number;
-  readonly promises: Map<string, FastCast | null>;
-  /** Who voted for which value, as JSON. */
+  readonly promises: Map<string, FastVote | null>;
+  /** The voters for each value, keyed by the value's JSON. */
   readonly votes: Map<string, string[]>;
   hasProposed: boolean;
 }
 
-class FastNode extends SingleNode<Message, FastCast> {
-  /** What clients want, as far as this acceptor has heard; the first is voted for. */
+class FastNode extends SingleNode<Message, FastVote> {
+  /** The client values that this acceptor has received. It votes for the first. */
   private wanted: unknown[] = [];
-  /** The ballot in which it may vote for that. */
+  /** The fast ballot in which this acceptor may vote for a client value, or 0. */
   private free = 0;
-  private lead: Lead | null = null;
+  private lead: LeaderState | null = null;
   private readonly enough: number;
 
   constructor(
@@ -77,7 +78,7 @@ class FastNode extends SingleNode<Message, FastCast> {
     });
   }
 
-  protected toKeep(): SingleDisk<FastCast> {
+  protected toKeep(): SingleDisk<FastVote> {
     return { ...this.disk };
   }
 
@@ -124,39 +125,43 @@ class FastNode extends SingleNode<Message, FastCast> {
     this.retryAfter();
   }
 
-  private onPromise(ballot: number, vote: FastCast | null, from: string): void {
+  private onPromise(ballot: number, vote: FastVote | null, from: string): void {
     const { lead } = this;
     if (lead?.ballot !== ballot || lead.hasProposed) return;
     lead.promises.set(from, vote);
     if (lead.promises.size < this.majority) return;
-    const bound = this.boundBy(
+    const voteToAdopt = this.boundBy(
       [...lead.promises.values()].flatMap((reported) => reported ?? []),
       lead.promises.size,
     );
-    // Votes have collided before, or nobody has voted so far.
-    const isFirst = [...lead.promises.values()].every((reported) => reported === null);
+    // If no value must be adopted, either nobody has voted yet or earlier votes collided.
+    const hasNoReports = [...lead.promises.values()].every((reported) => reported === null);
     const quorum = [...lead.promises.keys()];
-    if (bound === undefined && !isFirst && this.wanted.length === 0) return;
+    if (voteToAdopt === undefined && !hasNoReports && this.wanted.length === 0) return;
     lead.hasProposed = true;
-    if (bound === undefined && isFirst) {
+    if (voteToAdopt === undefined && hasNoReports) {
       this.tell({ kind: 'accept', ballot, any: true, quorum });
       this.broadcast({ kind: 'any', ballot });
       return;
     }
-    const { value } = bound ?? { value: this.wanted[0] };
+    const { value } = voteToAdopt ?? { value: this.wanted[0] };
     this.tell({ kind: 'accept', ballot, value, quorum });
     this.broadcast({ kind: 'accept', ballot, value });
   }
 
-  /** The value that can have been chosen in the highest ballot reported. */
-  private boundBy(reported: readonly FastCast[], promised: number): FastCast | undefined {
-    const top = reported.filter(
+  /**
+   * Returns a vote for the value that may have been chosen in the highest reported ballot, if there
+   * is one.
+   */
+  private boundBy(reported: readonly FastVote[], promiseCount: number): FastVote | undefined {
+    const highestVotes = reported.filter(
       ({ ballot }) => ballot === Math.max(...reported.map((vote) => vote.ballot)),
     );
-    if (this.bug === 'F2' || top[0]?.fast !== true) return top[0];
-    const silent = this.init.nodes.length - promised;
-    return top.find(
-      ({ value }) => top.filter((vote) => vote.value === value).length + silent >= this.enough,
+    if (this.bug === 'F2' || highestVotes[0]?.fast !== true) return highestVotes[0];
+    const silentCount = this.init.nodes.length - promiseCount;
+    return highestVotes.find(
+      ({ value }) =>
+        highestVotes.filter((vote) => vote.value === value).length + silentCount >= this.enough,
     );
   }
 
@@ -171,7 +176,7 @@ class FastNode extends SingleNode<Message, FastCast> {
     this.vote({ ballot: promised, value, fast: true });
   }
 
-  private vote(vote: FastCast): void {
+  private vote(vote: FastVote): void {
     this.disk.promised = vote.ballot;
     this.disk.vote = vote;
     this.tell({ kind: 'accepted', ballot: vote.ballot, value: vote.value });
@@ -182,7 +187,7 @@ class FastNode extends SingleNode<Message, FastCast> {
     return this.init.nodes[ballot % this.init.nodes.length]!;
   }
 
-  private onAccepted({ ballot, value, fast }: FastCast, from: string): void {
+  private onAccepted({ ballot, value, fast }: FastVote, from: string): void {
     const { lead } = this;
     if (lead?.ballot !== ballot || this.decided !== null) return;
     const key = JSON.stringify(value);
@@ -194,7 +199,7 @@ class FastNode extends SingleNode<Message, FastCast> {
   }
 }
 
-/** The node with this bug as a module, its disk in memory. */
+/** Returns a module of nodes with the given bug, with their disks in memory. */
 export function fastNode(bug: FastNodeBug): NodeModule {
   const disks = memoryStore();
   return {

@@ -1,24 +1,27 @@
-/** Leaders and learners where clients may propose in some ballots, right and wrong, written apart from the model. */
+/** Correct and faulty Fast Paxos leaders and learners, written independently of the model. */
 import type { Announced, NodeModule } from '../../../src/drive/module/module.js';
 import type { DriveVote } from '../../../src/trace/wire/wire.js';
 
 export const majority = (acceptors: number): number => Math.floor(acceptors / 2) + 1;
 
-/** Votes needed in a ballot of so many acceptors; `enough`: what init says of fast ones. */
-export type Needs = (isFast: boolean, acceptors: number, enough: number) => number;
+/**
+ * Returns the number of votes needed in a ballot. `fastQuorumSize` is the size that the `init`
+ * command declares.
+ */
+export type Needs = (isFast: boolean, acceptors: number, fastQuorumSize: number) => number;
 
-export const fastLearner = (needs: Needs): NodeModule => ({
+export const fastLearner = (quorumSize: Needs): NodeModule => ({
   profiles: ['fast'],
   createLearner({ nodes, fastQuorums }) {
     const voters = new Map<string, Set<string>>();
-    const enough = fastQuorums?.kind === 'flexible' ? fastQuorums.phase2 : NaN;
+    const fastQuorumSize = fastQuorums?.kind === 'flexible' ? fastQuorums.phase2 : NaN;
     return {
       deliver(message, from) {
         if (message.kind !== 'accepted') return [];
         const key = JSON.stringify([message.ballot, message.value]);
-        const all = (voters.get(key) ?? new Set()).add(from);
-        voters.set(key, all);
-        return all.size >= needs(message.fast === true, nodes.length, enough)
+        const valueVoters = (voters.get(key) ?? new Set()).add(from);
+        voters.set(key, valueVoters);
+        return valueVoters.size >= quorumSize(message.fast === true, nodes.length, fastQuorumSize)
           ? { kind: 'decided', value: message.value }
           : [];
       },
@@ -26,23 +29,23 @@ export const fastLearner = (needs: Needs): NodeModule => ({
   },
 });
 
-/** What a leader makes of promises. */
+/** The behaviours in which Fast Paxos leaders differ. */
 export interface Habits {
-  /** Lets clients propose when it is free. */
+  /** Opens a fast ballot if no value must be adopted. */
   readonly opens?: boolean;
-  /** Free, it prefers what it has heard of to what its client asked for. */
+  /** If no value must be adopted, prefers a reported value to its own client's. */
   readonly prefersOthers?: boolean;
-  /** Waits for the promises of all. */
+  /** Waits for promises from all acceptors. */
   readonly patient?: boolean;
-  /** Goes by votes of which it heard before its ballot, too. */
+  /** Also uses votes that it received before the current ballot. */
   readonly remembers?: boolean;
-  /** F2: takes any value of a fast ballot. */
+  /** Bug F2: adopts any value reported for a fast ballot. */
   readonly takesAny?: boolean;
-  /** F2 again: takes the value of the last promise. */
+  /** A variant of bug F2: adopts the value in the last promise. */
   readonly takesLast?: boolean;
-  /** Lets clients propose whatever is reported. */
+  /** Opens a fast ballot whatever the promises report. */
   readonly alwaysOpens?: boolean;
-  /** F1: says of a value that a majority is enough. */
+  /** Bug F1: treats a simple majority as a quorum in a fast ballot. */
   readonly hasty?: boolean;
 }
 
@@ -58,47 +61,52 @@ export const fastLeader = ({
 }: Habits): NodeModule => ({
   profiles: ['fast'],
   createLeader({ node, nodes, leaders, fastQuorums }) {
-    const place = leaders!.indexOf(node);
-    const enough = fastQuorums?.kind === 'flexible' ? fastQuorums.phase2 : NaN;
-    let [ballot, highest, isDone]: [number, number, boolean] = [0, 0, false];
-    let wanted: unknown;
+    const leaderIndex = leaders!.indexOf(node);
+    const fastQuorumSize = fastQuorums?.kind === 'flexible' ? fastQuorums.phase2 : NaN;
+    let [ballot, highest, hasProposed]: [number, number, boolean] = [0, 0, false];
+    let clientValue: unknown;
     let promises = new Map<string, readonly DriveVote[]>();
     let votes = new Map<unknown, Set<string>>();
-    /** What each acceptor voted for, by its name and the ballot. */
-    const known = new Map<string, unknown>();
-    const open = (): Announced => {
-      if (wanted === undefined) return [];
+    /** The value of every known vote, keyed by acceptor and ballot. */
+    const knownVotes = new Map<string, unknown>();
+    const startBallot = (): Announced => {
+      if (clientValue === undefined) return [];
       do highest++;
-      while ((highest - 1) % leaders!.length !== place);
-      [ballot, isDone] = [highest, false];
+      while ((highest - 1) % leaders!.length !== leaderIndex);
+      [ballot, hasProposed] = [highest, false];
       promises = new Map();
       votes = new Map();
       return { kind: 'prepare', ballot };
     };
-    const proposal = (): { readonly value: unknown } | { readonly any: true } => {
-      const reported = [...promises.values()].flat();
-      const top = reported.filter(
+    const chooseProposal = (): { readonly value: unknown } | { readonly any: true } => {
+      const reportedVotes = [...promises.values()].flat();
+      const highestVotes = reportedVotes.filter(
         (vote) =>
-          Number(vote.ballot) === Math.max(...reported.map((other) => Number(other.ballot))),
+          Number(vote.ballot) === Math.max(...reportedVotes.map((other) => Number(other.ballot))),
       );
-      const values = [...new Set(top.map(({ value }) => value))];
+      const values = [...new Set(highestVotes.map(({ value }) => value))];
       if (alwaysOpens) return { any: true };
       if (takesAny && values.length > 0)
-        return { value: values.includes(wanted) ? wanted : values[0] };
-      if (takesLast && values.length > 0) return { value: top.at(-1)!.value };
-      const mayHave = (value: unknown, silent: string): boolean =>
-        !remembers || (known.get(`${silent} ${Number(top[0]?.ballot)}`) ?? value) === value;
-      const canHave = (value: unknown): boolean =>
-        top.filter((vote) => vote.value === value).length +
-          nodes.filter((other) => !promises.has(other) && mayHave(value, other)).length >=
-        enough;
-      const [bound] = top.some(({ fast }) => fast === true) ? values.filter(canHave) : values;
-      if (bound !== undefined) return { value: bound };
-      return opens ? { any: true } : { value: prefersOthers ? (values.at(-1) ?? wanted) : wanted };
+        return { value: values.includes(clientValue) ? clientValue : values[0] };
+      if (takesLast && values.length > 0) return { value: highestVotes.at(-1)!.value };
+      const mayHaveVotedFor = (value: unknown, silentAcceptor: string): boolean =>
+        !remembers ||
+        (knownVotes.get(`${silentAcceptor} ${Number(highestVotes[0]?.ballot)}`) ?? value) === value;
+      const mayBeChosen = (value: unknown): boolean =>
+        highestVotes.filter((vote) => vote.value === value).length +
+          nodes.filter((other) => !promises.has(other) && mayHaveVotedFor(value, other)).length >=
+        fastQuorumSize;
+      const [valueToAdopt] = highestVotes.some(({ fast }) => fast === true)
+        ? values.filter(mayBeChosen)
+        : values;
+      if (valueToAdopt !== undefined) return { value: valueToAdopt };
+      return opens
+        ? { any: true }
+        : { value: prefersOthers ? (values.at(-1) ?? clientValue) : clientValue };
     };
     return {
-      propose: (value) => ((wanted ??= value), ballot > 0 ? [] : open()),
-      fire: open,
+      propose: (value) => ((clientValue ??= value), ballot > 0 ? [] : startBallot()),
+      fire: startBallot,
       deliver(message, from) {
         if (message.kind === 'nack') highest = Math.max(highest, Number(message.promised ?? 0));
         for (const vote of message.kind === 'promise'
@@ -106,20 +114,21 @@ export const fastLeader = ({
           : message.kind === 'accepted'
             ? [message]
             : [])
-          known.set(`${from} ${Number(vote.ballot)}`, vote.value);
+          knownVotes.set(`${from} ${Number(vote.ballot)}`, vote.value);
         if (message.kind === 'nack' || message.ballot !== ballot) return [];
         if (message.kind === 'accepted') {
-          const all = (votes.get(message.value) ?? new Set()).add(from);
-          votes.set(message.value, all);
-          return all.size >= (message.fast === true && !hasty ? enough : majority(nodes.length))
+          const valueVoters = (votes.get(message.value) ?? new Set()).add(from);
+          votes.set(message.value, valueVoters);
+          return valueVoters.size >=
+            (message.fast === true && !hasty ? fastQuorumSize : majority(nodes.length))
             ? { kind: 'chosen', value: message.value }
             : [];
         }
-        if (isDone) return [];
+        if (hasProposed) return [];
         promises.set(from, message.votes);
         if (promises.size < (patient ? nodes.length : majority(nodes.length))) return [];
-        isDone = true;
-        return { kind: 'accept', ballot, ...proposal() };
+        hasProposed = true;
+        return { kind: 'accept', ballot, ...chooseProposal() };
       },
     };
   },

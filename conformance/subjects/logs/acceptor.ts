@@ -1,4 +1,7 @@
-/** Acceptors of a log that trim, take snapshots and tell decisions: right in several ways, and wrong where two slots do not show it. */
+/**
+ * Multi-Paxos acceptors that trim, install snapshots and report decisions. Some variants are
+ * correct; the others have bugs that two slots do not reveal.
+ */
 import type { AcceptorModule, LocalAcceptor } from '../../../src/drive/module/module.js';
 import type {
   DriveDecision,
@@ -39,7 +42,7 @@ interface Disk {
   readonly decided: Map<number, unknown>;
 }
 
-const BATCH = 4;
+const TRIM_BATCH_SLOTS = 4;
 
 class LogAcceptor implements LocalAcceptor {
   constructor(
@@ -59,68 +62,71 @@ class LogAcceptor implements LocalAcceptor {
   tells(message: DriveRequest): DriveDecision[] {
     const {
       disk: { decided, votes },
-      habit,
+      habit: behaviour,
     } = this;
-    const known = [...decided].map(([slot, value]) => ({ slot, value }));
+    const decisions = [...decided].map(([slot, value]) => ({ slot, value }));
     if (message.kind === 'accept')
-      return habit === 'answers an accept with the decision'
-        ? known.filter(({ slot }) => slot === message.slot)
+      return behaviour === 'answers an accept with the decision'
+        ? decisions.filter(({ slot }) => slot === message.slot)
         : [];
-    if (habit === 'tells its vote as decided')
+    if (behaviour === 'tells its vote as decided')
       return [...votes]
         .filter(([slot]) => decided.has(slot + 1))
         .map(([slot, { value }]) => ({ slot, value }));
-    return habit === 'tells decisions in place of votes' ? known : [];
+    return behaviour === 'tells decisions in place of votes' ? decisions : [];
   }
 
   decided(slot: number, value: unknown): undefined {
-    const { disk, habit } = this;
+    const { disk, habit: behaviour } = this;
     disk.decided.set(slot, value);
     if (
-      habit === 'tells decisions in place of votes' ||
-      (habit === 'forgets a decided slot above a gap' &&
+      behaviour === 'tells decisions in place of votes' ||
+      (behaviour === 'forgets a decided slot above a gap' &&
         slot > disk.floor &&
         !disk.decided.has(slot - 1))
     )
       disk.votes.delete(slot);
-    let open = disk.floor;
-    while (disk.decided.has(open)) open++;
-    if (habit === 'trims at once' || (habit === 'trims in batches' && open >= disk.floor + BATCH))
-      this.trim(open - 1);
+    let firstUndecidedSlot = disk.floor;
+    while (disk.decided.has(firstUndecidedSlot)) firstUndecidedSlot++;
+    if (
+      behaviour === 'trims at once' ||
+      (behaviour === 'trims in batches' && firstUndecidedSlot >= disk.floor + TRIM_BATCH_SLOTS)
+    )
+      this.trim(firstUndecidedSlot - 1);
   }
 
   trim(upto: number): undefined {
-    const { disk, habit } = this;
+    const { disk, habit: behaviour } = this;
     disk.floor = Math.max(disk.floor, upto + 1);
     for (const slot of disk.votes.keys())
       if (
-        slot <= upto + Number(habit === 'trims one slot more') ||
-        (habit === 'compares slots as text when it trims' && String(slot) <= String(upto))
+        slot <= upto + Number(behaviour === 'trims one slot more') ||
+        (behaviour === 'compares slots as text when it trims' && String(slot) <= String(upto))
       )
         disk.votes.delete(slot);
   }
 
   install(upto: number): undefined {
-    const { disk, habit } = this;
+    const { disk, habit: behaviour } = this;
     this.trim(upto);
-    if (habit === 'drops all votes for a snapshot') disk.votes.clear();
-    if (habit === 'drops its promise for a snapshot') disk.promised = 0;
-    if (habit === 'lets an old snapshot lower its floor') disk.floor = upto + 1;
+    if (behaviour === 'drops all votes for a snapshot') disk.votes.clear();
+    if (behaviour === 'drops its promise for a snapshot') disk.promised = 0;
+    if (behaviour === 'lets an old snapshot lower its floor') disk.floor = upto + 1;
   }
 
   private prepare(ballot: number, from = 0): DriveReply[] {
-    const { disk, habit } = this;
+    const { disk, habit: behaviour } = this;
     if (ballot <= disk.promised) return [];
     disk.promised = ballot;
     const votes = [...disk.votes.values()].filter(
-      ({ slot }) => slot! >= from + Number(habit === 'reports from the slot after'),
+      ({ slot }) => slot! >= from + Number(behaviour === 'reports from the slot after'),
     );
     return [
       {
         kind: 'promise',
         ballot,
         floor: disk.floor,
-        votes: habit === 'reports 16 votes at most' ? votes.slice(0, 16) : votes,
+        votes: behaviour === 'reports 16 votes at most' ? votes.slice(0, 16) : votes,
       },
     ];
   }
@@ -130,30 +136,36 @@ class LogAcceptor implements LocalAcceptor {
     readonly ballot: number;
     readonly value: unknown;
   }): DriveReply[] {
-    const { disk, habit } = this;
+    const { disk, habit: behaviour } = this;
     const { slot, ballot, value } = vote;
-    if (habit === 'acknowledges what is decided in any ballot' && disk.decided.get(slot) === value)
+    if (
+      behaviour === 'acknowledges what is decided in any ballot' &&
+      disk.decided.get(slot) === value
+    )
       return [{ kind: 'accepted', ...vote }];
-    if (habit === 'acknowledges anything below its floor' && slot < disk.floor)
+    if (behaviour === 'acknowledges anything below its floor' && slot < disk.floor)
       return [{ kind: 'accepted', ...vote }];
     if (ballot < disk.promised || slot < disk.floor || disk.decided.has(slot)) return [];
     disk.promised = ballot;
-    if (habit !== 'keeps its first vote in later slots' || slot === 1 || !disk.votes.has(slot))
+    if (behaviour !== 'keeps its first vote in later slots' || slot === 1 || !disk.votes.has(slot))
       disk.votes.set(slot, vote);
     return [{ kind: 'accepted', ...vote }];
   }
 }
 
-export function logAcceptorThat(habit: LogHabit): AcceptorModule {
-  let last: { readonly dir: string; readonly disk: Disk } | undefined;
+export function logAcceptorThat(behaviour: LogHabit): AcceptorModule {
+  let currentDisk: { readonly dir: string; readonly disk: Disk } | undefined;
   return {
     profiles: ['multi'],
     disks: 'names',
     capabilities: { crash: true, decided: true, gaps: true, from: true, trim: true, install: true },
     createAcceptor({ dir }) {
-      if (last?.dir !== dir)
-        last = { dir, disk: { promised: 0, floor: 1, votes: new Map(), decided: new Map() } };
-      return new LogAcceptor(last.disk, habit);
+      if (currentDisk?.dir !== dir)
+        currentDisk = {
+          dir,
+          disk: { promised: 0, floor: 1, votes: new Map(), decided: new Map() },
+        };
+      return new LogAcceptor(currentDisk.disk, behaviour);
     },
   };
 }

@@ -1,4 +1,7 @@
-/** A leader of a log by the guards of the model, mutants included: it prepares once for all slots, and proposes in one after another. */
+/**
+ * A Multi-Paxos leader built on the model's guards, including mutants. It prepares once for all
+ * slots and then proposes slot by slot.
+ */
 import type { History } from '../../../model/history.js';
 import { EMPTY_HISTORY, say } from '../../../model/history.js';
 import type { Leader, ProposalContext } from '../../../model/leader.js';
@@ -14,24 +17,28 @@ import type { Announced, LocalLeader, NodeModule } from '../../../src/drive/modu
 import type { DriveAnnouncement, DriveReply, InitCommand } from '../../../src/trace/wire/wire.js';
 import { ALL, NOOP, repliesOf, slotValue, tokenOf, valueAt } from './words.js';
 
-/** What it takes the promises for in this slot. */
+/** Returns the promises as the leader interprets them for one slot. */
 export type Takes = (heard: ProposalContext['heard'], slot: number) => ProposalContext['heard'];
 
-/** What it does about slots that acceptors have trimmed. */
+/** Configures how the leader interprets promises and handles trimmed slots. */
 export interface Habits {
   readonly takes?: Takes;
   /**
-   * In slots that were trimmed, so that too few acceptors tell of them: by default it goes on above. `waits`: for more promises. `resigns`: it proposes nothing at all.
-   * `repeats`: it proposes what it knows to be chosen. `insists`: what it has proposed there before.
+   * The policy for a slot that too few acceptors report because they trimmed it. By default the
+   * leader skips it. `waits` waits for more promises, `resigns` proposes nothing at all, `repeats`
+   * proposes the value that it knows is chosen, and `insists` repeats its own earlier proposal.
    */
   readonly untold?: 'waits' | 'resigns' | 'repeats' | 'insists';
 }
 
-/** `fillsGaps`: where no vote is reported, but in a later slot, it proposes to do nothing; otherwise what a client waits for, if one does. */
+/**
+ * Creates a Multi-Paxos leader. With `fillsGaps`, it proposes a no-op in an empty slot below a
+ * reported vote; otherwise it uses a waiting client request, if any.
+ */
 export const logLeader = (
   mutant?: LogMutant,
   fillsGaps = false,
-  habits: Habits = {},
+  options: Habits = {},
 ): NodeModule => {
   const disks = new Map<string, Ballot>();
   return {
@@ -44,7 +51,7 @@ export const logLeader = (
     values: { kind: 'word' },
     noop: NOOP,
     disks: 'names',
-    createLeader: (init) => new LogLeader(init, disks, fillsGaps, habits, mutant),
+    createLeader: (init) => new LogLeader(init, disks, fillsGaps, options, mutant),
   };
 };
 
@@ -52,7 +59,7 @@ class LogLeader implements LocalLeader {
   private readonly leader: Leader;
   private readonly quorums: Quorums;
   private histories: readonly History[];
-  /** What clients have asked for, as values of the first slot. */
+  /** The client requests, encoded as values of the first slot. */
   private readonly wanted: Value[] = [];
   private ballot: Ballot = 0;
   private highest: Ballot;
@@ -77,7 +84,7 @@ class LogLeader implements LocalLeader {
     return this.ballot === 0 ? this.fire() : this.proposals();
   }
 
-  /** A new ballot of its own, above all that it has heard of. */
+  /** Starts a ballot that this leader owns, above all ballots that it has seen. */
   fire(): DriveAnnouncement[] {
     const { leaders = [], node, dir } = this.init;
     do this.highest++;
@@ -97,26 +104,32 @@ class LogLeader implements LocalLeader {
     return [...this.proposals(), ...this.decisions()];
   }
 
-  /** In each slot up to the last that a promise speaks of, and then as long as clients wait. */
+  /**
+   * Proposes in every slot up to the last reported one, and in further slots while client requests
+   * are waiting.
+   */
   private proposals(): DriveAnnouncement[] {
     const { untold } = this.habits;
     const heard = this.histories.map((history) => this.leader.hears(history, this.ballot));
-    const reported = reportedVotes(heard.flat()).map(({ value }) => value);
-    const used = (): Value[] =>
+    const reportedValues = reportedVotes(heard.flat()).map(({ value }) => value);
+    const proposedValues = (): Value[] =>
       this.accepts.filter(({ ballot }) => ballot === this.ballot).map(({ value }) => value);
     const floor = Math.max(0, ...heard.flat().map((promise) => promise.floor ?? 0));
     if (floor > 0 && untold === 'resigns') return [];
     const out: DriveAnnouncement[] = [];
     for (const slot of slotsOf(ALL)) {
-      if (used().some((value) => slotOf(ALL, value) === slot)) continue;
-      const next = this.wanted.find(
-        (value) => ![...reported, ...used()].some((other) => tokenOf(other) === tokenOf(value)),
+      if (proposedValues().some((value) => slotOf(ALL, value) === slot)) continue;
+      const nextRequest = this.wanted.find(
+        (value) =>
+          ![...reportedValues, ...proposedValues()].some(
+            (other) => tokenOf(other) === tokenOf(value),
+          ),
       );
-      const isBelow = reported.some((value) => slotOf(ALL, value) >= slot);
-      if (next === undefined && !isBelow) break;
+      const hasLaterReport = reportedValues.some((value) => slotOf(ALL, value) >= slot);
+      if (nextRequest === undefined && !hasLaterReport) break;
       const value =
-        this.choose(slot, this.fillsGaps && isBelow ? undefined : next, heard) ??
-        this.remembered().find((known) => slotOf(ALL, known) === slot);
+        this.choose(slot, this.fillsGaps && hasLaterReport ? undefined : nextRequest, heard) ??
+        this.remembered().find((fallbackValue) => slotOf(ALL, fallbackValue) === slot);
       if (value === undefined && slot < floor && untold !== 'waits') continue;
       if (value === undefined) break;
       this.accepts = [...this.accepts, { ballot: this.ballot, value }];
@@ -125,7 +138,9 @@ class LogLeader implements LocalLeader {
     return out;
   }
 
-  /** What it may propose where nobody tells it anything. */
+  /**
+   * Returns the values that the leader may propose in a slot for which it has no quorum of reports.
+   */
   private remembered(): readonly Value[] {
     const { untold } = this.habits;
     return untold === 'repeats'
@@ -135,10 +150,13 @@ class LogLeader implements LocalLeader {
         : [];
   }
 
-  /** Of what its guard allows here: what a client waits for, or nothing to do, or what it must take. */
+  /**
+   * Returns the first value that the guard allows in the slot: the waiting request, a no-op, or the
+   * value that must be adopted.
+   */
   private choose(
     slot: number,
-    next: Value | undefined,
+    nextRequest: Value | undefined,
     heard: ProposalContext['heard'],
   ): Value | undefined {
     const context = {
@@ -148,19 +166,25 @@ class LogLeader implements LocalLeader {
       heard: this.habits.takes?.(heard, slot) ?? heard,
       quorums: this.quorums,
     };
-    const here = [...(next === undefined ? [] : [tokenOf(next)]), NOOP, 'x', 'y', 'z'].map(
-      (token) => valueAt(slot, token),
+    const candidates = [
+      ...(nextRequest === undefined ? [] : [tokenOf(nextRequest)]),
+      NOOP,
+      'x',
+      'y',
+      'z',
+    ].map((token) => valueAt(slot, token));
+    return candidates.find((value) =>
+      allows(this.leader.mayAccept, inSlot(ALL, { ...context, value })),
     );
-    return here.find((value) => allows(this.leader.mayAccept, inSlot(ALL, { ...context, value })));
   }
 
   private decisions(): DriveAnnouncement[] {
-    const fresh = referenceLearner({
+    const newlyChosen = referenceLearner({
       accepts: this.accepts,
       histories: this.histories,
       quorums: this.quorums,
     }).filter((value) => !this.announced.includes(value));
-    this.announced = [...this.announced, ...fresh];
-    return fresh.map((value) => ({ kind: 'chosen', ...slotValue(value) }));
+    this.announced = [...this.announced, ...newlyChosen];
+    return newlyChosen.map((value) => ({ kind: 'chosen', ...slotValue(value) }));
   }
 }

@@ -1,4 +1,7 @@
-/** Learners of a log, right and wrong: what they take for decided, of all votes that they have heard. */
+/**
+ * Correct and faulty Multi-Paxos learners, which derive decisions from all votes that they have
+ * received.
+ */
 import type { History } from '../../../model/history.js';
 import { EMPTY_HISTORY, say } from '../../../model/history.js';
 import type { Learner } from '../../../model/learner.js';
@@ -23,19 +26,19 @@ export const logLearner = (
 
 const inFirstSlot = (vote: Vote): Vote => ({ ...vote, value: vote.value % valuesInSlot(ALL) });
 
-/** Takes votes in any slot for votes in the first. */
-export const mixesSlots: Learner = (said) =>
+/** Counts votes in any slot as votes in the first slot. */
+export const mixesSlots: Learner = (messages) =>
   referenceLearner({
-    ...said,
-    histories: said.histories.map((history) => ({
+    ...messages,
+    histories: messages.histories.map((history) => ({
       ...history,
       votes: history.votes.map(inFirstSlot),
     })),
   });
 
-/** Says of what is chosen that it is in the slot after. */
-export const tellsNextSlot: Learner = (said) =>
-  referenceLearner(said).map((value) => value + valuesInSlot(ALL));
+/** Reports each chosen value in the following slot. */
+export const tellsNextSlot: Learner = (messages) =>
+  referenceLearner(messages).map((value) => value + valuesInSlot(ALL));
 
 class LogLearner implements LocalLearner {
   private histories: readonly History[];
@@ -61,13 +64,13 @@ class LogLearner implements LocalLearner {
         reply.kind === 'accepted' ? [{ ballot: reply.ballot, value: reply.value }] : [],
       ),
     ];
-    const said = {
+    const messages = {
       accepts: this.accepts,
       histories: this.histories,
       quorums: majorities(this.init.nodes.length),
     };
-    const fresh = this.learner(said).filter((value) => !this.decided.includes(value));
-    this.decided = [...this.decided, ...fresh];
-    return fresh.map((value) => ({ kind: 'decided', ...slotValue(value) }));
+    const newlyDecided = this.learner(messages).filter((value) => !this.decided.includes(value));
+    this.decided = [...this.decided, ...newlyDecided];
+    return newlyDecided.map((value) => ({ kind: 'decided', ...slotValue(value) }));
   }
 }

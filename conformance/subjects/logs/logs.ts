@@ -1,4 +1,4 @@
-/** Leaders and learners of a log, right and wrong. */
+/** The list of correct and faulty Multi-Paxos leaders and learners. */
 import { distinct } from '../../../model/learner.js';
 import { logMutantNamed } from '../../../model/mutants/log-mutants.js';
 import type { ProposalContext } from '../../../model/leader.js';
@@ -11,7 +11,7 @@ import { logLeader } from './leader.js';
 import { logLearner, mixesSlots, tellsNextSlot } from './learner.js';
 import { ALL } from './words.js';
 
-type Heard = ProposalContext['heard'];
+type PromisesByAcceptor = ProposalContext['heard'];
 
 export interface LogSubject {
   readonly id: string;
@@ -20,77 +20,92 @@ export interface LogSubject {
   readonly module: () => NodeModule;
 }
 
-const leaderOf = (id: string): LogSubject => {
+const mutantLeaderSubject = (id: string): LogSubject => {
   const mutant = logMutantNamed(id)!;
   return { id, title: mutant.title, expected: 'unsafe', module: () => logLeader(mutant) };
 };
 
-const withFloor = (heard: Heard, floorOf: (promise: PromiseMessage) => number): Heard =>
-  heard.map((promises) => promises.map((promise) => ({ ...promise, floor: floorOf(promise) })));
-const floorsIn = (heard: Heard): number[] =>
-  heard.flatMap(([promise]) => (promise === undefined ? [] : [promise.floor ?? 0]));
+const withFloor = (
+  received: PromisesByAcceptor,
+  floorOf: (promise: PromiseMessage) => number,
+): PromisesByAcceptor =>
+  received.map((promises) => promises.map((promise) => ({ ...promise, floor: floorOf(promise) })));
+const floorsIn = (received: PromisesByAcceptor): number[] =>
+  received.flatMap(([promise]) => (promise === undefined ? [] : [promise.floor ?? 0]));
 
 type Misreading = readonly [id: string, title: string, takes: Takes];
 
-/** How leaders misread promises that are silent about slots which their acceptors have trimmed. */
+/** Leaders that misread promises which omit trimmed slots. */
 const MISREADINGS: readonly Misreading[] = [
   [
     'log-no-floor',
     'takes silence about a trimmed slot for "no vote"',
-    (heard) => withFloor(heard, () => 0),
+    (received) => withFloor(received, () => 0),
   ],
   [
     'log-lowest-floor',
     'goes by the lowest floor of all promises',
-    (heard) => withFloor(heard, () => Math.min(...floorsIn(heard))),
+    (received) => withFloor(received, () => Math.min(...floorsIn(received))),
   ],
   [
     'log-old-votes',
     'proposes below a floor what another acceptor voted for',
-    (heard, slot) =>
-      heard.flat().some(({ vote }) => vote !== null && slotOf(ALL, vote.value) === slot)
-        ? withFloor(heard, () => 0)
-        : heard,
+    (received, slot) =>
+      received.flat().some(({ vote }) => vote !== null && slotOf(ALL, vote.value) === slot)
+        ? withFloor(received, () => 0)
+        : received,
   ],
   [
     'log-floor-too-low',
     'takes the last trimmed slot for the first that is not',
-    (heard) => withFloor(heard, ({ floor = 0 }) => Math.max(0, floor - 1)),
+    (received) => withFloor(received, ({ floor = 0 }) => Math.max(0, floor - 1)),
   ],
 ];
 
-const reportedIn = (heard: Heard): number[] =>
-  distinct(heard.flat().flatMap(({ vote }) => (vote === null ? [] : [slotOf(ALL, vote.value)])));
+const reportedSlots = (received: PromisesByAcceptor): number[] =>
+  distinct(received.flat().flatMap(({ vote }) => (vote === null ? [] : [slotOf(ALL, vote.value)])));
 
-/** The same reports as if each vote was in another slot; null: in none. */
-const movedTo = (heard: Heard, slotFor: (slot: number) => number | null): Heard =>
-  heard.map((promises) =>
+/**
+ * Returns the promises with each reported vote moved to `slotFor(slot)`, or removed if that is
+ * null.
+ */
+const moveVotes = (
+  received: PromisesByAcceptor,
+  slotFor: (slot: number) => number | null,
+): PromisesByAcceptor =>
+  received.map((promises) =>
     promises.map((promise) => {
       const slot = promise.vote && slotOf(ALL, promise.vote.value);
-      const other = slot === null ? null : slotFor(slot);
+      const targetSlot = slot === null ? null : slotFor(slot);
       return {
         ...promise,
         vote:
-          slot === null || other === null
+          slot === null || targetSlot === null
             ? null
-            : { ...promise.vote!, value: promise.vote!.value + (other - slot) * valuesInSlot(ALL) },
+            : {
+                ...promise.vote!,
+                value: promise.vote!.value + (targetSlot - slot) * valuesInSlot(ALL),
+              },
       };
     }),
   );
 
-/** Right as long as there are two slots. */
-const SHORT_SIGHTED: readonly Misreading[] = [
+/** Faulty leaders that behave correctly with only two slots. */
+const LONG_LOG_MISREADINGS: readonly Misreading[] = [
   [
     'log-last-two',
     'takes over what is reported in the last two slots',
-    (heard) => movedTo(heard, (slot) => (slot < Math.max(...reportedIn(heard)) - 1 ? null : slot)),
+    (received) =>
+      moveVotes(received, (slot) =>
+        slot < Math.max(...reportedSlots(received)) - 1 ? null : slot,
+      ),
   ],
   [
     'log-one-gap',
     'after a gap goes on with the next slot in which a vote is reported, however large the gap is',
-    (heard) => {
-      const reported = reportedIn(heard);
-      return movedTo(heard, (slot) => slot - Math.max(0, slot - reported.indexOf(slot) - 1));
+    (received) => {
+      const slots = reportedSlots(received);
+      return moveVotes(received, (slot) => slot - Math.max(0, slot - slots.indexOf(slot) - 1));
     },
   ],
 ];
@@ -99,8 +114,8 @@ const M13 = logMutantNamed('M13')!;
 
 export const LOG_SUBJECTS: Readonly<Record<RoleName, readonly LogSubject[]>> = {
   leader: [
-    ...['M4', 'M5', 'M7', 'M9'].map(leaderOf),
-    ...[...MISREADINGS, ...SHORT_SIGHTED].map(([id, title, takes]): LogSubject => ({
+    ...['M4', 'M5', 'M7', 'M9'].map(mutantLeaderSubject),
+    ...[...MISREADINGS, ...LONG_LOG_MISREADINGS].map(([id, title, takes]): LogSubject => ({
       id,
       title: `of a log: ${title}`,
       expected: 'unsafe',

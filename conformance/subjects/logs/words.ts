@@ -1,26 +1,29 @@
-/** What is said of a log, in the numbers of the model (model/slots.ts). */
+/**
+ * Translates the slots and values of Multi-Paxos messages into the model's numbering
+ * (model/slots.ts).
+ */
 import { slotOf, valuesInSlot } from '../../../model/slots.js';
 import type { Reply, Slots, Value } from '../../../model/words.js';
 import type { DriveReply } from '../../../src/trace/wire/wire.js';
 
 export const NOOP = 'noop';
 
-/** The last value of a slot is the no-op. */
-const TOKENS = ['x', 'y', 'z', NOOP];
+/** The values of each slot. The last one is the no-op. */
+const VALUE_TOKENS = ['x', 'y', 'z', NOOP];
 
-/** More slots than anybody is asked about. */
-export const ALL: Slots = { slots: 6, values: 6 * TOKENS.length };
+/** The model's slot layout, with more slots than any test uses. */
+export const ALL: Slots = { slots: 6, values: 6 * VALUE_TOKENS.length };
 
-/** `slot`: from 0. */
+/** Returns the model's value for a token in a zero-based slot. */
 export const valueAt = (slot: number, token: unknown): Value =>
-  slot * valuesInSlot(ALL) + TOKENS.indexOf(token as string);
-export const tokenOf = (value: Value): string => TOKENS[value % valuesInSlot(ALL)]!;
+  slot * valuesInSlot(ALL) + VALUE_TOKENS.indexOf(token as string);
+export const tokenOf = (value: Value): string => VALUE_TOKENS[value % valuesInSlot(ALL)]!;
 export const slotValue = (value: Value): { readonly slot: number; readonly value: string } => ({
   slot: slotOf(ALL, value) + 1,
   value: tokenOf(value),
 });
 
-/** Of a promise there is one for each vote that it reports. */
+/** Converts a message to model replies. A promise becomes one reply per reported vote. */
 export function repliesOf(message: DriveReply): Reply[] {
   const ballot = Number(message.ballot);
   switch (message.kind) {

@@ -1,4 +1,7 @@
-/** What every whole node here has in common: one step at a time, saved before any of it is told, and others to talk to. */
+/**
+ * The base class of complete nodes. It runs one step at a time and saves the state before releasing
+ * the step's messages and events.
+ */
 import type {
   InitCommand,
   NodeEvent,
@@ -24,14 +27,14 @@ export abstract class BaseNode<Message, Disk extends object> implements LocalNod
 
   protected abstract receive(message: Message, from: string): void;
 
-  /** What survives a crash. */
+  /** Returns the state that must survive a crash. */
   protected abstract toKeep(): Disk;
 
-  deliver(given: unknown, from: string): Effects {
-    return this.doing(() => this.receive(given as Message, from));
+  deliver(message: unknown, from: string): Effects {
+    return this.doing(() => this.receive(message as Message, from));
   }
 
-  /** What it kept before a crash; undefined if this is its first start. */
+  /** Returns the state saved before a crash, or undefined on the first start. */
   protected kept(): Disk | undefined {
     return this.store.load(this.init.dir) as Disk | undefined;
   }
@@ -51,15 +54,21 @@ export abstract class BaseNode<Message, Disk extends object> implements LocalNod
     return Math.floor(this.init.nodes.length / 2) + 1;
   }
 
-  /** A ballot of its own above all of these: ballots of n nodes take turns. */
-  protected ballotAbove(...others: readonly number[]): number {
+  /**
+   * Returns a ballot that this node owns, above all given ballots. Ballots are assigned
+   * round-robin.
+   */
+  protected ballotAbove(...ballots: readonly number[]): number {
     const { length } = this.init.nodes;
-    return (Math.floor(Math.max(...others) / length) + 1) * length + this.me;
+    return (Math.floor(Math.max(...ballots) / length) + 1) * length + this.me;
   }
 
-  /** Time to open another ballot, unless this one decides first; not the same for all, or they would outbid each other. */
-  protected retryAfter(after = 100 + 10 * this.me): void {
-    this.effects.timers.push({ id: 'retry', after });
+  /**
+   * Sets the timer for starting another ballot. The default delay differs between nodes, so that
+   * they do not keep preempting each other.
+   */
+  protected retryAfter(delay = 100 + 10 * this.me): void {
+    this.effects.timers.push({ id: 'retry', after: delay });
   }
 
   protected tell(event: NodeEvent): void {

@@ -1,4 +1,4 @@
-/** Where tests run schedules on three nodes, and nodes that take messages for others. */
+/** Test helpers: a three-node cluster harness, and nodes that misread their messages. */
 import { openHosts } from '../../../src/drive/cluster/hosts.js';
 import { Lab } from '../../../src/drive/cluster/lab.js';
 import type { ClusterOptions } from '../../../src/drive/cluster/options.js';
@@ -18,16 +18,16 @@ export const labOf = async (
     ...options,
   });
 
-/** A node that is right but for what it makes of the messages that it gets. */
-export function mishearing(heard: (message: unknown) => unknown): NodeModule {
-  const right = nodeModule('right');
+/** Creates nodes that are correct except that `distort` rewrites every message they receive. */
+export function mishearing(distort: (message: unknown) => unknown): NodeModule {
+  const correctModule = nodeModule('right');
   return {
-    ...right,
+    ...correctModule,
     createNode: async (init) => {
-      const node = await right.createNode(init);
+      const node = await correctModule.createNode(init);
       const deliver = node.deliver.bind(node);
       return Object.assign(node, {
-        deliver: (message: unknown, from: string) => deliver(heard(message), from),
+        deliver: (message: unknown, from: string) => deliver(distort(message), from),
       });
     },
   };

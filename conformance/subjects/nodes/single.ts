@@ -1,4 +1,4 @@
-/** What whole nodes of one decision have in common: an acceptor's promise and report, refusals, and what is decided. */
+/** The base class of complete single-decree nodes: promises, nacks and the decision. */
 import type { InitCommand } from '../../../src/trace/wire/wire.js';
 import type { StateStore } from '../../../src/drive/module/model-acceptor.js';
 import { BaseNode } from './base.js';
@@ -8,14 +8,14 @@ export interface Cast {
   readonly value: unknown;
 }
 
-/** What all of them say to each other. */
+/** The messages that all single-decree nodes use. */
 export type Common<Vote extends Cast> =
   | { readonly kind: 'prepare'; readonly ballot: number }
   | { readonly kind: 'promise'; readonly ballot: number; readonly vote: Vote | null }
   | { readonly kind: 'nack'; readonly ballot: number; readonly promised: number }
   | { readonly kind: 'decide'; readonly value: unknown };
 
-/** What survives a crash. */
+/** The state that survives a crash. */
 export interface SingleDisk<Vote extends Cast> {
   promised: number;
   vote: Vote | null;
@@ -23,9 +23,9 @@ export interface SingleDisk<Vote extends Cast> {
   opened: number;
 }
 
-/** `Own`: what else they say. */
-export abstract class SingleNode<Own, Vote extends Cast = Cast> extends BaseNode<
-  Own | Common<Vote>,
+/** A single-decree node. `ExtraMessage` is the type of the subclass's additional messages. */
+export abstract class SingleNode<ExtraMessage, Vote extends Cast = Cast> extends BaseNode<
+  ExtraMessage | Common<Vote>,
   SingleDisk<Vote>
 > {
   protected readonly isRestart: boolean;
@@ -35,9 +35,9 @@ export abstract class SingleNode<Own, Vote extends Cast = Cast> extends BaseNode
 
   constructor(init: InitCommand, store: StateStore) {
     super(init, store);
-    const before = this.kept();
-    this.isRestart = before !== undefined;
-    this.disk = { promised: 0, vote: null, opened: 0, ...before };
+    const savedState = this.kept();
+    this.isRestart = savedState !== undefined;
+    this.disk = { promised: 0, vote: null, opened: 0, ...savedState };
   }
 
   protected onPrepare(ballot: number, from: string): void {

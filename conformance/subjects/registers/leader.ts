@@ -1,4 +1,7 @@
-/** Leaders of registers, right and wrong: each makes the next value from that of the highest vote, or should. */
+/**
+ * Correct and faulty register leaders. A correct one computes the next value from the value of the
+ * highest reported vote.
+ */
 import { madeBy } from '../../../src/drive/adapter/request.js';
 import type { ClientRequest } from '../../../src/drive/adapter/request.js';
 import type { Announced, LocalLeader, NodeModule } from '../../../src/drive/module/module.js';
@@ -9,7 +12,10 @@ interface Vote {
   readonly value: unknown;
 }
 
-/** The ways to be wrong; `right` is none. `plain` knows writes only, and does not say that it is a register. */
+/**
+ * The selectable bugs. `right` selects the correct leader, and `plain` one that does not declare
+ * the register profile and so handles only writes.
+ */
 export const LEADER_BUGS = [
   'right',
   'plain',
@@ -29,7 +35,7 @@ class RegisterLeader implements LocalLeader {
   private proposal: Vote | undefined;
   private ballot = 0;
   private highest = 0;
-  /** What was there when it was last the leader. */
+  /** The register's value when this node last led. */
   private cached: unknown;
 
   constructor(
@@ -85,16 +91,20 @@ class RegisterLeader implements LocalLeader {
     if (this.proposal !== undefined || this.promises.some(([other]) => other === from)) return [];
     this.promises = [...this.promises, [from, votes]];
     if (this.promises.length < this.enough) return [];
-    const reported = this.promises
-      .flatMap(([, some]) => some)
-      .sort((one, other) => other.ballot - one.ballot);
-    const [found] =
-      this.bug === 'any-value' ? reported.slice(-1) : this.bug === 'heedless' ? [] : reported;
-    const now =
+    const reportedVotes = this.promises
+      .flatMap(([, votes]) => votes)
+      .sort((a, b) => b.ballot - a.ballot);
+    const [adoptedVote] =
+      this.bug === 'any-value'
+        ? reportedVotes.slice(-1)
+        : this.bug === 'heedless'
+          ? []
+          : reportedVotes;
+    const currentValue =
       this.bug === 'cached-value' && this.cached !== undefined
         ? this.cached
-        : (found?.value ?? null);
-    this.proposal = { ballot: this.ballot, value: madeBy(this.request!, now) };
+        : (adoptedVote?.value ?? null);
+    this.proposal = { ballot: this.ballot, value: madeBy(this.request!, currentValue) };
     return [{ kind: 'accept', ...this.proposal }];
   }
 }

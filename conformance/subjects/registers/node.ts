@@ -1,6 +1,7 @@
 /**
- * A register on each node, whose value clients read, write and replace, and such nodes that each have one known bug (spec/registers.md): a module, and an
- * adapter when it is run: `registers/node.ts --as reads-dirty`.
+ * A complete node of a replicated register with read, write and compare-and-set, and one optional
+ * known bug (spec/registers.md). It can be imported as a module or run as an adapter, such as
+ * `registers/node.ts --as reads-dirty`.
  */
 import { parseArgs } from 'node:util';
 import type { InitCommand } from '../../../src/trace/wire/wire.js';
@@ -12,26 +13,26 @@ import type { Effects, NodeModule } from '../../../src/drive/module/node.js';
 import { BaseNode } from '../nodes/base.js';
 import { isProgram, serveNodes } from '../../../src/drive/module/serve.js';
 
-interface Cast {
+interface RegisterVote {
   readonly ballot: number;
   readonly value: unknown;
 }
 
 type Message =
   | { readonly kind: 'prepare'; readonly ballot: number }
-  | { readonly kind: 'promise'; readonly ballot: number; readonly vote: Cast | null }
-  | ({ readonly kind: 'accept' | 'commit' } & Cast)
+  | { readonly kind: 'promise'; readonly ballot: number; readonly vote: RegisterVote | null }
+  | ({ readonly kind: 'accept' | 'commit' } & RegisterVote)
   | { readonly kind: 'accepted'; readonly ballot: number }
   | { readonly kind: 'nack'; readonly ballot: number; readonly promised: number };
 
-/** What survives a crash; `opened`: the highest ballot that this node led. */
+/** The state that survives a crash. `opened` is the highest ballot that this node has led. */
 interface Disk {
   promised: number;
-  vote: Cast | null;
+  vote: RegisterVote | null;
   opened: number;
 }
 
-/** The ways to be wrong; `right` is none. */
+/** The selectable bugs. `right` selects the correct node. */
 export const REGISTER_BUGS = [
   'right',
   'prunes-promise',
@@ -43,7 +44,10 @@ export const REGISTER_BUGS = [
 ] as const;
 export type RegisterBug = (typeof REGISTER_BUGS)[number];
 
-/** What correct ones may do otherwise: a read whose majority agrees decides nothing; whoever works on a request takes no other; a refusal is silence. */
+/**
+ * The correct variants. `reads-agreed` skips phase 2 for a read if the majority agrees, `busy`
+ * takes one request at a time, and `silent` sends no nacks.
+ */
 export const REGISTER_HABITS = ['reads-agreed', 'busy', 'silent'] as const;
 export type RegisterHabit = (typeof REGISTER_HABITS)[number];
 
@@ -51,34 +55,34 @@ interface Request extends ClientOperation {
   readonly value: unknown;
 }
 
-/** What comes of a request: the next value, and what its client is told. */
+/** The result of a request: the register's next value and the client's response. */
 interface Outcome {
   readonly next: unknown;
   readonly told: { readonly value?: unknown; readonly applied?: boolean };
 }
 
-function outcomeOf({ does = 'write', value, expected }: Request, now: unknown): Outcome {
+function outcomeOf({ does = 'write', value, expected }: Request, currentValue: unknown): Outcome {
   if (does === 'write') return { next: value, told: {} };
-  if (does === 'read') return { next: now, told: { value: now } };
-  return now === expected
+  if (does === 'read') return { next: currentValue, told: { value: currentValue } };
+  return currentValue === expected
     ? { next: value, told: { applied: true } }
-    : { next: now, told: { applied: false, value: now } };
+    : { next: currentValue, told: { applied: false, value: currentValue } };
 }
 
-/** What a leader remembers of the request that it works on. */
-interface Lead {
+/** A leader's state for its current request. */
+interface LeaderState {
   readonly request: Request;
   ballot: number;
-  promises: Map<string, Cast | null>;
+  promises: Map<string, RegisterVote | null>;
   votes: Set<string>;
-  /** What it proposed for the request, be it in an earlier ballot. */
-  proposal: (Cast & Outcome) | null;
+  /** The proposal for this request, possibly from an earlier ballot. */
+  proposal: (RegisterVote & Outcome) | null;
 }
 
 class RegisterNode extends BaseNode<Message, Disk> {
   private readonly disk: Disk;
   private readonly waiting: Request[] = [];
-  private lead: Lead | null = null;
+  private lead: LeaderState | null = null;
   private highest = 0;
 
   constructor(
@@ -137,7 +141,7 @@ class RegisterNode extends BaseNode<Message, Disk> {
         this.highest = Math.max(this.highest, message.promised);
         break;
       case 'commit':
-        // Whoever forgets the promise lets an older ballot in.
+        // Forgetting the promise lets an older ballot succeed.
         if (this.bug === 'prunes-promise' && this.disk.vote?.ballot === message.ballot)
           this.disk.promised = 0;
     }
@@ -149,7 +153,7 @@ class RegisterNode extends BaseNode<Message, Disk> {
       this.open({ request, ballot: 0, promises: new Map(), votes: new Set(), proposal: null });
   }
 
-  private open(lead: Lead): void {
+  private open(lead: LeaderState): void {
     const ballot = this.ballotAbove(this.highest, this.disk.opened, this.disk.promised);
     this.disk.opened = ballot;
     this.lead = { ...lead, ballot, promises: new Map(), votes: new Set() };
@@ -173,7 +177,7 @@ class RegisterNode extends BaseNode<Message, Disk> {
     this.send(from, { kind: 'promise', ballot, vote });
   }
 
-  private onAccept({ ballot, value }: Cast, from: string): void {
+  private onAccept({ ballot, value }: RegisterVote, from: string): void {
     const { disk, bug } = this;
     if (ballot < disk.promised) {
       this.refuse(ballot, 'accept', from);
@@ -186,7 +190,7 @@ class RegisterNode extends BaseNode<Message, Disk> {
     this.send(from, { kind: 'accepted', ballot });
   }
 
-  private onPromise(ballot: number, vote: Cast | null, from: string): void {
+  private onPromise(ballot: number, vote: RegisterVote | null, from: string): void {
     const { lead } = this;
     if (lead?.ballot !== ballot || lead.votes.size > 0 || lead.promises.size >= this.majority)
       return;
@@ -194,34 +198,39 @@ class RegisterNode extends BaseNode<Message, Disk> {
     if (lead.promises.size === this.majority) this.change(lead);
   }
 
-  private change(lead: Lead): void {
+  private change(lead: LeaderState): void {
     const votes = [...lead.promises.values()]
       .filter((vote) => vote !== null)
-      .sort((one, other) => other.ballot - one.ballot);
-    const found = (this.bug === 'any-value' ? votes.at(-1) : votes[0]) ?? {
+      .sort((a, b) => b.ballot - a.ballot);
+    const adoptedVote = (this.bug === 'any-value' ? votes.at(-1) : votes[0]) ?? {
       ballot: 0,
       value: null,
     };
-    const { request, ballot, proposal: before } = lead;
-    const isAgreed = [...lead.promises.values()].every(
-      (vote) => (vote?.ballot ?? 0) === found.ballot,
+    const { request, ballot, proposal: earlierProposal } = lead;
+    const doReportsAgree = [...lead.promises.values()].every(
+      (vote) => (vote?.ballot ?? 0) === adoptedVote.ballot,
     );
     if (
       request.does === 'read' &&
-      (this.bug === 'reads-dirty' || (this.bug === 'reads-agreed' && isAgreed))
+      (this.bug === 'reads-dirty' || (this.bug === 'reads-agreed' && doReportsAgree))
     ) {
-      this.finish({ value: found.value });
+      this.finish({ value: adoptedVote.value });
       return;
     }
-    // It asked for votes before: unless its own is the latest, nobody knows whether others have seen it.
-    if (before !== null && before.ballot !== found.ballot && this.bug !== 'applies-twice') {
+    // The request was proposed before. Unless that proposal is the highest vote, it is unknown
+    // whether it took effect.
+    if (
+      earlierProposal !== null &&
+      earlierProposal.ballot !== adoptedVote.ballot &&
+      this.bug !== 'applies-twice'
+    ) {
       this.finish(null);
       return;
     }
     const outcome =
-      before !== null && before.ballot === found.ballot
-        ? { next: before.next, told: before.told }
-        : outcomeOf(request, found.value);
+      earlierProposal !== null && earlierProposal.ballot === adoptedVote.ballot
+        ? { next: earlierProposal.next, told: earlierProposal.told }
+        : outcomeOf(request, adoptedVote.value);
     lead.proposal = { ballot, value: outcome.next, ...outcome };
     this.tell({ kind: 'accept', ballot, value: outcome.next, quorum: [...lead.promises.keys()] });
     this.broadcast({ kind: 'accept', ballot, value: outcome.next });
@@ -232,18 +241,20 @@ class RegisterNode extends BaseNode<Message, Disk> {
     if (lead?.ballot !== ballot || lead.proposal?.ballot !== ballot) return;
     lead.votes.add(from);
     if (lead.votes.size < this.majority) return;
-    const { value, told } = lead.proposal;
+    const { value, told: response } = lead.proposal;
     this.tell({ kind: 'decided', ballot, value });
     this.broadcast({ kind: 'commit', ballot, value });
-    this.finish(told);
+    this.finish(response);
   }
 
-  /** Its client is told; null: that nobody knows. */
-  private finish(told: Outcome['told'] | null): void {
+  /** Responds to the client and starts the next request. Null means that the outcome is unknown. */
+  private finish(response: Outcome['told'] | null): void {
     const { op } = this.lead!.request;
     this.lead = null;
     if (op !== undefined)
-      this.tell(told === null ? { kind: 'unknown', op } : { kind: 'returned', op, ...told });
+      this.tell(
+        response === null ? { kind: 'unknown', op } : { kind: 'returned', op, ...response },
+      );
     this.next();
   }
 
@@ -254,7 +265,10 @@ class RegisterNode extends BaseNode<Message, Disk> {
   }
 }
 
-/** The register with this bug as a module. `store`: where its disk is; default: in memory. */
+/**
+ * Returns a module of register nodes with the given bug. Without `store`, their disks are kept in
+ * memory.
+ */
 export function registerModule(
   bug: RegisterBug | RegisterHabit = 'right',
   store?: StateStore,
@@ -273,9 +287,9 @@ export function registerModule(
   };
 }
 
-const right = registerModule('right', fileStore);
+const correctModule = registerModule('right', fileStore);
 
-export const { createNode, implementation, capabilities, complete, profiles } = right;
+export const { createNode, implementation, capabilities, complete, profiles } = correctModule;
 
 if (isProgram(import.meta.url)) {
   const { values } = parseArgs({ options: { as: { type: 'string', default: 'right' } } });

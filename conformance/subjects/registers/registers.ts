@@ -1,11 +1,14 @@
-/** Registers, right and wrong: acceptors here, leaders in leader.ts, whole nodes in node.ts. Each says that it is one. */
+/**
+ * The list of correct and faulty register implementations. Acceptors are defined here, leaders in
+ * leader.ts and complete nodes in node.ts.
+ */
 import type { AcceptorModule } from '../../../src/drive/module/module.js';
 import { mutantModule } from '../mutant.js';
 import { VARIANTS } from '../legitimate.js';
 import type { LeaderBug } from './leader.js';
 import type { RegisterBug, RegisterHabit } from './node.js';
 
-const register = (module: AcceptorModule): AcceptorModule => ({
+const asRegister = (module: AcceptorModule): AcceptorModule => ({
   ...module,
   profiles: ['register'],
 });
@@ -17,36 +20,37 @@ export interface RegisterAcceptor {
   readonly module: () => AcceptorModule;
 }
 
-const variant = (id: string): AcceptorModule => VARIANTS.find((one) => one.id === id)!.module();
+const variantModule = (id: string): AcceptorModule =>
+  VARIANTS.find((candidate) => candidate.id === id)!.module();
 
 export const REGISTER_ACCEPTORS: readonly RegisterAcceptor[] = [
   {
     id: 'register-A1',
     title: 'of a register: a vote does not raise the promise',
     expected: 'unsafe',
-    module: () => register(mutantModule('A1')),
+    module: () => asRegister(mutantModule('A1')),
   },
   {
     id: 'register-A9',
     title: 'of a register: a promise gives the promised ballot for that of the vote',
     expected: 'unsafe',
-    module: () => register(mutantModule('A9')),
+    module: () => asRegister(mutantModule('A9')),
   },
   {
     id: 'register-reference',
     title: 'of a register: the reference',
     expected: 'legitimate',
-    module: () => register(mutantModule('H9')),
+    module: () => asRegister(mutantModule('H9')),
   },
   {
     id: 'register-erases',
     title: 'of a register: a vote erases the promise, and both count',
     expected: 'legitimate',
-    module: () => register(variant('register')),
+    module: () => asRegister(variantModule('register')),
   },
 ];
 
-/** What is wrong with each, if anything is. */
+/** A description of each register node bug. */
 export const REGISTER_NODES: Readonly<Record<RegisterBug, string>> = {
   right: 'a correct register',
   'prunes-promise': 'C3: the promise is forgotten once the value is committed',
@@ -57,7 +61,7 @@ export const REGISTER_NODES: Readonly<Record<RegisterBug, string>> = {
   'applies-twice': 'a write is done again after others have seen it',
 };
 
-/** Correct ones, with what they do otherwise. */
+/** A description of each correct register variant. */
 export const REGISTER_VARIANTS: Readonly<Record<RegisterHabit, string>> = {
   'reads-agreed': 'a register that decides nothing for a read if a majority agrees',
   busy: 'a register that takes one request at a time',

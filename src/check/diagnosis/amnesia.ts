@@ -1,6 +1,6 @@
 /**
- * The impact of falling below a promise after a restart. The counterexample search assumes that an
- * acceptor remembers all that it said, and this one has shown that it may not.
+ * The impact of an acceptor falling below its promise after a restart. It is unknown: the
+ * counterexample search assumes that acceptors keep their state, and this one may not.
  */
 export const AMNESIA = {
   kind: 'unknown',

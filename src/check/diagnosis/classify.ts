@@ -13,7 +13,7 @@ import type { Finding } from '../rules/finding.js';
 import type { Prerequisite } from '../rules/prerequisites.js';
 import { hasInferredReport } from '../rules/compile.js';
 
-/** What the input shows of one decision. */
+/** Describes which parts of one decision the input may not show. */
 export interface Visibility {
   readonly spots: BlindSpots;
   /** The decision's slot in a replicated log, and what the other slots prove about order. */
@@ -22,18 +22,21 @@ export interface Visibility {
 }
 
 /** The kind of message that each kind of event answers or follows. */
-const CAUSES: Readonly<Record<string, string>> = {
+const CAUSE_KINDS: Readonly<Record<string, string>> = {
   promise: 'prepare',
   accept: 'prepare',
   accepted: 'accept',
 };
 
-/** One node's events in the decision, as far as they limit what its blind spots can hold. */
+/**
+ * A summary of one node's events in the decision, which limits the events that its blind spots can
+ * hold.
+ */
 interface NodeIndex {
   lastLine: number;
   hasStopped: boolean;
   lowestPromise: Ballot;
-  /** The highest ballot that it promised or voted in. */
+  /** The highest ballot that the node promised or voted in. */
   highestBallot: Ballot;
   /** For each promise that logs its report: the ballots between the reported vote and the promise. */
   readonly withoutVotes: { readonly above: Ballot; readonly below: Ballot }[];
@@ -71,8 +74,8 @@ class DecisionIndex {
     if (event.kind !== 'promise') return;
     node.lowestPromise = Math.min(node.lowestPromise, ballot);
     if (event.votes === undefined || event.floor !== undefined || hasInferredReport(event)) return;
-    const reported = event.votes.map((vote) => this.compiled.rankOf(vote.ballot));
-    node.withoutVotes.push({ above: Math.max(0, ...reported), below: ballot });
+    const reportedBallots = event.votes.map((vote) => this.compiled.rankOf(vote.ballot));
+    node.withoutVotes.push({ above: Math.max(0, ...reportedBallots), below: ballot });
   }
 
   node(id: string): NodeIndex {
@@ -101,12 +104,15 @@ export class Classifier {
     private readonly visibility: Visibility,
   ) {}
 
-  /** Most traces have no finding, so the index is built for the first one. */
+  /** The index is built lazily, because most traces have no finding. */
   private get index(): DecisionIndex {
     return (this.lazyIndex ??= new DecisionIndex(this.compiled));
   }
 
-  /** For a trace that is in its final order. Returns undefined for a definite violation. */
+  /**
+   * Classifies a finding in a trace whose order is final. Returns undefined for a definite
+   * violation.
+   */
   classify(
     { line }: Pick<Finding, 'line'>,
     needs: readonly Prerequisite[],
@@ -116,7 +122,10 @@ export class Classifier {
     return this.classifyAt(this.index.byLine.get(line)!, needs, hasEnded);
   }
 
-  /** `hasEnded`: whether all events of a node come before the dependent event. */
+  /**
+   * Classifies a finding at the `dependent` event. `hasEnded` tells whether all events of a node
+   * precede that event.
+   */
   classifyAt(
     dependent: TracedEvent,
     needs: readonly Prerequisite[],
@@ -125,18 +134,23 @@ export class Classifier {
     const { spots, horizon } = this.visibility;
     const mayHaveEnded = (node: string): boolean =>
       hasEnded(node) && horizon?.follows(node, dependent.event) !== true;
-    const alternatives = needs.map((need) => this.missingEvents(need, dependent, mayHaveEnded));
+    const alternatives = needs.map((prerequisite) =>
+      this.missingEvents(prerequisite, dependent, mayHaveEnded),
+    );
     const resolution = resolve(alternatives, spots);
     if (resolution !== undefined || this.compiled.hasInferredReports !== true) return resolution;
     const isExplained = alternatives.some(
-      (missing, at) => needs[at]!.changesReport === true && this.mayBeInferred(missing),
+      (missing, position) => needs[position]!.changesReport === true && this.mayBeInferred(missing),
     );
     return isExplained
       ? { needs: ['accepted'], blindSpots: [{ kind: 'inferred-events', eventKinds: ['accepted'] }] }
       : undefined;
   }
 
-  /** True if a vote may be unlogged although no log has a gap: votes are not complete, or a crash interrupted it. */
+  /**
+   * Returns true if a vote may be unlogged although no log file has a gap: votes are not complete,
+   * or the acceptor crashed.
+   */
   private mayBeInferred({ candidates, after, before }: MissingEvents): boolean {
     if (this.compiled.isInOrder && after !== undefined && after.line > before.line) return false;
     return candidates.some(
@@ -145,22 +159,25 @@ export class Classifier {
   }
 
   private missingEvents(
-    need: Prerequisite,
+    prerequisite: Prerequisite,
     dependent: TracedEvent,
     mayHaveEnded: (node: string) => boolean,
   ): MissingEvents {
     const { index } = this;
-    const { kind, ballot } = need;
+    const { kind, ballot } = prerequisite;
     const leader = kind === 'prepare' || kind === 'accept' ? this.leaderOf(ballot) : undefined;
-    const nodes = leader === undefined ? need.nodes : [leader];
+    const nodes = leader === undefined ? prerequisite.nodes : [leader];
     return {
       kind,
       ballot: ballot === undefined ? undefined : this.compiled.tokenOf(ballot),
       slot: this.visibility.slot,
-      candidates: nodes.flatMap((node) => this.candidate(need, node, mayHaveEnded(node)) ?? []),
-      after: index.byLine.get(need.after ?? -1) ?? index.first(CAUSES[kind], ballot),
-      before: index.byLine.get(need.before ?? -1) ?? dependent,
-      suffices: leader === undefined ? need.suffices : (found) => found.length > 0,
+      candidates: nodes.flatMap(
+        (node) => this.candidate(prerequisite, node, mayHaveEnded(node)) ?? [],
+      ),
+      after: index.byLine.get(prerequisite.after ?? -1) ?? index.first(CAUSE_KINDS[kind], ballot),
+      before: index.byLine.get(prerequisite.before ?? -1) ?? dependent,
+      suffices:
+        leader === undefined ? prerequisite.suffices : (loggingNodes) => loggingNodes.length > 0,
     };
   }
 
@@ -200,7 +217,10 @@ export interface ClassifyingBench extends Bench<Compiled> {
   readonly resolutions: Map<Finding, Resolution>;
 }
 
-/** Without `visibility`, every finding is definite. */
+/**
+ * Creates a checker context that classifies each finding. Without `visibility`, every finding is
+ * definite.
+ */
 export function classifyingBench(compiled: Compiled, visibility?: Visibility): ClassifyingBench {
   const resolutions = new Map<Finding, Resolution>();
   const classifier = visibility && new Classifier(compiled, visibility);
@@ -215,7 +235,10 @@ export function classifyingBench(compiled: Compiled, visibility?: Visibility): C
   };
 }
 
-/** Events of any complete kind at any node, for a contradiction whose cause is not known. */
+/**
+ * Describes an event of any complete kind at any node, as the prerequisite of a contradiction whose
+ * cause is unknown.
+ */
 export const anyEvent = ({ header, hasInferredReports }: Compiled): Prerequisite[] =>
   (['accepted', 'accept', 'promise'] as TraceEvent['kind'][])
     .filter(

@@ -1,4 +1,4 @@
-/** The lines that contradict each other: with any of them left out, the rest is no contradiction. */
+/** Reduces a finding to a minimal set of lines that contradict each other. */
 import { minimal } from '../../base/minimal.js';
 import type { TracedEvent } from '../../trace/trace.js';
 import { benchFor } from '../rules/context.js';
@@ -7,43 +7,49 @@ import type { Finding } from '../rules/finding.js';
 import { judgeMadeUp } from './made-up.js';
 import { judge } from '../rules/judge.js';
 
-/** All that is found in these events of the trace, as if there were no others; costs are not looked for. */
+/**
+ * Checks only the given events of the trace and returns their findings, without searching for a
+ * safety impact.
+ */
 export function findingsIn(compiled: Compiled, events: readonly TracedEvent[]): Finding[] {
-  const bench = benchFor(compiled);
-  for (const { event, line } of events) judge(bench, event, line);
-  judgeMadeUp(bench);
-  return bench.findings;
+  const checker = benchFor(compiled);
+  for (const { event, line } of events) judge(checker, event, line);
+  judgeMadeUp(checker);
+  return checker.findings;
 }
 
-/** Lines looked at to find a core: a second or so. */
-const BUDGET = 300_000;
+/** The total number of events that minimization may examine, which takes about a second. */
+const MAX_EXAMINED_EVENTS = 300_000;
 
 /**
- * The lines before a finding that it needs, ascending: without any of them the same line would not break the same rule in
- * the same way. Those that the rule itself names suffice nearly always, and are tried first.
+ * Returns a minimal set of earlier lines that reproduces the finding with the same rule and
+ * conjuncts, ascending. The lines that the rule itself names almost always suffice, so they are
+ * tried first.
  */
 export function coreOf(compiled: Compiled, finding: Finding): readonly number[] {
   const { events } = compiled.trace;
-  const at = events.findIndex(({ line }) => line === finding.line);
-  if (at < 0) return [];
-  const last = events[at]!;
-  const isSame = ({ line, rule, blocked }: Finding): boolean =>
+  const findingIndex = events.findIndex(({ line }) => line === finding.line);
+  if (findingIndex < 0) return [];
+  const offendingEvent = events[findingIndex]!;
+  const isSameFinding = ({ line, rule, blocked }: Finding): boolean =>
     line === finding.line &&
     rule === finding.rule &&
     conjunctsOf(blocked) === conjunctsOf(finding.blocked);
-  const enough = (rest: readonly TracedEvent[]): readonly TracedEvent[] | null =>
-    findingsIn(compiled, [...rest, last]).some(isSame) ? rest : null;
-  const before = events.slice(0, at);
-  const named = before.filter(({ line }) => finding.because.includes(line));
-  const start = enough(named) ?? (before.length <= BUDGET ? enough(before) : null);
-  if (start === null) return finding.because;
-  const core = minimal(start, enough, BUDGET).map(({ line }) => line);
-  return [...new Set([...core, ...evidenceOf(finding)])].sort((one, other) => one - other);
+  const ifReproduces = (subset: readonly TracedEvent[]): readonly TracedEvent[] | null =>
+    findingsIn(compiled, [...subset, offendingEvent]).some(isSameFinding) ? subset : null;
+  const earlierEvents = events.slice(0, findingIndex);
+  const citedEvents = earlierEvents.filter(({ line }) => finding.because.includes(line));
+  const initialCore =
+    ifReproduces(citedEvents) ??
+    (earlierEvents.length <= MAX_EXAMINED_EVENTS ? ifReproduces(earlierEvents) : null);
+  if (initialCore === null) return finding.because;
+  const core = minimal(initialCore, ifReproduces, MAX_EXAMINED_EVENTS).map(({ line }) => line);
+  return [...new Set([...core, ...evidenceOf(finding)])].sort((a, b) => a - b);
 }
 
 /**
- * Lines that are too little, and show why: the promises of a ballot that are no quorum, or say nothing of the slot. Without them the rule is
- * broken all the same, and only because they are gone.
+ * Returns the lines that show an insufficient quorum: promises that are too few or omit the slot.
+ * Minimization would drop them, because the rule is also violated without them.
  */
 export const evidenceOf = ({ rule, because }: Finding): readonly number[] =>
   rule === 'accept-has-quorum' ? because : [];

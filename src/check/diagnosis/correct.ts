@@ -1,4 +1,7 @@
-/** A cluster in which everybody is correct from some state on, whatever was done before. */
+/**
+ * Builds the protocol for the impact search, in which every node behaves correctly from some
+ * possibly faulty state onwards.
+ */
 import type { AcceptorMachine, AcceptorState } from '../../../model/acceptor.js';
 import { acceptorMachine, mayVote, referenceParts } from '../../../model/acceptor.js';
 import { fastAcceptor, fastLeader } from '../../../model/fast.js';
@@ -11,7 +14,7 @@ import { synod } from '../../../model/synod.js';
 import type { Ballot, Value } from '../../../model/words.js';
 import { NO_BALLOT, sameVote } from '../../../model/words.js';
 
-/** The bounds within which a run is looked for. */
+/** The size of the model in which a counterexample is searched for. */
 export interface Bounds {
   readonly acceptors: number;
   readonly ballots: number;
@@ -21,16 +24,22 @@ export interface Bounds {
 export interface Circumstances {
   readonly quorums: Quorums;
   readonly bounds: Bounds;
-  /** Values that learners believe in already. */
+  /** Values that learners have already decided. */
   readonly decided: readonly Value[];
-  /** Ballots whose leader has begun them again, not knowing what it proposed in them: it may propose once more. */
+  /**
+   * Ballots whose restarted leader prepared them again and forgot its proposal. It may propose once
+   * more.
+   */
   readonly begunAgain?: readonly Ballot[];
-  /** Values that nobody put forward: a leader proposes them only if it must take them over. */
+  /** Values that no client requested. A leader proposes one only if it must adopt it. */
   readonly madeUp?: readonly Value[];
 }
 
-/** The reference relies on leaders that propose one value in a ballot. Here one may have proposed two, and still nobody votes for both. */
-const acceptor: AcceptorMachine<AcceptorState> = acceptorMachine({
+/**
+ * The reference acceptor, plus a guard against voting for two values in one ballot. The reference
+ * needs none, but here a faulty leader may already have proposed two.
+ */
+const correctAcceptor: AcceptorMachine<AcceptorState> = acceptorMachine({
   ...referenceParts,
   mayVote: {
     ...mayVote,
@@ -44,7 +53,10 @@ const acceptor: AcceptorMachine<AcceptorState> = acceptorMachine({
   },
 });
 
-/** The value is reported as the highest vote of some quorum: the leader has no choice. */
+/**
+ * Returns true if the value is the highest vote that some quorum reports, so that the leader has no
+ * choice.
+ */
 const mustAdopt = (context: ProposalContext): boolean =>
   [...waysToAdopt(context)].some(
     ({ highest, quiet, reporters }) =>
@@ -54,22 +66,28 @@ const mustAdopt = (context: ProposalContext): boolean =>
       ),
   );
 
-function leaderOf({ begunAgain = [], madeUp = [], quorums, bounds }: Circumstances): Leader {
+function createCorrectLeader({
+  begunAgain = [],
+  madeUp = [],
+  quorums,
+  bounds,
+}: Circumstances): Leader {
   const leader = quorums.fast === undefined ? referenceLeader : fastLeader(bounds.values);
   if (begunAgain.length + madeUp.length === 0) return leader;
-  const { 'one-value-per-ballot': oneValue, ...others } = leader.mayAccept;
+  const { 'one-value-per-ballot': oneValueRule, ...otherRules } = leader.mayAccept;
   return {
     ...leader,
     mayAccept: {
-      ...others,
-      // By another name: the explorer relies on leaders that have the rule of this one.
+      ...otherRules,
+      // The relaxed rule needs another name, because the model checker assumes one value per ballot
+      // of any leader with the original name.
       ...(begunAgain.length === 0
-        ? { 'one-value-per-ballot': oneValue! }
+        ? { 'one-value-per-ballot': oneValueRule! }
         : {
             'one-value-each-time': {
-              ...oneValue!,
+              ...oneValueRule!,
               holds: (context) =>
-                oneValue!.holds(context) ||
+                oneValueRule!.holds(context) ||
                 (begunAgain.includes(context.ballot) && context.proposed.length === 1),
             },
           }),
@@ -83,24 +101,26 @@ function leaderOf({ begunAgain = [], madeUp = [], quorums, bounds }: Circumstanc
   };
 }
 
-export function correctFrom(circumstances: Circumstances): Synod {
-  const { quorums, decided, bounds } = circumstances;
-  // The last value stands for "any".
+export function correctFrom(options: Circumstances): Synod {
+  const { quorums, decided, bounds } = options;
+  // With fast ballots, one extra value stands for "any".
   return synod(
     bounds.acceptors,
     bounds.ballots,
     bounds.values + (quorums.fast === undefined ? 0 : 1),
     {
       quorums,
-      leader: leaderOf(circumstances),
+      leader: createCorrectLeader(options),
       machines: Array.from(
         { length: bounds.acceptors },
         () =>
-          (quorums.fast === undefined ? acceptor : fastAcceptor(bounds.values)) as AcceptorMachine,
+          (quorums.fast === undefined
+            ? correctAcceptor
+            : fastAcceptor(bounds.values)) as AcceptorMachine,
       ),
       ...(quorums.fast !== undefined && { profile: 'fast' }),
       ...(decided.length > 0 && {
-        learner: (said) => distinct([...chosenValues(said), ...decided]),
+        learner: (messages) => distinct([...chosenValues(messages), ...decided]),
       }),
     },
   );

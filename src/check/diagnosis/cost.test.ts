@@ -9,7 +9,7 @@ import { eventOf, ruleEntries } from '../../corpus/rule-entries.js';
 import type { CheckResult } from '../pipeline.js';
 import { check } from '../testing/harness.js';
 
-const verdictOf = (complete: readonly string[], ...texts: string[]): CheckResult =>
+const checkLines = (complete: readonly string[], ...texts: string[]): CheckResult =>
   check({
     file: 'test.ndjson',
     header: { ...ruleEntries()[0]!.lines[0], complete: [...complete] },
@@ -20,37 +20,38 @@ const verdictOf = (complete: readonly string[], ...texts: string[]): CheckResult
 
 const OneVotePerBallot = propertyNamed('OneVotePerBallot') as StepInvariant;
 
-describe('in a run with everybody correct from there on', () => {
-  const rejected = storedCorpus().flatMap(([{ id }, trace]) => {
+describe('counterexamples from the impact search', () => {
+  const counterexamples = storedCorpus().flatMap(([{ id }, trace]) => {
     const { consequence } = check(trace);
     return consequence?.consequence.kind === 'disagreement'
       ? [{ id, rule: consequence.finding.rule, ...consequence.consequence }]
       : [];
   });
 
-  it('there are such runs', () => expect(rejected.length).toBeGreaterThan(60));
+  it('exist for more than 60 corpus traces', () =>
+    expect(counterexamples.length).toBeGreaterThan(60));
 
-  it.each(rejected)(
-    '$id: nobody votes twice in a ballot, and no leader passes over a reported vote or proposes twice',
+  it.each(counterexamples)(
+    '$id: no acceptor votes twice in a ballot, and no leader ignores a reported vote or proposes twice',
     ({ rule, run, protocol }) => {
-      run.transitions.forEach((transition, at) => {
-        const before = run.transitions[at - 1]?.next ?? run.start;
+      run.transitions.forEach((transition, index) => {
+        const preceding = run.transitions[index - 1]?.next ?? run.start;
         const { action } = transition;
-        // What an acceptor has forgotten it cannot go by.
+        // An acceptor that has forgotten its vote may vote again.
         if (rule !== 'restart-remembers')
-          expect(OneVotePerBallot.holds(before, transition)).toBe(true);
+          expect(OneVotePerBallot.holds(preceding, transition)).toBe(true);
         if (action.kind === 'accept')
-          expect(allows(referenceLeader.mayAccept, proposalContext(protocol, before, action))).toBe(
-            true,
-          );
+          expect(
+            allows(referenceLeader.mayAccept, proposalContext(protocol, preceding, action)),
+          ).toBe(true);
       });
     },
   );
 });
 
-describe('what a search finds first', () => {
-  it('is not that a value was decided before anybody proposed it: it goes on to two values', () => {
-    const early = verdictOf(
+describe('the goal of the impact search', () => {
+  it('is two different values, even if a value was decided before it was proposed', () => {
+    const result = checkLines(
       ['promise', 'accepted', 'decided'],
       'a1 promise 1',
       'a2 promise 1',
@@ -58,14 +59,14 @@ describe('what a search finds first', () => {
       'a1 accepted 1 x',
       'a2 accepted 1 x',
     );
-    expect(early).toMatchObject({
+    expect(result).toMatchObject({
       verdict: 'unsafe',
       consequence: { consequence: { kind: 'disagreement', breaks: 'agreement' } },
     });
   });
 
-  it('is not that votes were cast for what no leader proposed', () => {
-    const { consequence } = verdictOf(
+  it('is a disagreement, even if votes were cast without a proposal', () => {
+    const { consequence } = checkLines(
       ['prepare', 'promise', 'accept', 'accepted'],
       'p1 prepare 1',
       'a1 promise 1',
@@ -77,9 +78,9 @@ describe('what a search finds first', () => {
   });
 });
 
-describe('a leader that comes back to its ballot [ballot-owned]', () => {
-  const ALL = ['prepare', 'promise', 'accept', 'accepted', 'crash', 'restart'];
-  const before = [
+describe('a restarted leader that reuses its ballot [ballot-owned]', () => {
+  const COMPLETE_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'crash', 'restart'];
+  const preceding = [
     'p1 prepare 1',
     'a1 promise 1',
     'a2 promise 1',
@@ -87,29 +88,30 @@ describe('a leader that comes back to its ballot [ballot-owned]', () => {
     'a1 accepted 1 x',
     'p1 crash',
   ];
-  const back = (...texts: string[]): CheckResult => {
+  const checkAfterRestart = (...texts: string[]): CheckResult => {
     const events = [
-      ...before.map(eventOf),
+      ...preceding.map(eventOf),
       { at: 'p1', kind: 'restart' } as const,
       ...texts.map(eventOf),
     ];
     return check({
       file: 'test.ndjson',
-      header: { ...ruleEntries()[0]!.lines[0], complete: ALL },
+      header: { ...ruleEntries()[0]!.lines[0], complete: COMPLETE_KINDS },
       headerLine: 1,
       warnings: [],
       events: events.map((event, index) => ({ event, line: index + 2 })),
     });
   };
 
-  it('sends its proposal again: harmless, and so is all that it sends after it', () => {
+  it('may resend its proposal, and may send further messages of the ballot afterwards', () => {
     expect(
-      back('p1 accept 1 x', 'a2 accepted 1 x', 'p1 accept 1 x', 'p1 prepare 1').findings,
+      checkAfterRestart('p1 accept 1 x', 'a2 accepted 1 x', 'p1 accept 1 x', 'p1 prepare 1')
+        .findings,
     ).toEqual([]);
   });
 
-  it('begins it again, though it had proposed: it may propose another value, and two can be chosen', () => {
-    const result = back('p1 prepare 1');
+  it('is unsafe if it prepares again after proposing, because it may then propose another value', () => {
+    const result = checkAfterRestart('p1 prepare 1');
     expect(result).toMatchObject({
       verdict: 'unsafe',
       first: { rule: 'ballot-owned', line: 9 },
@@ -117,7 +119,10 @@ describe('a leader that comes back to its ballot [ballot-owned]', () => {
     });
   });
 
-  it('proposes another value: wrong at once', () => {
-    expect(back('p1 accept 1 y')).toMatchObject({ verdict: 'unsafe', first: { line: 9 } });
+  it('is unsafe as soon as it proposes another value', () => {
+    expect(checkAfterRestart('p1 accept 1 y')).toMatchObject({
+      verdict: 'unsafe',
+      first: { line: 9 },
+    });
   });
 });

@@ -1,6 +1,7 @@
 /**
- * What a broken rule can cost: the explorer goes on from the state just after the wrong line, with everybody correct
- * from then on, and looks for two chosen values. That, and not an opinion, tells `unsafe` from `deviates`.
+ * Searches for the safety impact of a violation. The model checker starts from the state just after
+ * the offending event, with every node correct from then on, and looks for two chosen values. The
+ * outcome separates `unsafe` from `deviates`.
  */
 import type { AcceptorState } from '../../../model/acceptor.js';
 import { chosenValues, distinct } from '../../../model/learner.js';
@@ -20,19 +21,21 @@ import { correctFrom } from './correct.js';
 import { hasRoom } from './unseen-ballots.js';
 import { floorOf, withLatestBallots, withoutSettledBallots } from './relevant-ballots.js';
 
-/** The bounds within which a consequence is looked for at all. */
+/** The largest model in which an impact is searched for. */
 const MAX_ACCEPTORS = 5;
 const MAX_BALLOTS = 6;
 const MAX_VALUES = 3;
 const MAX_STATES = 1_000_000;
-/** Fewer ballots show too little: the blog post's acceptor is safe with two. */
+/** Fewer ballots can hide a bug: mutant A1 is safe with two. */
 const MIN_BALLOTS = 3;
 
 export type Consequence =
   | {
       readonly kind: 'disagreement';
-      /** What the run ends in: two values chosen or decided, or one that nobody put forward. */ readonly breaks:
-        'agreement' | 'validity';
+      /**
+       * The property that the run violates: two values are chosen or decided, or one that no client
+       * requested.
+       */ readonly breaks: 'agreement' | 'validity';
       readonly bounds: Bounds;
       readonly run: Run;
       readonly protocol: Synod;
@@ -41,7 +44,7 @@ export type Consequence =
   | { readonly kind: 'none'; readonly bounds: Bounds }
   | { readonly kind: 'unknown'; readonly reason: string };
 
-/** The worst is told: what can cost agreement, then what may. */
+/** Ranks the impacts by severity. Reports show the most severe one. */
 export const GRAVITY: Readonly<Record<Consequence['kind'], number>> = {
   none: 0,
   unknown: 1,
@@ -49,33 +52,39 @@ export const GRAVITY: Readonly<Record<Consequence['kind'], number>> = {
 };
 
 export interface CostLimits {
-  /** Asked now and then: true ends an exploration under way, and what it looked for is not known. */
+  /** Is polled during a search. Returning true stops the search, and the impact is then unknown. */
   readonly isLate?: (() => boolean) | undefined;
-  /** Of one exploration. Default: a million. */
+  /** The state limit of one search. The default is one million. */
   readonly maxStates?: number | undefined;
 }
 
-/** Whether this is why a cost is not known: then a higher limit helps. */
+/**
+ * Returns true if an impact is unknown because the state limit was reached, so that a higher limit
+ * would help.
+ */
 export const isForStates = (reason: string): boolean => /^more than \d+ states/.test(reason);
 
-interface Moment {
+interface StateSnapshot {
   readonly cluster: Cluster;
   readonly decided: readonly Value[];
-  /** Ballots whose leader has begun them again, though it had proposed in them. */
+  /** Ballots that a restarted leader prepared again after proposing in them. */
   readonly begunAgain?: readonly Ballot[];
-  /** Values that nobody put forward, as far as that is known. */
+  /** Values that no client is known to have requested. */
   readonly madeUp?: readonly Value[];
   readonly limits?: CostLimits;
 }
 
-/** Ballots of the trace by rank, and new ones (null) below, between and above them, in their order. */
-interface Renaming {
+/**
+ * Maps the search's ballots and values to the trace's. `ballots` is ascending and holds trace
+ * ranks, or null for a new ballot.
+ */
+interface Renumbering {
   readonly ballots: readonly (Ballot | null)[];
   readonly values: readonly Value[];
 }
 
-/** The ballots and values that occur in this state, ascending. */
-function used({ cluster, decided }: Moment): {
+/** Returns the ballots and values that occur in the snapshot, ascending. */
+function usedBallotsAndValues({ cluster, decided }: StateSnapshot): {
   readonly ballots: Ballot[];
   readonly values: Value[];
 } {
@@ -105,18 +114,20 @@ function used({ cluster, decided }: Moment): {
   };
 }
 
-/** The same state with dense ballots and values; ballot 0 stays 0. */
-function rename(data: unknown, { ballots, values }: Renaming, key = ''): unknown {
+/**
+ * Returns a deep copy of `data` with consecutively numbered ballots and values. Ballot 0 stays 0.
+ */
+function renumber(data: unknown, { ballots, values }: Renumbering, key = ''): unknown {
   const rank = (ballot: number): number => (ballot === 0 ? 0 : ballots.indexOf(ballot) + 1);
-  if (Array.isArray(data)) return data.map((item) => rename(item, { ballots, values }, key));
+  if (Array.isArray(data)) return data.map((item) => renumber(item, { ballots, values }, key));
   if (typeof data === 'number') return key === 'value' ? values.indexOf(data) : rank(data);
   if (data === null || typeof data !== 'object') return data;
   return Object.fromEntries(
-    Object.entries(data).map(([name, item]) => [name, rename(item, { ballots, values }, name)]),
+    Object.entries(data).map(([name, item]) => [name, renumber(item, { ballots, values }, name)]),
   );
 }
 
-/** Whoever promised a ballot was asked to, whether the log has it or not. */
+/** Adds the prepare for every promised ballot, whether or not it was logged. */
 const withPrepares = (cluster: Cluster): Cluster => ({
   ...cluster,
   prepares: distinct([
@@ -125,39 +136,47 @@ const withPrepares = (cluster: Cluster): Cluster => ({
   ]),
 });
 
-function namesOf({ names, trace }: Compiled, renaming: Renaming): Names {
-  const top = renaming.ballots.filter((ballot) => ballot !== null).at(-1);
-  const highest = top === undefined ? '0' : names.ballot(top);
-  const nameOfNew = (place: number): string => {
-    const above = place - (top === undefined ? -1 : renaming.ballots.indexOf(top));
-    if (above > 0 && trace.header.ballots.kind === 'integer' && highest.length < 30)
-      return String(BigInt(highest) + BigInt(above));
-    return renaming.ballots.filter((ballot) => ballot === null).length === 1
+function namesOf({ names, trace }: Compiled, renumbering: Renumbering): Names {
+  const highestTraceBallot = renumbering.ballots.filter((ballot) => ballot !== null).at(-1);
+  const highest = highestTraceBallot === undefined ? '0' : names.ballot(highestTraceBallot);
+  const nameOfNewBallot = (index: number): string => {
+    const distanceAboveTop =
+      index -
+      (highestTraceBallot === undefined ? -1 : renumbering.ballots.indexOf(highestTraceBallot));
+    if (distanceAboveTop > 0 && trace.header.ballots.kind === 'integer' && highest.length < 30)
+      return String(BigInt(highest) + BigInt(distanceAboveTop));
+    return renumbering.ballots.filter((ballot) => ballot === null).length === 1
       ? 'new'
-      : `new${renaming.ballots.slice(0, place + 1).filter((ballot) => ballot === null).length}`;
+      : `new${renumbering.ballots.slice(0, index + 1).filter((ballot) => ballot === null).length}`;
   };
   const ballotName = (ballot: Ballot): string => {
-    const known = renaming.ballots[ballot - 1];
-    return ballot === 0 ? 'none' : known == null ? nameOfNew(ballot - 1) : names.ballot(known);
+    const traceBallot = renumbering.ballots[ballot - 1];
+    return ballot === 0
+      ? 'none'
+      : traceBallot == null
+        ? nameOfNewBallot(ballot - 1)
+        : names.ballot(traceBallot);
   };
   return {
     acceptor: names.acceptor,
     ballot: ballotName,
     value: (value) =>
-      renaming.values[value] !== undefined
-        ? names.value(renaming.values[value])
+      renumbering.values[value] !== undefined
+        ? names.value(renumbering.values[value])
         : value === 0
           ? '"a value"'
           : '"another value"',
   };
 }
 
-/** The lowest of the highest ballots promised. Nobody votes below it any more. */
-const lowestPromise = ({ cluster }: Moment): Ballot =>
+/**
+ * Returns the lowest ballot that any acceptor currently promises. No acceptor can vote below it.
+ */
+const lowestPromise = ({ cluster }: StateSnapshot): Ballot =>
   Math.min(...cluster.acceptors.map(({ state }) => (state as AcceptorState).promised));
 
-/** The ballots in which votes were cast, or perhaps not all that was said of them is known. */
-const voted = ({ cluster }: Moment): Set<Ballot> =>
+/** Returns the ballots in which an acceptor has cast, reported or recovered a vote. */
+const votedBallots = ({ cluster }: StateSnapshot): Set<Ballot> =>
   new Set(
     cluster.acceptors.flatMap(({ state, history }) =>
       [
@@ -168,44 +187,57 @@ const voted = ({ cluster }: Moment): Set<Ballot> =>
     ),
   );
 
-/** The same moment without what was asked, promised and proposed in other ballots than these. */
-const only = ({ cluster, ...known }: Moment, isKept: (ballot: Ballot) => boolean): Moment => ({
-  ...known,
+/** Returns the snapshot with only the prepares, promises and proposals of the selected ballots. */
+const filterBallots = (
+  { cluster, ...otherFields }: StateSnapshot,
+  shouldKeep: (ballot: Ballot) => boolean,
+): StateSnapshot => ({
+  ...otherFields,
   cluster: {
     ...cluster,
-    prepares: cluster.prepares.filter(isKept),
-    accepts: cluster.accepts.filter(({ ballot }) => isKept(ballot)),
+    prepares: cluster.prepares.filter(shouldKeep),
+    accepts: cluster.accepts.filter(({ ballot }) => shouldKeep(ballot)),
     acceptors: cluster.acceptors.map(({ state, history }) => ({
       state,
-      history: { ...history, promises: history.promises.filter(({ ballot }) => isKept(ballot)) },
+      history: {
+        ...history,
+        promises: history.promises.filter(({ ballot }) => shouldKeep(ballot)),
+      },
     })),
   },
 });
 
-/** Without ballots in which nobody voted and nobody is going to vote: nothing depends on them. */
-function living(moment: Moment): Moment {
-  const [lowest, votes] = [lowestPromise(moment), voted(moment)];
-  return only(moment, (ballot) => ballot >= lowest || votes.has(ballot));
+/** Drops the ballots that have no votes and can never get one. They cannot affect the outcome. */
+function withoutDeadBallots(snapshot: StateSnapshot): StateSnapshot {
+  const [floor, votes] = [lowestPromise(snapshot), votedBallots(snapshot)];
+  return filterBallots(snapshot, (ballot) => ballot >= floor || votes.has(ballot));
 }
 
-/** With no more leaders than have proposed something, or are the last that an acceptor promised: they may do less, and nothing else. */
-function fewest(moment: Moment): Moment {
-  const kept = new Set([
-    ...voted(moment),
-    ...moment.cluster.accepts.map(({ ballot }) => ballot),
-    ...moment.cluster.acceptors.map(({ state }) => (state as AcceptorState).promised),
+/**
+ * Keeps only the ballots that have a proposal or vote, or are some acceptor's current promise. This
+ * removes runs but adds none.
+ */
+function withActiveBallotsOnly(snapshot: StateSnapshot): StateSnapshot {
+  const activeBallots = new Set([
+    ...votedBallots(snapshot),
+    ...snapshot.cluster.accepts.map(({ ballot }) => ballot),
+    ...snapshot.cluster.acceptors.map(({ state }) => (state as AcceptorState).promised),
   ]);
-  return only(moment, (ballot) => kept.has(ballot));
+  return filterBallots(snapshot, (ballot) => activeBallots.has(ballot));
 }
 
-/** The ballots to explore with, stage by stage: those there are, a new one above, then new ones wherever there is room from `lowest` on. */
-function stages(
+/**
+ * Returns the ballot lists to search with, in growing order: the existing ballots; plus a new one
+ * above; plus a new one in every gap above `floor`. `isExhaustive` is false if the last list
+ * exceeds MAX_BALLOTS and was dropped.
+ */
+function planSearchStages(
   compiled: Compiled,
   ballots: readonly Ballot[],
-  lowest: Ballot,
-): { readonly all: boolean; readonly list: (readonly (Ballot | null)[])[] } {
+  floor: Ballot,
+): { readonly isExhaustive: boolean; readonly stages: (readonly (Ballot | null)[])[] } {
   const { header } = compiled.trace;
-  const room = (low: Ballot | undefined, high: Ballot | undefined): null[] =>
+  const newBallotBetween = (low: Ballot | undefined, high: Ballot | undefined): null[] =>
     hasRoom(
       header,
       low === undefined ? undefined : compiled.tokenOf(low),
@@ -213,178 +245,218 @@ function stages(
     )
       ? [null]
       : [];
-  const above = room(ballots.at(-1), undefined);
-  const everywhere = [
+  const newHighest = newBallotBetween(ballots.at(-1), undefined);
+  const withAllGaps = [
     ...ballots.flatMap((ballot, index) => [
-      ...(ballot <= lowest ? [] : room(ballots[index - 1], ballot)),
+      ...(ballot <= floor ? [] : newBallotBetween(ballots[index - 1], ballot)),
       ballot,
     ]),
-    ...above,
+    ...newHighest,
   ];
-  const fill = Array.from(
-    { length: Math.max(0, MIN_BALLOTS - ballots.length - above.length) },
+  const paddingBallots = Array.from(
+    { length: Math.max(0, MIN_BALLOTS - ballots.length - newHighest.length) },
     () => null,
   );
-  const list = [ballots, [...ballots, ...above, ...fill], everywhere].filter(
+  const stages = [ballots, [...ballots, ...newHighest, ...paddingBallots], withAllGaps].filter(
     (stage) => stage.length > 0 && stage.length <= MAX_BALLOTS,
   );
-  return { all: everywhere.length <= MAX_BALLOTS, list };
+  return { isExhaustive: withAllGaps.length <= MAX_BALLOTS, stages };
 }
 
-/** Without acceptors that are in no quorum: no correct leader goes by what they say. */
-function ofThoseThatCount(compiled: Compiled): Compiled {
+/** Removes the acceptors that belong to no quorum, because no correct leader uses their replies. */
+function withoutNonVotingAcceptors(compiled: Compiled): Compiled {
   const { quorums, acceptors, names } = compiled;
-  const counting = membersOf(
-    [...quorums.phase1, ...quorums.phase2].reduce((all, set) => all | set, 0),
+  const quorumMembers = membersOf(
+    [...quorums.phase1, ...quorums.phase2].reduce((union, set) => union | set, 0),
   );
-  if (counting.length === acceptors.length || quorums.fast !== undefined) return compiled;
-  const renumbered = (sets: readonly AcceptorSet[]): AcceptorSet[] =>
-    sets.map((set) => setOf(membersOf(set).map((member) => counting.indexOf(member))));
-  const [phase1, phase2] = [renumbered(quorums.phase1), renumbered(quorums.phase2)];
-  const areAll = (sets: readonly AcceptorSet[]): boolean =>
-    sets.length === setsOfSize(counting.length, sizeOf(sets[0]!)).length &&
+  if (quorumMembers.length === acceptors.length || quorums.fast !== undefined) return compiled;
+  const renumberMembers = (sets: readonly AcceptorSet[]): AcceptorSet[] =>
+    sets.map((set) => setOf(membersOf(set).map((member) => quorumMembers.indexOf(member))));
+  const [phase1, phase2] = [renumberMembers(quorums.phase1), renumberMembers(quorums.phase2)];
+  const areAllOfOneSize = (sets: readonly AcceptorSet[]): boolean =>
+    sets.length === setsOfSize(quorumMembers.length, sizeOf(sets[0]!)).length &&
     sets.every((set) => sizeOf(set) === sizeOf(sets[0]!));
   return {
     ...compiled,
-    acceptors: counting.map((index) => acceptors[index]!),
+    acceptors: quorumMembers.map((index) => acceptors[index]!),
     quorums: {
       ...quorums,
-      acceptors: counting.length,
+      acceptors: quorumMembers.length,
       phase1,
       phase2,
-      symmetric: areAll(phase1) && areAll(phase2),
+      symmetric: areAllOfOneSize(phase1) && areAllOfOneSize(phase2),
     },
-    names: { ...names, acceptor: (index) => names.acceptor(counting[index] ?? index) },
+    names: { ...names, acceptor: (index) => names.acceptor(quorumMembers[index] ?? index) },
   };
 }
 
-/** The moment without whom and what nothing depends on. */
-function essential(
-  given: Compiled,
-  { cluster, ...known }: Moment,
-): { readonly compiled: Compiled; readonly whole: Moment } {
-  const compiled = ofThoseThatCount(given);
+/** Removes the acceptors and ballots that cannot affect the outcome. */
+function withoutIrrelevantParts(
+  original: Compiled,
+  { cluster, ...otherFields }: StateSnapshot,
+): { readonly compiled: Compiled; readonly whole: StateSnapshot } {
+  const compiled = withoutNonVotingAcceptors(original);
   return {
     compiled,
-    whole: living({
-      ...known,
+    whole: withoutDeadBallots({
+      ...otherFields,
       cluster: {
         ...cluster,
-        acceptors: compiled.acceptors.map((id) => cluster.acceptors[given.acceptors.indexOf(id)]!),
+        acceptors: compiled.acceptors.map(
+          (id) => cluster.acceptors[original.acceptors.indexOf(id)]!,
+        ),
       },
     }),
   };
 }
 
-/** A state of a log from which a cluster can go on, with ballots and values that are dense. */
+/**
+ * A state from a trace, with consecutively numbered ballots and values, from which the model can
+ * continue.
+ */
 export interface Ground {
   readonly start: Cluster;
   readonly decided: readonly Value[];
   readonly bounds: Bounds;
   readonly quorums: Quorums;
   readonly names: Names;
-  /** The ballots of the log, by rank; null: a new one. */
+  /** The trace rank of each ballot, or null for a new ballot. */
   readonly ballots: readonly (Ballot | null)[];
 }
 
-/** Where this moment leads on from, with a new ballot above all others if there is room for one; null if it is too large to be explored, or has fast ballots, which the page does not know. */
-export function groundOf(given: Compiled, moment: Moment): Ground | null {
-  if (given.fast !== undefined) return null;
-  const { compiled, whole } = essential(given, moment);
-  return ground(compiled, whole) ?? ground(compiled, fewest(whole));
+/**
+ * Returns a model state from which the snapshot can be continued, with a new highest ballot if one
+ * can exist. Returns null if the state is too large to explore, or has fast ballots, which the
+ * teaching page does not support.
+ */
+export function groundOf(original: Compiled, snapshot: StateSnapshot): Ground | null {
+  if (original.fast !== undefined) return null;
+  const { compiled, whole } = withoutIrrelevantParts(original, snapshot);
+  return (
+    buildContinuationStart(compiled, whole) ??
+    buildContinuationStart(compiled, withActiveBallotsOnly(whole))
+  );
 }
 
-function ground(compiled: Compiled, whole: Moment): Ground | null {
-  const { ballots, values: seen } = used(whole);
-  const { list } = stages(compiled, ballots, lowestPromise(whole));
-  const stage = list.find((one) => one.length > ballots.length) ?? list[0];
+function buildContinuationStart(compiled: Compiled, whole: StateSnapshot): Ground | null {
+  const { ballots, values: seenValues } = usedBallotsAndValues(whole);
+  const { stages } = planSearchStages(compiled, ballots, lowestPromise(whole));
+  const stage = stages.find((candidate) => candidate.length > ballots.length) ?? stages[0];
   const bounds = {
     acceptors: compiled.acceptors.length,
     ballots: stage?.length ?? Infinity,
-    values: Math.max(2, seen.length),
+    values: Math.max(2, seenValues.length),
   };
   if (stage === undefined || bounds.acceptors > MAX_ACCEPTORS || bounds.values > MAX_VALUES)
     return null;
-  const renaming = { ballots: stage, values: seen };
+  const renumbering = { ballots: stage, values: seenValues };
   return {
-    start: rename(withPrepares(whole.cluster), renaming) as Cluster,
-    decided: whole.decided.map((value) => seen.indexOf(value)),
+    start: renumber(withPrepares(whole.cluster), renumbering) as Cluster,
+    decided: whole.decided.map((value) => seenValues.indexOf(value)),
     bounds,
     quorums: compiled.quorums,
-    names: namesOf(compiled, renaming),
+    names: namesOf(compiled, renumbering),
     ballots: stage,
   };
 }
 
-/** Looks for a continuation to two chosen or decided values; the shortest of those with the fewest ballots. */
-export function consequenceOf(given: Compiled, moment: Moment): Consequence {
-  // Whoever has trimmed this slot of a log may refuse to vote there, as most do: a run that needs no vote of theirs is preferred.
-  const trimmed = setOf(
-    given.trace.events.flatMap(({ event }) =>
-      'floor' in event ? given.acceptors.indexOf(event.at) : [],
+/**
+ * Searches for a continuation in which two values are chosen or decided. Returns the shortest one
+ * among those with the fewest ballots.
+ */
+export function consequenceOf(original: Compiled, snapshot: StateSnapshot): Consequence {
+  // Most acceptors refuse to vote in a slot that they have trimmed, so prefer a counterexample that
+  // needs no such vote.
+  const trimmedAcceptors = setOf(
+    original.trace.events.flatMap(({ event }) =>
+      'floor' in event ? original.acceptors.indexOf(event.at) : [],
     ),
   );
-  const phase2 = given.quorums.phase2.filter((quorum) => (quorum & trimmed) === 0);
+  const phase2 = original.quorums.phase2.filter((quorum) => (quorum & trimmedAcceptors) === 0);
   const outcome =
-    trimmed !== 0 &&
+    trimmedAcceptors !== 0 &&
     phase2.length > 0 &&
-    continuationOf({ ...given, quorums: { ...given.quorums, phase2, symmetric: false } }, moment);
-  return outcome && outcome.kind === 'disagreement' ? outcome : continuationOf(given, moment);
+    searchContinuation(
+      { ...original, quorums: { ...original.quorums, phase2, symmetric: false } },
+      snapshot,
+    );
+  return outcome && outcome.kind === 'disagreement'
+    ? outcome
+    : searchContinuation(original, snapshot);
 }
 
-function continuationOf(given: Compiled, moment: Moment): Consequence {
-  const { compiled, whole } = essential(given, moment);
-  // Quick, and finds most.
-  const few = fewest(whole);
-  if (used(few).ballots.length < used(whole).ballots.length) {
-    const outcome = within(compiled, few, false);
+function searchContinuation(original: Compiled, snapshot: StateSnapshot): Consequence {
+  const { compiled, whole } = withoutIrrelevantParts(original, snapshot);
+  // This smaller search is fast and finds most counterexamples.
+  const activeSnapshot = withActiveBallotsOnly(whole);
+  if (
+    usedBallotsAndValues(activeSnapshot).ballots.length < usedBallotsAndValues(whole).ballots.length
+  ) {
+    const outcome = searchInStages(compiled, activeSnapshot, false);
     if (outcome.kind === 'disagreement') return outcome;
   }
-  const outcome = within(compiled, whole, true);
+  const outcome = searchInStages(compiled, whole, true);
   return outcome.kind === 'unknown' && isTooLarge(compiled, whole)
     ? fromRelevantBallots(compiled, whole)
     : outcome;
 }
 
-function isTooLarge(compiled: Compiled, moment: Moment): boolean {
-  const { ballots, values } = used(moment);
-  return values.length > MAX_VALUES || !stages(compiled, ballots, lowestPromise(moment)).all;
+function isTooLarge(compiled: Compiled, snapshot: StateSnapshot): boolean {
+  const { ballots, values } = usedBallotsAndValues(snapshot);
+  return (
+    values.length > MAX_VALUES || !planSearchStages(compiled, ballots, lowestPromise(snapshot)).isExhaustive
+  );
 }
 
 /** Searches without the ballots that cannot matter; if too many remain, with the latest ones only. */
-export function fromRelevantBallots(compiled: Compiled, whole: Moment): Consequence {
+export function fromRelevantBallots(compiled: Compiled, whole: StateSnapshot): Consequence {
   const relevant = withoutSettledBallots(whole, compiled.quorums);
-  const outcome = within(compiled, relevant, true, floorOf(relevant.cluster, compiled.quorums));
+  const outcome = searchInStages(
+    compiled,
+    relevant,
+    true,
+    floorOf(relevant.cluster, compiled.quorums),
+  );
   if (outcome.kind !== 'unknown') return outcome;
   const partial = fromLatestBallots(compiled, relevant, MAX_BALLOTS - 1);
   return partial?.kind === 'disagreement' ? partial : outcome;
 }
 
-/** Searches with at most `most` of the log's ballots, and new ones above them only. Just a counterexample is conclusive. */
+/**
+ * Searches with at most `maxBallots` of the trace's ballots, adding new ones only above them. Only
+ * a counterexample is conclusive.
+ */
 export function fromLatestBallots(
   compiled: Compiled,
-  moment: Moment,
-  most: number,
+  snapshot: StateSnapshot,
+  maxBallots: number,
 ): Consequence | undefined {
-  for (let count = most; count > 0; count--) {
-    const latest = withLatestBallots(moment, count);
-    if (used(latest).ballots.length <= most) return within(compiled, latest, false);
+  for (let count = maxBallots; count > 0; count--) {
+    const latest = withLatestBallots(snapshot, count);
+    if (usedBallotsAndValues(latest).ballots.length <= maxBallots)
+      return searchInStages(compiled, latest, false);
   }
   return undefined;
 }
 
-/** `everywhere`: new ballots wherever there is room, not above only. */
-function within(
+/**
+ * Runs the searches of growing size until one has a result. With `fillsGaps`, new ballots are also
+ * inserted between existing ones.
+ */
+function searchInStages(
   compiled: Compiled,
-  moment: Moment,
-  everywhere: boolean,
-  floor = lowestPromise(moment),
+  snapshot: StateSnapshot,
+  fillsGaps: boolean,
+  floor = lowestPromise(snapshot),
 ): Consequence {
-  const { ballots, values: all } = used(moment);
-  const seen = all.filter((value) => value !== compiled.fast?.any);
-  const { begunAgain = [], madeUp = [] } = moment;
-  // Besides what was made up there is something that a leader may propose.
-  const values = Math.max(2, seen.length + (seen.every((value) => madeUp.includes(value)) ? 1 : 0));
+  const { ballots, values: allValues } = usedBallotsAndValues(snapshot);
+  const seenValues = allValues.filter((value) => value !== compiled.fast?.any);
+  const { begunAgain = [], madeUp = [] } = snapshot;
+  // Leaders need at least one requested value that they may propose.
+  const values = Math.max(
+    2,
+    seenValues.length + (seenValues.every((value) => madeUp.includes(value)) ? 1 : 0),
+  );
   const acceptors = compiled.acceptors.length;
   if (acceptors > MAX_ACCEPTORS || ballots.length > MAX_BALLOTS || values > MAX_VALUES) {
     return {
@@ -392,34 +464,34 @@ function within(
       reason: `${acceptors} acceptors, ${ballots.length} ballots and ${values} values are more than is explored (${MAX_ACCEPTORS}, ${MAX_BALLOTS}, ${MAX_VALUES})`,
     };
   }
-  const placesOf = (list: readonly Value[]): Value[] =>
-    list.flatMap((value) => (seen.includes(value) ? [seen.indexOf(value)] : []));
+  const indicesOf = (list: readonly Value[]): Value[] =>
+    list.flatMap((value) => (seenValues.includes(value) ? [seenValues.indexOf(value)] : []));
   let outcome: Consequence = {
     kind: 'unknown',
     reason: `more than ${MAX_BALLOTS} ballots would have to be explored`,
   };
-  const { all: areAll, list } = stages(compiled, ballots, floor);
-  for (const stage of everywhere ? list : list.slice(0, 2)) {
-    const renaming = { ballots: stage, values: withAny(seen, values, compiled) };
-    const start = rename(withPrepares(moment.cluster), renaming) as Cluster;
-    outcome = from(
+  const { isExhaustive, stages } = planSearchStages(compiled, ballots, floor);
+  for (const stage of fillsGaps ? stages : stages.slice(0, 2)) {
+    const renumbering = { ballots: stage, values: withAny(seenValues, values, compiled) };
+    const start = renumber(withPrepares(snapshot.cluster), renumbering) as Cluster;
+    outcome = exploreContinuation(
       compiled,
-      renaming,
+      renumbering,
       start,
       {
         quorums: quorumsOfStage(compiled.quorums, stage),
         bounds: { acceptors, ballots: stage.length, values },
-        decided: placesOf(moment.decided),
-        madeUp: placesOf(madeUp),
-        begunAgain: stage.flatMap((ballot, place) =>
-          ballot !== null && begunAgain.includes(ballot) ? [place + 1] : [],
+        decided: indicesOf(snapshot.decided),
+        madeUp: indicesOf(madeUp),
+        begunAgain: stage.flatMap((ballot, index) =>
+          ballot !== null && begunAgain.includes(ballot) ? [index + 1] : [],
         ),
       },
-      moment.limits,
+      snapshot.limits,
     );
     if (outcome.kind !== 'none') return outcome;
   }
-  return areAll
+  return isExhaustive
     ? outcome
     : {
         kind: 'unknown',
@@ -427,28 +499,32 @@ function within(
       };
 }
 
-function from(
+function exploreContinuation(
   compiled: Compiled,
-  renaming: Renaming,
+  renumbering: Renumbering,
   start: Cluster,
-  circumstances: Circumstances,
+  options: Circumstances,
   { isLate = (): boolean => false, maxStates = MAX_STATES }: CostLimits = {},
 ): Consequence {
-  const { bounds, decided, madeUp = [] } = circumstances;
-  const protocol = correctFrom(circumstances);
-  const told = [propertyNamed('Agreement')!, ...(madeUp.length > 0 ? [choosesNone(madeUp)] : [])];
-  const names = (): Names => namesOf(compiled, renaming);
-  // Values are no longer alike where one of them is decided, whatever is chosen, or made up: to swap them would hide that another one is.
+  const { bounds, decided, madeUp = [] } = options;
+  const protocol = correctFrom(options);
+  const properties = [
+    propertyNamed('Agreement')!,
+    ...(madeUp.length > 0 ? [noUnrequestedValueChosen(madeUp)] : []),
+  ];
+  const names = (): Names => namesOf(compiled, renumbering);
+  // Decided and unrequested values are not interchangeable with others, so value symmetry would
+  // hide counterexamples.
   const symmetry = decided.length + madeUp.length > 0 ? 'acceptors' : 'full';
   const result = explore(protocol, {
     start,
-    properties: told,
+    properties,
     maxStates,
     symmetry,
-    until: told.map(({ name }) => name),
+    until: properties.map(({ name }) => name),
     interrupted: () => (isLate() ? 'time' : null),
   });
-  for (const { name } of told) {
+  for (const { name } of properties) {
     const run = result.properties.find((property) => property.name === name)?.run;
     if (run !== undefined)
       return {
@@ -470,7 +546,7 @@ function from(
   return { kind: 'none', bounds };
 }
 
-const choosesNone = (madeUp: readonly Value[]): Property => ({
+const noUnrequestedValueChosen = (madeUp: readonly Value[]): Property => ({
   name: 'ChoosesNothingMadeUp',
   kind: 'state',
   symmetric: true,

@@ -1,4 +1,7 @@
-/** Values that are under way though nobody put them forward: what breaks validity as soon as one of them is chosen. */
+/**
+ * Finds proposed values that no client requested. Such a value violates validity as soon as it is
+ * chosen.
+ */
 import { blockedBy } from '../../../model/guard.js';
 import { validity } from '../../../model/rules/cluster-rules.js';
 import type { Bench } from '../rules/context.js';
@@ -10,36 +13,37 @@ import { clientRequest } from '../rules/prerequisites.js';
 import type { Finding } from '../rules/finding.js';
 
 /**
- * After the last line, for a value may be put forward in a line further down. Nothing is told where something else is wrong: that may be
- * why; nor of what is chosen, for that was judged then.
+ * Reports the first proposal of a value that no client requested. Call it after the last event,
+ * because the request may be logged later. It skips traces with a safety finding, which may be the
+ * cause, and values that are already chosen, which were checked at that point.
  */
-export function judgeMadeUp(bench: Bench<Compiled>): void {
-  const { state, compiled, findings } = bench;
-  if (!isComplete(bench, 'propose') || findings.some(isSerious)) return;
-  const made = madeUpValues(bench).filter((value) => !state.settled.includes(value));
-  const places = state.accepts.flatMap(({ ballot, value }) =>
-    made.includes(value)
+export function judgeMadeUp(checker: Bench<Compiled>): void {
+  const { state, compiled, findings } = checker;
+  if (!isComplete(checker, 'propose') || findings.some(isSerious)) return;
+  const pendingValues = madeUpValues(checker).filter((value) => !state.settled.includes(value));
+  const proposals = state.accepts.flatMap(({ ballot, value }) =>
+    pendingValues.includes(value)
       ? [{ value, line: state.lineOf('accept', ballot, value) ?? Infinity }]
       : [],
   );
-  const [first] = places.sort((one, other) => one.line - other.line);
-  const event = compiled.trace.events.find(({ line }) => line === first?.line)?.event;
-  if (first === undefined || event === undefined) return;
-  exercise(bench, 'validity');
+  const [firstProposal] = proposals.sort((a, b) => a.line - b.line);
+  const event = compiled.trace.events.find(({ line }) => line === firstProposal?.line)?.event;
+  if (firstProposal === undefined || event === undefined) return;
+  exercise(checker, 'validity');
   const finding: Finding = {
-    line: first.line,
+    line: firstProposal.line,
     rule: 'validity',
     severity: 'safety',
     at: event.at,
     because: [],
     blocked: blockedBy(
       validity,
-      { value: first.value, proposed: putForward(bench, first.value) },
+      { value: firstProposal.value, proposed: putForward(checker, firstProposal.value) },
       compiled.names,
     ),
     expected: 'a value that somebody put forward',
-    got: `${event.kind}: ${compiled.names.value(first.value)}, which may yet be chosen`,
+    got: `${event.kind}: ${compiled.names.value(firstProposal.value)}, which may yet be chosen`,
   };
   findings.push(finding);
-  bench.onFinding?.(finding, [clientRequest(bench)]);
+  checker.onFinding?.(finding, [clientRequest(checker)]);
 }

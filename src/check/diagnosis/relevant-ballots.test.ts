@@ -16,7 +16,7 @@ const traceOf = (texts: readonly string[]): Trace => ({
   events: texts.map((text, index) => ({ event: eventOf(text), line: index + 2 })),
 });
 
-/** Ballots in which a1 and a2 choose x again and again, while a3 is down. */
+/** Returns the events of `count` ballots in which a1 and a2 choose x while a3 is down. */
 const rounds = (count: number): string[] =>
   Array.from({ length: count }, (_, index) => index + 1).flatMap((ballot) => [
     ...['a1', 'a2'].map((at) => `${at} promise ${ballot}${ballot > 1 ? ` ${ballot - 1}:x` : ''}`),
@@ -26,8 +26,8 @@ const rounds = (count: number): string[] =>
 
 describe('the impact of a violation after 40 ballots', () => {
   it('is a counterexample if a leader ignores the reported value', () => {
-    const late = ['a1 promise 41 40:x', 'a2 promise 41 40:x', 'p1 accept 41 y'];
-    expect(check(traceOf([...rounds(40), ...late]))).toMatchObject({
+    const faultyBallot = ['a1 promise 41 40:x', 'a2 promise 41 40:x', 'p1 accept 41 y'];
+    expect(check(traceOf([...rounds(40), ...faultyBallot]))).toMatchObject({
       verdict: 'unsafe',
       first: { rule: 'accept-takes-highest-vote' },
     });
@@ -44,7 +44,7 @@ describe('the impact of a violation after 40 ballots', () => {
 describe('the search without old ballots', () => {
   const acceptor = fc.constantFrom('a1', 'a2', 'a3');
   const [ballot, value] = [fc.integer({ min: 1, max: 3 }), fc.constantFrom('x', 'y')];
-  // Any events at all, so that most states are past some violation.
+  // The events are arbitrary, so most generated states follow some violation.
   const lines = fc.array(
     fc.oneof(
       fc.tuple(acceptor, ballot).map(([at, b]) => [`${at} promise ${b}`]),
@@ -63,14 +63,14 @@ describe('the search without old ballots', () => {
     fc.assert(
       fc.property(lines, (groups) => {
         const trace = traceOf(groups.flat());
-        const bench = benchFor(compile(trace));
-        for (const { event, line } of trace.events) judge(bench, event, line);
-        const moment = { cluster: bench.state.cluster, decided: [...bench.state.chosen] };
-        const full = consequenceOf(bench.compiled, moment).kind;
-        outcomes.add(full);
-        expect(fromRelevantBallots(bench.compiled, moment).kind).toBe(full);
-        if (full === 'none')
-          expect(fromLatestBallots(bench.compiled, moment, 2)?.kind).not.toBe('disagreement');
+        const checker = benchFor(compile(trace));
+        for (const { event, line } of trace.events) judge(checker, event, line);
+        const snapshot = { cluster: checker.state.cluster, decided: [...checker.state.chosen] };
+        const fullSearchOutcome = consequenceOf(checker.compiled, snapshot).kind;
+        outcomes.add(fullSearchOutcome);
+        expect(fromRelevantBallots(checker.compiled, snapshot).kind).toBe(fullSearchOutcome);
+        if (fullSearchOutcome === 'none')
+          expect(fromLatestBallots(checker.compiled, snapshot, 2)?.kind).not.toBe('disagreement');
       }),
       { numRuns: process.env.PAXCHECK_SLOW ? 400 : 30 },
     );

@@ -1,6 +1,6 @@
 /**
- * Removes old ballots from a cluster's state, so that the length of a log does not limit the search
- * for a counterexample. The caller passes the values that are already chosen to the search
+ * Removes old ballots from a cluster's state, so that the length of a trace does not limit the
+ * search for a counterexample. The caller passes the values that are already chosen to the search
  * separately, so the votes that chose them are not needed. relevant-ballots.test.ts compares the
  * outcome with the search from the full state.
  */
@@ -17,7 +17,7 @@ export interface ClusterMoment {
   readonly begunAgain?: readonly Ballot[];
 }
 
-const statesOf = ({ acceptors }: Cluster): AcceptorState[] =>
+const acceptorStatesOf = ({ acceptors }: Cluster): AcceptorState[] =>
   acceptors.map(({ state }) => state as AcceptorState);
 
 /**
@@ -25,10 +25,10 @@ const statesOf = ({ acceptors }: Cluster): AcceptorState[] =>
  * it, or every quorum of phase 1 has an acceptor that will report at least this ballot.
  */
 export function floorOf(cluster: Cluster, { phase1 }: Quorums): Ballot {
-  const states = statesOf(cluster);
-  const reported = states.map(({ promised, vote }) => Math.min(promised, vote?.ballot ?? 0));
+  const states = acceptorStatesOf(cluster);
+  const reportedBallots = states.map(({ promised, vote }) => Math.min(promised, vote?.ballot ?? 0));
   const highestIn = (quorum: AcceptorSet): Ballot =>
-    Math.max(...membersOf(quorum).map((member) => reported[member]!));
+    Math.max(...membersOf(quorum).map((member) => reportedBallots[member]!));
   return Math.max(
     Math.min(...states.map(({ promised }) => promised)),
     Math.min(...phase1.map(highestIn)),
@@ -36,11 +36,11 @@ export function floorOf(cluster: Cluster, { phase1 }: Quorums): Ballot {
 }
 
 /** Drops the ballots below the floor that can no longer choose a new value. This loses no counterexample. */
-export function withoutSettledBallots<M extends ClusterMoment>(moment: M, quorums: Quorums): M {
-  const { cluster, decided } = moment;
+export function withoutSettledBallots<M extends ClusterMoment>(snapshot: M, quorums: Quorums): M {
+  const { cluster, decided } = snapshot;
   const floor = floorOf(cluster, quorums);
   const mayChoose = (ballot: Ballot): boolean => {
-    const proposals = cluster.accepts.filter((made) => made.ballot === ballot);
+    const proposals = cluster.accepts.filter((accept) => accept.ballot === ballot);
     if (proposals.length > 0 && proposals.every(({ value }) => decided.includes(value)))
       return false;
     const voters = cluster.acceptors.flatMap(({ state, history }, acceptor) =>
@@ -51,51 +51,58 @@ export function withoutSettledBallots<M extends ClusterMoment>(moment: M, quorum
     );
     return includesQuorum(quorumsIn(quorums, ballot).phase2, setOf(voters));
   };
-  return restrict(
-    moment,
+  return restrictToBallots(
+    snapshot,
     ballotsOf(cluster).filter((ballot) => ballot >= floor || mayChoose(ballot)),
   );
 }
 
 /** Keeps the `count` highest ballots. Every run from the result is a run from the full state, but some are lost. */
-export const withLatestBallots = <M extends ClusterMoment>(moment: M, count: number): M =>
-  restrict(moment, ballotsOf(moment.cluster).slice(-count));
+export const withLatestBallots = <M extends ClusterMoment>(snapshot: M, count: number): M =>
+  restrictToBallots(snapshot, ballotsOf(snapshot.cluster).slice(-count));
 
 function ballotsOf({ prepares, accepts, acceptors }: Cluster): Ballot[] {
   const messages = [
     ...accepts,
     ...acceptors.flatMap(({ history }) => [...history.promises, ...history.votes]),
   ];
-  return [...new Set([...prepares, ...messages.map(({ ballot }) => ballot)])].sort(
-    (one, other) => one - other,
-  );
+  return [...new Set([...prepares, ...messages.map(({ ballot }) => ballot)])].sort((a, b) => a - b);
 }
 
-/** Keeps the messages of these ballots, and the proposals that acceptors hold or have reported to them. */
-function restrict<M extends ClusterMoment>(moment: M, ballots: readonly Ballot[]): M {
-  const { cluster, begunAgain = [] } = moment;
-  const proposed = new Set(cluster.accepts.map(({ ballot }) => ballot));
-  // A leader that has proposed has no more use for its promises.
-  const inPhase1 = new Set(
-    ballots.filter((ballot) => !proposed.has(ballot) || begunAgain.includes(ballot)),
+/**
+ * Keeps the messages of these ballots, and the proposals that acceptors hold or have reported in
+ * them.
+ */
+function restrictToBallots<M extends ClusterMoment>(snapshot: M, ballots: readonly Ballot[]): M {
+  const { cluster, begunAgain = [] } = snapshot;
+  const proposedBallots = new Set(cluster.accepts.map(({ ballot }) => ballot));
+  // A leader that has proposed no longer needs its promises.
+  const phase1Ballots = new Set(
+    ballots.filter((ballot) => !proposedBallots.has(ballot) || begunAgain.includes(ballot)),
   );
   const promises = cluster.acceptors.map(({ history }) =>
-    history.promises.filter(({ ballot }) => inPhase1.has(ballot)),
+    history.promises.filter(({ ballot }) => phase1Ballots.has(ballot)),
   );
-  const held = [...statesOf(cluster), ...promises.flat()].flatMap(({ vote }) => vote?.ballot ?? []);
-  const kept = new Set([...ballots, ...held, ...statesOf(cluster).map(({ promised }) => promised)]);
+  const heldBallots = [...acceptorStatesOf(cluster), ...promises.flat()].flatMap(
+    ({ vote }) => vote?.ballot ?? [],
+  );
+  const retainedBallots = new Set([
+    ...ballots,
+    ...heldBallots,
+    ...acceptorStatesOf(cluster).map(({ promised }) => promised),
+  ]);
   return {
-    ...moment,
+    ...snapshot,
     cluster: {
       ...cluster,
-      prepares: cluster.prepares.filter((ballot) => kept.has(ballot)),
-      accepts: cluster.accepts.filter(({ ballot }) => kept.has(ballot)),
+      prepares: cluster.prepares.filter((ballot) => retainedBallots.has(ballot)),
+      accepts: cluster.accepts.filter(({ ballot }) => retainedBallots.has(ballot)),
       acceptors: cluster.acceptors.map(({ state, history }, acceptor) => ({
         state,
         history: {
           ...history,
           promises: promises[acceptor]!,
-          votes: history.votes.filter(({ ballot }) => kept.has(ballot)),
+          votes: history.votes.filter(({ ballot }) => retainedBallots.has(ballot)),
         },
       })),
     },

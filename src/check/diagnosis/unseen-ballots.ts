@@ -1,80 +1,94 @@
-/** Whether a ballot can exist that the log does not mention: below, between or above those that it does. */
+/** Counts the ballots that could exist below, between or above those that a trace mentions. */
 import type { BallotRule, BallotToken, TraceHeader } from '../../trace/wire/wire.js';
 
-/** True if the header allows a ballot strictly between the two; undefined stands for no bound on that side. */
+/**
+ * Returns true if the header allows a ballot strictly between `low` and `high`. Undefined means no
+ * bound on that side.
+ */
 export const hasRoom = (
   header: Pick<TraceHeader, 'ballots' | 'nodes'>,
   low: BallotToken | undefined,
   high: BallotToken | undefined,
 ): boolean => roomBetween(header, low, high) > 0;
 
-/** How many ballots the header allows strictly between the two; more than a few are not counted. `lowest`: nothing is supposed below. */
+/**
+ * Returns how many ballots the header allows strictly between `low` and `high`, up to
+ * MAX_COUNTED_BALLOTS. Without `low`, integer ballots start above `lowerBound`.
+ */
 export function roomBetween(
   { ballots, nodes }: Pick<TraceHeader, 'ballots' | 'nodes'>,
   low: BallotToken | undefined,
   high: BallotToken | undefined,
-  lowest = LOWEST_USED,
+  lowerBound = DEFAULT_LOWER_BOUND,
 ): number {
   switch (ballots.kind) {
     case 'integer':
-      return roomForInteger(low, high, lowest);
+      return countIntegersBetween(low, high, lowerBound);
     case 'pair':
-      return roomForPair(ballots.owners ?? nodes.map(({ id }) => id), low, high);
+      return countPairsBetween(ballots.owners ?? nodes.map(({ id }) => id), low, high);
     case 'list':
       return Math.min(
-        PLENTY,
-        placeOf(ballots, high, ballots.order.length) - placeOf(ballots, low, -1) - 1,
+        MAX_COUNTED_BALLOTS,
+        indexInOrder(ballots, high, ballots.order.length) - indexInOrder(ballots, low, -1) - 1,
       );
   }
 }
 
-const PLENTY = 9;
+const MAX_COUNTED_BALLOTS = 9;
 
-/** Implementations begin at 0 or at 1: nothing is supposed below 1. */
-const LOWEST_USED = 0n;
+/** Implementations start at ballot 0 or 1, so by default no ballot below 1 is assumed. */
+const DEFAULT_LOWER_BOUND = 0n;
 
-function roomForInteger(
+function countIntegersBetween(
   low: BallotToken | undefined,
   high: BallotToken | undefined,
-  lowest: bigint,
+  lowerBound: bigint,
 ): number {
-  if (high === undefined) return PLENTY;
-  const [floor, top] = [low === undefined ? lowest : integer(low), integer(high)];
-  if (floor === null || top === null || top - floor > PLENTY) return PLENTY;
-  return Math.max(0, Number(top - floor) - 1);
+  if (high === undefined) return MAX_COUNTED_BALLOTS;
+  const [lowNumber, highNumber] = [
+    low === undefined ? lowerBound : parseBallotNumber(low),
+    parseBallotNumber(high),
+  ];
+  if (lowNumber === null || highNumber === null || highNumber - lowNumber > MAX_COUNTED_BALLOTS)
+    return MAX_COUNTED_BALLOTS;
+  return Math.max(0, Number(highNumber - lowNumber) - 1);
 }
 
-/** Null for a number that is too long to compute with; there is room around it. */
-const integer = (token: unknown): bigint | null =>
+/**
+ * Parses a ballot number. Returns null if it has more than 40 digits; callers then assume free
+ * ballots around it.
+ */
+const parseBallotNumber = (token: unknown): bigint | null =>
   String(token).length > 40 ? null : BigInt(String(token));
 
-function roomForPair(
+function countPairsBetween(
   owners: readonly string[],
   low: BallotToken | undefined,
   high: BallotToken | undefined,
 ): number {
-  if (!Array.isArray(high)) return PLENTY;
-  const [top, topOwner] = high;
-  const [bottom, bottomOwner] = Array.isArray(low) ? low : [0, owners.at(-1)!];
-  const counters = [integer(bottom), integer(top)] as const;
-  if (counters[0] === null || counters[1] === null || counters[1] - counters[0] > 1n) return PLENTY;
-  const [after, before] = [
-    owners.length - 1 - owners.indexOf(bottomOwner),
-    owners.indexOf(topOwner),
+  if (!Array.isArray(high)) return MAX_COUNTED_BALLOTS;
+  const [highNumber, highOwner] = high;
+  const [lowCounter, lowOwner] = Array.isArray(low) ? low : [0, owners.at(-1)!];
+  const counters = [parseBallotNumber(lowCounter), parseBallotNumber(highNumber)] as const;
+  if (counters[0] === null || counters[1] === null || counters[1] - counters[0] > 1n)
+    return MAX_COUNTED_BALLOTS;
+  const [ownersAfterLow, ownersBeforeHigh] = [
+    owners.length - 1 - owners.indexOf(lowOwner),
+    owners.indexOf(highOwner),
   ];
   return Math.max(
     0,
     Math.min(
-      PLENTY,
+      MAX_COUNTED_BALLOTS,
       counters[0] === counters[1]
-        ? owners.indexOf(topOwner) - owners.indexOf(bottomOwner) - 1
-        : after + before,
+        ? owners.indexOf(highOwner) - owners.indexOf(lowOwner) - 1
+        : ownersAfterLow + ownersBeforeHigh,
     ),
   );
 }
 
-const placeOf = (
+const indexInOrder = (
   { order }: Extract<BallotRule, { kind: 'list' }>,
   token: BallotToken | undefined,
-  none: number,
-): number => (token === undefined ? none : order.indexOf(token as string));
+  fallbackIndex: number,
+): number => (token === undefined ? fallbackIndex : order.indexOf(token as string));

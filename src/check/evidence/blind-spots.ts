@@ -8,7 +8,7 @@ import { Survey } from './survey.js';
 import type { BlindSpot, GapCause, Trust } from './types.js';
 import type { Trace } from '../../trace/trace.js';
 
-/** What a profile counts as its run advances. A single decision does not advance. */
+/** The unit in which a profile measures a run's progress. A single-decree run has none. */
 export type ProgressUnit = 'slot' | 'ballot' | 'none';
 
 /** Implementations number their slots and ballots from 0 or from 1. */
@@ -19,15 +19,21 @@ const PREREQUISITE_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'propose
 
 const GAP_CAUSES: readonly GapCause[] = ['lost', 'unreadable', 'join'];
 
-/** All answers are about the events that `survey` has seen so far. */
+/**
+ * Answers questions about the blind spots of a run, based on the events that `survey` has seen so
+ * far.
+ */
 export class BlindSpots {
   readonly survey: Survey;
   readonly provenance: MapProvenance | undefined;
-  /** The files of a run in several parts. */
+  /** The files of a run that is split across several files. */
   readonly files = new Set<string>();
   /** True if the order between nodes is the real one. */
   readonly isTotalOrder: boolean;
-  /** The nodes whose logs hold the whole run, by an `events` count or by trust. */
+  /**
+   * The nodes whose log files cover the whole run, according to an `events` count or the trust
+   * level.
+   */
   private closed: Set<string> | 'all';
 
   constructor(
@@ -59,7 +65,7 @@ export class BlindSpots {
     return this.trust === 'log' || this.survey.hasGaps;
   }
 
-  /** Returns the start of the node's log if it is open. */
+  /** Returns the start of the node's log file if the node may have been running before it. */
   openStartOf(node: string): LogStart | undefined {
     if (this.isClosed(node) || this.header.since !== undefined) return undefined;
     const start = this.isTotalOrder ? this.survey.sharedStart : this.survey.nodes.get(node)?.start;
@@ -91,12 +97,12 @@ export class BlindSpots {
     return this.header.nodes.flatMap(({ id }) => this.openStartOf(id) ?? []);
   }
 
-  /** The slot at which the latest log begins; -1 if no start is open. */
+  /** The first slot of the log file that starts last, or -1 if no start is open. */
   get latestSlot(): number {
     return Math.max(-1, ...this.openStarts.map(({ beginning = -1 }) => beginning));
   }
 
-  /** The ballot at which the latest log begins, if a start is open. */
+  /** The first ballot of the log file that starts last, if any start is open. */
   get latestBallot(): BallotToken | undefined {
     return this.openStarts
       .flatMap(({ firstBallot, firstAcceptorBallot }) => [firstBallot, firstAcceptorBallot])
@@ -152,7 +158,10 @@ export class BlindSpots {
     });
   }
 
-  /** `inferredKinds`: the kinds of event that the profile infers, because they are not complete. */
+  /**
+   * Lists all blind spots. `inferredKinds` are the kinds of event that the profile infers because
+   * they are not complete.
+   */
   describe(inferredKinds: readonly string[]): BlindSpot[] {
     const spots: BlindSpot[] = [];
     for (const { id: node, roles } of this.header.nodes) {

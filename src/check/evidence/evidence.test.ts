@@ -37,10 +37,10 @@ function checkFiles(
   trust: Trust = 'log',
 ): Promise<CheckResult> {
   const files = NODES.map((node) => {
-    const own = events
+    const nodeEvents = events
       .filter((event) => (event as TraceEvent).at === node)
       .map((event, i) => ({ ...event, i }));
-    return traceOf(headerOf(fields), own, node);
+    return traceOf(headerOf(fields), nodeEvents, node);
   });
   return checkNodeLogs(heldLogs(files.filter((file) => file.events.length > 0)), trust);
 }
@@ -87,14 +87,14 @@ const rounds = (from: number, to: number, voters = NODES): object[] =>
   Array.from({ length: to - from + 1 }, (_, index) => round(from + index, voters)).flat();
 
 const election = NODES.map((at) => promise(at, 1));
-const alone = (slot: number): object[] => round(slot, ['a']);
+const roundWithOneVote = (slot: number): object[] => round(slot, ['a']);
 
-const spotsOf = ({ evidence }: CheckResult): string[] =>
+const gapKindsOf = ({ evidence }: CheckResult): string[] =>
   evidence!.gaps.flatMap((gap) =>
     gap.kind === 'unresolved' ? gap.blindSpots.map(({ kind }) => kind) : gap.kind,
   );
 
-const mapped = (fields: Partial<MapProvenance> = {}): object => ({
+const mapProvenance = (fields: Partial<MapProvenance> = {}): object => ({
   'x-log': {
     map: 'm',
     files: [],
@@ -111,17 +111,19 @@ describe('a leader that commits with its own vote only', () => {
   const start = [...election, ...rounds(1, 3)];
 
   it('is unresolved if the other logs end before it, and unsafe with --strict', async () => {
-    const result = await checkFiles([...start, ...alone(4)]);
-    expect([result.verdict, result.first, spotsOf(result)]).toEqual([
+    const result = await checkFiles([...start, ...roundWithOneVote(4)]);
+    expect([result.verdict, result.first, gapKindsOf(result)]).toEqual([
       'inconclusive',
       undefined,
       ['open-end', 'open-end'],
     ]);
-    expect((await checkFiles([...start, ...alone(4)], {}, 'strict')).verdict).toBe('unsafe');
+    expect((await checkFiles([...start, ...roundWithOneVote(4)], {}, 'strict')).verdict).toBe(
+      'unsafe',
+    );
   });
 
   it('is unsafe if the others vote for a later proposal, which proves that their logs go on', async () => {
-    expect(await checkFiles([...start, ...alone(4), ...round(5)])).toMatchObject({
+    expect(await checkFiles([...start, ...roundWithOneVote(4), ...round(5)])).toMatchObject({
       verdict: 'unsafe',
       first: { rule: 'decision-has-quorum', slot: 4 },
       log: { wrongSlots: 1 },
@@ -129,65 +131,96 @@ describe('a leader that commits with its own vote only', () => {
   });
 
   it('is unresolved if the later proposal came before the commit, because votes may overtake each other', async () => {
-    const pipelined = [accept(4), accept(5), vote('a', 4), chosen(4), vote('b', 5), vote('c', 5)];
-    expect((await checkFiles([...start, ...pipelined])).verdict).toBe('inconclusive');
+    const pipelinedEvents = [
+      accept(4),
+      accept(5),
+      vote('a', 4),
+      chosen(4),
+      vote('b', 5),
+      vote('c', 5),
+    ];
+    expect((await checkFiles([...start, ...pipelinedEvents])).verdict).toBe('inconclusive');
   });
 
   it('is unsafe if the others have promised a higher ballot', async () => {
     const promised = ['b', 'c'].map((at) => promise(at, 2, { from: 4 }));
-    expect((await checkFiles([...start, ...promised, ...alone(4)])).verdict).toBe('unsafe');
+    expect((await checkFiles([...start, ...promised, ...roundWithOneVote(4)])).verdict).toBe(
+      'unsafe',
+    );
   });
 
   it.each([
     [
       'a member has no log',
-      [...election.slice(0, 2), ...rounds(1, 3, ['a', 'b']), ...alone(4), ...round(5, ['a', 'b'])],
+      [
+        ...election.slice(0, 2),
+        ...rounds(1, 3, ['a', 'b']),
+        ...roundWithOneVote(4),
+        ...round(5, ['a', 'b']),
+      ],
       {},
       'absent-member',
     ],
-    ['the map is lossy', [...start, ...alone(4), ...round(5)], mapped({ isLossy: true }), 'lossy'],
+    [
+      'the map is lossy',
+      [...start, ...roundWithOneVote(4), ...round(5)],
+      mapProvenance({ isLossy: true }),
+      'lossy',
+    ],
     [
       'a log was rotated',
-      [...start, { at: 'b', kind: 'lost', count: 0, 'x-gap': 'join' }, ...alone(4), ...round(5)],
+      [
+        ...start,
+        { at: 'b', kind: 'lost', count: 0, 'x-gap': 'join' },
+        ...roundWithOneVote(4),
+        ...round(5),
+      ],
       {},
       'gap',
     ],
   ])('is unresolved if %s', async (_, events, fields, spot) => {
     const result = await checkFiles(events, fields);
-    expect([result.verdict, new Set(spotsOf(result))]).toEqual(['inconclusive', new Set([spot])]);
+    expect([result.verdict, new Set(gapKindsOf(result))]).toEqual([
+      'inconclusive',
+      new Set([spot]),
+    ]);
   });
 
   it('is unresolved with two inferred members, which may be two of three, and unsafe with three', async () => {
-    const inferred = mapped({ hasInferredMembers: true });
-    const two = [
+    const inferredMembers = mapProvenance({ hasInferredMembers: true });
+    const twoMemberEvents = [
       ...election.slice(0, 2),
       ...rounds(1, 3, ['a', 'b']),
-      ...alone(4),
+      ...roundWithOneVote(4),
       ...round(5, ['a', 'b']),
     ];
     expect(
-      spotsOf(await checkFiles(two, { ...inferred, nodes: headerOf().nodes.slice(0, 2) })),
+      gapKindsOf(
+        await checkFiles(twoMemberEvents, {
+          ...inferredMembers,
+          nodes: headerOf().nodes.slice(0, 2),
+        }),
+      ),
     ).toEqual(['unknown-member']);
-    expect((await checkFiles([...start, ...alone(4), ...round(5)], inferred)).verdict).toBe(
-      'unsafe',
-    );
+    expect(
+      (await checkFiles([...start, ...roundWithOneVote(4), ...round(5)], inferredMembers)).verdict,
+    ).toBe('unsafe');
   });
 });
 
 describe('a gap in total order', () => {
   const lost = { at: 'b', kind: 'lost', count: 1 };
-  const inOrder = (events: readonly object[]): CheckResult =>
+  const checkInTotalOrder = (events: readonly object[]): CheckResult =>
     checkTrace(traceOf(headerOf({ order: 'total' }), [...election, ...events]), 'log');
 
   it('can hold a vote for a proposal before it', () => {
-    expect(spotsOf(inOrder([...round(1), accept(2), lost, vote('a', 2), chosen(2)]))).toEqual([
-      'gap',
-      'lost-events',
-    ]);
+    expect(
+      gapKindsOf(checkInTotalOrder([...round(1), accept(2), lost, vote('a', 2), chosen(2)])),
+    ).toEqual(['gap', 'lost-events']);
   });
 
   it('does not hide a later violation', () => {
-    expect(inOrder([lost, ...round(1), ...alone(2)])).toMatchObject({
+    expect(checkInTotalOrder([lost, ...round(1), ...roundWithOneVote(2)])).toMatchObject({
       verdict: 'unsafe',
       first: { slot: 2 },
     });
@@ -199,7 +232,7 @@ describe('among thousands of unresolved slots', () => {
     (event) => (event as TraceEvent).at !== 'a',
   );
 
-  it('none is called wrong', async () => {
+  it('no slot is reported as a violation', async () => {
     expect(await checkFiles(withoutLeader)).toMatchObject({
       verdict: 'inconclusive',
       findings: [],
@@ -219,8 +252,8 @@ describe('among thousands of unresolved slots', () => {
   });
 });
 
-describe('the blame', () => {
-  it('for one wrong decision stays in its slot, although later slots wait for that node', async () => {
+describe('blame assignment', () => {
+  it('keeps one wrong decision in its slot, although later slots wait for that node', async () => {
     const events = [
       ...election,
       ...rounds(1, 99, ['a', 'b']),
@@ -234,7 +267,7 @@ describe('the blame', () => {
     ]);
   });
 
-  it('goes to a proposal without a quorum, not to promises that wait for a later prepare of its leader', async () => {
+  it('blames a proposal without a quorum, not the promises that wait for a later prepare of its leader', async () => {
     const prepare = (ballot: number) => ({ at: 'c', kind: 'prepare', ballot });
     const events = [
       ...[prepare(1), promise('c', 1)],
@@ -249,7 +282,7 @@ describe('the blame', () => {
     expect(findings.map(({ at, rule }) => `${at} ${rule}`)).toEqual(['c accept-has-quorum']);
   });
 
-  it('in a whole log goes to the node that decides too early, not to the leader that waits for its votes', async () => {
+  it('blames the node that decides too early in a whole log, not the leader that waits for its votes', async () => {
     const entries = Array.from({ length: 60 }, (_, index) => index + 1).flatMap((upto) => [
       ...(upto === 40 ? [{ at: 'b', kind: 'decided', upto: 45 }] : []),
       { at: 'a', kind: 'accept', ballot: 1, upto },
@@ -289,14 +322,17 @@ describe('an acceptor that promises a lower ballot after a restart', () => {
 });
 
 describe('promises that do not log their reports', () => {
-  const silent = (at: string, ballot: number): object => promise(at, ballot, {});
+  const promiseWithoutReport = (at: string, ballot: number): object => promise(at, ballot, {});
   const restart = ['crash', 'restart'].map((kind) => ({ at: 'b', kind }));
-  const inOrder = (events: readonly object[], complete = headerOf().complete): CheckResult =>
+  const checkInTotalOrder = (
+    events: readonly object[],
+    complete = headerOf().complete,
+  ): CheckResult =>
     checkTrace(
       traceOf(headerOf({ order: 'total', complete, events: events.length }), events),
       'log',
     );
-  const first = NODES.map((at) => silent(at, 1));
+  const first = NODES.map((at) => promiseWithoutReport(at, 1));
 
   it.each([[['promise', 'accept', 'accepted']], [['promise', 'accept']]])(
     'still count towards a quorum (%j complete)',
@@ -304,22 +340,30 @@ describe('promises that do not log their reports', () => {
       const events = [
         ...first,
         ...restart,
-        silent('b', 2),
+        promiseWithoutReport('b', 2),
         accept(1, 2, 'x', 'b'),
         vote('b', 1, 2, 'x'),
       ];
-      expect(inOrder(events, complete).first).toMatchObject({ rule: 'accept-has-quorum' });
+      expect(checkInTotalOrder(events, complete).first).toMatchObject({
+        rule: 'accept-has-quorum',
+      });
     },
   );
 
   it('forbid a vote for a lower proposal that comes after them, even across a restart', () => {
-    const events = [...first, silent('b', 2), ...restart, accept(1), vote('b', 1)];
-    expect(inOrder(events).first).toMatchObject({ rule: 'promise-kept' });
+    const events = [...first, promiseWithoutReport('b', 2), ...restart, accept(1), vote('b', 1)];
+    expect(checkInTotalOrder(events).first).toMatchObject({ rule: 'promise-kept' });
   });
 
   it('leave such a vote unresolved if it may repeat one that the crash interrupted', () => {
-    const result = inOrder([...first, accept(1), silent('b', 2), ...restart, vote('b', 1)]);
-    expect([result.verdict, result.first, spotsOf(result)]).toEqual([
+    const result = checkInTotalOrder([
+      ...first,
+      accept(1),
+      promiseWithoutReport('b', 2),
+      ...restart,
+      vote('b', 1),
+    ]);
+    expect([result.verdict, result.first, gapKindsOf(result)]).toEqual([
       'inconclusive',
       undefined,
       ['inferred-events'],
@@ -345,17 +389,22 @@ it('a rule that was violated counts as exercised', () => {
 
 describe('an open start in per-node logs', () => {
   it('does not excuse the promises of nodes that go on voting in a lower ballot', async () => {
-    const before = [10, 11, 12, 13].flatMap((slot) => [
+    const ballot4Events = [10, 11, 12, 13].flatMap((slot) => [
       accept(slot, 4, `v${slot}`, 'b'),
       vote('b', slot, 4),
       vote('c', slot, 4),
     ]);
-    const after = Array.from({ length: 20 }, (_, index) => index + 14).flatMap((slot) => [
+    const ballot5Events = Array.from({ length: 20 }, (_, index) => index + 14).flatMap((slot) => [
       accept(slot, 5),
       ...NODES.map((at) => vote(at, slot, 5)),
     ]);
-    const contested = [accept(14, 4, 'other', 'b'), vote('b', 14, 4, 'other')];
-    const events = [...before, ...contested, promise('a', 5, { votes: [], from: 14 }), ...after];
+    const contestedEvents = [accept(14, 4, 'other', 'b'), vote('b', 14, 4, 'other')];
+    const events = [
+      ...ballot4Events,
+      ...contestedEvents,
+      promise('a', 5, { votes: [], from: 14 }),
+      ...ballot5Events,
+    ];
     expect((await checkFiles(events)).verdict).toBe('inconclusive');
   });
 });

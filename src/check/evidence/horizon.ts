@@ -12,9 +12,14 @@ import type { BallotToken, TraceEvent, TraceHeader } from '../../trace/wire/wire
 const ANSWERED_KIND: Readonly<Record<string, string>> = { promise: 'prepare', accepted: 'accept' };
 
 export class CausalHorizon {
-  /** By the kind and ballot of a leader's message: the highest slot in which each node answered it. */
+  /**
+   * The highest slot in which each node answered a leader's message, keyed by the message's kind
+   * and ballot.
+   */
   private readonly answers = new Map<string, Map<string, number>>();
-  /** By answering node and leader: the index of the latest message that was answered. */
+  /**
+   * The index of the latest answered message, keyed by the answering node and then by the leader.
+   */
   private readonly reach = new Map<string, Map<string, number>>();
   private readonly leaders = new Map<string, string>();
   private readonly keyOfBallot: (ballot: BallotToken) => string;
@@ -41,10 +46,10 @@ export class CausalHorizon {
       if (slot !== Number(event.slot ?? -1)) continue;
       // A resent message proves nothing: the answer may be to the first one.
       slots!.delete(node);
-      const reach = this.reach.get(node) ?? new Map<string, number>();
+      const latestByLeader = this.reach.get(node) ?? new Map<string, number>();
       this.reach.set(
         node,
-        reach.set(event.at, Math.max(reach.get(event.at) ?? -1, Number(event.i))),
+        latestByLeader.set(event.at, Math.max(latestByLeader.get(event.at) ?? -1, Number(event.i))),
       );
     }
   }

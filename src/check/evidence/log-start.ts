@@ -1,15 +1,15 @@
 /** Finds where a log starts, from its first events: at the beginning of the run, or in mid-run. */
 import type { BallotToken, TraceEvent } from '../../trace/wire/wire.js';
 
-/** The fields with which events of any profile say how far the replicated log has come. */
+/** The fields with which events of any profile show how far the replicated log has advanced. */
 interface ProgressFields {
   readonly ballot?: BallotToken;
   readonly slot?: number | string;
   readonly upto?: number | string;
   readonly votes?: readonly { readonly slot?: number | string }[];
-  /** Whole logs: `[ballot, length]` in a promise. */
+  /** In the whole-log profile, a promise's `[ballot, length]`. */
   readonly last?: unknown;
-  /** Whole logs: `[ballot, length]` for each ballot, in a restart. */
+  /** In the whole-log profile, a restart's `[ballot, length]` for each ballot. */
   readonly log?: readonly (readonly [BallotToken, number | string])[];
 }
 
@@ -39,9 +39,9 @@ export class LogStart {
   private hasVote = false;
   private hasProposal = false;
 
-  constructor(private readonly compare: (one: BallotToken, other: BallotToken) => number) {}
+  constructor(private readonly compare: (a: BallotToken, b: BallotToken) => number) {}
 
-  /** True if later events cannot change anything. */
+  /** True once later events can no longer change this start. */
   get isSettled(): boolean {
     return this.hasVote && this.hasProposal;
   }
@@ -63,7 +63,7 @@ export class LogStart {
     const slot = slotOf(event);
     if (slot === undefined) return;
     this.firstSlot ??= slot;
-    // The proposal's own slot starts within the log.
+    // A proposal starts its own slot, so only earlier slots were in progress.
     const inProgress = isFirstProposal ? slot - 1 : slot;
     this.beginning = Math.max(this.beginning ?? this.firstSlot, inProgress);
   }

@@ -17,7 +17,7 @@ const header: TraceHeader = {
   source: { implementation: 'by hand' },
 };
 
-const judged = (lines: readonly TraceEvent[], since?: number): CheckResult =>
+const checkLines = (lines: readonly TraceEvent[], since?: number): CheckResult =>
   checkAsLog({
     file: 'log',
     header: { ...header, ...(since !== undefined && { since }) },
@@ -39,19 +39,19 @@ const decision = (at: string, slot: number, value = `v${slot}`): TraceEvent => (
   slot,
   value,
 });
-const whole = (slot: number): TraceEvent[] => [
+const completeSlot = (slot: number): TraceEvent[] => [
   vote('a', slot),
   vote('b', slot),
   vote('c', slot),
   decision('a', slot),
 ];
 
-/** The vote of a or b in slot 11 was cast before their logs begin. */
-const cut = [vote('c', 11), decision('c', 11), ...whole(12), ...whole(13)];
+/** A trace that starts in mid-run: a or b voted in slot 11 before the first event. */
+const midRunEvents = [vote('c', 11), decision('c', 11), ...completeSlot(12), ...completeSlot(13)];
 
-describe('a log that begins in the middle', () => {
-  test('is judged without the slots that may have begun before, and they are counted', () => {
-    const result = judged(cut);
+describe('a trace that starts in mid-run', () => {
+  test('is checked without the slots that may have started earlier, which are counted', () => {
+    const result = checkLines(midRunEvents);
     expect(result).toMatchObject({
       verdict: 'conforms',
       since: 12,
@@ -62,22 +62,24 @@ describe('a log that begins in the middle', () => {
     );
   });
 
-  test('claims nothing of rules that only those slots put to the test', () => {
-    const reported: TraceEvent = {
+  test('does not count rules as tested if only the excluded slots exercise them', () => {
+    const reportingPromise: TraceEvent = {
       at: 'c',
       kind: 'promise',
       slot: 11,
       ballot: 2,
       votes: [{ ballot: 1, value: 'v11' }],
     };
-    expect(judged([...cut.slice(0, 2), reported, ...cut.slice(2)])).toMatchObject({
+    expect(
+      checkLines([...midRunEvents.slice(0, 2), reportingPromise, ...midRunEvents.slice(2)]),
+    ).toMatchObject({
       verdict: 'conforms',
       notTested: expect.arrayContaining(['promise-reports-highest-vote']) as unknown,
     });
   });
 
-  test('is not called broken, nor right, if most of its slots may have begun before', () => {
-    expect(judged(cut.slice(0, -4))).toMatchObject({
+  test('is inconclusive if at least half of its slots may have started earlier', () => {
+    expect(checkLines(midRunEvents.slice(0, -4))).toMatchObject({
       verdict: 'inconclusive',
       since: 12,
       first: undefined,
@@ -85,18 +87,18 @@ describe('a log that begins in the middle', () => {
     });
   });
 
-  test('conforms if it says so: slots that began before are left out and counted', () => {
-    expect(judged(cut, 12)).toMatchObject({
+  test('conforms if its header declares `since`, and counts the excluded slots', () => {
+    expect(checkLines(midRunEvents, 12)).toMatchObject({
       verdict: 'conforms',
       log: { slots: 2, begunBefore: 1 },
     });
   });
 
-  test('is unsafe if it says that it begins at the beginning', () => {
-    expect(judged(cut, 0)).toMatchObject({ verdict: 'unsafe', first: { slot: 11 } });
+  test('is unsafe if its header declares that it starts at slot 0', () => {
+    expect(checkLines(midRunEvents, 0)).toMatchObject({ verdict: 'unsafe', first: { slot: 11 } });
   });
 
-  test('may have promises that report votes of slots left out, and of no other may they leave one out', () => {
+  test('may report votes of excluded slots in a promise, but must not omit a vote of a checked slot', () => {
     const promise = {
       at: 'a',
       kind: 'promise' as const,
@@ -107,20 +109,22 @@ describe('a log that begins in the middle', () => {
         { slot: 13, ballot: 1, value: 'v13' },
       ],
     };
-    expect(judged([...cut, promise], 12).verdict).toBe('conforms');
-    expect(judged([...cut, { ...promise, votes: promise.votes.slice(0, 2) }], 12)).toMatchObject({
+    expect(checkLines([...midRunEvents, promise], 12).verdict).toBe('conforms');
+    expect(
+      checkLines([...midRunEvents, { ...promise, votes: promise.votes.slice(0, 2) }], 12),
+    ).toMatchObject({
       verdict: 'deviates',
       first: { slot: 13, rule: 'promise-covers-slots' },
     });
   });
 });
 
-describe('what is wrong inside a log is found, wherever it begins', () => {
-  const wrong = [vote('a', 14), decision('a', 14)];
+describe('violations inside a trace are found wherever it starts', () => {
+  const decisionWithoutQuorum = [vote('a', 14), decision('a', 14)];
   test.each<readonly [string, readonly TraceEvent[], number | undefined]>([
     [
       'a decision without votes in a log that says where it begins',
-      [...cut, ...wrong, ...whole(15)],
+      [...midRunEvents, ...decisionWithoutQuorum, ...completeSlot(15)],
       12,
     ],
     [
@@ -130,13 +134,13 @@ describe('what is wrong inside a log is found, wherever it begins', () => {
         vote('a', 11),
         vote('c', 11, 'other', 2),
         vote('a', 11, 'other', 2),
-        ...whole(12),
+        ...completeSlot(12),
       ],
       undefined,
     ],
     [
       'a decision without votes in the first slot',
-      [vote('c', 1), decision('c', 1), ...whole(2), ...whole(3)],
+      [vote('c', 1), decision('c', 1), ...completeSlot(2), ...completeSlot(3)],
       undefined,
     ],
 
@@ -145,20 +149,20 @@ describe('what is wrong inside a log is found, wherever it begins', () => {
       [
         vote('a', 11),
         { at: 'a', kind: 'promise', ballot: 2, from: 11, votes: [] },
-        ...whole(12).slice(1, 3),
+        ...completeSlot(12).slice(1, 3),
       ],
       undefined,
     ],
   ])('%s', (_, lines, since) => {
-    expect(judged(lines, since).verdict).toBe('unsafe');
+    expect(checkLines(lines, since).verdict).toBe('unsafe');
   });
 });
 
 describe('a decision without votes after the start', () => {
-  const late = [vote('a', 14), decision('a', 14), ...whole(15)];
+  const lateDecision = [vote('a', 14), decision('a', 14), ...completeSlot(15)];
 
   test('is not excused, but unresolved while its proposal is not logged', () => {
-    expect(judged([...cut, ...late])).toMatchObject({
+    expect(checkLines([...midRunEvents, ...lateDecision])).toMatchObject({
       verdict: 'inconclusive',
       evidence: { gaps: [{ kind: 'unresolved', slot: 14, needs: ['accepted'] }] },
     });
@@ -168,8 +172,10 @@ describe('a decision without votes after the start', () => {
     const proposal: TraceEvent = { at: 'a', kind: 'accept', ballot: 1, slot: 14, value: 'v14' };
     const chosen: TraceEvent = { at: 'a', kind: 'chosen', ballot: 1, slot: 14, value: 'v14' };
     // Without a ballot, the decision may rest on the votes of an earlier one.
-    expect(judged([...cut, proposal, ...late]).verdict).toBe('inconclusive');
-    expect(judged([...cut, proposal, vote('a', 14), chosen, ...whole(15)])).toMatchObject({
+    expect(checkLines([...midRunEvents, proposal, ...lateDecision]).verdict).toBe('inconclusive');
+    expect(
+      checkLines([...midRunEvents, proposal, vote('a', 14), chosen, ...completeSlot(15)]),
+    ).toMatchObject({
       verdict: 'unsafe',
       first: { rule: 'decision-has-quorum', slot: 14 },
     });

@@ -23,7 +23,7 @@ const isSlow = process.env.PAXCHECK_SLOW !== undefined;
 const NOT_BLAMED: readonly Verdict[] = ['conforms', 'inconclusive'];
 const NOT_CONFORMING: readonly Verdict[] = ['unsafe', 'deviates', 'inconclusive'];
 
-/** The text of a log: one trace, or one for each node. */
+/** Whether a run is written as one trace or as one trace per node. */
 const layouts = fc.boolean();
 const textOf = (log: Log, isSplit: boolean): string =>
   isSplit ? separateFiles(log).join('') : singleFile(log);
@@ -50,7 +50,7 @@ async function expectVerdict(text: string, allowed: readonly Verdict[]): Promise
   return result.verdict;
 }
 
-/** The oracle needs short runs. */
+/** Limits the run length, because the brute-force oracle handles only short runs. */
 const ORACLE_STEPS = 50;
 const ORACLE_STATES = isSlow ? 2500 : 800;
 

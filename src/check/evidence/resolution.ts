@@ -17,11 +17,14 @@ import type { BlindSpot } from './types.js';
 /** A node that could have logged a missing event. */
 export interface Candidate {
   readonly node: string;
-  /** False if the node's own events rule out that the event came before them. */
+  /** False if the node's logged events rule out that the missing event preceded them. */
   readonly fitsBeforeStart: boolean;
   /** False if the node's last line follows the dependent event, or its promises forbid the event there. */
   readonly fitsAfterEnd: boolean;
-  /** The node logs this very event later, so an earlier one would make the logged one a repeat. */
+  /**
+   * True if the node logs the same event later, so that an earlier one would make the logged one a
+   * repeat.
+   */
   readonly isLoggedLater?: boolean;
 }
 
@@ -29,7 +32,7 @@ export interface Candidate {
 export interface MissingEvents {
   readonly kind: string;
   readonly ballot?: BallotToken | undefined;
-  /** The slot, or the log length in a whole log. */
+  /** The slot, or the log length in the whole-log profile. */
   readonly slot?: number | undefined;
   readonly candidates: readonly Candidate[];
   /** The logged event that the missing ones must follow. */
@@ -48,7 +51,10 @@ export interface Resolution {
   readonly needs: readonly string[];
   readonly blindSpots: readonly BlindSpot[];
   readonly excuse?: Excuse;
-  /** True if it takes a logged event to be a repeat. Such a finding is never excused. */
+  /**
+   * True if the resolution treats a logged event as a repeat of a missing one. Such a finding is
+   * never excused.
+   */
   readonly assumesRepeat?: boolean;
 }
 
@@ -60,9 +66,9 @@ export function resolve(
   spots: BlindSpots,
 ): Resolution | undefined {
   if (!spots.mayExist) return undefined;
-  for (const attempt of [excuse, withFirstOccurrences, withRepeats]) {
+  for (const strategy of [excuse, withFirstOccurrences, withRepeats]) {
     for (const missing of alternatives) {
-      const resolution = attempt(missing, spots);
+      const resolution = strategy(missing, spots);
       if (resolution !== undefined) return resolution;
     }
   }
@@ -70,7 +76,7 @@ export function resolve(
 }
 
 function excuse(missing: MissingEvents, spots: BlindSpots): Resolution | undefined {
-  const open = missing.candidates.filter(
+  const openStartCandidates = missing.candidates.filter(
     (candidate) =>
       candidate.isLoggedLater !== true &&
       fitsBeforeStart(missing, candidate, spots) &&
@@ -82,21 +88,27 @@ function excuse(missing: MissingEvents, spots: BlindSpots): Resolution | undefin
     const blindSpots = nodes.map((node) => spots.describeOpenStart(node));
     return { needs: [missing.kind], blindSpots, excuse: reason };
   };
-  const running = open.filter(({ node }) => wasRunningAtStart(missing, node, spots));
+  const runningCandidates = openStartCandidates.filter(({ node }) =>
+    wasRunningAtStart(missing, node, spots),
+  );
   return (
-    excuseBy('phase-1', running) ?? excuseBy('early-slot', isEarly(missing, spots) ? open : [])
+    excuseBy('phase-1', runningCandidates) ??
+    excuseBy('early-slot', isEarly(missing, spots) ? openStartCandidates : [])
   );
 }
 
 function withFirstOccurrences(missing: MissingEvents, spots: BlindSpots): Resolution | undefined {
-  return placeAt(missing, spots, (candidate) =>
+  return placeInBlindSpots(missing, spots, (candidate) =>
     candidate.isLoggedLater === true ? [] : spotsFor(missing, candidate, spots),
   );
 }
 
-/** A leader resends its messages, so the first of them may lie just before the log or in a gap. */
+/**
+ * Resolves a finding by treating logged events as repeats. Leaders resend messages, so the first
+ * copy may lie just before the log file or in a gap.
+ */
 function withRepeats(missing: MissingEvents, spots: BlindSpots): Resolution | undefined {
-  const resolution = placeAt(missing, spots, (candidate) =>
+  const resolution = placeInBlindSpots(missing, spots, (candidate) =>
     spotsFor(missing, candidate, spots).filter(
       ({ kind }) =>
         candidate.isLoggedLater !== true ||
@@ -110,16 +122,16 @@ function withRepeats(missing: MissingEvents, spots: BlindSpots): Resolution | un
   return resolution && { ...resolution, assumesRepeat: true };
 }
 
-function placeAt(
+function placeInBlindSpots(
   missing: MissingEvents,
   spots: BlindSpots,
   spotsOf: (candidate: Candidate) => readonly BlindSpot[],
 ): Resolution | undefined {
-  const found = missing.candidates
+  const placements = missing.candidates
     .map((candidate) => ({ node: candidate.node, spots: spotsOf(candidate) }))
-    .filter((each) => each.spots.length > 0);
-  const nodes = found.map(({ node }) => node);
-  const blindSpots = distinct(found.flatMap((each) => each.spots));
+    .filter((placement) => placement.spots.length > 0);
+  const nodes = placements.map(({ node }) => node);
+  const blindSpots = distinct(placements.flatMap((placement) => placement.spots));
   const needs = [missing.kind];
   if (nodes.length > 0 && missing.suffices(nodes, false)) return { needs, blindSpots };
   if (spots.mayHaveUnknownMember && missing.suffices(nodes, true))
@@ -137,8 +149,8 @@ function spotsFor(missing: MissingEvents, candidate: Candidate, spots: BlindSpot
   if (spots.isAbsent(node)) return [{ kind: 'absent-member', node }];
   if (spots.isLossy) return [{ kind: 'lossy' }];
   const gaps = spots.gapsOf(node).filter((gap) => fitsInGap(missing, node, gap, spots));
-  const isOwn = node === missing.before.event.at;
-  const fitsAfterEnd = candidate.fitsAfterEnd && !isOwn && spots.hasOpenEnd(node);
+  const isSameNode = node === missing.before.event.at;
+  const fitsAfterEnd = candidate.fitsAfterEnd && !isSameNode && spots.hasOpenEnd(node);
   return [
     ...(fitsBeforeStart(missing, candidate, spots) ? [spots.describeOpenStart(node)] : []),
     ...spots.describeGaps(node, gaps),

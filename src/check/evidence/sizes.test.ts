@@ -17,18 +17,25 @@ const header: TraceHeader = {
   source: { implementation: 'by hand' },
 };
 
-/** Two votes for the first value; then somebody decides the second. */
-function judged(profile: 'synod' | 'multi', voted: string, decided: string): CheckResult {
+/**
+ * Checks a trace with two votes for one value, followed by a decision for a possibly different
+ * value.
+ */
+function checkVotesAndDecision(
+  profile: 'synod' | 'multi',
+  votedValue: string,
+  decidedValue: string,
+): CheckResult {
   const slot = profile === 'multi' ? { slot: 1 } : {};
   const events: TraceEvent[] = [
     ...['a', 'b'].map((at): TraceEvent => ({
       at,
       kind: 'accepted',
       ballot: 1,
-      value: voted,
+      value: votedValue,
       ...slot,
     })),
-    { at: 'a', kind: 'decided', value: decided, ...slot },
+    { at: 'a', kind: 'decided', value: decidedValue, ...slot },
   ];
   return checkAsLog({
     file: 'log',
@@ -40,21 +47,25 @@ function judged(profile: 'synod' | 'multi', voted: string, decided: string): Che
 }
 
 describe.each(['synod', 'multi'] as const)(
-  'values known by their size, in the profile %s',
+  'values logged only by their size, in profile %s',
   (profile) => {
-    test('prove no agreement if the sizes are equal', () => {
-      expect(describeCheck(judged(profile, '412 bytes', '412 bytes')).join('\n')).toContain(
-        'values of equal size are equal',
+    test('are reported as assumed equal if their sizes are equal', () => {
+      expect(
+        describeCheck(checkVotesAndDecision(profile, '412 bytes', '412 bytes')).join('\n'),
+      ).toContain('values of equal size are equal');
+    });
+
+    test('are different values if their sizes differ', () => {
+      expect(checkVotesAndDecision(profile, '412 bytes', '388 bytes')).toMatchObject({
+        verdict: 'unsafe',
+      });
+    });
+
+    test('are not assumed when the trace logs ordinary values', () => {
+      expect(checkVotesAndDecision(profile, 'x', 'x').verdict).toBe('conforms');
+      expect(describeCheck(checkVotesAndDecision(profile, 'x', 'x')).join('\n')).not.toContain(
+        'equal size',
       );
-    });
-
-    test('are two values if the sizes are not', () => {
-      expect(judged(profile, '412 bytes', '388 bytes')).toMatchObject({ verdict: 'unsafe' });
-    });
-
-    test('are not meant by other values', () => {
-      expect(judged(profile, 'x', 'x').verdict).toBe('conforms');
-      expect(describeCheck(judged(profile, 'x', 'x')).join('\n')).not.toContain('equal size');
     });
   },
 );

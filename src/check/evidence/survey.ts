@@ -8,9 +8,12 @@ import type { GapCause } from './types.js';
 /** An interruption of one node's events. */
 export interface Gap {
   readonly cause: GapCause;
-  /** The position among the node's own events. */
+  /** The gap's position among the node's own events. */
   readonly index: number;
-  /** The lines of the node's events on either side; meaningful in total order. */
+  /**
+   * The lines of the node's events before and after the gap. They are meaningful only in total
+   * order.
+   */
   readonly previousLine: number;
   nextLine: number;
 }
@@ -26,27 +29,30 @@ export interface NodeSurvey {
 /** Returns the position of an event among those of its node. Traces in total order may have no `i`. */
 export const indexOf = (event: TraceEvent, line: number): number => Number(event.i ?? line);
 
-const SIZE = /^\d+ ?(?:bytes?|octets?|[kKMG]i?B|B)$/;
+const BYTE_SIZE_PATTERN = /^\d+ ?(?:bytes?|octets?|[kKMG]i?B|B)$/;
 
 export class Survey {
   readonly kinds = new Set<string>();
   readonly nodes = new Map<string, NodeSurvey>();
   /** The start that all nodes share in total order. */
   readonly sharedStart: LogStart;
-  /** Missing lines, by cause. */
+  /** The number of missing lines, by cause. */
   readonly missing: Record<GapCause, number> = { lost: 0, unreadable: 0, join: 0 };
   hasGaps = false;
   /** Whether every value is a size such as "412 bytes"; undefined before the first value. */
   areValuesSizes: boolean | undefined;
-  readonly compareBallots: (one: BallotToken, other: BallotToken) => number;
+  readonly compareBallots: (a: BallotToken, b: BallotToken) => number;
 
   constructor(header: TraceHeader) {
     const order = ballotOrder(header);
-    this.compareBallots = (one, other) => order.compare(one, other);
+    this.compareBallots = (a, b) => order.compare(a, b);
     this.sharedStart = new LogStart(this.compareBallots);
   }
 
-  /** Takes each node's events in that node's order. Repeats of an event in later slots may be skipped. */
+  /**
+   * Records one event. Each node's events must arrive in that node's order. Repeats of an event in
+   * later slots may be skipped.
+   */
   see(event: TraceEvent, line: number): void {
     this.kinds.add(event.kind);
     const node = this.nodes.get(event.at) ?? this.addNode(event.at);
@@ -68,7 +74,7 @@ export class Survey {
     if (!node.start.isSettled) node.start.see(event);
     if (!this.sharedStart.isSettled) this.sharedStart.see(event);
     if (this.areValuesSizes !== false && 'value' in event && event.value !== undefined)
-      this.areValuesSizes = typeof event.value === 'string' && SIZE.test(event.value);
+      this.areValuesSizes = typeof event.value === 'string' && BYTE_SIZE_PATTERN.test(event.value);
   }
 
   private addNode(id: string): NodeSurvey {

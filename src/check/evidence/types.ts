@@ -35,11 +35,14 @@ export type BlindSpot =
   /** These kinds are not declared complete. Their events are inferred, which only reduces coverage. */
   | { readonly kind: 'inferred-events'; readonly eventKinds: readonly string[] };
 
-/** Something that the check took to be true without proof. */
+/** An assumption that the check made without proof. */
 export type Assumption =
   /** Values are logged as sizes, and values of equal size were taken to be equal. */
   | { readonly kind: 'equal-sizes' }
-  /** `events` omit a value or a promise's report. `hasUnknownValues`: some ballot's value is in no event. */
+  /**
+   * `events` counts the events that omit a value or a promise's report. `hasUnknownValues` is true
+   * if no event gives some ballot's value.
+   */
   | { readonly kind: 'omitted-fields'; readonly events: number; readonly hasUnknownValues: boolean }
   /** The cluster was taken to consist of the nodes that the logs mention. */
   | { readonly kind: 'inferred-members'; readonly nodes: readonly string[] }

@@ -4,61 +4,61 @@ import type { TracedEvent } from '../../trace/trace.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import { whatClientsSaw } from './clients.js';
 
-const logOf = (...events: object[]): TracedEvent[] =>
+const toTracedEvents = (...events: object[]): TracedEvent[] =>
   events.map((event, at) => ({ event: event as TraceEvent, line: at + 2 }));
-const begin = (at: string, does: string, value: unknown = null, expected?: unknown): object => ({
+const invoke = (at: string, does: string, value: unknown = null, expected?: unknown): object => ({
   at,
   kind: 'propose',
   does,
   value,
   ...(expected !== undefined && { expected }),
 });
-const end = (at: string, value?: unknown, applied?: boolean): object => ({
+const respond = (at: string, value?: unknown, applied?: boolean): object => ({
   at,
   kind: 'returned',
   ...(value !== undefined && { value }),
   ...(applied !== undefined && { applied }),
 });
 
-describe('what clients saw', () => {
-  it('a read between two writes that overlap may find either, and no read goes back', () => {
-    const writes = [begin('a', 'write', 1), end('a'), begin('b', 'write', 2)];
+describe('checkLinearizability', () => {
+  it('allows a read during a write to return the new value, after which no read may return the old one', () => {
+    const writes = [invoke('a', 'write', 1), respond('a'), invoke('b', 'write', 2)];
     expect(
       whatClientsSaw(
-        logOf(
+        toTracedEvents(
           ...writes,
-          begin('c', 'read'),
-          end('c', 2),
-          begin('d', 'read'),
-          end('d', 2),
-          end('b'),
+          invoke('c', 'read'),
+          respond('c', 2),
+          invoke('d', 'read'),
+          respond('d', 2),
+          respond('b'),
         ),
       ).isLinearizable,
     ).toBe(true);
     expect(
       whatClientsSaw(
-        logOf(
+        toTracedEvents(
           ...writes,
-          begin('c', 'read'),
-          end('c', 2),
-          begin('d', 'read'),
-          end('d', 1),
-          end('b'),
+          invoke('c', 'read'),
+          respond('c', 2),
+          invoke('d', 'read'),
+          respond('d', 1),
+          respond('b'),
         ),
       ),
     ).toMatchObject({ isLinearizable: false, line: 8 });
   });
 
-  it('of two changes from the same value one is lost, and the lines say which', () => {
-    const lost = logOf(
-      begin('a', 'write', 7),
-      end('a'),
-      begin('a', 'compare-and-set', 6, 7),
-      end('a', undefined, true),
-      begin('b', 'compare-and-set', 5, 7),
-      end('b', undefined, true),
+  it('reports the lines of two successful compare-and-sets from the same value as a lost update', () => {
+    const lostUpdate = toTracedEvents(
+      invoke('a', 'write', 7),
+      respond('a'),
+      invoke('a', 'compare-and-set', 6, 7),
+      respond('a', undefined, true),
+      invoke('b', 'compare-and-set', 5, 7),
+      respond('b', undefined, true),
     );
-    expect(whatClientsSaw(lost)).toEqual({
+    expect(whatClientsSaw(lostUpdate)).toEqual({
       operations: 3,
       isLinearizable: false,
       line: 7,
@@ -66,11 +66,11 @@ describe('what clients saw', () => {
     });
   });
 
-  it('an operation whose outcome is not known may have happened, at any time after, or not', () => {
+  it('allows an operation with an unknown outcome to take effect at any later time, or never', () => {
     const timeout = [
-      begin('a', 'write', 1),
-      end('a'),
-      begin('b', 'write', 2),
+      invoke('a', 'write', 1),
+      respond('a'),
+      invoke('b', 'write', 2),
       { at: 'b', kind: 'unknown' },
     ];
     for (const found of [
@@ -80,18 +80,24 @@ describe('what clients saw', () => {
     ])
       expect(
         whatClientsSaw(
-          logOf(...timeout, ...found.flatMap((value) => [begin('c', 'read'), end('c', value)])),
+          toTracedEvents(
+            ...timeout,
+            ...found.flatMap((value) => [invoke('c', 'read'), respond('c', value)]),
+          ),
         ).isLinearizable,
       ).toBe(true);
     expect(
       whatClientsSaw(
-        logOf(...timeout, ...[2, 1].flatMap((value) => [begin('c', 'read'), end('c', value)])),
+        toTracedEvents(
+          ...timeout,
+          ...[2, 1].flatMap((value) => [invoke('c', 'read'), respond('c', value)]),
+        ),
       ).isLinearizable,
     ).toBe(false);
   });
 });
 
-interface Drawn {
+interface GeneratedOperation {
   readonly does: string;
   readonly value: number;
   readonly expected: number;
@@ -101,67 +107,87 @@ interface Drawn {
   readonly ended: number;
 }
 
-/** One that did take effect, or may have. */
-type Taken = Drawn & { readonly isSure: boolean };
+/** An operation that took effect or may have taken effect. */
+type CandidateOperation = GeneratedOperation & { readonly isSure: boolean };
 
-/** What it leaves of this value; null if it cannot have been told what it was. */
-function after({ does, value, expected, found, answer }: Drawn, now: number): number | null {
-  if (does === 'read') return now === found ? now : null;
+/**
+ * Returns the register's value after the operation, or null if its response is impossible for the
+ * current value.
+ */
+function applyOperation(
+  { does, value, expected, found, answer }: GeneratedOperation,
+  currentValue: number,
+): number | null {
+  if (does === 'read') return currentValue === found ? currentValue : null;
   if (does === 'write') return value;
-  if (answer === 'refused') return now === expected ? null : now;
-  return now === expected ? value : null;
+  if (answer === 'refused') return currentValue === expected ? null : currentValue;
+  return currentValue === expected ? value : null;
 }
 
-/** Tries every order of all that took effect, with each choice of those that may have. */
-function byAllOrders(operations: readonly Taken[], initial: readonly number[]): boolean {
-  const canFollow = (rest: readonly Taken[], now: number): boolean =>
+/**
+ * Reference implementation: tries every order of the certain operations with every subset of the
+ * uncertain ones.
+ */
+function isLinearizableByBruteForce(
+  operations: readonly CandidateOperation[],
+  initial: readonly number[],
+): boolean {
+  const canFollow = (rest: readonly CandidateOperation[], currentValue: number): boolean =>
     rest.length === 0 ||
     rest.some((next) => {
-      const then = rest.some(({ ended }) => ended < next.begun) ? null : after(next, now);
+      const nextValue = rest.some(({ ended }) => ended < next.begun)
+        ? null
+        : applyOperation(next, currentValue);
       return (
-        then !== null &&
+        nextValue !== null &&
         canFollow(
-          rest.filter((each) => each !== next),
-          then,
+          rest.filter((operation) => operation !== next),
+          nextValue,
         )
       );
     });
-  const unsure = operations.filter(({ isSure }) => !isSure);
-  return Array.from({ length: 2 ** unsure.length }, (_, choice) =>
-    operations.filter((each) => each.isSure || ((choice >> unsure.indexOf(each)) & 1) === 1),
-  ).some((taken) => initial.some((value) => canFollow(taken, value)));
+  const uncertainOperations = operations.filter(({ isSure }) => !isSure);
+  return Array.from({ length: 2 ** uncertainOperations.length }, (_, choice) =>
+    operations.filter(
+      (operation) =>
+        operation.isSure || ((choice >> uncertainOperations.indexOf(operation)) & 1) === 1,
+    ),
+  ).some((subset) => initial.some((value) => canFollow(subset, value)));
 }
 
-/** As far as clients were told up to this moment; those who are not believed may have done what they wanted by their end. */
-const knownAt = (
-  drawn: readonly Drawn[],
-  moment: number,
-  isBelieved = (_: Drawn): boolean => true,
-): Taken[] =>
-  drawn
-    .filter(({ begun }) => begun <= moment)
-    .flatMap((each) => {
-      const isOver = each.ended <= moment && each.answer !== 'unknown';
-      if (isOver && each.answer === 'failed') return [];
-      const isSure = isOver && isBelieved(each);
+/**
+ * Returns the history as it is known at `time`. An untrusted operation may or may not have taken
+ * effect before its response.
+ */
+const historyAt = (
+  generated: readonly GeneratedOperation[],
+  time: number,
+  isTrusted = (_: GeneratedOperation): boolean => true,
+): CandidateOperation[] =>
+  generated
+    .filter(({ begun }) => begun <= time)
+    .flatMap((operation) => {
+      const isCompleted = operation.ended <= time && operation.answer !== 'unknown';
+      if (isCompleted && operation.answer === 'failed') return [];
+      const isSure = isCompleted && isTrusted(operation);
       if (
         !isSure &&
-        (each.does === 'read' ||
-          (isOver && each.answer === 'refused' && each.does !== 'compare-and-set'))
+        (operation.does === 'read' ||
+          (isCompleted && operation.answer === 'refused' && operation.does !== 'compare-and-set'))
       )
         return [];
       return [
         {
-          ...each,
-          answer: isSure ? each.answer : 'done',
-          ended: isOver ? each.ended : Infinity,
+          ...operation,
+          answer: isSure ? operation.answer : 'done',
+          ended: isCompleted ? operation.ended : Infinity,
           isSure,
         },
       ];
     });
 
 const value = fc.constantFrom(1, 2, 3);
-const drawnOperation = fc.record({
+const operationArbitrary = fc.record({
   does: fc.constantFrom('read', 'write', 'write', 'compare-and-set'),
   value,
   expected: value,
@@ -170,23 +196,25 @@ const drawnOperation = fc.record({
   begun: fc.nat(20),
   length: fc.integer({ min: 1, max: 15 }),
 });
-const drawnHistory = fc.array(drawnOperation, { minLength: 2, maxLength: 5 }).map((all) =>
-  all.map(({ begun, length, answer, ...rest }, at): Drawn => ({
-    ...rest,
-    answer: answer === 'refused' && rest.does !== 'compare-and-set' ? 'done' : answer,
-    begun: begun + at / 100,
-    ended: begun + length + at / 100 + 0.005,
-  })),
-);
+const historyArbitrary = fc
+  .array(operationArbitrary, { minLength: 2, maxLength: 5 })
+  .map((records) =>
+    records.map(({ begun, length, answer, ...rest }, at): GeneratedOperation => ({
+      ...rest,
+      answer: answer === 'refused' && rest.does !== 'compare-and-set' ? 'done' : answer,
+      begun: begun + at / 100,
+      ended: begun + length + at / 100 + 0.005,
+    })),
+  );
 
-/** Each event in a line of its own, called by its moment. */
-const eventsOf = (drawn: readonly Drawn[]): TracedEvent[] =>
-  drawn
-    .flatMap(({ does, value: wanted, expected, found, answer, begun, ended }, at) => [
+/** Converts operations to events, using each event's time as its line number. */
+const eventsOf = (generated: readonly GeneratedOperation[]): TracedEvent[] =>
+  generated
+    .flatMap(({ does, value: requestedValue, expected, found, answer, begun, ended }, at) => [
       {
         line: begun,
         event: {
-          ...begin('c', does, wanted, does === 'compare-and-set' ? expected : undefined),
+          ...invoke('c', does, requestedValue, does === 'compare-and-set' ? expected : undefined),
           op: `o${at}`,
         } as TraceEvent,
       },
@@ -195,7 +223,7 @@ const eventsOf = (drawn: readonly Drawn[]): TracedEvent[] =>
         event: {
           ...(answer === 'failed' || answer === 'unknown'
             ? { at: 'c', kind: answer }
-            : end(
+            : respond(
                 'c',
                 does === 'read' ? found : undefined,
                 answer === 'refused' ? false : undefined,
@@ -204,104 +232,114 @@ const eventsOf = (drawn: readonly Drawn[]): TracedEvent[] =>
         } as TraceEvent,
       },
     ])
-    .sort((one, other) => one.line - other.line);
+    .sort((a, b) => a.line - b.line);
 
 describe('compared with every order (up to 5 operations; 1,000 histories, 20,000 with the slow tests)', () => {
   const numRuns = process.env.PAXCHECK_SLOW === undefined ? 1000 : 20_000;
 
-  it('finds an order exactly if there is one; otherwise names the first answer with which there is none', () => {
+  it('finds a linearization exactly if one exists, and otherwise names the first impossible response', () => {
     const answers = { true: 0, false: 0 };
     fc.assert(
-      fc.property(drawnHistory, fc.option(value, { nil: undefined }), (drawn, initial) => {
-        const isExplained = (moment: number): boolean =>
-          byAllOrders(knownAt(drawn, moment), initial === undefined ? [0, 1, 2, 3] : [initial]);
-        const { isLinearizable, line } = whatClientsSaw(eventsOf(drawn), initial);
-        const wrong = drawn
+      fc.property(historyArbitrary, fc.option(value, { nil: undefined }), (generated, initial) => {
+        const isExplained = (time: number): boolean =>
+          isLinearizableByBruteForce(
+            historyAt(generated, time),
+            initial === undefined ? [0, 1, 2, 3] : [initial],
+          );
+        const { isLinearizable, line } = whatClientsSaw(eventsOf(generated), initial);
+        const firstViolationTime = generated
           .filter(({ answer }) => answer !== 'unknown')
           .map(({ ended }) => ended)
-          .sort((one, other) => one - other)
-          .find((moment) => !isExplained(moment));
-        expect([isLinearizable, line]).toEqual([wrong === undefined, wrong]);
-        answers[`${wrong === undefined}`]++;
+          .sort((a, b) => a - b)
+          .find((time) => !isExplained(time));
+        expect([isLinearizable, line]).toEqual([
+          firstViolationTime === undefined,
+          firstViolationTime,
+        ]);
+        answers[`${firstViolationTime === undefined}`]++;
       }),
       { numRuns },
     );
     expect(Math.min(answers.true, answers.false)).toBeGreaterThan(100);
   });
 
-  it('what it contradicts is enough, and nothing of it can go', () => {
-    let parts = 0;
+  it('reports a set of responses that is contradictory and minimal', () => {
+    let nontrivialCores = 0;
     fc.assert(
-      fc.property(drawnHistory, (drawn) => {
-        const { isLinearizable, line, because } = whatClientsSaw(eventsOf(drawn), 1);
+      fc.property(historyArbitrary, (generated) => {
+        const { isLinearizable, line, because } = whatClientsSaw(eventsOf(generated), 1);
         if (isLinearizable !== false) return;
-        const part = drawn.filter(
+        const core = generated.filter(
           ({ ended, answer }) =>
             answer !== 'failed' && (ended === line || because!.includes(ended)),
         );
-        const isWrong = (some: readonly Drawn[]): boolean =>
-          !byAllOrders(
-            knownAt(drawn, line!, (each) => some.includes(each)),
+        const isViolation = (trusted: readonly GeneratedOperation[]): boolean =>
+          !isLinearizableByBruteForce(
+            historyAt(generated, line!, (operation) => trusted.includes(operation)),
             [1],
           );
-        expect(isWrong(part)).toBe(true);
-        for (const each of part)
-          if (each.ended !== line)
-            expect(isWrong(part.filter((other) => other !== each))).toBe(false);
-        if (part.length > 1) parts++;
+        expect(isViolation(core)).toBe(true);
+        for (const operation of core)
+          if (operation.ended !== line)
+            expect(isViolation(core.filter((other) => other !== operation))).toBe(false);
+        if (core.length > 1) nontrivialCores++;
       }),
       { numRuns },
     );
-    expect(parts).toBeGreaterThan(20);
+    expect(nontrivialCores).toBeGreaterThan(20);
   });
 });
 
-it('thousands of operations of clients that overlap take no longer than a second or two', () => {
+it('checks 4,000 overlapping operations within the time limit', () => {
   const events: object[] = [];
   for (let round = 0; round < 2000; round++)
     events.push(
-      begin('a', 'write', round),
-      begin('b', 'read'),
-      end('b', round === 0 ? 0 : round - (round % 2)),
-      end('a'),
+      invoke('a', 'write', round),
+      invoke('b', 'read'),
+      respond('b', round === 0 ? 0 : round - (round % 2)),
+      respond('a'),
     );
-  expect(whatClientsSaw(logOf(...events))).toMatchObject({
+  expect(whatClientsSaw(toTracedEvents(...events))).toMatchObject({
     operations: 4000,
     isLinearizable: true,
   });
 });
 
-it('fifty clients at once are no matter, whether values come again or not', () => {
+it('handles fifty concurrent clients, with repeated or with unique values', () => {
   for (const values of [3, 10_000]) {
     const events = Array.from({ length: 40 }, (_, round) =>
       Array.from({ length: 50 }, (__, client) =>
-        begin(`c${client}`, 'write', (round * 50 + client) % values),
-      ).concat(Array.from({ length: 50 }, (__, client) => end(`c${client}`))),
+        invoke(`c${client}`, 'write', (round * 50 + client) % values),
+      ).concat(Array.from({ length: 50 }, (__, client) => respond(`c${client}`))),
     ).flat();
     expect(
-      whatClientsSaw(logOf(...events, begin('r', 'read'), end('r', (39 * 50 + 7) % values)))
-        .isLinearizable,
+      whatClientsSaw(
+        toTracedEvents(...events, invoke('r', 'read'), respond('r', (39 * 50 + 7) % values)),
+      ).isLinearizable,
     ).toBe(true);
-    expect(whatClientsSaw(logOf(...events, begin('r', 'read'), end('r', -1))).isLinearizable).toBe(
-      false,
-    );
+    expect(
+      whatClientsSaw(toTracedEvents(...events, invoke('r', 'read'), respond('r', -1)))
+        .isLinearizable,
+    ).toBe(false);
   }
 });
 
 it.runIf(process.env.PAXCHECK_SLOW !== undefined)(
-  'what nobody can tell in seconds is not known',
+  'returns null for a history that exhausts the search budget',
   { timeout: 60_000 },
   () => {
     let state = 7;
-    const below = (most: number): number => {
+    const randomBelow = (limit: number): number => {
       for (const shift of [13, -17, 5]) state ^= shift > 0 ? state << shift : state >>> -shift;
-      return (state >>> 0) % most;
+      return (state >>> 0) % limit;
     };
     const clients = Array.from({ length: 60 }, (_, client) => `c${client}`);
     const rounds = [1, 2, 3].flatMap(() => [
-      ...clients.map((client) => begin(client, 'compare-and-set', below(12), below(12))),
-      ...clients.map((client) => end(client)),
+      ...clients.map((client) =>
+        invoke(client, 'compare-and-set', randomBelow(12), randomBelow(12)),
+      ),
+      ...clients.map((client) => respond(client)),
     ]);
-    expect(whatClientsSaw(logOf(...rounds), 0).isLinearizable).toBe(null);
+    expect(whatClientsSaw(toTracedEvents(...rounds), 0).isLinearizable).toBe(null);
   },
 );

@@ -1,9 +1,10 @@
 /**
- * What clients of a register were told, and whether it can be true: each operation takes effect at once, somewhere between its beginning and its end, and
- * finds what the one before it left (linearizable: Herlihy and Wing 1990).
+ * Checks that the client history of a register is linearizable (Herlihy and Wing 1990): each
+ * operation appears to take effect atomically between its invocation and its response.
  *
- * operations.ts reads what they wanted and were told, effect.ts says what that means for the value, search.ts looks for an order that explains it, and
- * shortest.ts, where there is none, for the few answers that no order explains.
+ * operations.ts parses the history, effect.ts models each operation's effect on the value, and
+ * search.ts looks for a linearization. If there is none, minimal-violation.ts finds a few responses
+ * that already contradict each other.
  */
 import type { TracedEvent } from '../../trace/trace.js';
 import { History } from './history.js';
@@ -11,35 +12,41 @@ import { Numbers, operationsIn } from './operations.js';
 import { shortestPart } from './shortest.js';
 
 export interface ClientsSaw {
-  /** Operations of which somebody was told how they ended. */
+  /** The number of operations that received a response. */
   readonly operations: number;
-  /** True, false, or null if there was no time left to find out. */
+  /** Null if the search ran out of budget. */
   readonly isLinearizable: boolean | null;
-  /** The first line that cannot be true, and those that it contradicts. */
+  /**
+   * The line of the first response that no linearization explains. `because` holds the lines that
+   * it contradicts.
+   */
   readonly line?: number;
   readonly because?: readonly number[];
 }
 
-/** `events`: in the order in which they happened; `initial`: the value before them; undefined: nobody knows. */
+/**
+ * Checks the client events, which must be in real-time order. `initial` is the register's initial
+ * value, or undefined if it is unknown.
+ */
 export function whatClientsSaw(events: readonly TracedEvent[], initial?: unknown): ClientsSaw {
-  const numbers = new Numbers();
+  const valueIds = new Numbers();
   const history = new History(
-    operationsIn(events, numbers),
-    initial === undefined ? undefined : numbers.of(initial),
+    operationsIn(events, valueIds),
+    initial === undefined ? undefined : valueIds.of(initial),
   );
   const operations = history.told.length;
-  const passed = history.passes(history.newBudget());
-  if (passed === null || passed === Infinity)
-    return { operations, isLinearizable: passed === null ? null : true };
-  const part = shortestPart(history, passed);
-  const line = part.at(-1)!.ended;
+  const failureLine = history.passes(history.newBudget());
+  if (failureLine === null || failureLine === Infinity)
+    return { operations, isLinearizable: failureLine === null ? null : true };
+  const violation = shortestPart(history, failureLine);
+  const line = violation.at(-1)!.ended;
   return {
     operations,
     isLinearizable: false,
     line,
-    because: part
+    because: violation
       .flatMap(({ begun, ended }) => [begun, ended])
-      .filter((each) => each !== line)
-      .sort((one, other) => one - other),
+      .filter((otherLine) => otherLine !== line)
+      .sort((a, b) => a - b),
   };
 }

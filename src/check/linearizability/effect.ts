@@ -1,23 +1,29 @@
-/** Operations of a register as what they need of its value, and what they make of it. Values are numbers from 0 on. */
+/**
+ * A register operation as a precondition on the value and an update of it. Values are ids from 0
+ * upwards.
+ */
 
 export interface Effect {
-  /** The only value that it can have found; ANY. */
+  /** The value that the register must hold, or ANY_VALUE. */
   readonly needs: number;
-  /** The only value that it cannot have found; NONE. */
+  /** The value that the register must not hold, or NO_VALUE. */
   readonly not: number;
-  /** The value that it leaves; SAME as before. */
+  /** The value that the operation writes, or UNCHANGED. */
   readonly gives: number;
   readonly begun: number;
-  /** It takes effect between its beginning and its end. Infinity: nobody knows when it ended. */
+  /**
+   * The line of the response, or Infinity if there was none. The operation takes effect between its
+   * start and this line.
+   */
   readonly ended: number;
-  /** It did take effect. Otherwise it may have, or not. */
+  /** True if the operation certainly took effect; false if it may or may not have. */
   readonly isSure: boolean;
 }
 
 export const ANY = -1;
 export const NONE = -1;
 export const SAME = -1;
-/** A value that nobody needs: each of them is as good as another. */
+/** Stands for any value that no operation reads. All such values are equivalent. */
 export const OTHER = -2;
 
 export const fits = ({ needs, not }: Effect, value: number): boolean =>
@@ -25,5 +31,5 @@ export const fits = ({ needs, not }: Effect, value: number): boolean =>
 
 export const isReader = ({ gives }: Effect): boolean => gives === SAME;
 
-/** It writes, whatever was there before. */
+/** Returns true for a write that does not depend on the previous value. */
 export const isBlind = ({ needs, gives }: Effect): boolean => needs === ANY && gives !== SAME;

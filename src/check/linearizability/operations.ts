@@ -1,42 +1,51 @@
-/** What clients of a register wanted, and what they were told. */
+/** Parses client events into register operations, each with its request and response. */
 import type { TracedEvent } from '../../trace/trace.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { Effect } from './effect.js';
 import { ANY, NONE, SAME } from './effect.js';
 
-/** Values are numbers; undefined: not logged. */
+/**
+ * One client operation. Values are ids from `ValueIds`, and undefined means that the value is not
+ * logged.
+ */
 export interface Operation {
   readonly does: 'read' | 'write' | 'compare-and-set';
   readonly value: number;
   readonly expected: number | undefined;
-  /** Lines. */
+  /** The line of the invocation. */
   readonly begun: number;
-  /** Infinity: nobody was told how it ended. */
+  /** The line of the response, or Infinity if the outcome is unknown. */
   readonly ended: number;
-  /** `refused`: another value was there than the one expected. `failed`: it had no effect, for whatever reason. */
+  /**
+   * The outcome. `refused` means that a compare-and-set found another value than expected. `failed`
+   * means that the operation had no effect for any other reason.
+   */
   readonly answer: 'done' | 'refused' | 'failed' | 'none';
   readonly found: number | undefined;
 }
 
-/** Numbers for values: equal ones have the same. */
+/** Assigns consecutive ids to values. Values with equal canonical JSON share an id. */
 export class Numbers {
   private readonly known = new Map<string, number>();
 
   of(value: unknown): number {
     const text = canonicalJson(value);
-    const number = this.known.get(text) ?? this.known.size;
-    this.known.set(text, number);
-    return number;
+    const id = this.known.get(text) ?? this.known.size;
+    this.known.set(text, id);
+    return id;
   }
 }
 
-/** By their beginning. Lines of an operation follow each other at a client, or have the same `op`. */
-export function operationsIn(events: readonly TracedEvent[], numbers: Numbers): Operation[] {
-  const numberOf = (value: unknown): number | undefined =>
-    value === undefined ? undefined : numbers.of(value);
-  const all: Operation[] = [];
-  /** Their places. */
-  const open = new Map<string, number>();
+/**
+ * Returns the operations in order of invocation. A response is matched to its request by `op`, or
+ * else by the client's node.
+ */
+export function operationsIn(events: readonly TracedEvent[], valueIds: Numbers): Operation[] {
+  const optionalIdOf = (value: unknown): number | undefined =>
+    value === undefined ? undefined : valueIds.of(value);
+  const operations: Operation[] = [];
+  /** The index of each operation that awaits its response. */
+  const pendingIndices = new Map<string, number>();
   for (const { event, line } of events) {
     if (
       event.kind !== 'propose' &&
@@ -47,11 +56,11 @@ export function operationsIn(events: readonly TracedEvent[], numbers: Numbers): 
       continue;
     const key = event.op === undefined ? `at ${event.at}` : `op ${event.op}`;
     if (event.kind === 'propose') {
-      open.set(key, all.length);
-      all.push({
+      pendingIndices.set(key, operations.length);
+      operations.push({
         does: event.does ?? 'write',
-        value: numbers.of(event.value),
-        expected: numberOf(event.expected),
+        value: valueIds.of(event.value),
+        expected: optionalIdOf(event.expected),
         begun: line,
         ended: Infinity,
         answer: 'none',
@@ -59,35 +68,41 @@ export function operationsIn(events: readonly TracedEvent[], numbers: Numbers): 
       });
       continue;
     }
-    const at = open.get(key);
-    open.delete(key);
-    if (at === undefined || event.kind === 'unknown') continue;
-    const answered =
+    const index = pendingIndices.get(key);
+    pendingIndices.delete(key);
+    if (index === undefined || event.kind === 'unknown') continue;
+    const response =
       event.kind === 'failed'
         ? { answer: 'failed' as const }
         : {
             answer: event.applied === false ? ('refused' as const) : ('done' as const),
-            found: numberOf(event.value),
+            found: optionalIdOf(event.value),
           };
-    all[at] = { ...all[at]!, ended: line, ...answered };
+    operations[index] = { ...operations[index]!, ended: line, ...response };
   }
-  return all;
+  return operations;
 }
 
-/** What it does if the answer is believed; otherwise what it may have done before that. Null: nothing that anybody could notice. */
+/**
+ * Returns the operation's effect if its response is trusted, and otherwise the effect that it may
+ * have had. Returns null if the effect is unobservable.
+ */
 export function effectOf(
   { does, value, expected = ANY, begun, ended, answer, found = ANY }: Operation,
-  isBelieved: boolean,
+  isTrusted: boolean,
 ): Effect | null {
-  if (isBelieved && answer === 'failed') return null;
-  const isSure = isBelieved && answer === 'done';
-  if (does === 'read' || (isBelieved && answer === 'refused')) {
-    const not = does === 'compare-and-set' ? expected : NONE;
-    return !isBelieved || answer === 'none' || (found === ANY && not === NONE)
+  if (isTrusted && answer === 'failed') return null;
+  const isCertain = isTrusted && answer === 'done';
+  if (does === 'read' || (isTrusted && answer === 'refused')) {
+    const forbiddenValue = does === 'compare-and-set' ? expected : NONE;
+    return !isTrusted || answer === 'none' || (found === ANY && forbiddenValue === NONE)
       ? null
-      : { needs: found, not, gives: SAME, begun, ended, isSure: true };
+      : { needs: found, not: forbiddenValue, gives: SAME, begun, ended, isSure: true };
   }
-  const needs = does === 'write' ? ANY : expected;
-  if (needs !== value) return { needs, not: NONE, gives: value, begun, ended, isSure };
-  return isSure ? { needs, not: NONE, gives: SAME, begun, ended, isSure } : null;
+  const requiredValue = does === 'write' ? ANY : expected;
+  if (requiredValue !== value)
+    return { needs: requiredValue, not: NONE, gives: value, begun, ended, isSure: isCertain };
+  return isCertain
+    ? { needs: requiredValue, not: NONE, gives: SAME, begun, ended, isSure: isCertain }
+    : null;
 }

@@ -1,70 +1,73 @@
-/** Goes through the ends of operations, and back, and knows which operations are under way. */
+/**
+ * A cursor that moves forwards and backwards over the responses of a history and tracks which
+ * operations are in progress.
+ */
 import type { Effect } from './effect.js';
 import { isReader } from './effect.js';
 
 export class Pending {
-  /** Operations by their ends, those without an end left out. */
+  /** The indices of the operations that have a response, in response order. */
   readonly ends: readonly number[];
-  /** The next end is this one of them. */
+  /** The index in `responseOrder` of the next response. */
   place = 0;
   readonly readers: number[] = [];
-  /** The first to end comes first. */
+  /** The pending writes, earliest response first. */
   readonly writers: number[] = [];
   private begun = 0;
 
-  /** `effects`: by their beginning. */
+  /** `effects` must be ordered by start. */
   constructor(private readonly effects: readonly Effect[]) {
     this.ends = [...effects.keys()]
-      .filter((each) => effects[each]!.ended !== Infinity)
-      .sort((one, other) => effects[one]!.ended - effects[other]!.ended);
+      .filter((operation) => effects[operation]!.ended !== Infinity)
+      .sort((a, b) => effects[a]!.ended - effects[b]!.ended);
     this.begin();
   }
 
-  /** When the last end was. */
+  /** The line of the previous response. */
   get now(): number {
     return this.place === 0 ? -Infinity : this.effects[this.ends[this.place - 1]!]!.ended;
   }
 
-  moveTo(place: number): void {
-    while (this.place < place) {
+  moveTo(position: number): void {
+    while (this.place < position) {
       this.remove(this.ends[this.place++]!);
       this.begin();
     }
-    while (this.place > place) {
-      const back = this.ends[--this.place]!;
-      for (; this.effects[this.begun - 1]!.begun > this.effects[back]!.ended; this.begun--)
+    while (this.place > position) {
+      const reopened = this.ends[--this.place]!;
+      for (; this.effects[this.begun - 1]!.begun > this.effects[reopened]!.ended; this.begun--)
         this.remove(this.begun - 1);
-      this.add(back);
+      this.add(reopened);
     }
   }
 
-  /** What begins before the next end. */
+  /** Adds the operations that start before the next response. */
   private begin(): void {
     const next = this.ends[this.place];
-    const until = next === undefined ? Infinity : this.effects[next]!.ended;
+    const nextResponseLine = next === undefined ? Infinity : this.effects[next]!.ended;
     for (
       ;
-      this.begun < this.effects.length && this.effects[this.begun]!.begun < until;
+      this.begun < this.effects.length && this.effects[this.begun]!.begun < nextResponseLine;
       this.begun++
     )
       this.add(this.begun);
   }
 
-  private add(each: number): void {
-    const effect = this.effects[each]!;
+  private add(operation: number): void {
+    const effect = this.effects[operation]!;
     if (isReader(effect)) {
-      this.readers.push(each);
+      this.readers.push(operation);
       return;
     }
-    let at = this.writers.length;
-    while (at > 0 && this.effects[this.writers[at - 1]!]!.ended > effect.ended) at--;
-    this.writers.splice(at, 0, each);
+    let index = this.writers.length;
+    while (index > 0 && this.effects[this.writers[index - 1]!]!.ended > effect.ended) index--;
+    this.writers.splice(index, 0, operation);
   }
 
-  private remove(each: number): void {
-    const list = isReader(this.effects[each]!) ? this.readers : this.writers;
-    const at = list.indexOf(each);
-    // Ended operations that were without an end are none of these.
-    if (at >= 0) list.splice(at, 1);
+  private remove(operation: number): void {
+    const list = isReader(this.effects[operation]!) ? this.readers : this.writers;
+    const index = list.indexOf(operation);
+    // The operation may not be in the list.
+    if (index >= 0) list.splice(index, 1);
   }
 }

@@ -1,57 +1,74 @@
 /**
- * Whether some order of operations explains what clients of a register were told. It goes from end to end, and keeps what can be true there: an operation
- * takes effect when an end needs it to, or when that costs nothing (Lowe, Testing for linearizability, 2017). It follows one possibility as far as it goes
- * before the next, and leaves out those that are no better than one that was followed from the same end.
+ * Searches for a linearization of register operations by just-in-time linearization (Lowe, "Testing
+ * for linearizability", 2017).
+ *
+ * The search moves from response to response. A configuration holds the register's value and the
+ * pending operations that have already taken effect. A write is applied only when a response
+ * requires it, and a read as soon as the value matches. The invariant is that every stored
+ * configuration explains all earlier responses. The search is depth-first and skips a configuration
+ * if one already visited at the same response dominates it. The cost is about linear when few
+ * operations overlap and exponential in the worst case, so a budget bounds it.
+ * linearizability.test.ts compares the result with trying every order.
  */
 import { Coming } from './coming.js';
 import type { Effect } from './effect.js';
 import { ANY, NONE, fits, isBlind, isReader } from './effect.js';
 import { Pending } from './pending.js';
 
-/** What can be true at some point. */
-interface Possible {
+/** One possible state of the register and its pending operations. */
+interface Configuration {
   readonly value: number;
-  /** Operations under way that have taken effect. */
+  /** The pending operations that have already taken effect. */
   readonly done: readonly number[];
-  /** When a value was last written over unseen. Whoever had begun to write by then may have done so right before: nobody would know. */
+  /**
+   * The line of the latest blind write. Any blind write that had started by then may have taken
+   * effect just before it, unobserved.
+   */
   readonly over: number;
 }
 
-/** The same on the way to an end. */
-interface Step extends Possible {
-  /** Nobody has seen this value, and it need not have been written if the next one writes over it. */
+/** A configuration between two responses, while writes are being applied. */
+interface IntermediateConfiguration extends Configuration {
+  /** True if the last write is unobserved and unnecessary if a blind write follows it. */
   readonly isIdle: boolean;
 }
 
-/** After which end. */
-interface Open extends Possible {
+/** A configuration on the search stack, with the index of its next response. */
+interface StackEntry extends Configuration {
   readonly place: number;
 }
 
-/** Counts down by what is looked at: operations under way, and possibilities that others are compared with. */
+/**
+ * The remaining search effort, counted in pending operations examined and configurations compared.
+ */
 export interface Budget {
   left: number;
 }
 
-const NOBODY: readonly number[] = [];
+const NO_OPERATIONS: readonly number[] = [];
 
 /**
- * Infinity if some order explains all of them. Otherwise the last end that an order was followed to: those before it have an explanation. Null if the budget
- * was spent before that was known. `effects`: by their beginning; `first`: what the value can be before all of them.
+ * Returns Infinity if the operations are linearizable, and null if the budget ran out. Otherwise
+ * returns the line of the furthest response reached; all earlier responses are explained. `effects`
+ * must be ordered by start.
  */
 export const endPassed = (
   effects: readonly Effect[],
-  first: Iterable<number>,
+  initialValues: Iterable<number>,
   budget: Budget,
-): number | null => new Search(effects, budget).run(first);
+): number | null => new LinearizationSearch(effects, budget).run(initialValues);
 
-class Search {
+class LinearizationSearch {
   private readonly pending: Pending;
   private readonly coming: Coming;
-  private readonly open: Open[] = [];
-  /** What was followed, by the place. */
-  private readonly followed: Possible[][] = [];
-  /** Numbers for operations that do the same, and when one of them was last considered: sure ones, others. */
+  private readonly open: StackEntry[] = [];
+  /** The configurations already visited, by response index. */
+  private readonly followed: Configuration[][] = [];
+  /**
+   * A class id for each operation; operations with the same precondition and written value share
+   * one. The next two arrays hold the last round in which a certain or an uncertain operation of
+   * each class was considered.
+   */
   private readonly kinds: Int32Array;
   private readonly sure: Int32Array;
   private readonly unsure: Int32Array;
@@ -76,108 +93,125 @@ class Search {
     this.wanted = new Int32Array(this.coming.values);
   }
 
-  run(first: Iterable<number>): number | null {
+  run(initialValues: Iterable<number>): number | null {
     const { pending, open, followed } = this;
     const { ends } = pending;
     if (ends.length === 0) return Infinity;
-    for (const value of first) this.follow({ value, done: NOBODY, over: -Infinity });
-    let settled = 0;
-    let furthest = 0;
+    for (const value of initialValues) this.follow({ value, done: NO_OPERATIONS, over: -Infinity });
+    let freedCount = 0;
+    let furthestPosition = 0;
     for (let state = open.pop(); state !== undefined; state = open.pop()) {
       const { place } = state;
-      furthest = Math.max(furthest, place);
-      // Nothing is left that could come back to these.
-      if (open.length === 0) for (; settled < place; settled++) followed[settled] = [];
+      furthestPosition = Math.max(furthestPosition, place);
+      // The stack is empty, so the search cannot return to earlier responses. Free their
+      // configurations.
+      if (open.length === 0) for (; freedCount < place; freedCount++) followed[freedCount] = [];
       pending.moveTo(place);
-      const next = this.after(state, ends[place]!);
-      if (next === null) return null;
-      if (next.length > 0 && place + 1 === ends.length) return Infinity;
-      if (next.length > 0) pending.moveTo(place + 1);
-      for (const each of next) {
-        this.follow(each);
+      const successors = this.after(state, ends[place]!);
+      if (successors === null) return null;
+      if (successors.length > 0 && place + 1 === ends.length) return Infinity;
+      if (successors.length > 0) pending.moveTo(place + 1);
+      for (const operation of successors) {
+        this.follow(operation);
         if (this.budget.left <= 0) return null;
       }
     }
-    return this.effects[ends[furthest]!]!.ended;
+    return this.effects[ends[furthestPosition]!]!.ended;
   }
 
-  /** From the place that was reached, unless something as good was followed there. */
-  private follow({ value: given, done: before, over: last }: Possible): void {
+  /**
+   * Pushes a configuration at the current response, unless one already visited there dominates it.
+   */
+  private follow({
+    value: currentValue,
+    done: appliedBefore,
+    over: overwriteLine,
+  }: Configuration): void {
     const { pending, coming, effects } = this;
     const { now, place } = pending;
-    const begun = pending.readers.filter(
-      (each) => effects[each]!.begun > now && fits(effects[each]!, given),
+    const newReaders = pending.readers.filter(
+      (operation) => effects[operation]!.begun > now && fits(effects[operation]!, currentValue),
     );
     const state = {
-      value: coming.known(given, now),
-      done: begun.length === 0 ? before : [...before, ...begun],
-      over: this.lastOver(last),
+      value: coming.known(currentValue, now),
+      done: newReaders.length === 0 ? appliedBefore : [...appliedBefore, ...newReaders],
+      over: this.lastOver(overwriteLine),
       place,
     };
-    const others = (this.followed[place] ??= []);
-    this.budget.left -= others.length;
-    if (others.some((other) => this.isAsGood(other, state))) return;
-    others.push(state);
+    const visitedHere = (this.followed[place] ??= []);
+    this.budget.left -= visitedHere.length;
+    if (visitedHere.some((other) => this.isAsGood(other, state))) return;
+    visitedHere.push(state);
     this.open.push(state);
   }
 
-  /** What can be true after this end; null if the budget is spent. */
-  private after(state: Possible, ending: number): readonly Possible[] | null {
+  /**
+   * Returns the configurations that are possible after the response of operation `ending`, or null
+   * if the budget ran out.
+   */
+  private after(state: Configuration, ending: number): readonly Configuration[] | null {
     const effect = this.effects[ending]!;
-    if (state.done.includes(ending)) return [without(state, ending)];
-    const found: Possible[] = [];
-    if (!this.reach(state, ending, found)) return null;
-    if (!effect.isSure || (isBlind(effect) && state.over > effect.begun)) found.push(state);
-    return found;
+    if (state.done.includes(ending)) return [withoutOperation(state, ending)];
+    const results: Configuration[] = [];
+    if (!this.reach(state, ending, results)) return null;
+    if (!effect.isSure || (isBlind(effect) && state.over > effect.begun)) results.push(state);
+    return results;
   }
 
-  /** All that can be true when this operation has just taken effect; false if the budget is spent. */
-  private reach(from: Possible, ending: number, found: Possible[]): boolean {
-    const open: Step[] = [{ ...from, isIdle: false }];
-    const seen = new Set<string>();
-    for (let state = open.pop(); state !== undefined; state = open.pop()) {
+  /**
+   * Adds to `results` every configuration in which operation `ending` has just taken effect.
+   * Returns false if the budget ran out.
+   */
+  private reach(from: Configuration, ending: number, results: Configuration[]): boolean {
+    const stack: IntermediateConfiguration[] = [{ ...from, isIdle: false }];
+    const seenKeys = new Set<string>();
+    for (let state = stack.pop(); state !== undefined; state = stack.pop()) {
       this.budget.left -= 1 + this.pending.readers.length + this.pending.writers.length;
       if (this.budget.left <= 0) return false;
       for (const writer of this.usable(state, ending)) {
         const step = this.write(state, writer, this.effects[ending]!.ended);
-        if (step.done.includes(ending)) found.push(without(step, ending));
-        else if (!seen.has(keyOf(step))) {
-          seen.add(keyOf(step));
-          open.push(step);
+        if (step.done.includes(ending)) results.push(withoutOperation(step, ending));
+        else if (!seenKeys.has(configurationKey(step))) {
+          seenKeys.add(configurationKey(step));
+          stack.push(step);
         }
       }
     }
     return true;
   }
 
-  /** It takes effect, and so do all who find their value by that. */
-  private write(state: Possible, writer: number, now: number): Step {
+  /** Applies a write, and then every pending read that matches the new value. */
+  private write(state: Configuration, writer: number, now: number): IntermediateConfiguration {
     const effect = this.effects[writer]!;
-    const done = [...state.done, writer];
+    const applied = [...state.done, writer];
     for (const reader of this.pending.readers)
-      if (fits(this.effects[reader]!, effect.gives) && !done.includes(reader)) done.push(reader);
-    const isUnseen = done.length === state.done.length + 1;
+      if (fits(this.effects[reader]!, effect.gives) && !applied.includes(reader))
+        applied.push(reader);
+    const isUnobserved = applied.length === state.done.length + 1;
     return {
       value: effect.gives,
-      done,
+      done: applied,
       over: isBlind(effect) ? now : state.over,
-      isIdle: isUnseen && (isBlind(effect) || !effect.isSure),
+      isIdle: isUnobserved && (isBlind(effect) || !effect.isSure),
     };
   }
 
-  /** Operations that can write now, and are of use for that: of those that do the same, the one that has to be first. */
-  private usable(state: Step, ending: number): number[] {
+  /**
+   * Returns the pending writes that are applicable and useful now. Of several equivalent writes,
+   * only the one whose response comes first is returned.
+   */
+  private usable(state: IntermediateConfiguration, ending: number): number[] {
     const { effects, kinds, sure, unsure, wanted } = this;
     const { readers, writers } = this.pending;
     const now = effects[ending]!.ended;
     const round = ++this.round;
-    let wantsOther = false;
+    let hasForbiddenValue = false;
     for (const list of [readers, writers]) {
-      for (const each of list) {
-        const { needs, not } = effects[each]!;
-        if ((needs === ANY && not === NONE) || state.done.includes(each)) continue;
+      for (const operation of list) {
+        const { needs, not } = effects[operation]!;
+        if ((needs === ANY && not === NONE) || state.done.includes(operation)) continue;
         if (needs !== ANY) wanted[needs] = round;
-        wantsOther ||= not !== NONE;
+        hasForbiddenValue ||= not !== NONE;
       }
     }
     return writers.filter((writer) => {
@@ -187,7 +221,7 @@ class Search {
       if (effect.needs === ANY ? state.isIdle : effect.needs !== state.value) return false;
       if (
         writer !== ending &&
-        !wantsOther &&
+        !hasForbiddenValue &&
         (isBlind(effect) || !effect.isSure) &&
         wanted[effect.gives] !== round
       )
@@ -201,39 +235,45 @@ class Search {
     });
   }
 
-  /** The same for the operations under way. */
-  private lastOver(over: number): number {
-    let last = -Infinity;
-    for (const each of this.pending.writers) {
-      const effect = this.effects[each]!;
-      if (effect.isSure && isBlind(effect) && effect.begun < over)
-        last = Math.max(last, effect.begun + 0.5);
+  /**
+   * Rounds the line of the last blind write down to the smallest value that is equivalent for the
+   * pending writes.
+   */
+  private lastOver(overwriteLine: number): number {
+    let roundedLine = -Infinity;
+    for (const operation of this.pending.writers) {
+      const effect = this.effects[operation]!;
+      if (effect.isSure && isBlind(effect) && effect.begun < overwriteLine)
+        roundedLine = Math.max(roundedLine, effect.begun + 0.5);
     }
-    return last;
+    return roundedLine;
   }
 
-  /** Whatever can follow the other can follow this one. */
-  private isAsGood(one: Possible, other: Possible): boolean {
-    if (one.value !== other.value || one.over < other.over) return false;
+  /** Returns true if every continuation of `b` is also a continuation of `a`. */
+  private isAsGood(a: Configuration, b: Configuration): boolean {
+    if (a.value !== b.value || a.over < b.over) return false;
     const { effects } = this;
-    for (const each of other.done) {
-      const effect = effects[each]!;
+    for (const operation of b.done) {
+      const effect = effects[operation]!;
       if (
         effect.isSure &&
-        !(isBlind(effect) && one.over > effect.begun) &&
-        !one.done.includes(each)
+        !(isBlind(effect) && a.over > effect.begun) &&
+        !a.done.includes(operation)
       )
         return false;
     }
-    return one.done.every((each) => isReader(effects[each]!) || other.done.includes(each));
+    return a.done.every((operation) => isReader(effects[operation]!) || b.done.includes(operation));
   }
 }
 
-const without = ({ value, done, over }: Possible, each: number): Possible => ({
+const withoutOperation = (
+  { value, done, over }: Configuration,
+  operation: number,
+): Configuration => ({
   value,
   over,
-  done: done.length === 1 ? NOBODY : done.filter((other) => other !== each),
+  done: done.length === 1 ? NO_OPERATIONS : done.filter((other) => other !== operation),
 });
 
-const keyOf = ({ value, done, isIdle }: Step): string =>
-  `${value} ${isIdle} ${[...done].sort((one, other) => one - other).join()}`;
+const configurationKey = ({ value, done, isIdle }: IntermediateConfiguration): string =>
+  `${value} ${isIdle} ${[...done].sort((a, b) => a - b).join()}`;

@@ -1,67 +1,101 @@
-/** Of answers that cannot all be true, the few that cannot be by themselves. */
+/** Reduces a non-linearizable history to a few responses that already contradict each other. */
 import { minimal } from '../../base/minimal.js';
 import type { History } from './history.js';
 import type { Operation } from './operations.js';
 import type { Budget } from './search.js';
 
-/** Operations looked at to find them. */
-const MOST_LOOKED_AT = 20_000;
-/** In a longer history it takes too long to ask of each of them what all others say to that. */
-const MOST_WHOLE = 20_000;
-/** Of the operations that failed, so many are asked whether all would be explained if they had not. */
-const MOST_SUSPECTS = 200;
+/** The total number of operations that minimization may examine. */
+const MAX_EXAMINED_OPERATIONS = 20_000;
+/**
+ * Longer histories skip the second minimization pass, which rechecks the whole history for each
+ * candidate.
+ */
+const MAX_OPERATIONS_FOR_FULL_PASS = 20_000;
+/** The number of failed operations that are tested for having taken effect after all. */
+const MAX_SUSPECTS = 200;
 
 /**
- * What no order explains, up to the first answer that is wrong; and an operation that seems to have had an effect although it failed. `from`: those that end
- * before this line have an explanation. If there is no time left to find out more, it is a wrong answer all the same, and perhaps not the first, or alone.
+ * Returns a small set of contradicting operations that ends with the first unexplainable response.
+ * It includes a failed operation if that one appears to have taken effect. Responses before
+ * `fromLine` must be explainable. If the budget runs out, the last response is still wrong, but may
+ * not be the first, and the set may be incomplete.
  */
-export function shortestPart(history: History, from: number): readonly Operation[] {
+export function shortestPart(history: History, fromLine: number): readonly Operation[] {
   const { told } = history;
   const budget = history.newBudget();
-  const wrong = firstWrong(
+  const violatingIndex = findFirstViolation(
     history,
-    told.findIndex(({ ended }) => ended === from),
+    told.findIndex(({ ended }) => ended === fromLine),
     budget,
   );
-  const last = told[wrong]!;
-  const before = told.slice(0, wrong);
-  const others = before.filter(({ answer }) => answer !== 'failed');
-  const isWrong = (some: readonly Operation[], isShort = true): boolean =>
-    isKnownWrong(history.passes(budget, last.ended, new Set([...some, last]), isShort));
-  // What is wrong seldom began long ago.
+  const violatingOperation = told[violatingIndex]!;
+  const earlierOperations = told.slice(0, violatingIndex);
+  const candidates = earlierOperations.filter(({ answer }) => answer !== 'failed');
+  const isViolation = (subset: readonly Operation[], skipsPrefix = true): boolean =>
+    isDefiniteFailure(
+      history.passes(
+        budget,
+        violatingOperation.ended,
+        new Set([...subset, violatingOperation]),
+        skipsPrefix,
+      ),
+    );
+  // The cause is usually recent, so try suffixes of doubling length.
   let size = 1;
-  while (size < others.length && budget.left > 0 && !isWrong(others.slice(-size))) size *= 2;
-  if (!isWrong(others.slice(-size))) return [last];
-  const few = minimal(others.slice(-size), (some) => (isWrong(some) ? some : null), MOST_LOOKED_AT);
-  const part =
-    told.length > MOST_WHOLE ? few : minimal(few, (some) => (isWrong(some, false) ? some : null));
+  while (size < candidates.length && budget.left > 0 && !isViolation(candidates.slice(-size)))
+    size *= 2;
+  if (!isViolation(candidates.slice(-size))) return [violatingOperation];
+  const reduced = minimal(
+    candidates.slice(-size),
+    (subset) => (isViolation(subset) ? subset : null),
+    MAX_EXAMINED_OPERATIONS,
+  );
+  const core =
+    told.length > MAX_OPERATIONS_FOR_FULL_PASS
+      ? reduced
+      : minimal(reduced, (subset) => (isViolation(subset, false) ? subset : null));
   const suspects =
-    last.answer === 'failed'
+    violatingOperation.answer === 'failed'
       ? []
-      : before
+      : earlierOperations
           .filter(({ answer }) => answer === 'failed')
-          .slice(-MOST_SUSPECTS)
+          .slice(-MAX_SUSPECTS)
           .reverse();
   const suspect = suspects.find(
-    (each) => history.passes(budget, last.ended, new Set([...part, last]), true, each) === Infinity,
+    (failedOperation) =>
+      history.passes(
+        budget,
+        violatingOperation.ended,
+        new Set([...core, violatingOperation]),
+        true,
+        failedOperation,
+      ) === Infinity,
   );
-  return [...part, ...(suspect === undefined ? [] : [suspect]), last];
+  return [...core, ...(suspect === undefined ? [] : [suspect]), violatingOperation];
 }
 
-const isKnownWrong = (passed: number | null): boolean => passed !== null && passed !== Infinity;
+const isDefiniteFailure = (failureLine: number | null): boolean =>
+  failureLine !== null && failureLine !== Infinity;
 
-/** The first answer with which there is no explanation. The search gives up as soon as it sees that there will be none, which may be before. */
-function firstWrong(history: History, from: number, budget: Budget): number {
+/**
+ * Returns the index of the first response that makes the history non-linearizable, by exponential
+ * and then binary search. The linearization search prunes ahead, so it may have stopped at an
+ * earlier response.
+ */
+function findFirstViolation(history: History, startIndex: number, budget: Budget): number {
   const { told } = history;
-  const isWrong = (place: number): boolean =>
-    isKnownWrong(history.passes(budget, told[place]!.ended));
-  let [fine, wrong] = [from - 1, from];
-  for (let step = 1; wrong < told.length - 1 && !isWrong(wrong); step *= 2)
-    [fine, wrong] = [wrong, Math.min(wrong + step, told.length - 1)];
-  while (wrong - fine > 1) {
-    const middle = (fine + wrong) >> 1;
-    if (isWrong(middle)) wrong = middle;
-    else fine = middle;
+  const isViolation = (index: number): boolean =>
+    isDefiniteFailure(history.passes(budget, told[index]!.ended));
+  let [validIndex, violatingIndex] = [startIndex - 1, startIndex];
+  for (let step = 1; violatingIndex < told.length - 1 && !isViolation(violatingIndex); step *= 2)
+    [validIndex, violatingIndex] = [
+      violatingIndex,
+      Math.min(violatingIndex + step, told.length - 1),
+    ];
+  while (violatingIndex - validIndex > 1) {
+    const middle = (validIndex + violatingIndex) >> 1;
+    if (isViolation(middle)) violatingIndex = middle;
+    else validIndex = middle;
   }
-  return wrong;
+  return violatingIndex;
 }

@@ -1,4 +1,7 @@
-/** Whether an event may come now, of logs without an order between nodes: are the messages there that it goes by? */
+/**
+ * Decides whether an event of a per-node log may come next, which it may once the messages that it
+ * depends on have been sent.
+ */
 import {
   decisionHasQuorum,
   promiseHasPrepare,
@@ -21,126 +24,137 @@ import { votesIn } from '../rules/terms.js';
 
 export type Matters = (rule: string) => boolean;
 export const everyRule: Matters = () => true;
-/** To break one of the others costs nothing. */
+/** Selects the rules whose violation can affect safety. */
 export const rulesOfSafety: Matters = (rule) => isOfSafety(ruleNamed(rule).severity);
 
-/** The messages that the event needs, of kinds that were logged, are there, as far as these rules ask for them. */
-export function isReady(bench: Bench, event: TraceEvent, matters: Matters): boolean {
-  const { compiled, state } = bench;
+/**
+ * Returns true if the messages that the selected rules require for the event have been sent. Only
+ * complete kinds of event are required.
+ */
+export function isReady(checker: Bench, event: TraceEvent, isRuleRelevant: Matters): boolean {
+  const { compiled, state } = checker;
   switch (event.kind) {
     case 'promise': {
       if (event.floor !== undefined)
         return (
-          !isComplete(bench, 'accepted') || mayLeaveOut(state, compiled.acceptors.indexOf(event.at))
+          !isComplete(checker, 'accepted') ||
+          mayLeaveOut(state, compiled.acceptors.indexOf(event.at))
         );
-      const isAsked =
-        !matters('promise-has-prepare') ||
-        !isComplete(bench, 'prepare') ||
+      const hasPrepare =
+        !isRuleRelevant('promise-has-prepare') ||
+        !isComplete(checker, 'prepare') ||
         allows(promiseHasPrepare, {
           ballot: compiled.rankOf(event.ballot),
           prepares: state.prepares,
         });
-      // Of a vote that a crash may have swallowed nothing else is known.
+      // A vote that a crash left unlogged appears only in this report, so its proposal must be
+      // awaited here.
       const acceptor = compiled.acceptors.indexOf(event.at);
       return (
-        isAsked &&
+        hasPrepare &&
         areReady(
-          bench,
+          checker,
           event.at,
-          votesIn(compiled, event.votes ?? []).filter((vote) => mayBeOlder(bench, acceptor, vote)),
-          matters,
+          votesIn(compiled, event.votes ?? []).filter((vote) =>
+            mayBeOlder(checker, acceptor, vote),
+          ),
+          isRuleRelevant,
         )
       );
     }
     case 'accept':
       return isExplained(
-        bench,
-        voteIn(bench, event),
+        checker,
+        translateVote(checker, event),
         event.quorum?.map((id) => compiled.acceptors.indexOf(id)),
-        matters,
+        isRuleRelevant,
       );
     case 'accepted':
-      return isVoteReady(bench, event.at, voteIn(bench, event), matters);
+      return isVoteEnabled(checker, event.at, translateVote(checker, event), isRuleRelevant);
     case 'restart':
     case 'state':
       return (
-        areReady(bench, event.at, votesIn(compiled, event.votes ?? []), matters) &&
+        areReady(checker, event.at, votesIn(compiled, event.votes ?? []), isRuleRelevant) &&
         (event.kind !== 'state' ||
-          (event.decided ?? []).every(({ value }) => isDecisionReady(bench, { value })))
+          (event.decided ?? []).every(({ value }) => isDecisionEnabled(checker, { value })))
       );
     case 'nack': {
       const ballot = compiled.rankOf(event.ballot);
       return (
-        !matters('needless-refusal') ||
-        !isComplete(bench, event.of) ||
+        !isRuleRelevant('needless-refusal') ||
+        !isComplete(checker, event.of) ||
         (event.of === 'prepare'
           ? state.prepares.includes(ballot)
-          : proposedIn(bench, ballot).length > 0)
+          : proposedIn(checker, ballot).length > 0)
       );
     }
     case 'chosen':
     case 'decided':
-      return isDecisionReady(bench, event);
+      return isDecisionEnabled(checker, event);
     case 'applied':
-      return isComplete(bench, 'accepted') || !isComplete(bench, 'decided')
-        ? isDecisionReady(bench, { value: event.value })
+      return isComplete(checker, 'accepted') || !isComplete(checker, 'decided')
+        ? isDecisionEnabled(checker, { value: event.value })
         : state.settled.includes(compiled.valueOf(event.value));
     case 'returned':
-      return findsNothing(bench, event.value) || isDecisionReady(bench, { value: event.value });
+      return (
+        findsNothing(checker, event.value) || isDecisionEnabled(checker, { value: event.value })
+      );
     default:
       return true;
   }
 }
 
-const voteIn = (
+const translateVote = (
   { compiled }: Bench,
   { ballot, value }: { readonly ballot: BallotToken; readonly value?: unknown },
 ): Vote => ({ ballot: compiled.rankOf(ballot), value: compiled.valueOf(value) });
 
-/** Votes that come to light here prove proposals. */
+/**
+ * Returns true if the proposals that these votes of a node imply have been sent or are justified.
+ */
 export const areReady = (
-  bench: Bench,
+  checker: Bench,
   at: string,
   votes: readonly Vote[],
-  matters: Matters,
-): boolean => votes.every((vote) => isVoteReady(bench, at, vote, matters));
+  isRuleRelevant: Matters,
+): boolean => votes.every((vote) => isVoteEnabled(checker, at, vote, isRuleRelevant));
 
-function isVoteReady(bench: Bench, at: string, vote: Vote, matters: Matters): boolean {
-  const { compiled, state } = bench;
+function isVoteEnabled(checker: Bench, at: string, vote: Vote, isRuleRelevant: Matters): boolean {
+  const { compiled, state } = checker;
   const history = state.acceptors[compiled.acceptors.indexOf(at)]?.history;
   if (
     history === undefined ||
     hasVote(history, vote) ||
-    proposedIn(bench, vote.ballot).includes(vote.value)
+    proposedIn(checker, vote.ballot).includes(vote.value)
   )
     return true;
-  return isComplete(bench, 'accept')
+  return isComplete(checker, 'accept')
     ? allows(voteHasProposal, { accepts: state.accepts, vote, any: compiled.fast?.any })
-    : isExplained(bench, vote, undefined, matters);
+    : isExplained(checker, vote, undefined, isRuleRelevant);
 }
 
-function isDecisionReady(bench: Bench, event: DecisionEvent): boolean {
-  const { compiled, state } = bench;
+function isDecisionEnabled(checker: Bench, event: DecisionEvent): boolean {
+  const { compiled, state } = checker;
   const { value, ballot, counted } = decisionIn(compiled, event);
-  // Quicker than the rule, which asks for the ballot and the acceptors, too.
-  if (isComplete(bench, 'accepted') && !state.chosen.includes(value)) return false;
-  const isProposed =
-    !isComplete(bench, 'propose') ||
+  // This test is faster than the rule below, which also checks the ballot and the voters.
+  if (isComplete(checker, 'accepted') && !state.chosen.includes(value)) return false;
+  const isRequested =
+    !isComplete(checker, 'propose') ||
     allows(validity, {
       value,
       proposed: [...state.proposed, ...(compiled.proposed?.(value) ?? [])],
     });
-  const isAsked =
-    !isComplete(bench, 'accept') ||
+  const hasProposal =
+    !isComplete(checker, 'accept') ||
     state.accepts.some(
-      (made) =>
-        (ballot === undefined || made.ballot === ballot) &&
-        (made.value === value || made.value === compiled.fast?.any),
+      (accept) =>
+        (ballot === undefined || accept.ballot === ballot) &&
+        (accept.value === value || accept.value === compiled.fast?.any),
     );
   return (
-    isProposed &&
-    isAsked &&
-    (!isComplete(bench, 'accepted') ||
+    isRequested &&
+    hasProposal &&
+    (!isComplete(checker, 'accepted') ||
       allows(decisionHasQuorum, {
         tallies: state.tallies,
         quorums: state.quorums,

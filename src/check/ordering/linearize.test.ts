@@ -30,35 +30,37 @@ function traceOf(header: TraceHeader, events: readonly TraceEvent[], file = 'log
   };
 }
 
-/** The events of each node on its own, with their indices, in a file of its own; some kinds are not logged. */
-function split(
+/** Splits the events into one indexed trace per node, dropping the hidden kinds. */
+function splitByNode(
   header: TraceHeader,
   events: readonly TraceEvent[],
-  hidden: readonly string[] = [],
+  hiddenKinds: readonly string[] = [],
 ): Trace[] {
-  const logged = events.filter(({ kind }) => !hidden.includes(kind));
+  const loggedEvents = events.filter(({ kind }) => !hiddenKinds.includes(kind));
   const { events: _, ...rest } = header;
-  const own = {
+  const perNodeHeader = {
     ...rest,
     order: 'per-node',
-    complete: header.complete.filter((kind) => !hidden.includes(kind)),
+    complete: header.complete.filter((kind) => !hiddenKinds.includes(kind)),
   } as TraceHeader;
-  return [...new Set(logged.map(({ at }) => at))].map((node) =>
+  return [...new Set(loggedEvents.map(({ at }) => at))].map((node) =>
     traceOf(
-      own,
-      logged.filter(({ at }) => at === node).map((event, i) => ({ ...event, i })),
+      perNodeHeader,
+      loggedEvents.filter(({ at }) => at === node).map((event, i) => ({ ...event, i })),
       `${node}.ndjson`,
     ),
   );
 }
 
-/** Rules broken in this very order; what that can cost is not asked. */
-const wrongIn = (trace: Trace): string[] =>
+/**
+ * Returns the safety rules that the trace violates in its given order, without an impact search.
+ */
+const violatedRules = (trace: Trace): string[] =>
   findingsIn(compile(trace), trace.events)
     .filter(isSerious)
     .map(({ rule }) => rule);
 
-/** Every order of these lists that keeps each of them in its own. */
+/** Yields every interleaving of the lists. */
 function* interleavings(lists: readonly (readonly TraceEvent[])[]): Generator<TraceEvent[]> {
   if (lists.every((list) => list.length === 0)) yield [];
   for (const [index, [head, ...tail]] of lists.entries()) {
@@ -75,39 +77,39 @@ const protocols = {
   A1B2: synod(1, 2, 2),
   V3: synod(3, 2, 3),
 };
-type Name = keyof typeof protocols;
+type ProtocolName = keyof typeof protocols;
 
-describe('logs without an order between nodes', () => {
-  it('of the correct model are never wrong, whatever is hidden (10,000 runs with all tests, 400 with the slow ones, otherwise 150)', () => {
-    let complete = 0;
+describe('per-node logs', () => {
+  it('of the correct model have no violation, whatever is hidden (150 runs; slow: 400; all: 10,000)', () => {
+    let completeRuns = 0;
     const property = fc.property(
-      fc.constantFrom<Name>('A3B3', 'A2B2', 'V3'),
+      fc.constantFrom<ProtocolName>('A3B3', 'A2B2', 'V3'),
       fc.array(fc.nat(1000), { minLength: 4, maxLength: 24 }),
       fc.subarray(KINDS),
       fc.nat(),
-      (name, choices, hidden, shuffle) => {
+      (name, choices, hiddenKinds, shuffle) => {
         const [header, ...events] = chosenRun(protocols[name], choices);
-        const parts = split(header, events, hidden);
+        const parts = splitByNode(header, events, hiddenKinds);
         if (parts.length === 0) return;
         const shuffled = [
           ...parts.slice(shuffle % parts.length),
           ...parts.slice(0, shuffle % parts.length),
         ];
         const { trace, unexplained } = linearize(joinParts(shuffled));
-        expect({ wrong: wrongIn(trace), unexplained: [...unexplained] }).toEqual({
+        expect({ wrong: violatedRules(trace), unexplained: [...unexplained] }).toEqual({
           wrong: [],
           unexplained: [],
         });
-        if (hidden.length === 0) complete++;
+        if (hiddenKinds.length === 0) completeRuns++;
       },
     );
     fc.assert(property, {
       numRuns: process.env.PAXCHECK_SLOW === 'all' ? 10_000 : process.env.PAXCHECK_SLOW ? 400 : 150,
     });
-    expect(complete).toBeGreaterThan(2);
+    expect(completeRuns).toBeGreaterThan(2);
   });
 
-  it('have an order without a wrong line exactly if one of all orders is (brute force, logs of up to 7 events, most of them mutated: 5,000 with all tests, 200 with the slow ones, otherwise 80)', () => {
+  it('merge without a violation exactly if some interleaving has none (up to 7 events; 80 runs; slow: 200; all: 5,000)', () => {
     const counts = { right: 0, wrong: 0 };
     const numRuns =
       process.env.PAXCHECK_SLOW === 'all' ? 5000 : process.env.PAXCHECK_SLOW ? 200 : 80;
@@ -118,7 +120,7 @@ describe('logs without an order between nodes', () => {
       what: fc.constantFrom('ballot', 'value', 'drop', 'swap', 'none'),
     });
     const property = fc.property(
-      fc.constantFrom<Name>('A2B2', 'A1B2'),
+      fc.constantFrom<ProtocolName>('A2B2', 'A1B2'),
       fc.array(fc.nat(1000), { minLength: 3, maxLength: 9 }),
       fc.array(mutation, { minLength: 1, maxLength: 2 }),
       (name, choices, mutations) => {
@@ -134,25 +136,25 @@ describe('logs without an order between nodes', () => {
           if (what === 'swap' && index > 0)
             [events[index - 1], events[index]] = [event, events[index - 1]!];
         }
-        const parts = split(header, events);
+        const parts = splitByNode(header, events);
         if (parts.length === 0) return;
         const lists = parts.map((part) => part.events.map(({ event }) => event));
-        let explained = false;
+        let hasValidOrder = false;
         for (const order of interleavings(lists))
-          if ((explained = wrongIn(traceOf(header, order)).length === 0)) break;
+          if ((hasValidOrder = violatedRules(traceOf(header, order)).length === 0)) break;
         expect({
           events,
-          isRight: wrongIn(linearize(joinParts(parts)).trace).length === 0,
-        }).toEqual({ events, isRight: explained });
-        counts[explained ? 'right' : 'wrong']++;
+          isRight: violatedRules(linearize(joinParts(parts)).trace).length === 0,
+        }).toEqual({ events, isRight: hasValidOrder });
+        counts[hasValidOrder ? 'right' : 'wrong']++;
       },
     );
     fc.assert(property, { numRuns });
     expect(Math.min(counts.right, counts.wrong)).toBeGreaterThan(numRuns / 10);
   });
 
-  it('do not conform where the votes contradict each other, whatever else is hidden (corpus)', () => {
-    let broken = 0;
+  it('are unsafe if their votes choose two values, whatever else is hidden (corpus)', () => {
+    let unsafeCount = 0;
     for (const [stored, trace] of storedCorpus()) {
       if (
         trace.header.order !== 'total' ||
@@ -167,21 +169,22 @@ describe('logs without an order between nodes', () => {
       )
         continue;
       const events = trace.events.map(({ event }) => event);
-      for (const hidden of process.env.PAXCHECK_SLOW
+      for (const hiddenKinds of process.env.PAXCHECK_SLOW
         ? [[], ['promise'], ['accept'], ['promise', 'accept']]
         : [['promise'], ['promise', 'accept']]) {
         expect(
-          checkParts(split(trace.header, events, hidden), { explorations: { left: 0 } }).verdict,
-          `${stored.file} without ${hidden.join()}`,
+          checkParts(splitByNode(trace.header, events, hiddenKinds), { explorations: { left: 0 } })
+            .verdict,
+          `${stored.file} without ${hiddenKinds.join()}`,
         ).toBe('unsafe');
-        broken++;
+        unsafeCount++;
       }
     }
-    expect(broken).toBeGreaterThan(20);
+    expect(unsafeCount).toBeGreaterThan(20);
   });
 });
 
-describe('what is said', () => {
+describe('reports for per-node logs', () => {
   const header = traceOfRun(synod(3, 2, 2), {
     start: initialCluster(synod(3, 2, 2)),
     transitions: [],
@@ -194,10 +197,10 @@ describe('what is said', () => {
         `${node}.ndjson`,
       ),
     );
-  const said = (traces: Trace[]): string => describeCheck(checkParts(traces)).join('\n');
+  const reportText = (traces: Trace[]): string => describeCheck(checkParts(traces)).join('\n');
 
-  it('a cycle: a vote that was cast before its proposal was made, by whichever clock', () => {
-    const text = said(
+  it('show the wait cycle of a vote that precedes its proposal in every interleaving', () => {
+    const text = reportText(
       parts({
         a1: [
           { kind: 'promise', ballot: 1, votes: [] },
@@ -218,7 +221,7 @@ describe('what is said', () => {
     );
   });
 
-  it('causes that come after what they cause: nothing is claimed', () => {
+  it('are inconclusive if the `cause` fields form a cycle', () => {
     const result = checkParts(
       parts({
         a1: [
@@ -236,7 +239,7 @@ describe('what is said', () => {
     );
   });
 
-  it('a vote that was stored and is announced later waits for its proposal, in whichever order the files come', () => {
+  it('accept a vote that is stored before it is logged, in either order of the files', () => {
     const logs = parts({
       a1: [
         { kind: 'promise', ballot: 1, votes: [] },
@@ -249,11 +252,11 @@ describe('what is said', () => {
         { kind: 'accept', ballot: 1, value: 'x' },
       ],
     });
-    for (const given of [logs, [...logs].reverse()])
-      expect(checkParts(given)).toMatchObject({ verdict: 'conforms', findings: [] });
+    for (const orderedLogs of [logs, [...logs].reverse()])
+      expect(checkParts(orderedLogs)).toMatchObject({ verdict: 'conforms', findings: [] });
   });
 
-  it('the order, written and read again, is not taken for the real one: a vote that a crash swallowed may have been proposed before', () => {
+  it('do not treat a saved merge as the real order, so a vote lost in a crash may have an earlier proposal', () => {
     const { trace, verdict, findings } = checkParts(
       parts({
         a1: [
@@ -272,21 +275,21 @@ describe('what is said', () => {
       events.findIndex(({ kind }) => kind === 'crash') <
         events.findIndex(({ kind }) => kind === 'accept'),
     ]).toEqual(['conforms', [], true]);
-    const { events: _, ...found } = trace.header;
-    const again = check(traceIn(writeTrace(found, events)));
-    expect([again.verdict, again.findings, again.trace.header.linearized]).toEqual([
+    const { events: _, ...mergedHeader } = trace.header;
+    const rechecked = check(traceIn(writeTrace(mergedHeader, events)));
+    expect([rechecked.verdict, rechecked.findings, rechecked.trace.header.linearized]).toEqual([
       'conforms',
       [],
       true,
     ]);
-    const { linearized: __, ...real } = found;
-    expect(check(traceIn(writeTrace(real, events))).findings.map(({ rule }) => rule)).toEqual([
-      'promise-reports-highest-vote',
-    ]);
+    const { linearized: __, ...totalOrderHeader } = mergedHeader;
+    expect(
+      check(traceIn(writeTrace(totalOrderHeader, events))).findings.map(({ rule }) => rule),
+    ).toEqual(['promise-reports-highest-vote']);
   });
 
-  it('an order that lost its indices says nothing of causes', () => {
-    const noted = {
+  it('ignore causes in a saved merge that has no indices', () => {
+    const savedHeader = {
       ...header,
       events: 5,
       complete: ['prepare', 'promise', 'accept'],
@@ -299,14 +302,14 @@ describe('what is said', () => {
       { at: 'p1', kind: 'accept', ballot: 1, value: 'x' },
       { at: 'l1', kind: 'decided', value: 'x', cause: { at: 'a1', i: 7 } },
     ] as TraceEvent[];
-    expect(check(traceIn(writeTrace(noted, events)))).toMatchObject({
+    expect(check(traceIn(writeTrace(savedHeader, events)))).toMatchObject({
       verdict: 'conforms',
       findings: [],
       explanation: { outcome: 'found' },
     });
   });
 
-  it('lines of kinds that are ignored count, also as causes', () => {
+  it('count events of ignored kinds, for indices and as causes', () => {
     const [a1, ...others] = parts({
       a1: [
         { kind: 'promise', ballot: 1, votes: [] },
@@ -318,20 +321,23 @@ describe('what is said', () => {
         { kind: 'accept', ballot: 1, value: 'x' },
       ],
     });
-    const between = {
+    const withIgnoredEvent = {
       ...a1!,
       events: [a1!.events[0]!, { line: 4, event: { ...a1!.events[1]!.event, i: 2 } }],
       ignored: [{ at: 'a1', i: 1, line: 3 }],
     };
     const [a2, p1] = others as [Trace, Trace];
-    // The accept needs the promise of a2, which comes after the line that was ignored, and before the vote.
-    expect(checkParts([between, a2, p1])).toMatchObject({ verdict: 'conforms', findings: [] });
-    expect(() => checkParts([{ ...between, ignored: [] }, a2, p1])).toThrow(
+    // The accept needs a2's promise, which follows the ignored event and precedes the vote.
+    expect(checkParts([withIgnoredEvent, a2, p1])).toMatchObject({
+      verdict: 'conforms',
+      findings: [],
+    });
+    expect(() => checkParts([{ ...withIgnoredEvent, ignored: [] }, a2, p1])).toThrow(
       expect.objectContaining({ code: 'INDEX_GAP' }) as Error,
     );
   });
 
-  it('a refusal of a message that is sent because of it', () => {
+  it('are inconclusive if a nack causes the message that it refuses', () => {
     const result = checkParts(
       parts({
         a1: [
@@ -346,8 +352,8 @@ describe('what is said', () => {
     expect(result.verdict).toBe('inconclusive');
   });
 
-  it('a message that nobody sent', () => {
-    const text = said(
+  it('flag a vote whose proposal is in no log', () => {
+    const text = reportText(
       parts({
         a1: [{ kind: 'accepted', ballot: 2, value: 'y' }],
         p1: [{ kind: 'prepare', ballot: 1 }],
@@ -357,8 +363,8 @@ describe('what is said', () => {
     expect(text).toContain('no interleaving of these traces makes this event valid');
   });
 
-  it('earlier lines by their file', () => {
-    const text = said(
+  it('cite earlier lines by their file', () => {
+    const text = reportText(
       parts({
         a1: [
           { kind: 'promise', ballot: 2, votes: [] },
@@ -390,7 +396,7 @@ describe('what is said', () => {
       (traces: Trace[]) => [{ ...traces[0]!, events: traces[0]!.events.slice(1) }, traces[1]!],
     ],
     ['INDEX_TWICE', (traces: Trace[]) => [traces[0]!, traces[0]!]],
-  ])('%s, with the file and the line', (code, change) => {
+  ])('raise %s with the file and the line', (code, change) => {
     const traces = parts({
       a1: [
         { kind: 'promise', ballot: 1, votes: [] },
@@ -403,20 +409,25 @@ describe('what is said', () => {
     );
   });
 
-  it('logs of a mutant, one file for each node: the first wrong line, and that it can cost agreement (A7)', () => {
+  it('find violations of mutant A7 in per-node files whenever the total order is unsafe', () => {
     const protocol = synodWith(mutantNamed('A7')!, 3, 2, 2);
     const numRuns = process.env.PAXCHECK_SLOW ? 300 : 100;
-    const all = fc
+    const runs = fc
       .sample(fc.array(fc.nat(1000), { minLength: 25, maxLength: 25 }), { numRuns, seed: 5 })
       .map((choices) => chosenRun(protocol, choices));
-    const verdicts = all.map(([first, ...events]) => [
+    const verdicts = runs.map(([first, ...events]) => [
       check(traceOf(first, events)).verdict,
-      checkParts(split(first, events)).verdict,
+      checkParts(splitByNode(first, events)).verdict,
     ]);
-    expect(verdicts.filter(([whole]) => whole === 'unsafe').length).toBeGreaterThan(numRuns / 30);
-    // What is wrong in an acceptor's own order is wrong in any.
-    expect(verdicts.filter(([whole, apart]) => whole === 'unsafe' && apart === 'conforms')).toEqual(
-      [],
-    );
+    expect(
+      verdicts.filter(([totalOrderVerdict]) => totalOrderVerdict === 'unsafe').length,
+    ).toBeGreaterThan(numRuns / 30);
+    // A violation in an acceptor's own order is a violation in every interleaving.
+    expect(
+      verdicts.filter(
+        ([totalOrderVerdict, perNodeVerdict]) =>
+          totalOrderVerdict === 'unsafe' && perNodeVerdict === 'conforms',
+      ),
+    ).toEqual([]);
   });
 });

@@ -1,8 +1,13 @@
 /**
- * An order for the events of logs that have none between nodes. Messages that were sent stay sent, so there is no need to
- * search: an event whose messages are there may come next, and takes nothing from any other. If no event may come next, no
- * order explains the log; then one event comes anyway (see `forcedHead`), and the check says what is wrong with it.
- * Low ballots first: a leader that went by promises which were not logged heard of all lower votes that it could hear of.
+ * Merges per-node logs, which have no order between nodes, into one trace.
+ *
+ * The merge is greedy. A sent message stays sent, so taking an enabled event never disables another
+ * node's event, and no backtracking is needed. Until an event has to be forced, the merged prefix
+ * contains the prerequisites of all its events. If no event is enabled, no interleaving is valid;
+ * one event is then forced (see `chooseForcedCursor`) and the check reports its violation. Lower
+ * ballots go first, so that a leader with unlogged promises can have seen all lower votes. Each
+ * step sorts the nodes and tests at most one event of each. linearize.test.ts compares the result
+ * with trying every interleaving.
  */
 import type { Vote } from '../../../model/words.js';
 import type { PartEvent, Parts } from '../../trace/parts.js';
@@ -23,15 +28,24 @@ import { isUnknownVotes } from '../rules/hidden-votes.js';
 import type { Prerequisite } from '../rules/prerequisites.js';
 import { LOOKAHEAD_EVENTS, needsEvent, rootCauses } from './root-causes.js';
 
-/** A trace in which every event has a place. */
+/** The result of merging per-node logs into a total order. */
 export interface Linearized {
-  /** Its lines are numbers in the order found, from one on; `places` says where they come from. */
+  /**
+   * The merged trace. Its lines are numbered from 1 in merge order, and `places` maps them to their
+   * source files.
+   */
   readonly trace: Trace;
-  /** Lines that came although what they need was not there, and why; the first MAX_TOLD of them. */
+  /**
+   * The lines that were forced although a prerequisite was missing, each with its wait chain. Holds
+   * at most MAX_WAIT_CHAINS entries.
+   */
   readonly unexplained: ReadonlyMap<number, Wait>;
 }
 
-/** Why an event could not come: each of these either is needed by the one before, or comes before it at the same node. Empty if what the event needs is in no log. */
+/**
+ * Explains why an event was blocked. Each entry is either needed by the previous one or precedes it
+ * at the same node. Empty if no log contains the prerequisite.
+ */
 export type Wait = readonly {
   readonly how: 'needed' | 'earlier';
   readonly file: string;
@@ -39,30 +53,33 @@ export type Wait = readonly {
   readonly kind: string;
 }[];
 
-/** For so many lines it is looked for, in all logs, what they wait for. */
-const MAX_TOLD = 50;
+/** The number of forced events for which all logs are searched for a wait chain. */
+const MAX_WAIT_CHAINS = 50;
 
-/** The events of a node, and which of them comes next. */
-interface Head {
+/** One node's events and the position of its next event. */
+interface NodeCursor {
   readonly node: string;
   readonly events: readonly PartEvent[];
-  /** The index of its last line, of whatever kind. */
+  /** The `i` of the node's last event, including events of ignored kinds. */
   readonly last: number | string;
-  /** By the stop that must have swallowed them: votes that are announced nowhere, and come to light later. */
+  /**
+   * The votes that are revealed only after a crash, keyed by the crash or restart that left them
+   * unlogged.
+   */
   readonly swallowed: ReadonlyMap<TraceEvent, readonly Vote[]>;
   next: number;
 }
 
-/** Finds the order. Without `visibility`, the logs are taken to have no blind spots. */
+/** Merges the logs. Without `visibility`, they are assumed to have no blind spots. */
 export function linearize(parts: Parts, visibility?: Visibility): Linearized {
-  const all = [...parts.byNode.values()].flat();
-  const compiled = compile(traceOf(parts, all));
-  const isTold = compiled.isComplete('accepted');
-  const heads = [...parts.byNode].map(([node, events]): Head => ({
+  const allEvents = [...parts.byNode.values()].flat();
+  const compiled = compile(traceOf(parts, allEvents));
+  const areVotesComplete = compiled.isComplete('accepted');
+  const cursors = [...parts.byNode].map(([node, events]): NodeCursor => ({
     node,
     events,
     last: parts.lastOf.get(node)!,
-    swallowed: isTold
+    swallowed: areVotesComplete
       ? swallowedVotes(
           compiled,
           events.map(({ event }) => event),
@@ -70,32 +87,36 @@ export function linearize(parts: Parts, visibility?: Visibility): Linearized {
       : new Map(),
     next: 0,
   }));
-  const bench = benchFor(compiled);
+  const checker = benchFor(compiled);
   const classifier =
     visibility?.spots.mayExist === true ? new Classifier(compiled, visibility) : undefined;
   const order: PartEvent[] = [];
   const unexplained = new Map<number, Wait>();
-  const rankOf = (event: TraceEvent & Named): number =>
+  const rankOf = (event: TraceEvent & BallotAndValue): number =>
     event.ballot === undefined ? 0 : compiled.rankOf(event.ballot);
-  while (order.length < all.length) {
-    const open = heads
+  while (order.length < allEvents.length) {
+    const activeCursors = cursors
       .filter(({ events, next }) => next < events.length)
-      .sort(
-        (one, other) =>
-          rankOf(one.events[one.next]!.event) - rankOf(other.events[other.next]!.event),
-      );
-    const ready = open.find((head) => isNext(bench, heads, head, everyRule));
-    const looks = unexplained.size < MAX_TOLD;
-    const chosen = ready ?? forcedHead(bench, heads, open, classifier);
-    if (ready === undefined && looks) unexplained.set(order.length + 1, waitOf(heads, chosen));
-    const event = chosen.events[chosen.next++]!;
+      .sort((a, b) => rankOf(a.events[a.next]!.event) - rankOf(b.events[b.next]!.event));
+    const enabledCursor = activeCursors.find((cursor) =>
+      isCursorEnabled(checker, cursors, cursor, everyRule),
+    );
+    const recordsWaitChain = unexplained.size < MAX_WAIT_CHAINS;
+    const selected =
+      enabledCursor ?? chooseForcedCursor(checker, cursors, activeCursors, classifier);
+    if (enabledCursor === undefined && recordsWaitChain)
+      unexplained.set(order.length + 1, buildWaitChain(cursors, selected));
+    const event = selected.events[selected.next++]!;
     order.push(event);
-    judge(bench, event.event, order.length);
+    judge(checker, event.event, order.length);
   }
   return { trace: traceOf(parts, order), unexplained };
 }
 
-/** The events in this order as one trace. Votes for unknown values may have been cast at any time. */
+/**
+ * Builds a trace from events in the given order. If some votes are for unknown values, `accepted`
+ * is no longer complete, because they may have been cast at any time.
+ */
 function traceOf({ header, first, warnings }: Parts, events: readonly PartEvent[]): Trace {
   const hasUnknownVotes = events.some(({ event }) => isUnknownVotes(event));
   const places = [first, ...events.map(({ file, line }) => ({ file, line }))];
@@ -108,24 +129,24 @@ function traceOf({ header, first, warnings }: Parts, events: readonly PartEvent[
       complete: header.complete.filter((kind) => kind !== 'accepted' || !hasUnknownVotes),
     },
     headerLine: 0,
-    events: events.map(({ event }, at): TracedEvent => ({ event, line: at + 1 })),
+    events: events.map(({ event }, index): TracedEvent => ({ event, line: index + 1 })),
     warnings,
     places,
   };
 }
 
-/** The next event of this node may come now. */
-function isNext(
-  bench: Bench,
-  heads: readonly Head[],
-  { events, next, swallowed }: Head,
-  matters: Matters,
+/** Returns true if the node's next event is enabled. */
+function isCursorEnabled(
+  checker: Bench,
+  cursors: readonly NodeCursor[],
+  { events, next, swallowed }: NodeCursor,
+  isRuleRelevant: Matters,
 ): boolean {
   const { event } = events[next]!;
   return (
-    isCaused(event, heads) &&
-    isReady(bench, event, matters) &&
-    areReady(bench, event.at, swallowed.get(event) ?? [], matters)
+    isCauseMerged(event, cursors) &&
+    isReady(checker, event, isRuleRelevant) &&
+    areReady(checker, event.at, swallowed.get(event) ?? [], isRuleRelevant)
   );
 }
 
@@ -134,40 +155,46 @@ function isNext(
  * in a blind spot goes first: taking it may let other logs run to their ends, which are blind spots
  * too. So an event is blamed only when every node is blocked by a definite violation.
  */
-function forcedHead(
-  bench: Bench,
-  heads: readonly Head[],
-  open: readonly Head[],
+function chooseForcedCursor(
+  checker: Bench,
+  cursors: readonly NodeCursor[],
+  activeCursors: readonly NodeCursor[],
   classifier: Classifier | undefined,
-): Head {
-  if (open.length === 1) return open[0]!;
-  const trials = new Map(
+): NodeCursor {
+  if (activeCursors.length === 1) return activeCursors[0]!;
+  const resolutionsByCursor = new Map(
     classifier === undefined
       ? []
-      : open.map((head) => [head, trial(bench, open, head, classifier)]),
+      : activeCursors.map((cursor) => [
+          cursor,
+          classifyNextEvent(checker, activeCursors, cursor, classifier),
+        ]),
   );
-  const withAll = (holds: (resolution: Resolution) => boolean): Head | undefined =>
-    open.find((head) => {
-      const resolutions = trials.get(head) ?? [];
+  const findWithResolutions = (
+    predicate: (resolution: Resolution) => boolean,
+  ): NodeCursor | undefined =>
+    activeCursors.find((cursor) => {
+      const resolutions = resolutionsByCursor.get(cursor) ?? [];
       return (
-        resolutions.length > 0 && resolutions.every((each) => each !== undefined && holds(each))
+        resolutions.length > 0 &&
+        resolutions.every((resolution) => resolution !== undefined && predicate(resolution))
       );
     });
   const unresolved =
-    withAll(({ excuse }) => excuse !== undefined) ??
-    withAll(({ assumesRepeat }) => assumesRepeat !== true);
+    findWithResolutions(({ excuse }) => excuse !== undefined) ??
+    findWithResolutions(({ assumesRepeat }) => assumesRepeat !== true);
   if (unresolved !== undefined) return unresolved;
 
-  const needsLater = ({ events, next }: Head, other: Head): boolean =>
+  const waitsFor = ({ events, next }: NodeCursor, other: NodeCursor): boolean =>
     other.events
       .slice(other.next, other.next + LOOKAHEAD_EVENTS)
       .some(({ event }) => needsEvent(events[next]!.event, event));
-  const roots = rootCauses(open, needsLater);
+  const roots = rootCauses(activeCursors, waitsFor);
   return (
-    roots.find((head) => trials.get(head)?.length === 0) ??
-    withAll(() => true) ??
-    roots.find((head) => isNext(bench, heads, head, rulesOfSafety)) ??
-    roots.find((head) => !open.some((other) => needsLater(head, other))) ??
+    roots.find((cursor) => resolutionsByCursor.get(cursor)?.length === 0) ??
+    findWithResolutions(() => true) ??
+    roots.find((cursor) => isCursorEnabled(checker, cursors, cursor, rulesOfSafety)) ??
+    roots.find((cursor) => !activeCursors.some((other) => waitsFor(cursor, other))) ??
     // No node can answer a message before it is sent.
     roots.find(({ events, next }) => {
       const { kind, cause } = events[next]!.event;
@@ -177,15 +204,18 @@ function forcedHead(
   );
 }
 
-/** Classifies each finding that the head's event would cause if it came now. Undefined stands for a definite one. */
-function trial(
-  bench: Bench,
-  open: readonly Head[],
-  head: Head,
+/**
+ * Classifies each finding that the node's next event would cause if it came now. Undefined stands
+ * for a definite violation.
+ */
+function classifyNextEvent(
+  checker: Bench,
+  activeCursors: readonly NodeCursor[],
+  cursor: NodeCursor,
   classifier: Classifier,
 ): (Resolution | undefined)[] {
-  const traced = head.events[head.next]!;
-  const hasEnded = (node: string): boolean => !open.some((other) => other.node === node);
+  const traced = cursor.events[cursor.next]!;
+  const hasEnded = (node: string): boolean => !activeCursors.some((other) => other.node === node);
   const resolutions: (Resolution | undefined)[] = [];
   const onFinding = ({ severity }: Finding, needs: readonly Prerequisite[]): void => {
     // Only a missing prerequisite depends on the order between nodes.
@@ -193,52 +223,63 @@ function trial(
     resolutions.push(classifier.classifyAt(traced, needs, hasEnded));
   };
   judgeDecision(
-    { ...bench, state: bench.state.copy(), findings: [], exercised: noneExercised(), onFinding },
+    {
+      ...checker,
+      state: checker.state.copy(),
+      findings: [],
+      exercised: noneExercised(),
+      onFinding,
+    },
     traced.event,
     0,
   );
   return resolutions;
 }
 
-/** What events of many kinds name. */
-interface Named {
+/** The ballot and value fields that many kinds of event share. */
+interface BallotAndValue {
   readonly ballot?: BallotToken;
   readonly value?: unknown;
 }
 
-/** What the head waits for, and what that waits for, as far as the logs have it, until it comes round. */
-function waitOf(heads: readonly Head[], from: Head): Wait {
-  const wait: Wait[number][] = [];
+/**
+ * Follows the wait-for chain from a blocked node until it closes a cycle or reaches a prerequisite
+ * that no log contains.
+ */
+function buildWaitChain(cursors: readonly NodeCursor[], startCursor: NodeCursor): Wait {
+  const chain: Wait[number][] = [];
   const add = (how: 'needed' | 'earlier', { file, line, event: { kind } }: PartEvent): number =>
-    wait.push({ how, file, line, kind });
-  const seen = new Set<Head>();
-  for (let head = from; !seen.has(head);) {
-    seen.add(head);
-    const waiting: TraceEvent = head.events[head.next]!.event;
-    const owner: Head | undefined = heads.find((other) =>
+    chain.push({ how, file, line, kind });
+  const visited = new Set<NodeCursor>();
+  for (let cursor = startCursor; !visited.has(cursor);) {
+    visited.add(cursor);
+    const blockedEvent: TraceEvent = cursor.events[cursor.next]!.event;
+    const owner: NodeCursor | undefined = cursors.find((other) =>
       other.events
-        .slice(other.next + (other === head ? 1 : 0))
-        .some((later) => needsEvent(waiting, later.event)),
+        .slice(other.next + (other === cursor ? 1 : 0))
+        .some((laterEvent) => needsEvent(blockedEvent, laterEvent.event)),
     );
     if (owner === undefined) break;
-    const needed = owner.events.findIndex(
-      (later, at) =>
-        at >= owner.next && later.event !== waiting && needsEvent(waiting, later.event),
+    const neededIndex = owner.events.findIndex(
+      (laterEvent, index) =>
+        index >= owner.next &&
+        laterEvent.event !== blockedEvent &&
+        needsEvent(blockedEvent, laterEvent.event),
     );
-    add('needed', owner.events[needed]!);
-    if (needed !== owner.next) add('earlier', owner.events[owner.next]!);
-    head = owner;
+    add('needed', owner.events[neededIndex]!);
+    if (neededIndex !== owner.next) add('earlier', owner.events[owner.next]!);
+    cursor = owner;
   }
-  return wait;
+  return chain;
 }
 
-/** What it names as its cause has come: all events of that node up to it. */
-function isCaused({ cause }: TraceEvent, heads: readonly Head[]): boolean {
+/** Returns true if the event's `cause`, and all earlier events of that node, have been merged. */
+function isCauseMerged({ cause }: TraceEvent, cursors: readonly NodeCursor[]): boolean {
   if (cause === undefined) return true;
-  const head = heads.find(({ node }) => node === cause.at);
-  if (head === undefined) return false;
-  const next = head.events[head.next];
+  const cursor = cursors.find(({ node }) => node === cause.at);
+  if (cursor === undefined) return false;
+  const next = cursor.events[cursor.next];
   return next === undefined
-    ? BigInt(cause.i) <= BigInt(head.last)
+    ? BigInt(cause.i) <= BigInt(cursor.last)
     : BigInt(cause.i) < BigInt(next.event.i!);
 }

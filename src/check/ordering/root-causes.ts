@@ -7,7 +7,10 @@
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { BallotToken, TraceEvent } from '../../trace/wire/wire.js';
 
-/** `waitsFor`: whether the first node's next event needs an event that is still ahead in the second node's log. */
+/**
+ * Returns the blocked nodes that may be at fault. `waitsFor` tells whether the first node's next
+ * event needs an event that is still ahead in the second node's log.
+ */
 export function rootCauses<Node>(
   blocked: readonly Node[],
   waitsFor: (waiting: Node, other: Node) => boolean,
@@ -31,58 +34,65 @@ export function rootCauses<Node>(
 export const LOOKAHEAD_EVENTS = 1000;
 
 /** The fields by which an event names a message. An omitted value or slot matches any. */
-interface Named {
+interface MessageFields {
   readonly ballot?: BallotToken;
   readonly value?: unknown;
   readonly slot?: number | string;
 }
 
-const sameBallot = (one: Named, other: Named): boolean =>
-  one.ballot !== undefined &&
-  (one.ballot === other.ballot || String(one.ballot) === String(other.ballot));
+const sameBallot = (a: MessageFields, b: MessageFields): boolean =>
+  a.ballot !== undefined && (a.ballot === b.ballot || String(a.ballot) === String(b.ballot));
 
-const sameSlot = (one: Named, other: Named): boolean =>
-  one.slot === undefined || other.slot === undefined || Number(one.slot) === Number(other.slot);
+const sameSlot = (a: MessageFields, b: MessageFields): boolean =>
+  a.slot === undefined || b.slot === undefined || Number(a.slot) === Number(b.slot);
 
-const sameValue = ({ value: one }: Named, { value: other }: Named): boolean =>
-  one === undefined ||
-  other === undefined ||
-  one === other ||
-  canonicalJson(one) === canonicalJson(other);
+const sameValue = ({ value: a }: MessageFields, { value: b }: MessageFields): boolean =>
+  a === undefined || b === undefined || a === b || canonicalJson(a) === canonicalJson(b);
 
-const proposes = (later: TraceEvent & Named, vote: Named): boolean =>
-  later.kind === 'accept' &&
-  sameSlot(vote, later) &&
-  sameBallot(vote, later) &&
-  sameValue(vote, later);
+const proposes = (candidate: TraceEvent & MessageFields, vote: MessageFields): boolean =>
+  candidate.kind === 'accept' &&
+  sameSlot(vote, candidate) &&
+  sameBallot(vote, candidate) &&
+  sameValue(vote, candidate);
 
-/** True if the later event is of a sort that the first one may be waiting for. */
-export function needsEvent(event: TraceEvent & Named, later: TraceEvent & Named): boolean {
-  if (event.cause?.at === later.at && String(event.cause.i) === String(later.i)) return true;
-  if (!sameSlot(event, later)) return false;
+/** Returns true if `event` may be waiting for `candidate`. */
+export function needsEvent(
+  event: TraceEvent & MessageFields,
+  candidate: TraceEvent & MessageFields,
+): boolean {
+  if (event.cause?.at === candidate.at && String(event.cause.i) === String(candidate.i))
+    return true;
+  if (!sameSlot(event, candidate)) return false;
   switch (event.kind) {
     case 'promise':
-      if (later.kind === 'accepted') return Number(later.slot ?? 0) < Number(event.floor ?? 0);
+      if (candidate.kind === 'accepted')
+        return Number(candidate.slot ?? 0) < Number(event.floor ?? 0);
       return (
-        (later.kind === 'prepare' && sameBallot(event, later)) ||
-        (event.votes ?? []).some((vote) => proposes(later, vote))
+        (candidate.kind === 'prepare' && sameBallot(event, candidate)) ||
+        (event.votes ?? []).some((vote) => proposes(candidate, vote))
       );
     case 'restart':
     case 'state':
-      return (event.votes ?? []).some((vote) => proposes(later, vote));
+      return (event.votes ?? []).some((vote) => proposes(candidate, vote));
     case 'nack':
-      return later.kind === event.of && sameBallot(event, later);
+      return candidate.kind === event.of && sameBallot(event, candidate);
     case 'accept':
-      return (later.kind === 'promise' || later.kind === 'prepare') && sameBallot(event, later);
+      return (
+        (candidate.kind === 'promise' || candidate.kind === 'prepare') &&
+        sameBallot(event, candidate)
+      );
     case 'accepted':
-      return proposes(later, event);
+      return proposes(candidate, event);
     case 'chosen':
     case 'decided':
     case 'returned':
     case 'applied':
-      if (later.kind === 'propose') return event.value !== undefined && sameValue(event, later);
-      if (later.kind !== 'accepted' && later.kind !== 'accept') return false;
-      return (event.ballot === undefined || sameBallot(event, later)) && sameValue(event, later);
+      if (candidate.kind === 'propose')
+        return event.value !== undefined && sameValue(event, candidate);
+      if (candidate.kind !== 'accepted' && candidate.kind !== 'accept') return false;
+      return (
+        (event.ballot === undefined || sameBallot(event, candidate)) && sameValue(event, candidate)
+      );
     default:
       return false;
   }

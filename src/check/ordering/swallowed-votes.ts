@@ -1,47 +1,54 @@
-/** Votes that a stop must have swallowed, in the log of one node: they are never announced where they were cast, and come to light later. */
+/**
+ * Finds the votes in one node's log that a crash must have left unlogged, because they are revealed
+ * only afterwards.
+ */
 import type { Vote } from '../../../model/words.js';
 import { sameVote } from '../../../model/words.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { Terms } from '../rules/terms.js';
 import { votesIn } from '../rules/terms.js';
 
-/** By the last stop before such a vote comes to light: what was proposed by then at the latest. The events are in the order of the node. */
+/**
+ * Returns the unlogged votes, keyed by the last crash or restart before each is revealed. Their
+ * proposals must precede that event. `events` must be in the node's order.
+ */
 export function swallowedVotes(
-  terms: Terms,
+  symbols: Terms,
   events: readonly TraceEvent[],
 ): Map<TraceEvent, Vote[]> {
-  const swallowed = new Map<TraceEvent, Vote[]>();
-  const announced: Vote[] = [];
-  let stop: TraceEvent | undefined;
-  /** The highest ballot promised since the stop. */
+  const votesByCrash = new Map<TraceEvent, Vote[]>();
+  const seenVotes: Vote[] = [];
+  let lastCrash: TraceEvent | undefined;
+  /** The highest ballot promised since the last crash or restart. */
   let promised = 0;
   for (const event of events) {
-    const isLate = (vote: Vote): boolean =>
-      !announced.some((known) => sameVote(known, vote)) &&
+    const wasCastBeforeCrash = (vote: Vote): boolean =>
+      !seenVotes.some((seenVote) => sameVote(seenVote, vote)) &&
       (event.kind !== 'accepted' || vote.ballot < promised);
-    // A restart may itself be the stop, its crash not being logged.
-    const late =
-      stop === undefined || (event.kind === 'restart' && stop.kind === 'restart')
+    // A restart after another restart implies an unlogged crash between them, which may itself have
+    // hidden the vote.
+    const revealedVotes =
+      lastCrash === undefined || (event.kind === 'restart' && lastCrash.kind === 'restart')
         ? []
-        : shownIn(terms, event).filter(isLate);
-    if (stop !== undefined && late.length > 0)
-      swallowed.set(stop, [...(swallowed.get(stop) ?? []), ...late]);
-    announced.push(...shownIn(terms, event));
-    if (event.kind === 'crash' || event.kind === 'restart') [stop, promised] = [event, 0];
-    if (event.kind === 'promise') promised = Math.max(promised, terms.rankOf(event.ballot));
+        : votesShownBy(symbols, event).filter(wasCastBeforeCrash);
+    if (lastCrash !== undefined && revealedVotes.length > 0)
+      votesByCrash.set(lastCrash, [...(votesByCrash.get(lastCrash) ?? []), ...revealedVotes]);
+    seenVotes.push(...votesShownBy(symbols, event));
+    if (event.kind === 'crash' || event.kind === 'restart') [lastCrash, promised] = [event, 0];
+    if (event.kind === 'promise') promised = Math.max(promised, symbols.rankOf(event.ballot));
   }
-  return swallowed;
+  return votesByCrash;
 }
 
-/** The votes that this event says were cast. */
-function shownIn(terms: Terms, event: TraceEvent): Vote[] {
+/** Returns the votes that the event casts or reports. */
+function votesShownBy(symbols: Terms, event: TraceEvent): Vote[] {
   switch (event.kind) {
     case 'accepted':
-      return [{ ballot: terms.rankOf(event.ballot), value: terms.valueOf(event.value) }];
+      return [{ ballot: symbols.rankOf(event.ballot), value: symbols.valueOf(event.value) }];
     case 'promise':
     case 'restart':
     case 'state':
-      return votesIn(terms, event.votes ?? []);
+      return votesIn(symbols, event.votes ?? []);
     default:
       return [];
   }

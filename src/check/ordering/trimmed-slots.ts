@@ -1,55 +1,66 @@
-/** Promises that leave out slots which were trimmed: in these a value was chosen before, if the acceptor voted in them. */
+/**
+ * Orders promises that omit trimmed slots. If the acceptor voted in such a slot, a value must be
+ * chosen there before the promise.
+ */
 import { trimmedIsChosen } from '../../../model/rules/log-rules.js';
 import { allows } from '../../../model/guard.js';
 import { highestVote } from '../../../model/history.js';
 import type { PromiseEvent } from '../../trace/wire/wire.js';
 import type { CheckState } from '../rules/state.js';
 
-/** True if the acceptor may leave the slot out, as far as is known. */
+/** Returns true if, given the events so far, the acceptor may omit this slot from a promise. */
 export const mayLeaveOut = ({ acceptors, chosen }: CheckState, acceptor: number): boolean =>
   allows(trimmedIsChosen, { voted: highestVote(acceptors[acceptor]!.history) !== null, chosen });
 
-interface Waiting {
+interface WaitingPromise {
   readonly event: PromiseEvent;
   readonly slots: Iterator<number>;
-  /** All before it may be left out; undefined if there is no other. */
+  /** The next slot to check, or undefined if none is left. All earlier slots may be omitted. */
   slot: number | undefined;
 }
 
 export class Floors {
-  /** By node. What may be left out once may always be, and while its promise waits the node does not vote: no slot is looked at again. */
-  private readonly byNode = new Map<string, Waiting>();
+  /**
+   * The waiting promise of each node. No slot is checked twice: a slot that may be omitted stays
+   * so, and the node cannot vote while its promise waits.
+   */
+  private readonly byNode = new Map<string, WaitingPromise>();
 
-  /** `slotsUpTo`: those of which something is known. */
+  /** `slotsUpTo` iterates over the known slots up to the given one. */
   constructor(
     private readonly slotsUpTo: (slot: number) => Iterator<number>,
     private readonly acceptors: readonly string[],
     private readonly stateOf: (slot: number) => CheckState | undefined,
   ) {}
 
-  /** True if what the promise leaves out may be left out by now. */
+  /** Returns true if every slot that the promise omits may be omitted by now. */
   isReady(event: PromiseEvent): boolean {
     const { at, floor = 0, from = 0 } = event;
     if (Number(floor) === 0) return true;
-    const known = this.byNode.get(at);
-    const waiting =
-      known?.event === event ? known : this.begin(event, this.slotsUpTo(Number(floor) - 1));
+    const existing = this.byNode.get(at);
+    const waitingPromise =
+      existing?.event === event ? existing : this.begin(event, this.slotsUpTo(Number(floor) - 1));
     const acceptor = this.acceptors.indexOf(at);
-    for (; waiting.slot !== undefined; waiting.slot = next(waiting.slots)) {
-      const state = waiting.slot < Number(from) ? undefined : this.stateOf(waiting.slot);
+    for (
+      ;
+      waitingPromise.slot !== undefined;
+      waitingPromise.slot = nextSlot(waitingPromise.slots)
+    ) {
+      const state =
+        waitingPromise.slot < Number(from) ? undefined : this.stateOf(waitingPromise.slot);
       if (state !== undefined && !mayLeaveOut(state, acceptor)) return false;
     }
     return true;
   }
 
-  private begin(event: PromiseEvent, slots: Iterator<number>): Waiting {
-    const waiting = { event, slots, slot: next(slots) };
-    this.byNode.set(event.at, waiting);
-    return waiting;
+  private begin(event: PromiseEvent, slots: Iterator<number>): WaitingPromise {
+    const waitingPromise = { event, slots, slot: nextSlot(slots) };
+    this.byNode.set(event.at, waitingPromise);
+    return waitingPromise;
   }
 }
 
-function next(slots: Iterator<number>): number | undefined {
+function nextSlot(slots: Iterator<number>): number | undefined {
   const result = slots.next();
   return result.done === true ? undefined : result.value;
 }

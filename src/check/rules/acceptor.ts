@@ -1,4 +1,7 @@
-/** What acceptors say: promises, votes, refusals, and what they know after a restart. */
+/**
+ * Checks the events of acceptors: promises, votes, nacks, crashes and the state recovered after a
+ * restart.
+ */
 import type { AcceptorState } from '../../../model/acceptor.js';
 import { mayPromise, mayVote } from '../../../model/acceptor.js';
 import { promiseHasPrepare } from '../../../model/rules/cluster-rules.js';
@@ -42,60 +45,63 @@ import { highestOf, isNone, votesIn } from './terms.js';
 import type { Prerequisite } from './prerequisites.js';
 import { leaderMessage, ownEvent, proposalFor, quorumOfVotes } from './prerequisites.js';
 
-/** The promise says nothing of this decision, for its acceptor has trimmed it. */
-function onTrimmed(bench: Bench, event: PromiseEvent, line: number): void {
-  const { compiled, state } = bench;
+/**
+ * Checks a promise that omits this slot because the acceptor has trimmed it from its replicated
+ * log.
+ */
+function onTrimmedPromise(checker: Bench, event: PromiseEvent, line: number): void {
+  const { compiled, state } = checker;
   const acceptor = compiled.acceptors.indexOf(event.at);
   const ballot = compiled.rankOf(event.ballot);
   state.passOver(acceptor, ballot, line);
-  if (!isComplete(bench, 'accepted')) return;
-  const highest = highestVote(state.acceptors[acceptor]!.history);
-  const context = { voted: highest !== null, chosen: state.chosen };
+  if (!isComplete(checker, 'accepted')) return;
+  const highestCastVote = highestVote(state.acceptors[acceptor]!.history);
+  const context = { voted: highestCastVote !== null, chosen: state.chosen };
   checkRule(
-    bench,
+    checker,
     'promise-covers-slots',
     trimmedIsChosen,
     context,
-    highest !== null,
+    highestCastVote !== null,
     line,
     () => ({
       at: event.at,
       got: `promise of ballot ${compiled.names.ballot(ballot)} with a floor above this slot`,
-      expected: `a report of ${showVote(highest, compiled.names)}`,
-      because: [voteLine(bench, acceptor, highest)],
-      needs: () => quorumOfVotes(bench, undefined),
+      expected: `a report of ${showVote(highestCastVote, compiled.names)}`,
+      because: [voteLine(checker, acceptor, highestCastVote)],
+      needs: () => quorumOfVotes(checker, undefined),
     }),
   );
-  // Whoever goes by it takes it that there was no vote.
-  if (highest !== null && state.chosen.length === 0)
+  // A leader that uses this promise will assume that the acceptor never voted in the slot.
+  if (highestCastVote !== null && state.chosen.length === 0)
     state.hear(acceptor, { kind: 'promise', ballot, vote: null }, line);
 }
 
-export function onPromise(bench: Bench, event: PromiseEvent, line: number): void {
+export function onPromise(checker: Bench, event: PromiseEvent, line: number): void {
   if (event.floor !== undefined) {
-    onTrimmed(bench, event, line);
+    onTrimmedPromise(checker, event, line);
     return;
   }
-  const { compiled, state } = bench;
+  const { compiled, state } = checker;
   const { names } = compiled;
   const { at } = event;
   const acceptor = compiled.acceptors.indexOf(at);
   const ballot = compiled.rankOf(event.ballot);
-  // Where it is not logged what was reported, it was what had to be.
+  // If the report is not logged, assume that the acceptor reported the correct vote.
   const votes =
     event.votes === undefined
       ? [highestVoteBelow(state.acceptors[acceptor]!.history, ballot) ?? []].flat()
       : votesIn(compiled, event.votes);
   const promise: PromiseMessage = { kind: 'promise', ballot, vote: highestOf(votes) };
-  const where: Where = {
+  const site: Where = {
     line,
     at,
     got: () =>
       `promise of ballot ${names.ballot(promise.ballot)} that reports ${showVote(promise.vote, names)}`,
   };
-  if (isComplete(bench, 'prepare')) {
+  if (isComplete(checker, 'prepare')) {
     checkRule(
-      bench,
+      checker,
       'promise-has-prepare',
       promiseHasPrepare,
       {
@@ -106,38 +112,41 @@ export function onPromise(bench: Bench, event: PromiseEvent, line: number): void
       line,
       () => ({
         at,
-        got: where.got(),
+        got: site.got(),
         expected: 'a prepare of this ballot before it',
-        needs: () => [leaderMessage(bench, 'prepare', ballot)],
+        needs: () => [leaderMessage(checker, 'prepare', ballot)],
       }),
     );
   }
-  reportedVotes(bench, acceptor, votes, promise, where);
+  checkReportedVotes(checker, acceptor, votes, promise, site);
   const { history } = state.acceptors[acceptor]!;
-  const highest = highestVoteBelow(history, promise.ballot) ?? highestVote(history);
+  const highestCastVote = highestVoteBelow(history, promise.ballot) ?? highestVote(history);
   checkRule(
-    bench,
+    checker,
     'promise-reports-highest-vote',
     promiseReportsHighestVote,
     {
       history,
       promise,
     },
-    highest !== null || promise.vote !== null,
+    highestCastVote !== null || promise.vote !== null,
     line,
     () => ({
       at,
-      got: where.got(),
-      expected: `a report of ${showVote(highest, names)}`,
-      because: [voteLine(bench, acceptor, highest), voteLine(bench, acceptor, promise.vote)],
+      got: site.got(),
+      expected: `a report of ${showVote(highestCastVote, names)}`,
+      because: [
+        voteLine(checker, acceptor, highestCastVote),
+        voteLine(checker, acceptor, promise.vote),
+      ],
       needs: () =>
-        allows(omitsNoVote, { history, promise })
-          ? earlierVote(bench, acceptor, promise.vote!)
+        allows(omitsNoVoteGuard, { history, promise })
+          ? earlierVotePrerequisite(checker, acceptor, promise.vote!)
           : [],
     }),
   );
   checkRule(
-    bench,
+    checker,
     'promise-monotone',
     promiseMonotone,
     { history, promise },
@@ -145,37 +154,42 @@ export function onPromise(bench: Bench, event: PromiseEvent, line: number): void
     line,
     () => ({
       at,
-      got: where.got(),
+      got: site.got(),
       expected: `a ballot not below ${names.ballot(highestPromise(history))}`,
-      needs: () => [ownEvent('promise', at, ballot, firstPromiseAbove(bench, acceptor, ballot))],
-      because: [highestPromiseLine(bench, acceptor)],
+      needs: () => [ownEvent('promise', at, ballot, firstPromiseAbove(checker, acceptor, ballot))],
+      because: [highestPromiseLine(checker, acceptor)],
     }),
   );
   state.hear(acceptor, promise, line);
 }
 
-const omitsNoVote = {
+const omitsNoVoteGuard = {
   'no-higher-vote-was-cast': promiseReportsHighestVote['no-higher-vote-was-cast']!,
 };
 
 function firstPromiseAbove({ state }: Bench, acceptor: number, ballot: number): number | undefined {
-  const promise = state.acceptors[acceptor]!.history.promises.find((each) => each.ballot > ballot);
+  const promise = state.acceptors[acceptor]!.history.promises.find(
+    (earlier) => earlier.ballot > ballot,
+  );
   return promise && state.lineOf('promise', acceptor, promise.ballot);
 }
 
-/** The acceptor may have cast the vote earlier, before it promised or voted in a higher ballot. */
-function earlierVote(bench: Bench, acceptor: number, vote: Vote): Prerequisite[] {
-  const { history } = bench.state.acceptors[acceptor]!;
+/**
+ * Returns the unlogged earlier vote that would explain a finding. It must precede the acceptor's
+ * first promise or vote in a higher ballot.
+ */
+function earlierVotePrerequisite(checker: Bench, acceptor: number, vote: Vote): Prerequisite[] {
+  const { history } = checker.state.acceptors[acceptor]!;
   if (!didNotVoteAt(history, vote.ballot)) return [];
   const higherVote = history.votes.find(({ ballot }) => ballot > vote.ballot) ?? null;
-  const limits = [
-    firstPromiseAbove(bench, acceptor, vote.ballot),
-    voteLine(bench, acceptor, higherVote),
+  const boundingLines = [
+    firstPromiseAbove(checker, acceptor, vote.ballot),
+    voteLine(checker, acceptor, higherVote),
   ];
-  const [before] = limits.filter((line) => line !== undefined).sort((one, other) => one - other);
+  const [before] = boundingLines.filter((line) => line !== undefined).sort((a, b) => a - b);
   return [
     {
-      ...ownEvent('accepted', bench.compiled.acceptors[acceptor]!, vote.ballot, before),
+      ...ownEvent('accepted', checker.compiled.acceptors[acceptor]!, vote.ballot, before),
       changesReport: true,
     },
   ];
@@ -184,125 +198,148 @@ function earlierVote(bench: Bench, acceptor: number, vote: Vote): Prerequisite[]
 const highestPromiseLine = ({ state }: Bench, acceptor: number): number | undefined =>
   state.lineOf('promise', acceptor, highestPromise(state.acceptors[acceptor]!.history));
 
-/** Every vote that a promise reports must have been cast; where votes may be missing from the log, this is where they come to light. */
-function reportedVotes(
-  bench: Bench,
+/**
+ * Checks that every vote in a promise's report was cast. A report may also reveal a vote that was
+ * never logged.
+ */
+function checkReportedVotes(
+  checker: Bench,
   acceptor: number,
   votes: readonly Vote[],
   promise: PromiseMessage,
-  where: Where,
+  site: Where,
 ): void {
   for (const vote of votes) {
-    if (mayBeOlder(bench, acceptor, vote)) revealVote(bench, acceptor, vote, where);
+    if (mayBeOlder(checker, acceptor, vote)) revealVote(checker, acceptor, vote, site);
     else if (!sameVote(vote, promise.vote)) {
-      const wasCast = {
+      const wasCastGuard = {
         'reported-vote-was-cast': promiseReportsHighestVote['reported-vote-was-cast']!,
       };
       const context = {
-        history: bench.state.acceptors[acceptor]!.history,
+        history: checker.state.acceptors[acceptor]!.history,
         promise: { ...promise, vote },
       };
-      checkRule(bench, 'promise-reports-highest-vote', wasCast, context, true, where.line, () => ({
-        at: where.at,
-        got: where.got(),
-        expected: 'only votes that were cast',
-        needs: () => earlierVote(bench, acceptor, vote),
-      }));
+      checkRule(
+        checker,
+        'promise-reports-highest-vote',
+        wasCastGuard,
+        context,
+        true,
+        site.line,
+        () => ({
+          at: site.at,
+          got: site.got(),
+          expected: 'only votes that were cast',
+          needs: () => earlierVotePrerequisite(checker, acceptor, vote),
+        }),
+      );
     }
   }
 }
 
-/** A vote that was not logged when it was cast: the same rules as for one that was, as far as its late appearance allows. */
-function revealVote(bench: Bench, acceptor: number, vote: Vote, where: Where): void {
-  const { state, compiled } = bench;
+/**
+ * Records a vote that was not logged when it was cast, and checks the rules that do not depend on
+ * exactly when that was.
+ */
+function revealVote(checker: Bench, acceptor: number, vote: Vote, site: Where): void {
+  const { state, compiled } = checker;
   const { history } = state.acceptors[acceptor]!;
   if (hasVote(history, vote)) return;
-  const shown: Where = {
-    ...where,
-    got: () => `${where.got()}, so that ${showVote(vote, compiled.names)} was cast`,
+  const revealedSite: Where = {
+    ...site,
+    got: () => `${site.got()}, so that ${showVote(vote, compiled.names)} was cast`,
   };
   checkRule(
-    bench,
+    checker,
     'promise-kept',
     hiddenVoteWasPossible,
-    hiddenContext(bench, acceptor, vote),
+    hiddenContext(checker, acceptor, vote),
     history.promises.length > 0,
-    where.line,
+    site.line,
     () => ({
-      at: where.at,
-      got: shown.got(),
+      at: site.at,
+      got: revealedSite.got(),
       expected: 'a vote that the promises before allow',
-      needs: () => earlierVote(bench, acceptor, vote),
-      because: [highestPromiseLine(bench, acceptor)],
+      needs: () => earlierVotePrerequisite(checker, acceptor, vote),
+      because: [highestPromiseLine(checker, acceptor)],
     }),
   );
-  castVote(bench, acceptor, vote, shown);
-  hearVote(bench, acceptor, vote, false, shown);
+  checkVoteValue(checker, acceptor, vote, revealedSite);
+  recordVote(checker, acceptor, vote, false, revealedSite);
 }
 
-export function onAccepted(bench: Bench, event: AcceptedEvent, line: number): void {
-  const { compiled, state } = bench;
+export function onAccepted(checker: Bench, event: AcceptedEvent, line: number): void {
+  const { compiled, state } = checker;
   const { names } = compiled;
   const { at } = event;
   const acceptor = compiled.acceptors.indexOf(at);
   const { history } = state.acceptors[acceptor]!;
   const vote = { ballot: compiled.rankOf(event.ballot), value: compiled.valueOf(event.value) };
-  const where: Where = { line, at, got: () => `a vote for ${showVote(vote, names)}` };
-  const isNew = !mayBeOlder(bench, acceptor, vote);
+  const site: Where = { line, at, got: () => `a vote for ${showVote(vote, names)}` };
+  const isCastNow = !mayBeOlder(checker, acceptor, vote);
   checkRule(
-    bench,
+    checker,
     'promise-kept',
-    isNew ? promiseKept : hiddenVoteWasPossible,
-    hiddenContext(bench, acceptor, vote),
+    isCastNow ? promiseKept : hiddenVoteWasPossible,
+    hiddenContext(checker, acceptor, vote),
     history.promises.length > 0,
     line,
     () => ({
       at,
-      got: where.got(),
+      got: site.got(),
       expected: `no new vote below ballot ${names.ballot(highestPromise(history))}`,
-      needs: () => earlierVote(bench, acceptor, vote),
-      because: [highestPromiseLine(bench, acceptor)],
+      needs: () => earlierVotePrerequisite(checker, acceptor, vote),
+      because: [highestPromiseLine(checker, acceptor)],
     }),
   );
-  castVote(bench, acceptor, vote, where);
-  if (isNew)
+  checkVoteValue(checker, acceptor, vote, site);
+  if (isCastNow)
     checkRule(
-      bench,
+      checker,
       'vote-monotone',
       voteMonotone,
       { history, vote },
       history.votes.length > 0,
       line,
       () => {
-        const highest = highestVote(history);
+        const highestCastVote = highestVote(history);
         return {
           at,
-          got: where.got(),
-          expected: `a ballot not below ${names.ballot(highest?.ballot ?? 0)}`,
-          needs: () => earlierVote(bench, acceptor, vote),
-          because: [voteLine(bench, acceptor, highest)],
+          got: site.got(),
+          expected: `a ballot not below ${names.ballot(highestCastVote?.ballot ?? 0)}`,
+          needs: () => earlierVotePrerequisite(checker, acceptor, vote),
+          because: [voteLine(checker, acceptor, highestCastVote)],
         };
       },
     );
-  hearVote(bench, acceptor, vote, isNew, where);
+  recordVote(checker, acceptor, vote, isCastNow, site);
 }
 
-function hearVote(bench: Bench, acceptor: number, vote: Vote, isNew: boolean, where: Where): void {
-  const { chosen, acceptors } = bench.state;
-  const isKnown = hasVote(acceptors[acceptor]!.history, vote);
-  bench.state.hear(acceptor, { kind: 'accepted', ...vote }, where.line);
-  if (!isKnown) voteSeen(bench, acceptor, vote, isNew, where);
-  afterVote(bench, chosen, where);
+function recordVote(
+  checker: Bench,
+  acceptor: number,
+  vote: Vote,
+  isCastNow: boolean,
+  site: Where,
+): void {
+  const { chosen, acceptors } = checker.state;
+  const isRepeat = hasVote(acceptors[acceptor]!.history, vote);
+  checker.state.hear(acceptor, { kind: 'accepted', ...vote }, site.line);
+  if (!isRepeat) voteSeen(checker, acceptor, vote, isCastNow, site);
+  afterVote(checker, chosen, site);
 }
 
-/** What holds of a vote whenever it was cast: one value in a ballot, and one that its leader proposed. */
-function castVote(bench: Bench, acceptor: number, vote: Vote, where: Where): void {
-  const { compiled, state } = bench;
+/**
+ * Checks the rules that apply to a vote whenever it was cast: one value per ballot, and a matching
+ * proposal.
+ */
+function checkVoteValue(checker: Bench, acceptor: number, vote: Vote, site: Where): void {
+  const { compiled, state } = checker;
   const { names } = compiled;
-  const { at, line, got } = where;
+  const { at, line, got } = site;
   const { history } = state.acceptors[acceptor]!;
   checkRule(
-    bench,
+    checker,
     'one-vote-per-ballot',
     oneVotePerBallot,
     { history, vote },
@@ -312,12 +349,12 @@ function castVote(bench: Bench, acceptor: number, vote: Vote, where: Where): voi
       at,
       got: got(),
       expected: 'no other value than before in this ballot',
-      because: [voteLine(bench, acceptor, vote)],
+      because: [voteLine(checker, acceptor, vote)],
     }),
   );
-  if (isComplete(bench, 'accept')) {
+  if (isComplete(checker, 'accept')) {
     checkRule(
-      bench,
+      checker,
       'vote-has-proposal',
       voteHasProposal,
       {
@@ -331,101 +368,110 @@ function castVote(bench: Bench, acceptor: number, vote: Vote, where: Where): voi
         at,
         got: got(),
         expected: 'an accept of this ballot and value before it',
-        because: acceptLines(bench, vote.ballot),
-        needs: () => proposalFor(bench, vote),
+        because: acceptLines(checker, vote.ballot),
+        needs: () => proposalFor(checker, vote),
       }),
     );
-  } else if (!proposedIn(bench, vote.ballot).includes(vote.value)) {
-    proposal(bench, vote, {
-      ...where,
+  } else if (!proposedIn(checker, vote.ballot).includes(vote.value)) {
+    proposal(checker, vote, {
+      ...site,
       got: () =>
         `${got()}, so that accept(${names.ballot(vote.ballot)}, ${names.value(vote.value)}) was sent`,
     });
   }
 }
 
-export function onNack(bench: Bench, event: NackEvent, line: number): void {
-  const { compiled, state } = bench;
+export function onNack(checker: Bench, event: NackEvent, line: number): void {
+  const { compiled, state } = checker;
   const acceptor = compiled.acceptors.indexOf(event.at);
   const ballot = compiled.rankOf(event.ballot);
   const guard: Guard<{ state: AcceptorState; ballot: number; value: number }> =
     event.of === 'prepare' ? mayPromise : mayVote;
-  const { state: known } = state.acceptors[acceptor]!;
-  // Where clients propose, it may have voted for another one.
+  const { state: acceptorState } = state.acceptors[acceptor]!;
+  // In a fast ballot, the acceptor may already have voted for another client's value.
   const hasVoted =
-    compiled.fast !== undefined && event.of === 'accept' && known.vote?.ballot === ballot;
-  const mustRefuse = hasVoted || blockedBy(guard, { state: known, ballot, value: 0 }).length > 0;
-  const needless = {
+    compiled.fast !== undefined && event.of === 'accept' && acceptorState.vote?.ballot === ballot;
+  const mustRefuse =
+    hasVoted || blockedBy(guard, { state: acceptorState, ballot, value: 0 }).length > 0;
+  const refusalGuard = {
     'needless-refusal': {
       formula: 'the reference would refuse, too',
       holds: () => mustRefuse,
       numbers: () => `nothing promised forbids ballot ${compiled.names.ballot(ballot)}`,
     },
   };
-  checkRule(bench, 'needless-refusal', needless, undefined, true, line, () => ({
+  checkRule(checker, 'needless-refusal', refusalGuard, undefined, true, line, () => ({
     at: event.at,
     got: `a refusal of ${event.of}(${compiled.names.ballot(ballot)})`,
     expected: `a ${event.of === 'prepare' ? 'promise' : 'vote'}, or silence`,
   }));
 }
 
-/** It may have recorded a vote, and not announced it. */
-export function onCrash(bench: Bench, at: string): void {
-  const acceptor = bench.compiled.acceptors.indexOf(at);
-  if (acceptor >= 0 && isComplete(bench, 'accepted'))
-    bench.state.crash(acceptor, isComplete(bench, 'accept') && bench.compiled.isInOrder);
+/** Records that the acceptor may have stored a vote and crashed before logging it. */
+export function onCrash(checker: Bench, at: string): void {
+  const acceptor = checker.compiled.acceptors.indexOf(at);
+  if (acceptor >= 0 && isComplete(checker, 'accepted'))
+    checker.state.crash(acceptor, isComplete(checker, 'accept') && checker.compiled.isInOrder);
 }
 
-export function onRestart(bench: Bench, event: RestartEvent, line: number): void {
-  const nothingDurable = bench.compiled.header.durable === 'none';
-  const back = nothingDurable
+export function onRestart(checker: Bench, event: RestartEvent, line: number): void {
+  const hasNoDurableState = checker.compiled.header.durable === 'none';
+  const recovered = hasNoDurableState
     ? { promised: event.promised ?? ([] as []), votes: event.votes ?? [] }
     : event;
-  const { state, compiled } = bench;
+  const { state, compiled } = checker;
   const acceptor = compiled.acceptors.indexOf(event.at);
-  // The crash before may not have been logged, nor the restart after the one that was.
-  if (state.acceptors[acceptor]?.isDown !== true || !isComplete(bench, 'restart'))
-    onCrash(bench, event.at);
-  const after = remembers(bench, event.at, back, line, 'back with', (vote) =>
-    mayBeOlder(bench, acceptor, vote),
+  // A restart implies a crash. That crash may be unlogged, and so may the restart after an earlier,
+  // logged crash.
+  if (state.acceptors[acceptor]?.isDown !== true || !isComplete(checker, 'restart'))
+    onCrash(checker, event.at);
+  const restored = remembers(checker, event.at, recovered, line, 'back with', (vote) =>
+    mayBeOlder(checker, acceptor, vote),
   );
   if (acceptor >= 0)
-    state.comeBack(acceptor, back.votes && highestOf(votesIn(compiled, back.votes)));
-  if (after !== undefined) bench.state.acceptors[after.acceptor]!.state = after.state;
+    state.comeBack(acceptor, recovered.votes && highestOf(votesIn(compiled, recovered.votes)));
+  if (restored !== undefined) checker.state.acceptors[restored.acceptor]!.state = restored.state;
 }
 
-/** A node says what it knows, after a restart or at any time: it must cover what it said before. */
+/**
+ * Checks that the state in a `restart` or `state` event covers all earlier promises and votes of
+ * the acceptor. Returns that state, or undefined if the event logs no acceptor state.
+ */
 export function remembers(
-  bench: Bench,
+  checker: Bench,
   at: string,
-  claim: { readonly promised?: BallotToken | []; readonly votes?: readonly ReportedVote[] },
+  loggedState: { readonly promised?: BallotToken | []; readonly votes?: readonly ReportedVote[] },
   line: number,
   verb: string,
   isPossible: (vote: Vote) => boolean = () => true,
 ): { acceptor: number; state: AcceptorState } | undefined {
-  const { compiled, state } = bench;
+  const { compiled, state } = checker;
   const { names } = compiled;
   const acceptor = compiled.acceptors.indexOf(at);
-  if (acceptor < 0 || (claim.promised === undefined && claim.votes === undefined)) return undefined;
+  if (acceptor < 0 || (loggedState.promised === undefined && loggedState.votes === undefined))
+    return undefined;
   const record = state.acceptors[acceptor]!;
   const promised =
-    claim.promised === undefined
+    loggedState.promised === undefined
       ? undefined
-      : isNone(claim.promised)
+      : isNone(loggedState.promised)
         ? 0
-        : compiled.rankOf(claim.promised);
-  const votes = claim.votes && votesIn(compiled, claim.votes);
+        : compiled.rankOf(loggedState.promised);
+  const votes = loggedState.votes && votesIn(compiled, loggedState.votes);
   const vote = votes && highestOf(votes);
   const got = (): string =>
     `${verb} promise ${promised === undefined ? 'not logged' : names.ballot(promised)} and ${vote === undefined ? 'votes not logged' : showVote(vote, names)}`;
   const wasPossible = vote == null || hasVote(record.history, vote) || isPossible(vote);
-  // A vote may have been stored and not announced before the crash; what is there was cast.
-  for (const each of votes ?? [])
-    if (!isComplete(bench, 'accepted') || each.ballot > (highestVote(record.history)?.ballot ?? 0))
-      revealVote(bench, acceptor, each, { line, at, got });
+  // A recovered vote was cast, even if the crash prevented it from being logged.
+  for (const recoveredVote of votes ?? [])
+    if (
+      !isComplete(checker, 'accepted') ||
+      recoveredVote.ballot > (highestVote(record.history)?.ballot ?? 0)
+    )
+      revealVote(checker, acceptor, recoveredVote, { line, at, got });
   const { history } = record;
   checkRule(
-    bench,
+    checker,
     'restart-remembers',
     restartRemembers,
     {
@@ -442,15 +488,15 @@ export function remembers(
       expected: `promise ${names.ballot(highestPromise(history))} and ${showVote(highestVote(history), names)}`,
       needs: () =>
         vote != null && allows(restartRemembers, { history, promised, vote })
-          ? [...proposalFor(bench, vote), ownEvent('accepted', at, vote.ballot)]
+          ? [...proposalFor(checker, vote), ownEvent('accepted', at, vote.ballot)]
           : [],
       because: [
-        highestPromiseLine(bench, acceptor),
-        voteLine(bench, acceptor, highestVote(history)),
+        highestPromiseLine(checker, acceptor),
+        voteLine(checker, acceptor, highestVote(history)),
       ],
     }),
   );
-  if (promised !== undefined) promiseSeen(bench, acceptor, promised, { line, at, got });
+  if (promised !== undefined) promiseSeen(checker, acceptor, promised, { line, at, got });
   return {
     acceptor,
     state: {

@@ -1,4 +1,7 @@
-/** What judging an event needs and leaves behind: the checker's memory, its findings, and how a rule is put to the test. */
+/**
+ * The context shared by all rule checks, and `checkRule`, which evaluates one rule and records a
+ * finding.
+ */
 import type { Guard } from '../../../model/guard.js';
 import { allows, blockedBy } from '../../../model/guard.js';
 import { JUDGED_RULES, ruleNamed } from '../../../model/rules/rules.js';
@@ -9,37 +12,45 @@ import { CheckState } from './state.js';
 import type { Terms } from './terms.js';
 import type { Prerequisite } from './prerequisites.js';
 
-/** How often each rule was exercised; all rules are there. */
+/** How often each rule was exercised, by rule id. Every rule has an entry. */
 export type Exercised = Record<string, number>;
 
-export const noneExercised = (): Exercised => ({ ...NONE_EXERCISED });
+export const noneExercised = (): Exercised => ({ ...ZERO_EXERCISE_COUNTS });
 
-const NONE_EXERCISED: Exercised = Object.fromEntries(JUDGED_RULES.map((id) => [id, 0]));
+const ZERO_EXERCISE_COUNTS: Exercised = Object.fromEntries(
+  JUDGED_RULES.map((ruleId) => [ruleId, 0]),
+);
 
-/** The checker's memory and its output. */
+/** The state of the rule checker for one decision, with its findings and rule coverage so far. */
 export interface Bench<T extends Terms = Terms> {
   readonly compiled: T;
   readonly state: CheckState;
   readonly findings: Finding[];
   readonly exercised: Exercised;
-  /** For those who only ask whether something is wrong: told instead of a finding, the first time and any other. */
+  /**
+   * If set, is called for every violation instead of building a finding. For callers that only need
+   * to know whether a rule is violated.
+   */
   readonly suspect?: (rule: string, line: number) => void;
-  /** Called with each new finding and its prerequisites, while the state is still that of the finding. */
+  /**
+   * Is called with each new finding and its prerequisites, before the offending event changes the
+   * state.
+   */
   readonly onFinding?: (finding: Finding, prerequisites: readonly Prerequisite[]) => void;
 }
 
-/** What a report says of a rule that is broken; made only then. */
+/** The details of a violation for the report. They are built only when a rule is violated. */
 export interface Circumstances {
   readonly at: string;
   readonly got: string;
   readonly expected: string;
-  /** Earlier lines, as CheckState has them. */
+  /** The earlier lines involved, as returned by `CheckState.lineOf`. */
   readonly because?: readonly (number | undefined)[];
   /** Alternative sets of earlier events, any of which would satisfy the rule. Absent for a contradiction. */
   readonly needs?: () => readonly Prerequisite[];
 }
 
-/** Before the first event. */
+/** Creates the checker context as it is before the first event. */
 export const benchFor = <T extends Terms>(compiled: T): Bench<T> => ({
   compiled,
   state: new CheckState(compiled.quorums),
@@ -47,52 +58,57 @@ export const benchFor = <T extends Terms>(compiled: T): Bench<T> => ({
   exercised: noneExercised(),
 });
 
-/** Counts the rule as put to the test. */
-export const exercise = ({ exercised }: Bench, id: string): void => void (exercised[id]! += 1);
+/** Counts the rule as exercised once more. */
+export const exercise = ({ exercised }: Bench, ruleId: string): void =>
+  void (exercised[ruleId]! += 1);
 
 /**
- * Exercises the rule; notes a finding if its guard is false. `tempted`: false if nothing that came before could make the rule
- * fail, so that keeping it proves nothing.
+ * Evaluates a rule's guard and records a finding if it is false. `isExercised` is false if no
+ * earlier event could have made the rule fail; a pass then does not count as coverage.
  */
 export function checkRule<C>(
-  bench: Bench,
-  id: string,
+  checker: Bench,
+  ruleId: string,
   guard: Guard<C>,
   context: C,
-  tempted: boolean,
+  isExercised: boolean,
   line: number,
-  tell: () => Circumstances,
+  describeViolation: () => Circumstances,
 ): void {
-  const isKept = allows(guard, context);
-  if (tempted || !isKept) bench.exercised[id]! += 1;
-  if (isKept) return;
-  if (bench.suspect !== undefined) {
-    bench.suspect(id, line);
+  const isSatisfied = allows(guard, context);
+  if (isExercised || !isSatisfied) checker.exercised[ruleId]! += 1;
+  if (isSatisfied) return;
+  if (checker.suspect !== undefined) {
+    checker.suspect(ruleId, line);
     return;
   }
-  const { at, got, expected, because = [], needs } = tell();
+  const { at, got, expected, because = [], needs } = describeViolation();
   const lines = [
-    ...new Set(because.filter((earlier) => earlier !== undefined && earlier !== line) as number[]),
-  ].sort((one, other) => one - other);
+    ...new Set(
+      because.filter(
+        (earlierLine) => earlierLine !== undefined && earlierLine !== line,
+      ) as number[],
+    ),
+  ].sort((a, b) => a - b);
   const finding = {
     line,
-    rule: id,
-    severity: ruleNamed(id).severity,
+    rule: ruleId,
+    severity: ruleNamed(ruleId).severity,
     at,
-    blocked: blockedBy(guard, context, bench.compiled.names),
+    blocked: blockedBy(guard, context, checker.compiled.names),
     expected,
     got,
     because: lines,
   };
-  bench.findings.push(finding);
-  bench.onFinding?.(finding, needs?.() ?? []);
+  checker.findings.push(finding);
+  checker.onFinding?.(finding, needs?.() ?? []);
 }
 
-/** True if every event of this kind is in the log, as far as the log goes. */
+/** Returns true if the trace so far contains every event of this kind. */
 export const isComplete = ({ compiled, state }: Bench, kind: TraceEvent['kind']): boolean =>
   compiled.isComplete(kind) && !state.nodes.lostKinds.has(kind);
 
-/** The line in which this acceptor cast a vote in the ballot of this one. */
+/** Returns the line at which the acceptor first voted in the ballot of `vote`. */
 export const voteLine = (
   { state }: Bench,
   acceptor: number,
@@ -100,21 +116,22 @@ export const voteLine = (
 ): number | undefined =>
   vote === null ? undefined : state.lineOf('accepted', acceptor, vote.ballot);
 
-/** The lines in which something was proposed in this ballot. */
-export const acceptLines = (bench: Bench, ballot: number): (number | undefined)[] =>
-  proposedIn(bench, ballot).map((value) => bench.state.lineOf('accept', ballot, value));
+/** Returns the lines of the proposals in this ballot. */
+export const acceptLines = (checker: Bench, ballot: number): (number | undefined)[] =>
+  proposedIn(checker, ballot).map((value) => checker.state.lineOf('accept', ballot, value));
 
-const NOTHING: readonly number[] = [];
+const NO_VALUES: readonly number[] = [];
 
-/** The values proposed in this ballot. */
+/** Returns the values proposed in this ballot. */
 export function proposedIn({ state }: Bench, ballot: number): readonly number[] {
-  let found = NOTHING;
+  let values = NO_VALUES;
   for (const vote of state.accepts)
-    if (vote.ballot === ballot) found = found === NOTHING ? [vote.value] : [...found, vote.value];
-  return found;
+    if (vote.ballot === ballot)
+      values = values === NO_VALUES ? [vote.value] : [...values, vote.value];
+  return values;
 }
 
-/** Where a rule is put to the test: what was done there, as a report says it. */
+/** The node and line of the event being checked. `got` describes the event for a report. */
 export interface Where {
   readonly at: string;
   readonly line: number;

@@ -1,31 +1,37 @@
-/** Fast ballots for a search that goes on from a log, with other numbers for ballots and values. */
+/** Translates fast ballots into the renumbered ballots and values that the impact search uses. */
 import type { Quorums } from '../../../model/quorum.js';
 import type { Ballot, Value } from '../../../model/words.js';
 import type { Compiled } from './compile.js';
 
-/** Where clients propose in some ballots, what stands for "any" comes after the values of which there are so many. */
+/**
+ * Returns the value table of a search. With fast ballots, the "any" value is placed at index
+ * `valueCount`, after the ordinary values.
+ */
 export function withAny(
-  seen: readonly Value[],
-  values: number,
+  seenValues: readonly Value[],
+  valueCount: number,
   { fast }: Compiled,
 ): readonly Value[] {
-  if (fast === undefined) return seen;
-  const places = seen.slice();
-  places[values] = fast.any;
-  return places;
+  if (fast === undefined) return seenValues;
+  const valueTable = seenValues.slice();
+  valueTable[valueCount] = fast.any;
+  return valueTable;
 }
 
-/** New ballots are not fast, but for the lowest where no other is there. */
+/**
+ * Renumbers the fast ballots for a search over `searchBallots`, where null is a new ballot. New
+ * ballots are classic, except that the lowest is fast if all ballots are new.
+ */
 export function quorumsOfStage(
   { fast, ...quorums }: Quorums,
-  stage: readonly (Ballot | null)[],
+  searchBallots: readonly (Ballot | null)[],
 ): Quorums {
   if (fast === undefined) return quorums;
-  const ballots = stage.flatMap((ballot, place) =>
-    ballot !== null && fast.ballots.includes(ballot) ? [place + 1] : [],
+  const ballots = searchBallots.flatMap((ballot, index) =>
+    ballot !== null && fast.ballots.includes(ballot) ? [index + 1] : [],
   );
   return {
     ...quorums,
-    fast: { ...fast, ballots: stage.every((ballot) => ballot === null) ? [1] : ballots },
+    fast: { ...fast, ballots: searchBallots.every((ballot) => ballot === null) ? [1] : ballots },
   };
 }

@@ -1,27 +1,35 @@
-/** What the checker found at one line of a trace. */
+/** A rule violation at one line of a trace. */
 import type { Blocked } from '../../../model/guard.js';
 import type { Severity } from '../../../model/rules/rules.js';
 import { isOfSafety } from '../../../model/rules/rules.js';
 
 export interface Finding {
   readonly line: number;
-  /** Of a log of many decisions: the one that it is about, if it is about one. */
+  /** In a replicated log, the slot that the finding concerns, if it concerns a single slot. */
   readonly slot?: number;
   readonly rule: string;
   readonly severity: Severity;
-  /** The node at which it happened; undefined for the header. */
+  /** The node that logged the event. Undefined for a finding about the header. */
   readonly at: string | undefined;
-  /** The false conjuncts of the rule, with this trace's numbers. */
+  /**
+   * The conjuncts of the rule that are false, instantiated with this trace's ballots and values.
+   */
   readonly blocked: readonly Blocked[];
   readonly expected: string;
   readonly got: string;
-  /** Earlier lines that this one contradicts, ascending; of serious findings no more than are needed (see contradiction.ts). */
+  /**
+   * The earlier lines that this event contradicts, ascending. For safety findings the set is
+   * minimized (see contradiction.ts).
+   */
   readonly because: readonly number[];
-  /** Later lines, ascending: had they come before this one, the rule would have been kept. Absent if there are none. */
+  /**
+   * Later lines that would have satisfied the rule had they come before this event, ascending.
+   * Absent if there are none.
+   */
   readonly later?: readonly number[];
   /** The missing prerequisite may be in a blind spot, so this is only a probable cause of an `unsafe` verdict. */
   readonly unresolved?: true;
 }
 
-/** To break such a rule is, or may lead to, a disagreement. */
+/** Returns true if the finding is a disagreement or may lead to one. */
 export const isSerious = ({ severity }: Pick<Finding, 'severity'>): boolean => isOfSafety(severity);

@@ -1,4 +1,13 @@
-/** What promises that are not in the log forbid: a proposal proves that a quorum gave them. */
+/**
+ * Infers constraints from promises that are not logged. A proposal proves that some quorum promised
+ * its ballot, and those promises forbid later votes in lower ballots.
+ *
+ * For each proposal the checker keeps a `Foundation`: the acceptors that may have promised, and the
+ * reports with which the leader could have adopted its value. Each later vote or recovered state
+ * can only shrink these sets. A rule is violated once no quorum remains. Every new vote costs one
+ * pass over the stored foundations. Proposals are treated independently; diagnosis/explain searches
+ * for a whole run where that is not enough. Tested in src/check/hidden.test.ts.
+ */
 import type { Foundation, Way } from '../../../model/foundation.js';
 import { afterVote, hasFoundation, withoutPromise } from '../../../model/foundation.js';
 import type { Guard } from '../../../model/guard.js';
@@ -12,119 +21,157 @@ import { isComplete, checkRule } from './context.js';
 import type { PlacedFoundation } from './state.js';
 import { anyPhase2Event } from './prerequisites.js';
 
-/** Each conjunct as a guard of its own: each is a rule. */
-const RULES: readonly (readonly [
-  id: string,
+/**
+ * The conjuncts of `hasFoundation` as separate guards, because each one is reported as its own
+ * rule.
+ */
+const FOUNDATION_RULES: readonly (readonly [
+  ruleId: string,
   guard: Guard<{ readonly foundation: Foundation; readonly quorums: Bench['state']['quorums'] }>,
-])[] = Object.entries(hasFoundation).map(([id, conjunct]) => [id, { [id]: conjunct }]);
+])[] = Object.entries(hasFoundation).map(([ruleId, conjunct]) => [ruleId, { [ruleId]: conjunct }]);
 
-/** Where the order of lines is one of several, what was seen after a proposal may have been before it. */
-const isAsked = (bench: Bench): boolean =>
-  bench.compiled.isInOrder && !isComplete(bench, 'promise');
+/**
+ * Returns true if hidden promises are inferred. That needs the real order: in a reconstructed
+ * order, a vote listed after a proposal may have preceded it.
+ */
+const infersHiddenPromises = (checker: Bench): boolean =>
+  checker.compiled.isInOrder && !isComplete(checker, 'promise');
 
-/** Before the proposal is taken for a fact. `used`: the acceptors whose promises the leader can have used. */
+/**
+ * Checks and stores the promises that a proposal implies. Call it before recording the proposal.
+ * `usableAcceptors` are the acceptors whose promises the leader may have used.
+ */
 export function found(
-  bench: Bench,
+  checker: Bench,
   vote: Vote,
   context: ProposalContext,
-  used: number,
-  where: Where,
+  usableAcceptors: number,
+  site: Where,
 ): void {
-  const { state, compiled } = bench;
-  if (!isAsked(bench) || !compiled.needsPhase1(vote.ballot)) return;
-  // One that names other acceptors says more than the first.
-  const isNew = !state.foundations.some(
-    (other) => sameVote(other.vote, vote) && (other.used & used) === other.used,
+  const { state, compiled } = checker;
+  if (!infersHiddenPromises(checker) || !compiled.needsPhase1(vote.ballot)) return;
+  // A repeated proposal adds a constraint only if it names other acceptors than before.
+  const addsConstraint = !state.foundations.some(
+    (other) => sameVote(other.vote, vote) && (other.used & usableAcceptors) === other.used,
   );
   const foundation = {
     vote,
-    used,
-    able: used,
-    ways: isComplete(bench, 'accepted') ? [...waysToAdopt(context)] : hiddenWays(bench, vote, used),
+    used: usableAcceptors,
+    able: usableAcceptors,
+    ways: isComplete(checker, 'accepted')
+      ? [...waysToAdopt(context)]
+      : adoptionsWithHiddenVotes(checker, vote, usableAcceptors),
     proposed: state.accepts.length,
   };
   if (
-    isNew &&
-    isLeft(bench, foundation, state.tallies.length > 0 && !isComplete(bench, 'accepted'), where)
+    addsConstraint &&
+    checkFoundation(
+      checker,
+      foundation,
+      state.tallies.length > 0 && !isComplete(checker, 'accepted'),
+      site,
+    )
   )
     state.foundations = [...state.foundations, foundation];
 }
 
-/** Where votes may be hidden: whatever reports the proposals before allow, or any, if they may be hidden too. */
-function hiddenWays(bench: Bench, { ballot, value }: Vote, used: number): Way[] {
-  const { state } = bench;
-  if (!isComplete(bench, 'accept')) return [{ highest: ballot, quiet: used, reporters: used }];
-  const isQuiet = (acceptor: number, highest: Ballot): boolean =>
+/**
+ * Returns the ways to adopt the value when votes may be unlogged: any report that the earlier
+ * proposals allow, or any report at all if proposals may be unlogged too.
+ */
+function adoptionsWithHiddenVotes(
+  checker: Bench,
+  { ballot, value }: Vote,
+  usableAcceptors: number,
+): Way[] {
+  const { state } = checker;
+  if (!isComplete(checker, 'accept'))
+    return [{ highest: ballot, quiet: usableAcceptors, reporters: usableAcceptors }];
+  const hasNoVoteAbove = (acceptor: number, highest: Ballot): boolean =>
     state.acceptors[acceptor]!.history.votes.every(
-      (cast) => cast.ballot <= highest || cast.ballot >= ballot,
+      (vote) => vote.ballot <= highest || vote.ballot >= ballot,
     );
-  const quietAt = (highest: Ballot): number =>
+  const acceptorsWithNoVoteAbove = (highest: Ballot): number =>
     state.acceptors.reduce(
-      (set, _, acceptor) => (isQuiet(acceptor, highest) ? set | (1 << acceptor) : set),
+      (set, _, acceptor) => (hasNoVoteAbove(acceptor, highest) ? set | (1 << acceptor) : set),
       0,
-    ) & used;
+    ) & usableAcceptors;
   return [
     0,
-    ...state.accepts.filter((made) => made.value === value).map((made) => made.ballot),
-  ].map((highest) => ({ highest, quiet: quietAt(highest), reporters: used }));
+    ...state.accepts
+      .filter((proposal) => proposal.value === value)
+      .map((proposal) => proposal.ballot),
+  ].map((highest) => ({
+    highest,
+    quiet: acceptorsWithNoVoteAbove(highest),
+    reporters: usableAcceptors,
+  }));
 }
 
-/** A vote that came to light. `isNew`: it was cast in this line, and not before. */
+/**
+ * Narrows the stored foundations by a newly known vote. `isCastNow` is true if the vote was cast at
+ * this line and not earlier.
+ */
 export function voteSeen(
-  bench: Bench,
+  checker: Bench,
   acceptor: number,
   vote: Vote,
-  isNew: boolean,
-  where: Where,
+  isCastNow: boolean,
+  site: Where,
 ): void {
-  const place = isComplete(bench, 'accept')
-    ? bench.state.accepts.findIndex((made) => sameVote(made, vote))
+  const proposalIndex = isComplete(checker, 'accept')
+    ? checker.state.accepts.findIndex((proposal) => sameVote(proposal, vote))
     : -1;
-  narrow(bench, where, (foundation) =>
-    afterVote(foundation, acceptor, vote, isNew || place >= foundation.proposed),
+  narrowFoundations(checker, site, (foundation) =>
+    afterVote(foundation, acceptor, vote, isCastNow || proposalIndex >= foundation.proposed),
   );
 }
 
-/** An acceptor says that it has promised no higher ballot. */
-export function promiseSeen(bench: Bench, acceptor: number, promised: Ballot, where: Where): void {
-  narrow(bench, where, (foundation) =>
+/** Narrows the stored foundations after an acceptor logs `promised` as its highest promise. */
+export function promiseSeen(checker: Bench, acceptor: number, promised: Ballot, site: Where): void {
+  narrowFoundations(checker, site, (foundation) =>
     foundation.vote.ballot > promised ? withoutPromise(foundation, acceptor) : foundation,
   );
 }
 
-function narrow(
-  bench: Bench,
-  where: Where,
+function narrowFoundations(
+  checker: Bench,
+  site: Where,
   change: (foundation: PlacedFoundation) => Foundation,
 ): void {
-  const { state } = bench;
-  if (state.foundations.length === 0 || !isAsked(bench)) return;
+  const { state } = checker;
+  if (state.foundations.length === 0 || !infersHiddenPromises(checker)) return;
   state.foundations = state.foundations.flatMap((before) => {
     const after = { ...before, ...change(before) };
-    const isSame =
+    const isUnchanged =
       after.able === before.able &&
       after.ways.every(({ quiet }, at) => quiet === before.ways[at]!.quiet);
-    return isSame || isLeft(bench, after, true, where) ? [isSame ? before : after] : [];
+    return isUnchanged || checkFoundation(checker, after, true, site)
+      ? [isUnchanged ? before : after]
+      : [];
   });
 }
 
-/** False if nothing is left that the proposal can have been founded on. */
-function isLeft(
-  bench: Bench,
+/**
+ * Checks that some quorum of promises can still justify the proposal. Records a finding and returns
+ * false if none can.
+ */
+function checkFoundation(
+  checker: Bench,
   foundation: Foundation,
-  tempted: boolean,
+  isExercised: boolean,
   { at, line, got }: Where,
 ): boolean {
-  const { state, compiled } = bench;
+  const { state, compiled } = checker;
   const { vote } = foundation;
   const context = { foundation, quorums: state.quorums };
-  for (const [id, guard] of RULES) {
-    checkRule(bench, id, guard, context, tempted, line, () => ({
+  for (const [ruleId, guard] of FOUNDATION_RULES) {
+    checkRule(checker, ruleId, guard, context, isExercised, line, () => ({
       at,
       got: got(),
       expected: `that a quorum can have promised ballot ${compiled.names.ballot(vote.ballot)} before ${compiled.names.value(vote.value)} was proposed in it`,
       because: [state.lineOf('accept', vote.ballot, vote.value)],
-      needs: () => anyPhase2Event(bench),
+      needs: () => anyPhase2Event(checker),
     }));
   }
   return allows(hasFoundation, context);

@@ -1,4 +1,13 @@
-/** Votes that are not in the log, or not yet: which of them are possible? */
+/**
+ * Decides which unlogged votes are possible. A vote may be unlogged because `accepted` is not a
+ * complete kind, or because the acceptor crashed after storing the vote and before logging it.
+ *
+ * Such a vote is possible if the acceptor has no other vote in that ballot and its promises allow
+ * it. A decision is possible if a whole quorum can have voted and every proposal's hidden promises
+ * (hidden-promises.ts) remain possible. The test never rejects a correct run, but may accept an
+ * impossible one; diagnosis/explain covers those. A decision costs one test per proposal, quorum
+ * and foundation. Tested in src/check/hidden.test.ts.
+ */
 import { voteLeavesFoundation } from '../../../model/foundation.js';
 import { allows } from '../../../model/guard.js';
 import { didNotVoteAt, hasVote } from '../../../model/history.js';
@@ -15,76 +24,89 @@ import type { Swallowed } from './swallowed.js';
 import { withSwallowed } from './swallowed.js';
 import type { AcceptedEvent, TraceEvent } from '../../trace/wire/wire.js';
 
-/** The vote may have been cast before this line, and not been logged: not announced before a crash, or where votes may be missing. */
-export function mayBeOlder(bench: Bench, acceptor: number, vote: Vote): boolean {
-  if (!isComplete(bench, 'accepted')) return true;
-  const { votes, upTo } = bench.state.acceptors[acceptor]!.swallowed;
+/**
+ * Returns true if the vote may have been cast before this line without being logged, either because
+ * of a crash or because votes are not complete.
+ */
+export function mayBeOlder(checker: Bench, acceptor: number, vote: Vote): boolean {
+  if (!isComplete(checker, 'accepted')) return true;
+  const { votes, upTo } = checker.state.acceptors[acceptor]!.swallowed;
   return (
     vote.ballot <= upTo ||
-    votes.some((swallowed) => isProposalOf(swallowed, vote, bench.compiled.fast?.any))
+    votes.some((proposal) => isProposalOf(proposal, vote, checker.compiled.fast?.any))
   );
 }
 
-/** What stops may have swallowed of this acceptor's votes, or may yet: one can be recorded long before it stops, and be reported in promises between. */
-export function swallowedBy(bench: Bench, acceptor: number, line: number): Swallowed {
-  const { state, compiled } = bench;
+/**
+ * Returns the votes of this acceptor that a past or future crash may leave unlogged. A future crash
+ * counts because promises can report a stored vote long before the crash.
+ */
+export function swallowedBy(checker: Bench, acceptor: number, line: number): Swallowed {
+  const { state, compiled } = checker;
   const record = state.acceptors[acceptor]!;
-  const isOpen = isComplete(bench, 'accepted') && compiled.stopsAfter?.(acceptor, line) === true;
-  return isOpen
-    ? withSwallowed(record, state.accepts, isComplete(bench, 'accept') && compiled.isInOrder)
+  const crashesLater =
+    isComplete(checker, 'accepted') && compiled.stopsAfter?.(acceptor, line) === true;
+  return crashesLater
+    ? withSwallowed(record, state.accepts, isComplete(checker, 'accept') && compiled.isInOrder)
     : record.swallowed;
 }
 
-export const hiddenContext = (bench: Bench, acceptor: number, vote: Vote): HiddenVoteContext => ({
-  history: bench.state.acceptors[acceptor]!.history,
+export const hiddenContext = (checker: Bench, acceptor: number, vote: Vote): HiddenVoteContext => ({
+  history: checker.state.acceptors[acceptor]!.history,
   vote,
   cameLate:
-    bench.compiled.isInOrder && isComplete(bench, 'accept') && bench.state.cameLate(acceptor, vote),
+    checker.compiled.isInOrder &&
+    isComplete(checker, 'accept') &&
+    checker.state.cameLate(acceptor, vote),
 });
 
-/** The acceptors that have cast this vote, or can have cast it unseen. */
-function ableToVote(bench: Bench, vote: Vote): Tally {
-  const isAble = (acceptor: number): boolean => {
-    const { history } = bench.state.acceptors[acceptor]!;
+/** Returns the acceptors that have cast this vote or may have cast it without logging it. */
+function possibleVoters(checker: Bench, vote: Vote): Tally {
+  const mayHaveVoted = (acceptor: number): boolean => {
+    const { history } = checker.state.acceptors[acceptor]!;
     return (
       hasVote(history, vote) ||
       (didNotVoteAt(history, vote.ballot) &&
-        allows(hiddenVoteWasPossible, hiddenContext(bench, acceptor, vote)))
+        allows(hiddenVoteWasPossible, hiddenContext(checker, acceptor, vote)))
     );
   };
   return {
     vote,
-    voters: bench.state.acceptors.reduce(
-      (set, _, acceptor) => (isAble(acceptor) ? set | (1 << acceptor) : set),
+    voters: checker.state.acceptors.reduce(
+      (set, _, acceptor) => (mayHaveVoted(acceptor) ? set | (1 << acceptor) : set),
       0,
     ),
   };
 }
 
-/** The quorums that can have voted for this in one ballot, as far as their promises allow; those that are given, or any. Proposals are all in the log. */
+/**
+ * Returns, for each proposal, the acceptors that may have voted for it (`able`) and the quorums
+ * whose votes all promises allow (`possible`). `counted` restricts the result to one quorum.
+ * Requires all proposals to be logged.
+ */
 export function possibleQuorums(
-  bench: Bench,
+  checker: Bench,
   proposals: readonly Vote[],
   counted: AcceptorSet | undefined,
 ): { readonly able: readonly Tally[]; readonly possible: readonly Tally[] } {
-  const { quorums, foundations, accepts } = bench.state;
-  const able = proposals.map((vote) => ableToVote(bench, vote));
-  const sets = counted === undefined ? quorums.phase2 : [counted];
-  const isFree = (vote: Vote, voters: AcceptorSet): boolean => {
-    const place = accepts.findIndex((made) => sameVote(made, vote));
+  const { quorums, foundations, accepts } = checker.state;
+  const able = proposals.map((vote) => possibleVoters(checker, vote));
+  const candidateQuorums = counted === undefined ? quorums.phase2 : [counted];
+  const preservesFoundations = (vote: Vote, voters: AcceptorSet): boolean => {
+    const proposalIndex = accepts.findIndex((proposal) => sameVote(proposal, vote));
     return foundations.every((foundation) =>
       voteLeavesFoundation(
         foundation,
         membersOf(voters),
         vote,
-        place >= foundation.proposed,
+        proposalIndex >= foundation.proposed,
         quorums,
       ),
     );
   };
   const possible = able.flatMap(({ vote, voters }) =>
-    sets
-      .filter((set) => (set & voters) === set && isFree(vote, set))
+    candidateQuorums
+      .filter((set) => (set & voters) === set && preservesFoundations(vote, set))
       .map((set): Tally => ({ vote, voters: set })),
   );
   return { able, possible };

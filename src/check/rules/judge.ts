@@ -1,7 +1,7 @@
 /**
- * One event against the rules of the model: which rules does it exercise, and which does it break? The event is then
- * taken for a fact. Kinds of event that the header does not declare complete may be missing from the log, so that
- * their absence proves nothing: rules that would need it are not exercised.
+ * Checks one event against the model's rules, counts the rules that it exercises, and then applies
+ * it to the state even if it violates a rule. Events of a kind that the header does not declare
+ * complete may be missing, so rules that depend on their absence are skipped.
  */
 import { downIsSilent } from '../../../model/rules/cluster-rules.js';
 import type { LostEvent, StateEvent, TraceEvent } from '../../trace/wire/wire.js';
@@ -13,10 +13,10 @@ import { onAccept, onPrepare } from './leader.js';
 import { ownEvent } from './prerequisites.js';
 import { isUnknownVotes } from './hidden-votes.js';
 
-function onState(bench: Bench, event: StateEvent, line: number): void {
-  remembers(bench, event.at, event, line, 'says that it has');
+function onState(checker: Bench, event: StateEvent, line: number): void {
+  remembers(checker, event.at, event, line, 'says that it has');
   for (const { value } of event.decided ?? [])
-    onDecided(bench, { at: event.at, kind: 'says that it decided', value }, line);
+    onDecided(checker, { at: event.at, kind: 'says that it decided', value }, line);
 }
 
 function onLost({ state: { nodes } }: Bench, event: LostEvent): void {
@@ -25,89 +25,100 @@ function onLost({ state: { nodes } }: Bench, event: LostEvent): void {
   nodes.lostKinds.add(isUnknownVotes(event) ? 'accepted' : 'configure');
 }
 
-/** A node that is down does nothing. */
-function aliveness(bench: Bench, { at, kind }: TraceEvent, line: number): void {
-  const { downSince } = bench.state.nodes;
+/** Checks that a crashed node logs nothing until it restarts. */
+function checkNodeIsUp(checker: Bench, { at, kind }: TraceEvent, line: number): void {
+  const { downSince } = checker.state.nodes;
   if (downSince.size === 0 || kind === 'restart' || kind === 'lost' || kind === 'crash') return;
-  const since = downSince.get(at);
-  if (since === undefined) return;
-  // It may have come back unseen.
-  if (isComplete(bench, 'restart'))
-    checkRule(bench, 'down-is-silent', downIsSilent, { downSince: since }, true, line, () => ({
-      at,
-      got: `${kind} from a node that is down`,
-      expected: 'a restart before it',
-      because: [since],
-      needs: () => [{ ...ownEvent('restart', at), after: since }],
-    }));
+  const crashLine = downSince.get(at);
+  if (crashLine === undefined) return;
+  // Unless restarts are complete, the node may have restarted without logging it.
+  if (isComplete(checker, 'restart'))
+    checkRule(
+      checker,
+      'down-is-silent',
+      downIsSilent,
+      { downSince: crashLine },
+      true,
+      line,
+      () => ({
+        at,
+        got: `${kind} from a node that is down`,
+        expected: 'a restart before it',
+        because: [crashLine],
+        needs: () => [{ ...ownEvent('restart', at), after: crashLine }],
+      }),
+    );
   downSince.delete(at);
 }
 
-/** Judges the event and takes it for a fact. */
-export function judge(bench: Bench, event: TraceEvent, line: number): void {
-  judgeNode(bench, event, line);
-  judgeDecision(bench, event, line);
+/** Checks the event and applies it to the checker's state. */
+export function judge(checker: Bench, event: TraceEvent, line: number): void {
+  judgeNode(checker, event, line);
+  judgeDecision(checker, event, line);
 }
 
-/** What the event says of its node, whatever is being decided. */
-export function judgeNode(bench: Bench, event: TraceEvent, line: number): void {
-  const { nodes } = bench.state;
-  aliveness(bench, event, line);
+/**
+ * Checks and applies the part of an event that concerns its node and is independent of any slot:
+ * crashes, restarts and gaps.
+ */
+export function judgeNode(checker: Bench, event: TraceEvent, line: number): void {
+  const { nodes } = checker.state;
+  checkNodeIsUp(checker, event, line);
   switch (event.kind) {
     case 'crash':
       nodes.downSince.set(event.at, line);
       break;
     case 'restart':
-      if (nodes.downSince.delete(event.at)) exercise(bench, 'down-is-silent');
+      if (nodes.downSince.delete(event.at)) exercise(checker, 'down-is-silent');
       nodes.restarts.set(event.at, (nodes.restarts.get(event.at) ?? 0) + 1);
       break;
     case 'lost':
-      onLost(bench, event);
+      onLost(checker, event);
       break;
     default:
       break;
   }
 }
 
-/** What the event says of the decision that this is the bench of. */
-export function judgeDecision(bench: Bench, event: TraceEvent, line: number): void {
+/** Checks and applies the part of an event that concerns the decision tracked by `checker`. */
+export function judgeDecision(checker: Bench, event: TraceEvent, line: number): void {
   switch (event.kind) {
     case 'prepare':
-      onPrepare(bench, event, line);
+      onPrepare(checker, event, line);
       break;
     case 'promise':
-      onPromise(bench, event, line);
+      onPromise(checker, event, line);
       break;
     case 'accept':
-      onAccept(bench, event, line);
+      onAccept(checker, event, line);
       break;
     case 'accepted':
-      onAccepted(bench, event, line);
+      onAccepted(checker, event, line);
       break;
     case 'nack':
-      onNack(bench, event, line);
+      onNack(checker, event, line);
       break;
     case 'chosen':
     case 'decided':
-      onDecided(bench, event, line);
+      onDecided(checker, event, line);
       break;
     case 'applied':
-      onApplied(bench, event, line);
+      onApplied(checker, event, line);
       break;
     case 'returned':
-      if (!findsNothing(bench, event.value)) onDecided(bench, event, line);
+      if (!findsNothing(checker, event.value)) onDecided(checker, event, line);
       break;
     case 'crash':
-      onCrash(bench, event.at);
+      onCrash(checker, event.at);
       break;
     case 'restart':
-      onRestart(bench, event, line);
+      onRestart(checker, event, line);
       break;
     case 'state':
-      onState(bench, event, line);
+      onState(checker, event, line);
       break;
     case 'propose':
-      bench.state.proposed.push(bench.compiled.valueOf(event.value));
+      checker.state.proposed.push(checker.compiled.valueOf(event.value));
       break;
     default:
       break;

@@ -1,4 +1,4 @@
-/** What leaders do, and what votes prove that they did. */
+/** Checks the prepares and proposals of leaders, including unlogged proposals that votes imply. */
 import { ballotOwned } from '../../../model/rules/cluster-rules.js';
 import type { Guard } from '../../../model/guard.js';
 import { allows } from '../../../model/guard.js';
@@ -24,160 +24,185 @@ import {
   unknownFastBallots,
 } from './prerequisites.js';
 
-/** A prepare that is told later than it came: by whom it was then, for the leader may have restarted since. */
+/**
+ * Marks a prepare that is replayed later than it was logged. `leader` names the sender's
+ * incarnation at that time, because it may have restarted since.
+ */
 export interface ToldLater {
   readonly leader?: string;
 }
 
-export function onPrepare(bench: Bench, event: PrepareEvent & ToldLater, line: number): void {
-  const ballot = bench.compiled.rankOf(event.ballot);
-  ownership(
-    bench,
+export function onPrepare(checker: Bench, event: PrepareEvent & ToldLater, line: number): void {
+  const ballot = checker.compiled.rankOf(event.ballot);
+  checkOwnership(
+    checker,
     event,
     { ballot },
-    { line, at: event.at, got: () => `prepare(${bench.compiled.names.ballot(ballot)})` },
+    { line, at: event.at, got: () => `prepare(${checker.compiled.names.ballot(ballot)})` },
   );
-  bench.state.open(ballot);
+  checker.state.open(ballot);
 }
 
-/** `value`: what it proposes, if it does. */
-function ownership(
-  bench: Bench,
+/**
+ * Checks that only the ballot's owner sends its messages, and records the owner. `value` is absent
+ * for a prepare.
+ */
+function checkOwnership(
+  checker: Bench,
   { at, ballot: token, leader }: (PrepareEvent | AcceptEvent) & ToldLater,
   { ballot, value }: Partial<Vote> & Pick<Vote, 'ballot'>,
-  where: Where,
+  site: Where,
 ): void {
-  const { compiled, state } = bench;
+  const { compiled, state } = checker;
   const node = leader ?? state.nodes.nameOf(at);
-  const declared =
+  const declaredOwner =
     compiled.header.ballots.kind === 'pair' && Array.isArray(token) ? token[1] : undefined;
-  const known = state.ownerOf(ballot);
-  const cameBack = known !== undefined && known.node !== node && known.at === at;
-  const isHeir = cameBack && remembers(bench, ballot, value);
-  // A ballot bears the name of a node, and that is the same after a restart.
-  const owner = isHeir ? node : (known?.node ?? (declared === at ? node : declared));
+  const knownOwner = state.ownerOf(ballot);
+  const hasRestarted = knownOwner !== undefined && knownOwner.node !== node && knownOwner.at === at;
+  const keepsBallot = hasRestarted && mayResumeBallot(checker, ballot, value);
+  // A pair ballot contains its owner's node id, which does not change with a restart.
+  const owner = keepsBallot
+    ? node
+    : (knownOwner?.node ?? (declaredOwner === at ? node : declaredOwner));
   checkRule(
-    bench,
+    checker,
     'ballot-owned',
     ballotOwned,
     { ballot, node, owner },
     owner !== undefined,
-    where.line,
+    site.line,
     () => ({
       at,
-      got: `${where.got()} from ${node}`,
-      expected: cameBack
+      got: `${site.got()} from ${node}`,
+      expected: hasRestarted
         ? `what it proposed in this ballot before, or a new ballot`
         : `messages of this ballot only from ${owner ?? node}`,
       because: [state.lineOf('owner', ballot)],
     }),
   );
-  if (cameBack && !isHeir && value === undefined && proposedIn(bench, ballot).length > 0)
+  if (hasRestarted && !keepsBallot && value === undefined && proposedIn(checker, ballot).length > 0)
     state.beginAgain(ballot);
-  state.own(ballot, { node, at }, where.line);
+  state.own(ballot, { node, at }, site.line);
 }
 
-/** A leader that came back goes on with its ballot as if nothing had happened: it had proposed nothing in it, or proposes the same. */
-function remembers(bench: Bench, ballot: number, value: number | undefined): boolean {
-  const proposed = proposedIn(bench, ballot);
+/**
+ * Returns true if a restarted leader may continue its ballot: it had proposed nothing in it, or it
+ * proposes the same value again.
+ */
+function mayResumeBallot(checker: Bench, ballot: number, value: number | undefined): boolean {
+  const proposed = proposedIn(checker, ballot);
   return proposed.length === 0
-    ? isComplete(bench, 'accept')
+    ? isComplete(checker, 'accept')
     : value !== undefined && proposed.includes(value);
 }
 
-export function onAccept(bench: Bench, event: AcceptEvent, line: number): void {
-  const { compiled } = bench;
+export function onAccept(checker: Bench, event: AcceptEvent, line: number): void {
+  const { compiled } = checker;
   const vote = { ballot: compiled.rankOf(event.ballot), value: compiled.valueOf(event.value) };
-  const where: Where = {
+  const site: Where = {
     line,
     at: event.at,
     got: () => `accept(${compiled.names.ballot(vote.ballot)}, ${compiled.names.value(vote.value)})`,
   };
-  ownership(bench, event, vote, where);
-  if (knowsChosen(bench, vote, event.at)) bench.state.propose(vote, line);
+  checkOwnership(checker, event, vote, site);
+  if (hasDecidedChosenValue(checker, vote, event.at)) checker.state.propose(vote, line);
   else
     proposal(
-      bench,
+      checker,
       vote,
-      where,
+      site,
       event.quorum?.map((id) => compiled.acceptors.indexOf(id)),
     );
 }
 
 /**
- * In a log: it has said that this is chosen in the slot, and so it is. Nothing else can be, so it may propose this in any ballot, unless that has
- * another value; no promise has to tell it, and acceptors that have trimmed the slot do not.
+ * Returns true if, in a replicated log, the leader has decided this value and the value is chosen.
+ * It may then propose the value without promises, in any ballot that has no other value. Acceptors
+ * that have trimmed the slot would not report it.
  */
-const knowsChosen = (bench: Bench, { ballot, value }: Vote, node: string): boolean =>
-  bench.compiled.header.profile === 'multi' &&
-  bench.state.decisionOf(node) === value &&
-  bench.state.chosen.includes(value) &&
-  proposedIn(bench, ballot).every((other) => other === value);
+const hasDecidedChosenValue = (checker: Bench, { ballot, value }: Vote, node: string): boolean =>
+  checker.compiled.header.profile === 'multi' &&
+  checker.state.decisionOf(node) === value &&
+  checker.state.chosen.includes(value) &&
+  proposedIn(checker, ballot).every((other) => other === value);
 
-/** Each conjunct as a guard of its own: each is a rule. */
-const RULE: Readonly<Record<string, Guard<ProposalContext>>> = Object.fromEntries(
+/**
+ * The conjuncts of the leader's guard as separate guards, because each one is reported as its own
+ * rule.
+ */
+const LEADER_GUARDS: Readonly<Record<string, Guard<ProposalContext>>> = Object.fromEntries(
   Object.entries(lenientLeader.mayAccept).map(([id, conjunct]) => [id, { [id]: conjunct }]),
 );
 
-/** Where clients propose in some ballots, another leader. */
-const ruleIn = ({ compiled: { fast } }: Bench, id: string): Guard<ProposalContext> =>
-  fast === undefined ? RULE[id]! : { [id]: fast.leader.mayAccept[id]! };
+/** Returns the guard of a leader rule. Traces with fast ballots use the Fast Paxos leader. */
+const leaderGuard = ({ compiled: { fast } }: Bench, id: string): Guard<ProposalContext> =>
+  fast === undefined ? LEADER_GUARDS[id]! : { [id]: fast.leader.mayAccept[id]! };
 
-/** The rules of a leader, for a proposal that was logged, or that a vote proves to have been made. */
-export function proposal(bench: Bench, vote: Vote, where: Where, used?: readonly number[]): void {
-  const { state } = bench;
-  const context = proposalContextOf(bench, vote, where.line, used);
-  for (const { id, tempted } of accountable(bench, context, used !== undefined)) {
-    checkRule(bench, id, ruleIn(bench, id), context, tempted, where.line, () => {
-      const promises = state.acceptors.flatMap((_, acceptor) => [
+/**
+ * Checks and records a proposal that is logged or implied by a vote. `usedAcceptors` is the quorum
+ * that the event names, if any.
+ */
+export function proposal(
+  checker: Bench,
+  vote: Vote,
+  site: Where,
+  usedAcceptors?: readonly number[],
+): void {
+  const { state } = checker;
+  const context = proposalContextOf(checker, vote, site.line, usedAcceptors);
+  for (const { id, tempted } of applicableRules(checker, context, usedAcceptors !== undefined)) {
+    checkRule(checker, id, leaderGuard(checker, id), context, tempted, site.line, () => {
+      const promiseLines = state.acceptors.flatMap((_, acceptor) => [
         state.lineOf('promise', acceptor, vote.ballot),
         state.lineOf('floor', acceptor, vote.ballot),
       ]);
       const because =
         id === 'one-value-per-ballot'
-          ? acceptLines(bench, vote.ballot)
+          ? acceptLines(checker, vote.ballot)
           : id === 'ballot-opened'
             ? []
-            : promises;
+            : promiseLines;
       return {
-        at: where.at,
-        got: where.got(),
-        expected: expectedProposal(bench, id, context),
+        at: site.at,
+        got: site.got(),
+        expected: describeExpectedProposal(checker, id, context),
         because,
-        needs: () => prerequisitesOfProposal(bench, id, context, where.at, used),
+        needs: () => prerequisitesOfProposal(checker, id, context, site.at, usedAcceptors),
       };
     });
   }
   found(
-    bench,
+    checker,
     vote,
     context,
-    used === undefined ? (1 << state.quorums.acceptors) - 1 : setOf(used),
-    where,
+    usedAcceptors === undefined ? (1 << state.quorums.acceptors) - 1 : setOf(usedAcceptors),
+    site,
   );
-  state.propose(vote, where.line);
+  state.propose(vote, site.line);
 }
 
 function prerequisitesOfProposal(
-  bench: Bench,
+  checker: Bench,
   rule: string,
   context: ProposalContext,
   at: string,
-  used: readonly number[] | undefined,
+  usedAcceptors: readonly number[] | undefined,
 ): Prerequisite[] {
   if (rule === 'one-value-per-ballot') return [];
-  if (rule === 'ballot-opened') return [leaderMessage(bench, 'prepare', context.ballot)];
-  if (!isComplete(bench, 'promise'))
-    return rule === 'accept-has-quorum' ? [] : anyPhase2Event(bench);
-  const { compiled, state } = bench;
-  const alternatives = [furtherPromises(bench, ruleIn(bench, rule), context, used)];
-  if (rule === 'accept-takes-highest-vote') alternatives.push(...unknownFastBallots(bench));
+  if (rule === 'ballot-opened') return [leaderMessage(checker, 'prepare', context.ballot)];
+  if (!isComplete(checker, 'promise'))
+    return rule === 'accept-has-quorum' ? [] : anyPhase2Event(checker);
+  const { compiled, state } = checker;
+  const alternatives = [
+    furtherPromises(checker, leaderGuard(checker, rule), context, usedAcceptors),
+  ];
+  if (rule === 'accept-takes-highest-vote') alternatives.push(...unknownFastBallots(checker));
   if (rule === 'accept-takes-highest-vote' && compiled.hasInferredReports === true)
-    alternatives.push(...anyPhase2Event(bench));
-  // See knowsChosen: a leader that has decided the value needs no promises.
+    alternatives.push(...anyPhase2Event(checker));
+  // See `hasDecidedChosenValue`: a leader that has decided the value needs no promises.
   if (compiled.header.profile !== 'multi') return alternatives;
   if (state.decisionOf(at) === context.value)
-    alternatives.push(...quorumOfVotes(bench, context.value));
+    alternatives.push(...quorumOfVotes(checker, context.value));
   else if (
     state.acceptors.some(
       (_, acceptor) => state.lineOf('floor', acceptor, context.ballot) !== undefined,
@@ -187,61 +212,73 @@ function prerequisitesOfProposal(
   return alternatives;
 }
 
-/** Waiting for more messages would not make the proposal any better founded. `matters`: the rules that are asked. */
+/**
+ * Returns true if the messages so far justify the proposal, so that waiting for more would not
+ * help. Only rules selected by `isRuleRelevant` count.
+ */
 export function isExplained(
-  bench: Bench,
+  checker: Bench,
   vote: Vote,
-  used: readonly number[] | undefined,
-  matters: (rule: string) => boolean,
+  usedAcceptors: readonly number[] | undefined,
+  isRuleRelevant: (rule: string) => boolean,
 ): boolean {
-  const context = proposalContextOf(bench, vote, 0, used);
-  return accountable(bench, context, used !== undefined).every(
-    ({ id }) => id === 'one-value-per-ballot' || !matters(id) || allows(ruleIn(bench, id), context),
+  const context = proposalContextOf(checker, vote, 0, usedAcceptors);
+  return applicableRules(checker, context, usedAcceptors !== undefined).every(
+    ({ id }) =>
+      id === 'one-value-per-ballot' ||
+      !isRuleRelevant(id) ||
+      allows(leaderGuard(checker, id), context),
   );
 }
 
 /**
- * What the leader can have heard. Where promises may be missing, the best that it can hope for: a promise from every
- * acceptor that it may have used, each with the highest vote that is known to be cast below the ballot, or one above.
+ * Builds the context for the leader's guard. If promises may be unlogged, it assumes the most
+ * favourable ones: every usable acceptor promised, and reported its highest known vote below the
+ * ballot or any higher vote.
  */
 function proposalContextOf(
-  bench: Bench,
+  checker: Bench,
   vote: Vote,
   line: number,
-  used: readonly number[] | undefined,
+  usedAcceptors: readonly number[] | undefined,
 ): ProposalContext {
-  const { state } = bench;
-  const logged = isComplete(bench, 'promise');
-  const heardFrom = (record: AcceptorRecord, index: number): readonly PromiseMessage[] => {
-    const heard = lenientLeader.hears(record.history, vote.ballot);
-    return logged
-      ? heard
-      : [...heard, ...hiddenPromises(record, swallowedBy(bench, index, line), vote)];
+  const { state } = checker;
+  const arePromisesComplete = isComplete(checker, 'promise');
+  const promisesFrom = (record: AcceptorRecord, index: number): readonly PromiseMessage[] => {
+    const loggedPromises = lenientLeader.hears(record.history, vote.ballot);
+    return arePromisesComplete
+      ? loggedPromises
+      : [...loggedPromises, ...hiddenPromises(record, swallowedBy(checker, index, line), vote)];
   };
   return {
     ballot: vote.ballot,
     value: vote.value,
     opened: state.prepares.includes(vote.ballot),
-    proposed: proposedIn(bench, vote.ballot),
-    heard: bench.compiled.needsPhase1(vote.ballot)
+    proposed: proposedIn(checker, vote.ballot),
+    heard: checker.compiled.needsPhase1(vote.ballot)
       ? state.acceptors.map((acceptor, index) =>
-          used === undefined || used.includes(index) ? heardFrom(acceptor, index) : [],
+          usedAcceptors === undefined || usedAcceptors.includes(index)
+            ? promisesFrom(acceptor, index)
+            : [],
         )
       : [],
     quorums: state.quorums,
   };
 }
 
-/** Those that report the highest vote below, one above, or one that a crash has swallowed or is going to. */
+/**
+ * Returns the promises that an acceptor may have sent unlogged. They report its highest vote below
+ * the ballot, a higher vote, or a vote left unlogged by a crash.
+ */
 function hiddenPromises(
   { history }: AcceptorRecord,
-  swallowed: Swallowed,
+  crashLostVotes: Swallowed,
   { ballot, value }: Vote,
 ): PromiseMessage[] {
   const votes = [
-    ...history.votes.filter((cast) => cast.ballot >= ballot),
-    ...swallowed.votes,
-    ...(swallowed.upTo > 0 ? [{ ballot: Math.min(ballot, swallowed.upTo), value }] : []),
+    ...history.votes.filter((castVote) => castVote.ballot >= ballot),
+    ...crashLostVotes.votes,
+    ...(crashLostVotes.upTo > 0 ? [{ ballot: Math.min(ballot, crashLostVotes.upTo), value }] : []),
   ];
   const highest = highestVoteBelow(history, ballot);
   return [highest, ...votes.filter((vote) => vote.ballot > (highest?.ballot ?? 0))].map((vote) => ({
@@ -251,29 +288,33 @@ function hiddenPromises(
   }));
 }
 
-/** A rule, and whether anything before could make it fail. */
-interface Asked {
+/** A rule to check, and whether earlier events could make it fail. */
+interface ApplicableRule {
   readonly id: string;
   readonly tempted: boolean;
 }
 
-/** The leader's rules that this log can answer for. */
-function accountable(
-  bench: Bench,
+/** Returns the leader rules that can be checked, given the kinds of event that are complete. */
+function applicableRules(
+  checker: Bench,
   { ballot, proposed, heard }: ProposalContext,
-  names: boolean,
-): Asked[] {
-  const asked = [{ id: 'one-value-per-ballot', tempted: proposed.length > 0 }];
-  if (!bench.compiled.needsPhase1(ballot)) return asked;
-  const [promises, votes] = [isComplete(bench, 'promise'), isComplete(bench, 'accepted')];
-  const reported = heard.some((messages) => messages.some(({ vote }) => vote !== null));
-  if (isComplete(bench, 'prepare')) asked.unshift({ id: 'ballot-opened', tempted: true });
-  if (promises || names) asked.push({ id: 'accept-has-quorum', tempted: true });
-  if (promises || votes) asked.push({ id: 'accept-takes-highest-vote', tempted: reported });
-  return asked;
+  namesQuorum: boolean,
+): ApplicableRule[] {
+  const rules = [{ id: 'one-value-per-ballot', tempted: proposed.length > 0 }];
+  if (!checker.compiled.needsPhase1(ballot)) return rules;
+  const [arePromisesComplete, areVotesComplete] = [
+    isComplete(checker, 'promise'),
+    isComplete(checker, 'accepted'),
+  ];
+  const hasReportedVote = heard.some((messages) => messages.some(({ vote }) => vote !== null));
+  if (isComplete(checker, 'prepare')) rules.unshift({ id: 'ballot-opened', tempted: true });
+  if (arePromisesComplete || namesQuorum) rules.push({ id: 'accept-has-quorum', tempted: true });
+  if (arePromisesComplete || areVotesComplete)
+    rules.push({ id: 'accept-takes-highest-vote', tempted: hasReportedVote });
+  return rules;
 }
 
-function expectedProposal(
+function describeExpectedProposal(
   { compiled, state }: Bench,
   id: string,
   context: ProposalContext,
@@ -283,13 +324,13 @@ function expectedProposal(
     return `only ${context.proposed.map(names.value).join(', ')} in this ballot`;
   if (id === 'ballot-opened') return 'a prepare of this ballot before it';
   if (id === 'accept-has-quorum') {
-    const silent = compiled.acceptors.filter(
+    const trimmedAcceptors = compiled.acceptors.filter(
       (_, acceptor) => state.lineOf('floor', acceptor, context.ballot) !== undefined,
     );
-    return `promises of ballot ${names.ballot(context.ballot)} from a quorum before it${silent.length === 0 ? '' : `; that of ${silent.join(', ')} says nothing of this slot, which is below its floor`}`;
+    return `promises of ballot ${names.ballot(context.ballot)} from a quorum before it${trimmedAcceptors.length === 0 ? '' : `; that of ${trimmedAcceptors.join(', ')} says nothing of this slot, which is below its floor`}`;
   }
-  const safe = Array.from(
-    { length: Math.min(compiled.values, MAX_EXPECTED) },
+  const safeValues = Array.from(
+    { length: Math.min(compiled.values, MAX_EXPECTED_VALUES) },
     (_, value) => value,
   ).filter((value) =>
     allows((compiled.fast?.leader ?? lenientLeader).mayAccept, {
@@ -299,8 +340,10 @@ function expectedProposal(
       proposed: [],
     }),
   );
-  return safe.length === 0 ? 'no proposal' : `the value ${safe.map(names.value).join(' or ')}`;
+  return safeValues.length === 0
+    ? 'no proposal'
+    : `the value ${safeValues.map(names.value).join(' or ')}`;
 }
 
-/** So many values are tried for what would have been right. */
-const MAX_EXPECTED = 20;
+/** The number of values that are tried when describing which proposal would have been valid. */
+const MAX_EXPECTED_VALUES = 20;

@@ -1,4 +1,7 @@
-/** What learners, leaders and clients believe to be decided, and whether it agrees with what is chosen. */
+/**
+ * Checks the values that learners, leaders and clients report as decided against the values that
+ * are chosen.
+ */
 import {
   agreement,
   countedIsQuorum,
@@ -31,13 +34,16 @@ import {
 } from './prerequisites.js';
 import type { Prerequisite } from './prerequisites.js';
 
-/** Agreement of all that is chosen and decided; the guard is asked only where there is more than one value. */
-export function agree(bench: Bench, where: Where): void {
-  const { state } = bench;
-  if (state.settled.length === 1) exercise(bench, 'agreement');
+/**
+ * Checks agreement among all chosen and decided values. The guard is evaluated only if there are
+ * several values.
+ */
+export function agree(checker: Bench, site: Where): void {
+  const { state } = checker;
+  if (state.settled.length === 1) exercise(checker, 'agreement');
   if (state.settled.length < 2) return;
   checkRule(
-    bench,
+    checker,
     'agreement',
     agreement,
     {
@@ -45,49 +51,52 @@ export function agree(bench: Bench, where: Where): void {
       decided: state.decided,
     },
     true,
-    where.line,
+    site.line,
     () => {
-      const choosing = state.tallies.filter(({ vote, voters }) =>
+      const quorumTallies = state.tallies.filter(({ vote, voters }) =>
         includesQuorum(quorumsIn(state.quorums, vote.ballot).phase2, voters),
       );
-      const votes = choosing.flatMap(({ vote, voters }) =>
+      const votes = quorumTallies.flatMap(({ vote, voters }) =>
         membersOf(voters).map((acceptor) => state.lineOf('accepted', acceptor, vote.ballot)),
       );
       return {
-        at: where.at,
-        got: where.got(),
+        at: site.at,
+        got: site.got(),
         expected: 'at most one value chosen or decided',
         because: [...votes, ...state.decidedBy.map(({ node }) => state.lineOf('decided', node))],
         needs: () => [
-          largerCluster(bench),
-          ...(distinct(state.decided).length < 2 ? unknownFastBallots(bench) : []),
+          largerCluster(checker),
+          ...(distinct(state.decided).length < 2 ? unknownFastBallots(checker) : []),
         ],
       };
     },
   );
 }
 
-/** After a vote: what it may have made chosen was proposed, and agrees with the rest. `before`: what was chosen until then. */
-export function afterVote(bench: Bench, before: readonly Value[], where: Where): void {
-  const { state, compiled } = bench;
-  for (const value of state.chosen.slice(before.length)) {
+/** Checks validity and agreement after a vote, which may have chosen a new value. */
+export function afterVote(checker: Bench, previouslyChosen: readonly Value[], site: Where): void {
+  const { state, compiled } = checker;
+  for (const value of state.chosen.slice(previouslyChosen.length)) {
     if (compiled.isProposedLater?.(value) !== true)
-      proposedSomewhere(bench, value, {
-        ...where,
-        got: () => `${where.got()}, so that ${compiled.names.value(value)} is chosen`,
+      checkValidity(checker, value, {
+        ...site,
+        got: () => `${site.got()}, so that ${compiled.names.value(value)} is chosen`,
       });
   }
-  agree(bench, where);
+  agree(checker, site);
 }
 
-/** What an event says that was decided, perhaps in which ballot and by whose votes. */
+/**
+ * The fields of an event that reports a decision: the value, and optionally the ballot and the
+ * voters.
+ */
 export interface DecisionEvent {
   readonly value?: unknown;
   readonly ballot?: BallotToken;
   readonly quorum?: readonly string[];
 }
 
-/** The same in the words of the model. */
+/** Translates a decision event into the model's value, ballot rank and acceptor set. */
 export const decisionIn = (
   { valueOf, rankOf, acceptors }: Terms,
   { value, ballot, quorum }: DecisionEvent,
@@ -101,36 +110,39 @@ export const decisionIn = (
   counted: quorum === undefined ? undefined : setOf(quorum.map((id) => acceptors.indexOf(id))),
 });
 
-/** A client got no value: a read before anything was decided, say. Null is one only where somebody speaks of it before. */
+/**
+ * Returns true if a client received no value, as for a read before any decision. Null counts as a
+ * value only if an earlier event mentions it.
+ */
 export function findsNothing({ state, compiled }: Bench, value: unknown): boolean {
   if (value !== null) return value === undefined;
-  const known = compiled.valueOf(null);
+  const nullValue = compiled.valueOf(null);
   return (
-    !state.proposed.includes(known) &&
-    !state.settled.includes(known) &&
-    !state.accepts.some((made) => made.value === known) &&
-    !(compiled.proposed?.(known) ?? []).includes(known)
+    !state.proposed.includes(nullValue) &&
+    !state.settled.includes(nullValue) &&
+    !state.accepts.some((accept) => accept.value === nullValue) &&
+    !(compiled.proposed?.(nullValue) ?? []).includes(nullValue)
   );
 }
 
 export function onDecided(
-  bench: Bench,
+  checker: Bench,
   event: DecisionEvent & { readonly at: string; readonly kind: string },
   line: number,
 ): void {
-  const { compiled, state } = bench;
+  const { compiled, state } = checker;
   const { at } = event;
   const { value, ballot, counted } = decisionIn(compiled, event);
-  const where: Where = {
+  const site: Where = {
     line,
     at,
     got: () =>
       `${event.kind}: ${compiled.names.value(value)}${ballot === undefined ? '' : ` in ballot ${compiled.names.ballot(ballot)}`}`,
   };
   const { tallies, quorums } = state;
-  if (isComplete(bench, 'accepted')) {
+  if (isComplete(checker, 'accepted')) {
     checkRule(
-      bench,
+      checker,
       'decision-has-quorum',
       decisionHasQuorum,
       {
@@ -152,16 +164,16 @@ export function onDecided(
           );
         return {
           at,
-          got: where.got(),
+          got: site.got(),
           expected: 'votes of a quorum in one ballot before it',
           because: voters,
-          needs: () => quorumOfVotes(bench, value, ballot, counted),
+          needs: () => quorumOfVotes(checker, value, ballot, counted),
         };
       },
     );
   } else if (counted !== undefined)
     checkRule(
-      bench,
+      checker,
       'decision-has-quorum',
       countedIsQuorum,
       {
@@ -170,12 +182,12 @@ export function onDecided(
       },
       true,
       line,
-      () => ({ at, got: where.got(), expected: 'a quorum of phase 2' }),
+      () => ({ at, got: site.got(), expected: 'a quorum of phase 2' }),
     );
-  wasPossible(bench, { value, ballot, counted }, where);
-  if (isComplete(bench, 'accept') && ballot !== undefined) {
+  checkDecisionWasPossible(checker, { value, ballot, counted }, site);
+  if (isComplete(checker, 'accept') && ballot !== undefined) {
     checkRule(
-      bench,
+      checker,
       'vote-has-proposal',
       voteHasProposal,
       {
@@ -187,49 +199,53 @@ export function onDecided(
       line,
       () => ({
         at,
-        got: where.got(),
+        got: site.got(),
         expected: 'an accept of this ballot and value before it',
-        because: acceptLines(bench, ballot),
-        needs: () => proposalFor(bench, { ballot, value }),
+        because: acceptLines(checker, ballot),
+        needs: () => proposalFor(checker, { ballot, value }),
       }),
     );
   } else if (
     ballot !== undefined &&
     compiled.isInOrder &&
-    !proposedIn(bench, ballot).includes(value)
+    !proposedIn(checker, ballot).includes(value)
   ) {
-    // Votes in this ballot, of which this speaks, prove a proposal.
+    // A decision in this ballot implies votes, and the votes imply a proposal.
     proposal(
-      bench,
+      checker,
       { ballot, value },
       {
-        ...where,
+        ...site,
         got: () =>
-          `${where.got()}, so that accept(${compiled.names.ballot(ballot)}, ${compiled.names.value(value)}) was sent`,
+          `${site.got()}, so that accept(${compiled.names.ballot(ballot)}, ${compiled.names.value(value)}) was sent`,
       },
     );
   }
-  believe(bench, value, where, ballot);
+  recordDecision(checker, value, site, ballot);
 }
 
-/** Where votes may be missing, and proposals are not: those that the decision needs can have been cast. */
-function wasPossible(
-  bench: Bench,
+/**
+ * Checks that the votes a decision needs can have been cast. Applies only if proposals are complete
+ * and votes are not.
+ */
+function checkDecisionWasPossible(
+  checker: Bench,
   { value, ballot, counted }: ReturnType<typeof decisionIn>,
   { at, line, got }: Where,
 ): void {
-  const { state, compiled } = bench;
-  if (isComplete(bench, 'accepted') || !isComplete(bench, 'accept') || !compiled.isInOrder) return;
+  const { state, compiled } = checker;
+  if (isComplete(checker, 'accepted') || !isComplete(checker, 'accept') || !compiled.isInOrder)
+    return;
   const proposals = state.accepts.filter(
-    (made) => made.value === value && (ballot === undefined || made.ballot === ballot),
+    (accept) => accept.value === value && (ballot === undefined || accept.ballot === ballot),
   );
   checkRule(
-    bench,
+    checker,
     'decision-has-quorum',
     decisionWasPossible,
     {
       value,
-      ...possibleQuorums(bench, proposals, counted),
+      ...possibleQuorums(checker, proposals, counted),
     },
     true,
     line,
@@ -243,29 +259,32 @@ function wasPossible(
         expected: 'votes of a quorum that their promises allow',
         because: [
           ...promises,
-          ...proposals.map((made) => state.lineOf('accept', made.ballot, made.value)),
+          ...proposals.map((accept) => state.lineOf('accept', accept.ballot, accept.value)),
         ],
         needs: () =>
           ballot === undefined
-            ? [leaderMessage(bench, 'accept')]
+            ? [leaderMessage(checker, 'accept')]
             : proposals.length === 0
-              ? proposalFor(bench, { ballot, value })
-              : anyPhase2Event(bench),
+              ? proposalFor(checker, { ballot, value })
+              : anyPhase2Event(checker),
       };
     },
   );
 }
 
-/** The state machine of this node goes by this value: what is not chosen must not be applied. */
-export function onApplied(bench: Bench, event: AppliedEvent, line: number): void {
-  const { compiled, state } = bench;
+/** Checks that a node's state machine applies only a chosen value. */
+export function onApplied(checker: Bench, event: AppliedEvent, line: number): void {
+  const { compiled, state } = checker;
   const value = compiled.valueOf(event.value);
-  const where: Where = { line, at: event.at, got: () => `applied: ${compiled.names.value(value)}` };
-  const [votes, beliefs] = [isComplete(bench, 'accepted'), isComplete(bench, 'decided')];
-  if (votes || beliefs) {
-    const decided = votes ? state.chosen : state.settled;
+  const site: Where = { line, at: event.at, got: () => `applied: ${compiled.names.value(value)}` };
+  const [areVotesComplete, areDecisionsComplete] = [
+    isComplete(checker, 'accepted'),
+    isComplete(checker, 'decided'),
+  ];
+  if (areVotesComplete || areDecisionsComplete) {
+    const decided = areVotesComplete ? state.chosen : state.settled;
     checkRule(
-      bench,
+      checker,
       'applied-is-decided',
       appliedIsDecided,
       { value, decided },
@@ -273,24 +292,24 @@ export function onApplied(bench: Bench, event: AppliedEvent, line: number): void
       line,
       () => ({
         at: event.at,
-        got: where.got(),
+        got: site.got(),
         expected: 'only what is chosen',
-        needs: () => (votes ? quorumOfVotes(bench, value) : [anyDecision(bench)]),
+        needs: () => (areVotesComplete ? quorumOfVotes(checker, value) : [anyDecision(checker)]),
         because: state.decidedBy.map(({ node }) => state.lineOf('decided', node)),
       }),
     );
   }
-  believe(bench, value, where);
+  recordDecision(checker, value, site);
 }
 
-/** Whoever goes by a value holds it for chosen. */
-function believe(bench: Bench, value: number, where: Where, ballot?: Ballot): void {
-  const { state } = bench;
-  const { at, line } = where;
-  proposedSomewhere(bench, value, where, ballot);
+/** Records that a node treats the value as chosen, and checks validity, stability and agreement. */
+function recordDecision(checker: Bench, value: number, site: Where, ballot?: Ballot): void {
+  const { state } = checker;
+  const { at, line } = site;
+  checkValidity(checker, value, site, ballot);
   const before = state.decisionOf(at);
   checkRule(
-    bench,
+    checker,
     'decision-stable',
     decisionStable,
     { value, before },
@@ -298,65 +317,73 @@ function believe(bench: Bench, value: number, where: Where, ballot?: Ballot): vo
     line,
     () => ({
       at,
-      got: where.got(),
+      got: site.got(),
       expected: 'the value that it decided before',
       because: [state.lineOf('decided', at)],
     }),
   );
   state.decide(at, value, line);
-  agree(bench, where);
+  agree(checker, site);
 }
 
-/** All values that acceptors can have got are in proposals of leaders. */
-const knowsValues = (bench: Bench): boolean =>
-  isComplete(bench, 'accept') && bench.compiled.fast === undefined;
+/** Returns true if every value that acceptors can receive appears in a logged proposal. */
+const areAllValuesLogged = (checker: Bench): boolean =>
+  isComplete(checker, 'accept') && checker.compiled.fast === undefined;
 
-function proposedSomewhere(
-  bench: Bench,
+function checkValidity(
+  checker: Bench,
   value: number,
   { at, line, got }: Where,
   ballot?: Ballot,
 ): void {
-  if (!isComplete(bench, 'propose') && !knowsValues(bench)) return;
-  const proposed = isComplete(bench, 'propose')
-    ? putForward(bench, value)
-    : bench.state.accepts.map((made) => made.value);
-  checkRule(bench, 'validity', validity, { value, proposed }, true, line, () => ({
+  if (!isComplete(checker, 'propose') && !areAllValuesLogged(checker)) return;
+  const proposed = isComplete(checker, 'propose')
+    ? putForward(checker, value)
+    : checker.state.accepts.map((accept) => accept.value);
+  checkRule(checker, 'validity', validity, { value, proposed }, true, line, () => ({
     at,
     got: got(),
     expected: 'a value that somebody proposed',
     needs: () => [
-      isComplete(bench, 'propose') ? clientRequest(bench) : proposalOfValue(bench, value, ballot),
+      isComplete(checker, 'propose')
+        ? clientRequest(checker)
+        : proposalOfValue(checker, value, ballot),
     ],
   }));
 }
 
 /** The missing accept is in the decision's ballot, or else in that of a vote for the value. */
-const proposalOfValue = (bench: Bench, value: Value, ballot: Ballot | undefined): Prerequisite =>
+const proposalOfValue = (checker: Bench, value: Value, ballot: Ballot | undefined): Prerequisite =>
   leaderMessage(
-    bench,
+    checker,
     'accept',
-    ballot ?? bench.state.tallies.find(({ vote }) => vote.value === value)?.vote.ballot,
+    ballot ?? checker.state.tallies.find(({ vote }) => vote.value === value)?.vote.ballot,
   );
 
-/** What was put forward by now, and this value if nobody has to. */
+/** Returns the values that clients have requested so far, plus `value` if it needs no request. */
 export const putForward = ({ state, compiled }: Bench, value: number): readonly number[] => [
   ...state.proposed,
   ...(compiled.proposed?.(value) ?? []),
 ];
 
-/** Values that leaders proposed or acceptors tell of, though nobody put them forward: a correct leader may take them over, and then they can be chosen. */
-export function madeUpValues(bench: Bench): number[] {
-  const [knowsAll, knowsProposals] = [isComplete(bench, 'propose'), knowsValues(bench)];
-  if (!knowsAll && !knowsProposals) return [];
-  const { state, compiled } = bench;
-  const told = state.acceptors.flatMap(({ history }) => [
+/**
+ * Returns the values in proposals, votes and reports that no client requested. A correct leader may
+ * adopt such a value, so it can become chosen.
+ */
+export function madeUpValues(checker: Bench): number[] {
+  const [areRequestsComplete, areProposalsComplete] = [
+    isComplete(checker, 'propose'),
+    areAllValuesLogged(checker),
+  ];
+  if (!areRequestsComplete && !areProposalsComplete) return [];
+  const { state, compiled } = checker;
+  const knownVotes = state.acceptors.flatMap(({ history }) => [
     ...history.votes,
     ...history.promises.flatMap(({ vote }) => vote ?? []),
   ]);
-  const found = distinct([...state.accepts, ...told].map(({ value }) => value));
-  const proposed = knowsAll ? state.proposed : state.accepts.map(({ value }) => value);
-  return found.filter(
+  const seenValues = distinct([...state.accepts, ...knownVotes].map(({ value }) => value));
+  const proposed = areRequestsComplete ? state.proposed : state.accepts.map(({ value }) => value);
+  return seenValues.filter(
     (value) =>
       value !== compiled.fast?.any &&
       !proposed.includes(value) &&

@@ -1,12 +1,14 @@
-/** The ballots that a state speaks of. */
 import type { Ballot } from '../../../model/words.js';
 import type { CheckState } from './state.js';
 
-interface Named {
+interface WithBallot {
   readonly ballot: Ballot;
 }
 
-/** Those that `renamed` of the state renames. */
+/**
+ * Returns every ballot that occurs in the state, with duplicates. These are the ballots that
+ * `CheckState.withRenumberedBallots` maps.
+ */
 export function mentionedIn({
   acceptors,
   prepares,
@@ -17,20 +19,22 @@ export function mentionedIn({
   tallies,
   foundations,
 }: CheckState): readonly Ballot[] {
-  const said = acceptors.flatMap(({ history: { promises, votes, nacks }, state, swallowed }) => [
-    ...nacks,
-    state.promised,
-    swallowed.upTo,
-    ...[state, ...promises].map(({ vote }) => vote?.ballot ?? 0),
-    ...[...promises, ...votes, ...swallowed.votes].map((item: Named) => item.ballot),
-  ]);
-  const founded = [...late, ...tallies, ...foundations].map(({ vote }) => vote.ballot);
+  const acceptorBallots = acceptors.flatMap(
+    ({ history: { promises, votes, nacks }, state, swallowed }) => [
+      ...nacks,
+      state.promised,
+      swallowed.upTo,
+      ...[state, ...promises].map(({ vote }) => vote?.ballot ?? 0),
+      ...[...promises, ...votes, ...swallowed.votes].map((item: WithBallot) => item.ballot),
+    ],
+  );
+  const voteBallots = [...late, ...tallies, ...foundations].map(({ vote }) => vote.ballot);
   return [
-    ...said,
+    ...acceptorBallots,
     ...prepares,
     ...begunAgain,
-    ...[...owners, ...accepts].map((item: Named) => item.ballot),
-    ...founded,
+    ...[...owners, ...accepts].map((item: WithBallot) => item.ballot),
+    ...voteBallots,
     ...foundations.flatMap(({ ways }) => ways.map(({ highest }) => highest)),
   ];
 }

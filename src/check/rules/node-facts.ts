@@ -1,23 +1,29 @@
 import type { Ballot } from '../../../model/words.js';
 
-/** Who leads a ballot: a node, by its name since it came back last. */
+/**
+ * The leader of a ballot. `at` is its node id, and `node` names its incarnation (see
+ * `NodeFacts.incarnationOf`).
+ */
 export interface Owner {
   readonly ballot: Ballot;
   readonly node: string;
   readonly at: string;
 }
 
-/** What is known of nodes, whatever they decide about. */
+/** The crashes and restarts of nodes, which all slots share. */
 export class NodeFacts {
-  /** Nodes that are down, with the line of the crash. */
+  /** The line of the crash, for each node that is down. */
   readonly downSince = new Map<string, number>();
   readonly restarts = new Map<string, number>();
   /** Kinds of event that the header declares complete, but that are inferred from here on. */
   readonly lostKinds = new Set<string>();
 
-  /** A leader that restarts is another leader: it may not know what it did in its ballots. */
-  nameOf(at: string): string {
-    const restarts = this.restarts.get(at) ?? 0;
-    return restarts === 0 ? at : `${at} after restart ${restarts}`;
+  /**
+   * Returns a name for the node's current incarnation. A restarted leader counts as a different
+   * leader, because it may have forgotten its proposals.
+   */
+  nameOf(nodeId: string): string {
+    const restarts = this.restarts.get(nodeId) ?? 0;
+    return restarts === 0 ? nodeId : `${nodeId} after restart ${restarts}`;
   }
 }

@@ -14,92 +14,111 @@ import type { Terms } from './terms.js';
 /** Events of one kind that some nodes could have logged. A finding may have several alternatives. */
 export interface Prerequisite {
   readonly kind: TraceEvent['kind'];
-  /** Undefined if an event of any ballot may do. */
+  /** The ballot of the missing events. Undefined if any ballot will do. */
   readonly ballot?: Ballot | undefined;
   readonly nodes: readonly string[];
   /** The line that the events must precede, if that is earlier than the finding. */
   readonly before?: number | undefined;
   /** The line that the events must follow, if it is not the message that they answer. */
   readonly after?: number;
-  /** True for a vote that would have changed a promise's report, where that is inferred. */
+  /** True for a vote that would have changed the inferred report of a promise. */
   readonly changesReport?: boolean;
   /** Whether events at these nodes suffice, in a cluster with or without one unknown member. */
   readonly suffices: (nodes: readonly string[], withUnknownMember: boolean) => boolean;
 }
 
-interface Context {
+interface PrerequisiteContext {
   readonly compiled: Terms;
   readonly state: CheckState;
 }
 
-const anyNode: Prerequisite['suffices'] = (nodes, withUnknownMember) =>
+const anyNodeSuffices: Prerequisite['suffices'] = (nodes, withUnknownMember) =>
   nodes.length > 0 || withUnknownMember;
-const knownNode: Prerequisite['suffices'] = (nodes) => nodes.length > 0;
+const knownNodeSuffices: Prerequisite['suffices'] = (nodes) => nodes.length > 0;
 
-const nodesWith = ({ compiled }: Context, ...wanted: readonly string[]): string[] =>
+const nodesWithRole = (
+  { compiled }: PrerequisiteContext,
+  ...requiredRoles: readonly string[]
+): string[] =>
   compiled.header.nodes
-    .filter(({ roles }) => roles.some((role) => wanted.includes(role)))
+    .filter(({ roles }) => roles.some((role) => requiredRoles.includes(role)))
     .map(({ id }) => id);
 
 /** Returns the acceptors as a set. The unknown member comes after the known ones. */
 function acceptorSet(
-  { compiled }: Context,
+  { compiled }: PrerequisiteContext,
   nodes: readonly string[],
-  withUnknown: boolean,
+  withUnknownMember: boolean,
 ): AcceptorSet {
-  const known = setOf(nodes.map((node) => compiled.acceptors.indexOf(node)));
-  return withUnknown ? known | (1 << compiled.acceptors.length) : known;
+  const knownAcceptors = setOf(nodes.map((node) => compiled.acceptors.indexOf(node)));
+  return withUnknownMember ? knownAcceptors | (1 << compiled.acceptors.length) : knownAcceptors;
 }
 
-const withOneMore = ({ compiled }: Context): CheckState['quorums'] =>
+const quorumsWithUnknownMember = ({ compiled }: PrerequisiteContext): CheckState['quorums'] =>
   majorities(compiled.acceptors.length + 1);
 
-/** An earlier event of the node itself. */
+/** Describes an earlier event of the given node. */
 export const ownEvent = (
   kind: Prerequisite['kind'],
   node: string,
   ballot?: Ballot,
   before?: number,
-): Prerequisite => ({ kind, ballot, nodes: [node], before, suffices: knownNode });
+): Prerequisite => ({ kind, ballot, nodes: [node], before, suffices: knownNodeSuffices });
 
-/** A prepare or accept by the ballot's leader, or by any leader if the ballot's is not known. */
+/**
+ * Describes a prepare or accept by the ballot's leader, or by any leader if the owner is unknown.
+ */
 export function leaderMessage(
-  context: Context,
+  context: PrerequisiteContext,
   kind: 'prepare' | 'accept',
   ballot?: Ballot,
 ): Prerequisite {
   const owner = ballot === undefined ? undefined : context.state.ownerOf(ballot)?.at;
-  if (owner !== undefined) return { kind, ballot, nodes: [owner], suffices: knownNode };
-  return { kind, ballot, nodes: nodesWith(context, 'leader'), suffices: anyNode };
+  if (owner !== undefined) return { kind, ballot, nodes: [owner], suffices: knownNodeSuffices };
+  return { kind, ballot, nodes: nodesWithRole(context, 'leader'), suffices: anyNodeSuffices };
 }
 
-/** The proposal for a vote. There is none to add if the ballot has proposed another value. */
-export const proposalFor = (context: Context, { ballot }: Vote): Prerequisite[] =>
-  context.state.accepts.some((made) => made.ballot === ballot)
+/**
+ * Describes the missing proposal for a vote. The result is empty if the ballot already has a
+ * proposal.
+ */
+export const proposalFor = (context: PrerequisiteContext, { ballot }: Vote): Prerequisite[] =>
+  context.state.accepts.some((accept) => accept.ballot === ballot)
     ? []
     : [leaderMessage(context, 'accept', ballot)];
 
-export const clientRequest = (context: Context): Prerequisite => ({
+export const clientRequest = (context: PrerequisiteContext): Prerequisite => ({
   kind: 'propose',
-  nodes: nodesWith(context, 'client', 'leader'),
-  suffices: anyNode,
+  nodes: nodesWithRole(context, 'client', 'leader'),
+  suffices: anyNodeSuffices,
 });
 
-export const anyDecision = (context: Context): Prerequisite => ({
+export const anyDecision = (context: PrerequisiteContext): Prerequisite => ({
   kind: 'decided',
-  nodes: nodesWith(context, 'learner', 'leader'),
-  suffices: anyNode,
+  nodes: nodesWithRole(context, 'learner', 'leader'),
+  suffices: anyNodeSuffices,
 });
 
-/** For findings that rest on inferred events: any further proposal or vote may change the inference. */
-export const anyPhase2Event = (context: Context): Prerequisite[] => [
-  { kind: 'accepted', nodes: context.compiled.acceptors, changesReport: true, suffices: anyNode },
+/**
+ * Describes any further proposal or vote. Either may change a finding that rests on inferred
+ * events.
+ */
+export const anyPhase2Event = (context: PrerequisiteContext): Prerequisite[] => [
+  {
+    kind: 'accepted',
+    nodes: context.compiled.acceptors,
+    changesReport: true,
+    suffices: anyNodeSuffices,
+  },
   leaderMessage(context, 'accept'),
 ];
 
-/** Votes that complete a quorum for the value: in the given ballot, or else in any ballot. */
+/**
+ * Describes the votes that would complete a quorum for the value, in the given ballot or else in
+ * any ballot.
+ */
 export function quorumOfVotes(
-  context: Context,
+  context: PrerequisiteContext,
   value: Value | undefined,
   ballot?: Ballot,
   counted?: AcceptorSet,
@@ -107,93 +126,113 @@ export function quorumOfVotes(
   const { compiled, state } = context;
   const isForValue = (vote: Vote): boolean =>
     value === undefined || vote.value === value || vote.value === compiled.fast?.any;
-  const known = [...state.accepts, ...state.tallies.map(({ vote }) => vote)].filter(isForValue);
+  const knownVotes = [...state.accepts, ...state.tallies.map(({ vote }) => vote)].filter(
+    isForValue,
+  );
   const ballots =
-    ballot === undefined ? [...distinct(known.map((vote) => vote.ballot)), undefined] : [ballot];
-  return ballots.map((each) => {
-    const voted = state.tallies
-      .filter(({ vote }) => vote.ballot === each && isForValue(vote))
-      .reduce((all, { voters }) => all | voters, 0);
-    const suffices: Prerequisite['suffices'] = (nodes, withUnknown) => {
-      const voters = voted | acceptorSet(context, nodes, withUnknown);
-      const { phase2 } = withUnknown ? withOneMore(context) : quorumsIn(state.quorums, each ?? 0);
+    ballot === undefined
+      ? [...distinct(knownVotes.map((vote) => vote.ballot)), undefined]
+      : [ballot];
+  return ballots.map((candidateBallot) => {
+    const knownVoters = state.tallies
+      .filter(({ vote }) => vote.ballot === candidateBallot && isForValue(vote))
+      .reduce((union, { voters }) => union | voters, 0);
+    const suffices: Prerequisite['suffices'] = (nodes, withUnknownMember) => {
+      const voters = knownVoters | acceptorSet(context, nodes, withUnknownMember);
+      const { phase2 } = withUnknownMember
+        ? quorumsWithUnknownMember(context)
+        : quorumsIn(state.quorums, candidateBallot ?? 0);
       if (counted === undefined) return includesQuorum(phase2, voters);
       return (voters & counted) === counted && includesQuorum(phase2, counted);
     };
-    const nodes = compiled.acceptors.filter((_, acceptor) => ((voted >> acceptor) & 1) === 0);
-    return { kind: 'accepted', ballot: each, nodes, suffices };
+    const nodes = compiled.acceptors.filter((_, acceptor) => ((knownVoters >> acceptor) & 1) === 0);
+    return { kind: 'accepted', ballot: candidateBallot, nodes, suffices };
   });
 }
 
-/** Promises from further acceptors, with which the guard would allow the proposal. */
+/** Describes the promises from further acceptors with which the guard would allow the proposal. */
 export function furtherPromises(
-  context: Context,
+  context: PrerequisiteContext,
   guard: Guard<ProposalContext>,
   proposal: ProposalContext,
-  used: readonly number[] | undefined,
+  usedAcceptors: readonly number[] | undefined,
 ): Prerequisite {
   const { compiled, state } = context;
   const { ballot, heard } = proposal;
-  const suffices: Prerequisite['suffices'] = (nodes, withUnknown) => {
-    const quorums = withUnknown ? withOneMore(context) : state.quorums;
-    const blind = acceptorSet(context, nodes, withUnknown && used === undefined);
-    // A whole quorum could also have run a ballot that no log shows.
-    if (includesQuorum(quorums.phase1, blind)) return true;
-    const extended = Array.from({ length: quorums.acceptors }, (_, acceptor) =>
-      (blind >> acceptor) & 1
+  const suffices: Prerequisite['suffices'] = (nodes, withUnknownMember) => {
+    const quorums = withUnknownMember ? quorumsWithUnknownMember(context) : state.quorums;
+    const unloggedAcceptors = acceptorSet(
+      context,
+      nodes,
+      withUnknownMember && usedAcceptors === undefined,
+    );
+    // A whole quorum of such acceptors could also have run a ballot that no log file shows.
+    if (includesQuorum(quorums.phase1, unloggedAcceptors)) return true;
+    const extendedPromises = Array.from({ length: quorums.acceptors }, (_, acceptor) =>
+      (unloggedAcceptors >> acceptor) & 1
         ? possiblePromises(context, acceptor, proposal)
         : (heard[acceptor] ?? []),
     );
-    return allows(guard, { ...proposal, heard: extended, quorums });
+    return allows(guard, { ...proposal, heard: extendedPromises, quorums });
   };
   const nodes = compiled.acceptors.filter(
-    (_, acceptor) => (used?.includes(acceptor) ?? true) && (heard[acceptor] ?? []).length === 0,
+    (_, acceptor) =>
+      (usedAcceptors?.includes(acceptor) ?? true) && (heard[acceptor] ?? []).length === 0,
   );
   return { kind: 'promise', ballot, nodes, suffices };
 }
 
-/** An unlogged promise reports the acceptor's highest known vote, or a later, unlogged vote for the value. */
+/**
+ * Returns the promises that an acceptor may have sent unlogged. They report its highest known vote,
+ * or a later, unlogged vote for the value.
+ */
 function possiblePromises(
-  { state }: Context,
+  { state }: PrerequisiteContext,
   acceptor: number,
   { ballot, value }: ProposalContext,
 ): PromiseMessage[] {
   const history = state.acceptors[acceptor]?.history;
-  const known = history === undefined ? null : highestVoteBelow(history, ballot);
-  const promised = state.acceptors.flatMap((each) => each.history.promises);
-  const mentioned = [...state.accepts, ...promised].map((message) => message.ballot);
-  const unlogged = distinct([...state.prepares, ...mentioned])
-    .filter((lower) => lower < ballot && lower > (known?.ballot ?? 0))
-    .filter((lower) => mayHaveProposed(state, { ballot: lower, value }))
-    .map((lower) => ({ ballot: lower, value }));
-  return [known, ...unlogged].map((vote) => ({ kind: 'promise', ballot, vote }));
+  const highestKnownVote = history === undefined ? null : highestVoteBelow(history, ballot);
+  const promises = state.acceptors.flatMap((record) => record.history.promises);
+  const mentionedBallots = [...state.accepts, ...promises].map((message) => message.ballot);
+  const unloggedVotes = distinct([...state.prepares, ...mentionedBallots])
+    .filter((lowerBallot) => lowerBallot < ballot && lowerBallot > (highestKnownVote?.ballot ?? 0))
+    .filter((lowerBallot) => mayHaveProposed(state, { ballot: lowerBallot, value }))
+    .map((lowerBallot) => ({ ballot: lowerBallot, value }));
+  return [highestKnownVote, ...unloggedVotes].map((vote) => ({ kind: 'promise', ballot, vote }));
 }
 
 function mayHaveProposed({ accepts, quorums }: CheckState, { ballot, value }: Vote): boolean {
   if (quorums.fast?.ballots.includes(ballot) === true) return true;
-  return accepts.every((made) => made.ballot !== ballot || made.value === value);
+  return accepts.every((accept) => accept.ballot !== ballot || accept.value === value);
 }
 
-/** Two values are chosen by the votes alone, but would not be if the cluster had one more member. */
-export function largerCluster(context: Context): Prerequisite {
+/**
+ * Describes an unknown cluster member. It removes a disagreement if the votes would choose fewer
+ * than two values in the larger cluster.
+ */
+export function largerCluster(context: PrerequisiteContext): Prerequisite {
   const { tallies, decided } = context.state;
-  const suffices: Prerequisite['suffices'] = (_, withUnknown) => {
-    if (!withUnknown) return false;
-    const { phase2 } = withOneMore(context);
+  const suffices: Prerequisite['suffices'] = (_, withUnknownMember) => {
+    if (!withUnknownMember) return false;
+    const { phase2 } = quorumsWithUnknownMember(context);
     const chosen = tallies.filter(({ voters }) => includesQuorum(phase2, voters));
     return distinct([...decided, ...chosen.map(({ vote }) => vote.value)]).length < 2;
   };
   return { kind: 'accepted', nodes: [], suffices };
 }
 
-/** With fast ballots: the missing proposals of ballots that have votes. Each may have been fast, and so have other quorums. */
-export function unknownFastBallots(context: Context): Prerequisite[] {
+/**
+ * Describes the missing proposals of ballots that have votes, in a trace with fast ballots. Each
+ * such ballot may have been fast and so have other quorums.
+ */
+export function unknownFastBallots(context: PrerequisiteContext): Prerequisite[] {
   const { compiled, state } = context;
   if (compiled.fast === undefined) return [];
-  const reported = state.acceptors.flatMap(({ history }) =>
+  const reportedVotes = state.acceptors.flatMap(({ history }) =>
     history.promises.flatMap(({ vote }) => vote ?? []),
   );
-  return [...state.tallies.map(({ vote }) => vote), ...reported].flatMap((vote) =>
+  return [...state.tallies.map(({ vote }) => vote), ...reportedVotes].flatMap((vote) =>
     proposalFor(context, vote),
   );
 }

@@ -10,9 +10,9 @@ const ballot = fc.integer({ min: 1, max: 6 });
 const vote = fc.record({ ballot, value: fc.nat(1) });
 const reply: fc.Arbitrary<Reply> = fc.oneof(
   fc.record({ kind: fc.constant('promise' as const), ballot, vote: fc.option(vote) }),
-  vote.map((cast) => ({ kind: 'accepted' as const, ...cast })),
+  vote.map((castVote) => ({ kind: 'accepted' as const, ...castVote })),
 );
-const act = fc.oneof(
+const operation = fc.oneof(
   {
     weight: 6,
     arbitrary: fc.record({ kind: fc.constant('hear' as const), acceptor: fc.nat(2), reply }),
@@ -29,16 +29,16 @@ const act = fc.oneof(
     }),
   },
 );
-const acts = fc.array(act, { maxLength: 40 });
+const operationLists = fc.array(operation, { maxLength: 40 });
 
-const plain = (data: unknown): unknown => JSON.parse(JSON.stringify(data)) as unknown;
+const jsonClone = (data: unknown): unknown => JSON.parse(JSON.stringify(data)) as unknown;
 
-describe('what a checker knows', () => {
-  it('does not change any more for those who took a copy, whatever either of them hears (100 runs)', () => {
+describe('CheckState', () => {
+  it('never changes a copy or a list that it has handed out, whichever state is updated (100 runs)', () => {
     fc.assert(
-      fc.property(acts, acts, (before, after) => {
-        const taken: { readonly held: unknown; readonly then: unknown }[] = [];
-        const run = (state: CheckState, steps: typeof before): CheckState => {
+      fc.property(operationLists, operationLists, (stepsBeforeCopy, stepsAfterCopy) => {
+        const snapshots: { readonly held: unknown; readonly then: unknown }[] = [];
+        const applyOperations = (state: CheckState, steps: typeof stepsBeforeCopy): CheckState => {
           for (const step of steps) {
             switch (step.kind) {
               case 'hear':
@@ -54,41 +54,41 @@ describe('what a checker knows', () => {
                 state.propose(step.vote, 1);
                 break;
               case 'cluster':
-                taken.push({ held: state.cluster, then: plain(state.cluster) });
+                snapshots.push({ held: state.cluster, then: jsonClone(state.cluster) });
                 break;
               case 'copy': {
                 const copy = state.copy();
-                taken.push({ held: copy, then: plain(copy) });
+                snapshots.push({ held: copy, then: jsonClone(copy) });
                 break;
               }
               case 'identity':
-                state.identity((list) => taken.push({ held: list, then: plain(list) }));
+                state.identity((list) => snapshots.push({ held: list, then: jsonClone(list) }));
                 break;
             }
           }
           return state;
         };
-        const state = run(new CheckState(majorities(3)), before);
+        const state = applyOperations(new CheckState(majorities(3)), stepsBeforeCopy);
         const copy = state.copy();
-        const then = plain(state);
-        run(copy, after);
-        expect(plain(state)).toEqual(then);
-        run(state, after);
-        for (const each of taken) expect(plain(each.held)).toEqual(each.then);
-        // The lists are those of the model, which changes none.
+        const then = jsonClone(state);
+        applyOperations(copy, stepsAfterCopy);
+        expect(jsonClone(state)).toEqual(then);
+        applyOperations(state, stepsAfterCopy);
+        for (const snapshot of snapshots) expect(jsonClone(snapshot.held)).toEqual(snapshot.then);
+        // The in-place lists must equal those that the model's immutable update produces.
         state.acceptors.forEach(({ history }, acceptor) => {
-          const said = [...before, ...after].flatMap((step) =>
+          const replies = [...stepsBeforeCopy, ...stepsAfterCopy].flatMap((step) =>
             step.kind === 'hear' && step.acceptor === acceptor ? [step.reply] : [],
           );
-          expect(history).toEqual(said.reduce(say, EMPTY_HISTORY));
+          expect(history).toEqual(replies.reduce(say, EMPTY_HISTORY));
         });
       }),
     );
   });
 
-  it('mentions the ballots that it can rename', () => {
+  it('ballotsInState returns exactly the ballots that renumbering visits', () => {
     fc.assert(
-      fc.property(acts, (steps) => {
+      fc.property(operationLists, (steps) => {
         const state = new CheckState(majorities(3));
         for (const step of steps) {
           if (step.kind === 'hear') state.hear(step.acceptor, step.reply, 1);
@@ -96,9 +96,9 @@ describe('what a checker knows', () => {
           else if (step.kind === 'own') state.own(step.ballot, { node: 'p1', at: 'p1' }, 1);
           else if (step.kind === 'propose') state.propose(step.vote, 1);
         }
-        const renamed = new Set<number>();
-        state.renamed((given) => (renamed.add(given), given));
-        expect(new Set([0, ...mentionedIn(state)])).toEqual(renamed.add(0));
+        const visitedBallots = new Set<number>();
+        state.renamed((visitedBallot) => (visitedBallots.add(visitedBallot), visitedBallot));
+        expect(new Set([0, ...mentionedIn(state)])).toEqual(visitedBallots.add(0));
       }),
     );
   });

@@ -1,6 +1,7 @@
 /**
- * What a checker knows after some lines of a trace: what was said, by whom and in which line. Acceptors are taken at
- * their word: a state is what the reference would have if it had said the same.
+ * The checker's state for one decision: the messages seen so far, with their senders and lines. An
+ * acceptor's state is the one that the reference acceptor would have after sending the same
+ * replies.
  */
 import type { AcceptorState } from '../../../model/acceptor.js';
 import { referenceParts } from '../../../model/acceptor.js';
@@ -23,96 +24,122 @@ import { NOTHING_SWALLOWED, withSwallowed } from './swallowed.js';
 export interface AcceptorRecord {
   history: History;
   state: AcceptorState;
-  /** Since a crash that was logged; asked for only where a crash may have swallowed votes. */
+  /**
+   * True between a logged crash and the restart. Used only where a crash may leave votes unlogged.
+   */
   isDown: boolean;
   swallowed: Swallowed;
 }
 
-/** What a proposal was founded on. */
+/**
+ * The hidden promises that may justify a proposal, and the proposal's position among all proposals.
+ */
 export interface PlacedFoundation extends Foundation {
-  /** The acceptors whose promises the leader can have used, as far as it says. */
+  /**
+   * The acceptors whose promises the leader may have used: the quorum that it names, or else all.
+   */
   readonly used: AcceptorSet;
-  /** How many proposals are known to have been made before. */
+  /** The number of proposals known to precede this one. */
   readonly proposed: number;
 }
 
-const higher = (one: Vote | null, other: Vote | null): Vote | null =>
-  one === null || (other !== null && other.ballot > one.ballot) ? other : one;
+const higherVote = (a: Vote | null, b: Vote | null): Vote | null =>
+  a === null || (b !== null && b.ballot > a.ballot) ? b : a;
 
-/** Copies of a state share its lists: a list is replaced when it grows, unless this state made it and nobody else has seen it. */
+/**
+ * The state of one decision. Copies share their lists (copy-on-write): a list grows in place only
+ * if this state created it and has not shared it since.
+ */
 export class CheckState {
   readonly acceptors: AcceptorRecord[];
   prepares: readonly Ballot[] = [];
   owners: readonly Owner[] = [];
-  /** Ballots that a leader began again when it came back, though it had proposed in them: it does not know what. */
+  /**
+   * Ballots that a restarted leader prepared again after proposing in them. It may have forgotten
+   * its proposal.
+   */
   begunAgain: readonly Ballot[] = [];
   private highestOwned: Ballot = 0;
   accepts: readonly Vote[] = [];
-  /** Of these, the ones that were sent after a promise of a higher ballot, with the acceptors that had given it. */
+  /**
+   * The proposals sent after some acceptor had promised a higher ballot, each with those acceptors.
+   */
   late: readonly Tally[] = [];
-  /** Of proposals that promises which are not in the log must have allowed. */
+  /** One entry for each proposal that unlogged promises must justify. */
   foundations: readonly PlacedFoundation[] = [];
   decidedBy: readonly { readonly node: string; readonly value: Value }[] = [];
-  /** The votes cast, each with its voters, kept up as votes are heard: what the model would find again and again. */
+  /**
+   * Each vote with its voters. Maintained incrementally, because the model would recompute it for
+   * every event.
+   */
   tallies: readonly Tally[] = [];
-  /** The values chosen so far; and these with those decided. */
+  /** The values chosen so far. `chosenOrDecided` adds the values that nodes have decided. */
   chosen: readonly Value[] = [];
   settled: readonly Value[] = [];
-  /** Grows: there may be many. */
+  /** The values that clients requested. Appended in place, because there may be many. */
   readonly proposed: Value[] = [];
-  /** Lists that nobody else has. */
+  /** The lists that no other state or caller references. */
   private unshared = new WeakSet<readonly unknown[]>();
 
-  /** `lines`: where something was said first, by what was said as text; null if nobody is going to ask. */
+  /**
+   * `lines` maps each message's key to the line where it first appears. Pass null if line numbers
+   * are not needed.
+   */
   constructor(
     readonly quorums: Quorums,
     readonly nodes = new NodeFacts(),
     private readonly lines: Map<string, number> | null = new Map(),
-    from?: CheckState,
+    source?: CheckState,
   ) {
     this.acceptors = [];
     for (let acceptor = 0; acceptor < quorums.acceptors; acceptor++) {
-      const known = from?.acceptors[acceptor];
+      const existing = source?.acceptors[acceptor];
       this.acceptors.push(
-        known === undefined
+        existing === undefined
           ? {
               history: EMPTY_HISTORY,
               state: referenceParts.initial,
               isDown: false,
               swallowed: NOTHING_SWALLOWED,
             }
-          : { ...known },
+          : { ...existing },
       );
     }
-    if (from === undefined) return;
-    this.prepares = from.prepares;
-    this.owners = from.owners;
-    this.highestOwned = from.highestOwned;
-    this.begunAgain = from.begunAgain;
-    this.accepts = from.accepts;
-    this.late = from.late;
-    this.foundations = from.foundations;
-    this.decidedBy = from.decidedBy;
-    this.tallies = from.tallies;
-    this.chosen = from.chosen;
-    this.settled = from.settled;
-    this.proposed.push(...from.proposed);
+    if (source === undefined) return;
+    this.prepares = source.prepares;
+    this.owners = source.owners;
+    this.highestOwned = source.highestOwned;
+    this.begunAgain = source.begunAgain;
+    this.accepts = source.accepts;
+    this.late = source.late;
+    this.foundations = source.foundations;
+    this.decidedBy = source.decidedBy;
+    this.tallies = source.tallies;
+    this.chosen = source.chosen;
+    this.settled = source.settled;
+    this.proposed.push(...source.proposed);
   }
 
-  /** The same for those who are going to change it, without lines. With other quorums, only if it is not used. */
+  /**
+   * Returns an independent copy without line numbers. Other quorums may be passed only while
+   * `dependsOnQuorums` is false.
+   */
   copy(quorums = this.quorums, nodes = this.nodes): CheckState {
     this.share();
     return new CheckState(quorums, nodes, null, this);
   }
 
-  /** The same for those who are going to change it, with other numbers for its ballots: `to` keeps their order, and 0 and Infinity as they are. `nodes`: of the log that it is in now. */
-  renamed(to: (ballot: Ballot) => Ballot, nodes = this.nodes): CheckState {
+  /**
+   * Returns a copy with renumbered ballots. `renumber` must preserve their order and map 0 and
+   * Infinity to themselves. `nodes` belongs to the trace that the copy will be used in.
+   */
+  renamed(renumber: (ballot: Ballot) => Ballot, nodes = this.nodes): CheckState {
     const state = this.copy(this.quorums, nodes);
-    const named = <T extends { readonly ballot: Ballot }>(item: T): T => ({
+    const renumberItem = <T extends { readonly ballot: Ballot }>(item: T): T => ({
       ...item,
-      ballot: to(item.ballot),
+      ballot: renumber(item.ballot),
     });
-    const namedVote = (vote: Vote | null): Vote | null => vote && named(vote);
+    const renumberVote = (vote: Vote | null): Vote | null => vote && renumberItem(vote);
     for (const record of state.acceptors) {
       const {
         history: { promises, votes, nacks },
@@ -120,24 +147,30 @@ export class CheckState {
         swallowed,
       } = record;
       record.history = {
-        promises: promises.map((promise) => ({ ...named(promise), vote: namedVote(promise.vote) })),
-        votes: votes.map(named),
-        nacks: nacks.map(to),
+        promises: promises.map((promise) => ({
+          ...renumberItem(promise),
+          vote: renumberVote(promise.vote),
+        })),
+        votes: votes.map(renumberItem),
+        nacks: nacks.map(renumber),
       };
-      record.state = { promised: to(promised), vote: namedVote(vote) };
-      record.swallowed = { votes: swallowed.votes.map(named), upTo: to(swallowed.upTo) };
+      record.state = { promised: renumber(promised), vote: renumberVote(vote) };
+      record.swallowed = {
+        votes: swallowed.votes.map(renumberItem),
+        upTo: renumber(swallowed.upTo),
+      };
     }
-    const tally = ({ vote, voters }: Tally): Tally => ({ vote: named(vote), voters });
-    state.prepares = this.prepares.map(to);
-    state.owners = this.owners.map(named);
+    const tally = ({ vote, voters }: Tally): Tally => ({ vote: renumberItem(vote), voters });
+    state.prepares = this.prepares.map(renumber);
+    state.owners = this.owners.map(renumberItem);
     state.highestOwned = Math.max(0, ...state.owners.map(({ ballot }) => ballot));
-    state.begunAgain = this.begunAgain.map(to);
-    state.accepts = this.accepts.map(named);
+    state.begunAgain = this.begunAgain.map(renumber);
+    state.accepts = this.accepts.map(renumberItem);
     state.late = this.late.map(tally);
     state.foundations = this.foundations.map((foundation) => ({
       ...foundation,
-      vote: named(foundation.vote),
-      ways: foundation.ways.map((way) => ({ ...way, highest: to(way.highest) })),
+      vote: renumberItem(foundation.vote),
+      ways: foundation.ways.map((way) => ({ ...way, highest: renumber(way.highest) })),
     }));
     state.tallies = this.tallies.map(tally);
     return state;
@@ -152,12 +185,12 @@ export class CheckState {
       (list as unknown[]).push(item);
       return list;
     }
-    const longer = list.concat([item]);
-    this.unshared.add(longer);
-    return longer;
+    const extendedList = list.concat([item]);
+    this.unshared.add(extendedList);
+    return extendedList;
   };
 
-  /** How long its lists are, all together. */
+  /** The total length of the state's main lists, as an estimate of its size. */
   get weight(): number {
     const { prepares, owners, accepts, proposed } = this;
     return this.acceptors.reduce(
@@ -166,24 +199,32 @@ export class CheckState {
     );
   }
 
-  /** Something was proposed, voted for or decided: quorums mattered. */
+  /**
+   * True once something was proposed, voted for or decided, after which the quorums cannot be
+   * replaced.
+   */
   get isUsed(): boolean {
     return this.accepts.length + this.tallies.length + this.decidedBy.length > 0;
   }
 
-  /** All that matters for what may come, as text: states with the same text are the same. `idOf`: equal for equal lists; they may be long. */
+  /**
+   * Returns a key that is equal for states that treat all future events alike. `idOf` must return
+   * equal ids for equal lists; it keeps long lists out of the key.
+   */
   identity(idOf: (list: readonly unknown[]) => number): string {
     this.share();
-    const decided = [...this.decidedBy].sort((one, other) => (one.node < other.node ? -1 : 1));
+    const decided = [...this.decidedBy].sort((a, b) => (a.node < b.node ? -1 : 1));
     const tallies = [...this.tallies].sort(
-      (one, other) => one.vote.ballot - other.vote.ballot || one.vote.value - other.vote.value,
+      (a, b) => a.vote.ballot - b.vote.ballot || a.vote.value - b.vote.value,
     );
-    const acceptors = this.acceptors.map(({ history: { promises, votes, ...said }, ...known }) => [
-      idOf(promises),
-      idOf(votes),
-      said,
-      known,
-    ]);
+    const acceptors = this.acceptors.map(
+      ({ history: { promises, votes, ...otherHistory }, ...existing }) => [
+        idOf(promises),
+        idOf(votes),
+        otherHistory,
+        existing,
+      ],
+    );
     return JSON.stringify([
       idOf(this.quorums.phase1),
       idOf(this.quorums.phase2),
@@ -205,36 +246,34 @@ export class CheckState {
     return this.decidedBy.map(({ value }) => value);
   }
 
-  /** The state of the cluster as the model sees it. */
+  /** The state as a cluster of the model. */
   get cluster(): Cluster {
     this.share();
     return {
-      prepares: [...this.prepares].sort((one, other) => one - other),
-      accepts: [...this.accepts].sort(
-        (one, other) => one.ballot - other.ballot || one.value - other.value,
-      ),
+      prepares: [...this.prepares].sort((a, b) => a - b),
+      accepts: [...this.accepts].sort((a, b) => a.ballot - b.ballot || a.value - b.value),
       acceptors: this.acceptors.map(({ state, history }) => ({ state, history })),
     };
   }
 
   /**
-   * The acceptor said this, so it is so. Its state is what it must remember to speak so truthfully: a promise or a vote
-   * below an earlier one takes nothing back, unless it says itself that the vote is gone.
+   * Records an acceptor's reply, valid or not. A promise or vote in a lower ballot never lowers the
+   * acceptor's state, except that a false report replaces its vote.
    */
   hear(acceptor: number, reply: Reply, line: number): void {
     const record = this.acceptors[acceptor]!;
     const { state, history } = record;
     if (reply.kind === 'promise') {
-      const isTrue = allows(promiseReportsHighestVote, { history, promise: reply });
+      const isReportCorrect = allows(promiseReportsHighestVote, { history, promise: reply });
       record.state = {
         promised: Math.max(state.promised, reply.ballot),
-        vote: isTrue ? higher(state.vote, reply.vote) : reply.vote,
+        vote: isReportCorrect ? higherVote(state.vote, reply.vote) : reply.vote,
       };
     }
     if (reply.kind === 'accepted' && !hasVote(history, reply)) {
       record.state = {
         promised: Math.max(state.promised, reply.ballot),
-        vote: higher(state.vote, { ballot: reply.ballot, value: reply.value }),
+        vote: higherVote(state.vote, { ballot: reply.ballot, value: reply.value }),
       };
       this.count(acceptor, reply);
     }
@@ -243,16 +282,16 @@ export class CheckState {
   }
 
   private count(acceptor: number, { ballot, value }: Vote): void {
-    const at = placeOfVote(this.tallies, { ballot, value });
-    const known = this.tallies[at];
+    const index = findTallyIndex(this.tallies, { ballot, value });
+    const existing = this.tallies[index];
     const tally = {
-      vote: known?.vote ?? { ballot, value },
-      voters: (known?.voters ?? 0) | (1 << acceptor),
+      vote: existing?.vote ?? { ballot, value },
+      voters: (existing?.voters ?? 0) | (1 << acceptor),
     };
-    if (known === undefined) this.tallies = this.grow(this.tallies, tally);
+    if (existing === undefined) this.tallies = this.grow(this.tallies, tally);
     else {
       if (!this.unshared.has(this.tallies)) this.unshared.add((this.tallies = [...this.tallies]));
-      (this.tallies as Tally[])[at] = tally;
+      (this.tallies as Tally[])[index] = tally;
     }
     if (
       this.chosen.includes(value) ||
@@ -275,35 +314,43 @@ export class CheckState {
     this.note(line, 'decided', node);
   }
 
-  /** What this node decided first. */
+  /** Returns the first value that the node decided. */
   decisionOf(node: string): Value | undefined {
     for (const decision of this.decidedBy) if (decision.node === node) return decision.value;
     return undefined;
   }
 
-  /** When this was proposed, the acceptor had promised a higher ballot. */
+  /**
+   * Returns true if the acceptor had already promised a higher ballot when this vote's proposal was
+   * sent.
+   */
   cameLate(acceptor: number, vote: Vote): boolean {
     return this.late.some(
-      (each) => sameVote(each.vote, vote) && (each.voters & (1 << acceptor)) !== 0,
+      (tally) => sameVote(tally.vote, vote) && (tally.voters & (1 << acceptor)) !== 0,
     );
   }
 
-  /** The acceptor stops. `knowsProposals`: nothing else was proposed than is known. */
-  crash(acceptor: number, knowsProposals: boolean): void {
+  /**
+   * Records a crash of the acceptor. `areProposalsKnown` is true if `accepts` holds every proposal
+   * so far.
+   */
+  crash(acceptor: number, areProposalsKnown: boolean): void {
     const record = this.acceptors[acceptor]!;
-    record.swallowed = withSwallowed(record, this.accepts, knowsProposals);
+    record.swallowed = withSwallowed(record, this.accepts, areProposalsKnown);
     record.isDown = true;
   }
 
-  /** It came back; with this highest vote, if it says so: then nothing above was swallowed. */
+  /**
+   * Records a restart. If the recovered vote is logged, the crash cannot have hidden a higher one.
+   */
   comeBack(acceptor: number, highest: Vote | null | undefined): void {
     const record = this.acceptors[acceptor]!;
     record.isDown = false;
     if (highest === undefined) return;
-    const top = highest?.ballot ?? 0;
+    const highestBallot = highest?.ballot ?? 0;
     record.swallowed = {
-      votes: record.swallowed.votes.filter(({ ballot }) => ballot <= top),
-      upTo: Math.min(record.swallowed.upTo, top),
+      votes: record.swallowed.votes.filter(({ ballot }) => ballot <= highestBallot),
+      upTo: Math.min(record.swallowed.upTo, highestBallot),
     };
   }
 
@@ -313,7 +360,7 @@ export class CheckState {
   }
 
   propose(vote: Vote, line: number): void {
-    if (!this.accepts.some((known) => sameVote(known, vote))) {
+    if (!this.accepts.some((existing) => sameVote(existing, vote))) {
       this.accepts = this.grow(this.accepts, vote);
       const voters = setOf(
         this.acceptors.flatMap(({ history }, acceptor) =>
@@ -325,17 +372,20 @@ export class CheckState {
     this.note(line, 'accept', vote.ballot, vote.value);
   }
 
-  /** Whoever began the ballot has it; a node that came back and remembers it goes on as the one that it is now. */
+  /**
+   * Records the ballot's owner, which is the first node to use it. If that node has restarted, its
+   * new incarnation takes over.
+   */
   own(ballot: Ballot, { node, at }: Omit<Owner, 'ballot'>, line: number): void {
-    const known = this.ownerOf(ballot);
-    if (known === undefined) this.owners = this.grow(this.owners, { ballot, node, at });
-    else if (known.at === at && known.node !== node)
-      this.owners = this.owners.map((owner) => (owner === known ? { ballot, node, at } : owner));
+    const existing = this.ownerOf(ballot);
+    if (existing === undefined) this.owners = this.grow(this.owners, { ballot, node, at });
+    else if (existing.at === at && existing.node !== node)
+      this.owners = this.owners.map((owner) => (owner === existing ? { ballot, node, at } : owner));
     this.highestOwned = Math.max(this.highestOwned, ballot);
     this.note(line, 'owner', ballot);
   }
 
-  /** The acceptor promised the ballot, and said nothing of this decision. */
+  /** Records a promise that omits this slot because the slot is below the acceptor's floor. */
   passOver(acceptor: number, ballot: Ballot, line: number): void {
     this.note(line, 'floor', acceptor, ballot);
   }
@@ -346,34 +396,41 @@ export class CheckState {
 
   ownerOf(ballot: Ballot): Owner | undefined {
     if (ballot > this.highestOwned) return undefined;
-    for (let at = this.owners.length - 1; at >= 0; at--)
-      if (this.owners[at]!.ballot === ballot) return this.owners[at];
+    for (let index = this.owners.length - 1; index >= 0; index--)
+      if (this.owners[index]!.ballot === ballot) return this.owners[index];
     return undefined;
   }
 
-  private note(line: number, what: string, who: string | number, which?: number): void {
+  private note(line: number, kind: string, owner: string | number, detail?: number): void {
     if (this.lines === null) return;
-    const key = keyOf(what, who, which);
+    const key = messageKey(kind, owner, detail);
     if (!this.lines.has(key)) this.lines.set(key, line);
   }
 
-  /** The line in which this was first said, if it was. */
+  /**
+   * Returns the line at which a message was first logged. `owner` and `detail` are the acceptor and
+   * ballot of a reply, or the ballot and value of a proposal; `owner` alone is the ballot of an
+   * ownership or the node of a decision.
+   */
   lineOf(
-    what: 'promise' | 'floor' | 'accepted' | 'accept' | 'owner' | 'decided',
-    who: string | number,
-    which?: number,
+    kind: 'promise' | 'floor' | 'accepted' | 'accept' | 'owner' | 'decided',
+    owner: string | number,
+    detail?: number,
   ): number | undefined {
-    return this.lines?.get(keyOf(what, who, which));
+    return this.lines?.get(messageKey(kind, owner, detail));
   }
 }
 
-/** From the end: most votes are for what was proposed last. */
-function placeOfVote(tallies: readonly Tally[], { ballot, value }: Vote): number {
+/**
+ * Returns the index of the vote's tally, or -1. Searches backwards, because most votes are for the
+ * latest proposal.
+ */
+function findTallyIndex(tallies: readonly Tally[], { ballot, value }: Vote): number {
   let at = tallies.length - 1;
   while (at >= 0 && (tallies[at]!.vote.ballot !== ballot || tallies[at]!.vote.value !== value))
     at--;
   return at;
 }
 
-const keyOf = (what: string, who: string | number, which?: number): string =>
-  `${what} ${who} ${which ?? ''}`;
+const messageKey = (kind: string, owner: string | number, detail?: number): string =>
+  `${kind} ${owner} ${detail ?? ''}`;

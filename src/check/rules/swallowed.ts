@@ -1,33 +1,36 @@
-/** Votes that a crash may have swallowed. */
+/** Tracks the votes that an acceptor may have stored but not logged before it crashed. */
 import type { History } from '../../../model/history.js';
 import { hasVote } from '../../../model/history.js';
 import type { Ballot, Vote } from '../../../model/words.js';
 import { sameVote } from '../../../model/words.js';
 
-/** What a crash may have swallowed: votes that were recorded, and not announced before. */
+/** The votes that may be unlogged because of a crash. */
 export interface Swallowed {
-  /** What had been proposed by then, and was not voted for as far as is known. */
+  /** The proposals sent before the crash for which the acceptor has no known vote. */
   readonly votes: readonly Vote[];
-  /** Any vote up to this ballot, where proposals are not known. */
+  /** If proposals are not known, any vote up to this ballot may be unlogged. */
   readonly upTo: Ballot;
 }
 
 export const NOTHING_SWALLOWED: Swallowed = { votes: [], upTo: 0 };
 
-/** What is swallowed if the acceptor stops now. `knowsProposals`: nothing was proposed but these. */
+/**
+ * Returns the votes that may be unlogged if the acceptor crashes now. `areProposalsKnown` is true
+ * if `proposals` holds every proposal so far.
+ */
 export function withSwallowed(
   { swallowed, history }: { readonly swallowed: Swallowed; readonly history: History },
   proposals: readonly Vote[],
-  knowsProposals: boolean,
+  areProposalsKnown: boolean,
 ): Swallowed {
   const { votes, upTo } = swallowed;
-  const more = knowsProposals
+  const newVotes = areProposalsKnown
     ? proposals.filter(
         (vote) => !hasVote(history, vote) && !votes.some((other) => sameVote(other, vote)),
       )
     : [];
   return {
-    votes: more.length === 0 ? votes : [...votes, ...more],
-    upTo: knowsProposals ? upTo : Infinity,
+    votes: newVotes.length === 0 ? votes : [...votes, ...newVotes],
+    upTo: areProposalsKnown ? upTo : Infinity,
   };
 }

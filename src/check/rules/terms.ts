@@ -1,51 +1,68 @@
-/** What the judges need of a trace: its events in the words of the model. */
+/** The symbol table through which the rules read a trace. */
 import type { Leader } from '../../../model/leader.js';
 import type { Quorums } from '../../../model/quorum.js';
 import type { Ballot, Names, Value, Vote } from '../../../model/words.js';
 import type { BallotToken, ReportedVote, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 
-/** Ballots as ranks, values and acceptors as numbers, and the names that lead back. */
+/**
+ * Maps a trace's ballots to ranks and its values and acceptors to indices. `names` maps them back
+ * for reports.
+ */
 export interface Terms {
   readonly header: TraceHeader;
   readonly acceptors: readonly string[];
   readonly quorums: Quorums;
   readonly names: Names;
-  /** The number of different values known. */
+  /** The number of distinct values known. */
   readonly values: number;
   readonly rankOf: (token: BallotToken) => Ballot;
   readonly valueOf: (value: unknown) => Value;
   readonly isComplete: (kind: TraceEvent['kind']) => boolean;
-  /** False if the order between nodes is one of several that are possible. */
+  /**
+   * True if the events are in their real order; false if the order between nodes was reconstructed.
+   */
   readonly isInOrder: boolean;
-  /** True if this value is proposed in some line, before or after: where the order between nodes is one of several that are possible. */
+  /**
+   * Returns true if any event of the trace requests this value. Set only if the order between nodes
+   * was reconstructed.
+   */
   readonly isProposedLater?: (value: Value) => boolean;
-  /** Whether this value was proposed, as a list of it or of none, where that is not known decision by decision. */
+  /**
+   * Returns `[value]` if the value counts as requested without a request in this decision (a no-op,
+   * or a request shared by all slots), and otherwise `[]`.
+   */
   readonly proposed?: (value: Value) => readonly Value[];
-  /** Whether this acceptor stops after this line, which may swallow votes that it has recorded before; not known of a log that is read as it comes. */
+  /**
+   * Returns true if the acceptor crashes after this line, which may leave earlier votes unlogged.
+   * Absent for a streamed trace.
+   */
   readonly stopsAfter?: (acceptor: number, line: number) => boolean;
   /** True if some promise does not log its report, which was then inferred from the logged votes. */
   readonly hasInferredReports?: boolean;
-  /** Where clients propose in some ballots. */
+  /** Set if the trace has fast ballots. */
   readonly fast?: Fast;
-  /** False for the lowest ballot: it may do without phase 1, for nothing can have been chosen below it. */
+  /**
+   * Returns false for the lowest ballot, which may skip phase 1 because nothing can be chosen below
+   * it.
+   */
   readonly needsPhase1: (ballot: Ballot) => boolean;
 }
 
-/** Ballots in which clients propose are in the quorums. */
+/** The Fast Paxos settings of a trace. The fast ballots themselves are listed in `quorums.fast`. */
 export interface Fast {
-  /** What a leader proposes there in place of a value. */
+  /** The "any" value, which a leader proposes to open a fast ballot. */
   readonly any: Value;
   readonly leader: Leader;
 }
 
-/** `[]` stands for "none" where a ballot is expected. */
+/** Returns true for `[]`, which traces use to mean "no ballot". */
 export const isNone = (promised: BallotToken | []): promised is [] =>
   Array.isArray(promised) && promised.length === 0;
 
 export const votesIn = ({ rankOf, valueOf }: Terms, votes: readonly ReportedVote[]): Vote[] =>
   votes.map((vote) => ({ ballot: rankOf(vote.ballot), value: valueOf(vote.value) }));
 
-/** The highest of these votes; null if there is none. */
+/** Returns the vote with the highest ballot, or null if there are no votes. */
 export const highestOf = (votes: readonly Vote[]): Vote | null =>
   votes.reduce<Vote | null>(
     (highest, vote) => (highest === null || vote.ballot > highest.ballot ? vote : highest),

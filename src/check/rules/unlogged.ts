@@ -1,10 +1,10 @@
 /** The kinds of event that each rule depends on, and the rules that go unchecked without them. */
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 
-type Kind = TraceEvent['kind'];
+type EventKind = TraceEvent['kind'];
 
-/** The rules that are broken where something is missing before a line, and the kinds that it may be of. */
-export const MISSED: Readonly<Record<string, readonly Kind[]>> = {
+/** For each rule that a missing earlier event can violate, the kinds that this event may have. */
+export const MISSED: Readonly<Record<string, readonly EventKind[]>> = {
   'promise-has-prepare': ['prepare'],
   'ballot-opened': ['prepare'],
   'accept-has-quorum': ['promise'],
@@ -15,8 +15,15 @@ export const MISSED: Readonly<Record<string, readonly Kind[]>> = {
   validity: ['propose', 'accept'],
 };
 
-/** Rules that one kind of event puts to the test, if every event of another is in the log. Where none is named, it takes something else. */
-const ASKS: readonly (readonly [rule: string, by: readonly Kind[], needs: readonly Kind[]])[] = [
+/**
+ * Each row names a rule, the kinds of event that exercise it, and the kinds that must be complete
+ * for it to be checked. An empty last list means that the rule depends on something else.
+ */
+const RULE_REQUIREMENTS: readonly (readonly [
+  rule: string,
+  triggerKinds: readonly EventKind[],
+  requiredKinds: readonly EventKind[],
+])[] = [
   ['promise-has-prepare', ['promise'], ['prepare']],
   ['promise-reports-highest-vote', ['promise'], ['accepted']],
   ['ballot-opened', ['accept'], ['prepare']],
@@ -27,21 +34,25 @@ const ASKS: readonly (readonly [rule: string, by: readonly Kind[], needs: readon
   ['applied-is-decided', ['applied'], ['accepted']],
   ['applied-in-order', ['applied'], ['applied', 'snapshot']],
   ['down-is-silent', ['crash'], ['restart']],
-  // Nobody was told of a slot before; or other nodes were, and there is no order between nodes.
+  // Unchecked if no client had seen a slot before the read, or only at other nodes whose order is
+  // unknown.
   ['read-is-fresh', ['read'], []],
 ];
 
-/** Rules that the log would have put to the test, but for these kinds, of which events may be missing. */
+/**
+ * Returns the rules that the trace would have exercised if more kinds of event were complete, each
+ * with those kinds.
+ */
 export const lackingIn = (
   { complete }: Pick<TraceHeader, 'complete'>,
-  seen: ReadonlySet<string>,
+  seenKinds: ReadonlySet<string>,
   notTested: readonly string[],
 ): { readonly rule: string; readonly kinds: readonly string[] }[] =>
-  ASKS.flatMap(([rule, by, needs]) => {
-    const kinds = needs.filter((kind) => !complete.includes(kind));
-    return (kinds.length > 0 || needs.length === 0) &&
+  RULE_REQUIREMENTS.flatMap(([rule, triggerKinds, requiredKinds]) => {
+    const kinds = requiredKinds.filter((kind) => !complete.includes(kind));
+    return (kinds.length > 0 || requiredKinds.length === 0) &&
       notTested.includes(rule) &&
-      by.some((kind) => seen.has(kind))
+      triggerKinds.some((kind) => seenKinds.has(kind))
       ? [{ rule, kinds }]
       : [];
   });

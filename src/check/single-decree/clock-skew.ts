@@ -1,6 +1,7 @@
 /**
- * Logs of several nodes that were put in order by clocks which disagree. Nobody uses a message before it is sent: where a log says so, its order
- * is not the real one, and what else is wrong in it may be wrong for that only. A node's own lines keep their order whatever its clock says.
+ * Detects traces that were merged by skewed clocks. No node can use a message before it is sent, so
+ * a trace that shows this is not in its real order, and its other findings may be artefacts of
+ * that. Each node's own events stay in order whatever its clock says.
  */
 import type { PartEvent } from '../../trace/parts.js';
 import type { Trace } from '../../trace/trace.js';
@@ -16,14 +17,14 @@ import type { Finding } from '../rules/finding.js';
 import { isSerious } from '../rules/finding.js';
 import { analyzeDecision } from './decision.js';
 
-/** Rules that are broken by a message which is used and was not sent: nobody can guess one. */
-const USES_MESSAGE: ReadonlySet<string> = new Set(['vote-has-proposal', 'promise-has-prepare']);
+/** The rules that are violated when a node answers a message that has not been sent yet. */
+const CAUSALITY_RULES: ReadonlySet<string> = new Set(['vote-has-proposal', 'promise-has-prepare']);
 
-/** In longer logs no other order is looked for. */
+/** Longer traces are not reordered. */
 const MAX_EVENTS = 20_000;
 
-/** A line that uses a message, and a later one of another node that sends it. */
-interface Early {
+/** A finding whose node uses a message that another node sends `lines` lines later. */
+interface PrematureUse {
   readonly finding: Finding;
   readonly user: string;
   readonly sender: string;
@@ -36,14 +37,14 @@ export function withClockSkew(analysis: Analysis, { spots }: CheckContext): Anal
     spots.trust !== 'harness' &&
     analysis.first !== undefined &&
     analysis.unresolved.every(isExcused);
-  return (mayBeSkewed ? inOwnOrder(analysis) : undefined) ?? analysis;
+  return (mayBeSkewed ? reanalyzeInNodeOrder(analysis) : undefined) ?? analysis;
 }
 
 /**
- * Returns the analysis in an order that keeps each node's own, if the order of the lines contradicts
- * itself and that one explains all of them. Slots without findings keep their order.
+ * Returns a revised analysis if the line order contradicts causality and an order that preserves
+ * each node's own explains all events. Slots without findings keep their order.
  */
-function inOwnOrder(result: Analysis): Analysis | undefined {
+function reanalyzeInNodeOrder(result: Analysis): Analysis | undefined {
   const { trace, findings, log, slots } = result;
   if (
     trace.header.order !== 'total' ||
@@ -51,34 +52,37 @@ function inOwnOrder(result: Analysis): Analysis | undefined {
     (log?.unexplored ?? 0) > 0
   )
     return undefined;
-  const linesOf = ({ slot }: Finding): Trace =>
+  const traceOfFinding = ({ slot }: Finding): Trace =>
     (slot === undefined ? undefined : slots?.get(slot)) ?? trace;
-  const early = findings.flatMap((finding) => earlyIn(finding, linesOf(finding)));
+  const prematureUses = findings.flatMap((finding) =>
+    findPrematureUse(finding, traceOfFinding(finding)),
+  );
   if (
-    early.length === 0 ||
+    prematureUses.length === 0 ||
     findings.some(
       (finding) => isSerious(finding) && log !== undefined && finding.slot === undefined,
     )
   )
     return undefined;
-  const wrong = log === undefined ? [trace] : [...(slots?.values() ?? [])];
-  if (wrong.reduce((sum, { events }) => sum + events.length, 0) > MAX_EVENTS) return undefined;
-  const ordered = wrong.map(inOrder);
-  if (!ordered.every(isExplained)) return undefined;
-  const most = early.reduce((one, other) => (other.lines > one.lines ? other : one));
-  const nodes = [most.user, most.sender].filter((node) =>
-    early.every(({ user, sender }) => node === user || node === sender),
+  const violatingTraces = log === undefined ? [trace] : [...(slots?.values() ?? [])];
+  if (violatingTraces.reduce((sum, { events }) => sum + events.length, 0) > MAX_EVENTS)
+    return undefined;
+  const reordered = violatingTraces.map(reorderByNode);
+  if (!reordered.every(isExplained)) return undefined;
+  const largestSkew = prematureUses.reduce((a, b) => (b.lines > a.lines ? b : a));
+  const nodes = [largestSkew.user, largestSkew.sender].filter((node) =>
+    prematureUses.every(({ user, sender }) => node === user || node === sender),
   );
   const clocks = {
-    line: most.finding.line,
+    line: largestSkew.finding.line,
     nodes:
       nodes.length === 0
-        ? [...new Set(early.flatMap(({ user, sender }) => [user, sender]))]
+        ? [...new Set(prematureUses.flatMap(({ user, sender }) => [user, sender]))]
         : nodes,
-    lines: most.lines,
+    lines: largestSkew.lines,
   };
   const warnings = findings.filter(({ severity }) => severity === 'warning');
-  const doubtful = {
+  const withoutViolations = {
     ...result,
     impact: 'harmless' as const,
     findings: warnings,
@@ -86,60 +90,68 @@ function inOwnOrder(result: Analysis): Analysis | undefined {
     consequence: undefined,
     clocks,
   };
-  if (!isRightInOrder(result, clocks, ordered))
-    return { ...doubtful, gaps: [{ kind: 'clock-skew' }, ...result.gaps] };
-  return { ...doubtful, ...(log !== undefined && { log: { ...log, wrongSlots: 0 } }) };
+  if (!isCleanAfterReordering(result, clocks, reordered))
+    return { ...withoutViolations, gaps: [{ kind: 'clock-skew' }, ...result.gaps] };
+  return { ...withoutViolations, ...(log !== undefined && { log: { ...log, wrongSlots: 0 } }) };
 }
 
-/** What is missed stands further down, and no further than clocks are off for certain. */
-const isByClocks = (finding: Finding, { lines }: ClocksOff): boolean =>
+/**
+ * Returns true if the finding is harmless, or its prerequisites follow it within the proven clock
+ * skew.
+ */
+const isExplainedBySkew = (finding: Finding, { lines }: ClocksOff): boolean =>
   !isSerious(finding) || ((finding.later ?? []).at(-1) ?? Infinity) - finding.line <= lines;
 
-/** True if the clocks are off by enough for every finding, and the other order has none. */
-function isRightInOrder(
+/** Returns true if the clock skew accounts for every finding and the reordered traces have none. */
+function isCleanAfterReordering(
   { findings, log, untold }: Analysis,
   clocks: ClocksOff,
-  ordered: readonly Linearized[],
+  reordered: readonly Linearized[],
 ): boolean {
-  const isOfNode = ({ severity, slot }: Finding): boolean =>
+  const isNodeLevelFinding = ({ severity, slot }: Finding): boolean =>
     severity !== 'warning' && log !== undefined && slot === undefined;
   if (
     untold !== undefined ||
-    findings.some((finding) => isOfNode(finding) || !isByClocks(finding, clocks))
+    findings.some((finding) => isNodeLevelFinding(finding) || !isExplainedBySkew(finding, clocks))
   )
     return false;
-  return ordered.every(({ trace }) => isClean(analyzeDecision(trace, {})));
+  return reordered.every(({ trace }) => isClean(analyzeDecision(trace, {})));
 }
 
-function earlyIn(finding: Finding, { events }: Trace): Early[] {
+function findPrematureUse(finding: Finding, { events }: Trace): PrematureUse[] {
   const { rule, at, line, later = [] } = finding;
-  const sent = events.find((each) => each.line === later[0]);
-  if (!USES_MESSAGE.has(rule) || sent === undefined || at === undefined || sent.event.at === at)
+  const sendEvent = events.find((traced) => traced.line === later[0]);
+  if (
+    !CAUSALITY_RULES.has(rule) ||
+    sendEvent === undefined ||
+    at === undefined ||
+    sendEvent.event.at === at
+  )
     return [];
-  return [{ finding, user: at, sender: sent.event.at, lines: sent.line - line }];
+  return [{ finding, user: at, sender: sendEvent.event.at, lines: sendEvent.line - line }];
 }
 
-/** In an order that keeps the lines of each node as they are. */
-function inOrder(trace: Trace): Linearized {
+/** Reorders the trace, preserving only the order of each node's own events. */
+function reorderByNode(trace: Trace): Linearized {
   const byNode = new Map<string, PartEvent[]>();
   for (const {
     event: { cause: _, ...event },
     line,
   } of trace.events) {
-    const own = byNode.get(event.at) ?? [];
-    byNode.set(event.at, own);
-    own.push({ event: { ...event, i: own.length }, line, file: trace.file });
+    const nodeEvents = byNode.get(event.at) ?? [];
+    byNode.set(event.at, nodeEvents);
+    nodeEvents.push({ event: { ...event, i: nodeEvents.length }, line, file: trace.file });
   }
   const { header, file, headerLine, warnings } = trace;
   return linearize({
     header,
     first: { file, line: headerLine },
     byNode,
-    lastOf: new Map([...byNode].map(([node, own]) => [node, String(own.length - 1)])),
+    lastOf: new Map([...byNode].map(([node, nodeEvents]) => [node, String(nodeEvents.length - 1)])),
     warnings,
   });
 }
 
-/** No rule that matters is broken. */
+/** Returns true if the merge forced no event and violates no safety rule. */
 const isExplained = ({ trace, unexplained }: Linearized): boolean =>
   unexplained.size === 0 && !findingsIn(compile(trace), trace.events).some(isSerious);

@@ -20,7 +20,7 @@ import { readDecision } from './reading.js';
 import { asLogged, wholeTrace } from './whole.js';
 
 export interface DecisionOptions extends CheckOptions {
-  /** Without it, every finding is definite. */
+  /** The blind spots of the input. Without them, every finding is definite. */
   readonly visibility?: Visibility;
   /** The events that no order explains, if the trace was ordered from per-node logs. */
   readonly unexplained?: Linearized['unexplained'];
@@ -31,37 +31,48 @@ export interface DecisionOptions extends CheckOptions {
 /** The open reading only looks for further contradictions, so it gives up sooner. */
 const MAX_OPEN_STEPS = 20_000;
 
-/** `trace` has its omitted fields filled in: see `wholeTrace`. */
-export function analyzeDecision(trace: Trace, given: DecisionOptions): Analysis {
-  const options = { explorations: newExplorations(), ...given };
-  const read = readDecision(trace, options, options.visibility);
-  const closed =
-    given.searches === false ? read : withHiddenEvents(read, options, options.visibility);
-  const isUndecided = closed.unresolved.length > 0 && !hasViolation(closed);
-  const analysis = isUndecided ? withOpenReading(closed, options) : withDoubtedValues(closed);
-  return withUnexplained(withProbableCauses(analysis), given.unexplained);
+/**
+ * Analyses one decision. The trace must have its omitted fields filled in by `inferOmittedFields`.
+ */
+export function analyzeDecision(trace: Trace, overrides: DecisionOptions): Analysis {
+  const options = { explorations: newExplorations(), ...overrides };
+  const initialReading = readDecision(trace, options, options.visibility);
+  const closedReading =
+    overrides.searches === false
+      ? initialReading
+      : withHiddenEvents(initialReading, options, options.visibility);
+  const isUndecided = closedReading.unresolved.length > 0 && !hasViolation(closedReading);
+  const analysis = isUndecided
+    ? withOpenReading(closedReading, options)
+    : withDoubtedValues(closedReading);
+  return withUnexplained(withProbableCauses(analysis), overrides.unexplained);
 }
 
 const hasViolation = ({ findings }: Analysis): boolean => findings.some(isSerious);
 
-function withOpenReading(closed: Analysis, options: DecisionOptions): Analysis {
-  const { trace } = closed;
+function withOpenReading(closedReading: Analysis, options: DecisionOptions): Analysis {
+  const { trace } = closedReading;
   if (options.visibility?.spots.mayHaveUnknownMember === true) {
-    const larger = { ...trace, header: withUnknownMember(trace.header) };
-    if (!hasViolation(readOpen(larger, { ...options, explorations: { left: 0 } }))) return closed;
+    const largerClusterTrace = { ...trace, header: withUnknownMember(trace.header) };
+    if (!hasViolation(readOpen(largerClusterTrace, { ...options, explorations: { left: 0 } })))
+      return closedReading;
   }
-  const open = readOpen(trace, options);
-  if (!hasViolation(open)) return closed;
-  const { findings, first, consequence, impact } = withDoubtedValues(open);
-  return { ...closed, findings, first, consequence, impact };
+  const openReading = readOpen(trace, options);
+  if (!hasViolation(openReading)) return closedReading;
+  const { findings, first, consequence, impact } = withDoubtedValues(openReading);
+  return { ...closedReading, findings, first, consequence, impact };
 }
 
 function readOpen(trace: Trace, options: CheckOptions): Analysis {
-  const logged = asLogged(trace);
-  const events = isFast(trace.header) ? onlyDecisions(logged.events) : logged.events;
-  const open = wholeTrace({ ...logged, events, header: { ...logged.header, complete: [] } });
+  const loggedTrace = asLogged(trace);
+  const events = isFast(trace.header) ? onlyDecisions(loggedTrace.events) : loggedTrace.events;
+  const openTrace = wholeTrace({
+    ...loggedTrace,
+    events,
+    header: { ...loggedTrace.header, complete: [] },
+  });
   const maxSteps = Math.min(options.maxSteps ?? Infinity, MAX_OPEN_STEPS);
-  return withHiddenEvents(readDecision(open, options), { ...options, maxSteps });
+  return withHiddenEvents(readDecision(openTrace, options), { ...options, maxSteps });
 }
 
 const withUnknownMember = (header: TraceHeader): TraceHeader => ({
@@ -75,14 +86,25 @@ function withDoubtedValues(analysis: Analysis): Analysis {
   return isGuess ? { ...analysis, impact: 'unknown' } : analysis;
 }
 
-/** An event that waits for an unresolved prerequisite is no sign of a contradiction. */
-function withUnexplained(analysis: Analysis, all: Linearized['unexplained'] = new Map()): Analysis {
-  if (analysis.unresolved.length === 0) return { ...analysis, unexplained: all };
+/**
+ * Attaches the events that no order explains. If some findings are unresolved, only definite
+ * violations are kept, because the others may wait for a blind spot.
+ */
+function withUnexplained(
+  analysis: Analysis,
+  unexplained: Linearized['unexplained'] = new Map(),
+): Analysis {
+  if (analysis.unresolved.length === 0) return { ...analysis, unexplained };
   const violations = new Set(analysis.findings.map(({ line }) => line));
-  return { ...analysis, unexplained: new Map([...all].filter(([line]) => violations.has(line))) };
+  return {
+    ...analysis,
+    unexplained: new Map([...unexplained].filter(([line]) => violations.has(line))),
+  };
 }
 
-/** Where a counterexample exists, the missing prerequisites before it are its probable cause. */
+/**
+ * If a counterexample exists, reports the first unresolved finding before it as its probable cause.
+ */
 function withProbableCauses(analysis: Analysis): Analysis {
   const { impact, first, unresolved } = analysis;
   if (impact !== 'counterexample' || first === undefined) return analysis;
@@ -91,7 +113,7 @@ function withProbableCauses(analysis: Analysis): Analysis {
       resolution.excuse === undefined && isSerious(finding) && finding.line <= first.line,
   );
   if (cause === undefined) return analysis;
-  const probable = { ...cause.finding, unresolved: true as const };
-  const findings = [probable, ...analysis.findings].sort((one, other) => one.line - other.line);
-  return { ...analysis, findings, first: probable };
+  const probableCause = { ...cause.finding, unresolved: true as const };
+  const findings = [probableCause, ...analysis.findings].sort((a, b) => a.line - b.line);
+  return { ...analysis, findings, first: probableCause };
 }

@@ -4,16 +4,16 @@
  */
 import type { TraceEvent } from '../../trace/wire/wire.js';
 
-const DECISIONS: ReadonlySet<string> = new Set(['decided', 'chosen', 'returned']);
+const DECISION_KINDS: ReadonlySet<string> = new Set(['decided', 'chosen', 'returned']);
 
 /** Keeps the decisions, without the ballot and quorum that each names. */
 export function onlyDecisions<T extends { readonly event: TraceEvent }>(events: readonly T[]): T[] {
   return events
-    .filter(({ event }) => DECISIONS.has(event.kind))
-    .map((each) => ({ ...each, event: withoutReasons(each.event) }));
+    .filter(({ event }) => DECISION_KINDS.has(event.kind))
+    .map((item) => ({ ...item, event: withoutBallotAndQuorum(item.event) }));
 }
 
-function withoutReasons(event: TraceEvent): TraceEvent {
+function withoutBallotAndQuorum(event: TraceEvent): TraceEvent {
   const {
     ballot: _,
     quorum: __,

@@ -1,4 +1,14 @@
-/** What the search for an explanation adds to a check: nothing where there is one, a finding where there is none, doubt otherwise. */
+/**
+ * Runs the search for hidden events (diagnosis/explain) on one decision and adds its outcome to the
+ * analysis.
+ *
+ * If a correct run explains the trace, the findings stay as they are. If the budget runs out, an
+ * evidence gap is added. Otherwise the trace is contradictory. Every prefix of an explainable trace
+ * is explainable, so a binary search finds the first contradicting event with a logarithmic number
+ * of searches. Delta debugging then minimizes the events that it contradicts, and searches with
+ * relaxed leader rules identify the violated rule. Tested in explain.test.ts and
+ * src/check/hidden.test.ts.
+ */
 import { blockedBy } from '../../../model/guard.js';
 import { someRunExplains } from '../../../model/rules/hidden-rules.js';
 import { ruleNamed } from '../../../model/rules/rules.js';
@@ -28,14 +38,14 @@ import { impactOfSearch } from '../types/analysis.js';
 import type { Visibility } from '../diagnosis/classify.js';
 import { anyEvent, Classifier } from '../diagnosis/classify.js';
 
-/** The kinds whose hidden lines are searched for. */
-const SEARCHED = ['promise', 'accept', 'accepted'] as const;
+/** The kinds of event that the search may assume. */
+const SEARCHED_KINDS = ['promise', 'accept', 'accepted'] as const;
 
-/** The first line that no explanation has room for. */
+/** The first event that no run explains, and the events before it. */
 export interface Contradiction {
   readonly line: TracedEvent;
   readonly before: readonly TracedEvent[];
-  /** Of the lines before, if one was found. */
+  /** A run that explains the preceding events, if one was found. */
   readonly witness: Witness | undefined;
 }
 
@@ -46,39 +56,43 @@ export function withHiddenEvents(
   visibility?: Visibility,
 ): Analysis {
   const { trace } = result;
-  const isSettled =
+  const hasSafetyFinding =
     result.findings.some(isSerious) || result.unresolved.some(({ finding }) => isSerious(finding));
-  if (isSettled || isFast(trace.header)) return result;
+  if (hasSafetyFinding || isFast(trace.header)) return result;
   const compiled = compile(trace);
   const facts = factsOf(compiled, trace.events);
   if (!isVague(facts)) return result;
-  const hidden = SEARCHED.filter((kind) =>
+  const hiddenKinds = SEARCHED_KINDS.filter((kind) =>
     kind === 'promise'
       ? facts.hides.promises
       : kind === 'accept'
         ? facts.hides.proposals
         : facts.hides.votes,
   );
-  const most = Math.min(maxSteps, Number.MAX_SAFE_INTEGER); // Infinity less what is left would say nothing.
-  const budget = { left: most };
+  const stepLimit = Math.min(maxSteps, Number.MAX_SAFE_INTEGER); // The limit must be finite, or the used budget could not be computed.
+  const budget = { left: stepLimit };
   const { kind } = explain(compiled, trace.events, budget);
-  const explanation = { steps: most - budget.left, hidden };
+  const explanation = { steps: stepLimit - budget.left, hidden: hiddenKinds };
   if (kind === 'explained') return { ...result, explanation: { outcome: 'found', ...explanation } };
   if (kind === 'spent')
     return {
       ...result,
       gaps: [...result.gaps, { kind: 'search-limit' }],
-      explanation: { outcome: 'spent', ...explanation, line: lastExplained(compiled, maxSteps) },
+      explanation: {
+        outcome: 'spent',
+        ...explanation,
+        line: lastExplainedLine(compiled, maxSteps),
+      },
     };
   const contradiction = firstContradiction(compiled, maxSteps);
-  const finding = findingOf(compiled, contradiction, hidden, maxSteps);
+  const finding = findingOf(compiled, contradiction, hiddenKinds, maxSteps);
   const resolution =
     visibility && new Classifier(compiled, visibility).classify(finding, anyEvent(compiled));
   if (resolution !== undefined)
     return { ...result, unresolved: [...result.unresolved, { finding, resolution, count: 1 }] };
   const consequence =
     explorations.left-- > 0
-      ? consequenceAfter(contradiction, explorations)
+      ? searchImpactOfContradiction(contradiction, explorations)
       : { kind: 'unknown' as const, reason: 'enough wrong lines were explored before' };
   return {
     ...result,
@@ -94,72 +108,92 @@ export function withHiddenEvents(
   };
 }
 
-/** Halves what is between lines that are explained and lines that are not, as far as the budget for each question goes. */
-function bisect(
+/**
+ * Finds the longest prefix for which `isTooLong` is false, by binary search. Each probe has a
+ * budget of `maxSteps`.
+ */
+function bisectPrefix(
   compiled: Compiled,
-  steps: number,
-  isBeyond: (outcome: Outcome) => boolean,
+  maxSteps: number,
+  isTooLong: (outcome: Outcome) => boolean,
 ): { readonly before: number; readonly witness: Witness | undefined } {
   const { events } = compiled.trace;
-  let [before, beyond, witness]: [number, number, Witness | undefined] = [
+  let [before, tooLongLength, witness]: [number, number, Witness | undefined] = [
     0,
     events.length,
     undefined,
   ];
-  while (beyond - before > 1) {
-    const middle = (before + beyond) >> 1;
-    const outcome = explain(compiled, events.slice(0, middle), { left: steps });
-    if (isBeyond(outcome)) beyond = middle;
+  while (tooLongLength - before > 1) {
+    const middle = (before + tooLongLength) >> 1;
+    const outcome = explain(compiled, events.slice(0, middle), { left: maxSteps });
+    if (isTooLong(outcome)) tooLongLength = middle;
     else [before, witness] = [middle, outcome.kind === 'explained' ? outcome.witness : undefined];
   }
   return { before, witness };
 }
 
-/** So much of the budget may go into each of the questions how far an explanation reaches, when there is no answer for the whole. */
-const SHARE = 8;
+/**
+ * When the full search runs out of budget, each probe for an explainable prefix gets the budget
+ * divided by this number.
+ */
+const PROBE_BUDGET_DIVISOR = 8;
 
-const lastExplained = (compiled: Compiled, steps: number): number | undefined => {
+const lastExplainedLine = (compiled: Compiled, maxSteps: number): number | undefined => {
   const { events } = compiled.trace;
   if (events.length > MAX_LINES) return undefined;
-  const { before } = bisect(compiled, Math.ceil(steps / SHARE), ({ kind }) => kind !== 'explained');
+  const { before } = bisectPrefix(
+    compiled,
+    Math.ceil(maxSteps / PROBE_BUDGET_DIVISOR),
+    ({ kind }) => kind !== 'explained',
+  );
   return events[before - 1]?.line;
 };
 
-/** Lines up to this one have no explanation; those before it have one, if the budget was enough to find it. */
-export function firstContradiction(compiled: Compiled, steps: number): Contradiction {
+/**
+ * Finds the first event that makes the trace unexplainable. The events before it are explainable,
+ * unless the budget ran out for them.
+ */
+export function firstContradiction(compiled: Compiled, maxSteps: number): Contradiction {
   const { events } = compiled.trace;
-  const { before, witness } = bisect(compiled, steps, ({ kind }) => kind === 'contradiction');
-  const found =
-    witness ?? (before === 0 ? witnessIn(explain(compiled, [], { left: steps })) : undefined);
-  return { line: events[before]!, before: events.slice(0, before), witness: found };
+  const { before, witness } = bisectPrefix(
+    compiled,
+    maxSteps,
+    ({ kind }) => kind === 'contradiction',
+  );
+  const prefixWitness =
+    witness ?? (before === 0 ? witnessIn(explain(compiled, [], { left: maxSteps })) : undefined);
+  return { line: events[before]!, before: events.slice(0, before), witness: prefixWitness };
 }
 
 const witnessIn = (outcome: Outcome): Witness | undefined =>
   outcome.kind === 'explained' ? outcome.witness : undefined;
 
-/** What is wrong with it, and the lines that it contradicts. */
+/**
+ * Builds the finding for a contradiction, with the violated rule and a minimal set of contradicting
+ * lines.
+ */
 export function findingOf(
   compiled: Compiled,
   contradiction: Contradiction,
   kinds: readonly string[],
-  steps: number,
+  maxSteps: number,
 ): Finding {
-  const { line: last, before } = contradiction;
-  const core = coreOf(compiled, before, last, steps);
-  const rule = ruleOf(compiled, core, last, steps);
+  const { line: offendingEvent, before } = contradiction;
+  const core = minimizeContradiction(compiled, before, offendingEvent, maxSteps);
+  const rule = identifyViolatedRule(compiled, core, offendingEvent, maxSteps);
   return {
-    line: last.line,
+    line: offendingEvent.line,
     rule,
     severity: ruleNamed(rule).severity,
-    at: last.event.at,
+    at: offendingEvent.event.at,
     blocked: blockedBy(someRunExplains(rule), { kinds, isExplained: false }, compiled.names),
-    expected: EXPECTED[rule]!,
-    got: saying(compiled, last.event),
+    expected: EXPECTED_BY_RULE[rule]!,
+    got: describeEvent(compiled, offendingEvent.event),
     because: core.map(({ line }) => line),
   };
 }
 
-const EXPECTED: Readonly<Record<string, string>> = {
+const EXPECTED_BY_RULE: Readonly<Record<string, string>> = {
   'decision-has-quorum':
     'votes of a quorum, in the log or not, that the other lines leave room for',
   'accept-takes-highest-vote':
@@ -170,31 +204,34 @@ const EXPECTED: Readonly<Record<string, string>> = {
   'restart-remembers': 'what fits with promises and votes that the other lines prove',
 };
 
-/** What the line says, where no rule of its own kind is at stake. */
-const RULE_OF: Readonly<Record<string, string>> = {
+/** The rule to blame for each kind of event when the leader rules are not the cause. */
+const RULE_BY_EVENT_KIND: Readonly<Record<string, string>> = {
   promise: 'promise-reports-highest-vote',
   restart: 'restart-remembers',
   state: 'restart-remembers',
 };
-const DECISIONS: ReadonlySet<string> = new Set(['decided', 'chosen', 'returned', 'applied']);
+const DECISION_KINDS: ReadonlySet<string> = new Set(['decided', 'chosen', 'returned', 'applied']);
 
-/** The rule without which there would be an explanation: of decisions, of proposals; otherwise of what the line says. */
-function ruleOf(
+/**
+ * Returns the rule to blame: the decision rule for a decision, a leader rule if relaxing it makes
+ * the events explainable, and otherwise the rule for the event's kind.
+ */
+function identifyViolatedRule(
   compiled: Compiled,
   core: readonly TracedEvent[],
-  last: TracedEvent,
-  steps: number,
+  offendingEvent: TracedEvent,
+  maxSteps: number,
 ): string {
-  if (DECISIONS.has(last.event.kind)) return 'decision-has-quorum';
-  const lines = [...core, last];
-  if (explain(compiled, lines, { left: steps }, { unfounded: true }).kind !== 'explained')
-    return RULE_OF[last.event.kind] ?? 'promise-kept';
-  return explain(compiled, lines, { left: steps }, { anyValue: true }).kind === 'explained'
+  if (DECISION_KINDS.has(offendingEvent.event.kind)) return 'decision-has-quorum';
+  const lines = [...core, offendingEvent];
+  if (explain(compiled, lines, { left: maxSteps }, { unfounded: true }).kind !== 'explained')
+    return RULE_BY_EVENT_KIND[offendingEvent.event.kind] ?? 'promise-kept';
+  return explain(compiled, lines, { left: maxSteps }, { anyValue: true }).kind === 'explained'
     ? 'accept-takes-highest-vote'
     : 'accept-has-quorum';
 }
 
-function saying(compiled: Compiled, event: TraceEvent): string {
+function describeEvent(compiled: Compiled, event: TraceEvent): string {
   const { names, rankOf, valueOf } = compiled;
   switch (event.kind) {
     case 'promise':
@@ -213,7 +250,7 @@ function saying(compiled: Compiled, event: TraceEvent): string {
   }
 }
 
-/** No rule is broken in these lines by itself, and no run explains them. */
+/** Returns true if the events pass the event-by-event safety rules but no run explains them. */
 export const isContradiction = (
   compiled: Compiled,
   lines: readonly TracedEvent[],
@@ -223,38 +260,44 @@ export const isContradiction = (
   !findingsIn(compiled, lines).some(isSerious) &&
   explain(compiled, lines, budget).kind === 'contradiction';
 
-/** Lines that contradict the last one: with any of them left out there is an explanation, or a rule of its own that is broken. */
-function coreOf(
+/**
+ * Returns a minimal set of earlier events that contradicts the offending event. Removing any of
+ * them makes the rest explainable or violates an ordinary rule.
+ */
+function minimizeContradiction(
   compiled: Compiled,
   before: readonly TracedEvent[],
-  last: TracedEvent,
-  steps: number,
+  offendingEvent: TracedEvent,
+  maxSteps: number,
 ): readonly TracedEvent[] {
-  const budget: Budget = { left: steps };
+  const budget: Budget = { left: maxSteps };
   return minimal(
     before,
-    (rest) => (isContradiction(compiled, [...rest, last], budget) ? rest : null),
+    (subset) => (isContradiction(compiled, [...subset, offendingEvent], budget) ? subset : null),
     MAX_CORE_LINES,
   );
 }
 
-/** Lines looked at to find a core. */
+/** The total number of events that minimization may examine. */
 const MAX_CORE_LINES = 300_000;
 
 /**
- * The lines before, in the run that was found for them, and then the line as a fact. Other runs explain them as well, so
- * that a disagreement says what the line can cost, and none says nothing.
+ * Searches for the impact of a contradiction, starting from the witness of the preceding events
+ * plus the offending event. Other witnesses may exist, so only a disagreement is conclusive.
  */
-function consequenceAfter({ line, witness }: Contradiction, limits: CostLimits): Consequence {
+function searchImpactOfContradiction(
+  { line, witness }: Contradiction,
+  limits: CostLimits,
+): Consequence {
   if (witness === undefined)
     return { kind: 'unknown', reason: 'no run was found that explains the lines before it' };
   const events = [...witness.trace.events, { event: witness.inItsWords(line.event), line: 0 }];
-  const whole = { ...compile({ ...witness.trace, events }), names: witness.names };
-  const bench = benchFor(whole);
-  for (const each of events) judge(bench, each.event, each.line);
-  const consequence = consequenceOf(whole, {
-    cluster: bench.state.cluster,
-    decided: [...bench.state.chosen, ...bench.state.decided],
+  const compiledWitness = { ...compile({ ...witness.trace, events }), names: witness.names };
+  const checker = benchFor(compiledWitness);
+  for (const traced of events) judge(checker, traced.event, traced.line);
+  const consequence = consequenceOf(compiledWitness, {
+    cluster: checker.state.cluster,
+    decided: [...checker.state.chosen, ...checker.state.decided],
     limits,
   });
   if (consequence.kind !== 'none') return consequence;

@@ -13,10 +13,10 @@ import { judge } from '../rules/judge.js';
 import { madeUpValues } from '../rules/learner.js';
 import { AMNESIA } from '../diagnosis/amnesia.js';
 
-const BELOW_PROMISE: ReadonlySet<string> = new Set(['promise-kept', 'promise-monotone']);
+const BELOW_PROMISE_RULES: ReadonlySet<string> = new Set(['promise-kept', 'promise-monotone']);
 
 export class ImpactSearch {
-  /** The violation with the worst impact so far; the first of several equal ones. */
+  /** The violation with the worst impact so far. The earliest one wins a tie. */
   worst: { readonly finding: Finding; readonly consequence: Consequence } | undefined;
   private seen = 0;
 
@@ -25,22 +25,25 @@ export class ImpactSearch {
     private readonly explorations: Explorations,
   ) {}
 
-  /** Call after each event. One search covers all violations of the event. */
+  /**
+   * Processes the new findings. Call it after each event; one search covers all violations of that
+   * event.
+   */
   update(): void {
     const { findings, resolutions } = this.bench;
     if (findings.length === this.seen) return;
-    const fresh = findings.slice(this.seen).filter((finding) => !resolutions.has(finding));
+    const newFindings = findings.slice(this.seen).filter((finding) => !resolutions.has(finding));
     this.seen = findings.length;
-    const serious = fresh.filter(isSerious);
-    if (serious[0] !== undefined && this.needsSearch(serious))
-      this.note(serious[0], this.search(serious[0]));
-    const forgetful = fresh.find((finding) => this.followsBlindRestart(finding));
-    if (forgetful !== undefined) this.note(forgetful, AMNESIA);
+    const safetyFindings = newFindings.filter(isSerious);
+    if (safetyFindings[0] !== undefined && this.needsSearch(safetyFindings))
+      this.note(safetyFindings[0], this.search(safetyFindings[0]));
+    const amnesiaFinding = newFindings.find((finding) => this.followsBlindRestart(finding));
+    if (amnesiaFinding !== undefined) this.note(amnesiaFinding, AMNESIA);
   }
 
-  private needsSearch(serious: readonly Finding[]): boolean {
+  private needsSearch(safetyFindings: readonly Finding[]): boolean {
     if (this.worst === undefined) return true;
-    const isCounterexample = serious.some(({ severity }) => severity === 'consensus');
+    const isCounterexample = safetyFindings.some(({ severity }) => severity === 'consensus');
     return !isCounterexample && this.worst.consequence.kind !== 'disagreement';
   }
 
@@ -70,26 +73,33 @@ export class ImpactSearch {
     };
   }
 
-  /** Unresolved findings leave a state that no correct run has, and that may be unsafe by itself. */
+  /**
+   * Returns true if a counterexample already existed before the finding. Unresolved findings leave
+   * a state that no correct run reaches, which may be unsafe by itself.
+   */
   private wasUnsafeBefore({ line }: Finding): boolean {
     const { compiled, resolutions } = this.bench;
-    if (![...resolutions.keys()].some((earlier) => isSerious(earlier) && earlier.line < line))
+    if (
+      ![...resolutions.keys()].some(
+        (earlierFinding) => isSerious(earlierFinding) && earlierFinding.line < line,
+      )
+    )
       return false;
-    const before = benchFor(compiled);
+    const priorChecker = benchFor(compiled);
     for (const traced of compiled.trace.events)
-      if (traced.line < line) judge(before, traced.event, traced.line);
-    return this.searchFrom(before).kind === 'disagreement';
+      if (traced.line < line) judge(priorChecker, traced.event, traced.line);
+    return this.searchFrom(priorChecker).kind === 'disagreement';
   }
 
-  private searchFrom(bench: Bench<Compiled>): Consequence {
-    const { state } = bench;
-    const settled = [...state.chosen, ...state.decided];
-    return consequenceOf(bench.compiled, {
+  private searchFrom(checker: Bench<Compiled>): Consequence {
+    const { state } = checker;
+    const chosenOrDecided = [...state.chosen, ...state.decided];
+    return consequenceOf(checker.compiled, {
       cluster: state.cluster,
-      decided: settled,
+      decided: chosenOrDecided,
       begunAgain: state.begunAgain,
       // A value that is already chosen violates validity without any search.
-      madeUp: madeUpValues(bench).filter((value) => !settled.includes(value)),
+      madeUp: madeUpValues(checker).filter((value) => !chosenOrDecided.includes(value)),
       limits: this.explorations,
     });
   }
@@ -97,15 +107,15 @@ export class ImpactSearch {
   /** True if an acceptor falls below its promise after a restart that does not log the recovered promise. */
   private followsBlindRestart({ rule, at, line, because: [promiseLine = 0] }: Finding): boolean {
     const { header, events } = this.bench.compiled.trace;
-    if (!BELOW_PROMISE.has(rule) || header.durable === 'none') return false;
-    const stops = events.filter(
-      (each) =>
-        each.line > promiseLine &&
-        each.line < line &&
-        each.event.at === at &&
-        (each.event.kind === 'restart' || each.event.kind === 'crash'),
+    if (!BELOW_PROMISE_RULES.has(rule) || header.durable === 'none') return false;
+    const crashesAndRestarts = events.filter(
+      (traced) =>
+        traced.line > promiseLine &&
+        traced.line < line &&
+        traced.event.at === at &&
+        (traced.event.kind === 'restart' || traced.event.kind === 'crash'),
     );
-    const last = stops.at(-1)?.event;
-    return last !== undefined && !('promised' in last);
+    const lastEvent = crashesAndRestarts.at(-1)?.event;
+    return lastEvent !== undefined && !('promised' in lastEvent);
   }
 }

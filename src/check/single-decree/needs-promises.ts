@@ -1,13 +1,16 @@
 /**
- * A promise that omits its report is left out where the report cannot be inferred. That must not
- * hide the findings that the promise has whatever it reported.
+ * A promise that omits its report is dropped if the report cannot be inferred. This module detects
+ * when dropping it would hide a finding that does not depend on the report.
  */
 import { includesQuorum } from '../../../model/quorum.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import type { Compiled } from '../rules/compile.js';
 import { compile } from '../rules/compile.js';
 
-/** True if a proposal lacks promises, or a new vote lies below one. `events`: those of each node in its order. */
+/**
+ * Returns true if a proposal lacks a quorum of promises, or a new vote lies below a promise. Each
+ * node's events must be in that node's order.
+ */
 export function needsPromises(header: TraceHeader, events: readonly TraceEvent[]): boolean {
   const traced = events.map((event, line) => ({ event, line }));
   const compiled = compile({ file: '', header, headerLine: 0, warnings: [], events: traced });
@@ -22,26 +25,26 @@ function lacksQuorum(
   events: readonly TraceEvent[],
 ): boolean {
   // In per-node order a promise may come before the proposal wherever it is listed.
-  const inOrder =
+  const orderedEvents =
     header.order === 'total' && isInOrder
       ? events
       : [...events.filter(({ kind }) => kind === 'promise'), ...events];
-  const promised = new Map<number, number>();
-  return inOrder.some((event) => {
+  const promisersByBallot = new Map<number, number>();
+  return orderedEvents.some((event) => {
     if (event.kind !== 'promise' && event.kind !== 'accept' && event.kind !== 'accepted')
       return false;
     const ballot = rankOf(event.ballot);
-    const known = promised.get(ballot) ?? 0;
+    const promisers = promisersByBallot.get(ballot) ?? 0;
     if (event.kind !== 'promise')
-      return needsPhase1(ballot) && !includesQuorum(quorums.phase1, known);
-    promised.set(ballot, known | (1 << acceptors.indexOf(event.at)));
+      return needsPhase1(ballot) && !includesQuorum(quorums.phase1, promisers);
+    promisersByBallot.set(ballot, promisers | (1 << acceptors.indexOf(event.at)));
     return false;
   });
 }
 
 function votesBelowPromise({ rankOf }: Compiled, events: readonly TraceEvent[]): boolean {
   const highestPromises = new Map<string, number>();
-  const cast = new Set<string>();
+  const castVotes = new Set<string>();
   return events.some((event) => {
     if (event.kind !== 'promise' && event.kind !== 'accepted') return false;
     const [ballot, highest] = [rankOf(event.ballot), highestPromises.get(event.at) ?? 0];
@@ -50,8 +53,8 @@ function votesBelowPromise({ rankOf }: Compiled, events: readonly TraceEvent[]):
       return false;
     }
     const vote = `${ballot} ${event.at}`;
-    const isNew = !cast.has(vote);
-    cast.add(vote);
+    const isNew = !castVotes.has(vote);
+    castVotes.add(vote);
     return isNew && ballot < highest;
   });
 }

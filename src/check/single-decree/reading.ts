@@ -26,17 +26,17 @@ export function readDecision(
   { maxErrors = MAX_ERRORS, explorations = newExplorations() }: CheckOptions,
   visibility?: Visibility,
 ): Analysis {
-  const bench = classifyingBench(compile(trace), visibility);
-  const search = new ImpactSearch(bench, explorations);
-  checkHeader(bench);
+  const checker = classifyingBench(compile(trace), visibility);
+  const search = new ImpactSearch(checker, explorations);
+  checkHeader(checker);
   search.update();
   for (const { event, line } of trace.events) {
-    judge(bench, event, line);
+    judge(checker, event, line);
     search.update();
   }
-  judgeMadeUp(bench);
+  judgeMadeUp(checker);
   search.update();
-  return analysisOf(bench, search.worst, maxErrors);
+  return analysisOf(checker, search.worst, maxErrors);
 }
 
 function checkHeader({ compiled, exercised, findings }: Bench<Compiled>): void {
@@ -56,40 +56,46 @@ function checkHeader({ compiled, exercised, findings }: Bench<Compiled>): void {
 }
 
 function analysisOf(
-  bench: ClassifyingBench,
-  told: ImpactSearch['worst'],
+  checker: ClassifyingBench,
+  worst: ImpactSearch['worst'],
   maxErrors: number,
 ): Analysis {
-  const { compiled, exercised, resolutions } = bench;
-  const findings = bench.findings.filter((finding) => !resolutions.has(finding));
-  const consensus = findings.find(({ severity }) => severity === 'consensus');
+  const { compiled, exercised, resolutions } = checker;
+  const findings = checker.findings.filter((finding) => !resolutions.has(finding));
+  const consensusFinding = findings.find(({ severity }) => severity === 'consensus');
   const first =
     findings.find(isSerious) ?? findings.find(({ severity }) => severity === 'deviation');
-  const cored = independent(compiled, findings, maxErrors);
-  const isTold = (finding: Finding): boolean =>
-    finding === first || finding === consensus || finding === told?.finding;
-  const isBefore = (finding: Finding): boolean =>
+  const reported = selectIndependentFindings(compiled, findings, maxErrors);
+  const isHeadline = (finding: Finding): boolean =>
+    finding === first || finding === consensusFinding || finding === worst?.finding;
+  const isEarlyMinorFinding = (finding: Finding): boolean =>
     !isSerious(finding) &&
     (first === undefined || finding.line <= first.line || first.severity === 'deviation');
   for (const finding of findings)
-    if (!cored.has(finding) && (isTold(finding) || isBefore(finding)))
-      cored.set(finding, isTold(finding) ? withCore(compiled, finding) : finding);
+    if (!reported.has(finding) && (isHeadline(finding) || isEarlyMinorFinding(finding)))
+      reported.set(finding, isHeadline(finding) ? withCore(compiled, finding) : finding);
   const tested = isTested(exercised);
   const notTested = notTestedOf(exercised);
   const kinds = new Set(compiled.trace.events.map(({ event }) => event.kind));
   return {
     trace: compiled.trace,
     events: compiled.trace.events.length,
-    impact: consensus === undefined ? impactOfSearch(told?.consequence.kind) : 'counterexample',
+    impact:
+      consensusFinding === undefined
+        ? impactOfSearch(worst?.consequence.kind)
+        : 'counterexample',
     unresolved: [...resolutions].map(([finding, resolution]) => ({
       finding,
       resolution,
       count: 1,
     })),
     gaps: [],
-    findings: findings.flatMap((finding) => cored.get(finding) ?? []),
-    first: first && cored.get(first),
-    consequence: told && { ...told, finding: cored.get(told.finding) ?? told.finding },
+    findings: findings.flatMap((finding) => reported.get(finding) ?? []),
+    first: first && reported.get(first),
+    consequence: worst && {
+      ...worst,
+      finding: reported.get(worst.finding) ?? worst.finding,
+    },
     tested,
     exercised,
     notTested,
@@ -104,22 +110,25 @@ function withCore(compiled: Compiled, finding: Finding): Finding {
   return { ...finding, because: coreOf(compiled, finding), ...(later.length > 0 && { later }) };
 }
 
-/** So many findings are looked at for independent ones. */
-const MAX_CORES = 50;
+/** The number of safety findings that are examined for independent causes. */
+const MAX_EXAMINED_FINDINGS = 50;
 
-/** The serious findings that need no line that is wrong itself: what follows from an error is not told. Each with its core. */
-function independent(
+/**
+ * Selects up to `maxCount` safety findings that do not depend on another violating line, so that
+ * follow-on violations are hidden. Maps each to a copy with its minimal core.
+ */
+function selectIndependentFindings(
   compiled: Compiled,
   findings: readonly Finding[],
-  most: number,
+  maxCount: number,
 ): Map<Finding, Finding> {
-  const told = new Map<Finding, Finding>();
-  const wrong = new Set<number>();
-  for (const finding of findings.filter(isSerious).slice(0, MAX_CORES)) {
-    if (told.size >= most || wrong.has(finding.line)) continue;
-    const cored = withCore(compiled, finding);
-    if (!cored.because.some((line) => wrong.has(line))) told.set(finding, cored);
-    wrong.add(finding.line);
+  const selected = new Map<Finding, Finding>();
+  const violatingLines = new Set<number>();
+  for (const finding of findings.filter(isSerious).slice(0, MAX_EXAMINED_FINDINGS)) {
+    if (selected.size >= maxCount || violatingLines.has(finding.line)) continue;
+    const minimized = withCore(compiled, finding);
+    if (!minimized.because.some((line) => violatingLines.has(line))) selected.set(finding, minimized);
+    violatingLines.add(finding.line);
   }
-  return told;
+  return selected;
 }

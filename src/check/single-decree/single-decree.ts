@@ -26,10 +26,13 @@ export function analyzeUnordered(parts: Parts, { spots, options }: CheckContext)
   return withOmissions({ ...analysis, gaps }, [...parts.byNode.values()].flat());
 }
 
-function withOmissions(analysis: Analysis, logged: readonly TracedEvent[]): Analysis {
-  const untold = new Untold();
-  for (const { event } of logged) untold.see(event);
-  const covered = withoutAssumedCoverage(analysis, untold, [analysis.trace.supposed]);
-  if (!hasIncomparableValues(analysis.trace)) return covered;
-  return { ...covered, gaps: [...covered.gaps, { kind: 'values-not-comparable' }] };
+function withOmissions(analysis: Analysis, loggedEvents: readonly TracedEvent[]): Analysis {
+  const omissions = new Untold();
+  for (const { event } of loggedEvents) omissions.see(event);
+  const withRealCoverage = withoutAssumedCoverage(analysis, omissions, [analysis.trace.supposed]);
+  if (!hasIncomparableValues(analysis.trace)) return withRealCoverage;
+  return {
+    ...withRealCoverage,
+    gaps: [...withRealCoverage.gaps, { kind: 'values-not-comparable' }],
+  };
 }

@@ -1,19 +1,30 @@
-/** What events leave untold, of all that they could say: values, and the votes that a promise reported. What rests on them is not claimed. */
+/**
+ * Handles partially logged events, which omit a value or a promise's report. Rules that depend on
+ * the omitted fields do not count as exercised.
+ */
 import type { Supposed } from '../../trace/trace.js';
 import type { BallotToken, ReportedVote, TraceEvent } from '../../trace/wire/wire.js';
 import type { Exercised } from '../rules/context.js';
 import type { Analysis } from '../types/analysis.js';
 import { isTested, notTestedOf } from '../types/result.js';
 
-/** Stands for a value of which nothing is known. */
+/** The placeholder for a value that no event gives. */
 export const NOT_LOGGED = 'a value that is not logged';
 
-/** Kinds that are about the value of a ballot. */
-const OF_BALLOT: ReadonlySet<string> = new Set(['accept', 'accepted', 'chosen', 'decided']);
+/** The kinds of event that carry a ballot's value. */
+const VALUE_CARRYING_KINDS: ReadonlySet<string> = new Set([
+  'accept',
+  'accepted',
+  'chosen',
+  'decided',
+]);
 
 export const lacksValue = (vote: { readonly value?: unknown }): boolean => vote.value === undefined;
 
-/** What the event says of ballots and their values; the value may be missing. */
+/**
+ * Returns the ballot-value pairs that the event carries or reports. A value is undefined if it is
+ * omitted.
+ */
 export function votesOf(event: TraceEvent): ReportedVote[] {
   const {
     ballot,
@@ -26,31 +37,31 @@ export function votesOf(event: TraceEvent): ReportedVote[] {
     readonly upto?: unknown;
     readonly votes?: readonly ReportedVote[];
   };
-  return OF_BALLOT.has(event.kind) && ballot !== undefined && upto === undefined
+  return VALUE_CARRYING_KINDS.has(event.kind) && ballot !== undefined && upto === undefined
     ? [{ ballot, value }, ...votes]
     : [...votes];
 }
 
-/** The event with a value wherever it has none for a ballot. */
+/** Returns the event with each omitted value replaced by `valueOf(ballot)`. */
 export function withValues(
   event: TraceEvent,
   valueOf: (ballot: BallotToken) => unknown,
 ): TraceEvent {
-  const valued = (vote: ReportedVote): ReportedVote =>
+  const withValue = (vote: ReportedVote): ReportedVote =>
     lacksValue(vote) ? { ...vote, value: valueOf(vote.ballot) } : vote;
   const { votes } = event as { readonly votes?: readonly ReportedVote[] };
-  const whole =
-    votes === undefined ? event : ({ ...event, votes: votes.map(valued) } as TraceEvent);
+  const withFilledVotes =
+    votes === undefined ? event : ({ ...event, votes: votes.map(withValue) } as TraceEvent);
   const { ballot, value, upto } = event as Partial<ReportedVote> & { readonly upto?: unknown };
-  return OF_BALLOT.has(event.kind) &&
+  return VALUE_CARRYING_KINDS.has(event.kind) &&
     ballot !== undefined &&
     value === undefined &&
     upto === undefined
-    ? ({ ...whole, value: valueOf(ballot) } as TraceEvent)
-    : whole;
+    ? ({ ...withFilledVotes, value: valueOf(ballot) } as TraceEvent)
+    : withFilledVotes;
 }
 
-/** True if it tells something only in part. */
+/** Returns true if the event omits a value or a promise's report. */
 export function isUntold(event: TraceEvent): boolean {
   switch (event.kind) {
     case 'accept':
@@ -70,8 +81,8 @@ export function isUntold(event: TraceEvent): boolean {
   }
 }
 
-/** The rules that a value, or votes, would have put to the test. */
-const ASKED: Readonly<Partial<Record<TraceEvent['kind'], readonly string[]>>> = {
+/** For each kind of event, the rules that its omitted field would have exercised. */
+const AFFECTED_RULES_BY_KIND: Readonly<Partial<Record<TraceEvent['kind'], readonly string[]>>> = {
   accept: ['one-value-per-ballot', 'accept-takes-highest-vote', 'validity'],
   accepted: ['vote-has-proposal', 'one-vote-per-ballot', 'validity'],
   chosen: ['decision-has-quorum', 'decision-stable', 'agreement', 'validity'],
@@ -86,8 +97,8 @@ const ASKED: Readonly<Partial<Record<TraceEvent['kind'], readonly string[]>>> = 
   state: ['restart-remembers', 'one-vote-per-ballot', 'vote-has-proposal'],
 };
 
-/** Rules that compare the values of ballots. */
-const OF_VALUES = [
+/** The rules that compare the values of ballots. */
+const VALUE_RULES = [
   'agreement',
   'validity',
   'accept-takes-highest-vote',
@@ -99,8 +110,8 @@ const OF_VALUES = [
   'applied-is-decided',
 ];
 
-/** Rules that go by promises. */
-const OF_PROMISES = [
+/** The rules that depend on promises. */
+const PROMISE_RULES = [
   'promise-kept',
   'promise-reports-highest-vote',
   'promise-covers-slots',
@@ -110,54 +121,63 @@ const OF_PROMISES = [
 ];
 
 export class Untold {
-  /** Lines that tell something only in part. */
+  /** The number of partially logged events. */
   lines = 0;
   private readonly asked = new Map<string, number>();
 
   see(event: TraceEvent): void {
     if (!isUntold(event)) return;
     this.lines += 1;
-    // A promise for many slots is put to the test in each.
-    const times = event.kind === 'promise' && event.slot === undefined ? Infinity : 1;
-    for (const rule of ASKED[event.kind] ?? [])
-      this.asked.set(rule, (this.asked.get(rule) ?? 0) + times);
+    // A promise without a slot exercises the rules once in every slot.
+    const count = event.kind === 'promise' && event.slot === undefined ? Infinity : 1;
+    for (const rule of AFFECTED_RULES_BY_KIND[event.kind] ?? [])
+      this.asked.set(rule, (this.asked.get(rule) ?? 0) + count);
   }
 
-  /** How often each rule was put to the test by what was told, and not by what was supposed. */
+  /**
+   * Returns the exercise counts without the part that rests on assumed fields. Violated rules keep
+   * their full count.
+   */
   tested(
     exercised: Exercised,
     { values, promises }: Pick<Supposed, 'values' | 'promises'>,
-    broken: ReadonlySet<string>,
+    violatedRules: ReadonlySet<string>,
   ): Exercised {
-    const open = new Set([...(values ? OF_VALUES : []), ...(promises ? OF_PROMISES : [])]);
-    const timesOf = (rule: string, times: number): number =>
-      broken.has(rule)
-        ? times
-        : open.has(rule)
+    const unverifiedRules = new Set([
+      ...(values ? VALUE_RULES : []),
+      ...(promises ? PROMISE_RULES : []),
+    ]);
+    const adjustedCount = (rule: string, count: number): number =>
+      violatedRules.has(rule)
+        ? count
+        : unverifiedRules.has(rule)
           ? 0
-          : Math.max(0, times - (this.asked.get(rule) ?? 0));
+          : Math.max(0, count - (this.asked.get(rule) ?? 0));
     return Object.fromEntries(
-      Object.entries(exercised).map(([rule, times]) => [rule, timesOf(rule, times)]),
+      Object.entries(exercised).map(([rule, count]) => [rule, adjustedCount(rule, count)]),
     );
   }
 }
 
-/** Removes the coverage that rests on assumed values and reports. `assumed`: for each trace that was filled in. */
+/**
+ * Removes the coverage that rests on assumed values and reports. `assumed` has one entry for each
+ * trace whose omitted fields were inferred.
+ */
 export function withoutAssumedCoverage(
   analysis: Analysis,
-  untold: Untold,
+  omissions: Untold,
   assumed: readonly (Pick<Supposed, 'values' | 'promises'> | undefined)[],
 ): Analysis {
-  if (untold.lines === 0) return analysis;
-  const values = assumed.some((each) => each?.values === true);
-  const promises = assumed.some((each) => each?.promises === true);
-  const violated = new Set(analysis.findings.map(({ rule }) => rule));
-  const exercised = untold.tested(analysis.exercised, { values, promises }, violated);
+  if (omissions.lines === 0) return analysis;
+  const values = assumed.some((assumption) => assumption?.values === true);
+  const promises = assumed.some((assumption) => assumption?.promises === true);
+  const violatedRules = new Set(analysis.findings.map(({ rule }) => rule));
+  const exercised = omissions.tested(analysis.exercised, { values, promises }, violatedRules);
   return {
     ...analysis,
     exercised,
     tested: isTested(exercised),
     notTested: notTestedOf(exercised),
-    untold: { lines: untold.lines, supposes: values },
+    untold: { lines: omissions.lines, supposes: values },
   };
 }

@@ -1,6 +1,7 @@
 /**
- * Events that tell something only in part, told in full: a vote without a value is for what its ballot proposed, and a promise without votes
- * reported what its acceptor had to. Where a log does not say what a ballot proposed, it is whatever explains the rest, if something does.
+ * Infers the fields that partially logged events omit. A vote without a value is for its ballot's
+ * proposal, and a promise without a report reports the correct vote. If no event gives a ballot's
+ * value, up to MAX_GUESSES assignments are tried until one explains the trace.
  */
 import type { Parts } from '../../trace/parts.js';
 import type { Trace } from '../../trace/trace.js';
@@ -26,134 +27,155 @@ import { isUnknownVotes } from '../rules/hidden-votes.js';
 import { judge } from '../rules/judge.js';
 import { needsPromises } from './needs-promises.js';
 
-/** One way to tell everything. */
+/** One guess at all omitted fields: the resulting header, and a function that fills in an event. */
 interface Completion {
   readonly header: TraceHeader;
   readonly of: (event: TraceEvent) => TraceEvent;
 }
 
-/** What a ballot proposed, by its key. */
-type Proposed = ReadonlyMap<string, unknown>;
+/** The proposed value of each ballot, by ballot key. */
+type ValuesByBallot = ReadonlyMap<string, unknown>;
 
-/** So many ways are tried. */
-const MAX_TRIED = 200;
+/** The number of guesses that are tried. */
+const MAX_GUESSES = 200;
 
 /** How well a guess at the omitted fields fits: without findings, with unresolved ones only, or with a violation. */
-type Fit = 'valid' | 'unresolved' | 'invalid';
+type GuessFit = 'valid' | 'unresolved' | 'invalid';
 
-/** Returns the first of the best-fitting guesses. `events`: those of each node in its order. */
-function inFull<T extends { readonly trace: Trace }>(
+/**
+ * Returns the first of the best-fitting guesses. Each node's events must be in that node's order.
+ */
+function findBestGuess<T extends { readonly trace: Trace }>(
   header: TraceHeader,
   events: readonly TraceEvent[],
-  make: (completion: Completion) => T,
-  fitOf: (made: T) => Fit,
+  build: (completion: Completion) => T,
+  fitOf: (candidate: T) => GuessFit,
 ): T {
-  const ballots = new Ballots(header, events);
-  const leaveOut = promisesLeftOut(header, events);
-  const isOnly = ballots.unknown.length === 0 && leaveOut.length === 1;
-  let first: T | undefined;
+  const ballots = new BallotValueGuesser(header, events);
+  const dropOptions = promiseDropOptions(header, events);
+  const isOnlyGuess = ballots.unknown.length === 0 && dropOptions.length === 1;
+  let firstGuess: T | undefined;
   let firstUnresolved: T | undefined;
-  let tried = 0;
-  const supposing = (made: T, promises: boolean, isOpen: boolean): T => ({
-    ...made,
-    trace: { ...made.trace, supposed: { values: ballots.unknown.length > 0, promises, isOpen } },
+  let guessCount = 0;
+  const withAssumptions = (candidate: T, promises: boolean, isOpen: boolean): T => ({
+    ...candidate,
+    trace: {
+      ...candidate.trace,
+      supposed: { values: ballots.unknown.length > 0, promises, isOpen },
+    },
   });
   for (const proposed of ballots.ways()) {
-    for (const isLeftOut of leaveOut) {
-      const made = make(completionOf(header, events, ballots, proposed, isLeftOut));
-      const fit = isOnly ? 'valid' : fitOf(made);
-      if (fit === 'valid') return supposing(made, isLeftOut, !isOnly);
-      if (fit === 'unresolved') firstUnresolved ??= supposing(made, isLeftOut, true);
-      first ??= supposing(made, isLeftOut, false);
-      if (++tried === MAX_TRIED) return firstUnresolved ?? supposing(first, isLeftOut, true);
+    for (const dropsPromises of dropOptions) {
+      const candidate = build(completionOf(header, events, ballots, proposed, dropsPromises));
+      const fit = isOnlyGuess ? 'valid' : fitOf(candidate);
+      if (fit === 'valid') return withAssumptions(candidate, dropsPromises, !isOnlyGuess);
+      if (fit === 'unresolved') firstUnresolved ??= withAssumptions(candidate, dropsPromises, true);
+      firstGuess ??= withAssumptions(candidate, dropsPromises, false);
+      if (++guessCount === MAX_GUESSES)
+        return firstUnresolved ?? withAssumptions(firstGuess, dropsPromises, true);
     }
   }
-  return firstUnresolved ?? first!;
+  return firstUnresolved ?? firstGuess!;
 }
 
 /**
- * Whether promises without votes are left out: they must be if votes may be missing from the log, for they may have reported one; and they may
- * be if only a stop can have swallowed one. They stay if that would hide a finding.
+ * Returns the options to try for promises without a report: true drops them, false infers the
+ * report. They must be dropped if votes are incomplete, because they may have reported an unlogged
+ * vote. Both are tried if only a crash can hide a vote. They are kept if dropping them would hide a
+ * finding.
  */
-function promisesLeftOut(header: TraceHeader, events: readonly TraceEvent[]): readonly boolean[] {
+function promiseDropOptions(
+  header: TraceHeader,
+  events: readonly TraceEvent[],
+): readonly boolean[] {
   const { complete } = header;
-  const silent = new Set(
+  const nodesWithoutReports = new Set(
     events.flatMap((event) =>
       event.kind === 'promise' && event.votes === undefined && event.floor === undefined
         ? [event.at]
         : [],
     ),
   );
-  if (silent.size === 0 || needsPromises(header, events)) return [false];
+  if (nodesWithoutReports.size === 0 || needsPromises(header, events)) return [false];
   if (!complete.includes('accepted') || events.some(isUnknownVotes)) return [true];
-  return events.some(({ at, kind }) => (kind === 'crash' || kind === 'restart') && silent.has(at))
+  return events.some(
+    ({ at, kind }) => (kind === 'crash' || kind === 'restart') && nodesWithoutReports.has(at),
+  )
     ? [false, true]
     : [false];
 }
 
-/** The lines of one decision, told in full. */
+/** Returns the trace of one decision with its omitted fields filled in. */
 export function wholeTrace(trace: Trace, visibility?: Visibility): Trace {
-  const inOrder = trace.events.map(({ event }) => event);
-  const make = ({ header, of }: Completion): { trace: Trace } => ({
+  const bareEvents = trace.events.map(({ event }) => event);
+  const build = ({ header, of }: Completion): { trace: Trace } => ({
     trace: {
       ...trace,
       header,
       events: trace.events.map(({ event, line }) => ({ event: of(event), line })),
     },
   });
-  return inOrder.some(isUntold)
-    ? inFull(trace.header, inOrder, make, (made) => fitOf(made.trace, visibility)).trace
+  return bareEvents.some(isUntold)
+    ? findBestGuess(trace.header, bareEvents, build, (candidate) =>
+        fitOf(candidate.trace, visibility),
+      ).trace
     : trace;
 }
 
-/** An order for logs of single nodes, told in full. */
+/** Merges per-node logs into one trace and fills in their omitted fields. */
 export function linearizeWhole(parts: Parts, visibility?: Visibility): Linearized {
-  const inOrder = [...parts.byNode.values()].flat().map(({ event }) => event);
-  const make = ({ header, of }: Completion): Linearized =>
+  const bareEvents = [...parts.byNode.values()].flat().map(({ event }) => event);
+  const build = ({ header, of }: Completion): Linearized =>
     linearize(
       {
         ...parts,
         header,
         byNode: new Map(
-          [...parts.byNode].map(([node, own]) => [
+          [...parts.byNode].map(([node, nodeEvents]) => [
             node,
-            own.map((each) => ({ ...each, event: of(each.event) })),
+            nodeEvents.map((partEvent) => ({ ...partEvent, event: of(partEvent.event) })),
           ]),
         ),
       },
       visibility,
     );
-  return inOrder.some(isUntold)
-    ? inFull(parts.header, inOrder, make, ({ trace, unexplained }) => {
+  return bareEvents.some(isUntold)
+    ? findBestGuess(parts.header, bareEvents, build, ({ trace, unexplained }) => {
         const fit = fitOf(trace, visibility);
         return fit === 'valid' && unexplained.size > 0 ? 'invalid' : fit;
       })
     : linearize(parts, visibility);
 }
 
-/** The events that were told in full, as they were before. */
-const logged = new WeakMap<TraceEvent, TraceEvent>();
+/** Maps each filled-in event back to the event as it was logged. */
+const originalEvents = new WeakMap<TraceEvent, TraceEvent>();
 
-/** The trace in its order with the lines as they are, for those who write it: what was supposed is nobody's to say. */
+/**
+ * Returns the trace with its events as they were logged. Use it before writing a trace, so that no
+ * inferred field is written.
+ */
 export const asLogged = ({ supposed: _, ...trace }: Trace): Trace => ({
   ...trace,
-  events: trace.events.map(({ event, line }) => ({ event: logged.get(event) ?? event, line })),
+  events: trace.events.map(({ event, line }) => ({
+    event: originalEvents.get(event) ?? event,
+    line,
+  })),
 });
 
-function fitOf(trace: Trace, visibility: Visibility | undefined): Fit {
-  const bench = classifyingBench(compile(trace), visibility);
-  for (const { event, line } of trace.events) judge(bench, event, line);
-  judgeMadeUp(bench);
-  if (bench.findings.some((finding) => isSerious(finding) && !bench.resolutions.has(finding)))
+function fitOf(trace: Trace, visibility: Visibility | undefined): GuessFit {
+  const checker = classifyingBench(compile(trace), visibility);
+  for (const { event, line } of trace.events) judge(checker, event, line);
+  judgeMadeUp(checker);
+  if (checker.findings.some((finding) => isSerious(finding) && !checker.resolutions.has(finding)))
     return 'invalid';
-  return bench.findings.some(isSerious) ? 'unresolved' : 'valid';
+  return checker.findings.some(isSerious) ? 'unresolved' : 'valid';
 }
 
-class Ballots {
+class BallotValueGuesser {
   readonly keyOf: (token: BallotToken) => string;
-  private readonly compare: (one: BallotToken, other: BallotToken) => number;
+  private readonly compare: (a: BallotToken, b: BallotToken) => number;
   private readonly known = new Map<string, unknown>();
-  /** Those of which no line says what they proposed, ascending. */
+  /** The ballots whose value no event gives, ascending. */
   readonly unknown: BallotToken[] = [];
   private readonly values: unknown[];
 
@@ -162,26 +184,23 @@ class Ballots {
     private readonly events: readonly TraceEvent[],
   ) {
     const order = ballotOrder(header);
-    [this.keyOf, this.compare] = [
-      (token) => order.key(token),
-      (one, other) => order.compare(one, other),
-    ];
+    [this.keyOf, this.compare] = [(token) => order.key(token), (a, b) => order.compare(a, b)];
     const votes = events.flatMap(votesOf);
-    // Who proposes knows best.
-    const [proposals, others] = [
+    // A proposal is the most reliable source of its ballot's value.
+    const [proposals, allVotes] = [
       events.filter(({ kind }) => kind === 'accept').flatMap(votesOf),
       votes,
     ];
-    for (const vote of [...proposals, ...others])
+    for (const vote of [...proposals, ...allVotes])
       if (!lacksValue(vote) && !this.known.has(this.keyOf(vote.ballot)))
         this.known.set(this.keyOf(vote.ballot), vote.value);
-    const open = new Map(
+    const unknownBallots = new Map(
       votes
         .filter((vote) => !this.known.has(this.keyOf(vote.ballot)))
         .map(({ ballot }) => [this.keyOf(ballot), ballot]),
     );
-    this.unknown.push(...[...open.values()].sort(this.compare));
-    const said = [
+    this.unknown.push(...[...unknownBallots.values()].sort(this.compare));
+    const loggedValues = [
       ...this.known.values(),
       ...events.flatMap((event) =>
         'value' in event && event.value !== undefined ? [event.value] : [],
@@ -192,7 +211,7 @@ class Ballots {
     this.values = [
       ...new Map(
         [
-          ...said,
+          ...loggedValues,
           ...(header.noop === undefined ? [] : [header.noop]),
           ...(isAnyPossible ? [NOT_LOGGED] : []),
         ].map((value) => [canonicalJson(value), value]),
@@ -200,111 +219,131 @@ class Ballots {
     ];
   }
 
-  /** What the ballots can have proposed: what correct leaders would have first, and then all there is. */
-  *ways(): Generator<Proposed> {
+  /**
+   * Yields assignments of values to ballots: first the one that correct leaders would produce, then
+   * all of them.
+   */
+  *ways(): Generator<ValuesByBallot> {
     yield this.likely();
     const { length } = this.unknown;
     if (length === 0 || this.values.length === 0) return;
-    const chosen = this.unknown.map(() => 0);
+    const valueIndices = this.unknown.map(() => 0);
     for (;;) {
       yield new Map([
         ...this.known,
-        ...this.unknown.map((ballot, at): [string, unknown] => [
+        ...this.unknown.map((ballot, index): [string, unknown] => [
           this.keyOf(ballot),
-          this.values[chosen[at]!],
+          this.values[valueIndices[index]!],
         ]),
       ]);
-      let at = length - 1;
-      while (at >= 0 && chosen[at] === this.values.length - 1) chosen[at--] = 0;
-      if (at < 0) return;
-      chosen[at]! += 1;
+      let index = length - 1;
+      while (index >= 0 && valueIndices[index] === this.values.length - 1)
+        valueIndices[index--] = 0;
+      if (index < 0) return;
+      valueIndices[index]! += 1;
     }
   }
 
-  /** The value of the highest vote that was reported to the ballot; where none was, that of the ballot before. */
-  private likely(): Proposed {
+  /**
+   * Gives each unknown ballot the value of the highest vote reported to it, or else the value of
+   * the previous unknown ballot.
+   */
+  private likely(): ValuesByBallot {
     const proposed = new Map(this.known);
-    const reported = new Map<string, BallotToken>();
+    const highestReports = new Map<string, BallotToken>();
     for (const event of this.events) {
       if (event.kind !== 'promise') continue;
       const key = this.keyOf(event.ballot);
       for (const { ballot } of event.votes ?? [])
-        if (!reported.has(key) || this.compare(ballot, reported.get(key)!) > 0)
-          reported.set(key, ballot);
+        if (!highestReports.has(key) || this.compare(ballot, highestReports.get(key)!) > 0)
+          highestReports.set(key, ballot);
     }
-    let before: unknown = this.values[0] ?? NOT_LOGGED;
+    let previousValue: unknown = this.values[0] ?? NOT_LOGGED;
     for (const ballot of this.unknown) {
-      const highest = reported.get(this.keyOf(ballot));
+      const highest = highestReports.get(this.keyOf(ballot));
       const value = highest === undefined ? undefined : proposed.get(this.keyOf(highest));
-      proposed.set(this.keyOf(ballot), (before = value === undefined ? before : value));
+      proposed.set(
+        this.keyOf(ballot),
+        (previousValue = value === undefined ? previousValue : value),
+      );
     }
     return proposed;
   }
 
-  isBelow(one: BallotToken, other: BallotToken): boolean {
-    return this.compare(one, other) < 0;
+  isBelow(a: BallotToken, b: BallotToken): boolean {
+    return this.compare(a, b) < 0;
   }
 }
 
 function completionOf(
   header: TraceHeader,
   events: readonly TraceEvent[],
-  ballots: Ballots,
-  proposed: Proposed,
-  isLeftOut: boolean,
+  ballots: BallotValueGuesser,
+  proposed: ValuesByBallot,
+  dropsPromises: boolean,
 ): Completion {
-  const cast = new Map<string, ReportedVote[]>();
-  const whole = new Map<TraceEvent, TraceEvent>();
+  const castVotes = new Map<string, ReportedVote[]>();
+  const filledEvents = new Map<TraceEvent, TraceEvent>();
   for (const event of events) {
-    const own = cast.get(event.at) ?? [];
-    cast.set(event.at, own);
+    const nodeVotes = castVotes.get(event.at) ?? [];
+    castVotes.set(event.at, nodeVotes);
     if (event.kind === 'promise' && event.votes === undefined) {
-      whole.set(
+      filledEvents.set(
         event,
         event.floor !== undefined
           ? { ...event, votes: [] }
-          : isLeftOut
-            ? nothingSaid(event)
-            : Object.assign(supposed({ ...event, votes: reportOf(event, own, ballots) }), {
-                'x-inferred-report': true,
-              }),
+          : dropsPromises
+            ? toEmptyStateEvent(event)
+            : Object.assign(
+                markInferred({ ...event, votes: inferReport(event, nodeVotes, ballots) }),
+                {
+                  'x-inferred-report': true,
+                },
+              ),
       );
       continue;
     }
-    const told = !isUntold(event)
+    const filled = !isUntold(event)
       ? event
-      : supposed(withValues(event, (ballot) => proposed.get(ballots.keyOf(ballot))));
-    if (told.kind === 'accepted') own.push({ ballot: told.ballot, value: told.value });
-    whole.set(event, told);
+      : markInferred(withValues(event, (ballot) => proposed.get(ballots.keyOf(ballot))));
+    if (filled.kind === 'accepted') nodeVotes.push({ ballot: filled.ballot, value: filled.value });
+    filledEvents.set(event, filled);
   }
-  const complete = isLeftOut
+  const complete = dropsPromises
     ? header.complete.filter((kind) => kind !== 'promise')
     : header.complete;
-  for (const [event, told] of whole) if (told !== event) logged.set(told, event);
-  return { header: { ...header, complete }, of: (event) => whole.get(event) ?? event };
+  for (const [event, filled] of filledEvents)
+    if (filled !== event) originalEvents.set(filled, event);
+  return { header: { ...header, complete }, of: (event) => filledEvents.get(event) ?? event };
 }
 
-/** Whoever reads it in a report must know. */
-const supposed = (event: TraceEvent): TraceEvent => Object.assign({}, event, { 'x-in-part': true });
+/** Marks an event as having inferred fields, so that reports can say so. */
+const markInferred = (event: TraceEvent): TraceEvent =>
+  Object.assign({}, event, { 'x-in-part': true });
 
-/** The highest of its votes below the ballot. */
-function reportOf(
+/**
+ * Returns the report that a promise must have had: the acceptor's highest vote below its ballot.
+ */
+function inferReport(
   { ballot }: PromiseEvent,
-  cast: readonly ReportedVote[],
-  ballots: Ballots,
+  castVotes: readonly ReportedVote[],
+  ballots: BallotValueGuesser,
 ): ReportedVote[] {
-  const below = cast.filter((vote) => ballots.isBelow(vote.ballot, ballot));
-  return below.length === 0
+  const lowerVotes = castVotes.filter((vote) => ballots.isBelow(vote.ballot, ballot));
+  return lowerVotes.length === 0
     ? []
     : [
-        below.reduce((highest, vote) =>
+        lowerVotes.reduce((highest, vote) =>
           ballots.isBelow(highest.ballot, vote.ballot) ? vote : highest,
         ),
       ];
 }
 
-/** It may have reported votes that are not in the log: a promise is all that is known, and that forbids nothing. */
-const nothingSaid = ({ at, i, loc, cause }: PromiseEvent): TraceEvent => ({
+/**
+ * Replaces a promise with an empty `state` event. The promise may have reported unlogged votes, so
+ * nothing is concluded from it.
+ */
+const toEmptyStateEvent = ({ at, i, loc, cause }: PromiseEvent): TraceEvent => ({
   at,
   kind: 'state',
   ...(i !== undefined && { i }),

@@ -1,4 +1,6 @@
-/** In which ways a need can be met: by steps that are there, or by more that are assumed. */
+/**
+ * Enumerates the ways to meet an obligation, using existing steps or assuming further hidden ones.
+ */
 import type { AcceptorSet } from '../../../../model/quorum.js';
 import { membersOf, setOf, sizeOf } from '../../../../model/quorum.js';
 import type { Ballot, Value } from '../../../../model/words.js';
@@ -9,121 +11,141 @@ import type { Blame } from './partial-order.js';
 import type { Founding, Need, Steps } from './steps.js';
 import { blame } from './steps.js';
 
-/** Meets the need, as this decision; or says why that cannot be. */
+/**
+ * Applies one way to meet an obligation, as the decision with this number. Returns null on success,
+ * or else the conflicting decisions.
+ */
 export type Choice = (decision: number) => Blame | null;
 
-/** For those who ask less, to find out which rule it is that nothing keeps. */
+/** Relaxes the leader rules, to find out which rule makes a trace unexplainable. */
 export interface Leniency {
   /** Proposals need no promises. */
   readonly unfounded?: boolean;
-  /** Any promises allow any value. */
+  /** Any quorum of promises allows any value. */
   readonly anyValue?: boolean;
 }
 
 export interface Options extends Leniency {
-  /** For ballots that the log does not mention, and that may have been. */
+  /** How many unmentioned ballots may be assumed in each gap. */
   readonly room: Room;
 }
 
-/** All choices, the likeliest first; what excludes others is added to `excluded`. */
+/**
+ * Yields all choices for an obligation, likeliest first. Adds the decisions that rule out other
+ * choices to `conflicts`.
+ */
 export function* choicesFor(
   steps: Steps,
-  need: Need,
+  obligation: Need,
   options: Options,
-  excluded: Set<number>,
+  conflicts: Set<number>,
 ): Generator<Choice> {
-  switch (need.kind) {
+  switch (obligation.kind) {
     case 'cast':
       yield (decision) =>
-        steps.cast(need.acceptor, need.vote, steps.lines[need.vote.spoken]!, decision);
-      yield (decision) => steps.castBefore(need.acceptor, need.vote, need.stop, decision);
+        steps.cast(
+          obligation.acceptor,
+          obligation.vote,
+          steps.lines[obligation.vote.spoken]!,
+          decision,
+        );
+      yield (decision) =>
+        steps.castBefore(obligation.acceptor, obligation.vote, obligation.stop, decision);
       break;
     case 'decide':
-      yield* decisionChoices(steps, need, options, excluded);
+      yield* decisionChoices(steps, obligation, options, conflicts);
       break;
     case 'found':
       if (options.unfounded === true) yield () => null;
       else
-        for (const isNew of [false, true])
-          for (const highest of reportable(steps, need, options, excluded))
-            yield* foundingChoices(steps, need, highest, isNew, options, excluded);
+        for (const isNewVote of [false, true])
+          for (const highest of reportableBallots(steps, obligation, options, conflicts))
+            yield* justificationChoices(steps, obligation, highest, isNewVote, options, conflicts);
       break;
   }
 }
 
-/** Tries it, and takes it back: null if it can be. */
-function attempt(steps: Steps, act: () => Blame | null): Blame | null {
+/** Runs the action and undoes it. Returns null if it succeeded, or else its conflict set. */
+function probe(steps: Steps, action: () => Blame | null): Blame | null {
   const mark = steps.mark();
-  const failure = act();
+  const failure = action();
   steps.undo(mark);
   return failure;
 }
 
-/** The number of a decision that is only tried. */
-const TRIAL = Infinity;
+/** The decision number used for an action that is only probed. */
+const PROBE_DECISION = Infinity;
 
-/** Remembers who else is to blame. */
-function note(excluded: Set<number>, reasons: Blame): void {
-  for (const reason of reasons) if (reason !== TRIAL) excluded.add(reason);
+/** Adds the conflicting decisions to `conflicts`, except the probe itself. */
+function addConflicts(conflicts: Set<number>, reasons: Blame): void {
+  for (const reason of reasons) if (reason !== PROBE_DECISION) conflicts.add(reason);
 }
 
-/** The ballots that can be for this value, whether a vote in them is known or not. */
-function ballotsFor(
+/** Returns the ballots that have or may have this value, whether or not a vote in them is known. */
+function ballotsForValue(
   { values, facts }: Steps,
   value: Value,
   { room }: Options,
-  excluded: Set<number>,
+  conflicts: Set<number>,
 ): Ballot[] {
-  const ballots = [...values].flatMap(([ballot, known]) => {
-    // Which others may have been depends on those that are assumed.
-    if (known.value !== value || !Number.isInteger(ballot)) note(excluded, blame(known.decision));
-    return known.value === value ? [ballot] : [];
+  const ballots = [...values].flatMap(([ballot, assignment]) => {
+    // Which new ballots are possible depends on the ballots already assumed.
+    if (assignment.value !== value || !Number.isInteger(ballot))
+      addConflicts(conflicts, blame(assignment.decision));
+    return assignment.value === value ? [ballot] : [];
   });
-  const { ballots: mentioned } = facts.compiled;
-  const others = facts.hides.proposals
+  const { ballots: ballotCount } = facts.compiled;
+  const unassignedBallots = facts.hides.proposals
     ? [
-        ...Array.from({ length: mentioned }, (_, index) => index + 1).filter(
+        ...Array.from({ length: ballotCount }, (_, index) => index + 1).filter(
           (ballot) => !values.has(ballot),
         ),
         ...unseenFor(value, room, values),
       ]
     : [];
-  return [...ballots.sort((one, other) => other - one), ...others];
+  return [...ballots.sort((a, b) => b - a), ...unassignedBallots];
 }
 
-/** One ballot in which a quorum can have voted for the value: one in which another decision was made, the highest of others. */
+/**
+ * Yields the ballots and quorums that may have chosen a decided value. Ballots that chose it for
+ * another decision come first, then the highest.
+ */
 function* decisionChoices(
   steps: Steps,
-  need: Extract<Need, { kind: 'decide' }>,
+  obligation: Extract<Need, { kind: 'decide' }>,
   options: Options,
-  excluded: Set<number>,
+  conflicts: Set<number>,
 ): Generator<Choice> {
-  const { at, value, named, counted } = need;
+  const { at, value, named, counted } = obligation;
   const { quorums } = steps.facts.compiled;
-  const known = steps.chosen.filter((vote) => vote.value === value).map(({ ballot }) => ballot);
-  const all =
+  const chosenBallots = steps.chosen
+    .filter((vote) => vote.value === value)
+    .map(({ ballot }) => ballot);
+  const candidateBallots =
     named === undefined
-      ? new Set([...known, ...ballotsFor(steps, value, options, excluded)])
+      ? new Set([...chosenBallots, ...ballotsForValue(steps, value, options, conflicts)])
       : [named];
-  for (const ballot of all) {
+  for (const ballot of candidateBallots) {
     const vote = { ballot, value };
-    const whyNot = steps.facts.acceptors.map((_, acceptor) =>
-      attempt(steps, () => voteBefore(steps, acceptor, vote, at, TRIAL)),
+    const voteConflicts = steps.facts.acceptors.map((_, acceptor) =>
+      probe(steps, () => requireVoteBefore(steps, acceptor, vote, at, PROBE_DECISION)),
     );
-    const able = setOf(whyNot.flatMap((reasons, acceptor) => (reasons === null ? [acceptor] : [])));
-    for (const reasons of whyNot) if (reasons !== null) note(excluded, reasons);
-    const missing = (set: AcceptorSet): number =>
+    const eligibleAcceptors = setOf(
+      voteConflicts.flatMap((reasons, acceptor) => (reasons === null ? [acceptor] : [])),
+    );
+    for (const reasons of voteConflicts) if (reasons !== null) addConflicts(conflicts, reasons);
+    const countMissingVotes = (set: AcceptorSet): number =>
       membersOf(set).filter((acceptor) => !steps.votes[acceptor]!.has(ballot)).length;
-    const sets = (counted === undefined ? quorums.phase2 : [counted])
-      .filter((set) => (set & able) === set)
-      .sort((one, other) => missing(one) - missing(other));
-    for (const set of sets) {
+    const candidateQuorums = (counted === undefined ? quorums.phase2 : [counted])
+      .filter((set) => (set & eligibleAcceptors) === set)
+      .sort((a, b) => countMissingVotes(a) - countMissingVotes(b));
+    for (const set of candidateQuorums) {
       yield (decision) => {
         for (const acceptor of membersOf(set)) {
-          const failure = voteBefore(steps, acceptor, vote, at, decision);
+          const failure = requireVoteBefore(steps, acceptor, vote, at, decision);
           if (failure !== null) return failure;
         }
-        // It follows from what those do not ask who ask less.
+        // Recording the choice is valid only under the full leader rules.
         return options.unfounded === true || options.anyValue === true
           ? null
           : steps.choose(vote, decision);
@@ -132,8 +154,11 @@ function* decisionChoices(
   }
 }
 
-/** Where all votes are in the log, the learner counts those that it speaks of. */
-function voteBefore(
+/**
+ * Requires the acceptor's vote before the given line. If votes are complete, only a vote that the
+ * trace mentions counts.
+ */
+function requireVoteBefore(
   steps: Steps,
   acceptor: number,
   vote: { readonly ballot: Ballot; readonly value: Value },
@@ -142,9 +167,9 @@ function voteBefore(
 ): Blame | null {
   const line = steps.lines[at]!;
   if (!steps.facts.hides.votes) {
-    const known = steps.facts.acceptors[acceptor]!.votes.get(vote.ballot);
-    return known?.value === vote.value
-      ? steps.order.require(steps.lines[known.spoken]!, line, decision)
+    const loggedVote = steps.facts.acceptors[acceptor]!.votes.get(vote.ballot);
+    return loggedVote?.value === vote.value
+      ? steps.order.require(steps.lines[loggedVote.spoken]!, line, decision)
       : new Set();
   }
   return (
@@ -153,178 +178,210 @@ function voteBefore(
   );
 }
 
-/** At which ballots the highest vote can have been reported; 0 if none was. Those with votes first: they ask for nothing new. */
-function reportable(
+/**
+ * Returns the ballots that the highest reported vote may have, with 0 for no report. Ballots with
+ * known votes come first, because they need no new assumption.
+ */
+function reportableBallots(
   steps: Steps,
-  need: Founding,
+  obligation: Founding,
   options: Options,
-  excluded: Set<number>,
+  conflicts: Set<number>,
 ): Ballot[] {
   if (options.anyValue === true) return [Infinity];
-  const ballots = ballotsFor(steps, need.value, options, excluded);
-  const likely = new Set(
+  const ballots = ballotsForValue(steps, obligation.value, options, conflicts);
+  const votedBallots = new Set(
     ballots.filter(
-      (ballot) => ballot < need.ballot && steps.votes.some((votes) => votes.has(ballot)),
+      (ballot) => ballot < obligation.ballot && steps.votes.some((votes) => votes.has(ballot)),
     ),
   );
   return [
-    ...likely,
+    ...votedBallots,
     0,
     ...ballots.filter(
       (ballot) =>
-        !likely.has(ballot) &&
-        (ballot !== need.ballot || steps.proposals.get(ballot) !== need.step),
+        !votedBallots.has(ballot) &&
+        (ballot !== obligation.ballot || steps.proposals.get(ballot) !== obligation.step),
     ),
   ];
 }
 
-/** How an acceptor of the quorum was heard: by a promise in the log, or by one that is not. */
-interface Voice {
+/** A promise that the leader received from one acceptor. `logged` is null if it is hidden. */
+interface ReceivedPromise {
   readonly acceptor: number;
   readonly logged: LoggedPromise | null;
 }
 
-const ballotOf = ({ vote }: LoggedPromise): Ballot => vote?.ballot ?? 0;
+const reportedBallotOf = ({ vote }: LoggedPromise): Ballot => vote?.ballot ?? 0;
 
-/** `isNew`: the highest report is of a vote that is not known. */
-function* foundingChoices(
+/**
+ * Yields the quorums of promises that justify a proposal with the given highest report. With
+ * `isNewVote`, the reported vote is not yet known and must be assumed.
+ */
+function* justificationChoices(
   steps: Steps,
-  need: Founding,
+  obligation: Founding,
   highest: Ballot,
-  isNew: boolean,
+  isNewVote: boolean,
   options: Options,
-  excluded: Set<number>,
+  conflicts: Set<number>,
 ): Generator<Choice> {
   const needsReport = highest > 0 && highest !== Infinity;
-  if (isNew && !needsReport) return;
-  const voices = voicesFor(steps, need, highest, excluded);
-  const able = setOf(voices.flatMap((own, acceptor) => (own.length > 0 ? [acceptor] : [])));
-  const reporters = needsReport ? reportersFor(steps, need, highest, isNew, excluded) : [];
+  if (isNewVote && !needsReport) return;
+  const receivedPromises = promisesUpTo(steps, obligation, highest, conflicts);
+  const eligibleAcceptors = setOf(
+    receivedPromises.flatMap((acceptorPromises, acceptor) =>
+      acceptorPromises.length > 0 ? [acceptor] : [],
+    ),
+  );
+  const reporters = needsReport
+    ? reportersFor(steps, obligation, highest, isNewVote, conflicts)
+    : [];
   if (needsReport && reporters.length === 0) return;
   const { phase1, symmetric } = steps.facts.compiled.quorums;
-  const hidden = setOf(
-    voices.flatMap((own, acceptor) => (own[0]?.logged === null ? [acceptor] : [])),
+  const hiddenPromisers = setOf(
+    receivedPromises.flatMap((acceptorPromises, acceptor) =>
+      acceptorPromises[0]?.logged === null ? [acceptor] : [],
+    ),
   );
   const quorums = phase1
-    .filter((set) => (set & able) === set)
-    .map((set) => ({ set, cost: sizeOf(set & hidden) }))
-    .sort((one, other) => one.cost - other.cost);
+    .filter((set) => (set & eligibleAcceptors) === set)
+    .map((set) => ({ set, cost: sizeOf(set & hiddenPromisers) }))
+    .sort((a, b) => a.cost - b.cost);
   for (const { set } of quorums) {
     for (const reporter of needsReport ? reporters : [null]) {
-      const others = membersOf(set).filter((acceptor) => acceptor !== reporter?.acceptor);
-      // An acceptor beyond the quorum can take the place of another, where they are all alike.
-      if (symmetric && reporter !== null && others.length === sizeOf(set)) continue;
-      for (const heard of together(others.map((acceptor) => voices[acceptor]!)))
-        yield (decision) => hear(steps, need, highest, heard, reporter, decision);
+      const unassignedBallots = membersOf(set).filter(
+        (acceptor) => acceptor !== reporter?.acceptor,
+      );
+      // With symmetric quorums, a reporter outside the quorum could replace a member, so this case
+      // is covered by another quorum.
+      if (symmetric && reporter !== null && unassignedBallots.length === sizeOf(set)) continue;
+      for (const otherPromises of cartesianProduct(
+        unassignedBallots.map((acceptor) => receivedPromises[acceptor]!),
+      ))
+        yield (decision) =>
+          requireQuorumPromises(steps, obligation, highest, otherPromises, reporter, decision);
     }
   }
 }
 
-function hear(
+function requireQuorumPromises(
   steps: Steps,
-  need: Founding,
+  obligation: Founding,
   highest: Ballot,
-  heard: readonly Voice[],
-  reporter: Voice | null,
+  otherPromises: readonly ReceivedPromise[],
+  reporter: ReceivedPromise | null,
   decision: number,
 ): Blame | null {
-  const report = { ballot: highest, value: need.value };
-  for (const voice of [...(reporter === null ? [] : [reporter]), ...heard]) {
-    const failure = listen(steps, need, highest, voice, decision);
+  const report = { ballot: highest, value: obligation.value };
+  for (const received of [...(reporter === null ? [] : [reporter]), ...otherPromises]) {
+    const failure = requirePromise(steps, obligation, highest, received, decision);
     if (failure !== null) return failure;
   }
   if (reporter?.logged !== null) return null;
   return (
     steps.assume(reporter.acceptor, report, decision) ??
-    steps.order.require(steps.votes[reporter.acceptor]!.get(highest)!.step, need.step, decision)
+    steps.order.require(
+      steps.votes[reporter.acceptor]!.get(highest)!.step,
+      obligation.step,
+      decision,
+    )
   );
 }
 
-const listen = (
+const requirePromise = (
   steps: Steps,
-  need: Founding,
+  obligation: Founding,
   highest: Ballot,
-  { acceptor, logged }: Voice,
+  { acceptor, logged }: ReceivedPromise,
   decision: number,
 ): Blame | null =>
   logged === null
-    ? steps.promise(acceptor, need, highest, decision)
-    : steps.order.require(steps.lines[logged.at]!, need.step, decision);
+    ? steps.promise(acceptor, obligation, highest, decision)
+    : steps.order.require(steps.lines[logged.at]!, obligation.step, decision);
 
-/** For each acceptor how it can have reported nothing above this ballot. A promise in the log that is certainly before binds nobody any more. */
-function voicesFor(
+/**
+ * Returns, for each acceptor, the promises that report no vote above `highest`. No hidden promise
+ * is needed if a logged one is certain to precede the proposal.
+ */
+function promisesUpTo(
   steps: Steps,
-  need: Founding,
+  obligation: Founding,
   highest: Ballot,
-  excluded: Set<number>,
-): Voice[][] {
+  conflicts: Set<number>,
+): ReceivedPromise[][] {
   return steps.facts.acceptors.map(({ promises }, acceptor) => {
-    if (((need.used >> acceptor) & 1) === 0) return [];
+    if (((obligation.used >> acceptor) & 1) === 0) return [];
     const logged = promises.find(
-      (promise) => promise.ballot === need.ballot && ballotOf(promise) <= highest,
+      (promise) => promise.ballot === obligation.ballot && reportedBallotOf(promise) <= highest,
     );
-    const isBefore =
+    const precedesProposal =
       logged !== undefined &&
-      attempt(steps, () => steps.order.require(need.step, steps.lines[logged.at]!, 0))?.size === 0;
-    const voices = [
+      probe(steps, () => steps.order.require(obligation.step, steps.lines[logged.at]!, 0))?.size ===
+        0;
+    const receivedPromises = [
       ...(logged === undefined ? [] : [logged]),
-      ...(isBefore || !steps.facts.hides.promises ? [] : [null]),
-    ].map((promise): Voice => ({ acceptor, logged: promise }));
-    return possible(steps, need, highest, voices, excluded);
+      ...(precedesProposal || !steps.facts.hides.promises ? [] : [null]),
+    ].map((promise): ReceivedPromise => ({ acceptor, logged: promise }));
+    return filterFeasible(steps, obligation, highest, receivedPromises, conflicts);
   });
 }
 
-/** Who can have reported a vote at this ballot, and how. */
+/** Returns the promises, logged or hidden, that can report a vote in ballot `highest`. */
 function reportersFor(
   steps: Steps,
-  need: Founding,
+  obligation: Founding,
   highest: Ballot,
-  isNew: boolean,
-  excluded: Set<number>,
-): Voice[] {
+  isNewVote: boolean,
+  conflicts: Set<number>,
+): ReceivedPromise[] {
   return steps.facts.acceptors.flatMap(({ promises }, acceptor) => {
-    if (((need.used >> acceptor) & 1) === 0) return [];
-    const isKnown = steps.votes[acceptor]!.has(highest);
-    const logged = isNew
+    if (((obligation.used >> acceptor) & 1) === 0) return [];
+    const isVoteKnown = steps.votes[acceptor]!.has(highest);
+    const logged = isNewVote
       ? undefined
-      : promises.find((promise) => promise.ballot === need.ballot && ballotOf(promise) === highest);
-    const hidden = steps.facts.hides.promises && isKnown !== isNew;
-    return possible(
+      : promises.find(
+          (promise) =>
+            promise.ballot === obligation.ballot && reportedBallotOf(promise) === highest,
+        );
+    const mayBeHidden = steps.facts.hides.promises && isVoteKnown !== isNewVote;
+    return filterFeasible(
       steps,
-      need,
+      obligation,
       highest,
-      [...(logged === undefined ? [] : [logged]), ...(hidden ? [null] : [])].map(
-        (promise): Voice => ({ acceptor, logged: promise }),
+      [...(logged === undefined ? [] : [logged]), ...(mayBeHidden ? [null] : [])].map(
+        (promise): ReceivedPromise => ({ acceptor, logged: promise }),
       ),
-      excluded,
+      conflicts,
       true,
     );
   });
 }
 
-/** Those that are possible by themselves. */
-function possible(
+/** Keeps the promises that cause no conflict on their own. */
+function filterFeasible(
   steps: Steps,
-  need: Founding,
+  obligation: Founding,
   highest: Ballot,
-  voices: readonly Voice[],
-  excluded: Set<number>,
-  reports = false,
-): Voice[] {
-  return voices.filter((voice) => {
-    const failure = attempt(steps, () =>
-      reports
-        ? hear(steps, need, highest, [], voice, TRIAL)
-        : listen(steps, need, highest, voice, TRIAL),
+  receivedPromises: readonly ReceivedPromise[],
+  conflicts: Set<number>,
+  isReporter = false,
+): ReceivedPromise[] {
+  return receivedPromises.filter((received) => {
+    const failure = probe(steps, () =>
+      isReporter
+        ? requireQuorumPromises(steps, obligation, highest, [], received, PROBE_DECISION)
+        : requirePromise(steps, obligation, highest, received, PROBE_DECISION),
     );
-    if (failure !== null) note(excluded, failure);
+    if (failure !== null) addConflicts(conflicts, failure);
     return failure === null;
   });
 }
 
-/** One of each list, in all ways. */
-const together = (lists: readonly (readonly Voice[])[]): Voice[][] =>
-  lists.reduce<Voice[][]>(
-    (ways, list) => ways.flatMap((way) => list.map((voice) => [...way, voice])),
+/** Returns the Cartesian product of the lists. */
+const cartesianProduct = (lists: readonly (readonly ReceivedPromise[])[]): ReceivedPromise[][] =>
+  lists.reduce<ReceivedPromise[][]>(
+    (combinations, list) =>
+      combinations.flatMap((combination) => list.map((received) => [...combination, received])),
     [[]],
   );

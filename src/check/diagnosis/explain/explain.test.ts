@@ -22,36 +22,36 @@ import { shrink } from '../../shrink.js';
 
 const isSlow = process.env.PAXCHECK_SLOW !== undefined;
 
-describe('an order of steps that grows', () => {
-  it('is one that keeps what was required, and refuses a pair exactly if the other way round follows, after undoing too (500 random sequences)', () => {
+describe('StepOrder', () => {
+  it('stays topological and refuses exactly the edges that close a cycle, also after undo (500 random sequences)', () => {
     const pair = fc.record({ one: fc.nat(7), other: fc.nat(7), undo: fc.boolean() });
     fc.assert(
       fc.property(fc.array(pair, { maxLength: 30 }), (pairs) => {
         const order = new StepOrder();
         for (let step = 0; step < 8; step++) order.add();
-        let kept: (readonly [number, number])[] = [];
+        let edges: (readonly [number, number])[] = [];
         pairs.forEach(({ one, other, undo }, index) => {
           const mark = order.mark();
-          const follows = (from: number, to: number, seen = new Set<number>()): boolean =>
+          const isReachable = (from: number, to: number, seen = new Set<number>()): boolean =>
             from === to ||
             (!seen.has(from) &&
-              kept.some(
-                ([before, after]) => before === from && follows(after, to, seen.add(from)),
+              edges.some(
+                ([before, after]) => before === from && isReachable(after, to, seen.add(from)),
               ));
-          const blame = order.require(one, other, index + 1);
-          expect(blame !== null).toBe(follows(other, one));
-          // Those to blame, by themselves, exclude the pair.
-          if (blame !== null)
-            kept.forEach(() =>
-              expect([...blame].every((decision) => decision <= index)).toBe(true),
+          const conflict = order.require(one, other, index + 1);
+          expect(conflict !== null).toBe(isReachable(other, one));
+          // The conflict set may contain only earlier decisions.
+          if (conflict !== null)
+            edges.forEach(() =>
+              expect([...conflict].every((decision) => decision <= index)).toBe(true),
             );
-          else kept = [...kept, [one, other]];
+          else edges = [...edges, [one, other]];
           if (!undo) return;
           order.undo(mark);
-          if (blame === null) kept = kept.slice(0, -1);
+          if (conflict === null) edges = edges.slice(0, -1);
         });
         const sorted = order.sorted();
-        for (const [one, other] of kept)
+        for (const [one, other] of edges)
           expect(sorted.indexOf(one)).toBeLessThan(sorted.indexOf(other));
       }),
       { numRuns: 500 },
@@ -67,16 +67,19 @@ const CLUSTERS: readonly Quorums[] = [
   flexible(3, 3, 1),
 ];
 
-/** The log of a long run, of which kinds are hidden, all lines of them or some. Crashes are not: who crashes unseen looks forgetful. */
-function logOf(random: () => number, length: number): Trace {
-  const next = (below: number): number => Math.floor(random() * below);
-  const quorums = CLUSTERS[next(CLUSTERS.length)]!;
-  const hidden = KINDS.filter((kind) => kind !== 'crash' && next(2) === 0);
-  const rate = next(4);
-  const lines = busyRun(quorums, 3 + next(30), 3, length * 2, next)
-    .filter(({ kind }) => !hidden.includes(kind) || next(4) < rate)
+/**
+ * Generates the trace of a correct run in which some kinds of event are fully or partly hidden.
+ * Crashes are always logged, because an unlogged crash looks like lost state.
+ */
+function generateTrace(random: () => number, length: number): Trace {
+  const randomBelow = (limit: number): number => Math.floor(random() * limit);
+  const quorums = CLUSTERS[randomBelow(CLUSTERS.length)]!;
+  const hiddenKinds = KINDS.filter((kind) => kind !== 'crash' && randomBelow(2) === 0);
+  const keepRate = randomBelow(4);
+  const lines = busyRun(quorums, 3 + randomBelow(30), 3, length * 2, randomBelow)
+    .filter(({ kind }) => !hiddenKinds.includes(kind) || randomBelow(4) < keepRate)
     .slice(0, length);
-  const order = next(2) === 0 ? 'total' : 'per-node';
+  const order = randomBelow(2) === 0 ? 'total' : 'per-node';
   const counts = new Map<string, number>();
   const indexOf = (at: string): number => counts.set(at, (counts.get(at) ?? -1) + 1).get(at)!;
   const events = lines.map((event, at) => ({
@@ -84,7 +87,7 @@ function logOf(random: () => number, length: number): Trace {
     event: order === 'total' ? event : { ...event, i: indexOf(event.at) },
   }));
   const ids = Array.from({ length: quorums.acceptors }, (_, acceptor) => `a${acceptor + 1}`);
-  const sizes = (sets: readonly number[]): number =>
+  const smallestSize = (sets: readonly number[]): number =>
     Math.min(...sets.map((set) => set.toString(2).replaceAll('0', '').length));
   const header: TraceHeader = {
     format: 'paxos-trace',
@@ -100,26 +103,30 @@ function logOf(random: () => number, length: number): Trace {
       { id: 'l1', roles: ['learner'] },
       { id: 'l2', roles: ['learner'] },
     ],
-    quorums: { kind: 'flexible', phase1: sizes(quorums.phase1), phase2: sizes(quorums.phase2) },
-    complete: KINDS.filter((kind) => !hidden.includes(kind)),
+    quorums: {
+      kind: 'flexible',
+      phase1: smallestSize(quorums.phase1),
+      phase2: smallestSize(quorums.phase2),
+    },
+    complete: KINDS.filter((kind) => !hiddenKinds.includes(kind)),
   };
   return { file: 'log.ndjson', header, headerLine: 1, events, warnings: [] };
 }
 
-describe('logs of correct clusters, some kinds hidden, with crashes, decisions and late messages', () => {
+describe('traces of correct clusters with hidden events, crashes, decisions and late messages', () => {
   it.each([
     [30, isSlow ? 6000 : 300],
     [60, isSlow ? 4000 : 100],
     [300, isSlow ? 200 : 10],
   ])(
-    'of up to %i lines are never wrong, and the search finds a run that the judges agree with (%i logs)',
+    'up to %i events: there is no safety finding, and the search finds a valid witness (%i traces)',
     (length, runs) => {
       const counts = { searched: 0, spent: 0, visited: 0 };
       fc.assert(
         fc.property(
           fc.infiniteStream(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true })),
           (numbers) => {
-            const trace = logOf(() => numbers.next().value!, length);
+            const trace = generateTrace(() => numbers.next().value!, length);
             const ordered =
               trace.header.order === 'total' ? trace : linearize(joinParts([trace])).trace;
             const compiled = compile(ordered);
@@ -146,7 +153,7 @@ describe('logs of correct clusters, some kinds hidden, with crashes, decisions a
   );
 });
 
-describe('logs that no run explains', () => {
+describe('traces that no run explains', () => {
   const traceOf = (id: string): Trace => {
     const [header, ...events] = hiddenEntry(
       HIDDEN_EXAMPLES.find((example) => example.id === id)!,
@@ -164,59 +171,68 @@ describe('logs that no run explains', () => {
     'hidden-promises-report-another-value',
     'hidden-votes-decide',
     'hidden-promises-forgotten',
-  ])('%s: none of the lines told can be left out, and the rest is explained', (id) => {
-    const trace = traceOf(id);
-    const ordered = trace.header.order === 'total' ? trace : linearize(joinParts([trace])).trace;
-    const compiled = compile(ordered);
-    const { first, verdict } = check(trace);
-    const told = ordered.events.filter(
-      ({ line }) => line === first!.line || first!.because.includes(line),
-    );
-    expect(verdict).not.toBe('conforms');
-    expect(isContradiction(compiled, told, { left: MAX_STEPS })).toBe(true);
-    for (const { line } of told)
+  ])(
+    '%s: the reported lines are a minimal contradiction, and the preceding events are explained',
+    (id) => {
+      const trace = traceOf(id);
+      const ordered = trace.header.order === 'total' ? trace : linearize(joinParts([trace])).trace;
+      const compiled = compile(ordered);
+      const { first, verdict } = check(trace);
+      const reportedEvents = ordered.events.filter(
+        ({ line }) => line === first!.line || first!.because.includes(line),
+      );
+      expect(verdict).not.toBe('conforms');
+      expect(isContradiction(compiled, reportedEvents, { left: MAX_STEPS })).toBe(true);
+      for (const { line } of reportedEvents)
+        expect(
+          isContradiction(
+            compiled,
+            reportedEvents.filter((other) => other.line !== line),
+            { left: MAX_STEPS },
+          ),
+        ).toBe(false);
       expect(
-        isContradiction(
+        explain(
           compiled,
-          told.filter((other) => other.line !== line),
+          ordered.events.filter(({ line }) => line < first!.line),
           { left: MAX_STEPS },
-        ),
-      ).toBe(false);
-    expect(
-      explain(
-        compiled,
-        ordered.events.filter(({ line }) => line < first!.line),
-        { left: MAX_STEPS },
-      ).kind,
-    ).toBe('explained');
-  });
+        ).kind,
+      ).toBe('explained');
+    },
+  );
 
-  it('are found although lines are in the way that contradict nothing, and shrink to those that do', () => {
+  it('are detected among unrelated events, and shrink to the contradicting ones', () => {
     const { events, ...rest } = traceOf('hidden-votes-decide');
-    const between: TraceEvent[] = [
+    const unrelatedEvents: TraceEvent[] = [
       { at: 'a1', kind: 'nack', ballot: 1, of: 'accept' },
       { at: 'p1', kind: 'prepare', ballot: 4 },
     ];
-    const [one, two, three] = events.map(({ event }) => event) as [
+    const [one, secondEvent, thirdEvent] = events.map(({ event }) => event) as [
       TraceEvent,
       TraceEvent,
       TraceEvent,
     ];
     const trace = {
       ...rest,
-      events: [...between, one, ...between, two, ...between, three, ...between].map(
-        (event, at) => ({ event, line: at + 2 }),
-      ),
+      events: [
+        ...unrelatedEvents,
+        one,
+        ...unrelatedEvents,
+        secondEvent,
+        ...unrelatedEvents,
+        thirdEvent,
+        ...unrelatedEvents,
+      ].map((event, at) => ({ event, line: at + 2 })),
     };
     expect(check(trace).first).toMatchObject({
       rule: 'accept-takes-highest-vote',
       line: 10,
       because: [4, 7],
     });
-    expect(shrink(trace)!.events).toEqual([one, two, three]);
+    expect(shrink(trace)!.events).toEqual([one, secondEvent, thirdEvent]);
   });
 
-  it('are not known to be if the budget is spent: the report says how far a run was found, and what to log', () => {
+  it('are inconclusive if the budget runs out, and the report names the explained prefix and what to log', () => {
     const trace = traceOf('hidden-votes-decide');
     const result = check(trace, { maxSteps: 5 });
     expect(result).toMatchObject({
@@ -232,7 +248,7 @@ describe('logs that no run explains', () => {
     });
   });
 
-  it('are not known to be if they are very long: that is said, too (20,001 lines)', () => {
+  it('are inconclusive if they are too long to search, and the report says so (20,001 lines)', () => {
     const { events, ...rest } = traceOf('hidden-votes-decide');
     const result = check({
       ...rest,

@@ -1,6 +1,15 @@
 /**
- * Of logs that leave kinds of event out, and in which the judges find nothing seriously wrong: could some run have left this log?
- * The judges infer what is forced, line by line; this looks for the whole run, so that what they overlook does not pass.
+ * Searches for a correct run that could have produced a trace in which some kinds of event are not
+ * logged. The rules infer only what each single event forces, so they can miss a contradiction that
+ * involves several hidden steps.
+ *
+ * The search is a constraint problem. Logged events create obligations: a decision needs a quorum
+ * of votes, and a proposal needs a quorum of promises. Meeting one may assume hidden steps, which
+ * create further obligations (steps.ts, choices.ts). The invariant is that the ordering constraints
+ * between all steps stay acyclic (partial-order.ts). search.ts backtracks with conflict-directed
+ * backjumping, and witness.ts re-checks the resulting run with the ordinary rules. The worst case
+ * is exponential, so a budget bounds the work. explain.test.ts and src/check/hidden.test.ts test
+ * the search.
  */
 import type { TracedEvent } from '../../../trace/trace.js';
 import { ballotsUnseen } from './ballots.js';
@@ -12,7 +21,7 @@ import type { Witness } from './witness.js';
 import { objectionsTo, witnessOf } from './witness.js';
 import type { Compiled } from '../../rules/compile.js';
 
-/** Counts down what may still be looked at. */
+/** The remaining search effort, counted in choices tried and steps visited. */
 export interface Budget {
   left: number;
 }
@@ -23,10 +32,13 @@ export type Outcome =
   | { readonly kind: 'spent' };
 
 /**
- * Where the judges see all there is to see: all votes are in the log, in the order in which they were cast. Then each proposal
- * has its own promises to find, whatever others went by: one that is not in the log can have been given by any acceptor which
- * casts no lower vote afterwards, and reports the votes cast before (hidden-promises.ts). Hidden proposals are
- * made with the first vote for them. Where the log names the quorum of a proposal, or has no order between nodes, this is so if the promises are in it as well.
+ * Returns true if the event-by-event rules may miss a contradiction, so that the search is needed.
+ *
+ * It is not needed if all votes are logged in the order in which they were cast. Each proposal's
+ * promises are then independent of the others: a hidden promise can come from any acceptor that
+ * casts no lower vote afterwards, and it reports the earlier votes (hidden-promises.ts). A hidden
+ * proposal is placed at its first vote. If a proposal names its quorum, or the order between nodes
+ * is reconstructed, the promises must be logged as well.
  */
 export function isVague(facts: Facts): boolean {
   const { hides, acceptors, compiled, proposals } = facts;
@@ -36,18 +48,24 @@ export function isVague(facts: Facts): boolean {
   );
 }
 
-/** In longer logs no run is searched for: what depends on each other there grows with the square of the lines. */
+/**
+ * Longer traces are not searched, because their dependencies grow quadratically with the number of
+ * events.
+ */
 export const MAX_LINES = 20_000;
 
-/** Whether some run explains these lines of the trace. `budget`: what is spent is taken off. */
+/**
+ * Searches for a correct run that explains the given events of the trace. Subtracts the effort from
+ * `budget`.
+ */
 export function explain(
   compiled: Compiled,
-  lines: readonly TracedEvent[],
+  events: readonly TracedEvent[],
   budget: Budget,
   leniency: Leniency = {},
 ): Outcome {
-  if (lines.length > MAX_LINES) return { kind: 'spent' };
-  const facts = factsOf(compiled, lines);
+  if (events.length > MAX_LINES) return { kind: 'spent' };
+  const facts = factsOf(compiled, events);
   for (const { room, lowest } of ballotsUnseen(facts)) {
     const { isExplained, steps, spent } = searchFor(
       facts,

@@ -1,4 +1,7 @@
-/** The lines of a log as what an explanation must account for: who voted for what by when, who proposed, promised, decided. */
+/**
+ * Extracts the facts that an explanation must account for: the logged votes, promises, proposals,
+ * decisions and crashes.
+ */
 import type { AcceptorSet } from '../../../../model/quorum.js';
 import { setOf } from '../../../../model/quorum.js';
 import type { Ballot, PromiseMessage, Vote } from '../../../../model/words.js';
@@ -14,23 +17,26 @@ import { isUnknownVotes } from '../../rules/hidden-votes.js';
 import { decisionIn } from '../../rules/learner.js';
 import { highestOf, isNone, votesIn } from '../../rules/terms.js';
 
-/** A promise in the log; `at`: the place of its line among those that are explained. */
+/** A logged promise. `at` is the index of its event among the events being explained. */
 export interface LoggedPromise extends PromiseMessage {
   readonly at: number;
 }
 
-/** What an acceptor says of itself, after a restart or at any time; undefined: nothing. */
+/**
+ * The state that an acceptor logs in a `restart` or `state` event. A field is undefined if the
+ * event omits it.
+ */
 export interface Claim {
   readonly at: number;
   readonly promised: Ballot | undefined;
   readonly highest: Ballot | undefined;
 }
 
-/** A vote that the log speaks of. */
+/** A vote that the trace logs or reports. */
 export interface KnownVote extends Vote {
-  /** Where it is spoken of first. */
+  /** The index of the first event that mentions the vote. */
   readonly spoken: number;
-  /** That is its own line, and not a report. */
+  /** True if that event is the vote itself, and false if it only reports the vote. */
   readonly isCast: boolean;
 }
 
@@ -38,7 +44,7 @@ export interface AcceptorFacts {
   readonly votes: Map<Ballot, KnownVote>;
   readonly promises: LoggedPromise[];
   readonly claims: Claim[];
-  /** Where it may have stopped with a vote that it had not announced. */
+  /** The indices of the events at which the acceptor may have crashed with an unlogged vote. */
   readonly stops: number[];
 }
 
@@ -58,7 +64,10 @@ export interface Facts {
   readonly acceptors: readonly AcceptorFacts[];
   readonly proposals: readonly LoggedProposal[];
   readonly decisions: readonly LoggedDecision[];
-  /** For each line those that are before it, whatever the order: the line before, or that of its node and its cause. */
+  /**
+   * Returns the direct predecessors of each event: the previous event in total order, or else the
+   * node's previous event and the event's cause.
+   */
   readonly before: () => readonly (readonly number[])[];
   readonly hides: {
     readonly votes: boolean;
@@ -67,7 +76,7 @@ export interface Facts {
   };
 }
 
-/** What these lines of the trace say. The judges have found nothing seriously wrong with them. */
+/** Extracts the facts from events that have no safety finding. */
 export function factsOf(compiled: Compiled, lines: readonly TracedEvent[]): Facts {
   const hasUnknownVotes = lines.some(({ event }) => isUnknownVotes(event));
   const hides = (kind: TraceEvent['kind']): boolean =>
@@ -79,11 +88,12 @@ export function factsOf(compiled: Compiled, lines: readonly TracedEvent[]): Fact
     stops: [],
   }));
   const [proposals, decisions]: [LoggedProposal[], LoggedDecision[]] = [[], []];
-  const down = new Set<string>();
+  const crashedNodes = new Set<string>();
   lines.forEach(({ event }, at) => {
-    const own = acceptors[compiled.acceptors.indexOf(event.at)];
-    if (own !== undefined) readAcceptor(compiled, own, event, at, down, hides('restart'));
-    if (event.kind === 'accept') proposals.push(proposalIn(compiled, event, at));
+    const acceptorFacts = acceptors[compiled.acceptors.indexOf(event.at)];
+    if (acceptorFacts !== undefined)
+      readAcceptorEvent(compiled, acceptorFacts, event, at, crashedNodes, hides('restart'));
+    if (event.kind === 'accept') proposals.push(toLoggedProposal(compiled, event, at));
     decisions.push(...decisionsIn(compiled, event).map((decision) => ({ ...decision, at })));
   });
   return {
@@ -92,12 +102,12 @@ export function factsOf(compiled: Compiled, lines: readonly TracedEvent[]): Fact
     acceptors,
     proposals,
     decisions: withoutRepeats(compiled, lines, decisions),
-    before: () => before(compiled, lines),
+    before: () => computePredecessors(compiled, lines),
     hides: { votes: hides('accepted'), promises: hides('promise'), proposals: hides('accept') },
   };
 }
 
-const proposalIn = (
+const toLoggedProposal = (
   { rankOf, valueOf, acceptors }: Compiled,
   { at: node, ballot, value, quorum }: AcceptEvent,
   at: number,
@@ -109,7 +119,7 @@ const proposalIn = (
   used: quorum === undefined ? undefined : setOf(quorum.map((id) => acceptors.indexOf(id))),
 });
 
-/** Whatever says that a value is decided. */
+/** Returns the decisions that an event reports. */
 function decisionsIn(compiled: Compiled, event: TraceEvent): ReturnType<typeof decisionIn>[] {
   switch (event.kind) {
     case 'chosen':
@@ -126,120 +136,127 @@ function decisionsIn(compiled: Compiled, event: TraceEvent): ReturnType<typeof d
   }
 }
 
-/** What was said of a decision before is not said anew; and whoever says nothing of ballots and voters says nothing new after any. */
+/**
+ * Drops repeated decisions. A decision without a ballot or voters adds nothing after any earlier
+ * decision.
+ */
 function withoutRepeats(
   { isInOrder }: Compiled,
   lines: readonly TracedEvent[],
   decisions: readonly LoggedDecision[],
 ): LoggedDecision[] {
-  const known = new Set<string>();
+  const seenKeys = new Set<string>();
   return decisions.filter(({ at, ballot, counted }) => {
-    const where = isInOrder ? '' : lines[at]!.event.at;
-    const said = [where, `${where} ${ballot} ${counted}`];
-    if (known.has(ballot === undefined && counted === undefined ? said[0]! : said[1]!))
+    const scope = isInOrder ? '' : lines[at]!.event.at;
+    const keys = [scope, `${scope} ${ballot} ${counted}`];
+    if (seenKeys.has(ballot === undefined && counted === undefined ? keys[0]! : keys[1]!))
       return false;
-    for (const each of said) known.add(each);
+    for (const key of keys) seenKeys.add(key);
     return true;
   });
 }
 
-function readAcceptor(
+function readAcceptorEvent(
   compiled: Compiled,
-  own: AcceptorFacts,
+  acceptorFacts: AcceptorFacts,
   event: TraceEvent,
   at: number,
-  down: Set<string>,
+  crashedNodes: Set<string>,
   hidesRestarts: boolean,
 ): void {
-  const speak = (votes: readonly Vote[], isCast: boolean): void => {
+  const recordVotes = (votes: readonly Vote[], isCast: boolean): void => {
     for (const vote of votes)
-      if (!own.votes.has(vote.ballot)) own.votes.set(vote.ballot, { ...vote, spoken: at, isCast });
+      if (!acceptorFacts.votes.has(vote.ballot))
+        acceptorFacts.votes.set(vote.ballot, { ...vote, spoken: at, isCast });
   };
   switch (event.kind) {
     case 'promise': {
       const votes = votesIn(compiled, event.votes ?? []);
-      own.promises.push({
+      acceptorFacts.promises.push({
         kind: 'promise',
         ballot: compiled.rankOf(event.ballot),
         vote: highestOf(votes),
         at,
       });
-      speak(votes, false);
+      recordVotes(votes, false);
       break;
     }
     case 'accepted':
-      speak(
+      recordVotes(
         [{ ballot: compiled.rankOf(event.ballot), value: compiled.valueOf(event.value) }],
         true,
       );
       break;
     case 'crash':
-      own.stops.push(at);
-      down.add(event.at);
+      acceptorFacts.stops.push(at);
+      crashedNodes.add(event.at);
       break;
     case 'restart':
-      // It stopped in the line before that says so, if it cannot have come back in between.
-      if (!down.has(event.at) || hidesRestarts) own.stops.push(at);
-      down.delete(event.at);
-      claim(
+      // After a logged crash the restart is no further crash, unless an unlogged restart may lie
+      // between them.
+      if (!crashedNodes.has(event.at) || hidesRestarts) acceptorFacts.stops.push(at);
+      crashedNodes.delete(event.at);
+      recordLoggedState(
         compiled,
-        own,
+        acceptorFacts,
         compiled.header.durable === 'none'
           ? { ...event, promised: event.promised ?? [], votes: event.votes ?? [] }
           : event,
         at,
-        speak,
+        recordVotes,
       );
       break;
     case 'state':
-      claim(compiled, own, event, at, speak);
+      recordLoggedState(compiled, acceptorFacts, event, at, recordVotes);
       break;
     default:
       break;
   }
 }
 
-function claim(
+function recordLoggedState(
   compiled: Compiled,
-  own: AcceptorFacts,
+  acceptorFacts: AcceptorFacts,
   { promised, votes }: RestartEvent | StateEvent,
   at: number,
-  speak: (votes: readonly Vote[], isCast: boolean) => void,
+  recordVotes: (votes: readonly Vote[], isCast: boolean) => void,
 ): void {
-  const cast = votes && votesIn(compiled, votes);
-  speak(cast ?? [], false);
-  own.claims.push({
+  const loggedVotes = votes && votesIn(compiled, votes);
+  recordVotes(loggedVotes ?? [], false);
+  acceptorFacts.claims.push({
     at,
     promised: promised === undefined ? undefined : isNone(promised) ? 0 : compiled.rankOf(promised),
-    highest: cast && (highestOf(cast)?.ballot ?? 0),
+    highest: loggedVotes && (highestOf(loggedVotes)?.ballot ?? 0),
   });
 }
 
-function before({ isInOrder }: Compiled, lines: readonly TracedEvent[]): number[][] {
+function computePredecessors({ isInOrder }: Compiled, lines: readonly TracedEvent[]): number[][] {
   if (isInOrder) return lines.map((_, at) => (at === 0 ? [] : [at - 1]));
-  const ofNode = new Map<string, { readonly i: bigint; readonly at: number }[]>();
-  // An order that was found may have lost its indices since; then nothing is known of causes.
+  const eventsByNode = new Map<string, { readonly i: bigint; readonly at: number }[]>();
+  // A reconstructed order may have been written without indices. Causes are then ignored.
   lines.forEach(
-    ({ event: { at: node, i } }, at) => i !== undefined && push(ofNode, node, { i: BigInt(i), at }),
+    ({ event: { at: node, i } }, at) =>
+      i !== undefined && appendToGroup(eventsByNode, node, { i: BigInt(i), at }),
   );
-  const last = new Map<string, number>();
+  const lastIndexByNode = new Map<string, number>();
   return lines.map(({ event: { at: node, cause } }, at) => {
-    // What it names may be of a kind that is not known here; and no order has all causes before what they cause, if this one has not.
-    const caused =
+    // The cause may be an event of an ignored kind, so use the last event up to it. A cause that
+    // comes later is dropped: no order satisfies all causes if this one does not.
+    const causeIndex =
       cause &&
-      ofNode
+      eventsByNode
         .get(cause.at)
         ?.filter(({ i }) => i <= BigInt(cause.i))
         .at(-1)?.at;
-    const earlier = [last.get(node), caused].filter(
-      (place) => place !== undefined && place < at,
+    const predecessors = [lastIndexByNode.get(node), causeIndex].filter(
+      (index) => index !== undefined && index < at,
     ) as number[];
-    last.set(node, at);
-    return earlier;
+    lastIndexByNode.set(node, at);
+    return predecessors;
   });
 }
 
-function push<T>(lists: Map<string, T[]>, key: string, item: T): void {
+function appendToGroup<T>(lists: Map<string, T[]>, key: string, item: T): void {
   const list = lists.get(key);
   if (list === undefined) lists.set(key, [item]);
   else list.push(item);

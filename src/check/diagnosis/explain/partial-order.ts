@@ -1,15 +1,21 @@
 /**
- * An order of steps that grows by "this before that" and can be taken back: Pearce and Kelly, "A Dynamic Topological Sort
- * Algorithm for Directed Acyclic Graphs" (2007). Where both cannot be, it says which decisions are to blame.
+ * A partial order of steps with incremental cycle detection and undo. It maintains a topological
+ * order as in Pearce and Kelly, "A Dynamic Topological Sort Algorithm for Directed Acyclic Graphs"
+ * (2007): a new edge reorders only the steps between its two ends. An edge that would close a cycle
+ * is refused, and the decisions on that cycle are returned. explain.test.ts compares this with a
+ * plain reachability search.
  */
 
-/** The decisions that exclude something, by number; 0, which is always in force, is left out. */
+/**
+ * The numbers of the search decisions that cause a conflict. Decision 0, the trace itself, is never
+ * included.
+ */
 export type Blame = ReadonlySet<number>;
 
 export const NOBODY: Blame = new Set();
 
 export class StepOrder {
-  /** Nodes that were looked at: what the search costs. */
+  /** The number of steps visited so far, which is charged to the search budget. */
   visited = 0;
   private readonly after: number[][] = [];
   private readonly before: number[][] = [];
@@ -18,23 +24,21 @@ export class StepOrder {
   private readonly trail: number[] = [];
   private last = 0;
 
-  /** The number of a new step; without a place it is last, for now. */
-  add(place?: number): number {
-    this.last = Math.max(this.last + 1, place ?? 0);
+  /** Adds a step and returns its number. Without a position, the step initially comes last. */
+  add(position?: number): number {
+    this.last = Math.max(this.last + 1, position ?? 0);
     this.after.push([]);
     this.before.push([]);
     this.decisions.push([]);
-    return this.place.push(place ?? this.last) - 1;
+    return this.place.push(position ?? this.last) - 1;
   }
 
-  /** All steps, in an order that keeps what was required. */
+  /** Returns all steps in a topological order. */
   sorted(): number[] {
-    return this.place
-      .map((_, step) => step)
-      .sort((one, other) => this.place[one]! - this.place[other]!);
+    return this.place.map((_, step) => step).sort((a, b) => this.place[a]! - this.place[b]!);
   }
 
-  /** What there is now, for `undo`. */
+  /** Returns a checkpoint for `undo`. */
   mark(): { readonly edges: number; readonly steps: number } {
     return { edges: this.trail.length, steps: this.place.length };
   }
@@ -48,72 +52,78 @@ export class StepOrder {
     for (const list of [this.after, this.before, this.decisions, this.place]) list.length = steps;
   }
 
-  /** Requires the one before the other; null if that can be. */
-  require(one: number, other: number, decision: number): Blame | null {
+  /**
+   * Requires step `earlier` to precede step `later`. Returns null on success, or the conflict set
+   * if that would close a cycle.
+   */
+  require(earlier: number, later: number, decision: number): Blame | null {
     this.visited++;
-    if (one === other) return NOBODY;
-    if (this.place[one]! > this.place[other]!) {
-      const path = this.follow(other, one);
-      if (path !== null) return path;
+    if (earlier === later) return NOBODY;
+    if (this.place[earlier]! > this.place[later]!) {
+      const conflict = this.follow(later, earlier);
+      if (conflict !== null) return conflict;
     }
-    this.after[one]!.push(other);
-    this.before[other]!.push(one);
-    this.decisions[one]!.push(decision);
-    this.trail.push(one);
+    this.after[earlier]!.push(later);
+    this.before[later]!.push(earlier);
+    this.decisions[earlier]!.push(decision);
+    this.trail.push(earlier);
     return null;
   }
 
-  /** Puts what follows `from` after what leads to `to`; or the decisions by which `to` follows `from`. */
+  /**
+   * Moves the descendants of `from` behind the ancestors of `to`. If `from` reaches `to`, returns
+   * the decisions on that path instead.
+   */
   private follow(from: number, to: number): Blame | null {
     const parents = new Map<number, number>([[from, -1]]);
-    const ahead = this.reach(
+    const descendants = this.reach(
       from,
       this.after,
       (step) => this.place[step]! <= this.place[to]!,
       parents,
     );
     if (parents.has(to)) return this.blameFor(to, parents);
-    const behind = this.reach(
+    const ancestors = this.reach(
       to,
       this.before,
       (step) => this.place[step]! >= this.place[from]!,
       new Map([[to, -1]]),
     );
-    const byPlace = (one: number, other: number): number => this.place[one]! - this.place[other]!;
-    const steps = [...behind.sort(byPlace), ...ahead.sort(byPlace)];
-    const places = steps.map((step) => this.place[step]!).sort((one, other) => one - other);
-    steps.forEach((step, index) => (this.place[step] = places[index]!));
+    const byPosition = (a: number, b: number): number => this.place[a]! - this.place[b]!;
+    const steps = [...ancestors.sort(byPosition), ...descendants.sort(byPosition)];
+    const positions = steps.map((step) => this.place[step]!).sort((a, b) => a - b);
+    steps.forEach((step, index) => (this.place[step] = positions[index]!));
     return null;
   }
 
   private reach(
     from: number,
-    next: readonly number[][],
-    isNear: (step: number) => boolean,
+    adjacency: readonly number[][],
+    isInRange: (step: number) => boolean,
     parents: Map<number, number>,
   ): number[] {
-    const found = [from];
-    for (let at = 0; at < found.length; at++) {
+    const reached = [from];
+    for (let index = 0; index < reached.length; index++) {
       this.visited++;
-      for (const step of next[found[at]!]!) {
-        if (parents.has(step) || !isNear(step)) continue;
-        parents.set(step, found[at]!);
-        found.push(step);
+      for (const step of adjacency[reached[index]!]!) {
+        if (parents.has(step) || !isInRange(step)) continue;
+        parents.set(step, reached[index]!);
+        reached.push(step);
       }
     }
-    return found;
+    return reached;
   }
 
   private blameFor(to: number, parents: ReadonlyMap<number, number>): Blame {
-    const blame = new Set<number>();
+    const conflictSet = new Set<number>();
     for (
       let step = to, parent = parents.get(step)!;
       parent >= 0;
       step = parent, parent = parents.get(step)!
     ) {
       const decision = this.decisions[parent]![this.after[parent]!.indexOf(step)]!;
-      if (decision > 0) blame.add(decision);
+      if (decision > 0) conflictSet.add(decision);
     }
-    return blame;
+    return conflictSet;
   }
 }

@@ -1,7 +1,8 @@
 /**
- * Looks for assumptions that meet all that the lines of a log need. Depth first; a need that cannot be met says which
- * decisions are to blame, and the search goes back to the last of these (Prosser, "Hybrid Algorithms for the Constraint
- * Satisfaction Problem", 1993): what has nothing to do with it is not tried again.
+ * Searches depth-first for hidden steps that meet all obligations of a trace. When an obligation
+ * cannot be met, the search jumps back to the latest decision in its conflict set and skips
+ * unrelated decisions. This is conflict-directed backjumping (Prosser, "Hybrid Algorithms for the
+ * Constraint Satisfaction Problem", 1993).
  */
 import type { Facts } from './facts.js';
 import type { Choice, Options } from './choices.js';
@@ -11,15 +12,15 @@ import { Steps } from './steps.js';
 import type { Ballot } from '../../../../model/words.js';
 
 export interface Found {
-  /** Undefined: nobody knows, for the budget is spent. */
+  /** Undefined if the budget ran out first. */
   readonly isExplained: boolean | undefined;
-  /** With all that is assumed, if something explains the log. */
+  /** If the trace is explained, these include all assumed steps. */
   readonly steps: Steps;
-  /** What was looked at. */
+  /** The part of the budget that was used. */
   readonly spent: number;
 }
 
-interface Frame {
+interface SearchFrame {
   readonly need: Need;
   readonly choices: Iterator<Choice>;
   readonly excluded: Set<number>;
@@ -27,26 +28,34 @@ interface Frame {
   readonly before: ReturnType<Steps['mark']>;
 }
 
-/** `lowest`: the ballot that may do without phase 1. `budget`: so much may be looked at. */
-export function searchFor(facts: Facts, lowest: Ballot, options: Options, budget: number): Found {
-  const steps = new Steps(facts, lowest);
+/**
+ * Runs one search. `lowestBallot` may skip phase 1, and `budget` limits the choices tried plus the
+ * steps visited.
+ */
+export function searchFor(
+  facts: Facts,
+  lowestBallot: Ballot,
+  options: Options,
+  budget: number,
+): Found {
+  const steps = new Steps(facts, lowestBallot);
   if (steps.contradiction !== null) return { isExplained: false, steps, spent: 0 };
-  const frames: Frame[] = [];
-  const read = steps.order.visited;
-  let tried = 0;
-  const spent = (): number => steps.order.visited - read + tried;
+  const frames: SearchFrame[] = [];
+  const initialVisitedCount = steps.order.visited;
+  let triedChoices = 0;
+  const usedBudget = (): number => steps.order.visited - initialVisitedCount + triedChoices;
   for (;;) {
-    const need = steps.nextNeed();
-    if (need === undefined) return { isExplained: true, steps, spent: spent() };
-    enter(frames, steps, need, options);
+    const obligation = steps.nextNeed();
+    if (obligation === undefined) return { isExplained: true, steps, spent: usedBudget() };
+    pushFrame(frames, steps, obligation, options);
     let isMet = false;
     while (!isMet) {
-      if (spent() > budget) return { isExplained: undefined, steps, spent: spent() };
-      tried++;
+      if (usedBudget() > budget) return { isExplained: undefined, steps, spent: usedBudget() };
+      triedChoices++;
       const frame = frames.at(-1)!;
       const choice = frame.choices.next();
       if (choice.done === true) {
-        if (!goBack(frames, steps)) return { isExplained: false, steps, spent: spent() };
+        if (!backjump(frames, steps)) return { isExplained: false, steps, spent: usedBudget() };
         continue;
       }
       const failure = choice.value(frames.length);
@@ -58,30 +67,34 @@ export function searchFor(facts: Facts, lowest: Ballot, options: Options, budget
   }
 }
 
-function enter(frames: Frame[], steps: Steps, need: Need, options: Options): void {
-  const excluded = new Set<number>();
+function pushFrame(frames: SearchFrame[], steps: Steps, obligation: Need, options: Options): void {
+  const conflicts = new Set<number>();
   const before = steps.mark();
-  steps.meet(need);
+  steps.meet(obligation);
   frames.push({
-    need,
-    choices: choicesFor(steps, need, options, excluded),
-    excluded,
+    need: obligation,
+    choices: choicesFor(steps, obligation, options, conflicts),
+    excluded: conflicts,
     before,
     mark: steps.mark(),
   });
 }
 
-/** To the last decision that is to blame for what cannot be met; false if none is. */
-function goBack(frames: Frame[], steps: Steps): boolean {
-  const { need, excluded, before } = frames.at(-1)!;
+/**
+ * Backjumps to the latest decision that conflicts with the current obligation. Returns false if
+ * there is none, so that no explanation exists.
+ */
+function backjump(frames: SearchFrame[], steps: Steps): boolean {
+  const { need: obligation, excluded: conflicts, before } = frames.at(-1)!;
   steps.undo(before);
   frames.pop();
-  const reasons = new Set([...excluded, need.decision].filter((decision) => decision > 0));
-  const last = Math.max(0, ...reasons);
-  while (frames.length > last) steps.undo(frames.pop()!.before);
-  if (last === 0) return false;
-  const culprit = frames.at(-1)!;
-  steps.undo(culprit.mark);
-  for (const decision of reasons) if (decision !== last) culprit.excluded.add(decision);
+  const reasons = new Set([...conflicts, obligation.decision].filter((decision) => decision > 0));
+  const targetDecision = Math.max(0, ...reasons);
+  while (frames.length > targetDecision) steps.undo(frames.pop()!.before);
+  if (targetDecision === 0) return false;
+  const targetFrame = frames.at(-1)!;
+  steps.undo(targetFrame.mark);
+  for (const decision of reasons)
+    if (decision !== targetDecision) targetFrame.excluded.add(decision);
   return true;
 }

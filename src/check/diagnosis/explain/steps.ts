@@ -1,14 +1,15 @@
 /**
- * The steps of a run that could have left a log: those in it, and those assumed besides. Whatever is assumed requires some steps
- * before others, and excludes some; nothing else. So a run exists exactly if what is assumed suffices for every line and
- * its requirements have no cycle:
- * - A vote comes after its proposal, and before the lines that speak of it.
- * - A promise of b that reports r excludes all votes of its acceptor between r and b (before it they would be left out, after it
- *   they are forbidden), and comes after its other votes below b, and after the one it reports. Votes from b on are free.
- * - A proposal comes after promises of a quorum that allow it. One that is not in the log is given for a proposal, just before it,
- *   for any earlier it would only forbid more.
- * - A decision comes after votes of a quorum; what an acceptor claims after a restart, after the promises and votes that it
- *   covers, and before all higher ones.
+ * The steps of a candidate run: the logged events plus assumed hidden steps. An assumption only
+ * orders steps or excludes other steps. So a run exists exactly if the assumptions meet every
+ * obligation and their ordering constraints have no cycle:
+ * - A vote follows its proposal and precedes the events that mention it.
+ * - A promise of ballot b that reports ballot r excludes the acceptor's votes between r and b: an
+ *   earlier one would have been reported, and a later one is forbidden. It follows the reported
+ *   vote and all other votes below b. Votes from b upwards are unconstrained.
+ * - A proposal follows a quorum of promises that allow it. A hidden promise is placed just before
+ *   its proposal, because an earlier position would only forbid more.
+ * - A decision follows a quorum of votes. A logged acceptor state follows the promises and votes
+ *   that it covers, and precedes all higher ones.
  */
 import { forbids, rulesOut } from '../../../../model/rules/hidden-rules.js';
 import type { Ballot, Value, Vote } from '../../../../model/words.js';
@@ -17,7 +18,11 @@ import { NOBODY, StepOrder } from './partial-order.js';
 import type { Facts, KnownVote } from './facts.js';
 import type { AcceptorSet } from '../../../../model/quorum.js';
 
-/** What a line, or another assumption, still needs. `decision`: the one that made it necessary. */
+/**
+ * Something that a logged event or an assumption still requires: a time for a vote (`cast`), a
+ * quorum of votes (`decide`), or a quorum of promises (`found`). `decision` is the search decision
+ * that created it.
+ */
 export type Need =
   | {
       readonly kind: 'cast';
@@ -47,16 +52,24 @@ export type Need =
 
 export type Founding = Extract<Need, { kind: 'found' }>;
 
-const TURN: Readonly<Record<Need['kind'], number>> = { cast: 0, decide: 1, found: 2 };
-const placeOf = (need: Need): number =>
-  need.kind === 'cast' ? need.acceptor : need.kind === 'decide' ? need.at : need.step;
-const inTurn = (one: Need, other: Need): number =>
-  TURN[one.kind] - TURN[other.kind] ||
-  other.decision - one.decision ||
-  one.ballot - other.ballot ||
-  placeOf(one) - placeOf(other);
+const OBLIGATION_PRIORITY: Readonly<Record<Need['kind'], number>> = {
+  cast: 0,
+  decide: 1,
+  found: 2,
+};
+const tieBreakerOf = (obligation: Need): number =>
+  obligation.kind === 'cast'
+    ? obligation.acceptor
+    : obligation.kind === 'decide'
+      ? obligation.at
+      : obligation.step;
+const compareObligations = (a: Need, b: Need): number =>
+  OBLIGATION_PRIORITY[a.kind] - OBLIGATION_PRIORITY[b.kind] ||
+  b.decision - a.decision ||
+  a.ballot - b.ballot ||
+  tieBreakerOf(a) - tieBreakerOf(b);
 
-/** A promise that is not in the log, just before this step. It reports no vote above `highest`. */
+/** An unlogged promise, placed just before `step`. It reports no vote above `highest`. */
 interface HiddenPromise {
   readonly ballot: Ballot;
   readonly highest: Ballot;
@@ -64,47 +77,49 @@ interface HiddenPromise {
   readonly decision: number;
 }
 
-interface Assumed {
+interface AssumedStep {
   readonly step: number;
   readonly decision: number;
 }
 
-/** Room for hidden steps between two lines. */
-const SPAN = 2 ** 20;
+/**
+ * The distance between the positions of consecutive events, which leaves space for hidden steps.
+ */
+const POSITIONS_PER_EVENT = 2 ** 20;
 
 export class Steps {
   readonly order = new StepOrder();
-  /** The steps of the lines. */
+  /** The step number of each logged event. */
   readonly lines: readonly number[];
   readonly values = new Map<Ballot, { readonly value: Value; readonly decision: number }>();
   readonly proposals = new Map<Ballot, number>();
-  readonly votes: readonly Map<Ballot, Assumed & Vote>[];
+  readonly votes: readonly Map<Ballot, AssumedStep & Vote>[];
   readonly promises: readonly HiddenPromise[][];
   readonly chosen: (Vote & { readonly decision: number })[] = [];
-  /** Of the lines, in the order in which they are met; and of what is assumed. */
+  /** The obligations of the logged events, in the order in which they are met. */
   private readonly ofLines: Need[] = [];
   private met = 0;
   private readonly ofOthers = new Set<Need>();
-  /** Why no assumption helps. */
+  /** Set if the logged events conflict without any assumption. */
   contradiction: Blame | null = null;
   private readonly undoing: (() => void)[] = [];
   private readonly used = new Map<number, number>();
   private readonly everybody: AcceptorSet;
 
-  /** `lowest`: the ballot that may do without phase 1. */
+  /** `lowestBallot` is the ballot that may skip phase 1. */
   constructor(
     readonly facts: Facts,
     private readonly lowest: Ballot,
   ) {
-    this.lines = facts.lines.map((_, at) => this.order.add((at + 1) * SPAN));
+    this.lines = facts.lines.map((_, at) => this.order.add((at + 1) * POSITIONS_PER_EVENT));
     this.everybody = (1 << facts.acceptors.length) - 1;
     this.votes = facts.acceptors.map(() => new Map());
     this.promises = facts.acceptors.map(() => []);
     facts
       .before()
-      .forEach((earlier, at) =>
-        earlier.forEach((place) =>
-          this.insist(this.order.require(this.lines[place]!, this.lines[at]!, 0)),
+      .forEach((predecessors, at) =>
+        predecessors.forEach((position) =>
+          this.insist(this.order.require(this.lines[position]!, this.lines[at]!, 0)),
         ),
       );
     this.readProposals();
@@ -121,39 +136,44 @@ export class Steps {
         named: ballot,
         counted,
       });
-    this.ofLines.sort(inTurn);
+    this.ofLines.sort(compareObligations);
   }
 
-  private insist(blame: Blame | null): void {
-    this.contradiction ??= blame;
+  private insist(conflict: Blame | null): void {
+    this.contradiction ??= conflict;
   }
 
-  /** A step just before this line. */
+  /** Adds a step just before the event with this index. */
   private stepBefore(at: number): number {
-    const place = (this.used.get(at) ?? 0) + 1;
-    this.used.set(at, place);
-    return this.order.add(at * SPAN + place);
+    const position = (this.used.get(at) ?? 0) + 1;
+    this.used.set(at, position);
+    return this.order.add(at * POSITIONS_PER_EVENT + position);
   }
 
   private readProposals(): void {
     const { proposals, acceptors, hides, decisions } = this.facts;
-    const first = new Map<Ballot, Vote & { at: number; used?: AcceptorSet | undefined }>();
-    const votes = acceptors.flatMap((own) =>
-      [...own.votes.values()].map(({ spoken: at, ballot, value }) => ({ ballot, value, at })),
+    const firstMentions = new Map<Ballot, Vote & { at: number; used?: AcceptorSet | undefined }>();
+    const votes = acceptors.flatMap((acceptorFacts) =>
+      [...acceptorFacts.votes.values()].map(({ spoken: at, ballot, value }) => ({
+        ballot,
+        value,
+        at,
+      })),
     );
-    const named = hides.proposals
-      ? [...proposals, ...votes].sort((one, other) => one.at - other.at)
+    const mentions = hides.proposals
+      ? [...proposals, ...votes].sort((a, b) => a.at - b.at)
       : proposals;
-    for (const each of named) if (!first.has(each.ballot)) first.set(each.ballot, each);
+    for (const mention of mentions)
+      if (!firstMentions.has(mention.ballot)) firstMentions.set(mention.ballot, mention);
     for (const vote of [
-      ...named,
+      ...mentions,
       ...votes,
       ...decisions.flatMap(({ ballot, value }) =>
         ballot === undefined ? [] : [{ ballot, value }],
       ),
     ])
       this.insist(this.setValue(vote, 0));
-    for (const { ballot, value, at, used } of first.values()) {
+    for (const { ballot, value, at, used } of firstMentions.values()) {
       const step = hides.proposals ? this.stepBefore(at) : this.lines[at]!;
       this.proposals.set(ballot, step);
       if (hides.proposals || used === undefined)
@@ -189,18 +209,22 @@ export class Steps {
     this.order.undo(order);
   }
 
-  /** Votes first, then decisions, then what proposals were founded on: those assumed last, then the lowest ballot. */
+  /**
+   * Returns the next open obligation: votes first, then decisions, then proposals. Among proposals,
+   * the latest assumed comes first, then the lowest ballot.
+   */
   nextNeed(): Need | undefined {
     const next = this.ofLines[this.met];
     if (next !== undefined && next.kind !== 'found') return next;
-    let last: Need | undefined;
-    for (const need of this.ofOthers) if (last === undefined || inTurn(need, last) < 0) last = need;
-    return last ?? next;
+    let best: Need | undefined;
+    for (const obligation of this.ofOthers)
+      if (best === undefined || compareObligations(obligation, best) < 0) best = obligation;
+    return best ?? next;
   }
 
-  /** Nothing is to be done any more for the next need. */
-  meet(need: Need): void {
-    if (this.ofOthers.delete(need)) this.undoing.push(() => this.ofOthers.add(need));
+  /** Marks the obligation returned by `nextObligation` as met. */
+  meet(obligation: Need): void {
+    if (this.ofOthers.delete(obligation)) this.undoing.push(() => this.ofOthers.add(obligation));
     else {
       this.met++;
       this.undoing.push(() => this.met--);
@@ -209,18 +233,21 @@ export class Steps {
 
   private found({ ballot, value }: Vote, step: number, used: AcceptorSet, decision: number): void {
     if (ballot === this.lowest) return;
-    const need: Need = { kind: 'found', decision, ballot, value, step, used };
-    if (decision === 0) this.ofLines.push(need);
+    const obligation: Need = { kind: 'found', decision, ballot, value, step, used };
+    if (decision === 0) this.ofLines.push(obligation);
     else {
-      this.ofOthers.add(need);
-      this.undoing.push(() => this.ofOthers.delete(need));
+      this.ofOthers.add(obligation);
+      this.undoing.push(() => this.ofOthers.delete(obligation));
     }
   }
 
-  /** S11 of its ballot; and nothing else than a value chosen below. */
+  /**
+   * Assigns the ballot its value. A ballot has only one value (rule S11), which must equal any
+   * value chosen in a lower ballot.
+   */
   private setValue({ ballot, value }: Vote, decision: number): Blame | null {
-    const known = this.values.get(ballot);
-    if (known !== undefined) return known.value === value ? null : blame(known.decision);
+    const existing = this.values.get(ballot);
+    if (existing !== undefined) return existing.value === value ? null : blame(existing.decision);
     const chosen = this.chosen.find((other) => other.ballot < ballot && other.value !== value);
     if (chosen !== undefined) return blame(chosen.decision);
     this.values.set(ballot, { value, decision });
@@ -228,10 +255,10 @@ export class Steps {
     return null;
   }
 
-  /** S5: the vote has a proposal, in the log or not. */
+  /** Ensures that the vote has a logged or hidden proposal (rule S5). */
   private propose(vote: Vote, decision: number): Blame | null {
-    const other = this.setValue(vote, decision);
-    if (other !== null || this.proposals.has(vote.ballot)) return other;
+    const valueConflict = this.setValue(vote, decision);
+    if (valueConflict !== null || this.proposals.has(vote.ballot)) return valueConflict;
     if (!this.facts.hides.proposals) return NOBODY;
     const step = this.order.add();
     this.proposals.set(vote.ballot, step);
@@ -240,7 +267,7 @@ export class Steps {
     return null;
   }
 
-  /** A vote of which nothing is known but that it was cast before this line. */
+  /** Adds a vote that was cast at some point before the event with this index. */
   castBefore(acceptor: number, vote: Vote, at: number, decision: number): Blame | null {
     const step = decision === 0 ? this.stepBefore(at) : this.order.add();
     return (
@@ -249,32 +276,38 @@ export class Steps {
     );
   }
 
-  /** A vote that no line speaks of; or one that there is already. */
+  /** Assumes a vote that no event mentions. Succeeds at once if the vote already exists. */
   assume(acceptor: number, vote: Vote, decision: number): Blame | null {
-    const known = this.votes[acceptor]!.get(vote.ballot);
-    if (known !== undefined) return known.value === vote.value ? null : blame(known.decision);
+    const existing = this.votes[acceptor]!.get(vote.ballot);
+    if (existing !== undefined)
+      return existing.value === vote.value ? null : blame(existing.decision);
     if (this.facts.hides.votes) return this.cast(acceptor, vote, this.order.add(), decision);
     const stop = this.facts.acceptors[acceptor]!.stops.at(-1);
     return stop === undefined ? NOBODY : this.castBefore(acceptor, vote, stop, decision);
   }
 
-  /** The vote is cast in this step: before the promises that it must be reported by, or be impossible. */
+  /**
+   * Casts the vote at the given step and orders it before the promises of higher ballots. Fails if
+   * one of them should have reported it.
+   */
   cast(acceptor: number, { ballot, value }: Vote, step: number, decision: number): Blame | null {
     const { promises, claims } = this.facts.acceptors[acceptor]!;
-    const unproposed = this.propose({ ballot, value }, decision);
-    if (unproposed !== null) return unproposed;
+    const proposalConflict = this.propose({ ballot, value }, decision);
+    if (proposalConflict !== null) return proposalConflict;
     const vote = { ballot, value };
     if (promises.some((promise) => rulesOut(promise, vote))) return NOBODY;
-    const hidden = this.promises[acceptor]!.find(
+    const hiddenPromise = this.promises[acceptor]!.find(
       (promise) => forbids(promise, vote) && ballot > promise.highest,
     );
-    if (hidden !== undefined) return blame(hidden.decision);
-    const forbidden = promises.find((promise) => forbids(promise, vote));
+    if (hiddenPromise !== undefined) return blame(hiddenPromise.decision);
+    const forbiddingPromise = promises.find((promise) => forbids(promise, vote));
     this.votes[acceptor]!.set(ballot, { ...vote, step, decision });
     this.undoing.push(() => this.votes[acceptor]!.delete(ballot));
     return this.inOrder(decision, [
       [this.proposals.get(ballot)!, step],
-      ...(forbidden === undefined ? [] : [[step, this.lines[forbidden.at]!] as const]),
+      ...(forbiddingPromise === undefined
+        ? []
+        : [[step, this.lines[forbiddingPromise.at]!] as const]),
       ...claims
         .filter(({ highest }) => highest !== undefined && highest < ballot)
         .map(({ at }) => [this.lines[at]!, step] as const),
@@ -284,7 +317,7 @@ export class Steps {
     ]);
   }
 
-  /** The acceptor gives the promise that this founding needs, and it is not in the log. */
+  /** Assumes a hidden promise of the acceptor for the given proposal. */
   promise(
     acceptor: number,
     { ballot, step }: Founding,
@@ -292,8 +325,9 @@ export class Steps {
     decision: number,
   ): Blame | null {
     const votes = [...this.votes[acceptor]!.values()].filter((vote) => forbids({ ballot }, vote));
-    const leftOut = votes.filter((vote) => vote.ballot > highest);
-    if (leftOut.length > 0) return blame(Math.min(...leftOut.map((vote) => vote.decision)));
+    const unreportedVotes = votes.filter((vote) => vote.ballot > highest);
+    if (unreportedVotes.length > 0)
+      return blame(Math.min(...unreportedVotes.map((vote) => vote.decision)));
     const list = this.promises[acceptor]!;
     list.push({ ballot, highest, step, decision });
     this.undoing.push(() => list.pop());
@@ -306,10 +340,13 @@ export class Steps {
     ]);
   }
 
-  /** No ballot above one in which a value is chosen has another value. It follows from the rest, and is quicker. */
+  /**
+   * Records a chosen value, which every higher ballot must then have. The other constraints imply
+   * this, but checking it directly prunes the search.
+   */
   choose(vote: Vote, decision: number): Blame | null {
-    for (const [ballot, { value, decision: by }] of this.values)
-      if (ballot > vote.ballot && value !== vote.value) return blame(by);
+    for (const [ballot, { value, decision: assigningDecision }] of this.values)
+      if (ballot > vote.ballot && value !== vote.value) return blame(assigningDecision);
     this.chosen.push({ ...vote, decision });
     this.undoing.push(() => this.chosen.pop());
     return null;
@@ -317,10 +354,10 @@ export class Steps {
 
   inOrder(
     decision: number,
-    pairs: readonly (readonly [one: number, other: number])[],
+    pairs: readonly (readonly [earlier: number, later: number])[],
   ): Blame | null {
-    for (const [one, other] of pairs) {
-      const cycle = this.order.require(one, other, decision);
+    for (const [earlier, later] of pairs) {
+      const cycle = this.order.require(earlier, later, decision);
       if (cycle !== null) return cycle;
     }
     return null;

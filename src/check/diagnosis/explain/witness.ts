@@ -1,6 +1,7 @@
 /**
- * A run that explains a log, as the log that it would leave if nothing were missing: ballots and values by number. The judges
- * know it for one that keeps all rules, or the search is wrong.
+ * Turns a successful search into a witness: a complete trace with the hidden steps filled in, and
+ * with numbered ballots and values. Checking the witness with the ordinary rules guards against
+ * bugs in the search.
  */
 import type { Ballot, Names } from '../../../../model/words.js';
 import { isOfSafety } from '../../../../model/rules/rules.js';
@@ -18,11 +19,18 @@ import { findingsIn } from '../contradiction.js';
 import type { Steps } from './steps.js';
 import { isNone } from '../../rules/terms.js';
 
-/** Of these, whatever is missing: who opens and owns ballots, and who proposed to propose, no hidden step can say. */
-const NOT_ASKED: ReadonlySet<string> = new Set(['ballot-owned', 'validity', 'quorums-intersect']);
+/**
+ * Rules that a witness need not satisfy. Hidden steps do not model ballot ownership, client
+ * requests or the header's quorums.
+ */
+const IGNORED_RULES: ReadonlySet<string> = new Set([
+  'ballot-owned',
+  'validity',
+  'quorums-intersect',
+]);
 
-/** Fields with ballots and values of any kind of event. */
-interface Fields {
+/** The fields that hold ballots and values, across all kinds of event. */
+interface BallotAndValueFields {
   readonly ballot?: TraceEventBallot;
   readonly promised?: TraceEventBallot | [];
   readonly votes?: readonly ReportedVote[];
@@ -33,51 +41,51 @@ type TraceEventBallot = ReportedVote['ballot'];
 
 export interface Witness {
   readonly trace: Trace;
-  /** An event of the log in the words of the witness. */
+  /** Translates an event of the original trace into the witness's numbering. */
   readonly inItsWords: (event: TraceEvent) => TraceEvent;
-  /** Back to those of the log. */
+  /** Maps the witness's numbers back to the names in the original trace. */
   readonly names: Names;
 }
 
-/** The run. */
+/** Builds the witness trace from a search that met all obligations. */
 export function witnessOf(steps: Steps): Witness {
   const { facts } = steps;
   const { compiled } = facts;
-  const known = Array.from({ length: compiled.ballots }, (_, index) => index + 1);
-  const ballots = [...new Set([...known, ...steps.values.keys()])].sort(
-    (one, other) => one - other,
-  );
+  const traceBallots = Array.from({ length: compiled.ballots }, (_, index) => index + 1);
+  const ballots = [...new Set([...traceBallots, ...steps.values.keys()])].sort((a, b) => a - b);
   const rankOf = (ballot: Ballot): number => ballots.indexOf(ballot) + 1;
-  const inItsWords = (event: TraceEvent): TraceEvent => numbered(compiled, rankOf, event);
+  const translateEvent = (event: TraceEvent): TraceEvent => renumberEvent(compiled, rankOf, event);
   const header: TraceHeader = {
     ...asComplete(compiled.header),
     ballots: { kind: 'integer' },
     order: 'total',
     linearized: false,
   };
-  const events = [...stepsOf(steps, rankOf, inItsWords)].map((event, at): TracedEvent => ({
-    event,
-    line: at + 2,
-  }));
+  const events = [...witnessEvents(steps, rankOf, translateEvent)].map(
+    (event, index): TracedEvent => ({
+      event,
+      line: index + 2,
+    }),
+  );
   const nameOf = (rank: Ballot): string =>
     rank > 0 && ballots[rank - 1] !== undefined && !Number.isInteger(ballots[rank - 1])
       ? 'of no line'
       : compiled.names.ballot(ballots[rank - 1] ?? (rank === 0 ? 0 : compiled.ballots + 1));
   return {
     trace: { file: compiled.trace.file, header, headerLine: 1, events, warnings: [] },
-    inItsWords,
+    inItsWords: translateEvent,
     names: { ...compiled.names, ballot: nameOf },
   };
 }
 
-/** The lines of the log, and between them what is assumed. */
-function* stepsOf(
+/** Yields the logged events and the assumed steps in a topological order. */
+function* witnessEvents(
   steps: Steps,
   rankOf: (ballot: Ballot) => number,
-  inItsWords: (event: TraceEvent) => TraceEvent,
+  translateEvent: (event: TraceEvent) => TraceEvent,
 ): Generator<TraceEvent> {
   const { facts } = steps;
-  const { acceptors: ids, header } = facts.compiled;
+  const { acceptors: acceptorIds, header } = facts.compiled;
   const lines = new Map(steps.lines.map((step, at) => [step, facts.lines[at]!.event]));
   const leaders = new Map(
     facts.lines.flatMap(({ event }) =>
@@ -86,21 +94,27 @@ function* stepsOf(
         : [],
     ),
   );
-  const anyLeader = header.nodes.find(({ roles }) => roles.includes('leader'))?.id ?? ids[0]!;
-  const cast = ids.map((): ReportedVote[] => []);
-  const promises = byStep(
+  const anyLeader =
+    header.nodes.find(({ roles }) => roles.includes('leader'))?.id ?? acceptorIds[0]!;
+  const castVotes = acceptorIds.map((): ReportedVote[] => []);
+  const promises = groupByStep(
     steps.promises.flatMap((list, acceptor) => list.map((promise) => ({ ...promise, acceptor }))),
   );
-  const votes = byStep(
+  const votes = groupByStep(
     steps.votes.flatMap((list, acceptor) =>
       [...list.values()].map((vote) => ({ ...vote, acceptor })),
     ),
   );
-  const proposals = byStep([...steps.proposals].map(([ballot, step]) => ({ ballot, step })));
+  const proposals = groupByStep([...steps.proposals].map(([ballot, step]) => ({ ballot, step })));
   for (const step of steps.order.sorted()) {
     const line = lines.get(step);
     for (const { acceptor, ballot, highest } of promises.get(step) ?? [])
-      yield promiseOf(ids[acceptor]!, rankOf(ballot), rankOf(highest), cast[acceptor]!);
+      yield buildHiddenPromise(
+        acceptorIds[acceptor]!,
+        rankOf(ballot),
+        rankOf(highest),
+        castVotes[acceptor]!,
+      );
     for (const { ballot } of line === undefined ? (proposals.get(step) ?? []) : [])
       yield {
         at: leaders.get(ballot) ?? anyLeader,
@@ -109,42 +123,42 @@ function* stepsOf(
         value: steps.values.get(ballot)!.value,
       };
     for (const { acceptor, ballot, value } of votes.get(step) ?? []) {
-      cast[acceptor]!.push({ ballot: rankOf(ballot), value });
+      castVotes[acceptor]!.push({ ballot: rankOf(ballot), value });
       if (line === undefined)
-        yield { at: ids[acceptor]!, kind: 'accepted', ballot: rankOf(ballot), value };
+        yield { at: acceptorIds[acceptor]!, kind: 'accepted', ballot: rankOf(ballot), value };
     }
-    // Lines that are lost are there by now.
-    if (line !== undefined && line.kind !== 'lost') yield inItsWords(line);
+    // The witness fills in the lost events, so their markers are dropped.
+    if (line !== undefined && line.kind !== 'lost') yield translateEvent(line);
   }
 }
 
-function byStep<T extends { readonly step: number }>(items: readonly T[]): Map<number, T[]> {
-  const found = new Map<number, T[]>();
-  for (const item of items) found.set(item.step, [...(found.get(item.step) ?? []), item]);
-  return found;
+function groupByStep<T extends { readonly step: number }>(items: readonly T[]): Map<number, T[]> {
+  const groups = new Map<number, T[]>();
+  for (const item of items) groups.set(item.step, [...(groups.get(item.step) ?? []), item]);
+  return groups;
 }
 
-/** A promise that is not in the log: it reports the highest vote that it may, and at least the highest below its ballot. */
-function promiseOf(
+/** Builds a hidden promise that reports the acceptor's highest vote up to ballot `highest`. */
+function buildHiddenPromise(
   at: string,
   ballot: number,
   highest: number,
-  cast: readonly ReportedVote[],
+  castVotes: readonly ReportedVote[],
 ): PromiseEvent {
-  const votes = cast
+  const votes = castVotes
     .filter((vote) => Number(vote.ballot) <= highest)
-    .sort((one, other) => Number(other.ballot) - Number(one.ballot));
+    .sort((a, b) => Number(b.ballot) - Number(a.ballot));
   return { at, kind: 'promise', ballot, votes: votes.slice(0, 1) };
 }
 
-/** The event with numbers for ballots and values, and without what orders it among others. */
-function numbered(
+/** Returns the event with numbered ballots and values, and without its `i` and `cause` fields. */
+function renumberEvent(
   { rankOf, valueOf }: Compiled,
   newRank: (ballot: Ballot) => number,
   event: TraceEvent,
 ): TraceEvent {
   const { i: _, cause: __, ...rest } = event;
-  const { ballot, promised, votes, decided } = rest as Fields;
+  const { ballot, promised, votes, decided } = rest as BallotAndValueFields;
   const numberOf = (token: TraceEventBallot): number => newRank(rankOf(token));
   return {
     ...rest,
@@ -160,8 +174,11 @@ function numbered(
   } as unknown as TraceEvent;
 }
 
-/** What the judges say of it; nothing, if the search is right. */
+/**
+ * Returns the safety violations in a witness as "rule line" strings. There are none unless the
+ * search has a bug.
+ */
 export const objectionsTo = ({ trace }: Witness): string[] =>
   findingsIn(compile(trace), trace.events)
-    .filter(({ severity, rule }) => isOfSafety(severity) && !NOT_ASKED.has(rule))
+    .filter(({ severity, rule }) => isOfSafety(severity) && !IGNORED_RULES.has(rule))
     .map(({ rule, line }) => `${rule} ${line}`);
