@@ -1,16 +1,20 @@
 /**
- * The command line. Each command has a file of its own: most stand beside this one, those with more to do in the folders `check`,
- * `drive`, `explore` and `init`. A command reads its options, calls the library and prints what a report makes of the result; it decides
- * nothing itself. `terminal` is what all commands share, `loader` lets Node import TypeScript, and main.ts is what Node starts.
+ * Defines the command line. Each command has its own file, either in this folder or under `check`,
+ * `drive`, `explore` or `init`. A command parses its options, calls the library and prints the
+ * formatted result; it contains no checking logic. `terminal` holds shared helpers, `loader` lets
+ * Node import TypeScript, and main.ts is the entry point.
  */
 import { Command } from '@commander-js/extra-typings';
 import { VERSION } from './terminal/version.js';
 
-const EXIT_CODES = `
+const EXIT_CODES_HELP = `
 Exit codes: 0 conforms (or deviates, without --strict), 1 unsafe, 2 inconclusive, 3 bad input,
             4 the adapter failed, 5 nothing was tested, 64 wrong usage`;
 
-/** In the order of `paxcheck --help`. Only the one that is asked for is loaded: most of the start-up is reading what another one needs. */
+/**
+ * The commands, in the order of `paxcheck --help`. Only the requested command is loaded, because
+ * loading modules dominates start-up time.
+ */
 export const COMMANDS: Readonly<
   Record<string, { readonly about: string; readonly load: () => Promise<unknown> }>
 > = {
@@ -84,25 +88,28 @@ export const COMMANDS: Readonly<
   },
 };
 
-/** The program, for this command line: `asked` is its first word. */
-export async function program(asked: string | undefined): Promise<Command> {
-  const root = new Command('paxcheck')
+/**
+ * Builds the command-line parser. Only `commandName`, the first argument, is fully loaded; the
+ * other commands are stubs for the help text.
+ */
+export async function program(commandName: string | undefined): Promise<Command> {
+  const rootCommand = new Command('paxcheck')
     .description(
       'A formal model and conformance test suite for Paxos. Without a command: the tour.',
     )
     .version(VERSION)
-    .addHelpText('after', EXIT_CODES)
+    .addHelpText('after', EXIT_CODES_HELP)
     .showSuggestionAfterError()
     .exitOverride();
   for (const [name, { about, load }] of Object.entries(COMMANDS)) {
-    const isAsked =
-      name === asked ||
-      (name === 'map' && asked === 'maps') ||
-      (asked === undefined && name === 'tour');
-    const command = isAsked
-      ? ((await load()) as Command).exitOverride().addHelpText('after', EXIT_CODES)
+    const isRequested =
+      name === commandName ||
+      (name === 'map' && commandName === 'maps') ||
+      (commandName === undefined && name === 'tour');
+    const command = isRequested
+      ? ((await load()) as Command).exitOverride().addHelpText('after', EXIT_CODES_HELP)
       : new Command(name).description(about);
-    root.addCommand(command, { isDefault: name === 'tour' && asked === undefined });
+    rootCommand.addCommand(command, { isDefault: name === 'tour' && commandName === undefined });
   }
-  return root;
+  return rootCommand;
 }

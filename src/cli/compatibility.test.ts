@@ -25,16 +25,16 @@ const MODULES = { index, model, drive };
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const surface = JSON.parse(readFileSync(`${root}.ci/consumer/surface.json`, 'utf8')) as Surface;
 
-const missing = (recorded: string, actual: readonly string[]): string[] =>
+const missingNames = (recorded: string, actual: readonly string[]): string[] =>
   recorded.split(' ').filter((name) => name !== '' && !actual.includes(name));
 
 /** Returns the paths of all fields, such as `findings[].rule`. */
-function fieldsOf(value: unknown, path = ''): string[] {
-  if (Array.isArray(value)) return value.flatMap((item) => fieldsOf(item, `${path}[]`));
+function fieldPaths(value: unknown, path = ''): string[] {
+  if (Array.isArray(value)) return value.flatMap((item) => fieldPaths(item, `${path}[]`));
   if (value === null || typeof value !== 'object') return [];
   return Object.entries(value).flatMap(([key, item]) => {
     const field = path === '' ? key : `${path}.${key}`;
-    return [field, ...fieldsOf(item, field)];
+    return [field, ...fieldPaths(item, field)];
   });
 }
 
@@ -42,7 +42,7 @@ describe('the entry points', () => {
   const entries = Object.keys(MODULES) as (keyof typeof MODULES)[];
 
   it.each(entries)('%s exports every released value', (entry) => {
-    expect(missing(surface.exports[entry].values, Object.keys(MODULES[entry]))).toEqual([]);
+    expect(missingNames(surface.exports[entry].values, Object.keys(MODULES[entry]))).toEqual([]);
   });
 
   it('export every released type', () => {
@@ -53,7 +53,7 @@ describe('the entry points', () => {
     for (const entry of entries) {
       const module = checker.getSymbolAtLocation(compiled.getSourceFile(fileOf(entry))!)!;
       const names = checker.getExportsOfModule(module).map(({ name }) => name);
-      expect(missing(surface.exports[entry].types, names), entry).toEqual([]);
+      expect(missingNames(surface.exports[entry].types, names), entry).toEqual([]);
     }
   }, 60_000);
 });
@@ -62,9 +62,10 @@ describe('the command line', () => {
   it.each(Object.entries(surface.options))('%s keeps its options', async (name, recorded) => {
     const words = name.split(' ');
     let command: CommandUnknownOpts = await program(words[0]);
-    for (const word of words) command = command.commands.find((each) => each.name() === word)!;
+    for (const word of words)
+      command = command.commands.find((subcommand) => subcommand.name() === word)!;
     const flags = command.options.flatMap(({ short, long }) => [short ?? '', long ?? '']);
-    expect(missing(recorded, flags)).toEqual([]);
+    expect(missingNames(recorded, flags)).toEqual([]);
   });
 
   it.each(Object.entries(surface.commands))(
@@ -75,12 +76,12 @@ describe('the command line', () => {
         [bundled('src/cli/main.js'), ...line.split(' ')],
         { cwd: root, encoding: 'utf8' },
       );
-      const printed = stdout.split('\n').filter((text) => text !== '');
+      const outputLines = stdout.split('\n').filter((text) => text !== '');
       expect(status).toBe(exit);
       expect(
-        missing(
+        missingNames(
           fields,
-          printed.flatMap((text) => fieldsOf(JSON.parse(text))),
+          outputLines.flatMap((text) => fieldPaths(JSON.parse(text))),
         ),
       ).toEqual([]);
     },

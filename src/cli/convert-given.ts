@@ -1,18 +1,24 @@
-/** What the command line says about a run that does not tell it. */
+/**
+ * Parses `--acceptors` and `--quorums`, which describe the cluster of an imported TLC or ITF run
+ * that does not record it.
+ */
 import type { Given } from '../convert/from-states.js';
 import type { QuorumRule } from '../trace/wire/wire.js';
 import { UsageError } from './terminal/usage-error.js';
 
-const namesIn = (text: string): string[] => text.split(',').map((name) => name.trim());
+const splitNames = (text: string): string[] => text.split(',').map((name) => name.trim());
 
-/** Throws UsageError. What the names and sizes are worth is tested with the header that they end up in. */
+/**
+ * Parses both options. Throws UsageError. The names and sizes are validated later, as part of the
+ * trace header.
+ */
 export const givenBy = (acceptors: string | undefined, quorums: string | undefined): Given => ({
-  ...(acceptors !== undefined && { acceptors: acceptorsIn(acceptors) }),
-  ...(quorums !== undefined && { quorums: quorumsIn(quorums) }),
+  ...(acceptors !== undefined && { acceptors: parseAcceptors(acceptors) }),
+  ...(quorums !== undefined && { quorums: parseQuorums(quorums) }),
 });
 
-function acceptorsIn(text: string): string[] {
-  const names = namesIn(text);
+function parseAcceptors(text: string): string[] {
+  const names = splitNames(text);
   if (names.includes('') || new Set(names).size < names.length)
     throw new UsageError(
       `--acceptors ${text}: expected different names with commas between them`,
@@ -21,7 +27,7 @@ function acceptorsIn(text: string): string[] {
   return names;
 }
 
-function quorumsIn(text: string): QuorumRule {
+function parseQuorums(text: string): QuorumRule {
   if (text === 'majority') return { kind: 'majority' };
   const sizes = /^(\d{1,2}),(\d{1,2})$/.exec(text);
   if (sizes !== null)
@@ -31,6 +37,6 @@ function quorumsIn(text: string): QuorumRule {
       `--quorums ${text}: expected majority, two sizes such as 3,2, or sets such as {a1,a2},{a2,a3}`,
       'leave it out for majorities',
     );
-  const sets = [...text.matchAll(/\{([^{}]+)\}/g)].map(([, inner]) => namesIn(inner!));
+  const sets = [...text.matchAll(/\{([^{}]+)\}/g)].map(([, members]) => splitNames(members!));
   return { kind: 'sets', phase1: sets, phase2: sets };
 }

@@ -1,20 +1,29 @@
-/** The specification that goes with the records of a trace: FILE.tla, and FILE.cfg for TLC. */
+/**
+ * Writes the TLA+ specification (FILE.tla) and TLC configuration (FILE.cfg) that validate a
+ * converted trace.
+ */
 import { basename } from 'node:path';
 import { TRACE_CONFIG, traceSpec } from '../convert/trace-spec.js';
 import type { Trace } from '../trace/trace.js';
 import { saveText } from './terminal/save-text.js';
 import { UsageError } from './terminal/usage-error.js';
 
-/** Writes both. `records` is the file of the records, if they go into one. Throws UsageError. */
-export function saveSpec(file: string, trace: Trace, records: string | undefined): void {
-  const name = basename(file).replace(/\.tla$/, '');
-  // A module is called like its file.
-  if (!file.endsWith('.tla') || !/^[A-Za-z]\w*$/.test(name))
+/**
+ * Writes the .tla and .cfg files. `recordsFile` is the converted trace, unless that goes to
+ * standard output. Throws UsageError.
+ */
+export function saveSpec(file: string, trace: Trace, recordsFile: string | undefined): void {
+  const moduleName = basename(file).replace(/\.tla$/, '');
+  // A TLA+ module must have the same name as its file.
+  if (!file.endsWith('.tla') || !/^[A-Za-z]\w*$/.test(moduleName))
     throw new UsageError(
       `--spec ${file}: expected a file such as TraceSpec.tla, named with letters, digits and _`,
       'TLA+ wants a module in a file of the same name',
     );
-  const given = basename(records ?? '');
-  saveText(file, traceSpec(trace, name, /^[\w .@+-]+$/.test(given) ? given : 'trace.ndjson'));
+  const recordsName = basename(recordsFile ?? '');
+  saveText(
+    file,
+    traceSpec(trace, moduleName, /^[\w .@+-]+$/.test(recordsName) ? recordsName : 'trace.ndjson'),
+  );
   saveText(file.replace(/\.tla$/, '.cfg'), TRACE_CONFIG);
 }

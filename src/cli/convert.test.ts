@@ -7,10 +7,10 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { bundled } from '../../.ci/bundled.mjs';
 
-/** Each starts the command many times: seconds that npm test does without. */
-const SLOW = process.env.PAXCHECK_SLOW !== undefined;
+/** These tests start the CLI many times, which is too slow for `npm test`. */
+const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 
-const TRACE = fileURLToPath(
+const TRACE_PATH = fileURLToPath(
   new URL('../../traces/rejected/rule-promise-reports-highest-vote-broken.ndjson', import.meta.url),
 );
 
@@ -20,7 +20,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function run(...args: string[]): { code: number | null; stdout: string; stderr: string } {
+function runCli(...args: string[]): { code: number | null; stdout: string; stderr: string } {
   const { status, stdout, stderr } = spawnSync(
     process.execPath,
     [bundled('src/cli/main.js'), ...args],
@@ -28,35 +28,44 @@ function run(...args: string[]): { code: number | null; stdout: string; stderr: 
   );
   return { code: status, stdout, stderr };
 }
-const written = (file: string): string => readFileSync(join(folder, file), 'utf8');
+const readOutput = (file: string): string => readFileSync(join(folder, file), 'utf8');
 
-describe.skipIf(!SLOW)('paxcheck convert', () => {
-  it('there and back through ITF, also compressed, gives the same bytes', () => {
-    expect(run('convert', '--to', 'itf', '-o', 'run.itf.json', TRACE)).toEqual({
+describe.skipIf(!RUN_SLOW_TESTS)('paxcheck convert', () => {
+  it('round-trips a trace through compressed ITF byte for byte', () => {
+    expect(runCli('convert', '--to', 'itf', '-o', 'run.itf.json', TRACE_PATH)).toEqual({
       code: 0,
       stdout: '',
       stderr: '',
     });
-    writeFileSync(join(folder, 'run.itf.json.gz'), gzipSync(written('run.itf.json')));
-    expect(run('convert', '--to', 'paxos-trace', 'run.itf.json.gz')).toEqual({
+    writeFileSync(join(folder, 'run.itf.json.gz'), gzipSync(readOutput('run.itf.json')));
+    expect(runCli('convert', '--to', 'paxos-trace', 'run.itf.json.gz')).toEqual({
       code: 0,
-      stdout: readFileSync(TRACE, 'utf8'),
+      stdout: readFileSync(TRACE_PATH, 'utf8'),
       stderr: '',
     });
   });
 
-  it('records for TLA+, and a specification that reads them', () => {
+  it('writes TLA+ records and a specification that reads them', () => {
     expect(
-      run('convert', '--to', 'tla', '--spec', 'TraceSpec.tla', '-o', 'records.ndjson', TRACE).code,
+      runCli(
+        'convert',
+        '--to',
+        'tla',
+        '--spec',
+        'TraceSpec.tla',
+        '-o',
+        'records.ndjson',
+        TRACE_PATH,
+      ).code,
     ).toBe(0);
-    expect(written('TraceSpec.tla')).toMatch(
+    expect(readOutput('TraceSpec.tla')).toMatch(
       /^---- MODULE TraceSpec ----\n[^]*ELSE "records.ndjson"/,
     );
-    expect(written('TraceSpec.cfg')).toContain('NEXT Next');
-    expect(written('records.ndjson').split('\n')[0]).toContain('"kind":"prepare"');
+    expect(readOutput('TraceSpec.cfg')).toContain('NEXT Next');
+    expect(readOutput('records.ndjson').split('\n')[0]).toContain('"kind":"prepare"');
   });
 
-  it('logs of single nodes come in an order that explains them', () => {
+  it('puts per-node logs into a causally valid order', () => {
     const header = {
       format: 'paxos-trace',
       version: '1.0',
@@ -81,14 +90,14 @@ describe.skipIf(!SLOW)('paxcheck convert', () => {
         join(folder, `${at}.ndjson`),
         [header, { at, i: 0, ...event }].map((line) => `${JSON.stringify(line)}\n`).join(''),
       );
-    const { code, stdout } = run('convert', '--to', 'mermaid', 'a1.ndjson', 'p1.ndjson');
+    const { code, stdout } = runCli('convert', '--to', 'mermaid', 'a1.ndjson', 'p1.ndjson');
     expect([code, stdout.split('\n').slice(3)]).toEqual([
       0,
       ['  Note over p1: prepare 1', '  p1->>a1: prepare 1', '  a1-->>p1: promise 1, no vote', ''],
     ]);
   });
 
-  it('a run of TLC is a trace that can be checked, or whatever is asked for', () => {
+  it('imports a TLC run and converts it to the requested format', () => {
     const state = {
       maxBal: { a1: -1, a2: -1, a3: -1 },
       msgs: [{ type: '2b', acc: 'a1', bal: 0, val: 'v' }],
@@ -97,7 +106,7 @@ describe.skipIf(!SLOW)('paxcheck convert', () => {
       join(folder, 'dump.json'),
       JSON.stringify({ counterexample: { state: [[1, state]], action: [] }, vars: [] }),
     );
-    const { code, stdout } = run(
+    const { code, stdout } = runCli(
       'convert',
       '--to',
       'paxos-trace',
@@ -118,10 +127,12 @@ describe.skipIf(!SLOW)('paxcheck convert', () => {
         ],
       },
     });
-    expect(run('convert', '--from', 'tlc', '--to', 'shiviz', 'dump.json').stdout).toContain(
+    expect(runCli('convert', '--from', 'tlc', '--to', 'shiviz', 'dump.json').stdout).toContain(
       'accepted 0 "v"\na1 {"a1":1}\n',
     );
-    expect(run('convert', '--to', 'paxos-trace', '--acceptors', 'n1', 'dump.json')).toMatchObject({
+    expect(
+      runCli('convert', '--to', 'paxos-trace', '--acceptors', 'n1', 'dump.json'),
+    ).toMatchObject({
       code: 3,
       stdout: '',
       stderr: expect.stringContaining(
@@ -130,39 +141,39 @@ describe.skipIf(!SLOW)('paxcheck convert', () => {
     });
   });
 
-  it('bad input: exit code 3, where it is and what to do', () => {
+  it('exits with 3 on bad input, reporting the location and a hint', () => {
     writeFileSync(join(folder, 'bad.json'), '{"states":[{"maxBal":{},\n"msgs":[}]}');
-    expect(run('convert', '--to', 'itf', 'bad.json')).toMatchObject({
+    expect(runCli('convert', '--to', 'itf', 'bad.json')).toMatchObject({
       code: 3,
       stderr: expect.stringContaining('bad.json:2:9: TraceSyntaxError INVALID_JSON') as unknown,
     });
-    expect(run('convert', '--from', 'itf', '--to', 'itf', TRACE)).toMatchObject({
+    expect(runCli('convert', '--from', 'itf', '--to', 'itf', TRACE_PATH)).toMatchObject({
       code: 3,
       stderr: expect.stringContaining('--from paxos-trace') as unknown,
     });
-    expect(run('convert', '--to', 'itf', 'none.ndjson')).toMatchObject({ code: 3 });
+    expect(runCli('convert', '--to', 'itf', 'none.ndjson')).toMatchObject({ code: 3 });
   });
 
-  it('wrong usage: exit code 64, and nothing is written', () => {
-    writeFileSync(join(folder, 'two.ndjson'), readFileSync(TRACE, 'utf8').repeat(2));
+  it('exits with 64 on wrong usage and writes nothing', () => {
+    writeFileSync(join(folder, 'two.ndjson'), readFileSync(TRACE_PATH, 'utf8').repeat(2));
     writeFileSync(
       join(folder, 'log.ndjson'),
-      written('two.ndjson')
+      readOutput('two.ndjson')
         .split('\n')[0]!
         .replace('"synod"', '"multi"')
         .replace(/,"events":\d+/, ''),
     );
     const cases: [string[], string][] = [
       [['--to', 'itf', 'log.ndjson'], '--slot'],
-      [['--to', 'itf', '--spec', 'x.tla', TRACE], '--to tla'],
-      [['--to', 'tla', '--spec', '1.tla', TRACE], 'TraceSpec.tla'],
-      [['--to', 'itf', '--acceptors', 'a', TRACE], 'are for runs in itf or tlc'],
+      [['--to', 'itf', '--spec', 'x.tla', TRACE_PATH], '--to tla'],
+      [['--to', 'tla', '--spec', '1.tla', TRACE_PATH], 'TraceSpec.tla'],
+      [['--to', 'itf', '--acceptors', 'a', TRACE_PATH], 'are for runs in itf or tlc'],
       [['--to', 'itf', '--quorums', '{}', '--from', 'itf', 'x.json'], 'expected majority'],
       [['--to', 'itf', '-o', 'out.itf.json', 'two.ndjson'], '--line'],
       [['--to', 'itf', '--line', '3', 'two.ndjson'], 'in that line'],
     ];
     for (const [args, message] of cases)
-      expect([args, run('convert', ...args)]).toEqual([
+      expect([args, runCli('convert', ...args)]).toEqual([
         args,
         { code: 64, stdout: '', stderr: expect.stringContaining(message) as unknown },
       ]);

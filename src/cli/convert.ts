@@ -1,4 +1,7 @@
-/** `paxcheck convert`: runs from the tools of TLA+, and traces for other tools to read or show. */
+/**
+ * `paxcheck convert`: imports runs from TLA+ tools, and exports traces for other tools to check or
+ * display.
+ */
 import { Command, Option } from '@commander-js/extra-typings';
 import { wholeTrace } from '../check/single-decree/whole.js';
 import { isLog } from '../trace/wire/profiles.js';
@@ -45,12 +48,12 @@ Examples:
 Runs in itf and tlc are those of a specification in the form of Lamport's Paxos.tla, with the variables msgs and maxBal. What --to itf
 wrote is read back as it was.`;
 
-const SOURCES = ['paxos-trace', 'tlc', 'itf'] as const;
-const TARGETS = ['paxos-trace', 'itf', 'tla', 'shiviz', 'mermaid'] as const;
-type Source = (typeof SOURCES)[number];
-type Target = (typeof TARGETS)[number];
+const INPUT_FORMATS = ['paxos-trace', 'tlc', 'itf'] as const;
+const OUTPUT_FORMATS = ['paxos-trace', 'itf', 'tla', 'shiviz', 'mermaid'] as const;
+type InputFormat = (typeof INPUT_FORMATS)[number];
+type OutputFormat = (typeof OUTPUT_FORMATS)[number];
 
-const WRITERS: Readonly<Record<Target, (trace: Trace) => Iterable<string>>> = {
+const WRITERS: Readonly<Record<OutputFormat, (trace: Trace) => Iterable<string>>> = {
   'paxos-trace': (trace) =>
     traceLines(
       headerOf(trace),
@@ -75,9 +78,11 @@ export const convertCommand = () =>
       new Option(
         '--from <format>',
         'default: itf or tlc, whichever it is, for .json and for what TLC prints; paxos-trace for anything else',
-      ).choices(SOURCES),
+      ).choices(INPUT_FORMATS),
     )
-    .addOption(new Option('--to <format>', 'what to write').choices(TARGETS).makeOptionMandatory())
+    .addOption(
+      new Option('--to <format>', 'what to write').choices(OUTPUT_FORMATS).makeOptionMandatory(),
+    )
     .option('-o, --output <file>', 'where to write it (default: standard output)')
     .option(
       '--spec <file>',
@@ -106,35 +111,39 @@ export const convertCommand = () =>
           'leave it out, or add --to tla',
         );
       if (output !== undefined) refuseInput('--output', output, files);
-      const trace = oneDecision(
-        await traceIn(files, from, line, givenBy(acceptors, quorums)),
+      const trace = selectSlot(
+        await readInputTrace(files, from, line, givenBy(acceptors, quorums)),
         to,
         slot,
       );
-      for (const { file = trace.file, line: at, code, message } of trace.warnings)
-        console.error(`${file}:${at}: ${code}: ${message}`);
+      for (const { file = trace.file, line: warningLine, code, message } of trace.warnings)
+        console.error(`${file}:${warningLine}: ${code}: ${message}`);
       if (spec !== undefined) saveSpec(spec, trace, output);
       const pieces = WRITERS[to](trace);
       if (output !== undefined) savePieces(output, pieces);
       else await printChunks(inChunks(pieces));
     });
 
-/** What shows a log of many decisions as a whole; in the others it is one of them. */
-const OF_LOGS: ReadonlySet<Target> = new Set(['paxos-trace', 'shiviz', 'mermaid']);
+/** The output formats that can show a whole replicated log. The others need a single slot. */
+const MULTI_SLOT_FORMATS: ReadonlySet<OutputFormat> = new Set(['paxos-trace', 'shiviz', 'mermaid']);
 
-function oneDecision(trace: Trace, to: Target, slot: number | undefined): Trace {
-  const isOne = !isLog(trace.header);
-  if (isFast(trace.header) && !OF_LOGS.has(to))
+/**
+ * Returns the slot selected by `--slot`, or the whole trace. Throws UsageError if the output format
+ * cannot represent it.
+ */
+function selectSlot(trace: Trace, to: OutputFormat, slot: number | undefined): Trace {
+  const isSingleDecree = !isLog(trace.header);
+  if (isFast(trace.header) && !MULTI_SLOT_FORMATS.has(to))
     throw new UsageError(
       `in this log clients propose in some ballots, and --to ${to} has ballots of one value only`,
       'paxcheck check judges it; --to mermaid and --to shiviz show it',
     );
-  if (isOne && slot !== undefined)
+  if (isSingleDecree && slot !== undefined)
     throw new UsageError(
       '--slot is for logs of many decisions',
       'leave it out: this trace is about a single one',
     );
-  if (!isOne && slot === undefined && !OF_LOGS.has(to))
+  if (!isSingleDecree && slot === undefined && !MULTI_SLOT_FORMATS.has(to))
     throw new UsageError(
       `this is a log of many decisions, and --to ${to} shows one`,
       'name it: --slot 7',
@@ -143,50 +152,61 @@ function oneDecision(trace: Trace, to: Target, slot: number | undefined): Trace 
   return to === 'shiviz' || to === 'mermaid' ? slotOf(trace, slot) : singleOf(trace, slot);
 }
 
-/** By its name and how it begins: a trace may be called .json, too. */
-function looksForeign(path: string): boolean {
+/**
+ * Returns true if the file looks like TLC or ITF output. The content is checked as well as the
+ * name, because a trace may also end in .json.
+ */
+function looksLikeModelCheckerRun(path: string): boolean {
   const text = textAt(path);
   return isConsole(text) || (/\.json(\.gz|\.zst)?$/i.test(path) && !TRACES.begins(text));
 }
 
-/** The one trace that the files hold. */
-async function traceIn(
+/** Reads the single trace that the files contain, importing it from TLC or ITF if necessary. */
+async function readInputTrace(
   paths: readonly string[],
-  from: Source | undefined,
+  from: InputFormat | undefined,
   line: number | undefined,
-  given: Given,
+  clusterOptions: Given,
 ): Promise<Trace> {
-  const isForeign = from === undefined ? paths.every(looksForeign) : from !== 'paxos-trace';
-  if (!isForeign) {
-    if (given.acceptors !== undefined || given.quorums !== undefined)
+  const isModelCheckerRun =
+    from === undefined ? paths.every(looksLikeModelCheckerRun) : from !== 'paxos-trace';
+  if (!isModelCheckerRun) {
+    if (clusterOptions.acceptors !== undefined || clusterOptions.quorums !== undefined)
       throw new UsageError(
         '--acceptors and --quorums are for runs in itf or tlc',
         'the header of a trace says who the acceptors are, and what a quorum is',
       );
-    return onlyOne(await tracesAt(paths, line), paths);
+    return selectOnlyRun(await readTraceFiles(paths, line), paths);
   }
-  const [path, ...others] = paths;
-  if (path === undefined || others.length > 0)
+  const [path, ...extraPaths] = paths;
+  if (path === undefined || extraPaths.length > 0)
     throw new UsageError(
       `${paths.length} files: a run in itf or tlc is one file`,
       'convert them one by one',
     );
-  return inOrder([await foreignTrace(path, from, given)]);
+  return toOrderedTrace([await importRun(path, from, clusterOptions)]);
 }
 
-async function foreignTrace(path: string, from: Source | undefined, given: Given): Promise<Trace> {
+async function importRun(
+  path: string,
+  from: InputFormat | undefined,
+  clusterOptions: Given,
+): Promise<Trace> {
   for await (const { file, input } of openGiven(path, FOREIGN_RUNS)) {
     const text = await documentText(input, file);
-    if (from !== 'itf' && isConsole(text)) return fromConsole(text, file, given);
+    if (from !== 'itf' && isConsole(text)) return fromConsole(text, file, clusterOptions);
     const document = documentIn(text, file);
     return (from ?? (isItf(document) ? 'itf' : 'tlc')) === 'itf'
-      ? fromItf(document, file, given)
-      : fromTlc(document, file, given);
+      ? fromItf(document, file, clusterOptions)
+      : fromTlc(document, file, clusterOptions);
   }
   throw new UsageError(`${path} holds no file`, 'name the file itself');
 }
 
-async function tracesAt(paths: readonly string[], line: number | undefined): Promise<Trace[]> {
+async function readTraceFiles(
+  paths: readonly string[],
+  line: number | undefined,
+): Promise<Trace[]> {
   const traces: Trace[] = [];
   for (const path of paths) {
     for await (const { file, input } of openGiven(path)) {
@@ -197,20 +217,23 @@ async function tracesAt(paths: readonly string[], line: number | undefined): Pro
   return traces;
 }
 
-/** Logs of single nodes make up one run if they belong together. */
-function onlyOne(traces: readonly Trace[], paths: readonly string[]): Promise<Trace> {
-  const isWhole = ({ header }: Trace): boolean => header.order === 'total';
+/**
+ * Returns the only run among the traces, merging per-node logs that belong together. Throws
+ * UsageError if there is none or more than one.
+ */
+function selectOnlyRun(traces: readonly Trace[], paths: readonly string[]): Promise<Trace> {
+  const isTotallyOrdered = ({ header }: Trace): boolean => header.order === 'total';
   const runs = [
-    ...traces.filter(isWhole).map((trace): [Trace, ...Trace[]] => [trace]),
-    ...groupParts(traces.filter((trace) => !isWhole(trace))),
+    ...traces.filter(isTotallyOrdered).map((trace): [Trace, ...Trace[]] => [trace]),
+    ...groupParts(traces.filter((trace) => !isTotallyOrdered(trace))),
   ];
-  const [run, second] = runs;
+  const [run, secondRun] = runs;
   if (run === undefined)
     throw new UsageError(
       `no trace of ${paths.join(', ')} has its header in that line`,
       'paxcheck check names the header of each trace by file and line',
     );
-  if (second !== undefined)
+  if (secondRun !== undefined)
     throw new UsageError(
       `${runs.length} traces, and one is converted: the headers are in ${runs
         .slice(0, 5)
@@ -218,11 +241,14 @@ function onlyOne(traces: readonly Trace[], paths: readonly string[]): Promise<Tr
         .join(', ')}${runs.length > 5 ? ', ...' : ''}`,
       'name one file, and with --line the line of the header',
     );
-  return inOrder(run);
+  return toOrderedTrace(run);
 }
 
-/** With an order between nodes: the given one, or one that explains the logs. */
-async function inOrder(run: readonly [Trace, ...Trace[]]): Promise<Trace> {
+/**
+ * Returns the run as a totally ordered trace. For per-node logs, it searches for an order that
+ * makes the events valid.
+ */
+async function toOrderedTrace(run: readonly [Trace, ...Trace[]]): Promise<Trace> {
   const { trace, isExplained } = await inOneOrder(run);
   if (!isExplained)
     console.error(

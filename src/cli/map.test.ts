@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { bundled } from '../../.ci/bundled.mjs';
 
-test('paxcheck map try says which log seems to begin in the middle, and the way out', () => {
+test('paxcheck map try reports a log that seems to start mid-run, and suggests a fix', () => {
   const folder = mkdtempSync(join(tmpdir(), 'map-test-'));
   try {
     writeFileSync(

@@ -1,4 +1,7 @@
-/** `paxcheck map`: maps that say which lines of a log are which events; those that come along, and help with one's own. */
+/**
+ * `paxcheck map`: lists the built-in maps, which translate log lines into trace events, and helps
+ * users write their own.
+ */
 import { statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Command } from '@commander-js/extra-typings';
@@ -39,15 +42,15 @@ export const mapCommand = () =>
     .argument('[name]', 'show this one')
     .addHelpText('after', EXAMPLES)
     .action((name) => {
-      if (name !== undefined) print(textOf(name).trimEnd());
+      if (name !== undefined) print(builtInMapText(name).trimEnd());
       else
-        for (const each of mapNames())
-          print(`${each.padEnd(16)}${knownMap(each)!.source.about?.trim() ?? ''}`);
+        for (const mapName of mapNames())
+          print(`${mapName.padEnd(16)}${knownMap(mapName)!.source.about?.trim() ?? ''}`);
     })
     .addCommand(tryCommand())
     .addCommand(newCommand());
 
-function textOf(name: string): string {
+function builtInMapText(name: string): string {
   const text = knownMapText(name);
   if (text === undefined)
     throw new UsageError(
@@ -67,79 +70,84 @@ const tryCommand = () =>
     .option('--watch', 'again whenever the map is saved, until Ctrl-C')
     .action(async (name, logs, { watch = false }) => {
       for (;;) {
-        const saved = savedAt(name);
+        const lastModifiedMs = modifiedTimeMs(name);
         try {
-          await tryOut(mapNamed(name), logs);
+          await previewMap(mapNamed(name), logs);
         } catch (error) {
           if (!watch || !(error instanceof TraceError)) throw error;
           reportFailure(error);
         }
         if (!watch) return;
         print(`-- waiting for ${name} to be saved; Ctrl-C ends it`);
-        while (savedAt(name) === saved) await sleep(200);
+        while (modifiedTimeMs(name) === lastModifiedMs) await sleep(200);
       }
     });
 
-const savedAt = (file: string): number => statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+const modifiedTimeMs = (file: string): number =>
+  statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0;
 
-const SHOWN_LINES = 200;
+const MAX_SHOWN_LINES = 200;
 
-async function tryOut(map: LogMap, logs: readonly string[]): Promise<void> {
-  const unknown = new Shapes();
-  const lacking = new Map<string, LogRecord>();
-  const prepared = new Set<string>();
-  let unprepared: string | undefined;
-  let shown = 0;
+async function previewMap(map: LogMap, logs: readonly string[]): Promise<void> {
+  const unmatchedShapes = new Shapes();
+  const sampleByMissingField = new Map<string, LogRecord>();
+  const preparedBallots = new Set<string>();
+  let firstUnpreparedAccept: string | undefined;
+  let matchedLineCount = 0;
   const { events, records, matched, missing, unreadable } = await mapLogs(
     map,
     opened(logs),
-    (file, record, taken) => {
-      if (taken.missing !== undefined && !lacking.has(taken.missing))
-        lacking.set(taken.missing, record);
-      for (const { kind, at, ballot } of taken.events) {
-        if (kind === 'prepare') prepared.add(`${at} ${ballot}`);
-        else if (kind === 'accept' && !prepared.has(`${at} ${ballot}`))
-          unprepared ??= `${printable(file)}:${record.line}: ${at} proposes in ballot ${ballot}`;
+    (file, record, mappedRecord) => {
+      if (mappedRecord.missing !== undefined && !sampleByMissingField.has(mappedRecord.missing))
+        sampleByMissingField.set(mappedRecord.missing, record);
+      for (const { kind, at, ballot } of mappedRecord.events) {
+        if (kind === 'prepare') preparedBallots.add(`${at} ${ballot}`);
+        else if (kind === 'accept' && !preparedBallots.has(`${at} ${ballot}`))
+          firstUnpreparedAccept ??= `${printable(file)}:${record.line}: ${at} proposes in ballot ${ballot}`;
       }
-      if (taken.rules.length === 0 && record.text === '' && !lacking.has(''))
-        lacking.set('', record);
-      if (taken.rules.length === 0) unknown.add(record);
-      else if (taken.events.length > 0 && ++shown <= SHOWN_LINES) {
+      if (mappedRecord.rules.length === 0 && record.text === '' && !sampleByMissingField.has(''))
+        sampleByMissingField.set('', record);
+      if (mappedRecord.rules.length === 0) unmatchedShapes.add(record);
+      else if (mappedRecord.events.length > 0 && ++matchedLineCount <= MAX_SHOWN_LINES) {
         print(`${printable(file)}:${record.line}: ${printable(inOneLine(record.text))}`);
-        for (const { loc: _, 'x-line': __, order: ___, ...event } of taken.events)
+        for (const { loc: _, 'x-line': __, order: ___, ...event } of mappedRecord.events)
           print(
-            `    ${taken.missing === undefined ? '' : `{${taken.missing}} is not known here: `}${JSON.stringify(event)}`,
+            `    ${mappedRecord.missing === undefined ? '' : `{${mappedRecord.missing}} is not known here: `}${JSON.stringify(event)}`,
           );
       }
     },
   );
-  if (shown > SHOWN_LINES) print(`... and ${plural(shown - SHOWN_LINES, 'more line')}`);
+  if (matchedLineCount > MAX_SHOWN_LINES)
+    print(`... and ${plural(matchedLineCount - MAX_SHOWN_LINES, 'more line')}`);
   print(`\n${plural(events, 'event')} from ${plural(records, 'line')}. By the lines of the map:`);
   for (const [rule, count] of matched)
     print(`  ${String(count).padStart(8)}  line ${rule.line}: ${rule.match}`);
   for (const [name, count] of missing)
     print(
-      `  {${name}} was missing ${plural(count, 'time')}: no line before said it${fieldsOf(lacking.get(name)!)}`,
+      `  {${name}} was missing ${plural(count, 'time')}: no line before said it${describeAvailableFields(sampleByMissingField.get(name)!)}`,
     );
   for (const [reason, count] of unreadable)
     print(`  ${plural(count, 'unreadable record')}: ${reason}`);
-  if (events === 0 && lacking.has(''))
+  if (events === 0 && sampleByMissingField.has(''))
     print(
-      `  Many lines have nothing in "${map.source.text ?? 'msg'}", where the patterns look ("text" in the map)${fieldsOf(lacking.get('')!)}`,
+      `  Many lines have nothing in "${map.source.text ?? 'msg'}", where the patterns look ("text" in the map)${describeAvailableFields(sampleByMissingField.get('')!)}`,
     );
-  if (prepared.size > 0 && unprepared !== undefined)
+  if (preparedBallots.size > 0 && firstUnpreparedAccept !== undefined)
     print(
-      `${unprepared}, and no line before says that it prepared it.\n  If this log begins in the middle, add its older rotated files or set "since" in the header.`,
+      `${firstUnpreparedAccept}, and no line before says that it prepared it.\n  If this log begins in the middle, add its older rotated files or set "since" in the header.`,
     );
-  const candidates = unknown.list.filter(({ kind }) => kind !== undefined).slice(0, 10);
+  const candidates = unmatchedShapes.list.filter(({ kind }) => kind !== undefined).slice(0, 10);
   if (candidates.length > 0) print('Lines that fit nothing, and sound like steps of the protocol:');
   for (const { count, kind, sample } of candidates)
     print(`  ${String(count).padStart(8)}  ${kind}?  ${printable(sample.slice(0, 200))}`);
   if (events === 0) process.exitCode = EXIT.nothingTested;
 }
 
-/** Where what is missing may be. */
-function fieldsOf({ fields, text }: LogRecord): string {
+/**
+ * Returns a hint on where a missing field may be: the record's field names, or advice to parse the
+ * line as JSON.
+ */
+function describeAvailableFields({ fields, text }: LogRecord): string {
   if (Object.keys(fields).length > 0)
     return `; what it has are ${printable(Object.keys(fields).join(', '))}`;
   return text.trimStart().startsWith('{')
@@ -152,43 +160,44 @@ const newCommand = () =>
     .description('Propose a first map for logs: their messages by shape, the most promising first.')
     .argument('<logs...>', 'files')
     .action(async (logs) => {
-      const lines = (await firstOf(logs, { source: {} })).map(({ text }) => text);
+      const lines = (await sampleRecords(logs, { source: {} })).map(({ text }) => text);
       const input = inputOf(lines.slice(0, 100));
-      const begin = input === 'lines' ? beginOf(lines) : undefined;
-      const fields = input === 'lines' ? null : formOf(await firstOf(logs, { source: { input } }));
-      const nodes = logs.map(nodeOf);
+      const recordStartPattern = input === 'lines' ? beginOf(lines) : undefined;
+      const fields =
+        input === 'lines' ? null : formOf(await sampleRecords(logs, { source: { input } }));
+      const nodes = logs.map(nodeIdFromFile);
       const shapes = new Shapes(logs.length > 1 ? nodes : speakersIn(lines));
-      const form = {
-        ...(begin !== undefined && { begin: new RegExp(begin) }),
+      const recordFormat = {
+        ...(recordStartPattern !== undefined && { begin: new RegExp(recordStartPattern) }),
         source: { input, ...(fields !== null && { text: fields.text }) },
       };
       for await (const { file, input: log } of opened(logs))
-        for await (const records of recordsOf(log, form, file))
-          for (const record of records) shapes.add(record, nodeOf(file));
+        for await (const records of recordsOf(log, recordFormat, file))
+          for (const record of records) shapes.add(record, nodeIdFromFile(file));
       if (shapes.list.length === 0)
         throw new UsageError(
           'these logs have no messages',
           'name files with lines of text, or of JSON',
         );
-      print(proposedMap(shapes.list, { fields, input, begin }));
+      print(proposedMap(shapes.list, { fields, input, begin: recordStartPattern }));
     });
 
-/** A log is often called after its node. */
-const nodeOf = (file: string): string => namesOf([file])[0]!.replace(/\..*/, '');
+/** Guesses the node ID from a log file's name. */
+const nodeIdFromFile = (file: string): string => namesOf([file])[0]!.replace(/\..*/, '');
 
-/** Enough to see what all lines have. */
-const LOOKED_AT = 20_000;
+/** The number of records sampled to detect the log format. */
+const SAMPLE_RECORDS = 20_000;
 
-async function firstOf(
+async function sampleRecords(
   logs: readonly string[],
-  form: Parameters<typeof recordsOf>[1],
+  recordFormat: Parameters<typeof recordsOf>[1],
 ): Promise<readonly LogRecord[]> {
-  const found: LogRecord[] = [];
+  const sampledRecords: LogRecord[] = [];
   for await (const { file, input } of opened(logs)) {
-    for await (const records of recordsOf(input, form, file)) {
-      found.push(...records);
-      if (found.length > LOOKED_AT) return found;
+    for await (const records of recordsOf(input, recordFormat, file)) {
+      sampledRecords.push(...records);
+      if (sampledRecords.length > SAMPLE_RECORDS) return sampledRecords;
     }
   }
-  return found;
+  return sampledRecords;
 }

@@ -8,12 +8,15 @@ import { COMMANDS } from './cli.js';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 
-/** What `npm run build` makes a file of: a checkout may have no dist, or an old one. */
-const { entries: compiled } = (await import(
+/**
+ * The build's entry points. They are read from the build script, because `dist` may be missing or
+ * stale in a checkout.
+ */
+const { entries: buildEntries } = (await import(
   new URL('../../.ci/bundle.mjs', import.meta.url).href
 )) as { readonly entries: readonly string[] };
 
-function packed(): string[] {
+function listPackedFiles(): string[] {
   const npm = process.env.npm_execpath ?? '';
   const [command, args] = npm.endsWith('npm-cli.js') ? [process.execPath, [npm]] : ['npm', []];
   const output = execFileSync(
@@ -26,33 +29,46 @@ function packed(): string[] {
     .filter((path) => !path.startsWith('dist/'));
 }
 
-const files = packed();
-const has = (names: readonly string[], path: string): boolean =>
+const files = listPackedFiles();
+const containsPath = (names: readonly string[], path: string): boolean =>
   names.some((name) => name === path || name.startsWith(`${path.replace(/\/$/, '')}/`));
 
 const helpOf = (command: Command): string => {
   let text = '';
-  command.configureOutput({ writeOut: (more) => (text += more) }).outputHelp();
+  command.configureOutput({ writeOut: (chunk) => (text += chunk) }).outputHelp();
   return text;
 };
 
-/** Names of files and folders of this project; those of the user's are made up, and in no folder of ours. */
-const OURS = /(?<![\w./-])(?:conformance|model|spec|src|traces|\.ci)\/[\w./-]*\w|\b[A-Z]+\.md\b/g;
+/**
+ * Matches paths of this project's files. Example paths that stand for the user's files are never in
+ * these folders.
+ */
+const PROJECT_PATH_PATTERN =
+  /(?<![\w./-])(?:conformance|model|spec|src|traces|\.ci)\/[\w./-]*\w|\b[A-Z]+\.md\b/g;
 
-describe('a package has each file that it names', () => {
+describe('the npm package contains every file that it mentions', () => {
   it.each(Object.keys(COMMANDS))('paxcheck %s --help', async (name) => {
-    const named = helpOf((await COMMANDS[name]!.load()) as Command).match(OURS) ?? [];
-    // Where only the compiled file is there, help names that: `shipped` in terminal/shipped.ts.
-    expect(named.filter((path) => !has(files, path) && !compiled.includes(path))).toEqual([]);
-    if (name === 'drive') expect(named).toContain('conformance/adapters/python/acceptor.py');
+    const mentionedPaths =
+      helpOf((await COMMANDS[name]!.load()) as Command).match(PROJECT_PATH_PATTERN) ?? [];
+    // If the package has only the compiled file, the help names that file instead (see
+    // terminal/shipped.ts).
+    expect(
+      mentionedPaths.filter((path) => !containsPath(files, path) && !buildEntries.includes(path)),
+    ).toEqual([]);
+    if (name === 'drive')
+      expect(mentionedPaths).toContain('conformance/adapters/python/acceptor.py');
   });
 
   it.each(files.filter((path) => path.endsWith('.md')))('links in %s', (page) => {
     const links = [...readFileSync(root + page, 'utf8').matchAll(/\]\(([^)#\s]+)[^)]*\)/g)]
       .map(([, link]) => link!)
       .filter((link) => !/^[a-z]+:/.test(link));
-    const missing = links.filter((link) => !has(files, posix.join(posix.dirname(page), link)));
-    expect(missing, 'leave out the link, or add the file to "files" in package.json').toEqual([]);
+    const brokenLinks = links.filter(
+      (link) => !containsPath(files, posix.join(posix.dirname(page), link)),
+    );
+    expect(brokenLinks, 'leave out the link, or add the file to "files" in package.json').toEqual(
+      [],
+    );
     if (page === 'README.md') expect(links).toContain('spec/synod.md');
   });
 });

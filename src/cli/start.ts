@@ -1,4 +1,7 @@
-/** Runs the command line, with exit codes that scripts can trust, and errors without a stack trace. */
+/**
+ * Runs the command line, turning errors into messages without stack traces and into documented exit
+ * codes.
+ */
 import { CommanderError } from '@commander-js/extra-typings';
 import { program } from './cli.js';
 import { EXIT } from './terminal/exit-code.js';
@@ -6,29 +9,34 @@ import { reportFailure } from './terminal/failure.js';
 import { goToUserFolder } from './terminal/paths.js';
 import { outliveReaders } from './terminal/print.js';
 
-/** How much of a function Node 20 runs before it thinks of optimizing it. */
-const BUDGET = { usual: 67_584, ours: 400_000 };
+/**
+ * V8 interrupt budgets: how much of a function Node 20 executes before it considers optimizing it.
+ */
+const INTERRUPT_BUDGET = { usual: 67_584, ours: 400_000 };
 
 /**
- * Much of what explores or drives runs for a moment only. Node 20 optimizes it at once, which takes longer than it saves; later versions have a quick compiler for it.
- * Compiled code is taken only under the flags that it was kept with, Node's own too: so the flag is set after loading, and set back before anything is kept.
+ * Runs `action` with a higher optimization threshold on Node 20. Much of the code of `explore` and
+ * `drive` runs only briefly, and Node 20 spends more time optimizing it than it saves; later
+ * versions have a faster mid-tier compiler. V8 accepts cached code, including Node's own, only
+ * under the flags it was compiled with, so the flag is set after loading and restored before the
+ * cache is written.
  */
-async function optimizingLater(act: () => Promise<unknown>): Promise<unknown> {
-  if (!process.versions.node.startsWith('20.')) return act();
+async function withDelayedOptimization(action: () => Promise<unknown>): Promise<unknown> {
+  if (!process.versions.node.startsWith('20.')) return action();
   const { setFlagsFromString } = process.getBuiltinModule('node:v8');
-  setFlagsFromString(`--interrupt-budget=${BUDGET.ours}`);
-  return act().finally(() => setFlagsFromString(`--interrupt-budget=${BUDGET.usual}`));
+  setFlagsFromString(`--interrupt-budget=${INTERRUPT_BUDGET.ours}`);
+  return action().finally(() => setFlagsFromString(`--interrupt-budget=${INTERRUPT_BUDGET.usual}`));
 }
 
-/** `asked`: the name of the command. */
-export async function start(asked: string | undefined): Promise<void> {
+/** Parses the arguments, runs the named command and sets the exit code. */
+export async function start(commandName: string | undefined): Promise<void> {
   outliveReaders();
   try {
     goToUserFolder();
-    const root = await program(asked);
-    await (asked === 'explore' || asked === 'drive'
-      ? optimizingLater(() => root.parseAsync())
-      : root.parseAsync());
+    const rootCommand = await program(commandName);
+    await (commandName === 'explore' || commandName === 'drive'
+      ? withDelayedOptimization(() => rootCommand.parseAsync())
+      : rootCommand.parseAsync());
   } catch (error) {
     process.exitCode =
       error instanceof CommanderError

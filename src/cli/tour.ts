@@ -1,4 +1,7 @@
-/** `npm start`: the first minute. A model, a famous bug, four acceptors, and where to go on. */
+/**
+ * `paxcheck tour` (also `npm start`): a short demo that model-checks Paxos, shows a well-known bug,
+ * tests real acceptors and suggests next steps.
+ */
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
@@ -21,57 +24,58 @@ import { progress } from './terminal/progress.js';
 import { examples, shipped } from './terminal/shipped.js';
 import { paint, paintVerdict } from './terminal/terminal.js';
 
-const title = (text: string): string => `\n${paint('bold', text)}\n`;
-const seconds = (since: number): string => `${((performance.now() - since) / 1000).toFixed(1)} s`;
+const formatTitle = (text: string): string => `\n${paint('bold', text)}\n`;
+const formatElapsed = (startMs: number): string =>
+  `${((performance.now() - startMs) / 1000).toFixed(1)} s`;
 
 function exploreReference(): Exploration {
   const protocol = synod(3, 3, 2);
-  console.log(title('1. Paxos itself'));
+  console.log(formatTitle('1. Paxos itself'));
   console.log(
     `Every run of ${boundsText(protocol)}: any order of messages, loss and duplication included.`,
   );
-  const started = performance.now();
-  const all = explore(protocol, { symmetry: 'none' });
-  const holding = all.properties.filter(({ holds }) => holds).length;
+  const startMs = performance.now();
+  const exploration = explore(protocol, { symmetry: 'none' });
+  const satisfiedCount = exploration.properties.filter(({ holds }) => holds).length;
   console.log(
-    `  ${paintVerdict(all.verdict)}: ${count(all.distinct)} states, ${count(all.transitions)} steps, runs of up to ${all.depth - 1} actions; ${holding} of ${all.properties.length} properties hold (${seconds(started)})`,
+    `  ${paintVerdict(exploration.verdict)}: ${count(exploration.distinct)} states, ${count(exploration.transitions)} steps, runs of up to ${exploration.depth - 1} actions; ${satisfiedCount} of ${exploration.properties.length} properties hold (${formatElapsed(startMs)})`,
   );
   console.log('  TLC finds the same number of states for the TLA+ text of Lamport.');
-  return all;
+  return exploration;
 }
 
 function exploreSeed(): Exploration {
   const seed = mutantFor('A1');
-  const within = (ballots: number): Synod => synodWith(seed, 3, ballots, 2);
-  console.log(title('2. Twenty lines from a blog post'));
+  const protocolWithBallots = (ballots: number): Synod => synodWith(seed, 3, ballots, 2);
+  console.log(formatTitle('2. Twenty lines from a blog post'));
   console.log(
     'Its acceptor stores a vote and does not raise its promise, so that a later, lower accept overwrites the vote.',
   );
-  const two = explore(within(2));
+  const twoBallotResult = explore(protocolWithBallots(2));
   console.log(
-    `  with 2 ballots  ${paintVerdict(two.verdict)}: safe within those bounds: ${boundsText(within(2))}`,
+    `  with 2 ballots  ${paintVerdict(twoBallotResult.verdict)}: safe within those bounds: ${boundsText(protocolWithBallots(2))}`,
   );
-  const three = explore(within(3));
-  const agreement = three.properties.find(({ name }) => name === 'Agreement')!;
+  const threeBallotResult = explore(protocolWithBallots(3));
+  const agreement = threeBallotResult.properties.find(({ name }) => name === 'Agreement')!;
   console.log(
-    `  with 3 ballots  ${paintVerdict(three.verdict)}: one of the shortest runs that choose two values:\n`,
+    `  with 3 ballots  ${paintVerdict(threeBallotResult.verdict)}: one of the shortest runs that choose two values:\n`,
   );
   console.log(
-    describeViolation({ protocol: within(3) }, agreement)
+    describeViolation({ protocol: protocolWithBallots(3) }, agreement)
       .slice(3)
       .join('\n'),
   );
-  console.log(`\n${whatWentWrong(agreement.run!)}`);
-  return three;
+  console.log(`\n${explainLostVote(agreement.run!)}`);
+  return threeBallotResult;
 }
 
-/** Points at the lines of the run in which the vote is lost. */
-function whatWentWrong({ transitions }: Run): string {
+/** Explains the counterexample by pointing to the steps in which the vote is lost. */
+function explainLostVote({ transitions }: Run): string {
   const steps = transitions.map(({ action }) => action);
   const votes = steps.flatMap((action, index) =>
     action.kind === 'vote' ? [{ ...action, line: index + 1 }] : [],
   );
-  const lower = votes.find((vote) =>
+  const lowerVote = votes.find((vote) =>
     votes.some(
       (earlier) =>
         earlier.line < vote.line &&
@@ -79,30 +83,35 @@ function whatWentWrong({ transitions }: Run): string {
         earlier.ballot > vote.ballot,
     ),
   );
-  const lost = votes.find(
-    (vote) => vote.acceptor === lower?.acceptor && vote.ballot > lower.ballot,
+  const lostVote = votes.find(
+    (vote) => vote.acceptor === lowerVote?.acceptor && vote.ballot > lowerVote.ballot,
   );
-  const told =
+  const promiseLine =
     steps.findIndex(
       (action, index) =>
-        action.kind === 'promise' && action.acceptor === lower?.acceptor && index + 1 > lower.line,
+        action.kind === 'promise' &&
+        action.acceptor === lowerVote?.acceptor &&
+        index + 1 > lowerVote.line,
     ) + 1;
-  if (lower === undefined || lost === undefined) return '';
+  if (lowerVote === undefined || lostVote === undefined) return '';
   const { acceptor, value } = PLAIN_NAMES;
-  return `See line ${lost.line}: ${acceptor(lost.acceptor)} votes for ${value(lost.value)}. In line ${lower.line} it votes for ${value(lower.value)} in a lower ballot, and forgets ${value(lost.value)};
-in line ${told} it tells the next leader of ${value(lower.value)} only.`;
+  return `See line ${lostVote.line}: ${acceptor(lostVote.acceptor)} votes for ${value(lostVote.value)}. In line ${lowerVote.line} it votes for ${value(lowerVote.value)} in a lower ballot, and forgets ${value(lostVote.value)};
+in line ${promiseLine} it tells the next leader of ${value(lowerVote.value)} only.`;
 }
 
-interface Subject {
+interface TourAcceptor {
   readonly name: string;
   readonly command: readonly string[];
   readonly expected: AcceptorReport['verdict'];
-  /** Why it cannot be driven here, if it cannot. */
+  /** The command that installs a missing dependency. If set, this acceptor is skipped. */
   readonly missing?: string;
 }
 
-/** Sources in a checkout, compiled files in a package. */
-function subjectFile(path: string): readonly string[] {
+/**
+ * Returns the command that runs a conformance subject: from TypeScript source in a checkout, or
+ * compiled in an installed package.
+ */
+function subjectCommand(path: string): readonly string[] {
   const source = fileURLToPath(new URL(`../../conformance/${path}.ts`, import.meta.url));
   const register = new URL('./loader/register.mjs', import.meta.url).href;
   if (existsSync(source)) return [process.execPath, '--import', register, source];
@@ -121,14 +130,14 @@ function hasPackage(name: string): boolean {
   }
 }
 
-function subjects(): Subject[] {
+function tourAcceptors(): TourAcceptor[] {
   const adapter = fileURLToPath(
     new URL('../../conformance/adapters/npm-paxos/adapter.mjs', import.meta.url),
   );
   return [
     {
       name: 'the reference acceptor',
-      command: subjectFile('subjects/reference'),
+      command: subjectCommand('subjects/reference'),
       expected: 'conforms',
     },
     {
@@ -137,67 +146,74 @@ function subjects(): Subject[] {
       expected: 'conforms',
       ...(!hasPackage('paxos') && { missing: 'npm install paxos@15.0.5' }),
     },
-    { name: "the blog post's acceptor", command: subjectFile('subjects/seed'), expected: 'unsafe' },
+    {
+      name: "the blog post's acceptor",
+      command: subjectCommand('subjects/seed'),
+      expected: 'unsafe',
+    },
   ];
 }
 
 async function driveAll(): Promise<boolean> {
-  console.log(title('3. Real acceptors, message by message'));
+  console.log(formatTitle('3. Real acceptors, message by message'));
   console.log(
     'Each runs as a process of its own and gets every short sequence of messages; its machine is learned from the',
   );
   console.log('answers, and a cluster of three of it explored.');
-  let asExpected = true;
-  for (const { name, command, expected, missing } of subjects()) {
+  let areVerdictsExpected = true;
+  for (const { name, command, expected, missing } of tourAcceptors()) {
     if (missing !== undefined) {
       console.log(`  ${name.padEnd(28)}  skipped: not installed here; ${missing}`);
       continue;
     }
-    const started = performance.now();
-    const bar = progress();
-    bar.update(() => `driving ${name}`);
+    const startMs = performance.now();
+    const progressLine = progress();
+    progressLine.update(() => `driving ${name}`);
     const report = await driveCommandLine(command);
-    bar.clear();
+    progressLine.clear();
     console.log(
-      `  ${name.padEnd(28)}  ${paintVerdict(report.verdict)}: ${report.summary} (${seconds(started)})`,
+      `  ${name.padEnd(28)}  ${paintVerdict(report.verdict)}: ${report.summary} (${formatElapsed(startMs)})`,
     );
-    asExpected &&= report.verdict === expected;
+    areVerdictsExpected &&= report.verdict === expected;
   }
-  return asExpected;
+  return areVerdictsExpected;
 }
 
-/** As one types it: from the sources, or where the package is installed. */
-const PAXCHECK = import.meta.url.endsWith('.ts') ? 'npm start --' : 'npx paxcheck';
+/**
+ * The command prefix that the user types: `npm start --` in a checkout, `npx paxcheck` in an
+ * installed package.
+ */
+const COMMAND_PREFIX = import.meta.url.endsWith('.ts') ? 'npm start --' : 'npx paxcheck';
 
-const NEXT = `
+const NEXT_STEPS_TEXT = `
 ${examples(
-  [`${PAXCHECK} explore --help`, 'small clusters, known bugs, flexible quorums'],
-  [`${PAXCHECK} mutants --run`, 'forty ways to get Paxos wrong, each with its shortest run'],
+  [`${COMMAND_PREFIX} explore --help`, 'small clusters, known bugs, flexible quorums'],
+  [`${COMMAND_PREFIX} mutants --run`, 'forty ways to get Paxos wrong, each with its shortest run'],
   [
-    `${PAXCHECK} check ${shipped('traces/rejected/mutant-A1.ndjson')}`,
+    `${COMMAND_PREFIX} check ${shipped('traces/rejected/mutant-A1.ndjson')}`,
     'the run above as a log: the first wrong line, and why',
   ],
   [
-    `${PAXCHECK} drive -- node ${shipped('conformance/adapters/javascript/acceptor.mjs')}`,
+    `${COMMAND_PREFIX} drive -- node ${shipped('conformance/adapters/javascript/acceptor.mjs')}`,
     'an adapter to start yours from',
   ],
 )}
 ${shipped('README.md')} has the rest; ${shipped('spec/synod.md')} every rule.`;
 
-/** True if everything came out as it must. */
-async function tour(): Promise<boolean> {
+/** Runs the tour, and returns true if every verdict is the expected one. */
+async function runTour(): Promise<boolean> {
   console.log(`${paint('bold', 'paxcheck')}: what can your Paxos do?`);
   const reference = exploreReference();
   const seed = exploreSeed();
-  const driven = await driveAll();
-  console.log(title('What you saw'));
+  const areAcceptorsAsExpected = await driveAll();
+  console.log(formatTitle('What you saw'));
   console.log(
     '  Paxos is safe within those bounds; an acceptor that looks right is not; and real acceptors can be judged from',
   );
   console.log('  outside. Nothing is claimed beyond the bounds that are named.');
-  console.log(title('What to try next').trimEnd());
-  console.log(NEXT);
-  return reference.verdict === 'conforms' && seed.verdict === 'unsafe' && driven;
+  console.log(formatTitle('What to try next').trimEnd());
+  console.log(NEXT_STEPS_TEXT);
+  return reference.verdict === 'conforms' && seed.verdict === 'unsafe' && areAcceptorsAsExpected;
 }
 
 export const tourCommand = () =>
@@ -205,7 +221,7 @@ export const tourCommand = () =>
     .description('The first minute: a model, a famous bug, real acceptors.')
     .action(async () => {
       try {
-        process.exitCode = (await tour()) ? EXIT.conforms : EXIT.unsafe;
+        process.exitCode = (await runTour()) ? EXIT.conforms : EXIT.unsafe;
       } catch (error) {
         if (!(error instanceof DriverError)) throw error;
         console.error(`paxcheck: ${error.message}\n  hint: ${error.hint}`);

@@ -1,4 +1,7 @@
-/** `paxcheck traces`: the corpus, generated from the model, byte for byte the same each time. */
+/**
+ * `paxcheck traces`: generates the trace corpus from the model. The output is byte-for-byte
+ * reproducible.
+ */
 import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -36,16 +39,16 @@ export const corpusEntries = (): CorpusEntry[] => [
 const folderOf = ({ wrong, expected }: CorpusEntry): string =>
   wrong === undefined && expected === 'conforms' ? 'accepted' : 'rejected';
 
-function textOf({ lines: [header, ...events] }: CorpusEntry): string {
+function formatEntry({ lines: [header, ...events] }: CorpusEntry): string {
   return writeTrace(header, events);
 }
 
-/** File name -> content, the manifest included. */
+/** Returns the contents of the corpus files by relative path, including the manifest. */
 export function corpusFiles(entries: readonly CorpusEntry[]): Map<string, string> {
   const files = new Map(
-    entries.map((entry) => [`${folderOf(entry)}/${entry.id}.ndjson`, textOf(entry)]),
+    entries.map((entry) => [`${folderOf(entry)}/${entry.id}.ndjson`, formatEntry(entry)]),
   );
-  const listed = entries.map((entry) => {
+  const manifestEntries = entries.map((entry) => {
     const file = `${folderOf(entry)}/${entry.id}.ndjson`;
     const { id, about, bounds, expected, wrong } = entry;
     return {
@@ -58,18 +61,19 @@ export function corpusFiles(entries: readonly CorpusEntry[]): Map<string, string
       sha256: createHash('sha256').update(files.get(file)!).digest('hex'),
     };
   });
-  const manifest = `{"format":"paxcheck-corpus","version":1,"traces":[\n${listed.map((trace) => JSON.stringify(trace)).join(',\n')}\n]}\n`;
+  const manifest = `{"format":"paxcheck-corpus","version":1,"traces":[\n${manifestEntries.map((trace) => JSON.stringify(trace)).join(',\n')}\n]}\n`;
   return new Map([...files, ['manifest.json', manifest]]);
 }
 
-/** Writes the files, and removes traces of an earlier corpus that this one does not have. */
-function writeCorpus(out: string, files: ReadonlyMap<string, string>): void {
-  for (const part of ['accepted', 'rejected']) {
-    mkdirSync(join(out, part), { recursive: true });
-    for (const file of readdirSync(join(out, part)))
-      if (file.endsWith('.ndjson') && !files.has(`${part}/${file}`)) rmSync(join(out, part, file));
+/** Writes the files, and deletes stale traces that are no longer part of the corpus. */
+function writeCorpus(outputFolder: string, files: ReadonlyMap<string, string>): void {
+  for (const subfolder of ['accepted', 'rejected']) {
+    mkdirSync(join(outputFolder, subfolder), { recursive: true });
+    for (const file of readdirSync(join(outputFolder, subfolder)))
+      if (file.endsWith('.ndjson') && !files.has(`${subfolder}/${file}`))
+        rmSync(join(outputFolder, subfolder, file));
   }
-  for (const [file, content] of files) writeFileSync(join(out, file), content);
+  for (const [file, content] of files) writeFileSync(join(outputFolder, file), content);
 }
 
 export const tracesCommand = () =>

@@ -10,27 +10,27 @@ import type { Served } from './terminal/web-server.js';
 import { loadPlain, loadTrace, servePage } from './terminal/web-server.js';
 
 const PAGE = '<!DOCTYPE html><body><script id="code">1</script></body>';
-let served: Served | undefined;
+let server: Served | undefined;
 
 afterEach(async () => {
-  served?.close();
-  await served?.closed;
-  served = undefined;
+  server?.close();
+  await server?.closed;
+  server = undefined;
 });
 
-interface Asked {
+interface HttpResponse {
   readonly status: number;
   readonly body: string;
   readonly headers: NodeJS.Dict<string | string[]>;
 }
 
-async function ask(
+async function sendRequest(
   path: string,
   { method = 'GET', host }: { method?: string; host?: string } = {},
-): Promise<Asked> {
-  const { hostname, port } = new URL(served!.address);
+): Promise<HttpResponse> {
+  const { hostname, port } = new URL(server!.address);
   return new Promise((resolve, reject) => {
-    const asked = request(
+    const pendingRequest = request(
       { hostname, port, path, method, ...(host !== undefined && { headers: { host } }) },
       (response) => {
         let body = '';
@@ -42,82 +42,84 @@ async function ask(
           );
       },
     );
-    asked.on('error', reject).end();
+    pendingRequest.on('error', reject).end();
   });
 }
 
 describe('paxcheck web', () => {
-  it('serves the page on loopback, with a policy that lets it ask nobody', async () => {
-    served = await servePage(PAGE);
-    expect(served.address).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/$/);
-    const { status, body, headers } = await ask('/');
+  it('serves the page on loopback with a content security policy that forbids network requests', async () => {
+    server = await servePage(PAGE);
+    expect(server.address).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/$/);
+    const { status, body, headers } = await sendRequest('/');
     expect([status, body]).toEqual([200, PAGE]);
     expect(headers['content-security-policy']).toContain("connect-src 'none'");
-    // The digest of "1".
+    // The SHA-256 digest of the script "1".
     expect(headers['content-security-policy']).toContain(
       "script-src 'sha256-a4ayc/80/OGda4BO/1o/V0etpOqiLx1JwB5S3beHW0s='",
     );
     expect(headers['x-content-type-options']).toBe('nosniff');
   });
 
-  it('answers to its own name only, whatever address it was reached at', async () => {
-    served = await servePage(PAGE);
-    const { port } = new URL(served.address);
+  it('rejects requests whose Host header is not its own address', async () => {
+    server = await servePage(PAGE);
+    const { port } = new URL(server.address);
     for (const host of [`127.0.0.1:${port}`, `localhost:${port}`])
-      expect((await ask('/', { host })).status).toBe(200);
+      expect((await sendRequest('/', { host })).status).toBe(200);
     for (const host of [
       'evil.example',
       `evil.example:${port}`,
       '127.0.0.1',
       `127.0.0.1:${Number(port) + 1}`,
     ]) {
-      const { status, body } = await ask('/', { host });
+      const { status, body } = await sendRequest('/', { host });
       expect([host, status, body.includes('script')]).toEqual([host, 403, false]);
     }
   });
 
-  it('has one page, to be read', async () => {
-    served = await servePage(PAGE);
-    expect((await ask('/package.json')).status).toBe(404);
-    expect((await ask('/../../etc/passwd')).status).toBe(404);
-    expect((await ask('/', { method: 'POST' })).status).toBe(405);
-    expect(await ask('/', { method: 'HEAD' })).toMatchObject({ status: 200, body: '' });
+  it('serves only the page, and only for GET and HEAD', async () => {
+    server = await servePage(PAGE);
+    expect((await sendRequest('/package.json')).status).toBe(404);
+    expect((await sendRequest('/../../etc/passwd')).status).toBe(404);
+    expect((await sendRequest('/', { method: 'POST' })).status).toBe(405);
+    expect(await sendRequest('/', { method: 'HEAD' })).toMatchObject({ status: 200, body: '' });
   });
 
-  it('puts a trace into the page as data, whatever is in it', async () => {
+  it('embeds traces in the page as data, even if they contain HTML', async () => {
     const text = '</script><script>alert(1)</script>$&';
-    served = await servePage(PAGE, [
+    server = await servePage(PAGE, [
       { name: 'a<b.ndjson', bytes: Buffer.from(text) },
       { name: 'b', bytes: Buffer.from('') },
     ]);
-    const { body } = await ask('/');
+    const { body } = await sendRequest('/');
     expect(body.match(/<script/g)).toHaveLength(2);
-    const given = /<script type="application\/json" id="given">(.*)<\/script>\n/.exec(body)![1]!;
-    expect(JSON.parse(given)).toEqual([
+    const embeddedText = /<script type="application\/json" id="given">(.*)<\/script>\n/.exec(
+      body,
+    )![1]!;
+    expect(JSON.parse(embeddedText)).toEqual([
       { name: 'a<b.ndjson', base64: Buffer.from(text).toString('base64') },
       { name: 'b', base64: '' },
     ]);
   });
 
-  it('gives the page the trace in a log, in the same lines, and any other file as it is', async () => {
+  it('extracts a trace from a log file with its line numbers intact, and passes other files unchanged', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'paxcheck-web-'));
     try {
       const file = join(folder, 'n1.log');
       const header = '{"format":"paxos-trace","nodes":[{"id":"a1"}]}';
-      for (const [text, given] of [
+      for (const [text, embeddedText] of [
         [`starting\nINFO ${header}\n`, `\n${header}\n`],
         ['no trace', 'no trace'],
         [Buffer.from([0xff, 0xfe, 0]), Buffer.from([0xff, 0xfe, 0])],
       ] as const) {
         writeFileSync(file, text);
-        expect(await loadPlain(file)).toEqual({ name: 'n1.log', bytes: Buffer.from(given) });
+        expect(await loadPlain(file)).toEqual({ name: 'n1.log', bytes: Buffer.from(embeddedText) });
       }
     } finally {
       rmSync(folder, { recursive: true });
     }
   });
 
-  it('says what is wrong with a file or a port', async () => {
+  it('throws UsageError for a missing file or a port in use', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'paxcheck-web-'));
     try {
       expect(() => loadTrace(join(folder, 'none.ndjson'))).toThrow(UsageError);
@@ -129,13 +131,13 @@ describe('paxcheck web', () => {
     } finally {
       rmSync(folder, { recursive: true });
     }
-    served = await servePage(PAGE);
-    await expect(servePage(PAGE, [], Number(new URL(served.address).port))).rejects.toThrow(
+    server = await servePage(PAGE);
+    await expect(servePage(PAGE, [], Number(new URL(server.address).port))).rejects.toThrow(
       UsageError,
     );
   });
 
-  it('ends with Ctrl-C', async () => {
+  it('shuts down on Ctrl-C', async () => {
     const code = `const { servePage } = await import('./src/cli/terminal/web-server.ts'); const { address, close, closed } = await servePage(''); process.once('SIGINT', close); console.log(address); await closed; console.log('closed');`;
     const child = spawn(
       process.execPath,

@@ -1,4 +1,4 @@
-/** `paxcheck web`: the teaching page, served to this machine only. */
+/** `paxcheck web`: serves the teaching page on the loopback interface. */
 import { Command } from '@commander-js/extra-typings';
 import { wholeNumber } from './terminal/options.js';
 import { builtPage, pageText, serveStage } from './terminal/stage.js';
@@ -30,6 +30,6 @@ export const webCommand = () =>
     )
     .action(async (traces, { port = 0, open }) => {
       const page = pageText();
-      const given = await Promise.all(traces.map(loadPlain));
-      await serveStage(page, given, { port, open: open === true });
+      const traceFiles = await Promise.all(traces.map(loadPlain));
+      await serveStage(page, traceFiles, { port, open: open === true });
     });

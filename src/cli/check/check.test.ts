@@ -11,8 +11,8 @@ import { shrinkCommand } from './shrink.js';
 import { UsageError } from '../terminal/usage-error.js';
 import { VERSION } from '../terminal/version.js';
 
-/** Each starts the command many times: seconds that npm test does without. */
-const SLOW = process.env.PAXCHECK_SLOW !== undefined;
+/** Slow tests start the CLI many times, which takes too long for `npm test`. */
+const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 
 let folder = '';
 beforeAll(() => {
@@ -58,7 +58,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function run(
+function runCli(
   args: readonly string[],
   input?: string,
 ): { code: number | null; stdout: string; stderr: string } {
@@ -75,44 +75,47 @@ function run(
   return { code: status, stdout, stderr };
 }
 
-/** Several tests look at the same answer: each start takes a second. */
-function once(args: readonly string[]): () => ReturnType<typeof run> {
-  let answer: ReturnType<typeof run> | undefined;
-  return () => (answer ??= run(args));
+/**
+ * Runs the CLI lazily and caches the result, because several tests inspect it and each start takes
+ * a second.
+ */
+function cachedRun(args: readonly string[]): () => ReturnType<typeof runCli> {
+  let result: ReturnType<typeof runCli> | undefined;
+  return () => (result ??= runCli(args));
 }
 
-describe('paxcheck check: logs of single nodes, one of them compressed', () => {
-  const asText = once(['check', '.', '--linearize', 'order.txt']);
-  const asJson = once(['check', '--json', '.']);
+describe('paxcheck check: per-node logs, one of them compressed', () => {
+  const asText = cachedRun(['check', '.', '--linearize', 'order.txt']);
+  const asJson = cachedRun(['check', '--json', '.']);
 
-  it('finds the wrong line in its file, and writes the order', () => {
+  it('locates the violation in its file, and writes the event order', () => {
     const { code, stdout } = asText();
     expect(code).toBe(1);
     expect(stdout).toContain('a1.ndjson:4: wrong: promise-reports-highest-vote at a1');
     expect(stdout).toContain('see       a1.ndjson:3');
-    const again = run(['check', 'order.txt']);
-    expect([again.code, again.stdout]).toEqual([
+    const orderedCheck = runCli(['check', 'order.txt']);
+    expect([orderedCheck.code, orderedCheck.stdout]).toEqual([
       1,
       expect.stringContaining('wrong: promise-reports-highest-vote at a1'),
     ]);
     rmSync(join(folder, 'order.txt'));
   });
 
-  it('in a pipe: 80 columns, but the first lines of traces and findings stay whole', () => {
+  it('wraps piped output at 80 columns, except for the headline of each trace and finding', () => {
     const { stdout } = asText();
     const [title, ...rest] = stdout.trimEnd().split('\n');
     expect(title!.length).toBeGreaterThan(80);
     expect(title).toMatch(
       /^a1\.ndjson:1 and 3 more files: unsafe: .*, and this can cost agreement$/,
     );
-    for (const line of rest.filter((each) => each.startsWith(' ')))
+    for (const line of rest.filter((text) => text.startsWith(' ')))
       expect(line.length).toBeLessThanOrEqual(80);
     expect(stdout).toContain(
       'see       a1.ndjson:3: a1 accepted 1 "x"\n    before    a1.ndjson:2: a1 promise 1, no vote\n',
     );
   });
 
-  it.runIf(process.env.PAXCHECK_SLOW)('as JSON, with files', () => {
+  it.runIf(process.env.PAXCHECK_SLOW)('names the files in JSON output', () => {
     const { stdout } = asJson();
     expect(JSON.parse(stdout.split('\n')[0]!)).toMatchObject({
       verdict: 'unsafe',
@@ -121,7 +124,7 @@ describe('paxcheck check: logs of single nodes, one of them compressed', () => {
     });
   });
 
-  it('as JSON, with the hashes of the parts, of their content when unpacked, and of the list of those', () => {
+  it('includes in JSON the hash of each decompressed file and the hash of their list', () => {
     const sha256 = (data: string | Buffer): string =>
       createHash('sha256').update(data).digest('hex');
     const files = ['a1.ndjson', 'a2.ndjson', 'p1.ndjson.gz', 'p2.ndjson'];
@@ -131,11 +134,11 @@ describe('paxcheck check: logs of single nodes, one of them compressed', () => {
         : readFileSync(join(folder, file));
     const parts = files
       .map((file) => ({ file, line: 1, sha256: sha256(bytesOf(file)) }))
-      .sort((one, other) => (one.sha256 < other.sha256 ? -1 : 1));
-    const whole = sha256(parts.map((part) => `${part.sha256}\n`).join(''));
-    const [verdict, last] = asJson().stdout.split('\n');
-    expect(JSON.parse(verdict!)).toMatchObject({ sha256: whole, parts, checker: VERSION });
-    expect(JSON.parse(last!)).toEqual({
+      .sort((a, b) => (a.sha256 < b.sha256 ? -1 : 1));
+    const combinedHash = sha256(parts.map((part) => `${part.sha256}\n`).join(''));
+    const [verdict, summaryLine] = asJson().stdout.split('\n');
+    expect(JSON.parse(verdict!)).toMatchObject({ sha256: combinedHash, parts, checker: VERSION });
+    expect(JSON.parse(summaryLine!)).toEqual({
       format: 'paxcheck-summary',
       version: 1,
       inputs: {
@@ -158,9 +161,9 @@ describe('paxcheck check: logs of single nodes, one of them compressed', () => {
     });
   });
 
-  it.skipIf(!SLOW)('are in one shard of two, as a whole, and in threads too', () => {
+  it.skipIf(!RUN_SLOW_TESTS)('assigns a whole run to one of two shards, also with threads', () => {
     const shards = [1, 2].map((number) =>
-      run(['check', '--shard', `${number}/2`, '--threads', '2', '.']),
+      runCli(['check', '--shard', `${number}/2`, '--threads', '2', '.']),
     );
     expect(shards.map(({ stdout }) => / of 2: (\d) of 1 trace: /.exec(stdout)?.[1]).sort()).toEqual(
       ['0', '1'],
@@ -168,21 +171,23 @@ describe('paxcheck check: logs of single nodes, one of them compressed', () => {
     expect(shards.map(({ code }) => code).sort()).toEqual([0, 1]);
   });
 
-  it.skipIf(!SLOW)(
-    'of one trace the hash is that of the file; an unknown kind is an error under --strict, and told as JSON',
+  it.skipIf(!RUN_SLOW_TESTS)(
+    'hashes a single trace as its file, and reports an unknown event kind as a JSON error under --strict',
     () => {
       const text = `${readFileSync(join(folder, 'p2.ndjson'), 'utf8')}{"at":"p2","i":1,"kind":"nap"}`;
-      const [verdict] = run(['check', '--json', '-'], text).stdout.split('\n');
+      const [verdict] = runCli(['check', '--json', '-'], text).stdout.split('\n');
       expect(JSON.parse(verdict!)).toMatchObject({
         sha256: createHash('sha256').update(text).digest('hex'),
       });
-      const [error, last] = run(['check', '--json', '--strict', '-'], text).stdout.split('\n');
+      const [error, summaryLine] = runCli(['check', '--json', '--strict', '-'], text).stdout.split(
+        '\n',
+      );
       expect(JSON.parse(error!)).toMatchObject({
         format: 'paxcheck-verdict',
         file: '-',
         error: { name: 'TraceWarning', code: 'UNKNOWN_KIND' },
       });
-      expect(JSON.parse(last!)).toMatchObject({
+      expect(JSON.parse(summaryLine!)).toMatchObject({
         lines: 1,
         traces: 0,
         of: 1,
@@ -192,8 +197,8 @@ describe('paxcheck check: logs of single nodes, one of them compressed', () => {
     },
   );
 
-  it.skipIf(!SLOW)('as annotations, and a summary for the page of the run', () => {
-    const { code, stdout } = run(['check', '-f', 'github', '.']);
+  it.skipIf(!RUN_SLOW_TESTS)('writes GitHub annotations and a job summary', () => {
+    const { code, stdout } = runCli(['check', '-f', 'github', '.']);
     expect([code, stdout]).toEqual([
       1,
       expect.stringMatching(/^::error file=a1.ndjson,line=4,title=promise-reports-highest-vote::/),
@@ -201,8 +206,8 @@ describe('paxcheck check: logs of single nodes, one of them compressed', () => {
     expect(readFileSync(join(folder, 'summary.md'), 'utf8')).toContain('| a1.ndjson:1 | unsafe |');
   });
 
-  it.skipIf(!SLOW)('as a page, with the wrong line in its file', () => {
-    const { code, stdout } = run(['check', '-f', 'html', '.']);
+  it.skipIf(!RUN_SLOW_TESTS)('writes an HTML report that locates the violation in its file', () => {
+    const { code, stdout } = runCli(['check', '-f', 'html', '.']);
     expect([code, stdout]).toEqual([
       1,
       expect.stringMatching(
@@ -211,44 +216,44 @@ describe('paxcheck check: logs of single nodes, one of them compressed', () => {
     ]);
   });
 
-  it.skipIf(!SLOW)(
-    'with an unknown kind under --strict: an error of the trace, in the report and not beside it',
+  it.skipIf(!RUN_SLOW_TESTS)(
+    'includes an unknown event kind under --strict in the report as an error of the trace',
     () => {
-      const kind = readFileSync(join(folder, 'p2.ndjson'), 'utf8').replace(
+      const traceWithUnknownKind = readFileSync(join(folder, 'p2.ndjson'), 'utf8').replace(
         '"kind":"prepare"',
         '"kind":"ask"',
       );
-      const { code, stdout } = run(['check', '--strict', '--json', '-'], kind);
+      const { code, stdout } = runCli(['check', '--strict', '--json', '-'], traceWithUnknownKind);
       expect([code, JSON.parse(stdout.split('\n')[0]!)]).toMatchObject([
         3,
         { format: 'paxcheck-verdict', line: 2, error: { code: 'UNKNOWN_KIND' } },
       ]);
-      expect(run(['check', '--strict', '-f', 'html', '-'], kind)).toMatchObject({
+      expect(runCli(['check', '--strict', '-f', 'html', '-'], traceWithUnknownKind)).toMatchObject({
         code: 3,
         stdout: expect.stringContaining('UNKNOWN_KIND') as unknown,
       });
     },
   );
 
-  it.skipIf(!SLOW)(
-    'under --strict: what is not there did not happen, though the header does not say that it is complete',
+  it.skipIf(!RUN_SLOW_TESTS)(
+    'treats the trace as complete under --strict, even if the header does not say so',
     () => {
       const header = readFileSync(join(folder, 'p2.ndjson'), 'utf8')
         .split('\n')[0]!
         .replace('"per-node"', '"total"')
         .replace(/"complete":\[[^\]]*\]/, '"complete":[]');
       const text = `${header}\n{"at":"a1","kind":"accepted","ballot":1,"value":"x"}\n`;
-      expect(run(['check', '--json', '-'], text).stdout).toContain('"verdict":"inconclusive"');
-      expect(run(['check', '--json', '--strict', '-'], text).stdout).toContain(
+      expect(runCli(['check', '--json', '-'], text).stdout).toContain('"verdict":"inconclusive"');
+      expect(runCli(['check', '--json', '--strict', '-'], text).stdout).toContain(
         '"rule":"vote-has-proposal"',
       );
     },
   );
 
-  it.skipIf(!SLOW)(
-    'without the file of a leader: inconclusive, and the missing log is named',
+  it.skipIf(!RUN_SLOW_TESTS)(
+    "reports inconclusive and names the missing log if a leader's file is absent",
     () => {
-      const { code, stdout } = run(['check', 'a1.ndjson', 'a2.ndjson', 'p2.ndjson']);
+      const { code, stdout } = runCli(['check', 'a1.ndjson', 'a2.ndjson', 'p2.ndjson']);
       expect([code, stdout.replace(/\s+/g, ' ')]).toEqual([
         2,
         expect.stringContaining('supply the log of p1'),
@@ -256,14 +261,14 @@ describe('paxcheck check: logs of single nodes, one of them compressed', () => {
     },
   );
 
-  it.skipIf(!SLOW)(
-    'with a file that is not understood: nothing is said of the others, exit code 3',
+  it.skipIf(!RUN_SLOW_TESTS)(
+    'does not check the run and exits with 3 if one of its files cannot be parsed',
     () => {
       writeFileSync(
         join(folder, 'cut.txt'),
         readFileSync(join(folder, 'a2.ndjson')).subarray(0, -20),
       );
-      const { code, stdout, stderr } = run([
+      const { code, stdout, stderr } = runCli([
         'check',
         'a1.ndjson',
         'cut.txt',
@@ -280,39 +285,42 @@ describe('paxcheck check: logs of single nodes, one of them compressed', () => {
     },
   );
 
-  it.skipIf(!SLOW)('the same file twice, or --linearize without such logs, is refused', () => {
-    expect(run(['check', 'a1.ndjson', 'a1.ndjson'])).toMatchObject({
-      code: 3,
-      stderr: expect.stringContaining('INDEX_TWICE') as unknown,
-    });
-    const { stdout } = run(['shrink', 'a1.ndjson']);
-    expect(run(['check', '-', '--linearize', 'x'], stdout)).toMatchObject({
-      code: 64,
-      stderr: expect.stringContaining('there is no order to write') as unknown,
-    });
-  });
+  it.skipIf(!RUN_SLOW_TESTS)(
+    'rejects the same file given twice, and --linearize without per-node logs',
+    () => {
+      expect(runCli(['check', 'a1.ndjson', 'a1.ndjson'])).toMatchObject({
+        code: 3,
+        stderr: expect.stringContaining('INDEX_TWICE') as unknown,
+      });
+      const { stdout } = runCli(['shrink', 'a1.ndjson']);
+      expect(runCli(['check', '-', '--linearize', 'x'], stdout)).toMatchObject({
+        code: 64,
+        stderr: expect.stringContaining('there is no order to write') as unknown,
+      });
+    },
+  );
 });
 
 describe('paxcheck shrink', () => {
   it.runIf(process.env.PAXCHECK_SLOW)(
-    'writes a trace with the same rule broken, and says how much is left',
+    'writes a trace that violates the same rule, and reports how many events remain',
     () => {
-      const { code, stdout, stderr } = run(['shrink', '.']);
+      const { code, stdout, stderr } = runCli(['shrink', '.']);
       expect(code).toBe(0);
       expect(stderr).toMatch(
         /^\d events? of 8 are left; a1.ndjson:4 breaks promise-reports-highest-vote/m,
       );
-      expect(run(['check', '-'], stdout)).toMatchObject({ code: 1 });
+      expect(runCli(['check', '-'], stdout)).toMatchObject({ code: 1 });
     },
   );
 
-  it('says so where there is nothing wrong, or nothing to read', async () => {
-    expect(run(['shrink', 'p2.ndjson'])).toMatchObject({
+  it('fails with a clear error if there is no violation or nothing to read', async () => {
+    expect(runCli(['shrink', 'p2.ndjson'])).toMatchObject({
       code: 64,
       stdout: '',
       stderr: expect.stringContaining('there is nothing to shrink') as unknown,
     });
-    // Without a start of their own; what the code of such an error is, the line above shows.
+    // Run the remaining cases in-process for speed. The case above already covers the exit code.
     const shrink = (file: string, ...options: string[]): Promise<unknown> =>
       shrinkCommand().parseAsync([join(folder, file), ...options], { from: 'user' });
     await expect(shrink('a1.ndjson', '--line', '7')).rejects.toThrow(

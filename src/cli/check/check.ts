@@ -1,9 +1,10 @@
 /**
- * `paxcheck check`: logs of an implementation against the rules.
+ * `paxcheck check`: checks an implementation's logs against the rules.
  *
- * The folder has what it takes for many logs, and the commands that go on from there. run.ts goes through the files
- * (sources.ts), in this thread or in several (threads.ts), and files.ts says what there is to say of each; follow.ts
- * is for a log that still grows. merge.ts puts the verdicts of several jobs together, shrink.ts makes a log short.
+ * This folder handles many input files and the related commands. discovery.ts finds the sources,
+ * run.ts checks them in one thread or several (threads.ts), and files.ts produces the outcomes for
+ * each file. follow.ts checks a growing log, merge/ combines the results of several jobs, and
+ * shrink.ts minimizes a trace.
  */
 import { Command, Option } from '@commander-js/extra-typings';
 import { finish } from './formats.js';
@@ -107,8 +108,8 @@ export const checkCommand = () =>
         return;
       }
       const shard = options.shard === undefined ? null : shardOf(options.shard);
-      const orders =
-        options.linearize === undefined ? undefined : orderFile(options.linearize, files);
+      const orderOutput =
+        options.linearize === undefined ? undefined : createOrderFile(options.linearize, files);
       const run = new CheckRun(
         {
           format,
@@ -121,7 +122,7 @@ export const checkCommand = () =>
           ...(options.maxErrors !== undefined && { maxErrors: options.maxErrors }),
         },
         progress(format !== 'text'),
-        orders,
+        orderOutput,
       );
       try {
         await run.check(await sourcesFor(files, options.map), options.threads);
@@ -130,18 +131,21 @@ export const checkCommand = () =>
         else if (format === 'json') console.log(JSON.stringify(run.summaryJson));
         else if (shard !== null) console.error(run.summary);
         process.exitCode = exitCode(run.tally, strict);
-        // At last: what was found is told in any case.
-        if (run.tally.badFiles === 0) orders?.save();
-        else if (orders !== undefined)
+        // Save the order last, so that the findings are reported even if saving fails.
+        if (run.tally.badFiles === 0) orderOutput?.save();
+        else if (orderOutput !== undefined)
           console.error(
             `paxcheck: ${options.linearize} is not written: not all that was given was understood`,
           );
       } finally {
-        orders?.remove();
+        orderOutput?.remove();
       }
     });
 
-/** By a map, if one was named or fits. */
+/**
+ * Returns the sources for the paths, read through the named map, as plain traces (`none`), or by
+ * detecting each file's format.
+ */
 async function sourcesFor(
   files: readonly string[],
   map: string | undefined,
@@ -151,7 +155,7 @@ async function sourcesFor(
   return sourcesByMap(files, (await import('./mapped.js')).mapNamed(map));
 }
 
-function orderFile(file: string, inputs: readonly string[]): OrderFile {
+function createOrderFile(file: string, inputs: readonly string[]): OrderFile {
   if (file === '-')
     throw new UsageError(
       '--linearize -: the report goes to standard output',
@@ -161,10 +165,12 @@ function orderFile(file: string, inputs: readonly string[]): OrderFile {
   return new OrderFile(file);
 }
 
-/** A trace, or logs that a map reads, until Ctrl-C. */
+/**
+ * Implements `--follow`: checks a growing trace, or growing log files through a map, until Ctrl-C.
+ */
 async function checkLive(
   files: readonly string[],
-  name: string | undefined,
+  mapName: string | undefined,
   options: FollowOptions & { readonly format: Format },
 ): Promise<void> {
   if (files.includes('-'))
@@ -178,13 +184,13 @@ async function checkLive(
       'leave one of them out',
     );
   const map =
-    name === 'none'
+    mapName === 'none'
       ? undefined
-      : name === undefined
+      : mapName === undefined
         ? await mapOf(files)
-        : (await import('./mapped.js')).mapNamed(name);
-  const [file, ...more] = files;
-  if (map === undefined && more.length > 0)
+        : (await import('./mapped.js')).mapNamed(mapName);
+  const [file, ...extraFiles] = files;
+  if (map === undefined && extraFiles.length > 0)
     throw new UsageError(
       '--follow takes one file, if it is a trace',
       'logs that a map reads are followed together',

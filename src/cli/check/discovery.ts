@@ -18,31 +18,37 @@ import type { Format } from './recognised.js';
 import { formatOf, hasTraceEvents, isFile, mapWithEvents, timestampOf } from './recognised.js';
 import type { Source } from './sources.js';
 
-/** The sources at these paths, with every file read as a trace (`--map none`). */
+/** Returns the sources at these paths, reading every file as a trace (`--map none`). */
 export const sourcesAt = (paths: readonly string[]): AsyncGenerator<Source> =>
-  new Discovery(true).sources(paths);
+  new SourceDiscovery(true).sources(paths);
 
-/** The sources at these paths: traces, then client histories, then the logs of each built-in map. */
+/**
+ * Returns the sources at these paths, detecting each format: traces first, then client histories,
+ * then the log files of each built-in map.
+ */
 export const recognisedSources = (paths: readonly string[]): AsyncGenerator<Source> =>
-  new Discovery(false).sources(paths);
+  new SourceDiscovery(false).sources(paths);
 
-interface Candidate {
+interface InputFile {
   readonly file: string;
-  /** The folder on the command line in which it was found; undefined for a named file. */
+  /** The folder argument that contained the file; undefined if the file was named directly. */
   readonly folder: string | undefined;
   format: Format;
 }
 
-/** These show or produce traces, and are not logs. They are read only if they are named. */
-const DOCUMENT =
+/**
+ * Matches documents and source code, which may quote traces but are not logs. They are read only if
+ * named directly.
+ */
+const DOCUMENT_EXTENSION =
   /\.(?:md|rst|adoc|html?|svg|png|jpe?g|gif|pdf|[cm]?[jt]sx?|py|go|rs|java|kt|scala|clj|rb|c|cc|cpp|h|hpp|cs|sh|tla|ya?ml|toml)$/i;
 const UNSUPPORTED_COMPRESSION = /\.(?:xz|bz2|lz4|lzma|br|zip|7z)$/i;
 
-class Discovery {
-  /** In the order of the command line. A string is a pipe or a path that does not exist. */
-  private readonly entries: (Candidate | Misread | string)[] = [];
+class SourceDiscovery {
+  /** The inputs in command-line order. A string stands for a pipe or a path that does not exist. */
+  private readonly entries: (InputFile | Misread | string)[] = [];
   private readonly skipped: SkippedFile[] = [];
-  /** How many files each folder on the command line holds. */
+  /** The number of files in each folder named on the command line. */
   private readonly folders = new Map<string, number>();
 
   constructor(private readonly tracesOnly: boolean) {}
@@ -54,7 +60,7 @@ class Discovery {
     for (const log of new Set(logs.values())) shareFormat(log.map(({ candidate }) => candidate));
     await this.settleUnknown(candidates, logs);
     for (const entry of this.entries) {
-      if (typeof entry === 'string') yield* orError(openTraces(entry));
+      if (typeof entry === 'string') yield* catchInputErrors(openTraces(entry));
       else if ('kind' in entry) yield entry;
       else if (entry.format.as === 'trace') yield* tracesFrom(entry, logs.get(entry));
     }
@@ -62,7 +68,7 @@ class Discovery {
     if (this.skipped.length > 0)
       yield {
         kind: 'inputs',
-        skipped: this.skipped.sort((one, other) => (one.file < other.file ? -1 : 1)),
+        skipped: this.skipped.sort((a, b) => (a.file < b.file ? -1 : 1)),
       };
     yield* historiesIn(candidates);
     yield* mappedLogsIn(candidates);
@@ -85,7 +91,7 @@ class Discovery {
     for (const file of files) {
       if (UNSUPPORTED_COMPRESSION.test(file) && isNamedAsLog(file))
         this.entries.push(unsupportedCompression(file));
-      else if (DOCUMENT.test(file))
+      else if (DOCUMENT_EXTENSION.test(file))
         this.skipped.push({ file, reason: 'a document or source file', hasEvents: false });
       else await this.addFile(file, folder);
     }
@@ -98,13 +104,14 @@ class Discovery {
   }
 
   /** Each file of no known format is given to a map, read as a trace for the error, or skipped. */
-  private async settleUnknown(candidates: readonly Candidate[], logs: Rotations): Promise<void> {
-    const maps = [...byMap(candidates).values()].map(({ map }) => map);
+  private async settleUnknown(candidates: readonly InputFile[], logs: Rotations): Promise<void> {
+    const maps = [...groupByMap(candidates).values()].map(({ map }) => map);
     for (const candidate of candidates) {
       const { file, folder, format } = candidate;
       if (format.as !== 'unknown' && format.as !== 'unreadable') continue;
       const map = await mapWithEvents(file, maps);
-      const isRotatedTrace = logs.get(candidate)?.some((each) => isTrace(each.candidate)) === true;
+      const isRotatedTrace =
+        logs.get(candidate)?.some((rotatedFile) => isTrace(rotatedFile.candidate)) === true;
       const mustBeRead =
         format.as === 'unreadable'
           ? folder === undefined || isNamedAsLog(file) || isNamedAsTrace(file)
@@ -115,7 +122,7 @@ class Discovery {
     }
   }
 
-  private async skippedFile({ file, format }: Candidate): Promise<SkippedFile> {
+  private async skippedFile({ file, format }: InputFile): Promise<SkippedFile> {
     const hasEvents = await hasTraceEvents(file);
     if (format.as === 'unreadable') return { file, reason: format.reason, hasEvents };
     if (hasEvents) return { file, reason: 'no trace header precedes its events', hasEvents };
@@ -126,19 +133,19 @@ class Discovery {
       : { file, reason: 'not a trace, and --map none reads only traces', hasEvents: true };
   }
 
-  private *emptyFolders(candidates: readonly Candidate[]): Generator<Misread> {
-    const used = new Set(candidates.filter(isRead).map(({ folder }) => folder));
+  private *emptyFolders(candidates: readonly InputFile[]): Generator<Misread> {
+    const foldersWithInputs = new Set(candidates.filter(isRead).map(({ folder }) => folder));
     for (const [folder, files] of this.folders)
-      if (!used.has(folder)) yield misread(noFiles(folder, files));
+      if (!foldersWithInputs.has(folder)) yield misread(noFiles(folder, files));
   }
 }
 
-const isTrace = ({ format }: Candidate): boolean => format.as === 'trace';
-const isRead = ({ format }: Candidate): boolean =>
+const isTrace = ({ format }: InputFile): boolean => format.as === 'trace';
+const isRead = ({ format }: InputFile): boolean =>
   format.as !== 'unknown' && format.as !== 'unreadable';
 
 async function linksToEvents(link: string): Promise<boolean> {
-  if (!isFile(link) || DOCUMENT.test(link)) return false;
+  if (!isFile(link) || DOCUMENT_EXTENSION.test(link)) return false;
   const { as } = await formatOf(link);
   return (as !== 'unknown' && as !== 'unreadable') || hasTraceEvents(link);
 }
@@ -156,31 +163,35 @@ const unsupportedCompression = (file: string): Misread =>
     ),
   );
 
-type RotatedLog = readonly RotatedFile<{ readonly file: string; readonly candidate: Candidate }>[];
-/** For each file of a log that has several, all of them, oldest first. */
-type Rotations = ReadonlyMap<Candidate, RotatedLog>;
+type RotatedLog = readonly RotatedFile<{ readonly file: string; readonly candidate: InputFile }>[];
+/** Maps each file of a rotated log to all files of that log, oldest first. */
+type Rotations = ReadonlyMap<InputFile, RotatedLog>;
 
-async function rotationsOf(candidates: readonly Candidate[]): Promise<Rotations> {
-  // A file that is given twice is checked twice, and is not its own continuation.
-  const distinct = new Map<string, Candidate>();
+async function rotationsOf(candidates: readonly InputFile[]): Promise<Rotations> {
+  // A file that is named twice is checked twice, and is not treated as its own continuation.
+  const distinct = new Map<string, InputFile>();
   for (const candidate of candidates) {
     const path = resolve(candidate.file);
     if (!distinct.has(path)) distinct.set(path, candidate);
   }
-  const rotations = new Map<Candidate, RotatedLog>();
+  const rotations = new Map<InputFile, RotatedLog>();
   const files = [...distinct.values()].map((candidate) => ({ file: candidate.file, candidate }));
   for (const byName of rotatedLogs(files)) {
     if (byName.length === 1) continue;
-    const timed = [];
-    for (const each of byName) timed.push({ ...each, timestamp: await timestampOf(each.file) });
-    const log = rotatedLogs(timed).flat();
+    const timestampedFiles = [];
+    for (const rotatedFile of byName)
+      timestampedFiles.push({ ...rotatedFile, timestamp: await timestampOf(rotatedFile.file) });
+    const log = rotatedLogs(timestampedFiles).flat();
     for (const { candidate } of log) rotations.set(candidate, log);
   }
   return rotations;
 }
 
-/** A rotated file may have no header, or no line that identifies a map. It is read like its log. */
-function shareFormat(log: readonly Candidate[]): void {
+/**
+ * Applies a rotated log's format to those of its files that have no header or no line that
+ * identifies a map.
+ */
+function shareFormat(log: readonly InputFile[]): void {
   let format = log.find((candidate) => candidate.format.as === 'mapped')?.format;
   for (const candidate of log) {
     if (isTrace(candidate)) format = candidate.format;
@@ -188,8 +199,11 @@ function shareFormat(log: readonly Candidate[]): void {
   }
 }
 
-/** An input that cannot be read does not keep the others from being checked. */
-async function* orError(sources: AsyncIterable<Source>): AsyncGenerator<Source> {
+/**
+ * Turns a TraceError into a source, so that one unreadable input does not stop the others from
+ * being checked.
+ */
+async function* catchInputErrors(sources: AsyncIterable<Source>): AsyncGenerator<Source> {
   try {
     yield* sources;
   } catch (error) {
@@ -198,19 +212,24 @@ async function* orError(sources: AsyncIterable<Source>): AsyncGenerator<Source> 
   }
 }
 
-/** A rotated trace takes the place of its oldest file. */
-async function* tracesFrom(candidate: Candidate, log?: RotatedLog): AsyncGenerator<Source> {
-  const files = log?.filter((each) => isTrace(each.candidate));
+/**
+ * Opens a trace file. The files of a rotated trace are joined and yielded once, at the position of
+ * the oldest.
+ */
+async function* tracesFrom(candidate: InputFile, log?: RotatedLog): AsyncGenerator<Source> {
+  const files = log?.filter((rotatedFile) => isTrace(rotatedFile.candidate));
   if (files === undefined) yield openTrace(candidate.file);
   else if (files[0]!.candidate === candidate) yield* await joinRotated(files);
 }
 
-function* historiesIn(candidates: readonly Candidate[]): Generator<Source> {
+function* historiesIn(candidates: readonly InputFile[]): Generator<Source> {
   for (const { file, format } of candidates)
     if (format.as === 'history') yield { kind: 'history', file };
 }
 
-function byMap(candidates: readonly Candidate[]): Map<string, { map: LogMap; files: string[] }> {
+function groupByMap(
+  candidates: readonly InputFile[],
+): Map<string, { map: LogMap; files: string[] }> {
   const groups = new Map<string, { map: LogMap; files: string[] }>();
   for (const { file, format } of candidates) {
     if (format.as !== 'mapped') continue;
@@ -221,11 +240,12 @@ function byMap(candidates: readonly Candidate[]): Map<string, { map: LogMap; fil
   return groups;
 }
 
-async function* mappedLogsIn(candidates: readonly Candidate[]): AsyncGenerator<Source> {
-  for (const { map, files } of byMap(candidates).values()) yield* orError(sourcesByMap(files, map));
+async function* mappedLogsIn(candidates: readonly InputFile[]): AsyncGenerator<Source> {
+  for (const { map, files } of groupByMap(candidates).values())
+    yield* catchInputErrors(sourcesByMap(files, map));
 }
 
-/** The sources at these paths, with every file read through this map (`--map NAME`). */
+/** Returns the sources at these paths, reading every file through this map (`--map NAME`). */
 export async function* sourcesByMap(paths: readonly string[], map: LogMap): AsyncGenerator<Source> {
   const { filesAt, mappedSources } = await import('./mapped.js');
   const files = paths.flatMap(filesAt);

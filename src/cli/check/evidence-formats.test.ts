@@ -20,7 +20,10 @@ const HEADER = {
   source: { implementation: 'test' },
 };
 
-/** n1 proposes in slots 0 to 2, and every node votes and learns. */
+/**
+ * Returns a node's log for a run in which n1 proposes in slots 0 to 2, and every node votes and
+ * learns.
+ */
 function logOf(at: string): string {
   const events = [0, 1, 2].flatMap((slot) => [
     ...(at === 'n1' ? [{ kind: 'accept', ballot: 1, slot, value: `v${slot}` }] : []),

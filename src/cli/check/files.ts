@@ -1,4 +1,7 @@
-/** What there is to say of a file, trace by trace: in this thread or in another, so it is plain data. */
+/**
+ * Checks the traces of one file. The outcomes are plain data, so that a worker thread can send them
+ * to the main thread.
+ */
 import type { CheckReporter } from '../../report/formats/formats.js';
 import type { Finding, TraceErrorCode, TraceLocation } from '../../trace/parse/errors.js';
 import { TraceError } from '../../trace/parse/errors.js';
@@ -23,22 +26,28 @@ import { keepChecked, replayAll } from '../../check/read.js';
 import type { Counted } from './tally.js';
 import { countedOf } from './tally.js';
 
+/**
+ * The settings of one `paxcheck check` invocation. They are plain data, so that they can be sent to
+ * worker threads.
+ */
 export interface Task extends Manner {
   readonly shard: Shard | null;
-  /** See CheckOptions. */
+  /** The maximum number of independent violations reported per trace. */
   readonly maxErrors?: number;
 }
 
+/** The outcome of checking one trace. */
 export interface Judged extends Counted {
   readonly kind: 'judged';
   readonly file: string;
-  /** Of the header. */
+  /** The line number of the trace header. */
   readonly line: number;
 
-  /** What the report says of it; the result itself if the reporter needs that. */
+  /** The reporter's rendering of this trace, or the full result if the reporter needs that. */
   readonly piece: unknown;
 }
 
+/** An input error, as plain data that can be sent between threads. */
 export interface Misread {
   readonly kind: 'misread';
   readonly code: TraceErrorCode;
@@ -46,93 +55,123 @@ export interface Misread {
   readonly finding: Finding;
 }
 
-/** How many traces a file has, in whatever shard; parts of runs are told by the ids of their runs. */
+/**
+ * Summarizes all traces of a file, across all shards. Per-node logs are listed by run ID instead of
+ * being counted.
+ */
 export interface Census {
   readonly kind: 'census';
   readonly file: string;
   readonly traces: number;
   readonly runs: readonly (string | undefined)[];
-  /** See addHash. */
+  /** An order-independent sum of the traces' content hashes (see `addHash`). */
   readonly sum: bigint;
-  /** Lines of a log that are none of a trace. */
+  /** The number of log file lines that are not part of a trace. */
   readonly passedOver: number;
-  /** The first header that comes again: a program that was restarted writes it once more, and one run is judged as two. */
+  /**
+   * The first repeated header. A restarted program may write its header again, so that one run is
+   * checked as two.
+   */
   readonly repeated?: Pick<Content, 'line' | 'id'> & { readonly repeats: number };
 }
 
-/** One file of a per-node run. */
+/** A per-node log: one node's part of a run. */
 export interface Part {
   readonly trace: Trace;
-  /** Set if the trace lacks its events, which are read again when all parts are known. See NodeLog. */
+  /**
+   * Set if the events were not retained and must be reread once all parts of the run are known (see
+   * NodeLog).
+   */
   readonly unread?: { readonly hasUnknownVotes: boolean };
-  /** Reads it again, if that is not done by its name. */
+  /** Reopens the input, for sources that cannot be reopened by file name. */
   readonly again?: () => AsyncIterable<Uint8Array>;
 }
 
-/** What becomes of a trace in the first pass. */
-type Read = ReadTrace | Part;
+/** The result of the first pass over a trace. */
+type FirstPassResult = ReadTrace | Part;
 
 export type Outcome =
   | Judged
   | Misread
   | Census
-  /** A part of a run that was logged node by node: it waits for the others. */
+  /** A per-node log, which is checked once the other logs of its run have been read. */
   | ({ readonly kind: 'part'; readonly content: Content } & Part)
-  /** Understood but for what is an error to who asks for strictness. */
+  /** A trace whose warnings are errors under `--strict`. */
   | { readonly kind: 'refused'; readonly trace: Trace };
 
-/** Every so many traces of a file one, from this place on: what one of several threads checks of it. */
+/**
+ * The traces of a file that one thread checks: those whose index modulo the thread count equals the
+ * thread's index.
+ */
 export interface Share {
   readonly number: number;
   readonly of: number;
 }
 
-const ALL: Share = { number: 0, of: 1 };
+const ALL_TRACES: Share = { number: 0, of: 1 };
 
-/** The same, and only of the traces of this share; the others are passed over. */
-class Shared {
+/**
+ * Wraps a trace consumer so that it receives only the traces of one thread's share. The other
+ * traces are skipped.
+ */
+class ShareFilter {
   private place = -1;
 
   constructor(
     private readonly share: Share,
-    private readonly keep: Keep<Read>,
+    private readonly keep: Keep<FirstPassResult>,
   ) {}
 
-  /** What is read now belongs to the share; what comes before all traces to the first. */
+  /**
+   * True if the current trace belongs to this share. Input before the first trace belongs to the
+   * first share.
+   */
   get isOwn(): boolean {
     return Math.max(0, this.place) % this.share.of === this.share.number;
   }
 
-  readonly next: Keep<Read | null> = (context, place, done) => {
+  readonly next: Keep<FirstPassResult | null> = (context, place, done) => {
     this.place++;
     return this.isOwn
       ? this.keep(context, place, done)
-      : { event: () => undefined, end: () => done(null), ignored: () => undefined, skip: NOTHING };
+      : {
+          event: () => undefined,
+          end: () => done(null),
+          ignored: () => undefined,
+          skip: SKIP_ALL_EVENTS,
+        };
   };
 }
 
-/** Judges the traces of a file; one that is not understood ends it. Of a shard: what belongs there, and errors that may. */
+/**
+ * Checks the traces of a file, stopping at the first one that cannot be parsed. With sharding, it
+ * yields only the traces and errors that may belong to the shard.
+ */
 export async function* checkFile(
   { file, input, again, isPipe, isKept, passedOver }: TraceSourceFile,
   task: Task,
   reporter: CheckReporter,
-  share = ALL,
+  share = ALL_TRACES,
 ): AsyncGenerator<Outcome> {
   const { shard } = task;
   const pending = new PendingTraces(again, task, reporter);
   const contents = new Contents();
-  const shared = new Shared(share, keepFor(task, isPipe === true && isKept !== true));
+  const shareFilter = new ShareFilter(
+    share,
+    createFirstPassConsumer(task, isPipe === true && isKept !== true),
+  );
   const runs: (string | undefined)[] = [];
   let traces = 0;
-  let sum = 0n;
-  let last = '';
+  let hashSum = 0n;
+  let previousHash = '';
   let repeated: Census['repeated'];
-  const count = (content: Content): void => {
+  const recordContent = (content: Content): void => {
     const { isPart, id, sha256, line, repeats } = content;
-    sum = addHash(sum, sha256);
-    // Of those without an id nobody knows whether they are one run.
-    const isCopy = sha256 === last;
-    last = sha256;
+    hashSum = addHash(hashSum, sha256);
+    // An identical copy of the previous trace does not count as a repeated header. A repeat with an
+    // ID takes precedence, because without one it is unknown whether the traces are one run.
+    const isCopy = sha256 === previousHash;
+    previousHash = sha256;
     if (
       repeats !== undefined &&
       !isCopy &&
@@ -143,57 +182,63 @@ export async function* checkFile(
     else traces++;
   };
   try {
-    const hashed = contents.through(input);
-    const selected =
-      shard === null ? { input: hashed, last: Infinity } : await select(hashed, contents, shard);
-    if (selected !== null) {
-      for await (const read of readEach(selected.input, file, shared.next)) {
+    const hashedInput = contents.through(input);
+    const shardInput =
+      shard === null
+        ? { input: hashedInput, last: Infinity }
+        : await select(hashedInput, contents, shard);
+    if (shardInput !== null) {
+      for await (const firstPass of readEach(shardInput.input, file, shareFilter.next)) {
         const content = contents.ended.shift()!;
-        count(content);
-        if (read !== null && mayBeIn(shard, content)) {
-          if ('finish' in read) {
-            pending.add(read, content);
+        recordContent(content);
+        if (firstPass !== null && mayBeIn(shard, content)) {
+          if ('finish' in firstPass) {
+            pending.add(firstPass, content);
             if (pending.areReady) yield* pending.results();
           } else {
             yield* pending.results();
-            if (isRefused(read.trace, task)) yield { kind: 'refused', trace: read.trace };
+            if (isRefused(firstPass.trace, task)) yield { kind: 'refused', trace: firstPass.trace };
             else
               yield {
                 kind: 'part',
                 content,
-                ...read,
-                ...(read.unread !== undefined && isKept === true && { again }),
+                ...firstPass,
+                ...(firstPass.unread !== undefined && isKept === true && { again }),
               };
           }
         }
-        if (content.line === selected.last) break;
+        if (content.line === shardInput.last) break;
       }
     }
   } catch (error) {
     if (!(error instanceof TraceError)) throw error;
     yield* pending.results();
     const { line = 0 } = error.location;
-    const where = contents.ended.filter((content) => content.line <= line).at(-1);
-    // What is wrong in no line is wrong for all.
-    const isOwn = shared.isOwn || error.location.line === undefined;
-    if (isOwn && (where === undefined || mayBeIn(shard, where))) yield misread(error);
+    const failingTrace = contents.ended.filter((content) => content.line <= line).at(-1);
+    // An error without a line number concerns every share.
+    const isInShare = shareFilter.isOwn || error.location.line === undefined;
+    if (isInShare && (failingTrace === undefined || mayBeIn(shard, failingTrace)))
+      yield misread(error);
   }
   yield* pending.results();
-  contents.ended.forEach(count);
+  contents.ended.forEach(recordContent);
   yield {
     kind: 'census',
     file,
     traces,
     runs,
-    sum,
+    sum: hashSum,
     passedOver: passedOver?.() ?? 0,
     ...(repeated && { repeated }),
   };
 }
 
-/** A trace in total order is checked as it is read. A per-node trace waits for the other parts of its run. */
-const keepFor =
-  (task: Task, isPipe: boolean): Keep<Read> =>
+/**
+ * Returns the first-pass consumer. A totally ordered trace is checked as it is read, while a
+ * per-node log waits for the other logs of its run.
+ */
+const createFirstPassConsumer =
+  (task: Task, isPipe: boolean): Keep<FirstPassResult> =>
   (context, place, done) => {
     const { header } = context;
     if (header.order === 'total')
@@ -203,8 +248,8 @@ const keepFor =
     return scanPart(context, place, done);
   };
 
-const NOTHING = skipLines([]);
-const OTHER_THAN_UPTO = skipLines(['upto']);
+const SKIP_ALL_EVENTS = skipLines([]);
+const SKIP_EVENTS_WITHOUT_UPTO = skipLines(['upto']);
 
 const scanPart: Keep<Part> = ({ header }, place, done) => {
   let hasUnknownVotes = false;
@@ -218,13 +263,16 @@ const scanPart: Keep<Part> = ({ header }, place, done) => {
         unread: { hasUnknownVotes },
       }),
     ignored: () => undefined,
-    skip: OTHER_THAN_UPTO,
+    skip: SKIP_EVENTS_WITHOUT_UPTO,
   };
 };
 
-const MAX_WAITING = 100;
+const MAX_PENDING_TRACES = 100;
 
-/** Traces of one file after their first pass. Those that need a second pass share one. */
+/**
+ * Buffers the traces of a file after their first pass, so that those needing a second pass can
+ * share one reread.
+ */
 class PendingTraces {
   private waiting: { readonly read: ReadTrace; readonly content: Content }[] = [];
 
@@ -240,7 +288,7 @@ class PendingTraces {
 
   get areReady(): boolean {
     return (
-      this.waiting.length >= MAX_WAITING ||
+      this.waiting.length >= MAX_PENDING_TRACES ||
       this.waiting.every(({ read }) => read.replay === undefined)
     );
   }
@@ -254,7 +302,7 @@ class PendingTraces {
         this.again,
       );
     } catch (error) {
-      // The first pass could read the file, so it has changed since.
+      // The first pass could read the file, so it must have changed since.
       if (!(error instanceof TraceError)) throw error;
       yield misread(error);
       return;
@@ -277,7 +325,10 @@ export const optionsOf = ({ maxErrors }: Pick<Task, 'maxErrors'>): CheckOptions 
 
 export const trustOf = ({ strict }: Pick<Task, 'strict'>): Trust => (strict ? 'strict' : 'log');
 
-/** With `--strict`, an unknown kind of event or a newer version is an error. */
+/**
+ * Returns true if `--strict` turns the trace's warnings, such as an unknown event kind or a newer
+ * version, into an error.
+ */
 const isRefused = ({ warnings }: Pick<Trace, 'warnings'>, { strict }: Task): boolean =>
   strict && warnings.length > 0;
 

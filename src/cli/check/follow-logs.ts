@@ -1,6 +1,7 @@
 /**
- * `paxcheck check --follow` of logs that a map reads. Which nodes there are, and values that a line does not tell, are taken from all lines:
- * so all of them are read again when there are more, and what was told before may be taken back.
+ * Implements `paxcheck check --follow` for log files read through a map. The set of nodes, and
+ * values that a line omits, are inferred from all lines. The files are therefore reread from the
+ * start whenever they grow, and an earlier finding may be withdrawn.
  */
 import { stat } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -13,59 +14,73 @@ import { tell } from './follow.js';
 import { mappedSources } from './mapped.js';
 import { CheckRun } from './run.js';
 
-/** Looks again after so many milliseconds, or after so many times what the last reading took: a long log is not read all the time. */
-const PAUSE = 200;
-const REST = 4;
+/** The minimum interval between checks for new lines. */
+const MIN_POLL_INTERVAL_MS = 200;
+/**
+ * The pause is at least this multiple of the last reading's duration, so that a long log is not
+ * reread continuously.
+ */
+const PAUSE_PER_READ_TIME = 4;
 
-/** Until the signal comes; the verdicts on what there is by then. */
+/**
+ * Reports violations as the files grow. When the signal aborts, returns the results for their
+ * contents at that time.
+ */
 export async function followLogs(
   files: readonly string[],
   map: LogMap,
   options: FollowOptions,
-  stop: AbortSignal,
+  stopSignal: AbortSignal,
 ): Promise<CheckResult[]> {
-  let [known, read] = ['', ''];
+  let [reportedFindings, checkedSizes] = ['', ''];
   for (;;) {
-    const isLast = stop.aborted;
-    const begun = performance.now();
-    const size = await sizeOf(files);
-    if (size !== read || isLast) {
-      read = size;
-      const results = await readingOf(files, map, options, isLast);
+    const isLast = stopSignal.aborted;
+    const startMs = performance.now();
+    const sizes = await fileSizesKey(files);
+    if (sizes !== checkedSizes || isLast) {
+      checkedSizes = sizes;
+      const results = await checkCurrentContents(files, map, options, isLast);
       if (isLast) return results;
-      const wrong = results.filter(({ findings }) => findings.length > 0);
-      const now = JSON.stringify(
-        wrong.map(({ findings }) => findings.map(({ rule, line }) => [rule, line])),
+      const failingResults = results.filter(({ findings }) => findings.length > 0);
+      const currentFindings = JSON.stringify(
+        failingResults.map(({ findings }) => findings.map(({ rule, line }) => [rule, line])),
       );
-      if (now !== known) for (const result of wrong) tell(result, options);
-      known = now;
+      if (currentFindings !== reportedFindings)
+        for (const result of failingResults) tell(result, options);
+      reportedFindings = currentFindings;
     }
-    await sleep(Math.max(PAUSE, REST * (performance.now() - begun)), undefined, {
-      signal: stop,
-    }).catch(() => undefined);
+    await sleep(
+      Math.max(MIN_POLL_INTERVAL_MS, PAUSE_PER_READ_TIME * (performance.now() - startMs)),
+      undefined,
+      {
+        signal: stopSignal,
+      },
+    ).catch(() => undefined);
   }
 }
 
-const sizeOf = async (files: readonly string[]): Promise<string> =>
+const fileSizesKey = async (files: readonly string[]): Promise<string> =>
   (
     await Promise.all(files.map(async (file) => (await stat(file).catch(() => null))?.size ?? 0))
   ).join();
 
-/** What there is to say of all that is there; nothing if no line is an event yet. */
-async function readingOf(
+/**
+ * Checks the current contents of the files. Returns no results if no line has matched an event yet.
+ */
+async function checkCurrentContents(
   files: readonly string[],
   map: LogMap,
   { json: _, ...options }: FollowOptions,
   isLast: boolean,
 ): Promise<CheckResult[]> {
   const results: CheckResult[] = [];
-  const fail = (error: unknown): never => {
+  const rethrow = (error: unknown): never => {
     throw error;
   };
   const reporter = {
     result: (result: CheckResult) => void results.push(result),
     pieces: null,
-    error: fail,
+    error: rethrow,
     refused: () => undefined,
     end: () => '',
   };

@@ -18,21 +18,21 @@ import { writeTrace } from '../../trace/write.js';
 const folder = mkdtempSync(join(tmpdir(), 'paxcheck-test-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-const textOf = (id: string): string => {
+const corpusTraceText = (id: string): string => {
   const [header, ...events] = [...ruleEntries(), ...logEntries()].find(
     (entry) => entry.id === id,
   )!.lines;
   return writeTrace(header, events);
 };
 
-interface Running {
-  /** Resolves when stdout has this. */
+interface RunningCheck {
+  /** Resolves once standard output contains the text. */
   readonly said: (text: string) => Promise<string>;
   readonly end: (signal?: NodeJS.Signals) => Promise<{ code: number | null; stdout: string }>;
   readonly write: (text: string) => void;
 }
 
-function start(args: readonly string[]): Running {
+function startCheck(args: readonly string[]): RunningCheck {
   const child = spawn(process.execPath, [bundled('src/cli/main.js'), 'check', ...args], {
     cwd: folder,
     env: { ...process.env, INIT_CWD: folder, NO_COLOR: '1', TMPDIR: folder },
@@ -58,26 +58,26 @@ function start(args: readonly string[]): Running {
   };
 }
 
-describe('a log that is being written', () => {
+describe('checking a log that is still being written', () => {
   it.each(['rule-promise-kept-broken', 'rule-promise-covers-slots-broken'])(
-    '%s: is told to be wrong while it is, a line that is not whole is waited for, Ctrl-C ends it',
+    '%s: reports the violation while following, waits for incomplete lines, and stops on Ctrl-C',
     async (id) => {
       const file = join(folder, `${id}.ndjson`);
-      const text = textOf(id);
-      const half = text.length - 20;
+      const text = corpusTraceText(id);
+      const splitOffset = text.length - 20;
       writeFileSync(file, text.slice(0, 100));
-      const running = start(['--follow', '--json', file]);
-      appendFileSync(file, text.slice(100, half));
-      appendFileSync(file, text.slice(half));
+      const running = startCheck(['--follow', '--json', file]);
+      appendFileSync(file, text.slice(100, splitOffset));
+      appendFileSync(file, text.slice(splitOffset));
       await running.said('"verdict":"unsafe"');
       appendFileSync(file, '{"at":"a1","ki');
       const { code, stdout } = await running.end('SIGINT');
       expect(code).toBe(1);
-      const last = JSON.parse(stdout.trim().split('\n').at(-1)!) as {
+      const lastVerdict = JSON.parse(stdout.trim().split('\n').at(-1)!) as {
         verdict: string;
         first: { rule: string };
       };
-      expect([last.verdict, last.first.rule]).toEqual([
+      expect([lastVerdict.verdict, lastVerdict.first.rule]).toEqual([
         'unsafe',
         /^rule-(.*)-broken$/.exec(id)![1],
       ]);
@@ -87,39 +87,39 @@ describe('a log that is being written', () => {
   it.each([
     [['--map', 'ceph'], 'named'],
     [[], 'recognised'],
-  ])(
-    'logs that a map reads are read again when there is more of any of them (%j)',
-    async (named, own) => {
-      mkdirSync(join(folder, own));
-      const logs = ['mon.a.log', 'mon.b.log', 'mon.c.log'].map((name) => join(folder, own, name));
-      const say = (at: number, ...lines: readonly string[]): void =>
-        appendFileSync(
-          logs[at]!,
-          lines
-            .map(
-              (line) => `10 mon.${'abc'[at]!}@${at}(leader).paxos(paxos updating c 1..5) ${line}\n`,
-            )
-            .join(''),
-        );
-      say(0, 'collect with pn 100', 'begin for 6 297 bytes');
-      say(1, 'accepting value for 6 pn 100');
-      say(2, 'collect with pn 202');
-      const running = start(['--follow', ...named, '--json', ...logs]);
-      say(0, 'commit 6');
-      say(2, 'begin for 6 300 bytes', 'commit 6');
-      say(1, 'accepting value for 6 pn 202');
-      await running.said('"verdict":"unsafe"');
-      const { code, stdout } = await running.end('SIGINT');
-      expect([code, JSON.parse(stdout.trim().split('\n').at(-1)!)]).toEqual([
-        1,
-        expect.objectContaining({ verdict: 'unsafe' }),
-      ]);
-    },
-  );
+  ])('rereads mapped log files when any of them grows (%j)', async (mapArguments, subfolder) => {
+    mkdirSync(join(folder, subfolder));
+    const logs = ['mon.a.log', 'mon.b.log', 'mon.c.log'].map((name) =>
+      join(folder, subfolder, name),
+    );
+    const appendLogLines = (nodeIndex: number, ...lines: readonly string[]): void =>
+      appendFileSync(
+        logs[nodeIndex]!,
+        lines
+          .map(
+            (line) =>
+              `10 mon.${'abc'[nodeIndex]!}@${nodeIndex}(leader).paxos(paxos updating c 1..5) ${line}\n`,
+          )
+          .join(''),
+      );
+    appendLogLines(0, 'collect with pn 100', 'begin for 6 297 bytes');
+    appendLogLines(1, 'accepting value for 6 pn 100');
+    appendLogLines(2, 'collect with pn 202');
+    const running = startCheck(['--follow', ...mapArguments, '--json', ...logs]);
+    appendLogLines(0, 'commit 6');
+    appendLogLines(2, 'begin for 6 300 bytes', 'commit 6');
+    appendLogLines(1, 'accepting value for 6 pn 202');
+    await running.said('"verdict":"unsafe"');
+    const { code, stdout } = await running.end('SIGINT');
+    expect([code, JSON.parse(stdout.trim().split('\n').at(-1)!)]).toEqual([
+      1,
+      expect.objectContaining({ verdict: 'unsafe' }),
+    ]);
+  });
 
-  it('of many decisions comes through a pipe, is read twice, and leaves nothing behind', async () => {
-    const running = start(['-']);
-    running.write(textOf('rule-promise-covers-slots-broken'));
+  it('checks a piped Multi-Paxos trace that needs two passes, and leaves no temporary files', async () => {
+    const running = startCheck(['-']);
+    running.write(corpusTraceText('rule-promise-covers-slots-broken'));
     const { code, stdout } = await running.end();
     expect([code, stdout]).toEqual([
       1,

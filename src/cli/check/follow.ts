@@ -1,4 +1,7 @@
-/** `paxcheck check --follow`: a log that is still being written; what is wrong is told when it is there. */
+/**
+ * Implements `paxcheck check --follow` for a trace file that is still being written, reporting
+ * violations as they appear.
+ */
 import { checkJson, describeCheck } from '../../report/check/check.js';
 import { traceError } from '../../trace/parse/errors.js';
 import { openTrace } from '../../trace/files/files.js';
@@ -21,28 +24,31 @@ export interface FollowOptions extends CheckOptions {
   readonly width: number;
 }
 
-/** The trace that is being written. */
-interface Current {
+/** The state of the trace that is currently being written. */
+interface LiveTrace {
   readonly header: TraceHeader;
   readonly headerLine: number;
   readonly check: TraceCheck;
   lastLine: number;
-  /** Whether an event since the last report may have introduced a violation. */
+  /** True if an event since the last report may have introduced a violation. */
   isSuspect: boolean;
-  /** The findings of the last report. */
+  /** A key identifying the findings of the last report. */
   reported: string;
 }
 
-/** Until the signal comes; the verdicts of the traces, the last of them as far as it went. */
+/**
+ * Follows the file until the signal aborts, then returns the result of every trace. The last trace
+ * may be incomplete.
+ */
 export async function follow(
   file: string,
   options: FollowOptions,
-  stop: AbortSignal,
+  stopSignal: AbortSignal,
 ): Promise<CheckResult[]> {
-  const done: CheckResult[] = [];
-  let current: Current | undefined;
-  let ended: Current[] = [];
-  const open: Open = (context, place) => {
+  const results: CheckResult[] = [];
+  let current: LiveTrace | undefined;
+  let endedTraces: LiveTrace[] = [];
+  const openLiveTrace: Open = (context, place) => {
     const { header } = context;
     if (header.order !== 'total')
       throw traceError(
@@ -57,9 +63,9 @@ export async function follow(
     if (current !== undefined) {
       if (header.id !== undefined && header.id === current.header.id)
         throw headerAgain(file, { line: place.line, id: header.id, repeats: current.headerLine });
-      ended.push(current);
+      endedTraces.push(current);
     }
-    const opened: Current = {
+    const liveTrace: LiveTrace = {
       header,
       headerLine: place.line,
       check: new TraceCheck(header, trustOf(options), optionsOf(options), { isLive: true }),
@@ -67,37 +73,41 @@ export async function follow(
       isSuspect: false,
       reported: '',
     };
-    current = opened;
+    current = liveTrace;
     return {
       event: (event, line) => {
-        opened.lastLine = line;
-        if (opened.check.push(event, line)) opened.isSuspect = true;
+        liveTrace.lastLine = line;
+        if (liveTrace.check.push(event, line)) liveTrace.isSuspect = true;
       },
       end: () => undefined,
     };
   };
-  const reader = new TraceReader(file, open, { live: true });
-  const tellAll = async (): Promise<void> => {
-    for (const each of ended) done.push(await resultOf(file, each));
-    ended = [];
-    if (current !== undefined) await tellNew(file, current, options);
+  const reader = new TraceReader(file, openLiveTrace, { live: true });
+  const reportProgress = async (): Promise<void> => {
+    for (const endedTrace of endedTraces) results.push(await resultOf(file, endedTrace));
+    endedTraces = [];
+    if (current !== undefined) await reportNewFindings(file, current, options);
   };
-  let passedOver = 0;
+  let skippedLines = 0;
   for await (const chunk of unwrapped(
-    readLive(file, stop, tellAll),
+    readLive(file, stopSignal, reportProgress),
     file,
-    (lines) => void (passedOver = lines),
+    (lines) => void (skippedLines = lines),
     true,
   ))
     reader.push(chunk);
   reader.end();
-  if (passedOver > 0) console.error(passedOverIn(file, passedOver));
-  await tellAll();
-  return current === undefined ? done : [...done, await resultOf(file, current)];
+  if (skippedLines > 0) console.error(passedOverIn(file, skippedLines));
+  await reportProgress();
+  return current === undefined ? results : [...results, await resultOf(file, current)];
 }
 
 /** Reports the trace so far if its violations have changed. */
-async function tellNew(file: string, current: Current, options: FollowOptions): Promise<void> {
+async function reportNewFindings(
+  file: string,
+  current: LiveTrace,
+  options: FollowOptions,
+): Promise<void> {
   if (!current.isSuspect) return;
   current.isSuspect = false;
   const result = await resultOf(file, current);
@@ -117,7 +127,7 @@ export function tell(result: CheckResult, { json, width }: FollowOptions): void 
 
 async function resultOf(
   file: string,
-  { header, headerLine, check, lastLine }: Current,
+  { header, headerLine, check, lastLine }: LiveTrace,
 ): Promise<CheckResult> {
   const about = { file, header, headerLine, warnings: [] };
   const pending = check.diagnose(about);
@@ -125,10 +135,13 @@ async function resultOf(
   return pending.finish();
 }
 
-/** Comes with the first Ctrl-C, the second ends the process as ever; or when nobody reads what is told. */
+/**
+ * Returns a signal that aborts on the first Ctrl-C or when standard output is closed. A second
+ * Ctrl-C ends the process as usual.
+ */
 export function interruption(): AbortSignal {
-  const stop = new AbortController();
-  process.once('SIGINT', () => stop.abort());
-  process.stdout.once('error', () => stop.abort());
-  return stop.signal;
+  const stopSignal = new AbortController();
+  process.once('SIGINT', () => stopSignal.abort());
+  process.stdout.once('error', () => stopSignal.abort());
+  return stopSignal.signal;
 }

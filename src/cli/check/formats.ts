@@ -1,4 +1,4 @@
-/** The reports that `paxcheck check` can write. */
+/** Creates the reporter for each output format of `paxcheck check`. */
 import type { GithubReporter } from '../../report/formats/check-github.js';
 import { githubReporter } from '../../report/formats/check-github.js';
 import { htmlReporter } from '../../report/formats/check-html.js';
@@ -12,14 +12,14 @@ import { appendSummary } from '../terminal/save-text.js';
 import { paintVerdict } from '../terminal/terminal.js';
 import { VERSION } from '../terminal/version.js';
 
-/** How to report; plain data, for threads. */
+/** The report settings, as plain data that can be sent to worker threads. */
 export interface Manner {
   readonly format: Format;
   readonly strict: boolean;
   readonly quiet: boolean;
   readonly verbose: boolean;
   readonly colour: boolean;
-  /** Columns of text. */
+  /** The line width of text output, in columns. */
   readonly width: number;
 }
 
@@ -46,7 +46,7 @@ export function reporterFor(
   }
 }
 
-/** Tells the rest of the report. */
+/** Prints the end of the report, and appends the job summary for the GitHub format. */
 export function finish(reporter: CheckReporter | GithubReporter): void {
   const text = reporter.end();
   if (text !== '') console.log(text);

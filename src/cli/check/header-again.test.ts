@@ -7,10 +7,12 @@ import { checkFile } from './files.js';
 import { CheckRun } from './run.js';
 import { exitCode } from './tally.js';
 
-const [given, ...events] = ruleEntries().find(({ expected }) => expected === 'conforms')!.lines;
-const runOf = (change: Partial<TraceHeader>, upTo = events.length): string => {
-  const { id: _, events: __, ...header } = given;
-  return writeTrace({ ...header, ...change }, events.slice(0, upTo));
+const [baseHeader, ...events] = ruleEntries().find(
+  ({ expected }) => expected === 'conforms',
+)!.lines;
+const traceText = (overrides: Partial<TraceHeader>, upTo = events.length): string => {
+  const { id: _, events: __, ...header } = baseHeader;
+  return writeTrace({ ...header, ...overrides }, events.slice(0, upTo));
 };
 
 const task: Task = {
@@ -23,8 +25,13 @@ const task: Task = {
   shard: null,
 };
 
-/** What there is to say of a file with these runs, and the exit code for it. */
-async function told(text: string): Promise<{ codes: string[]; notes: string[]; code: number }> {
+/**
+ * Checks a file with this text, and returns the verdicts or error codes, the notes and the exit
+ * code.
+ */
+async function checkText(
+  text: string,
+): Promise<{ codes: string[]; notes: string[]; code: number }> {
   const bytes = Buffer.from(text);
   const again = async function* () {
     yield bytes;
@@ -48,26 +55,30 @@ async function told(text: string): Promise<{ codes: string[]; notes: string[]; c
 
 afterEach(() => void vi.restoreAllMocks());
 
-describe('a header that comes again', () => {
-  test('with the same id: both traces are judged, and nothing passes', async () => {
-    expect(await told(runOf({ id: 'a' }) + runOf({ id: 'a', title: 'after a restart' }))).toEqual({
+describe('a repeated trace header', () => {
+  test('with the same ID checks both traces and then fails with an input error', async () => {
+    expect(
+      await checkText(traceText({ id: 'a' }) + traceText({ id: 'a', title: 'after a restart' })),
+    ).toEqual({
       codes: ['conforms', 'conforms', 'HEADER_AGAIN'],
       notes: [],
       code: 3,
     });
   });
 
-  test('without an id nobody knows: it is said, once', async () => {
-    const { codes, notes, code } = await told(runOf({}) + runOf({}, -1) + runOf({}));
+  test('without an ID produces a single note', async () => {
+    const { codes, notes, code } = await checkText(
+      traceText({}) + traceText({}, -1) + traceText({}),
+    );
     expect([codes, code]).toEqual([['conforms', 'conforms', 'conforms'], 0]);
     expect(notes).toEqual([expect.stringMatching(/^the header of line 1 is repeated/)]);
   });
 
   test.each([
-    ['other ids', runOf({ id: 'a' }) + runOf({ id: 'b' }) + runOf({ id: 'a' })],
-    ['copies of one trace', runOf({ id: 'a' }).repeat(3)],
-    ['no ids, and other headers', runOf({ title: 'one' }) + runOf({ title: 'two' })],
-  ])('%s: runs of their own, without a word', async (_, text) => {
-    expect(await told(text)).toMatchObject({ notes: [], code: 0 });
+    ['other ids', traceText({ id: 'a' }) + traceText({ id: 'b' }) + traceText({ id: 'a' })],
+    ['copies of one trace', traceText({ id: 'a' }).repeat(3)],
+    ['no ids, and other headers', traceText({ title: 'one' }) + traceText({ title: 'two' })],
+  ])('%s: checks separate runs without a note', async (_, text) => {
+    expect(await checkText(text)).toMatchObject({ notes: [], code: 0 });
   });
 });

@@ -11,17 +11,17 @@ beforeAll(() => void (folder = mkdtempSync(join(tmpdir(), 'histories-test-'))));
 afterAll(() => rmSync(folder, { recursive: true }));
 afterEach(() => void vi.restoreAllMocks());
 
-interface Told {
+interface VerdictLine {
   readonly file: string;
   readonly id?: string;
   readonly verdict?: string;
   readonly sha256: string;
 }
 
-async function told(
+async function checkPaths(
   paths: readonly string[],
-  given: Partial<Task> = {},
-): Promise<{ verdicts: Told[]; text: string; summary: object }> {
+  overrides: Partial<Task> = {},
+): Promise<{ verdicts: VerdictLine[]; text: string; summary: object }> {
   const lines: string[] = [];
   vi.spyOn(console, 'log').mockImplementation((line: string) => void lines.push(line));
   vi.spyOn(console, 'error').mockImplementation(() => undefined);
@@ -34,31 +34,32 @@ async function told(
       colour: false,
       width: 80,
       shard: null,
-      ...given,
+      ...overrides,
     },
     { update: () => undefined, clear: () => undefined },
   );
   await run.check(recognisedSources(paths), undefined);
   return {
-    verdicts: given.format === 'text' ? [] : lines.map((line) => JSON.parse(line) as Told),
+    verdicts:
+      overrides.format === 'text' ? [] : lines.map((line) => JSON.parse(line) as VerdictLine),
     text: lines.join('\n'),
     summary: run.summaryJson,
   };
 }
 
-const steps = (key: number, found: number): string =>
-  `0\t:invoke\t:write\t[${key} 1]\n0\t:ok\t:write\t[${key} 1]\n1\t:invoke\t:read\t[${key} nil]\n1\t:ok\t:read\t[${key} ${found}]\n`;
+const writeThenRead = (key: number, readValue: number): string =>
+  `0\t:invoke\t:write\t[${key} 1]\n0\t:ok\t:write\t[${key} 1]\n1\t:invoke\t:read\t[${key} nil]\n1\t:ok\t:read\t[${key} ${readValue}]\n`;
 
-it('a folder of histories: each file by itself, a verdict for each register, one file that is cut does not hide the others', async () => {
+it('checks each history file in a folder with one verdict per register, even if one file is truncated', async () => {
   const store = join(folder, 'store');
   mkdirSync(store);
-  writeFileSync(join(store, 'history.txt'), steps(7, 1) + steps(8, 2));
-  writeFileSync(join(store, 'a.log'), steps(7, 1));
+  writeFileSync(join(store, 'history.txt'), writeThenRead(7, 1) + writeThenRead(8, 2));
+  writeFileSync(join(store, 'a.log'), writeThenRead(7, 1));
   writeFileSync(
     join(store, 'cut.edn'),
     '{:process 0, :type :invoke, :f :read, :value nil}\n{:process 0',
   );
-  const { verdicts, summary } = await told([store]);
+  const { verdicts, summary } = await checkPaths([store]);
   expect(
     verdicts
       .filter(({ verdict }) => verdict !== undefined)
@@ -71,12 +72,12 @@ it('a folder of histories: each file by itself, a verdict for each register, one
   expect(summary).toMatchObject({ traces: 3, notUnderstood: 1 });
 });
 
-it('each register is in one shard', async () => {
+it('assigns each register to exactly one shard', async () => {
   const file = join(folder, 'sharded.txt');
-  writeFileSync(file, Array.from({ length: 12 }, (_, key) => steps(key, 1)).join(''));
+  writeFileSync(file, Array.from({ length: 12 }, (_, key) => writeThenRead(key, 1)).join(''));
   const shards = [
-    await told([file], { shard: { number: 1, of: 2 } }),
-    await told([file], { shard: { number: 2, of: 2 } }),
+    await checkPaths([file], { shard: { number: 1, of: 2 } }),
+    await checkPaths([file], { shard: { number: 2, of: 2 } }),
   ];
   expect(shards.every(({ verdicts }) => verdicts.length > 0)).toBe(true);
   expect(new Set(shards.flatMap(({ verdicts }) => verdicts.map(({ sha256 }) => sha256))).size).toBe(
@@ -84,13 +85,13 @@ it('each register is in one shard', async () => {
   );
 });
 
-it('the report has the lines of the history, and of an operation that failed and yet was seen', async () => {
+it("quotes the history's lines in the report, including a failed write whose value was read", async () => {
   const file = join(folder, 'failed.edn');
   writeFileSync(
     file,
     '{:process 0, :type :invoke, :f :write, :value 3}\n{:process 0, :type :fail, :f :write, :value 3, :error :timeout}\n{:process 1, :type :invoke, :f :read, :value nil}\n{:process 1, :type :ok, :f :read, :value 3}\n',
   );
-  const { text } = await told([file], { format: 'text', width: Infinity });
+  const { text } = await checkPaths([file], { format: 'text', width: Infinity });
   for (const line of [
     `${file}:4: wrong: linearizable at 1`,
     'logged    {:process 1, :type :ok, :f :read, :value 3}',

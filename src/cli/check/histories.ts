@@ -1,4 +1,4 @@
-/** What clients of registers did and were told, as Jepsen writes it: the registers of a file are judged, each by itself. */
+/** Checks Jepsen-style client histories. Each register in a file is checked separately. */
 import { createHash } from 'node:crypto';
 import { checkTrace } from '../../check/pipeline.js';
 import { registersIn } from '../../map/history/history.js';
@@ -13,7 +13,7 @@ import { judged, misread, optionsOf } from './files.js';
 import { withLogLines } from './log-lines.js';
 import { isIn } from './shard.js';
 
-/** A file that is read when it is its turn. */
+/** A history file that has not been opened yet. */
 export interface HistoryFile {
   readonly kind: 'history';
   readonly file: string;
@@ -27,18 +27,18 @@ export async function* checkHistory(
   const hash = createHash('sha256');
   let registers: readonly Trace[];
   try {
-    registers = await registersIn(file, hashed(openLog(file).input, hash));
+    registers = await registersIn(file, withHashing(openLog(file).input, hash));
   } catch (error) {
     if (!(error instanceof TraceError)) throw error;
     yield misread(error);
     return;
   }
-  const whole = hash.digest('hex');
-  let sum = 0n;
+  const fileHash = hash.digest('hex');
+  let hashSum = 0n;
   for (const trace of registers) {
     const { id } = trace.header;
-    const sha256 = id === undefined ? whole : hashOfText(`${whole} ${id}`);
-    sum = addHash(sum, sha256);
+    const sha256 = id === undefined ? fileHash : hashOfText(`${fileHash} ${id}`);
+    hashSum = addHash(hashSum, sha256);
     if (isIn(task.shard, sha256))
       yield judged(
         await withLogLines(checkTrace(trace, 'log', optionsOf(task))),
@@ -46,10 +46,10 @@ export async function* checkHistory(
         reporter,
       );
   }
-  yield { kind: 'census', file, traces: registers.length, runs: [], sum, passedOver: 0 };
+  yield { kind: 'census', file, traces: registers.length, runs: [], sum: hashSum, passedOver: 0 };
 }
 
-async function* hashed(
+async function* withHashing(
   input: AsyncIterable<Uint8Array>,
   hash: ReturnType<typeof createHash>,
 ): AsyncGenerator<Uint8Array> {

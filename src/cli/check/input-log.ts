@@ -19,12 +19,17 @@ export class InputLog {
     for (const note of notes) this.notes.set(JSON.stringify(note), note);
   }
 
-  /** The file turned out to be unreadable, which is reported as an error. */
+  /**
+   * Removes a file that turned out to be unreadable, because it is reported as an error instead.
+   */
   retract(file: string): void {
     this.read.delete(file);
   }
 
-  /** A file that was skipped in a folder but also named, and therefore read, is not skipped. */
+  /**
+   * Returns all entries. A file that was skipped in a folder but also named directly counts as
+   * read.
+   */
   get summary(): InputSummary {
     return {
       read: [...this.read.values()],

@@ -15,12 +15,15 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { bundled } from '../../../.ci/bundled.mjs';
 
-/** Each starts the command many times: seconds that npm test does without. */
-const SLOW = process.env.PAXCHECK_SLOW !== undefined;
+/** These tests start the CLI many times, which is too slow for `npm test`. */
+const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 
 let folder = '';
-/** A leader chooses x in slot 0 and y in slot 1; then a1 forgets its vote in slot 1. */
-const NODES: Readonly<Record<string, readonly object[]>> = {
+/**
+ * The events of each node. A leader gets x chosen in slot 0 and y in slot 1, then a1 forgets its
+ * vote in slot 1.
+ */
+const EVENTS_BY_NODE: Readonly<Record<string, readonly object[]>> = {
   a1: [
     { kind: 'promise', ballot: 1, votes: [] },
     { kind: 'accepted', slot: 0, ballot: 1, value: 'x', 'x-more': [1] },
@@ -54,22 +57,22 @@ const HEADER = {
   ],
   complete: ['prepare', 'promise', 'accept', 'accepted'],
 };
-const textOf = (at: string): string =>
-  [HEADER, ...NODES[at]!.map((event, i) => ({ at, i, ...event }))]
+const nodeLogText = (at: string): string =>
+  [HEADER, ...EVENTS_BY_NODE[at]!.map((event, i) => ({ at, i, ...event }))]
     .map((line) => `${JSON.stringify(line)}\n`)
     .join('');
 
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'log-commands-test-'));
   mkdirSync(join(folder, 'logs'));
-  for (const at of Object.keys(NODES)) {
-    if (at === 'p1') writeFileSync(join(folder, 'logs/p1.ndjson.gz'), gzipSync(textOf(at)));
-    else writeFileSync(join(folder, `logs/${at}.ndjson`), textOf(at));
+  for (const at of Object.keys(EVENTS_BY_NODE)) {
+    if (at === 'p1') writeFileSync(join(folder, 'logs/p1.ndjson.gz'), gzipSync(nodeLogText(at)));
+    else writeFileSync(join(folder, `logs/${at}.ndjson`), nodeLogText(at));
   }
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function run(
+function runCli(
   args: readonly string[],
   input?: string,
 ): { code: number | null; stdout: string; stderr: string } {
@@ -80,20 +83,20 @@ function run(
   );
   return { code: status, stdout, stderr };
 }
-const linesOf = (text: string): Record<string, unknown>[] =>
+const parseJsonLines = (text: string): Record<string, unknown>[] =>
   text
     .trimEnd()
     .split('\n')
     .map((line) => JSON.parse(line) as Record<string, unknown>);
 
-describe.skipIf(!SLOW)('logs of many decisions, node by node', () => {
-  it('check --linearize writes all lines in one order, of which the same is said', () => {
-    const { code, stdout } = run(['check', 'logs', '--linearize', 'order.ndjson']);
+describe.skipIf(!RUN_SLOW_TESTS)('commands on per-node Multi-Paxos logs', () => {
+  it('check --linearize writes all events in one order that gives the same finding', () => {
+    const { code, stdout } = runCli(['check', 'logs', '--linearize', 'order.ndjson']);
     expect([code, stdout]).toEqual([
       1,
       expect.stringContaining('logs/a1.ndjson:5: wrong: promise-covers-slots at a1 in slot 1'),
     ]);
-    const [header, ...events] = linesOf(readFileSync(join(folder, 'order.ndjson'), 'utf8'));
+    const [header, ...events] = parseJsonLines(readFileSync(join(folder, 'order.ndjson'), 'utf8'));
     expect(header).toEqual({
       ...HEADER,
       order: 'total',
@@ -101,19 +104,19 @@ describe.skipIf(!SLOW)('logs of many decisions, node by node', () => {
       events: 11,
       'x-open-ended': true,
     });
-    for (const [at, own] of Object.entries(NODES))
+    for (const [at, nodeEvents] of Object.entries(EVENTS_BY_NODE))
       expect(events.filter((event) => event.at === at)).toEqual(
-        own.map((event, i) => ({ at, i, ...event })),
+        nodeEvents.map((event, i) => ({ at, i, ...event })),
       );
-    const again = run(['check', 'order.ndjson']);
-    expect([again.code, again.stdout]).toEqual([
+    const orderedCheck = runCli(['check', 'order.ndjson']);
+    expect([orderedCheck.code, orderedCheck.stdout]).toEqual([
       1,
       expect.stringContaining('wrong: promise-covers-slots at a1 in slot 1'),
     ]);
   });
 
-  it('a pipe is one of the files', () => {
-    const { code, stdout } = run(
+  it('check accepts a pipe as one of the per-node logs', () => {
+    const { code, stdout } = runCli(
       [
         'check',
         '-',
@@ -123,7 +126,7 @@ describe.skipIf(!SLOW)('logs of many decisions, node by node', () => {
         '--linearize',
         'piped.ndjson',
       ],
-      textOf('a1'),
+      nodeLogText('a1'),
     );
     expect([code, stdout]).toEqual([
       1,
@@ -134,8 +137,8 @@ describe.skipIf(!SLOW)('logs of many decisions, node by node', () => {
     );
   });
 
-  it('an order is not written over a log, nor where not all was understood', () => {
-    const before = readdirSync(join(folder, 'logs'));
+  it('no command overwrites an input, and --linearize writes nothing after a usage or input error', () => {
+    const originalFiles = readdirSync(join(folder, 'logs'));
     for (const [args, stderr] of [
       [['check', 'logs', '--linearize', 'logs/a1.ndjson'], 'one of those that are read'],
       [
@@ -151,17 +154,19 @@ describe.skipIf(!SLOW)('logs of many decisions, node by node', () => {
         'one of those that are read',
       ],
     ] as const)
-      expect([args, run(args)]).toEqual([
+      expect([args, runCli(args)]).toEqual([
         args,
         { code: 64, stdout: '', stderr: expect.stringContaining(stderr) as unknown },
       ]);
-    expect(run(['check', 'logs', 'logs/a2.ndjson', '--linearize', 'twice.ndjson'])).toMatchObject({
+    expect(
+      runCli(['check', 'logs', 'logs/a2.ndjson', '--linearize', 'twice.ndjson']),
+    ).toMatchObject({
       code: 3,
       stderr: expect.stringMatching(
         /logs\/a2\.ndjson:2: TraceSchemaError INDEX_TWICE[^]*twice\.ndjson is not written/,
       ) as unknown,
     });
-    expect(run(['check', '-', 'logs', '--linearize', 'twice.ndjson'], '')).toMatchObject({
+    expect(runCli(['check', '-', 'logs', '--linearize', 'twice.ndjson'], '')).toMatchObject({
       code: 3,
       stderr: expect.stringContaining('EMPTY_FILE') as unknown,
     });
@@ -169,42 +174,42 @@ describe.skipIf(!SLOW)('logs of many decisions, node by node', () => {
       existsSync(join(folder, 'twice.ndjson')),
       readdirSync(join(folder, 'logs')),
       readFileSync(join(folder, 'logs/a1.ndjson'), 'utf8'),
-    ]).toEqual([false, before, textOf('a1')]);
+    ]).toEqual([false, originalFiles, nodeLogText('a1')]);
     expect(readdirSync(folder).filter((name) => name.startsWith('.'))).toEqual([]);
   });
 
-  it('shrink leaves one trace with the lines that are needed', () => {
-    const { code, stdout, stderr } = run(['shrink', 'logs']);
+  it('shrink writes one trace with only the necessary events', () => {
+    const { code, stdout, stderr } = runCli(['shrink', 'logs']);
     expect([code, stderr]).toEqual([
       0,
       '6 events of 11 are left; logs/a1.ndjson:5 breaks promise-covers-slots\n',
     ]);
     // One prepare stays, because a complete kind without any event would be a blind spot.
     expect(
-      linesOf(stdout)
+      parseJsonLines(stdout)
         .slice(1)
         .filter(({ kind }) => kind !== 'prepare')
         .map(({ at, kind }) => `${String(at)} ${String(kind)}`),
     ).toEqual(['p1 accept', 'p1 accept', 'a1 accepted', 'a1 accepted', 'a1 promise']);
-    expect(run(['check', '-'], stdout)).toMatchObject({
+    expect(runCli(['check', '-'], stdout)).toMatchObject({
       code: 1,
       stdout: expect.stringContaining('promise-covers-slots') as unknown,
     });
   });
 
-  it('shrink says so where a header is wrong by itself, and where what is left costs less than the whole', () => {
+  it('shrink reports a header that is itself a violation, and a minimized trace with a smaller safety impact', () => {
     writeFileSync(
       join(folder, 'apart.ndjson'),
       `${JSON.stringify({ ...HEADER, order: 'total', quorums: { kind: 'flexible', phase1: 1, phase2: 1 } })}\n`,
     );
-    expect(run(['shrink', 'apart.ndjson'])).toMatchObject({
+    expect(runCli(['shrink', 'apart.ndjson'])).toMatchObject({
       code: 64,
       stdout: '',
       stderr: expect.stringContaining(
         'apart.ndjson:1: the quorums of this header break quorums-intersect',
       ) as unknown,
     });
-    const { code, stderr } = run([
+    const { code, stderr } = runCli([
       'shrink',
       fileURLToPath(new URL('../../../traces/rejected/mutant-D7.ndjson', import.meta.url)),
     ]);
@@ -216,24 +221,26 @@ describe.skipIf(!SLOW)('logs of many decisions, node by node', () => {
     ]);
   });
 
-  it('convert takes one slot, or the whole log', () => {
-    const itf = JSON.parse(run(['convert', '--to', 'itf', '--slot', '1', 'logs']).stdout) as {
+  it('convert exports one slot or the whole replicated log', () => {
+    const itf = JSON.parse(runCli(['convert', '--to', 'itf', '--slot', '1', 'logs']).stdout) as {
       states: object[];
     };
     expect(itf.states).toHaveLength(9);
     expect(
-      run(['convert', '--to', 'tla', '--slot', '1', 'logs']).stdout.trimEnd().split('\n'),
+      runCli(['convert', '--to', 'tla', '--slot', '1', 'logs']).stdout.trimEnd().split('\n'),
     ).toHaveLength(8);
-    expect(run(['convert', '--to', 'mermaid', 'logs']).stdout).toContain(
+    expect(runCli(['convert', '--to', 'mermaid', 'logs']).stdout).toContain(
       '  p1->>a2: accept 1 "y" in slot 1\n  a2-->>p1: accepted 1 "y" in slot 1\n',
     );
-    expect(run(['convert', '--to', 'shiviz', 'logs']).stdout).toContain(
+    expect(runCli(['convert', '--to', 'shiviz', 'logs']).stdout).toContain(
       'accepted 1 "y" in slot 1\na2 {',
     );
-    expect(run(['convert', '--to', 'itf', 'logs'])).toMatchObject({
+    expect(runCli(['convert', '--to', 'itf', 'logs'])).toMatchObject({
       code: 64,
       stderr: expect.stringContaining('--slot 7') as unknown,
     });
-    expect(linesOf(run(['convert', '--to', 'paxos-trace', 'logs']).stdout)).toHaveLength(12);
+    expect(parseJsonLines(runCli(['convert', '--to', 'paxos-trace', 'logs']).stdout)).toHaveLength(
+      12,
+    );
   });
 });

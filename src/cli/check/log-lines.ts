@@ -1,55 +1,67 @@
-/** The lines of logs in other words than ours: they are not kept with the events that were made of them, and read again to be shown. */
+/**
+ * Attaches the original log lines to mapped events for display. The lines are not stored with the
+ * events, so they are reread from the files.
+ */
 import { Buffer } from 'node:buffer';
 import type { CheckResult } from '../../check/pipeline.js';
 import { openLog } from '../../trace/files/files.js';
 import { newlinesIn } from '../../trace/files/marks.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 
-type Shown = TraceEvent & { 'x-line'?: string };
+type EventWithLogLine = TraceEvent & { 'x-line'?: string };
 
-const SHOWN_TEXT = 300;
-/** Enough of a line that has not ended yet. */
-const MOST_CARRIED = 4 * SHOWN_TEXT;
+const MAX_LINE_CHARACTERS = 300;
+/**
+ * How much of an unfinished line is carried over to the next chunk. UTF-8 needs at most four bytes
+ * per character.
+ */
+const MAX_CARRY_BYTES = 4 * MAX_LINE_CHARACTERS;
 
-/** The same result; events of decisions in which something was found have their lines, if they are of a map. */
+/**
+ * Adds the original log line to each mapped event in the slots that have findings. Mutates and
+ * returns the result.
+ */
 export async function withLogLines(result: CheckResult): Promise<CheckResult> {
   if ((result.trace.header as { 'x-mapped'?: boolean })['x-mapped'] !== true) return result;
   const slots = new Set(result.findings.map(({ slot }) => slot));
-  const files = new Map<string, Map<number, Shown[]>>();
+  const files = new Map<string, Map<number, EventWithLogLine[]>>();
   for (const [slot, { events }] of result.slots ?? [[undefined, result.trace] as const]) {
     if (!slots.has(slot)) continue;
-    for (const { event } of events as readonly { readonly event: Shown }[]) {
+    for (const { event } of events as readonly { readonly event: EventWithLogLine }[]) {
       const [, file, line] = /^(.*):([0-9]+)$/s.exec(event.loc ?? '') ?? [];
       if (file === undefined || event['x-line'] !== undefined) continue;
-      const lines = files.get(file) ?? new Map<number, Shown[]>();
+      const lines = files.get(file) ?? new Map<number, EventWithLogLine[]>();
       files.set(file, lines.set(Number(line), [...(lines.get(Number(line)) ?? []), event]));
     }
   }
-  for (const [file, lines] of files) await readLines(file, lines);
+  for (const [file, lines] of files) await attachLinesFromFile(file, lines);
   return result;
 }
 
-async function readLines(file: string, wanted: Map<number, Shown[]>): Promise<void> {
-  const last = Math.max(...wanted.keys());
+async function attachLinesFromFile(
+  file: string,
+  eventsByLine: Map<number, EventWithLogLine[]>,
+): Promise<void> {
+  const lastNeededLine = Math.max(...eventsByLine.keys());
   let line = 1;
   let carry = Buffer.alloc(0);
-  const show = (bytes: Buffer): void => {
+  const attachLines = (bytes: Buffer): void => {
     for (const text of bytes.toString().split('\n')) {
-      for (const event of wanted.get(line) ?? [])
-        event['x-line'] = text.trim().slice(0, SHOWN_TEXT);
+      for (const event of eventsByLine.get(line) ?? [])
+        event['x-line'] = text.trim().slice(0, MAX_LINE_CHARACTERS);
       line++;
     }
   };
   for await (const chunk of openLog(file).input) {
     const bytes = Buffer.concat([carry, chunk]);
     const end = bytes.lastIndexOf(0x0a);
-    carry = Buffer.from(bytes.subarray(end + 1, end + 1 + MOST_CARRIED));
+    carry = Buffer.from(bytes.subarray(end + 1, end + 1 + MAX_CARRY_BYTES));
     if (end < 0) continue;
-    const next = line + newlinesIn(bytes, 0, end + 1);
-    if ([...wanted.keys()].some((each) => each >= line && each < next))
-      show(bytes.subarray(0, end));
-    line = next;
-    if (line > last) return;
+    const nextLine = line + newlinesIn(bytes, 0, end + 1);
+    if ([...eventsByLine.keys()].some((neededLine) => neededLine >= line && neededLine < nextLine))
+      attachLines(bytes.subarray(0, end));
+    line = nextLine;
+    if (line > lastNeededLine) return;
   }
-  show(carry);
+  attachLines(carry);
 }

@@ -32,7 +32,7 @@ function write(files: Readonly<Record<string, string>>): string[] {
   });
 }
 
-/** By node, its votes as ballot/slot and the causes of its gaps. */
+/** Returns each node's votes, as ballot/slot, and the causes of its gaps. */
 async function eventsOf(paths: readonly string[]): Promise<Record<string, string[]>> {
   const nodes: Record<string, string[]> = {};
   for await (const source of mappedSources(paths, MAP)) {

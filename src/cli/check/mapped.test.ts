@@ -9,27 +9,27 @@ let folder = '';
 beforeAll(() => void (folder = mkdtempSync(join(tmpdir(), 'mapped-test-'))));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-it('a map is read as programs save it; of what cannot be read it is said why', () => {
+it('reads a map file in common encodings and line endings, and explains why a file is unreadable', () => {
   const file = join(folder, 'mine.yaml');
   const text = knownMapText('ceph')!;
-  for (const saved of [
+  for (const contents of [
     text,
     `\ufeff${text}`,
     text.replaceAll('\n', '\r\n'),
     Buffer.from(`\ufeff${text}`, 'utf16le'),
     Buffer.from(text, 'utf16le'),
   ]) {
-    writeFileSync(file, saved);
+    writeFileSync(file, contents);
     expect(mapNamed(file).lines).toEqual(mapNamed('ceph').lines);
   }
-  for (const [saved, got] of [
+  for (const [contents, got] of [
     [
       Buffer.from(`# M\xfcller\n${text}`, 'latin1'),
       'it is neither UTF-8 nor UTF-16: save it as UTF-8',
     ],
     ['\n', 'an empty file'],
   ] as const) {
-    writeFileSync(file, saved);
+    writeFileSync(file, contents);
     expect(() => mapNamed(file)).toThrow(
       expect.objectContaining({ code: 'FILE_NOT_READABLE', got }) as Error,
     );

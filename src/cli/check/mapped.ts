@@ -1,4 +1,7 @@
-/** Logs in other words than ours, as a source of traces, by a map. What it takes is loaded only where there are such logs: recognised.ts. */
+/**
+ * Turns log files into trace sources by applying a map. This module is imported lazily, so that
+ * checking plain traces does not load the map engine.
+ */
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { plural } from '../../base/base.js';
@@ -23,13 +26,16 @@ import type { Source } from './sources.js';
 
 const MAX_MAP_BYTES = 2 ** 20;
 
-/** A file, or the name of one that comes along. Throws UsageError for neither, and TraceError for a file that is no map. */
+/**
+ * Loads a map from a file, or a built-in map by name. Throws UsageError if neither exists, and
+ * TraceError if the file is not a valid map.
+ */
 export function mapNamed(name: string): LogMap {
   const map = knownMap(name);
   const entry = statSync(name, { throwIfNoEntry: false });
-  // A folder may be called "ceph", too.
+  // A folder with the name of a built-in map, such as "ceph", must not hide that map.
   if (entry !== undefined && (map === undefined || !entry.isDirectory()))
-    return readMap(textOfMap(name), name);
+    return readMap(readMapFile(name), name);
   if (map === undefined)
     throw new UsageError(
       `there is no file ${printable(name)}, and no map of that name`,
@@ -38,8 +44,8 @@ export function mapNamed(name: string): LogMap {
   return map;
 }
 
-function textOfMap(file: string): string {
-  const refuse = (got: string): TraceError =>
+function readMapFile(file: string): string {
+  const unreadableMapError = (got: string): TraceError =>
     traceError(
       'FILE_NOT_READABLE',
       { file },
@@ -53,9 +59,9 @@ function textOfMap(file: string): string {
   try {
     text = readText(file, MAX_MAP_BYTES);
   } catch (error) {
-    throw refuse((error as Error).message);
+    throw unreadableMapError((error as Error).message);
   }
-  if (text.trim() === '') throw refuse('an empty file');
+  if (text.trim() === '') throw unreadableMapError('an empty file');
   return text;
 }
 
@@ -64,7 +70,7 @@ export async function* mappedSources(
   paths: readonly string[],
   map: LogMap,
 ): AsyncGenerator<Source> {
-  yield* mappedSource(paths.flatMap(filesAt), map);
+  yield* applyMap(paths.flatMap(filesAt), map);
 }
 
 export const filesAt = (path: string): string[] =>
@@ -78,12 +84,18 @@ export const filesAt = (path: string): string[] =>
 export async function* opened(files: readonly string[]): AsyncGenerator<LogFile> {
   const names = namesOf(files);
   for (const log of rotatedLogs(files.map((file, index) => ({ file, name: names[index]! })))) {
-    const timed = [];
+    const timestampedFiles = [];
     for (const { file, name } of log) {
       const needsTimestamp = log.length > 1 && isFile(file);
-      timed.push({ file, name, timestamp: needsTimestamp ? await timestampOf(file) : undefined });
+      timestampedFiles.push({
+        file,
+        name,
+        timestamp: needsTimestamp ? await timestampOf(file) : undefined,
+      });
     }
-    for (const [index, { file, name, followsMissingFile }] of rotatedLogs(timed).flat().entries())
+    for (const [index, { file, name, followsMissingFile }] of rotatedLogs(timestampedFiles)
+      .flat()
+      .entries())
       yield {
         ...(file === '-' ? { file, input: process.stdin } : openLog(file)),
         name,
@@ -93,20 +105,23 @@ export async function* opened(files: readonly string[]): AsyncGenerator<LogFile>
   }
 }
 
-async function* mappedSource(
-  files: readonly string[],
-  map: LogMap,
-): AsyncGenerator<TraceSourceFile> {
+async function* applyMap(files: readonly string[], map: LogMap): AsyncGenerator<TraceSourceFile> {
   const logs = await storeLogs(map, opened(files));
-  if (logs.events === 0) throw noEvents(files, map, logs);
-  for (const { files: own, open } of logs.parts)
-    yield { file: nameOf(own), input: open(), again: open, isPipe: true, isKept: true };
+  if (logs.events === 0) throw noEventsError(files, map, logs);
+  for (const { files: partFiles, open } of logs.parts)
+    yield {
+      file: describeFiles(partFiles),
+      input: open(),
+      again: open,
+      isPipe: true,
+      isKept: true,
+    };
 }
 
-const nameOf = (files: readonly string[]): string =>
+const describeFiles = (files: readonly string[]): string =>
   files.length === 1 ? files[0]! : `${files[0]} and ${plural(files.length - 1, 'more log')}`;
 
-function noEvents(
+function noEventsError(
   files: readonly string[],
   { name, given, source }: LogMap,
   { records, unreadable }: StoredLogs,
@@ -118,7 +133,7 @@ function noEvents(
   ];
   return traceError(
     'EMPTY_FILE',
-    { file: nameOf(files) },
+    { file: describeFiles(files) },
     {
       expected: `lines that the map "${name}" knows`,
       got: `none in ${plural(records, 'line')}`,

@@ -25,7 +25,7 @@ import { asLogged } from '../../check/single-decree/whole.js';
 let folder = '';
 beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'order-file-test-'))));
 afterEach(() => rmSync(folder, { recursive: true }));
-const at = (name: string): string => join(folder, name);
+const pathOf = (name: string): string => join(folder, name);
 
 const header = logHeader('ä');
 const prepare = (ballot: number): TraceEvent =>
@@ -45,25 +45,25 @@ const traceOf = (...events: TraceEvent[]): Trace => ({
   warnings: [],
 });
 
-function addTo(file: OrderFile, trace: Trace): void {
+function appendTrace(file: OrderFile, trace: Trace): void {
   file.begin(trace.header);
   for (const { event } of trace.events) file.event(event);
   file.end();
 }
 
-describe('the file of an order', () => {
-  it('has one trace after the other, each with the number of its events and every field of its lines', () => {
-    const file = new OrderFile(at('order'));
-    addTo(file, traceOf(prepare(1), prepare(2)));
+describe('the output file of --linearize', () => {
+  it('contains consecutive traces, each with its event count and all event fields', () => {
+    const file = new OrderFile(pathOf('order'));
+    appendTrace(file, traceOf(prepare(1), prepare(2)));
     file.begin(header);
     file.event(prepare(3));
-    // Another order was better.
+    // Starting again discards the unfinished order.
     file.begin(header);
     for (let ballot = 4; ballot < 30_000; ballot++) file.event(prepare(ballot));
     file.end();
-    addTo(file, traceOf());
+    appendTrace(file, traceOf());
     file.save();
-    const traces = tracesIn(readFileSync(at('order')));
+    const traces = tracesIn(readFileSync(pathOf('order')));
     expect(
       traces.map((trace) => [trace.header.events, trace.events.length, trace.header.title]),
     ).toEqual([
@@ -78,7 +78,7 @@ describe('the file of an order', () => {
     expect(readdirSync(folder)).toEqual(['order']);
   });
 
-  it('has the lines as they were logged, whatever was supposed to judge them', () => {
+  it('contains the events as logged, without fields that the checker inferred', () => {
     const [accept, vote] = [
       { at: 'p1', kind: 'accept', ballot: 1, value: 'x', i: 0 },
       { at: 'a1', kind: 'accepted', ballot: 1, i: 0 },
@@ -87,68 +87,68 @@ describe('the file of an order', () => {
       ...traceOf(vote, accept),
       header: { ...header, profile: 'synod', order: 'per-node' },
     });
-    const file = new OrderFile(at('order'));
-    addTo(file, asLogged(trace));
+    const file = new OrderFile(pathOf('order'));
+    appendTrace(file, asLogged(trace));
     file.save();
-    expect(tracesIn(readFileSync(at('order')))[0]!.events.map(({ event }) => event)).toEqual([
+    expect(tracesIn(readFileSync(pathOf('order')))[0]!.events.map(({ event }) => event)).toEqual([
       accept,
       vote,
     ]);
   });
 
-  it('is what it was before until it is saved, and if there is nothing to save', () => {
-    writeFileSync(at('order'), 'precious');
-    const file = new OrderFile(at('order'));
+  it('leaves an existing file unchanged until saved, and when there is nothing to save', () => {
+    writeFileSync(pathOf('order'), 'precious');
+    const file = new OrderFile(pathOf('order'));
     file.begin(header);
     file.event(prepare(1));
-    expect(readFileSync(at('order'), 'utf8')).toBe('precious');
+    expect(readFileSync(pathOf('order'), 'utf8')).toBe('precious');
     expect(() => file.save()).toThrow('there is no order to write');
     file.remove();
     file.remove();
-    expect([readdirSync(folder), readFileSync(at('order'), 'utf8')]).toEqual([
+    expect([readdirSync(folder), readFileSync(pathOf('order'), 'utf8')]).toEqual([
       ['order'],
       'precious',
     ]);
   });
 
-  it('at the end of a link is the file that the link leads to', () => {
-    writeFileSync(at('real'), '');
-    symlinkSync(at('real'), at('link'));
-    const file = new OrderFile(at('link'));
-    addTo(file, traceOf(prepare(1)));
+  it('writes through a symbolic link to its target', () => {
+    writeFileSync(pathOf('real'), '');
+    symlinkSync(pathOf('real'), pathOf('link'));
+    const file = new OrderFile(pathOf('link'));
+    appendTrace(file, traceOf(prepare(1)));
     file.save();
-    expect([tracesIn(readFileSync(at('real'))).length, readdirSync(folder)]).toEqual([
+    expect([tracesIn(readFileSync(pathOf('real'))).length, readdirSync(folder)]).toEqual([
       1,
       ['link', 'real'],
     ]);
   });
 
-  it.skipIf(!existsSync('/dev/null'))('may be a device, which stays one', () => {
+  it.skipIf(!existsSync('/dev/null'))('can be a device, which is not replaced', () => {
     const file = new OrderFile('/dev/null');
-    addTo(file, traceOf(prepare(1)));
+    appendTrace(file, traceOf(prepare(1)));
     file.save();
     expect(readFileSync('/dev/null', 'utf8')).toBe('');
   });
 
-  it('is refused at once where it cannot be written', () => {
-    for (const path of [folder, at('no/such')])
+  it('fails immediately if the path is not writable', () => {
+    for (const path of [folder, pathOf('no/such')])
       expect(() => new OrderFile(path)).toThrow(UsageError);
   });
 });
 
-describe('a file that is written', () => {
-  it('is none of those that are read, by whatever name', () => {
-    mkdirSync(at('logs/deep'), { recursive: true });
-    writeFileSync(at('logs/deep/a.ndjson'), 'x');
-    writeFileSync(at('logs/notes.txt'), 'x');
-    linkSync(at('logs/deep/a.ndjson'), at('hard'));
-    symlinkSync(at('logs/deep/a.ndjson'), at('soft'));
+describe('an output file', () => {
+  it('is refused if it is an input file, even through a link', () => {
+    mkdirSync(pathOf('logs/deep'), { recursive: true });
+    writeFileSync(pathOf('logs/deep/a.ndjson'), 'x');
+    writeFileSync(pathOf('logs/notes.txt'), 'x');
+    linkSync(pathOf('logs/deep/a.ndjson'), pathOf('hard'));
+    symlinkSync(pathOf('logs/deep/a.ndjson'), pathOf('soft'));
     const isRefused = (file: string, ...inputs: string[]): boolean => {
       try {
         refuseInput(
           '-o',
-          at(file),
-          inputs.map((input) => (input === '-' ? input : at(input))),
+          pathOf(file),
+          inputs.map((input) => (input === '-' ? input : pathOf(input))),
         );
         return false;
       } catch (error) {

@@ -1,4 +1,7 @@
-/** The file of `check --linearize`: the orders that were found, one trace after the other. They need not fit into memory. */
+/**
+ * Writes the output file of `check --linearize`: the event order found for each run, one trace
+ * after another. The events are streamed, so they need not fit in memory.
+ */
 import { randomBytes } from 'node:crypto';
 import {
   closeSync,
@@ -20,26 +23,29 @@ import { eventLine, headerLine } from '../../trace/write.js';
 import { placeFor } from '../terminal/target-file.js';
 import { UsageError } from '../terminal/usage-error.js';
 
-const CHUNK = 1 << 20;
-/** The largest that a header may announce. */
+const CHUNK_BYTES = 1 << 20;
+/** The largest event count that a trace header may declare. */
 const MAX_EVENTS = 2 ** 31 - 1;
 
 export class OrderFile implements OrderTaker {
   private readonly target: string;
   private readonly isSpecial: boolean;
-  /** Beside the target, or, if that is a device or a pipe, where files for a while are. */
+  /**
+   * The temporary file. It is beside the target, or in the system's temporary folder if the target
+   * is a device or pipe.
+   */
   private readonly draft: string;
   private readonly descriptor: number;
   private isOpen = true;
   private text = '';
-  /** Bytes that are written, and where the last trace begins. */
+  /** The number of bytes written so far. */
   private length = 0;
   private start = 0;
   private events = 0;
   private header: TraceHeader | undefined;
   private traces = 0;
 
-  /** Throws UsageError if it cannot be written. */
+  /** Throws UsageError if the file cannot be written. */
   constructor(private readonly file: string) {
     const { target, open } = this.orUsage(() => placeFor(file));
     this.target = target;
@@ -48,11 +54,11 @@ export class OrderFile implements OrderTaker {
     this.draft = this.isSpecial
       ? join(tmpdir(), `paxcheck-${process.pid}-${randomBytes(4).toString('hex')}`)
       : open;
-    // Before anything is checked: whoever waits should not learn at the end that it was for nothing.
+    // Open the file now, so that a bad path fails before a long check instead of after it.
     this.descriptor = this.orUsage(() =>
       openSync(this.draft, 'wx+', this.isSpecial ? 0o600 : 0o666),
     );
-    // It needs no name any more.
+    // Unlink the temporary file right away; the open descriptor is enough.
     if (this.isSpecial && process.platform !== 'win32') rmSync(this.draft, { force: true });
   }
 
@@ -68,20 +74,23 @@ export class OrderFile implements OrderTaker {
   event(event: TraceEvent): void {
     this.events += 1;
     this.text += eventLine(event);
-    if (this.text.length >= CHUNK) this.flush();
+    if (this.text.length >= CHUNK_BYTES) this.flush();
   }
 
-  /** Now it is known how many events there are. */
+  /** Finishes the current trace by writing the actual event count into its header. */
   end(): void {
     this.flush();
-    const room = Buffer.byteLength(this.headerText(MAX_EVENTS)) - 1;
+    const reservedBytes = Buffer.byteLength(this.headerText(MAX_EVENTS)) - 1;
     const text = this.headerText(this.events).trimEnd();
-    this.put(Buffer.from(text + ' '.repeat(room - Buffer.byteLength(text))), this.start);
+    this.put(Buffer.from(text + ' '.repeat(reservedBytes - Buffer.byteLength(text))), this.start);
     this.start = this.length;
     this.traces += 1;
   }
 
-  /** The file is there. Throws UsageError if it cannot be written, or if there is nothing to write. */
+  /**
+   * Moves or copies the temporary file to the target. Throws UsageError if it cannot be written or
+   * there is nothing to write.
+   */
   save(): void {
     if (this.traces === 0)
       throw new UsageError(
@@ -96,7 +105,7 @@ export class OrderFile implements OrderTaker {
     this.remove();
   }
 
-  /** There is none, and what was there before is as it was. */
+  /** Deletes the temporary file, leaving the target unchanged. */
   remove(): void {
     this.close();
     rmSync(this.draft, { force: true });
@@ -108,14 +117,14 @@ export class OrderFile implements OrderTaker {
   }
 
   private copy(): void {
-    const chunk = Buffer.alloc(CHUNK);
-    const out = openSync(this.target, 'w');
-    for (let at = 0; at < this.length;) {
-      const bytes = readSync(this.descriptor, chunk, 0, CHUNK, at);
-      writeFileSync(out, chunk.subarray(0, bytes));
-      at += bytes;
+    const chunk = Buffer.alloc(CHUNK_BYTES);
+    const targetDescriptor = openSync(this.target, 'w');
+    for (let offset = 0; offset < this.length;) {
+      const bytes = readSync(this.descriptor, chunk, 0, CHUNK_BYTES, offset);
+      writeFileSync(targetDescriptor, chunk.subarray(0, bytes));
+      offset += bytes;
     }
-    closeSync(out);
+    closeSync(targetDescriptor);
   }
 
   private headerText(events: number): string {
@@ -134,16 +143,22 @@ export class OrderFile implements OrderTaker {
     this.length += bytes.length;
   }
 
-  private put(bytes: Uint8Array, at: number): void {
+  private put(bytes: Uint8Array, offset: number): void {
     this.orUsage(() => {
-      for (let done = 0; done < bytes.length;)
-        done += writeSync(this.descriptor, bytes, done, bytes.length - done, at + done);
+      for (let writtenBytes = 0; writtenBytes < bytes.length;)
+        writtenBytes += writeSync(
+          this.descriptor,
+          bytes,
+          writtenBytes,
+          bytes.length - writtenBytes,
+          offset + writtenBytes,
+        );
     });
   }
 
-  private orUsage<T>(act: () => T): T {
+  private orUsage<T>(action: () => T): T {
     try {
-      return act();
+      return action();
     } catch (error) {
       if (!(error instanceof Error && 'code' in error)) throw error;
       throw this.notWritable(String(error.code));

@@ -43,20 +43,22 @@ const summarize = (outcome: Outcome | undefined): string =>
     ? 'no verdict'
     : `${outcome.verdict} [${outcome.findings.map(({ rule }) => rule).join(', ')}]`;
 
-/** Cuts of correct and of contradictory runs of every profile, shortest first. */
+/** Returns partial logs of correct and of contradictory runs of every profile, shortest first. */
 function sampleLogs(order: Order): Log[] {
   const logs = PROFILES.flatMap((profile) => {
     const run = fc.oneof(
       correctOptions(100).map((options) => simulate(profile, options)),
       mutantOptions(100).map((options) => simulateUntil(profile, options, isContradictory)),
     );
-    const log = fc.tuple(run, cutsFor(profile)).map(([full, cuts]) => cutLog(full, order, cuts));
+    const log = fc
+      .tuple(run, cutsFor(profile))
+      .map(([fullLog, cuts]) => cutLog(fullLog, order, cuts));
     // Only a map can declare a log lossy, and these files are read without one.
-    const plain = log.filter(({ events, isLossy }) => events.length > 0 && !isLossy);
-    return fc.sample(plain, RUNS_PER_PROFILE);
+    const losslessLog = log.filter(({ events, isLossy }) => events.length > 0 && !isLossy);
+    return fc.sample(losslessLog, RUNS_PER_PROFILE);
   });
   return logs
-    .sort((one, other) => one.events.length - other.events.length)
+    .sort((a, b) => a.events.length - b.events.length)
     .map((log, index) => ({ ...log, id: `run-${index}` }));
 }
 
@@ -67,7 +69,10 @@ function writeFiles(folder: string, files: readonly LogFile[]): string[] {
   return files.map(({ name }) => join(root, folder, name));
 }
 
-/** The last verdict printed for each run. `interruptAt` is output that triggers Ctrl-C. */
+/**
+ * Runs the CLI and returns the last verdict printed for each run. `interruptAt` is output that
+ * triggers Ctrl-C.
+ */
 async function runCheck(args: string[], interruptAt?: string): Promise<Map<string, Outcome>> {
   const child = spawn(process.execPath, [bundled('src/cli/main.js'), 'check', '--json', ...args], {
     stdio: ['ignore', 'pipe', 'ignore'],
@@ -127,19 +132,20 @@ describe.each(ORDERS)('every profile in %s order', (order) => {
 
     const branches = new BranchCounts(cases.length);
     for (const { log, files } of cases) {
-      const before = await checkWithLibrary(log);
-      const after = outcomes.get(log.id!);
+      const unrotatedOutcome = await checkWithLibrary(log);
+      const rotatedOutcome = outcomes.get(log.id!);
       const listing = files.map(({ name, text }) => `==> ${name} <==\n${text}`).join('');
-      const message = `${summarize(before)} became ${summarize(after)}\n${listing}`;
-      if (before.verdict === 'conforms') {
+      const message = `${summarize(unrotatedOutcome)} became ${summarize(rotatedOutcome)}\n${listing}`;
+      if (unrotatedOutcome.verdict === 'conforms') {
         branches.add('pass');
-        expect(after?.verdict, message).toBe('conforms');
+        expect(rotatedOutcome?.verdict, message).toBe('conforms');
       }
-      if (isContradictory(log) && before.findings.length > 0) {
+      if (isContradictory(log) && unrotatedOutcome.findings.length > 0) {
         branches.add('contradiction');
-        expect(after?.findings.length ?? 0, message).toBeGreaterThan(0);
+        expect(rotatedOutcome?.findings.length ?? 0, message).toBeGreaterThan(0);
       }
-      if (hasDifferentDecisions(log)) expect(after?.verdict, message).toBe(before.verdict);
+      if (hasDifferentDecisions(log))
+        expect(rotatedOutcome?.verdict, message).toBe(unrotatedOutcome.verdict);
     }
     branches.require('pass', 10);
     branches.require('contradiction', 5);
@@ -156,21 +162,22 @@ describe.each(ORDERS)('every profile in %s order', (order) => {
     }));
     const text = logs.map(singleFile).join('') + END_MARKER;
     const paths = writeFiles(`${order}-callers`, [{ name: 'runs.ndjson', text }]);
-    const checked = await runCheck(['--threads', '1', ...paths]);
-    const followed = order === 'total' && (await runCheck(['--follow', ...paths], '"end-marker"'));
+    const checkOutcomes = await runCheck(['--threads', '1', ...paths]);
+    const followOutcomes =
+      order === 'total' && (await runCheck(['--follow', ...paths], '"end-marker"'));
 
     const branches = new BranchCounts(logs.length);
     for (const log of logs) {
       const expected = await checkWithLibrary(log);
       branches.add(expected.verdict);
-      const others = {
-        check: checked.get(log.id!),
-        ...(followed && {
-          '--follow': followed.get(log.id!),
+      const outcomeByCaller = {
+        check: checkOutcomes.get(log.id!),
+        ...(followOutcomes && {
+          '--follow': followOutcomes.get(log.id!),
           createChecker: checkIncrementally(log),
         }),
       };
-      for (const [caller, outcome] of Object.entries(others))
+      for (const [caller, outcome] of Object.entries(outcomeByCaller))
         expect(summarize(outcome), `${caller} differs from checkAll\n${singleFile(log)}`).toBe(
           summarize(expected),
         );

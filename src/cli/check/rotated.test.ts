@@ -25,19 +25,19 @@ const header = (fields: object = {}): object => ({
   ...fields,
 });
 
-/** Six events: two acceptors report no votes and choose the value. */
-const chosen = (ballot: number, value: string, acceptors: string[], slot?: number) => [
+/** Returns six events in which two acceptors report no votes and then choose the value. */
+const choosingEvents = (ballot: number, value: string, acceptors: string[], slot?: number) => [
   { at: 'p1', kind: 'prepare', ballot },
   ...acceptors.map((at) => ({ at, kind: 'promise', ballot, votes: [] })),
   { at: 'p1', kind: 'accept', ballot, value, slot },
   ...acceptors.map((at) => ({ at, kind: 'accepted', ballot, value, slot })),
 ];
 
-const FIRST = chosen(1, 'x', ['a1', 'a2']);
-/** Its second event is the fault: a2 hides its vote for "x". */
-const SECOND = chosen(2, 'y', ['a2', 'a3']);
+const FIRST_ROUND = choosingEvents(1, 'x', ['a1', 'a2']);
+/** A second round whose second event is the violation: a2 omits its vote for "x". */
+const SECOND_ROUND = choosingEvents(2, 'y', ['a2', 'a3']);
 
-function numbered(events: readonly { at: string }[]): object[] {
+function withEventIndexes(events: readonly { at: string }[]): object[] {
   const counts = new Map<string, number>();
   return events.map((event) => {
     const i = counts.get(event.at) ?? 0;
@@ -46,7 +46,7 @@ function numbered(events: readonly { at: string }[]): object[] {
   });
 }
 
-const plain = (...lines: object[]): string =>
+const toNdjson = (...lines: object[]): string =>
   lines.map((line) => `${JSON.stringify(line)}\n`).join('');
 const syslog = (time: string, ...lines: (object | string)[]): string =>
   lines
@@ -61,20 +61,24 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-interface Checked {
+interface CheckOutput {
   readonly code: number;
   readonly lines: readonly Record<string, unknown>[];
   readonly inputs: InputSummary;
 }
 
-/** Checks the files in a folder, or the named ones. Paths in the result are relative to the folder. */
-async function check(files: Record<string, string | Buffer>, names = ['']): Promise<Checked> {
+/**
+ * Writes the files, then checks their folder or the named ones. Paths in the result are relative to
+ * the folder.
+ */
+async function check(files: Record<string, string | Buffer>, names = ['']): Promise<CheckOutput> {
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
-  const relative = (json: string): unknown => JSON.parse(json.replaceAll(join(folder, '/'), ''));
+  const parseWithRelativePaths = (json: string): unknown =>
+    JSON.parse(json.replaceAll(join(folder, '/'), ''));
   const lines: Record<string, unknown>[] = [];
   vi.spyOn(console, 'error').mockReturnValue(undefined);
   vi.spyOn(console, 'log').mockImplementation(
-    (line: string) => void lines.push(relative(line) as Record<string, unknown>),
+    (line: string) => void lines.push(parseWithRelativePaths(line) as Record<string, unknown>),
   );
   const run = new CheckRun(
     {
@@ -89,7 +93,7 @@ async function check(files: Record<string, string | Buffer>, names = ['']): Prom
     { update: () => undefined, clear: () => undefined },
   );
   await run.check(recognisedSources(names.map((name) => join(folder, name))), 1);
-  const inputs = relative(JSON.stringify(run.summaryJson.inputs)) as InputSummary;
+  const inputs = parseWithRelativePaths(JSON.stringify(run.summaryJson.inputs)) as InputSummary;
   return { code: exitCode(run.tally, false), lines, inputs };
 }
 
@@ -99,9 +103,9 @@ describe('a rotated trace', () => {
     async (names) => {
       const { code, lines, inputs } = await check(
         {
-          'n.log.2.gz': gzipSync(plain(header({ id: 'run' }), ...FIRST.slice(0, 3))),
-          'n.log.1': `\ufeff${plain(...FIRST.slice(3)).trimEnd()}`,
-          'n.log': `starting\n${plain(header({ id: 'run', note: 'reopened' }), ...SECOND)}`,
+          'n.log.2.gz': gzipSync(toNdjson(header({ id: 'run' }), ...FIRST_ROUND.slice(0, 3))),
+          'n.log.1': `\ufeff${toNdjson(...FIRST_ROUND.slice(3)).trimEnd()}`,
+          'n.log': `starting\n${toNdjson(header({ id: 'run', note: 'reopened' }), ...SECOND_ROUND)}`,
         },
         names,
       );
@@ -126,9 +130,9 @@ describe('a rotated trace', () => {
 
   it('is ordered by timestamps, and may have files without events', async () => {
     const { code, lines } = await check({
-      'app.log.1': syslog('10:00:00', 'up', header(), ...FIRST),
+      'app.log.1': syslog('10:00:00', 'up', header(), ...FIRST_ROUND),
       'app.log.2': syslog('11:00:00', 'idle'),
-      'app.log.3': syslog('12:00:00', 'busy', ...SECOND),
+      'app.log.3': syslog('12:00:00', 'busy', ...SECOND_ROUND),
       'app.log': '',
     });
     expect(code).toBe(1);
@@ -141,51 +145,52 @@ describe('a rotated trace', () => {
     ['synod', 'per-node'],
   ])('cites the original lines in profile %s and order %s', async (profile, order) => {
     const slot = profile === 'multi' ? 0 : undefined;
-    const events = numbered([
-      ...chosen(1, 'x', ['a1', 'a2'], slot),
-      ...chosen(2, 'y', ['a2', 'a3'], slot),
+    const events = withEventIndexes([
+      ...choosingEvents(1, 'x', ['a1', 'a2'], slot),
+      ...choosingEvents(2, 'y', ['a2', 'a3'], slot),
     ]);
     const { code, lines } = await check({
-      'n.ndjson.1': plain(header({ profile, order }), ...events.slice(0, 6)),
-      'n.ndjson': plain(...events.slice(6)),
+      'n.ndjson.1': toNdjson(header({ profile, order }), ...events.slice(0, 6)),
+      'n.ndjson': toNdjson(...events.slice(6)),
     });
     expect(code).toBe(1);
     expect(lines).toMatchObject([{ first: { file: 'n.ndjson', line: 2 } }]);
   });
 
   it.each([
-    ['without indexes', header(), FIRST],
-    ['with indexes', header(), numbered(FIRST)],
-    ['with an event count', header({ events: 6 }), FIRST],
-    ['in per-node order', header({ order: 'per-node' }), numbered(FIRST)],
-  ])('conforms wherever a correct run is split: %s', async (_, head, events) => {
+    ['without indexes', header(), FIRST_ROUND],
+    ['with indexes', header(), withEventIndexes(FIRST_ROUND)],
+    ['with an event count', header({ events: 6 }), FIRST_ROUND],
+    ['in per-node order', header({ order: 'per-node' }), withEventIndexes(FIRST_ROUND)],
+  ])('conforms wherever a correct run is split: %s', async (_, traceHeader, events) => {
     for (let split = 0; split <= events.length; split++) {
       const { code } = await check({
-        'n.log.1': plain(head, ...events.slice(0, split)),
-        'n.log': plain(...events.slice(split)),
+        'n.log.1': toNdjson(traceHeader, ...events.slice(0, split)),
+        'n.log': toNdjson(...events.slice(split)),
       });
       expect([split, code]).toEqual([split, 0]);
     }
   });
 
   it.each([
-    ['total', FIRST],
-    ['per-node', numbered(FIRST)],
+    ['total', FIRST_ROUND],
+    ['per-node', withEventIndexes(FIRST_ROUND)],
   ])('is inconclusive if a file is missing, in %s order', async (order, events) => {
     const { code } = await check({
-      'n.log.2': plain(header({ order }), ...events.slice(0, 1)),
-      'n.log': plain(...events.slice(4)),
+      'n.log.2': toNdjson(header({ order }), ...events.slice(0, 1)),
+      'n.log': toNdjson(...events.slice(4)),
     });
     expect(code).toBe(2);
   });
 
   it('cites the original line in errors', async () => {
-    const events = numbered(FIRST);
-    const older = plain(header({ order: 'per-node' }), ...events.slice(0, 4));
+    const events = withEventIndexes(FIRST_ROUND);
+    const olderFileText = toNdjson(header({ order: 'per-node' }), ...events.slice(0, 4));
     expect(
-      (await check({ 'n.log.1': older, 'n.log': '\n{"at":"a1","kind":"acepted"}\n' })).lines,
+      (await check({ 'n.log.1': olderFileText, 'n.log': '\n{"at":"a1","kind":"acepted"}\n' }))
+        .lines,
     ).toMatchObject([{ file: 'n.log', line: 2, error: { code: 'BAD_VALUE' } }]);
-    expect((await check({ 'n.log': plain(events[4]!, events[4]!) })).lines).toMatchObject([
+    expect((await check({ 'n.log': toNdjson(events[4]!, events[4]!) })).lines).toMatchObject([
       {
         file: 'n.log',
         line: 2,
@@ -196,27 +201,30 @@ describe('a rotated trace', () => {
 
   it('is refused if the same id has two different headers', async () => {
     const { code, lines } = await check({
-      'n.log.1': plain(header({ id: 'run' }), ...FIRST),
-      'n.log': plain(header({ id: 'run', durable: 'none' }), ...SECOND),
+      'n.log.1': toNdjson(header({ id: 'run' }), ...FIRST_ROUND),
+      'n.log': toNdjson(header({ id: 'run', durable: 'none' }), ...SECOND_ROUND),
     });
     expect(code).toBe(3);
     expect(lines.at(-1)).toMatchObject({ file: 'n.log', line: 1, error: { code: 'HEADER_AGAIN' } });
   });
 
   it.each([
-    ['different ids', 'n.log.1', plain(header({ id: 'one' }), ...SECOND)],
-    ['different nodes', 'n2.log', plain(header(), ...SECOND)],
-    ['copies', 'n.log.1', plain(header(), ...FIRST)],
-    ['a complete older trace', 'n.log.1', plain(header({ events: 6 }), ...SECOND)],
-  ])('is not assumed for %s', async (_, name, text) => {
-    const { code, lines } = await check({ [name]: text, 'n.log': plain(header(), ...FIRST) });
+    ['different ids', 'n.log.1', toNdjson(header({ id: 'one' }), ...SECOND_ROUND)],
+    ['different nodes', 'n2.log', toNdjson(header(), ...SECOND_ROUND)],
+    ['copies', 'n.log.1', toNdjson(header(), ...FIRST_ROUND)],
+    ['a complete older trace', 'n.log.1', toNdjson(header({ events: 6 }), ...SECOND_ROUND)],
+  ])('is not inferred from %s', async (_, name, text) => {
+    const { code, lines } = await check({
+      [name]: text,
+      'n.log': toNdjson(header(), ...FIRST_ROUND),
+    });
     expect(code).toBe(0);
     expect(lines).toMatchObject([{ verdict: 'conforms' }, { verdict: 'conforms' }]);
   });
 });
 
 describe('a folder with a correct trace', () => {
-  const CORRECT = { 'run.ndjson': plain(header(), ...FIRST) };
+  const CORRECT_FILES = { 'run.ndjson': toNdjson(header(), ...FIRST_ROUND) };
   const STALE_READ = [
     [0, 'invoke', 'write', 1],
     [0, 'ok', 'write', 1],
@@ -231,29 +239,29 @@ describe('a folder with a correct trace', () => {
   it.each([
     ['history.edn', STALE_READ],
     ['history.edn.gz', gzipSync(STALE_READ)],
-    ['node.stdout', syslog('10:00:00', header(), ...FIRST, ...SECOND)],
-  ])('is unsafe if %s is', async (name, text) => {
-    const { code, inputs } = await check({ ...CORRECT, [name]: text });
+    ['node.stdout', syslog('10:00:00', header(), ...FIRST_ROUND, ...SECOND_ROUND)],
+  ])('is unsafe if %s is unsafe', async (name, text) => {
+    const { code, inputs } = await check({ ...CORRECT_FILES, [name]: text });
     expect(code).toBe(1);
     expect(inputs.read.map(({ file }) => file).sort()).toEqual([name, 'run.ndjson']);
   });
 
   it.each([
-    ['other.log', syslog('10:00:00', ...SECOND)],
+    ['other.log', syslog('10:00:00', ...SECOND_ROUND)],
     [
       'other.log.gz',
-      gzipSync(`${'chatter '.repeat(100)}\n`.repeat(2000) + syslog('10:00:00', ...SECOND)),
+      gzipSync(`${'chatter '.repeat(100)}\n`.repeat(2000) + syslog('10:00:00', ...SECOND_ROUND)),
     ],
-    ['other.json', plain(...SECOND.map((event) => ({ msg: JSON.stringify(event) })))],
-    ['events.json', JSON.stringify(SECOND, null, 2)],
-    ['run.ndjson.1', syslog('10:00:00', ...SECOND)],
+    ['other.json', toNdjson(...SECOND_ROUND.map((event) => ({ msg: JSON.stringify(event) })))],
+    ['events.json', JSON.stringify(SECOND_ROUND, null, 2)],
+    ['run.ndjson.1', syslog('10:00:00', ...SECOND_ROUND)],
   ])('is inconclusive if %s has events and no header', async (name, text) => {
-    const { code, inputs } = await check({ ...CORRECT, [name]: text });
+    const { code, inputs } = await check({ ...CORRECT_FILES, [name]: text });
     expect(code).toBe(2);
     expect(inputs.skipped).toMatchObject([{ file: name, hasEvents: true }]);
   });
 
-  it('has a run for per-node traces and another for the logs of a built-in map', async () => {
+  it('checks per-node traces and the logs of a built-in map as separate runs', async () => {
     const ceph = ['a', 'b', 'c', 'd', 'e']
       .map((id) => `mon.${id}.log`)
       .map((name): [string, Buffer] => [
@@ -261,7 +269,7 @@ describe('a folder with a correct trace', () => {
         readFileSync(new URL(`../../../spec/examples/${name}`, import.meta.url)),
       ]);
     const { lines } = await check({
-      'run.ndjson': plain(header({ order: 'per-node' }), ...numbered(FIRST)),
+      'run.ndjson': toNdjson(header({ order: 'per-node' }), ...withEventIndexes(FIRST_ROUND)),
       ...Object.fromEntries(ceph),
     });
     expect(lines).toMatchObject([
@@ -270,30 +278,30 @@ describe('a folder with a correct trace', () => {
     ]);
   });
 
-  it('is inconclusive if a link leads to a trace elsewhere', async () => {
-    const elsewhere = `${folder}.ndjson`;
-    writeFileSync(elsewhere, plain(header(), ...FIRST));
-    symlinkSync(elsewhere, join(folder, 'link.log'));
+  it('is inconclusive if a symbolic link points to a trace outside the folder', async () => {
+    const outsidePath = `${folder}.ndjson`;
+    writeFileSync(outsidePath, toNdjson(header(), ...FIRST_ROUND));
+    symlinkSync(outsidePath, join(folder, 'link.log'));
     try {
-      expect((await check(CORRECT)).code).toBe(2);
+      expect((await check(CORRECT_FILES)).code).toBe(2);
     } finally {
-      rmSync(elsewhere);
+      rmSync(outsidePath);
     }
   });
 
   it.each([
-    ['other.log.gz', gzipSync(plain(header(), ...SECOND)).subarray(0, 30)],
+    ['other.log.gz', gzipSync(toNdjson(header(), ...SECOND_ROUND)).subarray(0, 30)],
     ['other.log.1.xz', Buffer.from('\xfd7zXZ\0', 'latin1')],
   ])('is refused if the log %s cannot be read', async (name, bytes) => {
-    expect((await check({ ...CORRECT, [name]: bytes })).code).toBe(3);
+    expect((await check({ ...CORRECT_FILES, [name]: bytes })).code).toBe(3);
   });
 
   it('conforms beside files without events, and lists them', async () => {
     const { code, inputs } = await check({
-      ...CORRECT,
-      'README.md': plain(header(), ...SECOND),
+      ...CORRECT_FILES,
+      'README.md': toNdjson(header(), ...SECOND_ROUND),
       'server.log': 'listening {"kind":"tcp","at":"port 80"}\n',
-      'verdicts.json': plain({ format: 'paxcheck-verdict', event: FIRST[0] }),
+      'verdicts.json': toNdjson({ format: 'paxcheck-verdict', event: FIRST_ROUND[0] }),
     });
     expect(code).toBe(0);
     expect(inputs.skipped.map(({ file }) => file)).toEqual([
@@ -306,18 +314,25 @@ describe('a folder with a correct trace', () => {
 
 describe('records that a logging system changed', () => {
   const journal = (...messages: unknown[]): string =>
-    plain(...messages.map((MESSAGE) => ({ _PID: '41', MESSAGE })));
-  const START = [header(), ...FIRST].map((line) => JSON.stringify(line));
+    toNdjson(...messages.map((MESSAGE) => ({ _PID: '41', MESSAGE })));
+  const INITIAL_MESSAGES = [header(), ...FIRST_ROUND].map((line) => JSON.stringify(line));
 
   it.each([
-    [journal(...START, null), '--all'],
-    [syslog('10:00:00', ...START, '[4.2K blob data]'), '--all'],
-    [journal(...START, 'Suppressed 12 messages from db.service'), 'LogRateLimit'],
+    [journal(...INITIAL_MESSAGES, null), '--all'],
+    [syslog('10:00:00', ...INITIAL_MESSAGES, '[4.2K blob data]'), '--all'],
+    [journal(...INITIAL_MESSAGES, 'Suppressed 12 messages from db.service'), 'LogRateLimit'],
     [
-      syslog('10:00:00', ...START, 'imuxsock lost 7 messages from pid 12 due to rate-limiting'),
+      syslog(
+        '10:00:00',
+        ...INITIAL_MESSAGES,
+        'imuxsock lost 7 messages from pid 12 due to rate-limiting',
+      ),
       'rsyslog',
     ],
-    [syslog('10:00:00', ...START, 'imjournal: 7 messages lost due to rate-limiting'), 'rsyslog'],
+    [
+      syslog('10:00:00', ...INITIAL_MESSAGES, 'imjournal: 7 messages lost due to rate-limiting'),
+      'rsyslog',
+    ],
   ])('a dropped record is an error that names the fix (%#)', async (text, fix) => {
     const { code, lines } = await check({ 'db.log': text });
     expect(code).toBe(3);
@@ -326,12 +341,16 @@ describe('records that a logging system changed', () => {
     ]);
   });
 
-  it('a record dropped before the header does not matter', async () => {
-    expect((await check({ 'db.log': journal(null, ...START) })).code).toBe(0);
+  it('a record dropped before the header is ignored', async () => {
+    expect((await check({ 'db.log': journal(null, ...INITIAL_MESSAGES) })).code).toBe(0);
   });
 
   it('a message that journald wrote as bytes is read', async () => {
-    const coloured = SECOND.map((event) => [...Buffer.from(`\x1b[32m${JSON.stringify(event)}`)]);
-    expect((await check({ 'db.log': journal(...START, ...coloured) })).code).toBe(1);
+    const colouredMessages = SECOND_ROUND.map((event) => [
+      ...Buffer.from(`\x1b[32m${JSON.stringify(event)}`),
+    ]);
+    expect(
+      (await check({ 'db.log': journal(...INITIAL_MESSAGES, ...colouredMessages) })).code,
+    ).toBe(1);
   });
 });

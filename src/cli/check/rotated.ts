@@ -11,7 +11,10 @@ import { show, showText } from '../../trace/parse/show.js';
 import type { Segment, Trace } from '../../trace/trace.js';
 import { placeInSegments } from '../../trace/trace.js';
 
-/** A repeated header: either two runs, or one run of a program that was restarted. */
+/**
+ * Creates the error for a repeated header, which means either two runs with one ID or one run of a
+ * program that restarted.
+ */
 export const headerAgain = (
   file: string,
   { line, id, repeats }: Pick<Content, 'line' | 'id'> & { readonly repeats: number },
@@ -27,7 +30,10 @@ export const headerAgain = (
     },
   );
 
-/** Knows the joined sources of a check. Whatever comes from another source is returned unchanged. */
+/**
+ * Maps line numbers in joined rotated traces back to their files. Locations in other sources are
+ * returned unchanged.
+ */
 export class Relocator {
   private readonly segments = new Map<string, readonly Segment[]>();
 
@@ -58,9 +64,11 @@ export class Relocator {
     return {
       ...result,
       trace: this.trace(trace),
-      unexplained: new Map([...unexplained].map(([line, wait]) => [line, wait.map(this.place)])),
+      unexplained: new Map(
+        [...unexplained].map(([line, locations]) => [line, locations.map(this.place)]),
+      ),
       ...(slots && {
-        slots: new Map([...slots].map(([slot, each]) => [slot, this.trace(each)])),
+        slots: new Map([...slots].map(([slot, slotTrace]) => [slot, this.trace(slotTrace)])),
       }),
       ...(evidence && {
         evidence: { ...evidence, files: evidence.files.flatMap((file) => this.filesOf(file)) },
@@ -85,12 +93,12 @@ export class Relocator {
     return [...new Set(this.segments.get(source)?.map(({ file }) => file) ?? [source])];
   }
 
-  /** A message that cites other lines as `file:line`. */
+  /** Translates the `file:line` references in a message. */
   private text(message: string): string {
     let text = message;
     for (const source of this.segments.keys()) {
-      const cited = new RegExp(`(?<= )${source.replace(/\W/g, '\\$&')}:(\\d+)`, 'g');
-      text = text.replace(cited, (_, digits: string) => {
+      const referencePattern = new RegExp(`(?<= )${source.replace(/\W/g, '\\$&')}:(\\d+)`, 'g');
+      text = text.replace(referencePattern, (_, digits: string) => {
         const { file, line } = this.place({ file: source, line: Number(digits) });
         return `${file}:${line}`;
       });

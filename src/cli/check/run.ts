@@ -1,5 +1,8 @@
-/** `paxcheck check` over many files: what is told of each is counted and reported, and parts of runs are put together. */
-import { count as showCount, plural } from '../../base/base.js';
+/**
+ * Runs `paxcheck check` over many files: counts and reports each file's outcomes, and groups
+ * per-node logs into runs.
+ */
+import { count as formatCount, plural } from '../../base/base.js';
 import { refusalsOf } from '../../report/check/check-problems.js';
 import type { Identity } from '../../report/check/check.js';
 import type { CheckReporter } from '../../report/formats/formats.js';
@@ -35,36 +38,42 @@ import { checkNodeLogs } from '../../check/pipeline.js';
 export const passedOverIn = (file: string, lines: number): string =>
   `paxcheck: ${showText(file)}: a trace within a log: ${plural(lines, 'line')} passed over that ${lines === 1 ? 'has' : 'have'} no event`;
 
-/** Also where verdicts of several runs of the command are put together. */
+/**
+ * The warning printed when an input error prevents checking per-node logs. `paxcheck merge` prints
+ * it too.
+ */
 export const RUNS_NOT_CHECKED =
   'paxcheck: the logs of single nodes are not checked: one that was not understood may be a part of their run';
 
-const traceRead = (file: string, passedOver: number): ReadFile =>
+const toReadFileEntry = (file: string, passedOver: number): ReadFile =>
   passedOver > 0 ? { file, as: 'wrapped-trace', passedOver } : { file, as: 'trace' };
 
 export class CheckRun {
   readonly tally = emptyTally();
   readonly reporter: CheckReporter;
   private readonly parts = new Map<Trace, Omit<Part, 'trace'> & { readonly content: Content }>();
-  /** Of all shards: traces in real order, and runs by their ids. */
+  /** The number of totally ordered traces in all shards. */
   private traces = 0;
   private readonly runs = new Set<string>();
   /** For each source that a map produced, the map's name. */
   private readonly maps = new Map<string, string | undefined>();
-  /** Of the contents of both. */
+  /** An order-independent sum of the content hashes of all traces and per-node logs. */
   private sum = 0n;
   private lines = 0;
   private seen = 0;
   private readonly inputs = new InputLog();
   private readonly relocator = new Relocator();
-  /** The reporter for results whose lines may still be numbered throughout a rotated trace. */
+  /** A reporter that first maps line numbers in rotated traces back to their files. */
   private readonly relocating: CheckReporter;
-  /** Lines of logs that are none of a trace. */
+  /** The number of log file lines that are not part of a trace. */
   private passedOver = 0;
-  /** Of headers without an id that come again it is told once. */
+  /** True once a repeated header without an ID has been reported. That note appears only once. */
   private isNoted = false;
 
-  /** `orders`: takes those that are found for logs without one. `reporter`: instead of the one for the format. */
+  /**
+   * `orderOutput` receives the event orders found for per-node logs. `reporter` overrides the
+   * reporter for the task's format.
+   */
   constructor(
     private readonly task: Task,
     private readonly bar: Progress,
@@ -82,13 +91,16 @@ export class CheckRun {
     };
   }
 
-  /** Checks every source; one that is not understood does not keep the others from being checked. `threads`: undefined for as many as pay; some reports need one. */
+  /**
+   * Checks every source, continuing after input errors. If `threads` is undefined, the count
+   * depends on the amount of work. Reporters that need full results always use one thread.
+   */
   async check(sources: AsyncGenerator<Source>, threads: number | undefined): Promise<void> {
-    const most = this.reporter.pieces === null ? 1 : threads;
-    await this.takeAll(await this.outcomes(this.recorded(sources), most));
+    const maxThreads = this.reporter.pieces === null ? 1 : threads;
+    await this.takeAll(await this.outcomes(this.recorded(sources), maxThreads));
   }
 
-  /** What there is to say of all files. */
+  /** Records the outcomes of all files, then checks the runs that were logged per node. */
   async takeAll(outcomes: AsyncIterable<Outcome>): Promise<void> {
     for await (const outcome of outcomes) this.take(outcome);
     await this.checkRuns();
@@ -97,15 +109,17 @@ export class CheckRun {
     this.reporter.inputs?.(this.inputs.summary);
   }
 
-  /** One line for people. */
+  /** The one-line text summary. */
   get summary(): string {
     const { shard } = this.task;
     return shard === null
       ? summary(this.tally)
-      : `shard ${shard.number} of ${shard.of}: ${showCount(tracesIn(this.tally))} of ${summary(this.tally, this.all)}`;
+      : `shard ${shard.number} of ${shard.of}: ${formatCount(tracesIn(this.tally))} of ${summary(this.tally, this.all)}`;
   }
 
-  /** The last line for machines: without it some of the lines may be missing. */
+  /**
+   * The final line of JSON output. Its absence tells consumers that the output may be truncated.
+   */
   get summaryJson(): Readonly<Record<string, unknown>> & { readonly inputs: InputSummary } {
     const { shard, strict } = this.task;
     const { verdicts, badFiles, untested } = this.tally;
@@ -127,12 +141,12 @@ export class CheckRun {
     };
   }
 
-  /** Traces in all shards; a run that was logged node by node is one. */
+  /** The number of traces in all shards. The per-node logs of one run count as one trace. */
   private get all(): number {
     return this.traces + this.runs.size;
   }
 
-  /** The sources that hold something to check. All of them are entered in the summary of inputs. */
+  /** Adds every source to the input summary, and yields those that have something to check. */
   private async *recorded(sources: AsyncGenerator<Source>): AsyncGenerator<Source> {
     let map: string | undefined;
     for await (const source of sources) {
@@ -145,9 +159,10 @@ export class CheckRun {
         if (source.kind === 'history')
           this.inputs.add({ read: [{ file: source.file, as: 'history' }] });
       } else if ('segments' in source) this.recordJoined(source as JoinedSource);
-      // A kept source that is not joined comes from a map, whose log files are entered already.
+      // A stored source that is not a joined trace comes from a map, whose log files are already in
+      // the summary.
       else if (source.isKept === true) this.maps.set(source.file, map);
-      else this.inputs.add({ read: [traceRead(source.file, 0)] });
+      else this.inputs.add({ read: [toReadFileEntry(source.file, 0)] });
       yield source;
     }
   }
@@ -155,24 +170,30 @@ export class CheckRun {
   private recordJoined(source: JoinedSource): void {
     this.relocator.add(source);
     const read = source.files.map(({ file, passedOver }, index) => ({
-      ...traceRead(file, passedOver),
+      ...toReadFileEntry(file, passedOver),
       ...(index > 0 && { continues: source.files[index - 1]!.file }),
     }));
     this.inputs.add({ read });
   }
 
   private async outcomes(
-    given: AsyncGenerator<Source>,
-    asked: number | undefined,
+    allSources: AsyncGenerator<Source>,
+    requestedThreads: number | undefined,
   ): Promise<AsyncGenerator<Outcome>> {
-    if (asked === 1) return this.checkHere(given);
-    // Who asks for threads gets them, whatever the size.
-    const { file, sources } = await sharedFile(given, asked === undefined ? undefined : 0);
+    if (requestedThreads === 1) return this.checkHere(allSources);
+    // An explicit thread count is honoured regardless of the file's size.
+    const { file, sources } = await sharedFile(
+      allSources,
+      requestedThreads === undefined ? undefined : 0,
+    );
     if (file !== null) {
-      const most = asked ?? mostThreads();
-      return most === 1 ? this.checkHere(sources) : checkShared(file, this.task, most);
+      const maxThreads = requestedThreads ?? mostThreads();
+      return maxThreads === 1 ? this.checkHere(sources) : checkShared(file, this.task, maxThreads);
     }
-    const plan = asked === undefined ? await planThreads(sources) : { threads: asked, sources };
+    const plan =
+      requestedThreads === undefined
+        ? await planThreads(sources)
+        : { threads: requestedThreads, sources };
     return plan.threads === 1
       ? this.checkHere(plan.sources)
       : checkInThreads(plan.sources, this.task, plan.threads, (source) => this.outcomesOf(source));
@@ -216,7 +237,10 @@ export class CheckRun {
     }
   }
 
-  /** One run that is judged as two may pass although it is unsafe. Without an id nobody knows whether it is one. */
+  /**
+   * Reports a repeated header, because an unsafe run that is checked as two separate runs may pass.
+   * It is an error if the header has an ID, and only a note otherwise.
+   */
   private takeAgain({ file, repeated }: Census): void {
     if (repeated === undefined) return;
     const place = this.relocator.place({ file, line: repeated.line });
@@ -229,8 +253,8 @@ export class CheckRun {
     if (repeated.id !== undefined) this.reportError(error);
     else if (!this.isNoted) {
       this.isNoted = true;
-      const where = earlier.file === place.file ? 'line ' : `${earlier.file}:`;
-      const message = `the header of ${where}${earlier.line} is repeated without an "id", so what follows is checked as a separate run`;
+      const locationPrefix = earlier.file === place.file ? 'line ' : `${earlier.file}:`;
+      const message = `the header of ${locationPrefix}${earlier.line} is repeated without an "id", so what follows is checked as a separate run`;
       this.inputs.add({ notes: [{ ...place, message, hint: error.hint }] });
     }
   }
@@ -238,7 +262,7 @@ export class CheckRun {
   private takePassedOver({ file, passedOver }: Census): void {
     this.passedOver += passedOver;
     if (passedOver > 0 && !this.relocator.has(file))
-      this.inputs.add({ read: [traceRead(file, passedOver)] });
+      this.inputs.add({ read: [toReadFileEntry(file, passedOver)] });
   }
 
   private takeJudged({ piece, ...counted }: Judged): void {
@@ -261,7 +285,7 @@ export class CheckRun {
     this.reportError(this.relocator.error(error));
   }
 
-  /** Files that are not understood are counted and reported. */
+  /** Counts and reports an input error. */
   private reportError(error: TraceError): void {
     this.tally.badFiles++;
     this.reporter.error(error);
@@ -279,22 +303,25 @@ export class CheckRun {
         sha256: this.parts.get(trace)!.content.sha256,
       }));
       const sha256 = hashOfParts(contents);
-      // With an id it was known before that they belong here.
+      // A run with an ID was already assigned to this shard while it was being read.
       if (group[0].header.id === undefined && !isIn(this.task.shard, sha256)) continue;
       await this.checkRun(group, {
         checker: VERSION,
         sha256,
-        parts: contents.sort((one, other) => (one.sha256 < other.sha256 ? -1 : 1)),
+        parts: contents.sort((a, b) => (a.sha256 < b.sha256 ? -1 : 1)),
       });
     }
   }
 
-  /** Parts without an id form one run, but only with those that were read the same way. */
+  /**
+   * Groups per-node logs into runs. Logs without an ID form one run, but only with logs that were
+   * read through the same map.
+   */
   private partsByRun(): [Trace, ...Trace[]][] {
     const traces = [...this.parts.keys()];
-    const mapOf = ({ file }: Trace): string | undefined => this.maps.get(file);
-    return [...new Set(traces.map(mapOf))].flatMap((map) =>
-      groupParts(traces.filter((trace) => mapOf(trace) === map)),
+    const mapNameOf = ({ file }: Trace): string | undefined => this.maps.get(file);
+    return [...new Set(traces.map(mapNameOf))].flatMap((map) =>
+      groupParts(traces.filter((trace) => mapNameOf(trace) === map)),
     );
   }
 

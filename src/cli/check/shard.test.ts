@@ -23,13 +23,13 @@ async function outcomesOf(
     width: 80,
     shard,
   };
-  const again = async function* () {
+  const reopen = async function* () {
     for (let start = 0; start < bytes.length; start += 2 ** 16)
       yield bytes.subarray(start, start + 2 ** 16);
   };
   const outcomes: Outcome[] = [];
   for await (const outcome of checkFile(
-    { file: 'log.ndjson', input: again(), again },
+    { file: 'log.ndjson', input: reopen(), again: reopen },
     task,
     reporter,
   ))
@@ -37,22 +37,25 @@ async function outcomesOf(
   return outcomes;
 }
 
-const shardsOf = (of: number): Shard[] =>
-  Array.from({ length: of }, (_, index) => ({ number: index + 1, of }));
+const shardsOf = (shardCount: number): Shard[] =>
+  Array.from({ length: shardCount }, (_, index) => ({ number: index + 1, of: shardCount }));
 
-const judgedIn = (outcomes: readonly Outcome[]): unknown[] =>
+const checkedFragments = (outcomes: readonly Outcome[]): unknown[] =>
   outcomes.flatMap((outcome) => (outcome.kind === 'judged' ? [outcome.piece] : []));
-const misreadIn = (outcomes: readonly Outcome[]): Outcome[] =>
+const inputFailures = (outcomes: readonly Outcome[]): Outcome[] =>
   outcomes.filter(({ kind }) => kind === 'misread');
-const shaOf = (piece: unknown): string =>
-  (JSON.parse(piece as string) as { sha256: string }).sha256;
-/** Of all hashes. */
-const sumOf = (outcomes: readonly Outcome[]): bigint =>
+const shaOf = (fragment: unknown): string =>
+  (JSON.parse(fragment as string) as { sha256: string }).sha256;
+/** Returns the sum of the content hashes of all checked traces. */
+const hashSumOf = (outcomes: readonly Outcome[]): bigint =>
   BigInt.asUintN(
     256,
-    judgedIn(outcomes).reduce((sum: bigint, piece) => sum + BigInt(`0x${shaOf(piece)}`), 0n),
+    checkedFragments(outcomes).reduce(
+      (sum: bigint, fragment) => sum + BigInt(`0x${shaOf(fragment)}`),
+      0n,
+    ),
   );
-const censusOf = (outcomes: readonly Outcome[]): Outcome =>
+const fileSummaryOf = (outcomes: readonly Outcome[]): Outcome =>
   outcomes.find(({ kind }) => kind === 'census')!;
 
 const corpus = storedTraces()
@@ -61,11 +64,11 @@ const corpus = storedTraces()
   .filter((text) => text.includes('"order":"total"'))
   .slice(0, process.env.PAXCHECK_SLOW ? 30 : 10);
 const [first, second, third] = corpus as [string, string, string];
-const PART =
+const PER_NODE_HEADER =
   '{"format":"paxos-trace","version":"1.0","profile":"synod","nodes":[{"id":"a1","roles":["acceptor"]}],"quorums":{"kind":"majority"},"ballots":{"kind":"integer"},"order":"per-node","durable":"before-send","source":{"implementation":"by hand"},"complete":[]}\n';
 
-describe('shard', () => {
-  test('is one of as many as there are', () => {
+describe('sharding', () => {
+  test('parses i/n only for 1 <= i <= n', () => {
     expect([readShard('1/1'), readShard('2/4'), readShard('4/4')]).toEqual([
       { number: 1, of: 1 },
       { number: 2, of: 4 },
@@ -93,30 +96,34 @@ describe('shard', () => {
   });
 
   test.each([1, 3, 7])(
-    'all shards together judge each trace of a file once, as without shards (%i shards, 30 traces with the slow tests, otherwise 10)',
-    async (of) => {
-      const whole = await outcomesOf(corpus.join(''), null);
-      const parts = await Promise.all(
-        shardsOf(of).map((shard) => outcomesOf(corpus.join(''), shard)),
+    'checks each trace exactly once across %i shards (10 traces, 30 in slow tests)',
+    async (shardCount) => {
+      const unsharded = await outcomesOf(corpus.join(''), null);
+      const shardOutcomes = await Promise.all(
+        shardsOf(shardCount).map((shard) => outcomesOf(corpus.join(''), shard)),
       );
-      expect(judgedIn(whole)).toHaveLength(corpus.length);
-      expect(parts.flatMap(judgedIn).sort()).toEqual(judgedIn(whole).sort());
-      for (const part of parts)
-        expect(censusOf(part)).toMatchObject({
+      expect(checkedFragments(unsharded)).toHaveLength(corpus.length);
+      expect(shardOutcomes.flatMap(checkedFragments).sort()).toEqual(
+        checkedFragments(unsharded).sort(),
+      );
+      for (const outcomes of shardOutcomes)
+        expect(fileSummaryOf(outcomes)).toMatchObject({
           kind: 'census',
           traces: corpus.length,
           runs: [],
-          sum: sumOf(whole),
+          sum: hashSumOf(unsharded),
         });
     },
   );
 
-  test('the same bytes are in the same shard, alone in a file or among others', async () => {
+  test('assigns identical traces to the same shard, whether alone in a file or not', async () => {
     for (const shard of shardsOf(3)) {
-      const alone = (await Promise.all(corpus.map((text) => outcomesOf(text, shard))))
-        .flatMap(judgedIn)
+      const separateFileHashes = (await Promise.all(corpus.map((text) => outcomesOf(text, shard))))
+        .flatMap(checkedFragments)
         .map(shaOf);
-      expect(judgedIn(await outcomesOf(corpus.join(''), shard)).map(shaOf)).toEqual(alone);
+      expect(checkedFragments(await outcomesOf(corpus.join(''), shard)).map(shaOf)).toEqual(
+        separateFileHashes,
+      );
     }
   });
 
@@ -136,14 +143,18 @@ describe('shard', () => {
     ],
     ['a cut end', `${first}${second}${third}`.slice(0, -30)],
   ])(
-    'a file with %s: the error is told once, and what comes before it is judged, as without shards',
+    'reports %s once across all shards, and still checks the traces before it',
     async (_name, text) => {
-      const whole = await outcomesOf(text, null);
-      expect(misreadIn(whole)).toHaveLength(1);
-      for (const of of [1, 2, 5]) {
-        const parts = await Promise.all(shardsOf(of).map((shard) => outcomesOf(text, shard)));
-        expect(parts.flatMap(misreadIn)).toEqual(misreadIn(whole));
-        expect(parts.flatMap(judgedIn).sort()).toEqual(judgedIn(whole).sort());
+      const unsharded = await outcomesOf(text, null);
+      expect(inputFailures(unsharded)).toHaveLength(1);
+      for (const shardCount of [1, 2, 5]) {
+        const shardOutcomes = await Promise.all(
+          shardsOf(shardCount).map((shard) => outcomesOf(text, shard)),
+        );
+        expect(shardOutcomes.flatMap(inputFailures)).toEqual(inputFailures(unsharded));
+        expect(shardOutcomes.flatMap(checkedFragments).sort()).toEqual(
+          checkedFragments(unsharded).sort(),
+        );
       }
     },
   );
@@ -151,47 +162,53 @@ describe('shard', () => {
   test.each([
     ['nothing', ''],
     ['no header', '{"at":"a1"}\n'],
-    ['a part of a run without an id', `${PART}nonsense\n`],
-  ])('every shard tells of a file with %s: nobody knows whose it is', async (_name, text) => {
-    const [whole, ...parts] = await Promise.all(
-      [null, ...shardsOf(3)].map(async (shard) => misreadIn(await outcomesOf(text, shard))),
-    );
-    expect(whole).toHaveLength(1);
-    expect(parts).toEqual([whole, whole, whole]);
-  });
+    ['a part of a run without an id', `${PER_NODE_HEADER}nonsense\n`],
+  ])(
+    'reports a file with %s in every shard, because it cannot be assigned to one',
+    async (_name, text) => {
+      const [unsharded, ...shardOutcomes] = await Promise.all(
+        [null, ...shardsOf(3)].map(async (shard) => inputFailures(await outcomesOf(text, shard))),
+      );
+      expect(unsharded).toHaveLength(1);
+      expect(shardOutcomes).toEqual([unsharded, unsharded, unsharded]);
+    },
+  );
 
-  test('parts with the same id are in the same shard; without an id every shard has them', async () => {
-    const named = (note: string): string =>
-      PART.replace('"complete"', `"id":"run","note":"${note}","complete"`);
-    const owners = await Promise.all(
+  test('assigns per-node logs with the same ID to one shard, and those without an ID to every shard', async () => {
+    const headerWithId = (note: string): string =>
+      PER_NODE_HEADER.replace('"complete"', `"id":"run","note":"${note}","complete"`);
+    const logsPerShard = await Promise.all(
       shardsOf(5).map(
         async (shard) =>
           (
-            await outcomesOf(['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'].map(named).join(''), shard)
+            await outcomesOf(
+              ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'].map(headerWithId).join(''),
+              shard,
+            )
           ).filter(({ kind }) => kind === 'part').length,
       ),
     );
-    expect(owners.sort()).toEqual([0, 0, 0, 0, 8]);
-    const unnamed = await Promise.all(
+    expect(logsPerShard.sort()).toEqual([0, 0, 0, 0, 8]);
+    const logsPerShardWithoutId = await Promise.all(
       shardsOf(5).map(
         async (shard) =>
-          (await outcomesOf(PART, shard)).filter(({ kind }) => kind === 'part').length,
+          (await outcomesOf(PER_NODE_HEADER, shard)).filter(({ kind }) => kind === 'part').length,
       ),
     );
-    expect(unnamed).toEqual([1, 1, 1, 1, 1]);
+    expect(logsPerShardWithoutId).toEqual([1, 1, 1, 1, 1]);
   });
 
-  test('an input that is too long to be kept is shared out likewise (18 MB)', async () => {
-    const long = `{"at":"a1","kind":"x-pad","pad":"${'a'.repeat(1_000_000)}"}\n`.repeat(18);
-    const text = `${first.replace(/,"events":\d+/, '')}${long}${second}${third}`;
-    const parts = await Promise.all(shardsOf(2).map((shard) => outcomesOf(text, shard)));
-    const all = await outcomesOf(text, null);
-    const whole = judgedIn(all);
-    expect(whole).toHaveLength(3);
-    expect(parts.flatMap(judgedIn).sort()).toEqual(whole.sort());
-    expect(parts.map(censusOf)).toMatchObject([
-      { kind: 'census', traces: 3, runs: [], sum: sumOf(all) },
-      { kind: 'census', traces: 3, runs: [], sum: sumOf(all) },
+  test('shards an input that is too large to buffer in the same way (18 MB)', async () => {
+    const padding = `{"at":"a1","kind":"x-pad","pad":"${'a'.repeat(1_000_000)}"}\n`.repeat(18);
+    const text = `${first.replace(/,"events":\d+/, '')}${padding}${second}${third}`;
+    const shardOutcomes = await Promise.all(shardsOf(2).map((shard) => outcomesOf(text, shard)));
+    const unshardedOutcomes = await outcomesOf(text, null);
+    const unsharded = checkedFragments(unshardedOutcomes);
+    expect(unsharded).toHaveLength(3);
+    expect(shardOutcomes.flatMap(checkedFragments).sort()).toEqual(unsharded.sort());
+    expect(shardOutcomes.map(fileSummaryOf)).toMatchObject([
+      { kind: 'census', traces: 3, runs: [], sum: hashSumOf(unshardedOutcomes) },
+      { kind: 'census', traces: 3, runs: [], sum: hashSumOf(unshardedOutcomes) },
     ]);
   });
 });

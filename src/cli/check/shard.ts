@@ -1,21 +1,21 @@
-/** A share of many traces, by what they are and not by what they are called: each is in one shard of as many as there are. */
+/** Assigns each trace to exactly one shard, by content hash rather than by file name. */
 import type { Content, Contents } from '../../trace/files/hashes.js';
 import { hashOfText } from '../../trace/files/hashes.js';
 import { UsageError } from '../terminal/usage-error.js';
 
 export interface Shard {
-  /** From one on. */
+  /** The one-based shard number. */
   readonly number: number;
   readonly of: number;
 }
 
-/** Reads `2/4`; null if there is no such shard. */
+/** Parses a shard such as `2/4`. Returns null if the text is not a valid shard. */
 export function readShard(text: string): Shard | null {
   const [, number, of] = /^([1-9]\d{0,8})\/([1-9]\d{0,8})$/.exec(text)?.map(Number) ?? [];
   return number === undefined || of === undefined || number > of ? null : { number, of };
 }
 
-/** The same as an option. Throws UsageError. */
+/** Parses the `--shard` option. Throws UsageError. */
 export function shardOf(text: string): Shard {
   const shard = readShard(text);
   if (shard === null)
@@ -28,26 +28,35 @@ export function shardOf(text: string): Shard {
 
 export const showShard = ({ number, of }: Shard): string => `${number}/${of}`;
 
-/** 48 bits are a number without loss, and many times the number of shards. */
+/**
+ * Returns true if the hash belongs to the shard. It uses 48 bits, which fit exactly in a number and
+ * far exceed any shard count.
+ */
 export const isIn = (shard: Shard | null, sha256: string): boolean =>
   shard === null || parseInt(sha256.slice(0, 12), 16) % shard.of === shard.number - 1;
 
-/** Parts of a run stay together. Without an id only all of them tell where they belong: every shard reads those. */
+/**
+ * Returns true if the trace may belong to the shard. Per-node logs are assigned by run ID. Without
+ * an ID, the assignment depends on all logs of the run, so every shard reads them.
+ */
 export function mayBeIn(shard: Shard | null, { isPart, id, sha256 }: Content): boolean {
   if (!isPart) return isIn(shard, sha256);
   return id === undefined || isIn(shard, hashOfText(id));
 }
 
-/** Input that is not longer than this is read only as far as the shard needs it. */
-const HELD_BYTES = 2 ** 24;
+/** Input up to this size is buffered, so that only the part that the shard needs is parsed. */
+const MAX_BUFFERED_BYTES = 2 ** 24;
 
 export interface Selected {
   readonly input: AsyncIterable<Uint8Array>;
-  /** The header line of the last trace that the shard needs, if that is known. */
+  /** The header line of the last trace that the shard needs, or Infinity if unknown. */
   readonly last: number;
 }
 
-/** What the shard needs of the input; null if that is nothing. `contents` are those of the input, which passes through there. */
+/**
+ * Returns the prefix of the input that the shard needs, or null if it needs none. `contents` must
+ * be the hasher that the input passes through.
+ */
 export async function select(
   input: AsyncIterable<Uint8Array>,
   contents: Contents,
@@ -60,20 +69,25 @@ export async function select(
     for (let next = await source.next(); next.done !== true; next = await source.next()) {
       chunks.push(next.value);
       bytes += next.value.length;
-      if (bytes > HELD_BYTES)
-        return { input: chain(chunks, { [Symbol.asyncIterator]: () => source }), last: Infinity };
+      if (bytes > MAX_BUFFERED_BYTES)
+        return {
+          input: concatChunks(chunks, { [Symbol.asyncIterator]: () => source }),
+          last: Infinity,
+        };
     }
   } catch (error) {
-    // What came before it is checked, as ever.
-    return { input: chain(chunks, failing(error)), last: Infinity };
+    // Still check the data that was read before the error.
+    return { input: concatChunks(chunks, failingStream(error)), last: Infinity };
   }
-  // Without any trace there is something to complain of.
-  if (contents.ended.length === 0) return { input: chain(chunks), last: Infinity };
-  const last = contents.ended.filter((content) => mayBeIn(shard, content)).at(-1);
-  return last === undefined ? null : { input: chain(cut(chunks, last.until)), last: last.line };
+  // Input without any trace is passed on, so that the reader reports the error.
+  if (contents.ended.length === 0) return { input: concatChunks(chunks), last: Infinity };
+  const lastTrace = contents.ended.filter((content) => mayBeIn(shard, content)).at(-1);
+  return lastTrace === undefined
+    ? null
+    : { input: concatChunks(takeBytes(chunks, lastTrace.until)), last: lastTrace.line };
 }
 
-async function* chain(
+async function* concatChunks(
   chunks: Iterable<Uint8Array>,
   rest?: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array> {
@@ -82,15 +96,15 @@ async function* chain(
 }
 
 // eslint-disable-next-line require-yield
-async function* failing(error: unknown): AsyncGenerator<Uint8Array> {
+async function* failingStream(error: unknown): AsyncGenerator<Uint8Array> {
   throw error;
 }
 
-function* cut(chunks: readonly Uint8Array[], bytes: number): Generator<Uint8Array> {
-  let left = bytes;
+function* takeBytes(chunks: readonly Uint8Array[], bytes: number): Generator<Uint8Array> {
+  let remainingBytes = bytes;
   for (const chunk of chunks) {
-    if (left <= 0) return;
-    yield chunk.subarray(0, left);
-    left -= chunk.length;
+    if (remainingBytes <= 0) return;
+    yield chunk.subarray(0, remainingBytes);
+    remainingBytes -= chunk.length;
   }
 }

@@ -1,4 +1,4 @@
-/** `paxcheck shrink`: of a long log what is needed to break the same rule. */
+/** `paxcheck shrink`: reduces a trace to the events needed to violate the same rule. */
 import { Command } from '@commander-js/extra-typings';
 import { plural } from '../../base/base.js';
 import { checkTrace } from '../../check/pipeline.js';
@@ -40,23 +40,26 @@ export const shrinkCommand = () =>
     .addHelpText('after', EXAMPLES)
     .action(async (files, { line, output }) => {
       if (output !== undefined) refuseInput('--output', output, files);
-      const found = await firstWrong(files, line);
-      const text = writeTrace(found.header, found.events);
+      const shrunk = await shrinkFirstViolation(files, line);
+      const text = writeTrace(shrunk.header, shrunk.events);
       if (output === undefined) process.stdout.write(text);
       else saveText(output, text);
       console.error(
-        `${plural(found.events.length, 'event')} of ${found.whole} ${found.events.length === 1 ? 'is' : 'are'} left; ${found.place.file}:${found.place.line} breaks ${found.finding.rule}${costOf(found)}`,
+        `${plural(shrunk.events.length, 'event')} of ${shrunk.whole} ${shrunk.events.length === 1 ? 'is' : 'are'} left; ${shrunk.place.file}:${shrunk.place.line} breaks ${shrunk.finding.rule}${describeReducedImpact(shrunk)}`,
       );
     });
 
-/** A rule may cost less without the lines that it can do without: nobody should take that for the verdict on the whole. */
-function costOf({ header, events, place }: Shrunk): string {
+/**
+ * Returns a caveat if the minimized trace is not unsafe by itself. Removing events can reduce a
+ * violation's safety impact, so its verdict may differ from that of the full trace.
+ */
+function describeReducedImpact({ header, events, place }: Shrunk): string {
   const { verdict } = checkTrace(
     {
       file: place.file,
       header,
       headerLine: 1,
-      events: events.map((event, at) => ({ event, line: at + 2 })),
+      events: events.map((event, index) => ({ event, line: index + 2 })),
       warnings: [],
     },
     'harness',
@@ -66,39 +69,44 @@ function costOf({ header, events, place }: Shrunk): string {
     : `; by themselves these lines are "${verdict}": for what it costs in the whole log, see paxcheck check`;
 }
 
-/** What is wrong before anything has happened. */
-const areQuorumsApart = (trace: Trace): boolean =>
+/**
+ * Returns true if the header's quorums do not intersect, which is a violation even without events.
+ */
+const hasDisjointQuorums = (trace: Trace): boolean =>
   checkTrace({ ...trace, header: { ...trace.header, order: 'total' }, events: [] }, 'harness').first
     ?.rule === 'quorums-intersect';
 
-async function firstWrong(paths: readonly string[], line: number | undefined): Promise<Shrunk> {
-  const parts: Trace[] = [];
-  let apart: string | undefined;
-  let seen = 0;
+async function shrinkFirstViolation(
+  paths: readonly string[],
+  line: number | undefined,
+): Promise<Shrunk> {
+  const nodeLogs: Trace[] = [];
+  let disjointQuorumLocation: string | undefined;
+  let traceCount = 0;
   for (const path of paths) {
     for await (const { file, input } of openGiven(path)) {
       for await (const trace of readTraces(input, file)) {
         if (line !== undefined && trace.headerLine !== line) continue;
-        seen++;
-        if (trace.header.order === 'per-node') parts.push(trace);
+        traceCount++;
+        if (trace.header.order === 'per-node') nodeLogs.push(trace);
         const shrunk = trace.header.order === 'total' ? shrink(trace) : null;
         if (shrunk !== null) return shrunk;
-        if (areQuorumsApart(trace)) apart ??= `${file}:${trace.headerLine}`;
+        if (hasDisjointQuorums(trace)) disjointQuorumLocation ??= `${file}:${trace.headerLine}`;
       }
     }
   }
-  for (const group of groupParts(parts)) {
+  for (const group of groupParts(nodeLogs)) {
     const shrunk = shrink((await inOneOrder(group)).trace);
     if (shrunk !== null) return shrunk;
   }
-  if (seen === 0)
+  if (traceCount === 0)
     throw new UsageError(
       `no trace of ${paths.join(', ')} has its header in line ${line}`,
       'paxcheck check names the header of each trace by file and line',
     );
-  if (apart !== undefined)
+  if (disjointQuorumLocation !== undefined)
     throw new UsageError(
-      `${apart}: the quorums of this header break quorums-intersect, whatever the lines after it say: there is nothing to shrink`,
+      `${disjointQuorumLocation}: the quorums of this header break quorums-intersect, whatever the lines after it say: there is nothing to shrink`,
       'paxcheck check shows a run in which two values are chosen',
     );
   throw new UsageError(

@@ -1,4 +1,4 @@
-/** The sources that a check reads, and how many threads they are worth. */
+/** Defines the sources that a check reads, and decides how many threads to use for them. */
 import { statSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import type { InputSummary } from '../../report/formats/inputs.js';
@@ -10,64 +10,73 @@ import type { Misread } from './files.js';
 import type { HistoryFile } from './histories.js';
 import { MAX_THREADS } from '../terminal/options.js';
 
-/** Entries for the summary of inputs. They hold nothing to check. */
+/** Entries for the input summary. They contain nothing to check. */
 export interface InputEntries extends Partial<InputSummary> {
   readonly kind: 'inputs';
 }
 
 export type Source = TraceSourceFile | Misread | HistoryFile | InputEntries;
 
-/** A thread takes about as long to start as this many short files take to be checked. */
+/** Starting a thread takes about as long as checking this many short files. */
 const FILES_PER_THREAD = 100;
 
-/** What counts as a short file; a longer one counts as several. */
-const SHORT_BYTES = 2 ** 18;
+/** The size of a short file. A longer file counts as several when estimating work. */
+const SHORT_FILE_BYTES = 2 ** 18;
 
 export const mostThreads = (): number => Math.min(availableParallelism(), MAX_THREADS);
 
-/** As many threads as pay: for one file or little work one. What was taken from the sources to know that is given back with the rest. */
+/**
+ * Chooses a thread count from the amount of work: one for a single file or little work. The
+ * returned `sources` includes those consumed for the estimate.
+ */
 export async function planThreads(
   sources: AsyncGenerator<Source>,
-  most = mostThreads(),
+  maxThreads = mostThreads(),
 ): Promise<{ threads: number; sources: AsyncGenerator<Source> }> {
-  const first: Source[] = [];
-  let work = 0;
-  while (first.length < most || work < most * FILES_PER_THREAD) {
+  const peekedSources: Source[] = [];
+  let estimatedWork = 0;
+  while (peekedSources.length < maxThreads || estimatedWork < maxThreads * FILES_PER_THREAD) {
     const next = await sources.next();
     if (next.done === true) break;
-    first.push(next.value);
-    work += workOf(next.value);
+    peekedSources.push(next.value);
+    estimatedWork += estimateWork(next.value);
   }
   return {
-    threads: Math.max(1, Math.min(most, first.length, Math.floor(work / FILES_PER_THREAD))),
-    sources: chain(first, sources),
+    threads: Math.max(
+      1,
+      Math.min(maxThreads, peekedSources.length, Math.floor(estimatedWork / FILES_PER_THREAD)),
+    ),
+    sources: prependSources(peekedSources, sources),
   };
 }
 
-/** A second header must be in so many bytes, for a file to be one of many traces. */
+/** A file is treated as multi-trace only if a second header occurs within this many bytes. */
 const PEEKED_BYTES = 2 ** 22;
 
-/** The one file that there is, if it has several traces, so that threads can share it; and the sources as they were. */
+/**
+ * If the only source is a large file with several traces, returns it so that threads can share it.
+ * Also returns an equivalent of the consumed `sources`.
+ */
 export async function sharedFile(
   sources: AsyncGenerator<Source>,
-  minBytes = FILES_PER_THREAD * SHORT_BYTES,
+  minBytes = FILES_PER_THREAD * SHORT_FILE_BYTES,
 ): Promise<{ file: TraceSourceFile | null; sources: AsyncGenerator<Source> }> {
-  const first: Source[] = [];
+  const peekedSources: Source[] = [];
   for (let next = await sources.next(); next.done !== true; next = await sources.next())
-    if (first.push(next.value) > 1) break;
-  const [only] = first;
-  const isOne =
-    first.length === 1 &&
-    !('kind' in only!) &&
-    only!.isPipe !== true &&
-    (statSync(only!.file, { throwIfNoEntry: false })?.size ?? 0) >= minBytes;
+    if (peekedSources.push(next.value) > 1) break;
+  const [onlySource] = peekedSources;
+  const isSingleLargeFile =
+    peekedSources.length === 1 &&
+    !('kind' in onlySource!) &&
+    onlySource!.isPipe !== true &&
+    (statSync(onlySource!.file, { throwIfNoEntry: false })?.size ?? 0) >= minBytes;
   return {
-    file: isOne && (await hasSeveral(only!.file)) ? only! : null,
-    sources: chain(first, sources),
+    file: isSingleLargeFile && (await hasSeveralTraces(onlySource!.file)) ? onlySource! : null,
+    sources: prependSources(peekedSources, sources),
   };
 }
 
-async function hasSeveral(file: string): Promise<boolean> {
+async function hasSeveralTraces(file: string): Promise<boolean> {
   const contents = new Contents();
   let bytes = 0;
   try {
@@ -82,16 +91,19 @@ async function hasSeveral(file: string): Promise<boolean> {
   return contents.ended.length > 1;
 }
 
-function workOf(source: Source): number {
+function estimateWork(source: Source): number {
   if ('kind' in source || source.isPipe === true) return 0;
-  // A file that cannot be read is told of when it is its turn.
-  return Math.max(1, (statSync(source.file, { throwIfNoEntry: false })?.size ?? 0) / SHORT_BYTES);
+  // An unreadable file is reported later, when it is checked.
+  return Math.max(
+    1,
+    (statSync(source.file, { throwIfNoEntry: false })?.size ?? 0) / SHORT_FILE_BYTES,
+  );
 }
 
-async function* chain(
-  first: readonly Source[],
+async function* prependSources(
+  peekedSources: readonly Source[],
   rest: AsyncGenerator<Source>,
 ): AsyncGenerator<Source> {
-  yield* first;
+  yield* peekedSources;
   yield* rest;
 }

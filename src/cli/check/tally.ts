@@ -1,4 +1,4 @@
-/** What the verdicts of many traces come to: a line to read, and an exit code. */
+/** Counts the verdicts of many traces, and derives the summary line and the exit code. */
 import type { Verdict } from '../../../model/rules/rules.js';
 import { plural } from '../../base/base.js';
 import { EXIT, exitCodeOf } from '../terminal/exit-code.js';
@@ -9,13 +9,19 @@ import { isUntested } from '../../check/verdict.js';
 export interface Tally {
   readonly verdicts: Record<Verdict, number>;
   badFiles: number;
-  /** Traces that put no rule to the test; they are inconclusive, too. */
+  /** The number of traces that exercised no rule. They also count as inconclusive. */
   untested: number;
-  /** Of those, the keys of a keyed input. They do not fail the check if another key was tested. */
+  /**
+   * How many of the untested traces are keys of a keyed input. They do not fail the check if
+   * another key was tested.
+   */
   untestedKeys: number;
-  /** Traces with a definite violation, whatever its impact. */
+  /** The number of traces with a definite violation, whatever its impact. */
   violations: number;
-  /** Files that were not read although they contain events. With any, nothing passes. */
+  /**
+   * The number of files that contain events but were not read. The check cannot pass if there are
+   * any.
+   */
   skippedWithEvents: number;
 }
 
@@ -28,7 +34,7 @@ export const emptyTally = (): Tally => ({
   skippedWithEvents: 0,
 });
 
-/** What the tally needs of one result. */
+/** The fields of one result that the tally needs. */
 export interface Counted {
   readonly verdict: Verdict;
   readonly isUntested: boolean;
@@ -44,42 +50,47 @@ export const countedOf = (result: CheckResult): Counted => ({
   isKey: result.evidence?.map !== undefined && result.trace.header.id !== undefined,
 });
 
-export function count(tally: Tally, counted: Counted): void {
-  tally.verdicts[counted.verdict]++;
-  if (counted.hasViolation) tally.violations++;
-  if (counted.isUntested) tally.untested++;
-  if (counted.isUntested && counted.isKey) tally.untestedKeys++;
+export function count(tally: Tally, entry: Counted): void {
+  tally.verdicts[entry.verdict]++;
+  if (entry.hasViolation) tally.violations++;
+  if (entry.isUntested) tally.untested++;
+  if (entry.isUntested && entry.isKey) tally.untestedKeys++;
 }
 
 export const tracesIn = ({ verdicts }: Tally): number =>
   Object.values(verdicts).reduce((sum, times) => sum + times, 0);
 
-/** `isWhole`: false if some of the traces may be missing; then nothing passes. */
+/**
+ * Returns the exit code for a tally. `isComplete` is false if some traces may be missing, in which
+ * case the check cannot pass.
+ */
 export function exitCode(
   { verdicts, badFiles, untested, untestedKeys, violations, skippedWithEvents }: Tally,
   strict: boolean,
-  isWhole = true,
+  isComplete = true,
 ): number {
   if (verdicts.unsafe > 0) return EXIT.unsafe;
   if (badFiles > 0) return EXIT.badInput;
   if (violations > 0 && strict) return exitCodeOf('deviates', strict);
-  if (verdicts.inconclusive > untested || skippedWithEvents > 0 || !isWhole)
+  if (verdicts.inconclusive > untested || skippedWithEvents > 0 || !isComplete)
     return EXIT.inconclusive;
   const isAnyTested = verdicts.conforms + verdicts.deviates > 0;
   return untested > (isAnyTested ? untestedKeys : 0) ? EXIT.nothingTested : EXIT.conforms;
 }
 
-/** `of`: how many traces there are, where others are judged elsewhere. */
-export function summary(tally: Tally, of = tracesIn(tally)): string {
+/**
+ * Formats the one-line summary. `totalTraces` may exceed the tally if other shards check the rest.
+ */
+export function summary(tally: Tally, totalTraces = tracesIn(tally)): string {
   const parts = (Object.entries(tally.verdicts) as [Verdict, number][])
     .filter(([, times]) => times > 0)
     .map(([verdict, times]) => `${times} ${paintVerdict(verdict)}`);
   const { badFiles, untested, skippedWithEvents } = tally;
   if (badFiles > 0) parts.push(`${plural(badFiles, 'file')} not understood`);
   if (untested > 0) parts.push(`${untested} put no rule to the test`);
-  const skipped =
+  const skippedNote =
     skippedWithEvents > 0
       ? `; ${plural(skippedWithEvents, 'file')} with events skipped, so the check is incomplete`
       : '';
-  return `${plural(of, 'trace')}: ${parts.join(', ')}${skipped}`;
+  return `${plural(totalTraces, 'trace')}: ${parts.join(', ')}${skippedNote}`;
 }

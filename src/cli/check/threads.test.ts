@@ -13,7 +13,7 @@ import { sourcesAt } from './discovery.js';
 import { planThreads, sharedFile } from './sources.js';
 import { checkInThreads, checkShared } from './threads.js';
 
-const SLOW = process.env.PAXCHECK_SLOW !== undefined;
+const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 
 let folder = '';
 beforeAll(() => {
@@ -37,7 +37,7 @@ const task: Task = {
   shard: null,
 };
 
-async function* here(source: Source): AsyncGenerator<Outcome> {
+async function* checkLocally(source: Source): AsyncGenerator<Outcome> {
   if (!('kind' in source))
     yield* checkFile(
       source,
@@ -48,23 +48,26 @@ async function* here(source: Source): AsyncGenerator<Outcome> {
 }
 
 async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
-  const found: T[] = [];
-  for await (const item of items) found.push(item);
-  return found;
+  const collected: T[] = [];
+  for await (const item of items) collected.push(item);
+  return collected;
 }
 
-/** A thread that does with the file numbers that it is given as this says. */
-function workerThat(does: string): URL {
-  const path = join(folder, `worker-${does.length}.mjs`);
+/**
+ * Writes a worker script that runs `statement` when it receives 7.ndjson, and answers other jobs
+ * with no outcomes.
+ */
+function writeWorkerScript(statement: string): URL {
+  const path = join(folder, `worker-${statement.length}.mjs`);
   writeFileSync(
     path,
-    `import { parentPort } from 'node:worker_threads';\nparentPort.on('message', ({ id, file }) => { if (file.endsWith('/7.ndjson')) { ${does} } else parentPort.postMessage([{ id, outcomes: [], isLast: true }]); });\n`,
+    `import { parentPort } from 'node:worker_threads';\nparentPort.on('message', ({ id, file }) => { if (file.endsWith('/7.ndjson')) { ${statement} } else parentPort.postMessage([{ id, outcomes: [], isLast: true }]); });\n`,
   );
   return pathToFileURL(path);
 }
 
-describe('threads', () => {
-  test('tell what one thread tells, in the order of the files, whatever of them can be read (20 files, 2 threads; 1 and 3 with the slow tests)', async () => {
+describe('checking files in threads', () => {
+  test('yields the same outcomes in the same order as one thread, despite unreadable files (20 files, 1 to 3 threads)', async () => {
     const paths = [
       join(folder, '3.ndjson'),
       join(folder, 'missing.ndjson'),
@@ -72,42 +75,44 @@ describe('threads', () => {
       join(folder, '3.ndjson'),
     ];
     const expected: Outcome[] = [];
-    for await (const source of sourcesAt(paths)) expected.push(...(await all(here(source))));
+    for await (const source of sourcesAt(paths))
+      expected.push(...(await all(checkLocally(source))));
     expect(expected.filter(({ kind }) => kind === 'misread')).toHaveLength(2);
     expect(expected.filter(({ kind }) => kind === 'judged')).toHaveLength(21);
-    for (const threads of SLOW ? [1, 3] : [2])
-      expect(await all(checkInThreads(sourcesAt(paths), task, threads, here))).toEqual(expected);
+    for (const threads of RUN_SLOW_TESTS ? [1, 3] : [2])
+      expect(await all(checkInThreads(sourcesAt(paths), task, threads, checkLocally))).toEqual(
+        expected,
+      );
   });
 
   test.each([
     ['throws', 'throw new Error("out of luck")', 'out of luck'],
     ['ends', 'process.exit(9)', 'it ended with code 9'],
-  ])(
-    'a thread that %s is an error with the name of its file, and no thread goes on',
-    async (_name, does, reason) => {
-      const checked = all(checkInThreads(sourcesAt([folder]), task, 2, here, workerThat(does)));
-      // What it was done with it may not have told yet.
-      await expect(checked).rejects.toThrow(
-        /a thread failed while it checked .*\d\.ndjson, or a file after it/,
-      );
-      await expect(checked).rejects.toThrow(reason);
-    },
-  );
+  ])('a worker that %s causes an error that names its file', async (_name, statement, reason) => {
+    const pendingOutcomes = all(
+      checkInThreads(sourcesAt([folder]), task, 2, checkLocally, writeWorkerScript(statement)),
+    );
+    // The worker may not have reported earlier files yet, so the error may name one of those.
+    await expect(pendingOutcomes).rejects.toThrow(
+      /a thread failed while it checked .*\d\.ndjson, or a file after it/,
+    );
+    await expect(pendingOutcomes).rejects.toThrow(reason);
+  });
 
-  test.runIf(SLOW)('nobody has to take all that is told', async () => {
-    for await (const outcome of checkInThreads(sourcesAt([folder]), task, 2, here)) {
+  test.runIf(RUN_SLOW_TESTS)('lets the consumer stop iterating early', async () => {
+    for await (const outcome of checkInThreads(sourcesAt([folder]), task, 2, checkLocally)) {
       expect(outcome.kind).toBe('judged');
       break;
     }
   });
 
-  describe('that share the traces of one file', () => {
+  describe('sharing the traces of one file', () => {
     const texts = (): string[] =>
       storedTraces()
         .filter(({ file }) => file.endsWith('.ndjson') && !file.includes('per-node'))
         .slice(0, 12)
         .map((stored) => new TextDecoder().decode(bytesOf(stored)).replace(/\n?$/, '\n'));
-    const CUT = '{"at":"a1","kind":"promise"\n';
+    const TRUNCATED_LINE = '{"at":"a1","kind":"promise"\n';
 
     test.each(
       [
@@ -115,7 +120,7 @@ describe('threads', () => {
           'a line in the middle is not understood',
           (all: string[]) => [
             ...all.slice(0, 11),
-            all[11]!.replace('\n', `\n${CUT}`),
+            all[11]!.replace('\n', `\n${TRUNCATED_LINE}`),
             ...all.slice(12),
           ],
         ],
@@ -129,51 +134,54 @@ describe('threads', () => {
         ],
         ['its last line is cut', (all: string[]) => [all.join('').slice(0, -20)]],
         ['all of it can be read', (all: string[]) => all],
-        ['nothing comes before the first header', (all: string[]) => [CUT, ...all]],
+        ['nothing comes before the first header', (all: string[]) => [TRUNCATED_LINE, ...all]],
         ['it is empty', () => ['']],
-      ].slice(0, SLOW ? 6 : 1) as [string, (all: string[]) => string[]][],
+      ].slice(0, RUN_SLOW_TESTS ? 6 : 1) as [string, (all: string[]) => string[]][],
     )(
-      'tell what one thread tells, in the order of the file: %s (12 traces, 3 threads)',
-      async (_, change) => {
+      'yields the same outcomes in the same order as one thread: %s (12 traces, 3 threads)',
+      async (_, transform) => {
         const file = join(folder, 'many.txt');
-        writeFileSync(file, change(texts()).join(''));
+        writeFileSync(file, transform(texts()).join(''));
         const [source] = await all(sourcesAt([file]));
-        const expected = await all(here(source!));
+        const expected = await all(checkLocally(source!));
         expect(expected.length).toBeGreaterThan(0);
         expect(await all(checkShared(source as TraceSourceFile, task, 3))).toEqual(expected);
       },
     );
 
-    test('do so for a file of several traces, if there is enough to do, and for no other', async () => {
-      const [several, single] = [join(folder, 'several.txt'), join(folder, 'single.txt')];
-      writeFileSync(several, texts().slice(0, 2).join(''));
-      writeFileSync(single, texts()[0]!);
-      const shares = async (paths: readonly string[], minBytes?: number): Promise<boolean> =>
+    test('is used only for a single large file with several traces', async () => {
+      const [multiTraceFile, singleTraceFile] = [
+        join(folder, 'several.txt'),
+        join(folder, 'single.txt'),
+      ];
+      writeFileSync(multiTraceFile, texts().slice(0, 2).join(''));
+      writeFileSync(singleTraceFile, texts()[0]!);
+      const isShared = async (paths: readonly string[], minBytes?: number): Promise<boolean> =>
         (await sharedFile(sourcesAt(paths), minBytes)).file !== null;
       expect([
-        await shares([several], 0),
-        await shares([single], 0),
-        await shares([several]),
-        await shares([several, several], 0),
-        await shares([join(folder, 'missing')], 0),
+        await isShared([multiTraceFile], 0),
+        await isShared([singleTraceFile], 0),
+        await isShared([multiTraceFile]),
+        await isShared([multiTraceFile, multiTraceFile], 0),
+        await isShared([join(folder, 'missing')], 0),
       ]).toEqual([true, false, false, false, false]);
-      expect(await all((await sharedFile(sourcesAt([several, single]), 0)).sources)).toHaveLength(
-        2,
-      );
+      expect(
+        await all((await sharedFile(sourcesAt([multiTraceFile, singleTraceFile]), 0)).sources),
+      ).toHaveLength(2);
     });
   });
 
-  test('as many as pay: one for one file or few, more for many; no file is lost over that', async () => {
-    const times = (count: number): string[] =>
+  test('chooses the thread count from the amount of work, without losing a source', async () => {
+    const repeatedPaths = (count: number): string[] =>
       Array.from({ length: count }, () => join(folder, '3.ndjson'));
-    expect((await planThreads(sourcesAt(times(1)), 8)).threads).toBe(1);
+    expect((await planThreads(sourcesAt(repeatedPaths(1)), 8)).threads).toBe(1);
     expect((await planThreads(sourcesAt([folder]), 8)).threads).toBe(1);
-    const { threads, sources } = await planThreads(sourcesAt(times(950)), 4);
+    const { threads, sources } = await planThreads(sourcesAt(repeatedPaths(950)), 4);
     expect([threads, (await all(sources)).length]).toEqual([4, 950]);
-    const large = join(folder, 'large.txt');
-    writeFileSync(large, '');
-    truncateSync(large, 30_000_000);
-    expect((await planThreads(sourcesAt([large]), 8)).threads).toBe(1);
-    expect((await planThreads(sourcesAt([large, large, large]), 8)).threads).toBe(3);
+    const largeFile = join(folder, 'large.txt');
+    writeFileSync(largeFile, '');
+    truncateSync(largeFile, 30_000_000);
+    expect((await planThreads(sourcesAt([largeFile]), 8)).threads).toBe(1);
+    expect((await planThreads(sourcesAt([largeFile, largeFile, largeFile]), 8)).threads).toBe(3);
   });
 });

@@ -1,14 +1,17 @@
-/** Files checked in several threads; what is told of them comes in the order of the files, as from one thread. */
+/**
+ * Checks files in worker threads. Outcomes are yielded in input order, exactly as with a single
+ * thread.
+ */
 import { Worker } from 'node:worker_threads';
 import type { Outcome, Share, Task } from './files.js';
 import type { Source } from './sources.js';
 import type { TraceSourceFile } from '../../trace/files/files.js';
 
-/** A file for a thread to check. */
+/** A request for a worker thread to check one file. */
 export interface Job {
   readonly id: number;
   readonly file: string;
-  /** If it is checked by several threads. */
+  /** Set if several threads share the file's traces. */
   readonly share?: Share;
 }
 
@@ -18,90 +21,100 @@ export interface FromThread {
   readonly isLast: boolean;
 }
 
-/** A source and what is known of it. */
-interface Entry {
+/** A source and the outcomes received for it that have not been yielded yet. */
+interface SourceEntry {
   readonly source: Source;
   outcomes: Outcome[];
   isDone: boolean;
 }
 
-/** Files that a thread has besides the one it checks, so that it need not wait for the next; they wait while that one is long. */
-const WAITING_PER_THREAD = 8;
-/** Files, for each thread, that may be ahead of the first that is not done: bounds what is kept. */
-const AHEAD_PER_THREAD = 64;
+/**
+ * How many files are queued on a worker besides its current one, so that it never idles. Queued
+ * files are delayed if the current one is long.
+ */
+const MAX_QUEUED_PER_THREAD = 8;
+/**
+ * How many files per thread may be in progress or buffered behind the first unfinished one. This
+ * bounds memory use.
+ */
+const MAX_LOOKAHEAD_PER_THREAD = 64;
 
-const WORKER = new URL('./worker.js', import.meta.url);
+const WORKER_URL = new URL('./worker.js', import.meta.url);
 
 /**
- * The outcomes of all sources, in their order. `here` checks what only this thread can: standard input.
- * Throws, with the name of the file, what a thread fails with. No thread outlives it.
+ * Yields the outcomes of all sources in input order. `checkLocally` handles sources that only the
+ * main thread can read, such as standard input. If a worker fails, this throws an error that names
+ * the file. All workers are terminated on exit.
  */
 export async function* checkInThreads(
   sources: AsyncGenerator<Source>,
   task: Task,
   threads: number,
-  here: (source: Source) => AsyncGenerator<Outcome>,
-  worker = WORKER,
+  checkLocally: (source: Source) => AsyncGenerator<Outcome>,
+  worker = WORKER_URL,
 ): AsyncGenerator<Outcome> {
-  const crew = new Crew(task, threads, worker);
+  const pool = new WorkerPool(task, threads, worker);
   try {
-    let more = true;
-    while (more || crew.entries.length > 0) {
-      while (more && crew.hasRoom) more = await crew.take(sources);
-      const [first] = crew.entries;
-      if (first === undefined) continue;
-      if (!isJob(first.source)) {
-        yield* here(first.source);
-        first.isDone = true;
+    let hasMoreSources = true;
+    while (hasMoreSources || pool.entries.length > 0) {
+      while (hasMoreSources && pool.hasRoom) hasMoreSources = await pool.take(sources);
+      const [firstEntry] = pool.entries;
+      if (firstEntry === undefined) continue;
+      if (!canRunInWorker(firstEntry.source)) {
+        yield* checkLocally(firstEntry.source);
+        firstEntry.isDone = true;
       }
-      // Before what was told is taken: nothing comes after the last word.
-      const { isDone } = first;
-      yield* crew.toldOf(first);
-      if (isDone) crew.entries.shift();
-      else await crew.news();
+      // Read the flag before draining the outcomes, so that none can arrive after the entry is
+      // considered finished.
+      const { isDone } = firstEntry;
+      yield* pool.toldOf(firstEntry);
+      if (isDone) pool.entries.shift();
+      else await pool.news();
     }
   } finally {
-    await crew.end();
+    await pool.end();
   }
 }
 
 /**
- * The outcomes of one file, whose traces the threads share: in the order of the file, up to the first that is not understood, as
- * from one thread. Throws what a thread fails with. No thread outlives it.
+ * Checks one file by sharing its traces among threads. Yields the outcomes in file order up to the
+ * first input error, as a single thread would. Throws if a worker fails. All workers are terminated
+ * on exit.
  */
 export async function* checkShared(
   source: TraceSourceFile,
   task: Task,
   threads: number,
-  worker = WORKER,
+  worker = WORKER_URL,
 ): AsyncGenerator<Outcome> {
-  const crew = new Crew(task, threads, worker);
+  const pool = new WorkerPool(task, threads, worker);
   try {
-    const shares = crew.shareOut(source).map((entry) => ({ entry, told: [] as Outcome[], at: 0 }));
+    const shares = pool.shareOut(source).map((entry) => ({ entry, told: [] as Outcome[], at: 0 }));
     for (;;) {
       for (const { entry, told } of shares)
-        for (const outcome of crew.toldOf(entry)) told.push(outcome);
-      // The first in the file is known when every share has told its next, or all that it has.
+        for (const outcome of pool.toldOf(entry)) told.push(outcome);
+      // The next outcome in file order is known once every share has an outcome pending or has
+      // finished.
       while (shares.every(({ entry, told, at }) => at < told.length || entry.isDone)) {
-        const open = shares.filter(({ told, at }) => at < told.length);
-        if (open.length === 0) return;
-        const first = open.reduce((one, other) =>
-          lineOf(other.told[other.at]!) < lineOf(one.told[one.at]!) ? other : one,
+        const pendingShares = shares.filter(({ told, at }) => at < told.length);
+        if (pendingShares.length === 0) return;
+        const earliestShare = pendingShares.reduce((a, b) =>
+          lineOf(b.told[b.at]!) < lineOf(a.told[a.at]!) ? b : a,
         );
-        const outcome = first.told[first.at++]!;
-        // All have counted the same.
-        if (outcome.kind !== 'census' || first === open[0]) yield outcome;
+        const outcome = earliestShare.told[earliestShare.at++]!;
+        // Every thread produces the same file summary, so yield it only once.
+        if (outcome.kind !== 'census' || earliestShare === pendingShares[0]) yield outcome;
         if (outcome.kind === 'census') return;
-        if (outcome.kind === 'misread') shares.splice(0, shares.length, first);
+        if (outcome.kind === 'misread') shares.splice(0, shares.length, earliestShare);
       }
-      await crew.change();
+      await pool.change();
     }
   } finally {
-    await crew.end();
+    await pool.end();
   }
 }
 
-/** Where in the file it comes. */
+/** Returns the line number by which the outcome is ordered within its file. */
 function lineOf(outcome: Outcome): number {
   switch (outcome.kind) {
     case 'judged':
@@ -116,18 +129,21 @@ function lineOf(outcome: Outcome): number {
   }
 }
 
-/** Standard input is this thread's, and so is what is no file. */
-const isJob = (source: Source): source is Exclude<Source, { kind: unknown }> =>
+/**
+ * Returns true if a worker can open the source. Pipes and sources that are not trace files stay in
+ * the main thread.
+ */
+const canRunInWorker = (source: Source): source is Exclude<Source, { kind: unknown }> =>
   !('kind' in source) && source.isPipe !== true;
 
-class Crew {
-  /** Those not done, and those told of after them. */
-  readonly entries: Entry[] = [];
+class WorkerPool {
+  /** The sources whose outcomes have not all been yielded, in input order. */
+  readonly entries: SourceEntry[] = [];
   private readonly workers: readonly {
     readonly thread: Worker;
-    readonly jobs: Map<number, Entry>;
+    readonly jobs: Map<number, SourceEntry>;
   }[];
-  private readonly waiting: Entry[] = [];
+  private readonly waiting: SourceEntry[] = [];
   private serial = 0;
   private failure: Error | null = null;
   private isEnding = false;
@@ -136,7 +152,7 @@ class Crew {
   constructor(task: Task, threads: number, worker: URL) {
     this.workers = Array.from({ length: threads }, () => ({
       thread: new Worker(worker, { workerData: task }),
-      jobs: new Map<number, Entry>(),
+      jobs: new Map<number, SourceEntry>(),
     }));
     for (const { thread, jobs } of this.workers) {
       thread.on('message', (messages: readonly FromThread[]) => {
@@ -153,43 +169,43 @@ class Crew {
   }
 
   get hasRoom(): boolean {
-    return this.entries.length < this.workers.length * AHEAD_PER_THREAD;
+    return this.entries.length < this.workers.length * MAX_LOOKAHEAD_PER_THREAD;
   }
 
-  /** The next source; false if there is none. */
+  /** Queues the next source. Returns false if there are no more. */
   async take(sources: AsyncGenerator<Source>): Promise<boolean> {
     const next = await sources.next();
     if (next.done === true) return false;
     const entry = { source: next.value, outcomes: [], isDone: false };
     this.entries.push(entry);
-    if (isJob(entry.source)) this.waiting.push(entry);
+    if (canRunInWorker(entry.source)) this.waiting.push(entry);
     this.share();
     return true;
   }
 
-  /** A share of the file for each thread. */
-  shareOut(source: TraceSourceFile): readonly Entry[] {
-    return this.workers.map(({ thread, jobs }, number) => {
-      const entry: Entry = { source, outcomes: [], isDone: false };
+  /** Assigns one share of the file's traces to each worker. */
+  shareOut(source: TraceSourceFile): readonly SourceEntry[] {
+    return this.workers.map(({ thread, jobs }, threadIndex) => {
+      const entry: SourceEntry = { source, outcomes: [], isDone: false };
       const id = this.serial++;
       jobs.set(id, entry);
       thread.postMessage({
         id,
         file: source.file,
-        share: { number, of: this.workers.length },
+        share: { number: threadIndex, of: this.workers.length },
       } satisfies Job);
       return entry;
     });
   }
 
-  /** Waits until a thread tells something. Throws what one has failed with. */
+  /** Waits for the next message from a worker. Throws if a worker has failed. */
   async change(): Promise<void> {
     if (this.failure === null) await new Promise<void>((resolve) => (this.wake = resolve));
     if (this.failure !== null) throw this.failure;
   }
 
-  /** What is known of it, and was not given yet. */
-  *toldOf(entry: Entry): Generator<Outcome> {
+  /** Yields and removes the outcomes received for the entry so far. */
+  *toldOf(entry: SourceEntry): Generator<Outcome> {
     while (entry.outcomes.length > 0) {
       const { outcomes } = entry;
       entry.outcomes = [];
@@ -197,7 +213,10 @@ class Crew {
     }
   }
 
-  /** Waits until a thread tells something, if none has. Throws what one has failed with. */
+  /**
+   * Waits for a worker message unless the first entry already has outcomes or is done. Throws if a
+   * worker has failed.
+   */
   async news(): Promise<void> {
     const [first] = this.entries;
     if (this.failure === null && first?.outcomes.length === 0 && !first.isDone)
@@ -210,13 +229,17 @@ class Crew {
     await Promise.all(this.workers.map(({ thread }) => thread.terminate()));
   }
 
-  /** Gives files to threads that have none waiting, those with the least to do first. */
+  /** Assigns queued files to workers with spare capacity, least loaded first. */
   private share(): void {
-    const free = (): (typeof this.workers)[number] | undefined =>
+    const leastLoadedWorker = (): (typeof this.workers)[number] | undefined =>
       this.workers
-        .filter(({ jobs }) => jobs.size <= WAITING_PER_THREAD)
-        .sort((one, other) => one.jobs.size - other.jobs.size)[0];
-    for (let worker = free(); worker !== undefined && this.waiting.length > 0; worker = free()) {
+        .filter(({ jobs }) => jobs.size <= MAX_QUEUED_PER_THREAD)
+        .sort((a, b) => a.jobs.size - b.jobs.size)[0];
+    for (
+      let worker = leastLoadedWorker();
+      worker !== undefined && this.waiting.length > 0;
+      worker = leastLoadedWorker()
+    ) {
       const entry = this.waiting.shift()!;
       const id = this.serial++;
       worker.jobs.set(id, entry);
@@ -227,7 +250,7 @@ class Crew {
     }
   }
 
-  private hear({ id, outcomes, isLast }: FromThread, jobs: Map<number, Entry>): void {
+  private hear({ id, outcomes, isLast }: FromThread, jobs: Map<number, SourceEntry>): void {
     const entry = jobs.get(id)!;
     for (const outcome of outcomes) entry.outcomes.push(outcome);
     if (isLast) {
@@ -236,7 +259,7 @@ class Crew {
     }
   }
 
-  private fail(jobs: ReadonlyMap<number, Entry>, reason: string): void {
+  private fail(jobs: ReadonlyMap<number, SourceEntry>, reason: string): void {
     if (this.isEnding) return;
     const [entry] = jobs.values();
     const file = entry === undefined ? 'no file' : (entry.source as { file: string }).file;

@@ -22,25 +22,27 @@ const task: Task = {
   shard: null,
 };
 
-interface Told {
+interface VerdictLine {
   readonly file: string;
   readonly verdict: string;
   readonly first?: { readonly line: number };
 }
 
-async function told(path: string): Promise<{ verdicts: Told[]; notes: string[]; summary: object }> {
-  const verdicts: Told[] = [];
+async function checkPath(
+  path: string,
+): Promise<{ verdicts: VerdictLine[]; notes: string[]; summary: object }> {
+  const verdicts: VerdictLine[] = [];
   const notes: string[] = [];
   vi.spyOn(console, 'error').mockImplementation((line: string) => void notes.push(line));
   vi.spyOn(console, 'log').mockImplementation(
-    (line: string) => void verdicts.push(JSON.parse(line) as Told),
+    (line: string) => void verdicts.push(JSON.parse(line) as VerdictLine),
   );
   const run = new CheckRun(task, { update: () => undefined, clear: () => undefined });
   await run.check(sourcesAt([path]), 1);
   return { verdicts, notes, summary: run.summaryJson };
 }
 
-/** As a server writes it that logs other things, too. */
+/** Returns a corpus trace embedded in a server log that also has other messages. */
 function logOf(id: string): string {
   const lines = ruleEntries()
     .find((entry) => entry.id === id)!
@@ -48,27 +50,28 @@ function logOf(id: string): string {
   return ['INFO listening on :8080', ...lines, 'INFO stopped', ''].join('\n');
 }
 
-it('a folder of logs: traces are found in them, and of each it is said how many lines were passed over', async () => {
+it('finds traces embedded in a folder of log files, and reports the skipped lines of each', async () => {
   const logs = join(folder, 'logs');
   mkdirSync(logs);
   for (const name of ['messages', 'node.2026-12-18', 'n1.log.old', 'app.txt']) {
-    const named = join(folder, `as-${name}`);
-    mkdirSync(named);
-    writeFileSync(join(named, name), logOf('rule-promise-reports-highest-vote-broken'));
-    expect((await told(named)).verdicts).toMatchObject([
-      { file: join(named, name), verdict: 'unsafe' },
+    const subfolder = join(folder, `as-${name}`);
+    mkdirSync(subfolder);
+    writeFileSync(join(subfolder, name), logOf('rule-promise-reports-highest-vote-broken'));
+    expect((await checkPath(subfolder)).verdicts).toMatchObject([
+      { file: join(subfolder, name), verdict: 'unsafe' },
     ]);
   }
   for (const rule of ['broken', 'kept'])
     writeFileSync(join(logs, `${rule}.log.1`), logOf(`rule-promise-reports-highest-vote-${rule}`));
   writeFileSync(join(logs, 'other.log'), 'INFO listening on :8080\n');
-  const { verdicts, notes, summary } = await told(logs);
+  const { verdicts, notes, summary } = await checkPath(logs);
   expect(summary).toMatchObject({ passedOver: 4 });
   expect(verdicts.map(({ file, verdict }) => [file, verdict])).toEqual([
     [join(logs, 'broken.log.1'), 'unsafe'],
     [join(logs, 'kept.log.1'), 'conforms'],
   ]);
-  // The header is in line 2 of the log; without one before it the line would be 9.
+  // The header is on line 2 of the log file. Without the line before it, the violation would be on
+  // line 9.
   expect(verdicts[0]!.first!.line).toBe(10);
   expect(notes).toEqual([]);
   expect(summary).toMatchObject({

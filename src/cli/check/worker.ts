@@ -1,4 +1,7 @@
-/** A thread that checks whole files, one after the other, and tells what there is to say of them. */
+/**
+ * The worker thread of `paxcheck check`. It checks files one after another and sends their outcomes
+ * to the main thread.
+ */
 import { parentPort, workerData } from 'node:worker_threads';
 import { openTrace } from '../../trace/files/files.js';
 import { checkFile } from './files.js';
@@ -6,36 +9,39 @@ import type { Outcome, Task } from './files.js';
 import { reporterFor } from './formats.js';
 import type { FromThread, Job } from './threads.js';
 
-/** A message costs as much time as a short file; what is not sent takes memory, and others wait for it. */
+/**
+ * Outcomes are batched because a message costs as much as checking a short file. Larger batches use
+ * more memory and delay the main thread.
+ */
 const OUTCOMES_PER_MESSAGE = 100;
 
 const task = workerData as Task;
 const reporter = reporterFor(task, () => undefined);
-let waiting = 0;
-let size = 0;
-let parcel: FromThread[] = [];
+let pendingJobs = 0;
+let batchedOutcomes = 0;
+let batch: FromThread[] = [];
 
-function tell(message: FromThread): void {
-  parcel.push(message);
-  size += message.outcomes.length;
-  if (waiting > 0 && size < OUTCOMES_PER_MESSAGE) return;
-  parentPort!.postMessage(parcel);
-  [parcel, size] = [[], 0];
+function sendBatched(message: FromThread): void {
+  batch.push(message);
+  batchedOutcomes += message.outcomes.length;
+  if (pendingJobs > 0 && batchedOutcomes < OUTCOMES_PER_MESSAGE) return;
+  parentPort!.postMessage(batch);
+  [batch, batchedOutcomes] = [[], 0];
 }
 
-async function work({ id, file, share }: Job): Promise<void> {
+async function runJob({ id, file, share }: Job): Promise<void> {
   let outcomes: Outcome[] = [];
   for await (const outcome of checkFile(openTrace(file), task, reporter, share)) {
     if (outcomes.push(outcome) < OUTCOMES_PER_MESSAGE) continue;
-    tell({ id, outcomes, isLast: false });
+    sendBatched({ id, outcomes, isLast: false });
     outcomes = [];
   }
-  waiting--;
-  tell({ id, outcomes, isLast: true });
+  pendingJobs--;
+  sendBatched({ id, outcomes, isLast: true });
 }
 
-let last = Promise.resolve();
+let jobChain = Promise.resolve();
 parentPort!.on('message', (job: Job) => {
-  waiting++;
-  last = last.then(() => work(job));
+  pendingJobs++;
+  jobChain = jobChain.then(() => runJob(job));
 });

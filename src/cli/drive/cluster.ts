@@ -1,4 +1,7 @@
-/** `paxcheck drive --role cluster`: whole nodes of an implementation, with the kit as network, clock and clients. */
+/**
+ * `paxcheck drive --role cluster`: tests whole nodes of an implementation, with paxcheck acting as
+ * network, clock and clients.
+ */
 import { plural } from '../../base/base.js';
 import { basename, resolve } from 'node:path';
 import { Option } from '@commander-js/extra-typings';
@@ -34,7 +37,7 @@ import { UsageError } from '../terminal/usage-error.js';
 const { nodes, actions, proposals, crashes, kills, departures, schedules, runs, quietSteps } =
   CLUSTER_DEFAULTS;
 
-/** What only clusters are asked for. */
+/** The options that apply only to `--role cluster`. */
 export const CLUSTER_OPTIONS = {
   nodes: new Option('--nodes <n>', `cluster: number of nodes, 1 to ${MAX_NODES}`)
     .argParser(wholeNumber(1, MAX_NODES))
@@ -78,24 +81,27 @@ export const CLUSTER_OPTIONS = {
   replay: new Option('--replay <file>', 'cluster: run a schedule that was saved, and nothing else'),
 } as const;
 
-interface ClusterCommand extends Omit<DriveClusterOptions, 'replay'> {
+interface ClusterCommandOptions extends Omit<DriveClusterOptions, 'replay'> {
   readonly module?: string | undefined;
   readonly save?: string | undefined;
   readonly saveTrace?: string | undefined;
   readonly replay?: string | undefined;
 }
 
-/** Drives the cluster, and writes what is to be saved. Throws DriverError and UsageError. */
+/**
+ * Runs the cluster suite, and writes the files requested by `--save` and `--save-trace`. Throws
+ * DriverError and UsageError.
+ */
 export async function driveCluster(
   command: readonly string[],
-  { module, save, saveTrace, replay: file, ...rest }: ClusterCommand,
+  { module, save, saveTrace, replay: file, ...clusterOptions }: ClusterCommandOptions,
 ): Promise<ClusterReport> {
-  const replay = file === undefined ? undefined : scheduleIn(file);
-  const options: DriveClusterOptions = { ...rest, ...(replay && { replay }) };
+  const replay = file === undefined ? undefined : readScheduleFile(file);
+  const options: DriveClusterOptions = { ...clusterOptions, ...(replay && { replay }) };
   const report =
     module === undefined
       ? await driveClusterCommand(command, options)
-      : await driveModule(module, options);
+      : await driveNodeModule(module, options);
   const [finding] = report.findings;
   const schedule: Schedule = {
     format: 'paxcheck-schedule',
@@ -109,10 +115,13 @@ export async function driveCluster(
   return report;
 }
 
-/** So many of the last actions are shown. */
-const SHOWN = 30;
+/** The number of final actions printed when a node fails. */
+const MAX_SHOWN_ACTIONS = 30;
 
-/** What had been done when a node died: shown to people, and saved if that is asked for. */
+/**
+ * Reports the schedule that led to a node's failure: saves it if `--save` was given, and prints its
+ * last actions in text format.
+ */
 export function tellFailure(
   error: DriverError,
   { save, format }: { readonly save?: string | undefined; readonly format: string },
@@ -121,13 +130,13 @@ export function tellFailure(
   const { schedule } = error;
   if (save !== undefined) saveText(save, `${JSON.stringify(schedule)}\n`);
   if (format !== 'text') return;
-  const first = Math.max(0, schedule.actions.length - SHOWN);
+  const firstShownIndex = Math.max(0, schedule.actions.length - MAX_SHOWN_ACTIONS);
   const steps = schedule.actions
-    .slice(first)
-    .map((action, index) => `    ${first + index + 1}. ${showAction(action)}`);
+    .slice(firstShownIndex)
+    .map((action, index) => `    ${firstShownIndex + index + 1}. ${showAction(action)}`);
   console.error(
     [
-      `  this happened in action ${schedule.actions.length} of a schedule${first > 0 ? `, of which these are the last ${SHOWN}` : ''}:`,
+      `  this happened in action ${schedule.actions.length} of a schedule${firstShownIndex > 0 ? `, of which these are the last ${MAX_SHOWN_ACTIONS}` : ''}:`,
       ...steps,
     ]
       .map(printable)
@@ -140,7 +149,7 @@ export function tellFailure(
   );
 }
 
-/** The same, ready to be told. */
+/** Prepares a cluster report for output in any format. */
 export function clusterSubject(report: ClusterReport): Driven {
   const {
     implementation: { name, version },
@@ -180,25 +189,28 @@ export function clusterSubject(report: ClusterReport): Driven {
   };
 }
 
-async function driveModule(module: string, options: DriveClusterOptions): Promise<ClusterReport> {
+async function driveNodeModule(
+  module: string,
+  options: DriveClusterOptions,
+): Promise<ClusterReport> {
   const path = resolve(module);
   divertPrints();
   if (/\.m?ts$/.test(path)) await import('../loader/register.mjs');
   return driveClusterModule(await loadNodeModule(path), basename(path), options);
 }
 
-const MAX_BYTES = 64 * 2 ** 20;
+const MAX_SCHEDULE_BYTES = 64 * 2 ** 20;
 
-function scheduleIn(file: string): Schedule {
-  const refuse = (why: string): UsageError =>
-    new UsageError(`--replay ${file}: ${why}`, 'give a file that --save has written');
+function readScheduleFile(file: string): Schedule {
+  const invalidScheduleError = (reason: string): UsageError =>
+    new UsageError(`--replay ${file}: ${reason}`, 'give a file that --save has written');
   let text: string;
   try {
-    text = readText(file, MAX_BYTES);
+    text = readText(file, MAX_SCHEDULE_BYTES);
   } catch (error) {
-    throw refuse((error as Error).message);
+    throw invalidScheduleError((error as Error).message);
   }
   const schedule = readSchedule(text);
-  if (typeof schedule === 'string') throw refuse(schedule);
+  if (typeof schedule === 'string') throw invalidScheduleError(schedule);
   return schedule;
 }

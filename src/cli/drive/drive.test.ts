@@ -8,10 +8,10 @@ import { bundled } from '../../../.ci/bundled.mjs';
 import { driveCommand } from './drive.js';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
-const temp = mkdtempSync(join(tmpdir(), 'drive-test-'));
-afterAll(() => rmSync(temp, { recursive: true }));
+const tempFolder = mkdtempSync(join(tmpdir(), 'drive-test-'));
+afterAll(() => rmSync(tempFolder, { recursive: true }));
 
-function drive(...args: string[]) {
+function runDrive(...args: string[]) {
   const { status, stdout, stderr } = spawnSync(
     process.execPath,
     [bundled('src/cli/main.js'), 'drive', ...args],
@@ -21,7 +21,7 @@ function drive(...args: string[]) {
 }
 
 function moduleFile(name: string, deliver: string): string {
-  const file = join(temp, name);
+  const file = join(tempFolder, name);
   writeFileSync(
     file,
     `export function createAcceptor() { return { deliver(message: { kind: string; ballot: number }) { ${deliver} } }; }\n`,
@@ -30,8 +30,8 @@ function moduleFile(name: string, deliver: string): string {
 }
 
 describe('paxcheck drive', () => {
-  test('the seed: exit code 1, the verdict in the first line, the symptom, the run', () => {
-    const { status, stdout } = drive(
+  test('exits with 1 for the seed acceptor, printing the verdict first, then the symptom and the counterexample', () => {
+    const { status, stdout } = runDrive(
       '--length',
       '3',
       '--module',
@@ -45,7 +45,7 @@ describe('paxcheck drive', () => {
       'symptom: 2 deliveries, and the last answer breaks vote-monotone\n  1. accept(2, y) -> a1: votes for y in ballot 2\n  2. accept(1, x) -> a1: votes for x in ballot 1\n',
     );
     expect(stdout).toContain('consequence: 17 actions break Agreement');
-    // By one of several runs of this length: which value comes first is all the same.
+    // Several shortest runs exist, so either value may be chosen first.
     expect(stdout).toMatch(
       /=> ([xy]) is chosen in ballot 2\n[^]*\n {2}17\. .*\n {6}=> (?!\1)[xy] is chosen in ballot 3\n/,
     );
@@ -53,10 +53,10 @@ describe('paxcheck drive', () => {
   });
 
   test.runIf(process.env.PAXCHECK_SLOW)(
-    'a correct adapter: exit code 0; --json is one object; --transcript is what was said',
+    'exits with 0 for a correct adapter, prints one object for --json and records a --transcript',
     () => {
-      const file = join(temp, 'transcript.ndjson');
-      const { status, stdout } = drive(
+      const file = join(tempFolder, 'transcript.ndjson');
+      const { status, stdout } = runDrive(
         '--json',
         '--length',
         '2',
@@ -80,61 +80,64 @@ describe('paxcheck drive', () => {
         verdict: 'conforms',
         tested: true,
       });
-      const said = readFileSync(file, 'utf8')
+      const transcriptEntries = readFileSync(file, 'utf8')
         .trimEnd()
         .split('\n')
         .map((line) => JSON.parse(line));
-      expect(said[0]).toEqual({ command: { id: 1, command: 'hello', versions: [1] } });
-      expect(said[1]).toMatchObject({ answer: { id: 1, version: 1 } });
+      expect(transcriptEntries[0]).toEqual({ command: { id: 1, command: 'hello', versions: [1] } });
+      expect(transcriptEntries[1]).toMatchObject({ answer: { id: 1, version: 1 } });
     },
   );
 
-  test.runIf(process.env.PAXCHECK_SLOW)('deviates: exit code 0, under --strict 1', () => {
-    const file = moduleFile(
-      'deviates.ts',
-      "return { kind: 'nack', ballot: message.ballot, of: message.kind, promised: 77 }".replace(
-        'return',
-        "if (message.kind === 'prepare') return { kind: 'promise', ballot: message.ballot, votes: [] }; return",
-      ),
-    );
-    expect(drive('--length', '2', '--module', file)).toMatchObject({
-      status: 0,
-      stdout: expect.stringMatching(/^deviates/),
-    });
-    expect(drive('--length', '2', '--strict', '--module', file).status).toBe(1);
-  });
+  test.runIf(process.env.PAXCHECK_SLOW)(
+    'exits with 0 for a deviation, or with 1 under --strict',
+    () => {
+      const file = moduleFile(
+        'deviates.ts',
+        "return { kind: 'nack', ballot: message.ballot, of: message.kind, promised: 77 }".replace(
+          'return',
+          "if (message.kind === 'prepare') return { kind: 'promise', ballot: message.ballot, votes: [] }; return",
+        ),
+      );
+      expect(runDrive('--length', '2', '--module', file)).toMatchObject({
+        status: 0,
+        stdout: expect.stringMatching(/^deviates/),
+      });
+      expect(runDrive('--length', '2', '--strict', '--module', file).status).toBe(1);
+    },
+  );
 
-  test.runIf(process.env.PAXCHECK_SLOW)('nothing tested: exit code 5', () => {
+  test.runIf(process.env.PAXCHECK_SLOW)('exits with 5 if nothing was tested', () => {
     const file = moduleFile('silent.ts', 'return [];');
-    expect(drive('--length', '2', '--module', file)).toMatchObject({
+    expect(runDrive('--length', '2', '--module', file)).toMatchObject({
       status: 5,
       stdout: expect.stringContaining('nothing was tested'),
     });
   });
 
-  test('an adapter that fails: exit code 4, for people on stderr, for machines on stdout', () => {
-    const people = drive(
+  test('exits with 4 if the adapter fails, reporting text on stderr and JSON on stdout', () => {
+    const textRun = runDrive(
       '--',
       process.execPath,
       '-e',
       'console.error("no config"); process.exit(9)',
     );
-    expect(people).toMatchObject({
+    expect(textRun).toMatchObject({
       status: 4,
       stdout: '',
       stderr: expect.stringMatching(/ADAPTER_EXITED: .* exit code 9[^]*no config/),
     });
-    const machines = drive('--json', '--', 'no-such-program-anywhere');
-    expect(machines.status).toBe(4);
-    expect(JSON.parse(machines.stdout)).toMatchObject({
+    const jsonRun = runDrive('--json', '--', 'no-such-program-anywhere');
+    expect(jsonRun.status).toBe(4);
+    expect(JSON.parse(jsonRun.stdout)).toMatchObject({
       format: 'paxcheck-drive',
       version: 1,
       error: { name: 'DriverError', code: 'ADAPTER_NOT_FOUND' },
     });
   });
 
-  test.runIf(process.env.PAXCHECK_SLOW)('a module that is not there: exit code 4', () => {
-    expect(drive('--module', join(temp, 'missing.ts'))).toMatchObject({
+  test.runIf(process.env.PAXCHECK_SLOW)('exits with 4 if the module does not exist', () => {
+    expect(runDrive('--module', join(tempFolder, 'missing.ts'))).toMatchObject({
       status: 4,
       stderr: expect.stringContaining('createAcceptor'),
     });
@@ -154,15 +157,15 @@ describe('paxcheck drive', () => {
     [['--module', 'x.ts', '--', 'y'], /both --module and a command/],
     [['--length', '99', '--', 'x'], /whole number from 1 to 8/],
     [['--nonsense', '--', 'x'], /unknown option/],
-  ])('wrong usage: %j is refused', async (args, message) => {
-    const silent = driveCommand()
+  ])('rejects the arguments %j', async (args, message) => {
+    const quietCommand = driveCommand()
       .exitOverride()
       .configureOutput({ writeErr: () => undefined });
-    await expect(silent.parseAsync(args, { from: 'user' })).rejects.toThrow(message);
+    await expect(quietCommand.parseAsync(args, { from: 'user' })).rejects.toThrow(message);
   });
 
-  test.runIf(process.env.PAXCHECK_SLOW)('a role that there is not: exit code 64', () => {
-    expect(drive('--role', 'proposer', '--', 'x')).toMatchObject({
+  test.runIf(process.env.PAXCHECK_SLOW)('exits with 64 for an unknown role', () => {
+    expect(runDrive('--role', 'proposer', '--', 'x')).toMatchObject({
       status: 64,
       stdout: '',
       stderr: expect.stringContaining('no such role'),

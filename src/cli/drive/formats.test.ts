@@ -14,15 +14,15 @@ import {
 import { adapterFile, subjectFailure, subjectReport } from './formats.js';
 import { readKnownFailures, reckon } from './known-failures.js';
 
-const nasty = 'a,b:c%"<&]]>\u0007\n';
+const specialCharacters = 'a,b:c%"<&]]>\u0007\n';
 const failure = subjectFailure(
-  nasty,
+  specialCharacters,
   'acceptor',
-  new DriverError('ADAPTER_EXITED', `the adapter ended: ${nasty}`, { stderr: ['<b>'] }),
+  new DriverError('ADAPTER_EXITED', `the adapter ended: ${specialCharacters}`, { stderr: ['<b>'] }),
 );
 
-let seed: AcceptorReport;
-let correct: AcceptorReport;
+let seedReport: AcceptorReport;
+let correctReport: AcceptorReport;
 beforeAll(async () => {
   const drive = async (name: string): Promise<AcceptorReport> =>
     driveModule(
@@ -32,7 +32,7 @@ beforeAll(async () => {
       `${name}.ts`,
       { length: 3 },
     );
-  [seed, correct] = [await drive('seed'), await drive('reference')];
+  [seedReport, correctReport] = [await drive('seed'), await drive('reference')];
 }, 120_000);
 
 const attributesOf = (xml: string, name: string): string[] =>
@@ -41,8 +41,8 @@ const attributesOf = (xml: string, name: string): string[] =>
     .map(({ attributes }) => unescaped(attributes));
 
 describe('junit', () => {
-  it('fails for the verdict, and for each rule that is broken; others pass, or are skipped if nothing put them to the test', () => {
-    const xml = junitFormat(false).report(subjectReport(seed));
+  it('fails the verdict and each violated rule, passes satisfied rules and skips unexercised ones', () => {
+    const xml = junitFormat(false).report(subjectReport(seedReport));
     const [suite] = attributesOf(xml, 'testsuite');
     expect(suite).toContain('name="paxcheck drive: the blog post\'s acceptor (acceptor)"');
     expect(suite).toMatch(/tests="(\d+)" failures="3" errors="0" skipped="\d+"/);
@@ -53,12 +53,14 @@ describe('junit', () => {
     ]);
     expect(attributesOf(xml, 'testcase').length).toBe(Number(/tests="(\d+)"/.exec(suite!)![1]));
     expect(attributesOf(xml, 'skipped').length).toBe(Number(/skipped="(\d+)"/.exec(suite!)![1]));
-    const [whole] = elements(xml).filter(({ name }) => name === 'failure');
-    expect(unescaped(whole!.text)).toBe(describeReport(seed).join('\n'));
+    const [verdictFailure] = elements(xml).filter(({ name }) => name === 'failure');
+    expect(unescaped(verdictFailure!.text)).toBe(describeReport(seedReport).join('\n'));
   });
 
-  it('passes what conforms, and has an error for an adapter that fails', () => {
-    expect(attributesOf(junitFormat(true).report(subjectReport(correct)), 'failure')).toEqual([]);
+  it('passes a conforming acceptor, and reports an adapter failure as an error', () => {
+    expect(attributesOf(junitFormat(true).report(subjectReport(correctReport)), 'failure')).toEqual(
+      [],
+    );
     const [error] = attributesOf(junitFormat(true).failure(failure), 'error');
     expect(error).toContain('type="ADAPTER_EXITED"');
   });
@@ -75,8 +77,8 @@ describe('sarif', () => {
     locations: { physicalLocation: object }[];
   }[] => (JSON.parse(text) as { runs: [{ results: never }] }).runs[0].results;
 
-  it('has a result for each finding, the gravest first', () => {
-    const results = resultsIn(sarif.report(subjectReport(seed)));
+  it('has a result for each finding, most severe first', () => {
+    const results = resultsIn(sarif.report(subjectReport(seedReport)));
     expect(results.map(({ ruleId, level }) => `${ruleId} ${level}`).slice(0, 2)).toEqual([
       'promise-reports-highest-vote error',
       'Agreement error',
@@ -84,13 +86,13 @@ describe('sarif', () => {
     expect(results[0]!.message.text).toContain(
       '3 deliveries, and the last answer breaks promise-reports-highest-vote',
     );
-    expect(resultsIn(sarif.report(subjectReport(correct)))).toEqual([]);
+    expect(resultsIn(sarif.report(subjectReport(correctReport)))).toEqual([]);
     expect(resultsIn(sarif.failure(failure))[0]!.ruleId).toBe('ADAPTER_EXITED');
   });
 
-  it('points at the file of the adapter: code scanning refuses a report with any result that has none', () => {
+  it("points every result at the adapter's file, because code scanning rejects results without a location", () => {
     const results = [
-      ...resultsIn(sarif.report(subjectReport(seed))),
+      ...resultsIn(sarif.report(subjectReport(seedReport))),
       ...resultsIn(sarif.failure(failure)),
     ];
     expect(
@@ -107,9 +109,9 @@ describe('sarif', () => {
     expect(adapterFile([], 'mine.ts')).toBe('mine.ts');
   });
 
-  it('does not take what is inconclusive for what conforms', () => {
+  it('reports an inconclusive verdict as a result instead of a pass', () => {
     expect(
-      resultsIn(sarif.report({ ...subjectReport(correct), verdict: 'inconclusive' })).map(
+      resultsIn(sarif.report({ ...subjectReport(correctReport), verdict: 'inconclusive' })).map(
         ({ ruleId }) => ruleId,
       ),
     ).toEqual(['inconclusive']);
@@ -117,9 +119,11 @@ describe('sarif', () => {
 });
 
 describe('github', () => {
-  it('has an annotation for each finding, each on one line, and a summary', () => {
+  it('has a single-line annotation for each finding, and a job summary', () => {
     const format = githubFormat();
-    const lines = `${format.report(subjectReport(seed))}\n${format.failure(failure)}`.split('\n');
+    const lines = `${format.report(subjectReport(seedReport))}\n${format.failure(failure)}`.split(
+      '\n',
+    );
     expect(lines.map((line) => /^::(\w+) title=([\w-]+)/.exec(line)?.slice(1).join(' '))).toEqual(
       expect.arrayContaining([
         'error promise-reports-highest-vote',
@@ -134,11 +138,11 @@ describe('github', () => {
 });
 
 describe('html', () => {
-  it('shows each finding, and nothing that is not escaped', () => {
+  it('shows each finding and escapes all text', () => {
     const page = htmlFormat('1').report(
-      subjectReport({ ...seed, implementation: { name: nasty } }),
+      subjectReport({ ...seedReport, implementation: { name: specialCharacters } }),
     );
-    expect(page).not.toContain(nasty.slice(5, 8));
+    expect(page).not.toContain(specialCharacters.slice(5, 8));
     expect(page).toContain('<a href="#f1"><code>promise-reports-highest-vote</code></a>');
     expect(page).toContain('accept(1, x) -&gt; a1: votes for x in ballot 1');
     expect(htmlFormat('1').failure(failure)).toContain('&lt;b&gt;');
@@ -148,48 +152,63 @@ describe('html', () => {
 describe('known failures', () => {
   const folder = mkdtempSync(join(tmpdir(), 'paxcheck-known-'));
   afterAll(() => rmSync(folder, { recursive: true }));
-  const file = (text: string): string => {
+  const writeListFile = (text: string): string => {
     const path = join(folder, 'known.json');
     writeFileSync(path, text);
     return path;
   };
-  const listOf = (...ids: readonly string[]): string =>
+  const knownFailuresJson = (...ids: readonly string[]): string =>
     JSON.stringify({
       format: 'paxcheck-known-failures',
       version: 1,
       failures: ids.map((id) => ({ id, issue: `issue of ${id}` })),
     });
 
-  it('are known if every rule that is broken is listed; what a cluster loses follows from them', () => {
-    const broken = seed.rules.filter(({ result }) => result === 'broken').map(({ id }) => id);
-    expect(broken).toEqual(['promise-reports-highest-vote', 'vote-monotone']);
-    const all = reckon(subjectReport(seed), readKnownFailures(file(listOf(...broken))));
-    expect([all.isKnown, all.mended]).toEqual([true, []]);
-    expect(all.report.findings.find(({ id }) => id === 'Agreement')!.issue).toBe(
-      `issue of ${all.report.findings[0]!.id}`,
+  it('cover a report if every violated rule is listed, including the resulting agreement violation', () => {
+    const violatedRules = seedReport.rules
+      .filter(({ result }) => result === 'broken')
+      .map(({ id }) => id);
+    expect(violatedRules).toEqual(['promise-reports-highest-vote', 'vote-monotone']);
+    const fullMatch = reckon(
+      subjectReport(seedReport),
+      readKnownFailures(writeListFile(knownFailuresJson(...violatedRules))),
     );
-    expect(attributesOf(junitFormat(true).report(all.report), 'failure')).toEqual([]);
+    expect([fullMatch.isKnown, fullMatch.mended]).toEqual([true, []]);
+    expect(fullMatch.report.findings.find(({ id }) => id === 'Agreement')!.issue).toBe(
+      `issue of ${fullMatch.report.findings[0]!.id}`,
+    );
+    expect(attributesOf(junitFormat(true).report(fullMatch.report), 'failure')).toEqual([]);
     expect(
-      reckon(subjectReport(seed), readKnownFailures(file(listOf(...broken.slice(1))))).isKnown,
+      reckon(
+        subjectReport(seedReport),
+        readKnownFailures(writeListFile(knownFailuresJson(...violatedRules.slice(1)))),
+      ).isKnown,
     ).toBe(false);
   });
 
-  it('do not outlive their cause', () => {
+  it('are flagged as fixed when a listed rule is satisfied', () => {
     expect(
-      reckon(subjectReport(correct), readKnownFailures(file(listOf('promise-kept')))).mended,
+      reckon(
+        subjectReport(correctReport),
+        readKnownFailures(writeListFile(knownFailuresJson('promise-kept'))),
+      ).mended,
     ).toEqual(['promise-kept']);
-    expect(reckon(subjectReport(correct), new Map()).isKnown).toBe(false);
+    expect(reckon(subjectReport(correctReport), new Map()).isKnown).toBe(false);
   });
 
-  it('are rules or properties, and no others', () => {
-    expect(() => readKnownFailures(file(listOf('promise-kept', 'vote-monotonic')))).toThrow(
+  it('must name existing rules or properties', () => {
+    expect(() =>
+      readKnownFailures(writeListFile(knownFailuresJson('promise-kept', 'vote-monotonic'))),
+    ).toThrow(
       expect.objectContaining({
         message: expect.stringContaining('no rule or property "vote-monotonic"') as string,
         hint: 'did you mean "vote-monotone"?',
       }) as Error,
     );
     expect([
-      ...readKnownFailures(file(listOf('stuck', 'Agreement', 'nondeterministic'))).keys(),
+      ...readKnownFailures(
+        writeListFile(knownFailuresJson('stuck', 'Agreement', 'nondeterministic')),
+      ).keys(),
     ]).toEqual(['stuck', 'Agreement', 'nondeterministic']);
   });
 
@@ -198,7 +217,7 @@ describe('known failures', () => {
     ['another format', '{"format":"x","version":1,"failures":[]}'],
     ['no issue', '{"format":"paxcheck-known-failures","version":1,"failures":[{"id":"x"}]}'],
     ['a list', '[]'],
-  ])('are refused: %s', (_, text) => {
-    expect(() => readKnownFailures(file(text))).toThrow(/--known-failures/);
+  ])('are rejected if the file is invalid: %s', (_, text) => {
+    expect(() => readKnownFailures(writeListFile(text))).toThrow(/--known-failures/);
   });
 });

@@ -1,4 +1,4 @@
-/** The reports that `paxcheck drive` can write. */
+/** Prints the reports of `paxcheck drive` and `paxcheck learn` in each output format. */
 import { plural } from '../../base/base.js';
 import { existsSync, statSync } from 'node:fs';
 import type { AcceptorReport, DriverError } from '../../drive/drive.js';
@@ -28,22 +28,28 @@ import { VERSION } from '../terminal/version.js';
 export const FORMAT_HELP =
   'text; json: one object; junit, sarif, github: for what shows test results, findings, annotations; html: a page; badge: a picture for a README, or badge-json for a service that draws it';
 
-/** How it is told. */
+/** The settings for printing a report. */
 export interface Telling {
   readonly format: DriveFormat;
   readonly strict: boolean;
-  /** That of the adapter. */
+  /** The adapter's file, which SARIF results point to. */
   readonly file: string;
 }
 
-/** The file that is driven: the module, or the last argument that is a file; else the program. */
+/**
+ * Guesses the adapter's file: the module, else the last argument that names a file, else the
+ * program.
+ */
 export const adapterFile = (command: readonly string[], module?: string): string =>
   module ??
-  [...command].reverse().find((word) => existsSync(word) && statSync(word).isFile()) ??
+  [...command].reverse().find((argument) => existsSync(argument) && statSync(argument).isFile()) ??
   command[0] ??
   '';
 
-/** Null for those that are written from the report of the suite itself. */
+/**
+ * Returns the formatter for the selected format, or null for text and JSON, which print the suite's
+ * own report.
+ */
 export function formatNamed({
   format,
   strict,
@@ -66,44 +72,47 @@ export function formatNamed({
   }
 }
 
-/** Prints what was driven. `subject`: as it is told in all formats but text and JSON. */
-export function printDriven({ report, subject, text }: Driven, telling: Telling): void {
-  const { format } = telling;
-  const other = formatNamed(telling);
-  if (other === null) {
+/** Prints a report in the selected format. */
+export function printDriven({ report, subject, text }: Driven, outputOptions: Telling): void {
+  const { format } = outputOptions;
+  const formatter = formatNamed(outputOptions);
+  if (formatter === null) {
     print(format === 'json' ? JSON.stringify(report) : text().join('\n'));
     return;
   }
-  const formatted = other.report(subject);
+  const formatted = formatter.report(subject);
   if (formatted !== '') print(formatted);
-  finishFormat(other);
+  finishFormat(formatter);
 }
 
-/** Tells the rest. */
+/** Appends the job summary, if the format has one. */
 export function finishFormat(format: SubjectFormat | SubjectGithub): void {
   if ('summary' in format) appendSummary(format.summary);
 }
 
-/** What was driven, ready to be told in any format. */
+/** A suite's report, prepared for output in any format. */
 export interface Driven {
-  /** As JSON. */
+  /** The report that `--json` prints. */
   readonly report: { readonly tested: boolean; readonly verdict: Verdict };
   readonly subject: SubjectReport;
-  /** For people. */
+  /** Returns the lines of the text report. */
   readonly text: () => readonly string[];
-  /** What goes wrong, as a file of paxos-trace; for `--open`. */
+  /** The counterexample in paxos-trace format, for `--open`. */
   readonly trace?: string | undefined;
 }
 
-/** The lines of a trace as a file. */
+/** Serializes a trace, if there is one. */
 export const textOf = (
   trace: readonly [TraceHeader, ...TraceEvent[]] | undefined,
 ): string | undefined => trace && writeTrace(trace[0], trace.slice(1) as TraceEvent[]);
 
-/** `whole`: the report for people, if it says more. */
+/**
+ * Converts an acceptor report to the format-independent report. `fullText` overrides the embedded
+ * text report.
+ */
 export function subjectReport(
   report: AcceptorReport,
-  whole: readonly string[] = describeReport(report),
+  fullText: readonly string[] = describeReport(report),
 ): SubjectReport {
   const {
     implementation: { name, version },
@@ -121,9 +130,9 @@ export function subjectReport(
     tested,
     within: `${plural(ballots, 'ballot')}, ${plural(values, 'value')}`,
     summary,
-    findings: findingsOf(report).sort((one, other) => one.gravity - other.gravity),
+    findings: findingsOf(report).sort((a, b) => a.gravity - b.gravity),
     rules: rules.map(({ id, result }) => ({ id, sentence: sentenceOf(id), result })),
-    whole,
+    whole: fullText,
   };
 }
 
@@ -139,13 +148,13 @@ function findingsOf({
   const severityOf = (id: string): SubjectFinding['gravity'] =>
     gravityOf(rules.find((rule) => rule.id === id)?.severity ?? 'deviation');
   const cases = [symptom, proof, ...others]
-    .filter((one) => one !== undefined)
-    .map((one): SubjectFinding => ({
-      id: one.rule,
-      gravity: severityOf(one.rule),
-      ...describeCase(one),
+    .filter((violation) => violation !== undefined)
+    .map((violation): SubjectFinding => ({
+      id: violation.rule,
+      gravity: severityOf(violation.rule),
+      ...describeCase(violation),
     }));
-  const cost: SubjectFinding[] =
+  const counterexampleFindings: SubjectFinding[] =
     consequence === undefined
       ? []
       : [
@@ -157,28 +166,28 @@ function findingsOf({
             facts: [['because', consequence.because]],
           },
         ];
-  const odd = deviations.map(({ property, because }): SubjectFinding => ({
+  const deviationFindings = deviations.map(({ property, because }): SubjectFinding => ({
     id: property,
     gravity: 1,
     title: `${property} is broken in a cluster`,
     lines: [],
     facts: [['because', because]],
   }));
-  return [...cases, ...cost, ...odd, ...unsteady(nondeterministic)];
+  return [...cases, ...counterexampleFindings, ...deviationFindings, ...unsteady(nondeterministic)];
 }
 
-/** The same inputs, answered in two ways. */
+/** Returns a finding for two different answers to the same inputs, if there were any. */
 export const unsteady = (
-  odd: { readonly first: readonly string[]; readonly second: readonly string[] } | undefined,
+  answers: { readonly first: readonly string[]; readonly second: readonly string[] } | undefined,
 ): SubjectFinding[] =>
-  odd === undefined
+  answers === undefined
     ? []
     : [
         {
           id: 'nondeterministic',
           gravity: 1,
           title: 'the same inputs, two different answers',
-          lines: [...odd.first, 'and then', ...odd.second],
+          lines: [...answers.first, 'and then', ...answers.second],
           facts: [],
         },
       ];

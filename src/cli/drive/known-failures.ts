@@ -1,4 +1,6 @@
-/** `--known-failures`: what an implementation is known to break. It is told as ever, and does not fail the command. */
+/**
+ * Implements `--known-failures`: listed violations are still reported, but do not fail the command.
+ */
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import schema from '../../../spec/schema/known-failures.schema.json' with { type: 'json' };
 import { PROPERTIES } from '../../../model/properties/invariants.js';
@@ -9,46 +11,48 @@ import { didYouMean } from '../../trace/parse/nearest.js';
 import { show } from '../../trace/parse/show.js';
 import { UsageError } from '../terminal/usage-error.js';
 
-/** By rule or property: where that is dealt with. */
+/** Maps a rule or property ID to the issue that tracks its violation. */
 export type KnownFailures = ReadonlyMap<string, string>;
 
-/** All that a report can say is broken. */
-const NAMES: readonly string[] = [
+/** Every ID that a finding can have. */
+const FINDING_IDS: readonly string[] = [
   ...JUDGED_RULES,
   ...PROPERTIES.map(({ name }) => name),
   'stuck',
   'nondeterministic',
 ];
 
-const MAX_BYTES = 1 << 20;
+const MAX_FILE_BYTES = 1 << 20;
 
-/** Throws UsageError if the file cannot be read, or is no such list. */
+/** Reads a known-failures file. Throws UsageError if it is unreadable or invalid. */
 export function readKnownFailures(file: string): KnownFailures {
-  const refuse = (problem: string): UsageError =>
+  const invalidFileError = (problem: string): UsageError =>
     new UsageError(
       `--known-failures ${file}: ${problem}`,
       'write {"format":"paxcheck-known-failures","version":1,"failures":[{"id":"promise-kept","issue":"https://..."}]}',
     );
   let data: unknown;
   try {
-    data = JSON.parse(readText(file, MAX_BYTES));
+    data = JSON.parse(readText(file, MAX_FILE_BYTES));
   } catch (error) {
-    throw refuse(`${error instanceof SyntaxError ? 'not JSON: ' : ''}${(error as Error).message}`);
+    throw invalidFileError(
+      `${error instanceof SyntaxError ? 'not JSON: ' : ''}${(error as Error).message}`,
+    );
   }
   const validate = new Ajv2020().compile<{ failures: readonly { id: string; issue: string }[] }>(
     schema,
   );
   if (!validate(data))
-    throw refuse(
+    throw invalidFileError(
       `${validate.errors![0]!.instancePath || 'the whole'} ${validate.errors![0]!.message}`,
     );
-  const stray = data.failures.find(({ id }) => !NAMES.includes(id));
-  if (stray !== undefined)
+  const unknownEntry = data.failures.find(({ id }) => !FINDING_IDS.includes(id));
+  if (unknownEntry !== undefined)
     throw new UsageError(
-      `--known-failures ${file}: there is no rule or property ${show(stray.id)}`,
+      `--known-failures ${file}: there is no rule or property ${show(unknownEntry.id)}`,
       didYouMean(
-        stray.id,
-        NAMES,
+        unknownEntry.id,
+        FINDING_IDS,
         'write it as the report does; "paxcheck explain" lists the rules',
       ),
     );
@@ -57,31 +61,34 @@ export function readKnownFailures(file: string): KnownFailures {
 
 export interface Reckoning {
   readonly report: SubjectReport;
-  /** Nothing was found but what is known. */
+  /** True if there are findings and all of them are known. */
   readonly isKnown: boolean;
-  /** Said to be known, put to the test, and kept: to be taken from the list. */
+  /** Listed rules that were exercised and satisfied, and should be removed from the list. */
   readonly mended: readonly string[];
 }
 
-/** What a cluster loses because of a rule is known if all rules are that were seen broken. */
-export function reckon(report: SubjectReport, known: KnownFailures): Reckoning {
+/**
+ * Attaches issue links to known findings. A violated safety property counts as known if every
+ * violated rule is known.
+ */
+export function reckon(report: SubjectReport, knownFailures: KnownFailures): Reckoning {
   const ruleIds = new Set(report.rules.map(({ id }) => id));
-  const broken = report.findings.filter(({ id }) => ruleIds.has(id));
-  const because =
-    broken.length > 0 && broken.every(({ id }) => known.has(id))
-      ? known.get(broken[0]!.id)
+  const ruleFindings = report.findings.filter(({ id }) => ruleIds.has(id));
+  const causeIssue =
+    ruleFindings.length > 0 && ruleFindings.every(({ id }) => knownFailures.has(id))
+      ? knownFailures.get(ruleFindings[0]!.id)
       : undefined;
   const findings = report.findings.map((finding) => {
     const issue =
-      known.get(finding.id) ??
-      (finding.gravity === 0 && !ruleIds.has(finding.id) ? because : undefined);
+      knownFailures.get(finding.id) ??
+      (finding.gravity === 0 && !ruleIds.has(finding.id) ? causeIssue : undefined);
     return issue === undefined ? finding : { ...finding, issue };
   });
   return {
     report: { ...report, findings },
     isKnown: findings.length > 0 && findings.every(({ issue }) => issue !== undefined),
     mended: report.rules
-      .filter(({ id, result }) => result === 'kept' && known.has(id))
+      .filter(({ id, result }) => result === 'kept' && knownFailures.has(id))
       .map(({ id }) => id),
   };
 }

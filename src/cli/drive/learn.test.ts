@@ -7,12 +7,12 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { bundled } from '../../../.ci/bundled.mjs';
 import { learnCommand } from './learn.js';
 
-const SLOW = process.env.PAXCHECK_SLOW !== undefined;
+const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 const root = fileURLToPath(new URL('../../..', import.meta.url));
-const temp = mkdtempSync(join(tmpdir(), 'learn-test-'));
-afterAll(() => rmSync(temp, { recursive: true }));
+const tempFolder = mkdtempSync(join(tmpdir(), 'learn-test-'));
+afterAll(() => rmSync(tempFolder, { recursive: true }));
 
-function learn(...args: string[]) {
+function runLearn(...args: string[]) {
   const { status, stdout, stderr } = spawnSync(
     process.execPath,
     [bundled('src/cli/main.js'), 'learn', ...args],
@@ -22,11 +22,11 @@ function learn(...args: string[]) {
 }
 
 describe('paxcheck learn', () => {
-  test.runIf(SLOW)(
-    'the seed: exit code 1, replayed; its machine as a file and as a picture; the file is explored like it',
+  test.runIf(RUN_SLOW_TESTS)(
+    'exits with 1 for the seed acceptor, writes its machine and diagram, and gives the same verdict after --load',
     () => {
-      const [machine, dot] = [join(temp, 'seed.json'), join(temp, 'seed.dot')];
-      const { status, stdout } = learn(
+      const [machine, dot] = [join(tempFolder, 'seed.json'), join(tempFolder, 'seed.dot')];
+      const { status, stdout } = runLearn(
         '--length',
         '2',
         '-o',
@@ -42,9 +42,9 @@ describe('paxcheck learn', () => {
         '\n  replayed on the implementation: confirmed (3 new acceptors, 11 inputs)\n',
       );
       expect(readFileSync(dot, 'utf8')).toMatch(/^digraph acceptor/);
-      const loaded = learn('--json', '--length', '2', '--load', machine);
-      expect(loaded.status).toBe(1);
-      const report = JSON.parse(loaded.stdout) as { machine: { states: unknown } };
+      const reloadedRun = runLearn('--json', '--length', '2', '--load', machine);
+      expect(reloadedRun.status).toBe(1);
+      const report = JSON.parse(reloadedRun.stdout) as { machine: { states: unknown } };
       expect(report).toMatchObject({
         format: 'paxcheck-learn',
         version: 1,
@@ -57,34 +57,34 @@ describe('paxcheck learn', () => {
     },
   );
 
-  test.runIf(SLOW)(
-    'bad files: exit code 3; an adapter that fails: 4; nothing tested: 5, and no file',
+  test.runIf(RUN_SLOW_TESTS)(
+    'exits with 3 for a bad file, 4 for an adapter failure, and 5 without writing a file if nothing was tested',
     () => {
-      const file = join(temp, 'bad.json');
+      const file = join(tempFolder, 'bad.json');
       writeFileSync(file, '{"format":"paxcheck-machine"}');
-      expect(learn('--load', file)).toMatchObject({
+      expect(runLearn('--load', file)).toMatchObject({
         status: 3,
         stdout: '',
         stderr: expect.stringMatching(/bad\.json: MachineFileError: .*required property/),
       });
-      const machines = learn('--json', '--', 'no-such-program-anywhere');
-      expect(machines.status).toBe(4);
-      expect(JSON.parse(machines.stdout)).toMatchObject({
+      const jsonRun = runLearn('--json', '--', 'no-such-program-anywhere');
+      expect(jsonRun.status).toBe(4);
+      expect(JSON.parse(jsonRun.stdout)).toMatchObject({
         format: 'paxcheck-learn',
         version: 1,
         error: { code: 'ADAPTER_NOT_FOUND' },
       });
-      const silent = join(temp, 'silent.ts');
+      const silent = join(tempFolder, 'silent.ts');
       writeFileSync(
         silent,
         'export function createAcceptor() { return { deliver() { return []; } }; }\n',
       );
-      const written = join(temp, 'silent.json');
-      expect(learn('--length', '2', '--module', silent, '-o', written)).toMatchObject({
+      const outputFile = join(tempFolder, 'silent.json');
+      expect(runLearn('--length', '2', '--module', silent, '-o', outputFile)).toMatchObject({
         status: 5,
         stderr: expect.stringContaining('was not written'),
       });
-      expect(existsSync(written)).toBe(false);
+      expect(existsSync(outputFile)).toBe(false);
     },
   );
 
@@ -93,7 +93,7 @@ describe('paxcheck learn', () => {
     [['--module', 'x.ts', '--load', 'y.json'], /--module and --load were given/],
     [['--faulty', '4', '--', 'x'], /--faulty 4 of 3 acceptors/],
     [['--extra-states', '3', '--', 'x'], /whole number from 0 to 2/],
-  ])('wrong usage: %j is refused', async (args, message) => {
+  ])('rejects the arguments %j', async (args, message) => {
     const silent = learnCommand()
       .exitOverride()
       .configureOutput({ writeErr: () => undefined });

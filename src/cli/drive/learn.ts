@@ -1,4 +1,7 @@
-/** `paxcheck learn`: an acceptor's machine, how it differs from the reference, and what it can cost a cluster. */
+/**
+ * `paxcheck learn`: learns an acceptor's state machine, compares it with the reference, and
+ * model-checks a cluster of it.
+ */
 import { basename, resolve } from 'node:path';
 import { Command } from '@commander-js/extra-typings';
 import type { DriveOptions, Learned } from '../../drive/drive.js';
@@ -50,7 +53,7 @@ ${examples(
 The adapter is that of "paxcheck drive". The cluster's run to two chosen values, if there is one, is given to the
 implementation again: it must answer as its machine does, or else the verdict is inconclusive.`;
 
-interface Source {
+interface AcceptorSource {
   readonly module?: string | undefined;
   readonly load?: string | undefined;
 }
@@ -109,12 +112,12 @@ export const learnCommand = () =>
     .action(async (command, options) => {
       checkUsage(command, options, options.acceptors, options.faulty);
       const format = options.json === true ? 'json' : options.format;
-      const telling = {
+      const outputOptions = {
         format,
         strict: options.strict === true,
         file: adapterFile(command, options.load ?? options.module),
       };
-      const bar = progress(format !== 'text');
+      const progressLine = progress(format !== 'text');
       const transcript = options.transcript === undefined ? null : transcriptTo(options.transcript);
       try {
         const {
@@ -130,7 +133,7 @@ export const learnCommand = () =>
           acceptors,
           faulty,
         } = options;
-        const { report, dot } = await learn(command, options, {
+        const { report, dot } = await learnFromSource(command, options, {
           ...{
             length,
             restartLength,
@@ -143,53 +146,59 @@ export const learnCommand = () =>
             faulty: faulty ?? acceptors,
           },
           ...{ timeout: timeout * 1000, startTimeout: startTimeout * 1000 },
-          progress: (phase) => bar.update(() => phase),
+          progress: (phase) => progressLine.update(() => phase),
           ...(transcript && { transcript: transcript.write }),
         });
-        bar.clear();
+        progressLine.clear();
         if (options.out !== undefined)
-          save(options.out, report.machine && machineText(report.machine));
-        if (options.dot !== undefined) save(options.dot, dot);
+          saveIfLearned(options.out, report.machine && machineText(report.machine));
+        if (options.dot !== undefined) saveIfLearned(options.dot, dot);
         const subject = subjectReport(
           { ...report, format: 'paxcheck-drive' },
           describeLearned(report),
         );
         printDriven(
           { report, subject, text: () => describeLearned(report, { paint: paintVerdict }) },
-          telling,
+          outputOptions,
         );
         process.exitCode = exitCodeFor(report, options.strict === true);
       } catch (error) {
-        bar.clear();
-        process.exitCode = failed(
+        progressLine.clear();
+        process.exitCode = reportLearnFailure(
           error,
           options.load ?? options.module ?? command[0] ?? '',
-          telling,
+          outputOptions,
         );
       } finally {
         transcript?.close();
       }
     });
 
-/** Nothing is written where nothing was learned; a file that was there stays. */
-function save(file: string, text: string | null): void {
+/**
+ * Writes an output file. If no machine was learned, it prints a note and leaves any existing file
+ * unchanged.
+ */
+function saveIfLearned(file: string, text: string | null): void {
   if (text !== null) saveText(file, text);
   else console.error(`paxcheck: ${file} was not written: no machine was learned`);
 }
 
-/** Reports what is wrong with the adapter or the file, and returns the exit code for it. Throws other errors. */
-function failed(error: unknown, file: string, telling: Telling): number {
+/**
+ * Reports an adapter failure or an invalid machine file, and returns the exit code. Rethrows other
+ * errors.
+ */
+function reportLearnFailure(error: unknown, file: string, outputOptions: Telling): number {
   if (error instanceof DriverError) {
-    reportAdapter(error, telling, file, 'acceptor', 'paxcheck-learn');
+    reportAdapter(error, outputOptions, file, 'acceptor', 'paxcheck-learn');
     return EXIT.adapterFailed;
   }
   if (!(error instanceof MachineFileError)) throw error;
   const { name, message, hint } = error;
-  const { format } = telling;
-  const other = formatNamed(telling);
-  if (other !== null) {
+  const { format } = outputOptions;
+  const formatter = formatNamed(outputOptions);
+  if (formatter !== null) {
     print(
-      other.failure({
+      formatter.failure({
         name: file,
         role: 'acceptor',
         code: name,
@@ -197,7 +206,7 @@ function failed(error: unknown, file: string, telling: Telling): number {
         lines: [`hint: ${hint}`],
       }),
     );
-    finishFormat(other);
+    finishFormat(formatter);
   }
   if (format === 'json')
     print(
@@ -213,22 +222,22 @@ function failed(error: unknown, file: string, telling: Telling): number {
 
 function checkUsage(
   command: readonly string[],
-  { module, load }: Source,
+  { module, load }: AcceptorSource,
   acceptors: number,
   faulty: number | undefined,
 ): void {
-  const given = [
+  const givenSources = [
     command.length > 0 ? ['a command'] : [],
     module === undefined ? [] : ['--module'],
     load === undefined ? [] : ['--load'],
   ].flat();
-  if (given.length === 0)
+  if (givenSources.length === 0)
     throw new UsageError(
       'there is nothing to learn',
       'for example: paxcheck learn -- python3 my_adapter.py',
     );
-  if (given.length > 1)
-    throw new UsageError(`${given.join(' and ')} were given`, 'give one of them');
+  if (givenSources.length > 1)
+    throw new UsageError(`${givenSources.join(' and ')} were given`, 'give one of them');
   if (faulty !== undefined && faulty > acceptors)
     throw new UsageError(
       `--faulty ${faulty} of ${acceptors} acceptors`,
@@ -236,15 +245,19 @@ function checkUsage(
     );
 }
 
-async function learn(
+async function learnFromSource(
   command: readonly string[],
-  { module, load }: Source,
+  { module, load }: AcceptorSource,
   options: DriveOptions,
 ): Promise<Learned> {
   if (load !== undefined) {
-    const stored = readMachine(textOf(load));
-    const { ballots, values } = stored.alphabet;
-    return learnModule(storedAcceptor(stored), basename(load), { ...options, ballots, values });
+    const storedMachine = readMachine(readMachineText(load));
+    const { ballots, values } = storedMachine.alphabet;
+    return learnModule(storedAcceptor(storedMachine), basename(load), {
+      ...options,
+      ballots,
+      values,
+    });
   }
   if (module === undefined) return learnCommandLine(command, options);
   const path = resolve(module);
@@ -253,11 +266,11 @@ async function learn(
   return learnModule(await loadModule(path), basename(path), options);
 }
 
-const LARGEST_FILE = 64 * 2 ** 20;
+const MAX_MACHINE_FILE_BYTES = 64 * 2 ** 20;
 
-function textOf(file: string): string {
+function readMachineText(file: string): string {
   try {
-    return readText(file, LARGEST_FILE);
+    return readText(file, MAX_MACHINE_FILE_BYTES);
   } catch (error) {
     throw new MachineFileError(
       `cannot be read: ${error instanceof Error ? error.message : String(error)}`,

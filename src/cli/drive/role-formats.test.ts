@@ -24,25 +24,31 @@ const attributesOf = (xml: string, name: string): string[] =>
     .filter((element) => element.name === name)
     .map(({ attributes }) => unescaped(attributes));
 
-/** Each with the rules that it breaks, the gravest first, and what a cluster loses. */
-const BROKEN: Readonly<Record<string, readonly string[]>> = {
+/**
+ * For each suite, the expected findings: the violated rules, most severe first, then the violated
+ * cluster property.
+ */
+const EXPECTED_FINDINGS: Readonly<Record<string, readonly string[]>> = {
   leader: ['accept-takes-highest-vote', 'Agreement'],
   learner: ['decision-has-quorum', 'Agreement'],
   cluster: ['decision-has-quorum'],
   learn: ['promise-kept', 'Agreement'],
 };
-const driven = new Map<string, Driven>();
+const outputBySuite = new Map<string, Driven>();
 beforeAll(async () => {
-  driven.set('leader', roleSubject(await driveRoleModule('leader', leaderOf('P1'), 'P1')));
-  driven.set('learner', roleSubject(await driveRoleModule('learner', learnerOf('L7'), 'L7')));
-  driven.set(
+  outputBySuite.set('leader', roleSubject(await driveRoleModule('leader', leaderOf('P1'), 'P1')));
+  outputBySuite.set(
+    'learner',
+    roleSubject(await driveRoleModule('learner', learnerOf('L7'), 'L7')),
+  );
+  outputBySuite.set(
     'cluster',
     clusterSubject(
       await driveClusterModule(nodeModule('invents'), 'node', { schedules: 60, runs: 60 }),
     ),
   );
   const { report } = await learnModule(mutantModule('A2'), 'A2', { length: 2 });
-  driven.set('learn', {
+  outputBySuite.set('learn', {
     report,
     subject: subjectReport({ ...report, format: 'paxcheck-drive' }, describeLearned(report)),
     text: () => describeLearned(report),
@@ -58,19 +64,19 @@ afterEach(() => {
   lines.length = 0;
 });
 
-const printed = (name: string, format: Format): string => {
-  printDriven(driven.get(name)!, { format, strict: false, file: 'adapter.mjs' });
+const printInFormat = (name: string, format: Format): string => {
+  printDriven(outputBySuite.get(name)!, { format, strict: false, file: 'adapter.mjs' });
   return lines.join('\n');
 };
 
-describe.each(Object.entries(BROKEN))('%s in all formats', (name, broken) => {
-  it('junit: a failure for the verdict and for each rule that is broken; the others pass or are skipped', () => {
-    const xml = printed(name, 'junit');
+describe.each(Object.entries(EXPECTED_FINDINGS))('%s in all formats', (name, expectedFindings) => {
+  it('junit: has a failure for the verdict and each violated rule, and passes or skips the others', () => {
+    const xml = printInFormat(name, 'junit');
     const types = attributesOf(xml, 'failure').map((text) => /type="([^"]*)"/.exec(text)![1]);
     expect(types[0]).toBe('unsafe');
-    expect(types).toEqual(expect.arrayContaining([...broken]));
+    expect(types).toEqual(expect.arrayContaining([...expectedFindings]));
     const [suite] = attributesOf(xml, 'testsuite');
-    const { report, subject } = driven.get(name)!;
+    const { report, subject } = outputBySuite.get(name)!;
     expect(report.verdict).toBe('unsafe');
     expect(suite).toContain(
       `tests="${attributesOf(xml, 'testcase').length}" failures="${types.length}" errors="0" skipped="${attributesOf(xml, 'skipped').length}"`,
@@ -80,28 +86,28 @@ describe.each(Object.entries(BROKEN))('%s in all formats', (name, broken) => {
     );
   });
 
-  it('sarif: an error for each, the gravest first', () => {
+  it('sarif: has an error for each violation, most severe first', () => {
     const {
       runs: [{ results }],
-    } = JSON.parse(printed(name, 'sarif')) as {
+    } = JSON.parse(printInFormat(name, 'sarif')) as {
       runs: [{ results: { ruleId: string; level: string; message: { text: string } }[] }];
     };
     expect(results.filter(({ level }) => level === 'error').map(({ ruleId }) => ruleId)).toEqual(
-      expect.arrayContaining([...broken]),
+      expect.arrayContaining([...expectedFindings]),
     );
     expect(results[0]!.level).toBe('error');
   });
 
-  it('github: an annotation for each, on one line, and a row of the summary', () => {
+  it('github: has a single-line annotation for each violation, and a row in the job summary', () => {
     const folder = mkdtempSync(join(tmpdir(), 'role-formats-test-'));
     vi.stubEnv('GITHUB_STEP_SUMMARY', join(folder, 'summary.md'));
     try {
-      const all = printed(name, 'github').split('\n');
-      for (const id of broken)
-        expect(all.some((line) => line.startsWith(`::error title=${id}`))).toBe(true);
-      expect(all.every((line) => line.startsWith('::'))).toBe(true);
+      const annotationLines = printInFormat(name, 'github').split('\n');
+      for (const id of expectedFindings)
+        expect(annotationLines.some((line) => line.startsWith(`::error title=${id}`))).toBe(true);
+      expect(annotationLines.every((line) => line.startsWith('::'))).toBe(true);
       expect(readFileSync(join(folder, 'summary.md'), 'utf8')).toContain(
-        `(${driven.get(name)!.subject.role}) | unsafe |`,
+        `(${outputBySuite.get(name)!.subject.role}) | unsafe |`,
       );
     } finally {
       vi.unstubAllEnvs();
@@ -109,23 +115,23 @@ describe.each(Object.entries(BROKEN))('%s in all formats', (name, broken) => {
     }
   });
 
-  it('html: a section for each, linked from the rules, and the whole report', () => {
-    const page = printed(name, 'html');
+  it('html: is a complete page that links rules to their findings and shows the verdict', () => {
+    const page = printInFormat(name, 'html');
     expect(page).toMatch(/^<!doctype html>/i);
-    expect(page).toContain(`<a href="#f1"><code>${broken[0]}</code></a>`);
+    expect(page).toContain(`<a href="#f1"><code>${expectedFindings[0]}</code></a>`);
     expect(page).toContain('<span class="unsafe">unsafe</span>');
   });
 
-  it('json: the report itself', () => {
-    expect(JSON.parse(printed(name, 'json'))).toEqual(
-      JSON.parse(JSON.stringify(driven.get(name)!.report)),
+  it('json: prints the report unchanged', () => {
+    expect(JSON.parse(printInFormat(name, 'json'))).toEqual(
+      JSON.parse(JSON.stringify(outputBySuite.get(name)!.report)),
     );
   });
 });
 
 describe('known failures of a leader', () => {
-  it('are known if all that is broken is listed, and what follows from it', () => {
-    const { subject } = driven.get('leader')!;
+  it('cover the report if every violated rule is listed, including the resulting agreement violation', () => {
+    const { subject } = outputBySuite.get('leader')!;
     const rules = subject.rules.filter(({ result }) => result === 'broken').map(({ id }) => id);
     expect(reckon(subject, new Map(rules.map((id) => [id, 'issue']))).isKnown).toBe(true);
     expect(reckon(subject, new Map()).isKnown).toBe(false);

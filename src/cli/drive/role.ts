@@ -1,4 +1,7 @@
-/** `paxcheck drive --role leader` and `--role learner`: their suites, and what they tell. */
+/**
+ * `paxcheck drive --role leader` and `--role learner`: runs the role's suite and prepares its
+ * report.
+ */
 import { plural } from '../../base/base.js';
 import { basename, resolve } from 'node:path';
 import type { RoleDriveOptions, RoleName, RoleReport } from '../../drive/drive.js';
@@ -31,7 +34,7 @@ export async function driveRole(
   return driveRoleModule(role, await loadRoleModule(path, role), basename(path), options);
 }
 
-/** The report, ready to be told. */
+/** Prepares a leader or learner report for output in any format. */
 export function roleSubject(report: RoleReport): Driven {
   const {
     implementation: { name, version },
@@ -49,7 +52,7 @@ export function roleSubject(report: RoleReport): Driven {
     tested,
     summary,
     within: `${plural(sequences, 'sequence')} in ${plural(situations.filter(({ reached }) => reached).length, 'situation')}`,
-    findings: findingsOf(report).sort((one, other) => one.gravity - other.gravity),
+    findings: findingsOf(report).sort((a, b) => a.gravity - b.gravity),
     rules: rules.map(({ id, result }) => ({ id, sentence: ruleNamed(id).sentence, result })),
     whole: describeRole(report),
   };
@@ -70,13 +73,13 @@ function findingsOf({
   nondeterministic,
 }: RoleReport): SubjectFinding[] {
   const cases = [symptom, proof, ...others]
-    .filter((one) => one !== undefined)
-    .map((one): SubjectFinding => ({
-      id: one.rule,
-      gravity: gravityOf(ruleNamed(one.rule).severity),
-      ...describeRoleCase(one),
+    .filter((violation) => violation !== undefined)
+    .map((violation): SubjectFinding => ({
+      id: violation.rule,
+      gravity: gravityOf(ruleNamed(violation.rule).severity),
+      ...describeRoleCase(violation),
     }));
-  const cost: SubjectFinding[] =
+  const counterexampleFindings: SubjectFinding[] =
     consequence === undefined
       ? []
       : [
@@ -88,9 +91,9 @@ function findingsOf({
             facts: [['because', consequence.because]],
           },
         ];
-  const odd = nondeterministic && {
+  const conflictingAnswers = nondeterministic && {
     first: [...nondeterministic.inputs, ...nondeterministic.first],
     second: nondeterministic.second,
   };
-  return [...cases, ...cost, ...unsteady(odd)];
+  return [...cases, ...counterexampleFindings, ...unsteady(conflictingAnswers)];
 }

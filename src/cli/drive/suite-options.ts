@@ -1,4 +1,4 @@
-/** Options that "drive" and "learn" share: what is asked of the subject, and how what comes of it is told. */
+/** The options shared by `drive` and `learn`: test bounds, timeouts and output settings. */
 import { Option } from '@commander-js/extra-typings';
 import { SUITE_DEFAULTS } from '../../drive/drive.js';
 import { FORMAT_HELP } from './formats.js';

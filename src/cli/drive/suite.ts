@@ -1,4 +1,7 @@
-/** `paxcheck suite`: what would be asked of an acceptor, counted without one. */
+/**
+ * `paxcheck suite`: shows the size and coverage of the acceptor test suite without running an
+ * implementation.
+ */
 import { Command } from '@commander-js/extra-typings';
 import { SUITE_DEFAULTS, describePlan, planSuite } from '../../drive/drive.js';
 import { wholeNumber } from '../terminal/options.js';

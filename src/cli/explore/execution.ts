@@ -1,4 +1,7 @@
-/** `paxcheck explore --protocol execution`: every run of a few nodes that execute a log. */
+/**
+ * `paxcheck explore --protocol execution`: model-checks a few replicas that execute a replicated
+ * log.
+ */
 import { REPLICA_MUTANTS } from '../../../model/replica/mutants.js';
 import { replicas } from '../../../model/replica/replica.js';
 import { describeReplicas, replicaJson } from '../../report/explore/replica-report.js';
@@ -17,11 +20,11 @@ export function exploreExecution({
   mutant: id,
   ...options
 }: WholeOptions & { readonly slots?: number | undefined }): void {
-  const mutant = REPLICA_MUTANTS.find((one) => one.id === id);
+  const mutant = REPLICA_MUTANTS.find((candidate) => candidate.id === id);
   if (id !== undefined && mutant === undefined)
     throw new UsageError(
       `there is no mutant ${id} of nodes that execute a log`,
-      `one of ${REPLICA_MUTANTS.map((each) => each.id).join(' ')}`,
+      `one of ${REPLICA_MUTANTS.map((candidate) => candidate.id).join(' ')}`,
     );
   const report = {
     bounds: { nodes, slots },

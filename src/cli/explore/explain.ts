@@ -1,4 +1,7 @@
-/** `paxcheck explain`: why an invariant holds, and what happens without the rules that it rests on. */
+/**
+ * `paxcheck explain`: explains why an invariant holds, and what happens without the rules that it
+ * depends on.
+ */
 import { Command } from '@commander-js/extra-typings';
 import { PROPERTIES } from '../../../model/properties/invariants.js';
 import { synodWith } from '../../../model/mutants/mutant.js';
@@ -23,26 +26,26 @@ Examples:
   paxcheck explain Voting        a level of refinement
   paxcheck explain SafeAt --json`;
 
-const TITLES = {
+const SECTION_TITLES = {
   level: 'Levels of refinement',
   step: 'Steps of the derivation in "Paxos Made Simple"',
   property: 'Properties',
 } as const;
 
 function listLines(): string[] {
-  const all = explainable();
-  const width = Math.max(...all.map(({ name }) => name.length));
+  const topics = explainable();
+  const width = Math.max(...topics.map(({ name }) => name.length));
   return (['level', 'step', 'property'] as const).flatMap((kind, index) => [
     ...(index === 0 ? [] : ['']),
-    `${TITLES[kind]}:`,
-    ...all
-      .filter((one) => one.kind === kind)
+    `${SECTION_TITLES[kind]}:`,
+    ...topics
+      .filter((topic) => topic.kind === kind)
       .map(({ name, sentence }) => `  ${name.padEnd(width)}  ${sentence}`),
   ]);
 }
 
-/** The shortest run in which one of the properties breaks without the rule. */
-function runLines({ explored }: Explained, { id, without }: RuleBehind): string[] {
+/** Searches for the shortest counterexample in a model without the rule, and formats it. */
+function counterexampleLines({ explored }: Explained, { id, without }: RuleBehind): string[] {
   if (without === undefined) return [];
   const { mutant, run } = without;
   const properties = PROPERTIES.filter(
@@ -52,18 +55,19 @@ function runLines({ explored }: Explained, { id, without }: RuleBehind): string[
   );
   const protocol = synodWith(mutant, run.acceptors, run.ballots, run.values);
   const { properties: results } = explore(protocol, { properties });
-  const broken = results
-    .filter((one) => one.run !== undefined)
+  const violatedProperties = results
+    .filter((result) => result.run !== undefined)
     .sort(
-      (one, other) => Number(explored.includes(other.name)) - Number(explored.includes(one.name)),
+      (result, otherResult) =>
+        Number(explored.includes(otherResult.name)) - Number(explored.includes(result.name)),
     );
-  const first = broken[0];
+  const firstViolation = violatedProperties[0];
   return [
     '',
     `Without ${id} (${mutant.id}):`,
-    ...(first === undefined
+    ...(firstViolation === undefined
       ? ['  nothing breaks within the bounds']
-      : describeViolation({ protocol }, first).map((line) => `  ${line}`)),
+      : describeViolation({ protocol }, firstViolation).map((line) => `  ${line}`)),
   ];
 }
 
@@ -82,8 +86,8 @@ export const explainCommand = () =>
     .action((name, options) => {
       process.exitCode = EXIT.conforms;
       if (name === undefined) {
-        const list = explainable().map(({ name: of, kind, sentence }) => ({
-          name: of,
+        const list = explainable().map(({ name: topicName, kind, sentence }) => ({
+          name: topicName,
           kind,
           sentence,
         }));
@@ -94,20 +98,22 @@ export const explainCommand = () =>
         );
         return;
       }
-      const it = explained(name);
-      if (it === undefined)
+      const explanation = explained(name);
+      if (explanation === undefined)
         throw new UsageError(
           `there is nothing called ${name} to explain`,
           `one of ${explainable()
-            .map((one) => one.name)
+            .map((topic) => topic.name)
             .join(' ')}`,
         );
       console.log(
         options.json
-          ? JSON.stringify(explainedJson(it))
+          ? JSON.stringify(explainedJson(explanation))
           : [
-              ...describeExplained(it),
-              ...(options.run ? it.rules.flatMap((rule) => runLines(it, rule)) : []),
+              ...describeExplained(explanation),
+              ...(options.run
+                ? explanation.rules.flatMap((rule) => counterexampleLines(explanation, rule))
+                : []),
             ].join('\n'),
       );
     });

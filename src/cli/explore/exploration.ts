@@ -1,4 +1,7 @@
-/** What "explore" was asked for, as the engine wants it; limits, progress and Ctrl-C. */
+/**
+ * Converts the options of `explore` into a model configuration, and runs the engine with limits,
+ * progress output and Ctrl-C handling.
+ */
 import { availableParallelism, totalmem } from 'node:os';
 import {
   REGISTER_PROPERTIES,
@@ -22,13 +25,13 @@ import { MAX_THREADS, quorumsFor } from '../terminal/options.js';
 import { progress } from '../terminal/progress.js';
 import { UsageError } from '../terminal/usage-error.js';
 
-/** What can be explored. */
+/** The protocols that the main model checker supports. */
 export const PROTOCOLS = ['synod', 'register', 'multi', 'reconfiguration', 'fast'] as const;
 export const PROTOCOLS_TEXT =
   'synod: one decision; multi: a log (Multi-Paxos); reconfiguration: a log that decides about its members; fast: clients propose in ballot 1 (Fast Paxos); register: a value that changes';
 
-/** What a protocol is about. */
-const ABOUT = {
+/** The phrase that names each protocol in error messages. */
+const PROTOCOL_PHRASES = {
   synod: 'of one decision',
   register: 'of registers',
   multi: 'of logs',
@@ -36,51 +39,53 @@ const ABOUT = {
   fast: 'of fast ballots',
 } as const;
 
-const namedIn = (protocol: Relative | undefined, id: string): Mutant | undefined =>
+const findMutant = (protocol: Relative | undefined, id: string): Mutant | undefined =>
   protocol === undefined
     ? mutantNamed(id)
     : protocol === 'multi'
       ? logMutantNamed(id)
-      : mutantsOf(protocol).find((each) => each.id === id);
+      : mutantsOf(protocol).find((candidate) => candidate.id === id);
 
 export function mutantFor(id: string, protocol?: Relative): Mutant {
-  const mutant = namedIn(protocol, id);
+  const mutant = findMutant(protocol, id);
   if (mutant !== undefined) return mutant;
-  const all = mutantsOf(protocol);
-  const alike = all.find((each) => each.id.toLowerCase() === id.toLowerCase());
-  const elsewhere = ([undefined, 'register', 'multi', 'reconfiguration', 'fast'] as const).some(
-    (other) => namedIn(other, id) !== undefined,
+  const protocolMutants = mutantsOf(protocol);
+  const caseInsensitiveMatch = protocolMutants.find(
+    (candidate) => candidate.id.toLowerCase() === id.toLowerCase(),
   );
+  const existsInOtherProtocol = (
+    [undefined, 'register', 'multi', 'reconfiguration', 'fast'] as const
+  ).some((otherProtocol) => findMutant(otherProtocol, id) !== undefined);
   throw new UsageError(
-    `there is no mutant ${id}${elsewhere ? ` ${ABOUT[protocol ?? 'synod']}` : ''}`,
-    alike
-      ? `did you mean ${alike.id}?`
-      : `one of ${all.map((each) => each.id).join(' ')}; "paxcheck mutants${protocol === undefined ? '' : ` -p ${protocol}`}" says what they are`,
+    `there is no mutant ${id}${existsInOtherProtocol ? ` ${PROTOCOL_PHRASES[protocol ?? 'synod']}` : ''}`,
+    caseInsensitiveMatch
+      ? `did you mean ${caseInsensitiveMatch.id}?`
+      : `one of ${protocolMutants.map((candidate) => candidate.id).join(' ')}; "paxcheck mutants${protocol === undefined ? '' : ` -p ${protocol}`}" says what they are`,
   );
 }
 
 function propertiesFor(names: readonly string[], protocol?: Relative): readonly Property[] {
-  const own = propertiesOf(
+  const protocolProperties = propertiesOf(
     protocol === undefined ? {} : { profile: protocol === 'reconfiguration' ? 'multi' : protocol },
   );
-  if (names.length === 0) return own;
+  if (names.length === 0) return protocolProperties;
   return names.map((name) => {
     const property = propertyNamed(name);
-    const isForeign =
+    const isOfOtherProtocol =
       property !== undefined &&
-      !own.some((each) => each.name === name) &&
+      !protocolProperties.some((candidate) => candidate.name === name) &&
       (protocol !== undefined || REGISTER_PROPERTIES.includes(property));
-    if (property === undefined || isForeign)
+    if (property === undefined || isOfOtherProtocol)
       throw new UsageError(
-        `there is no invariant ${name}${isForeign ? ` ${ABOUT[protocol ?? 'synod']}` : ''}`,
-        `${isForeign && protocol !== 'register' ? 'it is one of registers: --protocol register; here ' : ''}one of ${own.map((each) => each.name).join(', ')}`,
+        `there is no invariant ${name}${isOfOtherProtocol ? ` ${PROTOCOL_PHRASES[protocol ?? 'synod']}` : ''}`,
+        `${isOfOtherProtocol && protocol !== 'register' ? 'it is one of registers: --protocol register; here ' : ''}one of ${protocolProperties.map((candidate) => candidate.name).join(', ')}`,
       );
     return property;
   });
 }
 
-/** The options that make the cluster. */
-interface Asked {
+/** The command-line options that define the model. */
+interface ModelOptions {
   protocol?: Relative | undefined;
   slots?: number | undefined;
   window?: number | undefined;
@@ -108,7 +113,7 @@ export const recipeFor = ({
   symmetry,
   exhaust,
   reduce,
-}: Asked): Recipe => ({
+}: ModelOptions): Recipe => ({
   ...(protocol !== undefined && { protocol }),
   ...(slots !== undefined && { slots }),
   ...(window !== undefined && { window }),
@@ -123,52 +128,58 @@ export const recipeFor = ({
   reduce: reduce === true,
 });
 
-/** One thread is done within seconds: what several save is lost on starting them, and on sharing memory. */
+/**
+ * Returns true if one thread finishes within seconds, so that more threads would not repay their
+ * start-up and memory-sharing cost.
+ */
 const isSmall = ({ acceptors, ballots, slots = 1, values }: Recipe): boolean =>
   (acceptors * ballots) ** 2 * (values + 1) ** slots <= 800;
 
-/** Three quarters of what this process may use. */
-const defaultMemory = (): number =>
+/** Returns the default memory limit in bytes: three quarters of what this process may use. */
+const defaultMemoryBytes = (): number =>
   Math.floor(Math.min(totalmem(), process.constrainedMemory() || Infinity) * 0.75);
 
-function progressText(
+function formatProgress(
   { states, length, queue, done, bytes: memory }: Progress,
   milliseconds: number,
 ): string {
   const rate = Math.round((states / Math.max(1, milliseconds)) * 1000);
-  const far =
+  const extentText =
     done === undefined
       ? `runs of ${plural(length ?? 0, 'action')}, ${count(queue ?? 0)} to expand`
-      : `${Math.floor(done * 100)}% of all there can be${leftText(done, milliseconds)}`;
-  return `${count(states)} states, ${count(rate)}/s, ${far}, ${Math.round(memory / 2 ** 20)} MB`;
+      : `${Math.floor(done * 100)}% of all there can be${formatTimeLeft(done, milliseconds)}`;
+  return `${count(states)} states, ${count(rate)}/s, ${extentText}, ${Math.round(memory / 2 ** 20)} MB`;
 }
 
-/** An estimate, as soon as there is something to go by. */
-const leftText = (done: number, milliseconds: number): string =>
-  done < 0.02
+/** Formats an estimate of the remaining time, once at least 2% of the work is done. */
+const formatTimeLeft = (fractionDone: number, milliseconds: number): string =>
+  fractionDone < 0.02
     ? ''
-    : `, about ${count(Math.ceil((milliseconds / done - milliseconds) / 1000))} s left`;
+    : `, about ${count(Math.ceil((milliseconds / fractionDone - milliseconds) / 1000))} s left`;
 
-/** The first Ctrl-C ends the search with what it has; a second one ends the program. */
-function onInterrupt(): { asked: () => boolean; end: () => void } {
-  let asked = false;
-  const ask = (): void => {
-    asked = true;
-    process.removeListener('SIGINT', ask);
-    process.removeListener('SIGTERM', ask);
+/**
+ * Installs signal handlers. The first Ctrl-C stops the search with partial results, and a second
+ * one ends the process.
+ */
+function watchForInterrupt(): { asked: () => boolean; end: () => void } {
+  let wasInterrupted = false;
+  const onSignal = (): void => {
+    wasInterrupted = true;
+    process.removeListener('SIGINT', onSignal);
+    process.removeListener('SIGTERM', onSignal);
   };
-  process.on('SIGINT', ask);
-  process.on('SIGTERM', ask);
+  process.on('SIGINT', onSignal);
+  process.on('SIGTERM', onSignal);
   return {
-    asked: () => asked,
+    asked: () => wasInterrupted,
     end: () => {
-      process.removeListener('SIGINT', ask);
-      process.removeListener('SIGTERM', ask);
+      process.removeListener('SIGINT', onSignal);
+      process.removeListener('SIGTERM', onSignal);
     },
   };
 }
 
-interface Limits {
+interface SearchLimitOptions {
   threads?: number | undefined;
   memory?: number | undefined;
   maxStates?: number | undefined;
@@ -179,31 +190,33 @@ interface Limits {
   json?: true | undefined;
 }
 
-const secondsSince = (started: number): number => Math.round(performance.now() - started) / 1000;
+const secondsSince = (startMs: number): number => Math.round(performance.now() - startMs) / 1000;
 
-/** Explores; the terminal shows how far it is. */
+/** Runs the model checker within the limits, showing progress on the terminal. */
 export async function exploreAsAsked(
   recipe: Recipe,
   mutant: Mutant | undefined,
-  options: Limits,
+  options: SearchLimitOptions,
 ): Promise<ExploreReport> {
   const threads =
     options.threads ?? (isSmall(recipe) ? 1 : Math.min(availableParallelism(), MAX_THREADS));
-  const started = performance.now();
-  const bar = progress(options.json);
-  const interruption = onInterrupt();
-  const isLate = (): boolean =>
-    options.maxSeconds !== undefined && performance.now() - started > options.maxSeconds * 1000;
+  const startMs = performance.now();
+  const progressLine = progress(options.json);
+  const interruption = watchForInterrupt();
+  const isPastDeadline = (): boolean =>
+    options.maxSeconds !== undefined && performance.now() - startMs > options.maxSeconds * 1000;
   try {
     const exploration = await exploreRecipe(recipe, {
       threads,
       ...(options.maxStates !== undefined && { maxStates: options.maxStates }),
-      maxBytes: options.memory ?? defaultMemory(),
-      // Who sets a limit wants to know how far all runs were explored when it is reached.
+      maxBytes: options.memory ?? defaultMemoryBytes(),
+      // With a time limit, avoid the sweep, so that the report can say up to which length all runs
+      // were explored.
       sweep: options.maxSeconds === undefined,
-      interrupted: () => (interruption.asked() ? 'interrupt' : isLate() ? 'time' : null),
+      interrupted: () => (interruption.asked() ? 'interrupt' : isPastDeadline() ? 'time' : null),
       warn: (message) => console.error(`paxcheck: ${message}`),
-      progress: (now) => bar.update(() => progressText(now, performance.now() - started)),
+      progress: (currentProgress) =>
+        progressLine.update(() => formatProgress(currentProgress, performance.now() - startMs)),
       ...(options.checkpoint !== undefined && {
         checkpoint: {
           dir: options.checkpoint,
@@ -217,11 +230,11 @@ export async function exploreAsAsked(
       mutant,
       exploration,
       threads: exploration.threads,
-      seconds: secondsSince(started),
+      seconds: secondsSince(startMs),
     };
   } finally {
     interruption.end();
-    bar.clear();
+    progressLine.clear();
   }
 }
 
@@ -236,7 +249,10 @@ interface RandomOptions {
   json?: true | undefined;
 }
 
-/** Takes random runs in place of a search. Ctrl-C ends the program: there is nothing to lose. */
+/**
+ * Runs random walks instead of an exhaustive search. Ctrl-C simply ends the process, because there
+ * is no partial result worth keeping.
+ */
 export function walkAtRandom(
   recipe: Recipe,
   mutant: Mutant | undefined,
@@ -244,24 +260,26 @@ export function walkAtRandom(
 ): WalkReport {
   const protocol = protocolOf(recipe);
   const options = { runs: random, depth, seed, exhaust: exhaust === true };
-  const started = performance.now();
-  const bar = progress(json);
+  const startMs = performance.now();
+  const progressLine = progress(json);
   const result = walk(protocol, {
     ...options,
     properties: propertiesFor(invariant, recipe.protocol),
     interrupted: () =>
-      maxSeconds !== undefined && performance.now() - started > maxSeconds * 1000 ? 'time' : null,
+      maxSeconds !== undefined && performance.now() - startMs > maxSeconds * 1000 ? 'time' : null,
     progress: ({ walks, steps, distinct }) =>
-      bar.update(() => `${count(walks)} runs, ${count(steps)} steps, ${count(distinct)} states`),
+      progressLine.update(
+        () => `${count(walks)} runs, ${count(steps)} steps, ${count(distinct)} states`,
+      ),
   });
-  bar.clear();
+  progressLine.clear();
   return {
     protocol,
     mutant,
     options,
     result,
     window: recipe.window,
-    seconds: secondsSince(started),
+    seconds: secondsSince(startMs),
     ...(quorums !== 'majority' && { quorums }),
   };
 }

@@ -3,26 +3,26 @@ import { setTimeout } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { bundled } from '../../../.ci/bundled.mjs';
 
-interface Outcome {
+interface ProcessResult {
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-async function explore(args: readonly string[], interruptAfter?: number): Promise<Outcome> {
+async function explore(args: readonly string[], interruptAfterMs?: number): Promise<ProcessResult> {
   const child = spawn(process.execPath, [bundled('src/cli/main.js'), 'explore', ...args], {
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   let [stdout, stderr] = ['', ''];
   child.stdout.on('data', (chunk: Buffer) => (stdout += chunk.toString()));
   child.stderr.on('data', (chunk: Buffer) => (stderr += chunk.toString()));
-  const end = new Promise<number | null>((resolve) => child.on('close', resolve));
-  if (interruptAfter !== undefined)
-    void setTimeout(interruptAfter).then(() => child.kill('SIGINT'));
-  return { code: await end, stdout, stderr };
+  const exitCode = new Promise<number | null>((resolve) => child.on('close', resolve));
+  if (interruptAfterMs !== undefined)
+    void setTimeout(interruptAfterMs).then(() => child.kill('SIGINT'));
+  return { code: await exitCode, stdout, stderr };
 }
 
-describe('paxcheck explore: options that do not go together are refused, exit code 64', () => {
+describe('paxcheck explore rejects conflicting options with exit code 64', () => {
   it.each([
     [['--resume'], '--resume needs --checkpoint'],
     [['--checkpoint-seconds', '1'], '--checkpoint-seconds needs --checkpoint'],
@@ -38,7 +38,7 @@ describe('paxcheck explore: options that do not go together are refused, exit co
       ['--reduce', '--invariant', 'FreshBallotDecides'],
       'FreshBallotDecides cannot be checked with --reduce',
     ],
-  ])('%j', async (args, message) => {
+  ])('rejects %j', async (args, message) => {
     expect(await explore(args)).toMatchObject({
       code: 64,
       stdout: '',
@@ -47,11 +47,12 @@ describe('paxcheck explore: options that do not go together are refused, exit co
   });
 });
 
-describe('paxcheck explore: an interruption ends in inconclusive, exit code 2, with what was seen', () => {
+describe('paxcheck explore reports partial results as inconclusive, with exit code 2, when interrupted', () => {
   it.runIf(process.env.PAXCHECK_SLOW).each(['1', '2'])(
-    '%s threads (A=6 B=4 V=2, a grid)',
+    'with %s threads (A=6 B=4 V=2, grid quorums)',
     async (threads) => {
-      // Not counted, as a grid tells acceptors apart, and larger than any machine can finish in the meantime.
+      // A grid breaks acceptor symmetry, so the counting shortcut does not apply, and no machine
+      // finishes this search in 5 seconds.
       const { code, stdout } = await explore(
         ['-a', '6', '-b', '4', '--quorums', '2x3', '-t', threads, '--json'],
         5000,

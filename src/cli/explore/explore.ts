@@ -1,8 +1,9 @@
 /**
- * `paxcheck explore`: every run of a small cluster.
+ * `paxcheck explore`: model-checks every run of a small cluster.
  *
- * Beside it are the other commands about the model itself: live.ts, mutants.ts, prove.ts and explain.ts. exploration.ts turns their
- * options into what the engine wants.
+ * The other commands about the model are in live.ts, mutants.ts, prove.ts and explain.ts.
+ * exploration.ts converts their options for the engine, and option-conflicts.ts rejects invalid
+ * combinations.
  */
 import { accessSync, constants, existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
@@ -76,10 +77,10 @@ Counts and depth are as TLC counts them. --symmetry full merges states that diff
 const DEFAULT_ACCEPTORS = 3;
 const DEFAULT_BALLOTS = 3;
 const DEFAULT_SLOTS = 2;
-/** Of a log whose runs are all explored. */
-const MOST_SLOTS = 4;
+/** The most slots that an exhaustive search can finish. */
+const MAX_EXHAUSTIVE_SLOTS = 4;
 
-const withOptions = () =>
+const defineExploreCommand = () =>
   new Command('explore')
     .description('Explore every run of a small cluster, and say which invariants hold.')
     .addOption(
@@ -94,7 +95,7 @@ const withOptions = () =>
     .option(
       '--window <n>',
       'of a reconfiguration: new members count so many slots after the one that chooses them (default: 1)',
-      wholeNumber(1, MOST_SLOTS - 1),
+      wholeNumber(1, MAX_EXHAUSTIVE_SLOTS - 1),
     )
     .option(
       '-a, --acceptors <n>',
@@ -192,78 +193,86 @@ const withOptions = () =>
     .addHelpText('after', EXAMPLES);
 
 export const exploreCommand = () =>
-  withOptions().action(async ({ protocol: asked, entries, stamp, ...others }) => {
-    if (others.trace !== undefined) mustBeWritable(others.trace);
-    if (asked === 'whole-log' || isWholeMutant(others.mutant)) {
-      refuseAllBut(OF_WHOLE_LOGS, others, 'logs that are adopted as a whole');
-      exploreWhole({ ...others, entries, stamp });
-      return;
-    }
-    if (entries !== undefined || stamp !== undefined)
-      throw new UsageError(
-        `${entries === undefined ? '--stamp' : '--entries'} is for logs that are adopted as a whole`,
-        'leave it out, or explore these: --protocol whole-log',
+  defineExploreCommand().action(
+    async ({ protocol: requestedProtocol, entries, stamp, ...otherOptions }) => {
+      if (otherOptions.trace !== undefined) assertWritable(otherOptions.trace);
+      if (requestedProtocol === 'whole-log' || isWholeMutant(otherOptions.mutant)) {
+        rejectOptionsExcept(WHOLE_LOG_OPTIONS, otherOptions, 'logs that are adopted as a whole');
+        exploreWhole({ ...otherOptions, entries, stamp });
+        return;
+      }
+      if (entries !== undefined || stamp !== undefined)
+        throw new UsageError(
+          `${entries === undefined ? '--stamp' : '--entries'} is for logs that are adopted as a whole`,
+          'leave it out, or explore these: --protocol whole-log',
+        );
+      if (requestedProtocol === 'execution' || isExecutionMutant(otherOptions.mutant)) {
+        rejectOptionsExcept(EXECUTION_OPTIONS, otherOptions, 'nodes that execute a log');
+        exploreExecution(otherOptions);
+        return;
+      }
+      const options = { ...otherOptions, protocol: requestedProtocol };
+      rejectConflictingOptions(options);
+      const protocol = protocolFor(options);
+      const mutant = options.mutant === undefined ? undefined : mutantFor(options.mutant, protocol);
+      const ballots = options.ballots ?? defaultBallots(protocol, mutant);
+      const acceptors =
+        options.acceptors ??
+        (protocol === 'reconfiguration' ? BOUNDS_OF_RECONFIGURATION.acceptors : DEFAULT_ACCEPTORS);
+      const slots =
+        protocol === 'multi' || protocol === 'reconfiguration'
+          ? (options.slots ?? Math.max(DEFAULT_SLOTS, (options.window ?? 0) + 1))
+          : undefined;
+      const recipe = recipeFor({
+        ...options,
+        protocol,
+        acceptors,
+        slots,
+        mutant: mutant?.id,
+        ballots,
+        values: protocol === 'register' ? ballots : (options.values ?? 2),
+      });
+      const requestedInvariants = options.invariant.length > 0 ? options.invariant : undefined;
+      if (options.random !== undefined) {
+        await reportRandomWalks(
+          walkAtRandom(recipe, mutant, { ...options, random: options.random }),
+          requestedInvariants,
+          options,
+        );
+        return;
+      }
+      if (options.graph !== undefined)
+        (await import('./graph-file.js')).saveGraph(
+          protocolOf(recipe),
+          options.symmetry,
+          options.graph,
+          mutant?.id,
+        );
+      const report = await exploreAsAsked(recipe, mutant, options);
+      if (options.trace !== undefined)
+        saveRun(
+          serializeCounterexample(report, violationOf(report.exploration, requestedInvariants)),
+          options.trace,
+        );
+      console.log(
+        options.json
+          ? JSON.stringify(exploreJson(report, requestedInvariants))
+          : describeExploration(report, {
+              paint: paintVerdict,
+              ...(requestedInvariants && { wanted: requestedInvariants }),
+            }).join('\n'),
       );
-    if (asked === 'execution' || isExecutionMutant(others.mutant)) {
-      refuseAllBut(OF_EXECUTION, others, 'nodes that execute a log');
-      exploreExecution(others);
-      return;
-    }
-    const options = { ...others, protocol: asked };
-    refuseWhatDoesNotGoTogether(options);
-    const protocol = protocolFor(options);
-    const mutant = options.mutant === undefined ? undefined : mutantFor(options.mutant, protocol);
-    const ballots = options.ballots ?? ballotsOf(protocol, mutant);
-    const acceptors =
-      options.acceptors ??
-      (protocol === 'reconfiguration' ? BOUNDS_OF_RECONFIGURATION.acceptors : DEFAULT_ACCEPTORS);
-    const slots =
-      protocol === 'multi' || protocol === 'reconfiguration'
-        ? (options.slots ?? Math.max(DEFAULT_SLOTS, (options.window ?? 0) + 1))
-        : undefined;
-    const recipe = recipeFor({
-      ...options,
-      protocol,
-      acceptors,
-      slots,
-      mutant: mutant?.id,
-      ballots,
-      values: protocol === 'register' ? ballots : (options.values ?? 2),
-    });
-    const wanted = options.invariant.length > 0 ? options.invariant : undefined;
-    if (options.random !== undefined) {
-      await tellWalk(
-        walkAtRandom(recipe, mutant, { ...options, random: options.random }),
-        wanted,
-        options,
-      );
-      return;
-    }
-    if (options.graph !== undefined)
-      (await import('./graph-file.js')).saveGraph(
-        protocolOf(recipe),
-        options.symmetry,
-        options.graph,
-        mutant?.id,
-      );
-    const report = await exploreAsAsked(recipe, mutant, options);
-    if (options.trace !== undefined)
-      saveRun(traceText(report, violationOf(report.exploration, wanted)), options.trace);
-    console.log(
-      options.json
-        ? JSON.stringify(exploreJson(report, wanted))
-        : describeExploration(report, { paint: paintVerdict, ...(wanted && { wanted }) }).join(
-            '\n',
-          ),
-    );
-    process.exitCode = exitCodeOf(report.exploration.verdict, options.strict);
-    if (options.open === true)
-      await showInPage(traceText(report, violationOf(report.exploration, wanted)));
-  });
+      process.exitCode = exitCodeOf(report.exploration.verdict, options.strict);
+      if (options.open === true)
+        await showInPage(
+          serializeCounterexample(report, violationOf(report.exploration, requestedInvariants)),
+        );
+    },
+  );
 
-async function tellWalk(
+async function reportRandomWalks(
   report: WalkReport,
-  wanted: readonly string[] | undefined,
+  requestedInvariants: readonly string[] | undefined,
   {
     trace,
     json,
@@ -276,24 +285,30 @@ async function tellWalk(
     open?: true | undefined;
   },
 ): Promise<void> {
-  const violation = walkViolationOf(report.result, wanted);
-  if (trace !== undefined) saveRun(traceText(report, violation), trace);
+  const violation = walkViolationOf(report.result, requestedInvariants);
+  if (trace !== undefined) saveRun(serializeCounterexample(report, violation), trace);
   console.log(
     json
-      ? JSON.stringify(walkJson(report, wanted))
-      : describeWalk(report, { paint: paintVerdict, ...(wanted && { wanted }) }).join('\n'),
+      ? JSON.stringify(walkJson(report, requestedInvariants))
+      : describeWalk(report, {
+          paint: paintVerdict,
+          ...(requestedInvariants && { wanted: requestedInvariants }),
+        }).join('\n'),
   );
   process.exitCode = exitCodeOf(report.result.verdict, strict);
-  if (open === true) await showInPage(traceText(report, violation));
+  if (open === true) await showInPage(serializeCounterexample(report, violation));
 }
 
 const showInPage = async (trace: string | undefined): Promise<void> =>
   (await import('../terminal/stage.js')).openRun('run.ndjson', trace);
 
-const isReconfiguring = (mutant?: string): boolean =>
+const isReconfigurationMutant = (mutant?: string): boolean =>
   RECONFIGURATION_MUTANTS.some(({ id }) => id === mutant);
 
-/** Whoever asks for slots, or for the mutant of another protocol, means that one. */
+/**
+ * Returns the protocol to explore. `--slots`, or a mutant of another protocol, implies that
+ * protocol.
+ */
 const protocolFor = ({
   protocol,
   slots,
@@ -305,7 +320,7 @@ const protocolFor = ({
 }): Relative | undefined =>
   protocol !== 'synod'
     ? protocol
-    : isReconfiguring(mutant)
+    : isReconfigurationMutant(mutant)
       ? 'reconfiguration'
       : slots !== undefined || logMutantNamed(mutant ?? '') !== undefined
         ? 'multi'
@@ -313,8 +328,8 @@ const protocolFor = ({
           ? 'fast'
           : undefined;
 
-/** Enough to see what the mutant does. */
-function ballotsOf(protocol: Relative | undefined, mutant: Mutant | undefined): number {
+/** Returns the default number of ballots, which is enough to expose the mutant's bug. */
+function defaultBallots(protocol: Relative | undefined, mutant: Mutant | undefined): number {
   if (protocol === 'reconfiguration') return BOUNDS_OF_RECONFIGURATION.ballots;
   if (mutant === undefined) return DEFAULT_BALLOTS;
   if (protocol === 'multi') return BALLOTS_OF_LOG_MUTANTS;
@@ -324,7 +339,7 @@ function ballotsOf(protocol: Relative | undefined, mutant: Mutant | undefined): 
     : Math.max(DEFAULT_BALLOTS, smallestBounds(mutant.id)?.ballots ?? 0);
 }
 
-interface Combined {
+interface CombinedOptions {
   protocol: 'synod' | Relative;
   mutant?: string | undefined;
   quorums: string;
@@ -349,19 +364,26 @@ interface Combined {
 const flagOf = (name: string): string =>
   `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 
-/** Options that would have no effect, or would make the answer say less than it seems to. */
-function refuseWhatDoesNotGoTogether(options: Combined): void {
-  const needs = (names: readonly (keyof Combined)[], other: keyof Combined, hint: string): void => {
-    const given = names.find((name) => options[name] !== undefined);
-    if (given !== undefined && options[other] === undefined)
-      throw new UsageError(`${flagOf(given)} needs ${flagOf(other)}`, hint);
+/**
+ * Throws UsageError for options that would have no effect, or would make the result weaker than it
+ * appears.
+ */
+function rejectConflictingOptions(options: CombinedOptions): void {
+  const requireOption = (
+    names: readonly (keyof CombinedOptions)[],
+    requiredOption: keyof CombinedOptions,
+    hint: string,
+  ): void => {
+    const givenOption = names.find((name) => options[name] !== undefined);
+    if (givenOption !== undefined && options[requiredOption] === undefined)
+      throw new UsageError(`${flagOf(givenOption)} needs ${flagOf(requiredOption)}`, hint);
   };
-  needs(
+  requireOption(
     ['resume', 'checkpointSeconds'],
     'checkpoint',
     'name the folder that the search is saved in: --checkpoint <dir>',
   );
-  needs(
+  requireOption(
     ['depth', 'seed'],
     'random',
     'it is for random runs: --random <n>; a search is limited by --max-states, --max-seconds or --memory',
@@ -376,11 +398,11 @@ function refuseWhatDoesNotGoTogether(options: Combined): void {
       '--slots has no meaning for a register',
       'leave it out, or explore a log: --protocol multi',
     );
-  if ((options.slots ?? 0) > MOST_SLOTS)
-    needs(
+  if ((options.slots ?? 0) > MAX_EXHAUSTIVE_SLOTS)
+    requireOption(
       ['slots'],
       'random',
-      `no search of more than ${MOST_SLOTS} slots comes to an end; take random runs: --random 100`,
+      `no search of more than ${MAX_EXHAUSTIVE_SLOTS} slots comes to an end; take random runs: --random 100`,
     );
   const protocol = protocolFor(options);
   if (protocol !== 'reconfiguration' && options.window !== undefined)
@@ -408,12 +430,12 @@ function refuseWhatDoesNotGoTogether(options: Combined): void {
       '--quorums has no meaning where members change',
       'leave it out: they are majorities of the members',
     );
-  const unused = (['graph', 'checkpoint', 'threads', 'reduce', 'maxStates'] as const).filter(
-    (name) => options[name] !== undefined,
-  );
-  if (options.random !== undefined && unused.length > 0)
+  const ignoredByRandom = (
+    ['graph', 'checkpoint', 'threads', 'reduce', 'maxStates'] as const
+  ).filter((name) => options[name] !== undefined);
+  if (options.random !== undefined && ignoredByRandom.length > 0)
     throw new UsageError(
-      `--random does not go together with ${unused.map(flagOf).join(', ')}`,
+      `--random does not go together with ${ignoredByRandom.map(flagOf).join(', ')}`,
       'random runs are taken one after the other and keep no states; leave out one or the other',
     );
   if (
@@ -422,15 +444,15 @@ function refuseWhatDoesNotGoTogether(options: Combined): void {
     resolve(options.graph) === resolve(options.trace)
   )
     throw new UsageError('--graph and --trace name the same file', 'give each a file of its own');
-  const unchecked = options.invariant.find((name) => NOT_REDUCIBLE.has(name));
-  if (options.reduce && unchecked !== undefined)
+  const unreducibleInvariant = options.invariant.find((name) => NOT_REDUCIBLE.has(name));
+  if (options.reduce && unreducibleInvariant !== undefined)
     throw new UsageError(
-      `${unchecked} cannot be checked with --reduce`,
+      `${unreducibleInvariant} cannot be checked with --reduce`,
       'leave out --reduce, or that invariant',
     );
 }
 
-const OF_WHOLE_LOGS: ReadonlySet<string> = new Set([
+const WHOLE_LOG_OPTIONS: ReadonlySet<string> = new Set([
   'entries',
   'stamp',
   'acceptors',
@@ -441,7 +463,7 @@ const OF_WHOLE_LOGS: ReadonlySet<string> = new Set([
   'json',
   'strict',
 ]);
-const OF_EXECUTION: ReadonlySet<string> = new Set([
+const EXECUTION_OPTIONS: ReadonlySet<string> = new Set([
   'acceptors',
   'slots',
   'mutant',
@@ -449,26 +471,36 @@ const OF_EXECUTION: ReadonlySet<string> = new Set([
   'json',
   'strict',
 ]);
-/** What options are if nobody names them. */
-const UNASKED: Readonly<Record<string, string>> = {
+/**
+ * The default values of options, as strings. An option with its default value counts as not given.
+ */
+const OPTION_DEFAULTS: Readonly<Record<string, string>> = {
   quorums: 'majority',
   symmetry: 'full',
   invariant: '',
 };
 
-function refuseAllBut(known: ReadonlySet<string>, options: object, what: string): void {
-  const odd = Object.entries(options).find(
-    ([name, value]) => !known.has(name) && value !== undefined && String(value) !== UNASKED[name],
+function rejectOptionsExcept(
+  allowedOptions: ReadonlySet<string>,
+  options: object,
+  protocolDescription: string,
+): void {
+  const unsupportedOption = Object.entries(options).find(
+    ([name, value]) =>
+      !allowedOptions.has(name) && value !== undefined && String(value) !== OPTION_DEFAULTS[name],
   );
-  if (odd !== undefined)
+  if (unsupportedOption !== undefined)
     throw new UsageError(
-      `${flagOf(odd[0])} has no meaning for ${what}`,
-      `leave it out; there are ${[...known].map(flagOf).join(', ')}`,
+      `${flagOf(unsupportedOption[0])} has no meaning for ${protocolDescription}`,
+      `leave it out; there are ${[...allowedOptions].map(flagOf).join(', ')}`,
     );
 }
 
-/** Before the search: whoever waits for it should not learn at its end that it was for nothing. */
-function mustBeWritable(file: string): void {
+/**
+ * Checks the `--trace` path up front, so that a bad path fails before a long search instead of
+ * after it.
+ */
+function assertWritable(file: string): void {
   try {
     accessSync(dirname(resolve(file)), constants.W_OK);
     if (existsSync(file)) accessSync(file, constants.W_OK);
@@ -480,11 +512,14 @@ function mustBeWritable(file: string): void {
   }
 }
 
-type Subject = Pick<ExploreReport, 'protocol' | 'mutant'>;
+type ExploredModel = Pick<ExploreReport, 'protocol' | 'mutant'>;
 type Violation = Pick<PropertyResult, 'name' | 'run'> | undefined;
 
-/** Undefined if nothing was broken. */
-function traceText({ protocol, mutant }: Subject, violation: Violation): string | undefined {
+/** Serializes the counterexample as a trace, or returns undefined if there is no violation. */
+function serializeCounterexample(
+  { protocol, mutant }: ExploredModel,
+  violation: Violation,
+): string | undefined {
   if (violation?.run === undefined) return undefined;
   const [header, ...events] = traceOfExplored(protocol, violation.run, {
     id: violationId({ protocol, mutant }, violation),

@@ -25,7 +25,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 const protocol = synod(2, 2, 2);
 
 describe('explore --graph', () => {
-  it('the ending chooses the format: .dot and .gv for Graphviz, anything else NDJSON', () => {
+  it('chooses Graphviz for .dot and .gv, and NDJSON for any other extension', () => {
     expect(['a.dot', 'a.GV', 'a.ndjson', 'a', 'dot'].map(graphFormatOf)).toEqual([
       'dot',
       'dot',
@@ -35,19 +35,19 @@ describe('explore --graph', () => {
     ]);
   });
 
-  it('writes all of it and says how large it is (A=2 B=2 V=2: 145 states)', () => {
+  it('writes the whole graph and returns its size (A=2 B=2 V=2: 145 states)', () => {
     const file = join(folder, 'graph.ndjson');
-    const saved = saveGraph(protocol, 'none', file);
-    expect(saved).toMatchObject({ format: 'ndjson', states: 145 });
+    const savedGraph = saveGraph(protocol, 'none', file);
+    expect(savedGraph).toMatchObject({ format: 'ndjson', states: 145 });
     expect(readFileSync(file, 'utf8').trimEnd().split('\n')).toHaveLength(
-      1 + saved.states + saved.edges,
+      1 + savedGraph.states + savedGraph.edges,
     );
     expect(saveGraph(protocol, 'full', join(folder, 'graph.dot'), 'A1').format).toBe('dot');
     expect(readFileSync(join(folder, 'graph.dot'), 'utf8')).toContain('// A1: 2 acceptors');
     expect(readdirSync(folder).sort()).toEqual(['graph.dot', 'graph.ndjson']);
   });
 
-  it('a graph that is too large leaves the old file as it was, and nothing beside it', () => {
+  it('leaves the old file unchanged and no temporary file if the graph is too large', () => {
     const file = join(folder, 'graph.dot');
     writeFileSync(file, 'old');
     expect(() => saveGraph(protocol, 'none', file, undefined, { maxStates: 10 })).toThrow(
@@ -57,7 +57,7 @@ describe('explore --graph', () => {
     expect(readdirSync(folder)).toEqual(['graph.dot']);
   });
 
-  it('a link is followed, a device written to and not replaced', () => {
+  it('follows a symbolic link, and writes to a device without replacing it', () => {
     writeFileSync(join(folder, 'real'), 'old');
     symlinkSync(join(folder, 'real'), join(folder, 'link'));
     saveGraph(protocol, 'full', join(folder, 'link'));
@@ -68,14 +68,14 @@ describe('explore --graph', () => {
     expect(readdirSync(folder).sort()).toEqual(['link', 'null', 'real']);
   });
 
-  it('a folder, a missing folder and a locked file are wrong usage', () => {
-    const locked = join(folder, 'locked');
-    writeFileSync(locked, 'old');
-    chmodSync(locked, 0o444);
+  it('throws UsageError for a folder, a missing folder and a read-only file', () => {
+    const readOnlyFile = join(folder, 'locked');
+    writeFileSync(readOnlyFile, 'old');
+    chmodSync(readOnlyFile, 0o444);
     for (const file of [folder, join(folder, 'none', 'graph.dot')])
       expect(() => saveGraph(protocol, 'full', file)).toThrow(UsageError);
-    // Nothing is locked for the superuser.
+    // The superuser can write to read-only files.
     if (process.getuid?.() !== 0)
-      expect(() => saveGraph(protocol, 'full', locked)).toThrow(UsageError);
+      expect(() => saveGraph(protocol, 'full', readOnlyFile)).toThrow(UsageError);
   });
 });

@@ -1,4 +1,4 @@
-/** The file of `explore --graph`: the whole graph, or nothing. */
+/** Writes the file of `explore --graph` atomically. */
 import { closeSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { extname } from 'node:path';
 import type { Synod } from '../../../model/synod.js';
@@ -13,7 +13,7 @@ import { UsageError } from '../terminal/usage-error.js';
 
 export type GraphFormat = 'dot' | 'ndjson';
 
-/** .dot and .gv are for Graphviz; anything else is NDJSON. */
+/** Chooses the format by extension: Graphviz for .dot and .gv, and NDJSON for anything else. */
 export const graphFormatOf = (file: string): GraphFormat =>
   ['.dot', '.gv'].includes(extname(file).toLowerCase()) ? 'dot' : 'ndjson';
 
@@ -24,8 +24,9 @@ export interface SavedGraph {
 }
 
 /**
- * Writes the state graph to the file and returns its size. A file that was there stays as it was until all is written.
- * Throws UsageError if the file cannot be written, LimitError if the graph is too large.
+ * Writes the state graph to the file and returns its size. An existing file is replaced only after
+ * the whole graph is written. Throws UsageError if the file cannot be written, and LimitError if
+ * the graph is too large.
  */
 export function saveGraph(
   protocol: Synod,
@@ -34,7 +35,7 @@ export function saveGraph(
   mutantId?: string,
   limits: GraphLimits = {},
 ): SavedGraph {
-  return intoFile(file, (write) => {
+  return writeAtomically(file, (write) => {
     const graph = graphOf(spaceOf(protocol, symmetry, []), limits);
     const format = graphFormatOf(file);
     writeInChunks(linesOf(graph, format, mutantId), write);
@@ -62,15 +63,18 @@ function writeInChunks(lines: Iterable<string>, write: (text: string) => void): 
   write(chunk);
 }
 
-/** Calls `fill` with a way to write; what was written becomes the file when `fill` returns. */
-function intoFile<T>(file: string, fill: (write: (text: string) => void) => T): T {
-  const { target, open } = orUsage(file, () => placeFor(file));
-  // The file is opened before the graph is made: whoever waits should not learn at the end that it was for nothing.
-  const descriptor = orUsage(file, () => openSync(open, open === target ? 'w' : 'wx'));
+/**
+ * Calls `fill` with a write function, and replaces the file with the written text when `fill`
+ * returns.
+ */
+function writeAtomically<T>(file: string, fill: (write: (text: string) => void) => T): T {
+  const { target, open } = withUsageErrors(file, () => placeFor(file));
+  // Open the file first, so that a bad path fails before the graph is built.
+  const descriptor = withUsageErrors(file, () => openSync(open, open === target ? 'w' : 'wx'));
   try {
-    const result = fill((text) => orUsage(file, () => writeFileSync(descriptor, text)));
+    const result = fill((text) => withUsageErrors(file, () => writeFileSync(descriptor, text)));
     closeSync(descriptor);
-    if (open !== target) orUsage(file, () => renameSync(open, target));
+    if (open !== target) withUsageErrors(file, () => renameSync(open, target));
     return result;
   } catch (error) {
     closeQuietly(descriptor);
@@ -79,9 +83,9 @@ function intoFile<T>(file: string, fill: (write: (text: string) => void) => T): 
   }
 }
 
-function orUsage<T>(file: string, act: () => T): T {
+function withUsageErrors<T>(file: string, action: () => T): T {
   try {
-    return act();
+    return action();
   } catch (error) {
     if (!(error instanceof Error && 'code' in error)) throw error;
     throw new UsageError(

@@ -1,4 +1,4 @@
-/** `paxcheck live`: whether a cluster gets anywhere. */
+/** `paxcheck live`: checks the model's liveness with unbounded ballots. */
 import { Command, Option } from '@commander-js/extra-typings';
 import type { AcceptorMachine, AcceptorState } from '../../../model/acceptor.js';
 import type { Duel } from '../../../model/duel.js';
@@ -65,13 +65,13 @@ export const liveCommand = () =>
           symmetry: 'none',
         }),
       );
-      const reason =
+      const unsupportedReason =
         mutant?.role === 'learner'
           ? 'what learners believe does not matter here'
           : notForDuels(protocol);
-      if (reason !== undefined)
+      if (unsupportedReason !== undefined)
         throw new UsageError(
-          `${mutant?.id ?? 'the reference'} cannot be asked this: ${reason}`,
+          `${mutant?.id ?? 'the reference'} cannot be asked this: ${unsupportedReason}`,
           'use "paxcheck explore", whose FreshBallotDecides asks whether a new ballot decides, within bounds',
         );
       const duel: Duel = {

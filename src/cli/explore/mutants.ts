@@ -1,4 +1,6 @@
-/** `paxcheck mutants`: the catalogue of known bugs, and what the explorer makes of each. */
+/**
+ * `paxcheck mutants`: lists the catalogue of known bugs, and optionally model-checks each of them.
+ */
 import { Command, Option } from '@commander-js/extra-typings';
 import { smallestBounds } from '../../../model/mutants/known-lengths.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
@@ -30,18 +32,18 @@ Examples:
 A mutant is the reference with one decision made differently. Those of role "legitimate" are what correct
 implementations do, and must not be called unsafe. Exit code 1 if one is not judged as the catalogue says.`;
 
-interface Row {
+interface MutantRow {
   readonly mutant: Mutant;
   readonly protocol: Relative | undefined;
   readonly bounds: { acceptors: number; ballots: number; slots?: number; values?: number };
   readonly exploration: Exploration | undefined;
 }
 
-const boundsFor = (mutant: Mutant, protocol: Relative | undefined): Row['bounds'] => {
+const boundsFor = (mutant: Mutant, protocol: Relative | undefined): MutantRow['bounds'] => {
   if (protocol === 'register') return { acceptors: 3, ballots: ballotsFor(mutant) };
-  const fast = FAST_MUTANTS.find(({ id }) => id === mutant.id);
-  if (fast !== undefined)
-    return { acceptors: fast.acceptors, ballots: BALLOTS_OF_FAST_MUTANTS, values: 2 };
+  const fastMutant = FAST_MUTANTS.find(({ id }) => id === mutant.id);
+  if (fastMutant !== undefined)
+    return { acceptors: fastMutant.acceptors, ballots: BALLOTS_OF_FAST_MUTANTS, values: 2 };
   if (protocol === 'reconfiguration') return { ...BOUNDS_OF_RECONFIGURATION, slots: 2, values: 2 };
   if (protocol === 'multi')
     return { acceptors: 3, ballots: BALLOTS_OF_LOG_MUTANTS, slots: 2, values: 2 };
@@ -53,7 +55,7 @@ const boundsFor = (mutant: Mutant, protocol: Relative | undefined): Row['bounds'
   return { acceptors, ballots, values };
 };
 
-function explored(mutant: Mutant, protocol: Relative | undefined): Row {
+function exploreMutant(mutant: Mutant, protocol: Relative | undefined): MutantRow {
   const bounds = boundsFor(mutant, protocol);
   const recipe = {
     mutant: mutant.id,
@@ -64,8 +66,10 @@ function explored(mutant: Mutant, protocol: Relative | undefined): Row {
   return { mutant, protocol, bounds, exploration: explore(protocolOf(recipe)) };
 }
 
-/** What the catalogue says of it: the verdicts that are right within its bounds. */
-function isAsExpected({ mutant, protocol, exploration }: Row): boolean {
+/**
+ * Returns true if the model checker's verdict matches the catalogue's expectation for the mutant.
+ */
+function isAsExpected({ mutant, protocol, exploration }: MutantRow): boolean {
   if (exploration === undefined) return true;
   if (protocol !== undefined)
     return (
@@ -76,30 +80,31 @@ function isAsExpected({ mutant, protocol, exploration }: Row): boolean {
           ? 'unsafe'
           : 'deviates')
     );
-  const known = smallestBounds(mutant.id);
+  const knownBounds = smallestBounds(mutant.id);
   if (mutant.breaks === 'nothing') return exploration.verdict === 'conforms';
   const isUnsafe =
-    (mutant.breaks === 'agreement' || mutant.breaks === 'validity') && known?.length !== null;
+    (mutant.breaks === 'agreement' || mutant.breaks === 'validity') && knownBounds?.length !== null;
   const length = exploration.properties.find(
-    ({ name }) => name === (known?.property ?? 'Agreement'),
+    ({ name }) => name === (knownBounds?.property ?? 'Agreement'),
   )?.run?.transitions.length;
   return isUnsafe
-    ? exploration.verdict === 'unsafe' && (known === undefined || length === known.length)
+    ? exploration.verdict === 'unsafe' &&
+        (knownBounds === undefined || length === knownBounds.length)
     : exploration.verdict === 'deviates';
 }
 
-function rowText({ mutant, bounds, exploration }: Row): string {
-  const left = `${mutant.id.padEnd(4)} ${mutant.role.padEnd(11)}`;
-  if (exploration === undefined) return `${left} ${mutant.title}`;
+function formatRow({ mutant, bounds, exploration }: MutantRow): string {
+  const prefix = `${mutant.id.padEnd(4)} ${mutant.role.padEnd(11)}`;
+  if (exploration === undefined) return `${prefix} ${mutant.title}`;
   const violation = violationOf(exploration);
-  const broken =
+  const violationText =
     violation?.run === undefined
       ? ''
       : ` ${violation.name} after ${violation.run.transitions.length}`;
-  return `${left} ${Object.values(bounds).join('x').padEnd(6)} ${paintVerdict(exploration.verdict)}${broken}: ${mutant.title}`;
+  return `${prefix} ${Object.values(bounds).join('x').padEnd(6)} ${paintVerdict(exploration.verdict)}${violationText}: ${mutant.title}`;
 }
 
-const rowJson = ({ mutant, bounds, exploration }: Row): object => {
+const rowJson = ({ mutant, bounds, exploration }: MutantRow): object => {
   const violation = exploration && violationOf(exploration);
   return {
     id: mutant.id,
@@ -131,31 +136,31 @@ export const mutantsCommand = () =>
       const protocol = options.protocol === 'synod' ? undefined : options.protocol;
       const mutants =
         ids.length > 0 ? ids.map((id) => mutantFor(id, protocol)) : mutantsOf(protocol);
-      const bar = progress(options.json);
+      const progressLine = progress(options.json);
       const rows = mutants.map((mutant, index) => {
-        bar.update(() => `${index + 1} of ${mutants.length}: ${mutant.id}`);
+        progressLine.update(() => `${index + 1} of ${mutants.length}: ${mutant.id}`);
         const row = options.run
-          ? explored(mutant, protocol)
+          ? exploreMutant(mutant, protocol)
           : { mutant, protocol, bounds: boundsFor(mutant, protocol), exploration: undefined };
         if (options.run && !options.json) {
-          bar.clear();
-          console.log(rowText(row));
+          progressLine.clear();
+          console.log(formatRow(row));
         }
         return row;
       });
-      bar.clear();
-      const wrong = rows.filter((row) => !isAsExpected(row)).map(({ mutant }) => mutant.id);
+      progressLine.clear();
+      const unexpectedIds = rows.filter((row) => !isAsExpected(row)).map(({ mutant }) => mutant.id);
       if (options.json)
         console.log(
           JSON.stringify({
             format: 'paxcheck-mutants',
             version: 1,
             mutants: rows.map(rowJson),
-            unexpected: wrong,
+            unexpected: unexpectedIds,
           }),
         );
-      else if (!options.run) console.log(rows.map(rowText).join('\n'));
-      if (wrong.length > 0)
-        console.error(`paxcheck: not as the catalogue says: ${wrong.join(', ')}`);
-      process.exitCode = wrong.length > 0 ? EXIT.unsafe : EXIT.conforms;
+      else if (!options.run) console.log(rows.map(formatRow).join('\n'));
+      if (unexpectedIds.length > 0)
+        console.error(`paxcheck: not as the catalogue says: ${unexpectedIds.join(', ')}`);
+      process.exitCode = unexpectedIds.length > 0 ? EXIT.unsafe : EXIT.conforms;
     });

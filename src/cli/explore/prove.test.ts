@@ -19,7 +19,7 @@ const paxcheck = (...args: string[]) =>
 
 describe('paxcheck prove', () => {
   test.runIf(process.env.PAXCHECK_SLOW)(
-    'a mutant: exit 1, what fails, a state in the words of the model, the files for other solvers',
+    'exits with 1 for a mutant, showing the failed obligation and a state, and writes SMT-LIB files',
     { timeout: 120_000 },
     () => {
       const { status, stdout } = paxcheck('prove', '--mutant', 'A7', '--smt2', folder);
@@ -37,7 +37,7 @@ describe('paxcheck prove', () => {
   );
 
   test.runIf(process.env.PAXCHECK_SLOW)(
-    'a register: exit 0 for the reference, 1 for a mutant; values are the ballots that they were made from',
+    'for a register, exits with 0 for the reference and 1 for a mutant, naming values by their origin',
     { timeout: 120_000 },
     () => {
       const { status, stdout } = paxcheck('prove', '--protocol', 'register', '--json');
@@ -56,7 +56,7 @@ describe('paxcheck prove', () => {
     },
   );
 
-  test('options that do not go together: exit 64', () => {
+  test('exits with 64 for conflicting options', () => {
     expect(paxcheck('prove', '--mutants', '--mutant', 'A7').status).toBe(64);
     expect(paxcheck('prove', '-p', 'register', '--mutant', 'P3')).toMatchObject({
       status: 64,
@@ -68,7 +68,7 @@ describe('paxcheck prove', () => {
 
 describe('paxcheck explain', () => {
   test.runIf(process.env.PAXCHECK_SLOW)(
-    'an invariant, as JSON and with the runs; a name that is none: exit 64',
+    'explains an invariant as JSON and with counterexamples, and exits with 64 for an unknown name',
     { timeout: 60_000 },
     () => {
       expect(JSON.parse(paxcheck('explain', 'SafeAt', '--json').stdout)).toMatchObject({

@@ -1,4 +1,7 @@
-/** `paxcheck prove`: the inductive invariant, for any number of acceptors, ballots and values; of one decision, a log or a register. */
+/**
+ * `paxcheck prove`: proves the inductive invariant for any number of acceptors, ballots and values,
+ * for single-decree Paxos, Multi-Paxos or a register.
+ */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command, Option } from '@commander-js/extra-typings';
@@ -38,7 +41,7 @@ Examples:
 Needs Z3: npm install z3-solver. Exit code 0: proved; 1: an obligation fails; 2: one is not decided, or steps of
 the mutant are left out; 5: Z3 is not installed. What is proved, and what not: ${shipped('spec/proof.md')}.`;
 
-const EXIT_OF: Readonly<Record<Proof['verdict'], number>> = {
+const EXIT_CODE_BY_VERDICT: Readonly<Record<Proof['verdict'], number>> = {
   proved: EXIT.conforms,
   fails: EXIT.unsafe,
   inconclusive: EXIT.inconclusive,
@@ -96,7 +99,7 @@ export const proveCommand = () =>
       const rule = ruleFor(mutant?.id, options.quorums);
       const system = systemFor(protocol, mutant?.id, rule);
       if (options.smt2 !== undefined) writeObligations(system, rule, options.smt2);
-      const solver = await solverOrNone();
+      const solver = await tryLoadSolver();
       if (solver === null) return;
       const milliseconds = (options.maxSeconds ?? 20) * 1000;
       try {
@@ -108,18 +111,21 @@ export const proveCommand = () =>
       }
     });
 
-/** What is proved; absent: one decision. */
-type Proved = System['profile'];
+/** The protocol to prove; undefined means single-decree Paxos. */
+type ProvedProtocol = System['profile'];
 
-const systemFor = (protocol: Proved, id: string | undefined, rule: QuorumRule): System =>
+const systemFor = (protocol: ProvedProtocol, id: string | undefined, rule: QuorumRule): System =>
   protocol === undefined
     ? systemNamed(id, rule)
     : protocol === 'multi'
       ? logSystem(rule)
       : registerNamed(id, rule);
 
-/** Null, and said so, where Z3 is not installed: nothing was proved, which is not a pass. */
-async function solverOrNone(): Promise<Solver | null> {
+/**
+ * Loads Z3. If it is not installed, prints an error, sets the "nothing tested" exit code and
+ * returns null.
+ */
+async function tryLoadSolver(): Promise<Solver | null> {
   try {
     return await z3Solver();
   } catch (error) {
@@ -137,22 +143,22 @@ async function proveOne(
   milliseconds: number,
   json: true | undefined,
 ): Promise<number> {
-  const bar = progress(json);
+  const progressLine = progress(json);
   const proof = await prove(system, rule, solver, {
     milliseconds,
     onJudged: ({ obligation }, done, total) =>
-      bar.update(() => `${done} of ${total}: ${obligation.id}`),
+      progressLine.update(() => `${done} of ${total}: ${obligation.id}`),
   });
-  bar.clear();
+  progressLine.clear();
   console.log(
     json
       ? JSON.stringify(proofJson(proof))
       : describeProof(proof, { paint: paintProof }).join('\n'),
   );
-  return EXIT_OF[proof.verdict];
+  return EXIT_CODE_BY_VERDICT[proof.verdict];
 }
 
-/** What the catalogue says must come of it. */
+/** Returns true if the proof's verdict matches the catalogue's expectation for the mutant. */
 const isAsExpected = ({ breaks }: Mutant, { verdict, system }: Proof): boolean => {
   const isHarmless = breaks === 'nothing' || breaks === 'progress';
   return isHarmless
@@ -162,27 +168,27 @@ const isAsExpected = ({ breaks }: Mutant, { verdict, system }: Proof): boolean =
 
 async function proveAll(
   solver: Solver,
-  protocol: Proved,
+  protocol: ProvedProtocol,
   quorums: QuorumRule | undefined,
   milliseconds: number,
   json: true | undefined,
 ): Promise<number> {
-  const bar = progress(json);
-  const memory = remembering(solver);
+  const progressLine = progress(json);
+  const cachingSolver = remembering(solver);
   const proofs: { mutant: Mutant; proof: Proof }[] = [];
   const mutants = mutantsOf(protocol);
   for (const mutant of mutants) {
-    bar.update(() => `${proofs.length + 1} of ${mutants.length}: ${mutant.id}`);
+    progressLine.update(() => `${proofs.length + 1} of ${mutants.length}: ${mutant.id}`);
     const rule = ruleFor(mutant.id, quorums);
-    const proof = await prove(systemFor(protocol, mutant.id, rule), rule, memory, {
+    const proof = await prove(systemFor(protocol, mutant.id, rule), rule, cachingSolver, {
       milliseconds,
       counterexamples: json ? Infinity : 1,
     });
     proofs.push({ mutant, proof });
-    bar.clear();
+    progressLine.clear();
     if (!json) console.log(mutantLine(mutant, proof));
   }
-  const wrong = proofs
+  const unexpectedIds = proofs
     .filter(({ mutant, proof }) => !isAsExpected(mutant, proof))
     .map(({ mutant }) => mutant.id);
   if (json)
@@ -191,19 +197,20 @@ async function proveAll(
         format: 'paxcheck-proofs',
         version: 1,
         proofs: proofs.map(({ proof }) => proofJson(proof)),
-        unexpected: wrong,
+        unexpected: unexpectedIds,
       }),
     );
-  if (wrong.length > 0) console.error(`paxcheck: not as the catalogue says: ${wrong.join(', ')}`);
-  return wrong.length > 0 ? EXIT.unsafe : EXIT.conforms;
+  if (unexpectedIds.length > 0)
+    console.error(`paxcheck: not as the catalogue says: ${unexpectedIds.join(', ')}`);
+  return unexpectedIds.length > 0 ? EXIT.unsafe : EXIT.conforms;
 }
 
 function mutantLine({ id, title }: Mutant, { judged, verdict }: Proof): string {
-  const failed = judged
+  const failedClauses = judged
     .filter(({ outcome }) => outcome === 'fails')
     .map(({ obligation }) => obligation.clause?.name ?? obligation.id);
-  const what = failed.length === 0 ? '' : ` ${[...new Set(failed)].join(', ')}`;
-  return `${id.padEnd(4)} ${paintProof(verdict)}${what}: ${title}`;
+  const failedText = failedClauses.length === 0 ? '' : ` ${[...new Set(failedClauses)].join(', ')}`;
+  return `${id.padEnd(4)} ${paintProof(verdict)}${failedText}: ${title}`;
 }
 
 function writeObligations(system: System, rule: QuorumRule, folder: string): void {

@@ -1,7 +1,7 @@
-/** The run to what was broken, as a file. */
+/** Writes a counterexample to the `--trace` file. */
 import { writeFileSync } from 'node:fs';
 
-/** `text`: undefined if nothing was broken. */
+/** Writes the trace, or prints a note if `text` is undefined because there was no violation. */
 export function saveRun(text: string | undefined, file: string): void {
   if (text === undefined) console.error(`paxcheck: nothing was broken, so ${file} was not written`);
   else writeFileSync(file, text);

@@ -1,4 +1,7 @@
-/** `paxcheck explore --protocol whole-log`: every run of a small cluster whose logs are adopted as a whole. */
+/**
+ * `paxcheck explore --protocol whole-log`: model-checks a small cluster in which a new leader
+ * adopts an entire replicated log, as in Raft.
+ */
 import type { Protocol } from '../../../model/protocol.js';
 import type { WholeMutant } from '../../../model/whole-log/mutants.js';
 import { WHOLE_MUTANTS } from '../../../model/whole-log/mutants.js';
@@ -27,38 +30,40 @@ export interface WholeOptions {
   readonly strict?: true | undefined;
 }
 
-/** States are kept as text here: so many take about a gigabyte. */
+/**
+ * The default state limit. States are stored as strings here, so this many take about a gigabyte.
+ */
 const MAX_STATES = 2_000_000;
 
 const mutantNamed = (id: string | undefined): WholeMutant | undefined =>
   WHOLE_MUTANTS.find((mutant) => mutant.id === id);
 export const isWholeMutant = (id: string | undefined): boolean => mutantNamed(id) !== undefined;
 
-function mutantFor(id: string): WholeMutant {
+function requireWholeLogMutant(id: string): WholeMutant {
   const mutant = mutantNamed(id);
   if (mutant === undefined)
     throw new UsageError(
       `there is no mutant ${id} of logs that are adopted as a whole`,
-      `one of ${WHOLE_MUTANTS.map((each) => each.id).join(', ')}: rules that nobody keeps then`,
+      `one of ${WHOLE_MUTANTS.map((candidate) => candidate.id).join(', ')}: rules that nobody keeps then`,
     );
   return mutant;
 }
 
-/** Any protocol; the terminal shows how far it is. */
+/** Model-checks any protocol with the generic engine, showing progress on the terminal. */
 export function explorePlainly<S, A>(
   protocol: Protocol<S, A>,
   { maxStates = MAX_STATES, json }: WholeOptions,
 ): { readonly exploration: ProtocolExploration<S, A>; readonly seconds: number } {
-  const started = performance.now();
-  const bar = progress(json);
+  const startMs = performance.now();
+  const progressLine = progress(json);
   const exploration = exploreClasses(
     protocol,
     classBy(protocol.exchanges ?? []),
     maxStates,
-    (_, known) => bar.update(() => `${count(known)} states`),
+    (_, stateCount) => progressLine.update(() => `${count(stateCount)} states`),
   );
-  bar.clear();
-  return { exploration, seconds: Math.round(performance.now() - started) / 1000 };
+  progressLine.clear();
+  return { exploration, seconds: Math.round(performance.now() - startMs) / 1000 };
 }
 
 export function exploreWhole({
@@ -72,7 +77,7 @@ export function exploreWhole({
   json,
   strict,
 }: WholeOptions): void {
-  const mutant = id === undefined ? undefined : mutantFor(id);
+  const mutant = id === undefined ? undefined : requireWholeLogMutant(id);
   const bounds = {
     stamp,
     acceptors,

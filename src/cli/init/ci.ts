@@ -1,28 +1,34 @@
-/** A job that runs the starter wherever the tests of a repository are run: for GitHub a workflow, for GitLab what belongs into its file. */
+/**
+ * Generates a CI job that runs the starter test: a workflow for GitHub, or a fragment of
+ * .gitlab-ci.yml for GitLab.
+ */
 import { hasAny, packagesOf } from './project.js';
 import type { Service } from './project.js';
 
 export interface Job {
   readonly language: string;
-  /** Where the project is, and the way there from the root of the repository. */
+  /** The project's folder. */
   readonly folder: string;
   readonly below: string;
-  /** Commands, as in a Starter. */
+  /** The shell commands that run the starter (see `Starter.run`). */
   readonly run: readonly string[];
-  /** What npm installs paxcheck from. */
+  /** The URL from which npm installs paxcheck. */
   readonly url: string;
 }
 
-/** Steps of a workflow before its commands; the machines of GitHub have a C compiler, Maven, Gradle and Rust. */
-const GITHUB_TOOLS: Readonly<Record<string, (below: string) => string>> = {
+/**
+ * The workflow steps that install each language's tools. GitHub's runners already have a C
+ * compiler, Maven, Gradle and Rust.
+ */
+const GITHUB_TOOLS: Readonly<Record<string, (relativePath: string) => string>> = {
   python: () => "      - uses: actions/setup-python@v6\n        with: { python-version: '3.x' }\n",
-  go: (below) =>
-    `      - uses: actions/setup-go@v6\n        with: { go-version-file: ${below === '.' ? '' : `${below}/`}go.mod }\n`,
+  go: (relativePath) =>
+    `      - uses: actions/setup-go@v6\n        with: { go-version-file: ${relativePath === '.' ? '' : `${relativePath}/`}go.mod }\n`,
   java: () =>
     "      - uses: actions/setup-java@v5\n        with: { distribution: temurin, java-version: '21' }\n",
 };
 
-/** Packages of Debian, on which the images of Node are built. */
+/** The Debian packages that each language needs. The Node images are based on Debian. */
 const DEBIAN_TOOLS: Readonly<Record<string, string>> = {
   python: 'python3-pytest',
   go: 'golang',
@@ -30,8 +36,11 @@ const DEBIAN_TOOLS: Readonly<Record<string, string>> = {
   java: 'default-jdk maven',
 };
 
-/** paxcheck among the project's own packages comes with them. */
-function commands({ folder, run, url }: Job, ...tools: string[]): string[] {
+/**
+ * Returns the job's commands. If paxcheck is a dependency of the project, installing the
+ * dependencies provides it.
+ */
+function jobCommands({ folder, run, url }: Job, ...tools: string[]): string[] {
   const install = hasAny(folder, ['package-lock.json']) ? 'npm ci' : 'npm install';
   return [
     ...tools,
@@ -40,7 +49,7 @@ function commands({ folder, run, url }: Job, ...tools: string[]): string[] {
   ];
 }
 
-const github = (job: Job): string => `name: paxcheck
+const githubWorkflow = (job: Job): string => `name: paxcheck
 on: [push, pull_request]
 permissions: { contents: read }
 jobs:
@@ -51,16 +60,16 @@ jobs:
       - uses: actions/setup-node@v5
         with: { node-version: 24 }
 ${GITHUB_TOOLS[job.language]?.(job.below) ?? ''}      - run: |
-${commands(
+${jobCommands(
   job,
   ...(job.language === 'python' ? ['pip install pytest  # and what your nodes need'] : []),
 )
   .map((line) => `          ${line}\n`)
   .join('')}${job.below === '.' ? '' : `        working-directory: ${job.below}\n`}`;
 
-function gitlab(job: Job): string {
+function gitlabJob(job: Job): string {
   const tools = DEBIAN_TOOLS[job.language];
-  const lines = commands(
+  const lines = jobCommands(
     job,
     ...(tools === undefined ? [] : [`apt-get update && apt-get install --yes ${tools}`]),
     ...(job.below === '.' ? [] : [`cd ${job.below}`]),
@@ -68,4 +77,7 @@ function gitlab(job: Job): string {
   return `paxcheck:\n  image: node:24-trixie\n  script:\n${lines.map((line) => `    - ${line}\n`).join('')}`;
 }
 
-export const JOBS: Readonly<Record<Service, (job: Job) => string>> = { github, gitlab };
+export const JOBS: Readonly<Record<Service, (job: Job) => string>> = {
+  github: githubWorkflow,
+  gitlab: gitlabJob,
+};

@@ -8,12 +8,12 @@ import { startIn } from './init.js';
 import { LANGUAGES } from './languages.js';
 import { publicUrl } from './paxcheck-command.js';
 
-const temp = mkdtempSync(join(tmpdir(), 'init-test-'));
-afterAll(() => rmSync(temp, { recursive: true }));
+const tempFolder = mkdtempSync(join(tmpdir(), 'init-test-'));
+afterAll(() => rmSync(tempFolder, { recursive: true }));
 
-/** A project with these files; those without a text are empty. */
-function project(files: Readonly<Record<string, string>>): string {
-  const dir = mkdtempSync(join(temp, 'project-'));
+/** Creates a temporary project with these files and returns its folder. */
+function createProject(files: Readonly<Record<string, string>>): string {
+  const dir = mkdtempSync(join(tempFolder, 'project-'));
   for (const [file, text] of Object.entries(files)) {
     mkdirSync(dirname(join(dir, file)), { recursive: true });
     writeFileSync(join(dir, file), text);
@@ -21,12 +21,15 @@ function project(files: Readonly<Record<string, string>>): string {
   return dir;
 }
 
-/** What is written, seen from the project, and the last command. */
-async function started(
+/**
+ * Runs `init` on a new project, and returns the language, the written files and the last suggested
+ * command.
+ */
+async function runInit(
   files: Readonly<Record<string, string>>,
   what: 'logs' | 'acceptor' = 'logs',
 ) {
-  const dir = project(files);
+  const dir = createProject(files);
   const { language, written, next } = await startIn({ dir, what });
   return [
     language,
@@ -35,7 +38,7 @@ async function started(
   ];
 }
 
-describe('paxcheck init finds the language, and where its tests are', () => {
+describe('paxcheck init detects the language and the test folder', () => {
   it.each([
     [
       { 'pyproject.toml': '' },
@@ -118,12 +121,14 @@ describe('paxcheck init finds the language, and where its tests are', () => {
       { 'package.json': '{"dependencies":{"paxcheck":"1"}}', 'go.mod': '' },
       ['go', 'paxostrace/trace.go', 'paxostrace/trace_test.go', 'go test ./paxostrace'],
     ],
-  ])('%j', async (files, expected) => {
-    expect(await started(files)).toEqual(expected);
+  ])('for a project with %j', async (files, expected) => {
+    expect(await runInit(files)).toEqual(expected);
   });
 
-  it('with jest, the test asks jest, and imports as its compilers do', async () => {
-    const dir = project({ 'package.json': '{"devDependencies":{"typescript":"6","jest":"30"}}' });
+  it('adapts the imports of the test file for jest', async () => {
+    const dir = createProject({
+      'package.json': '{"devDependencies":{"typescript":"6","jest":"30"}}',
+    });
     await startIn({ dir, what: 'logs' });
     const text = readFileSync(join(dir, 'paxos-trace.test.ts'), 'utf8');
     expect(text).toContain("from '@jest/globals'");
@@ -134,31 +139,33 @@ describe('paxcheck init finds the language, and where its tests are', () => {
     [{}, /nothing in .* tells which language/],
     [{ 'Cargo.toml': '[workspace]' }, /nothing in .* tells/],
     [{ 'go.mod': '', 'pyproject.toml': '' }, /python and go$/],
-  ])('refuses %j, and says what there is', async (files, message) => {
-    await expect(startIn({ dir: project(files), what: 'logs' })).rejects.toMatchObject({
+  ])('rejects %j and suggests --language', async (files, message) => {
+    await expect(startIn({ dir: createProject(files), what: 'logs' })).rejects.toMatchObject({
       message: expect.stringMatching(message),
       hint: expect.stringContaining('--language'),
     });
   });
 
-  it('has no logger for C, and says what there is instead', async () => {
-    await expect(startIn({ dir: project({}), what: 'logs', language: 'c' })).rejects.toMatchObject({
+  it('suggests an acceptor for C, which has no logger', async () => {
+    await expect(
+      startIn({ dir: createProject({}), what: 'logs', language: 'c' }),
+    ).rejects.toMatchObject({
       hint: expect.stringContaining('--what acceptor'),
     });
   });
 });
 
-describe('paxcheck init writes', () => {
-  it.each(Object.keys(LANGUAGES))('the acceptor in %s', async (language) => {
-    const dir = project({});
+describe('the output of paxcheck init', () => {
+  it.each(Object.keys(LANGUAGES))('includes an acceptor in %s', async (language) => {
+    const dir = createProject({});
     const { written, next } = await startIn({ dir, what: 'acceptor', language });
     expect(written).toHaveLength(1);
     expect(readFileSync(written[0]!, 'utf8')).toContain('paxos-drive');
     expect(next.at(-1)).toContain(' drive -- ');
   });
 
-  it('nothing over what is there', async () => {
-    const dir = project({ 'go.mod': '', 'paxostrace/trace.go': 'package mine' });
+  it('never overwrites an existing file', async () => {
+    const dir = createProject({ 'go.mod': '', 'paxostrace/trace.go': 'package mine' });
     const { written, kept } = await startIn({ dir, what: 'logs' });
     expect([written, kept]).toEqual([
       [join(dir, 'paxostrace/trace_test.go')],
@@ -167,21 +174,21 @@ describe('paxcheck init writes', () => {
     expect(readFileSync(kept[0]!, 'utf8')).toBe('package mine');
   });
 
-  it('a command that works without paxcheck in the project, and the plain one with it', async () => {
-    expect((await startIn({ dir: project({ 'go.mod': '' }), what: 'logs' })).next[1]).toMatch(
+  it('uses npx if paxcheck is installed in the project, and a full command otherwise', async () => {
+    expect((await startIn({ dir: createProject({ 'go.mod': '' }), what: 'logs' })).next[1]).toMatch(
       /^(export |\$env:)PAXCHECK.*(--prefix|main\.js)/,
     );
     const { next } = await startIn({
-      dir: project({ 'setup.py': '', 'node_modules/.bin/paxcheck': '' }),
+      dir: createProject({ 'setup.py': '', 'node_modules/.bin/paxcheck': '' }),
       what: 'acceptor',
     });
     expect(next.slice(1)).toEqual(['npx paxcheck drive -- python3 paxcheck/acceptor.py']);
   });
 });
 
-describe('a job for CI', () => {
-  it('is a workflow in the root of a repository of GitHub, which runs what the user is told to run', async () => {
-    const root = project({
+describe('the generated CI job', () => {
+  it('is a workflow at the root of a GitHub repository that runs the suggested command', async () => {
+    const root = createProject({
       '.git/config': 'url = git@github.com:me/mine.git',
       'services/log/go.mod': '',
     });
@@ -199,8 +206,8 @@ describe('a job for CI', () => {
     });
   });
 
-  it('is told for GitLab, and written nowhere', async () => {
-    const dir = project({
+  it('is printed for GitLab instead of being written', async () => {
+    const dir = createProject({
       '.gitlab-ci.yml': '',
       '.git/config': '',
       'package.json': '{"devDependencies":{"vitest":"4","paxcheck":"1"}}',
@@ -220,8 +227,8 @@ describe('a job for CI', () => {
     Object.keys(LANGUAGES).flatMap((language) =>
       (['github', 'gitlab'] as const).map((ci) => [language, ci] as const),
     ),
-  )('is YAML for %s and %s', async (language, ci) => {
-    const dir = project({});
+  )('is valid YAML for %s and %s', async (language, ci) => {
+    const dir = createProject({});
     const { gitlab } = await startIn({ dir, what: 'acceptor', language, ci });
     const job = parse(gitlab ?? readFileSync(join(dir, '.github/workflows/paxcheck.yml'), 'utf8'));
     expect(JSON.stringify(job)).toContain('npx --no paxcheck drive -- ');
@@ -238,11 +245,11 @@ describe('a job for CI', () => {
     ['/srv/paxcheck', undefined],
     ['../paxcheck.git', undefined],
     ['', undefined],
-  ])('installs from where %j is, without a password', (remote, expected) => {
+  ])('derives the install URL from the remote %j, without credentials', (remote, expected) => {
     expect(publicUrl(remote)).toBe(expected);
   });
 });
 
-it('every starter is in the package', () => {
+it('the npm package includes the starters', () => {
   expect(readFileSync(inPackage('package.json'), 'utf8')).toContain('"conformance/starters"');
 });

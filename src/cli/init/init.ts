@@ -1,8 +1,8 @@
 /**
- * `paxcheck init`: something small that works, in the project of somebody who has a Paxos.
+ * `paxcheck init`: writes a small working test into the user's Paxos project.
  *
- * project.ts looks at the folder, languages.ts says what it gets, ci.ts has the job for others, and paxcheck-command.ts how
- * paxcheck is started there.
+ * project.ts inspects the project folder, languages.ts defines the files for each language, ci.ts
+ * generates the CI job, and paxcheck-command.ts determines how to invoke paxcheck there.
  */
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
@@ -56,54 +56,57 @@ export const initCommand = () =>
     .option('--json', 'one JSON object on stdout')
     .addHelpText('after', EXAMPLES)
     .action(async ({ json = false, ...options }) => {
-      const outcome = await startIn(options, !json);
-      if (json) print(JSON.stringify({ format: 'paxcheck-init', version: 1, ...outcome }));
-      else tell(outcome);
-      if (outcome.missesUrl === true)
+      const result = await startIn(options, !json);
+      if (json) print(JSON.stringify({ format: 'paxcheck-init', version: 1, ...result }));
+      else printResult(result);
+      if (result.missesUrl === true)
         console.error(
-          `paxcheck: nothing here tells where others get paxcheck from: write that into the job, in the place of ${NO_URL}`,
+          `paxcheck: nothing here tells where others get paxcheck from: write that into the job, in the place of ${URL_PLACEHOLDER}`,
         );
     });
 
-interface Options {
+interface InitOptions {
   readonly language?: string | undefined;
   readonly what: Kind;
   readonly ci?: Service | 'none' | undefined;
   readonly dir: string;
 }
 
-interface Outcome {
+interface InitResult {
   readonly language: string;
   readonly what: Kind;
   readonly written: readonly string[];
-  /** Were there already. */
+  /** The files that already existed and were left unchanged. */
   readonly kept: readonly string[];
-  /** Commands for the shell. */
+  /** The shell commands that the user should run next. */
   readonly next: readonly string[];
-  /** A job for .gitlab-ci.yml. */
+  /** The job to add to .gitlab-ci.yml. */
   readonly gitlab?: string;
-  /** The job has to be told what to install. */
+  /** True if the job contains a placeholder for the URL to install paxcheck from. */
   readonly missesUrl?: true;
 }
 
-const NO_URL = 'git+<url of the repository of paxcheck>';
+const URL_PLACEHOLDER = 'git+<url of the repository of paxcheck>';
 
-/** Writes what the project lacks. Throws UsageError if nobody tells its language. */
+/**
+ * Writes the starter files that the project lacks. Throws UsageError if the language is neither
+ * given nor detectable.
+ */
 export async function startIn(
-  { language: asked, what, ci, dir }: Options,
-  mayAsk = false,
-): Promise<Outcome> {
+  { language: requestedLanguage, what, ci, dir }: InitOptions,
+  canPrompt = false,
+): Promise<InitResult> {
   if (!statSync(dir, { throwIfNoEntry: false })?.isDirectory())
     throw new UsageError(
       `--dir ${dir}: there is no such folder`,
       'name the folder of your project',
     );
-  const language = asked ?? (await languageOf(dir, what, mayAsk));
+  const language = requestedLanguage ?? (await chooseLanguage(dir, what, canPrompt));
   const starter = starterFor(language, what, dir);
-  const fit = starter.fit ?? ((text: string) => text);
-  const files = starter.files.map(([from, to]) => ({
-    path: join(dir, to),
-    text: fit(readFileSync(inPackage(`conformance/${from}`), 'utf8')),
+  const adaptText = starter.fit ?? ((text: string) => text);
+  const files = starter.files.map(([sourcePath, targetPath]) => ({
+    path: join(dir, targetPath),
+    text: adaptText(readFileSync(inPackage(`conformance/${sourcePath}`), 'utf8')),
   }));
 
   const { root, below } = repositoryOf(dir);
@@ -116,12 +119,14 @@ export async function startIn(
           folder: dir,
           below,
           run: starter.run,
-          url: packageUrl() ?? NO_URL,
+          url: packageUrl() ?? URL_PLACEHOLDER,
         });
   if (service === 'github')
     files.push({ path: relative('', join(root, '.github/workflows/paxcheck.yml')), text: job });
 
-  const written = files.filter(({ path, text }) => isWritten(path, text)).map(({ path }) => path);
+  const written = files
+    .filter(({ path, text }) => writeIfAbsent(path, text))
+    .map(({ path }) => path);
   const kept = files.map(({ path }) => path).filter((path) => !written.includes(path));
   return {
     language,
@@ -130,36 +135,42 @@ export async function startIn(
     kept,
     next: commandsFor(starter, what, dir),
     ...(service === 'gitlab' && { gitlab: job }),
-    ...(job.includes(NO_URL) && { missesUrl: true }),
+    ...(job.includes(URL_PLACEHOLDER) && { missesUrl: true }),
   };
 }
 
-/** What the files tell; where they tell several, whoever is there is asked. */
-async function languageOf(folder: string, what: Kind, mayAsk: boolean): Promise<string> {
-  const found = languagesIn(folder, what);
-  if (found.length === 1) return found[0]!;
-  const all = languagesFor(what).join(', ');
-  if (found.length === 0)
+/**
+ * Detects the project's language. If there are several and the terminal is interactive, it asks the
+ * user.
+ */
+async function chooseLanguage(folder: string, kind: Kind, canPrompt: boolean): Promise<string> {
+  const detectedLanguages = languagesIn(folder, kind);
+  if (detectedLanguages.length === 1) return detectedLanguages[0]!;
+  const supportedLanguages = languagesFor(kind).join(', ');
+  if (detectedLanguages.length === 0)
     throw new UsageError(
       `nothing in ${resolve(folder)} tells which language your Paxos is written in`,
-      `name the folder of your project with --dir, or the language with --language: ${all}`,
+      `name the folder of your project with --dir, or the language with --language: ${supportedLanguages}`,
     );
   const answer =
-    mayAsk && process.stdin.isTTY && process.stdout.isTTY
-      ? await ask(`In which language is your Paxos written: ${found.join(', ')}? `)
+    canPrompt && process.stdin.isTTY && process.stdout.isTTY
+      ? await promptUser(
+          `In which language is your Paxos written: ${detectedLanguages.join(', ')}? `,
+        )
       : '';
-  if (found.includes(answer)) return answer;
+  if (detectedLanguages.includes(answer)) return answer;
   throw new UsageError(
-    `${resolve(folder)} has projects in ${found.join(' and ')}`,
-    `say which of them with --language, such as --language ${found[0]!}`,
+    `${resolve(folder)} has projects in ${detectedLanguages.join(' and ')}`,
+    `say which of them with --language, such as --language ${detectedLanguages[0]!}`,
   );
 }
 
-/** In small letters; '' if whoever is there wants to leave. */
-async function ask(question: string): Promise<string> {
+/** Prompts the user and returns the answer in lower case, or '' if the user cancels. */
+async function promptUser(question: string): Promise<string> {
   const terminal = createInterface({ input: process.stdin, output: process.stdout });
   try {
-    // Ctrl-D is an error to it, Ctrl-C closes it, and then it never answers.
+    // Ctrl-D rejects the question, while Ctrl-C closes the interface and leaves the question
+    // pending forever.
     const answer = await Promise.race([
       terminal.question(question).catch(() => ''),
       once(terminal, 'close').then(() => ''),
@@ -170,9 +181,9 @@ async function ask(question: string): Promise<string> {
   }
 }
 
-function starterFor(language: string, what: Kind, folder: string): Starter {
+function starterFor(language: string, kind: Kind, folder: string): Starter {
   const { logs, acceptor } = LANGUAGES[language]!;
-  if (what === 'acceptor') return acceptor;
+  if (kind === 'acceptor') return acceptor;
   if (logs === undefined)
     throw new UsageError(
       `there is no logger for ${language} to start from, but for ${languagesFor('logs').join(', ')}`,
@@ -181,8 +192,8 @@ function starterFor(language: string, what: Kind, folder: string): Starter {
   return logs(folder);
 }
 
-/** False if there is something of that name: that stays as it is. */
-function isWritten(path: string, text: string): boolean {
+/** Creates the file and returns true, or returns false if it already exists. */
+function writeIfAbsent(path: string, text: string): boolean {
   try {
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, text, { flag: 'wx' });
@@ -197,12 +208,12 @@ function isWritten(path: string, text: string): boolean {
   }
 }
 
-/** What to type next, from where the user stands. */
-function commandsFor({ run }: Starter, what: Kind, folder: string): string[] {
+/** Returns the commands that the user should run next, from the current folder. */
+function commandsFor({ run }: Starter, kind: Kind, folder: string): string[] {
   const { command, installed } = commandFor(folder);
   return [
     ...(resolve(folder) === resolve('.') ? [] : [`cd ${quoted(folder)}`]),
-    ...(what === 'logs' && !installed
+    ...(kind === 'logs' && !installed
       ? [
           process.platform === 'win32'
             ? `$env:PAXCHECK = '${command}'`
@@ -213,20 +224,20 @@ function commandsFor({ run }: Starter, what: Kind, folder: string): string[] {
   ];
 }
 
-/** An older Node runs no TypeScript by itself. */
+/** Adds the TypeScript loader to a `node` command if this version of Node cannot run TypeScript. */
 function withLoader(line: string): string {
   const runsTypeScript = Boolean((process.features as { typescript?: unknown }).typescript);
-  // A clone has it among the sources, an installed package in dist/ only.
-  const places = ['src', 'dist/src'].map((folder) =>
+  // A checkout has the loader in src/, but an installed package has it only in dist/.
+  const loaderPaths = ['src', 'dist/src'].map((folder) =>
     inPackage(`${folder}/cli/loader/register.mjs`),
   );
-  const register = places.find((place) => existsSync(place)) ?? places[0]!;
+  const register = loaderPaths.find((path) => existsSync(path)) ?? loaderPaths[0]!;
   return runsTypeScript
     ? line
     : line.replace(/ node (?=\S+\.mts$)/, () => ` node --import ${quoted(register)} `);
 }
 
-function tell({ what, written, kept, next, gitlab }: Outcome): void {
+function printResult({ what, written, kept, next, gitlab }: InitResult): void {
   for (const path of written) print(`written  ${path}`);
   for (const path of kept) print(`kept     ${path}: it was there already`);
   if (gitlab !== undefined) print(`\nFor .gitlab-ci.yml:\n\n${gitlab.trimEnd()}`);

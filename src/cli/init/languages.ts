@@ -1,4 +1,7 @@
-/** The languages that there is something to start from in: what tells a project in one, which files it gets, and how they are run. */
+/**
+ * The languages that have a starter: how to detect a project in each, which files it gets, and how
+ * to run them.
+ */
 import { join } from 'node:path';
 import { hasAny, hasFile, packagesOf, testFolder, textIn } from './project.js';
 
@@ -6,69 +9,88 @@ export const KINDS = ['logs', 'acceptor'] as const;
 export type Kind = (typeof KINDS)[number];
 
 export interface Starter {
-  /** What is written: where from, in our folder `conformance`, and where to, in the project. */
+  /**
+   * The files to copy: each source path under paxcheck's `conformance` folder, and its target path
+   * in the project.
+   */
   readonly files: readonly (readonly [from: string, to: string])[];
-  /** Changes the text for this project. */
+  /** Adapts a file's text to the project. */
   readonly fit?: (text: string) => string;
-  /** Commands of a shell, in the folder of the project; `paxcheck` stands for what starts us. */
+  /**
+   * Shell commands to run in the project folder. `paxcheck` is a placeholder for the actual
+   * invocation.
+   */
   readonly run: readonly string[];
 }
 
 export interface Language {
   readonly isIn: (folder: string) => boolean;
-  /** Less sure: asked only where no language is in the folder. */
+  /** A weaker test, used only if no language is detected for certain. */
   readonly mayBeIn?: (folder: string) => boolean;
-  /** Undefined: there is none. */
+  /** Returns the starter for trace logging. Undefined if the language has none. */
   readonly logs?: (folder: string) => Starter;
   readonly acceptor: Starter;
 }
 
-const adapter = (file: string, to: string, ...run: string[]): Starter => ({
-  files: [[`adapters/${file}`, to]],
+const adapterStarter = (file: string, targetPath: string, ...run: string[]): Starter => ({
+  files: [[`adapters/${file}`, targetPath]],
   run,
 });
 
-/** A logger and its test, side by side where the tests are. */
-function besideTests(
+/** Returns a starter that puts a logger and its test into the project's test folder. */
+function starterInTestFolder(
   folder: string,
-  isTest: RegExp,
-  from: string,
+  testFilePattern: RegExp,
+  starterName: string,
   [logger, test]: readonly [string, string],
   run: string,
-  fit?: Starter['fit'],
+  adaptText?: Starter['fit'],
 ): Starter {
-  const to = (file: string): string => join(testFolder(folder, isTest), file).replaceAll('\\', '/');
+  const targetPathOf = (file: string): string =>
+    join(testFolder(folder, testFilePattern), file).replaceAll('\\', '/');
   return {
-    files: [logger, test].map((file) => [`starters/${from}/${file}`, to(file)] as const),
-    run: [`${run} ${to(test)}`],
-    ...(fit !== undefined && { fit }),
+    files: [logger, test].map(
+      (file) => [`starters/${starterName}/${file}`, targetPathOf(file)] as const,
+    ),
+    run: [`${run} ${targetPathOf(test)}`],
+    ...(adaptText !== undefined && { fit: adaptText }),
   };
 }
 
-/** The same files from the folder of the starter on. */
-const asTheyLie = (from: string, files: readonly string[], ...run: string[]): Starter => ({
-  files: files.map((file) => [`starters/${from}/${file}`, file] as const),
+/** Returns a starter whose files keep the relative paths that they have in the starter folder. */
+const starterWithSameLayout = (
+  starterName: string,
+  files: readonly string[],
+  ...run: string[]
+): Starter => ({
+  files: files.map((file) => [`starters/${starterName}/${file}`, file] as const),
   run,
 });
 
-const SCRIPT_TEST = /\.(test|spec)\.[cm]?[jt]sx?$/;
+const SCRIPT_TEST_PATTERN = /\.(test|spec)\.[cm]?[jt]sx?$/;
 
-function typescript(folder: string): Starter {
+function typescriptStarter(folder: string): Starter {
   const packages = packagesOf(folder);
   const files = ['paxos-trace.ts', 'paxos-trace.test.ts'] as const;
   if (packages.has('vitest') || !packages.has('jest')) {
-    const starter = besideTests(folder, SCRIPT_TEST, 'typescript', files, 'npx vitest run');
+    const starter = starterInTestFolder(
+      folder,
+      SCRIPT_TEST_PATTERN,
+      'typescript',
+      files,
+      'npx vitest run',
+    );
     return packages.has('vitest')
       ? starter
       : { ...starter, run: ['npm install --save-dev vitest', ...starter.run] };
   }
-  // Jest finds the test, too, and what compiles for it looks for no .ts where .js is written.
-  return besideTests(folder, SCRIPT_TEST, 'typescript', files, 'npx jest', (text) =>
+  // Jest also picks up the test, but its compilers do not resolve a .js import to a .ts file.
+  return starterInTestFolder(folder, SCRIPT_TEST_PATTERN, 'typescript', files, 'npx jest', (text) =>
     text.replace("'vitest'", "'@jest/globals'").replaceAll("'./paxos-trace.js'", "'./paxos-trace'"),
   );
 }
 
-function javaTest(folder: string): string {
+function javaTestCommand(folder: string): string {
   const tool =
     [
       ['mvnw', './mvnw'],
@@ -99,14 +121,14 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
       ]),
     mayBeIn: (folder) => hasFile(folder, /\.py$/),
     logs: (folder) =>
-      besideTests(
+      starterInTestFolder(
         folder,
         /(^|[/\\])test_[^/\\]*\.py$|_test\.py$/,
         'python',
         ['paxos_trace.py', 'test_paxos_trace.py'],
         'pytest',
       ),
-    acceptor: adapter(
+    acceptor: adapterStarter(
       'python/acceptor.py',
       'paxcheck/acceptor.py',
       'paxcheck drive -- python3 paxcheck/acceptor.py',
@@ -115,8 +137,12 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
   go: {
     isIn: (folder) => hasAny(folder, ['go.mod']),
     logs: () =>
-      asTheyLie('go', ['paxostrace/trace.go', 'paxostrace/trace_test.go'], 'go test ./paxostrace'),
-    acceptor: adapter(
+      starterWithSameLayout(
+        'go',
+        ['paxostrace/trace.go', 'paxostrace/trace_test.go'],
+        'go test ./paxostrace',
+      ),
+    acceptor: adapterStarter(
       'go/acceptor.go',
       'paxcheck/acceptor.go',
       'go build -o paxcheck/acceptor ./paxcheck',
@@ -124,15 +150,15 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
     ),
   },
   rust: {
-    // A workspace alone has no tests.
+    // A Cargo workspace without a package has no tests.
     isIn: (folder) => /^\s*\[package\]/m.test(textIn(folder, 'Cargo.toml') ?? ''),
     logs: () =>
-      asTheyLie(
+      starterWithSameLayout(
         'rust',
         ['src/paxos_trace.rs', 'tests/paxos_trace.rs'],
         'cargo test --test paxos_trace',
       ),
-    acceptor: adapter(
+    acceptor: adapterStarter(
       'rust/acceptor.rs',
       'examples/acceptor.rs',
       'cargo build --example acceptor',
@@ -144,15 +170,15 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
       hasAny(folder, ['build.gradle', 'build.gradle.kts']) ||
       /^(?![^]*<packaging>\s*pom\s*<)[^]/.test(textIn(folder, 'pom.xml') ?? ''),
     logs: (folder) =>
-      asTheyLie(
+      starterWithSameLayout(
         'java',
         [
           'src/main/java/paxostrace/PaxosTrace.java',
           'src/test/java/paxostrace/PaxosTraceTest.java',
         ],
-        javaTest(folder),
+        javaTestCommand(folder),
       ),
-    acceptor: adapter(
+    acceptor: adapterStarter(
       'java/Acceptor.java',
       'paxcheck/Acceptor.java',
       'javac -d paxcheck paxcheck/Acceptor.java',
@@ -161,8 +187,8 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
   },
   typescript: {
     isIn: hasTypeScript,
-    logs: typescript,
-    acceptor: adapter(
+    logs: typescriptStarter,
+    acceptor: adapterStarter(
       'typescript/acceptor.ts',
       'paxcheck/acceptor.mts',
       'paxcheck drive -- node paxcheck/acceptor.mts',
@@ -171,14 +197,14 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
   javascript: {
     isIn: (folder) => hasAny(folder, ['package.json']),
     logs: (folder) =>
-      besideTests(
+      starterInTestFolder(
         folder,
-        SCRIPT_TEST,
+        SCRIPT_TEST_PATTERN,
         'javascript',
         ['paxos-trace.mjs', 'paxos-trace-test.mjs'],
         'node --test',
       ),
-    acceptor: adapter(
+    acceptor: adapterStarter(
       'javascript/acceptor.mjs',
       'paxcheck/acceptor.mjs',
       'paxcheck drive -- node paxcheck/acceptor.mjs',
@@ -186,7 +212,7 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
   },
   c: {
     isIn: (folder) => hasAny(folder, ['CMakeLists.txt']),
-    acceptor: adapter(
+    acceptor: adapterStarter(
       'c/acceptor.c',
       'paxcheck/acceptor.c',
       'cc -O2 -o paxcheck/acceptor paxcheck/acceptor.c',
@@ -195,14 +221,19 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
   },
 };
 
-/** Those that there is a starter of this kind for. */
+/** Returns the languages that have a starter of this kind. */
 export const languagesFor = (kind: Kind): string[] =>
   Object.keys(LANGUAGES).filter((name) => LANGUAGES[name]![kind] !== undefined);
 
-/** The languages of a project. `npm install` leaves a package.json in any folder: it says nothing where another language is. */
+/**
+ * Detects a project's languages. JavaScript is ignored if there is another language, because `npm
+ * install` creates a package.json in any folder.
+ */
 export function languagesIn(folder: string, kind: Kind): string[] {
-  const found = languagesFor(kind).filter((name) => LANGUAGES[name]!.isIn(folder));
-  if (found.length === 0)
+  const detectedLanguages = languagesFor(kind).filter((name) => LANGUAGES[name]!.isIn(folder));
+  if (detectedLanguages.length === 0)
     return languagesFor(kind).filter((name) => LANGUAGES[name]!.mayBeIn?.(folder) === true);
-  return found.length > 1 ? found.filter((name) => name !== 'javascript') : found;
+  return detectedLanguages.length > 1
+    ? detectedLanguages.filter((name) => name !== 'javascript')
+    : detectedLanguages;
 }

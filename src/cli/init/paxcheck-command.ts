@@ -1,36 +1,39 @@
-/** How paxcheck is started in a project of somebody else's, here and where its tests are run for everybody. */
+/** Determines how to invoke paxcheck from the user's project, both locally and in CI. */
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { inPackage } from '../terminal/shipped.js';
 
-/** What `npx --no paxcheck` starts, it finds in this folder or above. */
+/** Returns true if `npx --no paxcheck` would find an installation in this folder or above. */
 function isInstalled(folder: string): boolean {
-  const above = dirname(folder);
+  const parentFolder = dirname(folder);
   return (
     existsSync(join(folder, 'node_modules/.bin/paxcheck')) ||
-    (above !== folder && isInstalled(above))
+    (parentFolder !== folder && isInstalled(parentFolder))
   );
 }
 
-/** As a shell takes it. */
+/** Quotes a path for the shell if it contains special characters. */
 export const quoted = (path: string): string =>
   /^[\w./\\:@+-]+$/.test(path) ? path : JSON.stringify(path);
 
-/** A command for the shell that works in this folder. */
+/** Returns a shell command that starts paxcheck from this folder. */
 export function commandFor(folder: string): { command: string; installed: boolean } {
   if (isInstalled(resolve(folder))) return { command: 'npx paxcheck', installed: true };
-  const compiled = inPackage('dist/src/cli/main.js');
+  const compiledMain = inPackage('dist/src/cli/main.js');
   const isCheckout = existsSync(inPackage('src/cli/main.ts'));
   return {
     command: isCheckout
       ? `npm --prefix ${quoted(resolve(inPackage('.')))} start --silent --`
-      : `node ${quoted(compiled)}`,
+      : `node ${quoted(compiledMain)}`,
     installed: false,
   };
 }
 
-/** What npm can install paxcheck from: where this checkout was cloned from. Undefined if that is nowhere that others reach. */
+/**
+ * Returns the URL from which npm can install paxcheck: the origin of this checkout. Undefined if
+ * there is no network origin.
+ */
 export function packageUrl(): string | undefined {
   if (!existsSync(inPackage('.git'))) return undefined;
   const { status, stdout } = spawnSync(
@@ -41,7 +44,10 @@ export function packageUrl(): string | undefined {
   return status === 0 ? publicUrl(stdout.trim()) : undefined;
 }
 
-/** Without a name and a password that may be in it: it is written into files that others read. */
+/**
+ * Converts a git remote to an npm URL without user name or password, because the URL is written
+ * into shared files.
+ */
 export function publicUrl(remote: string): string | undefined {
   const [, host, path] =
     /^(?:https?:\/\/|ssh:\/\/)?(?:[^@/]*@)?([\w.-]+\.[a-z]+)(?::\d+)?[:/]([\w./~-]+)$/i.exec(

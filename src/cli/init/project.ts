@@ -1,8 +1,8 @@
-/** What a folder of somebody else's tells of itself: its language, where its tests are, who runs them. */
+/** Inspects the user's project: its files and dependencies, its test folder and its CI service. */
 import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join, posix, resolve } from 'node:path';
 
-/** The text of a file of the folder; undefined if there is none. */
+/** Returns the text of a file in the folder, or undefined if it does not exist. */
 export function textIn(folder: string, file: string): string | undefined {
   const path = join(folder, file);
   return statSync(path, { throwIfNoEntry: false })?.isFile()
@@ -13,19 +13,19 @@ export function textIn(folder: string, file: string): string | undefined {
 export const hasAny = (folder: string, files: readonly string[]): boolean =>
   files.some((file) => existsSync(join(folder, file)));
 
-/** Whether a file of such a name is in the folder, or in one right below it. */
+/** Returns true if a file name matches in the folder or in one of its direct subfolders. */
 export function hasFile(folder: string, name: RegExp): boolean {
   const entries = readdirSync(folder, { withFileTypes: true });
-  const below = entries.filter(
+  const subfolders = entries.filter(
     (entry) => entry.isDirectory() && !entry.name.startsWith('.') && entry.name !== 'node_modules',
   );
   return [
     entries,
-    ...below.map((entry) => readdirSync(join(folder, entry.name), { withFileTypes: true })),
+    ...subfolders.map((entry) => readdirSync(join(folder, entry.name), { withFileTypes: true })),
   ].some((files) => files.some((file) => file.isFile() && name.test(file.name)));
 }
 
-/** The names of the packages that package.json asks for. */
+/** Returns the names of the dependencies and devDependencies in package.json. */
 export function packagesOf(folder: string): ReadonlySet<string> {
   const names = new Set<string>();
   try {
@@ -34,25 +34,28 @@ export function packagesOf(folder: string): ReadonlySet<string> {
     ) as { dependencies?: object; devDependencies?: object };
     for (const name of Object.keys({ ...dependencies, ...devDependencies })) names.add(name);
   } catch {
-    // npm will say what is wrong with it.
+    // Ignore an invalid package.json; npm will report it.
   }
   return names;
 }
 
-/** Where the tests are that match: what runs them may look nowhere else. With slashes, '' for the folder itself. */
-export function testFolder(folder: string, isTest: RegExp): string {
+/**
+ * Returns the folder that holds the project's tests, because the test runner may look nowhere else.
+ * Returns '' for the project folder itself.
+ */
+export function testFolder(folder: string, testFilePattern: RegExp): string {
   const folders = ['tests', 'test', 'src'].filter((name) =>
     statSync(join(folder, name), { throwIfNoEntry: false })?.isDirectory(),
   );
   const withTests = folders.find((name) =>
     readdirSync(join(folder, name), { recursive: true, encoding: 'utf8' }).some((path) =>
-      isTest.test(path),
+      testFilePattern.test(path),
     ),
   );
   return withTests ?? folders.find((name) => name !== 'src') ?? '';
 }
 
-/** The folder above with the repository, and the way from there to this one. */
+/** Returns the root of the enclosing git repository and the folder's path relative to it. */
 export function repositoryOf(folder: string): { root: string; below: string } {
   const names: string[] = [];
   for (let root = resolve(folder); ; root = dirname(root)) {
@@ -65,10 +68,10 @@ export function repositoryOf(folder: string): { root: string; below: string } {
 export const SERVICES = ['github', 'gitlab'] as const;
 export type Service = (typeof SERVICES)[number];
 
-/** Who runs the tests of a repository; undefined if nothing there tells. */
+/** Detects the repository's CI service, or returns undefined. */
 export function serviceOf(root: string): Service | undefined {
   if (hasAny(root, ['.gitlab-ci.yml'])) return 'gitlab';
   if (hasAny(root, ['.github'])) return 'github';
-  const remotes = textIn(root, '.git/config') ?? '';
-  return SERVICES.find((name) => remotes.includes(`${name}.`));
+  const gitConfig = textIn(root, '.git/config') ?? '';
+  return SERVICES.find((name) => gitConfig.includes(`${name}.`));
 }

@@ -1,5 +1,6 @@
-// Compiles TypeScript: with ts-node where there is one that works, as in a checkout; else with a compiler that knows no types, and is
-// small enough to come along. So a project that has TypeScript does not get a second one.
+// Compiles TypeScript with ts-node if a working one is installed, as in a checkout. Otherwise it
+// uses swc, which does not check types and is small enough to ship, so that installing paxcheck
+// does not add a second TypeScript to a project.
 import { Buffer } from 'node:buffer';
 import { createRequire } from 'node:module';
 
@@ -14,7 +15,7 @@ const COMPILER_OPTIONS = {
 
 const require = createRequire(import.meta.url);
 
-/** What a compiler makes of a text depends on this. */
+/** A cache key for everything, besides the source, that the compiled output depends on. */
 export const compilerKey = JSON.stringify([
   versionOf('typescript'),
   versionOf('ts-node'),
@@ -32,15 +33,18 @@ function versionOf(name) {
   }
 }
 
-/** TypeScript 7 has no interface that ts-node can call. */
+/** TypeScript 7 has no API that ts-node can call. */
 const hasTsNode =
   versionOf('ts-node') !== undefined && /^[56]\./.test(versionOf('typescript') ?? '');
 
 /** @returns {Promise<(source: string, path: string) => string>} */
-export const createCompiler = () => (hasTsNode ? tsNode() : swc());
+export const createCompiler = () => (hasTsNode ? createTsNodeCompiler() : createSwcCompiler());
 
-/** Takes neither tsconfig.json nor TypeScript from the current directory: a user's project may have others. */
-async function tsNode() {
+/**
+ * Creates a ts-node compiler that ignores the current folder's tsconfig.json and TypeScript, which
+ * belong to the user's project.
+ */
+async function createTsNodeCompiler() {
   const { create } = (await import('ts-node')).default;
   const service = create({
     compiler: require.resolve('typescript'),
@@ -51,7 +55,7 @@ async function tsNode() {
   return service.compile.bind(service);
 }
 
-async function swc() {
+async function createSwcCompiler() {
   const { transformSync } = (await import('@swc/wasm-typescript')).default;
   return (/** @type {string} */ source, /** @type {string} */ path) => {
     const { code, map } = transformSync(source, {

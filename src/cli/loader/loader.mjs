@@ -1,9 +1,10 @@
 /**
- * The loader that lets Node import TypeScript, for the sources and for modules that users write: it finds `x.ts` where `x.js` was
- * asked for, compiles it (compiler.mjs), and keeps the result. Node runs it in a thread of its own, which register.mjs starts.
+ * Module hooks that let Node import TypeScript, for paxcheck's sources and for user modules. They
+ * resolve `x.js` to `x.ts`, compile it (compiler.mjs) and cache the result. Node runs them in a
+ * separate thread, which register.mjs starts.
  */
 import { createHash } from 'node:crypto';
-// This thread does nothing else meanwhile, and a file is read sooner so.
+// Synchronous reads are faster, and this thread has nothing else to do.
 import { existsSync, readFileSync } from 'node:fs';
 import { mkdir, rename, writeFile } from 'node:fs/promises';
 import process from 'node:process';
@@ -15,26 +16,29 @@ import { compilerKey, createCompiler } from './compiler.mjs';
 /** @type {ReturnType<typeof createCompiler> | undefined} */
 let compiler;
 
-/** Only a checkout has it; without it everything works, and starts a second later. */
-const CACHE = new URL('../../../node_modules/.cache/paxcheck/', import.meta.url);
+/**
+ * The compile cache exists only in a checkout. Without it, start-up takes about a second longer.
+ */
+const CACHE_FOLDER = new URL('../../../node_modules/.cache/paxcheck/', import.meta.url);
 
 /**
- * Finds `x.ts` where `x.js` or `x` was asked for and is not there.
+ * Resolves `x.js` or `x` to `x.ts` if the requested file does not exist.
  * @param {string} specifier
  * @param {ResolveHookContext} context
  * @param {Parameters<ResolveHook>[2]} nextResolve
  */
 export async function resolve(specifier, context, nextResolve) {
-  const beside = sourceBeside(specifier, context.parentURL);
-  if (beside !== undefined) return { url: beside, format: 'module', shortCircuit: true };
+  const siblingSource = resolveSiblingSource(specifier, context.parentURL);
+  if (siblingSource !== undefined)
+    return { url: siblingSource, format: 'module', shortCircuit: true };
   try {
     return await nextResolve(specifier, context);
   } catch (error) {
-    for (const candidate of candidates(specifier)) {
+    for (const candidate of typeScriptCandidates(specifier)) {
       try {
         return await nextResolve(candidate, context);
       } catch {
-        // The first error names what the author wrote.
+        // Rethrow the first error, which names the specifier that the author wrote.
       }
     }
     throw error;
@@ -42,31 +46,33 @@ export async function resolve(specifier, context, nextResolve) {
 }
 
 /**
- * Most imports are of this kind: a file of sources names another one. Node's own search would fail first, which takes longer than all the rest.
+ * A fast path for the common case of one TypeScript source importing another. Node's own resolution
+ * would fail first, which is slower than everything else here.
  * @param {string} specifier
  * @param {string | undefined} parent
  */
-function sourceBeside(specifier, parent) {
+function resolveSiblingSource(specifier, parent) {
   if (
     parent === undefined ||
     !/^\.\.?\/.*\.js$/.test(specifier) ||
     !/^file:[^?#]*\.ts$/.test(parent)
   )
     return undefined;
-  const asked = new URL(specifier, parent);
+  const requestedUrl = new URL(specifier, parent);
   const source = new URL(specifier.replace(/js$/, 'ts'), parent);
-  return !existsSync(asked) && existsSync(source) ? source.href : undefined;
+  return !existsSync(requestedUrl) && existsSync(source) ? source.href : undefined;
 }
 
 /** @param {string} specifier */
-function candidates(specifier) {
+function typeScriptCandidates(specifier) {
   if (!/^(\.{0,2}\/|\.\.?$|file:)/.test(specifier)) return [];
   if (/\.m?js$/.test(specifier)) return [specifier.replace(/js$/, 'ts')];
   return [`${specifier}.ts`, `${specifier}/index.ts`];
 }
 
 /**
- * Compiles TypeScript to an ES module, whatever the nearest package.json says: adapters are written with `import`.
+ * Compiles TypeScript to an ES module regardless of the nearest package.json, because adapters are
+ * written with `import`.
  * @param {string} url
  * @param {LoadHookContext} context
  * @param {Parameters<LoadHook>[2]} nextLoad
@@ -75,43 +81,44 @@ export async function load(url, context, nextLoad) {
   if (!/^file:[^?#]*\.m?ts([?#]|$)/.test(url)) return nextLoad(url, context);
   const path = fileURLToPath(url);
   const text = readFileSync(path, 'utf8');
-  return { format: 'module', shortCircuit: true, source: await cached(text, path) };
+  return { format: 'module', shortCircuit: true, source: await compileWithCache(text, path) };
 }
 
 /**
- * What was compiled before is not compiled again: that saves loading TypeScript.
+ * Returns the compiled source, from the cache if possible, which avoids loading TypeScript.
  * @param {string} text
  * @param {string} path
  */
-async function cached(text, path) {
+async function compileWithCache(text, path) {
   const key = createHash('sha256')
     .update(JSON.stringify([compilerKey, path, text]))
     .digest('hex');
-  const file = new URL(`${key}.mjs`, CACHE);
+  const file = new URL(`${key}.mjs`, CACHE_FOLDER);
   try {
     return readFileSync(file, 'utf8');
   } catch {
     compiler ??= createCompiler();
     const source = compile(await compiler, text, path);
-    await keep(file, source);
+    await writeCacheEntry(file, source);
     return source;
   }
 }
 
 /**
- * Written beside and renamed, so that nobody reads half of it. A cache that cannot be written is none.
+ * Writes a cache entry through a temporary file, so that no reader sees a partial entry. Write
+ * errors are ignored.
  * @param {URL} file
  * @param {string} source
  */
-async function keep(file, source) {
+async function writeCacheEntry(file, source) {
   try {
-    const part = new URL(`${file.href}.${process.pid}`);
+    const tempFile = new URL(`${file.href}.${process.pid}`);
     if (!existsSync(new URL('../../../node_modules/.package-lock.json', import.meta.url))) return;
-    await mkdir(CACHE, { recursive: true });
-    await writeFile(part, source);
-    await rename(part, file);
+    await mkdir(CACHE_FOLDER, { recursive: true });
+    await writeFile(tempFile, source);
+    await rename(tempFile, file);
   } catch {
-    // Nothing is lost but time.
+    // The cache only saves time, so continue without it.
   }
 }
 
@@ -124,7 +131,8 @@ function compile(compiler, source, path) {
   try {
     return compiler(source, path);
   } catch (error) {
-    // The compilers' own errors do not survive the way from the hooks' thread to the main one.
+    // The compilers' error objects do not survive the transfer from the hooks thread to the main
+    // thread.
     const { diagnosticText, startLine, snippet, message } =
       /** @type {{ diagnosticText?: string, startLine?: number, snippet?: string, message: string }} */ (
         error

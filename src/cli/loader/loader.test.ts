@@ -5,7 +5,10 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
-/** The loader as in a package: what it finds depends on where it lies. */
+/**
+ * A copy of the loader outside the checkout, because its location determines which compilers it
+ * finds.
+ */
 let folder: string;
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'paxcheck-loader-'));
@@ -17,7 +20,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** The compiler that comes along, and no other. */
+/** Runs types.ts through the copied loader, which can use only the bundled compiler. */
 const run = (): unknown[] => {
   const { status, stdout, stderr } = spawnSync(
     process.execPath,
@@ -27,7 +30,7 @@ const run = (): unknown[] => {
   return [stdout, stderr, status];
 };
 
-describe('TypeScript where paxcheck is installed without ts-node', () => {
+describe('the TypeScript loader without ts-node', () => {
   beforeAll(() =>
     cpSync(
       fileURLToPath(new URL('../../../node_modules/@swc', import.meta.url)),
@@ -36,9 +39,10 @@ describe('TypeScript where paxcheck is installed without ts-node', () => {
     ),
   );
 
-  it('is compiled, what is more than types included', () => expect(run()).toEqual(['42\n', '', 0]));
+  it('compiles enums and parameter properties, not only type annotations', () =>
+    expect(run()).toEqual(['42\n', '', 0]));
 
-  it('is refused with the place of what is wrong in it', () => {
+  it('reports the location of a syntax error', () => {
     writeFileSync(join(folder, 'broken.ts'), 'const answer: = 42;\n');
     const { status, stderr } = spawnSync(
       process.execPath,
@@ -54,7 +58,7 @@ describe('TypeScript where paxcheck is installed without ts-node', () => {
     expect(stderr).toMatch(/const answer: = 42/);
   });
 
-  it('beside TypeScript 7, which ts-node cannot call, too', () => {
+  it('works alongside TypeScript 7, which ts-node cannot use', () => {
     for (const [name, version] of [
       ['typescript', '7.0.2'],
       ['ts-node', '10.9.2'],

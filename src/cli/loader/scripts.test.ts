@@ -34,35 +34,35 @@ function explore(): string {
   return stdout;
 }
 
-const kept = (): string =>
+const cacheFile = (): string =>
   join(
     root,
     '.cache',
     readdirSync(join(root, '.cache')).find((name) => name.startsWith('explore.cjs'))!,
   );
 
-describe('what was compiled', () => {
-  it('is taken by later runs, and soon not written any more', () => {
-    const written = [1, 2, 3, 4].map(() => explore() && statSync(kept()).mtimeMs);
-    expect(written[3]).toBe(written[2]);
+describe('the compiled-code cache', () => {
+  it('is no longer rewritten after the first three runs', () => {
+    const modifiedTimes = [1, 2, 3, 4].map(() => explore() && statSync(cacheFile()).mtimeMs);
+    expect(modifiedTimes[3]).toBe(modifiedTimes[2]);
   });
 
-  it('is not taken for another source of the same length', () => {
+  it('is not used for a different source of the same length', () => {
     expect(explore()).toContain('safe within');
     const script = join(root, 'scripts/explore.cjs');
     writeFileSync(script, readFileSync(script, 'utf8').replaceAll('safe within', 'SAFE WITHIN'));
     expect(explore()).toContain('SAFE WITHIN');
   });
 
-  it('is not taken if it is damaged', () => {
+  it('is not used if it is corrupt', () => {
     explore();
-    for (const damaged of [readFileSync(kept()).fill(7, 100), '']) {
-      writeFileSync(kept(), damaged);
+    for (const corruptContents of [readFileSync(cacheFile()).fill(7, 100), '']) {
+      writeFileSync(cacheFile(), corruptContents);
       expect(explore()).toMatch(/^conforms/);
     }
   });
 
-  it('need not be kept', () => {
+  it('is optional if its folder cannot be created', () => {
     writeFileSync(join(root, '.cache'), '');
     expect(explore()).toMatch(/^conforms/);
   });

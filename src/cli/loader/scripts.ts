@@ -1,90 +1,101 @@
 /**
- * Runs the scripts that .ci/bundle.mjs makes, and keeps what V8 has compiled of them for the next time. Node's own cache is not there in
- * version 20, and later has nothing of the functions that are compiled when they are first called, which are nearly all.
+ * Runs the bundles that .ci/bundle.mjs builds, and caches V8's compiled code for the next run. Node
+ * 20 has no compile cache, and the cache in later versions omits lazily compiled functions, which
+ * are nearly all of them.
  */
 import type { Script } from 'node:vm';
 
-// An import would load all that these modules offer.
+// A static import would load every export of these modules, which is slower.
 const fs = process.getBuiltinModule('node:fs');
 const vm = process.getBuiltinModule('node:vm');
 
-interface Loaded {
+interface LoadedScript {
   readonly exports: object;
   readonly source: Buffer;
   readonly script: Script;
-  /** How many runs have added to what is kept. */
+  /** The number of earlier runs that contributed to the cached code. */
   readonly runs: number;
 }
 
-/** Each run calls other functions, and the first may only have asked for help. */
-const RUNS = 3;
-/** A kept file begins with a checksum of the source and of the rest, then a byte for the runs. V8 itself compares only lengths, and runs whatever it is given. */
-const SUM = 4;
+/**
+ * The cache is rewritten for this many runs, because each may call different functions and the
+ * first may only print help.
+ */
+const MAX_CACHE_UPDATES = 3;
+/**
+ * A cache file starts with a checksum of the source and the rest of the file, followed by one byte
+ * for the run count. The checksum is needed because V8 compares only lengths and executes whatever
+ * it is given.
+ */
+const CHECKSUM_BYTES = 4;
 
-function checksum(source: Buffer, kept: Buffer): number {
+function checksum(source: Buffer, cacheEntry: Buffer): number {
   const { crc32 } = process.getBuiltinModule('node:zlib');
-  return crc32(kept.subarray(SUM), crc32(source));
+  return crc32(cacheEntry.subarray(CHECKSUM_BYTES), crc32(source));
 }
 
 export class Scripts {
-  private readonly loaded = new Map<string, Loaded>();
+  private readonly loaded = new Map<string, LoadedScript>();
 
   constructor(
     private readonly folder: URL,
     private readonly cache: URL,
   ) {}
 
-  /** What the script with this name exports. */
+  /** Loads the named bundle and returns its exports. */
   load(name: string): unknown {
-    const known = this.loaded.get(name);
-    if (known !== undefined) return known.exports;
+    const alreadyLoaded = this.loaded.get(name);
+    if (alreadyLoaded !== undefined) return alreadyLoaded.exports;
     const url = new URL(name, this.folder);
     const source = fs.readFileSync(url);
-    const kept = this.kept(name, source);
+    const cacheEntry = this.kept(name, source);
     const script = new vm.Script(
       `(function (exports, require, scriptUrl) {'use strict';${source.toString()}\n})`,
-      { filename: url.href, cachedData: kept?.subarray(SUM + 1) },
+      { filename: url.href, cachedData: cacheEntry?.subarray(CHECKSUM_BYTES + 1) },
     );
     const exports = {};
     this.loaded.set(name, {
       exports,
       source,
       script,
-      runs: kept === undefined || script.cachedDataRejected === true ? 0 : kept[SUM]!,
+      runs:
+        cacheEntry === undefined || script.cachedDataRejected === true
+          ? 0
+          : cacheEntry[CHECKSUM_BYTES]!,
     });
     const require = (id: string): unknown =>
       id.startsWith('./')
         ? this.load(id.slice(2))
         : (process.getBuiltinModule(id) ??
           process.getBuiltinModule('node:module').createRequire(url)(id));
-    (script.runInThisContext() as (...given: unknown[]) => void)(exports, require, url.href);
+    (script.runInThisContext() as (...args: unknown[]) => void)(exports, require, url.href);
     return exports;
   }
 
-  /** Writes down what is compiled by now. */
+  /** Writes the code compiled so far to the cache. */
   keep(): void {
     try {
       for (const [name, { source, script, runs }] of this.loaded) {
-        if (runs >= RUNS) continue;
+        if (runs >= MAX_CACHE_UPDATES) continue;
         fs.mkdirSync(this.cache, { recursive: true });
-        const kept = Buffer.concat([
-          Buffer.alloc(SUM),
+        const cacheEntry = Buffer.concat([
+          Buffer.alloc(CHECKSUM_BYTES),
           Buffer.of(runs + 1),
           script.createCachedData(),
         ]);
-        kept.writeUInt32LE(checksum(source, kept));
-        // Whoever reads it meanwhile finds another checksum.
-        fs.writeFileSync(this.fileOf(name), kept);
+        cacheEntry.writeUInt32LE(checksum(source, cacheEntry));
+        // The write need not be atomic, because a concurrent reader will see a checksum mismatch.
+        fs.writeFileSync(this.fileOf(name), cacheEntry);
       }
     } catch {
-      // An installation that may only be read does without.
+      // A read-only installation runs without the cache.
     }
   }
 
   private kept(name: string, source: Buffer): Buffer | undefined {
     try {
-      const kept = fs.readFileSync(this.fileOf(name));
-      return kept.readUInt32LE() === checksum(source, kept) ? kept : undefined;
+      const cacheEntry = fs.readFileSync(this.fileOf(name));
+      return cacheEntry.readUInt32LE() === checksum(source, cacheEntry) ? cacheEntry : undefined;
     } catch {
       return undefined;
     }

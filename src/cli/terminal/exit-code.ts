@@ -1,4 +1,4 @@
-/** What scripts can trust. */
+/** The documented exit codes, which scripts may rely on. */
 
 import type { Verdict } from '../../../model/rules/rules.js';
 export const EXIT = {
@@ -11,6 +11,6 @@ export const EXIT = {
   usage: 64,
 } as const;
 
-/** `deviates` is a warning unless asked to be strict. */
+/** Returns the exit code for a verdict. `deviates` fails only in strict mode. */
 export const exitCodeOf = (verdict: Verdict, strict = false): number =>
   verdict === 'deviates' ? (strict ? EXIT.unsafe : EXIT.conforms) : EXIT[verdict];

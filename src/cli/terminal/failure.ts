@@ -1,4 +1,4 @@
-/** Errors as a person can use them: what is wrong, where, and what to do next. */
+/** Prints errors for users: what is wrong, where, and what to do next. */
 import { CheckpointError } from '../../engine/threads/errors.js';
 import { LimitError } from '../../base/base.js';
 import { TempFolderError } from '../../base/temp-error.js';

@@ -1,20 +1,20 @@
-/** The files that a command line names. */
+/** Opens the input files named on the command line. */
 import { printable } from '../../trace/parse/show.js';
 import type { TraceSourceFile } from '../../trace/files/files.js';
 import { openTraces } from '../../trace/files/files.js';
 import type { LeftOut, Wanted } from '../../trace/files/folder.js';
 import { TRACES } from '../../trace/files/folder.js';
 
-/** The same as openTraces, which tells here of what it leaves out. */
+/** Opens a file or folder like `openTraces`, and reports skipped files on standard error. */
 export const openGiven = (path: string, wanted: Wanted = TRACES): AsyncGenerator<TraceSourceFile> =>
-  openTraces(path, { wanted, leftOut: tellLeftOut });
+  openTraces(path, { wanted, leftOut: reportSkippedFiles });
 
-const MOST = 20;
+const MAX_LISTED_FILES = 20;
 
-/** In a folder of many things the first are enough to see what kind of files they are. */
-function tellLeftOut(files: readonly LeftOut[]): void {
-  for (const { file, why } of files.slice(0, MOST))
+/** Lists only the first few skipped files, which is enough to show what kind they are. */
+function reportSkippedFiles(files: readonly LeftOut[]): void {
+  for (const { file, why } of files.slice(0, MAX_LISTED_FILES))
     console.error(`paxcheck: ${printable(file)}: not read: ${why}`);
-  if (files.length > MOST)
-    console.error(`paxcheck: and ${files.length - MOST} more files that are not read`);
+  if (files.length > MAX_LISTED_FILES)
+    console.error(`paxcheck: and ${files.length - MAX_LISTED_FILES} more files that are not read`);
 }

@@ -1,4 +1,7 @@
-/** Parsers of option values that several commands share. Each throws commander's InvalidArgumentError with what was expected. */
+/**
+ * Option value parsers shared by several commands. Each throws an error that says what was
+ * expected.
+ */
 import { InvalidArgumentError } from '@commander-js/extra-typings';
 import type { Quorums } from '../../../model/quorum.js';
 import { flexible, grid, majorities } from '../../../model/quorum.js';
@@ -6,25 +9,25 @@ import { UsageError } from './usage-error.js';
 
 export const MAX_THREADS = 32;
 
-/** The reports that "check" and "drive" can write. */
+/** The output formats of both `check` and `drive`. */
 export const FORMATS = ['text', 'json', 'junit', 'sarif', 'github', 'html'] as const;
 export type Format = (typeof FORMATS)[number];
 
-/** Those of one implementation. */
+/** The output formats of commands that test a single implementation. */
 export const DRIVE_FORMATS = [...FORMATS, 'badge', 'badge-json'] as const;
 export type DriveFormat = (typeof DRIVE_FORMATS)[number];
 
-/** A whole number from `least` to `most`. */
+/** Returns a parser for an integer from `min` to `max`. */
 export const wholeNumber =
-  (least: number, most: number) =>
+  (min: number, max: number) =>
   (text: string): number => {
     const number = Number(text);
-    if (!/^\d+$/.test(text) || number < least || number > most)
-      throw new InvalidArgumentError(`Expected a whole number from ${least} to ${most}.`);
+    if (!/^\d+$/.test(text) || number < min || number > max)
+      throw new InvalidArgumentError(`Expected a whole number from ${min} to ${max}.`);
     return number;
   };
 
-/** A number above zero. */
+/** Parses a number greater than zero. */
 export const positive = (text: string): number => {
   const number = Number(text);
   if (!(number > 0) || !Number.isFinite(number))
@@ -32,21 +35,29 @@ export const positive = (text: string): number => {
   return number;
 };
 
-/** A number, zero or above. */
+/** Parses a number that is zero or greater. */
 export const notNegative = (text: string): number => (text.trim() === '0' ? 0 : positive(text));
 
-const UNITS: Readonly<Record<string, number>> = { '': 2 ** 20, k: 2 ** 10, m: 2 ** 20, g: 2 ** 30 };
+const BYTES_PER_UNIT: Readonly<Record<string, number>> = {
+  '': 2 ** 20,
+  k: 2 ** 10,
+  m: 2 ** 20,
+  g: 2 ** 30,
+};
 
-/** Bytes: `512M`, `4G`; without a unit, megabytes. */
+/** Parses a memory size such as `512M` or `4G` into bytes. The default unit is megabytes. */
 export function bytes(text: string): number {
   const match = /^(\d+(?:\.\d+)?)([kmg]?)b?$/i.exec(text);
-  const amount = match === null ? 0 : Number(match[1]) * UNITS[match[2]!.toLowerCase()]!;
+  const amount = match === null ? 0 : Number(match[1]) * BYTES_PER_UNIT[match[2]!.toLowerCase()]!;
   if (!(amount >= 1) || !Number.isSafeInteger(Math.floor(amount)))
     throw new InvalidArgumentError('Expected an amount of memory such as 512M or 4G.');
   return Math.floor(amount);
 }
 
-/** `majority`, `Q1,Q2` (sizes) or `RxC` (a grid), for this many acceptors. */
+/**
+ * Parses `majority`, `Q1,Q2` (phase sizes) or `RxC` (a grid) into quorums for the given number of
+ * acceptors.
+ */
 export function quorumsFor(text: string, acceptors: number): Quorums {
   if (text === 'majority') return majorities(acceptors);
   const sizes = /^(\d+),(\d+)$/.exec(text);
@@ -59,19 +70,25 @@ export function quorumsFor(text: string, acceptors: number): Quorums {
       );
     return flexible(acceptors, q1, q2);
   }
-  const shape = /^(\d+)x(\d+)$/.exec(text);
-  if (shape && Number(shape[1]) * Number(shape[2]) === acceptors)
-    return grid(Number(shape[1]), Number(shape[2]));
+  const gridMatch = /^(\d+)x(\d+)$/.exec(text);
+  if (gridMatch && Number(gridMatch[1]) * Number(gridMatch[2]) === acceptors)
+    return grid(Number(gridMatch[1]), Number(gridMatch[2]));
   throw new UsageError(
     `--quorums ${text}: expected majority, two sizes such as 3,2, or a grid such as 2x2 with as many cells as acceptors (${acceptors})`,
     'leave it out for majorities',
   );
 }
 
-/** Collects a repeatable option. */
-export const collect = (item: string, soFar: string[]): string[] => [...soFar, item];
+/** Appends one more value of a repeatable option. */
+export const collect = (item: string, previousItems: string[]): string[] => [
+  ...previousItems,
+  item,
+];
 
-/** An option whose file was forgotten would take the `--` before a command for it. */
+/**
+ * Parses a file name. It rejects `--`, which an option would otherwise consume if its file name was
+ * omitted.
+ */
 export function fileName(text: string): string {
   if (text === '--') throw new InvalidArgumentError('Expected the name of a file before --.');
   return text;

@@ -8,31 +8,36 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { bundled } from '../../../.ci/bundled.mjs';
 
-const UNSAFE = fileURLToPath(new URL('../../../traces/rejected/mutant-A1.ndjson', import.meta.url));
+const UNSAFE_TRACE = fileURLToPath(
+  new URL('../../../traces/rejected/mutant-A1.ndjson', import.meta.url),
+);
 
 let folder = '';
 beforeAll(() => void (folder = mkdtempSync(join(tmpdir(), 'print-test-'))));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const start = (args: readonly string[]) =>
+const startCli = (args: readonly string[]) =>
   spawn(process.execPath, [bundled('src/cli/main.js'), ...args], {
     stdio: ['ignore', 'pipe', 'pipe'],
   });
 
-describe('whoever stops reading changes no exit code', () => {
+describe('closing the output pipe does not change the exit code', () => {
   it.each([
-    ['the report', ['check', UNSAFE], 1],
-    ['more than a pipe holds', ['convert', '--to', 'itf', UNSAFE], 0],
-  ])('%s', async (_, args, code) => {
-    const child = start(args);
+    ['the report', ['check', UNSAFE_TRACE], 1],
+    ['more than a pipe holds', ['convert', '--to', 'itf', UNSAFE_TRACE], 0],
+  ])('when printing %s', async (_, args, code) => {
+    const child = startCli(args);
     child.stdout.destroy();
     child.stderr.destroy();
     expect(await once(child, 'exit')).toEqual([code, null]);
   });
 });
 
-/** Forgets its promise, so that there is something to tell; `first` is what it does to standard output. */
-const moduleThat = (first: string): string => `${first}
+/**
+ * Returns the source of a faulty acceptor module that prints on every message. `prelude` is code
+ * that tampers with standard output.
+ */
+const moduleSource = (prelude: string): string => `${prelude}
 export const createAcceptor = () => ({
   deliver({ kind, ballot, value }) {
     console.log('got', kind);
@@ -42,17 +47,17 @@ export const createAcceptor = () => ({
 });
 `;
 
-describe('a module has no say in the report', () => {
+describe('a user module cannot corrupt the report', () => {
   it.each([
     ['prints', ''],
     ['silences the console', 'console.log = () => {};'],
     ['silences standard output', 'process.stdout.write = () => true;'],
-  ])('%s', async (name, first) => {
+  ])('even if it %s', async (name, prelude) => {
     const file = join(folder, `${name.replaceAll(' ', '-')}.mjs`);
-    writeFileSync(file, moduleThat(first));
-    const child = start(['drive', '--json', '--length', '2', '--module', file]);
-    const [report, said] = await Promise.all([text(child.stdout), text(child.stderr)]);
+    writeFileSync(file, moduleSource(prelude));
+    const child = startCli(['drive', '--json', '--length', '2', '--module', file]);
+    const [report, stderr] = await Promise.all([text(child.stdout), text(child.stderr)]);
     expect(JSON.parse(report)).toMatchObject({ format: 'paxcheck-drive', verdict: 'unsafe' });
-    expect(said.includes('got prepare')).toBe(first === '');
+    expect(stderr.includes('got prepare')).toBe(prelude === '');
   });
 });

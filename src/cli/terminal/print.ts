@@ -1,41 +1,47 @@
-/** Standard output is the report's: nobody else writes there, and whoever stops reading it changes no verdict. */
+/** Reserves standard output for the report, and keeps a closed pipe from changing the exit code. */
 import { once } from 'node:events';
 import { EXIT } from './exit-code.js';
 
 type Write = typeof process.stdout.write;
 
-let own: Write | undefined;
+let originalWrite: Write | undefined;
 
-/** A line of the report. */
+/** Prints a line of the report to the real standard output. */
 export function print(text: string): void {
-  if (own === undefined) console.log(text);
-  else own(`${text}\n`);
+  if (originalWrite === undefined) console.log(text);
+  else originalWrite(`${text}\n`);
 }
 
-/** From here on whatever a module prints goes to standard error, and `print` does without what it may have replaced. To be called before the module is loaded. */
+/**
+ * Redirects all other writes from standard output to standard error, and protects `print` from a
+ * module that replaces the output functions. Call this before loading a user module.
+ */
 export function divertPrints(): void {
-  if (own !== undefined) return;
-  own = process.stdout.write.bind(process.stdout);
+  if (originalWrite !== undefined) return;
+  originalWrite = process.stdout.write.bind(process.stdout);
   process.stdout.write = process.stderr.write.bind(process.stderr);
 }
 
-/** Text that need not fit into memory, as fast as it is read. Ends early if nobody reads on. */
+/** Streams text to standard output with backpressure. Stops early if the reader closes the pipe. */
 export async function printChunks(chunks: Iterable<string>): Promise<void> {
   const { stdout } = process;
   try {
     for (const chunk of chunks)
       if (!stdout.write(chunk) && !stdout.destroyed) await once(stdout, 'drain');
   } catch (error) {
-    if (!isClosed(error)) throw error;
+    if (!isBrokenPipe(error)) throw error;
   }
 }
 
-const isClosed = (error: unknown): boolean => (error as NodeJS.ErrnoException).code === 'EPIPE';
+const isBrokenPipe = (error: unknown): boolean => (error as NodeJS.ErrnoException).code === 'EPIPE';
 
-/** `| head -1` closes a pipe before all is told: that is no error, and the exit code is still that of the verdict. What cannot be written for another reason is lost. */
+/**
+ * Ignores a closed pipe, as with `| head -1`, so that the exit code still reflects the verdict. Any
+ * other write error loses the report, and exits as inconclusive.
+ */
 export function outliveReaders(): void {
   process.stdout.on('error', (error) => {
-    if (!isClosed(error)) process.exit(EXIT.inconclusive);
+    if (!isBrokenPipe(error)) process.exit(EXIT.inconclusive);
   });
   process.stderr.on('error', () => undefined);
 }

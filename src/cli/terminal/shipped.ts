@@ -1,36 +1,50 @@
-/** Files that come with paxcheck, as one types their names: what an example in a help text names is there, wherever paxcheck is installed. */
+/**
+ * Locates files that ship with paxcheck, so that paths in help texts work wherever it is installed.
+ */
 import { existsSync } from 'node:fs';
 import { isAbsolute, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** The folder of package.json, above the sources or above dist. */
-const ROOT =
+/** The folder that contains package.json, whether running from src/ or dist/. */
+const PACKAGE_ROOT =
   ['../../../', '../../../../']
     .map((path) => fileURLToPath(new URL(path, import.meta.url)))
     .find((folder) => existsSync(join(folder, 'package.json'))) ?? '.';
 
-/** Where a file or folder is that a checkout and a package both have. */
-export const inPackage = (path: string): string => join(ROOT, path);
+/**
+ * Returns the absolute path of a file or folder that exists both in a checkout and in the package.
+ */
+export const inPackage = (path: string): string => join(PACKAGE_ROOT, path);
 
-/** From the current folder. `path` is that of a checkout; of a TypeScript file a package may have only what was compiled from it. */
+/**
+ * Returns the path of a shipped file as the user would type it from the current folder. `path` is
+ * the path in a checkout; the package may have only the compiled form of a TypeScript file.
+ */
 export function shipped(path: string): string {
-  const found =
+  const existingPath =
     [path, join('dist', path.replace(/\.ts$/, '.js'))]
-      .map((name) => join(ROOT, name))
+      .map((name) => join(PACKAGE_ROOT, name))
       .find(existsSync) ?? path;
-  const near = relative('', found);
-  const typed = isAbsolute(near) || near.length < found.length ? near : found;
-  return /^[\w./\\:@+-]+$/.test(typed) ? typed : JSON.stringify(typed);
+  const relativePath = relative('', existingPath);
+  const displayPath =
+    isAbsolute(relativePath) || relativePath.length < existingPath.length
+      ? relativePath
+      : existingPath;
+  return /^[\w./\\:@+-]+$/.test(displayPath) ? displayPath : JSON.stringify(displayPath);
 }
 
-/** Lines of a help text: each command, and what it does in one column. */
-export function examples(...lines: readonly (readonly [command: string, what?: string])[]): string {
+/** Formats example commands for a help text, with their descriptions aligned in a column. */
+export function examples(
+  ...lines: readonly (readonly [command: string, description?: string])[]
+): string {
   const width = Math.max(
-    ...lines.filter(([, what]) => what !== undefined).map(([command]) => command.length),
+    ...lines
+      .filter(([, description]) => description !== undefined)
+      .map(([command]) => command.length),
   );
   return lines
-    .map(([command, what]) =>
-      what === undefined ? `  ${command}` : `  ${command.padEnd(width)}    ${what}`,
+    .map(([command, description]) =>
+      description === undefined ? `  ${command}` : `  ${command.padEnd(width)}    ${description}`,
     )
     .join('\n');
 }

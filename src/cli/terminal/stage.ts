@@ -1,4 +1,4 @@
-/** The teaching page in a browser, with traces to open in it. */
+/** Opens the teaching page in a browser, optionally with traces loaded. */
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -6,11 +6,15 @@ import { UsageError } from './usage-error.js';
 import type { GivenTrace } from './web-server.js';
 import { servePage } from './web-server.js';
 
-/** Beside the code in dist/; from source, in the dist/ that was built last. */
-const places = ['../../web/page.html', '../../../dist/src/web/page.html'].map(
+/**
+ * The possible locations of the built page: beside the code in dist/, or in the last build when
+ * running from source.
+ */
+const PAGE_LOCATIONS = ['../../web/page.html', '../../../dist/src/web/page.html'].map(
   (path) => new URL(path, import.meta.url),
 );
-export const builtPage = (): URL | undefined => places.find((place) => existsSync(place));
+export const builtPage = (): URL | undefined =>
+  PAGE_LOCATIONS.find((location) => existsSync(location));
 
 export function pageText(): string {
   const file = builtPage() ?? buildPage();
@@ -22,25 +26,32 @@ export function pageText(): string {
   return readFileSync(file, 'utf8');
 }
 
-/** A clone has what it takes, once `npm start` has installed it. */
+/**
+ * Builds the page in a checkout, where `npm start` has installed the build tools. Returns undefined
+ * if it cannot be built.
+ */
 function buildPage(): URL | undefined {
-  const tool = new URL('../../../.ci/page.mjs', import.meta.url);
-  if (!existsSync(tool)) return undefined;
+  const buildScript = new URL('../../../.ci/page.mjs', import.meta.url);
+  if (!existsSync(buildScript)) return undefined;
   console.error('paxcheck: building the page, this once ...');
-  spawnSync(process.execPath, [fileURLToPath(tool), fileURLToPath(places.at(-1)!)], {
+  spawnSync(process.execPath, [fileURLToPath(buildScript), fileURLToPath(PAGE_LOCATIONS.at(-1)!)], {
     stdio: ['ignore', 'ignore', 'inherit'],
   });
   return builtPage();
 }
 
-const OPENERS: Readonly<Partial<Record<NodeJS.Platform, readonly [string, ...string[]]>>> = {
-  darwin: ['open'],
-  win32: ['cmd', '/c', 'start', ''],
-};
+const BROWSER_COMMANDS: Readonly<Partial<Record<NodeJS.Platform, readonly [string, ...string[]]>>> =
+  {
+    darwin: ['open'],
+    win32: ['cmd', '/c', 'start', ''],
+  };
 
-/** A browser that cannot be started is no error: the address is printed. */
+/**
+ * Opens the address in the default browser. Failure is only a warning, because the address is also
+ * printed.
+ */
 function openInBrowser(address: string): void {
-  const [command, ...args] = OPENERS[process.platform] ?? ['xdg-open'];
+  const [command, ...args] = BROWSER_COMMANDS[process.platform] ?? ['xdg-open'];
   const child = spawn(command, [...args, address], { stdio: 'ignore', detached: true });
   child.on('error', () =>
     console.error(`paxcheck: no browser could be started (${command}); open the address yourself`),
@@ -48,20 +59,23 @@ function openInBrowser(address: string): void {
   child.unref();
 }
 
-/** Until Ctrl-C. `print` is given the address. */
+/** Serves the page until Ctrl-C, and passes its address to `print`. */
 export async function serveStage(
   page: string,
-  given: readonly GivenTrace[],
+  traces: readonly GivenTrace[],
   { port = 0, open = true, print = console.log as (text: string) => void } = {},
 ): Promise<void> {
-  const { address, closed, close } = await servePage(page, given, port);
+  const { address, closed, close } = await servePage(page, traces, port);
   print(`${address}\nCtrl-C ends it.`);
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, close);
   if (open) openInBrowser(address);
   await closed;
 }
 
-/** After a report: the run that it is about, if there is one. The report has stdout for itself. */
+/**
+ * Shows a report's counterexample in the browser, if there is one. Messages go to standard error,
+ * because standard output holds the report.
+ */
 export async function openRun(name: string, trace: string | undefined): Promise<void> {
   const print = (text: string): void => console.error(text);
   if (trace === undefined) print('paxcheck: --open: there is no run to show');

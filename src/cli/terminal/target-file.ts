@@ -1,21 +1,24 @@
-/** A file that is written bit by bit, and is there when it is whole. */
+/** Helpers for output files that are written incrementally but appear only when complete. */
 import { randomBytes } from 'node:crypto';
 import { accessSync, closeSync, constants, existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
 import { mayBeTrace } from '../../trace/files/folder.js';
 import { UsageError } from './usage-error.js';
 
-/** What is to be opened, and what it becomes: beside a file, or at the end of a link; a device or pipe is written to as it is. */
+/**
+ * Returns the final path of an output file, with links resolved, and the path to write to: a
+ * temporary file beside it, or the target itself for a device or pipe.
+ */
 export function placeFor(file: string): { target: string; open: string } {
   const exists = existsSync(file);
-  const isSpecial = exists && !statSync(file).isFile();
-  // What a pipe links to has no path.
-  const target = exists && !isSpecial ? realpathSync(file) : file;
-  // Renaming would replace a file that its owner has locked.
+  const isDeviceOrPipe = exists && !statSync(file).isFile();
+  // A pipe has no real path to resolve.
+  const target = exists && !isDeviceOrPipe ? realpathSync(file) : file;
+  // Check permissions, because renaming would replace even a read-only file.
   if (exists) accessSync(target, constants.W_OK);
   return {
     target,
-    open: isSpecial
+    open: isDeviceOrPipe
       ? target
       : join(dirname(target), `.paxcheck-${process.pid}-${randomBytes(4).toString('hex')}.tmp`),
   };
@@ -25,11 +28,14 @@ export function closeQuietly(descriptor: number): void {
   try {
     closeSync(descriptor);
   } catch {
-    // It was closed already; the error that led here is the one to tell.
+    // The descriptor was already closed. The caller's original error is the one to report.
   }
 }
 
-/** Throws UsageError if the file is one of those that are read: a log that is written over is lost. */
+/**
+ * Throws UsageError if the output file is also an input, because overwriting it would destroy the
+ * log.
+ */
 export function refuseInput(option: string, file: string, inputs: readonly string[]): void {
   if (!existsSync(file)) return;
   const target = statSync(file);

@@ -1,8 +1,10 @@
 /**
- * The terminal: colours and width where a person looks; no colours in a pipe, or with NO_COLOR, and 80 columns.
+ * Terminal colours and width. Output to a pipe has no colours and 80 columns, and NO_COLOR also
+ * disables colours.
  *
- * The folder has what commands share of the world outside: options.ts reads what was typed, target-file.ts and save-text.ts write
- * files, progress.ts tells what is being done, failure.ts what went wrong, and exit-code.ts is for scripts.
+ * This folder holds the I/O that commands share: options.ts parses option values, target-file.ts
+ * and save-text.ts write files, progress.ts shows progress, failure.ts prints errors, and
+ * exit-code.ts defines the exit codes.
  */
 import { styleText } from 'node:util';
 import type { Verdict } from '../../../model/rules/rules.js';
@@ -11,7 +13,9 @@ type Style = Parameters<typeof styleText>[0];
 
 export const wantsColour = (): boolean => process.stdout.isTTY && !process.env.NO_COLOR;
 
-/** At least 40: less is not worth breaking lines for. */
+/**
+ * Returns the terminal width in columns, but at least 40, because narrower wrapping is unreadable.
+ */
 export const textWidth = (): number => Math.max(40, process.stdout.columns || 80);
 
 export const paint = (style: Style, text: string, colour = wantsColour()): string =>
@@ -24,6 +28,8 @@ const VERDICT_STYLE: Readonly<Record<Verdict, Style>> = {
   inconclusive: 'yellow',
 };
 
-/** `colour`: for threads, which do not see the terminal. */
+/**
+ * Colours a verdict. Worker threads pass `colour` explicitly, because they cannot see the terminal.
+ */
 export const paintVerdict = (verdict: Verdict, colour = wantsColour()): string =>
   paint(['bold', VERDICT_STYLE[verdict]] as Style, verdict, colour);

@@ -1,4 +1,4 @@
-/** The command line makes no sense: exit code 64. */
+/** An invalid command line. It leads to exit code 64. */
 export class UsageError extends Error {
   override readonly name = 'UsageError';
   constructor(

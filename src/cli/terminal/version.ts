@@ -1,12 +1,12 @@
-/** The version of the package, from the package.json above the sources or above dist. */
+/** Reads the package version from package.json, whether running from src/ or dist/. */
 import { existsSync, readFileSync } from 'node:fs';
 
 const candidates = ['../../../package.json', '../../../../package.json'].map(
   (path) => new URL(path, import.meta.url),
 );
-const found = candidates.find((url) => existsSync(url));
+const packageJsonUrl = candidates.find((url) => existsSync(url));
 
 export const VERSION: string =
-  found === undefined
+  packageJsonUrl === undefined
     ? 'unknown'
-    : (JSON.parse(readFileSync(found, 'utf8')) as { version: string }).version;
+    : (JSON.parse(readFileSync(packageJsonUrl, 'utf8')) as { version: string }).version;

@@ -1,4 +1,7 @@
-/** Serves one page to this machine, and to nobody else: it listens on loopback, and answers requests for its own name only. */
+/**
+ * Serves a single page to the local machine only. The server listens on loopback and rejects
+ * requests with a foreign Host header.
+ */
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
@@ -10,18 +13,18 @@ import { TraceError } from '../../trace/parse/errors.js';
 import { UsageError } from './usage-error.js';
 
 const HOST = '127.0.0.1';
-const NAMES = [HOST, 'localhost', '[::1]'];
+const LOOPBACK_NAMES = [HOST, 'localhost', '[::1]'];
 
-/** The trace goes into the page. */
+/** The size limit for a trace, which is embedded in the page. */
 export const MAX_TRACE_BYTES = 64 * 2 ** 20;
 
 export interface GivenTrace {
   readonly name: string;
-  /** As they are: the page looks for itself whether they are text. */
+  /** The raw contents. The page itself checks whether they are text. */
   readonly bytes: Buffer;
 }
 
-/** Throws UsageError for a file that cannot be read, or is too large for a page. */
+/** Reads a file unchanged. Throws UsageError if it is unreadable or too large to embed. */
 export function loadTrace(file: string): GivenTrace {
   try {
     const { size } = statSync(file);
@@ -40,40 +43,48 @@ export function loadTrace(file: string): GivenTrace {
   }
 }
 
-/** The same as the page can read it: unpacked, and without what a log has around it. What is wrong with a file, the page says. */
+/**
+ * Reads a trace for the page, decompressed and extracted from any surrounding log lines. On a trace
+ * error it returns the raw file, so that the page reports the error.
+ */
 export async function loadPlain(file: string): Promise<GivenTrace> {
-  const given = loadTrace(file);
+  const rawFile = loadTrace(file);
   const chunks: Uint8Array[] = [];
   let bytes = 0;
   try {
     for await (const chunk of openTrace(file).input) {
       bytes += chunk.length;
-      if (bytes > MAX_TRACE_BYTES) return given;
+      if (bytes > MAX_TRACE_BYTES) return rawFile;
       chunks.push(chunk);
     }
   } catch (error) {
-    if (error instanceof TraceError) return given;
+    if (error instanceof TraceError) return rawFile;
     throw error;
   }
-  return { ...given, bytes: Buffer.concat(chunks) };
+  return { ...rawFile, bytes: Buffer.concat(chunks) };
 }
 
 export interface Served {
   readonly address: string;
-  /** When it does not serve any more. */
+  /** Resolves when the server has stopped. */
   readonly closed: Promise<void>;
   readonly close: () => void;
 }
 
-/** Port 0: any that is free. Rejects with UsageError if the port is taken. */
+/**
+ * Starts the server. Port 0 selects a free port. Rejects with UsageError if the port is
+ * unavailable.
+ */
 export async function servePage(
   page: string,
-  given: readonly GivenTrace[] = [],
+  traces: readonly GivenTrace[] = [],
   port = 0,
 ): Promise<Served> {
-  const body = given.length === 0 ? page : withTraces(page, given);
-  const server = createServer((request, response) => answer(request, response, body, allowed));
-  const allowed = new Set<string>();
+  const body = traces.length === 0 ? page : withTraces(page, traces);
+  const server = createServer((request, response) =>
+    handleRequest(request, response, body, allowedHosts),
+  );
+  const allowedHosts = new Set<string>();
   await new Promise<void>((resolve, reject) => {
     server.once('error', (error: NodeJS.ErrnoException) =>
       reject(
@@ -85,10 +96,10 @@ export async function servePage(
     );
     server.listen(port, HOST, resolve);
   });
-  const { port: actual } = server.address() as AddressInfo;
-  for (const name of NAMES) allowed.add(`${name}:${actual}`);
+  const { port: actualPort } = server.address() as AddressInfo;
+  for (const name of LOOPBACK_NAMES) allowedHosts.add(`${name}:${actualPort}`);
   return {
-    address: `http://${HOST}:${actual}/`,
+    address: `http://${HOST}:${actualPort}/`,
     closed: new Promise((resolve) => server.once('close', resolve)),
     close: () => {
       server.close();
@@ -97,30 +108,33 @@ export async function servePage(
   };
 }
 
-/** Data in an element that no browser runs. */
-const withTraces = (page: string, given: readonly GivenTrace[]): string =>
+/** Embeds the traces in the page as a JSON element, which browsers do not execute. */
+const withTraces = (page: string, traces: readonly GivenTrace[]): string =>
   page.replace(
     '<script id="code">',
     () =>
-      `<script type="application/json" id="given">${JSON.stringify(given.map(({ name, bytes }) => ({ name, base64: bytes.toString('base64') }))).replaceAll('<', '\\u003c')}</script>\n<script id="code">`,
+      `<script type="application/json" id="given">${JSON.stringify(traces.map(({ name, bytes }) => ({ name, base64: bytes.toString('base64') }))).replaceAll('<', '\\u003c')}</script>\n<script id="code">`,
   );
 
-function answer(
+function handleRequest(
   { method, url, headers }: IncomingMessage,
   response: ServerResponse,
   body: string,
-  allowed: ReadonlySet<string>,
+  allowedHosts: ReadonlySet<string>,
 ): void {
-  const refusal = refusalOf(method, url, allowed.has(headers.host ?? ''));
+  const refusal = refusalOf(method, url, allowedHosts.has(headers.host ?? ''));
   if (refusal !== null) {
     response
-      .writeHead(refusal.status, { ...HEADERS, 'Content-Type': 'text/plain; charset=utf-8' })
+      .writeHead(refusal.status, {
+        ...SECURITY_HEADERS,
+        'Content-Type': 'text/plain; charset=utf-8',
+      })
       .end(`${refusal.text}\n`);
     return;
   }
   response.writeHead(200, {
-    ...HEADERS,
-    'Content-Security-Policy': policyOf(body),
+    ...SECURITY_HEADERS,
+    'Content-Security-Policy': contentSecurityPolicy(body),
     'Content-Type': 'text/html; charset=utf-8',
     'Content-Length': Buffer.byteLength(body),
   });
@@ -130,10 +144,11 @@ function answer(
 function refusalOf(
   method: string | undefined,
   url: string | undefined,
-  isOurs: boolean,
+  isAllowedHost: boolean,
 ): { readonly status: number; readonly text: string } | null {
-  // A page of somebody else that had its name lead here would be asked for under that name.
-  if (!isOurs) return { status: 403, text: 'This page is for this machine only.' };
+  // Prevents DNS rebinding: a foreign site whose name resolves to this machine would send that name
+  // as the Host.
+  if (!isAllowedHost) return { status: 403, text: 'This page is for this machine only.' };
   if (method !== 'GET' && method !== 'HEAD')
     return { status: 405, text: 'There is nothing to change here.' };
   return url === '/' || url === '/index.html'
@@ -141,7 +156,7 @@ function refusalOf(
     : { status: 404, text: 'There is only one page here: /' };
 }
 
-const HEADERS = {
+const SECURITY_HEADERS = {
   'Cache-Control': 'no-store',
   'Referrer-Policy': 'no-referrer',
   'X-Content-Type-Options': 'nosniff',
@@ -150,8 +165,8 @@ const HEADERS = {
   'Cross-Origin-Resource-Policy': 'same-origin',
 };
 
-/** What the page says of itself, and that nobody may put it in a frame. */
-function policyOf(body: string): string {
+/** Returns the page's content security policy, which also forbids embedding it in a frame. */
+function contentSecurityPolicy(body: string): string {
   const script = /<script id="code">([\s\S]*?)<\/script>/.exec(body)?.[1] ?? '';
   return `default-src 'none'; script-src 'sha256-${createHash('sha256').update(script).digest('base64')}'; worker-src blob:; connect-src 'none'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'`;
 }

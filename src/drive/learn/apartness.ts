@@ -1,59 +1,87 @@
-/** Apartness (Vaandrager et al. 2022): two sequences lead to different states if some continuation, observed after both, was answered differently. */
+/**
+ * Apartness (Vaandrager et al. 2022): two input sequences lead to different acceptor states if the
+ * same suffix was observed after both and produced different answers. Such a suffix is called a
+ * witness.
+ */
 import type { Word } from '../acceptor/alphabet.js';
 import type { Cursor, Observations } from '../acceptor/observations.js';
 import { keyOf } from '../acceptor/observations.js';
 
-/** What was found of two words stays true, whatever else is observed. */
-const found = new WeakMap<Observations, Map<string, Map<string, Word>>>();
+/**
+ * Caches witnesses by pair of input sequences. A witness stays valid when more observations are
+ * added.
+ */
+const witnessCache = new WeakMap<Observations, Map<string, Map<string, Word>>>();
 
-/** Words are compared with all states again and again: writing them takes longer than looking them up. */
-const texts = new WeakMap<Word, string>();
+/**
+ * Caches the string key of each sequence. Sequences are compared with every state repeatedly, and a
+ * lookup is faster than `join`.
+ */
+const wordKeyCache = new WeakMap<Word, string>();
 
-function textOf(word: Word): string {
-  const text = texts.get(word) ?? word.join();
-  texts.set(word, text);
-  return text;
+function wordKey(word: Word): string {
+  const key = wordKeyCache.get(word) ?? word.join();
+  wordKeyCache.set(word, key);
+  return key;
 }
 
-function inner<K, T, V>(
+function getOrCreateMap<K, T, V>(
   outer: { get: (key: K) => Map<T, V> | undefined; set: (key: K, value: Map<T, V>) => unknown },
   key: K,
 ): Map<T, V> {
-  const known = outer.get(key) ?? new Map<T, V>();
-  outer.set(key, known);
-  return known;
+  const innerMap = outer.get(key) ?? new Map<T, V>();
+  outer.set(key, innerMap);
+  return innerMap;
 }
 
-/** A continuation that was answered differently after the two words, the shortest when they were first told apart; null if nothing observed does. */
-export function witness(observations: Observations, one: Word, other: Word): Word | null {
-  const known = inner(inner(found, observations), textOf(one));
-  const word = known.get(textOf(other)) ?? search(observations, one, other);
-  if (word !== null) known.set(textOf(other), word);
+/**
+ * Returns an observed suffix that separates the two input sequences, or null if there is none. The
+ * suffix was the shortest one when it was first found; later observations may contain a shorter
+ * one.
+ */
+export function witness(
+  observations: Observations,
+  firstWord: Word,
+  secondWord: Word,
+): Word | null {
+  const cachedWitnesses = getOrCreateMap(
+    getOrCreateMap(witnessCache, observations),
+    wordKey(firstWord),
+  );
+  const word =
+    cachedWitnesses.get(wordKey(secondWord)) ??
+    searchForWitness(observations, firstWord, secondWord);
+  if (word !== null) cachedWitnesses.set(wordKey(secondWord), word);
   return word;
 }
 
-function search(observations: Observations, one: Word, other: Word): Word | null {
-  const [first, second] = [observations.at(one), observations.at(other)];
+/** Searches both observation subtrees breadth-first for a common suffix with different answers. */
+function searchForWitness(
+  observations: Observations,
+  firstWord: Word,
+  secondWord: Word,
+): Word | null {
+  const [first, second] = [observations.at(firstWord), observations.at(secondWord)];
   if (first === null || second === null) return null;
   let pairs: { readonly first: Cursor; readonly second: Cursor; readonly word: Word }[] = [
     { first, second, word: [] },
   ];
   while (pairs.length > 0) {
-    const next: typeof pairs = [];
+    const nextPairs: typeof pairs = [];
     for (const pair of pairs) {
-      for (const index of observations.alphabet.inputs.keys()) {
+      for (const inputIndex of observations.alphabet.inputs.keys()) {
         const [a, b] = [
-          observations.step(pair.first, index),
-          observations.step(pair.second, index),
+          observations.step(pair.first, inputIndex),
+          observations.step(pair.second, inputIndex),
         ];
         if (a === null || b === null) continue;
-        const word = [...pair.word, index];
+        const word = [...pair.word, inputIndex];
         if (a.answer !== b.answer && keyOf(a.answer) !== keyOf(b.answer)) return word;
         if (a.cursor.node.edges.size > 0 && b.cursor.node.edges.size > 0)
-          next.push({ first: a.cursor, second: b.cursor, word });
+          nextPairs.push({ first: a.cursor, second: b.cursor, word });
       }
     }
-    pairs = next;
+    pairs = nextPairs;
   }
   return null;
 }

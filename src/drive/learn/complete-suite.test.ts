@@ -13,95 +13,113 @@ import { keyOf } from '../acceptor/observations.js';
 const alphabet = new Alphabet({ ballots: 3, values: 2, restart: true, persist: false });
 const reference = tabulate(referenceAcceptor, alphabet);
 
-/** The shortest sequence that a correct cluster can give and the two answer differently; on their product, slow and obvious. */
-function difference(one: Hypothesis, other: Hypothesis, usable: readonly number[]): Word | null {
-  const places: { a: number; b: number; carried: Carried; word: Word }[] = [
+/**
+ * Reference implementation: searches the product of two machines for the shortest legal sequence
+ * that they answer differently.
+ */
+function findDifference(
+  firstMachine: Hypothesis,
+  secondMachine: Hypothesis,
+  allowedInputs: readonly number[],
+): Word | null {
+  const queue: { a: number; b: number; carried: Carried; word: Word }[] = [
     { a: 0, b: 0, carried: NOTHING_CARRIED, word: [] },
   ];
-  const seen = new Set<string>();
-  for (const { a, b, carried, word } of places) {
-    for (const index of usable) {
-      const after = alphabet.carry(carried, index);
-      if (after === null) continue;
-      const [left, right] = [one[a]!.moves.get(index)!, other[b]!.moves.get(index)!];
+  const visited = new Set<string>();
+  for (const { a, b, carried, word } of queue) {
+    for (const index of allowedInputs) {
+      const nextCarried = alphabet.carry(carried, index);
+      if (nextCarried === null) continue;
+      const [left, right] = [
+        firstMachine[a]!.moves.get(index)!,
+        secondMachine[b]!.moves.get(index)!,
+      ];
       if (keyOf(left.answer) !== keyOf(right.answer)) return [...word, index];
-      const key = [left.to, right.to, after].join();
-      if (seen.has(key)) continue;
-      seen.add(key);
-      places.push({ a: left.to, b: right.to, carried: after, word: [...word, index] });
+      const key = [left.to, right.to, nextCarried].join();
+      if (visited.has(key)) continue;
+      visited.add(key);
+      queue.push({ a: left.to, b: right.to, carried: nextCarried, word: [...word, index] });
     }
   }
   return null;
 }
 
-const answers = (machine: Hypothesis, word: Word): string =>
+const answersKey = (machine: Hypothesis, word: Word): string =>
   follow(machine, word)!.answers.map(keyOf).join();
-const passes = (subject: Hypothesis, machine: Hypothesis, words: readonly Word[]): boolean =>
-  words.every((word) => answers(subject, word) === answers(machine, word));
+const passesSuite = (subject: Hypothesis, machine: Hypothesis, words: readonly Word[]): boolean =>
+  words.every((word) => answersKey(subject, word) === answersKey(machine, word));
 
-interface Change {
+interface TransitionChange {
   readonly state: number;
   readonly input: number;
   readonly to: number;
   readonly answer: number;
 }
 
-/** The machine with some states doubled, then some moves lead elsewhere or answer otherwise. */
-function changed(
+/**
+ * Returns a copy of the machine with some states duplicated and some transitions given a different
+ * target or answer.
+ */
+function mutateMachine(
   machine: Hypothesis,
-  copied: readonly number[],
-  changes: readonly Change[],
+  duplicatedStates: readonly number[],
+  changes: readonly TransitionChange[],
 ): Hypothesis {
   const states: MachineState[] = [
     ...machine,
-    ...copied.map((state) => machine[state % machine.length]!),
+    ...duplicatedStates.map((state) => machine[state % machine.length]!),
   ].map(({ access, moves }) => ({ access, moves: new Map(moves) }));
   for (const { state, input, to, answer } of changes) {
-    const own = states[state % states.length]!;
-    const move: Move = own.moves.get(input)!;
-    const other = machine[answer % machine.length]!.moves.get(input)!;
-    own.moves.set(input, {
+    const changedState = states[state % states.length]!;
+    const move: Move = changedState.moves.get(input)!;
+    const donorTransition = machine[answer % machine.length]!.moves.get(input)!;
+    changedState.moves.set(input, {
       to: to % states.length,
-      answer: answer % 3 === 0 ? other.answer : move.answer,
+      answer: answer % 3 === 0 ? donorTransition.answer : move.answer,
     });
   }
   return states;
 }
 
-const all = [...alphabet.inputs.keys()];
-const changes = (most: number) =>
+const allInputs = [...alphabet.inputs.keys()];
+const changes = (maxChanges: number) =>
   fc.array(
     fc.record({
       state: fc.nat(29),
-      input: fc.nat(all.length - 1),
+      input: fc.nat(allInputs.length - 1),
       to: fc.nat(29),
       answer: fc.nat(29),
     }),
-    { minLength: 1, maxLength: most },
+    { minLength: 1, maxLength: maxChanges },
   );
 
-/** Of random acceptors with k states more than the machine: how many differ from it, and how many of those the suite lets pass. */
-function tried(
+/**
+ * Generates random acceptors with extra states, and counts how many differ from the machine and how
+ * many of those pass the suite.
+ */
+function countMissedFaults(
   machine: Hypothesis,
-  extra: number,
+  extraStates: number,
   k: number,
   withoutRestarts: boolean,
   numRuns: number,
 ): { different: number; missed: number } {
   const suite = completeSuite(alphabet, machine, { extraStates: k, withoutRestarts });
   expect(suite.complete).toBe(true);
-  const usable = all.filter((index) => !(withoutRestarts && alphabet.isRestart(index)));
+  const allowedInputs = allInputs.filter(
+    (index) => !(withoutRestarts && alphabet.isRestart(index)),
+  );
   const count = { different: 0, missed: 0 };
   fc.assert(
     fc.property(
-      fc.array(fc.nat(29), { minLength: extra, maxLength: extra }),
-      changes(extra + 2),
-      (copied, made) => {
-        const subject = changed(machine, copied, made);
-        const word = difference(subject, machine, usable);
+      fc.array(fc.nat(29), { minLength: extraStates, maxLength: extraStates }),
+      changes(extraStates + 2),
+      (duplicatedStates, transitionChanges) => {
+        const subject = mutateMachine(machine, duplicatedStates, transitionChanges);
+        const word = findDifference(subject, machine, allowedInputs);
         if (word === null) return;
         count.different++;
-        if (passes(subject, machine, suite.words)) count.missed++;
+        if (passesSuite(subject, machine, suite.words)) count.missed++;
       },
     ),
     { numRuns, seed: 11 },
@@ -109,33 +127,37 @@ function tried(
   return count;
 }
 
-/** The reference with a chain of copies behind one state: only the same input again and again leads to its end, where the answer differs. */
-function deep(depth: number): Hypothesis {
+/**
+ * Returns the reference machine with a hidden chain of duplicate states. Only repeating one input
+ * reaches the end of the chain, where the answer differs.
+ */
+function machineWithHiddenFault(depth: number): Hypothesis {
   const start = 0;
-  const refused = alphabet.accept(1, 0);
-  const promised = follow(reference, [alphabet.prepare(3)])!.states.at(-1)!;
-  const chain = Array.from({ length: depth }, () => promised);
-  const states = changed(reference, chain, []).map(({ access, moves }) => ({
+  const refusedAccept = alphabet.accept(1, 0);
+  const promisedState = follow(reference, [alphabet.prepare(3)])!.states.at(-1)!;
+  const chain = Array.from({ length: depth }, () => promisedState);
+  const states = mutateMachine(reference, chain, []).map(({ access, moves }) => ({
     access,
     moves: new Map(moves),
   }));
-  // After prepare(3): accept(1, x) is refused so many times, each in a state of its own; the last one votes.
-  const numbers = [promised, ...chain.map((_, at) => reference.length + at)];
-  for (const [at, state] of numbers.entries()) {
-    const move = states[state]!.moves.get(refused)!;
-    const last = at === numbers.length - 1;
+  // After prepare(3), each refused accept(1, x) moves to the next state in the chain. The last
+  // state votes.
+  const chainStates = [promisedState, ...chain.map((_, position) => reference.length + position)];
+  for (const [position, state] of chainStates.entries()) {
+    const move = states[state]!.moves.get(refusedAccept)!;
+    const isLast = position === chainStates.length - 1;
     states[state]!.moves.set(
-      refused,
-      last
-        ? { to: state, answer: reference[start]!.moves.get(refused)!.answer }
-        : { ...move, to: numbers[at + 1]! },
+      refusedAccept,
+      isLast
+        ? { to: state, answer: reference[start]!.moves.get(refusedAccept)!.answer }
+        : { ...move, to: chainStates[position + 1]! },
     );
   }
   return states;
 }
 
-describe('the suite that is complete for n + k states', () => {
-  test('of the reference: its sizes (B=3 V=2, restarts)', () => {
+describe('the complete test suite for n + k states', () => {
+  test('has the expected sizes for the reference acceptor (B=3 V=2, restarts)', () => {
     expect(reference.length).toBe(10);
     const sizes = [0, 1, 2].map((extraStates) =>
       completeSuite(alphabet, reference, { extraStates, withoutRestarts: false }),
@@ -148,14 +170,14 @@ describe('the suite that is complete for n + k states', () => {
     expect(sizes.map(({ words }) => words.length)).toEqual([243, 2225, 19103]);
   });
 
-  test('asks only what a correct cluster can give, and nothing that the beginning of another word asks', () => {
+  test('contains only sequences that a correct cluster can send, and none is a prefix of another', () => {
     const { words } = completeSuite(alphabet, reference, {
       extraStates: 1,
       withoutRestarts: false,
     });
     expect(words.filter((word) => alphabet.carriedBy(word) === null)).toEqual([]);
     const texts = words.map((word) => `${word.join()},`).sort();
-    expect(texts.filter((text, at) => texts[at + 1]?.startsWith(text))).toEqual([]);
+    expect(texts.filter((text, position) => texts[position + 1]?.startsWith(text))).toEqual([]);
   });
 
   test.each([
@@ -163,68 +185,68 @@ describe('the suite that is complete for n + k states', () => {
     [1, 1, 2000],
     [2, 2, 60],
   ])(
-    'finds every acceptor of n + %i states that differs (suite for k = %i), as their product does',
-    (extra, k, numRuns) => {
-      const { different, missed } = tried(reference, extra, k, false, numRuns);
+    'detects every faulty acceptor of n + %i states that the product search detects (suite for k = %i)',
+    (extraStates, k, numRuns) => {
+      const { different, missed } = countMissedFaults(reference, extraStates, k, false, numRuns);
       expect(missed).toBe(0);
       expect(different).toBeGreaterThan(numRuns / 2);
     },
   );
 
-  test('k = -1: with fewer sequences, it still finds every state that is taken for another one', () => {
+  test('with k = -1, is smaller but still detects a cover transition that leads to the wrong state', () => {
     const { words, cover } = completeSuite(alphabet, reference, {
       extraStates: -1,
       withoutRestarts: false,
     });
     expect(words.length).toBeLessThan(243 / 4);
-    const confused = cover
+    const passResults = cover
       .filter((word) => word.length > 0)
       .flatMap((word) => {
         const [from, right] = follow(reference, word)!.states.slice(-2);
         return [...reference.keys()]
           .filter((to) => to !== right)
           .map((to) => {
-            const subject = changed(reference, [], []);
+            const subject = mutateMachine(reference, [], []);
             const move = subject[from!]!.moves.get(word.at(-1)!)!;
             subject[from!]!.moves.set(word.at(-1)!, { ...move, to });
-            return passes(subject, reference, words);
+            return passesSuite(subject, reference, words);
           });
       });
-    expect(confused).toEqual(Array.from({ length: 9 * 9 }, () => false));
+    expect(passResults).toEqual(Array.from({ length: 9 * 9 }, () => false));
   });
 
-  test('of a machine that reaches some states with different ballots used up, the cover has both (A15)', () => {
+  test('covers a state twice if it is reached with incomparable ballot-value bindings (A15)', () => {
     const machine = tabulate(mutantNamed('A15')!.machine!(0, 3), alphabet);
     const { cover, states } = completeSuite(alphabet, machine, {
       extraStates: 1,
       withoutRestarts: false,
     });
     expect([states, cover.length]).toEqual([10, 12]);
-    const { different, missed } = tried(machine, 1, 1, false, 1000);
+    const { different, missed } = countMissedFaults(machine, 1, 1, false, 1000);
     expect(missed).toBe(0);
     expect(different).toBeGreaterThan(500);
   });
 
-  test('without restarts: the same for what shows without them', () => {
-    const { different, missed } = tried(reference, 1, 1, true, 500);
+  test('without restarts, detects every difference that needs no restart', () => {
+    const { different, missed } = countMissedFaults(reference, 1, 1, true, 500);
     expect(missed).toBe(0);
     expect(different).toBeGreaterThan(250);
   });
 
   test.each([1, 2])(
-    'what hides behind %i states more is found with k = that many, and not with one less',
+    'detects a fault hidden behind %i extra states with k equal to that number, but not with k - 1',
     (depth) => {
-      const subject = deep(depth);
-      expect(difference(subject, reference, all)).toHaveLength(depth + 2);
+      const subject = machineWithHiddenFault(depth);
+      expect(findDifference(subject, reference, allInputs)).toHaveLength(depth + 2);
       expect(
-        passes(
+        passesSuite(
           subject,
           reference,
           completeSuite(alphabet, reference, { extraStates: depth, withoutRestarts: false }).words,
         ),
       ).toBe(false);
       expect(
-        passes(
+        passesSuite(
           subject,
           reference,
           completeSuite(alphabet, reference, { extraStates: depth - 1, withoutRestarts: false })

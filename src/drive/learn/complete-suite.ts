@@ -1,14 +1,23 @@
 /**
- * A suite that is complete for a number of states, as the W-method is (Chow 1978) with harmonised identifiers (Luo, Petrenko,
- * Bochmann 1994), restricted to what a correct cluster can give. After each state, and after every k + 1 further
- * inputs and all shorter ones, it asks what tells the state that the machine says from every other one.
+ * Generates a test suite that is complete for acceptors with a bounded number of states. This is
+ * the W-method (Chow 1978) with harmonised state identifiers (Luo, Petrenko, Bochmann 1994),
+ * restricted to input sequences that a correct cluster can send. Each test is a sequence from the
+ * state cover, then up to k + 1 arbitrary inputs, then a suffix that separates the expected state
+ * from the other states. The suite therefore has on the order of cover size × inputs^(k + 1) ×
+ * identifiers sequences.
  *
- * Why it suffices. Let the acceptor have at most n + k states and q w be a sequence that it answers otherwise, q in the
- * state cover, w the shortest of all. If w has at most k + 1 inputs, it is in the suite. If not, the first k + 1
- * beginnings of w lead to k + 1 states of the acceptor. They differ from each other where the machine is in the same
- * state, or else what lies between could be left out; they differ from the one that the cover reaches there with no more
- * ballots used up, or else w would begin later; and where the machine's states differ, the identifiers have told them
- * apart. With the n states of the cover these are n + k + 1: too many.
+ * Why it is complete: suppose the learned machine has n states, the acceptor has at most n + k, and
+ * they answer `q w` differently, where q is in the state cover and w is as short as possible. If w
+ * has at most k + 1 inputs, the suite contains `q w`. Otherwise, consider the k + 1 acceptor states
+ * reached by the first k + 1 prefixes of w. Where the machine is in the same state after two
+ * prefixes, the acceptor is not, or the inputs between them could be removed. Each acceptor state
+ * also differs from the one that the cover reaches for the same machine state with no more ballots
+ * bound to values, or w could start there. Where the machine states differ, the identifiers have
+ * separated the acceptor states. With the n states of the cover, the acceptor would have n + k + 1
+ * states, a contradiction.
+ *
+ * complete-suite.test.ts compares the suite with a search of the product machine, on random faulty
+ * acceptors.
  */
 import type { Alphabet, Carried, Word } from '../acceptor/alphabet.js';
 import { NOTHING_CARRIED } from '../acceptor/alphabet.js';
@@ -16,121 +25,147 @@ import type { Hypothesis } from './hypothesis.js';
 import { Identifiers } from './identifiers.js';
 
 export interface SuiteRequest {
-  /** k: the acceptor may have this many states more than the machine. With -1 only its states are told apart, and nothing follows for its moves. */
+  /**
+   * The bound k: how many more states than the learned machine the acceptor may have. With -1, the
+   * suite only separates the states and does not test the transitions.
+   */
   readonly extraStates: number;
-  /** Sequences with restarts are left out, and what only they reach. */
+  /** Excludes sequences that contain a restart, and states that only such sequences reach. */
   readonly withoutRestarts: boolean;
 }
 
 export interface CompleteSuite extends SuiteRequest {
-  /** None of them is the beginning of another one. */
+  /** The test sequences. No sequence is a prefix of another. */
   readonly words: readonly Word[];
-  /** n: states of the machine that the sequences reach. */
+  /** The number n of machine states that the sequences reach. */
   readonly states: number;
-  /** Sequences to each state, with as few ballots used up as it can be reached. */
+  /**
+   * The state cover: sequences that reach each state while binding as few ballots to values as
+   * possible.
+   */
   readonly cover: readonly Word[];
-  /** False if two states cannot always be told apart by what a correct cluster can give: then nothing is claimed. */
+  /**
+   * False if some pair of states cannot always be separated by inputs from a correct cluster. The
+   * suite then gives no completeness guarantee.
+   */
   readonly complete: boolean;
 }
 
-/** A state of the machine with the values that ballots carry there. */
-interface Place {
+/**
+ * A machine state, the value bound to each ballot so far, and the input sequence that reached them.
+ */
+interface SearchNode {
   readonly state: number;
   readonly carried: Carried;
   readonly word: Word;
 }
 
-/** The suite for this machine. */
+/** Generates the complete test suite for a learned machine. */
 export function completeSuite(
   alphabet: Alphabet,
   machine: Hypothesis,
-  request: SuiteRequest,
+  options: SuiteRequest,
 ): CompleteSuite {
-  const usable = [...alphabet.inputs.keys()].filter(
-    (index) => !(request.withoutRestarts && alphabet.isRestart(index)),
+  const allowedInputs = [...alphabet.inputs.keys()].filter(
+    (index) => !(options.withoutRestarts && alphabet.isRestart(index)),
   );
-  const cover = coverOf(alphabet, machine, usable);
-  const reached = new Map(
+  const cover = computeStateCover(alphabet, machine, allowedInputs);
+  const nodesByWord = new Map(
     cover
-      .flatMap((place) => after(alphabet, machine, usable, place, request.extraStates + 1))
-      .map((place) => [place.word.join(), place]),
+      .flatMap((node) =>
+        nodesWithin(alphabet, machine, allowedInputs, node, options.extraStates + 1),
+      )
+      .map((node) => [node.word.join(), node]),
   );
-  const places = [...reached.values()];
-  const identifiers = new Identifiers(alphabet, machine, usable, places);
-  const words = places.flatMap(({ state, carried, word }) => [
+  const nodes = [...nodesByWord.values()];
+  const identifiers = new Identifiers(alphabet, machine, allowedInputs, nodes);
+  const words = nodes.flatMap(({ state, carried, word }) => [
     word,
-    ...identifiers.of(state, carried).map((question) => [...word, ...question]),
+    ...identifiers.of(state, carried).map((suffix) => [...word, ...suffix]),
   ]);
   return {
-    ...request,
-    words: longest(words),
+    ...options,
+    words: removePrefixes(words),
     states: new Set(cover.map(({ state }) => state)).size,
     cover: cover.map(({ word }) => word),
     complete: identifiers.complete,
   };
 }
 
-/** The place after one more input; null if a correct cluster cannot give it here. */
-function step(
+/**
+ * Applies one input. Returns null if a correct cluster cannot send it here or the machine has no
+ * transition for it.
+ */
+function applyInput(
   alphabet: Alphabet,
   machine: Hypothesis,
-  { state, carried, word }: Place,
+  { state, carried, word }: SearchNode,
   index: number,
-): Place | null {
-  const after = alphabet.carry(carried, index);
-  const move = machine[state]!.moves.get(index);
-  return after === null || move === undefined
+): SearchNode | null {
+  const nodesWithin = alphabet.carry(carried, index);
+  const transition = machine[state]!.moves.get(index);
+  return nodesWithin === null || transition === undefined
     ? null
-    : { state: move.to, carried: after, word: [...word, index] };
+    : { state: transition.to, carried: nodesWithin, word: [...word, index] };
 }
 
-/** The place and all those within so many inputs from it. */
-function after(
+/** Returns `start` and every search node within `maxInputs` inputs of it. */
+function nodesWithin(
   alphabet: Alphabet,
   machine: Hypothesis,
-  usable: readonly number[],
-  start: Place,
-  inputs: number,
-): Place[] {
-  const found = [start];
-  let last = [start];
-  for (let n = 0; n < inputs; n++) {
-    last = last.flatMap((place) =>
-      usable.flatMap((index) => step(alphabet, machine, place, index) ?? []),
+  allowedInputs: readonly number[],
+  start: SearchNode,
+  maxInputs: number,
+): SearchNode[] {
+  const reachedNodes = [start];
+  let frontier = [start];
+  for (let depth = 0; depth < maxInputs; depth++) {
+    frontier = frontier.flatMap((node) =>
+      allowedInputs.flatMap((index) => applyInput(alphabet, machine, node, index) ?? []),
     );
-    found.push(...last);
+    reachedNodes.push(...frontier);
   }
-  return found;
+  return reachedNodes;
 }
 
-/** For each state the places in which it is reached with the least carried: whatever may follow it elsewhere may follow it there. */
-function coverOf(alphabet: Alphabet, machine: Hypothesis, usable: readonly number[]): Place[] {
-  const places: Place[] = [{ state: 0, carried: NOTHING_CARRIED, word: [] }];
-  const seen = new Set(['0/0']);
-  for (const place of places) {
-    for (const index of usable) {
-      const next = step(alphabet, machine, place, index);
-      if (next === null || seen.has(`${next.state}/${next.carried}`)) continue;
-      seen.add(`${next.state}/${next.carried}`);
-      places.push(next);
+/**
+ * Computes the state cover. For each state it keeps the search nodes with minimal ballot-value
+ * bindings: any suffix that is legal in that state is also legal after one of them.
+ */
+function computeStateCover(
+  alphabet: Alphabet,
+  machine: Hypothesis,
+  allowedInputs: readonly number[],
+): SearchNode[] {
+  const nodes: SearchNode[] = [{ state: 0, carried: NOTHING_CARRIED, word: [] }];
+  const visited = new Set(['0/0']);
+  for (const node of nodes) {
+    for (const index of allowedInputs) {
+      const next = applyInput(alphabet, machine, node, index);
+      if (next === null || visited.has(`${next.state}/${next.carried}`)) continue;
+      visited.add(`${next.state}/${next.carried}`);
+      nodes.push(next);
     }
   }
-  const isLeast = ({ state, carried }: Place): boolean =>
-    !places.some(
+  const hasMinimalBindings = ({ state, carried }: SearchNode): boolean =>
+    !nodes.some(
       (other) =>
         other.state === state &&
         other.carried !== carried &&
         alphabet.extends(carried, other.carried),
     );
-  return places.filter(isLeast);
+  return nodes.filter(hasMinimalBindings);
 }
 
-/** Leaves out what is the beginning of another word: asking that answers it. */
-function longest(words: readonly Word[]): Word[] {
-  const sorted = [...new Map(words.map((word) => [`${word.join()},`, word]))].sort(
-    ([one], [other]) => (one < other ? -1 : 1),
+/**
+ * Removes duplicates and sequences that are a prefix of another, because running the longer
+ * sequence also tests its prefixes.
+ */
+function removePrefixes(words: readonly Word[]): Word[] {
+  const sorted = [...new Map(words.map((word) => [`${word.join()},`, word]))].sort(([a], [b]) =>
+    a < b ? -1 : 1,
   );
-  return sorted.flatMap(([text, word], at) =>
-    word.length === 0 || sorted[at + 1]?.[0].startsWith(text) === true ? [] : [word],
+  return sorted.flatMap(([text, word], position) =>
+    word.length === 0 || sorted[position + 1]?.[0].startsWith(text) === true ? [] : [word],
   );
 }

@@ -1,4 +1,8 @@
-/** A machine that explains what was observed: states are sequences that nothing tells apart, built from the observations, asking for more where they do not suffice. */
+/**
+ * Builds a hypothesis: a Mealy machine that is meant to agree with the observations. Input
+ * sequences that no observation separates share a state. The builder queries the acceptor where the
+ * observations are insufficient.
+ */
 import type { Carried, Word } from '../acceptor/alphabet.js';
 import { NOTHING_CARRIED } from '../acceptor/alphabet.js';
 import { witness } from './apartness.js';
@@ -12,30 +16,35 @@ export interface Move {
 }
 
 export interface MachineState {
-  /** The sequence by which the state was first reached. */
+  /** The access sequence: the inputs that first reached this state. */
   readonly access: Word;
-  /** By index of the input; those that no correct cluster can give here are missing. */
+  /**
+   * Transitions by input index. Inputs that a correct cluster cannot send in this state are absent.
+   */
   readonly moves: Map<number, Move>;
 }
 
-/** States by number; state 0 is that of a new acceptor. */
+/** A learned Mealy machine, indexed by state number. State 0 is the initial state. */
 export type Hypothesis = readonly MachineState[];
 
 export interface BuildOptions {
   readonly maxStates: number;
   readonly care: Care;
-  /** True when no more may be asked. */
+  /** Returns true once the query budget is exhausted. */
   readonly isSpent: () => boolean;
 }
 
 /**
- * How sequences are taken for the same state. `quick`: nothing observed tells them apart. `careful`: nor does anything
- * observed on purpose, one input later. `separate`: and the ballots carry the same values, which makes more states, but
- * lets every question be asked after each of them.
+ * Determines when two input sequences are merged into one state.
+ * - `quick`: no existing observation separates them.
+ * - `careful`: additional queries, one input deeper, do not separate them either.
+ * - `separate`: no observation separates them and they bind the same values to the same ballots.
+ *   This creates more states, but every suffix that is legal after one sequence is legal after the
+ *   other.
  */
 export type Care = 'quick' | 'careful' | 'separate';
 
-class Builder {
+class HypothesisBuilder {
   readonly states: MachineState[] = [{ access: [], moves: new Map() }];
 
   constructor(
@@ -43,25 +52,29 @@ class Builder {
     private readonly options: BuildOptions,
   ) {}
 
-  /** Follows every pair of a state and what the ballots carry, so that every move a correct cluster can cause is defined. */
+  /**
+   * Visits every reachable pair of a state and its ballot-value bindings, so that every transition
+   * a correct cluster can trigger is defined. Returns null if a limit is exceeded.
+   */
   async build(): Promise<Hypothesis | null> {
     const { alphabet } = this.observations;
     const queue: { state: number; carried: Carried; word: Word }[] = [
       { state: 0, carried: NOTHING_CARRIED, word: [] },
     ];
-    const seen = new Set(['0/0']);
+    const visited = new Set(['0/0']);
     for (const { state, carried, word } of queue) {
       for (const index of alphabet.inputs.keys()) {
-        const after = alphabet.carry(carried, index);
-        if (after === null) continue;
-        const longer = [...word, index];
-        const move =
-          this.states[state]!.moves.get(index) ?? (await this.define(state, index, longer, after));
+        const nextCarried = alphabet.carry(carried, index);
+        if (nextCarried === null) continue;
+        const extendedWord = [...word, index];
+        const transition =
+          this.states[state]!.moves.get(index) ??
+          (await this.define(state, index, extendedWord, nextCarried));
         if (this.states.length > this.options.maxStates || this.options.isSpent()) return null;
-        const key = `${move.to}/${after}`;
-        if (!seen.has(key)) {
-          seen.add(key);
-          queue.push({ state: move.to, carried: after, word: longer });
+        const key = `${transition.to}/${nextCarried}`;
+        if (!visited.has(key)) {
+          visited.add(key);
+          queue.push({ state: transition.to, carried: nextCarried, word: extendedWord });
         }
       }
     }
@@ -70,108 +83,132 @@ class Builder {
 
   private async define(state: number, index: number, word: Word, carried: Carried): Promise<Move> {
     const answers = await this.observations.ask(word);
-    const move = { to: await this.identify(word, carried), answer: answers.at(-1)! };
-    this.states[state]!.moves.set(index, move);
-    return move;
+    const transition = { to: await this.identify(word, carried), answer: answers.at(-1)! };
+    this.states[state]!.moves.set(index, transition);
+    return transition;
   }
 
-  /** The state that the word leads to; a new one if it is apart from all others. */
+  /**
+   * Returns the state that the sequence leads to, creating a new state if the sequence is apart
+   * from all existing ones.
+   */
   private async identify(word: Word, carried: Carried): Promise<number> {
     const { alphabet } = this.observations;
-    const separate = this.options.care === 'separate';
-    const all = [...this.states.keys()].filter(
-      (state) => !separate || alphabet.carriedBy(this.states[state]!.access) === carried,
+    const mustMatchBindings = this.options.care === 'separate';
+    const eligibleStates = [...this.states.keys()].filter(
+      (state) => !mustMatchBindings || alphabet.carriedBy(this.states[state]!.access) === carried,
     );
-    let [candidate] = await this.candidates(word, all);
-    for (let doubtful = this.options.care === 'careful'; doubtful && candidate !== undefined;) {
-      const before = candidate;
-      await this.compare(word, this.states[before]!.access);
-      [candidate] = await this.candidates(word, all);
-      doubtful = candidate !== before;
+    let [candidate] = await this.candidates(word, eligibleStates);
+    for (
+      let needsConfirmation = this.options.care === 'careful';
+      needsConfirmation && candidate !== undefined;
+    ) {
+      const previousCandidate = candidate;
+      await this.compare(word, this.states[previousCandidate]!.access);
+      [candidate] = await this.candidates(word, eligibleStates);
+      needsConfirmation = candidate !== previousCandidate;
     }
     return candidate ?? this.states.push({ access: word, moves: new Map() }) - 1;
   }
 
-  /** The states that the word may lead to, after asking what tells them apart. */
-  private async candidates(word: Word, among: readonly number[]): Promise<number[]> {
-    const possible = (numbers: readonly number[]): number[] =>
-      numbers.filter(
+  /**
+   * Runs separating queries after the sequence, and returns the states that it may still lead to.
+   */
+  private async candidates(word: Word, eligibleStates: readonly number[]): Promise<number[]> {
+    const compatibleStates = (stateNumbers: readonly number[]): number[] =>
+      stateNumbers.filter(
         (state) => witness(this.observations, word, this.states[state]!.access) === null,
       );
-    let left = possible(among);
+    let remainingStates = compatibleStates(eligibleStates);
     for (
-      let question = this.question(left, word);
-      question !== null;
-      question = this.question(left, word)
+      let suffix = this.question(remainingStates, word);
+      suffix !== null;
+      suffix = this.question(remainingStates, word)
     ) {
-      await this.observations.ask([...word, ...question]);
-      left = possible(left);
+      await this.observations.ask([...word, ...suffix]);
+      remainingStates = compatibleStates(remainingStates);
     }
-    return left;
+    return remainingStates;
   }
 
-  /** Asks after one more input what identifies the state that it should lead to. */
+  /**
+   * Extends both sequences by each legal input and then by the identifiers of the expected next
+   * state, to expose a difference between them.
+   */
   private async compare(word: Word, access: Word): Promise<void> {
     const { observations } = this;
-    const may = (asked: Word): boolean => observations.alphabet.carriedBy(asked) !== null;
+    const isLegal = (sequence: Word): boolean => observations.alphabet.carriedBy(sequence) !== null;
     for (const index of observations.alphabet.inputs.keys()) {
-      const [one, other] = [
+      const [extendedWord, extendedAccess] = [
         [...word, index],
         [...access, index],
       ];
-      if (!may(one) || !may(other)) continue;
-      await observations.ask(one);
-      await observations.ask(other);
-      const [state] = await this.candidates(other, [...this.states.keys()]);
-      for (const question of state === undefined ? [] : this.identifiers(state)) {
-        if (!may([...one, ...question]) || !may([...other, ...question])) continue;
-        await observations.ask([...one, ...question]);
-        await observations.ask([...other, ...question]);
+      if (!isLegal(extendedWord) || !isLegal(extendedAccess)) continue;
+      await observations.ask(extendedWord);
+      await observations.ask(extendedAccess);
+      const [state] = await this.candidates(extendedAccess, [...this.states.keys()]);
+      for (const suffix of state === undefined ? [] : this.identifiers(state)) {
+        if (!isLegal([...extendedWord, ...suffix]) || !isLegal([...extendedAccess, ...suffix]))
+          continue;
+        await observations.ask([...extendedWord, ...suffix]);
+        await observations.ask([...extendedAccess, ...suffix]);
       }
     }
   }
 
-  /** What tells the state from every other one. */
+  /** Returns the observed suffixes that separate the state from the other states. */
   private identifiers(state: number): Word[] {
-    const words = this.states.flatMap((other, number) => {
-      const found =
-        number === state
+    const words = this.states.flatMap((other, stateNumber) => {
+      const separatingSuffix =
+        stateNumber === state
           ? null
           : witness(this.observations, this.states[state]!.access, other.access);
-      return found === null ? [] : [found];
+      return separatingSuffix === null ? [] : [separatingSuffix];
     });
     return [...new Map(words.map((word) => [word.join(), word])).values()];
   }
 
-  /** A continuation that tells two of the candidates apart and may follow the word; null if there is none. */
+  /**
+   * Returns a suffix that separates two of the candidate states and is legal after `word`, or null
+   * if there is none.
+   */
   private question(candidates: readonly number[], word: Word): Word | null {
-    for (const one of candidates) {
-      for (const other of candidates) {
-        if (other <= one) continue;
-        const found = witness(
+    for (const firstState of candidates) {
+      for (const secondState of candidates) {
+        if (secondState <= firstState) continue;
+        const separatingSuffix = witness(
           this.observations,
-          this.states[one]!.access,
-          this.states[other]!.access,
+          this.states[firstState]!.access,
+          this.states[secondState]!.access,
         );
-        if (found !== null && this.observations.alphabet.carriedBy([...word, ...found]) !== null)
-          return found;
+        if (
+          separatingSuffix !== null &&
+          this.observations.alphabet.carriedBy([...word, ...separatingSuffix]) !== null
+        )
+          return separatingSuffix;
       }
     }
     return null;
   }
 }
 
-/** Builds a machine from the observations; null if it would have too many states, or take too many questions. */
+/**
+ * Builds a hypothesis from the observations. Returns null if the state limit or the query budget is
+ * exceeded.
+ */
 export const buildHypothesis = (
   observations: Observations,
   options: BuildOptions,
-): Promise<Hypothesis | null> => new Builder(observations, options).build();
+): Promise<Hypothesis | null> => new HypothesisBuilder(observations, options).build();
 
-/** Where the word leads from a new acceptor; null if the machine lacks a move for it. */
+/**
+ * Runs an input sequence from the initial state. Returns null if the machine lacks a transition for
+ * it.
+ */
 export const follow = (machine: Hypothesis, word: Word): Path | null =>
   followFrom(machine, 0, word);
 
-/** The states on the way, the first one included, and the answers. */
+/** The states that a run visits, including the first, and the answer to each input. */
 export interface Path {
   readonly states: readonly number[];
   readonly answers: readonly Answer[];
@@ -181,30 +218,33 @@ export function followFrom(machine: Hypothesis, state: number, word: Word): Path
   const states = [state];
   const answers: Answer[] = [];
   for (const index of word) {
-    const move = machine[states.at(-1)!]!.moves.get(index);
-    if (move === undefined) return null;
-    states.push(move.to);
-    answers.push(move.answer);
+    const transition = machine[states.at(-1)!]!.moves.get(index);
+    if (transition === undefined) return null;
+    states.push(transition.to);
+    answers.push(transition.answer);
   }
   return { states, answers };
 }
 
-/** The shortest observed sequence that the machine answers differently; null if it explains everything. */
+/**
+ * Returns the shortest observed sequence that the machine answers differently, or null if the
+ * machine agrees with all observations.
+ */
 export function counterexample(observations: Observations, machine: Hypothesis): Word | null {
-  let places: { readonly node: Node; readonly state: number; readonly word: Word }[] = [
+  let frontier: { readonly node: Node; readonly state: number; readonly word: Word }[] = [
     { node: observations.root, state: 0, word: [] },
   ];
-  while (places.length > 0) {
-    const next: typeof places = [];
-    for (const { node, state, word } of places) {
+  while (frontier.length > 0) {
+    const nextFrontier: typeof frontier = [];
+    for (const { node, state, word } of frontier) {
       for (const [index, edge] of node.edges) {
-        const move = machine[state]!.moves.get(index);
-        if (move === undefined || keyOf(move.answer) !== keyOf(edge.answer))
+        const transition = machine[state]!.moves.get(index);
+        if (transition === undefined || keyOf(transition.answer) !== keyOf(edge.answer))
           return [...word, index];
-        next.push({ node: edge.node, state: move.to, word: [...word, index] });
+        nextFrontier.push({ node: edge.node, state: transition.to, word: [...word, index] });
       }
     }
-    places = next;
+    frontier = nextFrontier;
   }
   return null;
 }

@@ -1,32 +1,41 @@
-/** What tells the states of a machine apart: for each two of them words that both may be asked, the same for both. */
+/**
+ * Computes harmonised state identifiers: for each pair of states, input suffixes that separate
+ * them. Both states of a pair are tested with the same suffixes.
+ */
 import type { Alphabet, Carried, Word } from '../acceptor/alphabet.js';
 import { NOTHING_CARRIED } from '../acceptor/alphabet.js';
 import type { Hypothesis } from './hypothesis.js';
 import { followFrom } from './hypothesis.js';
 import { keyOf } from '../acceptor/observations.js';
 
-interface Located {
+interface StateWithBindings {
   readonly state: number;
   readonly carried: Carried;
 }
 
-/** The answers that the machine gives to the word in this state; null if it lacks a move. */
-const answersIn = (machine: Hypothesis, state: number, word: Word): string | null =>
+/**
+ * Returns a key for the machine's answers to the sequence from this state, or null if a transition
+ * is missing.
+ */
+const answersKey = (machine: Hypothesis, state: number, word: Word): string | null =>
   followFrom(machine, state, word)?.answers.map(keyOf).join() ?? null;
 
-/** The shortest word of these inputs that two states answer differently, where both may be given it; null if there is none. */
-function separating(
+/**
+ * Returns the shortest sequence of allowed inputs that is legal in both states and gets different
+ * answers, or null if there is none.
+ */
+function findSeparatingWord(
   alphabet: Alphabet,
   machine: Hypothesis,
-  usable: readonly number[],
-  one: Located,
-  other: Located,
+  allowedInputs: readonly number[],
+  firstState: StateWithBindings,
+  secondState: StateWithBindings,
 ): Word | null {
-  const places = [{ a: one, b: other, word: [] as Word }];
-  const seen = new Set<string>();
-  for (const { a, b, word } of places) {
-    for (const index of usable) {
-      const [left, right] = [
+  const reachedStates = [{ a: firstState, b: secondState, word: [] as Word }];
+  const visited = new Set<string>();
+  for (const { a, b, word } of reachedStates) {
+    for (const index of allowedInputs) {
+      const [leftTransition, rightTransition] = [
         machine[a.state]!.moves.get(index),
         machine[b.state]!.moves.get(index),
       ];
@@ -34,49 +43,66 @@ function separating(
         alphabet.carry(a.carried, index),
         alphabet.carry(b.carried, index),
       ];
-      if (!left || !right || leftCarried === null || rightCarried === null) continue;
-      const longer = [...word, index];
-      if (keyOf(left.answer) !== keyOf(right.answer)) return longer;
-      const key = `${left.to} ${right.to} ${leftCarried} ${rightCarried}`;
-      if (left.to === right.to || seen.has(key)) continue;
-      seen.add(key);
-      places.push({
-        a: { state: left.to, carried: leftCarried },
-        b: { state: right.to, carried: rightCarried },
-        word: longer,
+      if (!leftTransition || !rightTransition || leftCarried === null || rightCarried === null)
+        continue;
+      const extendedWord = [...word, index];
+      if (keyOf(leftTransition.answer) !== keyOf(rightTransition.answer)) return extendedWord;
+      const key = `${leftTransition.to} ${rightTransition.to} ${leftCarried} ${rightCarried}`;
+      if (leftTransition.to === rightTransition.to || visited.has(key)) continue;
+      visited.add(key);
+      reachedStates.push({
+        a: { state: leftTransition.to, carried: leftCarried },
+        b: { state: rightTransition.to, carried: rightCarried },
+        word: extendedWord,
       });
     }
   }
   return null;
 }
 
-/** The identifiers of a machine's states, for the places at which they are needed. */
+/**
+ * Holds the separating suffixes of a machine's states, for the ballot-value bindings with which the
+ * test suite reaches them.
+ */
 export class Identifiers {
-  /** True if any two places in different states can be told apart. */
+  /**
+   * True if every pair of different states can be separated, under all of their ballot-value
+   * bindings.
+   */
   complete = true;
   private readonly words = new Map<string, readonly Word[]>();
   private readonly carriedIn = new Map<number, ReadonlySet<Carried>>();
-  /** By state, wherever it is reached: places are many times as many. */
+  /** Caches all identifiers of a state, which is reached many times with different bindings. */
   private readonly byState = new Map<number, readonly Word[]>();
 
   constructor(
     private readonly alphabet: Alphabet,
     private readonly machine: Hypothesis,
     private readonly usable: readonly number[],
-    places: readonly Located[],
+    reachedStates: readonly StateWithBindings[],
   ) {
-    for (const { state, carried } of places)
+    for (const { state, carried } of reachedStates)
       this.carriedIn.set(state, new Set([...(this.carriedIn.get(state) ?? []), carried]));
-    const states = [...this.carriedIn.keys()].sort((one, other) => one - other);
-    const pairs = states.flatMap((one) =>
-      states.filter((other) => other > one).map((other) => [one, other] as const),
+    const states = [...this.carriedIn.keys()].sort(
+      (firstState, secondState) => firstState - secondState,
     );
-    const pool = this.freePool(pairs);
-    for (const [one, other] of pairs)
-      this.words.set(`${one}/${other}`, this.between(one, other, pool));
+    const pairs = states.flatMap((firstState) =>
+      states
+        .filter((secondState) => secondState > firstState)
+        .map((secondState) => [firstState, secondState] as const),
+    );
+    const acceptFreeWords = this.freePool(pairs);
+    for (const [firstState, secondState] of pairs)
+      this.words.set(
+        `${firstState}/${secondState}`,
+        this.between(firstState, secondState, acceptFreeWords),
+      );
   }
 
-  /** What to ask in this state, as far as a correct cluster can ask it there. */
+  /**
+   * Returns the state's identifiers that a correct cluster can send under these ballot-value
+   * bindings.
+   */
   of(state: number, carried: Carried): Word[] {
     const words = this.byState.get(state) ?? this.fromAllOthers(state);
     this.byState.set(state, words);
@@ -85,7 +111,10 @@ export class Identifiers {
 
   private fromAllOthers(state: number): Word[] {
     const words = [...this.carriedIn.keys()].flatMap(
-      (other) => this.words.get(state < other ? `${state}/${other}` : `${other}/${state}`) ?? [],
+      (secondState) =>
+        this.words.get(
+          state < secondState ? `${state}/${secondState}` : `${secondState}/${state}`,
+        ) ?? [],
     );
     return [...new Map(words.map((word) => [word.join(), word])).values()];
   }
@@ -93,59 +122,78 @@ export class Identifiers {
   private mayFollow(carried: Carried, word: Word): boolean {
     return (
       word.reduce<Carried | null>(
-        (now, index) => (now === null ? null : this.alphabet.carry(now, index)),
+        (currentCarried, index) =>
+          currentCarried === null ? null : this.alphabet.carry(currentCarried, index),
         carried,
       ) !== null
     );
   }
 
-  /** Few words without accepts, which may be asked anywhere, that tell apart all pairs which such words can tell apart. */
+  /**
+   * Greedily collects a small set of sequences without accepts that separates every pair such
+   * sequences can separate. They bind no values, so they are legal everywhere.
+   */
   private freePool(pairs: readonly (readonly [number, number])[]): Word[] {
     const { alphabet, machine } = this;
-    const free = this.usable.filter((index) => alphabet.input(index).kind !== 'accept');
-    const pool: Word[] = [];
-    for (const [one, other] of pairs) {
-      if (pool.some((word) => this.separates(word, one, other))) continue;
-      const word = separating(
+    const nonAcceptInputs = this.usable.filter((index) => alphabet.input(index).kind !== 'accept');
+    const acceptFreeWords: Word[] = [];
+    for (const [firstState, secondState] of pairs) {
+      if (acceptFreeWords.some((word) => this.separates(word, firstState, secondState))) continue;
+      const word = findSeparatingWord(
         alphabet,
         machine,
-        free,
-        { state: one, carried: NOTHING_CARRIED },
-        { state: other, carried: NOTHING_CARRIED },
+        nonAcceptInputs,
+        { state: firstState, carried: NOTHING_CARRIED },
+        { state: secondState, carried: NOTHING_CARRIED },
       );
-      if (word !== null) pool.push(word);
+      if (word !== null) acceptFreeWords.push(word);
     }
-    return pool.sort((one, other) => one.length - other.length);
+    return acceptFreeWords.sort(
+      (firstState, secondState) => firstState.length - secondState.length,
+    );
   }
 
-  private separates(word: Word, one: number, other: number): boolean {
-    const [left, right] = [
-      answersIn(this.machine, one, word),
-      answersIn(this.machine, other, word),
+  private separates(word: Word, firstState: number, secondState: number): boolean {
+    const [firstAnswers, secondAnswers] = [
+      answersKey(this.machine, firstState, word),
+      answersKey(this.machine, secondState, word),
     ];
-    return left !== null && right !== null && left !== right;
+    return firstAnswers !== null && secondAnswers !== null && firstAnswers !== secondAnswers;
   }
 
-  /** Words for two states, so that of any two places in them both may be asked one. */
-  private between(one: number, other: number, pool: readonly Word[]): Word[] {
-    const free = pool.find((word) => this.separates(word, one, other));
-    if (free !== undefined) return [free];
-    const found: Word[] = [];
-    for (const left of this.carriedIn.get(one)!) {
-      for (const right of this.carriedIn.get(other)!) {
-        if (found.some((word) => this.mayFollow(left, word) && this.mayFollow(right, word)))
+  /**
+   * Returns separating suffixes for two states, such that every combination of their bindings
+   * permits at least one. Clears `complete` if that is impossible.
+   */
+  private between(
+    firstState: number,
+    secondState: number,
+    acceptFreeWords: readonly Word[],
+  ): Word[] {
+    const acceptFreeWord = acceptFreeWords.find((word) =>
+      this.separates(word, firstState, secondState),
+    );
+    if (acceptFreeWord !== undefined) return [acceptFreeWord];
+    const separatingWords: Word[] = [];
+    for (const firstCarried of this.carriedIn.get(firstState)!) {
+      for (const secondCarried of this.carriedIn.get(secondState)!) {
+        if (
+          separatingWords.some(
+            (word) => this.mayFollow(firstCarried, word) && this.mayFollow(secondCarried, word),
+          )
+        )
           continue;
-        const word = separating(
+        const word = findSeparatingWord(
           this.alphabet,
           this.machine,
           this.usable,
-          { state: one, carried: left },
-          { state: other, carried: right },
+          { state: firstState, carried: firstCarried },
+          { state: secondState, carried: secondCarried },
         );
         if (word === null) this.complete = false;
-        else found.push(word);
+        else separatingWords.push(word);
       }
     }
-    return found;
+    return separatingWords;
   }
 }

@@ -1,11 +1,21 @@
 /**
- * Active learning of an acceptor's machine (L# of Vaandrager, Garhewal, Rot, Wißmann 2022; L* with its table replaced by
- * the tree of observations). What was observed anyway, all sequences up to a length, is the oracle that the machine must
- * agree with; long random walks look beyond that length.
+ * Learns an acceptor's Mealy machine by active automaton learning. The algorithm follows L#
+ * (Vaandrager, Garhewal, Rot, Wißmann 2022), which replaces the table of L* with an observation
+ * tree. Each round builds a hypothesis in which a sequence gets a new state only if it is apart
+ * from the existing candidates, then looks for an observed sequence that the hypothesis answers
+ * wrongly. Queries derived from that counterexample split a state in the next round. A round that
+ * adds no observation switches to a stricter merge policy.
  *
- * In this folder hypothesis.ts builds the machine, with apartness.ts; complete-suite.ts, identifiers.ts and random-walks.ts look for
- * what it does not explain; machine.ts makes an acceptor of the model of it, machine-check.ts holds it to the rules. machine-file.ts,
- * machine-dot.ts, difference.ts and dialect.ts tell of it.
+ * A returned machine agrees with every observation. The observations already include all sequences
+ * up to a fixed length, and serve as the equivalence oracle; the complete suite and random walks
+ * test longer ones. Each round queries every transition, plus the suffixes needed to identify its
+ * target state. `maxStates` and the query budget bound the cost. learn.test.ts compares the result
+ * with partition refinement and a product-machine search.
+ *
+ * In this folder, hypothesis.ts and apartness.ts build the machine. complete-suite.ts,
+ * state-identifiers.ts and random-walks.ts look for counterexamples. machine.ts converts the
+ * machine to a model acceptor, and machine-check.ts checks it against the rules. machine-file.ts,
+ * machine-dot.ts, reference-differences.ts and dialect.ts produce output.
  */
 import type { Word } from '../acceptor/alphabet.js';
 import type { Care, Hypothesis } from './hypothesis.js';
@@ -14,56 +24,78 @@ import type { Observations } from '../acceptor/observations.js';
 import { keyOf } from '../acceptor/observations.js';
 
 export interface LearnOptions {
-  /** More states than this, and the acceptor is not learned. Default: 400. */
+  /** Learning fails if the machine would need more states than this. Default: 400. */
   readonly maxStates?: number;
-  /** Sequences, whatever their values are called, that the machine must explain besides those in the tree. */
+  /**
+   * Sequences that the machine must agree with in addition to those in the observation tree, which
+   * may store them with renamed values.
+   */
   readonly mustExplain?: readonly Word[];
-  /** True when no more may be asked. Default: never. */
+  /** Returns true once the query budget is exhausted. Default: no budget. */
   readonly isSpent?: () => boolean;
 }
 
-/** The machine, or why there is none. */
+/** The learned machine, or the reason why learning failed. */
 export type Learned =
   | { readonly machine: Hypothesis }
   | { readonly failure: 'too many states' | 'too many questions' | 'no machine explains it' };
 
-/** Learns a machine that agrees with every observation; asks the subject where they do not suffice. */
+/**
+ * Learns a machine that agrees with every observation, querying the acceptor where the observations
+ * are insufficient.
+ */
 export async function learn(
   observations: Observations,
   { maxStates = 400, mustExplain = [], isSpent = () => false }: LearnOptions = {},
 ): Promise<Learned> {
-  const cares: Care[] = ['quick', 'careful', 'separate'];
+  const mergePolicies: Care[] = ['quick', 'careful', 'separate'];
   for (;;) {
-    const known = observations.size;
-    const machine = await buildHypothesis(observations, { maxStates, care: cares[0]!, isSpent });
+    const observationCount = observations.size;
+    const machine = await buildHypothesis(observations, {
+      maxStates,
+      care: mergePolicies[0]!,
+      isSpent,
+    });
     if (machine === null) return { failure: isSpent() ? 'too many questions' : 'too many states' };
-    const wrong =
+    const mismatch =
       counterexample(observations, machine) ??
       mustExplain.find((word) => !explains(observations, machine, word)) ??
       null;
-    if (wrong === null) return { machine };
-    await refine(observations, machine, wrong);
-    // What was asked while building may tell states apart that were taken for one before.
-    if (observations.size > known) continue;
-    cares.shift();
-    if (cares.length === 0) return { failure: 'no machine explains it' };
+    if (mismatch === null) return { machine };
+    await queryCounterexampleSuffixes(observations, machine, mismatch);
+    // New observations may separate states that this round merged, so retry with the same policy.
+    if (observations.size > observationCount) continue;
+    mergePolicies.shift();
+    if (mergePolicies.length === 0) return { failure: 'no machine explains it' };
   }
 }
 
-/** True if the machine answers the word as the subject did; also if nobody has asked it. */
+/**
+ * Returns true if the machine answers the sequence as the acceptor did, or if the sequence has not
+ * been observed.
+ */
 export function explains(observations: Observations, machine: Hypothesis, word: Word): boolean {
-  const known = observations.known(word);
-  const own = follow(machine, word);
+  const observedAnswers = observations.known(word);
+  const machineRun = follow(machine, word);
   return (
-    known === null || (own !== null && own.answers.map(keyOf).join() === known.map(keyOf).join())
+    observedAnswers === null ||
+    (machineRun !== null &&
+      machineRun.answers.map(keyOf).join() === observedAnswers.map(keyOf).join())
   );
 }
 
-/** Asks what the states on the way of the counterexample answer to the rest of it: one of them must be two (Rivest, Schapire 1993). */
-async function refine(observations: Observations, machine: Hypothesis, wrong: Word): Promise<void> {
-  const path = follow(machine, wrong.slice(0, -1));
-  for (const [at, state] of (path?.states ?? []).entries()) {
-    const word = [...machine[state]!.access, ...wrong.slice(at)];
+/**
+ * Runs each suffix of the counterexample after the access sequence of the state where that suffix
+ * starts. One of those states must be split (Rivest, Schapire 1993).
+ */
+async function queryCounterexampleSuffixes(
+  observations: Observations,
+  machine: Hypothesis,
+  mismatch: Word,
+): Promise<void> {
+  const path = follow(machine, mismatch.slice(0, -1));
+  for (const [position, state] of (path?.states ?? []).entries()) {
+    const word = [...machine[state]!.access, ...mismatch.slice(position)];
     if (observations.alphabet.carriedBy(word) !== null) await observations.ask(word);
   }
 }

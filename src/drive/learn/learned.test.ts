@@ -23,11 +23,11 @@ const learn = (module: AcceptorModule, options: DriveOptions = {}): Promise<Lear
   learnModule(module, 'module', { length: 3, ...options });
 const alphabet = new Alphabet({ ballots: 3, values: 2, restart: true, persist: false });
 const machineOf = (id: string) => tabulate(mutantNamed(id)!.machine!(0, 3), alphabet);
-const traits = ({ dialect }: LearnReport): Record<string, string> =>
+const traitsById = ({ dialect }: LearnReport): Record<string, string> =>
   Object.fromEntries(dialect.map(({ id, answer }) => [id, answer]));
 
-describe('the learned machine and the reference', () => {
-  test('the reference does not differ from itself; its states are named by its variables', () => {
+describe('comparing a learned machine with the reference acceptor', () => {
+  test('finds no differences for the reference itself, and names states after its variables', () => {
     const reference = machineOf('H9');
     expect(differences(alphabet, reference, true)).toEqual([]);
     expect(stateNames(alphabet, reference)).toEqual([
@@ -55,30 +55,30 @@ describe('the learned machine and the reference', () => {
       'promises, given a prepare, where the reference refuses',
       ['prepare(1)', 'crash and restart', 'prepare(1)'],
     ],
-  ])('%s %s', (id, kind, inputs) => {
+  ])('mutant %s: %s', (id, kind, inputs) => {
     const [shortest] = differences(alphabet, machineOf(id), true);
     expect(shortest).toMatchObject({ kind, inputs });
     expect(shortest!.answers).not.toBe(shortest!.reference);
   });
 
-  test('one sequence for each kind of difference, shortest first', () => {
-    const found = differences(alphabet, machineOf('A13'), true);
-    expect(new Set(found.map(({ kind }) => kind)).size).toBe(found.length);
-    expect(found.map(({ inputs }) => inputs.length)).toEqual(
-      found.map(({ inputs }) => inputs.length).sort(),
+  test('reports one sequence per kind of difference, shortest first', () => {
+    const foundDifferences = differences(alphabet, machineOf('A13'), true);
+    expect(new Set(foundDifferences.map(({ kind }) => kind)).size).toBe(foundDifferences.length);
+    expect(foundDifferences.map(({ inputs }) => inputs.length)).toEqual(
+      foundDifferences.map(({ inputs }) => inputs.length).sort(),
     );
-    expect(found.length).toBeGreaterThan(1);
+    expect(foundDifferences.length).toBeGreaterThan(1);
   });
 });
 
-describe('paxcheck learn: the dialect', () => {
-  test('of one that votes only for what it promised: asked after a prepare, or not at all', async () => {
+describe('paxcheck learn: dialect probes', () => {
+  test('adds prepares for an acceptor that votes only in promised ballots, and skips probes that forbid them', async () => {
     const { dialect } = (await learn(mutantModule('H8'), { maxStates: 1, length: 2 })).report;
     expect(dialect.find(({ id }) => id === 'duplicate-accept')).toMatchObject({
       answer: 'acknowledged again',
       inputs: ['prepare(1)', 'accept(1, x)', 'accept(1, x)'],
     });
-    expect(traits({ dialect } as unknown as LearnReport)).toMatchObject({
+    expect(traitsById({ dialect } as unknown as LearnReport)).toMatchObject({
       'accept-unprepared': 'refused: a nack',
       report: 'one vote',
       'vote-raises-promise': 'not to be seen: it refuses what comes before',
@@ -86,14 +86,14 @@ describe('paxcheck learn: the dialect', () => {
   });
 
   test.runIf(process.env.PAXCHECK_SLOW)(
-    'of the reference, of one that promises again, and of one that keeps its promise below its votes',
+    'distinguishes the reference, an acceptor that repeats promises, and one whose votes do not raise its promise',
     async () => {
-      const [plain, again, low] = await Promise.all(
+      const [referenceReport, repeatedResult, lowPromiseReport] = await Promise.all(
         ['H9', 'H3', 'H11'].map(
           async (id) => (await learn(mutantModule(id), { maxStates: 1 })).report,
         ),
       );
-      expect(traits(plain!)).toMatchObject({
+      expect(traitsById(referenceReport!)).toMatchObject({
         'equal-prepare': 'a nack',
         'accept-above': 'voted for',
         'duplicate-accept': 'acknowledged again',
@@ -102,12 +102,14 @@ describe('paxcheck learn: the dialect', () => {
         ballots: 'integers',
         restarts: 'by the command crash',
       });
-      expect(traits(again!)['equal-prepare']).toBe('promised again');
-      expect(traits(low!)['vote-raises-promise']).toBe(
+      expect(traitsById(repeatedResult!)['equal-prepare']).toBe('promised again');
+      expect(traitsById(lowPromiseReport!)['vote-raises-promise']).toBe(
         'promised: a vote does not raise the promise',
       );
       expect(
-        traits((await learn(mutantModule('H8', { ballotKind: 'pair' }), { maxStates: 1 })).report),
+        traitsById(
+          (await learn(mutantModule('H8', { ballotKind: 'pair' }), { maxStates: 1 })).report,
+        ),
       ).toMatchObject({
         'accept-above': 'refused: a nack',
         ballots: 'pairs of a counter and an owner',
@@ -117,7 +119,7 @@ describe('paxcheck learn: the dialect', () => {
 });
 
 describe('paxcheck learn: verdicts', () => {
-  test('the seed: unsafe, the run replayed on it; alone among correct acceptors, too', async () => {
+  test('reports the seed acceptor unsafe with a confirmed replay, even as the only faulty acceptor', async () => {
     const { report } = await learn(seed);
     expect(report).toMatchObject({
       format: 'paxcheck-learn',
@@ -131,8 +133,8 @@ describe('paxcheck learn: verdicts', () => {
     expect(describeLearned(report)).toContain(
       '  replayed on the implementation: confirmed (3 new acceptors, 11 inputs)',
     );
-    const one = (await learn(seed, { faulty: 1 })).report;
-    expect(one).toMatchObject({
+    const singleFaultReport = (await learn(seed, { faulty: 1 })).report;
+    expect(singleFaultReport).toMatchObject({
       verdict: 'unsafe',
       consequence: {
         cluster: 'a1 is one like this; the other 2 are correct',
@@ -142,12 +144,12 @@ describe('paxcheck learn: verdicts', () => {
     });
   });
 
-  test('with as many acceptors as asked for: A2 loses agreement alone, in 8 actions', async () => {
+  test('honours the cluster size: a single A2 acceptor violates agreement in 8 actions', async () => {
     const { report } = await learn(mutantModule('A2'), { acceptors: 1, faulty: 1 });
     expect(report).toMatchObject({ verdict: 'unsafe', consequence: { actions: 8 } });
   });
 
-  test('the reference conforms: no disagreement within the bounds; with nothing learned there is no machine', async () => {
+  test('reports that the reference conforms, and learns no machine from a silent acceptor', async () => {
     const { report, dot } = await learn(mutantModule('H9'));
     expect(report).toMatchObject({
       verdict: 'conforms',
@@ -157,8 +159,8 @@ describe('paxcheck learn: verdicts', () => {
     expect(dot).toMatch(
       /^digraph acceptor \{\n[^]*s4 \[label="promised 1, x in ballot 1"\];[^]*\n\}\n$/,
     );
-    const silent = await learn({ createAcceptor: () => ({ deliver: () => undefined }) });
-    expect(silent).toMatchObject({
+    const silentResult = await learn({ createAcceptor: () => ({ deliver: () => undefined }) });
+    expect(silentResult).toMatchObject({
       dot: null,
       report: {
         tested: false,
@@ -171,38 +173,53 @@ describe('paxcheck learn: verdicts', () => {
   });
 
   test.runIf(process.env.PAXCHECK_SLOW)(
-    'an acceptor that does not repeat its part of the run: inconclusive, by learn and by drive',
+    'reports inconclusive when the acceptor does not reproduce the counterexample',
     async () => {
-      /** A2, until so many acceptors were made; correct from then on. */
-      const reformed = (from: number): { module: AcceptorModule; made: () => number } => {
-        let made = 0;
-        const [bad, good] = [mutantModule('A2'), mutantModule('H9')];
+      /**
+       * Returns a module whose first `faultyCount` acceptors are mutant A2 and whose later ones are
+       * correct.
+       */
+      const initiallyFaultyModule = (
+        faultyCount: number,
+      ): { module: AcceptorModule; made: () => number } => {
+        let createdCount = 0;
+        const [faultyModule, correctModule] = [mutantModule('A2'), mutantModule('H9')];
         return {
           module: {
-            ...bad,
+            ...faultyModule,
             capabilities: {},
-            createAcceptor: (init) => (++made > from ? good : bad).createAcceptor(init),
+            createAcceptor: (init) =>
+              (++createdCount > faultyCount ? correctModule : faultyModule).createAcceptor(init),
           },
-          made: () => made,
+          made: () => createdCount,
         };
       };
-      const steady = reformed(Infinity);
-      const before = await driveModule(steady.module, 'A2', { length: 3, extraStates: 0 });
-      expect(before).toMatchObject({
+      const alwaysFaulty = initiallyFaultyModule(Infinity);
+      const faultyReport = await driveModule(alwaysFaulty.module, 'A2', {
+        length: 3,
+        extraStates: 0,
+      });
+      expect(faultyReport).toMatchObject({
         verdict: 'unsafe',
         consequence: { replay: { confirmed: true } },
       });
-      const from = steady.made() - before.consequence!.replay!.acceptors;
-      const after = await driveModule(reformed(from).module, 'A2', { length: 3, extraStates: 0 });
-      expect(after).toMatchObject({
+      const faultyCount = alwaysFaulty.made() - faultyReport.consequence!.replay!.acceptors;
+      const switchedReport = await driveModule(initiallyFaultyModule(faultyCount).module, 'A2', {
+        length: 3,
+        extraStates: 0,
+      });
+      expect(switchedReport).toMatchObject({
         verdict: 'inconclusive',
         summary: expect.stringContaining('did not repeat'),
         consequence: {
           replay: { confirmed: false, parted: { expected: 'accepted(1, x)', got: 'a refusal' } },
         },
       });
-      // With extra states to look for it is asked more after that, and does not answer as before.
-      expect(await driveModule(reformed(from).module, 'A2', { length: 3 })).toMatchObject({
+      // Testing for extra states sends more queries after the switch, and their answers contradict
+      // earlier ones.
+      expect(
+        await driveModule(initiallyFaultyModule(faultyCount).module, 'A2', { length: 3 }),
+      ).toMatchObject({
         verdict: 'inconclusive',
         summary: expect.stringContaining('not deterministic'),
       });
@@ -210,77 +227,81 @@ describe('paxcheck learn: verdicts', () => {
   );
 });
 
-describe('machines as files', () => {
-  const stored = async (module: AcceptorModule): Promise<MachineFile> =>
+describe('machine files', () => {
+  const learnMachineFile = async (module: AcceptorModule): Promise<MachineFile> =>
     (await learn(module, { maxStates: 1 })).report.machine!;
 
   test.each(process.env.PAXCHECK_SLOW ? ['H9', 'A1', 'A21'] : ['H9'])(
-    '%s: written, read and learned again, it is the same machine',
+    '%s: writing, reading and relearning a machine yields the same machine',
     async (id) => {
-      const file = await stored(mutantModule(id, { ownStep: 'persist' }));
-      const again = await stored(storedAcceptor(readMachine(machineText(file))));
-      expect({ ...again, implementation: file.implementation }).toEqual(file);
-      expect(again.implementation.name).toBe(`the stored machine of ${file.implementation.name}`);
+      const file = await learnMachineFile(mutantModule(id, { ownStep: 'persist' }));
+      const repeatedResult = await learnMachineFile(storedAcceptor(readMachine(machineText(file))));
+      expect({ ...repeatedResult, implementation: file.implementation }).toEqual(file);
+      expect(repeatedResult.implementation.name).toBe(
+        `the stored machine of ${file.implementation.name}`,
+      );
     },
   );
 
-  test('what is no machine is refused, with the place where it is wrong', async () => {
-    const good = JSON.parse(machineText(await stored(mutantModule('H9')))) as MachineFile;
-    const bad = (change: (file: MachineFile) => void): string => {
-      const copy = structuredClone(good);
+  test('rejects an invalid machine file and reports the location of the error', async () => {
+    const validFile = JSON.parse(
+      machineText(await learnMachineFile(mutantModule('H9'))),
+    ) as MachineFile;
+    const corruptedText = (change: (file: MachineFile) => void): string => {
+      const copy = structuredClone(validFile);
       change(copy);
       return JSON.stringify(copy);
     };
-    expect(readMachine(JSON.stringify(good)).machine).toHaveLength(10);
+    expect(readMachine(JSON.stringify(validFile)).machine).toHaveLength(10);
     const cases: [string, RegExp][] = [
       ['{', /expected JSON/],
       ['', /an empty file/],
       ['[]', /must be object/],
       [
-        bad((file) => {
+        corruptedText((file) => {
           file.states[0]!.moves[0]!.input = { kind: 'PREPARE' as 'prepare', ballot: 1 };
         }),
         /moves\/0\/input has the kind "PREPARE"/,
       ],
       ['{"__proto__":1}', /required property/],
       [
-        bad((file) => {
+        corruptedText((file) => {
           file.version = 2 as 1;
         }),
         /version/,
       ],
       [
-        bad((file) => {
+        corruptedText((file) => {
           file.states[1]!.moves[0]!.to = 10;
         }),
         /states\[1\]\.moves\[0\]: "to" is 10, and the last state is 9/,
       ],
       [
-        bad((file) => {
+        corruptedText((file) => {
           file.states[1]!.moves[0]!.to = -1;
         }),
         />= 0/,
       ],
       [
-        bad((file) => {
+        corruptedText((file) => {
           file.states[1]!.moves.push(file.states[1]!.moves[0]!);
         }),
         /states\[1\]\.moves\[10\]: a second move for prepare\(1\)/,
       ],
       [
-        bad((file) => {
+        corruptedText((file) => {
           file.states[0]!.moves.shift();
         }),
         /states\[0\] has no move for prepare\(1\)/,
       ],
       [
-        bad((file) => {
+        corruptedText((file) => {
           file.ballots = 2;
         }),
         /no input within 2 ballots/,
       ],
       [
-        bad((file) => {
+        corruptedText((file) => {
           file.states = [];
         }),
         /expected 1 to 2000 states, got 0/,
@@ -293,13 +314,13 @@ describe('machines as files', () => {
   });
 });
 
-test('tabulate: what an acceptor that acts by itself does at persist is part of its machine', () => {
-  const own = new Alphabet({ ballots: 2, values: 1, restart: false, persist: true });
-  const machine = tabulate(mutantNamed('A21')!.machine!(0, 3), own);
-  const [accept, persist] = [own.accept(1, 0), own.own('persist')];
-  const voted = machine[0]!.moves.get(accept)!;
-  expect(voted.answer.replies).toEqual([]);
-  expect(machine[voted.to]!.moves.get(persist)!.answer.replies).toEqual([
+test('the minimal machine includes replies that an acceptor releases at its persist step', () => {
+  const persistAlphabet = new Alphabet({ ballots: 2, values: 1, restart: false, persist: true });
+  const machine = tabulate(mutantNamed('A21')!.machine!(0, 3), persistAlphabet);
+  const [accept, persist] = [persistAlphabet.accept(1, 0), persistAlphabet.own('persist')];
+  const acceptTransition = machine[0]!.moves.get(accept)!;
+  expect(acceptTransition.answer.replies).toEqual([]);
+  expect(machine[acceptTransition.to]!.moves.get(persist)!.answer.replies).toEqual([
     { kind: 'accepted', ballot: 1, value: 0 },
   ]);
 });

@@ -1,7 +1,7 @@
 /**
- * The rules on a learned machine, for sequences of any length: everything that the machine can be made to say, by
- * whatever a correct cluster can send it. Keeping the rules of severity `safety` here is enough for agreement in any
- * cluster of such acceptors, however large (spec/synod.md).
+ * Checks the acceptor rules on a learned machine, for input sequences of any length that a correct
+ * cluster can send. If the machine satisfies all rules of severity `safety`, agreement holds in a
+ * cluster of such acceptors of any size (spec/synod.md).
  */
 import type { Alphabet, Carried, Word } from '../acceptor/alphabet.js';
 import { NOTHING_CARRIED } from '../acceptor/alphabet.js';
@@ -11,59 +11,70 @@ import { NEW_ACCEPTOR, judge } from '../acceptor/judge.js';
 import { isSafety } from '../acceptor/review.js';
 
 export interface MachineCheck {
-  /** For each rule broken a shortest sequence that breaks it. */
+  /** A shortest violating input sequence for each violated rule. */
   readonly breaches: ReadonlyMap<string, Word>;
-  /** False if it ended before everything was seen. */
+  /** False if the search stopped before it had visited every reachable node. */
   readonly complete: boolean;
-  /** Pairs of a state and what was said and sent. */
+  /** The number of search nodes, each a machine state combined with a message history. */
   readonly places: number;
 }
 
-interface Place {
+interface SearchNode {
   readonly state: number;
   readonly carried: Carried;
   readonly context: Context;
   readonly word: Word;
 }
 
-/** Checks breadth first, until a rule of safety is broken or a number of places was seen. Default: 100000. */
+/**
+ * Searches breadth-first until a safety rule is violated, `limit` nodes have been found, or the
+ * search is complete.
+ */
 export function checkMachine(
   alphabet: Alphabet,
   machine: Hypothesis,
   limit = 100_000,
 ): MachineCheck {
-  const breaches = new Map<string, Word>();
-  // As if every prepare had been sent, which only the harmless promise-has-prepare could notice: fewer places.
+  const violations = new Map<string, Word>();
+  // Treat every prepare as already sent, which shrinks the search. Only the harmless rule
+  // promise-has-prepare could notice.
   const prepares = Array.from({ length: alphabet.ballots }, (_, index) => index + 1);
-  const places: Place[] = [
+  const nodes: SearchNode[] = [
     { state: 0, carried: NOTHING_CARRIED, context: { ...NEW_ACCEPTOR, prepares }, word: [] },
   ];
-  const seen = new Set<string>();
-  for (const { state, carried, context, word } of places) {
-    for (const [index, move] of machine[state]!.moves) {
-      const after = alphabet.carry(carried, index);
-      if (after === null) continue;
-      // What was refused is no part of any rule, and would make more places.
-      const judged = judge(
+  const visited = new Set<string>();
+  for (const { state, carried, context, word } of nodes) {
+    for (const [index, transition] of machine[state]!.moves) {
+      const nextCarried = alphabet.carry(carried, index);
+      if (nextCarried === null) continue;
+      // No rule depends on nacks or their claims, and keeping them would enlarge the search.
+      const stepResult = judge(
         context,
         alphabet.input(index),
         {
-          ...move.answer,
+          ...transition.answer,
           claims: [],
-          replies: move.answer.replies.filter(({ kind }) => kind !== 'nack'),
+          replies: transition.answer.replies.filter(({ kind }) => kind !== 'nack'),
         },
         alphabet,
       );
-      const longer = [...word, index];
-      for (const { rule } of judged.broken) if (!breaches.has(rule)) breaches.set(rule, longer);
-      if (judged.broken.some(({ rule }) => isSafety(rule)))
-        return { breaches, complete: false, places: places.length };
-      const key = `${move.to} ${after} ${JSON.stringify(judged.context.history)}`;
-      if (seen.has(key)) continue;
-      if (places.length >= limit) return { breaches, complete: false, places: places.length };
-      seen.add(key);
-      places.push({ state: move.to, carried: after, context: judged.context, word: longer });
+      const extendedWord = [...word, index];
+      for (const { rule } of stepResult.broken)
+        if (!violations.has(rule)) violations.set(rule, extendedWord);
+      if (stepResult.broken.some(({ rule }) => isSafety(rule)))
+        return { breaches: violations, complete: false, places: nodes.length };
+      const key = `${transition.to} ${nextCarried} ${JSON.stringify(stepResult.context.history)}`;
+      if (visited.has(key)) continue;
+      if (nodes.length >= limit)
+        return { breaches: violations, complete: false, places: nodes.length };
+      visited.add(key);
+      nodes.push({
+        state: transition.to,
+        carried: nextCarried,
+        context: stepResult.context,
+        word: extendedWord,
+      });
     }
   }
-  return { breaches, complete: true, places: places.length };
+  return { breaches: violations, complete: true, places: nodes.length };
 }

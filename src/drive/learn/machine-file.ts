@@ -1,4 +1,7 @@
-/** A learned machine as a file, `paxcheck-machine` version 1 (spec/machine-format.md), and back. What is read is not trusted. */
+/**
+ * Writes and reads learned machines in the format `paxcheck-machine` version 1
+ * (spec/machine-format.md). Files are validated as untrusted input.
+ */
 import type { Reply } from '../../../model/words.js';
 import type {
   HelloAnswer,
@@ -14,42 +17,42 @@ import { stateNames } from './state-names.js';
 import { problemWithMachine } from '../adapter/validate.js';
 import { showInput } from '../acceptor/wording.js';
 
-/** Bad input: the file is no machine that a subject could have. */
+/** Thrown when a file does not describe a valid acceptor machine. */
 export class MachineFileError extends Error {
   override readonly name = 'MachineFileError';
   readonly hint = 'paxcheck learn -o writes such files; spec/machine-format.md describes them';
 }
 
-const storedReply = (reply: Reply): StoredReply =>
+const toStoredReply = (reply: Reply): StoredReply =>
   reply.kind === 'promise'
     ? { kind: 'promise', ballot: reply.ballot, votes: reply.vote === null ? [] : [reply.vote] }
     : reply;
 
-const replyOf = (stored: StoredReply): Reply =>
+const fromStoredReply = (stored: StoredReply): Reply =>
   stored.kind === 'promise'
     ? { kind: 'promise', ballot: stored.ballot, vote: stored.votes[0] ?? null }
     : stored;
 
-/** The machine as a file; the same for the same machine. */
+/** Converts a learned machine to its file representation. The output is deterministic. */
 export function machineFile(
   alphabet: Alphabet,
   machine: Hypothesis,
   { name, version, language }: HelloAnswer['implementation'],
 ): MachineFile {
   const names = stateNames(alphabet, machine);
-  const moves = (state: number): StoredMove[] =>
+  const storedMovesOf = (state: number): StoredMove[] =>
     [...machine[state]!.moves]
-      .sort(([one], [other]) => one - other)
+      .sort(([a], [b]) => a - b)
       .flatMap(([index, { to, answer }]) => {
         const input = alphabet.input(index);
-        // Files are about one slot, in which nobody is told what was chosen.
+        // A machine file covers a single slot, where acceptors receive no `decided` inputs.
         return input.kind === 'decided'
           ? []
           : [
               {
                 input,
                 to,
-                out: answer.replies.map(storedReply),
+                out: answer.replies.map(toStoredReply),
                 ...(answer.skipped !== undefined && { skip: answer.skipped.slice(0, 2000) }),
               },
             ];
@@ -66,15 +69,18 @@ export function machineFile(
     values: alphabet.values,
     restarts: alphabet.options.restart,
     persist: alphabet.options.persist,
-    states: names.map((state, number) => ({ name: state.slice(0, 1000), moves: moves(number) })),
+    states: names.map((state, stateNumber) => ({
+      name: state.slice(0, 1000),
+      moves: storedMovesOf(stateNumber),
+    })),
   };
 }
 
-/** The text of the file: a line for each move. */
-export function machineText({ states, ...rest }: MachineFile): string {
-  const state = ({ name, moves }: MachineFile['states'][number]): string =>
+/** Serializes a machine file as JSON with one transition per line. */
+export function machineText({ states, ...header }: MachineFile): string {
+  const formatState = ({ name, moves }: MachineFile['states'][number]): string =>
     `{"name":${JSON.stringify(name)},"moves":[\n${moves.map((move) => JSON.stringify(move)).join(',\n')}\n]}`;
-  return `${JSON.stringify(rest).slice(0, -1)},"states":[\n${states.map(state).join(',\n')}\n]}\n`;
+  return `${JSON.stringify(header).slice(0, -1)},"states":[\n${states.map(formatState).join(',\n')}\n]}\n`;
 }
 
 export interface StoredMachine {
@@ -85,22 +91,22 @@ export interface StoredMachine {
 
 const MAX_STATES = 2000;
 
-/** Reads the text of such a file. Throws MachineFileError. */
+/** Parses and validates the text of a machine file. Throws MachineFileError. */
 export function readMachine(text: string): StoredMachine {
-  const file = parsed(text);
+  const file = parseMachineFile(text);
   const { ballots, values, restarts, persist, implementation, states } = file;
   if (states.length === 0 || states.length > MAX_STATES)
     throw new MachineFileError(`expected 1 to ${MAX_STATES} states, got ${states.length}`);
   const alphabet = new Alphabet({ ballots, values, restart: restarts, persist });
   const machine = states.map(({ moves }, state) => ({
     access: [],
-    moves: movesOf(alphabet, states.length, state, moves),
+    moves: readTransitions(alphabet, states.length, state, moves),
   }));
-  demandComplete(alphabet, machine);
+  assertAllTransitionsDefined(alphabet, machine);
   return { alphabet, machine, implementation };
 }
 
-function parsed(text: string): MachineFile {
+function parseMachineFile(text: string): MachineFile {
   if (text.trim() === '') throw new MachineFileError('expected a machine, got an empty file');
   let value: unknown;
   try {
@@ -115,33 +121,33 @@ function parsed(text: string): MachineFile {
   return value as MachineFile;
 }
 
-const isSame = (one: StoredInput, other: Input): boolean =>
-  one.kind === other.kind &&
-  (!('ballot' in one) || ('ballot' in other && one.ballot === other.ballot)) &&
-  (!('value' in one) || ('value' in other && one.value === other.value));
+const isSameInput = (a: StoredInput, b: Input): boolean =>
+  a.kind === b.kind &&
+  (!('ballot' in a) || ('ballot' in b && a.ballot === b.ballot)) &&
+  (!('value' in a) || ('value' in b && a.value === b.value));
 
-function movesOf(
+function readTransitions(
   alphabet: Alphabet,
-  states: number,
+  stateCount: number,
   state: number,
   stored: readonly StoredMove[],
 ): Map<number, Move> {
   const moves = new Map<number, Move>();
-  for (const [at, { input, to, out, skip }] of stored.entries()) {
+  for (const [position, { input, to, out, skip }] of stored.entries()) {
     const fail = (problem: string): never => {
-      throw new MachineFileError(`states[${state}].moves[${at}]: ${problem}`);
+      throw new MachineFileError(`states[${state}].moves[${position}]: ${problem}`);
     };
-    const index = alphabet.inputs.findIndex((known) => isSame(input, known));
+    const index = alphabet.inputs.findIndex((candidate) => isSameInput(input, candidate));
     if (index < 0)
       fail(
         `${JSON.stringify(input)} is no input within ${alphabet.ballots} ballots and ${alphabet.values} values`,
       );
     if (moves.has(index)) fail(`a second move for ${showInput(alphabet.input(index))}`);
-    if (to >= states) fail(`"to" is ${to}, and the last state is ${states - 1}`);
+    if (to >= stateCount) fail(`"to" is ${to}, and the last state is ${stateCount - 1}`);
     moves.set(index, {
       to,
       answer: {
-        replies: out.map(replyOf),
+        replies: out.map(fromStoredReply),
         claims: [],
         ...(skip !== undefined && { skipped: skip }),
       },
@@ -150,24 +156,24 @@ function movesOf(
   return moves;
 }
 
-/** Whatever a correct cluster can send must have an answer. */
-function demandComplete(alphabet: Alphabet, machine: Hypothesis): void {
-  const places: { readonly state: number; readonly carried: Carried }[] = [
+/** Throws MachineFileError unless every input that a correct cluster can send has a transition. */
+function assertAllTransitionsDefined(alphabet: Alphabet, machine: Hypothesis): void {
+  const queue: { readonly state: number; readonly carried: Carried }[] = [
     { state: 0, carried: NOTHING_CARRIED },
   ];
-  const seen = new Set(['0/0']);
-  for (const { state, carried } of places) {
+  const visited = new Set(['0/0']);
+  for (const { state, carried } of queue) {
     for (const index of alphabet.inputs.keys()) {
-      const after = alphabet.carry(carried, index);
-      if (after === null) continue;
+      const nextCarried = alphabet.carry(carried, index);
+      if (nextCarried === null) continue;
       const move = machine[state]!.moves.get(index);
       if (move === undefined)
         throw new MachineFileError(
           `states[${state}] has no move for ${showInput(alphabet.input(index))}, which a correct cluster can give it there`,
         );
-      if (seen.has(`${move.to}/${after}`)) continue;
-      seen.add(`${move.to}/${after}`);
-      places.push({ state: move.to, carried: after });
+      if (visited.has(`${move.to}/${nextCarried}`)) continue;
+      visited.add(`${move.to}/${nextCarried}`);
+      queue.push({ state: move.to, carried: nextCarried });
     }
   }
 }

@@ -1,30 +1,36 @@
-/** A learned machine as an acceptor of the model, so that the explorer can make a cluster of it. */
+/**
+ * Converts a learned machine to a model acceptor, so that the model checker can build a cluster
+ * from it.
+ */
 import type { AcceptorMachine, Step } from '../../../model/acceptor.js';
 import type { Alphabet } from '../acceptor/alphabet.js';
 import type { Hypothesis } from './hypothesis.js';
 
-/** The state is the number of a learned state. What no correct cluster can send is answered with silence. */
+/**
+ * Returns a model acceptor whose state is the learned state number. It ignores inputs that no
+ * correct cluster can send.
+ */
 export function machineFrom(alphabet: Alphabet, learned: Hypothesis): AcceptorMachine<number> {
-  const take = (state: number, index: number): Step<number> => {
-    const move = learned[state]!.moves.get(index);
-    return move === undefined
+  const applyInput = (state: number, index: number): Step<number> => {
+    const transition = learned[state]!.moves.get(index);
+    return transition === undefined
       ? { state, replies: [] }
-      : { state: move.to, replies: move.answer.replies };
+      : { state: transition.to, replies: transition.answer.replies };
   };
-  const restart = alphabet.own('restart');
-  const persist = alphabet.own('persist');
+  const restartIndex = alphabet.own('restart');
+  const persistIndex = alphabet.own('persist');
   return {
     initial: 0,
-    prepare: (state, ballot) => take(state, alphabet.prepare(ballot)),
-    // A value that was never given to it has no input of its own.
+    prepare: (state, ballot) => applyInput(state, alphabet.prepare(ballot)),
+    // The alphabet has no input for a value that was never sent to the acceptor.
     accept: (state, ballot, value) =>
       value < alphabet.values
-        ? take(state, alphabet.accept(ballot, value))
+        ? applyInput(state, alphabet.accept(ballot, value))
         : { state, replies: [] },
-    restart: (state) => (restart < 0 ? state : take(state, restart).state),
+    restart: (state) => (restartIndex < 0 ? state : applyInput(state, restartIndex).state),
     ...(alphabet.decided(0) >= 0 && {
-      learn: (state: number, value = 0) => take(state, alphabet.decided(value)).state,
+      learn: (state: number, value = 0) => applyInput(state, alphabet.decided(value)).state,
     }),
-    ...(persist >= 0 && { act: (state: number) => take(state, persist) }),
+    ...(persistIndex >= 0 && { act: (state: number) => applyInput(state, persistIndex) }),
   };
 }

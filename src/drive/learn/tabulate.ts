@@ -1,9 +1,12 @@
-/** An acceptor of the model as the machine that would be learned of it, without asking anybody: states that answer alike are one. */
+/**
+ * Computes the minimal Mealy machine of a model acceptor directly, without learning it. Equivalent
+ * states are merged.
+ */
 import type { AcceptorMachine, Step } from '../../../model/acceptor.js';
 import type { Alphabet, Word } from '../acceptor/alphabet.js';
 import type { Hypothesis } from './hypothesis.js';
 
-/** What the acceptor does with the input. */
+/** Applies the input with this index to a model acceptor. */
 export function stepOf(
   machine: AcceptorMachine,
   alphabet: Alphabet,
@@ -28,14 +31,17 @@ export function stepOf(
   }
 }
 
-interface Reached {
+interface ReachedState {
   readonly state: unknown;
   readonly access: Word;
 }
 
-/** The states that some sequence leads to, in the order of their shortest one. */
-function reachable(machine: AcceptorMachine, alphabet: Alphabet): Map<string, Reached> {
-  const states = new Map<string, Reached>([
+/** Returns the reachable states in breadth-first order, each with a shortest access sequence. */
+function findReachableStates(
+  machine: AcceptorMachine,
+  alphabet: Alphabet,
+): Map<string, ReachedState> {
+  const states = new Map<string, ReachedState>([
     [JSON.stringify(machine.initial), { state: machine.initial, access: [] }],
   ]);
   for (const { state, access } of states.values()) {
@@ -48,42 +54,47 @@ function reachable(machine: AcceptorMachine, alphabet: Alphabet): Map<string, Re
   return states;
 }
 
-/** The smallest machine with the same answers to every sequence (Moore 1956). */
+/**
+ * Returns the minimal machine that gives the same answers as the model acceptor, using partition
+ * refinement (Moore 1956).
+ */
 export function tabulate(machine: AcceptorMachine, alphabet: Alphabet): Hypothesis {
-  const states = [...reachable(machine, alphabet)];
+  const states = [...findReachableStates(machine, alphabet)];
   const inputs = [...alphabet.inputs.keys()];
   const steps = states.map(([, { state }]) =>
     inputs.map((index) => stepOf(machine, alphabet, state, index)),
   );
-  const number = new Map(states.map(([key], at) => [key, at]));
-  const nexts = steps.map((row) => row.map((step) => number.get(JSON.stringify(step.state))!));
+  const indexByKey = new Map(states.map(([key], stateIndex) => [key, stateIndex]));
+  const successors = steps.map((row) =>
+    row.map((step) => indexByKey.get(JSON.stringify(step.state))!),
+  );
   let classes = states.map(() => 0);
-  for (let count = 0; ;) {
-    const ids = new Map<string, number>();
-    const refined = nexts.map((row, at) => {
+  for (let classCount = 0; ;) {
+    const classBySignature = new Map<string, number>();
+    const refinedClasses = successors.map((row, stateIndex) => {
       const signature = JSON.stringify([
-        classes[at],
-        row.map((next, input) => [steps[at]![input]!.replies, classes[next]]),
+        classes[stateIndex],
+        row.map((next, input) => [steps[stateIndex]![input]!.replies, classes[next]]),
       ]);
-      if (!ids.has(signature)) ids.set(signature, ids.size);
-      return ids.get(signature)!;
+      if (!classBySignature.has(signature)) classBySignature.set(signature, classBySignature.size);
+      return classBySignature.get(signature)!;
     });
-    classes = refined;
-    if (ids.size === count) break;
-    count = ids.size;
+    classes = refinedClasses;
+    if (classBySignature.size === classCount) break;
+    classCount = classBySignature.size;
   }
-  return [...new Set(classes)].map((one) => {
-    const at = classes.indexOf(one);
+  return [...new Set(classes)].map((classId) => {
+    const stateIndex = classes.indexOf(classId);
     const moves = inputs.map(
       (index) =>
         [
           index,
           {
-            to: classes[nexts[at]![index]!]!,
-            answer: { replies: steps[at]![index]!.replies, claims: [] },
+            to: classes[successors[stateIndex]![index]!]!,
+            answer: { replies: steps[stateIndex]![index]!.replies, claims: [] },
           },
         ] as const,
     );
-    return { access: states[at]![1].access, moves: new Map(moves) };
+    return { access: states[stateIndex]![1].access, moves: new Map(moves) };
   });
 }

@@ -1,11 +1,11 @@
-/** What to do about a finding, rule by rule. */
+/** Suggests a fix for each violated rule or property. */
 import type { Verdict } from '../../../model/rules/rules.js';
 import { TOO_MANY_STATES } from './study.js';
 
-const VOTE_IN_BALLOT_PROMISED =
+const VOTE_IN_PROMISED_BALLOT_ADVICE =
   'an acceptor must vote in the ballot that it has just promised: compare with >=, not with >, and do not refuse a second value; if it refuses after a restart only, a cluster runs out of acceptors';
 
-const ADVICE: Readonly<Record<string, string>> = {
+const ADVICE_BY_RULE: Readonly<Record<string, string>> = {
   'promise-kept':
     'compare the ballot of an accept with the highest ballot promised, and record a promise before it is answered',
   'promise-reports-highest-vote':
@@ -23,33 +23,38 @@ const ADVICE: Readonly<Record<string, string>> = {
     'tell as decided only what is known to be chosen: a vote of its own is not enough',
   TypeOK:
     'look at how the adapter translates ballots and values: it speaks of some that were never used',
-  FreshBallotDecides: VOTE_IN_BALLOT_PROMISED,
-  CanChoose: VOTE_IN_BALLOT_PROMISED,
+  FreshBallotDecides: VOTE_IN_PROMISED_BALLOT_ADVICE,
+  CanChoose: VOTE_IN_PROMISED_BALLOT_ADVICE,
 };
 
-/** What makes an answer of no answer. `failure`: why it has no machine, if it has none. */
-function decide(failure: string | undefined): string {
+/**
+ * Returns advice for an inconclusive verdict. `failure` is the reason why learning failed, if it
+ * did.
+ */
+function adviceForInconclusive(failure: string | undefined): string {
   if (failure === undefined) return 'raise the limit: --max-states';
   if (failure === TOO_MANY_STATES)
     return 'let it have fewer states: --ballots 2 or --values 1; and what counts calls, or tells the time, makes states that the protocol does not have';
   return 'make the adapter deterministic: fix random seeds and clocks, and let nothing of an acceptor remain when the next one begins';
 }
 
-/** Sentences, most urgent first. */
+/** Returns suggested next steps as sentences, most urgent first. */
 export function adviceFor(
   verdict: Verdict,
-  tested: boolean,
+  wasTested: boolean,
   rules: readonly string[],
   properties: readonly string[],
   failure?: string,
 ): string[] {
-  if (!tested)
+  if (!wasTested)
     return [
       'let the adapter answer a prepare with promise or nack, and an accept with accepted or nack',
     ];
-  const advice = [...new Set([...rules, ...properties].flatMap((name) => ADVICE[name] ?? []))];
+  const advice = [
+    ...new Set([...rules, ...properties].flatMap((name) => ADVICE_BY_RULE[name] ?? [])),
+  ];
   if (advice.length > 0) return advice;
-  if (verdict === 'inconclusive') return [decide(failure)];
+  if (verdict === 'inconclusive') return [adviceForInconclusive(failure)];
   return [
     'run it again with --length 5, or check the logs of whole clusters with "paxcheck check"',
   ];

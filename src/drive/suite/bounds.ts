@@ -1,21 +1,36 @@
-/** What it means to pass the suite that compares an acceptor with its machine. */
+/**
+ * Describes the guarantee given by the complete test suite, which compares an acceptor with its
+ * learned machine.
+ */
 import { count } from '../../base/base.js';
 import type { Study } from './study.js';
 
 export interface SuiteBounds {
   readonly sequences: number;
-  /** n: states of the machine that the sequences reach. */
+  /** The number n of machine states that the sequences reach. */
   readonly states: number;
-  /** k: any acceptor with at most n + k states that answers otherwise would have been found. */
+  /**
+   * The bound k: the suite detects any acceptor with at most n + k states that differs from the
+   * machine.
+   */
   readonly extraStates: number;
-  /** True if its sequences have restarts; false if that holds of sequences without only. */
+  /**
+   * True if the suite includes restarts. If false, the guarantee covers only sequences without
+   * restarts.
+   */
   readonly restarts: boolean;
-  /** The ballots and values used. */
+  /** The number of ballots in the test sequences. */
   readonly ballots: number;
   readonly values: number;
-  /** True if of sequences that differ in the names of the values only one was run: what is said is said of acceptors that treat values alike. */
+  /**
+   * True if sequences that differ only by renaming values were run once. The guarantee then covers
+   * only acceptors that treat values symmetrically.
+   */
   readonly valuesAlike: boolean;
-  /** False if two states cannot always be told apart: then it is no more than a number of sequences. */
+  /**
+   * False if some pair of states cannot always be separated, in which case the suite gives no
+   * guarantee.
+   */
   readonly complete: boolean;
 }
 
@@ -40,15 +55,17 @@ export function suiteBoundsOf({
   };
 }
 
-/** The same as a sentence; `restarts`: how they are made. */
+/**
+ * Describes the suite's guarantee in one sentence. `restartMode` is how the acceptor was restarted.
+ */
 export function suiteSentence(
   { sequences, states, extraStates, restarts, ballots, values, valuesAlike, complete }: SuiteBounds,
-  made: Study['restarts'],
+  restartMode: Study['restarts'],
 ): string {
-  const asked = `${count(sequences)} sequences compare the acceptor with its machine`;
+  const introduction = `${count(sequences)} sequences compare the acceptor with its machine`;
   if (!complete)
-    return `${asked}; two of its states cannot always be told apart by what a correct cluster sends, so nothing follows for other acceptors`;
-  const limited = restarts || made === 'none' ? '' : ' without a restart';
-  const alike = valuesAlike ? ', treats values alike' : '';
-  return `${asked}: any deterministic acceptor that has at most ${states} + ${extraStates} states${alike}, and answers otherwise in some sequence${limited} of ${ballots} ballots and ${values} values, however long, would have been found`;
+    return `${introduction}; two of its states cannot always be told apart by what a correct cluster sends, so nothing follows for other acceptors`;
+  const restartClause = restarts || restartMode === 'none' ? '' : ' without a restart';
+  const symmetryClause = valuesAlike ? ', treats values alike' : '';
+  return `${introduction}: any deterministic acceptor that has at most ${states} + ${extraStates} states${symmetryClause}, and answers otherwise in some sequence${restartClause} of ${ballots} ballots and ${values} values, however long, would have been found`;
 }

@@ -2,26 +2,26 @@ import { describe, expect, it } from 'vitest';
 import type { AcceptorModule } from '../drive.js';
 import { driveModule } from '../drive.js';
 
-interface Habits {
-  /** Votes for another value in a fast ballot. */
+interface AcceptorVariant {
+  /** Votes for a second value in a fast ballot. */
   readonly again?: boolean;
-  /** Refuses what it has voted for already, when that comes again. */
+  /** Refuses a repeated accept that it has already voted for. */
   readonly once?: boolean;
   readonly silent?: boolean;
-  /** Reports a vote of a fast ballot as none. */
+  /** Omits votes of the fast ballot from its promises. */
   readonly hides?: boolean;
-  /** Takes values of clients below its promise. */
+  /** Votes for a client's value in a ballot below its promise. */
   readonly late?: boolean;
 }
 
-/** Written apart from the model. */
-const acceptor = ({
+/** Returns a Fast Paxos acceptor, written independently of the model. */
+const createFastAcceptor = ({
   again = false,
   once = false,
   silent = false,
   hides = false,
   late = false,
-}: Habits = {}): AcceptorModule => ({
+}: AcceptorVariant = {}): AcceptorModule => ({
   profiles: ['fast'],
   ballots: { kind: 'integer', max: 9 },
   values: { kind: 'word' },
@@ -32,9 +32,9 @@ const acceptor = ({
     return {
       deliver(message) {
         const ballot = Number(message.ballot);
-        const no = silent ? [] : { kind: 'nack' as const, ballot, of: message.kind };
+        const refusal = silent ? [] : { kind: 'nack' as const, ballot, of: message.kind };
         if (message.kind === 'prepare') {
-          if (ballot <= promised) return no;
+          if (ballot <= promised) return refusal;
           promised = ballot;
           return {
             kind: 'promise',
@@ -46,9 +46,9 @@ const acceptor = ({
           };
         }
         const isFast = message.fast === true;
-        if (ballot < promised && !(late && isFast && vote === undefined)) return no;
+        if (ballot < promised && !(late && isFast && vote === undefined)) return refusal;
         if (isFast && vote?.ballot === ballot && !again && (once || vote.value !== message.value))
-          return no;
+          return refusal;
         promised = Math.max(promised, ballot);
         vote = { ballot, value: message.value, fast: isFast };
         return { kind: 'accepted', ballot, value: message.value };
@@ -57,16 +57,16 @@ const acceptor = ({
   },
 });
 
-describe('acceptors where clients propose in the lowest ballot', () => {
-  const correct: readonly [string, Habits][] = [
+describe('Fast Paxos acceptors, where clients propose in the lowest ballot', () => {
+  const correctVariants: readonly [string, AcceptorVariant][] = [
     ['takes the first value', {}],
     ['refuses by silence', { silent: true }],
     ['votes once, whatever comes again', { once: true }],
   ];
-  it.each(correct.slice(0, process.env.PAXCHECK_SLOW ? 3 : 1))(
-    'conforms: %s',
-    async (who, habits) => {
-      const report = await driveModule(acceptor(habits), who);
+  it.each(correctVariants.slice(0, process.env.PAXCHECK_SLOW ? 3 : 1))(
+    'reports a correct acceptor as conforming: %s',
+    async (description, variant) => {
+      const report = await driveModule(createFastAcceptor(variant), description);
       expect([
         report.verdict,
         report.profile,
@@ -76,14 +76,14 @@ describe('acceptors where clients propose in the lowest ballot', () => {
     120_000,
   );
 
-  it.each<[string, Habits, string]>([
+  it.each<[string, AcceptorVariant, string]>([
     ['F3: votes again', { again: true }, 'one-vote-per-ballot'],
     ['leaves votes of the fast ballot out', { hides: true }, 'promise-reports-highest-vote'],
     ['votes for a client below its promise', { late: true }, 'promise-kept'],
   ])(
-    'unsafe, with a run that it repeats: %s',
-    async (who, habits, rule) => {
-      const report = await driveModule(acceptor(habits), who);
+    'reports a faulty acceptor as unsafe, with a confirmed replay: %s',
+    async (description, variant, rule) => {
+      const report = await driveModule(createFastAcceptor(variant), description);
       expect([report.verdict, report.consequence?.replay?.confirmed]).toEqual(['unsafe', true]);
       expect(
         report.rules.filter(({ result }) => result === 'broken').map(({ id }) => id),

@@ -1,92 +1,103 @@
-/** Reads a sequence of inputs as reports write it (acceptor/wording.ts). */
+/** Parses an input sequence written in the notation that reports use. */
 import type { BallotToken } from '../../trace/wire/wire.js';
 import type { Input } from '../acceptor/alphabet.js';
 import { byOrder, readToken, readValue, sameJson, showToken } from '../module/token-text.js';
 import type { Naming } from '../module/tokens.js';
 
-/** Inputs with what their ballots and values are called. */
+/** An input sequence with the tokens of its ballots and values. */
 export interface NamedInputs extends Naming {
   readonly inputs: readonly Input[];
-  /** Of a log: the highest that is named. Each has all values. */
+  /** Multi-Paxos only: the highest slot mentioned. Every slot has the same set of values. */
   readonly slots?: number;
 }
 
-const BALLOT = String.raw`(?<ballot>\d+|\[[^\]]*\])`;
-const SLOT = String.raw`slot\s+(?<slot>[1-9]\d{0,2})`;
-const VALUE = String.raw`(?<value>\w+|"(?:[^"\\]|\\.)*"(?:\*\d+)?|-?\d[\d.]*(?:e[-+]?\d+)?|[[{].*?[\]}])(?:\s+in\s+${SLOT})?`;
-const FORMS = [
-  String.raw`(?<kind>prepare)\(\s*${BALLOT}(?:\s*,\s*from\s+${SLOT})?\s*\)`,
-  String.raw`(?<kind>accept)\(\s*${BALLOT}\s*,\s*${VALUE}\s*\)`,
-  String.raw`(?<kind>decided)\(\s*${VALUE}\s*\)`,
-  String.raw`(?<kind>trim|install)\(\s*up to\s+${SLOT}\s*\)`,
+const BALLOT_PATTERN = String.raw`(?<ballot>\d+|\[[^\]]*\])`;
+const SLOT_PATTERN = String.raw`slot\s+(?<slot>[1-9]\d{0,2})`;
+const VALUE_PATTERN = String.raw`(?<value>\w+|"(?:[^"\\]|\\.)*"(?:\*\d+)?|-?\d[\d.]*(?:e[-+]?\d+)?|[[{].*?[\]}])(?:\s+in\s+${SLOT_PATTERN})?`;
+const INPUT_PATTERNS = [
+  String.raw`(?<kind>prepare)\(\s*${BALLOT_PATTERN}(?:\s*,\s*from\s+${SLOT_PATTERN})?\s*\)`,
+  String.raw`(?<kind>accept)\(\s*${BALLOT_PATTERN}\s*,\s*${VALUE_PATTERN}\s*\)`,
+  String.raw`(?<kind>decided)\(\s*${VALUE_PATTERN}\s*\)`,
+  String.raw`(?<kind>trim|install)\(\s*up to\s+${SLOT_PATTERN}\s*\)`,
   '(?:crash and )?(?<kind>restart)',
   '(?<kind>persist)',
-].map((form) => new RegExp(String.raw`^\s*${form}\s*(?:[;,]|$)`, 's'));
+].map((pattern) => new RegExp(String.raw`^\s*${pattern}\s*(?:[;,]|$)`, 's'));
 const MAX_INPUTS = 1000;
 
-/** An input in the words of the wire; its slot from 0. */
-interface Named {
+/** A parsed input, with its ballot and value as wire tokens and a zero-based slot. */
+interface ParsedInput {
   readonly kind: Input['kind'] | 'trim' | 'install';
   readonly ballot: BallotToken | undefined;
   readonly value: unknown;
   readonly slot: number;
 }
 
-/** The inputs that the text names, or the place from which on it is not understood. */
-export function inputsIn(text: string): NamedInputs | { readonly wrongAt: number } {
-  const steps: Named[] = [];
-  for (let at = 0; at < text.length || steps.length === 0;) {
-    const found = FORMS.map((form) => form.exec(text.slice(at))).find((one) => one !== null);
-    const step = found === undefined ? null : stepFrom(found.groups!);
-    const isOther =
+/** Parses the text into inputs, or returns the offset of the first part that cannot be parsed. */
+export function inputsIn(text: string): NamedInputs | { readonly errorOffset: number } {
+  const steps: ParsedInput[] = [];
+  for (let offset = 0; offset < text.length || steps.length === 0;) {
+    const match = INPUT_PATTERNS.map((pattern) => pattern.exec(text.slice(offset))).find(
+      (item) => item !== null,
+    );
+    const step = match === undefined ? null : inputFromGroups(match.groups!);
+    const mixesBallotKinds =
       step?.ballot !== undefined &&
       steps.some(
         ({ ballot }) =>
           ballot !== undefined && Array.isArray(ballot) !== Array.isArray(step.ballot),
       );
-    if (step === null || isOther || steps.push(step) > MAX_INPUTS) return { wrongAt: at };
-    at += found![0].length;
+    if (step === null || mixesBallotKinds || steps.push(step) > MAX_INPUTS)
+      return { errorOffset: offset };
+    offset += match![0].length;
   }
-  return ranked(steps);
+  return toRankedInputs(steps);
 }
 
-function stepFrom(parts: Readonly<Record<string, string | undefined>>): Named | null {
-  const ballot = parts.ballot === undefined ? undefined : readToken(parts.ballot);
-  const value = parts.value === undefined ? undefined : readValue(parts.value);
-  return ballot === null || (parts.value !== undefined && value === undefined)
+function inputFromGroups(groups: Readonly<Record<string, string | undefined>>): ParsedInput | null {
+  const ballot = groups.ballot === undefined ? undefined : readToken(groups.ballot);
+  const value = groups.value === undefined ? undefined : readValue(groups.value);
+  return ballot === null || (groups.value !== undefined && value === undefined)
     ? null
-    : { kind: parts.kind as Named['kind'], ballot, value, slot: Number(parts.slot ?? 1) - 1 };
+    : {
+        kind: groups.kind as ParsedInput['kind'],
+        ballot,
+        value,
+        slot: Number(groups.slot ?? 1) - 1,
+      };
 }
 
-function ranked(steps: readonly Named[]): NamedInputs {
-  const unique = <T>(all: readonly (T | undefined)[], text: (one: T) => string): T[] => [
-    ...new Map(all.filter((one) => one !== undefined).map((one) => [text(one), one])).values(),
+/** Replaces ballot tokens by their ranks and value tokens by their indices. */
+function toRankedInputs(steps: readonly ParsedInput[]): NamedInputs {
+  const unique = <T>(items: readonly (T | undefined)[], toKey: (item: T) => string): T[] => [
+    ...new Map(
+      items.filter((item) => item !== undefined).map((item) => [toKey(item), item]),
+    ).values(),
   ];
-  const place = <T>(all: readonly T[], one: T, text: (one: T) => string): number =>
-    all.findIndex((each) => text(each) === text(one));
+  const indexOfToken = <T>(items: readonly T[], item: T, toKey: (item: T) => string): number =>
+    items.findIndex((candidate) => toKey(candidate) === toKey(item));
   const slots = Math.max(...steps.map(({ slot }) => slot)) + 1;
   const ballots = unique(
     steps.map(({ ballot }) => ballot),
     showToken,
   ).sort(byOrder);
-  const named = unique(
+  const mentionedValues = unique(
     steps.map(({ value }) => value),
     sameJson,
   );
-  // Slots are known by their values.
+  // A slot is encoded in the value index, so at least one value must exist.
   const values =
-    named.length === 0 &&
+    mentionedValues.length === 0 &&
     steps.some(({ kind, slot }) => slot > 0 || kind === 'trim' || kind === 'install')
       ? ['x']
-      : named;
+      : mentionedValues;
   const inputs = steps.map(({ kind, slot, ...step }): Input => {
     if (kind === 'restart' || kind === 'persist') return { kind };
     if (kind === 'trim' || kind === 'install')
       return { kind: 'decided', value: slot * values.length, upto: kind };
     const value =
-      slot * values.length + (kind === 'prepare' ? 0 : place(values, step.value, sameJson));
+      slot * values.length + (kind === 'prepare' ? 0 : indexOfToken(values, step.value, sameJson));
     if (kind === 'decided') return { kind, value };
-    const ballot = place(ballots, step.ballot!, showToken) + 1;
+    const ballot = indexOfToken(ballots, step.ballot!, showToken) + 1;
     return kind === 'prepare'
       ? { kind, ballot, ...(slot > 0 && { from: slot }) }
       : { kind, ballot, value };

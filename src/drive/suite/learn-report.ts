@@ -1,4 +1,7 @@
-/** What `paxcheck learn` found: the report of the suite, the machine, how it differs from the reference, and its dialect. Format `paxcheck-learn`, version 1. */
+/**
+ * The report of `paxcheck learn` (format `paxcheck-learn`, version 1): the acceptor suite's report,
+ * plus the learned machine, its differences from the reference acceptor, and its dialect.
+ */
 import type { MachineFile } from '../../trace/wire/wire.js';
 import type { AcceptorReport } from './acceptor-report.js';
 import type { Trait } from '../learn/dialect.js';
@@ -12,16 +15,19 @@ import { describeReport } from './report-text.js';
 
 export interface LearnReport extends Omit<AcceptorReport, 'format'> {
   readonly format: 'paxcheck-learn';
-  /** Where the machine and the reference part, shortest first; null without a machine. */
+  /**
+   * The differences between the machine and the reference acceptor, shortest first; null if no
+   * machine was learned.
+   */
   readonly differences: readonly Difference[] | null;
   readonly dialect: readonly Trait[];
   readonly machine: MachineFile | null;
 }
 
-/** The report with the picture of the machine. */
+/** The learn report together with a diagram of the machine. */
 export interface Learned {
   readonly report: LearnReport;
-  /** For Graphviz; null without a machine. */
+  /** The machine in Graphviz format; null if no machine was learned. */
   readonly dot: string | null;
 }
 
@@ -33,12 +39,12 @@ export function composeLearned(
   const { subject, study, options } = findings;
   const { machine, alphabet, observations } = study;
   const { acceptors, ballots, values } = options;
-  const agrees = report.verdict === 'conforms' || report.verdict === 'deviates';
+  const isAgreementSafe = report.verdict === 'conforms' || report.verdict === 'deviates';
   return {
     report: {
       ...report,
       format: 'paxcheck-learn',
-      summary: agrees
+      summary: isAgreementSafe
         ? `${subject.isRegister ? 'no lost update' : 'no disagreement'} within ${acceptors} acceptors, ${ballots} ballots, ${values} values; ${report.summary}`
         : report.summary,
       differences: machine && differences(alphabet, machine, observations.exchange),
@@ -55,24 +61,27 @@ export function composeLearned(
   };
 }
 
-/** The report for people. */
+/** Formats the learn report as lines of text. */
 export function describeLearned(report: LearnReport, options: ReportTextOptions = {}): string[] {
-  const [first, ...rest] = describeReport({ ...report, format: 'paxcheck-drive' }, options);
-  return [first!, ...differenceLines(report), ...dialectLines(report), ...rest];
+  const [headline, ...remainingLines] = describeReport(
+    { ...report, format: 'paxcheck-drive' },
+    options,
+  );
+  return [headline!, ...differenceLines(report), ...dialectLines(report), ...remainingLines];
 }
 
-function differenceLines({ differences: found, machine }: LearnReport): string[] {
-  if (found === null || machine === null) return [];
-  if (found.length === 0)
+function differenceLines({ differences: foundDifferences, machine }: LearnReport): string[] {
+  if (foundDifferences === null || machine === null) return [];
+  if (foundDifferences.length === 0)
     return [
       '',
       `its machine has ${machine.states.length} states; it promises and votes as the reference does`,
     ];
   return [
     '',
-    `its machine has ${machine.states.length} states; it differs from the reference in ${found.length === 1 ? 'one way' : `${found.length} ways`}; the shortest sequence of each`,
-    ...found.flatMap(({ kind, inputs, answers, reference }, at) => [
-      `  ${at + 1}. ${kind}`,
+    `its machine has ${machine.states.length} states; it differs from the reference in ${foundDifferences.length === 1 ? 'one way' : `${foundDifferences.length} ways`}; the shortest sequence of each`,
+    ...foundDifferences.flatMap(({ kind, inputs, answers, reference }, index) => [
+      `  ${index + 1}. ${kind}`,
       `     after      ${inputs.join(', ')}`,
       `     it         ${answers}`,
       `     reference  ${reference}`,

@@ -1,4 +1,8 @@
-/** The acceptor of a log beside two correct ones, under correct leaders. Each slot is a run of one decision in the model, in which it says what it really said. */
+/**
+ * Runs a schedule against a Multi-Paxos acceptor, together with two reference acceptors and correct
+ * leaders. Each slot is tracked as a single-decree run of the model, in which the acceptor under
+ * test gives its observed replies.
+ */
 import type { AcceptorMachine } from '../../../model/acceptor.js';
 import { referenceAcceptor } from '../../../model/acceptor.js';
 import { chosenValues } from '../../../model/learner.js';
@@ -15,8 +19,11 @@ import { isSafety } from '../acceptor/review.js';
 import type { Move } from './log-moves.js';
 import { BALLOTS, SUBJECT, VALUES } from './log-moves.js';
 
-/** Nothing is supposed of the subject but what it was seen to say. */
-const silent: AcceptorMachine<null> = {
+/**
+ * A model acceptor that never replies. It stands in for the acceptor under test, so that only
+ * observed replies enter the model.
+ */
+const silentAcceptor: AcceptorMachine<null> = {
   initial: null,
   prepare: (state) => ({ state, replies: [] }),
   accept: (state) => ({ state, replies: [] }),
@@ -24,37 +31,40 @@ const silent: AcceptorMachine<null> = {
 };
 
 export const ONE_SLOT = synod(ACCEPTORS, BALLOTS, VALUES, {
-  machines: [silent, referenceAcceptor, referenceAcceptor],
+  machines: [silentAcceptor, referenceAcceptor, referenceAcceptor],
 });
-const START = initialCluster(ONE_SLOT);
+const INITIAL_CLUSTER = initialCluster(ONE_SLOT);
 
-/** The first answer that breaks a rule of safety. */
+/** The first answer in a schedule that violates a safety rule. */
 export interface LogBreach {
   readonly broken: Broken;
   readonly slot: number;
-  /** What it says to be decided there, if that is what is wrong. */
+  /** The value that the acceptor wrongly reported as decided, if that is the violation. */
   readonly believed?: Value;
-  /** All that happened in the slot. */
+  /** The model transitions of the slot, up to the violation. */
   readonly transitions: readonly Transition[];
   readonly steps: readonly { readonly input: Input; readonly answer: Answer }[];
 }
 
-/** Plays the moves with a new acceptor. Throws DriverError. */
+/**
+ * Runs the schedule on a fresh acceptor and returns the first safety violation, if any. Throws
+ * DriverError.
+ */
 export async function breachIn(
   subject: Subject,
   moves: readonly Move[],
 ): Promise<LogBreach | undefined> {
   await subject.fresh();
-  const play = new Play(subject);
-  for (const move of moves) if (play.breach === undefined) await play.make(move);
-  return play.breach;
+  const runner = new ScheduleRunner(subject);
+  for (const move of moves) if (runner.breach === undefined) await runner.make(move);
+  return runner.breach;
 }
 
-class Play {
+class ScheduleRunner {
   breach: LogBreach | undefined;
   private readonly runs: Transition[][];
   private readonly steps: LogBreach['steps'][number][] = [];
-  /** Slots that the subject knows to be decided. */
+  /** The slots that the acceptor under test has been told are decided. */
   private readonly told = new Set<number>();
 
   constructor(private readonly subject: Subject) {
@@ -81,14 +91,16 @@ class Play {
     slot,
     wanted,
   }: Extract<Move, { kind: 'accept' }>): Promise<void> {
-    const proposed = this.now(slot).accepts.find((proposal) => proposal.ballot === ballot)?.value;
+    const proposedValue = this.now(slot).accepts.find(
+      (proposal) => proposal.ballot === ballot,
+    )?.value;
     const value =
-      proposed ??
-      [wanted, (wanted + 1) % VALUES].find((one) =>
-        isEnabled(ONE_SLOT, this.now(slot), { kind: 'accept', ballot, value: one }),
+      proposedValue ??
+      [wanted, (wanted + 1) % VALUES].find((candidate) =>
+        isEnabled(ONE_SLOT, this.now(slot), { kind: 'accept', ballot, value: candidate }),
       );
     if (value === undefined) return;
-    if (proposed === undefined) this.take(slot, { kind: 'accept', ballot, value });
+    if (proposedValue === undefined) this.take(slot, { kind: 'accept', ballot, value });
     if (to === SUBJECT) await this.give({ kind: 'accept', ballot, value: slot * VALUES + value });
     else this.take(slot, { kind: 'vote', acceptor: to, ballot, value });
   }
@@ -98,12 +110,17 @@ class Play {
       told,
       subject: { caps },
     } = this;
-    const upTo = Array.from({ length: slot + 1 }, (_, each) => each);
-    const slots = kind === 'decided' ? [slot] : upTo;
-    if (slots.some((each) => this.chosenIn(each).length === 0)) return;
+    const slotsUpTo = Array.from({ length: slot + 1 }, (_, coveredSlot) => coveredSlot);
+    const slots = kind === 'decided' ? [slot] : slotsUpTo;
+    if (slots.some((coveredSlot) => this.chosenIn(coveredSlot).length === 0)) return;
     if (kind === 'decided' && (told.has(slot) || (caps.gaps !== true && told.size < slot))) return;
-    if (kind === 'trim' && caps.decided === true && !upTo.every((each) => told.has(each))) return;
-    for (const each of slots) told.add(each);
+    if (
+      kind === 'trim' &&
+      caps.decided === true &&
+      !slotsUpTo.every((coveredSlot) => told.has(coveredSlot))
+    )
+      return;
+    for (const coveredSlot of slots) told.add(coveredSlot);
     await this.give({
       kind: 'decided',
       value: slot * VALUES + this.chosenIn(slot)[0]!,
@@ -134,13 +151,15 @@ class Play {
           ),
         );
     for (const slot of slots) {
-      // A leader goes by a promise where it has asked for one, and is not told the decision in its place.
-      const counts = ({ kind, ballot }: Reply): boolean =>
+      // A leader uses a promise only for slots that it prepared and for which the reply carries no
+      // decision.
+      const isUsedByLeader = ({ kind, ballot }: Reply): boolean =>
         kind === 'accepted' ||
         (kind === 'promise' &&
           this.now(slot).prepares.includes(ballot) &&
-          !decisions.some((one) => one.slot === slot));
-      for (const reply of repliesIn(tokens, replies, slot).filter(counts)) this.hear(slot, reply);
+          !decisions.some((decision) => decision.slot === slot));
+      for (const reply of repliesIn(tokens, replies, slot).filter(isUsedByLeader))
+        this.hear(slot, reply);
     }
     if (
       caps.persist === true &&
@@ -153,28 +172,29 @@ class Play {
 
   private hear(slot: number, reply: Reply): void {
     const { tokens } = this.subject;
-    const before = this.now(slot);
-    const { history } = before.acceptors[SUBJECT]!;
+    const previousCluster = this.now(slot);
+    const { history } = previousCluster.acceptors[SUBJECT]!;
     const { ballot } = reply;
     const action: Action =
       reply.kind === 'accepted'
         ? { kind: 'vote', acceptor: SUBJECT, ballot, value: reply.value }
         : { kind: 'promise', acceptor: SUBJECT, ballot };
-    const acceptors = before.acceptors.map((acceptor, at) =>
-      at === SUBJECT
+    const acceptors = previousCluster.acceptors.map((acceptor, index) =>
+      index === SUBJECT
         ? afterStep(ONE_SLOT.leader, history, { state: null, replies: [reply] })
         : acceptor,
     );
-    this.runs[slot]!.push({ action, replies: [reply], next: { ...before, acceptors } });
-    const brokenAs = (names?: Subject['tokens']['names']): Broken[] =>
-      brokenBy({ ...before, history }, reply, names).filter(({ rule }) => isSafety(rule));
-    if (brokenAs().length > 0) this.note(slot, brokenAs(namesIn(tokens, tokens.names, slot)));
+    this.runs[slot]!.push({ action, replies: [reply], next: { ...previousCluster, acceptors } });
+    const safetyViolations = (names?: Subject['tokens']['names']): Broken[] =>
+      brokenBy({ ...previousCluster, history }, reply, names).filter(({ rule }) => isSafety(rule));
+    if (safetyViolations().length > 0)
+      this.note(slot, safetyViolations(namesIn(tokens, tokens.names, slot)));
   }
 
   private note(
     slot: number,
     [broken]: readonly Broken[],
-    more: Pick<LogBreach, 'believed'> = {},
+    details: Pick<LogBreach, 'believed'> = {},
   ): void {
     if (broken !== undefined)
       this.breach ??= {
@@ -182,12 +202,12 @@ class Play {
         slot,
         transitions: [...this.runs[slot]!],
         steps: this.steps,
-        ...more,
+        ...details,
       };
   }
 
   private now(slot: number): Cluster {
-    return this.runs[slot]!.at(-1)?.next ?? START;
+    return this.runs[slot]!.at(-1)?.next ?? INITIAL_CLUSTER;
   }
 
   private take(slot: number, action: Action): void {

@@ -12,8 +12,8 @@ import { namedDisks } from '../adapter/temp-folder.js';
 import { LocalConnection } from '../module/module.js';
 import { runLongLogs, withLongLogs } from './long-logs.js';
 
-const SLOW = process.env.PAXCHECK_SLOW !== undefined;
-const SO_FAR = {
+const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
+const BASE_REPORT = {
   verdict: 'conforms',
   summary: '',
   bounds: {},
@@ -22,18 +22,18 @@ const SO_FAR = {
   notChecked: [],
 } as unknown as AcceptorReport;
 
-const longLogs = async (module: AcceptorModule): Promise<AcceptorReport> =>
+const testLongLogs = async (module: AcceptorModule): Promise<AcceptorReport> =>
   withLongLogs(
-    SO_FAR,
+    BASE_REPORT,
     await runLongLogs(
       await openSubject(new LocalConnection(module, 'log'), namedDisks(), SUITE_DEFAULTS),
       SUITE_DEFAULTS,
     ),
   );
 
-describe('longer logs', () => {
-  it.each(RIGHT_HABITS)('an acceptor that %s conforms', async (habit) => {
-    expect(await longLogs(logAcceptorThat(habit))).toMatchObject({
+describe('long replicated logs', () => {
+  it.each(RIGHT_HABITS)('an acceptor that %s conforms', async (variant) => {
+    expect(await testLongLogs(logAcceptorThat(variant))).toMatchObject({
       verdict: 'conforms',
       bounds: { logs: { slots: 40 } },
       notChecked: [],
@@ -41,41 +41,41 @@ describe('longer logs', () => {
   });
 
   it.each(WRONG_HABITS)(
-    'an acceptor that %s is unsafe; --inputs and the checker say so, too',
-    async (habit) => {
-      const { verdict, symptom, consequence } = await longLogs(logAcceptorThat(habit));
+    'an acceptor that %s is unsafe, as --inputs and the trace checker confirm',
+    async (variant) => {
+      const { verdict, symptom, consequence } = await testLongLogs(logAcceptorThat(variant));
       expect(verdict).toBe('unsafe');
       expect(
         await driveModuleOnce(
-          logAcceptorThat(habit),
-          habit,
+          logAcceptorThat(variant),
+          variant,
           inputsIn(symptom!.inputs.join('; ')) as NamedInputs,
         ),
       ).toMatchObject({ breaksSafety: true });
       const [header, ...events] = consequence!.trace;
       const { findings } = check({
-        file: habit,
+        file: variant,
         headerLine: 1,
         header,
-        events: events.map((event, at) => ({ event, line: at + 2 })),
+        events: events.map((event, index) => ({ event, line: index + 2 })),
         warnings: [],
       });
       expect(findings.map(({ rule }) => rule)).toContain('agreement');
     },
   );
 
-  it('decisions come in order to whoever does not ask for gaps, and the report says so', async () => {
+  it('sends decisions in order unless the adapter supports gaps, and reports that limit', async () => {
     const module = logAcceptorThat('forgets a decided slot above a gap');
     expect(
-      await longLogs({ ...module, capabilities: { ...module.capabilities, gaps: false } }),
+      await testLongLogs({ ...module, capabilities: { ...module.capabilities, gaps: false } }),
     ).toMatchObject({ verdict: 'conforms', notChecked: [expect.stringContaining('"gaps": true')] });
   });
 
-  it('a log may have an end', async () => {
+  it('treats a full replicated log as a limit, not as a violation', async () => {
     const deliver = (message: object): undefined => {
       if ('from' in message && Number(message.from) > 8) throw new Error('the log is full');
     };
-    const { verdict, notChecked } = await longLogs({
+    const { verdict, notChecked } = await testLongLogs({
       profiles: ['multi'],
       capabilities: { from: true },
       createAcceptor: () => ({ deliver }),
@@ -87,14 +87,14 @@ describe('longer logs', () => {
   });
 });
 
-describe.runIf(SLOW)('the whole suite of a log', () => {
-  it.each(RIGHT_HABITS.slice(-2))('an acceptor that %s conforms', async (habit) => {
-    expect(await driveModule(logAcceptorThat(habit), habit, { length: 3 })).toMatchObject({
+describe.runIf(RUN_SLOW_TESTS)('the full suite for a Multi-Paxos acceptor', () => {
+  it.each(RIGHT_HABITS.slice(-2))('an acceptor that %s conforms', async (variant) => {
+    expect(await driveModule(logAcceptorThat(variant), variant, { length: 3 })).toMatchObject({
       verdict: 'conforms',
     });
   });
 
-  it('the correct acceptors beside it are those of a log: to acknowledge what is decided costs nothing', async () => {
+  it('finds no safety impact when an acceptor acknowledges decided slots in any ballot', async () => {
     const report = await driveModule(
       logAcceptorThat('acknowledges what is decided in any ballot'),
       'log',
@@ -103,7 +103,7 @@ describe.runIf(SLOW)('the whole suite of a log', () => {
     expect([report.symptom === undefined, report.consequence]).toEqual([false, undefined]);
   });
 
-  it('is that of learn, too', async () => {
+  it('also runs as part of learn', async () => {
     expect(
       (await learnModule(logAcceptorThat('trims one slot more'), 'log', { length: 3 })).report
         .verdict,
@@ -115,7 +115,7 @@ it.each([
   ['accept(1, x); prepare(1); persist', 1, 1],
   ['accept(1, x in slot 2); prepare(2); persist', 2, 2],
 ])(
-  'a vote and a promise that reports it may be released together: %s',
+  'allows a vote and a promise that reports it to be released together: %s',
   async (text, slot, ballot) => {
     const vote = { slot, ballot: 1, value: 'x' };
     const module: AcceptorModule = {

@@ -1,6 +1,8 @@
 /**
- * What a machine of two slots and two ballots does not show: more of both, prepares from a slot on, decisions out of order, trimming and snapshots.
- * log-moves.ts draws what happens, log-play.ts plays it; here a wrong log is made short, and the explorer says what it costs.
+ * Tests a Multi-Paxos acceptor beyond what a learned machine with two slots and two ballots covers:
+ * more slots and ballots, prepares from a given slot, out-of-order decisions, trimming and
+ * snapshots. log-schedules.ts generates the schedules and log-schedule-runner.ts runs them. This
+ * module minimizes a failing schedule and model-checks its safety impact.
  */
 import { distinct, referenceLearner } from '../../../model/learner.js';
 import { ruleNamed } from '../../../model/rules/rules.js';
@@ -28,13 +30,18 @@ import { BALLOTS, SIZES, VALUES, movesOf, scriptsOf } from './log-moves.js';
 import type { LogBreach } from './log-play.js';
 import { ONE_SLOT, breachIn } from './log-play.js';
 
-/** So many wrong logs are made short, and explored: in all, and of those whose wrong answer is alike. */
-const LOOKED_INTO = { all: 40, alike: 2 };
+/**
+ * How many failing schedules are minimized and model-checked: in total, and per kind of violation.
+ */
+const MAX_ANALYZED_VIOLATIONS = { all: 40, alike: 2 };
 
-/** Once a rule is broken, so many times as many logs are drawn to find what that costs. */
-const MORE = 4;
+/**
+ * After a violation, the number of schedules is multiplied by this factor to find one with a safety
+ * impact.
+ */
+const SCHEDULE_FACTOR_AFTER_VIOLATION = 4;
 
-interface Wrong {
+interface LongLogFailure {
   readonly slots: number;
   readonly symptom: Case;
   readonly consequence: Consequence | undefined;
@@ -43,17 +50,21 @@ interface Wrong {
 export interface LongLogs {
   readonly played: NonNullable<AcceptorReport['bounds']['logs']>;
   readonly notChecked: readonly string[];
-  readonly wrong: Wrong | undefined;
+  readonly wrong: LongLogFailure | undefined;
 }
 
-/** An adapter may fail here, as its log may have an end: then it is started anew. */
+/**
+ * Runs scripted and random schedules on increasingly long replicated logs. An adapter failure ends
+ * the test and restarts the adapter; it is not a violation, because an implementation may limit its
+ * log length.
+ */
 export async function runLongLogs(
   subject: Subject,
   { seed, progress }: SuiteOptions,
 ): Promise<LongLogs> {
   const played = { count: 0, slots: 0, ballots: BALLOTS };
-  const looked: string[] = [];
-  let wrong: Wrong | undefined;
+  const analyzedKinds: string[] = [];
+  let wrong: LongLogFailure | undefined;
   for (const { slots, logs } of subject.maxBallot < BALLOTS ? [] : SIZES) {
     progress?.(`running logs of ${slots} slots`);
     subject.spread(slots);
@@ -61,24 +72,26 @@ export async function runLongLogs(
     const scripts = scriptsOf(slots, subject.caps);
     try {
       for (
-        let log = 0;
-        log < logs * (wrong?.slots === slots ? MORE : 1) &&
-        looked.length < LOOKED_INTO.all &&
+        let logIndex = 0;
+        logIndex < logs * (wrong?.slots === slots ? SCHEDULE_FACTOR_AFTER_VIOLATION : 1) &&
+        analyzedKinds.length < MAX_ANALYZED_VIOLATIONS.all &&
         wrong?.consequence === undefined;
-        log++
+        logIndex++
       ) {
         const moves =
-          scripts[log] ?? movesOf(slots, subject.caps, randomNumbers(seed, played.count));
-        const breach = await breachIn(subject, moves);
+          scripts[logIndex] ?? movesOf(slots, subject.caps, randomNumbers(seed, played.count));
+        const violation = await breachIn(subject, moves);
         [played.count, played.slots] = [played.count + 1, slots];
         if (
-          breach === undefined ||
-          looked.filter((kind) => kind === kindOf(breach)).length >= LOOKED_INTO.alike
+          violation === undefined ||
+          analyzedKinds.filter((kind) => kind === violationKind(violation)).length >=
+            MAX_ANALYZED_VIOLATIONS.alike
         )
           continue;
-        looked.push(kindOf(breach));
-        const found = await wrongIn(subject, moves, breach);
-        if (wrong === undefined || found.consequence !== undefined) wrong = { ...found, slots };
+        analyzedKinds.push(violationKind(violation));
+        const analysis = await analyzeViolation(subject, moves, violation);
+        if (wrong === undefined || analysis.consequence !== undefined)
+          wrong = { ...analysis, slots };
       }
     } catch (error) {
       if (!(error instanceof DriverError)) throw error;
@@ -87,34 +100,37 @@ export async function runLongLogs(
         played,
         wrong,
         notChecked: [
-          ...notOffered(subject),
+          ...describeMissingCapabilities(subject),
           `logs of ${slots} slots: ${error.message.split('\n')[0]!}`,
         ],
       };
     }
   }
-  return { played, wrong, notChecked: notOffered(subject) };
+  return { played, wrong, notChecked: describeMissingCapabilities(subject) };
 }
 
-/** The same for the same ballots and values, in whatever slot. */
-const kindOf = ({ broken }: LogBreach): string => broken.numbers.replace(/ in slot \d+/g, '');
+/** Returns a key that is equal for violations with the same ballots and values, in any slot. */
+const violationKind = ({ broken }: LogBreach): string =>
+  broken.numbers.replace(/ in slot \d+/g, '');
 
-/** The report, with what longer logs show if that is worse. */
+/**
+ * Adds the long-log results to a report. A violation replaces the report's verdict if it is worse.
+ */
 export function withLongLogs(
   report: AcceptorReport,
   { played, notChecked, wrong }: LongLogs,
 ): AcceptorReport {
-  const told = {
+  const extendedReport = {
     ...report,
     bounds: { ...report.bounds, ...(played.count > 0 && { logs: played }) },
     notChecked: [...report.notChecked, ...notChecked],
   };
   return wrong === undefined || (wrong.consequence === undefined && report.verdict !== 'conforms')
-    ? told
-    : showing(told, wrong);
+    ? extendedReport
+    : reportWithFailure(extendedReport, wrong);
 }
 
-const OFFERS = {
+const CAPABILITY_DESCRIPTIONS = {
   decided: 'being told what is decided',
   gaps: 'decisions that come out of order',
   from: 'prepares from a slot on',
@@ -122,45 +138,53 @@ const OFFERS = {
   install: 'snapshots from other nodes',
 } as const;
 
-const notOffered = ({ caps }: Subject): string[] =>
-  Object.entries(OFFERS).flatMap(([name, what]) =>
-    caps[name as keyof typeof OFFERS] === true
+const describeMissingCapabilities = ({ caps }: Subject): string[] =>
+  Object.entries(CAPABILITY_DESCRIPTIONS).flatMap(([name, description]) =>
+    caps[name as keyof typeof CAPABILITY_DESCRIPTIONS] === true
       ? []
-      : [`${what}: "${name}": true among its capabilities asks for that`],
+      : [`${description}: "${name}": true among its capabilities asks for that`],
   );
 
-async function wrongIn(
+async function analyzeViolation(
   subject: Subject,
   moves: readonly Move[],
-  found: LogBreach,
-): Promise<Omit<Wrong, 'slots'>> {
-  const short = await shortened(subject, moves, found);
-  // Mostly the less has happened, the more can be lost.
-  for (const breach of [short, found]) {
-    const consequence = consequenceOf(subject, breach);
-    if (consequence !== undefined) return { symptom: caseOf(subject, breach), consequence };
+  originalViolation: LogBreach,
+): Promise<Omit<LongLogFailure, 'slots'>> {
+  const minimizedViolation = await minimizeSchedule(subject, moves, originalViolation);
+  // Try the minimized schedule first: a shorter history usually leaves more ways to violate
+  // agreement.
+  for (const violation of [minimizedViolation, originalViolation]) {
+    const consequence = findSafetyImpact(subject, violation);
+    if (consequence !== undefined) return { symptom: toCase(subject, violation), consequence };
   }
-  return { symptom: caseOf(subject, short), consequence: undefined };
+  return { symptom: toCase(subject, minimizedViolation), consequence: undefined };
 }
 
-/** Leaves out ever shorter stretches, as long as the wrong answer is alike. */
-async function shortened(
+/**
+ * Minimizes a failing schedule by removing ever smaller chunks, as long as the same kind of
+ * violation remains.
+ */
+async function minimizeSchedule(
   subject: Subject,
-  all: readonly Move[],
-  first: LogBreach,
+  originalMoves: readonly Move[],
+  originalViolation: LogBreach,
 ): Promise<LogBreach> {
-  let [moves, breach] = [all, first];
-  for (let stretch = moves.length >> 1; stretch > 0; stretch >>= 1) {
-    for (let end = moves.length; end > 0; end -= stretch) {
-      const fewer = [...moves.slice(0, Math.max(0, end - stretch)), ...moves.slice(end)];
-      const found = await breachIn(subject, fewer);
-      if (found !== undefined && kindOf(found) === kindOf(first)) [moves, breach] = [fewer, found];
+  let [moves, violation] = [originalMoves, originalViolation];
+  for (let chunkSize = moves.length >> 1; chunkSize > 0; chunkSize >>= 1) {
+    for (let end = moves.length; end > 0; end -= chunkSize) {
+      const reducedMoves = [...moves.slice(0, Math.max(0, end - chunkSize)), ...moves.slice(end)];
+      const reducedViolation = await breachIn(subject, reducedMoves);
+      if (
+        reducedViolation !== undefined &&
+        violationKind(reducedViolation) === violationKind(originalViolation)
+      )
+        [moves, violation] = [reducedMoves, reducedViolation];
     }
   }
-  return breach;
+  return violation;
 }
 
-function consequenceOf(
+function findSafetyImpact(
   { tokens }: Subject,
   { slot, transitions, believed, broken: { rule } }: LogBreach,
 ): Consequence | undefined {
@@ -168,7 +192,7 @@ function consequenceOf(
   const protocol: Synod =
     believed === undefined
       ? ONE_SLOT
-      : { ...ONE_SLOT, learner: (said) => distinct([...referenceLearner(said), believed]) };
+      : { ...ONE_SLOT, learner: (messages) => distinct([...referenceLearner(messages), believed]) };
   const members = `in slot ${slot + 1}; a1 does what it was seen to do above, and nothing else; the other 2 are correct`;
   const exploration = explore(protocol, {
     start: transitions.at(-1)?.next ?? start,
@@ -186,18 +210,26 @@ function consequenceOf(
     cluster: members,
     actions: run.transitions.length,
     run: describeRun(ONE_SLOT, run, names),
-    trace: traceOf(run, transitions.length, believed),
+    trace: toTrace(run, transitions.length, believed),
     breaks: believed === undefined ? [{ rule, acceptor: 'a1', action: transitions.length }] : [],
   };
 }
 
-/** What it tells as decided after so many actions, a learner believes. */
-function traceOf(run: Run, seen: number, believed: Value | undefined): Consequence['trace'] {
+/**
+ * Converts the run to a trace. If the acceptor reported a wrong decision, a learner's `decided`
+ * event is inserted after the first `observedActions` actions.
+ */
+function toTrace(
+  run: Run,
+  observedActions: number,
+  believed: Value | undefined,
+): Consequence['trace'] {
   const [header, ...events] = traceOfRun(ONE_SLOT, run, { id: 'Agreement' });
   if (believed === undefined) return [header, ...events];
-  const before =
-    traceOfRun(ONE_SLOT, { ...run, transitions: run.transitions.slice(0, seen) }).length - 1;
-  events.splice(before, 0, {
+  const insertionIndex =
+    traceOfRun(ONE_SLOT, { ...run, transitions: run.transitions.slice(0, observedActions) })
+      .length - 1;
+  events.splice(insertionIndex, 0, {
     at: `l${(believed % VALUES) + 1}`,
     kind: 'decided',
     value: PLAIN_NAMES.value(believed),
@@ -205,11 +237,11 @@ function traceOf(run: Run, seen: number, believed: Value | undefined): Consequen
   return [{ ...header, events: events.length }, ...events];
 }
 
-function caseOf(
+function toCase(
   { tokens: { names } }: Subject,
   { broken, slot, steps, believed }: LogBreach,
 ): Case {
-  const { answer: last } = steps.at(-1)!;
+  const { answer: lastAnswer } = steps.at(-1)!;
   return {
     ...broken,
     inputs: steps.map(({ input }) => showInput(input, names)),
@@ -222,24 +254,24 @@ function caseOf(
           : 'a refusal',
     got:
       believed === undefined
-        ? showReplies(last.told?.replies ?? last.replies, names)
-        : showDecisions(last, names),
+        ? showReplies(lastAnswer.told?.replies ?? lastAnswer.replies, names)
+        : showDecisions(lastAnswer, names),
   };
 }
 
-function showing(
+function reportWithFailure(
   { proof: _, ...report }: AcceptorReport,
-  { slots, symptom, consequence }: Wrong,
+  { slots, symptom, consequence }: LongLogFailure,
 ): AcceptorReport {
   const { rule: id } = symptom;
   const verdict = consequence === undefined ? 'deviates' : 'unsafe';
-  const before = report.rules.find((rule) => rule.id === id);
-  const broken: RuleResult = {
+  const previousResult = report.rules.find((rule) => rule.id === id);
+  const violatedResult: RuleResult = {
     id,
     severity: ruleNamed(id).severity,
     result: 'broken',
-    exercised: (before?.exercised ?? 0) + 1,
-    broken: (before?.broken ?? 0) + 1,
+    exercised: (previousResult?.exercised ?? 0) + 1,
+    broken: (previousResult?.broken ?? 0) + 1,
   };
   return {
     ...report,
@@ -261,9 +293,9 @@ function showing(
       ({ rule }) => rule !== id,
     ),
     rules:
-      before === undefined
-        ? [...report.rules, broken]
-        : report.rules.map((rule) => (rule === before ? broken : rule)),
+      previousResult === undefined
+        ? [...report.rules, violatedResult]
+        : report.rules.map((rule) => (rule === previousResult ? violatedResult : rule)),
     next: adviceFor(verdict, true, [id], []),
   };
 }

@@ -1,6 +1,7 @@
 /**
- * What a lost vote costs where there are too many ballots to explore a cluster. The argument: the vote may have been part of a majority,
- * and the promise that does not report it part of another one, whose leader proposes another value. So that run is built, step by step.
+ * Shows the safety impact of a lost vote when there are too many ballots to model-check a cluster.
+ * The vote may belong to one majority, and the promise that omits it to another, whose leader then
+ * proposes a different value. This module constructs that run directly.
  */
 import { chosenValues } from '../../../model/learner.js';
 import type { Action, Cluster, Transition } from '../../../model/synod.js';
@@ -13,33 +14,43 @@ import type { ClusterResult } from '../acceptor/cost.js';
 import { ACCEPTORS, amongReferences, seenOnly } from '../acceptor/cost.js';
 import { actionOf } from '../acceptor/wording.js';
 
-/** In the run the first acceptor does what was seen, the second votes as it does for the vote that is lost, and the third hears of the last ballot. */
-const [VOTES, HEARS] = [1, 2];
+/**
+ * In the constructed run, acceptor 0 repeats the observed answers, acceptor 1 completes the quorum
+ * for the lost vote, and acceptor 2 completes the quorum for the last ballot.
+ */
+const [FIRST_QUORUM_PARTNER, SECOND_QUORUM_PARTNER] = [1, 2];
 
-/** The cluster, with a run to two chosen values as all that is known of it; null if what was seen does not lead there. */
+/**
+ * Returns a cluster result containing a single run that chooses two values, or null if the observed
+ * sequence does not lead to one.
+ */
 export function costOfLostVote(alphabet: Alphabet, { word, answers }: Seen): ClusterResult | null {
   const { values } = alphabet;
   const inputs = word.map((index) => alphabet.input(index));
-  const [lost, last] = [inputs.filter((input) => input.kind === 'accept').at(-1), inputs.at(-1)!];
-  if (lost === undefined || last.kind !== 'prepare') return null;
+  const [lostAccept, lastInput] = [
+    inputs.filter((input) => input.kind === 'accept').at(-1),
+    inputs.at(-1)!,
+  ];
+  if (lostAccept === undefined || lastInput.kind !== 'prepare') return null;
   const { machines, members } = amongReferences(
     seenOnly(alphabet, word, answers),
     ACCEPTORS,
     1,
     'does what was seen once, and nothing else',
   );
-  const protocol = synod(ACCEPTORS, last.ballot, values, { machines });
+  const protocol = synod(ACCEPTORS, lastInput.ballot, values, { machines });
   const start = initialCluster(protocol);
   const transitions: Transition[] = [];
-  const now = (): Cluster => transitions.at(-1)?.next ?? start;
-  const act = (...actions: readonly Action[]): boolean =>
+  const currentCluster = (): Cluster => transitions.at(-1)?.next ?? start;
+  const tryActions = (...actions: readonly Action[]): boolean =>
     actions.every(
       (action) =>
-        isEnabled(protocol, now(), action) && transitions.push(take(protocol, now(), action)) > 0,
+        isEnabled(protocol, currentCluster(), action) &&
+        transitions.push(take(protocol, currentCluster(), action)) > 0,
     );
-  const open = (ballot: Ballot, ...acceptors: readonly number[]): boolean =>
-    (now().prepares.includes(ballot) || act({ kind: 'prepare', ballot })) &&
-    act(...acceptors.map((acceptor): Action => ({ kind: 'promise', acceptor, ballot })));
+  const tryPhase1 = (ballot: Ballot, ...acceptors: readonly number[]): boolean =>
+    (currentCluster().prepares.includes(ballot) || tryActions({ kind: 'prepare', ballot })) &&
+    tryActions(...acceptors.map((acceptor): Action => ({ kind: 'promise', acceptor, ballot })));
   const vote = (acceptor: number, ballot: Ballot, value: Value): Action => ({
     kind: 'vote',
     acceptor,
@@ -48,37 +59,48 @@ export function costOfLostVote(alphabet: Alphabet, { word, answers }: Seen): Clu
   });
 
   for (const input of inputs) {
-    // The others promise each ballot that something is proposed in: so its leader may propose it.
+    // The two reference acceptors promise every ballot that has a proposal, so that its leader is
+    // allowed to propose.
     const isReady =
       input.kind === 'prepare'
-        ? open(input.ballot)
-        : input.kind !== 'accept' || (open(input.ballot, VOTES, HEARS) && act({ ...input }));
+        ? tryPhase1(input.ballot)
+        : input.kind !== 'accept' ||
+          (tryPhase1(input.ballot, FIRST_QUORUM_PARTNER, SECOND_QUORUM_PARTNER) &&
+            tryActions({ ...input }));
     if (
       !isReady ||
-      !act(actionOf(input)) ||
-      (input === lost && !act(vote(VOTES, lost.ballot, lost.value)))
+      !tryActions(actionOf(input)) ||
+      (input === lostAccept &&
+        !tryActions(vote(FIRST_QUORUM_PARTNER, lostAccept.ballot, lostAccept.value)))
     )
       return null;
   }
-  const { ballot } = last;
-  const other = Array.from({ length: values }, (_, value) => value).find(
+  const { ballot } = lastInput;
+  const conflictingValue = Array.from({ length: values }, (_, value) => value).find(
     (value) =>
-      value !== lost.value && open(ballot, HEARS) && act({ kind: 'accept', ballot, value }),
+      value !== lostAccept.value &&
+      tryPhase1(ballot, SECOND_QUORUM_PARTNER) &&
+      tryActions({ kind: 'accept', ballot, value }),
   );
   if (
-    other === undefined ||
-    !act(vote(HEARS, ballot, other)) ||
-    !open(ballot, VOTES) ||
-    !act(vote(VOTES, ballot, other))
+    conflictingValue === undefined ||
+    !tryActions(vote(SECOND_QUORUM_PARTNER, ballot, conflictingValue)) ||
+    !tryPhase1(ballot, FIRST_QUORUM_PARTNER) ||
+    !tryActions(vote(FIRST_QUORUM_PARTNER, ballot, conflictingValue))
   )
     return null;
-  return chosenValues(saidIn(protocol, now())).length < 2
+  return chosenValues(saidIn(protocol, currentCluster())).length < 2
     ? null
-    : { members, protocol, clients: values, exploration: onlyThis({ start, transitions }) };
+    : {
+        members,
+        protocol,
+        clients: values,
+        exploration: explorationFromRun({ start, transitions }),
+      };
 }
 
-/** All that is known of the cluster is this run. */
-const onlyThis = (run: Run): ClusterResult['exploration'] => ({
+/** Wraps one unsafe run as an incomplete exploration result. */
+const explorationFromRun = (run: Run): ClusterResult['exploration'] => ({
   verdict: 'unsafe',
   distinct: run.transitions.length + 1,
   depth: run.transitions.length + 1,

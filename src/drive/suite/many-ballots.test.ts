@@ -7,28 +7,31 @@ import {
 import { mutantModule } from '../../../conformance/subjects/mutant.js';
 import { driveModule } from '../drive.js';
 
-const SLOW = process.env.PAXCHECK_SLOW !== undefined;
+const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 
-describe('acceptor suite: what three ballots do not show', () => {
-  test.runIf(SLOW).each([
+describe('acceptor suite: bugs that need more than three ballots', () => {
+  test.runIf(RUN_SLOW_TESTS).each([
     ['same-value', 3],
     ['map-order', 4],
-  ] as const)('%s costs agreement in the fourth ballot', async (id, inputs) => {
-    const report = await driveModule(OCCASIONAL.find((one) => one.id === id)!.module(), id);
+  ] as const)('%s violates agreement in the fourth ballot', async (id, inputCount) => {
+    const report = await driveModule(
+      OCCASIONAL.find((candidate) => candidate.id === id)!.module(),
+      id,
+    );
     expect(report).toMatchObject({
       verdict: 'unsafe',
       symptom: { rule: 'promise-reports-highest-vote' },
       bounds: { ballots: 4 },
       consequence: { replay: { confirmed: true } },
     });
-    expect(report.symptom!.inputs).toHaveLength(inputs);
+    expect(report.symptom!.inputs).toHaveLength(inputCount);
   });
 
-  test.runIf(SLOW)(
-    'so it does where the cluster has more states than are explored one by one',
+  test.runIf(RUN_SLOW_TESTS)(
+    'finds the fourth-ballot violation even if the cluster exceeds the state limit',
     async () => {
       const report = await driveModule(
-        OCCASIONAL.find((one) => one.id === 'same-value')!.module(),
+        OCCASIONAL.find((candidate) => candidate.id === 'same-value')!.module(),
         'same-value',
         { maxStates: 100_000 },
       );
@@ -39,7 +42,7 @@ describe('acceptor suite: what three ballots do not show', () => {
     },
   );
 
-  test('a correct one conforms there, and the report says what is not known', async () => {
+  test('reports a correct acceptor as conforming at the state limit, and lists what was not checked', async () => {
     const report = await driveModule(mutantModule('H9'), 'H9', {
       length: 2,
       extraStates: 0,
@@ -53,7 +56,7 @@ describe('acceptor suite: what three ballots do not show', () => {
     });
   });
 
-  test('a vote that is lost after many promises is unsafe: three acceptors choose two values, in as many ballots', async () => {
+  test('reports a vote lost after many promises as unsafe, with a run that chooses two values', async () => {
     const report = await driveModule(shortJournal(20), 'journal', { length: 3 });
     expect(report).toMatchObject({
       verdict: 'unsafe',
@@ -65,7 +68,7 @@ describe('acceptor suite: what three ballots do not show', () => {
   });
 
   test.runIf(process.env.PAXCHECK_SLOW)(
-    'a journal that is long enough conforms, and the report says how long',
+    'reports an acceptor with a long enough journal as conforming, and states the ballots tested',
     async () => {
       expect(await driveModule(shortJournal(60), 'journal', { length: 3 })).toMatchObject({
         verdict: 'conforms',
@@ -74,13 +77,16 @@ describe('acceptor suite: what three ballots do not show', () => {
     },
   );
 
-  test.runIf(SLOW)('what costs nothing in four ballots either deviates', async () => {
-    expect(await driveModule(countersOnce(), 'tie', { length: 3 })).toMatchObject({
-      verdict: 'deviates',
-    });
-  });
+  test.runIf(RUN_SLOW_TESTS)(
+    'reports a violation with no safety impact in four ballots as deviating',
+    async () => {
+      expect(await driveModule(countersOnce(), 'tie', { length: 3 })).toMatchObject({
+        verdict: 'deviates',
+      });
+    },
+  );
 
-  test.runIf(SLOW)('D6, a torn write', async () => {
+  test.runIf(RUN_SLOW_TESTS)('reports a torn write (D6) as unsafe', async () => {
     expect(await driveModule(mutantModule('D6'), 'D6')).toMatchObject({ verdict: 'unsafe' });
   });
 });

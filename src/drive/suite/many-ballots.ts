@@ -1,4 +1,7 @@
-/** What needs more ballots than all sequences have: an acceptor that loses a vote after many of them, or whose mistake costs agreement in the fourth only. */
+/**
+ * Finds bugs that need more ballots than the exhaustive sequences use: a vote lost after many
+ * ballots, or a rule violation that affects agreement only in the fourth ballot.
+ */
 import type { BallotToken } from '../../trace/wire/wire.js';
 import { below, randomSequence } from '../../base/random.js';
 import type { Subject } from '../acceptor/acceptor.js';
@@ -18,42 +21,57 @@ import { verdictOf } from './compose-report.js';
 import type { Findings, SuiteOptions } from './findings.js';
 import { ENOUGH, HISTORY } from './findings.js';
 
-/** `known`, or what more ballots show if that is worse. `find` learns the subject as it is called now. Throws DriverError. */
+/**
+ * Retests with more ballots, and returns those findings if they are worse than `baseline`.
+ * `relearn` learns the acceptor with its current ballot and value tokens. Throws DriverError.
+ */
 export async function withManyBallots(
-  known: Findings,
-  find: (options: Partial<SuiteOptions>) => Promise<Findings>,
+  baseline: Findings,
+  relearn: (options: Partial<SuiteOptions>) => Promise<Findings>,
 ): Promise<Findings> {
-  const { subject, study, cases, naming, options } = known;
+  const { subject, study, cases, naming, options } = baseline;
   if (
     study.machine === null ||
-    verdictOf(known) === 'unsafe' ||
+    verdictOf(baseline) === 'unsafe' ||
     subject.maxBallot < HISTORY.ballots
   )
-    return known;
-  const isBroken = cases.some(({ rule }) => isSafety(rule));
-  if (isBroken && options.ballots >= ENOUGH) return known;
-  const wrong = isBroken ? null : await wrongHistory(subject, options);
-  const { ballots: all } = plainNaming(subject.tokens.kind, HISTORY.ballots, options.values);
-  const found: Findings = isBroken ? known : { ...known, history: wrong?.seen.shown ?? null };
-  // It is mostly the order of ballots that counts; then there is no need for others than the lowest.
-  for (const ballots of isBroken ? [all.slice(0, ENOUGH)] : ballotsOf(wrong, all)) {
+    return baseline;
+  const hasSafetyViolation = cases.some(({ rule }) => isSafety(rule));
+  if (hasSafetyViolation && options.ballots >= ENOUGH) return baseline;
+  const violation = hasSafetyViolation ? null : await findViolatingSequence(subject, options);
+  const { ballots: ballotTokens } = plainNaming(
+    subject.tokens.kind,
+    HISTORY.ballots,
+    options.values,
+  );
+  const findings: Findings = hasSafetyViolation
+    ? baseline
+    : { ...baseline, history: violation?.seen.shown ?? null };
+  // Usually only the order of ballots matters, in which case the lowest ballots reproduce the bug.
+  for (const ballots of hasSafetyViolation
+    ? [ballotTokens.slice(0, ENOUGH)]
+    : ballotSetsToTry(violation, ballotTokens)) {
     subject.call({ ...naming, ballots });
-    const more = await find({
+    const retestFindings = await relearn({
       ballots: ENOUGH,
-      length: Math.max(3, Math.min(ENOUGH, wrong?.word.length ?? 0)),
+      length: Math.max(3, Math.min(ENOUGH, violation?.word.length ?? 0)),
       extraStates: 0,
     });
-    if (verdictOf(more) === 'unsafe') return more;
+    if (verdictOf(retestFindings) === 'unsafe') return retestFindings;
   }
-  const proof = wrong === null || subject.isRegister ? null : await proofOf(subject, wrong);
+  const counterexample =
+    violation === null || subject.isRegister ? null : await confirmLostVote(subject, violation);
   subject.call(naming);
-  return { ...found, ...proof };
+  return { ...findings, ...counterexample };
 }
 
-/** A run to two chosen values in as many ballots, if three acceptors like this one do it. */
-async function proofOf(
+/**
+ * Builds a run that chooses two values from the violating sequence. Returns null unless three real
+ * acceptors reproduce it.
+ */
+async function confirmLostVote(
   subject: Subject,
-  { observations, seen }: WrongHistory,
+  { observations, seen }: ViolatingSequence,
 ): Promise<Pick<Findings, 'cluster' | 'replay' | 'inRun'> | null> {
   const { alphabet } = observations;
   const cluster = costOfLostVote(alphabet, seen);
@@ -64,29 +82,41 @@ async function proofOf(
   return replay.confirmed ? { cluster: playedByAll(cluster), replay, inRun: alphabet } : null;
 }
 
-/** With which ballots to look for what the history costs: the lowest, then its own; none if it needs too many. */
-function ballotsOf(wrong: WrongHistory | null, all: readonly BallotToken[]): BallotToken[][] {
-  if (wrong === null || wrong.ballots.length > ENOUGH) return [];
-  const above = all.slice(wrong.ballots.at(-1));
+/**
+ * Returns the ballot sets with which to search for a safety impact: first the lowest ballots, then
+ * those of the violating sequence. Returns none if the sequence needs too many ballots.
+ */
+function ballotSetsToTry(
+  violation: ViolatingSequence | null,
+  ballotTokens: readonly BallotToken[],
+): BallotToken[][] {
+  if (violation === null || violation.ballots.length > ENOUGH) return [];
+  const higherBallots = ballotTokens.slice(violation.ballots.at(-1));
   return [
-    all.slice(0, ENOUGH),
-    [...wrong.ballots.map((rank) => all[rank - 1]!), ...above].slice(0, ENOUGH),
+    ballotTokens.slice(0, ENOUGH),
+    [...violation.ballots.map((rank) => ballotTokens[rank - 1]!), ...higherBallots].slice(
+      0,
+      ENOUGH,
+    ),
   ].filter((ballots) => ballots.length === ENOUGH);
 }
 
-interface WrongHistory {
+interface ViolatingSequence {
   readonly word: Word;
-  /** Those that it has, lowest first. */
+  /** The ballots that occur in the sequence, in ascending order. */
   readonly ballots: readonly number[];
   readonly observations: Observations;
   readonly seen: Seen & { readonly shown: Case };
 }
 
-/** The shortest part of a long history at whose end a rule of safety is broken; null if none is. */
-async function wrongHistory(
+/**
+ * Runs long sequences of rising ballots, and returns a minimized sequence whose last answer
+ * violates a safety rule, or null.
+ */
+async function findViolatingSequence(
   subject: Subject,
   { values, seed, progress }: SuiteOptions,
-): Promise<WrongHistory | null> {
+): Promise<ViolatingSequence | null> {
   const {
     caps,
     tokens: { kind },
@@ -103,26 +133,26 @@ async function wrongHistory(
     subject.tokens.names,
   );
   const observations = new Observations(alphabet, new Runner(subject, alphabet), false);
-  const brokenIn = async (word: Word): Promise<Word | null> =>
+  const violatingPrefix = async (word: Word): Promise<Word | null> =>
     breaking(alphabet, await walk(observations, [word]), isSafety)?.word ?? null;
-  for (const history of historiesOf(alphabet, seed)) {
-    let word = await brokenIn(history);
+  for (const sequence of generateRisingBallotSequences(alphabet, seed)) {
+    let word = await violatingPrefix(sequence);
     if (word === null) continue;
-    for (let at = word.length - 2; at >= 0; at--)
-      word = (await brokenIn(word.filter((_, index) => index !== at))) ?? word;
+    for (let position = word.length - 2; position >= 0; position--)
+      word = (await violatingPrefix(word.filter((_, index) => index !== position))) ?? word;
     await observations.ask(word);
-    const breach = [...review(observations).breaches.values()].find(({ broken }) =>
+    const safetyViolation = [...review(observations).breaches.values()].find(({ broken }) =>
       isSafety(broken.rule),
     );
-    const seen = breach && (await showCase(observations, breach));
+    const seen = safetyViolation && (await showCase(observations, safetyViolation));
     if (seen == null) continue;
-    const used = word.flatMap((index) => {
+    const usedBallots = word.flatMap((index) => {
       const input = alphabet.input(index);
       return 'ballot' in input ? [input.ballot] : [];
     });
     return {
       word,
-      ballots: [...new Set(used)].sort((one, other) => one - other),
+      ballots: [...new Set(usedBallots)].sort((a, b) => a - b),
       observations,
       seen,
     };
@@ -130,15 +160,18 @@ async function wrongHistory(
   return null;
 }
 
-/** Ballots come one after the other: in each something is promised, and in the first and some others voted for; now and then the acceptor restarts. */
-function historiesOf(alphabet: Alphabet, seed: number): Word[] {
+/**
+ * Generates sequences of rising ballots. Every ballot gets a prepare, the first and some random
+ * others get an accept, and the acceptor restarts occasionally.
+ */
+function generateRisingBallotSequences(alphabet: Alphabet, seed: number): Word[] {
   const random = randomSequence(seed);
   const [restart, persist] = [alphabet.own('restart'), alphabet.own('persist')];
-  return HISTORY.votes.flatMap((votes) =>
+  return HISTORY.votes.flatMap((votesPerTenBallots) =>
     Array.from({ length: HISTORY.each }, () =>
       Array.from({ length: alphabet.ballots }, (_, index) => index + 1).flatMap((ballot) => {
         const vote =
-          ballot === 1 || below(random, 10) < votes
+          ballot === 1 || below(random, 10) < votesPerTenBallots
             ? [alphabet.accept(ballot, below(random, alphabet.values))]
             : [];
         const inputs = [alphabet.prepare(ballot), ...vote].flatMap((input) =>

@@ -5,29 +5,29 @@ import { inputsIn } from './inputs-text.js';
 import { Tokens } from '../module/tokens.js';
 import { showInput } from '../acceptor/wording.js';
 
-const counter = fc.bigInt({ min: 1n, max: 1n << 64n });
-const ballots = {
-  integer: counter.map(String),
+const arbitraryCounter = fc.bigInt({ min: 1n, max: 1n << 64n });
+const arbitraryBallots = {
+  integer: arbitraryCounter.map(String),
   pair: fc
-    .tuple(counter, fc.constantFrom('p1', 'p2', 'p10'))
+    .tuple(arbitraryCounter, fc.constantFrom('p1', 'p2', 'p10'))
     .map(([number, owner]) => `[${number},${owner}]`),
 };
-const value = fc.oneof(
+const arbitraryValue = fc.oneof(
   fc.constantFrom('x', 'null', '"null"', '""', '"a"*5000', '{"a":"), (","b":[1]}'),
   fc
     .json()
     .filter((text) => !/^\s*"[a-z]\w*"\s*$/i.test(text))
     .map((text) => JSON.stringify(JSON.parse(text))),
 );
-const inputsOf = (ballot: fc.Arbitrary<string>): fc.Arbitrary<string> =>
+const arbitraryInput = (ballot: fc.Arbitrary<string>): fc.Arbitrary<string> =>
   fc.oneof(
     ballot.map((text) => `prepare(${text})`),
-    fc.tuple(ballot, value).map(([text, of]) => `accept(${text}, ${of})`),
+    fc.tuple(ballot, arbitraryValue).map(([text, valueText]) => `accept(${text}, ${valueText})`),
     fc.constantFrom('crash and restart', 'persist'),
   );
 
-describe('inputs as text', () => {
-  it('are read as they are shown', () => {
+describe('parsing input sequences', () => {
+  it('round-trips the notation that reports use', () => {
     fc.assert(
       fc.property(
         fc
@@ -35,15 +35,15 @@ describe('inputs as text', () => {
           .chain((kind) =>
             fc.tuple(
               fc.constant(kind),
-              fc.array(inputsOf(ballots[kind]), { minLength: 1, maxLength: 20 }),
+              fc.array(arbitraryInput(arbitraryBallots[kind]), { minLength: 1, maxLength: 20 }),
             ),
           ),
         fc.constantFrom('; ', ', ', ';', '\n;'),
-        ([kind, texts], between) => {
-          const read = inputsIn(texts.join(between));
-          if ('wrongAt' in read) throw new Error(`from ${read.wrongAt} on`);
-          const { names } = new Tokens(kind, read);
-          expect(read.inputs.map((input) => showInput(input, names))).toEqual(texts);
+        ([kind, texts], separator) => {
+          const parsed = inputsIn(texts.join(separator));
+          if ('errorOffset' in parsed) throw new Error(`from ${parsed.errorOffset} on`);
+          const { names } = new Tokens(kind, parsed);
+          expect(parsed.inputs.map((input) => showInput(input, names))).toEqual(texts);
         },
       ),
     );
@@ -57,29 +57,31 @@ describe('inputs as text', () => {
     ['prepare([1,q3])', 0],
     ['prepare(1); prepare([1,p1])', 11],
     ['persist; nonsense', 8],
-  ])('are refused from where they make no sense: %j', (text, wrongAt) => {
-    expect(inputsIn(text)).toEqual({ wrongAt });
+  ])('returns the offset of the first invalid input: %j', (text, errorOffset) => {
+    expect(inputsIn(text)).toEqual({ errorOffset });
   });
 
-  it('may be anything, and end', () => {
+  it('terminates on arbitrary text and rejects more than 1000 inputs', () => {
     fc.assert(fc.property(fc.string(), (text) => void inputsIn(text)));
-    expect(inputsIn('persist;'.repeat(1001))).toHaveProperty('wrongAt');
+    expect(inputsIn('persist;'.repeat(1001))).toHaveProperty('errorOffset');
   });
 });
 
-const seed = async (text: string): ReturnType<typeof driveModuleOnce> => {
-  const read = inputsIn(text);
-  if ('wrongAt' in read) throw new Error(text);
+const runOnSeedAcceptor = async (text: string): ReturnType<typeof driveModuleOnce> => {
+  const parsed = inputsIn(text);
+  if ('errorOffset' in parsed) throw new Error(text);
   return driveModuleOnce(
     await loadModule(new URL('../../../conformance/subjects/seed.ts', import.meta.url).pathname),
     'seed.ts',
-    read,
+    parsed,
   );
 };
 
-describe('a sequence given once', () => {
-  it('is judged at every step', async () => {
-    const { steps, verdict, breaksSafety } = await seed('accept(2, y); accept(1, x); prepare(3)');
+describe('running a single input sequence', () => {
+  it('checks the answer to every input', async () => {
+    const { steps, verdict, breaksSafety } = await runOnSeedAcceptor(
+      'accept(2, y); accept(1, x); prepare(3)',
+    );
     expect(steps.map(({ broken }) => broken.map(({ rule }) => rule))).toEqual([
       [],
       ['vote-monotone'],
@@ -88,8 +90,8 @@ describe('a sequence given once', () => {
     expect([verdict, breaksSafety]).toEqual(['deviates', true]);
   });
 
-  it('is followed by one more input, where what it breaks is harmless by itself', async () => {
-    const report = await seed('accept(2, y); accept(1, x)');
+  it('tries one more input when the violation is harmless by itself', async () => {
+    const report = await runOnSeedAcceptor('accept(2, y); accept(1, x)');
     expect(report).toMatchObject({
       verdict: 'deviates',
       breaksSafety: true,
@@ -101,14 +103,14 @@ describe('a sequence given once', () => {
     expect(report.steps).toHaveLength(2);
   });
 
-  it('proves nothing about others', async () => {
-    expect(await seed('prepare(1); accept(1, x)')).toMatchObject({
+  it('reports a sequence without violations as conforming, even for a faulty acceptor', async () => {
+    expect(await runOnSeedAcceptor('prepare(1); accept(1, x)')).toMatchObject({
       verdict: 'conforms',
       breaksSafety: false,
     });
   });
 
-  it('is refused where the adapter does not offer an input', async () => {
-    await expect(seed('restart')).rejects.toThrow('does not offer restart');
+  it('fails if the adapter does not support one of the inputs', async () => {
+    await expect(runOnSeedAcceptor('restart')).rejects.toThrow('does not offer restart');
   });
 });

@@ -1,4 +1,7 @@
-/** One sequence of inputs, as reports write it, given to a subject once more: `prepare(2); accept(1, x); crash and restart`. */
+/**
+ * Reruns one input sequence on an acceptor. The sequence uses the notation of reports: `prepare(2);
+ * accept(1, x); crash and restart`.
+ */
 import { say } from '../../../model/history.js';
 import { ruleNamed } from '../../../model/rules/rules.js';
 import type { Verdict } from '../../../model/rules/rules.js';
@@ -18,32 +21,41 @@ import { partsOf } from '../acceptor/in-slots.js';
 import type { Answer, Subject } from '../acceptor/acceptor.js';
 import { showStep } from '../acceptor/wording.js';
 
-/** What came of one input. */
+/** The outcome of one input. */
 export interface CaseStep {
-  /** The input and the answer, in words. */
+  /** The input and its answer, formatted as text. */
   readonly step: string;
   readonly broken: readonly Pick<Broken, 'rule' | 'formula' | 'numbers'>[];
 }
 
-/** Format `paxcheck-drive-case`, version 1. */
+/** The result of running one input sequence (format `paxcheck-drive-case`, version 1). */
 export interface CaseReport {
   readonly format: 'paxcheck-drive-case';
   readonly version: 1;
   readonly implementation: Subject['implementation'];
-  /** Of this sequence alone: `unsafe` is for clusters, so that a broken rule is `deviates` or worse. */
+  /**
+   * The verdict for this sequence only. `unsafe` needs a cluster counterexample, so a rule
+   * violation gives `deviates`, even if the acceptor is in fact unsafe.
+   */
   readonly verdict: Exclude<Verdict, 'unsafe'>;
-  /** A rule is broken that agreement may depend on. */
+  /** True if the acceptor violates a rule that agreement may depend on. */
   readonly breaksSafety: boolean;
   readonly steps: readonly CaseStep[];
-  /** Where a rule is broken and none of safety: a further input whose answer breaks one, if there is any. */
+  /**
+   * If the sequence violates only non-safety rules: one additional input whose answer violates a
+   * safety rule, if one was found.
+   */
   readonly next?: CaseStep;
 }
 
-/** So many further inputs are tried. */
-const MOST_NEXT = 50;
+/** The maximum number of additional inputs tried when looking for a safety violation. */
+const MAX_FOLLOW_UP_INPUTS = 50;
 
-/** The same for a subject with ballots of this kind: integers stand for pairs by their place in the order. Null for pairs where it has integers. */
-function namingFor(kind: BallotKind, { ballots, values }: Naming): Naming | null {
+/**
+ * Converts ballot tokens to the acceptor's ballot kind. An integer denotes the pair of that rank.
+ * Returns null if pairs were given for an acceptor with integer ballots.
+ */
+function convertNaming(kind: BallotKind, { ballots, values }: Naming): Naming | null {
   if (ballots.every((ballot) => Array.isArray(ballot) === (kind === 'pair')))
     return { ballots, values };
   return kind === 'integer'
@@ -51,7 +63,7 @@ function namingFor(kind: BallotKind, { ballots, values }: Naming): Naming | null
     : { ballots: ballots.map((ballot) => pairAt(Number(ballot))), values };
 }
 
-/** What the subject cannot be given of these. */
+/** Returns the capabilities that the inputs need and the adapter lacks. */
 export const notOffered = (
   { caps, isLog }: Subject,
   { inputs, slots = 1 }: NamedInputs,
@@ -72,13 +84,13 @@ export const notOffered = (
   ...(inputs.some(({ kind }) => kind === 'persist') && caps.persist !== true ? ['persist'] : []),
 ];
 
-/** Gives a new acceptor these inputs, and judges every answer. Throws DriverError. */
+/** Sends the inputs to a fresh acceptor and checks every answer. Throws DriverError. */
 export async function runInputs(
   subject: Subject,
-  { inputs, slots = 1, ...named }: NamedInputs,
+  { inputs, slots = 1, ...inputNaming }: NamedInputs,
 ): Promise<CaseReport> {
-  const given = namingFor(subject.tokens.kind, named);
-  if (given === null)
+  const convertedNaming = convertNaming(subject.tokens.kind, inputNaming);
+  if (convertedNaming === null)
     throw new DriverError(
       'ADAPTER_ERROR',
       "the adapter's ballots are integers, and no pairs",
@@ -86,11 +98,13 @@ export async function runInputs(
       'write prepare(2), or let hello ask for pairs',
     );
   if (slots > 1) subject.spread(slots);
-  subject.call(withOneAbove(subject, given));
-  const { steps, isTold } = await give(subject, inputs);
-  const rules = rulesIn(steps);
+  subject.call(withHigherBallot(subject, convertedNaming));
+  const { steps, isTold } = await runAndCheck(subject, inputs);
+  const rules = violatedRules(steps);
   const next =
-    rules.length > 0 && !rules.some(isSafety) ? await nextBreach(subject, inputs) : undefined;
+    rules.length > 0 && !rules.some(isSafety)
+      ? await findFollowUpViolation(subject, inputs)
+      : undefined;
   return {
     ...{ format: 'paxcheck-drive-case', version: 1, implementation: subject.implementation },
     verdict: rules.length > 0 ? 'deviates' : isTold ? 'conforms' : 'inconclusive',
@@ -100,41 +114,46 @@ export async function runInputs(
   };
 }
 
-const rulesIn = (steps: readonly CaseStep[]): string[] =>
+const violatedRules = (steps: readonly CaseStep[]): string[] =>
   steps.flatMap(({ broken }) => broken.map(({ rule }) => rule));
 
-/** With a ballot above all that were named, if the subject takes one. */
-function withOneAbove({ maxBallot }: Subject, { ballots, values }: Naming): Naming {
-  const above = ballots.length === 0 ? null : oneAbove(ballots.at(-1)!);
+/** Adds one ballot above the highest named ballot, if the acceptor supports it. */
+function withHigherBallot({ maxBallot }: Subject, { ballots, values }: Naming): Naming {
+  const higherBallot = ballots.length === 0 ? null : oneAbove(ballots.at(-1)!);
   return {
-    ballots: above === null || counterOf(above) > maxBallot ? ballots : [...ballots, above],
+    ballots:
+      higherBallot === null || counterOf(higherBallot) > maxBallot
+        ? ballots
+        : [...ballots, higherBallot],
     values,
   };
 }
 
-/** Gives the inputs to a new acceptor. */
-async function give(
+/** Sends the inputs to a fresh acceptor and returns the rule violations of each step. */
+async function runAndCheck(
   subject: Subject,
   inputs: readonly Input[],
 ): Promise<{ readonly steps: CaseStep[]; readonly isTold: boolean }> {
   const { names, values, naming } = subject.tokens;
   const slots = values / naming.values.length || 1;
-  const chosen: Value[] = [];
+  const chosenValues: Value[] = [];
   await subject.fresh(inputs);
   let context = NEW_ACCEPTOR;
   const steps: CaseStep[] = [];
   let isTold = false;
   for (const input of inputs) {
     const answer = await subject.give(input);
-    const judged = judge(context, input, answer, { values, names, slots });
-    if (input.kind === 'decided' && input.upto === undefined) chosen.push(input.value);
+    const stepResult = judge(context, input, answer, { values, names, slots });
+    if (input.kind === 'decided' && input.upto === undefined) chosenValues.push(input.value);
     const broken = [
       ...(answer.told === undefined
-        ? judged.broken
-        : besideDecisions(sent(context, input), answer.told, { values, names, slots })),
-      ...(answer.told?.decisions ?? []).flatMap(({ value }) => unfounded(value, chosen, names)),
+        ? stepResult.broken
+        : checkRepliesWithDecisions(sent(context, input), answer.told, { values, names, slots })),
+      ...(answer.told?.decisions ?? []).flatMap(({ value }) =>
+        unfounded(value, chosenValues, names),
+      ),
     ];
-    ({ context } = judged);
+    ({ context } = stepResult);
     isTold ||= answer.skipped === undefined;
     steps.push({
       step: showStep(input, answer, names),
@@ -144,69 +163,80 @@ async function give(
   return { steps, isTold };
 }
 
-/** A promise has to tell of every slot whose decision does not come with it. */
-const besideDecisions = (
-  before: Exchange,
-  { decisions, replies: all }: NonNullable<Answer['told']>,
-  judging: Judging,
+/**
+ * Checks replies that arrive together with decisions. A promise must report its vote for every slot
+ * whose decision is not included.
+ */
+const checkRepliesWithDecisions = (
+  exchange: Exchange,
+  { decisions, replies: allReplies }: NonNullable<Answer['told']>,
+  checkOptions: Judging,
 ): Broken[] =>
-  partsOf(judging, before, all).flatMap(({ slot, context, replies, names }) =>
-    replies.flatMap((reply, at) =>
-      reply.kind === 'promise' && decisions.some((one) => one.slot === slot)
+  partsOf(checkOptions, exchange, allReplies).flatMap(({ slot, context, replies, names }) =>
+    replies.flatMap((reply, index) =>
+      reply.kind === 'promise' && decisions.some((decision) => decision.slot === slot)
         ? []
         : brokenBy(
-            { ...context, history: replies.slice(0, at).reduce(say, context.history) },
+            { ...context, history: replies.slice(0, index).reduce(say, context.history) },
             reply,
             names,
           ),
     ),
   );
 
-/** What is harmless by itself may be the first half of what is not: the same again, each time with one more input. */
-async function nextBreach(
+/**
+ * Reruns the sequence with each possible extra input, because a harmless deviation may be the first
+ * half of a safety violation.
+ */
+async function findFollowUpViolation(
   subject: Subject,
   inputs: readonly Input[],
 ): Promise<CaseStep | undefined> {
   const { ballots, values } = subject.tokens;
-  const carries = (input: Input): boolean =>
+  const isLegalNext = (input: Input): boolean =>
     input.kind !== 'accept' ||
     inputs.every(
       (other) =>
         other.kind !== 'accept' || other.ballot !== input.ballot || other.value === input.value,
     );
   const highestFirst = new Alphabet({ ballots, values, restart: false, persist: false }).inputs
-    .filter(carries)
-    .sort((one, other) => ('ballot' in one && 'ballot' in other ? other.ballot - one.ballot : 0));
-  for (const input of highestFirst.slice(0, MOST_NEXT)) {
-    const more: Input[] = subject.caps.persist === true ? [input, { kind: 'persist' }] : [input];
-    const { steps } = await give(subject, [...inputs, ...more]);
-    const found = steps.slice(inputs.length).find((step) => rulesIn([step]).some(isSafety));
-    if (found !== undefined) return found;
+    .filter(isLegalNext)
+    .sort((input, other) =>
+      'ballot' in input && 'ballot' in other ? other.ballot - input.ballot : 0,
+    );
+  for (const input of highestFirst.slice(0, MAX_FOLLOW_UP_INPUTS)) {
+    const followUpInputs: Input[] =
+      subject.caps.persist === true ? [input, { kind: 'persist' }] : [input];
+    const { steps } = await runAndCheck(subject, [...inputs, ...followUpInputs]);
+    const violatingStep = steps
+      .slice(inputs.length)
+      .find((step) => violatedRules([step]).some(isSafety));
+    if (violatingStep !== undefined) return violatingStep;
   }
   return undefined;
 }
 
-/** The same for people. */
+/** Formats the result of a single sequence as lines of text. */
 export function describeCaseReport({ steps, breaksSafety, verdict, next }: CaseReport): string[] {
-  const rules = [...new Set(rulesIn(steps))];
-  const lines = ({ step, broken }: CaseStep, number: number): string[] => [
-    `${String(number).padStart(3)}. ${step}`,
+  const rules = [...new Set(violatedRules(steps))];
+  const formatStep = ({ step, broken }: CaseStep, stepNumber: number): string[] => [
+    `${String(stepNumber).padStart(3)}. ${step}`,
     ...broken.flatMap(({ rule, formula, numbers }) => [
       `     breaks ${rule}${rule === SENSELESS ? '' : `: ${ruleNamed(rule).sentence}`}`,
       `       must hold ${formula}`,
       `       here      ${numbers}`,
     ]),
   ];
-  const cost = breaksSafety
+  const impactText = breaksSafety
     ? 'a cluster may lose agreement: drive without --inputs looks for such a run'
     : 'no rule that agreement needs is, by these inputs or one more; drive without --inputs judges the acceptor as a whole';
   return [
-    ...steps.flatMap((step, at) => lines(step, at + 1)),
-    ...(next === undefined ? [] : ['with one more input', ...lines(next, steps.length + 1)]),
+    ...steps.flatMap((step, index) => formatStep(step, index + 1)),
+    ...(next === undefined ? [] : ['with one more input', ...formatStep(next, steps.length + 1)]),
     verdict === 'inconclusive'
       ? 'nothing was given to the implementation'
       : rules.length === 0
         ? 'no rule is broken in this sequence; nothing is claimed of others'
-        : `broken: ${[...rules, ...(next ? rulesIn([next]) : [])].join(', ')}; ${cost}`,
+        : `broken: ${[...rules, ...(next ? violatedRules([next]) : [])].join(', ')}; ${impactText}`,
   ];
 }

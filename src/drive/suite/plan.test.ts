@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { describePlan, planSuite } from './plan.js';
 
-type Letter = readonly [kind: 'prepare' | 'accept' | 'restart', ballot: number, value: number];
+type InputTuple = readonly [kind: 'prepare' | 'accept' | 'restart', ballot: number, value: number];
 
 const range = (count: number): number[] => [...Array(count).keys()];
-const power = <T>(letters: readonly T[], length: number): T[][] =>
+const allSequences = <T>(inputs: readonly T[], length: number): T[][] =>
   range(length).reduce<T[][]>(
-    (words) => words.flatMap((word) => letters.map((letter) => [...word, letter])),
+    (words) => words.flatMap((word) => inputs.map((input) => [...word, input])),
     [[]],
   );
 const permutations = (items: readonly number[]): number[][] =>
@@ -16,61 +16,68 @@ const permutations = (items: readonly number[]): number[][] =>
         permutations(items.filter((other) => other !== item)).map((rest) => [item, ...rest]),
       );
 
-/** By brute force: all words, without those with two values in a ballot, as many as differ in more than the names of values. */
-function countedByOrbits(
-  ballots: number,
-  values: number,
-  length: number,
-  restarts: boolean,
-): number {
-  const letters: Letter[] = range(ballots).flatMap((ballot): Letter[] => [
+/**
+ * Counts by brute force the sequences with at most one value per ballot, up to renaming of values.
+ */
+function countByOrbits(ballots: number, values: number, length: number, restarts: boolean): number {
+  const inputs: InputTuple[] = range(ballots).flatMap((ballot): InputTuple[] => [
     ['prepare', ballot, 0],
-    ...range(values).map((value): Letter => ['accept', ballot, value]),
+    ...range(values).map((value): InputTuple => ['accept', ballot, value]),
   ]);
-  const words = power(restarts ? [...letters, ['restart', 0, 0] as const] : letters, length);
-  const isPossible = (word: readonly Letter[]): boolean =>
+  const words = allSequences(restarts ? [...inputs, ['restart', 0, 0] as const] : inputs, length);
+  const isPossible = (word: readonly InputTuple[]): boolean =>
     word.every(
       ([kind, ballot, value]) =>
         kind !== 'accept' ||
         word.every((other) => other[0] !== 'accept' || other[1] !== ballot || other[2] === value),
     );
-  const least = (word: readonly Letter[]): string =>
+  const canonicalKey = (word: readonly InputTuple[]): string =>
     permutations(range(values))
-      .map((name) =>
+      .map((permutation) =>
         JSON.stringify(
-          word.map(([kind, ballot, value]) => [kind, ballot, kind === 'accept' ? name[value] : 0]),
+          word.map(([kind, ballot, value]) => [
+            kind,
+            ballot,
+            kind === 'accept' ? permutation[value] : 0,
+          ]),
         ),
       )
       .sort()[0]!;
-  return new Set(words.filter(isPossible).map(least)).size;
+  return new Set(words.filter(isPossible).map(canonicalKey)).size;
 }
 
-/** By a sum: the accepts are of m different ballots, which are partitioned by their values into at most V classes. */
-function countedByFormula(
+/**
+ * Counts the same sequences by formula: the accepts use m distinct ballots, which their values
+ * partition into at most V classes.
+ */
+function countByFormula(
   ballots: number,
   values: number,
   length: number,
   restarts: boolean,
 ): number {
-  const classes = (m: number, most: number): number =>
-    range(most + 1).reduce((sum, j) => sum + stirling(m, j), 0);
+  const countPartitions = (m: number, maxClasses: number): number =>
+    range(maxClasses + 1).reduce((sum, j) => sum + stirling(m, j), 0);
   const stirling = (m: number, j: number): number =>
     m === 0 || j === 0 ? Number(m === j) : j * stirling(m - 1, j) + stirling(m - 1, j - 1);
-  const plain = ballots + Number(restarts);
+  const nonAcceptInputs = ballots + Number(restarts);
   const choose = (n: number, k: number): number =>
     k === 0 ? 1 : (choose(n, k - 1) * (n - k + 1)) / k;
-  const accepts = (k: number): number =>
-    power(range(ballots), k).reduce((sum, word) => sum + classes(new Set(word).size, values), 0);
+  const countAcceptSequences = (k: number): number =>
+    allSequences(range(ballots), k).reduce(
+      (sum, word) => sum + countPartitions(new Set(word).size, values),
+      0,
+    );
   return range(length + 1).reduce(
-    (sum, k) => sum + choose(length, k) * plain ** (length - k) * accepts(k),
+    (sum, k) => sum + choose(length, k) * nonAcceptInputs ** (length - k) * countAcceptSequences(k),
     0,
   );
 }
 
-describe('what the suite would ask', () => {
+describe('the acceptor suite plan', () => {
   const plan = planSuite({ ballots: 3, values: 2, length: 3, extraStates: 1, restarts: true });
 
-  test('covers every state and transition of the reference, and tempts each rule of safety (B=3 V=2, k=1)', () => {
+  test('covers every state and transition of the reference, and exercises each safety rule (B=3 V=2, k=1)', () => {
     const { reference, complete, all } = plan;
     expect([complete.states, complete.transitions, complete.cover]).toEqual([
       reference.states,
@@ -78,10 +85,10 @@ describe('what the suite would ask', () => {
       reference.states,
     ]);
     expect(complete.byLength.reduce((sum, count) => sum + count, 0)).toBe(complete.sequences);
-    // Each move of the reference is followed by k more inputs, and then by what tells states apart.
+    // Each transition of the reference is followed by k more inputs and then by a state identifier.
     expect(complete.byLength.slice(0, 2)).toEqual([0, 0]);
     expect(complete.sequences).toBeGreaterThan(reference.transitions);
-    expect(all.byLength).toEqual([0, 0, countedByOrbits(3, 2, 3, true)]);
+    expect(all.byLength).toEqual([0, 0, countByOrbits(3, 2, 3, true)]);
     for (const { tempted } of [all, complete])
       expect(Object.keys(tempted)).toEqual(
         expect.arrayContaining([
@@ -103,15 +110,15 @@ describe('what the suite would ask', () => {
     [3, 3, 3, false],
     [4, 2, 3, true],
   ])(
-    'all sequences (B=%i V=%i, %i inputs, restarts: %s) are those with one value in a ballot, up to the names of the values',
+    'counts the sequences with one value per ballot, up to renaming (B=%i V=%i, %i inputs, restarts: %s)',
     (ballots, values, length, restarts) => {
       const { all } = planSuite({ ballots, values, length, extraStates: 0, restarts });
-      expect(all.sequences).toBe(countedByOrbits(ballots, values, length, restarts));
-      expect(all.sequences).toBe(countedByFormula(ballots, values, length, restarts));
+      expect(all.sequences).toBe(countByOrbits(ballots, values, length, restarts));
+      expect(all.sequences).toBe(countByFormula(ballots, values, length, restarts));
     },
   );
 
-  test('two inputs do not reach every transition, and say so', () => {
+  test('reports that sequences of two inputs do not cover every transition', () => {
     const { all, reference } = planSuite({
       ballots: 3,
       values: 2,

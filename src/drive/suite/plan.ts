@@ -1,4 +1,7 @@
-/** What the acceptor suite would ask, counted without a subject: as if the acceptor were the reference. Format `paxcheck-suite`, version 1. */
+/**
+ * Computes the size and coverage of the acceptor suite for the reference acceptor, without running
+ * an implementation. The output format is `paxcheck-suite` version 1.
+ */
 import { referenceAcceptor } from '../../../model/acceptor.js';
 import { count } from '../../base/base.js';
 import type { Carried, Word } from '../acceptor/alphabet.js';
@@ -20,17 +23,20 @@ export interface PlanOptions {
   readonly restarts: boolean;
 }
 
-/** Sequences, up to the names of the values. */
+/**
+ * The size and coverage of a set of sequences. Sequences that differ only by renaming values count
+ * once.
+ */
 export interface Coverage {
   readonly sequences: number;
-  /** By their length, from 1 on. */
+  /** The number of sequences of each length, starting at length 1. */
   readonly byLength: readonly number[];
-  /** Those with a restart. */
+  /** The number of sequences that contain a restart. */
   readonly withRestart: number;
-  /** States of the reference's machine that they reach, and moves that they take. */
+  /** The number of reference machine states that the sequences reach. */
   readonly states: number;
   readonly transitions: number;
-  /** For each rule the inputs that tempt to break it; beginnings that sequences share count once. */
+  /** For each rule, the number of inputs that exercise it. Shared prefixes count once. */
   readonly tempted: Readonly<Record<string, number>>;
 }
 
@@ -38,11 +44,11 @@ export interface SuitePlan extends PlanOptions {
   readonly format: 'paxcheck-suite';
   readonly version: 1;
   readonly role: 'acceptor';
-  /** Of the reference, within the bounds. */
+  /** The size of the reference acceptor's machine within the bounds. */
   readonly reference: { readonly states: number; readonly transitions: number };
-  /** All sequences of the length. */
+  /** The coverage of all sequences of the configured length. */
   readonly all: Coverage;
-  /** The suite that is complete for the states of the reference and so many more. */
+  /** The coverage of the suite that is complete for the reference's states plus `extraStates`. */
   readonly complete: Coverage & { readonly cover: number };
 }
 
@@ -67,96 +73,107 @@ export function planSuite(options: PlanOptions): SuitePlan {
       extraStates,
       restarts,
     },
-    reference: { states: machine.length, transitions: possible(alphabet, machine) },
-    all: coverage(alphabet, machine, [...sequences(alphabet, { length, exchange: true })]),
-    complete: { ...coverage(alphabet, machine, words), cover: suite.cover.length },
+    reference: {
+      states: machine.length,
+      transitions: countReachableTransitions(alphabet, machine),
+    },
+    all: measureCoverage(alphabet, machine, [...sequences(alphabet, { length, exchange: true })]),
+    complete: { ...measureCoverage(alphabet, machine, words), cover: suite.cover.length },
   };
 }
 
-/** The values in every order. */
-const orders = (values: readonly number[]): number[][] =>
+/** Returns all permutations of the values. */
+const permutations = (values: readonly number[]): number[][] =>
   values.length === 0
     ? [[]]
     : values.flatMap((first) =>
-        orders(values.filter((value) => value !== first)).map((rest) => [first, ...rest]),
+        permutations(values.filter((value) => value !== first)).map((rest) => [first, ...rest]),
       );
 
-const renamed = (alphabet: Alphabet, word: Word, values: readonly number[]): Word =>
+const renameValues = (alphabet: Alphabet, word: Word, values: readonly number[]): Word =>
   word.map((index) => {
     const input = alphabet.input(index);
     return input.kind === 'accept' ? alphabet.accept(input.ballot, values[input.value]!) : index;
   });
 
-/** Moves that some sequence of a correct cluster takes. */
-function possible(alphabet: Alphabet, machine: Hypothesis): number {
-  const places: { readonly state: number; readonly carried: Carried }[] = [
+/** Counts the transitions that inputs from a correct cluster can trigger. */
+function countReachableTransitions(alphabet: Alphabet, machine: Hypothesis): number {
+  const queue: { readonly state: number; readonly carried: Carried }[] = [
     { state: 0, carried: NOTHING_CARRIED },
   ];
-  const seen = new Set(['0/0']);
-  const taken = new Set<string>();
-  for (const { state, carried } of places) {
+  const visited = new Set(['0/0']);
+  const reachedTransitions = new Set<string>();
+  for (const { state, carried } of queue) {
     for (const [index, { to }] of machine[state]!.moves) {
-      const after = alphabet.carry(carried, index);
-      if (after === null) continue;
-      taken.add(`${state}/${index}`);
-      if (seen.has(`${to}/${after}`)) continue;
-      seen.add(`${to}/${after}`);
-      places.push({ state: to, carried: after });
+      const nextCarried = alphabet.carry(carried, index);
+      if (nextCarried === null) continue;
+      reachedTransitions.add(`${state}/${index}`);
+      if (visited.has(`${to}/${nextCarried}`)) continue;
+      visited.add(`${to}/${nextCarried}`);
+      queue.push({ state: to, carried: nextCarried });
     }
   }
-  return taken.size;
+  return reachedTransitions.size;
 }
 
-function coverage(alphabet: Alphabet, machine: Hypothesis, words: readonly Word[]): Coverage {
+function measureCoverage(
+  alphabet: Alphabet,
+  machine: Hypothesis,
+  words: readonly Word[],
+): Coverage {
   const byLength: number[] = [];
   const states = new Set([0]);
   const transitions = new Set<string>();
-  const names = orders(Array.from({ length: alphabet.values }, (_, value) => value));
+  const valuePermutations = permutations(
+    Array.from({ length: alphabet.values }, (_, value) => value),
+  );
   for (const word of words) {
     byLength[word.length - 1] = (byLength[word.length - 1] ?? 0) + 1;
-    // One sequence stands for all that differ from it in the names of the values.
-    for (const named of names.map((values) => renamed(alphabet, word, values))) {
-      const path = follow(machine, named)!;
-      for (const [at, index] of named.entries()) {
-        transitions.add(`${path.states[at]!}/${index}`);
-        states.add(path.states[at + 1]!);
+    // Each sequence represents all of its value renamings.
+    for (const renamedWord of valuePermutations.map((values) =>
+      renameValues(alphabet, word, values),
+    )) {
+      const path = follow(machine, renamedWord)!;
+      for (const [position, index] of renamedWord.entries()) {
+        transitions.add(`${path.states[position]!}/${index}`);
+        states.add(path.states[position + 1]!);
       }
     }
   }
   return {
     sequences: words.length,
-    byLength: Array.from({ length: byLength.length }, (_, at) => byLength[at] ?? 0),
+    byLength: Array.from({ length: byLength.length }, (_, position) => byLength[position] ?? 0),
     withRestart: words.filter((word) => word.some((index) => alphabet.isRestart(index))).length,
     states: states.size,
     transitions: transitions.size,
-    tempted: temptations(alphabet, machine, words),
+    tempted: countExercisedRules(alphabet, machine, words),
   };
 }
 
-function temptations(
+function countExercisedRules(
   alphabet: Alphabet,
   machine: Hypothesis,
   words: readonly Word[],
 ): Record<string, number> {
   const counts = new Map<string, number>();
-  const seen = new Set<string>();
+  const visited = new Set<string>();
   for (const word of words) {
     const { answers } = follow(machine, word)!;
     let context = NEW_ACCEPTOR;
-    for (const [at, index] of word.entries()) {
-      const key = word.slice(0, at + 1).join();
+    for (const [position, index] of word.entries()) {
+      const key = word.slice(0, position + 1).join();
       const input = alphabet.input(index);
-      if (!seen.has(key))
+      if (!visited.has(key))
         for (const rule of tempted(alphabet, context, input))
           counts.set(rule, (counts.get(rule) ?? 0) + 1);
-      seen.add(key);
-      ({ context } = judge(context, input, answers[at]!, alphabet));
+      visited.add(key);
+      ({ context } = judge(context, input, answers[position]!, alphabet));
     }
   }
-  return Object.fromEntries([...counts].sort(([one], [other]) => (one < other ? -1 : 1)));
+  return Object.fromEntries([...counts].sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** The plan for people. */
+/** Formats the suite plan as lines of text. */
 export function describePlan({
   ballots,
   values,
@@ -167,13 +184,13 @@ export function describePlan({
   all,
   complete,
 }: SuitePlan): string[] {
-  const part = (
+  const formatCoverage = (
     title: string,
     { sequences, byLength, withRestart, states, transitions, tempted: rules }: Coverage,
   ): string[] => [
     '',
     title,
-    `  sequences    ${count(sequences)}: ${byLength.flatMap((some, at) => (some === 0 ? [] : [`${count(some)} of ${at + 1}`])).join(', ')} inputs; ${count(withRestart)} with a restart`,
+    `  sequences    ${count(sequences)}: ${byLength.flatMap((sequenceCount, position) => (sequenceCount === 0 ? [] : [`${count(sequenceCount)} of ${position + 1}`])).join(', ')} inputs; ${count(withRestart)} with a restart`,
     `  reference    ${states} of ${reference.states} states, ${transitions} of ${reference.transitions} transitions`,
     ...Object.entries(rules).map(
       ([rule, times]) => `  ${rule.padEnd(29)} tempted ${count(times)} times`,
@@ -181,8 +198,8 @@ export function describePlan({
   ];
   return [
     `acceptor suite: ${ballots} ballots, ${values} values, ${restarts ? 'with' : 'without'} restarts; sequences that differ in the names of the values count once, and beginnings of others do not count`,
-    ...part(`all sequences of ${length} inputs`, all),
-    ...part(
+    ...formatCoverage(`all sequences of ${length} inputs`, all),
+    ...formatCoverage(
       `complete for the reference's ${reference.states} states and ${extraStates} more (state cover: ${complete.cover})`,
       complete,
     ),

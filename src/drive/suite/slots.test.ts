@@ -6,24 +6,27 @@ import type { DriveReply } from '../../trace/wire/wire.js';
 import type { AcceptorModule } from '../drive.js';
 import { driveModule } from '../drive.js';
 
-const WORDS = ['x', 'y', 'z'];
-/** More slots than anybody asks about, so that nobody can know how many there are. */
-const ALL = { slots: 41, values: 41 * WORDS.length };
+const VALUE_NAMES = ['x', 'y', 'z'];
+/** More slots than the suite uses, so that no test can depend on the slot count. */
+const LOG_BOUNDS = { slots: 41, values: 41 * VALUE_NAMES.length };
 
-/** An acceptor of the model's log behind the wire, written apart from the kit's own translation. */
-function served(machine: AcceptorMachine, learns = true): AcceptorModule {
-  const number = (slot: number, value: unknown): number =>
-    (slot - 1) * WORDS.length + WORDS.indexOf(value as string);
-  const vote = ({ ballot, value }: { ballot: number; value: number }) => ({
-    slot: Math.floor(value / WORDS.length) + 1,
+/**
+ * Exposes a Multi-Paxos model acceptor as an acceptor module. The translation is written
+ * independently of paxcheck's own.
+ */
+function toAcceptorModule(machine: AcceptorMachine, acceptsDecisions = true): AcceptorModule {
+  const valueIndex = (slot: number, value: unknown): number =>
+    (slot - 1) * VALUE_NAMES.length + VALUE_NAMES.indexOf(value as string);
+  const toWireVote = ({ ballot, value }: { ballot: number; value: number }) => ({
+    slot: Math.floor(value / VALUE_NAMES.length) + 1,
     ballot,
-    value: WORDS[value % WORDS.length]!,
+    value: VALUE_NAMES[value % VALUE_NAMES.length]!,
   });
   return {
     profiles: ['multi'],
     values: { kind: 'word' },
     ballots: { kind: 'integer', max: 9 },
-    capabilities: { snapshot: true, decided: learns },
+    capabilities: { snapshot: true, decided: acceptsDecisions },
     createAcceptor() {
       let state = machine.initial;
       return {
@@ -32,7 +35,7 @@ function served(machine: AcceptorMachine, learns = true): AcceptorModule {
           const step =
             message.kind === 'prepare'
               ? machine.prepare(state, ballot)
-              : machine.accept(state, ballot, number(message.slot!, message.value));
+              : machine.accept(state, ballot, valueIndex(message.slot!, message.value));
           state = step.state;
           const promises = step.replies.filter((reply) => reply.kind === 'promise');
           if (promises.length > 0)
@@ -40,16 +43,16 @@ function served(machine: AcceptorMachine, learns = true): AcceptorModule {
               kind: 'promise',
               ballot,
               votes: promises.flatMap((promise) =>
-                promise.vote === null ? [] : [vote(promise.vote)],
+                promise.vote === null ? [] : [toWireVote(promise.vote)],
               ),
               ...(promises[0]!.floor !== undefined && { floor: promises[0]!.floor + 1 }),
             };
           return step.replies.flatMap((reply): DriveReply[] =>
-            reply.kind === 'accepted' ? [{ kind: 'accepted', ...vote(reply) }] : [],
+            reply.kind === 'accepted' ? [{ kind: 'accepted', ...toWireVote(reply) }] : [],
           );
         },
         decided(slot, value) {
-          state = machine.learn?.(state, number(slot, value)) ?? state;
+          state = machine.learn?.(state, valueIndex(slot, value)) ?? state;
           return [];
         },
         snapshot: () => state,
@@ -60,17 +63,23 @@ function served(machine: AcceptorMachine, learns = true): AcceptorModule {
 }
 
 const machineOf = (id: string): AcceptorMachine =>
-  LOG_MUTANTS.find((mutant) => mutant.id === id)!.parts(ALL, 1).machines![0]!;
+  LOG_MUTANTS.find((mutant) => mutant.id === id)!.parts(LOG_BOUNDS, 1).machines![0]!;
 
-const SLOW = process.env.PAXCHECK_SLOW !== undefined;
-const PATIENCE = 60_000;
+const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
+const TIMEOUT_MS = 60_000;
 
-describe('acceptors of a log', () => {
-  it.each(['one that keeps all votes', ...(SLOW ? ['one that trims, and says so'] : [])])(
-    '%s conforms, with one slot and with two',
-    async (who) => {
-      const machine = who.includes('trims') ? trimmingAcceptor(ALL) : logAcceptor(ALL);
-      const report = await driveModule(served(machine), who, SLOW ? {} : { length: 3 });
+describe('Multi-Paxos acceptors', () => {
+  it.each(['one that keeps all votes', ...(RUN_SLOW_TESTS ? ['one that trims, and says so'] : [])])(
+    '%s conforms with one slot and with two',
+    async (description) => {
+      const machine = description.includes('trims')
+        ? trimmingAcceptor(LOG_BOUNDS)
+        : logAcceptor(LOG_BOUNDS);
+      const report = await driveModule(
+        toAcceptorModule(machine),
+        description,
+        RUN_SLOW_TESTS ? {} : { length: 3 },
+      );
       expect([
         report.verdict,
         report.slots,
@@ -78,40 +87,40 @@ describe('acceptors of a log', () => {
         report.besides?.slots,
       ]).toEqual(['conforms', 1, 'conforms', 2]);
     },
-    PATIENCE,
+    TIMEOUT_MS,
   );
 
-  // Whether it was told of slot 1 shows only once it is told of slot 2.
-  it.runIf(SLOW)(
-    'one that trims a slot when the next one is decided, too, conforms',
+  // The effect of deciding slot 1 becomes visible only after slot 2 is decided.
+  it.runIf(RUN_SLOW_TESTS)(
+    'an acceptor that trims a slot only once the next one is decided conforms',
     async () => {
-      const { createAcceptor, ...module } = served(trimmingAcceptor(ALL));
-      const lagging: AcceptorModule = {
+      const { createAcceptor, ...module } = toAcceptorModule(trimmingAcceptor(LOG_BOUNDS));
+      const laggingModule: AcceptorModule = {
         ...module,
         capabilities: { decided: true },
         async createAcceptor(init) {
           const acceptor = await createAcceptor(init);
-          let last: readonly [number, unknown] | undefined;
+          let previousDecision: readonly [number, unknown] | undefined;
           return {
             deliver: (message) => acceptor.deliver(message),
             decided(slot, value) {
-              if (last !== undefined) void acceptor.decided!(...last);
-              last = [slot, value];
+              if (previousDecision !== undefined) void acceptor.decided!(...previousDecision);
+              previousDecision = [slot, value];
               return [];
             },
           };
         },
       };
-      const report = await driveModule(lagging, 'one that lags');
+      const report = await driveModule(laggingModule, 'one that lags');
       expect([report.verdict, report.besides?.verdict]).toEqual(['conforms', 'conforms']);
     },
-    PATIENCE,
+    TIMEOUT_MS,
   );
 
-  it.each(['M2', ...(SLOW ? ['M1', 'M3', 'M8'] : [])])(
-    '%s conforms with one slot, and is unsafe with two: a run shows it, and the acceptor repeats its part',
+  it.each(['M2', ...(RUN_SLOW_TESTS ? ['M1', 'M3', 'M8'] : [])])(
+    '%s conforms with one slot but is unsafe with two, with a confirmed replay',
     async (id) => {
-      const report = await driveModule(served(machineOf(id)), id);
+      const report = await driveModule(toAcceptorModule(machineOf(id)), id);
       expect([report.verdict, report.slots, report.besides?.verdict]).toEqual([
         'unsafe',
         2,
@@ -119,15 +128,15 @@ describe('acceptors of a log', () => {
       ]);
       expect(report.consequence?.replay?.confirmed).toBe(true);
     },
-    PATIENCE,
+    TIMEOUT_MS,
   );
 
-  it.runIf(SLOW)(
-    'what is only wrong once a slot is decided is not found where nobody can be told',
+  it.runIf(RUN_SLOW_TESTS)(
+    'misses a bug that needs a decided slot if the adapter lacks the decided capability',
     async () => {
-      const report = await driveModule(served(machineOf('M8'), false), 'M8');
+      const report = await driveModule(toAcceptorModule(machineOf('M8'), false), 'M8');
       expect(report.verdict).toBe('conforms');
     },
-    PATIENCE,
+    TIMEOUT_MS,
   );
 });

@@ -11,16 +11,16 @@ import { Merger } from './merger.js';
 import type { Counts } from './verdict-lines.js';
 import { NO_LINES, readVerdicts } from './verdict-lines.js';
 
-/** Each starts the command many times: seconds that npm test does without. */
-const SLOW = process.env.PAXCHECK_SLOW !== undefined;
+/** Slow tests start the CLI many times, which takes too long for `npm test`. */
+const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 
 let folder = '';
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'merge-test-'));
   mkdirSync(join(folder, 'logs'));
   const stored = storedTraces().filter(({ file }) => file.startsWith('accepted/rule-'));
-  for (const [index, each] of stored.slice(0, 9).entries())
-    writeFileSync(join(folder, `logs/${index}.ndjson`), bytesOf(each));
+  for (const [index, item] of stored.slice(0, 9).entries())
+    writeFileSync(join(folder, `logs/${index}.ndjson`), bytesOf(item));
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -36,13 +36,13 @@ function run(
   return { code: status, stdout, stderr };
 }
 
-const sha = (digit: string): string => digit.repeat(64);
+const fakeHash = (digit: string): string => digit.repeat(64);
 const verdict = (fields: object = {}): string =>
   JSON.stringify({
     format: 'paxcheck-verdict',
     version: 1,
     checker: '1.0.0',
-    sha256: sha('a'),
+    sha256: fakeHash('a'),
     file: 'log',
     line: 1,
     verdict: 'conforms',
@@ -58,31 +58,31 @@ const summaryLine = (fields: object = {}): string =>
     strict: false,
     lines: 1,
     of: 1,
-    contents: sha('0'),
+    contents: fakeHash('0'),
     verdicts: { conforms: 1, deviates: 0, unsafe: 0, inconclusive: 0 },
     notUnderstood: 0,
     ...fields,
   });
 
-async function read(merger: Merger, ...lines: readonly string[]): Promise<void> {
+async function addLines(merger: Merger, ...lines: readonly string[]): Promise<void> {
   for await (const { number, line } of readVerdicts(
     (async function* () {
-      yield Buffer.from(lines.map((each) => `${each}\n`).join(''));
+      yield Buffer.from(lines.map((item) => `${item}\n`).join(''));
     })(),
     'v.ndjson',
   ))
     merger.add(line, { file: 'v.ndjson', line: number });
 }
 
-async function merged(strict: boolean, ...lines: readonly string[]): Promise<Merger> {
+async function mergeLines(strict: boolean, ...lines: readonly string[]): Promise<Merger> {
   const merger = new Merger(strict);
-  await read(merger, ...lines);
+  await addLines(merger, ...lines);
   return merger;
 }
 
-describe.skipIf(!SLOW)('paxcheck merge', () => {
-  it('of all shards says what one check of everything says, and of fewer which are missing', () => {
-    const whole = run(['check', 'logs']);
+describe.skipIf(!RUN_SLOW_TESTS)('paxcheck merge', () => {
+  it('matches a single full check when given all shards, and otherwise names the missing ones', () => {
+    const fullCheck = run(['check', 'logs']);
     const shards = [1, 2, 3].map((number) =>
       run([
         'check',
@@ -95,23 +95,23 @@ describe.skipIf(!SLOW)('paxcheck merge', () => {
     );
     for (const [index, { stdout }] of shards.entries())
       writeFileSync(join(folder, `${index}.verdicts`), stdout);
-    const all = run(['merge', '0.verdicts', '1.verdicts', '2.verdicts', '0.verdicts']);
-    expect([all.code, all.stdout]).toEqual([
-      whole.code,
-      whole.stdout.split('\n').at(-2)!.concat('\n'),
+    const fullMerge = run(['merge', '0.verdicts', '1.verdicts', '2.verdicts', '0.verdicts']);
+    expect([fullMerge.code, fullMerge.stdout]).toEqual([
+      fullCheck.code,
+      fullCheck.stdout.split('\n').at(-2)!.concat('\n'),
     ]);
-    const fewer = run(
+    const partialMerge = run(
       ['merge', '--json', '-'],
       [0, 2].map((index) => readFileSync(join(folder, `${index}.verdicts`), 'utf8')).join(''),
     );
-    expect([fewer.code, JSON.parse(fewer.stdout)]).toEqual([
+    expect([partialMerge.code, JSON.parse(partialMerge.stdout)]).toEqual([
       2,
       expect.objectContaining({ format: 'paxcheck-merge', complete: false, missing: ['2/3'] }),
     ]);
-    expect(fewer.stderr).toContain('no summary of shard 2/3: the job may have died');
+    expect(partialMerge.stderr).toContain('no summary of shard 2/3: the job may have died');
   });
 
-  it('a file that is cut, or without its last line, is incomplete: exit code 2', () => {
+  it('exits with 2 for a verdict file that is truncated or lacks its summary', () => {
     const { stdout } = run(['check', '--json', 'logs/0.ndjson']);
     for (const [text, reason] of [
       [stdout.slice(0, 100), 'ends within a line'],
@@ -130,7 +130,7 @@ describe.skipIf(!SLOW)('paxcheck merge', () => {
     });
   });
 
-  it('names both lines of a contradiction, and the line of what is foreign: exit code 3', () => {
+  it('exits with 3 and cites the lines for contradictory verdicts or a foreign format', () => {
     const lines = [verdict(), verdict({ verdict: 'unsafe' }), summaryLine({ lines: 2 })];
     expect(run(['merge', '-'], lines.join('\n'))).toMatchObject({
       code: 3,
@@ -148,7 +148,7 @@ describe.skipIf(!SLOW)('paxcheck merge', () => {
     expect(run(['merge', 'none.ndjson'])).toMatchObject({ code: 3 });
   });
 
-  it('check refuses a shard that there is not, and says what its shard has', () => {
+  it('check rejects an invalid shard, and reports how many traces its shard has', () => {
     for (const shard of ['0/4', '5/4', 'a/b'])
       expect(run(['check', 'logs', '--shard', shard])).toMatchObject({
         code: 64,
@@ -172,13 +172,13 @@ describe.skipIf(!SLOW)('paxcheck merge', () => {
   });
 });
 
-describe('merger', () => {
-  it('counts a trace once, though it came twice', async () => {
-    const { tally, duplicates } = await merged(
+describe('merging verdict lines', () => {
+  it('counts a duplicated trace once', async () => {
+    const { tally, duplicates } = await mergeLines(
       false,
       verdict(),
       verdict({ file: 'copy' }),
-      verdict({ sha256: sha('b'), verdict: 'deviates' }),
+      verdict({ sha256: fakeHash('b'), verdict: 'deviates' }),
     );
     expect([tally, duplicates]).toEqual([
       {
@@ -196,25 +196,27 @@ describe('merger', () => {
   it('counts a skipped file with events once, unless another job has read it', async () => {
     const job = (inputs: object): string =>
       summaryLine({ inputs: { read: [], skipped: [], notes: [], ...inputs } });
-    const skipping = job({
+    const skippingJob = job({
       skipped: [
         { file: 'n1.log', reason: 'no header', hasEvents: true },
         { file: 'notes.txt', reason: 'not a trace', hasEvents: false },
       ],
     });
-    const { tally } = await merged(false, verdict(), skipping, skipping);
+    const { tally } = await mergeLines(false, verdict(), skippingJob, skippingJob);
     expect([tally.skippedWithEvents, exitCode(tally, false)]).toEqual([1, 2]);
-    const reading = job({ read: [{ file: 'n1.log', as: 'trace' }] });
-    expect(exitCode((await merged(false, verdict(), skipping, reading)).tally, false)).toBe(0);
+    const readingJob = job({ read: [{ file: 'n1.log', as: 'trace' }] });
+    expect(
+      exitCode((await mergeLines(false, verdict(), skippingJob, readingJob)).tally, false),
+    ).toBe(0);
   });
 
-  it('of what two versions say the worse counts, whichever came first', async () => {
-    const said = ['unsafe', 'inconclusive', 'deviates', 'conforms'];
-    for (const [index, worse] of said.entries()) {
-      for (const better of said.slice(index + 1)) {
+  it('keeps the worse verdict when two paxcheck versions disagree, in either order', async () => {
+    const verdictsWorstFirst = ['unsafe', 'inconclusive', 'deviates', 'conforms'];
+    for (const [index, worse] of verdictsWorstFirst.entries()) {
+      for (const better of verdictsWorstFirst.slice(index + 1)) {
         const lines = [verdict({ verdict: worse }), verdict({ verdict: better, checker: '2.0.0' })];
         for (const order of [lines, [...lines].reverse()]) {
-          const { tally, checkers } = await merged(false, ...order);
+          const { tally, checkers } = await mergeLines(false, ...order);
           expect([
             tally.verdicts[worse as 'unsafe'],
             tally.verdicts[better as 'unsafe'],
@@ -225,12 +227,12 @@ describe('merger', () => {
     }
   });
 
-  it('the same error of several shards is one; with an error nothing is said of logs of single nodes', async () => {
+  it('deduplicates errors across shards, and drops per-node runs if there is an error', async () => {
     const error = verdict({ error: { code: 'EMPTY_FILE' } });
-    const run = verdict({ sha256: sha('b'), parts: [], verdict: 'unsafe' });
-    const without = await merged(false, run, verdict());
-    expect([without.tally.verdicts.unsafe, without.runsNotChecked]).toEqual([1, false]);
-    const { tally, runsNotChecked } = await merged(
+    const run = verdict({ sha256: fakeHash('b'), parts: [], verdict: 'unsafe' });
+    const withoutErrors = await mergeLines(false, run, verdict());
+    expect([withoutErrors.tally.verdicts.unsafe, withoutErrors.runsNotChecked]).toEqual([1, false]);
+    const { tally, runsNotChecked } = await mergeLines(
       false,
       error,
       run,
@@ -245,41 +247,53 @@ describe('merger', () => {
     ]);
   });
 
-  it('under --strict, of this command or of a job, a trace with warnings is not understood', async () => {
-    const odd = verdict({ warnings: [{ code: 'UNKNOWN_KIND' }, { code: 'NEWER_VERSION' }] });
+  it('counts a trace with warnings as an input error if the merge or any job is strict', async () => {
+    const verdictWithWarnings = verdict({
+      warnings: [{ code: 'UNKNOWN_KIND' }, { code: 'NEWER_VERSION' }],
+    });
     for (const merger of [
-      await merged(true, odd),
-      await merged(false, odd, summaryLine({ strict: true })),
+      await mergeLines(true, verdictWithWarnings),
+      await mergeLines(false, verdictWithWarnings, summaryLine({ strict: true })),
     ])
       expect(merger.tally).toMatchObject({ badFiles: 1, verdicts: { conforms: 0 } });
-    expect((await merged(false, odd)).tally).toMatchObject({
+    expect((await mergeLines(false, verdictWithWarnings)).tally).toMatchObject({
       badFiles: 0,
       verdicts: { conforms: 1 },
     });
   });
 
-  it('a trace that puts no rule to the test is counted as such, unless something is wrong in it', async () => {
-    const { tally } = await merged(
+  it('counts a trace that exercises no rule as untested, unless it has a violation', async () => {
+    const { tally } = await mergeLines(
       false,
       verdict({ verdict: 'inconclusive', tested: false }),
-      verdict({ sha256: sha('b'), verdict: 'inconclusive', tested: false, first: { line: 1 } }),
+      verdict({
+        sha256: fakeHash('b'),
+        verdict: 'inconclusive',
+        tested: false,
+        first: { line: 1 },
+      }),
     );
     expect([tally.untested, tally.verdicts.inconclusive]).toEqual([1, 2]);
   });
 
   it('names missing shards, and shards that saw other files', async () => {
-    const shards = async (...told: [string, number][]): Promise<readonly string[]> =>
-      (await merged(false, ...told.map(([shard, of]) => summaryLine({ shard, of })))).incomplete;
+    const shards = async (...declared: [string, number][]): Promise<readonly string[]> =>
+      (
+        await mergeLines(
+          false,
+          ...declared.map(([shard, totalTraces]) => summaryLine({ shard, of: totalTraces })),
+        )
+      ).incomplete;
     expect(await shards(['1/2', 7], ['2/2', 7], ['1/2', 7])).toEqual([]);
     expect(await shards(['1/2', 7], ['2/2', 8])).toEqual([
       'the shards did not see the same files: 7 traces in 1/2, 8 traces in 2/2',
     ]);
-    const others = await merged(
+    const differentContents = await mergeLines(
       false,
       summaryLine({ shard: '1/2', of: 7 }),
-      summaryLine({ shard: '2/2', of: 7, contents: sha('1') }),
+      summaryLine({ shard: '2/2', of: 7, contents: fakeHash('1') }),
     );
-    expect(others.incomplete).toEqual([
+    expect(differentContents.incomplete).toEqual([
       'the shards did not see the same files: 7 traces in 1/2, 7 others in 2/2',
     ]);
     expect(await shards(['3/4', 7], ['1/1', 5])).toEqual([
@@ -292,8 +306,8 @@ describe('merger', () => {
     ]);
   });
 
-  it('a file has as many lines as its summaries say', () => {
-    const gaps = (lines: number, told: number | null, isCut = false): number => {
+  it('reports a file as incomplete unless its line count matches its summaries', () => {
+    const findProblems = (lines: number, declared: number | null, isCut = false): number => {
       const merger = new Merger(false);
       merger.add(
         {
@@ -303,7 +317,7 @@ describe('merger', () => {
           strict: false,
           wrote: NO_LINES,
           of: 0,
-          contents: sha('0'),
+          contents: fakeHash('0'),
           inputs: {},
         },
         { file: 'v', line: 1 },
@@ -311,50 +325,57 @@ describe('merger', () => {
       merger.endFile(
         'v',
         { ...NO_LINES, lines },
-        told === null ? null : { ...NO_LINES, lines: told },
+        declared === null ? null : { ...NO_LINES, lines: declared },
         isCut,
       );
       return merger.incomplete.length;
     };
-    expect([gaps(3, 3), gaps(2, 3), gaps(4, 3), gaps(0, null), gaps(3, 3, true)]).toEqual([
-      0, 1, 1, 1, 1,
-    ]);
+    expect([
+      findProblems(3, 3),
+      findProblems(2, 3),
+      findProblems(4, 3),
+      findProblems(0, null),
+      findProblems(3, 3, true),
+    ]).toEqual([0, 1, 1, 1, 1]);
   });
 
-  it('a file has the lines that its summaries say: one that was lost is not made up for by another that came twice', () => {
-    const gaps = (wrote: Partial<Counts>, told: Partial<Counts>): readonly string[] => {
+  it('detects a lost line even if a duplicated line makes the total match', () => {
+    const findProblems = (
+      actual: Partial<Counts>,
+      declared: Partial<Counts>,
+    ): readonly string[] => {
       const merger = new Merger(false);
       merger.endFile(
         'v',
-        { ...NO_LINES, lines: 2, ...wrote },
-        { ...NO_LINES, lines: 2, ...told },
+        { ...NO_LINES, lines: 2, ...actual },
+        { ...NO_LINES, lines: 2, ...declared },
         false,
       );
       return merger.incomplete.slice(0, 1);
     };
-    expect(gaps({ conforms: 2 }, { conforms: 1, unsafe: 1 })).toEqual([
+    expect(findProblems({ conforms: 2 }, { conforms: 1, unsafe: 1 })).toEqual([
       'v has 0 unsafe where its summaries count 1: lines are lost, or were changed',
     ]);
-    expect(gaps({ conforms: 2 }, { conforms: 1, notUnderstood: 1 })).toEqual([
+    expect(findProblems({ conforms: 2 }, { conforms: 1, notUnderstood: 1 })).toEqual([
       'v has 2 that conform where its summaries count 1: lines are lost, or were changed',
     ]);
-    expect(gaps({ conforms: 1, deviates: 1 }, { conforms: 1, deviates: 1 })).toEqual([
+    expect(findProblems({ conforms: 1, deviates: 1 }, { conforms: 1, deviates: 1 })).toEqual([
       'there is no summary line',
     ]);
   });
 
-  it('with a job that was not strict among strict ones nothing passes: it took less for complete', async () => {
-    const gaps = async (strict: boolean, ...jobs: boolean[]): Promise<readonly string[]> =>
-      (await merged(strict, ...jobs.map((each) => summaryLine({ strict: each })))).incomplete;
-    const told = [
+  it('reports a mix of strict and non-strict jobs as incomplete', async () => {
+    const findProblems = async (strict: boolean, ...jobs: boolean[]): Promise<readonly string[]> =>
+      (await mergeLines(strict, ...jobs.map((item) => summaryLine({ strict: item })))).incomplete;
+    const declared = [
       '1 job ran without --strict: what a strict one says of the same traces is not known; run it again with --strict',
     ];
     expect([
-      await gaps(false, true, false),
-      await gaps(true, false, true),
-      await gaps(true, true),
-      await gaps(false, false, false),
-    ]).toEqual([told, told, [], []]);
+      await findProblems(false, true, false),
+      await findProblems(true, false, true),
+      await findProblems(true, true),
+      await findProblems(false, false, false),
+    ]).toEqual([declared, declared, [], []]);
   });
 
   it.each([
@@ -372,8 +393,8 @@ describe('merger', () => {
     ['verdicts that are none', summaryLine({ verdicts: { conforms: 1 } }), 'BAD_VALUE'],
     ['no contents', summaryLine({ contents: undefined }), 'MISSING_FIELD'],
     ['a number of lines that is none', summaryLine({ lines: -1 }), 'BAD_VALUE'],
-  ])('refuses a line with %s, by file and line', async (_name, line, code) => {
-    await expect(merged(false, verdict(), line)).rejects.toMatchObject({
+  ])('rejects a line with %s, citing its file and line number', async (_name, line, code) => {
+    await expect(mergeLines(false, verdict(), line)).rejects.toMatchObject({
       code,
       location: { file: 'v.ndjson', line: 2 },
     });

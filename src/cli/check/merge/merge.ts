@@ -1,4 +1,4 @@
-/** `paxcheck merge`: the verdicts of several jobs, as those of one. */
+/** `paxcheck merge`: combines the results of several `paxcheck check --json` jobs. */
 import { Command, Option } from '@commander-js/extra-typings';
 import { plural } from '../../../base/base.js';
 import { TraceError } from '../../../trace/parse/errors.js';
@@ -48,40 +48,40 @@ export const mergeCommand = () =>
       const merger = new Merger(options.strict === true);
       for (const path of files)
         for await (const source of openGiven(path, VERDICTS)) await mergeFile(source, merger);
-      tellDoubts(merger);
+      printWarnings(merger);
       console.log(
         options.json || options.format === 'json'
           ? JSON.stringify(mergedJson(merger))
           : summary(merger.tally),
       );
-      process.exitCode = exitCodeOf(merger);
+      process.exitCode = mergedExitCode(merger);
     });
 
 async function mergeFile({ file, input }: TraceSourceFile, merger: Merger): Promise<void> {
-  let wrote = NO_LINES;
-  let told: Counts | null = null;
-  let isCut = false;
+  let actualCounts = NO_LINES;
+  let declaredCounts: Counts | null = null;
+  let isTruncated = false;
   try {
     for await (const { number, line } of readVerdicts(input, file)) {
       merger.add(line, { file, line: number });
-      if (line.kind === 'summary') told = plus(told ?? NO_LINES, line.wrote);
+      if (line.kind === 'summary') declaredCounts = plus(declaredCounts ?? NO_LINES, line.wrote);
       else
-        wrote = plus(wrote, {
+        actualCounts = plus(actualCounts, {
           ...NO_LINES,
           lines: 1,
           [line.kind === 'error' ? 'notUnderstood' : line.verdict]: 1,
         });
     }
   } catch (error) {
-    // So a job ends that is killed while it writes.
+    // A job that is killed while writing leaves a truncated last line.
     if (!(error instanceof TraceError) || error.code !== 'TRACE_CUT') throw error;
-    isCut = true;
+    isTruncated = true;
   }
-  merger.endFile(file, wrote, told, isCut);
+  merger.endFile(file, actualCounts, declaredCounts, isTruncated);
 }
 
-/** What keeps the verdicts from being what one job would have said. */
-function tellDoubts(merger: Merger): void {
+/** Prints the reasons why the merged result may differ from that of a single job. */
+function printWarnings(merger: Merger): void {
   for (const reason of merger.incomplete) console.error(`paxcheck: incomplete: ${reason}`);
   for (const { file, reason, hasEvents } of merger.inputs.summary.skipped)
     if (hasEvents)
@@ -117,7 +117,7 @@ function mergedJson(merger: Merger): object {
   };
 }
 
-function exitCodeOf(merger: Merger): number {
+function mergedExitCode(merger: Merger): number {
   const { tally, strict, incomplete } = merger;
   const code = exitCode(tally, strict, incomplete.length === 0);
   return code === EXIT.conforms && tracesIn(tally) === 0 ? EXIT.nothingTested : code;

@@ -1,4 +1,7 @@
-/** Verdicts of many jobs as if one had checked all; in memory are the hashes of traces, and where each was met first. */
+/**
+ * Combines the verdicts of many jobs as if one job had checked everything. It keeps only each
+ * trace's hash, verdict and location in memory.
+ */
 import { VERDICTS } from '../../../../model/rules/rules.js';
 import { count, plural } from '../../../base/base.js';
 import type { Place } from '../../../trace/parse/errors.js';
@@ -10,10 +13,11 @@ import type { Counted, Tally } from '../tally.js';
 import { count as addTo, emptyTally } from '../tally.js';
 import type { Counts, ErrorLine, SummaryLine, VerdictLine } from './verdict-lines.js';
 
-interface Seen extends Counted, Pick<VerdictLine, 'checker' | 'isRun' | 'odd'>, Required<Place> {}
+interface RecordedVerdict
+  extends Counted, Pick<VerdictLine, 'checker' | 'isRun' | 'odd'>, Required<Place> {}
 
-const KINDS = ['unsafe', 'inconclusive', 'deviates', 'conforms', 'notUnderstood'] as const;
-const NAMES: Readonly<Record<(typeof KINDS)[number], string>> = {
+const LINE_KINDS = ['unsafe', 'inconclusive', 'deviates', 'conforms', 'notUnderstood'] as const;
+const LINE_KIND_LABELS: Readonly<Record<(typeof LINE_KINDS)[number], string>> = {
   unsafe: 'unsafe',
   inconclusive: 'inconclusive',
   deviates: 'that deviate',
@@ -22,15 +26,17 @@ const NAMES: Readonly<Record<(typeof KINDS)[number], string>> = {
 };
 
 export class Merger {
-  /** Verdicts that were there already. */
+  /** The number of verdicts for traces that already had one. */
   duplicates = 0;
-  /** If one of the jobs was. */
+  /** True if the merge or any of the jobs ran with `--strict`. */
   strict: boolean;
   readonly inputs = new InputLog();
-  private readonly seen = new Map<string, Seen>();
+  private readonly seen = new Map<string, RecordedVerdict>();
   private readonly errors = new Set<string>();
   private readonly versions = new Map<string, string>();
-  /** By the number of shards: those that were met, and which traces each has seen. */
+  /**
+   * By shard count: the shard numbers that reported a summary, and the set of traces that each saw.
+   */
   private readonly shards = new Map<
     number,
     {
@@ -46,43 +52,61 @@ export class Merger {
     this.strict = strict;
   }
 
-  /** Throws TraceError if it contradicts what was said of the same trace by the same version. */
+  /**
+   * Adds one line of a verdict file. Throws TraceError if the same paxcheck version gave the same
+   * trace a different verdict.
+   */
   add(line: VerdictLine | ErrorLine | SummaryLine, place: Required<Place>): void {
     if (line.kind === 'error') this.errors.add(line.key);
     else if (line.kind === 'summary') this.addSummary(line);
     else this.addVerdict(line, place);
   }
 
-  /** A verdict file has come to its end: what was in it, and what its summaries told of. `cut`: within a line. */
-  endFile(file: string, wrote: Counts, told: Counts | null, cut: boolean): void {
+  /**
+   * Finishes a verdict file by comparing the lines it contained with the counts that its summaries
+   * declare. `isTruncated` means that it ended within a line.
+   */
+  endFile(
+    file: string,
+    actualCounts: Counts,
+    declaredCounts: Counts | null,
+    isTruncated: boolean,
+  ): void {
     const name = showText(file);
-    if (cut) this.gaps.push(`${name} ends within a line: the job may have died`);
-    else if (told === null) this.gaps.push(`${name} has no summary line: the job may have died`);
-    else if (told.lines !== wrote.lines)
+    if (isTruncated) this.gaps.push(`${name} ends within a line: the job may have died`);
+    else if (declaredCounts === null)
+      this.gaps.push(`${name} has no summary line: the job may have died`);
+    else if (declaredCounts.lines !== actualCounts.lines)
       this.gaps.push(
-        `${name} has ${plural(wrote.lines, 'line')} where its summaries count ${count(told.lines)}: a job may have died, or lines are lost`,
+        `${name} has ${plural(actualCounts.lines, 'line')} where its summaries count ${count(declaredCounts.lines)}: a job may have died, or lines are lost`,
       );
     else {
-      // As many lines, and not the same: some were lost, and others came twice.
-      const [kind] = KINDS.filter((each) => told[each] !== wrote[each]);
+      // The totals match, but the counts per verdict differ if some lines were lost and others
+      // duplicated.
+      const [kind] = LINE_KINDS.filter(
+        (lineKind) => declaredCounts[lineKind] !== actualCounts[lineKind],
+      );
       if (kind !== undefined)
         this.gaps.push(
-          `${name} has ${count(wrote[kind])} ${NAMES[kind]} where its summaries count ${count(told[kind])}: lines are lost, or were changed`,
+          `${name} has ${count(actualCounts[kind])} ${LINE_KIND_LABELS[kind]} where its summaries count ${count(declaredCounts[kind])}: lines are lost, or were changed`,
         );
     }
   }
 
-  /** Why the verdicts may not be those of all traces. */
+  /** The reasons why the merged verdicts may not cover all traces. */
   get incomplete(): readonly string[] {
     return [
       ...this.gaps,
-      ...[...this.shards.keys()].flatMap((of) => this.gapsOf(of)),
+      ...[...this.shards.keys()].flatMap((shardCount) => this.gapsOf(shardCount)),
       ...this.strictness,
       ...(this.jobs === 0 && this.gaps.length === 0 ? ['there is no summary line'] : []),
     ];
   }
 
-  /** Jobs that were not strict have taken logs for less complete. */
+  /**
+   * A warning if strict and non-strict jobs are mixed, because a non-strict job does not assume
+   * that logs are complete.
+   */
   private get strictness(): readonly string[] {
     return this.strict && this.lenient > 0
       ? [
@@ -91,9 +115,9 @@ export class Merger {
       : [];
   }
 
-  /** Shards without a summary line, the first hundred; `i/n`. */
+  /** The shards without a summary line, as `i/n`, up to 100 per shard count. */
   get missing(): readonly string[] {
-    return [...this.shards.keys()].flatMap((of) => this.missingOf(of, 100));
+    return [...this.shards.keys()].flatMap((shardCount) => this.missingOf(shardCount, 100));
   }
 
   get checkers(): readonly string[] {
@@ -104,12 +128,16 @@ export class Merger {
     return this.badFiles > 0 && [...this.seen.values()].some(({ isRun }) => isRun);
   }
 
-  /** As `check` counts: with a file that was not understood, nothing is said of logs of single nodes. */
+  /**
+   * The combined tally. As in `check`, runs of per-node logs are not counted if any file had an
+   * input error.
+   */
   get tally(): Tally {
     const { badFiles } = this;
     const tally = { ...emptyTally(), badFiles, skippedWithEvents: this.inputs.skippedWithEvents };
-    for (const seen of this.seen.values()) {
-      if (!(seen.isRun && badFiles > 0) && !this.isRefused(seen.odd)) addTo(tally, seen);
+    for (const recorded of this.seen.values()) {
+      if (!(recorded.isRun && badFiles > 0) && !this.isRefused(recorded.odd))
+        addTo(tally, recorded);
     }
     return tally;
   }
@@ -120,33 +148,36 @@ export class Merger {
     return files;
   }
 
-  private isRefused(odd: number): boolean {
-    return this.strict && odd > 0;
+  private isRefused(filesWithWarnings: number): boolean {
+    return this.strict && filesWithWarnings > 0;
   }
 
-  private addVerdict({ kind: _, sha256, ...said }: VerdictLine, place: Required<Place>): void {
+  private addVerdict(
+    { kind: _, sha256, ...verdictLine }: VerdictLine,
+    place: Required<Place>,
+  ): void {
     const key = Buffer.from(sha256, 'hex').toString('latin1');
-    const checker = this.known(said.checker);
-    const before = this.seen.get(key);
-    if (before === undefined) {
-      this.seen.set(key, { ...said, checker, ...place });
+    const checker = this.known(verdictLine.checker);
+    const earlierVerdict = this.seen.get(key);
+    if (earlierVerdict === undefined) {
+      this.seen.set(key, { ...verdictLine, checker, ...place });
       return;
     }
     this.duplicates++;
-    if (before.verdict === said.verdict) return;
-    if (before.checker === checker) {
+    if (earlierVerdict.verdict === verdictLine.verdict) return;
+    if (earlierVerdict.checker === checker) {
       throw traceError(
         'BAD_VALUE',
         { ...place, field: 'verdict' },
         {
-          expected: `"${before.verdict}", as in ${showText(before.file)}:${before.line} for the trace with the same sha256`,
-          got: `"${said.verdict}"`,
+          expected: `"${earlierVerdict.verdict}", as in ${showText(earlierVerdict.file)}:${earlierVerdict.line} for the trace with the same sha256`,
+          got: `"${verdictLine.verdict}"`,
           hint: 'the same version says the same of the same trace: one of the files was changed, or a job ran with other options; check the trace again',
         },
       );
     }
-    if (VERDICTS.indexOf(said.verdict) < VERDICTS.indexOf(before.verdict))
-      this.seen.set(key, { ...said, checker, ...place });
+    if (VERDICTS.indexOf(verdictLine.verdict) < VERDICTS.indexOf(earlierVerdict.verdict))
+      this.seen.set(key, { ...verdictLine, checker, ...place });
   }
 
   private addSummary({ checker, shard, strict, of, contents, inputs }: SummaryLine): void {
@@ -156,38 +187,38 @@ export class Merger {
     this.strict ||= strict;
     if (!strict) this.lenient++;
     if (shard === null) return;
-    const known = this.shards.get(shard.of) ?? { met: new Set(), traces: new Map() };
-    this.shards.set(shard.of, known);
-    known.met.add(shard.number);
-    known.traces.set(`${of} ${contents}`, { of, shard: showShard(shard) });
+    const shardGroup = this.shards.get(shard.of) ?? { met: new Set(), traces: new Map() };
+    this.shards.set(shard.of, shardGroup);
+    shardGroup.met.add(shard.number);
+    shardGroup.traces.set(`${of} ${contents}`, { of, shard: showShard(shard) });
   }
 
-  /** One copy of each, however many verdicts it is in. */
+  /** Interns a version string, so that all verdicts share one copy. */
   private known(checker: string): string {
-    const copy = this.versions.get(checker) ?? checker;
-    this.versions.set(copy, copy);
-    return copy;
+    const interned = this.versions.get(checker) ?? checker;
+    this.versions.set(interned, interned);
+    return interned;
   }
 
-  private gapsOf(of: number): string[] {
-    const { met, traces } = this.shards.get(of)!;
-    const seen = [...traces.values()];
-    const missing = of - met.size;
-    const shown = this.missingOf(of, 8);
-    const more = missing - shown.length;
+  private gapsOf(shardCount: number): string[] {
+    const { met, traces } = this.shards.get(shardCount)!;
+    const traceSets = [...traces.values()];
+    const missingCount = shardCount - met.size;
+    const listedShards = this.missingOf(shardCount, 8);
+    const unlistedCount = missingCount - listedShards.length;
     return [
-      ...(missing > 0
+      ...(missingCount > 0
         ? [
-            `no summary of ${missing === 1 ? 'shard' : 'shards'} ${shown.join(', ')}${more > 0 ? ` and ${count(more)} more` : ''}: the ${missing === 1 ? 'job' : 'jobs'} may have died`,
+            `no summary of ${missingCount === 1 ? 'shard' : 'shards'} ${listedShards.join(', ')}${unlistedCount > 0 ? ` and ${count(unlistedCount)} more` : ''}: the ${missingCount === 1 ? 'job' : 'jobs'} may have died`,
           ]
         : []),
       ...(traces.size > 1
         ? [
-            `the shards did not see the same files: ${seen
+            `the shards did not see the same files: ${traceSets
               .slice(0, 8)
               .map(
-                ({ of: times, shard }, at) =>
-                  `${at > 0 && times === seen[0]!.of ? `${count(times)} others` : plural(times, 'trace')} in ${shard}`,
+                ({ of: traceCount, shard }, index) =>
+                  `${index > 0 && traceCount === traceSets[0]!.of ? `${count(traceCount)} others` : plural(traceCount, 'trace')} in ${shard}`,
               )
               .join(', ')}`,
           ]
@@ -195,11 +226,11 @@ export class Merger {
     ];
   }
 
-  private missingOf(of: number, most: number): string[] {
-    const { met } = this.shards.get(of)!;
+  private missingOf(shardCount: number, maxListed: number): string[] {
+    const { met } = this.shards.get(shardCount)!;
     const missing: string[] = [];
-    for (let number = 1; number <= of && missing.length < most; number++)
-      if (!met.has(number)) missing.push(showShard({ number, of }));
+    for (let number = 1; number <= shardCount && missing.length < maxListed; number++)
+      if (!met.has(number)) missing.push(showShard({ number, of: shardCount }));
     return missing;
   }
 }

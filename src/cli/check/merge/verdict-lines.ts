@@ -1,4 +1,4 @@
-/** The lines that `paxcheck check --json` writes, read again. */
+/** Parses the output lines of `paxcheck check --json`. */
 import type { Verdict } from '../../../../model/rules/rules.js';
 import type { InputSummary } from '../../../report/formats/inputs.js';
 import type { Place } from '../../../trace/parse/errors.js';
@@ -12,7 +12,7 @@ import type { Shard } from '../shard.js';
 import { readShard } from '../shard.js';
 import type { Counted } from '../tally.js';
 
-/** Verdicts of earlier versions have no evidence. */
+/** Returns the verdict's `evidence` field, which is absent in the output of older versions. */
 const evidenceIn = ({
   evidence,
 }: Record<string, unknown>): { readonly gaps?: unknown; readonly map?: unknown } => evidence ?? {};
@@ -27,20 +27,20 @@ export interface VerdictLine extends Counted {
   readonly sha256: string;
   readonly checker: string;
 
-  /** Of logs of single nodes. */
+  /** True if the verdict is for a run of per-node logs. */
   readonly isRun: boolean;
-  /** Files with something that is an error under --strict. */
+  /** The number of files with warnings, which are errors under `--strict`. */
   readonly odd: number;
 }
 
-/** A file that was not understood. */
+/** A line that reports an input error. */
 export interface ErrorLine {
   readonly kind: 'error';
-  /** The same if the same is said of the same place. */
+  /** A deduplication key, equal for the same error at the same location. */
   readonly key: string;
 }
 
-/** Lines of each kind, and of all kinds. */
+/** The number of output lines per verdict, of error lines, and of all lines. */
 export type Counts = Readonly<Record<Verdict | 'notUnderstood' | 'lines', number>>;
 
 export const NO_LINES: Counts = {
@@ -52,23 +52,26 @@ export const NO_LINES: Counts = {
   notUnderstood: 0,
 };
 
-const KINDS = Object.keys(NO_LINES) as (keyof Counts)[];
+const COUNT_KEYS = Object.keys(NO_LINES) as (keyof Counts)[];
 
-export const plus = (one: Counts, other: Counts): Counts =>
-  Object.fromEntries(KINDS.map((kind) => [kind, one[kind] + other[kind]])) as Counts;
+export const plus = (a: Counts, b: Counts): Counts =>
+  Object.fromEntries(COUNT_KEYS.map((kind) => [kind, a[kind] + b[kind]])) as Counts;
 
-/** The last line of a job. */
+/** The summary line that ends a job's output. */
 export interface SummaryLine {
   readonly kind: 'summary';
   readonly checker: string;
   readonly shard: Shard | null;
   readonly strict: boolean;
-  /** What it wrote before this one. */
+  /** The number of lines that the job says it wrote before the summary. */
   readonly wrote: Counts;
-  /** Traces in all shards; and what they are, the same for all shards. */
+  /**
+   * The number of traces in all shards. Like `contents`, the sum of their hashes, it must be equal
+   * in every shard.
+   */
   readonly of: number;
   readonly contents: string;
-  /** Empty in the output of older versions. */
+  /** The files that the job read and skipped. Empty in the output of older versions. */
   readonly inputs: Partial<InputSummary>;
 }
 
@@ -79,10 +82,16 @@ const VERDICTS: Readonly<Record<Verdict, true>> = {
   inconclusive: true,
 };
 
-/** A line has all findings of a trace; one that is longer than a string may be is not ours. */
+/**
+ * A verdict line holds all findings of a trace, so it can be long, but paxcheck cannot have written
+ * one that exceeds the string size limit.
+ */
 const MAX_LINE_BYTES = 2 ** 28;
 
-/** The lines of the input and their numbers. Throws TraceError for the first that is none of ours, and TRACE_CUT if the last one is cut. */
+/**
+ * Yields the parsed lines with their line numbers. Throws TraceError at the first invalid line,
+ * with code TRACE_CUT if the last line is truncated.
+ */
 export async function* readVerdicts(
   input: AsyncIterable<Uint8Array>,
   file: string,
@@ -93,29 +102,35 @@ export async function* readVerdicts(
     file,
     MAX_LINE_BYTES,
   );
-  const parsed = (line: Line): { number: number; line: VerdictLine | ErrorLine | SummaryLine } => ({
+  const toNumberedLine = (
+    line: Line,
+  ): { number: number; line: VerdictLine | ErrorLine | SummaryLine } => ({
     number: line.number,
-    line: parse(line, file),
+    line: parseOutputLine(line, file),
   });
   for await (const chunk of input) {
     splitter.push(chunk);
-    for (const line of lines.splice(0)) yield parsed(line);
+    for (const line of lines.splice(0)) yield toNumberedLine(line);
   }
   splitter.end();
-  for (const line of lines) yield parsed(line);
+  for (const line of lines) yield toNumberedLine(line);
 }
 
-const HINT =
+const INVALID_LINE_HINT =
   'give it the lines that "paxcheck check --json" of this version has written, and nothing else';
 
-function parse(line: Line, file: string): VerdictLine | ErrorLine | SummaryLine {
+function parseOutputLine(line: Line, file: string): VerdictLine | ErrorLine | SummaryLine {
   const place = { file, line: line.number };
   const data = parseLine(line, file);
   if (data.format !== 'paxcheck-verdict' && data.format !== 'paxcheck-summary')
     throw traceError(
       'UNKNOWN_FORMAT',
       { ...place, field: 'format' },
-      { expected: '"paxcheck-verdict" or "paxcheck-summary"', got: show(data.format), hint: HINT },
+      {
+        expected: '"paxcheck-verdict" or "paxcheck-summary"',
+        got: show(data.format),
+        hint: INVALID_LINE_HINT,
+      },
     );
   if (data.version !== 1)
     throw traceError(
@@ -127,16 +142,16 @@ function parse(line: Line, file: string): VerdictLine | ErrorLine | SummaryLine 
         hint: 'merge verdicts with the version of paxcheck that wrote them, or a later one',
       },
     );
-  if (data.format === 'paxcheck-summary') return summaryOf(data, place);
-  return data.error === undefined ? verdictOf(data, place) : errorOf(data);
+  if (data.format === 'paxcheck-summary') return parseSummary(data, place);
+  return data.error === undefined ? parseVerdict(data, place) : parseError(data);
 }
 
-function verdictOf(data: JsonObject, place: Place): VerdictLine {
+function parseVerdict(data: JsonObject, place: Place): VerdictLine {
   return {
     kind: 'verdict',
-    sha256: text(data, 'sha256', place, SHA256, '64 hexadecimal digits'),
-    checker: text(data, 'checker', place),
-    verdict: need(
+    sha256: requireString(data, 'sha256', place, SHA256_PATTERN, '64 hexadecimal digits'),
+    checker: requireString(data, 'checker', place),
+    verdict: requireField(
       data,
       'verdict',
       place,
@@ -144,21 +159,21 @@ function verdictOf(data: JsonObject, place: Place): VerdictLine {
       Object.keys(VERDICTS).join(', '),
     ),
     isUntested:
-      !need(data, 'tested', place, isBoolean, 'true or false') &&
+      !requireField(data, 'tested', place, isBoolean, 'true or false') &&
       data.first === undefined &&
       !hasGaps(data),
     hasViolation: data.first !== undefined,
     isKey: evidenceIn(data).map !== undefined && data.id !== undefined,
     isRun: data.parts !== undefined,
     odd: new Set(
-      need(data, 'warnings', place, isList, 'a list').map(
+      requireField(data, 'warnings', place, isList, 'a list').map(
         (warning) => (warning as { file?: unknown } | null)?.file,
       ),
     ).size,
   };
 }
 
-const verdictsIn = ({
+const pickVerdictCounts = ({
   conforms,
   deviates,
   unsafe,
@@ -170,33 +185,39 @@ const verdictsIn = ({
   inconclusive,
 });
 
-const errorOf = ({ file, line, field, error }: JsonObject): ErrorLine => ({
+const parseError = ({ file, line, field, error }: JsonObject): ErrorLine => ({
   kind: 'error',
   key: JSON.stringify([file, line, field, error]),
 });
 
-function summaryOf(data: JsonObject, place: Place): SummaryLine {
+function parseSummary(data: JsonObject, place: Place): SummaryLine {
   return {
     kind: 'summary',
-    checker: text(data, 'checker', place),
+    checker: requireString(data, 'checker', place),
     shard:
       data.shard === undefined
         ? null
-        : readShard(need(data, 'shard', place, isShard, 'i/n, i from 1 to n')),
-    strict: need(data, 'strict', place, isBoolean, 'true or false'),
+        : readShard(requireField(data, 'shard', place, isShard, 'i/n, i from 1 to n')),
+    strict: requireField(data, 'strict', place, isBoolean, 'true or false'),
     wrote: {
-      ...verdictsIn(
-        need(data, 'verdicts', place, isVerdicts, 'how many times there was each verdict'),
+      ...pickVerdictCounts(
+        requireField(data, 'verdicts', place, isVerdicts, 'how many times there was each verdict'),
       ),
-      lines: need(data, 'lines', place, isCount, 'a number of lines'),
-      notUnderstood: need(data, 'notUnderstood', place, isCount, 'a number of files'),
+      lines: requireField(data, 'lines', place, isCount, 'a number of lines'),
+      notUnderstood: requireField(data, 'notUnderstood', place, isCount, 'a number of files'),
     },
-    of: need(data, 'of', place, isCount, 'a number of traces'),
-    contents: text(data, 'contents', place, SHA256, '64 hexadecimal digits'),
+    of: requireField(data, 'of', place, isCount, 'a number of traces'),
+    contents: requireString(data, 'contents', place, SHA256_PATTERN, '64 hexadecimal digits'),
     inputs:
       data.inputs === undefined
         ? {}
-        : need(data, 'inputs', place, isInputs, 'lists of files read, files skipped and notes'),
+        : requireField(
+            data,
+            'inputs',
+            place,
+            isInputs,
+            'lists of files read, files skipped and notes',
+          ),
   };
 }
 
@@ -213,7 +234,7 @@ function isInputs(value: unknown): value is InputSummary {
   );
 }
 
-const SHA256 = /^[0-9a-f]{64}$/;
+const SHA256_PATTERN = /^[0-9a-f]{64}$/;
 
 const isBoolean = (value: unknown): value is boolean => typeof value === 'boolean';
 const isShard = (value: unknown): value is string =>
@@ -226,33 +247,33 @@ const isVerdicts = (value: unknown): value is Record<Verdict, number> =>
 const isCount = (value: unknown): value is number =>
   typeof value === 'number' && Number.isSafeInteger(value) && value >= 0;
 
-const text = (
+const requireString = (
   data: JsonObject,
   name: string,
   place: Place,
-  form = /^[^]+$/,
+  pattern = /^[^]+$/,
   expected = 'a text',
 ): string =>
-  need(
+  requireField(
     data,
     name,
     place,
-    (value): value is string => typeof value === 'string' && form.test(value),
+    (value): value is string => typeof value === 'string' && pattern.test(value),
     expected,
   );
 
-function need<T>(
+function requireField<T>(
   data: JsonObject,
   name: string,
   place: Place,
-  is: (value: unknown) => value is T,
+  isValid: (value: unknown) => value is T,
   expected: string,
 ): T {
   const value = data[name];
-  if (is(value)) return value;
+  if (isValid(value)) return value;
   throw traceError(
     value === undefined ? 'MISSING_FIELD' : 'BAD_VALUE',
     { ...place, field: name },
-    { expected, got: show(value), hint: HINT },
+    { expected, got: show(value), hint: INVALID_LINE_HINT },
   );
 }
