@@ -1,38 +1,53 @@
-/** The order of ballots that are no integers: a trace lists their names, the lowest first. */
+/** Orders non-integer ballots, so that a trace header can list their names in ascending order. */
 import type { MapFile } from '../trace/wire/wire.js';
 
-/** `moments`: whatever a log says of the time, UUIDs of version 1 among them. */
-type Order = NonNullable<MapFile['ballots']> | 'moments';
+/**
+ * A ballot order that a map can declare, or `moments` for timestamps in any format, including
+ * version 1 UUIDs.
+ */
+type NameOrder = NonNullable<MapFile['ballots']> | 'moments';
 
-const NUMBERS = /[0-9]+/g;
+const DIGIT_RUNS = /[0-9]+/g;
 const TIME_UUID = /^[0-9a-f]{8}-[0-9a-f]{4}-1[0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12}$/i;
-const numbersIn = (text: string): readonly bigint[] => (text.match(NUMBERS) ?? []).map(BigInt);
+const numbersIn = (text: string): readonly bigint[] => (text.match(DIGIT_RUNS) ?? []).map(BigInt);
 
-/** What a ballot is ordered by, number by number. */
-const PARTS: Readonly<Record<Order, (ballot: string) => readonly bigint[]>> = {
+/**
+ * For each order, the function that turns a ballot into the numbers by which it is compared
+ * lexicographically.
+ */
+const SORT_KEY_BY_ORDER: Readonly<Record<NameOrder, (ballot: string) => readonly bigint[]>> = {
   integer: (ballot) => [BigInt(ballot)],
   numbers: numbersIn,
-  timeuuid: timeParts,
-  moments: (text) => (TIME_UUID.test(text) ? timeParts(text) : numbersIn(text)),
+  timeuuid: timeUuidSortKey,
+  moments: (text) => (TIME_UUID.test(text) ? timeUuidSortKey(text) : numbersIn(text)),
 };
 
-/** The time of a version 1 UUID stands in it with its lowest digits first; then whatever else it has. */
-function timeParts(uuid: string): readonly bigint[] {
+/**
+ * Returns a version 1 UUID's timestamp, whose low digits are written first, followed by its clock
+ * sequence and node.
+ */
+function timeUuidSortKey(uuid: string): readonly bigint[] {
   const [low = '0', middle = '0', high = '0', clock = '0', node = '0'] = uuid.split('-');
   return [BigInt(`0x${high.slice(1)}${middle}${low}`), BigInt(`0x${clock}${node}`)];
 }
 
-/** Distinct names in their order: of the same numbers as texts, such as 1.a and 1.b. */
-export function inOrder(ballots: Iterable<string>, order: Order): string[] {
-  const parts = new Map([...ballots].map((ballot) => [ballot, PARTS[order](ballot)]));
-  return [...parts.keys()].sort(
-    (one, other) => compare(parts.get(one)!, parts.get(other)!) || (one < other ? -1 : 1),
+/**
+ * Returns the distinct ballots in ascending order. Ballots with equal numbers, such as 1.a and 1.b,
+ * are ordered as text.
+ */
+export function inOrder(ballots: Iterable<string>, order: NameOrder): string[] {
+  const sortKeys = new Map(
+    [...ballots].map((ballot) => [ballot, SORT_KEY_BY_ORDER[order](ballot)]),
+  );
+  return [...sortKeys.keys()].sort(
+    (first, second) =>
+      compareSortKeys(sortKeys.get(first)!, sortKeys.get(second)!) || (first < second ? -1 : 1),
   );
 }
 
-function compare(one: readonly bigint[], other: readonly bigint[]): number {
-  for (let index = 0; index < Math.max(one.length, other.length); index++) {
-    const [a = -1n, b = -1n] = [one[index], other[index]];
+function compareSortKeys(first: readonly bigint[], second: readonly bigint[]): number {
+  for (let index = 0; index < Math.max(first.length, second.length); index++) {
+    const [a = -1n, b = -1n] = [first[index], second[index]];
     if (a !== b) return a < b ? -1 : 1;
   }
   return 0;

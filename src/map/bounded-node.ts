@@ -1,19 +1,25 @@
-/** Work that may never end: a regular expression can take longer than anybody lives. Needs Node. */
+/**
+ * Runs synchronous code with a timeout, because a regular expression can backtrack practically
+ * forever. Requires Node.
+ */
 import { Script } from 'node:vm';
 
 const script = new Script('globalThis[Symbol.for("paxcheck.bounded")]()');
 
-/** Does the work; false if it was not done in time, and was broken off wherever it was. */
-export function boundedWork(work: () => void, milliseconds: number): boolean {
-  const name = Symbol.for('paxcheck.bounded');
-  Object.defineProperty(globalThis, name, { value: work, configurable: true });
+/**
+ * Runs `work` and returns true, or returns false if it timed out and was interrupted at an
+ * arbitrary point.
+ */
+export function boundedWork(work: () => void, timeoutMs: number): boolean {
+  const globalKey = Symbol.for('paxcheck.bounded');
+  Object.defineProperty(globalThis, globalKey, { value: work, configurable: true });
   try {
-    script.runInThisContext({ timeout: milliseconds });
+    script.runInThisContext({ timeout: timeoutMs });
     return true;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ERR_SCRIPT_EXECUTION_TIMEOUT') return false;
     throw error;
   } finally {
-    Reflect.deleteProperty(globalThis, name);
+    Reflect.deleteProperty(globalThis, globalKey);
   }
 }

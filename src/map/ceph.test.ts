@@ -10,7 +10,7 @@ const CEPH = knownMap('ceph')!;
 
 /** Writes the log of one monitor. */
 class Monitor {
-  /** Shared, so that no two lines have the same time. */
+  /** A counter shared by all monitors, so that no two lines have the same timestamp. */
   private static lines = 0;
   text = '';
 
@@ -21,8 +21,10 @@ class Monitor {
     return this;
   }
 
-  paxos(state: string, last: number, text: string): this {
-    return this.write(`10 mon.${this.name}@0(leader).paxos(paxos ${state} c 1..${last}) ${text}`);
+  paxos(state: string, lastCommitted: number, text: string): this {
+    return this.write(
+      `10 mon.${this.name}@0(leader).paxos(paxos ${state} c 1..${lastCommitted}) ${text}`,
+    );
   }
 
   starts(epoch: number): this {
@@ -44,12 +46,12 @@ class Monitor {
     );
   }
 
-  collects(pn: number, last: number): this {
-    return this.wins().paxos('recovering', last, `collect with pn ${pn}`);
+  collects(pn: number, lastCommitted: number): this {
+    return this.wins().paxos('recovering', lastCommitted, `collect with pn ${pn}`);
   }
 
-  promises(pn: number, last: number): this {
-    return this.paxos('recovering', last, `accepting pn ${pn} from 0`);
+  promises(pn: number, lastCommitted: number): this {
+    return this.paxos('recovering', lastCommitted, `accepting pn ${pn} from 0`);
   }
 
   /** Without `pn`, the monitor is alone and gets no reply. */
@@ -72,13 +74,19 @@ class Monitor {
 
 const mon = (name: string): Monitor => new Monitor(name);
 
-async function* each<Item>(items: readonly Item[]): AsyncGenerator<Item> {
+async function* toAsyncIterable<Item>(items: readonly Item[]): AsyncGenerator<Item> {
   for (const item of items) yield await Promise.resolve(item);
 }
 
 async function traceOf(...monitors: readonly Monitor[]): Promise<Trace> {
-  const logs = monitors.map(({ name, text }) => ({ file: name, input: each([Buffer.from(text)]) }));
-  for await (const trace of readTraces(asTraceFile(await mapLogs(CEPH, each(logs)), CEPH), 'log'))
+  const logs = monitors.map(({ name, text }) => ({
+    file: name,
+    input: toAsyncIterable([Buffer.from(text)]),
+  }));
+  for await (const trace of readTraces(
+    asTraceFile(await mapLogs(CEPH, toAsyncIterable(logs)), CEPH),
+    'log',
+  ))
     return trace;
   throw new Error('no trace');
 }
@@ -86,7 +94,7 @@ async function traceOf(...monitors: readonly Monitor[]): Promise<Trace> {
 const verdictOf = async (...monitors: readonly Monitor[]): Promise<string> =>
   (await checkAll([await traceOf(...monitors)]))[0]!.verdict;
 
-/** The monitor's commits as ballot/slot, and its gaps. */
+/** Returns the monitor's commits as `ballot/slot`, and its gaps as `lost`. */
 const commitsOf = async (monitor: Monitor): Promise<string[]> =>
   (await traceOf(monitor)).events.flatMap(({ event }) => {
     if (event.kind === 'chosen') return `${String(event.ballot)}/${event.slot}`;

@@ -1,65 +1,71 @@
-/** Finds events that no trace can have, while it is known which line of the log they come from. */
+/** Validates mapped events early, while an error can still cite the line of the log file. */
 import type { Place } from '../trace/parse/errors.js';
 import { traceError } from '../trace/parse/errors.js';
 import { show } from '../trace/parse/show.js';
 import type { MapFile } from '../trace/wire/wire.js';
 
-/** Where a log ends, of logs that are adopted as a whole. */
-type End = readonly [ballot: string, length: string];
+/** The ballot and length with which a replicated log ends, in a whole-log trace. */
+type LogEnd = readonly [ballot: string, length: string];
 
-/** Of an event, what must be numbers. */
-interface Told {
+/** The fields of a mapped event that must hold integers. */
+interface NumericFields {
   readonly kind: string;
   readonly ballot?: string;
   readonly slot?: string;
   readonly from?: string;
   readonly upto?: string;
   readonly votes?: readonly { readonly ballot: string; readonly slot?: string }[];
-  /** A vote tells a length alone. */
-  readonly last?: End | string;
-  readonly log?: readonly End[];
+  /** In an `accepted` event, this is just a length. */
+  readonly last?: LogEnd | string;
+  readonly log?: readonly LogEnd[];
 }
 
-const isWhole = (text: string | undefined): boolean => text === undefined || /^[0-9]+$/.test(text);
+const isAbsentOrInteger = (text: string | undefined): boolean =>
+  text === undefined || /^[0-9]+$/.test(text);
 
-/** Throws TraceError for a ballot or slot that is no number. */
+/**
+ * Throws a TraceError if a slot or length is not an integer, or if a ballot is not one although the
+ * map requires it.
+ */
 export function checkEvent(
-  { kind, ballot, slot, from, upto, votes = [], last, log = [] }: Told,
+  { kind, ballot, slot, from, upto, votes = [], last, log = [] }: NumericFields,
   { ballots = 'integer' }: MapFile,
-  place: Place,
+  position: Place,
 ): void {
-  const ends = typeof last === 'object' ? [...log, last] : log;
-  const wrong =
+  const logEnds = typeof last === 'object' ? [...log, last] : log;
+  const invalidBallot =
     ballots === 'integer'
-      ? [ballot, ...votes.map((vote) => vote.ballot), ...ends.map(([of]) => of)].find(
-          (each) => !isWhole(each),
-        )
+      ? [
+          ballot,
+          ...votes.map((vote) => vote.ballot),
+          ...logEnds.map(([endBallot]) => endBallot),
+        ].find((text) => !isAbsentOrInteger(text))
       : undefined;
-  if (wrong !== undefined)
+  if (invalidBallot !== undefined)
     throw traceError(
       'BAD_VALUE',
-      { ...place, field: 'ballot' },
+      { ...position, field: 'ballot' },
       {
         expected: `a whole number in ${kind}`,
-        got: show(wrong),
+        got: show(invalidBallot),
         hint: 'write "ballots: numbers" in the map to order such ballots by the numbers in them, the first one first; or capture the number alone',
       },
     );
-  const odd = [
+  const invalidSlot = [
     slot,
     from,
     upto,
     ...votes.map((vote) => vote.slot),
-    ...ends.map(([, length]) => length),
+    ...logEnds.map(([, length]) => length),
     ...(typeof last === 'string' ? [last] : []),
-  ].find((each) => !isWhole(each));
-  if (odd !== undefined)
+  ].find((text) => !isAbsentOrInteger(text));
+  if (invalidSlot !== undefined)
     throw traceError(
       'BAD_VALUE',
-      { ...place, field: 'slot' },
+      { ...position, field: 'slot' },
       {
         expected: `a whole number in ${kind}`,
-        got: show(odd),
+        got: show(invalidSlot),
         hint: 'capture the number alone, such as %{int:slot}; a log of one decision is of the profile synod, and one of many keys has a trace for each ("trace")',
       },
     );

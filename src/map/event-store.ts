@@ -1,22 +1,28 @@
-/** Many lists of things that are plain data, in memory as long as they are short, and on disk beyond that. Needs Node. */
+/**
+ * Stores many lists of JSON items, in memory while they are short and in a temporary file beyond
+ * that. Requires Node.
+ */
 import { Buffer } from 'node:buffer';
 import { Spool } from '../trace/files/spool.js';
 
-/** Of one list, in characters; it is the more that is read at once. */
-const MOST_PIECE = 2 ** 18;
-/** Of all lists together. */
-const MOST_HELD = 2 ** 25;
+/**
+ * A list is written to disk once it buffers this many characters. Larger blocks are read back
+ * faster.
+ */
+const MAX_LIST_BUFFER_LENGTH = 2 ** 18;
+/** All lists are written to disk once they buffer this many characters in total. */
+const MAX_TOTAL_BUFFER_LENGTH = 2 ** 25;
 
-interface List {
-  /** JSON texts, each on a line. */
+interface StoredList {
+  /** The items still in memory, as one JSON text per line. */
   text: string;
   count: number;
-  /** What was put aside: where it begins, and its length, in turn. */
+  /** The blocks on disk, as alternating offsets and lengths. */
   readonly pieces: number[];
 }
 
 export class EventStore<Item> {
-  private readonly lists = new Map<string, List>();
+  private readonly lists = new Map<string, StoredList>();
   private readonly spool = new Spool();
   private held = 0;
 
@@ -28,23 +34,24 @@ export class EventStore<Item> {
     this.addLine(key, JSON.stringify(item));
   }
 
-  /** An item as JSON. */
+  /** Appends an item that is already serialized as JSON. */
   addLine(key: string, text: string): void {
     let list = this.lists.get(key);
     if (list === undefined) this.lists.set(key, (list = { text: '', count: 0, pieces: [] }));
     list.text += `${text}\n`;
     list.count++;
     this.held += text.length + 1;
-    if (list.text.length >= MOST_PIECE) this.putAside(list);
-    else if (this.held >= MOST_HELD) for (const each of this.lists.values()) this.putAside(each);
+    if (list.text.length >= MAX_LIST_BUFFER_LENGTH) this.putAside(list);
+    else if (this.held >= MAX_TOTAL_BUFFER_LENGTH)
+      for (const otherList of this.lists.values()) this.putAside(otherList);
   }
 
-  /** The items of a list in their order, as often as they are asked for. */
+  /** Returns a list's items in insertion order. The result can be iterated repeatedly. */
   of(key: string): Iterable<Item> {
     return { [Symbol.iterator]: () => this.read(key) };
   }
 
-  /** The same as they are kept: JSON texts, each on a line. */
+  /** Yields a list's items as stored: blocks of bytes with one JSON text per line. */
   *linesOf(key: string): Generator<Uint8Array> {
     const { pieces = [], text = '' } = this.lists.get(key) ?? {};
     for (let index = 0; index < pieces.length; index += 2)
@@ -52,7 +59,7 @@ export class EventStore<Item> {
     yield Buffer.from(text);
   }
 
-  /** After that there are none. */
+  /** Discards all lists and deletes the temporary file. */
   remove(): void {
     this.lists.clear();
     this.spool.remove();
@@ -62,13 +69,13 @@ export class EventStore<Item> {
     const list = this.lists.get(key);
     if (list === undefined) return;
     for (let index = 0; index < list.pieces.length; index += 2)
-      yield* itemsIn<Item>(
+      yield* parseItems<Item>(
         this.spool.piece(list.pieces[index]!, list.pieces[index + 1]!).toString(),
       );
-    yield* itemsIn<Item>(list.text);
+    yield* parseItems<Item>(list.text);
   }
 
-  private putAside(list: List): void {
+  private putAside(list: StoredList): void {
     if (list.text === '') return;
     const bytes = Buffer.from(list.text);
     list.pieces.push(this.spool.add(bytes), bytes.length);
@@ -77,5 +84,5 @@ export class EventStore<Item> {
   }
 }
 
-const itemsIn = <Item>(text: string): Item[] =>
+const parseItems = <Item>(text: string): Item[] =>
   JSON.parse(`[${text.slice(0, -1).replaceAll('\n', ',')}]`) as Item[];

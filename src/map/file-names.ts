@@ -1,21 +1,34 @@
-/** What to tell the logs of several nodes by: many programs call theirs the same on every machine. */
+/**
+ * Gives the log files of different nodes distinct names. Many programs use the same file name on
+ * every machine.
+ */
 
-/** The names of the files without their folders, or with as many of them as it takes to tell these files apart. */
+/**
+ * Returns each file's base name, prefixed with as many folders as are needed to distinguish it from
+ * the others.
+ */
 export function namesOf(files: readonly string[]): string[] {
-  const parts = files.map((file) => file.split(/[\\/]+/));
+  const pathSegments = files.map((file) => file.split(/[\\/]+/));
   // Rotated files must get as many folders as the current file, or they would name another node.
-  const logs = parts.map((path) => [
+  const unrotatedPaths = pathSegments.map((path) => [
     ...path.slice(0, -1),
     path.at(-1)!.replace(/(?<=\.log)[.-].*$/, ''),
   ]);
-  const last = (path: readonly string[], count: number): string => path.slice(-count).join('/');
-  return logs.map((mine, index) => {
-    const others = logs.filter(
-      (other) => other.at(-1) === mine.at(-1) && other.join('/') !== mine.join('/'),
+  const pathSuffix = (path: readonly string[], segmentCount: number): string =>
+    path.slice(-segmentCount).join('/');
+  return unrotatedPaths.map((logPath, index) => {
+    const sameNamedPaths = unrotatedPaths.filter(
+      (otherPath) =>
+        otherPath.at(-1) === logPath.at(-1) && otherPath.join('/') !== logPath.join('/'),
     );
-    let count = 1;
-    while (count < mine.length && others.some((other) => last(other, count) === last(mine, count)))
-      count++;
-    return last(parts[index]!, count);
+    let segmentCount = 1;
+    while (
+      segmentCount < logPath.length &&
+      sameNamedPaths.some(
+        (otherPath) => pathSuffix(otherPath, segmentCount) === pathSuffix(logPath, segmentCount),
+      )
+    )
+      segmentCount++;
+    return pathSuffix(pathSegments[index]!, segmentCount);
   });
 }

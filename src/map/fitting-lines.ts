@@ -1,12 +1,15 @@
-/** Finds the lines of a log that may fit a map by what must stand in them, many bytes at a time: most lines are never made texts. Needs Node. */
+/**
+ * Finds the log lines that may match a map by searching the raw bytes for required literals, so
+ * that most lines are never decoded. Requires Node.
+ */
 import { Buffer } from 'node:buffer';
 import { Marks, newlinesIn } from '../trace/files/marks.js';
 
 const NEWLINE = 0x0a;
-const RETURN = 0x0d;
+const CARRIAGE_RETURN = 0x0d;
 
 export interface LogLine {
-  /** From 1 on. */
+  /** The line number, counted from 1. */
   readonly line: number;
   readonly text: string;
 }
@@ -14,12 +17,15 @@ export interface LogLine {
 export class FittingLines {
   private line = 1;
   private found: LogLine[] = [];
-  /** The beginning of a line that goes on in the next chunk. */
+  /** The start of a line that continues in the next chunk. */
   private carry: Buffer[] = [];
   private carried = 0;
   private readonly marks: Marks;
 
-  /** `texts`: a line without any of them fits nothing. Of a line only so many bytes are looked at, and kept. */
+  /**
+   * A line without any of the `literals` cannot match. Only the first `maxLineBytes` bytes of a
+   * line are kept.
+   */
   constructor(
     private readonly texts: readonly string[],
     private readonly most: number,
@@ -27,40 +33,40 @@ export class FittingLines {
     this.marks = new Marks(texts);
   }
 
-  /** Lines that came to an end so far, the others included. */
+  /** The number of complete lines so far, including those that were filtered out. */
   get lines(): number {
     return this.line - 1;
   }
 
-  /** Those that may fit, of the lines that end in these bytes. */
+  /** Returns the candidates among the lines that end in this chunk. */
   push(bytes: Uint8Array): readonly LogLine[] {
     const chunk = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
     let start = 0;
     if (this.carried > 0) {
-      const first = chunk.indexOf(NEWLINE);
-      this.keep(first < 0 ? chunk : chunk.subarray(0, first));
-      if (first < 0) return [];
+      const firstNewline = chunk.indexOf(NEWLINE);
+      this.keep(firstNewline < 0 ? chunk : chunk.subarray(0, firstNewline));
+      if (firstNewline < 0) return [];
       this.endCarried();
-      start = first + 1;
+      start = firstNewline + 1;
     }
     const end = chunk.lastIndexOf(NEWLINE) + 1;
     for (
-      let mark = this.marks.next(chunk, start);
-      mark < end;
-      mark = this.marks.next(chunk, start)
+      let matchOffset = this.marks.next(chunk, start);
+      matchOffset < end;
+      matchOffset = this.marks.next(chunk, start)
     ) {
-      const from = Math.max(start, chunk.lastIndexOf(NEWLINE, mark) + 1);
-      const to = chunk.indexOf(NEWLINE, mark);
-      this.line += newlinesIn(chunk, start, from);
-      this.take(chunk.subarray(from, to));
-      start = to + 1;
+      const lineStart = Math.max(start, chunk.lastIndexOf(NEWLINE, matchOffset) + 1);
+      const lineEnd = chunk.indexOf(NEWLINE, matchOffset);
+      this.line += newlinesIn(chunk, start, lineStart);
+      this.take(chunk.subarray(lineStart, lineEnd));
+      start = lineEnd + 1;
     }
     if (start < end) this.line += newlinesIn(chunk, start, end);
     this.keep(chunk.subarray(Math.max(start, end)));
     return this.taken();
   }
 
-  /** The last line, if it lacks its end. */
+  /** Returns the last line, if it is unterminated and a candidate. */
   end(): readonly LogLine[] {
     if (this.carried > 0) this.endCarried();
     return this.taken();
@@ -72,11 +78,12 @@ export class FittingLines {
     return found;
   }
 
-  /** A copy: a whole chunk must not stay in memory for the sake of its last bytes. */
-  private keep(piece: Buffer): void {
-    const room = this.most - this.carried;
-    if (piece.length > 0 && room > 0) this.carry.push(Buffer.from(piece.subarray(0, room)));
-    this.carried += piece.length;
+  /** Copies the start of an unfinished line, so that the whole chunk need not stay in memory. */
+  private keep(lineBytes: Buffer): void {
+    const remainingCapacity = this.most - this.carried;
+    if (lineBytes.length > 0 && remainingCapacity > 0)
+      this.carry.push(Buffer.from(lineBytes.subarray(0, remainingCapacity)));
+    this.carried += lineBytes.length;
   }
 
   private endCarried(): void {
@@ -88,7 +95,7 @@ export class FittingLines {
   }
 
   private take(bytes: Buffer): void {
-    const end = bytes.at(-1) === RETURN ? bytes.length - 1 : bytes.length;
+    const end = bytes.at(-1) === CARRIAGE_RETURN ? bytes.length - 1 : bytes.length;
     const text = bytes.toString('utf8', 0, Math.min(end, this.most));
     this.found.push({
       line: this.line,

@@ -1,4 +1,7 @@
-/** What the records of one log stand for: captures are kept until they are captured again, and events are made from them. */
+/**
+ * Turns the records of one log file into events by applying a map's rules. A capture keeps its
+ * value until it is captured again.
+ */
 import { traceError } from '../trace/parse/errors.js';
 import { show } from '../trace/parse/show.js';
 import { checkEvent } from './event-check.js';
@@ -9,22 +12,22 @@ import type { LogRecord } from './records.js';
 import type { Captures, Known, Lists } from './templates.js';
 import { fill, fillAll, fillIfKnown, knownToEach, NotCaptured, valueOf } from './templates.js';
 
-/** An event as the map has it: with texts for numbers, and perhaps without its value. */
+/** An event as a map produces it. Its numbers are still strings, and its value may be missing. */
 export interface MappedEvent {
   readonly kind: string;
   readonly at: string;
-  /** Where the log says so. */
+  /** The source of the event, as `file:line`. */
   readonly loc: string;
-  /** And how; where that is not kept, it can be read again. */
+  /** The text of the source line. It is omitted if it can be read from the file again. */
   readonly 'x-line'?: string | undefined;
-  /** What the log's lines are in order by, if the map names it. */
+  /** The event's sort key, if the map has `sort`. */
   readonly order?: string;
   readonly ballot?: string;
   readonly slot?: string;
   readonly from?: string;
   readonly upto?: string;
   readonly value?: unknown;
-  /** The ballot whose value it is. */
+  /** The ballot whose value this event repeats. */
   readonly sameAs?: string;
   readonly votes?: readonly {
     readonly ballot: string;
@@ -41,13 +44,16 @@ export interface Taken {
   /** The key of its trace, or undefined if the captures do not determine one. */
   readonly trace: string | undefined;
   readonly members?: MemberList;
-  /** Why the record may be an event and cannot be read. */
+  /** The reason why a record that may be an event cannot be read. */
   readonly unreadable?: string;
-  /** The capture that it lacks, if that is the reason. */
+  /** The name of the missing capture, if that is the reason. */
   readonly missing?: string;
 }
 
-/** What patterns found in a record: the rules that fit if their conditions hold, up to one that has none. */
+/**
+ * The result of matching a record: the rules whose patterns match, up to the first unconditional
+ * one without `continue`.
+ */
 export interface Matches {
   readonly rules: readonly {
     readonly rule: LineRule;
@@ -55,26 +61,29 @@ export interface Matches {
     readonly lists: Lists;
   }[];
   readonly prefix: Captures;
-  /** The record is damaged and may have matched a rule. */
+  /** True if the record is damaged and might have matched a rule. */
   readonly isDamaged?: boolean;
 }
 
 const NO_MATCHES: Matches = { rules: [], prefix: {} };
 const NO_LISTS: Lists = {};
-const NOTHING: Taken = { rules: [], events: [], trace: undefined };
-/** Enough to know the line by. */
-const SHOWN_TEXT = 300;
+const EMPTY_RESULT: Taken = { rules: [], events: [], trace: undefined };
+/** The number of characters of a source line to keep, enough to recognize it. */
+const MAX_SOURCE_TEXT_LENGTH = 300;
 
-type Kept = Record<string, string | undefined>;
+type RetainedCaptures = Record<string, string | undefined>;
 
 export class Interpreter {
   /** The captures of earlier records, by scope. */
-  private kept = new Map<string, Kept>();
+  private kept = new Map<string, RetainedCaptures>();
   /** The node of the last record that named one. */
   private lastNode: string | undefined;
   private readonly named: Captures;
 
-  /** `name`: what the file is told from others by; `keepsLines`: events tell how the log has them. */
+  /**
+   * `name` distinguishes the file from others and is matched against the map's `file` pattern. With
+   * `keepsLines`, events include their source text.
+   */
   constructor(
     private readonly map: LogMap,
     private readonly file: string,
@@ -91,17 +100,21 @@ export class Interpreter {
     this.lastNode = previous.lastNode;
   }
 
-  /** What the patterns find. It changes nothing: it may be broken off anywhere, and done again. */
+  /**
+   * Matches the record against the map's patterns. It has no side effects, so it can be interrupted
+   * and repeated.
+   */
   matches({ text, fields, damage }: LogRecord): Matches {
     const rules: Matches['rules'][number][] = [];
     for (const rule of this.map.lines) {
       const match = rule.pattern.exec(text);
       if (match === null) continue;
-      const found = groupsOf(match);
+      const captured = groupsOf(match);
       rules.push({
         rule,
-        found,
-        lists: rule.lists === undefined ? NO_LISTS : listsIn(rule.lists, { ...fields, ...found }),
+        found: captured,
+        lists:
+          rule.lists === undefined ? NO_LISTS : matchLists(rule.lists, { ...fields, ...captured }),
       });
       if ((rule.when ?? rule.known) === undefined && rule.continue !== true) break;
     }
@@ -119,20 +132,24 @@ export class Interpreter {
   }
 
   take(record: LogRecord, matches: Matches = this.matches(record)): Taken {
-    if (matches === NO_MATCHES) return NOTHING;
-    const shared = [matches.prefix, record.fields, this.named];
-    const taken = this.applyRules(record, matches, shared);
-    if (matches.isDamaged !== true || (taken.rules.length > 0 && taken.missing === undefined))
-      return taken;
-    return this.unreadable(record, [this.keptFor(shared, {}), ...shared], record.damage!.reason);
+    if (matches === NO_MATCHES) return EMPTY_RESULT;
+    const sharedCaptures = [matches.prefix, record.fields, this.named];
+    const result = this.applyRules(record, matches, sharedCaptures);
+    if (matches.isDamaged !== true || (result.rules.length > 0 && result.missing === undefined))
+      return result;
+    return this.unreadable(
+      record,
+      [this.keptFor(sharedCaptures, {}), ...sharedCaptures],
+      record.damage!.reason,
+    );
   }
 
-  private applyRules(record: LogRecord, { rules }: Matches, shared: Known): Taken {
-    let taken = NOTHING;
-    for (const { rule, found, lists } of rules) {
-      const kept = this.keptFor(shared, found);
-      if (!applies(rule, [found, kept, ...shared])) continue;
-      Object.assign(kept, found);
+  private applyRules(record: LogRecord, { rules }: Matches, sharedCaptures: Known): Taken {
+    let result = EMPTY_RESULT;
+    for (const { rule, found: captured, lists } of rules) {
+      const retained = this.keptFor(sharedCaptures, captured);
+      if (!isApplicable(rule, [captured, retained, ...sharedCaptures])) continue;
+      Object.assign(retained, captured);
       if (rule.refuse !== undefined)
         throw traceError(
           'UNSUPPORTED',
@@ -143,64 +160,69 @@ export class Interpreter {
             hint: rule.refuse,
           },
         );
-      const known = [kept, ...shared];
-      const own = this.apply(rule, record, known, lists);
-      taken = taken === NOTHING ? own : combined(taken, own);
-      update(kept, rule, known);
+      const captures = [retained, ...sharedCaptures];
+      const ruleResult = this.apply(rule, record, captures, lists);
+      result = result === EMPTY_RESULT ? ruleResult : mergeResults(result, ruleResult);
+      updateCaptures(retained, rule, captures);
       if (rule.continue !== true) break;
     }
-    return taken;
+    return result;
   }
 
-  private keptFor(shared: Known, found: Captures): Kept {
+  private keptFor(sharedCaptures: Known, captured: Captures): RetainedCaptures {
     const { scope = [] } = this.map.source;
     let key = '';
     for (const name of scope) {
-      let value = found[name] ?? valueOf(name, shared);
+      let value = captured[name] ?? valueOf(name, sharedCaptures);
       if (name === 'at') this.lastNode = value ??= this.lastNode;
       key += value === undefined ? '-' : `${value.length}:${value}`;
     }
-    let kept = this.kept.get(key);
-    if (kept === undefined) this.kept.set(key, (kept = {}));
-    return kept;
+    let retained = this.kept.get(key);
+    if (retained === undefined) this.kept.set(key, (retained = {}));
+    return retained;
   }
 
-  private apply(rule: LineRule, record: LogRecord, known: Known, lists: Lists): Taken {
+  private apply(rule: LineRule, record: LogRecord, captures: Known, lists: Lists): Taken {
     const rules = [rule];
-    if (rule.events === undefined && rule.members === undefined) return { ...NOTHING, rules };
+    if (rule.events === undefined && rule.members === undefined) return { ...EMPTY_RESULT, rules };
     try {
-      const trace = rule.events && fill(this.map.source.trace ?? '', known);
-      const events = trace === undefined ? [] : this.eventsOf(rule, record, trace, known, lists);
+      const trace = rule.events && fill(this.map.source.trace ?? '', captures);
+      const events = trace === undefined ? [] : this.eventsOf(rule, record, trace, captures, lists);
       if (rule.members === undefined) return { rules, events, trace };
-      const members = membersOf(rule.members, known, lists, `${this.file}:${record.line}`);
+      const members = fillMemberList(rule.members, captures, lists, `${this.file}:${record.line}`);
       return { rules, events, trace, ...(members && { members }) };
     } catch (error) {
       if (!(error instanceof NotCaptured)) throw error;
       const reason = `The line matches the map, but {${error.capture}} was not captured in it or before it.`;
       const at = rule.events?.[0]?.at;
-      const taken = this.unreadable(record, known, reason, typeof at === 'string' ? at : '{at}');
-      return { ...taken, rules, missing: error.capture };
+      const result = this.unreadable(
+        record,
+        captures,
+        reason,
+        typeof at === 'string' ? at : '{at}',
+      );
+      return { ...result, rules, missing: error.capture };
     }
   }
 
-  /** The record becomes a gap in its node's log, if the node is known. */
-  private unreadable(record: LogRecord, known: Known, reason: string, node = '{at}'): Taken {
-    const trace = fillIfKnown(this.map.source.trace ?? '', known);
-    const at = fillIfKnown(node, known) ?? '';
-    const gap = { kind: 'lost', at, 'x-gap': 'unreadable', ...this.placeOf(record, known) };
+  /** Turns the record into a gap in its node's trace, if the node is known. */
+  private unreadable(record: LogRecord, captures: Known, reason: string, node = '{at}'): Taken {
+    const trace = fillIfKnown(this.map.source.trace ?? '', captures);
+    const at = fillIfKnown(node, captures) ?? '';
+    const gap = { kind: 'lost', at, 'x-gap': 'unreadable', ...this.placeOf(record, captures) };
     const events = at === '' ? [] : [gap];
     return { rules: [], events, trace, unreadable: reason };
   }
 
   private placeOf(
     { line, text, raw = text }: LogRecord,
-    known: Known,
+    captures: Known,
   ): Pick<MappedEvent, 'loc' | 'x-line' | 'order'> {
     const { sort } = this.map.source;
-    const order = sort === undefined ? undefined : valueOf(sort, known);
+    const order = sort === undefined ? undefined : valueOf(sort, captures);
     return {
       loc: `${this.file}:${line}`,
-      ...(this.keepsLines && { 'x-line': inOneLine(raw).slice(0, SHOWN_TEXT) }),
+      ...(this.keepsLines && { 'x-line': inOneLine(raw).slice(0, MAX_SOURCE_TEXT_LENGTH) }),
       ...(order !== undefined && { order }),
     };
   }
@@ -209,30 +231,34 @@ export class Interpreter {
     rule: LineRule,
     record: LogRecord,
     trace: string,
-    known: Known,
+    captures: Known,
     lists: Lists,
   ): MappedEvent[] {
-    const { first = [] } = this.map.source;
-    const place = this.placeOf(record, known);
-    const make = (template: Readonly<Record<string, unknown>>, all: Known): MappedEvent => {
-      const event = eventOf(template, all, lists);
+    const { first: firstTemplates = [] } = this.map.source;
+    const sourceFields = this.placeOf(record, captures);
+    const createEvent = (
+      template: Readonly<Record<string, unknown>>,
+      itemCaptures: Known,
+    ): MappedEvent => {
+      const event = fillEventTemplate(template, itemCaptures, lists);
       checkEvent(event, this.map.source, { file: this.file, line: record.line });
       return event;
     };
     const events: MappedEvent[] = [];
     for (const template of rule.events ?? []) {
-      for (const all of knownToEach(template, known, lists)) {
-        const event = make(template, all);
-        if (first.length > 0 && this.isNew(trace, event.at))
-          for (const before of first) events.push(Object.assign(make(before, all), place));
+      for (const itemCaptures of knownToEach(template, captures, lists)) {
+        const event = createEvent(template, itemCaptures);
+        if (firstTemplates.length > 0 && this.isNew(trace, event.at))
+          for (const firstTemplate of firstTemplates)
+            events.push(Object.assign(createEvent(firstTemplate, itemCaptures), sourceFields));
         if (rule.once !== true || this.isNew(trace, event))
-          events.push(Object.assign(event, place));
+          events.push(Object.assign(event, sourceFields));
       }
     }
     return events;
   }
 
-  /** The event, or the node. */
+  /** Returns true the first time that this event or node is seen in the trace. */
   private isNew(trace: string, event: MappedEvent | string): boolean {
     const key = JSON.stringify([trace, event]);
     if (this.seen.has(key)) return false;
@@ -241,41 +267,45 @@ export class Interpreter {
   }
 }
 
-/** A record of several lines, for people. */
+/** Joins a multi-line record into one line for display. */
 export const inOneLine = (text: string): string => text.trim().replace(/\s*\n\s*/g, ' | ');
 
-/** Fields that a map may name are none of a prototype. */
-function eventOf(
+/**
+ * Fills in an event template. Its field names were validated with the map, so none can reach a
+ * prototype.
+ */
+function fillEventTemplate(
   template: Readonly<Record<string, unknown>>,
-  known: Known,
+  captures: Known,
   lists: Lists,
 ): MappedEvent {
   const event: Record<string, unknown> =
-    template.at === undefined ? { at: fill('{at}', known) } : {};
+    template.at === undefined ? { at: fill('{at}', captures) } : {};
   for (const field of Object.keys(template))
-    if (field !== 'each') event[field] = fillAll(template[field], known, lists);
+    if (field !== 'each') event[field] = fillAll(template[field], captures, lists);
   return event as unknown as MappedEvent;
 }
 
-/** What the pattern of each list captures in its items. */
-const listsIn = (patterns: NonNullable<LineRule['lists']>, known: Captures): Lists =>
+/** Returns, for each list, the captures of each of its items. */
+const matchLists = (patterns: NonNullable<LineRule['lists']>, captures: Captures): Lists =>
   Object.fromEntries(
     Object.entries(patterns).map(([name, pattern]) => [
       name,
-      [...(known[name] ?? '').matchAll(pattern)].map(groupsOf),
+      [...(captures[name] ?? '').matchAll(pattern)].map(groupsOf),
     ]),
   );
 
-/** Groups that took no part stand for nothing. */
+/** Returns the named groups of a match, omitting those that did not participate. */
 function groupsOf(match: RegExpExecArray | null | undefined): Record<string, string> {
   const groups: Record<string, string> = {};
-  const found = match?.groups as Readonly<Record<string, string | undefined>> | undefined;
-  if (found === undefined) return groups;
-  for (const name of Object.keys(found)) if (found[name] !== undefined) groups[name] = found[name];
+  const captured = match?.groups as Readonly<Record<string, string | undefined>> | undefined;
+  if (captured === undefined) return groups;
+  for (const name of Object.keys(captured))
+    if (captured[name] !== undefined) groups[name] = captured[name];
   return groups;
 }
 
-const combined = (first: Taken, second: Taken): Taken => ({
+const mergeResults = (first: Taken, second: Taken): Taken => ({
   ...first,
   ...second,
   rules: [...first.rules, ...second.rules],
@@ -284,42 +314,48 @@ const combined = (first: Taken, second: Taken): Taken => ({
 });
 
 /** Applies `set` and `forget`. A template that cannot be filled leaves its capture unknown. */
-function update(kept: Kept, { set, forget }: LineRule, known: Known): void {
-  if (set !== undefined) for (const name in set) kept[name] = fillIfKnown(set[name]!, known);
-  if (forget !== undefined) for (const name of forget) kept[name] = undefined;
+function updateCaptures(
+  retained: RetainedCaptures,
+  { set, forget }: LineRule,
+  captures: Known,
+): void {
+  if (set !== undefined) for (const name in set) retained[name] = fillIfKnown(set[name]!, captures);
+  if (forget !== undefined) for (const name of forget) retained[name] = undefined;
 }
 
-function membersOf(
+function fillMemberList(
   template: NonNullable<LineRule['members']>,
-  known: Known,
+  captures: Known,
   lists: Lists,
   loc: string,
 ): MemberList | undefined {
-  const names = knownToEach(template, known, lists).map((all) => fill(template.name, all));
+  const names = knownToEach(template, captures, lists).map((itemCaptures) =>
+    fill(template.name, itemCaptures),
+  );
   if (names.length === 0) return undefined;
-  const epoch = template.epoch === undefined ? undefined : fill(template.epoch, known);
-  const from = template.from === undefined ? undefined : fillIfKnown(template.from, known);
+  const epoch = template.epoch === undefined ? undefined : fill(template.epoch, captures);
+  const from = template.from === undefined ? undefined : fillIfKnown(template.from, captures);
   return {
     names: [...new Set(names)].sort(),
-    ...(epoch !== undefined && { epoch: Number(integer(epoch)) }),
-    ...(from !== undefined && { from: Number(integer(from)) }),
+    ...(epoch !== undefined && { epoch: Number(parseInteger(epoch)) }),
+    ...(from !== undefined && { from: Number(parseInteger(from)) }),
     loc,
   };
 }
 
-function integer(text: string): bigint {
+function parseInteger(text: string): bigint {
   if (!/^-?[0-9]+$/.test(text)) throw new RangeError(`"${text}" is not an integer`);
   return BigInt(text);
 }
 
-const applies = ({ when, known: needed = [] }: LineRule, known: Known): boolean =>
-  needed.every((name) => valueOf(name, known) !== undefined) &&
-  (when === undefined || holds(when, known));
+const isApplicable = ({ when, known: requiredCaptures = [] }: LineRule, captures: Known): boolean =>
+  requiredCaptures.every((name) => valueOf(name, captures) !== undefined) &&
+  (when === undefined || isConditionTrue(when, captures));
 
-function holds([left, relation, right]: readonly string[], known: Known): boolean {
-  const [one, other] = [fillIfKnown(left!, known), fillIfKnown(right!, known)];
-  if (one === undefined || other === undefined) return false;
-  if (relation === '<') return integer(one) < integer(other);
-  if (relation === '>') return integer(one) > integer(other);
-  return (one === other) === (relation !== '!=');
+function isConditionTrue([left, relation, right]: readonly string[], captures: Known): boolean {
+  const [leftValue, rightValue] = [fillIfKnown(left!, captures), fillIfKnown(right!, captures)];
+  if (leftValue === undefined || rightValue === undefined) return false;
+  if (relation === '<') return parseInteger(leftValue) < parseInteger(rightValue);
+  if (relation === '>') return parseInteger(leftValue) > parseInteger(rightValue);
+  return (leftValue === rightValue) === (relation !== '!=');
 }

@@ -7,7 +7,10 @@ import { knownMap, mapFor, mapNames } from './known-maps.js';
 import { asTraceFile, mapLogs } from './map.js';
 import type { LogFile } from './map.js';
 
-/** The logs of a run: `=== run/file` before each. They are made up, in the words of the system. */
+/**
+ * Returns the log files of one sample run, each introduced by `=== run/file`. They are synthetic
+ * but use the system's wording.
+ */
 function logsOf(system: string, run: string): Map<string, string> {
   const text = readFileSync(new URL(`samples/${system}.txt`, import.meta.url), 'utf8');
   const files = text
@@ -19,32 +22,32 @@ function logsOf(system: string, run: string): Map<string, string> {
   return new Map(files.filter(([name]) => name.startsWith(`${run}/`)));
 }
 
-async function* opened(files: ReadonlyMap<string, string>): AsyncGenerator<LogFile> {
+async function* openLogs(files: ReadonlyMap<string, string>): AsyncGenerator<LogFile> {
   const names = namesOf([...files.keys()]);
   for (const [index, [file, text]] of [...files].entries())
-    yield { file, name: names[index]!, input: once(Buffer.from(text)) };
+    yield { file, name: names[index]!, input: yieldOne(Buffer.from(text)) };
 }
 
-async function* once<T>(item: T): AsyncGenerator<T> {
+async function* yieldOne<T>(item: T): AsyncGenerator<T> {
   yield await Promise.resolve(item);
 }
 
-async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
-  const found: T[] = [];
-  for await (const item of items) found.push(item);
-  return found;
+async function collectAll<T>(items: AsyncIterable<T>): Promise<T[]> {
+  const collected: T[] = [];
+  for await (const item of items) collected.push(item);
+  return collected;
 }
 
 async function verdictOf(system: string, run: string): Promise<string> {
   const map = knownMap(system)!;
-  const mapped = await mapLogs(map, opened(logsOf(system, run)));
+  const mapped = await mapLogs(map, openLogs(logsOf(system, run)));
   expect([...mapped.missing]).toEqual([]);
-  const traces = await all(readTraces(asTraceFile(mapped, map), system));
+  const traces = await collectAll(readTraces(asTraceFile(mapped, map), system));
   return (await checkAll(traces)).map(({ verdict }) => verdict).join();
 }
 
-describe('maps that come along', () => {
-  test.each(mapNames())('%s: says what it is for, and what it does not see', (name) => {
+describe('built-in maps', () => {
+  test.each(mapNames())('%s describes its purpose and its blind spots', (name) => {
     const { source } = knownMap(name)!;
     expect(source).toMatchObject({
       name,
@@ -62,7 +65,7 @@ describe('maps that come along', () => {
     'sanlock',
     'scylla',
   ])('%s', (system) => {
-    it('is recognised by itself', async () => {
+    it('is detected automatically', async () => {
       for (const [file, text] of logsOf(system, 'healthy'))
         expect((await mapFor(file, Buffer.from(text)))?.name).toBe(system);
     });
@@ -70,11 +73,13 @@ describe('maps that come along', () => {
     test.each([
       ['healthy', 'conforms'],
       ['broken', 'unsafe'],
-    ])('a %s run: %s', async (run, verdict) => expect(await verdictOf(system, run)).toBe(verdict));
+    ])('the %s run gets the verdict %s', async (run, verdict) =>
+      expect(await verdictOf(system, run)).toBe(verdict),
+    );
   });
 });
 
-test('logs of the same name are told apart by their folders', () => {
+test('distinguishes log files with the same name by their folders', () => {
   expect(namesOf(['a/n1.log', 'b/n2.log'])).toEqual(['n1.log', 'n2.log']);
   expect(namesOf(['x/host1/var/s.log', 'x/host2/var/s.log', 'n.log'])).toEqual([
     'host1/var/s.log',

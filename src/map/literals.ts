@@ -1,79 +1,98 @@
-/** What must stand in a text for a pattern to be found there: most lines of a log lack it, and need not be looked at any further. */
+/**
+ * Extracts required literals from a regular expression, so that most log lines can be rejected by a
+ * plain byte search.
+ *
+ * A recursive descent over the pattern's source computes, for each subexpression, a set of strings
+ * of which every match contains at least one. A sequence keeps the set whose shortest string is
+ * longest, and an alternation takes the union. Any construct that is not understood contributes
+ * nothing, so a matching line is never rejected. stored-logs.test.ts compares filtered reading with
+ * reading every line.
+ */
 
-/** A place in the source of a pattern. */
+/** A position in a pattern's source. */
 interface Cursor {
   at: number;
 }
 
 const QUANTIFIER = /[*+?]\??|\{([0-9]+)(?:,[0-9]*)?\}\??/y;
-/** What a backslash and a letter or digit stand for, which is never that letter. */
+/**
+ * Matches an escape that starts with a letter or digit, which never stands for that character
+ * itself.
+ */
 const ESCAPE = /\\(?:k<[^>]*>|x[0-9a-fA-F]{2}|u[0-9a-fA-F]{4}|c[A-Za-z]|[0-9]+|[A-Za-z])/y;
-const CLASS = /\[(?:\\[^]|[^\]\\])*\]/y;
-const GROUP = /\((?:\?(?:<(?![=!])[^>]*>|[^<]|<[=!]))?/y;
-/** So few that looking for each of them is quick. */
-const MOST = 16;
+const CHARACTER_CLASS = /\[(?:\\[^]|[^\]\\])*\]/y;
+const GROUP_OPENING = /\((?:\?(?:<(?![=!])[^>]*>|[^<]|<[=!]))?/y;
+/** With more literals than this, searching for each one is no longer fast. */
+const MAX_LITERALS = 16;
 
 type Literals = readonly string[] | null;
 
-/** One of these texts, of ASCII, is in every text in which the pattern is found; null if there are none that one could go by. */
+/**
+ * Returns ASCII strings of which at least one occurs in every text that the pattern matches, or
+ * null if there is no useful set.
+ */
 export function literalsOf({ source, flags }: RegExp): Literals {
   if (/[iuv]/.test(flags)) return null;
-  const found = alternatives(source, { at: 0 });
-  return found === null || found.length > MOST || found.some((text) => text.length < 2)
+  const literals = parseAlternatives(source, { at: 0 });
+  return literals === null ||
+    literals.length > MAX_LITERALS ||
+    literals.some((text) => text.length < 2)
     ? null
-    : found;
+    : literals;
 }
 
-/** Up to the end of the group, or of the pattern. */
-function alternatives(source: string, cursor: Cursor): Literals {
-  let all: Literals = [];
+/** Parses alternatives up to the end of the enclosing group or of the pattern. */
+function parseAlternatives(source: string, cursor: Cursor): Literals {
+  let union: Literals = [];
   for (;;) {
-    const found = sequence(source, cursor);
-    all = all === null || found === null ? null : [...new Set([...all, ...found])];
-    if (source[cursor.at] !== '|') return all;
+    const literals = parseSequence(source, cursor);
+    union = union === null || literals === null ? null : [...new Set([...union, ...literals])];
+    if (source[cursor.at] !== '|') return union;
     cursor.at++;
   }
 }
 
-function sequence(source: string, cursor: Cursor): Literals {
+function parseSequence(source: string, cursor: Cursor): Literals {
   let best: Literals = null;
-  let run = '';
-  const offer = (found: Literals): void => {
-    if (found !== null && lengthOf(found) > lengthOf(best)) best = found;
+  let literalRun = '';
+  const keepIfBetter = (literals: Literals): void => {
+    if (literals !== null && shortestLength(literals) > shortestLength(best)) best = literals;
   };
-  const cut = (): void => {
-    if (run !== '') offer([run]);
-    run = '';
+  const endLiteralRun = (): void => {
+    if (literalRun !== '') keepIfBetter([literalRun]);
+    literalRun = '';
   };
   while (cursor.at < source.length && source[cursor.at] !== '|' && source[cursor.at] !== ')') {
-    const atom = next(source, cursor);
-    const often = matchAt(QUANTIFIER, source, cursor);
-    const isSure = often === null || often[0].startsWith('+') || Number(often[1] ?? 0) > 0;
+    const atom = parseAtom(source, cursor);
+    const quantifier = matchAt(QUANTIFIER, source, cursor);
+    const isRequired =
+      quantifier === null || quantifier[0].startsWith('+') || Number(quantifier[1] ?? 0) > 0;
     if (typeof atom === 'string') {
-      if (isSure) run += atom;
-      if (often !== null) cut();
+      if (isRequired) literalRun += atom;
+      if (quantifier !== null) endLiteralRun();
     } else {
-      cut();
-      if (isSure) offer(atom);
+      endLiteralRun();
+      if (isRequired) keepIfBetter(atom);
     }
   }
-  cut();
+  endLiteralRun();
   return best;
 }
 
-const lengthOf = (found: Literals): number =>
-  found === null ? 0 : Math.min(...found.map((text) => text.length));
+const shortestLength = (literals: Literals): number =>
+  literals === null ? 0 : Math.min(...literals.map((text) => text.length));
 
-/** A character that stands for itself, or what a group cannot do without. */
-function next(source: string, cursor: Cursor): string | Literals {
-  const group = matchAt(GROUP, source, cursor);
+/** Parses one atom. Returns a literal character, the required literals of a group, or null. */
+function parseAtom(source: string, cursor: Cursor): string | Literals {
+  const group = matchAt(GROUP_OPENING, source, cursor);
   if (group !== null) {
-    const inner = alternatives(source, cursor);
+    const groupLiterals = parseAlternatives(source, cursor);
     cursor.at++;
-    // What stands ahead or behind is not part of what is found; of others nothing is known.
-    return ['(', '(?:'].includes(group[0]) || group[0].endsWith('>') ? inner : null;
+    // Only capturing and plain non-capturing groups contribute. Lookarounds are not part of the
+    // match.
+    return ['(', '(?:'].includes(group[0]) || group[0].endsWith('>') ? groupLiterals : null;
   }
-  if (matchAt(CLASS, source, cursor) !== null || matchAt(ESCAPE, source, cursor) !== null)
+  if (matchAt(CHARACTER_CLASS, source, cursor) !== null || matchAt(ESCAPE, source, cursor) !== null)
     return null;
   const isEscaped = source[cursor.at] === '\\';
   if (isEscaped) cursor.at++;

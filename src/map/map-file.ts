@@ -1,4 +1,4 @@
-/** Reads a map, in YAML or JSON, and says where in it something is wrong. */
+/** Parses and validates a map in YAML or JSON, and reports errors with their line. */
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import type { Document } from 'yaml';
 import { LineCounter, parseDocument } from 'yaml';
@@ -14,24 +14,24 @@ import { NEEDS_LENGTH } from '../trace/wire/whole-fields.js';
 import type { MapFile, MapLine } from '../trace/wire/wire.js';
 import { compilePattern } from './patterns.js';
 
-/** A line of the map, ready for use. */
+/** One entry of a map's `lines`, with its patterns compiled. */
 export interface LineRule extends Pick<
   MapLine,
   'when' | 'known' | 'once' | 'events' | 'refuse' | 'members' | 'set' | 'forget' | 'continue'
 > {
   readonly pattern: RegExp;
-  /** By name, a pattern for one item. */
+  /** For each list name, the pattern that matches one item. */
   readonly lists?: Readonly<Record<string, RegExp>>;
-  /** As it stands in the map. */
+  /** The pattern as written in the map. */
   readonly match: string;
-  /** In the map. */
+  /** The rule's line number in the map file. */
   readonly line: number;
 }
 
 export interface LogMap {
-  /** For messages. */
+  /** The name to use in messages. */
   readonly name: string;
-  /** What it was called by, so that it can be again. */
+  /** The name or path by which the map was requested, so that it can be loaded again. */
   readonly given: string;
   readonly source: MapFile;
   readonly file: RegExp | undefined;
@@ -39,26 +39,30 @@ export interface LogMap {
   readonly prefix: RegExp | undefined;
   readonly signature: RegExp | undefined;
   readonly lines: readonly LineRule[];
-  /** What its templates and lists name: captures, fields and columns. */
+  /** The captures, fields and columns that the map's templates and lists refer to. */
   readonly named: ReadonlySet<string>;
 }
 
-/** Whether a map must say it: some of what an event must have is found elsewhere in the log. */
-const mustSay = (kind: string, field: string): boolean =>
+/**
+ * Returns true if a map must supply this required field. The others can be inferred from the rest
+ * of the log file.
+ */
+const isRequiredInMap = (kind: string, field: string): boolean =>
   field !== 'kind' &&
   field !== 'at' &&
   field !== 'votes' &&
   !(field === 'value' && SLOT_KINDS.has(kind));
 
-/** A pattern for the names of the nodes that vote; without it all do. */
+/** Returns the pattern for the names of acceptors. Without one, every node is an acceptor. */
 export const votersOf = ({ header }: MapFile): string | undefined =>
   typeof header.quorums?.of === 'string' ? header.quorums.of : undefined;
 
 type Path = readonly (string | number)[];
 
-const HINT = 'spec/maps.md describes the format; "paxcheck map ceph" shows one that works';
+const MAP_FORMAT_HINT =
+  'spec/maps.md describes the format; "paxcheck map ceph" shows one that works';
 
-/** The map. Throws TraceError with the line of the map for the first thing that is wrong. */
+/** Parses and compiles a map. Throws a TraceError with the map's line at the first error. */
 export function readMap(text: string, file: string): LogMap {
   const counter = new LineCounter();
   const document = parseDocument(text, { lineCounter: counter, prettyErrors: false });
@@ -67,12 +71,12 @@ export function readMap(text: string, file: string): LogMap {
     throw traceError(
       'INVALID_JSON',
       { file, line: counter.linePos(error.pos[0]).line },
-      { expected: 'YAML or JSON', got: showText(error.message), hint: HINT },
+      { expected: 'YAML or JSON', got: showText(error.message), hint: MAP_FORMAT_HINT },
     );
-  return new Reader(document, counter, file).map();
+  return new MapCompiler(document, counter, file).map();
 }
 
-class Reader {
+class MapCompiler {
   constructor(
     private readonly document: Document,
     private readonly counter: LineCounter,
@@ -95,8 +99,8 @@ class Reader {
     const compile = (path: Path, text: string | undefined): RegExp | undefined =>
       text === undefined ? undefined : this.pattern(path, text, patterns);
     compile(['header', 'quorums', 'of'], votersOf(source));
-    for (const [place, event] of (source.first ?? []).entries())
-      this.event(['first', place], event, profile, []);
+    for (const [eventIndex, event] of (source.first ?? []).entries())
+      this.event(['first', eventIndex], event, profile, []);
     return {
       name: source.name ?? this.file,
       given: this.file,
@@ -140,7 +144,7 @@ class Reader {
         [...path, additionalProperty],
         `one of the fields ${fields.join(', ')}`,
         show(additionalProperty),
-        didYouMean(additionalProperty, fields, HINT),
+        didYouMean(additionalProperty, fields, MAP_FORMAT_HINT),
       );
     }
     throw this.error(
@@ -149,7 +153,7 @@ class Reader {
         ? `what ${message}`
         : allowedValues.map((value) => show(value)).join(' or '),
       show(this.document.getIn(path) ?? data),
-      HINT,
+      MAP_FORMAT_HINT,
     );
   }
 
@@ -169,10 +173,10 @@ class Reader {
         show(sample),
         `the pattern is ${show(match)}`,
       );
-    for (const [place, event] of (events ?? []).entries())
-      this.event([...path, 'events', place], event, header.profile, Object.keys(lists ?? {}));
+    for (const [eventIndex, event] of (events ?? []).entries())
+      this.event([...path, 'events', eventIndex], event, header.profile, Object.keys(lists ?? {}));
     if (members !== undefined) this.members([...path, 'members'], members, lists ?? {}, source);
-    const items = Object.entries(lists ?? {}).map(
+    const itemPatterns = Object.entries(lists ?? {}).map(
       ([name, item]) =>
         [name, new RegExp(this.pattern([...path, 'lists', name], item, patterns), 'gs')] as const,
     );
@@ -181,22 +185,22 @@ class Reader {
       pattern,
       match,
       line: this.lineOf(path),
-      ...(lists && { lists: Object.fromEntries(items) }),
+      ...(lists && { lists: Object.fromEntries(itemPatterns) }),
     };
   }
 
   private members(
     path: Path,
-    { each, epoch, from }: NonNullable<MapLine['members']>,
+    { each: listName, epoch, from }: NonNullable<MapLine['members']>,
     lists: NonNullable<MapLine['lists']>,
     { header: { profile, quorums }, trace }: MapFile,
   ): void {
-    if (!Object.hasOwn(lists, each))
+    if (!Object.hasOwn(lists, listName))
       throw this.error(
         [...path, 'each'],
         'the name of one of the "lists" of this rule',
-        show(each),
-        `add a pattern for one member, such as lists: { ${each}: '%{name:node}' }`,
+        show(listName),
+        `add a pattern for one member, such as lists: { ${listName}: '%{name:node}' }`,
       );
     if (epoch === undefined && from !== undefined)
       throw this.error(
@@ -230,58 +234,62 @@ class Reader {
         show(event.kind),
         didYouMean(kind, EVENT_KINDS, 'spec/trace-format.md says what each kind stands for'),
       );
-    for (const { each } of [
+    for (const { each: listName } of [
       event as { readonly each?: string },
       ...(Array.isArray(event.votes) ? (event.votes as readonly { readonly each?: string }[]) : []),
     ]) {
-      if (each !== undefined && !lists.includes(each))
+      if (listName !== undefined && !lists.includes(listName))
         throw this.error(
           path,
           'in "each" the name of one of the "lists" of this line',
-          show(each),
-          `add a pattern for its items, such as lists: { ${each}: '%{int:slot}' }`,
+          show(listName),
+          `add a pattern for its items, such as lists: { ${listName}: '%{int:slot}' }`,
         );
     }
-    const odd = Object.keys(event).find(
+    const unknownField = Object.keys(event).find(
       (field) =>
         !fields.includes(field) &&
         field !== 'each' &&
         !field.startsWith('x-') &&
         !(field === 'sameAs' && fields.includes('value')),
     );
-    if (odd !== undefined)
+    if (unknownField !== undefined)
       throw this.error(
-        [...path, odd],
+        [...path, unknownField],
         `fields of ${kind}: ${fields.join(', ')}`,
-        show(odd),
-        didYouMean(odd, fields, 'remove it'),
+        show(unknownField),
+        didYouMean(unknownField, fields, 'remove it'),
       );
-    const place = isWhole({ profile })
+    const eventIndex = isWhole({ profile })
       ? NEEDS_LENGTH.has(kind) && 'upto'
       : isLog({ profile }) && SLOT_KINDS.has(kind) && !('upto' in event) && 'slot';
-    const needed = [
-      ...REQUIRED_FIELDS.get(kind)!.filter((field) => mustSay(kind, field)),
-      ...(place === false ? [] : [place]),
+    const requiredFields = [
+      ...REQUIRED_FIELDS.get(kind)!.filter((field) => isRequiredInMap(kind, field)),
+      ...(eventIndex === false ? [] : [eventIndex]),
     ];
-    const lacking = needed.find((field) => !(field in event));
-    if (lacking !== undefined)
+    const missingField = requiredFields.find((field) => !(field in event));
+    if (missingField !== undefined)
       throw this.error(
         path,
-        `${needed.join(', ')}: ${kind} needs ${needed.length === 1 ? 'it' : 'them'}`,
-        `no ${lacking}`,
-        `add it, such as ${lacking}: '{${lacking}}', with a pattern that captures {${lacking}} in this line or one before`,
+        `${requiredFields.join(', ')}: ${kind} needs ${requiredFields.length === 1 ? 'it' : 'them'}`,
+        `no ${missingField}`,
+        `add it, such as ${missingField}: '{${missingField}}', with a pattern that captures {${missingField}} in this line or one before`,
       );
   }
 
-  private pattern(path: Path, text: string, own: Readonly<Record<string, string>>): RegExp {
+  private pattern(
+    path: Path,
+    text: string,
+    customPatterns: Readonly<Record<string, string>>,
+  ): RegExp {
     try {
-      return compilePattern(text, own);
+      return compilePattern(text, customPatterns);
     } catch (error) {
       throw this.error(
         path,
         'a regular expression of JavaScript, with %{...} for named patterns',
         showText((error as Error).message),
-        HINT,
+        MAP_FORMAT_HINT,
       );
     }
   }
@@ -294,7 +302,7 @@ class Reader {
     );
   }
 
-  /** Of the node, or of the nearest one around it. */
+  /** Returns the line of the YAML node at `path`, or of its nearest existing ancestor. */
   private lineOf(path: Path): number {
     for (let length = path.length; length > 0; length--) {
       const node = this.document.getIn(path.slice(0, length), true) as

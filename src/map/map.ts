@@ -1,7 +1,9 @@
 /**
- * Turns existing logs into traces with a map (map-file.ts; spec/maps.md has the format). records.ts splits a log into records,
- * interpreter.ts makes events of them, reading.ts tracks what spans files, and trace-lines.ts writes the trace. The built-in
- * maps are in maps/, with synthetic logs in samples/; known-maps.ts recognises their logs, and propose/ drafts a new map.
+ * Turns existing log files into traces with a map (map-file.ts; spec/maps.md describes the format).
+ * records.ts splits a log file into records, interpreter.ts turns them into events, mapping-pass.ts
+ * tracks state across files, and trace-lines.ts writes the trace. The built-in maps are in maps/,
+ * with synthetic logs in samples/. built-in-maps.ts detects their log files, and propose/ drafts a
+ * new map.
  */
 import { traceError } from '../trace/parse/errors.js';
 import { show, showText } from '../trace/parse/show.js';
@@ -17,51 +19,59 @@ import { inOrder } from './ballots.js';
 
 export type { LogFile } from './reading.js';
 
-/** What was made of the logs, and of how much of them. */
+/** The traces produced from the log files, with statistics about the mapping. */
 export interface Mapped {
-  /** By their keys. */
+  /** The events of each trace, by trace key. */
   readonly traces: ReadonlyMap<string, readonly MappedEvent[]>;
   readonly records: number;
   readonly events: number;
-  /** How many records each line of the map fitted. */
+  /** The number of records that each rule matched. */
   readonly matched: ReadonlyMap<LineRule, number>;
-  /** By name: how many records needed something that no line before them said. */
+  /**
+   * For each capture name, the number of records that needed it before any line had supplied it.
+   */
   readonly missing: ReadonlyMap<string, number>;
   /** By reason, the number of records that may be events and cannot be read. */
   readonly unreadable: ReadonlyMap<string, number>;
   readonly factsOf: (key: string) => TraceFacts;
 }
 
-/** More than any pattern needs that does not go back over the line again and again, for some thousand lines. */
-const MOST_MILLISECONDS = 1000;
+/**
+ * The time limit for matching. Patterns without catastrophic backtracking handle thousands of lines
+ * within it.
+ */
+const MATCH_TIMEOUT_MS = 1000;
 const MAX_EVENTS = 2_000_000;
 
-/** Reads logs by a map; `tell` is told what came of each record. Throws TraceError for a log or a map that is at fault, with the place. */
+/**
+ * Maps log files to events in memory. `onRecord` receives the result of each record. Throws a
+ * TraceError with the position if a log file or the map is invalid.
+ */
 export async function mapLogs(
   map: LogMap,
   logs: AsyncIterable<LogFile>,
-  tell?: (file: string, record: LogRecord, taken: Taken) => void,
+  onRecord?: (file: string, record: LogRecord, result: Taken) => void,
 ): Promise<Mapped> {
   const traces = new Map<string, MappedEvent[]>();
-  const matched = new Map<LineRule, number>(map.lines.map((rule) => [rule, 0]));
+  const matchCounts = new Map<LineRule, number>(map.lines.map((rule) => [rule, 0]));
   let records = 0;
-  const reading = new Reading(map, (key, events) => {
+  const pass = new Reading(map, (key, events) => {
     const trace = traces.get(key);
     if (trace === undefined) traces.set(key, [...events]);
     else trace.push(...events);
   });
   for await (const log of logs) {
     const { file, input } = log;
-    const interpreter = reading.open(log);
-    const take = (record: LogRecord, taken: Taken): void => {
+    const interpreter = pass.open(log);
+    const onResult = (record: LogRecord, result: Taken): void => {
       records++;
-      tell?.(file, record, taken);
-      for (const rule of taken.rules) matched.set(rule, matched.get(rule)! + 1);
-      reading.take(taken);
+      onRecord?.(file, record, result);
+      for (const rule of result.rules) matchCounts.set(rule, matchCounts.get(rule)! + 1);
+      pass.take(result);
     };
-    for await (const some of recordsOf(input, map, file))
-      takeAll(sorted(some, map, file), interpreter, take, map, file);
-    if (reading.events > MAX_EVENTS)
+    for await (const batch of recordsOf(input, map, file))
+      takeAll(sorted(batch, map, file), interpreter, onResult, map, file);
+    if (pass.events > MAX_EVENTS)
       throw traceError(
         'TOO_MANY_EVENTS',
         { file },
@@ -72,24 +82,27 @@ export async function mapLogs(
         },
       );
   }
-  reading.finish();
-  const { events, missing, unreadable } = reading;
-  const factsOf = (key: string): TraceFacts => reading.factsOf(key);
-  return { traces, records, events, matched, missing, unreadable, factsOf };
+  pass.finish();
+  const { events, missing, unreadable } = pass;
+  const factsOf = (key: string): TraceFacts => pass.factsOf(key);
+  return { traces, records, events, matched: matchCounts, missing, unreadable, factsOf };
 }
 
-/** Has all records taken; patterns that are not done with one of them in a second end that. */
+/**
+ * Interprets the records and passes each result to `onResult`. Throws a TraceError if matching one
+ * record takes more than a second.
+ */
 export function takeAll(
   records: readonly LogRecord[],
   interpreter: Interpreter,
-  take: (record: LogRecord, taken: Taken) => void,
+  onResult: (record: LogRecord, result: Taken) => void,
   map: LogMap,
   file: string,
 ): void {
-  const found = matchesIn(records, interpreter, map, file);
+  const matches = matchWithTimeout(records, interpreter, map, file);
   for (const [index, record] of records.entries()) {
     try {
-      take(record, interpreter.take(record, found[index]));
+      onResult(record, interpreter.take(record, matches[index]));
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
       throw traceError(
@@ -105,24 +118,29 @@ export function takeAll(
   }
 }
 
-/** Only patterns are broken off, and what they find has no effect yet: anything else could be left half done. */
-function matchesIn(
+/**
+ * Matches the records under a timeout. Only matching may be interrupted, because it has no side
+ * effects.
+ */
+function matchWithTimeout(
   records: readonly LogRecord[],
   interpreter: Interpreter,
   map: LogMap,
   file: string,
 ): readonly Matches[] {
-  const found: Matches[] = [];
-  const work = (upto: number) => (): void => {
-    for (let next = found.length; next < upto; next++)
-      found[next] = interpreter.matches(records[next]!);
+  const matches: Matches[] = [];
+  const matchUpTo = (endIndex: number) => (): void => {
+    for (let recordIndex = matches.length; recordIndex < endIndex; recordIndex++)
+      matches[recordIndex] = interpreter.matches(records[recordIndex]!);
   };
-  while (found.length < records.length) {
-    if (boundedWork(work(records.length), MOST_MILLISECONDS)) break;
-    // The machine may have been busy: what was under way gets all the time for itself.
-    const next = found.length;
-    if (next === records.length || boundedWork(work(next + 1), MOST_MILLISECONDS)) continue;
-    const { line, text } = records[next]!;
+  while (matches.length < records.length) {
+    if (boundedWork(matchUpTo(records.length), MATCH_TIMEOUT_MS)) break;
+    // The machine may just have been busy, so retry the interrupted record with the full time
+    // limit.
+    const recordIndex = matches.length;
+    if (recordIndex === records.length || boundedWork(matchUpTo(recordIndex + 1), MATCH_TIMEOUT_MS))
+      continue;
+    const { line, text } = records[recordIndex]!;
     throw traceError(
       'LIMIT',
       { file, line },
@@ -133,52 +151,50 @@ function matchesIn(
       },
     );
   }
-  return found;
+  return matches;
 }
 
-/** Rows in the order that the map names. */
+/** Returns the records sorted by the field that the map names in `sort`. */
 export function sorted(
   records: readonly LogRecord[],
   { source: { sort } }: LogMap,
   file: string,
 ): readonly LogRecord[] {
-  // Text has no columns: its events are sorted by what was captured.
+  // Plain text has no fields. Its events are sorted later, by a capture.
   if (sort === undefined || records.every(({ fields }) => fields[sort] === undefined))
     return records;
-  const first = records.find(({ fields }) => fields[sort] === undefined);
-  if (first !== undefined)
+  const recordWithoutKey = records.find(({ fields }) => fields[sort] === undefined);
+  if (recordWithoutKey !== undefined)
     throw traceError(
       'BAD_VALUE',
-      { file, line: first.line },
+      { file, line: recordWithoutKey.line },
       {
         expected: `something in "${sort}", by which the map sorts`,
         got: 'nothing',
         hint: 'leave "sort" out if the log is in order',
       },
     );
-  const places = new Map(
-    inOrder(new Set(records.map(({ fields }) => fields[sort]!)), 'moments').map((name, place) => [
+  const ranks = new Map(
+    inOrder(new Set(records.map(({ fields }) => fields[sort]!)), 'moments').map((name, rank) => [
       name,
-      place,
+      rank,
     ]),
   );
-  return [...records].sort(
-    (one, other) => places.get(one.fields[sort]!)! - places.get(other.fields[sort]!)!,
-  );
+  return [...records].sort((a, b) => ranks.get(a.fields[sort]!)! - ranks.get(b.fields[sort]!)!);
 }
 
 const ENCODER = new TextEncoder();
 
-/** The traces, as a file of them would be. */
+/** Yields the mapped traces as the bytes of one trace file. */
 export async function* asTraceFile(
   { traces, factsOf }: Mapped,
   map: LogMap,
 ): AsyncGenerator<Uint8Array> {
-  for (const [key, events] of [...traces].sort(([one], [other]) => (one < other ? -1 : 1)))
+  for (const [key, events] of [...traces].sort(([a], [b]) => (a < b ? -1 : 1)))
     yield* asBytes(traceLines(events, map.source, factsOf(key)));
 }
 
-/** Lines as a file has them, some at a time. */
+/** Encodes lines as newline-terminated UTF-8, in chunks of about 64 KiB. */
 export async function* asBytes(lines: Iterable<string>): AsyncGenerator<Uint8Array> {
   let text = '';
   for (const line of lines) {

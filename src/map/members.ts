@@ -3,7 +3,7 @@
 /** A member list that a log line contains. */
 export interface MemberList {
   readonly names: readonly string[];
-  /** Present if the list may differ from earlier ones; it grows with each change. */
+  /** Present if the list may differ from earlier ones. It increases with each membership change. */
   readonly epoch?: number;
   /** The first slot in which the list is in force, if the line says so. */
   readonly from?: number;
@@ -26,7 +26,10 @@ export interface Membership {
 }
 
 interface PlacedList extends MemberList {
-  /** `from`, or else the next slot that the same log mentions. */
+  /**
+   * The slot from which the list applies: `from`, or else the next slot that the same log file
+   * mentions.
+   */
   slot: number;
 }
 
@@ -40,9 +43,9 @@ export class Members {
 
   add(list: MemberList): void {
     const key = JSON.stringify([list.epoch, list.from, list.names]);
-    const placed = this.lists.get(key) ?? { ...list, slot: list.from ?? Infinity };
-    this.lists.set(key, placed);
-    if (list.from === undefined) this.unplaced.push(placed);
+    const placedList = this.lists.get(key) ?? { ...list, slot: list.from ?? Infinity };
+    this.lists.set(key, placedList);
+    if (list.from === undefined) this.unplaced.push(placedList);
   }
 
   seeEvent(kind: string, at: string, slot: number): void {
@@ -58,55 +61,59 @@ export class Members {
     this.unplaced = [];
   }
 
-  /** Undefined if no line listed the members. */
+  /** Returns the initial members and their changes, or undefined if no line listed the members. */
   membership(): Membership | undefined {
     const lists = [...this.lists.values()];
     const epochs = this.epochs();
-    const unnumbered = lists.filter(({ epoch }) => epoch === undefined);
-    const [first] = epochs;
-    if (first === undefined)
+    const listsWithoutEpoch = lists.filter(({ epoch }) => epoch === undefined);
+    const [firstEpoch] = epochs;
+    if (firstEpoch === undefined)
       return lists.length === 0 ? undefined : this.with(namesIn(lists), [], false);
-    const current = epochs.filter(({ slot }) => slot <= this.firstSlot).at(-1);
-    const later = epochs.filter(({ slot }) => slot > this.firstSlot);
-    if (current !== undefined) return this.with(current.names, later, false);
-    const earlier = unnumbered.filter(({ slot }) => slot < first.slot);
-    if (earlier.length > 0) return this.with(namesIn(earlier), later, false);
+    const initialList = epochs.filter(({ slot }) => slot <= this.firstSlot).at(-1);
+    const laterLists = epochs.filter(({ slot }) => slot > this.firstSlot);
+    if (initialList !== undefined) return this.with(initialList.names, laterLists, false);
+    const earlierLists = listsWithoutEpoch.filter(({ slot }) => slot < firstEpoch.slot);
+    if (earlierLists.length > 0) return this.with(namesIn(earlierLists), laterLists, false);
     // Nothing suggests that the earliest list was a change.
-    if (first.from === undefined) return this.with(first.names, later, false);
-    const voters = [...this.firstVotes].filter(([, slot]) => slot < first.slot);
-    return this.with(voters.length > 0 ? voters.map(([at]) => at) : first.names, later, true);
+    if (firstEpoch.from === undefined) return this.with(firstEpoch.names, laterLists, false);
+    const voters = [...this.firstVotes].filter(([, slot]) => slot < firstEpoch.slot);
+    return this.with(
+      voters.length > 0 ? voters.map(([at]) => at) : firstEpoch.names,
+      laterLists,
+      true,
+    );
   }
 
-  /** The lists that were in force in some slot, oldest first. */
+  /** Returns the lists that were in force in some slot, oldest first. */
   private epochs(): PlacedList[] {
     const newestFirst = [...this.lists.values()]
       .filter(({ epoch }) => epoch !== undefined)
       .sort(
-        (one, other) =>
-          other.epoch! - one.epoch! ||
-          one.slot - other.slot ||
-          Number(one.from === undefined) - Number(other.from === undefined),
+        (a, b) =>
+          b.epoch! - a.epoch! ||
+          a.slot - b.slot ||
+          Number(a.from === undefined) - Number(b.from === undefined),
       );
-    const kept: PlacedList[] = [];
+    const effectiveLists: PlacedList[] = [];
     for (const list of newestFirst)
-      if (list.slot < (kept.at(-1)?.slot ?? Infinity)) kept.push(list);
-    return kept.reverse();
+      if (list.slot < (effectiveLists.at(-1)?.slot ?? Infinity)) effectiveLists.push(list);
+    return effectiveLists.reverse();
   }
 
   private with(
     initial: readonly string[],
-    later: readonly PlacedList[],
+    laterLists: readonly PlacedList[],
     isGuessed: boolean,
   ): Membership {
     const changes: Configuration[] = [];
-    for (const { names, epoch, slot, loc } of later) {
+    for (const { names, epoch, slot, loc } of laterLists) {
       const previous = changes.at(-1)?.members ?? initial;
       if (names.length !== previous.length || names.some((name) => !previous.includes(name)))
         // The header's members are epoch 0 of a trace.
         changes.push({ epoch: Math.max(epoch!, 1), from: slot, members: names, loc });
     }
-    const listed = new Set([...initial, ...namesIn(later)]);
-    const hasUnlistedVoter = [...this.firstVotes.keys()].some((at) => !listed.has(at));
+    const listedNames = new Set([...initial, ...namesIn(laterLists)]);
+    const hasUnlistedVoter = [...this.firstVotes.keys()].some((at) => !listedNames.has(at));
     return { initial, changes, isInferred: isGuessed || hasUnlistedVoter };
   }
 }

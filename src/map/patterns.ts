@@ -1,6 +1,9 @@
-/** Patterns of a map: regular expressions of JavaScript, in which `%{uuid:ballot}` stands for what nobody wants to write again. */
+/**
+ * Compiles a map's patterns: JavaScript regular expressions in which `%{uuid:ballot}` refers to a
+ * named pattern.
+ */
 
-/** `%{name}` finds one of these, `%{name:capture}` keeps it. */
+/** The built-in named patterns. `%{name}` matches one, and `%{name:capture}` also captures it. */
 export const PATTERNS: Readonly<Record<string, string>> = {
   int: '[0-9]+',
   hex: '[0-9a-fA-F]+',
@@ -18,19 +21,29 @@ export const PATTERNS: Readonly<Record<string, string>> = {
 const REFERENCE = /%\{([^}:]*)(?::([^}]*))?\}/g;
 const MAX_DEPTH = 10;
 
-/** The pattern, written out. Throws SyntaxError for one that is no regular expression, and names what is wrong with a `%{...}`. */
-export function compilePattern(text: string, own: Readonly<Record<string, string>> = {}): RegExp {
-  return new RegExp(expand(text, { ...PATTERNS, ...own }, 0), 's');
+/**
+ * Expands named patterns and compiles the result. Throws SyntaxError for an invalid regular
+ * expression or an unknown or recursive `%{...}`.
+ */
+export function compilePattern(
+  text: string,
+  customPatterns: Readonly<Record<string, string>> = {},
+): RegExp {
+  return new RegExp(expand(text, { ...PATTERNS, ...customPatterns }, 0), 's');
 }
 
-function expand(text: string, known: Readonly<Record<string, string>>, depth: number): string {
+function expand(
+  text: string,
+  namedPatterns: Readonly<Record<string, string>>,
+  depth: number,
+): string {
   if (depth > MAX_DEPTH) throw new SyntaxError('patterns that name each other without end');
-  return text.replace(REFERENCE, (whole, name: string, capture: string | undefined) => {
-    if (!Object.hasOwn(known, name))
+  return text.replace(REFERENCE, (reference, name: string, capture: string | undefined) => {
+    if (!Object.hasOwn(namedPatterns, name))
       throw new SyntaxError(
-        `${whole}: there is no pattern "${name}"; there are ${Object.keys(known).join(', ')}`,
+        `${reference}: there is no pattern "${name}"; there are ${Object.keys(namedPatterns).join(', ')}`,
       );
-    const inner = expand(known[name]!, known, depth + 1);
-    return capture === undefined ? `(?:${inner})` : `(?<${capture}>${inner})`;
+    const expanded = expand(namedPatterns[name]!, namedPatterns, depth + 1);
+    return capture === undefined ? `(?:${expanded})` : `(?<${capture}>${expanded})`;
   });
 }

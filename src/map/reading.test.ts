@@ -6,7 +6,7 @@ import { readMap } from './map-file.js';
 import type { LogFile } from './map.js';
 import { storeLogs } from './stored-logs.js';
 
-async function* each<Item>(items: readonly Item[]): AsyncGenerator<Item> {
+async function* toAsyncIterable<Item>(items: readonly Item[]): AsyncGenerator<Item> {
   for (const item of items) yield await Promise.resolve(item);
 }
 
@@ -14,25 +14,25 @@ async function tracesOf(mapText: string, ...texts: readonly string[]): Promise<T
   const map = readMap(`format: paxcheck-map\nversion: 1\nname: mine\n${mapText}`, 'mine.yaml');
   const logs = texts.map((text, index): LogFile => ({
     file: `log${index}`,
-    input: each([Buffer.from(text)]),
+    input: toAsyncIterable([Buffer.from(text)]),
   }));
   const traces: Trace[] = [];
-  for (const { open } of (await storeLogs(map, each(logs))).parts)
+  for (const { open } of (await storeLogs(map, toAsyncIterable(logs))).parts)
     for await (const trace of readTraces(open(), 'log')) traces.push(trace);
   return traces;
 }
 
 const kindsOf = ({ events }: Trace): string[] =>
   events.map(({ event }) => `${event.at} ${event.kind}`);
-const unreadableIn = ({ header }: Trace): number[] =>
+const unreadableCounts = ({ header }: Trace): number[] =>
   provenanceOf(header)!.unreadable.map(({ count }) => count);
 
-const VOTE = `  - { match: 'vote %{int:slot}', events: [{ kind: accepted, ballot: 1, slot: '{slot}' }] }\n`;
-const TEXT = `header: { profile: multi }\nprefix: '^%{word:at}:'\nlines:\n${VOTE}`;
+const VOTE_RULE = `  - { match: 'vote %{int:slot}', events: [{ kind: accepted, ballot: 1, slot: '{slot}' }] }\n`;
+const TEXT_MAP = `header: { profile: multi }\nprefix: '^%{word:at}:'\nlines:\n${VOTE_RULE}`;
 
 describe('the x-log header field', () => {
   it('names the map, all files, the limits and the complete kinds that never occur', async () => {
-    const map = `lossy: true\nblind: [no values]\n${TEXT}`.replace(
+    const map = `lossy: true\nblind: [no values]\n${TEXT_MAP}`.replace(
       'multi',
       'multi, complete: [promise, accepted, chosen]',
     );
@@ -50,7 +50,7 @@ describe('the x-log header field', () => {
   });
 
   it('counts a kind as logged if any key has it', async () => {
-    const map = `trace: '{key}'\nheader: { profile: multi, complete: [chosen], nodes: [a] }\nprefix: '^%{word:at} %{word:key}:'\nlines:\n${VOTE}  - { match: done, events: [{ kind: chosen, ballot: 1, slot: 1 }] }`;
+    const map = `trace: '{key}'\nheader: { profile: multi, complete: [chosen], nodes: [a] }\nprefix: '^%{word:at} %{word:key}:'\nlines:\n${VOTE_RULE}  - { match: done, events: [{ kind: chosen, ballot: 1, slot: 1 }] }`;
     const [x] = await tracesOf(map, 'a x: vote 1\na y: done\n');
     expect(provenanceOf(x!.header)).toMatchObject({ neverLogged: [], hasInferredMembers: false });
   });
@@ -58,7 +58,7 @@ describe('the x-log header field', () => {
 
 describe('unreadable records', () => {
   it('are counted if they lack their node', async () => {
-    const [trace] = await tracesOf(TEXT, 'a: vote 1\n? vote 2\n? vote 3\n');
+    const [trace] = await tracesOf(TEXT_MAP, 'a: vote 1\n? vote 2\n? vote 3\n');
     expect(kindsOf(trace!)).toEqual(['a accepted']);
     expect(provenanceOf(trace!.header)!.unreadable).toEqual([
       { reason: expect.stringContaining('{at}'), count: 2 },
@@ -66,28 +66,28 @@ describe('unreadable records', () => {
   });
 
   it('count against their own key, or against every key if it is unknown', async () => {
-    const map = `trace: '{key}'\nheader: { profile: multi }\nprefix: '^(?:%{word:at})?/(?:%{word:key})?:'\nlines:\n${VOTE}`;
+    const map = `trace: '{key}'\nheader: { profile: multi }\nprefix: '^(?:%{word:at})?/(?:%{word:key})?:'\nlines:\n${VOTE_RULE}`;
     const traces = await tracesOf(map, 'a/x: vote 1\na/y: vote 1\n/y: vote 2\na/: vote 3\n');
-    expect(traces.map(unreadableIn)).toEqual([[1], [1, 1]]);
+    expect(traces.map(unreadableCounts)).toEqual([[1], [1, 1]]);
   });
 
   const JSON_MAP = `input: json\nheader: { profile: multi }\nlines: [{ match: '^has voted$', events: [{ kind: accepted, ballot: 1, slot: 1 }] }]`;
-  const GOOD = '{"msg":"has voted","at":"a"}';
+  const VALID_RECORD = '{"msg":"has voted","at":"a"}';
 
   it.each([
-    ['two records on one line', GOOD + GOOD, [1]],
-    ['a truncated event', GOOD.slice(0, -3), [1]],
+    ['two records on one line', VALID_RECORD + VALID_RECORD, [1]],
+    ['a truncated event', VALID_RECORD.slice(0, -3), [1]],
     ['a null message', '{"msg":null,"at":"a"}', [1]],
     ['a truncated record of another kind', '{"msg":"has started","at":', []],
     ['the message "null"', '{"msg":"null","at":"a"}', []],
     ['text with braces', 'main.go:12 {0xc000 null}', []],
-  ])('in JSON: %s', async (_, line, counts) => {
-    const [trace] = await tracesOf(JSON_MAP, `${GOOD}\n${line}\n`);
-    expect(unreadableIn(trace!)).toEqual(counts);
+  ])('are detected in JSON input: %s', async (_, line, counts) => {
+    const [trace] = await tracesOf(JSON_MAP, `${VALID_RECORD}\n${line}\n`);
+    expect(unreadableCounts(trace!)).toEqual(counts);
   });
 
   it('become a gap at their node if it is known', async () => {
-    const [trace] = await tracesOf(JSON_MAP, `{"msg":null,"at":"b"}\n${GOOD}\n`);
+    const [trace] = await tracesOf(JSON_MAP, `{"msg":null,"at":"b"}\n${VALID_RECORD}\n`);
     expect(trace!.events[0]!.event).toMatchObject({ at: 'b', kind: 'lost', 'x-gap': 'unreadable' });
   });
 });
@@ -107,10 +107,10 @@ it('rules can set, compare and forget captures, and pass a line on', async () =>
 });
 
 describe('member lists', () => {
-  const LIST = `lists: { names: '%{word:name}' }, members: { each: names, name: '{name}'`;
-  const MAP = `${TEXT}  - { match: 'members %{list:names}', ${LIST} } }
-  - { match: 'epoch %{int:epoch} %{list:names}', ${LIST}, epoch: '{epoch}' } }
-  - { match: 'change %{int:epoch} from %{int:from} %{list:names}', ${LIST}, epoch: '{epoch}', from: '{from}' } }`;
+  const MEMBER_LIST_FIELDS = `lists: { names: '%{word:name}' }, members: { each: names, name: '{name}'`;
+  const MAP = `${TEXT_MAP}  - { match: 'members %{list:names}', ${MEMBER_LIST_FIELDS} } }
+  - { match: 'epoch %{int:epoch} %{list:names}', ${MEMBER_LIST_FIELDS}, epoch: '{epoch}' } }
+  - { match: 'change %{int:epoch} from %{int:from} %{list:names}', ${MEMBER_LIST_FIELDS}, epoch: '{epoch}', from: '{from}' } }`;
 
   async function clusterOf(...logs: readonly string[]): Promise<object> {
     const [{ header, events }] = (await tracesOf(MAP, ...logs)) as [Trace];

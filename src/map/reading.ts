@@ -1,4 +1,7 @@
-/** The state of one pass over all logs: what carries across rotated files, and what the trace headers report. */
+/**
+ * The state of one pass over all log files: the captures that carry across rotated files, and the
+ * facts that trace headers report.
+ */
 import type { MapProvenance } from '../trace/provenance.js';
 import type { MappedEvent, Taken } from './interpreter.js';
 import { Interpreter } from './interpreter.js';
@@ -8,16 +11,19 @@ import { Members } from './members.js';
 
 export interface LogFile {
   readonly file: string;
-  /** What it is told from the others by, if they have the same name (`namesOf`). */
+  /**
+   * A name that distinguishes the file from others with the same base name (see
+   * `distinguishingNames`).
+   */
   readonly name?: string;
   readonly input: AsyncIterable<Uint8Array>;
-  /** It cannot be read again. */
+  /** True if the file cannot be read a second time. */
   readonly isPipe?: boolean;
   /** Present if the file continues the previous one's log, directly or after a missing rotated file. */
   readonly follows?: 'previous-file' | 'missing-file';
 }
 
-/** What is known about one trace once all logs have been read. */
+/** The facts about one trace that are known once all log files have been read. */
 export interface TraceFacts {
   readonly key: string;
   /** The nodes that have events. */
@@ -29,13 +35,13 @@ export interface TraceFacts {
 /** Receives the events of one trace, in the order of the log. */
 export type Sink = (key: string, events: readonly MappedEvent[]) => void;
 
-/** A pass is insufficient if the map declares one of these complete and it never occurs. */
+/** A trace cannot pass if the map declares one of these kinds complete and it never occurs. */
 const ESSENTIAL_KINDS = ['accept', 'accepted', 'chosen', 'decided'];
 
 interface TraceState {
   readonly nodes: Set<string>;
   readonly files: Set<string>;
-  /** By reason. */
+  /** The number of unreadable records for each reason. */
   readonly unreadable: Map<string, number>;
 }
 
@@ -43,13 +49,13 @@ export class Reading {
   events = 0;
   /** By capture name, the number of records that lacked it. */
   readonly missing = new Map<string, number>();
-  /** By reason, all unreadable records. */
+  /** The number of unreadable records for each reason, across all traces. */
   readonly unreadable = new Map<string, number>();
 
   private readonly traces = new Map<string, TraceState>();
   /** Unreadable records that could belong to any trace. */
   private readonly unattributed = new Map<string, number>();
-  /** By node, the first gap among them. */
+  /** For each node, the first gap caused by a record that belongs to no known trace. */
   private readonly unattributedGaps = new Map<string, MappedEvent>();
   private readonly kinds = new Set<string>();
   private readonly files: string[] = [];
@@ -101,11 +107,12 @@ export class Reading {
     this.events += events.length;
     const { nodes, files } = this.traceOf(key);
     files.add(this.files.at(-1)!);
-    let inLog = this.nodesInLog.get(key);
-    if (inLog === undefined) this.nodesInLog.set(key, (inLog = new Map<string, boolean>()));
+    let nodesInFile = this.nodesInLog.get(key);
+    if (nodesInFile === undefined)
+      this.nodesInLog.set(key, (nodesInFile = new Map<string, boolean>()));
     for (const { kind, at, slot } of events) {
       nodes.add(at);
-      inLog.set(at, true);
+      nodesInFile.set(at, true);
       this.kinds.add(kind);
       if (slot !== undefined) this.members?.seeEvent(kind, at, Number(slot));
     }
@@ -161,6 +168,6 @@ export class Reading {
   }
 }
 
-function increment(counts: Map<string, number>, key: string, by = 1): void {
-  counts.set(key, (counts.get(key) ?? 0) + by);
+function increment(counts: Map<string, number>, key: string, amount = 1): void {
+  counts.set(key, (counts.get(key) ?? 0) + amount);
 }

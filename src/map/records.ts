@@ -1,103 +1,114 @@
-/** What a log is made of: lines, or several of them; lines of JSON with fields; rows of CSV with columns. */
+/**
+ * Splits a log file into records: single lines, multi-line entries, JSON lines with fields, or CSV
+ * rows with columns.
+ */
 import { parse } from 'csv-parse/sync';
 import { traceError } from '../trace/parse/errors.js';
 import type { MapFile } from '../trace/wire/wire.js';
 import type { LogMap } from './map-file.js';
 
 export interface LogRecord {
-  /** Its first line. */
+  /** The number of the record's first line. */
   readonly line: number;
-  /** What the patterns are for. */
+  /** The text that the map's patterns are matched against. */
   readonly text: string;
-  /** The whole line, if that is more. */
+  /** The full line, if it contains more than `text`. */
   readonly raw?: string;
-  /** What has a name of its own. */
+  /** The JSON fields or CSV columns, by name. */
   readonly fields: Readonly<Record<string, string>>;
   /** Present if the record is JSON whose message cannot be read. */
   readonly damage?: Damage;
 }
 
 export interface Damage {
-  /** A sentence that says what is wrong. */
+  /** A sentence that describes the damage. */
   readonly reason: string;
   /** The messages that can still be seen. If there are none, the record may have been any event. */
   readonly messages: readonly string[];
 }
 
-/** What a map says of the form of a log. */
-type Form = Partial<Pick<LogMap, 'begin' | 'named'>> & {
+/** The parts of a map that describe the format of a log file. */
+type RecordFormat = Partial<Pick<LogMap, 'begin' | 'named'>> & {
   readonly source: Pick<MapFile, 'input' | 'text'>;
 };
 
-/** A line that is longer is cut: nothing that a pattern looks for stands there, and the rest of a dump would cost time. */
+/**
+ * Longer records are truncated to this many characters. Patterns rarely need more, and matching a
+ * large dump is slow.
+ */
 export const MAX_TEXT = 65_536;
 const NO_FIELDS = {};
 const NO_NAMES: ReadonlySet<string> = new Set();
 
-/** Lines as they come, in any encoding that the input was turned from; the last one may lack its end. */
-async function* linesOf(input: AsyncIterable<Uint8Array>): AsyncGenerator<readonly string[]> {
+/** Yields the input's lines in batches. The last line may be unterminated. */
+async function* readLines(input: AsyncIterable<Uint8Array>): AsyncGenerator<readonly string[]> {
   const decoder = new TextDecoder();
-  let rest = '';
+  let partialLine = '';
   for await (const chunk of input) {
-    const lines = (rest + decoder.decode(chunk, { stream: true })).split('\n');
-    rest = lines.pop()!;
+    const lines = (partialLine + decoder.decode(chunk, { stream: true })).split('\n');
+    partialLine = lines.pop()!;
     yield lines;
   }
-  rest += decoder.decode();
-  if (rest !== '') yield [rest];
+  partialLine += decoder.decode();
+  if (partialLine !== '') yield [partialLine];
 }
 
-/** The records of a log, some at a time. Throws TraceError for CSV that is none, and whatever the input throws. */
+/**
+ * Yields the records of a log file in batches. Throws a TraceError for invalid CSV, and rethrows
+ * errors of the input.
+ */
 export async function* recordsOf(
   input: AsyncIterable<Uint8Array>,
-  map: Form,
+  map: RecordFormat,
   file: string,
 ): AsyncGenerator<readonly LogRecord[]> {
   if (map.source.input === 'csv') {
-    yield await rowsOf(input, map, file);
+    yield await readCsvRecords(input, map, file);
     return;
   }
   let line = 0;
-  let open: { line: number; text: string } | undefined;
-  for await (const lines of linesOf(input)) {
+  let pendingRecord: { line: number; text: string } | undefined;
+  for await (const lines of readLines(input)) {
     const records: LogRecord[] = [];
     for (const raw of lines) {
       line++;
       const text = raw.endsWith('\r') ? raw.slice(0, -1) : raw;
       if (map.begin === undefined) records.push(recordOf(line, text, map));
-      else if (open === undefined || map.begin.test(text)) {
-        if (open !== undefined) records.push(recordOf(open.line, open.text, map));
-        open = { line, text };
-      } else if (open.text.length < MAX_TEXT) open.text += `\n${text}`;
+      else if (pendingRecord === undefined || map.begin.test(text)) {
+        if (pendingRecord !== undefined)
+          records.push(recordOf(pendingRecord.line, pendingRecord.text, map));
+        pendingRecord = { line, text };
+      } else if (pendingRecord.text.length < MAX_TEXT) pendingRecord.text += `\n${text}`;
     }
     yield records;
   }
-  if (open !== undefined) yield [recordOf(open.line, open.text, map)];
+  if (pendingRecord !== undefined) yield [recordOf(pendingRecord.line, pendingRecord.text, map)];
 }
 
-/** What a line is to the patterns. */
+/** Converts a line to a record. For JSON input, it extracts the fields and the message. */
 export function recordOf(
   line: number,
   text: string,
-  { source, named = NO_NAMES }: Form,
+  { source, named = NO_NAMES }: RecordFormat,
 ): LogRecord {
-  const cut = text.slice(0, MAX_TEXT);
-  if (source.input !== 'json') return { line, text: cut, fields: NO_FIELDS };
+  const truncated = text.slice(0, MAX_TEXT);
+  if (source.input !== 'json') return { line, text: truncated, fields: NO_FIELDS };
   const start = text.indexOf('{');
-  const names = [source.text ?? 'msg', 'message'];
-  const before = text.slice(0, Math.max(start, 0));
+  const fieldNames = [source.text ?? 'msg', 'message'];
+  const textBeforeJson = text.slice(0, Math.max(start, 0));
   let parsed: unknown;
   try {
-    parsed = JSON.parse(exact(start < 0 ? text : text.slice(start)));
+    parsed = JSON.parse(quoteLongIntegers(start < 0 ? text : text.slice(start)));
   } catch {
-    // Programs print other things between their lines of JSON.
-    const damage = start < 0 ? undefined : damageOf(before, cut.slice(start), names);
-    return { line, text: cut, fields: NO_FIELDS, ...(damage && { damage }) };
+    // Programs print other text between their JSON lines.
+    const damage =
+      start < 0 ? undefined : describeDamage(textBeforeJson, truncated.slice(start), fieldNames);
+    return { line, text: truncated, fields: NO_FIELDS, ...(damage && { damage }) };
   }
-  const fields = flat(parsed, named);
-  const name = names.find((each) => fields[each] !== undefined);
-  const message = name === undefined ? before : fields[name]!;
-  const record = { line, text: message.slice(0, MAX_TEXT), raw: cut, fields };
+  const fields = flattenFields(parsed, named);
+  const name = fieldNames.find((candidate) => fields[candidate] !== undefined);
+  const message = name === undefined ? textBeforeJson : fields[name]!;
+  const record = { line, text: message.slice(0, MAX_TEXT), raw: truncated, fields };
   if (message !== 'null' || fieldAt(parsed, name ?? '') !== null) return record;
   const reason = `The field "${name!}" is null. For long messages, run journalctl with --all.`;
   return { ...record, text: '', damage: { reason, messages: [] } };
@@ -106,49 +117,61 @@ export function recordOf(
 const fieldAt = (value: unknown, path: string): unknown =>
   path
     .split('.')
-    .reduce((inner, key) => (inner as Record<string, unknown> | null | undefined)?.[key], value);
+    .reduce((parent, key) => (parent as Record<string, unknown> | null | undefined)?.[key], value);
 
 const STRING_FIELD = /"([^"\\]*)"\s*:\s*"((?:[^"\\]|\\.)*)"/g;
 
 /** Describes text that starts like a JSON object and is not one: it is truncated, or two records share a line. */
-function damageOf(before: string, json: string, names: readonly string[]): Damage | undefined {
+function describeDamage(
+  textBeforeJson: string,
+  json: string,
+  fieldNames: readonly string[],
+): Damage | undefined {
   if (!/^\{\s*"/.test(json)) return undefined;
-  const keys = names.map((name) => name.split('.').at(-1));
+  const keys = fieldNames.map((name) => name.split('.').at(-1));
   const messages = [...json.matchAll(STRING_FIELD)].flatMap(([, key, message]) =>
     keys.includes(key) ? [message!] : [],
   );
-  if (before.trim() !== '') messages.push(before);
+  if (textBeforeJson.trim() !== '') messages.push(textBeforeJson);
   return { reason: 'The line is not valid JSON: it is truncated or holds two records.', messages };
 }
 
-const TOKENS = /"(?:[^"\\]|\\.)*"|-?[0-9][-+.0-9eE]*/g;
+const STRING_OR_NUMBER = /"(?:[^"\\]|\\.)*"|-?[0-9][-+.0-9eE]*/g;
 
-/** With whole numbers of more than 15 digits as texts: JSON.parse rounds them, and two times in nanoseconds may become one ballot. */
-const exact = (json: string): string =>
+/**
+ * Quotes integers of more than 15 digits. JSON.parse would round them, and two nanosecond
+ * timestamps could become one ballot.
+ */
+const quoteLongIntegers = (json: string): string =>
   /[0-9]{16}/.test(json)
-    ? json.replace(TOKENS, (token) => (/^-?[0-9]{16,}$/.test(token) ? `"${token}"` : token))
+    ? json.replace(STRING_OR_NUMBER, (token) =>
+        /^-?[0-9]{16,}$/.test(token) ? `"${token}"` : token,
+      )
     : json;
 
-/** `{"event":{"ballot":3}}` has a field `event.ballot`, and `event`, in JSON, if that is `named`. */
-function flat(
+/**
+ * Flattens JSON: `{"event":{"ballot":3}}` yields the field `event.ballot`. It also yields `event`,
+ * as JSON text, if the map refers to that name.
+ */
+function flattenFields(
   value: unknown,
-  named: ReadonlySet<string>,
+  referencedNames: ReadonlySet<string>,
   path = '',
-  into: Record<string, string> = {},
+  fields: Record<string, string> = {},
 ): Record<string, string> {
   if (typeof value !== 'object' || value === null)
-    into[path] = typeof value === 'string' ? value : String(value);
+    fields[path] = typeof value === 'string' ? value : String(value);
   else {
-    if (named.has(path)) into[path] = JSON.stringify(value);
+    if (referencedNames.has(path)) fields[path] = JSON.stringify(value);
     for (const [key, item] of Object.entries(value))
-      flat(item, named, path === '' ? key : `${path}.${key}`, into);
+      flattenFields(item, referencedNames, path === '' ? key : `${path}.${key}`, fields);
   }
-  return into;
+  return fields;
 }
 
-async function rowsOf(
+async function readCsvRecords(
   input: AsyncIterable<Uint8Array>,
-  { source }: Form,
+  { source }: RecordFormat,
   file: string,
 ): Promise<LogRecord[]> {
   const chunks: Uint8Array[] = [];
@@ -158,17 +181,17 @@ async function rowsOf(
   const records = rows.map(({ record, info }) => ({
     line: info.lines,
     text: record[source.text ?? 'message'] ?? '',
-    raw: rowText(record, source.text ?? 'message'),
+    raw: formatRow(record, source.text ?? 'message'),
     fields: record,
   }));
-  const first = rows[0]?.record;
-  if (source.text !== undefined && first !== undefined && !(source.text in first)) {
+  const firstRow = rows[0]?.record;
+  if (source.text !== undefined && firstRow !== undefined && !(source.text in firstRow)) {
     throw traceError(
       'BAD_VALUE',
       { file, line: 1 },
       {
         expected: `a column "${source.text}"`,
-        got: `the columns ${Object.keys(first).join(', ')}`,
+        got: `the columns ${Object.keys(firstRow).join(', ')}`,
         hint: 'the first line must name the columns',
       },
     );
@@ -176,12 +199,12 @@ async function rowsOf(
   return records;
 }
 
-/** What the patterns are for, and then the other cells. */
-const rowText = (record: Row['record'], first: string): string =>
+/** Formats a row for display: the message cell first, then the other non-empty cells. */
+const formatRow = (record: Row['record'], messageColumn: string): string =>
   [
-    record[first],
+    record[messageColumn],
     ...Object.keys(record)
-      .filter((name) => name !== first)
+      .filter((name) => name !== messageColumn)
       .map((name) => record[name]),
   ]
     .filter((cell) => cell !== undefined && cell !== '')
@@ -192,15 +215,15 @@ interface Row {
   readonly info: { readonly lines: number };
 }
 
-/** People's programs separate columns in several ways. */
+/** Parses CSV, choosing the delimiter that occurs most often in the header line. */
 function parseRows(text: string, file: string): readonly Row[] {
-  const first = /^[^\r\n]*/.exec(text)![0];
-  const delimiter = [',', ';', '\t', '|'].reduce((best, each) =>
-    first.split(each).length > first.split(best).length ? each : best,
+  const headerLine = /^[^\r\n]*/.exec(text)![0];
+  const delimiter = [',', ';', '\t', '|'].reduce((best, candidate) =>
+    headerLine.split(candidate).length > headerLine.split(best).length ? candidate : best,
   );
   try {
     return parse(text, {
-      columns: (names: string[]) => names.map((name) => name.trim()),
+      columns: (fieldNames: string[]) => fieldNames.map((name) => name.trim()),
       bom: true,
       delimiter,
       info: true,

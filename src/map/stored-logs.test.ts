@@ -15,26 +15,29 @@ import { storeLogs } from './stored-logs.js';
 
 type Logs = Readonly<Record<string, string>>;
 
-async function* pieces(text: string, size: number): AsyncGenerator<Uint8Array> {
+async function* inChunks(text: string, chunkSize: number): AsyncGenerator<Uint8Array> {
   const bytes = Buffer.from(text);
-  for (let at = 0; at < bytes.length; at += size)
-    yield await Promise.resolve(bytes.subarray(at, at + size));
+  for (let at = 0; at < bytes.length; at += chunkSize)
+    yield await Promise.resolve(bytes.subarray(at, at + chunkSize));
 }
 
-async function* opened(logs: Logs, size: number): AsyncGenerator<LogFile> {
+async function* openLogs(logs: Logs, chunkSize: number): AsyncGenerator<LogFile> {
   const names = namesOf(Object.keys(logs));
   for (const [index, [file, text]] of Object.entries(logs).entries())
-    yield await Promise.resolve({ file, name: names[index]!, input: pieces(text, size) });
+    yield await Promise.resolve({ file, name: names[index]!, input: inChunks(text, chunkSize) });
 }
 
-async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
-  const found: T[] = [];
-  for await (const item of items) found.push(item);
-  return found;
+async function collectAll<T>(items: AsyncIterable<T>): Promise<T[]> {
+  const collected: T[] = [];
+  for await (const item of items) collected.push(item);
+  return collected;
 }
 
-/** What each node did, in its order, by trace; without what is read again when it is shown. */
-function told(traces: readonly Trace[]): object {
+/**
+ * Returns each node's events in order, by trace, without the source text that the streaming mapper
+ * omits.
+ */
+function eventsByNode(traces: readonly Trace[]): object {
   const nodes: Record<string, object[]> = {};
   for (const { header, events } of traces) {
     for (const { event } of events) {
@@ -47,15 +50,17 @@ function told(traces: readonly Trace[]): object {
   return nodes;
 }
 
-/** The simple way, and the one for logs of any length. */
-async function bothWays(map: LogMap, logs: Logs, size: number): Promise<[object, object]> {
-  const simple = await all(
-    readTraces(asTraceFile(await mapLogs(map, opened(logs, 2 ** 20)), map), 'log'),
+/** Maps the logs with both the in-memory and the streaming implementation. */
+async function mapBothWays(map: LogMap, logs: Logs, chunkSize: number): Promise<[object, object]> {
+  const inMemory = await collectAll(
+    readTraces(asTraceFile(await mapLogs(map, openLogs(logs, 2 ** 20)), map), 'log'),
   );
-  const { parts } = await storeLogs(map, opened(logs, size));
+  const { parts } = await storeLogs(map, openLogs(logs, chunkSize));
   return [
-    told(simple),
-    told((await Promise.all(parts.map(({ open }) => all(readTraces(open(), 'log'))))).flat()),
+    eventsByNode(inMemory),
+    eventsByNode(
+      (await Promise.all(parts.map(({ open }) => collectAll(readTraces(open(), 'log'))))).flat(),
+    ),
   ];
 }
 
@@ -75,33 +80,33 @@ const samples = readdirSync(SAMPLES).flatMap((file) => {
     ],
   );
 });
-const MON = (name: string, ...said: string[]): string =>
-  said
+const monitorLog = (name: string, ...messages: string[]): string =>
+  messages
     .map((text) => `12:00 mon.${name}@0(leader).paxos(c 0..0) ${text}\r\n`)
     .join('another line\n');
 
-describe('events of long logs are those of the simple way', () => {
-  test.each(samples)('%s, %s', async (system, _, logs) => {
-    for (const size of [13, 1000, 2 ** 20]) {
-      const [simple, stored] = await bothWays(knownMap(system)!, logs, size);
-      expect(stored).toEqual(simple);
-      expect(Object.keys(simple)).not.toEqual([]);
+describe('streaming and in-memory mapping yield the same events', () => {
+  test.each(samples)('for the %s sample, run %s', async (system, _, logs) => {
+    for (const chunkSize of [13, 1000, 2 ** 20]) {
+      const [inMemory, stored] = await mapBothWays(knownMap(system)!, logs, chunkSize);
+      expect(stored).toEqual(inMemory);
+      expect(Object.keys(inMemory)).not.toEqual([]);
     }
   });
 
-  it('values that the log of another node tells, and a node in two files', async () => {
+  it('for values logged by another node, and a node in two files', async () => {
     const logs = {
-      'a.1': MON('a', 'collect with pn 100', 'begin for 1 20 bytes'),
-      b: MON('b', 'accepting value for 1 pn 100', 'accepting value for 2 pn 100'),
-      'a.2': `${MON('a', 'collect with pn 300', 'begin for 2 30 bytes', 'commit 2')}last, without an end`,
+      'a.1': monitorLog('a', 'collect with pn 100', 'begin for 1 20 bytes'),
+      b: monitorLog('b', 'accepting value for 1 pn 100', 'accepting value for 2 pn 100'),
+      'a.2': `${monitorLog('a', 'collect with pn 300', 'begin for 2 30 bytes', 'commit 2')}last, without an end`,
     };
-    for (const size of [1, 50, 2 ** 20]) {
-      const [simple, stored] = await bothWays(knownMap('ceph')!, logs, size);
-      expect(stored).toEqual(simple);
+    for (const chunkSize of [1, 50, 2 ** 20]) {
+      const [inMemory, stored] = await mapBothWays(knownMap('ceph')!, logs, chunkSize);
+      expect(stored).toEqual(inMemory);
     }
   });
 
-  it('lines that tell all by themselves, of a node in two files and of two traces', async () => {
+  it('for self-contained events, with a node in two files and two traces', async () => {
     const map = readMap(
       "format: paxcheck-map\nversion: 1\nheader: { profile: multi }\ntrace: '{key}'\nprefix: '^%{word:at} %{word:key} '\nlines:\n  - { match: 'opens %{int:b}', events: [{ kind: prepare, ballot: '{b}', from: 1 }] }\n  - { match: 'votes %{int:s} %{int:v}', events: [{ kind: accepted, ballot: '{b}', slot: '{s}', value: '{v}' }] }",
       'mine.yaml',
@@ -111,23 +116,23 @@ describe('events of long logs are those of the simple way', () => {
       b: 'b x votes 1 7\nb x opens 3\n',
       'a.2': 'a x votes 2 7\na x opens 12345678901\na x votes 2 "\na x votes 3 9',
     };
-    for (const size of [7, 2 ** 20]) {
-      const [simple, stored] = await bothWays(map, logs, size);
-      expect(stored).toEqual(simple);
-      expect(Object.keys(simple)).toHaveLength(3);
+    for (const chunkSize of [7, 2 ** 20]) {
+      const [inMemory, stored] = await mapBothWays(map, logs, chunkSize);
+      expect(stored).toEqual(inMemory);
+      expect(Object.keys(inMemory)).toHaveLength(3);
     }
   });
 
-  it('lines of JSON with escapes and numbers, and a register', async () => {
+  it('for JSON lines with escapes and numbers, in a register', async () => {
     const map = readMap(
       'format: paxcheck-map\nversion: 1\nheader: { profile: register }\ninput: json\nlines:\n  - { match: "^has promised", events: [{ kind: promise, ballot: "{b}", votes: [] }] }\n  - { match: "^has voted: \\"", events: [{ kind: accepted, ballot: "{b}", value: "{v}" }] }\n  - { match: "^has decided", events: [{ kind: decided, ballot: "{b}" }] }',
       'mine.yaml',
     );
     const log =
       '{"msg":"has promised","at":"a","b":1}\n{"msg":"h\\u0061s voted: \\"","at":"a","b":1,"v":"é"}\nnone\n{"msg":"has decided","at":"a","b":1}\n{"msg":"has promised","at":"a","b":2}\n{"msg":"has voted: \\"","at":"a","b":2,"v":"y"}';
-    const [simple, stored] = await bothWays(map, { log }, 10);
-    expect(stored).toEqual(simple);
-    expect(Object.values(simple)[0]).toHaveLength(5);
+    const [inMemory, stored] = await mapBothWays(map, { log }, 10);
+    expect(stored).toEqual(inMemory);
+    expect(Object.values(inMemory)[0]).toHaveLength(5);
   });
 });
 
@@ -146,21 +151,23 @@ test.each([
   ['(?:abc)?', null],
   ['é..', null],
   ['(?<=before )after', ['after']],
-])('what must stand in a text for /%s/ to be found: %j', (pattern, texts) =>
-  expect(literalsOf(new RegExp(pattern, 's'))).toEqual(texts),
+])('the required literals of /%s/ are %j', (pattern, literals) =>
+  expect(literalsOf(new RegExp(pattern, 's'))).toEqual(literals),
 );
 
-test('a line that never ends takes no memory, and is looked at as far as it is kept', () => {
+test('keeps only the start of a very long line and searches that part', () => {
   const lines = new FittingLines(['mark'], 100);
-  for (let piece = 0; piece < 1000; piece++)
-    expect(lines.push(Buffer.from(piece === 3 ? 'mark'.padEnd(20) : ' '.repeat(20)))).toEqual([]);
+  for (let chunkIndex = 0; chunkIndex < 1000; chunkIndex++)
+    expect(lines.push(Buffer.from(chunkIndex === 3 ? 'mark'.padEnd(20) : ' '.repeat(20)))).toEqual(
+      [],
+    );
   expect(lines.push(Buffer.from('\nmark\n'))).toEqual([
     { line: 1, text: `${' '.repeat(60)}mark${' '.repeat(36)}` },
     { line: 2, text: 'mark' },
   ]);
 });
 
-test('what is put aside comes back in its order, whatever was added in between', () => {
+test('the event store returns each list in order after interleaved additions', () => {
   const store = new EventStore<{ at: number; text: string }>();
   const text = 'é'.repeat(2 ** 17);
   for (let at = 0; at < 30; at++) store.add(String(at % 3), { at, text });

@@ -1,6 +1,8 @@
 /**
- * Logs of any length, as traces: events are put aside as they are found (event-store.ts), and made lines of traces again when these are read. What
- * it takes for granted of maps and events, map.ts does in memory, with all lines and no short cuts: stored-logs.test.ts compares them.
+ * Maps log files of any length to traces. Events are spooled as they are found (event-store.ts) and
+ * converted to trace lines when a trace is read. Lines that cannot match any rule are filtered out
+ * before decoding. map.ts does the same in memory without shortcuts, and stored-logs.test.ts
+ * compares the two.
  */
 import { Spool } from '../trace/files/spool.js';
 import { traceError } from '../trace/parse/errors.js';
@@ -17,125 +19,134 @@ import { MAX_TEXT, recordOf, recordsOf } from './records.js';
 import { areToldAlone, EventLines, isSorted, lineAlone } from './trace-lines.js';
 import { traceProfileOf } from '../trace/wire/profiles.js';
 
-/** What the logs of some nodes say of one trace. */
+/** The events of one trace that come from the log files of a group of nodes. */
 export interface StoredPart {
   readonly files: readonly string[];
-  /** As the file of a trace, as often as it is asked for. */
+  /** Returns the part as the bytes of a trace file. It can be called repeatedly. */
   readonly open: () => AsyncIterable<Uint8Array>;
 }
 
 export interface StoredLogs {
   readonly parts: readonly StoredPart[];
-  /** Lines, or rows. */
+  /** The number of lines or CSV rows read. */
   readonly records: number;
   readonly events: number;
   /** By reason, the number of records that may be events and cannot be read. */
   readonly unreadable: ReadonlyMap<string, number>;
 }
 
-/** What one log says of one trace. */
-interface Stretch {
+/** The events that one log file contributes to one trace. */
+interface FileContribution {
   readonly key: string;
   readonly file: string;
   readonly nodes: Set<string>;
 }
 
-/** Reads logs by a map. Throws TraceError for a log or a map that is at fault, with the place. */
+/**
+ * Maps log files to stored traces. Throws a TraceError with the position if a log file or the map
+ * is invalid.
+ */
 export async function storeLogs(map: LogMap, logs: AsyncIterable<LogFile>): Promise<StoredLogs> {
   const store = new EventStore<MappedEvent>();
-  const stretches = new Map<string, Stretch>();
-  /** Then lines are made at once, and not of events that were put aside and read again. */
-  const areAlone = areToldAlone(map.source);
-  /** By trace and node. */
-  const counts = new Map<string, Map<string, number>>();
+  const contributions = new Map<string, FileContribution>();
+  /** If true, final trace lines are stored directly, which saves parsing the events again. */
+  const storesFinalLines = areToldAlone(map.source);
+  /** The number of events so far, by trace and node. */
+  const eventCounts = new Map<string, Map<string, number>>();
   let records = 0;
   let file = '';
-  /** By trace, the stretches of the current file. */
-  const own = new Map<string, Stretch & { readonly list: string }>();
-  const stretchOf = (key: string): Stretch & { readonly list: string } => {
-    let stretch = own.get(key);
-    if (stretch !== undefined) return stretch;
-    stretch = { key, file, nodes: new Set(), list: String(stretches.size) };
-    own.set(key, stretch);
-    stretches.set(stretch.list, stretch);
-    return stretch;
+  /** The contributions of the current file, by trace key. */
+  const currentContributions = new Map<string, FileContribution & { readonly list: string }>();
+  const contributionFor = (key: string): FileContribution & { readonly list: string } => {
+    let contribution = currentContributions.get(key);
+    if (contribution !== undefined) return contribution;
+    contribution = { key, file, nodes: new Set(), list: String(contributions.size) };
+    currentContributions.set(key, contribution);
+    contributions.set(contribution.list, contribution);
+    return contribution;
   };
-  const reading = new Reading(map, (key, events) => {
-    const { list, nodes } = stretchOf(key);
-    let counted = counts.get(key);
-    if (counted === undefined) counts.set(key, (counted = new Map<string, number>()));
+  const pass = new Reading(map, (key, events) => {
+    const { list, nodes } = contributionFor(key);
+    let countsByNode = eventCounts.get(key);
+    if (countsByNode === undefined)
+      eventCounts.set(key, (countsByNode = new Map<string, number>()));
     for (const event of events) {
-      if (areAlone) {
-        const i = counted.get(event.at) ?? 0;
-        counted.set(event.at, i + 1);
+      if (storesFinalLines) {
+        const i = countsByNode.get(event.at) ?? 0;
+        countsByNode.set(event.at, i + 1);
         store.addLine(list, lineAlone(event, i));
       } else store.add(list, event);
       nodes.add(event.at);
     }
   });
-  const take = (_: LogRecord, taken: Taken): void => reading.take(taken);
+  const onResult = (_: LogRecord, result: Taken): void => pass.take(result);
   for await (const log of logs) {
     const { input, isPipe } = log;
     file = log.file;
-    own.clear();
-    const interpreter = reading.open(log, isPipe === true || !hasPlainLines(map));
-    for await (const some of fitting(input, map, file, (lines) => (records += lines))) {
-      takeAll(sorted(some, map, file), interpreter, take, map, file);
-      if (isSorted(map.source) && reading.events > MAX_SORTED)
+    currentContributions.clear();
+    const interpreter = pass.open(log, isPipe === true || !hasPlainLines(map));
+    for await (const batch of readCandidateRecords(
+      input,
+      map,
+      file,
+      (lines) => (records += lines),
+    )) {
+      takeAll(sorted(batch, map, file), interpreter, onResult, map, file);
+      if (isSorted(map.source) && pass.events > MAX_SORTED_EVENTS)
         throw traceError(
           'TOO_MANY_EVENTS',
           { file },
           {
-            expected: `logs of at most ${MAX_SORTED} events, for a map with "sort"`,
+            expected: `logs of at most ${MAX_SORTED_EVENTS} events, for a map with "sort"`,
             got: 'more',
             hint: 'sort the logs, and leave "sort" out of the map: then they may have any length',
           },
         );
     }
   }
-  reading.finish();
-  const { events, unreadable } = reading;
-  return { parts: partsOf(stretches, store, map, reading), records, events, unreadable };
+  pass.finish();
+  const { events, unreadable } = pass;
+  return { parts: buildParts(contributions, store, map, pass), records, events, unreadable };
 }
 
-/** They are sorted in memory. */
-const MAX_SORTED = 2_000_000;
+/** The event limit for maps with `sort`, whose events are sorted in memory. */
+const MAX_SORTED_EVENTS = 2_000_000;
 
-function partsOf(
-  stretches: ReadonlyMap<string, Stretch>,
+function buildParts(
+  contributions: ReadonlyMap<string, FileContribution>,
   store: EventStore<MappedEvent>,
   map: LogMap,
-  reading: Reading,
+  pass: Reading,
 ): StoredPart[] {
   const byTrace = new Map<string, string[]>();
-  for (const [list, { key }] of stretches) {
+  for (const [list, { key }] of contributions) {
     const lists = byTrace.get(key);
     if (lists === undefined) byTrace.set(key, [list]);
     else lists.push(list);
   }
-  const all = (lists: readonly string[]): Iterable<MappedEvent> => ({
-    [Symbol.iterator]: () => inTurn(lists.map((list) => store.of(list))),
+  const eventsOfLists = (lists: readonly string[]): Iterable<MappedEvent> => ({
+    [Symbol.iterator]: () => concatIterables(lists.map((list) => store.of(list))),
   });
-  const areAlone = areToldAlone(map.source);
+  const storesFinalLines = areToldAlone(map.source);
   return [...byTrace]
-    .sort(([one], [other]) => (one < other ? -1 : 1))
+    .sort(([a], [b]) => (a < b ? -1 : 1))
     .flatMap(([key, lists]) => {
-      let made: EventLines | undefined;
-      const lines = (): EventLines =>
-        (made ??= new EventLines(all(lists), map.source, reading.factsOf(key)));
-      return grouped(lists, stretches, map).map((group): StoredPart => ({
-        files: group.map((list) => stretches.get(list)!.file),
-        open: areAlone
-          ? () => asStored(lines().header, group, store)
-          : kept(
-              () => asBytes(lines().of(all(group))),
-              group.some((list) => store.sizeOf(list) > LONG),
+      let cachedWriter: EventLines | undefined;
+      const getWriter = (): EventLines =>
+        (cachedWriter ??= new EventLines(eventsOfLists(lists), map.source, pass.factsOf(key)));
+      return groupByNodes(lists, contributions, map).map((group): StoredPart => ({
+        files: group.map((list) => contributions.get(list)!.file),
+        open: storesFinalLines
+          ? () => streamStoredLines(getWriter().header, group, store)
+          : cacheOnDisk(
+              () => asBytes(getWriter().of(eventsOfLists(group))),
+              group.some((list) => store.sizeOf(list) > MIN_EVENTS_TO_CACHE),
             ),
       }));
     });
 }
 
-async function* asStored(
+async function* streamStoredLines(
   header: string,
   lists: readonly string[],
   store: EventStore<MappedEvent>,
@@ -145,37 +156,46 @@ async function* asStored(
     for (const lines of store.linesOf(list)) yield await Promise.resolve(lines);
 }
 
-/** Events of a log that is long enough for its trace to be kept, too: it is read two or three times. */
-const LONG = 20_000;
+/**
+ * Above this many events in a file, the generated trace is cached on disk, because it is read two
+ * or three times.
+ */
+const MIN_EVENTS_TO_CACHE = 20_000;
 
-/** What is made for the first reader is read by those after it, if it `isLong`. */
-function kept(
-  make: () => AsyncIterable<Uint8Array>,
+/**
+ * If `isLong`, wraps `generate` so that its first complete output is spooled and replayed to later
+ * readers.
+ */
+function cacheOnDisk(
+  generate: () => AsyncIterable<Uint8Array>,
   isLong: boolean,
 ): () => AsyncIterable<Uint8Array> {
-  if (!isLong) return make;
-  const copy = new Spool();
+  if (!isLong) return generate;
+  const spool = new Spool();
   let state: 'none' | 'begun' | 'whole' = 'none';
-  async function* copied(): AsyncGenerator<Uint8Array> {
-    yield* copy.through(make());
+  async function* generateAndSpool(): AsyncGenerator<Uint8Array> {
+    yield* spool.through(generate());
     state = 'whole';
   }
   return () => {
-    if (state === 'whole') return copy.read();
-    if (state === 'begun') return make();
+    if (state === 'whole') return spool.read();
+    if (state === 'begun') return generate();
     state = 'begun';
-    return copied();
+    return generateAndSpool();
   };
 }
 
-function* inTurn<Item>(lists: readonly Iterable<Item>[]): Generator<Item> {
+function* concatIterables<Item>(lists: readonly Iterable<Item>[]): Generator<Item> {
   for (const list of lists) yield* list;
 }
 
-/** The logs of different nodes apart, so that they can be read side by side; those of one node together, in their order. */
-function grouped(
+/**
+ * Groups files that share a node, keeping their order. Files of different nodes stay separate so
+ * that they can be read in parallel.
+ */
+function groupByNodes(
   lists: readonly string[],
-  stretches: ReadonlyMap<string, Stretch>,
+  contributions: ReadonlyMap<string, FileContribution>,
   { source }: LogMap,
 ): readonly (readonly string[])[] {
   if (
@@ -186,67 +206,82 @@ function grouped(
     return [lists];
   const groups: { readonly lists: string[]; readonly nodes: Set<string> }[] = [];
   for (const list of lists) {
-    const { nodes } = stretches.get(list)!;
-    const related = groups.filter((group) => [...nodes].some((node) => group.nodes.has(node)));
-    for (const group of related) groups.splice(groups.indexOf(group), 1);
+    const { nodes } = contributions.get(list)!;
+    const overlappingGroups = groups.filter((group) =>
+      [...nodes].some((node) => group.nodes.has(node)),
+    );
+    for (const group of overlappingGroups) groups.splice(groups.indexOf(group), 1);
     groups.push({
-      lists: [...related.flatMap((group) => group.lists), list],
-      nodes: new Set([...related.flatMap((group) => [...group.nodes]), ...nodes]),
+      lists: [...overlappingGroups.flatMap((group) => group.lists), list],
+      nodes: new Set([...overlappingGroups.flatMap((group) => [...group.nodes]), ...nodes]),
     });
   }
-  return groups.map((group) => group.lists.sort((one, other) => Number(one) - Number(other)));
+  return groups.map((group) => group.lists.sort((a, b) => Number(a) - Number(b)));
 }
 
-/** Records that may fit the map, some at a time; `count` is told of all lines. */
-async function* fitting(
+/**
+ * Yields batches of the records that may match the map. `countLines` receives the number of all
+ * lines read.
+ */
+async function* readCandidateRecords(
   input: AsyncIterable<Uint8Array>,
   map: LogMap,
   file: string,
-  count: (lines: number) => void,
+  countLines: (filter: number) => void,
 ): AsyncGenerator<readonly LogRecord[]> {
-  const texts = textsIn(map);
-  if (texts === null) {
+  const literals = filterLiteralsOf(map);
+  if (literals === null) {
     for await (const records of recordsOf(input, map, file)) {
-      count(records.length);
+      countLines(records.length);
       yield records;
     }
     return;
   }
-  const lines = new FittingLines(texts, map.source.input === 'json' ? MOST_JSON : 3 * MAX_TEXT);
-  const recordsIn = (found: ReturnType<FittingLines['end']>): LogRecord[] =>
-    found.map(({ line, text }) => recordOf(line, text, map));
-  // Many at once: to have them taken in bounded time costs as much as a thousand of them.
-  let found: LogRecord[] = [];
+  const filter = new FittingLines(
+    literals,
+    map.source.input === 'json' ? MAX_JSON_LINE_BYTES : 3 * MAX_TEXT,
+  );
+  const toRecords = (candidates: ReturnType<FittingLines['end']>): LogRecord[] =>
+    candidates.map(({ line, text }) => recordOf(line, text, map));
+  // Use large batches: starting one timed matching run costs as much as matching a thousand
+  // records.
+  let candidates: LogRecord[] = [];
   for await (const chunk of input) {
-    for (const record of recordsIn(lines.push(chunk))) found.push(record);
-    if (found.length < AT_ONCE) continue;
-    yield found;
-    found = [];
+    for (const record of toRecords(filter.push(chunk))) candidates.push(record);
+    if (candidates.length < BATCH_RECORDS) continue;
+    yield candidates;
+    candidates = [];
   }
-  yield [...found, ...recordsIn(lines.end())];
-  count(lines.lines);
+  yield [...candidates, ...toRecords(filter.end())];
+  countLines(filter.lines);
 }
 
-const AT_ONCE = 10_000;
-const MOST_JSON = 2 ** 24;
+const BATCH_RECORDS = 10_000;
+const MAX_JSON_LINE_BYTES = 2 ** 24;
 
-/** A line of the log is all that there is to show of an event. */
+/**
+ * Returns true if each record is one plain line, so that its source text can be read from the file
+ * again.
+ */
 const hasPlainLines = ({ source: { input = 'lines' }, begin }: LogMap): boolean =>
   input === 'lines' && begin === undefined;
 
-/** What only lines have that may fit the map; null if they cannot be told by that. */
-function textsIn({
+/**
+ * Returns strings of which every relevant line contains at least one, or null if lines cannot be
+ * filtered that way.
+ */
+function filterLiteralsOf({
   source: { input = 'lines', sort },
   begin,
   lines,
 }: LogMap): readonly string[] | null {
   if (begin !== undefined || sort !== undefined || input === 'csv') return null;
-  const found = lines.filter(hasEffect).map(({ pattern }) => literalsOf(pattern));
-  if (found.some((texts) => texts === null)) return null;
-  const texts = [...new Set(found.flatMap((each) => each!))];
-  if (input === 'lines') return texts;
-  // In JSON a text may be written with escapes, a number in several ways, and a message may be null.
-  return texts.every((text) => /[^-+.0-9a-z]/i.test(text)) ? [...texts, '\\', 'null'] : null;
+  const literalsByRule = lines.filter(hasEffect).map(({ pattern }) => literalsOf(pattern));
+  if (literalsByRule.some((literals) => literals === null)) return null;
+  const literals = [...new Set(literalsByRule.flatMap((ruleLiterals) => ruleLiterals!))];
+  if (input === 'lines') return literals;
+  // JSON can write a string with escapes and a number in several ways, and a message may be null.
+  return literals.every((text) => /[^-+.0-9a-z]/i.test(text)) ? [...literals, '\\', 'null'] : null;
 }
 
 /** A rule without any effect only hides lines from later rules, so its lines need not be found. */

@@ -1,15 +1,21 @@
-/** Templates of a map: `{pn}` is what was captured by that name, `{last+1}` one more, `{before+count}` the sum of two. */
+/**
+ * Captured strings by name. Templates refer to them: `{pn}` is a capture, `{last+1}` adds one to
+ * it, and `{before+count}` adds two captures.
+ */
 
 export type Captures = Readonly<Record<string, string | undefined>>;
 
-/** All that is known in a line: the first of these that has a name counts. To copy them into one for each line would take longer than the patterns do. */
+/**
+ * The captures visible in a line, as layers in order of precedence. Merging them for every line
+ * would cost more than the pattern matching.
+ */
 export type Known = readonly Captures[];
 
-/** What was captured in each item of the lists of a line, by the names of the lists. */
+/** For each list in a line, by name, the captures of its items. */
 export type Lists = Readonly<Record<string, readonly Captures[]>>;
 const NO_LISTS: Lists = {};
 
-/** Thrown for a name that nothing captured so far. */
+/** Thrown when a template refers to a name that has not been captured yet. */
 export class NotCaptured extends Error {
   override readonly name = 'NotCaptured';
 
@@ -18,81 +24,95 @@ export class NotCaptured extends Error {
   }
 }
 
-const PLACE = /\{([A-Za-z_][\w.]*)([+-](?:[0-9]+|[A-Za-z_][\w.]*))?\}/g;
+const PLACEHOLDER = /\{([A-Za-z_][\w.]*)([+-](?:[0-9]+|[A-Za-z_][\w.]*))?\}/g;
 
-/** Templates that are a single name, most of all, and that name; null for others. A map has few. */
-const WHOLE = new Map<string, string | null>();
+/**
+ * Caches, for each template, its capture name if it consists of a single placeholder, and otherwise
+ * null. A map has few templates.
+ */
+const soleNameCache = new Map<string, string | null>();
 
-function wholeName(template: string): string | null {
-  let name = WHOLE.get(template);
+function solePlaceholderName(template: string): string | null {
+  let name = soleNameCache.get(template);
   if (name === undefined)
-    WHOLE.set(template, (name = /^\{([A-Za-z_][\w.]*)\}$/.exec(template)?.[1] ?? null));
+    soleNameCache.set(template, (name = /^\{([A-Za-z_][\w.]*)\}$/.exec(template)?.[1] ?? null));
   return name;
 }
 
-/** The text. Throws NotCaptured, and RangeError for a sum with something that is no whole number. */
-export function fill(template: string, known: Known): string {
-  const name = wholeName(template);
-  return name === null ? filled(template, known) : lookUp(name, known);
+/**
+ * Fills in a template. Throws MissingCaptureError, or RangeError if an operand of a sum is not an
+ * integer.
+ */
+export function fill(template: string, layers: Known): string {
+  const name = solePlaceholderName(template);
+  return name === null ? substitute(template, layers) : requireCapture(name, layers);
 }
 
-/** Like `fill`, but undefined if the template names something that was not captured. */
-export function fillIfKnown(template: string, known: Known): string | undefined {
-  const name = wholeName(template);
-  if (name !== null) return valueOf(name, known);
+/**
+ * Like `fillTemplate`, but returns undefined if the template names something that was not captured.
+ */
+export function fillIfKnown(template: string, layers: Known): string | undefined {
+  const name = solePlaceholderName(template);
+  if (name !== null) return valueOf(name, layers);
   try {
-    return filled(template, known);
+    return substitute(template, layers);
   } catch (error) {
     if (error instanceof NotCaptured) return undefined;
     throw error;
   }
 }
 
-const filled = (template: string, known: Known): string =>
+const substitute = (template: string, layers: Known): string =>
   template.includes('{')
-    ? template.replace(PLACE, (_, name: string, more: string | undefined) =>
-        more === undefined ? lookUp(name, known) : sum(name, more, known),
+    ? template.replace(PLACEHOLDER, (_, name: string, addend: string | undefined) =>
+        addend === undefined ? requireCapture(name, layers) : evaluateSum(name, addend, layers),
       )
     : template;
 
-function lookUp(name: string, known: Known): string {
-  const text = valueOf(name, known);
+function requireCapture(name: string, layers: Known): string {
+  const text = valueOf(name, layers);
   if (text === undefined) throw new NotCaptured(name);
   return text;
 }
 
-export function valueOf(name: string, known: Known): string | undefined {
-  for (const captures of known) if (captures[name] !== undefined) return captures[name];
+export function valueOf(name: string, layers: Known): string | undefined {
+  for (const captures of layers) if (captures[name] !== undefined) return captures[name];
   return undefined;
 }
 
-function sum(name: string, more: string, known: Known): string {
-  const [one, other] = [name, more.slice(1)].map((part) => {
-    const text = /^[0-9]/.test(part) ? part : lookUp(part, known);
+function evaluateSum(name: string, addend: string, layers: Known): string {
+  const [left, right] = [name, addend.slice(1)].map((part) => {
+    const text = /^[0-9]/.test(part) ? part : requireCapture(part, layers);
     if (!/^-?[0-9]+$/.test(text))
-      throw new RangeError(`{${name}${more}}: "${text}" is no whole number`);
+      throw new RangeError(`{${name}${addend}}: "${text}" is no whole number`);
     return BigInt(text);
   }) as [bigint, bigint];
-  return String(more.startsWith('-') ? one - other : one + other);
+  return String(addend.startsWith('-') ? left - right : left + right);
 }
 
-/** The same for all texts within a value. What says `each` stands in an array as often as its list has items. */
-export function fillAll(template: unknown, known: Known, lists: Lists = NO_LISTS): unknown {
-  if (typeof template === 'string') return fill(template, known);
+/**
+ * Fills in every string within a value. An array item with `each` is repeated once for every item
+ * of that list.
+ */
+export function fillAll(template: unknown, layers: Known, lists: Lists = NO_LISTS): unknown {
+  if (typeof template === 'string') return fill(template, layers);
   if (Array.isArray(template))
     return template.flatMap((item: unknown) =>
-      knownToEach(item, known, lists).map((all) => fillAll(item, all, lists)),
+      knownToEach(item, layers, lists).map((itemLayers) => fillAll(item, itemLayers, lists)),
     );
   if (typeof template !== 'object' || template === null) return template;
   return Object.fromEntries(
     Object.entries(template).flatMap(([key, item]) =>
-      key === 'each' ? [] : [[key, fillAll(item, known, lists)]],
+      key === 'each' ? [] : [[key, fillAll(item, layers, lists)]],
     ),
   );
 }
 
-/** For each time that the template is to be filled, what is known then. */
-export function knownToEach(template: unknown, known: Known, lists: Lists): readonly Known[] {
+/**
+ * Returns the captures for each instance of a template: one per list item if it has `each`, and
+ * otherwise just one.
+ */
+export function knownToEach(template: unknown, layers: Known, lists: Lists): readonly Known[] {
   const { each } = (template ?? {}) as { readonly each?: string };
-  return each === undefined ? [known] : (lists[each] ?? []).map((item) => [item, ...known]);
+  return each === undefined ? [layers] : (lists[each] ?? []).map((item) => [item, ...layers]);
 }

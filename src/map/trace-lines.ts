@@ -1,4 +1,7 @@
-/** Turns what logs say into traces: a header, then the events, with the values that a log tells elsewhere or not at all. */
+/**
+ * Serializes mapped events as a trace: a header, then the events, with omitted values filled in
+ * where the logs determine them.
+ */
 import { SLOT_KINDS } from '../trace/wire/slots.js';
 import { isLog, traceProfileOf } from '../trace/wire/profiles.js';
 import type { MapFile } from '../trace/wire/wire.js';
@@ -11,21 +14,27 @@ import { Values } from './values.js';
 
 const ALL_ROLES = ['acceptor', 'leader', 'learner'];
 
-/** The lines of one trace. Throws SyntaxError for a ballot that is not as the map says. */
+/**
+ * Returns the lines of one trace. Throws SyntaxError if a ballot does not have the form that the
+ * map declares.
+ */
 export const traceLines = (
   events: Iterable<MappedEvent>,
   source: MapFile,
   facts: TraceFacts,
 ): Generator<string> => new EventLines(events, source, facts).of(events);
 
-/** The lines of a trace that may be in several parts. One part may hold the values of another's events. */
+/**
+ * Writes the lines of a trace that may have several parts. One part may hold the values of another
+ * part's events.
+ */
 export class EventLines {
   readonly header: string;
   private readonly values: Values;
   /** The `configure` events that each node starts with. */
   private readonly configurations: readonly object[];
 
-  /** `events`: those of all parts. They are read at most once, and not kept. */
+  /** `events` are the events of all parts. They are iterated at most once and not retained. */
   constructor(
     events: Iterable<MappedEvent>,
     private readonly source: MapFile,
@@ -33,11 +42,11 @@ export class EventLines {
   ) {
     this.values = new Values(source);
     const ballots = new Set<string>();
-    const listsBallots = !hasIntegerBallots(source);
-    const needsValues = hasSameAs(source) || !(hasNoValues(source) || tellsValues(source));
-    for (const event of listsBallots || needsValues ? this.sorted(events) : []) {
+    const needsBallotList = !hasIntegerBallots(source);
+    const needsValues = hasSameAs(source) || !(ignoresValues(source) || capturesAllValues(source));
+    for (const event of needsBallotList || needsValues ? this.sorted(events) : []) {
       if (needsValues) this.values.add(event);
-      if (listsBallots) for (const ballot of ballotsOf(event)) ballots.add(ballot);
+      if (needsBallotList) for (const ballot of ballotsOf(event)) ballots.add(ballot);
     }
     this.header = JSON.stringify(headerOf(source, facts, ballots));
     const isAcceptor = acceptorTest(source);
@@ -49,39 +58,47 @@ export class EventLines {
     }));
   }
 
-  /** The header, and the lines of one part, which has all events of its nodes. */
+  /** Yields the header and the lines of one part, which must contain all events of its nodes. */
   *of(part: Iterable<MappedEvent>): Generator<string> {
     yield this.header;
-    const counts = new Map<string, number>();
+    const countsByNode = new Map<string, number>();
     const isPerNode = this.source.header.order !== 'total';
-    const hasNumbers = hasIntegerBallots(this.source);
-    const toLine = hasNoValues(this.source) ? asLogged : withValues;
+    const hasNumericBallots = hasIntegerBallots(this.source);
+    const toLine = ignoresValues(this.source) ? asLogged : withValues;
     for (const event of this.sorted(part)) {
       const { at, kind, loc } = event;
-      let i = counts.get(at) ?? 0;
+      let i = countsByNode.get(at) ?? 0;
       // Only some nodes log a member list, and late. A configuration applies by slot, not by time.
       for (; i < this.configurations.length; i++)
         yield JSON.stringify({ at, ...this.configurations[i], ...(isPerNode && { i }) });
-      counts.set(at, i + 1);
-      if (isPerNode && isSimple(event)) {
+      countsByNode.set(at, i + 1);
+      if (isPerNode && isPlainSlotEvent(event)) {
         const { ballot, slot } = event;
         const value = this.values.of(slot, ballot, event.value);
-        const named = hasNumbers ? numbered(ballot) : ballot;
-        yield JSON.stringify({ at, kind, ballot: named, slot: numbered(slot), value, loc, i });
+        const ballotToken = hasNumericBallots ? toNumberIfShort(ballot) : ballot;
+        yield JSON.stringify({
+          at,
+          kind,
+          ballot: ballotToken,
+          slot: toNumberIfShort(slot),
+          value,
+          loc,
+          i,
+        });
       } else {
-        const line = toLine(event, this.values, hasNumbers);
+        const line = toLine(event, this.values, hasNumericBallots);
         yield JSON.stringify(isPerNode ? { ...line, i } : line);
       }
     }
   }
 
   private sorted(events: Iterable<MappedEvent>): Iterable<MappedEvent> {
-    return isSorted(this.source) ? inTheirOrder([...events]) : events;
+    return isSorted(this.source) ? sortByOrderKey([...events]) : events;
   }
 }
 
-/** These profiles are checked by their ballots, whatever the values are. */
-const hasNoValues = ({ header }: MapFile): boolean => !traceProfileOf(header).comparesValues;
+/** Returns true if the profile is checked by ballots alone, so that values need not be inferred. */
+const ignoresValues = ({ header }: MapFile): boolean => !traceProfileOf(header).comparesValues;
 
 const hasIntegerBallots = ({ ballots = 'integer' }: MapFile): boolean => ballots === 'integer';
 
@@ -99,33 +116,36 @@ export const areToldAlone = (source: MapFile): boolean =>
   source.header.order !== 'total' &&
   hasIntegerBallots(source) &&
   !isSorted(source) &&
-  tellsValues(source) &&
+  capturesAllValues(source) &&
   !hasSameAs(source) &&
   source.lines.every(({ members }) => members?.epoch === undefined);
 
-/** The line of such an event; `i`: which one of its node it is. */
+/** Serializes an event that needs no other event. `i` is its index within its node. */
 export function lineAlone(event: MappedEvent, i: number): string {
   const { at, kind, ballot, slot, value, loc } = event;
-  if (isSimple(event))
+  if (isPlainSlotEvent(event))
     return JSON.stringify({
       at,
       kind,
-      ballot: numbered(event.ballot),
-      slot: numbered(event.slot),
+      ballot: toNumberIfShort(event.ballot),
+      slot: toNumberIfShort(event.slot),
       value,
       loc,
       i,
     });
   return JSON.stringify({
     ...event,
-    ...(ballot !== undefined && { ballot: numbered(ballot) }),
-    ...(slot !== undefined && { slot: numbered(slot) }),
+    ...(ballot !== undefined && { ballot: toNumberIfShort(ballot) }),
+    ...(slot !== undefined && { slot: toNumberIfShort(slot) }),
     i,
   });
 }
 
-/** Most events of a long log are, and take a third of the time then. */
-const isSimple = (
+/**
+ * Returns true for a plain event with a ballot and a slot. Most events are, and they serialize in a
+ * third of the time.
+ */
+const isPlainSlotEvent = (
   event: MappedEvent,
 ): event is MappedEvent & { readonly ballot: string; readonly slot: string } =>
   event.ballot !== undefined &&
@@ -133,39 +153,39 @@ const isSimple = (
   SLOT_KINDS.has(event.kind) &&
   Object.keys(event).length === (event.value === undefined ? 5 : 6);
 
-/** Then all events are in memory at once. */
+/** Returns true if the map sorts its events, which requires holding all of them in memory. */
 export const isSorted = ({ sort }: MapFile): boolean => sort !== undefined;
 
-/** Of logs whose order a map names. Those that have none stay behind the one before them. */
-function inTheirOrder(events: readonly MappedEvent[]): readonly MappedEvent[] {
+/** Sorts events by their sort key. An event without one stays behind its predecessor. */
+function sortByOrderKey(events: readonly MappedEvent[]): readonly MappedEvent[] {
   if (!events.some(({ order }) => order !== undefined)) return events;
-  const places = new Map(
-    inOrder(new Set(events.map(({ order = '' }) => order)), 'moments').map((name, place) => [
+  const ranks = new Map(
+    inOrder(new Set(events.map(({ order = '' }) => order)), 'moments').map((name, rank) => [
       name,
-      place,
+      rank,
     ]),
   );
-  let last = 0;
-  const placed = events.map((event) => ({
+  let lastRank = 0;
+  const rankedEvents = events.map((event) => ({
     event,
-    place: (last = event.order === undefined ? last : places.get(event.order)!),
+    place: (lastRank = event.order === undefined ? lastRank : ranks.get(event.order)!),
   }));
-  return placed.sort((one, other) => one.place - other.place).map(({ event }) => event);
+  return rankedEvents.sort((a, b) => a.place - b.place).map(({ event }) => event);
 }
 
-/** With no more than the log tells. */
+/** Returns the event as logged, inferring a value only if it has `sameAs`. */
 const asLogged = (
   { sameAs, order: _, ballot, ...event }: MappedEvent,
   values: Values,
-  hasNumbers: boolean,
+  hasNumericBallots: boolean,
 ): object => ({
   ...event,
-  ...(ballot !== undefined && { ballot: hasNumbers ? numbered(ballot) : ballot }),
+  ...(ballot !== undefined && { ballot: hasNumericBallots ? toNumberIfShort(ballot) : ballot }),
   ...(sameAs !== undefined && { value: values.of(event.slot, ballot, event.value) }),
 });
 
-/** As far as the map says, each line tells the value that a trace needs. */
-const tellsValues = ({ lines }: MapFile): boolean =>
+/** Returns true if the map captures a value for every event that needs one. */
+const capturesAllValues = ({ lines }: MapFile): boolean =>
   lines.every(({ events = [] }) =>
     events.every(
       ({ kind, upto, value, votes }) =>
@@ -174,11 +194,11 @@ const tellsValues = ({ lines }: MapFile): boolean =>
     ),
   );
 
-/** The event with every value that the logs determine. Unknown values are omitted. */
+/** Returns the event with every value that the logs determine. Unknown values are omitted. */
 function withValues(
   { sameAs: _, order: __, ...event }: MappedEvent,
   values: Values,
-  hasNumbers: boolean,
+  hasNumericBallots: boolean,
 ): object {
   const { kind, at, ballot, slot, loc } = event;
   const hasValue = SLOT_KINDS.has(kind) && !('upto' in event);
@@ -192,45 +212,57 @@ function withValues(
   }));
   return {
     ...event,
-    ...(ballot !== undefined && { ballot: hasNumbers ? numbered(ballot) : ballot }),
-    ...(slot !== undefined && { slot: numbered(slot) }),
+    ...(ballot !== undefined && { ballot: hasNumericBallots ? toNumberIfShort(ballot) : ballot }),
+    ...(slot !== undefined && { slot: toNumberIfShort(slot) }),
     value,
     votes,
   };
 }
 
-/** The same to the format, and read many times as fast. */
-const numbered = (text: string): string | number =>
+/**
+ * Converts a short decimal string to a number. The format treats both alike, but numbers are read
+ * much faster.
+ */
+const toNumberIfShort = (text: string): string | number =>
   /^(?:0|[1-9][0-9]{0,8})$/.test(text) ? Number(text) : text;
 
 function acceptorTest(source: MapFile): (id: string) => boolean {
-  const voters = votersOf(source);
-  const pattern = voters === undefined ? undefined : compilePattern(voters, source.patterns);
+  const acceptorPattern = votersOf(source);
+  const pattern =
+    acceptorPattern === undefined ? undefined : compilePattern(acceptorPattern, source.patterns);
   return (id) => pattern?.test(id) !== false;
 }
 
-function clusterOf(source: MapFile, { nodes: logged, membership }: TraceFacts): object {
+function nodesAndQuorumsOf(
+  source: MapFile,
+  { nodes: loggingNodes, membership }: TraceFacts,
+): object {
   const { of: _, ...quorums } = { of: '', kind: 'majority', ...source.header.quorums };
   const { initial = [], changes = [] } = membership ?? {};
-  const listed = [...initial, ...changes.flatMap(({ members }) => members)];
-  const ids = source.header.nodes ?? [...new Set([...logged, ...listed])].sort();
+  const listedMembers = [...initial, ...changes.flatMap(({ members }) => members)];
+  const ids = source.header.nodes ?? [...new Set([...loggingNodes, ...listedMembers])].sort();
   const isAcceptor = acceptorTest(source);
   const nodes = ids.map((id) => ({ id, roles: isAcceptor(id) ? ALL_ROLES : ALL_ROLES.slice(1) }));
   const isFixed = changes.length === 0 && source.header.nodes !== undefined;
   const acceptors = ids.filter(isAcceptor);
-  const size = acceptors.filter((id) => initial.includes(id)).length;
-  if (isFixed || size === 0 || size === acceptors.length || quorums.kind !== 'majority')
+  const initialAcceptorCount = acceptors.filter((id) => initial.includes(id)).length;
+  if (
+    isFixed ||
+    initialAcceptorCount === 0 ||
+    initialAcceptorCount === acceptors.length ||
+    quorums.kind !== 'majority'
+  )
     return { nodes, quorums };
   // A header declares the acceptors of all configurations. Those that are not members yet weigh 0.
   const weights = Object.fromEntries(acceptors.map((id) => [id, Number(initial.includes(id))]));
-  const majority = Math.floor(size / 2) + 1;
+  const majority = Math.floor(initialAcceptorCount / 2) + 1;
   return { nodes, quorums: { kind: 'weighted', weights, phase1: majority, phase2: majority } };
 }
 
 function versionOf(source: MapFile): string {
   const { stamp, since } = source.header;
   if (stamp !== undefined) return '1.2';
-  return since === undefined && tellsValues(source) && !omitsReports(source) ? '1.0' : '1.1';
+  return since === undefined && capturesAllValues(source) && !omitsReports(source) ? '1.0' : '1.1';
 }
 
 function headerOf(source: MapFile, facts: TraceFacts, ballotNames: ReadonlySet<string>): object {
@@ -251,7 +283,7 @@ function headerOf(source: MapFile, facts: TraceFacts, ballotNames: ReadonlySet<s
     version: versionOf(source),
     ...(key !== '' && { id: key, title: key }),
     profile,
-    ...clusterOf(source, facts),
+    ...nodesAndQuorumsOf(source, facts),
     ballots:
       ballots === 'integer'
         ? { kind: 'integer' }
@@ -264,7 +296,7 @@ function headerOf(source: MapFile, facts: TraceFacts, ballotNames: ReadonlySet<s
     ...(since !== undefined && { since }),
     ...(finishes !== undefined && { finishes }),
     ...(stamp !== undefined && { stamp }),
-    // Reports show where the log says it, not this line.
+    // Makes reports cite the original log line instead of the trace line.
     'x-mapped': true,
     'x-log': provenance,
   };

@@ -8,7 +8,7 @@ interface Line {
   readonly sameAs?: string;
 }
 
-/** The value that each line gets, if all are about one slot. */
+/** Returns the resolved value of each line, with all lines in one slot. */
 function valuesOf(
   lines: readonly Line[],
   profile: MapFile['header']['profile'] = 'multi',
@@ -24,14 +24,16 @@ function valuesOf(
   return lines.map(({ ballot, value }) => values.of('1', ballot, value));
 }
 
-/** One letter for each distinct value, in order of appearance, and "?" for an unknown one. */
+/**
+ * Returns one letter for each distinct value, in order of appearance, and "?" for an unknown value.
+ */
 function patternOf(...args: Parameters<typeof valuesOf>): string {
   const values = valuesOf(...args);
-  const known: unknown[] = [...new Set(values)].filter((value) => value !== undefined);
-  return values.map((value) => 'ABCD'[known.indexOf(value)] ?? '?').join('');
+  const distinctValues: unknown[] = [...new Set(values)].filter((value) => value !== undefined);
+  return values.map((value) => 'ABCD'[distinctValues.indexOf(value)] ?? '?').join('');
 }
 
-const fresh = (ballot: string, value?: string): Line => ({
+const newValueLine = (ballot: string, value?: string): Line => ({
   ballot,
   sameAs: ballot,
   ...(value && { value }),
@@ -57,10 +59,10 @@ describe('sameAs', () => {
   it('is followed through several ballots, which are compared as numbers', () => {
     expect(
       patternOf([
-        fresh('9'),
+        newValueLine('9'),
         { ballot: '10', sameAs: '9' },
         { ballot: '11', sameAs: '10' },
-        fresh('12'),
+        newValueLine('12'),
       ]),
     ).toBe('AAAB');
   });
@@ -73,20 +75,28 @@ describe('sameAs', () => {
   });
 
   it('makes a new value differ from an unknown earlier one, but not from a later one', () => {
-    expect(patternOf([{ ballot: '1' }, { ballot: '2' }, fresh('3'), { ballot: '4' }])).toBe('AAB?');
+    expect(patternOf([{ ballot: '1' }, { ballot: '2' }, newValueLine('3'), { ballot: '4' }])).toBe(
+      'AAB?',
+    );
   });
 
   it('does not choose between two values that an unknown one may equal', () => {
-    expect(patternOf([fresh('1'), fresh('2'), { ballot: '3' }, fresh('4')])).toBe('AB?C');
+    expect(
+      patternOf([newValueLine('1'), newValueLine('2'), { ballot: '3' }, newValueLine('4')]),
+    ).toBe('AB?C');
   });
 
   it('claims nothing about the unknown values of a register', () => {
-    expect(patternOf([fresh('1'), { ballot: '2' }, fresh('3')], 'register')).toBe('A?B');
+    expect(patternOf([newValueLine('1'), { ballot: '2' }, newValueLine('3')], 'register')).toBe(
+      'A?B',
+    );
   });
 
   it('yields to logged values', () => {
-    expect(patternOf([fresh('1', 'x'), fresh('2', 'x')])).toBe('AA');
-    expect(patternOf([fresh('1', 'x'), { ballot: '2', sameAs: '1', value: 'y' }])).toBe('AB');
+    expect(patternOf([newValueLine('1', 'x'), newValueLine('2', 'x')])).toBe('AA');
+    expect(patternOf([newValueLine('1', 'x'), { ballot: '2', sameAs: '1', value: 'y' }])).toBe(
+      'AB',
+    );
   });
 
   it('tolerates a cycle', () => {
@@ -99,25 +109,28 @@ describe('sameAs', () => {
   });
 });
 
-describe('sizes', () => {
-  const sized = (ballot: string, size: number, sameAs?: string): Line => ({
+describe('values logged as sizes', () => {
+  const sizeLine = (ballot: string, size: number, sameAs?: string): Line => ({
     ballot,
     value: `${size} bytes`,
     ...(sameAs && { sameAs }),
   });
 
   it('are assumed to be one value if equal, unless the later one is declared new', () => {
-    expect(patternOf([sized('1', 20), sized('2', 20)])).toBe('AA');
-    expect(patternOf([sized('1', 20), sized('2', 20, '2')])).toBe('AB');
+    expect(patternOf([sizeLine('1', 20), sizeLine('2', 20)])).toBe('AA');
+    expect(patternOf([sizeLine('1', 20), sizeLine('2', 20, '2')])).toBe('AB');
   });
 
   it('prove different values, whatever sameAs says', () => {
-    expect(patternOf([sized('1', 20), sized('2', 30, '1')])).toBe('AB');
+    expect(patternOf([sizeLine('1', 20), sizeLine('2', 30, '1')])).toBe('AB');
   });
 
   it('match a labelled value of that size: the one that sameAs names, or else the latest', () => {
-    const earlier = [fresh('1', '20 bytes, at noon'), fresh('2', '20 bytes, at night')];
-    expect(patternOf([...earlier, sized('3', 20, '1')])).toBe('ABA');
-    expect(patternOf([...earlier, sized('3', 20)])).toBe('ABB');
+    const earlierLines = [
+      newValueLine('1', '20 bytes, at noon'),
+      newValueLine('2', '20 bytes, at night'),
+    ];
+    expect(patternOf([...earlierLines, sizeLine('3', 20, '1')])).toBe('ABA');
+    expect(patternOf([...earlierLines, sizeLine('3', 20)])).toBe('ABB');
   });
 });

@@ -9,9 +9,9 @@ import { isRegister } from '../trace/wire/profiles.js';
 
 type Slot = string | undefined;
 
-/** What the logs say about the value of one ballot in one slot. */
+/** The logged facts about the value of one ballot in one slot. */
 interface Proposal {
-  /** `NO_BALLOT` for a line that has a value but no ballot. */
+  /** The ballot, or `NO_BALLOT` for a line that has a value but no ballot. */
   readonly ballot: string;
   /** The first value logged. */
   logged: unknown;
@@ -20,24 +20,30 @@ interface Proposal {
 }
 
 const NO_BALLOT = '';
-/** Stands for a slot's value where an event needs a name for it and no line has one. */
+/** The placeholder for a slot's value when an event needs one and no line gives it. */
 const NOT_LOGGED = 'not logged';
-/** `412 bytes`, or with a label that tells values of one size apart, `412 bytes, written at 12:00`. */
-const SIZE = /^(\d+ ?(?:bytes?|octets?|[kKMG]i?B|B))(?:,|$)/;
+/**
+ * Matches a value that is logged as a size: `412 bytes`, or with a distinguishing label, `412
+ * bytes, written at 12:00`.
+ */
+const SIZE_PATTERN = /^(\d+ ?(?:bytes?|octets?|[kKMG]i?B|B))(?:,|$)/;
 
 const sizeOf = (value: unknown): string | undefined =>
-  typeof value === 'string' ? SIZE.exec(value)?.[1] : undefined;
+  typeof value === 'string' ? SIZE_PATTERN.exec(value)?.[1] : undefined;
 const isBareSize = (value: unknown): boolean => value !== undefined && sizeOf(value) === value;
-const isNew = ({ ballot, sameAs }: Proposal): boolean => ballot === sameAs;
+const isNewValue = ({ ballot, sameAs }: Proposal): boolean => ballot === sameAs;
 
 export class Values {
-  /** Most slots have one ballot, and need no map of their own. */
+  /** The proposals of each slot. Most slots have one ballot and store it without a Map. */
   private readonly slots = new Map<Slot, Proposal | Map<string, Proposal>>();
   private readonly resolved = new Map<Slot, SlotValues>();
 
   constructor(private readonly source: MapFile) {}
 
-  /** All events must be added before the first value is requested. */
+  /**
+   * Records what an event says about values. All events must be added before the first value is
+   * requested.
+   */
   add(event: MappedEvent): void {
     const { kind, slot, ballot, value, sameAs, votes = [] } = event;
     for (const vote of votes) this.record(vote.slot ?? slot, vote.ballot, vote.value);
@@ -46,22 +52,27 @@ export class Values {
       this.record(slot, ballot ?? NO_BALLOT, value, sameAs);
   }
 
-  /** The value of an event in this slot and ballot whose own line says `logged`; undefined if unknown. */
+  /**
+   * Returns the value of an event in this slot and ballot, or undefined if it is unknown. `logged`
+   * is the value on the event's own line.
+   */
   of(slot: Slot, ballot: string | undefined, logged?: unknown): unknown {
     if (logged !== undefined && !isBareSize(logged)) return logged;
-    const known = this.slots.get(slot);
-    if (known instanceof Map) return this.resolve(slot, known).of(ballot, logged);
+    const slotProposals = this.slots.get(slot);
+    if (slotProposals instanceof Map) return this.resolve(slot, slotProposals).of(ballot, logged);
     if (logged !== undefined) return logged;
-    if (ballot === undefined) return known?.logged ?? this.nameOfOnly(known);
-    return known?.ballot === ballot ? (known.logged ?? this.nameIfNew(known)) : undefined;
+    if (ballot === undefined) return slotProposals?.logged ?? this.nameOfOnly(slotProposals);
+    return slotProposals?.ballot === ballot
+      ? (slotProposals.logged ?? this.nameIfNew(slotProposals))
+      : undefined;
   }
 
-  private nameOfOnly(only: Proposal | undefined): string {
-    return (only && this.nameIfNew(only)) ?? NOT_LOGGED;
+  private nameOfOnly(onlyProposal: Proposal | undefined): string {
+    return (onlyProposal && this.nameIfNew(onlyProposal)) ?? NOT_LOGGED;
   }
 
   private nameIfNew(proposal: Proposal): string | undefined {
-    return isNew(proposal) ? newName(proposal) : undefined;
+    return isNewValue(proposal) ? nameForNewValue(proposal) : undefined;
   }
 
   private resolve(slot: Slot, proposals: ReadonlyMap<string, Proposal>): SlotValues {
@@ -74,40 +85,51 @@ export class Values {
   }
 
   private record(slot: Slot, ballot: string, logged: unknown, sameAs?: string): void {
-    const known = this.slots.get(slot);
-    const same =
-      known instanceof Map ? known.get(ballot) : known?.ballot === ballot ? known : undefined;
-    if (same !== undefined) {
-      same.logged ??= logged;
-      same.sameAs ??= sameAs;
+    const slotProposals = this.slots.get(slot);
+    const existing =
+      slotProposals instanceof Map
+        ? slotProposals.get(ballot)
+        : slotProposals?.ballot === ballot
+          ? slotProposals
+          : undefined;
+    if (existing !== undefined) {
+      existing.logged ??= logged;
+      existing.sameAs ??= sameAs;
       return;
     }
     const proposal = { ballot, logged, sameAs };
-    if (known === undefined) this.slots.set(slot, proposal);
-    else if (known instanceof Map) known.set(ballot, proposal);
-    else this.slots.set(slot, new Map([known, proposal].map((each) => [each.ballot, each])));
+    if (slotProposals === undefined) this.slots.set(slot, proposal);
+    else if (slotProposals instanceof Map) slotProposals.set(ballot, proposal);
+    else
+      this.slots.set(
+        slot,
+        new Map([slotProposals, proposal].map((entry) => [entry.ballot, entry])),
+      );
   }
 }
 
 const MAX_CACHED_SLOTS = 1000;
 
-const newName = ({ ballot }: Proposal): string => `proposed in ${ballot}`;
+const nameForNewValue = ({ ballot }: Proposal): string => `proposed in ${ballot}`;
 
-/** The values of a slot that has several ballots. */
+/** Resolves the values of a slot that has several ballots. */
 class SlotValues {
-  /** By ballot, lowest first. Ballots whose value is unknown are absent. */
+  /** The value of each ballot, lowest ballot first. Ballots whose value is unknown are absent. */
   private readonly names = new Map<string, unknown>();
   /** By size, the value of the highest ballot so far that has this size. */
   private readonly bySize = new Map<string, unknown>();
-  /** The ballots that `sameAs` says have one value, by the lowest of them. */
+  /**
+   * The groups of ballots that share a value according to `sameAs`, keyed by the lowest ballot's
+   * proposal.
+   */
   private readonly groups = new Map<Proposal, Proposal[]>();
 
   constructor(
     private readonly proposals: ReadonlyMap<string, Proposal>,
     { ballots = 'integer', header }: MapFile,
   ) {
-    const numbered = [...proposals.keys()].filter((ballot) => ballot !== NO_BALLOT);
-    this.group(inOrder(numbered, ballots).map((ballot) => proposals.get(ballot)!));
+    const ballotNames = [...proposals.keys()].filter((ballot) => ballot !== NO_BALLOT);
+    this.group(inOrder(ballotNames, ballots).map((ballot) => proposals.get(ballot)!));
     for (const [origin, group] of this.groups) this.name(group, this.nameOf(origin, group));
     // A register's value may change in any ballot, so other ballots say nothing about this one.
     if (!isRegister(header)) this.nameUnknown();
@@ -116,8 +138,11 @@ class SlotValues {
   of(ballot: string | undefined, logged: unknown): unknown {
     if (ballot === undefined) {
       if (logged !== undefined) return this.bySize.get(logged as string) ?? logged;
-      const all = distinct([...this.names.values(), this.proposals.get(NO_BALLOT)?.logged]);
-      return all.length > 1 ? undefined : (all[0] ?? NOT_LOGGED);
+      const slotValues = distinctValues([
+        ...this.names.values(),
+        this.proposals.get(NO_BALLOT)?.logged,
+      ]);
+      return slotValues.length > 1 ? undefined : (slotValues[0] ?? NOT_LOGGED);
     }
     const name = this.names.get(ballot);
     return logged === undefined || sizeOf(name) === logged ? name : logged;
@@ -127,7 +152,7 @@ class SlotValues {
     const groupOf = new Map<string | undefined, Proposal[]>();
     for (const proposal of ascending) {
       let group = groupOf.get(proposal.sameAs);
-      if (group === undefined || contradicts(proposal.logged, loggedIn(group)))
+      if (group === undefined || contradicts(proposal.logged, firstLoggedValue(group)))
         this.groups.set(proposal, (group = []));
       group.push(proposal);
       groupOf.set(proposal.ballot, group);
@@ -135,12 +160,12 @@ class SlotValues {
   }
 
   private nameOf(origin: Proposal, group: readonly Proposal[]): unknown {
-    const logged = loggedIn(group);
-    if (logged === undefined) return isNew(origin) ? newName(origin) : undefined;
+    const logged = firstLoggedValue(group);
+    if (logged === undefined) return isNewValue(origin) ? nameForNewValue(origin) : undefined;
     if (!isBareSize(logged)) return logged;
-    const earlier = this.bySize.get(logged as string);
-    if (earlier === undefined) return logged;
-    return isNew(origin) ? `${logged as string}, ${newName(origin)}` : earlier;
+    const earlierValue = this.bySize.get(logged as string);
+    if (earlierValue === undefined) return logged;
+    return isNewValue(origin) ? `${logged as string}, ${nameForNewValue(origin)}` : earlierValue;
   }
 
   private name(group: readonly Proposal[], name: unknown): void {
@@ -157,30 +182,36 @@ class SlotValues {
    */
   private nameUnknown(): void {
     const origins = [...this.groups.keys()];
-    const lastNew = origins.map(isNew).lastIndexOf(true);
-    const known = origins.map(({ ballot }) => this.names.get(ballot));
+    const lastNewIndex = origins.map(isNewValue).lastIndexOf(true);
+    const slotProposals = origins.map(({ ballot }) => this.names.get(ballot));
     const decided = this.proposals.get(NO_BALLOT)?.logged;
     for (const [index, origin] of origins.entries()) {
       const group = this.groups.get(origin)!;
-      if (known[index] !== undefined || (index > lastNew && group.length === 1)) continue;
-      const possible = known.filter((_, other) => other < index || !isNew(origins[other]!));
-      const candidates = distinct([...possible, ...(known.includes(decided) ? [] : [decided])]);
+      if (slotProposals[index] !== undefined || (index > lastNewIndex && group.length === 1))
+        continue;
+      const possibleValues = slotProposals.filter(
+        (_, otherIndex) => otherIndex < index || !isNewValue(origins[otherIndex]!),
+      );
+      const candidates = distinctValues([
+        ...possibleValues,
+        ...(slotProposals.includes(decided) ? [] : [decided]),
+      ]);
       if (candidates.length <= 1) this.name(group, candidates[0] ?? NOT_LOGGED);
     }
   }
 }
 
-const loggedIn = (group: readonly Proposal[]): unknown =>
+const firstLoggedValue = (group: readonly Proposal[]): unknown =>
   group.find(({ logged }) => logged !== undefined)?.logged;
 
-/** Logged values take precedence over `sameAs`. */
-function contradicts(one: unknown, other: unknown): boolean {
-  if (one === undefined || other === undefined) return false;
-  if (isBareSize(one) || isBareSize(other)) return sizeOf(one) !== sizeOf(other);
-  return JSON.stringify(one) !== JSON.stringify(other);
+/** Returns true if two logged values differ. Logged values take precedence over `sameAs`. */
+function contradicts(a: unknown, b: unknown): boolean {
+  if (a === undefined || b === undefined) return false;
+  if (isBareSize(a) || isBareSize(b)) return sizeOf(a) !== sizeOf(b);
+  return JSON.stringify(a) !== JSON.stringify(b);
 }
 
-const distinct = (values: readonly unknown[]): unknown[] => [
+const distinctValues = (values: readonly unknown[]): unknown[] => [
   ...new Map(
     values.filter((value) => value !== undefined).map((value) => [JSON.stringify(value), value]),
   ).values(),

@@ -1,69 +1,77 @@
-/** Steps in EDN: one map after the other, or a vector or list of them. */
+/**
+ * Incrementally reads Jepsen history steps in EDN: a sequence of maps, optionally inside one vector
+ * or list.
+ */
 import type { TraceError } from '../../trace/parse/errors.js';
 import { traceError } from '../../trace/parse/errors.js';
 import { show, showText } from '../../trace/parse/show.js';
 import { Cut, EdnReader, NoEdn } from './edn.js';
 import type { Step } from './step.js';
 
-const TYPES: ReadonlySet<unknown> = new Set([':invoke', ':ok', ':fail', ':info']);
-const CLOSING: Readonly<Record<string, string>> = { '[': ']', '(': ')' };
-/** A step has less. */
-const MOST_CHARACTERS = 2 ** 20;
+const STEP_TYPES: ReadonlySet<unknown> = new Set([':invoke', ':ok', ':fail', ':info']);
+const CLOSING_BRACKETS: Readonly<Record<string, string>> = { '[': ']', '(': ')' };
+/** A step longer than this is rejected. */
+const MAX_STEP_LENGTH = 2 ** 20;
 
-type Members = Readonly<Record<string, unknown>>;
+type EdnMap = Readonly<Record<string, unknown>>;
 
-export const isStep = (value: unknown): value is Members =>
-  typeof value === 'object' && value !== null && TYPES.has((value as Members)[':type']);
+export const isStep = (value: unknown): value is EdnMap =>
+  typeof value === 'object' && value !== null && STEP_TYPES.has((value as EdnMap)[':type']);
 
 export class EdnSteps {
-  /** What has not been read, and the line in which it begins. */
+  /** The text that has not been parsed yet. `line` is the line on which it starts. */
   private rest = '';
   private line = 1;
-  /** What ends the collection that the steps are in; `''` outside. */
+  /** The bracket that closes the collection of steps, or `''` outside of one. */
   private closing = '';
 
   constructor(private readonly file: string) {}
 
-  /** The steps that are complete with this text. */
+  /** Adds text and returns the steps that it completes. */
   push(text: string): readonly Step[] {
-    const all = this.rest + text;
-    const reader = new EdnReader(all);
+    const bufferedText = this.rest + text;
+    const reader = new EdnReader(bufferedText);
     const steps: Step[] = [];
-    let read = 0;
-    const readUpTo = (at: number): void => {
+    let consumedOffset = 0;
+    const consumeUpTo = (offset: number): void => {
       for (
-        let end = all.indexOf('\n', read);
-        end >= 0 && end < at;
-        end = all.indexOf('\n', end + 1)
+        let newline = bufferedText.indexOf('\n', consumedOffset);
+        newline >= 0 && newline < offset;
+        newline = bufferedText.indexOf('\n', newline + 1)
       )
         this.line++;
-      read = at;
+      consumedOffset = offset;
     };
     try {
-      for (let next = reader.peek(); next !== ''; next = reader.peek()) {
-        readUpTo(reader.at);
-        const isBracket = next === this.closing || (this.closing === '' && next in CLOSING);
+      for (let nextCharacter = reader.peek(); nextCharacter !== ''; nextCharacter = reader.peek()) {
+        consumeUpTo(reader.at);
+        const isBracket =
+          nextCharacter === this.closing ||
+          (this.closing === '' && nextCharacter in CLOSING_BRACKETS);
         if (isBracket) {
-          this.closing = CLOSING[next] ?? '';
+          this.closing = CLOSING_BRACKETS[nextCharacter] ?? '';
           reader.at++;
         } else steps.push(...this.step(reader.value()));
-        readUpTo(reader.at);
+        consumeUpTo(reader.at);
       }
     } catch (error) {
       if (error instanceof NoEdn) throw this.refusal(showText(error.message));
       if (!(error instanceof Cut)) throw error;
     }
-    this.rest = all.slice(read);
-    if (this.rest.length > MOST_CHARACTERS)
-      throw this.refusal(`something of more than ${MOST_CHARACTERS} characters`);
+    this.rest = bufferedText.slice(consumedOffset);
+    if (this.rest.length > MAX_STEP_LENGTH)
+      throw this.refusal(`something of more than ${MAX_STEP_LENGTH} characters`);
     return steps;
   }
 
-  /** The last ones. */
+  /**
+   * Adds the final text and returns the remaining steps. Throws TRACE_CUT if the history is
+   * truncated.
+   */
   end(text: string): readonly Step[] {
     const steps = this.push(`${text}\n`);
-    const isCut = this.closing !== '' || !new EdnReader(this.rest).isAtEnd();
-    if (isCut)
+    const isTruncated = this.closing !== '' || !new EdnReader(this.rest).isAtEnd();
+    if (isTruncated)
       throw traceError(
         'TRACE_CUT',
         { file: this.file, line: this.line },
@@ -76,14 +84,17 @@ export class EdnSteps {
     return steps;
   }
 
-  /** Whoever is called by no number injects faults, and is no client. */
+  /**
+   * Converts an EDN map to a step. A process without a number, such as `:nemesis`, injects faults
+   * and is ignored.
+   */
   private step(value: unknown): readonly Step[] {
     if (!isStep(value)) throw this.refusal(show(value));
-    const { ':process': process, ':type': type, ':f': f, ':value': told = null } = value;
+    const { ':process': process, ':type': type, ':f': f, ':value': stepValue = null } = value;
     if (typeof process !== 'number' && typeof process !== 'string')
       throw this.refusal('one without :process');
     return typeof process === 'number'
-      ? [{ line: this.line, process, type: type as Step['type'], f: String(f), value: told }]
+      ? [{ line: this.line, process, type: type as Step['type'], f: String(f), value: stepValue }]
       : [];
   }
 

@@ -1,14 +1,15 @@
 /**
- * Values of EDN (https://github.com/edn-format/edn), in which Clojure writes data, as JSON has them: equal values become equal JSON. Keywords are texts with
- * their colon, vectors and lists are arrays. Of a map, keys are texts as in `{":type":":ok"}`. Tags say nothing here.
+ * Parses EDN (https://github.com/edn-format/edn), Clojure's data format, into JSON values, so that
+ * equal EDN values become equal JSON. Keywords become strings with their colon, vectors and lists
+ * become arrays, and map keys become strings, as in `{":type":":ok"}`. Tags are ignored.
  */
 
-/** The text ends before the value does. */
+/** Thrown when the text ends in the middle of a value. */
 export class Cut extends Error {
   override readonly name = 'Cut';
 }
 
-/** No EDN; `at`: where in the text. */
+/** Thrown for invalid EDN. `offset` is the position in the text. */
 export class NoEdn extends Error {
   override readonly name = 'NoEdn';
 
@@ -21,35 +22,38 @@ export class NoEdn extends Error {
 }
 
 const MAX_DEPTH = 64;
-/** White space, commas among it; comments; and `#_`, which leaves out the value after it. */
-const BETWEEN = /(?:[\s,]+|;[^\n]*(?:\n|$))*/y;
-const TEXT = /"(?:[^"\\]|\\[^])*"/y;
-/** A character may be one that ends other tokens: `\(`. */
+/** Matches white space, which includes commas, and comments. */
+const SPACE_AND_COMMENTS = /(?:[\s,]+|;[^\n]*(?:\n|$))*/y;
+const STRING_LITERAL = /"(?:[^"\\]|\\[^])*"/y;
+/** Matches a token. A character literal may consist of a delimiter, as in `\(`. */
 const TOKEN = /\\[^][^\s,;"()[\]{}]*|[^\s,;"()[\]{}]+/y;
 const INTEGER = /^[-+]?[0-9]+N?$/;
 const DECIMAL = /^[-+]?[0-9]+(?:\.[0-9]*)?(?:[eE][-+]?[0-9]+)?M?$/;
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', b: '\b', f: '\f' };
-const CLOSING: Readonly<Record<string, string>> = { '(': ')', '[': ']', '{': '}' };
+const CLOSING_BRACKETS: Readonly<Record<string, string>> = { '(': ')', '[': ']', '{': '}' };
 
 export class EdnReader {
-  /** `at`: where in the text the next value is looked for. */
+  /** `offset` is the position in the text at which to start reading. */
   constructor(
     readonly text: string,
     public at = 0,
   ) {}
 
-  /** The next character that means something; '' at the end. */
+  /**
+   * Skips white space, comments and values discarded with `#_`, and returns the next character, or
+   * '' at the end.
+   */
   peek(): string {
     for (;;) {
-      BETWEEN.lastIndex = this.at;
-      this.at += BETWEEN.exec(this.text)![0].length;
+      SPACE_AND_COMMENTS.lastIndex = this.at;
+      this.at += SPACE_AND_COMMENTS.exec(this.text)![0].length;
       if (!this.text.startsWith('#_', this.at)) return this.text.charAt(this.at);
       this.at += 2;
       this.value();
     }
   }
 
-  /** Nothing but white space and comments follows. */
+  /** Returns true if only white space and comments remain. */
   isAtEnd(): boolean {
     try {
       return this.peek() === '';
@@ -58,65 +62,76 @@ export class EdnReader {
     }
   }
 
-  /** The next value. Throws Cut and NoEdn. */
+  /** Reads the next value. Throws EdnTruncatedError or EdnSyntaxError. */
   value(depth = 0): unknown {
-    const next = this.peek();
-    if (next === '') throw new Cut();
+    const nextCharacter = this.peek();
+    if (nextCharacter === '') throw new Cut();
     if (depth > MAX_DEPTH)
       throw new NoEdn(`collections in each other, more than ${MAX_DEPTH}`, this.at);
-    if (next === '"') return this.string();
-    if (next === '#') return this.tagged(depth);
-    if (next === '{') return mapOf(this.items('}', depth), this.at);
-    if (next in CLOSING) return this.items(CLOSING[next]!, depth);
-    if (next === ')' || next === ']' || next === '}')
-      throw new NoEdn(`a ${next} that closes nothing`, this.at);
-    return atomOf(this.match(TOKEN));
+    if (nextCharacter === '"') return this.string();
+    if (nextCharacter === '#') return this.tagged(depth);
+    if (nextCharacter === '{') return itemsToObject(this.items('}', depth), this.at);
+    if (nextCharacter in CLOSING_BRACKETS)
+      return this.items(CLOSING_BRACKETS[nextCharacter]!, depth);
+    if (nextCharacter === ')' || nextCharacter === ']' || nextCharacter === '}')
+      throw new NoEdn(`a ${nextCharacter} that closes nothing`, this.at);
+    return parseAtom(this.match(TOKEN));
   }
 
   private match(pattern: RegExp): string {
     pattern.lastIndex = this.at;
-    const found = pattern.exec(this.text)?.[0];
-    if (found === undefined) throw new Cut();
-    this.at += found.length;
-    return found;
+    const matchedText = pattern.exec(this.text)?.[0];
+    if (matchedText === undefined) throw new Cut();
+    this.at += matchedText.length;
+    return matchedText;
   }
 
   private string(): string {
-    const raw = this.match(TEXT).slice(1, -1);
+    const raw = this.match(STRING_LITERAL).slice(1, -1);
     return raw.includes('\\')
-      ? raw.replace(/\\(?:u([0-9a-fA-F]{4})|([^]))/g, (_, code: string | undefined, one: string) =>
-          code === undefined ? (ESCAPES[one] ?? one) : String.fromCharCode(parseInt(code, 16)),
+      ? raw.replace(
+          /\\(?:u([0-9a-fA-F]{4})|([^]))/g,
+          (_, code: string | undefined, escapedCharacter: string) =>
+            code === undefined
+              ? (ESCAPES[escapedCharacter] ?? escapedCharacter)
+              : String.fromCharCode(parseInt(code, 16)),
         )
       : raw;
   }
 
-  /** `#{1 2}`, `#"a pattern"`, `#inst "2020-01-01"`. */
+  /**
+   * Reads a value that starts with `#`, such as `#{1 2}`, `#"a pattern"` or `#inst "2020-01-01"`.
+   */
   private tagged(depth: number): unknown {
-    const next = this.text.charAt(++this.at);
-    if (next === '') throw new Cut();
-    // The order of a set is not its own.
-    if (next === '{')
+    const nextCharacter = this.text.charAt(++this.at);
+    if (nextCharacter === '') throw new Cut();
+    // Sets are unordered, so sort their items to make equal sets equal.
+    if (nextCharacter === '{')
       return {
         '#': this.items('}', depth)
           .map((item) => JSON.stringify(item))
           .sort(),
       };
-    if (next !== '"') this.match(TOKEN);
+    if (nextCharacter !== '"') this.match(TOKEN);
     return this.value(depth + 1);
   }
 
-  private items(end: string, depth: number): unknown[] {
+  private items(closingBracket: string, depth: number): unknown[] {
     const items: unknown[] = [];
     this.at++;
-    for (let next = this.peek(); next !== end; next = this.peek())
+    for (
+      let nextCharacter = this.peek();
+      nextCharacter !== closingBracket;
+      nextCharacter = this.peek()
+    )
       items.push(this.value(depth + 1));
     this.at++;
     return items;
   }
 }
 
-function mapOf(items: readonly unknown[], at: number): object {
-  if (items.length % 2 === 1) throw new NoEdn('a map with a key that has no value', at);
+function itemsToObject(items: readonly unknown[], offset: number): object {
+  if (items.length % 2 === 1) throw new NoEdn('a map with a key that has no value', offset);
   const entries: [string, unknown][] = [];
   for (let index = 0; index < items.length; index += 2) {
     const key = items[index];
@@ -125,12 +140,12 @@ function mapOf(items: readonly unknown[], at: number): object {
       items[index + 1],
     ]);
   }
-  // By their keys, so that equal maps are equal texts within sets, too.
-  return Object.fromEntries(entries.sort(([one], [other]) => (one < other ? -1 : 1)));
+  // Sort by key, so that equal maps also serialize equally inside sets.
+  return Object.fromEntries(entries.sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** Numbers that JSON cannot tell apart stay texts. */
-function atomOf(token: string): unknown {
+/** Converts a token to a JSON value. Numbers beyond the safe integer range stay strings. */
+function parseAtom(token: string): unknown {
   if (token === 'nil') return null;
   if (token === 'true' || token === 'false') return token === 'true';
   if (INTEGER.test(token)) {

@@ -8,19 +8,19 @@ import { EdnReader } from './edn.js';
 import { registersIn } from './history.js';
 import { isHistory, stepsIn } from './steps.js';
 
-async function* pieces(text: string, ...ends: readonly number[]): AsyncGenerator<Uint8Array> {
+async function* inChunks(text: string, ...ends: readonly number[]): AsyncGenerator<Uint8Array> {
   const bytes = Buffer.from(text);
-  const cuts = [0, ...[...ends].sort((one, other) => one - other), bytes.length];
+  const cuts = [0, ...[...ends].sort((a, b) => a - b), bytes.length];
   for (let index = 1; index < cuts.length; index++)
     yield await Promise.resolve(bytes.subarray(cuts[index - 1], cuts[index]));
 }
 
-const registers = (text: string): Promise<readonly Trace[]> =>
-  registersIn('history.edn', pieces(text));
+const readRegisters = (text: string): Promise<readonly Trace[]> =>
+  registersIn('history.edn', inChunks(text));
 
-/** Verdicts, and the places of the lines that are wrong. */
-const judged = async (text: string): Promise<string[]> =>
-  (await registers(text)).map((trace) => {
+/** Returns, for each register, its key, its verdict and the location of its first violation. */
+const checkHistory = async (text: string): Promise<string[]> =>
+  (await readRegisters(text)).map((trace) => {
     const { verdict, first } = check(trace);
     return [
       trace.header.id,
@@ -31,8 +31,8 @@ const judged = async (text: string): Promise<string[]> =>
       .join(' ');
   });
 
-/** A value that is read after it was replaced, in all the ways in which Jepsen writes it. */
-const STALE = `{:process 0, :type :invoke, :f :write, :value 1, :index 0}
+/** A history with a stale read. The tests convert it to each format that Jepsen writes. */
+const STALE_READ_EDN = `{:process 0, :type :invoke, :f :write, :value 1, :index 0}
 {:process 0, :type :ok, :f :write, :value 1, :index 1}
 {:process :nemesis, :type :info, :f :start, :value {:n1 #{"n2" "n3"}}}
 {:process 1, :type :invoke, :f :cas, :value [1 2]}
@@ -40,51 +40,57 @@ const STALE = `{:process 0, :type :invoke, :f :write, :value 1, :index 0}
 {:process 0, :type :invoke, :f :read, :value nil}
 {:process 0, :type :ok, :f :read, :value 1}
 `;
-const AS_TEXT = STALE.replace(
+const STALE_READ_TEXT = STALE_READ_EDN.replace(
   /\{:process (\S+), :type (\S+), :f (\S+), :value (\[.*?\]|\{.*?\}\}?|[^,}]+).*/g,
   '$1\t$2\t$3\t$4',
 );
 
 describe('histories of one register', () => {
   test.each([
-    ['a step a line', STALE, 7],
-    ['a vector', `[${STALE}]`, 7],
-    ['a list, with comments', `; from a test\n(${STALE.replace('\n', ' ; a write\n')})`, 8],
-    ['records', STALE.replaceAll('{:process', '#jepsen.history.Op{:process'), 7],
-    ['history.txt', AS_TEXT, 7],
+    ['a step a line', STALE_READ_EDN, 7],
+    ['a vector', `[${STALE_READ_EDN}]`, 7],
     [
-      'a log of Jepsen',
-      `2026-01-01 INFO [main] jepsen.core - Running\n${AS_TEXT.replace(/^/gm, 'INFO  jepsen.util - ')}`,
+      'a list, with comments',
+      `; from a test\n(${STALE_READ_EDN.replace('\n', ' ; a write\n')})`,
       8,
     ],
-  ])('%s', async (_, text, line) => {
+    ['records', STALE_READ_EDN.replaceAll('{:process', '#jepsen.history.Op{:process'), 7],
+    ['history.txt', STALE_READ_TEXT, 7],
+    [
+      'a log of Jepsen',
+      `2026-01-01 INFO [main] jepsen.core - Running\n${STALE_READ_TEXT.replace(/^/gm, 'INFO  jepsen.util - ')}`,
+      8,
+    ],
+  ])('finds a stale read in this format: %s', async (_, text, line) => {
     expect(isHistory(text)).toBe(true);
-    expect(await judged(text)).toEqual([`unsafe history.edn:${line}`]);
-    expect(await judged(text.replace(/(:ok(?:, :f)?\s+:read(?:, :value)?\s+)1/, '$12'))).toEqual([
-      'conforms',
-    ]);
+    expect(await checkHistory(text)).toEqual([`unsafe history.edn:${line}`]);
+    expect(
+      await checkHistory(text.replace(/(:ok(?:, :f)?\s+:read(?:, :value)?\s+)1/, '$12')),
+    ).toEqual(['conforms']);
   });
 
-  it('what failed had no effect, and what nobody knows may have one', async () => {
-    const after = (type: string): string =>
+  it('treats a failed write as having no effect, and an indeterminate one as possibly applied', async () => {
+    const historyWithOutcome = (type: string): string =>
       `0 :invoke :write 3\n0 ${type} :write :timed-out\n1 :invoke :read nil\n1 :ok :read 3\n`;
-    expect([await judged(after(':info')), await judged(after(':fail'))]).toEqual([
-      ['conforms'],
-      ['unsafe history.edn:4'],
-    ]);
+    expect([
+      await checkHistory(historyWithOutcome(':info')),
+      await checkHistory(historyWithOutcome(':fail')),
+    ]).toEqual([['conforms'], ['unsafe history.edn:4']]);
   });
 
-  it('at first there is nothing, or a zero, and nothing else', async () => {
-    for (const [found, verdict] of [
+  it('accepts only nil or 0 as the initial value', async () => {
+    for (const [readValue, verdict] of [
       ['nil', 'conforms'],
       ['0', 'conforms'],
       ['3', 'unsafe history.edn:2'],
     ])
-      expect(await judged(`1 :invoke :read nil\n1 :ok :read ${found}\n`)).toEqual([verdict]);
+      expect(await checkHistory(`1 :invoke :read nil\n1 :ok :read ${readValue}\n`)).toEqual([
+        verdict,
+      ]);
   });
 
-  it('is a trace that can be written and read', async () => {
-    for (const { header, events } of await registers(STALE))
+  it('yields a trace that can be written and read back', async () => {
+    for (const { header, events } of await readRegisters(STALE_READ_EDN))
       expect(
         check(
           traceIn(
@@ -99,25 +105,25 @@ describe('histories of one register', () => {
 });
 
 describe('histories of many registers', () => {
-  it('have a trace for each key', async () => {
-    const keyed =
+  it('yields one trace for each key', async () => {
+    const keyedHistory =
       '0 :invoke :write [:x 1]\n0 :ok :write [:x 1]\n1 :invoke :cas [:y [0 1]]\n1 :ok :cas [:y [0 1]]\n0 :invoke :read [:x nil]\n0 :ok :read [:x 2]\n';
-    expect(await judged(keyed)).toEqual([':x unsafe history.edn:6', ':y conforms']);
+    expect(await checkHistory(keyedHistory)).toEqual([':x unsafe history.edn:6', ':y conforms']);
   });
 
-  it('pairs are values where reads begin without a key', async () => {
+  it('treats pairs as values if reads are invoked without a key', async () => {
     expect(
-      await judged(
+      await checkHistory(
         '0 :invoke :write [1 2]\n0 :ok :write [1 2]\n1 :invoke :read nil\n1 :ok :read [1 2]\n',
       ),
     ).toEqual(['conforms']);
   });
 
-  it('transactions of one operation are operations', async () => {
+  it('treats a transaction with one operation as that operation', async () => {
     const step = (type: string, value: string): string =>
       `{:process 0, :type ${type}, :f :txn, :value ${value}}\n`;
     expect(
-      await judged(
+      await checkHistory(
         step(':invoke', '[[:w 5 1]]') +
           step(':ok', '[[:w 5 1]]') +
           step(':invoke', '[]') +
@@ -129,20 +135,20 @@ describe('histories of many registers', () => {
   });
 });
 
-it('without clients, nothing is put to the test', async () => {
-  expect(await judged('{:process :nemesis, :type :info, :f :start, :value nil}')).toEqual([
+it('a history without clients is inconclusive', async () => {
+  expect(await checkHistory('{:process :nemesis, :type :info, :f :start, :value nil}')).toEqual([
     'inconclusive',
   ]);
 });
 
-describe('what is none', () => {
+describe('invalid histories', () => {
   test.each([
     ['{:valid? false, :configs ({:type :ok})}'],
     ['{"format":"paxos-trace"}'],
     ['INFO listening on :8080'],
     ['[2026-01-01 10:00:00] INFO :ok'],
     [''],
-  ])('%s is not taken for a history', (text) => expect(isHistory(text)).toBe(false));
+  ])('%s is not detected as a history', (text) => expect(isHistory(text)).toBe(false));
 
   test.each([
     ['BAD_VALUE', 1, '0 :invoke :append 3\n'],
@@ -161,8 +167,8 @@ describe('what is none', () => {
       '{:process 0, :type :invoke, :f :read, :value nil}\n{:process 0, :type :ok, :f',
     ],
     ['TRACE_CUT', undefined, '[{:process 0, :type :invoke, :f :read, :value nil}'],
-  ])('%s, line %s: %j', async (code, line, text) => {
-    const error = await registers(text).then(
+  ])('reports %s at line %s for %j', async (code, line, text) => {
+    const error = await readRegisters(text).then(
       () => null,
       (thrown: unknown) => thrown as { code: string; location: { line?: number } },
     );
@@ -171,10 +177,10 @@ describe('what is none', () => {
   });
 });
 
-it('EDN: equal values are equal JSON', () => {
-  const read = (text: string): unknown => new EdnReader(text).value();
+it('parses equal EDN values to equal JSON', () => {
+  const parseEdn = (text: string): unknown => new EdnReader(text).value();
   expect(
-    read(
+    parseEdn(
       '[nil true -7 +7 1.5 9007199254740993 "a\\n\\u0041" :k/x sym \\( #_ 3 #inst "2020" (1, 2)]',
     ),
   ).toEqual([
@@ -191,24 +197,24 @@ it('EDN: equal values are equal JSON', () => {
     '2020',
     [1, 2],
   ]);
-  for (const [one, other] of [
+  for (const [a, b] of [
     ['#{1 2 :a}', '#{:a 2 1}'],
     ['{:a 1 "b" 2}', '{"b" 2, :a 1}'],
     ['#{{:a 1 :b 2}}', '#{{:b 2 :a 1}}'],
   ])
-    expect(JSON.stringify(read(one!))).toBe(JSON.stringify(read(other!)));
+    expect(JSON.stringify(parseEdn(a!))).toBe(JSON.stringify(parseEdn(b!)));
 });
 
-it('a long one is read the same wherever its pieces end (60 ways)', async () => {
+it('reads a long history identically for any chunk boundaries (60 splits)', async () => {
   const stepsOf = async (input: AsyncIterable<Uint8Array>): Promise<object[]> => {
-    const found: object[] = [];
-    for await (const some of stepsIn(input, 'history.edn')) found.push(...some);
-    return found;
+    const readValue: object[] = [];
+    for await (const batch of stepsIn(input, 'history.edn')) readValue.push(...batch);
+    return readValue;
   };
-  for (const text of [`; é\n[${STALE.repeat(250)}]`, AS_TEXT.repeat(400)]) {
-    const whole = await stepsOf(pieces(text));
-    expect(whole.length % 6).toBe(0);
-    expect(whole.at(-1)).toMatchObject({
+  for (const text of [`; é\n[${STALE_READ_EDN.repeat(250)}]`, STALE_READ_TEXT.repeat(400)]) {
+    const unsplitSteps = await stepsOf(inChunks(text));
+    expect(unsplitSteps.length % 6).toBe(0);
+    expect(unsplitSteps.at(-1)).toMatchObject({
       line: text.trimEnd().split('\n').length - (text.endsWith(']') ? 1 : 0),
       f: ':read',
       value: 1,
@@ -217,7 +223,7 @@ it('a long one is read the same wherever its pieces end (60 ways)', async () => 
       fc.asyncProperty(
         fc.array(fc.nat(Buffer.byteLength(text)), { maxLength: 4 }),
         async (ends) => {
-          expect(await stepsOf(pieces(text, ...ends))).toEqual(whole);
+          expect(await stepsOf(inChunks(text, ...ends))).toEqual(unsplitSteps);
         },
       ),
       { numRuns: 30 },

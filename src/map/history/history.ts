@@ -1,6 +1,7 @@
 /**
- * Histories of Jepsen tests, as traces in which only clients act: one for each register. steps.ts reads what clients did and were told (edn-steps.ts and
- * edn.ts, where it is in EDN), operations.ts says what that means for a register; here it becomes events.
+ * Converts a Jepsen history to one trace per register, in which only clients log events. steps.ts
+ * reads the invocations and completions (with edn-steps.ts and edn.ts for EDN), and operations.ts
+ * interprets them as register operations.
  */
 import { traceError } from '../../trace/parse/errors.js';
 import type { Trace, TracedEvent } from '../../trace/trace.js';
@@ -10,40 +11,47 @@ import { areKeyed, foundBy, operationOf } from './operations.js';
 import type { Step } from './step.js';
 import { stepsIn } from './steps.js';
 
-/** Of all registers of a file. */
-const MOST_STEPS = 4_000_000;
+/** The maximum number of steps in a file, across all registers. */
+const MAX_STEPS = 4_000_000;
 
-/** What clients did with one register. */
-interface Register {
+/** The client events of one register. */
+interface RegisterHistory {
   readonly clients: Set<string>;
-  /** Somebody found no value. */
+  /** True if a successful read or compare-and-set found the register empty. */
   isFoundEmpty: boolean;
   readonly events: TracedEvent[];
 }
 
-const newRegister = (): Register => ({ clients: new Set(), isFoundEmpty: false, events: [] });
+const newRegister = (): RegisterHistory => ({
+  clients: new Set(),
+  isFoundEmpty: false,
+  events: [],
+});
 
-/** The registers of a history. Throws TraceError for what is none of registers. */
+/**
+ * Returns one trace for each register in a history. Throws a TraceError if it is not a valid
+ * register history.
+ */
 export async function registersIn(
   file: string,
   input: AsyncIterable<Uint8Array>,
 ): Promise<readonly Trace[]> {
   const steps: Step[] = [];
-  for await (const some of stepsIn(input, file)) {
-    for (const step of some) steps.push(step);
-    if (steps.length > MOST_STEPS)
+  for await (const batch of stepsIn(input, file)) {
+    for (const step of batch) steps.push(step);
+    if (steps.length > MAX_STEPS)
       throw traceError(
         'TOO_MANY_EVENTS',
         { file },
         {
-          expected: `a history of at most ${MOST_STEPS} steps`,
+          expected: `a history of at most ${MAX_STEPS} steps`,
           got: 'more',
           hint: 'check a part of its registers at a time',
         },
       );
   }
-  const registers = registersOf(steps, file);
-  // Clients that did nothing put nothing to the test, and that is a verdict, too.
+  const registers = groupByRegister(steps, file);
+  // A history without client operations still gets a trace, and so an inconclusive verdict.
   if (registers.size === 0) registers.set('', newRegister());
   return [...registers].map(([key, register]) => ({
     file,
@@ -54,14 +62,15 @@ export async function registersIn(
   }));
 }
 
-/** By their keys. */
-function registersOf(steps: readonly Step[], file: string): Map<string, Register> {
-  const registers = new Map<string, Register>();
-  const open = new Map<number, Operation | null>();
+/** Groups the steps into events by register key. */
+function groupByRegister(steps: readonly Step[], file: string): Map<string, RegisterHistory> {
+  const registers = new Map<string, RegisterHistory>();
+  const pendingByProcess = new Map<number, Operation | null>();
   const isKeyed = areKeyed(steps);
   for (const [index, step] of steps.entries()) {
     const { process, type, line } = step;
-    const operation = type === ':invoke' ? operationOf(step, isKeyed, file) : open.get(process);
+    const operation =
+      type === ':invoke' ? operationOf(step, isKeyed, file) : pendingByProcess.get(process);
     if (operation === undefined && type === ':ok')
       throw traceError(
         'BAD_VALUE',
@@ -72,29 +81,29 @@ function registersOf(steps: readonly Step[], file: string): Map<string, Register
           hint: 'a history is judged from its beginning on',
         },
       );
-    if (type === ':invoke') open.set(process, operation!);
-    else open.delete(process);
+    if (type === ':invoke') pendingByProcess.set(process, operation!);
+    else pendingByProcess.delete(process);
     if (operation == null) continue;
     let register = registers.get(operation.key);
     if (register === undefined) registers.set(operation.key, (register = newRegister()));
     const at = String(process);
     register.clients.add(at);
-    register.isFoundEmpty ||= type === ':ok' && findsNothing(operation, step);
-    const said = type === ':invoke' ? operation.wanted : answerTo(operation, step);
+    register.isFoundEmpty ||= type === ':ok' && findsRegisterEmpty(operation, step);
+    const eventFields = type === ':invoke' ? operation.wanted : completionFields(operation, step);
     register.events.push({
       line: index + 2,
-      event: { at, ...said, loc: `${file}:${line}` } as TraceEvent,
+      event: { at, ...eventFields, loc: `${file}:${line}` } as TraceEvent,
     });
   }
   return registers;
 }
 
-const findsNothing = (operation: Operation, step: Step): boolean =>
+const findsRegisterEmpty = (operation: Operation, step: Step): boolean =>
   operation.wanted.does === 'read'
     ? foundBy(operation, step) === null
     : operation.wanted.expected === null;
 
-function answerTo(operation: Operation, step: Step): object {
+function completionFields(operation: Operation, step: Step): object {
   if (step.type === ':fail') return { kind: 'failed' };
   if (step.type === ':info') return { kind: 'unknown' };
   return {
@@ -103,10 +112,10 @@ function answerTo(operation: Operation, step: Step): object {
   };
 }
 
-/** The register itself is a node that logs nothing. */
+/** Builds a register's trace header. The register itself is a node that logs nothing. */
 const headerOf = (
   key: string,
-  { clients, isFoundEmpty }: Register,
+  { clients, isFoundEmpty }: RegisterHistory,
 ): TraceHeader & { readonly 'x-mapped': true } => ({
   format: 'paxos-trace',
   version: '1.1',
@@ -122,8 +131,8 @@ const headerOf = (
   complete: ['propose'],
   durable: 'before-send',
   source: { implementation: 'clients of a Jepsen test' },
-  // Nothing was written. Some systems have a zero then, and whoever finds none cannot tell.
+  // Some systems read an unwritten register as 0, so assume that unless a client found it empty.
   initial: isFoundEmpty ? null : 0,
-  // Reports show where the history says it, not these lines.
+  // Makes reports cite the history's lines instead of the generated ones.
   'x-mapped': true,
 });

@@ -1,31 +1,31 @@
-/** What a step of a history wants of which register. */
+/** Interprets the steps of a Jepsen history as register operations. */
 import type { TraceError } from '../../trace/parse/errors.js';
 import { traceError } from '../../trace/parse/errors.js';
 import { show } from '../../trace/parse/show.js';
 import type { Step } from './step.js';
 
 export interface Operation {
-  /** Of its register; '' if there is only one. */
+  /** The register's key, or '' if the history has only one register. */
   readonly key: string;
   readonly wanted: {
     readonly kind: 'propose';
-    readonly does: Does;
+    readonly does: OperationType;
     readonly value: unknown;
     readonly expected?: unknown;
   };
-  /** Where its value is in what a step tells. */
+  /** The layout of the step's `:value`, which determines where the register's value is. */
   readonly form: 'plain' | 'keyed' | 'transaction';
 }
 
-type Does = 'read' | 'write' | 'compare-and-set';
+type OperationType = 'read' | 'write' | 'compare-and-set';
 
-const FUNCTIONS: ReadonlyMap<unknown, Does> = new Map([
+const OPERATION_TYPES: ReadonlyMap<unknown, OperationType> = new Map([
   [':read', 'read'],
   [':write', 'write'],
   [':cas', 'compare-and-set'],
 ]);
-/** Those of a transaction. */
-const SHORT: ReadonlyMap<unknown, Does> = new Map([
+/** The operation types within a transaction. */
+const TRANSACTION_OPERATION_TYPES: ReadonlyMap<unknown, OperationType> = new Map([
   [':r', 'read'],
   [':w', 'write'],
 ]);
@@ -33,67 +33,83 @@ const SHORT: ReadonlyMap<unknown, Does> = new Map([
 const isPair = (value: unknown): value is readonly [unknown, unknown] =>
   Array.isArray(value) && value.length === 2;
 
-/** Many registers, with `[key value]` for a value: then reads begin with `[key nil]`. */
+/**
+ * Returns true if the history has many registers, with values of the form `[key value]`. Reads are
+ * then invoked with `[key nil]`.
+ */
 export function areKeyed(steps: readonly Step[]): boolean {
-  const begun = steps.filter(({ type }) => type === ':invoke');
-  const reads = begun.filter(({ f }) => f === ':read');
+  const invocations = steps.filter(({ type }) => type === ':invoke');
+  const reads = invocations.filter(({ f }) => f === ':read');
   if (reads.length > 0) return reads.every(({ value }) => isPair(value) && value[1] === null);
-  const swaps = begun.filter(({ f }) => f === ':cas');
-  return swaps.length > 0 && swaps.every(({ value }) => isPair(value) && isPair(value[1]));
+  const casInvocations = invocations.filter(({ f }) => f === ':cas');
+  return (
+    casInvocations.length > 0 &&
+    casInvocations.every(({ value }) => isPair(value) && isPair(value[1]))
+  );
 }
 
-/** What a client wants that begins an operation; null: nothing. Throws TraceError for what registers do not do. */
+/**
+ * Returns the operation that a step invokes, or null for an empty transaction. Throws a TraceError
+ * if it is not a register operation.
+ */
 export function operationOf(step: Step, isKeyed: boolean, file: string): Operation | null {
-  const refuse = (expected: string, hint: string): TraceError =>
+  const createError = (expected: string, hint: string): TraceError =>
     traceError(
       'BAD_VALUE',
       { file, line: step.line },
       { expected, got: `${show(step.f)} of ${show(step.value)}`, hint },
     );
   if (step.f === ':txn') {
-    const parts = Array.isArray(step.value) ? (step.value as unknown[]) : [];
-    if (parts.length === 0) return null;
-    const [does, key, value] = Array.isArray(parts[0]) ? (parts[0] as unknown[]) : [];
-    if (parts.length > 1 || !SHORT.has(does))
-      throw refuse(
+    const microOperations = Array.isArray(step.value) ? (step.value as unknown[]) : [];
+    if (microOperations.length === 0) return null;
+    const [operationType, key, value] = Array.isArray(microOperations[0])
+      ? (microOperations[0] as unknown[])
+      : [];
+    if (microOperations.length > 1 || !TRANSACTION_OPERATION_TYPES.has(operationType))
+      throw createError(
         'a transaction of a single :r or :w',
         'what transactions of several operations see is judged by Elle (https://github.com/jepsen-io/elle)',
       );
-    return { key: keyText(key), wanted: wantedBy(SHORT.get(does)!, value), form: 'transaction' };
+    return {
+      key: formatKey(key),
+      wanted: createRequest(TRANSACTION_OPERATION_TYPES.get(operationType)!, value),
+      form: 'transaction',
+    };
   }
-  const does = FUNCTIONS.get(step.f);
-  if (does === undefined)
-    throw refuse(
+  const operationType = OPERATION_TYPES.get(step.f);
+  if (operationType === undefined)
+    throw createError(
       'an operation of a register: :read, :write or :cas',
       'other objects than registers are not judged',
     );
   if (isKeyed && !isPair(step.value))
-    throw refuse(
+    throw createError(
       '[key value], as in the reads of this history',
       'all registers of a history have keys, or it has a single one',
     );
   const value: unknown = isKeyed ? (step.value as readonly unknown[])[1] : step.value;
-  if (does === 'compare-and-set' && !isPair(value))
-    throw refuse('[expected new]', 'a :cas puts the second value in place of the first');
+  if (operationType === 'compare-and-set' && !isPair(value))
+    throw createError('[expected new]', 'a :cas puts the second value in place of the first');
   return {
-    key: isKeyed ? keyText((step.value as readonly unknown[])[0]) : '',
-    wanted: wantedBy(does, value),
+    key: isKeyed ? formatKey((step.value as readonly unknown[])[0]) : '',
+    wanted: createRequest(operationType, value),
     form: isKeyed ? 'keyed' : 'plain',
   };
 }
 
-function wantedBy(does: Does, value: unknown): Operation['wanted'] {
-  if (does === 'read') return { kind: 'propose', does, value: null };
-  if (does === 'write') return { kind: 'propose', does, value };
-  const [expected, next] = value as readonly [unknown, unknown];
-  return { kind: 'propose', does, value: next, expected };
+function createRequest(operationType: OperationType, value: unknown): Operation['wanted'] {
+  if (operationType === 'read') return { kind: 'propose', does: operationType, value: null };
+  if (operationType === 'write') return { kind: 'propose', does: operationType, value };
+  const [expected, newValue] = value as readonly [unknown, unknown];
+  return { kind: 'propose', does: operationType, value: newValue, expected };
 }
 
-const keyText = (key: unknown): string => (typeof key === 'string' ? key : JSON.stringify(key));
+const formatKey = (key: unknown): string => (typeof key === 'string' ? key : JSON.stringify(key));
 
-/** What a read found, by the step that ends it. */
+/** Returns the value that a read observed, given its completion step. */
 export function foundBy({ form }: Operation, { value }: Step): unknown {
   if (form === 'plain') return value;
-  const told = form === 'transaction' && Array.isArray(value) ? (value as unknown[])[0] : value;
-  return Array.isArray(told) ? ((told as unknown[]).at(-1) ?? null) : null;
+  const keyedValue =
+    form === 'transaction' && Array.isArray(value) ? (value as unknown[])[0] : value;
+  return Array.isArray(keyedValue) ? ((keyedValue as unknown[]).at(-1) ?? null) : null;
 }

@@ -1,10 +1,10 @@
-/** A client begins an operation, or is told what came of it. */
+/** One entry of a Jepsen history: a client invokes an operation or learns its outcome. */
 export interface Step {
   readonly line: number;
   readonly process: number;
   readonly type: ':invoke' | ':ok' | ':fail' | ':info';
-  /** `:read`, ... */
+  /** The operation, such as `:read`. */
   readonly f: string;
-  /** As JSON has it. */
+  /** The step's value, converted from EDN to JSON. */
   readonly value: unknown;
 }

@@ -1,15 +1,18 @@
-/** Steps of a Jepsen test: clients begin operations, and are told what came of them. In EDN (`history.edn`), or as lines among others (`history.txt`, `jepsen.log`). */
+/**
+ * Reads the steps of a Jepsen history, either from EDN (`history.edn`) or from lines of text
+ * (`history.txt`, `jepsen.log`).
+ */
 import { EdnReader } from './edn.js';
 import { EdnSteps, isStep } from './edn-steps.js';
 import type { Step } from './step.js';
 
-/** Process, type, function, and the value with whatever follows. */
-const LINE = /(?:^|\s)([0-9]+)\s+(:invoke|:ok|:fail|:info)\s+(:[^\s]+)\s+([^]*)$/;
-const IN_EDN = /^(?:[\s,\ufeff]|;[^\n]*\n)*[[(]?(?:[\s,]|;[^\n]*\n)*(?:#[\w.]+\s*)?\{/;
+/** Matches a step in text form: process, type, function, and the value with anything after it. */
+const TEXT_STEP = /(?:^|\s)([0-9]+)\s+(:invoke|:ok|:fail|:info)\s+(:[^\s]+)\s+([^]*)$/;
+const EDN_START = /^(?:[\s,\ufeff]|;[^\n]*\n)*[[(]?(?:[\s,]|;[^\n]*\n)*(?:#[\w.]+\s*)?\{/;
 
-/** Whether a file that begins like this is such a history. */
+/** Returns true if a file that starts with this text is a Jepsen history. */
 export function isHistory(beginning: string): boolean {
-  if (!IN_EDN.test(beginning)) return beginning.split('\n').some((line) => LINE.test(line));
+  if (!EDN_START.test(beginning)) return beginning.split('\n').some((line) => TEXT_STEP.test(line));
   const reader = new EdnReader(beginning);
   try {
     if (reader.peek() === '[' || reader.peek() === '(') reader.at++;
@@ -19,30 +22,33 @@ export function isHistory(beginning: string): boolean {
   }
 }
 
-/** The steps of clients, some at a time. Throws TraceError for what is none of a history, with its line. */
+/**
+ * Yields the clients' steps in batches. Throws a TraceError with the line if the history is
+ * invalid.
+ */
 export async function* stepsIn(
   input: AsyncIterable<Uint8Array>,
   file: string,
 ): AsyncGenerator<readonly Step[]> {
   const decoder = new TextDecoder();
-  const stepsOf = (text: string): EdnSteps | TextSteps =>
-    IN_EDN.test(text) ? new EdnSteps(file) : new TextSteps();
-  let steps: EdnSteps | TextSteps | undefined;
+  const createStepReader = (text: string): EdnSteps | TextStepReader =>
+    EDN_START.test(text) ? new EdnSteps(file) : new TextStepReader();
+  let stepReader: EdnSteps | TextStepReader | undefined;
   let text = '';
   for await (const chunk of input) {
     text += decoder.decode(chunk, { stream: true });
-    if (steps === undefined && text.length < ENOUGH) continue;
-    steps ??= stepsOf(text);
-    yield steps.push(text);
+    if (stepReader === undefined && text.length < FORMAT_SAMPLE_LENGTH) continue;
+    stepReader ??= createStepReader(text);
+    yield stepReader.push(text);
     text = '';
   }
-  yield (steps ?? stepsOf(text)).end(text + decoder.decode());
+  yield (stepReader ?? createStepReader(text)).end(text + decoder.decode());
 }
 
-/** Characters, to tell what it is written in. */
-const ENOUGH = 2 ** 16;
+/** The number of characters to read before deciding between EDN and text. */
+const FORMAT_SAMPLE_LENGTH = 2 ** 16;
 
-class TextSteps {
+class TextStepReader {
   private rest = '';
   private line = 0;
 
@@ -58,7 +64,7 @@ class TextSteps {
 
   private step(text: string): readonly Step[] {
     this.line++;
-    const [, process, type, f, value] = LINE.exec(text) ?? [];
+    const [, process, type, f, value] = TEXT_STEP.exec(text) ?? [];
     return process === undefined
       ? []
       : [
@@ -67,14 +73,16 @@ class TextSteps {
             process: Number(process),
             type: type as Step['type'],
             f: f!,
-            value: valueIn(value!),
+            value: parseStepValue(value!),
           },
         ];
   }
 }
 
-/** Behind a failure there may be anything. */
-function valueIn(text: string): unknown {
+/**
+ * Parses a step's value as EDN, or else returns its text. A failed step may carry arbitrary text.
+ */
+function parseStepValue(text: string): unknown {
   try {
     return new EdnReader(text).value();
   } catch {

@@ -1,41 +1,47 @@
-/** What a log of JSON or CSV is made of: which field or column says what happened, which one who did it, and what else comes with each message. */
+/**
+ * Guesses the structure of a JSON or CSV log file: which field holds the message, which names the
+ * node, and which others accompany each message.
+ */
 import type { LogRecord } from '../records.js';
 
 type Fields = LogRecord['fields'];
 
-/** What a first map says of such a log. */
+/** The guessed roles of a structured log file's fields. */
 export interface FieldsOfLog {
-  /** The field that says what happened. */
+  /** The field that holds the message. */
   readonly text: string;
   /** The field that names the node. */
   readonly at: string | undefined;
-  /** By message: the fields that come with it, and not with all. */
+  /**
+   * Returns the fields that accompany a message, excluding those that loggers add to every line.
+   */
   readonly fieldsOf: (text: string) => readonly string[];
   readonly isNumber: (field: string) => boolean;
 }
 
-interface Column {
+interface ColumnStatistics {
   count: number;
-  /** Not more than it takes to know that there are many. */
+  /** The distinct values, collected only up to MAX_DISTINCT_VALUES. */
   readonly values: Set<string>;
-  /** By value, the sets of fields that came with it. */
+  /** For each value, the sets of field names that occurred with it. */
   readonly company: Map<string, Set<string>>;
   isNumber: boolean;
 }
 
-/** How a log is to be read, from its first lines. */
-export function inputOf([first = '', second = '', ...more]: readonly string[]):
+/** Guesses the input format of a log file from its first lines. */
+export function inputOf([first = '', second = '', ...laterLines]: readonly string[]):
   'lines' | 'json' | 'csv' {
-  const lines = [first, second, ...more].filter((line) => line.trim() !== '');
+  const lines = [first, second, ...laterLines].filter((line) => line.trim() !== '');
   if (
     lines.filter((line) => /^[^{]*\{.*\}\s*$/.test(line) && isJson(line.slice(line.indexOf('{'))))
       .length >=
-    NEARLY_ALL * lines.length
+    MIN_COMMON_SHARE * lines.length
   )
     return 'json';
   const separator = [',', ';', '\t', '|'].find(
-    (each) =>
-      first.split(each).length >= 3 && second.split(each).length >= first.split(each).length,
+    (candidate) =>
+      first.split(candidate).length >= 3 &&
+      second.split(candidate).length >= first.split(candidate).length,
   );
   return separator !== undefined &&
     first.split(separator).every((name) => /^\s*"?[A-Za-z_][\w .-]*"?\s*$/.test(name))
@@ -52,39 +58,52 @@ function isJson(text: string): boolean {
   }
 }
 
-/** A pattern for the first line of a record, if many lines are indented below others. */
+/** Returns a pattern for the first line of a record if many lines are indented continuations. */
 export const beginOf = (lines: readonly string[]): string | undefined =>
   lines.filter((line) => /^\s+\S/.test(line)).length > lines.length / 4 &&
   lines.some((line) => /^\S/.test(line))
     ? '^\\S'
     : undefined;
 
-const MANY = 60;
-/** Of all lines, at least: others are printed between those of JSON. */
-const NEARLY_ALL = 0.8;
-const SAYS_WHAT = /^(?:event|msg|message|kind|type|action|op|what|step)$/;
-const SAYS_WHO = /^(?:at|host(?:name)?|node(?:_?id)?|server|replica|member|instance|pod|self|me)$/i;
+const MAX_DISTINCT_VALUES = 60;
+/**
+ * The share of lines that counts as all of them. Programs print other text between their JSON
+ * lines.
+ */
+const MIN_COMMON_SHARE = 0.8;
+const MESSAGE_FIELD_NAME = /^(?:event|msg|message|kind|type|action|op|what|step)$/;
+const NODE_FIELD_NAME =
+  /^(?:at|host(?:name)?|node(?:_?id)?|server|replica|member|instance|pod|self|me)$/i;
 
-const last = (field: string): string => field.slice(field.lastIndexOf('.') + 1);
-/** Numbers within a message vary, and do not make it another one. */
+const lastSegment = (field: string): string => field.slice(field.lastIndexOf('.') + 1);
+/** Replaces numbers by 0, so that messages that differ only in numbers compare equal. */
 const withoutNumbers = (text: string): string => text.replace(/[0-9]+/g, '0');
 
-/** Null for a log of plain text. */
+/** Guesses the roles of the records' fields. Returns null for a plain-text log file. */
 export function formOf(records: readonly LogRecord[]): FieldsOfLog | null {
   const rows = records
-    .map(({ fields }) => filled(fields))
+    .map(({ fields }) => withoutEmptyCells(fields))
     .filter((fields) => Object.keys(fields).length > 0);
-  if (rows.length === 0 || rows.length < NEARLY_ALL * records.length) return null;
+  if (rows.length === 0 || rows.length < MIN_COMMON_SHARE * records.length) return null;
   const columns = columnsOf(rows);
   const isCommon = (field: string): boolean =>
-    columns.get(field)!.count >= NEARLY_ALL * rows.length;
-  const isTelling = ([field, { values, isNumber }]: readonly [string, Column]): boolean =>
-    isCommon(field) && !isNumber && values.size > 1 && values.size < MANY;
-  const telling = [...columns].filter(isTelling).sort((one, other) => rankOf(other) - rankOf(one));
-  const text = telling[0]?.[0] ?? (columns.has('message') ? 'message' : 'msg');
+    columns.get(field)!.count >= MIN_COMMON_SHARE * rows.length;
+  const isCategorical = ([field, { values, isNumber }]: readonly [
+    string,
+    ColumnStatistics,
+  ]): boolean =>
+    isCommon(field) && !isNumber && values.size > 1 && values.size < MAX_DISTINCT_VALUES;
+  const categoricalColumns = [...columns]
+    .filter(isCategorical)
+    .sort((a, b) => messageColumnScore(b) - messageColumnScore(a));
+  const text = categoricalColumns[0]?.[0] ?? (columns.has('message') ? 'message' : 'msg');
   const at =
-    telling.find(([field]) => field !== text && SAYS_WHO.test(last(field)))?.[0] ??
-    [...columns.keys()].find((field) => isCommon(field) && SAYS_WHO.test(last(field)));
+    categoricalColumns.find(
+      ([field]) => field !== text && NODE_FIELD_NAME.test(lastSegment(field)),
+    )?.[0] ??
+    [...columns.keys()].find(
+      (field) => isCommon(field) && NODE_FIELD_NAME.test(lastSegment(field)),
+    );
   return {
     text,
     at,
@@ -97,37 +116,45 @@ export function formOf(records: readonly LogRecord[]): FieldsOfLog | null {
         ),
       ].filter(
         (field) =>
-          field !== '' && field !== text && field !== at && isOfEvents(field, columns.get(field)!),
+          field !== '' &&
+          field !== text &&
+          field !== at &&
+          isEventField(field, columns.get(field)!),
       ),
     isNumber: (field) => columns.get(field)?.isNumber === true,
   };
 }
 
-/** Empty cells say nothing. */
-const filled = (fields: Fields): Fields =>
+/** Drops empty cells. */
+const withoutEmptyCells = (fields: Fields): Fields =>
   Object.fromEntries(Object.entries(fields).filter(([, text]) => text !== ''));
 
-/** Not what loggers add to every line. */
-const ADDED =
+/** Matches the names of fields that loggers add to every line. */
+const LOGGER_FIELD_NAME =
   /^(?:time|timestamp|ts|when|date|level|lvl|severity|pid|tid|thread|logger|caller|svc|service|app|v)$/i;
-const isOfEvents = (field: string, { values, isNumber }: Column): boolean =>
-  !ADDED.test(last(field)) && (isNumber || values.size > 1 || !SAYS_WHO.test(last(field)));
+const isEventField = (field: string, { values, isNumber }: ColumnStatistics): boolean =>
+  !LOGGER_FIELD_NAME.test(lastSegment(field)) &&
+  (isNumber || values.size > 1 || !NODE_FIELD_NAME.test(lastSegment(field)));
 
-/** How likely it is that this column says what happened: each message has fields of its own. */
-function rankOf([field, { company }]: readonly [string, Column]): number {
-  const alone = [...company.values()].filter((sets) => sets.size === 1).length / company.size;
-  return alone + (SAYS_WHAT.test(last(field)) ? 1 : 0);
+/**
+ * Scores how likely a column is to hold the message: by its name, and by whether each of its values
+ * comes with one fixed set of fields.
+ */
+function messageColumnScore([field, { company }]: readonly [string, ColumnStatistics]): number {
+  const fixedFieldsShare =
+    [...company.values()].filter((fieldSets) => fieldSets.size === 1).length / company.size;
+  return fixedFieldsShare + (MESSAGE_FIELD_NAME.test(lastSegment(field)) ? 1 : 0);
 }
 
-function columnsOf(rows: readonly Fields[]): Map<string, Column> {
-  const columns = new Map<string, Column>();
+function columnsOf(rows: readonly Fields[]): Map<string, ColumnStatistics> {
+  const columns = new Map<string, ColumnStatistics>();
   for (const row of rows) {
-    // Members of lists are as many as there happen to be.
+    // Ignore array items, whose number varies from record to record.
     const names = Object.keys(row).filter((field) => !/\.[0-9]+(?:\.|$)/.test(field));
-    const company = names.join('\n');
+    const fieldSet = names.join('\n');
     for (const field of names) {
       const text = withoutNumbers(row[field]!);
-      const value = SAYS_WHO.test(last(field)) ? row[field]! : text;
+      const value = NODE_FIELD_NAME.test(lastSegment(field)) ? row[field]! : text;
       let column = columns.get(field);
       if (column === undefined)
         columns.set(
@@ -136,11 +163,11 @@ function columnsOf(rows: readonly Fields[]): Map<string, Column> {
         );
       column.count++;
       column.isNumber &&= /^[0-9]+$/.test(row[field]!);
-      if (column.values.size >= MANY) continue;
+      if (column.values.size >= MAX_DISTINCT_VALUES) continue;
       column.values.add(value);
-      const sets = column.company.get(text);
-      if (sets === undefined) column.company.set(text, new Set([company]));
-      else sets.add(company);
+      const fieldSets = column.company.get(text);
+      if (fieldSets === undefined) column.company.set(text, new Set([fieldSet]));
+      else fieldSets.add(fieldSet);
     }
   }
   return columns;

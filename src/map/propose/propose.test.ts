@@ -4,42 +4,59 @@ import { beginOf, formOf, inputOf } from './fields.js';
 import { proposedMap, Shapes, speakersIn } from './propose.js';
 import type { LogRecord } from '../records.js';
 
-const proposal = (records: readonly LogRecord[]): string => {
-  const form = formOf(records);
-  const shapes = new Shapes();
+const draftFor = (records: readonly LogRecord[]): string => {
+  const fieldRoles = formOf(records);
+  const counter = new Shapes();
   for (const record of records)
-    shapes.add(form === null ? record : { ...record, text: record.fields[form.text] ?? '' });
-  return proposedMap(shapes.list, { fields: form, input: form === null ? 'lines' : 'json' });
+    counter.add(
+      fieldRoles === null ? record : { ...record, text: record.fields[fieldRoles.text] ?? '' },
+    );
+  return proposedMap(counter.list, {
+    fields: fieldRoles,
+    input: fieldRoles === null ? 'lines' : 'json',
+  });
 };
 const eventsIn = (text: string): unknown[] =>
   readMap(text, 'proposed').source.lines.flatMap(({ events = [] }) => events);
 
-describe('a first map', () => {
-  it('of text: the messages that sound like steps, with what varies in them', () => {
+describe('drafting a map', () => {
+  it('turns text messages with Paxos vocabulary into events with captures', () => {
     const lines = [
       '12:00:01 DEBUG accepted term 3 index 7',
       '12:00:02 DEBUG accepted term 4 index 8',
       '12:00:02 INFO GET /health',
     ];
-    expect(eventsIn(proposal(lines.map((text, line) => ({ line, text, fields: {} }))))).toEqual([
+    expect(eventsIn(draftFor(lines.map((text, line) => ({ line, text, fields: {} }))))).toEqual([
       { kind: 'accepted', ballot: '{term}', slot: '{index}' },
     ]);
   });
 
-  it('of JSON: which field says what happened, which one who did it, and a ballot of two fields', () => {
-    const common = (host: string, event: string) => ({
+  it('finds the message field, the node field and a two-field ballot in JSON', () => {
+    const commonFields = (host: string, event: string) => ({
       level: 'debug',
       time: '2026-01-01T00:00:00Z',
       host,
       event,
     });
     const rows: Record<string, string>[] = [
-      { ...common('n1', 'vote.accepted'), 'era.n': '3', 'era.by': 'n1', row: '7', digest: 'a1' },
-      { ...common('n2', 'vote.accepted'), 'era.n': '3', 'era.by': 'n1', row: '7', digest: 'a1' },
-      { ...common('n2', 'http.request'), path: '/' },
-      { ...common('n1', 'row.decided'), row: '7', digest: 'a1' },
+      {
+        ...commonFields('n1', 'vote.accepted'),
+        'era.n': '3',
+        'era.by': 'n1',
+        row: '7',
+        digest: 'a1',
+      },
+      {
+        ...commonFields('n2', 'vote.accepted'),
+        'era.n': '3',
+        'era.by': 'n1',
+        row: '7',
+        digest: 'a1',
+      },
+      { ...commonFields('n2', 'http.request'), path: '/' },
+      { ...commonFields('n1', 'row.decided'), row: '7', digest: 'a1' },
     ];
-    const text = proposal(rows.map((fields, line) => ({ line, text: '', fields })));
+    const text = draftFor(rows.map((fields, line) => ({ line, text: '', fields })));
     expect(readMap(text, 'proposed').source).toMatchObject({
       input: 'json',
       text: 'event',
@@ -57,14 +74,14 @@ describe('a first map', () => {
     ]);
   });
 
-  it('of lists of any length, and ballots that name their owner', () => {
+  it('handles lists of any length and ballots that name their owner', () => {
     const lines = [
       'INFO accepted slots [2, 3] ballot=3.2',
       'INFO accepted slots [4] ballot=3.2',
       'INFO prepare ballot=4.n1 fromSlot=5',
       'INFO received prepare, ballot=4.n1',
     ];
-    const text = proposal(lines.map((line, index) => ({ line: index, text: line, fields: {} })));
+    const text = draftFor(lines.map((line, index) => ({ line: index, text: line, fields: {} })));
     expect(readMap(text, 'proposed').source).toMatchObject({
       ballots: 'numbers',
       lines: [{ lists: { slots: '%{int:slot}' } }, {}, { events: [] }],
@@ -75,15 +92,15 @@ describe('a first map', () => {
     ]);
   });
 
-  it('of a log with the lines of several nodes: who speaks, ballots by their owner, and values in quotes', () => {
+  it('finds node names, ballots with owners and quoted values in a log file shared by several nodes', () => {
     const lines = [
       "2026-01-01 10:00:00,123 paxos a: accepted slot 1 'x' in 1.a",
       "2026-01-01 10:00:00,124 paxos b: accepted slot 1 'x' in 1.a",
       '2026-01-01 10:00:00,125 paxos b: promised 2.b',
     ];
-    const shapes = new Shapes(speakersIn(lines));
-    for (const [line, text] of lines.entries()) shapes.add({ line, text, fields: {} }, 'server');
-    const text = proposedMap(shapes.list, { fields: null, input: 'lines' });
+    const counter = new Shapes(speakersIn(lines));
+    for (const [line, text] of lines.entries()) counter.add({ line, text, fields: {} }, 'server');
+    const text = proposedMap(counter.list, { fields: null, input: 'lines' });
     expect(readMap(text, 'proposed').source.file).toBeUndefined();
     expect(text).toContain('paxos %{name:at}: accepted');
     expect(eventsIn(text)).toEqual([
@@ -92,16 +109,16 @@ describe('a first map', () => {
     ]);
   });
 
-  it('takes no word for a node that nobody else could have said', () => {
+  it('does not take leading words for nodes unless two of them log the same message', () => {
     expect(speakersIn(['server: started', 'http: GET /health', 'store: opened'])).toEqual([]);
   });
 
-  it('of a decision for each key', () => {
+  it('drafts one single-decree trace per key', () => {
     const rows: Record<string, string>[] = [
       { op: 'accepted', key: 'a', ballot: '3', node: 'n1' },
       { op: 'propose', key: 'b', ballot: '3', node: 'n2', 'value.to': '1' },
     ];
-    const text = proposal(rows.map((fields, line) => ({ line, text: '', fields })));
+    const text = draftFor(rows.map((fields, line) => ({ line, text: '', fields })));
     expect(readMap(text, 'proposed').source).toMatchObject({
       header: { profile: 'synod' },
       trace: '{key}',
@@ -112,7 +129,7 @@ describe('a first map', () => {
     ]);
   });
 
-  it('sees how a log is to be read', () => {
+  it('guesses the input format and the start of multi-line records', () => {
     expect(inputOf(['12:00 {"a":1}', '{"b":{"c":2}}'])).toBe('json');
     expect(inputOf(['when;who;what', '12:00;n1;vote', '12:00;n2;"a;b"'])).toBe('csv');
     expect(inputOf(['started, n1, fine at 12:00', 'vote 1, 2, 3'])).toBe('lines');
@@ -122,8 +139,8 @@ describe('a first map', () => {
     ]).toEqual(['^\\S', undefined]);
   });
 
-  it('of messages that sound like nothing: something to go on from', () => {
-    const text = proposal([{ line: 1, text: 'zork 5 at 7', fields: {} }]);
+  it('gives a starting point when no message has Paxos vocabulary', () => {
+    const text = draftFor([{ line: 1, text: 'zork 5 at 7', fields: {} }]);
     expect(text).toContain('kinds prepare, promise, accept, accepted, decided');
     expect(readMap(text, 'proposed').lines).toHaveLength(1);
   });

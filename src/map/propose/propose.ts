@@ -1,9 +1,12 @@
-/** A first map for a log that none fits: its messages grouped by their shape, those that sound like consensus first. */
+/**
+ * Drafts a map for a log file that no built-in map fits. It groups messages by pattern and lists
+ * those with consensus vocabulary first.
+ */
 import { stringify } from 'yaml';
 import type { FieldsOfLog } from './fields.js';
 import type { LogRecord } from '../records.js';
 
-/** Messages that differ only in what varies. */
+/** A group of messages that differ only in their variable parts. */
 export interface Shape {
   readonly pattern: string;
   readonly sample: string;
@@ -11,23 +14,23 @@ export interface Shape {
   readonly kind: string | undefined;
 }
 
-/** What varies in a message, the longest first; and what to call it. */
-const VARIES: readonly (readonly [pattern: RegExp, name: string])[] = [
+/** Patterns for the variable parts of a message, most specific first, each with its name. */
+const VARIABLE_PARTS: readonly (readonly [pattern: RegExp, name: string])[] = [
   [/^[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12}/, 'uuid'],
   [/^[0-9]{4}-[0-9]{2}-[0-9]{2}[T ][0-9:]{8}(?:[.,][0-9]+)?(?:Z|[+-][0-9]{2}:?[0-9]{2})?/, 'time'],
   [/^[0-9]{1,3}(?:\.[0-9]{1,3}){3}/, 'ip'],
   [/^"[^"]*"/, 'quoted'],
   [/^'[^']*'/, 'single quoted'],
-  // Of any length: [], [3], [3, 4].
+  // A list of any length, such as [], [3] or [3, 4].
   [/^\[(?:[0-9][^\][]*)?\]/, 'list'],
-  // A ballot and its owner: 3.2, 3.n2.
+  // A ballot with its owner, such as 3.2 or 3.n2.
   [/^[0-9]+\.(?:[0-9]+|[a-z]+[0-9]+)\b(?!\.[0-9])/, 'name'],
   [/^(?=[a-f]*[0-9])(?=[0-9]*[a-f])[0-9a-f]{6,}\b/, 'hex'],
   [/^[0-9]+/, 'int'],
 ];
 
-/** Words of messages, and the events that they tend to mean; the first that is found counts. */
-const MEANINGS: readonly (readonly [word: RegExp, kind: string])[] = [
+/** Keywords and the event kinds that they usually indicate. The first match wins. */
+const KINDS_BY_KEYWORD: readonly (readonly [precedingWord: RegExp, kind: string])[] = [
   [/reject|refus|nack|stale|too old|ignor/i, 'nack'],
   [/promis|pledge|grant/i, 'promise'],
   [/prepar|phase ?1|collect|new (?:ballot|term|view|epoch|round)|campaign|elect/i, 'prepare'],
@@ -37,222 +40,270 @@ const MEANINGS: readonly (readonly [word: RegExp, kind: string])[] = [
   [/restart|recovered state|starting up/i, 'restart'],
 ];
 
-const meaningOf = (text: string): string | undefined =>
-  MEANINGS.find(([word]) => word.test(text))?.[1];
+const guessKind = (text: string): string | undefined =>
+  KINDS_BY_KEYWORD.find(([precedingWord]) => precedingWord.test(text))?.[1];
 
-/** What stands before a message: the level, or times, numbers of threads and other things without a word. */
-const BEFORE =
+/**
+ * Matches the prefix of a log line: everything up to the level, or leading timestamps and thread
+ * numbers.
+ */
+const LINE_PREFIX =
   /^(?:.*?\b(?:TRACE|DEBUG|INFO|WARN(?:ING)?|ERROR)\b:?\s*|(?:[[(]?[0-9a-f]*[0-9][0-9a-fTZ:.,+/-]*[\])]?\s+)+)/;
 
-const messageOf = (text: string): string => text.replace(BEFORE, '').trim();
+const messageOf = (text: string): string => text.replace(LINE_PREFIX, '').trim();
 
-/** Who speaks: "n1: ...", "[n1] ...", "raft n1: ...". */
-const SPEAKER = /^(?:[\w.-]+\s+)?(?:([A-Za-z][\w-]*):|\[([A-Za-z][\w-]*)\]:?)\s/;
-function speakerOf(message: string): string | undefined {
-  const [, beforeColon, inBrackets]: readonly (string | undefined)[] = SPEAKER.exec(message) ?? [];
+/** Matches the node name at the start of a message: "n1: ...", "[n1] ..." or "raft n1: ...". */
+const LEADING_NODE_NAME = /^(?:[\w.-]+\s+)?(?:([A-Za-z][\w-]*):|\[([A-Za-z][\w-]*)\]:?)\s/;
+function leadingNodeName(message: string): string | undefined {
+  const [, beforeColon, inBrackets]: readonly (string | undefined)[] =
+    LEADING_NODE_NAME.exec(message) ?? [];
   return beforeColon ?? inBrackets;
 }
-const MOST_SPEAKERS = 9;
+const MAX_NODES = 9;
 
-/** The nodes of a log that holds the lines of several: names at the head of messages, some of which others have, too. */
+/**
+ * Returns the node names in a log file that several nodes share. Leading names count as nodes only
+ * if at least two of them log the same message.
+ */
 export function speakersIn(lines: readonly string[]): string[] {
-  const saying = new Map<string, Set<string>>();
+  const nodesByMessage = new Map<string, Set<string>>();
   for (const message of lines.map(messageOf)) {
-    const speaker = speakerOf(message);
-    if (speaker === undefined) continue;
-    const said = message.replace(SPEAKER, '').replace(/[0-9]+(?:\.\w+)?/g, '0');
-    saying.set(said, (saying.get(said) ?? new Set()).add(speaker));
+    const nodeName = leadingNodeName(message);
+    if (nodeName === undefined) continue;
+    const normalizedMessage = message
+      .replace(LEADING_NODE_NAME, '')
+      .replace(/[0-9]+(?:\.\w+)?/g, '0');
+    nodesByMessage.set(
+      normalizedMessage,
+      (nodesByMessage.get(normalizedMessage) ?? new Set()).add(nodeName),
+    );
   }
-  const speakers = [...new Set([...saying.values()].flatMap((names) => [...names]))];
-  return speakers.length <= MOST_SPEAKERS && [...saying.values()].some((names) => names.size > 1)
-    ? speakers
+  const nodeNames = [...new Set([...nodesByMessage.values()].flatMap((names) => [...names]))];
+  return nodeNames.length <= MAX_NODES &&
+    [...nodesByMessage.values()].some((names) => names.size > 1)
+    ? nodeNames
     : [];
 }
 
-const MOST_SHAPES = 100_000;
+const MAX_PATTERNS = 100_000;
 
-/** Counts messages by their shape. */
+/** Counts messages by pattern. */
 export class Shapes {
   private readonly found = new Map<string, { sample: string; count: number }>();
 
-  /** `nodes`: names that vary, too. */
+  /** `nodes` are node names, which are treated as variable parts. */
   constructor(private readonly nodes: readonly string[] = []) {}
 
-  /** `own`: the node whose log it is. */
-  add({ text }: LogRecord, own?: string): void {
+  /** Adds a record. `fileNode` is the node that the log file belongs to. */
+  add({ text }: LogRecord, fileNode?: string): void {
     const message = messageOf(text);
     if (message === '' || message.length > 1000) return;
-    const speaker = speakerOf(message);
-    const pattern = shapeOf(
+    const nodeName = leadingNodeName(message);
+    const pattern = toPattern(
       message,
       this.nodes,
-      speaker !== undefined && this.nodes.includes(speaker) ? speaker : own,
+      nodeName !== undefined && this.nodes.includes(nodeName) ? nodeName : fileNode,
     );
-    const shape = this.found.get(pattern);
-    if (shape !== undefined) shape.count++;
-    else if (this.found.size < MOST_SHAPES) this.found.set(pattern, { sample: message, count: 1 });
+    const messagePattern = this.found.get(pattern);
+    if (messagePattern !== undefined) messagePattern.count++;
+    else if (this.found.size < MAX_PATTERNS) this.found.set(pattern, { sample: message, count: 1 });
   }
 
-  /** Those that sound like a step of the protocol, then the others; of each the most frequent first. */
+  /** The message patterns, with likely protocol steps first and then by descending frequency. */
   get list(): Shape[] {
-    const shapes = [...this.found].map(([pattern, { sample, count }]) => ({
+    const messagePatterns = [...this.found].map(([pattern, { sample, count }]) => ({
       pattern,
       sample,
       count,
-      kind: meaningOf(sample),
+      kind: guessKind(sample),
     }));
-    return shapes.sort(
-      (one, other) =>
-        Number(other.kind !== undefined) - Number(one.kind !== undefined) ||
-        other.count - one.count,
+    return messagePatterns.sort(
+      (a, b) => Number(b.kind !== undefined) - Number(a.kind !== undefined) || b.count - a.count,
     );
   }
 }
 
-/** The message as a pattern in which each part that varies has a name: that of the word before it, where there is one. */
-function shapeOf(message: string, nodes: readonly string[], own: string | undefined): string {
-  const used = new Map<string, number>();
+/**
+ * Converts a message to a pattern. Each variable part is captured under the name of the preceding
+ * word, if there is one.
+ */
+function toPattern(
+  message: string,
+  nodes: readonly string[],
+  fileNode: string | undefined,
+): string {
+  const captureCounts = new Map<string, number>();
   let pattern = '';
-  let word = '';
-  for (let at = 0; at < message.length;) {
-    const rest = message.slice(at);
-    const owned = /^[0-9]+\.([A-Za-z][\w-]*)/.exec(rest);
-    const found = /[A-Za-z0-9]/.test(message[at - 1] ?? '')
+  let precedingWord = '';
+  for (let offset = 0; offset < message.length;) {
+    const rest = message.slice(offset);
+    const ballotWithOwner = /^[0-9]+\.([A-Za-z][\w-]*)/.exec(rest);
+    const variablePart = /[A-Za-z0-9]/.test(message[offset - 1] ?? '')
       ? undefined
-      : owned !== null && nodes.includes(owned[1]!)
-        ? ([owned[0], 'name'] as const)
-        : VARIES.map(([expression, name]) => [expression.exec(rest)?.[0], name] as const).find(
-            ([text]) => text !== undefined,
-          );
-    if (found?.[0] !== undefined) {
-      const isSingle = found[1] === 'single quoted';
-      const name = word !== '' ? word.toLowerCase() : isSingle ? 'quoted' : found[1];
-      const times = (used.get(name) ?? 0) + 1;
-      used.set(name, times);
-      const capture = `${name}${times === 1 ? '' : String(times)}`;
-      pattern += isSingle ? `'(?<${capture}>[^']*)'` : `%{${found[1]}:${capture}}`;
-      at += found[0].length;
-      word = '';
+      : ballotWithOwner !== null && nodes.includes(ballotWithOwner[1]!)
+        ? ([ballotWithOwner[0], 'name'] as const)
+        : VARIABLE_PARTS.map(
+            ([expression, name]) => [expression.exec(rest)?.[0], name] as const,
+          ).find(([text]) => text !== undefined);
+    if (variablePart?.[0] !== undefined) {
+      const isSingleQuoted = variablePart[1] === 'single quoted';
+      const name =
+        precedingWord !== ''
+          ? precedingWord.toLowerCase()
+          : isSingleQuoted
+            ? 'quoted'
+            : variablePart[1];
+      const occurrence = (captureCounts.get(name) ?? 0) + 1;
+      captureCounts.set(name, occurrence);
+      const capture = `${name}${occurrence === 1 ? '' : String(occurrence)}`;
+      pattern += isSingleQuoted ? `'(?<${capture}>[^']*)'` : `%{${variablePart[1]}:${capture}}`;
+      offset += variablePart[0].length;
+      precedingWord = '';
       continue;
     }
-    const node = /\w/.test(message[at - 1] ?? '')
+    const node = /\w/.test(message[offset - 1] ?? '')
       ? undefined
       : nodes.find((name) => rest.startsWith(name) && !/^[\w-]/.test(rest.slice(name.length)));
     if (node !== undefined) {
-      const name = node === own && !used.has('at') ? 'at' : 'by';
-      const times = (used.get(name) ?? 0) + 1;
-      used.set(name, times);
-      pattern += `%{name:${name}${times === 1 ? '' : String(times)}}`;
-      at += node.length;
+      const name = node === fileNode && !captureCounts.has('at') ? 'at' : 'by';
+      const occurrence = (captureCounts.get(name) ?? 0) + 1;
+      captureCounts.set(name, occurrence);
+      pattern += `%{name:${name}${occurrence === 1 ? '' : String(occurrence)}}`;
+      offset += node.length;
       continue;
     }
-    const next = /^[A-Za-z]+/.exec(rest)?.[0] ?? rest[0]!;
-    if (/^[A-Za-z]/.test(next)) word = next;
-    pattern += next.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
-    at += next.length;
+    const literal = /^[A-Za-z]+/.exec(rest)?.[0] ?? rest[0]!;
+    if (/^[A-Za-z]/.test(literal)) precedingWord = literal;
+    pattern += literal.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+    offset += literal.length;
   }
   return pattern;
 }
 
-const SHOWN = 12;
+const MAX_LISTED_PATTERNS = 12;
 
-/** What people call these, as the last word of a field's name. */
-const BALLOT = /^(?:ballot|bal|bid|pn|proposal|term|view|epoch|round|number|n|uuid)[0-9]*$/i;
-const SLOT =
+/**
+ * Common names for a ballot, matched against the last segment of a field's name. The following
+ * patterns do the same for other roles.
+ */
+const BALLOT_NAME = /^(?:ballot|bal|bid|pn|proposal|term|view|epoch|round|number|n|uuid)[0-9]*$/i;
+const SLOT_NAME =
   /^(?:slot|index|idx|instance|iid|position|pos|opn|lsn|zxid|seq|row|entry|for|on)s?[0-9]*$/i;
-const FROM = /^(?:from|since|first|start)_?(?:slot|index|instance)?[0-9]*$/i;
-const KEY = /^(?:key|row_?key|register|resource|object)$/i;
-const VALUE =
+const FIRST_SLOT_NAME = /^(?:from|since|first|start)_?(?:slot|index|instance)?[0-9]*$/i;
+const KEY_NAME = /^(?:key|row_?key|register|resource|object)$/i;
+const VALUE_NAME =
   /^(?:value|val|v|digest|hash|checksum|crc|cmd|command|content|data|payload|text|quoted)[0-9]*$/i;
-const OWNER = /^(?:by|node|owner|leader|proposer|id|host|who)$/i;
+const OWNER_NAME = /^(?:by|node|owner|leader|proposer|id|host|who)$/i;
 
-const last = (name: string): string => name.slice(name.lastIndexOf('.') + 1);
+const lastSegment = (name: string): string => name.slice(name.lastIndexOf('.') + 1);
 const inBraces = (name: string): string => `{${name}}`;
 
-/** Its number, with that of its owner where they stand in one object. */
-function ballotIn(names: readonly string[], isNumber: (name: string) => boolean): string {
+/**
+ * Returns the template for an event's ballot: its number, plus its owner if both are in the same
+ * object.
+ */
+function guessBallotTemplate(
+  names: readonly string[],
+  isNumber: (name: string) => boolean,
+): string {
   const number =
-    names.find((name) => BALLOT.test(last(name))) ??
-    names.find((name) => BALLOT.test(name.split('.')[0]!));
+    names.find((name) => BALLOT_NAME.test(lastSegment(name))) ??
+    names.find((name) => BALLOT_NAME.test(name.split('.')[0]!));
   if (number === undefined)
     return inBraces(
-      names.find((name) => isNumber(name) && !SLOT.test(last(name)) && !FROM.test(last(name))) ??
-        'ballot',
+      names.find(
+        (name) =>
+          isNumber(name) &&
+          !SLOT_NAME.test(lastSegment(name)) &&
+          !FIRST_SLOT_NAME.test(lastSegment(name)),
+      ) ?? 'ballot',
     );
   const owner = names.find(
     (name) =>
       name !== number &&
       number.includes('.') &&
       name.startsWith(number.slice(0, number.lastIndexOf('.') + 1)) &&
-      OWNER.test(last(name)),
+      OWNER_NAME.test(lastSegment(name)),
   );
   return `{${number}}${owner === undefined ? '' : `.{${owner}}`}`;
 }
 
-function eventOf(kind: string, names: readonly string[], form: FieldsOfLog | null): object {
-  const at = form?.at;
-  const isNumber = (name: string): boolean => form?.isNumber(name) === true;
-  const called = (what: RegExp): string | undefined => names.find((name) => what.test(last(name)));
-  const who = at === undefined ? {} : { at: inBraces(at) };
-  const ballot = ballotIn(names, isNumber);
+function draftEvent(
+  kind: string,
+  names: readonly string[],
+  fieldRoles: FieldsOfLog | null,
+): object {
+  const at = fieldRoles?.at;
+  const isNumber = (name: string): boolean => fieldRoles?.isNumber(name) === true;
+  const findName = (namePattern: RegExp): string | undefined =>
+    names.find((name) => namePattern.test(lastSegment(name)));
+  const nodeField = at === undefined ? {} : { at: inBraces(at) };
+  const ballot = guessBallotTemplate(names, isNumber);
   const slot =
-    called(SLOT) ??
+    findName(SLOT_NAME) ??
     names.find(
-      (name) => isNumber(name) && !ballot.includes(inBraces(name)) && !FROM.test(last(name)),
+      (name) =>
+        isNumber(name) &&
+        !ballot.includes(inBraces(name)) &&
+        !FIRST_SLOT_NAME.test(lastSegment(name)),
     );
-  const from = called(FROM);
+  const from = findName(FIRST_SLOT_NAME);
   const value =
-    called(VALUE) ?? names.find((name) => VALUE.test(name.split('.')[0]!))?.split('.')[0];
-  const about = { slot: inBraces(slot ?? 'slot') };
+    findName(VALUE_NAME) ??
+    names.find((name) => VALUE_NAME.test(name.split('.')[0]!))?.split('.')[0];
+  const slotField = { slot: inBraces(slot ?? 'slot') };
   switch (kind) {
     case 'restart':
-      return { ...who, kind };
+      return { ...nodeField, kind };
     case 'nack':
-      return { ...who, kind, ballot, of: 'accept' };
+      return { ...nodeField, kind, ballot, of: 'accept' };
     case 'prepare':
     case 'promise':
       return {
-        ...who,
+        ...nodeField,
         kind,
         ballot,
-        ...(slot !== undefined ? about : from !== undefined && { from: inBraces(from) }),
+        ...(slot !== undefined ? slotField : from !== undefined && { from: inBraces(from) }),
       };
     default:
       // A decision need not name its ballot.
       return {
-        ...who,
+        ...nodeField,
         kind,
         ...((kind !== 'decided' || ballot !== '{ballot}') && { ballot }),
-        ...about,
+        ...slotField,
         ...(value !== undefined && { value: inBraces(value) }),
       };
   }
 }
 
-/** "accepted 3.n2": a number and its owner are a ballot, whatever the word before them is. */
+/**
+ * Treats a number with an owner, as in "accepted 3.n2", as the ballot, whatever word precedes it.
+ */
 function ownedBallot(pattern: string, names: readonly string[]): { readonly ballot?: string } {
-  const owned = [...pattern.matchAll(/%\{name:(\w+)\}/g)]
+  const ballotCapture = [...pattern.matchAll(/%\{name:(\w+)\}/g)]
     .map(([, name]) => name!)
     .find((name) => !/^(?:at|by)[0-9]*$/.test(name));
-  return owned === undefined || names.some((name) => BALLOT.test(last(name)))
+  return ballotCapture === undefined || names.some((name) => BALLOT_NAME.test(lastSegment(name)))
     ? {}
-    : { ballot: inBraces(owned) };
+    : { ballot: inBraces(ballotCapture) };
 }
 
-/** What a message stands for: an event, or one for each item of a list of slots. */
-function lineOf(
+/** Drafts the rule for a message: one event, or one event for each item of a list of slots. */
+function draftRule(
   { pattern, sample, kind }: Shape,
   names: readonly string[],
-  form: FieldsOfLog | null,
+  fieldRoles: FieldsOfLog | null,
 ): {
   readonly match: string;
   readonly sample: string;
   readonly lists?: object;
   readonly events: readonly object[];
 } {
-  // Somebody else's step: it may tell the ballot of what is done next.
+  // A received message is another node's step, but its captures may supply the ballot for later
+  // events.
   if (/\breceived?\b/i.test(sample)) return { match: pattern, sample, events: [] };
-  const event = { ...eventOf(kind!, names, form), ...ownedBallot(pattern, names) };
+  const event = { ...draftEvent(kind!, names, fieldRoles), ...ownedBallot(pattern, names) };
   const list = 'slot' in event ? /^\{(\w+)\}$/.exec(String(event.slot))?.[1] : undefined;
   if (list === undefined || !pattern.includes(`%{list:${list}}`))
     return { match: pattern, sample, events: [event] };
@@ -265,45 +316,47 @@ function lineOf(
 }
 
 const capturesIn = (pattern: string): string[] =>
-  [...pattern.matchAll(/%\{\w+:(\w+)\}|\(\?<(\w+)>/g)].map(([, name, other]) => (name ?? other)!);
+  [...pattern.matchAll(/%\{\w+:(\w+)\}|\(\?<(\w+)>/g)].map(([, name, b]) => (name ?? b)!);
 
-/** Of a log with one decision for each key. */
+/** Removes the slot fields, for a log with one consensus instance per key. */
 const withoutSlot = (event: object): object =>
   Object.fromEntries(
     Object.entries(event).filter(([field]) => field !== 'slot' && field !== 'from'),
   );
 
-/** How the log is read. */
+/** The guessed format of a log file. */
 export interface LogForm {
   readonly fields: FieldsOfLog | null;
   readonly input: 'lines' | 'json' | 'csv';
   readonly begin?: string | undefined;
 }
 
-/** A map in YAML, to be gone through by a person: what each message stands for is a guess. */
+/** Returns a draft map in YAML. Its events are guesses that a person must review. */
 export function proposedMap(
-  shapes: readonly Shape[],
-  { fields: form, input, begin }: LogForm,
+  messagePatterns: readonly Shape[],
+  { fields: fieldRoles, input, begin }: LogForm,
 ): string {
   const namesOf = ({ pattern, sample }: Shape): string[] => [
     ...capturesIn(pattern),
-    ...(form?.fieldsOf(sample) ?? []),
+    ...(fieldRoles?.fieldsOf(sample) ?? []),
   ];
-  const known = shapes.filter(({ kind }) => kind !== undefined).slice(0, SHOWN);
+  const protocolPatterns = messagePatterns
+    .filter(({ kind }) => kind !== undefined)
+    .slice(0, MAX_LISTED_PATTERNS);
   const key =
-    known.length === 0
+    protocolPatterns.length === 0
       ? undefined
-      : namesOf(known[0]!).find(
+      : namesOf(protocolPatterns[0]!).find(
           (name) =>
-            KEY.test(last(name)) &&
-            known.every(
-              (shape) =>
-                namesOf(shape).includes(name) &&
-                !namesOf(shape).some((other) => SLOT.test(last(other))),
+            KEY_NAME.test(lastSegment(name)) &&
+            protocolPatterns.every(
+              (messagePattern) =>
+                namesOf(messagePattern).includes(name) &&
+                !namesOf(messagePattern).some((b) => SLOT_NAME.test(lastSegment(b))),
             ),
         );
-  const lines = known
-    .map((shape) => lineOf(shape, namesOf(shape), form))
+  const lines = protocolPatterns
+    .map((messagePattern) => draftRule(messagePattern, namesOf(messagePattern), fieldRoles))
     .map((line) => (key === undefined ? line : { ...line, events: line.events.map(withoutSlot) }));
   const map = {
     format: 'paxcheck-map',
@@ -311,10 +364,10 @@ export function proposedMap(
     name: 'mine',
     header: { profile: key === undefined ? 'multi' : 'synod', complete: [] },
     ...(key !== undefined && { trace: inBraces(key) }),
-    ...(form !== null && { input, text: form.text }),
+    ...(fieldRoles !== null && { input, text: fieldRoles.text }),
     ...(begin !== undefined && { begin }),
-    ...(form?.at === undefined &&
-      !shapes.some(({ pattern }) => pattern.includes(':at}')) && {
+    ...(fieldRoles?.at === undefined &&
+      !messagePatterns.some(({ pattern }) => pattern.includes(':at}')) && {
         file: '^(?<at>[A-Za-z0-9_-]+)',
       }),
     ...(/\}\.\{|%\{name:(?:ballot|bal|term|round|view|epoch)/.test(JSON.stringify(lines)) && {
@@ -323,12 +376,16 @@ export function proposedMap(
     lines:
       lines.length > 0
         ? lines
-        : shapes.slice(0, SHOWN).map(({ pattern, sample }) => ({ match: pattern, sample })),
+        : messagePatterns
+            .slice(0, MAX_LISTED_PATTERNS)
+            .map(({ pattern, sample }) => ({ match: pattern, sample })),
   };
-  const others =
-    lines.length > 0 ? shapes.filter(({ kind }) => kind === undefined).slice(0, SHOWN) : [];
-  const withFields = (shape: Shape): string =>
-    form === null ? '' : `: ${form.fieldsOf(shape.sample).join(', ')}`;
+  const otherPatterns =
+    lines.length > 0
+      ? messagePatterns.filter(({ kind }) => kind === undefined).slice(0, MAX_LISTED_PATTERNS)
+      : [];
+  const formatFields = (messagePattern: Shape): string =>
+    fieldRoles === null ? '' : `: ${fieldRoles.fieldsOf(messagePattern.sample).join(', ')}`;
   return [
     ...(lines.length > 0
       ? [
@@ -340,20 +397,23 @@ export function proposedMap(
           '# with kinds prepare, promise, accept, accepted, decided (spec/trace-format.md), and in {...} what the line tells.',
         ]),
     '# Then list in "complete" the kinds that the log never leaves out: what is missing is held against it only then.',
-    ...(form === null
+    ...(fieldRoles === null
       ? []
       : [
           '# The fields of the lines are known by their names:',
-          ...known.map((shape) => `#   ${shape.sample.slice(0, 80)}${withFields(shape)}`),
+          ...protocolPatterns.map(
+            (messagePattern) =>
+              `#   ${messagePattern.sample.slice(0, 80)}${formatFields(messagePattern)}`,
+          ),
         ]),
     stringify(map, { lineWidth: 0 }).trimEnd(),
-    ...(others.length === 0
+    ...(otherPatterns.length === 0
       ? []
       : [
           '# Other messages, the most frequent first:',
-          ...others.map(
-            (shape) =>
-              `#   ${shape.count} x ${shape.sample.slice(0, 150).replace(/\s+/g, ' ')}${withFields(shape)}`,
+          ...otherPatterns.map(
+            (messagePattern) =>
+              `#   ${messagePattern.count} x ${messagePattern.sample.slice(0, 150).replace(/\s+/g, ' ')}${formatFields(messagePattern)}`,
           ),
         ]),
   ].join('\n');
