@@ -8,7 +8,7 @@ import { slotOf } from './one-slot.js';
 import { mermaidText } from './to-mermaid.js';
 import { shivizText } from './to-shiviz.js';
 
-const NODES: Readonly<Record<string, readonly object[]>> = {
+const EVENTS_BY_NODE: Readonly<Record<string, readonly object[]>> = {
   a1: [
     { kind: 'promise', ballot: 1, votes: [] },
     { kind: 'accepted', slot: 3, ballot: 1, value: 'x' },
@@ -40,7 +40,7 @@ const NODES: Readonly<Record<string, readonly object[]>> = {
   l1: [{ kind: 'decided', slot: 4, value: 'y' }],
 };
 
-const parts = Object.entries(NODES).map(([at, events]): Trace => ({
+const parts = Object.entries(EVENTS_BY_NODE).map(([at, events]): Trace => ({
   file: `${at}.ndjson`,
   header: {
     ...logHeader('', ['prepare', 'promise', 'accept', 'accepted', 'decided']),
@@ -54,19 +54,19 @@ const parts = Object.entries(NODES).map(([at, events]): Trace => ({
   })),
 })) as [Trace, ...Trace[]];
 
-const ordered = async (): Promise<Trace> => (await inOneOrder(parts)).trace;
+const mergedTrace = async (): Promise<Trace> => (await inOneOrder(parts)).trace;
 const nameOf = ({ at, i }: TraceEvent): string => `${at}:${i}`;
 
-it('what an event follows from, slot by slot, in an order that was found', async () => {
-  const trace = await ordered();
+it('finds the causes of events slot by slot after per-node traces are merged', async () => {
+  const trace = await mergedTrace();
   const causes = causesIn(trace);
-  const found = Object.fromEntries(
-    trace.events.map(({ event }, place) => [
+  const causesByEvent = Object.fromEntries(
+    trace.events.map(({ event }, eventIndex) => [
       nameOf(event),
-      causes[place]!.map((cause) => nameOf(trace.events[cause]!.event)).sort(),
+      causes[eventIndex]!.map((cause) => nameOf(trace.events[cause]!.event)).sort(),
     ]),
   );
-  expect(found).toEqual({
+  expect(causesByEvent).toEqual({
     'p1:0': [],
     'a1:0': ['p1:0'],
     'a2:0': ['p1:0'],
@@ -83,8 +83,8 @@ it('what an event follows from, slot by slot, in an order that was found', async
   });
 });
 
-it('the whole log as a diagram, and for ShiViz: each line says which slot it is of', async () => {
-  const trace = await ordered();
+it('names the slot of each event in Mermaid and ShiViz output', async () => {
+  const trace = await mergedTrace();
   const diagram = [...mermaidText(trace)].join('');
   expect(diagram).toContain(
     '  p1->>a2: accept 1 "y" in slot 4\n  a2-->>p1: accepted 1 "y" in slot 4\n',
@@ -97,8 +97,8 @@ it('the whole log as a diagram, and for ShiViz: each line says which slot it is 
   expect([...shivizText(trace)].join('')).toContain('decided "y" in slot 4\nl1 {');
 });
 
-it('one slot of it is a single decision', async () => {
-  const { header, events } = slotOf(await ordered(), 3);
+it('projects one slot to a single-decree trace', async () => {
+  const { header, events } = slotOf(await mergedTrace(), 3);
   expect([
     header.profile,
     header.order,
@@ -108,8 +108,8 @@ it('one slot of it is a single decision', async () => {
   ]).toEqual(['synod', 'total', ['p1', 'a1', 'a1']]);
 });
 
-it('refuses what nobody could look at, and says what to do', async () => {
-  const trace = await ordered();
+it('rejects a trace that is too large to draw and suggests --slot', async () => {
+  const trace = await mergedTrace();
   expect(() => causesIn(trace, 10)).toThrow(
     expect.objectContaining({ code: 'LIMIT', hint: 'choose one of its slots: --slot' }) as Error,
   );

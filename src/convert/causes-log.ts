@@ -1,4 +1,7 @@
-/** What the events of a log of many decisions follow from: in each slot what they follow from in a single decision. */
+/**
+ * Computes the causes of events in any trace. A Multi-Paxos trace is projected onto each slot, and
+ * the single-decree causes are combined.
+ */
 import { compile } from '../check/rules/compile.js';
 import { Configurations } from '../check/profiles/multi/configurations/configurations.js';
 import { isLog } from '../trace/wire/profiles.js';
@@ -8,20 +11,23 @@ import { traceError } from '../trace/parse/errors.js';
 import type { Trace } from '../trace/trace.js';
 import { causesOf } from './causes.js';
 
-/** Events times slots: who draws more than this sees nothing. */
-const MAX_WORK = 2 ** 24;
+/** The limit on events times slots. A larger diagram would be unreadable anyway. */
+const MAX_EVENT_SLOT_PRODUCT = 2 ** 24;
 
-/** For each event the places of those that it follows from, ascending; whatever the trace is about. Throws TraceSchemaError LIMIT for long logs of many slots. */
-export function causesIn(trace: Trace, most = MAX_WORK): number[][] {
+/**
+ * Returns, for each event, the ascending indices of the events that caused it. Throws
+ * TraceSchemaError LIMIT if events times slots exceeds `maxWork`.
+ */
+export function causesIn(trace: Trace, maxWork = MAX_EVENT_SLOT_PRODUCT): number[][] {
   if (!isLog(trace.header)) return causesOf(compile(trace));
   const { events, file, headerLine, header } = trace;
   const slots = [...new Set([0, ...events.flatMap(({ event }) => slotsNamed(event))])];
-  if (slots.length * events.length > most) {
+  if (slots.length * events.length > maxWork) {
     throw traceError(
       'LIMIT',
       { file, line: headerLine },
       {
-        expected: `a log whose events times its slots are at most ${most}`,
+        expected: `a log whose events times its slots are at most ${maxWork}`,
         got: `${events.length} events of ${slots.length} slots`,
         hint: 'choose one of its slots: --slot',
       },
@@ -34,34 +40,34 @@ export function causesIn(trace: Trace, most = MAX_WORK): number[][] {
     (slot) => configurations.headerIn(slot),
     Infinity,
   );
-  for (const [place, { event }] of events.entries()) {
-    projector.feed(event, place);
+  for (const [eventIndex, { event }] of events.entries()) {
+    projector.feed(event, eventIndex);
     if (event.kind === 'configure') configurations.learn(event);
   }
   const causes = events.map(() => new Set<number>());
   for (const {
-    trace: { events: own, ...rest },
+    trace: { events: slotEvents, ...slotTrace },
   } of projector.traces(trace)) {
-    const found = causesOf(compile({ ...rest, events: own }));
-    for (const [index, { line }] of own.entries())
-      for (const cause of found[index]!) causes[line]!.add(own[cause]!.line);
+    const slotCauses = causesOf(compile({ ...slotTrace, events: slotEvents }));
+    for (const [index, { line }] of slotEvents.entries())
+      for (const cause of slotCauses[index]!) causes[line]!.add(slotEvents[cause]!.line);
   }
-  addNamed(trace, causes);
-  return causes.map((each) => [...each].sort((one, other) => one - other));
+  addExplicitCauses(trace, causes);
+  return causes.map((eventCauses) => [...eventCauses].sort((a, b) => a - b));
 }
 
-/** A `cause` may be of any slot. */
-function addNamed({ events }: Trace, causes: readonly Set<number>[]): void {
+/** Adds the causes that events name in their `cause` field, which may belong to any slot. */
+function addExplicitCauses({ events }: Trace, causes: readonly Set<number>[]): void {
   const key = (at: string, i: number | string): string => `${i} ${at}`;
-  const numbered = new Map<string, number>();
+  const indexByKey = new Map<string, number>();
   for (const [
-    place,
+    eventIndex,
     {
       event: { at, i, cause },
     },
   ] of events.entries()) {
-    const named = cause === undefined ? undefined : numbered.get(key(cause.at, cause.i));
-    if (named !== undefined) causes[place]!.add(named);
-    if (i !== undefined && !numbered.has(key(at, i))) numbered.set(key(at, i), place);
+    const causeIndex = cause === undefined ? undefined : indexByKey.get(key(cause.at, cause.i));
+    if (causeIndex !== undefined) causes[eventIndex]!.add(causeIndex);
+    if (i !== undefined && !indexByKey.has(key(at, i))) indexByKey.set(key(at, i), eventIndex);
   }
 }

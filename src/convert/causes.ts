@@ -1,72 +1,86 @@
-/** Which earlier events each event of a trace follows from by messages: the edges between nodes of a space-time diagram. */
+/**
+ * Infers which earlier events caused each event of a single-decree trace by sending it a message.
+ * These are the edges between nodes in a space-time diagram.
+ */
 import type { AcceptorSet } from '../../model/quorum.js';
 import { includesQuorum } from '../../model/quorum.js';
 import type { Compiled } from '../check/rules/compile.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
 import type { Fields } from './convert.js';
 
-/** What one acceptor said, at this place of the trace. */
-interface Said {
+/** A promise or vote of one acceptor, with the index of its event. */
+interface AcceptorReply {
   readonly acceptor: string;
   readonly place: number;
 }
 
-/** Where each message was sent first. The keys are ballots, or ballots with values. */
-class Sent {
+/** The event index at which each message was first sent, keyed by ballot or by ballot and value. */
+class SentMessages {
   readonly prepares = new Map<string, number>();
   readonly accepts = new Map<string, number>();
-  /** By ballot alone: a refusal does not name the value. */
+  /** Accepts keyed by ballot alone, because a nack does not name the value. */
   readonly proposals = new Map<string, number>();
-  readonly promises = new Map<string, Said[]>();
-  readonly votes = new Map<string, Said[]>();
-  /** For each value the ballots in which somebody voted for it, by their keys. */
+  readonly promises = new Map<string, AcceptorReply[]>();
+  readonly votes = new Map<string, AcceptorReply[]>();
+  /** For each value, the keys of the votes cast for it, one per ballot. */
   readonly votedIn = new Map<number, Set<string>>();
-  /** Events that a `cause` can name. */
+  /** The events that a `cause` field can name, by node and per-node index. */
   readonly numbered = new Map<string, number>();
 }
 
-const first = <K>(places: Map<K, number>, key: K, place: number): void => {
-  if (!places.has(key)) places.set(key, place);
+const recordFirst = <K>(indexByKey: Map<K, number>, key: K, eventIndex: number): void => {
+  if (!indexByKey.has(key)) indexByKey.set(key, eventIndex);
 };
 
-function say(all: Map<string, Said[]>, key: string, said: Said): void {
-  const known = all.get(key);
-  if (known === undefined) all.set(key, [said]);
-  else if (!known.some(({ acceptor }) => acceptor === said.acceptor)) known.push(said);
+function recordReply(
+  repliesByKey: Map<string, AcceptorReply[]>,
+  key: string,
+  reply: AcceptorReply,
+): void {
+  const replies = repliesByKey.get(key);
+  if (replies === undefined) repliesByKey.set(key, [reply]);
+  else if (!replies.some(({ acceptor }) => acceptor === reply.acceptor)) replies.push(reply);
 }
 
-const stepKey = (at: string, i: number | string): string => `${i} ${at}`;
+const eventKey = (at: string, i: number | string): string => `${i} ${at}`;
 
-/** For each event the places of those that it follows from, ascending. A place is an index into the trace's events. */
+/**
+ * Returns, for each event of a single-decree trace, the ascending indices of the events that caused
+ * it.
+ */
 export function causesOf(compiled: Compiled): number[][] {
-  const sent = new Sent();
-  return compiled.trace.events.map(({ event }, place) => {
-    const causes = new Set([...messagesTo(event, compiled, sent), ...named(event, sent)]);
-    note(event, place, compiled, sent);
-    return [...causes].sort((one, other) => one - other);
+  const sent = new SentMessages();
+  return compiled.trace.events.map(({ event }, eventIndex) => {
+    const causes = new Set([
+      ...messageCauses(event, compiled, sent),
+      ...explicitCauses(event, sent),
+    ]);
+    recordMessage(event, eventIndex, compiled, sent);
+    return [...causes].sort((a, b) => a - b);
   });
 }
 
-function named({ cause }: TraceEvent, { numbered }: Sent): number[] {
-  const place = cause && numbered.get(stepKey(cause.at, cause.i));
-  return place === undefined ? [] : [place];
+function explicitCauses({ cause }: TraceEvent, { numbered }: SentMessages): number[] {
+  const eventIndex = cause && numbered.get(eventKey(cause.at, cause.i));
+  return eventIndex === undefined ? [] : [eventIndex];
 }
 
-const present = (place: number | undefined): number[] => (place === undefined ? [] : [place]);
+const toIndexList = (eventIndex: number | undefined): number[] =>
+  eventIndex === undefined ? [] : [eventIndex];
 
-function messagesTo(event: TraceEvent, compiled: Compiled, sent: Sent): number[] {
+function messageCauses(event: TraceEvent, compiled: Compiled, sent: SentMessages): number[] {
   const { phase1, phase2 } = compiled.quorums;
   switch (event.kind) {
     case 'promise':
-      return present(sent.prepares.get(ballotKey(event, compiled)));
+      return toIndexList(sent.prepares.get(ballotKey(event, compiled)));
     case 'accepted':
-      return present(sent.accepts.get(voteKey(event, compiled)));
+      return toIndexList(sent.accepts.get(voteKey(event, compiled)));
     case 'nack':
-      return present(
+      return toIndexList(
         (event.of === 'prepare' ? sent.prepares : sent.proposals).get(ballotKey(event, compiled)),
       );
     case 'accept':
-      return heard(
+      return repliesUsed(
         sent.promises.get(ballotKey(event, compiled)) ?? [],
         event.quorum,
         phase1,
@@ -81,8 +95,10 @@ function messagesTo(event: TraceEvent, compiled: Compiled, sent: Sent): number[]
         ballot === undefined
           ? [...(sent.votedIn.get(compiled.valueOf(event.value)) ?? [])]
           : [voteKey(event, compiled)];
-      const counts = keys.map((key) => heard(sent.votes.get(key) ?? [], quorum, phase2, compiled));
-      return (counts.find(({ isQuorum }) => isQuorum) ?? counts[0])?.places ?? [];
+      const candidates = keys.map((key) =>
+        repliesUsed(sent.votes.get(key) ?? [], quorum, phase2, compiled),
+      );
+      return (candidates.find(({ isQuorum }) => isQuorum) ?? candidates[0])?.places ?? [];
     }
     default:
       return [];
@@ -93,44 +109,60 @@ const ballotKey = (event: Fields, { rankOf }: Compiled): string => String(rankOf
 const voteKey = (event: Fields, compiled: Compiled): string =>
   `${ballotKey(event, compiled)} ${compiled.valueOf(event.value)}`;
 
-/** Of those that the receiver names, or else of the first that were enough, what they said; all of them if they are not enough. */
-function heard(
-  said: readonly Said[],
-  names: readonly string[] | undefined,
+/**
+ * Returns the replies that a receiver used: those of the acceptors it names, or else the earliest
+ * ones that form a quorum. If there is no quorum, it returns all of them.
+ */
+function repliesUsed(
+  replies: readonly AcceptorReply[],
+  namedAcceptors: readonly string[] | undefined,
   quorums: readonly AcceptorSet[],
   { acceptors }: Compiled,
 ): { readonly places: number[]; readonly isQuorum: boolean } {
-  if (names !== undefined)
+  if (namedAcceptors !== undefined)
     return {
-      places: said.filter(({ acceptor }) => names.includes(acceptor)).map(({ place }) => place),
+      places: replies
+        .filter(({ acceptor }) => namedAcceptors.includes(acceptor))
+        .map(({ place: eventIndex }) => eventIndex),
       isQuorum: true,
     };
   let members: AcceptorSet = 0;
-  for (const [index, { acceptor }] of said.entries()) {
+  for (const [index, { acceptor }] of replies.entries()) {
     members |= 1 << acceptors.indexOf(acceptor);
     if (includesQuorum(quorums, members))
-      return { places: said.slice(0, index + 1).map(({ place }) => place), isQuorum: true };
+      return {
+        places: replies.slice(0, index + 1).map(({ place: eventIndex }) => eventIndex),
+        isQuorum: true,
+      };
   }
-  return { places: said.map(({ place }) => place), isQuorum: false };
+  return { places: replies.map(({ place: eventIndex }) => eventIndex), isQuorum: false };
 }
 
-function note(event: TraceEvent, place: number, compiled: Compiled, sent: Sent): void {
-  if (event.i !== undefined) first(sent.numbered, stepKey(event.at, event.i), place);
+function recordMessage(
+  event: TraceEvent,
+  eventIndex: number,
+  compiled: Compiled,
+  sent: SentMessages,
+): void {
+  if (event.i !== undefined) recordFirst(sent.numbered, eventKey(event.at, event.i), eventIndex);
   switch (event.kind) {
     case 'prepare':
-      first(sent.prepares, ballotKey(event, compiled), place);
+      recordFirst(sent.prepares, ballotKey(event, compiled), eventIndex);
       break;
     case 'promise':
-      say(sent.promises, ballotKey(event, compiled), { acceptor: event.at, place });
+      recordReply(sent.promises, ballotKey(event, compiled), {
+        acceptor: event.at,
+        place: eventIndex,
+      });
       break;
     case 'accept':
-      first(sent.accepts, voteKey(event, compiled), place);
-      first(sent.proposals, ballotKey(event, compiled), place);
+      recordFirst(sent.accepts, voteKey(event, compiled), eventIndex);
+      recordFirst(sent.proposals, ballotKey(event, compiled), eventIndex);
       break;
     case 'accepted': {
       const value = compiled.valueOf(event.value);
       sent.votedIn.set(value, (sent.votedIn.get(value) ?? new Set()).add(voteKey(event, compiled)));
-      say(sent.votes, voteKey(event, compiled), { acceptor: event.at, place });
+      recordReply(sent.votes, voteKey(event, compiled), { acceptor: event.at, place: eventIndex });
       break;
     }
     default:

@@ -1,9 +1,10 @@
 /**
- * Traces from and for other tools. `from-*.ts` read what they wrote (ITF of Apalache and Quint, counterexamples of TLC), by way of
- * from-states.ts; `to-*.ts` write a trace for them. Diagrams need to know what follows from what: causes.ts.
+ * Converts traces from and to other tools' formats. The `from-*.ts` files import ITF (Apalache,
+ * Quint) and TLC counterexamples through from-states.ts. The `to-*.ts` files export traces, and
+ * causes.ts supplies the causal edges for diagrams.
  *
- * Here is what those who write have in common besides the words of the model: values by their numbers, names that no syntax trips
- * over, a line for a person.
+ * This file holds what the exporters share: the list of values, syntax-safe node names and one-line
+ * event descriptions.
  */
 import { showVote } from '../../model/words.js';
 import type { Compiled } from '../check/rules/compile.js';
@@ -20,7 +21,7 @@ import type {
   TraceHeader,
 } from '../trace/wire/wire.js';
 
-/** The fields that matter here, of an event of any kind. */
+/** The event fields that the converters use, for events of any kind. */
 export interface Fields {
   readonly ballot?: BallotToken;
   readonly value?: unknown;
@@ -29,13 +30,13 @@ export interface Fields {
   readonly decided?: readonly { readonly value: unknown }[];
   readonly quorum?: readonly string[];
   readonly of?: 'prepare' | 'accept';
-  /** Of logs of many decisions. */
+  /** Only Multi-Paxos traces have slot fields. */
   readonly slot?: Index;
   readonly from?: Index;
   readonly upto?: Index;
 }
 
-/** The values of the trace, each at its number. */
+/** Returns the trace's values, indexed by the numbers that the checker gives them. */
 export function valuesOf({ trace, valueOf }: Compiled): unknown[] {
   const values: unknown[] = [];
   for (const { event } of trace.events) {
@@ -46,53 +47,62 @@ export function valuesOf({ trace, valueOf }: Compiled): unknown[] {
   return values;
 }
 
-/** Different texts for different values: as they are if all of them are strings, else as canonical JSON. */
+/**
+ * Returns a distinct string for each value: the values themselves if all are strings, and otherwise
+ * their canonical JSON.
+ */
 export const valueTexts = (values: readonly unknown[]): string[] =>
   values.every((value) => typeof value === 'string') ? [...values] : values.map(canonicalJson);
 
-/** The header of what is written: it announces as many events as there are. */
+/**
+ * Returns the header to export, with its `events` count, if any, set to the actual number of
+ * events.
+ */
 export const headerOf = ({ header, events }: Trace): TraceHeader =>
   header.events === undefined ? header : { ...header, events: events.length };
 
-/** A name for each id: itself if it is plain, else a numbered one that no other id has. */
+/** Maps each ID to itself if `isSafe` accepts it, and otherwise to a unique numbered name. */
 export function plainNames(
   ids: readonly string[],
-  isPlain: (id: string) => boolean,
+  isSafe: (id: string) => boolean,
   prefix: string,
 ): Map<string, string> {
-  const taken = new Set(ids);
-  let next = 0;
-  const fresh = (): string => {
-    do next += 1;
-    while (taken.has(`${prefix}${next}`));
-    return `${prefix}${next}`;
+  const usedIds = new Set(ids);
+  let counter = 0;
+  const nextUnusedName = (): string => {
+    do counter += 1;
+    while (usedIds.has(`${prefix}${counter}`));
+    return `${prefix}${counter}`;
   };
-  return new Map(ids.map((id) => [id, isPlain(id) ? id : fresh()]));
+  return new Map(ids.map((id) => [id, isSafe(id) ? id : nextUnusedName()]));
 }
 
-/** Votes that are named one by one. */
-const MAX_LISTED = 5;
+/** The number of reported votes that a description lists individually. */
+const MAX_LISTED_VOTES = 5;
 
-/** The event in a few words, on one line, without characters that a terminal would obey. */
+/** Describes an event in one short line that is safe to print on a terminal. */
 export function eventText(event: TraceEvent, compiled: Compiled): string {
   const { ballot, value, of, votes, promised, slot, from, upto } = event as Fields;
   const { names } = compiled;
-  const rank = (token: BallotToken): string => names.ballot(compiled.rankOf(token));
-  const reported = (all: readonly ReportedVote[]): string => {
-    const voteText = (vote: ReportedVote): string =>
+  const formatBallot = (token: BallotToken): string => names.ballot(compiled.rankOf(token));
+  const formatReportedVotes = (reportedVotes: readonly ReportedVote[]): string => {
+    const formatVote = (vote: ReportedVote): string =>
       vote.value === undefined
-        ? `a vote in ballot ${rank(vote.ballot)}`
+        ? `a vote in ballot ${formatBallot(vote.ballot)}`
         : showVote(votesIn(compiled, [vote])[0]!, names);
-    const ofSlots = all.flatMap((vote) =>
-      vote.slot === undefined ? [] : [`${voteText(vote)} in slot ${vote.slot}`],
+    const slotVoteTexts = reportedVotes.flatMap((vote) =>
+      vote.slot === undefined ? [] : [`${formatVote(vote)} in slot ${vote.slot}`],
     );
-    if (ofSlots.length === 0) return showVote(highestOf(votesIn(compiled, all)), names);
+    if (slotVoteTexts.length === 0)
+      return showVote(highestOf(votesIn(compiled, reportedVotes)), names);
     return [
-      ...ofSlots.slice(0, MAX_LISTED),
-      ...(ofSlots.length > MAX_LISTED ? [`${ofSlots.length - MAX_LISTED} more`] : []),
+      ...slotVoteTexts.slice(0, MAX_LISTED_VOTES),
+      ...(slotVoteTexts.length > MAX_LISTED_VOTES
+        ? [`${slotVoteTexts.length - MAX_LISTED_VOTES} more`]
+        : []),
     ].join(', ');
   };
-  const slots = [
+  const slotTexts = [
     ...(slot === undefined ? [] : [`in slot ${slot}`]),
     ...(from === undefined ? [] : [`from slot ${from}`]),
     ...(upto === undefined ? [] : [`up to slot ${upto}`]),
@@ -101,14 +111,16 @@ export function eventText(event: TraceEvent, compiled: Compiled): string {
     [
       event.kind,
       of,
-      ballot === undefined ? undefined : rank(ballot),
+      ballot === undefined ? undefined : formatBallot(ballot),
       'value' in event || 'any' in event ? names.value(compiled.valueOf(value)) : undefined,
-      ...slots,
+      ...slotTexts,
     ]
       .filter((part) => part !== undefined)
       .join(' '),
-    ...(promised === undefined ? [] : [`promised ${isNone(promised) ? 'none' : rank(promised)}`]),
-    ...(votes === undefined ? [] : [reported(votes)]),
+    ...(promised === undefined
+      ? []
+      : [`promised ${isNone(promised) ? 'none' : formatBallot(promised)}`]),
+    ...(votes === undefined ? [] : [formatReportedVotes(votes)]),
   ];
   return showText(parts.join(', '));
 }

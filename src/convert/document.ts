@@ -1,4 +1,4 @@
-/** A file that is one JSON document, read whole. */
+/** Reads a file that holds one JSON document. */
 import type { TraceLocation, TraceError } from '../trace/parse/errors.js';
 import { traceError } from '../trace/parse/errors.js';
 import type { ScanCode } from '../trace/parse/scan.js';
@@ -6,7 +6,7 @@ import { scan } from '../trace/parse/scan.js';
 import { showText } from '../trace/parse/show.js';
 import { decodeLine } from '../trace/parse/utf8.js';
 
-/** 64 MiB, decompressed. */
+/** The size limit of a document after decompression: 64 MiB. */
 export const MAX_DOCUMENT_BYTES = 2 ** 26;
 
 const HINTS: Readonly<Record<ScanCode, string>> = {
@@ -19,8 +19,11 @@ const HINTS: Readonly<Record<ScanCode, string>> = {
     'write it as a string, or in ITF as {"#bigint": "..."}: a double cannot hold it',
 };
 
-/** The bytes of the input. Throws TraceSchemaError LIMIT if there are too many, and whatever the input throws. */
-async function bytesOf(
+/**
+ * Reads the whole input. Throws TraceSchemaError LIMIT if it exceeds `maxBytes`, and rethrows
+ * errors of the input.
+ */
+async function readAllBytes(
   input: AsyncIterable<Uint8Array>,
   file: string,
   maxBytes: number,
@@ -44,43 +47,54 @@ async function bytesOf(
   return Buffer.concat(chunks);
 }
 
-/** The line and column of this place of the text. */
-function locationOf(text: string, at: number, file: string): TraceLocation {
-  const before = text.slice(0, at);
-  return { file, line: before.split('\n').length, column: at - before.lastIndexOf('\n') };
+/** Converts an offset in the text to a line and a column. */
+function locationOf(text: string, offset: number, file: string): TraceLocation {
+  const precedingText = text.slice(0, offset);
+  return {
+    file,
+    line: precedingText.split('\n').length,
+    column: offset - precedingText.lastIndexOf('\n'),
+  };
 }
 
 function syntaxError(
   text: string,
   file: string,
   code: ScanCode,
-  at: number,
+  offset: number,
   expected: string,
   end?: number,
 ): TraceError {
   const got =
-    at === text.length ? 'the end of the file' : showText(text.slice(at, end ?? at + 100));
-  return traceError(code, locationOf(text, at, file), {
+    offset === text.length
+      ? 'the end of the file'
+      : showText(text.slice(offset, end ?? offset + 100));
+  return traceError(code, locationOf(text, offset, file), {
     expected: expected.replace('the end of the line', 'the end of the file'),
     got,
     hint: HINTS[code],
   });
 }
 
-/** The whole text. Throws TraceSyntaxError INVALID_UTF8, TRACE_CUT; TraceSchemaError LIMIT. */
+/**
+ * Reads the whole input as UTF-8. Throws TraceSyntaxError INVALID_UTF8 or TraceSchemaError LIMIT.
+ */
 export const documentText = async (
   input: AsyncIterable<Uint8Array>,
   file: string,
   maxBytes = MAX_DOCUMENT_BYTES,
-): Promise<string> => decodeLine(await bytesOf(input, file, maxBytes), true, { file, line: 1 });
+): Promise<string> =>
+  decodeLine(await readAllBytes(input, file, maxBytes), true, { file, line: 1 });
 
-/** The document: as JSON.parse has it, with the restrictions of scan.ts, whose codes it throws. */
+/**
+ * Parses a JSON document with the restrictions of scan.ts, and throws that module's error codes.
+ */
 export function documentIn(text: string, file: string): unknown {
-  scan(text, (code, at, expected, end) => syntaxError(text, file, code, at, expected, end));
+  scan(text, (code, offset, expected, end) => syntaxError(text, file, code, offset, expected, end));
   return JSON.parse(text);
 }
 
-/** Both. */
+/** Reads and parses a JSON document. */
 export const readDocument = async (
   input: AsyncIterable<Uint8Array>,
   file: string,

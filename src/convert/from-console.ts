@@ -1,19 +1,25 @@
-/** A counterexample as TLC prints it: all that there is of versions that know no -dumpTrace, such as 1.7.4. */
+/**
+ * Imports a counterexample from TLC's console output. Versions without -dumpTrace, such as 1.7.4,
+ * offer nothing else.
+ */
 import { traceError } from '../trace/parse/errors.js';
 import { showText } from '../trace/parse/show.js';
 import type { Trace } from '../trace/trace.js';
 import type { Given } from './from-states.js';
 import { traceOfStates } from './from-states.js';
 
-const STATE = /^State (\d+): .*$/gm;
+const STATE_HEADING = /^State (\d+): .*$/gm;
 
-/** Whether a text has states in it as TLC prints them. */
+/** Returns true if the text contains states as TLC prints them. */
 export const isConsole = (text: string): boolean => /^State 1: /m.test(text);
 
 const TOKEN = /\s*(<<|>>|\|->|:>|@@|\/\\|[[\](){},=]|"(?:[^"\\]|\\.)*"|-?\d+|[\w!]+)/y;
 
-/** Reads values of TLA+ as ITF has them, so that both are told apart in one place. */
-class Values {
+/**
+ * Parses printed TLA+ values into their ITF representation, so that later code handles only one
+ * form.
+ */
+class TlaValueParser {
   private at = 0;
 
   constructor(
@@ -21,16 +27,18 @@ class Values {
     private readonly refuse: (got: string) => Error,
   ) {}
 
-  /** `/\ name = value` as often as there is one; without the sign if there is one variable. */
+  /**
+   * Parses a state: a list of `/\ name = value`. The `/\` is absent if there is only one variable.
+   */
   variables(): Record<string, unknown> {
-    const found: Record<string, unknown> = {};
+    const variables: Record<string, unknown> = {};
     while (this.peek() !== '') {
       if (this.peek() === '/\\') this.next();
       const name = this.next();
       this.expect('=');
-      found[name] = this.value();
+      variables[name] = this.value();
     }
-    return found;
+    return variables;
   }
 
   private value(): unknown {
@@ -52,25 +60,25 @@ class Values {
     throw this.refuse(token);
   }
 
-  private pair<Key>(sign: string, key: () => Key): [Key, unknown] {
-    const first = key();
-    this.expect(sign);
-    return [first, this.value()];
+  private pair<Key>(separator: string, parseKey: () => Key): [Key, unknown] {
+    const key = parseKey();
+    this.expect(separator);
+    return [key, this.value()];
   }
 
-  private list<Item>(end: string, item: () => Item, separator = ','): Item[] {
+  private list<Item>(end: string, parseItem: () => Item, separator = ','): Item[] {
     const items: Item[] = [];
     while (this.peek() !== end) {
       if (items.length > 0) this.expect(separator);
-      items.push(item());
+      items.push(parseItem());
     }
     this.next();
     return items;
   }
 
   private expect(token: string): void {
-    const found = this.next();
-    if (found !== token) throw this.refuse(found);
+    const actualToken = this.next();
+    if (actualToken !== token) throw this.refuse(actualToken);
   }
 
   private peek(): string {
@@ -80,7 +88,7 @@ class Values {
     return token;
   }
 
-  /** Empty at the end. */
+  /** Consumes and returns the next token, or an empty string at the end. */
   private next(): string {
     TOKEN.lastIndex = this.at;
     const token = TOKEN.exec(this.text)?.[1];
@@ -91,27 +99,33 @@ class Values {
   }
 }
 
-/** Throws TraceSchemaError BAD_VALUE for a state that is cut or no such state, and whatever from-states.ts throws. */
-export function fromConsole(text: string, file: string, given: Given = {}): Trace {
-  const states = [...text.replaceAll('\r\n', '\n').matchAll(STATE)].map(
-    ({ 0: head, 1: number, index, input }) => {
-      const start = index + head.length;
+/**
+ * Converts TLC's console output to a trace. Throws TraceSchemaError BAD_VALUE for a truncated or
+ * malformed state, and the errors of from-states.ts.
+ */
+export function fromConsole(text: string, file: string, options: Given = {}): Trace {
+  const states = [...text.replaceAll('\r\n', '\n').matchAll(STATE_HEADING)].map(
+    ({ 0: heading, 1: stateNumber, index, input }) => {
+      const start = index + heading.length;
       const end = input.indexOf('\n\n', start);
-      const refuse = (got: string): Error =>
+      const createError = (got: string): Error =>
         traceError(
           'BAD_VALUE',
-          { file, field: `state ${number}` },
+          { file, field: `state ${stateNumber}` },
           {
             expected: 'variables and their values, as TLC prints them',
             got: got === '' ? 'the end of the state' : showText(got.trim()),
             hint: 'give all that TLC has printed; from 1.8 on it also writes JSON: -dumpTrace json FILE',
           },
         );
-      return new Values(input.slice(start, end < 0 ? undefined : end), refuse).variables();
+      return new TlaValueParser(
+        input.slice(start, end < 0 ? undefined : end),
+        createError,
+      ).variables();
     },
   );
   return traceOfStates(
     { file, implementation: 'a run of TLC', states, pathOf: (index) => `state ${index + 1}` },
-    given,
+    options,
   );
 }

@@ -1,4 +1,4 @@
-/** A run in the Informal Trace Format, of Apalache, of Quint or written by us, as a trace. */
+/** Imports a run in the Informal Trace Format (ITF), as written by Apalache, Quint or paxcheck. */
 import { traceError } from '../trace/parse/errors.js';
 import type { JsonObject } from '../trace/parse/parse.js';
 import type { Trace } from '../trace/trace.js';
@@ -11,8 +11,8 @@ import { isObject } from './tla-value.js';
 export const isItf = (document: unknown): document is JsonObject =>
   isObject(document) && 'states' in document;
 
-/** Quint puts modules and their instances before a variable's name. */
-const bareName = (name: string): string => name.split('::').at(-1)!;
+/** Strips the module and instance names that Quint puts before a variable's name. */
+const unqualifiedName = (name: string): string => name.split('::').at(-1)!;
 
 const pathOf = (index: number): string => `states[${index}]`;
 
@@ -46,8 +46,11 @@ function statesIn(document: unknown, file: string): readonly JsonObject[] {
 const eventOf = (state: JsonObject | undefined): unknown =>
   isObject(state?.['#meta']) ? state['#meta'].event : undefined;
 
-/** Our own export has the trace itself in what is free for tools to use. */
-function ownTrace(
+/**
+ * Recovers the original trace from the `#meta` fields of a paxcheck export. Returns undefined for
+ * other ITF files.
+ */
+function recoverExportedTrace(
   { '#meta': meta }: JsonObject,
   states: readonly JsonObject[],
   file: string,
@@ -61,22 +64,22 @@ function ownTrace(
       { expected: 'the header of a trace', got: show(header), hint: 'export the trace again' },
     );
   const context = validateHeader(header, { file });
-  // No event led to the first state, unless a tool has cut off what was before.
-  const first = eventOf(states[0]) === undefined ? 1 : 0;
-  const events = states.slice(first).map((state, index) => {
+  // The first state has no event, unless a tool has removed the states before it.
+  const firstEventState = eventOf(states[0]) === undefined ? 1 : 0;
+  const events = states.slice(firstEventState).map((state, index) => {
     const event = eventOf(state);
-    const place = { file, line: index + 2 };
+    const position = { file, line: index + 2 };
     if (!isObject(event))
       throw traceError(
         'MISSING_FIELD',
-        { file, field: `${pathOf(index + first)}.#meta.event` },
+        { file, field: `${pathOf(index + firstEventState)}.#meta.event` },
         {
           expected: 'the event that led to the state',
           got: show(event),
           hint: 'export the trace again',
         },
       );
-    return { event: validateEvent(event, context, place), line: place.line };
+    return { event: validateEvent(event, context, position), line: position.line };
   });
   return {
     file,
@@ -90,13 +93,21 @@ function ownTrace(
   };
 }
 
-/** Throws TraceSchemaError UNKNOWN_FORMAT for what is no ITF trace; MISSING_FIELD, BAD_VALUE, LIMIT for what is none of Paxos. */
-export function fromItf(document: unknown, file: string, given: Given = {}): Trace {
+/**
+ * Converts an ITF document to a trace. Throws TraceSchemaError UNKNOWN_FORMAT if it is not ITF, and
+ * MISSING_FIELD, BAD_VALUE or LIMIT if it is not a Paxos run.
+ */
+export function fromItf(document: unknown, file: string, options: Given = {}): Trace {
   const states = statesIn(document, file);
-  const own = ownTrace(document as JsonObject, states, file);
-  if (own !== undefined) return own;
-  const bare = states.map((state) =>
-    Object.fromEntries(Object.entries(state).map(([name, value]) => [bareName(name), value])),
+  const exportedTrace = recoverExportedTrace(document as JsonObject, states, file);
+  if (exportedTrace !== undefined) return exportedTrace;
+  const unqualifiedStates = states.map((state) =>
+    Object.fromEntries(
+      Object.entries(state).map(([name, value]) => [unqualifiedName(name), value]),
+    ),
   );
-  return traceOfStates({ file, implementation: 'a run in ITF', states: bare, pathOf }, given);
+  return traceOfStates(
+    { file, implementation: 'a run in ITF', states: unqualifiedStates, pathOf },
+    options,
+  );
 }

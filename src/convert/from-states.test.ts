@@ -13,7 +13,7 @@ import { mermaidText } from './to-mermaid.js';
 import { shivizText } from './to-shiviz.js';
 import { tlaText } from './to-tla.js';
 
-/** Anything that was JSON. */
+/** Any parsed JSON value. */
 type Json = ReturnType<typeof JSON.parse>;
 
 async function* stream(...parts: (string | Uint8Array)[]): AsyncGenerator<Uint8Array> {
@@ -21,20 +21,20 @@ async function* stream(...parts: (string | Uint8Array)[]): AsyncGenerator<Uint8A
 }
 
 const convert = async (
-  from: typeof fromItf,
+  importer: typeof fromItf,
   document: unknown,
-  given: Given = {},
+  options: Given = {},
 ): Promise<Trace> =>
-  from(await readDocument(stream(JSON.stringify(document)), 'run.json'), 'run.json', given);
+  importer(await readDocument(stream(JSON.stringify(document)), 'run.json'), 'run.json', options);
 const eventsOf = ({ events }: Trace): object[] => events.map(({ event }) => event);
 
-async function refusal(
-  from: typeof fromItf,
+async function importErrorOf(
+  importer: typeof fromItf,
   document: unknown,
-  given: Given = {},
+  options: Given = {},
 ): Promise<TraceError> {
   try {
-    await convert(from, document, given);
+    await convert(importer, document, options);
   } catch (error) {
     if (error instanceof TraceError) return error;
     throw error;
@@ -44,7 +44,7 @@ async function refusal(
 
 const perAcceptor = (value: unknown): object => ({ a1: value, a2: value, a3: value });
 
-/** Messages of Paxos.tla: two ballots, and a leader of the second that goes by a vote reported. */
+/** Messages of Paxos.tla for two ballots. The second ballot's leader adopts a reported vote. */
 const MESSAGES: readonly object[] = [
   { type: '1a', bal: 0 },
   { type: '1b', acc: 'a1', bal: 0, mbal: -1, mval: 'None' },
@@ -68,7 +68,10 @@ const EVENTS: readonly object[] = [
   { at: 'leader', kind: 'accept', ballot: 1, value: 'v1' },
 ];
 
-/** TLC's states: each has one message more; the order of a set and of fields is TLC's business. */
+/**
+ * Builds TLC states that each add one message. Sets and fields are reversed, because TLC's order is
+ * arbitrary.
+ */
 const tlcStates = (messages: readonly object[]): [number, Json][] =>
   [...messages, {}].map((_, index) => [
     index + 1,
@@ -82,19 +85,19 @@ const tlcStates = (messages: readonly object[]): [number, Json][] =>
         .map((message) => Object.fromEntries(Object.entries(message).reverse())),
     },
   ]);
-const tlc = (messages: readonly object[]): object => ({
+const tlcDocument = (messages: readonly object[]): object => ({
   state: tlcStates(messages).reverse(),
   action: [],
 });
 
-/** The same as Apalache writes it. */
+/** Converts a value to Apalache's ITF encoding. */
 const toItf = (value: Json): Json => {
   if (typeof value === 'number') return { '#bigint': String(value) };
   return typeof value === 'object'
     ? Object.fromEntries(Object.entries(value).map(([key, member]) => [key, toItf(member)]))
     : value;
 };
-const itf = (messages: readonly object[], prefix = ''): Json => ({
+const itfDocument = (messages: readonly object[], prefix = ''): Json => ({
   '#meta': { format: 'ITF' },
   vars: ['maxBal', 'msgs'],
   states: [...messages, {}].map((_, index) => ({
@@ -104,13 +107,13 @@ const itf = (messages: readonly object[], prefix = ''): Json => ({
   })),
 });
 
-describe('import of runs of Paxos.tla', () => {
+describe('importing runs of Paxos.tla', () => {
   it.each([
     ['Msg', { acc: 'acceptor' }],
     ['M', {}],
     ['Phase', { bal: 'ballot', val: 'value' }],
   ])(
-    'of Quint and Apalache: variants %s1a, ..., for they cannot begin with a digit',
+    'reads Quint and Apalache variants named %s1a and so on',
     async (prefix, names: Readonly<Record<string, string>>) => {
       const variants = MESSAGES.map((message) => {
         const { type, ...fields } = message as { type: string };
@@ -121,30 +124,34 @@ describe('import of runs of Paxos.tla', () => {
           ),
         };
       });
-      expect(eventsOf(await convert(fromItf, itf(variants)))).toEqual(EVENTS);
+      expect(eventsOf(await convert(fromItf, itfDocument(variants)))).toEqual(EVENTS);
     },
   );
 
-  it('of TLC: what it prints, which is all that 1.7.4 has', async () => {
-    const text = (value: Json): string => {
+  it("reads TLC's console output, the only format of version 1.7.4", async () => {
+    const formatTla = (value: Json): string => {
       if (typeof value === 'number') return String(value);
       return typeof value === 'string'
         ? /^(a|v|N)/.test(value)
           ? value
           : JSON.stringify(value)
         : `[${Object.entries(value)
-            .map(([key, member]) => `${key} |-> ${text(member)}`)
+            .map(([key, member]) => `${key} |-> ${formatTla(member)}`)
             .join(', ')}]`;
     };
     const states = [...MESSAGES, {}].map(
       (_, index) =>
-        `State ${index + 1}: <Next line 1>\n/\\ maxBal = (a1 :> -1 @@ a2 :> -1 @@ a3 :> -1)\n/\\ msgs = { ${MESSAGES.slice(0, index).map(text).join(',\n  ')} }\n/\\ other = <<{}, TRUE, "a \\"b\\"">>\n`,
+        `State ${index + 1}: <Next line 1>\n/\\ maxBal = (a1 :> -1 @@ a2 :> -1 @@ a3 :> -1)\n/\\ msgs = { ${MESSAGES.slice(0, index).map(formatTla).join(',\n  ')} }\n/\\ other = <<{}, TRUE, "a \\"b\\"">>\n`,
     );
-    const printed = `TLC2 Version 2.18\nError: Invariant Inv is violated.\nError: The behavior up to this point is:\n${states.join('\n')}\n10 states generated\n`;
-    expect(isConsole(printed)).toBe(true);
-    expect(eventsOf(fromConsole(printed, 'out.txt'))).toEqual(EVENTS);
-    expect(eventsOf(fromConsole(printed.replaceAll('\n', '\r\n'), 'out.txt'))).toEqual(EVENTS);
-    expect(() => fromConsole(printed.slice(0, printed.indexOf('mval')), 'out.txt')).toThrow(
+    const consoleOutput = `TLC2 Version 2.18\nError: Invariant Inv is violated.\nError: The behavior up to this point is:\n${states.join('\n')}\n10 states generated\n`;
+    expect(isConsole(consoleOutput)).toBe(true);
+    expect(eventsOf(fromConsole(consoleOutput, 'out.txt'))).toEqual(EVENTS);
+    expect(eventsOf(fromConsole(consoleOutput.replaceAll('\n', '\r\n'), 'out.txt'))).toEqual(
+      EVENTS,
+    );
+    expect(() =>
+      fromConsole(consoleOutput.slice(0, consoleOutput.indexOf('mval')), 'out.txt'),
+    ).toThrow(
       expect.objectContaining({
         code: 'BAD_VALUE',
         hint: expect.stringContaining('-dumpTrace') as string,
@@ -152,7 +159,7 @@ describe('import of runs of Paxos.tla', () => {
     );
   });
 
-  it('sets and functions are the same in any order', async () => {
+  it('treats sets and functions as equal regardless of member order', async () => {
     const value = (...keys: readonly string[]): object => ({
       '#map': keys.map((key) => [key, { '#set': key === 'k1' ? keys : [...keys].reverse() }]),
     });
@@ -181,8 +188,8 @@ describe('import of runs of Paxos.tla', () => {
     expect(accepted.value).toEqual(accept.value);
   });
 
-  it('of TLC: a new message is an event, ballots and values stay, -1 is no vote', async () => {
-    const trace = await convert(fromTlc, tlc(MESSAGES));
+  it('turns each new TLC message into an event, keeping ballots and values, with -1 as no vote', async () => {
+    const trace = await convert(fromTlc, tlcDocument(MESSAGES));
     expect(eventsOf(trace)).toEqual(EVENTS);
     expect(trace.header).toMatchObject({
       nodes: [
@@ -197,40 +204,40 @@ describe('import of runs of Paxos.tla', () => {
     expect(check(trace).verdict).toBe('conforms');
   });
 
-  it('of TLC: as states alone, within "counterexample", and with integers for acceptors', async () => {
+  it('reads TLC states as a plain array, inside "counterexample", and with integer acceptors', async () => {
     for (const document of [
       tlcStates(MESSAGES).map(([, state]) => state),
-      { counterexample: tlc(MESSAGES) },
+      { counterexample: tlcDocument(MESSAGES) },
     ])
       expect(eventsOf(await convert(fromTlc, document))).toEqual(EVENTS);
-    const numbered = JSON.parse(
+    const integerAcceptorStates = JSON.parse(
       JSON.stringify(tlcStates(MESSAGES))
         .replaceAll(/"acc":"a(\d)"/g, '"acc":$1')
         .replaceAll(/\{"a1":([^,]+),"a2":[^,]+,"a3":[^}]+\}/g, '[$1,$1,$1]'),
     );
-    expect(eventsOf(await convert(fromTlc, { state: numbered })).slice(0, 3)).toEqual([
+    expect(eventsOf(await convert(fromTlc, { state: integerAcceptorStates })).slice(0, 3)).toEqual([
       EVENTS[0],
       { ...EVENTS[1], at: '1' },
       { ...EVENTS[2], at: '2' },
     ]);
   });
 
-  it('of Apalache and of Quint: the same events', async () => {
+  it('yields the same events for Apalache and Quint', async () => {
     for (const prefix of ['', 'main::paxos::'])
-      expect(eventsOf(await convert(fromItf, itf(MESSAGES, prefix)))).toEqual(EVENTS);
+      expect(eventsOf(await convert(fromItf, itfDocument(MESSAGES, prefix)))).toEqual(EVENTS);
     const variants = MESSAGES.map(({ type, ...fields }: Json) => ({ tag: type, value: fields }));
-    expect(eventsOf(await convert(fromItf, itf(variants)))).toEqual(EVENTS);
+    expect(eventsOf(await convert(fromItf, itfDocument(variants)))).toEqual(EVENTS);
   });
 
-  it('a run in which the second leader ignores the vote is unsafe', async () => {
+  it('finds the violation in a run whose second leader ignores the reported vote', async () => {
     const trace = await convert(
       fromTlc,
-      tlc([...MESSAGES.slice(0, -1), { type: '2a', bal: 1, val: 'v2' }]),
+      tlcDocument([...MESSAGES.slice(0, -1), { type: '2a', bal: 1, val: 'v2' }]),
     );
     expect(check(trace).first).toMatchObject({ rule: 'accept-takes-highest-vote', line: 10 });
   });
 
-  it('several messages in one step come in the order of the phases', async () => {
+  it('orders the messages of one step by protocol phase', async () => {
     expect(
       eventsOf(
         await convert(fromTlc, [tlcStates(MESSAGES)[0]![1], tlcStates(MESSAGES)[5]![1]]),
@@ -238,7 +245,7 @@ describe('import of runs of Paxos.tla', () => {
     ).toEqual(['prepare', 'promise', 'promise', 'accept', 'accepted']);
   });
 
-  it('large ballots become strings, other values keep their JSON', async () => {
+  it('turns large ballots into strings and keeps the JSON of compound values', async () => {
     const state = {
       maxBal: perAcceptor(-1),
       msgs: [{ type: '2a', bal: 2 ** 40, val: ['x', { y: 1 }] }],
@@ -246,7 +253,7 @@ describe('import of runs of Paxos.tla', () => {
     expect(eventsOf(await convert(fromTlc, [state]))).toEqual([
       { at: 'leader', kind: 'accept', ballot: '1099511627776', value: ['x', { y: 1 }] },
     ]);
-    const big = {
+    const bigintState = {
       maxBal: { '#map': [['a1', 0]] },
       msgs: {
         '#set': [
@@ -258,21 +265,23 @@ describe('import of runs of Paxos.tla', () => {
         ],
       },
     };
-    expect(eventsOf(await convert(fromItf, { states: [big] }))).toEqual([
+    expect(eventsOf(await convert(fromItf, { states: [bigintState] }))).toEqual([
       { at: 'leader', kind: 'accept', ballot: '340282366920938463463374607431768211456', value: 7 },
     ]);
   });
 
-  it('acceptors and quorums: as given, as constants of the first state, or as a hint says', async () => {
-    const bare = (extra: object = {}): object => ({ states: [{ msgs: { '#set': [] }, ...extra }] });
-    expect(await refusal(fromItf, bare())).toMatchObject({
+  it('takes acceptors and quorums from options or first-state constants, and otherwise gives a hint', async () => {
+    const minimalRun = (extra: object = {}): object => ({
+      states: [{ msgs: { '#set': [] }, ...extra }],
+    });
+    expect(await importErrorOf(fromItf, minimalRun())).toMatchObject({
       code: 'MISSING_FIELD',
       location: { field: 'states[0].maxBal' },
       hint: expect.stringContaining('--acceptors') as unknown,
     });
     expect(
       (
-        await convert(fromItf, bare(), {
+        await convert(fromItf, minimalRun(), {
           acceptors: ['n1', 'leader'],
           quorums: { kind: 'flexible', phase1: 2, phase2: 1 },
         })
@@ -285,12 +294,14 @@ describe('import of runs of Paxos.tla', () => {
       Acceptor: { '#set': ['a', 'b'] },
       Quorum: { '#set': [{ '#set': ['a'] }, { '#set': ['a', 'b'] }] },
     };
-    expect((await convert(fromItf, bare(constants))).header).toMatchObject({
+    expect((await convert(fromItf, minimalRun(constants))).header).toMatchObject({
       nodes: [{ id: 'a' }, { id: 'b' }, {}],
       quorums: { kind: 'sets', phase1: [['a'], ['a', 'b']], phase2: [['a'], ['a', 'b']] },
     });
-    const others = await refusal(fromTlc, tlc(MESSAGES), { acceptors: ['a1', 'a2'] });
-    expect(others).toMatchObject({
+    const unknownAcceptorError = await importErrorOf(fromTlc, tlcDocument(MESSAGES), {
+      acceptors: ['a1', 'a2'],
+    });
+    expect(unknownAcceptorError).toMatchObject({
       code: 'BAD_VALUE',
       location: { field: 'state 9.msgs.acc' },
       got: '"a3"',
@@ -298,7 +309,7 @@ describe('import of runs of Paxos.tla', () => {
   });
 });
 
-describe('what is no such run', () => {
+describe('invalid runs', () => {
   const withMessage = (message: unknown): object => ({
     states: [{ maxBal: { '#map': [['a1', 0]] }, msgs: { '#set': [message] } }],
   });
@@ -397,11 +408,11 @@ describe('what is no such run', () => {
       { '#meta': { 'paxos-trace': 7 }, states: [{}] },
       { code: 'BAD_VALUE' },
     ],
-  ])('%s', async (_, from, document, expected) => {
-    expect(await refusal(from, document)).toMatchObject(expected);
+  ])('rejects %s', async (_, importer, document, expected) => {
+    expect(await importErrorOf(importer, document)).toMatchObject(expected);
   });
 
-  it('is refused with a TraceError, whatever it is; else every format can have it', async () => {
+  it('arbitrary input either throws a TraceError or can be exported in every format', async () => {
     const message = fc.record(
       {
         type: fc.oneof(fc.constantFrom('1a', '1b', '2a', '2b'), fc.jsonValue()),
@@ -421,7 +432,7 @@ describe('what is no such run', () => {
       },
       { requiredKeys: [] },
     );
-    const sound = fc.record({
+    const validMessage = fc.record({
       type: fc.constantFrom('1a', '1b', '2a', '2b'),
       acc: fc.constantFrom('a1', 'a2'),
       bal: fc.nat(3),
@@ -429,10 +440,13 @@ describe('what is no such run', () => {
       mval: fc.string(),
       val: fc.jsonValue(),
     });
-    const soundState = fc.record({ msgs: fc.array(sound), maxBal: fc.constant({ a1: 0, a2: 0 }) });
+    const validState = fc.record({
+      msgs: fc.array(validMessage),
+      maxBal: fc.constant({ a1: 0, a2: 0 }),
+    });
     const document = fc.oneof(
-      fc.tuple(soundState),
-      fc.record({ states: fc.tuple(soundState) }),
+      fc.tuple(validState),
+      fc.record({ states: fc.tuple(validState) }),
       fc.jsonValue(),
       fc.record({ states: fc.array(state) }),
       fc.record({ state: fc.array(fc.tuple(fc.nat(), state)) }),
@@ -441,15 +455,15 @@ describe('what is no such run', () => {
         states: fc.array(fc.jsonValue()),
       }),
     );
-    let converted = 0;
+    let convertedCount = 0;
     await fc.assert(
       fc.asyncProperty(document, async (data) => {
-        for (const from of [fromItf, fromTlc]) {
+        for (const importer of [fromItf, fromTlc]) {
           try {
-            const trace = await convert(from, data);
-            for (const write of [itfText, mermaidText, shivizText, tlaText])
-              expect([...write(trace)].length).toBeGreaterThanOrEqual(trace.events.length);
-            converted++;
+            const trace = await convert(importer, data);
+            for (const exporter of [itfText, mermaidText, shivizText, tlaText])
+              expect([...exporter(trace)].length).toBeGreaterThanOrEqual(trace.events.length);
+            convertedCount++;
           } catch (error) {
             if (!(error instanceof TraceError)) throw error;
           }
@@ -457,13 +471,13 @@ describe('what is no such run', () => {
       }),
       { numRuns: 500 },
     );
-    // A fifth of the documents are sound.
-    expect(converted).toBeGreaterThan(20);
+    // About a fifth of the generated documents are valid.
+    expect(convertedCount).toBeGreaterThan(20);
   });
 });
 
-describe('a document', () => {
-  const codeOf = async (...parts: (string | Uint8Array)[]): Promise<string> =>
+describe('reading a JSON document', () => {
+  const readOutcome = async (...parts: (string | Uint8Array)[]): Promise<string> =>
     readDocument(stream(...parts), 'run.json', 1000).then(
       () => 'read',
       (error: unknown) =>
@@ -472,15 +486,15 @@ describe('a document', () => {
           : String(error),
     );
 
-  it('is refused with the place, if it is broken, too deep, too large or has keys that do harm', async () => {
-    expect(await codeOf('{"a":\n1', '}\n')).toBe('read');
-    expect(await codeOf('{"a":\n {]')).toBe('INVALID_JSON 2:3');
-    expect(await codeOf('')).toBe('INVALID_JSON 1:1');
-    expect(await codeOf('['.repeat(65))).toBe('TOO_DEEP 1:65');
-    expect(await codeOf('\n{"__proto__":{"x":1}}')).toBe('FORBIDDEN_KEY 2:2');
-    expect(await codeOf('[9007199254740993]')).toBe('NUMBER_TOO_LARGE 1:2');
-    expect(await codeOf('{"a":1,"a":2}')).toBe('DUPLICATE_KEY 1:8');
-    expect(await codeOf('"', 'x'.repeat(2000), '"')).toBe('LIMIT -:-');
-    expect(await codeOf(Uint8Array.from([0x22, 0xff, 0x22]))).toBe('INVALID_UTF8 1:-');
+  it('rejects malformed, too deep, too large or unsafe JSON and gives the position', async () => {
+    expect(await readOutcome('{"a":\n1', '}\n')).toBe('read');
+    expect(await readOutcome('{"a":\n {]')).toBe('INVALID_JSON 2:3');
+    expect(await readOutcome('')).toBe('INVALID_JSON 1:1');
+    expect(await readOutcome('['.repeat(65))).toBe('TOO_DEEP 1:65');
+    expect(await readOutcome('\n{"__proto__":{"x":1}}')).toBe('FORBIDDEN_KEY 2:2');
+    expect(await readOutcome('[9007199254740993]')).toBe('NUMBER_TOO_LARGE 1:2');
+    expect(await readOutcome('{"a":1,"a":2}')).toBe('DUPLICATE_KEY 1:8');
+    expect(await readOutcome('"', 'x'.repeat(2000), '"')).toBe('LIMIT -:-');
+    expect(await readOutcome(Uint8Array.from([0x22, 0xff, 0x22]))).toBe('INVALID_UTF8 1:-');
   });
 });

@@ -1,5 +1,6 @@
 /**
- * The states of a Paxos specification, in the form of Lamport's Paxos.tla, as a trace: a message that is new in `msgs` is an event.
+ * Converts the states of a specification in the form of Lamport's Paxos.tla to a trace. Each
+ * message that is new in `msgs` becomes an event.
  */
 import type { TraceError } from '../trace/parse/errors.js';
 import { traceError } from '../trace/parse/errors.js';
@@ -18,7 +19,7 @@ import {
   plainValue,
 } from './tla-value.js';
 
-/** What the states may leave open. */
+/** User-supplied settings that the states may not determine. */
 export interface Given {
   readonly acceptors?: readonly string[] | undefined;
   readonly quorums?: QuorumRule | undefined;
@@ -26,21 +27,21 @@ export interface Given {
 
 export interface StatesFile {
   readonly file: string;
-  /** Who wrote it. */
+  /** The producer of the file, for the header's `source`. */
   readonly implementation: string;
-  /** The variables of each state, by names without the module's. */
+  /** The variables of each state, by unqualified name. */
   readonly states: readonly Readonly<Record<string, unknown>>[];
-  /** The path to a state, for messages. */
+  /** Returns the path to a state, for error messages. */
   readonly pathOf: (index: number) => string;
 }
 
-/** Every state, and every event. */
+/** The maximum number of states in an imported run. */
 const MAX_STATES = 1_000_000;
 
 const SHAPE_HINT =
   'the specification must be in the form of Lamport\'s Paxos.tla: a variable msgs, a set of records [type |-> "1a", bal], ["1b", acc, bal, mbal, mval], ["2a", bal, val], ["2b", acc, bal, val] or of variants such as Msg1a({ bal }), and maxBal, a function of the acceptors; give others an ALIAS of that form';
 
-function bad(
+function invalidStateError(
   { file }: StatesFile,
   field: string,
   expected: string,
@@ -52,166 +53,232 @@ function bad(
     : traceError('BAD_VALUE', { file, field }, { expected, got: show(got), hint });
 }
 
-/** A leader's name that no acceptor has. */
-function leaderFor(acceptors: readonly string[]): string {
+/** Returns a name for the leader that differs from every acceptor's. */
+function unusedLeaderName(acceptors: readonly string[]): string {
   let name = 'leader';
   while (acceptors.includes(name)) name += "'";
   return name;
 }
 
-interface Place {
+interface MessageLocation {
   readonly of: StatesFile;
   readonly path: string;
 }
 
 type Message = Readonly<Record<string, unknown>>;
 
-/** The order of messages that are new in the same state: those that are asked for come after what asks for them. */
-const TYPES = ['1a', '1b', '2a', '2b'] as const;
-const WORDS = ['prepare', 'promise', 'accept', 'accepted'];
+/**
+ * The message types in protocol order. Messages that are new in the same state are sorted by it, so
+ * replies follow requests.
+ */
+const MESSAGE_TYPES = ['1a', '1b', '2a', '2b'] as const;
+const MESSAGE_TYPE_NAMES = ['prepare', 'promise', 'accept', 'accepted'];
 
-/** As in Paxos.tla. Variants of Quint and Apalache cannot begin with a digit: they are called Msg1a, M1a, Phase1a, or by their words. */
-function typeOf(type: unknown): unknown {
+/**
+ * Normalizes a message type to its name in Paxos.tla. Variants in Quint and Apalache cannot start
+ * with a digit, so they have names like Msg1a, M1a, Phase1a or Prepare.
+ */
+function normalizeType(type: unknown): unknown {
   if (typeof type !== 'string') return type;
   const name = type.toLowerCase();
-  const [found, second] = TYPES.filter((one, at) => name.includes(one) || name === WORDS[at]);
-  return found === undefined || second !== undefined ? type : found;
+  const [matchedType, secondMatch] = MESSAGE_TYPES.filter(
+    (candidate, typeIndex) => name.includes(candidate) || name === MESSAGE_TYPE_NAMES[typeIndex],
+  );
+  return matchedType === undefined || secondMatch !== undefined ? type : matchedType;
 }
 
-/** Other names of fields. */
-const FIELDS: Readonly<Record<string, string>> = { acceptor: 'acc', ballot: 'bal', value: 'val' };
+/** Maps alternative field names to those of Paxos.tla. */
+const FIELD_ALIASES: Readonly<Record<string, string>> = {
+  acceptor: 'acc',
+  ballot: 'bal',
+  value: 'val',
+};
 
-const asInPaxos = (message: Message): Message =>
+const normalizeMessage = (message: Message): Message =>
   Object.fromEntries(
     Object.entries(message).map(([name, value]) => [
-      FIELDS[name] !== undefined && !(FIELDS[name] in message) ? FIELDS[name] : name,
-      name === 'type' ? typeOf(value) : value,
+      FIELD_ALIASES[name] !== undefined && !(FIELD_ALIASES[name] in message)
+        ? FIELD_ALIASES[name]
+        : name,
+      name === 'type' ? normalizeType(value) : value,
     ]),
   );
 
-function ballotIn(message: Message, name: string, { of, path }: Place): Index {
+function readBallot(
+  message: Message,
+  name: string,
+  { of: statesFile, path }: MessageLocation,
+): Index {
   const digits = digitsOf(message[name]);
   if (digits === undefined || digits.startsWith('-'))
-    throw bad(of, `${path}.${name}`, 'a ballot: an integer from 0 on', message[name]);
+    throw invalidStateError(
+      statesFile,
+      `${path}.${name}`,
+      'a ballot: an integer from 0 on',
+      message[name],
+    );
   return Number(digits) <= 0x7fffffff ? Number(digits) : digits;
 }
 
-function acceptorIn(message: Message, { of, path }: Place): string {
+function readAcceptor(message: Message, { of: statesFile, path }: MessageLocation): string {
   const name = nameOf(message.acc);
   if (name === undefined)
-    throw bad(of, `${path}.acc`, 'an acceptor: a string, a model value or an integer', message.acc);
+    throw invalidStateError(
+      statesFile,
+      `${path}.acc`,
+      'an acceptor: a string, a model value or an integer',
+      message.acc,
+    );
   return name;
 }
 
-function valueIn(message: Message, name: string, { of, path }: Place): unknown {
-  if (message[name] === undefined) throw bad(of, `${path}.${name}`, 'a value', undefined);
+function readValue(
+  message: Message,
+  name: string,
+  { of: statesFile, path }: MessageLocation,
+): unknown {
+  if (message[name] === undefined)
+    throw invalidStateError(statesFile, `${path}.${name}`, 'a value', undefined);
   return plainValue(message[name]);
 }
 
-/** mbal below 0 says that no vote is reported; what mval is then does not matter. */
-function reportIn(message: Message, place: Place): ReportedVote[] {
-  const { of, path } = place;
+/**
+ * Returns the vote that a 1b message reports. A negative `mbal` means no vote, whatever `mval` is.
+ */
+function readReportedVotes(message: Message, location: MessageLocation): ReportedVote[] {
+  const { of: statesFile, path } = location;
   const digits = digitsOf(message.mbal);
   if (digits === undefined)
-    throw bad(of, `${path}.mbal`, 'the ballot of the vote reported, -1 for none', message.mbal);
+    throw invalidStateError(
+      statesFile,
+      `${path}.mbal`,
+      'the ballot of the vote reported, -1 for none',
+      message.mbal,
+    );
   return digits.startsWith('-')
     ? []
-    : [{ ballot: ballotIn(message, 'mbal', place), value: valueIn(message, 'mval', place) }];
+    : [
+        {
+          ballot: readBallot(message, 'mbal', location),
+          value: readValue(message, 'mval', location),
+        },
+      ];
 }
 
-function eventOf(message: Message, leader: string, place: Place): TraceEvent {
+function eventOf(message: Message, leader: string, location: MessageLocation): TraceEvent {
   switch (message.type) {
     case '1a':
-      return { at: leader, kind: 'prepare', ballot: ballotIn(message, 'bal', place) };
+      return { at: leader, kind: 'prepare', ballot: readBallot(message, 'bal', location) };
     case '1b':
       return {
-        at: acceptorIn(message, place),
+        at: readAcceptor(message, location),
         kind: 'promise',
-        ballot: ballotIn(message, 'bal', place),
-        votes: reportIn(message, place),
+        ballot: readBallot(message, 'bal', location),
+        votes: readReportedVotes(message, location),
       };
     case '2a':
       return {
         at: leader,
         kind: 'accept',
-        ballot: ballotIn(message, 'bal', place),
-        value: valueIn(message, 'val', place),
+        ballot: readBallot(message, 'bal', location),
+        value: readValue(message, 'val', location),
       };
     case '2b':
       return {
-        at: acceptorIn(message, place),
+        at: readAcceptor(message, location),
         kind: 'accepted',
-        ballot: ballotIn(message, 'bal', place),
-        value: valueIn(message, 'val', place),
+        ballot: readBallot(message, 'bal', location),
+        value: readValue(message, 'val', location),
       };
     default:
-      throw bad(
-        place.of,
-        `${place.path}.type`,
-        `one of ${TYPES.map(show).join(', ')}`,
+      throw invalidStateError(
+        location.of,
+        `${location.path}.type`,
+        `one of ${MESSAGE_TYPES.map(show).join(', ')}`,
         message.type,
       );
   }
 }
 
-/** The messages of a state, by their keys. */
-function messagesIn(of: StatesFile, index: number): Map<string, Message> {
-  const field = `${of.pathOf(index)}.msgs`;
-  const { msgs } = of.states[index]!;
+/** Returns the messages of a state, by canonical key. */
+function messagesIn(statesFile: StatesFile, index: number): Map<string, Message> {
+  const field = `${statesFile.pathOf(index)}.msgs`;
+  const { msgs } = statesFile.states[index]!;
   const members = membersOf(msgs);
-  if (members === undefined) throw bad(of, field, 'a set of messages', msgs);
+  if (members === undefined) throw invalidStateError(statesFile, field, 'a set of messages', msgs);
   return new Map(
-    members.map((member, place) => {
+    members.map((member, memberIndex) => {
       const message = fieldsOf(member);
       if (message === undefined)
-        throw bad(of, `${field}[${place}]`, 'a message: a record with a field type', member);
-      return [keyOf(member), asInPaxos(message)];
+        throw invalidStateError(
+          statesFile,
+          `${field}[${memberIndex}]`,
+          'a message: a record with a field type',
+          member,
+        );
+      return [keyOf(member), normalizeMessage(message)];
     }),
   );
 }
 
-/** What is said from state to state. */
-function* saidIn(of: StatesFile): Generator<{ readonly message: Message; readonly place: Place }> {
-  let before: ReadonlyMap<string, Message> = new Map();
-  for (const index of of.states.keys()) {
-    const now = messagesIn(of, index);
-    const path = `${of.pathOf(index)}.msgs`;
-    const gone = [...before].find(([key]) => !now.has(key));
-    if (gone !== undefined)
-      throw bad(
-        of,
+/** Yields the messages that each state adds to the previous one. */
+function* newMessagesOf(
+  statesFile: StatesFile,
+): Generator<{ readonly message: Message; readonly place: MessageLocation }> {
+  let previousMessages: ReadonlyMap<string, Message> = new Map();
+  for (const index of statesFile.states.keys()) {
+    const currentMessages = messagesIn(statesFile, index);
+    const path = `${statesFile.pathOf(index)}.msgs`;
+    const removedMessage = [...previousMessages].find(([key]) => !currentMessages.has(key));
+    if (removedMessage !== undefined)
+      throw invalidStateError(
+        statesFile,
         path,
-        `a set that only grows: ${show(gone[1])} was in it before`,
-        [...now.values()],
+        `a set that only grows: ${show(removedMessage[1])} was in it before`,
+        [...currentMessages.values()],
         'messages that were sent stay sent in Paxos.tla; a message that is lost is one that nobody acts on',
       );
-    const fresh = [...now].filter(([key]) => !before.has(key)).map(([, message]) => message);
-    fresh.sort(
-      (one, other) =>
-        TYPES.indexOf(one.type as (typeof TYPES)[number]) -
-        TYPES.indexOf(other.type as (typeof TYPES)[number]),
+    const newMessages = [...currentMessages]
+      .filter(([key]) => !previousMessages.has(key))
+      .map(([, message]) => message);
+    newMessages.sort(
+      (a, b) =>
+        MESSAGE_TYPES.indexOf(a.type as (typeof MESSAGE_TYPES)[number]) -
+        MESSAGE_TYPES.indexOf(b.type as (typeof MESSAGE_TYPES)[number]),
     );
-    for (const message of fresh) yield { message, place: { of, path } };
-    before = now;
+    for (const message of newMessages) yield { message, place: { of: statesFile, path } };
+    previousMessages = currentMessages;
   }
 }
 
 const ACCEPTORS_HINT = 'name all acceptors, also those that said nothing: --acceptors a1,a2,a3';
 
-/** As given, else the domain of maxBal, else the constant that Apalache writes into the first state. */
-function acceptorsOf(of: StatesFile, given: readonly string[] | undefined): readonly string[] {
-  if (given !== undefined) return given;
-  const { maxBal, Acceptor } = of.states[0]!;
+/**
+ * Returns the acceptors that the user gave, or else the domain of `maxBal`, or else the constant
+ * `Acceptor` that Apalache writes into the first state.
+ */
+function acceptorsOf(
+  statesFile: StatesFile,
+  givenAcceptors: readonly string[] | undefined,
+): readonly string[] {
+  if (givenAcceptors !== undefined) return givenAcceptors;
+  const { maxBal, Acceptor } = statesFile.states[0]!;
   const names = (
     maxBal === undefined ? membersOf(Acceptor) : entriesOf(maxBal)?.map(([acceptor]) => acceptor)
   )?.map(nameOf);
-  const field = `${of.pathOf(0)}.maxBal`;
+  const field = `${statesFile.pathOf(0)}.maxBal`;
   if (names === undefined || names.length === 0)
-    throw bad(of, field, 'a function from the acceptors to their ballots', maxBal, ACCEPTORS_HINT);
+    throw invalidStateError(
+      statesFile,
+      field,
+      'a function from the acceptors to their ballots',
+      maxBal,
+      ACCEPTORS_HINT,
+    );
   return names.map((name) => {
     if (name === undefined)
-      throw bad(
-        of,
+      throw invalidStateError(
+        statesFile,
         field,
         'acceptors that are strings, model values or integers',
         maxBal,
@@ -221,17 +288,21 @@ function acceptorsOf(of: StatesFile, given: readonly string[] | undefined): read
   });
 }
 
-/** As given, else the constant Quorum of the first state, else majorities. */
-function quorumsOf(of: StatesFile, given: QuorumRule | undefined): QuorumRule {
-  const { Quorum } = of.states[0]!;
-  if (given !== undefined || Quorum === undefined) return given ?? { kind: 'majority' };
+/**
+ * Returns the quorums that the user gave, or else the constant `Quorum` of the first state, or else
+ * majorities.
+ */
+function quorumsOf(statesFile: StatesFile, givenQuorums: QuorumRule | undefined): QuorumRule {
+  const { Quorum } = statesFile.states[0]!;
+  if (givenQuorums !== undefined || Quorum === undefined)
+    return givenQuorums ?? { kind: 'majority' };
   const sets = membersOf(Quorum)?.map((quorum) => membersOf(quorum)?.map(nameOf));
-  const isNamed = (quorum: readonly (string | undefined)[] | undefined): quorum is string[] =>
+  const hasOnlyNames = (quorum: readonly (string | undefined)[] | undefined): quorum is string[] =>
     quorum?.every((name) => name !== undefined) === true;
-  if (!sets?.every(isNamed))
-    throw bad(
-      of,
-      `${of.pathOf(0)}.Quorum`,
+  if (!sets?.every(hasOnlyNames))
+    throw invalidStateError(
+      statesFile,
+      `${statesFile.pathOf(0)}.Quorum`,
       'a set of sets of acceptors',
       Quorum,
       'say which acceptors suffice: --quorums majority',
@@ -239,35 +310,21 @@ function quorumsOf(of: StatesFile, given: QuorumRule | undefined): QuorumRule {
   return { kind: 'sets', phase1: sets, phase2: sets };
 }
 
-/** The trace. Throws TraceSchemaError: what is wrong with a state, with the path to it; what validate.ts throws. */
-export function traceOfStates(of: StatesFile, given: Given): Trace {
-  const { file, states } = of;
-  if (states.length === 0) throw bad(of, of.pathOf(0), 'at least one state', undefined);
-  if (states.length > MAX_STATES)
-    throw traceError(
-      'LIMIT',
-      { file },
-      {
-        expected: `at most ${MAX_STATES} states`,
-        got: String(states.length),
-        hint: 'shorten the run',
-      },
-    );
-  const acceptors = acceptorsOf(of, given.acceptors);
-  if (acceptors.length > MAX_ACCEPTORS)
-    throw traceError(
-      'LIMIT',
-      { file },
-      {
-        expected: `at most ${MAX_ACCEPTORS} acceptors`,
-        got: String(acceptors.length),
-        hint: 'use a smaller cluster',
-      },
-    );
-  const leader = leaderFor(acceptors);
-  const events = [...saidIn(of)].map(({ message, place }) => ({
-    event: eventOf(message, leader, place),
-    place,
+/**
+ * Converts the states to a trace. Throws a TraceSchemaError with the path to an invalid state, or
+ * an error of validate.ts.
+ */
+export function traceOfStates(statesFile: StatesFile, options: Given): Trace {
+  const { file, states } = statesFile;
+  if (states.length === 0)
+    throw invalidStateError(statesFile, statesFile.pathOf(0), 'at least one state', undefined);
+  checkLimit(states.length, MAX_STATES, 'states', file, 'shorten the run');
+  const acceptors = acceptorsOf(statesFile, options.acceptors);
+  checkLimit(acceptors.length, MAX_ACCEPTORS, 'acceptors', file, 'use a smaller cluster');
+  const leader = unusedLeaderName(acceptors);
+  const events = [...newMessagesOf(statesFile)].map(({ message, place: location }) => ({
+    event: eventOf(message, leader, location),
+    location,
   }));
   const header = {
     format: 'paxos-trace',
@@ -277,20 +334,20 @@ export function traceOfStates(of: StatesFile, given: Given): Trace {
       ...acceptors.map((id) => ({ id, roles: ['acceptor'] })),
       { id: leader, roles: ['leader'] },
     ],
-    quorums: quorumsOf(of, given.quorums),
+    quorums: quorumsOf(statesFile, options.quorums),
     ballots: { kind: 'integer' },
     order: 'total',
     complete: ['prepare', 'promise', 'accept', 'accepted'],
     durable: 'before-send',
-    source: { implementation: of.implementation },
+    source: { implementation: statesFile.implementation },
     events: events.length,
   };
   const context = validateHeader(header, { file });
-  for (const { event, place } of events) {
+  for (const { event, location } of events) {
     if (!context.roles.has(event.at))
-      throw bad(
-        of,
-        `${place.path}.acc`,
+      throw invalidStateError(
+        statesFile,
+        `${location.path}.acc`,
         `an acceptor: ${acceptors.map(show).join(', ')}`,
         event.at,
         ACCEPTORS_HINT,
@@ -306,4 +363,11 @@ export function traceOfStates(of: StatesFile, given: Given): Trace {
       line: index + 2,
     })),
   };
+}
+
+/** Throws TraceSchemaError LIMIT if there are more than `max` of the things called `noun`. */
+function checkLimit(count: number, max: number, noun: string, file: string, hint: string): void {
+  if (count <= max) return;
+  const expected = `at most ${max} ${noun}`;
+  throw traceError('LIMIT', { file }, { expected, got: String(count), hint });
 }

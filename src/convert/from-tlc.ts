@@ -1,4 +1,4 @@
-/** A counterexample that TLC wrote with -dumpTrace json, as a trace. */
+/** Imports a counterexample that TLC wrote with `-dumpTrace json`. */
 import type { TraceError } from '../trace/parse/errors.js';
 import { traceError } from '../trace/parse/errors.js';
 import type { JsonObject } from '../trace/parse/parse.js';
@@ -8,7 +8,12 @@ import type { Given } from './from-states.js';
 import { traceOfStates } from './from-states.js';
 import { isObject } from './tla-value.js';
 
-const wrong = (file: string, field: string, expected: string, got: unknown): TraceError =>
+const unknownFormatError = (
+  file: string,
+  field: string,
+  expected: string,
+  got: unknown,
+): TraceError =>
   traceError(
     'UNKNOWN_FORMAT',
     { file, field },
@@ -19,32 +24,35 @@ const wrong = (file: string, field: string, expected: string, got: unknown): Tra
     },
   );
 
-/** The states are pairs of a number from 1 on and the variables; an array of states alone, as JsonSerialize writes a trace, will do. */
-export function fromTlc(document: unknown, file: string, given: Given = {}): Trace {
-  const inner =
+/**
+ * Converts TLC's JSON to a trace. Each state is a pair of its number, from 1, and its variables. A
+ * plain array of states, as JsonSerialize writes it, is accepted too.
+ */
+export function fromTlc(document: unknown, file: string, options: Given = {}): Trace {
+  const counterexample =
     isObject(document) && isObject(document.counterexample) ? document.counterexample : document;
-  const states = isObject(inner) ? inner.state : inner;
+  const states = isObject(counterexample) ? counterexample.state : counterexample;
   if (!Array.isArray(states))
-    throw wrong(
+    throw unknownFormatError(
       file,
       'state',
       'a trace of TLC: an object with an array "state"',
-      isObject(inner) ? states : document,
+      isObject(counterexample) ? states : document,
     );
-  const numbered = states.map((entry: unknown, index): readonly [number, JsonObject] => {
+  const numberedStates = states.map((entry: unknown, index): readonly [number, JsonObject] => {
     if (isObject(entry)) return [index + 1, entry];
     const [number, state] = Array.isArray(entry) ? (entry as unknown[]) : [];
     if (typeof number === 'number' && isObject(state)) return [number, state];
-    throw wrong(file, `state[${index}]`, '[number, {variable: value, ...}]', entry);
+    throw unknownFormatError(file, `state[${index}]`, '[number, {variable: value, ...}]', entry);
   });
-  numbered.sort(([one], [other]) => one - other);
+  numberedStates.sort(([a], [b]) => a - b);
   return traceOfStates(
     {
       file,
       implementation: 'a run of TLC',
-      states: numbered.map(([, state]) => state),
-      pathOf: (index) => `state ${numbered[index]?.[0] ?? 1}`,
+      states: numberedStates.map(([, state]) => state),
+      pathOf: (index) => `state ${numberedStates[index]?.[0] ?? 1}`,
     },
-    given,
+    options,
   );
 }

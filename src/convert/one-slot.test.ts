@@ -8,7 +8,7 @@ import { fromItf } from './from-itf.js';
 import { singleOf, slotOf } from './one-slot.js';
 import { itfText } from './to-itf.js';
 
-it('one slot has the quorums of the configuration that is in force there', () => {
+it('a projected slot has the quorums of the configuration in force there', () => {
   const ids = ['a1', 'a2', 'a3', 'a4', 'a5'];
   const header = {
     format: 'paxos-trace',
@@ -33,11 +33,11 @@ it('one slot has the quorums of the configuration that is in force there', () =>
     },
     { at: 'p1', kind: 'accept', slot: 5, ballot: 1, value: 'y' },
   ];
-  const log = traceIn([header, ...events].map((line) => JSON.stringify(line)).join('\n'));
+  const multiTrace = traceIn([header, ...events].map((line) => JSON.stringify(line)).join('\n'));
   const trace = traceIn(
     writeTrace(
-      slotOf(log, 5).header,
-      slotOf(log, 5).events.map(({ event }) => event),
+      slotOf(multiTrace, 5).header,
+      slotOf(multiTrace, 5).events.map(({ event }) => event),
     ),
   );
   expect(trace.header.quorums).toEqual({
@@ -46,13 +46,13 @@ it('one slot has the quorums of the configuration that is in force there', () =>
     phase1: 2,
     phase2: 2,
   });
-  expect(slotOf(log, 4).header.quorums).toEqual({ kind: 'majority' });
+  expect(slotOf(multiTrace, 4).header.quorums).toEqual({ kind: 'majority' });
   const spec = traceSpec(trace, 'Slot', 'slot.ndjson');
   expect(spec).toContain('{"a3", "a4"}');
   expect(spec).not.toMatch(/\{"a1", "a2"\}/);
 });
 
-it('one slot of a log is a trace of a single decision, which can be read and checked as one', () => {
+it('a projected slot is a single-decree trace that can be read and checked', () => {
   const header = {
     format: 'paxos-trace',
     version: '1.0',
@@ -77,12 +77,12 @@ it('one slot of a log is a trace of a single decision, which can be read and che
     { at: 'a1', kind: 'accepted', slot: 4, ballot: 1, value: 'x' },
     { at: 'a1', kind: 'accepted', slot: 5, ballot: 1, value: 'y' },
   ];
-  const log = traceIn([header, ...events].map((line) => JSON.stringify(line)).join('\n'));
-  const { header: own, events: ofSlot } = slotOf(log, 5);
+  const multiTrace = traceIn([header, ...events].map((line) => JSON.stringify(line)).join('\n'));
+  const { header: slotHeader, events: slotEvents } = slotOf(multiTrace, 5);
   const trace = traceIn(
     writeTrace(
-      own,
-      ofSlot.map(({ event }) => event),
+      slotHeader,
+      slotEvents.map(({ event }) => event),
     ),
   );
   expect(trace.header).toEqual({ ...header, profile: 'synod', events: 5 });
@@ -94,14 +94,14 @@ it('one slot of a log is a trace of a single decision, which can be read and che
     { at: 'a1', kind: 'accepted', ballot: 1, value: 'y' },
   ]);
   expect(check(trace).verdict).toBe('conforms');
-  expect(slotOf(log, 9).events).toHaveLength(3);
+  expect(slotOf(multiTrace, 9).events).toHaveLength(3);
 });
 
-describe('every slot of every stored log', () => {
-  const logs = storedCorpus().flatMap(([, trace]) =>
+describe('every slot of every Multi-Paxos trace in the corpus', () => {
+  const multiTraces = storedCorpus().flatMap(([, trace]) =>
     trace.header.profile === 'multi' && trace.header.order === 'total' ? [trace] : [],
   );
-  const slotsIn = ({ events }: (typeof logs)[number]): number[] => [
+  const slotsIn = ({ events }: (typeof multiTraces)[number]): number[] => [
     ...new Set(
       events
         .map(({ event }) => Number((event as { slot?: number | string }).slot))
@@ -109,23 +109,25 @@ describe('every slot of every stored log', () => {
     ),
   ];
 
-  it('is a trace that can be read, as lines and as ITF, or was trimmed', () => {
+  it('round-trips through NDJSON and ITF, unless it was trimmed', () => {
     const outcomes = { read: 0, trimmed: 0, applied: 0 };
-    for (const log of logs) {
-      for (const slot of slotsIn(log)) {
-        outcomes.applied += slotOf(log, slot).events.filter(
+    for (const multiTrace of multiTraces) {
+      for (const slot of slotsIn(multiTrace)) {
+        outcomes.applied += slotOf(multiTrace, slot).events.filter(
           ({ event }) => event.kind === 'applied',
         ).length;
         try {
-          const { header, events } = singleOf(log, slot);
-          const only = events.map(({ event }) => event);
-          expect(traceIn(writeTrace(header, only)).events.map(({ event }) => event)).toEqual(only);
+          const { header, events } = singleOf(multiTrace, slot);
+          const plainEvents = events.map(({ event }) => event);
+          expect(traceIn(writeTrace(header, plainEvents)).events.map(({ event }) => event)).toEqual(
+            plainEvents,
+          );
           expect(
             fromItf(
-              JSON.parse([...itfText({ ...log, header, events })].join('')),
+              JSON.parse([...itfText({ ...multiTrace, header, events })].join('')),
               'x.itf.json',
             ).events.map(({ event }) => event),
-          ).toEqual(only);
+          ).toEqual(plainEvents);
           outcomes.read++;
         } catch (error) {
           if (!(error instanceof TraceError)) throw error;

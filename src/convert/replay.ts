@@ -1,4 +1,4 @@
-/** The cluster after each event of a trace, as the checker sees it. */
+/** Replays a trace to obtain the checker's view of the cluster after each event. */
 import type { Cluster } from '../../model/synod.js';
 import type { Value } from '../../model/words.js';
 import { benchFor } from '../check/rules/context.js';
@@ -7,26 +7,26 @@ import { judge } from '../check/rules/judge.js';
 import type { TracedEvent } from '../trace/trace.js';
 
 export interface ReplayedState {
-  /** What led here; undefined for the state before the first event. */
+  /** The event that led to this state, or undefined for the initial state. */
   readonly by: TracedEvent | undefined;
   readonly cluster: Cluster;
   readonly chosen: readonly Value[];
-  /** By node. */
+  /** The value that each node has decided. */
   readonly decided: ReadonlyMap<string, Value>;
 }
 
-/** One state more than there are events. */
+/** Yields the initial state and then the state after each event. */
 export function* replay(compiled: Compiled): Generator<ReplayedState> {
-  const bench = benchFor(compiled);
-  const now = (by?: TracedEvent): ReplayedState => ({
-    by,
-    cluster: bench.state.cluster,
-    chosen: [...bench.state.chosen],
-    decided: new Map(bench.state.decidedBy.map(({ node, value }) => [node, value])),
+  const context = benchFor(compiled);
+  const snapshot = (lastEvent?: TracedEvent): ReplayedState => ({
+    by: lastEvent,
+    cluster: context.state.cluster,
+    chosen: [...context.state.chosen],
+    decided: new Map(context.state.decidedBy.map(({ node, value }) => [node, value])),
   });
-  yield now();
+  yield snapshot();
   for (const traced of compiled.trace.events) {
-    judge(bench, traced.event, traced.line);
-    yield now(traced);
+    judge(context, traced.event, traced.line);
+    yield snapshot(traced);
   }
 }

@@ -1,24 +1,28 @@
 /**
- * Values of TLA+ as tools write them into JSON. ITF tells sets, functions and large integers apart by keys that begin with "#";
- * TLC's JSON has arrays for sets and sequences, and objects for records and functions. Reading is by what is expected.
+ * Reads TLA+ values from the JSON that tools write. ITF marks sets, functions and large integers
+ * with keys that start with "#". TLC uses arrays for both sets and sequences, and objects for both
+ * records and functions, so the caller must know which type to expect.
  */
 import { canonicalJson } from '../trace/wire/values.js';
 
 export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-const only = (value: unknown, key: string): unknown =>
+const ownProperty = (value: unknown, key: string): unknown =>
   isObject(value) && Object.hasOwn(value, key) ? value[key] : undefined;
 
-/** The members of a set, a sequence or a tuple; undefined for anything else. */
+/** Returns the members of a set, sequence or tuple, or undefined for any other value. */
 export function membersOf(value: unknown): readonly unknown[] | undefined {
   const members = Array.isArray(value)
     ? (value as unknown[])
-    : (only(value, '#set') ?? only(value, '#tup'));
+    : (ownProperty(value, '#set') ?? ownProperty(value, '#tup'));
   return Array.isArray(members) ? (members as unknown[]) : undefined;
 }
 
-/** What a function maps, in its order. The domain of a function that TLC wrote as an array is 1, 2, ... */
+/**
+ * Returns the argument-result pairs of a function. A function that TLC wrote as an array has the
+ * domain 1, 2, ...
+ */
 export function entriesOf(value: unknown): readonly (readonly [unknown, unknown])[] | undefined {
   if (Array.isArray(value)) return value.map((member: unknown, index) => [index + 1, member]);
   if (!isObject(value)) return undefined;
@@ -34,59 +38,70 @@ export function entriesOf(value: unknown): readonly (readonly [unknown, unknown]
     : undefined;
 }
 
-/** An integer, as decimal digits with a sign perhaps; undefined for anything else. */
+/**
+ * Returns an integer as a decimal string with an optional minus sign, or undefined for any other
+ * value.
+ */
 export function digitsOf(value: unknown): string | undefined {
   if (typeof value === 'number' && Number.isInteger(value)) return String(value === 0 ? 0 : value);
-  const big = only(value, '#bigint');
-  const match = typeof big === 'string' ? /^(-?)0*([0-9]{1,128})$/.exec(big) : null;
+  const bigintText = ownProperty(value, '#bigint');
+  const match = typeof bigintText === 'string' ? /^(-?)0*([0-9]{1,128})$/.exec(bigintText) : null;
   return match === null ? undefined : match[2] === '0' ? '0' : `${match[1]!}${match[2]!}`;
 }
 
-/** A name: strings and model values as they are, integers as their digits. */
+/** Returns a string or model value unchanged, and an integer as a decimal string. */
 export const nameOf = (value: unknown): string | undefined =>
   typeof value === 'string' ? value : digitsOf(value);
 
-/** The fields of a record; of a variant {tag, value} those of its value, with the tag as its type. */
+/**
+ * Returns the fields of a record. For a variant {tag, value}, it returns the fields of the value,
+ * with the tag as `type`.
+ */
 export function fieldsOf(value: unknown): Readonly<Record<string, unknown>> | undefined {
   if (!isObject(value) || Object.keys(value).some((key) => key.startsWith('#'))) return undefined;
-  const { tag, value: inner } = value;
-  return typeof tag === 'string' && isObject(inner) && !('type' in value)
-    ? { ...inner, type: tag }
+  const { tag, value: variantValue } = value;
+  return typeof tag === 'string' && isObject(variantValue) && !('type' in value)
+    ? { ...variantValue, type: tag }
     : value;
 }
 
-const byKey = (members: readonly unknown[]): unknown[] =>
+const sortByKey = (members: readonly unknown[]): unknown[] =>
   members
     .map((member) => ({ member, key: keyOf(member) }))
-    .sort((one, other) => (one.key < other.key ? -1 : 1))
+    .sort((a, b) => (a.key < b.key ? -1 : 1))
     .map(({ member }) => member);
 
-/** Sets and functions have no order, and tools write them in any: here it is always the same. */
-function inOrder(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(inOrder);
+/**
+ * Sorts the members of sets and functions recursively, because tools write them in arbitrary order.
+ */
+function canonicalize(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(canonicalize);
   if (!isObject(value)) return value;
   return Object.fromEntries(
     Object.entries(value).map(([key, member]) => [
       key,
       (key === '#set' || key === '#map') && Array.isArray(member)
-        ? byKey(member).map(inOrder)
-        : inOrder(member),
+        ? sortByKey(member).map(canonicalize)
+        : canonicalize(member),
     ]),
   );
 }
 
-/** The value of a proposal, as a trace has it: a string, a number, or for anything else the JSON that stands for it. */
+/**
+ * Converts a TLA+ value to a trace value: a string, a number, or otherwise its JSON with sorted
+ * sets.
+ */
 export function plainValue(value: unknown): unknown {
   const digits = digitsOf(value);
-  if (digits === undefined) return inOrder(value);
+  if (digits === undefined) return canonicalize(value);
   return Number.isSafeInteger(Number(digits)) ? Number(digits) : digits;
 }
 
-/** Equal for equal values, and only for these. */
+/** Returns a canonical string that is equal exactly for equal TLA+ values. */
 export function keyOf(value: unknown): string {
   const digits = digitsOf(value);
   if (digits !== undefined) return digits;
-  const set = only(value, '#set') ?? only(value, '#map');
+  const set = ownProperty(value, '#set') ?? ownProperty(value, '#map');
   if (Array.isArray(set)) return `{${set.map(keyOf).sort().join()}}`;
   if (Array.isArray(value)) return `[${value.map(keyOf).join()}]`;
   if (!isObject(value)) return canonicalJson(value);

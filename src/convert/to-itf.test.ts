@@ -10,7 +10,7 @@ import { itfText } from './to-itf.js';
 const SPEC = readFileSync(new URL('../../spec/trace-format.md', import.meta.url), 'utf8');
 const EXAMPLE = /```ndjson\n([^`]*)```/.exec(SPEC)![1]!;
 
-/** Anything that was JSON. */
+/** Any parsed JSON value. */
 type Json = ReturnType<typeof JSON.parse>;
 
 async function* stream(text: string): AsyncGenerator<Uint8Array> {
@@ -19,56 +19,62 @@ async function* stream(text: string): AsyncGenerator<Uint8Array> {
 
 const corpusOf = (folder: string): Trace[] => {
   const url = new URL(`../../traces/${folder}/`, import.meta.url);
-  // The converter needs values. The command infers omitted ones first; whole logs have none.
+  // The converter needs values. The command infers omitted ones first, and whole-log traces have
+  // none.
   return readdirSync(url)
     .filter((file) => !/no-values|^whole-log-/.test(file))
     .map((file) => traceIn(readFileSync(new URL(file, url), 'utf8')));
 };
 
-/** An expression of ADR-015, rule by rule; the path to what is none. */
-function wrongIn(expression: Json, path: string): string | null {
+/**
+ * Validates an ITF expression against ADR-015. Returns the path to the first invalid part, or null.
+ */
+function findInvalidPath(expression: Json, path: string): string | null {
   if (typeof expression === 'string' || typeof expression === 'boolean') return null;
   if (typeof expression === 'number') return Number.isSafeInteger(expression) ? null : path;
   if (typeof expression !== 'object' || expression === null) return path;
-  const all = (parts: Json): string | null =>
+  const findInvalidItem = (parts: Json): string | null =>
     Array.isArray(parts)
       ? parts.reduce(
-          (wrong: string | null, part: unknown, index: number) =>
-            wrong ?? wrongIn(part, `${path}[${index}]`),
+          (invalidPath: string | null, part: unknown, index: number) =>
+            invalidPath ?? findInvalidPath(part, `${path}[${index}]`),
           null,
         )
       : path;
-  if (Array.isArray(expression)) return all(expression);
+  if (Array.isArray(expression)) return findInvalidItem(expression);
   const keys = Object.keys(expression);
-  const special = keys.find((key) => key.startsWith('#'));
-  if (special === undefined)
+  const markerKey = keys.find((key) => key.startsWith('#'));
+  if (markerKey === undefined)
     return keys.reduce(
-      (wrong: string | null, key) => wrong ?? wrongIn(expression[key], `${path}.${key}`),
+      (invalidPath: string | null, key) =>
+        invalidPath ?? findInvalidPath(expression[key], `${path}.${key}`),
       null,
     );
   if (keys.length > 1) return path;
-  const inner = expression[special];
-  if (special === '#bigint')
-    return typeof inner === 'string' && /^-?[0-9]+$/.test(inner) ? null : path;
-  if (special === '#tup') return all(inner);
-  if (special === '#set')
-    return Array.isArray(inner) &&
-      new Set(inner.map((member) => JSON.stringify(member))).size === inner.length
-      ? all(inner)
+  const markedValue = expression[markerKey];
+  if (markerKey === '#bigint')
+    return typeof markedValue === 'string' && /^-?[0-9]+$/.test(markedValue) ? null : path;
+  if (markerKey === '#tup') return findInvalidItem(markedValue);
+  if (markerKey === '#set')
+    return Array.isArray(markedValue) &&
+      new Set(markedValue.map((member) => JSON.stringify(member))).size === markedValue.length
+      ? findInvalidItem(markedValue)
       : path;
-  if (special === '#map')
-    return Array.isArray(inner) &&
-      inner.every((pair) => Array.isArray(pair) && pair.length === 2) &&
-      new Set(inner.map(([key]) => JSON.stringify(key))).size === inner.length
-      ? all(inner)
+  if (markerKey === '#map')
+    return Array.isArray(markedValue) &&
+      markedValue.every((pair) => Array.isArray(pair) && pair.length === 2) &&
+      new Set(markedValue.map(([key]) => JSON.stringify(key))).size === markedValue.length
+      ? findInvalidItem(markedValue)
       : path;
   return path;
 }
 
-/** What of a document is not as ADR-015 has it. */
+/**
+ * Validates an ITF document against ADR-015. Returns a description of the first problem, or null.
+ */
 function itfProblem(document: Json): string | null {
-  const { vars, states, ...others } = document;
-  if (Object.keys(others).some((key) => !['#meta', 'params', 'loop'].includes(key)))
+  const { vars, states, ...otherFields } = document;
+  if (Object.keys(otherFields).some((key) => !['#meta', 'params', 'loop'].includes(key)))
     return 'unknown field';
   if (!Array.isArray(vars) || !vars.every((name) => typeof name === 'string')) return 'vars';
   if (!Array.isArray(states) || states.length === 0) return 'states';
@@ -76,25 +82,25 @@ function itfProblem(document: Json): string | null {
     if (typeof meta !== 'object') return `states[${index}].#meta`;
     if (Object.keys(variables).sort().join() !== [...vars].sort().join())
       return `states[${index}]: other variables than vars`;
-    const wrong = wrongIn(Object.values(variables), `states[${index}]`);
-    if (wrong !== null) return wrong;
+    const invalidPath = findInvalidPath(Object.values(variables), `states[${index}]`);
+    if (invalidPath !== null) return invalidPath;
   }
   return null;
 }
 
-const exported = (trace: Trace): Json => JSON.parse([...itfText(trace)].join(''));
-const backFrom = async (trace: Trace): Promise<Trace> =>
+const exportToItf = (trace: Trace): Json => JSON.parse([...itfText(trace)].join(''));
+const roundTrip = async (trace: Trace): Promise<Trace> =>
   fromItf(await readDocument(stream([...itfText(trace)].join('')), 'run.itf.json'), 'run.itf.json');
 
-let accepted: Trace[] = [];
-let rejected: Trace[] = [];
+let acceptedTraces: Trace[] = [];
+let rejectedTraces: Trace[] = [];
 beforeAll(() => {
-  accepted = corpusOf('accepted');
-  rejected = corpusOf('rejected');
+  acceptedTraces = corpusOf('accepted');
+  rejectedTraces = corpusOf('rejected');
 });
 
-describe('export of ITF', () => {
-  it('the validator of these tests finds what is wrong', () => {
+describe('ITF export', () => {
+  it("the test's own validator detects invalid documents", () => {
     const state = { '#meta': {}, x: 1 };
     expect(itfProblem({ vars: ['x'], states: [state] })).toBeNull();
     expect(itfProblem({ vars: ['x', 'y'], states: [state] })).toContain('other variables');
@@ -111,17 +117,19 @@ describe('export of ITF', () => {
     }
   });
 
-  it('conforms to ADR-015 for every trace of the corpus, with a state more than events', () => {
-    expect([accepted.length, rejected.length].every((number) => number > 50)).toBe(true);
-    for (const trace of [...accepted, ...rejected]) {
-      const document = exported(trace);
+  it('conforms to ADR-015 for every corpus trace, with one more state than events', () => {
+    expect([acceptedTraces.length, rejectedTraces.length].every((number) => number > 50)).toBe(
+      true,
+    );
+    for (const trace of [...acceptedTraces, ...rejectedTraces]) {
+      const document = exportToItf(trace);
       expect([trace.header.id, itfProblem(document)]).toEqual([trace.header.id, null]);
       expect(document.states).toHaveLength(trace.events.length + 1);
     }
   });
 
-  it('the example of the format: who promised, who voted, and when x is chosen and decided', () => {
-    const { states, vars } = exported(traceIn(EXAMPLE));
+  it("shows the promises, votes, chosen value and decisions of the specification's example", () => {
+    const { states, vars } = exportToItf(traceIn(EXAMPLE));
     expect(vars).toEqual([
       'action',
       'prepares',
@@ -136,10 +144,10 @@ describe('export of ITF', () => {
     ]);
     const one = { '#bigint': '1' };
     const zero = { '#bigint': '0' };
-    const map = (...values: unknown[]): object => ({
+    const perAcceptor = (...values: unknown[]): object => ({
       '#map': ['a1', 'a2', 'a3'].map((id, index) => [id, values[index]]),
     });
-    // Line 8 of the events is the second vote.
+    // The eighth event is the second vote.
     expect(states.map(({ chosen }: Json) => chosen['#set'].length)).toEqual([
       0, 0, 0, 0, 0, 0, 0, 0, 1, 1, 1, 1,
     ]);
@@ -147,19 +155,21 @@ describe('export of ITF', () => {
       action: { kind: 'accepted', at: 'a2', ballot: one, value: 'x' },
       prepares: { '#set': [one] },
       accepts: { '#set': [{ ballot: one, value: 'x' }] },
-      votes: map(
+      votes: perAcceptor(
         { '#set': [{ ballot: one, value: 'x' }] },
         { '#set': [{ ballot: one, value: 'x' }] },
         { '#set': [] },
       ),
-      maxBal: map(one, one, one),
-      maxVBal: map(one, one, zero),
-      maxVal: map('x', 'x', 'none'),
+      maxBal: perAcceptor(one, one, one),
+      maxVBal: perAcceptor(one, one, zero),
+      maxVal: perAcceptor('x', 'x', 'none'),
       chosen: { '#set': ['x'] },
       decided: { '#map': [] },
     });
     expect(states[5].promises).toEqual(
-      map(...[1, 2, 3].map(() => ({ '#set': [{ ballot: one, maxVBal: zero, maxVal: 'none' }] }))),
+      perAcceptor(
+        ...[1, 2, 3].map(() => ({ '#set': [{ ballot: one, maxVBal: zero, maxVal: 'none' }] })),
+      ),
     );
     expect(states.at(-1).decided).toEqual({
       '#map': [
@@ -170,11 +180,11 @@ describe('export of ITF', () => {
     expect(states[0]).toMatchObject({
       action: { kind: 'init' },
       prepares: { '#set': [] },
-      maxBal: map(zero, zero, zero),
+      maxBal: perAcceptor(zero, zero, zero),
     });
   });
 
-  it('ballots are ranks, different values are different texts, and what they stand for is told', async () => {
+  it('writes ballots as ranks and values as distinct strings, with the originals in #meta', async () => {
     const [header] = EXAMPLE.split('\n') as [string];
     const values = ['1', 1, { b: 2, a: [null, 0.5] }, '__proto__'];
     const lines = values.map((value, index) =>
@@ -186,7 +196,7 @@ describe('export of ITF', () => {
         ...lines,
       ].join('\n'),
     );
-    const document = exported(trace);
+    const document = exportToItf(trace);
     expect(itfProblem(document)).toBeNull();
     expect(document['#meta'].ballots).toEqual([
       [1, [5, 'p1']],
@@ -210,22 +220,22 @@ describe('export of ITF', () => {
       ['3', '{"a":[null,0.5],"b":2}'],
       ['4', '"__proto__"'],
     ]);
-    expect((await backFrom(trace)).events.map(({ event }) => event)).toEqual(
+    expect((await roundTrip(trace)).events.map(({ event }) => event)).toEqual(
       trace.events.map(({ event }) => event),
     );
   });
 });
 
-it('a trace that would fill the disk is refused', () => {
-  expect(() => [...itfText(accepted[0]!, 1000)]).toThrow(
+it('rejects a trace whose ITF output exceeds the size limit', () => {
+  expect(() => [...itfText(acceptedTraces[0]!, 1000)]).toThrow(
     expect.objectContaining({ code: 'LIMIT' }),
   );
 });
 
-describe('import of what was exported', () => {
-  it('gives all events back where a tool has cut off the first state', () => {
+describe('importing exported ITF', () => {
+  it('recovers all events when a tool has removed the first state', () => {
     const trace = traceIn(EXAMPLE);
-    const { states, ...rest } = exported(trace);
+    const { states, ...rest } = exportToItf(trace);
     expect(
       fromItf({ ...rest, states: states.slice(1) }, 'run.itf.json').events.map(
         ({ event }) => event,
@@ -233,14 +243,14 @@ describe('import of what was exported', () => {
     ).toEqual(trace.events.map(({ event }) => event));
   });
 
-  it('gives every trace of the corpus back: the same header, events and verdict (one in ten, all with the slow tests)', async () => {
-    for (const trace of [...accepted, ...rejected].filter(
+  it('round-trips the header, events and verdict of corpus traces (one in ten, or all if slow)', async () => {
+    for (const trace of [...acceptedTraces, ...rejectedTraces].filter(
       (_, index) => process.env.PAXCHECK_SLOW !== undefined || index % 10 === 0,
     )) {
-      const back = await backFrom(trace);
-      expect(back.header).toEqual(trace.header);
-      expect(back.events).toEqual(trace.events);
-      expect([trace.header.id, check(back).verdict]).toEqual([
+      const importedTrace = await roundTrip(trace);
+      expect(importedTrace.header).toEqual(trace.header);
+      expect(importedTrace.events).toEqual(trace.events);
+      expect([trace.header.id, check(importedTrace).verdict]).toEqual([
         trace.header.id,
         check(trace).verdict,
       ]);

@@ -1,6 +1,7 @@
 /**
- * A trace in the Informal Trace Format of Apalache and Quint: a state for each event, with the variables of the model's
- * cluster. Ballots are ranks, values texts; what they stand for, the header and the events themselves are in `#meta`.
+ * Exports a trace in the Informal Trace Format of Apalache and Quint, with one state per event and
+ * the variables of the model's cluster. Ballots become ranks and values become strings. `#meta`
+ * holds the original ballots and values, the header and the events.
  */
 import type { AcceptorState } from '../../model/acceptor.js';
 import type { Acceptor } from '../../model/synod.js';
@@ -16,78 +17,93 @@ import { replay } from './replay.js';
 import type { Fields } from './convert.js';
 import { headerOf, valuesOf, valueTexts } from './convert.js';
 
-/** Stands for the value where there is none: there the ballot beside it is 0. */
-const NONE = 'none';
+/** The placeholder for a missing value. The accompanying ballot is then 0. */
+const NO_VALUE = 'none';
 
-const integer = (number: number): object => ({ '#bigint': String(number) });
-const set = (members: readonly unknown[]): object => ({ '#set': members });
-const map = (entries: Iterable<readonly [unknown, unknown]>): object => ({ '#map': [...entries] });
-
-type TextOf = (value: number) => string;
-
-const voteRecord = ({ ballot, value }: Vote, textOf: TextOf): object => ({
-  ballot: integer(ballot),
-  value: textOf(value),
-});
-const votesSet = (votes: readonly Vote[], textOf: TextOf): object =>
-  set(votes.map((vote) => voteRecord(vote, textOf)));
-
-const promiseRecord = ({ ballot, vote }: PromiseMessage, textOf: TextOf): object => ({
-  ballot: integer(ballot),
-  maxVBal: integer(vote?.ballot ?? NO_BALLOT),
-  maxVal: vote === null ? NONE : textOf(vote.value),
+const itfInteger = (number: number): object => ({ '#bigint': String(number) });
+const itfSet = (members: readonly unknown[]): object => ({ '#set': members });
+const itfMap = (entries: Iterable<readonly [unknown, unknown]>): object => ({
+  '#map': [...entries],
 });
 
-function actionRecord(by: TracedEvent | undefined, compiled: Compiled, textOf: TextOf): object {
-  if (by === undefined) return { kind: 'init', at: NONE, ballot: integer(NO_BALLOT), value: NONE };
-  const { ballot, value } = by.event as Fields;
+type ValueFormatter = (value: number) => string;
+
+const voteRecord = ({ ballot, value }: Vote, formatValue: ValueFormatter): object => ({
+  ballot: itfInteger(ballot),
+  value: formatValue(value),
+});
+const votesSet = (votes: readonly Vote[], formatValue: ValueFormatter): object =>
+  itfSet(votes.map((vote) => voteRecord(vote, formatValue)));
+
+const promiseRecord = ({ ballot, vote }: PromiseMessage, formatValue: ValueFormatter): object => ({
+  ballot: itfInteger(ballot),
+  maxVBal: itfInteger(vote?.ballot ?? NO_BALLOT),
+  maxVal: vote === null ? NO_VALUE : formatValue(vote.value),
+});
+
+function actionRecord(
+  lastEvent: TracedEvent | undefined,
+  compiled: Compiled,
+  formatValue: ValueFormatter,
+): object {
+  if (lastEvent === undefined)
+    return { kind: 'init', at: NO_VALUE, ballot: itfInteger(NO_BALLOT), value: NO_VALUE };
+  const { ballot, value } = lastEvent.event as Fields;
   return {
-    kind: by.event.kind,
-    at: by.event.at,
-    ballot: integer(ballot === undefined ? NO_BALLOT : compiled.rankOf(ballot)),
-    value: 'value' in by.event ? textOf(compiled.valueOf(value)) : NONE,
+    kind: lastEvent.event.kind,
+    at: lastEvent.event.at,
+    ballot: itfInteger(ballot === undefined ? NO_BALLOT : compiled.rankOf(ballot)),
+    value: 'value' in lastEvent.event ? formatValue(compiled.valueOf(value)) : NO_VALUE,
   };
 }
 
-/** Every state has these, in this order. */
-function variables(
-  { by, cluster, chosen, decided }: ReplayedState,
+/** Returns the variables of one state. Every state has the same ones, in the same order. */
+function stateVariables(
+  { by: lastEvent, cluster, chosen, decided }: ReplayedState,
   compiled: Compiled,
-  textOf: TextOf,
+  formatValue: ValueFormatter,
 ): Record<string, unknown> {
-  const ofEach = (
-    about: (acceptor: Acceptor & { readonly state: AcceptorState }) => unknown,
+  const perAcceptor = (
+    select: (acceptor: Acceptor & { readonly state: AcceptorState }) => unknown,
   ): object =>
-    map(
+    itfMap(
       cluster.acceptors.map((acceptor, index) => [
         compiled.acceptors[index],
-        about({ ...acceptor, state: acceptor.state as AcceptorState }),
+        select({ ...acceptor, state: acceptor.state as AcceptorState }),
       ]),
     );
   return {
-    action: actionRecord(by, compiled, textOf),
-    prepares: set(cluster.prepares.map(integer)),
-    accepts: votesSet(cluster.accepts, textOf),
-    promises: ofEach(({ history }) =>
-      set(history.promises.map((promise) => promiseRecord(promise, textOf))),
+    action: actionRecord(lastEvent, compiled, formatValue),
+    prepares: itfSet(cluster.prepares.map(itfInteger)),
+    accepts: votesSet(cluster.accepts, formatValue),
+    promises: perAcceptor(({ history }) =>
+      itfSet(history.promises.map((promise) => promiseRecord(promise, formatValue))),
     ),
-    votes: ofEach(({ history }) => votesSet(history.votes, textOf)),
-    maxBal: ofEach(({ state }) => integer(state.promised)),
-    maxVBal: ofEach(({ state }) => integer(state.vote?.ballot ?? NO_BALLOT)),
-    maxVal: ofEach(({ state }) => (state.vote === null ? NONE : textOf(state.vote.value))),
-    chosen: set(chosen.map(textOf)),
-    decided: map([...decided].map(([node, value]) => [node, textOf(value)])),
+    votes: perAcceptor(({ history }) => votesSet(history.votes, formatValue)),
+    maxBal: perAcceptor(({ state }) => itfInteger(state.promised)),
+    maxVBal: perAcceptor(({ state }) => itfInteger(state.vote?.ballot ?? NO_BALLOT)),
+    maxVal: perAcceptor(({ state }) =>
+      state.vote === null ? NO_VALUE : formatValue(state.vote.value),
+    ),
+    chosen: itfSet(chosen.map(formatValue)),
+    decided: itfMap([...decided].map(([node, value]) => [node, formatValue(value)])),
   };
 }
 
-/** Each state tells all that was said before: the file grows with the square of the trace. */
+/**
+ * The output limit. Each state repeats all earlier messages, so the file grows quadratically with
+ * the trace.
+ */
 const MAX_CHARACTERS = 2 ** 28;
 
-/** The file in pieces, a state a line. Throws TraceSchemaError LIMIT where it would have more than `most` characters. */
-export function* itfText(trace: Trace, most = MAX_CHARACTERS): Generator<string> {
+/**
+ * Yields the ITF file in pieces, one state per line. Throws TraceSchemaError LIMIT if the states
+ * exceed `maxCharacters`.
+ */
+export function* itfText(trace: Trace, maxCharacters = MAX_CHARACTERS): Generator<string> {
   const compiled = compile(trace);
   const values = valuesOf(compiled);
-  const texts = valueTexts(values);
+  const valueStrings = valueTexts(values);
   const meta = {
     format: 'ITF',
     'format-description': 'https://apalache-mc.org/docs/adr/015adr-trace.html',
@@ -96,36 +112,40 @@ export function* itfText(trace: Trace, most = MAX_CHARACTERS): Generator<string>
       index + 1,
       compiled.tokenOf(index + 1),
     ]),
-    values: texts.map((text, index) => [text, values[index]]),
+    values: valueStrings.map((text, index) => [text, values[index]]),
     'paxos-trace': headerOf(trace),
   };
   let index = 0;
   let length = 0;
   for (const state of replay(compiled)) {
-    const shown = variables(state, compiled, (value) => texts[value]!);
+    const variables = stateVariables(state, compiled, (value) => valueStrings[value]!);
     yield index === 0
-      ? `{"#meta":${JSON.stringify(meta)},\n"vars":${JSON.stringify(Object.keys(shown))},\n"states":[\n`
+      ? `{"#meta":${JSON.stringify(meta)},\n"vars":${JSON.stringify(Object.keys(variables))},\n"states":[\n`
       : ',\n';
     const text = JSON.stringify({
       '#meta': {
         index,
         ...(state.by !== undefined && { line: state.by.line, event: state.by.event }),
       },
-      ...shown,
+      ...variables,
     });
     length += text.length;
-    if (length > most) throw tooLong(trace, index, most);
+    if (length > maxCharacters) throw outputTooLargeError(trace, index, maxCharacters);
     yield text;
     index += 1;
   }
   yield '\n]}\n';
 }
 
-function tooLong({ file, headerLine }: Trace, states: number, most: number): TraceError {
-  const finding = {
-    expected: `states of at most ${most} characters`,
+function outputTooLargeError(
+  { file, headerLine }: Trace,
+  states: number,
+  maxCharacters: number,
+): TraceError {
+  const details = {
+    expected: `states of at most ${maxCharacters} characters`,
     got: `more after ${states} of them`,
     hint: 'shorten the trace: paxcheck shrink keeps what is wrong; the other formats grow as the trace does',
   };
-  return traceError('LIMIT', { file, line: headerLine }, finding);
+  return traceError('LIMIT', { file, line: headerLine }, details);
 }

@@ -10,51 +10,55 @@ const EXAMPLE = /```ndjson\n([^`]*)```/.exec(SPEC)![1]!;
 const header = { ...JSON.parse(EXAMPLE.split('\n')[0]!), events: undefined };
 const diagram = (trace: Trace): string => [...mermaidText(trace)].join('');
 
-// Words that begin something else than an actor, in any version of Mermaid.
-const WORDS =
+// Mermaid keywords, from any version, that must not be used as participant names.
+const MERMAID_KEYWORDS =
   /^(?:participant|actor|create|destroy|box|end|loop|rect|opt|alt|else|par|and|critical|option|break|note|left|right|over|links?|properties|details|autonumber|activate|deactivate|title|acctitle|accdescr|as|wrap|nowrap|style|classdef)$/i;
 
-interface Drawn {
+interface ParsedDiagram {
   readonly labels: ReadonlyMap<string, string>;
   readonly lines: readonly (readonly [string, string, string] | readonly [string, string])[];
 }
 
-/** The text after its entities are put back, which must be the only use of # and ;. */
-function decoded(text: string): string {
+/** Decodes the entities in a text, and asserts that it has no other special characters. */
+function decodeEntities(text: string): string {
   expect(text.replace(/#[0-9]+;/g, '')).not.toMatch(/[#;:<>&%{}\n\r\u2028\u2029\\`@]/);
   expect(text.trim()).not.toBe('');
   return text.replace(/#([0-9]+);/g, (_, code: string) => String.fromCodePoint(Number(code)));
 }
 
-/** The part of the grammar that is needed: participants first, then arrows and notes between them. */
-function parsed(text: string): Drawn {
-  const [first, ...rest] = text.trimEnd().split('\n');
-  expect(first).toBe('sequenceDiagram');
+/**
+ * Parses the subset of Mermaid that the exporter uses: participants first, then arrows and notes.
+ */
+function parseDiagram(text: string): ParsedDiagram {
+  const [firstLine, ...bodyLines] = text.trimEnd().split('\n');
+  expect(firstLine).toBe('sequenceDiagram');
   const labels = new Map<string, string>();
-  const lines: Drawn['lines'][number][] = [];
-  for (const line of rest) {
+  const lines: ParsedDiagram['lines'][number][] = [];
+  for (const line of bodyLines) {
     const participant = /^ {2}participant (\w+) as (.+)$/.exec(line);
     const arrow = /^ {2}(\w+)(?:->>|-->>)(\w+): (.+)$/.exec(line);
     const note = /^ {2}Note over (\w+): (.+)$/.exec(line);
     const actors = (participant?.slice(1, 2) ?? arrow?.slice(1, 3) ?? note?.slice(1, 2))!;
     expect([line, actors]).toEqual([line, expect.any(Array)]);
-    for (const actor of actors) expect(actor).not.toMatch(WORDS);
+    for (const actor of actors) expect(actor).not.toMatch(MERMAID_KEYWORDS);
     if (participant !== null) {
       expect([labels.has(actors[0]!), lines.length]).toEqual([false, 0]);
-      labels.set(actors[0]!, decoded(participant[2]!));
+      labels.set(actors[0]!, decodeEntities(participant[2]!));
       continue;
     }
     for (const actor of actors) expect(labels.has(actor)).toBe(true);
     lines.push(
-      arrow !== null ? [arrow[1]!, arrow[2]!, decoded(arrow[3]!)] : [note![1]!, decoded(note![2]!)],
+      arrow !== null
+        ? [arrow[1]!, arrow[2]!, decodeEntities(arrow[3]!)]
+        : [note![1]!, decodeEntities(note![2]!)],
     );
   }
   return { labels, lines };
 }
 
-describe('export for Mermaid', () => {
-  it('the example of the format, line by line', () => {
-    const { labels, lines } = parsed(diagram(traceIn(EXAMPLE)));
+describe('Mermaid export', () => {
+  it("draws the specification's example line by line", () => {
+    const { labels, lines } = parseDiagram(diagram(traceIn(EXAMPLE)));
     expect([...labels.keys()]).toEqual(['a1', 'a2', 'a3', 'p1', 'l1']);
     expect(lines).toEqual([
       ['p1', 'propose "x"'],
@@ -75,13 +79,13 @@ describe('export for Mermaid', () => {
     ]);
   });
 
-  it('an answer to a request that is not in the log, a crash and a restart are notes', () => {
+  it('draws crashes, restarts and replies to unlogged requests as notes', () => {
     const events = [
       { at: 'a1', kind: 'promise', ballot: 2, votes: [] },
       { at: 'a1', kind: 'crash' },
       { at: 'a1', kind: 'restart', promised: 2, votes: [{ ballot: 1, value: 'x' }] },
     ];
-    const { lines } = parsed(
+    const { lines } = parseDiagram(
       diagram(traceIn([header, ...events].map((line) => JSON.stringify(line)).join('\n'))),
     );
     expect(lines).toEqual([
@@ -91,20 +95,20 @@ describe('export for Mermaid', () => {
     ]);
   });
 
-  it('every trace of the corpus fits the grammar, each event in one note or after one arrow', () => {
+  it('yields valid Mermaid for every corpus trace, with one note or pair of arrows per event', () => {
     for (const folder of ['accepted', 'rejected']) {
       const url = new URL(`../../traces/${folder}/`, import.meta.url);
       for (const file of readdirSync(url)) {
         const trace = traceIn(readFileSync(new URL(file, url), 'utf8'));
-        const { lines } = parsed(diagram(trace));
+        const { lines } = parseDiagram(diagram(trace));
         const arrows = lines.filter((line) => line.length === 3).length;
         expect(lines.length - arrows / 2).toBe(trace.events.length);
       }
     }
   });
 
-  it('no id, ballot or value gets out of its place', () => {
-    const hostile = [
+  it('escapes hostile node IDs, ballots and values', () => {
+    const hostileTexts = [
       'end',
       'note',
       'x;y',
@@ -126,7 +130,7 @@ describe('export for Mermaid', () => {
       '@{"type":"actor"}',
     ];
     const text = fc.oneof(
-      fc.constantFrom(...hostile),
+      fc.constantFrom(...hostileTexts),
       fc.string({ minLength: 1, maxLength: 12, unit: 'binary' }),
     );
     fc.assert(
@@ -147,7 +151,7 @@ describe('export for Mermaid', () => {
               .map((line) => JSON.stringify(line))
               .join('\n'),
           );
-          const { labels, lines } = parsed(diagram(trace));
+          const { labels, lines } = parseDiagram(diagram(trace));
           expect([labels.size, lines.length]).toEqual([ids.length, 5]);
         },
       ),

@@ -5,7 +5,7 @@ import { traceIn } from '../corpus/stored-node.js';
 import type { Trace } from '../trace/trace.js';
 import { shivizText } from './to-shiviz.js';
 
-/** Anything that was JSON. */
+/** Any parsed JSON value. */
 type Json = ReturnType<typeof JSON.parse>;
 
 const HEADER = {
@@ -26,14 +26,17 @@ const HEADER = {
 const traceOf = (events: readonly object[], header: object = HEADER): Trace =>
   traceIn([header, ...events].map((line) => JSON.stringify(line)).join('\n'));
 
-interface Logged {
+interface ShivizEntry {
   readonly event: string;
   readonly host: string;
   readonly clock: Readonly<Record<string, number>>;
 }
 
-/** As ShiViz reads a file: the first line is the parser, the second the delimiter, the rest is matched from match to match. */
-function parsed(trace: Trace): Logged[] {
+/**
+ * Exports a trace and parses it as ShiViz does: line 1 is the parser, line 2 the delimiter, and the
+ * rest is matched repeatedly.
+ */
+function exportAndParse(trace: Trace): ShivizEntry[] {
   const [parser, delimiter, ...lines] = [...shivizText(trace)].join('').split('\n') as [
     string,
     ...string[],
@@ -46,43 +49,56 @@ function parsed(trace: Trace): Logged[] {
   }));
 }
 
-/** The messages that each event follows from, looked for from the start: a slow definition. */
+/**
+ * A reference implementation that finds the messages causing an event by scanning all earlier
+ * events.
+ */
 function messagesTo(events: readonly Json[], at: number): number[] {
   const { kind, ballot, value, of } = events[at];
-  const before = [...events.slice(0, at).entries()];
-  const first = (matches: (event: Json) => boolean): number[] =>
-    before
+  const earlierEvents = [...events.slice(0, at).entries()];
+  const firstMatch = (matches: (event: Json) => boolean): number[] =>
+    earlierEvents
       .filter(([, event]) => matches(event))
       .slice(0, 1)
-      .map(([place]) => place);
-  /** The shortest list of lines with what two of three acceptors said; all of them if there is none. */
-  const enough = (matches: (event: Json) => boolean): { places: number[]; isQuorum: boolean } => {
-    const said = before.filter(
-      ([place, event]) =>
+      .map(([eventIndex]) => eventIndex);
+  /**
+   * Returns the first matching events of two distinct acceptors, which form a quorum, or fewer if
+   * there are not two.
+   */
+  const firstQuorum = (
+    matches: (event: Json) => boolean,
+  ): { places: number[]; isQuorum: boolean } => {
+    const replies = earlierEvents.filter(
+      ([eventIndex, event]) =>
         matches(event) &&
-        !before.some(
-          ([other, { at: node, ...rest }]) =>
-            other < place && node === event.at && matches({ at: node, ...rest }),
+        !earlierEvents.some(
+          ([otherIndex, { at: node, ...rest }]) =>
+            otherIndex < eventIndex && node === event.at && matches({ at: node, ...rest }),
         ),
     );
-    return { places: said.slice(0, 2).map(([place]) => place), isQuorum: said.length >= 2 };
+    return {
+      places: replies.slice(0, 2).map(([eventIndex]) => eventIndex),
+      isQuorum: replies.length >= 2,
+    };
   };
   if (kind === 'promise')
-    return first((event) => event.kind === 'prepare' && event.ballot === ballot);
+    return firstMatch((event) => event.kind === 'prepare' && event.ballot === ballot);
   if (kind === 'accepted')
-    return first(
+    return firstMatch(
       (event) => event.kind === 'accept' && event.ballot === ballot && event.value === value,
     );
-  if (kind === 'nack') return first((event) => event.kind === of && event.ballot === ballot);
+  if (kind === 'nack') return firstMatch((event) => event.kind === of && event.ballot === ballot);
   if (kind === 'accept')
-    return enough((event) => event.kind === 'promise' && event.ballot === ballot).places;
+    return firstQuorum((event) => event.kind === 'promise' && event.ballot === ballot).places;
   if (kind !== 'decided') return [];
   const inBallot = (b: number) =>
-    enough((event) => event.kind === 'accepted' && event.ballot === b && event.value === value);
+    firstQuorum(
+      (event) => event.kind === 'accepted' && event.ballot === b && event.value === value,
+    );
   if (ballot !== undefined) return inBallot(ballot).places;
   const ballots = [
     ...new Set(
-      before
+      earlierEvents
         .filter(([, event]) => event.kind === 'accepted' && event.value === value)
         .map(([, event]) => event.ballot as number),
     ),
@@ -90,15 +106,20 @@ function messagesTo(events: readonly Json[], at: number): number[] {
   return (ballots.find(({ isQuorum }) => isQuorum) ?? ballots[0])?.places ?? [];
 }
 
-/** By definition: all that an event can be reached from, along a node's own order and along messages. */
-function pasts(events: readonly Json[]): Set<number>[] {
+/** Returns each event's causal past by definition: the closure of program order and messages. */
+function causalPasts(events: readonly Json[]): Set<number>[] {
   const result: Set<number>[] = [];
   for (const [at, { at: node }] of events.entries()) {
-    const own = [...events.entries()]
-      .filter(([place, event]) => place < at && event.at === node)
-      .map(([place]) => place);
+    const countsByHost = [...events.entries()]
+      .filter(([eventIndex, event]) => eventIndex < at && event.at === node)
+      .map(([eventIndex]) => eventIndex);
     result.push(
-      new Set([at, ...[...own, ...messagesTo(events, at)].flatMap((place) => [...result[place]!])]),
+      new Set([
+        at,
+        ...[...countsByHost, ...messagesTo(events, at)].flatMap((eventIndex) => [
+          ...result[eventIndex]!,
+        ]),
+      ]),
     );
   }
   return result;
@@ -125,15 +146,15 @@ const event = fc.oneof(
   ),
 );
 
-describe('export for ShiViz', () => {
-  it('an entry of a clock is the number of events of that node in the past of the event', () => {
+describe('ShiViz export', () => {
+  it("each clock entry counts that node's events in the event's causal past", () => {
     fc.assert(
       fc.property(fc.array(event, { minLength: 1, maxLength: 14 }), (events) => {
-        const lines = parsed(traceOf(events));
-        for (const [at, past] of pasts(events).entries()) {
+        const lines = exportAndParse(traceOf(events));
+        for (const [at, past] of causalPasts(events).entries()) {
           const counts: Record<string, number> = {};
-          for (const place of past)
-            counts[events[place]!.at] = (counts[events[place]!.at] ?? 0) + 1;
+          for (const eventIndex of past)
+            counts[events[eventIndex]!.at] = (counts[events[eventIndex]!.at] ?? 0) + 1;
           expect(lines[at]).toMatchObject({ host: events[at]!.at, clock: counts });
           expect(Object.keys(lines[at]!.clock).sort()).toEqual(Object.keys(counts).sort());
         }
@@ -142,7 +163,7 @@ describe('export for ShiViz', () => {
     );
   });
 
-  it('a quorum that is named is what counts, and so is a cause', () => {
+  it("uses an event's named quorum and its `cause` field", () => {
     const promise = { kind: 'promise', ballot: 1, votes: [] };
     const events = [
       { at: 'a1', ...promise, i: 0 },
@@ -151,42 +172,42 @@ describe('export for ShiViz', () => {
       { at: 'p1', kind: 'accept', ballot: 1, value: 'x', quorum: ['a2', 'a3'] },
       { at: 'p2', kind: 'propose', value: 'y', cause: { at: 'a1', i: 0 } },
     ];
-    const clocks = parsed(traceOf(events)).map(({ clock }) => clock);
+    const clocks = exportAndParse(traceOf(events)).map(({ clock }) => clock);
     expect(clocks.slice(3)).toEqual([
       { a2: 1, a3: 1, p1: 1 },
       { a1: 1, p2: 1 },
     ]);
   });
 
-  it('every trace of the corpus is read as so many events, the clock of each host counting from 1', () => {
+  it("exports every corpus trace with all its events, and each host's clock counts from 1", () => {
     for (const folder of ['accepted', 'rejected']) {
       const url = new URL(`../../traces/${folder}/`, import.meta.url);
       for (const file of readdirSync(url)) {
         const trace = traceIn(readFileSync(new URL(file, url), 'utf8'));
-        const lines = parsed(trace);
+        const lines = exportAndParse(trace);
         expect(lines).toHaveLength(trace.events.length);
-        const own = new Map<string, number>();
+        const countsByHost = new Map<string, number>();
         for (const { host, clock } of lines) {
-          own.set(host, (own.get(host) ?? 0) + 1);
-          expect(clock[host]).toBe(own.get(host));
+          countsByHost.set(host, (countsByHost.get(host) ?? 0) + 1);
+          expect(clock[host]).toBe(countsByHost.get(host));
         }
       }
     }
   });
 
-  it('an object as a value is no clock', () => {
+  it('does not mistake an object value for a clock', () => {
     const value = { a: 1 };
-    const kinds = [
+    const inputEvents = [
       { at: 'p1', kind: 'prepare', ballot: 1 },
       { at: 'p1', kind: 'propose', value },
       { at: 'p2', kind: 'decided', value },
     ];
-    expect(parsed(traceOf(kinds)).map(({ host, event }) => [host, event.split(' ')[0]])).toEqual(
-      kinds.map(({ at, kind }) => [at, kind]),
-    );
+    expect(
+      exportAndParse(traceOf(inputEvents)).map(({ host, event }) => [host, event.split(' ')[0]]),
+    ).toEqual(inputEvents.map(({ at, kind }) => [at, kind]));
   });
 
-  it('ids and values that look like the log, or break lines, do no harm', () => {
+  it('handles IDs and values that resemble log syntax or contain line breaks', () => {
     const ids = ['a 1', 'node1', '__proto__', 'a1 {"a1":1}', 'b\nc\u2028d'];
     const header = {
       ...HEADER,
@@ -196,7 +217,7 @@ describe('export for ShiViz', () => {
       { at, kind: 'accept', ballot: 1, value: 'x\ny {"a":1}\u2028z' },
       { at, kind: 'decided', value: `${at} {"a":1}` },
     ]);
-    const lines = parsed(traceOf(events, header));
+    const lines = exportAndParse(traceOf(events, header));
     expect(lines.map(({ host }) => host)).toEqual(
       ['node2', 'node1', 'node3', 'node4', 'node5'].flatMap((host) => [host, host]),
     );

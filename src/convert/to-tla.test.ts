@@ -8,20 +8,22 @@ import type { Trace } from '../trace/trace.js';
 import { tlaText } from './to-tla.js';
 import { TRACE_CONFIG, traceSpec } from './trace-spec.js';
 
-/** Anything that was JSON. */
+/** Any parsed JSON value. */
 type Json = ReturnType<typeof JSON.parse>;
 
 const SPEC = readFileSync(new URL('../../spec/trace-format.md', import.meta.url), 'utf8');
 const EXAMPLE = /```ndjson\n([^`]*)```/.exec(SPEC)![1]!;
 const header = { ...JSON.parse(EXAMPLE.split('\n')[0]!), events: undefined };
-const traceOf = (events: readonly object[], change: object = {}): Trace =>
-  traceIn([{ ...header, ...change }, ...events].map((line) => JSON.stringify(line)).join('\n'));
+const traceOf = (events: readonly object[], headerOverrides: object = {}): Trace =>
+  traceIn(
+    [{ ...header, ...headerOverrides }, ...events].map((line) => JSON.stringify(line)).join('\n'),
+  );
 const recordsOf = (trace: Trace): Json[] => [...tlaText(trace)].map((line) => JSON.parse(line));
-const corpus = (id: string): Trace =>
+const corpusTrace = (id: string): Trace =>
   traceIn(readFileSync(new URL(`../../traces/${id}.ndjson`, import.meta.url), 'utf8'));
 
-describe('records for TLA+', () => {
-  it('the example of the format', () => {
+describe('TLA+ records', () => {
+  it("encode the specification's example", () => {
     const rows = recordsOf(traceIn(EXAMPLE)).map(
       ({ kind, at, bal, val, mbal, mval, quorum, named }) => [
         kind,
@@ -44,7 +46,7 @@ describe('records for TLA+', () => {
     ]);
   });
 
-  it('ballots are dense ranks in their order, values numbers from 1, of several votes the highest counts', () => {
+  it('use dense ballot ranks, number values from 1, and report the highest of several votes', () => {
     const vote = (counter: number, value: unknown): object => ({ ballot: [counter, 'p1'], value });
     const trace = traceOf(
       [
@@ -71,12 +73,12 @@ describe('records for TLA+', () => {
     ]);
   });
 
-  it('every record of the corpus has the same fields, of the same types, and none is null: TLC can compare them', () => {
+  it('have the same non-null fields and types throughout the corpus, so that TLC can compare them', () => {
     for (const folder of ['accepted', 'rejected']) {
       for (const file of readdirSync(new URL(`../../traces/${folder}/`, import.meta.url))) {
         // The command infers omitted values before it converts a trace.
         if (file.includes('no-values')) continue;
-        const trace = corpus(`${folder}/${file.replace('.ndjson', '')}`);
+        const trace = corpusTrace(`${folder}/${file.replace('.ndjson', '')}`);
         const records = recordsOf(trace);
         expect(records).toHaveLength(trace.events.length);
         for (const record of records) {
@@ -101,27 +103,29 @@ describe('records for TLA+', () => {
   });
 });
 
-/** The module without comments; strings become "". Throws if a comment or a string is not closed. */
-function bare(module: string): string {
-  const rest = module.replace(/\(\*[^]*?\*\)|\\\*[^\n]*|"[^"\\\n]*"/g, (part) =>
+/**
+ * Strips comments from a module and empties its strings. Fails if a comment or string is unclosed.
+ */
+function stripCommentsAndStrings(module: string): string {
+  const stripped = module.replace(/\(\*[^]*?\*\)|\\\*[^\n]*|"[^"\\\n]*"/g, (part) =>
     part.startsWith('"') ? '""' : ' ',
   );
-  expect(rest.replaceAll('""', '')).not.toMatch(/"|\(\*|\*\)/);
-  return rest;
+  expect(stripped.replaceAll('""', '')).not.toMatch(/"|\(\*|\*\)/);
+  return stripped;
 }
 
 function isBalanced(text: string): boolean {
-  const open: string[] = [];
+  const openBrackets: string[] = [];
   for (const [bracket] of text.matchAll(/<<|>>|[()[\]{}]/g)) {
     const opening = { ')': '(', ']': '[', '}': '{', '>>': '<<' }[bracket];
-    if (opening === undefined) open.push(bracket);
-    else if (open.pop() !== opening) return false;
+    if (opening === undefined) openBrackets.push(bracket);
+    else if (openBrackets.pop() !== opening) return false;
   }
-  return open.length === 0;
+  return openBrackets.length === 0;
 }
 
-describe('the specification of a trace', () => {
-  it('is a module of that name in which whatever is opened is closed, whatever the ids are', () => {
+describe('the generated trace specification', () => {
+  it('is a well-formed module with the given name, whatever the node IDs are', () => {
     const ids = ['a"1', 'x\\y', '*)', '\n====\n', 'é', 'node1'];
     const trace = traceOf([{ at: '*)', kind: 'crash' }], {
       nodes: ids.map((id) => ({ id, roles: ['acceptor'] })),
@@ -129,36 +133,36 @@ describe('the specification of a trace', () => {
       quorums: { kind: 'sets', phase1: [ids.slice(0, 5)], phase2: [[ids[0], ids[5]], [ids[1]]] },
     });
     const module = traceSpec(trace, 'MyTrace', 'my trace.ndjson');
-    const text = bare(module);
+    const text = stripCommentsAndStrings(module);
     expect(isBalanced(text)).toBe(true);
     expect(module).toMatch(/^---- MODULE MyTrace ----\n[^]*\n====\n$/);
     expect(text.match(/^====/gm)).toHaveLength(1);
     expect(module).toContain('Acceptor == {"node2", "node3", "node4", "node5", "node6", "node1"}');
     expect(module).toContain('Quorum2 == {\n  {"node2", "node1"}, \n  {"node3"}}');
     expect(recordsOf(trace)).toMatchObject([{ at: 'node4' }]);
-    // Non-ASCII is not for every parser of TLA+.
+    // Not every TLA+ parser accepts non-ASCII characters.
     expect(module).toMatch(/^[\n -~]*$/);
   });
 
-  it('knows which kinds are complete; those of a node that lost lines are not', async () => {
-    const logged = async (events: readonly object[]): Promise<string> =>
+  it('lists the complete kinds, excluding those of a node that lost lines', async () => {
+    const loggedKinds = async (events: readonly object[]): Promise<string> =>
       /Logged == (.*)/.exec(traceSpec(traceOf(events), 'T', 'f'))![1]!;
-    expect(await logged([])).toBe('{"prepare", "promise", "accept", "accepted"}');
-    expect(await logged([{ at: 'a1', kind: 'lost' }])).toBe('{"prepare", "accept"}');
+    expect(await loggedKinds([])).toBe('{"prepare", "promise", "accept", "accepted"}');
+    expect(await loggedKinds([{ at: 'a1', kind: 'lost' }])).toBe('{"prepare", "accept"}');
   });
 
-  it('majorities are given by their size', () => {
+  it('describes majorities by their size', () => {
     expect(traceSpec(traceIn(EXAMPLE), 'T', 'f')).toContain(
       'Quorum1 == {Q \\in SUBSET Acceptor : Cardinality(Q) = 2}',
     );
   });
 });
 
-// TLC with its community modules, as a class path; it is not ours to bring along.
+// The class path of TLC and its community modules, which are not shipped with paxcheck.
 const { TLC_CLASSPATH, JAVA = 'java' } = process.env;
 
-describe.skipIf(TLC_CLASSPATH === undefined)('TLC', () => {
-  function tlc(trace: Trace): string {
+describe.skipIf(TLC_CLASSPATH === undefined)('validating traces with TLC', () => {
+  function runTlc(trace: Trace): string {
     const folder = mkdtempSync(join(tmpdir(), 'paxcheck-tlc-'));
     try {
       writeFileSync(join(folder, 'trace.ndjson'), [...tlaText(trace)].join(''));
@@ -174,13 +178,13 @@ describe.skipIf(TLC_CLASSPATH === undefined)('TLC', () => {
     }
   }
 
-  it('accepts what conforms', () => {
+  it('accepts conforming traces', () => {
     for (const id of ['accepted/run-05', 'accepted/rule-restart-remembers-kept'])
-      expect(tlc(corpus(id))).toContain('No error has been found');
-    expect(tlc(traceIn(EXAMPLE))).toContain('No error has been found');
+      expect(runTlc(corpusTrace(id))).toContain('No error has been found');
+    expect(runTlc(traceIn(EXAMPLE))).toContain('No error has been found');
   });
 
-  it('stops at the record that is wrong', () => {
+  it('deadlocks at the record that violates a rule', () => {
     const { traces } = JSON.parse(
       readFileSync(new URL('../../traces/manifest.json', import.meta.url), 'utf8'),
     );
@@ -192,7 +196,7 @@ describe.skipIf(TLC_CLASSPATH === undefined)('TLC', () => {
       'restart-remembers',
     ]) {
       const { file, line } = traces.find(({ id }: Json) => id === `rule-${rule}-broken`);
-      const output = tlc(corpus(file.replace('.ndjson', '')));
+      const output = runTlc(corpusTrace(file.replace('.ndjson', '')));
       expect(output).toContain('Deadlock reached');
       expect([rule, Number([...output.matchAll(/\/\\ line = (\d+)/g)].at(-1)![1])]).toEqual([
         rule,

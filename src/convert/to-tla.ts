@@ -1,6 +1,7 @@
 /**
- * A trace as records that TLA+ can read (ndJsonDeserialize of its Json module): all of the same fields, ballots as ranks from 1,
- * values as numbers from 1; 0 is none, -1 not logged.
+ * Exports a trace as records for `ndJsonDeserialize` in TLA+'s Json module. All records have the
+ * same fields. Ballots are ranks from 1 and values are numbers from 1; 0 means none and -1 means
+ * not logged.
  */
 import type { Vote } from '../../model/words.js';
 import { NO_BALLOT } from '../../model/words.js';
@@ -12,13 +13,13 @@ import type { TraceEvent } from '../trace/wire/wire.js';
 import type { Fields } from './convert.js';
 import { plainNames } from './convert.js';
 
-/** Ids that are the same text in JSON and in TLA+. */
-const isPlain = (id: string): boolean => /^[\w .:@/+-]+$/.test(id);
+/** Returns true if the ID is written identically in JSON and TLA+. */
+const isSafeId = (id: string): boolean => /^[\w .:@/+-]+$/.test(id);
 
 export const tlaNames = ({ header }: Trace): Map<string, string> =>
   plainNames(
     header.nodes.map(({ id }) => id),
-    isPlain,
+    isSafeId,
     'node',
   );
 
@@ -27,25 +28,28 @@ const NOT_LOGGED = -1;
 interface TlaRecord {
   readonly kind: string;
   readonly at: string;
-  /** Of a restart or a state: what is promised. */
+  /** The event's ballot, or for a restart or state event, the promised ballot. */
   readonly bal: number;
   readonly val: number;
-  /** The highest vote that is reported. */
+  /** The ballot of the highest reported vote. `mval` is its value. */
   readonly mbal: number;
   readonly mval: number;
-  /** Whose messages were used; empty, and not named, if that is not logged. */
+  /**
+   * The acceptors whose messages were used. If they were not logged, it is empty and `named` is
+   * false.
+   */
   readonly quorum: readonly string[];
   readonly named: boolean;
 }
 
-/** 0 is no value. */
+/** Converts a value's index to its number in the records, where 0 means no value. */
 export const numberOf = (value: number): number => value + 1;
 
-function reportOf({ votes }: Fields, compiled: Compiled): Vote | null | undefined {
+function highestReportedVote({ votes }: Fields, compiled: Compiled): Vote | null | undefined {
   return votes && highestOf(votesIn(compiled, votes));
 }
 
-function balOf(event: TraceEvent, { rankOf }: Compiled): number {
+function ballotFieldOf(event: TraceEvent, { rankOf }: Compiled): number {
   const { ballot, promised } = event as Fields;
   if (event.kind !== 'restart' && event.kind !== 'state')
     return ballot === undefined ? NOT_LOGGED : rankOf(ballot);
@@ -54,21 +58,22 @@ function balOf(event: TraceEvent, { rankOf }: Compiled): number {
 }
 
 function recordOf(
-  given: TraceEvent,
+  loggedEvent: TraceEvent,
   compiled: Compiled,
   names: ReadonlyMap<string, string>,
 ): TlaRecord {
-  // What is not durable is gone, whether or not the log says so.
+  // Without durable state, a restart loses the promise and the votes even if the trace does not say
+  // so.
   const event: TraceEvent =
-    given.kind === 'restart' && compiled.trace.header.durable === 'none'
-      ? { promised: [], votes: [], ...given }
-      : given;
+    loggedEvent.kind === 'restart' && compiled.trace.header.durable === 'none'
+      ? { promised: [], votes: [], ...loggedEvent }
+      : loggedEvent;
   const fields = event as Fields;
-  const report = reportOf(fields, compiled);
+  const report = highestReportedVote(fields, compiled);
   return {
     kind: event.kind,
     at: names.get(event.at)!,
-    bal: balOf(event, compiled),
+    bal: ballotFieldOf(event, compiled),
     val: 'value' in event ? numberOf(compiled.valueOf(fields.value)) : NOT_LOGGED,
     mbal: report === undefined ? NOT_LOGGED : (report?.ballot ?? NO_BALLOT),
     mval: report === undefined ? NOT_LOGGED : report === null ? 0 : numberOf(report.value),
@@ -77,7 +82,7 @@ function recordOf(
   };
 }
 
-/** The file in pieces, a record a line. */
+/** Yields the records as NDJSON, one line at a time. */
 export function* tlaText(trace: Trace): Generator<string> {
   const compiled = compile(trace);
   const names = tlaNames(trace);

@@ -1,6 +1,6 @@
 /**
- * A TLA+ module that follows the records of to-tla.ts through Paxos as spec/synod.md has it. Each record is one step or none:
- * TLC finds a deadlock at the first that is none.
+ * Generates a TLA+ module that validates the records of to-tla.ts against Paxos as spec/synod.md
+ * defines it. Each record must be one step, so TLC reports a deadlock at the first invalid record.
  */
 import type { AcceptorSet } from '../../model/quorum.js';
 import { membersOf, sizeOf } from '../../model/quorum.js';
@@ -12,55 +12,64 @@ import { numberOf, tlaNames } from './to-tla.js';
 import type { TraceHeader } from '../trace/wire/wire.js';
 
 /** The kinds of event that each role logs. After a `lost` event, TLC may insert any of them. */
-const KINDS_OF: Readonly<Record<string, readonly string[]>> = {
+const KINDS_BY_ROLE: Readonly<Record<string, readonly string[]>> = {
   acceptor: ['promise', 'accepted', 'nack', 'crash', 'restart', 'configure'],
   leader: ['prepare', 'accept', 'chosen', 'propose', 'crash', 'restart', 'configure'],
   learner: ['decided', 'applied', 'crash', 'restart', 'configure'],
   client: ['propose', 'returned'],
 };
 
-/** The kinds of event that this node can log. */
+/** Returns the event kinds that this node can log. */
 const kindsOf = ({ nodes }: TraceHeader, node: string): string[] =>
-  (nodes.find(({ id }) => id === node)?.roles ?? []).flatMap((role) => KINDS_OF[role] ?? []);
+  (nodes.find(({ id }) => id === node)?.roles ?? []).flatMap((role) => KINDS_BY_ROLE[role] ?? []);
 
 export const TRACE_CONFIG = 'INIT Init\nNEXT Next\nINVARIANT Agreement\n';
 
-const setText = (members: readonly string[]): string => `{${members.join(', ')}}`;
-const strings = (texts: readonly string[]): string => setText(texts.map((text) => `"${text}"`));
+const formatSet = (members: readonly string[]): string => `{${members.join(', ')}}`;
+const formatStringSet = (texts: readonly string[]): string =>
+  formatSet(texts.map((text) => `"${text}"`));
 
-/** Quorums by their size where every set of that size is one, as there may be many. */
-function quorumText(
+/**
+ * Formats quorums as a TLA+ set. Symmetric quorums are described by their size, because there may
+ * be many.
+ */
+function formatQuorums(
   quorums: readonly AcceptorSet[],
   { quorums: { symmetric } }: Compiled,
   acceptors: readonly string[],
 ): string {
-  const [first] = quorums;
-  if (symmetric && first !== undefined)
-    return `{Q \\in SUBSET Acceptor : Cardinality(Q) = ${sizeOf(first)}}`;
-  return setText(
-    quorums.map((quorum) => `\n  ${strings(membersOf(quorum).map((index) => acceptors[index]!))}`),
+  const [firstQuorum] = quorums;
+  if (symmetric && firstQuorum !== undefined)
+    return `{Q \\in SUBSET Acceptor : Cardinality(Q) = ${sizeOf(firstQuorum)}}`;
+  return formatSet(
+    quorums.map(
+      (quorum) => `\n  ${formatStringSet(membersOf(quorum).map((index) => acceptors[index]!))}`,
+    ),
   );
 }
 
-/** The kinds of event of which none is missing. */
-function loggedKinds({ header, events }: Trace): string[] {
-  const lost = new Set(
+/** Returns the event kinds that are declared complete and not affected by any `lost` event. */
+function completeKinds({ header, events }: Trace): string[] {
+  const lossyKinds = new Set(
     events
       .filter(({ event }) => event.kind === 'lost')
       .flatMap(({ event }) => kindsOf(header, event.at)),
   );
   return ['propose', 'prepare', 'promise', 'accept', 'accepted', 'restart'].filter(
-    (kind) => header.complete.includes(kind) && !lost.has(kind),
+    (kind) => header.complete.includes(kind) && !lossyKinds.has(kind),
   );
 }
 
-/** What does nothing, by its number in the records. */
-const freeValues = ({ values, proposed }: Compiled): number[] =>
+/** Returns the record numbers of the no-op values, which need no client proposal. */
+const noopValueNumbers = ({ values, proposed }: Compiled): number[] =>
   Array.from({ length: values }, (_, value) => value)
     .filter((value) => proposed?.(value).length === 1)
     .map(numberOf);
 
-/** The module. `name` is its name, `file` that of the records, where the environment does not say TRACE=...; both must be fit for TLA+. */
+/**
+ * Returns the TLA+ module called `name`. It reads its records from `file` unless the environment
+ * sets TRACE. Both strings must be safe to embed in TLA+.
+ */
 export function traceSpec(trace: Trace, name: string, file: string): string {
   const compiled = compile(trace);
   const names = tlaNames(trace);
@@ -69,20 +78,20 @@ export function traceSpec(trace: Trace, name: string, file: string): string {
     `TraceFile == IF "TRACE" \\in DOMAIN IOEnv THEN IOEnv.TRACE ELSE "${file}"`,
     'Log == ndJsonDeserialize(TraceFile)',
     '',
-    `Acceptor == ${strings(acceptors)}`,
-    `Quorum1 == ${quorumText(compiled.quorums.phase1, compiled, acceptors)}`,
-    `Quorum2 == ${quorumText(compiled.quorums.phase2, compiled, acceptors)}`,
+    `Acceptor == ${formatStringSet(acceptors)}`,
+    `Quorum1 == ${formatQuorums(compiled.quorums.phase1, compiled, acceptors)}`,
+    `Quorum2 == ${formatQuorums(compiled.quorums.phase2, compiled, acceptors)}`,
     '',
     '(* Of these kinds every event is in the log: what is not there did not happen. *)',
-    `Logged == ${strings(loggedKinds(trace))}`,
+    `Logged == ${formatStringSet(completeKinds(trace))}`,
     '',
     '(* Values for which nobody has to ask. *)',
-    `Free == ${setText(freeValues(compiled).map(String))}`,
+    `Free == ${formatSet(noopValueNumbers(compiled).map(String))}`,
   ];
-  return `---- MODULE ${name} ----\n${PREFACE}${declarations.join('\n')}\n${BODY}`;
+  return `---- MODULE ${name} ----\n${MODULE_PREFACE}${declarations.join('\n')}\n${MODULE_BODY}`;
 }
 
-const PREFACE = `(* Written by paxcheck convert. The log is a run of Paxos if TLC finds no error. A deadlock, a failed       *)
+const MODULE_PREFACE = `(* Written by paxcheck convert. The log is a run of Paxos if TLC finds no error. A deadlock, a failed       *)
 (* assumption or a violation of Agreement says that it is none; at a deadlock, line is the record that is    *)
 (* no step. Json and IOUtils are in the community modules of TLA+:                                           *)
 (*   java -cp tla2tools.jar:CommunityModules-deps.jar tlc2.TLC THIS.tla                                      *)
@@ -92,7 +101,7 @@ EXTENDS Integers, Sequences, FiniteSets, Json, IOUtils
 
 `;
 
-const BODY = String.raw`
+const MODULE_BODY = String.raw`
 ASSUME QuorumsIntersect == \A Q \in Quorum1, R \in Quorum2 : Q \cap R # {}
 
 VARIABLES

@@ -183,18 +183,18 @@ class SlotValues {
   private nameUnknown(): void {
     const origins = [...this.groups.keys()];
     const lastNewIndex = origins.map(isNewValue).lastIndexOf(true);
-    const slotProposals = origins.map(({ ballot }) => this.names.get(ballot));
+    const knownValues = origins.map(({ ballot }) => this.names.get(ballot));
     const decided = this.proposals.get(NO_BALLOT)?.logged;
     for (const [index, origin] of origins.entries()) {
       const group = this.groups.get(origin)!;
-      if (slotProposals[index] !== undefined || (index > lastNewIndex && group.length === 1))
+      if (knownValues[index] !== undefined || (index > lastNewIndex && group.length === 1))
         continue;
-      const possibleValues = slotProposals.filter(
+      const possibleValues = knownValues.filter(
         (_, otherIndex) => otherIndex < index || !isNewValue(origins[otherIndex]!),
       );
       const candidates = distinctValues([
         ...possibleValues,
-        ...(slotProposals.includes(decided) ? [] : [decided]),
+        ...(knownValues.includes(decided) ? [] : [decided]),
       ]);
       if (candidates.length <= 1) this.name(group, candidates[0] ?? NOT_LOGGED);
     }

@@ -79,6 +79,13 @@ interface EventPrefix extends Head, Pick<Fields, 'at' | 'kind' | 'ballot'> {
   passed: number;
 }
 
+/** A reported vote whose members are still being read. */
+interface PartialVote {
+  ballot?: BallotToken;
+  value?: unknown;
+  slot?: number;
+}
+
 const bitsOf = (names: readonly string[]): number =>
   names.reduce((bits, name) => bits | ((FIELDS as Readonly<Record<string, number>>)[name] ?? 0), 0);
 
@@ -336,7 +343,7 @@ export class QuickLines extends QuickCursor {
 
   private vote(): ReportedVote {
     if (this.step() !== BEGIN) throw NOT_MINE;
-    const vote: { ballot?: BallotToken; value?: unknown; slot?: number } = {};
+    const vote: PartialVote = {};
     let seenBits = 0;
     for (;;) {
       const bit = this.key();

@@ -292,6 +292,11 @@ export function collect(
 
 const HEADER_HINT = `begin with a line {"format":"${FORMAT}","version":"${VERSION}",...}: spec/trace-format.md has an example; ${MAP_HINT}`;
 
+interface KindOccurrences {
+  readonly line: number;
+  count: number;
+}
+
 interface OpenTrace {
   readonly context: TraceContext;
   readonly place: Required<Place>;
@@ -300,7 +305,7 @@ interface OpenTrace {
   readonly warnings: TraceWarning[];
   readonly ignored: { readonly at: string; readonly i: number | string; readonly line: number }[];
   /** For each unknown kind, the line of its first occurrence and the number of occurrences. */
-  readonly unknown: Map<string, { readonly line: number; count: number }>;
+  readonly unknown: Map<string, KindOccurrences>;
   /** The number of lines after the header, including those of unknown kinds. */
   count: number;
   lastLine: number;

@@ -207,9 +207,9 @@ it('parses equal EDN values to equal JSON', () => {
 
 it('reads a long history identically for any chunk boundaries (60 splits)', async () => {
   const stepsOf = async (input: AsyncIterable<Uint8Array>): Promise<object[]> => {
-    const readValue: object[] = [];
-    for await (const batch of stepsIn(input, 'history.edn')) readValue.push(...batch);
-    return readValue;
+    const steps: object[] = [];
+    for await (const batch of stepsIn(input, 'history.edn')) steps.push(...batch);
+    return steps;
   };
   for (const text of [`; é\n[${STALE_READ_EDN.repeat(250)}]`, STALE_READ_TEXT.repeat(400)]) {
     const unsplitSteps = await stepsOf(inChunks(text));

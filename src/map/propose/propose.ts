@@ -316,7 +316,9 @@ function draftRule(
 }
 
 const capturesIn = (pattern: string): string[] =>
-  [...pattern.matchAll(/%\{\w+:(\w+)\}|\(\?<(\w+)>/g)].map(([, name, b]) => (name ?? b)!);
+  [...pattern.matchAll(/%\{\w+:(\w+)\}|\(\?<(\w+)>/g)].map(
+    ([, name, groupName]) => (name ?? groupName)!,
+  );
 
 /** Removes the slot fields, for a log with one consensus instance per key. */
 const withoutSlot = (event: object): object =>
@@ -343,18 +345,7 @@ export function proposedMap(
   const protocolPatterns = messagePatterns
     .filter(({ kind }) => kind !== undefined)
     .slice(0, MAX_LISTED_PATTERNS);
-  const key =
-    protocolPatterns.length === 0
-      ? undefined
-      : namesOf(protocolPatterns[0]!).find(
-          (name) =>
-            KEY_NAME.test(lastSegment(name)) &&
-            protocolPatterns.every(
-              (messagePattern) =>
-                namesOf(messagePattern).includes(name) &&
-                !namesOf(messagePattern).some((b) => SLOT_NAME.test(lastSegment(b))),
-            ),
-        );
+  const key = guessTraceKey(protocolPatterns.map(namesOf));
   const lines = protocolPatterns
     .map((messagePattern) => draftRule(messagePattern, namesOf(messagePattern), fieldRoles))
     .map((line) => (key === undefined ? line : { ...line, events: line.events.map(withoutSlot) }));
@@ -384,10 +375,29 @@ export function proposedMap(
     lines.length > 0
       ? messagePatterns.filter(({ kind }) => kind === undefined).slice(0, MAX_LISTED_PATTERNS)
       : [];
+  return formatDraft(map, protocolPatterns, otherPatterns, fieldRoles);
+}
+
+/** Returns the name that identifies a consensus instance, if every message has it and none has a slot. */
+function guessTraceKey(namesByMessage: readonly (readonly string[])[]): string | undefined {
+  if (namesByMessage.flat().some((name) => SLOT_NAME.test(lastSegment(name)))) return undefined;
+  return namesByMessage[0]?.find(
+    (name) =>
+      KEY_NAME.test(lastSegment(name)) && namesByMessage.every((names) => names.includes(name)),
+  );
+}
+
+/** Serializes a draft map as YAML, with comments that tell the user how to complete it. */
+function formatDraft(
+  map: object,
+  protocolPatterns: readonly Shape[],
+  otherPatterns: readonly Shape[],
+  fieldRoles: FieldsOfLog | null,
+): string {
   const formatFields = (messagePattern: Shape): string =>
     fieldRoles === null ? '' : `: ${fieldRoles.fieldsOf(messagePattern.sample).join(', ')}`;
   return [
-    ...(lines.length > 0
+    ...(protocolPatterns.length > 0
       ? [
           '# A first guess. For each line: is it the event that it says, and are the names in {...} those that the line tells?',
         ]
