@@ -98,7 +98,7 @@ function expectedSnapshot(run: Run, cursor: number): PageSnapshot {
       ({ property, first: firstViolation }) =>
         property.kind !== 'possibility' && firstViolation !== null && firstViolation <= cursor,
     )
-    .sort((lessonRun, copiedPage) => lessonRun.first! - copiedPage.first!);
+    .sort((a, b) => a.first! - b.first!);
   return {
     cells: table.rows.flatMap(({ cells }) =>
       cells.map(({ kind, values }) => (kind === 'voted' ? valueLetters(values) : kind)),
@@ -130,7 +130,7 @@ function expectedSnapshot(run: Run, cursor: number): PageSnapshot {
 /** Returns a seeded sequence of random numbers in [0, 1). */
 const seededNumbers = (seed: number, count: number): number[] =>
   fc.sample(
-    fc.integer({ min: 0, max: 9999 }).map((runNumber) => runNumber / 10_000),
+    fc.integer({ min: 0, max: 9999 }).map((integer) => integer / 10_000),
     { seed, numRuns: count },
   );
 

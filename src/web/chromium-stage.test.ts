@@ -56,11 +56,11 @@ const checkAllLessonLayouts = (page: Page, flag: string): Promise<LayoutReport> 
       };
       const boundingBox = (selector: string): DOMRect | undefined =>
         document.querySelector(selector)?.getBoundingClientRect();
-      const checkLayout = (location_: string): string => {
+      const checkLayout = (runLabel: string): string => {
         states++;
         const counterText = document.querySelector('.count')!.textContent;
         const reportProblem = (problem: string): unknown =>
-          trouble.push(`${location_} at ${counterText}: ${problem}`);
+          trouble.push(`${runLabel} at ${counterText}: ${problem}`);
         const checkInside = (
           name: string,
           inner: DOMRect | undefined,

@@ -182,21 +182,21 @@ const findLayoutProblems = (page: Page): Promise<string[]> =>
     const boxes = [
       ...document.querySelectorAll('.step .what, .step .number, .step .flag, .lane-name'),
     ].map((element) => ({ element, box: element.getBoundingClientRect() }));
-    for (const [index, lessonRun] of boxes.entries()) {
-      for (const other of boxes.slice(index + 1)) {
+    for (const [index, label] of boxes.entries()) {
+      for (const otherLabel of boxes.slice(index + 1)) {
         if (
-          lessonRun.element.className.startsWith('lane-name') !==
-          other.element.className.startsWith('lane-name')
+          label.element.className.startsWith('lane-name') !==
+          otherLabel.element.className.startsWith('lane-name')
         )
           continue;
         const [width, height] = [
-          Math.min(lessonRun.box.right, other.box.right) -
-            Math.max(lessonRun.box.left, other.box.left),
-          Math.min(lessonRun.box.bottom, other.box.bottom) -
-            Math.max(lessonRun.box.top, other.box.top),
+          Math.min(label.box.right, otherLabel.box.right) -
+            Math.max(label.box.left, otherLabel.box.left),
+          Math.min(label.box.bottom, otherLabel.box.bottom) -
+            Math.max(label.box.top, otherLabel.box.top),
         ];
         if (width > 1 && height > 1)
-          issues.push(`${lessonRun.element.textContent} lies on ${other.element.textContent}`);
+          issues.push(`${label.element.textContent} lies on ${otherLabel.element.textContent}`);
       }
     }
     return issues;

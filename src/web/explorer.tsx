@@ -47,7 +47,7 @@ export function Explorer({ given }: { readonly given: Given | null }) {
   const digitKeyHandler = useRef<(key: number) => void>(() => undefined);
   const flow = flowOf(state);
   const [isPlaying, setPlaying] = usePlaying(state, flow, dispatch);
-  const { reading: loadingLabel, read: readFiles } = useLogLoader(given, (command) => {
+  const { loadingLabel, readFiles } = useLogLoader(given, (command) => {
     dispatch(command);
     setLabOpen(false);
   });
@@ -76,7 +76,7 @@ export function Explorer({ given }: { readonly given: Given | null }) {
       });
   });
   useKeys(onKey);
-  useDrop((files) => readFiles(files));
+  useDrop(readFiles);
   const openFilesView = <OpenView read={readFiles} />;
   const stepControls = {
     forward: () => advance(flow, false, dispatch),
@@ -183,7 +183,7 @@ const describeFiles = (files: readonly { readonly name: string }[]): string =>
  * Loads and checks log files. Checking a long log blocks the page, so the progress notice is
  * painted first.
  */
-function useLogLoader(embeddedLogs: Given | null, resolve: (command: Command) => void) {
+function useLogLoader(embeddedLogs: Given | null, onLoaded: (command: Command) => void) {
   const [loadingLabel, setLoadingLabel] = useState<string | null>(
     embeddedLogs && describeFiles(embeddedLogs),
   );
@@ -191,7 +191,7 @@ function useLogLoader(embeddedLogs: Given | null, resolve: (command: Command) =>
     await afterNextPaint();
     const loadResult = await loadLogs(await files());
     setLoadingLabel(null);
-    resolve(
+    onLoaded(
       loadResult.kind === 'loaded'
         ? { kind: 'load', trace: loadResult.trace }
         : { kind: 'warn', notice: loadResult.message },
@@ -204,7 +204,7 @@ function useLogLoader(embeddedLogs: Given | null, resolve: (command: Command) =>
     const totalBytes = files.reduce((sum, { size }) => sum + size, 0);
     if (files.length === 0) return;
     if (totalBytes > MAX_UPLOAD_BYTES) {
-      resolve({
+      onLoaded({
         kind: 'warn',
         notice: `${describeFiles(files)}: ${totalBytes} bytes; at most ${MAX_UPLOAD_BYTES} fit here. paxcheck check reads logs of any length.`,
       });
@@ -220,7 +220,7 @@ function useLogLoader(embeddedLogs: Given | null, resolve: (command: Command) =>
       ),
     );
   };
-  return { reading: loadingLabel, read: readFiles };
+  return { loadingLabel, readFiles };
 }
 
 const afterNextPaint = (): Promise<void> =>

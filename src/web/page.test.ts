@@ -98,7 +98,7 @@ describe('next-step choices', () => {
     expect(allChoices.find(({ label }) => label === 'accept(2, x)')!.why.map(whyText)).toEqual([
       'a quorum of phase 1 promised b: 1 of 3 acceptors promised ballot 2; needed: 2',
     ]);
-    expect(possibleIn(groups).map(({ key: keyEvent, label }) => `${keyEvent} ${label}`)).toEqual([
+    expect(possibleIn(groups).map(({ key, label }) => `${key} ${label}`)).toEqual([
       '1 prepare(3)',
       '2 prepare(1) → a2',
       '3 prepare(2) → a2',
@@ -291,8 +291,8 @@ describe('invariants', () => {
       fc.property(randomPicks, (numbers) => {
         const execution = play(randomRun(numbers));
         const { protocol, steps } = execution;
-        for (const { property, first: branchedState } of verdictsOf(execution)) {
-          const states = [execution.start, ...steps.map(({ after: stateAfter }) => stateAfter)];
+        for (const { property, first } of verdictsOf(execution)) {
+          const states = [execution.start, ...steps.map(({ after }) => after)];
           const expectedStep =
             property.kind === 'step'
               ? steps.findIndex(
@@ -302,7 +302,7 @@ describe('invariants', () => {
               : states.findIndex(
                   (state) => property.holds(protocol, state) === (property.kind === 'possibility'),
                 );
-          expect(branchedState ?? -1).toBe(expectedStep);
+          expect(first ?? -1).toBe(expectedStep);
         }
       }),
       { numRuns: 20 },
@@ -313,13 +313,10 @@ describe('invariants', () => {
     const execution = play(BLOG_POST_RUN);
     expect(
       verdictsOf(execution)
-        .filter(
-          ({ property, first: branchedState }) =>
-            branchedState !== null && property.kind !== 'possibility',
-        )
-        .map(({ property, first: branchedState }) => `${property.name} ${branchedState}`),
+        .filter(({ property, first }) => first !== null && property.kind !== 'possibility')
+        .map(({ property, first }) => `${property.name} ${first}`),
     ).toEqual(['PromiseReportsHighestVote 13', 'VotesSafe 16', 'SafeAt 15', 'Agreement 17']);
-    expect([0, 13, 15, 16, 17].map((stateAfter) => nextBreak(execution, stateAfter))).toEqual([
+    expect([0, 13, 15, 16, 17].map((cursor) => nextBreak(execution, cursor))).toEqual([
       13, 15, 16, 17, 13,
     ]);
     expect(nextBreak(play(parseRun('prepare1')), 0)).toBeNull();
@@ -500,23 +497,23 @@ describe('page state', () => {
   it("keeps the cursor within the run, and keeps the run's valid prefix when the cluster changes", () => {
     expect(stateAfter({ kind: 'move', by: -1 }).cursor).toBe(0);
     expect(stateAfter(takeCommand('prepare1'), { kind: 'go', to: Infinity }).cursor).toBe(1);
-    const choosableValuesAt = stateAfter({
+    const openedState = stateAfter({
       kind: 'open',
       run: BLOG_POST_RUN,
       cursor: 17,
       lesson: 9,
       notice: null,
     });
-    const correctState = update(choosableValuesAt, { kind: 'configure', config: DEFAULT_CONFIG });
+    const correctState = update(openedState, { kind: 'configure', config: DEFAULT_CONFIG });
     expect(runOf(correctState).acts).toHaveLength(14);
     expect([
       correctState.cursor,
       correctState.notice?.startsWith('In this cluster step 15 of the run cannot be taken'),
     ]).toEqual([14, true]);
     expect(update(correctState, { kind: 'warn', notice: null }).notice).toBeNull();
-    expect(update(choosableValuesAt, { kind: 'nextBreak' }).cursor).toBe(13);
-    expect(runOf(update(choosableValuesAt, { kind: 'clear' })).acts).toEqual([]);
-    const reopenedState = update(choosableValuesAt, {
+    expect(update(openedState, { kind: 'nextBreak' }).cursor).toBe(13);
+    expect(runOf(update(openedState, { kind: 'clear' })).acts).toEqual([]);
+    const reopenedState = update(openedState, {
       kind: 'open',
       run: { ...BLOG_POST_RUN, config: { ...BLOG_POST_RUN.config } },
       cursor: 11,

@@ -124,7 +124,7 @@ export function describeFinding(result: CheckResult, finding: Finding): string[]
     ...(logLine === undefined ? [] : [`    logged    ${logLine}`]),
     ...because
       .slice(0, MAX_RELATED_LINES)
-      .map((earlierEntry) => `    see       ${describeTraceLine(trace, earlierEntry)}`),
+      .map((earlierLine) => `    see       ${describeTraceLine(trace, earlierLine)}`),
     ...(because.length > MAX_RELATED_LINES
       ? [
           `    see       ${plural(because.length - MAX_RELATED_LINES, 'more line')}, up to ${lineText(trace, because.at(-1)!)}`,

@@ -11,6 +11,7 @@ import type {
   GapCause,
   UnresolvedPrerequisite,
 } from '../../check/evidence/types.js';
+import { traceProfileOf } from '../../trace/wire/profiles.js';
 import { isWhole } from '../../trace/wire/whole.js';
 import { linesOf } from './neighbours.js';
 import { lineText, waitText } from './places.js';
@@ -72,8 +73,8 @@ const absentMembers = ({ evidence }: CheckResult): string[] =>
 function missingEventsRemedy(kinds: readonly string[], result: CheckResult): string {
   const absentNodes = absentMembers(result);
   if (absentNodes.length > 0) return `supply ${formatNodeLogs(absentNodes)}`;
-  const events = `log every ${kinds.length === 0 ? '' : `${listText(kinds)} `}event`;
-  return isWhole(result.trace.header) ? events : `${events} and declare that in "complete"`;
+  const advice = `log every ${kinds.length === 0 ? '' : `${listText(kinds)} `}event`;
+  return isWhole(result.trace.header) ? advice : `${advice} and declare that in "complete"`;
 }
 
 function neverLoggedNote(kinds: readonly string[], result: CheckResult): Note {
@@ -123,7 +124,7 @@ const blindSpotNote = dispatchByKind<BlindSpot, BlindSpotGroup>({
         ? `${blindSpot.node}${blindSpot.beginning === undefined ? '' : ` (${positionUnit(result)} ${blindSpot.beginning})`}`
         : [],
     );
-    const canDeclareSince = result.trace.header.profile === 'multi';
+    const canDeclareSince = traceProfileOf(result.trace.header).hasSlots;
     return {
       text: `${formatNodeLogs(starts)} may start in mid-run`,
       remedy: `${REMEDY_SUPPLY_START}${canDeclareSince ? ', or declare the first complete slot as "since"' : ''}`,

@@ -36,8 +36,13 @@ export function eventAt(
   trace: Pick<Trace, 'events'>,
   line: number,
 ): TracedEvent['event'] | undefined {
+  return tracedEventAt(trace, line)?.event;
+}
+
+/** Returns the event on a line together with its line number, or undefined if there is none. */
+export function tracedEventAt(trace: Pick<Trace, 'events'>, line: number): TracedEvent | undefined {
   const entry = trace.events[indexOfLine(trace, line)];
-  return entry?.line === line ? entry.event : undefined;
+  return entry?.line === line ? entry : undefined;
 }
 
 /** Limits how far a backward search for a node's latest events goes. */

@@ -7,7 +7,7 @@ import { ballotOrder } from '../../trace/wire/ballots.js';
 import type { Trace, TracedEvent } from '../../trace/trace.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { BallotToken, Index, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
-import { indexOfLine, lastOf } from './neighbours.js';
+import { indexOfLine, lastOf, tracedEventAt } from './neighbours.js';
 
 export interface SceneRow extends TracedEvent {
   readonly part: 'wrong' | 'core' | 'context';
@@ -34,7 +34,7 @@ const MAX_SCANNED_EVENTS = 20_000;
 /** Returns the chart of a finding, or null if its line is not an event or was not retained. */
 export function sceneOf(trace: Trace, { line, because }: Finding): Scene | null {
   const [violatingEvent, ...relatedEvents] = [line, ...because.slice(-MAX_RELATED_LINES)].flatMap(
-    (entry) => tracedEventAt(trace, entry) ?? [],
+    (eventLine) => tracedEventAt(trace, eventLine) ?? [],
   );
   if (violatingEvent?.line !== line) return null;
   const roleByLine = new Map<number, SceneRow['part']>([
@@ -69,11 +69,6 @@ export function sceneOf(trace: Trace, { line, because }: Finding): Scene | null 
     rows: chartRows,
     leftOut: because.length - relatedEvents.length,
   };
-}
-
-function tracedEventAt(trace: Trace, line: number): TracedEvent | undefined {
-  const entry = trace.events[indexOfLine(trace, line)];
-  return entry?.line === line ? entry : undefined;
 }
 
 function countOmittedBefore(trace: Trace, rows: readonly TracedEvent[], index: number): number {

@@ -53,7 +53,7 @@ function supportingRule(id: string): RuleBehind {
     const run = knownRun(mutant.id);
     return run === undefined ? [] : [{ mutant, run }];
   });
-  const [shortestMutant] = runs.sort((candidate, b) => candidate.run.length! - b.run.length!);
+  const [shortestMutant] = runs.sort((a, b) => a.run.length! - b.run.length!);
   return {
     id,
     sentence: ruleNamed(id).sentence,

@@ -7,14 +7,7 @@ import { NOT_REDUCIBLE } from '../../engine/space/reduce.js';
 import type { ActionCounts } from '../../engine/bfs/search.js';
 import { count, plural } from '../../base/base.js';
 import type { ExploreReport } from './explore.js';
-import {
-  NAMES_OF_REGISTERS,
-  boundsText,
-  neverTaken,
-  outDegree,
-  statementOf,
-  violationOf,
-} from './explore.js';
+import { describeSetup, neverTaken, outDegree, statementOf, violationOf } from './explore.js';
 import { describeRun } from '../text/run.js';
 
 export interface ExploreTextOptions {
@@ -70,9 +63,8 @@ export function describeExploration(
   report: ExploreReport,
   options: ExploreTextOptions = {},
 ): string[] {
-  const { exploration, protocol, mutant, seconds } = report;
+  const { exploration, seconds } = report;
   const paint = options.paint ?? ((verdict: Verdict): string => verdict);
-  const subject = mutant === undefined ? 'the reference' : `${mutant.id}: ${mutant.title}`;
   const violation = violationOf(exploration, options.wanted);
   const untakenActions = neverTaken(exploration);
   const degree = outDegree(exploration);
@@ -80,9 +72,7 @@ export function describeExploration(
   return [
     `${paint(exploration.verdict)}: ${statementOf(report)}`,
     '',
-    `  subject  ${subject}`,
-    `  cluster  ${boundsText(protocol)}; quorums: ${protocol.quorums.name}`,
-    ...(protocol.profile === 'register' ? [`  values   ${NAMES_OF_REGISTERS}`] : []),
+    ...describeSetup(report),
     `  states   ${count(exploration.distinct)} distinct, depth ${exploration.depth}, ${count(exploration.transitions)} transitions, ${seconds.toFixed(2)} s; ${describeSymmetry(report)}`,
     ...(exploration.reduced === null
       ? []

@@ -6,9 +6,11 @@ import type { Exploration, PropertyResult } from '../../engine/engine.js';
 import type { Limit } from '../../engine/bfs/search.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { CONSENSUS, promisesOf } from '../../../model/properties/invariants.js';
+import { modelProfileOf } from '../../../model/profiles.js';
 import type { Synod } from '../../../model/synod.js';
 import { plural } from '../../base/base.js';
 import { traceOfExplored } from '../../trace/from-explored.js';
+import { wordingOf } from '../text/profiles.js';
 
 export interface ExploreReport {
   readonly protocol: Synod;
@@ -20,21 +22,39 @@ export interface ExploreReport {
 }
 
 /** Returns the number of values that clients can propose, per slot in a replicated log. */
-const countClientValues = ({ values, slots = 1, profile }: Synod): number =>
-  profile === 'fast' ? values - 1 : values / slots;
+function countClientValues(protocol: Synod): number {
+  const { values, slots = 1 } = protocol;
+  return modelProfileOf(protocol).hasFastBallots ? values - 1 : values / slots;
+}
 
 export function boundsText(protocol: Synod): string {
-  const { machines, ballots, slots, profile } = protocol;
+  const { machines, ballots, slots } = protocol;
   const values = plural(countClientValues(protocol), 'value');
-  const valueBounds =
-    profile === 'register'
-      ? []
-      : slots === undefined
-        ? [values]
-        : [plural(slots, 'slot'), `${values} in each`];
+  const valueBounds = modelProfileOf(protocol).hasDerivedValues
+    ? []
+    : slots === undefined
+      ? [values]
+      : [plural(slots, 'slot'), `${values} in each`];
   return [plural(machines.length, 'acceptor'), plural(ballots, 'ballot'), ...valueBounds].join(
     ', ',
   );
+}
+
+/** Names the protocol variant that was checked: a mutant, or else the reference. */
+export const describeVariant = (mutant: Pick<Mutant, 'id' | 'title'> | undefined): string =>
+  mutant === undefined ? 'the reference' : `${mutant.id}: ${mutant.title}`;
+
+/** Returns the lines that open a text report: the variant, the cluster and any value notation. */
+export function describeSetup({
+  protocol,
+  mutant,
+}: Pick<ExploreReport, 'protocol' | 'mutant'>): string[] {
+  const { valueLegend } = wordingOf(protocol);
+  return [
+    `  subject  ${describeVariant(mutant)}`,
+    `  cluster  ${boundsText(protocol)}; quorums: ${protocol.quorums.name}`,
+    ...(valueLegend === undefined ? [] : [`  values   ${valueLegend}`]),
+  ];
 }
 
 /**
@@ -45,28 +65,16 @@ export const boundsJson = (protocol: Synod): object => ({
   acceptors: protocol.machines.length,
   ballots: protocol.ballots,
   ...(protocol.slots !== undefined && { slots: protocol.slots }),
-  ...(protocol.profile !== 'register' && { values: countClientValues(protocol) }),
+  ...(!modelProfileOf(protocol).hasDerivedValues && { values: countClientValues(protocol) }),
   quorums: protocol.quorums.name,
 });
 
 /** Returns the `protocol` field of a JSON report, which is omitted for single-decree Paxos. */
-export const protocolJson = ({ profile, quorums }: Synod): object =>
-  profile === undefined || profile === 'synod'
-    ? {}
-    : { protocol: quorums.inForce === undefined ? profile : 'reconfiguration' };
-
-export const NAMES_OF_REGISTERS =
-  'f(v1) is the change of a ballot, applied to the value of ballot 1; v0 is the initial value';
-
-/** Describes the safety failure of a counterexample that violates the named property. */
-export const harmText = ({ profile }: Synod, violatedProperty?: string): string =>
-  profile !== 'register'
-    ? 'breaks consensus'
-    : violatedProperty === 'AppliedOnce'
-      ? 'applies a change twice'
-      : 'loses an update';
-export const safetyText = ({ profile }: Synod): string =>
-  profile === 'register' ? 'no update is lost' : 'agreement holds';
+export function protocolJson(protocol: Synod): object {
+  const { jsonName } = wordingOf(protocol);
+  if (jsonName === undefined) return {};
+  return { protocol: protocol.quorums.inForce === undefined ? jsonName : 'reconfiguration' };
+}
 
 /** Returns the sentence that follows the verdict, stating the claim and its bounds. */
 export function statementOf({ exploration, protocol }: ExploreReport): string {
@@ -76,9 +84,9 @@ export function statementOf({ exploration, protocol }: ExploreReport): string {
     case 'conforms':
       return `safe within those bounds: ${bounds}; every reachable state was seen, nothing is claimed beyond them`;
     case 'deviates':
-      return `${safetyText(protocol)} within those bounds: ${bounds}; but other properties do not hold`;
+      return `${wordingOf(protocol).safe} within those bounds: ${bounds}; but other properties do not hold`;
     case 'unsafe':
-      return `a run of ${violation?.run?.transitions.length ?? '?'} actions ${harmText(protocol, violation?.name)} within those bounds: ${bounds}`;
+      return `a run of ${violation?.run?.transitions.length ?? '?'} actions ${wordingOf(protocol).describeFailure(violation?.name)} within those bounds: ${bounds}`;
     case 'inconclusive':
       return `${LIMIT_DESCRIPTIONS[exploration.limit ?? 'interrupt']}: every run of at most ${exploration.exploredLength} actions${exploration.reduced?.prepares ? ' after the prepares' : ''} within ${bounds} was seen, longer ones were not`;
   }
@@ -207,8 +215,14 @@ export function exploreJson(report: ExploreReport, selectedInvariants?: readonly
   };
 }
 
-export const violationId = (
+/** Returns the trace ID of a counterexample, such as `A7-Agreement-3x2x2`. */
+export function violationId(
   { mutant, protocol }: Pick<ExploreReport, 'mutant' | 'protocol'>,
   { name }: Pick<PropertyResult, 'name'>,
-): string =>
-  `${mutant?.id ?? 'reference'}-${name}-${protocol.machines.length}x${protocol.ballots}${protocol.profile === 'register' ? '-register' : protocol.slots === undefined ? `x${countClientValues(protocol)}` : `x${protocol.slots}x${countClientValues(protocol)}`}`;
+): string {
+  const { machines, ballots, slots } = protocol;
+  const suffix =
+    wordingOf(protocol).idSuffix ??
+    `${slots === undefined ? '' : `x${slots}`}x${countClientValues(protocol)}`;
+  return `${mutant?.id ?? 'reference'}-${name}-${machines.length}x${ballots}${suffix}`;
+}

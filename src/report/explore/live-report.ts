@@ -44,47 +44,58 @@ const numberSteps = (steps: readonly DuelEdge[], firstNumber = 1): string[] =>
     ({ action }, index) => `      ${String(index + firstNumber).padStart(3)}. ${stepText(action)}`,
   );
 
-export function describeLiveness(
-  { liveness, mutant }: LiveReport,
-  paint: (text: string, isGood: boolean) => string,
-  width: number,
+/** The formatting functions that the sections of the text report share. */
+interface SectionStyle {
+  readonly paint: (text: string, isGood: boolean) => string;
+  /** Wraps text into lines, with the label in the left margin of the first. */
+  readonly labelledLines: (label: string, text: string) => string[];
+}
+
+/** Reports whether a decision remains reachable from every state. */
+function describeDecidability(
+  { hopeless }: Liveness,
+  { paint, labelledLines }: SectionStyle,
 ): string[] {
-  const { duel, states, situations, hopeless, stuck, neededAtFirst, fewest, endless } = liveness;
+  return hopeless === null
+    ? labelledLines(
+        paint('holds', true),
+        `A decision stays possible: from every state, messages lost and acceptors crashed and back, some run decides.`,
+      )
+    : [
+        ...labelledLines(
+          paint('broken', false),
+          `A decision does not stay possible: ${hopeless.steps.length === 0 ? 'from the start no run decides.' : 'after these steps no run decides.'}`,
+        ),
+        ...numberSteps(hopeless.steps),
+      ];
+}
+
+/** Reports whether a leader without competitors always decides if its quorums answer. */
+function describeSoleLeader(
+  { stuck, situations }: Liveness,
+  { paint, labelledLines }: SectionStyle,
+): string[] {
+  return stuck === null
+    ? labelledLines(
+        paint('holds', true),
+        `From every state, if one leader is left alone and all it needs is a quorum of each phase that answers, every run decides, whatever the order (${count(situations)} situations). Partitions that heal and acceptors that come back are among them.`,
+      )
+    : [
+        ...labelledLines(
+          paint('broken', false),
+          `${leaderName(stuck.leader)} left alone with ${formatAcceptorSet(stuck.alive)}, which are enough, ${stuck.outcome === 'never' ? 'never decides' : 'does not always decide'}${stuck.steps.length === 0 ? ', from the start.' : ', after:'}`,
+        ),
+        ...numberSteps(stuck.steps),
+      ];
+}
+
+/** Reports how many acceptors must answer for a decision, initially and in later states. */
+function describeNeededAcceptors(
+  { duel, neededAtFirst, fewest }: Liveness,
+  { labelledLines }: SectionStyle,
+): string[] {
   const acceptorCount = duel.quorums.acceptors;
-  const labelledLines = (label: string, text: string): string[] =>
-    wrap(text, width - 8).map(
-      (line, index) => `${index === 0 ? label.padEnd(8) : ' '.repeat(8)}${line}`,
-    );
   return [
-    ...wrap(
-      `${acceptorCount} acceptors, ${duel.leaders} leaders, ${duel.quorums.name}${mutant === undefined ? '' : `, mutant ${mutant}`}; ballots without end, of which only the order matters: ${count(states)} states up to renaming`,
-      width,
-    ),
-    '',
-    ...(hopeless === null
-      ? labelledLines(
-          paint('holds', true),
-          `A decision stays possible: from every state, messages lost and acceptors crashed and back, some run decides.`,
-        )
-      : [
-          ...labelledLines(
-            paint('broken', false),
-            `A decision does not stay possible: ${hopeless.steps.length === 0 ? 'from the start no run decides.' : 'after these steps no run decides.'}`,
-          ),
-          ...numberSteps(hopeless.steps),
-        ]),
-    ...(stuck === null
-      ? labelledLines(
-          paint('holds', true),
-          `From every state, if one leader is left alone and all it needs is a quorum of each phase that answers, every run decides, whatever the order (${count(situations)} situations). Partitions that heal and acceptors that come back are among them.`,
-        )
-      : [
-          ...labelledLines(
-            paint('broken', false),
-            `${leaderName(stuck.leader)} left alone with ${formatAcceptorSet(stuck.alive)}, which are enough, ${stuck.outcome === 'never' ? 'never decides' : 'does not always decide'}${stuck.steps.length === 0 ? ', from the start.' : ', after:'}`,
-          ),
-          ...numberSteps(stuck.steps),
-        ]),
     ...labelledLines(
       'needed',
       Number.isFinite(neededAtFirst)
@@ -100,22 +111,51 @@ export function describeLiveness(
           ),
           ...numberSteps(fewest.steps),
         ]),
-    ...(endless === null
-      ? labelledLines(
+  ];
+}
+
+/** Reports a cycle in which leaders open ever higher ballots without deciding, if there is one. */
+function describeLivelock({ endless }: Liveness, { labelledLines }: SectionStyle): string[] {
+  return endless === null
+    ? labelledLines(
+        'endless',
+        `No run goes on for ever: leaders stop before they decide, or decide.`,
+      )
+    : [
+        ...labelledLines(
           'endless',
-          `No run goes on for ever: leaders stop before they decide, or decide.`,
-        )
-      : [
-          ...labelledLines(
-            'endless',
-            `No promise that something is ever decided, ${endless.leaders === 1 ? 'by one leader alone' : 'while leaders compete'}: no message is lost, nobody crashes, a leader opens a ballot only when it was refused, and these ${plural(endless.lasso.cycle.length, 'step')} come round for ever, in ever higher ballots:`,
-          ),
-          ...(endless.lasso.stem.length === 0
-            ? []
-            : ['        first', ...numberSteps(endless.lasso.stem)]),
-          '        then, again and again',
-          ...numberSteps(endless.lasso.cycle, endless.lasso.stem.length + 1),
-        ]),
+          `No promise that something is ever decided, ${endless.leaders === 1 ? 'by one leader alone' : 'while leaders compete'}: no message is lost, nobody crashes, a leader opens a ballot only when it was refused, and these ${plural(endless.lasso.cycle.length, 'step')} come round for ever, in ever higher ballots:`,
+        ),
+        ...(endless.lasso.stem.length === 0
+          ? []
+          : ['        first', ...numberSteps(endless.lasso.stem)]),
+        '        then, again and again',
+        ...numberSteps(endless.lasso.cycle, endless.lasso.stem.length + 1),
+      ];
+}
+
+/** Returns the text report of a liveness check, wrapped to `width` columns. */
+export function describeLiveness(
+  { liveness, mutant }: LiveReport,
+  paint: (text: string, isGood: boolean) => string,
+  width: number,
+): string[] {
+  const { duel, states } = liveness;
+  const labelledLines = (label: string, text: string): string[] =>
+    wrap(text, width - 8).map(
+      (line, index) => `${index === 0 ? label.padEnd(8) : ' '.repeat(8)}${line}`,
+    );
+  const style = { paint, labelledLines };
+  return [
+    ...wrap(
+      `${duel.quorums.acceptors} acceptors, ${duel.leaders} leaders, ${duel.quorums.name}${mutant === undefined ? '' : `, mutant ${mutant}`}; ballots without end, of which only the order matters: ${count(states)} states up to renaming`,
+      width,
+    ),
+    '',
+    ...describeDecidability(liveness, style),
+    ...describeSoleLeader(liveness, style),
+    ...describeNeededAcceptors(liveness, style),
+    ...describeLivelock(liveness, style),
     '',
     ...wrap(
       isLive(liveness)

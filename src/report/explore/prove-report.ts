@@ -1,13 +1,16 @@
 /** Formats the result of `paxcheck prove`, as text and as JSON. */
 import { knownRun } from '../../../model/mutants/known-lengths.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
-import { mutantNamed } from '../../../model/mutants/mutants.js';
-import { ballotsFor, REGISTER_MUTANTS } from '../../../model/mutants/register-mutants.js';
+import { MUTANT_CATALOGUES } from '../../../model/mutants/lookup.js';
+import { ballotsFor } from '../../../model/mutants/register-mutants.js';
+import { modelProfileOf } from '../../../model/profiles.js';
 import { count } from '../../base/base.js';
 import type { Judged, Proof } from '../../prove/prove.js';
 import type { QuorumRule } from '../../prove/system/invariant.js';
 import { clusterOf } from '../../prove/system/structure.js';
 import type { System } from '../../prove/system/system.js';
+import { proofWordingOf } from '../text/profiles.js';
+import { describeVariant } from './explore.js';
 import { describeCounterexample, describeMove } from './prove-state.js';
 
 export interface ProveTextOptions {
@@ -20,31 +23,19 @@ export const QUORUMS_OF_RULE: Readonly<Record<QuorumRule, string>> = {
   any: 'any sets of acceptors that are not empty',
 };
 
-const SUBJECTS = {
-  register: 'a register, ',
-  multi: 'a log, seen from any of its slots, ',
-} as const;
-const PROVED = {
-  synod: 'agreement and validity, for any number of acceptors, ballots and values',
-  register: 'no update is lost, for any number of acceptors and ballots',
-  multi:
-    'agreement and validity in every slot, for any number of slots, acceptors, ballots and values',
-} as const;
+/** Proofs about a replicated log reuse the single-decree mutants. */
+const mutantOf = (system: System): Mutant | undefined =>
+  MUTANT_CATALOGUES[modelProfileOf(system).hasDerivedValues ? 'register' : 'synod'].find(system.id);
 
-const mutantOf = ({ id, profile }: System): Mutant | undefined =>
-  profile === 'register' ? REGISTER_MUTANTS.find((mutant) => mutant.id === id) : mutantNamed(id);
-
-const describeSubject = ({ system }: Proof): string => {
-  const mutant = mutantOf(system);
-  return `${system.profile === undefined ? '' : SUBJECTS[system.profile]}${mutant === undefined ? 'the reference' : `${mutant.id}: ${mutant.title}`}`;
-};
+const describeSubject = ({ system }: Proof): string =>
+  `${proofWordingOf(system).subjectPrefix}${describeVariant(mutantOf(system))}`;
 
 const failedObligations = ({ judged }: Proof): Judged[] =>
   judged.filter(({ outcome }) => outcome === 'fails');
 
 function describeVerdict(proof: Proof): string {
   const { system, judged, verdict } = proof;
-  if (verdict === 'proved') return PROVED[system.profile ?? 'synod'];
+  if (verdict === 'proved') return proofWordingOf(system).theorem;
   if (verdict === 'fails')
     return `${failedObligations(proof).length} of ${judged.length} obligations fail`;
   const unknownCount = judged.filter(({ outcome }) => outcome === 'unknown').length;
@@ -94,7 +85,7 @@ export function describeProof(proof: Proof, options: ProveTextOptions = {}): str
 function counterexampleHint({ system, verdict }: Proof): string[] {
   if (verdict !== 'fails') return [];
   const mutant = mutantOf(system);
-  if (system.profile === 'register' && mutant !== undefined)
+  if (modelProfileOf(system).hasDerivedValues && mutant !== undefined)
     return [
       '',
       `The shortest run that does harm: paxcheck explore --protocol register --mutant ${mutant.id} -b ${ballotsFor(mutant)}`,

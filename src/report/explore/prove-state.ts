@@ -4,6 +4,7 @@
  */
 import type { AcceptorState } from '../../../model/acceptor.js';
 import type { Acceptor, Cluster } from '../../../model/synod.js';
+import { modelProfileOf } from '../../../model/profiles.js';
 import { membersOf } from '../../../model/quorum.js';
 import { namesOf } from '../../../model/names.js';
 import type { Names } from '../../../model/words.js';
@@ -29,7 +30,7 @@ export const nameOfElement = (
   { scope }: Pick<Counterexample, 'scope'>,
   system: System,
 ): string => {
-  switch (sort === 'value' && system.profile === 'register' ? 'ballot' : sort) {
+  switch (sort === 'value' && modelProfileOf(system).hasDerivedValues ? 'ballot' : sort) {
     case 'acceptor':
       return acceptorName(element);
     case 'ballot':
@@ -101,9 +102,9 @@ const clusterLines = (cluster: Cluster, names: Names): string[] => [
 
 /** Returns the lines of the cluster description that the move changed. */
 function changedLines(before: Cluster, after: Cluster, names: Names): string[] {
-  const clusterAfter = clusterLines(after, names);
+  const linesAfter = clusterLines(after, names);
   return clusterLines(before, names).flatMap((line, index) =>
-    line === clusterAfter[index] ? [] : [clusterAfter[index]!],
+    line === linesAfter[index] ? [] : [linesAfter[index]!],
   );
 }
 

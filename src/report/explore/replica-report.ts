@@ -9,6 +9,7 @@ import type { Verdict } from '../../../model/rules/rules.js';
 import { count, plural } from '../../base/base.js';
 import type { ProtocolExploration } from '../../engine/protocol.js';
 import { indent, numbered } from '../text/lines.js';
+import { describeVariant } from './explore.js';
 import { countsJson } from './whole-report.js';
 
 export interface ReplicaReport {
@@ -90,7 +91,7 @@ export function describeReplicas(
   return [
     `${paint(verdict)}: ${describeVerdict(report)}`,
     '',
-    `  subject  ${mutant === undefined ? 'the reference' : `${mutant.id}: ${mutant.title}`}`,
+    `  subject  ${describeVariant(mutant)}`,
     `  states   ${count(distinct)} distinct, depth ${depth}, ${count(transitions)} transitions, ${seconds.toFixed(2)} s`,
     ...(steps === undefined
       ? []

@@ -6,22 +6,22 @@ import { propertyNamed } from '../../../model/properties/invariants.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import { namesOf } from '../../../model/names.js';
+import { modelProfileOf } from '../../../model/profiles.js';
 import { valuesInSlot } from '../../../model/slots.js';
 import type { Synod } from '../../../model/synod.js';
 import type { WalkOptions, WalkProperty, WalkResult } from '../../engine/random-walk.js';
 import { traceOfRun } from '../../trace/from-run.js';
 import { count, plural } from '../../base/base.js';
 import {
-  NAMES_OF_REGISTERS,
   boundsJson,
   boundsText,
-  harmText,
+  describeSetup,
   protocolJson,
-  safetyText,
   violationAmong,
   violationId,
 } from './explore.js';
 import { actionText } from './graph-dot.js';
+import { wordingOf } from '../text/profiles.js';
 import { describeRun } from '../text/run.js';
 
 export interface WalkReport {
@@ -45,10 +45,26 @@ export function againText({
   quorums,
   window,
 }: WalkReport): string {
-  const isRegister = protocol.profile === 'register';
-  const bounds = `--acceptors ${protocol.machines.length} --ballots ${protocol.ballots}${protocol.slots === undefined ? '' : ` --slots ${protocol.slots}`}${isRegister ? '' : ` --values ${valuesInSlot(protocol) - Number(protocol.profile === 'fast')}`}`;
-  const subject = `${isRegister ? '--protocol register ' : protocol.profile === 'fast' ? '--protocol fast ' : protocol.quorums.inForce === undefined ? '' : '--protocol reconfiguration '}${window === undefined ? '' : `--window ${window} `}${mutant === undefined ? '' : `--mutant ${mutant.id} `}${bounds}${quorums === undefined ? '' : ` --quorums ${quorums}`}`;
-  return `paxcheck explore ${subject} --random ${runs} --depth ${depth} --seed ${seed}${exhaust === true ? ' --exhaust' : ''}`;
+  const { hasDerivedValues, hasFastBallots } = modelProfileOf(protocol);
+  const flags = {
+    protocol:
+      wordingOf(protocol).protocolOption ??
+      (protocol.quorums.inForce === undefined ? undefined : 'reconfiguration'),
+    window,
+    mutant: mutant?.id,
+    acceptors: protocol.machines.length,
+    ballots: protocol.ballots,
+    slots: protocol.slots,
+    values: hasDerivedValues ? undefined : valuesInSlot(protocol) - Number(hasFastBallots),
+    quorums,
+    random: runs,
+    depth,
+    seed,
+  };
+  const flagTexts = Object.entries(flags).flatMap(([flag, value]) =>
+    value === undefined ? [] : [`--${flag} ${value}`],
+  );
+  return `paxcheck explore ${flagTexts.join(' ')}${exhaust === true ? ' --exhaust' : ''}`;
 }
 
 /**
@@ -59,14 +75,10 @@ export function walkStatement({ protocol, options, result }: WalkReport): string
   const scope = `${plural(result.walks, 'random run')} of at most ${plural(options.depth, 'action')}, ${boundsText(protocol)}`;
   const violation = walkViolationOf(result);
   if (result.verdict === 'unsafe') {
-    return `random run ${violation?.walk ?? '?'} ${harmText(protocol, violation?.name)}; shortened, it has ${plural(violation?.run?.transitions.length ?? 0, 'action')} (${scope}; not exhaustive)`;
+    return `random run ${violation?.walk ?? '?'} ${wordingOf(protocol).describeFailure(violation?.name)}; shortened, it has ${plural(violation?.run?.transitions.length ?? 0, 'action')} (${scope}; not exhaustive)`;
   }
   const outcomeText =
-    violation === undefined
-      ? 'nothing was broken'
-      : protocol.profile === 'register'
-        ? `properties are broken, and ${safetyText(protocol)}`
-        : 'properties are broken, agreement was not';
+    violation === undefined ? 'nothing was broken' : wordingOf(protocol).safeDespiteViolations;
   return `${outcomeText}; not exhaustive, so nothing is proved (${scope})`;
 }
 
@@ -167,16 +179,14 @@ export function describeWalk(
   report: WalkReport,
   { paint = (verdict) => verdict, wanted }: WalkTextOptions = {},
 ): string[] {
-  const { protocol, mutant, options, result, seconds } = report;
+  const { protocol, options, result, seconds } = report;
   const width = Math.max(...result.properties.map(({ name }) => name.length));
   const takenActions = Object.entries(result.actions).filter(([, actionCount]) => actionCount > 0);
   const violation = walkViolationOf(result, wanted);
   return [
     `${paint(result.verdict)}: ${walkStatement(report)}`,
     '',
-    `  subject  ${mutant === undefined ? 'the reference' : `${mutant.id}: ${mutant.title}`}`,
-    `  cluster  ${boundsText(protocol)}; quorums: ${protocol.quorums.name}`,
-    ...(protocol.profile === 'register' ? [`  values   ${NAMES_OF_REGISTERS}`] : []),
+    ...describeSetup(report),
     `  runs     ${count(result.walks)} of ${count(options.runs)}, at most ${plural(options.depth, 'action')} each, seed ${options.seed}; ${seconds.toFixed(2)} s; not exhaustive`,
     `  states   ${result.distinct.exact ? '' : 'at least '}${count(result.distinct.count)} distinct, ${plural(result.steps, 'step')}, longest run ${plural(result.longest, 'action')}`,
     `  actions  ${takenActions.map(([kind, actionCount]) => `${kind} ${count(actionCount)}`).join(', ') || 'none'}`,

@@ -46,7 +46,7 @@ export function htmlReporter(version: string): CheckReporter {
   let traceCount = 0;
   let inputs = NOTHING;
   const add = (
-    word: TraceStatus,
+    status: TraceStatus,
     title: string,
     statement: string,
     renderSection: (id: string) => Html,
@@ -54,14 +54,14 @@ export function htmlReporter(version: string): CheckReporter {
   ): void => {
     const id = `t${++traceCount}`;
     const earlierRowCount =
-      word === 'conforms'
-        ? (counts.get(word) ?? 0)
+      status === 'conforms'
+        ? (counts.get(status) ?? 0)
         : traceCount - 1 - (counts.get('conforms') ?? 0);
-    counts.set(word, (counts.get(word) ?? 0) + 1);
-    const isDetailed = word !== 'conforms' && reserveSection(details, word);
-    if (isDetailed) details.set(id, { word, section: renderSection(id) });
+    counts.set(status, (counts.get(status) ?? 0) + 1);
+    const isDetailed = status !== 'conforms' && reserveSection(details, status);
+    if (isDetailed) details.set(id, { word: status, section: renderSection(id) });
     if (isDetailed || earlierRowCount < MAX_ROWS)
-      rows.push({ id, word, title, statement, evidence: renderEvidence() });
+      rows.push({ id, word: status, title, statement, evidence: renderEvidence() });
   };
   return {
     pieces: null,
@@ -119,18 +119,18 @@ function collapsedEvidence(result: CheckResult): Html {
  */
 function reserveSection(
   details: Map<string, { readonly word: TraceStatus }>,
-  word: TraceStatus,
+  status: TraceStatus,
 ): boolean {
   if (details.size < MAX_DETAILED_TRACES) return true;
   const [id, leastSevere] = [...details].reduce((a, b) =>
     STATUSES_BY_SEVERITY.indexOf(b[1].word) >= STATUSES_BY_SEVERITY.indexOf(a[1].word) ? b : a,
   );
-  if (STATUSES_BY_SEVERITY.indexOf(leastSevere.word) <= STATUSES_BY_SEVERITY.indexOf(word))
+  if (STATUSES_BY_SEVERITY.indexOf(leastSevere.word) <= STATUSES_BY_SEVERITY.indexOf(status))
     return false;
   return details.delete(id);
 }
 
-const cssClassOf = (word: TraceStatus): string => word.replace(' ', '-');
+const cssClassOf = (status: TraceStatus): string => status.replace(' ', '-');
 
 function renderPage(
   version: string,
@@ -140,8 +140,8 @@ function renderPage(
   inputs: Html,
 ): Html {
   const traces = [...counts.values()].reduce((sum, statusCount) => sum + statusCount, 0);
-  const statusCounts = STATUSES_BY_SEVERITY.flatMap((word) =>
-    counts.has(word) ? [`${counts.get(word)!} ${word}`] : [],
+  const statusCounts = STATUSES_BY_SEVERITY.flatMap((status) =>
+    counts.has(status) ? [`${counts.get(status)!} ${status}`] : [],
   );
   const problemCount = traces - (counts.get('conforms') ?? 0);
   return pageOf({
@@ -163,11 +163,11 @@ function summaryTable(
 ): Html {
   const row = ({
     id,
-    word,
+    word: status,
     title,
     statement,
     evidence,
-  }: Row): Html => html`<tr><th scope="row">${details.has(id) ? html`<a href="#${id}">${title}</a>` : title}</th><td class="${cssClassOf(word)}">${word}</td><td>${statement}${details.has(id) ? NOTHING : evidence}</td></tr>
+  }: Row): Html => html`<tr><th scope="row">${details.has(id) ? html`<a href="#${id}">${title}</a>` : title}</th><td class="${cssClassOf(status)}">${status}</td><td>${statement}${details.has(id) ? NOTHING : evidence}</td></tr>
 `;
   return html`<table><caption>What was checked, in the order of the files</caption>
 <thead><tr><th scope="col">trace</th><th scope="col">verdict</th><th scope="col">because</th></tr></thead>

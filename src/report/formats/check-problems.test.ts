@@ -19,7 +19,7 @@ const traceOf = (
   header: { ...header, ...headerFields },
   headerLine: 1,
   warnings: [],
-  events: events.map((event, locatedAt) => ({ line: locatedAt + 2, event: event as TraceEvent })),
+  events: events.map((event, index) => ({ line: index + 2, event: event as TraceEvent })),
 });
 
 interface Sarif {

@@ -1,10 +1,9 @@
 /** Converts file paths to URIs (RFC 3986). */
-
-const LONE_SURROGATE = /[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[\udc00-\udfff]/g;
+import { replaceLoneSurrogates } from '../text/lines.js';
 
 /** Percent-encodes a path for use in a URI, including `?` and `#`, which would end the path. */
 const encodePath = (path: string): string =>
-  encodeURI(path.replace(LONE_SURROGATE, '\ufffd')).replaceAll('?', '%3F').replaceAll('#', '%23');
+  encodeURI(replaceLoneSurrogates(path)).replaceAll('?', '%3F').replaceAll('#', '%23');
 
 /** Returns a relative URI reference for a relative path, and a `file:` URI for an absolute path. */
 export function uriOf(file: string): string {

@@ -71,12 +71,12 @@ function stateChangesByFinding(
   const traces = new Set(findings.map((finding) => linesOf(result, finding)));
   const changes = [...traces].flatMap((trace) => {
     const traceFindings = findings.filter((finding) => linesOf(result, finding) === trace);
-    const index = changesAt(
+    const changesByLine = changesAt(
       trace,
       traceFindings.map(({ line }) => line),
     );
     return traceFindings.flatMap((finding) =>
-      index.has(finding.line) ? [[finding, index.get(finding.line)!] as const] : [],
+      changesByLine.has(finding.line) ? [[finding, changesByLine.get(finding.line)!] as const] : [],
     );
   });
   return new Map(changes);

@@ -3,6 +3,7 @@
  * the tag itself.
  */
 import { printable } from '../../trace/parse/show.js';
+import { replaceLoneSurrogates } from '../text/lines.js';
 
 class Markup {
   constructor(readonly text: string) {}
@@ -19,9 +20,6 @@ const ENTITIES: Readonly<Record<string, string>> = {
   "'": '&#39;',
 };
 
-/** Matches lone surrogates, which UTF-8 cannot encode. */
-const LONE_SURROGATE = /[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[\udc00-\udfff]/g;
-
 /** Interpolated text is truncated to this length. */
 const MAX_TEXT_CHARS = 2000;
 
@@ -31,9 +29,10 @@ const truncate = (text: string): string =>
     : `${text.slice(0, MAX_TEXT_CHARS)}… (${text.length - MAX_TEXT_CHARS} more characters)`;
 
 const escape = (text: string): string =>
-  printable(truncate(text))
-    .replace(LONE_SURROGATE, '\ufffd')
-    .replace(/[&<>"']/g, (character) => ENTITIES[character]!);
+  replaceLoneSurrogates(printable(truncate(text))).replace(
+    /[&<>"']/g,
+    (character) => ENTITIES[character]!,
+  );
 
 function renderContent(content: Content): string {
   if (content instanceof Markup) return content.text;

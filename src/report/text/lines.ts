@@ -25,3 +25,7 @@ export const implementationText = ({
 /** Truncates text to `maxLength` characters, including a final ellipsis. */
 export const shortened = (text: string, maxLength: number): string =>
   text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
+
+/** Replaces each lone surrogate with U+FFFD, because UTF-8 cannot encode one. */
+export const replaceLoneSurrogates = (text: string): string =>
+  text.replace(/[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[\udc00-\udfff]/g, '\ufffd');

@@ -2,10 +2,12 @@
 import type { Run } from '../../engine/counterexample/run.js';
 import { chosenValues, chosenVotes } from '../../../model/learner.js';
 import { namesOf } from '../../../model/names.js';
+import { modelProfileOf } from '../../../model/profiles.js';
 import type { Transition, Synod, Cluster } from '../../../model/synod.js';
 import { saidIn } from '../../../model/synod.js';
 import type { Names, Reply } from '../../../model/words.js';
 import { PLAIN_NAMES, showVote } from '../../../model/words.js';
+import { wordingOf } from './profiles.js';
 
 /**
  * Describes an acceptor's replies. In a replicated log, the votes reported for several slots are
@@ -99,8 +101,7 @@ function describeOutcomes(
   const [historyBefore, historyAfter] = [saidIn(protocol, before), saidIn(protocol, after)];
   const chosenBefore = new Set(chosenVotes(historyBefore).map((vote) => showVote(vote)));
   const newlyChosen = chosenVotes(historyAfter).filter((vote) => !chosenBefore.has(showVote(vote)));
-  const isRegister = protocol.profile === 'register';
-  const validDecisions = isRegister
+  const validDecisions = modelProfileOf(protocol).hasDerivedValues
     ? chosenVotes(historyAfter).map(({ ballot }) => ballot)
     : chosenValues(historyAfter);
   const wrongDecisions = protocol
@@ -114,10 +115,7 @@ function describeOutcomes(
       (vote) => `${names.value(vote.value)} is chosen in ballot ${names.ballot(vote.ballot)}`,
     ),
     ...wrongDecisions.map(
-      (value) =>
-        (isRegister
-          ? `a client can be given the value of ballot ${names.ballot(value)}`
-          : `a learner decides ${names.value(value)}`) + ', which is not chosen',
+      (value) => `${wordingOf(protocol).describeDecision(value, names)}, which is not chosen`,
     ),
   ];
 }

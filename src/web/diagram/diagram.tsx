@@ -225,10 +225,10 @@ function SpaceTimeDiagram({ story, cursor, first, end, scale }: SpaceTimeDiagram
           d={path}
         />
       ))}
-      {arrows.map(({ from, to: targetStep, path }) => (
+      {arrows.map(({ from, to, path }) => (
         <path
-          key={`${from} ${targetStep}`}
-          class={`arrow${targetStep < cursor ? '' : ' future'}${targetStep === cursor - 1 ? ' here' : ''}`}
+          key={`${from} ${to}`}
+          class={`arrow${to < cursor ? '' : ' future'}${to === cursor - 1 ? ' here' : ''}`}
           d={path}
         />
       ))}

@@ -19,7 +19,7 @@ export interface Diagram {
 
 export const diagramOf = (laneWidth: number): Diagram => ({
   lane: laneWidth,
-  x: (rowIndex) => rowIndex * laneWidth + laneWidth / 2,
+  x: (laneIndex) => laneIndex * laneWidth + laneWidth / 2,
   y: (row) => row * ROW + ROW / 2,
 });
 
@@ -41,10 +41,10 @@ export function arrowsIn(
   { x, y }: Diagram,
 ): Arrow[] {
   const endpoints = new Map<string, readonly [number, number]>();
-  const followersCache = cachedFollowers(rows);
+  const followersByRow = cachedFollowers(rows);
   for (let rowIndex = Math.max(0, first - 1); rowIndex < Math.min(rows.length, last); rowIndex++) {
     for (const from of rows[rowIndex]!.from) endpoints.set(`${from} ${rowIndex}`, [from, rowIndex]);
-    for (const to of followersCache[rowIndex]!) endpoints.set(`${rowIndex} ${to}`, [rowIndex, to]);
+    for (const to of followersByRow[rowIndex]!) endpoints.set(`${rowIndex} ${to}`, [rowIndex, to]);
   }
   return [...endpoints.values()]
     .filter(([from, to]) => rows[from]!.lane !== rows[to]!.lane)

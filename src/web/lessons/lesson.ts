@@ -38,7 +38,7 @@ export interface LessonRun {
   readonly ask: number;
   readonly tries: readonly Try[];
   readonly reveal: Reveal;
-  /** `scene`, `question` and `answer` override the lesson's texts for this run. */
+  /** `introduction`, `question` and `answer` override the lesson's texts for this run. */
   readonly scene?: string;
   readonly question?: string;
   readonly answer?: string;

@@ -2,6 +2,7 @@
  * Determines which ballot table cells the current step concerns, and writes the note that explains
  * the step.
  */
+import { modelProfileOf } from '../../../model/profiles.js';
 import { noneOtherChoosableAt } from '../../../model/properties/invariants.js';
 import { ballotsBetween, isPassedOver } from '../../../model/properties/register.js';
 import { cannotVoteAt, highestVoteBelow, maxBal } from '../../../model/history.js';
@@ -122,7 +123,7 @@ function focusOnAccept(
       cells.set(cellKey(acceptor, highestBallot), 'deciding');
   // In a register, a new value is unsafe if it skips a ballot whose update can still take effect.
   const unsafeBallots = new Set(
-    protocol.profile === 'register'
+    modelProfileOf(protocol).allowsUpdates
       ? ballotsBetween(vote).filter((ballot) => !isPassedOver(messageHistory, ballot))
       : lowerBallots.filter((ballot) => !noneOtherChoosableAt(messageHistory, ballot, vote.value)),
   );

@@ -1,4 +1,5 @@
 /** Exports a run as a Markdown or LaTeX table of its steps, followed by its outcome. */
+import { modelProfileOf } from '../../../model/profiles.js';
 import { chosenVotes, distinct } from '../../../model/learner.js';
 import { lostUpdate, toldBallots } from '../../../model/properties/register.js';
 import { slotOf } from '../../../model/slots.js';
@@ -15,7 +16,9 @@ export interface Outcome {
 export function outcomeOf({ protocol, names, clusterAt }: Story, cursor: number): Outcome {
   const cluster = clusterAt(cursor);
   const votes = chosenVotes(saidIn(protocol, cluster));
-  const acknowledgedBallots = protocol.profile === 'register' ? toldBallots(protocol, cluster) : [];
+  const acknowledgedBallots = modelProfileOf(protocol).allowsUpdates
+    ? toldBallots(protocol, cluster)
+    : [];
   const lostUpdateBallots = lostUpdate(cluster.accepts, acknowledgedBallots, acknowledgedBallots);
   if (lostUpdateBallots !== null)
     return {
@@ -23,7 +26,7 @@ export function outcomeOf({ protocol, names, clusterAt }: Story, cursor: number)
       text: `The update of ballot ${lostUpdateBallots[0]} is lost: the value of ballot ${lostUpdateBallots[1]} was made without it.`,
     };
   const isUnsafe =
-    protocol.profile !== 'register' &&
+    !modelProfileOf(protocol).allowsUpdates &&
     distinct(votes.map(({ value }) => value)).length >
       distinct(votes.map(({ value }) => slotOf(protocol, value))).length;
   const chosenList = votes

@@ -114,9 +114,11 @@ function describeStateLoss({ act, before, after, transition }: Taken, names: Nam
     transition!.replies.length > 0
   )
     return '';
-  const [a, b] = [before, after].map(({ acceptors }) => acceptors[act.acceptor]!.state);
-  if (act.kind === 'crash') return restartText(a, b, names);
-  const lossText = lostBy(a, b, names);
+  const [stateBefore, stateAfter] = [before, after].map(
+    ({ acceptors }) => acceptors[act.acceptor]!.state,
+  );
+  if (act.kind === 'crash') return restartText(stateBefore, stateAfter, names);
+  const lossText = lostBy(stateBefore, stateAfter, names);
   return lossText ? `goes on ${lossText}` : '';
 }
 

@@ -2,6 +2,7 @@
  * Computes the ballot table, which shows what each acceptor did or can still do in each ballot. All
  * its entries come from predicates of the model.
  */
+import { modelProfileOf } from '../../../model/profiles.js';
 import { obstaclesIn } from '../../../model/rules/choosable.js';
 import type { Obstacle } from '../../../model/rules/choosable.js';
 import { losableBy } from '../../../model/rules/losable.js';
@@ -81,7 +82,7 @@ export function tableOf(protocol: Synod, states: readonly Cluster[]): BallotTabl
   const cluster = states.at(-1)!;
   const messageHistory = saidIn(protocol, cluster);
   const chosen = chosenVotes(messageHistory);
-  const isRegister = protocol.profile === 'register';
+  const isRegister = modelProfileOf(protocol).allowsUpdates;
   const acknowledgedBallots = isRegister ? toldBallots(protocol, cluster) : [];
   // A register value is identified by the lower ballot that it derives from, so ballot b has b
   // candidates.

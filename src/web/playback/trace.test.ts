@@ -153,9 +153,9 @@ describe("loading a user's trace", () => {
   it('shows the same state whether a step is reached forwards or backwards', async () => {
     const { story: playback } = await loadCorpusTrace('rejected/mutant-A1.ndjson');
     const statesForward = playback!.rows.map((_, at) => playback!.clusterAt(at + 1));
-    const { story: otherTrace } = await loadCorpusTrace('rejected/mutant-A1.ndjson');
+    const { story: freshPlayback } = await loadCorpusTrace('rejected/mutant-A1.ndjson');
     const statesBackward = playback!.rows
-      .map((_, at) => otherTrace!.clusterAt(playback!.rows.length - at))
+      .map((_, at) => freshPlayback!.clusterAt(playback!.rows.length - at))
       .reverse();
     expect(statesBackward).toEqual(statesForward);
     expect(tableOf(playback!.protocol, [statesForward.at(-1)!]).chosen).toHaveLength(2);

@@ -40,7 +40,6 @@ const COMPONENTS: readonly {
 ];
 
 export function ConfigView({ config, configure }: ConfigProps) {
-  const { acceptors, quorums } = config;
   const enabledMutants = mutantsOf(config);
   const ruleViolations =
     enabledMutants.length > 0
@@ -57,86 +56,9 @@ export function ConfigView({ config, configure }: ConfigProps) {
         )}
       </summary>
       <div class="fields">
-        <label>
-          protocol{' '}
-          <select
-            value={config.isRegister ? 'register' : (config.slots ?? '')}
-            onChange={({ currentTarget: { value } }) =>
-              configure({
-                ...config,
-                isRegister: value === 'register' ? true : undefined,
-                slots: Number(value) || undefined,
-              })
-            }
-          >
-            <option value="">one decision</option>
-            <option value="register">a register: its value changes</option>
-            {[2, 3].map((slots) => (
-              <option key={slots} value={slots}>
-                a log of {slots} slots
-              </option>
-            ))}
-          </select>
-        </label>
-        <NumberSelect
-          label="acceptors"
-          value={acceptors}
-          options={range([Math.min(3, acceptors), LIMITS.acceptors[1]])}
-          choose={(count) => configure({ ...config, acceptors: count })}
-        />
-        <NumberSelect
-          label="leaders"
-          value={config.leaders}
-          options={range(LIMITS.leaders)}
-          choose={(leaders) =>
-            configure({ ...config, leaders, ballots: Math.max(config.ballots, leaders) })
-          }
-        />
-        <NumberSelect
-          label="ballots"
-          value={config.ballots}
-          options={range(LIMITS.ballots)}
-          choose={(ballots) => configure({ ...config, ballots })}
-        />
-        {!config.isRegister && config.slots === undefined && (
-          <NumberSelect
-            label="values"
-            value={config.values}
-            options={range(LIMITS.values)}
-            choose={(values) => configure({ ...config, values })}
-          />
-        )}
-        <label>
-          quorums{' '}
-          <select
-            value={quorums === 'majority' ? 'majority' : 'flexible'}
-            onChange={({ currentTarget }) =>
-              configure({
-                ...config,
-                quorums: currentTarget.value === 'majority' ? 'majority' : [acceptors, 1],
-              })
-            }
-          >
-            <option value="majority">majorities</option>
-            <option value="flexible">of chosen sizes</option>
-          </select>
-        </label>
-        {quorums !== 'majority' && (
-          <NumberSelect
-            label="for phase 1"
-            value={quorums[0]}
-            options={range([1, acceptors])}
-            choose={(size) => configure({ ...config, quorums: [size, quorums[1]] })}
-          />
-        )}
-        {quorums !== 'majority' && (
-          <NumberSelect
-            label="for phase 2"
-            value={quorums[1]}
-            options={range([1, acceptors])}
-            choose={(size) => configure({ ...config, quorums: [quorums[0], size] })}
-          />
-        )}
+        <ProtocolSelect config={config} configure={configure} />
+        <SizeSelects config={config} configure={configure} />
+        <QuorumSelects config={config} configure={configure} />
       </div>
       <div class="fields mutants">
         {COMPONENTS.map(({ part, title, correct }) => (
@@ -151,6 +73,105 @@ export function ConfigView({ config, configure }: ConfigProps) {
         ))}
       </div>
     </details>
+  );
+}
+
+const ProtocolSelect = ({ config, configure }: ConfigProps) => (
+  <label>
+    protocol{' '}
+    <select
+      value={config.isRegister ? 'register' : (config.slots ?? '')}
+      onChange={({ currentTarget: { value } }) =>
+        configure({
+          ...config,
+          isRegister: value === 'register' ? true : undefined,
+          slots: Number(value) || undefined,
+        })
+      }
+    >
+      <option value="">one decision</option>
+      <option value="register">a register: its value changes</option>
+      {[2, 3].map((slots) => (
+        <option key={slots} value={slots}>
+          a log of {slots} slots
+        </option>
+      ))}
+    </select>
+  </label>
+);
+
+function SizeSelects({ config, configure }: ConfigProps) {
+  const { acceptors } = config;
+  return (
+    <>
+      <NumberSelect
+        label="acceptors"
+        value={acceptors}
+        options={range([Math.min(3, acceptors), LIMITS.acceptors[1]])}
+        choose={(count) => configure({ ...config, acceptors: count })}
+      />
+      <NumberSelect
+        label="leaders"
+        value={config.leaders}
+        options={range(LIMITS.leaders)}
+        choose={(leaders) =>
+          configure({ ...config, leaders, ballots: Math.max(config.ballots, leaders) })
+        }
+      />
+      <NumberSelect
+        label="ballots"
+        value={config.ballots}
+        options={range(LIMITS.ballots)}
+        choose={(ballots) => configure({ ...config, ballots })}
+      />
+      {!config.isRegister && config.slots === undefined && (
+        <NumberSelect
+          label="values"
+          value={config.values}
+          options={range(LIMITS.values)}
+          choose={(values) => configure({ ...config, values })}
+        />
+      )}
+    </>
+  );
+}
+
+function QuorumSelects({ config, configure }: ConfigProps) {
+  const { acceptors, quorums } = config;
+  return (
+    <>
+      <label>
+        quorums{' '}
+        <select
+          value={quorums === 'majority' ? 'majority' : 'flexible'}
+          onChange={({ currentTarget }) =>
+            configure({
+              ...config,
+              quorums: currentTarget.value === 'majority' ? 'majority' : [acceptors, 1],
+            })
+          }
+        >
+          <option value="majority">majorities</option>
+          <option value="flexible">of chosen sizes</option>
+        </select>
+      </label>
+      {quorums !== 'majority' && (
+        <NumberSelect
+          label="for phase 1"
+          value={quorums[0]}
+          options={range([1, acceptors])}
+          choose={(size) => configure({ ...config, quorums: [size, quorums[1]] })}
+        />
+      )}
+      {quorums !== 'majority' && (
+        <NumberSelect
+          label="for phase 2"
+          value={quorums[1]}
+          options={range([1, acceptors])}
+          choose={(size) => configure({ ...config, quorums: [quorums[0], size] })}
+        />
+      )}
+    </>
   );
 }
 

@@ -41,9 +41,8 @@ function startWorker(): Worker {
   return worker;
 }
 
-export function SearchView({ run, cursor, blocked, open }: SearchProps) {
-  const [goalKey, setGoalKey] = useState('disagreement');
-  const [isFromHere, setFromHere] = useState(false);
+/** Runs one search at a time in a worker, and returns its request, its status and its controls. */
+function useSearchWorker() {
   const [request, setRequest] = useState<Question | null>(null);
   const [status, setStatus] = useState<SearchStatus>({ kind: 'idle' });
   const worker = useRef<Worker | null>(null);
@@ -52,24 +51,8 @@ export function SearchView({ run, cursor, blocked, open }: SearchProps) {
     worker.current = null;
   };
   useEffect(() => stopWorker, []);
-  const goals: readonly Goal[] = [
-    { kind: 'disagreement' },
-    { kind: 'decision' },
-    { kind: 'broken' },
-    ...propertiesOf(protocolOf(run.config))
-      .filter(({ kind }) => kind !== 'possibility')
-      .map(({ name }): Goal => ({ kind: 'property', name })),
-    ...blocked.map((action): Goal => ({ kind: 'enabled', action })),
-  ];
-  const goal = goals.find((candidate) => keyOfGoal(candidate) === goalKey) ?? goals[0]!;
-  const renderOption = (candidate: Goal) => (
-    <option key={keyOfGoal(candidate)} value={keyOfGoal(candidate)}>
-      {goalText(candidate, namesIn(run.config))}
-    </option>
-  );
-  const startSearch = (): void => {
+  const startSearch = (newRequest: Question): void => {
     stopWorker();
-    const newRequest: Question = { run, from: isFromHere ? cursor : 0, goal };
     setRequest(newRequest);
     setStatus({ kind: 'busy', states: 0, length: 0 });
     worker.current = startWorker();
@@ -88,6 +71,31 @@ export function SearchView({ run, cursor, blocked, open }: SearchProps) {
     stopWorker();
     setStatus({ kind: 'idle' });
   };
+  return { request, status, startSearch, cancel };
+}
+
+/** Lists the three general goals, then one goal per invariant and one per blocked action. */
+const listGoals = (run: Run, blockedActions: readonly Action[]): readonly Goal[] => [
+  { kind: 'disagreement' },
+  { kind: 'decision' },
+  { kind: 'broken' },
+  ...propertiesOf(protocolOf(run.config))
+    .filter(({ kind }) => kind !== 'possibility')
+    .map(({ name }): Goal => ({ kind: 'property', name })),
+  ...blockedActions.map((action): Goal => ({ kind: 'enabled', action })),
+];
+
+export function SearchView({ run, cursor, blocked, open }: SearchProps) {
+  const [goalKey, setGoalKey] = useState('disagreement');
+  const [isFromHere, setFromHere] = useState(false);
+  const { request, status, startSearch, cancel } = useSearchWorker();
+  const goals = listGoals(run, blocked);
+  const goal = goals.find((candidate) => keyOfGoal(candidate) === goalKey) ?? goals[0]!;
+  const renderOption = (candidate: Goal) => (
+    <option key={keyOfGoal(candidate)} value={keyOfGoal(candidate)}>
+      {goalText(candidate, namesIn(run.config))}
+    </option>
+  );
   return (
     <section class="panel half" aria-labelledby="search-title">
       <h2 id="search-title">Shortest run to …</h2>
@@ -117,7 +125,11 @@ export function SearchView({ run, cursor, blocked, open }: SearchProps) {
           />{' '}
           from the step that is shown
         </label>
-        <button type="button" onClick={startSearch} disabled={status.kind === 'busy'}>
+        <button
+          type="button"
+          onClick={() => startSearch({ run, from: isFromHere ? cursor : 0, goal })}
+          disabled={status.kind === 'busy'}
+        >
           Search
         </button>
         <button type="button" onClick={cancel} disabled={status.kind !== 'busy'}>

@@ -15,9 +15,9 @@ const randomPicks = fc.noBias(
 
 /** Replaces a part of a link, and asserts that the link changed. */
 const editLink = (link: string, from: RegExp | string, to: string): string => {
-  const restored = link.replace(from, to);
-  expect(restored).not.toBe(link);
-  return restored;
+  const editedLink = link.replace(from, to);
+  expect(editedLink).not.toBe(link);
+  return editedLink;
 };
 
 const SAMPLE_LINK = writeLink(

@@ -81,20 +81,13 @@ export function originOf(context: Bench<Compiled>, title: string): Origin | stri
   if (searchStart === null)
     return 'Too much is under way at this line: a run can go on with up to 5 acceptors, 6 ballots in which something can still happen, and 3 values.';
   const { start, decided, bounds, quorums } = searchStart;
-  const list = (count: number, name: (index: number) => string): string[] =>
-    Array.from({ length: count }, (_, index) => name(index));
-  const value = (index: number): string => stripQuotes(searchStart.names.value(index));
   return {
     title,
     start,
     decided,
     bounds,
     quorums,
-    named: {
-      acceptors: list(bounds.acceptors, searchStart.names.acceptor),
-      ballots: list(bounds.ballots, (index) => searchStart.names.ballot(index + 1)),
-      values: list(bounds.values, value),
-    },
+    named: listDisplayNames(bounds, searchStart.names),
     ...leadersOf(context, searchStart),
   };
 }
@@ -131,13 +124,6 @@ export function runOfCost(
 ): { readonly origin: Origin; readonly acts: readonly Action[] } | null {
   if (consequence.kind !== 'disagreement' || consequence.run.transitions.length === 0) return null;
   const { run, protocol, names, bounds } = consequence;
-  const list = (count: number, name: (index: number) => string): string[] =>
-    Array.from({ length: count }, (_, index) => name(index));
-  const named = {
-    acceptors: list(bounds.acceptors, names.acceptor),
-    ballots: list(bounds.ballots, (index) => names.ballot(index + 1)),
-    values: list(bounds.values, (index) => stripQuotes(names.value(index))),
-  };
   const origin: Origin = {
     title,
     start: run.start,
@@ -145,11 +131,22 @@ export function runOfCost(
     decided: [],
     bounds,
     quorums: protocol.quorums,
-    named,
+    named: listDisplayNames(bounds, names),
     leaders: ['leader'],
-    leads: list(bounds.ballots, () => '').map(() => 0),
+    leads: Array.from({ length: bounds.ballots }, () => 0),
   };
   return { origin, acts: run.transitions.map(({ action }) => action) };
+}
+
+/** Evaluates naming functions into lists, which can be sent to the worker. */
+function listDisplayNames(bounds: Bounds, names: Names): Origin['named'] {
+  const list = (length: number, name: (index: number) => string): string[] =>
+    Array.from({ length }, (_, index) => name(index));
+  return {
+    acceptors: list(bounds.acceptors, names.acceptor),
+    ballots: list(bounds.ballots, (index) => names.ballot(index + 1)),
+    values: list(bounds.values, (index) => stripQuotes(names.value(index))),
+  };
 }
 
 /** Removes the quotes around a string value. */

@@ -28,7 +28,7 @@ export interface Question {
 }
 
 export type Outcome =
-  /** The goal was reached. `acts` holds the steps from the search's start, in link notation. */
+  /** The goal was reached. `actions` holds the steps from the search's start, in link notation. */
   | { readonly kind: 'found'; readonly acts: readonly string[]; readonly states: number }
   /** No run within the cluster's bounds reaches the goal. */
   | { readonly kind: 'never'; readonly states: number }

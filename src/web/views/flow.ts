@@ -82,8 +82,9 @@ function findLessonPosition(lesson: number, acts: string): LessonPosition {
   const { runs } = LESSONS[lesson - 1]!;
   for (const lessonRun of runs) {
     const triedAnswer = lessonRun.tries.find(
-      (one) =>
-        one.acts !== undefined && runOfTry(lessonRun, one).acts.map(writeAct).join(' ') === acts,
+      (option) =>
+        option.acts !== undefined &&
+        runOfTry(lessonRun, option).acts.map(writeAct).join(' ') === acts,
     );
     if (triedAnswer !== undefined) return { lessonRun, attempt: triedAnswer };
   }

@@ -54,7 +54,7 @@ export type Command =
       readonly reveal?: Reveal;
     }
   | { readonly kind: 'load'; readonly trace: LoadedTrace | null }
-  /** Continues from a trace with a run of the model. `acts` optionally supplies its steps. */
+  /** Continues from a trace with a run of the model. `actions` optionally supplies its steps. */
   | { readonly kind: 'goOn'; readonly origin: Origin; readonly acts?: readonly Act[] }
   | { readonly kind: 'goBack' }
   | { readonly kind: 'warn'; readonly notice: string | null }
@@ -199,9 +199,9 @@ function openRun(
   };
 }
 
-const commonPrefixLength = (a: Run, existingRun: Run): number => {
+const commonPrefixLength = (a: Run, b: Run): number => {
   const firstDifference = a.acts.findIndex(
-    (act, index) => existingRun.acts[index] === undefined || !sameAct(act, existingRun.acts[index]),
+    (act, index) => b.acts[index] === undefined || !sameAct(act, b.acts[index]),
   );
   return firstDifference < 0 ? a.acts.length : firstDifference;
 };

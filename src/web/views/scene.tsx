@@ -3,6 +3,7 @@
  * use this view.
  */
 import type { ComponentChildren } from 'preact';
+import { modelProfileOf } from '../../../model/profiles.js';
 import { propertyNamed } from '../../../model/properties/invariants.js';
 import { namesOf } from '../../../model/names.js';
 import { RULES } from '../../../model/rules/rules.js';
@@ -105,7 +106,7 @@ function VerdictBox({
     ? brokenUpTo(story, cursor).find(({ name }) => findRule(name) !== undefined)
     : undefined;
   const rule = violation && findRule(violation.name);
-  const isRegister = story.protocol.profile === 'register';
+  const isRegister = modelProfileOf(story.protocol).allowsUpdates;
   return (
     <div class="verdict-box">
       {lost !== undefined ? (

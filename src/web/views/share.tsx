@@ -42,36 +42,10 @@ export function ShareView({ story, cursor, run }: ShareProps) {
     run === null
       ? 'A run of Paxos, from a log.'
       : `A run of Paxos with ${[sizeText(run.config), ...mutantsOf(run.config).map((mutant) => mutant.title)].join('; ')}.`;
-  const localUrlWarning = isOfThisMachine(location)
-    ? ' Only this machine can open this address. For others, put page.html (The page, one file) on any web server or beside your slides: what follows # works there, too.'
-    : '';
   return (
     <section class="panel" aria-labelledby="share-title">
       <h2 id="share-title">Take it with you</h2>
-      {isSelfContainedRun && (
-        <div class="fields">
-          <button
-            type="button"
-            onClick={() => void copy(linkText(location), 'The link to this step', localUrlWarning)}
-          >
-            Link to this step
-          </button>
-          <button
-            type="button"
-            onClick={() =>
-              void copy(frameText(location), 'A frame for slides, or for a page,', localUrlWarning)
-            }
-          >
-            Frame for slides
-          </button>
-          <button
-            type="button"
-            onClick={() => download(pageText(document), 'page.html', 'text/html')}
-          >
-            The page, one file
-          </button>
-        </div>
-      )}
+      {isSelfContainedRun && <PageLinkButtons copy={copy} />}
       <div class="fields">
         <button
           type="button"
@@ -119,6 +93,38 @@ export function ShareView({ story, cursor, run }: ShareProps) {
         {statusText}
       </p>
     </section>
+  );
+}
+
+/** Renders the buttons that share the page itself: as a link, as an iframe or as a file. */
+function PageLinkButtons({
+  copy,
+}: {
+  readonly copy: (text: string, label: string, statusSuffix: string) => Promise<void>;
+}) {
+  const localUrlWarning = isOfThisMachine(location)
+    ? ' Only this machine can open this address. For others, put page.html (The page, one file) on any web server or beside your slides: what follows # works there, too.'
+    : '';
+  return (
+    <div class="fields">
+      <button
+        type="button"
+        onClick={() => void copy(linkText(location), 'The link to this step', localUrlWarning)}
+      >
+        Link to this step
+      </button>
+      <button
+        type="button"
+        onClick={() =>
+          void copy(frameText(location), 'A frame for slides, or for a page,', localUrlWarning)
+        }
+      >
+        Frame for slides
+      </button>
+      <button type="button" onClick={() => download(pageText(document), 'page.html', 'text/html')}>
+        The page, one file
+      </button>
+    </div>
   );
 }
 
