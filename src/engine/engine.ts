@@ -1,10 +1,19 @@
 /**
- * Exhaustive exploration of a protocol within its bounds: what holds, what breaks and by which shortest run.
+ * The model checker's entry point. Explores a protocol exhaustively within its bounds and returns a
+ * shortest counterexample for each violated property.
  *
- * To read the engine, begin with toy.ts: the same in forty lines, and slow. Then this file, which puts the rooms together: a cluster as
- * numbers (space/), what must hold of it (invariants/), the search that visits states one by one (search/), the sweep that needs no
- * search (sweep/), the count that needs no visits (count/), and the way from a finding back to a run (run/). random-walk.ts and state-graph.ts use the same tables. Apart from
- * them are several threads (threads/) and runs that never decide (liveness/).
+ * Start with reference-explorer.ts, a slow reference implementation of the same job. This file
+ * combines the parts of the fast engine:
+ *
+ * - space/ tabulates the protocol and packs cluster states into machine words;
+ * - invariants/ checks properties on packed states;
+ * - bfs/ is the breadth-first search, which works for every protocol;
+ * - sweep/ enumerates states in bitsets, without a queue or a hash table;
+ * - count/ counts states combinatorially, without visiting them;
+ * - counterexample/ reconstructs the run that leads to a violation.
+ *
+ * random-walk.ts and state-graph.ts use the same tables. threads/ runs the strategies on worker
+ * threads, and liveness/ is a separate checker for runs that never decide.
  */
 import type { Property, StateInvariant, StepInvariant } from '../../model/properties/properties.js';
 import { promisesOf, propertiesOf } from '../../model/properties/invariants.js';
@@ -41,34 +50,48 @@ import type { Among } from './bfs/levels.js';
 
 export interface ExploreOptions extends SearchLimits {
   /**
-   * What to look at besides Agreement and Validity (of a register: NoLostUpdate and AppliedOnce), which are always looked at: the verdict needs them. Properties of your own are
-   * welcome; a step invariant sees the acceptor that takes the step, and of it what it has said. Default: all of the model.
+   * The properties to check. The safety properties that decide the verdict are always checked too:
+   * Agreement and Validity, or NoLostUpdate and AppliedOnce for a register. Custom properties are
+   * allowed; a step invariant sees only the message history and the replies of the acceptor that
+   * takes the step. Default: all properties of the model.
    */
   readonly properties?: readonly Property[];
-  /** Default: full. Nothing is merged if some property of your own may tell names apart. */
+  /**
+   * The symmetry reduction to apply. Default: full. It is turned off if a custom property is not
+   * declared symmetric.
+   */
   readonly symmetry?: Symmetry;
-  /** Go on after Agreement or Validity is broken, to the end of the space. Default: false. */
+  /** Whether to explore the whole state space even after a safety violation. Default: false. */
   readonly exhaust?: boolean;
-  /** Names of the properties at which the search ends. Default: Agreement and Validity. */
+  /**
+   * The names of the properties whose violation ends the search. Default: Agreement and Validity.
+   */
   readonly until?: readonly string[];
   /**
-   * Leaves out what no violation needs (see reduce.ts). The answers are the same, except that FreshBallotDecides is not
-   * looked at. Counts are those of what is left; a run has no action that it could do without, and may yet be longer than
-   * the shortest, by prepares. Default: false.
+   * Whether to skip states and steps that no violation depends on (see space/reduce.ts). The
+   * results are the same, except that FreshBallotDecides is not checked. Counts refer to the
+   * reduced space. A counterexample has no removable action, but may have more prepares than the
+   * shortest one. Default: false.
    */
   readonly reduce?: boolean;
-  /** Where to start. Default: the initial state. */
+  /** The state to explore from. Default: the initial state. */
   readonly start?: Cluster;
-  /** False: only search. Default: true. The results are the same; a search that is ended early has covered all short runs. */
+  /**
+   * Set to false to use only breadth-first search. Default: true. The results are the same, but an
+   * interrupted search has covered all runs up to some length.
+   */
   readonly sweep?: boolean;
 }
 
 export interface PropertyResult {
   readonly name: string;
   readonly kind: Property['kind'];
-  /** Null: not known, for the search ended before it had seen everything, or leaves out what the property asks for. */
+  /**
+   * Null means unknown: the search was incomplete, or the reduction removed information that the
+   * property needs.
+   */
   readonly holds: boolean | null;
-  /** The shortest run that breaks it; for a possibility, that shows it. */
+  /** A shortest counterexample, if the property is violated. */
   readonly run?: Run;
   readonly because?: string;
 }
@@ -76,154 +99,169 @@ export interface PropertyResult {
 export interface Exploration {
   readonly verdict: Verdict;
   readonly distinct: number;
-  /** As TLC counts it: the number of states on the longest shortest path. */
+  /** The number of states on the longest of all shortest paths, as TLC reports it. */
   readonly depth: number;
   readonly transitions: number;
   readonly actions: ActionCounts;
-  /** How many states have so many steps out; the last number counts those with more. */
+  /** A histogram of states by out-degree. The last bucket also counts all higher degrees. */
   readonly degrees: Float64Array;
-  /** True if every state within the bounds was seen. */
+  /** True if every state within the bounds was explored. */
   readonly complete: boolean;
-  /** What ended the search before that, if it was not a finding. */
+  /** The resource limit that ended the search early, or null if no limit was reached. */
   readonly limit: Limit | null;
-  /** States that were found but not expanded. */
+  /** The number of states that were found but not expanded. */
   readonly frontier: number;
   /**
-   * States that were met after that by a sweep, until it was interrupted: what breaks in them is told, nothing is claimed
-   * of them otherwise, and no other number counts them.
+   * The number of states that an interrupted sweep visited. Violations in them are reported, but
+   * they prove nothing else and no other count includes them.
    */
   readonly glimpsed: number;
   /** Every run of at most this many actions was explored. */
   readonly exploredLength: number;
-  /** Renamings under which states were merged. */
+  /** Whether symmetry reduction was applied to acceptors and to values. */
   readonly merged: { readonly acceptors: boolean; readonly values: boolean };
-  /** What was left out, as far as it could be proved; null if nothing was to be. */
+  /** The reductions that were proved sound and applied, or null if none was requested. */
   readonly reduced: Reduced | null;
   readonly properties: readonly PropertyResult[];
-  /** Memory held for states, in bytes. */
+  /** The memory used to store states, in bytes. */
   readonly bytes: number;
 }
 
 const isReduced = ({ reduced }: Space): boolean =>
   reduced !== null && (reduced.prepares || reduced.steps);
-const isStep = (property: Property): property is StepInvariant => property.kind === 'step';
+const isStepInvariant = (property: Property): property is StepInvariant => property.kind === 'step';
 
-/** Explores exhaustively. Throws LimitError if the bounds do not fit into the engine. */
+/**
+ * Explores the protocol exhaustively. Throws LimitError if the bounds are too large for the engine.
+ */
 export function explore(
   protocol: Synod,
   options: ExploreOptions = {},
-  count?: Counting,
+  countStrategy?: Counting,
 ): Exploration {
   const plan = planOf(protocol, options);
-  return explorationOf(plan, toItsEnd(exploring(plan, options, { count })));
+  return explorationOf(plan, toItsEnd(exploring(plan, options, { count: countStrategy })));
 }
 
-/** Adds up the states instead of visiting them; null if that is not possible: see count/count.ts, which is larger than all of a small exploration. */
+/**
+ * A strategy that counts states instead of visiting them. It returns null if the space cannot be
+ * counted. Callers inject it because count/count.ts takes longer to load than a small exploration
+ * takes to run.
+ */
 export type Counting = (
   space: Space,
   goal: SearchGoal,
   maxBytes: number,
 ) => Generator<Progress, Explored | null>;
 
-/** States that are searched before a count begins, and before a sweep does: what is known of them is said when that is interrupted. */
-const PROBED = { count: 1 << 8, sweep: 1 << 12 };
-/** For the states of a sweep, in bytes, if nothing else is said. */
-const SWEPT_BYTES = 2 ** 31;
+/**
+ * How many states the search explores before counting or sweeping is tried. If that strategy is
+ * interrupted, the result reports what this initial search covered.
+ */
+const PROBE_STATES = { count: 1 << 8, sweep: 1 << 12 };
+/** The default memory limit for counting and sweeping. */
+const DEFAULT_MAX_BYTES = 2 ** 31;
 
-/** Sweeps the space: null if it cannot, a glimpse if it was interrupted. Yields now and then. */
+/**
+ * A strategy that sweeps the space, yielding periodically. It returns null if the space cannot be
+ * swept, and a partial result if it is interrupted.
+ */
 export type Sweeping = () => Generator<undefined, Explored | Glimpse | null>;
 
-interface Ways extends Pick<SearchOptions, 'save' | 'wantsToSave'> {
+interface Strategies extends Pick<SearchOptions, 'save' | 'wantsToSave'> {
   readonly count?: Counting | undefined;
   readonly sweeping?: Sweeping;
 }
 
-/** Searches a little; if that is not the end, counts or sweeps the whole space, and if that is not possible goes on searching. Yields now and then. */
+/**
+ * Runs a short breadth-first search. If that does not finish, tries counting, then sweeping, and
+ * otherwise continues the search. Yields periodically so that the caller can stay responsive.
+ */
 export function* exploring(
   plan: Plan,
-  limits: Limits,
+  limits: StrategyLimits,
   {
     count,
     sweeping = () => sweepingAlone(plan, sheetsFor(plan, limits), limits),
-    ...saving
-  }: Ways = {},
+    ...checkpointHooks
+  }: Strategies = {},
 ): Generator<undefined, Explored> {
-  const search = new Search({ space: plan.space, goal: plan.goal, limits, ...saving });
+  const search = new Search({ space: plan.space, goal: plan.goal, limits, ...checkpointHooks });
   const rounds = search.run();
-  let glimpse: Glimpse | null = null;
-  let untried = maySweep(limits) ? count : undefined;
-  for (let probing = maySweep(limits); ;) {
+  let partialSweep: Glimpse | null = null;
+  let pendingCount = maySweep(limits) ? count : undefined;
+  for (let isSweepPending = maySweep(limits); ;) {
     const { done, value } = rounds.next();
     if (done)
-      return withGlimpse(
+      return addPartialSweep(
         {
           result: value,
           tallies: [search.part],
           among: (keys, level) => search.part.among(keys, level),
         },
-        glimpse,
+        partialSweep,
       );
     yield;
-    if (untried !== undefined && search.part.stored >= PROBED.count) {
-      const counted = yield* untilInterrupted(
-        untried(plan.space, plan.goal, limits.maxBytes ?? SWEPT_BYTES),
+    if (pendingCount !== undefined && search.part.stored >= PROBE_STATES.count) {
+      const countResult = yield* untilInterrupted(
+        pendingCount(plan.space, plan.goal, limits.maxBytes ?? DEFAULT_MAX_BYTES),
         limits,
       );
-      if (counted !== null) return counted;
-      untried = undefined;
+      if (countResult !== null) return countResult;
+      pendingCount = undefined;
     }
-    if (!probing || search.part.stored < PROBED.sweep) continue;
-    probing = false;
-    const swept = yield* sweeping();
-    if (swept !== null && 'result' in swept) return swept;
-    glimpse = swept;
+    if (!isSweepPending || search.part.stored < PROBE_STATES.sweep) continue;
+    isSweepPending = false;
+    const sweepResult = yield* sweeping();
+    if (sweepResult !== null && 'result' in sweepResult) return sweepResult;
+    partialSweep = sweepResult;
   }
 }
 
-/** What the interrupted sweep had found is not lost, if the search does not come to its end either. */
-function withGlimpse(searched: Explored, glimpse: Glimpse | null): Explored {
-  const { result, among } = searched;
-  if (glimpse === null || result.limit === null) return searched;
-  const more = glimpse.findings.filter(
-    ({ property }) => !result.findings.some((known) => known.property === property),
+/** Adds the findings of an interrupted sweep to a search result that is also incomplete. */
+function addPartialSweep(searchOutcome: Explored, partialSweep: Glimpse | null): Explored {
+  const { result, among } = searchOutcome;
+  if (partialSweep === null || result.limit === null) return searchOutcome;
+  const extraFindings = partialSweep.findings.filter(
+    ({ property }) => !result.findings.some((existing) => existing.property === property),
   );
   return {
-    ...searched,
-    glimpsed: glimpse.met,
-    result: { ...result, findings: [...result.findings, ...more] },
-    among: (keys, level) => [...among(keys, level), ...glimpse.among(keys, level)],
+    ...searchOutcome,
+    glimpsed: partialSweep.met,
+    result: { ...result, findings: [...result.findings, ...extraFindings] },
+    among: (keys, level) => [...among(keys, level), ...partialSweep.among(keys, level)],
   };
 }
 
-type Limits = SearchLimits & Pick<ExploreOptions, 'sweep'>;
+type StrategyLimits = SearchLimits & Pick<ExploreOptions, 'sweep'>;
 
-/** A limit on states is one of a search: it is told how far it came. */
-export const maySweep = ({ sweep, maxStates }: Limits): boolean =>
+/** Returns whether counting and sweeping are allowed. Only the search can honour `maxStates`. */
+export const maySweep = ({ sweep, maxStates }: StrategyLimits): boolean =>
   sweep !== false && maxStates === undefined;
 
 export const sheetsFor = (
   { space }: Plan,
-  { maxBytes = SWEPT_BYTES }: SearchLimits,
+  { maxBytes = DEFAULT_MAX_BYTES }: SearchLimits,
 ): Sheets | null => sheetsOf(space, maxBytes);
 
 export function* sweepingAlone(
   plan: Plan,
-  sheets: Sheets | null,
+  sweepLayout: Sheets | null,
   limits: SearchLimits,
 ): ReturnType<Sweeping> {
-  if (sheets === null) return null;
-  const sweep = new Sweep(plan.space, plan.goal, sheets);
-  const part = yield* untilInterrupted(sweep.run(), limits);
-  return part === null ? sweep.glimpse([sweep.part]) : sweep.sum([part]);
+  if (sweepLayout === null) return null;
+  const sweep = new Sweep(plan.space, plan.goal, sweepLayout);
+  const sweepTally = yield* untilInterrupted(sweep.run(), limits);
+  return sweepTally === null ? sweep.glimpse([sweep.part]) : sweep.sum([sweepTally]);
 }
 
-/** Goes on to the end; null if it was interrupted, or there was no memory left. */
+/** Runs a generator to completion. Returns null if it is interrupted or runs out of memory. */
 export function* untilInterrupted<T>(
-  passes: Generator<Progress, T>,
+  generator: Generator<Progress, T>,
   { interrupted, progress }: SearchLimits,
 ): Generator<undefined, T | null> {
   for (;;) {
-    const next = orOutOfMemory(() => passes.next());
+    const next = orOutOfMemory(() => generator.next());
     if (next === null) return null;
     const { done, value } = next;
     if (done) return value;
@@ -233,44 +271,45 @@ export function* untilInterrupted<T>(
   }
 }
 
-/** Null if there was no memory left. */
-export function orOutOfMemory<T>(act: () => T): T | null {
+/** Returns the result of `action`, or null if it runs out of memory. */
+export function orOutOfMemory<T>(action: () => T): T | null {
   try {
-    return act();
+    return action();
   } catch (error) {
     if (isOutOfMemory(error)) return null;
     throw error;
   }
 }
 
-/** What is to be searched, and for what. */
+/** The state space to explore and the properties to check in it. */
 export interface Plan {
   readonly space: Space;
   readonly goal: SearchGoal;
-  /** What was asked for; Agreement and Validity are watched besides. */
+  /** The properties that the caller asked for. The safety properties are checked in addition. */
   readonly wanted: readonly Property[];
 }
 
 export function planOf(protocol: Synod, options: ExploreOptions): Plan {
-  const own = propertiesOf(protocol);
-  const wanted = asAsked(protocol, options.properties ?? own);
-  const asked = lookedAt(protocol, wanted);
+  const builtInProperties = propertiesOf(protocol);
+  const wanted = asAsked(protocol, options.properties ?? builtInProperties);
+  const checkedProperties = lookedAt(protocol, wanted);
   const space = spaceOf(
     protocol,
-    symmetryFor(options.symmetry ?? 'full', asked),
-    asked.filter(isStep),
+    symmetryFor(options.symmetry ?? 'full', checkedProperties),
+    checkedProperties.filter(isStepInvariant),
     options.start,
     options.reduce,
   );
-  const isLeftOut = (property: Property): boolean =>
-    isReduced(space) && (NOT_REDUCIBLE.has(property.name) || !own.includes(property));
-  const properties = asked.filter((property) => !isLeftOut(property));
-  const last = options.until ?? promisesOf(protocol);
-  const stopAt = (name: string): boolean => options.exhaust !== true && last.includes(name);
-  return { space, goal: { properties, stopAt }, wanted };
+  const isSkippedByReduction = (property: Property): boolean =>
+    isReduced(space) && (NOT_REDUCIBLE.has(property.name) || !builtInProperties.includes(property));
+  const properties = checkedProperties.filter((property) => !isSkippedByReduction(property));
+  const stoppingProperties = options.until ?? promisesOf(protocol);
+  const shouldStopAt = (name: string): boolean =>
+    options.exhaust !== true && stoppingProperties.includes(name);
+  return { space, goal: { properties, stopAt: shouldStopAt }, wanted };
 }
 
-/** What is to be said about it. */
+/** Builds the public result, with verdict and counterexamples, from a strategy's raw outcome. */
 export function explorationOf(
   { space, goal, wanted }: Plan,
   { result, tallies, among, glimpsed = 0 }: Explored,
@@ -283,11 +322,11 @@ export function explorationOf(
     )
     .map((property) =>
       goal.properties.includes(property)
-        ? resultOf(space, result, property, among)
+        ? buildPropertyResult(space, result, property, among)
         : { name: property.name, kind: property.kind, holds: null },
     );
-  const counts = added(tallies.map(({ counts: part }) => part));
-  const actions = actionCounts(space, counts);
+  const counts = added(tallies.map(({ counts: partitionCounts }) => partitionCounts));
+  const actions = countActionsByKind(space, counts);
   return {
     verdict: verdictOf(space.protocol, result, properties),
     distinct: result.distinct,
@@ -307,7 +346,7 @@ export function explorationOf(
   };
 }
 
-function actionCounts({ inputs }: Space, counts: Float64Array): ActionCounts {
+function countActionsByKind({ inputs }: Space, counts: Float64Array): ActionCounts {
   const actions: ActionCounts = {
     prepare: counts.at(-2)!,
     promise: 0,
@@ -322,7 +361,7 @@ function actionCounts({ inputs }: Space, counts: Float64Array): ActionCounts {
   return actions;
 }
 
-function resultOf(
+function buildPropertyResult(
   space: Space,
   result: SearchResult,
   property: Property,
@@ -333,13 +372,19 @@ function resultOf(
   if (kind === 'possibility')
     return { name, kind, holds: finding !== undefined ? true : result.complete ? false : null };
   if (finding === undefined) return { name, kind, holds: result.complete ? true : null };
-  const found = runTo(space, among, finding);
-  const run = tidy(space.protocol, isReduced(space) ? needed(space, found, property) : found);
+  const rawRun = runTo(space, among, finding);
+  const run = tidy(
+    space.protocol,
+    isReduced(space) ? dropUnneededActions(space, rawRun, property) : rawRun,
+  );
   return { name, kind, holds: false, run, because: becauseOf(space.protocol, property, run) };
 }
 
-/** Without the prepares that it does not need, and whatever only they made useful. */
-function needed(
+/**
+ * Removes the unnecessary prepares, and the actions that depend only on them, from a counterexample
+ * of a reduced exploration.
+ */
+function dropUnneededActions(
   space: Space,
   { start, transitions }: Run,
   property: StateInvariant | StepInvariant,
@@ -348,17 +393,18 @@ function needed(
   return replay(space, start, shortened(space.protocol, start, actions, property));
 }
 
-/** What is wrong at the end of a run that breaks the property. */
+/** Describes the violation at the end of a counterexample. */
 export function becauseOf(
   protocol: Synod,
   property: Property,
   run: Run,
   names: Names = namesOf(protocol),
 ): string {
-  const last = run.transitions.at(-1);
-  if (property.kind === 'state') return property.because(protocol, last?.next ?? run.start, names);
-  if (property.kind === 'step' && last !== undefined)
-    return property.because(run.transitions.at(-2)?.next ?? run.start, last, names);
+  const lastTransition = run.transitions.at(-1);
+  if (property.kind === 'state')
+    return property.because(protocol, lastTransition?.next ?? run.start, names);
+  if (property.kind === 'step' && lastTransition !== undefined)
+    return property.because(run.transitions.at(-2)?.next ?? run.start, lastTransition, names);
   return '';
 }
 
@@ -367,8 +413,8 @@ function verdictOf(
   result: SearchResult,
   properties: readonly PropertyResult[],
 ): Verdict {
-  const promised = promisesOf(protocol);
-  if (properties.some(({ name, holds }) => holds === false && promised.includes(name)))
+  const safetyProperties = promisesOf(protocol);
+  if (properties.some(({ name, holds }) => holds === false && safetyProperties.includes(name)))
     return 'unsafe';
   if (!result.complete) return 'inconclusive';
   return properties.some(({ holds }) => holds === false) ? 'deviates' : 'conforms';

@@ -16,56 +16,60 @@ import type { Synod } from '../../model/synod.js';
 import { saidIn } from '../../model/synod.js';
 import { explore } from './engine.js';
 import { walk } from './random-walk.js';
-import { explore as toy } from './toy.js';
+import { explore as exploreReference } from './toy.js';
 
-const lengthsIn = (protocol: Synod): Map<string, number> =>
+const counterexampleLengths = (protocol: Synod): Map<string, number> =>
   new Map(
     explore(protocol, { symmetry: 'none', exhaust: true }).properties.flatMap(({ name, run }) =>
       run === undefined ? [] : [[name, run.transitions.length]],
     ),
   );
 
-/** SimplifiedFastPaxos of the TLA+ examples: no phase 1, and a coordinator that goes by the votes of a fast ballot. */
-function simplified(ballots: number, fast: readonly number[]): Synod {
-  const any = 2;
-  const sets = setsOfSize(4, 3);
+/**
+ * Builds SimplifiedFastPaxos from the TLA+ examples. It has no phase 1, and its coordinator picks a
+ * value from the votes of a fast ballot.
+ */
+function simplifiedFastPaxos(ballots: number, fastBallots: readonly number[]): Synod {
+  const anyValue = 2;
+  const fastQuorums = setsOfSize(4, 3);
   const machine: AcceptorMachine<AcceptorState> = {
     ...referenceAcceptor,
     prepare: (state) => ({ state, replies: [] }),
     accept: (state, ballot, value) =>
-      value === any ||
-      (fast.includes(ballot) &&
+      value === anyValue ||
+      (fastBallots.includes(ballot) &&
         state.vote !== null &&
         (state.vote.value !== value || state.vote.ballot === ballot))
         ? { state, replies: [] }
         : referenceAcceptor.accept(state, ballot, value),
   };
   const mayAccept = ({ ballot, value, heard, proposed }: ProposalContext): boolean => {
-    if (fast.includes(ballot)) return value === any;
-    if (value === any || proposed.some((other) => other !== value)) return false;
-    return fast
-      .filter((lower) => lower < ballot)
-      .some((lower) =>
-        sets.some((quorum) => {
+    if (fastBallots.includes(ballot)) return value === anyValue;
+    if (value === anyValue || proposed.some((otherValue) => otherValue !== value)) return false;
+    return fastBallots
+      .filter((lowerBallot) => lowerBallot < ballot)
+      .some((lowerBallot) =>
+        fastQuorums.some((quorum) => {
           const votes = membersOf(quorum).map(
-            (a) => heard[a]!.find(({ vote }) => vote!.ballot === lower)?.vote?.value,
+            (acceptor) =>
+              heard[acceptor]!.find(({ vote }) => vote!.ballot === lowerBallot)?.vote?.value,
           );
-          const frequent = distinct(votes.flatMap((one) => one ?? [])).filter(
-            (one) => votes.filter((other) => other === one).length > 1,
+          const repeatedValues = distinct(votes.flatMap((candidate) => candidate ?? [])).filter(
+            (candidate) => votes.filter((otherValue) => otherValue === candidate).length > 1,
           );
           return (
             !votes.includes(undefined) &&
             distinct(votes as number[]).length > 1 &&
-            (frequent.length > 0 ? frequent.includes(value) : votes.includes(value))
+            (repeatedValues.length > 0 ? repeatedValues.includes(value) : votes.includes(value))
           );
         }),
       );
   };
   return fastPaxos(4, ballots, 2, {
-    fast: { ballots: fast, sets },
+    fast: { ballots: fastBallots, sets: fastQuorums },
     quorums: majorities(4),
     machines: Array.from({ length: 4 }, () => machine),
-    // It hears votes, and takes them for promises that report them.
+    // The coordinator receives votes and treats them as promises that report those votes.
     leader: {
       hears: ({ votes }, ballot) => votes.map((vote) => ({ kind: 'promise', ballot, vote })),
       mayAccept: { rule: { formula: '', numbers: () => '', holds: mayAccept } },
@@ -73,27 +77,33 @@ function simplified(ballots: number, fast: readonly number[]): Synod {
   });
 }
 
-/** What breaks, and after how many actions, by the slow twin. */
-const slowLengths = (protocol: Synod): ReadonlyMap<string, number> =>
-  toy(
+/**
+ * Returns the counterexample length of each violated invariant, from the reference implementation.
+ */
+const referenceLengths = (protocol: Synod): ReadonlyMap<string, number> =>
+  exploreReference(
     protocol,
     propertiesOf(protocol).filter(({ kind }) => kind !== 'possibility'),
   ).shortest;
 
-const SLOW = process.env.PAXCHECK_SLOW !== undefined;
-const PUBLISHED: readonly (readonly [ballots: number, fast: readonly number[], states: number])[] =
-  [
-    [2, [1], 1112],
-    [3, [1, 3], 23_254],
-  ];
+const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
+const PUBLISHED_STATE_COUNTS: readonly (readonly [
+  ballots: number,
+  fastBallots: readonly number[],
+  states: number,
+])[] = [
+  [2, [1], 1112],
+  [3, [1, 3], 23_254],
+];
 
-describe('fast ballots', () => {
-  it.each(PUBLISHED.filter(([ballots]) => SLOW || ballots === 2))(
-    'as many states as the published specification has (A=4 V=2, ballots 0..%i)',
-    (ballots, fast, published) => {
-      let counted = 0;
-      // It has a variable more, which stays as it was or becomes what is chosen.
-      const counting: StateInvariant = {
+describe('Fast Paxos', () => {
+  it.each(PUBLISHED_STATE_COUNTS.filter(([ballots]) => RUN_SLOW_TESTS || ballots === 2))(
+    'has as many states as the published specification (A=4 V=2, ballots 0..%i)',
+    (ballots, fastBallots, publishedCount) => {
+      let stateCount = 0;
+      // The specification has one more variable, which is either unchanged or set to a chosen
+      // value.
+      const countingInvariant: StateInvariant = {
         name: 'count',
         kind: 'state',
         formula: '',
@@ -101,17 +111,19 @@ describe('fast ballots', () => {
         source: '',
         because: () => '',
         holds: (protocol, cluster) =>
-          (counted += 1 + chosenValues(saidIn(protocol, cluster)).length) > 0,
+          (stateCount += 1 + chosenValues(saidIn(protocol, cluster)).length) > 0,
       };
-      toy(simplified(ballots, fast), [counting], ({ accepts, acceptors }) =>
-        JSON.stringify([accepts, acceptors]),
+      exploreReference(
+        simplifiedFastPaxos(ballots, fastBallots),
+        [countingInvariant],
+        ({ accepts, acceptors }) => JSON.stringify([accepts, acceptors]),
       );
-      expect(counted).toBe(published);
+      expect(stateCount).toBe(publishedCount);
     },
   );
 
   it.each(
-    SLOW
+    RUN_SLOW_TESTS
       ? ([
           [3, 2, 2],
           [4, 1, 2],
@@ -122,14 +134,14 @@ describe('fast ballots', () => {
           [2, 2, 2],
         ] as const),
   )(
-    'are safe, and the packed engine finds what the toy does (A=%i B=%i V=%i)',
+    'is safe, and the engine agrees with the reference implementation (A=%i B=%i V=%i)',
     (acceptors, ballots, values) => {
       const protocol = fastPaxos(acceptors, ballots, values);
       expect(explore(protocol, { symmetry: 'none' })).toMatchObject({
         verdict: 'conforms',
-        distinct: toy(protocol, []).distinct,
+        distinct: exploreReference(protocol, []).distinct,
       });
-      expect(slowLengths(protocol).size).toBe(0);
+      expect(referenceLengths(protocol).size).toBe(0);
       expect(
         walk(protocol, { runs: 50, depth: 60, seed: 1 }).properties.some(
           ({ holds }) => holds === false,
@@ -138,11 +150,11 @@ describe('fast ballots', () => {
     },
   );
 
-  it('are safe where a leader hears several values, one of which may be chosen (A=4 B=2 V=2)', () => {
+  it('is safe when a leader sees several values, one of which may be chosen (A=4 B=2 V=2)', () => {
     expect(explore(fastPaxos(4, 2, 2)).verdict).toBe('conforms');
   });
 
-  it('two of them, and another between them', () => {
+  it('is safe with a classic ballot between two fast ballots', () => {
     expect(
       explore(fastPaxos(3, 3, 2, { fast: { ballots: [1, 3], sets: setsOfSize(3, 3) } })).verdict,
     ).toBe('conforms');
@@ -152,20 +164,23 @@ describe('fast ballots', () => {
     ['F1', 13],
     ['F2', 17],
     ['F3', 11],
-  ] as const)('%s loses agreement after %i actions, in the toy, too', (id, length) => {
-    const mutant = FAST_MUTANTS.find((one) => one.id === id)!;
-    const inSize = (acceptors: number): Synod =>
-      fastWith(mutant, acceptors, BALLOTS_OF_FAST_MUTANTS, 2);
-    expect(lengthsIn(inSize(mutant.acceptors)).get('Agreement')).toBe(length);
-    const small = inSize(2);
-    expect(lengthsIn(small)).toEqual(slowLengths(small));
-  });
+  ] as const)(
+    '%s violates agreement after %i actions, and the reference implementation agrees at A=2',
+    (id, length) => {
+      const mutant = FAST_MUTANTS.find((candidate) => candidate.id === id)!;
+      const withAcceptors = (acceptors: number): Synod =>
+        fastWith(mutant, acceptors, BALLOTS_OF_FAST_MUTANTS, 2);
+      expect(counterexampleLengths(withAcceptors(mutant.acceptors)).get('Agreement')).toBe(length);
+      const smallProtocol = withAcceptors(2);
+      expect(counterexampleLengths(smallProtocol)).toEqual(referenceLengths(smallProtocol));
+    },
+  );
 
-  it('half of four acceptors as a fast quorum: two values after 8 actions', () => {
+  it('chooses two values after 8 actions if two of four acceptors are a fast quorum', () => {
     expect(
-      lengthsIn(fastPaxos(4, 1, 2, { fast: { ballots: [1], sets: setsOfSize(4, 2) } })).get(
-        'Agreement',
-      ),
+      counterexampleLengths(
+        fastPaxos(4, 1, 2, { fast: { ballots: [1], sets: setsOfSize(4, 2) } }),
+      ).get('Agreement'),
     ).toBe(8);
   });
 });

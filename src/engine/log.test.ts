@@ -10,19 +10,19 @@ import { check, readTraces, traceOfRun, writeTrace } from '../index.js';
 import type { RunLike } from '../trace/from-run.js';
 import { explore } from './engine.js';
 import { walk } from './random-walk.js';
-import { explore as toy } from './toy.js';
+import { explore as exploreReference } from './toy.js';
 
-const mutant = (id: string) => LOG_MUTANTS.find((one) => one.id === id)!;
-const lengthsIn = (protocol: Synod): Map<string, number> =>
+const findMutant = (id: string) => LOG_MUTANTS.find((candidate) => candidate.id === id)!;
+const counterexampleLengths = (protocol: Synod): Map<string, number> =>
   new Map(
     explore(protocol, { symmetry: 'none', exhaust: true }).properties.flatMap(({ name, run }) =>
       run === undefined ? [] : [[name, run.transitions.length]],
     ),
   );
 
-const SLOW = process.env.PAXCHECK_SLOW !== undefined;
+const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 
-/** What `paxcheck check` says of the run. */
+/** Returns the verdict of `paxcheck check` on the trace of the run. */
 async function verdictOf(protocol: Synod, run: RunLike): Promise<string> {
   const [header, ...events] = traceOfRun(protocol, run);
   for await (const trace of readTraces(writeTrace(header, events), 'run.ndjson'))
@@ -30,8 +30,8 @@ async function verdictOf(protocol: Synod, run: RunLike): Promise<string> {
   return 'nothing was read';
 }
 
-describe('logs: how many states there are', () => {
-  it('two slots with one promise for both, counted by others (A=3 B=2 V=2): 661,073', () => {
+describe('replicated log: state counts', () => {
+  it('two slots with a shared promise have the independently counted 661,073 states (A=3 B=2 V=2)', () => {
     const { distinct, verdict, properties } = explore(log(3, 2, 2, 2), { symmetry: 'none' });
     expect([distinct, verdict, properties.every(({ holds }) => holds)]).toEqual([
       661_073,
@@ -40,54 +40,58 @@ describe('logs: how many states there are', () => {
     ]);
   });
 
-  // Nobody has promised, or no quorum has; or one has, and in each slot nothing is proposed, or one value, for which any set voted.
+  // Either no quorum has promised yet, or one has and each slot has no proposal or one value with
+  // any set of voters.
   it.each([
     [3, 2, 2, 4],
     [3, 3, 1, 4],
     [4, 2, 1, 5],
     [2, 3, 2, 1],
   ] as const)(
-    'one ballot, as a formula says (A=%i, %i slots, V=%i)',
-    (acceptors, slots, values, quorums) => {
+    'one ballot matches the closed-form count (A=%i, %i slots, V=%i)',
+    (acceptors, slots, values, quorumCount) => {
       const expected =
-        1 + (2 ** acceptors - quorums) + quorums * (1 + values * 2 ** acceptors) ** slots;
+        1 + (2 ** acceptors - quorumCount) + quorumCount * (1 + values * 2 ** acceptors) ** slots;
       expect(explore(log(acceptors, 1, slots, values), { symmetry: 'none' }).distinct).toBe(
         expected,
       );
     },
   );
 
-  it('names may be exchanged: of acceptors, and of values within a slot', () => {
+  it('symmetry reduction applies to acceptors, and to values within a slot', () => {
     const { merged, distinct } = explore(log(3, 2, 2, 2));
     expect([merged, distinct]).toEqual([{ acceptors: true, values: true }, 30_261]);
   });
 
-  it.runIf(SLOW)('three ballots (A=3 B=3, 2 slots, V=2), up to renaming: 12,049,737', () => {
-    expect(explore(log(3, 3, 2, 2))).toMatchObject({ distinct: 12_049_737, verdict: 'conforms' });
-  });
+  it.runIf(RUN_SLOW_TESTS)(
+    'three ballots have 12,049,737 states up to symmetry (A=3 B=3, 2 slots, V=2)',
+    () => {
+      expect(explore(log(3, 3, 2, 2))).toMatchObject({ distinct: 12_049_737, verdict: 'conforms' });
+    },
+  );
 });
 
-describe('logs: the packed engine and the toy find the same, after as many actions', () => {
-  // What was trimmed and voted for again makes many states.
+describe('replicated log: the engine and the reference implementation agree', () => {
+  // Most mutants are left to the slow tests: voting again in trimmed slots creates many states.
   const ids = [undefined, ...LOG_MUTANTS.map(({ id }) => id)].filter(
-    (id) => SLOW || id === undefined || id === 'M9',
+    (id) => RUN_SLOW_TESTS || id === undefined || id === 'M9',
   );
   it.each(ids)(
-    '%s (A=1 B=2, 2 slots, V=2)',
+    'finds the same states and counterexample lengths: %s (A=1 B=2, 2 slots, V=2)',
     (id) => {
-      const protocol = id === undefined ? log(1, 2, 2, 2) : logWith(mutant(id), 1, 2, 2, 2);
-      const { distinct, shortest } = toy(
+      const protocol = id === undefined ? log(1, 2, 2, 2) : logWith(findMutant(id), 1, 2, 2, 2);
+      const { distinct, shortest } = exploreReference(
         protocol,
         propertiesOf(protocol).filter(({ kind }) => kind !== 'possibility'),
       );
       expect(explore(protocol, { symmetry: 'none', exhaust: true }).distinct).toBe(distinct);
-      expect(lengthsIn(protocol)).toEqual(shortest);
+      expect(counterexampleLengths(protocol)).toEqual(shortest);
     },
     60_000,
   );
 });
 
-describe('logs: what becomes of each bug (A=3 B=2, 2 slots, V=2)', () => {
+describe('replicated log mutants (A=3 B=2, 2 slots, V=2)', () => {
   const { rows } = JSON.parse(
     readFileSync(new URL('../../spec/tla/results.json', import.meta.url), 'utf8'),
   ) as { rows: { name: string; tlc?: { length: number } }[] };
@@ -96,14 +100,15 @@ describe('logs: what becomes of each bug (A=3 B=2, 2 slots, V=2)', () => {
     length: rows.find(({ name }) => name === `Log ${id} (3,2,2,2)`)!.tlc!.length,
   }));
 
-  it.runIf(SLOW)('who trims and says so is safe', () =>
-    expect(explore(logWith(mutant('H12'), 3, 2, 2, 1)).verdict).toBe('conforms'),
+  it.runIf(RUN_SLOW_TESTS)(
+    'an acceptor that trims its log and reports the trim point is safe',
+    () => expect(explore(logWith(findMutant('H12'), 3, 2, 2, 1)).verdict).toBe('conforms'),
   );
 
-  it.each(lengths.filter(({ id }) => SLOW || ['M3', 'M8', 'M9'].includes(id)))(
-    '$id loses agreement after $length actions, as TLC says, and the log of the run is unsafe',
+  it.each(lengths.filter(({ id }) => RUN_SLOW_TESTS || ['M3', 'M8', 'M9'].includes(id)))(
+    '$id violates agreement after $length actions, as in TLC, and its trace is unsafe',
     async ({ id, length }) => {
-      const protocol = logWith(mutant(id), 3, 2, 2, 2);
+      const protocol = logWith(findMutant(id), 3, 2, 2, 2);
       const { properties } = explore(protocol, { properties: [] });
       expect(properties.map(({ name, run }) => [name, run?.transitions.length])).toEqual([
         ['Agreement', length],
@@ -112,33 +117,35 @@ describe('logs: what becomes of each bug (A=3 B=2, 2 slots, V=2)', () => {
     },
   );
 
-  it('one decision keeps what a mutant breaks: with a single slot none of these is unsafe', () => {
-    for (const one of LOG_MUTANTS.filter(({ id }) => !['M1', 'M7', 'M8'].includes(id)))
-      expect(explore(logWith(one, 3, 2, 1, 2)).verdict, one.id).toBe('conforms');
+  it('mutants other than M1, M7 and M8 are safe with a single slot', () => {
+    for (const candidate of LOG_MUTANTS.filter(({ id }) => !['M1', 'M7', 'M8'].includes(id)))
+      expect(explore(logWith(candidate, 3, 2, 1, 2)).verdict, candidate.id).toBe('conforms');
   });
 });
 
-it('random runs of the reference conform as logs (A=3 B=3, 3 slots, V=2)', async () => {
+it('random runs of the reference replicated log give conforming traces (A=3 B=3, 3 slots, V=2)', async () => {
   const protocol = log(3, 3, 3, 2);
-  const next = randomSequence(7);
-  for (let run = 0; run < (SLOW ? 30 : 10); run++) {
+  const random = randomSequence(7);
+  for (let run = 0; run < (RUN_SLOW_TESTS ? 30 : 10); run++) {
     const start = initialCluster(protocol);
     const transitions = [];
     for (let cluster = start, step = 0; step < 60; step++) {
-      const ways = successors(protocol, cluster).filter(
-        (way) => way.next !== cluster && JSON.stringify(way.next) !== JSON.stringify(cluster),
+      const steps = successors(protocol, cluster).filter(
+        (transition) =>
+          transition.next !== cluster &&
+          JSON.stringify(transition.next) !== JSON.stringify(cluster),
       );
-      if (ways.length === 0) break;
-      const way = ways[below(next, ways.length)]!;
-      transitions.push(way);
-      cluster = way.next;
+      if (steps.length === 0) break;
+      const transition = steps[below(random, steps.length)]!;
+      transitions.push(transition);
+      cluster = transition.next;
     }
     expect(await verdictOf(protocol, { start, transitions })).toBe('conforms');
   }
 });
 
-it('random runs find what is broken, and look at the same properties', () => {
-  const { verdict, properties } = walk(logWith(mutant('M3'), 3, 2, 2, 2), {
+it('random walks find the agreement violation of M3 when given the single-decree properties', () => {
+  const { verdict, properties } = walk(logWith(findMutant('M3'), 3, 2, 2, 2), {
     runs: 3000,
     depth: 40,
     seed: 1,
@@ -150,12 +157,12 @@ it('random runs find what is broken, and look at the same properties', () => {
   ]);
 });
 
-it('a property of one decision is asked of every slot, and each has a name of its own', () => {
-  const wanted = PROPERTIES.filter(({ name }) => name === 'VotesSafe');
+it('a single-decree property is checked in every slot and keeps its name', () => {
+  const requestedProperties = PROPERTIES.filter(({ name }) => name === 'VotesSafe');
   expect(
-    explore(logWith(mutant('M9'), 3, 2, 2, 2), { properties: wanted }).properties.map(
-      ({ name, holds }) => [name, holds],
-    ),
+    explore(logWith(findMutant('M9'), 3, 2, 2, 2), {
+      properties: requestedProperties,
+    }).properties.map(({ name, holds }) => [name, holds]),
   ).toEqual([
     ['VotesSafe', false],
     ['Agreement', false],

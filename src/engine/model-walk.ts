@@ -1,4 +1,7 @@
-/** Random runs in the model itself, for logs whose acceptors have too many states for a table: slower for each step, and with nothing to wait for. */
+/**
+ * Random walks that call the model directly, for replicated logs whose acceptors have too many
+ * states to tabulate. Each step is slower than in random-walk.ts, but there is no start-up cost.
+ */
 import { promisesOf } from '../../model/properties/invariants.js';
 import type { Property } from '../../model/properties/properties.js';
 import type { Action, Cluster, Synod, Transition } from '../../model/synod.js';
@@ -7,77 +10,88 @@ import type { RandomNumbers } from '../base/random.js';
 import { below, randomNumbers } from '../base/random.js';
 import type { WalkOptions, Walked } from './walked.js';
 
-/** States are kept as text here. */
-const MAX_DISTINCT = 50_000;
+/** The default cap on counted states. It is low because states are stored as JSON strings here. */
+const MAX_DISTINCT_STATES = 50_000;
 
 export function walkInModel(
   protocol: Synod,
   properties: readonly Property[],
   options: WalkOptions,
 ): Walked {
-  const { runs, depth, seed, exhaust, maxDistinct = MAX_DISTINCT, interrupted, progress } = options;
-  const all = actionsOf(protocol);
-  // Whether a crash can change anything is known only once one has.
-  const taken = new Map(all.filter(({ kind }) => kind !== 'crash').map((action) => [action, 0]));
-  const found = new Map<Property, { walk: number; actions: readonly Action[] }>();
-  const seen = new Set<string>();
+  const {
+    runs,
+    depth,
+    seed,
+    exhaust,
+    maxDistinct = MAX_DISTINCT_STATES,
+    interrupted,
+    progress,
+  } = options;
+  const allActions = actionsOf(protocol);
+  // Crashes are added when first taken, because a crash may never change the state.
+  const timesTaken = new Map(
+    allActions.filter(({ kind }) => kind !== 'crash').map((action) => [action, 0]),
+  );
+  const firstFindings = new Map<Property, { walk: number; actions: readonly Action[] }>();
+  const visitedStates = new Set<string>();
   const counts = { walks: 0, steps: 0, longest: 0, limit: null as Walked['limit'] };
-  const isOver = (): boolean =>
+  const shouldStop = (): boolean =>
     (counts.limit ??= interrupted?.() ?? null) !== null ||
-    (exhaust !== true && [...found.keys()].some(({ name }) => promisesOf(protocol).includes(name)));
-  const look = (
+    (exhaust !== true &&
+      [...firstFindings.keys()].some(({ name }) => promisesOf(protocol).includes(name)));
+  const checkState = (
     cluster: Cluster,
     path: readonly Action[],
-    last?: readonly [Cluster, Transition],
+    lastStep?: readonly [Cluster, Transition],
   ): void => {
-    if (seen.size < maxDistinct) seen.add(JSON.stringify(cluster));
-    const shows = (property: Property): boolean =>
+    if (visitedStates.size < maxDistinct) visitedStates.add(JSON.stringify(cluster));
+    const isFinding = (property: Property): boolean =>
       property.kind === 'step'
-        ? last !== undefined && !property.holds(...last)
+        ? lastStep !== undefined && !property.holds(...lastStep)
         : property.holds(protocol, cluster) === (property.kind === 'possibility');
     for (const property of properties)
-      if (!found.has(property) && shows(property))
-        found.set(property, { walk: counts.walks, actions: [...path] });
+      if (!firstFindings.has(property) && isFinding(property))
+        firstFindings.set(property, { walk: counts.walks, actions: [...path] });
   };
-  while (counts.walks < runs && !isOver()) {
+  while (counts.walks < runs && !shouldStop()) {
     const random = randomNumbers(seed, ++counts.walks);
     const path: Action[] = [];
     let cluster = initialCluster(protocol);
-    look(cluster, path);
-    while (path.length < depth && !isOver()) {
-      const step = anyChange(protocol, cluster, all, random);
+    checkState(cluster, path);
+    while (path.length < depth && !shouldStop()) {
+      const step = pickRandomStep(protocol, cluster, allActions, random);
       if (step === null) break;
       path.push(step.action);
-      taken.set(step.action, (taken.get(step.action) ?? 0) + 1);
-      look(step.next, path, [cluster, step]);
+      timesTaken.set(step.action, (timesTaken.get(step.action) ?? 0) + 1);
+      checkState(step.next, path, [cluster, step]);
       cluster = step.next;
     }
     counts.steps += path.length;
     counts.longest = Math.max(counts.longest, path.length);
-    progress?.({ ...counts, distinct: seen.size });
+    progress?.({ ...counts, distinct: visitedStates.size });
   }
   return {
     ...counts,
-    found,
-    taken,
-    distinct: { count: seen.size, exact: seen.size < maxDistinct },
+    found: firstFindings,
+    taken: timesTaken,
+    distinct: { count: visitedStates.size, exact: visitedStates.size < maxDistinct },
   };
 }
 
-/** One of the steps that change the state, each as likely; null if there is none. */
-function anyChange(
+/** Picks a state-changing step uniformly at random, or returns null if there is none. */
+function pickRandomStep(
   protocol: Synod,
   cluster: Cluster,
   actions: readonly Action[],
   random: RandomNumbers,
 ): Transition | null {
-  for (const left = [...actions]; left.length > 0;) {
-    const action = left.splice(below(random, left.length), 1)[0]!;
+  for (const candidates = [...actions]; candidates.length > 0;) {
+    const action = candidates.splice(below(random, candidates.length), 1)[0]!;
     if (!isEnabled(protocol, cluster, action)) continue;
     const step = take(protocol, cluster, action);
-    const concerned = ({ prepares, accepts, acceptors }: Cluster): string =>
+    const serializeAffectedPart = ({ prepares, accepts, acceptors }: Cluster): string =>
       JSON.stringify('acceptor' in action ? acceptors[action.acceptor] : [prepares, accepts]);
-    if (concerned(step.next) !== concerned(cluster)) return step;
+    if (serializeAffectedPart(step.next) !== serializeAffectedPart(cluster)) return step;
   }
   return null;
 }

@@ -1,68 +1,80 @@
-/** States that differ in names only, for protocols that say which names may be exchanged. */
+/** Symmetry reduction and state validation for generic protocols (see protocol.ts). */
 import type { Claim, Protocol } from '../../model/protocol.js';
 
-/** The text that a state shares with all that the exchanges make of it, one after the other, and with no other state. */
+/**
+ * Returns a function that maps a state to the key of its symmetry class: the smallest JSON text in
+ * its orbit under the given generators.
+ */
 export function classBy<S>(exchanges: readonly ((state: S) => S)[]): (state: S) => string {
   if (exchanges.length === 0) return (state) => JSON.stringify(state);
   return (state) => {
     const images = new Map([[JSON.stringify(state), state]]);
-    // Grows while it is walked through.
+    // The map grows during iteration until the orbit is closed.
     for (const image of images.values()) {
-      for (const exchange of exchanges) {
-        const other = exchange(image);
+      for (const permute of exchanges) {
+        const other = permute(image);
         images.set(JSON.stringify(other), other);
       }
     }
-    return [...images.keys()].reduce((least, text) => (text < least ? text : least));
+    return [...images.keys()].reduce((smallest, text) => (text < smallest ? text : smallest));
   };
 }
 
-/** Throws unless the same can happen, and the same holds, after each exchange. */
+/** Throws unless each symmetry generator preserves the properties and successors of `state`. */
 export function checkExchanges<S, A>(
   { next, properties, exchanges = [] }: Protocol<S, A>,
   state: S,
-  classOf: (state: S) => string,
+  symmetryKeyOf: (state: S) => string,
 ): void {
-  /** What it says of the state, or of all steps out of it. */
-  const holds = (claim: Claim<S, A>, of: S): boolean =>
-    claim.kind === 'step' ? next(of).every((step) => claim.holds(of, step)) : claim.holds(of);
-  const future = (of: S): string =>
-    [...new Set(next(of).map((step) => classOf(step.next)))].sort().join('\n');
-  for (const [index, exchange] of exchanges.entries()) {
-    const other = exchange(state);
-    const broken = properties.find((claim) => holds(claim, state) !== holds(claim, other))?.name;
-    const what = broken ?? (future(state) === future(other) ? undefined : 'what can happen next');
-    if (what !== undefined)
+  /** Evaluates the property on a state or, for a step invariant, on all of its outgoing steps. */
+  const holds = (property: Claim<S, A>, subjectState: S): boolean =>
+    property.kind === 'step'
+      ? next(subjectState).every((step) => property.holds(subjectState, step))
+      : property.holds(subjectState);
+  const successorKeys = (subjectState: S): string =>
+    [...new Set(next(subjectState).map((step) => symmetryKeyOf(step.next)))].sort().join('\n');
+  for (const [index, permute] of exchanges.entries()) {
+    const image = permute(state);
+    const differingProperty = properties.find(
+      (property) => holds(property, state) !== holds(property, image),
+    )?.name;
+    const difference =
+      differingProperty ??
+      (successorKeys(state) === successorKeys(image) ? undefined : 'what can happen next');
+    if (difference !== undefined)
       throw new Error(
-        `exchanges[${index}] exchanges names that are told apart: ${what} differs between ${JSON.stringify(state)} and ${JSON.stringify(other)}`,
+        `exchanges[${index}] exchanges names that are told apart: ${difference} differs between ${JSON.stringify(state)} and ${JSON.stringify(image)}`,
       );
   }
 }
 
-/** Throws for what JSON does not tell apart: two states would be taken for one. */
+/** Throws unless the state is plain JSON data. Otherwise distinct states could get the same key. */
 export function checkPlain(state: unknown): void {
-  if (!isPlain(state))
+  if (!isPlainData(state))
     throw new Error(
-      `a state is plain data (numbers, text, lists, objects), so that states can be compared: not ${describe(state)}`,
+      `a state is plain data (numbers, text, lists, objects), so that states can be compared: not ${describeNonPlainPart(state)}`,
     );
 }
 
-const isPlain = (data: unknown): boolean => {
+const isPlainData = (data: unknown): boolean => {
   if (data === null || ['string', 'boolean'].includes(typeof data) || Number.isFinite(data))
     return true;
-  if (Array.isArray(data)) return data.every(isPlain);
+  if (Array.isArray(data)) return data.every(isPlainData);
   const isObject =
     typeof data === 'object' &&
     [Object.prototype, null].includes(Object.getPrototypeOf(data) as object | null);
-  return isObject && Object.values(data).every((value) => value === undefined || isPlain(value));
+  return (
+    isObject && Object.values(data).every((value) => value === undefined || isPlainData(value))
+  );
 };
 
-/** The part of it that is at fault. */
-function describe(data: unknown): string {
-  const inner =
+/** Describes the part of `data` that is not plain JSON. */
+function describeNonPlainPart(data: unknown): string {
+  const offendingEntry =
     typeof data === 'object' && data !== null
-      ? Object.entries(data).find(([, value]) => value !== undefined && !isPlain(value))
+      ? Object.entries(data).find(([, value]) => value !== undefined && !isPlainData(value))
       : undefined;
-  if (inner !== undefined) return `${describe(inner[1])} in ${inner[0]}`;
+  if (offendingEntry !== undefined)
+    return `${describeNonPlainPart(offendingEntry[1])} in ${offendingEntry[0]}`;
   return typeof data === 'object' && data !== null ? data.constructor.name : String(data);
 }

@@ -5,29 +5,29 @@ import { majorities } from '../../model/quorum.js';
 import type { Protocol } from '../../model/protocol.js';
 import { exploreProtocol } from './protocol.js';
 
-/** Each of some nodes says yes once, or no once; all that said yes may go on once everybody has spoken. */
-interface Round {
+/** The state of a toy protocol in which each node answers yes or no exactly once. */
+interface PollState {
   readonly said: readonly (null | 'yes' | 'no')[];
 }
-type Speech = { readonly kind: 'yes' | 'no'; readonly node: number };
+type AnswerAction = { readonly kind: 'yes' | 'no'; readonly node: number };
 
 const swap =
-  (one: number, other: number) =>
-  ({ said }: Round): Round => ({
-    said: said.map((_, at) => said[at === one ? other : at === other ? one : at]!),
+  (nodeA: number, nodeB: number) =>
+  ({ said }: PollState): PollState => ({
+    said: said.map((_, index) => said[index === nodeA ? nodeB : index === nodeB ? nodeA : index]!),
   });
 
-const round = (
+const createPoll = (
   nodes: number,
-  parts: Partial<Protocol<Round, Speech>> = {},
-): Protocol<Round, Speech> => ({
+  overrides: Partial<Protocol<PollState, AnswerAction>> = {},
+): Protocol<PollState, AnswerAction> => ({
   initial: { said: Array.from({ length: nodes }, () => null) },
   next: ({ said }) =>
-    said.flatMap((word, node) =>
-      word === null
+    said.flatMap((answer, node) =>
+      answer === null
         ? (['yes', 'no'] as const).map((kind) => ({
             action: { kind, node },
-            next: { said: said.map((old, at) => (at === node ? kind : old)) },
+            next: { said: said.map((previous, index) => (index === node ? kind : previous)) },
           }))
         : [],
     ),
@@ -36,7 +36,7 @@ const round = (
     {
       name: 'AllAgree',
       kind: 'possibility',
-      holds: ({ said }) => said.every((word) => word === 'yes'),
+      holds: ({ said }) => said.every((answer) => answer === 'yes'),
     },
     {
       name: 'NoAfterNo',
@@ -44,13 +44,13 @@ const round = (
       holds: ({ said }, { action }) => action.kind === 'yes' || !said.includes('no'),
     },
   ],
-  ...parts,
+  ...overrides,
 });
 
-describe("a protocol of one's own", () => {
-  it('has 3^N states, 2 N 3^(N-1) steps, and shortest runs to what breaks (N=3)', () => {
+describe('a custom protocol', () => {
+  it('has 3^N states, 2 N 3^(N-1) steps, and shortest counterexamples (N=3)', () => {
     const { distinct, depth, transitions, complete, verdict, properties } = exploreProtocol(
-      round(3),
+      createPoll(3),
     );
     expect({ distinct, depth, transitions, complete, verdict }).toEqual({
       distinct: 27,
@@ -72,34 +72,37 @@ describe("a protocol of one's own", () => {
     });
   });
 
-  it('has as many classes as there are ways to share N nodes among three words, if nodes are exchanged: (N+1)(N+2)/2 (N=4)', () => {
-    const merged = exploreProtocol(round(4, { exchanges: [swap(0, 1), swap(1, 2), swap(2, 3)] }));
-    const plain = exploreProtocol(round(4));
-    expect([merged.distinct, plain.distinct]).toEqual([15, 81]);
-    const lengths = ({ properties }: typeof plain) =>
+  it('has (N+1)(N+2)/2 symmetry classes if nodes are interchangeable (N=4)', () => {
+    const withSymmetry = exploreProtocol(
+      createPoll(4, { exchanges: [swap(0, 1), swap(1, 2), swap(2, 3)] }),
+    );
+    const withoutSymmetry = exploreProtocol(createPoll(4));
+    expect([withSymmetry.distinct, withoutSymmetry.distinct]).toEqual([15, 81]);
+    const lengths = ({ properties }: typeof withoutSymmetry) =>
       properties.map(({ name, holds, run }) => [name, holds, run?.transitions.length]);
-    expect(lengths(merged)).toEqual(lengths(plain));
+    expect(lengths(withSymmetry)).toEqual(lengths(withoutSymmetry));
   });
 
-  it('conforms if nothing breaks, deviates if what must be possible is not, and is inconclusive beyond a limit', () => {
-    const only = (...properties: Protocol<Round, Speech>['properties']) => round(3, { properties });
-    expect(exploreProtocol(only()).verdict).toBe('conforms');
+  it('conforms without violations, deviates on an unreachable possibility, is inconclusive at a limit', () => {
+    const pollWith = (...properties: Protocol<PollState, AnswerAction>['properties']) =>
+      createPoll(3, { properties });
+    expect(exploreProtocol(pollWith()).verdict).toBe('conforms');
     expect(
-      exploreProtocol(only({ name: 'Never', kind: 'possibility', holds: () => false })).verdict,
+      exploreProtocol(pollWith({ name: 'Never', kind: 'possibility', holds: () => false })).verdict,
     ).toBe('deviates');
     expect(
-      exploreProtocol(only({ name: 'Always', kind: 'state', holds: () => true }), {
+      exploreProtocol(pollWith({ name: 'Always', kind: 'state', holds: () => true }), {
         maxStates: 10,
       }),
     ).toMatchObject({ verdict: 'inconclusive', complete: false, properties: [{ holds: null }] });
-    expect(exploreProtocol(only(), { maxStates: 27 }).complete).toBe(true);
+    expect(exploreProtocol(pollWith(), { maxStates: 27 }).complete).toBe(true);
   });
 
-  it('may not exchange names that it tells apart, in a property or in a step', () => {
+  it('is rejected if a property or a step does not respect a declared symmetry', () => {
     const exchanges = [swap(0, 1)];
     expect(() =>
       exploreProtocol(
-        round(2, {
+        createPoll(2, {
           exchanges,
           properties: [
             { name: 'FirstSaysNo', kind: 'state', holds: ({ said }) => said[0] !== 'yes' },
@@ -107,29 +110,29 @@ describe("a protocol of one's own", () => {
         }),
       ),
     ).toThrow('exchanges[0] exchanges names that are told apart: FirstSaysNo');
-    const obedient = round(2, {
+    const asymmetricPoll = createPoll(2, {
       exchanges,
       properties: [],
       next: (state) =>
-        round(2)
+        createPoll(2)
           .next(state)
           .filter(({ action }) => action.node === 0 || action.kind === 'yes'),
     });
-    expect(() => exploreProtocol(obedient)).toThrow('what can happen next');
+    expect(() => exploreProtocol(asymmetricPoll)).toThrow('what can happen next');
   });
 
-  it('has states of plain data: two sets would look alike', () => {
-    const sets: Protocol<{ readonly seen: ReadonlySet<number> }, string> = {
+  it('is rejected if its states contain a Set, which JSON cannot compare', () => {
+    const protocolWithSets: Protocol<{ readonly seen: ReadonlySet<number> }, string> = {
       initial: { seen: new Set() },
       next: ({ seen }) => [{ action: 'see', next: { seen: new Set([...seen, seen.size]) } }],
       properties: [],
     };
-    expect(() => exploreProtocol(sets)).toThrow('not Set in seen');
+    expect(() => exploreProtocol(protocolWithSets)).toThrow('not Set in seen');
   });
 });
 
-describe('protocols of the model', () => {
-  it('Consensus: V + 1 states', () => {
+describe('the abstract specifications', () => {
+  it('Consensus has V + 1 states', () => {
     expect(exploreProtocol(consensusProtocol(3))).toMatchObject({
       distinct: 4,
       depth: 2,
@@ -137,7 +140,7 @@ describe('protocols of the model', () => {
     });
   });
 
-  it("Voting: TLC's number of states (A=3 B=2 V=2)", () => {
+  it('Voting has the number of states that TLC reports (A=3 B=2 V=2)', () => {
     expect(
       exploreProtocol(votingProtocol({ ballots: 2, values: 2, quorums: majorities(3) })),
     ).toMatchObject({ distinct: 599, depth: 11, verdict: 'conforms' });

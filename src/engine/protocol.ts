@@ -1,6 +1,7 @@
 /**
- * Explores any protocol: breadth first, plain data, one screen. It optimises nothing. `explore` is for Synod and its relatives, and a
- * thousand times as fast; this is the oracle that it is tested against (toy.ts), and the place to start reading.
+ * A minimal, unoptimised breadth-first model checker for any protocol whose states are plain data.
+ * The packed engine (engine.ts) handles only the Paxos models and is about a thousand times faster;
+ * it is tested against this one through reference-explorer.ts.
  */
 import type { Claim, Protocol, ProtocolStep } from '../../model/protocol.js';
 import type { Verdict } from '../../model/rules/rules.js';
@@ -12,16 +13,22 @@ export interface ProtocolRun<S, A> {
 }
 
 export interface ProtocolExploration<S, A> {
-  /** `unsafe`: something broke. `deviates`: a possibility is none. `inconclusive`: there are more states than were to be looked at. */
+  /**
+   * `unsafe`: an invariant is violated. `deviates`: a possibility is unreachable. `inconclusive`:
+   * the state limit was reached.
+   */
   readonly verdict: Verdict;
   readonly distinct: number;
-  /** As TLC counts it: the states on the longest shortest path. */
+  /** The number of states on the longest of all shortest paths, as TLC reports it. */
   readonly depth: number;
-  /** Steps that change the state. */
+  /** The number of steps that change the state. */
   readonly transitions: number;
-  /** True if every state was seen. */
+  /** True if every reachable state was explored. */
   readonly complete: boolean;
-  /** `holds` is null where nothing is known. `run`: a shortest one that breaks it, or that shows a possibility. */
+  /**
+   * `holds` is null if unknown. `run` is a shortest counterexample or, for a possibility, a
+   * shortest witness.
+   */
   readonly properties: readonly {
     readonly name: string;
     readonly kind: Claim<S, A>['kind'];
@@ -30,117 +37,133 @@ export interface ProtocolExploration<S, A> {
   }[];
 }
 
-/** States that are checked to be plain data, and to have names that may be exchanged. */
-const CHECKED = 200;
+/** How many of the first states are checked for being plain data and respecting the symmetries. */
+const VALIDATED_STATES = 200;
 
 /**
- * Explores every state that the protocol can reach, or so many. Throws if states are no plain data, or if names are exchanged that
- * the protocol tells apart, as far as the first states show it.
+ * Explores every reachable state of the protocol, up to `maxStates`. Throws if one of the first
+ * states is not plain data, or shows that a declared symmetry does not hold.
  *
  * @example
- * const clock = { initial: 0, next: (hour) => [{ action: 'tick', next: (hour + 1) % 12 }], properties: [{ name: 'Hour', kind: 'state', holds: (hour) => hour < 12 }] };
+ * const clock = {
+ *   initial: 0,
+ *   next: (hour) => [{ action: 'tick', next: (hour + 1) % 12 }],
+ *   properties: [{ name: 'Hour', kind: 'state', holds: (hour) => hour < 12 }],
+ * };
  * exploreProtocol(clock).distinct; // 12
  */
 export function exploreProtocol<S, A>(
   protocol: Protocol<S, A>,
   { maxStates = 1_000_000 }: { readonly maxStates?: number } = {},
 ): ProtocolExploration<S, A> {
-  const classOf = classBy(protocol.exchanges ?? []);
-  return exploreClasses(protocol, classOf, maxStates, (state, known) => {
-    if (known > CHECKED) return;
+  const stateKeyOf = classBy(protocol.exchanges ?? []);
+  return exploreClasses(protocol, stateKeyOf, maxStates, (state, stateCount) => {
+    if (stateCount > VALIDATED_STATES) return;
     checkPlain(state);
-    checkExchanges(protocol, state, classOf);
+    checkExchanges(protocol, state, stateKeyOf);
   });
 }
 
-/** How a state was first met: from which one, by which of its steps. */
-interface Origin {
+/** How a state was first reached: the index of its parent, and of the parent's step. */
+interface ParentLink {
   readonly before: number;
   readonly choice: number;
 }
 
-/** The same, where the caller says which states count as one. `visit` is told each new state, and how many there are. */
+/**
+ * Explores the protocol, treating states with equal keys as one. Calls `visit` with each new state
+ * and the number of states so far.
+ */
 export function exploreClasses<S, A>(
   protocol: Protocol<S, A>,
-  classOf: (state: S) => string,
+  stateKeyOf: (state: S) => string,
   maxStates: number,
-  visit: (state: S, known: number) => void = () => undefined,
+  visit: (state: S, stateCount: number) => void = () => undefined,
 ): ProtocolExploration<S, A> {
   const { initial, next, properties } = protocol;
-  const seen = new Set<string>();
-  const origins: Origin[] = [];
-  const found = new Map<Claim<S, A>, Origin>();
-  const meet = (state: S, origin: Origin): boolean => {
-    const known = seen.size;
-    if (known === seen.add(classOf(state)).size) return false;
-    origins.push(origin);
-    visit(state, seen.size);
-    for (const claim of properties)
+  const visitedKeys = new Set<string>();
+  const parentLinks: ParentLink[] = [];
+  const findings = new Map<Claim<S, A>, ParentLink>();
+  const addIfNew = (state: S, parentLink: ParentLink): boolean => {
+    const stateCount = visitedKeys.size;
+    if (stateCount === visitedKeys.add(stateKeyOf(state)).size) return false;
+    parentLinks.push(parentLink);
+    visit(state, visitedKeys.size);
+    for (const property of properties)
       if (
-        claim.kind !== 'step' &&
-        !found.has(claim) &&
-        claim.holds(state) === (claim.kind === 'possibility')
+        property.kind !== 'step' &&
+        !findings.has(property) &&
+        property.holds(state) === (property.kind === 'possibility')
       )
-        found.set(claim, origin);
+        findings.set(property, parentLink);
     return true;
   };
-  meet(initial, { before: -1, choice: 0 });
-  let [depth, transitions, first] = [0, 0, 0];
-  for (let level = [initial]; level.length > 0 && seen.size <= maxStates; depth++) {
-    const following: S[] = [];
-    for (const [at, state] of level.entries()) {
-      if (seen.size > maxStates) break;
-      const text = JSON.stringify(state);
-      for (const [choice, step] of next(state).entries()) {
-        const origin = { before: first + at, choice };
-        if (JSON.stringify(step.next) !== text) transitions++;
-        for (const claim of properties)
-          if (claim.kind === 'step' && !found.has(claim) && !claim.holds(state, step))
-            found.set(claim, origin);
-        if (meet(step.next, origin)) following.push(step.next);
+  addIfNew(initial, { before: -1, choice: 0 });
+  let [depth, transitions, levelStart] = [0, 0, 0];
+  for (let level = [initial]; level.length > 0 && visitedKeys.size <= maxStates; depth++) {
+    const nextLevel: S[] = [];
+    for (const [index, state] of level.entries()) {
+      if (visitedKeys.size > maxStates) break;
+      const stateJson = JSON.stringify(state);
+      for (const [stepIndex, step] of next(state).entries()) {
+        const parentLink = { before: levelStart + index, choice: stepIndex };
+        if (JSON.stringify(step.next) !== stateJson) transitions++;
+        for (const property of properties)
+          if (property.kind === 'step' && !findings.has(property) && !property.holds(state, step))
+            findings.set(property, parentLink);
+        if (addIfNew(step.next, parentLink)) nextLevel.push(step.next);
       }
     }
-    first += level.length;
-    level = following;
+    levelStart += level.length;
+    level = nextLevel;
   }
-  const complete = seen.size <= maxStates;
-  const results = properties.map((claim) => {
-    const { name, kind } = claim;
-    const origin = found.get(claim);
-    if (origin === undefined)
-      return { name, kind, holds: complete ? kind !== 'possibility' : null };
-    return { name, kind, holds: kind === 'possibility', run: runTo(protocol, origins, origin) };
+  const isComplete = visitedKeys.size <= maxStates;
+  const results = properties.map((property) => {
+    const { name, kind } = property;
+    const parentLink = findings.get(property);
+    if (parentLink === undefined)
+      return { name, kind, holds: isComplete ? kind !== 'possibility' : null };
+    return {
+      name,
+      kind,
+      holds: kind === 'possibility',
+      run: reconstructRun(protocol, parentLinks, parentLink),
+    };
   });
   return {
-    verdict: verdictOf(results, complete),
-    distinct: seen.size,
+    verdict: verdictOf(results, isComplete),
+    distinct: visitedKeys.size,
     depth,
     transitions,
-    complete,
+    complete: isComplete,
     properties: results,
   };
 }
 
 function verdictOf(
   results: readonly { readonly kind: string; readonly holds: boolean | null }[],
-  complete: boolean,
+  isComplete: boolean,
 ): Verdict {
   if (results.some(({ kind, holds }) => holds === false && kind !== 'possibility')) return 'unsafe';
-  if (!complete) return 'inconclusive';
+  if (!isComplete) return 'inconclusive';
   return results.some(({ holds }) => holds === false) ? 'deviates' : 'conforms';
 }
 
 /** Takes the steps again that led there. */
-function runTo<S, A>(
+function reconstructRun<S, A>(
   { initial, next }: Protocol<S, A>,
-  origins: readonly Origin[],
-  last: Origin,
+  parentLinks: readonly ParentLink[],
+  lastLink: ParentLink,
 ): ProtocolRun<S, A> {
-  const choices: number[] = [];
-  for (let origin = last; origin.before >= 0; origin = origins[origin.before]!)
-    choices.unshift(origin.choice);
+  const stepIndices: number[] = [];
+  for (
+    let parentLink = lastLink;
+    parentLink.before >= 0;
+    parentLink = parentLinks[parentLink.before]!
+  )
+    stepIndices.unshift(parentLink.choice);
   const transitions: ProtocolStep<S, A>[] = [];
-  for (const choice of choices)
-    transitions.push(next(transitions.at(-1)?.next ?? initial)[choice]!);
+  for (const stepIndex of stepIndices)
+    transitions.push(next(transitions.at(-1)?.next ?? initial)[stepIndex]!);
   return { start: initial, transitions };
 }

@@ -1,6 +1,7 @@
 /**
- * Seeded random runs, for bounds that no exhaustive search can finish: on the tables, with the checks of the search.
- * What is found is replayed in the model and shortened there (`random-walk.test.ts`). They prove nothing.
+ * Seeded random walks, for bounds too large to explore exhaustively. They use the same tables and
+ * property checks as the search. Each violation is replayed and shortened in the model (see
+ * random-walk.test.ts). Random walks can find violations but never prove their absence.
  */
 import { promisesOf, propertiesOf } from '../../model/properties/invariants.js';
 import type { Property, StepInvariant } from '../../model/properties/properties.js';
@@ -32,36 +33,50 @@ export type { WalkOptions };
 export interface WalkProperty {
   readonly name: string;
   readonly kind: Property['kind'];
-  /** False: broken. True: a possibility that was seen. Null: neither, and nothing is known. */
+  /** False if violated, true for a possibility that was reached, and null if unknown. */
   readonly holds: boolean | null;
-  /** The run that breaks it, shortened: every action left is needed; a shortest run may still be shorter. */
+  /**
+   * The shortened counterexample. No action can be removed from it, but a shorter one may exist.
+   */
   readonly run?: Run;
   readonly because?: string;
-  /** The number of the random run in which this was seen, from 1. */
+  /** The 1-based number of the walk that produced the finding. */
   readonly walk?: number;
-  /** Actions of that run up to there, before it was shortened. */
+  /** The length of that walk up to the finding, before shortening. */
   readonly foundLength?: number;
 }
 
 export interface WalkResult extends Omit<Walked, 'taken' | 'found'> {
-  /** `unsafe`, `deviates` (something else was broken) or `inconclusive`: random runs prove nothing. */
+  /**
+   * `unsafe` if a safety property was violated, else `inconclusive`: random walks prove nothing.
+   */
   readonly verdict: 'unsafe' | 'inconclusive';
   readonly actions: ActionCounts;
-  /** How many different actions there are that can change a state, and those of them that no run took. */
+  /**
+   * The number of distinct actions that can change a state. `never` lists those that no walk took.
+   */
   readonly kinds: number;
   readonly never: readonly Action[];
   readonly properties: readonly WalkProperty[];
 }
 
-/** Walks at random, each step equally likely among those that change the state. Throws LimitError if the bounds do not fit into the engine. */
+/**
+ * Runs random walks, choosing uniformly among the state-changing steps. Throws LimitError if the
+ * bounds are too large for the engine.
+ */
 export function walk(protocol: Synod, options: WalkOptions): WalkResult {
-  const asked = lookedAt(protocol, asAsked(protocol, options.properties ?? propertiesOf(protocol)));
-  const { taken, found, ...counts } = isLongLog(protocol)
-    ? walkInModel(protocol, asked, options)
-    : new Walker(protocol, asked, options).walkAll();
+  const checkedProperties = lookedAt(
+    protocol,
+    asAsked(protocol, options.properties ?? propertiesOf(protocol)),
+  );
+  const { taken, found, ...counts } = isTooLargeToTabulate(protocol)
+    ? walkInModel(protocol, checkedProperties, options)
+    : new RandomWalker(protocol, checkedProperties, options).walkAll();
   const actions: ActionCounts = { prepare: 0, promise: 0, accept: 0, vote: 0, crash: 0, act: 0 };
   for (const [{ kind }, times] of taken) actions[kind] = (actions[kind] ?? 0) + times;
-  const properties = asked.map((property) => resultOf(protocol, found, property));
+  const properties = checkedProperties.map((property) =>
+    buildPropertyResult(protocol, found, property),
+  );
   const isUnsafe = properties.some(
     ({ name, holds }) => holds === false && promisesOf(protocol).includes(name),
   );
@@ -75,14 +90,16 @@ export function walk(protocol: Synod, options: WalkOptions): WalkResult {
   };
 }
 
-/** An acceptor can have voted in so many ways that its table would take many seconds. */
-const isLongLog = ({ slots, ballots, values }: Synod): boolean =>
+/**
+ * Returns whether a replicated log has so many acceptor states that tabulating them takes seconds.
+ */
+const isTooLargeToTabulate = ({ slots, ballots, values }: Synod): boolean =>
   slots !== undefined && (values / slots + 1) ** (slots * ballots) * 2 ** ballots > 50_000;
 
-/** Steps between two questions whether to go on. */
-const PAUSE = 1024;
-const MAX_TIDY = 500;
-class Walker implements Visitor {
+/** The number of steps between two checks for interruption. */
+const INTERRUPT_CHECK_STEPS = 1024;
+const MAX_REORDERED_ACTIONS = 500;
+class RandomWalker implements Visitor {
   walks = 0;
   steps = 0;
   longest = 0;
@@ -91,21 +108,25 @@ class Walker implements Visitor {
     Property,
     { readonly walk: number; readonly actions: readonly Action[] }
   >();
-  /** The states seen in any run, up to a number. */
+  /** The states visited by any walk, up to `maxDistinct`. */
   readonly seen: StateTable;
   readonly most: number;
   private readonly layout: ReturnType<typeof layoutOf>;
   private readonly key: Uint32Array;
   private readonly fresh = new Int32Array(1);
-  /** How often each action was taken, by its code: a bit of "what was sent", then acceptor by acceptor its inputs; and the codes of those that can change a state. */
+  /**
+   * How often each action was taken, indexed by action code. The codes are the leader message bits,
+   * followed by the inputs of each acceptor in turn.
+   */
   readonly counts: Float64Array;
+  /** The codes of the actions that can change a state. */
   readonly possible: readonly number[];
   private open: { readonly property: Property; readonly check: Check }[];
   private openSteps: { readonly property: Property; readonly bit: number }[];
   private sent = 0;
   private readonly rows: Int32Array;
   private readonly path: number[] = [];
-  /** The steps that change the current state. */
+  /** The number of state-changing steps that are enabled in the current state. */
   private choices = 0;
   private readonly codes: Int32Array;
   private readonly rowsAfter: Int32Array;
@@ -127,13 +148,13 @@ class Walker implements Visitor {
     this.rows = start.rows.slice();
     this.sentBits = inputs.ballots + inputs.proposals.length;
     this.width = inputs.actions.length;
-    const codes = this.sentBits + tables.length * this.width;
+    const codeCount = this.sentBits + tables.length * this.width;
     [this.codes, this.rowsAfter, this.counts] = [
-      new Int32Array(codes),
-      new Int32Array(codes),
-      new Float64Array(codes),
+      new Int32Array(codeCount),
+      new Int32Array(codeCount),
+      new Float64Array(codeCount),
     ];
-    this.possible = Array.from({ length: codes }, (_, code) => code).filter((code) =>
+    this.possible = Array.from({ length: codeCount }, (_, code) => code).filter((code) =>
       this.canChange(code),
     );
     this.layout = layoutOf(
@@ -148,7 +169,7 @@ class Walker implements Visitor {
         property.kind === 'step' ? [] : [{ property, check: checkOf(this.space, property) }],
       )
       .filter(({ check }) => check !== ALWAYS);
-    this.openSteps = steps.map((property, k) => ({ property, bit: 1 << k }));
+    this.openSteps = steps.map((property, index) => ({ property, bit: 1 << index }));
   }
 
   walkAll(): Walked {
@@ -178,7 +199,7 @@ class Walker implements Visitor {
       if (this.choices === 0) return;
       this.step(below(random, this.choices));
       this.look();
-      if (this.steps % PAUSE === 0 && !this.mayGoOn()) return;
+      if (this.steps % INTERRUPT_CHECK_STEPS === 0 && !this.mayGoOn()) return;
     }
   }
 
@@ -201,7 +222,7 @@ class Walker implements Visitor {
     this.longest = Math.max(this.longest, this.path.length);
   }
 
-  /** Looks at the state, unless it was seen before: what it breaks is known then. */
+  /** Checks the properties in the current state, unless it was visited before. */
   private look(): void {
     pack(this.layout, this.sent, this.rows, this.key);
     if (
@@ -216,24 +237,26 @@ class Walker implements Visitor {
     this.open = this.open.filter(({ property }) => !this.found.has(property));
   }
 
-  /** Looks at all steps that could be taken next, those that change nothing included. */
+  /**
+   * Checks the step invariants on all enabled steps, including those that do not change the state.
+   */
   private lookAtSteps(): void {
     if (this.openSteps.length === 0) return;
     const {
       tables,
       inputs: { spontaneous },
     } = this.space;
-    for (let a = 0; a < tables.length; a++) {
+    for (let acceptor = 0; acceptor < tables.length; acceptor++) {
       for (
-        let inputs = tables[a]!.broken[this.rows[a]!]! & (this.sent | spontaneous);
+        let inputs = tables[acceptor]!.broken[this.rows[acceptor]!]! & (this.sent | spontaneous);
         inputs !== 0;
         inputs &= inputs - 1
       ) {
         const input = lowestBit(inputs);
-        const breaks = tables[a]!.breaks[this.rows[a]! * this.width + input]!;
+        const violatedMask = tables[acceptor]!.breaks[this.rows[acceptor]! * this.width + input]!;
         for (const { property, bit } of this.openSteps)
-          if ((breaks & bit) !== 0)
-            this.note(property, [...this.path, this.sentBits + a * this.width + input]);
+          if ((violatedMask & bit) !== 0)
+            this.note(property, [...this.path, this.sentBits + acceptor * this.width + input]);
         this.openSteps = this.openSteps.filter(({ property }) => !this.found.has(property));
       }
     }
@@ -255,32 +278,51 @@ class Walker implements Visitor {
   }
 
   actionFor(code: number): Action {
-    const local = code - this.sentBits;
-    return local < 0
+    const acceptorCode = code - this.sentBits;
+    return acceptorCode < 0
       ? leaderAction(this.space, code)
-      : actionOf(this.space, Math.floor(local / this.width), local % this.width);
+      : actionOf(this.space, Math.floor(acceptorCode / this.width), acceptorCode % this.width);
   }
 
   private canChange(code: number): boolean {
-    const local = code - this.sentBits;
+    const acceptorCode = code - this.sentBits;
     return (
-      local < 0 ||
-      this.space.tables[Math.floor(local / this.width)]!.changes.some(
-        (mask) => ((mask >>> (local % this.width)) & 1) === 1,
+      acceptorCode < 0 ||
+      this.space.tables[Math.floor(acceptorCode / this.width)]!.changes.some(
+        (mask) => ((mask >>> (acceptorCode % this.width)) & 1) === 1,
       )
     );
   }
 }
 
-function resultOf(protocol: Synod, found: Walked['found'], property: Property): WalkProperty {
+function buildPropertyResult(
+  protocol: Synod,
+  found: Walked['found'],
+  property: Property,
+): WalkProperty {
   const { name, kind } = property;
   const finding = found.get(property);
   if (finding === undefined) return { name, kind, holds: null };
-  const where = { walk: finding.walk, foundLength: finding.actions.length };
-  if (property.kind === 'possibility') return { name, kind, holds: true, ...where };
+  const location = { walk: finding.walk, foundLength: finding.actions.length };
+  if (property.kind === 'possibility') return { name, kind, holds: true, ...location };
   const start = initialCluster(protocol);
-  const short = replay({ protocol }, start, shortened(protocol, start, finding.actions, property));
-  // Putting thousands of actions in order would take longer than finding them, and nobody reads them.
-  const run = short.transitions.length <= MAX_TIDY ? tidy(protocol, short) : short;
-  return { name, kind, holds: false, run, because: becauseOf(protocol, property, run), ...where };
+  const shortenedRun = replay(
+    { protocol },
+    start,
+    shortened(protocol, start, finding.actions, property),
+  );
+  // Reordering thousands of actions would take longer than finding them, and nobody reads such a
+  // run.
+  const run =
+    shortenedRun.transitions.length <= MAX_REORDERED_ACTIONS
+      ? tidy(protocol, shortenedRun)
+      : shortenedRun;
+  return {
+    name,
+    kind,
+    holds: false,
+    run,
+    because: becauseOf(protocol, property, run),
+    ...location,
+  };
 }

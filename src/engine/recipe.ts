@@ -1,4 +1,7 @@
-/** How to make a protocol, as plain data: what crosses to another thread, or to the next run of a search that was saved. */
+/**
+ * A model configuration as plain data, so that it can be sent to a worker thread or saved in a
+ * checkpoint. Checkpoints contain the property names, so they must not change.
+ */
 import { propertyNamed } from '../../model/properties/invariants.js';
 import { synodWith } from '../../model/mutants/mutant.js';
 import { fastPaxos } from '../../model/fast.js';
@@ -20,31 +23,34 @@ import { synod } from '../../model/synod.js';
 import type { ExploreOptions } from './engine.js';
 import type { Symmetry } from './space/symmetry.js';
 
-/** Of protocols besides that of one decision: as the profiles of traces, and a log that decides about its members. */
+/**
+ * The protocols other than single-decree Paxos: three trace profiles, and a replicated log that
+ * decides its own membership.
+ */
 export type Relative = 'register' | 'multi' | 'fast' | 'reconfiguration';
 
 export interface Recipe {
-  /** Default: the protocol of one decision. */
+  /** Default: single-decree Paxos. */
   readonly protocol?: Relative;
-  /** Of a log. */
+  /** The number of slots in a replicated log. Default: 1. */
   readonly slots?: number;
-  /** Of a reconfiguration. Default: 1. */
+  /** The number of slots after which a membership change takes effect. Default: 1. */
   readonly window?: number;
-  /** The id of a mutant; without it the reference. */
+  /** The id of the mutant to check. Default: the reference protocol. */
   readonly mutant?: string;
   readonly acceptors: number;
   readonly ballots: number;
-  /** Those of clients; in a log in each slot. Of no meaning for a register. */
+  /** The number of client values (per slot, in a replicated log). Ignored for a register. */
   readonly values: number;
   readonly quorums?: Quorums;
-  /** Names of what is looked at; default: everything. */
+  /** The names of the properties to check. Default: all. */
   readonly properties?: readonly string[];
   readonly symmetry?: Symmetry;
   readonly exhaust?: boolean;
   readonly reduce?: boolean;
 }
 
-/** The known bugs of a protocol. */
+/** Returns the mutants of a protocol family. */
 export const mutantsOf = (protocol?: Relative): readonly Mutant[] =>
   protocol === undefined
     ? MUTANTS
@@ -55,8 +61,8 @@ export const mutantsOf = (protocol?: Relative): readonly Mutant[] =>
         reconfiguration: RECONFIGURATION_MUTANTS,
       }[protocol];
 
-/** Throws if nobody knows the mutant. */
-function known<M extends Mutant>(id: string, mutant: M | undefined): M {
+/** Returns `mutant`, or throws if the lookup of `id` found none. */
+function requireMutant<M extends Mutant>(id: string, mutant: M | undefined): M {
   if (mutant === undefined) throw new Error(`there is no mutant ${id}`);
   return mutant;
 }
@@ -71,42 +77,49 @@ export function protocolOf({
   values,
   quorums,
 }: Recipe): Synod {
-  const parts = quorums === undefined ? {} : { quorums };
+  const overrides = quorums === undefined ? {} : { quorums };
   switch (protocol) {
     case 'register':
       return mutant === undefined
-        ? register(acceptors, ballots, parts)
+        ? register(acceptors, ballots, overrides)
         : registerWith(
-            known(
+            requireMutant(
               mutant,
               REGISTER_MUTANTS.find(({ id }) => id === mutant),
             ),
             acceptors,
             ballots,
-            parts,
+            overrides,
           );
     case 'multi':
       return mutant === undefined
-        ? log(acceptors, ballots, slots, values, parts)
-        : logWith(known(mutant, logMutantNamed(mutant)), acceptors, ballots, slots, values, parts);
+        ? log(acceptors, ballots, slots, values, overrides)
+        : logWith(
+            requireMutant(mutant, logMutantNamed(mutant)),
+            acceptors,
+            ballots,
+            slots,
+            values,
+            overrides,
+          );
     case 'fast':
       return mutant === undefined
-        ? fastPaxos(acceptors, ballots, values, parts)
+        ? fastPaxos(acceptors, ballots, values, overrides)
         : fastWith(
-            known(
+            requireMutant(
               mutant,
               FAST_MUTANTS.find(({ id }) => id === mutant),
             ),
             acceptors,
             ballots,
             values,
-            parts,
+            overrides,
           );
     case 'reconfiguration':
       return mutant === undefined
         ? reconfiguration(acceptors, ballots, slots, values, { window })
         : reconfigurationWith(
-            known(
+            requireMutant(
               mutant,
               RECONFIGURATION_MUTANTS.find(({ id }) => id === mutant),
             ),
@@ -118,8 +131,14 @@ export function protocolOf({
           );
     default:
       return mutant === undefined
-        ? synod(acceptors, ballots, values, parts)
-        : synodWith(known(mutant, mutantNamed(mutant)), acceptors, ballots, values, parts);
+        ? synod(acceptors, ballots, values, overrides)
+        : synodWith(
+            requireMutant(mutant, mutantNamed(mutant)),
+            acceptors,
+            ballots,
+            values,
+            overrides,
+          );
   }
 }
 

@@ -13,17 +13,20 @@ import { check, readTraces, writeTrace } from '../index.js';
 import { traceOfExplored } from '../trace/from-explored.js';
 import type { RunLike } from '../trace/from-run.js';
 import { explore } from './engine.js';
-import { explore as toy } from './toy.js';
+import { explore as exploreReference } from './toy.js';
 
-const SLOW = process.env.PAXCHECK_SLOW !== undefined;
+const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 
-/** A shortest run to two values in a slot. No other invariant is looked at, for that takes longer than the search. */
-const disagreementIn = (protocol: Synod): RunLike =>
+/**
+ * Returns a shortest run that chooses two values in a slot. Other invariants are skipped, because
+ * checking them takes longer than the search.
+ */
+const findAgreementViolation = (protocol: Synod): RunLike =>
   explore(protocol, { properties: [], sweep: false }).properties.find(
     ({ name }) => name === 'Agreement',
   )!.run!;
 
-/** What `paxcheck check` says of the run. */
+/** Returns the verdict of `paxcheck check` on the trace of the run. */
 async function verdictOf(protocol: Synod, run: RunLike): Promise<string> {
   const [header, ...events] = traceOfExplored(protocol, run);
   for await (const trace of readTraces(writeTrace(header, events), 'run.ndjson'))
@@ -31,9 +34,9 @@ async function verdictOf(protocol: Synod, run: RunLike): Promise<string> {
   return 'nothing was read';
 }
 
-describe('a log that decides about its own members', () => {
+describe('a replicated log with reconfiguration', () => {
   it.runIf(process.env.PAXCHECK_SLOW)(
-    'is safe: one member takes the place of another (A=2 B=2, 2 slots, V=2)',
+    'is safe when one member replaces another (A=2 B=2, 2 slots, V=2)',
     () => {
       const { distinct, verdict, properties } = explore(reconfiguration(2, 2, 2, 2));
       expect([distinct, verdict, properties.every(({ holds }) => holds)]).toEqual([
@@ -45,19 +48,19 @@ describe('a log that decides about its own members', () => {
     60_000,
   );
 
-  it('conforms as a log, too, in random runs, where members change in some (A=3 B=2, 3 slots, V=2)', async () => {
+  it('gives conforming traces in random runs, some with membership changes (A=3 B=2, 3 slots, V=2)', async () => {
     const protocol = reconfiguration(3, 2, 3, 2);
-    const next = randomSequence(7);
-    let changes = 0;
+    const random = randomSequence(7);
+    let runsWithChanges = 0;
     for (let run = 0; run < 30; run++) {
       const start = initialCluster(protocol);
       const transitions: Transition[] = [];
       for (let cluster = start, step = 0; step < 50; step++) {
-        const ways = successors(protocol, cluster).filter(
-          (way) => JSON.stringify(way.next) !== JSON.stringify(cluster),
+        const steps = successors(protocol, cluster).filter(
+          (transition) => JSON.stringify(transition.next) !== JSON.stringify(cluster),
         );
-        if (ways.length === 0) break;
-        transitions.push(ways[below(next, ways.length)]!);
+        if (steps.length === 0) break;
+        transitions.push(steps[below(random, steps.length)]!);
         cluster = transitions.at(-1)!.next;
       }
       expect(await verdictOf(protocol, { start, transitions })).toBe('conforms');
@@ -66,9 +69,9 @@ describe('a log that decides about its own members', () => {
           (line) => 'members' in line && line.members.includes('a3'),
         )
       )
-        changes++;
+        runsWithChanges++;
     }
-    expect(changes).toBeGreaterThan(5);
+    expect(runsWithChanges).toBeGreaterThan(5);
   }, 60_000);
 
   it('with a window of two, two slots are open at first, and the third once the first is decided', () => {
@@ -86,12 +89,12 @@ describe('a log that decides about its own members', () => {
     expect(explore(protocol).verdict).toBe('conforms');
   });
 
-  it.runIf(SLOW)(
-    'has the same states for the toy',
+  it.runIf(RUN_SLOW_TESTS)(
+    'has the same number of states in the reference implementation',
     () => {
       const protocol = reconfiguration(2, 2, 2, 2);
       expect(
-        toy(
+        exploreReference(
           protocol,
           propertiesOf(protocol).filter(({ kind }) => kind !== 'possibility'),
         ),
@@ -101,31 +104,33 @@ describe('a log that decides about its own members', () => {
   );
 });
 
-describe('what becomes of each bug of reconfiguration (A=2 B=2, 2 slots, V=2)', () => {
+describe('reconfiguration mutants (A=2 B=2, 2 slots, V=2)', () => {
   const { searches } = JSON.parse(
     readFileSync(new URL('../../spec/results.json', import.meta.url), 'utf8'),
   ) as { searches: { id: string; bounds: number[]; breaks: { Agreement: number } }[] };
-  const lengthOf = (id: string, bounds: string): number =>
+  const recordedLength = (id: string, bounds: string): number =>
     searches.find((search) => search.id === id && search.bounds.join() === bounds)!.breaks
       .Agreement;
-  const mutant = (id: string) => RECONFIGURATION_MUTANTS.find((one) => one.id === id)!;
+  const findMutant = (id: string) =>
+    RECONFIGURATION_MUTANTS.find((candidate) => candidate.id === id)!;
 
-  it.each(RECONFIGURATION_MUTANTS.map(({ id }) => ({ id, length: lengthOf(id, '2,2,2,2') })))(
-    '$id loses agreement after $length actions, and the log of the run is unsafe',
+  it.each(RECONFIGURATION_MUTANTS.map(({ id }) => ({ id, length: recordedLength(id, '2,2,2,2') })))(
+    '$id violates agreement after $length actions, and its trace is unsafe',
     async ({ id, length }) => {
-      const protocol = reconfigurationWith(mutant(id), 2, 2, 2, 2);
-      const run = disagreementIn(protocol);
+      const protocol = reconfigurationWith(findMutant(id), 2, 2, 2, 2);
+      const run = findAgreementViolation(protocol);
       expect([run.transitions.length, await verdictOf(protocol, run)]).toEqual([length, 'unsafe']);
     },
     60_000,
   );
 
-  it.runIf(SLOW)(
-    'R1 does so where {a1, a2, a3} become {a3, a4, a5}',
+  it.runIf(RUN_SLOW_TESTS)(
+    'R1 violates agreement when {a1, a2, a3} is replaced by {a3, a4, a5}',
     () =>
-      expect(disagreementIn(reconfigurationWith(mutant('R1'), 5, 2, 1, 2)).transitions.length).toBe(
-        lengthOf('R1', '5,2,1,2'),
-      ),
+      expect(
+        findAgreementViolation(reconfigurationWith(findMutant('R1'), 5, 2, 1, 2)).transitions
+          .length,
+      ).toBe(recordedLength('R1', '5,2,1,2')),
     300_000,
   );
 });

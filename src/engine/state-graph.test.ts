@@ -17,14 +17,14 @@ const sizeOf = ({ states, edges }: Graph): object => ({
   distinct: states.length,
   transitions: edges.length,
 });
-const counted = (protocol: Synod, symmetry: Symmetry): object => {
+const exploredSize = (protocol: Synod, symmetry: Symmetry): object => {
   const { distinct, transitions } = explore(protocol, { symmetry, exhaust: true, properties: [] });
   return { distinct, transitions };
 };
-const mutant = (id: string, acceptors: number, ballots: number, values: number): Synod =>
+const buildMutant = (id: string, acceptors: number, ballots: number, values: number): Synod =>
   synodWith(mutantNamed(id)!, acceptors, ballots, values);
 
-describe('the graph is the one that is explored', () => {
+describe('the state graph matches the exploration', () => {
   it.each([
     [1, 2, 1],
     [2, 2, 2],
@@ -32,33 +32,33 @@ describe('the graph is the one that is explored', () => {
     [3, 2, 2],
     [4, 1, 2],
   ])(
-    'states and edges are distinct states and transitions, one by one and merged (A=%i B=%i V=%i)',
+    'has the same state and transition counts under every symmetry (A=%i B=%i V=%i)',
     (acceptors, ballots, values) => {
       const protocol = synod(acceptors, ballots, values);
       for (const symmetry of ['none', 'full', 'acceptors', 'values'] as const)
-        expect(sizeOf(graphFor(protocol, symmetry))).toEqual(counted(protocol, symmetry));
+        expect(sizeOf(graphFor(protocol, symmetry))).toEqual(exploredSize(protocol, symmetry));
     },
   );
 
   it.each(['A1', 'A7', 'A19', 'A25', 'D2', 'L6', 'P10', 'Q1', 'H1', 'H6'])(
-    'the same for %s (A=2 B=2 V=2)',
+    'has the same counts for mutant %s (A=2 B=2 V=2)',
     (id) => {
-      const protocol = mutant(id, 2, 2, 2);
+      const protocol = buildMutant(id, 2, 2, 2);
       for (const symmetry of ['none', 'full'] as const)
-        expect(sizeOf(graphFor(protocol, symmetry))).toEqual(counted(protocol, symmetry));
+        expect(sizeOf(graphFor(protocol, symmetry))).toEqual(exploredSize(protocol, symmetry));
     },
   );
 
-  it('the same with quorums of one and two (A=2 B=2 V=2)', () => {
+  it('has the same counts with flexible quorums of sizes one and two (A=2 B=2 V=2)', () => {
     const protocol = synod(2, 2, 2, { quorums: flexible(2, 1, 2) });
-    expect(sizeOf(graphFor(protocol, 'none'))).toEqual(counted(protocol, 'none'));
+    expect(sizeOf(graphFor(protocol, 'none'))).toEqual(exploredSize(protocol, 'none'));
   });
 
   it("has TLC's 3,921 states (A=3 B=2 V=2)", () =>
     expect(graphFor(synod(3, 2, 2), 'none').states).toHaveLength(3921));
 
   it('every edge is a step of the model between its states (A=2 B=2 V=2, A7)', () => {
-    const protocol = mutant('A7', 2, 2, 2);
+    const protocol = buildMutant('A7', 2, 2, 2);
     const { states, edges } = graphFor(protocol, 'none');
     expect(states[0]!.cluster).toEqual(initialCluster(protocol));
     for (const { from, to, action } of edges) {
@@ -68,7 +68,7 @@ describe('the graph is the one that is explored', () => {
   });
 
   it.each(['none', 'full'] as const)(
-    'numbers and levels are those of breadth first; the last level is the depth (A=2 B=2 V=2, symmetry %s)',
+    'numbers states in breadth-first order, and its last level matches the depth (A=2 B=2 V=2, symmetry %s)',
     (symmetry) => {
       const { states, edges } = graphFor(synod(2, 2, 2), symmetry);
       expect(states.map(({ id }) => id)).toEqual(states.map((_, index) => index));
@@ -81,14 +81,14 @@ describe('the graph is the one that is explored', () => {
     },
   );
 
-  it('says which invariants a state breaks: none of the reference, Agreement of A7 (A=1 B=2 V=2)', () => {
+  it('lists violated invariants: none for the reference protocol, Agreement for A7 (A=1 B=2 V=2)', () => {
     expect(graphFor(synod(1, 2, 2), 'none').states.flatMap(({ broken }) => broken)).toEqual([]);
     expect(
-      graphFor(mutant('A7', 1, 2, 2), 'none').states.flatMap(({ broken }) => broken),
+      graphFor(buildMutant('A7', 1, 2, 2), 'none').states.flatMap(({ broken }) => broken),
     ).toContain('Agreement');
   });
 
-  it('gives up with a LimitError one state above the limit, and not at it (A=3 B=2 V=2: 443 states up to renaming)', () => {
+  it('throws LimitError above the state limit but not at it (A=3 B=2 V=2: 443 states up to symmetry)', () => {
     const space = spaceOf(synod(3, 2, 2), 'full', []);
     expect(() => graphOf(space, { maxStates: 442 })).toThrow(LimitError);
     expect(graphOf(space, { maxStates: 443 }).states).toHaveLength(443);

@@ -1,4 +1,7 @@
-/** The state graph of a protocol within small bounds: every state once, every step that changes one. For pictures and for other programs. */
+/**
+ * Builds the explicit state graph of a protocol within small bounds, for drawing and for export. It
+ * has every reachable state and every state-changing step.
+ */
 import { propertiesOf } from '../../model/properties/invariants.js';
 import type { Action, Cluster, Synod } from '../../model/synod.js';
 import { checkOf } from './invariants/invariants.js';
@@ -8,16 +11,19 @@ import type { Place, Space } from './space/space.js';
 import { decode, keyOf, placeAt } from './space/space.js';
 
 export interface GraphState {
-  /** States are numbered from 0 in the order in which they were found. */
+  /** States are numbered from 0 in order of discovery. */
   readonly id: number;
-  /** The length of a shortest run that leads here. */
+  /** The length of a shortest run to this state. */
   readonly level: number;
   readonly cluster: Cluster;
-  /** The names of the state invariants that do not hold here. */
+  /** The names of the state invariants that this state violates. */
   readonly broken: readonly string[];
 }
 
-/** A step from one state to another. Where states were merged, the action bears the names of the state it starts from. */
+/**
+ * A step between two states. Under symmetry reduction, the action names acceptors and values as in
+ * the source state.
+ */
 export interface GraphEdge {
   readonly from: number;
   readonly to: number;
@@ -26,7 +32,7 @@ export interface GraphEdge {
 
 export interface Graph {
   readonly protocol: Synod;
-  /** Renamings under which states were merged. */
+  /** Whether symmetry reduction was applied to acceptors and to values. */
   readonly merged: { readonly acceptors: boolean; readonly values: boolean };
   readonly states: readonly GraphState[];
   readonly edges: readonly GraphEdge[];
@@ -36,27 +42,36 @@ export interface GraphLimits {
   readonly maxStates?: number;
 }
 
-/** Enough for three acceptors, three ballots and two values one by one; nobody draws more, and a file is hundreds of megabytes. */
+/**
+ * Enough for three acceptors, three ballots and two values without symmetry reduction. A larger
+ * graph is too big to draw and takes hundreds of megabytes as a file.
+ */
 export const MAX_GRAPH_STATES = 200_000;
 
 /**
- * The graph, breadth first from the space's start. It has as many states and edges as `explore` has distinct states and
- * transitions (`state-graph.test.ts`). Throws LimitError if there are more than `maxStates` states.
+ * Builds the graph breadth first from the start state. Its states and edges match the distinct
+ * states and transitions of `explore` (see state-graph.test.ts). Throws LimitError if there are
+ * more than `maxStates` states.
  */
 export function graphOf(space: Space, { maxStates = MAX_GRAPH_STATES }: GraphLimits = {}): Graph {
-  const found = new FoundStates(space, maxStates);
+  const registry = new StateRegistry(space, maxStates);
   const edges: GraphEdge[] = [];
-  found.idOf(space.start, 0);
-  for (let from = 0; from < found.states.length; from++) {
-    const { sent, rows } = found.places[from]!;
-    const level = found.states[from]!.level + 1;
-    for (const next of successorsOf(space, sent, rows))
-      edges.push({ from, to: found.idOf(next, level), action: next.action });
+  registry.idOf(space.start, 0);
+  for (let from = 0; from < registry.states.length; from++) {
+    const { sent: sentMessages, rows } = registry.places[from]!;
+    const level = registry.states[from]!.level + 1;
+    for (const next of successorsOf(space, sentMessages, rows))
+      edges.push({ from, to: registry.idOf(next, level), action: next.action });
   }
-  return { protocol: space.protocol, merged: space.canonical.applied, states: found.states, edges };
+  return {
+    protocol: space.protocol,
+    merged: space.canonical.applied,
+    states: registry.states,
+    edges,
+  };
 }
 
-class FoundStates {
+class StateRegistry {
   readonly states: GraphState[] = [];
   readonly places: Place[] = [];
   private readonly ids = new Map<string, number>();
@@ -74,13 +89,13 @@ class FoundStates {
     );
   }
 
-  /** The number of the state that this place is, up to renaming; a new one if it was not met before. */
-  idOf(place: Place, level: number): number {
-    const key = keyOf(this.space, place);
+  /** Returns the id of the state's symmetry class, and assigns a new id on the first visit. */
+  idOf(state: Place, level: number): number {
+    const key = keyOf(this.space, state);
     if (key === null) throw new Error('a successor is not among the reachable states');
-    const text = key.join();
-    const known = this.ids.get(text);
-    if (known !== undefined) return known;
+    const keyText = key.join();
+    const existingId = this.ids.get(keyText);
+    if (existingId !== undefined) return existingId;
     const id = this.states.length;
     if (id >= this.maxStates)
       throw new LimitError(
@@ -88,15 +103,22 @@ class FoundStates {
         `the graph has more than ${this.maxStates} states`,
         'use fewer acceptors, ballots or values, or merge states up to renaming (full symmetry)',
       );
-    this.ids.set(text, id);
+    this.ids.set(keyText, id);
     this.add(id, level, placeAt(this.space, key));
     return id;
   }
 
-  private add(id: number, level: number, place: Place): void {
-    const { sent, rows } = place;
-    const broken = this.checks.flatMap(({ name, holds }) => (holds(sent, rows) ? [] : [name]));
-    this.places.push(place);
-    this.states.push({ id, level, cluster: decode(this.space, sent, rows), broken });
+  private add(id: number, level: number, state: Place): void {
+    const { sent: sentMessages, rows } = state;
+    const violatedNames = this.checks.flatMap(({ name, holds }) =>
+      holds(sentMessages, rows) ? [] : [name],
+    );
+    this.places.push(state);
+    this.states.push({
+      id,
+      level,
+      cluster: decode(this.space, sentMessages, rows),
+      broken: violatedNames,
+    });
   }
 }

@@ -5,22 +5,24 @@ import { mutantNamed } from '../../model/mutants/mutants.js';
 import { synod } from '../../model/synod.js';
 import { explore } from './toy.js';
 
-const SLOW = process.env.PAXCHECK_SLOW !== undefined;
+const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 
-/** The number of sets of more than half of n acceptors, supersets of quorums included. */
-const majoritySets = (n: number): number =>
-  Array.from({ length: 2 ** n }, (_, set) => set.toString(2).replaceAll('0', '').length).filter(
-    (size) => 2 * size > n,
-  ).length;
+/** Counts the subsets of n acceptors that contain more than half of them. */
+const countMajoritySets = (acceptorCount: number): number =>
+  Array.from(
+    { length: 2 ** acceptorCount },
+    (_, set) => set.toString(2).replaceAll('0', '').length,
+  ).filter((size) => 2 * size > acceptorCount).length;
 
-const depthOf = (n: number, ballots: number): number => 1 + ballots * (2 * n + 2);
+const expectedDepth = (acceptorCount: number, ballots: number): number =>
+  1 + ballots * (2 * acceptorCount + 2);
 
-const counted = (n: number, ballots: number, values: number) => {
-  const { distinct, depth } = explore(synod(n, ballots, values), []);
+const exploredSize = (acceptorCount: number, ballots: number, values: number) => {
+  const { distinct, depth } = explore(synod(acceptorCount, ballots, values), []);
   return { distinct, depth };
 };
 
-describe('closed forms of the number of states, M majorities', () => {
+describe('closed-form state counts, with M majority sets', () => {
   it.each([
     [1, 1],
     [1, 3],
@@ -30,14 +32,15 @@ describe('closed forms of the number of states, M majorities', () => {
     [3, 3],
     [4, 2],
     [5, 1],
-  ])('one ballot: 1 + 2^N + V M 2^N (A=%i B=1 V=%i)', (n, values) => {
-    expect(counted(n, 1, values)).toEqual({
-      distinct: 1 + 2 ** n + values * majoritySets(n) * 2 ** n,
-      depth: depthOf(n, 1),
+  ])('one ballot: 1 + 2^N + V M 2^N (A=%i B=1 V=%i)', (acceptorCount, values) => {
+    expect(exploredSize(acceptorCount, 1, values)).toEqual({
+      distinct:
+        1 + 2 ** acceptorCount + values * countMajoritySets(acceptorCount) * 2 ** acceptorCount,
+      depth: expectedDepth(acceptorCount, 1),
     });
   });
 
-  const oneValue: readonly (readonly [n: number, ballots: number])[] = [
+  const oneValueBounds: readonly (readonly [acceptorCount: number, ballots: number])[] = [
     [1, 2],
     [1, 3],
     [1, 4],
@@ -45,24 +48,24 @@ describe('closed forms of the number of states, M majorities', () => {
     [2, 3],
     [3, 2],
   ];
-  it.each(oneValue.filter(([n]) => SLOW || n < 3))(
-    'one value: ballots do not touch each other, (1 + 2^N (1 + M))^B (A=%i B=%i V=1)',
-    (n, ballots) => {
-      expect(counted(n, ballots, 1)).toEqual({
-        distinct: (1 + 2 ** n * (1 + majoritySets(n))) ** ballots,
-        depth: depthOf(n, ballots),
+  it.each(oneValueBounds.filter(([acceptorCount]) => RUN_SLOW_TESTS || acceptorCount < 3))(
+    'one value: ballots are independent, giving (1 + 2^N (1 + M))^B (A=%i B=%i V=1)',
+    (acceptorCount, ballots) => {
+      expect(exploredSize(acceptorCount, ballots, 1)).toEqual({
+        distinct: (1 + 2 ** acceptorCount * (1 + countMajoritySets(acceptorCount))) ** ballots,
+        depth: expectedDepth(acceptorCount, ballots),
       });
     },
   );
 
   it('there are 1, 1, 4, 5, 16 majorities of 1 to 5 acceptors', () => {
-    expect([1, 2, 3, 4, 5].map(majoritySets)).toEqual([1, 1, 4, 5, 16]);
+    expect([1, 2, 3, 4, 5].map(countMajoritySets)).toEqual([1, 1, 4, 5, 16]);
   });
 });
 
-describe('the number of states and the depth as TLC counts them', () => {
-  const told: readonly (readonly [
-    n: number,
+describe('state counts and depths', () => {
+  const tlcResults: readonly (readonly [
+    acceptorCount: number,
     ballots: number,
     values: number,
     distinct: number,
@@ -75,18 +78,24 @@ describe('the number of states and the depth as TLC counts them', () => {
     [3, 2, 1, 1681, 17],
     [3, 2, 2, 3921, 17],
   ];
-  it.each(told.filter(([, , , distinct]) => SLOW || distinct < 2000))(
-    '(A=%i B=%i V=%i: %i states, depth %i)',
-    (n, ballots, values, distinct, depth) => {
-      expect(counted(n, ballots, values)).toEqual({ distinct, depth });
+  it.each(tlcResults.filter(([, , , distinct]) => RUN_SLOW_TESTS || distinct < 2000))(
+    'match TLC (A=%i B=%i V=%i: %i states, depth %i)',
+    (acceptorCount, ballots, values, distinct, depth) => {
+      expect(exploredSize(acceptorCount, ballots, values)).toEqual({ distinct, depth });
     },
   );
 });
 
-describe('the shortest run that breaks agreement, found by calling the model for everything [agreement]', () => {
+describe('shortest agreement violations in the reference implementation [agreement]', () => {
   const agreement = propertyNamed('Agreement')!;
-  const shortest = (id: string, n: number, ballots: number): number | undefined =>
-    explore(synodWith(mutantNamed(id)!, n, ballots, 2), [agreement]).shortest.get('Agreement');
+  const shortestViolation = (
+    id: string,
+    acceptorCount: number,
+    ballots: number,
+  ): number | undefined =>
+    explore(synodWith(mutantNamed(id)!, acceptorCount, ballots, 2), [agreement]).shortest.get(
+      'Agreement',
+    );
 
   it.each([
     ['P10', 1, 6],
@@ -99,29 +108,29 @@ describe('the shortest run that breaks agreement, found by calling the model for
     ['D2', 2, 9],
     ['A21', 2, 10],
     ['A12', 3, 10],
-  ])('%s (A=1 B=%i V=2): %i actions', (id, ballots, length) => {
-    expect(shortest(id, 1, ballots)).toBe(length);
+  ])('%s violates agreement (A=1 B=%i V=2) after %i actions', (id, ballots, length) => {
+    expect(shortestViolation(id, 1, ballots)).toBe(length);
   });
 
-  it('quorums that do not meet: 8 actions (A=2 B=2 V=2) [quorums-intersect]', () => {
-    expect(shortest('Q3', 2, 2)).toBe(8);
+  it('disjoint quorums violate agreement after 8 actions (A=2 B=2 V=2) [quorums-intersect]', () => {
+    expect(shortestViolation('Q3', 2, 2)).toBe(8);
   });
 });
 
-describe('every property', () => {
-  it('holds of the reference, and a value can be chosen, in four actions with one acceptor (A=1 B=2 V=2)', () => {
+describe('the reference protocol', () => {
+  it('satisfies every invariant and can choose a value in four actions (A=1 B=2 V=2)', () => {
     expect([...explore(synod(1, 2, 2)).shortest]).toEqual([['CanChoose', 4]]);
   });
 
-  it('states may be counted up to a renaming: the class of a state is what the caller says (A=2 B=2 V=2)', () => {
-    const upToOrder = explore(synod(2, 2, 2), [], ({ prepares, accepts, acceptors }) =>
+  it('has fewer states when the caller supplies a symmetry key (A=2 B=2 V=2)', () => {
+    const withSymmetry = explore(synod(2, 2, 2), [], ({ prepares, accepts, acceptors }) =>
       JSON.stringify([
         prepares,
         accepts,
         acceptors.map((acceptor) => JSON.stringify(acceptor)).sort(),
       ]),
     );
-    expect(upToOrder.distinct).toBeLessThan(145);
-    expect(upToOrder.depth).toBe(13);
+    expect(withSymmetry.distinct).toBeLessThan(145);
+    expect(withSymmetry.depth).toBe(13);
   });
 });

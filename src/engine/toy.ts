@@ -1,4 +1,7 @@
-/** Synod as any other protocol: the model is called for everything, and nothing is optimised. The packed engine is tested against it. */
+/**
+ * The reference implementation that the packed engine is tested against. It wraps a Paxos model as
+ * a generic protocol and calls the model for every step, without any optimisation.
+ */
 import type { Property } from '../../model/properties/properties.js';
 import { propertiesOf } from '../../model/properties/invariants.js';
 import type { Claim, Protocol } from '../../model/protocol.js';
@@ -11,11 +14,11 @@ export interface ToyResult extends Pick<
   ProtocolExploration<Cluster, Action>,
   'distinct' | 'depth' | 'transitions'
 > {
-  /** Actions in the shortest run that breaks the property; for a possibility, in the shortest run that shows it. */
+  /** By property name, the length of a shortest counterexample or, for a possibility, witness. */
   readonly shortest: ReadonlyMap<string, number>;
 }
 
-const claimOf = (protocol: Synod, property: Property): Claim<Cluster, Action> =>
+const toGenericProperty = (protocol: Synod, property: Property): Claim<Cluster, Action> =>
   property.kind === 'step'
     ? {
         name: property.name,
@@ -34,21 +37,24 @@ export const synodProtocol = (
 ): Protocol<Cluster, Action> => ({
   initial: initialCluster(protocol),
   next: (cluster) => successors(protocol, cluster),
-  properties: properties.map((property) => claimOf(protocol, property)),
+  properties: properties.map((property) => toGenericProperty(protocol, property)),
 });
 
-/** Explores everything. `canonical` names the class of a state; by default each state is its own. */
+/**
+ * Explores the whole state space. States with the same `stateKeyOf` result count as one; by default
+ * all states are distinct.
+ */
 export function explore(
   protocol: Synod,
   properties: readonly Property[] = propertiesOf(protocol),
-  canonical: (cluster: Cluster) => string = JSON.stringify,
+  stateKeyOf: (cluster: Cluster) => string = JSON.stringify,
 ): ToyResult {
   const {
     distinct,
     depth,
     transitions,
     properties: results,
-  } = exploreClasses(synodProtocol(protocol, properties), canonical, Infinity);
+  } = exploreClasses(synodProtocol(protocol, properties), stateKeyOf, Infinity);
   return {
     distinct,
     depth,

@@ -1,23 +1,25 @@
-/** What random runs are asked for, and what they come back with: on the tables (random-walk.ts), or in the model (model-walk.ts). */
+/** The options and raw result shared by both random walkers: random-walk.ts and model-walk.ts. */
 import type { Property } from '../../model/properties/properties.js';
 import type { Action } from '../../model/synod.js';
 import type { Limit } from './bfs/search.js';
 
 export interface WalkOptions {
   readonly runs: number;
-  /** Actions in a run at most; only such as change the state are taken. */
+  /** The maximum number of actions per walk. Only state-changing actions are taken. */
   readonly depth: number;
-  /** 0 to 2^32 - 1. Run k of a seed is always the same, however many runs are asked for. */
+  /** A seed from 0 to 2^32 - 1. Walk k of a seed is the same however many walks are requested. */
   readonly seed: number;
-  /** What to look at besides Agreement and Validity. Default: everything. */
+  /** The properties to check besides Agreement and Validity. Default: all. */
   readonly properties?: readonly Property[];
-  /** Go on after Agreement or Validity is broken. Default: false. */
+  /** Whether to continue after Agreement or Validity is violated. Default: false. */
   readonly exhaust?: boolean;
-  /** States that are counted exactly; default: two million on the tables. */
+  /**
+   * The maximum number of distinct states to count. Default: 2,000,000, or 50,000 in model-walk.ts.
+   */
   readonly maxDistinct?: number;
-  /** Asked now and then; says why to end, if so. */
+  /** Polled periodically. Returns the reason to stop, or null to continue. */
   readonly interrupted?: () => Limit | null;
-  /** Told now and then. */
+  /** Called periodically with the totals so far. */
   readonly progress?: (progress: {
     readonly walks: number;
     readonly steps: number;
@@ -26,17 +28,17 @@ export interface WalkOptions {
 }
 
 export interface Walked {
-  /** Runs made, the last one perhaps not to its end. */
+  /** The number of walks started. The last one may have been cut short. */
   readonly walks: number;
   readonly steps: number;
-  /** Actions in the longest run. */
+  /** The number of actions in the longest walk. */
   readonly longest: number;
-  /** Different states seen; if not exact, at least so many. */
+  /** The number of distinct states visited. It is a lower bound unless `exact` is true. */
   readonly distinct: { readonly count: number; readonly exact: boolean };
   readonly limit: Limit | null;
-  /** How often each action that can change a state was taken. */
+  /** How often each state-changing action was taken. */
   readonly taken: ReadonlyMap<Action, number>;
-  /** The first run that breaks each, or shows it to be possible. */
+  /** For each property, the first walk that violates it or, for a possibility, reaches it. */
   readonly found: ReadonlyMap<
     Property,
     { readonly walk: number; readonly actions: readonly Action[] }

@@ -1,19 +1,19 @@
 /**
- * States in the order in which they are found and expanded, level by level, one after the other in memory. Levels that
- * were expanded are let go, or kept: then they are what the way back to the first state is looked for in.
+ * The breadth-first queue: packed states stored contiguously, level by level. Expanded levels are
+ * either freed or retained for counterexample reconstruction.
  */
 import type { Allocate } from './visited.js';
 import { StateTable } from './visited.js';
 
-const SMALLEST = 1 << 8;
-const LARGEST = 1 << 16;
+const MIN_CHUNK_STATES = 1 << 8;
+const MAX_CHUNK_STATES = 1 << 16;
 
 interface Level {
   readonly chunks: Uint32Array[];
   count: number;
 }
 
-/** What is needed to read the levels elsewhere. */
+/** The data needed to read the queue on another thread. */
 export interface LevelsImage {
   readonly words: number;
   readonly levels: readonly { readonly chunks: readonly Uint32Array[]; readonly count: number }[];
@@ -21,13 +21,13 @@ export interface LevelsImage {
 
 export class Levels {
   bytes = 0;
-  /** The level that is expanded is the last but one. */
+  /** The last level is being filled, and the one before it is being expanded. */
   private levels: Level[] = [{ chunks: [], count: 0 }];
-  /** Where the level that is expanded is read. */
+  /** The read position in the level that is being expanded. */
   private chunk = 0;
   private at = 0;
   private left = 0;
-  /** Room in the last chunk of the level that is written. */
+  /** The number of states that still fit into the last chunk of the level being filled. */
   private room = 0;
 
   constructor(
@@ -36,8 +36,8 @@ export class Levels {
     private readonly allocate: Allocate = (bytes) => new ArrayBuffer(bytes),
   ) {}
 
-  static of({ words, levels }: LevelsImage, keeps: boolean): Levels {
-    const result = new Levels(words, keeps);
+  static of({ words, levels }: LevelsImage, retainsLevels: boolean): Levels {
+    const result = new Levels(words, retainsLevels);
     result.levels = levels.map(({ chunks, count }) => ({ chunks: [...chunks], count }));
     return result;
   }
@@ -46,38 +46,42 @@ export class Levels {
     return { words: this.words, levels: this.levels };
   }
 
-  /** States of the level that is expanded which were not taken yet. */
+  /** The number of states in the current level that have not been dequeued. */
   get open(): number {
     return this.left;
   }
 
-  /** States of the level that is found. */
+  /** The number of states queued for the next level. */
   get waiting(): number {
     return this.levels[this.levels.length - 1]!.count;
   }
 
-  push(keys: Uint32Array, from: number): void {
+  push(keys: Uint32Array, sourceOffset: number): void {
     const level = this.levels[this.levels.length - 1]!;
     if (this.room === 0) this.add(level);
     const chunk = level.chunks[level.chunks.length - 1]!;
-    const to = chunk.length - this.room * this.words;
-    for (let word = 0; word < this.words; word++) chunk[to + word] = keys[from + word]!;
+    const targetOffset = chunk.length - this.room * this.words;
+    for (let word = 0; word < this.words; word++)
+      chunk[targetOffset + word] = keys[sourceOffset + word]!;
     this.room--;
     level.count++;
   }
 
   private add(level: Level): void {
-    const last = level.chunks[level.chunks.length - 1];
-    this.room = last === undefined ? SMALLEST : Math.min(LARGEST, (last.length / this.words) * 2);
+    const lastChunk = level.chunks[level.chunks.length - 1];
+    this.room =
+      lastChunk === undefined
+        ? MIN_CHUNK_STATES
+        : Math.min(MAX_CHUNK_STATES, (lastChunk.length / this.words) * 2);
     level.chunks.push(new Uint32Array(this.allocate(this.room * this.words * 4)));
     this.bytes += this.room * this.words * 4;
   }
 
-  /** What was found is expanded from now on. */
+  /** Starts expanding the level that was being filled. */
   next(): void {
-    const before = this.levels[this.levels.length - 2];
-    if (before !== undefined && !this.keeps)
-      before.chunks.forEach((_, index) => this.letGo(before, index));
+    const expandedLevel = this.levels[this.levels.length - 2];
+    if (expandedLevel !== undefined && !this.keeps)
+      expandedLevel.chunks.forEach((_, index) => this.letGo(expandedLevel, index));
     this.left = this.waiting;
     [this.chunk, this.at, this.room] = [0, 0, 0];
     this.levels.push({ chunks: [], count: 0 });
@@ -85,17 +89,17 @@ export class Levels {
 
   private letGo(level: Level, index: number): void {
     this.bytes -= level.chunks[index]!.byteLength;
-    level.chunks[index] = EMPTY;
+    level.chunks[index] = EMPTY_CHUNK;
   }
 
-  /** Takes at most `most` states, which lie one after the other from state `from` of the chunk on. */
-  take(most: number): {
+  /** Dequeues up to `maxCount` consecutive states, which start at state index `from` of `chunk`. */
+  take(maxCount: number): {
     readonly chunk: Uint32Array;
     readonly from: number;
     readonly count: number;
   } {
     const level = this.levels[this.levels.length - 2];
-    if (level === undefined || this.left === 0) return { chunk: EMPTY, from: 0, count: 0 };
+    if (level === undefined || this.left === 0) return { chunk: EMPTY_CHUNK, from: 0, count: 0 };
     if (this.at * this.words === level.chunks[this.chunk]!.length) {
       if (!this.keeps) this.letGo(level, this.chunk);
       this.chunk++;
@@ -103,34 +107,39 @@ export class Levels {
     }
     const chunk = level.chunks[this.chunk]!;
     const from = this.at;
-    const count = Math.min(most, this.left, chunk.length / this.words - from);
+    const count = Math.min(maxCount, this.left, chunk.length / this.words - from);
     this.at += count;
     this.left -= count;
     return { chunk, from, count };
   }
 
-  /** Calls back with every state that was kept, and its level. */
-  forEach(visit: (keys: Uint32Array, at: number, level: number) => void): void {
+  /** Calls `visit` with every retained state and its level. */
+  forEach(visit: (keys: Uint32Array, offset: number, level: number) => void): void {
     for (const index of this.levels.keys())
-      this.forEachOf(index, (keys, at) => visit(keys, at, index));
+      this.forEachOf(index, (keys, offset) => visit(keys, offset, index));
   }
 
-  /** Calls back with every state of a level. */
-  forEachOf(index: number, visit: (keys: Uint32Array, at: number) => void): void {
+  /** Calls `visit` with every state of one level. */
+  forEachOf(index: number, visit: (keys: Uint32Array, offset: number) => void): void {
     const { chunks, count } = this.levels[index] ?? { chunks: [], count: 0 };
-    let left = count;
+    let remaining = count;
     for (const chunk of chunks) {
-      for (let at = 0; at < chunk.length && left > 0; at += this.words, left--) visit(chunk, at);
+      for (
+        let offset = 0;
+        offset < chunk.length && remaining > 0;
+        offset += this.words, remaining--
+      )
+        visit(chunk, offset);
     }
   }
 }
 
-const EMPTY = new Uint32Array(0);
+const EMPTY_CHUNK = new Uint32Array(0);
 
-/** Those of these states that were found in this level: what the way back to the first state asks. */
+/** Returns those of `keys` that were found in `level`. Counterexample reconstruction uses it. */
 export type Among = (keys: readonly Uint32Array[], level: number) => Uint32Array[];
 
-/** Those of these states that were found in this level, by what a part has kept. */
+/** Returns those of `keys` that one partition found in `level`. */
 export function statesAmong(
   table: StateTable,
   levels: Levels,
@@ -138,12 +147,13 @@ export function statesAmong(
   level: number,
 ): Uint32Array[] {
   if (!levels.keeps) return keys.filter((key) => table.tagOf(key) === level + 1);
-  const wanted = new StateTable(table.words, false);
-  const fresh = new Int32Array(1);
-  for (const key of keys) wanted.addAll(key, 1, 1, fresh);
-  const found: Uint32Array[] = [];
-  levels.forEachOf(level, (states, at) => {
-    if (wanted.tagOf(states, at) !== 0) found.push(states.slice(at, at + table.words));
+  const keySet = new StateTable(table.words, false);
+  const newIndices = new Int32Array(1);
+  for (const key of keys) keySet.addAll(key, 1, 1, newIndices);
+  const matches: Uint32Array[] = [];
+  levels.forEachOf(level, (states, offset) => {
+    if (keySet.tagOf(states, offset) !== 0)
+      matches.push(states.slice(offset, offset + table.words));
   });
-  return found;
+  return matches;
 }

@@ -1,35 +1,40 @@
 /**
- * A memory of late successors. More than half of all successors were made a moment ago by a neighbour: to find them here
- * costs a look into the fastest cache, in the table it would cost a miss. It may forget; it never invents.
+ * A small direct-mapped cache of recent successors, with 2^12 slots. More than half of all
+ * successors were just generated from a neighbouring state. Finding them here costs an L1 cache
+ * access instead of a miss in the visited set. It has false negatives but no false positives.
  */
 
-const BITS = 12;
+const INDEX_BITS = 12;
 
 export class Recent {
   private readonly states: Uint32Array;
 
   constructor(private readonly words: number) {
-    this.states = new Uint32Array(words << BITS);
+    this.states = new Uint32Array(words << INDEX_BITS);
   }
 
-  /** True if the state at `at` is remembered; from now on it is. Word 0 of a state is never zero. */
-  has(keys: Uint32Array, at: number): boolean {
+  /**
+   * Returns whether the state at `offset` was cached, and caches it. Word 0 of a state is never
+   * zero, so an empty slot never matches.
+   */
+  has(keys: Uint32Array, offset: number): boolean {
     const { states, words } = this;
-    const first = keys[at]!;
-    const second = keys[at + 1]!;
+    const firstWord = keys[offset]!;
+    const secondWord = keys[offset + 1]!;
     const slot =
-      (Math.imul(first ^ Math.imul(second, 0x9e3779b1), 0x85ebca6b) >>> (32 - BITS)) * words;
+      (Math.imul(firstWord ^ Math.imul(secondWord, 0x9e3779b1), 0x85ebca6b) >>> (32 - INDEX_BITS)) *
+      words;
     if (words === 2) {
-      if (states[slot] === first && states[slot + 1] === second) return true;
-      states[slot] = first;
-      states[slot + 1] = second;
+      if (states[slot] === firstWord && states[slot + 1] === secondWord) return true;
+      states[slot] = firstWord;
+      states[slot + 1] = secondWord;
       return false;
     }
-    let same = true;
+    let isMatch = true;
     for (let word = 0; word < words; word++) {
-      same &&= states[slot + word] === keys[at + word];
-      states[slot + word] = keys[at + word]!;
+      isMatch &&= states[slot + word] === keys[offset + word];
+      states[slot + word] = keys[offset + word]!;
     }
-    return same;
+    return isMatch;
   }
 }

@@ -1,49 +1,55 @@
 /**
- * How the parts of a search keep in step. They work in rounds; at the end of each they meet, and then know the same:
- * how much is open, how much was found, whether somebody wants to stop. So they all take the same decision next.
+ * Synchronization between the partitions of a search. They work in rounds and exchange their
+ * statuses at a barrier after each round. All partitions then have the same information, so they
+ * all take the same next decision.
  */
 
-/** What a part tells the others at the end of a round. */
+/** The status that a partition publishes at the end of a round. */
 export interface Standing {
-  /** States of this level not expanded yet, or on their way to another part. */
+  /** The number of states of this level that are unexpanded or in transit to another partition. */
   readonly open: number;
-  /** States of the next level. */
+  /** The number of states queued for the next level. */
   readonly waiting: number;
   readonly stored: number;
   readonly bytes: number;
-  /** Why it cannot go on: a number that the search knows, 0 if it can. */
+  /** The reason to stop, as a 1-based index into `LIMITS` in search.ts, or 0 to continue. */
   readonly stop: number;
-  /** Wishes to save the states when the level ends. */
+  /** Whether the partition requests a checkpoint at the end of the level. */
   readonly save: boolean;
-  /** For each property found in this level, by number, the largest state. */
+  /** By property index, the largest state of this level that produced a finding. */
   readonly found: ReadonlyMap<number, Uint32Array>;
 }
 
 export interface Crew {
-  /** States wait to be handed over: more of them would only pile up. */
+  /**
+   * True if outgoing states are backlogged, so that expanding more would only add to the backlog.
+   */
   readonly isBehind?: boolean;
   readonly parts: number;
   readonly id: number;
-  /** Takes in what the others have sent. */
-  collect(receive: (keys: Uint32Array, at: number) => void): void;
-  /** Tells the standing; true if everybody has, and `all` may be asked; false if it is to be called again. */
-  meet(standing: Standing): boolean;
-  /** The standings of everybody in this round. */
+  /** Passes the states that other partitions have posted to `receive`. */
+  collect(receive: (keys: Uint32Array, offset: number) => void): void;
+  /**
+   * Publishes the status. Returns true once all partitions have arrived and `statuses` may be
+   * called; otherwise the caller must call it again.
+   */
+  meet(status: Standing): boolean;
+  /** Returns every partition's status for the round that just ended. */
   all(): readonly Standing[];
 }
 
-/** A search that has one part. */
+/** The group of a single-threaded search, which has one partition. */
 export class Alone implements Crew {
   readonly parts = 1;
   readonly id = 0;
   private standing: readonly Standing[] = [];
 
   collect(): void {
-    // Nobody sends anything.
+    // A single partition never receives states.
   }
 
-  meet(standing: Standing): boolean {
-    this.standing = [standing];
+  meet(status: Standing): boolean {
+    this.standing = [status];
     return true;
   }
 

@@ -9,16 +9,17 @@ import { synod } from '../../../model/synod.js';
 import { explore } from '../engine.js';
 import { renameAcceptor } from '../space/rename.js';
 import { permutations } from '../space/symmetry.js';
-import { explore as exploreToy } from '../toy.js';
+import { explore as exploreReference } from '../toy.js';
 
-const NONE = { properties: [], symmetry: 'none', exhaust: true } as const;
-const FULL = { properties: [], symmetry: 'full', exhaust: true } as const;
+const NO_SYMMETRY = { properties: [], symmetry: 'none', exhaust: true } as const;
+const FULL_SYMMETRY = { properties: [], symmetry: 'full', exhaust: true } as const;
 
-/** M of the closed forms: how many sets of acceptors are a majority. */
-const majoritiesOf = (n: number): number =>
-  Array.from({ length: 1 << n }, (_, set) => set.toString(2).replaceAll('0', '').length).filter(
-    (size) => size * 2 > n,
-  ).length;
+/** Counts the majority sets of n acceptors: M in the closed forms. */
+const countMajoritySets = (acceptorCount: number): number =>
+  Array.from(
+    { length: 1 << acceptorCount },
+    (_, set) => set.toString(2).replaceAll('0', '').length,
+  ).filter((size) => size * 2 > acceptorCount).length;
 
 describe('packed search: distinct states and depth', () => {
   it.each([
@@ -37,9 +38,9 @@ describe('packed search: distinct states and depth', () => {
     [4, 2, 2, 20609, 21],
     [5, 2, 1, 297025, 25],
   ])(
-    'are as TLC counts them (A=%i B=%i V=%i): %i states, depth %i',
+    'match TLC (A=%i B=%i V=%i): %i states, depth %i',
     (acceptors, ballots, values, distinct, depth) => {
-      const result = explore(synod(acceptors, ballots, values), NONE);
+      const result = explore(synod(acceptors, ballots, values), NO_SYMMETRY);
       expect({ distinct: result.distinct, depth: result.depth, complete: result.complete }).toEqual(
         { distinct, depth, complete: true },
       );
@@ -47,16 +48,18 @@ describe('packed search: distinct states and depth', () => {
   );
 
   it('follow the closed form 1 + 2^N + V M 2^N for one ballot (N <= 5, V <= 4)', () => {
-    for (const n of [1, 2, 3, 4, 5]) {
-      for (const v of [1, 2, 3, 4])
-        expect(explore(synod(n, 1, v), NONE).distinct).toBe(
-          1 + 2 ** n + v * majoritiesOf(n) * 2 ** n,
+    for (const acceptorCount of [1, 2, 3, 4, 5]) {
+      for (const valueCount of [1, 2, 3, 4])
+        expect(explore(synod(acceptorCount, 1, valueCount), NO_SYMMETRY).distinct).toBe(
+          1 +
+            2 ** acceptorCount +
+            valueCount * countMajoritySets(acceptorCount) * 2 ** acceptorCount,
         );
     }
   });
 
   it('follow the closed form (1 + 2^N (1 + M))^B and depth 1 + B (2N + 2) for one value', () => {
-    for (const [n, b] of [
+    for (const [acceptorCount, ballotCount] of [
       [1, 1],
       [1, 3],
       [1, 4],
@@ -65,9 +68,11 @@ describe('packed search: distinct states and depth', () => {
       [3, 2],
       [4, 2],
     ] as const) {
-      const result = explore(synod(n, b, 1), NONE);
-      expect(result.distinct).toBe((1 + 2 ** n * (1 + majoritiesOf(n))) ** b);
-      expect(result.depth).toBe(1 + b * (2 * n + 2));
+      const result = explore(synod(acceptorCount, ballotCount, 1), NO_SYMMETRY);
+      expect(result.distinct).toBe(
+        (1 + 2 ** acceptorCount * (1 + countMajoritySets(acceptorCount))) ** ballotCount,
+      );
+      expect(result.depth).toBe(1 + ballotCount * (2 * acceptorCount + 2));
     }
   });
 
@@ -78,145 +83,165 @@ describe('packed search: distinct states and depth', () => {
     [3, 4, 2, 710709],
     [4, 3, 2, 57436],
     [5, 2, 2, 5811],
-  ])('up to symmetry (A=%i B=%i V=%i): %i states', (acceptors, ballots, values, distinct) => {
-    expect(explore(synod(acceptors, ballots, values), FULL).distinct).toBe(distinct);
-  });
+  ])(
+    'are reduced by symmetry (A=%i B=%i V=%i) to %i states',
+    (acceptors, ballots, values, distinct) => {
+      expect(explore(synod(acceptors, ballots, values), FULL_SYMMETRY).distinct).toBe(distinct);
+    },
+  );
 
   it('with flexible quorums (2 acceptors, 1 and 2, B=3 V=3): 36,953 states, depth 19', () => {
-    const { distinct, depth } = explore(synod(2, 3, 3, { quorums: flexible(2, 1, 2) }), NONE);
+    const { distinct, depth } = explore(
+      synod(2, 3, 3, { quorums: flexible(2, 1, 2) }),
+      NO_SYMMETRY,
+    );
     expect({ distinct, depth }).toEqual({ distinct: 36953, depth: 19 });
   });
 
   it('with a 2x2 grid (A=4 B=2 V=2): 39,937 states', () => {
-    expect(explore(synod(4, 2, 2, { quorums: grid(2, 2) }), NONE).distinct).toBe(39937);
+    expect(explore(synod(4, 2, 2, { quorums: grid(2, 2) }), NO_SYMMETRY).distinct).toBe(39937);
   });
 
   it.each([
     ['H1', 3, 3, 495161],
     ['H6', 3, 3, 372969],
-  ])('of variant %s (A=%i B=%i V=2): %i states', (id, acceptors, ballots, distinct) => {
-    expect(explore(synodWith(mutantNamed(id)!, acceptors, ballots, 2), NONE).distinct).toBe(
+  ])('variant %s (A=%i B=%i V=2) has %i states', (id, acceptors, ballots, distinct) => {
+    expect(explore(synodWith(mutantNamed(id)!, acceptors, ballots, 2), NO_SYMMETRY).distinct).toBe(
       distinct,
     );
   });
 });
 
-/** The least image under all renamings: slow, and obviously right. */
-function leastImage(protocol: Synod): (cluster: Cluster) => string {
+/** Returns a brute-force symmetry key: the smallest image of a state under all permutations. */
+function bruteForceSymmetryKey(protocol: Synod): (cluster: Cluster) => string {
   const acceptorOrders = permutations(protocol.machines.length);
   const valueOrders = permutations(protocol.values);
   return (cluster) => {
-    const images = valueOrders.flatMap((to) => {
+    const images = valueOrders.flatMap((permutation) => {
       const accepts = cluster.accepts
-        .map((vote) => ({ ballot: vote.ballot, value: to[vote.value]! }))
-        .sort((one, other) => one.ballot - other.ballot || one.value - other.value);
-      const renamed = cluster.acceptors.map((acceptor) => renameAcceptor(acceptor, to));
+        .map((vote) => ({ ballot: vote.ballot, value: permutation[vote.value]! }))
+        .sort((left, right) => left.ballot - right.ballot || left.value - right.value);
+      const renamedAcceptors = cluster.acceptors.map((acceptor) =>
+        renameAcceptor(acceptor, permutation),
+      );
       return acceptorOrders.map((order) =>
         JSON.stringify({
           prepares: cluster.prepares,
           accepts,
-          acceptors: order.map((a) => renamed[a]),
+          acceptors: order.map((acceptor) => renamedAcceptors[acceptor]),
         }),
       );
     });
-    return images.reduce((least, image) => (image < least ? image : least));
+    return images.reduce((smallest, image) => (image < smallest ? image : smallest));
   };
 }
 
-describe('packed search equals the toy', () => {
-  // These reach so many states that the toy would take minutes with two acceptors, and a second for each of the others.
-  const large = new Set([
+describe('the packed search agrees with the reference implementation', () => {
+  // These mutants get one acceptor. With two, the reference implementation takes minutes for the
+  // first three and a second for each of the others.
+  const largeMutantIds = new Set([
     'A5',
     'A13',
     'D4',
     ...(process.env.PAXCHECK_SLOW ? [] : ['D3', 'A21', 'A2', 'P9', 'P10', 'P11', 'H4', 'H6']),
   ]);
-  const small = MUTANTS.filter((_, at) => process.env.PAXCHECK_SLOW !== undefined || at % 2 === 0)
-    .map((mutant) => ({ id: mutant.id, acceptors: large.has(mutant.id) ? 1 : 2 }))
+  const smallCases = MUTANTS.filter(
+    (_, index) => process.env.PAXCHECK_SLOW !== undefined || index % 2 === 0,
+  )
+    .map((mutant) => ({ id: mutant.id, acceptors: largeMutantIds.has(mutant.id) ? 1 : 2 }))
     .map((row) => ({ ...row, protocol: synodWith(mutantNamed(row.id)!, row.acceptors, 2, 2) }));
 
-  function expectTheSame(protocol: Synod): void {
-    const toy = exploreToy(protocol);
-    const packed = explore(protocol, { symmetry: 'none', exhaust: true });
+  function expectMatchesReference(protocol: Synod): void {
+    const referenceResult = exploreReference(protocol);
+    const engineResult = explore(protocol, { symmetry: 'none', exhaust: true });
     expect({
-      distinct: packed.distinct,
-      depth: packed.depth,
-      transitions: packed.transitions,
-    }).toEqual({ distinct: toy.distinct, depth: toy.depth, transitions: toy.transitions });
-    for (const { name, kind, holds, run } of packed.properties) {
+      distinct: engineResult.distinct,
+      depth: engineResult.depth,
+      transitions: engineResult.transitions,
+    }).toEqual({
+      distinct: referenceResult.distinct,
+      depth: referenceResult.depth,
+      transitions: referenceResult.transitions,
+    });
+    for (const { name, kind, holds, run } of engineResult.properties) {
       if (kind === 'possibility')
-        expect({ name, holds }).toEqual({ name, holds: toy.shortest.has(name) });
+        expect({ name, holds }).toEqual({ name, holds: referenceResult.shortest.has(name) });
       else
         expect({ name, length: run?.transitions.length }).toEqual({
           name,
-          length: toy.shortest.get(name),
+          length: referenceResult.shortest.get(name),
         });
     }
   }
 
-  it.each(small)(
-    '$id (A=$acceptors B=2 V=2): states, depth, transitions, and the shortest break of every property',
+  it.each(smallCases)(
+    '$id (A=$acceptors B=2 V=2): same states, depth, transitions and counterexample lengths',
     ({ protocol }) => {
-      expectTheSame(protocol);
+      expectMatchesReference(protocol);
     },
   );
 
-  // Some vote for a value that nobody could propose.
+  // With one value, some mutants vote for a value outside the bounds.
   it.each(
     MUTANTS.map(({ id }) => id).filter(
-      (_, at) => process.env.PAXCHECK_SLOW !== undefined || at % 2 === 1,
+      (_, index) => process.env.PAXCHECK_SLOW !== undefined || index % 2 === 1,
     ),
-  )('%s (A=1 B=2 V=1)', (id) => {
-    expectTheSame(synodWith(mutantNamed(id)!, 1, 2, 1));
+  )('%s gives the same results with one value (A=1 B=2 V=1)', (id) => {
+    expectMatchesReference(synodWith(mutantNamed(id)!, 1, 2, 1));
   });
 
   it.each(
     process.env.PAXCHECK_SLOW
       ? ['A1', 'A7', 'A25', 'D2', 'P4', 'P10', 'P11', 'L6', 'Q1', 'H3']
       : ['A1', 'A7', 'P4', 'L6', 'Q1'],
-  )('%s (A=2 B=2 V=2, least image): states up to renaming', (id) => {
+  )('%s has as many symmetry classes as brute force finds (A=2 B=2 V=2)', (id) => {
     const protocol = synodWith(mutantNamed(id)!, 2, 2, 2);
-    const toy = exploreToy(protocol, PROPERTIES, leastImage(protocol));
-    const packed = explore(protocol, { symmetry: 'full', exhaust: true });
-    expect(packed.merged).toEqual({ acceptors: true, values: true });
-    expect({ distinct: packed.distinct, depth: packed.depth }).toEqual({
-      distinct: toy.distinct,
-      depth: toy.depth,
+    const referenceResult = exploreReference(protocol, PROPERTIES, bruteForceSymmetryKey(protocol));
+    const engineResult = explore(protocol, { symmetry: 'full', exhaust: true });
+    expect(engineResult.merged).toEqual({ acceptors: true, values: true });
+    expect({ distinct: engineResult.distinct, depth: engineResult.depth }).toEqual({
+      distinct: referenceResult.distinct,
+      depth: referenceResult.depth,
     });
   });
 
   it.runIf(process.env.PAXCHECK_SLOW)(
-    'the reference (A=3 B=2 V=2, least image): 443 states',
+    'the reference protocol has 443 symmetry classes by brute force (A=3 B=2 V=2)',
     () => {
       const protocol = synod(3, 2, 2);
-      expect(exploreToy(protocol, [], leastImage(protocol)).distinct).toBe(443);
+      expect(exploreReference(protocol, [], bruteForceSymmetryKey(protocol)).distinct).toBe(443);
     },
   );
 
-  it('A19 keeps its acceptors apart: they are not the same machine', () => {
+  it('A19 has no acceptor symmetry, because its acceptors run different machines', () => {
     const protocol = synodWith(mutantNamed('A19')!, 2, 2, 2);
-    const packed = explore(protocol, { symmetry: 'full', exhaust: true });
-    expect(packed.merged).toEqual({ acceptors: false, values: true });
-    expect(packed.distinct).toBe(explore(protocol, { symmetry: 'values', exhaust: true }).distinct);
+    const engineResult = explore(protocol, { symmetry: 'full', exhaust: true });
+    expect(engineResult.merged).toEqual({ acceptors: false, values: true });
+    expect(engineResult.distinct).toBe(
+      explore(protocol, { symmetry: 'values', exhaust: true }).distinct,
+    );
   });
 });
 
-describe('mutants break where the catalogue says', () => {
-  // One search for all that is known of a mutant within the same bounds. The largest are among the slow tests.
-  const slow = process.env.PAXCHECK_SLOW ? [] : ['L2', 'L4'];
-  const fits = KNOWN_LENGTHS.filter(
-    ({ id, ballots }) => !(['D6', ...slow].includes(id) && ballots === 4) && id !== 'H3',
+describe('mutants violate the properties that the catalogue lists', () => {
+  // One search covers all known lengths of a mutant at the same bounds. The largest cases are slow
+  // tests.
+  const slowMutantIds = process.env.PAXCHECK_SLOW ? [] : ['L2', 'L4'];
+  const feasibleRows = KNOWN_LENGTHS.filter(
+    ({ id, ballots }) => !(['D6', ...slowMutantIds].includes(id) && ballots === 4) && id !== 'H3',
   );
   const searches = [
     ...new Map(
-      fits.map((row) => [`${row.id} ${row.acceptors} ${row.ballots} ${row.values}`, row]),
+      feasibleRows.map((row) => [`${row.id} ${row.acceptors} ${row.ballots} ${row.values}`, row]),
     ).values(),
   ];
 
-  it.each(searches.filter((_, at) => process.env.PAXCHECK_SLOW !== undefined || at % 2 === 0))(
-    '$id (A=$acceptors B=$ballots V=$values): as long as is known',
+  it.each(
+    searches.filter((_, index) => process.env.PAXCHECK_SLOW !== undefined || index % 2 === 0),
+  )(
+    '$id (A=$acceptors B=$ballots V=$values) has the known counterexample lengths',
     ({ id, acceptors, ballots, values }) => {
-      const rows = fits.filter(
+      const rows = feasibleRows.filter(
         (row) =>
           row.id === id &&
           row.acceptors === acceptors &&
@@ -230,15 +255,18 @@ describe('mutants break where the catalogue says', () => {
         exhaust,
       });
       for (const { property = 'Agreement', length } of rows) {
-        const found = result.properties.find(({ name }) => name === property);
-        expect([property, found?.run?.transitions.length ?? null]).toEqual([property, length]);
-        if (length === null) expect(found?.holds).toBe(true);
+        const propertyResult = result.properties.find(({ name }) => name === property);
+        expect([property, propertyResult?.run?.transitions.length ?? null]).toEqual([
+          property,
+          length,
+        ]);
+        if (length === null) expect(propertyResult?.holds).toBe(true);
       }
     },
   );
 
   it.runIf(process.env.PAXCHECK_SLOW)(
-    'D6 (A=3 B=4 V=2, 12 million states up to renaming): SafeAt after 20, Agreement after 23',
+    'D6 violates SafeAt after 20 actions and Agreement after 23 (A=3 B=4 V=2, 12 million states)',
     () => {
       const { properties } = explore(synodWith(mutantNamed('D6')!, 3, 4, 2), {
         properties: [propertyNamed('SafeAt')!],
@@ -257,8 +285,8 @@ describe('mutants break where the catalogue says', () => {
   it.runIf(process.env.PAXCHECK_SLOW).each([
     ['H3', 3, 3, 3753729],
     ['H8', 3, 4, 2413745],
-  ])('of variant %s (A=%i B=%i V=2): %i states', (id, acceptors, ballots, distinct) => {
-    expect(explore(synodWith(mutantNamed(id)!, acceptors, ballots, 2), NONE).distinct).toBe(
+  ])('variant %s (A=%i B=%i V=2) has %i states', (id, acceptors, ballots, distinct) => {
+    expect(explore(synodWith(mutantNamed(id)!, acceptors, ballots, 2), NO_SYMMETRY).distinct).toBe(
       distinct,
     );
   });
@@ -270,30 +298,31 @@ describe('mutants break where the catalogue says', () => {
     [5, 2, 2, 701505, 25],
     [4, 3, 1, 912673, 31],
   ])(
-    'large bounds are as TLC and the closed forms count them (A=%i B=%i V=%i): %i states, depth %i',
+    'large bounds match TLC and the closed forms (A=%i B=%i V=%i): %i states, depth %i',
     (acceptors, ballots, values, distinct, depth) => {
-      const result = explore(synod(acceptors, ballots, values), NONE);
+      const result = explore(synod(acceptors, ballots, values), NO_SYMMETRY);
       expect({ distinct: result.distinct, depth: result.depth }).toEqual({ distinct, depth });
     },
   );
 
   it.runIf(process.env.PAXCHECK_SLOW)(
-    'a 2x2 grid (A=4 B=3 V=3): 11,279,393 states; A=5 B=3 V=2 up to renaming: 2,088,565',
+    'a 2x2 grid (A=4 B=3 V=3) has 11,279,393 states; A=5 B=3 V=2 has 2,088,565 up to symmetry',
     () => {
-      expect(explore(synod(4, 3, 3, { quorums: grid(2, 2) }), NONE).distinct).toBe(11279393);
-      expect(explore(synod(5, 3, 2), FULL).distinct).toBe(2088565);
+      expect(explore(synod(4, 3, 3, { quorums: grid(2, 2) }), NO_SYMMETRY).distinct).toBe(11279393);
+      expect(explore(synod(5, 3, 2), FULL_SYMMETRY).distinct).toBe(2088565);
     },
   );
 
-  // Counts by the hand-written C of src/tools/bench, which shares nothing with the engine.
+  // These counts come from the hand-written C checker in src/tools/bench, which shares no code with
+  // the engine.
   it.runIf(process.env.PAXCHECK_SLOW).each([
     [4, 4, 4856671],
     [3, 5, 29730227],
   ])(
-    'A=%i B=%i V=2 up to renaming: %i states, depth 41, at most 16 bytes a state',
+    'A=%i B=%i V=2 up to symmetry has %i states, depth 41, and takes at most 16 bytes per state',
     (acceptors, ballots, distinct) => {
       const result = explore(synod(acceptors, ballots, 2), {
-        ...FULL,
+        ...FULL_SYMMETRY,
         properties: [propertyNamed('Agreement')!],
       });
       expect({ distinct: result.distinct, depth: result.depth }).toEqual({ distinct, depth: 41 });
@@ -301,7 +330,7 @@ describe('mutants break where the catalogue says', () => {
     },
   );
 
-  it('every mutant that is said to break agreement has a length', () => {
+  it('every mutant listed as violating agreement has a known counterexample length', () => {
     const lengths = new Set(
       KNOWN_LENGTHS.filter(({ length, property }) => length !== null && property === undefined).map(
         ({ id }) => id,
@@ -332,8 +361,8 @@ describe('mutants break where the catalogue says', () => {
   });
 });
 
-describe('limits', () => {
-  it('a limit on states ends in inconclusive, and no property is said to hold', () => {
+describe('search limits', () => {
+  it('a state limit gives an inconclusive verdict, and no invariant is reported as holding', () => {
     const result = explore(synod(3, 3, 2), { maxStates: 1000 });
     expect(result.verdict).toBe('inconclusive');
     expect(result.complete).toBe(false);
@@ -343,13 +372,13 @@ describe('limits', () => {
     expect(result.exploredLength).toBeGreaterThan(0);
   });
 
-  it('bounds that do not fit are refused by name', () => {
+  it('bounds that are too large throw a LimitError with code BOUNDS_TOO_LARGE', () => {
     expect(() => explore(synod(3, 9, 4))).toThrow(
       expect.objectContaining({ name: 'LimitError', code: 'BOUNDS_TOO_LARGE' }),
     );
   });
 
-  it('a broken agreement that was found stays unsafe although a limit ends the search', () => {
+  it('an agreement violation stays unsafe when a limit ends the search', () => {
     const result = explore(synodWith(mutantNamed('P9')!, 3, 2, 2), {
       maxStates: 5000,
       exhaust: true,

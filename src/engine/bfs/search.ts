@@ -1,8 +1,11 @@
 /**
- * Breadth-first search over packed states, level by level: a level is finished before it is said what was found in it,
- * so that counts and findings do not depend on the number of threads or on the order of states. No parents are kept; a
- * shortest run is found again from the levels that were kept (see way-back.ts). `search.test.ts` holds counts, depth and the
- * length of every violation against the toy.
+ * Level-synchronous breadth-first search over packed states.
+ *
+ * Findings are reported only once their level is finished, so counts and findings do not depend on
+ * the number of threads or the order of states. No parent pointers are stored;
+ * counterexample/reconstruct.ts rebuilds a shortest run from the level of each state. Time is
+ * linear in the number of transitions, and memory in the number of states. search.test.ts compares
+ * counts, depth and counterexample lengths with the reference implementation.
  */
 import type { Property } from '../../../model/properties/properties.js';
 import type { Action } from '../../../model/synod.js';
@@ -16,49 +19,49 @@ import { keyOf } from '../space/space.js';
 import { Watch, isAfter } from '../invariants/watch.js';
 import type { Among } from './levels.js';
 
-/** Where a property was first seen to fail; for a possibility, first seen to hold. */
+/** The state in which an invariant was first violated, or a possibility first held. */
 export interface Finding {
   readonly property: string;
-  /** Actions from the first state to the finding. */
+  /** The number of actions from the start state to the finding. */
   readonly length: number;
-  /** The words of the state; for a step invariant, of the state before the step. */
+  /** The packed state. For a step invariant, it is the state before the step. */
   readonly key: Uint32Array;
 }
 
-/** Why a search ended before it had seen everything. */
+/** The reason why a search ended before it had explored every state. */
 export type Limit = 'states' | 'memory' | 'time' | 'interrupt' | 'levels';
 const LIMITS: readonly Limit[] = ['states', 'memory', 'time', 'interrupt', 'levels'];
 
 export interface SearchLimits {
   readonly maxStates?: number;
-  /** Bytes for states, all parts together. */
+  /** The memory limit for states, summed over all partitions. */
   readonly maxBytes?: number;
-  /** Asked in every round; says why to end, if so. */
+  /** Polled in every round. Returns the reason to stop, or null to continue. */
   readonly interrupted?: () => Limit | null;
-  /** Told in every round. */
+  /** Called in every round with the totals so far. */
   readonly progress?: (progress: Progress) => void;
 }
 
 export interface Progress {
   readonly states: number;
   readonly bytes: number;
-  /** Of a search. Every run of so many actions was explored. */
+  /** Search only: every run of at most this many actions has been explored. */
   readonly length?: number;
-  /** Of a search: states that wait to be expanded, in this level and in the next. */
+  /** Search only: the number of unexpanded states in this level and the next. */
   readonly queue?: number;
-  /** Of a sweep: part of all possible states that it is through with, from 0 to 1. */
+  /** Sweep and count only: the estimated fraction of the work that is done, from 0 to 1. */
   readonly done?: number;
 }
 
 export interface SearchGoal {
   readonly properties: readonly Property[];
-  /** The search ends with the level in which one of these was found. */
+  /** Returns whether a finding for this property ends the search after the current level. */
   readonly stopAt?: (property: string) => boolean;
 }
 
 export type ActionCounts = Record<Exclude<Action['kind'], 'learn'>, number> & { learn?: number };
 
-/** What one part counted. */
+/** One partition's step counts per input, and its histogram of out-degrees. */
 export interface Tally {
   readonly counts: Float64Array;
   readonly degrees: Float64Array;
@@ -66,38 +69,38 @@ export interface Tally {
 
 export interface SearchResult {
   readonly distinct: number;
-  /** New states in each level. */
+  /** The number of new states in each level. */
   readonly levels: readonly number[];
   readonly findings: readonly Finding[];
-  /** True if everything was seen. */
+  /** True if every reachable state was explored. */
   readonly complete: boolean;
   readonly limit: Limit | null;
   /** All runs of at most this many actions were explored. */
   readonly exploredLength: number;
-  /** States that were found but not expanded when the search ended. */
+  /** The number of states that were found but not expanded when the search ended. */
   readonly frontier: number;
   readonly bytes: number;
 }
 
-/** What came of a search, or of a sweep. */
+/** The raw outcome of a search, sweep or count. */
 export interface Explored {
   readonly result: SearchResult;
   readonly tallies: readonly Tally[];
-  /** Looks into what was kept. */
+  /** Looks states up by level, for counterexample reconstruction. */
   readonly among: Among;
-  /** States that an interrupted sweep had met after that. */
+  /** The number of states that an interrupted sweep visited in addition to the search. */
   readonly glimpsed?: number;
 }
 
-/** What a sweep had found when it was interrupted, in so many states. */
+/** The findings of an interrupted sweep, and the number of states that it visited. */
 export interface Glimpse extends Pick<SearchResult, 'findings'>, Pick<Explored, 'among'> {
   readonly met: number;
 }
 
-/** States expanded between two meetings. */
+/** The maximum number of states that a partition expands between two barriers. */
 export const ROUND = 2048;
 
-/** What a saved search goes on from. */
+/** The level sizes and findings from which a saved search resumes. */
 export interface Resumed {
   readonly levels: readonly number[];
   readonly findings: readonly Finding[];
@@ -109,7 +112,7 @@ export interface SearchOptions {
   readonly limits?: SearchLimits;
   readonly crew?: Crew;
   readonly share?: Omit<Share, 'id' | 'of'>;
-  /** Saves the part at the end of a level, when somebody wishes it. */
+  /** Saves the partition at the end of a level, if any partition has requested a checkpoint. */
   readonly save?: (search: Search) => void;
   readonly wantsToSave?: () => boolean;
 }
@@ -137,20 +140,23 @@ export class Search {
     });
   }
 
-  /** Searches; yields after every round, and while the others are not ready. The part has its states back if the search is resumed. */
-  *run(resumed?: Resumed): Generator<undefined, SearchResult> {
-    if (resumed === undefined) this.part.begin(keyOf(this.space, this.space.searchStart)!);
-    else this.goOn(resumed);
+  /**
+   * Runs the search, yielding after every round and while waiting for other partitions. To resume,
+   * restore the partition's states first.
+   */
+  *run(resumePoint?: Resumed): Generator<undefined, SearchResult> {
+    if (resumePoint === undefined) this.part.begin(keyOf(this.space, this.space.searchStart)!);
+    else this.goOn(resumePoint);
     for (;;) {
-      const standings = yield* this.level();
-      this.settle(standings);
-      if (this.limit !== null) return this.result(standings);
-      const waiting = sum(standings, ({ waiting: states }) => states);
-      if (waiting > 0) this.levels.push(waiting);
+      const statuses = yield* this.level();
+      this.settle(statuses);
+      if (this.limit !== null) return this.result(statuses);
+      const nextLevelCount = sum(statuses, ({ waiting: states }) => states);
+      if (nextLevelCount > 0) this.levels.push(nextLevelCount);
       if (this.levels.length >= MAX_TAG) this.limit = 'levels';
-      if (waiting === 0 || this.ended || this.limit !== null) return this.result(standings);
+      if (nextLevelCount === 0 || this.ended || this.limit !== null) return this.result(statuses);
       this.part.nextLevel();
-      if (standings.some(({ save }) => save)) this.options.save?.(this);
+      if (statuses.some(({ save }) => save)) this.options.save?.(this);
       yield;
     }
   }
@@ -164,116 +170,122 @@ export class Search {
     );
   }
 
-  /** Expands the current level, in rounds; returns the last standings. */
+  /** Expands the current level in rounds, and returns the statuses of the last round. */
   private *level(): Generator<undefined, readonly Standing[]> {
     for (;;) {
-      let failed = false;
-      let sent = 0;
+      let isOutOfSpace = false;
+      let postedCount = 0;
       try {
-        this.crew.collect((keys, at) => this.part.receive(keys, at));
+        this.crew.collect((keys, offset) => this.part.receive(keys, offset));
         this.part.flush();
-        if (this.crew.isBehind !== true) sent = this.part.expandSome(ROUND);
+        if (this.crew.isBehind !== true) postedCount = this.part.expandSome(ROUND);
       } catch (error) {
         if (!isOutOfMemory(error)) throw error;
-        failed = true;
+        isOutOfSpace = true;
       }
-      const standing = this.standing(sent, failed);
-      while (!this.crew.meet(standing)) yield;
-      const standings = this.crew.all();
-      this.limit = this.limitOf(standings);
-      if (this.crew.id === 0) this.tell(standings);
-      if (this.limit !== null || sum(standings, ({ open }) => open) === 0) return standings;
+      const status = this.standing(postedCount, isOutOfSpace);
+      while (!this.crew.meet(status)) yield;
+      const statuses = this.crew.all();
+      this.limit = this.limitOf(statuses);
+      if (this.crew.id === 0) this.tell(statuses);
+      if (this.limit !== null || sum(statuses, ({ open }) => open) === 0) return statuses;
       yield;
     }
   }
 
-  private standing(sent: number, failed: boolean): Standing {
+  private standing(postedCount: number, isOutOfSpace: boolean): Standing {
     const { part, watch } = this;
-    const wish = this.limits.interrupted?.() ?? null;
-    const stop = failed ? 'memory' : wish;
+    const interruption = this.limits.interrupted?.() ?? null;
+    const stopReason = isOutOfSpace ? 'memory' : interruption;
     return {
-      open: part.levels.open + sent,
+      open: part.levels.open + postedCount,
       waiting: part.levels.waiting,
       stored: part.stored,
       bytes: part.bytes,
-      stop: stop === null ? 0 : LIMITS.indexOf(stop) + 1,
+      stop: stopReason === null ? 0 : LIMITS.indexOf(stopReason) + 1,
       save: this.options.wantsToSave?.() === true,
       found: watch.found,
     };
   }
 
-  private limitOf(standings: readonly Standing[]): Limit | null {
-    const stop = standings.find((standing) => standing.stop !== 0)?.stop;
-    if (stop !== undefined) return LIMITS[stop - 1]!;
-    if (sum(standings, ({ stored }) => stored) > (this.limits.maxStates ?? Infinity))
+  private limitOf(statuses: readonly Standing[]): Limit | null {
+    const stopReason = statuses.find((status) => status.stop !== 0)?.stop;
+    if (stopReason !== undefined) return LIMITS[stopReason - 1]!;
+    if (sum(statuses, ({ stored }) => stored) > (this.limits.maxStates ?? Infinity))
       return 'states';
-    return sum(standings, ({ bytes }) => bytes) > (this.limits.maxBytes ?? Infinity)
+    return sum(statuses, ({ bytes }) => bytes) > (this.limits.maxBytes ?? Infinity)
       ? 'memory'
       : null;
   }
 
-  private tell(standings: readonly Standing[]): void {
+  private tell(statuses: readonly Standing[]): void {
     this.limits.progress?.({
-      states: sum(standings, ({ stored }) => stored),
+      states: sum(statuses, ({ stored }) => stored),
       length: this.length,
-      queue: sum(standings, ({ open, waiting }) => open + waiting),
-      bytes: sum(standings, ({ bytes }) => bytes),
+      queue: sum(statuses, ({ open, waiting: nextLevelCount }) => open + nextLevelCount),
+      bytes: sum(statuses, ({ bytes }) => bytes),
     });
   }
 
-  /** The length of the runs that lead to the level that is expanded. */
+  /** The length of the shortest runs to the level that is being expanded. */
   private get length(): number {
     return Math.max(0, this.levels.length - 1);
   }
 
-  /** Notes what was found in this level, by whichever part: of several states the largest. */
-  private settle(standings: readonly Standing[]): void {
-    const largest = new Map<number, Uint32Array>();
-    for (const { found } of standings) {
+  /**
+   * Records the findings of all partitions in this level. The largest state wins for each property,
+   * which makes the result deterministic.
+   */
+  private settle(statuses: readonly Standing[]): void {
+    const largestKeys = new Map<number, Uint32Array>();
+    for (const { found } of statuses) {
       for (const [index, key] of found) {
-        const known = largest.get(index);
-        if (known === undefined || isAfter(key, 0, known)) largest.set(index, key);
+        const current = largestKeys.get(index);
+        if (current === undefined || isAfter(key, 0, current)) largestKeys.set(index, key);
       }
     }
-    for (const [index, key] of [...largest].sort(([one], [other]) => one - other)) {
+    for (const [index, key] of [...largestKeys].sort(([a], [b]) => a - b)) {
       const property = this.options.goal.properties[index]!.name;
       this.findings.push({ property, length: this.levels.length, key });
       if (this.options.goal.stopAt?.(property)) this.ended = true;
     }
-    this.watch.settle(largest.keys());
+    this.watch.settle(largestKeys.keys());
   }
 
-  private result(standings: readonly Standing[]): SearchResult {
+  private result(statuses: readonly Standing[]): SearchResult {
     const { levels, findings, limit, ended } = this;
-    const frontier = sum(standings, ({ open, waiting }) => open + waiting);
+    const frontier = sum(statuses, ({ open, waiting: nextLevelCount }) => open + nextLevelCount);
     return {
-      distinct: sum(standings, ({ stored }) => stored),
+      distinct: sum(statuses, ({ stored }) => stored),
       levels,
       findings,
       complete: limit === null && !ended,
       limit,
       exploredLength: this.length,
       frontier,
-      bytes: sum(standings, ({ bytes }) => bytes),
+      bytes: sum(statuses, ({ bytes }) => bytes),
     };
   }
 }
 
-const sum = <T>(items: readonly T[], of: (item: T) => number): number =>
-  items.reduce((total, item) => total + of(item), 0);
+const sum = <T>(items: readonly T[], valueOf: (item: T) => number): number =>
+  items.reduce((total, item) => total + valueOf(item), 0);
 
-/** Works to the end, without a rest. */
-export function toItsEnd<T>(rounds: Generator<unknown, T>): T {
+/** Runs a generator to completion and returns its result. */
+export function toItsEnd<T>(generator: Generator<unknown, T>): T {
   for (;;) {
-    const next = rounds.next();
+    const next = generator.next();
     if (next.done === true) return next.value;
   }
 }
 
-/** The sum of what several parts have counted. */
+/** Returns the element-wise sum of arrays of equal length. */
 export const added = ([first, ...others]: readonly Float64Array[]): Float64Array =>
-  others.reduce((sum, one) => sum.map((value, at) => value + one[at]!), Float64Array.from(first!));
+  others.reduce(
+    (sum, array) => sum.map((value, index) => value + array[index]!),
+    Float64Array.from(first!),
+  );
 
-/** The system has no memory left for an array. */
+/** Returns whether the error is a failed array allocation. */
 export const isOutOfMemory = (error: unknown): boolean =>
   error instanceof RangeError && error.message.includes('allocation');

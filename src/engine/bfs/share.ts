@@ -1,4 +1,4 @@
-/** Which part of a search a state belongs to. */
+/** Assigns each state to the partition that owns it, by hashing. */
 import type { Layout } from '../space/layout.js';
 import { hashPair } from './visited-segment.js';
 import type { Allocate } from './visited.js';
@@ -7,16 +7,18 @@ export interface Share {
   readonly id: number;
   readonly of: number;
   readonly allocate?: Allocate;
-  /** Hands a state over to another part. */
-  readonly post?: (owner: number, keys: Uint32Array, at: number) => void;
+  /** Sends a state to the partition that owns it. */
+  readonly post?: (owner: number, keys: Uint32Array, offset: number) => void;
 }
 
 /**
- * The bits of a state's first word that say whose it is: what was sent, and the first acceptor. Most steps change neither, so that their
- * successors stay with their part, and in its memory of late ones. Many parts need all bits to get equal shares.
+ * Returns the mask of the bits in a state's first word that determine its owner: the leader
+ * messages and the first acceptor. Most steps change neither, so most successors stay in their
+ * partition and its recent-state cache. With more than four partitions, all bits are used to
+ * balance the load.
  */
-export const owningBits = ({ word, shift }: Layout, parts: number): number =>
-  parts <= 4 && word[1] === 0 ? (1 << shift[1]!) - 1 : -1;
+export const owningBits = ({ word, shift }: Layout, partitionCount: number): number =>
+  partitionCount <= 4 && word[1] === 0 ? (1 << shift[1]!) - 1 : -1;
 
-export const ownerOf = (owning: number, parts: number): number =>
-  Math.imul(hashPair(owning, 0) & 0xffff, parts) >>> 16;
+export const ownerOf = (ownershipBits: number, partitionCount: number): number =>
+  Math.imul(hashPair(ownershipBits, 0) & 0xffff, partitionCount) >>> 16;

@@ -5,99 +5,118 @@ import { StateTable } from './visited.js';
 
 const MAX_BATCH = 20;
 
-/** A state as words: the last one has its upper eight bits free. Many of them alike, so that they meet. */
-const keyOf = (words: number): fc.Arbitrary<number[]> =>
+/**
+ * Generates packed states with the top eight bits of the last word free. Small words are common, so
+ * that duplicates occur.
+ */
+const arbitraryKey = (words: number): fc.Arbitrary<number[]> =>
   fc.tuple(
     ...Array.from({ length: words }, (_, word) =>
       fc.oneof(fc.nat(3), fc.integer({ min: 0, max: word === words - 1 ? 0xffffff : 0xffffffff })),
     ),
   );
 
-const batchesOf = (words: number): fc.Arbitrary<number[][][]> =>
-  fc.array(fc.array(keyOf(words), { minLength: 1, maxLength: MAX_BATCH }), { maxLength: 40 });
+const arbitraryBatches = (words: number): fc.Arbitrary<number[][][]> =>
+  fc.array(fc.array(arbitraryKey(words), { minLength: 1, maxLength: MAX_BATCH }), {
+    maxLength: 40,
+  });
 
-/** Adds the batch, and says which of it were new. */
-function add(table: StateTable, batch: readonly number[][], tag: number): string[] {
-  const fresh = new Int32Array(MAX_BATCH);
-  const added = table.addAll(Uint32Array.from(batch.flat()), batch.length, tag, fresh);
-  return Array.from(fresh.subarray(0, added), (index) => batch[index]!.join());
+/** Inserts the batch and returns the states that were new. */
+function insertBatch(table: StateTable, batch: readonly number[][], tag: number): string[] {
+  const newIndices = new Int32Array(MAX_BATCH);
+  const addedCount = table.addAll(Uint32Array.from(batch.flat()), batch.length, tag, newIndices);
+  return Array.from(newIndices.subarray(0, addedCount), (index) => batch[index]!.join());
 }
 
 describe('StateTable is a set', () => {
   it.each([2, 3, 4])(
-    'of states of %i words: says in their order which are new, and keeps the tag of the first time (random states, close together)',
+    'reports new %i-word states in order and keeps the tag of the first insertion (random states)',
     (words) => {
       fc.assert(
-        fc.property(batchesOf(words), (batches) => {
+        fc.property(arbitraryBatches(words), (batches) => {
           const table = new StateTable(words, false);
           const tags = new Map<string, number>();
           batches.forEach((batch, index) => {
-            const before = new Set(tags.keys());
+            const previousKeys = new Set(tags.keys());
             for (const key of batch) if (!tags.has(key.join())) tags.set(key.join(), index + 1);
-            expect(add(table, batch, index + 1)).toEqual(
-              [...tags.keys()].filter((key) => !before.has(key)),
+            expect(insertBatch(table, batch, index + 1)).toEqual(
+              [...tags.keys()].filter((key) => !previousKeys.has(key)),
             );
           });
           expect(table.size).toBe(tags.size);
           for (const batch of batches)
             for (const key of batch)
               expect(table.tagOf(Uint32Array.from(key))).toBe(tags.get(key.join()));
-          const kept: string[] = [];
-          table.forEach((data, at) =>
-            kept.push([...data.slice(at, at + words - 1), data[at + words - 1]! & 0xffffff].join()),
+          const storedKeys: string[] = [];
+          table.forEach((data, offset) =>
+            storedKeys.push(
+              [
+                ...data.slice(offset, offset + words - 1),
+                data[offset + words - 1]! & 0xffffff,
+              ].join(),
+            ),
           );
-          expect(kept.sort()).toEqual([...tags.keys()].sort());
+          expect(storedKeys.sort()).toEqual([...tags.keys()].sort());
         }),
       );
     },
   );
 
   it.each([2, 3])(
-    'of states of %i words that forgets: only states of the same tag are compared',
+    'compares %i-word states only within a tag when it forgets old levels',
     (words) => {
       fc.assert(
-        fc.property(batchesOf(words), (batches) => {
+        fc.property(arbitraryBatches(words), (batches) => {
           const table = new StateTable(words, true);
           batches.forEach((batch, index) => {
             const tag = 1 + Math.floor(index / 2);
-            const earlier = new Set(
+            const earlierKeys = new Set(
               (index % 2 === 1 ? batches[index - 1]! : []).map((key) => key.join()),
             );
             const expected = [...new Set(batch.map((key) => key.join()))].filter(
-              (key) => !earlier.has(key),
+              (key) => !earlierKeys.has(key),
             );
-            expect(add(table, batch, tag)).toEqual(expected);
+            expect(insertBatch(table, batch, tag)).toEqual(expected);
           });
         }),
       );
     },
   );
 
-  it.each([false, true])('of pairs equals the one of any width (forgets: %s)', (forgets) => {
-    fc.assert(
-      fc.property(batchesOf(2), (batches) => {
-        const [fast, slow] = [new StateTable(2, forgets), new StateTable(2, forgets)];
-        slow.addAll = (keys, count, tag, fresh) => slow.addAnyWidth(keys, count, tag, fresh);
-        batches.forEach((batch, index) =>
-          expect(add(fast, batch, 1 + (index >> 1))).toEqual(add(slow, batch, 1 + (index >> 1))),
-        );
-      }),
-    );
-  });
+  it.each([false, true])(
+    'gives the same results on the two-word path and the general path (forgets old levels: %s)',
+    (forgetsOldLevels) => {
+      fc.assert(
+        fc.property(arbitraryBatches(2), (batches) => {
+          const [twoWordTable, generalTable] = [
+            new StateTable(2, forgetsOldLevels),
+            new StateTable(2, forgetsOldLevels),
+          ];
+          generalTable.addAll = (keys, count, tag, newIndices) =>
+            generalTable.addAnyWidth(keys, count, tag, newIndices);
+          batches.forEach((batch, index) =>
+            expect(insertBatch(twoWordTable, batch, 1 + (index >> 1))).toEqual(
+              insertBatch(generalTable, batch, 1 + (index >> 1)),
+            ),
+          );
+        }),
+      );
+    },
+  );
 
   it.runIf(process.env.PAXCHECK_SLOW).each(process.env.PAXCHECK_SLOW ? [2, 3] : [3])(
     'grows over many segments without losing a state (3,000,000 states of %i words)',
     (words) => {
       const table = new StateTable(words, false);
-      const [batch, fresh] = [new Uint32Array(1000 * words), new Int32Array(1000)];
-      const added = [0, 0];
+      const [batch, newIndices] = [new Uint32Array(1000 * words), new Int32Array(1000)];
+      const addedCount = [0, 0];
       for (let round = 0; round < 2; round++) {
         for (let block = 0; block < 3000; block++) {
           for (let i = 0; i < 1000; i++) [batch[i * words], batch[i * words + 1]] = [i, block];
-          added[round]! += table.addAll(batch, 1000, 1, fresh);
+          addedCount[round]! += table.addAll(batch, 1000, 1, newIndices);
         }
       }
-      expect(added).toEqual([3_000_000, 0]);
+      expect(addedCount).toEqual([3_000_000, 0]);
       expect(table.size).toBe(3_000_000);
       expect(
         StateTable.of(table.image).tagOf(Uint32Array.from([999, 2999, 0].slice(0, words))),
@@ -116,27 +135,34 @@ describe('layout', () => {
         fc.infiniteStream(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true })),
         (bits, counts, random) => {
           const layout = layoutOf(bits, counts);
-          const draw = (limit: number): number => Math.floor(random.next().value! * limit);
-          const sent = draw(2 ** bits);
-          const places = Int32Array.from(counts, draw);
+          const randomBelow = (limit: number): number => Math.floor(random.next().value! * limit);
+          const sentMessages = randomBelow(2 ** bits);
+          const rowOffsets = Int32Array.from(counts, randomBelow);
           const key = new Uint32Array(layout.words);
-          pack(layout, sent, places, key);
+          pack(layout, sentMessages, rowOffsets, key);
           expect(key.at(-1)! >>> 24).toBe(0);
           key[layout.words - 1]! |= 0xff000000;
-          const back = new Int32Array(places.length);
-          expect(unpack(layout, key, 0, back)).toBe(sent);
-          expect(back).toEqual(places);
+          const unpackedOffsets = new Int32Array(rowOffsets.length);
+          expect(unpack(layout, key, 0, unpackedOffsets)).toBe(sentMessages);
+          expect(unpackedOffsets).toEqual(rowOffsets);
         },
       ),
     );
   });
 });
 
-it('a table that has made room takes the states of another, in the order of their hashes, without growing (50,000 states)', () => {
-  const [from, to, fresh] = [new StateTable(2, false), new StateTable(2, false), new Int32Array(1)];
-  for (let state = 1; state <= 50_000; state++) from.addAll(Uint32Array.of(state, 0), 1, 1, fresh);
-  to.reserve(from.size);
-  const { bytes } = to;
-  from.forEach((data, at) => to.addAll(Uint32Array.of(data[at]!, 0), 1, 1, fresh));
-  expect([to.size, to.bytes]).toEqual([50_000, bytes]);
+it("a reserved table takes another table's states in hash order without growing (50,000 states)", () => {
+  const [source, target, newIndices] = [
+    new StateTable(2, false),
+    new StateTable(2, false),
+    new Int32Array(1),
+  ];
+  for (let state = 1; state <= 50_000; state++)
+    source.addAll(Uint32Array.of(state, 0), 1, 1, newIndices);
+  target.reserve(source.size);
+  const { bytes } = target;
+  source.forEach((data, offset) =>
+    target.addAll(Uint32Array.of(data[offset]!, 0), 1, 1, newIndices),
+  );
+  expect([target.size, target.bytes]).toEqual([50_000, bytes]);
 });

@@ -1,29 +1,33 @@
 /**
- * The set of visited states: exact, without an object per state. An open-addressing table in segments. A key's hash,
- * taken as a fraction, says where it belongs, so growing copies a segment in one sweep, and a full one is split into
- * two: there is no pause in which everything is copied. Next to each state its tag, the level in which it was found,
- * from one on. States come in batches: all their slots are touched first, so that the cache misses overlap.
+ * The exact set of visited states, without an object per state.
  *
- * Where every step leads to the next level, a state can only be met again in its own level. Then the table is told to
- * forget: slots of other levels count as free, it stays as small as the largest level, and mostly within the caches.
+ * It is a linear-probing hash table, divided into segments by hash prefix as in extendible hashing.
+ * A key's slot is proportional to its hash, so a segment grows in one sequential copy, and a large
+ * one splits in two; the whole table is never copied at once. Each state carries a tag, which is
+ * its level plus one. States are inserted in batches whose slots are prefetched, so that the cache
+ * misses overlap.
+ *
+ * In a graded space, a state can recur only within its own level. The table can then treat slots of
+ * other levels as free, so it stays as small as the largest level and mostly fits into the CPU
+ * caches. visited.test.ts compares it with a Map.
  */
 import { LEVEL_SHIFT, STATE_MASK } from '../space/layout.js';
 import type { Segment } from './visited-segment.js';
 import { UNIT, hashOf, hashPair, movePairs, moveWide } from './visited-segment.js';
 
-/** Slots of a segment: the first one has FIRST; more than LARGEST are split. */
-const FIRST = 1 << 10;
-const LARGEST = 1 << 21;
-/** Room beyond the last slot for keys that belong near the end. */
-const SLACK = 64;
-const MAX_LOAD = 0.75;
-/** As long as the table is small, room is cheaper than copying. */
-const SMALL_BYTES = 2 ** 27;
-const GROWTH = 1.4;
+/** The initial size of a segment. A segment that would exceed MAX_SEGMENT_SLOTS is split. */
+const INITIAL_SEGMENT_SLOTS = 1 << 10;
+const MAX_SEGMENT_SLOTS = 1 << 21;
+/** Extra slots at the end of a segment, because probing does not wrap around. */
+const OVERFLOW_SLOTS = 64;
+const MAX_LOAD_FACTOR = 0.75;
+/** Below this size segments double, because memory is cheaper than copying. */
+const SMALL_TABLE_BYTES = 2 ** 27;
+const GROWTH_FACTOR = 1.4;
 
 export type Allocate = (bytes: number) => ArrayBufferLike;
 
-/** What is needed to read a table elsewhere. */
+/** The data needed to read the table on another thread. */
 export interface TableImage {
   readonly words: number;
   readonly segments: readonly Readonly<Segment>[];
@@ -33,34 +37,39 @@ export class StateTable {
   size = 0;
   bytes = 0;
   private segments: Segment[] = [];
-  /** Of each segment: its data; a hash h, as an unsigned number, belongs to slot h * scale - first. */
+  /**
+   * Per-segment arrays. An unsigned hash h belongs to slot h * scale - firstSlot of its segment.
+   */
   private data: Uint32Array[] = [];
   private scale = new Float64Array(64);
   private first = new Float64Array(64);
-  /** The segment of every prefix of `depth` bits. */
+  /** Maps each `depth`-bit hash prefix to its segment. */
   private directory = Int32Array.of(0);
   private depth = 0;
-  /** Grows with every growth of a segment: slots computed before it no longer hold. */
+  /** Incremented whenever a segment grows, which invalidates slot positions computed earlier. */
   private epoch = 0;
   private tag = 0;
   private segmentOf = new Int32Array(0);
   private slotOf = new Int32Array(0);
-  /** The sum of what was touched last: kept so that touching is not optimised away. */
+  /** The sum of the words prefetched last, stored so that the compiler cannot remove the reads. */
   touched = 0;
 
-  /** States of `words` 32-bit words (at least two), the last with its upper eight bits zero. `forgets`: only states of the same level are ever compared. */
+  /**
+   * A state has `words` 32-bit words (at least two), and the top eight bits of the last word must
+   * be zero. If `forgetsOldLevels` is set, only states of the same level are compared.
+   */
   constructor(
     readonly words: number,
     private readonly forgets: boolean,
     private readonly allocate: Allocate = (bytes) => new ArrayBuffer(bytes),
   ) {
-    this.set(0, this.empty(FIRST, 0, 0));
+    this.set(0, this.empty(INITIAL_SEGMENT_SLOTS, 0, 0));
   }
 
-  /** The same table, to be read. */
+  /** Wraps a snapshot as a table for lookups. */
   static of({ words, segments }: TableImage): StateTable {
     const table = new StateTable(words, false);
-    segments.forEach((segment, id) => table.set(id, { ...segment }));
+    segments.forEach((segment, segmentId) => table.set(segmentId, { ...segment }));
     table.size = segments.reduce((sum, { count }) => sum + count, 0);
     table.depth = Math.max(...segments.map(({ depth }) => depth));
     table.direct();
@@ -71,25 +80,37 @@ export class StateTable {
     return { words: this.words, segments: this.segments };
   }
 
-  /** Makes room for so many states. Those of another table come in the order of their hashes: without room for all they would pile up at one end. */
+  /**
+   * Reserves space for `states` states. States copied from another table arrive in hash order, and
+   * would cluster at one end of a table that is still growing.
+   */
   reserve(states: number): void {
-    for (let id = 0; id < this.segments.length; id++) {
-      while (this.segments[id]!.slots * MAX_LOAD * 2 ** this.segments[id]!.depth < states)
-        this.grow(id);
+    for (let segmentId = 0; segmentId < this.segments.length; segmentId++) {
+      while (
+        this.segments[segmentId]!.slots * MAX_LOAD_FACTOR * 2 ** this.segments[segmentId]!.depth <
+        states
+      )
+        this.grow(segmentId);
     }
   }
 
-  /** Adds those of the `count` states in `keys` that are new, with this tag (1 to 255); writes their places in `keys` to `fresh`; returns how many. */
-  addAll(keys: Uint32Array, count: number, tag: number, fresh: Int32Array): number {
-    if (this.words !== 2) return this.addAnyWidth(keys, count, tag, fresh);
+  /**
+   * Inserts the new ones among the first `count` states of `keys`, with `tag` (1 to 255). Writes
+   * their indices to `newIndices` and returns their number.
+   */
+  addAll(keys: Uint32Array, count: number, tag: number, newIndices: Int32Array): number {
+    if (this.words !== 2) return this.addAnyWidth(keys, count, tag, newIndices);
     this.prepare(keys, count, tag);
-    return this.addPairs(keys, count, fresh);
+    return this.addPairs(keys, count, newIndices);
   }
 
-  /** The same, for states of any width: the slow twin for those of two words. */
-  addAnyWidth(keys: Uint32Array, count: number, tag: number, fresh: Int32Array): number {
+  /**
+   * The general version of `addAll`, for states of any width. The two-word path is tested against
+   * it.
+   */
+  addAnyWidth(keys: Uint32Array, count: number, tag: number, newIndices: Int32Array): number {
     this.prepare(keys, count, tag);
-    return this.addWide(keys, count, fresh);
+    return this.addWide(keys, count, newIndices);
   }
 
   private prepare(keys: Uint32Array, count: number, tag: number): void {
@@ -100,34 +121,34 @@ export class StateTable {
     this.touch(keys, count);
   }
 
-  /** The tag of the state; 0 if it is not in the table. */
-  tagOf(key: Uint32Array, at = 0): number {
-    const hash = hashOf(key, at, this.words);
-    const id = this.segmentAt(hash);
-    const found = this.find(id, this.slotAt(id, hash) * this.words, key, at);
-    return found < 0 ? 0 : this.data[id]![found + this.words - 1]! >>> LEVEL_SHIFT;
+  /** Returns the state's tag, or 0 if the state is not in the table. */
+  tagOf(key: Uint32Array, offset = 0): number {
+    const hash = hashOf(key, offset, this.words);
+    const segmentId = this.segmentAt(hash);
+    const slotOffset = this.find(segmentId, this.slotAt(segmentId, hash) * this.words, key, offset);
+    return slotOffset < 0 ? 0 : this.data[segmentId]![slotOffset + this.words - 1]! >>> LEVEL_SHIFT;
   }
 
-  /** Calls back with every state, its tag included in its last word. */
-  forEach(visit: (data: Uint32Array, at: number) => void): void {
+  /** Calls `visit` with every state. The last word of each includes its tag. */
+  forEach(visit: (data: Uint32Array, offset: number) => void): void {
     const { words } = this;
     for (const data of this.data) {
-      for (let at = 0; at < data.length; at += words)
-        if (!this.isFree(data[at + words - 1]!)) visit(data, at);
+      for (let offset = 0; offset < data.length; offset += words)
+        if (!this.isFree(data[offset + words - 1]!)) visit(data, offset);
     }
   }
 
-  /** Nothing that counts is in the slot whose last word this is. */
-  private isFree(last: number): boolean {
-    return this.forgets ? last >>> LEVEL_SHIFT !== this.tag : last >>> LEVEL_SHIFT === 0;
+  /** Returns whether the slot with this last word is empty or holds a forgotten state. */
+  private isFree(lastWord: number): boolean {
+    return this.forgets ? lastWord >>> LEVEL_SHIFT !== this.tag : lastWord >>> LEVEL_SHIFT === 0;
   }
 
   private segmentAt(hash: number): number {
     return this.directory[(hash >>> 1) >>> (31 - this.depth)]!;
   }
 
-  private slotAt(id: number, hash: number): number {
-    return ((hash >>> 0) * this.scale[id]! - this.first[id]!) | 0;
+  private slotAt(segmentId: number, hash: number): number {
+    return ((hash >>> 0) * this.scale[segmentId]! - this.first[segmentId]!) | 0;
   }
 
   private touch(keys: Uint32Array, count: number): void {
@@ -137,76 +158,76 @@ export class StateTable {
     for (let i = 0; i < count; i++) {
       const hash =
         words === 2 ? hashPair(keys[i * 2]!, keys[i * 2 + 1]!) : hashOf(keys, i * words, words);
-      const id = directory[(hash >>> 1) >>> shift]!;
-      const slot = ((hash >>> 0) * scale[id]! - first[id]!) | 0;
-      segmentOf[i] = id;
+      const segmentId = directory[(hash >>> 1) >>> shift]!;
+      const slot = ((hash >>> 0) * scale[segmentId]! - first[segmentId]!) | 0;
+      segmentOf[i] = segmentId;
       slotOf[i] = slot * words;
     }
-    // A loop of its own: the shorter it is, the more of its misses overlap.
+    // The reads have their own loop: the shorter it is, the more cache misses overlap.
     for (let i = 0; i < count; i++) sum = (sum + data[segmentOf[i]!]![slotOf[i]!]!) | 0;
     this.touched = sum;
   }
 
-  /** For states of two words; `visited.test.ts` holds it against addWide. */
-  private addPairs(keys: Uint32Array, count: number, fresh: Int32Array): number {
+  /** The fast path for two-word states. visited.test.ts compares it with `addWide`. */
+  private addPairs(keys: Uint32Array, count: number, newIndices: Int32Array): number {
     const { segmentOf, slotOf, epoch, data, forgets, tag } = this;
-    const mark = tag << LEVEL_SHIFT;
-    let added = 0;
+    const tagBits = tag << LEVEL_SHIFT;
+    let addedCount = 0;
     for (let i = 0; i < count; i++) {
-      const first = keys[i * 2]!;
-      const second = keys[i * 2 + 1]!;
-      if (epoch !== this.epoch) this.locate(i, hashPair(first, second));
+      const firstWord = keys[i * 2]!;
+      const secondWord = keys[i * 2 + 1]!;
+      if (epoch !== this.epoch) this.locate(i, hashPair(firstWord, secondWord));
       let slots = data[segmentOf[i]!]!;
-      let at = slotOf[i]!;
+      let offset = slotOf[i]!;
       for (;;) {
-        if (at >= slots.length) {
+        if (offset >= slots.length) {
           this.grow(segmentOf[i]!);
-          this.locate(i, hashPair(first, second));
+          this.locate(i, hashPair(firstWord, secondWord));
           slots = data[segmentOf[i]!]!;
-          at = slotOf[i]!;
+          offset = slotOf[i]!;
         }
-        const last = slots[at + 1]!;
-        const there = last >>> LEVEL_SHIFT;
-        if (there === 0 || (forgets && there !== tag)) {
-          slots[at] = first;
-          slots[at + 1] = second | mark;
-          fresh[added++] = i;
+        const lastWord = slots[offset + 1]!;
+        const storedTag = lastWord >>> LEVEL_SHIFT;
+        if (storedTag === 0 || (forgets && storedTag !== tag)) {
+          slots[offset] = firstWord;
+          slots[offset + 1] = secondWord | tagBits;
+          newIndices[addedCount++] = i;
           this.countOne(segmentOf[i]!);
           break;
         }
-        if (slots[at] === first && (last & STATE_MASK) === second) break;
-        at += 2;
+        if (slots[offset] === firstWord && (lastWord & STATE_MASK) === secondWord) break;
+        offset += 2;
       }
     }
-    this.size += added;
-    return added;
+    this.size += addedCount;
+    return addedCount;
   }
 
-  private countOne(id: number): void {
-    const segment = this.segments[id]!;
-    if (++segment.count > segment.slots * MAX_LOAD) this.grow(id);
+  private countOne(segmentId: number): void {
+    const segment = this.segments[segmentId]!;
+    if (++segment.count > segment.slots * MAX_LOAD_FACTOR) this.grow(segmentId);
   }
 
-  private addWide(keys: Uint32Array, count: number, fresh: Int32Array): number {
+  private addWide(keys: Uint32Array, count: number, newIndices: Int32Array): number {
     const { words, epoch, data, segmentOf, slotOf } = this;
-    let added = 0;
+    let addedCount = 0;
     for (let i = 0; i < count; i++) {
       if (epoch !== this.epoch) this.locate(i, hashOf(keys, i * words, words));
-      let at = this.find(segmentOf[i]!, slotOf[i]!, keys, i * words);
-      while (at < 0) {
+      let offset = this.find(segmentOf[i]!, slotOf[i]!, keys, i * words);
+      while (offset < 0) {
         this.grow(segmentOf[i]!);
         this.locate(i, hashOf(keys, i * words, words));
-        at = this.find(segmentOf[i]!, slotOf[i]!, keys, i * words);
+        offset = this.find(segmentOf[i]!, slotOf[i]!, keys, i * words);
       }
       const slots = data[segmentOf[i]!]!;
-      if (!this.isFree(slots[at + words - 1]!)) continue;
-      for (let word = 0; word < words; word++) slots[at + word] = keys[i * words + word]!;
-      slots[at + words - 1]! |= this.tag << LEVEL_SHIFT;
-      fresh[added++] = i;
+      if (!this.isFree(slots[offset + words - 1]!)) continue;
+      for (let word = 0; word < words; word++) slots[offset + word] = keys[i * words + word]!;
+      slots[offset + words - 1]! |= this.tag << LEVEL_SHIFT;
+      newIndices[addedCount++] = i;
       this.countOne(segmentOf[i]!);
     }
-    this.size += added;
-    return added;
+    this.size += addedCount;
+    return addedCount;
   }
 
   private locate(i: number, hash: number): void {
@@ -214,80 +235,91 @@ export class StateTable {
     this.slotOf[i] = this.slotAt(this.segmentOf[i], hash) * this.words;
   }
 
-  /** Where the state is, or the free slot where it belongs; -1 if there is no room. */
-  private find(id: number, start: number, keys: Uint32Array, from: number): number {
+  /**
+   * Returns the offset of the state or of the free slot for it, or -1 if the probe runs off the
+   * end.
+   */
+  private find(segmentId: number, start: number, keys: Uint32Array, keyOffset: number): number {
     const { words } = this;
-    const data = this.data[id]!;
-    for (let at = start; at < data.length; at += words) {
-      if (this.isFree(data[at + words - 1]!)) return at;
+    const data = this.data[segmentId]!;
+    for (let offset = start; offset < data.length; offset += words) {
+      if (this.isFree(data[offset + words - 1]!)) return offset;
       let word = 0;
-      while (word < words - 1 && data[at + word] === keys[from + word]) word++;
-      if (word === words - 1 && ((data[at + word]! ^ keys[from + word]!) & STATE_MASK) === 0)
-        return at;
+      while (word < words - 1 && data[offset + word] === keys[keyOffset + word]) word++;
+      if (
+        word === words - 1 &&
+        ((data[offset + word]! ^ keys[keyOffset + word]!) & STATE_MASK) === 0
+      )
+        return offset;
     }
     return -1;
   }
 
   private empty(slots: number, depth: number, prefix: number): Segment {
-    const data = new Uint32Array(this.allocate((slots + SLACK) * this.words * 4));
+    const data = new Uint32Array(this.allocate((slots + OVERFLOW_SLOTS) * this.words * 4));
     this.bytes += data.byteLength;
     return { data, slots, depth, prefix, count: 0 };
   }
 
-  private set(id: number, segment: Segment): void {
-    this.segments[id] = segment;
-    this.data[id] = segment.data;
-    if (id >= this.scale.length)
-      [this.scale, this.first] = [doubled(this.scale), doubled(this.first)];
-    this.scale[id] = (segment.slots * 2 ** segment.depth) / UNIT;
-    this.first[id] = segment.prefix * segment.slots;
+  private set(segmentId: number, segment: Segment): void {
+    this.segments[segmentId] = segment;
+    this.data[segmentId] = segment.data;
+    if (segmentId >= this.scale.length)
+      [this.scale, this.first] = [withDoubledCapacity(this.scale), withDoubledCapacity(this.first)];
+    this.scale[segmentId] = (segment.slots * 2 ** segment.depth) / UNIT;
+    this.first[segmentId] = segment.prefix * segment.slots;
   }
 
-  /** Enlarges the segment, or splits it into two. */
-  private grow(id: number): void {
+  /** Enlarges the segment, or splits it in two. */
+  private grow(segmentId: number): void {
     this.epoch++;
-    const old = this.segments[id]!;
-    const slots = Math.ceil(old.slots * (this.bytes < SMALL_BYTES ? 2 : GROWTH));
-    if (slots > LARGEST) this.split(id, slots);
-    else this.set(id, this.copy(old, slots, old.depth, old.prefix));
-    this.bytes -= old.data.byteLength;
+    const oldSegment = this.segments[segmentId]!;
+    const slots = Math.ceil(
+      oldSegment.slots * (this.bytes < SMALL_TABLE_BYTES ? 2 : GROWTH_FACTOR),
+    );
+    if (slots > MAX_SEGMENT_SLOTS) this.split(segmentId, slots);
+    else this.set(segmentId, this.copy(oldSegment, slots, oldSegment.depth, oldSegment.prefix));
+    this.bytes -= oldSegment.data.byteLength;
   }
 
-  private split(id: number, slots: number): void {
-    const old = this.segments[id]!;
-    const depth = old.depth + 1;
-    const half = slots >>> 1;
-    this.set(id, this.copy(old, half, depth, old.prefix * 2));
-    this.set(this.segments.length, this.copy(old, half, depth, old.prefix * 2 + 1));
+  private split(segmentId: number, slots: number): void {
+    const oldSegment = this.segments[segmentId]!;
+    const depth = oldSegment.depth + 1;
+    const halfSlots = slots >>> 1;
+    this.set(segmentId, this.copy(oldSegment, halfSlots, depth, oldSegment.prefix * 2));
+    this.set(
+      this.segments.length,
+      this.copy(oldSegment, halfSlots, depth, oldSegment.prefix * 2 + 1),
+    );
     this.depth = Math.max(this.depth, depth);
     this.direct();
   }
 
-  /** A new segment with those states of the old one whose hashes begin with the prefix. */
-  private copy(old: Segment, slots: number, depth: number, prefix: number): Segment {
+  /** Returns a new segment with the states of `oldSegment` whose hashes start with `prefix`. */
+  private copy(oldSegment: Segment, slots: number, depth: number, prefix: number): Segment {
     for (;;) {
       const segment = this.empty(slots, depth, prefix);
       segment.count =
         this.words === 2
-          ? movePairs(old.data, segment, this.forgets ? this.tag : 0)
-          : moveWide(old.data, segment, this.forgets ? this.tag : 0, this.words);
+          ? movePairs(oldSegment.data, segment, this.forgets ? this.tag : 0)
+          : moveWide(oldSegment.data, segment, this.forgets ? this.tag : 0, this.words);
       if (segment.count >= 0) return segment;
       this.bytes -= segment.data.byteLength;
-      slots = Math.ceil(slots * GROWTH);
+      slots = Math.ceil(slots * GROWTH_FACTOR);
     }
   }
 
   private direct(): void {
     this.directory = new Int32Array(2 ** this.depth);
-    for (const [id, { depth, prefix }] of this.segments.entries()) {
+    for (const [segmentId, { depth, prefix }] of this.segments.entries()) {
       const copies = 2 ** (this.depth - depth);
-      this.directory.fill(id, prefix * copies, (prefix + 1) * copies);
+      this.directory.fill(segmentId, prefix * copies, (prefix + 1) * copies);
     }
   }
 }
 
-function doubled(numbers: Float64Array): Float64Array<ArrayBuffer> {
-  const more = new Float64Array(numbers.length * 2);
-  more.set(numbers);
-  return more;
+function withDoubledCapacity(numbers: Float64Array): Float64Array<ArrayBuffer> {
+  const enlarged = new Float64Array(numbers.length * 2);
+  enlarged.set(numbers);
+  return enlarged;
 }

@@ -1,21 +1,30 @@
 /**
- * How many states there are, by which classes their acceptors are in and by how much was said. Acceptors may be exchanged, so classes are
- * kept in order; a *bag* is such a list of them as one number, and stands for all its orders. Some count for several: see cycles.ts.
+ * Counts states by the row classes of their acceptors and by the number of messages sent. Acceptors
+ * are interchangeable, so a list of classes is sorted and encoded as one number, which represents
+ * all its orders. One list element can stand for a cycle of several acceptors (see cycles.ts).
  */
 
-/** The parts of a cluster that go together: how many acceptors each is. Equal ones follow each other. */
+/** The number of acceptors that each list element stands for. Equal lengths are adjacent. */
 export type Weights = readonly number[];
 
-/** A way in which a step leads from the list of classes in a slot to another: how many messages it adds, and for how many orders it stands. */
-export type Visit = (slot: number, classes: Int32Array, said: number, ways: number) => void;
+/**
+ * Receives one outcome of a stage: the source slot, the new classes, the number of messages added,
+ * and the number of symmetric ways to get there.
+ */
+export type Visit = (
+  slot: number,
+  classes: Int32Array,
+  addedMessages: number,
+  multiplicity: number,
+) => void;
 
 export class Bags {
   private readonly slots = new Map<number, number>();
-  /** For each slot the states by how much was said. */
+  /** For each slot, the state counts by number of messages. */
   private sums = new Float64Array(0);
   private readonly sorted: Int32Array;
 
-  /** `classes`: how many there are; `lengths`: no more can be said. */
+  /** `classCount` is the number of classes. Every message count is less than `lengthCount`. */
   constructor(
     private readonly weights: Weights,
     private readonly classes: number,
@@ -24,111 +33,149 @@ export class Bags {
     this.sorted = new Int32Array(weights.length);
   }
 
-  /** The states of this list, to be added to. */
-  private slotOf(list: Int32Array): number {
-    const { weights, classes, lengths, slots, sorted } = this;
-    for (let part = 0; part < list.length; part++) {
-      const one = list[part]!;
-      let at = part;
-      for (; at > 0 && weights[at] === weights[at - 1] && one < sorted[at - 1]!; at--)
-        sorted[at] = sorted[at - 1]!;
-      sorted[at] = one;
+  /** Returns the offset in `sums` of this list's counts, and allocates it if needed. */
+  private slotOf(classList: Int32Array): number {
+    const { weights: cycleLengths, classes: classCount, lengths, slots, sorted } = this;
+    for (let position = 0; position < classList.length; position++) {
+      const classId = classList[position]!;
+      let index = position;
+      for (
+        ;
+        index > 0 &&
+        cycleLengths[index] === cycleLengths[index - 1] &&
+        classId < sorted[index - 1]!;
+        index--
+      )
+        sorted[index] = sorted[index - 1]!;
+      sorted[index] = classId;
     }
     let key = 0;
-    for (let part = 0; part < list.length; part++) key = key * classes + sorted[part]!;
+    for (let position = 0; position < classList.length; position++)
+      key = key * classCount + sorted[position]!;
     let slot = slots.get(key);
     if (slot === undefined) {
       slots.set(key, (slot = slots.size * lengths));
       if (slot >= this.sums.length) {
-        const more = new Float64Array(Math.max(16 * lengths, 2 * this.sums.length));
-        more.set(this.sums);
-        this.sums = more;
+        const enlarged = new Float64Array(Math.max(16 * lengths, 2 * this.sums.length));
+        enlarged.set(this.sums);
+        this.sums = enlarged;
       }
     }
     return slot;
   }
 
-  add(list: Int32Array, said: number, states: number): void {
-    const to = this.slotOf(list) + said;
-    this.sums[to]! += states;
+  add(classList: Int32Array, messageCount: number, states: number): void {
+    const target = this.slotOf(classList) + messageCount;
+    this.sums[target]! += states;
   }
 
-  /** Adds the states of a bag of others, after so much more was said in so many ways. */
-  addFrom(others: Bags, from: number, list: Int32Array, said: number, ways: number): void {
-    const to = this.slotOf(list) + said;
+  /**
+   * Adds the counts at `sourceSlot` of another table, shifted by `addedMessages` and multiplied by
+   * `multiplicity`.
+   */
+  addFrom(
+    source: Bags,
+    sourceSlot: number,
+    classList: Int32Array,
+    addedMessages: number,
+    multiplicity: number,
+  ): void {
+    const target = this.slotOf(classList) + addedMessages;
     const { sums } = this;
-    const { sums: states, lengths } = others;
+    const { sums: states, lengths } = source;
     for (let length = 0; length < lengths; length++)
-      sums[to + length]! += states[from + length]! * ways;
+      sums[target + length]! += states[sourceSlot + length]! * multiplicity;
   }
 
-  /** Calls back with each list of classes, and the slot of its states. */
-  forEach(visit: (list: Int32Array, slot: number) => void): void {
-    const list = new Int32Array(this.weights.length);
+  /** Calls `visit` with each list of classes and the slot of its counts. */
+  forEach(visit: (classList: Int32Array, slot: number) => void): void {
+    const classList = new Int32Array(this.weights.length);
     this.slots.forEach((slot, key) => {
-      let rest = key;
-      for (let part = list.length - 1; part >= 0; part--) {
-        list[part] = rest % this.classes;
-        rest = Math.floor(rest / this.classes);
+      let remainingDigits = key;
+      for (let position = classList.length - 1; position >= 0; position--) {
+        classList[position] = remainingDigits % this.classes;
+        remainingDigits = Math.floor(remainingDigits / this.classes);
       }
-      visit(list, slot);
+      visit(classList, slot);
     });
   }
 
-  /** Adds the states of a slot to others, by how much was said, and so much more; returns how many they are. */
-  addTo(states: Float64Array, slot: number, more: number): number {
+  /**
+   * Adds a slot's counts to the histogram `states`, shifted by `extraMessages`. Returns their
+   * total.
+   */
+  addTo(states: Float64Array, slot: number, extraMessages: number): number {
     const { sums, lengths } = this;
-    let all = 0;
-    for (let said = 0; said < lengths; said++) {
-      states[more + said]! += sums[slot + said]!;
-      all += sums[slot + said]!;
+    let slotTotal = 0;
+    for (let messageCount = 0; messageCount < lengths; messageCount++) {
+      states[extraMessages + messageCount]! += sums[slot + messageCount]!;
+      slotTotal += sums[slot + messageCount]!;
     }
-    return all;
+    return slotTotal;
   }
 
-  /** Memory, more or less. */
+  /** The approximate memory use. */
   get bytes(): number {
     return this.sums.byteLength + this.slots.size * 32;
   }
 
   get total(): number {
     let total = 0;
-    for (let at = 0; at < this.slots.size * this.lengths; at++) total += this.sums[at]!;
+    for (let index = 0; index < this.slots.size * this.lengths; index++) total += this.sums[index]!;
     return total;
   }
 }
 
-/** Makes what visits, for a list of classes, all ways in which some of its acceptors take a step and the others do not. */
+/**
+ * Returns a function that visits, for a list of classes, every way in which some acceptors take a
+ * step and the others do not.
+ */
 export function branching(
-  weights: Weights,
-  stays: readonly number[],
-  takes: readonly number[],
+  cycleLengths: Weights,
+  classIfSkipped: readonly number[],
+  classIfTaken: readonly number[],
   visit: Visit,
-): (list: Int32Array, slot: number) => void {
-  const after = new Int32Array(weights.length);
-  /** `taken`: how many before this part, in the same class, take the step: those that do come first. */
-  const go = (
-    list: Int32Array,
+): (classList: Int32Array, slot: number) => void {
+  const nextClasses = new Int32Array(cycleLengths.length);
+  /**
+   * `runLength` counts the preceding elements of the same class, and `steppedCount` those of them
+   * that take the step. Stepping elements always come first.
+   */
+  const branch = (
+    classList: Int32Array,
     slot: number,
-    first: number,
-    said: number,
-    ways: number,
-    run: number,
-    taken: number,
+    firstPosition: number,
+    addedMessages: number,
+    multiplicity: number,
+    runLength: number,
+    steppedCount: number,
   ): void => {
-    for (let part = first; part < weights.length; part++, run++) {
-      const one = list[part]!;
-      if (part === 0 || one !== list[part - 1] || weights[part] !== weights[part - 1])
-        run = taken = 0;
-      if (takes[one]! >= 0 && taken === run) {
-        after[part] = takes[one]!;
-        go(list, slot, part + 1, said + weights[part]!, ways, run + 1, taken + 1);
+    for (let position = firstPosition; position < cycleLengths.length; position++, runLength++) {
+      const classId = classList[position]!;
+      if (
+        position === 0 ||
+        classId !== classList[position - 1] ||
+        cycleLengths[position] !== cycleLengths[position - 1]
+      )
+        runLength = steppedCount = 0;
+      if (classIfTaken[classId]! >= 0 && steppedCount === runLength) {
+        nextClasses[position] = classIfTaken[classId]!;
+        branch(
+          classList,
+          slot,
+          position + 1,
+          addedMessages + cycleLengths[position]!,
+          multiplicity,
+          runLength + 1,
+          steppedCount + 1,
+        );
       }
-      after[part] = stays[one]!;
-      // Of n alike, k can take the step in n! / (k! (n - k)!) ways: one factor for each that does not.
-      ways = (ways * (run + 1)) / (run + 1 - taken);
+      nextClasses[position] = classIfSkipped[classId]!;
+      // k of n identical elements can step in n! / (k! (n - k)!) ways. Each element that does not
+      // step contributes one factor.
+      multiplicity = (multiplicity * (runLength + 1)) / (runLength + 1 - steppedCount);
     }
-    visit(slot, after, said, ways);
+    visit(slot, nextClasses, addedMessages, multiplicity);
   };
-  return (list, slot) => go(list, slot, 0, 0, 1, 0, 0);
+  return (classList, slot) => branch(classList, slot, 0, 0, 1, 0, 0);
 }

@@ -1,31 +1,35 @@
 /**
- * Whether an acceptor can be taken ballot by ballot: whatever it has done, it could have done in the order prepare(1), accept(1, v),
- * prepare(2), ... with the same outcome. All of it is read off the acceptor's table. The *cut* before a stage of that order parts its rows
- * into classes: rows of a class have the same future.
+ * Checks on the acceptor's table that its inputs can be reordered by ballot: every row can also be
+ * reached in the order prepare(1), accept(1, v), prepare(2), and so on. Each position in that order
+ * is a stage. The rows that can occur before a stage are partitioned into classes with the same
+ * future.
  */
 import type { MachineTable } from '../space/acceptor-table.js';
 import type { Inputs } from '../space/inputs.js';
 import { lowestBit } from '../space/inputs.js';
 import type { LeaderTable } from '../space/leader-table.js';
 
-/** The classes of rows before one input of each ballot: a prepare, or the accept of some value. */
+/** The classes of rows before one stage, which is a ballot's prepare or its accept. */
 export interface Cut {
-  /** For each class one of its rows. */
+  /** A representative row for each class. */
   readonly rows: readonly number[];
-  /** For each class the one after the stage, if the acceptor was not reached. */
+  /** For each class, the class after the stage if the acceptor receives nothing. */
   readonly stays: readonly number[];
-  /** The same if it was, for a prepare as the only one, for an accept by value; -1 where that changes nothing. */
+  /**
+   * For each class and input of the stage (one prepare, or one accept per value), the class after
+   * receiving it, or -1 if it changes nothing.
+   */
   readonly takes: readonly (readonly number[])[];
 }
 
 export interface BallotOrder {
-  /** Two for each ballot, and the end. */
+  /** Two partitions per ballot, and a final one. */
   readonly cuts: readonly Cut[];
-  /** The class of the first state. */
+  /** The class of the initial row. */
   readonly start: number;
 }
 
-/** The inputs of a stage. */
+/** Returns the inputs of a stage. */
 export function inputsAt(
   { ballots, values }: Pick<Inputs, 'ballots' | 'values'>,
   stage: number,
@@ -36,96 +40,110 @@ export function inputsAt(
     : Array.from({ length: values }, (_, value) => ballots + ballot * values + value);
 }
 
-/** Null if some row could not come about in the order of ballots, or says more than that. */
+/**
+ * Builds the stage partitions. Returns null if some row is not reachable in ballot order, or has a
+ * step that counting cannot handle.
+ */
 export function ballotOrderOf(
   table: MachineTable,
   inputs: Inputs,
   leader: LeaderTable,
-  start: number,
+  startRow: number,
 ): BallotOrder | null {
-  const layers = layersOf(table, inputs, start);
-  if (layers === null || !table.rows.every((_, row) => answersInKind(table, inputs, leader, row)))
+  const rowsByStage = findRowsByStage(table, inputs, startRow);
+  if (
+    rowsByStage === null ||
+    !table.rows.every((_, row) => isRowCountable(table, inputs, leader, row))
+  )
     return null;
-  const cuts: Cut[] = [];
+  const stages: Cut[] = [];
   let classOf = new Map<number, number>();
-  for (let stage = layers.length - 1; stage >= 0; stage--) {
-    const [cut, after] = [
+  for (let stage = rowsByStage.length - 1; stage >= 0; stage--) {
+    const [partition, nextClassOf] = [
       { rows: [] as number[], stays: [] as number[], takes: [] as number[][] },
       classOf,
     ];
     const ids = new Map<string, number>();
     classOf = new Map();
-    for (const row of layers[stage]!) {
-      const isEnd = stage === layers.length - 1;
-      const stays = isEnd ? -1 : after.get(row)!;
-      const takes = isEnd
+    for (const row of rowsByStage[stage]!) {
+      const isEnd = stage === rowsByStage.length - 1;
+      const classIfSkipped = isEnd ? -1 : nextClassOf.get(row)!;
+      const classIfTaken = isEnd
         ? []
         : inputsAt(inputs, stage).map((input) =>
             (table.changes[row]! >>> input) & 1
-              ? after.get(table.next[row * inputs.actions.length + input]!)!
+              ? nextClassOf.get(table.next[row * inputs.actions.length + input]!)!
               : -1,
           );
-      // At the end it matters which steps are left; before a proposal, what its leader hears.
-      const own = isEnd
+      // What is observable: at the end, the enabled steps; before an accept, the promises that its
+      // leader sees.
+      const observation = isEnd
         ? table.changes[row]!
         : stage % 2 === 1
           ? leader.heard((stage >> 1) + 1, 0, row)
           : 0;
-      const key = [own, stays, ...takes].join();
+      const key = [observation, classIfSkipped, ...classIfTaken].join();
       if (!ids.has(key)) {
-        ids.set(key, cut.rows.length);
-        cut.rows.push(row);
-        cut.stays.push(stays);
-        cut.takes.push(takes);
+        ids.set(key, partition.rows.length);
+        partition.rows.push(row);
+        partition.stays.push(classIfSkipped);
+        partition.takes.push(classIfTaken);
       }
       classOf.set(row, ids.get(key)!);
     }
-    cuts.unshift(cut);
+    stages.unshift(partition);
   }
-  return { cuts, start: classOf.get(start)! };
+  return { cuts: stages, start: classOf.get(startRow)! };
 }
 
 /**
- * The rows that there can be before each stage, and at the end. Null if there are others, if two ways lead to the same row, or if a step
- * out of order leads to a row that other inputs lead to in order.
+ * Returns the rows that can occur before each stage and at the end. Returns null if other rows
+ * exist, if two input sets lead to the same row, or if an out-of-order step leads to the row of a
+ * different input set.
  */
-function layersOf(
+function findRowsByStage(
   { rows, next, changes }: MachineTable,
   inputs: Inputs,
-  start: number,
+  startRow: number,
 ): number[][] | null {
-  const width = inputs.actions.length;
-  const unknown = -1;
-  /** For each row the inputs that lead to it. */
-  const taken = new Int32Array(rows.length).fill(unknown);
-  taken[start] = 0;
-  const layers = [[start]];
+  const inputCount = inputs.actions.length;
+  const unreached = -1;
+  /** For each row, the mask of the inputs that lead to it. */
+  const inputSets = new Int32Array(rows.length).fill(unreached);
+  inputSets[startRow] = 0;
+  const rowsByStage = [[startRow]];
   for (let stage = 0; stage < 2 * inputs.ballots; stage++) {
-    const layer = [...layers[stage]!];
-    for (const row of layers[stage]!) {
+    const stageRows = [...rowsByStage[stage]!];
+    for (const row of rowsByStage[stage]!) {
       for (const input of inputsAt(inputs, stage)) {
         if (((changes[row]! >>> input) & 1) === 0) continue;
-        const after = next[row * width + input]!;
-        if (taken[after] !== unknown) return null;
-        taken[after] = taken[row]! | (1 << input);
-        layer.push(after);
+        const nextRow = next[row * inputCount + input]!;
+        if (inputSets[nextRow] !== unreached) return null;
+        inputSets[nextRow] = inputSets[row]! | (1 << input);
+        stageRows.push(nextRow);
       }
     }
-    layers.push(layer);
+    rowsByStage.push(stageRows);
   }
   const isClosed = (row: number): boolean =>
-    everyStep(
+    everyInput(
       changes[row]!,
-      (input) => taken[next[row * width + input]!] === (taken[row]! | (1 << input)),
+      (input) => inputSets[next[row * inputCount + input]!] === (inputSets[row]! | (1 << input)),
     );
-  return taken.includes(unknown) || !rows.every((_, row) => isClosed(row)) ? null : layers;
+  return inputSets.includes(unreached) || !rows.every((_, row) => isClosed(row))
+    ? null
+    : rowsByStage;
 }
 
 /**
- * Prepares are answered by something that only the leader of the ballot hears, accepts by the vote and nothing else, and nothing happens by
- * itself; what was settled stays so, and nobody has voted for one value and left the ballot to another.
+ * Returns whether the row behaves as counting assumes:
+ *
+ * - a promise is seen only by the leader of its ballot, and an accept adds only its vote;
+ * - no step is spontaneous or violates a step invariant;
+ * - whatever is settled stays settled;
+ * - in a ballot with a vote, exactly the voted proposals are settled.
  */
-function answersInKind(
+function isRowCountable(
   { next, changes, votes, settled, broken }: MachineTable,
   inputs: Inputs,
   leader: LeaderTable,
@@ -134,26 +152,28 @@ function answersInKind(
   const { ballots, values, spontaneous, actions } = inputs;
   if ((changes[row]! & spontaneous) !== 0 || broken[row] !== 0) return false;
   for (let ballot = 0; ballot < ballots; ballot++) {
-    const ofBallot = ((1 << values) - 1) << (ballot * values);
-    const voted = votes[row]! & ofBallot;
-    if (voted !== 0 && (settled[row]! & ofBallot) !== voted) return false;
+    const ballotMask = ((1 << values) - 1) << (ballot * values);
+    const ballotVotes = votes[row]! & ballotMask;
+    if (ballotVotes !== 0 && (settled[row]! & ballotMask) !== ballotVotes) return false;
   }
-  return everyStep(changes[row]!, (input) => {
-    const after = next[row * actions.length + input]!;
+  return everyInput(changes[row]!, (input) => {
+    const nextRow = next[row * actions.length + input]!;
     const vote = input < ballots ? 0 : 1 << (input - ballots);
-    const isHeardElsewhere = leader.ballots.some(
+    const isSeenByOtherLeader = leader.ballots.some(
       (_, ballot) =>
-        ballot !== input && leader.heard(ballot + 1, 0, after) !== leader.heard(ballot + 1, 0, row),
+        ballot !== input &&
+        leader.heard(ballot + 1, 0, nextRow) !== leader.heard(ballot + 1, 0, row),
     );
     return (
-      votes[after] === (votes[row]! | vote) &&
-      (settled[row]! & ~settled[after]!) === 0 &&
-      !isHeardElsewhere
+      votes[nextRow] === (votes[row]! | vote) &&
+      (settled[row]! & ~settled[nextRow]!) === 0 &&
+      !isSeenByOtherLeader
     );
   });
 }
 
-function everyStep(inputs: number, holds: (input: number) => boolean): boolean {
-  for (let rest = inputs; rest !== 0; rest &= rest - 1) if (!holds(lowestBit(rest))) return false;
+function everyInput(inputs: number, predicate: (input: number) => boolean): boolean {
+  for (let remainingBits = inputs; remainingBits !== 0; remainingBits &= remainingBits - 1)
+    if (!predicate(lowestBit(remainingBits))) return false;
   return true;
 }

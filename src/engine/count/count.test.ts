@@ -17,25 +17,25 @@ import { Sweep } from '../sweep/sweep.js';
 import { counting } from './count.js';
 import { cycleTypes } from './cycles.js';
 
-/** Null where states cannot be counted. */
-function count(protocol: Synod, options: ExploreOptions = {}): Exploration | null {
+/** Explores by counting, or returns null if the space cannot be counted. */
+function exploreByCounting(protocol: Synod, options: ExploreOptions = {}): Exploration | null {
   const plan = planOf(protocol, options);
-  const found = toItsEnd(counting(plan.space, plan.goal, Infinity));
-  return found && explorationOf(plan, found);
+  const countResult = toItsEnd(counting(plan.space, plan.goal, Infinity));
+  return countResult && explorationOf(plan, countResult);
 }
 
-function sweep(protocol: Synod, options: ExploreOptions = {}): Exploration {
+function exploreBySweeping(protocol: Synod, options: ExploreOptions = {}): Exploration {
   const plan = planOf(protocol, options);
-  const whole = new Sweep(plan.space, plan.goal, sheetsOf(plan.space, Infinity)!);
-  return explorationOf(plan, whole.sum([toItsEnd(whole.run())]));
+  const sweeper = new Sweep(plan.space, plan.goal, sheetsOf(plan.space, Infinity)!);
+  return explorationOf(plan, sweeper.sum([toItsEnd(sweeper.run())]));
 }
 
-/** All but the memory. */
-const facts = ({ bytes: _, ...exploration }: Exploration): unknown => exploration;
+/** Drops the memory use, which differs between strategies. */
+const withoutMemoryUse = ({ bytes: _, ...exploration }: Exploration): unknown => exploration;
 const SYMMETRIES = ['none', 'acceptors', 'values', 'full'] as const;
-const SLOW = process.env.PAXCHECK_SLOW !== undefined;
+const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 
-describe('a count finds what a search finds', () => {
+describe('counting agrees with the search', () => {
   it.each([
     [1, 1, 1],
     [1, 3, 2],
@@ -44,33 +44,38 @@ describe('a count finds what a search finds', () => {
     [3, 3, 2],
     [4, 2, 2],
     [5, 2, 1],
-  ])('the reference, every symmetry (A=%i B=%i V=%i)', (acceptors, ballots, values) => {
-    for (const symmetry of SYMMETRIES) {
-      const protocol = synod(acceptors, ballots, values);
-      expect(facts(count(protocol, { symmetry })!)).toEqual(
-        facts(explore(protocol, { symmetry, sweep: false })),
-      );
-    }
-  });
+  ])(
+    'for the reference protocol under every symmetry (A=%i B=%i V=%i)',
+    (acceptors, ballots, values) => {
+      for (const symmetry of SYMMETRIES) {
+        const protocol = synod(acceptors, ballots, values);
+        expect(withoutMemoryUse(exploreByCounting(protocol, { symmetry })!)).toEqual(
+          withoutMemoryUse(explore(protocol, { symmetry, sweep: false })),
+        );
+      }
+    },
+  );
 
   const bounds = [
     [2, 2, 2],
     [3, 2, 2],
     [2, 3, 2],
   ] as const;
-  it.each(MUTANTS.filter((_, at) => SLOW || at % 3 === 0).map(({ id }) => id))(
-    '%s, or it is not counted',
+  it.each(MUTANTS.filter((_, index) => RUN_SLOW_TESTS || index % 3 === 0).map(({ id }) => id))(
+    'for mutant %s, unless it cannot be counted',
     (id) => {
       for (const [acceptors, ballots, values] of bounds) {
         const protocol = synodWith(mutantNamed(id)!, acceptors, ballots, values);
-        const found = count(protocol);
-        if (found !== null)
-          expect(facts(found)).toEqual(facts(explore(protocol, { sweep: false })));
+        const countResult = exploreByCounting(protocol);
+        if (countResult !== null)
+          expect(withoutMemoryUse(countResult)).toEqual(
+            withoutMemoryUse(explore(protocol, { sweep: false })),
+          );
       }
     },
   );
 
-  it('with flexible quorums, and with any leader and acceptor of the catalogue (A=3 B=2 V=2)', () => {
+  it('with flexible quorums and any leader and acceptor of the catalogue (A=3 B=2 V=2)', () => {
     const machines = [
       referenceAcceptor,
       ...MUTANTS.flatMap(({ machine }) => machine?.(0, 3) ?? []),
@@ -87,7 +92,7 @@ describe('a count finds what a search finds', () => {
       flexible(3, 1, 3),
       flexible(3, 1, 2),
     ];
-    let found = 0;
+    let countResult = 0;
     const clusters = fc.record({
       machine: fc.constantFrom(...machines),
       leader: fc.constantFrom(...leaders),
@@ -95,15 +100,17 @@ describe('a count finds what a search finds', () => {
       symmetry: fc.constantFrom(...SYMMETRIES),
     });
     fc.assert(
-      fc.property(clusters, ({ machine, symmetry, ...parts }) => {
-        const protocol = synod(3, 2, 2, { machines: [machine, machine, machine], ...parts });
-        const exploration = count(protocol, { symmetry });
+      fc.property(clusters, ({ machine, symmetry, ...overrides }) => {
+        const protocol = synod(3, 2, 2, { machines: [machine, machine, machine], ...overrides });
+        const exploration = exploreByCounting(protocol, { symmetry });
         if (exploration === null) return;
-        found++;
-        expect(facts(exploration)).toEqual(facts(explore(protocol, { symmetry, sweep: false })));
+        countResult++;
+        expect(withoutMemoryUse(exploration)).toEqual(
+          withoutMemoryUse(explore(protocol, { symmetry, sweep: false })),
+        );
       }),
       {
-        numRuns: SLOW ? 1000 : 100,
+        numRuns: RUN_SLOW_TESTS ? 1000 : 100,
         examples: [
           [
             {
@@ -116,20 +123,20 @@ describe('a count finds what a search finds', () => {
         ],
       },
     );
-    expect(found).toBeGreaterThan(0);
+    expect(countResult).toBeGreaterThan(0);
   });
 });
 
-describe('large spaces', () => {
+describe('counts of large spaces', () => {
   it.each([
     [3, 4, 2, 710_709],
     [5, 3, 2, 2_088_565],
     [3, 5, 2, 29_730_227],
     [7, 3, 2, 191_892_439],
   ])(
-    'are those that were swept, or that TLC counted (A=%i B=%i V=%i: %i states up to renaming)',
+    'match the sweep or TLC (A=%i B=%i V=%i: %i states up to symmetry)',
     (acceptors, ballots, values, states) => {
-      expect(count(synod(acceptors, ballots, values))).toMatchObject({
+      expect(exploreByCounting(synod(acceptors, ballots, values))).toMatchObject({
         verdict: 'conforms',
         complete: true,
         distinct: states,
@@ -138,31 +145,35 @@ describe('large spaces', () => {
     },
   );
 
-  /** Counted apart from the tables, by who voted last in which ballot. */
+  /** These numbers were computed without the tables, from each acceptor's last voting ballot. */
   it.each([
     [5, 4, 2, 226_489_358_465, 1_001_028_437],
-    ...(SLOW ? [[5, 5, 2, 124_241_900_268_705, 526_133_751_351] as const] : []),
+    ...(RUN_SLOW_TESTS ? [[5, 5, 2, 124_241_900_268_705, 526_133_751_351] as const] : []),
   ] as const)(
-    'that nobody can visit are those of a count by hand (A=%i B=%i V=%i)',
-    (acceptors, ballots, values, named, renamed) => {
-      expect(count(synod(acceptors, ballots, values), { symmetry: 'none' })!.distinct).toBe(named);
-      expect(count(synod(acceptors, ballots, values))!.distinct).toBe(renamed);
+    'match an independent calculation when too large to enumerate (A=%i B=%i V=%i)',
+    (acceptors, ballots, values, statesWithoutSymmetry, statesWithSymmetry) => {
+      expect(
+        exploreByCounting(synod(acceptors, ballots, values), { symmetry: 'none' })!.distinct,
+      ).toBe(statesWithoutSymmetry);
+      expect(exploreByCounting(synod(acceptors, ballots, values))!.distinct).toBe(
+        statesWithSymmetry,
+      );
     },
   );
 
-  it.runIf(SLOW).each([
+  it.runIf(RUN_SLOW_TESTS).each([
     [4, 4, 2],
     [3, 4, 3],
     [5, 3, 2],
-  ])('equal a sweep, number by number (A=%i B=%i V=%i)', (acceptors, ballots, values) => {
-    expect(facts(count(synod(acceptors, ballots, values))!)).toEqual(
-      facts(sweep(synod(acceptors, ballots, values))),
+  ])('match the sweep in every statistic (A=%i B=%i V=%i)', (acceptors, ballots, values) => {
+    expect(withoutMemoryUse(exploreByCounting(synod(acceptors, ballots, values))!)).toEqual(
+      withoutMemoryUse(exploreBySweeping(synod(acceptors, ballots, values))),
     );
   });
 });
 
-describe('nothing is counted', () => {
-  const own = {
+describe('counting gives up', () => {
+  const customProperty = {
     name: 'Mine',
     kind: 'state',
     holds: () => true,
@@ -176,34 +187,34 @@ describe('nothing is counted', () => {
     ['where quorums do not meet', synod(3, 2, 2, { quorums: flexible(3, 1, 1) }), {}],
     ['where acceptors are told apart', synod(4, 2, 2, { quorums: grid(2, 2) }), {}],
     ['of a register', register(3, 2), {}],
-    ['of which something else is asked', synod(3, 2, 2), { properties: [own] }],
+    ['of which something else is asked', synod(3, 2, 2), { properties: [customProperty] }],
     ['where only a part is to be explored', synod(3, 2, 2), { reduce: true }],
-  ] as const)('%s', (_, protocol, options) => {
-    expect(count(protocol, options)).toBeNull();
+  ] as const)('on a space %s', (_, protocol, options) => {
+    expect(exploreByCounting(protocol, options)).toBeNull();
   });
 
-  it('with too little memory', () => {
+  it('if there is too little memory', () => {
     const { space, goal } = planOf(synod(3, 3, 2), {});
     expect(toItsEnd(counting(space, goal, 1000))).toBeNull();
   });
 
-  it('that starts in the middle', () => {
+  it('if the start state is not the initial state', () => {
     const start = explore(synodWith(mutantNamed('A4')!, 3, 2, 2)).properties.find(
       ({ run }) => run !== undefined,
     )!.run!.transitions[2]!.next;
-    expect(count(synod(3, 2, 2), { start })).toBeNull();
+    expect(exploreByCounting(synod(3, 2, 2), { start })).toBeNull();
   });
 
-  it('as fresh ballots may stay without a decision: then a search says by which run (A23, A=2 B=2 V=2)', () => {
+  it('if FreshBallotDecides is violated, so that the search finds the counterexample (A23, A=2 B=2 V=2)', () => {
     const properties = [propertyNamed('FreshBallotDecides')!];
     const protocol = synodWith(mutantNamed('A23')!, 2, 2, 2);
     expect(explore(protocol, { properties }).properties[0]!.holds).toBe(false);
-    expect(count(protocol, { properties })).toBeNull();
+    expect(exploreByCounting(protocol, { properties })).toBeNull();
   });
 });
 
-describe('ways to exchange acceptors', () => {
-  it('are all permutations, by their cycles', () => {
+describe('cycle types', () => {
+  it('partition all permutations of the acceptors', () => {
     expect(cycleTypes(3)).toEqual([
       { lengths: [1, 1, 1], ways: 1n },
       { lengths: [2, 1], ways: 3n },

@@ -1,13 +1,17 @@
 /**
- * Exploration by counting: states are not visited one by one, but added up by what their acceptors have in common.
+ * Explores a state space by counting its states with dynamic programming, instead of visiting them.
  *
- * ballot-order.ts shows, on the tables at hand, that all an acceptor does it could have done ballot by ballot; offers.ts, that what a
- * leader proposed it could still propose after more promises. Then a state can be reached if and only if, for every proposal in it, the
- * promises in it allow that proposal: send and deliver everything again in the order of ballots. So states are counted ballot by ballot
- * (sheets.ts), with acceptors in few classes (bags.ts), and up to their exchange by Burnside's lemma (cycles.ts).
+ * Two facts are verified on the tables at hand. ballot-order.ts checks that an acceptor could have
+ * received all its inputs in ballot order. proposal-oracle.ts checks that further promises never
+ * disable a proposal. Then a state is reachable if and only if its promises allow each of its
+ * proposals, because its messages can be replayed in ballot order. So states are counted ballot by
+ * ballot (ballot-counter.ts), with acceptors grouped into a few classes (multiset-counts.ts), and
+ * up to acceptor symmetry by Burnside's lemma (cycles.ts). The cost grows with the number of leader
+ * message sets times the number of class multisets, not with the number of states.
  *
- * What must hold is shown of all states at once: every proposal is safe when it is made, and what is settled stays so. Wherever one of
- * this fails there is no count, and the space is swept or searched: both are the twins, and `count.test.ts` wants the same from all.
+ * Safety follows for all states at once from two conditions: every proposal is safe when it is
+ * made, and whatever is settled stays settled. If any check fails, counting gives up and the space
+ * is swept or searched. count.test.ts requires the same results from all three strategies.
  */
 import { disjointQuorums } from '../../../model/quorum.js';
 import type { Property } from '../../../model/properties/properties.js';
@@ -25,46 +29,55 @@ import { Offers, Uncountable } from './offers.js';
 import type { Takes, Totals } from './sheets.js';
 import { SheetCounter } from './sheets.js';
 
-/** Null if the space cannot be counted in so much memory, or if something may break in it. Yields now and then. */
+/**
+ * Counts the space, yielding periodically. Returns null if it cannot be counted within `maxBytes`,
+ * or if a property might be violated.
+ */
 export function* counting(
   space: Space,
   goal: SearchGoal,
   maxBytes: number,
 ): Generator<Progress, Explored | null> {
-  const part = yield* countingPart(space, goal, maxBytes, () => true);
-  return part === null ? null : addedUp(space, [part]);
+  const partialCount = yield* countingPart(space, goal, maxBytes, () => true);
+  return partialCount === null ? null : addedUp(space, [partialCount]);
 }
 
 export interface CountedPart {
-  /** For each way in which acceptors are exchanged. */
+  /** The totals for each cycle type of the acceptor permutations. */
   readonly totals: readonly Totals[];
   readonly bytes: number;
   readonly findings: readonly Finding[];
 }
 
-/** The same for the pieces that are taken. */
+/** Like `countStates`, but counts only the work items that `claimWork` grants. */
 export function* countingPart(
   space: Space,
   { properties }: SearchGoal,
   maxBytes: number,
-  takes: Takes,
+  claimWork: Takes,
 ): Generator<Progress, CountedPart | null> {
   try {
     const checks = properties
       .filter((property) => property.kind === 'state' && !isAnsweredTogether(space, property))
-      .map((property) => freshCheck(space, property));
-    const order = orderOf(space);
+      .map((property) => freshBallotCheck(space, property));
+    const order = findBallotOrder(space);
     if (order === null || disjointQuorums(space.protocol.quorums) !== null) return null;
-    const offers = Array.from(
+    const proposalOracles = Array.from(
       { length: space.inputs.ballots },
       (_, index) => new Offers(space, index + 1),
     );
     const findings = properties
       .filter(({ kind }) => kind === 'possibility')
-      .map((property) => shown(space, offers, property));
-    return yield* summingUp(
+      .map((property) => findWitness(space, proposalOracles, property));
+    return yield* countByCycleType(
       space,
-      { order, offers, checks: checks.filter((check) => check !== ALWAYS), maxBytes, takes },
+      {
+        order,
+        offers: proposalOracles,
+        checks: checks.filter((check) => check !== ALWAYS),
+        maxBytes,
+        takes: claimWork,
+      },
       findings,
     );
   } catch (error) {
@@ -73,8 +86,11 @@ export function* countingPart(
   }
 }
 
-/** Null if acceptors are not all alike, or do more than answer messages, or if leaders may propose twice in a ballot. */
-function orderOf({
+/**
+ * Returns the ballot order, or null if the acceptors are not identical, do more than answer
+ * messages, or a leader may propose twice in a ballot.
+ */
+function findBallotOrder({
   protocol,
   inputs,
   tables,
@@ -84,7 +100,7 @@ function orderOf({
   start,
 }: Space): BallotOrder | null {
   const [table] = tables;
-  const isPlain =
+  const isSupported =
     graded &&
     reduced === null &&
     inputs.slots === 1 &&
@@ -93,7 +109,7 @@ function orderOf({
     protocol.quorums.symmetric &&
     protocol.quorums.inForce === undefined;
   if (
-    !isPlain ||
+    !isSupported ||
     start.sent !== 0 ||
     tables.some((other) => other !== table) ||
     start.rows.some((row) => row !== start.rows[0])
@@ -101,57 +117,67 @@ function orderOf({
     return null;
   const proposesOnce = leader.ballots.every((_, index) => {
     const prepare = 1 << index;
-    const proposed = Array.from(
+    const proposalBits = Array.from(
       { length: inputs.values },
       (_, value) => 1 << (inputs.ballots + index * inputs.values + value),
     );
     return (
       leader.openIn(index + 1, 0) === 0 &&
-      proposed.every((bit) => leader.openIn(index + 1, prepare | bit) === 0)
+      proposalBits.every((bit) => leader.openIn(index + 1, prepare | bit) === 0)
     );
   });
   return proposesOnce ? ballotOrderOf(table!, inputs, leader, start.rows[0]!) : null;
 }
 
-/** An invariant that is asked where nothing was sent in the highest ballot. */
-function freshCheck(space: Space, property: Property): Check {
+/**
+ * Returns the check to run while the highest ballot is unused. Throws UncountableError unless the
+ * property is FreshBallotDecides or always holds.
+ */
+function freshBallotCheck(space: Space, property: Property): Check {
   const check = checkOf(space, property);
   if (check !== ALWAYS && property.name !== 'FreshBallotDecides') throw new Uncountable();
   return check;
 }
 
-/** Shows the possibility: everybody answers the leaders, ballot by ballot. */
-function shown(space: Space, offers: readonly Offers[], property: Property): Finding {
+/**
+ * Finds a witness for a possibility by delivering every message to every acceptor, ballot by
+ * ballot.
+ */
+function findWitness(
+  space: Space,
+  proposalOracles: readonly Offers[],
+  property: Property,
+): Finding {
   const { inputs, tables, start } = space;
   const check = checkOf(space, property);
   const rows = start.rows.slice();
-  let [sent, length] = [0, 0];
+  let [sentMessages, length] = [0, 0];
   const send = (bit: number): boolean => {
-    sent |= 1 << bit;
+    sentMessages |= 1 << bit;
     length++;
-    for (const [a, row] of rows.entries()) {
-      if (((tables[a]!.changes[row]! >>> bit) & 1) === 0) continue;
-      rows[a] = tables[a]!.next[row * inputs.actions.length + bit]!;
+    for (const [acceptor, row] of rows.entries()) {
+      if (((tables[acceptor]!.changes[row]! >>> bit) & 1) === 0) continue;
+      rows[acceptor] = tables[acceptor]!.next[row * inputs.actions.length + bit]!;
       length++;
     }
-    return check(sent, rows);
+    return check(sentMessages, rows);
   };
-  for (const [index, { heardFrom, things }] of offers.entries()) {
+  for (const [index, { heardFrom, things }] of proposalOracles.entries()) {
     if (send(index)) break;
-    const heard = new Int32Array(things);
-    for (const row of rows) heard[heardFrom[row]!]!++;
-    const values = offers[index]!.at(heard);
+    const promiseCounts = new Int32Array(things);
+    for (const row of rows) promiseCounts[heardFrom[row]!]!++;
+    const values = proposalOracles[index]!.at(promiseCounts);
     if (
       values !== 0 &&
       send(inputs.ballots + index * inputs.values + (31 - Math.clz32(values & -values)))
     )
       break;
   }
-  if (!check(sent, rows)) throw new Uncountable();
-  return { property: property.name, length, key: keyOf(space, { sent, rows })! };
+  if (!check(sentMessages, rows)) throw new Uncountable();
+  return { property: property.name, length, key: keyOf(space, { sent: sentMessages, rows })! };
 }
 
-interface Plan {
+interface CountPlan {
   readonly order: BallotOrder;
   readonly offers: readonly Offers[];
   readonly checks: readonly Check[];
@@ -159,97 +185,100 @@ interface Plan {
   readonly takes: Takes;
 }
 
-const typesOf = ({ tables, canonical }: Space) =>
+const cycleTypesOf = ({ tables, canonical }: Space) =>
   cycleTypes(tables.length).slice(0, canonical.applied.acceptors ? undefined : 1);
-const waysOf = (types: readonly { readonly ways: bigint }[]): bigint =>
+const totalPermutations = (types: readonly { readonly ways: bigint }[]): bigint =>
   types.reduce((sum, { ways }) => sum + ways, 0n);
 
-function* summingUp(
+function* countByCycleType(
   space: Space,
-  { order, offers, checks, maxBytes, takes }: Plan,
+  { order, offers: proposalOracles, checks, maxBytes, takes: claimWork }: CountPlan,
   findings: readonly Finding[],
 ): Generator<Progress, CountedPart> {
-  const types = typesOf(space);
-  const all = waysOf(types);
-  const parts: Totals[] = [];
-  let [most, met] = [0, 0n];
+  const types = cycleTypesOf(space);
+  const permutationTotal = totalPermutations(types);
+  const totalsByType: Totals[] = [];
+  let [peakBytes, weightedStates] = [0, 0n];
   for (const [index, { lengths, ways }] of types.entries()) {
-    const sheets = new SheetCounter(
+    const counter = new SheetCounter(
       space,
       order,
-      offers,
+      proposalOracles,
       index === 0 ? checks : [],
       lengths,
-      takes,
+      claimWork,
     );
-    const totals = sheets.totals();
+    const totals = counter.totals();
     for (let next = totals.next(); ; next = totals.next()) {
       if (next.done) {
-        parts.push(next.value);
+        totalsByType.push(next.value);
         break;
       }
       const { done, bytes } = next.value;
-      most = Math.max(most, bytes);
-      if (most > maxBytes) throw new Uncountable();
+      peakBytes = Math.max(peakBytes, bytes);
+      if (peakBytes > maxBytes) throw new Uncountable();
       yield {
-        states: Number((met + ways * BigInt(sheets.met)) / all),
+        states: Number((weightedStates + ways * BigInt(counter.met)) / permutationTotal),
         bytes,
         done: (index + done) / types.length,
       };
     }
-    met += ways * BigInt(sheets.met);
+    weightedStates += ways * BigInt(counter.met);
   }
-  return { totals: parts, bytes: most, findings };
+  return { totals: totalsByType, bytes: peakBytes, findings };
 }
 
-/** Of parts that have taken each piece once. Null where numbers would not be exact. */
-export function addedUp(space: Space, counted: readonly CountedPart[]): Explored | null {
-  const types = typesOf(space);
-  const all = waysOf(types);
-  const parts = types.map((_, type): Totals => {
+/**
+ * Combines partial counts that together cover each work item once. Returns null if a count is too
+ * large to be exact.
+ */
+export function addedUp(space: Space, partialCounts: readonly CountedPart[]): Explored | null {
+  const types = cycleTypesOf(space);
+  const permutationTotal = totalPermutations(types);
+  const totalsByType = types.map((_, type): Totals => {
     const sumOf = (name: keyof Totals): Float64Array =>
-      added(counted.map(({ totals }) => totals[type]![name]));
+      added(partialCounts.map(({ totals }) => totals[type]![name]));
     return { states: sumOf('states'), counts: sumOf('counts'), degrees: sumOf('degrees') };
   });
   if (
-    parts.some(
+    totalsByType.some(
       ({ states, counts }) =>
         Math.max(
-          states.reduce((sum, some) => sum + some),
+          states.reduce((sum, count) => sum + count),
           ...counts,
         ) > Number.MAX_SAFE_INTEGER,
     )
   )
     return null;
-  const mean = (of: (totals: Totals) => Float64Array): Float64Array =>
-    of(parts[0]!).map((_, at) => {
-      const sum = parts.reduce(
-        (total, part, index) => total + types[index]!.ways * BigInt(of(part)[at]!),
+  const burnsideMean = (select: (totals: Totals) => Float64Array): Float64Array =>
+    select(totalsByType[0]!).map((_, at) => {
+      const sum = totalsByType.reduce(
+        (total, typeTotals, index) => total + types[index]!.ways * BigInt(select(typeTotals)[at]!),
         0n,
       );
-      if (sum % all !== 0n)
+      if (sum % permutationTotal !== 0n)
         throw new Error('states up to the exchange of acceptors were not counted right');
-      return Number(sum / all);
+      return Number(sum / permutationTotal);
     });
-  return exploredOf(
+  return toOutcome(
     {
-      states: mean(({ states }) => states),
-      counts: mean(({ counts }) => counts),
-      degrees: mean(({ degrees }) => degrees),
+      states: burnsideMean(({ states }) => states),
+      counts: burnsideMean(({ counts }) => counts),
+      degrees: burnsideMean(({ degrees }) => degrees),
     },
-    counted.reduce((sum, { bytes }) => sum + bytes, 0),
-    counted[0]!.findings,
+    partialCounts.reduce((sum, { bytes }) => sum + bytes, 0),
+    partialCounts[0]!.findings,
   );
 }
 
-function exploredOf(
+function toOutcome(
   { states, counts, degrees }: Totals,
   bytes: number,
   findings: readonly Finding[],
 ): Explored {
   const levels = [...states].filter((count) => count > 0);
-  const capped = new Float64Array(MAX_DEGREE + 1);
-  degrees.forEach((count, degree) => (capped[Math.min(degree, MAX_DEGREE)]! += count));
+  const cappedDegrees = new Float64Array(MAX_DEGREE + 1);
+  degrees.forEach((count, degree) => (cappedDegrees[Math.min(degree, MAX_DEGREE)]! += count));
   return {
     result: {
       distinct: levels.reduce((sum, count) => sum + count, 0),
@@ -261,7 +290,7 @@ function exploredOf(
       frontier: 0,
       bytes,
     },
-    tallies: [{ counts, degrees: capped }],
+    tallies: [{ counts, degrees: cappedDegrees }],
     among: () => [],
   };
 }

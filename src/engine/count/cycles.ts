@@ -1,6 +1,12 @@
-/** Burnside's lemma: states up to the exchange of acceptors are the mean, over all ways to exchange them, of the states that do not change. */
+/**
+ * Supports Burnside's lemma: the number of states up to acceptor symmetry is the mean, over all
+ * permutations of the acceptors, of the number of states that the permutation fixes.
+ */
 
-/** Ways to exchange the acceptors that have cycles of these lengths: acceptors of one cycle are alike in a state that does not change. */
+/**
+ * The permutations with these cycle lengths. In a state that they fix, all acceptors of a cycle are
+ * in the same row.
+ */
 export interface CycleType {
   readonly lengths: readonly number[];
   readonly ways: bigint;
@@ -8,20 +14,20 @@ export interface CycleType {
 
 const factorial = (n: number): bigint => (n < 2 ? 1n : BigInt(n) * factorial(n - 1));
 
-const partitions = (n: number, most = n): number[][] =>
+const integerPartitions = (n: number, maxPart = n): number[][] =>
   n === 0
     ? [[]]
-    : Array.from({ length: Math.min(n, most) }, (_, index) => index + 1).flatMap((first) =>
-        partitions(n - first, first).map((rest) => [first, ...rest]),
+    : Array.from({ length: Math.min(n, maxPart) }, (_, index) => index + 1).flatMap((first) =>
+        integerPartitions(n - first, first).map((otherParts) => [first, ...otherParts]),
       );
 
-/** By their lengths. The first is the one that changes nothing. */
-export function cycleTypes(acceptors: number): CycleType[] {
-  return partitions(acceptors).map((lengths) => {
-    const alike = [...new Set(lengths)].reduce((product, length) => {
+/** Returns all cycle types of permutations of the acceptors. The first is the identity. */
+export function cycleTypes(acceptorCount: number): CycleType[] {
+  return integerPartitions(acceptorCount).map((lengths) => {
+    const centralizerSize = [...new Set(lengths)].reduce((product, length) => {
       const count = lengths.filter((other) => other === length).length;
       return product * BigInt(length) ** BigInt(count) * factorial(count);
     }, 1n);
-    return { lengths, ways: factorial(acceptors) / alike };
+    return { lengths, ways: factorial(acceptorCount) / centralizerSize };
   });
 }

@@ -1,30 +1,35 @@
 /**
- * What the leader of a ballot may propose, by how many acceptors say what to it; and whether that is fit for counting. It is if a proposal
- * that could be made once could still be made after more promises, and if each proposal is safe: a quorum leaves no other value a chance
- * in lower ballots. Both are found on the way, for what is really said; `Uncountable` is thrown where it fails.
+ * Computes the values that a ballot's leader may propose, from the number of acceptors in each
+ * promise class. It also verifies the two conditions that counting needs: more promises never
+ * disable a proposal, and each proposal is safe, because a quorum rules out every other value in
+ * lower ballots. Both are checked only for promise combinations that occur, and a failure throws
+ * UncountableError.
  */
 import { inQuorum } from '../invariants/masks.js';
 import type { Common } from '../invariants/masks.js';
 import type { MachineTable } from '../space/acceptor-table.js';
 import type { Space } from '../space/space.js';
 
-/** The space is to be swept, or searched. */
+/** Signals that the space cannot be counted, and must be swept or searched. */
 export class Uncountable extends Error {
   override readonly name = 'Uncountable';
 }
 
-/** For each thing that can be heard how many acceptors say it. */
+/** The number of acceptors in each promise class. */
 export type Heard = Int32Array;
 
 export class Offers {
-  /** Row -> what is heard from it, counted from 0. */
+  /** Maps each row to its promise class, numbered from 0. */
   readonly heardFrom: Int32Array;
-  /** How many things can be heard. */
+  /** The number of promise classes. */
   readonly things: number;
-  /** For each thing a row that says it, and what all rows that say it have settled. */
+  /**
+   * A representative row of each class. `settled` has the proposals that all rows of the class have
+   * settled.
+   */
   private readonly examples: number[] = [];
   private readonly settled: number[] = [];
-  /** What is heard after the prepare, and before: [after, before]. */
+  /** The class changes that this ballot's prepare causes, as [after, before]. */
   private readonly replaces: (readonly [number, number])[];
   private readonly known = new Map<number, number>();
   private readonly safe = new Set<number>();
@@ -35,16 +40,16 @@ export class Offers {
     private readonly ballot: number,
   ) {
     const table = space.tables[0]!;
-    const ids = new Map<number, number>();
+    const classIds = new Map<number, number>();
     this.heardFrom = Int32Array.from(table.rows, (_, row) => {
-      const heard = space.leader.heard(ballot, 0, row);
-      if (!ids.has(heard)) {
-        ids.set(heard, this.examples.length);
+      const promiseKey = space.leader.heard(ballot, 0, row);
+      if (!classIds.has(promiseKey)) {
+        classIds.set(promiseKey, this.examples.length);
         this.examples.push(row);
         this.settled.push(-1);
       }
-      this.settled[ids.get(heard)!]! &= table.settled[row]!;
-      return ids.get(heard)!;
+      this.settled[classIds.get(promiseKey)!]! &= table.settled[row]!;
+      return classIds.get(promiseKey)!;
     });
     this.things = this.examples.length;
     this.replaces = this.stepsHeard(table);
@@ -67,52 +72,59 @@ export class Offers {
     return [...pairs.values()];
   }
 
-  private keyOf(heard: Heard): number {
-    return heard.reduce((key, count) => key * (this.space.tables.length + 1) + count, 0);
+  private keyOf(promiseCounts: Heard): number {
+    return promiseCounts.reduce((key, count) => key * (this.space.tables.length + 1) + count, 0);
   }
 
-  /** By acceptor, as many as there are of each thing. */
-  private byAcceptor(heard: Heard, of: readonly number[]): Int32Array {
+  /** Expands the class counts to one element of `valueByClass` per acceptor. */
+  private byAcceptor(promiseCounts: Heard, valueByClass: readonly number[]): Int32Array {
     return Int32Array.from(
-      [...heard].flatMap((count, thing) => new Array<number>(count).fill(of[thing]!)),
+      [...promiseCounts].flatMap((count, classId) =>
+        new Array<number>(count).fill(valueByClass[classId]!),
+      ),
     );
   }
 
-  /** The values that may be proposed after the prepare, as a mask, if none was yet. */
-  at(heard: Heard): number {
-    const key = this.keyOf(heard);
-    const known = this.known.get(key);
-    if (known !== undefined) return known;
+  /**
+   * Returns the mask of the values that the leader may propose first, once it has sent its prepare.
+   */
+  at(promiseCounts: Heard): number {
+    const key = this.keyOf(promiseCounts);
+    const cached = this.known.get(key);
+    if (cached !== undefined) return cached;
     const values = this.space.leader.allowed(
       this.ballot,
       1 << (this.ballot - 1),
-      this.byAcceptor(heard, this.examples),
+      this.byAcceptor(promiseCounts, this.examples),
     );
     for (const [after, before] of this.replaces) {
-      if (heard[after] === 0 || after === before) continue;
-      const less = heard.slice();
-      less[after]!--;
-      less[before]!++;
-      if ((this.at(less) & ~values) !== 0) throw new Uncountable();
+      if (promiseCounts[after] === 0 || after === before) continue;
+      const earlierCounts = promiseCounts.slice();
+      earlierCounts[after]!--;
+      earlierCounts[before]!++;
+      if ((this.at(earlierCounts) & ~values) !== 0) throw new Uncountable();
     }
     this.known.set(key, values);
     return values;
   }
 
-  /** Throws if some other value may still be chosen in a lower ballot; `proposals`: those of lower ballots, as a mask. */
-  expectSafe(heard: Heard, value: number, proposals: number): void {
+  /**
+   * Throws UncountableError if another value may still be chosen in a lower ballot. `proposals` is
+   * the mask of the proposals of lower ballots.
+   */
+  expectSafe(promiseCounts: Heard, value: number, proposals: number): void {
     const { values } = this.space.inputs;
-    const key = (this.keyOf(heard) * values + value) * 2 ** ((this.ballot - 1) * values);
+    const key = (this.keyOf(promiseCounts) * values + value) * 2 ** ((this.ballot - 1) * values);
     if (key + proposals > Number.MAX_SAFE_INTEGER) throw new Uncountable();
     if (this.safe.has(key + proposals)) return;
-    let open = 0;
-    // A proposal of the same value answers for all below it.
-    for (let lower = this.ballot - 2; lower >= 0; lower--) {
-      const bit = 1 << (lower * values + value);
-      open |= bit;
+    let mustBeSettled = 0;
+    // An earlier proposal of the same value was safe, which covers all ballots below it.
+    for (let lowerBallot = this.ballot - 2; lowerBallot >= 0; lowerBallot--) {
+      const bit = 1 << (lowerBallot * values + value);
+      mustBeSettled |= bit;
       if ((proposals & bit) !== 0) break;
     }
-    if ((open & ~this.settledIn(this.byAcceptor(heard, this.settled))) !== 0)
+    if ((mustBeSettled & ~this.settledIn(this.byAcceptor(promiseCounts, this.settled))) !== 0)
       throw new Uncountable();
     this.safe.add(key + proposals);
   }

@@ -1,4 +1,7 @@
-/** Counts the states ballot by ballot, for every choice of what leaders send: what is the same up to a ballot is counted once. */
+/**
+ * Counts states ballot by ballot, recursing over what each leader sends. Choices that share a
+ * prefix of ballots share its work.
+ */
 import type { Check } from '../invariants/invariants.js';
 import { bitsIn, lowestBit } from '../space/inputs.js';
 import type { Space } from '../space/space.js';
@@ -9,34 +12,37 @@ import type { Offers } from './offers.js';
 import { Uncountable } from './offers.js';
 
 export interface Totals {
-  /** By messages. */
+  /** The state counts by number of messages. */
   readonly states: Float64Array;
-  /** Steps by input; the last two are prepare and accept. */
+  /** The step counts by input. The last two entries count prepares and accepts. */
   readonly counts: Float64Array;
-  /** States by their steps out. */
+  /** A histogram of states by out-degree. */
   readonly degrees: Float64Array;
 }
 
-/** Part of all choices of what leaders send that are done, from 0 to 1; and the memory held. */
+/** The fraction of the leaders' choices that is done, from 0 to 1, and the memory in use. */
 export interface Counted {
   readonly done: number;
   readonly bytes: number;
 }
 
-/** Asked before each piece of the work, in the same order by all who share it: whether it is to be counted here. */
+/**
+ * Returns whether this thread should count the next work item. All threads call it for the same
+ * items in the same order.
+ */
 export type Takes = () => boolean;
 
-/** What leaders have sent so far. */
-interface Sent {
+/** The messages that leaders have sent in the ballots counted so far. */
+interface LeaderChoices {
   readonly bits: number;
-  /** Different values proposed. */
+  /** The number of distinct values proposed. */
   readonly values: number;
-  /** Values that leaders may still propose, all together. */
+  /** The number of enabled proposals, summed over all ballots. */
   readonly choices: number;
 }
 
-/** Of the work what lies ahead, and the memory held meanwhile. */
-interface Ahead {
+/** A branch's fraction of the total work, and the memory that its ancestors hold. */
+interface BranchBudget {
   readonly part: number;
   readonly bytes: number;
 }
@@ -45,10 +51,13 @@ export class SheetCounter {
   private readonly result: Totals;
   private readonly mergesValues: boolean;
   private done = 0;
-  /** States so far, those that differ in the names of acceptors counted one by one. */
+  /** The number of states counted so far, without acceptor symmetry. */
   met = 0;
 
-  /** `weights`: acceptors that count as one; `checks`: asked where nothing was sent in the highest ballot. */
+  /**
+   * `cycleLengths` groups the acceptors that must be in the same row. `checks` are evaluated while
+   * the highest ballot is unused.
+   */
   constructor(
     private readonly space: Space,
     private readonly order: BallotOrder,
@@ -58,141 +67,166 @@ export class SheetCounter {
     private readonly takes: Takes,
   ) {
     const { ballots, actions, values } = space.inputs;
-    // A list of classes is one number, which must be exact.
+    // A list of classes is encoded as one number, which must be exact.
     if (
       Math.max(...order.cuts.map(({ rows }) => rows.length)) ** weights.length >
       Number.MAX_SAFE_INTEGER
     )
       throw new Uncountable();
-    const lengths = 2 * ballots * space.tables.length + 1;
+    const lengthCount = 2 * ballots * space.tables.length + 1;
     this.mergesValues = space.canonical.applied.values;
-    const most = actions.length * space.tables.length + ballots * (values + 1);
+    const maxDegree = actions.length * space.tables.length + ballots * (values + 1);
     this.result = {
-      states: new Float64Array(lengths + 2 * ballots),
+      states: new Float64Array(lengthCount + 2 * ballots),
       counts: new Float64Array(actions.length + 2),
-      degrees: new Float64Array(most + 1),
+      degrees: new Float64Array(maxDegree + 1),
     };
   }
 
-  /** Yields now and then. Throws Uncountable. */
+  /** Counts all states, yielding periodically. Throws UncountableError. */
   *totals(): Generator<Counted, Totals> {
-    const first = this.bags(0, 1);
-    first.add(new Int32Array(this.weights.length).fill(this.order.start), 0, 1);
-    yield* this.goOn(0, first, { bits: 0, values: 0, choices: 0 }, { part: 1, bytes: 0 });
+    const initialCounts = this.bags(0, 1);
+    initialCounts.add(new Int32Array(this.weights.length).fill(this.order.start), 0, 1);
+    yield* this.goOn(0, initialCounts, { bits: 0, values: 0, choices: 0 }, { part: 1, bytes: 0 });
     return this.result;
   }
 
-  private bags(stage: number, lengths: number): Bags {
-    return new Bags(this.weights, this.order.cuts[stage]!.rows.length, lengths);
+  private bags(stage: number, lengthCount: number): Bags {
+    return new Bags(this.weights, this.order.cuts[stage]!.rows.length, lengthCount);
   }
 
-  private *goOn(ballot: number, bags: Bags, sent: Sent, ahead: Ahead): Generator<Counted, void> {
+  private *goOn(
+    ballot: number,
+    stateCounts: Bags,
+    leaderChoices: LeaderChoices,
+    budget: BranchBudget,
+  ): Generator<Counted, void> {
     const { ballots, values } = this.space.inputs;
-    const bytes = ahead.bytes + bags.bytes;
-    // A piece is the last two ballots: all must go through those before, which is little beside them.
+    const bytes = budget.bytes + stateCounts.bytes;
+    // A work item covers the last two ballots. Every thread repeats the earlier ones, which are
+    // cheap in comparison.
     if (ballot === ballots || (ballot === Math.max(0, ballots - 2) && !this.takes())) {
-      if (ballot === ballots) this.sumUp(bags, sent);
-      this.done += ahead.part;
+      if (ballot === ballots) this.sumUp(stateCounts, leaderChoices);
+      this.done += budget.part;
       yield { done: this.done, bytes };
       return;
     }
-    if (ballot === ballots - 1) this.check(bags, sent.bits);
+    if (ballot === ballots - 1) this.check(stateCounts, leaderChoices.bits);
     const [prepare, accept] = [2 * ballot, 2 * ballot + 1];
-    const options = this.mergesValues ? Math.min(sent.values + 1, values) : values;
-    const next = (more: number, ways = 1): Ahead => ({
-      part: ahead.part / (options + 2) / ways,
-      bytes: bytes + more,
+    const valueOptions = this.mergesValues ? Math.min(leaderChoices.values + 1, values) : values;
+    const childBudget = (extraBytes: number, branchCount = 1): BranchBudget => ({
+      part: budget.part / (valueOptions + 2) / branchCount,
+      bytes: bytes + extraBytes,
     });
     yield* this.goOn(
       ballot + 1,
-      this.after(accept, this.after(prepare, bags, null), null),
-      sent,
-      next(0),
+      this.after(accept, this.after(prepare, stateCounts, null), null),
+      leaderChoices,
+      childBudget(0),
     );
-    const prepared = this.after(prepare, bags, 0);
-    if (prepared.total > Number.MAX_SAFE_INTEGER) throw new Uncountable();
-    const opened = sent.bits | (1 << ballot);
-    const offers = this.offersIn(ballot, prepared, sent.bits >>> ballots);
-    const counts = [...new Set(offers.map(bitsIn))];
-    for (const choices of counts) {
-      const after = this.after(accept, prepared, null, (at) => bitsIn(offers[at]!) === choices);
+    const preparedCounts = this.after(prepare, stateCounts, 0);
+    if (preparedCounts.total > Number.MAX_SAFE_INTEGER) throw new Uncountable();
+    const bitsWithPrepare = leaderChoices.bits | (1 << ballot);
+    const proposableMasks = this.offersIn(ballot, preparedCounts, leaderChoices.bits >>> ballots);
+    const proposalCounts = [...new Set(proposableMasks.map(bitsIn))];
+    for (const enabledProposals of proposalCounts) {
+      const nextCounts = this.after(
+        accept,
+        preparedCounts,
+        null,
+        (index) => bitsIn(proposableMasks[index]!) === enabledProposals,
+      );
       yield* this.goOn(
         ballot + 1,
-        after,
-        { ...sent, bits: opened, choices: sent.choices + choices },
-        next(prepared.bytes, counts.length),
+        nextCounts,
+        {
+          ...leaderChoices,
+          bits: bitsWithPrepare,
+          choices: leaderChoices.choices + enabledProposals,
+        },
+        childBudget(preparedCounts.bytes, proposalCounts.length),
       );
     }
-    for (let value = 0; value < options; value++) {
-      const after = this.after(
+    for (let value = 0; value < valueOptions; value++) {
+      const nextCounts = this.after(
         accept,
-        prepared,
+        preparedCounts,
         value,
-        (at) => ((offers[at]! >>> value) & 1) === 1,
+        (index) => ((proposableMasks[index]! >>> value) & 1) === 1,
       );
       yield* this.goOn(
         ballot + 1,
-        after,
+        nextCounts,
         {
-          ...sent,
-          bits: opened | (1 << (ballots + ballot * values + value)),
-          values: Math.max(sent.values, value + 1),
+          ...leaderChoices,
+          bits: bitsWithPrepare | (1 << (ballots + ballot * values + value)),
+          values: Math.max(leaderChoices.values, value + 1),
         },
-        next(prepared.bytes),
+        childBudget(preparedCounts.bytes),
       );
     }
   }
 
-  /** The states after a stage in which acceptors may take this input; null: none. Only the lists with these numbers are followed. */
+  /**
+   * Returns the counts after a stage in which acceptors may receive `input` (null for no message).
+   * `isFollowed` selects class lists by index.
+   */
   private after(
     stage: number,
-    bags: Bags,
+    stateCounts: Bags,
     input: number | null,
-    isFollowed?: (at: number) => boolean,
+    isFollowed?: (index: number) => boolean,
   ): Bags {
     const { stays, takes } = this.order.cuts[stage]!;
-    const taken = takes.map((ways) => (input === null ? -1 : ways[input]!));
-    const after = this.bags(
+    const classIfReceived = takes.map((targets) => (input === null ? -1 : targets[input]!));
+    const nextCounts = this.bags(
       stage + 1,
-      bags.lengths + (input === null ? 0 : this.space.tables.length),
+      stateCounts.lengths + (input === null ? 0 : this.space.tables.length),
     );
-    const branch = branching(this.weights, stays, taken, (slot, classes, said, ways) =>
-      after.addFrom(bags, slot, classes, said, ways),
+    const branch = branching(
+      this.weights,
+      stays,
+      classIfReceived,
+      (slot, classes, addedMessages, multiplicity) =>
+        nextCounts.addFrom(stateCounts, slot, classes, addedMessages, multiplicity),
     );
-    let at = 0;
-    bags.forEach((list, slot) => {
-      if (isFollowed?.(at++) !== false) branch(list, slot);
+    let index = 0;
+    stateCounts.forEach((classList, slot) => {
+      if (isFollowed?.(index++) !== false) branch(classList, slot);
     });
-    return after;
+    return nextCounts;
   }
 
-  /** For each list of classes the values that the leader may propose; each of these is safe, or there is no count. */
-  private offersIn(ballot: number, bags: Bags, proposals: number): number[] {
+  /**
+   * Returns the mask of proposable values for each class list. Throws UncountableError if one of
+   * them is unsafe.
+   */
+  private offersIn(ballot: number, stateCounts: Bags, proposals: number): number[] {
     const { rows } = this.order.cuts[2 * ballot + 1]!;
-    const offers = this.offers[ballot]!;
-    const heard = new Int32Array(offers.things);
-    const found: number[] = [];
-    bags.forEach((list) => {
-      heard.fill(0);
-      for (let part = 0; part < list.length; part++)
-        heard[offers.heardFrom[rows[list[part]!]!]!]! += this.weights[part]!;
-      const values = offers.at(heard);
-      for (let rest = values; rest !== 0; rest &= rest - 1)
-        offers.expectSafe(heard, lowestBit(rest), proposals);
-      found.push(values);
+    const oracle = this.offers[ballot]!;
+    const promiseCounts = new Int32Array(oracle.things);
+    const proposableMasks: number[] = [];
+    stateCounts.forEach((classList) => {
+      promiseCounts.fill(0);
+      for (let position = 0; position < classList.length; position++)
+        promiseCounts[oracle.heardFrom[rows[classList[position]!]!]!]! += this.weights[position]!;
+      const values = oracle.at(promiseCounts);
+      for (let remainingBits = values; remainingBits !== 0; remainingBits &= remainingBits - 1)
+        oracle.expectSafe(promiseCounts, lowestBit(remainingBits), proposals);
+      proposableMasks.push(values);
     });
-    return found;
+    return proposableMasks;
   }
 
-  private check(bags: Bags, sent: number): void {
+  private check(stateCounts: Bags, sentMessages: number): void {
     const { rows } = this.order.cuts[2 * this.space.inputs.ballots - 2]!;
     if (this.checks.length === 0) return;
-    bags.forEach((list) => {
+    stateCounts.forEach((classList) => {
       if (
         !this.checks.every((check) =>
           check(
-            sent,
-            list.map((one) => rows[one]!),
+            sentMessages,
+            classList.map((classId) => rows[classId]!),
           ),
         )
       )
@@ -200,7 +234,10 @@ export class SheetCounter {
     });
   }
 
-  private sumUp(bags: Bags, { bits: sent, choices }: Sent): void {
+  private sumUp(
+    stateCounts: Bags,
+    { bits: sentMessages, choices: enabledProposals }: LeaderChoices,
+  ): void {
     const {
       weights,
       order: { cuts },
@@ -208,25 +245,25 @@ export class SheetCounter {
       result: { states, counts, degrees },
     } = this;
     const { rows } = cuts.at(-1)!;
-    const messages = bitsIn(sent);
-    const unsent = inputs.ballots - bitsIn(sent & inputs.prepares);
-    bags.forEach((list, slot) => {
-      const all = bags.addTo(states, slot, messages);
-      let degree = unsent + choices;
-      for (let part = 0; part < list.length; part++) {
+    const messages = bitsIn(sentMessages);
+    const unsentPrepares = inputs.ballots - bitsIn(sentMessages & inputs.prepares);
+    stateCounts.forEach((classList, slot) => {
+      const stateCount = stateCounts.addTo(states, slot, messages);
+      let degree = unsentPrepares + enabledProposals;
+      for (let position = 0; position < classList.length; position++) {
         for (
-          let open = tables[0]!.changes[rows[list[part]!]!]! & sent;
-          open !== 0;
-          open &= open - 1
+          let pendingInputs = tables[0]!.changes[rows[classList[position]!]!]! & sentMessages;
+          pendingInputs !== 0;
+          pendingInputs &= pendingInputs - 1
         ) {
-          counts[lowestBit(open)]! += weights[part]! * all;
-          degree += weights[part]!;
+          counts[lowestBit(pendingInputs)]! += weights[position]! * stateCount;
+          degree += weights[position]!;
         }
       }
-      this.met += all;
-      counts[counts.length - 2]! += unsent * all;
-      counts[counts.length - 1]! += choices * all;
-      degrees[degree]! += all;
+      this.met += stateCount;
+      counts[counts.length - 2]! += unsentPrepares * stateCount;
+      counts[counts.length - 1]! += enabledProposals * stateCount;
+      degrees[degree]! += stateCount;
     });
   }
 }

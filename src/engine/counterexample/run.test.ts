@@ -7,8 +7,10 @@ import type { Cluster, Synod } from '../../../model/synod.js';
 import { blockers, initialCluster, synod, take } from '../../../model/synod.js';
 import { explore } from '../engine.js';
 
-/** Takes the actions in the model, where each must be possible. */
-function replayed(protocol: Synod, actions: Parameters<typeof take>[2][]): Cluster {
+/**
+ * Replays the actions in the model, asserting that each is enabled, and returns the final state.
+ */
+function replayInModel(protocol: Synod, actions: Parameters<typeof take>[2][]): Cluster {
   let cluster = initialCluster(protocol);
   for (const action of actions) {
     expect(blockers(protocol, cluster, action)).toEqual([]);
@@ -18,12 +20,12 @@ function replayed(protocol: Synod, actions: Parameters<typeof take>[2][]): Clust
 }
 
 describe('counterexamples are runs of the model', () => {
-  const broken = MUTANTS.filter(
+  const unsafeMutants = MUTANTS.filter(
     ({ breaks, id }) => breaks === 'agreement' && !['D6', 'L2', 'L4'].includes(id),
   );
 
-  it.each(broken.map(({ id }) => id))(
-    '%s: every action is possible, and the last one breaks agreement, none before',
+  it.each(unsafeMutants.map(({ id }) => id))(
+    '%s: every action is enabled, and only the last one violates agreement',
     (id) => {
       const { acceptors, ballots, values } = smallestBounds(id)!;
       const protocol = synodWith(mutantNamed(id)!, acceptors, ballots, values);
@@ -33,26 +35,26 @@ describe('counterexamples are runs of the model', () => {
       )!;
       const actions = run!.transitions.map(({ action }) => action);
       if (agreement.kind !== 'state') throw new Error('Agreement is a state invariant');
-      expect(agreement.holds(protocol, replayed(protocol, actions))).toBe(false);
-      expect(agreement.holds(protocol, replayed(protocol, actions.slice(0, -1)))).toBe(true);
+      expect(agreement.holds(protocol, replayInModel(protocol, actions))).toBe(false);
+      expect(agreement.holds(protocol, replayInModel(protocol, actions.slice(0, -1)))).toBe(true);
     },
   );
 
-  it('a step invariant ends with the step that breaks it (A7 A=3 B=2 V=2)', () => {
+  it("a step invariant's counterexample ends with the violating step (A7 A=3 B=2 V=2)", () => {
     const protocol = synodWith(mutantNamed('A7')!, 3, 2, 2);
-    const found = explore(protocol).properties.find(
+    const propertyResult = explore(protocol).properties.find(
       ({ name }) => name === 'PromiseReportsHighestVote',
     )!;
-    expect(found.run!.transitions.length).toBe(7);
-    expect(found.run!.transitions.at(-1)!.action.kind).toBe('promise');
-    expect(found.because).toContain('no vote is reported');
+    expect(propertyResult.run!.transitions.length).toBe(7);
+    expect(propertyResult.run!.transitions.at(-1)!.action.kind).toBe('promise');
+    expect(propertyResult.because).toContain('no vote is reported');
   });
 });
 
 describe('exploration from a given state', () => {
-  it('the reference goes on safely from any state it reached itself', () => {
+  it('the reference protocol is safe from a reachable start state', () => {
     const protocol = synod(3, 2, 2);
-    const start = replayed(protocol, [
+    const start = replayInModel(protocol, [
       { kind: 'prepare', ballot: 1 },
       { kind: 'promise', acceptor: 0, ballot: 1 },
       { kind: 'promise', acceptor: 1, ballot: 1 },
@@ -63,9 +65,9 @@ describe('exploration from a given state', () => {
     expect(result.distinct).toBeGreaterThan(100);
   });
 
-  it('an acceptor that forgot its vote costs agreement, although everybody is correct from here on', () => {
+  it('an acceptor that lost its vote leads to an agreement violation, even with correct nodes', () => {
     const protocol = synod(3, 2, 2);
-    const chosen = replayed(protocol, [
+    const stateWithChosenValue = replayInModel(protocol, [
       { kind: 'prepare', ballot: 1 },
       { kind: 'promise', acceptor: 0, ballot: 1 },
       { kind: 'promise', acceptor: 1, ballot: 1 },
@@ -73,18 +75,18 @@ describe('exploration from a given state', () => {
       { kind: 'vote', acceptor: 0, ballot: 1, value: 0 },
       { kind: 'vote', acceptor: 1, ballot: 1, value: 0 },
     ]);
-    const forgetful = {
-      ...chosen,
-      acceptors: chosen.acceptors.map((acceptor, index) =>
+    const stateWithLostVote = {
+      ...stateWithChosenValue,
+      acceptors: stateWithChosenValue.acceptors.map((acceptor, index) =>
         index === 1 ? { ...acceptor, state: { promised: 0, vote: null } } : acceptor,
       ),
     };
-    const result = explore(protocol, { start: forgetful });
+    const result = explore(protocol, { start: stateWithLostVote });
     expect(result.verdict).toBe('unsafe');
-    // prepare(2), two promises, accept(2, y), two votes
+    // The actions are prepare(2), two promises, accept(2, y) and two votes.
     expect(
       result.properties.find(({ name }) => name === 'Agreement')!.run!.transitions.length,
     ).toBe(6);
-    expect(explore(protocol, { start: chosen }).verdict).toBe('conforms');
+    expect(explore(protocol, { start: stateWithChosenValue }).verdict).toBe('conforms');
   });
 });

@@ -1,4 +1,7 @@
-/** A run of the model: a shortest one to a finding, with real names, and what comes of a list of actions. */
+/**
+ * Turns a finding into a run of the model, undoing symmetry reduction, and replays lists of
+ * actions.
+ */
 import type { Action, Cluster, Transition } from '../../../model/synod.js';
 import { take } from '../../../model/synod.js';
 import type { Among } from '../bfs/levels.js';
@@ -9,14 +12,17 @@ import type { Place, Space } from '../space/space.js';
 import { actionOf, decode, keyOf } from '../space/space.js';
 import { wayTo } from './way-back.js';
 
-/** Actions of the model with what came of each, from a given state on. */
+/** A start state and the transitions taken from it. */
 export interface Run {
   readonly start: Cluster;
   readonly transitions: readonly Transition[];
 }
 
-/** The shortest run from the first state to the finding, its last step included; after all prepares, if the exploration starts after them. */
-export function runTo(space: Space, among: Among, finding: Finding): Run {
+/**
+ * Returns a shortest run from the start state to the finding, including the violating step. If the
+ * exploration started with all prepares sent, the run begins with them.
+ */
+export function runTo(space: Space, filterInLevel: Among, finding: Finding): Run {
   const { start, searchStart } = space;
   const actions: Action[] = decode(
     space,
@@ -24,41 +30,47 @@ export function runTo(space: Space, among: Among, finding: Finding): Run {
     searchStart.rows,
   ).prepares.map((ballot) => ({ kind: 'prepare', ballot }));
   let state: Place = searchStart;
-  const isStep = space.steps.some(({ name }) => name === finding.property);
-  for (const wanted of wayTo(
+  const isStepInvariant = space.steps.some(({ name }) => name === finding.property);
+  for (const targetKey of wayTo(
     space,
-    among,
+    filterInLevel,
     finding.key,
-    isStep ? finding.length - 1 : finding.length,
+    isStepInvariant ? finding.length - 1 : finding.length,
   )) {
     const next = successorsOf(space, state.sent, state.rows).find(
-      (candidate) => keyOf(space, candidate)?.join() === wanted.join(),
+      (candidate) => keyOf(space, candidate)?.join() === targetKey.join(),
     );
-    if (next === undefined) throw new Error(`the way to ${wanted.join()} is lost`);
+    if (next === undefined) throw new Error(`the way to ${targetKey.join()} is lost`);
     actions.push(next.action);
     state = next;
   }
-  if (isStep) actions.push(brokenStep(space, finding, state));
+  if (isStepInvariant) actions.push(findViolatingStep(space, finding, state));
   return replay(space, decode(space, start.sent, start.rows), actions);
 }
 
-/** The step that breaks a step invariant, for the acceptor and values that bear these names in the run. */
-function brokenStep(space: Space, { property }: Finding, { sent, rows }: Place): Action {
+/**
+ * Finds the step that violates the step invariant, with acceptors and values named as in the run.
+ */
+function findViolatingStep(
+  space: Space,
+  { property }: Finding,
+  { sent: sentMessages, rows }: Place,
+): Action {
   const { actions, spontaneous } = space.inputs;
-  const available = arriving(space.inputs, sent) | spontaneous;
-  const k = space.steps.findIndex(({ name }) => name === property);
+  const availableInputs = arriving(space.inputs, sentMessages) | spontaneous;
+  const invariantIndex = space.steps.findIndex(({ name }) => name === property);
   for (const [acceptor, table] of space.tables.entries()) {
     const input = actions.findIndex(
-      (_, at) =>
-        ((available >>> at) & 1) === 1 &&
-        ((table.breaks[rows[acceptor]! * actions.length + at]! >>> k) & 1) === 1,
+      (_, index) =>
+        ((availableInputs >>> index) & 1) === 1 &&
+        ((table.breaks[rows[acceptor]! * actions.length + index]! >>> invariantIndex) & 1) === 1,
     );
     if (input >= 0) return actionOf(space, acceptor, input);
   }
   throw new Error(`the step that breaks ${property} is lost`);
 }
 
-/** Takes the actions one after the other in the model. */
+/** Applies the actions in order to the model. */
 export function replay(
   space: Pick<Space, 'protocol'>,
   start: Cluster,

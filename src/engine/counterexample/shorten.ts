@@ -1,4 +1,4 @@
-/** Makes a run that breaks a property shorter: leaves out what it does not need. */
+/** Shortens a counterexample by removing the actions that it does not need. */
 import type { StateInvariant, StepInvariant } from '../../../model/properties/properties.js';
 import type { Action, Cluster, Synod } from '../../../model/synod.js';
 import { blockers, take } from '../../../model/synod.js';
@@ -6,28 +6,34 @@ import { minimal } from '../../base/minimal.js';
 
 type Invariant = StateInvariant | StepInvariant;
 
-/** Actions replayed to shorten one run: a second or two. */
-const SHORTENING = 200_000;
+/** The budget of replayed actions for shortening one run, which takes a second or two. */
+const MAX_REPLAYED_ACTIONS = 200_000;
 
-/** Those of these actions that are needed for the last one to break the property; of a very long run perhaps some more. */
+/**
+ * Returns the actions needed for the last one to violate the property. A very long run may keep
+ * some unneeded actions.
+ */
 export function shortened(
   protocol: Synod,
   start: Cluster,
   actions: readonly Action[],
   property: Invariant,
 ): readonly Action[] {
-  const found = breaksAfter(protocol, start, actions, property);
-  if (found === null)
+  const violationLength = lengthToViolation(protocol, start, actions, property);
+  if (violationLength === null)
     throw new Error(`the tables say that ${property.name} is broken, and the model does not`);
-  const enough = (rest: readonly Action[]): readonly Action[] | null => {
-    const length = breaksAfter(protocol, start, rest, property);
-    return length === null ? null : rest.slice(0, length);
+  const violatingPrefix = (candidate: readonly Action[]): readonly Action[] | null => {
+    const length = lengthToViolation(protocol, start, candidate, property);
+    return length === null ? null : candidate.slice(0, length);
   };
-  return minimal(actions.slice(0, found), enough, SHORTENING);
+  return minimal(actions.slice(0, violationLength), violatingPrefix, MAX_REPLAYED_ACTIONS);
 }
 
-/** After how many of these actions the property is first broken; null if it never is, or if one before is not possible. */
-function breaksAfter(
+/**
+ * Returns the number of actions after which the property is first violated. Returns null if it
+ * never is, or if an earlier action is not enabled.
+ */
+function lengthToViolation(
   protocol: Synod,
   start: Cluster,
   actions: readonly Action[],

@@ -1,7 +1,8 @@
 /**
- * The way back from a state to the first one. Nothing was stored for it but the level of each state: all states that
- * could come before are made, and one that is in the table, a level lower, and does lead here is as good as any. The
- * smallest is taken, so that the way does not depend on the order of the search.
+ * Reconstructs a shortest path to a state without parent pointers, using only the level of each
+ * visited state. It generates all candidate predecessors and keeps those that were visited one
+ * level lower and do lead to the state. The smallest is chosen, so the path does not depend on the
+ * search order.
  */
 import { blockOf, placeOf, rowEntries, standingFor } from '../space/blocks.js';
 import { arriving, lowestBit } from '../space/inputs.js';
@@ -11,89 +12,125 @@ import { keyOf, placeAt } from '../space/space.js';
 import { isAfter } from '../invariants/watch.js';
 import type { Among } from '../bfs/levels.js';
 
-/** The words of the states on a shortest way to a state of this level, the first state excluded. */
-export function wayTo(space: Space, among: Among, key: Uint32Array, level: number): Uint32Array[] {
-  const way: Uint32Array[] = [];
+/**
+ * Returns the packed states on a shortest path to `key`, which is in `level`. The start state is
+ * omitted.
+ */
+export function wayTo(
+  space: Space,
+  filterInLevel: Among,
+  key: Uint32Array,
+  level: number,
+): Uint32Array[] {
+  const path: Uint32Array[] = [];
   for (let state = key; level > 0; level--) {
-    way.unshift(state);
-    state = predecessor(space, among, state, level - 1);
+    path.unshift(state);
+    state = findPredecessor(space, filterInLevel, state, level - 1);
   }
-  return way;
+  return path;
 }
 
-function predecessor(space: Space, among: Among, key: Uint32Array, level: number): Uint32Array {
-  const before = [...candidates(space, placeAt(space, key))].flatMap(
-    (place) => keyOf(space, place) ?? [],
+function findPredecessor(
+  space: Space,
+  filterInLevel: Among,
+  key: Uint32Array,
+  level: number,
+): Uint32Array {
+  const candidateKeys = [...candidatePredecessors(space, placeAt(space, key))].flatMap(
+    (candidate) => keyOf(space, candidate) ?? [],
   );
-  const wanted = key.join();
-  const smallest = among(before, level)
-    .sort((one, other) => (isAfter(one, 0, other) ? 1 : -1))
+  const targetKey = key.join();
+  const smallest = filterInLevel(candidateKeys, level)
+    .sort((left, right) => (isAfter(left, 0, right) ? 1 : -1))
     .find((state) => {
-      const { sent, rows } = placeAt(space, state);
-      return successorsOf(space, sent, rows).some((next) => keyOf(space, next)?.join() === wanted);
+      const { sent: sentMessages, rows } = placeAt(space, state);
+      return successorsOf(space, sentMessages, rows).some(
+        (next) => keyOf(space, next)?.join() === targetKey,
+      );
     });
-  if (smallest === undefined) throw new Error(`no state of level ${level} leads to ${wanted}`);
+  if (smallest === undefined) throw new Error(`no state of level ${level} leads to ${targetKey}`);
   return smallest;
 }
 
-/** All that could come one step before, and more. */
-function* candidates(space: Space, { sent, rows }: Place): Generator<Place> {
+/** Yields a superset of the state's predecessors. */
+function* candidatePredecessors(
+  space: Space,
+  { sent: sentMessages, rows }: Place,
+): Generator<Place> {
   const { inputs, tables, blocks } = space;
   for (let bit = 0; bit < inputs.ballots + inputs.proposals.length; bit++) {
-    if ((sent >>> bit) & 1)
-      for (const unmerged of mergedInto(space, sent, rows, sent & ~(1 << bit)))
-        yield { sent: sent & ~(1 << bit), rows: unmerged };
+    if ((sentMessages >>> bit) & 1)
+      for (const unmergedRows of unmergeRows(space, sentMessages, rows, sentMessages & ~(1 << bit)))
+        yield { sent: sentMessages & ~(1 << bit), rows: unmergedRows };
   }
-  const width = inputs.actions.length;
-  const available = arriving(inputs, sent) | inputs.spontaneous;
-  const block = blockOf(blocks, sent >>> inputs.ballots);
+  const inputCount = inputs.actions.length;
+  const availableInputs = arriving(inputs, sentMessages) | inputs.spontaneous;
+  const block = blockOf(blocks, sentMessages >>> inputs.ballots);
   for (const [acceptor, row] of rows.entries()) {
     const table = tables[acceptor]!;
     const { first, end } = rowEntries(blocks, acceptor, block);
     for (let entry = first; entry < end; entry++) {
-      const before = blocks.row[entry]!;
-      if (before === row) continue;
-      for (let open = table.changes[before]! & available; open !== 0; open &= open - 1) {
+      const previousRow = blocks.row[entry]!;
+      if (previousRow === row) continue;
+      for (
+        let pendingInputs = table.changes[previousRow]! & availableInputs;
+        pendingInputs !== 0;
+        pendingInputs &= pendingInputs - 1
+      ) {
         if (
-          standingFor(blocks, acceptor, block, table.next[before * width + lowestBit(open)]!) !==
-          row
+          standingFor(
+            blocks,
+            acceptor,
+            block,
+            table.next[previousRow * inputCount + lowestBit(pendingInputs)]!,
+          ) !== row
         )
           continue;
-        yield { sent, rows: rows.map((old, a) => (a === acceptor ? before : old)) };
+        yield {
+          sent: sentMessages,
+          rows: rows.map((oldRow, index) => (index === acceptor ? previousRow : oldRow)),
+        };
         break;
       }
     }
   }
 }
 
-/** Rows that these stand for, of those that differ before the last proposal one of each kind: in every combination. */
-function mergedInto(
+/**
+ * Undoes row merging across a proposal. For each acceptor, takes one row from each class that was
+ * distinct before the proposal, and returns all combinations.
+ */
+function unmergeRows(
   { blocks, inputs, canonical }: Space,
-  sent: number,
+  sentMessages: number,
   rows: Int32Array,
-  before: number,
+  previousMessages: number,
 ): Int32Array[] {
-  const renaming = canonical.onlyRenaming(before >>> inputs.ballots);
+  const renaming = canonical.onlyRenaming(previousMessages >>> inputs.ballots);
   if (blocks.merged === null || renaming === null) return [rows];
-  const [block, earlier] = [
-    blockOf(blocks, sent >>> inputs.ballots),
+  const [block, previousBlock] = [
+    blockOf(blocks, sentMessages >>> inputs.ballots),
     blockOf(blocks, renaming.image),
   ];
-  const choices = Array.from(rows, (row, a) => {
-    const alike = blocks.merged![blocks.kindOf[a]! * blocks.count + block]!;
-    const kinds = new Map<number, number>();
-    alike.forEach(
-      (other, member) =>
-        other === row &&
-        kinds.set(placeOf(blocks, a, earlier, renaming.rowMaps[a]![member]!), member),
+  const choices = Array.from(rows, (row, acceptor) => {
+    const representatives = blocks.merged![blocks.kindOf[acceptor]! * blocks.count + block]!;
+    const memberByOffset = new Map<number, number>();
+    representatives.forEach(
+      (representative, member) =>
+        representative === row &&
+        memberByOffset.set(
+          placeOf(blocks, acceptor, previousBlock, renaming.rowMaps[acceptor]![member]!),
+          member,
+        ),
     );
-    kinds.delete(-1);
-    return [...kinds.values()];
+    memberByOffset.delete(-1);
+    return [...memberByOffset.values()];
   });
   return choices
     .reduce<number[][]>(
-      (some, members) => some.flatMap((chosen) => members.map((member) => [...chosen, member])),
+      (combinations, members) =>
+        combinations.flatMap((combination) => members.map((member) => [...combination, member])),
       [[]],
     )
-    .map((chosen) => Int32Array.from(chosen));
+    .map((combination) => Int32Array.from(combination));
 }

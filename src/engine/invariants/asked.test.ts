@@ -8,26 +8,29 @@ import type {
 import { synod } from '../../../model/synod.js';
 import { explore } from '../engine.js';
 import { walk } from '../random-walk.js';
-import { explore as toy } from '../toy.js';
+import { explore as exploreReference } from '../toy.js';
 
-const text = { formula: '', sentence: '', source: '' };
-/** False of the reference, and tells values apart: with the two values merged, the one never seen would be missed. */
-const neverSecond: StateInvariant = {
-  ...text,
+const emptyDescription = { formula: '', sentence: '', source: '' };
+/**
+ * The reference protocol violates this invariant. It distinguishes values, so value symmetry
+ * reduction would hide the violation.
+ */
+const neverProposesSecondValue: StateInvariant = {
+  ...emptyDescription,
   name: 'NeverSecond',
   kind: 'state',
   holds: (_protocol, { accepts }) => accepts.every(({ value }) => value !== 1),
   because: () => 'the second value',
 };
 const allPromise: Possibility = {
-  ...text,
+  ...emptyDescription,
   name: 'AllPromise',
   kind: 'possibility',
   holds: (_protocol, { acceptors }) =>
     acceptors.every(({ history }) => history.promises.length === 2),
 };
 const noVoteReported: StepInvariant = {
-  ...text,
+  ...emptyDescription,
   name: 'NoVoteReported',
   kind: 'step',
   symmetric: true,
@@ -35,16 +38,19 @@ const noVoteReported: StepInvariant = {
     replies.every((reply) => reply.kind !== 'promise' || reply.vote === null),
   because: () => 'a vote',
 };
-const OWN = [neverSecond, allPromise, noVoteReported];
+const CUSTOM_PROPERTIES = [neverProposesSecondValue, allPromise, noVoteReported];
 
-describe("properties of one's own", () => {
+describe('custom properties', () => {
   const protocol = synod(2, 2, 2);
-  const expected = Object.fromEntries(toy(protocol, OWN).shortest);
+  const expected = Object.fromEntries(exploreReference(protocol, CUSTOM_PROPERTIES).shortest);
 
-  it('are found by the search, the sweep and the toy after as many actions (A=2 B=2 V=2)', () => {
+  it('have equally long counterexamples in the search, sweep and reference implementation (A=2 B=2 V=2)', () => {
     expect(Object.keys(expected).sort()).toEqual(['AllPromise', 'NeverSecond', 'NoVoteReported']);
     for (const sweep of [true, false]) {
-      const { properties, verdict, merged } = explore(protocol, { properties: OWN, sweep });
+      const { properties, verdict, merged } = explore(protocol, {
+        properties: CUSTOM_PROPERTIES,
+        sweep,
+      });
       expect([verdict, merged]).toEqual(['deviates', { acceptors: false, values: false }]);
       expect(properties.map(({ name, holds }) => [name, holds])).toEqual([
         ['NeverSecond', false],
@@ -57,7 +63,7 @@ describe("properties of one's own", () => {
     }
   });
 
-  it('leave states merged if they say that they are symmetric (A=2 B=2 V=2)', () => {
+  it('keep symmetry reduction on if they are declared symmetric (A=2 B=2 V=2)', () => {
     const { merged, properties } = explore(protocol, { properties: [noVoteReported] });
     expect([merged, properties[0]?.run?.transitions.length]).toEqual([
       { acceptors: true, values: true },
@@ -65,46 +71,51 @@ describe("properties of one's own", () => {
     ]);
   });
 
-  it('are not claimed to hold where an exploration leaves out what they may ask for', () => {
+  it('stay unknown in a reduced exploration', () => {
     expect(explore(protocol, { properties: [allPromise], reduce: true }).properties).toEqual([
       { name: 'AllPromise', kind: 'possibility', holds: null },
     ]);
   });
 
-  it('are found in random runs, too', () => {
+  it('are also checked by random walks', () => {
     expect(
-      walk(protocol, { runs: 50, depth: 30, seed: 1, properties: OWN }).properties.flatMap(
-        ({ name, holds }) => (OWN.some((own) => own.name === name) ? [holds] : []),
+      walk(protocol, {
+        runs: 50,
+        depth: 30,
+        seed: 1,
+        properties: CUSTOM_PROPERTIES,
+      }).properties.flatMap(({ name, holds }) =>
+        CUSTOM_PROPERTIES.some((custom) => custom.name === name) ? [holds] : [],
       ),
     ).toEqual([false, true, false]);
   });
 
-  it('may not take the name of another', () => {
+  it('cannot reuse the name of another property', () => {
     expect(() =>
-      explore(protocol, { properties: [{ ...neverSecond, name: 'Agreement' }] }),
+      explore(protocol, { properties: [{ ...neverProposesSecondValue, name: 'Agreement' }] }),
     ).toThrow('two properties are called Agreement');
   });
 
-  it('may have a name that every object knows something by', () => {
+  it('can be named after an Object.prototype member', () => {
     expect(
-      explore(protocol, { properties: [{ ...neverSecond, name: 'constructor' }] }).properties.map(
-        ({ name, because }) => [name, because],
-      ),
+      explore(protocol, {
+        properties: [{ ...neverProposesSecondValue, name: 'constructor' }],
+      }).properties.map(({ name, because }) => [name, because]),
     ).toEqual([['constructor', 'the second value']]);
   });
 
-  it('are told that a step shows only what its acceptor says', () => {
-    const looksFurther: StepInvariant = {
+  it("throw if a step invariant reads more than its acceptor's messages", () => {
+    const readsClusterState: StepInvariant = {
       ...noVoteReported,
       holds: (before) => before.accepts.length === 0,
     };
-    expect(() => explore(protocol, { properties: [looksFurther] })).toThrow('not "accepts"');
+    expect(() => explore(protocol, { properties: [readsClusterState] })).toThrow('not "accepts"');
   });
 
-  it('come after those of the model, whose order stays', () => {
+  it("are listed after the model's properties, which keep their order", () => {
     expect(
       explore(protocol, {
-        properties: [neverSecond, propertyNamed('Agreement')!, PROPERTIES[0]!],
+        properties: [neverProposesSecondValue, propertyNamed('Agreement')!, PROPERTIES[0]!],
       }).properties.map(({ name }) => name),
     ).toEqual(['TypeOK', 'Agreement', 'NeverSecond']);
   });

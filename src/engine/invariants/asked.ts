@@ -1,49 +1,62 @@
-/** Which properties are looked at: those of the protocol, and whatever else is asked for: drafts, and properties of one's own. */
+/**
+ * Selects the properties to check: the protocol's own, plus any draft or custom properties that the
+ * caller requests.
+ */
 import { PROPERTIES, promisesOf, propertiesOf } from '../../../model/properties/invariants.js';
+import { modelProfileOf } from '../../../model/profiles.js';
 import type { Property } from '../../../model/properties/properties.js';
 import type { Synod } from '../../../model/synod.js';
 import type { Slots } from '../../../model/words.js';
 import type { Symmetry } from '../space/symmetry.js';
 
-type Profile = Pick<Synod, 'profile'> & Partial<Slots>;
+type ProtocolProfile = Pick<Synod, 'profile'> & Partial<Slots>;
 
-/** A property of one decision is asked of every slot, if the protocol is a log. */
-export const asAsked = (protocol: Profile, properties: readonly Property[]): Property[] =>
+/**
+ * In a replicated log, replaces each single-decree property with the version that checks every
+ * slot.
+ */
+export const asAsked = (protocol: ProtocolProfile, properties: readonly Property[]): Property[] =>
   properties.map((property) =>
-    protocol.profile === 'multi' && PROPERTIES.includes(property)
+    modelProfileOf(protocol).hasSlots && PROPERTIES.includes(property)
       ? propertiesOf(protocol).find(({ name }) => name === property.name)!
       : property,
   );
 
-/** The properties of the protocol, and those wanted besides. Throws if two have the same name: what is found is told by name. */
-export function withOwn(protocol: Profile, wanted: readonly Property[]): Property[] {
-  const all = [...new Set([...propertiesOf(protocol), ...wanted])];
-  const twice = all.find(
-    ({ name }, index) => all.findIndex((other) => other.name === name) !== index,
+/**
+ * Returns the protocol's properties followed by the additional requested ones. Throws if two share
+ * a name, because findings are reported by name.
+ */
+export function withOwn(protocol: ProtocolProfile, requested: readonly Property[]): Property[] {
+  const allProperties = [...new Set([...propertiesOf(protocol), ...requested])];
+  const duplicate = allProperties.find(
+    ({ name }, index) => allProperties.findIndex((other) => other.name === name) !== index,
   );
-  if (twice !== undefined)
-    throw new Error(`two properties are called ${twice.name}: give yours another name`);
-  return all;
+  if (duplicate !== undefined)
+    throw new Error(`two properties are called ${duplicate.name}: give yours another name`);
+  return allProperties;
 }
 
-/** What must be looked at if these are wanted, in a fixed order: always what decides between unsafe and everything else. */
-export const lookedAt = (protocol: Profile, wanted: readonly Property[]): Property[] => {
-  const promised = promisesOf(protocol);
-  return withOwn(protocol, wanted).filter(
-    (property) => promised.includes(property.name) || wanted.includes(property),
+/** Returns the requested properties and the safety properties, in a fixed order. */
+export const lookedAt = (protocol: ProtocolProfile, requested: readonly Property[]): Property[] => {
+  const safetyNames = promisesOf(protocol);
+  return withOwn(protocol, requested).filter(
+    (property) => safetyNames.includes(property.name) || requested.includes(property),
   );
 };
 
-const symmetryIn = (property: Property): Property['symmetric'] =>
+const declaredSymmetry = (property: Property): Property['symmetric'] =>
   property.symmetric ?? PROPERTIES.includes(property);
 
-/** Which states may be merged, of those that differ in names as asked: all of the properties hold of one if they hold of the other. */
-export function symmetryFor(asked: Symmetry, properties: readonly Property[]): Symmetry {
-  const kinds = properties.map(symmetryIn);
-  if (kinds.every((kind) => kind === true)) return asked;
-  return kinds.includes(false) || asked === 'values'
+/** Returns the part of the requested symmetry that all the properties respect. */
+export function symmetryFor(
+  requestedSymmetry: Symmetry,
+  properties: readonly Property[],
+): Symmetry {
+  const declarations = properties.map(declaredSymmetry);
+  if (declarations.every((declaration) => declaration === true)) return requestedSymmetry;
+  return declarations.includes(false) || requestedSymmetry === 'values'
     ? 'none'
-    : asked === 'full'
+    : requestedSymmetry === 'full'
       ? 'acceptors'
-      : asked;
+      : requestedSymmetry;
 }

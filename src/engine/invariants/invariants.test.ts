@@ -18,43 +18,52 @@ import type { Place, Space } from '../space/space.js';
 import { decode, encode, spaceOf } from '../space/space.js';
 
 function* allStates(protocol: Synod): Generator<Cluster> {
-  const seen = new Set([JSON.stringify(initialCluster(protocol))]);
+  const visitedKeys = new Set([JSON.stringify(initialCluster(protocol))]);
   const queue = [initialCluster(protocol)];
-  for (let at = 0; at < queue.length; at++) {
-    yield queue[at]!;
-    for (const { next } of successors(protocol, queue[at]!)) {
+  for (let index = 0; index < queue.length; index++) {
+    yield queue[index]!;
+    for (const { next } of successors(protocol, queue[index]!)) {
       const key = JSON.stringify(next);
-      if (!seen.has(key)) {
-        seen.add(key);
+      if (!visitedKeys.has(key)) {
+        visitedKeys.add(key);
         queue.push(next);
       }
     }
   }
 }
 
-function entriesOf({ blocks, inputs }: Space, { sent, rows }: Place): Int32Array {
-  const block = blockOf(blocks, sent >>> inputs.ballots);
-  return rows.map((row, a) => firstEntry(blocks, a, block) + placeOf(blocks, a, block, row));
+function entriesOf({ blocks, inputs }: Space, { sent: sentMessages, rows }: Place): Int32Array {
+  const block = blockOf(blocks, sentMessages >>> inputs.ballots);
+  return rows.map(
+    (row, acceptor) => firstEntry(blocks, acceptor, block) + placeOf(blocks, acceptor, block, row),
+  );
 }
 
-/** How often each property is false in a reachable state; every check is compared with its definition on the way. */
-function disagreements(protocol: Synod): { different: string[]; broken: Set<string> } {
+/**
+ * Compares every check with its definition in all reachable states. Returns the mismatches, and the
+ * names of the properties that are false in some state.
+ */
+function compareWithDefinitions(protocol: Synod): { different: string[]; broken: Set<string> } {
   const space = spaceOf(protocol, 'none', []);
   const properties = propertiesOf(protocol).filter((property) => property.kind !== 'step');
   const checks = properties.map((property) => ({ property, check: checkOf(space, property) }));
-  const together = allHold(space);
+  const combinedCheck = allHold(space);
   const different: string[] = [];
   const broken = new Set<string>();
   for (const cluster of allStates(protocol)) {
     const packed = encode(space, cluster)!;
     if (JSON.stringify(decode(space, packed.sent, packed.rows)) !== JSON.stringify(cluster))
       different.push(`decoding of ${JSON.stringify(cluster)}`);
-    const joint = properties.filter((property) => isAnsweredTogether(space, property));
-    const answer = joint.every((property) => property.holds(protocol, cluster));
-    // With a learner of its own the protocol keeps Agreement and Validity for itself; the votes may break them all the same.
+    const combinedProperties = properties.filter((property) => isAnsweredTogether(space, property));
+    const allHoldByDefinition = combinedProperties.every((property) =>
+      property.holds(protocol, cluster),
+    );
+    // With a custom learner, the combined check does not cover Agreement and Validity, although the
+    // votes may violate them.
     if (
-      together(packed.sent, mark(space, entriesOf(space, packed), noMarks(space))) !== answer &&
-      joint.length === 6
+      combinedCheck(packed.sent, mark(space, entriesOf(space, packed), noMarks(space))) !==
+        allHoldByDefinition &&
+      combinedProperties.length === 6
     )
       different.push(`all at once at ${JSON.stringify(cluster)}`);
     for (const { property, check } of checks) {
@@ -67,8 +76,11 @@ function disagreements(protocol: Synod): { different: string[]; broken: Set<stri
   return { different, broken };
 }
 
-/** With two acceptors these reach the most states. The second half is for the slow tests. */
-const LARGE = [
+/**
+ * These mutants have the most states with two acceptors. The slow tests run the second group with
+ * two.
+ */
+const LARGE_MUTANT_IDS = [
   'A5',
   'A13',
   'D3',
@@ -78,18 +90,19 @@ const LARGE = [
   ...(process.env.PAXCHECK_SLOW ? [] : ['P9', 'A2', 'P10', 'P8', 'H4', 'A3']),
 ];
 
-describe('checks on packed states equal their definitions, state by state', () => {
+describe('checks on packed states match their definitions in every state', () => {
   it.each(
     MUTANTS.filter(
-      ({ id }, at) =>
-        !LARGE.includes(id) && (process.env.PAXCHECK_SLOW !== undefined || at % 2 === 0),
+      ({ id }, index) =>
+        !LARGE_MUTANT_IDS.includes(id) &&
+        (process.env.PAXCHECK_SLOW !== undefined || index % 2 === 0),
     ).map(({ id }) => id),
-  )('%s (A=2 B=2 V=2)', (id) => {
-    expect(disagreements(synodWith(mutantNamed(id)!, 2, 2, 2)).different).toEqual([]);
+  )('for mutant %s (A=2 B=2 V=2)', (id) => {
+    expect(compareWithDefinitions(synodWith(mutantNamed(id)!, 2, 2, 2)).different).toEqual([]);
   });
 
-  it.each(LARGE)('%s (A=1 B=2 V=2)', (id) => {
-    expect(disagreements(synodWith(mutantNamed(id)!, 1, 2, 2)).different).toEqual([]);
+  it.each(LARGE_MUTANT_IDS)('for mutant %s (A=1 B=2 V=2)', (id) => {
+    expect(compareWithDefinitions(synodWith(mutantNamed(id)!, 1, 2, 2)).different).toEqual([]);
   });
 
   it.each([
@@ -99,49 +112,56 @@ describe('checks on packed states equal their definitions, state by state', () =
     ['H12', 1, 2, 2, 1],
     ['H12', 2, 1, 2, 1],
   ] as const)(
-    'of logs: %s (A=%i B=%i, %i slots, V=%i)',
+    'for replicated log mutant %s (A=%i B=%i, %i slots, V=%i)',
     (id, acceptors, ballots, slots, values) => {
       expect(
-        disagreements(logWith(logMutantNamed(id)!, acceptors, ballots, slots, values)).different,
+        compareWithDefinitions(logWith(logMutantNamed(id)!, acceptors, ballots, slots, values))
+          .different,
       ).toEqual([]);
     },
   );
 
-  it('a machine that takes one message at a time, and is busy until it goes on by itself (A=1 B=2 V=2): a fresh ballot decides all the same', () => {
-    type Busy = { readonly promised: number; readonly held: Reply | null };
-    const take = (state: Busy, ballot: number, answer: Reply): Step<Busy> => ({
+  it('for an acceptor that defers each reply, where a fresh ballot still decides (A=1 B=2 V=2)', () => {
+    type DeferringState = { readonly promised: number; readonly held: Reply | null };
+    const receive = (
+      state: DeferringState,
+      ballot: number,
+      reply: Reply,
+    ): Step<DeferringState> => ({
       state:
-        state.held !== null || ballot < state.promised ? state : { promised: ballot, held: answer },
+        state.held !== null || ballot < state.promised ? state : { promised: ballot, held: reply },
       replies: [],
     });
-    const busy: AcceptorMachine<Busy> = {
+    const deferringAcceptor: AcceptorMachine<DeferringState> = {
       initial: { promised: 0, held: null },
-      prepare: (state, ballot) => take(state, ballot, { kind: 'promise', ballot, vote: null }),
-      accept: (state, ballot, value) => take(state, ballot, { kind: 'accepted', ballot, value }),
+      prepare: (state, ballot) => receive(state, ballot, { kind: 'promise', ballot, vote: null }),
+      accept: (state, ballot, value) => receive(state, ballot, { kind: 'accepted', ballot, value }),
       restart: (state) => ({ ...state, held: null }),
       act: ({ promised, held }) => ({
         state: { promised, held: null },
         replies: held === null ? [] : [held],
       }),
     };
-    const { different, broken } = disagreements(synod(1, 2, 2, { machines: [busy] }));
+    const { different, broken } = compareWithDefinitions(
+      synod(1, 2, 2, { machines: [deferringAcceptor] }),
+    );
     expect(different).toEqual([]);
     expect([...broken]).not.toContain('FreshBallotDecides');
   });
 
-  it('a leader that gives up when a vote is reported (A=2 B=2 V=2): whether a fresh ballot decides depends on what acceptors will say', () => {
+  it('for a leader that gives up on a reported vote, where a fresh ballot may not decide (A=2 B=2 V=2)', () => {
     const guard = referenceLeader.mayAccept['ballot-opened']!;
-    const shy = {
+    const noVotesReported = {
       ...guard,
       holds: (context: ProposalContext) =>
         context.opened &&
         context.heard.every((promises) => promises.every(({ vote }) => vote === null)),
     };
-    const { different, broken } = disagreements(
+    const { different, broken } = compareWithDefinitions(
       synod(2, 2, 2, {
         leader: {
           ...referenceLeader,
-          mayAccept: { ...referenceLeader.mayAccept, 'ballot-opened': shy },
+          mayAccept: { ...referenceLeader.mayAccept, 'ballot-opened': noVotesReported },
         },
       }),
     );
@@ -150,7 +170,7 @@ describe('checks on packed states equal their definitions, state by state', () =
   });
 
   it.runIf(process.env.PAXCHECK_SLOW)(
-    'where they are false, too: the states of these runs break every property that a state can break',
+    'for protocols that together falsify every state property that can be false',
     () => {
       const protocols = [
         ...['A2', 'A23', 'A25', 'P9', 'P10', 'L7', 'L1'].map((id) =>
@@ -161,9 +181,9 @@ describe('checks on packed states equal their definitions, state by state', () =
       ];
       const broken = new Set<string>();
       for (const protocol of protocols) {
-        const found = disagreements(protocol);
-        expect(found.different).toEqual([]);
-        for (const name of found.broken) broken.add(name);
+        const comparison = compareWithDefinitions(protocol);
+        expect(comparison.different).toEqual([]);
+        for (const name of comparison.broken) broken.add(name);
       }
       expect([...broken].sort()).toEqual([
         'Agreement',
@@ -180,62 +200,67 @@ describe('checks on packed states equal their definitions, state by state', () =
   );
 });
 
-describe('all at once, for many states', () => {
+describe('the combined check', () => {
   const cases = [
     synod(3, 3, 2),
     synod(4, 2, 2, { quorums: grid(2, 2) }),
     synod(5, 2, 2, { quorums: flexible(5, 2, 4) }),
   ];
   it.each(cases)(
-    'what holds still holds with fewer votes, and with more that is settled (case %#, random masks)',
+    'still passes with fewer votes and more settled proposals (case %#, random masks)',
     (protocol) => {
       const space = spaceOf(protocol, 'none', []);
-      const together = allHold(space);
+      const combinedCheck = allHold(space);
       const acceptors = protocol.machines.length;
-      const bits = fc.nat(2 ** space.inputs.proposals.length - 1);
-      const perAcceptor = fc.array(fc.tuple(bits, bits, bits), {
+      const arbitraryMask = fc.nat(2 ** space.inputs.proposals.length - 1);
+      const perAcceptor = fc.array(fc.tuple(arbitraryMask, arbitraryMask, arbitraryMask), {
         minLength: acceptors,
         maxLength: acceptors,
       });
-      let held = 0;
+      let passCount = 0;
       fc.assert(
-        fc.property(bits, perAcceptor, (proposed, masks) => {
-          const sent = proposed << space.inputs.ballots;
-          // Few votes and much that is settled, so that it often holds.
-          const more = {
-            votes: Int32Array.from(masks, ([one, other, third]) => one & other & third & proposed),
-            settled: Int32Array.from(masks, ([one, other]) => one | other),
+        fc.property(arbitraryMask, perAcceptor, (proposed, masks) => {
+          const sentMessages = proposed << space.inputs.ballots;
+          // Use few votes and many settled proposals, so that the check often passes.
+          const passingMasks = {
+            votes: Int32Array.from(
+              masks,
+              ([maskA, maskB, maskC]) => maskA & maskB & maskC & proposed,
+            ),
+            settled: Int32Array.from(masks, ([maskA, maskB]) => maskA | maskB),
           };
-          const less = {
-            votes: more.votes.map((votes, a) => votes & masks[(a + 1) % acceptors]![0]),
-            settled: more.settled.map((settled, a) => settled | masks[a]![2]),
+          const weakerMasks = {
+            votes: passingMasks.votes.map(
+              (votes, acceptor) => votes & masks[(acceptor + 1) % acceptors]![0],
+            ),
+            settled: passingMasks.settled.map((settled, acceptor) => settled | masks[acceptor]![2]),
           };
-          if (!together(sent, more)) return;
-          held++;
-          expect(together(sent, less)).toBe(true);
+          if (!combinedCheck(sentMessages, passingMasks)) return;
+          passCount++;
+          expect(combinedCheck(sentMessages, weakerMasks)).toBe(true);
         }),
         { numRuns: 2000 },
       );
-      expect(held).toBeGreaterThan(20);
+      expect(passCount).toBeGreaterThan(20);
     },
   );
 });
 
-describe('counting in bit planes', () => {
-  it('finds the bits that some set of q of n acceptors has in common (n <= 9, random masks)', () => {
+describe('the bit-sliced threshold counter', () => {
+  it('finds the bits shared by some q of n acceptors (n <= 9, random masks)', () => {
     fc.assert(
       fc.property(
         fc
           .integer({ min: 1, max: 9 })
-          .chain((n) =>
+          .chain((acceptorCount) =>
             fc.tuple(
-              fc.integer({ min: 1, max: n }),
-              fc.array(fc.integer(), { minLength: n, maxLength: n }),
+              fc.integer({ min: 1, max: acceptorCount }),
+              fc.array(fc.integer(), { minLength: acceptorCount, maxLength: acceptorCount }),
             ),
           ),
-        ([q, masks]) => {
-          expect(inAtLeast(q)(Int32Array.from(masks))).toBe(
-            inSomeQuorum(setsOfSize(masks.length, q))(Int32Array.from(masks)),
+        ([quorumSize, masks]) => {
+          expect(inAtLeast(quorumSize)(Int32Array.from(masks))).toBe(
+            inSomeQuorum(setsOfSize(masks.length, quorumSize))(Int32Array.from(masks)),
           );
         },
       ),

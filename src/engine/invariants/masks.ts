@@ -1,128 +1,143 @@
-/** What several acceptors have in common, as masks of proposals: what a quorum voted for, and what it leaves open. */
+/**
+ * Combines the acceptors' proposal masks across quorums, for example to find the proposals that a
+ * quorum voted for.
+ */
 import type { AcceptorSet } from '../../../model/quorum.js';
 import { membersOf, setsOfSize, sizeOf } from '../../../model/quorum.js';
 import type { Space } from '../space/space.js';
 
-/** For each acceptor what it has voted for and what it has settled: bits as in its table. */
+/** Each acceptor's `votes` and `settled` masks, as defined in `MachineTable`. */
 export interface Marks {
   readonly votes: Int32Array;
   readonly settled: Int32Array;
 }
 
-export type MarksCheck = (sent: number, marks: Marks) => boolean;
+export type MarksCheck = (sentMessages: number, masks: Marks) => boolean;
 
-/** For each acceptor a mask -> one mask. */
+/** Combines one mask per acceptor into a single mask. */
 export type Common = (masks: Int32Array) => number;
 
-/** The bits that at least `least` acceptors have, by adding up in bit planes: for "any so many acceptors" as quorums. */
-export function inAtLeast(least: number): Common {
-  const [want1, want2, want4, want8] = [1, 2, 4, 8].map((bit) => (least & bit ? -1 : 0)) as [
-    number,
-    number,
-    number,
-    number,
-  ];
+/**
+ * Returns a combiner for threshold quorums: it finds the bits that at least `threshold` acceptors
+ * have, with a bit-sliced counter.
+ */
+export function inAtLeast(threshold: number): Common {
+  const [thresholdOnes, thresholdTwos, thresholdFours, thresholdEights] = [1, 2, 4, 8].map((bit) =>
+    threshold & bit ? -1 : 0,
+  ) as [number, number, number, number];
   return (masks) => {
     let ones = 0;
     let twos = 0;
     let fours = 0;
     let eights = 0;
-    for (let a = 0; a < masks.length; a++) {
-      const add = masks[a]!;
-      const carry1 = ones & add;
+    for (let acceptor = 0; acceptor < masks.length; acceptor++) {
+      const addend = masks[acceptor]!;
+      const carry1 = ones & addend;
       const carry2 = twos & carry1;
       eights |= fours & carry2;
       fours ^= carry2;
       twos ^= carry1;
-      ones ^= add;
+      ones ^= addend;
     }
-    // Compare with `least`, from the highest plane down.
-    let more = eights & ~want8;
-    let equal = ~(eights ^ want8);
-    more |= equal & fours & ~want4;
-    equal &= ~(fours ^ want4);
-    more |= equal & twos & ~want2;
-    equal &= ~(twos ^ want2);
-    return more | (equal & (ones | ~want1));
+    // Compare each count with `threshold`, from the highest bit plane down.
+    let greater = eights & ~thresholdEights;
+    let equal = ~(eights ^ thresholdEights);
+    greater |= equal & fours & ~thresholdFours;
+    equal &= ~(fours ^ thresholdFours);
+    greater |= equal & twos & ~thresholdTwos;
+    equal &= ~(twos ^ thresholdTwos);
+    return greater | (equal & (ones | ~thresholdOnes));
   };
 }
 
-/** The bits that all members of some quorum have, in the way that suits the quorums. */
+/** Returns the fastest combiner that finds the bits shared by all members of some quorum. */
 export function inQuorum(quorums: readonly AcceptorSet[], acceptors: number): Common {
   const sizes = new Set(quorums.map(sizeOf));
   const [size = 0] = sizes;
-  const isEverySet =
+  const isThresholdSystem =
     sizes.size === 1 &&
     size > 0 &&
     acceptors < 16 &&
     setsOfSize(acceptors, size).every((set) => quorums.includes(set));
-  return isEverySet ? inAtLeast(size) : inSomeQuorum(quorums);
+  return isThresholdSystem ? inAtLeast(size) : inSomeQuorum(quorums);
 }
 
-/** Ends the list of a quorum's members. */
-const END = -1;
+/** Terminates the list of a quorum's members. */
+const END_OF_QUORUM = -1;
 
-/** The bits that all members of some quorum have. */
+/** Returns a general combiner that finds the bits shared by all members of some quorum. */
 export function inSomeQuorum(quorums: readonly AcceptorSet[]): Common {
-  const members = Int32Array.from(quorums.flatMap((quorum) => [...membersOf(quorum), END]));
+  const members = Int32Array.from(
+    quorums.flatMap((quorum) => [...membersOf(quorum), END_OF_QUORUM]),
+  );
   return (masks) => {
-    let found = 0;
-    let all = -1;
+    let union = 0;
+    let intersection = -1;
     for (let i = 0; i < members.length; i++) {
-      const a = members[i]!;
-      if (a !== END) all &= masks[a]!;
+      const acceptor = members[i]!;
+      if (acceptor !== END_OF_QUORUM) intersection &= masks[acceptor]!;
       else {
-        found |= all;
-        all = -1;
+        union |= intersection;
+        intersection = -1;
       }
     }
-    return found;
+    return union;
   };
 }
 
 export const inAnybody: Common = (masks) => {
-  let found = 0;
-  for (let a = 0; a < masks.length; a++) found |= masks[a]!;
-  return found;
+  let union = 0;
+  for (let acceptor = 0; acceptor < masks.length; acceptor++) union |= masks[acceptor]!;
+  return union;
 };
 
-/** What is asked of masks, asked of rows: the tables have a mask for each. */
+/** Adapts a mask combiner to take rows, by looking up each row's mask in the tables. */
 export function ofRows(
   { tables }: Space,
-  name: 'votes' | 'settled',
-  common: Common,
+  maskName: 'votes' | 'settled',
+  combine: Common,
 ): (rows: Int32Array) => number {
   const masks = new Int32Array(tables.length);
   return (rows) => {
-    for (let a = 0; a < rows.length; a++) masks[a] = tables[a]![name][rows[a]!]!;
-    return common(masks);
+    for (let acceptor = 0; acceptor < rows.length; acceptor++)
+      masks[acceptor] = tables[acceptor]![maskName][rows[acceptor]!]!;
+    return combine(masks);
   };
 }
 
-/** For each mask of votes something that depends on them bit by bit: computed when first asked for. */
-export function memo(size: number, compute: (mask: number) => number): (mask: number) => number {
-  const known = size <= 20 ? new Int32Array(1 << size).fill(-1) : null;
-  if (known === null) return compute;
+/**
+ * Memoizes a function of a `bitCount`-bit mask in an array. Masks above 20 bits are not memoized.
+ */
+export function memo(
+  bitCount: number,
+  compute: (mask: number) => number,
+): (mask: number) => number {
+  const cache = bitCount <= 20 ? new Int32Array(1 << bitCount).fill(-1) : null;
+  if (cache === null) return compute;
   return (mask) => {
-    const value = known[mask]!;
-    return value >= 0 ? value : (known[mask] = compute(mask));
+    const value = cache[mask]!;
+    return value >= 0 ? value : (cache[mask] = compute(mask));
   };
 }
 
-/** What a quorum voted for: of its ballot, where there are fast ones. */
+/** Returns a combiner that finds the chosen proposals, using fast quorums in fast ballots. */
 export function chosenIn({ protocol: { quorums }, tables, inputs }: Space): Common {
   const { phase2, fast } = quorums;
-  const others = inQuorum(phase2, tables.length);
-  if (fast === undefined) return others;
-  const inFast = inQuorum(fast.sets, tables.length);
-  const mask = inputs.proposals.reduce(
+  const inClassicQuorum = inQuorum(phase2, tables.length);
+  if (fast === undefined) return inClassicQuorum;
+  const inFastQuorum = inQuorum(fast.sets, tables.length);
+  const fastBallotMask = inputs.proposals.reduce(
     (bits, { ballot }, bit) => (fast.ballots.includes(ballot) ? bits | (1 << bit) : bits),
     0,
   );
-  return (votes) => (inFast(votes) & mask) | (others(votes) & ~mask);
+  return (votes) =>
+    (inFastQuorum(votes) & fastBallotMask) | (inClassicQuorum(votes) & ~fastBallotMask);
 }
 
-/** The proposals that were voted for, by anybody; that were chosen; and those that nobody can choose any more, but for their own value. */
+/**
+ * These three return functions from rows to the proposals that have any vote, that are chosen, and
+ * that a phase 1 quorum has settled.
+ */
 export const castBy = (space: Space): ((rows: Int32Array) => number) =>
   ofRows(space, 'votes', inAnybody);
 export const chosenBy = (space: Space): ((rows: Int32Array) => number) =>
@@ -130,7 +145,7 @@ export const chosenBy = (space: Space): ((rows: Int32Array) => number) =>
 export const settledBy = (space: Space): ((rows: Int32Array) => number) =>
   ofRows(space, 'settled', inQuorum(space.protocol.quorums.phase1, space.tables.length));
 
-/** The mask of values among these votes. */
+/** Returns a function that maps a mask of votes to the mask of their values. */
 export const valuesIn = ({ inputs }: Space): ((votes: number) => number) =>
   memo(inputs.proposals.length, (votes) =>
     inputs.proposals.reduce(
@@ -139,8 +154,8 @@ export const valuesIn = ({ inputs }: Space): ((votes: number) => number) =>
     ),
   );
 
-/** The values that were chosen, as a mask. */
+/** Returns a function that maps rows to the mask of the chosen values. */
 export function valuesChosen(space: Space): (rows: Int32Array) => number {
-  const [chosen, values] = [chosenBy(space), valuesIn(space)];
-  return (rows) => values(chosen(rows));
+  const [chosenOf, values] = [chosenBy(space), valuesIn(space)];
+  return (rows) => values(chosenOf(rows));
 }

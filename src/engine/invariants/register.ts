@@ -1,6 +1,7 @@
 /**
- * The invariants of registers on packed states. What was proposed says which value was made from which; masks of votes say the rest.
- * Each that holds does so with fewer votes too, and with more that is settled: a sweep asks once for many states.
+ * Checks the register invariants on masks. The proposals tell which value was derived from which,
+ * and the vote masks tell the rest. Each check is monotone: it still passes with fewer votes or
+ * more settled proposals, so the sweep can check many states at once.
  */
 import {
   appliedIn,
@@ -16,80 +17,90 @@ import type { Space } from '../space/space.js';
 import type { MarksCheck } from './masks.js';
 import { chosenIn, inQuorum } from './masks.js';
 
-const votesIn = ({ inputs }: Space, mask: number): Vote[] =>
+const votesInMask = ({ inputs }: Space, mask: number): Vote[] =>
   inputs.proposals.filter((_, bit) => (mask >>> bit) & 1);
 const ballotsIn = (votes: readonly Vote[]): Ballot[] => distinct(votes.map(({ ballot }) => ballot));
 
-/** The function, asked only once for each pair of masks. */
-function oncePerPair<T>(
-  compute: (one: number, other: number) => T,
-): (one: number, other: number) => T {
-  const given = once((one: number) => once((other: number) => compute(one, other)));
-  return (one, other) => given(one)(other);
+/** Memoizes a function of two masks. */
+function memoizePair<T>(
+  compute: (firstMask: number, secondMask: number) => T,
+): (firstMask: number, secondMask: number) => T {
+  const curried = once((firstMask: number) =>
+    once((secondMask: number) => compute(firstMask, secondMask)),
+  );
+  return (firstMask, secondMask) => curried(firstMask)(secondMask);
 }
 
-/** Nothing that was chosen is lost by what came `later`, given what was proposed and what was chosen. */
-function keeps(
+/** Returns a check that no chosen update is lost by the proposals that `selectLater` returns. */
+function createNoLostUpdateCheck(
   space: Space,
-  later: (proposed: readonly Vote[], chosen: readonly Vote[]) => readonly Vote[],
+  selectLater: (proposed: readonly Vote[], chosenOf: readonly Vote[]) => readonly Vote[],
 ): MarksCheck {
-  const chosen = chosenIn(space);
-  const isKept = oncePerPair((proposals, votes) => {
-    const [proposed, decided] = [votesIn(space, proposals), votesIn(space, votes)];
-    return lostUpdate(proposed, ballotsIn(decided), ballotsIn(later(proposed, decided))) === null;
+  const chosenOf = chosenIn(space);
+  const isPreserved = memoizePair((proposals, votes) => {
+    const [proposed, chosenVotes] = [votesInMask(space, proposals), votesInMask(space, votes)];
+    return (
+      lostUpdate(
+        proposed,
+        ballotsIn(chosenVotes),
+        ballotsIn(selectLater(proposed, chosenVotes)),
+      ) === null
+    );
   });
-  return (sent, marks) => {
-    const votes = chosen(marks.votes);
-    return votes === 0 || isKept(sent >>> space.inputs.ballots, votes);
+  return (sentMessages, acceptorMasks) => {
+    const votes = chosenOf(acceptorMasks.votes);
+    return votes === 0 || isPreserved(sentMessages >>> space.inputs.ballots, votes);
   };
 }
 
 export const OF_REGISTERS: Readonly<Record<string, (space: Space) => MarksCheck>> = {
   MadeFromProposal: (space) => {
-    const isMade = oncePerPair((proposals) => {
-      const proposed = votesIn(space, proposals);
+    const hasKnownOrigins = memoizePair((proposals) => {
+      const proposed = votesInMask(space, proposals);
       return proposed.every(
         ({ value: origin }) =>
           origin === NO_BALLOT || proposed.some(({ ballot }) => ballot === origin),
       );
     });
-    return (sent) => isMade(sent >>> space.inputs.ballots, 0);
+    return (sentMessages) => hasKnownOrigins(sentMessages >>> space.inputs.ballots, 0);
   },
   SafeOrigin: (space) => {
     const { protocol, tables, inputs } = space;
-    const passed = inQuorum(protocol.quorums.phase1, tables.length);
+    const inPhase1Quorum = inQuorum(protocol.quorums.phase1, tables.length);
     const masks = new Int32Array(tables.length);
-    const needed = oncePerPair((proposals) => {
-      const between = votesIn(space, proposals).flatMap(ballotsBetween);
+    const requiredMaskOf = memoizePair((proposals) => {
+      const skippedBallots = votesInMask(space, proposals).flatMap(ballotsBetween);
       return inputs.proposals.reduce(
-        (mask, { ballot }, bit) => (between.includes(ballot) ? mask | (1 << bit) : mask),
+        (mask, { ballot }, bit) => (skippedBallots.includes(ballot) ? mask | (1 << bit) : mask),
         0,
       );
     });
-    return (sent, marks) => {
-      const need = needed(sent >>> inputs.ballots, 0);
-      if (need === 0) return true;
-      // What an acceptor settled without a vote for it, it settled by going past the ballot.
-      for (let a = 0; a < masks.length; a++) masks[a] = marks.settled[a]! & ~marks.votes[a]!;
-      return (need & ~passed(masks)) === 0;
+    return (sentMessages, acceptorMasks) => {
+      const requiredMask = requiredMaskOf(sentMessages >>> inputs.ballots, 0);
+      if (requiredMask === 0) return true;
+      // An acceptor that settled a proposal without voting for it has moved past its ballot.
+      for (let acceptor = 0; acceptor < masks.length; acceptor++)
+        masks[acceptor] = acceptorMasks.settled[acceptor]! & ~acceptorMasks.votes[acceptor]!;
+      return (requiredMask & ~inPhase1Quorum(masks)) === 0;
     };
   },
-  ChosenIsKept: (space) => keeps(space, (proposed) => proposed),
+  ChosenIsKept: (space) => createNoLostUpdateCheck(space, (proposed) => proposed),
   ReadIsChosen: () => () => true,
   AppliedOnce: (space) => {
     if (space.protocol.leader.appliesAgain !== true) return () => true;
-    const chosen = chosenIn(space);
-    const isOnce = oncePerPair((proposals, votes) =>
-      ballotsIn(votesIn(space, votes)).every(
-        (ballot) => appliedIn(space.protocol, votesIn(space, proposals), ballot).length <= 1,
+    const chosenOf = chosenIn(space);
+    const isAppliedOnce = memoizePair((proposals, votes) =>
+      ballotsIn(votesInMask(space, votes)).every(
+        (ballot) => appliedIn(space.protocol, votesInMask(space, proposals), ballot).length <= 1,
       ),
     );
-    return (sent, marks) => isOnce(sent >>> space.inputs.ballots, chosen(marks.votes));
+    return (sentMessages, acceptorMasks) =>
+      isAppliedOnce(sentMessages >>> space.inputs.ballots, chosenOf(acceptorMasks.votes));
   },
-  NoLostUpdate: (space) => keeps(space, (_proposed, chosen) => chosen),
+  NoLostUpdate: (space) => createNoLostUpdateCheck(space, (_proposed, chosenVotes) => chosenVotes),
   SetIsKept: (space) => {
-    const chosen = chosenIn(space);
-    const isKept = oncePerPair((votes) => clearedAgain(votesIn(space, votes)) === null);
-    return (_sent, marks) => isKept(chosen(marks.votes), 0);
+    const chosenOf = chosenIn(space);
+    const isPreserved = memoizePair((votes) => clearedAgain(votesInMask(space, votes)) === null);
+    return (_sentMessages, acceptorMasks) => isPreserved(chosenOf(acceptorMasks.votes), 0);
   },
 };

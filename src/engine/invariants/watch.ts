@@ -1,78 +1,74 @@
-/** What is watched during an exploration: which properties are still open, and where each was first seen to fail (or, a possibility, to hold). */
+/**
+ * Monitors the properties during an exploration: tracks which have no finding yet, and where each
+ * was first violated or, for a possibility, reached.
+ */
 import type { Property } from '../../../model/properties/properties.js';
 import type { Check } from './invariants.js';
 import {
   ALWAYS,
   allHold,
-  checkOf,
   isAnsweredTogether,
   mark,
   noMarks,
-  showsNothing,
+  monitorChecksOf,
 } from './invariants.js';
 import type { Marks, MarksCheck } from './masks.js';
 import { lowestBit } from '../space/inputs.js';
 import type { Space } from '../space/space.js';
 
-interface Watched {
+interface MonitoredProperty {
   readonly index: number;
   readonly property: Property;
   readonly check: Check;
-  readonly showsNothing: MarksCheck;
+  readonly canSkip: MarksCheck;
 }
 
-/** The state that is looked at, if anybody wants its words. */
+/** Gives lazy access to the packed form of the state that is being checked. */
 export interface Seen {
-  /** A copy. */
+  /** Returns a copy of the packed state. */
   readonly key: () => Uint32Array;
 }
 
 export class Watch {
   /**
-   * For each property found since the last settling, by its number, the state with the shortest runs to it; of several
-   * the largest: whoever searches finds the same one, and its run is told in the order of ballots more often.
+   * By property index, the finding closest to the start since the last call of `retire`. Ties go to
+   * the largest state, so every strategy finds the same one, and its run is more often in ballot
+   * order.
    */
   readonly found: Map<number, Uint32Array> = new Map<number, Uint32Array>();
-  /** For each property the actions from the first state to what was found. */
+  /** By property index, the number of actions from the start to its finding, or Infinity. */
   readonly lengths: Float64Array;
-  /** Those that `together` answers for, and those that are asked one by one. */
-  private joint: Watched[];
-  private single: Watched[];
-  /** The longest run that may still show something about one of them. */
+  /** The properties that the combined check covers. The others are in `individualProperties`. */
+  private joint: MonitoredProperty[];
+  private single: MonitoredProperty[];
+  /** The largest run length at which a finding for the group can still matter. */
   private jointUpTo = Infinity;
   private singleUpTo = Infinity;
   private readonly together: MarksCheck;
   private readonly marks: Marks;
   private readonly rows: Int32Array;
-  /** Step invariant k of the space -> number of the property. */
+  /** Maps the index of each pending step invariant in the space to its property index. */
   private readonly openSteps: Map<number, number>;
 
   constructor(
     private readonly space: Space,
     readonly properties: readonly Property[],
   ) {
-    const watched = properties.flatMap((property, index) =>
-      property.kind === 'step'
-        ? []
-        : [
-            {
-              index,
-              property,
-              check: checkOf(space, property),
-              showsNothing: showsNothing(space, property),
-            },
-          ],
+    const monitored = properties.flatMap((property, index) =>
+      property.kind === 'step' ? [] : [{ index, property, ...monitorChecksOf(space, property) }],
     );
     this.lengths = new Float64Array(properties.length).fill(Infinity);
-    this.joint = watched.filter(({ property }) => isAnsweredTogether(space, property));
-    this.single = watched.filter((one) => !this.joint.includes(one) && one.check !== ALWAYS);
+    this.joint = monitored.filter(({ property }) => isAnsweredTogether(space, property));
+    this.single = monitored.filter(
+      (candidate) => !this.joint.includes(candidate) && candidate.check !== ALWAYS,
+    );
     this.together = allHold(space);
     this.marks = noMarks(space);
     this.rows = new Int32Array(space.tables.length);
     this.openSteps = new Map(
-      space.steps.flatMap(({ name }, k) =>
+      space.steps.flatMap(({ name }, invariantIndex) =>
         properties.flatMap((property, index) =>
-          property.name === name ? [[k, index] as const] : [],
+          property.name === name ? [[invariantIndex, index] as const] : [],
         ),
       ),
     );
@@ -80,11 +76,12 @@ export class Watch {
   }
 
   /**
-   * True if none of some states needs a look of its own. They differ in one acceptor only: `votes` are all that it has
-   * cast in any of them, `settled` what it has settled in every one. The shortest run to one of them has this length.
+   * Returns true if a group of states needs no individual checks. The states differ only in
+   * `acceptor`: `votes` is the union of its votes in them, and `settled` the intersection of its
+   * settled masks. `length` is the shortest distance to any of them.
    */
   isFine(
-    sent: number,
+    sentMessages: number,
     entries: Int32Array,
     acceptor: number,
     votes: number,
@@ -94,50 +91,71 @@ export class Watch {
     mark(this.space, entries, this.marks);
     this.marks.votes[acceptor] = votes;
     this.marks.settled[acceptor] = settled;
-    for (const one of this.single)
-      if (length <= this.lengths[one.index]! && !one.showsNothing(sent, this.marks)) return false;
-    return length > this.jointUpTo || this.together(sent, this.marks);
+    for (const candidate of this.single)
+      if (length <= this.lengths[candidate.index]! && !candidate.canSkip(sentMessages, this.marks))
+        return false;
+    return length > this.jointUpTo || this.together(sentMessages, this.marks);
   }
 
-  /** Looks at a new state, to which runs of this length lead: what was sent, and its entries. */
-  look(sent: number, entries: Int32Array, length: number, seen: Seen): void {
-    const isFine =
-      length > this.jointUpTo || this.together(sent, mark(this.space, entries, this.marks));
-    if (isFine && length > this.singleUpTo) return;
+  /** Checks a new state that is `length` actions from the start. */
+  look(sentMessages: number, entries: Int32Array, length: number, currentState: Seen): void {
+    const passesCombinedCheck =
+      length > this.jointUpTo || this.together(sentMessages, mark(this.space, entries, this.marks));
+    if (passesCombinedCheck && length > this.singleUpTo) return;
     const { row } = this.space.blocks;
-    for (let a = 0; a < entries.length; a++) this.rows[a] = row[entries[a]!]!;
-    if (!isFine) this.ask(this.joint, sent, length, seen);
-    this.ask(this.single, sent, length, seen);
+    for (let acceptor = 0; acceptor < entries.length; acceptor++)
+      this.rows[acceptor] = row[entries[acceptor]!]!;
+    if (!passesCombinedCheck) this.ask(this.joint, sentMessages, length, currentState);
+    this.ask(this.single, sentMessages, length, currentState);
   }
 
-  private ask(watched: readonly Watched[], sent: number, length: number, seen: Seen): void {
-    for (const { index, property, check } of watched) {
+  private ask(
+    monitored: readonly MonitoredProperty[],
+    sentMessages: number,
+    length: number,
+    currentState: Seen,
+  ): void {
+    for (const { index, property, check } of monitored) {
       if (
         length <= this.lengths[index]! &&
-        check(sent, this.rows) === (property.kind === 'possibility')
+        check(sentMessages, this.rows) === (property.kind === 'possibility')
       )
-        this.note(index, length, seen);
+        this.note(index, length, currentState);
     }
   }
 
-  /** Looks at the steps of a row that break some step invariant, the last of runs of this length. */
-  lookAtSteps(acceptor: number, row: number, inputs: number, length: number, seen: Seen): void {
+  /**
+   * Records the violations of step invariants by these inputs. `length` includes the violating
+   * step.
+   */
+  lookAtSteps(
+    acceptor: number,
+    row: number,
+    inputs: number,
+    length: number,
+    currentState: Seen,
+  ): void {
     const {
       tables,
       inputs: { actions },
     } = this.space;
     for (; inputs !== 0; inputs &= inputs - 1) {
-      const broken = tables[acceptor]!.breaks[row * actions.length + lowestBit(inputs)]!;
-      for (const [k, index] of this.openSteps)
-        if (((broken >>> k) & 1) === 1) this.note(index, length, seen);
+      const violatedMask = tables[acceptor]!.breaks[row * actions.length + lowestBit(inputs)]!;
+      for (const [invariantIndex, index] of this.openSteps)
+        if (((violatedMask >>> invariantIndex) & 1) === 1) this.note(index, length, currentState);
     }
   }
 
-  private note(index: number, length: number, seen: Seen): void {
+  private note(index: number, length: number, currentState: Seen): void {
     if (length > this.lengths[index]!) return;
-    const known = this.found.get(index);
-    const key = seen.key();
-    if (known !== undefined && length === this.lengths[index] && !isAfter(key, 0, known)) return;
+    const previousKey = this.found.get(index);
+    const key = currentState.key();
+    if (
+      previousKey !== undefined &&
+      length === this.lengths[index] &&
+      !isAfter(key, 0, previousKey)
+    )
+      return;
     this.found.set(index, key);
     this.lengths[index] = length;
     this.limit();
@@ -148,25 +166,26 @@ export class Watch {
     this.singleUpTo = this.longest(this.single);
   }
 
-  private longest(watched: readonly Watched[]): number {
-    return watched.reduce((length, { index }) => Math.max(length, this.lengths[index]!), -1);
+  private longest(monitored: readonly MonitoredProperty[]): number {
+    return monitored.reduce((length, { index }) => Math.max(length, this.lengths[index]!), -1);
   }
 
-  /** These are not watched any more. */
+  /** Stops monitoring these properties, and clears the current findings. */
   settle(indices: Iterable<number>): void {
-    const settled = new Set(indices);
-    this.joint = this.joint.filter(({ index }) => !settled.has(index));
-    this.single = this.single.filter(({ index }) => !settled.has(index));
-    for (const [k, index] of this.openSteps) if (settled.has(index)) this.openSteps.delete(k);
+    const retired = new Set(indices);
+    this.joint = this.joint.filter(({ index }) => !retired.has(index));
+    this.single = this.single.filter(({ index }) => !retired.has(index));
+    for (const [invariantIndex, index] of this.openSteps)
+      if (retired.has(index)) this.openSteps.delete(invariantIndex);
     this.found.clear();
     this.lengths.fill(Infinity);
     this.limit();
   }
 }
 
-/** The words at `at` come after these. */
-export function isAfter(keys: Uint32Array, at: number, other: Uint32Array): boolean {
+/** Returns whether the packed state at `offset` is lexicographically greater than `other`. */
+export function isAfter(keys: Uint32Array, offset: number, other: Uint32Array): boolean {
   for (let word = 0; word < other.length; word++)
-    if (keys[at + word] !== other[word]) return keys[at + word]! > other[word]!;
+    if (keys[offset + word] !== other[word]) return keys[offset + word]! > other[word]!;
   return false;
 }

@@ -1,44 +1,49 @@
-/** What a leader's guard says before anybody knows what was promised: by asking it with promises that must not be looked at. */
+/**
+ * Partially evaluates a leader's guard without knowing the promises, by passing it a context that
+ * throws when the promises are read.
+ */
 import { inSlot } from '../../../model/slots.js';
 import type { Synod } from '../../../model/synod.js';
 import type { Value } from '../../../model/words.js';
 
-/** Whether a value may be proposed: never, whatever was promised; always; or as the promises are. */
+/** Whether a value may be proposed: never, always, or depending on the promises. */
 export type Answer = 'never' | 'always' | 'depends';
 
-/** Thrown where a conjunct wants to know what was promised. */
-class Looked extends Error {}
+/** Thrown when a conjunct of the guard reads the promises. */
+class PromisesAccessed extends Error {}
 
-/** `proposed`: the values proposed in this ballot. */
+/**
+ * Evaluates the guard without promises. `proposed` lists the values already proposed in the ballot.
+ */
 export function answerOf(
   protocol: Synod,
   ballot: number,
   value: Value,
   proposed: readonly Value[],
-  opened: boolean,
+  isOpened: boolean,
 ): Answer {
   const context = inSlot(protocol, {
     ballot,
     value,
     proposed,
-    opened,
+    opened: isOpened,
     quorums: protocol.quorums,
     get heard(): never {
-      throw new Looked();
+      throw new PromisesAccessed();
     },
   });
-  let answer: Answer = 'always';
+  let outcome: Answer = 'always';
   for (const conjunct of Object.values(protocol.leader.mayAccept)) {
     try {
       if (!conjunct.holds(context)) return 'never';
     } catch (error) {
-      if (!(error instanceof Looked)) throw error;
-      answer = 'depends';
+      if (!(error instanceof PromisesAccessed)) throw error;
+      outcome = 'depends';
     }
   }
-  return answer;
+  return outcome;
 }
 
-/** The values with a bit in the mask. */
-export const valuesOf = (mask: number, values: number): Value[] =>
-  Array.from({ length: values }, (_, value) => value).filter((value) => (mask >>> value) & 1);
+/** Returns the values whose bits are set in the mask. */
+export const valuesOf = (mask: number, valueCount: number): Value[] =>
+  Array.from({ length: valueCount }, (_, value) => value).filter((value) => (mask >>> value) & 1);

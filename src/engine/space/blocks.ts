@@ -1,56 +1,70 @@
 /**
- * Rows, numbered within what was proposed. Which rows an acceptor can be in depends on the proposals, so a block holds
- * the rows that go with one set of proposals, in ascending order, and a packed state keeps only the place in it: about
- * two bits a ballot, whatever the number of values. Where there would be too many blocks, one holds all rows.
+ * Groups acceptor rows into blocks, to shrink packed states. The rows that an acceptor can reach
+ * depend on the proposals made so far. A block lists, in ascending order, the rows for one set of
+ * proposals, and a packed state stores only each acceptor's offset in its block. That takes about
+ * two bits per ballot, however many values there are. If there would be too many blocks, a single
+ * block holds all rows.
  */
 import type { Canonical } from './symmetry.js';
 import type { Inputs } from './inputs.js';
 import { arriving, lowestBit, oneValuePerBallot } from './inputs.js';
 import type { MachineTable } from './acceptor-table.js';
 
-/** Flat tables over entries; an entry is a row of a machine within a block. Place p of kind k in block b: entry base[k * blocks + b] + p. */
+/**
+ * Flat tables indexed by entry, which is a row of one machine within one block. Offset p of machine
+ * k in block b is entry base[k * count + b] + p.
+ */
 export interface Blocks {
   readonly count: number;
-  /** The block of "what was proposed", masked; -1 where none of that kind occurs. */
+  /**
+   * Maps a set of proposals, after masking with `mask`, to its block, or to -1 if it never occurs.
+   */
   readonly of: Int32Array;
   readonly mask: number;
-  /** For each acceptor the number of its machine. */
+  /** The index of each acceptor's machine. */
   readonly kindOf: Int32Array;
   readonly base: Int32Array;
   readonly size: Int32Array;
-  /** For each entry its row; where rows were merged, the smallest of those that nobody can tell apart. */
+  /** The row of each entry. If equivalent rows were merged, it is the smallest of them. */
   readonly row: Int32Array;
-  /** For each entry and input the place after it, in the same block. */
+  /** Per entry and input, the offset of the next row in the same block. */
   readonly next: Uint16Array | Int32Array;
-  /** Bit i: input i changes the row; bit i of `broken`: it breaks a step invariant. */
+  /** Per entry, bit i is set if input i changes the row. */
   readonly changes: Uint32Array;
+  /** Per entry, bit i is set if input i violates a step invariant. */
   readonly broken: Uint32Array;
-  /** For kind k and block b at k * count + b: row -> the row that stands for it. Null: for itself. */
+  /**
+   * Maps each row to its representative, for machine k and block b at index k * count + b. Null if
+   * no rows were merged.
+   */
   readonly merged: readonly Int32Array[] | null;
-  /** As in the machine's table. */
+  /** Per entry, the masks of the same name in `MachineTable`. */
   readonly votes: Uint32Array;
   readonly settled: Uint32Array;
 }
 
-/** Above so many kinds of proposals, or entries, there is one block. */
+/** Above this many possible proposals, or MAX_ENTRIES entries, a single block is used. */
 const MAX_PROPOSAL_BITS = 16;
 const MAX_ENTRIES = 1 << 19;
 
-/** Rows of one kind in one block. */
-interface Part {
+/** The rows of one machine in one block. */
+interface MachineBlock {
   readonly kind: number;
   readonly block: number;
-  /** What was proposed; null where the block is for whatever was. */
+  /** The block's set of proposals, or null for the single block that covers all sets. */
   readonly proposals: number | null;
   readonly rows: Int32Array;
-  /** Row -> the row that stands for it. */
+  /** Maps each row to its representative. */
   readonly merged: Int32Array | null;
 }
 
 export interface Reduction {
-  /** Inputs that need not be taken in a row, given what was proposed. */
+  /** Returns the mask of the inputs that can be skipped in this row, given the proposals. */
   needless(table: MachineTable, row: number, proposals: number): number;
-  /** Row -> the smallest of the rows that nobody can tell from it, given what was proposed; -1 for rows that are not among these. */
+  /**
+   * Maps each row to the smallest row that is equivalent to it under these proposals, or to -1 if
+   * it is not reachable from `rows`.
+   */
   merged(table: MachineTable, rows: Int32Array, proposals: number): Int32Array;
 }
 
@@ -58,124 +72,151 @@ export interface BlockSources {
   readonly tables: readonly MachineTable[];
   readonly inputs: Inputs;
   readonly canonical: Canonical;
-  /** For each acceptor the rows that it may start from. */
+  /** The possible start rows of each acceptor. */
   readonly starts: readonly (readonly number[])[];
-  /** Leaders keep to one value in a ballot. */
+  /** Whether leaders propose at most one value per ballot. */
   readonly oneValuePerBallot: boolean;
-  /** What may be left out; not asked if there is one block. Default: nothing. */
+  /** The reduction to apply, if any. It is ignored when there is a single block. */
   readonly reduction?: Reduction;
 }
 
 export function blocksOf(sources: BlockSources): Blocks {
   return (
-    (sources.inputs.proposals.length <= MAX_PROPOSAL_BITS ? byProposals(sources) : null) ??
-    assemble(sources, 0, Int32Array.of(0), everything(sources.tables))
+    (sources.inputs.proposals.length <= MAX_PROPOSAL_BITS
+      ? buildBlocksByProposals(sources)
+      : null) ?? assembleBlocks(sources, 0, Int32Array.of(0), allRowsInOneBlock(sources.tables))
   );
 }
 
-const kindsOf = (tables: readonly MachineTable[]): MachineTable[] => [...new Set(tables)];
+const distinctMachines = (tables: readonly MachineTable[]): MachineTable[] => [...new Set(tables)];
 
-const everything = (tables: readonly MachineTable[]): Part[] =>
-  kindsOf(tables).map((table, kind) => ({
-    kind,
+const allRowsInOneBlock = (tables: readonly MachineTable[]): MachineBlock[] =>
+  distinctMachines(tables).map((table, machineId) => ({
+    kind: machineId,
     block: 0,
     proposals: null,
     rows: Int32Array.from(table.rows, (_, row) => row),
     merged: null,
   }));
 
-/** A block for each set of proposals; null if that is too much. */
-function byProposals(sources: BlockSources): Blocks | null {
+/** Builds one block per set of proposals, or returns null if that would take too many entries. */
+function buildBlocksByProposals(sources: BlockSources): Blocks | null {
   const { tables, inputs, canonical, starts } = sources;
-  const words = 1 << inputs.proposals.length;
-  const of = new Int32Array(words).fill(-1);
-  const kinds = kindsOf(tables);
-  const parts: Part[] = [];
-  let [blocks, entries] = [0, 0];
-  for (let proposals = 0; proposals < words; proposals++) {
+  const proposalSetCount = 1 << inputs.proposals.length;
+  const blockByProposals = new Int32Array(proposalSetCount).fill(-1);
+  const machines = distinctMachines(tables);
+  const machineBlocks: MachineBlock[] = [];
+  let [blockCount, entryCount] = [0, 0];
+  for (let proposals = 0; proposals < proposalSetCount; proposals++) {
     if (
       (sources.oneValuePerBallot && !oneValuePerBallot(proposals, inputs)) ||
       !canonical.isCanonical(proposals)
     )
       continue;
-    const block = blocks++;
-    of[proposals] = block;
-    for (const [kind, table] of kinds.entries()) {
-      const roots = new Set(starts.flatMap((rows, a) => (tables[a] === table ? rows : [])));
-      const rows = within(
+    const block = blockCount++;
+    blockByProposals[proposals] = block;
+    for (const [machineId, table] of machines.entries()) {
+      const roots = new Set(
+        starts.flatMap((rows, acceptor) => (tables[acceptor] === table ? rows : [])),
+      );
+      const rows = reachableRows(
         table,
         roots,
         arriving(inputs, inputs.prepares | (proposals << inputs.ballots)) | inputs.spontaneous,
         inputs.actions.length,
       );
-      // Where a ballot may carry two values, names of values are not settled by what was proposed.
-      const merged = sources.oneValuePerBallot
+      // Rows are not merged if a ballot can carry two values, because the proposals then do not
+      // determine the canonical value names.
+      const representatives = sources.oneValuePerBallot
         ? (sources.reduction?.merged(table, rows, proposals) ?? null)
         : null;
-      const kept = rows.filter((row) => merged === null || merged[row] === row);
-      entries += kept.length;
-      if (entries > MAX_ENTRIES) return null;
-      parts.push({ kind, block, proposals, rows: kept, merged });
+      const keptRows = rows.filter(
+        (row) => representatives === null || representatives[row] === row,
+      );
+      entryCount += keptRows.length;
+      if (entryCount > MAX_ENTRIES) return null;
+      machineBlocks.push({
+        kind: machineId,
+        block,
+        proposals,
+        rows: keptRows,
+        merged: representatives,
+      });
     }
   }
-  return assemble(sources, words - 1, of, parts, blocks);
+  return assembleBlocks(sources, proposalSetCount - 1, blockByProposals, machineBlocks, blockCount);
 }
 
-/** The rows that these inputs can lead to, in ascending order. */
-function within(
+/** Returns the rows reachable from `roots` with the available inputs, in ascending order. */
+function reachableRows(
   table: MachineTable,
   roots: ReadonlySet<number>,
-  available: number,
-  width: number,
+  availableInputs: number,
+  inputCount: number,
 ): Int32Array {
-  const seen = new Set(roots);
-  for (const row of seen) {
-    for (let inputs = table.changes[row]! & available; inputs !== 0; inputs &= inputs - 1)
-      seen.add(table.next[row * width + lowestBit(inputs)]!);
+  const reachedRows = new Set(roots);
+  for (const row of reachedRows) {
+    for (
+      let pendingInputs = table.changes[row]! & availableInputs;
+      pendingInputs !== 0;
+      pendingInputs &= pendingInputs - 1
+    )
+      reachedRows.add(table.next[row * inputCount + lowestBit(pendingInputs)]!);
   }
-  return Int32Array.from(seen).sort();
+  return Int32Array.from(reachedRows).sort();
 }
 
-function assemble(
+function assembleBlocks(
   { tables, inputs, reduction }: BlockSources,
   mask: number,
-  of: Int32Array,
-  parts: readonly Part[],
+  blockByProposals: Int32Array,
+  machineBlocks: readonly MachineBlock[],
   count = 1,
 ): Blocks {
-  const kinds = kindsOf(tables);
-  const width = inputs.actions.length;
-  const entries = parts.reduce((sum, { rows }) => sum + rows.length, 0);
-  const rowsMerged: Int32Array[] = [];
+  const machines = distinctMachines(tables);
+  const inputCount = inputs.actions.length;
+  const entryCount = machineBlocks.reduce((sum, { rows }) => sum + rows.length, 0);
+  const representativesByBlock: Int32Array[] = [];
   const blocks: Blocks = {
     count,
-    of,
+    of: blockByProposals,
     mask,
-    kindOf: Int32Array.from(tables, (table) => kinds.indexOf(table)),
-    base: new Int32Array(kinds.length * count),
-    size: new Int32Array(kinds.length * count),
-    row: new Int32Array(entries),
-    // Half the size stays in the cache twice as long.
-    next: parts.some(({ rows }) => rows.length > 0xffff)
-      ? new Int32Array(entries * width)
-      : new Uint16Array(entries * width),
-    merged: parts.some(({ merged }) => merged !== null) ? rowsMerged : null,
-    changes: new Uint32Array(entries),
-    broken: new Uint32Array(entries),
-    votes: new Uint32Array(entries),
-    settled: new Uint32Array(entries),
+    kindOf: Int32Array.from(tables, (table) => machines.indexOf(table)),
+    base: new Int32Array(machines.length * count),
+    size: new Int32Array(machines.length * count),
+    row: new Int32Array(entryCount),
+    // Use 16-bit offsets if they fit, so that more of the table stays in the cache.
+    next: machineBlocks.some(({ rows }) => rows.length > 0xffff)
+      ? new Int32Array(entryCount * inputCount)
+      : new Uint16Array(entryCount * inputCount),
+    merged: machineBlocks.some(({ merged: representatives }) => representatives !== null)
+      ? representativesByBlock
+      : null,
+    changes: new Uint32Array(entryCount),
+    broken: new Uint32Array(entryCount),
+    votes: new Uint32Array(entryCount),
+    settled: new Uint32Array(entryCount),
   };
-  /** Row -> its place in the part at hand. One more, for steps that no run has. */
-  const places = new Int32Array(Math.max(...kinds.map(({ rows }) => rows.length)) + 1);
+  /**
+   * Maps each row to its offset in the current block. The extra element is for impossible steps.
+   */
+  const rowOffsets = new Int32Array(Math.max(...machines.map(({ rows }) => rows.length)) + 1);
   let base = 0;
-  for (const { kind, block, proposals, rows, merged } of parts) {
-    const table = kinds[kind]!;
-    blocks.base[kind * count + block] = base;
-    blocks.size[kind * count + block] = rows.length;
-    rows.forEach((row, place) => (places[row] = place));
-    if (merged !== null) rowsMerged[kind * count + block] = merged;
-    rows.forEach((row, place) => {
-      const entry = base + place;
+  for (const {
+    kind: machineId,
+    block,
+    proposals,
+    rows,
+    merged: representatives,
+  } of machineBlocks) {
+    const table = machines[machineId]!;
+    blocks.base[machineId * count + block] = base;
+    blocks.size[machineId * count + block] = rows.length;
+    rows.forEach((row, rowOffset) => (rowOffsets[row] = rowOffset));
+    if (representatives !== null)
+      representativesByBlock[machineId * count + block] = representatives;
+    rows.forEach((row, rowOffset) => {
+      const entry = base + rowOffset;
       blocks.row[entry] = row;
       blocks.changes[entry] =
         table.changes[row]! &
@@ -183,41 +224,45 @@ function assemble(
       blocks.broken[entry] = table.broken[row]!;
       blocks.votes[entry] = table.votes[row]!;
       blocks.settled[entry] = table.settled[row]!;
-      // Inputs that go with other proposals lead out of the block; they are never taken.
-      for (let input = 0; input < width; input++) {
-        const after = table.next[row * width + input]!;
-        const there = places[merged === null ? after : merged[after]!] ?? 0;
-        blocks.next[entry * width + input] = there;
-        if (merged !== null && there === place) blocks.changes[entry] &= ~(1 << input);
+      // Inputs that need other proposals lead out of the block, but they are never taken.
+      for (let input = 0; input < inputCount; input++) {
+        const nextRow = table.next[row * inputCount + input]!;
+        const nextOffset =
+          rowOffsets[representatives === null ? nextRow : representatives[nextRow]!] ?? 0;
+        blocks.next[entry * inputCount + input] = nextOffset;
+        if (representatives !== null && nextOffset === rowOffset)
+          blocks.changes[entry] &= ~(1 << input);
       }
     });
-    rows.forEach((row) => (places[row] = 0));
+    rows.forEach((row) => (rowOffsets[row] = 0));
     base += rows.length;
   }
   return blocks;
 }
 
-/** The block of these proposals. */
-export const blockOf = ({ of, mask }: Blocks, proposals: number): number => of[proposals & mask]!;
+/** Returns the block for a set of proposals. */
+export const blockOf = ({ of: blockByProposals, mask }: Blocks, proposals: number): number =>
+  blockByProposals[proposals & mask]!;
 
-/** The first entry of the acceptor's rows in the block. */
+/** Returns the first entry of the acceptor's machine in the block. */
 export const firstEntry = (
   { base, kindOf, count }: Blocks,
   acceptor: number,
   block: number,
 ): number => base[kindOf[acceptor]! * count + block]!;
 
-/** Writes the entries of these places in the block to `into`. */
+/** Converts each acceptor's offset in the block to an entry, and writes the entries to `target`. */
 export function entriesOf(
   blocks: Blocks,
   block: number,
-  places: Int32Array,
-  into: Int32Array,
+  rowOffsets: Int32Array,
+  target: Int32Array,
 ): void {
-  for (let a = 0; a < places.length; a++) into[a] = firstEntry(blocks, a, block) + places[a]!;
+  for (let acceptor = 0; acceptor < rowOffsets.length; acceptor++)
+    target[acceptor] = firstEntry(blocks, acceptor, block) + rowOffsets[acceptor]!;
 }
 
-/** The entries of the acceptor's rows in the block. */
+/** Returns the range of entries of the acceptor's machine in the block. */
 export function rowEntries(
   blocks: Blocks,
   acceptor: number,
@@ -227,35 +272,41 @@ export function rowEntries(
   return { first, end: first + blocks.size[blocks.kindOf[acceptor]! * blocks.count + block]! };
 }
 
-/** The row that stands for the acceptor's row in the block. */
+/** Returns the representative of the acceptor's row in the block. */
 export const standingFor = (
-  { merged, kindOf, count }: Blocks,
+  { merged: representatives, kindOf, count }: Blocks,
   acceptor: number,
   block: number,
   row: number,
-): number => (merged === null ? row : merged[kindOf[acceptor]! * count + block]![row]!);
+): number =>
+  representatives === null ? row : representatives[kindOf[acceptor]! * count + block]![row]!;
 
-/** The place of the acceptor's row in the block; -1 if it is not there. */
-export function placeOf(blocks: Blocks, acceptor: number, block: number, given: number): number {
+/** Returns the offset of the acceptor's row in the block, or -1 if it is absent (binary search). */
+export function placeOf(
+  blocks: Blocks,
+  acceptor: number,
+  block: number,
+  originalRow: number,
+): number {
   const { row: rows } = blocks;
-  const row = standingFor(blocks, acceptor, block, given);
+  const row = standingFor(blocks, acceptor, block, originalRow);
   const { first, end } = rowEntries(blocks, acceptor, block);
   let low = first;
   let high = end - 1;
   while (low <= high) {
     const middle = (low + high) >>> 1;
-    const there = rows[middle]!;
-    if (there === row) return middle - first;
-    if (there < row) low = middle + 1;
+    const middleRow = rows[middle]!;
+    if (middleRow === row) return middle - first;
+    if (middleRow < row) low = middle + 1;
     else high = middle - 1;
   }
   return -1;
 }
 
-/** The largest place of each acceptor in any block, and one: what a packed state must have room for. */
+/** Returns each acceptor's largest block size, which a packed state must have room for. */
 export const placesOf = ({ kindOf, size, count }: Blocks): number[] =>
-  Array.from(kindOf, (kind) =>
+  Array.from(kindOf, (machineId) =>
     size
-      .subarray(kind * count, (kind + 1) * count)
+      .subarray(machineId * count, (machineId + 1) * count)
       .reduce((largest, rows) => Math.max(largest, rows), 1),
   );

@@ -1,13 +1,18 @@
 /**
- * How a cluster is packed into 32-bit words: one bit that is always set, what the leaders sent, then a place per acceptor (see blocks.ts). No field crosses a word. The last eight bits of the last word stay
- * free: the table of states keeps there a tag, how far a state is from the first one.
+ * How a cluster state is packed into 32-bit words: one bit that is always set, the mask of sent
+ * leader messages, then each acceptor's row offset (see blocks.ts). No field crosses a word
+ * boundary. The top eight bits of the last word are reserved for the visited set, which stores the
+ * state's level there.
  */
 
 export interface Layout {
-  /** At least two. */
+  /** The number of words per state, at least two. */
   readonly words: number;
   readonly sentMask: number;
-  /** For each acceptor the word that holds its place, and where in it. */
+  /**
+   * For each acceptor, the index of the word that holds its row offset. `shift` and `mask` locate
+   * it in that word.
+   */
   readonly word: Int32Array;
   readonly shift: Int32Array;
   readonly mask: Int32Array;
@@ -16,47 +21,68 @@ export interface Layout {
 export const LEVEL_BITS = 8;
 export const MAX_TAG = 2 ** LEVEL_BITS - 1;
 export const LEVEL_SHIFT = 32 - LEVEL_BITS;
-/** Of the last word: what belongs to the state. */
+/** The bits of the last word that belong to the state and not to its tag. */
 export const STATE_MASK = 2 ** LEVEL_SHIFT - 1;
 
-/** `sentBits` is at most 31. */
-export function layoutOf(sentBits: number, counts: readonly number[]): Layout {
+/** Lays out `sentBitCount` (at most 31) message bits and one field per acceptor. */
+export function layoutOf(sentBitCount: number, rowCounts: readonly number[]): Layout {
   const layout = {
-    word: new Int32Array(counts.length),
-    shift: new Int32Array(counts.length),
-    mask: new Int32Array(counts.length),
+    word: new Int32Array(rowCounts.length),
+    shift: new Int32Array(rowCounts.length),
+    mask: new Int32Array(rowCounts.length),
   };
-  let [word, used] = [0, 1 + sentBits];
-  counts.forEach((count, acceptor) => {
+  let [word, usedBits] = [0, 1 + sentBitCount];
+  rowCounts.forEach((count, acceptor) => {
     const bits = Math.max(1, 32 - Math.clz32(count - 1));
-    if (used + bits > 32) [word, used] = [word + 1, 0];
+    if (usedBits + bits > 32) [word, usedBits] = [word + 1, 0];
     layout.word[acceptor] = word;
-    layout.shift[acceptor] = used;
+    layout.shift[acceptor] = usedBits;
     layout.mask[acceptor] = 2 ** bits - 1;
-    used += bits;
+    usedBits += bits;
   });
-  if (used > LEVEL_SHIFT) word++;
-  return { ...layout, words: Math.max(2, word + 1), sentMask: 2 ** sentBits - 1 };
+  if (usedBits > LEVEL_SHIFT) word++;
+  return { ...layout, words: Math.max(2, word + 1), sentMask: 2 ** sentBitCount - 1 };
 }
 
-/** Writes the words of the state from `at` on. */
+/** Packs a state into `target`, starting at word `offset`. */
 export function pack(
   layout: Layout,
-  sent: number,
-  places: Int32Array,
-  into: Uint32Array,
-  at = 0,
+  sentMessages: number,
+  rowOffsets: Int32Array,
+  target: Uint32Array,
+  offset = 0,
 ): void {
   const { word, shift, words } = layout;
-  into[at] = 1 | (sent << 1);
-  for (let next = 1; next < words; next++) into[at + next] = 0;
-  for (let a = 0; a < places.length; a++) into[at + word[a]!]! |= places[a]! << shift[a]!;
+  target[offset] = 1 | (sentMessages << 1);
+  for (let wordIndex = 1; wordIndex < words; wordIndex++) target[offset + wordIndex] = 0;
+  for (let acceptor = 0; acceptor < rowOffsets.length; acceptor++)
+    target[offset + word[acceptor]!]! |= rowOffsets[acceptor]! << shift[acceptor]!;
 }
 
-/** Reads the places from the words at `at`; returns what was sent. */
-export function unpack(layout: Layout, from: Uint32Array, at: number, places: Int32Array): number {
+/** Unpacks the state at `offset` into `rowOffsets`, and returns its mask of sent messages. */
+export function unpack(
+  layout: Layout,
+  source: Uint32Array,
+  offset: number,
+  rowOffsets: Int32Array,
+): number {
   const { word, shift, mask } = layout;
-  for (let a = 0; a < places.length; a++)
-    places[a] = (from[at + word[a]!]! >>> shift[a]!) & mask[a]!;
-  return (from[at]! >>> 1) & layout.sentMask;
+  for (let acceptor = 0; acceptor < rowOffsets.length; acceptor++)
+    rowOffsets[acceptor] =
+      (source[offset + word[acceptor]!]! >>> shift[acceptor]!) & mask[acceptor]!;
+  return (source[offset]! >>> 1) & layout.sentMask;
+}
+
+/** Copies the packed state at `source[from]` to `target[to]` and stores `tag` in its last word. */
+export function copyWithTag(
+  source: Uint32Array,
+  from: number,
+  target: Uint32Array,
+  to: number,
+  words: number,
+  tag: number,
+): void {
+  const lastWord = words - 1;
+  for (let word = 0; word < lastWord; word++) target[to + word] = source[from + word]!;
+  target[to + lastWord] = (source[from + lastWord]! & STATE_MASK) | (tag << LEVEL_SHIFT);
 }

@@ -4,30 +4,30 @@ import { referenceLeader } from '../../../model/leader.js';
 import { clusterOf, explore } from '../../index.js';
 import { explore as exploreAll } from '../engine.js';
 import { mutantsOf, protocolOf } from '../recipe.js';
-import { explore as toy } from '../toy.js';
+import { explore as exploreReference } from '../toy.js';
 import { doubted } from './leader-favourites.js';
 
 const { mayAccept } = referenceLeader;
-const quorum = mayAccept['accept-has-quorum']!;
-const trustingIf = (isEnough: (context: ProposalContext) => boolean): Leader => ({
+const quorumConjunct = mayAccept['accept-has-quorum']!;
+const leaderTrustingIf = (isEnough: (context: ProposalContext) => boolean): Leader => ({
   ...referenceLeader,
   mayAccept: {
     ...mayAccept,
     'accept-has-quorum': {
-      ...quorum,
-      holds: (context) => quorum.holds(context) || isEnough(context),
+      ...quorumConjunct,
+      holds: (context) => quorumConjunct.holds(context) || isEnough(context),
     },
   },
 });
-/** The promise of this acceptor is enough for it. */
-const trusting = (acceptor: number): Leader =>
-  trustingIf(({ heard }) => heard[acceptor]!.length > 0);
+/** Returns a leader that treats a promise from this acceptor alone as a quorum. */
+const leaderTrusting = (acceptor: number): Leader =>
+  leaderTrustingIf(({ heard }) => heard[acceptor]!.length > 0);
 
-describe('leaders that tell acceptors apart', () => {
-  it('are unsafe whomever they trust, in as many states as the toy has (A=3 B=2 V=2)', () => {
-    const { distinct } = toy(clusterOf({ ballots: 2, leader: trusting(0) }), []);
+describe('leaders that distinguish acceptors', () => {
+  it("are unsafe whichever acceptor they trust, with the reference implementation's state count (A=3 B=2 V=2)", () => {
+    const { distinct } = exploreReference(clusterOf({ ballots: 2, leader: leaderTrusting(0) }), []);
     for (const acceptor of [0, 1, 2]) {
-      const cluster = clusterOf({ ballots: 2, leader: trusting(acceptor) });
+      const cluster = clusterOf({ ballots: 2, leader: leaderTrusting(acceptor) });
       expect(explore(cluster)).toMatchObject({ verdict: 'unsafe', merged: { acceptors: false } });
       expect(explore(cluster, { symmetry: 'none', exhaust: true })).toMatchObject({
         verdict: 'unsafe',
@@ -36,42 +36,47 @@ describe('leaders that tell acceptors apart', () => {
     }
   });
 
-  it.each([0, 1])('also if only a vote for value %i shows it (A=3 B=2 V=2)', (value) => {
-    const leader = trustingIf(({ heard }) => heard[0]!.some(({ vote }) => vote?.value === value));
-    expect(explore(clusterOf({ ballots: 2, leader }))).toMatchObject({ verdict: 'unsafe' });
-  });
+  it.each([0, 1])(
+    'are detected even if only a vote for value %i reveals the asymmetry (A=3 B=2 V=2)',
+    (value) => {
+      const leader = leaderTrustingIf(({ heard }) =>
+        heard[0]!.some(({ vote }) => vote?.value === value),
+      );
+      expect(explore(clusterOf({ ballots: 2, leader }))).toMatchObject({ verdict: 'unsafe' });
+    },
+  );
 
-  it("one of somebody's own that does not is explored as the reference is (A=3 B=3 V=2)", () => {
-    expect(explore(clusterOf({ leader: trustingIf(() => false) }))).toMatchObject({
+  it('do not include a symmetric custom leader, which keeps acceptor symmetry (A=3 B=3 V=2)', () => {
+    expect(explore(clusterOf({ leader: leaderTrustingIf(() => false) }))).toMatchObject({
       distinct: 17_153,
       merged: { acceptors: true },
     });
   });
 
   it.each([undefined, 'register', 'multi', 'fast'] as const)(
-    'there is none in the catalogue: %s (A=3 B=2 V=2)',
+    'do not occur in the mutant catalogue: %s (A=3 B=2 V=2)',
     (protocol) => {
-      const recipe = {
+      const baseConfig = {
         acceptors: 3,
         ballots: 2,
         values: 2,
         slots: 2,
         ...(protocol && { protocol }),
       };
-      const byLeader = new Map(
-        [recipe, ...mutantsOf(protocol).map(({ id }) => ({ ...recipe, mutant: id }))]
+      const configByLeader = new Map(
+        [baseConfig, ...mutantsOf(protocol).map(({ id }) => ({ ...baseConfig, mutant: id }))]
           .reverse()
-          .map((one) => [protocolOf(one).leader, one]),
+          .map((config) => [protocolOf(config).leader, config]),
       );
-      for (const one of byLeader.values())
+      for (const config of configByLeader.values())
         expect(
           () =>
-            exploreAll(doubted(protocolOf(one)), {
+            exploreAll(doubted(protocolOf(config)), {
               properties: [],
               exhaust: true,
               maxStates: 20_000,
             }),
-          JSON.stringify(one),
+          JSON.stringify(config),
         ).not.toThrow();
     },
   );

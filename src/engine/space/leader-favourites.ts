@@ -1,8 +1,11 @@
 /**
- * A leader may tell acceptors apart where its quorums do not, as one does that trusts the acceptor on its own machine. The engine exchanges
- * acceptors wherever quorums are symmetric; so a leader that nobody knows is asked each question of an exploration in every order of them.
+ * Detects leaders that distinguish acceptors although their quorums are symmetric, such as a leader
+ * that trusts the acceptor on its own host. The engine assumes acceptor symmetry whenever the
+ * quorums are symmetric. So each guard query to an unknown leader is repeated for every permutation
+ * of the acceptors.
  */
 import { allows } from '../../../model/guard.js';
+import { modelProfileOf } from '../../../model/profiles.js';
 import { registerLeader } from '../../../model/register.js';
 import { inSlot } from '../../../model/slots.js';
 import type { Synod } from '../../../model/synod.js';
@@ -10,82 +13,99 @@ import type { Doubted, Question } from './leader-table.js';
 import { SEEN_TO, renameHeard } from './leader-names.js';
 import { renamingsOf } from './symmetry.js';
 
-/** Conjuncts that were asked once and for all: `leader-favourites.test.ts` does it. */
-const ALIKE = new Set(
+/**
+ * The conjuncts known to be symmetric in acceptors, which leader-acceptor-symmetry.test.ts
+ * verifies.
+ */
+const SYMMETRIC_CONJUNCTS = new Set(
   [...SEEN_TO, registerLeader].flatMap(({ mayAccept }) => Object.values(mayAccept)),
 );
 
-class HasFavourites extends Error {}
+class AsymmetricLeaderError extends Error {}
 
-/** Explores; once more without exchanging acceptors, if the leader turns out to tell them apart. */
+/**
+ * Runs `explore`, and runs it again without acceptor symmetry if the leader distinguishes
+ * acceptors.
+ */
 export function mindingFavourites<T>(protocol: Synod, explore: (protocol: Synod) => T): T {
   const { leader, quorums } = protocol;
   if (
     !quorums.symmetric ||
-    Object.values(leader.mayAccept).every((conjunct) => ALIKE.has(conjunct))
+    Object.values(leader.mayAccept).every((conjunct) => SYMMETRIC_CONJUNCTS.has(conjunct))
   )
     return explore(protocol);
   try {
     return explore(doubted(protocol));
   } catch (error) {
-    if (!(error instanceof HasFavourites)) throw error;
+    if (!(error instanceof AsymmetricLeaderError)) throw error;
     return explore({ ...protocol, quorums: { ...quorums, symmetric: false } });
   }
 }
 
-/** Its exploration throws if an answer of the leader depends on who said what. */
+/**
+ * Returns a protocol whose exploration throws if the leader's guard depends on which acceptor sent
+ * which promise.
+ */
 export function doubted(protocol: Synod): Doubted {
-  // A state may stand for those with other names of values. Those of a register are ballots.
-  const renamings = renamingsOf(protocol).slice(0, protocol.profile === 'register' ? 1 : undefined);
-  const asked = new Set<string>();
-  const beforeAsking = (question: Question): void => {
-    for (const to of renamings) {
-      const heard =
-        to === renamings[0]
-          ? question.heard
-          : question.heard.map((promises) => renameHeard(promises, to));
-      const proposed = question.proposed
-        .map((value) => to[value]!)
-        .sort((one, other) => one - other);
-      const texts = heard.map((promises) => JSON.stringify(promises));
-      const key = JSON.stringify([question.ballot, question.opened, proposed, [...texts].sort()]);
-      if (asked.has(key)) continue;
-      asked.add(key);
-      expectOneAnswer(protocol, {
-        ...question,
+  // A state also represents its value permutations, so those are checked too. The values of a
+  // register are ballots and cannot be permuted.
+  const renamings = renamingsOf(protocol).slice(
+    0,
+    modelProfileOf(protocol).hasDerivedValues ? 1 : undefined,
+  );
+  const checkedQueries = new Set<string>();
+  const beforeAsking = (query: Question): void => {
+    for (const permutation of renamings) {
+      const promisesByAcceptor =
+        permutation === renamings[0]
+          ? query.heard
+          : query.heard.map((promises) => renameHeard(promises, permutation));
+      const proposed = query.proposed.map((value) => permutation[value]!).sort((a, b) => a - b);
+      const promiseKeys = promisesByAcceptor.map((promises) => JSON.stringify(promises));
+      const key = JSON.stringify([query.ballot, query.opened, proposed, [...promiseKeys].sort()]);
+      if (checkedQueries.has(key)) continue;
+      checkedQueries.add(key);
+      assertOrderIndependent(protocol, {
+        ...query,
         proposed,
-        heard: texts.map((text) => heard[texts.indexOf(text)]!),
+        heard: promiseKeys.map(
+          (promiseKey) => promisesByAcceptor[promiseKeys.indexOf(promiseKey)]!,
+        ),
       });
     }
   };
   return { ...protocol, beforeAsking };
 }
 
-function expectOneAnswer(
+function assertOrderIndependent(
   protocol: Synod,
-  { ballot, opened, proposed, quorums, heard: given }: Question,
+  { ballot, opened, proposed, quorums, heard: originalPromises }: Question,
 ): void {
   const values = Array.from({ length: protocol.values }, (_, value) => value);
-  const answerTo = (heard: Question['heard']): string =>
+  const allowedValuesFor = (promisesByAcceptor: Question['heard']): string =>
     values
       .map((value) =>
         allows(
           protocol.leader.mayAccept,
-          inSlot(protocol, { ballot, value, opened, proposed, quorums, heard }),
+          inSlot(protocol, { ballot, value, opened, proposed, quorums, heard: promisesByAcceptor }),
         ),
       )
       .join();
-  const answer = answerTo(given);
-  for (const heard of orders(given)) if (answerTo(heard) !== answer) throw new HasFavourites();
+  const expected = allowedValuesFor(originalPromises);
+  for (const promisesByAcceptor of distinctPermutations(originalPromises))
+    if (allowedValuesFor(promisesByAcceptor) !== expected) throw new AsymmetricLeaderError();
 }
 
-/** Each once, though some things are there several times. */
-function* orders<T>(things: readonly T[], before: readonly T[] = []): Generator<readonly T[]> {
-  if (things.length === 0) yield before;
-  for (let at = 0; at < things.length; at++)
-    if (things.indexOf(things[at]!) === at)
-      yield* orders(
-        things.filter((_, other) => other !== at),
-        [...before, things[at]!],
+/** Yields each distinct permutation of `items` once, even if there are duplicates. */
+function* distinctPermutations<T>(
+  items: readonly T[],
+  prefix: readonly T[] = [],
+): Generator<readonly T[]> {
+  if (items.length === 0) yield prefix;
+  for (let index = 0; index < items.length; index++)
+    if (items.indexOf(items[index]!) === index)
+      yield* distinctPermutations(
+        items.filter((_, otherIndex) => otherIndex !== index),
+        [...prefix, items[index]!],
       );
 }

@@ -5,15 +5,15 @@ import { registerLeader } from '../../../model/register.js';
 import type { Synod } from '../../../model/synod.js';
 import { synod } from '../../../model/synod.js';
 import { explore } from '../engine.js';
-import { explore as toy } from '../toy.js';
+import { explore as exploreReference } from '../toy.js';
 import { SEEN_TO, isAlike } from './leader-names.js';
 import { spaceOf } from './space.js';
 
-const isAlikeIn = (protocol: Synod): boolean =>
+const isValueSymmetric = (protocol: Synod): boolean =>
   isAlike(protocol, spaceOf(protocol, 'none', []).tables);
 const { mayAccept } = referenceLeader;
-/** Proposes the first value in ballot 1 only. */
-const picky: Leader = {
+/** A leader that proposes value 0 only in ballot 1. */
+const valueBiasedLeader: Leader = {
   ...referenceLeader,
   mayAccept: {
     ...mayAccept,
@@ -24,50 +24,51 @@ const picky: Leader = {
     },
   },
 };
-/** Does not hear of the first value. */
-const deaf: Leader = {
+/** A leader that ignores promises that report value 0. */
+const voteIgnoringLeader: Leader = {
   ...referenceLeader,
-  hears: (said, ballot) => hearsOwnBallot(said, ballot).filter(({ vote }) => vote?.value !== 0),
+  hears: (history, ballot) =>
+    hearsOwnBallot(history, ballot).filter(({ vote }) => vote?.value !== 0),
 };
 
-describe('whether leaders treat values alike', () => {
+describe('value symmetry of leaders', () => {
   it.each([...SEEN_TO].map((leader, index) => [index, leader] as const))(
-    'those of the catalogue do: %i (A=2 B=2 V=2)',
+    'holds for catalogue leader %i (A=2 B=2 V=2)',
     (_index, leader) => {
-      expect(isAlikeIn(synod(2, 2, 2, { leader }))).toBe(true);
+      expect(isValueSymmetric(synod(2, 2, 2, { leader }))).toBe(true);
     },
   );
 
   it.each([
-    ['picky', picky],
-    ['deaf', deaf],
+    ['picky', valueBiasedLeader],
+    ['deaf', voteIgnoringLeader],
     ['of a register', registerLeader],
-  ] as const)('one that is %s does not (A=2 B=2 V=2)', (_name, leader) => {
-    expect(isAlikeIn(synod(2, 2, 2, { leader }))).toBe(false);
+  ] as const)('fails for an asymmetric leader: %s (A=2 B=2 V=2)', (_name, leader) => {
+    expect(isValueSymmetric(synod(2, 2, 2, { leader }))).toBe(false);
   });
 
   it.each([
-    ['picky', picky],
-    ['deaf', deaf],
+    ['picky', valueBiasedLeader],
+    ['deaf', voteIgnoringLeader],
   ] as const)(
-    'where they do not, states that differ in values are not merged, and the answers are those of the toy: %s (A=2 B=2 V=2)',
+    'is not used for an asymmetric leader, and results match the reference implementation: %s (A=2 B=2 V=2)',
     (_name, leader) => {
       const protocol = synod(2, 2, 2, { leader });
       const { merged, properties } = explore(protocol, { exhaust: true });
-      const found = new Map(
+      const counterexampleLengths = new Map(
         properties.flatMap(({ name, run }) =>
           run === undefined ? [] : [[name, run.transitions.length] as const],
         ),
       );
-      const { shortest } = toy(protocol);
-      expect([merged.values, found]).toEqual([
+      const { shortest } = exploreReference(protocol);
+      expect([merged.values, counterexampleLengths]).toEqual([
         false,
         new Map([...shortest].filter(([name]) => name !== 'CanChoose')),
       ]);
     },
   );
 
-  it("one of somebody's own is asked, and values are merged (A=3 B=3 V=2)", () => {
+  it('is verified and used for a symmetric custom leader (A=3 B=3 V=2)', () => {
     expect(
       explore(synod(3, 3, 2, { leader: { ...referenceLeader } }), { maxStates: 1000 }).merged,
     ).toEqual({ acceptors: true, values: true });

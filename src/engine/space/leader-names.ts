@@ -1,6 +1,7 @@
 /**
- * Whether a leader tells values apart by more than whether they are equal. One that proposes x sooner than y does, and so does the
- * leader of a register, whose values are ballots: there states that differ in the names of values are different states.
+ * Decides whether a leader treats values symmetrically, that is, only compares them for equality. A
+ * leader that prefers x to y does not, nor does the leader of a register, whose values are ballots.
+ * Value symmetry reduction would be unsound for them.
  */
 import { allows } from '../../../model/guard.js';
 import type { Leader, ProposalContext } from '../../../model/leader.js';
@@ -13,130 +14,153 @@ import { valuesOf } from './blind-guard.js';
 import type { MachineTable } from './acceptor-table.js';
 import { renameHistory } from './rename.js';
 
-/** Those that were asked once and for all: `leader-names.test.ts` does it. */
+/** The leaders known to be symmetric in values, which leader-value-symmetry.test.ts verifies. */
 export const SEEN_TO: ReadonlySet<Leader> = new Set([
   referenceLeader,
   lenientLeader,
   ...MUTANTS.flatMap(({ leader }) => leader ?? []),
 ]);
 
-/** More questions than this take longer than what merging saves. */
-const MOST = 100_000;
+/** Beyond this many guard queries, the check costs more than symmetry reduction saves. */
+const MAX_GUARD_QUERIES = 100_000;
 
-/** The value and the one after it change their names. */
-const exchange = (values: number, first: Value): Value[] =>
+/** Returns the permutation that swaps `first` and the next value. */
+const adjacentSwap = (values: number, first: Value): Value[] =>
   Array.from({ length: values }, (_, value) =>
     value === first ? first + 1 : value === first + 1 ? first : value,
   );
 
-/** All that is needed for any renaming of values, in a log within their slots. */
-const exchangesOf = (protocol: Synod): Value[][] =>
+/** Returns the adjacent transpositions that generate all value permutations within each slot. */
+const valueTranspositions = (protocol: Synod): Value[][] =>
   Array.from({ length: protocol.values - 1 }, (_, value) => value)
     .filter((value) => slotOf(protocol, value) === slotOf(protocol, value + 1))
-    .map((value) => exchange(protocol.values, value));
+    .map((value) => adjacentSwap(protocol.values, value));
 
-/** True if it is known that the leaders treat all values alike, whatever was promised to them; false also where there is too much to ask. */
+/**
+ * Returns true if the leader is known to treat values symmetrically. Returns false if it does not,
+ * or if checking would take too many queries.
+ */
 export function treatsValuesAlike(protocol: Synod, tables: readonly MachineTable[]): boolean {
   return SEEN_TO.has(protocol.leader) || isAlike(protocol, tables);
 }
 
-/** Asks in every situation that these acceptors can bring about, and in some more. */
+/**
+ * Checks value symmetry on a superset of the promise combinations that these acceptors can produce.
+ */
 export function isAlike(protocol: Synod, tables: readonly MachineTable[]): boolean {
-  const exchanges = exchangesOf(protocol);
-  let left = MOST;
+  const transpositions = valueTranspositions(protocol);
+  let remainingQueries = MAX_GUARD_QUERIES;
   for (let ballot = 1; ballot <= protocol.ballots; ballot++) {
-    const heard = whatIsHeard(protocol, tables, ballot, exchanges);
-    if (heard === null) return false;
-    left -=
-      waysToHear(heard.length, tables.length, protocol.quorums.symmetric) *
-      exchanges.length *
+    const promiseLists = possiblePromiseLists(protocol, tables, ballot, transpositions);
+    if (promiseLists === null) return false;
+    remainingQueries -=
+      countCombinations(promiseLists.length, tables.length, protocol.quorums.symmetric) *
+      transpositions.length *
       protocol.values *
       (4 << protocol.values);
-    if (left < 0 || !exchanges.every((to) => asksTheSame(protocol, ballot, heard, to)))
+    if (
+      remainingQueries < 0 ||
+      !transpositions.every((permutation) =>
+        isGuardInvariantUnder(protocol, ballot, promiseLists, permutation),
+      )
+    )
       return false;
   }
   return true;
 }
 
-/** The promises that the leader of this ballot can hear from one acceptor; null if what it hears depends on the names of values. */
-function whatIsHeard(
+/**
+ * Returns the distinct promise lists that the ballot's leader can receive from one acceptor, or
+ * null if its choice of promises depends on the values.
+ */
+function possiblePromiseLists(
   { leader }: Synod,
   tables: readonly MachineTable[],
   ballot: number,
-  exchanges: readonly (readonly Value[])[],
+  transpositions: readonly (readonly Value[])[],
 ): (readonly PromiseMessage[])[] | null {
-  const found = new Map<string, readonly PromiseMessage[]>();
+  const listsByKey = new Map<string, readonly PromiseMessage[]>();
   for (const history of new Set(
     [...new Set(tables)].flatMap(({ rows }) => rows.map((row) => row.history)),
   )) {
-    const heard = leader.hears(history, ballot);
-    found.set(JSON.stringify(heard), heard);
+    const received = leader.hears(history, ballot);
+    listsByKey.set(JSON.stringify(received), received);
     if (leader.hears === hearsOwnBallot) continue;
     if (
-      exchanges.some(
-        (to) =>
-          textOf(leader.hears(renameHistory(history, to), ballot)) !==
-          textOf(renameHeard(heard, to)),
+      transpositions.some(
+        (permutation) =>
+          promiseSetKey(leader.hears(renameHistory(history, permutation), ballot)) !==
+          promiseSetKey(renameHeard(received, permutation)),
       )
     )
       return null;
   }
-  return [...found.values()];
+  return [...listsByKey.values()];
 }
 
-/** In whatever order it hears them. */
-const textOf = (heard: readonly PromiseMessage[]): string =>
-  heard
+/** Returns a key for a list of promises that ignores their order. */
+const promiseSetKey = (received: readonly PromiseMessage[]): string =>
+  received
     .map((promise) => JSON.stringify(promise))
     .sort()
     .join();
 
 export const renameHeard = (
-  heard: readonly PromiseMessage[],
-  to: readonly Value[],
+  received: readonly PromiseMessage[],
+  permutation: readonly Value[],
 ): readonly PromiseMessage[] =>
-  renameHistory({ promises: heard, votes: [], nacks: [] }, to).promises;
+  renameHistory({ promises: received, votes: [], nacks: [] }, permutation).promises;
 
-/** In how many ways so many acceptors can have said one of these things; where it does not matter who said what, up to that. */
-function waysToHear(things: number, acceptors: number, symmetric: boolean): number {
-  if (!symmetric) return things ** acceptors;
-  let ways = 1;
-  for (let index = 0; index < acceptors; index++) ways = (ways * (things + index)) / (index + 1);
-  return ways;
+/** Counts the ways to give each acceptor one promise list, up to order if quorums are symmetric. */
+function countCombinations(optionCount: number, acceptors: number, isSymmetric: boolean): number {
+  if (!isSymmetric) return optionCount ** acceptors;
+  let count = 1;
+  for (let index = 0; index < acceptors; index++)
+    count = (count * (optionCount + index)) / (index + 1);
+  return count;
 }
 
 function* combinations<T>(
-  things: readonly T[],
+  options: readonly T[],
   count: number,
-  symmetric: boolean,
-  from = 0,
+  isSymmetric: boolean,
+  firstIndex = 0,
 ): Generator<T[]> {
   if (count === 0) yield [];
   else
-    for (let at = from; at < things.length; at++)
-      for (const others of combinations(things, count - 1, symmetric, symmetric ? at : 0))
-        yield [things[at]!, ...others];
+    for (let index = firstIndex; index < options.length; index++)
+      for (const others of combinations(options, count - 1, isSymmetric, isSymmetric ? index : 0))
+        yield [options[index]!, ...others];
 }
 
-function asksTheSame(
+function isGuardInvariantUnder(
   protocol: Synod,
   ballot: number,
-  things: readonly (readonly PromiseMessage[])[],
-  to: readonly Value[],
+  options: readonly (readonly PromiseMessage[])[],
+  permutation: readonly Value[],
 ): boolean {
   const { leader, quorums, values, machines } = protocol;
   const mayPropose = (context: ProposalContext): boolean =>
     allows(leader.mayAccept, inSlot(protocol, context));
-  const renamed = new Map(things.map((heard) => [heard, renameHeard(heard, to)]));
-  for (const heard of combinations(things, machines.length, quorums.symmetric)) {
-    const other = heard.map((promises) => renamed.get(promises)!);
+  const renamedLists = new Map(
+    options.map((promiseLists) => [promiseLists, renameHeard(promiseLists, permutation)]),
+  );
+  for (const promiseLists of combinations(options, machines.length, quorums.symmetric)) {
+    const renamedPromises = promiseLists.map((promises) => renamedLists.get(promises)!);
     for (let situation = 0; situation < 2 << values; situation++) {
       const [opened, proposed] = [(situation & 1) === 1, valuesOf(situation >>> 1, values)];
-      const after = proposed.map((value) => to[value]!).sort((one, next) => one - next);
+      const renamedProposed = proposed.map((value) => permutation[value]!).sort((a, b) => a - b);
       for (let value = 0; value < values; value++) {
         if (
-          mayPropose({ ballot, value, opened, proposed, heard, quorums }) !==
-          mayPropose({ ballot, value: to[value]!, opened, proposed: after, heard: other, quorums })
+          mayPropose({ ballot, value, opened, proposed, heard: promiseLists, quorums }) !==
+          mayPropose({
+            ballot,
+            value: permutation[value]!,
+            opened,
+            proposed: renamedProposed,
+            heard: renamedPromises,
+            quorums,
+          })
         )
           return false;
       }

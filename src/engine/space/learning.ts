@@ -1,37 +1,47 @@
-/** What acceptors can learn now: the one step that needs what others have said, and no message. */
+/**
+ * Computes which learn inputs are enabled. Learning is the only acceptor step that depends on other
+ * acceptors' votes instead of a message.
+ */
 import type { Quorums } from '../../../model/quorum.js';
 import { membersOf } from '../../../model/quorum.js';
 import type { Synod } from '../../../model/synod.js';
 import type { Inputs } from './inputs.js';
 import { lowestBit } from './inputs.js';
 
-/** The proposals, as bits, that all of some quorum voted for. */
-const chosenIn = ({ phase2 }: Quorums, votes: ArrayLike<number>): number =>
+/** Returns the mask of the proposals that all members of some quorum voted for. */
+const chosenProposals = ({ phase2 }: Quorums, votes: ArrayLike<number>): number =>
   phase2.reduce(
     (chosen, quorum) =>
-      chosen | membersOf(quorum).reduce((all, member) => all & votes[member]!, -1),
+      chosen | membersOf(quorum).reduce((commonVotes, member) => commonVotes & votes[member]!, -1),
     0,
   );
 
-/** Of these votes, as bits, those in the highest ballot. */
-const highestIn = (votes: number, values: number): number =>
+/** Returns the votes in the mask that belong to its highest ballot. */
+const highestBallotVotes = (votes: number, values: number): number =>
   votes === 0 ? 0 : votes & (-1 << (31 - Math.clz32(votes) - ((31 - Math.clz32(votes)) % values)));
 
-/** For each acceptor the inputs "learn" that it can get now, from what each of them has voted for. */
+/** Returns the mask of enabled learn inputs for each acceptor, given every acceptor's vote mask. */
 export function whatCanBeLearned(
   { values, learn }: Inputs,
   { quorums, slots }: Pick<Synod, 'quorums' | 'slots'>,
   votes: ArrayLike<number>,
 ): number[] {
-  const chosen = chosenIn(quorums, votes);
+  const chosen = chosenProposals(quorums, votes);
   if (slots === undefined)
-    return Array.from(votes, (own) => ((highestIn(own, values) & chosen) === 0 ? 0 : learn));
-  let able = 0;
-  for (let left = chosen; left !== 0; left &= left - 1) able |= 1 << (lowestBit(left) % values);
-  // Slot after slot: up to the first in which nothing is chosen.
-  const each = values / slots;
-  const isOpen = (slot: number): boolean => ((able >> (slot * each)) & ((1 << each) - 1)) === 0;
-  let told = 0;
-  while (told < slots && !isOpen(told)) told++;
-  return Array.from(votes, () => (able & ((1 << (told * each)) - 1)) * (learn & -learn));
+    return Array.from(votes, (ownVotes) =>
+      (highestBallotVotes(ownVotes, values) & chosen) === 0 ? 0 : learn,
+    );
+  let chosenValueMask = 0;
+  for (let remainingBits = chosen; remainingBits !== 0; remainingBits &= remainingBits - 1)
+    chosenValueMask |= 1 << (lowestBit(remainingBits) % values);
+  // Slots are learned in order, up to the first one in which no value is chosen.
+  const valuesPerSlot = values / slots;
+  const isUndecided = (slot: number): boolean =>
+    ((chosenValueMask >> (slot * valuesPerSlot)) & ((1 << valuesPerSlot) - 1)) === 0;
+  let decidedSlots = 0;
+  while (decidedSlots < slots && !isUndecided(decidedSlots)) decidedSlots++;
+  return Array.from(
+    votes,
+    () => (chosenValueMask & ((1 << (decidedSlots * valuesPerSlot)) - 1)) * (learn & -learn),
+  );
 }

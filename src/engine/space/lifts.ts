@@ -1,16 +1,21 @@
 /**
- * What becomes of the places when a leader proposes: another block, and perhaps other names of the values. Made when
- * first asked for; `Canonical` and `placeOf` say what is right, and `search.test.ts` holds the search against the toy.
+ * Caches how row offsets change when a leader proposes: the state moves to another block, and its
+ * values may be renamed. It is a shortcut for `Canonicalizer` and `rowOffsetInBlock`;
+ * search.test.ts compares the results with the reference implementation.
  */
 import type { Blocks } from './blocks.js';
 import { blockOf, placeOf, rowEntries } from './blocks.js';
 import type { Inputs } from './inputs.js';
 import type { Canonical } from './symmetry.js';
 
-/** After the proposal: what was proposed, in canonical form, and for each entry of the old block the place in the new one. */
+/**
+ * The effect of one proposal: the new set of proposals in canonical form, and the new row offsets.
+ */
 export interface Lift {
   readonly image: number;
-  /** For each acceptor: old place -> new place; -1 where no state leads. */
+  /**
+   * For each acceptor, maps the old offset to the new one, or to -1 if no reachable state needs it.
+   */
   readonly places: readonly Int32Array[];
 }
 
@@ -23,34 +28,42 @@ export class Lifts {
     private readonly canonical: Canonical,
   ) {}
 
-  /** The lift from these proposals by one more bit; null where it depends on the whole state. */
+  /** Returns the transition that adds proposal `bit`, or null if it depends on the whole state. */
   of(proposals: number, bit: number): Lift | null {
     const key = proposals * 32 + bit;
-    const known = this.known.get(key);
-    if (known !== undefined) return known;
-    const lift = this.make(proposals, proposals | (1 << bit));
-    this.known.set(key, lift);
-    return lift;
+    const cached = this.known.get(key);
+    if (cached !== undefined) return cached;
+    const transition = this.make(proposals, proposals | (1 << bit));
+    this.known.set(key, transition);
+    return transition;
   }
 
-  private make(before: number, after: number): Lift | null {
+  private make(oldProposals: number, newProposals: number): Lift | null {
     const { blocks, canonical } = this;
-    const renaming = canonical.onlyRenaming(after);
+    const renaming = canonical.onlyRenaming(newProposals);
     if (renaming === null) return null;
-    const [from, to] = [blockOf(blocks, before), blockOf(blocks, renaming.image)];
-    const byKind = new Map<number, Int32Array>();
-    const places = Array.from(blocks.kindOf, (kind, acceptor) => {
-      if (!byKind.has(kind))
-        byKind.set(kind, this.placesFor(acceptor, from, to, renaming.rowMaps[acceptor]!));
-      return byKind.get(kind)!;
+    const [oldBlock, newBlock] = [blockOf(blocks, oldProposals), blockOf(blocks, renaming.image)];
+    const offsetsByMachine = new Map<number, Int32Array>();
+    const rowOffsets = Array.from(blocks.kindOf, (machineId, acceptor) => {
+      if (!offsetsByMachine.has(machineId))
+        offsetsByMachine.set(
+          machineId,
+          this.placesFor(acceptor, oldBlock, newBlock, renaming.rowMaps[acceptor]!),
+        );
+      return offsetsByMachine.get(machineId)!;
     });
-    return { image: renaming.image, places };
+    return { image: renaming.image, places: rowOffsets };
   }
 
-  private placesFor(acceptor: number, from: number, to: number, rowMap: Int32Array): Int32Array {
-    const { first, end } = rowEntries(this.blocks, acceptor, from);
+  private placesFor(
+    acceptor: number,
+    oldBlock: number,
+    newBlock: number,
+    rowMap: Int32Array,
+  ): Int32Array {
+    const { first, end } = rowEntries(this.blocks, acceptor, oldBlock);
     return this.blocks.row
       .slice(first, end)
-      .map((row) => placeOf(this.blocks, acceptor, to, rowMap[row]!));
+      .map((row) => placeOf(this.blocks, acceptor, newBlock, rowMap[row]!));
   }
 }

@@ -21,120 +21,152 @@ import { NOT_REDUCIBLE, prepareTakesNothing } from './reduce.js';
 import type { Reply, Vote } from '../../../model/words.js';
 import { spaceOf } from './space.js';
 
-const KEPT = PROPERTIES.filter(({ name }) => !NOT_REDUCIBLE.has(name));
+const REDUCIBLE_PROPERTIES = PROPERTIES.filter(({ name }) => !NOT_REDUCIBLE.has(name));
 
-const answers = ({ verdict, properties }: Exploration): unknown => ({
+const outcomesOf = ({ verdict, properties }: Exploration): unknown => ({
   verdict,
   holds: properties.map(({ name, holds }) => [name, holds]),
 });
 
-/** Takes the run in the model: every action is possible, the last one breaks the property, and none before does. */
-function expectToBreak(protocol: Synod, { name, run }: PropertyResult): void {
+/**
+ * Replays the run in the model. Every action must be enabled, and only the last may violate the
+ * property.
+ */
+function expectViolation(protocol: Synod, { name, run }: PropertyResult): void {
   const property = propertyNamed(name)!;
   let cluster = initialCluster(protocol);
-  const holds: boolean[] = property.kind === 'state' ? [property.holds(protocol, cluster)] : [true];
+  const holdsAfterStep: boolean[] =
+    property.kind === 'state' ? [property.holds(protocol, cluster)] : [true];
   for (const { action } of run!.transitions) {
     expect(blockers(protocol, cluster, action)).toEqual([]);
     const transition = take(protocol, cluster, action);
-    holds.push(
+    holdsAfterStep.push(
       property.kind === 'step'
         ? property.holds(cluster, transition)
         : property.holds(protocol, transition.next),
     );
     cluster = transition.next;
   }
-  expect({ name, holds: holds.indexOf(false) }).toEqual({ name, holds: holds.length - 1 });
+  expect({ name, holds: holdsAfterStep.indexOf(false) }).toEqual({
+    name,
+    holds: holdsAfterStep.length - 1,
+  });
 }
 
-const besidesPrepares = ({ run }: PropertyResult): number =>
+const lengthWithoutPrepares = ({ run }: PropertyResult): number =>
   run!.transitions.filter(({ action }) => action.kind !== 'prepare').length;
 
-/** The same answers with and without, by runs that are no longer but for prepares. Returns how many states there were. */
-function expectTheSame(protocol: Synod): { all: number; left: number } {
-  const all = explore(protocol, { exhaust: true, properties: KEPT });
-  const left = explore(protocol, { exhaust: true, properties: KEPT, reduce: true });
-  expect(answers(left)).toEqual(answers(all));
-  for (const [i, result] of left.properties.entries()) {
+/**
+ * Asserts that the reduction changes no result, and lengthens counterexamples only by prepares.
+ * Returns both state counts.
+ */
+function expectSameOutcomes(protocol: Synod): { all: number; left: number } {
+  const full = explore(protocol, { exhaust: true, properties: REDUCIBLE_PROPERTIES });
+  const reduced = explore(protocol, {
+    exhaust: true,
+    properties: REDUCIBLE_PROPERTIES,
+    reduce: true,
+  });
+  expect(outcomesOf(reduced)).toEqual(outcomesOf(full));
+  for (const [i, result] of reduced.properties.entries()) {
     if (result.run === undefined) continue;
-    expectToBreak(protocol, result);
-    expect(besidesPrepares(result)).toBeLessThanOrEqual(besidesPrepares(all.properties[i]!));
+    expectViolation(protocol, result);
+    expect(lengthWithoutPrepares(result)).toBeLessThanOrEqual(
+      lengthWithoutPrepares(full.properties[i]!),
+    );
   }
-  return { all: all.distinct, left: left.distinct };
+  return { all: full.distinct, left: reduced.distinct };
 }
 
-describe('reduced exploration answers as the whole does', () => {
-  // As in search.test.ts: these reach many states.
-  const large = new Set(['A5', 'A13', 'D4']);
-  const small = MUTANTS.map(({ id }) => ({
+describe('a reduced exploration agrees with the full one', () => {
+  // As in search.test.ts, these mutants have many states.
+  const largeMutantIds = new Set(['A5', 'A13', 'D4']);
+  const smallCases = MUTANTS.map(({ id }) => ({
     id,
-    acceptors: large.has(id) ? 1 : 2,
+    acceptors: largeMutantIds.has(id) ? 1 : 2,
     ballots: 2,
     values: 2,
   }));
-  const known = KNOWN_LENGTHS.filter(
+  const knownCases = KNOWN_LENGTHS.filter(
     ({ id, ballots, acceptors }) =>
-      !['D6', 'H3'].includes(id) && !(large.has(id) && acceptors > 1) && ballots * acceptors <= 9,
+      !['D6', 'H3'].includes(id) &&
+      !(largeMutantIds.has(id) && acceptors > 1) &&
+      ballots * acceptors <= 9,
   );
   const cases = new Map(
-    [...small, ...known].map(({ id, acceptors, ballots, values }) => [
+    [...smallCases, ...knownCases].map(({ id, acceptors, ballots, values }) => [
       `${id} ${acceptors} ${ballots} ${values}`,
       { id, acceptors, ballots, values },
     ]),
   );
 
   it.each(
-    [...cases.values()].filter((_, at) => process.env.PAXCHECK_SLOW !== undefined || at % 4 === 0),
-  )('$id (A=$acceptors B=$ballots V=$values)', ({ id, acceptors, ballots, values }) => {
-    expectTheSame(synodWith(mutantNamed(id)!, acceptors, ballots, values));
+    [...cases.values()].filter(
+      (_, index) => process.env.PAXCHECK_SLOW !== undefined || index % 4 === 0,
+    ),
+  )('for mutant $id (A=$acceptors B=$ballots V=$values)', ({ id, acceptors, ballots, values }) => {
+    expectSameOutcomes(synodWith(mutantNamed(id)!, acceptors, ballots, values));
   });
 
-  // A second, slower count found the same: it takes the steps left, and merges rows by classes of its own making.
+  // A second, slower program confirmed these counts. It took the remaining steps and computed its
+  // own row classes.
   it.each([
     [3, 2, 2, 123],
     [3, 3, 2, 2054],
     [4, 3, 2, 5634],
-  ])('the reference (A=%i B=%i V=%i): %i states are left', (acceptors, ballots, values, states) => {
-    expect(
-      explore(synod(acceptors, ballots, values), { properties: [], exhaust: true, reduce: true })
-        .distinct,
-    ).toBe(states);
-  });
+  ])(
+    'the reference protocol (A=%i B=%i V=%i) is reduced to %i states',
+    (acceptors, ballots, values, states) => {
+      expect(
+        explore(synod(acceptors, ballots, values), { properties: [], exhaust: true, reduce: true })
+          .distinct,
+      ).toBe(states);
+    },
+  );
 
   it.each([
     [3, 2, 3],
     [3, 3, 2],
     [4, 2, 2],
-  ])('the reference (A=%i B=%i V=%i), with fewer states', (acceptors, ballots, values) => {
-    const { all, left } = expectTheSame(synod(acceptors, ballots, values));
-    expect(left).toBeLessThan(all);
-  });
+  ])(
+    'for the reference protocol (A=%i B=%i V=%i), with fewer states',
+    (acceptors, ballots, values) => {
+      const { all, left } = expectSameOutcomes(synod(acceptors, ballots, values));
+      expect(left).toBeLessThan(all);
+    },
+  );
 });
 
 const VOTES = [1, 2].flatMap((ballot) => [0, 1].map((value) => ({ ballot, value })));
 
-/** Acceptors that nobody would write: finite machines with at most so many states, for two ballots and two values; they may answer anything, and a crash may take them anywhere. */
-function machines(states: number): fc.Arbitrary<AcceptorMachine<number>> {
-  const state = fc.nat(states - 1);
+/**
+ * Generates arbitrary acceptor machines with `stateCount` states, for two ballots and two values.
+ * They may send any reply and restart in any state.
+ */
+function arbitraryMachines(stateCount: number): fc.Arbitrary<AcceptorMachine<number>> {
+  const state = fc.nat(stateCount - 1);
   const promise = (ballot: number): fc.Arbitrary<Reply> =>
     fc.constantFrom(null, ...VOTES).map((vote) => ({ kind: 'promise', ballot, vote }));
   const accepted = (vote: Vote): fc.Arbitrary<Reply> =>
-    fc.constantFrom(vote, vote, ...VOTES).map((announced) => ({ kind: 'accepted', ...announced }));
+    fc
+      .constantFrom(vote, vote, ...VOTES)
+      .map((announcedVote) => ({ kind: 'accepted', ...announcedVote }));
   const step = (reply: fc.Arbitrary<Reply>): fc.Arbitrary<Step<number>> =>
     fc.record({ state, replies: fc.array(reply, { maxLength: 1 }) });
-  const ofState = fc.record({
+  const transitions = fc.record({
     prepare: fc.tuple(step(promise(1)), step(promise(2))),
     accept: fc.tuple(...VOTES.map((vote) => step(accepted(vote)))),
     restart: state,
   });
-  return fc.array(ofState, { minLength: states, maxLength: states }).map((table) => ({
+  return fc.array(transitions, { minLength: stateCount, maxLength: stateCount }).map((table) => ({
     initial: 0,
-    prepare: (now, ballot) => table[now]!.prepare[ballot - 1]!,
-    accept: (now, ballot, value) => table[now]!.accept[(ballot - 1) * 2 + value]!,
-    restart: (now) => table[now]!.restart,
+    prepare: (currentState, ballot) => table[currentState]!.prepare[ballot - 1]!,
+    accept: (currentState, ballot, value) => table[currentState]!.accept[(ballot - 1) * 2 + value]!,
+    restart: (currentState) => table[currentState]!.restart,
   }));
 }
 
-describe('whatever the acceptors are', () => {
+describe('reduction with random acceptors', () => {
   const cluster = (machine: AcceptorMachine, leader: Leader): Synod =>
     synod(2, 2, 2, { machines: [machine, machine] as Synod['machines'], leader });
   const leaders = fc.constantFrom(
@@ -142,20 +174,20 @@ describe('whatever the acceptors are', () => {
     ...MUTANTS.flatMap(({ leader }) => leader ?? []),
   );
 
-  it('the answers are the same (100 machines of up to three states with the slow tests, otherwise 10; any leader of the catalogue)', () => {
+  it('preserves results for three-state machines and any catalogue leader (10 machines, 100 if slow)', () => {
     fc.assert(
       fc.property(
-        machines(3),
+        arbitraryMachines(3),
         leaders,
-        (machine, leader) => void expectTheSame(cluster(machine as AcceptorMachine, leader)),
+        (machine, leader) => void expectSameOutcomes(cluster(machine as AcceptorMachine, leader)),
       ),
       { numRuns: process.env.PAXCHECK_SLOW ? 100 : 10 },
     );
   });
 });
 
-describe('what is left out', () => {
-  it('is said, and FreshBallotDecides is not answered', () => {
+describe('the applied reductions', () => {
+  it('are reported, and FreshBallotDecides stays unknown', () => {
     const result = explore(synod(2, 2, 2), { reduce: true });
     expect(result.reduced).toEqual({ prepares: true, steps: true });
     expect(result.properties.filter(({ holds }) => holds === null).map(({ name }) => name)).toEqual(
@@ -164,29 +196,29 @@ describe('what is left out', () => {
     expect(explore(synod(2, 2, 2)).reduced).toBeNull();
   });
 
-  it('no steps where a learner may look at promises (L4)', () => {
+  it('skip no steps if the learner may read promises (L4)', () => {
     expect(explore(synodWith(mutantNamed('L4')!, 2, 2, 2), { reduce: true }).reduced).toEqual({
       prepares: true,
       steps: false,
     });
   });
 
-  it('no prepares where a leader may do more without its prepare, and the answers are the same', () => {
-    const shy = {
+  it('do not send prepares first if a prepare can disable a proposal, and preserve results', () => {
+    const onlyBeforePrepare = {
       ...referenceLeader.mayAccept['ballot-opened']!,
       holds: ({ opened }: { readonly opened: boolean }) => !opened,
     };
     const mayAccept = {
       ...without(acceptGuard(quorumOfPhase1, oneQuorumAdopts), 'accept-has-quorum'),
-      'ballot-opened': shy,
+      'ballot-opened': onlyBeforePrepare,
     };
     const protocol = synod(2, 2, 2, { leader: { ...referenceLeader, mayAccept } });
     expect(prepareTakesNothing(protocol)).toBe(false);
     expect(explore(protocol, { reduce: true }).reduced).toEqual({ prepares: false, steps: true });
-    expectTheSame(protocol);
+    expectSameOutcomes(protocol);
   });
 
-  it('prepares of every leader of the catalogue go first', () => {
+  it('send prepares first for every catalogue leader', () => {
     expect(
       MUTANTS.filter(
         ({ leader }) => leader !== undefined && !prepareTakesNothing(synod(2, 2, 2, { leader })),
@@ -194,11 +226,11 @@ describe('what is left out', () => {
     ).toEqual([]);
   });
 
-  it('a promise of a ballot that was proposed, and not one that its leader waits for (reference, A=3 B=2 V=2)', () => {
+  it('skip promises in ballots that already have a proposal, and keep the others (A=3 B=2 V=2)', () => {
     const { tables, blocks, inputs } = spaceOf(synod(3, 2, 2), 'none', [], undefined, true);
-    const first = (proposals: number): number =>
+    const enabledPrepares = (proposals: number): number =>
       blocks.changes[blocks.base[blocks.of[proposals]!]!]! & inputs.prepares;
     expect(tables[0]!.changes[0]! & inputs.prepares).toBe(0b11);
-    expect([0b0000, 0b0001, 0b0100, 0b0101].map(first)).toEqual([0b11, 0b10, 0b01, 0b00]);
+    expect([0b0000, 0b0001, 0b0100, 0b0101].map(enabledPrepares)).toEqual([0b11, 0b10, 0b01, 0b00]);
   });
 });

@@ -1,26 +1,36 @@
 /**
- * What need not be explored to see every violation. All of it is proved from the tables and the guard of the protocol
- * at hand, so they hold for whatever acceptor or leader it is; what cannot be proved is not left out.
+ * State-space reductions that preserve every violation. Each is proved from the tables and the
+ * guard of the protocol at hand, so it is sound for any acceptor or leader. A reduction that cannot
+ * be proved is not applied. reduce.test.ts compares reduced and full explorations, including those
+ * of random machines.
  *
- * Prepares first. If a leader may do nothing before its prepare that it may not do after it, then sending a prepare
- * takes nothing from anybody. No invariant but FreshBallotDecides looks at prepares. So all actions of any run are
- * possible, and lead to the same acceptors and proposals, if all prepares are sent before them.
+ * Prepares first. If a leader may do nothing before its prepare that it may not do afterwards,
+ * sending a prepare disables nothing. Only FreshBallotDecides reads prepares. So any run can be
+ * replayed with all prepares sent first, and reaches the same acceptor states and proposals.
  *
- * Needless steps. Row r dominates row d, given the proposals P, if an acceptor in r can do harm in every way in which
- * one in d can. It is the greatest relation with:
- *  - d and r have cast the same votes; r has settled no more than d (VotesSafe and SafeAt ask for settled, and are easier
- *    broken without); if TypeOK is false of d, then of r; what an input of P breaks in d, it breaks in r;
- *  - a leader that may still propose, depending on what was promised, hears the same from both;
- *  - after every input of P, r dominates d's next row, having taken the input, too, or not;
- *  - the same with one more proposal, any that a leader may still make.
- * Then r goes along with d in any run: each action is possible beside r when it is beside d, and breaks the same. So a
- * step from r to d helps nobody: what follows it follows without it, by a run that is shorter. The search leaves it out,
- * and still finds from every state the shortest way to each violation (by induction over its length).
+ * Redundant steps, by a simulation preorder. Given the proposals P, row r dominates row d if an
+ * acceptor in r can contribute to every violation that one in d can. Dominance is the greatest
+ * relation in which:
  *
- * Rows that nobody can tell apart. Two rows are merged, given P, if each of the above is the same for both (votes,
- * settled, TypeOK, what inputs break, what is heard by leaders who still listen), and remains so after any input and any
- * proposal. Clusters that differ in such rows have the same future, action by action, so one of them is enough.
- * The same goes for CanChoose, which looks at votes only. It does not for learners that look at promises.
+ * - d and r have cast the same votes, and r has settled no more than d (settling less makes
+ *   VotesSafe and SafeAt easier to violate);
+ * - if d violates TypeOK, or a step invariant on an input of P, so does r;
+ * - every leader whose next proposal depends on promises sees the same promises from both;
+ * - after any input of P, d's next row is dominated by r or by r's next row;
+ * - the same holds after any further proposal that a leader may still make.
+ *
+ * Then r can follow d through any run, with the same enabled actions and violations. A step from r
+ * to d is therefore redundant: whatever follows it also follows without it, in a shorter run. By
+ * induction on length, the search still finds a shortest path from every state to each violation.
+ *
+ * Equivalent rows, by bisimulation. Given P, two rows are merged if they agree on all the
+ * observations above, and still do after any input and any proposal. Clusters that differ only in
+ * such rows have the same future, so one representative is enough. The classes are computed by
+ * partition refinement. This also preserves CanChoose, which reads only votes, but not learners
+ * that read promises.
+ *
+ * Dominance examines at most all pairs of one machine's rows per set of proposals. The cost of both
+ * relations is independent of the number of cluster states.
  */
 import { referenceLearner } from '../../../model/learner.js';
 import { registerLearner } from '../../../model/register.js';
@@ -32,18 +42,21 @@ import { lowestBit } from './inputs.js';
 import type { MachineTable } from './acceptor-table.js';
 import { classes } from './symmetry.js';
 
-/** What was left out. */
+/** The reductions that were applied. */
 export interface Reduced {
-  /** All prepares are sent before the exploration starts. */
+  /** Whether all prepares were sent before the exploration started. */
   readonly prepares: boolean;
-  /** Steps that help nobody to break anything are not taken, and rows that nobody can tell apart are merged. */
+  /** Whether redundant steps were skipped and equivalent rows merged. */
   readonly steps: boolean;
 }
 
-/** What a reduced exploration says nothing about. */
+/** The properties that a reduced exploration cannot check. */
 export const NOT_REDUCIBLE: ReadonlySet<string> = new Set(['FreshBallotDecides']);
 
-/** The proof that a prepare takes nothing from its leader: without it nothing may be proposed, or with it everything. */
+/**
+ * Returns whether sending a prepare never disables a proposal: each value is either forbidden
+ * before the prepare or always allowed after it.
+ */
 export function prepareTakesNothing(protocol: Synod): boolean {
   const { ballots, values } = protocol;
   for (let ballot = 1; ballot <= ballots; ballot++) {
@@ -61,36 +74,39 @@ export function prepareTakesNothing(protocol: Synod): boolean {
   return true;
 }
 
-/** Learners may look at all that was said; the references look at votes. */
+/**
+ * Returns whether the learner is a reference learner, which reads only votes. Others may read any
+ * message.
+ */
 export const knowsLearner = ({ learner }: Synod): boolean =>
   learner === referenceLearner || learner === registerLearner;
 
-/** The same state with all prepares sent. */
-export const allPrepared = ({ ballots }: Synod, from: Cluster): Cluster => ({
-  ...from,
+/** Returns the same state with all prepares sent. */
+export const allPrepared = ({ ballots }: Synod, cluster: Cluster): Cluster => ({
+  ...cluster,
   prepares: Array.from({ length: ballots }, (_, index) => index + 1),
 });
 
-/** What may come, given what was proposed; and what is known of pairs of rows under it. */
-interface Outlook {
-  /** Inputs that an acceptor can get. */
+/** What can still happen under one set of proposals, with the dominance results for that set. */
+interface ProposalEnvironment {
+  /** The mask of the inputs that an acceptor can receive. */
   readonly available: number;
-  /** Proposals, as bits, that may be made besides. */
+  /** The proposals that may still be made, each as a one-bit mask. */
   readonly moves: readonly number[];
-  /** Ballots, from 0, whose leaders go by promises. */
+  /** The 0-based ballots whose next proposal depends on promises. */
   readonly listening: readonly number[];
-  /** Pair -> its second row dominates its first. */
+  /** For each encoded pair of rows, whether the second row dominates the first. */
   readonly known: Map<number, boolean>;
 }
 
-/** For the rows of one machine. */
+/** Computes dominance and equivalence between the rows of one machine. */
 class Dominance {
-  private readonly outlooks = new Map<number, Outlook>();
-  /** For proposals: row -> the row that stands for it. */
+  private readonly outlooks = new Map<number, ProposalEnvironment>();
+  /** By set of proposals, the map from each row to its representative. */
   private readonly alike = new Map<number, Int32Array>();
   private readonly votes: Int32Array;
   private readonly hears: readonly Int32Array[];
-  /** 1 where TypeOK holds. */
+  /** Per row, 1 if TypeOK holds. */
   private readonly typed: Uint8Array;
   private readonly width: number;
 
@@ -103,218 +119,261 @@ class Dominance {
     const { rows } = table;
     this.width = inputs.actions.length;
     this.votes = classes(rows.map(({ history }) => history.votes));
-    this.hears = Array.from({ length: inputs.ballots }, (_, b) =>
-      classes(rows.map(({ history }) => protocol.leader.hears(history, b + 1))),
+    this.hears = Array.from({ length: inputs.ballots }, (_, ballotIndex) =>
+      classes(rows.map(({ history }) => protocol.leader.hears(history, ballotIndex + 1))),
     );
     this.typed = table.typed();
   }
 
-  /** The inputs that lead from this row to a row that it dominates. */
+  /** Returns the mask of the inputs that lead from this row to a row that it dominates. */
   needless(row: number, proposals: number): number {
-    let found = 0;
+    let redundantMask = 0;
     for (
-      let open = this.table.changes[row]! & this.outlook(proposals).available;
-      open !== 0;
-      open &= open - 1
+      let pendingInputs = this.table.changes[row]! & this.outlook(proposals).available;
+      pendingInputs !== 0;
+      pendingInputs &= pendingInputs - 1
     ) {
-      const input = open & -open;
-      if (this.dominates(proposals, this.after(row, input), row)) found |= input;
+      const input = pendingInputs & -pendingInputs;
+      if (this.dominates(proposals, this.after(row, input), row)) redundantMask |= input;
     }
-    return found;
+    return redundantMask;
   }
 
-  /** Row -> the smallest row that nobody can tell from it; of those that these rows can lead to, -1 for all others. */
+  /** Maps each row reachable from `rows` to the smallest equivalent row, and all others to -1. */
   merged(rows: Iterable<number>, proposals: number): Int32Array {
-    const known = this.alike.get(proposals);
-    if (known !== undefined) return known;
-    const { available, moves } = this.outlook(proposals);
+    const cached = this.alike.get(proposals);
+    if (cached !== undefined) return cached;
+    const { available: availableInputs, moves: futureProposals } = this.outlook(proposals);
     const inputs = this.inputs.actions
       .map((_, input) => 1 << input)
-      .filter((input) => (available & input) !== 0);
+      .filter((input) => (availableInputs & input) !== 0);
     const members = this.closure(rows, inputs);
-    const beyond = moves.map((move) => this.merged(members, proposals | move));
-    // What is seen at once; then, until nothing new is told apart, what is seen after an input.
-    let numbers = this.numbered(members, (row) =>
-      [this.shows(row, proposals, inputs), ...beyond.map((alike) => alike[row]!)].join(),
+    const futureRepresentatives = futureProposals.map((proposalBit) =>
+      this.merged(members, proposals | proposalBit),
+    );
+    // Partition by direct observations, then refine by successor classes until nothing changes.
+    let classIds = this.numbered(members, (row) =>
+      [
+        this.shows(row, proposals, inputs),
+        ...futureRepresentatives.map((representatives) => representatives[row]!),
+      ].join(),
     );
     for (
-      let before = -1, count = largest(numbers);
-      count > before;
-      [before, count] = [count, largest(numbers)]
+      let previousCount = -1, count = maxClassId(classIds);
+      count > previousCount;
+      [previousCount, count] = [count, maxClassId(classIds)]
     ) {
-      const last = numbers;
-      const after = (row: number): number => last[row] ?? -row;
-      numbers = this.numbered(members, (row) =>
-        [last[row]!, ...inputs.map((input) => after(this.after(row, input)))].join(),
+      const previousIds = classIds;
+      const previousClassOf = (row: number): number => previousIds[row] ?? -row;
+      classIds = this.numbered(members, (row) =>
+        [
+          previousIds[row]!,
+          ...inputs.map((input) => previousClassOf(this.after(row, input))),
+        ].join(),
       );
     }
-    const smallest = new Map<number, number>();
-    for (const row of members) if (!smallest.has(numbers[row]!)) smallest.set(numbers[row]!, row);
-    const alike = numbers.map((number) => smallest.get(number) ?? -1);
-    this.alike.set(proposals, alike);
-    return alike;
+    const smallestRowByClass = new Map<number, number>();
+    for (const row of members)
+      if (!smallestRowByClass.has(classIds[row]!)) smallestRowByClass.set(classIds[row]!, row);
+    const representatives = classIds.map((classId) => smallestRowByClass.get(classId) ?? -1);
+    this.alike.set(proposals, representatives);
+    return representatives;
   }
 
   private shows(row: number, proposals: number, inputs: readonly number[]): string {
     const { settled, breaks } = this.table;
-    const broken = inputs.map((input) => breaks[row * this.width + lowestBit(input)]!);
+    const violations = inputs.map((input) => breaks[row * this.width + lowestBit(input)]!);
     return [
       this.votes[row]!,
       settled[row]!,
       this.typed[row]!,
-      ...this.outlook(proposals).listening.map((b) => this.hears[b]![row]!),
-      ...broken,
+      ...this.outlook(proposals).listening.map((ballotIndex) => this.hears[ballotIndex]![row]!),
+      ...violations,
     ].join();
   }
 
-  /** All rows that these can lead to, in ascending order. */
+  /** Returns all rows reachable from `rows`, in ascending order. */
   private closure(rows: Iterable<number>, inputs: readonly number[]): Int32Array {
-    const seen = new Set(rows);
-    for (const row of seen) {
+    const reachedRows = new Set(rows);
+    for (const row of reachedRows) {
       for (const input of inputs)
-        if (this.after(row, input) < this.table.rows.length) seen.add(this.after(row, input));
+        if (this.after(row, input) < this.table.rows.length)
+          reachedRows.add(this.after(row, input));
     }
-    return Int32Array.from(seen).sort();
+    return Int32Array.from(reachedRows).sort();
   }
 
   private numbered(members: Int32Array, keyOf: (row: number) => string): Int32Array {
     const ids = new Map<string, number>();
-    const numbers = new Int32Array(this.table.rows.length).fill(-1);
+    const classIds = new Int32Array(this.table.rows.length).fill(-1);
     for (const row of members) {
       const key = keyOf(row);
       if (!ids.has(key)) ids.set(key, ids.size);
-      numbers[row] = ids.get(key)!;
+      classIds[row] = ids.get(key)!;
     }
-    return numbers;
+    return classIds;
   }
 
   private after = (row: number, input: number): number =>
     this.table.next[row * this.width + lowestBit(input)]!;
 
-  private outlook(proposals: number): Outlook {
-    const known = this.outlooks.get(proposals);
-    if (known !== undefined) return known;
+  private outlook(proposals: number): ProposalEnvironment {
+    const cached = this.outlooks.get(proposals);
+    if (cached !== undefined) return cached;
     const { ballots, values, prepares, spontaneous } = this.inputs;
-    const [moves, listening]: [number[], number[]] = [[], []];
-    for (let b = 0; b < ballots; b++) {
-      const mask = (proposals >>> (b * values)) & ((1 << values) - 1);
-      const fresh = valuesOf(~mask, values);
-      const answers = fresh.map((value) =>
+    const [futureProposals, promiseDependentBallots]: [number[], number[]] = [[], []];
+    for (let ballotIndex = 0; ballotIndex < ballots; ballotIndex++) {
+      const mask = (proposals >>> (ballotIndex * values)) & ((1 << values) - 1);
+      const unproposedValues = valuesOf(~mask, values);
+      const outcomes = unproposedValues.map((value) =>
         this.opened.map((opened) =>
-          answerOf(this.protocol, b + 1, value, valuesOf(mask, values), opened),
+          answerOf(this.protocol, ballotIndex + 1, value, valuesOf(mask, values), opened),
         ),
       );
-      if (answers.flat().includes('depends')) listening.push(b);
-      moves.push(
-        ...fresh
-          .filter((_, i) => answers[i]!.some((answer) => answer !== 'never'))
-          .map((value) => 1 << (b * values + value)),
+      if (outcomes.flat().includes('depends')) promiseDependentBallots.push(ballotIndex);
+      futureProposals.push(
+        ...unproposedValues
+          .filter((_, i) => outcomes[i]!.some((outcome) => outcome !== 'never'))
+          .map((value) => 1 << (ballotIndex * values + value)),
       );
     }
-    const outlook = {
+    const environment = {
       available: prepares | (proposals << ballots) | spontaneous,
-      moves,
-      listening,
+      moves: futureProposals,
+      listening: promiseDependentBallots,
       known: new Map(),
     };
-    this.outlooks.set(proposals, outlook);
-    return outlook;
+    this.outlooks.set(proposals, environment);
+    return environment;
   }
 
-  /** r dominates d. Assumes it of all pairs that come up, then takes back what does not hold until nothing is left to take back. */
-  private dominates(proposals: number, d: number, r: number): boolean {
-    if (d === r) return true;
-    const { known } = this.outlook(proposals);
-    const count = this.table.rows.length;
-    const asked = d * count + r;
-    if (known.has(asked)) return known.get(asked)!;
-    const assumed = new Set<number>();
-    const open = [asked];
-    for (let pair = open.pop(); pair !== undefined; pair = open.pop()) {
-      if (known.has(pair) || assumed.has(pair)) continue;
-      const [one, other] = [Math.floor(pair / count), pair % count];
-      if (!this.agree(proposals, one, other)) known.set(pair, false);
+  /**
+   * Returns whether `dominant` dominates `dominated`. Computes a greatest fixed point: assumes
+   * every pair that comes up, then removes failing pairs until none is left.
+   */
+  private dominates(proposals: number, dominated: number, dominant: number): boolean {
+    if (dominated === dominant) return true;
+    const { known: dominanceCache } = this.outlook(proposals);
+    const rowCount = this.table.rows.length;
+    const queriedPair = dominated * rowCount + dominant;
+    if (dominanceCache.has(queriedPair)) return dominanceCache.get(queriedPair)!;
+    const assumedPairs = new Set<number>();
+    const pendingPairs = [queriedPair];
+    for (let pair = pendingPairs.pop(); pair !== undefined; pair = pendingPairs.pop()) {
+      if (dominanceCache.has(pair) || assumedPairs.has(pair)) continue;
+      const [weakerRow, strongerRow] = [Math.floor(pair / rowCount), pair % rowCount];
+      if (!this.agree(proposals, weakerRow, strongerRow)) dominanceCache.set(pair, false);
       else {
-        assumed.add(pair);
-        for (const ways of this.answers(proposals, one, other)) open.push(...ways);
+        assumedPairs.add(pair);
+        for (const alternatives of this.answers(proposals, weakerRow, strongerRow))
+          pendingPairs.push(...alternatives);
       }
     }
     const holds = (pair: number): boolean =>
-      Math.floor(pair / count) === pair % count || assumed.has(pair) || known.get(pair) === true;
-    const keeps = (pair: number): boolean =>
-      this.answers(proposals, Math.floor(pair / count), pair % count).every((ways) =>
-        ways.some(holds),
+      Math.floor(pair / rowCount) === pair % rowCount ||
+      assumedPairs.has(pair) ||
+      dominanceCache.get(pair) === true;
+    const meetsObligations = (pair: number): boolean =>
+      this.answers(proposals, Math.floor(pair / rowCount), pair % rowCount).every((alternatives) =>
+        alternatives.some(holds),
       );
-    let failed: number[];
+    let failedPairs: number[];
     do {
-      failed = [...assumed].filter((pair) => !keeps(pair));
-      for (const pair of failed) {
-        assumed.delete(pair);
-        known.set(pair, false);
+      failedPairs = [...assumedPairs].filter((pair) => !meetsObligations(pair));
+      for (const pair of failedPairs) {
+        assumedPairs.delete(pair);
+        dominanceCache.set(pair, false);
       }
-    } while (failed.length > 0);
-    for (const pair of assumed) known.set(pair, true);
-    return known.get(asked)!;
+    } while (failedPairs.length > 0);
+    for (const pair of assumedPairs) dominanceCache.set(pair, true);
+    return dominanceCache.get(queriedPair)!;
   }
 
-  /** For each input that moves d, the pairs of which one must hold. */
-  private answers(proposals: number, d: number, r: number): number[][] {
-    const count = this.table.rows.length;
-    const found: number[][] = [];
+  /** For each input that changes `dominated`, returns the pairs of which at least one must hold. */
+  private answers(proposals: number, dominated: number, dominant: number): number[][] {
+    const rowCount = this.table.rows.length;
+    const obligations: number[][] = [];
     for (
-      let open = this.table.changes[d]! & this.outlook(proposals).available;
-      open !== 0;
-      open &= open - 1
+      let pendingInputs = this.table.changes[dominated]! & this.outlook(proposals).available;
+      pendingInputs !== 0;
+      pendingInputs &= pendingInputs - 1
     ) {
-      const input = open & -open;
-      const [moved, along] = [this.after(d, input), this.after(r, input)];
-      if (moved === along) continue;
-      // Rows outside the table are met only where one ballot carries two values; nothing is known of them.
-      found.push(
-        moved >= count
+      const input = pendingInputs & -pendingInputs;
+      const [dominatedNext, dominantNext] = [
+        this.after(dominated, input),
+        this.after(dominant, input),
+      ];
+      if (dominatedNext === dominantNext) continue;
+      // A step leaves the table only if a ballot carries two values. Nothing is known about its
+      // target.
+      obligations.push(
+        dominatedNext >= rowCount
           ? []
-          : along >= count || along === r
-            ? [moved * count + r]
-            : [moved * count + along, moved * count + r],
+          : dominantNext >= rowCount || dominantNext === dominant
+            ? [dominatedNext * rowCount + dominant]
+            : [dominatedNext * rowCount + dominantNext, dominatedNext * rowCount + dominant],
       );
     }
-    return found;
+    return obligations;
   }
 
-  /** What can be seen at once, and what lies beyond one more proposal. */
-  private agree(proposals: number, d: number, r: number): boolean {
+  /**
+   * Checks the dominance conditions that need no acceptor step: direct observations, and dominance
+   * after one more proposal.
+   */
+  private agree(proposals: number, dominated: number, dominant: number): boolean {
     const { settled, broken, breaks } = this.table;
     if (
-      this.votes[d] !== this.votes[r] ||
-      (settled[r]! & ~settled[d]!) !== 0 ||
-      this.typed[d]! < this.typed[r]!
+      this.votes[dominated] !== this.votes[dominant] ||
+      (settled[dominant]! & ~settled[dominated]!) !== 0 ||
+      this.typed[dominated]! < this.typed[dominant]!
     )
       return false;
-    const { available, moves, listening } = this.outlook(proposals);
-    if (listening.some((b) => this.hears[b]![d] !== this.hears[b]![r])) return false;
-    for (let open = broken[d]! & available; open !== 0; open &= open - 1) {
-      const input = lowestBit(open);
-      if ((breaks[d * this.width + input]! & ~breaks[r * this.width + input]!) !== 0) return false;
+    const {
+      available: availableInputs,
+      moves: futureProposals,
+      listening: promiseDependentBallots,
+    } = this.outlook(proposals);
+    if (
+      promiseDependentBallots.some(
+        (ballotIndex) => this.hears[ballotIndex]![dominated] !== this.hears[ballotIndex]![dominant],
+      )
+    )
+      return false;
+    for (
+      let pendingInputs = broken[dominated]! & availableInputs;
+      pendingInputs !== 0;
+      pendingInputs &= pendingInputs - 1
+    ) {
+      const input = lowestBit(pendingInputs);
+      if ((breaks[dominated * this.width + input]! & ~breaks[dominant * this.width + input]!) !== 0)
+        return false;
     }
-    return moves.every((move) => this.dominates(proposals | move, d, r));
+    return futureProposals.every((proposalBit) =>
+      this.dominates(proposals | proposalBit, dominated, dominant),
+    );
   }
 }
 
-const largest = (numbers: Int32Array): number =>
-  numbers.reduce((most, number) => Math.max(most, number), -1);
+const maxClassId = (classIds: Int32Array): number =>
+  classIds.reduce((max, classId) => Math.max(max, classId), -1);
 
-/** What may be left out of the blocks of this protocol. */
-export function reductionOf(protocol: Synod, inputs: Inputs, preparesFirst: boolean): Reduction {
+/** Returns the step and row reductions for the protocol's blocks. */
+export function reductionOf(
+  protocol: Synod,
+  inputs: Inputs,
+  sendsPreparesFirst: boolean,
+): Reduction {
   const byTable = new Map<MachineTable, Dominance>();
-  const of = (table: MachineTable): Dominance => {
-    const known =
+  const dominanceFor = (table: MachineTable): Dominance => {
+    const cached =
       byTable.get(table) ??
-      new Dominance(table, inputs, protocol, preparesFirst ? [true] : [false, true]);
-    byTable.set(table, known);
-    return known;
+      new Dominance(table, inputs, protocol, sendsPreparesFirst ? [true] : [false, true]);
+    byTable.set(table, cached);
+    return cached;
   };
   return {
-    needless: (table, row, proposals) => of(table).needless(row, proposals),
-    merged: (table, rows, proposals) => of(table).merged(rows, proposals),
+    needless: (table, row, proposals) => dominanceFor(table).needless(row, proposals),
+    merged: (table, rows, proposals) => dominanceFor(table).merged(rows, proposals),
   };
 }

@@ -1,36 +1,44 @@
-/** Other names for values, in whatever holds them. */
+/** Applies a permutation of values to votes, histories and acceptor states. */
 import type { History } from '../../../model/history.js';
 import { inOrder } from '../../../model/history.js';
 import type { Acceptor } from '../../../model/synod.js';
 import type { Value, Vote } from '../../../model/words.js';
 
-const renameVote = (vote: Vote, to: readonly Value[]): Vote => ({
+const renameVote = (vote: Vote, permutation: readonly Value[]): Vote => ({
   ...vote,
-  value: to[vote.value]!,
+  value: permutation[vote.value]!,
 });
 
-/** Renames values in any plain data in which votes are objects with a ballot and a value. */
-export function renameValues(data: unknown, to: readonly Value[]): unknown {
+/**
+ * Renames the values in any plain data. A vote is any object with a numeric `ballot` and `value`.
+ */
+export function renameValues(data: unknown, permutation: readonly Value[]): unknown {
   if (data === null || typeof data !== 'object') return data;
-  if (Array.isArray(data)) return data.map((item) => renameValues(item, to));
+  if (Array.isArray(data)) return data.map((item) => renameValues(item, permutation));
   const renamed: Record<string, unknown> = { ...data };
-  for (const key of Object.keys(renamed)) renamed[key] = renameValues(renamed[key], to);
+  for (const key of Object.keys(renamed)) renamed[key] = renameValues(renamed[key], permutation);
   return typeof renamed.value === 'number' && typeof renamed.ballot === 'number'
-    ? renameVote(renamed as unknown as Vote, to)
+    ? renameVote(renamed as unknown as Vote, permutation)
     : renamed;
 }
 
-export const renameHistory = ({ promises, votes, nacks }: History, to: readonly Value[]): History =>
+export const renameHistory = (
+  { promises, votes, nacks }: History,
+  permutation: readonly Value[],
+): History =>
   inOrder({
     promises: promises.map((promise) =>
-      promise.vote === null ? promise : { ...promise, vote: renameVote(promise.vote, to) },
+      promise.vote === null ? promise : { ...promise, vote: renameVote(promise.vote, permutation) },
     ),
-    votes: votes.map((vote) => renameVote(vote, to)),
+    votes: votes.map((vote) => renameVote(vote, permutation)),
     nacks,
   });
 
-/** The acceptor with its values renamed, its sets in order again. */
-export const renameAcceptor = ({ state, history }: Acceptor, to: readonly Value[]): Acceptor => ({
-  state: renameValues(state, to),
-  history: renameHistory(history, to),
+/** Returns the acceptor with its values renamed and its history sorted again. */
+export const renameAcceptor = (
+  { state, history }: Acceptor,
+  permutation: readonly Value[],
+): Acceptor => ({
+  state: renameValues(state, permutation),
+  history: renameHistory(history, permutation),
 });

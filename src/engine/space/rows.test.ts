@@ -11,13 +11,15 @@ it.each<[Partial<Recipe>, number[]]>([
   [{ protocol: 'multi', slots: 2, mutant: 'M8' }, [0, 1, 3, 2]],
   [{ protocol: 'fast' }, [2, 1, 0]],
 ])(
-  'rows that are renamed message by message are those that are renamed as a whole: %j',
-  (recipe, to) => {
+  'permuting values message by message matches renaming each whole row: %j',
+  (config, permutation) => {
     const { rows, find, renamed } = spaceOf(
-      protocolOf({ acceptors: 3, ballots: 2, values: 2, ...recipe }),
+      protocolOf({ acceptors: 3, ballots: 2, values: 2, ...config }),
       'none',
       [],
     ).tables[0]!;
-    expect([...renamed(to)]).toEqual(rows.map((row) => find(renameAcceptor(row, to))));
+    expect([...renamed(permutation)]).toEqual(
+      rows.map((row) => find(renameAcceptor(row, permutation))),
+    );
   },
 );

@@ -1,4 +1,7 @@
-/** The rows of a table: local states of an acceptor with all that it has said, each once, and the steps between them. */
+/**
+ * Interns the rows of an acceptor table, and computes the steps between them. A row is a local
+ * state together with a message history.
+ */
 import type { AcceptorMachine } from '../../../model/acceptor.js';
 import type { History } from '../../../model/history.js';
 import { EMPTY_HISTORY } from '../../../model/history.js';
@@ -11,65 +14,71 @@ import { LimitError } from '../../base/base.js';
 
 const MAX_ROWS = 1 << 20;
 
-/** Things of which equal ones are the same: numbered from 0, compared by their texts. */
-class Distinct<T> {
+/** Assigns ids from 0 to items. Items with the same string key get the same id. */
+class Interner<T> {
   readonly list: T[] = [];
   readonly texts: string[] = [];
   private readonly ids = new Map<string, number>();
 
-  constructor(private readonly textOf: (thing: T) => string) {}
+  constructor(private readonly textOf: (item: T) => string) {}
 
-  idOf(thing: T): number {
-    return this.idOfText(this.textOf(thing), () => thing);
+  idOf(item: T): number {
+    return this.idOfText(this.textOf(item), () => item);
   }
 
-  /** The number of what has this text, which nothing else has; it is made only if it is new. */
-  idOfText(text: string, make: () => T): number {
-    const known = this.ids.get(text);
-    if (known !== undefined) return known;
-    this.ids.set(text, this.list.length);
-    this.texts.push(text);
-    return this.list.push(make()) - 1;
+  /** Returns the id for this key, and calls `create` only if the key is new. */
+  idOfText(key: string, create: () => T): number {
+    const existing = this.ids.get(key);
+    if (existing !== undefined) return existing;
+    this.ids.set(key, this.list.length);
+    this.texts.push(key);
+    return this.list.push(create()) - 1;
   }
 
-  /** -1 if there is no such thing. */
-  find(thing: T): number {
-    return this.findText(this.textOf(thing));
+  /** Returns the item's id, or -1 if it is unknown. */
+  find(item: T): number {
+    return this.findText(this.textOf(item));
   }
 
-  findText(text: string): number {
-    return this.ids.get(text) ?? -1;
+  findText(key: string): number {
+    return this.ids.get(key) ?? -1;
   }
 }
 
-/** What acceptors have said. A history is a set of messages: a text with a letter for each, in order. */
-class Histories {
+/**
+ * Interns message histories. Each distinct message gets a character, and a history's key is the
+ * sorted string of its characters.
+ */
+class HistoryInterner {
   private readonly letters = new Map<string, string>();
-  /** For each letter the history that has nothing else. */
+  /** By character code, the history that contains only that message. */
   private readonly alone: History[] = [];
-  readonly distinct = new Distinct<History>((history) => this.textOf(history));
+  readonly distinct = new Interner<History>((history) => this.textOf(history));
 
-  /** The history that this one becomes when these messages are said as well; `make` makes it, if it is new. */
-  with(id: number, messages: string, make: () => History): number {
-    const before = this.distinct.texts[id]!;
-    let text = before;
-    for (const letter of messages) if (!text.includes(letter)) text = including(text, letter);
-    return text === before ? id : this.distinct.idOfText(text, make);
+  /**
+   * Returns the id of history `id` extended by `messages`. Calls `create` only if the result is
+   * new.
+   */
+  with(id: number, messages: string, create: () => History): number {
+    const oldKey = this.distinct.texts[id]!;
+    let key = oldKey;
+    for (const char of messages) if (!key.includes(char)) key = insertSorted(key, char);
+    return key === oldKey ? id : this.distinct.idOfText(key, create);
   }
 
-  /** For each history the number of that with these other names for values; -1 if there is none. */
-  renamed(to: readonly Value[]): number[] {
-    const letters = this.alone.map((history) => this.textOf(renameHistory(history, to)));
-    return this.distinct.texts.map((text) => {
+  /** Maps each history to its image under a permutation of values, or to -1 if there is none. */
+  renamed(permutation: readonly Value[]): number[] {
+    const chars = this.alone.map((history) => this.textOf(renameHistory(history, permutation)));
+    return this.distinct.texts.map((key) => {
       let image = '';
-      for (let at = 0; at < text.length; at++)
-        image = including(image, letters[text.charCodeAt(at)]!);
+      for (let index = 0; index < key.length; index++)
+        image = insertSorted(image, chars[key.charCodeAt(index)]!);
       return this.distinct.findText(image);
     });
   }
 
   textOf({ promises, votes, nacks }: History): string {
-    const letters = [
+    const chars = [
       ...promises.map((promise) =>
         this.letterFor(
           `promise ${promise.ballot} ${promise.vote?.ballot} ${promise.vote?.value} ${promise.floor}`,
@@ -81,65 +90,71 @@ class Histories {
       ),
       ...nacks.map((ballot) => this.letterFor(`nack ${ballot}`, { nacks: [ballot] })),
     ];
-    return letters.sort().join('');
+    return chars.sort().join('');
   }
 
-  private letterFor(word: string, message: Partial<History>): string {
-    let letter = this.letters.get(word);
-    if (letter === undefined)
+  private letterFor(messageKey: string, message: Partial<History>): string {
+    let char = this.letters.get(messageKey);
+    if (char === undefined)
       this.letters.set(
-        word,
-        (letter = String.fromCharCode(this.alone.push({ ...EMPTY_HISTORY, ...message }) - 1)),
+        messageKey,
+        (char = String.fromCharCode(this.alone.push({ ...EMPTY_HISTORY, ...message }) - 1)),
       );
-    return letter;
+    return char;
   }
 }
 
-/** The text, whose letters are in order, with one more. */
-function including(text: string, letter: string): string {
-  let at = text.length;
-  while (at > 0 && text[at - 1]! > letter) at--;
-  return text.slice(0, at) + letter + text.slice(at);
+/** Inserts a character into a sorted string. */
+function insertSorted(key: string, char: string): string {
+  let index = key.length;
+  while (index > 0 && key[index - 1]! > char) index--;
+  return key.slice(0, index) + char + key.slice(index);
 }
 
-/** A number for each pair of numbers. One key made of both would soon be too large for V8 to keep it without allocating. */
+/**
+ * Maps pairs of numbers to numbers. A single combined key would soon exceed V8's small integers and
+ * cause allocations.
+ */
 export class Pairs {
   private readonly maps: (Map<number, number> | undefined)[] = [];
 
-  /** `few`: the one of both of which there are fewer. */
-  get(few: number, many: number): number | undefined {
-    return this.maps[few]?.get(many);
+  /** `outerKey` should be the key with fewer distinct values. */
+  get(outerKey: number, innerKey: number): number | undefined {
+    return this.maps[outerKey]?.get(innerKey);
   }
 
-  set(few: number, many: number, value: number): number {
-    (this.maps[few] ??= new Map()).set(many, value);
+  set(outerKey: number, innerKey: number, value: number): number {
+    (this.maps[outerKey] ??= new Map()).set(innerKey, value);
     return value;
   }
 }
 
-/** The numbers of the next state and of the answer. */
-interface Outcome {
+/** The ids of the next local state and of the reply list. */
+interface StepIds {
   readonly state: number;
   readonly answer: number;
 }
 
-/** A row is a pair: what the acceptor remembers, and what it has said. Many rows share one of the two, and what the machine does depends on the first only. */
+/**
+ * The rows found so far. Local states and histories are interned separately, because many rows
+ * share one of them and the machine's step depends only on the local state.
+ */
 export class Rows {
   readonly list: Acceptor[] = [];
   private readonly ids = new Pairs();
-  private readonly states = new Distinct<unknown>((state) => JSON.stringify(state));
-  private readonly histories = new Histories();
-  private readonly answers = new Distinct<readonly Reply[]>((answer) => JSON.stringify(answer));
-  /** For each answer the messages that it adds to a history. */
+  private readonly states = new Interner<unknown>((state) => JSON.stringify(state));
+  private readonly histories = new HistoryInterner();
+  private readonly answers = new Interner<readonly Reply[]>((replies) => JSON.stringify(replies));
+  /** By reply id, the encoded messages that the replies add to a history. */
   private readonly messages: string[] = [];
-  /** For each row the numbers of its state and of its history. */
+  /** The local state id of each row. `historyOf` has its history id. */
   private readonly stateOf: number[] = [];
   private readonly historyOf: number[] = [];
-  /** State s, input i: at s * inputs + i. */
-  private readonly local = new Map<number, Outcome>();
-  /** An answer and a history -> the history after it. */
+  /** The cached machine steps, keyed by state * inputCount + input. */
+  private readonly local = new Map<number, StepIds>();
+  /** Maps a reply id and a history id to the id of the extended history. */
   private readonly longer = new Pairs();
-  /** Row r, input i: at r * inputs + i the row after it, -1 as long as nobody has asked. */
+  /** The next row at index row * inputCount + input, or -1 if it has not been computed. */
   readonly next: number[] = [];
 
   constructor(
@@ -152,15 +167,20 @@ export class Rows {
     return this.pair(this.states.idOf(state), this.histories.distinct.idOf(history));
   }
 
-  /** -1 if there is no such row. */
+  /** Returns the row's index, or -1 if it is unknown. */
   find({ state, history }: Acceptor): number {
     return this.ids.get(this.states.find(state), this.histories.distinct.find(history)) ?? -1;
   }
 
-  /** Row -> the row with these other names for values; -1 if there is none. `rows.test.ts` renames each row as a whole. */
-  renamed(to: readonly Value[]): Int32Array {
-    const states = this.states.list.map((state) => this.states.find(renameValues(state, to)));
-    const histories = this.histories.renamed(to);
+  /**
+   * Maps each row to its image under a permutation of values, or to -1 if there is none.
+   * rows.test.ts compares this with renaming each row directly.
+   */
+  renamed(permutation: readonly Value[]): Int32Array {
+    const states = this.states.list.map((state) =>
+      this.states.find(renameValues(state, permutation)),
+    );
+    const histories = this.histories.renamed(permutation);
     return new Int32Array(
       this.stateOf.map(
         (state, row) => this.ids.get(states[state]!, histories[this.historyOf[row]!]!) ?? -1,
@@ -169,28 +189,28 @@ export class Rows {
   }
 
   step(row: number, input: number): number {
-    const at = row * this.inputs.actions.length + input;
-    if (this.next[at] === -1) this.next[at] = this.take(row, input);
-    return this.next[at]!;
+    const index = row * this.inputs.actions.length + input;
+    if (this.next[index] === -1) this.next[index] = this.take(row, input);
+    return this.next[index]!;
   }
 
-  /** What the acceptor answers to the input: a number, the same for equal answers. */
+  /** Returns the id of the acceptor's replies to the input. Equal reply lists have the same id. */
   answerTo(row: number, input: number): number {
     return this.localStep(this.stateOf[row]!, input).answer;
   }
 
-  /** The number of what the acceptor has said. */
+  /** Returns the id of the row's message history. */
   saidIn(row: number): number {
     return this.historyOf[row]!;
   }
 
-  repliesOf(answer: number): readonly Reply[] {
-    return this.answers.list[answer]!;
+  repliesOf(replyId: number): readonly Reply[] {
+    return this.answers.list[replyId]!;
   }
 
   private pair(state: number, history: number): number {
-    const known = this.ids.get(state, history);
-    if (known !== undefined) return known;
+    const existing = this.ids.get(state, history);
+    if (existing !== undefined) return existing;
     if (this.list.length >= MAX_ROWS)
       throw new LimitError(
         'ACCEPTOR_TOO_LARGE',
@@ -210,37 +230,41 @@ export class Rows {
   }
 
   private take(row: number, input: number): number {
-    const { state, answer } = this.localStep(this.stateOf[row]!, input);
-    const said = this.historyOf[row]!;
-    // Most answers are refusals, which add nothing.
+    const { state, answer: replyId } = this.localStep(this.stateOf[row]!, input);
+    const historyId = this.historyOf[row]!;
+    // Most replies are rejections, which add nothing to the history.
     const history =
-      this.messages[answer] === ''
-        ? said
-        : (this.longer.get(answer, said) ??
-          this.longer.set(answer, said, this.after(said, answer)));
-    return history === said && state === this.stateOf[row] ? row : this.pair(state, history);
+      this.messages[replyId] === ''
+        ? historyId
+        : (this.longer.get(replyId, historyId) ??
+          this.longer.set(replyId, historyId, this.after(historyId, replyId)));
+    return history === historyId && state === this.stateOf[row] ? row : this.pair(state, history);
   }
 
-  private localStep(state: number, input: number): Outcome {
+  private localStep(state: number, input: number): StepIds {
     const key = state * this.inputs.actions.length + input;
-    const known = this.local.get(key);
-    if (known !== undefined) return known;
-    const { state: after, replies } = localStep(
+    const existing = this.local.get(key);
+    if (existing !== undefined) return existing;
+    const { state: nextState, replies } = localStep(
       this.machine,
       this.states.list[state],
       this.inputs.actions[input]!,
     );
-    const outcome = { answer: this.answers.idOf(replies), state: this.states.idOf(after) };
+    const outcome = { answer: this.answers.idOf(replies), state: this.states.idOf(nextState) };
     this.local.set(key, outcome);
     return outcome;
   }
 
-  private after(said: number, answer: number): number {
-    const saying = (before: History): History =>
-      afterStep(this.protocol.leader, before, { state: null, replies: this.answers.list[answer]! })
-        .history;
-    // Histories are sets that only grow: an answer adds the same to each.
-    const messages = (this.messages[answer] ??= this.histories.textOf(saying(EMPTY_HISTORY)));
-    return this.histories.with(said, messages, () => saying(this.histories.distinct.list[said]!));
+  private after(historyId: number, replyId: number): number {
+    const withReplies = (history: History): History =>
+      afterStep(this.protocol.leader, history, {
+        state: null,
+        replies: this.answers.list[replyId]!,
+      }).history;
+    // A history is a set that only grows, so a reply adds the same messages to every history.
+    const messages = (this.messages[replyId] ??= this.histories.textOf(withReplies(EMPTY_HISTORY)));
+    return this.histories.with(historyId, messages, () =>
+      withReplies(this.histories.distinct.list[historyId]!),
+    );
   }
 }

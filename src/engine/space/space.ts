@@ -1,4 +1,7 @@
-/** The state space of a protocol in packed form: its tables, and the way from words to clusters and back. */
+/**
+ * The state space of a protocol in packed form: its tables, and the conversions between clusters
+ * and packed states.
+ */
 import type { StepInvariant } from '../../../model/properties/properties.js';
 import type { Action, Cluster, Synod } from '../../../model/synod.js';
 import { initialCluster } from '../../../model/synod.js';
@@ -27,40 +30,46 @@ export interface Space {
   readonly leader: LeaderTable;
   readonly steps: readonly StepInvariant[];
   /**
-   * Every step that changes the state adds exactly one message to all that was ever sent. So every way to a state has the
-   * same length, and a state can be met again only in its own level.
+   * Whether every state-changing step adds exactly one message. Then all paths to a state have the
+   * same length, so a state can recur only within its own level.
    */
   readonly graded: boolean;
-  /** Where runs start. */
+  /** The state in which counterexamples start. */
   readonly start: Place;
-  /** Where the exploration starts. */
+  /**
+   * The state in which the exploration starts: `start`, with all prepares sent if that reduction
+   * applies.
+   */
   readonly searchStart: Place;
-  /** What is left out of the exploration; null if nothing was to be. */
+  /** The reductions that were applied, or null if none was requested. */
   readonly reduced: Reduced | null;
 }
 
-/** A cluster: "what was sent" and a row per acceptor. */
+/** A cluster state as a mask of sent leader messages and one table row per acceptor. */
 export interface Place {
   readonly sent: number;
   readonly rows: Int32Array;
 }
 
-/** Tabulates each different machine once, as far as it can get from this state. Throws LimitError if the bounds do not fit. */
+/**
+ * Builds the state space. Each distinct machine is tabulated once, from `startCluster` on. Throws
+ * LimitError if the bounds are too large.
+ */
 export function spaceOf(
   protocol: Synod,
   symmetry: Symmetry,
-  steps: readonly StepInvariant[],
-  from: Cluster = initialCluster(protocol),
-  reduce = false,
+  stepInvariants: readonly StepInvariant[],
+  startCluster: Cluster = initialCluster(protocol),
+  shouldReduce = false,
 ): Space {
   const inputs = inputsOf(protocol);
-  const byMachine = new Map(
+  const tableByMachine = new Map(
     protocol.machines.map((machine) => [machine, null as MachineTable | null]),
   );
-  for (const machine of byMachine.keys())
-    byMachine.set(machine, tabulate(machine, protocol, inputs, steps, from));
-  const tables = protocol.machines.map((machine) => byMachine.get(machine)!);
-  const start = encode({ inputs, tables }, from);
+  for (const machine of tableByMachine.keys())
+    tableByMachine.set(machine, tabulate(machine, protocol, inputs, stepInvariants, startCluster));
+  const tables = protocol.machines.map((machine) => tableByMachine.get(machine)!);
+  const start = encode({ inputs, tables }, startCluster);
   if (start === null)
     throw new LimitError(
       'START_NOT_REACHABLE',
@@ -68,30 +77,30 @@ export function spaceOf(
       'raise the number of ballots or values',
     );
   const canonical = new Canonical(protocol, inputs, tables, symmetry);
-  const starts = Array.from(start.rows, (row, a) => canonical.imagesOf(a, row));
-  const reducible =
-    reduce && protocol.quorums.fast === undefined && protocol.quorums.inForce === undefined;
-  const preparesFirst = reducible && prepareTakesNothing(protocol);
+  const startRows = Array.from(start.rows, (row, acceptor) => canonical.imagesOf(acceptor, row));
+  const isReducible =
+    shouldReduce && protocol.quorums.fast === undefined && protocol.quorums.inForce === undefined;
+  const sendsPreparesFirst = isReducible && prepareTakesNothing(protocol);
   const reduction =
-    reducible &&
+    isReducible &&
     inputs.learn === 0 &&
     knowsLearner(protocol) &&
     !tables.some(({ strays }) => strays)
-      ? reductionOf(protocol, inputs, preparesFirst)
+      ? reductionOf(protocol, inputs, sendsPreparesFirst)
       : null;
   const blocks = blocksOf({
     tables,
     inputs,
     canonical,
-    starts,
-    oneValuePerBallot: keepsToOneValue(protocol, from.accepts),
+    starts: startRows,
+    oneValuePerBallot: keepsToOneValue(protocol, startCluster.accepts),
     ...(reduction && { reduction }),
   });
-  const reduced = reduce
-    ? { prepares: preparesFirst, steps: reduction !== null && blocks.mask !== 0 }
+  const reduced = shouldReduce
+    ? { prepares: sendsPreparesFirst, steps: reduction !== null && blocks.mask !== 0 }
     : null;
-  const searchStart = preparesFirst
-    ? encode({ inputs, tables }, allPrepared(protocol, from))!
+  const searchStart = sendsPreparesFirst
+    ? encode({ inputs, tables }, allPrepared(protocol, startCluster))!
     : start;
   const layout = layoutOf(inputs.ballots + inputs.proposals.length, placesOf(blocks));
   const graded =
@@ -100,7 +109,7 @@ export function spaceOf(
     protocol,
     inputs,
     tables,
-    steps,
+    steps: stepInvariants,
     start,
     searchStart,
     reduced,
@@ -112,64 +121,73 @@ export function spaceOf(
   };
 }
 
-/** The cluster that "what was sent" and the rows stand for. */
+/** Converts a mask of sent messages and the acceptors' rows to a cluster. */
 export function decode(
   { inputs, tables }: Pick<Space, 'inputs' | 'tables'>,
-  sent: number,
+  sentMessages: number,
   rows: Int32Array,
 ): Cluster {
   return {
     prepares: Array.from({ length: inputs.ballots }, (_, index) => index + 1).filter(
-      (ballot) => (sent >>> (ballot - 1)) & 1,
+      (ballot) => (sentMessages >>> (ballot - 1)) & 1,
     ),
-    accepts: inputs.proposals.filter((_, bit) => (sent >>> (inputs.ballots + bit)) & 1),
-    acceptors: tables.map((table, a) => table.rows[rows[a]!]!),
+    accepts: inputs.proposals.filter((_, bit) => (sentMessages >>> (inputs.ballots + bit)) & 1),
+    acceptors: tables.map((table, acceptor) => table.rows[rows[acceptor]!]!),
   };
 }
 
-/** "What was sent" and the rows of a cluster; null if it is not within the tables. */
+/** Converts a cluster to its tabulated form, or returns null if an acceptor is not in its table. */
 export function encode(
   { inputs, tables }: Pick<Space, 'inputs' | 'tables'>,
   cluster: Cluster,
 ): Place | null {
   const prepares = cluster.prepares.reduce((mask, ballot) => mask | (1 << (ballot - 1)), 0);
-  const sent = cluster.accepts.reduce(
+  const sentMessages = cluster.accepts.reduce(
     (mask, { ballot, value }) =>
       mask | (1 << (inputs.ballots + (ballot - 1) * inputs.values + value)),
     prepares,
   );
-  const rows = Int32Array.from(cluster.acceptors, (acceptor, a) => tables[a]!.find(acceptor));
-  return rows.every((row) => row >= 0) ? { sent, rows } : null;
+  const rows = Int32Array.from(cluster.acceptors, (acceptor, index) =>
+    tables[index]!.find(acceptor),
+  );
+  return rows.every((row) => row >= 0) ? { sent: sentMessages, rows } : null;
 }
 
-/** The words of the state that these rows are, up to renaming; null if no such state is reachable. */
+/**
+ * Returns the canonical packed form of the state, or null if its rows cannot occur with its
+ * proposals.
+ */
 export function keyOf(
   { layout, canonical, blocks, inputs }: Space,
-  { sent, rows }: Place,
+  { sent: sentMessages, rows }: Place,
 ): Uint32Array | null {
-  const renamed = rows.slice();
-  const image = canonical.apply(sent, renamed);
-  const block = blockOf(blocks, image >>> inputs.ballots);
-  const places = renamed.map((row, a) => (block < 0 ? -1 : placeOf(blocks, a, block, row)));
-  if (places.includes(-1)) return null;
-  // Rows that are in order may stand for others that are not.
-  if (blocks.merged !== null) canonical.sort(places);
+  const canonicalRows = rows.slice();
+  const canonicalMessages = canonical.apply(sentMessages, canonicalRows);
+  const block = blockOf(blocks, canonicalMessages >>> inputs.ballots);
+  const rowOffsets = canonicalRows.map((row, acceptor) =>
+    block < 0 ? -1 : placeOf(blocks, acceptor, block, row),
+  );
+  if (rowOffsets.includes(-1)) return null;
+  // Sorted rows can have representatives that are not sorted.
+  if (blocks.merged !== null) canonical.sort(rowOffsets);
   const key = new Uint32Array(layout.words);
-  pack(layout, image, places, key);
+  pack(layout, canonicalMessages, rowOffsets, key);
   return key;
 }
 
-/** The state that the words at `at` stand for. */
-export function placeAt({ layout, blocks, inputs }: Space, words: Uint32Array, at = 0): Place {
-  const places = new Int32Array(blocks.kindOf.length);
-  const sent = unpack(layout, words, at, places);
-  const block = blockOf(blocks, sent >>> inputs.ballots);
+/** Converts the packed state at `offset` to its tabulated form. */
+export function placeAt({ layout, blocks, inputs }: Space, words: Uint32Array, offset = 0): Place {
+  const rowOffsets = new Int32Array(blocks.kindOf.length);
+  const sentMessages = unpack(layout, words, offset, rowOffsets);
+  const block = blockOf(blocks, sentMessages >>> inputs.ballots);
   return {
-    sent,
-    rows: places.map((place, a) => blocks.row[firstEntry(blocks, a, block) + place]!),
+    sent: sentMessages,
+    rows: rowOffsets.map(
+      (rowOffset, acceptor) => blocks.row[firstEntry(blocks, acceptor, block) + rowOffset]!,
+    ),
   };
 }
 
-/** The action that an input bit stands for, at this acceptor. */
+/** Returns the action in which this acceptor receives this input. */
 export const actionOf = ({ inputs }: Space, acceptor: number, input: number): Action =>
   ({ ...inputs.actions[input]!, acceptor }) as Action;

@@ -1,4 +1,7 @@
-/** The successors of a packed state that differ from it: the one definition that the search and the way back share. */
+/**
+ * The straightforward definition of a tabulated state's successors. Random walks, the state graph
+ * and counterexample reconstruction use it; bfs/partition.ts has the optimised version.
+ */
 import type { Action } from '../../../model/synod.js';
 import { arriving, lowestBit } from './inputs.js';
 import { whatCanBeLearned } from './learning.js';
@@ -6,47 +9,55 @@ import type { Space } from './space.js';
 import { actionOf } from './space.js';
 
 export interface Visitor {
-  /** A leader sends what bit `bit` of "what was sent" stands for. */
+  /** Called when a leader can send the message with this bit index. */
   leader(bit: number): void;
-  /** The acceptor takes the input and is in row `row` then. */
+  /** Called when the acceptor can take the input and move to `row`. */
   acceptor(acceptor: number, input: number, row: number): void;
 }
 
-/** Calls the visitor for every step that changes the state, leaders first, ballots and acceptors in ascending order. */
-export function expand(space: Space, sent: number, rows: Int32Array, visitor: Visitor): void {
+/** Calls the visitor for every state-changing step: leader steps by ballot, then acceptor steps. */
+export function expand(
+  space: Space,
+  sentMessages: number,
+  rows: Int32Array,
+  visitor: Visitor,
+): void {
   const { ballots, values, actions, spontaneous, learn } = space.inputs;
   for (let ballot = 1; ballot <= ballots; ballot++) {
     const bit = ballot - 1;
-    if (((sent >>> bit) & 1) === 0) visitor.leader(bit);
-    const first = ballots + bit * values;
-    let fresh = space.leader.allowed(ballot, sent, rows) & ~(sent >>> first);
-    for (; fresh !== 0; fresh &= fresh - 1) visitor.leader(first + lowestBit(fresh));
+    if (((sentMessages >>> bit) & 1) === 0) visitor.leader(bit);
+    const firstProposalBit = ballots + bit * values;
+    let enabledValues =
+      space.leader.allowed(ballot, sentMessages, rows) & ~(sentMessages >>> firstProposalBit);
+    for (; enabledValues !== 0; enabledValues &= enabledValues - 1)
+      visitor.leader(firstProposalBit + lowestBit(enabledValues));
   }
-  const learned =
+  const learnInputs =
     learn === 0
       ? null
       : whatCanBeLearned(
           space.inputs,
           space.protocol,
-          rows.map((row, a) => space.tables[a]!.votes[row]!),
+          rows.map((row, acceptor) => space.tables[acceptor]!.votes[row]!),
         );
-  const delivered = arriving(space.inputs, sent);
-  for (let a = 0; a < rows.length; a++) {
-    const table = space.tables[a]!;
-    const row = rows[a]!;
-    const possible = learned === null ? spontaneous : (spontaneous & ~learn) | learned[a]!;
+  const deliverable = arriving(space.inputs, sentMessages);
+  for (let acceptor = 0; acceptor < rows.length; acceptor++) {
+    const table = space.tables[acceptor]!;
+    const row = rows[acceptor]!;
+    const spontaneousInputs =
+      learnInputs === null ? spontaneous : (spontaneous & ~learn) | learnInputs[acceptor]!;
     for (
-      let inputs = table.changes[row]! & (delivered | possible);
-      inputs !== 0;
-      inputs &= inputs - 1
+      let pendingInputs = table.changes[row]! & (deliverable | spontaneousInputs);
+      pendingInputs !== 0;
+      pendingInputs &= pendingInputs - 1
     ) {
-      const input = lowestBit(inputs);
-      visitor.acceptor(a, input, table.next[row * actions.length + input]!);
+      const input = lowestBit(pendingInputs);
+      visitor.acceptor(acceptor, input, table.next[row * actions.length + input]!);
     }
   }
 }
 
-/** The action of a leader that bit `bit` of "what was sent" stands for. */
+/** Returns the leader action that sends the message with this bit index. */
 export function leaderAction({ inputs }: Space, bit: number): Action {
   const proposal = inputs.proposals[bit - inputs.ballots];
   return proposal === undefined
@@ -54,22 +65,28 @@ export function leaderAction({ inputs }: Space, bit: number): Action {
     : { kind: 'accept', ...proposal };
 }
 
-/** The successors with their actions, as copies: for the way back and for tests, not for the search. */
+/**
+ * Returns copies of the successors with their actions. It allocates, so the search does not use it.
+ */
 export function successorsOf(
   space: Space,
-  sent: number,
+  sentMessages: number,
   rows: Int32Array,
 ): { action: Action; sent: number; rows: Int32Array }[] {
-  const found: { action: Action; sent: number; rows: Int32Array }[] = [];
-  expand(space, sent, rows, {
+  const successors: { action: Action; sent: number; rows: Int32Array }[] = [];
+  expand(space, sentMessages, rows, {
     leader: (bit) =>
-      found.push({ action: leaderAction(space, bit), sent: sent | (1 << bit), rows: rows.slice() }),
-    acceptor: (a, input, row) =>
-      found.push({
-        action: actionOf(space, a, input),
-        sent,
-        rows: rows.map((old, index) => (index === a ? row : old)),
+      successors.push({
+        action: leaderAction(space, bit),
+        sent: sentMessages | (1 << bit),
+        rows: rows.slice(),
+      }),
+    acceptor: (acceptor, input, row) =>
+      successors.push({
+        action: actionOf(space, acceptor, input),
+        sent: sentMessages,
+        rows: rows.map((oldRow, index) => (index === acceptor ? row : oldRow)),
       }),
   });
-  return found;
+  return successors;
 }

@@ -24,7 +24,7 @@ import {
 import { endianness } from 'node:os';
 import { join } from 'node:path';
 import { CheckpointError } from './errors.js';
-import { LEVEL_SHIFT, STATE_MASK } from '../space/layout.js';
+import { copyWithTag } from '../space/layout.js';
 import type { Part } from '../bfs/part.js';
 import type { Recipe } from '../recipe.js';
 import type { Finding, Search } from '../bfs/search.js';
@@ -102,9 +102,8 @@ export function writePart(dir: string, serial: number, id: number, part: Part): 
   try {
     part.forEachKept((keys, at, tag) => {
       if (used + part.words > buffer.length) flush();
-      for (let word = 0; word < part.words; word++) buffer[used + word] = keys[at + word]!;
+      copyWithTag(keys, at, buffer, used, part.words, tag);
       used += part.words;
-      buffer[used - 1] = (buffer[used - 1]! & STATE_MASK) | (tag << LEVEL_SHIFT);
       states++;
       levels[tag - 1] = (levels[tag - 1] ?? 0) + 1;
     });

@@ -1,7 +1,7 @@
 /** What one thread has searched, for several to go on from: a checkpoint that stays in memory. */
 import type { Part } from '../bfs/part.js';
 import type { Resumed, Search, Tally } from '../bfs/search.js';
-import { LEVEL_SHIFT, STATE_MASK } from '../space/layout.js';
+import { copyWithTag } from '../space/layout.js';
 
 export interface HandOver extends Resumed, Tally {
   /** With their tags. Where levels are kept, in their order. */
@@ -14,8 +14,8 @@ export function handOver({ part, levels, findings }: Search): HandOver {
   const states = new Uint32Array(new SharedArrayBuffer(part.stored * words * 4));
   let to = 0;
   part.forEachKept((keys, at, tag) => {
-    for (let word = 0; word < words; word++) states[to++] = keys[at + word]!;
-    states[to - 1] = (states[to - 1]! & STATE_MASK) | (tag << LEVEL_SHIFT);
+    copyWithTag(keys, at, states, to, words, tag);
+    to += words;
   });
   return {
     states,
