@@ -608,15 +608,15 @@ describe('several violations in one trace', () => {
   });
 
   it('reports at most `maxErrors` violations, including the first', () => {
-    const satisfyingEntry = (maxErrors: number): number[] =>
+    const reportedLines = (maxErrors: number): number[] =>
       check(toTrace([header(ALL_KINDS), ...[...eventTexts, 'a3 accepted 1 x'].map(eventOf)]), {
         maxErrors,
       })
         .findings.filter(({ rule }) => rule === 'promise-kept')
         .map(({ line }) => line);
-    expect(satisfyingEntry(3)).toEqual([10, 11, 12]);
-    expect(satisfyingEntry(1)).toContain(10);
-    expect(satisfyingEntry(1)).not.toContain(12);
+    expect(reportedLines(3)).toEqual([10, 11, 12]);
+    expect(reportedLines(1)).toContain(10);
+    expect(reportedLines(1)).not.toContain(12);
   });
 
   it('omits violations that follow from an earlier one', () => {

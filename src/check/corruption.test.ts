@@ -206,7 +206,7 @@ describe('corrupted files', () => {
     async (encoding, { skip }) => {
       if (encoding === 'zstd')
         skip(!hasZstdCommand, 'no program zstd; on Debian: apt-get install zstd');
-      const counts = { refused: 0, judged: 0, same: 0, otherwise: 0 };
+      const counts = { refused: 0, checked: 0, same: 0, changed: 0 };
       const initialRss = process.memoryUsage().rss;
       const property = fc.asyncProperty(
         fc.nat(corpus.length - 1),
@@ -222,7 +222,7 @@ describe('corrupted files', () => {
             counts.refused++;
           }
           for (const trace of traces) {
-            counts.judged++;
+            counts.checked++;
             const verdict = verdictOf(trace);
             const isSame = stored.meaning.includes(contentOf(trace));
             if (isSame) expect(verdict).toBe(stored.verdict);
@@ -231,7 +231,7 @@ describe('corrupted files', () => {
                 lines: trace.events.map(({ event }) => JSON.stringify(event)),
                 explained: trace.header.profile === 'synod' ? hasExplanation(trace) : undefined,
               }).not.toMatchObject({ explained: false });
-            counts[isSame ? 'same' : 'otherwise']++;
+            counts[isSame ? 'same' : 'changed']++;
           }
           expect(performance.now() - startTime).toBeLessThan(MAX_SECONDS_PER_FILE * 1000);
         },
@@ -241,7 +241,7 @@ describe('corrupted files', () => {
       expect(counts.refused).toBeGreaterThan(numRuns / 2);
       expect((process.memoryUsage().rss - initialRss) / 2 ** 20).toBeLessThan(MAX_MEMORY_GROWTH_MB);
       if (encoding === 'plain')
-        expect(Math.min(counts.same, counts.otherwise)).toBeGreaterThan(numRuns / 100);
+        expect(Math.min(counts.same, counts.changed)).toBeGreaterThan(numRuns / 100);
     },
   );
 });

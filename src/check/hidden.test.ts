@@ -39,9 +39,9 @@ const MAX_EVENTS = 12;
  * Returns the number of traces for the test mode. Brute force takes from 0.1 s to several seconds
  * per trace.
  */
-const traceCount = (fastCount: number, slowCount: number, allEvents: number): number =>
+const traceCount = (fastCount: number, slowCount: number, exhaustiveCount: number): number =>
   process.env.PAXCHECK_SLOW === 'all'
-    ? allEvents
+    ? exhaustiveCount
     : process.env.PAXCHECK_SLOW
       ? slowCount
       : fastCount;
@@ -139,8 +139,8 @@ interface HiddenRun {
   readonly choices: readonly number[];
   readonly hidden: readonly string[];
   /** The hidden kinds of which some events are logged anyway. */
-  readonly partly: readonly string[];
-  readonly drops: number;
+  readonly partlyLogged: readonly string[];
+  readonly dropMask: number;
   readonly order: TraceHeader['order'];
 }
 
@@ -149,19 +149,19 @@ const hiddenRunsOf = (protocols: Readonly<Record<string, Synod>>): fc.Arbitrary<
     protocol: fc.constantFrom(...Object.keys(protocols)),
     choices: fc.array(fc.nat(1000), { minLength: 4, maxLength: 30 }),
     hidden: fc.subarray(EVENT_KINDS),
-    partly: fc.subarray(EVENT_KINDS),
-    drops: fc.nat(4095),
+    partlyLogged: fc.subarray(EVENT_KINDS),
+    dropMask: fc.nat(4095),
     order: fc.constantFrom('total', 'per-node'),
   });
 
 function buildTrace(
-  { protocol, choices, hidden, partly, drops, order }: HiddenRun,
+  { protocol, choices, hidden, partlyLogged, dropMask, order }: HiddenRun,
   mutations: readonly Parameters<typeof mutate>[1][] = [],
 ): Trace {
   const [{ events: _, ...header }, ...allEvents] = chosenRun(PROTOCOLS[protocol]!, choices);
   const isLogged = ({ kind }: TraceEvent, index: number): boolean =>
     !hidden.includes(kind) ||
-    (partly.includes(kind) && ((drops >> (index % MAX_EVENTS)) & 1) === 0);
+    (partlyLogged.includes(kind) && ((dropMask >> (index % MAX_EVENTS)) & 1) === 0);
   const events = mutations.reduce<TraceEvent[]>(
     mutate,
     allEvents.filter(isLogged).slice(0, MAX_EVENTS),
@@ -204,9 +204,9 @@ const formatTrace = ({ header: { order, complete, quorums }, events }: Trace): s
 
 interface ComparisonCounts {
   explained: number;
-  not: number;
+  unexplained: number;
   unknown: number;
-  spent: number;
+  exhausted: number;
 }
 
 /**
@@ -222,7 +222,7 @@ const hasExplanationWithAllBallots = (trace: Trace, hasViolation: boolean): bool
 function compareWithBruteForce(trace: Trace, counts: ComparisonCounts): void {
   const violations = findViolations(trace);
   if (violations === undefined) {
-    counts.spent++;
+    counts.exhausted++;
     return;
   }
   // Use a third of the default budget: three in four traces that it leaves undecided stay so with
@@ -232,7 +232,7 @@ function compareWithBruteForce(trace: Trace, counts: ComparisonCounts): void {
     withOneExtraBallot === false
       ? hasExplanationWithAllBallots(trace, violations.length > 0)
       : withOneExtraBallot;
-  counts[explained === undefined ? 'unknown' : explained ? 'explained' : 'not']++;
+  counts[explained === undefined ? 'unknown' : explained ? 'explained' : 'unexplained']++;
   if (explained === true) expect(violations, formatTrace(trace)).toEqual([]);
   if (explained === false) expect(violations, formatTrace(trace)).not.toEqual([]);
 }
@@ -326,7 +326,7 @@ describe('traces with hidden event kinds, compared with brute force (up to 12 ev
   });
 
   it('reports a violation exactly if no run explains a trace with votes lost in crashes (15, 250 or 1,000 traces)', () => {
-    const counts = { explained: 0, not: 0, unknown: 0, spent: 0 };
+    const counts = { explained: 0, unexplained: 0, unknown: 0, exhausted: 0 };
     const voteLostInCrash = fc.record({
       mutationKind: fc.constant('swallow'),
       at: fc.nat(MAX_EVENTS - 1),
@@ -347,11 +347,11 @@ describe('traces with hidden event kinds, compared with brute force (up to 12 ev
     const numRuns = traceCount(15, 250, 1000);
     fc.assert(property, { numRuns });
     expect(counts.explained).toBeGreaterThan(numRuns / 2);
-    expect(counts.unknown + counts.spent).toBeLessThan(numRuns / 10);
+    expect(counts.unknown + counts.exhausted).toBeLessThan(numRuns / 10);
   }, 600_000);
 
   it('reports a violation exactly if no run explains a buggy or mutated trace (30, 500 or 2,000 traces)', () => {
-    const counts = { explained: 0, not: 0, unknown: 0, spent: 0 };
+    const counts = { explained: 0, unexplained: 0, unknown: 0, exhausted: 0 };
     const property = fc.property(
       hiddenRunsOf(PROTOCOLS),
       fc.array(mutation, { maxLength: 3 }),
@@ -362,21 +362,21 @@ describe('traces with hidden event kinds, compared with brute force (up to 12 ev
     );
     const numRuns = traceCount(30, 500, 2000);
     fc.assert(property, { numRuns });
-    expect(Math.min(counts.explained, counts.not)).toBeGreaterThan(numRuns / 20);
-    expect(counts.unknown + counts.spent).toBeLessThan(numRuns / 20);
-    expect(counts.spent).toBeLessThan(numRuns / 200);
+    expect(Math.min(counts.explained, counts.unexplained)).toBeGreaterThan(numRuns / 20);
+    expect(counts.unknown + counts.exhausted).toBeLessThan(numRuns / 20);
+    expect(counts.exhausted).toBeLessThan(numRuns / 200);
   }, 600_000);
 
   it('reports a violation exactly if no run explains 2 to 8 arbitrary events (20, 250 or 1,200 traces)', () => {
-    const counts = { explained: 0, not: 0, unknown: 0, spent: 0 };
+    const counts = { explained: 0, unexplained: 0, unknown: 0, exhausted: 0 };
     const numRuns = traceCount(20, 250, 1200);
     fc.assert(
       fc.property(arbitraryTrace, (trace) => compareWithBruteForce(trace, counts)),
       { numRuns },
     );
-    expect(Math.min(counts.explained, counts.not)).toBeGreaterThan(numRuns / 50);
-    expect(counts.unknown + counts.spent).toBeLessThan(numRuns / 10);
-    expect(counts.spent).toBeLessThan(numRuns / 200);
+    expect(Math.min(counts.explained, counts.unexplained)).toBeGreaterThan(numRuns / 50);
+    expect(counts.unknown + counts.exhausted).toBeLessThan(numRuns / 10);
+    expect(counts.exhausted).toBeLessThan(numRuns / 200);
   }, 600_000);
 });
 

@@ -59,7 +59,7 @@ const serialize = (header: TraceHeader, events: readonly TraceEvent[]): string =
 describe('the second pass over a file', () => {
   const header = logHeader('', EVENT_KINDS);
   const violatingTrace = serialize(header, [...phase1, accept(0, 'x'), accept(0, 'y')]);
-  const reference = serialize(header, [...phase1, accept(0, 'x')]);
+  const validTrace = serialize(header, [...phase1, accept(0, 'x')]);
 
   it.each([
     ['a line that is not JSON', 'nonsense\n'],
@@ -76,7 +76,7 @@ describe('the second pass over a file', () => {
   ])('checks the traces that precede %s', async (_name, malformedTail) => {
     for (const chunkBytes of [2 ** 16, 100]) {
       const results = await checkFile(
-        `${violatingTrace}${reference}${violatingTrace}${malformedTail}`,
+        `${violatingTrace}${validTrace}${violatingTrace}${malformedTail}`,
         keepChecked('log'),
         chunkBytes,
       );

@@ -98,8 +98,8 @@ export function shrink(original: Trace): Shrunk | null {
   const otherKeys = allFindings(trace, events)
     .map(findingKey)
     .filter((key) => key !== findingKey(definiteFinding));
-  const candidate = minimizeTrace({ ...trace, events }, new Set(otherKeys));
-  return candidate && { ...candidate, whole: trace.events.length };
+  const minimized = minimizeTrace({ ...trace, events }, new Set(otherKeys));
+  return minimized && { ...minimized, whole: trace.events.length };
 }
 
 /**

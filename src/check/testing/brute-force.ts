@@ -78,7 +78,7 @@ export function hasExplanation(
   if (!oneLeaderPerBallot(events) || decidedIn(events).length > 1) return false;
   const namedValues = events.flatMap(votesNamedBy);
   if (
-    namedValues.some((x) => namedValues.some((y) => x.ballot === y.ballot && x.value !== y.value))
+    namedValues.some((a) => namedValues.some((b) => a.ballot === b.ballot && a.value !== b.value))
   )
     return false;
   let isExhaustive = true;
@@ -93,8 +93,8 @@ export function hasExplanation(
 /** Checks rule S10. Leaders do not restart in these traces. */
 const oneLeaderPerBallot = (events: readonly TraceEvent[]): boolean => {
   const messages = events.filter((event) => event.kind === 'prepare' || event.kind === 'accept');
-  return messages.every((x) =>
-    messages.every((y) => toNumber(x.ballot) !== toNumber(y.ballot) || x.at === y.at),
+  return messages.every((a) =>
+    messages.every((b) => toNumber(a.ballot) !== toNumber(b.ballot) || a.at === b.at),
   );
 };
 
@@ -135,7 +135,7 @@ function* candidateBallotSets(
   extraBallots: 'one' | 'all',
 ): Generator<number[]> {
   const traceBallots = unique(events.flatMap(({ event }) => ballotsIn(event))).sort(
-    (x, y) => x - y,
+    (a, b) => a - b,
   );
   if (extraBallots === 'one') yield traceBallots.length === 0 ? [1] : traceBallots;
   const isVoteLeftOut =
@@ -180,7 +180,7 @@ function buildSearchInput({ header, events }: Trace, ballots: readonly number[])
         : nodes.map((node) =>
             relevantEvents
               .filter(({ at }) => at === node)
-              .sort((x, y) => Number(x.i) - Number(y.i)),
+              .sort((a, b) => Number(a.i) - Number(b.i)),
           ),
     ids,
     quorums: { phase1: ofSize(quorumSizes.phase1), phase2: ofSize(quorumSizes.phase2) },
@@ -229,8 +229,8 @@ function search(input: SearchInput, maxSteps: number): boolean | undefined {
  */
 function createKeyFunction(input: SearchInput): (state: SearchState) => string {
   const keyCache = new WeakMap<object, string>();
-  const cachedKey = <T extends object>(item: T, announceVotes: (item: T) => unknown): string => {
-    const key = keyCache.get(item) ?? toJson(announceVotes(item));
+  const cachedKey = <T extends object>(item: T, describe: (item: T) => unknown): string => {
+    const key = keyCache.get(item) ?? toJson(describe(item));
     keyCache.set(item, key);
     return key;
   };
@@ -393,7 +393,7 @@ function promised(
 const ballotsOf = (votes: Votes): number[] => Object.keys(votes).map(Number);
 const isReportComplete = ({ votes }: Acceptor, ballot: number, report: Report): boolean =>
   ballotsOf(votes).every(
-    (votedStates) => votedStates >= ballot || (report !== null && votedStates <= report[0]),
+    (castBallot) => castBallot >= ballot || (report !== null && castBallot <= report[0]),
   );
 
 /**
@@ -468,12 +468,12 @@ function* applyProposal(
     )
       continue;
     for (const collected of collectPromises(input, nextState, ballot, quorum))
-      if (isAllowed(value, collected.reports)) yield collected.world;
+      if (isAllowed(value, collected.reports)) yield collected.state;
   }
 }
 
 interface CollectedPromises {
-  readonly world: SearchState;
+  readonly state: SearchState;
   readonly reports: readonly Report[];
 }
 
@@ -490,29 +490,29 @@ const collectPromises = (
   quorum.reduce<CollectedPromises[]>(
     (collected, acceptorIndex) =>
       collected.flatMap((partial) => {
-        const acceptor = partial.world.acceptors[acceptorIndex]!;
+        const acceptor = partial.state.acceptors[acceptorIndex]!;
         const logged = acceptor.promises
           .filter((promise) => promise.ballot === ballot)
-          .map(({ report }) => ({ world: partial.world, reports: [...partial.reports, report] }));
+          .map(({ report }) => ({ state: partial.state, reports: [...partial.reports, report] }));
         if (!input.hides('promise')) return logged;
         const reports = [
           null,
           ...ballotsOf(acceptor.votes).map(
-            (votedStates) => [votedStates, acceptor.votes[votedStates]!] as const,
+            (castBallot) => [castBallot, acceptor.votes[castBallot]!] as const,
           ),
         ].filter((report) => isReportComplete(acceptor, ballot, report));
-        const boundState = updateAcceptor(partial.world, acceptorIndex, {
+        const boundState = updateAcceptor(partial.state, acceptorIndex, {
           promised: Math.max(acceptor.promised, ballot),
         });
         return [
           ...logged,
           ...reports.map((report) => ({
-            world: boundState,
+            state: boundState,
             reports: [...partial.reports, report],
           })),
         ];
       }),
-    [{ world: state, reports: [] }],
+    [{ state, reports: [] }],
   );
 
 /** Returns true if no vote is reported, or the value is that of the highest reported vote. */

@@ -36,8 +36,8 @@ const isAbsentOrEqual = (logged: unknown, actual: unknown): boolean =>
 function promise(state: State, node: NodeId, ballot: number, to: NodeId): State[] {
   const { promised, promises, entries } = state.nodes[node];
   if (ballot < promised || (promises[ballot]?.to ?? to) !== to) return [];
-  const sentPromise = { ...promises, [ballot]: { to, last: endOf(entries) } };
-  return [withNode(state, node, { promised: ballot, promises: sentPromise })];
+  const updatedPromises = { ...promises, [ballot]: { to, last: endOf(entries) } };
+  return [withNode(state, node, { promised: ballot, promises: updatedPromises })];
 }
 
 function isElected({ nodes }: State, leader: NodeId, ballot: number): boolean {
@@ -156,15 +156,15 @@ export class WholeLogRules implements Rules<State> {
 
   private propose(state: State, node: NodeId, ballot: number, upto: number): State[] {
     const leader = state.leaders[ballot];
-    const nodeState = state.nodes[node].entries;
-    if ((leader?.node ?? node) !== node || upto < nodeState.length) return [];
+    const ownEntries = state.nodes[node].entries;
+    if ((leader?.node ?? node) !== node || upto < ownEntries.length) return [];
     if (ballot < state.nodes[node].promised) return [];
     // A leader's first `accept` counts as its own promise.
     const elected =
       leader === undefined
         ? promise(state, node, ballot, node).filter((next) => isElected(next, node, ballot))
         : [state];
-    const entries = [...nodeState, ...Array<number>(upto - nodeState.length).fill(ballot)];
+    const entries = [...ownEntries, ...Array<number>(upto - ownEntries.length).fill(ballot)];
     return elected.map((next) => ({
       ...withNode(next, node, { entries }),
       leaders: { ...next.leaders, [ballot]: { node, entries } },

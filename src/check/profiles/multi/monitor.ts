@@ -60,19 +60,24 @@ export function createLogMonitor(
     },
     skip: (bytes, start, line) => fastPath?.skip(bytes, start, line) ?? null,
     diagnose(traceInfo) {
-      const pass = endPass(checker, spots);
-      const projector = createProjector(pass);
+      const firstPass = endPass(checker, spots);
+      const projector = createProjector(firstPass);
       const replay = (event: TraceEvent, line: number): void => projector.feed(event, line);
       const availableEvents =
-        pass.looked.length === 0
+        firstPass.looked.length === 0
           ? []
-          : (traceInfo.events ?? (pass.wrong.length === 0 ? bufferedEvents : null));
+          : (traceInfo.events ?? (firstPass.wrong.length === 0 ? bufferedEvents : null));
       for (const { event, line } of availableEvents ?? []) replay(event, line);
       return {
         ...(availableEvents === null && { replay }),
         finish: () =>
           withClockSkew(
-            analyzeLog(pass, traceInfo, { slots: projector.traces(traceInfo, spots) }, context),
+            analyzeLog(
+              firstPass,
+              traceInfo,
+              { slots: projector.traces(traceInfo, spots) },
+              context,
+            ),
             context,
           ),
       };
@@ -84,9 +89,9 @@ export function createLogMonitor(
 export function findingsOfLog(trace: Trace): Finding[] {
   const checker = new LogChecker(trace.header);
   for (const { event, line } of trace.events) checker.feed(event, line);
-  const pass = endPass(checker);
-  const projector = createProjector(pass);
-  if (pass.looked.length > 0)
+  const firstPass = endPass(checker);
+  const projector = createProjector(firstPass);
+  if (firstPass.looked.length > 0)
     for (const { event, line } of trace.events) projector.feed(event, line);
   const slotFindings = projector.traces(trace).flatMap(({ slot, trace: slotTrace, unnamed }) =>
     findingsIn(compile(slotTrace), slotTrace.events)

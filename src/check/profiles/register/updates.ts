@@ -73,7 +73,7 @@ export class Updates {
     events: readonly TraceEvent[],
     private readonly haveSameValue: (a: Ballot, b: Ballot) => boolean,
   ) {
-    this.acceptors = compiled.acceptors.map(() => ({
+    this.acceptors = compiled.acceptors.map((): AcceptorRecord => ({
       cast: new Map(),
       reports: new Map(),
       past: NO_BALLOT,

@@ -58,8 +58,10 @@ export function onPromise(checkerState: WholeBench, event: PromiseEvent): void {
     if (!isAccurate && (checkerState.wasUnresolved || !checkerState.kinds.has('accepted')))
       node.log = checkerState.logNamed(reportedEnd, node.log);
   }
-  if (ballot >= node.promised)
-    Object.assign(node, { promised: ballot, gave: { ballot, to: previousLeader ?? to } });
+  if (ballot >= node.promised) {
+    node.promised = ballot;
+    node.gave = { ballot, to: previousLeader ?? to };
+  }
   checkerState.reigns.of(ballot).promises.set(`${event.at} ${to}`, {
     node: event.at,
     to,
@@ -168,5 +170,7 @@ export function onRestart(checkerState: WholeBench, event: RestartEvent): void {
       isDefinite: promised < node.promised,
     }),
   );
-  Object.assign(node, { log, voted: cut(node.voted, inCommon(voted, recovered)), promised });
+  node.log = log;
+  node.voted = cut(node.voted, inCommon(voted, recovered));
+  node.promised = promised;
 }

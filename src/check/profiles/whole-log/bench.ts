@@ -115,8 +115,8 @@ export class WholeBench {
     describeViolation: () => ViolationDetails,
   ): boolean {
     const [rule] = Object.keys(guard) as [string];
-    const holds = allows(guard, context);
-    if (holds) {
+    const isSatisfied = allows(guard, context);
+    if (isSatisfied) {
       this.exercised[rule]! += 1;
       return true;
     }
@@ -126,7 +126,7 @@ export class WholeBench {
       ? []
       : (NEEDS[rule] ?? []).filter((kind) => !this.kinds.has(kind));
     if (missingKinds.length === 0) this.exercised[rule]! += 1;
-    const finding = {
+    const finding: WholeFinding = {
       line: this.line,
       rule,
       severity,

@@ -55,13 +55,13 @@ export class WholeChecker {
     lastLines?: ReadonlyMap<string, number>,
   ) {
     const { header, spots, options } = context;
-    const bench = (this.bench = new WholeBench(header));
+    const checkerState = (this.bench = new WholeBench(header));
     this.explorations = options.explorations ?? newExplorations();
-    this.classifier = new WholeClassifier(bench, spots, lastLines);
-    bench.isUnresolved = (finding, event, counted) =>
-      this.classifier.take(finding, { event, line: bench.line }, counted);
-    bench.isLogUnknown = (node) => this.classifier.isLogUnknown(node);
-    bench.startsAtFirstBallot = () => spots.latestSlot < 0;
+    this.classifier = new WholeClassifier(checkerState, spots, lastLines);
+    checkerState.isUnresolved = (finding, event, counted) =>
+      this.classifier.take(finding, { event, line: checkerState.line }, counted);
+    checkerState.isLogUnknown = (node) => this.classifier.isLogUnknown(node);
+    checkerState.startsAtFirstBallot = () => spots.latestSlot < 0;
   }
 
   /**
@@ -69,19 +69,19 @@ export class WholeChecker {
    * to occur.
    */
   feed(event: TraceEvent, line: number): boolean {
-    const { bench } = this;
+    const { bench: checkerState } = this;
     this.events++;
-    const mayConfirm = bench.findings.length > 0 && !bench.kinds.has(event.kind);
-    judge(bench, event, line);
+    const mayConfirm = checkerState.findings.length > 0 && !checkerState.kinds.has(event.kind);
+    judge(checkerState, event, line);
     this.classifier.after({ event, line });
     if ('upto' in event) this.longest = Math.max(this.longest, Number(event.upto));
     if (event.kind === 'restart' && event.promised !== undefined)
       this.blindRestarts.delete(event.at);
     else if (event.kind === 'restart')
-      this.blindRestarts.set(event.at, bench.node(event.at).promised);
-    const finding = bench.findings[this.followed];
+      this.blindRestarts.set(event.at, checkerState.node(event.at).promised);
+    const finding = checkerState.findings[this.followed];
     if (finding === undefined) return mayConfirm;
-    this.followed = bench.findings.length;
+    this.followed = checkerState.findings.length;
     if (
       finding.severity !== 'consensus' &&
       !this.costs.some(({ cost }) => cost.kind === 'disagreement')
@@ -110,7 +110,7 @@ export class WholeChecker {
     for (const { rule, lacks } of findings) if (lacks.length > 0) exercised[rule]! += 1;
     const tested = Object.values(exercised).some((times) => times > 0);
     const notTested = Object.keys(exercised).filter((id) => exercised[id] === 0);
-    const worst = this.costs
+    const worstImpact = this.costs
       .filter(({ finding }) => findings.includes(finding))
       .reduce<FindingImpact | undefined>(
         (worstSoFar, candidate) =>
@@ -129,7 +129,7 @@ export class WholeChecker {
           (finding) =>
             finding.line === findings[0]!.line ||
             finding === consensusViolation ||
-            finding === worst?.finding,
+            finding === worstImpact?.finding,
         )
         .map(({ lacks: _, ...finding }, index, selectedFindings) => [
           selectedFindings[index]!,
@@ -147,7 +147,9 @@ export class WholeChecker {
       notTested,
 
       impact:
-        consensusViolation === undefined ? impactOfSearch(worst?.cost.kind) : 'counterexample',
+        consensusViolation === undefined
+          ? impactOfSearch(worstImpact?.cost.kind)
+          : 'counterexample',
       unresolved: unresolved.map((entry) => ({
         ...entry,
         finding: toPublicFinding(entry.finding),
@@ -165,8 +167,8 @@ export class WholeChecker {
         .filter((entry) => entry.kinds.length > 0),
 
       unexplained: new Map(),
-      ...(worst !== undefined && {
-        whole: { finding: reportedFindings.get(worst.finding)!, cost: worst.cost },
+      ...(worstImpact !== undefined && {
+        whole: { finding: reportedFindings.get(worstImpact.finding)!, cost: worstImpact.cost },
       }),
     };
   }

@@ -178,8 +178,8 @@ export class WholeClassifier {
     return this.spots.mayExist && this.doubts().length > 0;
   }
 
-  private pass(spots: readonly BlindSpot[]): void {
-    for (const spot of spots) {
+  private pass(newBlindSpots: readonly BlindSpot[]): void {
+    for (const spot of newBlindSpots) {
       const isListed = spot.kind === 'open-start' && this.hasUnknownStart(spot.node);
       if (!isListed) this.passed.set(`${spot.kind} ${'node' in spot ? spot.node : ''}`, spot);
     }

@@ -8,6 +8,7 @@ import {
   leaderOnlyAppends,
   oneLeaderPerBallot,
 } from '../../../../model/whole-log/whole.js';
+import type { LogEnd } from '../../../../model/whole-log/whole.js';
 import { NO_BALLOT } from '../../../../model/words.js';
 import type { AcceptEvent } from '../../../trace/wire/wire.js';
 import type { Node, WholeBench } from './bench.js';
@@ -96,31 +97,7 @@ function checkFirstAccept(
     if (checkerState.startsAtFirstBallot()) checkerState.born = ballot;
     for (const id of checkerState.terms.acceptors)
       checkerState.node(id).promised = Math.max(checkerState.node(id).promised, checkerState.born);
-  } else {
-    const election = {
-      quorums: checkerState.terms.quorums.phase1,
-      adopted,
-      promised: checkerState.setOf(usablePromises.map((promise) => promise.node)),
-      notAhead: checkerState.setOf(
-        usablePromises
-          .filter((promise) => compareEnds(promise.last, adopted) <= 0)
-          .map((promise) => promise.node),
-      ),
-    };
-    if (
-      checkerState.require(leaderHasQuorum, election, event, () => ({
-        expected: 'promises of a quorum before it',
-        counted: election.promised,
-        got: description,
-      }))
-    ) {
-      checkerState.require(adoptsMostUpToDate, election, event, () => ({
-        expected: 'the most up-to-date log that was reported',
-        counted: election.notAhead,
-        got: `${description}, which goes on from another one`,
-      }));
-    }
-  }
+  } else checkElection(checkerState, event, usablePromises, adopted, description);
   const chosenBefore = reigns.chosenBelow(ballot);
   const adoptedLog =
     [ownPromise, ...usablePromises].find((promise) => compareEnds(promise.last, adopted) === 0)
@@ -141,6 +118,39 @@ function checkFirstAccept(
   checkLeaderLength(checkerState, event);
   reigns.begin(ballotState, event.at, log);
   node.voted = cut(node.voted, inCommon(...parting(node.voted, log)));
+}
+
+/** Checks that a quorum promised the leader, and that it adopted the best log they reported. */
+function checkElection(
+  checkerState: WholeBench,
+  event: AcceptEvent,
+  usablePromises: readonly Heard[],
+  adopted: LogEnd,
+  description: string,
+): void {
+  const election = {
+    quorums: checkerState.terms.quorums.phase1,
+    adopted,
+    promised: checkerState.setOf(usablePromises.map((promise) => promise.node)),
+    notAhead: checkerState.setOf(
+      usablePromises
+        .filter((promise) => compareEnds(promise.last, adopted) <= 0)
+        .map((promise) => promise.node),
+    ),
+  };
+  if (
+    checkerState.require(leaderHasQuorum, election, event, () => ({
+      expected: 'promises of a quorum before it',
+      counted: election.promised,
+      got: description,
+    }))
+  ) {
+    checkerState.require(adoptsMostUpToDate, election, event, () => ({
+      expected: 'the most up-to-date log that was reported',
+      counted: election.notAhead,
+      got: `${description}, which goes on from another one`,
+    }));
+  }
 }
 
 /**
@@ -168,7 +178,8 @@ function promisesUsableBy(
     node.gave.ballot === ballot && node.gave.to !== at && node.gave.to !== '';
   if (!checkerState.isAcceptor(at) || node.promised > ballot || hasPromisedAnother)
     return usablePromises;
-  Object.assign(node, { promised: ballot, gave: { ballot, to: at } });
+  node.promised = ballot;
+  node.gave = { ballot, to: at };
   return usablePromises.some((promise) => promise.node === at)
     ? usablePromises
     : [...usablePromises, ownPromise];
@@ -185,8 +196,8 @@ function bestKnownLog(
     ...reportedLogs,
     reigns.chosenBelow(ballotState.ballot)?.log ?? logs.empty,
     ...decidedLogs,
-  ].reduce((promise, candidate) =>
-    compareEnds(endIn(candidate, stamp), endIn(promise, stamp)) > 0 ? candidate : promise,
+  ].reduce((best, candidate) =>
+    compareEnds(endIn(candidate, stamp), endIn(best, stamp)) > 0 ? candidate : best,
   );
 }
 
@@ -197,12 +208,12 @@ export function suppose(checkerState: WholeBench, ballotState: Reign, upto: numb
     const leader = [...ballotState.promises.values()].find(({ to }) => to !== '')?.to;
     // If leaders do log their messages, this leader's are in a blind spot, and its latest votes may
     // be too.
-    const ownPromise =
+    const leaderLog =
       terms.stamp === 'entry' && !kinds.has('accept') ? nodes.get(leader ?? '')?.log : undefined;
     reigns.begin(
       ballotState,
       leader,
-      logs.ledBy(ballotState.ballot, ownPromise ?? bestKnownLog(checkerState, ballotState)),
+      logs.ledBy(ballotState.ballot, leaderLog ?? bestKnownLog(checkerState, ballotState)),
     );
   }
   if (upto > ballotState.log!.length) ballotState.log = { ...ballotState.log!, length: upto };

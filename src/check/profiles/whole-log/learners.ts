@@ -38,8 +38,7 @@ export function count(
       voters: votersOf(checkerState, ballotState, length),
       copies: 0,
     });
-  const length =
-    [...new Set(ballotState.votes.values())].sort((one, other) => other - one).find(isChosen) ?? 0;
+  const length = [...new Set(ballotState.votes.values())].sort((a, b) => b - a).find(isChosen) ?? 0;
   if (length <= ballotState.chosen) return;
   const log = reigns.choose(ballotState, length, line);
   const got = `${length} entries chosen in ${checkerState.ballot(ballotState.ballot)}`;
@@ -147,10 +146,10 @@ export function onDecided(checkerState: WholeBench, event: DecidedEvent): void {
     nodePrefix.length < upto && begins(...parting(nodePrefix, knownChosen))
       ? cut(knownChosen, upto)
       : nodePrefix;
-  const [one, other] = parting(log, knownChosen);
+  const [decidedPrefix, chosenPrefix] = parting(log, knownChosen);
   checkerState.require(
     decidedIsChosen,
-    { log: { ...one, length: upto }, chosen: other },
+    { log: { ...decidedPrefix, length: upto }, chosen: chosenPrefix },
     event,
     () => ({
       expected: 'what is chosen',

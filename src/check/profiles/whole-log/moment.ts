@@ -65,8 +65,8 @@ function isBallotActive(
  */
 function selectActiveBallots(checkerState: WholeBench, currentBallot: Ballot | undefined): Reign[] {
   const ballotStates = [...checkerState.reigns.all];
-  const leaderLogs = ballotStates.filter(({ log }) => log !== undefined);
-  const lowest = leaderLogs
+  const ledBallots = ballotStates.filter(({ log }) => log !== undefined);
+  const lowest = ledBallots
     .filter((ballotState) => isBallotActive(checkerState, ballotState))
     .reduce((minimum, { ballot }) => Math.min(minimum, ballot), Infinity);
   const chosen = checkerState.chosen.log.last.ballot;
@@ -99,7 +99,7 @@ function candidatesIn(ballotState: Reign): LeaderCandidate[] {
   );
   // The promises name no leader, so any node may use them.
   if (names.size === 0 && ballotState.log === undefined) names.add('');
-  return [...names].map((name) => ({
+  return [...names].map((name): LeaderCandidate => ({
     reign: ballotState,
     name: names.size > 1 || ballotState.log !== undefined ? name : '',
     heard: promises.filter(({ to }) => to === '' || to === name),
@@ -116,8 +116,8 @@ function simplifyLogs(logs: readonly SharedLog[]): {
   for (const [index, a] of lastSegments.entries()) {
     for (const b of lastSegments.slice(index + 1)) {
       const last = common(a, b);
-      for (const top of [a, b])
-        segments.add(last).add(top === last ? last : atDepth(top, last.depth + 1));
+      for (const topSegment of [a, b])
+        segments.add(last).add(topSegment === last ? last : atDepth(topSegment, last.depth + 1));
     }
   }
   const keptSegments = [...segments]
@@ -166,7 +166,7 @@ export function momentOf(
     ]),
   ]
     .filter((ballot) => ballot !== NO_BALLOT)
-    .sort((one, b) => one - b);
+    .sort((a, b) => a - b);
   // Odd numbers are left free for ballots that the trace does not name.
   const numberOf = (ballot: Ballot): Ballot => 2 * (allBallots.indexOf(ballot) + 1);
   const toNumberedLog = (log: SharedLog): WholeLog =>
@@ -186,7 +186,7 @@ export function momentOf(
       promises
         .filter(({ node }) => node === terms.acceptors[index])
         .slice(-1)
-        .map((one) => ({ ballot: leader, log: toNumberedLog(one.log) })),
+        .map((report) => ({ ballot: leader, log: toNumberedLog(report.log) })),
     ),
     votes: activeBallots.flatMap(({ ballot, votes }) =>
       (votes.get(terms.acceptors[index]!) ?? 0) > 0

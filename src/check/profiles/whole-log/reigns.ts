@@ -69,7 +69,8 @@ export class Reigns {
 
   /** Records a ballot's leader and initial log. `leader` is undefined if it is unknown. */
   begin(ballotState: Reign, leader: string | undefined, log: SharedLog): void {
-    Object.assign(ballotState, { log, ...(leader !== undefined && { leader }) });
+    ballotState.log = log;
+    if (leader !== undefined) ballotState.leader = leader;
     this.led.push(ballotState);
     // If this is the highest ballot, all earlier leaders are lower and need no comparison.
     if (ballotState.ballot > this.highest) ballotState.compared = this.led.length;
@@ -118,8 +119,10 @@ export class Reigns {
       const { ballot, log } = this.led[ballotState.compared]!;
       const commonPrefixLength =
         ballot > ballotState.ballot ? inCommon(...parting(unboundedLog, log!)) : Infinity;
-      if (commonPrefixLength < ballotState.room)
-        Object.assign(ballotState, { room: commonPrefixLength, narrowest: log });
+      if (commonPrefixLength < ballotState.room) {
+        ballotState.room = commonPrefixLength;
+        ballotState.narrowest = log!;
+      }
     }
     return ballotState.chosen > ballotState.room ? ballotState.narrowest : undefined;
   }

@@ -70,8 +70,8 @@ const comparisonBallot = ({ ballot, twin }: Chapter): Ballot => ballot + twin / 
  */
 export function parting(a: SharedLog, b: SharedLog): readonly [WholeLog, WholeLog] {
   const last = common(a.last, b.last);
-  const toModelLog = ({ last: top, length }: SharedLog): WholeLog => {
-    const segments = top === last ? [last] : [last, atDepth(top, last.depth + 1)];
+  const toModelLog = ({ last: lastSegment, length }: SharedLog): WholeLog => {
+    const segments = lastSegment === last ? [last] : [last, atDepth(lastSegment, last.depth + 1)];
     return {
       runs: segments
         .filter(({ depth }) => depth > 0)

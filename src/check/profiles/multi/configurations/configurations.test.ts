@@ -43,7 +43,7 @@ function generateRun({ seed, steps, slots, hidden, bug }: TestCase): {
   });
   // The checker never infers a configuration, so "hidden" `configure` events are moved to the end
   // instead of dropped.
-  const untrimmedRun = events.filter(
+  const keptEvents = events.filter(
     ({ kind }) => !hidden.includes(kind) || kind === 'configure' || random() < 0.5,
   );
   const isDeferred = ({ kind }: TraceEvent): boolean =>
@@ -54,10 +54,7 @@ function generateRun({ seed, steps, slots, hidden, bug }: TestCase): {
   );
   return {
     header,
-    events: [
-      ...untrimmedRun.filter((event) => !isDeferred(event)),
-      ...untrimmedRun.filter(isDeferred),
-    ],
+    events: [...keptEvents.filter((event) => !isDeferred(event)), ...keptEvents.filter(isDeferred)],
   };
 }
 
@@ -135,7 +132,7 @@ describe('Multi-Paxos traces with reconfiguration', () => {
   });
 
   it(`reports only slots that violate a rule under their own configuration (${RUNS} runs, with and without bugs)`, () => {
-    let violations = 0;
+    let violatingSlotCount = 0;
     fc.assert(
       fc.property(cases, (testCase) => {
         const run = generateRun({
@@ -156,17 +153,17 @@ describe('Multi-Paxos traces with reconfiguration', () => {
         );
         expect(reportedSlots.size > 0).toBe(expected.length > 0);
         for (const slot of reportedSlots) expect(expected).toContain(slot);
-        violations += expected.length;
+        violatingSlotCount += expected.length;
       }),
       { numRuns: RUNS },
     );
-    expect(violations).toBeGreaterThan(RUNS / 20);
+    expect(violatingSlotCount).toBeGreaterThan(RUNS / 20);
   });
 
   it(`gives the same result with and without the transition cache (${RUNS} runs)`, () => {
     fc.assert(
       fc.property(cases, (testCase) => {
-        const [one, other] = [true, false].map((remember) => {
+        const [cached, uncached] = [true, false].map((remember) => {
           const trace = toTrace(generateRun(testCase));
           const checker = new LogChecker(trace.header, { remember });
           for (const { event, line } of trace.events) checker.feed(event, line);
@@ -176,7 +173,7 @@ describe('Multi-Paxos traces with reconfiguration', () => {
             findings: checker.findings,
           };
         }) as [object, object];
-        expect(one).toEqual(other);
+        expect(cached).toEqual(uncached);
       }),
       { numRuns: RUNS },
     );
@@ -356,11 +353,11 @@ describe('configurations', () => {
       { members: NEW_MEMBERS, quorums: structuredClone(quorums) as ConfigureEvent['quorums'] },
       ACCEPTORS,
     );
-    const { phase1: one, phase2: phase2Quorums } = quorumsOf(rule, ACCEPTORS);
-    expect([[...one].sort((x, y) => x - y), [...phase2Quorums].sort((x, y) => x - y)]).toEqual([
-      expected,
-      expected,
-    ]);
+    const { phase1: phase1Quorums, phase2: phase2Quorums } = quorumsOf(rule, ACCEPTORS);
+    expect([
+      [...phase1Quorums].sort((x, y) => x - y),
+      [...phase2Quorums].sort((x, y) => x - y),
+    ]).toEqual([expected, expected]);
   });
 
   it('applies configurations per slot: a promise spans them, and non-members count in no quorum', () => {

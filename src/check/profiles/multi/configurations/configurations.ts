@@ -288,8 +288,8 @@ export class Configurations {
   private quorumsOf(event: ConfigureEvent): Quorums {
     const quorums = quorumsOf(ruleOf(event, this.acceptors), this.acceptors);
     const key = quorumsKey(quorums);
-    const epochRecord = this.quorums.get(key);
-    if (epochRecord !== undefined) return epochRecord;
+    const cachedQuorums = this.quorums.get(key);
+    if (cachedQuorums !== undefined) return cachedQuorums;
     this.listed += quorums.phase1.length + quorums.phase2.length;
     if (this.listed > LOG_LIMITS.quorums)
       throw new LimitError(

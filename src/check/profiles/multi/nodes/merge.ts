@@ -87,13 +87,13 @@ export class LogMerge {
     nodes: TraceHeader['nodes'],
     private readonly taker: MergeTaker,
   ) {
-    this.sources = nodes.map(({ id, roles }) => ({
+    this.sources = nodes.map(({ id, roles }): NodeCursor => ({
       node: id,
       next: 0,
       part: 0,
       speaks: roles.includes('leader') ? 2 : Number(roles.includes('acceptor')),
     }));
-    this.turns = [...this.sources].sort((a, other) => a.speaks - other.speaks);
+    this.turns = [...this.sources].sort((a, b) => a.speaks - b.speaks);
     this.byNode = new Map(this.sources.map((cursor) => [cursor.node, cursor]));
   }
 
@@ -257,19 +257,19 @@ export class LogMerge {
    */
   private force(blocked: readonly NodeCursor[]): void {
     const { cuts } = this.taker;
-    const roots = cuts === undefined ? this.roots(blocked) : blocked;
-    const safeCursor = roots.find((cursor) => this.isReady(cursor, 'safety'));
+    const rootBlockers = cuts === undefined ? this.roots(blocked) : blocked;
+    const safeCursor = rootBlockers.find((cursor) => this.isReady(cursor, 'safety'));
     if (safeCursor !== undefined) {
       this.take(safeCursor);
       return;
     }
     const lines = blocked.map((candidate) => this.numberOf(candidate, this.head(candidate)!));
-    const turn = cuts?.turnOf(lines);
-    if (turn === undefined && cuts?.relax() === true) return;
+    const dueLine = cuts?.turnOf(lines);
+    if (dueLine === undefined && cuts?.relax() === true) return;
     const cursor =
-      turn === undefined
-        ? (cuts === undefined ? roots : this.roots(blocked))[0]!
-        : blocked[lines.indexOf(turn)]!;
+      dueLine === undefined
+        ? (cuts === undefined ? rootBlockers : this.roots(blocked))[0]!
+        : blocked[lines.indexOf(dueLine)]!;
     const line = this.head(cursor)!;
     this.taker.force?.(line, cursor.part, this.isCaused(line) ? null : this.awaited(line));
     this.take(cursor);
@@ -278,13 +278,13 @@ export class LogMerge {
   /** Returns the blocked nodes that are not merely waiting for another, the likeliest cause first. */
   private roots(blocked: readonly NodeCursor[]): NodeCursor[] {
     const eventOf = (cursor: NodeCursor): TraceEvent => this.head(cursor)!.event;
-    const waitsFor = (waiting: NodeCursor, other: NodeCursor): boolean => {
-      const event = eventOf(waiting);
-      return this.parts[other.part]!.someAhead(other.node, LOOKAHEAD_EVENTS, (later) =>
-        needsEvent(event, later),
+    const waitsFor = (waitingCursor: NodeCursor, other: NodeCursor): boolean => {
+      const event = eventOf(waitingCursor);
+      return this.parts[other.part]!.someAhead(other.node, LOOKAHEAD_EVENTS, (laterEvent) =>
+        needsEvent(event, laterEvent),
       );
     };
-    const sorted = [...blocked].sort((a, other) => this.taker.compare(eventOf(a), eventOf(other)));
+    const sorted = [...blocked].sort((a, b) => this.taker.compare(eventOf(a), eventOf(b)));
     const independentCursor = sorted.find(
       (cursor) => !sorted.some((other) => other !== cursor && waitsFor(cursor, other)),
     );

@@ -73,10 +73,10 @@ function generateNodeLogs({
   }
   const fileByNode = [...byNode.keys()].map((node, index) => [node, index % files] as const);
   const parts = Array.from({ length: files }, (_, file): NodeLog => {
-    const nodeEvents = fileByNode
+    const fileEvents = fileByNode
       .filter(([, at]) => at === file)
       .flatMap(([node]) => byNode.get(node)!);
-    const text = Buffer.from(writeTrace(header, nodeEvents));
+    const text = Buffer.from(writeTrace(header, fileEvents));
     const open = async function* () {
       for (let start = 0; start < text.length; start += 500)
         yield text.subarray(start, start + 500);
@@ -131,8 +131,8 @@ function hasViolation({ header, byNode }: NodeLogSet): boolean {
     const slotEventsByNode = [...byNode].map(([node, events]): [string, PartEvent[]] => [
       node,
       events.flatMap((event, index) => {
-        const nodeEvents = eventIn(event, slot);
-        return nodeEvents === null ? [] : [{ event: nodeEvents, file: node, line: index + 2 }];
+        const projected = eventIn(event, slot);
+        return projected === null ? [] : [{ event: projected, file: node, line: index + 2 }];
       }),
     ]);
     const { trace } = linearize({

@@ -10,6 +10,7 @@ import { sameRun } from '../../../../trace/parts.js';
 import type { TracedEvent } from '../../../../trace/trace.js';
 import { readEach } from '../../../../trace/trace.js';
 import type { BallotToken, TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
+import type { SlotOrder } from './slot-orders.js';
 import { Cuts } from './slot-orders.js';
 
 import { linearizeWhole } from '../../../single-decree/whole.js';
@@ -49,12 +50,12 @@ export async function analyzeNodeLogs(
     last,
     tooEarly,
   } = await merged(parts, header, lineNumbers, blindSpots, orderConsumer);
-  const pass = endPass(checker, blindSpots);
-  const unnamedEvents = new Set<TraceEvent>();
+  const firstPass = endPass(checker, blindSpots);
+  const implicitPromises = new Set<TraceEvent>();
   const horizon =
-    blindSpots.mayExist && pass.wrong.length > 0 ? new CausalHorizon(header) : undefined;
-  const eventsInSlot = await collectSlotEvents(parts, pass.looked, header, {
-    unnamed: unnamedEvents,
+    blindSpots.mayExist && firstPass.wrong.length > 0 ? new CausalHorizon(header) : undefined;
+  const eventsInSlot = await collectSlotEvents(parts, firstPass.looked, header, {
+    unnamed: implicitPromises,
     upto: checker.upto,
     horizon,
   });
@@ -62,7 +63,7 @@ export async function analyzeNodeLogs(
     for (const part of parts) await forEachEvent(part, ({ event }) => horizon.seeMessage(event));
 
   const places: Required<Place>[] = [{ file: first.trace.file, line: first.trace.headerLine }];
-  const slots = pass.looked.map((slot): SlotTrace => {
+  const slots = firstPass.looked.map((slot): SlotTrace => {
     const slotHeader = checker.configurations.headerIn(slot);
     const { trace, unexplained } = linearizeWhole(
       {
@@ -80,7 +81,7 @@ export async function analyzeNodeLogs(
     return {
       slot,
       unnamed: new Set(
-        events.filter(({ event }) => unnamedEvents.has(event)).map(({ line }) => line),
+        events.filter(({ event }) => implicitPromises.has(event)).map(({ line }) => line),
       ),
       unexplained: new Map([...unexplained].map(([line, wait]) => [line + offset, wait])),
       trace: { ...trace, events, places },
@@ -95,12 +96,12 @@ export async function analyzeNodeLogs(
   );
   const traceInfo = { file: first.trace.file, header, headerLine: 0, warnings, places };
   const analysis = analyzeLog(
-    pass,
+    firstPass,
     traceInfo,
     { slots, horizon, tooEarly: prematureEvents },
     context,
   );
-  if (orderConsumer !== undefined && (pass.wrong.length > 0 || analysis.findings.length > 0))
+  if (orderConsumer !== undefined && (firstPass.wrong.length > 0 || analysis.findings.length > 0))
     await mergeInReportedOrder(
       parts,
       header,
@@ -129,9 +130,10 @@ function buildOrderConstraints(
     ...new Map([...orderedFindings].reverse().map((finding) => [finding.slot, finding])).values(),
   ].reverse();
   return new Cuts(
-    firstPerSlot.slice(0, MAX_CONSTRAINED_SLOTS).flatMap(({ slot, line }) => {
+    firstPerSlot.slice(0, MAX_CONSTRAINED_SLOTS).flatMap(({ slot, line }): SlotOrder[] => {
       const trace = slots.find((entry) => entry.slot === slot)?.trace;
-      const numberOf = (at: number): number => lineNumbers.ofPlace(trace!.places![at]!);
+      const numberOf = (placeIndex: number): number =>
+        lineNumbers.ofPlace(trace!.places![placeIndex]!);
       return trace === undefined
         ? []
         : [{ lines: trace.events.map((traced) => numberOf(traced.line)), wrong: numberOf(line) }];
@@ -289,6 +291,6 @@ function relocateFindings(
   disputes.splice(
     0,
     disputes.length,
-    ...disputes.map((dispute) => ({ ...dispute, finding: relocated.get(dispute.finding)! })),
+    ...disputes.map((conflict) => ({ ...conflict, finding: relocated.get(conflict.finding)! })),
   );
 }

@@ -27,7 +27,7 @@ export class Cuts {
 
   /** `slots` must be sorted by importance, highest first. */
   constructor(slots: readonly SlotOrder[]) {
-    this.cuts = slots.map(({ lines, wrong }) => {
+    this.cuts = slots.map(({ lines, wrong }): SlotConstraint => {
       const violationIndex = lines.indexOf(wrong);
       const before = new Set(lines.slice(0, violationIndex).filter((line) => line !== wrong));
       return {

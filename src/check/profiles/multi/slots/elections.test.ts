@@ -18,7 +18,7 @@ const ACCEPTORS = ['a1', 'a2', 'a3'];
  * Generates many elections, some of which propose in slot 0, with occasional invalid or missing
  * events.
  */
-function elections(seed: number, count: number): TraceEvent[] {
+function generateElections(seed: number, count: number): TraceEvent[] {
   const nextRandom = randomNumbers(seed, 0);
   const chance = (probability: number): boolean => nextRandom() / 2 ** 32 < probability;
   const votes = new Map<string, { ballot: number; value: string; slot: number }>();
@@ -38,9 +38,7 @@ function elections(seed: number, count: number): TraceEvent[] {
     if (!chance(0.15) || (promisers.length < 2 && !chance(0.1))) continue;
     const highest = promisers
       .flatMap((at) => votes.get(at) ?? [])
-      .sort(
-        (filteredResult, unfilteredResult) => unfilteredResult.ballot - filteredResult.ballot,
-      )[0];
+      .sort((a, b) => b.ballot - a.ballot)[0];
     const value = highest?.value ?? `v${ballot}`;
     events.push({ at: 'p1', kind: 'accept', ballot, slot: 0, value });
     for (const at of ACCEPTORS) {
@@ -69,7 +67,7 @@ describe('a slot that sees many elections', () => {
     let [omittedCount, violationCount] = [0, 0];
     fc.assert(
       fc.property(fc.integer(), fc.integer({ min: 5, max: 40 }), (seed, count) => {
-        const events = elections(seed, count);
+        const events = generateElections(seed, count);
         const [filtered, unfiltered] = [
           projectSlotZero(events, 0),
           projectSlotZero(events, Infinity),
@@ -108,13 +106,13 @@ describe('a slot that sees many elections', () => {
       const projector = new LogProjector(header, [0]);
       let line = 1;
       const feed = (event: object): void => projector.feed(event as TraceEvent, ++line);
-      const elections = MAX_BALLOTS.all + 1;
-      for (let ballot = 1; ballot <= elections; ballot++) {
+      const electionCount = MAX_BALLOTS.all + 1;
+      for (let ballot = 1; ballot <= electionCount; ballot++) {
         feed({ at: 'p1', kind: 'prepare', ballot });
         for (const at of ACCEPTORS) feed({ at, kind: 'promise', ballot, votes: [] });
       }
-      feed({ at: 'p1', kind: 'accept', ballot: elections, slot: 0, value: 'x' });
-      feed({ at: 'a1', kind: 'accepted', ballot: elections, slot: 0, value: 'y' });
+      feed({ at: 'p1', kind: 'accept', ballot: electionCount, slot: 0, value: 'x' });
+      feed({ at: 'a1', kind: 'accepted', ballot: electionCount, slot: 0, value: 'y' });
       const [{ trace }] = projector.traces({ file: 'run', headerLine: 1 }) as [SlotTrace];
       expect(findingsIn(compile(trace), trace.events)).toMatchObject([
         { rule: 'vote-has-proposal', line },

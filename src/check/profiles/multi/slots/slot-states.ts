@@ -194,14 +194,14 @@ export class Shapes {
    * as the slot sees it, and is called only on a cache miss.
    */
   next(
-    before: Standing,
+    slotState: Standing,
     event: TraceEvent,
     values: OwnValues,
     projectEvent: () => TraceEvent,
   ): TransitionOutcome {
     if (this.known.reader !== this) throw new Error('another log has begun');
     const ballots = this.terms.ballotsOf(event);
-    const { shape, own } = this.recalled(before, ballots);
+    const { shape, own } = this.recalled(slotState, ballots);
     const step = this.step(shape, this.keys.of(event, own.known, ballots, values.placeOf), () =>
       this.judged({ shape, own }, projectEvent(), ballots, values.all()),
     );
@@ -228,14 +228,14 @@ export class Shapes {
    * key and level.
    */
   isReady(
-    before: Standing,
+    slotState: Standing,
     event: TraceEvent,
     values: OwnValues,
     level: number,
     computeReadiness: (state: CheckState) => boolean,
   ): boolean {
     const ballots = this.terms.ballotsOf(event);
-    const restored = this.recalled(before, ballots);
+    const restored = this.recalled(slotState, ballots);
     const eventKey = this.keys.of(event, restored.own.known, ballots, values.placeOf);
     const key = typeof eventKey === 'number' ? readyKey(eventKey, level) : `${level} ${eventKey}`;
     let isReady = restored.shape.ready.get(key);
@@ -248,11 +248,11 @@ export class Shapes {
   }
 
   /** Fills in the values that an event omits, as far as the slot's state determines them. */
-  told(before: Standing, event: TraceEvent, values: OwnValues): Told {
+  told(slotState: Standing, event: TraceEvent, values: OwnValues): Told {
     if (!isUntold(event)) return { event, supposes: false };
     const { terms } = this;
     const ballots = terms.ballotsOf(event);
-    const state = this.enter(this.recalled(before, ballots), ballots, values.all());
+    const state = this.enter(this.recalled(slotState, ballots), ballots, values.all());
     return toldIn(
       {
         state,
@@ -264,15 +264,15 @@ export class Shapes {
   }
 
   /** Returns the slot's state with any archived records of `ballots` restored. */
-  private recalled(before: Standing, ballots: readonly Ballot[]): Standing {
-    const { shape, own } = before;
-    if (own.aside === null) return before;
+  private recalled(slotState: Standing, ballots: readonly Ballot[]): Standing {
+    const { shape, own } = slotState;
+    if (own.aside === null) return slotState;
     const neededRecords = ballots
       .filter((ballot) => !shape.atHand.has(numberIn(own.known, ballot)))
       .flatMap((ballot) => factsAside(own.aside, ballot) ?? []);
-    if (neededRecords.length === 0) return before;
+    if (neededRecords.length === 0) return slotState;
     const allBallots = including(own.known, neededRecords.flatMap(ballotsOfFacts));
-    const state = this.enter(before, allBallots, []);
+    const state = this.enter(slotState, allBallots, []);
     for (const record of neededRecords)
       takeBack(
         state,

@@ -104,7 +104,7 @@ export class LogProjector {
     { file, headerLine }: Pick<Trace, 'file' | 'headerLine'>,
     blindSpots?: BlindSpots,
   ): SlotTrace[] {
-    return this.slots.map(({ slot, events: slotEvents }) => {
+    return this.slots.map(({ slot, events: slotEvents }): SlotTrace => {
       const header = this.headerIn(slot);
       const electionEvents = this.elections.heardIn(slot, header, slotEvents);
       const events = [...slotEvents, ...electionEvents]

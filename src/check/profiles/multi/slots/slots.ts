@@ -159,7 +159,7 @@ export const slotBeyond = (event: TraceEvent & ReachFields, start: number): numb
 /** Returns, for each event, the lowest slot that it or any later event affects. */
 export function reachOf(events: readonly Broad[]): number[] {
   const lowestSlots: number[] = [];
-  for (let index = events.length - 1, lowest = Infinity; index >= 0; index--)
-    lowestSlots[index] = lowest = Math.min(lowest, events[index]!.from);
+  for (let index = events.length - 1, lowestSlot = Infinity; index >= 0; index--)
+    lowestSlots[index] = lowestSlot = Math.min(lowestSlot, events[index]!.from);
   return lowestSlots;
 }

@@ -6,7 +6,7 @@ import type { Trace } from '../../../../trace/trace.js';
 import type { Analysis, Impact, Unresolved } from '../../../types/analysis.js';
 import { worstImpact } from '../../../types/analysis.js';
 import type { CheckContext, TraceInfo } from '../../../types/profile.js';
-import type { CheckOptions, LogCounts } from '../../../types/result.js';
+import type { CheckOptions, Explorations, LogCounts } from '../../../types/result.js';
 import { isTested, MAX_ERRORS, newExplorations, notTestedOf } from '../../../types/result.js';
 import { hasIncomparableValues } from '../../../single-decree/comparable.js';
 import { readDecision } from '../../../single-decree/reading.js';
@@ -36,33 +36,29 @@ export interface Replayed {
 }
 
 export function analyzeLog(
-  pass: LogPass,
+  firstPass: LogPass,
   traceInfo: TraceInfo,
   secondPass: Replayed,
   { spots, options: callerOptions }: CheckContext,
 ): Analysis {
-  const { log } = pass;
+  const { log } = firstPass;
   const options = { explorations: newExplorations(), ...callerOptions };
   const trace: Trace = { ...traceInfo, events: [] };
   // Quorums that do not intersect are a violation whatever else was logged.
   const headerAnalysis = readDecision(trace, options);
-  const conflicts = log.configurations.disputes.map((conflict) => {
-    const assessed = assessConflict(conflict, trace, options);
-    if (assessed.impact === 'counterexample') options.explorations.left = 0;
-    return assessed;
-  });
+  const conflicts = assessConflicts(log.configurations.disputes, trace, options);
   if (headerAnalysis.impact === 'counterexample') options.explorations.left = 0;
   const visibility = { spots, horizon: secondPass.horizon };
   const { analyses, explanation } = analyzeSlots(
     secondPass.slots,
-    pass.searched,
+    firstPass.searched,
     visibility,
     options,
   );
 
   const assessedFindings = new Map(conflicts.map(({ disputed, finding }) => [disputed, finding]));
-  const skips = unresolvedSkips(pass, spots);
-  const skipFindings = new Set(skips.map(({ finding }) => finding));
+  const unresolvedSlotSkips = unresolvedSkips(firstPass, spots);
+  const skipFindings = new Set(unresolvedSlotSkips.map(({ finding }) => finding));
   const nodeFindings = log.findings
     .filter((finding) => !skipFindings.has(finding))
     .map((finding) => assessedFindings.get(finding) ?? finding);
@@ -72,25 +68,22 @@ export function analyzeLog(
   ]);
   const first =
     findings.find(isSerious) ?? findings.find(({ severity }) => severity === 'deviation');
-  const parts = [...conflicts, headerAnalysis, ...analyses];
-  const [consequence] = parts
+  const partialResults = [...conflicts, headerAnalysis, ...analyses];
+  const [consequence] = partialResults
     .flatMap((entry) => entry.consequence ?? [])
     .sort((a, b) => GRAVITY[b.consequence.kind] - GRAVITY[a.consequence.kind]);
-  const counts = countSlots(pass, analyses, first);
+  const counts = countSlots(firstPass, analyses, first);
   const violatesConsensus = nodeFindings.some(({ severity }) => severity === 'consensus');
-  const unresolved = [...unresolvedIn(pass, analyses), ...skips];
-  const exercised = { ...coverageWithoutExcused(pass, analyses), 'quorums-intersect': 1 };
+  const unresolved = [...unresolvedIn(firstPass, analyses), ...unresolvedSlotSkips];
+  const exercised = { ...coverageWithoutExcused(firstPass, analyses), 'quorums-intersect': 1 };
   const notTested = notTestedOf(exercised);
-  const unexplained = new Map([
-    ...analyses
-      .filter(({ slot }) => log.suspicions.has(slot))
-      .flatMap((entry) => [...entry.unexplained]),
-    ...(secondPass.tooEarly ?? []),
-  ]);
+  const unexplained = collectUnexplained(firstPass, secondPass, analyses);
   const analysis: Analysis = {
     trace,
     events: log.events,
-    impact: violatesConsensus ? 'counterexample' : worstImpact(parts.map(({ impact }) => impact)),
+    impact: violatesConsensus
+      ? 'counterexample'
+      : worstImpact(partialResults.map(({ impact }) => impact)),
     findings: selectReportedFindings(
       findings,
       first,
@@ -107,10 +100,10 @@ export function analyzeLog(
     unresolved,
     extent: { excused: countExcusedSlots(unresolved), total: log.slotCount },
     gaps: [
-      ...(first === undefined && hasNoValidOrder(pass, analyses, unexplained, spots.latestSlot)
+      ...(first === undefined && hasNoValidOrder(firstPass, analyses, unexplained, spots.latestSlot)
         ? [{ kind: 'no-valid-order' as const }]
         : []),
-      ...gapsOf(pass, secondPass, analyses, counts, first),
+      ...gapsOf(firstPass, secondPass, analyses, counts, first),
     ],
     log: counts,
     ...(explanation !== undefined && { explanation }),
@@ -126,7 +119,7 @@ export function analyzeLog(
 function selectReportedFindings(
   findings: readonly Finding[],
   first: Finding | undefined,
-  worst: Finding | undefined,
+  worstFinding: Finding | undefined,
   maxErrors: number,
 ): Finding[] {
   const seriousFindings = new Set(findings.filter(isSerious).slice(0, maxErrors));
@@ -135,7 +128,7 @@ function selectReportedFindings(
   return findings.filter(
     (finding) =>
       seriousFindings.has(finding) ||
-      finding === worst ||
+      finding === worstFinding ||
       (!isSerious(finding) && isEarly(finding)),
   );
 }
@@ -158,6 +151,19 @@ interface AssessedConflict extends Pick<Analysis, 'consequence'> {
   readonly impact: Impact;
   readonly disputed: Finding;
   readonly finding: Finding;
+}
+
+/** Assesses each conflict. One counterexample settles the verdict and ends further searches. */
+function assessConflicts(
+  conflicts: readonly Dispute[],
+  trace: Trace,
+  options: CheckOptions & { readonly explorations: Explorations },
+): AssessedConflict[] {
+  return conflicts.map((conflict) => {
+    const assessed = assessConflict(conflict, trace, options);
+    if (assessed.impact === 'counterexample') options.explorations.left = 0;
+    return assessed;
+  });
 }
 
 /**
@@ -251,15 +257,29 @@ function countExcusedSlots(unresolved: readonly Unresolved[]): number {
   return [...counts.values()].reduce((sum, count) => sum + count, 0);
 }
 
+/** Returns the events of per-node logs that no order makes valid, and what each waits for. */
+function collectUnexplained(
+  { log }: LogPass,
+  secondPass: Replayed,
+  analyses: readonly SlotAnalysis[],
+): Analysis['unexplained'] {
+  return new Map([
+    ...analyses
+      .filter(({ slot }) => log.suspicions.has(slot))
+      .flatMap((entry) => [...entry.unexplained]),
+    ...(secondPass.tooEarly ?? []),
+  ]);
+}
+
 const hasNoFinding = ({ findings, unresolved }: Analysis): boolean =>
   findings.length + unresolved.length === 0;
 
 function countSlots(
-  pass: LogPass,
+  firstPass: LogPass,
   analyses: readonly SlotAnalysis[],
   first: Finding | undefined,
 ): LogCounts {
-  const { log, alike, unexamined, searched } = pass;
+  const { log, alike, unexamined, searched } = firstPass;
   const violatingSlots = analyses.filter(({ findings }) => findings.some(isSerious));
   const equivalentCount = violatingSlots.reduce(
     (sum, { slot }) => sum + (alike.get(slot)?.length ?? 0),
@@ -303,7 +323,7 @@ function hasNoValidOrder(
 }
 
 function gapsOf(
-  pass: LogPass,
+  firstPass: LogPass,
   { slots }: Replayed,
   analyses: readonly SlotAnalysis[],
   counts: LogCounts,
@@ -311,10 +331,10 @@ function gapsOf(
 ): EvidenceGap[] {
   const gaps = analyses.flatMap((entry) => entry.gaps).slice(0, 1);
   const unexamined =
-    counts.unexplored + pass.unexamined.filter(({ isViolation }) => !isViolation).length;
+    counts.unexplored + firstPass.unexamined.filter(({ isViolation }) => !isViolation).length;
   if (unexamined > 0) gaps.push({ kind: 'unexamined-slots', count: unexamined });
   const incomparableSlot =
-    slots.find(({ trace }) => hasIncomparableValues(trace))?.slot ?? pass.uncompared[0];
+    slots.find(({ trace }) => hasIncomparableValues(trace))?.slot ?? firstPass.uncompared[0];
   if (incomparableSlot !== undefined)
     gaps.push({ kind: 'values-not-comparable', slot: incomparableSlot });
   if (counts.notJudged > 0) gaps.push({ kind: 'trimmed-slots', count: counts.notJudged });
@@ -325,7 +345,7 @@ function gapsOf(
     analyses.some(({ unresolved }) =>
       unresolved.some(({ resolution }) => resolution.excuse === undefined),
     );
-  if (pass.log.hidden.leavesOut && counts.unsearched > 0 && !isVerdictSettled)
+  if (firstPass.log.hidden.leavesOut && counts.unsearched > 0 && !isVerdictSettled)
     gaps.push({ kind: 'unsearched-slots', count: counts.unsearched });
   return gaps;
 }

@@ -53,10 +53,10 @@ function firstViolatingLines(trace: Trace, slots: readonly number[]): Map<number
   for (const { event, line } of trace.events) projector.feed(event, line);
   return new Map(
     projector.traces(trace).flatMap(({ slot, trace: slotTrace }): [number, number][] => {
-      const violationCount = findingsIn(compile(slotTrace), slotTrace.events).find(({ severity }) =>
+      const violation = findingsIn(compile(slotTrace), slotTrace.events).find(({ severity }) =>
         isOfSafety(severity),
       );
-      return violationCount === undefined ? [] : [[slot, violationCount.line]];
+      return violation === undefined ? [] : [[slot, violation.line]];
     }),
   );
 }

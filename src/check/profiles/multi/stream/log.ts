@@ -109,7 +109,7 @@ export class LogChecker {
     };
     this.reads = new Reads(this.bench, this.terms.isInOrder);
     this.configurations = new Configurations(header, this.terms.quorums);
-    const shapes = new Shapes(
+    const stateCache = new Shapes(
       this.terms,
       new StepKeys(this.terms, this.nodes, wasProposed),
       state,
@@ -119,13 +119,13 @@ export class LogChecker {
     );
     this.slots = new JudgedSlots(
       this.bench,
-      shapes,
+      stateCache,
       this.configurations,
       { begin: this.excluded.end, isSingle: this.isSingle, skips: quiet, spots },
       (slot) => this.atOnce?.begin(slot),
     );
     const { slots } = this;
-    this.atOnce = eager ? new AtOnce(this.terms, slots.pages, shapes) : undefined;
+    this.atOnce = eager ? new AtOnce(this.terms, slots.pages, stateCache) : undefined;
     this.hidden = new HiddenSlots(header, () => slots.pages.slots());
     this.floors = new Floors(
       (slot) => slots.pages.slots(slot),
@@ -263,7 +263,7 @@ export class LogChecker {
       floors,
       slots: {
         pages,
-        shapes,
+        shapes: stateCache,
         valuesOf,
         stretches: { last },
       },
@@ -272,7 +272,16 @@ export class LogChecker {
     return (
       ('slot' in event && this.isGone(event.at, Number(event.slot))) ||
       isReadyInLog(
-        { terms, upto, pages, valuesOf, floors, last, shapes, shapeOf: canonicalStateOf },
+        {
+          terms,
+          upto,
+          pages,
+          valuesOf,
+          floors,
+          last,
+          shapes: stateCache,
+          shapeOf: canonicalStateOf,
+        },
         event,
         level,
       )

@@ -106,7 +106,7 @@ export class LaterEvents {
     const startSlots = [...new Set(events.map(({ from }) => from))].sort((a, b) => a - b);
     this.owned = new RangeStartCounts(startSlots);
     this.said = new Map(
-      terms.acceptors.map((id) => [
+      terms.acceptors.map((id): [string, AcceptorSummary] => [
         id,
         { promises: new RangeStartCounts(startSlots), claims: 0, lowest: Infinity },
       ]),
