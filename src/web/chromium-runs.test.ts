@@ -36,7 +36,7 @@ interface PageSnapshot {
 }
 
 const readPage = (page: Page): Promise<PageSnapshot> =>
-  page.evaluate(() => {
+  page.evaluate((): PageSnapshot => {
     const texts = (selector: string): string[] =>
       [...document.querySelectorAll<HTMLElement>(selector)].map((element) =>
         element.innerText.replace(/\s+/g, ' ').trim(),

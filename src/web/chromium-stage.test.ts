@@ -155,7 +155,8 @@ const checkAllLessonLayouts = (page: Page, flag: string): Promise<LayoutReport> 
           checkLayout(name);
         }
       }
-      return { trouble, states };
+      const report: LayoutReport = { trouble, states };
+      return report;
     },
     [LESSON_RUNS, flag] as const,
   );

@@ -17,6 +17,7 @@ import {
   usePlaying,
   usePresenting,
 } from './browser.js';
+import type { Playing } from './views/controls.js';
 import type { Flow } from './views/flow.js';
 import { flowOf, openLesson, stateOfAddress } from './views/flow.js';
 import { Header } from './views/header.js';
@@ -78,7 +79,7 @@ export function Explorer({ given }: { readonly given: Given | null }) {
   useKeys(onKey);
   useDrop(readFiles);
   const openFilesView = <OpenView read={readFiles} />;
-  const stepControls = {
+  const stepControls: Playing = {
     forward: () => advance(flow, false, dispatch),
     isPlaying,
     play: () => setPlaying(!isPlaying),

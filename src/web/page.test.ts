@@ -17,7 +17,7 @@ import { momentAt } from './playback/focus.js';
 import { outcomeOf } from './playback/paper.js';
 import { choicesIn, possibleIn, whyText } from './run/next.js';
 import { FIRST_STATE, runOf, update } from './views/page-state.js';
-import type { PageState } from './views/page-state.js';
+import type { Command, PageState } from './views/page-state.js';
 import { randomRun } from './run/random.js';
 import type { Run } from './run/run.js';
 import { clusterAt, play } from './run/run.js';
@@ -188,7 +188,7 @@ describe('ballot table', () => {
 
 describe('status', () => {
   it('reports quorums that do not intersect as a violation in the initial state', () => {
-    const run = { config: { ...DEFAULT_CONFIG, quorums: [1, 1] as const }, acts: [] };
+    const run: Run = { config: { ...DEFAULT_CONFIG, quorums: [1, 1] }, acts: [] };
     expect(storyOf(run).brokenAtStart).toEqual(['QuorumsIntersect']);
     expect(storyOf(BLOG_POST_RUN).brokenAtStart).toEqual([]);
   });
@@ -250,7 +250,7 @@ describe('registers', () => {
     expect(noteAt(run, 9)).toBe(
       'Counted: the promises of a1, a2. They report no vote: the new value is made from v0. f(v0) is safe in ballot 2.',
     );
-    const noQuorumRun = {
+    const noQuorumRun: Run = {
       config: withinLimits({ ...run.config, ballots: 2, mutants: ['P8'] }),
       acts: 'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 prepare2 accept2x'
         .split(' ')
@@ -461,9 +461,8 @@ describe('configuration', () => {
 });
 
 describe('page state', () => {
-  const takeCommand = (text: string) => ({ kind: 'take', act: readAct(text)! }) as const;
-  const stateAfter = (...commands: Parameters<typeof update>[1][]): PageState =>
-    commands.reduce(update, FIRST_STATE);
+  const takeCommand = (text: string): Command => ({ kind: 'take', act: readAct(text)! });
+  const stateAfter = (...commands: Command[]): PageState => commands.reduce(update, FIRST_STATE);
 
   it('keeps a branch for each alternative run and can switch back to it', () => {
     const branchedState = stateAfter(

@@ -69,7 +69,7 @@ export interface StepText {
 /** Describes each step of a run. */
 export function stepsOf(protocol: Synod, run: Run, names: Names = namesOf(protocol)): StepText[] {
   let before: Cluster = run.start;
-  return run.transitions.map((transition) => {
+  return run.transitions.map((transition): StepText => {
     const news = describeOutcomes(protocol, before, transition.next, names);
     before = transition.next;
     return { text: describeStep(transition, names), news };

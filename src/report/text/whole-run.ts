@@ -27,7 +27,7 @@ export function stepsOfCost({
     length === 0
       ? 'is empty'
       : `has ${showEnd({ ballot: ballotOfEntry({ runs, length }, length), length }, names)}`;
-  return transitions.map(({ action, next }, index) => {
+  return transitions.map(({ action, next }, index): StepText => {
     const before = transitions[index - 1]?.next ?? start;
     const ballot = names.ballot(action.ballot);
     const leader = next.leaders.find((candidate) => candidate.ballot === action.ballot);

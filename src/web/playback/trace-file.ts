@@ -141,7 +141,7 @@ function selectorEntries(result: CheckResult, isOneOfMany: boolean): SelectorEnt
   const hasProblem = result.verdict !== 'conforms';
   if (!isLog(result.trace.header) || slots.length === 0)
     return [{ title: traceTitle, result, slot: undefined, isWrong: hasProblem }];
-  return slots.slice(0, MAX_SLOTS).map((slot) => ({
+  return slots.slice(0, MAX_SLOTS).map((slot): SelectorEntry => ({
     title: `slot ${slot}${violatingSlots.has(slot) ? ' (wrong)' : ''}, ${traceTitle}`,
     result,
     slot,

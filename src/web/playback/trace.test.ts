@@ -12,6 +12,7 @@ import { LESSONS } from '../lessons/lessons.js';
 import type { Origin } from '../run/origin.js';
 import { runOfCost } from '../run/origin.js';
 import { FIRST_STATE, lengthOf, runOf, update } from '../views/page-state.js';
+import type { Run } from '../run/run.js';
 import { clusterAt, play } from '../run/run.js';
 import { storyOf } from './run.js';
 import { shortestRun } from '../run/shortest.js';
@@ -393,7 +394,7 @@ describe('continuing from a trace', () => {
         first!.line,
         'disagreement',
       ]);
-      const run = { config: configFrom(originAt(trace, trace.wrongAt!)), acts: [] };
+      const run: Run = { config: configFrom(originAt(trace, trace.wrongAt!)), acts: [] };
       const search = shortestRun({ run, from: 0, goal: { kind: 'disagreement' } });
       let step = search.next();
       while (!step.done) step = search.next();
@@ -503,7 +504,7 @@ describe('export', () => {
   });
 
   it("lists an acceptor's inputs in the syntax of `drive --inputs`", async () => {
-    const run = {
+    const run: Run = {
       config: DEFAULT_CONFIG,
       acts: 'prepare1 prepare1~a1 crash~a1 prepare2 lose:prepare2~a1 prepare2~a2 accept1x'
         .split(' ')

@@ -72,7 +72,7 @@ export function traceStory(findings: CheckResult['findings'], trace: Trace): Tra
     { quorums: compiled.quorums },
   );
   const replay = new TraceReplay(compiled, initialCluster(protocol));
-  const basePlayback = {
+  const basePlayback: Omit<Story, 'clusterAt'> = {
     protocol,
     names,
     lanes,

@@ -40,10 +40,10 @@ const COMPONENTS: readonly {
 ];
 
 export function ConfigView({ config, configure }: ConfigProps) {
-  const enabledMutants = mutantsOf(config);
+  const activeMutants = mutantsOf(config);
   const ruleViolations =
-    enabledMutants.length > 0
-      ? enabledMutants.map(({ id, title }) => `${id}: ${title}`)
+    activeMutants.length > 0
+      ? activeMutants.map(({ id, title }) => `${id}: ${title}`)
       : blockedBy(quorumsIntersect, quorumsFor(config)).map(({ numbers }) => numbers);
   return (
     <details class="panel config">
@@ -66,7 +66,7 @@ export function ConfigView({ config, configure }: ConfigProps) {
             key={part}
             title={title}
             correct={correct}
-            on={enabledMutants.find((mutant) => partOf(mutant) === part)}
+            on={activeMutants.find((mutant) => partOf(mutant) === part)}
             all={catalogueOf(config).filter((mutant) => partOf(mutant) === part)}
             choose={(id) => configure(withMutant(config, part, id))}
           />

@@ -92,7 +92,7 @@ export function readLink(hash: string): Linked | null {
   const fields = new URLSearchParams(hash.replace(/^#/, ''));
   if (!fields.has('cluster') && !fields.has('run')) return null;
   const { acts, unread } = parseSteps(fields.get('run') ?? '');
-  const requestedRun = { config: parseConfig(fields), acts };
+  const requestedRun: Run = { config: parseConfig(fields), acts };
   const { stopped, steps, start } = play(requestedRun);
   const run = validPrefix(requestedRun);
   const requestedCursor = Number(fields.get('at') ?? run.acts.length);

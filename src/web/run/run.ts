@@ -54,7 +54,7 @@ export function play(run: Run): Played {
     steps.push(step);
     cluster = step.after;
   }
-  const result = { protocol, start, steps, stopped };
+  const result: Played = { protocol, start, steps, stopped };
   executionCache.set(run, result);
   return result;
 }

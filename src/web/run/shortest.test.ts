@@ -7,6 +7,7 @@ import { DEFAULT_CONFIG, protocolOf } from './config.js';
 import type { Config } from './config.js';
 import type { Goal } from './goal.js';
 import { goalText, propertiesOf } from './goal.js';
+import type { Run } from './run.js';
 import { clusterAt, play } from './run.js';
 import type { Outcome, Question } from './shortest.js';
 import { shortestRun } from './shortest.js';
@@ -26,7 +27,7 @@ const searchFor = (
   acts = '',
   overrides: Partial<Question> = {},
 ): Outcome => {
-  const run = {
+  const run: Run = {
     config: { ...DEFAULT_CONFIG, ...config },
     acts: acts === '' ? [] : acts.split(' ').map((text) => readAct(text)!),
   };
@@ -64,7 +65,7 @@ describe('searching for the shortest run', () => {
 
   it('returns a run that violates the target property in its last step', () => {
     const searchResult = searchFor({ mutants: ['A1'] }, { kind: 'disagreement' });
-    const run = {
+    const run: Run = {
       config: { ...DEFAULT_CONFIG, mutants: ['A1'] },
       acts: searchResult.kind === 'found' ? searchResult.acts.map((text) => readAct(text)!) : [],
     };

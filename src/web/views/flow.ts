@@ -61,7 +61,7 @@ export function flowOf(state: PageState): Flow {
     triedAnswer === null &&
     !breaksRule(run.config) &&
     breaksRule(runOfLesson(lessonRun).config);
-  const flow = {
+  const flow: Omit<Flow, 'next'> = {
     lessonRun,
     attempt: triedAnswer,
     isAsking: isAtQuestion,
