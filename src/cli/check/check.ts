@@ -40,7 +40,7 @@ Examples:
 
 The format is in ${shipped('spec/trace-format.md')}; the shortest useful log is a header and a line for each promise and vote.`;
 
-export const checkCommand = () =>
+const defineCheckCommand = () =>
   new Command('check')
     .description(
       'Check logs against the rules of Paxos: the first wrong line, the rule it breaks, and what that can cost.',
@@ -87,60 +87,71 @@ export const checkCommand = () =>
       'threads, over files or over the traces of one (default: all cores, one where there is little to do)',
       wholeNumber(1, MAX_THREADS),
     )
-    .addHelpText('after', EXAMPLES)
-    .action(async (files, options) => {
-      const format = options.json ? 'json' : options.format;
-      const strict = options.strict === true;
-      if (options.follow === true) {
-        for (const option of ['linearize', 'shard', 'threads', 'quiet', 'verbose'] as const)
-          if (options[option] !== undefined)
-            throw new UsageError(
-              `--follow and --${option}: what is followed is checked by one thread, and all of it is told`,
-              'leave one of them out',
-            );
-        await checkLive(files, options.map, {
-          json: format === 'json',
-          format,
-          strict,
-          width: textWidth(),
-          ...(options.maxErrors !== undefined && { maxErrors: options.maxErrors }),
-        });
-        return;
-      }
-      const shard = options.shard === undefined ? null : shardOf(options.shard);
-      const orderOutput =
-        options.linearize === undefined ? undefined : createOrderFile(options.linearize, files);
-      const run = new CheckRun(
-        {
-          format,
-          strict,
-          quiet: options.quiet === true,
-          verbose: options.verbose === true,
-          colour: wantsColour(),
-          width: textWidth(),
-          shard,
-          ...(options.maxErrors !== undefined && { maxErrors: options.maxErrors }),
-        },
-        progress(format !== 'text'),
-        orderOutput,
-      );
-      try {
-        await run.check(await sourcesFor(files, options.map), options.threads);
-        finish(run.reporter);
-        if (format === 'text') console.log(run.summary);
-        else if (format === 'json') console.log(JSON.stringify(run.summaryJson));
-        else if (shard !== null) console.error(run.summary);
-        process.exitCode = exitCode(run.tally, strict);
-        // Save the order last, so that the findings are reported even if saving fails.
-        if (run.tally.badFiles === 0) orderOutput?.save();
-        else if (orderOutput !== undefined)
-          console.error(
-            `paxcheck: ${options.linearize} is not written: not all that was given was understood`,
-          );
-      } finally {
-        orderOutput?.remove();
-      }
+    .addHelpText('after', EXAMPLES);
+
+type CheckCommandOptions = ReturnType<ReturnType<typeof defineCheckCommand>['opts']>;
+
+export const checkCommand = () =>
+  defineCheckCommand().action(async (files, options) => {
+    const format = options.json ? 'json' : options.format;
+    const strict = options.strict === true;
+    if (options.follow !== true) return checkFiles(files, options, format, strict);
+    for (const option of ['linearize', 'shard', 'threads', 'quiet', 'verbose'] as const)
+      if (options[option] !== undefined)
+        throw new UsageError(
+          `--follow and --${option}: what is followed is checked by one thread, and all of it is told`,
+          'leave one of them out',
+        );
+    return checkLive(files, options.map, {
+      json: format === 'json',
+      format,
+      strict,
+      width: textWidth(),
+      ...(options.maxErrors !== undefined && { maxErrors: options.maxErrors }),
     });
+  });
+
+/** Checks the files once, prints the report and sets the exit code. */
+async function checkFiles(
+  files: readonly string[],
+  options: CheckCommandOptions,
+  format: Format,
+  strict: boolean,
+): Promise<void> {
+  const shard = options.shard === undefined ? null : shardOf(options.shard);
+  const orderOutput =
+    options.linearize === undefined ? undefined : createOrderFile(options.linearize, files);
+  const run = new CheckRun(
+    {
+      format,
+      strict,
+      quiet: options.quiet === true,
+      verbose: options.verbose === true,
+      colour: wantsColour(),
+      width: textWidth(),
+      shard,
+      ...(options.maxErrors !== undefined && { maxErrors: options.maxErrors }),
+    },
+    progress(format !== 'text'),
+    orderOutput,
+  );
+  try {
+    await run.check(await sourcesFor(files, options.map), options.threads);
+    finish(run.reporter);
+    if (format === 'text') console.log(run.summary);
+    else if (format === 'json') console.log(JSON.stringify(run.summaryJson));
+    else if (shard !== null) console.error(run.summary);
+    process.exitCode = exitCode(run.tally, strict);
+    // Save the order last, so that the findings are reported even if saving fails.
+    if (run.tally.badFiles === 0) orderOutput?.save();
+    else if (orderOutput !== undefined)
+      console.error(
+        `paxcheck: ${options.linearize} is not written: not all that was given was understood`,
+      );
+  } finally {
+    orderOutput?.remove();
+  }
+}
 
 /**
  * Returns the sources for the paths, read through the named map, as plain traces (`none`), or by

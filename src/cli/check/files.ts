@@ -282,14 +282,14 @@ class PendingTraces {
     private readonly reporter: CheckReporter,
   ) {}
 
-  add(read: ReadTrace, content: Content): void {
-    this.waiting.push({ read, content });
+  add(firstPass: ReadTrace, content: Content): void {
+    this.waiting.push({ read: firstPass, content });
   }
 
   get areReady(): boolean {
     return (
       this.waiting.length >= MAX_PENDING_TRACES ||
-      this.waiting.every(({ read }) => read.replay === undefined)
+      this.waiting.every(({ read: firstPass }) => firstPass.replay === undefined)
     );
   }
 
@@ -298,7 +298,9 @@ class PendingTraces {
     this.waiting = [];
     try {
       await replayAll(
-        waiting.map(({ read }) => read).filter(({ about }) => !isRefused(about, task)),
+        waiting
+          .map(({ read: firstPass }) => firstPass)
+          .filter(({ about }) => !isRefused(about, task)),
         this.again,
       );
     } catch (error) {
@@ -307,12 +309,12 @@ class PendingTraces {
       yield misread(error);
       return;
     }
-    for (const { read, content } of waiting) {
-      if (isRefused(read.about, task))
-        yield { kind: 'refused', trace: { ...read.about, events: [] } };
+    for (const { read: firstPass, content } of waiting) {
+      if (isRefused(firstPass.about, task))
+        yield { kind: 'refused', trace: { ...firstPass.about, events: [] } };
       else
         yield judged(
-          await withLogLines(read.finish()),
+          await withLogLines(firstPass.finish()),
           { checker: VERSION, sha256: content.sha256 },
           this.reporter,
         );

@@ -46,7 +46,7 @@ export async function follow(
   stopSignal: AbortSignal,
 ): Promise<CheckResult[]> {
   const results: CheckResult[] = [];
-  let current: LiveTrace | undefined;
+  let currentTrace: LiveTrace | undefined;
   let endedTraces: LiveTrace[] = [];
   const openLiveTrace: Open = (context, place) => {
     const { header } = context;
@@ -60,10 +60,14 @@ export async function follow(
           hint: 'logs of single nodes are checked when all of them are there',
         },
       );
-    if (current !== undefined) {
-      if (header.id !== undefined && header.id === current.header.id)
-        throw headerAgain(file, { line: place.line, id: header.id, repeats: current.headerLine });
-      endedTraces.push(current);
+    if (currentTrace !== undefined) {
+      if (header.id !== undefined && header.id === currentTrace.header.id)
+        throw headerAgain(file, {
+          line: place.line,
+          id: header.id,
+          repeats: currentTrace.headerLine,
+        });
+      endedTraces.push(currentTrace);
     }
     const liveTrace: LiveTrace = {
       header,
@@ -73,7 +77,7 @@ export async function follow(
       isSuspect: false,
       reported: '',
     };
-    current = liveTrace;
+    currentTrace = liveTrace;
     return {
       event: (event, line) => {
         liveTrace.lastLine = line;
@@ -86,7 +90,7 @@ export async function follow(
   const reportProgress = async (): Promise<void> => {
     for (const endedTrace of endedTraces) results.push(await resultOf(file, endedTrace));
     endedTraces = [];
-    if (current !== undefined) await reportNewFindings(file, current, options);
+    if (currentTrace !== undefined) await reportNewFindings(file, currentTrace, options);
   };
   let skippedLines = 0;
   for await (const chunk of unwrapped(
@@ -99,21 +103,21 @@ export async function follow(
   reader.end();
   if (skippedLines > 0) console.error(passedOverIn(file, skippedLines));
   await reportProgress();
-  return current === undefined ? results : [...results, await resultOf(file, current)];
+  return currentTrace === undefined ? results : [...results, await resultOf(file, currentTrace)];
 }
 
 /** Reports the trace so far if its violations have changed. */
 async function reportNewFindings(
   file: string,
-  current: LiveTrace,
+  currentTrace: LiveTrace,
   options: FollowOptions,
 ): Promise<void> {
-  if (!current.isSuspect) return;
-  current.isSuspect = false;
-  const result = await resultOf(file, current);
+  if (!currentTrace.isSuspect) return;
+  currentTrace.isSuspect = false;
+  const result = await resultOf(file, currentTrace);
   const findings = result.findings.map(({ line, rule }) => `${line} ${rule}`).join();
-  if (findings === current.reported) return;
-  current.reported = findings;
+  if (findings === currentTrace.reported) return;
+  currentTrace.reported = findings;
   tell(result, options);
 }
 
@@ -129,10 +133,13 @@ async function resultOf(
   file: string,
   { header, headerLine, check, lastLine }: LiveTrace,
 ): Promise<CheckResult> {
-  const about = { file, header, headerLine, warnings: [] };
-  const pending = check.diagnose(about);
-  await replayAll([{ about, lastLine, ...pending }], () => openTrace(file).input);
-  return pending.finish();
+  const traceInfo = { file, header, headerLine, warnings: [] };
+  const pendingDiagnosis = check.diagnose(traceInfo);
+  await replayAll(
+    [{ about: traceInfo, lastLine, ...pendingDiagnosis }],
+    () => openTrace(file).input,
+  );
+  return pendingDiagnosis.finish();
 }
 
 /**

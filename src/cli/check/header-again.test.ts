@@ -33,7 +33,7 @@ async function checkText(
   text: string,
 ): Promise<{ codes: string[]; notes: string[]; code: number }> {
   const bytes = Buffer.from(text);
-  const again = async function* () {
+  const reopen = async function* () {
     yield bytes;
   };
   const codes: string[] = [];
@@ -46,7 +46,7 @@ async function checkText(
   );
   const run = new CheckRun(task, { update: () => undefined, clear: () => undefined });
   const outcomes = async function* (): AsyncGenerator<Outcome> {
-    yield* checkFile({ file: 'log.ndjson', input: again(), again }, task, run.reporter);
+    yield* checkFile({ file: 'log.ndjson', input: reopen(), again: reopen }, task, run.reporter);
   };
   await run.takeAll(outcomes());
   const notes = run.summaryJson.inputs.notes.map(({ message }) => message);

@@ -169,11 +169,11 @@ export class CheckRun {
 
   private recordJoined(source: JoinedSource): void {
     this.relocator.add(source);
-    const read = source.files.map(({ file, passedOver }, index) => ({
+    const readFiles = source.files.map(({ file, passedOver }, index) => ({
       ...toReadFileEntry(file, passedOver),
       ...(index > 0 && { continues: source.files[index - 1]!.file }),
     }));
-    this.inputs.add({ read });
+    this.inputs.add({ read: readFiles });
   }
 
   private async outcomes(
@@ -244,17 +244,17 @@ export class CheckRun {
   private takeAgain({ file, repeated }: Census): void {
     if (repeated === undefined) return;
     const place = this.relocator.place({ file, line: repeated.line });
-    const earlier = this.relocator.place({ file, line: repeated.repeats });
+    const earlierPlace = this.relocator.place({ file, line: repeated.repeats });
     const error = headerAgain(
       place.file,
-      { ...repeated, line: place.line, repeats: earlier.line },
-      earlier.file,
+      { ...repeated, line: place.line, repeats: earlierPlace.line },
+      earlierPlace.file,
     );
     if (repeated.id !== undefined) this.reportError(error);
     else if (!this.isNoted) {
       this.isNoted = true;
-      const locationPrefix = earlier.file === place.file ? 'line ' : `${earlier.file}:`;
-      const message = `the header of ${locationPrefix}${earlier.line} is repeated without an "id", so what follows is checked as a separate run`;
+      const locationPrefix = earlierPlace.file === place.file ? 'line ' : `${earlierPlace.file}:`;
+      const message = `the header of ${locationPrefix}${earlierPlace.line} is repeated without an "id", so what follows is checked as a separate run`;
       this.inputs.add({ notes: [{ ...place, message, hint: error.hint }] });
     }
   }

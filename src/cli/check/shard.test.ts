@@ -60,10 +60,10 @@ const fileSummaryOf = (outcomes: readonly Outcome[]): Outcome =>
 
 const corpus = storedTraces()
   .filter(({ file }) => file.includes('rule-'))
-  .map((stored) => Buffer.from(bytesOf(stored)).toString())
+  .map((storedTrace) => Buffer.from(bytesOf(storedTrace)).toString())
   .filter((text) => text.includes('"order":"total"'))
   .slice(0, process.env.PAXCHECK_SLOW ? 30 : 10);
-const [first, second, third] = corpus as [string, string, string];
+const [firstTrace, secondTrace, thirdTrace] = corpus as [string, string, string];
 const PER_NODE_HEADER =
   '{"format":"paxos-trace","version":"1.0","profile":"synod","nodes":[{"id":"a1","roles":["acceptor"]}],"quorums":{"kind":"majority"},"ballots":{"kind":"integer"},"order":"per-node","durable":"before-send","source":{"implementation":"by hand"},"complete":[]}\n';
 
@@ -130,18 +130,18 @@ describe('sharding', () => {
   test.each([
     [
       'an event that is none',
-      `${first}${second}{"at":"nobody","kind":"prepare","ballot":1}\n${third}`,
+      `${firstTrace}${secondTrace}{"at":"nobody","kind":"prepare","ballot":1}\n${thirdTrace}`,
     ],
-    ['a line that is no JSON', `${first}${second.slice(0, -1)}nonsense\n${third}`],
+    ['a line that is no JSON', `${firstTrace}${secondTrace.slice(0, -1)}nonsense\n${thirdTrace}`],
     [
       'a header that lacks everything',
-      `${first}${second}{"format":"paxos-trace","version":"1.0"}\n${third}`,
+      `${firstTrace}${secondTrace}{"format":"paxos-trace","version":"1.0"}\n${thirdTrace}`,
     ],
     [
       'a header that is no JSON for us',
-      `${first}${second}{"format":"paxos-trace","a":1,"a":2}\n${third}`,
+      `${firstTrace}${secondTrace}{"format":"paxos-trace","a":1,"a":2}\n${thirdTrace}`,
     ],
-    ['a cut end', `${first}${second}${third}`.slice(0, -30)],
+    ['a cut end', `${firstTrace}${secondTrace}${thirdTrace}`.slice(0, -30)],
   ])(
     'reports %s once across all shards, and still checks the traces before it',
     async (_name, text) => {
@@ -200,7 +200,7 @@ describe('sharding', () => {
 
   test('shards an input that is too large to buffer in the same way (18 MB)', async () => {
     const padding = `{"at":"a1","kind":"x-pad","pad":"${'a'.repeat(1_000_000)}"}\n`.repeat(18);
-    const text = `${first.replace(/,"events":\d+/, '')}${padding}${second}${third}`;
+    const text = `${firstTrace.replace(/,"events":\d+/, '')}${padding}${secondTrace}${thirdTrace}`;
     const shardOutcomes = await Promise.all(shardsOf(2).map((shard) => outcomesOf(text, shard)));
     const unshardedOutcomes = await outcomesOf(text, null);
     const unsharded = checkedFragments(unshardedOutcomes);

@@ -47,7 +47,7 @@ async function* checkLocally(source: Source): AsyncGenerator<Outcome> {
   else if (source.kind === 'misread') yield source;
 }
 
-async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
+async function collectAll<T>(items: AsyncIterable<T>): Promise<T[]> {
   const collected: T[] = [];
   for await (const item of items) collected.push(item);
   return collected;
@@ -76,20 +76,20 @@ describe('checking files in threads', () => {
     ];
     const expected: Outcome[] = [];
     for await (const source of sourcesAt(paths))
-      expected.push(...(await all(checkLocally(source))));
+      expected.push(...(await collectAll(checkLocally(source))));
     expect(expected.filter(({ kind }) => kind === 'misread')).toHaveLength(2);
     expect(expected.filter(({ kind }) => kind === 'judged')).toHaveLength(21);
     for (const threads of RUN_SLOW_TESTS ? [1, 3] : [2])
-      expect(await all(checkInThreads(sourcesAt(paths), task, threads, checkLocally))).toEqual(
-        expected,
-      );
+      expect(
+        await collectAll(checkInThreads(sourcesAt(paths), task, threads, checkLocally)),
+      ).toEqual(expected);
   });
 
   test.each([
     ['throws', 'throw new Error("out of luck")', 'out of luck'],
     ['ends', 'process.exit(9)', 'it ended with code 9'],
   ])('a worker that %s causes an error that names its file', async (_name, statement, reason) => {
-    const pendingOutcomes = all(
+    const pendingOutcomes = collectAll(
       checkInThreads(sourcesAt([folder]), task, 2, checkLocally, writeWorkerScript(statement)),
     );
     // The worker may not have reported earlier files yet, so the error may name one of those.
@@ -118,34 +118,37 @@ describe('checking files in threads', () => {
       [
         [
           'a line in the middle is not understood',
-          (all: string[]) => [
-            ...all.slice(0, 11),
-            all[11]!.replace('\n', `\n${TRUNCATED_LINE}`),
-            ...all.slice(12),
+          (traceTexts: string[]) => [
+            ...traceTexts.slice(0, 11),
+            traceTexts[11]!.replace('\n', `\n${TRUNCATED_LINE}`),
+            ...traceTexts.slice(12),
           ],
         ],
         [
           'a header in the middle is not understood',
-          (all: string[]) => [
-            ...all.slice(0, 10),
+          (traceTexts: string[]) => [
+            ...traceTexts.slice(0, 10),
             '{"format":"paxos-trace","version":"7.0"}\n',
-            ...all.slice(10),
+            ...traceTexts.slice(10),
           ],
         ],
-        ['its last line is cut', (all: string[]) => [all.join('').slice(0, -20)]],
-        ['all of it can be read', (all: string[]) => all],
-        ['nothing comes before the first header', (all: string[]) => [TRUNCATED_LINE, ...all]],
+        ['its last line is cut', (traceTexts: string[]) => [traceTexts.join('').slice(0, -20)]],
+        ['all of it can be read', (traceTexts: string[]) => traceTexts],
+        [
+          'nothing comes before the first header',
+          (traceTexts: string[]) => [TRUNCATED_LINE, ...traceTexts],
+        ],
         ['it is empty', () => ['']],
-      ].slice(0, RUN_SLOW_TESTS ? 6 : 1) as [string, (all: string[]) => string[]][],
+      ].slice(0, RUN_SLOW_TESTS ? 6 : 1) as [string, (traceTexts: string[]) => string[]][],
     )(
       'yields the same outcomes in the same order as one thread: %s (12 traces, 3 threads)',
       async (_, transform) => {
         const file = join(folder, 'many.txt');
         writeFileSync(file, transform(texts()).join(''));
-        const [source] = await all(sourcesAt([file]));
-        const expected = await all(checkLocally(source!));
+        const [source] = await collectAll(sourcesAt([file]));
+        const expected = await collectAll(checkLocally(source!));
         expect(expected.length).toBeGreaterThan(0);
-        expect(await all(checkShared(source as TraceSourceFile, task, 3))).toEqual(expected);
+        expect(await collectAll(checkShared(source as TraceSourceFile, task, 3))).toEqual(expected);
       },
     );
 
@@ -166,7 +169,9 @@ describe('checking files in threads', () => {
         await isShared([join(folder, 'missing')], 0),
       ]).toEqual([true, false, false, false, false]);
       expect(
-        await all((await sharedFile(sourcesAt([multiTraceFile, singleTraceFile]), 0)).sources),
+        await collectAll(
+          (await sharedFile(sourcesAt([multiTraceFile, singleTraceFile]), 0)).sources,
+        ),
       ).toHaveLength(2);
     });
   });
@@ -177,7 +182,7 @@ describe('checking files in threads', () => {
     expect((await planThreads(sourcesAt(repeatedPaths(1)), 8)).threads).toBe(1);
     expect((await planThreads(sourcesAt([folder]), 8)).threads).toBe(1);
     const { threads, sources } = await planThreads(sourcesAt(repeatedPaths(950)), 4);
-    expect([threads, (await all(sources)).length]).toEqual([4, 950]);
+    expect([threads, (await collectAll(sources)).length]).toEqual([4, 950]);
     const largeFile = join(folder, 'large.txt');
     writeFileSync(largeFile, '');
     truncateSync(largeFile, 30_000_000);

@@ -3,7 +3,6 @@
  * network, clock and clients.
  */
 import { plural } from '../../base/base.js';
-import { basename, resolve } from 'node:path';
 import { Option } from '@commander-js/extra-typings';
 import type {
   ClusterReport,
@@ -29,10 +28,10 @@ import { readText } from '../../trace/files/encoding.js';
 import { printable } from '../../trace/parse/show.js';
 import type { Driven } from './formats.js';
 import { positive, wholeNumber } from '../terminal/options.js';
-import { divertPrints } from '../terminal/print.js';
 import { saveText } from '../terminal/save-text.js';
 import { paintVerdict } from '../terminal/terminal.js';
 import { UsageError } from '../terminal/usage-error.js';
+import { prepareSubjectModule } from './subject-module.js';
 
 const { nodes, actions, proposals, crashes, kills, departures, schedules, runs, quietSteps } =
   CLUSTER_DEFAULTS;
@@ -193,10 +192,8 @@ async function driveNodeModule(
   module: string,
   options: DriveClusterOptions,
 ): Promise<ClusterReport> {
-  const path = resolve(module);
-  divertPrints();
-  if (/\.m?ts$/.test(path)) await import('../loader/register.mjs');
-  return driveClusterModule(await loadNodeModule(path), basename(path), options);
+  const { path, name } = await prepareSubjectModule(module);
+  return driveClusterModule(await loadNodeModule(path), name, options);
 }
 
 const MAX_SCHEDULE_BYTES = 64 * 2 ** 20;

@@ -2,7 +2,7 @@
  * `paxcheck learn`: learns an acceptor's state machine, compares it with the reference, and
  * model-checks a cluster of it.
  */
-import { basename, resolve } from 'node:path';
+import { basename } from 'node:path';
 import { Command } from '@commander-js/extra-typings';
 import type { DriveOptions, Learned } from '../../drive/drive.js';
 import {
@@ -23,13 +23,14 @@ import { adapterFile, finishFormat, formatNamed, printDriven, subjectReport } fr
 import { readText } from '../../trace/files/encoding.js';
 import { EXIT } from '../terminal/exit-code.js';
 import { fileName, wholeNumber } from '../terminal/options.js';
-import { divertPrints, print } from '../terminal/print.js';
+import { print } from '../terminal/print.js';
 import { progress } from '../terminal/progress.js';
 import { saveText } from '../terminal/save-text.js';
 import { examples, shipped } from '../terminal/shipped.js';
 import { paintVerdict } from '../terminal/terminal.js';
 import { SUITE_OPTIONS } from './suite-options.js';
 import { UsageError } from '../terminal/usage-error.js';
+import { prepareSubjectModule } from './subject-module.js';
 
 const EXAMPLES = `
 Examples:
@@ -58,7 +59,7 @@ interface AcceptorSource {
   readonly load?: string | undefined;
 }
 
-export const learnCommand = () =>
+const defineLearnCommand = () =>
   new Command('learn')
     .description(
       "Learn an acceptor's machine, say how it differs from the reference, and explore a cluster of it.",
@@ -108,71 +109,67 @@ export const learnCommand = () =>
     .addOption(SUITE_OPTIONS.strict)
     .addOption(SUITE_OPTIONS.json)
     .addOption(SUITE_OPTIONS.format)
-    .addHelpText('after', EXAMPLES)
-    .action(async (command, options) => {
-      checkUsage(command, options, options.acceptors, options.faulty);
-      const format = options.json === true ? 'json' : options.format;
-      const outputOptions = {
-        format,
-        strict: options.strict === true,
-        file: adapterFile(command, options.load ?? options.module),
-      };
-      const progressLine = progress(format !== 'text');
-      const transcript = options.transcript === undefined ? null : transcriptTo(options.transcript);
-      try {
-        const {
-          length,
-          restartLength,
-          extraStates,
-          ballots,
-          values,
-          seed,
-          maxStates,
-          timeout,
-          startTimeout,
-          acceptors,
-          faulty,
-        } = options;
-        const { report, dot } = await learnFromSource(command, options, {
-          ...{
-            length,
-            restartLength,
-            extraStates,
-            ballots,
-            values,
-            seed,
-            maxStates,
-            acceptors,
-            faulty: faulty ?? acceptors,
-          },
-          ...{ timeout: timeout * 1000, startTimeout: startTimeout * 1000 },
-          progress: (phase) => progressLine.update(() => phase),
-          ...(transcript && { transcript: transcript.write }),
-        });
-        progressLine.clear();
-        if (options.out !== undefined)
-          saveIfLearned(options.out, report.machine && machineText(report.machine));
-        if (options.dot !== undefined) saveIfLearned(options.dot, dot);
-        const subject = subjectReport(
-          { ...report, format: 'paxcheck-drive' },
-          describeLearned(report),
-        );
-        printDriven(
-          { report, subject, text: () => describeLearned(report, { paint: paintVerdict }) },
-          outputOptions,
-        );
-        process.exitCode = exitCodeFor(report, options.strict === true);
-      } catch (error) {
-        progressLine.clear();
-        process.exitCode = reportLearnFailure(
-          error,
-          options.load ?? options.module ?? command[0] ?? '',
-          outputOptions,
-        );
-      } finally {
-        transcript?.close();
-      }
+    .addHelpText('after', EXAMPLES);
+
+type LearnCommandOptions = ReturnType<ReturnType<typeof defineLearnCommand>['opts']>;
+
+export const learnCommand = () => defineLearnCommand().action(runLearn);
+
+async function runLearn(command: readonly string[], options: LearnCommandOptions): Promise<void> {
+  checkUsage(command, options, options.acceptors, options.faulty);
+  const format = options.json === true ? 'json' : options.format;
+  const outputOptions = {
+    format,
+    strict: options.strict === true,
+    file: adapterFile(command, options.load ?? options.module),
+  };
+  const progressLine = progress(format !== 'text');
+  const transcript = options.transcript === undefined ? null : transcriptTo(options.transcript);
+  try {
+    const { report, dot } = await learnFromSource(command, options, {
+      ...toDriveOptions(options),
+      progress: (phase) => progressLine.update(() => phase),
+      ...(transcript && { transcript: transcript.write }),
     });
+    progressLine.clear();
+    if (options.out !== undefined)
+      saveIfLearned(options.out, report.machine && machineText(report.machine));
+    if (options.dot !== undefined) saveIfLearned(options.dot, dot);
+    const subject = subjectReport({ ...report, format: 'paxcheck-drive' }, describeLearned(report));
+    printDriven(
+      { report, subject, text: () => describeLearned(report, { paint: paintVerdict }) },
+      outputOptions,
+    );
+    process.exitCode = exitCodeFor(report, options.strict === true);
+  } catch (error) {
+    progressLine.clear();
+    process.exitCode = reportLearnFailure(
+      error,
+      options.load ?? options.module ?? command[0] ?? '',
+      outputOptions,
+    );
+  } finally {
+    transcript?.close();
+  }
+}
+
+function toDriveOptions(options: LearnCommandOptions): DriveOptions {
+  const { length, restartLength, extraStates, ballots, values, seed, maxStates, acceptors } =
+    options;
+  return {
+    length,
+    restartLength,
+    extraStates,
+    ballots,
+    values,
+    seed,
+    maxStates,
+    acceptors,
+    faulty: options.faulty ?? acceptors,
+    timeout: options.timeout * 1000,
+    startTimeout: options.startTimeout * 1000,
+  };
+}
 
 /**
  * Writes an output file. If no machine was learned, it prints a note and leaves any existing file
@@ -260,10 +257,8 @@ async function learnFromSource(
     });
   }
   if (module === undefined) return learnCommandLine(command, options);
-  const path = resolve(module);
-  divertPrints();
-  if (/\.m?ts$/.test(path)) await import('../loader/register.mjs');
-  return learnModule(await loadModule(path), basename(path), options);
+  const { path, name } = await prepareSubjectModule(module);
+  return learnModule(await loadModule(path), name, options);
 }
 
 const MAX_MACHINE_FILE_BYTES = 64 * 2 ** 20;

@@ -3,7 +3,6 @@
  * report.
  */
 import { plural } from '../../base/base.js';
-import { basename, resolve } from 'node:path';
 import type { RoleDriveOptions, RoleName, RoleReport } from '../../drive/drive.js';
 import {
   describeRole,
@@ -12,12 +11,13 @@ import {
   driveRoleModule,
   loadRoleModule,
 } from '../../drive/drive.js';
+import { modelProfileOf } from '../../../model/profiles.js';
 import { gravityOf, ruleNamed } from '../../../model/rules/rules.js';
 import type { SubjectFinding, SubjectReport } from '../../report/formats/subject-report.js';
 import type { Driven } from './formats.js';
 import { textOf, unsteady } from './formats.js';
-import { divertPrints } from '../terminal/print.js';
 import { paintVerdict } from '../terminal/terminal.js';
+import { prepareSubjectModule } from './subject-module.js';
 
 export const isRole = (role: string): role is RoleName => role === 'leader' || role === 'learner';
 
@@ -28,10 +28,8 @@ export async function driveRole(
   options: RoleDriveOptions,
 ): Promise<RoleReport> {
   if (module === undefined) return driveRoleCommandLine(role, command, options);
-  const path = resolve(module);
-  divertPrints();
-  if (/\.m?ts$/.test(path)) await import('../loader/register.mjs');
-  return driveRoleModule(role, await loadRoleModule(path, role), basename(path), options);
+  const { path, name } = await prepareSubjectModule(module);
+  return driveRoleModule(role, await loadRoleModule(path, role), name, options);
 }
 
 /** Prepares a leader or learner report for output in any format. */
@@ -86,7 +84,7 @@ function findingsOf({
           {
             id: consequence.property,
             gravity: 0,
-            title: `${consequence.actions} more actions to a ${profile === 'register' ? 'lost update' : 'disagreement'} (${consequence.cluster})`,
+            title: `${consequence.actions} more actions to a ${modelProfileOf({ profile: profile ?? 'synod' }).allowsUpdates ? 'lost update' : 'disagreement'} (${consequence.cluster})`,
             lines: consequence.run,
             facts: [['because', consequence.because]],
           },

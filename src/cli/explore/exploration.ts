@@ -9,8 +9,7 @@ import {
   propertyNamed,
 } from '../../../model/properties/invariants.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
-import { logMutantNamed } from '../../../model/mutants/log-mutants.js';
-import { mutantNamed } from '../../../model/mutants/mutants.js';
+import { modelProfileOf } from '../../../model/profiles.js';
 import type { Property } from '../../../model/properties/properties.js';
 import type { Recipe, Relative } from '../../engine/recipe.js';
 import { mutantsOf, protocolOf } from '../../engine/recipe.js';
@@ -24,40 +23,21 @@ import { count, plural } from '../../base/base.js';
 import { MAX_THREADS, quorumsFor } from '../terminal/options.js';
 import { progress } from '../terminal/progress.js';
 import { UsageError } from '../terminal/usage-error.js';
+import { PROTOCOL_NAMES, protocolRowOf } from './protocols.js';
 
-/** The protocols that the main model checker supports. */
-export const PROTOCOLS = ['synod', 'register', 'multi', 'reconfiguration', 'fast'] as const;
-export const PROTOCOLS_TEXT =
-  'synod: one decision; multi: a log (Multi-Paxos); reconfiguration: a log that decides about its members; fast: clients propose in ballot 1 (Fast Paxos); register: a value that changes';
-
-/** The phrase that names each protocol in error messages. */
-const PROTOCOL_PHRASES = {
-  synod: 'of one decision',
-  register: 'of registers',
-  multi: 'of logs',
-  reconfiguration: 'of logs that decide about their members',
-  fast: 'of fast ballots',
-} as const;
-
-const findMutant = (protocol: Relative | undefined, id: string): Mutant | undefined =>
-  protocol === undefined
-    ? mutantNamed(id)
-    : protocol === 'multi'
-      ? logMutantNamed(id)
-      : mutantsOf(protocol).find((candidate) => candidate.id === id);
-
+/** Returns the protocol's mutant with this ID. Throws UsageError with a suggestion if there is none. */
 export function mutantFor(id: string, protocol?: Relative): Mutant {
-  const mutant = findMutant(protocol, id);
+  const mutant = protocolRowOf(protocol).findMutant(id);
   if (mutant !== undefined) return mutant;
   const protocolMutants = mutantsOf(protocol);
   const caseInsensitiveMatch = protocolMutants.find(
     (candidate) => candidate.id.toLowerCase() === id.toLowerCase(),
   );
-  const existsInOtherProtocol = (
-    [undefined, 'register', 'multi', 'reconfiguration', 'fast'] as const
-  ).some((otherProtocol) => findMutant(otherProtocol, id) !== undefined);
+  const existsInOtherProtocol = PROTOCOL_NAMES.some(
+    (name) => protocolRowOf(name).findMutant(id) !== undefined,
+  );
   throw new UsageError(
-    `there is no mutant ${id}${existsInOtherProtocol ? ` ${PROTOCOL_PHRASES[protocol ?? 'synod']}` : ''}`,
+    `there is no mutant ${id}${existsInOtherProtocol ? ` ${protocolRowOf(protocol).phrase}` : ''}`,
     caseInsensitiveMatch
       ? `did you mean ${caseInsensitiveMatch.id}?`
       : `one of ${protocolMutants.map((candidate) => candidate.id).join(' ')}; "paxcheck mutants${protocol === undefined ? '' : ` -p ${protocol}`}" says what they are`,
@@ -65,9 +45,8 @@ export function mutantFor(id: string, protocol?: Relative): Mutant {
 }
 
 function propertiesFor(names: readonly string[], protocol?: Relative): readonly Property[] {
-  const protocolProperties = propertiesOf(
-    protocol === undefined ? {} : { profile: protocol === 'reconfiguration' ? 'multi' : protocol },
-  );
+  const { profile } = protocolRowOf(protocol);
+  const protocolProperties = propertiesOf({ profile });
   if (names.length === 0) return protocolProperties;
   return names.map((name) => {
     const property = propertyNamed(name);
@@ -77,8 +56,8 @@ function propertiesFor(names: readonly string[], protocol?: Relative): readonly 
       (protocol !== undefined || REGISTER_PROPERTIES.includes(property));
     if (property === undefined || isOfOtherProtocol)
       throw new UsageError(
-        `there is no invariant ${name}${isOfOtherProtocol ? ` ${PROTOCOL_PHRASES[protocol ?? 'synod']}` : ''}`,
-        `${isOfOtherProtocol && protocol !== 'register' ? 'it is one of registers: --protocol register; here ' : ''}one of ${protocolProperties.map((candidate) => candidate.name).join(', ')}`,
+        `there is no invariant ${name}${isOfOtherProtocol ? ` ${protocolRowOf(protocol).phrase}` : ''}`,
+        `${isOfOtherProtocol && !modelProfileOf({ profile }).hasDerivedValues ? 'it is one of registers: --protocol register; here ' : ''}one of ${protocolProperties.map((candidate) => candidate.name).join(', ')}`,
       );
     return property;
   });
@@ -140,22 +119,22 @@ const defaultMemoryBytes = (): number =>
   Math.floor(Math.min(totalmem(), process.constrainedMemory() || Infinity) * 0.75);
 
 function formatProgress(
-  { states, length, queue, done, bytes: memory }: Progress,
-  milliseconds: number,
+  { states, length, queue, done, bytes: usedBytes }: Progress,
+  elapsedMs: number,
 ): string {
-  const rate = Math.round((states / Math.max(1, milliseconds)) * 1000);
+  const statesPerSecond = Math.round((states / Math.max(1, elapsedMs)) * 1000);
   const extentText =
     done === undefined
       ? `runs of ${plural(length ?? 0, 'action')}, ${count(queue ?? 0)} to expand`
-      : `${Math.floor(done * 100)}% of all there can be${formatTimeLeft(done, milliseconds)}`;
-  return `${count(states)} states, ${count(rate)}/s, ${extentText}, ${Math.round(memory / 2 ** 20)} MB`;
+      : `${Math.floor(done * 100)}% of all there can be${formatTimeLeft(done, elapsedMs)}`;
+  return `${count(states)} states, ${count(statesPerSecond)}/s, ${extentText}, ${Math.round(usedBytes / 2 ** 20)} MB`;
 }
 
 /** Formats an estimate of the remaining time, once at least 2% of the work is done. */
-const formatTimeLeft = (fractionDone: number, milliseconds: number): string =>
+const formatTimeLeft = (fractionDone: number, elapsedMs: number): string =>
   fractionDone < 0.02
     ? ''
-    : `, about ${count(Math.ceil((milliseconds / fractionDone - milliseconds) / 1000))} s left`;
+    : `, about ${count(Math.ceil((elapsedMs / fractionDone - elapsedMs) / 1000))} s left`;
 
 /**
  * Installs signal handlers. The first Ctrl-C stops the search with partial results, and a second

@@ -2,25 +2,17 @@
  * `paxcheck explore`: model-checks every run of a small cluster.
  *
  * The other commands about the model are in live.ts, mutants.ts, prove.ts and explain.ts.
- * exploration.ts converts their options for the engine, and option-conflicts.ts rejects invalid
- * combinations.
+ * protocols.ts describes each protocol, exploration.ts converts the options for the engine, and
+ * option-conflicts.ts rejects invalid combinations.
  */
 import { accessSync, constants, existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { Command, Option } from '@commander-js/extra-typings';
 import type { Mutant } from '../../../model/mutants/mutant.js';
-import { BALLOTS_OF_FAST_MUTANTS, FAST_MUTANTS } from '../../../model/mutants/fast-mutants.js';
-import { BALLOTS_OF_LOG_MUTANTS, logMutantNamed } from '../../../model/mutants/log-mutants.js';
-import {
-  BOUNDS_OF_RECONFIGURATION,
-  RECONFIGURATION_MUTANTS,
-} from '../../../model/mutants/reconfiguration-mutants.js';
-import { ballotsFor } from '../../../model/mutants/register-mutants.js';
-import { smallestBounds } from '../../../model/mutants/known-lengths.js';
+import { modelProfileOf } from '../../../model/profiles.js';
 import type { PropertyResult } from '../../engine/engine.js';
-import type { Relative } from '../../engine/recipe.js';
+import type { Recipe } from '../../engine/recipe.js';
 import { protocolOf } from '../../engine/recipe.js';
-import { NOT_REDUCIBLE } from '../../engine/space/reduce.js';
 import type { ExploreReport } from '../../report/explore/explore.js';
 import { exploreJson, violationId, violationOf } from '../../report/explore/explore.js';
 import { describeExploration } from '../../report/explore/explore-text.js';
@@ -29,15 +21,17 @@ import { describeWalk, walkJson, walkViolationOf } from '../../report/explore/wa
 import { traceOfExplored } from '../../trace/from-explored.js';
 import { writeTrace } from '../../trace/write.js';
 import { exitCodeOf } from '../terminal/exit-code.js';
-import {
-  PROTOCOLS,
-  PROTOCOLS_TEXT,
-  exploreAsAsked,
-  mutantFor,
-  recipeFor,
-  walkAtRandom,
-} from './exploration.js';
+import { exploreAsAsked, mutantFor, recipeFor, walkAtRandom } from './exploration.js';
 import { exploreExecution, isExecutionMutant } from './execution.js';
+import {
+  EXECUTION_OPTIONS,
+  MAX_EXHAUSTIVE_SLOTS,
+  WHOLE_LOG_OPTIONS,
+  rejectConflictingOptions,
+  rejectOptionsExcept,
+} from './option-conflicts.js';
+import type { ProtocolName } from './protocols.js';
+import { PROTOCOL_NAMES, PROTOCOLS_HELP, impliedProtocol, protocolRowOf } from './protocols.js';
 import { saveRun } from './save-run.js';
 import {
   MAX_THREADS,
@@ -74,11 +68,7 @@ Examples:
 
 Counts and depth are as TLC counts them. --symmetry full merges states that differ only in the names of acceptors or values.`;
 
-const DEFAULT_ACCEPTORS = 3;
-const DEFAULT_BALLOTS = 3;
 const DEFAULT_SLOTS = 2;
-/** The most slots that an exhaustive search can finish. */
-const MAX_EXHAUSTIVE_SLOTS = 4;
 
 const defineExploreCommand = () =>
   new Command('explore')
@@ -86,9 +76,9 @@ const defineExploreCommand = () =>
     .addOption(
       new Option(
         '-p, --protocol <name>',
-        `${PROTOCOLS_TEXT}, as in lightweight transactions; whole-log: logs that are adopted as a whole (Raft); execution: nodes that execute a log, and take snapshots`,
+        `${PROTOCOLS_HELP}, as in lightweight transactions; whole-log: logs that are adopted as a whole (Raft); execution: nodes that execute a log, and take snapshots`,
       )
-        .choices([...PROTOCOLS, 'whole-log', 'execution'] as const)
+        .choices([...PROTOCOL_NAMES, 'whole-log', 'execution'] as const)
         .default('synod' as const),
     )
     .option('--slots <n>', 'of a log (default: 2)', wholeNumber(1, 9))
@@ -211,79 +201,82 @@ export const exploreCommand = () =>
         exploreExecution(otherOptions);
         return;
       }
-      const options = { ...otherOptions, protocol: requestedProtocol };
-      rejectConflictingOptions(options);
-      const protocol = protocolFor(options);
-      const mutant = options.mutant === undefined ? undefined : mutantFor(options.mutant, protocol);
-      const ballots = options.ballots ?? defaultBallots(protocol, mutant);
-      const acceptors =
-        options.acceptors ??
-        (protocol === 'reconfiguration' ? BOUNDS_OF_RECONFIGURATION.acceptors : DEFAULT_ACCEPTORS);
-      const slots =
-        protocol === 'multi' || protocol === 'reconfiguration'
-          ? (options.slots ?? Math.max(DEFAULT_SLOTS, (options.window ?? 0) + 1))
-          : undefined;
-      const recipe = recipeFor({
-        ...options,
-        protocol,
-        acceptors,
-        slots,
-        mutant: mutant?.id,
-        ballots,
-        values: protocol === 'register' ? ballots : (options.values ?? 2),
-      });
-      const requestedInvariants = options.invariant.length > 0 ? options.invariant : undefined;
-      if (options.random !== undefined) {
-        await reportRandomWalks(
-          walkAtRandom(recipe, mutant, { ...options, random: options.random }),
-          requestedInvariants,
-          options,
-        );
-        return;
-      }
-      if (options.graph !== undefined)
-        (await import('./graph-file.js')).saveGraph(
-          protocolOf(recipe),
-          options.symmetry,
-          options.graph,
-          mutant?.id,
-        );
-      const report = await exploreAsAsked(recipe, mutant, options);
-      if (options.trace !== undefined)
-        saveRun(
-          serializeCounterexample(report, violationOf(report.exploration, requestedInvariants)),
-          options.trace,
-        );
-      console.log(
-        options.json
-          ? JSON.stringify(exploreJson(report, requestedInvariants))
-          : describeExploration(report, {
-              paint: paintVerdict,
-              ...(requestedInvariants && { wanted: requestedInvariants }),
-            }).join('\n'),
-      );
-      process.exitCode = exitCodeOf(report.exploration.verdict, options.strict);
-      if (options.open === true)
-        await showInPage(
-          serializeCounterexample(report, violationOf(report.exploration, requestedInvariants)),
-        );
+      await explorePaxos({ ...otherOptions, protocol: requestedProtocol });
     },
   );
+
+/** The parsed options for a protocol that the main model checker supports. */
+type PaxosOptions = Omit<
+  ReturnType<ReturnType<typeof defineExploreCommand>['opts']>,
+  'protocol' | 'entries' | 'stamp'
+> & { readonly protocol: ProtocolName };
+
+/** Resolves the protocol and the mutant, and fills in their default bounds. */
+function resolveModel(options: PaxosOptions): { recipe: Recipe; mutant: Mutant | undefined } {
+  const protocol = impliedProtocol(options);
+  const { profile, defaultAcceptors, defaultBallots } = protocolRowOf(protocol);
+  const { hasSlots, hasDerivedValues } = modelProfileOf({ profile });
+  const mutant = options.mutant === undefined ? undefined : mutantFor(options.mutant, protocol);
+  const ballots = options.ballots ?? defaultBallots(mutant);
+  const recipe = recipeFor({
+    ...options,
+    protocol,
+    acceptors: options.acceptors ?? defaultAcceptors,
+    slots: hasSlots
+      ? (options.slots ?? Math.max(DEFAULT_SLOTS, (options.window ?? 0) + 1))
+      : undefined,
+    mutant: mutant?.id,
+    ballots,
+    values: hasDerivedValues ? ballots : (options.values ?? 2),
+  });
+  return { recipe, mutant };
+}
+
+/** Runs the exhaustive search or the random walks, prints the report and sets the exit code. */
+async function explorePaxos(options: PaxosOptions): Promise<void> {
+  rejectConflictingOptions(options);
+  const { recipe, mutant } = resolveModel(options);
+  const requestedInvariants = options.invariant.length > 0 ? options.invariant : undefined;
+  if (options.random !== undefined) {
+    await reportRandomWalks(
+      walkAtRandom(recipe, mutant, { ...options, random: options.random }),
+      requestedInvariants,
+      options,
+    );
+    return;
+  }
+  if (options.graph !== undefined)
+    (await import('./graph-file.js')).saveGraph(
+      protocolOf(recipe),
+      options.symmetry,
+      options.graph,
+      mutant?.id,
+    );
+  const report = await exploreAsAsked(recipe, mutant, options);
+  if (options.trace !== undefined)
+    saveRun(
+      serializeCounterexample(report, violationOf(report.exploration, requestedInvariants)),
+      options.trace,
+    );
+  console.log(
+    options.json
+      ? JSON.stringify(exploreJson(report, requestedInvariants))
+      : describeExploration(report, {
+          paint: paintVerdict,
+          ...(requestedInvariants && { wanted: requestedInvariants }),
+        }).join('\n'),
+  );
+  process.exitCode = exitCodeOf(report.exploration.verdict, options.strict);
+  if (options.open === true)
+    await showInPage(
+      serializeCounterexample(report, violationOf(report.exploration, requestedInvariants)),
+    );
+}
 
 async function reportRandomWalks(
   report: WalkReport,
   requestedInvariants: readonly string[] | undefined,
-  {
-    trace,
-    json,
-    strict,
-    open,
-  }: {
-    trace?: string | undefined;
-    json?: true | undefined;
-    strict?: true | undefined;
-    open?: true | undefined;
-  },
+  { trace, json, strict, open }: PaxosOptions,
 ): Promise<void> {
   const violation = walkViolationOf(report.result, requestedInvariants);
   if (trace !== undefined) saveRun(serializeCounterexample(report, violation), trace);
@@ -301,200 +294,6 @@ async function reportRandomWalks(
 
 const showInPage = async (trace: string | undefined): Promise<void> =>
   (await import('../terminal/stage.js')).openRun('run.ndjson', trace);
-
-const isReconfigurationMutant = (mutant?: string): boolean =>
-  RECONFIGURATION_MUTANTS.some(({ id }) => id === mutant);
-
-/**
- * Returns the protocol to explore. `--slots`, or a mutant of another protocol, implies that
- * protocol.
- */
-const protocolFor = ({
-  protocol,
-  slots,
-  mutant,
-}: {
-  readonly protocol: 'synod' | Relative;
-  readonly slots?: number | undefined;
-  readonly mutant?: string | undefined;
-}): Relative | undefined =>
-  protocol !== 'synod'
-    ? protocol
-    : isReconfigurationMutant(mutant)
-      ? 'reconfiguration'
-      : slots !== undefined || logMutantNamed(mutant ?? '') !== undefined
-        ? 'multi'
-        : FAST_MUTANTS.some(({ id }) => id === mutant)
-          ? 'fast'
-          : undefined;
-
-/** Returns the default number of ballots, which is enough to expose the mutant's bug. */
-function defaultBallots(protocol: Relative | undefined, mutant: Mutant | undefined): number {
-  if (protocol === 'reconfiguration') return BOUNDS_OF_RECONFIGURATION.ballots;
-  if (mutant === undefined) return DEFAULT_BALLOTS;
-  if (protocol === 'multi') return BALLOTS_OF_LOG_MUTANTS;
-  if (protocol === 'fast') return BALLOTS_OF_FAST_MUTANTS;
-  return protocol === 'register'
-    ? ballotsFor(mutant)
-    : Math.max(DEFAULT_BALLOTS, smallestBounds(mutant.id)?.ballots ?? 0);
-}
-
-interface CombinedOptions {
-  protocol: 'synod' | Relative;
-  mutant?: string | undefined;
-  quorums: string;
-  open?: true | undefined;
-  slots?: number | undefined;
-  window?: number | undefined;
-  values?: number | undefined;
-  random?: number | undefined;
-  depth?: number | undefined;
-  seed?: number | undefined;
-  graph?: string | undefined;
-  trace?: string | undefined;
-  checkpoint?: string | undefined;
-  checkpointSeconds?: number | undefined;
-  resume?: true | undefined;
-  threads?: number | undefined;
-  reduce?: true | undefined;
-  maxStates?: number | undefined;
-  invariant: readonly string[];
-}
-
-const flagOf = (name: string): string =>
-  `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
-
-/**
- * Throws UsageError for options that would have no effect, or would make the result weaker than it
- * appears.
- */
-function rejectConflictingOptions(options: CombinedOptions): void {
-  const requireOption = (
-    names: readonly (keyof CombinedOptions)[],
-    requiredOption: keyof CombinedOptions,
-    hint: string,
-  ): void => {
-    const givenOption = names.find((name) => options[name] !== undefined);
-    if (givenOption !== undefined && options[requiredOption] === undefined)
-      throw new UsageError(`${flagOf(givenOption)} needs ${flagOf(requiredOption)}`, hint);
-  };
-  requireOption(
-    ['resume', 'checkpointSeconds'],
-    'checkpoint',
-    'name the folder that the search is saved in: --checkpoint <dir>',
-  );
-  requireOption(
-    ['depth', 'seed'],
-    'random',
-    'it is for random runs: --random <n>; a search is limited by --max-states, --max-seconds or --memory',
-  );
-  if (options.protocol === 'register' && options.values !== undefined)
-    throw new UsageError(
-      '--values has no meaning for a register',
-      'leave it out: each ballot makes a value of its own from an earlier one',
-    );
-  if (options.protocol === 'register' && options.slots !== undefined)
-    throw new UsageError(
-      '--slots has no meaning for a register',
-      'leave it out, or explore a log: --protocol multi',
-    );
-  if ((options.slots ?? 0) > MAX_EXHAUSTIVE_SLOTS)
-    requireOption(
-      ['slots'],
-      'random',
-      `no search of more than ${MAX_EXHAUSTIVE_SLOTS} slots comes to an end; take random runs: --random 100`,
-    );
-  const protocol = protocolFor(options);
-  if (protocol !== 'reconfiguration' && options.window !== undefined)
-    throw new UsageError(
-      '--window is for logs that decide about their members',
-      'leave it out, or explore these: --protocol reconfiguration',
-    );
-  if (protocol === 'fast' && (options.slots ?? 1) > 1)
-    throw new UsageError(
-      '--slots has no meaning for fast ballots, which are explored for one decision',
-      'leave it out, or explore a log: --protocol multi',
-    );
-  if (protocol === 'fast' && options.open === true)
-    throw new UsageError(
-      '--open: the page has no ballots in which clients propose',
-      'leave it out: the report shows the run, and --trace writes it as a log',
-    );
-  if (protocol === 'fast' && options.quorums !== 'majority')
-    throw new UsageError(
-      '--quorums has no meaning for fast ballots',
-      'leave it out: they need larger quorums than the others, and have the smallest that are safe',
-    );
-  if (protocol === 'reconfiguration' && options.quorums !== 'majority')
-    throw new UsageError(
-      '--quorums has no meaning where members change',
-      'leave it out: they are majorities of the members',
-    );
-  const ignoredByRandom = (
-    ['graph', 'checkpoint', 'threads', 'reduce', 'maxStates'] as const
-  ).filter((name) => options[name] !== undefined);
-  if (options.random !== undefined && ignoredByRandom.length > 0)
-    throw new UsageError(
-      `--random does not go together with ${ignoredByRandom.map(flagOf).join(', ')}`,
-      'random runs are taken one after the other and keep no states; leave out one or the other',
-    );
-  if (
-    options.graph !== undefined &&
-    options.trace !== undefined &&
-    resolve(options.graph) === resolve(options.trace)
-  )
-    throw new UsageError('--graph and --trace name the same file', 'give each a file of its own');
-  const unreducibleInvariant = options.invariant.find((name) => NOT_REDUCIBLE.has(name));
-  if (options.reduce && unreducibleInvariant !== undefined)
-    throw new UsageError(
-      `${unreducibleInvariant} cannot be checked with --reduce`,
-      'leave out --reduce, or that invariant',
-    );
-}
-
-const WHOLE_LOG_OPTIONS: ReadonlySet<string> = new Set([
-  'entries',
-  'stamp',
-  'acceptors',
-  'ballots',
-  'mutant',
-  'maxStates',
-  'trace',
-  'json',
-  'strict',
-]);
-const EXECUTION_OPTIONS: ReadonlySet<string> = new Set([
-  'acceptors',
-  'slots',
-  'mutant',
-  'maxStates',
-  'json',
-  'strict',
-]);
-/**
- * The default values of options, as strings. An option with its default value counts as not given.
- */
-const OPTION_DEFAULTS: Readonly<Record<string, string>> = {
-  quorums: 'majority',
-  symmetry: 'full',
-  invariant: '',
-};
-
-function rejectOptionsExcept(
-  allowedOptions: ReadonlySet<string>,
-  options: object,
-  protocolDescription: string,
-): void {
-  const unsupportedOption = Object.entries(options).find(
-    ([name, value]) =>
-      !allowedOptions.has(name) && value !== undefined && String(value) !== OPTION_DEFAULTS[name],
-  );
-  if (unsupportedOption !== undefined)
-    throw new UsageError(
-      `${flagOf(unsupportedOption[0])} has no meaning for ${protocolDescription}`,
-      `leave it out; there are ${[...allowedOptions].map(flagOf).join(', ')}`,
-    );
-}
 
 /**
  * Checks the `--trace` path up front, so that a bad path fails before a long search instead of

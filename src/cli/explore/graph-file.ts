@@ -8,6 +8,7 @@ import { spaceOf } from '../../engine/space/space.js';
 import type { Symmetry } from '../../engine/space/symmetry.js';
 import { graphDot } from '../../report/explore/graph-dot.js';
 import { graphNdjson } from '../../report/explore/graph-ndjson.js';
+import { inChunks } from '../terminal/save-text.js';
 import { closeQuietly, placeFor } from '../terminal/target-file.js';
 import { UsageError } from '../terminal/usage-error.js';
 
@@ -38,7 +39,7 @@ export function saveGraph(
   return writeAtomically(file, (write) => {
     const graph = graphOf(spaceOf(protocol, symmetry, []), limits);
     const format = graphFormatOf(file);
-    writeInChunks(linesOf(graph, format, mutantId), write);
+    for (const chunk of inChunks(linesOf(graph, format, mutantId))) write(chunk);
     return { format, states: graph.states.length, edges: graph.edges.length };
   });
 }
@@ -48,20 +49,6 @@ const linesOf = (
   format: GraphFormat,
   mutant: string | undefined,
 ): Generator<string> => (format === 'dot' ? graphDot : graphNdjson)(graph, { mutant });
-
-const CHUNK = 1 << 20;
-
-/** A write for each line would take longer than making it. */
-function writeInChunks(lines: Iterable<string>, write: (text: string) => void): void {
-  let chunk = '';
-  for (const line of lines) {
-    chunk += line;
-    if (chunk.length < CHUNK) continue;
-    write(chunk);
-    chunk = '';
-  }
-  write(chunk);
-}
 
 /**
  * Calls `fill` with a write function, and replaces the file with the written text when `fill`

@@ -4,17 +4,15 @@
 import { Command, Option } from '@commander-js/extra-typings';
 import { smallestBounds } from '../../../model/mutants/known-lengths.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
-import { BALLOTS_OF_FAST_MUTANTS, FAST_MUTANTS } from '../../../model/mutants/fast-mutants.js';
-import { BALLOTS_OF_LOG_MUTANTS } from '../../../model/mutants/log-mutants.js';
-import { BOUNDS_OF_RECONFIGURATION } from '../../../model/mutants/reconfiguration-mutants.js';
-import { ballotsFor } from '../../../model/mutants/register-mutants.js';
 import type { Exploration } from '../../engine/engine.js';
 import { explore } from '../../engine/engine.js';
 import { violationOf } from '../../report/explore/explore.js';
 import { EXIT } from '../terminal/exit-code.js';
 import type { Relative } from '../../engine/recipe.js';
 import { mutantsOf, protocolOf } from '../../engine/recipe.js';
-import { PROTOCOLS, PROTOCOLS_TEXT, mutantFor } from './exploration.js';
+import { mutantFor } from './exploration.js';
+import type { ModelBounds } from './protocols.js';
+import { PROTOCOL_NAMES, PROTOCOLS_HELP, protocolRowOf, toEngineProtocol } from './protocols.js';
 import { progress } from '../terminal/progress.js';
 import { paintVerdict } from '../terminal/terminal.js';
 
@@ -35,28 +33,12 @@ implementations do, and must not be called unsafe. Exit code 1 if one is not jud
 interface MutantRow {
   readonly mutant: Mutant;
   readonly protocol: Relative | undefined;
-  readonly bounds: { acceptors: number; ballots: number; slots?: number; values?: number };
+  readonly bounds: ModelBounds;
   readonly exploration: Exploration | undefined;
 }
 
-const boundsFor = (mutant: Mutant, protocol: Relative | undefined): MutantRow['bounds'] => {
-  if (protocol === 'register') return { acceptors: 3, ballots: ballotsFor(mutant) };
-  const fastMutant = FAST_MUTANTS.find(({ id }) => id === mutant.id);
-  if (fastMutant !== undefined)
-    return { acceptors: fastMutant.acceptors, ballots: BALLOTS_OF_FAST_MUTANTS, values: 2 };
-  if (protocol === 'reconfiguration') return { ...BOUNDS_OF_RECONFIGURATION, slots: 2, values: 2 };
-  if (protocol === 'multi')
-    return { acceptors: 3, ballots: BALLOTS_OF_LOG_MUTANTS, slots: 2, values: 2 };
-  const { acceptors, ballots, values } = smallestBounds(mutant.id) ?? {
-    acceptors: 3,
-    ballots: 3,
-    values: 2,
-  };
-  return { acceptors, ballots, values };
-};
-
 function exploreMutant(mutant: Mutant, protocol: Relative | undefined): MutantRow {
-  const bounds = boundsFor(mutant, protocol);
+  const bounds = protocolRowOf(protocol).mutantBounds(mutant);
   const recipe = {
     mutant: mutant.id,
     values: 0,
@@ -125,15 +107,15 @@ export const mutantsCommand = () =>
     )
     .argument('[ids...]', 'only these')
     .addOption(
-      new Option('-p, --protocol <name>', PROTOCOLS_TEXT)
-        .choices(PROTOCOLS)
+      new Option('-p, --protocol <name>', PROTOCOLS_HELP)
+        .choices(PROTOCOL_NAMES)
         .default('synod' as const),
     )
     .option('--run', 'explore them')
     .option('--json', 'one JSON object on stdout')
     .addHelpText('after', EXAMPLES)
     .action((ids, options) => {
-      const protocol = options.protocol === 'synod' ? undefined : options.protocol;
+      const protocol = toEngineProtocol(options.protocol);
       const mutants =
         ids.length > 0 ? ids.map((id) => mutantFor(id, protocol)) : mutantsOf(protocol);
       const progressLine = progress(options.json);
@@ -141,7 +123,12 @@ export const mutantsCommand = () =>
         progressLine.update(() => `${index + 1} of ${mutants.length}: ${mutant.id}`);
         const row = options.run
           ? exploreMutant(mutant, protocol)
-          : { mutant, protocol, bounds: boundsFor(mutant, protocol), exploration: undefined };
+          : {
+              mutant,
+              protocol,
+              bounds: protocolRowOf(protocol).mutantBounds(mutant),
+              exploration: undefined,
+            };
         if (options.run && !options.json) {
           progressLine.clear();
           console.log(formatRow(row));

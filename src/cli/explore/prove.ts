@@ -6,6 +6,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command, Option } from '@commander-js/extra-typings';
 import type { Mutant } from '../../../model/mutants/mutant.js';
+import { modelProfileOf } from '../../../model/profiles.js';
 import { mutantsOf } from '../../engine/recipe.js';
 import { obligationsOf, smtOf, sortNamesFor } from '../../prove/obligations.js';
 import type { QuorumRule } from '../../prove/system/invariant.js';
@@ -19,6 +20,7 @@ import { SolverMissing, z3Solver } from '../../prove/formula/z3-node.js';
 import { describeProof, proofJson } from '../../report/explore/prove-report.js';
 import { EXIT } from '../terminal/exit-code.js';
 import { mutantFor } from './exploration.js';
+import { toEngineProtocol } from './protocols.js';
 import { positive } from '../terminal/options.js';
 import { progress } from '../terminal/progress.js';
 import { saveText } from '../terminal/save-text.js';
@@ -84,8 +86,11 @@ export const proveCommand = () =>
           '--mutants goes together with neither --mutant nor --smt2',
           'leave out one or the other',
         );
-      const protocol = options.protocol === 'synod' ? undefined : options.protocol;
-      if (protocol === 'multi' && (options.mutant !== undefined || options.mutants))
+      const protocol = toEngineProtocol(options.protocol);
+      if (
+        modelProfileOf({ profile: options.protocol }).hasSlots &&
+        (options.mutant !== undefined || options.mutants)
+      )
         throw new UsageError(
           'what mutants of a log change crosses slots, and is not in the formulas',
           'paxcheck mutants -p multi --run explores them',
@@ -101,11 +106,11 @@ export const proveCommand = () =>
       if (options.smt2 !== undefined) writeObligations(system, rule, options.smt2);
       const solver = await tryLoadSolver();
       if (solver === null) return;
-      const milliseconds = (options.maxSeconds ?? 20) * 1000;
+      const timeoutMs = (options.maxSeconds ?? 20) * 1000;
       try {
         process.exitCode = options.mutants
-          ? await proveAll(solver, protocol, options.quorums, milliseconds, options.json)
-          : await proveOne(solver, system, rule, milliseconds, options.json);
+          ? await proveAll(solver, protocol, options.quorums, timeoutMs, options.json)
+          : await proveOne(solver, system, rule, timeoutMs, options.json);
       } finally {
         solver.close();
       }
@@ -114,12 +119,19 @@ export const proveCommand = () =>
 /** The protocol to prove; undefined means single-decree Paxos. */
 type ProvedProtocol = System['profile'];
 
+const SYSTEM_BUILDERS: Readonly<
+  Record<
+    NonNullable<ProvedProtocol> | 'synod',
+    (mutantId: string | undefined, rule: QuorumRule) => System
+  >
+> = {
+  synod: systemNamed,
+  multi: (_mutantId, rule) => logSystem(rule),
+  register: registerNamed,
+};
+
 const systemFor = (protocol: ProvedProtocol, id: string | undefined, rule: QuorumRule): System =>
-  protocol === undefined
-    ? systemNamed(id, rule)
-    : protocol === 'multi'
-      ? logSystem(rule)
-      : registerNamed(id, rule);
+  SYSTEM_BUILDERS[protocol ?? 'synod'](id, rule);
 
 /**
  * Loads Z3. If it is not installed, prints an error, sets the "nothing tested" exit code and
@@ -140,12 +152,12 @@ async function proveOne(
   solver: Solver,
   system: System,
   rule: QuorumRule,
-  milliseconds: number,
+  timeoutMs: number,
   json: true | undefined,
 ): Promise<number> {
   const progressLine = progress(json);
   const proof = await prove(system, rule, solver, {
-    milliseconds,
+    milliseconds: timeoutMs,
     onJudged: ({ obligation }, done, total) =>
       progressLine.update(() => `${done} of ${total}: ${obligation.id}`),
   });
@@ -170,7 +182,7 @@ async function proveAll(
   solver: Solver,
   protocol: ProvedProtocol,
   quorums: QuorumRule | undefined,
-  milliseconds: number,
+  timeoutMs: number,
   json: true | undefined,
 ): Promise<number> {
   const progressLine = progress(json);
@@ -181,7 +193,7 @@ async function proveAll(
     progressLine.update(() => `${proofs.length + 1} of ${mutants.length}: ${mutant.id}`);
     const rule = ruleFor(mutant.id, quorums);
     const proof = await prove(systemFor(protocol, mutant.id, rule), rule, cachingSolver, {
-      milliseconds,
+      milliseconds: timeoutMs,
       counterexamples: json ? Infinity : 1,
     });
     proofs.push({ mutant, proof });

@@ -124,15 +124,17 @@ export async function startIn(
   if (service === 'github')
     files.push({ path: relative('', join(root, '.github/workflows/paxcheck.yml')), text: job });
 
-  const written = files
+  const writtenPaths = files
     .filter(({ path, text }) => writeIfAbsent(path, text))
     .map(({ path }) => path);
-  const kept = files.map(({ path }) => path).filter((path) => !written.includes(path));
+  const existingPaths = files
+    .map(({ path }) => path)
+    .filter((path) => !writtenPaths.includes(path));
   return {
     language,
     what,
-    written,
-    kept,
+    written: writtenPaths,
+    kept: existingPaths,
     next: commandsFor(starter, what, dir),
     ...(service === 'gitlab' && { gitlab: job }),
     ...(job.includes(URL_PLACEHOLDER) && { missesUrl: true }),
@@ -237,9 +239,15 @@ function withLoader(line: string): string {
     : line.replace(/ node (?=\S+\.mts$)/, () => ` node --import ${quoted(register)} `);
 }
 
-function printResult({ what, written, kept, next, gitlab }: InitResult): void {
-  for (const path of written) print(`written  ${path}`);
-  for (const path of kept) print(`kept     ${path}: it was there already`);
+function printResult({
+  what,
+  written: writtenPaths,
+  kept: existingPaths,
+  next,
+  gitlab,
+}: InitResult): void {
+  for (const path of writtenPaths) print(`written  ${path}`);
+  for (const path of existingPaths) print(`kept     ${path}: it was there already`);
   if (gitlab !== undefined) print(`\nFor .gitlab-ci.yml:\n\n${gitlab.trimEnd()}`);
   print(`\nNext:\n${next.map((line) => `  ${line}`).join('\n')}`);
   print(

@@ -6,8 +6,11 @@ import type { LeftOut, Wanted } from '../../trace/files/folder.js';
 import { TRACES } from '../../trace/files/folder.js';
 
 /** Opens a file or folder like `openTraces`, and reports skipped files on standard error. */
-export const openGiven = (path: string, wanted: Wanted = TRACES): AsyncGenerator<TraceSourceFile> =>
-  openTraces(path, { wanted, leftOut: reportSkippedFiles });
+export const openGiven = (
+  path: string,
+  fileFilter: Wanted = TRACES,
+): AsyncGenerator<TraceSourceFile> =>
+  openTraces(path, { wanted: fileFilter, leftOut: reportSkippedFiles });
 
 const MAX_LISTED_FILES = 20;
 

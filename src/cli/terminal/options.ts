@@ -93,3 +93,7 @@ export function fileName(text: string): string {
   if (text === '--') throw new InvalidArgumentError('Expected the name of a file before --.');
   return text;
 }
+
+/** Returns the flag of a parsed option's property, such as `--max-states` for `maxStates`. */
+export const flagOf = (name: string): string =>
+  `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;

@@ -26,11 +26,11 @@ function wordKey(word: Word): string {
 }
 
 function getOrCreateMap<K, T, V>(
-  outer: { get: (key: K) => Map<T, V> | undefined; set: (key: K, value: Map<T, V>) => unknown },
+  outerMap: { get: (key: K) => Map<T, V> | undefined; set: (key: K, value: Map<T, V>) => unknown },
   key: K,
 ): Map<T, V> {
-  const innerMap = outer.get(key) ?? new Map<T, V>();
-  outer.set(key, innerMap);
+  const innerMap = outerMap.get(key) ?? new Map<T, V>();
+  outerMap.set(key, innerMap);
   return innerMap;
 }
 
@@ -61,10 +61,10 @@ function searchForWitness(
   firstWord: Word,
   secondWord: Word,
 ): Word | null {
-  const [first, second] = [observations.at(firstWord), observations.at(secondWord)];
-  if (first === null || second === null) return null;
+  const [firstCursor, secondCursor] = [observations.at(firstWord), observations.at(secondWord)];
+  if (firstCursor === null || secondCursor === null) return null;
   let pairs: { readonly first: Cursor; readonly second: Cursor; readonly word: Word }[] = [
-    { first, second, word: [] },
+    { first: firstCursor, second: secondCursor, word: [] },
   ];
   while (pairs.length > 0) {
     const nextPairs: typeof pairs = [];

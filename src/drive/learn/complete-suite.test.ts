@@ -28,17 +28,22 @@ function findDifference(
   const visited = new Set<string>();
   for (const { a, b, carried, word } of queue) {
     for (const index of allowedInputs) {
-      const nextCarried = alphabet.carry(carried, index);
-      if (nextCarried === null) continue;
-      const [left, right] = [
+      const nextProposals = alphabet.carry(carried, index);
+      if (nextProposals === null) continue;
+      const [firstTransition, secondTransition] = [
         firstMachine[a]!.moves.get(index)!,
         secondMachine[b]!.moves.get(index)!,
       ];
-      if (keyOf(left.answer) !== keyOf(right.answer)) return [...word, index];
-      const key = [left.to, right.to, nextCarried].join();
+      if (keyOf(firstTransition.answer) !== keyOf(secondTransition.answer)) return [...word, index];
+      const key = [firstTransition.to, secondTransition.to, nextProposals].join();
       if (visited.has(key)) continue;
       visited.add(key);
-      queue.push({ a: left.to, b: right.to, carried: nextCarried, word: [...word, index] });
+      queue.push({
+        a: firstTransition.to,
+        b: secondTransition.to,
+        carried: nextProposals,
+        word: [...word, index],
+      });
     }
   }
   return null;
@@ -202,9 +207,9 @@ describe('the complete test suite for n + k states', () => {
     const passResults = cover
       .filter((word) => word.length > 0)
       .flatMap((word) => {
-        const [from, right] = follow(reference, word)!.states.slice(-2);
+        const [from, correctTarget] = follow(reference, word)!.states.slice(-2);
         return [...reference.keys()]
-          .filter((to) => to !== right)
+          .filter((to) => to !== correctTarget)
           .map((to) => {
             const subject = mutateMachine(reference, [], []);
             const move = subject[from!]!.moves.get(word.at(-1)!)!;

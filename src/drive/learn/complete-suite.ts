@@ -102,11 +102,11 @@ function applyInput(
   { state, carried, word }: SearchNode,
   index: number,
 ): SearchNode | null {
-  const nodesWithin = alphabet.carry(carried, index);
+  const nextProposals = alphabet.carry(carried, index);
   const transition = machine[state]!.moves.get(index);
-  return nodesWithin === null || transition === undefined
+  return nextProposals === null || transition === undefined
     ? null
-    : { state: transition.to, carried: nodesWithin, word: [...word, index] };
+    : { state: transition.to, carried: nextProposals, word: [...word, index] };
 }
 
 /** Returns `start` and every search node within `maxInputs` inputs of it. */

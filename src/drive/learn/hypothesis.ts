@@ -62,28 +62,33 @@ class HypothesisBuilder {
       { state: 0, carried: NOTHING_CARRIED, word: [] },
     ];
     const visited = new Set(['0/0']);
-    for (const { state, carried, word } of queue) {
+    for (const { state, carried: proposals, word } of queue) {
       for (const index of alphabet.inputs.keys()) {
-        const nextCarried = alphabet.carry(carried, index);
-        if (nextCarried === null) continue;
+        const nextProposals = alphabet.carry(proposals, index);
+        if (nextProposals === null) continue;
         const extendedWord = [...word, index];
         const transition =
           this.states[state]!.moves.get(index) ??
-          (await this.define(state, index, extendedWord, nextCarried));
+          (await this.define(state, index, extendedWord, nextProposals));
         if (this.states.length > this.options.maxStates || this.options.isSpent()) return null;
-        const key = `${transition.to}/${nextCarried}`;
+        const key = `${transition.to}/${nextProposals}`;
         if (!visited.has(key)) {
           visited.add(key);
-          queue.push({ state: transition.to, carried: nextCarried, word: extendedWord });
+          queue.push({ state: transition.to, carried: nextProposals, word: extendedWord });
         }
       }
     }
     return this.states;
   }
 
-  private async define(state: number, index: number, word: Word, carried: Carried): Promise<Move> {
+  private async define(
+    state: number,
+    index: number,
+    word: Word,
+    proposals: Carried,
+  ): Promise<Move> {
     const answers = await this.observations.ask(word);
-    const transition = { to: await this.identify(word, carried), answer: answers.at(-1)! };
+    const transition = { to: await this.identify(word, proposals), answer: answers.at(-1)! };
     this.states[state]!.moves.set(index, transition);
     return transition;
   }
@@ -92,11 +97,11 @@ class HypothesisBuilder {
    * Returns the state that the sequence leads to, creating a new state if the sequence is apart
    * from all existing ones.
    */
-  private async identify(word: Word, carried: Carried): Promise<number> {
+  private async identify(word: Word, proposals: Carried): Promise<number> {
     const { alphabet } = this.observations;
     const mustMatchBindings = this.options.care === 'separate';
     const eligibleStates = [...this.states.keys()].filter(
-      (state) => !mustMatchBindings || alphabet.carriedBy(this.states[state]!.access) === carried,
+      (state) => !mustMatchBindings || alphabet.carriedBy(this.states[state]!.access) === proposals,
     );
     let [candidate] = await this.candidates(word, eligibleStates);
     for (
@@ -158,11 +163,11 @@ class HypothesisBuilder {
 
   /** Returns the observed suffixes that separate the state from the other states. */
   private identifiers(state: number): Word[] {
-    const words = this.states.flatMap((other, stateNumber) => {
+    const words = this.states.flatMap((otherState, stateNumber) => {
       const separatingSuffix =
         stateNumber === state
           ? null
-          : witness(this.observations, this.states[state]!.access, other.access);
+          : witness(this.observations, this.states[state]!.access, otherState.access);
       return separatingSuffix === null ? [] : [separatingSuffix];
     });
     return [...new Map(words.map((word) => [word.join(), word])).values()];

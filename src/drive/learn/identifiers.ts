@@ -31,28 +31,28 @@ function findSeparatingWord(
   firstState: StateWithBindings,
   secondState: StateWithBindings,
 ): Word | null {
-  const reachedStates = [{ a: firstState, b: secondState, word: [] as Word }];
+  const queue = [{ a: firstState, b: secondState, word: [] as Word }];
   const visited = new Set<string>();
-  for (const { a, b, word } of reachedStates) {
+  for (const { a, b, word } of queue) {
     for (const index of allowedInputs) {
       const [leftTransition, rightTransition] = [
         machine[a.state]!.moves.get(index),
         machine[b.state]!.moves.get(index),
       ];
-      const [leftCarried, rightCarried] = [
+      const [leftProposals, rightProposals] = [
         alphabet.carry(a.carried, index),
         alphabet.carry(b.carried, index),
       ];
-      if (!leftTransition || !rightTransition || leftCarried === null || rightCarried === null)
+      if (!leftTransition || !rightTransition || leftProposals === null || rightProposals === null)
         continue;
       const extendedWord = [...word, index];
       if (keyOf(leftTransition.answer) !== keyOf(rightTransition.answer)) return extendedWord;
-      const key = `${leftTransition.to} ${rightTransition.to} ${leftCarried} ${rightCarried}`;
+      const key = `${leftTransition.to} ${rightTransition.to} ${leftProposals} ${rightProposals}`;
       if (leftTransition.to === rightTransition.to || visited.has(key)) continue;
       visited.add(key);
-      reachedStates.push({
-        a: { state: leftTransition.to, carried: leftCarried },
-        b: { state: rightTransition.to, carried: rightCarried },
+      queue.push({
+        a: { state: leftTransition.to, carried: leftProposals },
+        b: { state: rightTransition.to, carried: rightProposals },
         word: extendedWord,
       });
     }
@@ -81,8 +81,8 @@ export class Identifiers {
     private readonly usable: readonly number[],
     reachedStates: readonly StateWithBindings[],
   ) {
-    for (const { state, carried } of reachedStates)
-      this.carriedIn.set(state, new Set([...(this.carriedIn.get(state) ?? []), carried]));
+    for (const { state, carried: proposals } of reachedStates)
+      this.carriedIn.set(state, new Set([...(this.carriedIn.get(state) ?? []), proposals]));
     const states = [...this.carriedIn.keys()].sort(
       (firstState, secondState) => firstState - secondState,
     );
@@ -103,10 +103,10 @@ export class Identifiers {
    * Returns the state's identifiers that a correct cluster can send under these ballot-value
    * bindings.
    */
-  of(state: number, carried: Carried): Word[] {
+  of(state: number, proposals: Carried): Word[] {
     const words = this.byState.get(state) ?? this.fromAllOthers(state);
     this.byState.set(state, words);
-    return words.filter((word) => this.mayFollow(carried, word));
+    return words.filter((word) => this.mayFollow(proposals, word));
   }
 
   private fromAllOthers(state: number): Word[] {
@@ -119,12 +119,12 @@ export class Identifiers {
     return [...new Map(words.map((word) => [word.join(), word])).values()];
   }
 
-  private mayFollow(carried: Carried, word: Word): boolean {
+  private mayFollow(proposals: Carried, word: Word): boolean {
     return (
       word.reduce<Carried | null>(
-        (currentCarried, index) =>
-          currentCarried === null ? null : this.alphabet.carry(currentCarried, index),
-        carried,
+        (currentProposals, index) =>
+          currentProposals === null ? null : this.alphabet.carry(currentProposals, index),
+        proposals,
       ) !== null
     );
   }
@@ -163,7 +163,7 @@ export class Identifiers {
 
   /**
    * Returns separating suffixes for two states, such that every combination of their bindings
-   * permits at least one. Clears `complete` if that is impossible.
+   * permits at least one. Clears `isComplete` if that is impossible.
    */
   private between(
     firstState: number,
@@ -175,11 +175,11 @@ export class Identifiers {
     );
     if (acceptFreeWord !== undefined) return [acceptFreeWord];
     const separatingWords: Word[] = [];
-    for (const firstCarried of this.carriedIn.get(firstState)!) {
-      for (const secondCarried of this.carriedIn.get(secondState)!) {
+    for (const firstProposals of this.carriedIn.get(firstState)!) {
+      for (const secondProposals of this.carriedIn.get(secondState)!) {
         if (
           separatingWords.some(
-            (word) => this.mayFollow(firstCarried, word) && this.mayFollow(secondCarried, word),
+            (word) => this.mayFollow(firstProposals, word) && this.mayFollow(secondProposals, word),
           )
         )
           continue;
@@ -187,8 +187,8 @@ export class Identifiers {
           this.alphabet,
           this.machine,
           this.usable,
-          { state: firstState, carried: firstCarried },
-          { state: secondState, carried: secondCarried },
+          { state: firstState, carried: firstProposals },
+          { state: secondState, carried: secondProposals },
         );
         if (word === null) this.complete = false;
         else separatingWords.push(word);

@@ -72,16 +72,16 @@ function countMinimalStates(
         }),
       );
     const ids = new Map<string, string>();
-    const refined = new Map(
+    const refinedClasses = new Map(
       [...states].map(([key, state]) => {
         const stateSignature = signature(state);
         if (!ids.has(stateSignature)) ids.set(stateSignature, String(ids.size));
         return [key, ids.get(stateSignature)!];
       }),
     );
-    if (new Set(refined.values()).size === new Set(classOf.values()).size)
+    if (new Set(refinedClasses.values()).size === new Set(classOf.values()).size)
       return { reachable: states.size, classes: ids.size };
-    classOf = refined;
+    classOf = refinedClasses;
   }
 }
 
@@ -98,24 +98,30 @@ function findDifference(
     {
       a: firstMachine.initial,
       b: secondMachine.initial,
-      carried: NOTHING_CARRIED,
+      proposals: NOTHING_CARRIED,
       word: [] as number[],
     },
   ];
   const visited = new Set<string>();
-  for (const { a, b, carried, word } of queue) {
+  for (const { a, b, proposals, word } of queue) {
     for (const index of alphabet.inputs.keys()) {
-      const nextCarried = alphabet.carry(carried, index);
-      if (nextCarried === null) continue;
-      const [left, right] = [
+      const nextProposals = alphabet.carry(proposals, index);
+      if (nextProposals === null) continue;
+      const [firstStep, secondStep] = [
         applyInput(firstMachine, alphabet, a, index),
         applyInput(secondMachine, alphabet, b, index),
       ];
-      if (JSON.stringify(left.replies) !== JSON.stringify(right.replies)) return [...word, index];
-      const key = JSON.stringify([left.state, right.state, nextCarried]);
+      if (JSON.stringify(firstStep.replies) !== JSON.stringify(secondStep.replies))
+        return [...word, index];
+      const key = JSON.stringify([firstStep.state, secondStep.state, nextProposals]);
       if (visited.has(key)) continue;
       visited.add(key);
-      queue.push({ a: left.state, b: right.state, carried: nextCarried, word: [...word, index] });
+      queue.push({
+        a: firstStep.state,
+        b: secondStep.state,
+        proposals: nextProposals,
+        word: [...word, index],
+      });
     }
   }
   return null;
@@ -152,9 +158,9 @@ describe('the learned machine', () => {
       : ['A1', 'A5', 'A24', 'H8'],
   )('is equivalent to mutant %s on all legal input sequences (B=3 V=2, any length)', async (id) => {
     const machine = mutantNamed(id)!.machine!(0, 3);
-    const { machine: learned, alphabet } = await learnAcceptor(machine);
-    expect(learned).not.toBeNull();
-    expect(findDifference(machine, machineFrom(alphabet, learned!), alphabet)).toBeNull();
+    const { machine: learnedMachine, alphabet } = await learnAcceptor(machine);
+    expect(learnedMachine).not.toBeNull();
+    expect(findDifference(machine, machineFrom(alphabet, learnedMachine!), alphabet)).toBeNull();
   });
 
   test('is equivalent to random 3-state acceptors, value-symmetric or not (B=2 V=2; 3 machines, 12 in slow tests)', async () => {
@@ -186,12 +192,12 @@ describe('the learned machine', () => {
           restart: (state) => lookUpStep(state, 6).state,
         };
         const {
-          machine: learned,
+          machine: learnedMachine,
           alphabet,
           review,
         } = await learnAcceptor(machine, { ballots: 2, walks: { count: 20, length: 12 } });
         if (review.promises + review.votes === 0) return;
-        expect(learned).not.toBeNull();
+        expect(learnedMachine).not.toBeNull();
         // A reply with a higher ballot than the request counts as a refusal, so normalize such
         // replies before comparing.
         const normalizedMachine: AcceptorMachine = {
@@ -202,7 +208,7 @@ describe('the learned machine', () => {
             normalizeRefusals(machine.accept(state, ballot, value), ballot, 'accept'),
         };
         expect(
-          findDifference(normalizedMachine, machineFrom(alphabet, learned!), alphabet),
+          findDifference(normalizedMachine, machineFrom(alphabet, learnedMachine!), alphabet),
         ).toBeNull();
       }),
       { numRuns: RUN_SLOW_TESTS ? 12 : 3, seed: 7 },
@@ -213,12 +219,12 @@ describe('the learned machine', () => {
 const normalizeRefusals = (
   step: Step<unknown>,
   ballot: number,
-  of: 'prepare' | 'accept',
+  requestKind: 'prepare' | 'accept',
 ): Step<unknown> => ({
   ...step,
   replies: step.replies.map((arbitraryReplies) =>
     arbitraryReplies.kind === 'nack' || arbitraryReplies.ballot > ballot
-      ? { kind: 'nack', ballot, of }
+      ? { kind: 'nack', ballot, of: requestKind }
       : arbitraryReplies,
   ),
 });

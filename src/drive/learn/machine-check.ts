@@ -45,8 +45,8 @@ export function checkMachine(
   const visited = new Set<string>();
   for (const { state, carried, context, word } of nodes) {
     for (const [index, transition] of machine[state]!.moves) {
-      const nextCarried = alphabet.carry(carried, index);
-      if (nextCarried === null) continue;
+      const nextProposals = alphabet.carry(carried, index);
+      if (nextProposals === null) continue;
       // No rule depends on nacks or their claims, and keeping them would enlarge the search.
       const stepResult = judge(
         context,
@@ -63,14 +63,14 @@ export function checkMachine(
         if (!violations.has(rule)) violations.set(rule, extendedWord);
       if (stepResult.broken.some(({ rule }) => isSafety(rule)))
         return { breaches: violations, complete: false, places: nodes.length };
-      const key = `${transition.to} ${nextCarried} ${JSON.stringify(stepResult.context.history)}`;
+      const key = `${transition.to} ${nextProposals} ${JSON.stringify(stepResult.context.history)}`;
       if (visited.has(key)) continue;
       if (nodes.length >= limit)
         return { breaches: violations, complete: false, places: nodes.length };
       visited.add(key);
       nodes.push({
         state: transition.to,
-        carried: nextCarried,
+        carried: nextProposals,
         context: stepResult.context,
         word: extendedWord,
       });

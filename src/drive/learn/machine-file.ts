@@ -164,16 +164,16 @@ function assertAllTransitionsDefined(alphabet: Alphabet, machine: Hypothesis): v
   const visited = new Set(['0/0']);
   for (const { state, carried } of queue) {
     for (const index of alphabet.inputs.keys()) {
-      const nextCarried = alphabet.carry(carried, index);
-      if (nextCarried === null) continue;
+      const nextProposals = alphabet.carry(carried, index);
+      if (nextProposals === null) continue;
       const move = machine[state]!.moves.get(index);
       if (move === undefined)
         throw new MachineFileError(
           `states[${state}] has no move for ${showInput(alphabet.input(index))}, which a correct cluster can give it there`,
         );
-      if (visited.has(`${move.to}/${nextCarried}`)) continue;
-      visited.add(`${move.to}/${nextCarried}`);
-      queue.push({ state: move.to, carried: nextCarried });
+      if (visited.has(`${move.to}/${nextProposals}`)) continue;
+      visited.add(`${move.to}/${nextProposals}`);
+      queue.push({ state: move.to, carried: nextProposals });
     }
   }
 }

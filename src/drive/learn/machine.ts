@@ -10,9 +10,12 @@ import type { Hypothesis } from './hypothesis.js';
  * Returns a model acceptor whose state is the learned state number. It ignores inputs that no
  * correct cluster can send.
  */
-export function machineFrom(alphabet: Alphabet, learned: Hypothesis): AcceptorMachine<number> {
+export function machineFrom(
+  alphabet: Alphabet,
+  learnedMachine: Hypothesis,
+): AcceptorMachine<number> {
   const applyInput = (state: number, index: number): Step<number> => {
-    const transition = learned[state]!.moves.get(index);
+    const transition = learnedMachine[state]!.moves.get(index);
     return transition === undefined
       ? { state, replies: [] }
       : { state: transition.to, replies: transition.answer.replies };

@@ -60,10 +60,10 @@ const QUORUM_CHOICES = [
 export function scriptsOf(slots: number, caps: DriveCaps): Move[][] {
   const [staleAcceptor, partner, decidedSlots] = [1, 2, [0, 1]];
   const prepare = (ballot: Ballot, ...acceptors: AcceptorIndex[]): Move[] =>
-    acceptors.map((to) => ({ kind: 'prepare', to, ballot, from: 0 }));
-  const accept = (to: AcceptorIndex, ballot: Ballot, slot: number): Move => ({
+    acceptors.map((acceptor) => ({ kind: 'prepare', to: acceptor, ballot, from: 0 }));
+  const accept = (acceptor: AcceptorIndex, ballot: Ballot, slot: number): Move => ({
     kind: 'accept',
-    to,
+    to: acceptor,
     ballot,
     slot,
     wanted: ballot - 1,
@@ -96,9 +96,9 @@ export function movesOf(slots: number, caps: DriveCaps, random: RandomNumbers): 
     const density = chanceInTen(5) ? 10 : 6;
     return Array.from({ length: slots }, (_, slot) => slot).filter(() => chanceInTen(density));
   };
-  const accept = (to: AcceptorIndex, ballot: Ballot, slot: number): Move => ({
+  const accept = (acceptor: AcceptorIndex, ballot: Ballot, slot: number): Move => ({
     kind: 'accept',
-    to,
+    to: acceptor,
     ballot,
     slot,
     wanted: below(random, VALUES),
@@ -119,7 +119,7 @@ export function movesOf(slots: number, caps: DriveCaps, random: RandomNumbers): 
     const quorum = QUORUM_CHOICES[ballot === BALLOTS ? 0 : below(random, QUORUM_CHOICES.length)]!;
     const from = caps.from === true && chanceInTen(4) ? below(random, slots) : 0;
     const phase1Moves = [
-      ...quorum.map((to): Move => ({ kind: 'prepare', to, ballot, from })),
+      ...quorum.map((acceptor): Move => ({ kind: 'prepare', to: acceptor, ballot, from })),
       ...interleavedMoves(ballot),
     ];
     if (ballot === BALLOTS) return phase1Moves;
@@ -127,7 +127,9 @@ export function movesOf(slots: number, caps: DriveCaps, random: RandomNumbers): 
     return [
       ...phase1Moves,
       ...randomSlots().flatMap((slot) =>
-        quorum.filter(() => chanceInTen(deliveriesInTen)).map((to) => accept(to, ballot, slot)),
+        quorum
+          .filter(() => chanceInTen(deliveriesInTen))
+          .map((acceptor) => accept(acceptor, ballot, slot)),
       ),
       ...interleavedMoves(ballot),
     ];

@@ -200,13 +200,13 @@ function findSafetyImpact(
     symmetry: 'none',
     sweep: false,
   });
-  const broken = brokenConsensus({ protocol, members, clients: VALUES, exploration });
-  if (broken === null) return undefined;
+  const safetyViolation = brokenConsensus({ protocol, members, clients: VALUES, exploration });
+  if (safetyViolation === null) return undefined;
   const names = namesIn(tokens, tokens.names, slot);
-  const run = { start, transitions: [...transitions, ...broken.run.transitions] };
+  const run = { start, transitions: [...transitions, ...safetyViolation.run.transitions] };
   return {
-    property: broken.name,
-    because: `${believed === undefined ? '' : `after action ${transitions.length} a1 tells ${names.value(believed)} as decided, so `}${broken.because(names)}`,
+    property: safetyViolation.name,
+    because: `${believed === undefined ? '' : `after action ${transitions.length} a1 tells ${names.value(believed)} as decided, so `}${safetyViolation.because(names)}`,
     cluster: members,
     actions: run.transitions.length,
     run: describeRun(ONE_SLOT, run, names),
@@ -222,17 +222,17 @@ function findSafetyImpact(
 function toTrace(
   run: Run,
   observedActions: number,
-  believed: Value | undefined,
+  reportedDecision: Value | undefined,
 ): Consequence['trace'] {
   const [header, ...events] = traceOfRun(ONE_SLOT, run, { id: 'Agreement' });
-  if (believed === undefined) return [header, ...events];
+  if (reportedDecision === undefined) return [header, ...events];
   const insertionIndex =
     traceOfRun(ONE_SLOT, { ...run, transitions: run.transitions.slice(0, observedActions) })
       .length - 1;
   events.splice(insertionIndex, 0, {
-    at: `l${(believed % VALUES) + 1}`,
+    at: `l${(reportedDecision % VALUES) + 1}`,
     kind: 'decided',
-    value: PLAIN_NAMES.value(believed),
+    value: PLAIN_NAMES.value(reportedDecision),
   });
   return [{ ...header, events: events.length }, ...events];
 }

@@ -17,7 +17,7 @@ import { isSafety, review } from '../acceptor/review.js';
 import { Runner } from '../acceptor/runner.js';
 import { breaking, walk } from '../learn/random-walks.js';
 import { plainNaming } from '../module/tokens.js';
-import { verdictOf } from './compose-report.js';
+import { verdictOf } from './verdict.js';
 import type { Findings, SuiteOptions } from './findings.js';
 import { ENOUGH, HISTORY } from './findings.js';
 

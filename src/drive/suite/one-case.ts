@@ -101,21 +101,21 @@ export async function runInputs(
   subject.call(withHigherBallot(subject, convertedNaming));
   const { steps, isTold } = await runAndCheck(subject, inputs);
   const rules = violatedRules(steps);
-  const next =
+  const followUp =
     rules.length > 0 && !rules.some(isSafety)
       ? await findFollowUpViolation(subject, inputs)
       : undefined;
   return {
     ...{ format: 'paxcheck-drive-case', version: 1, implementation: subject.implementation },
     verdict: rules.length > 0 ? 'deviates' : isTold ? 'conforms' : 'inconclusive',
-    breaksSafety: next !== undefined || rules.some(isSafety),
+    breaksSafety: followUp !== undefined || rules.some(isSafety),
     steps,
-    ...(next && { next }),
+    ...(followUp && { next: followUp }),
   };
 }
 
 const violatedRules = (steps: readonly CaseStep[]): string[] =>
-  steps.flatMap(({ broken }) => broken.map(({ rule }) => rule));
+  steps.flatMap(({ broken: violations }) => violations.map(({ rule }) => rule));
 
 /** Adds one ballot above the highest named ballot, if the acceptor supports it. */
 function withHigherBallot({ maxBallot }: Subject, { ballots, values }: Naming): Naming {
@@ -145,7 +145,7 @@ async function runAndCheck(
     const answer = await subject.give(input);
     const stepResult = judge(context, input, answer, { values, names, slots });
     if (input.kind === 'decided' && input.upto === undefined) chosenValues.push(input.value);
-    const broken = [
+    const violations = [
       ...(answer.told === undefined
         ? stepResult.broken
         : checkRepliesWithDecisions(sent(context, input), answer.told, { values, names, slots })),
@@ -157,7 +157,7 @@ async function runAndCheck(
     isTold ||= answer.skipped === undefined;
     steps.push({
       step: showStep(input, answer, names),
-      broken: broken.map(({ rule, formula, numbers }) => ({ rule, formula, numbers })),
+      broken: violations.map(({ rule, formula, numbers }) => ({ rule, formula, numbers })),
     });
   }
   return { steps, isTold };
@@ -196,13 +196,15 @@ async function findFollowUpViolation(
   const isLegalNext = (input: Input): boolean =>
     input.kind !== 'accept' ||
     inputs.every(
-      (other) =>
-        other.kind !== 'accept' || other.ballot !== input.ballot || other.value === input.value,
+      (otherInput) =>
+        otherInput.kind !== 'accept' ||
+        otherInput.ballot !== input.ballot ||
+        otherInput.value === input.value,
     );
   const highestFirst = new Alphabet({ ballots, values, restart: false, persist: false }).inputs
     .filter(isLegalNext)
-    .sort((input, other) =>
-      'ballot' in input && 'ballot' in other ? other.ballot - input.ballot : 0,
+    .sort((input, otherInput) =>
+      'ballot' in input && 'ballot' in otherInput ? otherInput.ballot - input.ballot : 0,
     );
   for (const input of highestFirst.slice(0, MAX_FOLLOW_UP_INPUTS)) {
     const followUpInputs: Input[] =
@@ -217,11 +219,16 @@ async function findFollowUpViolation(
 }
 
 /** Formats the result of a single sequence as lines of text. */
-export function describeCaseReport({ steps, breaksSafety, verdict, next }: CaseReport): string[] {
+export function describeCaseReport({
+  steps,
+  breaksSafety,
+  verdict,
+  next: followUp,
+}: CaseReport): string[] {
   const rules = [...new Set(violatedRules(steps))];
-  const formatStep = ({ step, broken }: CaseStep, stepNumber: number): string[] => [
+  const formatStep = ({ step, broken: violations }: CaseStep, stepNumber: number): string[] => [
     `${String(stepNumber).padStart(3)}. ${step}`,
-    ...broken.flatMap(({ rule, formula, numbers }) => [
+    ...violations.flatMap(({ rule, formula, numbers }) => [
       `     breaks ${rule}${rule === SENSELESS ? '' : `: ${ruleNamed(rule).sentence}`}`,
       `       must hold ${formula}`,
       `       here      ${numbers}`,
@@ -232,11 +239,13 @@ export function describeCaseReport({ steps, breaksSafety, verdict, next }: CaseR
     : 'no rule that agreement needs is, by these inputs or one more; drive without --inputs judges the acceptor as a whole';
   return [
     ...steps.flatMap((step, index) => formatStep(step, index + 1)),
-    ...(next === undefined ? [] : ['with one more input', ...formatStep(next, steps.length + 1)]),
+    ...(followUp === undefined
+      ? []
+      : ['with one more input', ...formatStep(followUp, steps.length + 1)]),
     verdict === 'inconclusive'
       ? 'nothing was given to the implementation'
       : rules.length === 0
         ? 'no rule is broken in this sequence; nothing is claimed of others'
-        : `broken: ${[...rules, ...(next ? violatedRules([next]) : [])].join(', ')}; ${impactText}`,
+        : `broken: ${[...rules, ...(followUp ? violatedRules([followUp]) : [])].join(', ')}; ${impactText}`,
   ];
 }

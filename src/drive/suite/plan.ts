@@ -105,12 +105,12 @@ function countReachableTransitions(alphabet: Alphabet, machine: Hypothesis): num
   const reachedTransitions = new Set<string>();
   for (const { state, carried } of queue) {
     for (const [index, { to }] of machine[state]!.moves) {
-      const nextCarried = alphabet.carry(carried, index);
-      if (nextCarried === null) continue;
+      const nextProposals = alphabet.carry(carried, index);
+      if (nextProposals === null) continue;
       reachedTransitions.add(`${state}/${index}`);
-      if (visited.has(`${to}/${nextCarried}`)) continue;
-      visited.add(`${to}/${nextCarried}`);
-      queue.push({ state: to, carried: nextCarried });
+      if (visited.has(`${to}/${nextProposals}`)) continue;
+      visited.add(`${to}/${nextProposals}`);
+      queue.push({ state: to, carried: nextProposals });
     }
   }
   return reachedTransitions.size;

@@ -212,14 +212,17 @@ describe('merging verdict lines', () => {
 
   it('keeps the worse verdict when two paxcheck versions disagree, in either order', async () => {
     const verdictsWorstFirst = ['unsafe', 'inconclusive', 'deviates', 'conforms'];
-    for (const [index, worse] of verdictsWorstFirst.entries()) {
-      for (const better of verdictsWorstFirst.slice(index + 1)) {
-        const lines = [verdict({ verdict: worse }), verdict({ verdict: better, checker: '2.0.0' })];
+    for (const [index, worseVerdict] of verdictsWorstFirst.entries()) {
+      for (const betterVerdict of verdictsWorstFirst.slice(index + 1)) {
+        const lines = [
+          verdict({ verdict: worseVerdict }),
+          verdict({ verdict: betterVerdict, checker: '2.0.0' }),
+        ];
         for (const order of [lines, [...lines].reverse()]) {
           const { tally, checkers } = await mergeLines(false, ...order);
           expect([
-            tally.verdicts[worse as 'unsafe'],
-            tally.verdicts[better as 'unsafe'],
+            tally.verdicts[worseVerdict as 'unsafe'],
+            tally.verdicts[betterVerdict as 'unsafe'],
             checkers,
           ]).toEqual([1, 0, ['1.0.0', '2.0.0']]);
         }

@@ -135,9 +135,9 @@ export class Merger {
   get tally(): Tally {
     const { badFiles } = this;
     const tally = { ...emptyTally(), badFiles, skippedWithEvents: this.inputs.skippedWithEvents };
-    for (const recorded of this.seen.values()) {
-      if (!(recorded.isRun && badFiles > 0) && !this.isRefused(recorded.odd))
-        addTo(tally, recorded);
+    for (const recordedVerdict of this.seen.values()) {
+      if (!(recordedVerdict.isRun && badFiles > 0) && !this.isRefused(recordedVerdict.odd))
+        addTo(tally, recordedVerdict);
     }
     return tally;
   }
@@ -228,9 +228,9 @@ export class Merger {
 
   private missingOf(shardCount: number, maxListed: number): string[] {
     const { met } = this.shards.get(shardCount)!;
-    const missing: string[] = [];
-    for (let number = 1; number <= shardCount && missing.length < maxListed; number++)
-      if (!met.has(number)) missing.push(showShard({ number, of: shardCount }));
-    return missing;
+    const shardNames: string[] = [];
+    for (let number = 1; number <= shardCount && shardNames.length < maxListed; number++)
+      if (!met.has(number)) shardNames.push(showShard({ number, of: shardCount }));
+    return shardNames;
   }
 }

@@ -1,0 +1,138 @@
+/** The table of protocols that `--protocol` selects: their mutants, default bounds and wording. */
+import { BALLOTS_OF_FAST_MUTANTS, FAST_MUTANTS } from '../../../model/mutants/fast-mutants.js';
+import { smallestBounds } from '../../../model/mutants/known-lengths.js';
+import { BALLOTS_OF_LOG_MUTANTS, logMutantNamed } from '../../../model/mutants/log-mutants.js';
+import type { Mutant } from '../../../model/mutants/mutant.js';
+import { mutantNamed } from '../../../model/mutants/mutants.js';
+import {
+  BOUNDS_OF_RECONFIGURATION,
+  RECONFIGURATION_MUTANTS,
+} from '../../../model/mutants/reconfiguration-mutants.js';
+import { REGISTER_MUTANTS, ballotsFor } from '../../../model/mutants/register-mutants.js';
+import type { ModelProfileId } from '../../../model/profiles.js';
+import type { Relative } from '../../engine/recipe.js';
+
+export type ProtocolName = 'synod' | Relative;
+
+/** The protocols that the main model checker supports, in the order of the help text. */
+export const PROTOCOL_NAMES = ['synod', 'register', 'multi', 'reconfiguration', 'fast'] as const;
+export const PROTOCOLS_HELP =
+  'synod: one decision; multi: a log (Multi-Paxos); reconfiguration: a log that decides about its members; fast: clients propose in ballot 1 (Fast Paxos); register: a value that changes';
+
+/** The size of a model. `paxcheck mutants` prints the fields in the order in which they are set. */
+export interface ModelBounds {
+  readonly acceptors: number;
+  readonly ballots: number;
+  readonly slots?: number;
+  readonly values?: number;
+}
+
+interface ProtocolRow {
+  /** The model's protocol family, which determines its properties and capabilities. */
+  readonly profile: ModelProfileId;
+  /** The phrase that names the protocol in error messages. */
+  readonly phrase: string;
+  /** True if membership changes take effect after `--window` slots. */
+  readonly hasWindow: boolean;
+  readonly defaultAcceptors: number;
+  /** Returns the default number of ballots, which is enough to expose the mutant's bug. */
+  readonly defaultBallots: (mutant: Mutant | undefined) => number;
+  /** Looks up a mutant by ID, including drafts that the catalogue does not list. */
+  readonly findMutant: (id: string) => Mutant | undefined;
+  /** Returns the bounds at which `paxcheck mutants --run` checks the mutant. */
+  readonly mutantBounds: (mutant: Mutant) => ModelBounds;
+}
+
+const DEFAULT_ACCEPTORS = 3;
+const DEFAULT_BALLOTS = 3;
+
+const findFastMutant = (id: string) => FAST_MUTANTS.find((mutant) => mutant.id === id);
+
+const PROTOCOL_ROWS: Readonly<Record<ProtocolName, ProtocolRow>> = {
+  synod: {
+    profile: 'synod',
+    phrase: 'of one decision',
+    hasWindow: false,
+    defaultAcceptors: DEFAULT_ACCEPTORS,
+    defaultBallots: (mutant) =>
+      Math.max(DEFAULT_BALLOTS, (mutant && smallestBounds(mutant.id)?.ballots) ?? 0),
+    findMutant: mutantNamed,
+    mutantBounds: ({ id }) => {
+      const { acceptors, ballots, values } = smallestBounds(id) ?? {
+        acceptors: 3,
+        ballots: 3,
+        values: 2,
+      };
+      return { acceptors, ballots, values };
+    },
+  },
+  register: {
+    profile: 'register',
+    phrase: 'of registers',
+    hasWindow: false,
+    defaultAcceptors: DEFAULT_ACCEPTORS,
+    defaultBallots: (mutant) => (mutant === undefined ? DEFAULT_BALLOTS : ballotsFor(mutant)),
+    findMutant: (id) => REGISTER_MUTANTS.find((mutant) => mutant.id === id),
+    mutantBounds: (mutant) => ({ acceptors: 3, ballots: ballotsFor(mutant) }),
+  },
+  multi: {
+    profile: 'multi',
+    phrase: 'of logs',
+    hasWindow: false,
+    defaultAcceptors: DEFAULT_ACCEPTORS,
+    defaultBallots: (mutant) => (mutant === undefined ? DEFAULT_BALLOTS : BALLOTS_OF_LOG_MUTANTS),
+    findMutant: logMutantNamed,
+    mutantBounds: () => ({ acceptors: 3, ballots: BALLOTS_OF_LOG_MUTANTS, slots: 2, values: 2 }),
+  },
+  reconfiguration: {
+    profile: 'multi',
+    phrase: 'of logs that decide about their members',
+    hasWindow: true,
+    defaultAcceptors: BOUNDS_OF_RECONFIGURATION.acceptors,
+    defaultBallots: () => BOUNDS_OF_RECONFIGURATION.ballots,
+    findMutant: (id) => RECONFIGURATION_MUTANTS.find((mutant) => mutant.id === id),
+    mutantBounds: () => ({ ...BOUNDS_OF_RECONFIGURATION, slots: 2, values: 2 }),
+  },
+  fast: {
+    profile: 'fast',
+    phrase: 'of fast ballots',
+    hasWindow: false,
+    defaultAcceptors: DEFAULT_ACCEPTORS,
+    defaultBallots: (mutant) => (mutant === undefined ? DEFAULT_BALLOTS : BALLOTS_OF_FAST_MUTANTS),
+    findMutant: findFastMutant,
+    mutantBounds: ({ id }) => ({
+      acceptors: findFastMutant(id)!.acceptors,
+      ballots: BALLOTS_OF_FAST_MUTANTS,
+      values: 2,
+    }),
+  },
+};
+
+/** Returns a protocol's row. The default is single-decree Paxos. */
+export const protocolRowOf = (protocol: ProtocolName = 'synod'): ProtocolRow =>
+  PROTOCOL_ROWS[protocol];
+
+/** Converts a `--protocol` value for the engine, where single-decree Paxos is undefined. */
+export const toEngineProtocol = <Name extends ProtocolName>(
+  name: Name,
+): Exclude<Name, 'synod'> | undefined =>
+  name === 'synod' ? undefined : (name as Exclude<Name, 'synod'>);
+
+/** Returns the protocol to explore. `--slots`, or a mutant of another protocol, implies that protocol. */
+export function impliedProtocol({
+  protocol,
+  slots,
+  mutant = '',
+}: {
+  readonly protocol: ProtocolName;
+  readonly slots?: number | undefined;
+  readonly mutant?: string | undefined;
+}): Relative | undefined {
+  const explicitProtocol = toEngineProtocol(protocol);
+  if (explicitProtocol !== undefined) return explicitProtocol;
+  const hasMutant = (name: ProtocolName): boolean =>
+    PROTOCOL_ROWS[name].findMutant(mutant) !== undefined;
+  if (hasMutant('reconfiguration')) return 'reconfiguration';
+  if (slots !== undefined || hasMutant('multi')) return 'multi';
+  return hasMutant('fast') ? 'fast' : undefined;
+}
